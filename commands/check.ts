@@ -1,15 +1,15 @@
 // `dcosctl check`: checks the health of the cluster.
 import { Flags } from '@oclif/core'
 import { textArgument } from '../src/cli/argument.ts'
-import { BaseCommand, exitList } from '../src/cli/base-command.ts'
-import { givenFlags } from '../src/cli/run-flags.ts'
+import { BaseCommand, formatExitCodeHelp } from '../src/cli/base-command.ts'
+import { listExplicitFlags } from '../src/cli/run-flags.ts'
 
 export default class Check extends BaseCommand {
   static override summary = 'Check the health of the cluster.'
   static override description =
     `Checks change nothing on the cluster. An upgrade runs the basic checks before and after each node; --all adds the production checklist.
 
-${exitList({ CHECK_FAILED: 'at least one check failed' })}`
+${formatExitCodeHelp({ CHECK_FAILED: 'at least one check failed' })}`
   static override examples = [
     '<%= config.bin %> check',
     { description: 'Go through the whole production checklist:', command: '<%= config.bin %> check --all' },
@@ -61,24 +61,24 @@ ${exitList({ CHECK_FAILED: 'at least one check failed' })}`
 
   async run() {
     const { args, flags, metadata } = await this.parse(Check)
-    const { checkBefore, checkCluster, kindInFile } = await import('../src/health/check-cluster.ts')
+    const { checkUpgradeReadiness, checkCluster, readClusterKind } = await import('../src/health/check-cluster.ts')
     if (flags.explain !== undefined) {
-      const { selectChecks } = await import('../src/health/check.ts')
-      const { explainCheck } = await import('../src/health/report.ts')
-      const [check] = selectChecks(flags.explain, true, false, await kindInFile(flags))
-      if (check) this.answer(explainCheck(check))
+      const { selectHealthChecks } = await import('../src/health/check.ts')
+      const { explainHealthCheck } = await import('../src/health/report.ts')
+      const [check] = selectHealthChecks(flags.explain, true, false, await readClusterKind(flags))
+      if (check) this.printResult(explainHealthCheck(check))
       return check
     }
-    const failOn = givenFlags(flags, metadata).includes('fail-on') ? flags['fail-on'] : undefined
-    const { text, json, ending } = await (flags.before ? checkBefore : checkCluster)({
+    const failOn = listExplicitFlags(flags, metadata).includes('fail-on') ? flags['fail-on'] : undefined
+    const { text, json, error } = await (flags.before ? checkUpgradeReadiness : checkCluster)({
       scriptUrl: flags['script-url'],
       ...flags,
       name: args.check,
       failOn,
       colours: this.hasColours(),
     })
-    this.answer(text)
-    if (ending) this.showFailure(ending)
+    this.printResult(text)
+    if (error) this.showFailure(error)
     return json
   }
 }

@@ -15,14 +15,14 @@ export default class Completion extends BaseCommand {
 
   async run() {
     const { args } = await this.parse(Completion)
-    const { completionScript } = await import('../src/cli/completion.ts')
+    const { buildCompletionScript } = await import('../src/cli/completion.ts')
     const { healthChecks } = await import('../src/health/checks/index.ts')
-    const script = completionScript(
+    const script = buildCompletionScript(
       args.shell,
       this.config.commands.map(({ id, flags }) => ({ words: id.split(':'), flags: Object.keys(flags) })),
       healthChecks.map(({ id }) => id),
     )
-    this.answer(script)
+    this.printResult(script)
     return { script }
   }
 }

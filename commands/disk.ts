@@ -2,7 +2,7 @@
 import { Flags } from '@oclif/core'
 import { textArgument } from '../src/cli/argument.ts'
 import { BaseCommand } from '../src/cli/base-command.ts'
-import { runExits, runFlags } from '../src/cli/run-flags.ts'
+import { runExitCodesHelp, runFlags } from '../src/cli/run-flags.ts'
 
 export default class Disk extends BaseCommand {
   static override summary = "Show what fills the nodes' disks, and delete unused files."
@@ -10,7 +10,7 @@ export default class Disk extends BaseCommand {
     `Without names it looks at all nodes, the fullest disks first. Scheduled backups record the free space, which tells how soon a disk is full.
 --prune deletes containers, images and sandboxes of finished tasks, packages of earlier versions of DC/OS, old journal files, and old snapshots and logs of ZooKeeper. It never deletes anything that is in use. The limits are under \`disk\` in the cluster file.
 
-${runExits}`
+${runExitCodesHelp}`
   static override examples = [
     '<%= config.bin %> disk',
     {
@@ -41,16 +41,16 @@ ${runExits}`
 
   async run() {
     const { argv, flags } = await this.parse(Disk)
-    const { withWorld } = await import('../src/cluster/open.ts')
-    const { surveyDisks } = await import('../src/operations/disk/survey-disks.ts')
-    return withWorld(flags, async world => {
-      const surveyed = await surveyDisks(world, { ...flags, names: argv.map(String) })
-      if (!flags.prune) return this.#show(world.file.cluster, surveyed)
+    const { withCluster } = await import('../src/cluster/open.ts')
+    const { measureDisks } = await import('../src/operations/disk/survey-disks.ts')
+    return withCluster(flags, async ctx => {
+      const surveyed = await measureDisks(ctx, { ...flags, names: argv.map(String) })
+      if (!flags.prune) return this.#show(ctx.file.cluster, surveyed)
       const { planFreeDisk } = await import('../src/operations/disk/plan-free-disk.ts')
-      const { showOrRun } = await import('../src/runs/plan-and-run.ts')
-      const plan = planFreeDisk(world, surveyed, flags.mount)
-      if (plan) return showOrRun(this, world, plan, flags)
-      this.answer(
+      const { showOrRunPlan } = await import('../src/runs/plan-and-run.ts')
+      const plan = planFreeDisk(ctx, surveyed, flags.mount)
+      if (plan) return showOrRunPlan(this, ctx, plan, flags)
+      this.printResult(
         'Nothing can be deleted. The limits are under `disk` in the cluster file.\nSee what fills the disks:  dcosctl disk',
       )
       return { stages: [] }
@@ -59,18 +59,18 @@ ${runExits}`
 
   async #show(
     cluster: { readonly name: string; readonly id: string },
-    surveyed: import('../src/operations/disk/survey-disks.ts').SurveyedDisks,
+    surveyed: import('../src/operations/disk/survey-disks.ts').DiskMeasurements,
   ) {
-    const { reportDisks, missingDisks } = await import('../src/operations/disk/report-disks.ts')
-    const { disksText } = await import('../src/operations/disk/disk-text.ts')
-    const { diskHistory } = await import('../src/operations/disk/growth.ts')
-    const { errorJson } = await import('../src/cli/failure.ts')
+    const { buildDiskReport, incompleteDiskReportError } = await import('../src/operations/disk/report-disks.ts')
+    const { formatDiskReport } = await import('../src/operations/disk/disk-text.ts')
+    const { diskHistoryFile } = await import('../src/operations/disk/growth.ts')
+    const { toErrorJson } = await import('../src/cli/failure.ts')
     const now = new Date()
-    const past = await diskHistory.read(process.env, cluster.name)
-    const report = reportDisks(surveyed, past, now)
-    this.answer(disksText(report, this.hasColours()))
-    const ending = missingDisks(report)
-    if (ending) this.showFailure(ending)
-    return { cluster, ...report, ...(ending ? errorJson(ending) : {}) }
+    const past = await diskHistoryFile.read(process.env, cluster.name)
+    const report = buildDiskReport(surveyed, past, now)
+    this.printResult(formatDiskReport(report, this.hasColours()))
+    const error = incompleteDiskReportError(report)
+    if (error) this.showFailure(error)
+    return { cluster, ...report, ...(error ? toErrorJson(error) : {}) }
   }
 }

@@ -90,10 +90,10 @@ If the control host is lost, --from restores the cluster file and the known host
 
   async run() {
     const { flags } = await this.parse(Init)
-    const { init } = await import('../src/operations/init/init.ts')
-    const { text, notice, json } = await init(flags, this.config.root, this.tell)
-    this.answer(text)
-    if (notice !== undefined && this.jsonEnabled()) this.tell(notice)
+    const { initClusterFile } = await import('../src/operations/init/init.ts')
+    const { text, notice, json } = await initClusterFile(flags, this.config.root, this.printNote)
+    this.printResult(text)
+    if (notice !== undefined && this.jsonEnabled()) this.printNote(notice)
     return json
   }
 }

@@ -2,7 +2,14 @@
 import { Flags } from '@oclif/core'
 import { textArgument } from '../src/cli/argument.ts'
 import { BaseCommand } from '../src/cli/base-command.ts'
-import { acceptFlags, givenFlags, planFileFlags, runExits, runFlags, storeFlag } from '../src/cli/run-flags.ts'
+import {
+  buildAcceptRiskFlags,
+  buildStoreFlag,
+  listExplicitFlags,
+  planFileFlags,
+  runExitCodesHelp,
+  runFlags,
+} from '../src/cli/run-flags.ts'
 
 export default class Restore extends BaseCommand {
   static override summary = 'Restore ZooKeeper, the Mesos replicated logs, Marathon apps or Metronome jobs.'
@@ -19,7 +26,7 @@ What you can restore with --only:
 
 With --node, zookeeper and replicated-log rebuild a single master or member from the others. That needs no backup and loses nothing.
 
-${runExits}`
+${runExitCodesHelp}`
   static override examples = [
     {
       description: 'Show what restoring all of ZooKeeper would change:',
@@ -69,13 +76,13 @@ ${runExits}`
       helpValue: 'MASTER',
     }),
     identity: Flags.string({ description: 'age identity file to decrypt the backup', helpValue: 'FILE' }),
-    ...storeFlag('the one that has it'),
-    ...acceptFlags(),
+    ...buildStoreFlag('the one that has it'),
+    ...buildAcceptRiskFlags(),
   }
 
   async run() {
     const { args, flags, metadata } = await this.parse(Restore)
     const { runRestore } = await import('../src/runs/run-restore.ts')
-    return runRestore(this, args.backup, flags, givenFlags(flags, metadata))
+    return runRestore(this, args.backup, flags, listExplicitFlags(flags, metadata))
   }
 }

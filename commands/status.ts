@@ -29,42 +29,42 @@ export default class Status extends BaseCommand {
 
   async run() {
     const { flags } = await this.parse(Status)
-    const { withWorld } = await import('../src/cluster/open.ts')
-    const { statusOfCluster } = await import('../src/health/status.ts')
-    const { statusPage } = await import('../src/health/status-page.ts')
-    const { statusJson } = await import('../src/health/json.ts')
+    const { withCluster } = await import('../src/cluster/open.ts')
+    const { getClusterStatus } = await import('../src/health/status.ts')
+    const { formatStatusPage } = await import('../src/health/status-page.ts')
+    const { toStatusJson } = await import('../src/health/json.ts')
     const { requireDcos } = await import('../src/cli/kinds.ts')
     if (flags.watch) {
-      const { watchStatus, roundsEvery } = await import('../src/health/watch.ts')
-      const every = roundsEvery(process.stdout, flags.every ?? '5s')
-      return withWorld(flags, async world => {
-        requireDcos(world.file, '--watch')
-        const last = await watchStatus(world, process.stdout, every)
-        if (last) this.answer(statusPage(last, new Date()))
-        return last && statusJson(last)
+      const { watchStatus, parseWatchInterval } = await import('../src/health/watch.ts')
+      const every = parseWatchInterval(process.stdout, flags.every ?? '5s')
+      return withCluster(flags, async ctx => {
+        requireDcos(ctx.file, '--watch')
+        const last = await watchStatus(ctx, process.stdout, every)
+        if (last) this.printResult(formatStatusPage(last, new Date()))
+        return last && toStatusJson(last)
       })
     }
-    return withWorld(flags, async world => {
-      if (flags.html !== undefined) requireDcos(world.file, '--html')
-      if (world.file.kind === 'zookeeper') {
-        const { ensemblePage, ensembleStatus } = await import('../src/health/ensemble-status.ts')
-        const status = await ensembleStatus(world)
-        this.answer(ensemblePage(status, new Date()))
+    return withCluster(flags, async ctx => {
+      if (flags.html !== undefined) requireDcos(ctx.file, '--html')
+      if (ctx.file.kind === 'zookeeper') {
+        const { formatEnsembleStatus, getEnsembleStatus } = await import('../src/health/ensemble-status.ts')
+        const status = await getEnsembleStatus(ctx)
+        this.printResult(formatEnsembleStatus(status, new Date()))
         return status
       }
-      const { statusWithProgress } = await import('../src/health/show-status.ts')
+      const { getStatusWithProgress } = await import('../src/health/show-status.ts')
       // Skip the progress display for JSON and HTML output, which scripts and cron use.
-      const isRead = flags.html === undefined && !this.jsonEnabled()
-      const status = await (isRead ? statusWithProgress : statusOfCluster)(world)
+      const isForPeople = flags.html === undefined && !this.jsonEnabled()
+      const status = await (isForPeople ? getStatusWithProgress : getClusterStatus)(ctx)
       if (flags.html === undefined) {
-        this.answer(statusPage(status, new Date()))
-        return statusJson(status)
+        this.printResult(formatStatusPage(status, new Date()))
+        return toStatusJson(status)
       }
-      const { statusHtml } = await import('../src/health/status-html.ts')
-      const { writeHtml } = await import('../src/base/files/html-file.ts')
-      await writeHtml(flags.html, statusHtml(status, new Date()))
-      this.answer(`Wrote the status of ${status.cluster.name} to ${flags.html}.`)
-      return statusJson(status)
+      const { renderStatusHtml } = await import('../src/health/status-html.ts')
+      const { writeHtmlFile } = await import('../src/base/files/html-file.ts')
+      await writeHtmlFile(flags.html, renderStatusHtml(status, new Date()))
+      this.printResult(`Wrote the status of ${status.cluster.name} to ${flags.html}.`)
+      return toStatusJson(status)
     })
   }
 }

@@ -32,12 +32,12 @@ export default class Support extends BaseCommand {
 
   async run() {
     const { flags } = await this.parse(Support)
-    const { withWorld } = await import('../src/cluster/open.ts')
-    const { writeSupport } = await import('../src/health/support/write.ts')
-    const { periodOf } = await import('../src/health/support/period.ts')
-    const period = periodOf(flags, new Date())
-    const written = await withWorld(flags, world => writeSupport(world, period, flags.out ?? '.', flags.recipient))
-    this.answer(
+    const { withCluster } = await import('../src/cluster/open.ts')
+    const { writeSupportArchive } = await import('../src/health/support/write.ts')
+    const { parseLogPeriod } = await import('../src/health/support/period.ts')
+    const period = parseLogPeriod(flags, new Date())
+    const written = await withCluster(flags, ctx => writeSupportArchive(ctx, period, flags.out ?? '.', flags.recipient))
+    this.printResult(
       `Wrote ${written.file}. Look through it before you pass it on: only what looks like a secret was removed.`,
     )
     return written

@@ -1,49 +1,49 @@
 // Backs up what can be read from the masters' disks without a ZooKeeper quorum.
 
-import { listAll } from '../src/base/text/list-some.ts'
-import type { PlannedObject } from '../src/plan/actions.ts'
+import { formatFullList } from '../src/base/text/list-some.ts'
+import type { PlannedBackupObject } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import { isReadable, type MemberOnDisk, type ReadableMember } from '../src/plan/facts/member-on-disk.ts'
+import { isReadableMember, type MemberOnDisk, type ReadableMember } from '../src/plan/facts/member-on-disk.ts'
 import { compareNames } from '../src/plan/facts/ranks.ts'
-import type { Acceptance, TimeLimit } from '../src/plan/types.ts'
-import { gate, stage, stages } from '../src/plan/words.ts'
-import { type BackupOptions, backUp } from './backup.ts'
+import type { AcceptedRisk, TimeLimit } from '../src/plan/types.ts'
+import { gate, nonEmptyStages, stage } from '../src/plan/words.ts'
+import { type BackupOptions, buildBackupSteps } from './backup.ts'
 
-export interface FactsAtRest {
+export interface OfflineBackupFacts {
   readonly cluster: { readonly name: string; readonly id: string }
   /** The members, starting with the one that would win an election. Unreadable ones come last. */
   readonly members: readonly MemberOnDisk[]
   readonly isEnsemble?: boolean
 }
 
-const leaders = 'there is no leader to ask while ZooKeeper has no quorum'
-const notAsked = 'not copied while ZooKeeper has no quorum'
+const noLeaderReason = 'there is no leader to ask while ZooKeeper has no quorum'
+const notCopiedReason = 'not copied while ZooKeeper has no quorum'
 
-const missingOfDcos = [
-  { what: 'Mesos registry, state and flags', why: leaders },
-  { what: 'Marathon groups and info', why: leaders },
-  { what: 'Metronome jobs', why: leaders },
-  { what: 'IAM database', why: notAsked },
-  { what: 'etcd', why: notAsked },
-  { what: 'bootstrap genconf', why: notAsked },
+const skippedDcosComponents = [
+  { what: 'Mesos registry, state and flags', why: noLeaderReason },
+  { what: 'Marathon groups and info', why: noLeaderReason },
+  { what: 'Metronome jobs', why: noLeaderReason },
+  { what: 'IAM database', why: notCopiedReason },
+  { what: 'etcd', why: notCopiedReason },
+  { what: 'bootstrap genconf', why: notCopiedReason },
 ]
 
-export function backupAtRest(
-  { cluster, members, isEnsemble }: FactsAtRest,
-  options: BackupOptions & { readonly accepted: readonly Acceptance[] },
+export function buildOfflineBackupPlan(
+  { cluster, members, isEnsemble }: OfflineBackupFacts,
+  options: BackupOptions & { readonly accepted: readonly AcceptedRisk[] },
   patience: TimeLimit,
 ): DcosPlan {
-  const [node, missing] = isEnsemble ? ['member', []] : ['master', missingOfDcos]
-  const readable = members.filter(isReadable)
+  const [node, missing] = isEnsemble ? ['member', []] : ['master', skippedDcosComponents]
+  const readable = members.filter(isReadableMember)
   const [best, ...others] = readable
-  const unreadable = members.flatMap(member => (isReadable(member) ? [] : [member]))
+  const unreadable = members.flatMap(member => (isReadableMember(member) ? [] : [member]))
   const masters = members.map(({ name }) => name).toSorted(compareNames)
   const absent = [...missing, ...unreadable.map(({ name, why }) => ({ what: `files of ${name}`, why }))]
-  const objects = objectsAtRest(readable).filter(({ what }) => !isEnsemble || what !== 'replicated-logs')
+  const objects = listOfflineObjects(readable).filter(({ what }) => !isEnsemble || what !== 'replicated-logs')
   const accepted = options.accepted.some(({ what }) => what === 'no-majority-lock')
   const reportNotes = isEnsemble
     ? []
-    : [`Not included: ${listAll(missing.map(({ what }) => what))}, because ZooKeeper has no quorum.`]
+    : [`Not included: ${formatFullList(missing.map(({ what }) => what))}, because ZooKeeper has no quorum.`]
   return {
     format: 1,
     runbook: 'backup',
@@ -52,7 +52,7 @@ export function backupAtRest(
     cluster,
     title: `Back up ${cluster.name} to ${options.store} from the ${node}s' disks: ZooKeeper has no quorum`,
     notes: [
-      ...(best ? [chosen(best, others)] : []),
+      ...(best ? [formatSourceChoice(best, others)] : []),
       ...unreadable.map(({ name, why }) => `${name} can't be read: ${why}`),
       ...reportNotes,
       `The last transactions may not have been committed. The manifest says whether a majority of the ${node}s has them.`,
@@ -63,7 +63,7 @@ export function backupAtRest(
     ],
     ...(reportNotes.length > 0 && { reportNotes }),
     accepted: options.accepted,
-    stages: stages(
+    stages: nonEmptyStages(
       stage('preflight', 'Check what can be copied', [
         gate(
           'zookeeper-at-rest',
@@ -72,18 +72,18 @@ export function backupAtRest(
           patience,
         ),
       ]),
-      stage('backup', 'Take the backup', backUp({ ...options, way: 'files', objects, absent }, patience)),
+      stage('backup', 'Take the backup', buildBackupSteps({ ...options, way: 'files', objects, absent }, patience)),
     ),
   }
 }
 
-function chosen({ name, epoch, lastZxid }: ReadableMember, others: readonly ReadableMember[]): string {
+function formatSourceChoice({ name, epoch, lastZxid }: ReadableMember, others: readonly ReadableMember[]): string {
   const behind = others.map(other => `${other.name}: epoch ${other.epoch}, zxid 0x${other.lastZxid.toString(16)}`)
   const than = behind.length > 0 ? ` (${behind.join('; ')})` : ''
   return `${name} has the newest data: epoch ${epoch}, zxid 0x${lastZxid.toString(16)}${than}.`
 }
 
-function objectsAtRest(readable: readonly ReadableMember[]): readonly PlannedObject[] {
+function listOfflineObjects(readable: readonly ReadableMember[]): readonly PlannedBackupObject[] {
   const [best, ...others] = readable.map(({ name }) => name)
   if (best === undefined) return []
   const orElse = others.length > 0 ? { orElse: others } : {}
@@ -92,6 +92,6 @@ function objectsAtRest(readable: readonly ReadableMember[]): readonly PlannedObj
     { name: `replicated-log/${best}.tar`, what: 'replicated-logs', from: best, ...orElse },
     ...[best, ...others]
       .toSorted(compareNames)
-      .map((name): PlannedObject => ({ name: `nodes/${name}.tar`, what: 'node-files', from: name })),
+      .map((name): PlannedBackupObject => ({ name: `nodes/${name}.tar`, what: 'node-files', from: name })),
   ]
 }

@@ -1,24 +1,30 @@
 // Takes a backup with one service at a time stopped on one master, like dcos-zk.
 
-import type { Action, PlannedObject, StoppedService } from '../src/plan/actions.ts'
+import type { Action, PlannedBackupObject, StoppedService } from '../src/plan/actions.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { FactsOfMasters } from '../src/plan/facts/facts.ts'
-import type { Acceptance, During, NodeName, Part, TimeLimit } from '../src/plan/types.ts'
-import { gate, notes, stage, stages, step } from '../src/plan/words.ts'
-import { type BackupOptions, backUp, backupObjects } from './backup.ts'
-import { allServing, oneMesosLeader, othersAreWell, registrarRecovered, zookeeperQuorum } from './gates.ts'
+import type { FactsWithoutAgents } from '../src/plan/facts/facts.ts'
+import type { AcceptedRisk, DuringBlock, NodeName, PlanPart, TimeLimit } from '../src/plan/types.ts'
+import { gate, nonEmptyStages, omitFalse, stage, step } from '../src/plan/words.ts'
+import { type BackupOptions, buildBackupSteps, planBackupObjects } from './backup.ts'
+import {
+  allServingGate,
+  oneMesosLeaderGate,
+  otherMastersHealthyGate,
+  registrarRecoveredGate,
+  zookeeperQuorumGate,
+} from './gates.ts'
 
-export interface StoppedOptions extends BackupOptions {
+export interface StoppedBackupOptions extends BackupOptions {
   readonly patience: { readonly cluster: TimeLimit; readonly master: TimeLimit }
-  readonly accepted: readonly Acceptance[]
+  readonly accepted: readonly AcceptedRisk[]
 }
 
-export function backupStopped(facts: FactsOfMasters, options: StoppedOptions): DcosPlan {
+export function buildStoppedBackupPlan(facts: FactsWithoutAgents, options: StoppedBackupOptions): DcosPlan {
   const { patience, accepted } = options
   const masters = facts.masters.map(({ name }) => name)
-  const objects = backupObjects(facts, 'files').map(asStopped)
-  const from = (what: PlannedObject['what']) => objects.find(object => object.what === what)?.from ?? ''
+  const objects = planBackupObjects(facts, 'files').map(asStopped)
+  const from = (what: PlannedBackupObject['what']) => objects.find(object => object.what === what)?.from ?? ''
   const follower = from('zookeeper-files-stopped')
   const standby = from('replicated-logs-stopped')
   return {
@@ -28,12 +34,12 @@ export function backupStopped(facts: FactsOfMasters, options: StoppedOptions): D
     onFailure: 'end',
     cluster: facts.cluster,
     title: `Back up ${facts.cluster.name} to ${options.store}, stopping one service at a time`,
-    notes: notes(
+    notes: omitFalse(
       `ZooKeeper on ${follower} and then the Mesos master on ${standby} are stopped for a few seconds, while their files are copied on the node itself and all other masters are healthy. Each node starts its service again after 5 min, even if dcosctl can't.`,
       masters.length === 1 && 'There is only one master: DC/OS is unavailable meanwhile. Running tasks keep running.',
     ),
     accepted,
-    stages: stages(
+    stages: nonEmptyStages(
       stage('preflight', 'Check that the store is writable', [
         gate(
           'store-writable',
@@ -43,19 +49,19 @@ export function backupStopped(facts: FactsOfMasters, options: StoppedOptions): D
         ),
       ]),
       stage('zookeeper', `Stop ZooKeeper on ${follower} and copy its files`, [
-        ...copied('zookeeper', follower, masters, patience.cluster),
-        allServing(masters, patience.master),
-        zookeeperQuorum(masters, patience.master),
+        ...stopAndCopyParts('zookeeper', follower, masters, patience.cluster),
+        allServingGate(masters, patience.master),
+        zookeeperQuorumGate(masters, patience.master),
       ]),
       stage('mesos', `Stop the Mesos master on ${standby} and copy its replicated logs`, [
-        ...copied('mesos-master', standby, masters, patience.cluster),
-        registrarRecovered('All masters have recovered their registrar log', masters, patience.master),
-        oneMesosLeader(masters, patience.master),
+        ...stopAndCopyParts('mesos-master', standby, masters, patience.cluster),
+        registrarRecoveredGate('All masters have recovered their registrar log', masters, patience.master),
+        oneMesosLeaderGate(masters, patience.master),
       ]),
       stage(
         'backup',
         'Take the backup',
-        backUp({ ...options, objects, absent: facts.holds.absent, way: 'stopped' }, patience.cluster),
+        buildBackupSteps({ ...options, objects, absent: facts.holds.absent, way: 'stopped' }, patience.cluster),
       ),
     ),
   }
@@ -65,37 +71,40 @@ export function backupStopped(facts: FactsOfMasters, options: StoppedOptions): D
  * Switches the object to the copy made while its service was stopped. Only that master has the copy, so there is no
  * fallback source.
  */
-function asStopped(object: PlannedObject): PlannedObject {
+function asStopped(object: PlannedBackupObject): PlannedBackupObject {
   const { name, from } = object
   if (object.what === 'zookeeper-files') return { name, from, what: 'zookeeper-files-stopped' }
   if (object.what === 'replicated-logs') return { name, from, what: 'replicated-logs-stopped' }
   return object
 }
 
-const names: { readonly [S in StoppedService]: string } = { zookeeper: 'ZooKeeper', 'mesos-master': 'the Mesos master' }
+const serviceNames: { readonly [S in StoppedService]: string } = {
+  zookeeper: 'ZooKeeper',
+  'mesos-master': 'the Mesos master',
+}
 
-function copied(
+function stopAndCopyParts(
   service: StoppedService,
   node: NodeName,
   masters: readonly NodeName[],
   patience: TimeLimit,
-): readonly Part<Action, Check>[] {
+): readonly PlanPart<Action, Check>[] {
   const prefix = service === 'zookeeper' ? 'zookeeper' : 'mesos'
-  const during: During<Action, Check> = {
+  const during: DuringBlock<Action, Check> = {
     kind: 'during',
     id: `${prefix}/down`,
-    title: `${names[service]} on ${node} is stopped`,
-    open: step(`${prefix}/copy`, `Stop ${names[service]} on ${node}, copy its files, start it again`, {
+    title: `${serviceNames[service]} on ${node} is stopped`,
+    open: step(`${prefix}/copy`, `Stop ${serviceNames[service]} on ${node}, copy its files, start it again`, {
       do: 'copy-stopped',
       node,
       service,
     }),
     parts: [],
-    close: step(`${prefix}/start`, `Make sure that ${names[service]} runs on ${node}`, {
+    close: step(`${prefix}/start`, `Make sure that ${serviceNames[service]} runs on ${node}`, {
       do: 'start-again',
       node,
       service,
     }),
   }
-  return [othersAreWell(node, masters, patience), during]
+  return [otherMastersHealthyGate(node, masters, patience), during]
 }

@@ -1,21 +1,27 @@
 // Takes a backup while the cluster runs.
 
-import type { Action, BackupWay, PlannedObject } from '../src/plan/actions.ts'
-import { type BackupPurpose, type Holder, objectKinds } from '../src/plan/backup-objects.ts'
+import type { Action, BackupMethod, PlannedBackupObject } from '../src/plan/actions.ts'
+import { type BackupPurpose, backupObjectKinds, type SourceService } from '../src/plan/backup-objects.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { Absent, EnsembleFacts, Facts, Leads, MasterFacts } from '../src/plan/facts/facts.ts'
+import type {
+  AbsentComponent,
+  ClusterFacts,
+  EnsembleFacts,
+  MasterFacts,
+  ServiceWithLeader,
+} from '../src/plan/facts/facts.ts'
 import {
-  disagree,
   formatDisagreement,
+  hasDisagreement,
   type MemberComparison,
-  sortByTrust,
+  sortMembersByAgreement,
 } from '../src/plan/facts/member-comparison.ts'
-import { byRank, compareNames } from '../src/plan/facts/ranks.ts'
+import { compareNames, sortLeadersLast } from '../src/plan/facts/ranks.ts'
 import type { UnavailableMaster } from '../src/plan/facts/unavailable-master.ts'
-import type { NodeName, Part, TimeLimit } from '../src/plan/types.ts'
-import { gate, stage, stages, step } from '../src/plan/words.ts'
-import { storeWritable, zookeeperQuorum } from './gates.ts'
+import type { NodeName, PlanPart, TimeLimit } from '../src/plan/types.ts'
+import { gate, nonEmptyStages, stage, step } from '../src/plan/words.ts'
+import { storeWritableGate, zookeeperQuorumGate } from './gates.ts'
 
 export interface BackupOptions {
   /** The store's location for display: `s3://bucket/prefix` or a path. */
@@ -26,69 +32,74 @@ export interface BackupOptions {
   readonly purpose?: BackupPurpose
 }
 
-export interface RunningOptions extends BackupOptions {
-  readonly way: RunningWay
+export interface OnlineBackupOptions extends BackupOptions {
+  readonly way: OnlineBackupMethod
   /** The result of comparing the data of ZooKeeper's members. */
   readonly compared?: MemberComparison
 }
 
-export interface BackupFacts extends Pick<Facts, 'cluster' | 'masters' | 'holds'> {
+export interface BackupFacts extends Pick<ClusterFacts, 'cluster' | 'masters' | 'holds'> {
   /** Services that still have no leader after waiting. Data that only the leader has is left out. */
-  readonly leaderless?: readonly Leaderless[]
+  readonly leaderless?: readonly LeaderService[]
   /** The `leaderless` services that may have a leader, but require a login. */
-  readonly behindLogin?: readonly Leaderless[]
+  readonly behindLogin?: readonly LeaderService[]
 }
 
-type Leaderless = 'mesos' | 'marathon' | 'metronome'
+type LeaderService = 'mesos' | 'marathon' | 'metronome'
 
 /** The backup methods that don't stop any service. */
-type RunningWay = Exclude<BackupWay, 'stopped'>
+type OnlineBackupMethod = Exclude<BackupMethod, 'stopped'>
 
-export function backup(
+export function buildBackupPlan(
   facts: BackupFacts,
-  options: RunningOptions & { readonly unavailable?: readonly UnavailableMaster[] },
+  options: OnlineBackupOptions & { readonly unavailable?: readonly UnavailableMaster[] },
   patience: TimeLimit,
 ): DcosPlan {
   const { way, unavailable = [] } = options
   const serving = [...facts.masters, ...unavailable.filter(({ serves }) => serves)].map(({ name }) => name)
-  const lacking = withoutLeader(facts, unavailable).map(({ what, why }) => `Not included: ${what}, because ${why}.`)
-  return whileRunning(
+  const lacking = listMissingLeaderData(facts, unavailable).map(
+    ({ what, why }) => `Not included: ${what}, because ${why}.`,
+  )
+  return buildOnlinePlan(
     { cluster: facts.cluster, serving, unavailable, lacking },
-    { ...options, ...contentsOf(facts, way, unavailable) },
+    { ...options, ...planContents(facts, way, unavailable) },
     patience,
   )
 }
 
-export function backupOfEnsemble(
+export function buildEnsembleBackupPlan(
   { cluster, from, orElse, unavailable }: EnsembleFacts,
-  options: RunningOptions,
+  options: OnlineBackupOptions,
   patience: TimeLimit,
 ): DcosPlan {
   const serving = [from, ...orElse]
   const reached = [...serving, ...unavailable.filter(({ isReached }) => isReached).map(({ name }) => name)]
-  const objects = [zookeeperObject(options.way, { from, orElse }), ...reached.toSorted(compareNames).map(filesOfNode)]
-  return whileRunning(
+  const objects = [
+    planZookeeperObject(options.way, { from, orElse }),
+    ...reached.toSorted(compareNames).map(nodeFilesObject),
+  ]
+  return buildOnlinePlan(
     { cluster, serving, unavailable, lacking: [] },
-    { ...options, objects, absent: filesOfUnreached(unavailable) },
+    { ...options, objects, absent: listUnreachableFiles(unavailable) },
     patience,
   )
 }
 
-interface Running extends Pick<EnsembleFacts, 'cluster' | 'unavailable'> {
+interface OnlineBackupTarget extends Pick<EnsembleFacts, 'cluster' | 'unavailable'> {
   readonly serving: readonly NodeName[]
   /** Plan notes about the parts that the backup leaves out. */
   readonly lacking: readonly string[]
 }
 
-function whileRunning(
-  { cluster, serving, unavailable, lacking }: Running,
-  options: RunningOptions & Contents,
+function buildOnlinePlan(
+  { cluster, serving, unavailable, lacking }: OnlineBackupTarget,
+  options: OnlineBackupOptions & BackupContents,
   patience: TimeLimit,
 ): DcosPlan {
-  const unreached = unreachedOf(unavailable).map(({ name }) => name)
+  const unreached = filterUnreachable(unavailable).map(({ name }) => name)
   const { compared } = options
-  const objects = compared ? options.objects.map(object => fromMajority(object, compared)) : options.objects
-  const disagreement = compared && disagree(compared) ? [formatSourceNote(compared)] : []
+  const objects = compared ? options.objects.map(object => preferMajoritySources(object, compared)) : options.objects
+  const disagreement = compared && hasDisagreement(compared) ? [formatSourceNote(compared)] : []
   const reportNotes = [...unavailable.map(({ name, why }) => `${name} is not used as a source: ${why}`), ...lacking]
   return {
     format: 1,
@@ -97,67 +108,72 @@ function whileRunning(
     onFailure: 'end',
     cluster,
     title: `Back up ${cluster.name} to ${options.store}`,
-    notes: [...notesOf(options.way), ...reportNotes, ...disagreement],
+    notes: [...describeMethod(options.way), ...reportNotes, ...disagreement],
     ...(reportNotes.length > 0 && { reportNotes }),
     accepted: [],
-    stages: stages(
-      stage('preflight', 'Check that ZooKeeper has a quorum', [zookeeperQuorum(serving, patience, unreached)]),
-      stage('backup', 'Take the backup', backUp({ ...options, objects }, patience)),
+    stages: nonEmptyStages(
+      stage('preflight', 'Check that ZooKeeper has a quorum', [zookeeperQuorumGate(serving, patience, unreached)]),
+      stage('backup', 'Take the backup', buildBackupSteps({ ...options, objects }, patience)),
     ),
   }
 }
 
-function fromMajority(object: PlannedObject, compared: MemberComparison): PlannedObject {
+function preferMajoritySources(object: PlannedBackupObject, compared: MemberComparison): PlannedBackupObject {
   if (!object.orElse || (object.what !== 'zookeeper-files' && object.what !== 'zookeeper-znodes')) return object
-  const [from = object.from, ...orElse] = sortByTrust([object.from, ...object.orElse], compared)
+  const [from = object.from, ...orElse] = sortMembersByAgreement([object.from, ...object.orElse], compared)
   return { ...object, from, orElse }
 }
 
 const formatSourceNote = (compared: MemberComparison): string =>
   `ZooKeeper's members disagree: ${formatDisagreement(compared)}. ${compared.hasMajority ? 'The data of the majority is copied' : 'The backup is taken all the same, and marked'}.`
 
-export interface Contents {
-  readonly objects: readonly PlannedObject[]
-  readonly absent: readonly Absent[]
+export interface BackupContents {
+  readonly objects: readonly PlannedBackupObject[]
+  readonly absent: readonly AbsentComponent[]
 }
 
 /** Even if a master can't be a source, copy its own files if it is reachable. */
-function contentsOf(facts: BackupFacts, way: RunningWay, unavailable: readonly UnavailableMaster[]): Contents {
+function planContents(
+  facts: BackupFacts,
+  way: OnlineBackupMethod,
+  unavailable: readonly UnavailableMaster[],
+): BackupContents {
   return {
     objects: [
-      ...backupObjects(facts, way),
-      ...unavailable.filter(({ isReached }) => isReached).map(({ name }) => filesOfNode(name)),
+      ...planBackupObjects(facts, way),
+      ...unavailable.filter(({ isReached }) => isReached).map(({ name }) => nodeFilesObject(name)),
     ],
-    absent: [...facts.holds.absent, ...withoutLeader(facts, unavailable), ...filesOfUnreached(unavailable)],
+    absent: [...facts.holds.absent, ...listMissingLeaderData(facts, unavailable), ...listUnreachableFiles(unavailable)],
   }
 }
 
-const unreachedOf = (unavailable: readonly UnavailableMaster[]) => unavailable.filter(({ isReached }) => !isReached)
+const filterUnreachable = (unavailable: readonly UnavailableMaster[]) =>
+  unavailable.filter(({ isReached }) => !isReached)
 
-const filesOfUnreached = (unavailable: readonly UnavailableMaster[]): readonly Absent[] =>
-  unreachedOf(unavailable).map(({ name, why }) => ({ what: `files of ${name}`, why }))
+const listUnreachableFiles = (unavailable: readonly UnavailableMaster[]): readonly AbsentComponent[] =>
+  filterUnreachable(unavailable).map(({ name, why }) => ({ what: `files of ${name}`, why }))
 
-const onlyLeaderKnows: { readonly [L in Leaderless]: Absent } = {
+const leaderOnlyData: { readonly [L in LeaderService]: AbsentComponent } = {
   mesos: { what: 'Mesos registry, state and flags', why: 'no Mesos master leads with a recovered registry' },
   marathon: { what: 'Marathon groups and info', why: 'no Marathon leads' },
   metronome: { what: 'Metronome jobs', why: 'no Metronome leads' },
 }
 
-function withoutLeader(
+function listMissingLeaderData(
   { leaderless = [], behindLogin = [] }: BackupFacts,
   unavailable: readonly UnavailableMaster[],
-): readonly Absent[] {
-  const unreached = unreachedOf(unavailable).map(({ name }) => name)
+): readonly AbsentComponent[] {
+  const unreached = filterUnreachable(unavailable).map(({ name }) => name)
   const mayLead = `the leader may be ${unreached.join(' or ')}, which can't be reached`
   return leaderless.map(which => ({
-    ...onlyLeaderKnows[which],
+    ...leaderOnlyData[which],
     ...(unreached.length > 0 && { why: mayLead }),
     ...(behindLogin.includes(which) && { why: 'the service requires a login' }),
   }))
 }
 
 /** Returns the cluster file and known_hosts, which record which machines the backup is for. */
-const ofControlHost = (purpose: BackupPurpose | undefined): readonly PlannedObject[] => [
+const controlHostObjects = (purpose: BackupPurpose | undefined): readonly PlannedBackupObject[] => [
   { name: 'control/dcosctl.yaml', what: 'cluster-file', from: 'control-host', ...(purpose && { purpose }) },
   { name: 'control/known_hosts', what: 'known-hosts', from: 'control-host' },
 ]
@@ -166,11 +182,19 @@ const ofControlHost = (purpose: BackupPurpose | undefined): readonly PlannedObje
 const maxBackupAgeSeconds = 3600
 
 /** Returns the steps and gates that take and verify a backup. Shared by all runbooks that need one. */
-export const backUp = (
-  { store, encryption, way, objects, absent, mayLack, purpose }: BackupOptions & Contents & { readonly way: BackupWay },
+export const buildBackupSteps = (
+  {
+    store,
+    encryption,
+    way,
+    objects,
+    absent,
+    mayLack,
+    purpose,
+  }: BackupOptions & BackupContents & { readonly way: BackupMethod },
   patience: TimeLimit,
-): readonly Part<Action, Check>[] => [
-  storeWritable(store, patience),
+): readonly PlanPart<Action, Check>[] => [
+  storeWritableGate(store, patience),
   step('take', `Back up to ${store}`, {
     do: 'take-backup',
     way,
@@ -178,7 +202,7 @@ export const backUp = (
     encryption,
     absent,
     ...(mayLack && { mayLack }),
-    objects: [...objects, ...ofControlHost(purpose)],
+    objects: [...objects, ...controlHostObjects(purpose)],
   }),
   gate(
     'fresh',
@@ -188,7 +212,7 @@ export const backUp = (
   ),
 ]
 
-function notesOf(way: RunningWay): readonly string[] {
+function describeMethod(way: OnlineBackupMethod): readonly string[] {
   const files = 'Nothing is stopped: the files are copied from running servers.'
   if (way === 'files') return [files]
   return [
@@ -197,15 +221,15 @@ function notesOf(way: RunningWay): readonly string[] {
   ]
 }
 
-export const zookeeperObject = (way: RunningWay, from: Sources): PlannedObject =>
+export const planZookeeperObject = (way: OnlineBackupMethod, from: Sources): PlannedBackupObject =>
   way === 'files'
     ? { name: 'zookeeper/files.tar', what: 'zookeeper-files', ...from }
     : { name: 'zookeeper/znodes.jsonl', what: 'zookeeper-znodes', ...from }
 
-type Sources = Omit<PlannedObject, 'name' | 'what'>
+type Sources = Omit<PlannedBackupObject, 'name' | 'what'>
 
 /** Picks the master to copy from. The other masters are fallbacks, with the leader last. */
-function notTheLeader(ranked: readonly MasterFacts[], of: Leads): Sources | undefined {
+function pickSourcesLeaderLast(ranked: readonly MasterFacts[], of: ServiceWithLeader): Sources | undefined {
   const leads = (master: MasterFacts) => Number(master.leads.includes(of))
   const [from, ...orElse] = ranked.toSorted((a, b) => leads(a) - leads(b)).map(({ name }) => name)
   if (from === undefined) return undefined
@@ -216,35 +240,39 @@ function notTheLeader(ranked: readonly MasterFacts[], of: Leads): Sources | unde
  * Returns the objects to back up. Files come from a follower and a standby; leaders are only asked for data that nobody
  * else has.
  */
-export function backupObjects(
+export function planBackupObjects(
   { masters, holds, leaderless = [] }: Omit<BackupFacts, 'cluster'>,
-  way: RunningWay,
-): readonly PlannedObject[] {
-  const ranked = byRank(masters)
-  const follower = notTheLeader(ranked, 'zookeeper')
-  const standby = notTheLeader(ranked, 'mesos')
+  way: OnlineBackupMethod,
+): readonly PlannedBackupObject[] {
+  const ranked = sortLeadersLast(masters)
+  const follower = pickSourcesLeaderLast(ranked, 'zookeeper')
+  const standby = pickSourcesLeaderLast(ranked, 'mesos')
   const mesos = masters.find(({ leads }) => leads.includes('mesos'))?.name
   const marathon = leaderless.includes('marathon')
     ? undefined
     : (masters.find(({ leads }) => leads.includes('marathon'))?.name ?? mesos)
   if (!follower || !standby) return []
-  const holders: { readonly [H in Holder]?: NodeName | undefined } = { mesos, marathon, ...holds.from }
+  const holders: { readonly [H in SourceService]?: NodeName | undefined } = { mesos, marathon, ...holds.from }
   return [
-    zookeeperObject(way, follower),
+    planZookeeperObject(way, follower),
     { name: `replicated-log/${standby.from}.tar`, what: 'replicated-logs', ...standby },
-    ...objectKinds.flatMap(({ kind: what, place }): readonly PlannedObject[] => {
+    ...backupObjectKinds.flatMap(({ kind: what, place }): readonly PlannedBackupObject[] => {
       const from = place && holders[place.of]
       if (!place || from === undefined) return []
       const object = { name: place.name, what, from }
-      return [place.onAnyMaster ? orAnyOther(object, ranked) : object]
+      return [place.onAnyMaster ? withFallbackSources(object, ranked) : object]
     }),
-    ...masters.map(({ name }) => filesOfNode(name)),
+    ...masters.map(({ name }) => nodeFilesObject(name)),
   ]
 }
 
-function orAnyOther(object: PlannedObject, ranked: readonly MasterFacts[]): PlannedObject {
+function withFallbackSources(object: PlannedBackupObject, ranked: readonly MasterFacts[]): PlannedBackupObject {
   const orElse = ranked.map(({ name }) => name).filter(name => name !== object.from)
   return orElse.length > 0 ? { ...object, orElse } : object
 }
 
-const filesOfNode = (name: NodeName): PlannedObject => ({ name: `nodes/${name}.tar`, what: 'node-files', from: name })
+const nodeFilesObject = (name: NodeName): PlannedBackupObject => ({
+  name: `nodes/${name}.tar`,
+  what: 'node-files',
+  from: name,
+})

@@ -2,10 +2,10 @@
 import type { Action, ActionOf } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { Step } from '../src/plan/types.ts'
-import { notes, stage, stages, step } from '../src/plan/words.ts'
-import { releaseNotes } from './release-notes.ts'
+import { nonEmptyStages, omitFalse, stage, step } from '../src/plan/words.ts'
+import { getReleaseNotes } from './release-notes.ts'
 
-export interface PrepareOptions extends Pick<DcosPlan, 'cluster' | 'accepted'> {
+export interface PrepareBundleOptions extends Pick<DcosPlan, 'cluster' | 'accepted'> {
   readonly bundle: Omit<ActionOf<'generate-bundle'>, 'do'>
   /** The name under which the current configuration is saved in genconf. */
   readonly keepAs: string
@@ -18,7 +18,14 @@ export interface PrepareOptions extends Pick<DcosPlan, 'cluster' | 'accepted'> {
 const protectServedFiles = (genconf: string): Step<Action> =>
   step('protect', 'Make the served files read-only for other users', { do: 'protect-served-files', genconf })
 
-export function prepareBundle({ cluster, bundle, keepAs, changed, doubts, accepted }: PrepareOptions): DcosPlan {
+export function buildPrepareBundlePlan({
+  cluster,
+  bundle,
+  keepAs,
+  changed,
+  doubts,
+  accepted,
+}: PrepareBundleOptions): DcosPlan {
   const { master, genconf, from, to } = bundle
   return {
     format: 1,
@@ -31,14 +38,14 @@ export function prepareBundle({ cluster, bundle, keepAs, changed, doubts, accept
       from === to
         ? `Prepare a new configuration of DC/OS ${to} for ${cluster.name}`
         : `Prepare the upgrade of ${cluster.name} from DC/OS ${from} to ${to}`,
-    notes: notes(
+    notes: omitFalse(
       'No node is changed. New nodes get the old bundle until the upgrade is over.',
       changed.length > 0 && `config.yaml changes these settings: ${changed.join(', ')}.`,
       ...doubts,
-      ...releaseNotes(from, to),
+      ...getReleaseNotes(from, to),
     ),
     accepted,
-    stages: stages(
+    stages: nonEmptyStages(
       stage('bundle', 'Prepare the bundle on the bootstrap host', [
         protectServedFiles(genconf),
         step('keep-config', 'Keep the configuration that runs now', {
@@ -53,18 +60,22 @@ export function prepareBundle({ cluster, bundle, keepAs, changed, doubts, accept
   }
 }
 
-export interface BundlePlace {
+export interface BundleLocation {
   readonly genconf: string
   readonly name: string
 }
 
-export const serveToNewNodes = ({ genconf, name }: BundlePlace): readonly Step<Action>[] => [
+export const buildServeBundleSteps = ({ genconf, name }: BundleLocation): readonly Step<Action>[] => [
   // Somebody may have run the installer by hand since the bundle was prepared.
   protectServedFiles(genconf),
   step('serve-bundle', 'Serve the new bundle to new nodes', { do: 'serve-bundle', genconf, bundle: name }),
 ]
 
-export const finishBundle = (cluster: DcosPlan['cluster'], bundle: BundlePlace, version: string): DcosPlan => ({
+export const buildFinishUpgradePlan = (
+  cluster: DcosPlan['cluster'],
+  bundle: BundleLocation,
+  version: string,
+): DcosPlan => ({
   format: 1,
   runbook: 'finish-upgrade',
   // Take only the reading lock: a paused upgrade may be waiting for an agent to be replaced.
@@ -74,5 +85,5 @@ export const finishBundle = (cluster: DcosPlan['cluster'], bundle: BundlePlace, 
   title: `Serve DC/OS ${version} to new nodes of ${cluster.name}`,
   notes: [],
   accepted: [],
-  stages: stages(stage('bundle', 'Exchange the files on the bootstrap host', serveToNewNodes(bundle))),
+  stages: nonEmptyStages(stage('bundle', 'Exchange the files on the bootstrap host', buildServeBundleSteps(bundle))),
 })

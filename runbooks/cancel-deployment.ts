@@ -1,11 +1,14 @@
 // Rolls back or stops a stuck Marathon deployment.
-import { listSome } from '../src/base/text/list-some.ts'
+import { formatShortList } from '../src/base/text/list-some.ts'
 import type { ActionOf } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import { stage, stages, step } from '../src/plan/words.ts'
+import { nonEmptyStages, stage, step } from '../src/plan/words.ts'
 
-export function deploymentCancelled(cluster: DcosPlan['cluster'], action: ActionOf<'cancel-deployment'>): DcosPlan {
-  const apps = listSome(action.changes.map(({ id }) => id))
+export function buildCancelDeploymentPlan(
+  cluster: DcosPlan['cluster'],
+  action: ActionOf<'cancel-deployment'>,
+): DcosPlan {
+  const apps = formatShortList(action.changes.map(({ id }) => id))
   const title = `${action.how === 'stop' ? 'Stop' : 'Roll back'} the deployment of ${apps}`
   return {
     format: 1,
@@ -21,6 +24,6 @@ export function deploymentCancelled(cluster: DcosPlan['cluster'], action: Action
         : 'Marathon returns to the definitions from before it. An app that this deployment has created is deleted, with its volumes.',
     ],
     accepted: [],
-    stages: stages(stage('cancel', title, [step('cancel', `End deployment ${action.deployment}`, action)])),
+    stages: nonEmptyStages(stage('cancel', title, [step('cancel', `End deployment ${action.deployment}`, action)])),
   }
 }

@@ -1,10 +1,10 @@
 // Builds the plan that deletes a removed framework's volumes, reservations and znodes.
 
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { Acceptance, NodeName, TimeLimit } from '../src/plan/types.ts'
-import { stage, stages, step } from '../src/plan/words.ts'
-import { type BackupOptions, backUp, type Contents } from './backup.ts'
-import { oneMesosLeader, zookeeperQuorum } from './gates.ts'
+import type { AcceptedRisk, NodeName, TimeLimit } from '../src/plan/types.ts'
+import { nonEmptyStages, stage, step } from '../src/plan/words.ts'
+import { type BackupContents, type BackupOptions, buildBackupSteps } from './backup.ts'
+import { oneMesosLeaderGate, zookeeperQuorumGate } from './gates.ts'
 
 export interface FrameworkToCleanUp {
   readonly name: string
@@ -19,21 +19,21 @@ export interface FrameworkToCleanUp {
   readonly znodes: {
     readonly path: string
     readonly upTo: string
-    readonly backup: BackupOptions & Contents & { readonly way: 'files' }
+    readonly backup: BackupOptions & BackupContents & { readonly way: 'files' }
   } | null
 }
 
-export interface CleanUpOptions {
+export interface FrameworkCleanupOptions {
   readonly cluster: DcosPlan['cluster']
   readonly masters: readonly NodeName[]
   readonly notes: readonly string[]
-  readonly accepted: readonly Acceptance[]
+  readonly accepted: readonly AcceptedRisk[]
   readonly patience: TimeLimit
 }
 
-export function cleanUpFramework(
+export function buildFrameworkCleanupPlan(
   { name, key: framework, agents, znodes }: FrameworkToCleanUp,
-  { cluster, masters, notes, accepted, patience }: CleanUpOptions,
+  { cluster, masters, notes, accepted, patience }: FrameworkCleanupOptions,
 ): DcosPlan {
   return {
     format: 1,
@@ -44,12 +44,12 @@ export function cleanUpFramework(
     title: `Delete what ${name} left behind in ${cluster.name}`,
     notes,
     accepted,
-    stages: stages(
+    stages: nonEmptyStages(
       stage('preflight', 'Check ZooKeeper and Mesos', [
-        zookeeperQuorum(masters, patience),
-        oneMesosLeader(masters, patience),
+        zookeeperQuorumGate(masters, patience),
+        oneMesosLeaderGate(masters, patience),
       ]),
-      stage('backup', 'Take a backup', znodes ? backUp(znodes.backup, patience) : []),
+      stage('backup', 'Take a backup', znodes ? buildBackupSteps(znodes.backup, patience) : []),
       // Destroy volumes first: Mesos doesn't unreserve a disk that has a volume on it.
       stage(
         'volumes',

@@ -1,13 +1,13 @@
 // Deploys Marathon apps and pods one at a time, dependencies first.
 
-import { counted, listSome } from '../src/base/text/list-some.ts'
+import { formatCount, formatShortList } from '../src/base/text/list-some.ts'
 import type { ActionOf, DefinitionSource } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import { dependenciesFirst } from '../src/plan/facts/dependencies.ts'
-import type { Acceptance, RestoreMode, TimeLimit } from '../src/plan/types.ts'
-import { gate, notes, stage, stages, step } from '../src/plan/words.ts'
-import { deployBeside, type SideBySide } from './deploy-beside.ts'
-import { noDeployments } from './gates.ts'
+import { sortByDependencies } from '../src/plan/facts/dependencies.ts'
+import type { AcceptedRisk, RestoreMode, TimeLimit } from '../src/plan/types.ts'
+import { gate, nonEmptyStages, omitFalse, stage, step } from '../src/plan/words.ts'
+import { type BlueGreenOptions, buildBlueGreenSteps } from './deploy-beside.ts'
+import { noDeploymentsGate } from './gates.ts'
 
 /** An app or pod's desired definition, compared with the one in Marathon. */
 export interface ComparedApp {
@@ -49,26 +49,26 @@ export interface DeployAppsOptions {
   /** True if Marathon should roll back a deployment that takes too long. */
   readonly rollBack?: boolean
   /** Settings, by app id, for apps whose new version first runs beside the old one. */
-  readonly beside?: ReadonlyMap<string, SideBySide>
+  readonly beside?: ReadonlyMap<string, BlueGreenOptions>
   readonly how: RestoreMode
-  readonly accepted: readonly Acceptance[]
+  readonly accepted: readonly AcceptedRisk[]
   /** Timeouts for the gates. `agent.within` also limits each deployment. */
   readonly patience: { readonly cluster: TimeLimit; readonly agent: TimeLimit }
   /** Extra notes from the planner, shown after the comparison. */
   readonly remarks: readonly string[]
 }
 
-export function deployApps(all: readonly ComparedApp[], options: DeployAppsOptions): DcosPlan {
+export function buildDeployAppsPlan(all: readonly ComparedApp[], options: DeployAppsOptions): DcosPlan {
   const { cluster, runbook, title, origin, sourceOf, beside, how, patience } = options
   const goesBack = options.rollBack ? ({ rollBack: true } as const) : {}
   const { before = [], after = [], removed: emptied = [] } = options.groups ?? {}
   // Sort against all apps, because a dependency can lead through an app that doesn't change.
-  const put = dependenciesFirst(
-    all.filter(app => isPut(app, how)),
+  const put = sortByDependencies(
+    all.filter(app => shouldDeploy(app, how)),
     all,
   )
-  const removed = dependenciesFirst(all.filter(app => isRemoved(app, how))).toReversed()
-  const settled = { apps: idsOf(put, 'app'), pods: idsOf(put, 'pod') }
+  const removed = sortByDependencies(all.filter(app => shouldRemove(app, how))).toReversed()
+  const settled = { apps: getIds(put, 'app'), pods: getIds(put, 'pod') }
   const { within } = patience.agent
   const change = put.length + removed.length > 0
   return {
@@ -79,13 +79,13 @@ export function deployApps(all: readonly ComparedApp[], options: DeployAppsOptio
     cluster,
     title,
     notes: [
-      ...notes(!change && before.length + after.length + emptied.length === 0 && 'There is nothing to do.'),
-      ...preview(all, how, origin),
+      ...omitFalse(!change && before.length + after.length + emptied.length === 0 && 'There is nothing to do.'),
+      ...describeChanges(all, how, origin),
       ...options.remarks,
     ],
     accepted: options.accepted,
-    stages: stages(
-      stage('preflight', 'Check that Marathon is idle', change ? [noDeployments(patience.cluster)] : []),
+    stages: nonEmptyStages(
+      stage('preflight', 'Check that Marathon is idle', change ? [noDeploymentsGate(patience.cluster)] : []),
       stage(
         'groups',
         'Prepare groups',
@@ -97,9 +97,10 @@ export function deployApps(all: readonly ComparedApp[], options: DeployAppsOptio
         put.flatMap(app => {
           const { kind, id, is, version } = app
           const side = beside?.get(id)
-          if (side && version !== null) return deployBeside({ ...app, version }, sourceOf(id), side, patience.agent)
+          if (side && version !== null)
+            return buildBlueGreenSteps({ ...app, version }, sourceOf(id), side, patience.agent)
           return [
-            step(partOf(id), `${is === 'missing' ? 'Create' : 'Update'} ${id}`, {
+            step(toPartId(id), `${is === 'missing' ? 'Create' : 'Update'} ${id}`, {
               do: 'put-app',
               kind,
               id,
@@ -115,13 +116,13 @@ export function deployApps(all: readonly ComparedApp[], options: DeployAppsOptio
         'surplus',
         `Delete apps and pods that are not in ${origin}, dependents first`,
         removed.map(({ kind, id, version }) =>
-          step(partOf(id), `Delete ${id}`, { do: 'remove-app', kind, id, was: version ?? '', within }),
+          step(toPartId(id), `Delete ${id}`, { do: 'remove-app', kind, id, was: version ?? '', within }),
         ),
       ),
       stage(
         'empty-groups',
         `Delete groups that are not in ${origin}`,
-        emptied.map(id => step(partOf(id), `Delete the empty group ${id}`, { do: 'remove-group', id, within })),
+        emptied.map(id => step(toPartId(id), `Delete the empty group ${id}`, { do: 'remove-group', id, within })),
       ),
       stage(
         'group-settings',
@@ -133,7 +134,7 @@ export function deployApps(all: readonly ComparedApp[], options: DeployAppsOptio
         'Check that everything runs',
         change
           ? [
-              noDeployments(patience.cluster),
+              noDeploymentsGate(patience.cluster),
               gate(
                 'settled',
                 'All deployed apps and pods are running',
@@ -149,69 +150,74 @@ export function deployApps(all: readonly ComparedApp[], options: DeployAppsOptio
 
 function groupStep({ isNew, ...group }: GroupChange, timeoutSeconds: number) {
   const { id, enforceRole, dependencies } = group
-  const settings = notes(
+  const settings = omitFalse(
     enforceRole !== undefined && `enforceRole ${enforceRole}`,
-    dependencies !== undefined && `depends on ${listSome(dependencies) || 'nothing'}`,
+    dependencies !== undefined && `depends on ${formatShortList(dependencies) || 'nothing'}`,
   )
-  return step(partOf(id), [`${isNew ? 'Create' : 'Update'} the group ${id}`, ...settings].join(', '), {
+  return step(toPartId(id), [`${isNew ? 'Create' : 'Update'} the group ${id}`, ...settings].join(', '), {
     do: 'put-group',
     ...group,
     within: timeoutSeconds,
   } as const)
 }
 
-export function toBePut<T extends { readonly id: string }>(
+export function selectAppsToDeploy<T extends { readonly id: string }>(
   wanted: readonly T[],
   all: readonly ComparedApp[],
   how: RestoreMode,
 ): readonly T[] {
-  const ids = new Set(all.filter(app => isPut(app, how)).map(({ id }) => id))
+  const ids = new Set(all.filter(app => shouldDeploy(app, how)).map(({ id }) => id))
   return wanted.filter(({ id }) => ids.has(id))
 }
 
-const isPut = ({ is }: ComparedApp, how: DeployAppsOptions['how']): boolean =>
+const shouldDeploy = ({ is }: ComparedApp, how: DeployAppsOptions['how']): boolean =>
   is === 'missing' || (is === 'differs' && how !== 'merge')
-const isRemoved = ({ is }: ComparedApp, how: DeployAppsOptions['how']): boolean => is === 'surplus' && how === 'mirror'
+const shouldRemove = ({ is }: ComparedApp, how: DeployAppsOptions['how']): boolean =>
+  is === 'surplus' && how === 'mirror'
 
-const idsOf = (apps: readonly ComparedApp[], kind: ComparedApp['kind']): readonly string[] =>
+const getIds = (apps: readonly ComparedApp[], kind: ComparedApp['kind']): readonly string[] =>
   apps.filter(app => app.kind === kind).map(({ id }) => id)
 
 /** Turns the app id `/shop/web` into the part id `shop/web`. The stage adds the slash back. */
-const partOf = (id: string): string => id.slice(1)
+const toPartId = (id: string): string => id.slice(1)
 
-function preview(all: readonly ComparedApp[], how: DeployAppsOptions['how'], origin: string): readonly string[] {
+function describeChanges(
+  all: readonly ComparedApp[],
+  how: DeployAppsOptions['how'],
+  origin: string,
+): readonly string[] {
   const of = (is: ComparedApp['is']) => all.filter(app => app.is === is)
   const [missing, differs, surplus, same] = [of('missing'), of('differs'), of('surplus'), of('same')]
-  const told = (apps: readonly ComparedApp[]) =>
-    listSome(apps.map(app => `${app.id} (${counted(app.instancesThen, 'instance')})`))
-  const put = all.filter(app => isPut(app, how))
-  const removed = all.filter(app => isRemoved(app, how))
+  const formatApps = (apps: readonly ComparedApp[]) =>
+    formatShortList(apps.map(app => `${app.id} (${formatCount(app.instancesThen, 'instance')})`))
+  const put = all.filter(app => shouldDeploy(app, how))
+  const removed = all.filter(app => shouldRemove(app, how))
   const sum = (apps: readonly ComparedApp[], side: 'instancesNow' | 'instancesThen') =>
     apps.reduce((total, app) => total + app[side], 0)
   const afterwards = sum(all, 'instancesNow') - sum([...put, ...removed], 'instancesNow') + sum(put, 'instancesThen')
-  return notes(
-    missing.length > 0 && `Will create: ${told(missing)}.`,
-    ...(how === 'merge' ? [] : differs.map(changed)),
+  return omitFalse(
+    missing.length > 0 && `Will create: ${formatApps(missing)}.`,
+    ...(how === 'merge' ? [] : differs.map(describeUpdate)),
     how === 'merge' &&
       differs.length > 0 &&
-      `Different from ${origin}, and kept (--how overwrite would undo that): ${listSome(differs.map(app => `${app.id} (${fieldsOf(app)})`))}.`,
+      `Different from ${origin}, and kept (--how overwrite would undo that): ${formatShortList(differs.map(app => `${app.id} (${formatChangedFields(app)})`))}.`,
     removed.length > 0 &&
-      `Will delete, with all tasks: ${listSome(removed.map(app => `${app.id} (${counted(app.instancesNow, 'instance')})`))}.`,
+      `Will delete, with all tasks: ${formatShortList(removed.map(app => `${app.id} (${formatCount(app.instancesNow, 'instance')})`))}.`,
     surplus.length > removed.length &&
-      `Not in ${origin}, and kept (--how mirror would delete them): ${listSome(surplus.map(({ id }) => id))}.`,
-    same.length > 0 && `Same as in ${origin}: ${listSome(same.map(({ id }) => id))}.`,
+      `Not in ${origin}, and kept (--how mirror would delete them): ${formatShortList(surplus.map(({ id }) => id))}.`,
+    same.length > 0 && `Same as in ${origin}: ${formatShortList(same.map(({ id }) => id))}.`,
     `Instances: ${sum(all, 'instancesNow')} now, ${afterwards} afterwards.`,
     ...put.flatMap(app => (app.needs.length > 0 ? [`${app.id} needs ${app.needs.join('; ')}.`] : [])),
   )
 }
 
-function changed(app: ComparedApp): string {
+function describeUpdate(app: ComparedApp): string {
   const onlyScaled = app.fields.every(field => field === 'instances' || field === 'scaling')
   const tasks = onlyScaled
     ? 'running tasks are kept'
     : `${app.instancesNow === 1 ? 'its task is' : `its ${app.instancesNow} tasks are`} replaced`
-  return `Will update: ${app.id}: ${fieldsOf(app)}; ${tasks}.`
+  return `Will update: ${app.id}: ${formatChangedFields(app)}; ${tasks}.`
 }
 
-const fieldsOf = ({ fields, instancesNow: now, instancesThen: then }: ComparedApp): string =>
+const formatChangedFields = ({ fields, instancesNow: now, instancesThen: then }: ComparedApp): string =>
   fields.map(field => (field === 'instances' || field === 'scaling' ? `instances ${now} to ${then}` : field)).join(', ')

@@ -5,9 +5,9 @@ import type { Gate, TimeLimit } from '../src/plan/types.ts'
 import { gate, step } from '../src/plan/words.ts'
 
 /** Returns the id of the temporary app that runs the new version until app `id` is updated. */
-export const besideId = (id: string): string => `${id}-next`
+export const getNextVersionAppId = (id: string): string => `${id}-next`
 
-export interface SideBySide {
+export interface BlueGreenOptions {
   /** The number of canary instances to run before the operator decides; undefined for no canary. */
   readonly canary: number | undefined
   /** The ids of the Marathon-LB apps. */
@@ -25,19 +25,19 @@ interface ReplacedApp {
  * Marathon can't rename an app. So the new version takes the traffic under another id, then replaces
  * the old one under its own, and takes the traffic back.
  */
-export function deployBeside(
+export function buildBlueGreenSteps(
   { id, version, instancesNow, instancesThen: all }: ReplacedApp,
   source: DefinitionSource,
-  { canary, balancers }: SideBySide,
+  { canary, balancers }: BlueGreenOptions,
   patience: TimeLimit,
 ) {
-  const next = besideId(id)
+  const next = getNextVersionAppId(id)
   const part = (name: string) => `${id.slice(1)}/${name}`
   const app = { kind: 'app', within: patience.within } as const
   const settled = (name: string, of: string) =>
     gate(part(name), `All instances of ${of} are healthy`, { ask: 'apps-settled', apps: [of], pods: [] }, patience)
   const served = (name: string, to: string, instances: number, drained: string | null) =>
-    gate(part(name), servedTitle(to, drained), trafficOf(to, instances, drained, balancers), patience)
+    gate(part(name), formatTrafficTitle(to, drained), buildTrafficCheck(to, instances, drained, balancers), patience)
   return [
     step(part('start'), `Start the new version of ${id} beside the old one, as ${next}`, {
       do: 'start-beside',
@@ -53,7 +53,7 @@ export function deployBeside(
       ? []
       : [
           served('canary', next, canary, null),
-          decision(part('decision'), id, canary, instancesNow),
+          canaryDecisionGate(part('decision'), id, canary, instancesNow),
           step(part('all'), `Start all ${all} instances of ${next}`, {
             do: 'scale-app',
             ...app,
@@ -80,10 +80,10 @@ export function deployBeside(
   ]
 }
 
-const servedTitle = (to: string, drained: string | null): string =>
+const formatTrafficTitle = (to: string, drained: string | null): string =>
   drained === null ? `Marathon-LB sends traffic to ${to}` : `Marathon-LB has moved all traffic from ${drained} to ${to}`
 
-export const trafficOf = (
+export const buildTrafficCheck = (
   app: string,
   instances: number,
   drained: string | null,
@@ -91,13 +91,13 @@ export const trafficOf = (
 ): Check => ({ ask: 'gets-traffic', app, instances, drained, balancers })
 
 /** Returns the gate that waits for the operator's decision. It is checked only once, without polling. */
-const decision = (id: string, app: string, instances: number, of: number): Gate<Check> =>
+const canaryDecisionGate = (id: string, app: string, instances: number, of: number): Gate<Check> =>
   gate(
     id,
     `Pause until you decide whether the new version of ${app} replaces the old one`,
-    { ask: 'operator-agrees', app, canary: besideId(app), instances, of },
+    { ask: 'operator-agrees', app, canary: getNextVersionAppId(app), instances, of },
     { within: 0, every: 1, steady: 0 },
   )
 
-export const noteBeside = ({ id, instancesThen }: Pick<ReplacedApp, 'id' | 'instancesThen'>): string =>
-  `${id}: the new version first runs beside the old one as ${besideId(id)}, which is deleted at the end. Until then agents need room for ${instancesThen} more instances. Each instance starts twice.`
+export const formatBlueGreenNote = ({ id, instancesThen }: Pick<ReplacedApp, 'id' | 'instancesThen'>): string =>
+  `${id}: the new version first runs beside the old one as ${getNextVersionAppId(id)}, which is deleted at the end. Until then agents need room for ${instancesThen} more instances. Each instance starts twice.`

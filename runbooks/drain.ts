@@ -3,19 +3,19 @@
 import type { Action } from '../src/plan/actions.ts'
 import type { AppBaseline, Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { AgentStanding } from '../src/plan/facts/agent-standing.ts'
-import { ranges } from '../src/plan/ranges.ts'
+import type { AgentStatus } from '../src/plan/facts/agent-standing.ts'
+import { collapseNameRanges } from '../src/plan/ranges.ts'
 import type { Gate, NodeName, Step, TimeLimit } from '../src/plan/types.ts'
-import { gate, lane, rolling, stage, stages, step } from '../src/plan/words.ts'
-import { mesosCanSave } from './gates.ts'
+import { gate, lane, nonEmptyStages, rolling, stage, step } from '../src/plan/words.ts'
+import { registryWritableGates } from './gates.ts'
 
-interface Options {
+interface CommonOptions {
   readonly cluster: DcosPlan['cluster']
   readonly masters: readonly NodeName[]
   readonly patience: { readonly cluster: TimeLimit; readonly agent: TimeLimit }
 }
 
-export interface DrainOptions extends Options {
+export interface DrainOptions extends CommonOptions {
   readonly agents: readonly {
     readonly name: NodeName
     readonly address: string
@@ -35,11 +35,11 @@ export interface DrainOptions extends Options {
   readonly reason: string | null
 }
 
-export function drainAgents(options: DrainOptions): DcosPlan {
+export function buildDrainPlan(options: DrainOptions): DcosPlan {
   const { cluster, masters, agents, ending, patience } = options
-  const names = ranges(agents.map(({ name }) => name)).join(', ')
+  const names = collapseNameRanges(agents.map(({ name }) => name)).join(', ')
   return {
-    ...common(options, 'drain-agents', `Drain ${names} of ${cluster.name}`),
+    ...commonPlanFields(options, 'drain-agents', `Drain ${names} of ${cluster.name}`),
     summary: {
       title: ending.length === 0 ? `No task runs on ${names}` : `These tasks on ${names} end`,
       lines: [...ending, ...(options.hasOthers ? [] : ['NO OTHER AGENT is active: nothing can start elsewhere'])],
@@ -49,9 +49,9 @@ export function drainAgents(options: DrainOptions): DcosPlan {
       'Tasks that start there before the drain begins end too.',
       "Mesos can't cancel a drain. The agents get no tasks until you activate them.",
     ],
-    stages: stages(
+    stages: nonEmptyStages(
       stage('preflight', 'Check Mesos and Marathon', [
-        ...mesosCanSave(masters, patience.cluster),
+        ...registryWritableGates(masters, patience.cluster),
         gate(
           'marathon-answers',
           'Marathon answers, to start apps elsewhere',
@@ -72,14 +72,14 @@ export function drainAgents(options: DrainOptions): DcosPlan {
           'agents',
           'Agents',
           { order: 'as-listed', atMost: 1, canaries: 0, soak: 0, budget: { failures: 0 }, patience: patience.cluster },
-          agents.map(agent => lane(agent.name, drainOne(agent, options))),
+          agents.map(agent => lane(agent.name, buildDrainAgentSteps(agent, options))),
         ),
       ]),
     ),
   }
 }
 
-export function drainOne(
+export function buildDrainAgentSteps(
   { name: node, address, id, apps, pods }: DrainOptions['agents'][number],
   { frameworkId, grace, patience }: DrainOptions,
 ): readonly (Step<Action> | Gate<Check>)[] {
@@ -100,17 +100,17 @@ export function drainOne(
   ]
 }
 
-export interface ActivateOptions extends Options {
+export interface ActivateAgentsOptions extends CommonOptions {
   /** The names of agents whose hosts did not answer over SSH. */
   readonly silent?: readonly string[]
-  readonly agents: readonly { readonly name: NodeName; readonly id: string; readonly standing: AgentStanding }[]
+  readonly agents: readonly { readonly name: NodeName; readonly id: string; readonly standing: AgentStatus }[]
 }
 
-export function activateAgents(options: ActivateOptions): DcosPlan {
+export function buildActivateAgentsPlan(options: ActivateAgentsOptions): DcosPlan {
   const { cluster, masters, agents, patience } = options
-  const names = ranges(agents.map(({ name }) => name)).join(', ')
+  const names = collapseNameRanges(agents.map(({ name }) => name)).join(', ')
   return {
-    ...common(options, 'activate-agents', `Activate ${names} of ${cluster.name}`),
+    ...commonPlanFields(options, 'activate-agents', `Activate ${names} of ${cluster.name}`),
     notes: [
       `Now: ${agents.map(({ name, standing }) => `${name} ${standing}`).join(', ')}.`,
       ...(options.silent ?? []).map(
@@ -118,8 +118,8 @@ export function activateAgents(options: ActivateOptions): DcosPlan {
       ),
       'Tasks that run elsewhere stay there. New ones may start on these agents.',
     ],
-    stages: stages(
-      stage('preflight', 'Check Mesos', mesosCanSave(masters, patience.cluster)),
+    stages: nonEmptyStages(
+      stage('preflight', 'Check Mesos', registryWritableGates(masters, patience.cluster)),
       stage(
         'activate',
         'Activate the agents',
@@ -137,5 +137,5 @@ export function activateAgents(options: ActivateOptions): DcosPlan {
   }
 }
 
-const common = ({ cluster }: Options, runbook: string, title: string) =>
+const commonPlanFields = ({ cluster }: CommonOptions, runbook: string, title: string) =>
   ({ format: 1, runbook, lock: 'changing', onFailure: 'pause', cluster, title, accepted: [] }) as const

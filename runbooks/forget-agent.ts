@@ -2,9 +2,9 @@
 
 import type { Action } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { Acceptance, TimeLimit } from '../src/plan/types.ts'
-import { gate, stage, stages, step } from '../src/plan/words.ts'
-import { mesosCanSave } from './gates.ts'
+import type { AcceptedRisk, TimeLimit } from '../src/plan/types.ts'
+import { gate, nonEmptyStages, stage, step } from '../src/plan/words.ts'
+import { registryWritableGates } from './gates.ts'
 
 export interface ForgetAgentOptions {
   readonly cluster: { readonly name: string; readonly id: string }
@@ -13,14 +13,14 @@ export interface ForgetAgentOptions {
   /** True if a new Mesos leader is still waiting for the agent to re-register. */
   readonly isAwaited: boolean
   readonly notes: readonly string[]
-  readonly accepted: readonly Acceptance[]
+  readonly accepted: readonly AcceptedRisk[]
   readonly patience: TimeLimit
 }
 
 /** Mesos' agent_reregister_timeout is ten minutes in DC/OS, and can't be less. */
-const awaitedSeconds = 15 * 60
+const reregisterWaitSeconds = 15 * 60
 
-export function forgetAgent({
+export function buildForgetAgentPlan({
   cluster,
   masters,
   agent,
@@ -39,16 +39,16 @@ export function forgetAgent({
     title: `Remove agent ${agent.id} from ${cluster.name}`,
     notes,
     accepted,
-    stages: stages(
+    stages: nonEmptyStages(
       stage('preflight', 'Check that Mesos can save the change', [
-        ...mesosCanSave(masters, patience),
+        ...registryWritableGates(masters, patience),
         ...(isAwaited
           ? [
               gate(
                 'not-awaited',
                 'Mesos no longer waits for the agent',
                 { ask: 'agent-not-awaited', id: agent.id },
-                { ...patience, within: awaitedSeconds, steady: 0 },
+                { ...patience, within: reregisterWaitSeconds, steady: 0 },
               ),
             ]
           : []),

@@ -1,16 +1,16 @@
 // Builds the plan that deletes unused files from the nodes' disks.
-import { type Deletable, type DeletableKind, type DiskLimits, deletableKinds } from '../src/plan/actions.ts'
+import { type DeletableItem, type DeletableKind, type DiskPruneLimits, deletableKinds } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { NodeName } from '../src/plan/types.ts'
-import { stage, stages, step } from '../src/plan/words.ts'
+import { nonEmptyStages, stage, step } from '../src/plan/words.ts'
 
 export interface FreeDiskOptions {
   readonly cluster: DcosPlan['cluster']
-  readonly limits: DiskLimits
+  readonly limits: DiskPruneLimits
   readonly nodes: readonly {
     readonly node: NodeName
     readonly address: string
-    readonly deletable: ReadonlyMap<DeletableKind, readonly Deletable[]>
+    readonly deletable: ReadonlyMap<DeletableKind, readonly DeletableItem[]>
   }[]
   /** True if ZooKeeper may be down, for example because its disk is full. */
   readonly mayLackZookeeper?: boolean
@@ -26,7 +26,7 @@ const titles: Readonly<Record<DeletableKind, string>> = {
   zookeeper: 'Delete old snapshots and logs of ZooKeeper',
 }
 
-export function freeDiskSpace({ cluster, limits, nodes, notes, mayLackZookeeper }: FreeDiskOptions): DcosPlan {
+export function buildFreeDiskPlan({ cluster, limits, nodes, notes, mayLackZookeeper }: FreeDiskOptions): DcosPlan {
   const steps = deletableKinds.flatMap(kind => {
     const having = nodes.flatMap(({ node, address, deletable }) => {
       const items = deletable.get(kind) ?? []
@@ -43,6 +43,6 @@ export function freeDiskSpace({ cluster, limits, nodes, notes, mayLackZookeeper 
     title: `Free disk space on the nodes of ${cluster.name}`,
     notes,
     accepted: [],
-    stages: stages(stage('delete', 'Delete unused files', steps)),
+    stages: nonEmptyStages(stage('delete', 'Delete unused files', steps)),
   }
 }

@@ -1,17 +1,17 @@
 // Gates that several runbooks use.
 
-import type { Baseline, Check } from '../src/plan/checks.ts'
-import type { AgentFacts, Facts } from '../src/plan/facts/facts.ts'
+import type { Check, ClusterBaseline } from '../src/plan/checks.ts'
+import type { AgentFacts, ClusterFacts } from '../src/plan/facts/facts.ts'
 import type { Gate, NodeName, TimeLimit } from '../src/plan/types.ts'
 import { gate } from '../src/plan/words.ts'
 
-type Asked = Gate<Check>
+type CheckGate = Gate<Check>
 type Masters = readonly NodeName[]
 
-export const allServing = (masters: Masters, patience: TimeLimit): Asked =>
+export const allServingGate = (masters: Masters, patience: TimeLimit): CheckGate =>
   gate('all-serving', 'Exhibitor: every master is serving', { ask: 'all-serving', masters }, patience)
 
-export const zookeeperQuorum = (masters: Masters, patience: TimeLimit, unreached: Masters = []): Asked =>
+export const zookeeperQuorumGate = (masters: Masters, patience: TimeLimit, unreached: Masters = []): CheckGate =>
   gate(
     'zookeeper-quorum',
     'ZooKeeper: one leader, all others follow',
@@ -19,27 +19,27 @@ export const zookeeperQuorum = (masters: Masters, patience: TimeLimit, unreached
     patience,
   )
 
-export const oneMesosLeader = (masters: Masters, patience: TimeLimit): Asked =>
+export const oneMesosLeaderGate = (masters: Masters, patience: TimeLimit): CheckGate =>
   gate('one-mesos-leader', 'Mesos: one master leads', { ask: 'one-mesos-leader', masters }, patience)
 
 /** Checks that the masters have recovered their registrar logs. `title` should name those masters. */
-export const registrarRecovered = (title: string, masters: Masters, patience: TimeLimit): Asked =>
+export const registrarRecoveredGate = (title: string, masters: Masters, patience: TimeLimit): CheckGate =>
   gate('registrar-recovered', title, { ask: 'registrar-recovered', masters }, patience)
 
 /** Checks that Mesos can write to its registry, because a leader exits if a write fails. */
-export const mesosCanSave = (masters: Masters, patience: TimeLimit): readonly Asked[] => [
-  oneMesosLeader(masters, patience),
-  registrarRecovered('Mesos: registrar logs recovered', masters, patience),
+export const registryWritableGates = (masters: Masters, patience: TimeLimit): readonly CheckGate[] => [
+  oneMesosLeaderGate(masters, patience),
+  registrarRecoveredGate('Mesos: registrar logs recovered', masters, patience),
 ]
 
 /** Checks Mesos' masters and agents. `agents` names the agents that must be active, or is `all-known`. */
-export const mesosIsWell = (
+export const mesosHealthyGates = (
   masters: Masters,
   agents: readonly NodeName[] | 'all-known',
   patience: TimeLimit,
-): readonly Asked[] => [...mesosCanSave(masters, patience), agentsRegistered(agents, patience)]
+): readonly CheckGate[] => [...registryWritableGates(masters, patience), agentsRegisteredGate(agents, patience)]
 
-export const agentsRegistered = (agents: readonly NodeName[] | 'all-known', patience: TimeLimit): Asked =>
+export const agentsRegisteredGate = (agents: readonly NodeName[] | 'all-known', patience: TimeLimit): CheckGate =>
   gate(
     'agents-registered',
     agents === 'all-known' ? 'Mesos: every agent is active' : 'Mesos: every other agent is active',
@@ -48,7 +48,7 @@ export const agentsRegistered = (agents: readonly NodeName[] | 'all-known', pati
   )
 
 /** No master may go down while another one is unhealthy. */
-export const othersAreWell = (node: NodeName, masters: Masters, patience: TimeLimit): Asked =>
+export const otherMastersHealthyGate = (node: NodeName, masters: Masters, patience: TimeLimit): CheckGate =>
   gate(
     'others-are-well',
     'All other masters are healthy',
@@ -56,23 +56,23 @@ export const othersAreWell = (node: NodeName, masters: Masters, patience: TimeLi
     patience,
   )
 
-export const noDeployments = (patience: TimeLimit): Asked =>
+export const noDeploymentsGate = (patience: TimeLimit): CheckGate =>
   gate('no-deployments', 'Marathon: no deployment is running', { ask: 'no-deployments' }, patience)
 
 export type RegisteredAgent = Pick<AgentFacts, 'name' | 'address' | 'id'>
 
-interface NotCompared {
+interface BaselineExclusions {
   readonly otherAgents?: readonly RegisteredAgent[]
-  readonly unreachable?: Baseline['unreachable']
+  readonly unreachable?: ClusterBaseline['unreachable']
 }
 
 /** Checks that agents and apps are as healthy as they were when the plan was made. */
-export const asBefore = (
+export const healthyAsBeforeGate = (
   agents: readonly RegisteredAgent[],
-  { frameworkId, apps }: Facts['marathon'],
+  { frameworkId, apps }: ClusterFacts['marathon'],
   patience: TimeLimit,
-  { otherAgents = [], unreachable = [] }: NotCompared = {},
-): Asked => {
+  { otherAgents = [], unreachable = [] }: BaselineExclusions = {},
+): CheckGate => {
   const known = (list: typeof agents) => list.map(({ name, address, id }) => ({ node: name, address, id }))
   const baseline = {
     frameworkId,
@@ -84,17 +84,22 @@ export const asBefore = (
   return gate('as-before', 'Agents and apps are as healthy as before', { ask: 'as-before', baseline }, patience)
 }
 
-export const hostsReady = (masters: Masters, patience: TimeLimit): Asked =>
+export const hostsReadyGate = (masters: Masters, patience: TimeLimit): CheckGate =>
   gate('hosts-ready', 'Hosts: clocks, disks and databases are healthy', { ask: 'hosts-ready', masters }, patience)
 
-export const storeWritable = (store: string, patience: TimeLimit): Asked =>
+export const storeWritableGate = (store: string, patience: TimeLimit): CheckGate =>
   gate('store-writable', `${store} is writable`, { ask: 'store-writable', store }, patience)
 
 /**
  * Checks that an agent will keep its attributes and resources. `version` is its DC/OS version afterwards; `reinstalls`
  * is true if /opt/mesosphere is replaced.
  */
-export const attributesKept = (node: NodeName, version: string, reinstalls: boolean, patience: TimeLimit): Asked =>
+export const attributesKeptGate = (
+  node: NodeName,
+  version: string,
+  reinstalls: boolean,
+  patience: TimeLimit,
+): CheckGate =>
   gate(
     'attributes-kept',
     `${node} keeps its attributes and resources`,

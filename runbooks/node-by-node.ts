@@ -1,31 +1,31 @@
 // Stages that work on one master at a time and on a few agents at a time, and check the cluster in between.
 
-import type { Action, Role } from '../src/plan/actions.ts'
+import type { Action, NodeRole } from '../src/plan/actions.ts'
 import type { AppBaseline, Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import { missingTasks } from '../src/plan/facts/missing-tasks.ts'
-import type { Gate, NodeName, Rolling, Step, TimeLimit } from '../src/plan/types.ts'
+import { listAppsMissingTasks } from '../src/plan/facts/missing-tasks.ts'
+import type { Gate, NodeName, RollingPart, Step, TimeLimit } from '../src/plan/types.ts'
 import { gate, lane, rolling } from '../src/plan/words.ts'
 import {
-  agentsRegistered,
-  allServing,
-  attributesKept,
-  mesosIsWell,
-  noDeployments,
-  oneMesosLeader,
-  othersAreWell,
-  registrarRecovered,
-  zookeeperQuorum,
+  agentsRegisteredGate,
+  allServingGate,
+  attributesKeptGate,
+  mesosHealthyGates,
+  noDeploymentsGate,
+  oneMesosLeaderGate,
+  otherMastersHealthyGate,
+  registrarRecoveredGate,
+  zookeeperQuorumGate,
 } from './gates.ts'
 
-export interface Waits {
+export interface GateTimeouts {
   readonly cluster: TimeLimit
   readonly master: TimeLimit
   readonly agent: TimeLimit
 }
 
 /** Limits for a rollout over agents: how many at once, canaries, soak time and allowed failures. */
-export interface AgentLimits {
+export interface AgentRolloutLimits {
   readonly atMost: number
   readonly canaries: number
   readonly soak: number
@@ -33,7 +33,7 @@ export interface AgentLimits {
 }
 
 /** The step that takes a node down and starts it again, and the version expected afterwards. */
-export interface Work {
+export interface NodeOperation {
   step(node: NodeName): Step<Action>
   version(node: NodeName): string
   /** True if the step replaces /opt/mesosphere. */
@@ -43,62 +43,62 @@ export interface Work {
 }
 
 /** Returns the plan's lock mode. Stopping a single master also stops ZooKeeper, which holds the lock. */
-export const lockFor = (masters: readonly unknown[]): DcosPlan['lock'] =>
+export const chooseLockMode = (masters: readonly unknown[]): DcosPlan['lock'] =>
   masters.length === 1 ? 'changing-without-zookeeper' : 'changing'
 
-export const clusterIsHealthy = (
+export const clusterHealthyGates = (
   masters: readonly NodeName[],
   agents: readonly NodeName[] | 'all-known',
   patience: TimeLimit,
 ): readonly Gate<Check>[] => [
-  allServing(masters, patience),
-  zookeeperQuorum(masters, patience),
-  ...mesosIsWell(masters, agents, patience),
-  noDeployments(patience),
+  allServingGate(masters, patience),
+  zookeeperQuorumGate(masters, patience),
+  ...mesosHealthyGates(masters, agents, patience),
+  noDeploymentsGate(patience),
 ]
 
 /** Runs `work` on the masters in `nodes`, one at a time. `agents` are the agents that were active before. */
-export const mastersInTurn = (
+export const buildMasterRollout = (
   masters: readonly NodeName[],
   nodes: readonly NodeName[],
   agents: readonly NodeName[] | 'all-known',
-  work: Work,
-  patience: Waits,
-): Rolling<Action, Check> =>
+  work: NodeOperation,
+  patience: GateTimeouts,
+): RollingPart<Action, Check> =>
   rolling(
     'masters',
     'Masters',
     { order: 'by-rank', atMost: 1, canaries: 0, soak: 0, budget: { failures: 0 }, patience: patience.cluster },
     nodes.map(node =>
       lane(node, [
-        othersAreWell(node, masters, patience.cluster),
+        otherMastersHealthyGate(node, masters, patience.cluster),
         work.step(node),
-        allServing(masters, patience.master),
-        registrarRecovered(`${node} has recovered its registrar log`, [node], patience.master),
-        nodeIsHealthy(node, 'master', work, patience.master),
-        oneMesosLeader(masters, patience.master),
+        allServingGate(masters, patience.master),
+        registrarRecoveredGate(`${node} has recovered its registrar log`, [node], patience.master),
+        nodeHealthyGate(node, 'master', work, patience.master),
+        oneMesosLeaderGate(masters, patience.master),
         // The agents have to re-register with each new leader.
-        agentsRegistered(agents, patience.master),
+        agentsRegisteredGate(agents, patience.master),
       ]),
     ),
   )
 
-export const agentsInTurn = (
+export const buildAgentRollout = (
   agents: readonly { readonly name: NodeName; readonly id: string }[],
   /** The state of the apps before the run changes anything. */
   apps: readonly AppBaseline[],
-  work: Work,
-  { atMost, canaries, soak, failures }: AgentLimits,
-  patience: Waits,
-): Rolling<Action, Check> => {
-  const baseline = missingTasks(apps)
+  work: NodeOperation,
+  { atMost, canaries, soak, failures }: AgentRolloutLimits,
+  patience: GateTimeouts,
+): RollingPart<Action, Check> => {
+  const baseline = listAppsMissingTasks(apps)
   return rolling(
     'agents',
     'Agents',
     { order: 'as-listed', atMost, canaries, soak, budget: { failures }, patience: patience.cluster },
     agents.map(({ name: node, id }) =>
       lane(node, [
-        attributesKept(node, work.version(node), work.reinstalls, patience.cluster),
+        attributesKeptGate(node, work.version(node), work.reinstalls, patience.cluster),
         // After the soak, this gate shows whether the canaries made any app worse.
         gate(
           'apps-no-worse',
@@ -113,7 +113,7 @@ export const agentsInTurn = (
           { ask: 'agent-registered', node, id },
           patience.agent,
         ),
-        nodeIsHealthy(node, 'agent', work, patience.agent),
+        nodeHealthyGate(node, 'agent', work, patience.agent),
       ]),
     ),
   )
@@ -123,10 +123,10 @@ export const agentsInTurn = (
  * Checks a node's version and health. The upgrade script's exit code 0 proves nothing: its own checks have not worked
  * since DC/OS 1.12.
  */
-export function nodeIsHealthy(
+export function nodeHealthyGate(
   node: NodeName,
-  role: Role,
-  { version, packages }: Pick<Work, 'version' | 'packages'>,
+  role: NodeRole,
+  { version, packages }: Pick<NodeOperation, 'version' | 'packages'>,
   patience: TimeLimit,
 ): Gate<Check> {
   const check = { node, role, version: version(node), ...(packages !== undefined && { packages }) }

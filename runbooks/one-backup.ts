@@ -2,32 +2,32 @@
 
 import type { NamedBackup } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { Acceptance } from '../src/plan/types.ts'
-import { stage, stages, step } from '../src/plan/words.ts'
+import type { AcceptedRisk } from '../src/plan/types.ts'
+import { nonEmptyStages, stage, step } from '../src/plan/words.ts'
 
-interface Common {
+interface CommonOptions {
   readonly cluster: { readonly name: string; readonly id: string }
   readonly store: string
   readonly by: string
   readonly reason: string
 }
 
-export type OneBackupOptions = Common & NamedBackup
+export type NamedBackupOptions = CommonOptions & NamedBackup
 type Backup = Omit<NamedBackup, 'store'>
 
-export const signBackupPlan = (options: OneBackupOptions): DcosPlan => signBackupsPlan(options, [options])
-export const signBackupsPlan = (options: Common, backups: readonly Backup[]): DcosPlan =>
-  planOf(options, backups, 'sign-backup', 'Sign')
-export const removeBackupPlan = (options: OneBackupOptions): DcosPlan =>
-  planOf(options, [options], 'remove-named-backup', 'Remove')
+export const buildSignBackupPlan = (options: NamedBackupOptions): DcosPlan => buildSignBackupsPlan(options, [options])
+export const buildSignBackupsPlan = (options: CommonOptions, backups: readonly Backup[]): DcosPlan =>
+  buildPlan(options, backups, 'sign-backup', 'Sign')
+export const buildRemoveBackupPlan = (options: NamedBackupOptions): DcosPlan =>
+  buildPlan(options, [options], 'remove-named-backup', 'Remove')
 
-function planOf(
-  { cluster, store, by, reason }: Common,
+function buildPlan(
+  { cluster, store, by, reason }: CommonOptions,
   backups: readonly Backup[],
   act: 'sign-backup' | 'remove-named-backup',
   verb: string,
 ): DcosPlan {
-  const accepted: Acceptance = { what: act, by, reason }
+  const accepted: AcceptedRisk = { what: act, by, reason }
   const title = `${verb} ${backups.length === 1 ? backups[0]?.backup : `${backups.length} backups`}`
   return {
     format: 1,
@@ -38,7 +38,7 @@ function planOf(
     title: `${title} of ${cluster.name} in ${store}`,
     notes: [],
     accepted: [accepted],
-    stages: stages(
+    stages: nonEmptyStages(
       stage(
         'backup',
         title,

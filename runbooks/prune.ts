@@ -1,7 +1,7 @@
 // Deletes backups that no rule keeps, and leftovers of interrupted ones.
 import type { RetentionRules } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import { stage, stages, step } from '../src/plan/words.ts'
+import { nonEmptyStages, stage, step } from '../src/plan/words.ts'
 
 export interface PruneOptions {
   readonly cluster: { readonly name: string; readonly id: string }
@@ -19,7 +19,7 @@ export interface PruneOptions {
   readonly notes: readonly string[]
 }
 
-export function prune(options: PruneOptions): DcosPlan {
+export function buildPrunePlan(options: PruneOptions): DcosPlan {
   const { cluster, store, rules, remove, leftovers, uploads, leftoversAfter: olderThan, notes } = options
   return {
     format: 1,
@@ -30,7 +30,7 @@ export function prune(options: PruneOptions): DcosPlan {
     title: `Prune the backups of ${cluster.name} in ${store}`,
     notes,
     accepted: [],
-    stages: stages(
+    stages: nonEmptyStages(
       stage(
         'remove',
         'Delete the backups that no rule keeps',

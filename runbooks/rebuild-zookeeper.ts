@@ -3,24 +3,24 @@ import type { Action } from '../src/plan/actions.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { Gate, Step } from '../src/plan/types.ts'
-import { gate, neverOverridden, stage, stages, step } from '../src/plan/words.ts'
-import { registrarRecovered } from './gates.ts'
-import { giveUnit } from './restore-ensemble.ts'
-import { type SwapOptions, whileStopped } from './restore-zookeeper.ts'
+import { forbidOverride, gate, nonEmptyStages, stage, step } from '../src/plan/words.ts'
+import { registrarRecoveredGate } from './gates.ts'
+import { installZookeeperUnitStep } from './restore-ensemble.ts'
+import { buildStopSwapStart, type DataSwapOptions } from './restore-zookeeper.ts'
 
-export interface RebuildOptions extends Omit<SwapOptions, 'masters'> {
+export interface RebuildZookeeperOptions extends Omit<DataSwapOptions, 'masters'> {
   readonly node: string
   /** The masters that the rebuilt node copies its data from. */
   readonly others: readonly string[]
 }
 
-export function rebuildZookeeper(options: RebuildOptions): DcosPlan {
+export function buildZookeeperRebuildPlan(options: RebuildZookeeperOptions): DcosPlan {
   const { node, others, version, room, patience } = options
-  return rebuild(options, {
+  return buildRebuildPlan(options, {
     runbook: 'rebuild-zookeeper',
     word: 'master',
     gates: [
-      registrarRecovered('Mesos: the other masters have their registrar logs', others, patience.cluster),
+      registrarRecoveredGate('Mesos: the other masters have their registrar logs', others, patience.cluster),
       gate(
         'ready',
         `${node} is reachable and has enough disk space`,
@@ -32,11 +32,11 @@ export function rebuildZookeeper(options: RebuildOptions): DcosPlan {
   })
 }
 
-type OfAnyKind = Omit<RebuildOptions, 'version'>
+type CommonOptions = Omit<RebuildZookeeperOptions, 'version'>
 
-export function rebuildMember(options: OfAnyKind & { readonly hasNoUnit: boolean }): DcosPlan {
+export function buildMemberRebuildPlan(options: CommonOptions & { readonly hasNoUnit: boolean }): DcosPlan {
   const { node, room, patience, hasNoUnit } = options
-  return rebuild(options, {
+  return buildRebuildPlan(options, {
     runbook: 'rebuild-member',
     word: 'member',
     gates: [
@@ -47,24 +47,24 @@ export function rebuildMember(options: OfAnyKind & { readonly hasNoUnit: boolean
         patience.cluster,
       ),
     ],
-    steps: hasNoUnit ? [giveUnit(node)] : [],
+    steps: hasNoUnit ? [installZookeeperUnitStep(node)] : [],
   })
 }
 
 /** The parts of the plan that differ between DC/OS and a standalone ensemble. */
-interface OfKind {
+interface KindSpecifics {
   readonly runbook: string
   readonly word: 'master' | 'member'
   readonly gates: readonly Gate<Check>[]
   readonly steps: readonly Step<Action>[]
 }
 
-function rebuild(options: OfAnyKind, { runbook, word, gates, steps }: OfKind): DcosPlan {
+function buildRebuildPlan(options: CommonOptions, { runbook, word, gates, steps }: KindSpecifics): DcosPlan {
   const { cluster, node, others, room, notes, accepted, patience } = options
   const masters = [node]
   const from = others.join(' and ')
   const othersInSync = (id: string) =>
-    neverOverridden(
+    forbidOverride(
       `${node} starts with nothing, so writes that only ${node} has would be lost`,
       gate(
         id,
@@ -73,7 +73,7 @@ function rebuild(options: OfAnyKind, { runbook, word, gates, steps }: OfKind): D
         patience.cluster,
       ),
     )
-  const stopped = whileStopped('zookeeper', 'ZooKeeper', { masters, patience })
+  const stopped = buildStopSwapStart('zookeeper', 'ZooKeeper', { masters, patience })
   return {
     format: 1,
     runbook,
@@ -83,7 +83,7 @@ function rebuild(options: OfAnyKind, { runbook, word, gates, steps }: OfKind): D
     notes,
     accepted,
     title: `Rebuild ZooKeeper on ${node} in ${cluster.name} from ${from}`,
-    stages: stages(
+    stages: nonEmptyStages(
       stage('preflight', `Check that the other ${word}s can do without ${node}`, [
         othersInSync('others-can-fill'),
         ...gates,

@@ -2,11 +2,11 @@
 import type { UpgradeScript } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { NodeName, TimeLimit } from '../src/plan/types.ts'
-import { lane, rolling, stage, stages, step } from '../src/plan/words.ts'
-import { attributesKept, hostsReady, storeWritable } from './gates.ts'
-import { clusterIsHealthy } from './node-by-node.ts'
+import { lane, nonEmptyStages, rolling, stage, step } from '../src/plan/words.ts'
+import { attributesKeptGate, hostsReadyGate, storeWritableGate } from './gates.ts'
+import { clusterHealthyGates } from './node-by-node.ts'
 
-export interface Rehearsal {
+export interface UpgradeRehearsalOptions {
   readonly cluster: DcosPlan['cluster']
   readonly masters: readonly NodeName[]
   readonly agents: readonly NodeName[]
@@ -15,18 +15,25 @@ export interface Rehearsal {
   readonly notes: readonly string[]
 }
 
-const once: TimeLimit = { within: 0, every: 1, steady: 0 }
+const singleAttempt: TimeLimit = { within: 0, every: 1, steady: 0 }
 
 /**
  * Each node needs a second login, and a jump host's sshd starts dropping logins at 10 concurrent ones (MaxStartups).
  */
 const maxNodesAtOnce = 8
 
-export function rehearseUpgrade({ cluster, masters, agents, script, store, notes }: Rehearsal): DcosPlan {
+export function buildRehearsalPlan({
+  cluster,
+  masters,
+  agents,
+  script,
+  store,
+  notes,
+}: UpgradeRehearsalOptions): DcosPlan {
   const rehearse = (node: NodeName) => step('rehearse', `Rehearse ${node}`, { do: 'rehearse-node', node, script })
   const lanes = [
     ...masters.map(node => lane(node, [rehearse(node)])),
-    ...agents.map(node => lane(node, [rehearse(node), attributesKept(node, script.to, true, once)])),
+    ...agents.map(node => lane(node, [rehearse(node), attributesKeptGate(node, script.to, true, singleAttempt)])),
   ]
   const budget = { failures: lanes.length }
   return {
@@ -39,17 +46,17 @@ export function rehearseUpgrade({ cluster, masters, agents, script, store, notes
     title: `Rehearse the upgrade of ${cluster.name} from ${script.from} to ${script.to}`,
     notes,
     accepted: [],
-    stages: stages(
+    stages: nonEmptyStages(
       stage('cluster', 'Check the cluster and the store', [
-        ...clusterIsHealthy(masters, 'all-known', once),
-        hostsReady(masters, once),
-        storeWritable(store, once),
+        ...clusterHealthyGates(masters, 'all-known', singleAttempt),
+        hostsReadyGate(masters, singleAttempt),
+        storeWritableGate(store, singleAttempt),
       ]),
       stage('nodes', 'Run a step on every node that stops and installs nothing', [
         rolling(
           'nodes',
           'Nodes',
-          { order: 'any', atMost: maxNodesAtOnce, canaries: 0, soak: 0, budget, patience: once },
+          { order: 'any', atMost: maxNodesAtOnce, canaries: 0, soak: 0, budget, patience: singleAttempt },
           lanes,
         ),
       ]),

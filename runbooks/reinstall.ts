@@ -2,23 +2,23 @@
 
 import type { ActionOf, BackupSource } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { Facts } from '../src/plan/facts/facts.ts'
-import type { Acceptance, NodeName } from '../src/plan/types.ts'
-import { gate, neverOverridden, stage, stages, step } from '../src/plan/words.ts'
-import { type DrainOptions, drainOne } from './drain.ts'
+import type { ClusterFacts } from '../src/plan/facts/facts.ts'
+import type { AcceptedRisk, NodeName } from '../src/plan/types.ts'
+import { forbidOverride, gate, nonEmptyStages, stage, step } from '../src/plan/words.ts'
+import { buildDrainAgentSteps, type DrainOptions } from './drain.ts'
 import {
-  agentsRegistered,
-  allServing,
-  asBefore,
-  mesosCanSave,
-  oneMesosLeader,
+  agentsRegisteredGate,
+  allServingGate,
+  healthyAsBeforeGate,
+  oneMesosLeaderGate,
   type RegisteredAgent,
-  registrarRecovered,
+  registrarRecoveredGate,
+  registryWritableGates,
 } from './gates.ts'
-import { nodeIsHealthy, type Waits } from './node-by-node.ts'
+import { type GateTimeouts, nodeHealthyGate } from './node-by-node.ts'
 
 /** The `--accept` value that allows a machine with no role and no cluster id. */
-export const emptyMachine = 'empty-machine'
+export const emptyMachineAcceptance = 'empty-machine'
 
 export interface ReinstallOptions {
   readonly cluster: DcosPlan['cluster']
@@ -29,19 +29,22 @@ export interface ReinstallOptions {
   /** Descriptions of what the node loses in the reinstallation, one line each. */
   readonly losses: readonly string[]
   readonly notes: readonly string[]
-  readonly accepted: readonly Acceptance[]
-  readonly patience: Waits
+  readonly accepted: readonly AcceptedRisk[]
+  readonly patience: GateTimeouts
 }
 
-interface Master {
+interface MasterDetails {
   /** The backup that has Exhibitor's TLS files, if the master lacks them. */
   readonly tls: BackupSource | undefined
   /** Only the agents that work now. Others may be waiting for their own reinstallation. */
   readonly agents: readonly RegisteredAgent[]
-  readonly marathon: Facts['marathon']
+  readonly marathon: ClusterFacts['marathon']
 }
 
-export function reinstallMaster(options: ReinstallOptions, { tls, agents, marathon }: Master): DcosPlan {
+export function buildReinstallMasterPlan(
+  options: ReinstallOptions,
+  { tls, agents, marathon }: MasterDetails,
+): DcosPlan {
   const { masters, install, patience } = options
   const { node } = install
   const others = masters.filter(master => master !== node)
@@ -53,8 +56,8 @@ export function reinstallMaster(options: ReinstallOptions, { tls, agents, marath
         { ask: 'others-can-fill', node, others },
         patience.cluster,
       ),
-      registrarRecovered('Mesos: the other masters have their registrar logs', others, patience.cluster),
-    ].map(each => neverOverridden(`${node} may start with nothing, and could outvote the last copy of the data`, each)),
+      registrarRecoveredGate('Mesos: the other masters have their registrar logs', others, patience.cluster),
+    ].map(each => forbidOverride(`${node} may start with nothing, and could outvote the last copy of the data`, each)),
     gate(
       'databases',
       'Their other databases are healthy',
@@ -62,7 +65,7 @@ export function reinstallMaster(options: ReinstallOptions, { tls, agents, marath
       patience.cluster,
     ),
   ]
-  return planOf(
+  return buildPlan(
     options,
     stage(
       'tls',
@@ -72,28 +75,28 @@ export function reinstallMaster(options: ReinstallOptions, { tls, agents, marath
     stage('preflight', `Check that the other masters can do without ${node}`, othersAreHealthy),
     stage('install', 'Install DC/OS', [installStep(options)]),
     stage('after', `Check that ${node} is a full member again`, [
-      allServing(masters, patience.master),
+      allServingGate(masters, patience.master),
       gate(
         'member-is-filled',
         `ZooKeeper on ${node} is in sync`,
         { ask: 'member-is-filled', node, others },
         patience.master,
       ),
-      registrarRecovered(`${node} has recovered its registrar log`, [node], patience.master),
-      isHealthy(options, 'master'),
-      oneMesosLeader(masters, patience.master),
+      registrarRecoveredGate(`${node} has recovered its registrar log`, [node], patience.master),
+      healthyGate(options, 'master'),
+      oneMesosLeaderGate(masters, patience.master),
       gate(
         'databases',
         'Overlay log, CockroachDB and etcd have all copies',
         { ask: 'databases-healthy', masters },
         patience.master,
       ),
-      asBefore(agents, marathon, patience.master),
+      healthyAsBeforeGate(agents, marathon, patience.master),
     ]),
   )
 }
 
-interface Agent {
+interface AgentDetails {
   /** Drain options, if the agent still runs and Mesos can drain it. */
   readonly drain: DrainOptions | undefined
   /** The agent's id, if it currently accepts tasks. */
@@ -102,13 +105,16 @@ interface Agent {
   readonly oldIds: readonly string[]
 }
 
-export function reinstallAgent(options: ReinstallOptions, { drain, activeAs, oldIds }: Agent): DcosPlan {
+export function buildReinstallAgentPlan(
+  options: ReinstallOptions,
+  { drain, activeAs, oldIds }: AgentDetails,
+): DcosPlan {
   const { masters, install, patience } = options
   const { node, address, version } = install
-  return planOf(
+  return buildPlan(
     options,
     stage('preflight', `Check Mesos and ${node}`, [
-      ...mesosCanSave(masters, patience.cluster),
+      ...registryWritableGates(masters, patience.cluster),
       ...(activeAs
         ? [
             gate(
@@ -120,7 +126,7 @@ export function reinstallAgent(options: ReinstallOptions, { drain, activeAs, old
           ]
         : []),
       // Without a drain the agent goes down with its tasks, so no other agent may be down.
-      ...(activeAs && !drain ? [agentsRegistered('all-known', patience.cluster)] : []),
+      ...(activeAs && !drain ? [agentsRegisteredGate('all-known', patience.cluster)] : []),
       ...(activeAs
         ? [
             gate(
@@ -132,7 +138,11 @@ export function reinstallAgent(options: ReinstallOptions, { drain, activeAs, old
           ]
         : []),
     ]),
-    stage('drain', `Move the tasks away from ${node}`, drain?.agents.flatMap(agent => drainOne(agent, drain)) ?? []),
+    stage(
+      'drain',
+      `Move the tasks away from ${node}`,
+      drain?.agents.flatMap(agent => buildDrainAgentSteps(agent, drain)) ?? [],
+    ),
     stage('install', 'Install DC/OS', [
       // A resumed run continues after this step. The drain's gates can't pass once Mesos has lost the agent.
       ...(drain?.agents ?? []).map(({ id }) =>
@@ -141,7 +151,7 @@ export function reinstallAgent(options: ReinstallOptions, { drain, activeAs, old
       installStep(options),
     ]),
     stage('after', `Put ${node} back to work`, [
-      isHealthy(options, 'agent'),
+      healthyGate(options, 'agent'),
       gate('agent-joined', `${node} is back in Mesos`, { ask: 'agent-joined', node }, patience.agent),
       ...(drain && activeAs
         ? [
@@ -169,10 +179,10 @@ export function reinstallAgent(options: ReinstallOptions, { drain, activeAs, old
 const installStep = ({ install }: ReinstallOptions) =>
   step('node', `Install DC/OS ${install.version} on ${install.node}`, install)
 
-const isHealthy = ({ install, packages, patience }: ReinstallOptions, role: 'master' | 'agent') =>
-  nodeIsHealthy(install.node, role, { version: () => install.version, packages }, patience[role])
+const healthyGate = ({ install, packages, patience }: ReinstallOptions, role: 'master' | 'agent') =>
+  nodeHealthyGate(install.node, role, { version: () => install.version, packages }, patience[role])
 
-const planOf = (
+const buildPlan = (
   { cluster, install, losses, notes, accepted }: ReinstallOptions,
   ...all: DcosPlan['stages']
 ): DcosPlan => ({
@@ -185,5 +195,5 @@ const planOf = (
   ...(losses.length > 0 && { summary: { title: `What ${install.node} does not get back`, lines: losses } }),
   notes,
   accepted,
-  stages: stages(...all),
+  stages: nonEmptyStages(...all),
 })

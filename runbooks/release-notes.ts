@@ -2,9 +2,9 @@
 import { compareNames } from '../src/plan/facts/ranks.ts'
 
 /** The releases that a note applies to: from `first` up to, but not including, `before`. */
-type Releases = readonly [first: string, before?: string]
+type ReleaseRange = readonly [first: string, before?: string]
 
-const notes: readonly { readonly releases: readonly Releases[]; readonly says: string }[] = [
+const notes: readonly { readonly releases: readonly ReleaseRange[]; readonly says: string }[] = [
   {
     releases: [['1.11.0']],
     says: 'If config.yaml lacks fault_domain_enabled or enable_ipv6, add them and generate the upgrade script again.',
@@ -62,7 +62,7 @@ const notes: readonly { readonly releases: readonly Releases[]; readonly says: s
 ]
 
 /** Returns the release notes that apply to an upgrade from version `from` to version `to`. */
-export const releaseNotes = (from: string, to: string): readonly string[] =>
+export const getReleaseNotes = (from: string, to: string): readonly string[] =>
   notes
     .filter(({ releases }) =>
       releases.some(

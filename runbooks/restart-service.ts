@@ -1,21 +1,26 @@
 // Restarts one hung service. The cluster need not be healthy, because the service is already unusable.
-import type { OneService } from '../src/plan/actions.ts'
+import type { NodeService } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { NodeName, TimeLimit } from '../src/plan/types.ts'
-import { gate, stage, stages, step } from '../src/plan/words.ts'
+import { gate, nonEmptyStages, stage, step } from '../src/plan/words.ts'
 
 export interface RestartServiceOptions {
   readonly cluster: DcosPlan['cluster']
   readonly node: NodeName
-  readonly service: OneService
+  readonly service: NodeService
   readonly reason: string
   readonly patience: TimeLimit
 }
 
-const names = { zookeeper: 'ZooKeeper', mesos: 'the Mesos master', marathon: 'Marathon', agent: 'the Mesos agent' }
+const serviceNames = {
+  zookeeper: 'ZooKeeper',
+  mesos: 'the Mesos master',
+  marathon: 'Marathon',
+  agent: 'the Mesos agent',
+}
 
-export function restartService({ cluster, node, service, reason, patience }: RestartServiceOptions): DcosPlan {
-  const title = `Restart ${names[service]} on ${node}`
+export function buildRestartServicePlan({ cluster, node, service, reason, patience }: RestartServiceOptions): DcosPlan {
+  const title = `Restart ${serviceNames[service]} on ${node}`
   const asked = { ask: 'service-answers', node, service } as const
   return {
     format: 1,
@@ -27,7 +32,7 @@ export function restartService({ cluster, node, service, reason, patience }: Res
     title,
     notes: [`Reason: ${reason}`, 'A service that somebody has stopped stays stopped.'],
     accepted: [],
-    stages: stages(
+    stages: nonEmptyStages(
       stage('restart', title, [
         gate('hangs', 'It does not answer', { ...asked, answers: false }, { ...patience, within: 0, steady: 0 }),
         step('restart', 'Restart it', {

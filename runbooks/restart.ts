@@ -1,49 +1,49 @@
 // Builds the plan that restarts DC/OS on nodes, with an upgrade's order, checks and limits.
 
-import type { Role } from '../src/plan/actions.ts'
+import type { NodeRole } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { AgentFacts, Facts, MasterFacts } from '../src/plan/facts/facts.ts'
-import { byRank, compareNames } from '../src/plan/facts/ranks.ts'
-import { ranges } from '../src/plan/ranges.ts'
-import type { Acceptance, NodeName } from '../src/plan/types.ts'
-import { notes, stage, stages, step } from '../src/plan/words.ts'
-import { asBefore, type RegisteredAgent } from './gates.ts'
+import type { AgentFacts, ClusterFacts, MasterFacts } from '../src/plan/facts/facts.ts'
+import { compareNames, sortLeadersLast } from '../src/plan/facts/ranks.ts'
+import { collapseNameRanges } from '../src/plan/ranges.ts'
+import type { AcceptedRisk, NodeName } from '../src/plan/types.ts'
+import { nonEmptyStages, omitFalse, stage, step } from '../src/plan/words.ts'
+import { healthyAsBeforeGate, type RegisteredAgent } from './gates.ts'
 import {
-  type AgentLimits,
-  agentsInTurn,
-  clusterIsHealthy,
-  lockFor,
-  mastersInTurn,
-  type Waits,
-  type Work,
+  type AgentRolloutLimits,
+  buildAgentRollout,
+  buildMasterRollout,
+  chooseLockMode,
+  clusterHealthyGates,
+  type GateTimeouts,
+  type NodeOperation,
 } from './node-by-node.ts'
-import { noteOfDeactivated, notesOfOrder } from './upgrade-notes.ts'
+import { buildDeactivatedAgentNotes, buildMasterOrderNotes } from './upgrade-notes.ts'
 
 /** A node that is to be restarted, with the version that it runs. */
-type Chosen<N> = N & { readonly version: string }
+type NodeToRestart<N> = N & { readonly version: string }
 
-export interface RestartOptions {
-  readonly cluster: Facts['cluster']
+export interface RestartNodesOptions {
+  readonly cluster: ClusterFacts['cluster']
   /** All masters of the cluster. */
   readonly allMasters: readonly NodeName[]
-  readonly masters: readonly Chosen<MasterFacts>[]
-  readonly agents: readonly Chosen<AgentFacts>[]
+  readonly masters: readonly NodeToRestart<MasterFacts>[]
+  readonly agents: readonly NodeToRestart<AgentFacts>[]
   /** Every other agent that Mesos lists. */
   readonly otherAgents: readonly RegisteredAgent[]
-  readonly marathon: Facts['marathon']
+  readonly marathon: ClusterFacts['marathon']
   readonly reason: string
-  readonly limits: AgentLimits
-  readonly patience: Waits
-  readonly accepted: readonly Acceptance[]
+  readonly limits: AgentRolloutLimits
+  readonly patience: GateTimeouts
+  readonly accepted: readonly AcceptedRisk[]
 }
 
-export function restart(options: RestartOptions): DcosPlan {
+export function buildRestartNodesPlan(options: RestartNodesOptions): DcosPlan {
   const { cluster, allMasters, otherAgents, marathon, patience } = options
-  const masters = byRank(options.masters)
+  const masters = sortLeadersLast(options.masters)
   const agents = options.agents.toSorted((a, b) => compareNames(a.name, b.name))
   const versions = new Map([...masters, ...agents].map(({ name, version }) => [name, version]))
   const names = [...versions.keys()].toSorted(compareNames)
-  const work = (role: Role): Work => ({
+  const work = (role: NodeRole): NodeOperation => ({
     step: node => step('restart', `Restart ${node}`, { do: 'restart-node', node, role }),
     version: node => versions.get(node) ?? '',
     reinstalls: false,
@@ -55,26 +55,26 @@ export function restart(options: RestartOptions): DcosPlan {
   return {
     format: 1,
     runbook: 'restart-nodes',
-    lock: masters.length > 0 ? lockFor(allMasters) : 'changing',
+    lock: masters.length > 0 ? chooseLockMode(allMasters) : 'changing',
     onFailure: 'pause',
     cluster,
     title:
       names.length === 0
         ? `Restart nothing on ${cluster.name}: Mesos lists no agents`
-        : `Restart DC/OS on ${ranges(names).join(', ')} of ${cluster.name}`,
-    notes: notes(
+        : `Restart DC/OS on ${collapseNameRanges(names).join(', ')} of ${cluster.name}`,
+    notes: omitFalse(
       `Reason: ${options.reason}`,
-      ...(masters.length > 0 ? notesOfOrder(masters, allMasters.length === 1, 'restarted') : []),
+      ...(masters.length > 0 ? buildMasterOrderNotes(masters, allMasters.length === 1, 'restarted') : []),
       agents.length > 0 && 'Tasks keep running while the agent below them restarts.',
-      ...noteOfDeactivated(agents, 'restarted'),
+      ...buildDeactivatedAgentNotes(agents, 'restarted'),
     ),
     accepted: options.accepted,
-    stages: stages(
+    stages: nonEmptyStages(
       stage('preflight', 'Check that the cluster is healthy', [
-        ...clusterIsHealthy(allMasters, activeBefore, patience.cluster),
+        ...clusterHealthyGates(allMasters, activeBefore, patience.cluster),
       ]),
       stage('masters', 'Restart the masters one at a time, leaders last', [
-        mastersInTurn(
+        buildMasterRollout(
           allMasters,
           masters.map(({ name }) => name),
           activeBefore,
@@ -83,13 +83,13 @@ export function restart(options: RestartOptions): DcosPlan {
         ),
       ]),
       stage('agents', 'Restart the agents', [
-        agentsInTurn(agents, marathon.apps, work('agent'), options.limits, patience),
+        buildAgentRollout(agents, marathon.apps, work('agent'), options.limits, patience),
       ]),
       stage('after', 'Compare with the cluster before the restart', [
         // When masters restart, every agent has to find a new leader, so compare all agents.
         masters.length > 0
-          ? asBefore([...agents, ...otherAgents], marathon, patience.cluster)
-          : asBefore(agents, marathon, patience.cluster, { otherAgents }),
+          ? healthyAsBeforeGate([...agents, ...otherAgents], marathon, patience.cluster)
+          : healthyAsBeforeGate(agents, marathon, patience.cluster, { otherAgents }),
       ]),
     ),
   }

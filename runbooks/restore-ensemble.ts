@@ -2,23 +2,28 @@
 import type { Action } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { NodeName, Step } from '../src/plan/types.ts'
-import { gate, stage, stages, step } from '../src/plan/words.ts'
-import { zookeeperQuorum } from './gates.ts'
-import { type RestoreZookeeperOptions, restoreFrame, servesRestoredData, whileStopped } from './restore-zookeeper.ts'
+import { gate, nonEmptyStages, stage, step } from '../src/plan/words.ts'
+import { zookeeperQuorumGate } from './gates.ts'
+import {
+  buildRestorePlanBase,
+  buildStopSwapStart,
+  type RestoreZookeeperOptions,
+  restoredDataServedGate,
+} from './restore-zookeeper.ts'
 
 export interface RestoreEnsembleOptions extends Omit<RestoreZookeeperOptions, 'version'> {
   readonly withoutUnit: readonly NodeName[]
 }
 
-export const giveUnit = (node: NodeName): Step<Action> =>
+export const installZookeeperUnitStep = (node: NodeName): Step<Action> =>
   step(`unit-${node}`, `Give ZooKeeper on ${node} a systemd unit`, { do: 'give-zookeeper-unit', node })
 
-export function restoreEnsemble(options: RestoreEnsembleOptions): DcosPlan {
+export function buildRestoreEnsemblePlan(options: RestoreEnsembleOptions): DcosPlan {
   const { masters: members, room, patience, lay, withoutUnit } = options
   return {
-    ...restoreFrame(options),
+    ...buildRestorePlanBase(options),
     runbook: 'restore-ensemble',
-    stages: stages(
+    stages: nonEmptyStages(
       stage('preflight', 'Check that every member is ready', [
         gate(
           'ready',
@@ -29,14 +34,14 @@ export function restoreEnsemble(options: RestoreEnsembleOptions): DcosPlan {
       ]),
       stage('lay', 'Copy the restored data to every member', [
         step('image', 'Copy the same data to every member', lay),
-        ...withoutUnit.map(giveUnit),
+        ...withoutUnit.map(installZookeeperUnitStep),
       ]),
       stage('swap', 'Stop ZooKeeper and switch to the restored data', [
-        whileStopped('zookeeper', 'ZooKeeper', options),
+        buildStopSwapStart('zookeeper', 'ZooKeeper', options),
       ]),
       stage('after', 'Check the restored ensemble', [
-        zookeeperQuorum(members, patience.master),
-        servesRestoredData(options),
+        zookeeperQuorumGate(members, patience.master),
+        restoredDataServedGate(options),
       ]),
     ),
   }

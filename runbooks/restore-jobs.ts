@@ -1,11 +1,11 @@
 // Restores Metronome jobs with their schedules, one at a time, dependencies first.
 
-import { listSome } from '../src/base/text/list-some.ts'
+import { formatShortList } from '../src/base/text/list-some.ts'
 import type { BackupSource } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import { dependenciesFirst } from '../src/plan/facts/dependencies.ts'
-import type { Acceptance, RestoreMode } from '../src/plan/types.ts'
-import { notes, stage, stages, step } from '../src/plan/words.ts'
+import { sortByDependencies } from '../src/plan/facts/dependencies.ts'
+import type { AcceptedRisk, RestoreMode } from '../src/plan/types.ts'
+import { nonEmptyStages, omitFalse, stage, step } from '../src/plan/words.ts'
 
 /** A job in the backup, compared with the same job in Metronome. */
 export interface ComparedJob {
@@ -26,13 +26,13 @@ export interface RestoreJobsOptions {
   readonly cluster: { readonly name: string; readonly id: string }
   readonly source: BackupSource
   readonly how: RestoreMode
-  readonly accepted: readonly Acceptance[]
+  readonly accepted: readonly AcceptedRisk[]
 }
 
-export function restoreJobs(all: readonly ComparedJob[], options: RestoreJobsOptions): DcosPlan {
+export function buildRestoreJobsPlan(all: readonly ComparedJob[], options: RestoreJobsOptions): DcosPlan {
   const { cluster, source, how, accepted } = options
-  const put = dependenciesFirst(all.filter(({ is }) => is === 'missing' || (is === 'differs' && how !== 'merge')))
-  const removed = dependenciesFirst(all.filter(({ is }) => is === 'surplus' && how === 'mirror')).toReversed()
+  const put = sortByDependencies(all.filter(({ is }) => is === 'missing' || (is === 'differs' && how !== 'merge')))
+  const removed = sortByDependencies(all.filter(({ is }) => is === 'surplus' && how === 'mirror')).toReversed()
   return {
     format: 1,
     runbook: 'restore-metronome',
@@ -40,9 +40,9 @@ export function restoreJobs(all: readonly ComparedJob[], options: RestoreJobsOpt
     onFailure: 'pause',
     cluster,
     title: `Restore all Metronome jobs on ${cluster.name} from ${source.backup} (${how})`,
-    notes: preview(all, put, removed, how),
+    notes: describeChanges(all, put, removed, how),
     accepted,
-    stages: stages(
+    stages: nonEmptyStages(
       stage(
         'jobs',
         'Restore jobs with their schedules',
@@ -59,23 +59,23 @@ export function restoreJobs(all: readonly ComparedJob[], options: RestoreJobsOpt
   }
 }
 
-function preview(
+function describeChanges(
   all: readonly ComparedJob[],
   put: readonly ComparedJob[],
   removed: readonly ComparedJob[],
   how: RestoreJobsOptions['how'],
 ): readonly string[] {
   const of = (is: ComparedJob['is']) => all.filter(job => job.is === is)
-  const ids = (jobs: readonly ComparedJob[]) => listSome(jobs.map(({ id }) => id))
+  const ids = (jobs: readonly ComparedJob[]) => formatShortList(jobs.map(({ id }) => id))
   const differs = of('differs').map(({ id, fields }) => `${id} (${fields.join(', ')})`)
   const line = (what: string, jobs: string) => jobs !== '' && `${what}: ${jobs}.`
   const scheduled = put.filter(({ runsBy }) => runsBy.length > 0)
-  return notes(
+  return omitFalse(
     put.length + removed.length === 0 && 'There is nothing to do.',
     line('Will create', ids(of('missing'))),
     line(
       how === 'merge' ? 'Different from the backup, and kept (--how overwrite would undo that)' : 'Will update',
-      listSome(differs),
+      formatShortList(differs),
     ),
     line(
       how === 'mirror' ? 'Will delete' : 'Not in the backup, and kept (--how mirror would delete them)',

@@ -1,21 +1,21 @@
 // Restores a subtree of ZooKeeper while it runs.
 
-import type { Subtree } from '../src/plan/actions.ts'
+import type { SubtreeRestore } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { Acceptance, NodeName, TimeLimit } from '../src/plan/types.ts'
-import { gate, stage, stages, step } from '../src/plan/words.ts'
-import { zookeeperQuorum } from './gates.ts'
+import type { AcceptedRisk, NodeName, TimeLimit } from '../src/plan/types.ts'
+import { gate, nonEmptyStages, stage, step } from '../src/plan/words.ts'
+import { zookeeperQuorumGate } from './gates.ts'
 
 export interface SubtreeFacts {
   readonly cluster: DcosPlan['cluster']
   readonly masters: readonly NodeName[]
 }
 
-export function restoreSubtreePlan(
+export function buildRestoreSubtreePlan(
   { cluster, masters }: SubtreeFacts,
-  subtree: Subtree,
+  subtree: SubtreeRestore,
   preview: readonly string[],
-  accepted: readonly Acceptance[],
+  accepted: readonly AcceptedRisk[],
   patience: TimeLimit,
 ): DcosPlan {
   const { path, into, source } = subtree
@@ -29,8 +29,8 @@ export function restoreSubtreePlan(
     title: `Restore ${what} of ${cluster.name} from ${source.backup}`,
     notes: preview,
     accepted,
-    stages: stages(
-      stage('preflight', 'Check that ZooKeeper has a quorum', [zookeeperQuorum(masters, patience)]),
+    stages: nonEmptyStages(
+      stage('preflight', 'Check that ZooKeeper has a quorum', [zookeeperQuorumGate(masters, patience)]),
       stage('subtree', 'Restore the subtree', [
         step('restore', `Restore ${what}`, { do: 'restore-subtree', ...subtree }),
         gate('as-backup', `${into} matches the backup`, { ask: 'subtree-as-backup', ...subtree }, patience),

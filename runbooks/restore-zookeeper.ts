@@ -1,13 +1,13 @@
 // Restores all of ZooKeeper, on every master or on none.
 
-import type { Action, ReplacedData } from '../src/plan/actions.ts'
+import type { Action, ReplacedDataKind } from '../src/plan/actions.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { Acceptance, Gate, TimeLimit } from '../src/plan/types.ts'
-import { gate, stage, stages, step } from '../src/plan/words.ts'
-import { allServing, mesosIsWell, zookeeperQuorum } from './gates.ts'
+import type { AcceptedRisk, Gate, TimeLimit } from '../src/plan/types.ts'
+import { gate, nonEmptyStages, stage, step } from '../src/plan/words.ts'
+import { allServingGate, mesosHealthyGates, zookeeperQuorumGate } from './gates.ts'
 
-export interface SwapOptions {
+export interface DataSwapOptions {
   readonly cluster: { readonly name: string; readonly id: string }
   readonly masters: readonly string[]
   /** DC/OS version that the masters must run. */
@@ -15,21 +15,21 @@ export interface SwapOptions {
   /** KiB that each master must have free. */
   readonly room: number
   readonly notes: readonly string[]
-  readonly accepted: readonly Acceptance[]
+  readonly accepted: readonly AcceptedRisk[]
   readonly patience: { readonly cluster: TimeLimit; readonly master: TimeLimit }
 }
 
-export interface RestoreZookeeperOptions extends SwapOptions {
+export interface RestoreZookeeperOptions extends DataSwapOptions {
   readonly lay: Extract<Action, { do: 'lay-zookeeper-image' }>
   readonly sample: readonly { readonly path: string; readonly czxid: string }[]
 }
 
-export function restoreZookeeper(options: RestoreZookeeperOptions): DcosPlan {
+export function buildRestoreZookeeperPlan(options: RestoreZookeeperOptions): DcosPlan {
   const { masters, version, room, patience, lay } = options
   return {
-    ...restoreFrame(options),
+    ...buildRestorePlanBase(options),
     runbook: 'restore-zookeeper',
-    stages: stages(
+    stages: nonEmptyStages(
       stage('preflight', 'Check that every master is ready', [
         gate(
           'ready',
@@ -43,23 +43,28 @@ export function restoreZookeeper(options: RestoreZookeeperOptions): DcosPlan {
         step('image', 'Copy the same data to every master', lay),
       ]),
       stage('swap', 'Stop ZooKeeper and switch to the restored data', [
-        whileStopped('zookeeper', 'ZooKeeper', options),
+        buildStopSwapStart('zookeeper', 'ZooKeeper', options),
       ]),
       stage('after', 'Check the restored cluster', [
-        allServing(masters, patience.master),
-        zookeeperQuorum(masters, patience.master),
-        servesRestoredData(options),
+        allServingGate(masters, patience.master),
+        zookeeperQuorumGate(masters, patience.master),
+        restoredDataServedGate(options),
         // Mesos masters and agents reconnect once their old ZooKeeper sessions have expired.
-        ...mesosIsWell(masters, 'all-known', patience.master),
+        ...mesosHealthyGates(masters, 'all-known', patience.master),
         gate('marathon-answers', 'Marathon answers', { ask: 'marathon-answers' }, patience.master),
       ]),
     ),
   }
 }
 
-type OfAnyKind = Omit<RestoreZookeeperOptions, 'version'>
+type CommonOptions = Omit<RestoreZookeeperOptions, 'version'>
 
-export const restoreFrame = ({ cluster, lay, notes, accepted }: OfAnyKind): Omit<DcosPlan, 'runbook' | 'stages'> => ({
+export const buildRestorePlanBase = ({
+  cluster,
+  lay,
+  notes,
+  accepted,
+}: CommonOptions): Omit<DcosPlan, 'runbook' | 'stages'> => ({
   format: 1,
   lock: 'changing-without-zookeeper',
   onFailure: 'pause',
@@ -69,7 +74,7 @@ export const restoreFrame = ({ cluster, lay, notes, accepted }: OfAnyKind): Omit
   accepted,
 })
 
-export const servesRestoredData = ({ masters, lay, sample, patience }: OfAnyKind): Gate<Check> =>
+export const restoredDataServedGate = ({ masters, lay, sample, patience }: CommonOptions): Gate<Check> =>
   gate(
     'restored',
     'ZooKeeper serves the restored data',
@@ -78,18 +83,23 @@ export const servesRestoredData = ({ masters, lay, sample, patience }: OfAnyKind
   )
 
 /** Stops the service, swaps its data and starts it again. Either all masters get the new data or none does. */
-export const whileStopped = (
-  what: ReplacedData,
-  says: string,
-  { masters, patience }: Pick<SwapOptions, 'masters' | 'patience'>,
+export const buildStopSwapStart = (
+  what: ReplacedDataKind,
+  serviceName: string,
+  { masters, patience }: Pick<DataSwapOptions, 'masters' | 'patience'>,
 ) => {
   const backAfter = patience.master.within
   return {
     kind: 'during' as const,
     id: 'swap/while-stopped',
-    title: `While ${says} is stopped on ${masters.join(', ')}`,
-    open: step('swap/stop', `Stop ${says} on ${masters.join(', ')}`, { do: 'stop-for-swap', what, masters, backAfter }),
+    title: `While ${serviceName} is stopped on ${masters.join(', ')}`,
+    open: step('swap/stop', `Stop ${serviceName} on ${masters.join(', ')}`, {
+      do: 'stop-for-swap',
+      what,
+      masters,
+      backAfter,
+    }),
     parts: [step('swap/data', 'Switch to the new data', { do: 'swap-data', what, masters, backAfter })],
-    close: step('swap/start', `Start ${says}`, { do: 'start-after-swap', what, masters }),
+    close: step('swap/start', `Start ${serviceName}`, { do: 'start-after-swap', what, masters }),
   }
 }

@@ -1,10 +1,10 @@
 // Rolls an app back to the version that ran before an unfinished blue-green or canary deployment.
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { TimeLimit } from '../src/plan/types.ts'
-import { gate, stage, stages, step } from '../src/plan/words.ts'
-import { besideId, trafficOf } from './deploy-beside.ts'
+import { gate, nonEmptyStages, stage, step } from '../src/plan/words.ts'
+import { buildTrafficCheck, getNextVersionAppId } from './deploy-beside.ts'
 
-export interface RollBackOptions {
+export interface AppRollbackOptions {
   readonly cluster: { readonly name: string; readonly id: string }
   readonly app: string
   /** The version to return to, and how many instances it had. */
@@ -16,9 +16,9 @@ export interface RollBackOptions {
   readonly patience: TimeLimit
 }
 
-export function rollBackApp(options: RollBackOptions): DcosPlan {
+export function buildAppRollbackPlan(options: AppRollbackOptions): DcosPlan {
   const { cluster, app: id, version, instances, hasTraffic, balancers, patience } = options
-  const next = besideId(id)
+  const next = getNextVersionAppId(id)
   const app = { kind: 'app', within: patience.within } as const
   const healthy = () =>
     gate('healthy', `All instances of ${id} are healthy`, { ask: 'apps-settled', apps: [id], pods: [] }, patience)
@@ -34,7 +34,7 @@ export function rollBackApp(options: RollBackOptions): DcosPlan {
       `Connections to ${next} are not waited for: its instances get the time to stop that the app sets.`,
     ],
     accepted: [],
-    stages: stages(
+    stages: nonEmptyStages(
       stage('old-version', 'Start the old version where it was stopped', [
         step('return', `Return ${id} to version ${version}`, { do: 'return-to-version', ...app, id, version }),
         healthy(),
@@ -52,7 +52,7 @@ export function rollBackApp(options: RollBackOptions): DcosPlan {
               gate(
                 'served',
                 `Marathon-LB sends traffic to ${id}`,
-                trafficOf(id, Math.max(1, instances - 1), null, balancers),
+                buildTrafficCheck(id, Math.max(1, instances - 1), null, balancers),
                 patience,
               ),
             ]

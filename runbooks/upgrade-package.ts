@@ -2,13 +2,13 @@
 
 import type { PackageSource } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { FactsOfMasters } from '../src/plan/facts/facts.ts'
-import type { Acceptance, TimeLimit } from '../src/plan/types.ts'
-import { gate, notes, stage, stages, step } from '../src/plan/words.ts'
-import { backUp } from './backup.ts'
-import { oneMesosLeader, zookeeperQuorum } from './gates.ts'
+import type { FactsWithoutAgents } from '../src/plan/facts/facts.ts'
+import type { AcceptedRisk, TimeLimit } from '../src/plan/types.ts'
+import { gate, nonEmptyStages, omitFalse, stage, step } from '../src/plan/words.ts'
+import { buildBackupSteps } from './backup.ts'
+import { oneMesosLeaderGate, zookeeperQuorumGate } from './gates.ts'
 
-export interface PackageUpgrade {
+export interface PackageUpgradeOptions {
   readonly id: string
   readonly from: string
   /** Marathon's version of the app. */
@@ -22,14 +22,14 @@ export interface PackageUpgrade {
   readonly canGoBack: boolean
   readonly hasPlans: { readonly before: boolean; readonly after: boolean }
   readonly remarks: readonly string[]
-  readonly accepted: readonly Acceptance[]
-  readonly backup: Parameters<typeof backUp>[0]
+  readonly accepted: readonly AcceptedRisk[]
+  readonly backup: Parameters<typeof buildBackupSteps>[0]
   readonly patience: { readonly cluster: TimeLimit; readonly agent: TimeLimit }
   /** The timeout in seconds for the service's own deployment plan. */
   readonly timeout: number
 }
 
-export function upgradePackage(facts: FactsOfMasters, upgrade: PackageUpgrade): DcosPlan {
+export function buildPackageUpgradePlan(facts: FactsWithoutAgents, upgrade: PackageUpgradeOptions): DcosPlan {
   const { id, from, was, source, hasPlans, patience, ignored } = upgrade
   const { name, version } = source.package
   const masters = facts.masters.map(master => master.name)
@@ -52,12 +52,12 @@ export function upgradePackage(facts: FactsOfMasters, upgrade: PackageUpgrade): 
         lines: ignored,
       },
     }),
-    notes: notesOf(upgrade),
+    notes: buildNotes(upgrade),
     accepted: upgrade.accepted,
-    stages: stages(
+    stages: nonEmptyStages(
       stage('preflight', `Check the cluster and ${id}`, [
-        zookeeperQuorum(masters, patience.cluster),
-        oneMesosLeader(masters, patience.cluster),
+        zookeeperQuorumGate(masters, patience.cluster),
+        oneMesosLeaderGate(masters, patience.cluster),
         gate(
           'one-version',
           'All masters run the same version',
@@ -67,7 +67,7 @@ export function upgradePackage(facts: FactsOfMasters, upgrade: PackageUpgrade): 
         ...(hasPlans.before ? [plans(patience.cluster)] : []),
         healthy(patience.cluster),
       ]),
-      stage('backup', 'Take a backup', backUp(upgrade.backup, patience.cluster)),
+      stage('backup', 'Take a backup', buildBackupSteps(upgrade.backup, patience.cluster)),
       // Never roll back automatically: the new version may already have converted its data.
       stage('package', `Upgrade ${id}`, [
         step('deploy', `Deploy ${name} ${version}`, {
@@ -86,8 +86,17 @@ export function upgradePackage(facts: FactsOfMasters, upgrade: PackageUpgrade): 
   }
 }
 
-const notesOf = ({ id, from, source, changes, lost, ignored, canGoBack, remarks }: PackageUpgrade): readonly string[] =>
-  notes(
+const buildNotes = ({
+  id,
+  from,
+  source,
+  changes,
+  lost,
+  ignored,
+  canGoBack,
+  remarks,
+}: PackageUpgradeOptions): readonly string[] =>
+  omitFalse(
     `Changes in its definition: ${changes.join(', ') || "only the package's labels"}.`,
     source.options
       ? `The options in ${source.options.file} replace all stored ones.`

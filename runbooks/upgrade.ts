@@ -1,48 +1,48 @@
 // Upgrades or reconfigures a cluster in place: masters first, leaders last, then agents with a canary.
 
-import type { Action, Role, UpgradeScript } from '../src/plan/actions.ts'
-import type { Baseline } from '../src/plan/checks.ts'
+import type { Action, NodeRole, UpgradeScript } from '../src/plan/actions.ts'
+import type { ClusterBaseline } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { Facts } from '../src/plan/facts/facts.ts'
-import { byRank, compareNames } from '../src/plan/facts/ranks.ts'
-import type { Acceptance, PartId, Step } from '../src/plan/types.ts'
-import { gate, optional, stage, stages, step } from '../src/plan/words.ts'
-import { type BackupOptions, backUp, type Contents } from './backup.ts'
-import { type BundlePlace, serveToNewNodes } from './bundle.ts'
-import { asBefore, hostsReady } from './gates.ts'
+import type { ClusterFacts } from '../src/plan/facts/facts.ts'
+import { compareNames, sortLeadersLast } from '../src/plan/facts/ranks.ts'
+import type { AcceptedRisk, PartId, Step } from '../src/plan/types.ts'
+import { gate, nonEmptyStages, optionalStep, stage, step } from '../src/plan/words.ts'
+import { type BackupContents, type BackupOptions, buildBackupSteps } from './backup.ts'
+import { type BundleLocation, buildServeBundleSteps } from './bundle.ts'
+import { healthyAsBeforeGate, hostsReadyGate } from './gates.ts'
 import {
-  type AgentLimits,
-  agentsInTurn,
-  clusterIsHealthy,
-  lockFor,
-  mastersInTurn,
-  type Waits,
-  type Work,
+  type AgentRolloutLimits,
+  buildAgentRollout,
+  buildMasterRollout,
+  chooseLockMode,
+  clusterHealthyGates,
+  type GateTimeouts,
+  type NodeOperation,
 } from './node-by-node.ts'
-import { notesOfConfiguration, notesOfUpgrade, titleOfUpgrade } from './upgrade-notes.ts'
+import { buildReconfigureNotes, buildUpgradeNotes, formatUpgradeTitle } from './upgrade-notes.ts'
 
 export interface UpgradeOptions {
   readonly script: UpgradeScript
-  readonly backup: BackupOptions & Contents & { readonly way: 'files' }
+  readonly backup: BackupOptions & BackupContents & { readonly way: 'files' }
   /** The names of the other stores that backups are copied to. */
   readonly copies?: readonly string[]
-  readonly agents: AgentLimits
-  readonly patience: Waits
-  readonly accepted: readonly Acceptance[]
+  readonly agents: AgentRolloutLimits
+  readonly patience: GateTimeouts
+  readonly accepted: readonly AcceptedRisk[]
   /** Agents that Mesos lists as unreachable. */
-  readonly unreachable?: Baseline['unreachable']
+  readonly unreachable?: ClusterBaseline['unreachable']
   /** The bundle to serve afterwards, if `upgrade prepare` generated the script. */
-  readonly bundle?: BundlePlace
+  readonly bundle?: BundleLocation
 }
 
-export function upgrade(facts: Facts, options: UpgradeOptions): DcosPlan {
+export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): DcosPlan {
   const { script, patience } = options
-  const masters = byRank(facts.masters).map(({ name }) => name)
+  const masters = sortLeadersLast(facts.masters).map(({ name }) => name)
   const agents = facts.agents.toSorted((a, b) => compareNames(a.name, b.name))
   const everyNode = [...masters, ...agents.map(({ name }) => name)]
   const isUpgrade = script.from !== script.to
   const verb = isUpgrade ? 'Upgrade' : 'Reconfigure'
-  const work = (role: Role): Work => ({
+  const work = (role: NodeRole): NodeOperation => ({
     step: node => step('upgrade', `${verb} ${node}`, { do: 'upgrade-node', node, role, script }),
     version: () => script.to,
     reinstalls: true,
@@ -52,18 +52,18 @@ export function upgrade(facts: Facts, options: UpgradeOptions): DcosPlan {
   return {
     format: 1,
     runbook: isUpgrade ? 'upgrade' : 'reconfigure',
-    lock: lockFor(masters),
+    lock: chooseLockMode(masters),
     onFailure: 'pause',
     cluster: facts.cluster,
     title: isUpgrade
-      ? titleOfUpgrade(facts, script)
+      ? formatUpgradeTitle(facts, script)
       : `Install a new configuration of DC/OS ${script.to} on ${facts.cluster.name}`,
-    notes: isUpgrade ? notesOfUpgrade(facts, script) : notesOfConfiguration(facts),
+    notes: isUpgrade ? buildUpgradeNotes(facts, script) : buildReconfigureNotes(facts),
     accepted: options.accepted,
-    stages: stages(
+    stages: nonEmptyStages(
       stage('preflight', 'Check that the cluster is healthy', [
-        ...clusterIsHealthy(masters, 'all-known', patience.cluster),
-        hostsReady(masters, patience.cluster),
+        ...clusterHealthyGates(masters, 'all-known', patience.cluster),
+        hostsReadyGate(masters, patience.cluster),
         gate(
           'script-reachable',
           'Every node can download the upgrade script',
@@ -73,12 +73,12 @@ export function upgrade(facts: Facts, options: UpgradeOptions): DcosPlan {
       ]),
 
       stage('backup', 'Take a backup', [
-        ...backUp({ ...options.backup, purpose: 'before-upgrade' }, patience.cluster),
-        ...copyTo(options.copies),
+        ...buildBackupSteps({ ...options.backup, purpose: 'before-upgrade' }, patience.cluster),
+        ...copyBackupSteps(options.copies),
       ]),
 
       stage('masters', `${verb} the masters one at a time, the Mesos leader last`, [
-        mastersInTurn(masters, masters, 'all-known', work('master'), patience),
+        buildMasterRollout(masters, masters, 'all-known', work('master'), patience),
         gate(
           'one-version',
           `All masters run ${script.to}`,
@@ -88,10 +88,10 @@ export function upgrade(facts: Facts, options: UpgradeOptions): DcosPlan {
       ]),
 
       // Back up again: ZooKeeper and Mesos files only fit the version that wrote them, and the agents can take days.
-      stage('backup-2', 'Back up the upgraded masters', isUpgrade ? backUpAgain(options) : []),
+      stage('backup-2', 'Back up the upgraded masters', isUpgrade ? secondBackupSteps(options) : []),
 
       stage('agents', `${verb} the agents, starting with a canary`, [
-        agentsInTurn(agents, facts.marathon.apps, work('agent'), options.agents, patience),
+        buildAgentRollout(agents, facts.marathon.apps, work('agent'), options.agents, patience),
       ]),
 
       stage('after', 'Compare with the cluster before the upgrade', [
@@ -101,17 +101,22 @@ export function upgrade(facts: Facts, options: UpgradeOptions): DcosPlan {
           { ask: 'one-version', nodes: everyNode, version: script.to },
           patience.cluster,
         ),
-        asBefore(agents, facts.marathon, patience.cluster, { unreachable: options.unreachable }),
-        ...(options.bundle ? serveToNewNodes(options.bundle) : []),
+        healthyAsBeforeGate(agents, facts.marathon, patience.cluster, { unreachable: options.unreachable }),
+        ...(options.bundle ? buildServeBundleSteps(options.bundle) : []),
       ]),
     ),
   }
 }
 
-const backUpAgain = ({ backup: { store, encryption }, copies }: UpgradeOptions): readonly Step<Action>[] => [
-  optional(step('take', `Back up to ${store}`, { do: 'take-second-backup', store, encryption })),
-  ...copyTo(copies, { takenBy: 'backup-2/take' }),
+const secondBackupSteps = ({ backup: { store, encryption }, copies }: UpgradeOptions): readonly Step<Action>[] => [
+  optionalStep(step('take', `Back up to ${store}`, { do: 'take-second-backup', store, encryption })),
+  ...copyBackupSteps(copies, { takenBy: 'backup-2/take' }),
 ]
 
-const copyTo = (to: readonly string[] = [], which: { readonly takenBy?: PartId } = {}): readonly Step<Action>[] =>
-  to.length === 0 ? [] : [optional(step('copy', `Copy it to ${to.join(', ')}`, { do: 'copy-backup', to, ...which }))]
+const copyBackupSteps = (
+  to: readonly string[] = [],
+  which: { readonly takenBy?: PartId } = {},
+): readonly Step<Action>[] =>
+  to.length === 0
+    ? []
+    : [optionalStep(step('copy', `Copy it to ${to.join(', ')}`, { do: 'copy-backup', to, ...which }))]

@@ -2,7 +2,7 @@
 import { Flags } from '@oclif/core'
 import { textArgument } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
-import { acceptFlags, planRunFlags } from '../../src/cli/run-flags.ts'
+import { buildAcceptRiskFlags, planAndRunFlags } from '../../src/cli/run-flags.ts'
 
 export default class AgentForget extends BaseCommand {
   static override summary = 'Remove the old id of an agent that was reinstalled or no longer exists.'
@@ -19,18 +19,18 @@ It works beside a paused upgrade, which then goes on without that agent. It is r
   ]
   static override args = { id: textArgument({ description: 'id of the agent in Mesos', required: true }) }
   static override flags = {
-    ...planRunFlags,
+    ...planAndRunFlags,
     identity: Flags.string({
       description: "age identity file, to look up the agent's host in encrypted backups",
       helpValue: 'FILE',
     }),
-    ...acceptFlags(['agent-may-return']),
+    ...buildAcceptRiskFlags(['agent-may-return']),
   }
 
   async run() {
     const { args, flags } = await this.parse(AgentForget)
-    const { planForget } = await import('../../src/operations/nodes/plan-forget.ts')
+    const { planForgetAgent } = await import('../../src/operations/nodes/plan-forget.ts')
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
-    return planAndRun(this, flags, world => planForget(world, args.id, flags))
+    return planAndRun(this, flags, ctx => planForgetAgent(ctx, args.id, flags))
   }
 }

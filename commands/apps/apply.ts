@@ -1,7 +1,7 @@
 // `dcosctl apps apply`: deploys app definitions from files, with a plan first.
 import { Args, Flags } from '@oclif/core'
 import { BaseCommand } from '../../src/cli/base-command.ts'
-import { planRunFlags, runExits } from '../../src/cli/run-flags.ts'
+import { planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
 
 export default class AppsApply extends BaseCommand {
   static override summary = 'Deploy app definitions from files.'
@@ -13,7 +13,7 @@ How the new version of an app replaces the old one:
   blue-green   both run behind Marathon-LB until the old one has no connections
   canary       the same, after a trial with few instances and your decision
 
-${runExits}`
+${runExitCodesHelp}`
   static override examples = [
     { description: 'Show what would change:', command: '<%= config.bin %> apps apply apps/ --plan' },
     {
@@ -28,7 +28,7 @@ ${runExits}`
   static override strict = false
   static override args = { file: Args.string({ description: 'file or folder; any number of them', required: true }) }
   static override flags = {
-    ...planRunFlags,
+    ...planAndRunFlags,
     strategy: Flags.option({
       options: ['rolling', 'blue-green', 'canary'] as const,
       default: 'rolling',
@@ -43,8 +43,8 @@ ${runExits}`
 
   async run() {
     const { argv, flags } = await this.parse(AppsApply)
-    const { planApply } = await import('../../src/operations/apps/apply.ts')
+    const { planAppsApply } = await import('../../src/operations/apps/apply.ts')
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
-    return planAndRun(this, flags, world => planApply(world, argv.map(String), flags))
+    return planAndRun(this, flags, ctx => planAppsApply(ctx, argv.map(String), flags))
   }
 }

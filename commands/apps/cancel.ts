@@ -2,7 +2,7 @@
 import { Flags } from '@oclif/core'
 import { textArgument } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
-import { planRunFlags } from '../../src/cli/run-flags.ts'
+import { planAndRunFlags } from '../../src/cli/run-flags.ts'
 
 export default class AppsCancel extends BaseCommand {
   static override summary = 'Roll back or stop a deployment that is stuck.'
@@ -13,14 +13,14 @@ export default class AppsCancel extends BaseCommand {
     deployment: textArgument({ description: 'id of the deployment, or of an app that it changes', required: true }),
   }
   static override flags = {
-    ...planRunFlags,
+    ...planAndRunFlags,
     stop: Flags.boolean({ description: 'only stop it, and keep the new definitions' }),
   }
 
   async run() {
     const { args, flags } = await this.parse(AppsCancel)
-    const { planCancel } = await import('../../src/operations/apps/cancel-deployment.ts')
+    const { planCancelDeployment } = await import('../../src/operations/apps/cancel-deployment.ts')
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
-    return planAndRun(this, flags, world => planCancel(world, args.deployment, flags.stop))
+    return planAndRun(this, flags, ctx => planCancelDeployment(ctx, args.deployment, flags.stop))
   }
 }

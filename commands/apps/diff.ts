@@ -2,7 +2,7 @@
 import { Args, Flags } from '@oclif/core'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 
-const side = 'a file or folder, the name of a backup, "latest", or "live"'
+const sourceDescription = 'a file or folder, the name of a backup, "latest", or "live"'
 
 export default class AppsDiff extends BaseCommand {
   static override summary = 'Compare app definitions: files, backups and the running cluster.'
@@ -13,8 +13,8 @@ export default class AppsDiff extends BaseCommand {
     { description: 'What has changed since the newest backup?', command: '<%= config.bin %> apps diff latest' },
   ]
   static override args = {
-    before: Args.string({ description: side, required: true }),
-    after: Args.string({ description: side, default: 'live' }),
+    before: Args.string({ description: sourceDescription, required: true }),
+    after: Args.string({ description: sourceDescription, default: 'live' }),
   }
   static override flags = {
     identity: Flags.string({ description: 'age identity file to decrypt a backup', helpValue: 'FILE' }),
@@ -23,11 +23,11 @@ export default class AppsDiff extends BaseCommand {
 
   async run() {
     const { args, flags } = await this.parse(AppsDiff)
-    const { diffSources, appsDiffText, isSame } = await import('../../src/operations/apps/diff.ts')
+    const { diffAppSources, formatAppsDiff, isAppsDiffEmpty } = await import('../../src/operations/apps/diff.ts')
     const { exitCodes } = await import('../../src/base/errors.ts')
-    const diff = await diffSources(args.before, args.after, flags)
-    this.answer(appsDiffText(diff, [args.before, args.after], this.hasColours()))
-    if (flags['exit-code'] && !isSame(diff)) process.exitCode = exitCodes.CHECK_FAILED.exit
+    const diff = await diffAppSources(args.before, args.after, flags)
+    this.printResult(formatAppsDiff(diff, [args.before, args.after], this.hasColours()))
+    if (flags['exit-code'] && !isAppsDiffEmpty(diff)) process.exitCode = exitCodes.CHECK_FAILED.exit
     return diff
   }
 }

@@ -18,9 +18,9 @@ export default class AppsExport extends BaseCommand {
   async run() {
     const { args, flags } = await this.parse(AppsExport)
     const { exportApps } = await import('../../src/operations/apps/export.ts')
-    const { withWorld } = await import('../../src/cluster/open.ts')
-    const files = await withWorld(flags, world => exportApps(world, args.folder, flags.group))
-    this.answer(`${files.length} ${files.length === 1 ? 'file' : 'files'} written to ${args.folder}.`)
+    const { withCluster } = await import('../../src/cluster/open.ts')
+    const files = await withCluster(flags, ctx => exportApps(ctx, args.folder, flags.group))
+    this.printResult(`${files.length} ${files.length === 1 ? 'file' : 'files'} written to ${args.folder}.`)
     return { files }
   }
 }

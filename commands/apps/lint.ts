@@ -1,6 +1,6 @@
 // `dcosctl apps lint`: finds mistakes and risks in app definitions, in files or deployed.
 import { Args, Flags } from '@oclif/core'
-import { BaseCommand, exitList } from '../../src/cli/base-command.ts'
+import { BaseCommand, formatExitCodeHelp } from '../../src/cli/base-command.ts'
 
 export default class AppsLint extends BaseCommand {
   static override summary = 'Find mistakes and risks in Marathon apps, pods and groups.'
@@ -9,7 +9,7 @@ export default class AppsLint extends BaseCommand {
 To allow something, write a file apps-lint.yaml next to the definitions:
 exceptions: [{ rule: single-instance, app: /cron, reason: it must not run twice }]
 
-${exitList({ CHECK_FAILED: 'there are findings at or above --fail-on' })}`
+${formatExitCodeHelp({ CHECK_FAILED: 'there are findings at or above --fail-on' })}`
   static override examples = [
     '<%= config.bin %> apps lint apps/',
     {
@@ -49,20 +49,24 @@ ${exitList({ CHECK_FAILED: 'there are findings at or above --fail-on' })}`
 
   async run() {
     const { argv, flags } = await this.parse(AppsLint)
-    const { explainRule, lintFiles, lintLive, ruleBroken } = await import('../../src/operations/apps/lint/command.ts')
+    const { explainLintRule, lintAppFiles, openClusterAndLint, lintFindingsError } = await import(
+      '../../src/operations/apps/lint/command.ts'
+    )
     if (flags.explain !== undefined) {
-      const rule = explainRule(flags.explain)
-      this.answer(`${rule.id} (${rule.severity})\n${rule.why}`)
+      const rule = explainLintRule(flags.explain)
+      this.printResult(`${rule.id} (${rule.severity})\n${rule.why}`)
       return rule
     }
     const files = argv.map(String)
-    const { findings, workloads } = flags.live ? await lintLive(flags, files) : await lintFiles(files, flags)
-    const { lintText, sarif } = await import('../../src/operations/apps/lint/report.ts')
+    const { findings, workloads } = flags.live
+      ? await openClusterAndLint(flags, files)
+      : await lintAppFiles(files, flags)
+    const { formatLintReport, toSarifReport } = await import('../../src/operations/apps/lint/report.ts')
     const { dcosctlVersion } = await import('../../src/base/version.ts')
-    if (flags.format === 'sarif') this.answer(JSON.stringify(sarif(findings, dcosctlVersion), null, 2))
-    else this.answer(lintText(findings, workloads, this.hasColours()))
-    const wrong = ruleBroken(findings, flags['fail-on'])
-    if (wrong) this.showFailure(wrong)
+    if (flags.format === 'sarif') this.printResult(JSON.stringify(toSarifReport(findings, dcosctlVersion), null, 2))
+    else this.printResult(formatLintReport(findings, workloads, this.hasColours()))
+    const failure = lintFindingsError(findings, flags['fail-on'])
+    if (failure) this.showFailure(failure)
     return { findings }
   }
 }

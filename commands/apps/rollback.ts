@@ -1,22 +1,22 @@
 // `dcosctl apps rollback`: returns an app to the version before an unfinished deployment.
 import { textArgument } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
-import { planRunFlags, runExits } from '../../src/cli/run-flags.ts'
+import { planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
 
 export default class AppsRollback extends BaseCommand {
   static override summary = 'Go back from an unfinished blue-green or canary deployment.'
   static override description =
     `Starts the old version again if it was stopped, and deletes the new one beside it. If the run of the deployment is paused, first end it with \`dcosctl run abandon\`.
 
-${runExits}`
+${runExitCodesHelp}`
   static override examples = ['<%= config.bin %> apps rollback /shop/web']
   static override args = { id: textArgument({ description: 'id of the app', required: true }) }
-  static override flags = planRunFlags
+  static override flags = planAndRunFlags
 
   async run() {
     const { args, flags } = await this.parse(AppsRollback)
-    const { planRollback } = await import('../../src/operations/apps/rollback.ts')
+    const { planAppRollback } = await import('../../src/operations/apps/rollback.ts')
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
-    return planAndRun(this, flags, world => planRollback(world, args.id))
+    return planAndRun(this, flags, ctx => planAppRollback(ctx, args.id))
   }
 }

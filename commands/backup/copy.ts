@@ -1,6 +1,6 @@
 // `dcosctl backup copy`: copies backups to the stores that lack them.
 import { Flags } from '@oclif/core'
-import { BaseCommand, exitList } from '../../src/cli/base-command.ts'
+import { BaseCommand, formatExitCodeHelp } from '../../src/cli/base-command.ts'
 
 export default class BackupCopy extends BaseCommand {
   static override summary = 'Copy backups to the stores that lack them.'
@@ -8,7 +8,7 @@ export default class BackupCopy extends BaseCommand {
     `\`dcosctl backup\` copies each new backup to the stores under \`copies\` in the cluster file. This command fills gaps, newest first. It needs neither the cluster nor your age key.
 Only trusted backups that your retention rules keep are copied. Every file is checked, and read back. No backup is overwritten or deleted.
 
-${exitList({ FAILED: 'not everything was copied; run it again to continue' })}`
+${formatExitCodeHelp({ FAILED: 'not everything was copied; run it again to continue' })}`
   static override examples = [
     '<%= config.bin %> backup copy',
     {
@@ -27,10 +27,10 @@ ${exitList({ FAILED: 'not everything was copied; run it again to continue' })}`
 
   async run() {
     const { flags } = await this.parse(BackupCopy)
-    const { withWorld } = await import('../../src/cluster/open.ts')
-    const { copyMissing } = await import('../../src/backup/copy/copy.ts')
-    const report = await withWorld(flags, world => copyMissing(world, flags))
-    this.answer(report.text)
+    const { withCluster } = await import('../../src/cluster/open.ts')
+    const { copyMissingBackups } = await import('../../src/backup/copy/copy.ts')
+    const report = await withCluster(flags, ctx => copyMissingBackups(ctx, flags))
+    this.printResult(report.text)
     return this.report({ ...report, text: '' })
   }
 }

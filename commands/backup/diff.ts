@@ -2,7 +2,7 @@
 import { Flags } from '@oclif/core'
 import { textArgument } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
-import { storeFlag } from '../../src/cli/run-flags.ts'
+import { buildStoreFlag } from '../../src/cli/run-flags.ts'
 
 export default class BackupDiff extends BaseCommand {
   static override summary = 'Compare two backups, or a backup with the running cluster.'
@@ -34,17 +34,17 @@ With --json, the first line describes both sides, and each further line is one d
     stat: Flags.boolean({ description: 'also list znodes whose data is the same but whose version or time differs' }),
     identity: Flags.string({ description: 'age identity file to decrypt the backups', helpValue: 'FILE' }),
     'exit-code': Flags.boolean({ description: 'exit with 3 if there are differences' }),
-    ...storeFlag('the one that has it'),
+    ...buildStoreFlag('the one that has it'),
   }
 
   async run(): Promise<undefined> {
     const { args, flags } = await this.parse(BackupDiff)
-    const { withWorld } = await import('../../src/cluster/open.ts')
+    const { withCluster } = await import('../../src/cluster/open.ts')
     const { diffBackups } = await import('../../src/backup/diff/diff-backups.ts')
-    await withWorld(flags, async world => {
+    await withCluster(flags, async ctx => {
       const asked = { ...flags, exitCode: flags['exit-code'], json: this.jsonEnabled() }
-      const ending = await diffBackups(world, [args.before, args.after], asked, process.stdout)
-      if (ending) this.showFailure(ending)
+      const error = await diffBackups(ctx, [args.before, args.after], asked, process.stdout)
+      if (error) this.showFailure(error)
     })
   }
 }

@@ -1,7 +1,7 @@
 // `dcosctl backup`: takes a backup while the cluster runs.
 import { Flags } from '@oclif/core'
-import { BaseCommand, exitList } from '../../src/cli/base-command.ts'
-import { acceptFlags, runFlags } from '../../src/cli/run-flags.ts'
+import { BaseCommand, formatExitCodeHelp } from '../../src/cli/base-command.ts'
+import { buildAcceptRiskFlags, runFlags } from '../../src/cli/run-flags.ts'
 
 export default class Backup extends BaseCommand {
   static override summary = 'Back up ZooKeeper, the Mesos replicated logs and other cluster state.'
@@ -9,7 +9,7 @@ export default class Backup extends BaseCommand {
     `The cluster keeps running, and nothing is stopped unless you pass \`--way stopped\`. Every file is checked while it is copied, then read back from the store. An interrupted backup is never listed.
 Without a terminal, as in cron, only failures are printed. The result is sent to everyone listed under \`notify\` in the cluster file.
 
-${exitList({
+${formatExitCodeHelp({
   CHECK_FAILED: 'the backup is kept, but it lacks a part, or a store lacks it or has lost one',
   FAILED: 'there is no new backup; earlier ones are unchanged',
   SKIPPED: 'skipped because another run is active',
@@ -43,7 +43,7 @@ ${exitList({
         'write only to this store: main, or a name under `copies` (default: the first that works, then all others)',
       helpValue: 'NAME',
     }),
-    ...acceptFlags(['no-majority-lock', 'single-master-outage']),
+    ...buildAcceptRiskFlags(['no-majority-lock', 'single-master-outage']),
     unattended: Flags.boolean({
       description: 'for cron: never ask, and skip if the previous backup is still running',
     }),
@@ -64,17 +64,17 @@ ${exitList({
   #isQuiet = false
 
   /** Wraps quiet output at 80 columns, because cron sends it by email. */
-  protected override shown() {
-    return { ...super.shown(), ...(this.#isQuiet ? { width: 80 } : {}) }
+  protected override getDisplayOptions() {
+    return { ...super.getDisplayOptions(), ...(this.#isQuiet ? { width: 80 } : {}) }
   }
 
   async run() {
     const { flags } = await this.parse(Backup)
     this.#isQuiet = flags.quiet
-    const { backUpAsAsked } = await import('../../src/runs/backup/back-up.ts')
-    const report = await backUpAsAsked(flags, this.tell, async world => {
-      const { keepNumbers } = await import('../../src/health/keep-numbers.ts')
-      await keepNumbers(world, process.env)
+    const { runBackupCommand } = await import('../../src/runs/backup/back-up.ts')
+    const report = await runBackupCommand(flags, this.printNote, async ctx => {
+      const { recordMetrics } = await import('../../src/health/keep-numbers.ts')
+      await recordMetrics(ctx, process.env)
     })
     return this.report(report)
   }

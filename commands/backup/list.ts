@@ -1,7 +1,7 @@
 // `dcosctl backup list`: lists the backups in the store.
 
 import { BaseCommand } from '../../src/cli/base-command.ts'
-import { storeFlag } from '../../src/cli/run-flags.ts'
+import { buildStoreFlag } from '../../src/cli/run-flags.ts'
 
 export default class BackupList extends BaseCommand {
   static override summary = 'List the backups of this cluster, oldest first.'
@@ -14,12 +14,12 @@ export default class BackupList extends BaseCommand {
       command: "<%= config.bin %> backup list --json | jq -r '.whole[-1].backup'",
     },
   ]
-  static override flags = storeFlag('all')
+  static override flags = buildStoreFlag('all')
 
   async run() {
     const { flags } = await this.parse(BackupList)
-    const { withWorld } = await import('../../src/cluster/open.ts')
-    const { backupList } = await import('../../src/backup/copy/list.ts')
-    return this.report(await withWorld(flags, world => backupList(world, flags.store)))
+    const { withCluster } = await import('../../src/cluster/open.ts')
+    const { buildBackupListReport } = await import('../../src/backup/copy/list.ts')
+    return this.report(await withCluster(flags, ctx => buildBackupListReport(ctx, flags.store)))
   }
 }

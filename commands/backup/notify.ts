@@ -1,19 +1,21 @@
 // `dcosctl backup notify`: sends a test notification to every configured recipient.
-import { BaseCommand, exitList } from '../../src/cli/base-command.ts'
+import { BaseCommand, formatExitCodeHelp } from '../../src/cli/base-command.ts'
 
 export default class BackupNotify extends BaseCommand {
   static override summary = 'Send a test notification to everyone listed under `notify` in the cluster file.'
-  static override description = exitList({ CHECK_FAILED: "at least one notification wasn't delivered" })
+  static override description = formatExitCodeHelp({ CHECK_FAILED: "at least one notification wasn't delivered" })
   static override examples = ['<%= config.bin %> backup notify']
 
   async run() {
     const { flags } = await this.parse(BackupNotify)
     const { loadConfig } = await import('../../src/cluster/context/open-store.ts')
-    const { notificationFailure, testNotifications } = await import('../../src/runs/backup/test-notifications.ts')
-    const deliveries = await testNotifications(await loadConfig(flags), process.env)
-    this.answer(deliveries.map(({ to, trouble }) => `${trouble ? 'FAILED' : 'sent  '}  ${to}`).join('\n'))
-    const wrong = notificationFailure(deliveries)
-    if (wrong) this.showFailure(wrong)
+    const { notificationError, testConfiguredNotifications } = await import(
+      '../../src/runs/backup/test-notifications.ts'
+    )
+    const deliveries = await testConfiguredNotifications(await loadConfig(flags), process.env)
+    this.printResult(deliveries.map(({ to, trouble }) => `${trouble ? 'FAILED' : 'sent  '}  ${to}`).join('\n'))
+    const failure = notificationError(deliveries)
+    if (failure) this.showFailure(failure)
     return { deliveries }
   }
 }

@@ -1,8 +1,8 @@
 // `dcosctl backup prune`: deletes the backups that no retention rule keeps.
 
 import { Flags } from '@oclif/core'
-import { BaseCommand, exitList } from '../../src/cli/base-command.ts'
-import { runFlags, storeFlag } from '../../src/cli/run-flags.ts'
+import { BaseCommand, formatExitCodeHelp } from '../../src/cli/base-command.ts'
+import { buildStoreFlag, runFlags } from '../../src/cli/run-flags.ts'
 
 export default class BackupPrune extends BaseCommand {
   static override summary = 'Delete the backups that your retention rules no longer keep.'
@@ -10,7 +10,7 @@ export default class BackupPrune extends BaseCommand {
     `The rules are under \`retention\` in the cluster file. The last way back is always kept, and read back before anything is deleted. Damaged backups and those of other clusters are left alone. Leftovers of interrupted backups are deleted after a day.
 Pruning needs only the store, so it also works while the cluster is down. Without a terminal, as in cron, only failures are printed.
 
-${exitList({ CHECK_FAILED: 'a backup failed its read-back; older ones were kept', FAILED: 'pruning did not finish; run it again to continue' })}`
+${formatExitCodeHelp({ CHECK_FAILED: 'a backup failed its read-back; older ones were kept', FAILED: 'pruning did not finish; run it again to continue' })}`
   static override examples = [
     { description: 'Show which backups would be deleted, and why:', command: '<%= config.bin %> backup prune --plan' },
     '<%= config.bin %> backup prune',
@@ -26,15 +26,15 @@ ${exitList({ CHECK_FAILED: 'a backup failed its read-back; older ones were kept'
       description: 'print only failures (default without a terminal)',
       relationships: [{ type: 'none', flags: ['progress'] }],
     }),
-    ...storeFlag('all'),
+    ...buildStoreFlag('all'),
   }
 
   async run() {
     const { flags } = await this.parse(BackupPrune)
-    const { withWorld } = await import('../../src/cluster/open.ts')
+    const { withCluster } = await import('../../src/cluster/open.ts')
     const { pruneStores } = await import('../../src/runs/backup/prune.ts')
-    const report = await withWorld(flags, world => pruneStores(world, flags))
-    this.answer(report.text)
+    const report = await withCluster(flags, ctx => pruneStores(ctx, flags))
+    this.printResult(report.text)
     return this.report({ ...report, text: '' })
   }
 }

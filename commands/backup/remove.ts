@@ -3,7 +3,7 @@
 import { Flags } from '@oclif/core'
 import { textArgument } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
-import { runFlags, storeFlag } from '../../src/cli/run-flags.ts'
+import { buildStoreFlag, runFlags } from '../../src/cli/run-flags.ts'
 
 export default class BackupRemove extends BaseCommand {
   static override summary = 'Delete one backup, after showing it to you.'
@@ -17,22 +17,22 @@ The store keeps a record of the removal, so that no host reports the backup as l
   static override flags = {
     ...runFlags,
     reason: Flags.string({ description: 'why you delete it; recorded in the journal', required: true }),
-    ...storeFlag('main'),
+    ...buildStoreFlag('main'),
   }
 
   async run() {
     const { args, flags } = await this.parse(BackupRemove)
-    const { withWorld } = await import('../../src/cluster/open.ts')
-    const { planRemoveOrForget } = await import('../../src/backup/copy/remove.ts')
-    const { confirm } = await import('../../src/runs/confirm.ts')
+    const { withCluster } = await import('../../src/cluster/open.ts')
+    const { planBackupRemoval } = await import('../../src/backup/copy/remove.ts')
+    const { confirmByTypingName } = await import('../../src/runs/confirm.ts')
     const { startRun } = await import('../../src/runs/start.ts')
-    const { reportRun } = await import('../../src/runs/report.ts')
-    const { inStore } = await import('../../src/cluster/context/stores.ts')
-    return withWorld(flags, async opened => {
-      const world = inStore(opened, flags.store)
-      const { plan, preview, warning } = await planRemoveOrForget(world, args.backup, flags.reason)
-      await confirm(plan.cluster.name, plan.title, flags.confirm, `${preview}\n`, warning)
-      return this.report(reportRun(await startRun(world, plan, flags)))
+    const { buildRunReport } = await import('../../src/runs/report.ts')
+    const { switchStore } = await import('../../src/cluster/context/stores.ts')
+    return withCluster(flags, async opened => {
+      const ctx = switchStore(opened, flags.store)
+      const { plan, preview, warning } = await planBackupRemoval(ctx, args.backup, flags.reason)
+      await confirmByTypingName(plan.cluster.name, plan.title, flags.confirm, `${preview}\n`, warning)
+      return this.report(buildRunReport(await startRun(ctx, plan, flags)))
     })
   }
 }

@@ -3,7 +3,7 @@
 import { Flags } from '@oclif/core'
 import { textArgument } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
-import { runFlags, storeFlag } from '../../src/cli/run-flags.ts'
+import { buildStoreFlag, runFlags } from '../../src/cli/run-flags.ts'
 
 export default class BackupSign extends BaseCommand {
   static override summary = 'Sign backups that you know are yours, after verifying them.'
@@ -26,34 +26,34 @@ With --all it opens every unsigned backup, and shows how it differs from the nex
     all: Flags.boolean({ description: 'every backup without a signature' }),
     plan: Flags.boolean({ description: 'with --all: show them and exit', dependsOn: ['all'], exclusive: ['confirm'] }),
     confirm: runFlags.confirm,
-    ...storeFlag('main'),
+    ...buildStoreFlag('main'),
   }
 
   async run() {
     const { args, flags } = await this.parse(BackupSign)
-    const { wrongUsage } = await import('../../src/base/errors.ts')
-    const { withWorld } = await import('../../src/cluster/open.ts')
+    const { usageError } = await import('../../src/base/errors.ts')
+    const { withCluster } = await import('../../src/cluster/open.ts')
     const wanted = { reason: flags.reason, identity: flags.identity }
     if ((args.backup === undefined) !== Boolean(flags.all))
-      throw wrongUsage('Name one backup, or use --all.', 'see them all:  dcosctl backup list')
-    const { inStore } = await import('../../src/cluster/context/stores.ts')
-    return withWorld(flags, async opened => {
-      const world = inStore(opened, flags.store)
+      throw usageError('Name one backup, or use --all.', 'see them all:  dcosctl backup list')
+    const { switchStore } = await import('../../src/cluster/context/stores.ts')
+    return withCluster(flags, async opened => {
+      const ctx = switchStore(opened, flags.store)
       if (args.backup === undefined) {
-        const { planSignAll } = await import('../../src/backup/sign/plan-sign-all.ts')
-        const { prepareSignature } = await import('../../src/backup/create/signature-notes.ts')
-        const { showOrRun } = await import('../../src/runs/plan-and-run.ts')
-        const plan = await planSignAll(world, wanted, this.tell)
-        if (plan) return showOrRun(this, world, plan, flags, () => prepareSignature(world, this.tell))
-        this.answer('There is no intact backup without a signature.')
+        const { planSignAllBackups } = await import('../../src/backup/sign/plan-sign-all.ts')
+        const { ensureSigningKey } = await import('../../src/backup/create/signature-notes.ts')
+        const { showOrRunPlan } = await import('../../src/runs/plan-and-run.ts')
+        const plan = await planSignAllBackups(ctx, wanted, this.printNote)
+        if (plan) return showOrRunPlan(this, ctx, plan, flags, () => ensureSigningKey(ctx, this.printNote))
+        this.printResult('There is no intact backup without a signature.')
         return { signed: 'before' }
       }
-      const { planSign } = await import('../../src/backup/sign/plan-sign.ts')
+      const { planSignBackup } = await import('../../src/backup/sign/plan-sign.ts')
       const { startRun } = await import('../../src/runs/start.ts')
-      const { reportRun } = await import('../../src/runs/report.ts')
-      const plan = await planSign(world, args.backup, wanted, this.tell)
-      if (plan) return this.report(reportRun(await startRun(world, plan, flags)))
-      this.answer(`${args.backup} is already signed by a key that you trust.`)
+      const { buildRunReport } = await import('../../src/runs/report.ts')
+      const plan = await planSignBackup(ctx, args.backup, wanted, this.printNote)
+      if (plan) return this.report(buildRunReport(await startRun(ctx, plan, flags)))
+      this.printResult(`${args.backup} is already signed by a key that you trust.`)
       return { backup: args.backup, signed: 'before' }
     })
   }

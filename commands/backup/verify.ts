@@ -2,8 +2,8 @@
 
 import { Flags } from '@oclif/core'
 import { textArgument } from '../../src/cli/argument.ts'
-import { BaseCommand, exitList } from '../../src/cli/base-command.ts'
-import { storeFlag } from '../../src/cli/run-flags.ts'
+import { BaseCommand, formatExitCodeHelp } from '../../src/cli/base-command.ts'
+import { buildStoreFlag } from '../../src/cli/run-flags.ts'
 
 export default class BackupVerify extends BaseCommand {
   static override summary = 'Verify that a backup is intact and can be restored.'
@@ -15,7 +15,7 @@ export default class BackupVerify extends BaseCommand {
 
 The result is saved in the store, and \`dcosctl backup list\` shows it.
 
-${exitList({ CHECK_FAILED: 'the backup is damaged, or there is none' })}`
+${formatExitCodeHelp({ CHECK_FAILED: 'the backup is damaged, or there is none' })}`
   static override examples = [
     '<%= config.bin %> backup verify',
     {
@@ -60,26 +60,26 @@ ${exitList({ CHECK_FAILED: 'the backup is damaged, or there is none' })}`
       dependsOn: ['all'],
     }),
     'no-record': Flags.boolean({ description: "don't save the result in the store" }),
-    ...storeFlag('all'),
+    ...buildStoreFlag('all'),
   }
 
   async run() {
     const { args, flags } = await this.parse(BackupVerify)
-    const { withWorld } = await import('../../src/cluster/open.ts')
+    const { withCluster } = await import('../../src/cluster/open.ts')
     const { verifyStores } = await import('../../src/backup/verify/verify-backups.ts')
     const { locateBackup } = await import('../../src/backup/read/locate-backup.ts')
-    const { text, json, ending } = await withWorld(flags, async world => {
-      const found = args.backup === undefined ? undefined : await locateBackup(world, args.backup, flags.store)
-      if (!found) return verifyStores(world, args.backup, flags)
-      const report = await verifyStores(world, found.backup, { ...flags, store: found.store })
+    const { text, json, error } = await withCluster(flags, async ctx => {
+      const found = args.backup === undefined ? undefined : await locateBackup(ctx, args.backup, flags.store)
+      if (!found) return verifyStores(ctx, args.backup, flags)
+      const report = await verifyStores(ctx, found.backup, { ...flags, store: found.store })
       if (!found.isMainDown) return report
       // An unavailable main store is a failure, even if another store has the backup.
-      this.answer(report.text)
-      if (report.ending) this.showFailure(report.ending)
-      return verifyStores(world, args.backup, { ...flags, store: 'main' })
+      this.printResult(report.text)
+      if (report.error) this.showFailure(report.error)
+      return verifyStores(ctx, args.backup, { ...flags, store: 'main' })
     })
-    this.answer(text)
-    if (ending) this.showFailure(ending)
+    this.printResult(text)
+    if (error) this.showFailure(error)
     return json
   }
 }

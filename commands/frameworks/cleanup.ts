@@ -2,7 +2,7 @@
 import { Flags } from '@oclif/core'
 import { textArgument } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
-import { planRunFlags, runExits } from '../../src/cli/run-flags.ts'
+import { planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
 
 export default class FrameworksCleanup extends BaseCommand {
   static override summary = 'Delete what a removed framework left behind.'
@@ -10,7 +10,7 @@ export default class FrameworksCleanup extends BaseCommand {
     `Destroys its persistent volumes, frees the resources that are reserved for it, and deletes its znodes under \`/dcos-service-*\`. A backup is taken first; it contains the znodes, but not the data on the volumes.
 Mesos can't tell whether a framework was removed for good: its scheduler may come back after a week. So you have to confirm it, with --reason. It is refused while the framework is connected, has tasks, or is still an app in Marathon.
 
-${runExits}`
+${runExitCodesHelp}`
   static override examples = [
     { description: 'Find the name:', command: '<%= config.bin %> frameworks list' },
     {
@@ -21,7 +21,7 @@ ${runExits}`
   ]
   static override args = { name: textArgument({ description: 'name of the framework', required: true }) }
   static override flags = {
-    ...planRunFlags,
+    ...planAndRunFlags,
     reason: Flags.string({
       description: 'why it never comes back; recorded in the plan and the journal. Required without --plan',
     }),
@@ -29,15 +29,15 @@ ${runExits}`
 
   async run() {
     const { args, flags } = await this.parse(FrameworksCleanup)
-    const { wrongUsage } = await import('../../src/base/errors.ts')
-    const { planCleanup } = await import('../../src/operations/frameworks/plan-cleanup.ts')
+    const { usageError } = await import('../../src/base/errors.ts')
+    const { planFrameworkCleanup } = await import('../../src/operations/frameworks/plan-cleanup.ts')
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
     if (!flags.plan && !flags.reason?.trim())
-      throw wrongUsage(
+      throw usageError(
         `Only you know whether ${args.name} was removed for good.`,
         `see what would be deleted:  dcosctl frameworks cleanup ${args.name} --plan`,
         `say why it never comes back:  dcosctl frameworks cleanup ${args.name} --reason '…'`,
       )
-    return planAndRun(this, flags, world => planCleanup(world, args.name, flags.reason))
+    return planAndRun(this, flags, ctx => planFrameworkCleanup(ctx, args.name, flags.reason))
   }
 }

@@ -16,11 +16,11 @@ Mesos forgets removed frameworks when its leader changes. What they left behind 
 
   async run() {
     const { flags } = await this.parse(FrameworksList)
-    const { withWorld } = await import('../../src/cluster/open.ts')
-    const { surveyFrameworks } = await import('../../src/operations/frameworks/survey-frameworks.ts')
-    const { frameworksText } = await import('../../src/operations/frameworks/list-text.ts')
-    const seen = await withWorld(flags, surveyFrameworks)
-    this.answer(frameworksText(seen, this.hasColours()))
+    const { withCluster } = await import('../../src/cluster/open.ts')
+    const { discoverFrameworks } = await import('../../src/operations/frameworks/survey-frameworks.ts')
+    const { formatFrameworkList } = await import('../../src/operations/frameworks/list-text.ts')
+    const seen = await withCluster(flags, discoverFrameworks)
+    this.printResult(formatFrameworkList(seen, this.hasColours()))
     const { frameworks, agentsAway, znodes } = seen
     return { frameworks, agentsAway, unreadable: znodes.unreadable }
   }

@@ -1,14 +1,14 @@
 // `dcosctl inspect replicated-log`: shows the contents of Mesos replicated logs, offline.
 import { Flags } from '@oclif/core'
 import { textArgument } from '../../src/cli/argument.ts'
-import { BaseCommand, exitList } from '../../src/cli/base-command.ts'
+import { BaseCommand, formatExitCodeHelp } from '../../src/cli/base-command.ts'
 
 export default class InspectReplicatedLog extends BaseCommand {
   static override summary = 'Show what is in the replicated logs of a Mesos master.'
   static override description =
     `Shows the registry with its agents, and the overlay network's state. Works on copied files, a backup, or the folder of a live master, and changes nothing. (Never use Mesos' own \`mesos-log\` on a live log.)
 
-${exitList({ CHECK_FAILED: "the log is damaged or incomplete; don't restore from it" })}`
+${formatExitCodeHelp({ CHECK_FAILED: "the log is damaged or incomplete; don't restore from it" })}`
   static override examples = [
     '<%= config.bin %> inspect replicated-log m1.tar.zst',
     {
@@ -36,9 +36,9 @@ ${exitList({ CHECK_FAILED: "the log is damaged or incomplete; don't restore from
   async run() {
     const { args, flags } = await this.parse(InspectReplicatedLog)
     const { inspectReplicatedLog } = await import('../../src/backup/inspect/replicated-log.ts')
-    const { text, json, ending } = await inspectReplicatedLog(args.log, flags.log, this.jsonEnabled())
-    this.answer(text)
-    if (ending) this.showFailure(ending)
+    const { text, json, error } = await inspectReplicatedLog(args.log, flags.log, this.jsonEnabled())
+    this.printResult(text)
+    if (error) this.showFailure(error)
     return json
   }
 }

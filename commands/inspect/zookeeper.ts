@@ -1,7 +1,7 @@
 // `dcosctl inspect zookeeper`: shows the contents of ZooKeeper's data files, offline.
 import { Flags } from '@oclif/core'
 import { textArgument } from '../../src/cli/argument.ts'
-import { BaseCommand, exitList } from '../../src/cli/base-command.ts'
+import { BaseCommand, formatExitCodeHelp } from '../../src/cli/base-command.ts'
 
 export default class InspectZookeeper extends BaseCommand {
   static override summary = 'Show what is in ZooKeeper snapshots and transaction logs.'
@@ -9,7 +9,7 @@ export default class InspectZookeeper extends BaseCommand {
     `Works on copied files, a backup, or the data folder of a live server, and changes nothing. Reads files of ZooKeeper 3.4 to 3.9.
 With --json, the first line describes the whole state, and each further line is one znode.
 
-${exitList({ CHECK_FAILED: "the data can't be verified, or transactions are missing at the end" })}`
+${formatExitCodeHelp({ CHECK_FAILED: "the data can't be verified, or transactions are missing at the end" })}`
   static override examples = [
     '<%= config.bin %> inspect zookeeper latest',
     {
@@ -58,11 +58,11 @@ ${exitList({ CHECK_FAILED: "the data can't be verified, or transactions are miss
   async run() {
     const { args, flags } = await this.parse(InspectZookeeper)
     const { inspectZookeeper } = await import('../../src/backup/inspect/zookeeper.ts')
-    const { ending, json } = await inspectZookeeper(
+    const { error, json } = await inspectZookeeper(
       { ...flags, files: args.files, fuzzEnd: flags['fuzz-end'], json: this.jsonEnabled() },
       process.stdout,
     )
-    if (ending) this.showFailure(ending)
+    if (error) this.showFailure(error)
     return json
   }
 }

@@ -1,25 +1,25 @@
 // `dcosctl node activate`: lets tasks start again on agents that were drained.
 import { textArgument } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
-import { planRunFlags, runExits } from '../../src/cli/run-flags.ts'
+import { planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
 
 export default class NodeActivate extends BaseCommand {
   static override summary = 'Let tasks start again on agents that were drained or deactivated.'
   static override description =
     `Switch the machine on first: Mesos has to list the agent. While an agent is still draining, it can't be activated.
 
-${runExits}`
+${runExitCodesHelp}`
   static override examples = ['<%= config.bin %> node activate a1']
   static override strict = false
   static override args = {
     node: textArgument({ description: 'name or address of an agent; any number of them', required: true }),
   }
-  static override flags = planRunFlags
+  static override flags = planAndRunFlags
 
   async run() {
     const { argv, flags } = await this.parse(NodeActivate)
-    const { planActivate } = await import('../../src/operations/nodes/plan-drain.ts')
+    const { planNodeActivate } = await import('../../src/operations/nodes/plan-drain.ts')
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
-    return planAndRun(this, flags, world => planActivate(world, argv.map(String)))
+    return planAndRun(this, flags, ctx => planNodeActivate(ctx, argv.map(String)))
   }
 }

@@ -2,7 +2,7 @@
 import { Flags } from '@oclif/core'
 import { textArgument } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
-import { planRunFlags, runExits } from '../../src/cli/run-flags.ts'
+import { planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
 
 export default class NodeDrain extends BaseCommand {
   static override summary = 'End all tasks on agents, and keep new ones away.'
@@ -10,7 +10,7 @@ export default class NodeDrain extends BaseCommand {
     `First shows which tasks end, and how many instances of each app keep running. Then drains one agent at a time and waits until its apps run on others. The agents stay drained, also after a restart, until you activate them.
 If a task doesn't end, the run pauses and says why; \`dcosctl run resume\` goes on waiting. Needs Mesos 1.9 (DC/OS 2.0).
 
-${runExits}`
+${runExitCodesHelp}`
   static override examples = [
     { description: 'Show which tasks would end:', command: '<%= config.bin %> node drain a1 --plan' },
     {
@@ -24,7 +24,7 @@ ${runExits}`
     node: textArgument({ description: 'name or address of an agent; any number of them', required: true }),
   }
   static override flags = {
-    ...planRunFlags,
+    ...planAndRunFlags,
     grace: Flags.string({
       description:
         'give each task at most this long to end by itself (default: as long as it asks for); some executors ignore it',
@@ -35,8 +35,8 @@ ${runExits}`
 
   async run() {
     const { argv, flags } = await this.parse(NodeDrain)
-    const { planDrain } = await import('../../src/operations/nodes/plan-drain.ts')
+    const { planNodeDrain } = await import('../../src/operations/nodes/plan-drain.ts')
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
-    return planAndRun(this, flags, world => planDrain(world, { ...flags, names: argv.map(String) }))
+    return planAndRun(this, flags, ctx => planNodeDrain(ctx, { ...flags, names: argv.map(String) }))
   }
 }

@@ -35,29 +35,29 @@ The exit code is 0 if the command succeeded everywhere, else 200 plus the number
     const separator = this.argv.indexOf('--')
     const command = separator === -1 ? [] : this.argv.slice(separator + 1)
     const { argv, flags } = await this.parse(NodeExec, separator === -1 ? this.argv : this.argv.slice(0, separator))
-    const { wrongUsage } = await import('../../src/base/errors.ts')
-    const { durationOf } = await import('../../src/cluster/config/duration-flag.ts')
-    const { withWorld } = await import('../../src/cluster/open.ts')
+    const { usageError } = await import('../../src/base/errors.ts')
+    const { parseDurationFlag } = await import('../../src/cluster/config/duration-flag.ts')
+    const { withCluster } = await import('../../src/cluster/open.ts')
     const { chooseNodes } = await import('../../src/operations/nodes/choose-nodes.ts')
-    const { execOnNodes, exitOfFailed, hasFailed } = await import('../../src/operations/nodes/exec.ts')
-    const { prefixed, sayFailed } = await import('../../src/operations/nodes/exec-text.ts')
-    const { toStderr } = await import('../../src/base/text/terminal.ts')
+    const { execOnNodes, exitCodeForFailedNodes, hasExecFailed } = await import('../../src/operations/nodes/exec.ts')
+    const { prefixLinesWithNode, formatExecFailures } = await import('../../src/operations/nodes/exec-text.ts')
+    const { writeStderr } = await import('../../src/base/text/terminal.ts')
     if (command.length === 0)
-      throw wrongUsage('There is no command to run.', 'put it after two dashes:  dcosctl node exec m1 -- uptime')
+      throw usageError('There is no command to run.', 'put it after two dashes:  dcosctl node exec m1 -- uptime')
     // Use at least 1 second, because the node treats a timeout of 0 as no limit.
-    const timeoutSeconds = Math.max(1, durationOf('timeout', flags.timeout))
+    const timeoutSeconds = Math.max(1, parseDurationFlag('timeout', flags.timeout))
     const order = { command, as: flags.sudo ? 'root' : 'login', timeoutSeconds } as const
-    return withWorld(flags, async world => {
-      const nodes = await chooseNodes(world, { ...flags, names: argv.map(String) })
-      const results = await execOnNodes(world, nodes, order, executed => {
+    return withCluster(flags, async ctx => {
+      const nodes = await chooseNodes(ctx, { ...flags, names: argv.map(String) })
+      const results = await execOnNodes(ctx, nodes, order, executed => {
         if ('error' in executed || this.jsonEnabled()) return
-        this.answer(prefixed(executed.node, executed.stdout))
-        toStderr(prefixed(executed.node, executed.stderr))
+        this.printResult(prefixLinesWithNode(executed.node, executed.stdout))
+        writeStderr(prefixLinesWithNode(executed.node, executed.stderr))
       })
-      const said = sayFailed(results)
-      if (said) toStderr(`${said}\n`)
-      const failed = results.filter(hasFailed).length
-      process.exitCode = exitOfFailed(failed)
+      const output = formatExecFailures(results)
+      if (output) writeStderr(`${output}\n`)
+      const failed = results.filter(hasExecFailed).length
+      process.exitCode = exitCodeForFailedNodes(failed)
       return { failed, nodes: results }
     })
   }

@@ -33,22 +33,22 @@ export default class NodeLogs extends BaseCommand {
   async run() {
     const { argv, flags } = await this.parse(NodeLogs)
     const { setTimeout: wait } = await import('node:timers/promises')
-    const { wrongUsage } = await import('../../src/base/errors.ts')
-    const { durationOf } = await import('../../src/cluster/config/duration-flag.ts')
-    const { withWorld } = await import('../../src/cluster/open.ts')
+    const { usageError } = await import('../../src/base/errors.ts')
+    const { parseDurationFlag } = await import('../../src/cluster/config/duration-flag.ts')
+    const { withCluster } = await import('../../src/cluster/open.ts')
     const { chooseNodes } = await import('../../src/operations/nodes/choose-nodes.ts')
-    const { exitOfFailed } = await import('../../src/operations/nodes/exec.ts')
-    const { entryLines, mergedJournals } = await import('../../src/operations/nodes/journals.ts')
+    const { exitCodeForFailedNodes } = await import('../../src/operations/nodes/exec.ts')
+    const { formatJournalEntry, createMergedJournalReader } = await import('../../src/operations/nodes/journals.ts')
     const { watchForWriteFailure } = await import('../../src/cli/progress/write-to.ts')
     if (flags.follow && flags.json)
-      throw wrongUsage('--json needs an end, and --follow has none: pass only one of them.')
-    const since = durationOf('since', flags.since)
-    return withWorld(flags, async world => {
-      const nodes = await chooseNodes(world, { ...flags, names: argv.map(String) })
+      throw usageError('--json needs an end, and --follow has none: pass only one of them.')
+    const since = parseDurationFlag('since', flags.since)
+    return withCluster(flags, async ctx => {
+      const nodes = await chooseNodes(ctx, { ...flags, names: argv.map(String) })
       const entries: import('../../src/operations/nodes/journal.ts').JournalEntry[] = []
       let found = 0
-      const journals = mergedJournals(
-        world,
+      const journals = createMergedJournalReader(
+        ctx,
         { nodes, unit: flags.unit, since },
         {
           entries: fresh => {
@@ -56,20 +56,20 @@ export default class NodeLogs extends BaseCommand {
             // Print entries one by one: joined, they could exceed the maximum string length.
             for (const entry of fresh) {
               if (flags.json) entries.push(entry)
-              else this.answer(entryLines(entry))
+              else this.printResult(formatJournalEntry(entry))
             }
           },
-          note: this.tell,
+          note: this.printNote,
         },
       )
       const readerGone = watchForWriteFailure(process.stdout)
       do await journals.read(flags.follow)
       while (flags.follow && (await wait(1000, true)) && !readerGone.aborted)
       if (found === 0)
-        this.tell(
+        this.printNote(
           `No entries of ${flags.unit} within ${flags.since}. Is it the name of a unit, and is --since long enough?`,
         )
-      process.exitCode = exitOfFailed(journals.silent.length)
+      process.exitCode = exitCodeForFailedNodes(journals.silent.length)
       return { entries, failed: journals.silent }
     })
   }

@@ -2,7 +2,7 @@
 import { Flags } from '@oclif/core'
 import { textArgument } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
-import { acceptFlags, planRunFlags, runExits } from '../../src/cli/run-flags.ts'
+import { buildAcceptRiskFlags, planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
 
 export default class NodeReinstall extends BaseCommand {
   static override summary = 'Install DC/OS again on a node with a new disk or broken packages.'
@@ -10,7 +10,7 @@ export default class NodeReinstall extends BaseCommand {
     `Installs the version that the masters run, from the bootstrap host. Nothing is deleted: the old programs are moved aside, and data below /var/lib stays in use.
 A master is reinstalled only while all others are healthy. An agent that still runs is drained first. If the node has a new host key, use \`dcosctl node trust\` before.
 
-${runExits}`
+${runExitCodesHelp}`
   static override examples = [
     {
       description: 'Show the steps, and what does not come back:',
@@ -20,8 +20,8 @@ ${runExits}`
   ]
   static override args = { node: textArgument({ description: 'name or address of the node', required: true }) }
   static override flags = {
-    ...planRunFlags,
-    accept: acceptFlags(['empty-machine']).accept,
+    ...planAndRunFlags,
+    accept: buildAcceptRiskFlags(['empty-machine']).accept,
     reason: Flags.string({ description: 'why; recorded in the plan and the journal' }),
     agent: Flags.option({
       options: ['private', 'public'] as const,
@@ -40,8 +40,8 @@ ${runExits}`
   async run() {
     const { args, flags } = await this.parse(NodeReinstall)
     const { whoami } = await import('../../src/cli/whoami.ts')
-    const { planReinstall } = await import('../../src/operations/nodes/reinstall/plan.ts')
+    const { planNodeReinstall } = await import('../../src/operations/nodes/reinstall/plan.ts')
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
-    return planAndRun(this, flags, world => planReinstall(world, args.node, flags, whoami().user))
+    return planAndRun(this, flags, ctx => planNodeReinstall(ctx, args.node, flags, whoami().user))
   }
 }

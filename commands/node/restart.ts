@@ -2,7 +2,7 @@
 import { Flags } from '@oclif/core'
 import { textArgument } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
-import { planFlag, runExits, runFlags } from '../../src/cli/run-flags.ts'
+import { planFlag, runExitCodesHelp, runFlags } from '../../src/cli/run-flags.ts'
 
 export default class NodeRestart extends BaseCommand {
   static override summary = 'Restart DC/OS on masters or agents, a few at a time.'
@@ -10,7 +10,7 @@ export default class NodeRestart extends BaseCommand {
     `Restarts the DC/OS services, not the machine. Masters go one at a time, leaders last. Of the agents, no more are down at once than \`upgrade.agents.atMost\` in the cluster file; their tasks keep running.
 After each node the same checks as during an upgrade have to pass. If one doesn't, the run pauses; \`dcosctl run resume\` continues it.
 
-${runExits}`
+${runExitCodesHelp}`
   static override examples = [
     {
       description: 'Show the order, without changing anything:',
@@ -43,8 +43,8 @@ ${runExits}`
   async run() {
     const { argv, flags } = await this.parse(NodeRestart)
     const { whoami } = await import('../../src/cli/whoami.ts')
-    const { planRestart } = await import('../../src/operations/nodes/plan-restart.ts')
+    const { planNodeRestart } = await import('../../src/operations/nodes/plan-restart.ts')
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
-    return planAndRun(this, flags, world => planRestart(world, { ...flags, names: argv.map(String) }, whoami().user))
+    return planAndRun(this, flags, ctx => planNodeRestart(ctx, { ...flags, names: argv.map(String) }, whoami().user))
   }
 }

@@ -15,11 +15,11 @@ export default class NodeTrust extends BaseCommand {
 
   async run() {
     const { args, flags } = await this.parse(NodeTrust)
-    const { withWorld } = await import('../../src/cluster/open.ts')
-    const { trustNode } = await import('../../src/operations/nodes/trust-node.ts')
-    const result = await withWorld(flags, world => trustNode(world, args.node, flags.fingerprint))
+    const { withCluster } = await import('../../src/cluster/open.ts')
+    const { trustNodeHostKey } = await import('../../src/operations/nodes/trust-node.ts')
+    const result = await withCluster(flags, ctx => trustNodeHostKey(ctx, args.node, flags.fingerprint))
     const { node, saved } = result
-    this.answer(
+    this.printResult(
       saved
         ? `The new key of ${node} is in ${saved.file}.\nLook again:  dcosctl status`
         : `The key of ${node} has not changed.`,

@@ -25,20 +25,20 @@ export default class RunAbandon extends BaseCommand {
 
   async run() {
     const { args, flags } = await this.parse(RunAbandon)
-    const { withWorld } = await import('../../src/cluster/open.ts')
+    const { withCluster } = await import('../../src/cluster/open.ts')
     const { abandonRun } = await import('../../src/runs/resume.ts')
-    const { releaseLostRun } = await import('../../src/cluster/lock/acquire.ts')
-    const { runToEnd } = await import('../../src/runs/run-to-end.ts')
-    const { lostRun } = await import('../../src/runs/find-run.ts')
+    const { releaseLockOfLostRun } = await import('../../src/cluster/lock/acquire.ts')
+    const { pickRunToContinue } = await import('../../src/runs/run-to-end.ts')
+    const { requireLostRunName } = await import('../../src/runs/find-run.ts')
     const { findStepsOfLostRun } = await import('../../src/runs/aftermath.ts')
-    const { formatLostRun, reportRun } = await import('../../src/runs/report.ts')
-    return withWorld(flags, async world => {
+    const { formatLostRun, buildRunReport } = await import('../../src/runs/report.ts')
+    return withCluster(flags, async ctx => {
       if (!flags.lost)
-        return this.report(reportRun(await abandonRun(world, await runToEnd(world, args.run), flags.reason)))
-      const run = lostRun(args.run)
-      await releaseLostRun(world, run)
-      const running = await findStepsOfLostRun(world)
-      this.answer(formatLostRun(run, running))
+        return this.report(buildRunReport(await abandonRun(ctx, await pickRunToContinue(ctx, args.run), flags.reason)))
+      const run = requireLostRunName(args.run)
+      await releaseLockOfLostRun(ctx, run)
+      const running = await findStepsOfLostRun(ctx)
+      this.printResult(formatLostRun(run, running))
       return { run, status: 'released' as const, reason: flags.reason, running }
     })
   }

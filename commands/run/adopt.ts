@@ -22,16 +22,16 @@ If the folder is lost, release the lock instead:  dcosctl run abandon RUN --lost
 
   async run() {
     const { args, flags } = await this.parse(RunAdopt)
-    const { withWorld } = await import('../../src/cluster/open.ts')
-    const { knownRun } = await import('../../src/runs/find-run.ts')
+    const { withCluster } = await import('../../src/cluster/open.ts')
+    const { loadRun } = await import('../../src/runs/find-run.ts')
     const { adoptRun } = await import('../../src/runs/resume.ts')
-    const { reportRun } = await import('../../src/runs/report.ts')
-    const { confirm } = await import('../../src/runs/confirm.ts')
-    return withWorld(flags, async world => {
-      const { name } = world.file.cluster
-      const known = await knownRun(name, args.run)
-      await confirm(name, `Adopting run ${args.run}`, flags.confirm)
-      return this.report(reportRun(await adoptRun(world, known, flags)))
+    const { buildRunReport } = await import('../../src/runs/report.ts')
+    const { confirmByTypingName } = await import('../../src/runs/confirm.ts')
+    return withCluster(flags, async ctx => {
+      const { name } = ctx.file.cluster
+      const known = await loadRun(name, args.run)
+      await confirmByTypingName(name, `Adopting run ${args.run}`, flags.confirm)
+      return this.report(buildRunReport(await adoptRun(ctx, known, flags)))
     })
   }
 }

@@ -18,12 +18,12 @@ export default class RunHold extends BaseCommand {
 
   async run() {
     const { args, flags } = await this.parse(RunHold)
-    const { runOf } = await import('../../src/runs/find-run.ts')
+    const { loadRunFromFlags } = await import('../../src/runs/find-run.ts')
     const { recordDecision } = await import('../../src/runs/record-decision.ts')
-    const { hold } = await import('../../src/engine/operator-decisions.ts')
-    const known = await runOf(flags, args.run)
-    const event = await recordDecision(known, (state, by) => hold(state, args.node, by, flags.reason))
-    this.answer(
+    const { createHoldEvent } = await import('../../src/engine/operator-decisions.ts')
+    const known = await loadRunFromFlags(flags, args.run)
+    const event = await recordDecision(known, (state, by) => createHoldEvent(state, args.node, by, flags.reason))
+    this.printResult(
       `${args.node} is on hold. Continue with the other nodes:  dcosctl run resume\nWhen it is ready:  dcosctl run release ${args.node}`,
     )
     return { run: known.run, ...event }

@@ -8,18 +8,20 @@ export default class RunList extends BaseCommand {
 
   async run() {
     const { flags } = await this.parse(RunList)
-    const { withWorld } = await import('../../src/cluster/open.ts')
-    const { lockNotListed } = await import('../../src/runs/unlisted-lock.ts')
-    const { runRows, runTable } = await import('../../src/runs/report.ts')
-    const { listRuns, runsFolder } = await import('../../src/engine/runs.ts')
-    return withWorld(flags, async world => {
-      const { cluster } = world.file
-      const listed = await listRuns(runsFolder(process.env, cluster.name))
-      const runs = runRows(listed)
-      const lock = await lockNotListed(world, listed)
+    const { withCluster } = await import('../../src/cluster/open.ts')
+    const { describeUnlistedLock } = await import('../../src/runs/unlisted-lock.ts')
+    const { toRunRows, formatRunTable } = await import('../../src/runs/report.ts')
+    const { listRuns, getRunsFolder } = await import('../../src/engine/runs.ts')
+    return withCluster(flags, async ctx => {
+      const { cluster } = ctx.file
+      const listed = await listRuns(getRunsFolder(process.env, cluster.name))
+      const runs = toRunRows(listed)
+      const lock = await describeUnlistedLock(ctx, listed)
       const own =
-        runs.length > 0 ? runTable(runs, this.hasColours()) : `No run of ${cluster.name} was started on this host.`
-      this.answer([own, ...lock.text].join('\n'))
+        runs.length > 0
+          ? formatRunTable(runs, this.hasColours())
+          : `No run of ${cluster.name} was started on this host.`
+      this.printResult([own, ...lock.text].join('\n'))
       return { cluster, runs, lock: lock.json }
     })
   }

@@ -10,17 +10,17 @@ export default class RunLog extends BaseCommand {
 
   async run() {
     const { args, flags } = await this.parse(RunLog)
-    const { runOf } = await import('../../src/runs/find-run.ts')
+    const { loadRunFromFlags } = await import('../../src/runs/find-run.ts')
     const { readJournal } = await import('../../src/engine/journal-file.ts')
-    const { plainRenderer } = await import('../../src/cli/progress/plain-renderer.ts')
-    const { planJson } = await import('../../src/plan/plan-json.ts')
-    const { run, folder } = await runOf(flags, args.run)
+    const { createPlainRenderer } = await import('../../src/cli/progress/plain-renderer.ts')
+    const { toPlanJson } = await import('../../src/plan/plan-json.ts')
+    const { run, folder } = await loadRunFromFlags(flags, args.run)
     const records = await readJournal(folder)
-    const printer = plainRenderer(text => this.answer(text))
-    for (const { at, event } of records) printer.tell({ ...event, at })
+    const printer = createPlainRenderer(text => this.printResult(text))
+    for (const { at, event } of records) printer.emit({ ...event, at })
     const answers = records.map(record => ({
       ...record,
-      event: 'plan' in record.event ? { ...record.event, plan: planJson(record.event.plan) } : record.event,
+      event: 'plan' in record.event ? { ...record.event, plan: toPlanJson(record.event.plan) } : record.event,
     }))
     return { run, records: answers }
   }

@@ -13,12 +13,12 @@ export default class RunRelease extends BaseCommand {
 
   async run() {
     const { args, flags } = await this.parse(RunRelease)
-    const { runOf } = await import('../../src/runs/find-run.ts')
+    const { loadRunFromFlags } = await import('../../src/runs/find-run.ts')
     const { recordDecision } = await import('../../src/runs/record-decision.ts')
-    const { release } = await import('../../src/engine/operator-decisions.ts')
-    const known = await runOf(flags, args.run)
-    const event = await recordDecision(known, (state, by) => release(state, args.node, by))
-    this.answer(`${args.node} is no longer on hold. Continue with:  dcosctl run resume`)
+    const { createReleaseEvent } = await import('../../src/engine/operator-decisions.ts')
+    const known = await loadRunFromFlags(flags, args.run)
+    const event = await recordDecision(known, (state, by) => createReleaseEvent(state, args.node, by))
+    this.printResult(`${args.node} is no longer on hold. Continue with:  dcosctl run resume`)
     return { run: known.run, ...event }
   }
 }

@@ -17,12 +17,12 @@ export default class RunReport extends BaseCommand {
   async run() {
     const { args, flags } = await this.parse(RunReport)
     const { loadConfig } = await import('../../src/cluster/context/open-store.ts')
-    const { runToReport, runHtml } = await import('../../src/runs/html-report.ts')
-    const { writeHtml } = await import('../../src/base/files/html-file.ts')
+    const { findRunToReport, buildRunHtmlReport } = await import('../../src/runs/html-report.ts')
+    const { writeHtmlFile } = await import('../../src/base/files/html-file.ts')
     const { cluster } = await loadConfig(flags)
-    const known = await runToReport(cluster.name, args.run)
-    await writeHtml(flags.html, await runHtml(known))
-    this.answer(`Wrote the report of run ${known.run} to ${flags.html}.`)
+    const known = await findRunToReport(cluster.name, args.run)
+    await writeHtmlFile(flags.html, await buildRunHtmlReport(known))
+    this.printResult(`Wrote the report of run ${known.run} to ${flags.html}.`)
     return { run: known.run, file: flags.html }
   }
 }

@@ -26,12 +26,14 @@ export default class RunResolve extends BaseCommand {
 
   async run() {
     const { args, flags } = await this.parse(RunResolve)
-    const { runOf } = await import('../../src/runs/find-run.ts')
-    const { recordDecision, resolveStep } = await import('../../src/runs/record-decision.ts')
-    const known = await runOf(flags, args.run)
-    const event = await recordDecision(known, (state, by) => resolveStep(state, args.part, flags.as, by, flags.reason))
+    const { loadRunFromFlags } = await import('../../src/runs/find-run.ts')
+    const { recordDecision, createStepResolution } = await import('../../src/runs/record-decision.ts')
+    const known = await loadRunFromFlags(flags, args.run)
+    const event = await recordDecision(known, (state, by) =>
+      createStepResolution(state, args.part, flags.as, by, flags.reason),
+    )
     const recorded = { done: 'is done', 'not-done': 'is not done', repair: 'will be repaired' }[flags.as]
-    this.answer(`Recorded: ${args.part} ${recorded}. Continue with:  dcosctl run resume`)
+    this.printResult(`Recorded: ${args.part} ${recorded}. Continue with:  dcosctl run resume`)
     return { run: known.run, ...event }
   }
 }

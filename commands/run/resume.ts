@@ -29,17 +29,20 @@ export default class RunResume extends BaseCommand {
 
   async run() {
     const { args, flags } = await this.parse(RunResume)
-    const { withWorld } = await import('../../src/cluster/open.ts')
-    const { knownRun } = await import('../../src/runs/find-run.ts')
+    const { withCluster } = await import('../../src/cluster/open.ts')
+    const { loadRun } = await import('../../src/runs/find-run.ts')
     const { resumeRun } = await import('../../src/runs/resume.ts')
-    const { repairIfAgreed } = await import('../../src/runs/repair-if-agreed.ts')
-    const { reportRun } = await import('../../src/runs/report.ts')
-    const { runToEnd } = await import('../../src/runs/run-to-end.ts')
-    const { overrideGate } = await import('../../src/runs/record-decision.ts')
-    return withWorld(flags, async world => {
-      const known = await knownRun(world.file.cluster.name, await runToEnd(world, args.run))
-      const said = flags.override && flags.reason ? [overrideGate(known.state, flags.override, flags.reason)] : []
-      return this.report(reportRun(await repairIfAgreed(world, await resumeRun(world, known, said, flags), flags)))
+    const { offerRepairAndResume } = await import('../../src/runs/repair-if-agreed.ts')
+    const { buildRunReport } = await import('../../src/runs/report.ts')
+    const { pickRunToContinue } = await import('../../src/runs/run-to-end.ts')
+    const { createGateOverride } = await import('../../src/runs/record-decision.ts')
+    return withCluster(flags, async ctx => {
+      const known = await loadRun(ctx.file.cluster.name, await pickRunToContinue(ctx, args.run))
+      const answer =
+        flags.override && flags.reason ? [createGateOverride(known.state, flags.override, flags.reason)] : []
+      return this.report(
+        buildRunReport(await offerRepairAndResume(ctx, await resumeRun(ctx, known, answer, flags), flags)),
+      )
     })
   }
 }

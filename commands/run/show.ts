@@ -10,12 +10,12 @@ export default class RunShow extends BaseCommand {
 
   async run() {
     const { args, flags } = await this.parse(RunShow)
-    const { runOf } = await import('../../src/runs/find-run.ts')
-    const { runJson, runText } = await import('../../src/runs/report.ts')
-    const { progressHere } = await import('../../src/runs/local-progress.ts')
-    const known = await runOf(flags, args.run)
-    const progress = await progressHere(known)
-    this.answer(runText(known, progress))
-    return { ...runJson(known), ...(progress === undefined ? {} : { progress }) }
+    const { loadRunFromFlags } = await import('../../src/runs/find-run.ts')
+    const { toRunJson, formatRunDetails } = await import('../../src/runs/report.ts')
+    const { describeLocalRunProgress } = await import('../../src/runs/local-progress.ts')
+    const known = await loadRunFromFlags(flags, args.run)
+    const progress = await describeLocalRunProgress(known)
+    this.printResult(formatRunDetails(known, progress))
+    return { ...toRunJson(known), ...(progress === undefined ? {} : { progress }) }
   }
 }

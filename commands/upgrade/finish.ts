@@ -1,18 +1,18 @@
 // `dcosctl upgrade finish`: runs only the last step of an upgrade, serving the new bundle.
 import { BaseCommand } from '../../src/cli/base-command.ts'
-import { planRunFlags } from '../../src/cli/run-flags.ts'
+import { planAndRunFlags } from '../../src/cli/run-flags.ts'
 
 export default class UpgradeFinish extends BaseCommand {
   static override summary = 'Serve the prepared bundle to new nodes.'
   static override description =
     'An upgrade does this as its last step. Use this command if the upgrade is paused or was abandoned, and you have to install a node. All masters must run the bundle that `dcosctl upgrade prepare` generated.'
   static override examples = ['<%= config.bin %> upgrade finish --plan']
-  static override flags = planRunFlags
+  static override flags = planAndRunFlags
 
   async run() {
     const { flags } = await this.parse(UpgradeFinish)
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
-    const { planFinish } = await import('../../src/operations/upgrade/bundle/plan-finish.ts')
-    return planAndRun(this, flags, planFinish)
+    const { planUpgradeFinish } = await import('../../src/operations/upgrade/bundle/plan-finish.ts')
+    return planAndRun(this, flags, planUpgradeFinish)
   }
 }

@@ -3,7 +3,13 @@
 import { Flags } from '@oclif/core'
 import { textArgument } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
-import { acceptFlags, givenFlags, planFileFlags, runExits, runFlags } from '../../src/cli/run-flags.ts'
+import {
+  buildAcceptRiskFlags,
+  listExplicitFlags,
+  planFileFlags,
+  runExitCodesHelp,
+  runFlags,
+} from '../../src/cli/run-flags.ts'
 
 export default class Upgrade extends BaseCommand {
   static override summary = 'Upgrade DC/OS: masters one at a time, then the agents.'
@@ -11,7 +17,7 @@ export default class Upgrade extends BaseCommand {
     `Run it with --plan first to see every step. The upgrade takes a backup, checks each node before moving on, and pauses if anything is unhealthy. It then tells you why and what to do; \`dcosctl run resume\` continues it.
 The versions come from the node upgrade script that \`dcosctl upgrade prepare\` or you generated on the bootstrap node. A script for the version that is running installs your new config.yaml.
 
-${runExits}`
+${runExitCodesHelp}`
   static override examples = [
     {
       description: 'Show the plan, and save it for the change ticket:',
@@ -47,40 +53,40 @@ ${runExits}`
       description: 'URL of the node upgrade script (default: upgrade.scriptUrl in the cluster file)',
       helpValue: 'URL',
     }),
-    ...acceptFlags(['undocumented-path', 'single-master-outage']),
+    ...buildAcceptRiskFlags(['undocumented-path', 'single-master-outage']),
   }
 
   async run() {
     const { args, flags, metadata } = await this.parse(Upgrade)
-    const { withWorld } = await import('../../src/cluster/open.ts')
-    const { planRehearsal, planUpgrade } = await import('../../src/operations/upgrade/plan.ts')
-    const { planAgain, readSavedPlan } = await import('../../src/runs/saved-plan.ts')
-    const { showOrRun } = await import('../../src/runs/plan-and-run.ts')
-    const { prepareSignature } = await import('../../src/backup/create/signature-notes.ts')
-    const { obstaclesTo, sayReadiness } = await import('../../src/runs/before-upgrade.ts')
+    const { withCluster } = await import('../../src/cluster/open.ts')
+    const { planUpgradeRehearsal, planUpgrade } = await import('../../src/operations/upgrade/plan.ts')
+    const { replanAndCompare, readSavedPlan } = await import('../../src/runs/saved-plan.ts')
+    const { showOrRunPlan } = await import('../../src/runs/plan-and-run.ts')
+    const { ensureSigningKey } = await import('../../src/backup/create/signature-notes.ts')
+    const { findUpgradeBlockers, describeUpgradeReadiness } = await import('../../src/runs/before-upgrade.ts')
     const { whoami } = await import('../../src/cli/whoami.ts')
     const { refuseWhileLocked } = await import('../../src/cluster/lock/session.ts')
-    const { releasingLeftovers } = await import('../../src/runs/own-leftovers.ts')
-    const { requireRecipients } = await import('../../src/cluster/config/age-recipient.ts')
+    const { withStaleLockRelease } = await import('../../src/runs/own-leftovers.ts')
+    const { assertValidRecipients } = await import('../../src/cluster/config/age-recipient.ts')
 
-    const saved = args.planfile && (await readSavedPlan(args.planfile, 'upgrade', givenFlags(flags, metadata)))
-    return withWorld(flags, async world => {
-      requireRecipients(world.file)
-      if (!flags.plan) await releasingLeftovers(world, () => refuseWhileLocked(world))
+    const saved = args.planfile && (await readSavedPlan(args.planfile, 'upgrade', listExplicitFlags(flags, metadata)))
+    return withCluster(flags, async ctx => {
+      assertValidRecipients(ctx.file)
+      if (!flags.plan) await withStaleLockRelease(ctx, () => refuseWhileLocked(ctx))
       const options = { ...flags, scriptUrl: flags['script-url'] }
       if (flags.rehearse) {
-        const plan = await planRehearsal(world, options)
+        const plan = await planUpgradeRehearsal(ctx, options)
         const { runRehearsal } = await import('../../src/runs/run-rehearsal.ts')
-        if (flags.plan) return showOrRun(this, world, plan, flags)
-        const report = await runRehearsal(world, plan, flags)
-        if (report.ending) this.answer(report.text)
+        if (flags.plan) return showOrRunPlan(this, ctx, plan, flags)
+        const report = await runRehearsal(ctx, plan, flags)
+        if (report.error) this.printResult(report.text)
         return this.report(report)
       }
-      const plan = saved ? await planAgain(world, saved) : await planUpgrade(world, options, whoami().user)
+      const plan = saved ? await replanAndCompare(ctx, saved) : await planUpgrade(ctx, options, whoami().user)
       const hasWork = plan.estimates?.some(({ nodes }) => nodes > 0)
       if (flags.plan && hasWork && !this.jsonEnabled())
-        this.answer(`${sayReadiness(await obstaclesTo(plan, world))}\n\n`)
-      return showOrRun(this, world, plan, flags, () => prepareSignature(world, this.tell))
+        this.printResult(`${describeUpgradeReadiness(await findUpgradeBlockers(plan, ctx))}\n\n`)
+      return showOrRunPlan(this, ctx, plan, flags, () => ensureSigningKey(ctx, this.printNote))
     })
   }
 }

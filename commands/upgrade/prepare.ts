@@ -1,7 +1,7 @@
 // `dcosctl upgrade prepare`: generates the install bundle on the bootstrap host.
 import { Flags } from '@oclif/core'
 import { BaseCommand } from '../../src/cli/base-command.ts'
-import { acceptFlags, planRunFlags } from '../../src/cli/run-flags.ts'
+import { buildAcceptRiskFlags, planAndRunFlags } from '../../src/cli/run-flags.ts'
 
 export default class UpgradePrepare extends BaseCommand {
   static override summary = 'Validate config.yaml and generate the install bundle.'
@@ -16,30 +16,30 @@ Exits with 10 or 11 if it is refused, and with 4 if the installer fails.`
     },
   ]
   static override flags = {
-    ...planRunFlags,
+    ...planAndRunFlags,
     to: Flags.string({ description: 'the version that the installer must have', helpValue: 'VERSION', required: true }),
     installer: Flags.string({
       description: 'path of dcos_generate_config.sh on the bootstrap host',
       helpValue: 'PATH',
       required: true,
     }),
-    ...acceptFlags(),
+    ...buildAcceptRiskFlags(),
   }
 
   async run() {
     const { flags } = await this.parse(UpgradePrepare)
     const { whoami } = await import('../../src/cli/whoami.ts')
-    const { withWorld } = await import('../../src/cluster/open.ts')
-    const { showOrRun } = await import('../../src/runs/plan-and-run.ts')
-    const { quoteIfNeeded } = await import('../../src/clients/ssh/quote.ts')
-    const { preparedBundles } = await import('../../src/operations/upgrade/bundle/bootstrap-host.ts')
-    const { planPrepare } = await import('../../src/operations/upgrade/bundle/plan-prepare.ts')
-    return withWorld(flags, async world => {
-      const result = await showOrRun(this, world, await planPrepare(world, flags, whoami().user), flags)
+    const { withCluster } = await import('../../src/cluster/open.ts')
+    const { showOrRunPlan } = await import('../../src/runs/plan-and-run.ts')
+    const { shellQuoteIfNeeded } = await import('../../src/clients/ssh/quote.ts')
+    const { listPreparedBundles } = await import('../../src/operations/upgrade/bundle/bootstrap-host.ts')
+    const { planUpgradePrepare } = await import('../../src/operations/upgrade/bundle/plan-prepare.ts')
+    return withCluster(flags, async ctx => {
+      const result = await showOrRunPlan(this, ctx, await planUpgradePrepare(ctx, flags, whoami().user), flags)
       if (!('run' in result)) return result
-      const bundles = result.status === 'finished' ? await preparedBundles(world) : []
+      const bundles = result.status === 'finished' ? await listPreparedBundles(ctx) : []
       const scriptUrl = bundles.find(({ name }) => name === result.run)?.url ?? null
-      if (scriptUrl) this.answer(`Next:  dcosctl upgrade --plan --script-url ${quoteIfNeeded(scriptUrl)}`)
+      if (scriptUrl) this.printResult(`Next:  dcosctl upgrade --plan --script-url ${shellQuoteIfNeeded(scriptUrl)}`)
       return { ...result, scriptUrl }
     })
   }

@@ -1,7 +1,7 @@
 // A problem that a check found on a node, and its severity.
 import type { Severity } from './severity.ts'
 
-interface Mild {
+interface DetailedProblem {
   readonly says: string
   /** Overrides the check's own severity with a milder one. */
   readonly severity: Severity
@@ -10,10 +10,10 @@ interface Mild {
 }
 
 /** A description of the problem, or undefined if nothing is wrong. */
-export type Complaint = string | Mild | undefined
+export type NodeProblem = string | DetailedProblem | undefined
 
 /** Returns a warning for a value that a node could not report, since the node may then be unhealthy. */
-export const notMeasured = (what: string): Mild => ({
+export const notMeasuredWarning = (what: string): DetailedProblem => ({
   says: `can't tell ${what}`,
   severity: 'warning',
   isUnknown: true,

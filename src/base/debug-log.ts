@@ -1,5 +1,5 @@
 // The debug log: a line for each login, script and request. Never pass it a payload, a secret or a URL.
-import { canRedraw, escapeControls, toStderr } from './text/terminal.ts'
+import { canRedraw, escapeControls, writeStderr } from './text/terminal.ts'
 
 export interface LoggedOperation {
   readonly kind: 'login' | 'script' | 'http' | 'zk' | 'store' | 'run'
@@ -32,14 +32,14 @@ export function logOperation({ kind, node, purpose }: LoggedOperation, startedAt
 }
 
 /** Runs `work`, then logs its duration and its result or error. */
-export async function logged<T>(
+export async function runAndLogOperation<T>(
   operation: LoggedOperation,
   work: () => Promise<T>,
   formatResult: (value: T) => string = () => 'ok',
 ): Promise<T> {
   const startedAt = performance.now()
   const value = await work().catch((error: unknown) => {
-    logOperation(operation, startedAt, formatForLog(error))
+    logOperation(operation, startedAt, formatErrorForLog(error))
     throw error
   })
   logOperation(operation, startedAt, formatResult(value))
@@ -47,7 +47,7 @@ export async function logged<T>(
 }
 
 /** Messages may quote output, so only an error's `logText` is used, or else its name and code. */
-export function formatForLog(error: unknown): string {
+export function formatErrorForLog(error: unknown): string {
   if (!(error instanceof Error)) return 'failed'
   if ('logText' in error && typeof error.logText === 'string') return `failed: ${error.logText}`
   return `failed: ${'code' in error && /^E[A-Z_]{1,40}$/.test(String(error.code)) ? error.code : error.name}`
@@ -68,7 +68,7 @@ export function recordDebugLog(write: Sink): () => void {
   }
 }
 
-const show: Sink = line => (screens.at(-1) ?? toStderr)(line)
+const show: Sink = line => (screens.at(-1) ?? writeStderr)(line)
 
 /**
  * Sends debug lines to `print` instead of stderr, so that they don't corrupt a progress display. Returns a function
@@ -82,7 +82,7 @@ export function divertDebugLines(print: Sink): () => void {
 }
 
 /** Buffers debug lines until `take` returns them or `release` prints them. */
-export function holdDebugLines(): { take(): string; release(): void } {
+export function bufferDebugLines(): { take(): string; release(): void } {
   const held: string[] = []
   const end = divertDebugLines(line => keepNewest(held, line))
   return {

@@ -25,10 +25,10 @@ export const exitCodes = {
   INTERRUPTED: { exit: 130, means: 'interrupted by Ctrl-C or a signal, at a safe point' },
 } as const
 
-export type Code = keyof typeof exitCodes
+export type ErrorCode = keyof typeof exitCodes
 
 /** Returns the name that the code had in 0.1.0. `DONE` means that a backup succeeded. */
-export function codeBefore(code: Code | 'DONE'): string {
+export function getLegacyErrorCode(code: ErrorCode | 'DONE'): string {
   const row = code === 'DONE' ? undefined : exitCodes[code]
   return row && 'was' in row ? row.was : code
 }
@@ -36,9 +36,9 @@ export function codeBefore(code: Code | 'DONE'): string {
 /** One line of text, or an array with one item per line. */
 type Lines = string | readonly string[]
 
-const textOf = (lines: Lines): string => [lines].flat().map(withoutLineBreaks).join('\n')
+const linesToText = (lines: Lines): string => [lines].flat().map(withoutLineBreaks).join('\n')
 
-export interface Ending {
+export interface ErrorDetails {
   /** One or two sentences that name the subject, the value found and the value expected. */
   readonly what: Lines
   /** The current state of the cluster, the store or the file. */
@@ -50,20 +50,20 @@ export interface Ending {
 
 /** An error meant for the operator. Everything else that reaches the top is a BUG. */
 export class DcosctlError extends Error {
-  readonly code: Code
+  readonly code: ErrorCode
   readonly exitCode: number
   readonly state: string | undefined
   readonly next: readonly string[]
   /** Read by oclif. */
   readonly oclif: { readonly exit: number }
 
-  constructor(code: Code, ending: Ending) {
-    super(textOf(ending.what), ending.cause === undefined ? undefined : { cause: ending.cause })
+  constructor(code: ErrorCode, details: ErrorDetails) {
+    super(linesToText(details.what), details.cause === undefined ? undefined : { cause: details.cause })
     this.name = 'DcosctlError'
     this.code = code
     this.exitCode = exitCodes[code].exit
-    this.state = ending.state && textOf(ending.state)
-    this.next = (ending.next ?? []).map(withoutLineBreaks)
+    this.state = details.state && linesToText(details.state)
+    this.next = (details.next ?? []).map(withoutLineBreaks)
     this.oclif = { exit: this.exitCode }
   }
 }
@@ -72,27 +72,28 @@ export class DcosctlError extends Error {
  * An expected failure, with a message that reads well after "because". Steps, checks and longer errors quote the
  * message; uncaught, it is reported as REFUSED. A bare `Error` is a bug in our own code.
  */
-export class Failed extends Error {
-  override name = 'Failed'
+export class OperationError extends Error {
+  override name = 'OperationError'
 }
 
-const nothingChanged =
+const createErrorFactory =
   (code: 'REFUSED' | 'USAGE') =>
   (what: Lines, ...next: readonly string[]): DcosctlError =>
     new DcosctlError(code, { what, state: 'Nothing was changed.', next })
 
 /** Creates a REFUSED error from the reason and any suggestions, for a command that has changed nothing. */
-export const refused = nothingChanged('REFUSED')
+export const refusedError = createErrorFactory('REFUSED')
 /** Creates a USAGE error for a mistake on the command line or in one of the operator's files. */
-export const wrongUsage = nothingChanged('USAGE')
+export const usageError = createErrorFactory('USAGE')
 
 /** Messages are cut to this many characters, because journals store node output and are read whole. */
-const longest = 4000
+const maxMessageLength = 4000
 
-export const inShort = (text: string): string => (text.length > longest ? `${text.slice(0, longest)}…` : text)
+export const truncateMessage = (text: string): string =>
+  text.length > maxMessageLength ? `${text.slice(0, maxMessageLength)}…` : text
 
 /** The message of anything thrown, with the messages of its causes, for a sentence that ends in "because …". */
-export function because(thrown: unknown): string {
+export function errorMessage(thrown: unknown): string {
   const messages: string[] = []
   for (
     let at: unknown = thrown;
@@ -101,27 +102,27 @@ export function because(thrown: unknown): string {
   ) {
     // Join the lines, so that multi-line node output can't pose as our own advice.
     const message = joinLines((at instanceof Error ? at.message || at.name : String(at)).trim(), '; ')
-    if (message && !messages.some(said => said.includes(message))) messages.push(message)
+    if (message && !messages.some(output => output.includes(message))) messages.push(message)
   }
-  return inShort(messages.join(': '))
+  return truncateMessage(messages.join(': '))
 }
 
 /** Returns true if `error` is a system error with one of these codes. */
-export const hasCode = (error: unknown, ...codes: readonly string[]): boolean =>
+export const hasErrorCode = (error: unknown, ...codes: readonly string[]): boolean =>
   typeof error === 'object' && error !== null && 'code' in error && codes.includes(String(error.code))
 
-const isNoSuchFile = (error: unknown): boolean => hasCode(error, 'ENOENT', 'ENOTDIR')
+const isNoSuchFile = (error: unknown): boolean => hasErrorCode(error, 'ENOENT', 'ENOTDIR')
 
 /** Returns the promise's result, or undefined if it rejects with an error that `isMissing` accepts. */
-export const ifThere = <T>(asked: Promise<T>, isMissing = isNoSuchFile): Promise<T | undefined> =>
+export const ignoreMissing = <T>(asked: Promise<T>, isMissing = isNoSuchFile): Promise<T | undefined> =>
   asked.catch((error: unknown) => {
     if (isMissing(error)) return undefined
     throw error
   })
 
 /** Returns the first suggested fix from the error or one of its causes, if there is any. */
-export function remedyOf(thrown: unknown): string | undefined {
+export function findErrorSuggestion(thrown: unknown): string | undefined {
   if (!(thrown instanceof Error)) return undefined
   if (thrown instanceof DcosctlError && thrown.next[0] !== undefined) return thrown.next[0]
-  return 'remedy' in thrown && typeof thrown.remedy === 'string' ? thrown.remedy : remedyOf(thrown.cause)
+  return 'remedy' in thrown && typeof thrown.remedy === 'string' ? thrown.remedy : findErrorSuggestion(thrown.cause)
 }

@@ -2,7 +2,7 @@
 
 const pending = { file: 0, network: 0 }
 
-export async function trackCall<T>(kind: keyof typeof pending, call: () => Promise<T>): Promise<T> {
+export async function trackPendingCall<T>(kind: keyof typeof pending, call: () => Promise<T>): Promise<T> {
   pending[kind] += 1
   try {
     return await call()

@@ -8,15 +8,15 @@ import { setTimeout as pause } from 'node:timers/promises'
 export async function pollUntil<T>(
   timeoutSeconds: number,
   ask: () => Promise<T>,
-  isWell: (answer: T) => boolean,
-  waiting: (answer: T, secondsLeft: number) => void = () => {},
+  isDone: (answer: T) => boolean,
+  onRetry: (answer: T, secondsLeft: number) => void = () => {},
 ): Promise<T> {
   const until = performance.now() + timeoutSeconds * 1000
   for (;;) {
     const answer = await ask()
     const left = until - performance.now()
-    if (isWell(answer) || left < 0) return answer
-    waiting(answer, Math.ceil(left / 1000))
+    if (isDone(answer) || left < 0) return answer
+    onRetry(answer, Math.ceil(left / 1000))
     await pause(1000)
   }
 }

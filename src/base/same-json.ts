@@ -16,7 +16,7 @@ export function isJson(value: unknown): value is Json {
  * Default values by field name; some fields have had several. `user-defined` marks a map such as `env`, in which every
  * entry counts.
  */
-export type Defaults = Readonly<Record<string, readonly Json[] | 'user-defined'>>
+export type JsonFieldDefaults = Readonly<Record<string, readonly Json[] | 'user-defined'>>
 
 /** Null, '', [] and {} mean the same as a missing field. */
 const isEmpty = (value: Json | undefined): boolean =>
@@ -30,32 +30,32 @@ export const isObject = (value: unknown): value is Readonly<Record<string, unkno
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
 /** A missing field equals its default, at any depth. */
-export function sameJson(a: Json | undefined, b: Json | undefined, defaults: Defaults, name = ''): boolean {
+export function isSameJson(a: Json | undefined, b: Json | undefined, defaults: JsonFieldDefaults, name = ''): boolean {
   if (isEmpty(a) && isEmpty(b)) return true
   const own = (Object.hasOwn(defaults, name) && defaults[name]) || []
-  if (own === 'user-defined') return digestOf(a ?? null) === digestOf(b ?? null)
-  if (isEmpty(a) || isEmpty(b)) return own.some(value => sameJson(value, isEmpty(a) ? b : a, {}))
+  if (own === 'user-defined') return hashJson(a ?? null) === hashJson(b ?? null)
+  if (isEmpty(a) || isEmpty(b)) return own.some(value => isSameJson(value, isEmpty(a) ? b : a, {}))
   if (Array.isArray(a) && Array.isArray(b))
-    return a.length === b.length && a.every((value, index) => sameJson(value, b[index], defaults))
+    return a.length === b.length && a.every((value, index) => isSameJson(value, b[index], defaults))
   if (isObject(a) && isObject(b)) {
     const [inA, inB] = [new Map(Object.entries(a)), new Map(Object.entries(b))]
     return [...new Set([...inA.keys(), ...inB.keys()])].every(key =>
-      sameJson(inA.get(key), inB.get(key), defaults, key),
+      isSameJson(inA.get(key), inB.get(key), defaults, key),
     )
   }
   return a === b
 }
 
 /** Returns the SHA-256 of the value in hex, independent of key order. */
-export const digestOf = (value: Json): string =>
+export const hashJson = (value: Json): string =>
   createHash('sha256')
-    .update(JSON.stringify(inOrder(value)))
+    .update(JSON.stringify(sortJsonKeys(value)))
     .digest('hex')
 
 /** Sorts the fields of objects, at any depth. */
-export function inOrder(value: Json): Json {
-  if (Array.isArray(value)) return value.map(inOrder)
+export function sortJsonKeys(value: Json): Json {
+  if (Array.isArray(value)) return value.map(sortJsonKeys)
   if (!isObject(value)) return value
   const fields = Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1))
-  return Object.fromEntries(fields.map(([key, inner]) => [key, inOrder(inner)]))
+  return Object.fromEntries(fields.map(([key, inner]) => [key, sortJsonKeys(inner)]))
 }

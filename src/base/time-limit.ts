@@ -2,24 +2,24 @@
 
 /** Rejects with `createTimeoutError()` after `timeoutMs`. A result that arrives later goes to `onLateResult`. */
 export function withTimeLimit<T>(
-  milliseconds: number,
+  timeoutMs: number,
   promise: Promise<T>,
-  late: () => Error,
-  tooLate: (value: T) => void = () => {},
+  createTimeoutError: () => Error,
+  onLateResult: (value: T) => void = () => {},
 ): Promise<T> {
   const { promise: result, resolve, reject } = Promise.withResolvers<T>()
   let over = false
   const timer = setTimeout(
     () => {
       over = true
-      reject(late())
+      reject(createTimeoutError())
     },
-    Math.max(0, milliseconds),
+    Math.max(0, timeoutMs),
   )
   promise.then(
     value => {
       clearTimeout(timer)
-      if (over) tooLate(value)
+      if (over) onLateResult(value)
       else resolve(value)
     },
     (error: unknown) => {

@@ -1,14 +1,14 @@
 // Prompts the user on the terminal. Uses stderr, because stdout is reserved for the command's result.
 
 import { createInterface } from 'node:readline/promises'
-import { holdDebugLines } from '../base/debug-log.ts'
+import { bufferDebugLines } from '../base/debug-log.ts'
 import { escapeControls } from '../base/text/terminal.ts'
-import { hideWaiting } from '../base/text/waiting.ts'
+import { hideWaitIndicator } from '../base/text/waiting.ts'
 
 /** Returns the trimmed answer, or undefined after Ctrl-C or Ctrl-D. */
-export async function askPerson(question: string): Promise<string | undefined> {
-  const showWaiting = hideWaiting()
-  const debugLines = holdDebugLines()
+export async function promptUser(question: string): Promise<string | undefined> {
+  const showWaiting = hideWaitIndicator()
+  const debugLines = bufferDebugLines()
   const terminal = createInterface({ input: process.stdin, output: process.stderr })
   try {
     return (await terminal.question(escapeControls(question))).trim()

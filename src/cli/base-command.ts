@@ -2,24 +2,24 @@
 
 import { Command, Flags } from '@oclif/core'
 import { showDebugLog } from '../base/debug-log.ts'
-import { type Code, type DcosctlError, exitCodes } from '../base/errors.ts'
+import { type DcosctlError, type ErrorCode, exitCodes } from '../base/errors.ts'
 import { exitDespitePendingCalls } from '../base/pending-calls.ts'
-import { toStderr, toStdout } from '../base/text/terminal.ts'
+import { writeStderr, writeStdout } from '../base/text/terminal.ts'
 import { hasColours } from './colours.ts'
-import { type Display, errorJson, errorText, exitCodeOf } from './failure.ts'
-import { commandBegins } from './kinds.ts'
+import { type DisplayOptions, formatErrorText, getExitCode, toErrorJson } from './failure.ts'
+import { setRunningCommand } from './kinds.ts'
 
 /** A command's result as text and as JSON, with the error if it failed. */
-export interface Report<Json> {
+export interface CommandReport<Json> {
   readonly text: string
   readonly json: Json
-  readonly ending: DcosctlError | undefined
+  readonly error: DcosctlError | undefined
 }
 
-export const exitList = (codes: Partial<Record<Code, string>>): string =>
+export const formatExitCodeHelp = (codes: Partial<Record<ErrorCode, string>>): string =>
   [
     'Exit codes:',
-    ...Object.entries(codes).map(([code, means]) => `${String(exitCodes[code as Code].exit).padEnd(3)}  ${means}`),
+    ...Object.entries(codes).map(([code, means]) => `${String(exitCodes[code as ErrorCode].exit).padEnd(3)}  ${means}`),
   ].join('\n')
 
 /** Ignores arguments after `--`, which belong to another program. */
@@ -43,11 +43,11 @@ export abstract class BaseCommand extends Command {
 
   protected override async init(): Promise<void> {
     await super.init()
-    commandBegins(this.id)
+    setRunningCommand(this.id)
     if (isVerbose(this.argv, process.env)) showDebugLog()
     // Replace Node's warning handler, which would print control characters unescaped.
     process.removeAllListeners('warning')
-    process.on('warning', ({ name, message }) => toStderr(`${name}: ${message}\n`))
+    process.on('warning', ({ name, message }) => writeStderr(`${name}: ${message}\n`))
   }
 
   protected override async finally(): Promise<void> {
@@ -55,22 +55,22 @@ export abstract class BaseCommand extends Command {
   }
 
   override logJson(json: unknown): void {
-    toStdout(`${JSON.stringify(json, null, 2)}\n`)
+    writeStdout(`${JSON.stringify(json, null, 2)}\n`)
   }
 
-  answer(text: string): void {
-    if (text !== '' && !this.jsonEnabled()) toStdout(text.endsWith('\n') ? text : `${text}\n`)
+  printResult(text: string): void {
+    if (text !== '' && !this.jsonEnabled()) writeStdout(text.endsWith('\n') ? text : `${text}\n`)
   }
 
   /** Prints a line to stderr, separate from the command's result. */
-  readonly tell = (text: string): void => toStderr(`${text}\n`)
+  readonly printNote = (text: string): void => writeStderr(`${text}\n`)
 
   hasColours(): boolean {
     return hasColours(process.stdout, process.env)
   }
 
   /** Wraps at the width of the terminal; output to a file or a pipe is not wrapped. */
-  protected shown(): Display {
+  protected getDisplayOptions(): DisplayOptions {
     return {
       colours: hasColours(process.stderr, process.env),
       ...(process.stderr.isTTY ? { width: process.stderr.columns || 80 } : {}),
@@ -78,27 +78,28 @@ export abstract class BaseCommand extends Command {
   }
 
   /** Shows the error and sets the exit code. Use it after printing a complete result that includes a failure. */
-  showFailure(ending: DcosctlError): void {
-    process.exitCode = ending.exitCode
-    toStderr(errorText(ending, this.shown()))
+  showFailure(error: DcosctlError): void {
+    process.exitCode = error.exitCode
+    writeStderr(formatErrorText(error, this.getDisplayOptions()))
   }
 
   /** Prints the result, or shows the error and sets the exit code if there is one. Returns the JSON output. */
-  report<Json extends object>({ text, json, ending }: Report<Json>): Json {
-    if (!ending) this.answer(text)
-    else this.showFailure(ending)
-    return ending ? { ...json, ...errorJson(ending) } : json
+  report<Json extends object>({ text, json, error }: CommandReport<Json>): Json {
+    if (!error) this.printResult(text)
+    else this.showFailure(error)
+    return error ? { ...json, ...toErrorJson(error) } : json
   }
 
   protected override async catch(thrown: Error): Promise<void> {
     const { toOperatorError } = await import('./operator-error.ts')
-    const { mistyped } = await import('./did-you-mean.ts')
+    const { toMistypedInputError } = await import('./did-you-mean.ts')
     const flags = Object.keys({ ...this.ctor.baseFlags, ...this.ctor.flags })
-    const error = mistyped(thrown, { id: this.ctor.id, flags, ids: this.config.commandIDs }) ?? toOperatorError(thrown)
-    process.exitCode = exitCodeOf(error)
-    if (this.jsonEnabled()) this.logJson(errorJson(error))
+    const error =
+      toMistypedInputError(thrown, { id: this.ctor.id, flags, ids: this.config.commandIDs }) ?? toOperatorError(thrown)
+    process.exitCode = getExitCode(error)
+    if (this.jsonEnabled()) this.logJson(toErrorJson(error))
     // A skipped backup needs no message: the exit code is enough.
-    if (exitCodeOf(error) === exitCodes.SKIPPED.exit) return
-    toStderr(errorText(error, this.shown()))
+    if (getExitCode(error) === exitCodes.SKIPPED.exit) return
+    writeStderr(formatErrorText(error, this.getDisplayOptions()))
   }
 }

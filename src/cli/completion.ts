@@ -1,11 +1,15 @@
 // The completion scripts for bash, zsh and fish. They never start dcosctl, so Tab is instant.
 
-interface Completed {
+interface CommandWords {
   readonly words: readonly string[]
   readonly flags: readonly string[]
 }
 
-export function completionScript(shell: string, commands: readonly Completed[], checks: readonly string[]): string {
+export function buildCompletionScript(
+  shell: string,
+  commands: readonly CommandWords[],
+  checks: readonly string[],
+): string {
   const after = new Map<string, Set<string>>()
   const add = (path: string, word: string) => after.set(path, (after.get(path) ?? new Set()).add(word))
   for (const { words, flags } of commands) {
@@ -13,13 +17,13 @@ export function completionScript(shell: string, commands: readonly Completed[], 
     for (const flag of flags) add(words.join(' '), `--${flag}`)
   }
   for (const check of checks) add('check', check)
-  return shell === 'fish' ? forFish(after) : forBash(after, shell === 'zsh')
+  return shell === 'fish' ? buildFishScript(after) : buildBashScript(after, shell === 'zsh')
 }
 
 /** Maps the words typed so far to the words that may follow. */
 type NextWords = ReadonlyMap<string, ReadonlySet<string>>
 
-function forFish(after: NextWords): string {
+function buildFishScript(after: NextWords): string {
   const cases = [...after].map(
     ([path, words]) => `    case '${path}'; printf '%s\\n' ${[...words].toSorted().join(' ')}`,
   )
@@ -44,7 +48,7 @@ complete -c dcosctl -f -a '(__dcosctl)'
 `
 }
 
-function forBash(after: NextWords, isZsh: boolean): string {
+function buildBashScript(after: NextWords, isZsh: boolean): string {
   const cases = [...after].map(([path, words]) => `    '${path}') words='${[...words].toSorted().join(' ')}' ;;`)
   return `${isZsh ? 'autoload -U +X bashcompinit && bashcompinit\n' : ''}_dcosctl() {
   local at=1 path='' next words

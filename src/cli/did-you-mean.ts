@@ -1,18 +1,18 @@
 // Suggests the command or flag that you meant to type.
-import { type DcosctlError, wrongUsage } from '../base/errors.ts'
+import { type DcosctlError, usageError } from '../base/errors.ts'
 
 /** Returns the known word with the smallest edit distance, or undefined if none is close. A swap counts as one edit. */
-export function closest(typed: string, known: readonly string[]): string | undefined {
+export function findClosestWord(typed: string, known: readonly string[]): string | undefined {
   const most = Math.max(1, Math.floor(typed.length / 3))
   const near = known
     .filter(word => Math.abs(word.length - typed.length) <= most)
-    .map(word => ({ word, changes: changes(typed, word) }))
+    .map(word => ({ word, changes: editDistance(typed, word) }))
     .filter(({ changes }) => changes <= most)
   return near.toSorted((a, b) => a.changes - b.changes)[0]?.word
 }
 
 /** Optimal string alignment distance. */
-function changes(a: string, b: string): number {
+function editDistance(a: string, b: string): number {
   let before: readonly number[] = []
   let row: readonly number[] = Array.from({ length: b.length + 1 }, (_, index) => index)
   for (let i = 1; i <= a.length; i++) {
@@ -30,10 +30,10 @@ function changes(a: string, b: string): number {
 }
 
 /** Creates the error for an unknown command. `ids` are oclif command ids, such as `backup:list`. */
-export function noCommand(typed: readonly string[], ids: readonly string[]): DcosctlError {
+export function unknownCommandError(typed: readonly string[], ids: readonly string[]): DcosctlError {
   const topics = ids.flatMap(id => id.split(':').map((_, index, words) => words.slice(0, index + 1).join(' ')))
-  const meant = closest(typed.join(' '), [...new Set(topics)])
-  return wrongUsage(
+  const meant = findClosestWord(typed.join(' '), [...new Set(topics)])
+  return usageError(
     `There is no command "${typed.join(' ')}".`,
     ...(meant === undefined ? [] : [`did you mean this?  dcosctl ${meant}`]),
     'see all commands:  dcosctl --help',
@@ -41,14 +41,14 @@ export function noCommand(typed: readonly string[], ids: readonly string[]): Dco
 }
 
 /** Maps flags that other tools use to our equivalents. */
-const otherWords: ReadonlyMap<string, string> = new Map([
+const flagSynonyms: ReadonlyMap<string, string> = new Map([
   ['--dry-run', '--plan'],
   ['--dryrun', '--plan'],
   ['--yes', '--confirm'],
   ['-y', '--confirm'],
 ])
 
-interface Typed {
+interface CommandInfo {
   /** The id of the command that oclif matched, such as `backup`. */
   readonly id: string
   readonly flags: readonly string[]
@@ -56,14 +56,16 @@ interface Typed {
 }
 
 /** Rewords oclif's errors about unknown or missing flags and extra arguments. Returns undefined for other errors. */
-export function mistyped(error: Error, { id, flags, ids }: Typed): DcosctlError | undefined {
+export function toMistypedInputError(error: Error, { id, flags, ids }: CommandInfo): DcosctlError | undefined {
   const help = `see:  dcosctl ${id.replaceAll(':', ' ')} --help`
-  const usage = (what: string, ...next: readonly string[]) => wrongUsage(what, ...next, help)
+  const usage = (what: string, ...next: readonly string[]) => usageError(what, ...next, help)
   // Recognize the errors by their messages, because bundling renames classes.
   if ('flags' in error && Array.isArray(error.flags) && error.message.startsWith('Nonexistent flag')) {
     const unknown = error.flags.map(String)
     const known = flags.map(flag => `--${flag}`)
-    const meant = unknown.flatMap(flag => closest(otherWords.get(flag.replace(/=.*/, '')) ?? flag, known) ?? [])
+    const meant = unknown.flatMap(
+      flag => findClosestWord(flagSynonyms.get(flag.replace(/=.*/, '')) ?? flag, known) ?? [],
+    )
     const next = meant.length === 0 ? [] : [`did you mean ${meant.join(' and ')}?`]
     return usage(`Unknown flag: ${unknown.join(', ')}.`, ...next)
   }
@@ -71,7 +73,7 @@ export function mistyped(error: Error, { id, flags, ids }: Typed): DcosctlError 
     const surplus = error.args.map(String)
     const hasCommands = ids.some(other => other.startsWith(`${id}:`))
     return hasCommands
-      ? noCommand([...id.split(':'), ...surplus], ids)
+      ? unknownCommandError([...id.split(':'), ...surplus], ids)
       : usage(`Unexpected argument: ${surplus.join(' ')}.`)
   }
   const missing = [...error.message.matchAll(/Missing required flag ([a-z-]+)/g)].map(([, flag]) => `--${flag}`)

@@ -1,10 +1,10 @@
 // Shows an error: what happened, the state of the cluster, what to type next.
-import { because, type Code, codeBefore, DcosctlError, exitCodes } from '../base/errors.ts'
-import { paint } from '../base/text/terminal.ts'
-import { points, wrap } from '../base/text/wrap.ts'
+import { DcosctlError, type ErrorCode, errorMessage, exitCodes, getLegacyErrorCode } from '../base/errors.ts'
+import { colourize } from '../base/text/terminal.ts'
+import { formatBulletPoints, wrapText } from '../base/text/wrap.ts'
 
-interface Described {
-  readonly code: Code
+interface ErrorDescription {
+  readonly code: ErrorCode
   readonly exit: number
   readonly what: string
   readonly state: string | undefined
@@ -14,7 +14,7 @@ interface Described {
 /** Returns true for oclif's own usage errors (unknown flag, missing argument), which have an `oclif` property. */
 const isUsage = (error: Error): boolean => 'oclif' in error && !(error instanceof DcosctlError)
 
-function describe(error: Error): Described {
+function describeFailure(error: Error): ErrorDescription {
   if (error instanceof DcosctlError) {
     return { code: error.code, exit: error.exitCode, what: error.message, state: error.state, next: error.next }
   }
@@ -24,7 +24,7 @@ function describe(error: Error): Described {
   return {
     code: 'BUG',
     exit: exitCodes.BUG.exit,
-    what: `Internal error: ${because(error)}`,
+    what: `Internal error: ${errorMessage(error)}`,
     state: undefined,
     next: [
       'this is a bug in dcosctl; for details, put DCOSCTL_DEBUG=1 before the command',
@@ -33,33 +33,33 @@ function describe(error: Error): Described {
   }
 }
 
-export const exitCodeOf = (error: Error): number => describe(error).exit
+export const getExitCode = (error: Error): number => describeFailure(error).exit
 
-export function errorJson(error: Error) {
-  const { code, exit, what, state, next } = describe(error)
-  return { error: { code, was: codeBefore(code), exit, what, ...(state === undefined ? {} : { state }), next } }
+export function toErrorJson(error: Error) {
+  const { code, exit, what, state, next } = describeFailure(error)
+  return { error: { code, was: getLegacyErrorCode(code), exit, what, ...(state === undefined ? {} : { state }), next } }
 }
 
 /** `width` is the terminal column at which prose wraps. Suggested commands are never wrapped. */
-export interface Display {
+export interface DisplayOptions {
   readonly colours: boolean
   readonly width?: number
 }
 
-export function errorText(error: Error, { colours, width }: Display): string {
-  const { code, exit, what, state, next } = describe(error)
+export function formatErrorText(error: Error, { colours, width }: DisplayOptions): string {
+  const { code, exit, what, state, next } = describeFailure(error)
   const prose = (text: string) =>
     width === undefined
       ? text
       : text
           .split('\n')
-          .flatMap(line => wrap(line, width))
+          .flatMap(line => wrapText(line, width))
           .join('\n')
   const head = exit >= 20 ? 'Stopped:' : 'Error:'
-  const lines = [prose(`${head} ${what}`).replace(head, paint.red(head, colours))]
+  const lines = [prose(`${head} ${what}`).replace(head, colourize.red(head, colours))]
   if (state) lines.push(prose(state))
   lines.push(`Code: ${code} (exit ${exit})`)
-  if (next.length > 0) lines.push('Try this:', ...points(next, width ?? Number.POSITIVE_INFINITY))
+  if (next.length > 0) lines.push('Try this:', ...formatBulletPoints(next, width ?? Number.POSITIVE_INFINITY))
   if (code === 'BUG' && process.env.DCOSCTL_DEBUG && error.stack) lines.push(error.stack)
   return `${lines.join('\n')}\n`
 }

@@ -1,10 +1,10 @@
 // Appends the supported kinds of clusters to the help of each command.
 import { type Command, Help } from '@oclif/core'
-import { sayKinds } from './kinds.ts'
+import { describeSupportedKinds } from './kinds.ts'
 
-export default class HelpWithKinds extends Help {
+export default class HelpWithClusterKinds extends Help {
   protected override formatCommand(command: Command.Loadable): string {
-    const kinds = sayKinds(command.id.replaceAll(' ', ':'))
+    const kinds = describeSupportedKinds(command.id.replaceAll(' ', ':'))
     return `${super.formatCommand(command).replace(/^ {2}\$ .*(?:\n {4}.*)*/m, usage => this.#fit(usage))}\n\n${kinds}`
   }
 

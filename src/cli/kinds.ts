@@ -1,8 +1,8 @@
 // Records which commands support which kinds of clusters, for the help and to reject unsupported use.
-import { wrongUsage } from '../base/errors.ts'
+import { usageError } from '../base/errors.ts'
 
 /** The commands and topics that also work on ZooKeeper ensembles. Every command works on DC/OS. */
-const forEnsembles = [
+const ensembleCommands = [
   'init',
   'check',
   'status',
@@ -16,10 +16,10 @@ const forEnsembles = [
   'node:trust',
 ]
 
-const servesEnsembles = (id: string): boolean => forEnsembles.some(name => `${id}:`.startsWith(`${name}:`))
+const supportsEnsembles = (id: string): boolean => ensembleCommands.some(name => `${id}:`.startsWith(`${name}:`))
 
-export const sayKinds = (id: string): string =>
-  servesEnsembles(id) ? 'For DC/OS clusters and ZooKeeper ensembles.' : 'For DC/OS clusters.'
+export const describeSupportedKinds = (id: string): string =>
+  supportsEnsembles(id) ? 'For DC/OS clusters and ZooKeeper ensembles.' : 'For DC/OS clusters.'
 
 interface KindOfFile {
   readonly kind?: 'dcos' | 'zookeeper' | undefined
@@ -32,17 +32,18 @@ interface KindOfFile {
  */
 export function requireDcos({ kind, cluster }: KindOfFile, what: string): void {
   if (kind === 'zookeeper')
-    throw wrongUsage(`${what} is for DC/OS clusters, and ${cluster.name} is a ZooKeeper ensemble.`)
+    throw usageError(`${what} is for DC/OS clusters, and ${cluster.name} is a ZooKeeper ensemble.`)
 }
 
 /** The id of this process's only command, saved because the cluster file is read later, if at all. */
-let running: string | undefined
+let runningCommandId: string | undefined
 
-export function commandBegins(id: string | undefined): void {
-  running = id
+export function setRunningCommand(id: string | undefined): void {
+  runningCommandId = id
 }
 
 /** @throws DcosctlError USAGE */
-export function requireKindOfCommand(file: KindOfFile): void {
-  if (running !== undefined && !servesEnsembles(running)) requireDcos(file, `dcosctl ${running.replaceAll(':', ' ')}`)
+export function assertCommandSupportsKind(file: KindOfFile): void {
+  if (runningCommandId !== undefined && !supportsEnsembles(runningCommandId))
+    requireDcos(file, `dcosctl ${runningCommandId.replaceAll(':', ' ')}`)
 }

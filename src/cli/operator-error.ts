@@ -1,12 +1,18 @@
 // Turns errors of lower layers into errors for the operator; others are internal errors.
 
-import { because, DcosctlError, Failed } from '../base/errors.ts'
-import { capitalized } from '../base/text/one-line.ts'
-import { UnexpectedAnswer } from '../clients/http/service.ts'
+import { DcosctlError, errorMessage, OperationError } from '../base/errors.ts'
+import { capitalize } from '../base/text/one-line.ts'
+import { UnexpectedResponseError } from '../clients/http/service.ts'
 import { NodeError } from '../clients/ssh/errors.ts'
-import { AuthFailed, ConnectionLost, NoAuth, NoServer, SessionExpired } from '../clients/zookeeper/session/errors.ts'
-import { NotServing } from '../clients/zookeeper/session/four-letter.ts'
-import { WrongIdentity } from '../store/open-object.ts'
+import {
+  AuthFailedError,
+  NoAuthError,
+  NoZookeeperServerError,
+  SessionExpiredError,
+  ZookeeperConnectionLostError,
+} from '../clients/zookeeper/session/errors.ts'
+import { NotServingError } from '../clients/zookeeper/session/four-letter.ts'
+import { WrongIdentityError } from '../store/open-object.ts'
 import { StoreError } from '../store/store.ts'
 
 const unchanged = 'Nothing was changed.'
@@ -15,7 +21,7 @@ const unchanged = 'Nothing was changed.'
 const isFileError = (error: Error): error is Error & { readonly code: string; readonly path?: string } =>
   'code' in error && typeof error.code === 'string' && /^E[A-Z]+$/.test(error.code) && 'syscall' in error
 
-const findOut = 'find out what is wrong:  dcosctl check'
+const runCheckHint = 'find out what is wrong:  dcosctl check'
 
 export function toOperatorError(thrown: unknown): Error {
   const error = thrown instanceof Error ? thrown : new Error(String(thrown))
@@ -27,8 +33,8 @@ export function toOperatorError(thrown: unknown): Error {
   }
   if (error instanceof DcosctlError) return error
   if (error instanceof StoreError)
-    return refusal(`${because(error)}.`, ...(error.remedy === undefined ? [] : [error.remedy]))
-  if (error instanceof WrongIdentity) {
+    return refusal(`${errorMessage(error)}.`, ...(error.remedy === undefined ? [] : [error.remedy]))
+  if (error instanceof WrongIdentityError) {
     return new DcosctlError('USAGE', {
       what: "The backup is intact, but the key in the --identity file can't open it.",
       state: unchanged,
@@ -39,26 +45,32 @@ export function toOperatorError(thrown: unknown): Error {
       cause: error,
     })
   }
-  if (error instanceof AuthFailed)
+  if (error instanceof AuthFailedError)
     return refusal('ZooKeeper refuses the credentials.', 'look at the cluster file: zookeeper.auth')
-  if (error instanceof NoAuth)
+  if (error instanceof NoAuthError)
     return refusal(
-      `${capitalized(because(error))}.`,
+      `${capitalize(errorMessage(error))}.`,
       'put user:password of a digest user whom the ACL allows into a file, and add to the cluster file:  zookeeper: { auth: { file: PATH } }',
     )
-  if ([NoServer, ConnectionLost, SessionExpired, NotServing].some(kind => error instanceof kind))
-    return refusal(`ZooKeeper can't be used: ${because(error)}.`, findOut)
-  if (error instanceof UnexpectedAnswer) return refusal(`${error.message}.`, findOut)
-  if (error instanceof AggregateError && error.errors.every(isKnown))
-    return refusal(`${because(error).replace(/\.$/, '')}.`, findOut)
+  if (
+    [NoZookeeperServerError, ZookeeperConnectionLostError, SessionExpiredError, NotServingError].some(
+      kind => error instanceof kind,
+    )
+  )
+    return refusal(`ZooKeeper can't be used: ${errorMessage(error)}.`, runCheckHint)
+  if (error instanceof UnexpectedResponseError) return refusal(`${error.message}.`, runCheckHint)
+  if (error instanceof AggregateError && error.errors.every(isKnownError))
+    return refusal(`${errorMessage(error).replace(/\.$/, '')}.`, runCheckHint)
   if (isFileError(error)) {
     const what = `A file on this host can't be read or written: ${error.message}.`
     const next = ['fix the disk or its permissions, then try again']
     return new DcosctlError('REFUSED', { what, next, cause: error })
   }
-  if (error instanceof Failed) return refusal(`${capitalized(because(error)).replace(/\.$/, '')}.`, findOut)
+  if (error instanceof OperationError)
+    return refusal(`${capitalize(errorMessage(error)).replace(/\.$/, '')}.`, runCheckHint)
   return error
 }
 
 /** Returns true if the error converts to a DcosctlError. Used when several nodes failed at once. */
-const isKnown = (error: unknown): boolean => error instanceof Error && toOperatorError(error) instanceof DcosctlError
+const isKnownError = (error: unknown): boolean =>
+  error instanceof Error && toOperatorError(error) instanceof DcosctlError

@@ -23,7 +23,7 @@ export const planFlag = {
 }
 
 /** The flags of commands that build a plan and run it. */
-export const planRunFlags = { ...runFlags, ...planFlag }
+export const planAndRunFlags = { ...runFlags, ...planFlag }
 
 /** The flags of commands whose plan can be saved to a file. */
 export const planFileFlags = {
@@ -35,11 +35,11 @@ export const planFileFlags = {
   }),
 }
 
-export const runExits =
+export const runExitCodesHelp =
   'Exits with 10 or 11 if it is refused, and with 20 to 24 if it pauses. See "Exit codes" in the manual.'
 
 /** Builds the `--accept` and `--reason` flags. `names` lists the allowed risks, if there are only a few. */
-export const acceptFlags = (names?: readonly string[]) => ({
+export const buildAcceptRiskFlags = (names?: readonly string[]) => ({
   accept: Flags.string({
     description: 'accept a risk; the error message tells you its name (can be repeated)',
     ...(names ? { options: names } : { helpValue: 'NAME' }),
@@ -54,12 +54,12 @@ export const acceptFlags = (names?: readonly string[]) => ({
 })
 
 /** Returns the names of the flags that the user typed, leaving out those set by a default. */
-export const givenFlags = (
+export const listExplicitFlags = (
   flags: Readonly<Record<string, unknown>>,
   { flags: seen }: { readonly flags: Readonly<Record<string, { readonly setFromDefault?: boolean } | undefined>> },
 ): readonly string[] => Object.keys(flags).filter(name => seen[name]?.setFromDefault !== true)
 
-export const storeFlag = (byDefault: 'main' | 'all' | 'the one that has it') => ({
+export const buildStoreFlag = (byDefault: 'main' | 'all' | 'the one that has it') => ({
   store: Flags.string({
     description: `use this store: main, or a name under \`copies\` (default: ${byDefault})`,
     helpValue: 'NAME',

@@ -1,23 +1,23 @@
 // Tables that fit 80 columns: text wraps within its column.
 import { stripVTControlCharacters } from 'node:util'
 import { withoutLineBreaks } from '../base/line-breaks.ts'
-import { paint } from '../base/text/terminal.ts'
-import { textColumns, wrap } from '../base/text/wrap.ts'
+import { colourize } from '../base/text/terminal.ts'
+import { textColumns, wrapText } from '../base/text/wrap.ts'
 
 /** `fixed` holds the widths of all columns but the last, which gets the remaining space. */
-export function table(
+export function formatTable(
   head: readonly string[],
   rows: readonly (readonly string[])[],
   fixed: readonly number[],
   colours: boolean,
 ): string {
   const rest = textColumns - fixed.reduce((sum, each) => sum + each + 1, 0) - 1
-  return [head.map(each => paint.bold(each, colours)), ...rows]
-    .flatMap(cells => linesOf(cells, [...fixed, rest]))
+  return [head.map(each => colourize.bold(each, colours)), ...rows]
+    .flatMap(cells => formatRowLines(cells, [...fixed, rest]))
     .join('\n')
 }
 
-function linesOf(cells: readonly string[], widths: readonly number[]): readonly string[] {
+function formatRowLines(cells: readonly string[], widths: readonly number[]): readonly string[] {
   const columns = cells.map((cell, at) => cellLines(cell, widths[at] ?? 0))
   const height = Math.max(...columns.map(lines => lines.length))
   return Array.from({ length: height }, (_, line) =>
@@ -30,9 +30,9 @@ function linesOf(cells: readonly string[], widths: readonly number[]): readonly 
 
 function cellLines(cell: string, width: number): readonly string[] {
   const text = withoutLineBreaks(cell)
-  if (shown(text) <= width) return [text]
-  return wrap(text, width).flatMap(line => line.match(new RegExp(`.{1,${width}}`, 'gu')) ?? [])
+  if (visibleLength(text) <= width) return [text]
+  return wrapText(text, width).flatMap(line => line.match(new RegExp(`.{1,${width}}`, 'gu')) ?? [])
 }
 
-const shown = (text: string): number => stripVTControlCharacters(text).length
-const padded = (text: string, width: number): string => text + ' '.repeat(Math.max(0, width - shown(text)))
+const visibleLength = (text: string): number => stripVTControlCharacters(text).length
+const padded = (text: string, width: number): string => text + ' '.repeat(Math.max(0, width - visibleLength(text)))

@@ -1,22 +1,22 @@
 // Identifies the user who runs dcosctl, or the original user under sudo.
 import { hostname, userInfo } from 'node:os'
-import { plainName } from '../plan/values.ts'
+import { sanitizeName } from '../plan/values.ts'
 
-interface Who {
+interface ProcessIdentity {
   readonly user: string
   readonly host: string
   readonly pid: number
 }
 
 /** Returns the user, host and process id in the form that the cluster lock accepts. */
-export const whoami = (): Who => ({
-  user: plainName(process.env.SUDO_USER ?? userInfo().username),
-  host: plainName(hostname()),
+export const whoami = (): ProcessIdentity => ({
+  user: sanitizeName(process.env.SUDO_USER ?? userInfo().username),
+  host: sanitizeName(hostname()),
   pid: process.pid,
 })
 
 /** Returns `user@host`, which journals record as the author of a decision. */
-export function whoDecides(): string {
+export function formatUserAtHost(): string {
   const { user, host } = whoami()
   return `${user}@${host}`
 }

@@ -1,31 +1,31 @@
 // Opens the cluster for one command, and closes it afterwards.
 import type { ClusterFile } from './config/schema.ts'
-import { openWorld } from './context/open.ts'
+import { createClusterContext } from './context/open.ts'
 import { type ConfigFlag, loadConfig } from './context/open-store.ts'
-import type { World } from './context/world.ts'
-import { withAdvice } from './lock/advice.ts'
-import { explainOutage } from './lock/explain-outage.ts'
+import type { ClusterContext } from './context/world.ts'
+import { addLockHints } from './lock/advice.ts'
+import { explainOutageByActiveRun } from './lock/explain-outage.ts'
 
 /**
  * Loads the cluster file and runs `work` with the cluster. If it fails while another run holds the lock, the error says
  * so.
  */
-export async function withWorld<T>(flags: ConfigFlag, work: (world: World) => Promise<T>): Promise<T> {
-  return withWorldOf(await loadConfig(flags), work)
+export async function withCluster<T>(flags: ConfigFlag, work: (ctx: ClusterContext) => Promise<T>): Promise<T> {
+  return withClusterFromFile(await loadConfig(flags), work)
 }
 
 /** Like `withCluster`, for a cluster file that is already loaded. */
-export async function withWorldOf<T>(
+export async function withClusterFromFile<T>(
   file: ClusterFile,
-  work: (world: World) => Promise<T>,
+  work: (ctx: ClusterContext) => Promise<T>,
   environment = process.env,
 ): Promise<T> {
-  const world = openWorld(file, environment)
+  const ctx = createClusterContext(file, environment)
   try {
-    return await work(world)
+    return await work(ctx)
   } catch (error) {
-    throw withAdvice(await explainOutage(world, error), file.cluster)
+    throw addLockHints(await explainOutageByActiveRun(ctx, error), file.cluster)
   } finally {
-    await world.close()
+    await ctx.close()
   }
 }

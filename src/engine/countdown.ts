@@ -1,10 +1,10 @@
 // Abortable waits, and polling within a time limit.
-import { Failed } from '../base/errors.ts'
+import { OperationError } from '../base/errors.ts'
 import type { TimeLimit } from '../plan/types.ts'
 import type { Clock } from './ports.ts'
 
 /** Returns the promise's value as `got`, or undefined once the signal is aborted. A later result is ignored. */
-export async function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<{ got: T } | undefined> {
+export async function awaitUnlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<{ got: T } | undefined> {
   const aborted = Promise.withResolvers<undefined>()
   const abort = (): void => aborted.resolve(undefined)
   signal.addEventListener('abort', abort, { once: true })
@@ -17,7 +17,7 @@ export async function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal)
 }
 
 /** Returns early if the signal is aborted. */
-export async function pause(clock: Clock, milliseconds: number, signal: AbortSignal): Promise<void> {
+export async function sleepUnlessAborted(clock: Clock, milliseconds: number, signal: AbortSignal): Promise<void> {
   if (signal.aborted) return
   try {
     await clock.sleep(milliseconds, signal)
@@ -26,16 +26,16 @@ export async function pause(clock: Clock, milliseconds: number, signal: AbortSig
   }
 }
 
-class NoAnswer extends Failed {
-  override readonly name = 'NoAnswer'
+class NoAnswerError extends OperationError {
+  override readonly name = 'NoAnswerError'
 }
 
 /** A backstop for checks that hang. Checks have shorter timeouts of their own. */
 const answerTimeoutSeconds = 60
 
-const shortestPause = 0.1
+const minPauseSeconds = 0.1
 
-export interface Countdown {
+export interface PollCountdown {
   /** Runs one poll. Returns undefined if aborted. Throws the poll's own error, or `NoAnswerError` on a timeout. */
   ask<T>(question: (signal: AbortSignal) => Promise<T>): Promise<{ got: T } | undefined>
   /** Waits until the next poll is due, or for `atMost` milliseconds if that is sooner. */
@@ -49,8 +49,12 @@ export interface Countdown {
  * Uses monotonic time, and counts at most the planned length of each pause, so that a laptop's sleep does not use up
  * the time limit. Always allows enough polls to see a steady state.
  */
-export function startCountdown({ within, every, steady }: TimeLimit, clock: Clock, stopping: AbortSignal): Countdown {
-  const pauseLength = Math.max(every, shortestPause) * 1000
+export function startPollCountdown(
+  { within, every, steady }: TimeLimit,
+  clock: Clock,
+  stopping: AbortSignal,
+): PollCountdown {
+  const pauseLength = Math.max(every, minPauseSeconds) * 1000
   const leastQuestions = within === 0 ? 1 : Math.max(2, Math.ceil((steady * 1000) / pauseLength) + 1)
   let used = 0
   let questions = 0
@@ -62,11 +66,11 @@ export function startCountdown({ within, every, steady }: TimeLimit, clock: Cloc
       const over = new AbortController()
       const signal = AbortSignal.any([stopping, over.signal])
       const limit = Math.max(left(), pauseLength, answerTimeoutSeconds * 1000)
-      const late = pause(clock, limit, over.signal).then((): never => {
-        throw new NoAnswer(`no answer within ${limit / 1000} s`)
+      const late = sleepUnlessAborted(clock, limit, over.signal).then((): never => {
+        throw new NoAnswerError(`no answer within ${limit / 1000} s`)
       })
       try {
-        return await unlessAborted(Promise.race([question(signal), late]), stopping)
+        return await awaitUnlessAborted(Promise.race([question(signal), late]), stopping)
       } finally {
         questions++
         used += clock.monotonic() - begun
@@ -76,7 +80,7 @@ export function startCountdown({ within, every, steady }: TimeLimit, clock: Cloc
     },
     async wait(atMost = pauseLength) {
       const begun = clock.monotonic()
-      await pause(clock, Math.min(pauseLength, Math.max(atMost, shortestPause * 1000)), stopping)
+      await sleepUnlessAborted(clock, Math.min(pauseLength, Math.max(atMost, minPauseSeconds * 1000)), stopping)
       used += Math.min(pauseLength, clock.monotonic() - begun)
     },
     secondsLeft: () => Math.round(left() / 1000),

@@ -1,15 +1,15 @@
 // Executes a run in this process: journals its events and tracks when it must stop.
-import { because } from '../base/errors.ts'
+import { errorMessage } from '../base/errors.ts'
 import type { ActionData, PartId } from '../plan/types.ts'
-import { JournalUnwritable } from './errors.ts'
-import type { Progress, RunEvent, Stop } from './events.ts'
+import { JournalWriteError } from './errors.ts'
+import type { RunEvent, RunProgressEvent, RunStop } from './events.ts'
 import { visitPlan } from './plan-parts.ts'
-import type { Ports, StepContext } from './ports.ts'
+import type { EnginePorts, StepContext } from './ports.ts'
 import type { ResumeState } from './resume-point.ts'
-import { followRun, inPlan, type RunState } from './state.ts'
+import { createRunStateTracker, getPartOrThrow, type RunState } from './state.ts'
 
-export interface Drive extends ResumeState {
-  readonly ports: Ports
+export interface RunDriver extends ResumeState {
+  readonly ports: EnginePorts
   /** Journals the events, then passes them to the renderers. After one failure it always throws `JournalWriteError`. */
   record(...events: readonly RunEvent[]): Promise<void>
   /**
@@ -17,9 +17,9 @@ export interface Drive extends ResumeState {
    * with that error.
    */
   tryToRecord(...events: readonly RunEvent[]): Promise<boolean>
-  tell(progress: Progress): void
+  emit(progress: RunProgressEvent): void
   /** Returns the reason why nothing new may start at this part, if there is one. Throws `JournalWriteError`. */
-  halted(part: PartId): Stop | undefined
+  halted(part: PartId): RunStop | undefined
   /** Aborted as soon as nothing new may start, so that waiting ends at once. */
   readonly stopping: AbortSignal
   /**
@@ -29,17 +29,17 @@ export interface Drive extends ResumeState {
   readonly performing: Set<PartId>
   readonly underWay: Set<PartId>
   /** Set within a lane, and called right before a step starts new work. Returns a reason if the step must not start. */
-  admit?(part: PartId): Promise<Stop | undefined>
+  admit?(part: PartId): Promise<RunStop | undefined>
 }
 
-export function startDriving(from: RunState, ports: Ports): Drive {
+export function createRunDriver(from: RunState, ports: EnginePorts): RunDriver {
   const { journal, clock, hold, interruption } = ports
-  const following = followRun(from)
+  const following = createRunStateTracker(from)
   const broken = new AbortController()
 
-  function tell(event: RunEvent | Progress): void {
+  function emit(event: RunEvent | RunProgressEvent): void {
     try {
-      ports.tell({ ...event, at: clock.now().toISOString() })
+      ports.emit({ ...event, at: clock.now().toISOString() })
     } catch (error) {
       ports.rendererFailed(error)
     }
@@ -50,12 +50,12 @@ export function startDriving(from: RunState, ports: Ports): Drive {
     try {
       await journal.append(events)
     } catch (error) {
-      broken.abort(new JournalUnwritable(from.run, error))
+      broken.abort(new JournalWriteError(from.run, error))
       throw broken.signal.reason
     }
     for (const event of events) {
-      following.hear(event)
-      tell(event)
+      following.applyEvent(event)
+      emit(event)
     }
   }
 
@@ -69,9 +69,9 @@ export function startDriving(from: RunState, ports: Ports): Drive {
     }
   }
 
-  function halted(part: PartId): Stop | undefined {
+  function halted(part: PartId): RunStop | undefined {
     broken.signal.throwIfAborted()
-    if (hold.lost.aborted) return { part, why: 'claim-lost', reason: because(hold.lost.reason) }
+    if (hold.lost.aborted) return { part, why: 'claim-lost', reason: errorMessage(hold.lost.reason) }
     if (interruption.stop.aborted || interruption.detach.aborted)
       return { part, why: 'interrupted', reason: interruption.reason ?? 'you stopped it' }
     return undefined
@@ -82,7 +82,7 @@ export function startDriving(from: RunState, ports: Ports): Drive {
     ports,
     record,
     tryToRecord,
-    tell,
+    emit,
     halted,
     stopping: AbortSignal.any([broken.signal, hold.lost, interruption.stop, interruption.detach]),
     leaving: AbortSignal.any([hold.lost, interruption.detach]),
@@ -91,7 +91,11 @@ export function startDriving(from: RunState, ports: Ports): Drive {
   }
 }
 
-export function contextOf({ state, ports, tell, record }: Drive, part: PartId, signal: AbortSignal): StepContext {
+export function createStepContext(
+  { state, ports, emit, record }: RunDriver,
+  part: PartId,
+  signal: AbortSignal,
+): StepContext {
   const { attempt = 1, repairs = false } = state.steps.get(part) ?? {}
   return {
     run: state.run,
@@ -104,7 +108,7 @@ export function contextOf({ state, ports, tell, record }: Drive, part: PartId, s
     recordName: name => record({ event: 'step-named', part, name }),
     nameOf: step => state.names.get(step),
     signal,
-    say: text => tell({ event: 'said', part, text }),
+    log: text => emit({ event: 'said', part, text }),
   }
 }
 
@@ -118,7 +122,7 @@ function finishedActions({ plan, steps }: RunState): readonly ActionData[] {
   const finished: ActionData[] = []
   visitPlan(plan, {
     step: ({ id, action }) => {
-      if (inPlan(steps, id).is === 'finished') finished.push(action)
+      if (getPartOrThrow(steps, id).is === 'finished') finished.push(action)
     },
   })
   return finished

@@ -1,9 +1,9 @@
 // The errors that action handlers, the lock and the journal report to the engine.
-import { because, DcosctlError, Failed } from '../base/errors.ts'
+import { DcosctlError, errorMessage, OperationError } from '../base/errors.ts'
 
 /** Thrown by an action handler when only a person can tell whether the step is done (`dcosctl run resolve`). */
-export class InDoubt extends Failed {
-  override readonly name = 'InDoubt'
+export class StepInDoubtError extends OperationError {
+  override readonly name = 'StepInDoubtError'
   /** True if the step can repair its partial work, provided that the operator agrees. */
   readonly canRepair: boolean
   /** Suggested commands, if the cause is another step that is still running on the node. */
@@ -11,7 +11,11 @@ export class InDoubt extends Failed {
 
   constructor(
     message: string,
-    { canRepair = false, stillRuns, ...options }: ErrorOptions & Partial<Pick<InDoubt, 'canRepair' | 'stillRuns'>> = {},
+    {
+      canRepair = false,
+      stillRuns,
+      ...options
+    }: ErrorOptions & Partial<Pick<StepInDoubtError, 'canRepair' | 'stillRuns'>> = {},
   ) {
     super(message, options)
     this.canRepair = canRepair
@@ -20,7 +24,7 @@ export class InDoubt extends Failed {
 }
 
 /** The run has lost its lock, so another operator could be changing the cluster. No further step may start. */
-export class LockLost extends DcosctlError {
+export class LockLostError extends DcosctlError {
   constructor(reason: string, run: string, cause?: unknown) {
     super('PAUSED_LOCK', {
       what: `The lock on the cluster was lost: ${reason}.`,
@@ -28,14 +32,14 @@ export class LockLost extends DcosctlError {
       next: ['see who holds the lock:  dcosctl status', `then continue:  dcosctl run resume ${run}`],
       ...(cause === undefined ? {} : { cause }),
     })
-    this.name = 'LockLost'
+    this.name = 'LockLostError'
   }
 }
 
-export class JournalUnwritable extends DcosctlError {
+export class JournalWriteError extends DcosctlError {
   constructor(run: string, cause: unknown) {
     super('PAUSED_STEP', {
-      what: `The journal of run ${run} can't be written: ${because(cause)}`,
+      what: `The journal of run ${run} can't be written: ${errorMessage(cause)}`,
       state: 'No further step was started. Services that the run had stopped were started again, or are named above.',
       next: ['free disk space for the journal, or fix its disk', 'then continue:  dcosctl run resume'],
       cause,
@@ -44,15 +48,15 @@ export class JournalUnwritable extends DcosctlError {
 }
 
 /** The engine can't run this plan, or do what was asked; nothing was touched. */
-export class Refused extends DcosctlError {
+export class RunRefusedError extends DcosctlError {
   constructor(what: string, next: readonly string[] = []) {
     super('REFUSED', { what, state: 'Nothing was changed.', next })
   }
 }
 
 /** Thrown by an action handler that stops following a step. The step keeps running, and a resume finds it again. */
-export class StillRunning extends Failed {
-  override readonly name = 'StillRunning'
+export class StepStillRunningError extends OperationError {
+  override readonly name = 'RunRefusedError'
   /** Suggested commands for dealing with the step. */
   readonly advice: readonly string[]
 

@@ -1,14 +1,14 @@
-// The events of a run. `RunEvent`s go to the journal, `Progress` only to renderers.
+// The events of a run. `RunEvent`s go to the journal, `RunProgressEvent` only to renderers.
 import { z } from 'zod'
-import { planSchema } from '../plan/schema.ts'
-import { type Immutable, type PartId, type Plan, type Verdict, verdict } from '../plan/types.ts'
+import { createPlanSchema } from '../plan/schema.ts'
+import { type CheckVerdict, type Immutable, type PartId, type Plan, verdictSchema } from '../plan/types.ts'
 
 const text = z.string()
 const node = text
 const part = text
 
 /** Actions and checks keep all their fields, and are validated before they are carried out. */
-const plan: z.ZodType<Plan> = planSchema(z.looseObject({ do: text }), z.looseObject({ ask: text }))
+const plan: z.ZodType<Plan> = createPlanSchema(z.looseObject({ do: text }), z.looseObject({ ask: text }))
 
 const driver = z.object({
   user: text,
@@ -20,7 +20,7 @@ const driver = z.object({
    */
   token: z.number(),
 })
-export type Driver = Immutable<z.infer<typeof driver>>
+export type DriverIdentity = Immutable<z.infer<typeof driver>>
 
 /** The result of the probe before a step. A step that this run had already started counts as absent. */
 const stepPresence = z.enum(['absent', 'in-place'])
@@ -41,7 +41,7 @@ const stop = z.object({
   /** Nodes that were missing from the cluster at that time, but not yet marked gone. */
   absent: z.array(z.object({ node, id: text })).exactOptional(),
 })
-export type Stop = Immutable<z.infer<typeof stop>>
+export type RunStop = Immutable<z.infer<typeof stop>>
 
 /** A node that was not in the plan, and so lacks the change that the run made on all others. */
 const nodeBehind = z.object({
@@ -50,9 +50,9 @@ const nodeBehind = z.object({
   /** The node's id, if the cluster has lost contact with it. */
   lostId: text.exactOptional(),
 })
-export type NodeBehind = Immutable<z.infer<typeof nodeBehind>>
+export type MissedNode = Immutable<z.infer<typeof nodeBehind>>
 
-export const runEvent = z.discriminatedUnion('event', [
+export const runEventSchema = z.discriminatedUnion('event', [
   z.object({ event: z.literal('run-started'), run: text, plan, by: driver }),
   z.object({ event: z.literal('run-resumed'), by: driver }),
   /** Written to disk before the step changes anything. */
@@ -69,9 +69,9 @@ export const runEvent = z.discriminatedUnion('event', [
    * nothing inside is left to do; its finished steps stay finished.
    */
   z.object({ event: z.literal('brought-back'), part, evidence: text }),
-  z.object({ event: z.literal('gate-unwell'), part, verdict }),
+  z.object({ event: z.literal('gate-unwell'), part, verdict: verdictSchema }),
   /** The gate was healthy for as long as required, or was overridden (then `verdict.well` is false). */
-  z.object({ event: z.literal('gate-passed'), part, verdict }),
+  z.object({ event: z.literal('gate-passed'), part, verdict: verdictSchema }),
   z.object({ event: z.literal('lane-started'), rolling: part, node, because: text }),
   z.object({ event: z.literal('lane-finished'), rolling: part, node }),
   z.object({ event: z.literal('lane-stopped'), rolling: part, node, stop }),
@@ -90,22 +90,27 @@ export const runEvent = z.discriminatedUnion('event', [
   z.object({ event: z.literal('run-finished'), behind: z.array(nodeBehind).exactOptional() }),
   z.object({ event: z.literal('run-abandoned'), by: text, reason: text }),
 ])
-export type RunEvent = Immutable<z.infer<typeof runEvent>>
+export type RunEvent = Immutable<z.infer<typeof runEventSchema>>
 
 /** Events that are displayed but never journaled. */
-export type Progress =
+export type RunProgressEvent =
   | { readonly event: 'said'; readonly part: PartId; readonly text: string }
-  | { readonly event: 'gate-asked'; readonly part: PartId; readonly verdict: Verdict; readonly secondsLeft: number }
+  | {
+      readonly event: 'gate-asked'
+      readonly part: PartId
+      readonly verdict: CheckVerdict
+      readonly secondsLeft: number
+    }
   | { readonly event: 'waiting'; readonly part: PartId; readonly text: string }
   | { readonly event: 'stopping'; readonly text: string }
 
-export type TimedEvent = (RunEvent | Progress) & {
+export type TimedEvent = (RunEvent | RunProgressEvent) & {
   /** The time of the event, as ISO 8601 in UTC. */
   readonly at: string
 }
 
 export type RunOutcome =
   | { readonly run: 'finished' }
-  | { readonly run: 'paused'; readonly stop: Stop }
-  | { readonly run: 'failed'; readonly stop: Stop }
+  | { readonly run: 'paused'; readonly stop: RunStop }
+  | { readonly run: 'failed'; readonly stop: RunStop }
   | { readonly run: 'abandoned' }

@@ -1,19 +1,19 @@
 // Polls checks until they have been healthy for long enough, or pauses the run.
-import { because, inShort, remedyOf } from '../base/errors.ts'
-import { withGateId } from '../plan/override.ts'
-import { sayTime } from '../plan/say-time.ts'
-import type { ActionData, CheckData, Gate, PartId, Verdict } from '../plan/types.ts'
-import { type Countdown, startCountdown } from './countdown.ts'
-import type { Drive } from './driver.ts'
-import type { Stop } from './events.ts'
-import { dropWhileWaiting } from './membership.ts'
-import { stepBehind } from './plan-parts.ts'
-import type { Checker, Ports } from './ports.ts'
-import { inPlan, type RunState } from './state.ts'
+import { errorMessage, findErrorSuggestion, truncateMessage } from '../base/errors.ts'
+import { fillGateIdInHint } from '../plan/override.ts'
+import { formatTimeLimit } from '../plan/say-time.ts'
+import type { ActionData, CheckData, CheckVerdict, Gate, PartId } from '../plan/types.ts'
+import { type PollCountdown, startPollCountdown } from './countdown.ts'
+import type { RunDriver } from './driver.ts'
+import type { RunStop } from './events.ts'
+import { dropGoneNodesThrottled } from './membership.ts'
+import { findStepAfterGate } from './plan-parts.ts'
+import type { EnginePorts, GateChecker } from './ports.ts'
+import { getPartOrThrow, type RunState } from './state.ts'
 
-interface Asking {
+interface GatePoll {
   readonly gate: Gate
-  readonly countdown: Countdown
+  readonly countdown: PollCountdown
   /** The monotonic time (ms) since which the gate has been healthy; undefined if its last answer was not healthy. */
   wellSince?: number | undefined
   lastSaw?: string | undefined
@@ -25,14 +25,16 @@ interface Asking {
  * Polls in rounds until all gates are steadily healthy at the same time, then returns undefined. A round ends at the
  * first unhealthy gate, and the wait counts against that gate's time limit. Journals each change in what a gate sees.
  */
-export async function askGates(drive: Drive, gates: readonly Gate[]): Promise<Stop | undefined> {
+export async function waitForGates(drive: RunDriver, gates: readonly Gate[]): Promise<RunStop | undefined> {
   const { clock } = drive.ports
-  const all = gates.map((gate): Asking => ({ gate, countdown: startCountdown(gate.patience, clock, drive.stopping) }))
+  const all = gates.map(
+    (gate): GatePoll => ({ gate, countdown: startPollCountdown(gate.patience, clock, drive.stopping) }),
+  )
   let [waitingFor] = all
   for (;;) {
     const round = all.filter(({ isOverridden }) => !isOverridden)
     for (const [at, asking] of round.entries()) {
-      const stop = await askOnce(drive, asking)
+      const stop = await pollOnce(drive, asking)
       if (stop) return stop
       if (asking.isOverridden || asking.wellSince !== undefined) continue
       // Later gates are not polled while this one fails, so their healthy time starts over.
@@ -42,25 +44,25 @@ export async function askGates(drive: Drive, gates: readonly Gate[]): Promise<St
     }
     const open = all.filter(({ hasPassed }) => !hasPassed)
     if (open.length === 0) return undefined
-    await waitingFor?.countdown.wait(Math.max(...open.map(asking => untilSteady(asking, clock.monotonic()))))
+    await waitingFor?.countdown.wait(Math.max(...open.map(asking => msUntilSteady(asking, clock.monotonic()))))
   }
 }
 
-const untilSteady = ({ gate, wellSince }: Asking, now: number): number =>
+const msUntilSteady = ({ gate, wellSince }: GatePoll, now: number): number =>
   wellSince === undefined ? Number.POSITIVE_INFINITY : gate.patience.steady * 1000 - (now - wellSince)
 
-async function askOnce(drive: Drive, asking: Asking): Promise<Stop | undefined> {
+async function pollOnce(drive: RunDriver, asking: GatePoll): Promise<RunStop | undefined> {
   const { gate, countdown } = asking
   const part = gate.id
-  const verdict = drive.halted(part) ? undefined : await ask(drive, gate, countdown)
+  const verdict = drive.halted(part) ? undefined : await runCheck(drive, gate, countdown)
   if (!verdict) return drive.halted(part)
   if (verdict.well && asking.hasPassed) return undefined
-  drive.tell({ event: 'gate-asked', part, verdict, secondsLeft: countdown.secondsLeft() })
+  drive.emit({ event: 'gate-asked', part, verdict, secondsLeft: countdown.secondsLeft() })
 
   const now = drive.ports.clock.monotonic()
-  if (inPlan(drive.state.gates, part).override) asking.isOverridden = true
+  if (getPartOrThrow(drive.state.gates, part).override) asking.isOverridden = true
   asking.wellSince = verdict.well ? (asking.wellSince ?? now) : undefined
-  asking.hasPassed = asking.isOverridden ?? untilSteady(asking, now) <= 0
+  asking.hasPassed = asking.isOverridden ?? msUntilSteady(asking, now) <= 0
   if (asking.hasPassed) await drive.record({ event: 'gate-passed', part, verdict })
   if (asking.hasPassed || verdict.well) {
     asking.lastSaw = undefined
@@ -70,37 +72,37 @@ async function askOnce(drive: Drive, asking: Asking): Promise<Stop | undefined> 
   asking.lastSaw = verdict.saw
   const isOver = countdown.isOver()
   // If a node has just been dropped, poll again: the answer may be different without it.
-  const hasLeft = await dropWhileWaiting(drive, isOver)
-  return isOver && !hasLeft ? (drive.halted(part) ?? unwell(gate, verdict)) : undefined
+  const hasLeft = await dropGoneNodesThrottled(drive, isOver)
+  return isOver && !hasLeft ? (drive.halted(part) ?? toGateStop(gate, verdict)) : undefined
 }
 
-async function ask<C extends CheckData>(
-  { ports, state }: { readonly ports: Ports<ActionData, C>; readonly state: RunState },
+async function runCheck<C extends CheckData>(
+  { ports, state }: { readonly ports: EnginePorts<ActionData, C>; readonly state: RunState },
   { id, check }: Gate<C>,
-  patience: Countdown,
-): Promise<Verdict | undefined> {
+  patience: PollCountdown,
+): Promise<CheckVerdict | undefined> {
   const kind: C['ask'] = check.ask
-  const checker: Checker<C, unknown> = ports.checkers[kind]
+  const checker: GateChecker<C, unknown> = ports.checkers[kind]
   try {
-    const answer = await patience.ask(signal => checker(check, ports.world, signal, wasBegun(state, id), state))
+    const answer = await patience.ask(signal => checker(check, ports.ctx, signal, wasStepStarted(state, id), state))
     if (answer === undefined) return undefined
     const { saw, remedy } = answer.got
-    return { ...answer.got, saw: inShort(saw), ...(remedy && { remedy: withGateId(remedy, id) }) }
+    return { ...answer.got, saw: truncateMessage(saw), ...(remedy && { remedy: fillGateIdInHint(remedy, id) }) }
   } catch (error) {
-    const remedy = remedyOf(error)
-    const saw = `the check failed to run: ${because(error)}`
+    const remedy = findErrorSuggestion(error)
+    const saw = `the check failed to run: ${errorMessage(error)}`
     return { well: false, saw, wanted: 'an answer', ...(remedy && { remedy }) }
   }
 }
 
 /** Returns true if the step that follows this gate has been started before. */
-function wasBegun({ plan, steps }: RunState, gate: PartId): boolean {
-  const step = stepBehind(plan, gate)
-  return step !== undefined && inPlan(steps, step).is !== 'not-started'
+function wasStepStarted({ plan, steps }: RunState, gate: PartId): boolean {
+  const step = findStepAfterGate(plan, gate)
+  return step !== undefined && getPartOrThrow(steps, step).is !== 'not-started'
 }
 
-function unwell({ id, title, patience }: Gate<CheckData>, { saw, wanted, remedy }: Verdict): Stop {
-  const waited = patience.within === 0 ? '' : ` within ${sayTime(patience.within)}`
+function toGateStop({ id, title, patience }: Gate<CheckData>, { saw, wanted, remedy }: CheckVerdict): RunStop {
+  const waited = patience.within === 0 ? '' : ` within ${formatTimeLimit(patience.within)}`
   const reason = `the check "${title}" did not pass${waited}: ${saw} (expected: ${wanted})`
   return { part: id, why: 'gate', reason, ...(remedy === undefined ? {} : { remedy }) }
 }

@@ -1,9 +1,9 @@
 // Appends events to a file. Those that arrive during an fsync share the next one.
 import type { RunEvent } from './events.ts'
-import { encodeRecord } from './journal.ts'
+import { encodeJournalRecord } from './journal.ts'
 import type { Clock, Journal } from './ports.ts'
 
-export interface AppendedFile {
+export interface AppendableFile {
   appendFile(data: string): Promise<void>
   sync(): Promise<void>
 }
@@ -12,7 +12,7 @@ export interface AppendedFile {
  * After one failed write or fsync, all further appends fail with the same error, because the file's contents are then
  * unknown.
  */
-export function groupCommit(file: AppendedFile, lastSeq: number, clock: Pick<Clock, 'now'>): Journal {
+export function createGroupCommitJournal(file: AppendableFile, lastSeq: number, clock: Pick<Clock, 'now'>): Journal {
   let seq = lastSeq
   let queued = ''
   let next: Promise<void> | undefined
@@ -31,7 +31,7 @@ export function groupCommit(file: AppendedFile, lastSeq: number, clock: Pick<Clo
   return {
     async append(events: readonly RunEvent[]): Promise<void> {
       const at = clock.now().toISOString()
-      for (const event of events) queued += encodeRecord({ seq: ++seq, at, event })
+      for (const event of events) queued += encodeJournalRecord({ seq: ++seq, at, event })
       next ??= commit()
       await next
     },

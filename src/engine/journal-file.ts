@@ -2,8 +2,8 @@
 import { constants } from 'node:fs'
 import { copyFile, type FileHandle, mkdir, open, readFile, rename, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { groupCommit } from './group-commit.ts'
-import { DamagedJournal, decodeJournal, encodeRecord, type JournalRecord } from './journal.ts'
+import { createGroupCommitJournal } from './group-commit.ts'
+import { DamagedJournalError, decodeJournal, encodeJournalRecord, type JournalRecord } from './journal.ts'
 import type { Clock, Journal } from './ports.ts'
 
 export interface JournalFile extends Journal {
@@ -12,14 +12,14 @@ export interface JournalFile extends Journal {
   close(): Promise<void>
 }
 
-export function journalPath(runFolder: string): string {
+export function getJournalPath(runFolder: string): string {
   return join(runFolder, 'journal.jsonl')
 }
 
 /** Creates a journal, or rejects with EEXIST if there is one. Its folder is synced to disk before this returns. */
 export async function createJournal(runFolder: string, clock: Pick<Clock, 'now'>): Promise<JournalFile> {
   const made = await mkdir(runFolder, { recursive: true, mode: 0o700 })
-  const path = journalPath(runFolder)
+  const path = getJournalPath(runFolder)
   const file = await open(path, 'ax', 0o600)
   try {
     await file.sync()
@@ -33,10 +33,10 @@ export async function createJournal(runFolder: string, clock: Pick<Clock, 'now'>
 
 /**
  * Opens a journal to append to it. An incomplete last line was never acknowledged and is cut off.
- * Rejects with `DamagedJournal` or `UnknownJournalFormat`, and leaves the file alone.
+ * Rejects with `DamagedJournalError` or `UnknownJournalFormatError`, and leaves the file alone.
  */
 export async function openJournal(runFolder: string, clock: Pick<Clock, 'now'>): Promise<JournalFile> {
-  const path = journalPath(runFolder)
+  const path = getJournalPath(runFolder)
   const file = await open(path, constants.O_RDWR | constants.O_APPEND)
   try {
     const bytes = await file.readFile()
@@ -54,7 +54,7 @@ export async function openJournal(runFolder: string, clock: Pick<Clock, 'now'>):
 
 /** Reads a journal, even while its run is active. Rejects like `openJournal`. */
 export async function readJournal(runFolder: string): Promise<readonly JournalRecord[]> {
-  const path = journalPath(runFolder)
+  const path = getJournalPath(runFolder)
   return decodeJournal(await readFile(path), path).records
 }
 
@@ -69,11 +69,11 @@ export async function salvageJournal(
   try {
     return { journal: await openJournal(runFolder, clock) }
   } catch (error) {
-    if (!(error instanceof DamagedJournal)) throw error
-    const path = journalPath(runFolder)
+    if (!(error instanceof DamagedJournalError)) throw error
+    const path = getJournalPath(runFolder)
     const kept = `${path}.damaged-${clock.now().toISOString().replaceAll(':', '')}`
     await copyFile(path, kept, constants.COPYFILE_EXCL)
-    const readable = error.readable.map(encodeRecord).join('')
+    const readable = error.readable.map(encodeJournalRecord).join('')
     await writeFile(`${path}.new`, readable, { mode: 0o600, flush: true })
     await syncFile(kept)
     await rename(`${path}.new`, path)
@@ -88,7 +88,7 @@ function journalFile(
   records: readonly JournalRecord[],
   clock: Pick<Clock, 'now'>,
 ): JournalFile {
-  const { append } = groupCommit(file, records.length, clock)
+  const { append } = createGroupCommitJournal(file, records.length, clock)
   return { path, records, append, close: () => file.close() }
 }
 

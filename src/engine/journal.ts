@@ -1,7 +1,7 @@
 // Encodes and decodes the records of a journal: one JSON line each, with a checksum.
 import { createHash } from 'node:crypto'
 import { DcosctlError } from '../base/errors.ts'
-import { type RunEvent, runEvent } from './events.ts'
+import { type RunEvent, runEventSchema } from './events.ts'
 
 const version = 1
 
@@ -13,7 +13,7 @@ export interface JournalRecord {
 }
 
 /** `readable` are the records before the damage. */
-export class DamagedJournal extends DcosctlError {
+export class DamagedJournalError extends DcosctlError {
   readonly readable: readonly JournalRecord[]
 
   constructor(where: string, line: number, what: string, readable: readonly JournalRecord[]) {
@@ -30,7 +30,7 @@ export class DamagedJournal extends DcosctlError {
 }
 
 /** The journal was written by a later version of dcosctl. */
-export class UnknownJournalFormat extends DcosctlError {
+export class UnknownJournalFormatError extends DcosctlError {
   constructor(where: string, what: string) {
     super('REFUSED', {
       what: `${where} ${what}.`,
@@ -41,26 +41,26 @@ export class UnknownJournalFormat extends DcosctlError {
 }
 
 /** Returns the record as a JSON line. Its `sum` field is the SHA-256 of the line without that field. */
-export function encodeRecord(record: JournalRecord): string {
+export function encodeJournalRecord(record: JournalRecord): string {
   const body = JSON.stringify({ v: version, seq: record.seq, at: record.at, event: record.event })
-  return `${body.slice(0, -1)},"sum":"${sumOf(body)}"}\n`
+  return `${body.slice(0, -1)},"sum":"${sha256Hex(body)}"}\n`
 }
 
 /** `wholeBytes` is the length of the complete lines. An incomplete last line may follow them. */
-export interface ReadJournal {
+export interface DecodedJournal {
   readonly records: readonly JournalRecord[]
   readonly wholeBytes: number
 }
 
-/** `where` names the journal in errors. Throws `DamagedJournal` or `UnknownJournalFormat`. */
-export function decodeJournal(bytes: Uint8Array, where: string): ReadJournal {
+/** `where` names the journal in errors. Throws `DamagedJournalError` or `UnknownJournalFormatError`. */
+export function decodeJournal(bytes: Uint8Array, where: string): DecodedJournal {
   const records: JournalRecord[] = []
   let at = 0
   for (;;) {
     const end = bytes.indexOf(newline, at)
     if (end === -1) return { records, wholeBytes: at }
     const line = new TextDecoder().decode(bytes.subarray(at, end))
-    if (line.includes(unwritten) && bytes.indexOf(newline, end + 1) === -1) return { records, wholeBytes: at }
+    if (line.includes(zeroedSector) && bytes.indexOf(newline, end + 1) === -1) return { records, wholeBytes: at }
     records.push(decodeRecord(line, records, where))
     at = end + 1
   }
@@ -71,18 +71,18 @@ const newline = 0x0a
  * After a power cut, a block that was never written reads as zeros. Disk sectors have at least 512
  * bytes.
  */
-const unwritten = '\0'.repeat(512)
-const summed = /^(.*),"sum":"([0-9a-f]{64})"\}$/s
+const zeroedSector = '\0'.repeat(512)
+const checksumPattern = /^(.*),"sum":"([0-9a-f]{64})"\}$/s
 
 function decodeRecord(line: string, before: readonly JournalRecord[], where: string): JournalRecord {
   const seq = before.length + 1
-  const damaged = (what: string): DamagedJournal => new DamagedJournal(where, seq, what, before)
+  const damaged = (what: string): DamagedJournalError => new DamagedJournalError(where, seq, what, before)
 
-  const [, rest, sum] = summed.exec(line) ?? []
-  const intact = rest !== undefined && sum === sumOf(`${rest}}`)
-  const record = parsed(line)
+  const [, rest, sum] = checksumPattern.exec(line) ?? []
+  const intact = rest !== undefined && sum === sha256Hex(`${rest}}`)
+  const record = tryParseObject(line)
   if (record && 'v' in record && record.v !== version && (intact || seq === 1))
-    throw new UnknownJournalFormat(
+    throw new UnknownJournalFormatError(
       where,
       `is written in format ${String(record.v)} (line ${seq}); this dcosctl reads format ${version}`,
     )
@@ -90,9 +90,9 @@ function decodeRecord(line: string, before: readonly JournalRecord[], where: str
   if (!('seq' in record) || record.seq !== seq) throw damaged(`record ${seq} is missing`)
   if (!('at' in record) || typeof record.at !== 'string') throw damaged('it has no time')
 
-  const event = runEvent.safeParse('event' in record ? record.event : undefined)
+  const event = runEventSchema.safeParse('event' in record ? record.event : undefined)
   if (!event.success)
-    throw new UnknownJournalFormat(
+    throw new UnknownJournalFormatError(
       where,
       `holds an event this dcosctl does not know (line ${seq}: ${event.error.message})`,
     )
@@ -100,7 +100,7 @@ function decodeRecord(line: string, before: readonly JournalRecord[], where: str
   return { seq, at: record.at, event: event.data }
 }
 
-function parsed(line: string): object | undefined {
+function tryParseObject(line: string): object | undefined {
   try {
     const value: unknown = JSON.parse(line)
     return typeof value === 'object' && value !== null ? value : undefined
@@ -109,6 +109,6 @@ function parsed(line: string): object | undefined {
   }
 }
 
-function sumOf(body: string): string {
+function sha256Hex(body: string): string {
   return createHash('sha256').update(body).digest('hex')
 }

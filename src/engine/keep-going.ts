@@ -1,24 +1,24 @@
 // Decides whether a run goes on after a part has failed.
-import type { Drive } from './driver.ts'
-import type { Stop } from './events.ts'
+import type { RunDriver } from './driver.ts'
+import type { RunStop } from './events.ts'
 
 /**
  * Returns true if the stop halts the whole run, such as an interrupt or a lost lock, rather than being the failure of
  * one part.
  */
-export const isHalt = ({ why, stillRuns }: Stop): boolean =>
+export const haltsWholeRun = ({ why, stillRuns }: RunStop): boolean =>
   why === 'interrupted' || why === 'claim-lost' || (why === 'step' && stillRuns !== undefined)
 
 /** Runs the parts until one stops. A plan with `keepGoing` tries them all. Returns the first stop, or a halt. */
 export async function runUntilStop<P>(
-  drive: Drive,
+  drive: RunDriver,
   parts: Iterable<P>,
-  run: (part: P) => Promise<Stop | undefined>,
-): Promise<Stop | undefined> {
-  let first: Stop | undefined
+  run: (part: P) => Promise<RunStop | undefined>,
+): Promise<RunStop | undefined> {
+  let first: RunStop | undefined
   for (const part of parts) {
     const stop = await run(part)
-    if (stop && (isHalt(stop) || !drive.state.plan.keepGoing)) return stop
+    if (stop && (haltsWholeRun(stop) || !drive.state.plan.keepGoing)) return stop
     first ??= stop
   }
   return first

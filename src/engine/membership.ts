@@ -1,29 +1,29 @@
 // Drops nodes from a run once the cluster has marked them gone for good.
 import type { NodeName } from '../plan/types.ts'
-import { unlessAborted } from './countdown.ts'
-import type { Drive } from './driver.ts'
+import { awaitUnlessAborted } from './countdown.ts'
+import type { RunDriver } from './driver.ts'
 import type { MissingNode } from './ports.ts'
 
 /** The minimum time between checks for gone nodes. A waiting gate polls far more often. */
 const minIntervalMs = 15_000
 
-interface Look {
+interface MembershipCheck {
   readonly atMs: number
   /** The check in progress, shared by all lanes that ask in the meantime. */
   pending?: Promise<readonly MissingNode[]> | undefined
 }
 
-const lastLooks = new WeakMap<Drive['state'], Look>()
+const lastChecks = new WeakMap<RunDriver['state'], MembershipCheck>()
 
 /**
  * Journals the nodes that are gone for good, and returns those that are only absent. If the check fails, no node is
  * dropped.
  */
-export function dropGoneNodes(drive: Drive): Promise<readonly MissingNode[]> {
-  const pending = lastLooks.get(drive.state)?.pending
+export function dropGoneNodes(drive: RunDriver): Promise<readonly MissingNode[]> {
+  const pending = lastChecks.get(drive.state)?.pending
   if (pending) return pending
-  const look: Look = { atMs: drive.ports.clock.monotonic() }
-  lastLooks.set(drive.state, look)
+  const look: MembershipCheck = { atMs: drive.ports.clock.monotonic() }
+  lastChecks.set(drive.state, look)
   look.pending = findAndDrop(drive).finally(() => {
     look.pending = undefined
   })
@@ -33,18 +33,18 @@ export function dropGoneNodes(drive: Drive): Promise<readonly MissingNode[]> {
 /**
  * Checks for gone nodes at intervals during a wait, or at once if `isLastChance`. Returns true if a node was dropped.
  */
-export async function dropWhileWaiting(drive: Drive, isLastChance: boolean): Promise<boolean> {
+export async function dropGoneNodesThrottled(drive: RunDriver, isLastChance: boolean): Promise<boolean> {
   const now = drive.ports.clock.monotonic()
-  const last = lastLooks.get(drive.state) ?? { atMs: now }
-  lastLooks.set(drive.state, last)
+  const last = lastChecks.get(drive.state) ?? { atMs: now }
+  lastChecks.set(drive.state, last)
   const before = drive.state.dropped.size
   if (isLastChance || now - last.atMs >= minIntervalMs) await dropGoneNodes(drive)
   return drive.state.dropped.size > before
 }
 
-async function findAndDrop({ ports, state, stopping, record }: Drive): Promise<readonly MissingNode[]> {
+async function findAndDrop({ ports, state, stopping, record }: RunDriver): Promise<readonly MissingNode[]> {
   if (!ports.membership) return []
-  const answer = await unlessAborted(ports.membership.findMissing(state.plan, ports.world), stopping).catch(
+  const answer = await awaitUnlessAborted(ports.membership.findMissing(state.plan, ports.ctx), stopping).catch(
     () => undefined,
   )
   const missing = (answer?.got ?? []).filter(({ node, id }) => state.dropped.get(node) !== id)
@@ -53,4 +53,4 @@ async function findAndDrop({ ports, state, stopping, record }: Drive): Promise<r
   return missing.filter(({ isGone }) => !isGone)
 }
 
-export const isDropped = ({ state }: Drive, node: NodeName): boolean => state.dropped.has(node)
+export const isNodeDropped = ({ state }: RunDriver, node: NodeName): boolean => state.dropped.has(node)

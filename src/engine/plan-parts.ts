@@ -1,15 +1,15 @@
 // Visits the parts of a plan.
-import type { During, Gate, Part, PartId, Plan, Rolling, Step } from '../plan/types.ts'
+import type { DuringBlock, Gate, PartId, Plan, PlanPart, RollingPart, Step } from '../plan/types.ts'
 
-type Visit = {
+type PlanVisitor = {
   step?(step: Step): void
   gate?(gate: Gate): void
-  during?(during: During): void
-  rolling?(rolling: Rolling): void
+  during?(during: DuringBlock): void
+  rolling?(rolling: RollingPart): void
 }
 
 /** Visits inner parts too, in the order of the plan. */
-export function visitParts(parts: readonly Part[], visit: Visit): void {
+export function visitParts(parts: readonly PlanPart[], visit: PlanVisitor): void {
   for (const part of parts) {
     switch (part.kind) {
       case 'step':
@@ -30,11 +30,11 @@ export function visitParts(parts: readonly Part[], visit: Visit): void {
   }
 }
 
-export function visitPlan(plan: Plan, visit: Visit): void {
+export function visitPlan(plan: Plan, visit: PlanVisitor): void {
   for (const stage of plan.stages) visitParts(stage.parts, visit)
 }
 
-export function gateOf(plan: Plan, id: PartId): Gate | undefined {
+export function findGate(plan: Plan, id: PartId): Gate | undefined {
   let found: Gate | undefined
   visitPlan(plan, {
     gate: gate => {
@@ -44,7 +44,7 @@ export function gateOf(plan: Plan, id: PartId): Gate | undefined {
   return found
 }
 
-export function stepOf(plan: Plan, id: PartId): Step | undefined {
+export function findStep(plan: Plan, id: PartId): Step | undefined {
   let found: Step | undefined
   visitPlan(plan, {
     step: step => {
@@ -55,23 +55,23 @@ export function stepOf(plan: Plan, id: PartId): Step | undefined {
 }
 
 /** Cached per plan, because every poll of every gate needs it. */
-const behindGates = new WeakMap<Plan, ReadonlyMap<PartId, PartId>>()
+const stepAfterGateCache = new WeakMap<Plan, ReadonlyMap<PartId, PartId>>()
 
 /** Returns the next step after a gate, unless a `during` or `rolling` comes between them. */
-export function stepBehind(plan: Plan, gate: PartId): PartId | undefined {
-  const steps = behindGates.get(plan) ?? stepsBehindGates(plan)
-  behindGates.set(plan, steps)
+export function findStepAfterGate(plan: Plan, gate: PartId): PartId | undefined {
+  const steps = stepAfterGateCache.get(plan) ?? mapGatesToSteps(plan)
+  stepAfterGateCache.set(plan, steps)
   return steps.get(gate)
 }
 
 /** Returns the gates that guard this step, in order. The inverse of `findStepAfterGate`. */
-export function gatesBefore(plan: Plan, step: PartId): readonly Gate[] {
+export function listGatesBeforeStep(plan: Plan, step: PartId): readonly Gate[] {
   const gates: Gate[] = []
-  visitPlan(plan, { gate: gate => stepBehind(plan, gate.id) === step && gates.push(gate) })
+  visitPlan(plan, { gate: gate => findStepAfterGate(plan, gate.id) === step && gates.push(gate) })
   return gates
 }
 
-function stepsBehindGates(plan: Plan): ReadonlyMap<PartId, PartId> {
+function mapGatesToSteps(plan: Plan): ReadonlyMap<PartId, PartId> {
   const steps = new Map<PartId, PartId>()
   const gates: PartId[] = []
   visitPlan(plan, {
@@ -86,7 +86,7 @@ function stepsBehindGates(plan: Plan): ReadonlyMap<PartId, PartId> {
 }
 
 /** Returns the ids that occur more than once. A plan with any of them can't be journaled. */
-export function ambiguousIds(plan: Plan): PartId[] {
+export function findDuplicatePartIds(plan: Plan): PartId[] {
   const seen = new Set<PartId>()
   const twice = new Set<PartId>()
   const note = ({ id }: { readonly id: PartId }): void => {

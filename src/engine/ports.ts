@@ -1,16 +1,16 @@
 // The engine's dependencies: action handlers, gate checks, a journal, a clock and the lock.
-import type { ActionData, CheckData, NodeName, PartId, Plan, Rolling, Verdict } from '../plan/types.ts'
-import type { Driver, NodeBehind, RunEvent, Stop, TimedEvent } from './events.ts'
+import type { ActionData, CheckData, CheckVerdict, NodeName, PartId, Plan, RollingPart } from '../plan/types.ts'
+import type { DriverIdentity, MissedNode, RunEvent, RunStop, TimedEvent } from './events.ts'
 
 /**
  * The state of a step's work before the step runs. `under-way` means that an earlier process started it, and `perform`
  * will follow it. A resume needs this to know whether to check the gates before the step again.
  */
-export type Look =
+export type StepProbeResult =
   | 'absent'
   | 'in-place'
   | 'under-way'
-  | ({ readonly unclear: string } & Pick<Stop, 'canRepair' | 'stillRuns'>)
+  | ({ readonly unclear: string } & Pick<RunStop, 'canRepair' | 'stillRuns'>)
 
 export interface StepContext {
   readonly run: string
@@ -43,41 +43,45 @@ export interface StepContext {
    */
   readonly signal: AbortSignal
   /** Shows a progress message to the operator. It is not journaled. */
-  say(text: string): void
+  log(text: string): void
 }
 
-export interface Performer<A extends ActionData, W> {
+export interface EngineActionHandler<A extends ActionData, W> {
   /** Checks on the cluster whether the action is already done, without changing anything. */
-  look(action: A, world: W, context: StepContext): Promise<Look>
+  probe(action: A, ctx: W, stepContext: StepContext): Promise<StepProbeResult>
   /**
    * Performs the action and returns evidence for the journal. Throws `StepInDoubtError` when only a person can tell
    * whether it worked.
    */
-  perform(action: A, world: W, context: StepContext): Promise<string>
+  perform(action: A, ctx: W, stepContext: StepContext): Promise<string>
 }
-export type Performers<A extends ActionData, W> = { readonly [D in A['do']]: Performer<Extract<A, { do: D }>, W> }
+export type ActionHandlerMap<A extends ActionData, W> = {
+  readonly [D in A['do']]: EngineActionHandler<Extract<A, { do: D }>, W>
+}
 
 /** Nodes that a run skips: those that are gone for good, and those that an operator has put on hold. */
 type ExcusedNodes = Readonly<Record<'dropped' | 'held', Pick<ReadonlySet<NodeName>, 'has'>>>
 
-type AskingRun = ExcusedNodes & { readonly run?: string }
+type GateRunInfo = ExcusedNodes & { readonly run?: string }
 
 /**
  * Evaluates a gate's check; throwing counts as unhealthy. It is declared as a method so that a checker of one kind fits
  * a map of all kinds.
  * @param again true if the step after this gate was started before, and so may have left something broken
  */
-export type Checker<C extends CheckData, W> = {
-  ask(check: C, world: W, signal: AbortSignal, again?: boolean, excused?: AskingRun): Promise<Verdict>
+export type GateChecker<C extends CheckData, W> = {
+  ask(check: C, ctx: W, signal: AbortSignal, again?: boolean, excused?: GateRunInfo): Promise<CheckVerdict>
 }['ask']
-export type Checkers<C extends CheckData, W> = { readonly [K in C['ask']]: Checker<Extract<C, { ask: K }>, W> }
+export type GateCheckerMap<C extends CheckData, W> = {
+  readonly [K in C['ask']]: GateChecker<Extract<C, { ask: K }>, W>
+}
 
-export type Choice =
+export type LaneChoice =
   | { readonly start: NodeName; readonly because: string }
   | { readonly wait: string; readonly remedy?: string }
 
 /** The state of the lanes of a `rolling`, as passed to the function that chooses the next one. */
-export interface Lanes {
+export interface LaneOverview {
   /** The candidates for the next lane. */
   readonly waiting: readonly NodeName[]
   readonly underWay: readonly NodeName[]
@@ -97,10 +101,10 @@ export interface MissingNode {
 }
 
 /** Compares the plan's nodes with those that the cluster has now. The plan only says which nodes may be touched. */
-export interface Membership<A extends ActionData, C extends CheckData, W> {
-  findMissing(plan: Plan<A, C>, world: W): Promise<readonly MissingNode[]>
+export interface MembershipProvider<A extends ActionData, C extends CheckData, W> {
+  findMissing(plan: Plan<A, C>, ctx: W): Promise<readonly MissingNode[]>
   /** Returns nodes that the run has missed. Called when all parts are done; throwing pauses the run. */
-  findBehind(plan: Plan<A, C>, world: W): Promise<readonly NodeBehind[]>
+  findBehind(plan: Plan<A, C>, ctx: W): Promise<readonly MissedNode[]>
 }
 
 export interface Journal {
@@ -116,7 +120,7 @@ export interface Clock {
 }
 
 /** The lock on the cluster, as the engine sees it. */
-export interface Hold {
+export interface LockHandle {
   readonly token: number
   /** Aborted with the reason as soon as another operator could get the lock. */
   readonly lost: AbortSignal
@@ -124,7 +128,7 @@ export interface Hold {
   assertHeld(): Promise<void>
 }
 
-export interface Interruption {
+export interface InterruptSignals {
   /** Aborted by the first Ctrl-C: stop at the next safe point. */
   readonly stop: AbortSignal
   /** Aborted by the second Ctrl-C: exit now, and let steps on nodes finish on their own. */
@@ -137,23 +141,23 @@ export interface Interruption {
  * Everything that the engine needs from outside. The engine runs any kind of plan, so it uses the default type
  * parameters.
  */
-export interface Ports<A extends ActionData = ActionData, C extends CheckData = CheckData, W = unknown> {
-  readonly by: Omit<Driver, 'token'>
-  readonly world: W
-  readonly performers: Performers<A, W>
-  readonly checkers: Checkers<C, W>
+export interface EnginePorts<A extends ActionData = ActionData, C extends CheckData = CheckData, W = unknown> {
+  readonly by: Omit<DriverIdentity, 'token'>
+  readonly ctx: W
+  readonly performers: ActionHandlerMap<A, W>
+  readonly checkers: GateCheckerMap<C, W>
   /** Chooses the next lane. Throwing counts as `wait`. */
-  choose(rolling: Rolling<A, C>, lanes: Lanes, world: W): Promise<Choice>
+  choose(rolling: RollingPart<A, C>, lanes: LaneOverview, ctx: W): Promise<LaneChoice>
   /** If this is missing, the plan's nodes are assumed to be all the nodes. */
-  readonly membership?: Membership<A, C, W>
+  readonly membership?: MembershipProvider<A, C, W>
   readonly journal: Journal
   readonly clock: Clock
-  readonly hold: Hold
-  readonly interruption: Interruption
+  readonly hold: LockHandle
+  readonly interruption: InterruptSignals
   /** Called after a step has changed the cluster or tried to, so that later gates don't use cached answers. */
   stepEnded(): void
   /** Passes an event to the renderers, which can't influence the run. */
-  tell(event: TimedEvent): void
+  emit(event: TimedEvent): void
   /** Called when a renderer throws. The run continues. */
   rendererFailed(error: unknown): void
 }

@@ -1,9 +1,9 @@
 // Finds the part from which a run continues, and the gates to ask again.
 // Gates before a finished or running step are not asked again. Gates after the last finished step
 // are. So are gates before a step that was intended but never started: hours may have passed.
-import type { Gate, Part, PartId, Plan, Stage } from '../plan/types.ts'
+import type { Gate, PartId, Plan, PlanPart, Stage } from '../plan/types.ts'
 import { visitParts } from './plan-parts.ts'
-import { inPlan, type RunState } from './state.ts'
+import { getPartOrThrow, type RunState } from './state.ts'
 
 export interface ResumeState {
   readonly state: RunState
@@ -11,57 +11,57 @@ export interface ResumeState {
   readonly underWay: ReadonlySet<PartId>
 }
 
-function isFinished(part: Exclude<Part, Gate>, { state }: ResumeState): boolean {
+function isFinished(part: Exclude<PlanPart, Gate>, { state }: ResumeState): boolean {
   switch (part.kind) {
     case 'step':
-      return inPlan(state.steps, part.id).is === 'finished'
+      return getPartOrThrow(state.steps, part.id).is === 'finished'
     case 'during':
-      return inPlan(state.durings, part.id) === 'finished'
+      return getPartOrThrow(state.durings, part.id) === 'finished'
     case 'rolling': {
-      const { finished, dropped } = inPlan(state.rollings, part.id)
+      const { finished, dropped } = getPartOrThrow(state.rollings, part.id)
       return finished + dropped === part.lanes.length
     }
   }
 }
 
 /** Returns true for an optional step that has finished or failed, and so won't run again. */
-export const isSettled = (part: Part, { steps }: RunState): boolean =>
-  part.kind === 'step' && part.optional === true && ['finished', 'failed'].includes(inPlan(steps, part.id).is)
+export const isSettledOptionalStep = (part: PlanPart, { steps }: RunState): boolean =>
+  part.kind === 'step' && part.optional === true && ['finished', 'failed'].includes(getPartOrThrow(steps, part.id).is)
 
 /** Drops settled optional steps. They changed nothing, so the gates before them still guard what follows. */
-const withoutSettled = <P extends Part>(parts: readonly P[], { state }: ResumeState): readonly P[] =>
-  parts.filter(part => !isSettled(part, state))
+const withoutSettled = <P extends PlanPart>(parts: readonly P[], { state }: ResumeState): readonly P[] =>
+  parts.filter(part => !isSettledOptionalStep(part, state))
 
 /** Returns the parts that are left to run, including the gates that must be checked again. */
-export function partsLeft<P extends Part>(all: readonly P[], standing: ResumeState): readonly P[] {
-  const parts = withoutSettled(all, standing)
-  const unfinished = parts.findIndex(part => part.kind !== 'gate' && !isFinished(part, standing))
+export function listRemainingParts<P extends PlanPart>(all: readonly P[], resumeState: ResumeState): readonly P[] {
+  const parts = withoutSettled(all, resumeState)
+  const unfinished = parts.findIndex(part => part.kind !== 'gate' && !isFinished(part, resumeState))
   const next = unfinished === -1 ? parts.length : unfinished
   const goesOn = parts[next]
-  if (goesOn?.kind === 'step' && standing.underWay.has(goesOn.id)) return parts.slice(next)
+  if (goesOn?.kind === 'step' && resumeState.underWay.has(goesOn.id)) return parts.slice(next)
   return parts.slice(parts.slice(0, next).findLastIndex(({ kind }) => kind !== 'gate') + 1)
 }
 
 /** Returns the index of the first stage with work left, or with gates after the last finished step. */
-export function firstStage(plan: Plan, standing: ResumeState): number {
-  const stages = plan.stages.map(stage => ({ ...stage, parts: withoutSettled(stage.parts, standing) }))
+export function findResumeStageIndex(plan: Plan, resumeState: ResumeState): number {
+  const stages = plan.stages.map(stage => ({ ...stage, parts: withoutSettled(stage.parts, resumeState) }))
   const unfinished = stages.findIndex(({ parts }) =>
-    parts.some(part => part.kind !== 'gate' && !isFinished(part, standing)),
+    parts.some(part => part.kind !== 'gate' && !isFinished(part, resumeState)),
   )
   const current = unfinished === -1 ? stages.length : unfinished
   const stage = stages[current]
-  if (stage && somethingDone(stage, standing)) return current
+  if (stage && hasProgress(stage, resumeState)) return current
   return Math.max(
     0,
     stages.slice(0, current).findLastIndex(({ parts }) => parts.some(({ kind }) => kind !== 'gate')),
   )
 }
 
-function somethingDone({ parts }: Stage, { state, underWay }: ResumeState): boolean {
+function hasProgress({ parts }: Stage, { state, underWay }: ResumeState): boolean {
   let done = false
   visitParts(parts, {
     step: ({ id }) => {
-      done ||= underWay.has(id) || inPlan(state.steps, id).is === 'finished'
+      done ||= underWay.has(id) || getPartOrThrow(state.steps, id).is === 'finished'
     },
   })
   return done

@@ -1,30 +1,30 @@
 // Runs a `rolling` part: canaries one at a time, a soak, then several lanes at once.
-import { sayTime } from '../plan/say-time.ts'
-import type { NodeName, Rolling } from '../plan/types.ts'
+import { formatTimeLimit } from '../plan/say-time.ts'
+import type { NodeName, RollingPart } from '../plan/types.ts'
 import type { ActiveLanes } from './active-lanes.ts'
-import { pause } from './countdown.ts'
-import type { Drive } from './driver.ts'
-import type { Stop } from './events.ts'
+import { sleepUnlessAborted } from './countdown.ts'
+import type { RunDriver } from './driver.ts'
+import type { RunStop } from './events.ts'
 import { runLane } from './lane.ts'
-import { nextLane } from './next-lane.ts'
-import { inPlan, type RollingState, type RunState } from './state.ts'
+import { chooseNextLane } from './next-lane.ts'
+import { getPartOrThrow, type RollingState, type RunState } from './state.ts'
 
 /** Returns `undefined` if all lanes are done. Lanes that an earlier process started go first. */
-export async function runRolling(drive: Drive, rolling: Rolling): Promise<Stop | undefined> {
-  const state = inPlan(drive.state.rollings, rolling.id)
+export async function runRolling(drive: RunDriver, rolling: RollingPart): Promise<RunStop | undefined> {
+  const state = getPartOrThrow(drive.state.rollings, rolling.id)
   const lanes = new Map(rolling.lanes.map(lane => [lane.node, lane]))
-  const { underWay, toRetry, waiting } = queues(rolling, state, drive.state.held)
-  const going: ActiveLanes = { underWay: new Set(), stopped: [], toRetry, laneEnded: Promise.withResolvers() }
-  let notChosen: Stop | undefined
+  const { underWay, toRetry, waiting } = buildLaneQueues(rolling, state, drive.state.held)
+  const activeLanes: ActiveLanes = { underWay: new Set(), stopped: [], toRetry, laneEnded: Promise.withResolvers() }
+  let notChosen: RunStop | undefined
 
   const start = (node: NodeName, because?: string): void => {
-    const lane = inPlan(lanes, node)
-    const canary = isCanaryTime(rolling, state)
-    going.underWay.add(node)
-    runLane(drive, rolling, lane, because, going, canary).then(() => {
-      going.underWay.delete(node)
-      going.laneEnded.resolve()
-      going.laneEnded = Promise.withResolvers()
+    const lane = getPartOrThrow(lanes, node)
+    const canary = isCanaryPhase(rolling, state)
+    activeLanes.underWay.add(node)
+    runLane(drive, rolling, lane, because, activeLanes, canary).then(() => {
+      activeLanes.underWay.delete(node)
+      activeLanes.laneEnded.resolve()
+      activeLanes.laneEnded = Promise.withResolvers()
     })
   }
   const left = (): number => underWay.length + toRetry.length + waiting.length
@@ -34,18 +34,22 @@ export async function runRolling(drive: Drive, rolling: Rolling): Promise<Stop |
     dropsSeen = drive.state.dropped.size
     const stays = (node: NodeName) => !drive.state.dropped.has(node)
     for (const nodes of [underWay, waiting]) keepOnly(nodes, stays)
-    for (const lanes of [toRetry, going.stopped])
+    for (const lanes of [toRetry, activeLanes.stopped])
       keepOnly<{ readonly node: NodeName }>(lanes, ({ node }) => stays(node))
   }
   const mayStart = (): boolean =>
-    !going.halted && !going.thrown && !notChosen && !drive.stopping.aborted && !isOverBudget(rolling, going)
+    !activeLanes.halted &&
+    !activeLanes.thrown &&
+    !notChosen &&
+    !drive.stopping.aborted &&
+    !isOverBudget(rolling, activeLanes)
 
   for (;;) {
     removeDropped()
-    if (going.underWay.size === 0 && !(mayStart() && left() > 0)) break
-    const window = isCanaryTime(rolling, state) ? 1 : rolling.atMost
-    if (!mayStart() || going.underWay.size >= window || left() === 0) {
-      await going.laneEnded.promise
+    if (activeLanes.underWay.size === 0 && !(mayStart() && left() > 0)) break
+    const window = isCanaryPhase(rolling, state) ? 1 : rolling.atMost
+    if (!mayStart() || activeLanes.underWay.size >= window || left() === 0) {
+      await activeLanes.laneEnded.promise
       continue
     }
     const begun = underWay.shift()
@@ -54,14 +58,14 @@ export async function runRolling(drive: Drive, rolling: Rolling): Promise<Stop |
       continue
     }
     if (mustSoak(rolling, state)) {
-      if (going.underWay.size > 0) await going.laneEnded.promise
+      if (activeLanes.underWay.size > 0) await activeLanes.laneEnded.promise
       else await soak(drive, rolling)
       continue
     }
     // Retry failed lanes before new ones. A retry takes its node down again, so the chooser must approve it too. Offer
     // it all failed lanes, since the others may be waiting for one whose node is down.
     const candidates = toRetry.length > 0 ? toRetry.map(({ node }) => node) : waiting
-    const choice = await nextLane(drive, rolling, candidates, going)
+    const choice = await chooseNextLane(drive, rolling, candidates, activeLanes)
     if ('start' in choice && mayStart()) {
       const again = toRetry.find(({ node }) => node === choice.start)
       if (again) toRetry.splice(toRetry.indexOf(again), 1)
@@ -70,9 +74,13 @@ export async function runRolling(drive: Drive, rolling: Rolling): Promise<Stop |
     } else if ('stop' in choice) notChosen = choice.stop
   }
 
-  if (going.thrown) throw going.thrown.error
+  if (activeLanes.thrown) throw activeLanes.thrown.error
   return (
-    drive.halted(rolling.id) ?? going.halted ?? stopOf(rolling, going) ?? notChosen ?? notBegun(rolling, drive.state)
+    drive.halted(rolling.id) ??
+    activeLanes.halted ??
+    getFailureStop(rolling, activeLanes) ??
+    notChosen ??
+    getHeldNodesStop(rolling, drive.state)
   )
 }
 
@@ -81,8 +89,8 @@ function keepOnly<T>(list: T[], stays: (item: T) => boolean): void {
 }
 
 /** Sorts the unfinished lanes into queues. A hold excludes waiting and failed lanes, but not those in progress. */
-function queues(
-  { lanes }: Rolling,
+function buildLaneQueues(
+  { lanes }: RollingPart,
   state: RollingState,
   heldNodes: ReadonlyMap<NodeName, { readonly by: string; readonly reason: string }>,
 ) {
@@ -90,7 +98,7 @@ function queues(
   const toRetry: ActiveLanes['toRetry'] = []
   const waiting: NodeName[] = []
   for (const { node } of lanes) {
-    const lane = inPlan(state.lanes, node)
+    const lane = getPartOrThrow(state.lanes, node)
     if (lane.is === 'finished' || lane.is === 'dropped') continue
     if (lane.is === 'under-way') underWay.push(node)
     else if (heldNodes.has(node)) continue
@@ -101,30 +109,30 @@ function queues(
 }
 
 /** Nodes that needed no work don't count as canaries, since they prove nothing. */
-function isCanaryTime({ canaries, lanes }: Rolling, { finished, skipped, dropped }: RollingState): boolean {
+function isCanaryPhase({ canaries, lanes }: RollingPart, { finished, skipped, dropped }: RollingState): boolean {
   return finished - skipped < canaries && finished + dropped < lanes.length
 }
 
-function mustSoak(rolling: Rolling, state: RollingState): boolean {
-  return rolling.canaries > 0 && rolling.soak > 0 && !state.soaked && !isCanaryTime(rolling, state)
+function mustSoak(rolling: RollingPart, state: RollingState): boolean {
+  return rolling.canaries > 0 && rolling.soak > 0 && !state.soaked && !isCanaryPhase(rolling, state)
 }
 
-async function soak(drive: Drive, { id: part, soak }: Rolling): Promise<void> {
-  drive.tell({
+async function soak(drive: RunDriver, { id: part, soak }: RollingPart): Promise<void> {
+  drive.emit({
     event: 'waiting',
     part,
-    text: `the canaries are healthy; watching them for ${sayTime(soak)} before the others follow`,
+    text: `the canaries are healthy; watching them for ${formatTimeLimit(soak)} before the others follow`,
   })
-  await pause(drive.ports.clock, soak * 1000, drive.stopping)
+  await sleepUnlessAborted(drive.ports.clock, soak * 1000, drive.stopping)
   if (!drive.stopping.aborted) await drive.record({ event: 'soaked', rolling: part })
 }
 
 /** A failed canary ends the `rolling`, whatever the failure budget allows. */
-function isOverBudget({ budget }: Rolling, { stopped }: ActiveLanes): boolean {
+function isOverBudget({ budget }: RollingPart, { stopped }: ActiveLanes): boolean {
   return stopped.length > budget.failures || stopped.some(({ canary }) => canary)
 }
 
-function stopOf({ budget, lanes }: Rolling, { stopped }: ActiveLanes): Stop | undefined {
+function getFailureStop({ budget, lanes }: RollingPart, { stopped }: ActiveLanes): RunStop | undefined {
   const [first] = stopped
   if (!first) return undefined
   if (budget.failures === 0 || stopped.length <= budget.failures) return first.stop
@@ -133,8 +141,8 @@ function stopOf({ budget, lanes }: Rolling, { stopped }: ActiveLanes): Stop | un
   return { ...first.stop, why: 'budget', reason }
 }
 
-function notBegun({ id }: Rolling, { rollings, held }: RunState): Stop | undefined {
-  const { lanes } = inPlan(rollings, id)
+function getHeldNodesStop({ id }: RollingPart, { rollings, held }: RunState): RunStop | undefined {
+  const { lanes } = getPartOrThrow(rollings, id)
   const left = [...held].filter(([node]) => lanes.has(node) && lanes.get(node)?.is !== 'finished')
   if (left.length === 0) return undefined
   const holds = left.map(([node, { by, reason }]) => `${node} is on hold by ${by}: ${reason}`)

@@ -2,27 +2,27 @@
 import { readdir } from 'node:fs/promises'
 import { homedir, userInfo } from 'node:os'
 import { join } from 'node:path'
-import { because, hasCode, ifThere } from '../base/errors.ts'
+import { errorMessage, hasErrorCode, ignoreMissing } from '../base/errors.ts'
 import { readJournal } from './journal-file.ts'
-import { fold, type RunState } from './state.ts'
+import { type RunState, replayRunEvents } from './state.ts'
 
 /** Relative paths in XDG_STATE_HOME count as unset (XDG Base Directory Specification). */
-export function runsFolder(environment: { readonly XDG_STATE_HOME?: string | undefined }, cluster: string): string {
-  return join(stateFolder(environment), folderName(cluster), 'runs')
+export function getRunsFolder(environment: { readonly XDG_STATE_HOME?: string | undefined }, cluster: string): string {
+  return join(getStateFolder(environment), toSafeFolderName(cluster), 'runs')
 }
 
-export function stateFolder({ XDG_STATE_HOME: set }: { readonly XDG_STATE_HOME?: string | undefined }): string {
+export function getStateFolder({ XDG_STATE_HOME: set }: { readonly XDG_STATE_HOME?: string | undefined }): string {
   // Ignore an empty HOME, which would put the state in the current folder, and anybody may own that.
   const home = homedir().startsWith('/') ? homedir() : userInfo().homedir
   return join(set?.startsWith('/') ? set : join(home, '.local', 'state'), 'dcosctl')
 }
 
-export function runFolder(runs: string, run: string): string {
-  return join(runs, folderName(run))
+export function getRunFolder(runs: string, run: string): string {
+  return join(runs, toSafeFolderName(run))
 }
 
 /** Returns a name that sorts by time, such as `2026-11-20T020000Z-7f3a`. `random` is four hexadecimal digits. */
-export function newRunName(now: Date, random: string): string {
+export function createRunName(now: Date, random: string): string {
   return `${now.toISOString().slice(0, 19).replaceAll(':', '')}Z-${random}`
 }
 
@@ -35,7 +35,7 @@ export type ListedRun = { readonly run: string; readonly folder: string } & (
 
 /** Returns all runs in the folder, oldest first. */
 export async function listRuns(runs: string): Promise<ListedRun[]> {
-  const names = (await ifThere(readdir(runs))) ?? []
+  const names = (await ignoreMissing(readdir(runs))) ?? []
   return Promise.all(names.sort().map(name => readRun(runs, name)))
 }
 
@@ -43,21 +43,21 @@ export async function listRuns(runs: string): Promise<ListedRun[]> {
  * Returns the newest run that is paused, active or unreadable. A killed backup does not count, since it can't be
  * resumed.
  */
-export async function latestUnfinished(runs: string): Promise<ListedRun | undefined> {
+export async function findLatestUnfinishedRun(runs: string): Promise<ListedRun | undefined> {
   return (await listRuns(runs)).findLast(isUnfinished)
 }
 
 export async function readRun(runs: string, run: string): Promise<ListedRun> {
-  const folder = runFolder(runs, run)
+  const folder = getRunFolder(runs, run)
   try {
     const records = await readJournal(folder)
-    const state = fold(records.map(({ event }) => event))
+    const state = replayRunEvents(records.map(({ event }) => event))
     const [first] = records
     if (!state || !first) return { run, folder, neverBegan: true }
     return { run, folder, state, startedAt: first.at, lastAt: records.at(-1)?.at ?? first.at }
   } catch (error) {
-    if (hasCode(error, 'ENOENT')) return { run, folder, neverBegan: true }
-    return { run, folder, unreadable: error, because: because(error) }
+    if (hasErrorCode(error, 'ENOENT')) return { run, folder, neverBegan: true }
+    return { run, folder, unreadable: error, because: errorMessage(error) }
   }
 }
 
@@ -69,6 +69,6 @@ function isUnfinished(listed: ListedRun): boolean {
 }
 
 /** Escapes an untrusted name, so that it can't point outside the parent folder. */
-function folderName(name: string): string {
+function toSafeFolderName(name: string): string {
   return encodeURIComponent(name).replace(/^\.+$/, dots => '%2E'.repeat(dots.length))
 }

@@ -1,28 +1,28 @@
 // Runs parts one after the other. A service that a `during` stops is always started again.
-import { because } from '../base/errors.ts'
-import type { During, Gate, LanePart, Part } from '../plan/types.ts'
-import { contextOf, type Drive } from './driver.ts'
-import type { Stop } from './events.ts'
-import { askGates } from './gate.ts'
+import { errorMessage } from '../base/errors.ts'
+import type { DuringBlock, Gate, LanePart, PlanPart } from '../plan/types.ts'
+import { createStepContext, type RunDriver } from './driver.ts'
+import type { RunStop } from './events.ts'
+import { waitForGates } from './gate.ts'
 import { runUntilStop } from './keep-going.ts'
 import { runOptionalStep } from './optional-step.ts'
 import type { StepContext } from './ports.ts'
-import { partsLeft } from './resume-point.ts'
-import { inPlan } from './state.ts'
-import { lookAt, perform, runStep } from './step.ts'
+import { listRemainingParts } from './resume-point.ts'
+import { getPartOrThrow } from './state.ts'
+import { performAction, probeStep, runStep } from './step.ts'
 
-export async function runInOrder(drive: Drive, parts: readonly LanePart[]): Promise<Stop | undefined> {
-  return await runUntilStop(drive, withGatesTogether(partsLeft(parts, drive)), part => runPart(drive, part))
+export async function runPartsInOrder(drive: RunDriver, parts: readonly LanePart[]): Promise<RunStop | undefined> {
+  return await runUntilStop(drive, groupSteadyGates(listRemainingParts(parts, drive)), part => runPart(drive, part))
 }
 
-interface Gates {
+interface GateGroup {
   readonly kind: 'gates'
   readonly gates: Gate[]
 }
 
 /** Groups consecutive gates that must stay healthy for a while, so that their waits overlap. */
-export function withGatesTogether<P extends Part>(parts: readonly P[]): readonly (P | Gates)[] {
-  const grouped: (P | Gates)[] = []
+export function groupSteadyGates<P extends PlanPart>(parts: readonly P[]): readonly (P | GateGroup)[] {
+  const grouped: (P | GateGroup)[] = []
   for (const part of parts) {
     const last = grouped.at(-1)
     if (part.kind !== 'gate' || part.patience.steady === 0) grouped.push(part)
@@ -32,55 +32,55 @@ export function withGatesTogether<P extends Part>(parts: readonly P[]): readonly
   return grouped
 }
 
-export function runPart(drive: Drive, part: LanePart | Gates): Promise<Stop | undefined> {
+export function runPart(drive: RunDriver, part: LanePart | GateGroup): Promise<RunStop | undefined> {
   switch (part.kind) {
     case 'step':
       return part.optional ? runOptionalStep(drive, part) : runStep(drive, part)
     case 'gate':
-      return askGates(drive, [part])
+      return waitForGates(drive, [part])
     case 'gates':
-      return askGates(drive, part.gates)
+      return waitForGates(drive, part.gates)
     case 'during':
-      return doDuring(drive, part)
+      return runDuring(drive, part)
   }
 }
 
 /**
  * Once something was stopped, the `close` step always runs, even after an error, a lost lock or an unwritable journal.
  */
-async function doDuring(drive: Drive, during: During): Promise<Stop | undefined> {
-  let stop: Stop | undefined
+async function runDuring(drive: RunDriver, during: DuringBlock): Promise<RunStop | undefined> {
+  let stop: RunStop | undefined
   try {
-    stop = (await runInOrder(drive, [during.open])) ?? (await runInOrder(drive, during.parts))
+    stop = (await runPartsInOrder(drive, [during.open])) ?? (await runPartsInOrder(drive, during.parts))
   } catch (error) {
-    await closeIfOpen(drive, during)
+    await closeDuringIfOpen(drive, during)
     throw error
   }
-  if (!stop) return carryOut(drive, during, 'in its turn')
-  const leftDown = await closeIfOpen(drive, during)
+  if (!stop) return runAndRecordClose(drive, during, 'in its turn')
+  const leftDown = await closeDuringIfOpen(drive, during)
   return leftDown ? { ...leftDown, reason: `${leftDown.reason}. Before that: ${stop.reason}` } : stop
 }
 
 /** Runs the `close` step early if the `during` is open. Returns a stop if that fails. */
-export async function closeIfOpen(drive: Drive, during: During): Promise<Stop | undefined> {
-  if (inPlan(drive.state.durings, during.id) !== 'open') return undefined
-  return carryOut(drive, during, 'before its turn')
+export async function closeDuringIfOpen(drive: RunDriver, during: DuringBlock): Promise<RunStop | undefined> {
+  if (getPartOrThrow(drive.state.durings, during.id) !== 'open') return undefined
+  return runAndRecordClose(drive, during, 'before its turn')
 }
 
-async function carryOut(
-  drive: Drive,
-  during: During,
+async function runAndRecordClose(
+  drive: RunDriver,
+  during: DuringBlock,
   when: 'in its turn' | 'before its turn',
-): Promise<Stop | undefined> {
+): Promise<RunStop | undefined> {
   const { id: part, title } = during.close
-  if (inPlan(drive.state.steps, part).is !== 'started') await drive.tryToRecord({ event: 'step-started', part })
+  if (getPartOrThrow(drive.state.steps, part).is !== 'started') await drive.tryToRecord({ event: 'step-started', part })
   let evidence: string
   try {
-    evidence = await close(drive, during)
+    evidence = await performClose(drive, during)
   } catch (error) {
-    const reason = `${title} failed, so it may still be stopped: ${because(error)}`
-    if (!(await drive.tryToRecord({ event: 'step-failed', part, error: because(error) })))
-      drive.tell({ event: 'said', part, text: reason })
+    const reason = `${title} failed, so it may still be stopped: ${errorMessage(error)}`
+    if (!(await drive.tryToRecord({ event: 'step-failed', part, error: errorMessage(error) })))
+      drive.emit({ event: 'said', part, text: reason })
     return { part, why: 'step', reason }
   }
   const written = await drive.tryToRecord(
@@ -88,7 +88,7 @@ async function carryOut(
       ? { event: 'step-finished', part, found: 'absent', evidence }
       : { event: 'brought-back', part: during.id, evidence },
   )
-  if (!written) drive.tell({ event: 'said', part, text: `${title}: ${evidence}; the journal could not be written` })
+  if (!written) drive.emit({ event: 'said', part, text: `${title}: ${evidence}; the journal could not be written` })
   return undefined
 }
 
@@ -96,23 +96,23 @@ async function carryOut(
  * Probes first only if all inner steps have ended, since a running one could undo an "in place" result a moment later.
  * Otherwise performs the `close` step, which is the safe choice.
  */
-async function close(drive: Drive, { open, parts, close }: During): Promise<string> {
+async function performClose(drive: RunDriver, { open, parts, close }: DuringBlock): Promise<string> {
   const begun = [open, ...parts].flatMap(({ kind, id }) => {
-    const { is, attempt } = kind === 'step' ? inPlan(drive.state.steps, id) : { is: 'not-started', attempt: 0 }
+    const { is, attempt } = kind === 'step' ? getPartOrThrow(drive.state.steps, id) : { is: 'not-started', attempt: 0 }
     return is === 'not-started' ? [] : [{ part: id, attempt }]
   })
   const { signal } = new AbortController() // never aborted, because the `close` step must always complete
-  const context: StepContext = {
-    ...contextOf(drive, close.id, signal),
+  const stepContext: StepContext = {
+    ...createStepContext(drive, close.id, signal),
     mustEndFirst: begun,
   }
-  if (begun.every(({ part }) => inPlan(drive.state.steps, part).is === 'finished')) {
-    const found = await lookAt(drive, close, signal)
+  if (begun.every(({ part }) => getPartOrThrow(drive.state.steps, part).is === 'finished')) {
+    const found = await probeStep(drive, close, signal)
     if (found && 'look' in found && found.look === 'in-place') return 'was in place'
   }
   drive.performing.add(close.id)
   try {
-    return await perform(drive, close.action, context)
+    return await performAction(drive, close.action, stepContext)
   } finally {
     drive.performing.delete(close.id)
   }

@@ -1,7 +1,7 @@
 // Computes the state of a run from its events.
-import { Failed } from '../base/errors.ts'
-import type { During, Lane, NodeName, PartId, Plan, Verdict } from '../plan/types.ts'
-import type { Driver, NodeBehind, RunEvent, StepPresence, Stop } from './events.ts'
+import { OperationError } from '../base/errors.ts'
+import type { CheckVerdict, DuringBlock, Lane, NodeName, PartId, Plan } from '../plan/types.ts'
+import type { DriverIdentity, MissedNode, RunEvent, RunStop, StepPresence } from './events.ts'
 import { visitParts, visitPlan } from './plan-parts.ts'
 
 type StepState = (
@@ -22,7 +22,7 @@ type StepState = (
 
 interface GateState {
   readonly is: 'not-asked' | 'unwell' | 'passed'
-  readonly verdict?: Verdict
+  readonly verdict?: CheckVerdict
   /** An operator's override, which is used only once. */
   readonly override?: { readonly by: string; readonly reason: string }
 }
@@ -36,7 +36,7 @@ export type LaneState =
   | { readonly is: 'waiting' }
   | { readonly is: 'under-way'; readonly because: string }
   | { readonly is: 'finished'; readonly because: string }
-  | { readonly is: 'stopped'; readonly because: string; readonly stop: Stop }
+  | { readonly is: 'stopped'; readonly because: string; readonly stop: RunStop }
   /** The lane's node is gone for good. */
   | { readonly is: 'dropped'; readonly because: string }
 
@@ -53,8 +53,8 @@ export interface RollingState {
 
 type Status =
   | { readonly is: 'running' }
-  | { readonly is: 'paused' | 'failed'; readonly stop: Stop }
-  | { readonly is: 'finished'; readonly behind?: readonly NodeBehind[] }
+  | { readonly is: 'paused' | 'failed'; readonly stop: RunStop }
+  | { readonly is: 'finished'; readonly behind?: readonly MissedNode[] }
   | { readonly is: 'abandoned'; readonly by: string; readonly reason: string }
 
 export interface RunState {
@@ -62,7 +62,7 @@ export interface RunState {
   readonly plan: Plan
   readonly status: Status
   /** The processes that have executed this run, in order. */
-  readonly drivers: readonly Driver[]
+  readonly drivers: readonly DriverIdentity[]
   readonly steps: ReadonlyMap<PartId, StepState>
   /** The last name that each step recorded with `recordName`. */
   readonly names: ReadonlyMap<PartId, string>
@@ -75,9 +75,9 @@ export interface RunState {
 }
 
 /** Call `applyEvent` for each event in order; `state` is always current. */
-export interface FollowedRun {
+export interface RunStateTracker {
   readonly state: RunState
-  hear(event: RunEvent): void
+  applyEvent(event: RunEvent): void
 }
 
 interface MutableRolling {
@@ -91,7 +91,7 @@ interface MutableRolling {
 
 type Started = Extract<RunEvent, { event: 'run-started' }>
 
-export function initialState({ run, plan, by }: Started): RunState {
+export function createInitialRunState({ run, plan, by }: Started): RunState {
   const steps = new Map<PartId, StepState>()
   const gates = new Map<PartId, GateState>()
   const durings = new Map<PartId, DuringState>()
@@ -126,7 +126,7 @@ export function initialState({ run, plan, by }: Started): RunState {
 }
 
 /** Tracks a copy of `from`, which stays unchanged. Each event takes constant time, however long the run. */
-export function followRun(from: RunState): FollowedRun {
+export function createRunStateTracker(from: RunState): RunStateTracker {
   const { run, plan } = from
   const steps = new Map(from.steps)
   const names = new Map(from.names)
@@ -140,50 +140,52 @@ export function followRun(from: RunState): FollowedRun {
   const drivers = [...from.drivers]
   let status = from.status
 
-  const bracketOf = new Map<PartId, During>()
+  const duringByPartId = new Map<PartId, DuringBlock>()
   const lanesOf = new Map<PartId, ReadonlyMap<NodeName, Lane>>()
   visitPlan(plan, {
     during: during => {
-      for (const id of [during.id, during.open.id, during.close.id]) bracketOf.set(id, during)
+      for (const id of [during.id, during.open.id, during.close.id]) duringByPartId.set(id, during)
     },
     rolling: ({ id, lanes }) => lanesOf.set(id, new Map(lanes.map(lane => [lane.node, lane]))),
   })
 
   function isSkipped(rolling: PartId, node: NodeName): boolean {
     const its: StepState[] = []
-    visitParts(lanesOf.get(rolling)?.get(node)?.parts ?? [], { step: ({ id }) => its.push(inPlan(steps, id)) })
+    visitParts(lanesOf.get(rolling)?.get(node)?.parts ?? [], { step: ({ id }) => its.push(getPartOrThrow(steps, id)) })
     return its.length > 0 && its.every(step => step.is === 'finished' && step.found === 'in-place')
   }
 
-  const attemptOf = (part: PartId): number => inPlan(steps, part).attempt
+  const attemptOf = (part: PartId): number => getPartOrThrow(steps, part).attempt
 
   function stepBegan(part: PartId): void {
-    const { attempt, repairs } = inPlan(steps, part)
+    const { attempt, repairs } = getPartOrThrow(steps, part)
     steps.set(part, { is: 'started', attempt, ...(repairs && { repairs }) })
-    const during = bracketOf.get(part)
+    const during = duringByPartId.get(part)
     if (during?.open.id === part) durings.set(during.id, 'open')
   }
 
   function stepEnded(part: PartId, found: StepPresence, evidence: string): void {
     steps.set(part, { is: 'finished', found, evidence, attempt: attemptOf(part) })
-    const during = bracketOf.get(part)
+    const during = duringByPartId.get(part)
     if (during) durings.set(during.id, during.close.id === part ? 'finished' : 'open')
   }
 
   function broughtBack(part: PartId): void {
-    const during = inPlan(bracketOf, part)
+    const during = getPartOrThrow(duringByPartId, part)
     for (const { id } of [during.open, during.close]) steps.set(id, { is: 'not-started', attempt: attemptOf(id) + 1 })
     durings.set(during.id, nothingLeft(during.parts) ? 'finished' : 'shut')
   }
 
-  function nothingLeft(parts: During['parts']): boolean {
+  function nothingLeft(parts: DuringBlock['parts']): boolean {
     const last = parts.findLastIndex(({ kind }) => kind === 'step')
     return parts.every(({ kind, id }, at) =>
-      kind === 'step' ? inPlan(steps, id).is === 'finished' : at < last || inPlan(gates, id).is === 'passed',
+      kind === 'step'
+        ? getPartOrThrow(steps, id).is === 'finished'
+        : at < last || getPartOrThrow(gates, id).is === 'passed',
     )
   }
 
-  function doubted({ part, why, reason }: Stop): void {
+  function doubted({ part, why, reason }: RunStop): void {
     if (why === 'in-doubt') steps.set(part, { is: 'in-doubt', reason, attempt: attemptOf(part) })
   }
 
@@ -203,7 +205,7 @@ export function followRun(from: RunState): FollowedRun {
     if ('rolling' in event && 'node' in event && dropped.has(event.node)) return
     switch (event.event) {
       case 'run-started':
-        if (event.run !== run) throw new Failed(`the journal of run ${run} starts another one, ${event.run}`)
+        if (event.run !== run) throw new OperationError(`the journal of run ${run} starts another one, ${event.run}`)
         break
       case 'run-resumed':
         drivers.push(event.by)
@@ -225,32 +227,32 @@ export function followRun(from: RunState): FollowedRun {
         broughtBack(event.part)
         break
       case 'gate-unwell':
-        gates.set(event.part, { ...inPlan(gates, event.part), is: 'unwell', verdict: event.verdict })
+        gates.set(event.part, { ...getPartOrThrow(gates, event.part), is: 'unwell', verdict: event.verdict })
         break
       case 'gate-passed':
         gates.set(event.part, { is: 'passed', verdict: event.verdict })
         break
       case 'lane-started': {
-        const { lanes, choices } = inPlan(rollings, event.rolling)
+        const { lanes, choices } = getPartOrThrow(rollings, event.rolling)
         lanes.set(event.node, { is: 'under-way', because: event.because })
         choices.push({ node: event.node, because: event.because })
         break
       }
       case 'lane-finished': {
-        const rolling = inPlan(rollings, event.rolling)
+        const rolling = getPartOrThrow(rollings, event.rolling)
         rolling.lanes.set(event.node, { is: 'finished', because: reasonOf(rolling, event.node) })
         rolling.finished++
         if (isSkipped(event.rolling, event.node)) rolling.skipped++
         break
       }
       case 'lane-stopped': {
-        const rolling = inPlan(rollings, event.rolling)
+        const rolling = getPartOrThrow(rollings, event.rolling)
         rolling.lanes.set(event.node, { is: 'stopped', because: reasonOf(rolling, event.node), stop: event.stop })
         doubted(event.stop)
         break
       }
       case 'soaked':
-        inPlan(rollings, event.rolling).soaked = true
+        getPartOrThrow(rollings, event.rolling).soaked = true
         break
       case 'node-dropped':
         drop(event.node, event.id)
@@ -263,7 +265,7 @@ export function followRun(from: RunState): FollowedRun {
         break
       case 'overridden':
         gates.set(event.part, {
-          ...inPlan(gates, event.part),
+          ...getPartOrThrow(gates, event.part),
           override: { by: event.by, reason: event.reason },
         })
         break
@@ -311,7 +313,7 @@ export function followRun(from: RunState): FollowedRun {
       held,
       dropped,
     },
-    hear,
+    applyEvent: hear,
   }
 }
 
@@ -319,22 +321,23 @@ export function followRun(from: RunState): FollowedRun {
  * Returns the state after these events, or `undefined` if there are none because the run never started. Throws if the
  * first event is not `run-started`, or an event names a part that is not in the plan.
  */
-export function fold(events: readonly RunEvent[]): RunState | undefined {
+export function replayRunEvents(events: readonly RunEvent[]): RunState | undefined {
   const [first, ...rest] = events
   if (!first) return undefined
-  if (first.event !== 'run-started') throw new Failed(`a journal begins with run-started, this one with ${first.event}`)
-  const following = followRun(initialState(first))
-  for (const event of rest) following.hear(event)
+  if (first.event !== 'run-started')
+    throw new OperationError(`a journal begins with run-started, this one with ${first.event}`)
+  const following = createRunStateTracker(createInitialRunState(first))
+  for (const event of rest) following.applyEvent(event)
   return following.state
 }
 
 function reasonOf(rolling: MutableRolling, node: NodeName): string {
-  const lane = inPlan(rolling.lanes, node)
+  const lane = getPartOrThrow(rolling.lanes, node)
   return lane.is === 'waiting' ? '' : lane.because
 }
 
-export function inPlan<T>(parts: ReadonlyMap<PartId, T>, id: PartId): T {
+export function getPartOrThrow<T>(parts: ReadonlyMap<PartId, T>, id: PartId): T {
   const part = parts.get(id)
-  if (part === undefined) throw new Failed(`${id} is not in the plan of this run`)
+  if (part === undefined) throw new OperationError(`${id} is not in the plan of this run`)
   return part
 }

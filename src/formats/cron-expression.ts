@@ -4,21 +4,21 @@ import { Cron } from 'croner'
 
 export interface CronExpression {
   readonly text: string
-  readonly minutes: Field
-  readonly hours: Field
-  readonly days: Field
-  readonly months: Field
+  readonly minutes: CronField
+  readonly hours: CronField
+  readonly days: CronField
+  readonly months: CronField
   /** The days of the week. Sunday is 0, even if the text says 7. */
-  readonly weekdays: Field
+  readonly weekdays: CronField
 }
 
-export interface Field {
+export interface CronField {
   readonly every: boolean
   readonly values: readonly number[]
 }
 
-export class InvalidCronExpression extends Error {
-  override readonly name = 'InvalidCronExpression'
+export class InvalidCronExpressionError extends Error {
+  override readonly name = 'InvalidCronExpressionError'
 }
 
 interface Kind {
@@ -38,7 +38,7 @@ const kinds = {
   weekdays: { name: 'day of the week', from: 0, to: 7, names: weekdays },
 } as const satisfies Record<string, Kind>
 
-/** @throws InvalidCronExpression naming the field and what it may be */
+/** @throws InvalidCronExpressionError naming the field and what it may be */
 export function parseCron(given: string): CronExpression {
   const text = given
     .trim()
@@ -46,16 +46,16 @@ export function parseCron(given: string): CronExpression {
     .replace(/(?<=^| )\*\/1(?= |$)/g, '*')
   const [minute, hour, day, month, weekday, ...more] = text.split(' ')
   if (minute?.startsWith('@'))
-    throw new InvalidCronExpression(`${minute} is not understood by every cron daemon: write the five fields`)
+    throw new InvalidCronExpressionError(`${minute} is not understood by every cron daemon: write the five fields`)
   if (!minute || !hour || !day || !month || !weekday || more.length > 0)
-    throw new InvalidCronExpression(
+    throw new InvalidCronExpressionError(
       `'${text}' is not five fields: minute, hour, day of the month, month, day of the week`,
     )
   const days = field(day, kinds.days)
   const read = field(weekday, kinds.weekdays)
   // Vixie cron takes a field that begins with * for unrestricted; cronie and systemd do not.
   if ((startsWide(day) && !days.every && !read.every) || (startsWide(weekday) && !read.every && !days.every))
-    throw new InvalidCronExpression(
+    throw new InvalidCronExpressionError(
       `'${day}' with '${weekday}': cron daemons do not agree on a step beside another day; list the days instead`,
     )
   const values = [...new Set(read.values.map(value => value % 7))].toSorted((a, b) => a - b)
@@ -67,22 +67,25 @@ export function parseCron(given: string): CronExpression {
     months: field(month, kinds.months),
     weekdays: { every: read.every, values },
   }
-  if (nextRuns(expression, 1, new Date()).length === 0)
-    throw new InvalidCronExpression(`'${text}' never comes: no such day is in those months`)
+  if (getNextCronRuns(expression, 1, new Date()).length === 0)
+    throw new InvalidCronExpressionError(`'${text}' never comes: no such day is in those months`)
   return expression
 }
 
 /** Returns the next run times, in this machine's time zone. */
-export const nextRuns = ({ text }: { readonly text: string }, count: number, after: Date): readonly Date[] =>
+export const getNextCronRuns = ({ text }: { readonly text: string }, count: number, after: Date): readonly Date[] =>
   new Cron(text, { mode: '5-part', paused: true }).nextRuns(count, after)
 
 /** Returns the previous run times, newest first. */
-export const previousRuns = ({ text }: { readonly text: string }, count: number, before: Date): readonly Date[] =>
-  new Cron(text, { mode: '5-part', paused: true }).previousRuns(count, before)
+export const getPreviousCronRuns = (
+  { text }: { readonly text: string },
+  count: number,
+  before: Date,
+): readonly Date[] => new Cron(text, { mode: '5-part', paused: true }).previousRuns(count, before)
 
 const startsWide = (text: string): boolean => text.startsWith('*/')
 
-function field(text: string, kind: Kind): Field {
+function field(text: string, kind: Kind): CronField {
   const values = text.split(',').flatMap(part => valuesOf(part, text, kind))
   const whole = kind.names === weekdays ? 7 : kind.to - kind.from + 1
   const distinct = [...new Set(values)].toSorted((a, b) => a - b)
@@ -90,7 +93,7 @@ function field(text: string, kind: Kind): Field {
 }
 
 function valuesOf(part: string, text: string, kind: Kind): readonly number[] {
-  const refuse = (why: string) => new InvalidCronExpression(`${kind.name} '${text}': ${why}`)
+  const refuse = (why: string) => new InvalidCronExpressionError(`${kind.name} '${text}': ${why}`)
   const named = kind.names.indexOf(part.toLowerCase())
   if (named >= 0) {
     // crontab(5): "Ranges or lists of names are not allowed."

@@ -1,7 +1,7 @@
 // Parses JSON with optional comments, and records the position of each value.
 
-import type { LocatedText, Path, TextMistake } from './located-text.ts'
-import { deepestNesting } from './yaml-limits.ts'
+import type { LocatedDocument, ParseProblem, ValuePath } from './located-text.ts'
+import { maxNestingDepth } from './yaml-limits.ts'
 
 type Range = readonly [from: number, to: number]
 
@@ -27,7 +27,7 @@ class NotJson extends Error {
 }
 
 /** Parses JSON much faster than the YAML parser, which takes minutes for a few megabytes. */
-export function locatedJson(text: string): LocatedText | { readonly mistakes: readonly TextMistake[] } {
+export function parseJsonWithLocations(text: string): LocatedDocument | { readonly mistakes: readonly ParseProblem[] } {
   const reader = new Reader(text)
   try {
     return locate(text, reader.readAll(), reader.places)
@@ -93,7 +93,7 @@ class Reader {
     const first = this.#text[this.#at]
     if (first === '"') return this.#readText()
     if (first === '{' || first === '[') {
-      if (depth === deepestNesting) this.#fail(`there are more than ${deepestNesting} levels of brackets`)
+      if (depth === maxNestingDepth) this.#fail(`there are more than ${maxNestingDepth} levels of brackets`)
       return first === '{' ? this.#readObject(depth + 1) : this.#readList(depth + 1)
     }
     const literal = this.#word()
@@ -185,7 +185,7 @@ interface Place {
   readonly value: Range
 }
 
-function locate(text: string, all: readonly [unknown], places: ReadonlyMap<unknown, Places>): LocatedText {
+function locate(text: string, all: readonly [unknown], places: ReadonlyMap<unknown, Places>): LocatedDocument {
   const lineAt = lineCounter(text)
   const indexes = new Map<Places, ReadonlyMap<PropertyKey, number>>()
   const indexOf = (within: Places, key: PropertyKey): number => {
@@ -196,7 +196,7 @@ function locate(text: string, all: readonly [unknown], places: ReadonlyMap<unkno
     return index.get(key) ?? -1
   }
   /** Returns the position of each path segment, stopping at the first that does not exist. */
-  const placesOn = (path: Path): readonly Place[] => {
+  const placesOn = (path: ValuePath): readonly Place[] => {
     const found: Place[] = []
     let within: unknown = all
     for (const key of [0, ...path]) {
@@ -210,7 +210,7 @@ function locate(text: string, all: readonly [unknown], places: ReadonlyMap<unkno
     }
     return found
   }
-  const placeOf = (path: Path): Place | undefined => placesOn(path)[path.length]
+  const placeOf = (path: ValuePath): Place | undefined => placesOn(path)[path.length]
   return {
     value: all[0],
     lineOf(path) {

@@ -1,51 +1,57 @@
 // Parses YAML or JSON, and records the line of each value.
 
 import { Document, isMap, isScalar, LineCounter, parseAllDocuments, parseDocument, visit } from 'yaml'
-import { withOddSpaces } from './odd-spaces.ts'
-import { checkExpansion, nestedTooDeeply, tooManyAliases, YamlMistake } from './yaml-limits.ts'
+import { withUnicodeSpaceErrors } from './odd-spaces.ts'
+import {
+  checkYamlExpansionLimits,
+  InvalidYamlError,
+  nestedTooDeeplyMessage,
+  tooManyAliasesMessage,
+} from './yaml-limits.ts'
 
-export type Path = readonly PropertyKey[]
+export type ValuePath = readonly PropertyKey[]
 
 type Range = readonly [from: number, to: number]
 
-export interface LocatedText {
+export interface LocatedDocument {
   readonly value: unknown
   /** Returns the line of the key or, if it does not exist, of its nearest parent. */
-  lineOf(path: Path): number
+  lineOf(path: ValuePath): number
   /** Returns the value's start offset and exclusive end offset, or undefined if it does not exist. */
-  rangeOf(path: Path): Range | undefined
-  nameRangeOf(path: Path): Range | undefined
+  rangeOf(path: ValuePath): Range | undefined
+  nameRangeOf(path: ValuePath): Range | undefined
 }
 
-export interface TextMistake {
+export interface ParseProblem {
   readonly line: number
   readonly says: string
 }
 
-type Parsed = LocatedText | { readonly mistakes: readonly TextMistake[] }
+type Parsed = LocatedDocument | { readonly mistakes: readonly ParseProblem[] }
 
 const options = { prettyErrors: false, uniqueKeys: false }
 
 /** Parses a single document, without support for merge keys. */
-export const locatedText = (text: string): Parsed =>
+export const parseYamlWithLocations = (text: string): Parsed =>
   withLines(lineCounter => {
     const document = parseDocument(text, { ...options, lineCounter })
     const mistakes = mistakesIn(document, lineCounter)
     return mistakes.length > 0
-      ? { mistakes: withOddSpaces(text, mistakes) }
+      ? { mistakes: withUnicodeSpaceErrors(text, mistakes) }
       : locate(document, document.toJS(), lineCounter)
   })
 
 /** Parses YAML with support for merge keys. Several documents are returned as a list. */
-export const locatedDocuments = (text: string): Parsed =>
+export const parseYamlDocumentsWithLocations = (text: string): Parsed =>
   withLines(lineCounter => {
     const documents: readonly Document[] = parseAllDocuments(text, { ...options, lineCounter, merge: true })
     const mistakes = documents.flatMap(document => mistakesIn(document, lineCounter))
-    if (mistakes.length > 0) return { mistakes: withOddSpaces(text, mistakes) }
+    if (mistakes.length > 0) return { mistakes: withUnicodeSpaceErrors(text, mistakes) }
     const contents = documents.map(document => document.contents)
-    checkExpansion(contents)
+    checkYamlExpansionLimits(contents)
     const lines = new Set(documents.flatMap(misreadSpaces).map(at => lineCounter.linePos(at).line))
-    const odd = lines.size > 0 ? withOddSpaces<TextMistake>(text, []).filter(({ line }) => lines.has(line)) : []
+    const odd =
+      lines.size > 0 ? withUnicodeSpaceErrors<ParseProblem>(text, []).filter(({ line }) => lines.has(line)) : []
     if (odd.length > 0) return { mistakes: odd }
     const values = documents.map(document => document.toJS({ maxAliasCount: -1 }))
     const [only] = documents
@@ -59,11 +65,14 @@ function withLines(parse: (lines: LineCounter) => Parsed): Parsed {
   try {
     return parse(lines)
   } catch (error) {
-    if (error instanceof YamlMistake) return { mistakes: [{ line: lines.linePos(error.at).line, says: error.message }] }
-    if (error instanceof RangeError) return { mistakes: [{ line: 1, says: nestedTooDeeply }] }
+    if (error instanceof InvalidYamlError)
+      return { mistakes: [{ line: lines.linePos(error.at).line, says: error.message }] }
+    if (error instanceof RangeError) return { mistakes: [{ line: 1, says: nestedTooDeeplyMessage }] }
     if (!(error instanceof ReferenceError)) throw error
     // With aliases of aliases, a few lines can expand to billions of values.
-    return { mistakes: [{ line: 1, says: error.message.startsWith('Excessive') ? tooManyAliases : error.message }] }
+    return {
+      mistakes: [{ line: 1, says: error.message.startsWith('Excessive') ? tooManyAliasesMessage : error.message }],
+    }
   }
 }
 
@@ -80,10 +89,10 @@ function misreadSpaces(document: Document): readonly number[] {
 
 const ownWords: Readonly<Record<string, string>> = {
   MULTIPLE_DOCS: 'another document begins here; put it into a file of its own',
-  RESOURCE_EXHAUSTION: nestedTooDeeply,
+  RESOURCE_EXHAUSTION: nestedTooDeeplyMessage,
 }
 
-function mistakesIn(document: Document, lines: LineCounter): readonly TextMistake[] {
+function mistakesIn(document: Document, lines: LineCounter): readonly ParseProblem[] {
   // After a tab, the parser reports spurious errors, so show only the tabs.
   const tabs = document.errors.filter(({ code }) => code === 'TAB_AS_INDENT')
   return [
@@ -98,9 +107,9 @@ function mistakesIn(document: Document, lines: LineCounter): readonly TextMistak
   ]
 }
 
-function locate(document: Document, value: unknown, lines: LineCounter): LocatedText {
-  const nodeAt = (path: Path): unknown => (path.length === 0 ? document.contents : document.getIn(path, true))
-  const keyAt = (path: Path): unknown => {
+function locate(document: Document, value: unknown, lines: LineCounter): LocatedDocument {
+  const nodeAt = (path: ValuePath): unknown => (path.length === 0 ? document.contents : document.getIn(path, true))
+  const keyAt = (path: ValuePath): unknown => {
     const above = path.length === 0 ? undefined : nodeAt(path.slice(0, -1))
     return isMap(above) ? above.items.find(({ key }) => isScalar(key) && key.value === path.at(-1))?.key : undefined
   }
@@ -144,7 +153,7 @@ const rangeOfNode = (node: unknown): Range | undefined =>
     : undefined
 
 /** Formats a path such as `container.docker.image`, `env["my.name"]` or `masters[0].address`. */
-export const sayPath = (path: Path): string =>
+export const formatValuePath = (path: ValuePath): string =>
   path
     .map((key, index) => {
       if (typeof key === 'number') return `[${key}]`

@@ -20,7 +20,7 @@ function oddSpaces(text: string): readonly { readonly line: number; readonly say
 }
 
 /** Reports Unicode spaces, and drops the parser's misleading errors for the same line and the next. */
-export function withOddSpaces<T extends { readonly line: number }>(
+export function withUnicodeSpaceErrors<T extends { readonly line: number }>(
   text: string,
   mistakes: readonly T[],
 ): readonly (T | ReturnType<typeof oddSpaces>[number])[] {

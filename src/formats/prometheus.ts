@@ -1,12 +1,12 @@
 // Writes Prometheus' text format (prometheus.io/docs/instrumenting/exposition_formats).
 
-export interface Metric {
+export interface PrometheusMetric {
   readonly name: string
   readonly help: string
   readonly samples: readonly { readonly value: number; readonly labels: Readonly<Record<string, string>> }[]
 }
 
-export const prometheusText = (metrics: readonly Metric[]): string =>
+export const formatPrometheusMetrics = (metrics: readonly PrometheusMetric[]): string =>
   metrics
     .map(({ name, help, samples }) => {
       const lines = samples.map(({ value, labels }) => `${name}${labelsText(labels)} ${value}\n`)

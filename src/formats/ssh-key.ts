@@ -7,7 +7,7 @@ import {
   type KeyObject,
   randomBytes,
 } from 'node:crypto'
-import { sshNumber, sshReader, sshString } from './ssh-wire.ts'
+import { createSshWireReader, encodeSshString, encodeSshUint32 } from './ssh-wire.ts'
 
 const keyType = 'ssh-ed25519'
 
@@ -20,17 +20,17 @@ export interface PrivateSshKey {
 }
 
 /** Returns the key's fingerprint as `ssh-keygen -l` prints it. */
-export function fingerprint(publicKey: Uint8Array): string {
+export function sshKeyFingerprint(publicKey: Uint8Array): string {
   return `SHA256:${createHash('sha256').update(publicKey).digest('base64').replace(/=+$/, '')}`
 }
 
 /** Formats a key as in a `.pub` file: `ssh-ed25519 AAAA…`. */
-export const publicKeyText = (publicKey: Uint8Array): string =>
+export const formatSshPublicKey = (publicKey: Uint8Array): string =>
   `${keyType} ${Buffer.from(publicKey).toString('base64')}`
 
 /** @throws Error if these bytes are not an ed25519 key */
-export function verifierOf(publicKey: Buffer): KeyObject {
-  const reader = sshReader(publicKey)
+export function parseEd25519PublicKey(publicKey: Buffer): KeyObject {
+  const reader = createSshWireReader(publicKey)
   const type = reader.string().toString('latin1')
   if (type !== keyType) throw new Error(`a key of type ${JSON.stringify(type)}; dcosctl knows ${keyType} alone`)
   const x = reader.string()
@@ -38,12 +38,12 @@ export function verifierOf(publicKey: Buffer): KeyObject {
   return createPublicKey({ key: { kty: 'OKP', crv: 'Ed25519', x: x.toString('base64url') }, format: 'jwk' })
 }
 
-export function newPrivateKey(comment: string): PrivateSshKey {
+export function generateSshKey(comment: string): PrivateSshKey {
   const { privateKey } = generateKeyPairSync('ed25519')
   return { privateKey, publicKey: sshPublicKey(halvesOf(privateKey).x), comment }
 }
 
-const sshPublicKey = (x: Buffer): Buffer => Buffer.concat([sshString(keyType), sshString(x)])
+const sshPublicKey = (x: Buffer): Buffer => Buffer.concat([encodeSshString(keyType), encodeSshString(x)])
 
 function halvesOf(key: KeyObject): { readonly seed: Buffer; readonly x: Buffer } {
   const { d = '', x = '' } = key.export({ format: 'jwk' })
@@ -54,36 +54,43 @@ const [begin, end] = ['-----BEGIN OPENSSH PRIVATE KEY-----', '-----END OPENSSH P
 const magic = Buffer.from('openssh-key-v1\0')
 
 /** Formats a private key file without a passphrase (openssh PROTOCOL.key). */
-export function privateKeyFile({ privateKey, publicKey, comment }: PrivateSshKey): string {
+export function formatPrivateKeyFile({ privateKey, publicKey, comment }: PrivateSshKey): string {
   const { seed, x } = halvesOf(privateKey)
   const check = randomBytes(4)
   const secret = Buffer.concat([
-    ...[check, check, sshString(keyType), sshString(x), sshString(Buffer.concat([seed, x])), sshString(comment)],
+    ...[
+      check,
+      check,
+      encodeSshString(keyType),
+      encodeSshString(x),
+      encodeSshString(Buffer.concat([seed, x])),
+      encodeSshString(comment),
+    ],
   ])
   const padding = Buffer.from(Array.from({ length: (8 - (secret.length % 8)) % 8 }, (_, index) => index + 1))
   const whole = Buffer.concat([
-    ...[magic, sshString('none'), sshString('none'), sshString('')],
-    ...[sshNumber(1), sshString(publicKey), sshString(Buffer.concat([secret, padding]))],
+    ...[magic, encodeSshString('none'), encodeSshString('none'), encodeSshString('')],
+    ...[encodeSshUint32(1), encodeSshString(publicKey), encodeSshString(Buffer.concat([secret, padding]))],
   ])
-  return `${begin}\n${base64Lines(whole)}\n${end}\n`
+  return `${begin}\n${toWrappedBase64(whole)}\n${end}\n`
 }
 
 /** OpenSSH breaks Base64 after 70 characters. */
-export const base64Lines = (bytes: Buffer): string => bytes.toString('base64').replaceAll(/.{70}(?=.)/g, '$&\n')
+export const toWrappedBase64 = (bytes: Buffer): string => bytes.toString('base64').replaceAll(/.{70}(?=.)/g, '$&\n')
 
 /** Parses an OpenSSH private key. @throws Error, whose message never contains any part of the key */
-export function readPrivateKey(text: string): PrivateSshKey {
+export function parsePrivateKeyFile(text: string): PrivateSshKey {
   const [, base64] = new RegExp(`^${begin}\n([A-Za-z0-9+/=\n]+)\n${end}\n*$`).exec(text) ?? []
   if (base64 === undefined) throw new Error('it is not a private key of OpenSSH')
-  const file = sshReader(Buffer.from(base64, 'base64'))
+  const file = createSshWireReader(Buffer.from(base64, 'base64'))
   if (!file.bytes(magic.length).equals(magic)) throw new Error('it is not a private key of OpenSSH')
   if (file.string().toString() !== 'none') throw new Error('it has a passphrase')
   file.string()
   file.string()
   if (file.number() !== 1) throw new Error('it holds more than one key')
   const publicKey = Buffer.from(file.string())
-  verifierOf(publicKey)
-  const secret = sshReader(file.string())
+  parseEd25519PublicKey(publicKey)
+  const secret = createSshWireReader(file.string())
   const check = secret.number()
   if (secret.number() !== check) throw new Error('it is damaged')
   secret.string()

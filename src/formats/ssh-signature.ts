@@ -1,7 +1,7 @@
 // Signs files and verifies signatures like `ssh-keygen -Y` (openssh PROTOCOL.sshsig).
 import { createHash, sign, verify } from 'node:crypto'
-import { base64Lines, type PrivateSshKey, verifierOf } from './ssh-key.ts'
-import { sshNumber, sshReader, sshString } from './ssh-wire.ts'
+import { type PrivateSshKey, parseEd25519PublicKey, toWrappedBase64 } from './ssh-key.ts'
+import { createSshWireReader, encodeSshString, encodeSshUint32 } from './ssh-wire.ts'
 
 const magic = Buffer.from('SSHSIG')
 const version = 1
@@ -13,17 +13,24 @@ const digests = ['sha512', 'sha256']
 /** The namespace says what a signature is for, so that it can't be used for anything else. */
 const signedBytes = (namespace: string, digest: string, message: Uint8Array): Buffer =>
   Buffer.concat([
-    ...[magic, sshString(namespace), sshString(''), sshString(digest)],
-    sshString(createHash(digest).update(message).digest()),
+    ...[magic, encodeSshString(namespace), encodeSshString(''), encodeSshString(digest)],
+    encodeSshString(createHash(digest).update(message).digest()),
   ])
 
-export function sshSignature(message: Uint8Array, namespace: string, key: PrivateSshKey): string {
+export function createSshSignature(message: Uint8Array, namespace: string, key: PrivateSshKey): string {
   const bytes = sign(null, signedBytes(namespace, 'sha512', message), key.privateKey)
   const blob = Buffer.concat([
-    ...[magic, sshNumber(version), sshString(key.publicKey), sshString(namespace), sshString(''), sshString('sha512')],
-    sshString(Buffer.concat([sshString(signatureType), sshString(bytes)])),
+    ...[
+      magic,
+      encodeSshUint32(version),
+      encodeSshString(key.publicKey),
+      encodeSshString(namespace),
+      encodeSshString(''),
+      encodeSshString('sha512'),
+    ],
+    encodeSshString(Buffer.concat([encodeSshString(signatureType), encodeSshString(bytes)])),
   ])
-  return `${begin}\n${base64Lines(blob)}\n${end}\n`
+  return `${begin}\n${toWrappedBase64(blob)}\n${end}\n`
 }
 
 /**
@@ -31,10 +38,10 @@ export function sshSignature(message: Uint8Array, namespace: string, key: Privat
  * key.
  * @throws Error if it is not a signature of this message for this namespace
  */
-export function signingKey(message: Uint8Array, namespace: string, signature: string): Buffer {
+export function verifySshSignature(message: Uint8Array, namespace: string, signature: string): Buffer {
   const [, base64] = new RegExp(`^${begin}\n([A-Za-z0-9+/=\n]+)\n${end}\n*$`).exec(signature) ?? []
   if (base64 === undefined) throw new Error('it is not an SSH signature')
-  const blob = sshReader(Buffer.from(base64, 'base64'))
+  const blob = createSshWireReader(Buffer.from(base64, 'base64'))
   if (!blob.bytes(magic.length).equals(magic) || blob.number() !== version)
     throw new Error('it is not an SSH signature of version 1')
   const publicKey = Buffer.from(blob.string())
@@ -43,8 +50,8 @@ export function signingKey(message: Uint8Array, namespace: string, signature: st
   blob.string()
   const digest = blob.string().toString()
   if (!digests.includes(digest)) throw new Error(`it is made with ${JSON.stringify(digest)}`)
-  const inner = sshReader(blob.string())
-  const verifier = verifierOf(publicKey)
+  const inner = createSshWireReader(blob.string())
+  const verifier = parseEd25519PublicKey(publicKey)
   const type = inner.string().toString()
   if (type !== signatureType || !verify(null, signedBytes(namespace, digest, message), verifier, inner.string()))
     throw new Error('it is not the signature of these bytes')

@@ -1,17 +1,17 @@
 // Reads and writes the data types of SSH (RFC 4251, section 5).
 
-export function sshString(value: Uint8Array | string): Buffer {
+export function encodeSshString(value: Uint8Array | string): Buffer {
   const bytes = Buffer.from(value)
-  return Buffer.concat([sshNumber(bytes.length), bytes])
+  return Buffer.concat([encodeSshUint32(bytes.length), bytes])
 }
 
-export function sshNumber(value: number): Buffer {
+export function encodeSshUint32(value: number): Buffer {
   const bytes = Buffer.alloc(4)
   bytes.writeUInt32BE(value)
   return bytes
 }
 
-export interface SshReader {
+export interface SshWireReader {
   number(): number
   string(): Buffer
   bytes(length: number): Buffer
@@ -19,7 +19,7 @@ export interface SshReader {
 }
 
 /** Methods throw RangeError if the bytes end early. */
-export function sshReader(bytes: Buffer): SshReader {
+export function createSshWireReader(bytes: Buffer): SshWireReader {
   let at = 0
   const take = (length: number) => {
     if (length > bytes.length - at) throw new RangeError('it ends early')

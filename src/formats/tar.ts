@@ -11,9 +11,9 @@ const typeAt = 156
  * Read each entry to its end, or `resume` it, before you ask for the next one.
  * @throws what reading `tar` throws, and Error if it is damaged or cut off
  */
-export async function* tarEntries(tar: AsyncIterable<unknown>) {
+export async function* readTarEntries(tar: AsyncIterable<unknown>) {
   const entries = extract()
-  const fed = pipeline(toItsEnd(tar), entries)
+  const fed = pipeline(requireTarEnd(tar), entries)
   fed.catch(() => {}) // The reader of the entries gets the error, and the promise is awaited below.
   yield* entries
   await fed
@@ -23,7 +23,7 @@ export async function* tarEntries(tar: AsyncIterable<unknown>) {
  * Passes the stream through, and throws if its end marker is missing. tar-stream accepts a tar that stops between two
  * files, which is where a connection may drop.
  */
-async function* toItsEnd(pieces: AsyncIterable<unknown>): AsyncGenerator<Uint8Array> {
+async function* requireTarEnd(pieces: AsyncIterable<unknown>): AsyncGenerator<Uint8Array> {
   const end = new TarEnd()
   for await (const piece of pieces) {
     if (!(piece instanceof Uint8Array)) throw new TypeError('a tar is made of bytes')

@@ -2,16 +2,16 @@
 import { isAlias, isCollection, isMap, isNode, isPair, isScalar, isSeq, type Node } from 'yaml'
 
 /** Deeper nesting would exhaust the stack of any code that walks the value. */
-export const deepestNesting = 200
+export const maxNestingDepth = 200
 
-export const nestedTooDeeply = 'it is nested too deeply'
-export const tooManyAliases = 'its aliases stand for too many values'
+export const nestedTooDeeplyMessage = 'it is nested too deeply'
+export const tooManyAliasesMessage = 'its aliases stand for too many values'
 
-const mostValues = 2_000_000
+const maxValues = 2_000_000
 /** The parser searches the whole document for each alias, so an alias counts as this many values. */
 const costOfAlias = 200
 
-export class YamlMistake extends Error {
+export class InvalidYamlError extends Error {
   /** The offset in characters from the start of the text. */
   readonly at: number
   constructor(node: Node, says: string) {
@@ -20,8 +20,8 @@ export class YamlMistake extends Error {
   }
 }
 
-/** Checks the contents of all documents in a file against the limits. @throws YamlMistake */
-export function checkExpansion(contents: readonly unknown[]): void {
+/** Checks the contents of all documents in a file against the limits. @throws InvalidYamlError */
+export function checkYamlExpansionLimits(contents: readonly unknown[]): void {
   const anchors = new Map<string, Node>()
   const targets = new Map<Node, Node | undefined>()
   const resolved = (node: unknown) => (isAlias(node) ? targets.get(node) : node)
@@ -29,11 +29,12 @@ export function checkExpansion(contents: readonly unknown[]): void {
   const walk = (node: unknown, depth: number, isCopy: boolean): void => {
     if (!isNode(node)) return
     values += isAlias(node) ? costOfAlias : 1
-    if (values > mostValues) throw new YamlMistake(node, tooManyAliases)
-    if (depth > deepestNesting) throw new YamlMistake(node, nestedTooDeeply)
+    if (values > maxValues) throw new InvalidYamlError(node, tooManyAliasesMessage)
+    if (depth > maxNestingDepth) throw new InvalidYamlError(node, nestedTooDeeplyMessage)
     if (isAlias(node)) {
       if (!isCopy) targets.set(node, anchors.get(node.source))
-      if (!resolved(node)) throw new YamlMistake(node, `there is no anchor &${node.source} above it in this document`)
+      if (!resolved(node))
+        throw new InvalidYamlError(node, `there is no anchor &${node.source} above it in this document`)
       walk(resolved(node), depth, true)
     } else if (node.anchor && !isCopy) anchors.set(node.anchor, node)
     for (const item of isCollection(node) ? node.items : []) {
@@ -41,7 +42,7 @@ export function checkExpansion(contents: readonly unknown[]): void {
       if (!isPair(item) || !isScalar(item.key) || item.key.source !== '<<' || item.key.type !== 'PLAIN') continue
       const merged = resolved(item.value)
       if (!(isSeq(merged) ? merged.items.map(resolved) : [merged]).every(isMap))
-        throw new YamlMistake(item.key, 'a merge key needs an object or a list of objects, as in <<: *defaults')
+        throw new InvalidYamlError(item.key, 'a merge key needs an object or a list of objects, as in <<: *defaults')
     }
   }
   for (const each of contents) {

@@ -1,43 +1,43 @@
 // Repeatable queries that don't block on a slow answer, and cache the last answer with its time.
 
 import { setTimeout as pause } from 'node:timers/promises'
-import { because } from '../base/errors.ts'
+import { errorMessage } from '../base/errors.ts'
 import {
-  EmptyMachine,
-  HostKeyChanged,
-  HostKeyUnknown,
-  LoginRefused,
+  EmptyMachineError,
+  HostKeyChangedError,
+  HostKeyUnknownError,
+  LoginRefusedError,
   NodeError,
-  SudoRefused,
-  TimeLimitPassed,
-  Unreachable,
+  NodeTimeoutError,
+  NodeUnreachableError,
+  SudoRefusedError,
 } from '../clients/ssh/errors.ts'
-import { provesDown } from '../cluster/discovery/outage.ts'
-import { WaitsForQuorum, ZooKeeperDown } from '../cluster/discovery/zookeeper-server.ts'
+import { provesServiceDown } from '../cluster/discovery/outage.ts'
+import { AwaitingQuorumError, ZookeeperDownError } from '../cluster/discovery/zookeeper-server.ts'
 import { StoreError } from '../store/store.ts'
-import type { Answer } from './cluster-status.ts'
+import type { QueryResult } from './cluster-status.ts'
 
 /** The timing of a cached query, in milliseconds. */
-interface Pace {
+interface QueryTiming {
   /** How long one call waits for an answer. A later call picks up an answer that arrives late. */
   readonly timeoutMs: number
   /** How long a cached answer is reused before the query runs again. */
   readonly maxAgeMs: number
 }
 
-export type AskAgain<T, About extends unknown[] = []> = (now: Date, ...about: About) => Promise<Answer<T>>
+export type CachedQuery<T, About extends unknown[] = []> = (now: Date, ...about: About) => Promise<QueryResult<T>>
 
-export function askAgain<T, About extends unknown[] = []>(
+export function createCachedQuery<T, About extends unknown[] = []>(
   question: (...about: About) => Promise<T>,
-  { timeoutMs, maxAgeMs }: Pace,
-): AskAgain<T, About> {
+  { timeoutMs, maxAgeMs }: QueryTiming,
+): CachedQuery<T, About> {
   let last: { readonly value: T; readonly at: Date } | undefined
   let failure: { readonly trouble: string; readonly isDown?: true } | undefined
-  let underWay: Promise<Answer<T>> | undefined
+  let inFlight: Promise<QueryResult<T>> | undefined
 
-  const ask = async (now: Date, about: About): Promise<Answer<T>> => {
-    const answer = await answerTo(() => question(...about))
-    underWay = undefined
+  const ask = async (now: Date, about: About): Promise<QueryResult<T>> => {
+    const answer = await captureAnswer(() => question(...about))
+    inFlight = undefined
     failure = 'trouble' in answer ? answer : undefined
     if ('value' in answer) last = { value: answer.value, at: now }
     return answer
@@ -46,8 +46,8 @@ export function askAgain<T, About extends unknown[] = []>(
   return async (now, ...about) => {
     const age = last ? now.getTime() - last.at.getTime() : Number.POSITIVE_INFINITY
     if (last && failure === undefined && age < maxAgeMs) return { value: last.value }
-    underWay ??= ask(now, about)
-    const answer = await inTime(underWay, timeoutMs)
+    inFlight ??= ask(now, about)
+    const answer = await awaitWithTimeout(inFlight, timeoutMs)
     if (answer && 'value' in answer) return answer
     // Keep using the cached value for a while: a store that always takes ten seconds is not a failure.
     if (!answer && last && failure === undefined && age < maxAgeMs + 3 * timeoutMs) return { value: last.value }
@@ -56,37 +56,46 @@ export function askAgain<T, About extends unknown[] = []>(
 }
 
 /** Runs the query only once. The first caller waits for it; later callers get the answer or `pending`. */
-export function askOnce<T, About extends unknown[] = []>(
+export function createOneTimeQuery<T, About extends unknown[] = []>(
   question: (...about: About) => Promise<T>,
-): AskAgain<T, About> {
-  let answer: Answer<T> | undefined
+): CachedQuery<T, About> {
+  let answer: QueryResult<T> | undefined
   return async (_now, ...about) => {
     if (answer) return answer
     answer = pending
-    answer = await answerTo(() => question(...about))
+    answer = await captureAnswer(() => question(...about))
     return answer
   }
 }
 
 const pending = { trouble: 'no answer yet', isPending: true } as const
 
-const loginErrors = [Unreachable, HostKeyChanged, HostKeyUnknown, LoginRefused, SudoRefused, EmptyMachine]
+const loginErrors = [
+  NodeUnreachableError,
+  HostKeyChangedError,
+  HostKeyUnknownError,
+  LoginRefusedError,
+  SudoRefusedError,
+  EmptyMachineError,
+]
 
-export async function answerTo<T>(question: () => Promise<T>): Promise<Answer<T>> {
+export async function captureAnswer<T>(question: () => Promise<T>): Promise<QueryResult<T>> {
   try {
     return { value: await question() }
   } catch (error) {
-    const lacksQuorum = error instanceof WaitsForQuorum
+    const lacksQuorum = error instanceof AwaitingQuorumError
     return {
-      trouble: because(error),
-      ...(provesDown(error) && { isDown: true }),
+      trouble: errorMessage(error),
+      ...(provesServiceDown(error) && { isDown: true }),
       ...(error instanceof StoreError && error.remedy !== undefined && { remedy: error.remedy }),
       ...(lacksQuorum && { lacksQuorum }),
-      ...((error instanceof TimeLimitPassed || (error instanceof ZooKeeperDown && !lacksQuorum)) && { isSilent: true }),
+      ...((error instanceof NodeTimeoutError || (error instanceof ZookeeperDownError && !lacksQuorum)) && {
+        isSilent: true,
+      }),
       ...(error instanceof NodeError && loginErrors.some(kind => error instanceof kind) && { noLogin: error.next }),
     }
   }
 }
 
-const inTime = <T>(answer: Promise<T>, timeoutMs: number): Promise<T | undefined> =>
+const awaitWithTimeout = <T>(answer: Promise<T>, timeoutMs: number): Promise<T | undefined> =>
   Number.isFinite(timeoutMs) ? Promise.race([answer, pause(timeoutMs, undefined, { ref: false })]) : answer

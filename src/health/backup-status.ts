@@ -1,18 +1,18 @@
 // Collects and formats the backup and schedule sections of `dcosctl status`.
 
-import { sayLimits } from '../backup/read/restorable-text.ts'
-import { textColumns, wrap } from '../base/text/wrap.ts'
-import { ageOf } from '../cluster/config/duration.ts'
-import type { World } from '../cluster/context/world.ts'
-import { catalogOf } from '../cluster/discovery/newest-backup.ts'
-import { factsOf, installedFor } from '../schedule/installed.ts'
-import { scheduleProblems } from '../schedule/show.ts'
+import { describeRestoreLimits } from '../backup/read/restorable-text.ts'
+import { textColumns, wrapText } from '../base/text/wrap.ts'
+import { formatAge } from '../cluster/config/duration.ts'
+import type { ClusterContext } from '../cluster/context/world.ts'
+import { getBackupCatalog } from '../cluster/discovery/newest-backup.ts'
+import { findInstalledSchedules, getScheduleMetadata } from '../schedule/installed.ts'
+import { findScheduleProblems } from '../schedule/show.ts'
 import { assessBackup, isFlawedButRestorable, mayRestore } from '../store/assessment.ts'
 import type { AssessedBackup } from '../store/catalog.ts'
 import { type DeletedBackupsHint, findDeletedBackupsHint } from '../store/deleted-backups.ts'
-import { findEarlier, findNewestGood } from '../store/newest-good.ts'
-import { figuresIn, findLosses, shrinking } from '../store/shrunk.ts'
-import { backedUpTree } from './tree-size.ts'
+import { findEarlierBackups, findNewestGoodBackup } from '../store/newest-good.ts'
+import { backupShrinkRule, findBackupShrinkage, getBackupCounts } from '../store/shrunk.ts'
+import { getBackedUpTreeSize } from './tree-size.ts'
 
 /** True if the backup can restore lost apps both through Marathon and as znodes (needed if all apps are gone). */
 const appRestores = ['marathon', 'path'] as const
@@ -58,9 +58,12 @@ export interface BackupStatus {
  * Returns the backup status, reading only manifests and verification records.
  * @param versions the DC/OS versions on the masters
  */
-export async function backupStatus(world: World, versions: Promise<readonly string[]>): Promise<BackupStatus> {
-  const catalog = await catalogOf(world)
-  const { newest, passedOver } = await findNewestGood(catalog)
+export async function getBackupStatus(
+  ctx: ClusterContext,
+  versions: Promise<readonly string[]>,
+): Promise<BackupStatus> {
+  const catalog = await getBackupCatalog(ctx)
+  const { newest, passedOver } = await findNewestGoodBackup(catalog)
   const others = passedOver.map(({ backup, brief, why, assessed }) => ({
     backup,
     why: brief,
@@ -69,21 +72,23 @@ export async function backupStatus(world: World, versions: Promise<readonly stri
   }))
   const readable = passedOver.flatMap(({ assessed }) => assessed ?? [])
   const compared = newest ?? readable.toSorted((a, b) => findRefused(a).length - findRefused(b).length)[0]
-  const apps = appsIn(compared ? [compared] : [])
+  const apps = findAppCount(compared ? [compared] : [])
   if (!newest)
-    return { newest: null, apps, passedOver: others, deletedHint: await findDeletedBackupsHint(await world.store()) }
+    return { newest: null, apps, passedOver: others, deletedHint: await findDeletedBackupsHint(await ctx.store()) }
   const { manifest } = newest
-  const [running, earlier] = await Promise.all([versions, findEarlier(catalog, newest)])
+  const [running, earlier] = await Promise.all([versions, findEarlierBackups(catalog, newest)])
   const manifests = earlier.map(one => one.manifest)
-  const [loss] = findLosses(manifest, manifests, world.file.checks.limits[shrinking.id])
+  const [loss] = findBackupShrinkage(manifest, manifests, ctx.file.checks.limits[backupShrinkRule.id])
   const { restores } = assessBackup(newest, { running })
-  const limits = sayLimits(restores.filter(({ can, but }) => can === 'no' || (can === 'yes' && but !== undefined)))
+  const limits = describeRestoreLimits(
+    restores.filter(({ can, but }) => can === 'no' || (can === 'yes' && but !== undefined)),
+  )
   const isOutdated = limits.length > 0 && running.length === 1
   return {
-    newest: { ...backedUpTree(newest), host: manifest.host, limits, isOutdated },
+    newest: { ...getBackedUpTreeSize(newest), host: manifest.host, limits, isOutdated },
     shrunk: loss && { before: loss.before, says: loss.says },
     apps,
-    appsBefore: appsIn(earlier),
+    appsBefore: findAppCount(earlier),
     passedOver: others,
   }
 }
@@ -92,9 +97,9 @@ const findRefused = (backup: AssessedBackup): readonly AppRestore[] =>
   appRestores.filter(what => !mayRestore(backup, what))
 
 /** Returns the app count of the first backup that contains Marathon's apps. */
-function appsIn(backups: readonly AssessedBackup[]): BackupStatus['apps'] {
+function findAppCount(backups: readonly AssessedBackup[]): BackupStatus['apps'] {
   for (const one of backups) {
-    const count = figuresIn(one.manifest).get('apps')
+    const count = getBackupCounts(one.manifest).get('apps')
     if (count === undefined) continue
     const cannotRestore = findRefused(one)
     return { backup: one.backup, count, ...(cannotRestore.length > 0 && { cannotRestore }) }
@@ -102,9 +107,9 @@ function appsIn(backups: readonly AssessedBackup[]): BackupStatus['apps'] {
   return null
 }
 
-export function sayBackups({ newest, passedOver, deletedHint }: BackupStatus, now: Date): readonly string[] {
+export function formatBackupStatus({ newest, passedOver, deletedHint }: BackupStatus, now: Date): readonly string[] {
   const found = newest
-    ? `${newest.backup}, ${ageOf(newest.finished, now)} old`
+    ? `${newest.backup}, ${formatAge(newest.finished, now)} old`
     : passedOver.length > 0
       ? 'no good one'
       : 'none'
@@ -123,21 +128,21 @@ export function sayBackups({ newest, passedOver, deletedHint }: BackupStatus, no
 }
 
 /** The backup schedule on this host and its problems, or null if there is none. */
-export type Nightly = {
+export type ScheduleStatus = {
   readonly cron: string
   readonly problems: readonly string[]
   readonly next?: readonly string[]
 } | null
 
-export async function nightlyHere(cluster: string): Promise<Nightly> {
-  const installed = await installedFor(cluster)
+export async function getLocalScheduleStatus(cluster: string): Promise<ScheduleStatus> {
+  const installed = await findInstalledSchedules(cluster)
   if (installed.length === 0) return null
-  const problems = (await Promise.all(installed.map(each => scheduleProblems(each, new Date())))).flat()
-  const [cron = '?'] = installed.flatMap(each => factsOf(each)?.cron ?? [])
+  const problems = (await Promise.all(installed.map(each => findScheduleProblems(each, new Date())))).flat()
+  const [cron = '?'] = installed.flatMap(each => getScheduleMetadata(each)?.cron ?? [])
   return { cron, problems: problems.map(({ what }) => what), next: problems.map(({ next }) => next) }
 }
 
-export function sayNightly(nightly: Nightly): readonly string[] {
+export function formatScheduleStatus(nightly: ScheduleStatus): readonly string[] {
   if (!nightly) return ['none scheduled on this host']
   const { cron, problems } = nightly
   if (problems.length === 0) return [`scheduled on this host: ${cron}`]
@@ -145,5 +150,5 @@ export function sayNightly(nightly: Nightly): readonly string[] {
 }
 
 /** Formats a label with a wrapped, indented paragraph beside it. */
-export const paragraph = (name: string, lines: readonly string[]): readonly string[] =>
-  lines.flatMap((line, at) => wrap((at === 0 ? name : '').padEnd(9) + line, textColumns, ' '.repeat(9)))
+export const formatLabeledParagraph = (name: string, lines: readonly string[]): readonly string[] =>
+  lines.flatMap((line, at) => wrapText((at === 0 ? name : '').padEnd(9) + line, textColumns, ' '.repeat(9)))

@@ -1,15 +1,15 @@
 // Diagnoses the failures that `dcosctl check` finds, and marks each failed check with its cause.
 
-import type { World } from '../cluster/context/world.ts'
-import { deploymentStuck } from './causes/apps.ts'
-import { unexplained } from './causes/diagnose.ts'
-import { fullDiskCauses } from './causes/hosts.ts'
+import type { ClusterContext } from '../cluster/context/world.ts'
+import { deploymentStuckRule } from './causes/apps.ts'
+import { unexplainedSymptomsRule } from './causes/diagnose.ts'
+import { fullDiskCauseIds } from './causes/hosts.ts'
 import type { CheckResult } from './check.ts'
-import type { Cause } from './cluster-status.ts'
+import type { DiagnosedCause } from './cluster-status.ts'
 import type { HealthCheck } from './health-check.ts'
 
 /** The kinds of symptoms that each basic check detects. */
-const sees: Readonly<Record<string, readonly string[]>> = {
+const symptomKindsByCheck: Readonly<Record<string, readonly string[]>> = {
   'all-serving': ['zookeeper'],
   'zookeeper-quorum': ['zookeeper'],
   'one-mesos-leader': ['mesos'],
@@ -19,20 +19,20 @@ const sees: Readonly<Record<string, readonly string[]>> = {
   'one-version': ['login'],
 }
 
-interface Explained {
+interface ExplainedResults {
   readonly checks: readonly CheckResult[]
-  readonly causes: readonly Cause[]
+  readonly causes: readonly DiagnosedCause[]
 }
 
 /** Runs the checks, and starts the diagnosis in parallel at the first failure. A healthy cluster is not diagnosed. */
-export async function withCauses(
-  world: World,
+export async function runChecksWithDiagnosis(
+  ctx: ClusterContext,
   asked: readonly HealthCheck[],
   run: (checks: readonly HealthCheck[]) => Promise<readonly CheckResult[]>,
-): Promise<Explained> {
-  let search: Promise<readonly Cause[]> | undefined
+): Promise<ExplainedResults> {
+  let search: Promise<readonly DiagnosedCause[]> | undefined
   const begin = () => {
-    search ??= import('./status.ts').then(({ causesInCluster }) => causesInCluster(world))
+    search ??= import('./status.ts').then(({ findClusterCauses }) => findClusterCauses(ctx))
   }
   const watched = (check: HealthCheck): HealthCheck => ({
     ...check,
@@ -43,18 +43,21 @@ export async function withCauses(
     },
   })
   const checks = await run(asked.map(watched))
-  if ([...(world.atLogin?.values() ?? [])].some(({ status }) => status.hasFullDisk)) begin()
-  const hasFailed = checks.some(({ id, healthy }) => !healthy && id in sees)
+  if ([...(ctx.atLogin?.values() ?? [])].some(({ status }) => status.hasFullDisk)) begin()
+  const hasFailed = checks.some(({ id, healthy }) => !healthy && id in symptomKindsByCheck)
   // Drop the catch-all for unexplained symptoms: the failed checks describe those better.
   const causes = ((await search) ?? []).filter(({ id }) =>
-    hasFailed ? id !== unexplained.id : fullDiskCauses.includes(id),
+    hasFailed ? id !== unexplainedSymptomsRule.id : fullDiskCauseIds.includes(id),
   )
-  return { causes, checks: checks.map(check => ({ ...check, ...causeOf(check, causes) })) }
+  return { causes, checks: checks.map(check => ({ ...check, ...findCause(check, causes) })) }
 }
 
-function causeOf({ id, healthy }: CheckResult, causes: readonly Cause[]): Pick<CheckResult, 'cause'> {
-  const stuck = id === 'no-deployments' ? causes.find(cause => cause.id === deploymentStuck.id) : undefined
+function findCause({ id, healthy }: CheckResult, causes: readonly DiagnosedCause[]): Pick<CheckResult, 'cause'> {
+  const stuck = id === 'no-deployments' ? causes.find(cause => cause.id === deploymentStuckRule.id) : undefined
   const found =
-    stuck ?? causes.find(({ explains }) => explains.some(symptom => sees[id]?.includes(symptom.replace(/:.*/, ''))))
+    stuck ??
+    causes.find(({ explains }) =>
+      explains.some(symptom => symptomKindsByCheck[id]?.includes(symptom.replace(/:.*/, ''))),
+    )
   return found && !healthy ? { cause: found.id } : {}
 }

@@ -1,32 +1,32 @@
 // Runs `dcosctl check`.
 
 import { setTimeout as pause } from 'node:timers/promises'
-import { wrongUsage } from '../base/errors.ts'
+import { usageError } from '../base/errors.ts'
 import type { Severity } from '../base/severity.ts'
-import { points } from '../base/text/wrap.ts'
-import type { Report } from '../cli/base-command.ts'
+import { formatBulletPoints } from '../base/text/wrap.ts'
+import type { CommandReport } from '../cli/base-command.ts'
 import { requireDcos } from '../cli/kinds.ts'
-import { clusterFilePlaces, loadClusterFile } from '../cluster/config/load.ts'
+import { listConfigLocations, loadClusterFile } from '../cluster/config/load.ts'
 import type { ClusterFile } from '../cluster/config/schema.ts'
 import { isEnsemble } from '../cluster/context/kind.ts'
 import { type ConfigFlag, loadConfig } from '../cluster/context/open-store.ts'
 import { beginAgentLogins } from '../cluster/discovery/some-agents.ts'
-import { withWorld, withWorldOf } from '../cluster/open.ts'
+import { withCluster, withClusterFromFile } from '../cluster/open.ts'
 import { recordFreeSpace } from '../operations/disk/growth.ts'
 import type { checkBeforeUpgrade } from '../runs/before-upgrade.ts'
-import { causeLines, remediesOf } from './causes/say-causes.ts'
-import { runHealthChecks, selectChecks } from './check.ts'
-import { withCauses } from './check-causes.ts'
-import { withGauges } from './gauges.ts'
+import { formatCauseSection, listCauseSuggestions } from './causes/say-causes.ts'
+import { runHealthChecks, selectHealthChecks } from './check.ts'
+import { runChecksWithDiagnosis } from './check-causes.ts'
+import { withPrometheusGauges } from './gauges.ts'
 import type { HealthCheck } from './health-check.ts'
-import { historyFor } from './history-for.ts'
-import { checkJson } from './json.ts'
-import { checkMetrics, junitXml } from './machine-formats.ts'
-import { withoutSecondTries } from './one-login.ts'
-import { rebuildAdvice } from './rebuild-advice.ts'
-import { checkFailure, checkTable, findingsPage, mildAdvice } from './report.ts'
-import { sayStrictMode } from './say-strict-mode.ts'
-import { waitForNextLook } from './second-look.ts'
+import { loadCheckHistory } from './history-for.ts'
+import { toCheckJson } from './json.ts'
+import { formatChecksAsJunit, formatChecksAsPrometheus } from './machine-formats.ts'
+import { withoutLoginRetries } from './one-login.ts'
+import { suggestZookeeperRebuild } from './rebuild-advice.ts'
+import { failedChecksError, formatCheckTable, formatFindingsPage, formatNonFatalAdvice } from './report.ts'
+import { explainStrictModeFailures } from './say-strict-mode.ts'
+import { waitBeforeRecheck } from './second-look.ts'
 import { findSilentFailures } from './silent-failures.ts'
 
 interface CheckFlags extends ConfigFlag {
@@ -42,8 +42,8 @@ interface CheckFlags extends ConfigFlag {
 }
 
 /** Returns the kind of cluster in the cluster file, or undefined if it can't be loaded: --explain works without one. */
-export const kindInFile = ({ config }: ConfigFlag): Promise<ClusterFile['kind']> =>
-  loadClusterFile(clusterFilePlaces(config, process.env, process.cwd())).then(
+export const readClusterKind = ({ config }: ConfigFlag): Promise<ClusterFile['kind']> =>
+  loadClusterFile(listConfigLocations(config, process.env, process.cwd())).then(
     ({ file }) => file.kind,
     () => undefined,
   )
@@ -52,55 +52,60 @@ export const kindInFile = ({ config }: ConfigFlag): Promise<ClusterFile['kind']>
  * Runs the selected health checks and returns the report.
  * @throws DcosctlError USAGE
  */
-export async function checkCluster(flags: CheckFlags): Promise<Report<ReturnType<typeof checkJson>>> {
+export async function checkCluster(flags: CheckFlags): Promise<CommandReport<ReturnType<typeof toCheckJson>>> {
   const { name, all, format, colours } = flags
   const loading = loadConfig(flags)
   // Report an unknown check name before a missing cluster file.
   const kind = (await loading.catch(() => undefined))?.kind
-  const chosen = selectChecks(name, all, flags.since !== undefined, kind)
+  const chosen = selectHealthChecks(name, all, flags.since !== undefined, kind)
   const hasBasics = chosen.some(({ isBasic }) => isBasic)
   // A basic check that is run by name fails at any severity, because scripts wait with `until dcosctl check
   // one-version`.
   const failOn = flags.failOn ?? (name !== undefined && hasBasics ? 'note' : 'error')
-  return withWorldOf(await loading, async opened => {
-    const world = all ? opened : withoutSecondTries(opened)
-    const { cluster } = world.file
-    if (flags.record || flags.since !== undefined) requireDcos(world.file, 'A history of numbers')
-    const isDcos = !isEnsemble(world)
-    const recorded = await historyFor(cluster.name, flags, process.env)
+  return withClusterFromFile(await loading, async opened => {
+    const ctx = all ? opened : withoutLoginRetries(opened)
+    const { cluster } = ctx.file
+    if (flags.record || flags.since !== undefined) requireDcos(ctx.file, 'A history of numbers')
+    const isDcos = !isEnsemble(ctx)
+    const recorded = await loadCheckHistory(cluster.name, flags, process.env)
     const { history, gauges } =
-      isDcos && all && format === 'prometheus' ? withGauges(recorded) : { history: recorded, gauges: [] }
+      isDcos && all && format === 'prometheus' ? withPrometheusGauges(recorded) : { history: recorded, gauges: [] }
     const asked = history.past.length > 0 || !all ? chosen : chosen.filter(({ overTime }) => !overTime)
     const run = (checks: readonly HealthCheck[]) =>
-      runHealthChecks(world, checks, history, all ? waitForNextLook : undefined)
-    if (name === undefined && hasBasics) beginAgentLogins(world)
+      runHealthChecks(ctx, checks, history, all ? waitBeforeRecheck : undefined)
+    if (name === undefined && hasBasics) beginAgentLogins(ctx)
     const looksForCauses = isDcos && name === undefined && hasBasics && format === 'text'
-    const silentFailures = name === undefined && hasBasics && !all && format === 'text' ? findSilentFailures(world) : []
+    const silentFailures = name === undefined && hasBasics && !all && format === 'text' ? findSilentFailures(ctx) : []
     const { checks, causes } = looksForCauses
-      ? await withCauses(world, asked, run)
+      ? await runChecksWithDiagnosis(ctx, asked, run)
       : { checks: await run(asked), causes: [] }
-    if (flags.record) await recordFreeSpace(world, [...world.nodes.keys()], process.env)
+    if (flags.record) await recordFreeSpace(ctx, [...ctx.nodes.keys()], process.env)
 
     const open = checks.filter(({ cause }) => isDcos && cause === undefined)
-    const [advice, reason] = await Promise.all([rebuildAdvice(world, open), sayStrictMode(world, open)])
-    const ending = checkFailure(cluster.name, checks, failOn, advice, reason, causes)
+    const [advice, reason] = await Promise.all([
+      suggestZookeeperRebuild(ctx, open),
+      explainStrictModeFailures(ctx, open),
+    ])
+    const error = failedChecksError(cluster.name, checks, failOn, advice, reason, causes)
     // If checks failed, wait only a second for the backup store.
-    const silent = await (ending ? Promise.race([silentFailures, pause(1000, [], { ref: false })]) : silentFailures)
+    const silent = await (error ? Promise.race([silentFailures, pause(1000, [], { ref: false })]) : silentFailures)
     const pages = {
-      prometheus: () => checkMetrics(cluster, checks, gauges),
-      junit: () => junitXml(cluster.name, checks, failOn),
+      prometheus: () => formatChecksAsPrometheus(cluster, checks, gauges),
+      junit: () => formatChecksAsJunit(cluster.name, checks, failOn),
       text: () =>
         [
-          ...causeLines([...causes, ...silent]),
-          all ? findingsPage(checks, failOn, colours) : checkTable(checks, colours),
-          ...(isDcos || all || ending ? [] : mildAdvice(checks, failOn, '\nWhat to do:')),
-          ...(silent.length > 0 ? ['', 'About backups, try this:', ...points(remediesOf(silent))] : []),
+          ...formatCauseSection([...causes, ...silent]),
+          all ? formatFindingsPage(checks, failOn, colours) : formatCheckTable(checks, colours),
+          ...(isDcos || all || error ? [] : formatNonFatalAdvice(checks, failOn, '\nWhat to do:')),
+          ...(silent.length > 0
+            ? ['', 'About backups, try this:', ...formatBulletPoints(listCauseSuggestions(silent))]
+            : []),
         ].join('\n'),
     }
     return {
       text: pages[format](),
-      json: checkJson(cluster, ending === undefined, checks, [...causes, ...silent]),
-      ending,
+      json: toCheckJson(cluster, error === undefined, checks, [...causes, ...silent]),
+      error,
     }
   })
 }
@@ -109,15 +114,15 @@ export async function checkCluster(flags: CheckFlags): Promise<Report<ReturnType
  * Runs `dcosctl check --before upgrade`.
  * @throws DcosctlError USAGE
  */
-export async function checkBefore(flags: CheckFlags): ReturnType<typeof checkBeforeUpgrade> {
+export async function checkUpgradeReadiness(flags: CheckFlags): ReturnType<typeof checkBeforeUpgrade> {
   if (flags.name !== undefined || flags.format !== 'text')
-    throw wrongUsage(
+    throw usageError(
       '--before takes no name of a check and no --format.',
       'for a script:  dcosctl check --before upgrade --json',
     )
   const before = await import('../runs/before-upgrade.ts')
-  return withWorld(flags, world => {
-    requireDcos(world.file, '--before upgrade')
-    return before.checkBeforeUpgrade(world, flags.scriptUrl)
+  return withCluster(flags, ctx => {
+    requireDcos(ctx.file, '--before upgrade')
+    return before.checkBeforeUpgrade(ctx, flags.scriptUrl)
   })
 }

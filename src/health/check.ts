@@ -1,26 +1,26 @@
 // Runs health checks in parallel, each with its own time limit.
 
-import { because, Failed, inShort, remedyOf, wrongUsage } from '../base/errors.ts'
-import { nodesAtOnce } from '../base/parallel.ts'
+import { errorMessage, findErrorSuggestion, OperationError, truncateMessage, usageError } from '../base/errors.ts'
+import { maxParallelNodes } from '../base/parallel.ts'
 import type { Severity } from '../base/severity.ts'
 import type { ClusterFile } from '../cluster/config/schema.ts'
 import { isEnsemble } from '../cluster/context/kind.ts'
-import { masterNames, type World } from '../cluster/context/world.ts'
+import { type ClusterContext, listMasterNames } from '../cluster/context/world.ts'
 import { discoverAgents } from '../cluster/discovery/mesos-leader.ts'
-import { provesDown } from '../cluster/discovery/outage.ts'
-import { useAnswersAgain } from '../cluster/discovery/shared-answer.ts'
-import { unlessAborted } from '../engine/countdown.ts'
-import type { Verdict } from '../plan/types.ts'
-import { checksFor } from './checks/index.ts'
-import type { Category, Finding, HealthCheck } from './health-check.ts'
-import { type Observed, observe, type Past } from './observed.ts'
-import { lastLook, type WaitForNextLook } from './second-look.ts'
+import { provesServiceDown } from '../cluster/discovery/outage.ts'
+import { enableAnswerReuse } from '../cluster/discovery/shared-answer.ts'
+import { awaitUnlessAborted } from '../engine/countdown.ts'
+import type { CheckVerdict } from '../plan/types.ts'
+import { getHealthChecks } from './checks/index.ts'
+import type { HealthCategory, HealthCheck, HealthFinding } from './health-check.ts'
+import { type ClusterObserver, createClusterObserver, type PastReadings } from './observed.ts'
+import { runCheckWithRetries, type WaitBeforeRecheck } from './second-look.ts'
 
 /** The result of one check, as `check --json` prints it. Scripts rely on the field names. */
-export interface CheckResult extends Omit<Verdict, 'well' | 'remedy'> {
+export interface CheckResult extends Omit<CheckVerdict, 'well' | 'remedy'> {
   readonly id: string
   readonly title: string
-  readonly category: Category
+  readonly category: HealthCategory
   readonly severity: Severity
   readonly healthy: boolean
   /** The suggested fix; null if nothing is wrong or no fix is known. */
@@ -34,41 +34,41 @@ export interface CheckResult extends Omit<Verdict, 'well' | 'remedy'> {
 }
 
 /** Returns the timeout for one check: a minute, plus three seconds for each batch of nodes. */
-export const checkTimeoutMs = (nodes: number): number => 60_000 + Math.floor(nodes / nodesAtOnce) * 3_000
+export const getCheckTimeoutMs = (nodes: number): number => 60_000 + Math.floor(nodes / maxParallelNodes) * 3_000
 
-export interface History extends Past {
+export interface CheckHistory extends PastReadings {
   /** Saves or prints the metrics that the checks collected. */
-  readonly keep?: (seen: Observed) => Promise<void>
+  readonly keep?: (seen: ClusterObserver) => Promise<void>
 }
 
 /** Runs the given checks in parallel and returns their results in the same order. */
 export async function runHealthChecks(
-  world: World,
+  ctx: ClusterContext,
   checks: readonly HealthCheck[],
-  { keep, ...past }: History = { past: [], period: 0 },
-  wait?: WaitForNextLook,
+  { keep, ...past }: CheckHistory = { past: [], period: 0 },
+  wait?: WaitBeforeRecheck,
 ): Promise<readonly CheckResult[]> {
-  useAnswersAgain(world)
+  enableAnswerReuse(ctx)
   // Without a leading master the agents can't be listed, so they are not checked.
-  const agents = isEnsemble(world) ? [] : await discoverAgents(world).catch(() => [])
+  const agents = isEnsemble(ctx) ? [] : await discoverAgents(ctx).catch(() => [])
   const requested = checks.map(({ onRequest }) => onRequest?.timeoutMs ?? 0)
-  const timeoutMs = Math.max(checkTimeoutMs(masterNames(world).length + agents.length), ...requested)
+  const timeoutMs = Math.max(getCheckTimeoutMs(listMasterNames(ctx).length + agents.length), ...requested)
   const look = () => {
     const signal = AbortSignal.timeout(timeoutMs)
-    const observed = observe(world, signal, past)
-    return { observed, answer: (check: HealthCheck, limit: number) => answerOf(check.ask(observed, limit), signal) }
+    const observed = createClusterObserver(ctx, signal, past)
+    return { observed, answer: (check: HealthCheck, limit: number) => awaitFinding(check.ask(observed, limit), signal) }
   }
   const first = look()
-  const { limits } = world.file.checks
-  refuseUselessLimits(Object.keys(limits), checksFor(world.file.kind))
+  const { limits } = ctx.file.checks
+  assertLimitsApply(Object.keys(limits), getHealthChecks(ctx.file.kind))
   const asked = await Promise.all(
     checks.map(async (check): Promise<CheckResult> => {
       const { id, title, category, severity, source } = check
       const began = performance.now()
       const limit = limits[id] ?? check.limit?.usual ?? 0
       const ask = (isFirst: boolean) => (isFirst ? first : look()).answer(check, limit)
-      const { well: healthy, ...finding } = await lastLook(check, ask, wait)
-      const [saw, remedy] = [inShort(finding.saw), finding.remedy ?? null]
+      const { well: healthy, ...finding } = await runCheckWithRetries(check, ask, wait)
+      const [saw, remedy] = [truncateMessage(finding.saw), finding.remedy ?? null]
       const seconds = Math.round(performance.now() - began) / 1000
       return { id, title, category, severity, healthy, ...finding, saw, remedy, source, seconds }
     }),
@@ -78,15 +78,15 @@ export async function runHealthChecks(
 }
 
 /** Waits for a check's finding. An exception or a timeout becomes a failed finding with the reason. */
-async function answerOf(asked: Promise<Finding>, signal: AbortSignal): Promise<Finding> {
+async function awaitFinding(asked: Promise<HealthFinding>, signal: AbortSignal): Promise<HealthFinding> {
   try {
-    const answer = await unlessAborted(asked, signal)
+    const answer = await awaitUnlessAborted(asked, signal)
     if (answer) return answer.got
-    throw new Failed('no answer within the time limit')
+    throw new OperationError('no answer within the time limit')
   } catch (error) {
-    const remedy = remedyOf(error)
-    const unknown = !provesDown(error) && ({ unknown: true } as const)
-    return { well: false, ...unknown, saw: because(error), wanted: 'an answer', ...(remedy && { remedy }) }
+    const remedy = findErrorSuggestion(error)
+    const unknown = !provesServiceDown(error) && ({ unknown: true } as const)
+    return { well: false, ...unknown, saw: errorMessage(error), wanted: 'an answer', ...(remedy && { remedy }) }
   }
 }
 
@@ -94,32 +94,32 @@ async function answerOf(asked: Promise<Finding>, signal: AbortSignal): Promise<F
  * Returns the checks to run for the given name and flags.
  * @throws DcosctlError USAGE if no check has that name.
  */
-export function selectChecks(
+export function selectHealthChecks(
   name: string | undefined,
   all: boolean,
   overTime = false,
   kind?: ClusterFile['kind'],
 ): readonly HealthCheck[] {
-  const healthChecks = checksFor(kind)
+  const healthChecks = getHealthChecks(kind)
   if (name === undefined && overTime && !all) return healthChecks.filter(check => check.overTime)
   if (name === undefined) return healthChecks.filter(({ isBasic, onRequest }) => (all ? !onRequest : isBasic))
-  refuseUnknown([name], healthChecks)
+  assertKnownChecks([name], healthChecks)
   return healthChecks.filter(({ id }) => id === name)
 }
 
-function refuseUselessLimits(names: readonly string[], healthChecks: readonly HealthCheck[]): void {
-  refuseUnknown(names, healthChecks)
+function assertLimitsApply(names: readonly string[], healthChecks: readonly HealthCheck[]): void {
+  assertKnownChecks(names, healthChecks)
   const limited = healthChecks.flatMap(({ id, limit }) => (limit ? [id] : []))
   const useless = names.find(name => !limited.includes(name))
   if (useless === undefined) return
-  throw wrongUsage(
+  throw usageError(
     `The cluster file sets a limit for ${useless} under checks.limits, but that check has none.`,
     `remove it; these have one: ${limited.join(', ')}`,
   )
 }
 
-function refuseUnknown(names: readonly string[], healthChecks: readonly HealthCheck[]): void {
+function assertKnownChecks(names: readonly string[], healthChecks: readonly HealthCheck[]): void {
   const unknown = names.find(name => !healthChecks.some(({ id }) => id === name))
   if (unknown === undefined) return
-  throw wrongUsage(`There is no check named ${unknown}.`, `one of: ${healthChecks.map(({ id }) => id).join(', ')}`)
+  throw usageError(`There is no check named ${unknown}.`, `one of: ${healthChecks.map(({ id }) => id).join(', ')}`)
 }

@@ -4,14 +4,14 @@ import type { StoreState } from '../backup/copy/store-states.ts'
 import type { MasterHealth } from '../clients/mesos/master.ts'
 import type { RefusedAgent } from '../cluster/discovery/refused-agents.ts'
 import type { UnreachableAgent } from '../cluster/discovery/unreachable-agents.ts'
-import type { AgentStanding } from '../plan/facts/agent-standing.ts'
-import type { Leads } from '../plan/facts/facts.ts'
+import type { AgentStatus } from '../plan/facts/agent-standing.ts'
+import type { ServiceWithLeader } from '../plan/facts/facts.ts'
 import type { NodeName } from '../plan/types.ts'
-import type { BackupStatus, Nightly } from './backup-status.ts'
+import type { BackupStatus, ScheduleStatus } from './backup-status.ts'
 import type { StuckDeployment } from './stuck-deployments.ts'
 
 /** A query's value, or the reason it is unavailable together with the last known value. */
-export type Answer<T> =
+export type QueryResult<T> =
   | { readonly value: T }
   | {
       readonly trouble: string
@@ -30,26 +30,27 @@ export type Answer<T> =
     }
 
 /** Returns the query's value, or undefined if the query failed or is pending. */
-export const knownNow = <T>(answer: Answer<T>): T | undefined => ('value' in answer ? answer.value : undefined)
+export const getCurrentValue = <T>(answer: QueryResult<T>): T | undefined =>
+  'value' in answer ? answer.value : undefined
 
-export interface MasterRow {
+export interface MasterStatusRow {
   readonly name: NodeName
   readonly address: string
-  readonly version: Answer<string>
-  readonly leads: readonly Leads[]
-  readonly zookeeper: Answer<string>
-  readonly mesos: Answer<string>
+  readonly version: QueryResult<string>
+  readonly leads: readonly ServiceWithLeader[]
+  readonly zookeeper: QueryResult<string>
+  readonly mesos: QueryResult<string>
   /** `leader` or `standby`. */
-  readonly marathon: Answer<string>
+  readonly marathon: QueryResult<string>
 }
 
-export interface Agents {
+export interface AgentsSummary {
   readonly active: number
   readonly inactive: readonly NodeName[]
   /** The `inactive` agents that are active under another id. */
   readonly twice?: readonly NodeName[]
   /** Agents that an operator drained or deactivated. */
-  readonly deactivated: readonly { readonly name: NodeName; readonly standing: AgentStanding }[]
+  readonly deactivated: readonly { readonly name: NodeName; readonly standing: AgentStatus }[]
   /** Agents that Mesos marked unreachable, including the old ids of agents whose disk was wiped. */
   readonly unreachable: readonly UnreachableAgent[]
   /** The reasons why Mesos refuses running agents, one sentence each. */
@@ -61,7 +62,7 @@ export interface Agents {
   readonly used: MasterHealth['used']
 }
 
-export interface Apps {
+export interface AppsSummary {
   readonly all: number
   readonly pods: number
   /** The ids of unhealthy apps and pods. */
@@ -72,7 +73,7 @@ export interface Apps {
 }
 
 /** The number of health checks, and the details of those that failed or got no answer. */
-export interface CheckedHealth {
+export interface HealthChecksSummary {
   readonly at: Date
   readonly all: number
   readonly failed: readonly { readonly id: string; readonly saw: string; readonly unknown?: true }[]
@@ -81,7 +82,7 @@ export interface CheckedHealth {
 /** Identifies something that isn't working, either on one node or in the whole cluster. */
 export type Symptom = `${'login' | 'zookeeper' | 'mesos' | 'marathon' | 'agent'}:${NodeName}` | 'agents' | 'apps'
 
-export interface Cause {
+export interface DiagnosedCause {
   /** The id of the rule in `causes/` that detected this cause. */
   readonly id: string
   /** The nodes that have the fault. */
@@ -91,30 +92,30 @@ export interface Cause {
   readonly explains: readonly Symptom[]
 }
 
-export interface ClusterAnswers {
+export interface ClusterQueryResults {
   readonly cluster: { readonly name: string; readonly id: string }
-  readonly masters: readonly MasterRow[]
+  readonly masters: readonly MasterStatusRow[]
   /** Masters without a replicated log. Only set if too many lack it to recover on their own. */
   readonly lostLogs: readonly NodeName[]
-  readonly agents: Answer<Agents>
-  readonly apps: Answer<Apps>
+  readonly agents: QueryResult<AgentsSummary>
+  readonly apps: QueryResult<AppsSummary>
   /** A description of the run that holds the cluster lock, or null. */
-  readonly lock: Answer<string | null>
+  readonly lock: QueryResult<string | null>
   /** The status of the backups in the main store. */
-  readonly backup: Answer<BackupStatus>
-  readonly stores?: Answer<readonly StoreState[]>
+  readonly backup: QueryResult<BackupStatus>
+  readonly stores?: QueryResult<readonly StoreState[]>
   /** The backup schedule on this host, if there is one. */
-  readonly nightly: Answer<Nightly>
+  readonly nightly: QueryResult<ScheduleStatus>
 }
 
-export interface ClusterStatus extends ClusterAnswers {
+export interface ClusterStatus extends ClusterQueryResults {
   /** The diagnosed causes, worst first. */
-  readonly causes: readonly Cause[]
+  readonly causes: readonly DiagnosedCause[]
   /** The results of the `dcosctl check` checks. Only `status --watch` runs them. */
-  readonly checks?: Answer<CheckedHealth>
+  readonly checks?: QueryResult<HealthChecksSummary>
   /** Suggested next commands; empty if everything is healthy. */
   readonly next: readonly string[]
 }
 
 /** Appears in a master's `mesos` field in `status --json`. Scripts depend on it, so don't change it. */
-export const notRecovered = 'not recovered'
+export const notRecoveredLabel = 'not recovered'

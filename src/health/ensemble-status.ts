@@ -1,83 +1,93 @@
 // Implements `dcosctl status` for a ZooKeeper ensemble. If one section fails, the others still appear.
 
-import { type StoreState, storeStates } from '../backup/copy/store-states.ts'
+import { getStoreStates, type StoreState } from '../backup/copy/store-states.ts'
 import { withoutLineBreaks } from '../base/line-breaks.ts'
-import { foldLine } from '../base/text/wrap.ts'
-import { table } from '../cli/table.ts'
-import type { ServerState } from '../clients/zookeeper/session/four-letter.ts'
-import { masterNames, type World } from '../cluster/context/world.ts'
+import { wrapKeepingCommand } from '../base/text/wrap.ts'
+import { formatTable } from '../cli/table.ts'
+import type { ZookeeperServerState } from '../clients/zookeeper/session/four-letter.ts'
+import { type ClusterContext, listMasterNames } from '../cluster/context/world.ts'
 import { compareMemberCounts } from '../cluster/discovery/compare-members.ts'
-import { useAnswersAgain } from '../cluster/discovery/shared-answer.ts'
-import { serverState } from '../cluster/discovery/zookeeper-server.ts'
-import { hex } from '../formats/zookeeper/damage.ts'
-import { answerTo } from './ask-again.ts'
-import { type BackupStatus, backupStatus, type Nightly, nightlyHere, paragraph, sayNightly } from './backup-status.ts'
-import { backupShrunk, znodesLost } from './causes/apps.ts'
-import { asCauses } from './causes/diagnose.ts'
-import { membersDisagree } from './causes/members.ts'
-import { causeLines, remediesOf } from './causes/say-causes.ts'
-import { type Answer, type Cause, knownNow } from './cluster-status.ts'
-import { lockOf } from './status-parts.ts'
-import { sayOr } from './status-words.ts'
-import { formatBackupParagraph, sayStores, storeProblems } from './store-status.ts'
-import { largestTree } from './znodes-lost.ts'
+import { enableAnswerReuse } from '../cluster/discovery/shared-answer.ts'
+import { fetchZookeeperState } from '../cluster/discovery/zookeeper-server.ts'
+import { formatHex } from '../formats/zookeeper/damage.ts'
+import { captureAnswer } from './ask-again.ts'
+import {
+  type BackupStatus,
+  formatLabeledParagraph,
+  formatScheduleStatus,
+  getBackupStatus,
+  getLocalScheduleStatus,
+  type ScheduleStatus,
+} from './backup-status.ts'
+import { backupShrunkRule, znodesLostRule } from './causes/apps.ts'
+import { toCauses } from './causes/diagnose.ts'
+import { membersDisagreeRule } from './causes/members.ts'
+import { formatCauseSection, listCauseSuggestions } from './causes/say-causes.ts'
+import { type DiagnosedCause, getCurrentValue, type QueryResult } from './cluster-status.ts'
+import { getLockSummary } from './status-parts.ts'
+import { formatQueryResult } from './status-words.ts'
+import { formatBackupParagraph, formatStoreStates, listStoreProblems } from './store-status.ts'
+import { getLargestTreeSize } from './znodes-lost.ts'
 
 interface MemberRow {
   readonly name: string
   readonly address: string
-  readonly server: Answer<{ readonly mode: string; readonly zxid: string; readonly version: string | null }>
+  readonly server: QueryResult<{ readonly mode: string; readonly zxid: string; readonly version: string | null }>
 }
 
 export interface EnsembleStatus {
   readonly kind: 'zookeeper'
   readonly cluster: { readonly name: string; readonly id: string }
   readonly members: readonly MemberRow[]
-  readonly lock: Answer<string | null>
-  readonly backup: Answer<BackupStatus>
-  readonly stores?: Answer<readonly StoreState[]>
-  readonly nightly: Answer<Nightly>
+  readonly lock: QueryResult<string | null>
+  readonly backup: QueryResult<BackupStatus>
+  readonly stores?: QueryResult<readonly StoreState[]>
+  readonly nightly: QueryResult<ScheduleStatus>
   /** The diagnosed causes. For an ensemble, only data loss is diagnosed. */
-  readonly causes: readonly Cause[]
+  readonly causes: readonly DiagnosedCause[]
   readonly next: readonly string[]
 }
 
-export async function ensembleStatus(world: World): Promise<EnsembleStatus> {
-  useAnswersAgain(world)
-  const { cluster, masters } = world.file
-  const servers: ServerState[] = []
+export async function getEnsembleStatus(ctx: ClusterContext): Promise<EnsembleStatus> {
+  enableAnswerReuse(ctx)
+  const { cluster, masters } = ctx.file
+  const servers: ZookeeperServerState[] = []
   const serverOf = async (name: string) => {
-    const server = await serverState(world, name)
+    const server = await fetchZookeeperState(ctx, name)
     servers.push(server)
     const { mode, zxid, version = null } = server
-    return { mode, zxid: hex(zxid), version }
+    return { mode, zxid: formatHex(zxid), version }
   }
   const [members, compared, held, backup, stores, nightly] = await Promise.all([
     Promise.all(
-      masters.map(async ({ name, address }) => ({ name, address, server: await answerTo(() => serverOf(name)) })),
+      masters.map(async ({ name, address }) => ({ name, address, server: await captureAnswer(() => serverOf(name)) })),
     ),
-    answerTo(() => compareMemberCounts(world, masterNames(world))),
-    answerTo(() => lockOf(world)),
-    answerTo(() => backupStatus(world, Promise.resolve([]))),
-    answerTo(() => storeStates(world)),
-    answerTo(() => nightlyHere(cluster.name)),
+    captureAnswer(() => compareMemberCounts(ctx, listMasterNames(ctx))),
+    captureAnswer(() => getLockSummary(ctx)),
+    captureAnswer(() => getBackupStatus(ctx, Promise.resolve([]))),
+    captureAnswer(() => getStoreStates(ctx)),
+    captureAnswer(() => getLocalScheduleStatus(cluster.name)),
   ])
   const lock = 'value' in held ? { value: held.value?.says ?? null } : { trouble: held.trouble }
   const areServing = members.every(({ server }) => 'value' in server)
-  const upkeep = [...storeProblems(stores).flatMap(problem => problem.next), ...(knownNow(nightly)?.next ?? [])]
-  const evidence = { backup, compared: knownNow(compared), ...largestTree(servers) }
+  const upkeep = [
+    ...listStoreProblems(stores).flatMap(problem => problem.next),
+    ...(getCurrentValue(nightly)?.next ?? []),
+  ]
+  const evidence = { backup, compared: getCurrentValue(compared), ...getLargestTreeSize(servers) }
   // Skip the diagnosis while a run holds the lock: a restore changes the tree on purpose.
-  const causes = knownNow(held)
+  const causes = getCurrentValue(held)
     ? []
-    : [membersDisagree, znodesLost, backupShrunk].flatMap(({ id, find }) => asCauses(id, find(evidence)))
-  const next = knownNow(held)?.run.next ?? [
+    : [membersDisagreeRule, znodesLostRule, backupShrunkRule].flatMap(({ id, find }) => toCauses(id, find(evidence)))
+  const next = getCurrentValue(held)?.run.next ?? [
     ...(areServing ? [] : ['see what to do:  dcosctl check']),
-    ...remediesOf(causes),
+    ...listCauseSuggestions(causes),
     ...(areServing ? upkeep : []),
   ]
   return { kind: 'zookeeper', cluster, members, lock, backup, stores, nightly, causes, next }
 }
 
-export function ensemblePage(
+export function formatEnsembleStatus(
   { cluster, members, lock, backup, stores, nightly, causes, next }: EnsembleStatus,
   now: Date,
 ): string {
@@ -89,17 +99,24 @@ export function ensemblePage(
   return [
     `${cluster.name} (${cluster.id})`,
     '',
-    ...causeLines(causes),
-    table(['member', 'address', 'state', 'version', 'zxid'], rows, [16, 16, 11, 8], false),
-    ...members.flatMap(({ server }) => ('value' in server ? [] : foldLine(`  ${withoutLineBreaks(server.trouble)}`))),
-    '',
-    ...paragraph(
-      'Run',
-      sayOr(lock, says => [says ?? 'none'], now),
+    ...formatCauseSection(causes),
+    formatTable(['member', 'address', 'state', 'version', 'zxid'], rows, [16, 16, 11, 8], false),
+    ...members.flatMap(({ server }) =>
+      'value' in server ? [] : wrapKeepingCommand(`  ${withoutLineBreaks(server.trouble)}`),
     ),
-    ...paragraph('Backup', formatBackupParagraph({ backup, stores }, now)),
-    ...paragraph('Stores', [...sayStores(stores, now), ...storeProblems(stores).map(({ says }) => says)]),
-    ...paragraph('Nightly', sayOr(nightly, sayNightly, now)),
-    ...(next.length > 0 ? ['', 'Try this:', ...next.flatMap(line => foldLine(`  * ${withoutLineBreaks(line)}`))] : []),
+    '',
+    ...formatLabeledParagraph(
+      'Run',
+      formatQueryResult(lock, says => [says ?? 'none'], now),
+    ),
+    ...formatLabeledParagraph('Backup', formatBackupParagraph({ backup, stores }, now)),
+    ...formatLabeledParagraph('Stores', [
+      ...formatStoreStates(stores, now),
+      ...listStoreProblems(stores).map(({ says }) => says),
+    ]),
+    ...formatLabeledParagraph('Nightly', formatQueryResult(nightly, formatScheduleStatus, now)),
+    ...(next.length > 0
+      ? ['', 'Try this:', ...next.flatMap(line => wrapKeepingCommand(`  * ${withoutLineBreaks(line)}`))]
+      : []),
   ].join('\n')
 }

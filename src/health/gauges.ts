@@ -1,30 +1,38 @@
 // Exports metrics that the health checks already collect as Prometheus gauges.
-import type { Metric } from '../formats/prometheus.ts'
-import { leaderOf } from './answers.ts'
-import type { History } from './check.ts'
-import type { Observed, OfNode } from './observed.ts'
+import type { PrometheusMetric } from '../formats/prometheus.ts'
+import { findLeaderMetrics } from './answers.ts'
+import type { CheckHistory } from './check.ts'
+import type { ClusterObserver, PerNodeResult } from './observed.ts'
 
 type Sample = readonly [value: number | undefined, labels: Readonly<Record<string, string>>]
 
 /** Wraps a history so that `gauges` is filled once the checks have run with it. */
-export function withGauges({ keep, ...past }: History): { readonly gauges: Metric[]; readonly history: History } {
-  const gauges: Metric[] = []
-  const measured = async (seen: Observed) => {
-    gauges.push(...(await gaugesOf(seen)))
+export function withPrometheusGauges({ keep, ...past }: CheckHistory): {
+  readonly gauges: PrometheusMetric[]
+  readonly history: CheckHistory
+} {
+  const gauges: PrometheusMetric[] = []
+  const measured = async (seen: ClusterObserver) => {
+    gauges.push(...(await collectGauges(seen)))
     await keep?.(seen)
   }
   return { gauges, history: { ...past, keep: measured } }
 }
 
 /** Builds the gauges. Services that didn't answer are left out; a check reports why. */
-async function gaugesOf({ world, mesos, zookeeper, masterHosts }: Observed): Promise<readonly Metric[]> {
+async function collectGauges({
+  ctx,
+  mesos,
+  zookeeper,
+  masterHosts,
+}: ClusterObserver): Promise<readonly PrometheusMetric[]> {
   const [metrics, servers, hosts] = await Promise.all([mesos(), zookeeper(), masterHosts()])
-  const leader = leaderOf(metrics)
+  const leader = findLeaderMetrics(metrics)
   const ofLeader = (name: string) => leader?.[`master/${name}`]
   const ofServers = (key: string, scale = 1): readonly Sample[] =>
-    onEach(servers, counters => [[numberIn(counters.get(key), scale), {}]])
-  const { name: cluster, id } = world.file.cluster
-  const gauge = (name: string, help: string, samples: readonly Sample[]): readonly Metric[] => {
+    samplesPerMaster(servers, counters => [[parseScaled(counters.get(key), scale), {}]])
+  const { name: cluster, id } = ctx.file.cluster
+  const gauge = (name: string, help: string, samples: readonly Sample[]): readonly PrometheusMetric[] => {
     const known = samples.flatMap(([value, labels]) =>
       value === undefined || !Number.isFinite(value) ? [] : [{ value, labels: { cluster, cluster_id: id, ...labels } }],
     )
@@ -56,7 +64,7 @@ async function gaugesOf({ world, mesos, zookeeper, masterHosts }: Observed): Pro
     ...gauge(
       'master_disk_free_bytes',
       'Free space on the file systems that DC/OS uses.',
-      onEach(hosts, ({ disks }) =>
+      samplesPerMaster(hosts, ({ disks }) =>
         [...new Map(disks.map(({ mount, freeKib }) => [mount, freeKib]))].map(([mount, kib]) => [
           kib * 1024,
           { mount },
@@ -66,12 +74,15 @@ async function gaugesOf({ world, mesos, zookeeper, masterHosts }: Observed): Pro
   ]
 }
 
-const onEach = <T>(answers: readonly OfNode<T>[], samples: (value: T) => readonly Sample[]): readonly Sample[] =>
+const samplesPerMaster = <T>(
+  answers: readonly PerNodeResult<T>[],
+  samples: (value: T) => readonly Sample[],
+): readonly Sample[] =>
   answers.flatMap(answer =>
     'value' in answer
       ? samples(answer.value).map(([value, labels]): Sample => [value, { master: answer.node, ...labels }])
       : [],
   )
 
-const numberIn = (text: string | undefined, scale: number): number | undefined =>
+const parseScaled = (text: string | undefined, scale: number): number | undefined =>
   text === undefined ? undefined : Number(text) / scale

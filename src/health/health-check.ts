@@ -1,19 +1,19 @@
 // The type of a health check. Add new ones to the list of their topic in `checks/`.
 
 import type { Severity } from '../base/severity.ts'
-import type { Verdict } from '../plan/types.ts'
-import type { Observed } from './observed.ts'
+import type { CheckVerdict } from '../plan/types.ts'
+import type { ClusterObserver } from './observed.ts'
 
-export type Category = 'nodes' | 'masters' | 'zookeeper' | 'mesos' | 'agents' | 'apps' | 'backups' | 'security'
+export type HealthCategory = 'nodes' | 'masters' | 'zookeeper' | 'mesos' | 'agents' | 'apps' | 'backups' | 'security'
 
-export interface Finding extends Verdict {
+export interface HealthFinding extends CheckVerdict {
   /** Set if this finding is less severe than the check's own `severity`. */
   readonly severity?: Severity
   /** The separate steps of `remedy`, if it has several. */
   readonly next?: readonly string[]
 }
 
-export const remedies = (next: readonly string[]): Pick<Finding, 'remedy' | 'next'> => ({
+export const toRemedyFields = (next: readonly string[]): Pick<HealthFinding, 'remedy' | 'next'> => ({
   remedy: next.join('; '),
   next,
 })
@@ -21,7 +21,7 @@ export const remedies = (next: readonly string[]): Pick<Finding, 'remedy' | 'nex
 export interface HealthCheck {
   readonly id: string
   readonly title: string
-  readonly category: Category
+  readonly category: HealthCategory
   /** The highest severity that a failure of this check can have. */
   readonly severity: Severity
   /** True if the check runs without `--all`. Upgrades wait for the same checks. */
@@ -41,5 +41,5 @@ export interface HealthCheck {
   /** The default limit and its unit. `checks.limits` in the cluster file overrides it. */
   readonly limit?: { readonly usual: number; readonly unit: string }
   /** Runs the check. It must never report something as healthy that it could not measure. */
-  ask(cluster: Observed, limit: number): Promise<Finding>
+  ask(cluster: ClusterObserver, limit: number): Promise<HealthFinding>
 }

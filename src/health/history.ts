@@ -2,8 +2,8 @@
 import { z } from 'zod'
 import { HistoryFile } from '../cluster/context/history-file.ts'
 
-const count = z.number().min(0)
-const reading = z.object({
+const countSchema = z.number().min(0)
+const readingSchema = z.object({
   /** The time of the reading, in ISO 8601. */
   at: z.iso.datetime(),
   /**
@@ -13,22 +13,24 @@ const reading = z.object({
   leader: z
     .object({
       master: z.string(),
-      seconds: count,
-      failed: count,
-      lost: count,
-      removed: count,
-      returned: count,
+      seconds: countSchema,
+      failed: countSchema,
+      lost: countSchema,
+      removed: countSchema,
+      returned: countSchema,
       // Older readings lack these.
-      killed: count.optional(),
-      away: count.optional(),
+      killed: countSchema.optional(),
+      away: countSchema.optional(),
     })
     .optional(),
   /** Sizes from the ZooKeeper server with the most znodes; clients and watches summed over all servers. */
-  zookeeper: z.object({ znodes: count, bytes: count, clients: count, watches: count }).optional(),
+  zookeeper: z
+    .object({ znodes: countSchema, bytes: countSchema, clients: countSchema, watches: countSchema })
+    .optional(),
   /** Service starts, keyed by `MASTER UNIT`. */
-  starts: z.record(z.string(), z.object({ last: count, restarts: count.optional() })),
+  starts: z.record(z.string(), z.object({ last: countSchema, restarts: countSchema.optional() })),
 })
-export type Reading = z.output<typeof reading>
+export type MetricsReading = z.output<typeof readingSchema>
 
 /** The history file. With five masters a line is 2 KB, so the size limit allows a thousand nights. */
-export const checkHistory = new HistoryFile('history.jsonl', reading, 2 * 1024 * 1024)
+export const checkHistoryFile = new HistoryFile('history.jsonl', readingSchema, 2 * 1024 * 1024)

@@ -1,16 +1,16 @@
 // Formats health check results for Prometheus and as JUnit XML.
 
-import { isAtLeast, type Severity } from '../base/severity.ts'
-import { type Metric, prometheusText } from '../formats/prometheus.ts'
+import { isSeverityAtLeast, type Severity } from '../base/severity.ts'
+import { formatPrometheusMetrics, type PrometheusMetric } from '../formats/prometheus.ts'
 import type { CheckResult } from './check.ts'
 
-export function checkMetrics(
+export function formatChecksAsPrometheus(
   cluster: { readonly name: string; readonly id: string },
   checks: readonly CheckResult[],
-  gauges: readonly Metric[],
+  gauges: readonly PrometheusMetric[],
 ): string {
   const labels = { cluster: cluster.name, cluster_id: cluster.id }
-  return prometheusText([
+  return formatPrometheusMetrics([
     {
       name: 'dcosctl_check_healthy',
       help: '1 if the check passed.',
@@ -32,15 +32,15 @@ export function checkMetrics(
 }
 
 /** Returns JUnit XML. Findings below severity `least` appear as skipped, so they don't fail a pipeline. */
-export function junitXml(cluster: string, checks: readonly CheckResult[], least: Severity): string {
-  const isFailure = ({ healthy, severity }: CheckResult) => !healthy && isAtLeast(severity, least)
+export function formatChecksAsJunit(cluster: string, checks: readonly CheckResult[], least: Severity): string {
+  const isFailure = ({ healthy, severity }: CheckResult) => !healthy && isSeverityAtLeast(severity, least)
   const cases = checks.map(check => {
     const { id, category, healthy, severity, unknown, saw, wanted, remedy, seconds } = check
-    const head = `  <testcase classname="${escaped(`${cluster}.${category}`)}" name="${escaped(id)}" time="${seconds}"`
+    const head = `  <testcase classname="${escapeXml(`${cluster}.${category}`)}" name="${escapeXml(id)}" time="${seconds}"`
     if (healthy) return `${head}/>`
     const [kind, type] = isFailure(check) ? ['failure', ` type="${severity}"`] : ['skipped', '']
     const says = [`${unknown ? 'unknown' : severity}: ${saw} (wanted: ${wanted})`, remedy ?? []].flat().join('; ')
-    return `${head}>\n    <${kind}${type} message="${escaped(says)}"/>\n  </testcase>`
+    return `${head}>\n    <${kind}${type} message="${escapeXml(says)}"/>\n  </testcase>`
   })
   const failures = checks.filter(isFailure).length
   const skipped = checks.filter(({ healthy }) => !healthy).length - failures
@@ -57,7 +57,7 @@ export function junitXml(cluster: string, checks: readonly CheckResult[], least:
 const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' }
 
 /** XML 1.0 forbids control characters, lone surrogates, U+FFFE and U+FFFF, even when escaped. */
-const escaped = (text: string): string =>
+const escapeXml = (text: string): string =>
   text
     .replaceAll(/[\p{Cc}\p{Cs}\uFFFE\uFFFF]/gu, ' ')
     .replaceAll(/[&<>"]/g, character => entities[character] ?? character)

@@ -1,46 +1,48 @@
 // Helpers for health checks of hosts. An unreachable host fails one check, not all of them.
-import type { Complaint } from '../base/complaint.ts'
-import type { NodeHost } from '../cluster/dcos/node-host.ts'
-import { combineAnswers, onAnswering } from './answers.ts'
-import type { Finding, HealthCheck } from './health-check.ts'
-import type { Observed, OfNode } from './observed.ts'
+import type { NodeProblem } from '../base/complaint.ts'
+import type { HostFacts } from '../cluster/dcos/node-host.ts'
+import { combineNodeAnswers, evaluateRespondingNodes } from './answers.ts'
+import type { HealthCheck, HealthFinding } from './health-check.ts'
+import type { ClusterObserver, PerNodeResult } from './observed.ts'
 
 interface HostCheck extends Omit<HealthCheck, 'ask'> {
   /** The text to report if no host has a problem. */
   readonly saw: string
   readonly wanted: string
   readonly remedy: string
-  complaint(host: NodeHost, limit: number, now: number): Complaint
+  complaint(host: HostFacts, limit: number, now: number): NodeProblem
 }
 
-type Hosts = (cluster: Observed) => Promise<{ readonly hosts: readonly OfNode<NodeHost>[]; readonly rest?: string }>
+type HostsQuery = (
+  cluster: ClusterObserver,
+) => Promise<{ readonly hosts: readonly PerNodeResult<HostFacts>[]; readonly rest?: string }>
 
-const onHosts =
-  (hostsOf: Hosts) =>
+const defineHostCheck =
+  (hostsOf: HostsQuery) =>
   ({ saw, wanted, remedy, complaint, ...check }: HostCheck): HealthCheck => ({
     ...check,
     remedy,
     async ask(cluster, limit) {
       const { hosts, rest } = await hostsOf(cluster)
       const words = { saw, wanted, remedy }
-      return withRest(
-        onAnswering(hosts, words, askWhy, host => complaint(host, limit, cluster.now)),
+      return appendSkippedNote(
+        evaluateRespondingNodes(hosts, words, hostsAnswerHint, host => complaint(host, limit, cluster.now)),
         rest,
       )
     },
   })
 
-export const onMasters = onHosts(async ({ masterHosts }) => ({ hosts: await masterHosts() }))
+export const defineMasterHostCheck = defineHostCheck(async ({ masterHosts }) => ({ hosts: await masterHosts() }))
 
 /** Defines a check for masters and agents. In a large cluster, only a sample of the agents is checked. */
-export const onAllNodes = onHosts(async ({ nodeHosts }) => nodeHosts())
+export const defineNodeHostCheck = defineHostCheck(async ({ nodeHosts }) => nodeHosts())
 
-const withRest = (finding: Finding, rest: string | undefined): Finding =>
+const appendSkippedNote = (finding: HealthFinding, rest: string | undefined): HealthFinding =>
   rest === undefined ? finding : { ...finding, saw: `${finding.saw}; ${rest}` }
 
-export const askWhy = 'see why:  dcosctl check hosts-answer'
+export const hostsAnswerHint = 'see why:  dcosctl check hosts-answer'
 
-export const hostsAnswer: HealthCheck = {
+export const hostsAnswerHealthCheck: HealthCheck = {
   id: 'hosts-answer',
   title: 'Nodes: dcosctl can log in everywhere',
   category: 'nodes',
@@ -55,14 +57,14 @@ export const hostsAnswer: HealthCheck = {
       wanted: 'a login and sudo on every node',
       remedy,
     }
-    return withRest(
-      combineAnswers(hosts, words, () => undefined),
+    return appendSkippedNote(
+      combineNodeAnswers(hosts, words, () => undefined),
       rest,
     )
   },
 }
 
-export const stepsRun: HealthCheck = {
+export const stepsRunHealthCheck: HealthCheck = {
   id: 'steps-run',
   title: 'Nodes: dcosctl can run steps everywhere',
   category: 'nodes',
@@ -76,8 +78,8 @@ export const stepsRun: HealthCheck = {
       wanted: 'no error',
       remedy: 'fix that on the node, then try a whole step:  dcosctl upgrade --rehearse',
     }
-    return withRest(
-      onAnswering(problems, words, askWhy, problem => problem),
+    return appendSkippedNote(
+      evaluateRespondingNodes(problems, words, hostsAnswerHint, problem => problem),
       rest,
     )
   },

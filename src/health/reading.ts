@@ -1,18 +1,18 @@
 // Takes readings of metrics and compares them over time. Services that didn't answer are left out.
-import type { Reading } from './history.ts'
-import type { Observed } from './observed.ts'
+import type { MetricsReading } from './history.ts'
+import type { ClusterObserver } from './observed.ts'
 
 /** Returns the value as a count, or 0 if the server sent anything else. */
-const countIn = (said: number | string | undefined): number => {
-  const count = Number(said)
+const parseCount = (output: number | string | undefined): number => {
+  const count = Number(output)
   return count >= 0 && count <= Number.MAX_SAFE_INTEGER ? count : 0
 }
 
-export async function takeReading(cluster: Observed): Promise<Reading> {
+export async function takeMetricsReading(cluster: ClusterObserver): Promise<MetricsReading> {
   const [mesos, zookeeper, hosts] = await Promise.all([cluster.mesos(), cluster.zookeeper(), cluster.masterHosts()])
   const leaders = mesos.flatMap(answer => {
     if (!('value' in answer) || answer.value['master/elected'] !== 1) return []
-    const of = (name: string) => countIn(answer.value[`master/${name}`])
+    const of = (name: string) => parseCount(answer.value[`master/${name}`])
     const lost = of('tasks_lost') + of('tasks_error')
     const [failed, killed] = [of('tasks_failed'), of('tasks_killed')]
     const [removed, returned] = [of('slave_removals'), of('slave_reregistrations')]
@@ -20,7 +20,7 @@ export async function takeReading(cluster: Observed): Promise<Reading> {
     return [{ master: answer.node, seconds: of('uptime_secs'), failed, lost, killed, removed, returned, away }]
   })
   const sizes = zookeeper.flatMap(answer => {
-    const of = (name: string) => ('value' in answer ? countIn(answer.value.get(name)) : 0)
+    const of = (name: string) => ('value' in answer ? parseCount(answer.value.get(name)) : 0)
     const znodes = of('zk_znode_count')
     const [clients, watches] = [of('zk_num_alive_connections'), of('zk_watch_count')]
     return znodes > 0 ? [{ znodes, bytes: of('zk_approximate_data_size'), clients, watches }] : []
@@ -44,22 +44,22 @@ export async function takeReading(cluster: Observed): Promise<Reading> {
  * Returns `since`, the period's readings ending with a new one, and `earlier`, those before. A comparison needs at
  * least two in `since`.
  */
-export async function readingsOf(cluster: Observed) {
+export async function splitReadingsByPeriod(cluster: ClusterObserver) {
   const { past, period, now } = cluster
   // Start at the newest reading that is old enough: nightly readings are never exactly a day apart.
   const start = Math.max(
     0,
     past.findLastIndex(({ at }) => Date.parse(at) <= now - period * 1000),
   )
-  return { since: [...past.slice(start), await takeReading(cluster)], earlier: past.slice(0, start + 1) }
+  return { since: [...past.slice(start), await takeMetricsReading(cluster)], earlier: past.slice(0, start + 1) }
 }
 
 /**
  * Counts an event between the first and last reading; undefined if fewer than two have leader metrics. Events on a
  * leader that exited after its last reading are missed.
  */
-export function happened(
-  readings: readonly Reading[],
+export function countLeaderEvents(
+  readings: readonly MetricsReading[],
   what: 'failed' | 'lost' | 'killed' | 'removed' | 'returned',
 ): number | undefined {
   const leaders = readings.flatMap(({ leader }) => leader ?? [])
@@ -76,9 +76,9 @@ export function happened(
 }
 
 /** Returns how many tasks failed, were lost or were killed between the first and last reading. */
-export function endedBadly(readings: readonly Reading[], isKilledCounted: boolean): number | undefined {
-  const [failed, lost] = [happened(readings, 'failed'), happened(readings, 'lost')]
-  const killed = isKilledCounted ? happened(readings, 'killed') : 0
+export function countFailedTasks(readings: readonly MetricsReading[], isKilledCounted: boolean): number | undefined {
+  const [failed, lost] = [countLeaderEvents(readings, 'failed'), countLeaderEvents(readings, 'lost')]
+  const killed = isKilledCounted ? countLeaderEvents(readings, 'killed') : 0
   return failed === undefined || lost === undefined || killed === undefined ? undefined : failed + lost + killed
 }
 
@@ -86,9 +86,9 @@ export function endedBadly(readings: readonly Reading[], isKilledCounted: boolea
  * Returns minimum restart counts by `MASTER UNIT`. Before systemd 235, several restarts between two readings count as
  * one.
  */
-export function restarts(readings: readonly Reading[]): ReadonlyMap<string, number> {
+export function countServiceRestarts(readings: readonly MetricsReading[]): ReadonlyMap<string, number> {
   const counts = new Map<string, number>()
-  const before = new Map<string, Reading['starts'][string]>()
+  const before = new Map<string, MetricsReading['starts'][string]>()
   for (const { starts } of readings) {
     for (const [unit, now] of Object.entries(starts)) {
       const last = before.get(unit)
@@ -102,5 +102,5 @@ export function restarts(readings: readonly Reading[]): ReadonlyMap<string, numb
 }
 
 /** Returns the minutes between the first and last reading. */
-export const minutesOf = (readings: readonly Reading[]): number =>
+export const getElapsedMinutes = (readings: readonly MetricsReading[]): number =>
   (Date.parse(readings.at(-1)?.at ?? '') - Date.parse(readings[0]?.at ?? '')) / 60_000 || 0

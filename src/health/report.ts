@@ -1,83 +1,90 @@
 // Formats the results of health checks.
 
 import { DcosctlError } from '../base/errors.ts'
-import { isAtLeast, type Severity, worstFirst } from '../base/severity.ts'
-import { listSome } from '../base/text/list-some.ts'
-import { paint } from '../base/text/terminal.ts'
-import { points } from '../base/text/wrap.ts'
-import { table } from '../cli/table.ts'
-import { fullDiskCauses } from './causes/hosts.ts'
-import { causeMark, remediesOf } from './causes/say-causes.ts'
+import { compareWorstFirst, isSeverityAtLeast, type Severity } from '../base/severity.ts'
+import { formatShortList } from '../base/text/list-some.ts'
+import { colourize } from '../base/text/terminal.ts'
+import { formatBulletPoints } from '../base/text/wrap.ts'
+import { formatTable } from '../cli/table.ts'
+import { fullDiskCauseIds } from './causes/hosts.ts'
+import { formatCauseSuffix, listCauseSuggestions } from './causes/say-causes.ts'
 import type { CheckResult } from './check.ts'
-import type { Cause } from './cluster-status.ts'
+import type { DiagnosedCause } from './cluster-status.ts'
 import type { HealthCheck } from './health-check.ts'
 
-export function checkTable(checks: readonly CheckResult[], colours: boolean): string {
+export function formatCheckTable(checks: readonly CheckResult[], colours: boolean): string {
   const rows = checks.flatMap(check => {
     const { id, healthy, saw, wanted, cause } = check
-    if (healthy) return [[paint.green('healthy', colours), id, saw]]
+    if (healthy) return [[colourize.green('healthy', colours), id, saw]]
     return [
-      [stateOf(check, colours), id, saw + causeMark(cause)],
+      [formatState(check, colours), id, saw + formatCauseSuffix(cause)],
       ['', '', `wanted: ${wanted}`],
     ]
   })
-  return table(['', 'check', 'seen'], rows, [9, 20], colours)
+  return formatTable(['', 'check', 'seen'], rows, [9, 20], colours)
 }
 
-function stateOf({ severity, unknown }: CheckResult, colours: boolean): string {
+function formatState({ severity, unknown }: CheckResult, colours: boolean): string {
   if (severity !== 'error') return severity
-  return paint.red(unknown ? 'UNKNOWN' : 'FAILED', colours)
+  return colourize.red(unknown ? 'UNKNOWN' : 'FAILED', colours)
 }
 
 /**
  * Lists only the failed checks, worst first, merging identical findings. Suggestions follow, except for findings that
  * fail the command: those are in its error.
  */
-export function findingsPage(checks: readonly CheckResult[], least: Severity, colours: boolean): string {
-  const wrong = checks.filter(({ healthy }) => !healthy).toSorted((a, b) => worstFirst(a.severity, b.severity))
+export function formatFindingsPage(checks: readonly CheckResult[], least: Severity, colours: boolean): string {
+  const wrong = checks.filter(({ healthy }) => !healthy).toSorted((a, b) => compareWorstFirst(a.severity, b.severity))
   const found = [...Map.groupBy(wrong, ({ saw }) => saw).values()].flatMap(([first, ...others]) =>
     first
       ? [{ ...first, saw: [first.saw, others.map(({ id }) => id).join(', ')].filter(Boolean).join('; also ') }]
       : [],
   )
   return [
-    ...(found.length > 0 ? [checkTable(found, colours), ''] : []),
-    ...mildAdvice(found, least, 'What to do about the others:'),
+    ...(found.length > 0 ? [formatCheckTable(found, colours), ''] : []),
+    ...formatNonFatalAdvice(found, least, 'What to do about the others:'),
     `${checks.length - wrong.length} of ${checks.length} checks passed. Why one matters:  dcosctl check --explain CHECK`,
   ].join('\n')
 }
 
-const adviceOf = ({ remedy, next }: CheckResult): readonly string[] => (remedy ? (next ?? [remedy]) : [])
+const getSuggestions = ({ remedy, next }: CheckResult): readonly string[] => (remedy ? (next ?? [remedy]) : [])
 
 /** Returns suggestions for findings that don't fail the command, or nothing if there are none. */
-export function mildAdvice(checks: readonly CheckResult[], least: Severity, heading: string): readonly string[] {
+export function formatNonFatalAdvice(
+  checks: readonly CheckResult[],
+  least: Severity,
+  heading: string,
+): readonly string[] {
   const todo = checks.flatMap(check =>
-    isAtLeast(check.severity, least) ? [] : adviceOf(check).map(point => `${check.id}: ${point}`),
+    isSeverityAtLeast(check.severity, least) ? [] : getSuggestions(check).map(point => `${check.id}: ${point}`),
   )
-  return todo.length > 0 ? [heading, ...points(todo), ''] : []
+  return todo.length > 0 ? [heading, ...formatBulletPoints(todo), ''] : []
 }
 
 /** Returns the command's error if a check failed at severity `least` or above, or a disk is full. */
-export function checkFailure(
+export function failedChecksError(
   cluster: string,
   checks: readonly CheckResult[],
   least: Severity,
   advice: readonly string[] = [],
   reason?: string,
-  causes: readonly Cause[] = [],
+  causes: readonly DiagnosedCause[] = [],
 ): DcosctlError | undefined {
-  const wrong = checks.filter(({ healthy, severity }) => !healthy && isAtLeast(severity, least))
-  const full = causes.filter(({ id }) => fullDiskCauses.includes(id)).flatMap(({ nodes }) => nodes)
+  const wrong = checks.filter(({ healthy, severity }) => !healthy && isSeverityAtLeast(severity, least))
+  const full = causes.filter(({ id }) => fullDiskCauseIds.includes(id)).flatMap(({ nodes }) => nodes)
   if (wrong.length + full.length === 0) return undefined
   // A check that timed out has no suggestion.
-  const remedies = new Set([...remediesOf(causes), ...wrong.flatMap(check => (check.cause ? [] : adviceOf(check)))])
+  const remedies = new Set([
+    ...listCauseSuggestions(causes),
+    ...wrong.flatMap(check => (check.cause ? [] : getSuggestions(check))),
+  ])
   // Drop suggestions to run the checks that the user has just run.
   const here = ['', ...checks.map(({ id }) => ` ${id}`)].map(id => `:  dcosctl check${id}`)
   const next = [...[...remedies].filter(remedy => !here.some(end => remedy.endsWith(end))), ...advice]
   return new DcosctlError('CHECK_FAILED', {
     what: [
-      ...sayWrong(cluster, wrong, checks.length),
-      full.length > 0 ? `A disk is full on ${listSome([...new Set(full)])}.` : [],
+      ...summarizeFailures(cluster, wrong, checks.length),
+      full.length > 0 ? `A disk is full on ${formatShortList([...new Set(full)])}.` : [],
       reason ?? [],
     ].flat(),
     state: 'Nothing was changed: checks only read.',
@@ -86,7 +93,7 @@ export function checkFailure(
 }
 
 /** Summarizes the failures. Checks that got no answer are counted separately from failed ones. */
-function sayWrong(cluster: string, wrong: readonly CheckResult[], all: number): readonly string[] {
+function summarizeFailures(cluster: string, wrong: readonly CheckResult[], all: number): readonly string[] {
   const idsOf = (checks: readonly CheckResult[]) => checks.map(({ id }) => id).join(', ')
   const [failed, open] = [wrong.filter(({ unknown }) => !unknown), wrong.filter(({ unknown }) => unknown)]
   return [
@@ -95,7 +102,7 @@ function sayWrong(cluster: string, wrong: readonly CheckResult[], all: number): 
   ].flat()
 }
 
-export const explainCheck = ({ id, title, severity, why, source, limit, remedy }: HealthCheck): string =>
+export const explainHealthCheck = ({ id, title, severity, why, source, limit, remedy }: HealthCheck): string =>
   [
     `${title} (${id}, ${severity})`,
     why,

@@ -1,10 +1,10 @@
 // Shows a partial `dcosctl status` page while answers are still pending.
-import { canRedraw, showForNow, toStderr } from '../base/text/terminal.ts'
-import { hideWaiting } from '../base/text/waiting.ts'
-import type { World } from '../cluster/context/world.ts'
+import { canRedraw, showTransientLines, writeStderr } from '../base/text/terminal.ts'
+import { hideWaitIndicator } from '../base/text/waiting.ts'
+import type { ClusterContext } from '../cluster/context/world.ts'
 import type { ClusterStatus } from './cluster-status.ts'
-import { oneLook } from './status.ts'
-import { statusPage } from './status-page.ts'
+import { startStatusQuery } from './status.ts'
+import { formatStatusPage } from './status-page.ts'
 
 const redrawIntervalMs = 500
 const printDelayMs = 5000
@@ -13,18 +13,18 @@ const printDelayMs = 5000
  * Collects the status, showing progress on stderr. A terminal is redrawn; otherwise the partial page is printed once if
  * it takes long.
  */
-export async function statusWithProgress(world: World): Promise<ClusterStatus> {
-  const { whole, soFar } = oneLook(world)
-  const page = async (): Promise<string> => statusPage(await soFar(), new Date())
-  const showWaiting = hideWaiting()
+export async function getStatusWithProgress(ctx: ClusterContext): Promise<ClusterStatus> {
+  const { whole, soFar } = startStatusQuery(ctx)
+  const page = async (): Promise<string> => formatStatusPage(await soFar(), new Date())
+  const showWaiting = hideWaitIndicator()
   const timer = canRedraw(process.stderr)
-    ? setInterval(async () => showForNow((await page()).split('\n')), redrawIntervalMs)
-    : setTimeout(async () => toStderr(`${await page()}\n\nWaiting for the rest …\n\n`), printDelayMs)
+    ? setInterval(async () => showTransientLines((await page()).split('\n')), redrawIntervalMs)
+    : setTimeout(async () => writeStderr(`${await page()}\n\nWaiting for the rest …\n\n`), printDelayMs)
   try {
     return await whole
   } finally {
     clearTimeout(timer)
-    showForNow([])
+    showTransientLines([])
     showWaiting()
   }
 }

@@ -1,38 +1,43 @@
 // Queries the cluster-wide sections of `dcosctl status`, each independently.
 
-import { sayHowFar } from '../cli/progress/how-far.ts'
-import { apps, deployments } from '../clients/marathon/marathon.ts'
-import { masterNames, serviceOn, type World } from '../cluster/context/world.ts'
-import { firstThatAnswers } from '../cluster/discovery/first-that-answers.ts'
-import { discoverAgents, readAgents } from '../cluster/discovery/mesos-leader.ts'
-import { lastBackupBefore } from '../cluster/discovery/newest-backup.ts'
-import { absentAgents, refusedAgents } from '../cluster/discovery/refused-agents.ts'
-import { seeRunningSteps } from '../cluster/discovery/running-steps.ts'
-import { unreachableAgents } from '../cluster/discovery/unreachable-agents.ts'
-import { adviceOnOtherCluster, isUndoing, lockAdvice, workstationFor } from '../cluster/lock/advice.ts'
-import { type LockHeld, lockHeld, sayLock, sayWork } from '../cluster/lock/held.ts'
-import { readLockAtOnce } from '../cluster/lock/session.ts'
-import { type ListedRun, readRun, runsFolder } from '../engine/runs.ts'
-import { type AgentStanding, isDeactivated } from '../plan/facts/agent-standing.ts'
+import { describeNodeProgress } from '../cli/progress/how-far.ts'
+import { fetchAppStatuses, fetchDeployments } from '../clients/marathon/marathon.ts'
+import { type ClusterContext, createServiceClient, listMasterNames } from '../cluster/context/world.ts'
+import { getFirstAnswer } from '../cluster/discovery/first-that-answers.ts'
+import { discoverAgents, fetchAgents } from '../cluster/discovery/mesos-leader.ts'
+import { findLastBackupBefore } from '../cluster/discovery/newest-backup.ts'
+import { findRefusedAgents, listUnregisteredAgents } from '../cluster/discovery/refused-agents.ts'
+import { runningStepsHint } from '../cluster/discovery/running-steps.ts'
+import { findUnreachableAgents } from '../cluster/discovery/unreachable-agents.ts'
+import {
+  buildLockHints,
+  buildOtherClusterLockHints,
+  getWorkstationInfo,
+  isDestructiveRestore,
+} from '../cluster/lock/advice.ts'
+import { describeLockHolder, describeLockPurpose, findLockHolder, type LockHolderInfo } from '../cluster/lock/held.ts'
+import { readLockWithoutWaiting } from '../cluster/lock/session.ts'
+import { getRunsFolder, type ListedRun, readRun } from '../engine/runs.ts'
+import { type AgentStatus, isAgentDeactivated } from '../plan/facts/agent-standing.ts'
 import { compareNames } from '../plan/facts/ranks.ts'
-import { findFrozenSettings } from '../runs/frozen-settings.ts'
-import { progressHere } from '../runs/local-progress.ts'
-import { nextWhenPaused } from '../runs/outcome.ts'
-import { sayMoment } from './causes/cause.ts'
-import type { Agents, Apps, Cause } from './cluster-status.ts'
-import { stuckDeployments } from './stuck-deployments.ts'
+import { describeSettingsDrift } from '../runs/frozen-settings.ts'
+import { describeLocalRunProgress } from '../runs/local-progress.ts'
+import { buildPausedRunHints } from '../runs/outcome.ts'
+import { formatUtcMinute } from './causes/cause.ts'
+import type { AgentsSummary, AppsSummary, DiagnosedCause } from './cluster-status.ts'
+import { findStuckDeployments } from './stuck-deployments.ts'
 
-export async function agentsOf(world: World): Promise<Agents> {
-  const agents = await discoverAgents(world)
+export async function getAgentsSummary(ctx: ClusterContext): Promise<AgentsSummary> {
+  const agents = await discoverAgents(ctx)
   const byName = agents.toSorted((a, b) => compareNames(a.name, b.name))
-  const of = (is: AgentStanding) => byName.flatMap(({ name, standing }) => (standing === is ? [name] : []))
-  const seen = await readAgents(world)
-  const unreachable = seen.unreachable > 0 ? await unreachableAgents(world) : []
-  const unlisted = absentAgents(
-    world,
+  const of = (is: AgentStatus) => byName.flatMap(({ name, standing }) => (standing === is ? [name] : []))
+  const seen = await fetchAgents(ctx)
+  const unreachable = seen.unreachable > 0 ? await findUnreachableAgents(ctx) : []
+  const unlisted = listUnregisteredAgents(
+    ctx,
     agents.map(({ name }) => name),
   )
-  const refusals = await refusedAgents(world, [...of('not active'), ...unlisted])
+  const refusals = await findRefusedAgents(ctx, [...of('not active'), ...unlisted])
   // Skip inactive agents without a version: they are already reported as inactive.
   const known = agents.filter(({ version, standing }) => version !== undefined || standing === 'active')
   const versions = Map.groupBy(known, ({ version }) => version ?? 'unknown')
@@ -44,16 +49,16 @@ export async function agentsOf(world: World): Promise<Agents> {
     unreachable,
     refused: refusals.map(({ why }) => why),
     refusals,
-    deactivated: byName.filter(isDeactivated).map(({ name, standing }) => ({ name, standing })),
+    deactivated: byName.filter(isAgentDeactivated).map(({ name, standing }) => ({ name, standing })),
     mesos: Object.fromEntries([...versions].map(([version, those]) => [version, those.length])),
     used: seen.used,
   }
 }
 
-export async function appsOf(world: World): Promise<Apps> {
-  const [found, underWay] = await firstThatAnswers(masterNames(world), node => {
-    const marathon = serviceOn(world, node, 'marathon')
-    return Promise.all([apps(marathon), deployments(marathon)])
+export async function getAppsSummary(ctx: ClusterContext): Promise<AppsSummary> {
+  const [found, underWay] = await getFirstAnswer(listMasterNames(ctx), node => {
+    const marathon = createServiceClient(ctx, node, 'marathon')
+    return Promise.all([fetchAppStatuses(marathon), fetchDeployments(marathon)])
   })
   const unhealthy = found.filter(app => app.tasksRunning < app.instances || app.tasksUnhealthy > 0)
   const pods = found.filter(({ isPod }) => isPod).length
@@ -61,7 +66,7 @@ export async function appsOf(world: World): Promise<Apps> {
     all: found.length - pods,
     pods,
     unhealthy: unhealthy.map(({ id }) => id).toSorted(),
-    stuck: await stuckDeployments(world, underWay),
+    stuck: await findStuckDeployments(ctx, underWay),
     deploying: {
       deployments: underWay.length,
       apps: [...new Set(underWay.flatMap(each => [...each.affectedApps, ...each.affectedPods]))].toSorted(),
@@ -70,17 +75,17 @@ export async function appsOf(world: World): Promise<Apps> {
 }
 
 /** Returns who holds the lock, plus the run's progress if it was started on this host. */
-export async function lockOf(world: World) {
-  const lock = await lockHeld(world, readLockAtOnce)
+export async function getLockSummary(ctx: ClusterContext) {
+  const lock = await findLockHolder(ctx, readLockWithoutWaiting)
   if (!lock) return undefined
-  const listed = await readRun(runsFolder(process.env, world.file.cluster.name), lock.run)
-  const progress = await progressHere(listed)
+  const listed = await readRun(getRunsFolder(process.env, ctx.file.cluster.name), lock.run)
+  const progress = await describeLocalRunProgress(listed)
   const lanes = 'state' in listed ? [...listed.state.rollings.values()].flatMap(({ lanes }) => [...lanes]) : []
   return {
-    says: [sayLock(lock), progress ?? []].flat().join('. '),
+    says: [describeLockHolder(lock), progress ?? []].flat().join('. '),
     /** The run's name, if a process is still executing it. */
     followed: lock.driver && lock.run,
-    run: await runOf(world, lock, listed),
+    run: await describeLockingRun(ctx, lock, listed),
     /** The nodes that the run is working on, if its journal is on this host. */
     agents: lanes.flatMap(([node, { is }]) => (is === 'under-way' ? [node] : [])),
   }
@@ -89,24 +94,30 @@ export async function lockOf(world: World) {
 /**
  * Describes the run that holds the lock as a cause. A run that paused on this host gets its original reason and advice.
  */
-async function runOf(world: World, lock: LockHeld, listed: ListedRun): Promise<Pick<Cause, 'says' | 'next'>> {
+async function describeLockingRun(
+  ctx: ClusterContext,
+  lock: LockHolderInfo,
+  listed: ListedRun,
+): Promise<Pick<DiagnosedCause, 'says' | 'next'>> {
   const { who, since, driver, restores } = lock
-  const cluster = world.file.cluster.name
-  const which = `The ${sayWork(lock)} that ${who.user}@${who.host} began at ${sayMoment(since)}`
+  const cluster = ctx.file.cluster.name
+  const which = `The ${describeLockPurpose(lock)} that ${who.user}@${who.host} began at ${formatUtcMinute(since)}`
   if (driver)
     return { says: `${which} is running.`, next: ['wait until it pauses or ends, then look again:  dcosctl status'] }
   if ('state' in listed && listed.state.status.is === 'paused') {
     const { stop } = listed.state.status
-    const frozen = findFrozenSettings(listed.state, world.file)
-    const says = [`${which} is paused: ${stop.reason.replace(/\.$/, '')}.`, ...sayHowFar(listed.state), ...frozen].join(
-      ' ',
-    )
-    const next = nextWhenPaused(stop, listed.state, frozen.length > 0)
-    return { says, next: next.filter(line => line !== seeRunningSteps) }
+    const frozen = describeSettingsDrift(listed.state, ctx.file)
+    const says = [
+      `${which} is paused: ${stop.reason.replace(/\.$/, '')}.`,
+      ...describeNodeProgress(listed.state),
+      ...frozen,
+    ].join(' ')
+    const next = buildPausedRunHints(stop, listed.state, frozen.length > 0)
+    return { says, next: next.filter(line => line !== runningStepsHint) }
   }
   const says = `${which} ${lock.state === 'paused' ? 'is paused' : 'has stopped half way'}.`
-  if (lock.cluster !== world.file.cluster.id) return { says, next: adviceOnOtherCluster(lock) }
-  const good = isUndoing(restores) ? await lastBackupBefore(world, since) : undefined
-  const next = lockAdvice(lock, undefined, workstationFor(cluster, lock.run), good)
+  if (lock.cluster !== ctx.file.cluster.id) return { says, next: buildOtherClusterLockHints(lock) }
+  const good = isDestructiveRestore(restores) ? await findLastBackupBefore(ctx, since) : undefined
+  const next = buildLockHints(lock, undefined, getWorkstationInfo(cluster, lock.run), good)
   return { says: good === undefined ? says : `${says} The last backup before it is ${good}.`, next }
 }

@@ -1,27 +1,31 @@
 // Formats the sections of `dcosctl status`, shared by the terminal and HTML pages.
 
-import { counted, listSome } from '../base/text/list-some.ts'
-import { sayRoughly } from '../cli/progress/durations.ts'
-import { leads } from '../clients/zookeeper/session/four-letter.ts'
-import { sayUnreachable } from '../cluster/discovery/unreachable-agents.ts'
-import { sayDeactivated } from '../plan/facts/agent-standing.ts'
-import { causeMark } from './causes/say-causes.ts'
+import { formatCount, formatShortList } from '../base/text/list-some.ts'
+import { formatRoughDuration } from '../cli/progress/durations.ts'
+import { isLeaderMode } from '../clients/zookeeper/session/four-letter.ts'
+import { describeUnreachableAgent } from '../cluster/discovery/unreachable-agents.ts'
+import { describeDeactivatedAgents } from '../plan/facts/agent-standing.ts'
+import { formatCauseSuffix } from './causes/say-causes.ts'
 import {
-  type Agents,
-  type Answer,
-  type Apps,
-  type Cause,
-  type CheckedHealth,
-  knownNow,
-  type MasterRow,
-  notRecovered,
+  type AgentsSummary,
+  type AppsSummary,
+  type DiagnosedCause,
+  getCurrentValue,
+  type HealthChecksSummary,
+  type MasterStatusRow,
+  notRecoveredLabel,
+  type QueryResult,
 } from './cluster-status.ts'
 
 /** The text of a status section, one string per paragraph. */
-export type Said = readonly string[]
+export type StatusParagraphs = readonly string[]
 
 /** Lists why masters could not be queried, each reason once per master. */
-export function masterTroubles(masters: readonly MasterRow[], now: Date, causes: readonly Cause[]): Said {
+export function formatMasterProblems(
+  masters: readonly MasterStatusRow[],
+  now: Date,
+  causes: readonly DiagnosedCause[],
+): StatusParagraphs {
   return masters.flatMap(({ name, version: login, zookeeper, mesos, marathon }) => {
     const newest = new Map<string, number | undefined>()
     for (const [kind, answer] of Object.entries({ login, zookeeper, mesos, marathon })) {
@@ -29,13 +33,13 @@ export function masterTroubles(masters: readonly MasterRow[], now: Date, causes:
       const cause = causes.find(
         ({ explains }) => !answer.isPending && explains.some(symptom => symptom === `${kind}:${name}`),
       )
-      const trouble = answer.trouble + causeMark(cause?.id)
+      const trouble = answer.trouble + formatCauseSuffix(cause?.id)
       newest.set(trouble, Math.max(newest.get(trouble) ?? 0, answer.last?.at.getTime() ?? 0) || undefined)
     }
     return [...newest].map(([trouble, at]) =>
       at === undefined
         ? `${name}: ${trouble}`
-        : `${name}: ${trouble} (last answer ${sayRoughly((now.getTime() - at) / 1000)} ago)`,
+        : `${name}: ${trouble} (last answer ${formatRoughDuration((now.getTime() - at) / 1000)} ago)`,
     )
   })
 }
@@ -43,14 +47,14 @@ export function masterTroubles(masters: readonly MasterRow[], now: Date, causes:
 /**
  * Reports how many masters participate. A quorum needs a majority and a leader; unreachable masters count as unknown.
  */
-export function sayQuorum(masters: readonly MasterRow[]): Said {
-  const count = (answers: readonly Answer<string>[], takesPart: (said: string) => boolean) => {
-    const said = answers.flatMap(answer => knownNow(answer) ?? []).filter(takesPart)
+export function formatQuorumStatus(masters: readonly MasterStatusRow[]): StatusParagraphs {
+  const count = (answers: readonly QueryResult<string>[], takesPart: (output: string) => boolean) => {
+    const output = answers.flatMap(answer => getCurrentValue(answer) ?? []).filter(takesPart)
     const unknown = answers.filter(answer => 'trouble' in answer && !answer.isDown).length
-    const hasQuorum = said.length > masters.length / 2 && said.some(leads)
-    const mayHave = unknown > 0 && said.length + unknown > masters.length / 2
-    const lacking = said.length > masters.length / 2 ? ', NO LEADER' : ', NO QUORUM'
-    return `${said.length} of ${masters.length}${hasQuorum ? '' : mayHave ? `, ${unknown} unknown` : lacking}`
+    const hasQuorum = output.length > masters.length / 2 && output.some(isLeaderMode)
+    const mayHave = unknown > 0 && output.length + unknown > masters.length / 2
+    const lacking = output.length > masters.length / 2 ? ', NO LEADER' : ', NO QUORUM'
+    return `${output.length} of ${masters.length}${hasQuorum ? '' : mayHave ? `, ${unknown} unknown` : lacking}`
   }
   const zookeeper = count(
     masters.map(master => master.zookeeper),
@@ -58,51 +62,63 @@ export function sayQuorum(masters: readonly MasterRow[]): Said {
   )
   const mesos = count(
     masters.map(master => master.mesos),
-    said => !said.includes(notRecovered),
+    output => !output.includes(notRecoveredLabel),
   )
   return [`ZooKeeper ${zookeeper}; Mesos ${mesos}`]
 }
 
-export function sayAgents({ active, inactive, deactivated, unreachable, refused = [], mesos, used }: Agents): Said {
-  const away = inactive.length > 0 ? `, not active: ${listSome(inactive)}` : ''
+export function formatAgentsSummary({
+  active,
+  inactive,
+  deactivated,
+  unreachable,
+  refused = [],
+  mesos,
+  used,
+}: AgentsSummary): StatusParagraphs {
+  const away = inactive.length > 0 ? `, not active: ${formatShortList(inactive)}` : ''
   const versions = Object.entries(mesos).map(([version, count]) => `${count} run Mesos ${version}`)
-  const mixed = versions.length > 1 ? listSome(versions) : ''
-  const said = [
+  const mixed = versions.length > 1 ? formatShortList(versions) : ''
+  const output = [
     `${active} active${away}`,
-    sayDeactivated(deactivated),
+    describeDeactivatedAgents(deactivated),
     mixed,
-    listSome(unreachable.map(sayUnreachable), '; '),
-    listSome(refused, '; '),
+    formatShortList(unreachable.map(describeUnreachableAgent), '; '),
+    formatShortList(refused, '; '),
   ]
-  return [said.filter(Boolean).join('; '), sayUsed(used)]
+  return [output.filter(Boolean).join('; '), formatUsage(used)]
 }
 
 const percent = (share: number): string => `${Math.round(share * 100)}%`
 
-const sayUsed = ({ cpus, memory, disk }: Agents['used']): string =>
+const formatUsage = ({ cpus, memory, disk }: AgentsSummary['used']): string =>
   `In use: ${percent(cpus)} of the CPUs, ${percent(memory)} of the memory, ${percent(disk)} of the disks`
 
-export function sayApps({ all, pods, unhealthy, deploying }: Apps): Said {
-  const both = pods > 0 ? `${all} and ${counted(pods, 'pod')}` : all
-  const health = unhealthy.length > 0 ? `${both}, unhealthy: ${listSome(unhealthy)}` : `${both}, all healthy`
+export function formatAppsSummary({ all, pods, unhealthy, deploying }: AppsSummary): StatusParagraphs {
+  const both = pods > 0 ? `${all} and ${formatCount(pods, 'pod')}` : all
+  const health = unhealthy.length > 0 ? `${both}, unhealthy: ${formatShortList(unhealthy)}` : `${both}, all healthy`
   const { deployments, apps } = deploying
   if (deployments === 0) return [health]
-  return [`${health}; ${counted(deployments, 'deployment')} in progress: ${listSome(apps)}`]
+  return [`${health}; ${formatCount(deployments, 'deployment')} in progress: ${formatShortList(apps)}`]
 }
 
-export function sayChecks({ at, all, failed }: CheckedHealth, now: Date): Said {
-  const ago = `${sayRoughly((now.getTime() - at.getTime()) / 1000)} ago`
+export function formatChecksSummary({ at, all, failed }: HealthChecksSummary, now: Date): StatusParagraphs {
+  const ago = `${formatRoughDuration((now.getTime() - at.getTime()) / 1000)} ago`
   if (failed.length === 0) return [`${all} passed ${ago}`]
   const open = failed.filter(({ unknown }) => unknown).length
-  const said = [failed.length > open ? `${failed.length - open} failed` : [], open > 0 ? `${open} got no answer` : []]
-  return [`Of ${all}, ${said.flat().join(', ')} ${ago}`, ...failed.map(({ id, saw }) => `${id}: ${saw}`)]
+  const answer = [failed.length > open ? `${failed.length - open} failed` : [], open > 0 ? `${open} got no answer` : []]
+  return [`Of ${all}, ${answer.flat().join(', ')} ${ago}`, ...failed.map(({ id, saw }) => `${id}: ${saw}`)]
 }
 
 /** What is known; else the reason why not, below what was known before and its age. */
-export function sayOr<T>(value: Answer<T>, words: (value: T) => Said, now: Date): Said {
+export function formatQueryResult<T>(
+  value: QueryResult<T>,
+  words: (value: T) => StatusParagraphs,
+  now: Date,
+): StatusParagraphs {
   if ('value' in value) return words(value.value)
   const { trouble, last } = value
   if (!last) return [`? ${trouble}`]
-  const age = sayRoughly((now.getTime() - last.at.getTime()) / 1000)
+  const age = formatRoughDuration((now.getTime() - last.at.getTime()) / 1000)
   return [...words(last.value), `This is ${age} old: ${trouble}`]
 }

@@ -1,12 +1,12 @@
 // Finds stuck deployments, why they are stuck, and the last backup before them.
-import type { Deployment } from '../clients/marathon/marathon.ts'
-import { waitingDeployments } from '../clients/marathon/waiting-deployments.ts'
-import type { World } from '../cluster/context/world.ts'
-import { leadingMarathon } from '../cluster/discovery/marathon.ts'
-import { lastBackupBefore } from '../cluster/discovery/newest-backup.ts'
+import type { MarathonDeployment } from '../clients/marathon/marathon.ts'
+import { findWaitingDeployments } from '../clients/marathon/waiting-deployments.ts'
+import type { ClusterContext } from '../cluster/context/world.ts'
+import { findMarathonLeader } from '../cluster/discovery/marathon.ts'
+import { findLastBackupBefore } from '../cluster/discovery/newest-backup.ts'
 
 /** The id of the health check and its default limit in minutes, which is our own choice. */
-export const stuckAfter = { id: 'deployments-end', usual: 15 }
+export const stuckDeploymentLimit = { id: 'deployments-end', usual: 15 }
 
 export interface StuckDeployment {
   readonly id: string
@@ -17,20 +17,20 @@ export interface StuckDeployment {
   readonly lastGoodBackup: string | undefined
 }
 
-export async function stuckDeployments(
-  world: World,
-  running: readonly Deployment[],
+export async function findStuckDeployments(
+  ctx: ClusterContext,
+  running: readonly MarathonDeployment[],
 ): Promise<readonly StuckDeployment[]> {
-  const limit = (world.file.checks.limits[stuckAfter.id] ?? stuckAfter.usual) * 60_000
+  const limit = (ctx.file.checks.limits[stuckDeploymentLimit.id] ?? stuckDeploymentLimit.usual) * 60_000
   const old = running.filter(({ version }) => Date.now() - Date.parse(version ?? '') > limit)
   const [first] = old.flatMap(({ version }) => version ?? []).toSorted()
   if (first === undefined) return []
   const [waiting, lastGoodBackup] = await Promise.all([
-    leadingMarathon(world).then(
-      ({ marathon }) => waitingDeployments(marathon, old),
+    findMarathonLeader(ctx).then(
+      ({ marathon }) => findWaitingDeployments(marathon, old),
       () => [],
     ),
-    lastBackupBefore(world, first),
+    findLastBackupBefore(ctx, first),
   ])
   return old.map(({ id, version: since = first, affectedApps, affectedPods }) => ({
     id,

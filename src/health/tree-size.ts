@@ -1,21 +1,26 @@
 // Reads the size of ZooKeeper's tree from a backup's manifest.
-import { hex } from '../formats/zookeeper/damage.ts'
+import { formatHex } from '../formats/zookeeper/damage.ts'
 import type { AssessedBackup } from '../store/catalog.ts'
-import { zxidIn } from '../store/order.ts'
-import { znodesIn } from '../store/shrunk.ts'
+import { getBackupZxid } from '../store/order.ts'
+import { getBackupZnodeCount } from '../store/shrunk.ts'
 
-export interface TreeSize {
+export interface ZnodeTreeSize {
   readonly znodes?: number | undefined
   /** The last zxid, in hexadecimal with `0x`. */
   readonly zxid?: string | undefined
 }
 
-export interface BackedUpTree extends TreeSize {
+export interface BackedUpTreeSize extends ZnodeTreeSize {
   readonly backup: string
   readonly finished: string
 }
 
-export function backedUpTree({ backup, finished, manifest }: AssessedBackup): BackedUpTree {
-  const zxid = zxidIn(manifest)
-  return { backup, finished, znodes: znodesIn(manifest), zxid: zxid === undefined ? undefined : hex(zxid) }
+export function getBackedUpTreeSize({ backup, finished, manifest }: AssessedBackup): BackedUpTreeSize {
+  const zxid = getBackupZxid(manifest)
+  return {
+    backup,
+    finished,
+    znodes: getBackupZnodeCount(manifest),
+    zxid: zxid === undefined ? undefined : formatHex(zxid),
+  }
 }

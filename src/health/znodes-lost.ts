@@ -1,42 +1,45 @@
 // Detects that ZooKeeper has lost many znodes since a backup, for example by restarting empty.
 
-import type { ServerState } from '../clients/zookeeper/session/four-letter.ts'
-import { masterNames, type World } from '../cluster/context/world.ts'
-import { serverState } from '../cluster/discovery/zookeeper-server.ts'
-import { hex } from '../formats/zookeeper/damage.ts'
-import { isFarFewer } from '../store/shrunk.ts'
-import { type Found, sayMoment } from './causes/cause.ts'
-import type { BackedUpTree, TreeSize } from './tree-size.ts'
+import type { ZookeeperServerState } from '../clients/zookeeper/session/four-letter.ts'
+import { type ClusterContext, listMasterNames } from '../cluster/context/world.ts'
+import { fetchZookeeperState } from '../cluster/discovery/zookeeper-server.ts'
+import { formatHex } from '../formats/zookeeper/damage.ts'
+import { exceedsShrinkLimit } from '../store/shrunk.ts'
+import { type DetectedCause, formatUtcMinute } from './causes/cause.ts'
+import type { BackedUpTreeSize, ZnodeTreeSize } from './tree-size.ts'
 
-export const znodesLostId = 'znodes-lost'
+export const znodesLostCauseId = 'znodes-lost'
 
 /**
  * Returns the size on the server with the most znodes. Loss on a single server is reported as a disagreement instead.
  */
-export function largestTree(servers: readonly ServerState[]): TreeSize {
+export function getLargestTreeSize(servers: readonly ZookeeperServerState[]): ZnodeTreeSize {
   const [largest] = servers.toSorted((a, b) => (b.znodes ?? 0) - (a.znodes ?? 0))
-  return largest ? { znodes: largest.znodes, zxid: hex(largest.zxid) } : {}
+  return largest ? { znodes: largest.znodes, zxid: formatHex(largest.zxid) } : {}
 }
 
 /** Returns the current size of the tree, ignoring servers that don't answer. */
-export async function readLiveTree(world: World): Promise<TreeSize> {
-  const answers = await Promise.allSettled(masterNames(world).map(name => serverState(world, name)))
-  return largestTree(answers.flatMap(answer => (answer.status === 'fulfilled' ? [answer.value] : [])))
+export async function readLiveTreeSize(ctx: ClusterContext): Promise<ZnodeTreeSize> {
+  const answers = await Promise.allSettled(listMasterNames(ctx).map(name => fetchZookeeperState(ctx, name)))
+  return getLargestTreeSize(answers.flatMap(answer => (answer.status === 'fulfilled' ? [answer.value] : [])))
 }
 
 /** Our own thresholds. Znodes of tasks and sessions come and go, but not this many. */
-const manyZnodes = { share: 0.3, least: 100 }
+const lossThreshold = { share: 0.3, least: 100 }
 
 /**
  * Describes a large loss of znodes. A small tree can't reach the threshold, so a lower zxid also counts: it only grows,
  * even across a restore.
  */
-export function describeZnodeLoss(live: TreeSize, then: BackedUpTree | null | undefined): readonly Found[] {
+export function describeZnodeLoss(
+  live: ZnodeTreeSize,
+  then: BackedUpTreeSize | null | undefined,
+): readonly DetectedCause[] {
   if (live.znodes === undefined || then?.znodes === undefined) return []
-  const hasLostMany = then.znodes - live.znodes >= Math.max(manyZnodes.least, then.znodes * manyZnodes.share)
+  const hasLostMany = then.znodes - live.znodes >= Math.max(lossThreshold.least, then.znodes * lossThreshold.share)
   const isZxidLower = live.zxid !== undefined && then.zxid !== undefined && BigInt(live.zxid) < BigInt(then.zxid)
-  if (!hasLostMany && !(isZxidLower && isFarFewer(live.znodes, then.znodes))) return []
-  const counts = `ZooKeeper has ${live.znodes} znodes; at ${sayMoment(then.finished)} it had ${then.znodes}.`
+  if (!hasLostMany && !(isZxidLower && exceedsShrinkLimit(live.znodes, then.znodes))) return []
+  const counts = `ZooKeeper has ${live.znodes} znodes; at ${formatUtcMinute(then.finished)} it had ${then.znodes}.`
   const zxids = ` Its zxid is lower than in backup ${then.backup} (${live.zxid}, was ${then.zxid}): it may have come back empty.`
   return [
     {

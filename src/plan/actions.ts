@@ -1,69 +1,69 @@
 // Schemas of all actions that a plan can contain.
 import { z } from 'zod'
-import { backupPurpose, objectKinds } from './backup-objects.ts'
-import { type Immutable, restoreMode } from './types.ts'
+import { backupObjectKinds, backupPurposeSchema } from './backup-objects.ts'
+import { type Immutable, restoreModeSchema } from './types.ts'
 import {
-  appId,
-  digest,
-  diskItem,
-  hostPath,
-  line,
-  mesosId,
-  nodeName,
-  objectName,
-  runName,
-  storedAt,
-  storeName,
-  version,
-  webUrl,
-  znodePath,
-  zxid,
+  appIdSchema,
+  appVersionSchema,
+  diskItemNameSchema,
+  hostPathSchema,
+  mesosIdSchema,
+  nodeNameSchema,
+  objectNameSchema,
+  runNameSchema,
+  sha256Schema,
+  singleLineSchema,
+  storeNameSchema,
+  versionSchema,
+  webUrlSchema,
+  znodePathSchema,
+  zxidSchema,
 } from './values.ts'
 
-const names = z.array(nodeName)
-const lines = z.array(line)
+const names = z.array(nodeNameSchema)
+const lines = z.array(singleLineSchema)
 const count = z.int().min(0)
 
-export const role = z.enum(['master', 'agent'])
-export const oneService = z.enum(['zookeeper', 'mesos', 'marathon', 'agent'])
-export type OneService = z.output<typeof oneService>
-export type Role = z.infer<typeof role>
+export const roleSchema = z.enum(['master', 'agent'])
+export const nodeServiceSchema = z.enum(['zookeeper', 'mesos', 'marathon', 'agent'])
+export type NodeService = z.output<typeof nodeServiceSchema>
+export type NodeRole = z.infer<typeof roleSchema>
 
 /** The upgrade script, pinned when the plan is made. Nodes refuse a script with a different digest. */
-export const upgradeScript = z.strictObject({
-  url: webUrl,
-  sha256: digest,
-  from: version,
-  to: version,
+export const upgradeScriptSchema = z.strictObject({
+  url: webUrlSchema,
+  sha256: sha256Schema,
+  from: versionSchema,
+  to: versionSchema,
   /** The hash of the packages of a new configuration, since the version file doesn't show whether a node has it. */
-  packages: digest.exactOptional(),
+  packages: sha256Schema.exactOptional(),
 })
-export type UpgradeScript = Immutable<z.infer<typeof upgradeScript>>
+export type UpgradeScript = Immutable<z.infer<typeof upgradeScriptSchema>>
 
 /** An object of a backup that a restore reads, pinned by the digest of its stored bytes. */
 const backupSource = z.strictObject({
   /** The store's location, shown to the operator and compared with the cluster file's store. */
-  store: line,
-  backup: objectName,
+  store: singleLineSchema,
+  backup: objectNameSchema,
   /** The object's full name in the backup, such as `zookeeper/files.tar.zst.age`. */
-  object: objectName,
-  sha256: digest,
+  object: objectNameSchema,
+  sha256: sha256Schema,
   /** The digest of the backup's manifest. Missing in runs of older versions. */
-  manifest: digest.exactOptional(),
+  manifest: sha256Schema.exactOptional(),
   /** Path of the age identity on the workstation; null if the object is not encrypted. */
-  identity: line.startsWith('/').nullable(),
+  identity: singleLineSchema.startsWith('/').nullable(),
 })
 export type BackupSource = Immutable<z.infer<typeof backupSource>>
 
 /** An operator's file of app definitions, pinned when the plan was made. */
-const definitionFile = z.strictObject({ file: line.startsWith('/'), sha256: digest })
+const definitionFile = z.strictObject({ file: singleLineSchema.startsWith('/'), sha256: sha256Schema })
 /**
  * A package from which Cosmos renders the app. `sha256` is the package's digest. Without `options`, those stored in the
  * app are used.
  */
 const packageSource = z.strictObject({
-  package: z.strictObject({ name: line, version: line }),
-  sha256: digest,
+  package: z.strictObject({ name: singleLineSchema, version: singleLineSchema }),
+  sha256: sha256Schema,
   options: definitionFile.nullable(),
 })
 export type PackageSource = Immutable<z.infer<typeof packageSource>>
@@ -72,26 +72,26 @@ export type DefinitionSource = Immutable<z.infer<typeof definitionSource>>
 
 const backupObject = z.strictObject({
   /** The object's name in the backup, without the extensions that compression and encryption add. */
-  name: objectName,
+  name: objectNameSchema,
   what: z.enum([
-    ...objectKinds.map(({ kind }) => kind),
+    ...backupObjectKinds.map(({ kind }) => kind),
     /** Read from a member's disk while there is no quorum. */
     'zookeeper-files-at-rest',
     /** Read from the copy that this run's `copy-stopped` left on the node. */
     'zookeeper-files-stopped',
     'replicated-logs-stopped',
   ]),
-  from: nodeName,
+  from: nodeNameSchema,
   /** Fallback nodes to read the object from if `from` fails. */
   orElse: names.exactOptional(),
   /** Set only for the cluster file object, whose manifest entry records the backup's purpose. */
-  purpose: backupPurpose.exactOptional(),
+  purpose: backupPurposeSchema.exactOptional(),
 })
-export type PlannedObject = Immutable<z.infer<typeof backupObject>>
+export type PlannedBackupObject = Immutable<z.infer<typeof backupObject>>
 
 /** The backup method: copy the files of a running member, copy those of a stopped member, or read znode by znode. */
 const way = z.enum(['files', 'stopped', 'api'])
-export type BackupWay = z.infer<typeof way>
+export type BackupMethod = z.infer<typeof way>
 
 /** The services that `--way stopped` stops on a master. */
 const service = z.enum(['zookeeper', 'mesos-master'])
@@ -102,71 +102,75 @@ const retention = z.strictObject({
   /** `daily: 14` keeps the newest backup of each of the last 14 days that have one. */
   keep: z.strictObject({ last: count, daily: count, weekly: count, monthly: count, yearly: count }),
   /** The IANA time zone in which days begin. */
-  zone: line,
+  zone: singleLineSchema,
 })
 export type RetentionRules = Immutable<z.infer<typeof retention>>
 
 /** A part of ZooKeeper that is restored through its API. */
-export const subtree = {
+export const subtreeRestoreFields = {
   source: backupSource,
   /** The zxid of the state to restore, or null for the last one in the backup. */
-  at: zxid.nullable(),
-  path: znodePath,
+  at: zxidSchema.nullable(),
+  path: znodePathSchema,
   /** The destination: `path` itself, or another path. */
-  into: znodePath,
+  into: znodePathSchema,
   /**
    * `merge` creates missing znodes. `overwrite` also updates those that differ. `mirror` also deletes those that the
    * backup lacks.
    */
-  how: restoreMode,
+  how: restoreModeSchema,
   /** With `mirror`, znodes created after this zxid are kept, because they were not in the plan. */
-  removesUpTo: zxid,
+  removesUpTo: zxidSchema,
 }
-const subtreeData = z.strictObject(subtree)
-export type Subtree = Immutable<z.infer<typeof subtreeData>>
+const subtreeRestoreSchema = z.strictObject(subtreeRestoreFields)
+export type SubtreeRestore = Immutable<z.infer<typeof subtreeRestoreSchema>>
 
 /**
  * The data that a restore replaces while the service is stopped on every master. `replicated-log` means both logs of
  * Mesos.
  */
-export const replacedData = z.enum(['zookeeper', 'replicated-log'])
-export type ReplacedData = z.infer<typeof replacedData>
+export const replacedDataSchema = z.enum(['zookeeper', 'replicated-log'])
+export type ReplacedDataKind = z.infer<typeof replacedDataSchema>
 
 /** A backup that the operator named, pinned by its manifest. */
-const namedBackup = { store: line, backup: objectName, manifest: digest }
+const namedBackup = { store: singleLineSchema, backup: objectNameSchema, manifest: sha256Schema }
 const namedBackupData = z.strictObject(namedBackup)
 export type NamedBackup = Immutable<z.infer<typeof namedBackupData>>
 
 /** The reservations of a removed framework on one agent. */
-const reservedByFramework = { framework: line, agent: mesosId, roles: z.array(line).min(1) }
+const reservedByFramework = {
+  framework: singleLineSchema,
+  agent: mesosIdSchema,
+  roles: z.array(singleLineSchema).min(1),
+}
 
 /** Listed in the order of deletion, since an image can be deleted only after its containers. */
 export const deletableKinds = ['containers', 'images', 'sandboxes', 'packages', 'journal', 'zookeeper'] as const
 export type DeletableKind = (typeof deletableKinds)[number]
 
 /** An item on a node's disk that can be deleted. */
-export const deletable = z.strictObject({
-  name: diskItem,
+export const deletableItemSchema = z.strictObject({
+  name: diskItemNameSchema,
   /** A fingerprint of the item. If it has changed since planning, the item is not deleted. */
-  identity: diskItem,
+  identity: diskItemNameSchema,
   bytes: count,
   /** A display name, if it differs from `name`. */
-  says: line.exactOptional(),
+  says: singleLineSchema.exactOptional(),
 })
-export type Deletable = Immutable<z.infer<typeof deletable>>
+export type DeletableItem = Immutable<z.infer<typeof deletableItemSchema>>
 
 /** The minimum ages for deletion in seconds, and the number of ZooKeeper snapshots to keep. */
 const diskLimits = z.strictObject({ packages: count, containers: count, journal: count, snapshots: count })
-export type DiskLimits = Immutable<z.infer<typeof diskLimits>>
+export type DiskPruneLimits = Immutable<z.infer<typeof diskLimits>>
 
-const agent = { node: nodeName, id: mesosId }
+const agent = { node: nodeNameSchema, id: mesosIdSchema }
 const app = {
   kind: z.enum(['app', 'pod']),
-  id: appId,
+  id: appIdSchema,
   /** The deployment's timeout in seconds. */
   within: z.number(),
 }
-const swap = { what: replacedData, masters: names }
+const swap = { what: replacedDataSchema, masters: names }
 /** Seconds until a master starts a stopped service by itself. */
 const backAfter = z.int().min(2)
 /** The free space required, in KiB. */
@@ -174,72 +178,91 @@ const room = count
 
 const encryption = z.union([z.literal('none'), lines])
 
-export const action = z.discriminatedUnion('do', [
+export const actionSchema = z.discriminatedUnion('do', [
   /** Takes a backup, which gets the name of the run. */
   z.strictObject({
     do: z.literal('take-backup'),
-    store: line,
+    store: singleLineSchema,
     encryption,
     // The backup method. Missing in older plans.
     way: way.default('files'),
     objects: z.array(backupObject),
     /** Components that this cluster lacks or that are left out on purpose, each with the reason. */
-    absent: z.array(z.strictObject({ what: line, why: z.string() })).default([]),
+    absent: z.array(z.strictObject({ what: singleLineSchema, why: z.string() })).default([]),
     /** If set, an object that can't be copied is left out, unless it is ZooKeeper or the replicated logs. */
     mayLack: z.literal(true).exactOptional(),
   }),
   /** Takes another backup, whose name and source nodes are chosen when the step runs. */
-  z.strictObject({ do: z.literal('take-second-backup'), store: line, encryption }),
+  z.strictObject({ do: z.literal('take-second-backup'), store: singleLineSchema, encryption }),
   /**
    * Copies a backup to these stores. `takenBy` is the step that named the backup, if it does not have the run's name.
    */
-  z.strictObject({ do: z.literal('copy-backup'), to: z.array(storeName), takenBy: objectName.exactOptional() }),
+  z.strictObject({
+    do: z.literal('copy-backup'),
+    to: z.array(storeNameSchema),
+    takenBy: objectNameSchema.exactOptional(),
+  }),
   /**
    * Stops the service, copies its files on the node's disk and starts it again. A timer on the node
    * starts it in any case.
    */
-  z.strictObject({ do: z.literal('copy-stopped'), node: nodeName, service }),
-  z.strictObject({ do: z.literal('start-again'), node: nodeName, service }),
+  z.strictObject({ do: z.literal('copy-stopped'), node: nodeNameSchema, service }),
+  z.strictObject({ do: z.literal('start-again'), node: nodeNameSchema, service }),
   /** Removes the write permission of group and others from genconf/serve and all below it. */
-  z.strictObject({ do: z.literal('protect-served-files'), genconf: hostPath }),
+  z.strictObject({ do: z.literal('protect-served-files'), genconf: hostPathSchema }),
   /** Copies the configuration that this master runs to genconf. */
-  z.strictObject({ do: z.literal('keep-config'), master: nodeName, genconf: hostPath, name: objectName }),
+  z.strictObject({
+    do: z.literal('keep-config'),
+    master: nodeNameSchema,
+    genconf: hostPathSchema,
+    name: objectNameSchema,
+  }),
   /** Generates an upgrade bundle, which gets the name of the run. `master` then tries to download its script. */
   z.strictObject({
     do: z.literal('generate-bundle'),
-    master: nodeName,
-    genconf: hostPath,
-    installer: hostPath,
-    installerSha256: digest,
-    configSha256: digest,
+    master: nodeNameSchema,
+    genconf: hostPathSchema,
+    installer: hostPathSchema,
+    installerSha256: sha256Schema,
+    configSha256: sha256Schema,
     /** The detect scripts, such as ip-detect, with their digests at the time of planning. */
     scripts: z
-      .array(z.strictObject({ file: hostPath, sha256: digest }))
+      .array(z.strictObject({ file: hostPathSchema, sha256: sha256Schema }))
       .readonly()
       .exactOptional(),
-    from: version,
-    to: version,
+    from: versionSchema,
+    to: versionSchema,
   }),
-  z.strictObject({ do: z.literal('serve-bundle'), genconf: hostPath, bundle: runName }),
-  z.strictObject({ do: z.literal('restore-subtree'), ...subtree }),
-  z.strictObject({ do: z.literal('upgrade-node'), node: nodeName, role, script: upgradeScript }),
+  z.strictObject({ do: z.literal('serve-bundle'), genconf: hostPathSchema, bundle: runNameSchema }),
+  z.strictObject({ do: z.literal('restore-subtree'), ...subtreeRestoreFields }),
+  z.strictObject({
+    do: z.literal('upgrade-node'),
+    node: nodeNameSchema,
+    role: roleSchema,
+    script: upgradeScriptSchema,
+  }),
   /** Downloads the script and checks that its packages are served, in a step on the node. Installs nothing. */
-  z.strictObject({ do: z.literal('rehearse-node'), node: nodeName, script: upgradeScript }),
+  z.strictObject({ do: z.literal('rehearse-node'), node: nodeNameSchema, script: upgradeScriptSchema }),
   /** Restarts the node's DC/OS services, or one of them. Does not reboot the machine. */
-  z.strictObject({ do: z.literal('restart-node'), node: nodeName, role, service: oneService.exactOptional() }),
+  z.strictObject({
+    do: z.literal('restart-node'),
+    node: nodeNameSchema,
+    role: roleSchema,
+    service: nodeServiceSchema.exactOptional(),
+  }),
   /** Moves the old DC/OS aside, and runs this dcos_install.sh. */
   z.strictObject({
     do: z.literal('install-node'),
-    node: nodeName,
+    node: nodeNameSchema,
     address: z.ipv4(),
     role: z.enum(['master', 'slave', 'slave_public']),
-    version,
-    url: webUrl,
-    sha256: digest,
+    version: versionSchema,
+    url: webUrlSchema,
+    sha256: sha256Schema,
     /** Name servers to use while DC/OS' own DNS is down. */
     resolvers: z.array(z.ipv4()),
   }),
-  z.strictObject({ do: z.literal('restore-exhibitor-tls'), node: nodeName, source: backupSource }),
+  z.strictObject({ do: z.literal('restore-exhibitor-tls'), node: nodeNameSchema, source: backupSource }),
   /** Ends the agent's tasks, giving each at most `grace` seconds. Null means no limit. */
   z.strictObject({ do: z.literal('drain-agent'), ...agent, grace: z.number().nullable() }),
   /** The agent's tasks keep running, but no new ones start. */
@@ -253,70 +276,81 @@ export const action = z.discriminatedUnion('do', [
     do: z.literal('put-app'),
     ...app,
     source: definitionSource,
-    was: line.nullable(),
+    was: singleLineSchema.nullable(),
     /** Roll back if the deployment does not end in time. */
     rollBack: z.literal(true).exactOptional(),
     /** Another app that takes the traffic until this one is ready. The previous step has stopped this one. */
-    after: appId.exactOptional(),
+    after: appIdSchema.exactOptional(),
   }),
   /** `was` is null for an app that `start-beside` of the same run created. */
-  z.strictObject({ do: z.literal('remove-app'), ...app, was: line.nullable() }),
+  z.strictObject({ do: z.literal('remove-app'), ...app, was: singleLineSchema.nullable() }),
   /**
    * Creates a Marathon group, or changes its settings. `within` is the number of seconds to wait for Marathon to accept
    * the change.
    */
   z.strictObject({
     do: z.literal('put-group'),
-    id: appId,
+    id: appIdSchema,
     enforceRole: z.boolean().exactOptional(),
-    dependencies: z.array(appId).readonly().exactOptional(),
+    dependencies: z.array(appIdSchema).readonly().exactOptional(),
     within: z.number(),
   }),
   /** Removes a group, but only if it holds no app or pod. */
-  z.strictObject({ do: z.literal('remove-group'), id: appId, within: z.number() }),
+  z.strictObject({ do: z.literal('remove-group'), id: appIdSchema, within: z.number() }),
   /** Starts the new version of `beside` as a separate app. `was` is the current version of `beside`. */
   z.strictObject({
     do: z.literal('start-beside'),
     ...app,
-    beside: appId,
+    beside: appIdSchema,
     instances: count,
     source: definitionSource,
-    was: line,
+    was: singleLineSchema,
   }),
   /** `was` is the expected app version, as in `put-app`, or null if any version may be scaled. */
-  z.strictObject({ do: z.literal('scale-app'), ...app, instances: count, was: line.nullable() }),
+  z.strictObject({ do: z.literal('scale-app'), ...app, instances: count, was: singleLineSchema.nullable() }),
   /** Rolls an app back to a version that Marathon has stored. */
-  z.strictObject({ do: z.literal('return-to-version'), ...app, version: storedAt }),
+  z.strictObject({ do: z.literal('return-to-version'), ...app, version: appVersionSchema }),
   z.strictObject({
     do: z.literal('cancel-deployment'),
-    deployment: mesosId,
+    deployment: mesosIdSchema,
     how: z.enum(['roll-back', 'stop']),
     changes: z.array(z.strictObject({ kind: app.kind, id: app.id })),
     within: app.within,
   }),
   /** `was` holds the digests of the job and its schedules at planning time. It is empty if the job did not exist. */
-  z.strictObject({ do: z.literal('put-job'), id: appId, source: backupSource, was: lines }),
-  z.strictObject({ do: z.literal('remove-job'), id: appId, was: lines }),
+  z.strictObject({ do: z.literal('put-job'), id: appIdSchema, source: backupSource, was: lines }),
+  z.strictObject({ do: z.literal('remove-job'), id: appIdSchema, was: lines }),
   /** Removes a backup, after checking again that the manifest is ours and that no rule keeps it. */
-  z.strictObject({ do: z.literal('remove-backup'), store: line, backup: line, rules: retention, because: z.string() }),
+  z.strictObject({
+    do: z.literal('remove-backup'),
+    store: singleLineSchema,
+    backup: singleLineSchema,
+    rules: retention,
+    because: z.string(),
+  }),
   z.strictObject({ do: z.literal('sign-backup'), ...namedBackup }),
   /** Removes a backup regardless of the retention rules. */
   z.strictObject({ do: z.literal('remove-named-backup'), ...namedBackup }),
   /** Removes a partial backup that a killed run left, if it was last written at least `olderThan` seconds ago. */
-  z.strictObject({ do: z.literal('remove-leftover'), store: line, backup: line, olderThan: z.number() }),
+  z.strictObject({
+    do: z.literal('remove-leftover'),
+    store: singleLineSchema,
+    backup: singleLineSchema,
+    olderThan: z.number(),
+  }),
   /** Discards unfinished uploads that belong to complete backups. */
-  z.strictObject({ do: z.literal('discard-uploads'), store: line, keys: lines, olderThan: z.number() }),
+  z.strictObject({ do: z.literal('discard-uploads'), store: singleLineSchema, keys: lines, olderThan: z.number() }),
   /** Copies one snapshot of the backup's state to every master, beside its data. */
   z.strictObject({
     do: z.literal('lay-zookeeper-image'),
     masters: names,
     source: backupSource,
     /** The zxid of the last transaction to include. */
-    at: zxid,
+    at: zxidSchema,
     /**
      * The last transaction that may be partly in the backup's snapshot, or null if that must be read from the files.
      */
-    fuzzEnd: zxid.nullable(),
+    fuzzEnd: zxidSchema.nullable(),
     /** The kinds of znodes that the servers support, besides persistent and ephemeral ones. */
     marks: z.enum(['none', 'containers', 'containers-and-ttl']),
     /** Lines that replace the backup's /zookeeper/config. */
@@ -326,9 +360,9 @@ export const action = z.discriminatedUnion('do', [
   /** Copies the backup's replicated logs to every master, beside its own. Without `source`, it stages empty logs. */
   z.strictObject({ do: z.literal('lay-log-image'), masters: names, source: backupSource.nullable(), room }),
   /** Prepares an empty data folder for one ZooKeeper server. */
-  z.strictObject({ do: z.literal('lay-empty-zookeeper'), node: nodeName, room }),
+  z.strictObject({ do: z.literal('lay-empty-zookeeper'), node: nodeNameSchema, room }),
   /** Creates a systemd unit for a server that was started by hand, without stopping it. */
-  z.strictObject({ do: z.literal('give-zookeeper-unit'), node: nodeName }),
+  z.strictObject({ do: z.literal('give-zookeeper-unit'), node: nodeNameSchema }),
   /** Stops the services that use the data. A timer on each master starts them again. */
   z.strictObject({ do: z.literal('stop-for-swap'), ...swap, backAfter }),
   /** Moves the prepared data into place on every master, or on none. */
@@ -337,9 +371,9 @@ export const action = z.discriminatedUnion('do', [
   z.strictObject({ do: z.literal('start-after-swap'), ...swap }),
   z.strictObject({
     do: z.literal('mark-agent-gone'),
-    id: mesosId,
+    id: mesosIdSchema,
     /** The agent's host, which must have a different agent id by now. Null if the host is unknown. */
-    host: z.strictObject({ node: nodeName, address: z.ipv4() }).nullable(),
+    host: z.strictObject({ node: nodeNameSchema, address: z.ipv4() }).nullable(),
     /** The operator accepted that the agent may come back. */
     mayReturn: z.boolean(),
   }),
@@ -347,18 +381,25 @@ export const action = z.discriminatedUnion('do', [
   z.strictObject({
     do: z.literal('destroy-volumes'),
     ...reservedByFramework,
-    volumes: z.array(z.strictObject({ id: line, mib: z.number() })).min(1),
+    volumes: z.array(z.strictObject({ id: singleLineSchema, mib: z.number() })).min(1),
   }),
   z.strictObject({ do: z.literal('unreserve'), ...reservedByFramework }),
   /** Znodes created after `upTo` are kept, because they were not shown when the plan was made. */
-  z.strictObject({ do: z.literal('delete-service-znodes'), framework: line, path: znodePath, upTo: zxid }),
+  z.strictObject({
+    do: z.literal('delete-service-znodes'),
+    framework: singleLineSchema,
+    path: znodePathSchema,
+    upTo: zxidSchema,
+  }),
   /** Deletes only the listed items, and only those that are still unused. */
   z.strictObject({
     do: z.literal('free-disk'),
     kind: z.enum(deletableKinds),
     limits: diskLimits,
-    nodes: z.array(z.strictObject({ node: nodeName, address: z.ipv4(), items: z.array(deletable).min(1) })).min(1),
+    nodes: z
+      .array(z.strictObject({ node: nodeNameSchema, address: z.ipv4(), items: z.array(deletableItemSchema).min(1) }))
+      .min(1),
   }),
 ])
-export type Action = Immutable<z.infer<typeof action>>
+export type Action = Immutable<z.infer<typeof actionSchema>>
 export type ActionOf<D extends Action['do']> = Extract<Action, { do: D }>

@@ -3,22 +3,22 @@
 import type { Action } from './actions.ts'
 import type { Check } from './checks.ts'
 import type { DcosPlan } from './dcos-plan.ts'
-import type { Gate, Part, PartId, Rolling } from './types.ts'
+import type { Gate, PartId, PlanPart, RollingPart } from './types.ts'
 
 /**
  * Describes the differences. There are none if the new plan keeps the saved one's promises: the same actions, values
  * and order, the same limits and accepted risks, and each check in its place. The new plan is the one that runs, so it
  * may check more, back up more, and have fields that the saved plan's release lacked.
  */
-export const planDifferences = (saved: DcosPlan, now: DcosPlan): readonly string[] => [
+export const listPlanDifferences = (saved: DcosPlan, now: DcosPlan): readonly string[] => [
   ...differences('the plan: cluster', { id: saved.cluster.id }, { id: now.cluster.id }),
   ...differences('the plan: on failure', saved.onFailure, now.onFailure),
   ...listDifferences('the plan: accepted', saved.accepted, now.accepted),
   ...sequenceDifferences('the plan', partsOf(saved), partsOf(now)),
 ]
 
-type DcosPart = Part<Action, Check>
-type DcosRolling = Rolling<Action, Check>
+type DcosPart = PlanPart<Action, Check>
+type DcosRolling = RollingPart<Action, Check>
 
 const partsOf = ({ stages }: DcosPlan): readonly DcosPart[] => stages.flatMap(({ parts }) => parts)
 
@@ -103,21 +103,21 @@ function rollingDifferences(saved: DcosRolling, now: DcosRolling): readonly stri
 }
 
 /** These keys are not compared: `limitDeletions` handles `removesUpTo`, and `absent` is only descriptive. */
-const mayDiffer: ReadonlySet<string> = new Set(['removesUpTo', 'absent'])
+const ignoredKeys: ReadonlySet<string> = new Set(['removesUpTo', 'absent'])
 
 /** Ignores keys that `saved` lacks, since its release did not know them. */
 function differences(where: string, saved: unknown, now: unknown): readonly string[] {
   if (Array.isArray(saved) && Array.isArray(now)) return listDifferences(where, saved, now)
   if (isRecord(saved) && isRecord(now))
     return Object.keys(saved)
-      .filter(key => !mayDiffer.has(key))
+      .filter(key => !ignoredKeys.has(key))
       .flatMap(key => {
         const place = `${where}: ${key.replaceAll(/[A-Z]/g, letter => ` ${letter.toLowerCase()}`)}`
         if (key === 'objects') return objectDifferences(saved[key], now[key])
         if (key === 'masters') return differences(place, sortedNames(saved[key]), sortedNames(now[key]))
         return differences(place, saved[key], now[key])
       })
-  return saved === now ? [] : [`${where} is ${say(saved)} in the plan, and would be ${say(now)} now`]
+  return saved === now ? [] : [`${where} is ${formatValue(saved)} in the plan, and would be ${formatValue(now)} now`]
 }
 
 const sortedNames = (names: unknown): unknown => (Array.isArray(names) ? names.toSorted() : names)
@@ -165,7 +165,7 @@ function nameOf(item: unknown): string {
   return typeof name === 'string' ? name : JSON.stringify(item)
 }
 
-const say = (value: unknown): string =>
+const formatValue = (value: unknown): string =>
   value === undefined || value === null ? 'nothing' : typeof value === 'object' ? JSON.stringify(value) : String(value)
 
 const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
@@ -178,7 +178,7 @@ export function limitDeletions(saved: DcosPlan, now: DcosPlan): DcosPlan {
     const limit = limitOf(part)
     if (limit !== undefined) limits.set(part.id, limit)
   }
-  const hold = (part: Part<Action, Check>): Part<Action, Check> => {
+  const hold = (part: PlanPart<Action, Check>): PlanPart<Action, Check> => {
     const [then, current] = [limits.get(part.id), limitOf(part)]
     if (then === undefined || current === undefined || BigInt(then) >= BigInt(current)) return part
     if (part.kind === 'step' && part.action.do === 'restore-subtree')
@@ -190,7 +190,7 @@ export function limitDeletions(saved: DcosPlan, now: DcosPlan): DcosPlan {
   return { ...now, stages: now.stages.map(stage => ({ ...stage, parts: stage.parts.map(hold) })) }
 }
 
-function limitOf(part: Part<Action, Check>): string | undefined {
+function limitOf(part: PlanPart<Action, Check>): string | undefined {
   if (part.kind === 'step' && part.action.do === 'restore-subtree') return part.action.removesUpTo
   if (part.kind === 'gate' && part.check.ask === 'subtree-as-backup') return part.check.removesUpTo
   return undefined

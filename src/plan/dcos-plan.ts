@@ -1,12 +1,12 @@
 // Reads plans that consist of dcosctl's own actions and checks.
-import { type Action, action } from './actions.ts'
-import { type Check, check } from './checks.ts'
-import { planSchema } from './schema.ts'
+import { type Action, actionSchema } from './actions.ts'
+import { type Check, checkSchema } from './checks.ts'
+import { createPlanSchema } from './schema.ts'
 import type { Plan } from './types.ts'
 
 export type DcosPlan = Plan<Action, Check>
 
-const schema = planSchema<Action, Check>(action, check)
+const schema = createPlanSchema<Action, Check>(actionSchema, checkSchema)
 
 /** @throws Error that names the first difference from a plan of this version */
 export function parsePlan(json: unknown): DcosPlan {

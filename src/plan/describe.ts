@@ -1,7 +1,7 @@
 // Describes an action in the text of a plan.
 
 import type { Action, ActionOf, BackupSource } from './actions.ts'
-import { sayTime } from './say-time.ts'
+import { formatTimeLimit } from './say-time.ts'
 
 export function describeAction(action: Action): readonly string[] {
   switch (action.do) {
@@ -35,7 +35,7 @@ export function describeAction(action: Action): readonly string[] {
     case 'restore-exhibitor-tls':
       return describeSource(action.source)
     case 'drain-agent':
-      return action.grace === null ? [] : [`tasks get at most ${sayTime(action.grace)} to end by themselves`]
+      return action.grace === null ? [] : [`tasks get at most ${formatTimeLimit(action.grace)} to end by themselves`]
     case 'restore-subtree': {
       const { source, at, path, into, how } = action
       return [
@@ -78,7 +78,7 @@ export function describeAction(action: Action): readonly string[] {
       return []
     case 'stop-for-swap':
       return [
-        `${onlyOne(action.masters) ?? 'each node'} starts it again after ${sayTime(action.backAfter)}, even if dcosctl can't`,
+        `${onlyOne(action.masters) ?? 'each node'} starts it again after ${formatTimeLimit(action.backAfter)}, even if dcosctl can't`,
       ]
     case 'swap-data':
       return [`${onlyOne(action.masters) ? '' : 'on all nodes or on none; '}the old data is kept next to it`]

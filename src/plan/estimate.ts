@@ -1,18 +1,21 @@
 // Estimates how long a node-by-node plan will take, and explains the estimate.
-import type { Estimate, Plan, Rolling } from './types.ts'
+import type { Plan, RollingEstimate, RollingPart } from './types.ts'
 
-export const rollingsOf = ({ stages }: Pick<Plan, 'stages'>): readonly Rolling[] =>
+export const listRollingParts = ({ stages }: Pick<Plan, 'stages'>): readonly RollingPart[] =>
   stages.flatMap(({ parts }) => parts).filter(part => part.kind === 'rolling')
 
 /** Assumes that the canaries run one at a time, then the soak, then the other nodes in parallel. */
-export function secondsFor({ atMost, canaries, soak }: Rolling, { nodes, each }: Estimate): number {
+export function estimateRollingSeconds(
+  { atMost, canaries, soak }: RollingPart,
+  { nodes, each }: RollingEstimate,
+): number {
   const alone = Math.min(canaries, nodes)
   const others = nodes - alone
   return (alone + Math.ceil(others / atMost)) * each + (alone > 0 && others > 0 ? soak : 0)
 }
 
 /** Rounds to minutes, or to five minutes from an hour on. */
-export function sayAbout(seconds: number): string {
+export function formatApproximateDuration(seconds: number): string {
   const minutes = Math.max(1, Math.round(seconds / 60))
   if (minutes < 60) return `about ${minutes} min`
   const fives = Math.round(minutes / 5) * 5
@@ -20,21 +23,25 @@ export function sayAbout(seconds: number): string {
 }
 
 /** Returns a heading and its sentences, or undefined if the plan has no estimate. */
-export function sayEstimate(plan: Plan): { readonly title: string; readonly lines: readonly string[] } | undefined {
-  const parts = rollingsOf(plan).flatMap(rolling => {
+export function describePlanEstimate(
+  plan: Plan,
+): { readonly title: string; readonly lines: readonly string[] } | undefined {
+  const parts = listRollingParts(plan).flatMap(rolling => {
     const estimate = plan.estimates?.find(({ of }) => of === rolling.id)
-    return estimate && estimate.nodes > 0 ? [{ rolling, estimate, seconds: secondsFor(rolling, estimate) }] : []
+    return estimate && estimate.nodes > 0
+      ? [{ rolling, estimate, seconds: estimateRollingSeconds(rolling, estimate) }]
+      : []
   })
   if (parts.length === 0) return undefined
   const lines = parts.map(({ rolling, estimate: { nodes, each, run }, seconds }) => {
     const one = each < 90 ? `${Math.round(each)} s` : `${Math.round(each / 60)} min`
     const reason = run === undefined ? 'a guess from the time limits' : `as in run ${run}`
     const soaks = rolling.soak > 0 && rolling.canaries > 0 && nodes > rolling.canaries ? ', and the soak' : ''
-    return `${rolling.title}: ${sayAbout(seconds)} for ${nodes}, ${rolling.atMost} at a time${soaks}. Each takes ${one}, ${reason}.`
+    return `${rolling.title}: ${formatApproximateDuration(seconds)} for ${nodes}, ${rolling.atMost} at a time${soaks}. Each takes ${one}, ${reason}.`
   })
   const best = parts.length > 1 ? ', best when the masters are done' : ''
   return {
-    title: `The nodes take ${sayAbout(parts.reduce((sum, { seconds }) => sum + seconds, 0))}`,
+    title: `The nodes take ${formatApproximateDuration(parts.reduce((sum, { seconds }) => sum + seconds, 0))}`,
     lines: [
       ...lines,
       `You can stop with Ctrl-C after any node${best}, and continue later with \`dcosctl run resume\`. The run corrects its estimate with each node.`,

@@ -1,6 +1,6 @@
 // Formats the `--accept` flags that repeat a plan's accepted risks in a suggested command.
-import type { Acceptance } from './types.ts'
+import type { AcceptedRisk } from './types.ts'
 
 /** Returns the flags with a leading space, or an empty string if no risk was accepted. */
-export const formatAccepted = (accepted: readonly Acceptance[]): string =>
+export const formatAcceptFlags = (accepted: readonly AcceptedRisk[]): string =>
   accepted.length === 0 ? '' : `${accepted.map(({ what }) => ` --accept ${what}`).join('')} --reason '…'`

@@ -2,12 +2,12 @@
 // returned.
 import type { Action } from './actions.ts'
 import type { DcosPlan } from './dcos-plan.ts'
-import type { MadeFrom, Part } from './types.ts'
+import type { PlanOptions, PlanPart } from './types.ts'
 
-type Restore = Extract<MadeFrom, { command: 'restore' }>
+type Restore = Extract<PlanOptions, { command: 'restore' }>
 
 /** Returns the candidate options, or none if the plan does nothing or was made by another command. */
-export function optionsOf({ madeFrom, stages }: DcosPlan): readonly MadeFrom[] {
+export function inferPlanOptions({ madeFrom, stages }: DcosPlan): readonly PlanOptions[] {
   if (madeFrom) return [madeFrom]
   const actions = stages.flatMap(({ parts }) => parts.flatMap(actionsIn))
   for (const action of actions) {
@@ -17,7 +17,7 @@ export function optionsOf({ madeFrom, stages }: DcosPlan): readonly MadeFrom[] {
   return []
 }
 
-function actionsIn(part: Part<Action>): readonly Action[] {
+function actionsIn(part: PlanPart<Action>): readonly Action[] {
   if (part.kind === 'gate') return []
   if (part.kind === 'step') return [part.action]
   if (part.kind === 'during') return [part.open, ...part.parts, part.close].flatMap(actionsIn)
@@ -26,7 +26,7 @@ function actionsIn(part: Part<Action>): readonly Action[] {
 
 const modes = ['merge', 'overwrite', 'mirror'] as const
 
-function optionsFor(action: Action, all: readonly Action[]): readonly MadeFrom[] {
+function optionsFor(action: Action, all: readonly Action[]): readonly PlanOptions[] {
   switch (action.do) {
     case 'upgrade-node':
       return [{ command: 'upgrade', scriptUrl: action.script.url }]
@@ -46,7 +46,7 @@ function optionsFor(action: Action, all: readonly Action[]): readonly MadeFrom[]
       const { source } = action
       if (!('backup' in source)) return []
       const ids = all.flatMap(each => (each.do === 'put-app' || each.do === 'remove-app' ? [each.id] : []))
-      return groupsAbove(ids).flatMap(only => modes.map(how => restore(source, only, { how })))
+      return listEnclosingScopes(ids).flatMap(only => modes.map(how => restore(source, only, { how })))
     }
     default:
       return []
@@ -66,7 +66,7 @@ function restore(
  * Returns the `--only` values that cover all of these apps: each enclosing group from the root down, and a single app
  * itself.
  */
-function groupsAbove(ids: readonly string[]): readonly string[] {
+function listEnclosingScopes(ids: readonly string[]): readonly string[] {
   const [first = '', ...others] = ids
   const groups = first.split('/').slice(1)
   return ['marathon', ...groups.map((_, at) => `marathon:/${groups.slice(0, at + 1).join('/')}`)].filter(only =>

@@ -2,11 +2,11 @@
 import { z } from 'zod'
 import type { Action } from './actions.ts'
 import type { Check } from './checks.ts'
-import type { Gate, LanePart, Part, Plan, PlanLock, Step } from './types.ts'
+import type { Gate, LanePart, Plan, PlanLock, PlanPart, Step } from './types.ts'
 
 // Redeclared to avoid an import cycle: dcos-plan.ts needs this file to read a plan.
 type DcosPlan = Plan<Action, Check>
-type DcosPart = Part<Action, Check>
+type DcosPart = PlanPart<Action, Check>
 type PartName = Action['do'] | Check['ask']
 
 /**
@@ -66,7 +66,7 @@ const olderPlan = z.looseObject({ kind: z.enum(['changing', 'reading']), runbook
 /**
  * Adds the `lock` field to a plan from an older version. Other input is returned unchanged, for the schema to validate.
  */
-export function withLock(json: unknown): unknown {
+export function addMissingPlanLock(json: unknown): unknown {
   const parsed = olderPlan.safeParse(json)
   if (!parsed.success || 'lock' in parsed.data) return json
   const { kind, ...plan } = parsed.data

@@ -2,14 +2,14 @@
 
 const commandStart = 'dcosctl run resume --override '
 
-export const overrideCommand = (gate: string): string => `${commandStart}${gate} --reason '…'`
+export const buildOverrideCommand = (gate: string): string => `${commandStart}${gate} --reason '…'`
 
 /**
  * A placeholder for a check's suggestion, since a check does not know its gate's id. `fillGateIdInHint` fills it in.
  */
-export const overrideThisGate = overrideCommand('GATE')
+export const overrideCommandTemplate = buildOverrideCommand('GATE')
 
-export const withGateId = (remedy: string, gate: string): string =>
-  remedy.replace(overrideThisGate, () => overrideCommand(gate))
+export const fillGateIdInHint = (remedy: string, gate: string): string =>
+  remedy.replace(overrideCommandTemplate, () => buildOverrideCommand(gate))
 
-export const offersOverride = (remedy: string | undefined): boolean => remedy?.includes(commandStart) ?? false
+export const hintOffersOverride = (remedy: string | undefined): boolean => remedy?.includes(commandStart) ?? false

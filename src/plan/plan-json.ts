@@ -13,7 +13,7 @@ const kinds: { readonly [L in PlanLock]: 'changing' | 'reading' } = {
 
 export type PlanJson<P = DcosPlan> = P & { readonly kind: 'changing' | 'reading' }
 
-export const planJson = <P extends Plan | DcosPlan>(plan: P): PlanJson<P> => ({
+export const toPlanJson = <P extends Plan | DcosPlan>(plan: P): PlanJson<P> => ({
   ...plan,
   kind: kinds[plan.lock],
 })

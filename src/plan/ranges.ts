@@ -12,7 +12,7 @@ interface Run {
  * Returns the position of the number that is one higher in `next`, if nothing else differs: `a9` and `a10`, `n-09.dc1`
  * and `n-10.dc1`.
  */
-function countedUp(name: string, next: string): number | undefined {
+function findIncrementedPart(name: string, next: string): number | undefined {
   const [a, b] = [name.split(/(\d+)/), next.split(/(\d+)/)]
   const different = a.flatMap((part, index) => (part === b[index] ? [] : [index]))
   const [index, ...others] = different
@@ -22,11 +22,11 @@ function countedUp(name: string, next: string): number | undefined {
 }
 
 /** Keeps the order. Three or more consecutive names become a range. */
-export function ranges(names: readonly string[]): readonly string[] {
+export function collapseNameRanges(names: readonly string[]): readonly string[] {
   const runs: Run[] = []
   for (const name of names) {
     const run = runs.at(-1)
-    const counts = run && countedUp(run.last, name)
+    const counts = run && findIncrementedPart(run.last, name)
     if (run && counts !== undefined && (run.counts ?? counts) === counts) {
       Object.assign(run, { last: name, length: run.length + 1, counts })
     } else runs.push({ first: name, last: name, length: 1 })

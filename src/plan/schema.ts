@@ -1,33 +1,33 @@
 // Validates the structure of a plan, for any set of actions and checks.
 import { z } from 'zod'
-import { withLock } from './older-plans.ts'
+import { addMissingPlanLock } from './older-plans.ts'
 import {
   type ActionData,
-  acceptance,
+  acceptedRiskSchema,
   type CheckData,
-  type During,
+  type DuringBlock,
   type Gate,
   type Lane,
-  madeFrom,
   type Plan,
-  timeLimit as patience,
-  planLock,
-  type Rolling,
+  timeLimitSchema as patience,
+  planLockSchema,
+  planOptionsSchema,
+  type RollingPart,
   type Stage,
   type Step,
 } from './types.ts'
-import { line, nodeName } from './values.ts'
+import { nodeNameSchema, singleLineSchema } from './values.ts'
 
 /** Requires a schema for optional fields too, because a forgotten one would get lost in a journal. */
 type Fields<T> = { readonly [K in keyof T]-?: z.ZodType }
 
 const count = z.int().min(0)
 
-export function planSchema<A extends ActionData, C extends CheckData>(
+export function createPlanSchema<A extends ActionData, C extends CheckData>(
   action: z.ZodType<A>,
   check: z.ZodType<C>,
 ): z.ZodType<Plan<A, C>> {
-  const named = { id: line, title: line }
+  const named = { id: singleLineSchema, title: singleLineSchema }
   const step = z.strictObject({
     kind: z.literal('step'),
     ...named,
@@ -39,7 +39,7 @@ export function planSchema<A extends ActionData, C extends CheckData>(
     ...named,
     check,
     patience,
-    noOverride: line.exactOptional(),
+    noOverride: singleLineSchema.exactOptional(),
   } satisfies Fields<Gate<C>>)
   const during = z.strictObject({
     kind: z.literal('during'),
@@ -47,9 +47,9 @@ export function planSchema<A extends ActionData, C extends CheckData>(
     open: step,
     parts: z.array(z.discriminatedUnion('kind', [step, gate])),
     close: step,
-  } satisfies Fields<During<A, C>>)
+  } satisfies Fields<DuringBlock<A, C>>)
   const lane = z.strictObject({
-    node: nodeName,
+    node: nodeNameSchema,
     parts: z.array(z.discriminatedUnion('kind', [step, gate, during])),
   } satisfies Fields<Lane<A, C>>)
   const rolling = z
@@ -63,7 +63,7 @@ export function planSchema<A extends ActionData, C extends CheckData>(
       budget: z.strictObject({ failures: count }),
       patience,
       lanes: z.array(lane),
-    } satisfies Fields<Rolling<A, C>>)
+    } satisfies Fields<RollingPart<A, C>>)
     .refine(({ order, atMost }) => order !== 'by-rank' || atMost === 1, 'nodes by rank go one at a time, atMost is 1')
   const stage = z.strictObject({
     ...named,
@@ -71,22 +71,22 @@ export function planSchema<A extends ActionData, C extends CheckData>(
   } satisfies Fields<Stage<A, C>>)
   const plan = z.strictObject({
     format: z.literal(1),
-    runbook: line,
-    lock: planLock,
+    runbook: singleLineSchema,
+    lock: planLockSchema,
     onFailure: z.enum(['pause', 'end']),
     keepGoing: z.literal(true).exactOptional(),
-    cluster: z.strictObject({ name: nodeName, id: line }),
-    title: line,
-    confirmWith: line.exactOptional(),
-    summary: z.strictObject({ title: line, lines: z.array(z.string()) }).exactOptional(),
+    cluster: z.strictObject({ name: nodeNameSchema, id: singleLineSchema }),
+    title: singleLineSchema,
+    confirmWith: singleLineSchema.exactOptional(),
+    summary: z.strictObject({ title: singleLineSchema, lines: z.array(z.string()) }).exactOptional(),
     estimates: z
-      .array(z.strictObject({ of: line, nodes: count, each: count, run: line.exactOptional() }))
+      .array(z.strictObject({ of: singleLineSchema, nodes: count, each: count, run: singleLineSchema.exactOptional() }))
       .exactOptional(),
     notes: z.array(z.string()),
     reportNotes: z.array(z.string()).exactOptional(),
-    accepted: z.array(acceptance),
+    accepted: z.array(acceptedRiskSchema),
     stages: z.array(stage),
-    madeFrom: madeFrom.exactOptional(),
+    madeFrom: planOptionsSchema.exactOptional(),
   } satisfies Fields<Plan<A, C>>)
-  return z.preprocess(withLock, plan)
+  return z.preprocess(addMissingPlanLock, plan)
 }

@@ -1,16 +1,16 @@
 // Prints a plan in at most 80 columns, fit for a change ticket.
 
-import { textColumns, wrap } from '../base/text/wrap.ts'
+import { textColumns, wrapText } from '../base/text/wrap.ts'
 import type { Action } from './actions.ts'
 import type { Check } from './checks.ts'
 import type { DcosPlan } from './dcos-plan.ts'
 import { describeAction } from './describe.ts'
-import { sayEstimate } from './estimate.ts'
-import { ranges } from './ranges.ts'
-import { sayTime } from './say-time.ts'
-import type { Gate, LanePart, Part, Rolling } from './types.ts'
+import { describePlanEstimate } from './estimate.ts'
+import { collapseNameRanges } from './ranges.ts'
+import { formatTimeLimit } from './say-time.ts'
+import type { Gate, LanePart, PlanPart, RollingPart } from './types.ts'
 
-export function planText(plan: DcosPlan): string {
+export function formatPlan(plan: DcosPlan): string {
   const lines = [plan.title, `Cluster ${plan.cluster.name}, id ${plan.cluster.id}`, '']
   if (plan.summary) lines.push(plan.summary.title, ...plan.summary.lines.flatMap(bullet), '')
   plan.stages.forEach((stage, index) => {
@@ -28,28 +28,28 @@ export function planText(plan: DcosPlan): string {
     for (const note of plan.notes) lines.push(...bullet(note))
     lines.push('')
   }
-  const estimate = sayEstimate(plan)
+  const estimate = describePlanEstimate(plan)
   if (estimate) lines.push(estimate.title, ...estimate.lines.flatMap(bullet), '')
   return lines.join('\n')
 }
 
-function partLines(part: Part<Action, Check>): readonly string[] {
+function partLines(part: PlanPart<Action, Check>): readonly string[] {
   if (part.kind !== 'rolling') return lanePartLines(part, '   ')
   const [first, ...others] = part.lanes
   if (!first) return []
-  const lines = [...wrap(`   ${rollingRule(part)}`, textColumns, '   ')]
+  const lines = [...wrapText(`   ${describeRolling(part)}`, textColumns, '   ')]
   lines.push(
-    ...wrap(`   ${ranges(part.lanes.map(({ node }) => node)).join(', ')}`, textColumns, '   '),
+    ...wrapText(`   ${collapseNameRanges(part.lanes.map(({ node }) => node)).join(', ')}`, textColumns, '   '),
     `   ${others.length > 0 ? `Steps for each node, here for ${first.node}` : `Steps for ${first.node}`}:`,
   )
   for (const inner of first.parts) lines.push(...lanePartLines(inner, '     '))
   return lines
 }
 
-function rollingRule(part: Rolling): string {
+function describeRolling(part: RollingPart): string {
   if (part.lanes.length === 1) return '1 node:'
   const order = part.order === 'by-rank' ? ', leaders last' : ''
-  const soak = part.soak > 0 ? `, ${sayTime(part.soak)} of soak` : ''
+  const soak = part.soak > 0 ? `, ${formatTimeLimit(part.soak)} of soak` : ''
   const canaries =
     part.canaries > 0
       ? `the first ${part.canaries === 1 ? 'as a canary' : `${part.canaries} as canaries`}${soak}, then `
@@ -61,27 +61,29 @@ function rollingRule(part: Rolling): string {
 function lanePartLines(part: LanePart<Action, Check>, indent: string): readonly string[] {
   switch (part.kind) {
     case 'gate':
-      return wrap(`${indent}? ${part.title}${sayPatience(part)}`, textColumns, `${indent}  `)
+      return wrapText(`${indent}? ${part.title}${describeGateLimits(part)}`, textColumns, `${indent}  `)
     case 'step':
       return [
-        ...wrap(
+        ...wrapText(
           `${indent}> ${part.title}${part.optional ? ' (a failure is only a warning)' : ''}`,
           textColumns,
           `${indent}  `,
         ),
-        ...describeAction(part.action).flatMap(line => wrap(`${indent}    ${line}`, textColumns, `${indent}      `)),
+        ...describeAction(part.action).flatMap(line =>
+          wrapText(`${indent}    ${line}`, textColumns, `${indent}      `),
+        ),
       ]
     case 'during':
       return [part.open, ...part.parts, part.close].flatMap(inner => lanePartLines(inner, `${indent}  `))
   }
 }
 
-function sayPatience({ patience, noOverride }: Gate): string {
-  const said = [
-    ...(patience.within === 0 ? [] : [`waits up to ${sayTime(patience.within)}`]),
+function describeGateLimits({ patience, noOverride }: Gate): string {
+  const output = [
+    ...(patience.within === 0 ? [] : [`waits up to ${formatTimeLimit(patience.within)}`]),
     ...(noOverride === undefined ? [] : ['no override']),
   ]
-  return said.length === 0 ? '' : ` (${said.join('; ')})`
+  return output.length === 0 ? '' : ` (${output.join('; ')})`
 }
 
-const bullet = (text: string): readonly string[] => wrap(`   - ${text}`, textColumns, '     ')
+const bullet = (text: string): readonly string[] => wrapText(`   - ${text}`, textColumns, '     ')

@@ -1,6 +1,6 @@
 // The types of a plan: plain data, printed, journaled whole, and executed exactly.
 import { z } from 'zod'
-import { line, nodeName, objectName, webUrl, znodePath } from './values.ts'
+import { nodeNameSchema, objectNameSchema, singleLineSchema, webUrlSchema, znodePathSchema } from './values.ts'
 
 /** Makes a type deeply read-only. The plan is shared by everything that observes a run, so nothing may change it. */
 export type Immutable<T> = T extends object ? { readonly [K in keyof T]: Immutable<T[K]> } : T
@@ -24,8 +24,8 @@ export interface CheckData {
 /**
  * A gate's timing in seconds: poll every `every` for at most `within`, until the check has been healthy for `steady`.
  */
-export const timeLimit = z.strictObject({ within: z.number(), every: z.number(), steady: z.number() })
-export type TimeLimit = Immutable<z.infer<typeof timeLimit>>
+export const timeLimitSchema = z.strictObject({ within: z.number(), every: z.number(), steady: z.number() })
+export type TimeLimit = Immutable<z.infer<typeof timeLimitSchema>>
 
 export interface Step<A extends ActionData = ActionData> {
   readonly kind: 'step'
@@ -48,7 +48,7 @@ export interface Gate<C extends CheckData = CheckData> {
 }
 
 /** A block during which something is stopped: `open` stops it, and `close`, which always runs, starts it again. */
-export interface During<A extends ActionData = ActionData, C extends CheckData = CheckData> {
+export interface DuringBlock<A extends ActionData = ActionData, C extends CheckData = CheckData> {
   readonly kind: 'during'
   readonly id: PartId
   readonly title: string
@@ -60,7 +60,7 @@ export interface During<A extends ActionData = ActionData, C extends CheckData =
 export type LanePart<A extends ActionData = ActionData, C extends CheckData = CheckData> =
   | Step<A>
   | Gate<C>
-  | During<A, C>
+  | DuringBlock<A, C>
 
 /** The parts that a `rolling` runs for one node. */
 export interface Lane<A extends ActionData = ActionData, C extends CheckData = CheckData> {
@@ -72,7 +72,7 @@ export interface Lane<A extends ActionData = ActionData, C extends CheckData = C
 type Order = 'as-listed' | 'by-rank' | 'any'
 
 /** Work that goes node by node, in one lane each: canaries one at a time, a soak, then up to `atMost` at once. */
-export interface Rolling<A extends ActionData = ActionData, C extends CheckData = CheckData> {
+export interface RollingPart<A extends ActionData = ActionData, C extends CheckData = CheckData> {
   readonly kind: 'rolling'
   readonly id: PartId
   readonly title: string
@@ -92,50 +92,50 @@ export interface Rolling<A extends ActionData = ActionData, C extends CheckData 
   readonly lanes: readonly Lane<A, C>[]
 }
 
-export type Part<A extends ActionData = ActionData, C extends CheckData = CheckData> =
+export type PlanPart<A extends ActionData = ActionData, C extends CheckData = CheckData> =
   | Step<A>
   | Gate<C>
-  | During<A, C>
-  | Rolling<A, C>
+  | DuringBlock<A, C>
+  | RollingPart<A, C>
 
 export interface Stage<A extends ActionData = ActionData, C extends CheckData = CheckData> {
   readonly id: string
   readonly title: string
-  readonly parts: readonly Part<A, C>[]
+  readonly parts: readonly PlanPart<A, C>[]
 }
 
 /** A risk that the operator accepted before the run. */
-export const acceptance = z.strictObject({ what: line, by: line, reason: z.string() })
-export type Acceptance = Immutable<z.infer<typeof acceptance>>
+export const acceptedRiskSchema = z.strictObject({ what: singleLineSchema, by: singleLineSchema, reason: z.string() })
+export type AcceptedRisk = Immutable<z.infer<typeof acceptedRiskSchema>>
 
 /** Only `mirror` removes what the backup or the files lack. `merge` leaves existing items unchanged. */
-export const restoreMode = z.enum(['merge', 'overwrite', 'mirror'])
-export type RestoreMode = z.infer<typeof restoreMode>
+export const restoreModeSchema = z.enum(['merge', 'overwrite', 'mirror'])
+export type RestoreMode = z.infer<typeof restoreModeSchema>
 
 /** The command-line options that produced a plan, so that it can be made again. */
-export const madeFrom = z.discriminatedUnion('command', [
-  z.strictObject({ command: z.literal('upgrade'), scriptUrl: webUrl }),
+export const planOptionsSchema = z.discriminatedUnion('command', [
+  z.strictObject({ command: z.literal('upgrade'), scriptUrl: webUrlSchema }),
   z.strictObject({
     command: z.literal('restore'),
     /** Null if the restore reads no backup. */
-    backup: objectName.nullable(),
-    only: line,
-    at: line.nullable(),
-    into: znodePath.nullable(),
-    how: restoreMode,
-    node: nodeName.nullable(),
-    identity: line.startsWith('/').nullable(),
+    backup: objectNameSchema.nullable(),
+    only: singleLineSchema,
+    at: singleLineSchema.nullable(),
+    into: znodePathSchema.nullable(),
+    how: restoreModeSchema,
+    node: nodeNameSchema.nullable(),
+    identity: singleLineSchema.startsWith('/').nullable(),
     /** The store's name in the cluster file, if `--store` was given. */
-    store: line.exactOptional(),
+    store: singleLineSchema.exactOptional(),
   }),
 ])
-export type MadeFrom = Immutable<z.infer<typeof madeFrom>>
+export type PlanOptions = Immutable<z.infer<typeof planOptionsSchema>>
 
 /**
  * The lock that a plan needs. `changing` runs exclude each other, and `reading` runs may start while another is paused.
  * The `without-zookeeper` variants hold while ZooKeeper is down.
  */
-export const planLock = z.enum([
+export const planLockSchema = z.enum([
   'changing',
   'changing-without-zookeeper',
   'reading',
@@ -143,13 +143,13 @@ export const planLock = z.enum([
   /** No lock, for plans that change only the store. Each step checks again that it is still allowed. */
   'none',
 ])
-export type PlanLock = z.infer<typeof planLock>
+export type PlanLock = z.infer<typeof planLockSchema>
 
 /**
  * The number of nodes with work in a `rolling`, and the seconds for each: measured in the earlier `run`, or else
  * guessed.
  */
-export interface Estimate {
+export interface RollingEstimate {
   readonly of: PartId
   readonly nodes: number
   readonly each: number
@@ -175,18 +175,18 @@ export interface Plan<A extends ActionData = ActionData, C extends CheckData = C
   /** The key facts for deciding whether to run the plan, shown before the stages. */
   readonly summary?: { readonly title: string; readonly lines: readonly string[] }
   /** Time estimates, for display only. */
-  readonly estimates?: readonly Estimate[]
+  readonly estimates?: readonly RollingEstimate[]
   /** Notes for the operator, such as expected fail-overs, the point of no return, and what will be lost. */
   readonly notes: readonly string[]
   /** The notes that the final report repeats, such as data that a backup leaves out. */
   readonly reportNotes?: readonly string[]
-  readonly accepted: readonly Acceptance[]
+  readonly accepted: readonly AcceptedRisk[]
   readonly stages: readonly Stage<A, C>[]
   /** Only in plans that can be saved and run later. */
-  readonly madeFrom?: MadeFrom
+  readonly madeFrom?: PlanOptions
 }
 
-export const verdict = z.object({
+export const verdictSchema = z.object({
   well: z.boolean(),
   saw: z.string(),
   wanted: z.string(),
@@ -197,4 +197,4 @@ export const verdict = z.object({
   /** Apps that existed when the plan was made, and have been deleted since. */
   deleted: z.array(z.string()).exactOptional(),
 })
-export type Verdict = Immutable<z.infer<typeof verdict>>
+export type CheckVerdict = Immutable<z.infer<typeof verdictSchema>>

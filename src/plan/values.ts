@@ -1,40 +1,40 @@
 // Schemas for values in plans. They are strict because some values reach a shell on a node.
 import { z } from 'zod'
 
-const matching = (pattern: RegExp, what: string) => z.string().max(4096).regex(pattern, `is not ${what}`)
+const patternSchema = (pattern: RegExp, what: string) => z.string().max(4096).regex(pattern, `is not ${what}`)
 
 /** At most as long as a host name (RFC 1035). */
-export const nodeName = matching(/^[A-Za-z0-9][A-Za-z0-9._-]{0,252}$/, 'a node name')
+export const nodeNameSchema = patternSchema(/^[A-Za-z0-9][A-Za-z0-9._-]{0,252}$/, 'a node name')
 /**
  * Makes the name of a user, host or runbook safe. Keeps letters of any language, and replaces anything that could form
  * a command.
  */
-export const plainName = (text: string): string => text.replaceAll(/[^\p{L}\p{N}_.@+\\-]/gu, '_').slice(0, 256)
+export const sanitizeName = (text: string): string => text.replaceAll(/[^\p{L}\p{N}_.@+\\-]/gu, '_').slice(0, 256)
 /** A run's name, which is also used in the names of folders and units on nodes. */
-export const runName = matching(/^[A-Za-z0-9][A-Za-z0-9._-]{0,252}$/, 'the name of a run')
+export const runNameSchema = patternSchema(/^[A-Za-z0-9][A-Za-z0-9._-]{0,252}$/, 'the name of a run')
 /** A key of `copies` in the cluster file. */
-export const storeName = matching(/^[\w.-]+$/, 'the name of a store')
-export const digest = matching(/^[0-9a-f]{64}$/, 'a SHA-256 digest')
+export const storeNameSchema = patternSchema(/^[\w.-]+$/, 'the name of a store')
+export const sha256Schema = patternSchema(/^[0-9a-f]{64}$/, 'a SHA-256 digest')
 /** The digest of an object, and the transaction up to which it was replayed. */
-export const dataImage = matching(/^([0-9a-f]{64}(@0x[0-9a-f]{1,16})?|empty)$/, 'the digest of an image')
+export const dataImageIdSchema = patternSchema(/^([0-9a-f]{64}(@0x[0-9a-f]{1,16})?|empty)$/, 'the digest of an image')
 /** An HTTP(S) URL without shell quoting characters. This is a second defence, since every use is quoted. */
-export const webUrl = matching(/^https?:\/\/[\w.~:/?#[\]@!$&()*+,;=%-]+$/, 'an http or https URL')
-export const version = matching(/^[0-9A-Za-z][\w.+-]*$/, 'a version')
+export const webUrlSchema = patternSchema(/^https?:\/\/[\w.~:/?#[\]@!$&()*+,;=%-]+$/, 'an http or https URL')
+export const versionSchema = patternSchema(/^[0-9A-Za-z][\w.+-]*$/, 'a version')
 /** An app's version, which is the time when Marathon stored it: `2026-11-20T16:00:00.002Z`. */
-export const storedAt = matching(/^[\d.:TZ+-]+$/, 'a version of an app')
+export const appVersionSchema = patternSchema(/^[\d.:TZ+-]+$/, 'a version of an app')
 /**
  * Marathon and Metronome accept no other characters. `..` is rejected because the id becomes part of a request path.
  */
-export const appId = matching(/^(?!.*(^|\/)\.+(\/|$))[\w./-]+$/, 'the id of an app')
+export const appIdSchema = patternSchema(/^(?!.*(^|\/)\.+(\/|$))[\w./-]+$/, 'the id of an app')
 /** The id of a Mesos agent or framework. */
-export const mesosId = matching(/^[\w.-]+$/, 'an id of Mesos')
+export const mesosIdSchema = patternSchema(/^[\w.-]+$/, 'an id of Mesos')
 /** A relative path without `..`, such as `nodes/m1.tar`. */
-export const objectName = matching(/^(?!\.)[\w.-]+(\/(?!\.)[\w.-]+)*$/, 'the name of an object')
-export const znodePath = matching(/^\/[^\p{Cc}]*$/u, 'the path of a znode')
-export const zxid = matching(/^0x[0-9a-f]{1,16}$/, 'a zxid')
+export const objectNameSchema = patternSchema(/^(?!\.)[\w.-]+(\/(?!\.)[\w.-]+)*$/, 'the name of an object')
+export const znodePathSchema = patternSchema(/^\/[^\p{Cc}]*$/u, 'the path of a znode')
+export const zxidSchema = patternSchema(/^0x[0-9a-f]{1,16}$/, 'a zxid')
 /** An absolute path on the bootstrap host. */
-export const hostPath = matching(/^(?!.*\/\.\.(\/|$))\/[\w@.+=,/-]+$/, 'an absolute path')
+export const hostPathSchema = patternSchema(/^(?!.*\/\.\.(\/|$))\/[\w@.+=,/-]+$/, 'an absolute path')
 /** A path below a known folder, or a Docker id. */
-export const diskItem = matching(/^[\w@.+:~=,%/-]+$/, 'the name of something on a disk')
+export const diskItemNameSchema = patternSchema(/^[\w@.+:~=,%/-]+$/, 'the name of something on a disk')
 /** Text without control characters, for display or for names that no shell reads. */
-export const line = matching(/^[^\p{Cc}]*$/u, 'one line of text')
+export const singleLineSchema = patternSchema(/^[^\p{Cc}]*$/u, 'one line of text')

@@ -2,7 +2,7 @@
 
 import type { Action } from './actions.ts'
 import type { Check } from './checks.ts'
-import type { Gate, Lane, LanePart, NodeName, Part, Rolling, Stage, Step, TimeLimit } from './types.ts'
+import type { Gate, Lane, LanePart, NodeName, PlanPart, RollingPart, Stage, Step, TimeLimit } from './types.ts'
 
 /** A part whose id does not yet have the prefix of its stage or lane. */
 type Unnamed<P extends { readonly id: string }> = P
@@ -14,7 +14,7 @@ export const step = (id: string, title: string, action: Action): Unnamed<Step<Ac
   action,
 })
 
-export const optional = (work: Step<Action>): Unnamed<Step<Action>> => ({ ...work, optional: true })
+export const optionalStep = (work: Step<Action>): Unnamed<Step<Action>> => ({ ...work, optional: true })
 
 export const gate = (id: string, title: string, check: Check, patience: TimeLimit): Unnamed<Gate<Check>> => ({
   kind: 'gate',
@@ -25,13 +25,13 @@ export const gate = (id: string, title: string, check: Check, patience: TimeLimi
 })
 
 /** Makes a gate impossible to override. `because` is shown to an operator who tries. */
-export const neverOverridden = (because: string, asked: Gate<Check>): Unnamed<Gate<Check>> => ({
+export const forbidOverride = (because: string, asked: Gate<Check>): Unnamed<Gate<Check>> => ({
   ...asked,
   noOverride: because,
 })
 
 /** Ids are paths such as `masters/m2/upgrade`. */
-const under = <P extends LanePart<Action, Check>>(prefix: string, part: P): P => ({
+const prefixId = <P extends LanePart<Action, Check>>(prefix: string, part: P): P => ({
   ...part,
   id: `${prefix}/${part.id}`,
 })
@@ -44,22 +44,22 @@ export const lane = (node: NodeName, parts: readonly (Step<Action> | Gate<Check>
 export function rolling(
   id: string,
   title: string,
-  rules: Omit<Rolling<Action, Check>, 'kind' | 'id' | 'title' | 'lanes'>,
+  rules: Omit<RollingPart<Action, Check>, 'kind' | 'id' | 'title' | 'lanes'>,
   lanes: readonly Lane<Action, Check>[],
-): Rolling<Action, Check> {
-  const named = lanes.map(({ node, parts }) => ({ node, parts: parts.map(part => under(`${id}/${node}`, part)) }))
+): RollingPart<Action, Check> {
+  const named = lanes.map(({ node, parts }) => ({ node, parts: parts.map(part => prefixId(`${id}/${node}`, part)) }))
   return { kind: 'rolling', id, title, ...rules, lanes: named }
 }
 
 /** Builds a stage and prefixes the ids of its steps and gates. `nonEmptyStages` leaves out stages without parts. */
-export const stage = (id: string, title: string, parts: readonly Part<Action, Check>[]): Stage<Action, Check> => ({
+export const stage = (id: string, title: string, parts: readonly PlanPart<Action, Check>[]): Stage<Action, Check> => ({
   id,
   title,
-  parts: parts.map(part => (part.kind === 'rolling' || part.kind === 'during' ? part : under(id, part))),
+  parts: parts.map(part => (part.kind === 'rolling' || part.kind === 'during' ? part : prefixId(id, part))),
 })
 
-export const stages = (...all: readonly Stage<Action, Check>[]): readonly Stage<Action, Check>[] =>
+export const nonEmptyStages = (...all: readonly Stage<Action, Check>[]): readonly Stage<Action, Check>[] =>
   all.filter(({ parts }) => parts.some(part => part.kind !== 'rolling' || part.lanes.length > 0))
 
 /** Drops the texts whose condition is false: `omitFalse(count > 0 && 'some failed')`. */
-export const notes = (...all: readonly (string | false)[]): readonly string[] => all.filter(note => note !== false)
+export const omitFalse = (...all: readonly (string | false)[]): readonly string[] => all.filter(note => note !== false)

@@ -1,91 +1,96 @@
 // The handler of each action, by name. A missing one is a compile error.
 
-import { recordingWritten } from '../backup/copy/lost.ts'
-import { recordingRemoval } from '../backup/copy/remove.ts'
-import { takeBackup } from '../backup/create/take-backup.ts'
-import { copyStopped, startAgain } from '../backup/objects/copy-stopped.ts'
-import { discardUploads } from '../backup/prune/discard-uploads.ts'
-import { removeBackup, removeNamedBackup } from '../backup/prune/remove-backup.ts'
-import { removeLeftover } from '../backup/prune/remove-leftover.ts'
-import { signBackup } from '../backup/sign/sign-backup.ts'
-import type { World } from '../cluster/context/world.ts'
-import type { Performers } from '../engine/ports.ts'
-import { cancelDeployment } from '../operations/apps/cancel-deployment.ts'
-import { putGroup, removeGroup } from '../operations/apps/deploy/change-group.ts'
-import { putApp } from '../operations/apps/deploy/put-app.ts'
-import { removeApp } from '../operations/apps/deploy/remove-app.ts'
-import { returnToVersion } from '../operations/apps/deploy/return-to-version.ts'
-import { scaleApp } from '../operations/apps/deploy/scale-app.ts'
-import { startBeside } from '../operations/apps/deploy/start-beside.ts'
-import { whenItFits } from '../operations/apps/deploy/when-it-fits.ts'
-import { freeDisk } from '../operations/disk/free-disk.ts'
-import { deleteServiceZnodes } from '../operations/frameworks/delete-service-znodes.ts'
-import { destroyVolumesStep, unreserveStep } from '../operations/frameworks/free-agent.ts'
-import { namingStuckPlan } from '../operations/frameworks/plans-complete.ts'
-import { activateAgent, deactivateAgent, drainAgent } from '../operations/nodes/drain-agent.ts'
-import { markAgentGone } from '../operations/nodes/mark-agent-gone.ts'
-import { restoreExhibitorTls } from '../operations/nodes/reinstall/exhibitor-tls.ts'
-import { installNode } from '../operations/nodes/reinstall/install-node.ts'
-import { restartNode } from '../operations/nodes/restart-node.ts'
-import { putJob, removeJob } from '../operations/restore/jobs/put-job.ts'
-import { layLogImage } from '../operations/restore/replicated-log/lay-log-image.ts'
-import { restoreSubtree } from '../operations/restore/subtree/restore-subtree.ts'
-import { startAfterSwap } from '../operations/restore/swap/start-after-swap.ts'
-import { stopForSwap } from '../operations/restore/swap/stop-for-swap.ts'
-import { swapData } from '../operations/restore/swap/swap-data.ts'
-import { layEmptyZookeeper } from '../operations/restore/zookeeper/lay-empty-zookeeper.ts'
-import { layZookeeperImage } from '../operations/restore/zookeeper/lay-zookeeper-image.ts'
-import { giveZookeeperUnit } from '../operations/restore/zookeeper/members-ready.ts'
-import { copyBackupOfRun, takeSecondBackup } from '../operations/upgrade/backups.ts'
-import { generateBundle, keepConfig, protectServedFiles, serveBundle } from '../operations/upgrade/bundle/steps.ts'
-import { rehearseNode } from '../operations/upgrade/rehearsal/rehearse-node.ts'
-import { upgradeNode } from '../operations/upgrade/upgrade-node.ts'
+import { withWrittenBackupRecord } from '../backup/copy/lost.ts'
+import { withRemovalRecord } from '../backup/copy/remove.ts'
+import { takeBackupHandler } from '../backup/create/take-backup.ts'
+import { copyStoppedHandler, restartServiceHandler } from '../backup/objects/copy-stopped.ts'
+import { discardUploadsHandler } from '../backup/prune/discard-uploads.ts'
+import { removeBackupHandler, removeNamedBackupHandler } from '../backup/prune/remove-backup.ts'
+import { removeIncompleteBackupHandler } from '../backup/prune/remove-leftover.ts'
+import { signBackupHandler } from '../backup/sign/sign-backup.ts'
+import type { ClusterContext } from '../cluster/context/world.ts'
+import type { ActionHandlerMap } from '../engine/ports.ts'
+import { cancelDeploymentHandler } from '../operations/apps/cancel-deployment.ts'
+import { putGroupHandler, removeGroupHandler } from '../operations/apps/deploy/change-group.ts'
+import { putAppHandler } from '../operations/apps/deploy/put-app.ts'
+import { removeAppHandler } from '../operations/apps/deploy/remove-app.ts'
+import { returnToVersionHandler } from '../operations/apps/deploy/return-to-version.ts'
+import { scaleAppHandler } from '../operations/apps/deploy/scale-app.ts'
+import { startBesideHandler } from '../operations/apps/deploy/start-beside.ts'
+import { retryOnDeploymentLimit } from '../operations/apps/deploy/when-it-fits.ts'
+import { freeDiskHandler } from '../operations/disk/free-disk.ts'
+import { deleteServiceZnodesHandler } from '../operations/frameworks/delete-service-znodes.ts'
+import { destroyVolumesHandler, unreserveHandler } from '../operations/frameworks/free-agent.ts'
+import { withStuckPlanDetails } from '../operations/frameworks/plans-complete.ts'
+import { activateAgentHandler, deactivateAgentHandler, drainAgentHandler } from '../operations/nodes/drain-agent.ts'
+import { markAgentGoneHandler } from '../operations/nodes/mark-agent-gone.ts'
+import { restoreExhibitorTlsHandler } from '../operations/nodes/reinstall/exhibitor-tls.ts'
+import { installNodeHandler } from '../operations/nodes/reinstall/install-node.ts'
+import { restartNodeHandler } from '../operations/nodes/restart-node.ts'
+import { putJobHandler, removeJobHandler } from '../operations/restore/jobs/put-job.ts'
+import { stageLogImageHandler } from '../operations/restore/replicated-log/lay-log-image.ts'
+import { restoreSubtreeHandler } from '../operations/restore/subtree/restore-subtree.ts'
+import { startAfterSwapHandler } from '../operations/restore/swap/start-after-swap.ts'
+import { stopForSwapHandler } from '../operations/restore/swap/stop-for-swap.ts'
+import { swapDataHandler } from '../operations/restore/swap/swap-data.ts'
+import { stageEmptyZookeeperHandler } from '../operations/restore/zookeeper/lay-empty-zookeeper.ts'
+import { stageZookeeperImageHandler } from '../operations/restore/zookeeper/lay-zookeeper-image.ts'
+import { installZookeeperUnitHandler } from '../operations/restore/zookeeper/members-ready.ts'
+import { copyRunBackupHandler, takeSecondBackupHandler } from '../operations/upgrade/backups.ts'
+import {
+  generateBundleHandler,
+  keepConfigHandler,
+  protectServedFilesHandler,
+  serveBundleHandler,
+} from '../operations/upgrade/bundle/steps.ts'
+import { rehearseNodeHandler } from '../operations/upgrade/rehearsal/rehearse-node.ts'
+import { upgradeNodeHandler } from '../operations/upgrade/upgrade-node.ts'
 import type { Action } from '../plan/actions.ts'
 
-export const performers: Performers<Action, World> = {
-  'take-backup': recordingWritten(takeBackup),
-  'take-second-backup': takeSecondBackup,
-  'copy-backup': copyBackupOfRun,
-  'copy-stopped': copyStopped,
-  'start-again': startAgain,
-  'protect-served-files': protectServedFiles,
-  'keep-config': keepConfig,
-  'generate-bundle': generateBundle,
-  'serve-bundle': serveBundle,
-  'restore-subtree': restoreSubtree,
-  'upgrade-node': upgradeNode,
-  'rehearse-node': rehearseNode,
-  'restart-node': restartNode,
-  'install-node': installNode,
-  'restore-exhibitor-tls': restoreExhibitorTls,
-  'drain-agent': drainAgent,
-  'deactivate-agent': deactivateAgent,
-  'activate-agent': activateAgent,
-  'put-app': namingStuckPlan(whenItFits(putApp)),
-  'put-group': whenItFits(putGroup),
-  'remove-group': whenItFits(removeGroup),
-  'remove-app': whenItFits(removeApp),
-  'start-beside': whenItFits(startBeside),
-  'scale-app': whenItFits(scaleApp),
-  'cancel-deployment': cancelDeployment,
-  'return-to-version': whenItFits(returnToVersion),
-  'put-job': putJob,
-  'remove-job': removeJob,
-  'remove-backup': removeBackup,
-  'remove-leftover': removeLeftover,
-  'sign-backup': signBackup,
-  'remove-named-backup': recordingRemoval(removeNamedBackup),
-  'discard-uploads': discardUploads,
-  'lay-zookeeper-image': layZookeeperImage,
-  'lay-log-image': layLogImage,
-  'lay-empty-zookeeper': layEmptyZookeeper,
-  'give-zookeeper-unit': giveZookeeperUnit,
-  'stop-for-swap': stopForSwap,
-  'swap-data': swapData,
-  'start-after-swap': startAfterSwap,
-  'mark-agent-gone': markAgentGone,
-  'destroy-volumes': destroyVolumesStep,
-  unreserve: unreserveStep,
-  'delete-service-znodes': deleteServiceZnodes,
-  'free-disk': freeDisk,
+export const actionHandlers: ActionHandlerMap<Action, ClusterContext> = {
+  'take-backup': withWrittenBackupRecord(takeBackupHandler),
+  'take-second-backup': takeSecondBackupHandler,
+  'copy-backup': copyRunBackupHandler,
+  'copy-stopped': copyStoppedHandler,
+  'start-again': restartServiceHandler,
+  'protect-served-files': protectServedFilesHandler,
+  'keep-config': keepConfigHandler,
+  'generate-bundle': generateBundleHandler,
+  'serve-bundle': serveBundleHandler,
+  'restore-subtree': restoreSubtreeHandler,
+  'upgrade-node': upgradeNodeHandler,
+  'rehearse-node': rehearseNodeHandler,
+  'restart-node': restartNodeHandler,
+  'install-node': installNodeHandler,
+  'restore-exhibitor-tls': restoreExhibitorTlsHandler,
+  'drain-agent': drainAgentHandler,
+  'deactivate-agent': deactivateAgentHandler,
+  'activate-agent': activateAgentHandler,
+  'put-app': withStuckPlanDetails(retryOnDeploymentLimit(putAppHandler)),
+  'put-group': retryOnDeploymentLimit(putGroupHandler),
+  'remove-group': retryOnDeploymentLimit(removeGroupHandler),
+  'remove-app': retryOnDeploymentLimit(removeAppHandler),
+  'start-beside': retryOnDeploymentLimit(startBesideHandler),
+  'scale-app': retryOnDeploymentLimit(scaleAppHandler),
+  'cancel-deployment': cancelDeploymentHandler,
+  'return-to-version': retryOnDeploymentLimit(returnToVersionHandler),
+  'put-job': putJobHandler,
+  'remove-job': removeJobHandler,
+  'remove-backup': removeBackupHandler,
+  'remove-leftover': removeIncompleteBackupHandler,
+  'sign-backup': signBackupHandler,
+  'remove-named-backup': withRemovalRecord(removeNamedBackupHandler),
+  'discard-uploads': discardUploadsHandler,
+  'lay-zookeeper-image': stageZookeeperImageHandler,
+  'lay-log-image': stageLogImageHandler,
+  'lay-empty-zookeeper': stageEmptyZookeeperHandler,
+  'give-zookeeper-unit': installZookeeperUnitHandler,
+  'stop-for-swap': stopForSwapHandler,
+  'swap-data': swapDataHandler,
+  'start-after-swap': startAfterSwapHandler,
+  'mark-agent-gone': markAgentGoneHandler,
+  'destroy-volumes': destroyVolumesHandler,
+  unreserve: unreserveHandler,
+  'delete-service-znodes': deleteServiceZnodesHandler,
+  'free-disk': freeDiskHandler,
 }

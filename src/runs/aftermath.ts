@@ -1,7 +1,7 @@
 // Finds the loose ends that a paused or ended run leaves for its operator.
-import { because } from '../base/errors.ts'
-import { adviceOnRunningStep } from '../cluster/context/step-advice.ts'
-import { masterNames, type World } from '../cluster/context/world.ts'
+import { errorMessage } from '../base/errors.ts'
+import { getRunningStepHints } from '../cluster/context/step-advice.ts'
+import { type ClusterContext, listMasterNames } from '../cluster/context/world.ts'
 import { discoverAgents } from '../cluster/discovery/mesos-leader.ts'
 import { findRunningSteps, formatRunningStep, type RunningSteps } from '../cluster/discovery/running-steps.ts'
 import { updateWatchedAgents } from '../cluster/discovery/watched-agents.ts'
@@ -9,7 +9,7 @@ import { visitPlan } from '../engine/plan-parts.ts'
 import type { RunState } from '../engine/state.ts'
 import type { NodeName } from '../plan/types.ts'
 import type { RunResult } from './drive.ts'
-import { findFrozenSettings } from './frozen-settings.ts'
+import { describeSettingsDrift } from './frozen-settings.ts'
 
 interface Aftermath {
   /** For a paused run: a sentence for each setting in which its plan and the cluster file differ. */
@@ -18,22 +18,22 @@ interface Aftermath {
   readonly running?: RunningSteps
 }
 
-export type ExplainedRun = RunResult & Aftermath
+export type RunResultWithDetails = RunResult & Aftermath
 
-export async function withAftermath(world: World, result: RunResult): Promise<ExplainedRun> {
+export async function addRunResultDetails(ctx: ClusterContext, result: RunResult): Promise<RunResultWithDetails> {
   const { state, outcome } = result
-  const isAgent = (node: NodeName) => world.nodes.get(node)?.role === 'agent'
+  const isAgent = (node: NodeName) => ctx.nodes.get(node)?.role === 'agent'
   if (state.status.is === 'finished') {
     const done = [...state.rollings.values()].flatMap(({ lanes }) => [...lanes.keys()])
     const add = (state.status.behind ?? []).map(({ node }) => node)
-    if (state.plan.madeFrom?.command === 'upgrade') await updateWatchedAgents(world, { add, remove: done })
+    if (state.plan.madeFrom?.command === 'upgrade') await updateWatchedAgents(ctx, { add, remove: done })
     return result
   }
-  const unfinished = nodesWithUnfinishedStep(state).filter(node => world.nodes.has(node))
-  if (unfinished.some(isAgent)) await updateWatchedAgents(world, { add: unfinished.filter(isAgent) })
-  if (outcome.run === 'paused') return { ...result, frozen: findFrozenSettings(state, world.file) }
+  const unfinished = nodesWithUnfinishedStep(state).filter(node => ctx.nodes.has(node))
+  if (unfinished.some(isAgent)) await updateWatchedAgents(ctx, { add: unfinished.filter(isAgent) })
+  if (outcome.run === 'paused') return { ...result, frozen: describeSettingsDrift(state, ctx.file) }
   if (outcome.run !== 'abandoned' || unfinished.length === 0) return result
-  return { ...result, running: await findRunningSteps(world, unfinished) }
+  return { ...result, running: await findRunningSteps(ctx, unfinished) }
 }
 
 function nodesWithUnfinishedStep({ plan, steps, dropped }: RunState): readonly NodeName[] {
@@ -48,15 +48,15 @@ function nodesWithUnfinishedStep({ plan, steps, dropped }: RunState): readonly N
 }
 
 /** Asks every node, because without the journal nobody knows where the run was working. */
-export async function findStepsOfLostRun(world: World): Promise<RunningSteps> {
-  if (world.file.members) return { steps: [], unknown: [] }
-  const found = await discoverAgents(world).then(
+export async function findStepsOfLostRun(ctx: ClusterContext): Promise<RunningSteps> {
+  if (ctx.file.members) return { steps: [], unknown: [] }
+  const found = await discoverAgents(ctx).then(
     agents => ({ agents: agents.map(({ name }) => name), unknown: [] }),
-    (error: unknown) => ({ agents: [], unknown: [{ node: 'the agents', reason: because(error) }] }),
+    (error: unknown) => ({ agents: [], unknown: [{ node: 'the agents', reason: errorMessage(error) }] }),
   )
-  const { steps, unknown } = await findRunningSteps(world, [...masterNames(world), ...found.agents])
-  await updateWatchedAgents(world, {
-    add: steps.flatMap(({ node }) => (masterNames(world).includes(node) ? [] : [node])),
+  const { steps, unknown } = await findRunningSteps(ctx, [...listMasterNames(ctx), ...found.agents])
+  await updateWatchedAgents(ctx, {
+    add: steps.flatMap(({ node }) => (listMasterNames(ctx).includes(node) ? [] : [node])),
   })
   return { steps, unknown: [...unknown, ...found.unknown] }
 }
@@ -79,6 +79,6 @@ export function explainRunningSteps({ steps, unknown }: RunningSteps): {
         .map(({ node, reason }) => `A step may still run on ${node}: ${reason.replace(/\.?$/, '.')}`),
       ...(hidden > 0 ? [`And ${hidden} more like that; --json lists them.`] : []),
     ],
-    next: steps.slice(0, maxShown).flatMap(adviceOnRunningStep),
+    next: steps.slice(0, maxShown).flatMap(getRunningStepHints),
   }
 }

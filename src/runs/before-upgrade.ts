@@ -1,19 +1,19 @@
 // Answers "can we upgrade now?" by running an upgrade's initial checks once. Changes nothing.
-import { because, DcosctlError, Failed, remedyOf } from '../base/errors.ts'
-import { points } from '../base/text/wrap.ts'
-import type { Report } from '../cli/base-command.ts'
-import type { World } from '../cluster/context/world.ts'
-import { newestBackup } from '../cluster/discovery/newest-backup.ts'
-import { lockHeld, sayLock } from '../cluster/lock/held.ts'
-import { readLockAtOnce } from '../cluster/lock/session.ts'
+import { DcosctlError, errorMessage, findErrorSuggestion, OperationError } from '../base/errors.ts'
+import { formatBulletPoints } from '../base/text/wrap.ts'
+import type { CommandReport } from '../cli/base-command.ts'
+import type { ClusterContext } from '../cluster/context/world.ts'
+import { findNewestBackup } from '../cluster/discovery/newest-backup.ts'
+import { describeLockHolder, findLockHolder } from '../cluster/lock/held.ts'
+import { readLockWithoutWaiting } from '../cluster/lock/session.ts'
 import { planUpgrade } from '../operations/upgrade/plan.ts'
 import type { Check } from '../plan/checks.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
-import { offersOverride } from '../plan/override.ts'
-import type { Verdict } from '../plan/types.ts'
-import { checkers } from './checks.ts'
+import { hintOffersOverride } from '../plan/override.ts'
+import type { CheckVerdict } from '../plan/types.ts'
+import { gateChecks } from './checks.ts'
 
-export interface Obstacle {
+export interface UpgradeBlocker {
   readonly id: string
   readonly says: string
   readonly remedy: string | null
@@ -22,71 +22,84 @@ export interface Obstacle {
 /** The timeout is long because every node downloads the script. */
 const timeoutMs = 10 * 60_000
 
-type Question = readonly [id: string, title: string, answer: Promise<Omit<Verdict, 'wanted'>>]
+type Question = readonly [id: string, title: string, answer: Promise<Omit<CheckVerdict, 'wanted'>>]
 
 /**
  * Checks the gates of the first stage, the lock, running steps and the store. It can't know whether the store is
  * writable without writing.
  */
-export async function obstaclesTo(plan: DcosPlan, world: World): Promise<readonly Obstacle[]> {
+export async function findUpgradeBlockers(plan: DcosPlan, ctx: ClusterContext): Promise<readonly UpgradeBlocker[]> {
   const signal = AbortSignal.timeout(timeoutMs)
-  const ask = <A extends Check['ask']>(check: Extract<Check, { ask: A }>) => checkers[check.ask](check, world, signal)
+  const ask = <A extends Check['ask']>(check: Extract<Check, { ask: A }>) => gateChecks[check.ask](check, ctx, signal)
   const gates = (plan.stages[0]?.parts ?? []).filter(part => part.kind === 'gate')
   const questions: readonly Question[] = [
     ...gates.map(({ check, title }): Question => [check.ask, title, ask(check)]),
     [
       'lock',
       'No other run holds the lock',
-      lockHeld(world, readLockAtOnce).then(held => ({ well: !held, saw: held ? sayLock(held) : '' })),
+      findLockHolder(ctx, readLockWithoutWaiting).then(held => ({
+        well: !held,
+        saw: held ? describeLockHolder(held) : '',
+      })),
     ],
     ['no-running-step', 'No step of an earlier run still runs', ask({ ask: 'no-running-step' })],
-    ['store', 'The store can be read', newestBackup(world).then(() => ({ well: true, saw: '' }))],
+    ['store', 'The store can be read', findNewestBackup(ctx).then(() => ({ well: true, saw: '' }))],
   ]
   const found = questions.map(async ([id, title, answer]) => {
     const { well, saw, remedy } = await answer.catch(error => ({
       well: false,
-      saw: because(error),
-      remedy: remedyOf(error),
+      saw: errorMessage(error),
+      remedy: findErrorSuggestion(error),
     }))
     // Drop a suggestion to override the gate, which only makes sense during a run.
     return well
       ? []
-      : [{ id, says: `"${title}" fails: ${saw}`, remedy: offersOverride(remedy) ? null : (remedy ?? null) }]
+      : [{ id, says: `"${title}" fails: ${saw}`, remedy: hintOffersOverride(remedy) ? null : (remedy ?? null) }]
   })
   return (await Promise.all(found)).flat()
 }
 
-export const sayReadiness = (obstacles: readonly Obstacle[]): string =>
+export const describeUpgradeReadiness = (obstacles: readonly UpgradeBlocker[]): string =>
   obstacles.length === 0
     ? 'Yes, the upgrade can start: its first checks pass now.'
-    : ["No, the upgrade can't start now:", ...points(obstacles.map(({ says }) => says))].join('\n')
+    : ["No, the upgrade can't start now:", ...formatBulletPoints(obstacles.map(({ says }) => says))].join('\n')
 
 interface Readiness {
   readonly ready: boolean
-  readonly obstacles: readonly Obstacle[]
+  readonly obstacles: readonly UpgradeBlocker[]
   /** The risks that the upgrade will require with `--accept`. */
   readonly toAccept: readonly string[]
 }
 
 /** An upgrade that can't even be planned counts as not ready. */
-export async function checkBeforeUpgrade(world: World, scriptUrl: string | undefined): Promise<Report<Readiness>> {
+export async function checkBeforeUpgrade(
+  ctx: ClusterContext,
+  scriptUrl: string | undefined,
+): Promise<CommandReport<Readiness>> {
   const flags = { scriptUrl, accept: ['undocumented-path', 'single-master-outage'], reason: 'only asked' }
-  const { obstacles, toAccept } = await planUpgrade(world, flags, 'nobody').then(
-    async plan => ({ obstacles: await obstaclesTo(plan, world), toAccept: plan.accepted.map(({ what }) => what) }),
+  const { obstacles, toAccept } = await planUpgrade(ctx, flags, 'nobody').then(
+    async plan => ({
+      obstacles: await findUpgradeBlockers(plan, ctx),
+      toAccept: plan.accepted.map(({ what }) => what),
+    }),
     (error: unknown) => {
-      if (![DcosctlError, Failed, AggregateError].some(kind => error instanceof kind)) throw error
-      return { obstacles: [{ id: 'plan', says: because(error), remedy: remedyOf(error) ?? null }], toAccept: [] }
+      if (![DcosctlError, OperationError, AggregateError].some(kind => error instanceof kind)) throw error
+      return {
+        obstacles: [{ id: 'plan', says: errorMessage(error), remedy: findErrorSuggestion(error) ?? null }],
+        toAccept: [],
+      }
     },
   )
   const ready = obstacles.length === 0
   const next = ['find the cause:  dcosctl status', ...new Set(obstacles.flatMap(({ remedy }) => remedy ?? []))]
-  const what = `${world.file.cluster.name} is not ready for an upgrade.`
+  const what = `${ctx.file.cluster.name} is not ready for an upgrade.`
   return {
-    text: [sayReadiness(obstacles), ...toAccept.map(risk => `You will have to accept a risk:  --accept ${risk}`)].join(
-      '\n',
-    ),
+    text: [
+      describeUpgradeReadiness(obstacles),
+      ...toAccept.map(risk => `You will have to accept a risk:  --accept ${risk}`),
+    ].join('\n'),
     json: { ready, obstacles, toAccept },
-    ending: ready
+    error: ready
       ? undefined
       : new DcosctlError('CHECK_FAILED', { what, state: 'Nothing was changed: checks only read.', next }),
   }

@@ -1,10 +1,10 @@
 // Asks you to type the cluster's name before a run changes anything.
 
-import { refused } from '../base/errors.ts'
-import { toStderr } from '../base/text/terminal.ts'
-import { askPerson } from '../cli/ask-person.ts'
+import { refusedError } from '../base/errors.ts'
+import { writeStderr } from '../base/text/terminal.ts'
+import { promptUser } from '../cli/ask-person.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
-import { planText } from '../plan/text.ts'
+import { formatPlan } from '../plan/text.ts'
 
 /**
  * Shows the whole plan, then asks for confirmation.
@@ -13,8 +13,11 @@ import { planText } from '../plan/text.ts'
 export async function confirmPlan(plan: DcosPlan, given: string | undefined): Promise<void> {
   const { confirmWith, cluster, summary } = plan
   if (confirmWith !== undefined && given === cluster.name)
-    throw refused(`${summary?.title}: ${summary?.lines.join('; ')}.`, `if you mean that:  --confirm ${confirmWith}`)
-  await confirm(confirmWith ?? cluster.name, plan.title, given, `${planText(plan)}\n`)
+    throw refusedError(
+      `${summary?.title}: ${summary?.lines.join('; ')}.`,
+      `if you mean that:  --confirm ${confirmWith}`,
+    )
+  await confirmByTypingName(confirmWith ?? cluster.name, plan.title, given, `${formatPlan(plan)}\n`)
 }
 
 /**
@@ -22,7 +25,7 @@ export async function confirmPlan(plan: DcosPlan, given: string | undefined): Pr
  * @param warning shown after the preview, and also if no question is asked
  * @throws DcosctlError REFUSED if the answer is wrong, or nobody is there to ask
  */
-export async function confirm(
+export async function confirmByTypingName(
   cluster: string,
   what: string,
   given: string | undefined,
@@ -30,19 +33,19 @@ export async function confirm(
   warning?: string,
 ): Promise<void> {
   const willAsk = given === undefined && process.stdin.isTTY && process.stderr.isTTY
-  if (willAsk) toStderr(preview)
-  if (warning !== undefined) toStderr(warning)
+  if (willAsk) writeStderr(preview)
+  if (warning !== undefined) writeStderr(warning)
   if (given === cluster) return
   if (given !== undefined) {
-    throw refused(`--confirm names ${given}, but this cluster is ${cluster}.`)
+    throw refusedError(`--confirm names ${given}, but this cluster is ${cluster}.`)
   }
   if (!willAsk) {
-    throw refused(
+    throw refusedError(
       `${what}: this needs your confirmation, and there is no terminal to ask on.`,
       `add this to the command:  --confirm ${cluster}`,
     )
   }
-  const typed = await askPerson(`${what}.\nType \`${cluster}\` to continue: `)
+  const typed = await promptUser(`${what}.\nType \`${cluster}\` to continue: `)
   if (typed === cluster) return
-  throw refused(typed ? `You typed \`${typed}\`, not \`${cluster}\`.` : 'You did not confirm.')
+  throw refusedError(typed ? `You typed \`${typed}\`, not \`${cluster}\`.` : 'You did not confirm.')
 }

@@ -1,50 +1,50 @@
 // Finds the run that a command means: the named one, or the latest unfinished one.
 
-import { DcosctlError, refused, wrongUsage } from '../base/errors.ts'
+import { DcosctlError, refusedError, usageError } from '../base/errors.ts'
 import { type ConfigFlag, loadConfig } from '../cluster/context/open-store.ts'
-import { DamagedJournal } from '../engine/journal.ts'
-import { type ListedRun, latestUnfinished, readRun, runsFolder } from '../engine/runs.ts'
-import { fold, type RunState } from '../engine/state.ts'
+import { DamagedJournalError } from '../engine/journal.ts'
+import { findLatestUnfinishedRun, getRunsFolder, type ListedRun, readRun } from '../engine/runs.ts'
+import { type RunState, replayRunEvents } from '../engine/state.ts'
 
 /** A run whose journal could be read. */
-export type KnownRun = Extract<ListedRun, { state: RunState }>
+export type LoadedRun = Extract<ListedRun, { state: RunState }>
 
 /**
  * Loads the named run, or else the latest unfinished one.
  * @throws DcosctlError USAGE if there is none, or the error that makes its journal unreadable
  */
-export async function knownRun(cluster: string, named: string | undefined): Promise<KnownRun> {
+export async function loadRun(cluster: string, named: string | undefined): Promise<LoadedRun> {
   const found = await find(cluster, named)
   if ('unreadable' in found) throw found.unreadable
   return found
 }
 
 /** Like `loadRun`, but reads the cluster file first. For commands that don't connect to the cluster. */
-export async function runOf(flags: ConfigFlag, named: string | undefined): Promise<KnownRun> {
+export async function loadRunFromFlags(flags: ConfigFlag, named: string | undefined): Promise<LoadedRun> {
   const { cluster } = await loadConfig(flags)
-  return knownRun(cluster.name, named)
+  return loadRun(cluster.name, named)
 }
 
 /** Like `loadRun`, but reads a damaged journal up to the damage, which is enough to end the run. */
-export async function readableRun(cluster: string, named: string | undefined): Promise<KnownRun> {
+export async function loadRunAllowingDamage(cluster: string, named: string | undefined): Promise<LoadedRun> {
   const found = await find(cluster, named)
   if (!('unreadable' in found)) return found
   const { run, folder, unreadable } = found
-  if (!(unreadable instanceof DamagedJournal)) throw unreadable
+  if (!(unreadable instanceof DamagedJournalError)) throw unreadable
   const { readable } = unreadable
-  const state = fold(readable.map(({ event }) => event))
+  const state = replayRunEvents(readable.map(({ event }) => event))
   const [first, last] = [readable.at(0), readable.at(-1)]
   if (state && first && last) return { run, folder, state, startedAt: first.at, lastAt: last.at }
-  throw refused(
+  throw refusedError(
     `The journal of run ${run} can't be read: ${unreadable.message}`,
     `check the cluster:  dcosctl check`,
-    `then release the lock:  ${releaseOf(run)}`,
+    `then release the lock:  ${buildReleaseCommand(run)}`,
   )
 }
 
 async function find(cluster: string, named: string | undefined) {
-  const runs = runsFolder(process.env, cluster)
-  const listed = named === undefined ? await latestUnfinished(runs) : await readRun(runs, named)
+  const runs = getRunsFolder(process.env, cluster)
+  const listed = named === undefined ? await findLatestUnfinishedRun(runs) : await readRun(runs, named)
   if (listed && !('neverBegan' in listed)) return listed
   throw new DcosctlError('USAGE', {
     what:
@@ -60,15 +60,15 @@ async function find(cluster: string, named: string | undefined) {
   })
 }
 
-const releaseOf = (run: string): string => `dcosctl run abandon ${run} --lost --reason …`
+const buildReleaseCommand = (run: string): string => `dcosctl run abandon ${run} --lost --reason …`
 
 /**
  * A lost run has no journal here, so the operator must name it.
  * @throws DcosctlError USAGE
  */
-export function lostRun(named: string | undefined): string {
+export function requireLostRunName(named: string | undefined): string {
   if (named !== undefined) return named
-  throw wrongUsage(
+  throw usageError(
     'Name the run that is lost.',
     'see who holds the lock:  dcosctl status',
     'then:  dcosctl run abandon RUN --lost --reason …',

@@ -1,20 +1,20 @@
 // Compares the settings that a run keeps in its plan with the cluster file as it is now.
-import { withoutCredentials } from '../base/without-credentials.ts'
-import { sayDuration } from '../cluster/config/duration.ts'
+import { redactUrl } from '../base/without-credentials.ts'
+import { formatDuration } from '../cluster/config/duration.ts'
 import type { ClusterFile } from '../cluster/config/schema.ts'
-import { patienceOf, seconds } from '../cluster/config/time-limits.ts'
+import { durationToSeconds, getGateTimeouts } from '../cluster/config/time-limits.ts'
 import { visitPlan } from '../engine/plan-parts.ts'
-import { isSettled } from '../engine/resume-point.ts'
+import { isSettledOptionalStep } from '../engine/resume-point.ts'
 import type { RunState } from '../engine/state.ts'
 import { type DcosPlan, parsePlan } from '../plan/dcos-plan.ts'
-import { rollingsOf } from '../plan/estimate.ts'
+import { listRollingParts } from '../plan/estimate.ts'
 import type { CheckData } from '../plan/types.ts'
-import { scriptOf } from './membership.ts'
+import { findUpgradeScript } from './membership.ts'
 
 type Setting = readonly [key: string, inRun: string | number, inFile: string | number]
 
 /** Returns a sentence for each setting that differs. */
-export function findFrozenSettings(state: RunState, file: ClusterFile): readonly string[] {
+export function describeSettingsDrift(state: RunState, file: ClusterFile): readonly string[] {
   let plan: DcosPlan
   try {
     plan = parsePlan(state.plan)
@@ -22,26 +22,31 @@ export function findFrozenSettings(state: RunState, file: ClusterFile): readonly
     // `run resume` explains a plan that this version can't read.
     return []
   }
-  const format = (value: string | number) => withoutCredentials(String(value))
-  return [...ofScript(plan, file), ...ofAgents(plan, file), ...ofPatience(plan, file), ...ofBackup(plan, state, file)]
+  const format = (value: string | number) => redactUrl(String(value))
+  return [
+    ...scriptSettings(plan, file),
+    ...agentSettings(plan, file),
+    ...timeoutSettings(plan, file),
+    ...backupSettings(plan, state, file),
+  ]
     .filter(([, inRun, inFile]) => inRun !== inFile)
     .map(([key, inRun, inFile]) => `The run uses ${format(inRun)} as ${key}; the cluster file has ${format(inFile)}.`)
 }
 
-function ofScript(plan: DcosPlan, { upgrade }: ClusterFile): readonly Setting[] {
-  const script = scriptOf(plan)
+function scriptSettings(plan: DcosPlan, { upgrade }: ClusterFile): readonly Setting[] {
+  const script = findUpgradeScript(plan)
   return script && upgrade.scriptUrl !== undefined ? [['upgrade.scriptUrl', script.url, upgrade.scriptUrl]] : []
 }
 
-function ofAgents(plan: DcosPlan, { upgrade: { agents } }: ClusterFile): readonly Setting[] {
-  const rolling = rollingsOf(plan).find(({ order }) => order === 'as-listed')
+function agentSettings(plan: DcosPlan, { upgrade: { agents } }: ClusterFile): readonly Setting[] {
+  const rolling = listRollingParts(plan).find(({ order }) => order === 'as-listed')
   if (!rolling) return []
   return [
     ['upgrade.agents.atMost', rolling.atMost, agents.atMost],
     ['upgrade.agents.canaries', rolling.canaries, agents.canaries],
     // A restart has no soak.
-    ...(scriptOf(plan)
-      ? [['upgrade.agents.soak', sayDuration(rolling.soak), sayDuration(seconds(agents.soak))] as const]
+    ...(findUpgradeScript(plan)
+      ? [['upgrade.agents.soak', formatDuration(rolling.soak), formatDuration(durationToSeconds(agents.soak))] as const]
       : []),
     ['upgrade.agents.failures', rolling.budget.failures, agents.failures],
   ]
@@ -50,7 +55,7 @@ function ofAgents(plan: DcosPlan, { upgrade: { agents } }: ClusterFile): readonl
 /**
  * Returns which of the three configured timeouts a check uses, for the checks that get the same one in every runbook.
  */
-function patienceKindOf(check: CheckData): 'cluster' | 'master' | 'agent' | undefined {
+function getTimeoutKind(check: CheckData): 'cluster' | 'master' | 'agent' | undefined {
   if (check.ask === 'node-is-well') return 'role' in check && check.role === 'master' ? 'master' : 'agent'
   if (check.ask === 'member-is-filled') return 'master'
   return ['no-deployments', 'ready-for-swap', 'members-ready', 'others-can-fill', 'store-writable'].includes(check.ask)
@@ -58,28 +63,29 @@ function patienceKindOf(check: CheckData): 'cluster' | 'master' | 'agent' | unde
     : undefined
 }
 
-function ofPatience(plan: DcosPlan, file: ClusterFile): readonly Setting[] {
-  const inFile = patienceOf(file)
+function timeoutSettings(plan: DcosPlan, file: ClusterFile): readonly Setting[] {
+  const inFile = getGateTimeouts(file)
   const settings = new Map<string, Setting>()
   visitPlan(plan, {
     gate({ check, patience }) {
-      const kind = patienceKindOf(check)
+      const kind = getTimeoutKind(check)
       if (!kind) return
       for (const part of ['within', 'every', 'steady'] as const) {
         const key = `patience.${kind}.${part}`
-        if (!settings.has(key)) settings.set(key, [key, sayDuration(patience[part]), sayDuration(inFile[kind][part])])
+        if (!settings.has(key))
+          settings.set(key, [key, formatDuration(patience[part]), formatDuration(inFile[kind][part])])
       }
     },
   })
   return [...settings.values()]
 }
 
-function ofBackup(plan: DcosPlan, state: RunState, { encryption = 'none' }: ClusterFile): readonly Setting[] {
+function backupSettings(plan: DcosPlan, state: RunState, { encryption = 'none' }: ClusterFile): readonly Setting[] {
   return plan.stages
     .flatMap(({ parts }) => parts)
     .flatMap((part): readonly Setting[] => {
       if (part.kind !== 'step' || !('encryption' in part.action)) return []
-      if (state.steps.get(part.id)?.is === 'finished' || isSettled(part, state)) return []
+      if (state.steps.get(part.id)?.is === 'finished' || isSettledOptionalStep(part, state)) return []
       return [['encryption', [part.action.encryption].flat().join(', '), [encryption].flat().join(', ')]]
     })
     .slice(0, 1)

@@ -1,6 +1,6 @@
 // Handles Ctrl-C and other signals. The first stops the run at the next safe point, and the second exits at once.
 import { isSighupIgnored } from '../base/nohup.ts'
-import type { Interruption } from '../engine/ports.ts'
+import type { InterruptSignals } from '../engine/ports.ts'
 
 /** The reason to report for each signal. Ctrl-C needs none, since it is the operator's own decision. */
 const reasons = {
@@ -11,12 +11,12 @@ const reasons = {
 
 type Signal = keyof typeof reasons
 
-export interface Listening extends Interruption {
+export interface InterruptListener extends InterruptSignals {
   off(): void
 }
 
 /** Call this before taking the lock, so that no signal kills the process while it holds the lock. */
-export function listen(): Listening {
+export function listenForInterrupts(): InterruptListener {
   const signals: readonly Signal[] = isSighupIgnored(process.env)
     ? ['SIGINT', 'SIGTERM']
     : ['SIGINT', 'SIGTERM', 'SIGHUP']
@@ -24,17 +24,17 @@ export function listen(): Listening {
   const detach = new AbortController()
   let first: Signal | undefined
 
-  function hear(signal: Signal): void {
+  function onSignal(signal: Signal): void {
     first ??= signal
     if (signal === 'SIGHUP') {
       // A closed terminal sends SIGHUP twice, through the shell and through the kernel. The second one must neither
       // detach from the step nor kill the process during clean-up.
-      process.on(signal, () => {}).off(signal, hear)
+      process.on(signal, () => {}).off(signal, onSignal)
       stop.abort()
     } else (stop.signal.aborted ? detach : stop).abort()
   }
 
-  for (const signal of signals) process.on(signal, hear)
+  for (const signal of signals) process.on(signal, onSignal)
   return {
     stop: stop.signal,
     detach: detach.signal,
@@ -42,7 +42,7 @@ export function listen(): Listening {
       return first && reasons[first]
     },
     off: () => {
-      for (const signal of signals) process.off(signal, hear)
+      for (const signal of signals) process.off(signal, onSignal)
     },
   }
 }

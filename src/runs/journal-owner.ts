@@ -1,30 +1,30 @@
 // Refuses journals that other users can write, because a journal decides what root does on every node.
 import { lstat, stat } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { type DcosctlError, refused } from '../base/errors.ts'
-import { currentUser } from '../cluster/config/file-trust.ts'
-import { journalPath } from '../engine/journal-file.ts'
+import { type DcosctlError, refusedError } from '../base/errors.ts'
+import { getCurrentUser } from '../cluster/config/file-trust.ts'
+import { getJournalPath } from '../engine/journal-file.ts'
 
 /** The number of dcosctl's own folders above a run's folder: `dcosctl/<cluster>/runs`. */
 const foldersAbove = 3
 
-const othersWrite = 0o022
+const othersWriteMask = 0o022
 
 /** @throws DcosctlError REFUSED with the name of the file or folder */
-export async function refuseWhatOthersCanWrite(runFolder: string): Promise<void> {
-  const { uid } = currentUser({})
-  const paths = [journalPath(runFolder), runFolder]
+export async function assertJournalIsPrivate(runFolder: string): Promise<void> {
+  const { uid } = getCurrentUser({})
+  const paths = [getJournalPath(runFolder), runFolder]
   for (let above = 0; above < foldersAbove; above++) paths.push(dirname(paths.at(-1) ?? runFolder))
   for (const path of paths) {
     const [itself, target] = await Promise.all([lstat(path), stat(path)])
     const owner = [itself.uid, target.uid].find(each => each !== 0 && each !== uid)
     if (owner !== undefined) throw refusal(path, `belongs to user ${owner}`, `chown ${uid} ${path}`)
-    if (target.mode & othersWrite) throw refusal(path, 'can be written by others', `chmod go-w ${path}`)
+    if (target.mode & othersWriteMask) throw refusal(path, 'can be written by others', `chmod go-w ${path}`)
   }
 }
 
 const refusal = (path: string, why: string, cure: string): DcosctlError =>
-  refused(
+  refusedError(
     `The run can't be continued from its journal: ${path} ${why}. Somebody could have changed what the run does on the nodes.`,
     `if you know that nobody changed it:  ${cure}`,
   )

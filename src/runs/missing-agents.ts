@@ -1,28 +1,28 @@
 // Suggests what to do about agents that are missing, on hold, or new since the run was planned.
 import { DcosctlError } from '../base/errors.ts'
-import { listSome } from '../base/text/list-some.ts'
-import { withoutCredentials } from '../base/without-credentials.ts'
-import { quoteIfNeeded } from '../clients/ssh/quote.ts'
-import { restartOn } from '../cluster/dcos/units.ts'
-import type { Stop } from '../engine/events.ts'
-import { gateOf } from '../engine/plan-parts.ts'
+import { formatShortList } from '../base/text/list-some.ts'
+import { redactUrl } from '../base/without-credentials.ts'
+import { shellQuoteIfNeeded } from '../clients/ssh/quote.ts'
+import { buildRestartHint } from '../cluster/dcos/units.ts'
+import type { RunStop } from '../engine/events.ts'
+import { findGate } from '../engine/plan-parts.ts'
 import type { RunState } from '../engine/state.ts'
-import { rollingsOf } from '../plan/estimate.ts'
-import { formatAccepted } from '../plan/format-accepted.ts'
+import { listRollingParts } from '../plan/estimate.ts'
+import { formatAcceptFlags } from '../plan/format-accepted.ts'
 import type { NodeName } from '../plan/types.ts'
-import { explainWarnings } from './upgrade-backups.ts'
+import { collectRunWarnings } from './upgrade-backups.ts'
 
 const maxNamed = 2
 
 const forgetCommand = (id: string): string =>
-  `dcosctl agent forget ${quoteIfNeeded(id)} --accept agent-may-return --reason '…'`
+  `dcosctl agent forget ${shellQuoteIfNeeded(id)} --accept agent-may-return --reason '…'`
 
 const laneOf = ({ rollings }: RunState, node: NodeName) =>
   [...rollings.values()].flatMap(({ lanes }) => lanes.get(node) ?? [])[0]
 
 /** `explainsPause` is true if the run waits only for these agents, so that general hints would not help. */
-export function adviceOnMissingAgents(
-  stop: Stop,
+export function buildMissingAgentHints(
+  stop: RunStop,
   state: RunState,
 ): { readonly next: readonly string[]; readonly explainsPause: boolean } {
   const absent = (stop.absent ?? []).filter(({ node, id }) => state.dropped.get(node) !== id)
@@ -34,7 +34,7 @@ export function adviceOnMissingAgents(
       `if ${node} is gone for good, ${laneOf(state, node) ? 'it leaves the run' : 'remove its id'}:  ${forgetCommand(id)}`,
       ...(canBeHeld(node) ? [`or leave ${node} for later:  dcosctl run hold ${node} --reason '…'`] : []),
     ])
-  const atRolling = rollingsOf(state.plan).find(({ id }) => id === stop.part)
+  const atRolling = listRollingParts(state.plan).find(({ id }) => id === stop.part)
   const held = [...state.held.keys()].filter(node => atRolling?.lanes.some(lane => lane.node === node))
   const aboutHeld = held.slice(0, maxNamed).map(node => `when ${node} is ready:  dcosctl run release ${node}`)
 
@@ -45,28 +45,30 @@ export function adviceOnMissingAgents(
   // Leave the advice to others for an interrupted installation, which has its own repair, and for gates that already
   // know why their agent is not back.
   const isSilent =
-    inLane && !stop.canRepair && (stop.why === 'step' || gateOf(state.plan, stop.part)?.check.ask === 'attributes-kept')
+    inLane &&
+    !stop.canRepair &&
+    (stop.why === 'step' || findGate(state.plan, stop.part)?.check.ask === 'attributes-kept')
   const waitsAtRolling = atRolling !== undefined && stop.remedy === undefined && absent.length + held.length > 0
   const explainsPause = Boolean(isSilent) || waitsAtRolling
   const first = inLane ?? absent[0]
-  const bringBack = explainsPause && first ? [restartOn(first.node, 'agent')] : []
+  const bringBack = explainsPause && first ? [buildRestartHint(first.node, 'agent')] : []
   return { next: [...bringBack, ...aboutAbsent, ...aboutHeld], explainsPause }
 }
 
 /** Returns an error if nodes joined during the run. The run never touches them, because its plan did not show them. */
-export function finishedWithNodesBehind(state: RunState): DcosctlError | undefined {
+export function missedNodesError(state: RunState): DcosctlError | undefined {
   const { run, plan, status } = state
   const behind = status.is === 'finished' ? (status.behind ?? []) : []
   if (behind.length === 0) return undefined
   const groups = [...Map.groupBy(behind, ({ saw }) => saw)].map(
-    ([saw, nodes]) => `${listSome(nodes.map(({ node }) => node))}: ${saw}`,
+    ([saw, nodes]) => `${formatShortList(nodes.map(({ node }) => node))}: ${saw}`,
   )
   const url = plan.madeFrom?.command === 'upgrade' ? plan.madeFrom.scriptUrl : undefined
-  const shownUrl = url !== undefined && url === withoutCredentials(url) ? quoteIfNeeded(url) : 'URL'
+  const shownUrl = url !== undefined && url === redactUrl(url) ? shellQuoteIfNeeded(url) : 'URL'
   const [agents, them] = behind.length === 1 ? ['an agent has', 'it'] : [`${behind.length} agents have`, 'them']
-  const warned = explainWarnings(state)
+  const warned = collectRunWarnings(state)
   return new DcosctlError('CHECK_FAILED', {
-    what: `Run ${run} has finished, but ${agents} joined meanwhile. ${listSome(groups, '; ')}.`,
+    what: `Run ${run} has finished, but ${agents} joined meanwhile. ${formatShortList(groups, '; ')}.`,
     state: [`The nodes of the plan are done. The run did not touch ${them}.`, ...warned.text],
     next: [
       ...warned.next,
@@ -75,7 +77,7 @@ export function finishedWithNodesBehind(state: RunState): DcosctlError | undefin
           lostId === undefined ? [] : `bring ${node} back; or if it is gone for good:  ${forgetCommand(lostId)}`,
         )
         .slice(0, maxNamed),
-      `upgrade ${them}; all others are skipped:  dcosctl upgrade --script-url ${shownUrl}${formatAccepted(plan.accepted)}`,
+      `upgrade ${them}; all others are skipped:  dcosctl upgrade --script-url ${shownUrl}${formatAcceptFlags(plan.accepted)}`,
     ],
   })
 }

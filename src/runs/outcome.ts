@@ -1,23 +1,23 @@
 // Explains how a run ended: the state of the cluster, and what to do next.
 
-import { type Code, DcosctlError } from '../base/errors.ts'
-import { listSome } from '../base/text/list-some.ts'
-import type { RunOutcome, Stop } from '../engine/events.ts'
-import { gateOf } from '../engine/plan-parts.ts'
+import { DcosctlError, type ErrorCode } from '../base/errors.ts'
+import { formatShortList } from '../base/text/list-some.ts'
+import type { RunOutcome, RunStop } from '../engine/events.ts'
+import { findGate } from '../engine/plan-parts.ts'
 import type { RunState } from '../engine/state.ts'
-import { sayDataInPlace } from '../operations/restore/swap/outcome.ts'
-import { advisesAbandoning } from '../plan/abandon-advice.ts'
+import { describeSwapOutcome } from '../operations/restore/swap/outcome.ts'
+import { isAbandonHint } from '../plan/abandon-advice.ts'
 import { compareNames } from '../plan/facts/ranks.ts'
-import { formatAccepted } from '../plan/format-accepted.ts'
-import { offersOverride, overrideCommand } from '../plan/override.ts'
-import { ranges } from '../plan/ranges.ts'
+import { formatAcceptFlags } from '../plan/format-accepted.ts'
+import { buildOverrideCommand, hintOffersOverride } from '../plan/override.ts'
+import { collapseNameRanges } from '../plan/ranges.ts'
 import type { PartId, Plan } from '../plan/types.ts'
-import type { ExplainedRun } from './aftermath.ts'
-import { adviceOnMissingAgents, finishedWithNodesBehind } from './missing-agents.ts'
-import { unfinishedWork } from './unfinished-work.ts'
-import { explainWarnings } from './upgrade-backups.ts'
+import type { RunResultWithDetails } from './aftermath.ts'
+import { buildMissingAgentHints, missedNodesError } from './missing-agents.ts'
+import { listUnfinishedWork } from './unfinished-work.ts'
+import { collectRunWarnings } from './upgrade-backups.ts'
 
-const codes: { readonly [W in Stop['why']]: Code } = {
+const codes: { readonly [W in RunStop['why']]: ErrorCode } = {
   gate: 'PAUSED_GATE',
   step: 'PAUSED_STEP',
   'in-doubt': 'PAUSED_DOUBT',
@@ -27,16 +27,16 @@ const codes: { readonly [W in Stop['why']]: Code } = {
 }
 
 /** Returns the error to report for a run, or undefined if it was abandoned, or finished without missing a node. */
-export function runError({ run, outcome, state, frozen = [] }: ExplainedRun): DcosctlError | undefined {
+export function getRunError({ run, outcome, state, frozen = [] }: RunResultWithDetails): DcosctlError | undefined {
   switch (outcome.run) {
     case 'finished':
-      return finishedWithNodesBehind(state)
+      return missedNodesError(state)
     case 'abandoned':
       return undefined
     case 'paused':
-      return paused(run, outcome.stop, state, frozen)
+      return pausedError(run, outcome.stop, state, frozen)
     case 'failed':
-      return isBackupTaken(state) ? stoppedAfterBackup(run, outcome.stop) : failed(outcome, state)
+      return isBackupTaken(state) ? stoppedAfterBackupError(run, outcome.stop) : failedError(outcome, state)
   }
 }
 
@@ -50,7 +50,7 @@ export const isBackupTaken = ({ plan, steps }: RunState): boolean =>
     .some(part => part.kind === 'step' && part.action.do === 'take-backup' && steps.get(part.id)?.is === 'finished')
 
 /** Creates the error for a run that stopped after its backup was complete. */
-export function stoppedAfterBackup(run: string, { why, reason }: Stop): DcosctlError {
+export function stoppedAfterBackupError(run: string, { why, reason }: RunStop): DcosctlError {
   return new DcosctlError(why === 'interrupted' ? 'INTERRUPTED' : 'FAILED', {
     what: `Backup ${run} is complete, but then: ${reason}.`.replace(/\.\.$/, '.'),
     state: 'The new backup is in the store. Only its last check is missing.',
@@ -58,24 +58,24 @@ export function stoppedAfterBackup(run: string, { why, reason }: Stop): DcosctlE
   })
 }
 
-const paused = (run: string, stop: Stop, state: RunState, frozen: readonly string[]): DcosctlError =>
+const pausedError = (run: string, stop: RunStop, state: RunState, frozen: readonly string[]): DcosctlError =>
   new DcosctlError(codes[stop.why], {
     what: `Run ${run} is paused: ${stop.reason}.`.replace(/\.\.$/, '.'),
     state: [
-      ...stateOfNodes(state).split('\n'),
-      ...unfinishedWork(state).map(work => work.state),
-      ...explainWarnings(state).text,
+      ...describeNodeStates(state).split('\n'),
+      ...listUnfinishedWork(state).map(work => work.state),
+      ...collectRunWarnings(state).text,
       ...frozen,
     ],
-    next: nextWhenPaused(stop, state, frozen.length > 0),
+    next: buildPausedRunHints(stop, state, frozen.length > 0),
   })
 
 /**
  * Returns suggested commands for a paused run, on the workstation that has its journal.
  * @param hasFrozenSettings true if the plan's settings and the cluster file differ
  */
-export function nextWhenPaused(stop: Stop, state: RunState, hasFrozenSettings = false): readonly string[] {
-  const resume = advisesAbandoning(stop.remedy)
+export function buildPausedRunHints(stop: RunStop, state: RunState, hasFrozenSettings = false): readonly string[] {
+  const resume = isAbandonHint(stop.remedy)
     ? 'or keep this run, and continue once the check passes:  dcosctl run resume'
     : 'then continue:  dcosctl run resume'
   const abandon = hasFrozenSettings
@@ -87,21 +87,21 @@ export function nextWhenPaused(stop: Stop, state: RunState, hasFrozenSettings = 
       'then continue; after a step was ended, the first resume may only report that:  dcosctl run resume',
       abandon,
     ]
-  const aboutAgents = adviceOnMissingAgents(stop, state)
+  const aboutAgents = buildMissingAgentHints(stop, state)
   // If the cause is a missing node, neither an override nor `run resolve` helps.
   if (aboutAgents.explainsPause) return [...aboutAgents.next, resume, abandon]
-  if (gateOf(state.plan, stop.part)?.check.ask === 'operator-agrees')
+  if (findGate(state.plan, stop.part)?.check.ask === 'operator-agrees')
     return [
-      `let the new version replace the old one:  ${overrideCommand(stop.part)}`,
+      `let the new version replace the old one:  ${buildOverrideCommand(stop.part)}`,
       ...(stop.remedy === undefined ? [] : [stop.remedy]),
     ]
-  const next: { readonly [W in Stop['why']]: readonly string[] } = {
+  const next: { readonly [W in RunStop['why']]: readonly string[] } = {
     gate: [
       'find out more:  dcosctl check',
       resume,
       // Offer an override only at a real gate. If no node can go next, the run stops at the `rolling` instead.
-      ...(canOverride(state, stop.part) && !offersOverride(stop.remedy)
-        ? [`or continue although the check fails:  ${overrideCommand(stop.part)}`]
+      ...(canOverride(state, stop.part) && !hintOffersOverride(stop.remedy)
+        ? [`or continue although the check fails:  ${buildOverrideCommand(stop.part)}`]
         : []),
     ],
     step: [...(stop.remedy === undefined ? ['find out more:  dcosctl check'] : []), resume],
@@ -122,21 +122,21 @@ export function nextWhenPaused(stop: Stop, state: RunState, hasFrozenSettings = 
 }
 
 function canOverride({ plan }: RunState, part: PartId): boolean {
-  const gate = gateOf(plan, part)
+  const gate = findGate(plan, part)
   return gate !== undefined && gate.noOverride === undefined
 }
 
-function failed({ stop }: Extract<RunOutcome, { run: 'failed' }>, { plan, durings }: RunState): DcosctlError {
+function failedError({ stop }: Extract<RunOutcome, { run: 'failed' }>, { plan, durings }: RunState): DcosctlError {
   const down = [...durings.values()].includes('open')
   const code = stop.why === 'interrupted' ? 'INTERRUPTED' : 'FAILED'
-  const { what, state, again } = withoutResult[plan.runbook] ?? withoutResult.backup
+  const { what, state, again } = failureTextsByRunbook[plan.runbook] ?? failureTextsByRunbook.backup
   return new DcosctlError(code, {
     what: `${what}: ${stop.reason}.`.replace(/\.\.$/, '.'),
     state: down ? leftDown : state,
     next: [
       ...(stop.stillRuns ?? []),
       ...(stop.remedy === undefined ? [] : [stop.remedy]),
-      `then ${again === 'dcosctl status' ? 'look' : 'try'} again:  ${again}${wayFlags(plan)}`,
+      `then ${again === 'dcosctl status' ? 'look' : 'try'} again:  ${again}${formatRetryFlags(plan)}`,
     ],
   })
 }
@@ -145,19 +145,19 @@ function failed({ stop }: Extract<RunOutcome, { run: 'failed' }>, { plan, during
  * Returns the `--way` and `--accept` flags for a retry, which would otherwise take another kind of backup or be
  * refused.
  */
-function wayFlags({ runbook, stages, accepted }: Plan): string {
+function formatRetryFlags({ runbook, stages, accepted }: Plan): string {
   if (runbook !== 'backup') return ''
   const ways = stages
     .flatMap(({ parts }) => parts)
     .flatMap(part => (part.kind === 'step' && 'way' in part.action ? [part.action.way] : []))
     .flatMap(way => (way === 'files' ? [] : ` --way ${way}`))
-  return ways.join('') + formatAccepted(accepted)
+  return ways.join('') + formatAcceptFlags(accepted)
 }
 
 const leftDown = 'A service may still be stopped; its node starts it again within 5 min. Earlier backups are unchanged.'
 
 /** The messages for a run that failed, by runbook. */
-const withoutResult: { readonly backup: NoResult; readonly [runbook: string]: NoResult | undefined } = {
+const failureTextsByRunbook: { readonly backup: FailureTexts; readonly [runbook: string]: FailureTexts | undefined } = {
   backup: {
     what: 'The backup failed',
     state: 'No service is left stopped. Earlier backups are unchanged.',
@@ -210,18 +210,19 @@ const withoutResult: { readonly backup: NoResult; readonly [runbook: string]: No
   },
 }
 
-interface NoResult {
+interface FailureTexts {
   readonly what: string
   readonly state: string
   readonly again: string
 }
 
-const say = (nodes: readonly string[]): string => listSome(ranges(nodes.toSorted(compareNames)))
+const formatNodes = (nodes: readonly string[]): string =>
+  formatShortList(collapseNameRanges(nodes.toSorted(compareNames)))
 
 /** Describes the state of the nodes, in one sentence for each `rolling` that has started. */
-function stateOfNodes(state: RunState): string {
+function describeNodeStates(state: RunState): string {
   const { plan, rollings } = state
-  const data = sayDataInPlace(state)
+  const data = describeSwapOutcome(state)
   if (data) return data
   const sentences = plan.stages
     .flatMap(({ parts }) => parts)
@@ -231,22 +232,22 @@ function stateOfNodes(state: RunState): string {
       const by = (is: string) => [...rolling.lanes].filter(([, lane]) => lane.is === is).map(([node]) => node)
       const [done, begun, waiting] = [by('finished'), [...by('stopped'), ...by('under-way')], by('waiting')]
       if (done.length + begun.length === 0) return []
-      const said = [
-        ...(done.length > 0 ? [`done: ${say(done)}`] : []),
-        ...(begun.length > 0 ? [`started: ${say(begun)}`] : []),
-        ...(by('dropped').length > 0 ? [`gone: ${say(by('dropped'))}`] : []),
-        ...(waiting.length > 0 ? [`not started: ${say(waiting)}`] : []),
+      const output = [
+        ...(done.length > 0 ? [`done: ${formatNodes(done)}`] : []),
+        ...(begun.length > 0 ? [`started: ${formatNodes(begun)}`] : []),
+        ...(by('dropped').length > 0 ? [`gone: ${formatNodes(by('dropped'))}`] : []),
+        ...(waiting.length > 0 ? [`not started: ${formatNodes(waiting)}`] : []),
       ]
-      return [`${part.title} ${said.join('; ')}.`]
+      return [`${part.title} ${output.join('; ')}.`]
     })
   if (sentences.length > 0) return sentences.join('\n')
   return plan.stages.some(({ parts }) => parts.some(({ kind }) => kind === 'rolling'))
     ? 'No node was changed.'
-    : sayDone(state)
+    : describeDoneSteps(state)
 }
 
 /** Counts the finished steps, for plans that don't go node by node. */
-function sayDone({ steps }: RunState): string {
+function describeDoneSteps({ steps }: RunState): string {
   const done = [...steps.values()].filter(({ is }) => is === 'finished').length
   return `${done} of ${steps.size} steps ${done === 1 ? 'is' : 'are'} done.`
 }

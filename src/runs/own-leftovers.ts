@@ -2,53 +2,53 @@
 
 import { existsSync } from 'node:fs'
 import { whoami } from '../cli/whoami.ts'
-import type { World } from '../cluster/context/world.ts'
-import { resumeDiskClaim } from '../cluster/lock/disks/claim.ts'
-import { processAlive } from '../cluster/lock/process-alive.ts'
-import { hasEndedOnDisks, releaseWithNewSession } from '../cluster/lock/release.ts'
-import { Busy, Claimed } from '../cluster/lock/zookeeper/errors.ts'
-import type { ClaimNode } from '../cluster/lock/zookeeper/format.ts'
-import { readRun, runFolder, runsFolder } from '../engine/runs.ts'
-import { processDied } from './abandon-crashed-backups.ts'
-import { abandonRun, releaseUnbegun } from './resume.ts'
+import type { ClusterContext } from '../cluster/context/world.ts'
+import { resumeDiskLock } from '../cluster/lock/disks/claim.ts'
+import { isProcessAlive } from '../cluster/lock/process-alive.ts'
+import { isRunReleasedOnDisks, releaseLockWithNewSession } from '../cluster/lock/release.ts'
+import { ClusterBusyError, ClusterLockedError } from '../cluster/lock/zookeeper/errors.ts'
+import type { LockRecord } from '../cluster/lock/zookeeper/format.ts'
+import { getRunFolder, getRunsFolder, readRun } from '../engine/runs.ts'
+import { processDiedReason } from './abandon-crashed-backups.ts'
+import { abandonRun, releaseLockOfUnstartedRun } from './resume.ts'
 
 /**
  * Runs `work`. If a stale lock blocks it, releases the lock and tries again.
  * @throws the errors of `work`
  */
-export async function releasingLeftovers<T>(world: World, work: () => Promise<T>): Promise<T> {
+export async function withStaleLockRelease<T>(ctx: ClusterContext, work: () => Promise<T>): Promise<T> {
   try {
     return await work()
   } catch (error) {
-    const refused = error instanceof Busy || error instanceof Claimed ? error : undefined
-    const isDriven = refused instanceof Busy || refused?.holder !== undefined
-    if (!refused?.claim || !(await release(world, refused.claim, isDriven))) throw error
+    const refused = error instanceof ClusterBusyError || error instanceof ClusterLockedError ? error : undefined
+    const isDriven = refused instanceof ClusterBusyError || refused?.holder !== undefined
+    if (!refused?.claim || !(await releaseIfStale(ctx, refused.claim, isDriven))) throw error
     return work()
   }
 }
 
 /** Returns false if the process is alive, or if the operator has to decide what happens to the run. */
-async function release(world: World, claim: ClaimNode, isDriven: boolean): Promise<boolean> {
+async function releaseIfStale(ctx: ClusterContext, claim: LockRecord, isDriven: boolean): Promise<boolean> {
   const { run, who } = claim
-  if (await hasEndedOnDisks(world, run)) return releaseWithNewSession(world, run)
+  if (await isRunReleasedOnDisks(ctx, run)) return releaseLockWithNewSession(ctx, run)
   const me = whoami()
   // Check the pid only if the lock has an active process: after a reboot, another program may have that pid.
-  if (who.host !== me.host || (isDriven && processAlive(who.pid))) return false
-  const runs = runsFolder(process.env, world.file.cluster.name)
-  if (!existsSync(runFolder(runs, run))) return false
+  if (who.host !== me.host || (isDriven && isProcessAlive(who.pid))) return false
+  const runs = getRunsFolder(process.env, ctx.file.cluster.name)
+  if (!existsSync(getRunFolder(runs, run))) return false
   const listed = await readRun(runs, run)
   if ('unreadable' in listed) return false
   try {
-    if ('neverBegan' in listed) await releaseUnbegun(world, listed.folder, run)
+    if ('neverBegan' in listed) await releaseLockOfUnstartedRun(ctx, listed.folder, run)
     else {
       const { plan, status } = listed.state
       if (plan.onFailure === 'pause' && (status.is === 'running' || status.is === 'paused')) return false
-      if (plan.lock === 'reading-without-zookeeper') await (await resumeDiskClaim(world, { run, who: me })).release()
-      else await abandonRun(world, run, processDied, { quiet: true })
+      if (plan.lock === 'reading-without-zookeeper') await (await resumeDiskLock(ctx, { run, who: me })).release()
+      else await abandonRun(ctx, run, processDiedReason, { quiet: true })
     }
     return true
   } catch (error) {
-    if (error instanceof Claimed) return false
+    if (error instanceof ClusterLockedError) return false
     throw error
   }
 }

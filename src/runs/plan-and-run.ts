@@ -2,16 +2,16 @@
 
 import type { BaseCommand } from '../cli/base-command.ts'
 import type { ConfigFlag } from '../cluster/context/open-store.ts'
-import type { World } from '../cluster/context/world.ts'
-import { noDeployments } from '../cluster/gates/no-deployments.ts'
-import { withWorld } from '../cluster/open.ts'
+import type { ClusterContext } from '../cluster/context/world.ts'
+import { noDeploymentsCheck } from '../cluster/gates/no-deployments.ts'
+import { withCluster } from '../cluster/open.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
-import { type PlanJson, planJson } from '../plan/plan-json.ts'
-import { planText } from '../plan/text.ts'
+import { type PlanJson, toPlanJson } from '../plan/plan-json.ts'
+import { formatPlan } from '../plan/text.ts'
 import { confirmPlan } from './confirm.ts'
 import type { RunFlags } from './drive.ts'
-import { repairIfAgreed } from './repair-if-agreed.ts'
-import { type RunEnding, reportRun } from './report.ts'
+import { offerRepairAndResume } from './repair-if-agreed.ts'
+import { buildRunReport, type RunOutcomeJson } from './report.ts'
 import { savePlan } from './saved-plan.ts'
 import { startRun } from './start.ts'
 
@@ -26,40 +26,40 @@ export interface PlanRunFlags extends RunFlags {
 export const planAndRun = (
   command: BaseCommand,
   flags: PlanRunFlags & ConfigFlag,
-  makePlan: (world: World) => Promise<DcosPlan>,
-): Promise<PlanJson | RunEnding> =>
-  withWorld(flags, async world => showOrRun(command, world, await makePlan(world), flags))
+  makePlan: (ctx: ClusterContext) => Promise<DcosPlan>,
+): Promise<PlanJson | RunOutcomeJson> =>
+  withCluster(flags, async ctx => showOrRunPlan(command, ctx, await makePlan(ctx), flags))
 
 /** `before` is called after the confirmation and before the run starts. */
-export async function showOrRun(
+export async function showOrRunPlan(
   command: BaseCommand,
-  world: World,
+  ctx: ClusterContext,
   plan: DcosPlan,
   flags: PlanRunFlags,
   before?: () => Promise<void>,
-): Promise<PlanJson | RunEnding> {
+): Promise<PlanJson | RunOutcomeJson> {
   if (flags.plan) {
-    command.answer(planText(plan))
-    await warnOfDeployments(world, plan, command.tell)
+    command.printResult(formatPlan(plan))
+    await warnOfDeployments(ctx, plan, command.printNote)
     if (flags.out) await savePlan(flags.out, plan)
-    return planJson(plan)
+    return toPlanJson(plan)
   }
   await confirmPlan(plan, flags.confirm)
   await before?.()
-  return command.report(reportRun(await repairIfAgreed(world, await startRun(world, plan, flags), flags)))
+  return command.report(buildRunReport(await offerRepairAndResume(ctx, await startRun(ctx, plan, flags), flags)))
 }
 
 /** Warns that a plan that looks fine would wait at its first check. An upgrade's plan already says so itself. */
 async function warnOfDeployments(
-  world: World,
+  ctx: ClusterContext,
   { stages, madeFrom }: DcosPlan,
-  tell: (text: string) => void,
+  emit: (text: string) => void,
 ): Promise<void> {
   const waits = stages[0]?.parts.some(part => part.kind === 'gate' && part.check.ask === 'no-deployments')
   if (!waits || madeFrom?.command === 'upgrade') return
-  const verdict = await noDeployments({ ask: 'no-deployments' }, world, new AbortController().signal).catch(
+  const verdict = await noDeploymentsCheck({ ask: 'no-deployments' }, ctx, new AbortController().signal).catch(
     () => undefined,
   )
   if (verdict?.well === false)
-    tell(`Warning: this can't start beside Marathon's deployments: ${verdict.saw}.\nFirst ${verdict.remedy}`)
+    emit(`Warning: this can't start beside Marathon's deployments: ${verdict.saw}.\nFirst ${verdict.remedy}`)
 }

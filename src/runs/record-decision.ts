@@ -1,46 +1,52 @@
 // Records an operator's decision about a paused run in its journal.
 
-import { refused } from '../base/errors.ts'
-import { whoDecides } from '../cli/whoami.ts'
+import { refusedError } from '../base/errors.ts'
+import { formatUserAtHost } from '../cli/whoami.ts'
 import type { RunEvent } from '../engine/events.ts'
 import { openJournal } from '../engine/journal-file.ts'
-import { override, type Resolution, resolve } from '../engine/operator-decisions.ts'
-import { stepOf } from '../engine/plan-parts.ts'
-import { fold, type RunState } from '../engine/state.ts'
+import { createOverrideEvent, createResolveEvent, type StepResolution } from '../engine/operator-decisions.ts'
+import { findStep } from '../engine/plan-parts.ts'
+import { type RunState, replayRunEvents } from '../engine/state.ts'
 import { systemClock } from '../engine/system-clock.ts'
-import type { KnownRun } from './find-run.ts'
+import type { LoadedRun } from './find-run.ts'
 
-export const overrideGate = (state: RunState, gate: string, reason: string): RunEvent =>
-  override(state, gate, whoDecides(), reason)
+export const createGateOverride = (state: RunState, gate: string, reason: string): RunEvent =>
+  createOverrideEvent(state, gate, formatUserAtHost(), reason)
 
 /**
  * Returns the event for `run resolve`.
  * @throws RunRefusedError; DcosctlError REFUSED for a step that can't repair anything
  */
-export function resolveStep(state: RunState, part: string, as: Resolution, by: string, reason: string): RunEvent {
-  const event = resolve(state, part, as, by, reason)
-  if (as !== 'repair' || stepOf(state.plan, part)?.action.do === 'upgrade-node') return event
-  throw refused(
+export function createStepResolution(
+  state: RunState,
+  part: string,
+  as: StepResolution,
+  by: string,
+  reason: string,
+): RunEvent {
+  const event = createResolveEvent(state, part, as, by, reason)
+  if (as !== 'repair' || findStep(state.plan, part)?.action.do === 'upgrade-node') return event
+  throw refusedError(
     `${part} has nothing that dcosctl can repair.`,
     `say whether it was completed:  dcosctl run resolve ${part} --as done|not-done --reason '…'`,
   )
 }
 
 /**
- * @throws Refused by `decide`, or DcosctlError REFUSED if the run is active, since its process then
+ * @throws RunRefusedError by `decide`, or DcosctlError REFUSED if the run is active, since its process then
  * writes the journal
  */
 export async function recordDecision(
-  { run, folder, state: seen }: KnownRun,
+  { run, folder, state: seen }: LoadedRun,
   decide: (state: RunState, by: string) => RunEvent,
 ): Promise<RunEvent> {
-  mustBePaused(run, seen)
+  assertPaused(run, seen)
   const journal = await openJournal(folder, systemClock)
   try {
     // Use the journal as it is now: the run may have continued since we read it.
-    const state = fold(journal.records.map(({ event }) => event)) ?? seen
-    mustBePaused(run, state)
-    const event = decide(state, whoDecides())
+    const state = replayRunEvents(journal.records.map(({ event }) => event)) ?? seen
+    assertPaused(run, state)
+    const event = decide(state, formatUserAtHost())
     await journal.append([event])
     return event
   } finally {
@@ -48,9 +54,9 @@ export async function recordDecision(
   }
 }
 
-function mustBePaused(run: string, { status }: RunState): void {
+function assertPaused(run: string, { status }: RunState): void {
   if (status.is === 'paused') return
-  throw refused(
+  throw refusedError(
     `Run ${run} is ${status.is}, not paused.`,
     ...(status.is === 'running'
       ? [

@@ -1,25 +1,25 @@
 // Formats runs: as a table, in detail, and after they end.
-import { listSome } from '../base/text/list-some.ts'
-import { paint } from '../base/text/terminal.ts'
-import { points, textColumns, wrap } from '../base/text/wrap.ts'
-import type { Report } from '../cli/base-command.ts'
-import { table } from '../cli/table.ts'
+import { formatShortList } from '../base/text/list-some.ts'
+import { colourize } from '../base/text/terminal.ts'
+import { formatBulletPoints, textColumns, wrapText } from '../base/text/wrap.ts'
+import type { CommandReport } from '../cli/base-command.ts'
+import { formatTable } from '../cli/table.ts'
 import { whoami } from '../cli/whoami.ts'
-import { sayDuration } from '../cluster/config/duration.ts'
+import { formatDuration } from '../cluster/config/duration.ts'
 import type { RunningSteps } from '../cluster/discovery/running-steps.ts'
-import { processAlive } from '../cluster/lock/process-alive.ts'
-import type { NodeBehind, Stop } from '../engine/events.ts'
+import { isProcessAlive } from '../cluster/lock/process-alive.ts'
+import type { MissedNode, RunStop } from '../engine/events.ts'
 import type { ListedRun } from '../engine/runs.ts'
 import type { RunState } from '../engine/state.ts'
-import { sayDataInPlace } from '../operations/restore/swap/outcome.ts'
-import { planJson } from '../plan/plan-json.ts'
-import type { LanePart, NodeName, Part } from '../plan/types.ts'
-import { type ExplainedRun, explainRunningSteps } from './aftermath.ts'
+import { describeSwapOutcome } from '../operations/restore/swap/outcome.ts'
+import { toPlanJson } from '../plan/plan-json.ts'
+import type { LanePart, NodeName, PlanPart } from '../plan/types.ts'
+import { explainRunningSteps, type RunResultWithDetails } from './aftermath.ts'
 import type { RunResult } from './drive.ts'
-import type { KnownRun } from './find-run.ts'
-import { isBackupTaken, nextWhenPaused, runError } from './outcome.ts'
-import { unfinishedWork } from './unfinished-work.ts'
-import { explainWarnings, findSecondBackup, type RunWarning, takeNewBackup } from './upgrade-backups.ts'
+import type { LoadedRun } from './find-run.ts'
+import { buildPausedRunHints, getRunError, isBackupTaken } from './outcome.ts'
+import { listUnfinishedWork } from './unfinished-work.ts'
+import { collectRunWarnings, findSecondBackup, type RunWarning, takeNewBackupHint } from './upgrade-backups.ts'
 
 interface RunRow {
   readonly run: string
@@ -28,7 +28,7 @@ interface RunRow {
   readonly lastAt: string | undefined
 }
 
-export const runRows = (runs: readonly ListedRun[]): readonly RunRow[] =>
+export const toRunRows = (runs: readonly ListedRun[]): readonly RunRow[] =>
   runs.map(listed => {
     if ('neverBegan' in listed) return { run: listed.run, status: 'not started', title: '', lastAt: undefined }
     if ('unreadable' in listed)
@@ -36,54 +36,63 @@ export const runRows = (runs: readonly ListedRun[]): readonly RunRow[] =>
     const { status, plan } = listed.state
     const taken = status.is === 'failed' && isBackupTaken(listed.state) ? ' The backup is complete, but' : ''
     const why = status.is === 'paused' || status.is === 'failed' ? `${taken} ${status.stop.reason}` : ''
-    return { run: listed.run, status: sayStatus(listed.state), title: `${plan.title}.${why}`, lastAt: listed.lastAt }
+    return {
+      run: listed.run,
+      status: getRunStatusLabel(listed.state),
+      title: `${plan.title}.${why}`,
+      lastAt: listed.lastAt,
+    }
   })
 
 /**
  * A journal says "running" forever if its process was killed. On the host where it ran, this returns "interrupted"
  * instead.
  */
-export function sayStatus({ status, drivers }: RunState): string {
+export function getRunStatusLabel({ status, drivers }: RunState): string {
   const last = drivers.at(-1)
-  const isDead = last !== undefined && last.host === whoami().host && !processAlive(last.pid)
+  const isDead = last !== undefined && last.host === whoami().host && !isProcessAlive(last.pid)
   return status.is === 'running' && isDead ? 'interrupted' : status.is
 }
 
-export function runTable(runs: readonly RunRow[], colours: boolean): string {
+export function formatRunTable(runs: readonly RunRow[], colours: boolean): string {
   const rows = runs.map(({ run, status, title }) => [
     run,
-    status === 'finished' ? paint.green(status, colours) : status === 'paused' ? paint.red(status, colours) : status,
+    status === 'finished'
+      ? colourize.green(status, colours)
+      : status === 'paused'
+        ? colourize.red(status, colours)
+        : status,
     title,
   ])
-  return table(['run', 'status', 'what'], rows, [23, 11], colours)
+  return formatTable(['run', 'status', 'what'], rows, [23, 11], colours)
 }
 
 /**
  * Suggests a new backup after an upgrade, since ZooKeeper and Mesos files fit only the version that wrote them. Also
  * suggests restoring deleted apps, which the next backup would lack.
  */
-function afterwards(run: string, state: RunState): readonly string[] {
+function listFollowUpHints(run: string, state: RunState): readonly string[] {
   const deleted = [...state.gates.values()].flatMap(({ verdict }) => verdict?.deleted ?? [])
   const backup = isBackupTaken(state) ? run : 'latest'
   const isUpgrade = state.plan.runbook === 'upgrade'
   return [
     ...(state.dropped.size > 0
       ? [
-          `remove ${listSome([...state.dropped.keys()])} from \`nodes\` in the cluster file, or \`dcosctl check\` misses ${state.dropped.size === 1 ? 'it' : 'them'}`,
+          `remove ${formatShortList([...state.dropped.keys()])} from \`nodes\` in the cluster file, or \`dcosctl check\` misses ${state.dropped.size === 1 ? 'it' : 'them'}`,
         ]
       : []),
-    ...(deleted.length > 0 ? [`restore ${listSome(deleted)}:  dcosctl restore ${backup} --only marathon`] : []),
-    ...(isUpgrade && findSecondBackup(state) === undefined ? [takeNewBackup] : []),
+    ...(deleted.length > 0 ? [`restore ${formatShortList(deleted)}:  dcosctl restore ${backup} --only marathon`] : []),
+    ...(isUpgrade && findSecondBackup(state) === undefined ? [takeNewBackupHint] : []),
     ...(isUpgrade ? ['see which packages to upgrade:  dcosctl frameworks upgrade'] : []),
   ]
 }
 
-export interface RunEnding {
+export interface RunOutcomeJson {
   readonly run: string
   readonly status: RunResult['outcome']['run']
-  readonly stop?: Stop
+  readonly stop?: RunStop
   /** Agents that joined during the run, and so lack the change that it made on all others. */
-  readonly behind?: readonly NodeBehind[]
+  readonly behind?: readonly MissedNode[]
   /** Agents of the plan that have ceased to exist. */
   readonly dropped?: readonly NodeName[]
   /** Steps that are still running after the run was abandoned, and nodes that could not be asked. */
@@ -95,41 +104,43 @@ export interface RunEnding {
 }
 
 /** Returns the output for a run that has ended or paused, with an error if it did not succeed. */
-export function reportRun(result: ExplainedRun): Report<RunEnding> {
+export function buildRunReport(result: RunResultWithDetails): CommandReport<RunOutcomeJson> {
   const { run, outcome, state, running } = result
   const behind = state.status.is === 'finished' && state.status.behind && { behind: state.status.behind }
   if (result.onlyReleased) {
     const text = `Run ${run} had already ${ended[outcome.run]}, but still held the lock on the cluster. The lock is released now.`
     return {
-      text: wrap(text, textColumns).join('\n'),
+      text: wrapText(text, textColumns).join('\n'),
       json: { run, status: outcome.run, ...behind },
-      ending: behind ? runError(result) : undefined,
+      error: behind ? getRunError(result) : undefined,
     }
   }
-  const ending = runError(result)
-  const data = sayDataInPlace(state)
-  const unfinished = outcome.run === 'abandoned' ? unfinishedWork(state) : []
+  const error = getRunError(result)
+  const data = describeSwapOutcome(state)
+  const unfinished = outcome.run === 'abandoned' ? listUnfinishedWork(state) : []
   const steps = explainRunningSteps(running ?? { steps: [], unknown: [] })
   const dropped = [...state.dropped.keys()]
   const secondBackup = findSecondBackup(state)
-  const warned = explainWarnings(state)
+  const warned = collectRunWarnings(state)
   const prose = [
     `${state.plan.title}: ${outcome.run}. Run ${run}.`,
     ...(state.plan.reportNotes ?? []),
     ...(data?.split('\n') ?? []),
     ...unfinished.map(work => work.state),
     ...(dropped.length > 0
-      ? [`Left the run, because Mesos has marked ${dropped.length === 1 ? 'it' : 'them'} gone: ${listSome(dropped)}.`]
+      ? [
+          `Left the run, because Mesos has marked ${dropped.length === 1 ? 'it' : 'them'} gone: ${formatShortList(dropped)}.`,
+        ]
       : []),
     ...steps.state,
     ...(secondBackup === undefined ? [] : [`Backup ${secondBackup} has the upgraded masters.`]),
     ...warned.text,
   ]
   const next =
-    outcome.run === 'finished' ? afterwards(run, state) : [...steps.next, ...unfinished.map(work => work.next)]
+    outcome.run === 'finished' ? listFollowUpHints(run, state) : [...steps.next, ...unfinished.map(work => work.next)]
   const allNext = [...new Set([...warned.next, ...next])]
-  const advice = allNext.length > 0 ? ['Try this:', ...points(allNext)] : []
-  const text = ending ? '' : [...prose.flatMap(line => wrap(line, textColumns)), ...advice].join('\n')
+  const advice = allNext.length > 0 ? ['Try this:', ...formatBulletPoints(allNext)] : []
+  const text = error ? '' : [...prose.flatMap(line => wrapText(line, textColumns)), ...advice].join('\n')
   const stop = 'stop' in outcome ? { stop: outcome.stop } : {}
   return {
     text,
@@ -143,7 +154,7 @@ export function reportRun(result: ExplainedRun): Report<RunEnding> {
       ...(secondBackup !== undefined && { secondBackup }),
       ...(warned.warnings.length > 0 && { warnings: warned.warnings }),
     },
-    ending,
+    error,
   }
 }
 
@@ -153,8 +164,8 @@ export function formatLostRun(run: string, running: RunningSteps): string {
   return [
     `The lock of run ${run} is released. Check the cluster:  dcosctl check`,
     'See what the run has changed:  dcosctl backup diff latest',
-    ...state.flatMap(line => wrap(line, textColumns)),
-    ...(next.length > 0 ? ['Try this:', ...points(next)] : []),
+    ...state.flatMap(line => wrapText(line, textColumns)),
+    ...(next.length > 0 ? ['Try this:', ...formatBulletPoints(next)] : []),
   ].join('\n')
 }
 
@@ -165,31 +176,31 @@ const ended: { readonly [R in RunResult['outcome']['run']]: string } = {
   paused: 'paused',
 }
 
-export function runJson({ run, state, startedAt, lastAt }: KnownRun) {
+export function toRunJson({ run, state, startedAt, lastAt }: LoadedRun) {
   return {
     run,
     startedAt,
     lastAt,
     status: state.status,
-    next: nextFor(state),
+    next: listNextHints(state),
     drivers: state.drivers,
     steps: Object.fromEntries(state.steps),
     gates: Object.fromEntries(state.gates),
     rollings: Object.fromEntries(
       [...state.rollings].map(([id, { lanes, choices }]) => [id, { lanes: Object.fromEntries(lanes), choices }]),
     ),
-    plan: planJson(state.plan),
+    plan: toPlanJson(state.plan),
   }
 }
 
 /** `progress` is a line that says how far the run is, if that is known. */
-export function runText({ run, state, startedAt, lastAt }: KnownRun, progress?: string): string {
+export function formatRunDetails({ run, state, startedAt, lastAt }: LoadedRun, progress?: string): string {
   const took = (Date.parse(lastAt) - Date.parse(startedAt)) / 1000
   const last = state.drivers.at(-1)
   const resumes = state.drivers.length - 1
   const lines = [
     state.plan.title,
-    `Run ${run}: ${sayStatus(state)}. Started ${startedAt}, last activity ${sayDuration(took)} later.`,
+    `Run ${run}: ${getRunStatusLabel(state)}. Started ${startedAt}, last activity ${formatDuration(took)} later.`,
     `Run by ${last?.user} on ${last?.host}${resumes === 0 ? '' : `, resumed ${resumes === 1 ? 'once' : `${resumes} times`}`}.`,
   ]
   if (progress !== undefined) lines.push(`${progress}.`)
@@ -200,20 +211,20 @@ export function runText({ run, state, startedAt, lastAt }: KnownRun, progress?: 
   for (const stage of state.plan.stages) {
     lines.push('', stage.title, ...stage.parts.flatMap(part => partLines(part, state)))
   }
-  const next = nextFor(state)
-  if (next.length > 0) lines.push('', 'Try this:', ...points(next))
+  const next = listNextHints(state)
+  if (next.length > 0) lines.push('', 'Try this:', ...formatBulletPoints(next))
   return lines.join('\n')
 }
 
 /** Suggests no resume for a backup: backups are never continued, and the next one cleans up. */
-function nextFor(state: RunState): readonly string[] {
-  if (state.status.is === 'paused') return nextWhenPaused(state.status.stop, state)
-  return sayStatus(state) === 'interrupted' && state.plan.onFailure === 'pause'
+function listNextHints(state: RunState): readonly string[] {
+  if (state.status.is === 'paused') return buildPausedRunHints(state.status.stop, state)
+  return getRunStatusLabel(state) === 'interrupted' && state.plan.onFailure === 'pause'
     ? ['continue it:  dcosctl run resume']
     : []
 }
 
-function partLines(part: Part, state: RunState): readonly string[] {
+function partLines(part: PlanPart, state: RunState): readonly string[] {
   if (part.kind !== 'rolling') return lanePartLines(part, state, '  ')
   const rolling = state.rollings.get(part.id)
   return part.lanes.flatMap(({ node, parts }) => {

@@ -1,22 +1,22 @@
 // Runs `dcosctl restore`, from a backup or from a saved plan.
 
-import { sayEarlierStates } from '../backup/diff/earlier-states.ts'
+import { describeEarlierStates } from '../backup/diff/earlier-states.ts'
 import { locateBackup } from '../backup/read/locate-backup.ts'
-import { because, DcosctlError } from '../base/errors.ts'
+import { DcosctlError, errorMessage } from '../base/errors.ts'
 import type { BaseCommand } from '../cli/base-command.ts'
-import { mainStore } from '../cluster/config/schema.ts'
+import { mainStoreName } from '../cluster/config/schema.ts'
 import type { ConfigFlag } from '../cluster/context/open-store.ts'
-import { inStore, storeNames, withStoreTimeLimit } from '../cluster/context/stores.ts'
-import type { World } from '../cluster/context/world.ts'
-import { isOutage } from '../cluster/discovery/outage.ts'
+import { listStoreNames, switchStore, withStoreTimeLimit } from '../cluster/context/stores.ts'
+import type { ClusterContext } from '../cluster/context/world.ts'
+import { isTransientOutage } from '../cluster/discovery/outage.ts'
 import { refuseWhileLocked } from '../cluster/lock/session.ts'
-import { withWorld } from '../cluster/open.ts'
-import { parseOnly } from '../operations/restore/options.ts'
+import { withCluster } from '../cluster/open.ts'
+import { parseOnlyFlag } from '../operations/restore/options.ts'
 import { planRestore, type RestoreFlags } from '../operations/restore/plan-restore.ts'
 import { daysKeptAfterRestore, recordRestore } from '../store/restored.ts'
-import { releasingLeftovers } from './own-leftovers.ts'
-import { type PlanRunFlags, showOrRun } from './plan-and-run.ts'
-import { planAgain, readSavedPlan } from './saved-plan.ts'
+import { withStaleLockRelease } from './own-leftovers.ts'
+import { type PlanRunFlags, showOrRunPlan } from './plan-and-run.ts'
+import { readSavedPlan, replanAndCompare } from './saved-plan.ts'
 
 /** `given` holds the names of the flags that the user typed. */
 export async function runRestore(
@@ -24,52 +24,54 @@ export async function runRestore(
   source: string | undefined,
   flags: RestoreFlags & PlanRunFlags & ConfigFlag,
   given: readonly string[],
-): ReturnType<typeof showOrRun> {
+): ReturnType<typeof showOrRunPlan> {
   const saved = source?.endsWith('.json') && (await readSavedPlan(source, 'restore', given))
-  return withWorld(flags, async world => {
-    const found = saved || source === undefined ? undefined : await locateBackup(world, source, flags.store)
+  return withCluster(flags, async ctx => {
+    const found = saved || source === undefined ? undefined : await locateBackup(ctx, source, flags.store)
     const [named, asked] = [found?.backup, { ...flags, store: found?.store ?? flags.store }]
     const hint = () =>
-      saved || command.jsonEnabled() ? undefined : tellEarlierStates(world, named, asked, command.tell)
-    const plan = await (saved ? planAgain(world, saved) : planRestore(world, named, asked)).catch(async error => {
-      if (error instanceof DcosctlError && error.code === 'REFUSED' && !isOutage(error)) await hint()
+      saved || command.jsonEnabled() ? undefined : printEarlierStates(ctx, named, asked, command.printNote)
+    const plan = await (saved ? replanAndCompare(ctx, saved) : planRestore(ctx, named, asked)).catch(async error => {
+      if (error instanceof DcosctlError && error.code === 'REFUSED' && !isTransientOutage(error)) await hint()
       throw error
     })
-    if (!flags.plan) await releasingLeftovers(world, () => refuseWhileLocked(world))
+    if (!flags.plan) await withStaleLockRelease(ctx, () => refuseWhileLocked(ctx))
     const hasWork = plan.stages.some(({ parts }) => parts.some(({ kind }) => kind !== 'gate'))
     if (!hasWork) await hint()
     const from = plan.madeFrom
-    if (!hasWork || from?.command !== 'restore' || from.backup === null) return showOrRun(command, world, plan, flags)
+    if (!hasWork || from?.command !== 'restore' || from.backup === null) return showOrRunPlan(command, ctx, plan, flags)
 
     const { backup, only, store } = from
     const note = `The store gets a record of this restore, so that prune keeps the backup for ${daysKeptAfterRestore} days.`
     // Failing to write the record is only a warning, because a restore must work with read-only credentials.
     const recordIn = async (name: string) =>
-      recordRestore(await inStore(world, name).store(), plan.cluster.name, backup, only)
+      recordRestore(await switchStore(ctx, name).store(), plan.cluster.name, backup, only)
     const record = async () => {
-      await recordIn(store ?? mainStore).catch(error =>
-        command.tell(`Warning: prune may delete ${backup}, since its record can't be written: ${because(error)}`),
+      await recordIn(store ?? mainStoreName).catch(error =>
+        command.printNote(
+          `Warning: prune may delete ${backup}, since its record can't be written: ${errorMessage(error)}`,
+        ),
       )
       // Ignore failures in the other stores, which are often the reason for using this one. `backup copy` adds the
       // record to them later.
-      const others = storeNames(world).filter(name => name !== (store ?? mainStore))
+      const others = listStoreNames(ctx).filter(name => name !== (store ?? mainStoreName))
       await Promise.allSettled(others.map(name => withStoreTimeLimit(recordIn(name), otherStoresTimeoutMs)))
     }
-    return showOrRun(command, world, { ...plan, notes: [...plan.notes, note] }, flags, record)
+    return showOrRunPlan(command, ctx, { ...plan, notes: [...plan.notes, note] }, flags, record)
   })
 }
 
 const otherStoresTimeoutMs = 5000
 
 /** Prints a hint about earlier states when the chosen backup has nothing to restore. */
-async function tellEarlierStates(
-  world: World,
+async function printEarlierStates(
+  ctx: ClusterContext,
   backup: string | undefined,
   flags: RestoreFlags,
-  tell: (text: string) => void,
+  emit: (text: string) => void,
 ): Promise<void> {
-  const only = flags.only === undefined ? undefined : parseOnly(flags.only)
+  const only = flags.only === undefined ? undefined : parseOnlyFlag(flags.only)
   if (backup === undefined || (only?.what !== 'path' && only?.what !== 'marathon')) return
-  const text = await sayEarlierStates(inStore(world, flags.store), backup, only, flags.identity)
-  if (text !== '') tell(`${text}\n`)
+  const text = await describeEarlierStates(switchStore(ctx, flags.store), backup, only, flags.identity)
+  if (text !== '') emit(`${text}\n`)
 }

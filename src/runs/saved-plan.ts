@@ -1,16 +1,16 @@
 // Saves plans, and runs saved ones by making them again from the same options and comparing the result.
 import { writeFile } from 'node:fs/promises'
-import { because, Failed, hasCode, refused, wrongUsage } from '../base/errors.ts'
+import { errorMessage, hasErrorCode, OperationError, refusedError, usageError } from '../base/errors.ts'
 import { readSmallFile } from '../base/files/small-file.ts'
-import { toStderr } from '../base/text/terminal.ts'
-import { quoteIfNeeded } from '../clients/ssh/quote.ts'
-import type { World } from '../cluster/context/world.ts'
-import { limitDeletions, planDifferences } from '../plan/compare.ts'
+import { writeStderr } from '../base/text/terminal.ts'
+import { shellQuoteIfNeeded } from '../clients/ssh/quote.ts'
+import type { ClusterContext } from '../cluster/context/world.ts'
+import { limitDeletions, listPlanDifferences } from '../plan/compare.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { parsePlan } from '../plan/dcos-plan.ts'
-import { optionsOf } from '../plan/made-from.ts'
+import { inferPlanOptions } from '../plan/made-from.ts'
 import { listPartNames, omitAddedSteps } from '../plan/older-plans.ts'
-import type { MadeFrom } from '../plan/types.ts'
+import type { PlanOptions } from '../plan/types.ts'
 
 /**
  * Never overwrites a file, since it may belong to a change ticket.
@@ -20,10 +20,10 @@ export async function savePlan(path: string, plan: DcosPlan): Promise<void> {
   try {
     await writeFile(path, `${JSON.stringify(plan, null, 2)}\n`, { flag: 'wx', mode: 0o600 })
   } catch (error) {
-    throw wrongUsage(`The plan can't be saved: ${because(error)}.`)
+    throw usageError(`The plan can't be saved: ${errorMessage(error)}.`)
   }
   const command = plan.madeFrom?.command ?? 'restore'
-  toStderr(`Saved the plan to ${path}. Run it with:  dcosctl ${command} ${quoteIfNeeded(path)}\n`)
+  writeStderr(`Saved the plan to ${path}. Run it with:  dcosctl ${command} ${shellQuoteIfNeeded(path)}\n`)
 }
 
 export interface SavedPlan {
@@ -33,7 +33,7 @@ export interface SavedPlan {
    * The options that may have produced the plan: several if it doesn't record them, and none if it does nothing. The
    * first that gives the same plan is used.
    */
-  readonly madeFrom: readonly MadeFrom[]
+  readonly madeFrom: readonly PlanOptions[]
 }
 
 /** An upgrade of ten thousand agents makes up to 60 MB, with less than a million values. */
@@ -44,33 +44,41 @@ const maxPlanValues = 2_500_000
  * Counts the JSON values before parsing, because their number decides the time and memory needed.
  * @throws OperationError
  */
-function withinLimit(text: string): string {
+function assertValueLimit(text: string): string {
   const begins = /[,[{]/g
   for (let values = 0; begins.test(text); values++)
-    if (values > maxPlanValues) throw new Failed(`it has more than ${maxPlanValues / 1e6} million values`)
+    if (values > maxPlanValues) throw new OperationError(`it has more than ${maxPlanValues / 1e6} million values`)
   return text
 }
 
 /** @throws DcosctlError USAGE if the file is missing or not a plan */
 export async function readPlanFile(path: string, command = 'upgrade'): Promise<DcosPlan> {
   try {
-    return parsePlan(JSON.parse(withinLimit(await readSmallFile(path, maxPlanBytes))))
+    return parsePlan(JSON.parse(assertValueLimit(await readSmallFile(path, maxPlanBytes))))
   } catch (error) {
-    if (hasCode(error, 'ENOENT'))
-      throw wrongUsage(
+    if (hasErrorCode(error, 'ENOENT'))
+      throw usageError(
         `There is no plan file ${path}.`,
         `did you mean this?  dcosctl ${command} --plan`,
         `to save one:  dcosctl ${command} --plan --out ${path}`,
       )
-    throw wrongUsage(
-      `${path} can't be read as a plan: ${because(error)}.`,
+    throw usageError(
+      `${path} can't be read as a plan: ${errorMessage(error)}.`,
       `make a new plan:  dcosctl ${command} --plan --out plan.json`,
     )
   }
 }
 
 /** Flags that are allowed with a plan file. All others are already part of the plan. */
-const besidePlanFile: ReadonlySet<string> = new Set(['config', 'json', 'verbose', 'plan', 'out', 'confirm', 'progress'])
+const flagsAllowedWithPlanFile: ReadonlySet<string> = new Set([
+  'config',
+  'json',
+  'verbose',
+  'plan',
+  'out',
+  'confirm',
+  'progress',
+])
 
 /**
  * Reads a saved plan without contacting the cluster. `given` holds the names of the flags that the user typed.
@@ -78,27 +86,27 @@ const besidePlanFile: ReadonlySet<string> = new Set(['config', 'json', 'verbose'
  */
 export async function readSavedPlan(
   path: string,
-  command: MadeFrom['command'],
+  command: PlanOptions['command'],
   given: readonly string[],
 ): Promise<SavedPlan> {
   const plan = await readPlanFile(path, command)
-  const [madeFrom, ...others] = optionsOf(plan)
+  const [madeFrom, ...others] = inferPlanOptions(plan)
   // 0.1.0 also saved restores that had nothing to do, and ran them.
   const doesNothing = plan.stages.every(({ parts }) => parts.every(({ kind }) => kind === 'gate'))
   if (!madeFrom && doesNothing && command === 'restore') return { path, plan, madeFrom: [] }
   if (!madeFrom)
-    throw wrongUsage(
+    throw usageError(
       `${path} does not say which options it was made from.`,
       `make a new plan:  dcosctl ${command} … --plan --out FILE`,
     )
   if (madeFrom.command !== command)
-    throw wrongUsage(
+    throw usageError(
       `${path} is a plan of dcosctl ${madeFrom.command}.`,
       `run it:  dcosctl ${madeFrom.command} ${path}`,
     )
-  const unfit = given.filter(flag => !besidePlanFile.has(flag)).map(flag => `--${flag}`)
+  const unfit = given.filter(flag => !flagsAllowedWithPlanFile.has(flag)).map(flag => `--${flag}`)
   if (unfit.length > 0)
-    throw wrongUsage(
+    throw usageError(
       `${unfit.join(' and ')} can't be used with a saved plan, which holds its options.`,
       `make another plan:  dcosctl ${command} … --plan --out FILE`,
     )
@@ -106,11 +114,14 @@ export async function readSavedPlan(
 }
 
 /** @throws DcosctlError REFUSED with the differences if the new plan does something else */
-export async function planAgain(world: World, { path, plan: saved, madeFrom }: SavedPlan): Promise<DcosPlan> {
-  const { cluster } = world.file
+export async function replanAndCompare(
+  ctx: ClusterContext,
+  { path, plan: saved, madeFrom }: SavedPlan,
+): Promise<DcosPlan> {
+  const { cluster } = ctx.file
   const again = `make a new plan:  dcosctl ${madeFrom[0]?.command ?? 'restore'} … --plan --out FILE`
   if (saved.cluster.id !== cluster.id) {
-    throw refused(
+    throw refusedError(
       `The plan is for another cluster: ${saved.cluster.name} (${saved.cluster.id}), not ${cluster.name} (${cluster.id}).`,
       again,
     )
@@ -118,30 +129,30 @@ export async function planAgain(world: World, { path, plan: saved, madeFrom }: S
   if (madeFrom.length === 0) return { ...saved, lock: 'none', stages: [] }
   let differences: readonly string[] = []
   for (const options of madeFrom) {
-    const now = omitAddedSteps(saved, await planFrom(world, options, saved))
-    const found = planDifferences(saved, now)
+    const now = omitAddedSteps(saved, await planFrom(ctx, options, saved))
+    const found = listPlanDifferences(saved, now)
     if (found.length === 0) return limitDeletions(saved, now)
     if (differences.length === 0 || found.length < differences.length) differences = found
   }
-  const shown = differences.slice(0, mostShown).map(difference => `\n  ${difference}`)
+  const shown = differences.slice(0, maxShownDifferences).map(difference => `\n  ${difference}`)
   const more = differences.length - shown.length
-  throw refused(
+  throw refusedError(
     `The plan in ${path} no longer fits the cluster:${shown.join('')}${more > 0 ? `\n  and ${more} more differences` : ''}`,
     again,
   )
 }
 
-const mostShown = 10
+const maxShownDifferences = 10
 
-async function planFrom(world: World, from: MadeFrom, saved: DcosPlan): Promise<DcosPlan> {
+async function planFrom(ctx: ClusterContext, from: PlanOptions, saved: DcosPlan): Promise<DcosPlan> {
   const { accepted } = saved
   if (from.command === 'restore') {
-    const { planRestoreFrom } = await import('../operations/restore/plan-restore.ts')
-    return planRestoreFrom(world, from, accepted)
+    const { planRestoreFromRequest } = await import('../operations/restore/plan-restore.ts')
+    return planRestoreFromRequest(ctx, from, accepted)
   }
   const { planUpgrade } = await import('../operations/upgrade/plan.ts')
   const { whoami } = await import('../cli/whoami.ts')
   // A plan of a release before 0.4, or of another cluster file, does not touch the bootstrap host.
   const withoutBundle = !listPartNames(saved).has('serve-bundle')
-  return planUpgrade(world, { scriptUrl: from.scriptUrl, accepted, withoutBundle }, whoami().user)
+  return planUpgrade(ctx, { scriptUrl: from.scriptUrl, accepted, withoutBundle }, whoami().user)
 }

@@ -1,34 +1,36 @@
 // Reports the run that holds the lock, if the local list of runs does not include it.
 
-import { because } from '../base/errors.ts'
-import { points, textColumns, wrap } from '../base/text/wrap.ts'
-import type { World } from '../cluster/context/world.ts'
-import { adviceOnOtherCluster, lockAdvice, workstationFor } from '../cluster/lock/advice.ts'
-import { type LockHeld, lockHeld, sayLock } from '../cluster/lock/held.ts'
+import { errorMessage } from '../base/errors.ts'
+import { formatBulletPoints, textColumns, wrapText } from '../base/text/wrap.ts'
+import type { ClusterContext } from '../cluster/context/world.ts'
+import { buildLockHints, buildOtherClusterLockHints, getWorkstationInfo } from '../cluster/lock/advice.ts'
+import { describeLockHolder, findLockHolder, type LockHolderInfo } from '../cluster/lock/held.ts'
 import type { ListedRun } from '../engine/runs.ts'
 
 export interface UnlistedLock {
   /** Lines to print below the list. */
   readonly text: readonly string[]
-  readonly json: { readonly value: LockHeld | null } | { readonly trouble: string }
+  readonly json: { readonly value: LockHolderInfo | null } | { readonly trouble: string }
 }
 
 /** Never throws: if the cluster does not answer, the list is shown without the lock. */
-export async function lockNotListed(world: World, listed: readonly ListedRun[]): Promise<UnlistedLock> {
+export async function describeUnlistedLock(ctx: ClusterContext, listed: readonly ListedRun[]): Promise<UnlistedLock> {
   try {
-    const lock = await lockHeld(world)
+    const lock = await findLockHolder(ctx)
     if (!lock) return { text: [], json: { value: null } }
-    const { name, id } = world.file.cluster
-    const advice = points(
-      lock.cluster === id ? lockAdvice(lock, lock.driver, workstationFor(name, lock.run)) : adviceOnOtherCluster(lock),
+    const { name, id } = ctx.file.cluster
+    const advice = formatBulletPoints(
+      lock.cluster === id
+        ? buildLockHints(lock, lock.driver, getWorkstationInfo(name, lock.run))
+        : buildOtherClusterLockHints(lock),
     )
-    const text = ['', ...wrap(`Lock on ${name}: ${sayLock(lock)}.`, textColumns), ...advice]
+    const text = ['', ...wrapText(`Lock on ${name}: ${describeLockHolder(lock)}.`, textColumns), ...advice]
     return { text: isShown(lock, listed) ? [] : text, json: { value: lock } }
   } catch (error) {
-    const trouble = because(error)
-    return { text: ['', ...wrap(`Can't find out who holds the lock: ${trouble}`, textColumns)], json: { trouble } }
+    const trouble = errorMessage(error)
+    return { text: ['', ...wrapText(`Can't find out who holds the lock: ${trouble}`, textColumns)], json: { trouble } }
   }
 }
 
-const isShown = ({ run }: LockHeld, listed: readonly ListedRun[]): boolean =>
+const isShown = ({ run }: LockHolderInfo, listed: readonly ListedRun[]): boolean =>
   listed.some(each => each.run === run && 'state' in each && ['running', 'paused'].includes(each.state.status.is))

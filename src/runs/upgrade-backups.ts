@@ -15,10 +15,10 @@ export function findSecondBackup(state: RunState): string | undefined {
   return step && state.steps.get(step.id)?.is === 'finished' ? state.names.get(step.id) : undefined
 }
 
-export const takeNewBackup = "take a new backup; older ones can't restore everything:  dcosctl backup"
+export const takeNewBackupHint = "take a new backup; older ones can't restore everything:  dcosctl backup"
 
 /** Returns a warning for each optional step that failed. `text` and `next` are the messages and hints to print. */
-export function explainWarnings(state: RunState): {
+export function collectRunWarnings(state: RunState): {
   readonly warnings: readonly RunWarning[]
   readonly text: readonly string[]
   readonly next: readonly string[]
@@ -34,6 +34,6 @@ export function explainWarnings(state: RunState): {
       ({ error, isCopy }) =>
         `Warning: ${isCopy ? 'a copy of a backup' : 'the backup of the upgraded masters'} failed: ${error.replace(/\.?$/, '.')}`,
     ),
-    next: [...new Set(failed.map(({ isCopy }) => (isCopy ? copy : takeNewBackup)))],
+    next: [...new Set(failed.map(({ isCopy }) => (isCopy ? copy : takeNewBackupHint)))],
   }
 }

@@ -1,16 +1,16 @@
 // Waits for another active run, or skips the backup, if you asked for that.
 import { setTimeout as pause } from 'node:timers/promises'
-import { DcosctlError, Failed } from '../base/errors.ts'
-import { sayDuration } from '../cluster/config/duration.ts'
-import type { World } from '../cluster/context/world.ts'
-import { isOutage } from '../cluster/discovery/outage.ts'
-import { busyRun } from '../cluster/lock/explain-outage.ts'
+import { DcosctlError, OperationError } from '../base/errors.ts'
+import { formatDuration } from '../cluster/config/duration.ts'
+import type { ClusterContext } from '../cluster/context/world.ts'
+import { isTransientOutage } from '../cluster/discovery/outage.ts'
+import { findActiveRun } from '../cluster/lock/explain-outage.ts'
 import { refuseWhileBusy } from '../cluster/lock/session.ts'
-import { Busy, Claimed } from '../cluster/lock/zookeeper/errors.ts'
-import { releasingLeftovers } from './own-leftovers.ts'
+import { ClusterBusyError, ClusterLockedError } from '../cluster/lock/zookeeper/errors.ts'
+import { withStaleLockRelease } from './own-leftovers.ts'
 
 /** The behaviour while another run is changing the cluster. */
-export type WhenBusy =
+export type BusyPolicy =
   | { readonly is: 'refuse' }
   /** Waits for the other run to pause or end, and skips the backup on timeout. A timeout of 0 skips at once. */
   | { readonly is: 'skip'; readonly timeoutSeconds: number }
@@ -30,52 +30,57 @@ const pollIntervalMs = 30_000
  * just begun.
  * @throws DcosctlError SKIPPED if the run is still active at the deadline; ClusterLockedError if it has died
  */
-export async function whenNotBusy<T>(
-  when: WhenBusy,
-  atWork: () => Promise<void>,
+export async function runWhenNotBusy<T>(
+  when: BusyPolicy,
+  assertIdle: () => Promise<void>,
   work: () => Promise<T>,
   time: WaitClock = realTime,
 ): Promise<T> {
   if (when.is === 'refuse') {
-    const busy = await busyRun(atWork)
+    const busy = await findActiveRun(assertIdle)
     if (busy) throw busy
     return work()
   }
   const end = time.now() + when.timeoutSeconds * 1000
-  let busy: Busy | undefined
+  let busy: ClusterBusyError | undefined
   for (;;) {
-    const trouble = await troubleOf(atWork)
+    const trouble = await catchError(assertIdle)
     // While masters restart, ZooKeeper may briefly be unable to say that the run is still active.
-    if (trouble instanceof Claimed || (trouble !== undefined && !(trouble instanceof Busy) && !busy)) throw trouble
+    if (
+      trouble instanceof ClusterLockedError ||
+      (trouble !== undefined && !(trouble instanceof ClusterBusyError) && !busy)
+    )
+      throw trouble
     if (trouble === undefined) {
       try {
         return await work()
       } catch (error) {
-        const found = error instanceof Busy ? error : isOutage(error) && (await busyRun(atWork))
+        const found =
+          error instanceof ClusterBusyError ? error : isTransientOutage(error) && (await findActiveRun(assertIdle))
         if (!found) throw error
         busy = found
       }
     }
-    if (trouble instanceof Busy) busy = trouble
+    if (trouble instanceof ClusterBusyError) busy = trouble
     const left = end - time.now()
-    if (left <= 0) throw busy ? skipped(busy, when.timeoutSeconds) : trouble
+    if (left <= 0) throw busy ? skippedError(busy, when.timeoutSeconds) : trouble
     await time.pause(Math.min(left, pollIntervalMs))
   }
 }
 
-async function troubleOf(question: () => Promise<void>): Promise<unknown> {
+async function catchError(question: () => Promise<void>): Promise<unknown> {
   try {
     await question()
     return undefined
   } catch (error) {
-    return error ?? new Failed('it failed without a reason')
+    return error ?? new OperationError('it failed without a reason')
   }
 }
 
-export const refuseWhileBusyIn = (world: World) => (): Promise<void> =>
-  releasingLeftovers(world, () => refuseWhileBusy(world))
+export const createBusyGuard = (ctx: ClusterContext) => (): Promise<void> =>
+  withStaleLockRelease(ctx, () => refuseWhileBusy(ctx))
 
-function skipped(busy: Busy, waited: number): DcosctlError {
-  const state = `No backup was taken${waited > 0 ? ` after waiting for ${sayDuration(waited)}` : ''}.`
+function skippedError(busy: ClusterBusyError, waited: number): DcosctlError {
+  const state = `No backup was taken${waited > 0 ? ` after waiting for ${formatDuration(waited)}` : ''}.`
   return new DcosctlError('SKIPPED', { what: busy.message, state, cause: busy })
 }

@@ -2,9 +2,9 @@
 import { execFile } from 'node:child_process'
 import { userInfo } from 'node:os'
 import { promisify } from 'node:util'
-import { hasCode, wrongUsage } from '../base/errors.ts'
+import { hasErrorCode, usageError } from '../base/errors.ts'
 
-export interface Account {
+export interface UserAccount {
   readonly name: string
   readonly uid: number
   readonly gid: number
@@ -15,21 +15,21 @@ export interface Account {
  * Returns the named account, or by default the user who typed the command, even under sudo.
  * @throws DcosctlError USAGE
  */
-export async function accountOf(named: string | undefined, environment: NodeJS.ProcessEnv): Promise<Account> {
+export async function lookUpAccount(named: string | undefined, environment: NodeJS.ProcessEnv): Promise<UserAccount> {
   const name = named ?? environment.SUDO_USER ?? userInfo().username
-  const [, , uid, gid, , home] = (await passwd(name)).trim().split(':')
+  const [, , uid, gid, , home] = (await readPasswdEntry(name)).trim().split(':')
   if (uid && gid && home) return { name, uid: Number(uid), gid: Number(gid), home }
-  throw wrongUsage(`There is no user ${name} on this host.`)
+  throw usageError(`There is no user ${name} on this host.`)
 }
 
 /** Returns the user's passwd(5) line, or '' if there is no such user. */
-async function passwd(name: string): Promise<string> {
+async function readPasswdEntry(name: string): Promise<string> {
   if (!/^[a-z_][\w.-]*\$?$/i.test(name)) return ''
   try {
     return (await promisify(execFile)('getent', ['passwd', name])).stdout
   } catch (error) {
     // getent(1): 2 means "not found".
-    if (hasCode(error, '2')) return ''
+    if (hasErrorCode(error, '2')) return ''
     throw error
   }
 }

@@ -4,7 +4,7 @@ import { readdir, readFile } from 'node:fs/promises'
 /** Debian calls it cron, Red Hat crond. */
 const names = ['cron', 'crond']
 
-export async function cronDaemonRuns(): Promise<boolean> {
+export async function isCronDaemonRunning(): Promise<boolean> {
   const pids = (await readdir('/proc')).filter(name => /^\d+$/.test(name))
   // Processes may end while we look.
   const seen = await Promise.all(pids.map(pid => readFile(`/proc/${pid}/comm`, 'utf8').catch(() => '')))

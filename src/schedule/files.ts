@@ -1,23 +1,23 @@
 // Writes a schedule as a crontab or as systemd units. Pure.
 
 import type { CronExpression } from '../formats/cron-expression.ts'
-import { hangsAfterHours } from '../runs/backup/previous-backup.ts'
+import { hungBackupThresholdHours } from '../runs/backup/previous-backup.ts'
 import {
-  cronCommand,
-  NotForSchedule,
-  type ScheduledLine,
-  shellLine,
-  unitCommand,
-  unitSetting,
-  wordsOf,
+  buildScheduledArgv,
+  escapeCronCommand,
+  quoteShellCommand,
+  quoteUnitCommand,
+  quoteUnitSetting,
+  type ScheduledCommand,
+  ScheduleValueError,
 } from './line.ts'
-import { marked, type ScheduleFacts } from './managed-file.ts'
-import { onCalendar } from './on-calendar.ts'
+import { addManagedHeader, type ScheduleMetadata } from './managed-file.ts'
+import { cronToOnCalendar } from './on-calendar.ts'
 
 export interface Schedule {
-  readonly facts: ScheduleFacts
+  readonly facts: ScheduleMetadata
   readonly expression: CronExpression
-  readonly line: ScheduledLine
+  readonly line: ScheduledCommand
   /** Variables for the command, such as HOME and PATH. Must not contain secrets. */
   readonly environment: Readonly<Record<string, string>>
   readonly mail: string | undefined
@@ -31,18 +31,20 @@ export interface ScheduleFile {
 /** cron.d ignores names with dots (run-parts(8)). Cluster names have no underscores. */
 const slug = (cluster: string): string => cluster.replaceAll('.', '_')
 
-export const cronPath = (cluster: string): string => `/etc/cron.d/dcosctl-${slug(cluster)}`
-export const unitName = (cluster: string): string => `dcosctl-backup-${slug(cluster)}`
-export const servicePath = (cluster: string): string => `/etc/systemd/system/${unitName(cluster)}.service`
-export const timerPath = (cluster: string): string => `/etc/systemd/system/${unitName(cluster)}.timer`
+export const getCronFilePath = (cluster: string): string => `/etc/cron.d/dcosctl-${slug(cluster)}`
+export const getScheduleUnitName = (cluster: string): string => `dcosctl-backup-${slug(cluster)}`
+export const getServiceUnitPath = (cluster: string): string =>
+  `/etc/systemd/system/${getScheduleUnitName(cluster)}.service`
+export const getTimerUnitPath = (cluster: string): string => `/etc/systemd/system/${getScheduleUnitName(cluster)}.timer`
 
-/** @throws NotForSchedule for a path or value that cron or systemd can't represent */
-export function scheduleFiles(schedule: Schedule): readonly ScheduleFile[] {
+/** @throws ScheduleValueError for a path or value that cron or systemd can't represent */
+export function renderScheduleFiles(schedule: Schedule): readonly ScheduleFile[] {
   const { cluster, system } = schedule.facts
-  if (system === 'cron') return [{ path: cronPath(cluster), text: marked(schedule.facts, crontab(schedule)) }]
+  if (system === 'cron')
+    return [{ path: getCronFilePath(cluster), text: addManagedHeader(schedule.facts, crontab(schedule)) }]
   return [
-    { path: servicePath(cluster), text: marked(schedule.facts, service(schedule)) },
-    { path: timerPath(cluster), text: marked(schedule.facts, timer(schedule)) },
+    { path: getServiceUnitPath(cluster), text: addManagedHeader(schedule.facts, service(schedule)) },
+    { path: getTimerUnitPath(cluster), text: addManagedHeader(schedule.facts, timer(schedule)) },
   ]
 }
 
@@ -51,14 +53,14 @@ function crontab({ facts, expression, line, environment, mail }: Schedule): stri
   return [
     `# Backup of the cluster ${facts.cluster}. To change it:  dcosctl backup schedule`,
     ...Object.entries(settings).map(([name, value]) => `${name}=${crontabValue(value)}`),
-    `${expression.text} ${facts.user} ${cronCommand(shellLine(wordsOf(line)))}`,
+    `${expression.text} ${facts.user} ${escapeCronCommand(quoteShellCommand(buildScheduledArgv(line)))}`,
     '', // cron ignores a last line that has no line end
   ].join('\n')
 }
 
 /** In a crontab, quotes preserve spaces and nothing is expanded (crontab(5)). */
 function crontabValue(value: string): string {
-  if (/["'\\\p{Cc}]/u.test(value)) throw new NotForSchedule(`'${value}' can't be written in a crontab`)
+  if (/["'\\\p{Cc}]/u.test(value)) throw new ScheduleValueError(`'${value}' can't be written in a crontab`)
   return /^[\w@+=:,./%-]*$/.test(value) ? value : `"${value}"`
 }
 
@@ -72,13 +74,13 @@ After=network-online.target
 Type=oneshot
 User=${facts.user}
 ${Object.entries(environment)
-  .map(([name, value]) => `Environment=${unitSetting(`${name}=${value}`)}\n`)
+  .map(([name, value]) => `Environment=${quoteUnitSetting(`${name}=${value}`)}\n`)
   .join('')}WorkingDirectory=${facts.home.replaceAll('%', '%%')}
-ExecStart=${unitCommand(wordsOf(line))}
+ExecStart=${quoteUnitCommand(buildScheduledArgv(line))}
 # 5: skipped, because an upgrade or restore is running.
 SuccessExitStatus=5
 # A backup that hangs must fail: the timer does not start another one next to it.
-TimeoutStartSec=${hangsAfterHours}h
+TimeoutStartSec=${hungBackupThresholdHours}h
 `
 
 const timer = ({ facts, expression }: Schedule): string =>
@@ -87,7 +89,7 @@ Description=Backup schedule of the cluster ${facts.cluster}
 
 [Timer]
 # ${expression.text}
-${onCalendar(expression)
+${cronToOnCalendar(expression)
   .map(line => `OnCalendar=${line}\n`)
   .join('')}AccuracySec=1s
 RandomizedDelaySec=${facts.jitter}
@@ -98,7 +100,7 @@ WantedBy=timers.target
 `
 
 /** Returns the environment variables from a crontab or service that `renderScheduleFiles` wrote. */
-export function environmentIn(text: string): Readonly<Record<string, string>> {
+export function parseScheduleEnvironment(text: string): Readonly<Record<string, string>> {
   const unquoted = (value: string) => value.replace(/^"(.*)"$/, '$1')
   const settings = text.includes('\n[Service]\n')
     ? [...text.matchAll(/^Environment=(.*)$/gm)].map(([, setting = '']) =>

@@ -1,7 +1,7 @@
 // Quotes the command of a schedule for crontabs and systemd units. Pure.
-import { Failed } from '../base/errors.ts'
+import { OperationError } from '../base/errors.ts'
 
-export interface ScheduledLine {
+export interface ScheduledCommand {
   readonly launcher: string
   readonly config: string
   /** The maximum start delay, such as `10m`. Undefined if systemd delays the start. */
@@ -13,11 +13,11 @@ export interface ScheduledLine {
  * Lists every flag of `dcosctl backup`, so that a test fails if a new one is not considered here. False means that the
  * flag is not passed.
  */
-export const nightlyFlags = ({
+export const getScheduledBackupFlags = ({
   config,
   startWithin,
   waitIfBusy,
-}: ScheduledLine): Readonly<Record<string, string | boolean>> => ({
+}: ScheduledCommand): Readonly<Record<string, string | boolean>> => ({
   config,
   quiet: true,
   unattended: true,
@@ -36,53 +36,55 @@ export const nightlyFlags = ({
   reason: false,
 })
 
-export const wordsOf = (line: ScheduledLine): readonly string[] => [
+export const buildScheduledArgv = (line: ScheduledCommand): readonly string[] => [
   line.launcher,
   'backup',
-  ...Object.entries(nightlyFlags(line)).flatMap(([name, value]) => {
+  ...Object.entries(getScheduledBackupFlags(line)).flatMap(([name, value]) => {
     if (value === false) return []
     return value === true ? [`--${name}`] : [`--${name}`, value]
   }),
 ]
 
-export class NotForSchedule extends Failed {
-  override readonly name = 'NotForSchedule'
+export class ScheduleValueError extends OperationError {
+  override readonly name = 'ScheduleValueError'
 }
 
 /**
  * Quotes the words for a POSIX shell.
  * @throws ScheduleValueError for characters that a crontab can't contain
  */
-export function shellLine(words: readonly string[]): string {
+export function quoteShellCommand(words: readonly string[]): string {
   for (const word of words) {
     // Cron daemons treat backslashes differently (do_command.c of vixie-cron and of cronie).
     if (/[\\\p{Cc}]/u.test(word))
-      throw new NotForSchedule(`'${word}' has a backslash or a control character, which not every cron accepts`)
+      throw new ScheduleValueError(`'${word}' has a backslash or a control character, which not every cron accepts`)
   }
   return words.map(word => (/^[\w@+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'"'"'`)}'`)).join(' ')
 }
 
 /** MAX_COMMAND of vixie-cron, which silently cuts off longer lines. */
-const longest = 999
+const maxCronCommandLength = 999
 
-/** crontab(5): an unescaped % ends the command. @throws NotForSchedule if the line is too long */
-export function cronCommand(shell: string): string {
+/** crontab(5): an unescaped % ends the command. @throws ScheduleValueError if the line is too long */
+export function escapeCronCommand(shell: string): string {
   const escaped = shell.replaceAll('%', '\\%')
-  if (escaped.length <= longest) return escaped
-  throw new NotForSchedule(`the line has ${escaped.length} characters; cron takes ${longest}: use shorter paths`)
+  if (escaped.length <= maxCronCommandLength) return escaped
+  throw new ScheduleValueError(
+    `the line has ${escaped.length} characters; cron takes ${maxCronCommandLength}: use shorter paths`,
+  )
 }
 
 /** Escapes specifiers, variables and quotes as described in systemd.service(5), "Command lines". */
-export const unitCommand = (words: readonly string[]): string =>
-  words.map(word => unitSetting(word.replaceAll('$', '$$$$'))).join(' ')
+export const quoteUnitCommand = (words: readonly string[]): string =>
+  words.map(word => quoteUnitSetting(word.replaceAll('$', '$$$$'))).join(' ')
 
 /**
  * Quotes a value for `Environment=` like a command word, except that $ is literal (systemd.exec(5)).
  * @throws ScheduleValueError
  */
-export function unitSetting(word: string): string {
+export function quoteUnitSetting(word: string): string {
   if (/\p{Cc}/u.test(word))
-    throw new NotForSchedule(`'${word}' has a control character, which a systemd unit can't contain`)
+    throw new ScheduleValueError(`'${word}' has a control character, which a systemd unit can't contain`)
   const escaped = word.replaceAll('%', '%%')
   return /^[\w@+=:,./%$-]+$/.test(escaped) ? escaped : `"${escaped.replace(/["\\]/g, found => `\\${found}`)}"`
 }

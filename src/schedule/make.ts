@@ -1,13 +1,13 @@
 // Makes a schedule from flags and the cluster file.
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { wrongUsage } from '../base/errors.ts'
-import { durationOf } from '../cluster/config/duration-flag.ts'
+import { usageError } from '../base/errors.ts'
+import { parseDurationFlag } from '../cluster/config/duration-flag.ts'
 import type { ClusterFile } from '../cluster/config/schema.ts'
-import { InvalidCronExpression, parseCron } from '../formats/cron-expression.ts'
-import type { Account } from './account.ts'
-import { type Schedule, type ScheduleFile, scheduleFiles } from './files.ts'
-import { NotForSchedule } from './line.ts'
+import { InvalidCronExpressionError, parseCron } from '../formats/cron-expression.ts'
+import type { UserAccount } from './account.ts'
+import { renderScheduleFiles, type Schedule, type ScheduleFile } from './files.ts'
+import { ScheduleValueError } from './line.ts'
 
 export interface ScheduleFlags {
   readonly cron?: string | undefined
@@ -17,7 +17,7 @@ export interface ScheduleFlags {
   readonly mail?: string | undefined
 }
 
-export interface Installation {
+export interface DcosctlInstallation {
   readonly file: ClusterFile
   readonly configPath: string
   /** The folder of the running dcosctl. */
@@ -25,35 +25,35 @@ export interface Installation {
   readonly environment: NodeJS.ProcessEnv
 }
 
-export interface MadeSchedule {
+export interface RenderedSchedule {
   readonly schedule: Schedule
   readonly files: readonly ScheduleFile[]
 }
 
 /** @throws DcosctlError USAGE that says what is not possible */
-export function makeSchedule(
+export function buildSchedule(
   flags: ScheduleFlags,
-  account: Account,
-  { file, configPath, root, environment }: Installation,
-): MadeSchedule {
+  account: UserAccount,
+  { file, configPath, root, environment }: DcosctlInstallation,
+): RenderedSchedule {
   const text = flags.cron ?? file.schedule.cron
   if (text === undefined)
-    throw wrongUsage(
+    throw usageError(
       'Say when to back up.',
       "for example, every night at two:  --cron '0 2 * * *'",
       'or add  schedule: { cron: … }  to the cluster file',
     )
   const jitter = flags.jitter ?? file.schedule.jitter
   const waitIfBusy = flags['wait-if-busy'] ?? file.schedule.waitIfBusy
-  if (waitIfBusy !== undefined) durationOf('wait-if-busy', waitIfBusy)
+  if (waitIfBusy !== undefined) parseDurationFlag('wait-if-busy', waitIfBusy)
   const system = flags.system ?? file.schedule.system ?? (existsSync('/etc/cron.d') ? 'cron' : 'systemd')
   if (system === 'systemd' && flags.mail !== undefined)
-    throw wrongUsage(
+    throw usageError(
       'systemd sends no mail.',
       'use `notify:` in the cluster file instead of --mail',
       'or use:  --system cron',
     )
-  const seconds = durationOf('jitter', jitter)
+  const seconds = parseDurationFlag('jitter', jitter)
   const launcher = join(root, 'bin', 'dcosctl')
   try {
     const expression = parseCron(text)
@@ -76,24 +76,25 @@ export function makeSchedule(
         startWithin: system === 'cron' && seconds > 0 ? jitter : undefined,
         waitIfBusy,
       },
-      environment: { HOME: account.home, PATH: pathFor(root), ...carried(environment) },
-      mail: mailOf(flags.mail),
+      environment: { HOME: account.home, PATH: buildPath(root), ...pickInheritedVariables(environment) },
+      mail: validateMailAddress(flags.mail),
     }
-    return { schedule, files: scheduleFiles(schedule) }
+    return { schedule, files: renderScheduleFiles(schedule) }
   } catch (error) {
-    if (error instanceof InvalidCronExpression || error instanceof NotForSchedule) throw wrongUsage(`${error.message}.`)
+    if (error instanceof InvalidCronExpressionError || error instanceof ScheduleValueError)
+      throw usageError(`${error.message}.`)
     throw error
   }
 }
 
-function mailOf(address: string | undefined): string | undefined {
+function validateMailAddress(address: string | undefined): string | undefined {
   if (address === undefined || /^[^\s@,'"\\]+(@[^\s@,'"\\]+)?(,[^\s@,'"\\]+(@[^\s@,'"\\]+)?)*$/.test(address))
     return address
-  throw new NotForSchedule(`'${address}' is not an address or a list of them`)
+  throw new ScheduleValueError(`'${address}' is not an address or a list of them`)
 }
 
 /** Returns cron's default PATH, with Node's folder in front if dcosctl does not bundle its own Node. */
-function pathFor(root: string): string {
+function buildPath(root: string): string {
   const usual = ['/usr/bin', '/bin']
   const node = dirname(process.execPath)
   const hasOwn = ['node_modules/node/bin/node', 'runtime/node'].some(path => existsSync(join(root, path)))
@@ -101,7 +102,7 @@ function pathFor(root: string): string {
 }
 
 /** Variables for Node and the S3 client that contain no secrets. */
-const worthCarrying = [
+const inheritedVariables = [
   'HTTPS_PROXY',
   'https_proxy',
   'HTTP_PROXY',
@@ -115,15 +116,15 @@ const worthCarrying = [
   'AWS_SHARED_CREDENTIALS_FILE',
 ]
 
-function carried(environment: NodeJS.ProcessEnv): Readonly<Record<string, string>> {
-  const found = worthCarrying.flatMap(name => {
+function pickInheritedVariables(environment: NodeJS.ProcessEnv): Readonly<Record<string, string>> {
+  const found = inheritedVariables.flatMap(name => {
     const value = environment[name]
     return value ? [[name, value] as const] : []
   })
   for (const [name, value] of found) {
     const url = URL.parse(value)
     if (url?.username || url?.password || (/_proxy$/i.test(name) && value.includes('@')))
-      throw new NotForSchedule(`${name} holds a user or password, and everybody can read the installed file`)
+      throw new ScheduleValueError(`${name} holds a user or password, and everybody can read the installed file`)
   }
   return Object.fromEntries(found)
 }

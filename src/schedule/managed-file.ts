@@ -2,10 +2,10 @@
 import { createHash } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { z } from 'zod'
-import { ifThere } from '../base/errors.ts'
+import { ignoreMissing } from '../base/errors.ts'
 
 /** The schedule's settings, stored in the file's second line for `show` and `remove`. */
-const facts = z.strictObject({
+const metadataSchema = z.strictObject({
   cluster: z.string(),
   id: z.string(),
   system: z.enum(['cron', 'systemd']),
@@ -17,39 +17,39 @@ const facts = z.strictObject({
   launcher: z.string(),
   config: z.string(),
 })
-export type ScheduleFacts = z.output<typeof facts>
+export type ScheduleMetadata = z.output<typeof metadataSchema>
 
 const marker = '# dcosctl-schedule 1 sha256='
 
-export type SeenFile =
+export type ManagedFileState =
   | { readonly is: 'absent' }
   /** The file exists, but dcosctl did not write it. */
   | { readonly is: 'foreign'; readonly text: string }
-  | { readonly is: 'as-written' | 'edited'; readonly text: string; readonly facts: ScheduleFacts | undefined }
+  | { readonly is: 'as-written' | 'edited'; readonly text: string; readonly facts: ScheduleMetadata | undefined }
 
 /** Prepends a checksum and the metadata. `body` must be in a format in which # begins a comment. */
-export function marked(about: ScheduleFacts, body: string): string {
+export function addManagedHeader(about: ScheduleMetadata, body: string): string {
   const rest = `# ${JSON.stringify(about)}\n${body}`
   return `${marker}${digest(rest)}\n${rest}`
 }
 
 /** Determines from the header whether dcosctl wrote this text, and whether it has been edited. Pure. */
-export function classify(text: string): SeenFile {
+export function classifyManagedFile(text: string): ManagedFileState {
   const end = text.indexOf('\n')
   const rest = text.slice(end + 1)
   if (end < 0 || !text.startsWith(marker)) return { is: 'foreign', text }
   const is = text.slice(marker.length, end) === digest(rest) ? 'as-written' : 'edited'
-  return { is, text, facts: factsOf(rest.split('\n')[0] ?? '') }
+  return { is, text, facts: parseMetadata(rest.split('\n')[0] ?? '') }
 }
 
-export async function seeFile(path: string): Promise<SeenFile> {
-  const text = await ifThere(readFile(path, 'utf8'))
-  return text === undefined ? { is: 'absent' } : classify(text)
+export async function inspectManagedFile(path: string): Promise<ManagedFileState> {
+  const text = await ignoreMissing(readFile(path, 'utf8'))
+  return text === undefined ? { is: 'absent' } : classifyManagedFile(text)
 }
 
-function factsOf(line: string): ScheduleFacts | undefined {
+function parseMetadata(line: string): ScheduleMetadata | undefined {
   try {
-    return facts.parse(JSON.parse(line.replace(/^# /, '')))
+    return metadataSchema.parse(JSON.parse(line.replace(/^# /, '')))
   } catch {
     return undefined
   }

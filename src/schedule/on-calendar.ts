@@ -1,5 +1,5 @@
 // Translates a cron expression to OnCalendar lines of systemd.time(7). Pure.
-import type { CronExpression, Field } from '../formats/cron-expression.ts'
+import type { CronExpression, CronField } from '../formats/cron-expression.ts'
 
 const names = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat']
 
@@ -7,7 +7,7 @@ const names = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat']
  * systemd fires when any line matches, and only once if several do. So cron's rule that either the day of the month or
  * the day of the week may match translates exactly.
  */
-export function onCalendar({ minutes, hours, days, months, weekdays }: CronExpression): readonly string[] {
+export function cronToOnCalendar({ minutes, hours, days, months, weekdays }: CronExpression): readonly string[] {
   const time = `${list(hours)}:${list(minutes)}:00`
   const line = (weekday: string, day: string) => `${weekday}*-${list(months)}-${day} ${time}`
   const byWeekday = line(`${weekdays.values.map(value => names[value]).join(',')} `, '*')
@@ -15,5 +15,5 @@ export function onCalendar({ minutes, hours, days, months, weekdays }: CronExpre
   return days.every ? [byWeekday] : [line('', list(days)), byWeekday]
 }
 
-const list = ({ every, values }: Field): string =>
+const list = ({ every, values }: CronField): string =>
   every ? '*' : values.map(value => String(value).padStart(2, '0')).join(',')

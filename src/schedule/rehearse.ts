@@ -2,18 +2,18 @@
 import { spawn } from 'node:child_process'
 import { userInfo } from 'node:os'
 import { DcosctlError, exitCodes } from '../base/errors.ts'
-import type { Account } from './account.ts'
+import type { UserAccount } from './account.ts'
 import type { Schedule } from './files.ts'
-import { shellLine, wordsOf } from './line.ts'
+import { buildScheduledArgv, quoteShellCommand } from './line.ts'
 
 const timeoutMs = 300_000
 
 /** @throws DcosctlError REFUSED with the output of the command */
-export async function rehearse({ line, environment }: Schedule, account: Account): Promise<void> {
-  const shell = `${shellLine(wordsOf(line))} --plan`
-  const { exit, said } = await runAs(account, shell, environment, timeoutMs)
+export async function dryRunScheduledCommand({ line, environment }: Schedule, account: UserAccount): Promise<void> {
+  const shell = `${quoteShellCommand(buildScheduledArgv(line))} --plan`
+  const { exit, said: output } = await runShellAsAccount(account, shell, environment, timeoutMs)
   if (exit === 0) return
-  const told = said.trimEnd() || 'It printed nothing.'
+  const told = output.trimEnd() || 'It printed nothing.'
   throw new DcosctlError('REFUSED', {
     what: [`The backup command fails when cron runs it as ${account.name} (exit ${exit}):`, '', ...indented(told), ''],
     state: 'Nothing was installed.',
@@ -21,7 +21,7 @@ export async function rehearse({ line, environment }: Schedule, account: Account
   })
 }
 
-interface Tried {
+interface CommandResult {
   readonly exit: number
   /** The command's stderr. */
   readonly said: string
@@ -29,15 +29,15 @@ interface Tried {
 }
 
 /** Runs a shell command the way cron does. Only root can run it as another user. */
-export function runAs(
-  account: Account,
+export function runShellAsAccount(
+  account: UserAccount,
   shell: string,
   environment: Schedule['environment'],
   timeoutMs: number,
-): Promise<Tried> {
-  const asUser = account.uid === userInfo().uid ? [] : changeTo(account)
+): Promise<CommandResult> {
+  const asUser = account.uid === userInfo().uid ? [] : buildSetprivArgs(account)
   const [file = '', ...args] = [...asUser, '/bin/sh', '-c', `cd "$HOME" && ${shell}`]
-  const { promise, resolve, reject } = Promise.withResolvers<Tried>()
+  const { promise, resolve, reject } = Promise.withResolvers<CommandResult>()
   // In a new session there is no terminal, so nothing can ask for input.
   const child = spawn(file, args, {
     cwd: '/',
@@ -45,27 +45,27 @@ export function runAs(
     stdio: ['ignore', 'ignore', 'pipe'],
     env: { ...environment, SHELL: '/bin/sh', LOGNAME: account.name, USER: account.name },
   })
-  let said = ''
+  let output = ''
   let hasTimedOut = false
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
-    said += text
+    output += text
   })
   const timer = setTimeout(() => {
     hasTimedOut = true
-    said += `Killed after ${timeoutMs / 1000} s.\n`
+    output += `Killed after ${timeoutMs / 1000} s.\n`
     if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL')
   }, timeoutMs)
   child.on('error', reject)
-  child.on('close', code => resolve({ exit: code ?? exitCodes.BUG.exit, said, hasTimedOut }))
+  child.on('close', code => resolve({ exit: code ?? exitCodes.BUG.exit, said: output, hasTimedOut }))
   return promise.finally(() => clearTimeout(timer))
 }
 
 /** Uses setpriv(1) to switch to the user and the groups that cron would set, without a PAM session. */
-const changeTo = ({ uid, gid }: Account): readonly string[] => [
+const buildSetprivArgs = ({ uid, gid }: UserAccount): readonly string[] => [
   ...['setpriv', `--reuid=${uid}`, `--regid=${gid}`, '--init-groups', '--'],
 ]
 
 const indented = (text: string): readonly string[] => text.split('\n').map(line => `    ${line}`.trimEnd())
 
 const assignments = (environment: Schedule['environment']): string =>
-  shellLine(Object.entries(environment).map(([name, value]) => `${name}=${value}`))
+  quoteShellCommand(Object.entries(environment).map(([name, value]) => `${name}=${value}`))

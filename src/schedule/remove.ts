@@ -1,45 +1,46 @@
 // Removes a schedule, but only files that dcosctl wrote.
 import { rm } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { refused } from '../base/errors.ts'
+import { refusedError } from '../base/errors.ts'
 import { syncFolder } from '../base/files/whole-file.ts'
-import { confirm } from '../runs/confirm.ts'
-import { unitName } from './files.ts'
-import type { Asking } from './install.ts'
-import { type Installed, installedFor } from './installed.ts'
-import { runsSystemd, systemctl } from './systemctl.ts'
+import { confirmByTypingName } from '../runs/confirm.ts'
+import { getScheduleUnitName } from './files.ts'
+import type { SchedulePromptOptions } from './install.ts'
+import { findInstalledSchedules, type InstalledSchedule } from './installed.ts'
+import { isSystemdRunning, runSystemctl } from './systemctl.ts'
 
 /** Returns the removed paths. @throws DcosctlError REFUSED for files of others, and without root */
-export async function removeSchedule(cluster: string, asking: Asking): Promise<readonly string[]> {
-  const installed = await installedFor(cluster)
+export async function removeSchedule(cluster: string, asking: SchedulePromptOptions): Promise<readonly string[]> {
+  const installed = await findInstalledSchedules(cluster)
   const all = installed.flatMap(({ files }) => files)
   const foreign = all.filter(({ seen }) => seen.is === 'foreign').map(({ path }) => path)
   if (foreign.length > 0)
-    throw refused(
+    throw refusedError(
       `${foreign.join(', ')} exists, and dcosctl did not write it.`,
       'delete it yourself if you no longer need it',
     )
   if (all.length === 0) return []
-  if (process.getuid?.() !== 0) throw refused('Only root can remove the schedule.', 'run the same command with sudo')
+  if (process.getuid?.() !== 0)
+    throw refusedError('Only root can remove the schedule.', 'run the same command with sudo')
   for (const { path, seen } of all) {
     if (seen.is !== 'edited') continue
     asking.show(`${path} was edited by hand:\n\n${seen.text}`)
-    await confirm(cluster, `Remove ${path} with its edits`, asking.confirm)
+    await confirmByTypingName(cluster, `Remove ${path} with its edits`, asking.confirm)
   }
   const removed: string[] = []
   for (const each of installed) removed.push(...(await removeOne(cluster, each)))
   return removed
 }
 
-async function removeOne(cluster: string, { system, files }: Installed): Promise<readonly string[]> {
+async function removeOne(cluster: string, { system, files }: InstalledSchedule): Promise<readonly string[]> {
   const paths = files.filter(({ seen }) => seen.is !== 'absent').map(({ path }) => path)
   const timer = paths.find(path => path.endsWith('.timer'))
-  if (timer && runsSystemd()) await systemctl('disable', '--now', `${unitName(cluster)}.timer`)
+  if (timer && isSystemdRunning()) await runSystemctl('disable', '--now', `${getScheduleUnitName(cluster)}.timer`)
   // Remove the timer before its service, so that no timer is left without a service.
   for (const path of paths.toReversed()) {
     await rm(path, { force: true })
     await syncFolder(dirname(path))
   }
-  if (system === 'systemd' && runsSystemd()) await systemctl('daemon-reload')
+  if (system === 'systemd' && isSystemdRunning()) await runSystemctl('daemon-reload')
   return paths
 }

@@ -1,30 +1,33 @@
 // Checks that scheduled backups succeed, from the last result and the age of the newest good backup. Pure.
 
-import { ageOf } from '../cluster/config/duration.ts'
-import { previousRuns } from '../formats/cron-expression.ts'
-import { type Newest, whyNone } from '../runs/backup/newest-good.ts'
-import type { PreviousState } from '../runs/backup/previous-backup.ts'
-import type { LastBackup } from '../runs/backup/record.ts'
-import type { ScheduleFacts } from './managed-file.ts'
+import { formatAge } from '../cluster/config/duration.ts'
+import { getPreviousCronRuns } from '../formats/cron-expression.ts'
+import { explainNoGoodBackup, type NewestBackupLookup } from '../runs/backup/newest-good.ts'
+import type { PreviousBackupState } from '../runs/backup/previous-backup.ts'
+import type { LastBackupRecord } from '../runs/backup/record.ts'
+import type { ScheduleMetadata } from './managed-file.ts'
 
 export interface ScheduleProblem {
   readonly what: string
   readonly next: string
 }
 
-const seeWhy = 'take one, and see why it fails:  dcosctl backup'
+const takeBackupHint = 'take one, and see why it fails:  dcosctl backup'
 
-export function lastProblem({ started, ended }: LastBackup, stands: PreviousState): ScheduleProblem | undefined {
+export function findLastBackupProblem(
+  { started, ended }: LastBackupRecord,
+  stands: PreviousBackupState,
+): ScheduleProblem | undefined {
   switch (stands.is) {
     case 'ended':
       if (!ended || ended.exit === 0 || ended.code === 'SKIPPED') return undefined
       if (ended.code === 'CHECK_FAILED')
         return { what: 'the last backup lacks a part or a copy', next: 'see which:  dcosctl backup list' }
-      return { what: `the last backup failed (${ended.code}, exit ${ended.exit})`, next: seeWhy }
+      return { what: `the last backup failed (${ended.code}, exit ${ended.exit})`, next: takeBackupHint }
     case 'killed':
       return {
         what: `the last backup, started ${started}, was killed (process ${stands.pid})`,
-        next: seeWhy,
+        next: takeBackupHint,
       }
     case 'hangs':
       return {
@@ -37,8 +40,8 @@ export function lastProblem({ started, ended }: LastBackup, stands: PreviousStat
   }
 }
 
-export interface Scheduled {
-  readonly facts: Pick<ScheduleFacts, 'cron' | 'jitter' | 'system'>
+export interface ScheduleTiming {
+  readonly facts: Pick<ScheduleMetadata, 'cron' | 'jitter' | 'system'>
   /** The time when the schedule's file was last written. Backups that were due earlier are ignored. */
   readonly since: Date
 }
@@ -51,9 +54,9 @@ const graceMs = 5 * 60_000
  * rather than hours, because `30 1 * * 1-5` skips weekends.
  * @param until now, or the start of a backup that is running
  */
-export function newestProblem(
-  newest: Newest,
-  scheduled: Scheduled,
+export function findBackupAgeProblem(
+  newest: NewestBackupLookup,
+  scheduled: ScheduleTiming,
   until: Date,
   now: Date,
 ): ScheduleProblem | undefined {
@@ -63,18 +66,28 @@ export function newestProblem(
       next: 'find out why the store does not answer:  dcosctl backup list',
     }
   const { good } = newest
-  const [latest, before] = nightsDue(scheduled, until)
-  if (!good) return latest && { what: `${whyNone(newest)}, and one was due ${latest.toISOString()}`, next: seeWhy }
+  const [latest, before] = listDueTimes(scheduled, until)
+  if (!good)
+    return (
+      latest && {
+        what: `${explainNoGoodBackup(newest)}, and one was due ${latest.toISOString()}`,
+        next: takeBackupHint,
+      }
+    )
   if (!before || Date.parse(good.finished) >= before.getTime()) return undefined
-  const age = ageOf(good.finished, now)
-  return { what: `the newest good backup, ${good.backup}, is ${age} old, and two were due since`, next: seeWhy }
+  const age = formatAge(good.finished, now)
+  return { what: `the newest good backup, ${good.backup}, is ${age} old, and two were due since`, next: takeBackupHint }
 }
 
 /**
  * Detects a backup that never started. Every backup writes a record when it starts, even one that fails or is skipped.
  */
-export function missedStart({ ended }: LastBackup, scheduled: Scheduled, now: Date): ScheduleProblem | undefined {
-  const [due] = nightsDue(scheduled, now)
+export function findMissedStart(
+  { ended }: LastBackupRecord,
+  scheduled: ScheduleTiming,
+  now: Date,
+): ScheduleProblem | undefined {
+  const [due] = listDueTimes(scheduled, now)
   if (!due || !ended || Date.parse(ended.at) >= due.getTime()) return undefined
   const log = scheduled.facts.system === 'cron' ? '-t CRON -t CROND -t crond' : "-u 'dcosctl-backup-*'"
   return {
@@ -84,7 +97,7 @@ export function missedStart({ ended }: LastBackup, scheduled: Scheduled, now: Da
 }
 
 /** Returns the last two times at which a backup was due, newest first. */
-function nightsDue({ facts: { cron, jitter }, since }: Scheduled, until: Date): readonly Date[] {
+function listDueTimes({ facts: { cron, jitter }, since }: ScheduleTiming, until: Date): readonly Date[] {
   const over = new Date(until.getTime() - jitter * 1000 - graceMs)
-  return previousRuns({ text: cron }, 2, over).filter(night => night > since)
+  return getPreviousCronRuns({ text: cron }, 2, over).filter(night => night > since)
 }

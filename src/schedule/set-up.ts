@@ -1,14 +1,14 @@
 // Implements `backup schedule`: shows a schedule, or installs it.
 
-import type { Report } from '../cli/base-command.ts'
-import { requireRecipients } from '../cluster/config/age-recipient.ts'
-import { clusterFilePlaces, loadClusterFile } from '../cluster/config/load.ts'
+import type { CommandReport } from '../cli/base-command.ts'
+import { assertValidRecipients } from '../cluster/config/age-recipient.ts'
+import { listConfigLocations, loadClusterFile } from '../cluster/config/load.ts'
 import type { ConfigFlag } from '../cluster/context/open-store.ts'
-import { nextRuns } from '../formats/cron-expression.ts'
-import { accountOf } from './account.ts'
+import { getNextCronRuns } from '../formats/cron-expression.ts'
+import { lookUpAccount } from './account.ts'
 import type { ScheduleFile } from './files.ts'
-import { installSchedule, schedulePreview } from './install.ts'
-import { makeSchedule, type ScheduleFlags } from './make.ts'
+import { formatSchedulePreview, installSchedule } from './install.ts'
+import { buildSchedule, type ScheduleFlags } from './make.ts'
 
 interface SetUpFlags extends ScheduleFlags, ConfigFlag {
   readonly user?: string | undefined
@@ -27,20 +27,20 @@ export async function setUpSchedule(
   flags: SetUpFlags,
   root: string,
   show: (text: string) => void,
-): Promise<Report<SetUp>> {
+): Promise<CommandReport<SetUp>> {
   const environment = process.env
-  const { file, path, warnings } = await loadClusterFile(clusterFilePlaces(flags.config, environment, process.cwd()))
+  const { file, path, warnings } = await loadClusterFile(listConfigLocations(flags.config, environment, process.cwd()))
   warnings.forEach(show)
-  requireRecipients(file)
-  const account = await accountOf(flags.user, environment)
-  const made = makeSchedule(flags, account, { file, configPath: path, root, environment })
-  const next = nextRuns(made.schedule.expression, 3, new Date()).map(moment => moment.toISOString())
+  assertValidRecipients(file)
+  const account = await lookUpAccount(flags.user, environment)
+  const made = buildSchedule(flags, account, { file, configPath: path, root, environment })
+  const next = getNextCronRuns(made.schedule.expression, 3, new Date()).map(moment => moment.toISOString())
   const status = flags.plan ? 'planned' : await installSchedule(made, account, { confirm: flags.confirm, show })
   const paths = made.files.map(each => each.path).join(', ')
   const texts = {
-    planned: schedulePreview(made),
+    planned: formatSchedulePreview(made),
     installed: `Installed ${paths}. Check it with:  dcosctl backup schedule show`,
     'was there': `Already installed: ${paths}.`,
   }
-  return { text: texts[status], json: { status, files: made.files, next }, ending: undefined }
+  return { text: texts[status], json: { status, files: made.files, next }, error: undefined }
 }

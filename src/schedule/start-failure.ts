@@ -1,18 +1,18 @@
 // Finds out why a scheduled backup does not start. Such a backup records nothing and notifies nobody.
 import { userInfo } from 'node:os'
-import { exitCodes, inShort } from '../base/errors.ts'
-import { accountOf } from './account.ts'
-import { environmentIn, unitName } from './files.ts'
-import type { Installed } from './installed.ts'
-import { shellLine } from './line.ts'
-import type { ScheduleFacts } from './managed-file.ts'
-import { runAs } from './rehearse.ts'
+import { exitCodes, truncateMessage } from '../base/errors.ts'
+import { lookUpAccount } from './account.ts'
+import { getScheduleUnitName, parseScheduleEnvironment } from './files.ts'
+import type { InstalledSchedule } from './installed.ts'
+import { quoteShellCommand } from './line.ts'
+import type { ScheduleMetadata } from './managed-file.ts'
+import { runShellAsAccount } from './rehearse.ts'
 import type { ScheduleProblem } from './schedule-health.ts'
-import { readLastRun } from './systemctl.ts'
+import { readUnitLastRun } from './systemctl.ts'
 
 export async function findStartFailure(
-  installed: Installed,
-  facts: ScheduleFacts,
+  installed: InstalledSchedule,
+  facts: ScheduleMetadata,
 ): Promise<ScheduleProblem | undefined> {
   const [ofTrial, ofUnit] = await Promise.all([
     tryStart(installed, facts),
@@ -27,21 +27,21 @@ const trialTimeoutMs = 20_000
  * Test-starts the installed dcosctl the way the schedule does. It reads its cluster file, but contacts neither the
  * cluster nor the store.
  */
-async function tryStart({ files }: Installed, facts: ScheduleFacts): Promise<ScheduleProblem | undefined> {
+async function tryStart({ files }: InstalledSchedule, facts: ScheduleMetadata): Promise<ScheduleProblem | undefined> {
   const [{ seen } = { seen: undefined }] = files
-  const environment = seen?.is === 'as-written' ? environmentIn(seen.text) : {}
+  const environment = seen?.is === 'as-written' ? parseScheduleEnvironment(seen.text) : {}
   const { uid, username } = userInfo()
   if (environment.PATH === undefined || (uid !== 0 && username !== facts.user)) return undefined
-  const account = await accountOf(facts.user, {}).catch(() => undefined)
-  const again = `install it again:  sudo dcosctl backup schedule --cron ${shellLine([facts.cron])}`
+  const account = await lookUpAccount(facts.user, {}).catch(() => undefined)
+  const again = `install it again:  sudo dcosctl backup schedule --cron ${quoteShellCommand([facts.cron])}`
   if (!account) return { what: `its user ${facts.user} no longer exists`, next: `${again} --user NAME` }
   const words = ['backup', 'schedule', '--plan', '--cron', facts.cron, '--user', facts.user, '--config', facts.config]
-  const shell = shellLine([facts.launcher, ...words])
-  const tried = await runAs(account, shell, environment, trialTimeoutMs).catch(() => undefined)
+  const shell = quoteShellCommand([facts.launcher, ...words])
+  const tried = await runShellAsAccount(account, shell, environment, trialTimeoutMs).catch(() => undefined)
   // Without setpriv, or on a busy host, the trial proves nothing.
   if (!tried || tried.exit === 0 || tried.hasTimedOut || tried.said.startsWith('setpriv:')) return undefined
   return {
-    what: `the scheduled backup can't start: ${firstError(tried.said) ?? `exit ${tried.exit}`}`,
+    what: `the scheduled backup can't start: ${extractFirstError(tried.said) ?? `exit ${tried.exit}`}`,
     next: `fix that, or ${again}`,
   }
 }
@@ -49,22 +49,22 @@ async function tryStart({ files }: Installed, facts: ScheduleFacts): Promise<Sch
 /** dcosctl records backups that end with these exit codes itself. */
 const recordedExits: readonly number[] = Object.values(exitCodes).flatMap(({ exit }) => (exit > 2 ? exit : []))
 
-async function findUnitFailure({ cluster }: ScheduleFacts): Promise<ScheduleProblem | undefined> {
-  const unit = `${unitName(cluster)}.service`
-  const last = await readLastRun(unit)
+async function findUnitFailure({ cluster }: ScheduleMetadata): Promise<ScheduleProblem | undefined> {
+  const unit = `${getScheduleUnitName(cluster)}.service`
+  const last = await readUnitLastRun(unit)
   if (!last || last.result === 'success' || (last.result === 'exit-code' && recordedExits.includes(last.status)))
     return undefined
   const how = last.result === 'exit-code' ? `exit ${last.status}` : last.result
-  const said = firstError(await last.output())
+  const output = extractFirstError(await last.output())
   return {
-    what: `the last start of ${unit} failed (${how})${said === undefined ? '' : `: ${said}`}`,
+    what: `the last start of ${unit} failed (${how})${output === undefined ? '' : `: ${output}`}`,
     next: `see why (sudo journalctl -u ${unit}), fix it, then:  sudo systemctl start ${unit}`,
   }
 }
 
 /** Returns the first error message, without the warnings before it and the hints after it. */
-function firstError(output: string): string | undefined {
+function extractFirstError(output: string): string | undefined {
   const error = output.slice(Math.max(0, output.search(/^Error: /m))).replace(/^Error: /, '')
   const [text = ''] = error.split(/^(?:Nothing was changed\.|Code: |Try this:)/m)
-  return inShort(text.trim().replaceAll(/\s+/g, ' ').replace(/\.$/, '')) || undefined
+  return truncateMessage(text.trim().replaceAll(/\s+/g, ' ').replace(/\.$/, '')) || undefined
 }

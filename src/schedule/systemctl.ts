@@ -5,25 +5,25 @@ import { promisify } from 'node:util'
 import { DcosctlError } from '../base/errors.ts'
 
 /** Uses the same test as sd_booted(3). */
-export const runsSystemd = (): boolean => existsSync('/run/systemd/system')
+export const isSystemdRunning = (): boolean => existsSync('/run/systemd/system')
 
 /** @throws DcosctlError REFUSED with the output of systemctl */
-export async function systemctl(...args: readonly string[]): Promise<void> {
+export async function runSystemctl(...args: readonly string[]): Promise<void> {
   try {
     await promisify(execFile)('systemctl', [...args], { timeout: 60_000 })
   } catch (error) {
-    const said = error instanceof Error && 'stderr' in error ? String(error.stderr).trim() : String(error)
-    throw new DcosctlError('REFUSED', { what: `systemctl ${args.join(' ')}: ${said}`, cause: error })
+    const output = error instanceof Error && 'stderr' in error ? String(error.stderr).trim() : String(error)
+    throw new DcosctlError('REFUSED', { what: `systemctl ${args.join(' ')}: ${output}`, cause: error })
   }
 }
 
-export const isActive = (unit: string): Promise<boolean> =>
-  systemctl('is-active', '--quiet', unit).then(
+export const isUnitActive = (unit: string): Promise<boolean> =>
+  runSystemctl('is-active', '--quiet', unit).then(
     () => true,
     () => false,
   )
 
-interface LastRun {
+interface UnitLastRun {
   /** systemd's `Result`: `success`, `exit-code`, `signal`, `timeout`, `resources` and so on. */
   readonly result: string
   readonly status: number
@@ -32,7 +32,7 @@ interface LastRun {
 }
 
 /** Returns the result of the unit's last run, or undefined if systemd does not report one. */
-export async function readLastRun(unit: string): Promise<LastRun | undefined> {
+export async function readUnitLastRun(unit: string): Promise<UnitLastRun | undefined> {
   const shown = await outputOf('systemctl show -p Result,ExecMainStatus,ExecMainPID', unit)
   const value = (name: string) => new RegExp(`^${name}=(.+)$`, 'm').exec(shown)?.[1]
   const result = value('Result')

@@ -2,11 +2,11 @@
 import { ReadableStream } from 'node:stream/web'
 import { Decrypter, Encrypter } from 'age-encryption'
 import type { Secret } from '../base/secret.ts'
-import type { Encryption } from './backup-writer.ts'
-import { type Decrypt, WrongIdentity } from './open-object.ts'
+import type { EncryptStream } from './backup-writer.ts'
+import { type DecryptStream, WrongIdentityError } from './open-object.ts'
 
 /** @throws Error for an invalid recipient */
-export function ageFor(recipients: readonly string[]): Encryption {
+export function createAgeEncrypter(recipients: readonly string[]): EncryptStream {
   return async function* encrypt(compressed) {
     const encrypter = new Encrypter()
     for (const recipient of recipients) encrypter.addRecipient(recipient)
@@ -15,7 +15,7 @@ export function ageFor(recipients: readonly string[]): Encryption {
 }
 
 /** True if the identity is valid. age's own error is swallowed, because it would contain the key. */
-export function isIdentity(identity: Secret): boolean {
+export function isValidAgeIdentity(identity: Secret): boolean {
   try {
     new Decrypter().addIdentity(identity.reveal())
     return true
@@ -26,16 +26,16 @@ export function isIdentity(identity: Secret): boolean {
 
 /**
  * @param identities private keys, `AGE-SECRET-KEY-1…`
- * @returns a decoder; it throws WrongIdentity, or another error for a damaged or truncated stream
+ * @returns a decoder; it throws WrongIdentityError, or another error for a damaged or truncated stream
  */
-export function ageDecrypter(...identities: readonly Secret[]): Decrypt {
+export function createAgeDecrypter(...identities: readonly Secret[]): DecryptStream {
   const decrypter = new Decrypter()
   for (const identity of identities) decrypter.addIdentity(identity.reveal())
   return async function* open(encrypted) {
     yield* await decrypter.decrypt(ReadableStream.from(encrypted)).catch((error: unknown) => {
       // age-encryption 0.3 throws only plain Errors.
       if (!(error instanceof Error) || !error.message.startsWith('no identity matched')) throw error
-      throw new WrongIdentity('it is encrypted for another key than the one of --identity', { cause: error })
+      throw new WrongIdentityError('it is encrypted for another key than the one of --identity', { cause: error })
     })
   }
 }

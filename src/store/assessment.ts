@@ -1,30 +1,37 @@
 // Decides whether a backup is good, what it can restore, and why not. All commands use this. Pure.
 
-import { listSome } from '../base/text/list-some.ts'
-import type { Absent } from '../plan/facts/facts.ts'
-import { gapsOf } from './gaps.ts'
+import { formatShortList } from '../base/text/list-some.ts'
+import type { AbsentComponent } from '../plan/facts/facts.ts'
+import { getBackupGaps } from './gaps.ts'
 import type { Manifest } from './manifest.ts'
-import { type Dating, datedByName } from './order.ts'
-import { objectsFor, type Restorable, restorableIfIntact, restoreKindsOf, versionsIn, type What } from './restorable.ts'
-import { type Signed, saySigned } from './signed.ts'
-import type { Verified } from './verified.ts'
-import { failedObjects } from './verified-after.ts'
+import { type BackupDating, dateBackupByName } from './order.ts'
+import {
+  checkRestorableIfIntact,
+  getBackupDcosVersions,
+  getObjectsForRestore,
+  getRestoreKinds,
+  type RestoreKind,
+  type RestoreVerdict,
+} from './restorable.ts'
+import { formatSignatureStatus, type SignatureStatus } from './signed.ts'
+import type { VerificationRecord } from './verified.ts'
+import { parseFailedObjectNames } from './verified-after.ts'
 import type { DamagedObject } from './verify-backup.ts'
 
 /** A backup with a readable manifest, and everything known about its integrity. */
-export interface Evidence {
+export interface BackupEvidence {
   readonly manifest: Manifest
-  readonly signed: Signed
+  readonly signed: SignatureStatus
   /** The results of verifications, if a trusted key signed them. */
-  readonly verification?: Verified | undefined
+  readonly verification?: VerificationRecord | undefined
   /** Each object's size as the store lists it, by name. Undefined if every byte has just been read. */
   readonly sizes?: ReadonlyMap<string, number>
   /** When the store received its manifest, by the store's own clock. */
   readonly written?: Date
-  readonly dating?: Dating
+  readonly dating?: BackupDating
 }
 
-export interface KnownVersions {
+export interface KnownDcosVersions {
   /** The DC/OS versions on the masters. Empty if no master answered, or none was asked. */
   readonly running?: readonly string[]
   /** The versions that the backup was taken from, if more is known than its manifest says. */
@@ -32,41 +39,45 @@ export interface KnownVersions {
 }
 
 /** The reason why a backup does not count as good. Only the operator may remove such a backup. */
-export interface Problem {
+export interface BackupProblem {
   readonly kind: 'damaged' | 'untrusted' | 'dated-in-future' | 'never-verified' | 'archived'
   /** A few words, the same for all backups with the same problem. */
   readonly brief: string
   readonly why: string
 }
 
-export type Restores = readonly (Restorable & { readonly what: What })[]
+export type RestoreVerdicts = readonly (RestoreVerdict & { readonly what: RestoreKind })[]
 
-export interface Assessment extends Dating {
+export interface BackupAssessment extends BackupDating {
   /** The backup's problem, or undefined if the backup is good. */
-  readonly problem: Problem | undefined
+  readonly problem: BackupProblem | undefined
   /** Objects that the listing shows to be missing, or of another size. */
   readonly lost: readonly DamagedObject[]
   /** The names of the objects in `lost`, and of those that failed a verification. */
   readonly damaged: readonly string[]
-  readonly gaps: readonly Absent[]
-  readonly restores: Restores
+  readonly gaps: readonly AbsentComponent[]
+  readonly restores: RestoreVerdicts
   /** The time at which the backup was completed, by the most reliable clock known. ISO 8601. */
   readonly finished: string
 }
 
 /** Assesses a backup. To assess it again once the masters' versions are known, pass the result back in. */
-export function assessBackup<E extends Evidence>(evidence: E, versions: KnownVersions = {}): E & Assessment {
-  const { manifest, signed, verification, written, dating = datedByName(manifest.backup) } = evidence
-  const { running = [], taken = versionsIn(manifest) } = versions
+export function assessBackup<E extends BackupEvidence>(
+  evidence: E,
+  versions: KnownDcosVersions = {},
+): E & BackupAssessment {
+  const { manifest, signed, verification, written, dating = dateBackupByName(manifest.backup) } = evidence
+  const { running = [], taken = getBackupDcosVersions(manifest) } = versions
   const lost = lostObjects(evidence)
-  const failed = verification?.failed ? failedObjects(verification.failed.why, manifest) : []
+  const failed = verification?.failed ? parseFailedObjectNames(verification.failed.why, manifest) : []
   const damaged = [...new Set([...lost.map(({ object }) => object), ...failed])]
-  const restorable = (what: What): Restorable => {
-    const needed = objectsFor(manifest, what).map(({ name }) => name)
+  const restorable = (what: RestoreKind): RestoreVerdict => {
+    const needed = getObjectsForRestore(manifest, what).map(({ name }) => name)
     const unusable = needed.filter(name => damaged.includes(name))
-    if (unusable.length > 0) return { can: 'no', why: `is damaged in ${listSome(unusable)}` }
-    if (needed.length > 0 && signed.by === 'bad-signature') return { can: 'no', why: `is ${saySigned(signed)}` }
-    return restorableIfIntact(manifest, what, running, taken)
+    if (unusable.length > 0) return { can: 'no', why: `is damaged in ${formatShortList(unusable)}` }
+    if (needed.length > 0 && signed.by === 'bad-signature')
+      return { can: 'no', why: `is ${formatSignatureStatus(signed)}` }
+    return checkRestorableIfIntact(manifest, what, running, taken)
   }
   return {
     ...evidence,
@@ -74,27 +85,29 @@ export function assessBackup<E extends Evidence>(evidence: E, versions: KnownVer
     problem: findProblem(evidence, lost),
     lost,
     damaged,
-    gaps: gapsOf(manifest),
-    restores: restoreKindsOf(manifest).map(what => ({ what, ...restorable(what) })),
+    gaps: getBackupGaps(manifest),
+    restores: getRestoreKinds(manifest).map(what => ({ what, ...restorable(what) })),
     finished: evidence.dating?.misdated && written ? written.toISOString() : manifest.finished,
   }
 }
 
-export const restorableFrom = ({ restores }: Pick<Assessment, 'restores'>, what: What): Restorable =>
-  restores.find(one => one.what === what) ?? { can: 'absent' }
+export const getRestoreVerdict = (
+  { restores }: Pick<BackupAssessment, 'restores'>,
+  what: RestoreKind,
+): RestoreVerdict => restores.find(one => one.what === what) ?? { can: 'absent' }
 
 /** True if the backup can restore this, or if that depends on versions that are not known. */
-export const mayRestore = (assessment: Pick<Assessment, 'restores'>, what: What): boolean =>
-  ['yes', 'depends'].includes(restorableFrom(assessment, what).can)
+export const mayRestore = (assessment: Pick<BackupAssessment, 'restores'>, what: RestoreKind): boolean =>
+  ['yes', 'depends'].includes(getRestoreVerdict(assessment, what).can)
 
 /**
  * True if the backup is not good but restores like a good one, for example if its name is wrong or only SHA256SUMS is
  * lost.
  */
-export const isFlawedButRestorable = ({ problem, signed, damaged }: Assessment & Evidence): boolean =>
+export const isFlawedButRestorable = ({ problem, signed, damaged }: BackupAssessment & BackupEvidence): boolean =>
   problem !== undefined && signed.by === 'trusted' && damaged.length === 0
 
-function lostObjects({ manifest, sizes }: Evidence): readonly DamagedObject[] {
+function lostObjects({ manifest, sizes }: BackupEvidence): readonly DamagedObject[] {
   return manifest.objects.flatMap(({ name: object, bytes }): readonly DamagedObject[] => {
     const listed = sizes ? sizes.get(object) : bytes
     if (listed === bytes) return []
@@ -104,15 +117,17 @@ function lostObjects({ manifest, sizes }: Evidence): readonly DamagedObject[] {
   })
 }
 
-function findProblem(evidence: Evidence, lost: readonly DamagedObject[]): Problem | undefined {
+function findProblem(evidence: BackupEvidence, lost: readonly DamagedObject[]): BackupProblem | undefined {
   const { manifest, signed, verification, written, dating } = evidence
-  if (signed.by === 'bad-signature') return { kind: 'damaged', brief: 'badly signed', why: saySigned(signed) }
-  if (lost.length > 0) return damage(listSome(lost.map(formatDamagedObject)))
+  if (signed.by === 'bad-signature')
+    return { kind: 'damaged', brief: 'badly signed', why: formatSignatureStatus(signed) }
+  if (lost.length > 0) return createDamageProblem(formatShortList(lost.map(formatDamagedObject)))
   if (verification?.failed) {
     const { at, level, why } = verification.failed
-    return damage(`verifying it failed at ${at} (${level}): ${why}`)
+    return createDamageProblem(`verifying it failed at ${at} (${level}): ${why}`)
   }
-  if (signed.by !== 'trusted') return { kind: 'untrusted', brief: unsigned[signed.by], why: saySigned(signed) }
+  if (signed.by !== 'trusted')
+    return { kind: 'untrusted', brief: unsigned[signed.by], why: formatSignatureStatus(signed) }
   if (dating?.misdated === 'too-late') {
     const why = `dated later than it was taken: a clock was wrong (the store's says ${written?.toISOString().slice(0, 16)}Z)`
     return { kind: 'dated-in-future', brief: 'dated in the future', why }
@@ -122,7 +137,7 @@ function findProblem(evidence: Evidence, lost: readonly DamagedObject[]): Proble
   return undefined
 }
 
-export const damage = (why: string): Problem => ({ kind: 'damaged', brief: 'damaged', why })
+export const createDamageProblem = (why: string): BackupProblem => ({ kind: 'damaged', brief: 'damaged', why })
 
 export function formatDamagedObject({ object, fault, saw, wanted }: DamagedObject): string {
   if (fault === 'missing') return `${object} is missing`

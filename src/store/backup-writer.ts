@@ -1,63 +1,70 @@
 // Writes a backup: objects first, the manifest last. Without the manifest there is no backup.
-import { Failed, ifThere } from '../base/errors.ts'
+import { ignoreMissing, OperationError } from '../base/errors.ts'
 import type { PrivateSshKey } from '../formats/ssh-key.ts'
-import { backupFolder, deleteFolder, refuseFinished } from './backup-folder.ts'
-import { collected, measure, measured, once, sha256 } from './bytes.ts'
-import { compressed } from './compress.ts'
-import type { Content } from './content.ts'
+import { assertBackupNotFinished, deleteBackupFolder, getBackupFolder } from './backup-folder.ts'
+import { bytesToStream, createMeasuredStream, measureStream, readStreamToBuffer, sha256Hex } from './bytes.ts'
+import { compressStream } from './compress.ts'
+import type { ObjectContent } from './content.ts'
 import {
   type BackupObject,
+  checksumsFileName,
+  formatChecksumsFile,
   isBackupId,
   type Manifest,
-  manifestBytes,
-  manifestName,
-  signatureName,
-  storedObjectName,
-  sumsName,
-  sumsText,
+  manifestFileName,
+  serializeManifest,
+  signatureFileName,
+  storedObjectNameSchema,
 } from './manifest.ts'
-import { signature } from './signed.ts'
-import { isNotFound, type Store, StoreError } from './store.ts'
+import { createBackupSignature } from './signed.ts'
+import { isObjectNotFoundError, type Store, StoreError } from './store.ts'
 
 /** Encrypts an already compressed stream with age. */
-export type Encryption = (compressed: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>
+export type EncryptStream = (compressed: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>
 
-export interface BackupPlace {
+export interface BackupWriterOptions {
   readonly store: Store
   readonly cluster: { readonly name: string; readonly id: string }
   /** The backup's name, which is the id of the run that takes it. */
   readonly backup: string
-  readonly encryption: Encryption | 'none'
+  readonly encryption: EncryptStream | 'none'
   /** Whether to read back and compare every object before the backup counts. */
   readonly readBack: boolean
   readonly signedBy: PrivateSshKey | 'nobody'
 }
 
 /** The manifest's fields that describe the backup itself rather than its objects. */
-export type Circumstances = Pick<Manifest, 'dcosctl' | 'started' | 'finished' | 'host' | 'way' | 'absent'>
+export type BackupMetadata = Pick<Manifest, 'dcosctl' | 'started' | 'finished' | 'host' | 'way' | 'absent'>
 
 export interface BackupWriter {
   /**
    * Compresses and streams an object into the backup. If `plain` throws, no object is stored.
    * @param content called after `plain` has ended; returns the facts that were decoded from it
    */
-  object(name: string, plain: AsyncIterable<Uint8Array>, content: () => Content): Promise<BackupObject>
+  object(name: string, plain: AsyncIterable<Uint8Array>, content: () => ObjectContent): Promise<BackupObject>
   /** Writes the manifest. When it returns, the backup is complete and final. */
-  commit(circumstances: Circumstances): Promise<Manifest>
+  commit(circumstances: BackupMetadata): Promise<Manifest>
   /** Removes this backup's folder. Refuses if the backup was finished. */
   discard(): Promise<void>
 }
 
-export function backupWriter({ store, cluster, backup, encryption, readBack, signedBy }: BackupPlace): BackupWriter {
-  const folder = backupFolder(cluster, backup)
-  if (!isBackupId(backup)) throw new Failed(`${backup} is not the id of a backup`)
+export function createBackupWriter({
+  store,
+  cluster,
+  backup,
+  encryption,
+  readBack,
+  signedBy,
+}: BackupWriterOptions): BackupWriter {
+  const folder = getBackupFolder(cluster, backup)
+  if (!isBackupId(backup)) throw new OperationError(`${backup} is not the id of a backup`)
   const objects = new Map<string, BackupObject>()
   let committed = false
   let ourManifest: Buffer | undefined // Set as soon as we attempt to write the manifest.
   let unused: Promise<void> | undefined
 
   const readAgain = async (name: string, wanted: { readonly bytes: number; readonly sha256: string }) => {
-    const { bytes, sha256 } = await measure(await store.get(folder + name))
+    const { bytes, sha256 } = await measureStream(await store.get(folder + name))
     if (bytes === wanted.bytes && sha256 === wanted.sha256) return
     const saw = `${bytes} bytes with SHA-256 ${sha256}, not the ${wanted.bytes} bytes with ${wanted.sha256} sent`
     throw new StoreError('damaged', store.where, `${folder}${name} does not read back as it was written: ${saw}`)
@@ -65,12 +72,12 @@ export function backupWriter({ store, cluster, backup, encryption, readBack, sig
 
   return {
     async object(name, plain, content) {
-      const finalName = storedObjectName.parse(`${name}.zst${encryption === 'none' ? '' : '.age'}`)
-      if (committed || objects.has(finalName)) throw new Failed(`${finalName} is in the backup already`)
-      unused ??= refuseFinished(store, folder)
+      const finalName = storedObjectNameSchema.parse(`${name}.zst${encryption === 'none' ? '' : '.age'}`)
+      if (committed || objects.has(finalName)) throw new OperationError(`${finalName} is in the backup already`)
+      unused ??= assertBackupNotFinished(store, folder)
       await unused
-      const { stream, soFar } = measured(plain)
-      const squeezed = compressed(stream)
+      const { stream, soFar } = createMeasuredStream(plain)
+      const squeezed = compressStream(stream)
       const { bytes, sha256 } = await store.put(
         folder + finalName,
         encryption === 'none' ? squeezed : encryption(squeezed),
@@ -85,7 +92,7 @@ export function backupWriter({ store, cluster, backup, encryption, readBack, sig
 
     async commit(circumstances) {
       const all = [...objects.values()].sort((a, b) => (a.name < b.name ? -1 : 1))
-      const sums = Buffer.from(sumsText(all))
+      const sums = Buffer.from(formatChecksumsFile(all))
       const { dcosctl, started, finished, host, way, absent } = circumstances
       const manifest: Manifest = {
         format: 'dcosctl-backup',
@@ -101,40 +108,41 @@ export function backupWriter({ store, cluster, backup, encryption, readBack, sig
         levels: { decoded: true, stored: readBack },
         objects: all,
         absent: [...absent],
-        sums: sha256(sums),
+        sums: sha256Hex(sums),
       }
       // Throws for an invalid manifest, before anything is written.
-      const bytes = manifestBytes(manifest)
-      await refuseFinished(store, folder)
-      await readAgainAfterPut(sumsName, sums)
-      if (signedBy !== 'nobody') await readAgainAfterPut(signatureName, Buffer.from(signature(bytes, signedBy)))
+      const bytes = serializeManifest(manifest)
+      await assertBackupNotFinished(store, folder)
+      await readAgainAfterPut(checksumsFileName, sums)
+      if (signedBy !== 'nobody')
+        await readAgainAfterPut(signatureFileName, Buffer.from(createBackupSignature(bytes, signedBy)))
       await createManifest(bytes)
       committed = true
       return manifest
     },
 
     async discard() {
-      if (committed) throw new Failed(`${folder} is a finished backup and is not discarded`)
+      if (committed) throw new OperationError(`${folder} is a finished backup and is not discarded`)
       // Despite an error the manifest may have been written. Never remove somebody else's.
-      if (!ourManifest || !(await manifestThere(folder + manifestName, ourManifest.length))?.equals(ourManifest)) {
-        await refuseFinished(store, folder)
+      if (!ourManifest || !(await manifestThere(folder + manifestFileName, ourManifest.length))?.equals(ourManifest)) {
+        await assertBackupNotFinished(store, folder)
       }
-      await deleteFolder(store, folder)
+      await deleteBackupFolder(store, folder)
     },
   }
 
   async function readAgainAfterPut(name: string, bytes: Buffer) {
-    const stored = await store.put(folder + name, once(bytes))
+    const stored = await store.put(folder + name, bytesToStream(bytes))
     if (readBack) await readAgain(name, stored)
   }
 
   /** If the reply was lost, reads the manifest back to find out whether it was written. */
   async function createManifest(bytes: Buffer) {
-    const key = folder + manifestName
+    const key = folder + manifestFileName
     ourManifest = bytes
     let failure: unknown
     try {
-      if ((await store.createExclusive(key, bytes)) === 'exists') failure = new Failed(`${key} exists already`)
+      if ((await store.createExclusive(key, bytes)) === 'exists') failure = new OperationError(`${key} exists already`)
     } catch (error) {
       failure = error
     }
@@ -145,9 +153,9 @@ export function backupWriter({ store, cluster, backup, encryption, readBack, sig
 
   function manifestThere(key: string, length: number): Promise<Buffer | undefined> {
     const bytes = store.get(key, { from: 0, to: length + 1 })
-    return ifThere(
-      bytes.then(there => collected(there, length + 1)),
-      isNotFound,
+    return ignoreMissing(
+      bytes.then(there => readStreamToBuffer(there, length + 1)),
+      isObjectNotFoundError,
     )
   }
 }

@@ -1,31 +1,36 @@
 // Reads the manifest of a backup.
-import { collected } from './bytes.ts'
-import { largestManifest, type Manifest, ManifestError, manifestName, parseManifest } from './manifest.ts'
-import { isNotFound, type Store } from './store.ts'
+import { readStreamToBuffer } from './bytes.ts'
+import { type Manifest, ManifestError, manifestFileName, maxManifestBytes, parseManifest } from './manifest.ts'
+import { isObjectNotFoundError, type Store } from './store.ts'
 
-export interface Cluster {
+export interface ClusterNameAndId {
   readonly name: string
   /** The id from the znode `/cluster-id`, which distinguishes clusters with the same name. */
   readonly id: string
 }
 
 /** The concurrency for requests for small objects, where latency dominates. */
-export const requestsAtOnce = 32
+export const maxConcurrentStoreRequests = 32
 
-export type SeenManifest = { readonly manifest: Manifest } | { readonly problem: string; readonly missing: boolean }
+export type ManifestReadResult =
+  | { readonly manifest: Manifest }
+  | { readonly problem: string; readonly missing: boolean }
 
 /**
  * Reads a backup's manifest. A missing or damaged one is reported in the result.
  * @throws StoreError if the store fails
  */
-export async function readManifest(store: Store, clusterName: string, backup: string): Promise<SeenManifest> {
+export async function readManifest(store: Store, clusterName: string, backup: string): Promise<ManifestReadResult> {
   try {
-    const bytes = await collected(await store.get(`${clusterName}/${backup}/${manifestName}`), largestManifest)
+    const bytes = await readStreamToBuffer(
+      await store.get(`${clusterName}/${backup}/${manifestFileName}`),
+      maxManifestBytes,
+    )
     const manifest = parseManifest(bytes)
     if (manifest.backup === backup) return { manifest }
     return { problem: `it is the manifest of ${manifest.backup}`, missing: false }
   } catch (error) {
-    if (isNotFound(error)) return { problem: 'there is no manifest: this is not a backup', missing: true }
+    if (isObjectNotFoundError(error)) return { problem: 'there is no manifest: this is not a backup', missing: true }
     if (error instanceof ManifestError || error instanceof RangeError) {
       return { problem: error.message, missing: false }
     }

@@ -1,15 +1,15 @@
 // Functions for streams of bytes: measure, limit, split, collect.
 import { createHash } from 'node:crypto'
-import type { Stored } from './store.ts'
+import type { SizeAndDigest } from './store.ts'
 
 /** A stream that is measured while somebody else reads it. */
-export interface Measured {
+export interface MeasuredStream {
   readonly stream: AsyncIterable<Uint8Array>
   /** Returns the size and digest so far. They are final once the stream has ended. */
-  soFar(): Stored
+  soFar(): SizeAndDigest
 }
 
-export function measured(source: AsyncIterable<Uint8Array>): Measured {
+export function createMeasuredStream(source: AsyncIterable<Uint8Array>): MeasuredStream {
   const hash = createHash('sha256')
   let bytes = 0
   async function* pass() {
@@ -26,7 +26,7 @@ export function measured(source: AsyncIterable<Uint8Array>): Measured {
  * Splits a stream into pieces of one size; the last may be smaller, an empty stream has none.
  * The receiver may keep each piece, unless `memory` returns the same buffer again.
  */
-export async function* inPieces(
+export async function* splitIntoChunks(
   source: AsyncIterable<Uint8Array>,
   size: number,
   memory: () => Buffer = () => Buffer.allocUnsafeSlow(size),
@@ -50,12 +50,12 @@ export async function* inPieces(
 }
 
 /** Returns the SHA-256 digest in lower-case hex. */
-export function sha256(bytes: Uint8Array | string): string {
+export function sha256Hex(bytes: Uint8Array | string): string {
   return createHash('sha256').update(bytes).digest('hex')
 }
 
 /** Throws if the stream exceeds `atMost` bytes, because a few bytes can decompress to any size. */
-export async function* limited(source: AsyncIterable<Uint8Array>, atMost: number): AsyncGenerator<Uint8Array> {
+export async function* limitStreamSize(source: AsyncIterable<Uint8Array>, atMost: number): AsyncGenerator<Uint8Array> {
   let bytes = 0
   for await (const chunk of source) {
     bytes += chunk.byteLength
@@ -64,14 +64,14 @@ export async function* limited(source: AsyncIterable<Uint8Array>, atMost: number
   }
 }
 
-export async function measure(source: AsyncIterable<Uint8Array>): Promise<Stored> {
-  const { stream, soFar } = measured(source)
+export async function measureStream(source: AsyncIterable<Uint8Array>): Promise<SizeAndDigest> {
+  const { stream, soFar } = createMeasuredStream(source)
   for await (const _ of stream);
   return soFar()
 }
 
 /** Reads a small stream. @throws RangeError beyond `atMost` bytes, to protect our memory */
-export async function collected(source: AsyncIterable<unknown>, atMost: number): Promise<Buffer> {
+export async function readStreamToBuffer(source: AsyncIterable<unknown>, atMost: number): Promise<Buffer> {
   const chunks: Uint8Array[] = []
   let bytes = 0
   for await (const chunk of source) {
@@ -83,11 +83,11 @@ export async function collected(source: AsyncIterable<unknown>, atMost: number):
   return Buffer.concat(chunks)
 }
 
-export async function* once(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
+export async function* bytesToStream(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
   yield bytes
 }
 
-export async function gathered<T>(from: AsyncIterable<T>): Promise<T[]> {
+export async function collectToArray<T>(from: AsyncIterable<T>): Promise<T[]> {
   const all: T[] = []
   for await (const one of from) all.push(one)
   return all

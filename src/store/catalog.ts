@@ -1,38 +1,40 @@
 // The backups in a store, assessed and sorted. The store is listed once, and everything else is read on demand.
 import { mapParallel } from '../base/parallel.ts'
-import { type Assessment, assessBackup, type Evidence } from './assessment.ts'
-import { type Cluster, readManifest, requestsAtOnce } from './backups.ts'
-import { type FinishedFolder, type Folder, isFinished, listFolders } from './folders.ts'
-import { largestManifest, type Manifest, manifestName, signatureName } from './manifest.ts'
+import { assessBackup, type BackupAssessment, type BackupEvidence } from './assessment.ts'
+import { type ClusterNameAndId, maxConcurrentStoreRequests, readManifest } from './backups.ts'
+import { type BackupFolder, type FinishedBackupFolder, isFinishedBackupFolder, listBackupFolders } from './folders.ts'
+import { type Manifest, manifestFileName, maxManifestBytes, signatureFileName } from './manifest.ts'
 import {
-  type Dated,
-  dateBackup,
-  datedByName,
-  findDatedInFuture,
-  findWitnesses,
-  latestDating,
-  oldestFirst,
+  compareBackupsOldestFirst,
+  type DatedBackup,
+  dateBackupByName,
+  determineBackupDate,
+  findDatingReferences,
+  findFutureDatedBackups,
+  getLatestPossibleDate,
 } from './order.ts'
-import { readRestored } from './restored.ts'
-import { type Signed, type Signer, whoSigned } from './signed.ts'
-import { isArchived, type Store } from './store.ts'
-import { readVerified, type SeenRecord } from './verified.ts'
+import { readLastRestoreTime } from './restored.ts'
+import { checkBackupSignature, type SignatureStatus, type TrustedSigner } from './signed.ts'
+import { isObjectArchivedError, type Store } from './store.ts'
+import { type CheckedVerificationRecord, readVerificationRecord } from './verified.ts'
 
 /**
  * The total size of the manifests held in memory: enough for nearly 10,000 real ones. Anyone with write access could
  * add huge ones.
  */
-const maxManifestBytesInAll = 128 * largestManifest
+const maxManifestBytesInAll = 128 * maxManifestBytes
 
-interface StoredEvidence extends Evidence, Pick<FinishedFolder, 'backup' | 'written' | 'hasArchivedObjects'> {
+interface StoredEvidence
+  extends BackupEvidence,
+    Pick<FinishedBackupFolder, 'backup' | 'written' | 'hasArchivedObjects'> {
   readonly written: Date
   /** The verification record, whoever signed it. */
-  readonly verified: SeenRecord | undefined
+  readonly verified: CheckedVerificationRecord | undefined
   /** The time at which a restore last read this backup. */
   readonly restored: Date | undefined
 }
 
-export type AssessedBackup = StoredEvidence & Assessment
+export type AssessedBackup = StoredEvidence & BackupAssessment
 
 type Unreadable =
   /** The backup was moved to Glacier. Nothing is known about it until it is retrieved. */
@@ -42,12 +44,12 @@ type Unreadable =
   /** The backup belongs to another cluster with the same name, and is never touched. */
   | { readonly is: 'foreign'; readonly clusterId: string }
 
-type CatalogEntry = ({ readonly is: 'whole' } & AssessedBackup) | (Unreadable & Dated)
+type CatalogEntry = ({ readonly is: 'whole' } & AssessedBackup) | (Unreadable & DatedBackup)
 
-export type OwnEntry = Exclude<CatalogEntry, { readonly is: 'foreign' }>
+export type OwnCatalogEntry = Exclude<CatalogEntry, { readonly is: 'foreign' }>
 
 /** All backups in a store, grouped by state. Each list is sorted oldest first. */
-export interface Backups {
+export interface BackupListing {
   /** The backups with a readable manifest, whether good or not. */
   readonly assessed: readonly AssessedBackup[]
   readonly archived: readonly { readonly backup: string }[]
@@ -57,46 +59,50 @@ export interface Backups {
 }
 
 /** A folder without a manifest: a killed backup, or one that is being written now. */
-type Leftover = Pick<Folder, 'backup' | 'lastWrite' | 'bytes'>
+type Leftover = Pick<BackupFolder, 'backup' | 'lastWrite' | 'bytes'>
 
 /** The backups in one store. Methods throw StoreError. */
-export interface Catalog {
+export interface BackupCatalog {
   readonly leftovers: readonly Leftover[]
   /** Returns a backup by name, or undefined if the store has no manifest for it. */
   get(backup: string): Promise<CatalogEntry | undefined>
   /** Yields this cluster's backups, newest first. Each backup is read only when it is reached. */
-  newestFirst(): AsyncGenerator<OwnEntry>
-  all(): Promise<Backups>
+  newestFirst(): AsyncGenerator<OwnCatalogEntry>
+  all(): Promise<BackupListing>
 }
 
 /** Manifests and valid signatures never change, so they are cached while a command runs. */
-export interface KnownBackups {
+export interface BackupMetadataCache {
   readonly manifests: Map<string, Manifest>
-  readonly signed: Map<string, Signed>
+  readonly signed: Map<string, SignatureStatus>
 }
 
-export const nothingKnown = (): KnownBackups => ({ manifests: new Map(), signed: new Map() })
+export const createBackupMetadataCache = (): BackupMetadataCache => ({ manifests: new Map(), signed: new Map() })
 
 export interface CatalogOptions {
-  readonly trusted: readonly Signer[]
+  readonly trusted: readonly TrustedSigner[]
   readonly now?: Date
-  readonly known?: KnownBackups | undefined
+  readonly known?: BackupMetadataCache | undefined
 }
 
 /** @throws StoreError */
-export async function openCatalog(store: Store, cluster: Cluster, options: CatalogOptions): Promise<Catalog> {
-  const { trusted, now = new Date(), known = nothingKnown() } = options
-  const folders = await listFolders(store, cluster.name)
-  const finished = folders.filter(isFinished)
+export async function openCatalog(
+  store: Store,
+  cluster: ClusterNameAndId,
+  options: CatalogOptions,
+): Promise<BackupCatalog> {
+  const { trusted, now = new Date(), known = createBackupMetadataCache() } = options
+  const folders = await listBackupFolders(store, cluster.name)
+  const finished = folders.filter(isFinishedBackupFolder)
   const leftovers = folders
-    .filter(folder => !isFinished(folder))
+    .filter(folder => !isFinishedBackupFolder(folder))
     .map(({ backup, lastWrite, bytes }) => ({ backup, lastWrite, bytes }))
-  const witnesses = findWitnesses(finished, now)
-  const inFuture = findDatedInFuture(finished, now)
+  const witnesses = findDatingReferences(finished, now)
+  const inFuture = findFutureDatedBackups(finished, now)
   const fitting = smallestFirst(finished)
   const reads = new Map<string, Promise<Read>>()
 
-  function read(folder: FinishedFolder): Promise<Read> {
+  function read(folder: FinishedBackupFolder): Promise<Read> {
     const tooLarge = { is: 'damaged', why: 'its manifest is too large to be read beside the others' } as const
     const reading =
       reads.get(folder.backup) ??
@@ -105,12 +111,15 @@ export async function openCatalog(store: Store, cluster: Cluster, options: Catal
     return reading
   }
 
-  async function entryOf(folder: FinishedFolder): Promise<CatalogEntry> {
+  async function entryOf(folder: FinishedBackupFolder): Promise<CatalogEntry> {
     const other = witnesses.get(folder.backup)
     const [own, witness] = await Promise.all([read(folder), other && read(other)])
-    if (own.is !== 'whole') return { ...own, ...datedByName(folder.backup) }
+    if (own.is !== 'whole') return { ...own, ...dateBackupByName(folder.backup) }
     const isCredible = witness?.is === 'whole' && witness.signed.by === 'trusted'
-    return assessBackup({ ...own, dating: dateBackup(own, isCredible ? witness : undefined, inFuture.has(own.backup)) })
+    return assessBackup({
+      ...own,
+      dating: determineBackupDate(own, isCredible ? witness : undefined, inFuture.has(own.backup)),
+    })
   }
 
   return {
@@ -123,19 +132,24 @@ export async function openCatalog(store: Store, cluster: Cluster, options: Catal
 
     async *newestFirst() {
       const unread = finished
-        .map(folder => ({ folder, ...latestDating(folder, witnesses.get(folder.backup)) }))
-        .sort(oldestFirst)
+        .map(folder => ({ folder, ...getLatestPossibleDate(folder, witnesses.get(folder.backup)) }))
+        .sort(compareBackupsOldestFirst)
       const waiting: CatalogEntry[] = []
       while (unread.length + waiting.length > 0) {
-        const newest = waiting.sort(oldestFirst).at(-1)
-        const rivals = newest ? unread.filter(one => oldestFirst(one, newest) > 0).length : 1
+        const newest = waiting.sort(compareBackupsOldestFirst).at(-1)
+        const rivals = newest ? unread.filter(one => compareBackupsOldestFirst(one, newest) > 0).length : 1
         if (rivals === 0) yield* waiting.splice(-1).filter(one => one.is !== 'foreign')
-        else waiting.push(...(await mapParallel(unread.splice(-rivals), requestsAtOnce, one => entryOf(one.folder))))
+        else
+          waiting.push(
+            ...(await mapParallel(unread.splice(-rivals), maxConcurrentStoreRequests, one => entryOf(one.folder))),
+          )
       }
     },
 
     async all() {
-      const entries = (await mapParallel(finished, requestsAtOnce, entryOf)).toSorted(oldestFirst)
+      const entries = (await mapParallel(finished, maxConcurrentStoreRequests, entryOf)).toSorted(
+        compareBackupsOldestFirst,
+      )
       return {
         assessed: entries.filter(one => one.is === 'whole'),
         archived: entries.flatMap(one => (one.is === 'archived' ? { backup: one.backup } : [])),
@@ -148,14 +162,17 @@ export async function openCatalog(store: Store, cluster: Cluster, options: Catal
 }
 
 /** Returns the newest backup, whether good or not. @throws StoreError */
-export async function findNewest(catalog: Catalog, except?: string): Promise<OwnEntry | undefined> {
+export async function findNewestCatalogEntry(
+  catalog: BackupCatalog,
+  except?: string,
+): Promise<OwnCatalogEntry | undefined> {
   for await (const entry of catalog.newestFirst()) if (entry.backup !== except) return entry
   return undefined
 }
 
 /** Selects the manifests that fit into memory, smallest first, so that huge ones can't crowd out the real ones. */
-function smallestFirst(folders: readonly Folder[]): ReadonlySet<string> {
-  const bytesOf = ({ sizes }: Folder) => sizes.get(manifestName) ?? 0
+function smallestFirst(folders: readonly BackupFolder[]): ReadonlySet<string> {
+  const bytesOf = ({ sizes }: BackupFolder) => sizes.get(manifestFileName) ?? 0
   const fitting = new Set<string>()
   let left = maxManifestBytesInAll
   for (const folder of folders.toSorted((a, b) => bytesOf(a) - bytesOf(b))) {
@@ -171,10 +188,10 @@ type Read = ({ readonly is: 'whole' } & StoredEvidence) | Unreadable
 /** Reads a backup's manifest, signature and records, skipping any that the listing shows to be absent. */
 async function readEvidence(
   store: Store,
-  cluster: Cluster,
-  folder: FinishedFolder,
-  trusted: readonly Signer[],
-  known: KnownBackups,
+  cluster: ClusterNameAndId,
+  folder: FinishedBackupFolder,
+  trusted: readonly TrustedSigner[],
+  known: BackupMetadataCache,
 ): Promise<Read> {
   const { backup, written, sizes, hasArchivedObjects } = folder
   try {
@@ -185,18 +202,18 @@ async function readEvidence(
     known.manifests.set(backup, manifest)
     if (manifest.cluster.id !== cluster.id) return { is: 'foreign', clusterId: manifest.cluster.id }
     const [signed, verified, restored] = await Promise.all([
-      sizes.has(signatureName)
-        ? (known.signed.get(backup) ?? whoSigned(store, cluster.name, manifest, trusted))
+      sizes.has(signatureFileName)
+        ? (known.signed.get(backup) ?? checkBackupSignature(store, cluster.name, manifest, trusted))
         : ({ by: 'nobody' } as const),
-      folder.hasRecord ? readVerified(store, cluster, backup, trusted) : undefined,
-      folder.restored && readRestored(store, cluster.name, backup, folder.restored),
+      folder.hasRecord ? readVerificationRecord(store, cluster, backup, trusted) : undefined,
+      folder.restored && readLastRestoreTime(store, cluster.name, backup, folder.restored),
     ])
     if (signed.by === 'trusted') known.signed.set(backup, signed)
     const verification = verified?.signed.by === 'trusted' ? verified : undefined
     const listed = { backup, written, sizes, hasArchivedObjects }
     return { is: 'whole', ...listed, manifest, signed, verified, verification, restored }
   } catch (error) {
-    if (isArchived(error)) return { is: 'archived' }
+    if (isObjectArchivedError(error)) return { is: 'archived' }
     throw error
   }
 }

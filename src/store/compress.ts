@@ -3,10 +3,10 @@ import { Readable, type Transform } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { constants, createZstdCompress, createZstdDecompress } from 'node:zlib'
 import { writeAndWait } from '../formats/write-to-stream.ts'
-import { inPieces } from './bytes.ts'
+import { splitIntoChunks } from './bytes.ts'
 
 /** The input size per zstd call. With smaller chunks, switching threads costs as much as the compression itself. */
-export const bytesPerCall = 1024 * 1024
+export const compressionChunkBytes = 1024 * 1024
 
 /**
  * Equivalent to `zstd -1 --long=23 --zstd=lmml=256,lhrlog=9`, which any `zstd -d` reads. ZooKeeper's log and snapshot
@@ -24,13 +24,13 @@ const params = {
 }
 
 /** Compresses a stream. Every frame has a checksum of its content. */
-export function compressed(plain: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
-  const stage = createZstdCompress({ chunkSize: bytesPerCall, params })
+export function compressStream(plain: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
+  const stage = createZstdCompress({ chunkSize: compressionChunkBytes, params })
   return through(stage, () => feed(plain, stage))
 }
 
 /** @throws while it is read, if the stream is damaged or truncated */
-export function decompressed(stored: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
+export function decompressStream(stored: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
   const stage = createZstdDecompress({ chunkSize: 128 * 1024 })
   return through(stage, () => pipeline(Readable.from(stored, { objectMode: true, highWaterMark: 4 }), stage))
 }
@@ -55,13 +55,13 @@ async function* through(stage: Transform, begin: () => Promise<void>): AsyncGene
 
 /** Alternates between two buffers: new ones would keep the garbage collector busy. */
 async function feed(plain: AsyncIterable<Uint8Array>, into: Transform): Promise<void> {
-  let [next, other] = [Buffer.allocUnsafeSlow(bytesPerCall), Buffer.allocUnsafeSlow(bytesPerCall)]
+  let [next, other] = [Buffer.allocUnsafeSlow(compressionChunkBytes), Buffer.allocUnsafeSlow(compressionChunkBytes)]
   const inTurn = () => {
     ;[next, other] = [other, next]
     return other
   }
   let compressed = Promise.resolve(true)
-  for await (const piece of inPieces(whileOpen(plain, into), bytesPerCall, inTurn)) {
+  for await (const piece of splitIntoChunks(whileOpen(plain, into), compressionChunkBytes, inTurn)) {
     if (!(await compressed)) throw endedBefore()
     compressed = writeAndWait(into, piece)
   }

@@ -1,21 +1,21 @@
 // The manifest's description of each object's content, by kind. Numbers beyond 2^53 are hex strings.
 import { z } from 'zod'
 import type { Json } from '../base/same-json.ts'
-import { objectKinds } from '../plan/backup-objects.ts'
+import { backupObjectKinds } from '../plan/backup-objects.ts'
 
-const known: ReadonlySet<unknown> = new Set(objectKinds.map(({ kind }) => kind))
+const known: ReadonlySet<unknown> = new Set(backupObjectKinds.map(({ kind }) => kind))
 
-export type ContentFields = Readonly<Record<string, Json>>
-const facts = z.record(z.string(), z.json())
+export type ObjectContentFields = Readonly<Record<string, Json>>
+const factsSchema = z.record(z.string(), z.json())
 
 /** Content of a kind from a newer version. It is kept exactly as written, because the manifest's digest covers it. */
-const unknown = z.codec(
-  facts.refine(({ kind }) => !known.has(kind), 'lacks a field of its kind'),
-  z.object({ kind: z.literal('unknown'), written: facts }),
+const unknownContentSchema = z.codec(
+  factsSchema.refine(({ kind }) => !known.has(kind), 'lacks a field of its kind'),
+  z.object({ kind: z.literal('unknown'), written: factsSchema }),
   { decode: written => ({ kind: 'unknown' as const, written }), encode: ({ written }) => written },
 )
 
-export const content = z.union([...objectKinds.map(({ content }) => content), unknown])
+export const objectContentSchema = z.union([...backupObjectKinds.map(({ content }) => content), unknownContentSchema])
 
-export type Content = z.output<typeof content>
-export type ContentOf<K extends string> = Extract<Content, { readonly kind: K }>
+export type ObjectContent = z.output<typeof objectContentSchema>
+export type ObjectContentOfKind<K extends string> = Extract<ObjectContent, { readonly kind: K }>

@@ -1,24 +1,24 @@
 // Copies a backup to another store, byte for byte. That needs neither the cluster nor a key.
-import { backupFolder } from './backup-folder.ts'
-import { type Cluster, readManifest } from './backups.ts'
-import { collected, measure, measured, once } from './bytes.ts'
+import { getBackupFolder } from './backup-folder.ts'
+import { type ClusterNameAndId, readManifest } from './backups.ts'
+import { bytesToStream, createMeasuredStream, measureStream, readStreamToBuffer } from './bytes.ts'
 import {
+  checksumsFileName,
+  formatChecksumsFile,
   type Manifest,
-  manifestBytes,
   manifestDigest,
-  manifestName,
-  signatureName,
-  sumsName,
-  sumsText,
+  manifestFileName,
+  serializeManifest,
+  signatureFileName,
 } from './manifest.ts'
-import { largestSignature, type Signer, saySigned, signedBy } from './signed.ts'
-import { type Store, type Stored, StoreError } from './store.ts'
+import { checkSignature, formatSignatureStatus, maxSignatureBytes, type TrustedSigner } from './signed.ts'
+import { type SizeAndDigest, type Store, StoreError } from './store.ts'
 
-export interface CopyRoute {
+export interface CopyBackupOptions {
   readonly from: Store
   readonly to: Store
-  readonly cluster: Cluster
-  readonly trusted: readonly Signer[]
+  readonly cluster: ClusterNameAndId
+  readonly trusted: readonly TrustedSigner[]
 }
 
 /**
@@ -26,39 +26,41 @@ export interface CopyRoute {
  * and nothing is deleted, so copies may be repeated or run concurrently.
  * @throws StoreError
  */
-export async function copyBackup({ from, to, cluster, trusted }: CopyRoute, manifest: Manifest): Promise<void> {
-  const folder = backupFolder(cluster, manifest.backup)
+export async function copyBackup({ from, to, cluster, trusted }: CopyBackupOptions, manifest: Manifest): Promise<void> {
+  const folder = getBackupFolder(cluster, manifest.backup)
   if (await hasManifest(to, cluster, manifest)) return
-  const signature = await collected(
-    await from.get(folder + signatureName, { from: 0, to: largestSignature }),
-    largestSignature,
+  const signature = await readStreamToBuffer(
+    await from.get(folder + signatureFileName, { from: 0, to: maxSignatureBytes }),
+    maxSignatureBytes,
   )
-  const signed = signedBy(manifestBytes(manifest), signature.toString('latin1'), trusted)
-  if (signed.by !== 'trusted') throw new StoreError('damaged', from.where, `${manifest.backup} is ${saySigned(signed)}`)
+  const signed = checkSignature(serializeManifest(manifest), signature.toString('latin1'), trusted)
+  if (signed.by !== 'trusted')
+    throw new StoreError('damaged', from.where, `${manifest.backup} is ${formatSignatureStatus(signed)}`)
 
   const write = async (name: string, body: AsyncIterable<Uint8Array>) => {
     const sent = await to.put(folder + name, body)
-    if ((await measure(await to.get(folder + name))).sha256 !== sent.sha256) throw notReadBack(to, folder + name)
+    if ((await measureStream(await to.get(folder + name))).sha256 !== sent.sha256) throw notReadBack(to, folder + name)
   }
-  for (const object of manifest.objects) await write(object.name, intact(from, folder + object.name, object))
-  await write(sumsName, once(Buffer.from(sumsText(manifest.objects))))
-  await write(signatureName, once(signature))
-  await to.createExclusive(folder + manifestName, manifestBytes(manifest))
-  if (!(await hasManifest(to, cluster, manifest))) throw notReadBack(to, folder + manifestName)
+  for (const object of manifest.objects)
+    await write(object.name, readVerifiedObject(from, folder + object.name, object))
+  await write(checksumsFileName, bytesToStream(Buffer.from(formatChecksumsFile(manifest.objects))))
+  await write(signatureFileName, bytesToStream(signature))
+  await to.createExclusive(folder + manifestFileName, serializeManifest(manifest))
+  if (!(await hasManifest(to, cluster, manifest))) throw notReadBack(to, folder + manifestFileName)
 }
 
 /**
  * Streams an object, and throws before the end if its digest differs from the manifest's, so that a damaged object is
  * never stored.
  */
-async function* intact(store: Store, key: string, wanted: Stored): AsyncGenerator<Uint8Array> {
-  const { stream, soFar } = measured(await store.get(key, { from: 0, to: wanted.bytes + 1 }))
+async function* readVerifiedObject(store: Store, key: string, wanted: SizeAndDigest): AsyncGenerator<Uint8Array> {
+  const { stream, soFar } = createMeasuredStream(await store.get(key, { from: 0, to: wanted.bytes + 1 }))
   yield* stream
   if (soFar().sha256 !== wanted.sha256) throw new StoreError('damaged', store.where, `${key} is damaged`)
 }
 
 /** True if the store already has this manifest. @throws StoreError if it has a different or damaged one */
-async function hasManifest(store: Store, cluster: Cluster, manifest: Manifest): Promise<boolean> {
+async function hasManifest(store: Store, cluster: ClusterNameAndId, manifest: Manifest): Promise<boolean> {
   const there = await readManifest(store, cluster.name, manifest.backup)
   if ('manifest' in there && manifestDigest(there.manifest) === manifestDigest(manifest)) return true
   if ('missing' in there && there.missing) return false

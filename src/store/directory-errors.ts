@@ -1,5 +1,5 @@
 // Explains file system errors of a directory store.
-import { hasCode } from '../base/errors.ts'
+import { hasErrorCode } from '../base/errors.ts'
 import { StoreError } from './store.ts'
 
 /**
@@ -7,28 +7,28 @@ import { StoreError } from './store.ts'
  * @param what the operation that failed, e.g. `can't write a/b`
  * @param isReadingObject if true, a path that does not exist means a missing object, not a missing store
  */
-export function directoryError(where: string, what: string, error: unknown, isReadingObject = false): StoreError {
+export function directoryStoreError(where: string, what: string, error: unknown, isReadingObject = false): StoreError {
   if (error instanceof StoreError) return error
   const cause = error
-  if (hasCode(error, 'ENOSPC', 'EDQUOT', 'EFBIG')) {
+  if (hasErrorCode(error, 'ENOSPC', 'EDQUOT', 'EFBIG')) {
     const remedy = 'make room there, then start again; what is there:  dcosctl backup list'
     return new StoreError('no-space', where, `${what}: no room left`, { remedy, cause })
   }
-  if (hasCode(error, 'EACCES', 'EPERM', 'EROFS')) {
+  if (hasErrorCode(error, 'EACCES', 'EPERM', 'EROFS')) {
     const remedy = `see that this user may write there: ls -ld ${where}; findmnt -T ${where}`
     return new StoreError('denied', where, `${what}: not allowed (${codeOf(error)})`, { remedy, cause })
   }
-  if (isReadingObject && hasCode(error, 'ENOENT', 'ENOTDIR', 'EISDIR', 'ELOOP')) {
+  if (isReadingObject && hasErrorCode(error, 'ENOENT', 'ENOTDIR', 'EISDIR', 'ELOOP')) {
     return new StoreError('not-found', where, `${what}: there is no such file`, { cause })
   }
-  if (hasCode(error, 'ENOENT')) {
+  if (hasErrorCode(error, 'ENOENT')) {
     const remedy = `if it is a mount, mount it; else: mkdir -m 700 ${where}`
     return new StoreError('no-such-place', where, `${what}: there is no such directory`, { remedy, cause })
   }
-  if (hasCode(error, 'EISDIR', 'ENOTDIR', 'EEXIST')) {
+  if (hasErrorCode(error, 'EISDIR', 'ENOTDIR', 'EEXIST')) {
     return new StoreError('bad-key', where, `${what}: a file or folder is in the way of it`, { cause })
   }
-  if (hasCode(error, 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EMLINK')) {
+  if (hasErrorCode(error, 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EMLINK')) {
     const remedy = 'keep backups on a file system with hard links (ext4, XFS, NFS)'
     return new StoreError('unsupported', where, `${what}: this file system can't do that`, { remedy, cause })
   }

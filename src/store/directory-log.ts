@@ -1,9 +1,9 @@
 // Logs every request to a directory store in the debug log.
 import { basename } from 'node:path'
-import { formatForLog, type LoggedOperation, logged, logOperation } from '../base/debug-log.ts'
+import { formatErrorForLog, type LoggedOperation, logOperation, runAndLogOperation } from '../base/debug-log.ts'
 import type { Store } from './store.ts'
 
-export function withDebugLog(store: Store): Store {
+export function withStoreDebugLog(store: Store): Store {
   const request = (purpose: string): LoggedOperation => ({ kind: 'store', node: basename(store.where), purpose })
 
   async function* listing<T>(purpose: string, items: AsyncIterable<T>): AsyncGenerator<T> {
@@ -16,7 +16,7 @@ export function withDebugLog(store: Store): Store {
         yield item
       }
     } catch (error) {
-      failure = formatForLog(error)
+      failure = formatErrorForLog(error)
       throw error
     } finally {
       logOperation(request(purpose), startedAt, failure ?? `${count} found`)
@@ -26,17 +26,20 @@ export function withDebugLog(store: Store): Store {
   return {
     ...store,
     put: (key, body) =>
-      logged(
+      runAndLogOperation(
         request(`write ${key}`),
         () => store.put(key, body),
         ({ bytes }) => `${bytes} bytes`,
       ),
-    get: (key, range) => logged(request(`open ${key}`), () => store.get(key, range)),
+    get: (key, range) => runAndLogOperation(request(`open ${key}`), () => store.get(key, range)),
     list: prefix => listing(`list ${prefix}`, store.list(prefix)),
     delete: keys =>
-      logged(request(`delete ${keys.length === 1 ? keys[0] : `${keys.length} files`}`), () => store.delete(keys)),
-    createExclusive: (key, bytes) => logged(request(`create ${key}`), () => store.createExclusive(key, bytes), String),
+      runAndLogOperation(request(`delete ${keys.length === 1 ? keys[0] : `${keys.length} files`}`), () =>
+        store.delete(keys),
+      ),
+    createExclusive: (key, bytes) =>
+      runAndLogOperation(request(`create ${key}`), () => store.createExclusive(key, bytes), String),
     unfinished: prefix => listing(`list unfinished ${prefix}`, store.unfinished(prefix)),
-    check: () => logged(request('test'), () => store.check()),
+    check: () => runAndLogOperation(request('test'), () => store.check()),
   }
 }

@@ -1,5 +1,5 @@
 // Times out all of this process's calls to a directory whose mount hangs.
-import { trackCall } from '../base/pending-calls.ts'
+import { trackPendingCall } from '../base/pending-calls.ts'
 import { StoreError } from './store.ts'
 
 /** The same limit as for S3. It is counted in ticks, so that time in which the process was suspended does not count. */
@@ -10,7 +10,7 @@ const tickMs = 1000
  * A hung call occupies one of Node's threads (4, or 8 through bin/dcosctl) forever. The journal, compression and the
  * other stores need the rest.
  */
-const maxCallsAtOnce = 3
+const maxConcurrentCalls = 3
 
 /**
  * Keeps abandoned calls and their results alive, because they may hold open files. The garbage collector would close
@@ -18,13 +18,13 @@ const maxCallsAtOnce = 3
  */
 const abandoned: unknown[] = []
 
-export type Guard = <T>(call: () => Promise<T>) => Promise<T>
+export type HungMountGuard = <T>(call: () => Promise<T>) => Promise<T>
 
-const guards = new Map<string, Guard>()
+const guards = new Map<string, HungMountGuard>()
 
 /** Returns the guard for a path. Guards are shared, because a backup opens its store several times. */
-export function guardFor(where: string): Guard {
-  const guard = guards.get(where) ?? createGuard(where)
+export function getHungMountGuard(where: string): HungMountGuard {
+  const guard = guards.get(where) ?? createHungMountGuard(where)
   guards.set(where, guard)
   return guard
 }
@@ -33,7 +33,7 @@ export function guardFor(where: string): Guard {
  * Creates a guard that fails all calls once none has returned for too long, until one does return. Calls must not be
  * nested.
  */
-export function createGuard(where: string, everyMs = tickMs): Guard {
+export function createHungMountGuard(where: string, everyMs = tickMs): HungMountGuard {
   const waiting: (() => void)[] = []
   const unanswered = new Set<() => void>()
   let running = 0
@@ -66,7 +66,7 @@ export function createGuard(where: string, everyMs = tickMs): Guard {
         running += 1
         timer ??= setInterval(tick, everyMs).unref()
         try {
-          const result = await trackCall('file', call)
+          const result = await trackPendingCall('file', call)
           if (!unanswered.has(giveUp)) abandoned.push(result)
           resolve(result)
         } catch (error) {
@@ -78,7 +78,7 @@ export function createGuard(where: string, everyMs = tickMs): Guard {
         waiting.shift()?.()
       }
       unanswered.add(giveUp)
-      if (running < maxCallsAtOnce) void start()
+      if (running < maxConcurrentCalls) void start()
       else waiting.push(start)
     })
 }

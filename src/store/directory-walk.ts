@@ -2,24 +2,34 @@
 import type { Dirent } from 'node:fs'
 import { lstat, readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { ifThere } from '../base/errors.ts'
-import type { Listed } from './store.ts'
+import { ignoreMissing } from '../base/errors.ts'
+import type { ListedObject } from './store.ts'
 
-type Told = <T>(what: string, work: () => Promise<T>) => Promise<T>
+type ErrorWrapper = <T>(what: string, work: () => Promise<T>) => Promise<T>
 
 /** Yields all files whose key begins with `prefix`, including unfinished ones. Ignores symbolic links. */
-export async function* walk(root: string, prefix: string, told: Told): AsyncGenerator<Listed> {
-  yield* below(root, prefix.slice(0, prefix.lastIndexOf('/') + 1), prefix, told)
+export async function* walkStoreDirectory(
+  root: string,
+  prefix: string,
+  withStoreErrors: ErrorWrapper,
+): AsyncGenerator<ListedObject> {
+  yield* below(root, prefix.slice(0, prefix.lastIndexOf('/') + 1), prefix, withStoreErrors)
 }
 
-async function* below(root: string, folder: string, prefix: string, told: Told): AsyncGenerator<Listed> {
-  const entries = await told(`can't list ${folder}`, () => entriesOf(join(root, folder)))
+async function* below(
+  root: string,
+  folder: string,
+  prefix: string,
+  withStoreErrors: ErrorWrapper,
+): AsyncGenerator<ListedObject> {
+  const entries = await withStoreErrors(`can't list ${folder}`, () => entriesOf(join(root, folder)))
   for (const { name, isFolder } of entries) {
     const key = folder + name
     if (isFolder) {
-      if (`${key}/`.startsWith(prefix) || prefix.startsWith(`${key}/`)) yield* below(root, `${key}/`, prefix, told)
+      if (`${key}/`.startsWith(prefix) || prefix.startsWith(`${key}/`))
+        yield* below(root, `${key}/`, prefix, withStoreErrors)
     } else if (key.startsWith(prefix)) {
-      const facts = await told(`can't list ${key}`, () => factsOf(join(root, key)))
+      const facts = await withStoreErrors(`can't list ${key}`, () => factsOf(join(root, key)))
       if (facts !== undefined) yield { key, ...facts }
     }
   }
@@ -32,7 +42,7 @@ interface Entry {
 
 /** Folders sort by their name with a slash, as the keys below them do. */
 async function entriesOf(folder: string): Promise<readonly Entry[]> {
-  const entries = await ifThere(readdir(folder, { withFileTypes: true }))
+  const entries = await ignoreMissing(readdir(folder, { withFileTypes: true }))
   return (entries ?? [])
     .filter((entry: Dirent) => entry.isDirectory() || entry.isFile())
     .map((entry: Dirent) => ({ name: entry.name, isFolder: entry.isDirectory() }))
@@ -45,6 +55,6 @@ function sortKey({ name, isFolder }: Entry): Buffer {
 
 /** Returns undefined if somebody else has removed the file in the meantime. */
 async function factsOf(path: string): Promise<{ bytes: number; modified: Date } | undefined> {
-  const facts = await ifThere(lstat(path))
+  const facts = await ignoreMissing(lstat(path))
   return facts === undefined ? undefined : { bytes: facts.size, modified: facts.mtime }
 }

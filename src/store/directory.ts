@@ -4,91 +4,98 @@ import { randomBytes } from 'node:crypto'
 import { constants } from 'node:fs'
 import { type FileHandle, link, lstat, mkdir, open, rename, rm, rmdir, stat, unlink } from 'node:fs/promises'
 import { basename, dirname, join, relative, resolve } from 'node:path'
-import { hasCode } from '../base/errors.ts'
+import { hasErrorCode } from '../base/errors.ts'
 import { syncFolder, syncOpenFolder } from '../base/files/whole-file.ts'
-import { collected, measured, once } from './bytes.ts'
-import { directoryError } from './directory-errors.ts'
-import { withDebugLog } from './directory-log.ts'
-import { type Guard, guardFor } from './directory-silence.ts'
-import { walk } from './directory-walk.ts'
-import { type Mounts, missingMount, mountsOfThisHost } from './mounts.ts'
-import { type ByteRange, checkKey, type Store, type Stored, StoreError, unfinishedMark } from './store.ts'
+import { bytesToStream, createMeasuredStream, readStreamToBuffer } from './bytes.ts'
+import { directoryStoreError } from './directory-errors.ts'
+import { withStoreDebugLog } from './directory-log.ts'
+import { getHungMountGuard, type HungMountGuard } from './directory-silence.ts'
+import { walkStoreDirectory } from './directory-walk.ts'
+import { findMissingMount, type Mounts, readLocalMounts } from './mounts.ts'
+import {
+  assertValidStoreKey,
+  type ByteRange,
+  type SizeAndDigest,
+  type Store,
+  StoreError,
+  unfinishedFilePrefix,
+} from './store.ts'
 
 /** Creates a store in `root`, which must exist: an unmounted share must not look like an empty store. */
-export function directoryStore(
+export function createDirectoryStore(
   root: string,
-  mounts: () => Promise<Mounts> = mountsOfThisHost,
-  guard: Guard = guardFor(resolve(root)),
+  mounts: () => Promise<Mounts> = readLocalMounts,
+  guard: HungMountGuard = getHungMountGuard(resolve(root)),
 ): Store {
   const where = resolve(root)
   const mustExist = async () => {
     if (!(await stat(where)).isDirectory()) throw new StoreError('no-such-place', where, 'is not a directory')
-    const missing = missingMount(where, await mounts())
+    const missing = findMissingMount(where, await mounts())
     if (missing === undefined) return
     const remedy = `mount ${missing}`
     throw new StoreError('no-such-place', where, `/etc/fstab has a mount at ${missing}, and it is missing`, { remedy })
   }
   const pathOf = (key: string) => {
-    checkKey(where, key)
+    assertValidStoreKey(where, key)
     return join(where, key)
   }
-  const told = async <T>(what: string, work: () => Promise<T>, isReadingObject = false): Promise<T> => {
+  const withStoreErrors = async <T>(what: string, work: () => Promise<T>, isReadingObject = false): Promise<T> => {
     try {
       return await guard(work)
     } catch (error) {
-      throw directoryError(where, what, error, isReadingObject)
+      throw directoryStoreError(where, what, error, isReadingObject)
     }
   }
   async function* files(prefix: string) {
-    await told("can't list", mustExist)
-    yield* walk(where, prefix, told)
+    await withStoreErrors("can't list", mustExist)
+    yield* walkStoreDirectory(where, prefix, withStoreErrors)
   }
 
   const store: Store = {
     where,
     async put(key, body) {
       const path = pathOf(key)
-      await told(`can't write ${key}`, mustExist)
-      const unfinished = await told(`can't write ${key}`, () => openUnfinished(where, path))
+      await withStoreErrors(`can't write ${key}`, mustExist)
+      const unfinished = await withStoreErrors(`can't write ${key}`, () => openUnfinished(where, path))
       try {
-        const stored = await write(unfinished.file, body, work => told(`can't write ${key}`, work))
-        await told(`can't finish ${key}`, async () => {
+        const stored = await write(unfinished.file, body, work => withStoreErrors(`can't write ${key}`, work))
+        await withStoreErrors(`can't finish ${key}`, async () => {
           await rename(unfinished.path, path)
           await syncFolder(dirname(path))
         })
         return stored
       } catch (error) {
-        await told(`can't write ${key}`, () => rm(unfinished.path, { force: true }))
+        await withStoreErrors(`can't write ${key}`, () => rm(unfinished.path, { force: true }))
         throw error
       } finally {
-        await told(`can't finish ${key}`, () => unfinished.file.close())
+        await withStoreErrors(`can't finish ${key}`, () => unfinished.file.close())
       }
     },
     async get(key, range) {
       const path = pathOf(key)
-      const reading = <T>(work: () => Promise<T>) => told(`can't read ${key}`, work, true)
-      return read(await reading(() => open(path, toRead | constants.O_NOFOLLOW)), range, reading)
+      const reading = <T>(work: () => Promise<T>) => withStoreErrors(`can't read ${key}`, work, true)
+      return read(await reading(() => open(path, readFlags | constants.O_NOFOLLOW)), range, reading)
     },
     async *list(prefix) {
       for await (const { key, bytes, modified } of files(prefix)) {
-        if (!lastPart(key).startsWith(unfinishedMark)) yield { key, bytes, modified }
+        if (!lastPart(key).startsWith(unfinishedFilePrefix)) yield { key, bytes, modified }
       }
     },
     async delete(keys) {
       for (const key of keys) {
         const path = pathOf(key)
-        await told(`can't remove ${key}`, () => remove(where, path))
+        await withStoreErrors(`can't remove ${key}`, () => remove(where, path))
       }
     },
     async createExclusive(key, bytes) {
       const path = pathOf(key)
-      await told(`can't create ${key}`, mustExist)
-      const unfinished = await told(`can't create ${key}`, () => openUnfinished(where, path))
+      await withStoreErrors(`can't create ${key}`, mustExist)
+      const unfinished = await withStoreErrors(`can't create ${key}`, () => openUnfinished(where, path))
       try {
-        await write(unfinished.file, once(bytes), work => told(`can't create ${key}`, work))
-        return await told(`can't create ${key}`, () => claimName(unfinished.path, path))
+        await write(unfinished.file, bytesToStream(bytes), work => withStoreErrors(`can't create ${key}`, work))
+        return await withStoreErrors(`can't create ${key}`, () => claimName(unfinished.path, path))
       } finally {
-        await told(`can't create ${key}`, async () => {
+        await withStoreErrors(`can't create ${key}`, async () => {
           await unfinished.file.close()
           await rm(unfinished.path, { force: true })
         })
@@ -98,8 +105,8 @@ export function directoryStore(
     staysAfterRemoval: async () => undefined,
     async *unfinished(prefix) {
       for await (const { key, modified } of files(prefix)) {
-        if (!lastPart(key).startsWith(unfinishedMark)) continue
-        const discard = () => told(`can't remove ${key}`, () => remove(where, join(where, key)))
+        if (!lastPart(key).startsWith(unfinishedFilePrefix)) continue
+        const discard = () => withStoreErrors(`can't remove ${key}`, () => remove(where, join(where, key)))
         yield { key, since: modified, discard }
       }
     },
@@ -109,7 +116,7 @@ export function directoryStore(
       try {
         const first = await store.createExclusive(key, probe)
         const second = await store.createExclusive(key, probe)
-        const back = await collected(await store.get(key), probe.length + 1)
+        const back = await readStreamToBuffer(await store.get(key), probe.length + 1)
         if (first !== 'created' || second !== 'exists' || !back.equals(probe)) {
           throw new StoreError('unsupported', where, 'a file written there does not read back as written')
         }
@@ -119,11 +126,11 @@ export function directoryStore(
       }
     },
   }
-  return withDebugLog(store)
+  return withStoreDebugLog(store)
 }
 
 // Without O_NONBLOCK, opening a named pipe would wait until somebody writes to it.
-const toRead = constants.O_RDONLY | constants.O_NONBLOCK
+const readFlags = constants.O_RDONLY | constants.O_NONBLOCK
 
 function lastPart(key: string): string {
   return key.slice(key.lastIndexOf('/') + 1)
@@ -131,13 +138,13 @@ function lastPart(key: string): string {
 
 /** Tries again if a concurrent `delete` removes the folder between mkdir and open. */
 async function openUnfinished(root: string, path: string): Promise<{ file: FileHandle; path: string }> {
-  const unfinished = join(dirname(path), unfinishedMark + randomBytes(8).toString('hex'))
+  const unfinished = join(dirname(path), unfinishedFilePrefix + randomBytes(8).toString('hex'))
   for (let tries = 1; ; tries++) {
     await makeFolders(root, dirname(path))
     try {
       return { file: await open(unfinished, 'wx', 0o600), path: unfinished }
     } catch (error) {
-      if (!hasCode(error, 'ENOENT') || tries === 5) throw error
+      if (!hasErrorCode(error, 'ENOENT') || tries === 5) throw error
     }
   }
 }
@@ -161,18 +168,18 @@ const maxUnsyncedBytes = 32 * 1024 * 1024
 async function write(
   file: FileHandle,
   body: AsyncIterable<Uint8Array>,
-  told: (work: () => Promise<void>) => Promise<void>,
-): Promise<Stored> {
-  const { stream, soFar } = measured(body)
+  withStoreErrors: (work: () => Promise<void>) => Promise<void>,
+): Promise<SizeAndDigest> {
+  const { stream, soFar } = createMeasuredStream(body)
   let unsyncedBytes = 0
   for await (const chunk of stream) {
-    await told(() => file.writeFile(chunk)) // writeFile writes the whole chunk at the file's current position.
+    await withStoreErrors(() => file.writeFile(chunk)) // writeFile writes the whole chunk at the file's current position.
     unsyncedBytes += chunk.byteLength
     if (unsyncedBytes < maxUnsyncedBytes) continue
-    await told(() => file.datasync())
+    await withStoreErrors(() => file.datasync())
     unsyncedBytes = 0
   }
-  await told(() => file.sync())
+  await withStoreErrors(() => file.sync())
   return soFar()
 }
 
@@ -180,7 +187,7 @@ async function claimName(unfinished: string, path: string): Promise<'created' | 
   try {
     await link(unfinished, path) // Unlike rename, link never replaces an existing file.
   } catch (error) {
-    if (hasCode(error, 'EEXIST')) return 'exists'
+    if (hasErrorCode(error, 'EEXIST')) return 'exists'
     throw error
   }
   await syncFolder(dirname(path))
@@ -213,7 +220,7 @@ async function remove(root: string, path: string): Promise<void> {
     await unlinkBelow(root, path)
     for (let folder = dirname(path); folder !== root; folder = dirname(folder)) await rmdir(folder)
   } catch (error) {
-    if (!hasCode(error, 'ENOENT', 'ENOTEMPTY', 'EEXIST', 'ENOTDIR')) throw error
+    if (!hasErrorCode(error, 'ENOENT', 'ENOTEMPTY', 'EEXIST', 'ENOTDIR')) throw error
   }
 }
 
@@ -229,7 +236,7 @@ async function unlinkBelow(root: string, path: string): Promise<void> {
       const place = `/proc/self/fd/${folder.fd}/${name}`
       const seen = await lstat(place)
       const isOurLink = seen.isSymbolicLink() && [0, process.geteuid?.()].includes(seen.uid)
-      const next = await open(place, toRead | (isOurLink ? 0 : constants.O_NOFOLLOW))
+      const next = await open(place, readFlags | (isOurLink ? 0 : constants.O_NOFOLLOW))
       await folder.close()
       folder = next
     }

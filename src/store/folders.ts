@@ -1,8 +1,8 @@
 // Lists a store once, and collects what the listing alone shows about each backup.
-import { isBackupId, manifestName } from './manifest.ts'
-import type { Listed, Store } from './store.ts'
+import { isBackupId, manifestFileName } from './manifest.ts'
+import type { ListedObject, Store } from './store.ts'
 
-export interface Folder {
+export interface BackupFolder {
   readonly backup: string
   /** When the store received its manifest, by its own clock; undefined if it has none. */
   readonly written: Date | undefined
@@ -17,32 +17,39 @@ export interface Folder {
   readonly hasArchivedObjects: boolean
 }
 
-export type FinishedFolder = Folder & { readonly written: Date }
+export type FinishedBackupFolder = BackupFolder & { readonly written: Date }
 
-export const isFinished = (folder: Folder): folder is FinishedFolder => folder.written !== undefined
+export const isFinishedBackupFolder = (folder: BackupFolder): folder is FinishedBackupFolder =>
+  folder.written !== undefined
 
 /** Returns the key under which `verify` records its results. */
-export const recordKey = (cluster: string, backup: string): string => `${cluster}/verified/${backup}.json`
+export const getVerificationRecordKey = (cluster: string, backup: string): string =>
+  `${cluster}/verified/${backup}.json`
 
 /** This key extends the verification record's key, so that every dcosctl version deletes it with its backup. */
-export const restoredKey = (cluster: string, backup: string): string => `${recordKey(cluster, backup)}.restored`
+export const getRestoreRecordKey = (cluster: string, backup: string): string =>
+  `${getVerificationRecordKey(cluster, backup)}.restored`
 
 /** Returns the cluster's backup folders, sorted by name. @throws StoreError */
-export async function listFolders(store: Store, cluster: string): Promise<readonly Folder[]> {
-  const folders = new Map<string, Omit<Folder, 'hasRecord' | 'restored'> & { readonly sizes: Map<string, number> }>()
+export async function listBackupFolders(store: Store, cluster: string): Promise<readonly BackupFolder[]> {
+  const folders = new Map<
+    string,
+    Omit<BackupFolder, 'hasRecord' | 'restored'> & { readonly sizes: Map<string, number> }
+  >()
   const records = new Map<string, Date>()
-  const add = ({ key, modified, bytes, isInArchive }: Listed, isUnfinished = false) => {
+  const add = ({ key, modified, bytes, isInArchive }: ListedObject, isUnfinished = false) => {
     const [, backup = '', ...rest] = key.split('/')
     const name = rest.join('/')
     const before = folders.get(backup)
-    if (!isUnfinished && key.startsWith(recordKey(cluster, name.replace(/\.json.*/, '')))) records.set(key, modified)
+    if (!isUnfinished && key.startsWith(getVerificationRecordKey(cluster, name.replace(/\.json.*/, ''))))
+      records.set(key, modified)
     if (name === '' || !(before || isBackupId(backup))) return
     const sizes = before?.sizes ?? new Map<string, number>()
     if (!isUnfinished) sizes.set(name, bytes)
     folders.set(backup, {
       backup,
       sizes,
-      written: bytes > 0 && name === manifestName ? modified : before?.written,
+      written: bytes > 0 && name === manifestFileName ? modified : before?.written,
       lastWrite: before && before.lastWrite > modified ? before.lastWrite : modified,
       bytes: bytes + (before?.bytes ?? 0),
       hasArchivedObjects: before?.hasArchivedObjects || isInArchive === true,
@@ -53,8 +60,8 @@ export async function listFolders(store: Store, cluster: string): Promise<readon
   return [...folders.values()]
     .map(folder => ({
       ...folder,
-      hasRecord: records.has(recordKey(cluster, folder.backup)),
-      restored: records.get(restoredKey(cluster, folder.backup)),
+      hasRecord: records.has(getVerificationRecordKey(cluster, folder.backup)),
+      restored: records.get(getRestoreRecordKey(cluster, folder.backup)),
     }))
     .sort((a, b) => (a.backup < b.backup ? -1 : 1))
 }

@@ -1,15 +1,15 @@
 // Determines what the cluster had and a backup lacks. Pure.
 import { withoutLineBreaks } from '../base/line-breaks.ts'
-import { listAll } from '../base/text/list-some.ts'
-import type { Absent } from '../plan/facts/facts.ts'
-import { genconfServe, hasNone, noBootstrapHost } from '../plan/facts/omissions.ts'
+import { formatFullList } from '../base/text/list-some.ts'
+import type { AbsentComponent } from '../plan/facts/facts.ts'
+import { genconfServeLabel, noBootstrapHostReason, notInstalledReason } from '../plan/facts/omissions.ts'
 import type { Manifest } from './manifest.ts'
 
 /**
  * Backups through the API lack this, because clients see no owner on container and TTL znodes (apache/zookeeper
  * `EphemeralType.java`).
  */
-export const znodeKinds: Absent = {
+export const znodeKindsOmission: AbsentComponent = {
   what: 'which znodes are containers or have a TTL',
   why: "ZooKeeper's API shows them like persistent ones",
 }
@@ -24,28 +24,29 @@ type OmissionKind = 'not-needed' | 'not-asked-for' | 'master-files' | 'failed'
  * Classifies an omission by its wording, which nothing else reads. The wording is part of the format, because released
  * versions reject a manifest with a new field.
  */
-function kindOf({ what, why }: Absent): OmissionKind {
-  if (why.startsWith(hasNone) || what === genconfServe) return 'not-needed'
-  if (why === noBootstrapHost || what === znodeKinds.what) return 'not-asked-for'
+function kindOf({ what, why }: AbsentComponent): OmissionKind {
+  if (why.startsWith(notInstalledReason) || what === genconfServeLabel) return 'not-needed'
+  if (why === noBootstrapHostReason || what === znodeKindsOmission.what) return 'not-asked-for'
   return what.startsWith('files of ') ? 'master-files' : 'failed'
 }
 
 type WithAbsent = Pick<Manifest, 'absent'>
 
-const omitted = ({ absent }: WithAbsent, ...kinds: readonly OmissionKind[]): readonly Absent[] =>
+const omitted = ({ absent }: WithAbsent, ...kinds: readonly OmissionKind[]): readonly AbsentComponent[] =>
   absent.filter(one => kinds.includes(kindOf(one)))
 
 /** Returns the objects that should have been copied but were not. */
-export const gapsOf = (manifest: WithAbsent): readonly Absent[] => omitted(manifest, 'failed', 'master-files')
+export const getBackupGaps = (manifest: WithAbsent): readonly AbsentComponent[] =>
+  omitted(manifest, 'failed', 'master-files')
 
 /** Returns the gaps, plus the objects that were left out because nobody asked for them. */
-export const allMissingIn = (manifest: WithAbsent): readonly Absent[] =>
+export const getAllOmissions = (manifest: WithAbsent): readonly AbsentComponent[] =>
   omitted(manifest, 'failed', 'master-files', 'not-asked-for')
 
-export const lacksMaster = (manifest: WithAbsent): boolean => omitted(manifest, 'master-files').length > 0
+export const lacksMasterFiles = (manifest: WithAbsent): boolean => omitted(manifest, 'master-files').length > 0
 
 /** Returns one sentence for each reason why objects are missing. */
-export const sayGaps = (manifest: Pick<Manifest, 'backup' | 'absent'>): readonly string[] =>
-  [...Map.groupBy(gapsOf(manifest), ({ why }) => why.replace(/\.$/, ''))].map(([why, gaps]) =>
-    withoutLineBreaks(`${manifest.backup} lacks ${listAll(gaps.map(({ what }) => what))}: ${why}.`),
+export const describeBackupGaps = (manifest: Pick<Manifest, 'backup' | 'absent'>): readonly string[] =>
+  [...Map.groupBy(getBackupGaps(manifest), ({ why }) => why.replace(/\.$/, ''))].map(([why, gaps]) =>
+    withoutLineBreaks(`${manifest.backup} lacks ${formatFullList(gaps.map(({ what }) => what))}: ${why}.`),
   )

@@ -1,89 +1,93 @@
 // The manifest: describes a backup in one JSON file that ends with its own digest.
 
 import { z } from 'zod'
-import { Failed } from '../base/errors.ts'
+import { OperationError } from '../base/errors.ts'
 import { withoutLineBreaks } from '../base/line-breaks.ts'
-import { inOrder } from '../base/same-json.ts'
-import { sha256 } from './bytes.ts'
-import { type Content, type ContentOf, content } from './content.ts'
+import { sortJsonKeys } from '../base/same-json.ts'
+import { sha256Hex } from './bytes.ts'
+import { type ObjectContent, type ObjectContentOfKind, objectContentSchema } from './content.ts'
 
 /** A real manifest has 10 KB with three masters, and 15 KB with nine. */
-export const largestManifest = 1024 * 1024
+export const maxManifestBytes = 1024 * 1024
 
-export const manifestName = 'manifest.json'
-export const sumsName = 'SHA256SUMS'
+export const manifestFileName = 'manifest.json'
+export const checksumsFileName = 'SHA256SUMS'
 /** The manifest's signature, which can be checked with `ssh-keygen -Y verify`. */
-export const signatureName = 'manifest.json.sig'
+export const signatureFileName = 'manifest.json.sig'
 
-const kept: readonly string[] = [manifestName, sumsName, signatureName]
+const reservedNames: readonly string[] = [manifestFileName, checksumsFileName, signatureFileName]
 
-const digest = z.string().regex(/^[0-9a-f]{64}$/, 'is not a SHA-256 in lower-case hex')
-const size = z.int().min(0)
-const moment = z.iso.datetime()
+const digestSchema = z.string().regex(/^[0-9a-f]{64}$/, 'is not a SHA-256 in lower-case hex')
+const sizeSchema = z.int().min(0)
+const timestampSchema = z.iso.datetime()
 
 /** The time and a random suffix: `2026-11-20T020000Z-7f3a`. */
-const backupId = z.string().regex(/^\d{4}-\d{2}-\d{2}T\d{6}Z-[0-9a-f]{4}$/, 'is not a backup id')
+const backupIdSchema = z.string().regex(/^\d{4}-\d{2}-\d{2}T\d{6}Z-[0-9a-f]{4}$/, 'is not a backup id')
 
 /** A path that `sha256sum -c`, S3 and every file system accept. */
-export const storedObjectName = z
+export const storedObjectNameSchema = z
   .string()
   .max(400)
   .regex(/^[A-Za-z0-9_][A-Za-z0-9._@+=-]*(\/[A-Za-z0-9_][A-Za-z0-9._@+=-]*)*$/, 'is not a name of an object')
-  .refine(name => !kept.includes(name), 'is kept for the backup itself')
+  .refine(name => !reservedNames.includes(name), 'is kept for the backup itself')
 
 /** This text is printed before the signature is checked, so it must not be able to fake lines of our output. */
-const shownText = z.string().regex(/^[^\r\n]+$/, 'is not one line')
+const singleLineSchema = z.string().regex(/^[^\r\n]+$/, 'is not one line')
 
 /** `decoded`: its content was readable when written. `stored`: its bytes were read back as well. */
-const level = z.enum(['decoded', 'stored'])
+const levelSchema = z.enum(['decoded', 'stored'])
 
-const object = z.strictObject({
-  name: storedObjectName,
-  bytes: size,
-  sha256: digest,
-  plainBytes: size,
-  plainSha256: digest,
-  level,
-  content,
+const backupObjectSchema = z.strictObject({
+  name: storedObjectNameSchema,
+  bytes: sizeSchema,
+  sha256: digestSchema,
+  plainBytes: sizeSchema,
+  plainSha256: digestSchema,
+  level: levelSchema,
+  content: objectContentSchema,
 })
 
-const manifest = z.strictObject({
+const manifestSchema = z.strictObject({
   format: z.literal('dcosctl-backup'),
   version: z.literal(1),
-  backup: backupId,
-  cluster: z.strictObject({ name: shownText, id: shownText }),
-  dcosctl: shownText,
-  started: moment,
-  finished: moment,
+  backup: backupIdSchema,
+  cluster: z.strictObject({ name: singleLineSchema, id: singleLineSchema }),
+  dcosctl: singleLineSchema,
+  started: timestampSchema,
+  finished: timestampSchema,
   /** The host on which dcosctl ran. */
-  host: shownText,
+  host: singleLineSchema,
   way: z.enum(['files', 'stopped', 'api']),
   encryption: z.enum(['none', 'age']),
   levels: z.strictObject({ decoded: z.literal(true), stored: z.boolean() }),
-  objects: z.array(object).min(1),
+  objects: z.array(backupObjectSchema).min(1),
   /** What is missing in this backup, and why. */
   absent: z.array(z.strictObject({ what: z.string().min(1), why: z.string().min(1) })),
   /** SHA-256 of SHA256SUMS. */
-  sums: digest,
+  sums: digestSchema,
 })
 
-export type Manifest = z.output<typeof manifest>
-export type BackupObject = z.output<typeof object>
-export type ObjectOf<K extends Content['kind']> = BackupObject & { readonly content: ContentOf<K> }
+export type Manifest = z.output<typeof manifestSchema>
+export type BackupObject = z.output<typeof backupObjectSchema>
+export type BackupObjectOfKind<K extends ObjectContent['kind']> = BackupObject & {
+  readonly content: ObjectContentOfKind<K>
+}
 
-export const hasKind = <K extends Content['kind']>(one: BackupObject, kind: K): one is ObjectOf<K> =>
-  one.content.kind === kind
+export const hasObjectKind = <K extends ObjectContent['kind']>(
+  one: BackupObject,
+  kind: K,
+): one is BackupObjectOfKind<K> => one.content.kind === kind
 
 /** The manifest is damaged or not a manifest. */
-export class ManifestError extends Failed {
+export class ManifestError extends OperationError {
   override readonly name = 'ManifestError'
 }
 
-export const takenAt = (backup: string): Date =>
+export const parseBackupIdTime = (backup: string): Date =>
   new Date(backup.replace(/^(.{10})T(\d\d)(\d\d)(\d\d)Z.*$/, '$1T$2:$3:$4Z'))
 
 export function isBackupId(name: string): boolean {
-  return backupId.safeParse(name).success
+  return backupIdSchema.safeParse(name).success
 }
 
 /**
@@ -91,27 +95,28 @@ export function isBackupId(name: string): boolean {
  * sha256sum`.
  * @throws ZodError for an invalid manifest, RangeError for one that is too large to be read again
  */
-export function manifestBytes(value: Manifest): Buffer {
-  const encoded = z.encode(manifest, value)
-  manifest.parse(encoded) // `encode` misses faults within arrays that have a minimum (zod 4.6).
+export function serializeManifest(value: Manifest): Buffer {
+  const encoded = z.encode(manifestSchema, value)
+  manifestSchema.parse(encoded) // `encode` misses faults within arrays that have a minimum (zod 4.6).
   const text = JSON.stringify(sorted(encoded), undefined, 2)
   const covered = Buffer.from(`${text.slice(0, -'\n}'.length)},\n`)
-  if (covered.length > largestManifest - 100) throw new RangeError(`a manifest of ${covered.length} bytes is too large`)
-  return Buffer.concat([covered, Buffer.from(lastLines(sha256(covered)))])
+  if (covered.length > maxManifestBytes - 100)
+    throw new RangeError(`a manifest of ${covered.length} bytes is too large`)
+  return Buffer.concat([covered, Buffer.from(lastLines(sha256Hex(covered)))])
 }
 
-export const manifestDigest = (value: Manifest): string => sha256(manifestBytes(value))
+export const manifestDigest = (value: Manifest): string => sha256Hex(serializeManifest(value))
 
 /** @throws ManifestError if a single byte has changed */
 export function parseManifest(bytes: Uint8Array): Manifest {
   const covered = bytes.subarray(0, bytes.byteLength - lastLines('0'.repeat(64)).length)
-  const wanted = lastLines(sha256(covered))
+  const wanted = lastLines(sha256Hex(covered))
   const seen = Buffer.from(bytes.subarray(covered.byteLength))
   if (bytes.byteLength < wanted.length || !seen.equals(Buffer.from(wanted))) {
     throw new ManifestError('its bytes do not have the digest that its last line says: it is damaged or was cut off')
   }
   const text = `${new TextDecoder('utf-8', { fatal: true }).decode(covered).trimEnd().slice(0, -1)}}`
-  const result = manifest.safeParse(JSON.parse(text))
+  const result = manifestSchema.safeParse(JSON.parse(text))
   if (result.success) return result.data
   throw new ManifestError(
     `it is whole, but not a manifest of version 1: ${withoutLineBreaks(z.prettifyError(result.error))}`,
@@ -123,12 +128,12 @@ function lastLines(digest: string): string {
 }
 
 /** Sorts keys alphabetically, except at the top, where the order of the schema reads best. */
-const sorted = (value: z.input<typeof manifest>) => ({
+const sorted = (value: z.input<typeof manifestSchema>) => ({
   ...value,
-  objects: value.objects.map(one => ({ ...one, content: inOrder(one.content) })),
+  objects: value.objects.map(one => ({ ...one, content: sortJsonKeys(one.content) })),
 })
 
 /** Formats the objects' digests for `sha256sum -c`. */
-export function sumsText(objects: readonly { readonly name: string; readonly sha256: string }[]): string {
+export function formatChecksumsFile(objects: readonly { readonly name: string; readonly sha256: string }[]): string {
   return objects.map(({ name, sha256 }) => `${sha256}  ${name}\n`).join('')
 }

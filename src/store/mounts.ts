@@ -1,6 +1,6 @@
 // Finds shares that should be mounted on this host but are not.
 import { readFile } from 'node:fs/promises'
-import { ifThere } from '../base/errors.ts'
+import { ignoreMissing } from '../base/errors.ts'
 
 export interface Mounts {
   /** Mount points of `/etc/fstab`. */
@@ -10,9 +10,9 @@ export interface Mounts {
 }
 
 /** Hosts that don't run Linux lack these files: then nothing has to be mounted. */
-export async function mountsOfThisHost(): Promise<Mounts> {
+export async function readLocalMounts(): Promise<Mounts> {
   const [fstab, mountinfo] = await Promise.all(
-    ['/etc/fstab', '/proc/self/mountinfo'].map(file => ifThere(readFile(file, 'utf8'))),
+    ['/etc/fstab', '/proc/self/mountinfo'].map(file => ignoreMissing(readFile(file, 'utf8'))),
   )
   if (fstab === undefined || mountinfo === undefined) return { wanted: [], present: [] }
   return parseMounts(fstab, mountinfo)
@@ -31,7 +31,7 @@ export function parseMounts(fstab: string, mountinfo: string): Mounts {
 }
 
 /** The mount point at or above this path that should be mounted but is not; undefined if none. */
-export function missingMount(path: string, { wanted, present }: Mounts): string | undefined {
+export function findMissingMount(path: string, { wanted, present }: Mounts): string | undefined {
   const isAbove = (place: string) => place === '/' || path === place || path.startsWith(`${place}/`)
   const longest = (places: readonly string[]) =>
     places.filter(isAbove).reduce((one, other) => (other.length > one.length ? other : one), '/')

@@ -1,19 +1,19 @@
 // Finds the newest good backup, and says why newer ones were skipped.
-import { damage, type Problem } from './assessment.ts'
-import type { AssessedBackup, Catalog, OwnEntry } from './catalog.ts'
-import { oldestFirst } from './order.ts'
-import { figuresIn } from './shrunk.ts'
+import { type BackupProblem, createDamageProblem } from './assessment.ts'
+import type { AssessedBackup, BackupCatalog, OwnCatalogEntry } from './catalog.ts'
+import { compareBackupsOldestFirst } from './order.ts'
+import { getBackupCounts } from './shrunk.ts'
 
-interface PassedOver extends Problem {
+interface SkippedBackup extends BackupProblem {
   readonly backup: string
   /** The backup's assessment. Undefined if its manifest can't be read. */
   readonly assessed?: AssessedBackup
 }
 
-export interface NewestGood {
+export interface NewestGoodBackupResult {
   readonly newest: AssessedBackup | undefined
   /** The skipped backups that are not good, newest first. If there is no `newest`, this has all that were checked. */
-  readonly passedOver: readonly PassedOver[]
+  readonly passedOver: readonly SkippedBackup[]
 }
 
 /** A month of nightly backups. If none of them is usable, reading years of manifests would not help. */
@@ -24,14 +24,14 @@ const maxLookedAt = 31
  * @param fits says whether a good backup suits the caller
  * @throws StoreError
  */
-export async function findNewestGood(
-  catalog: Catalog,
+export async function findNewestGoodBackup(
+  catalog: BackupCatalog,
   fits: (backup: AssessedBackup) => boolean = () => true,
-): Promise<NewestGood> {
-  const passedOver: PassedOver[] = []
+): Promise<NewestGoodBackupResult> {
+  const passedOver: SkippedBackup[] = []
   let lookedAt = 0
   for await (const entry of catalog.newestFirst()) {
-    const problem = backupProblem(entry)
+    const problem = getBackupProblem(entry)
     if (entry.is === 'whole' && !problem && fits(entry)) return { newest: entry, passedOver }
     if (problem) passedOver.push({ backup: entry.backup, ...problem, ...(entry.is === 'whole' && { assessed: entry }) })
     if (++lookedAt >= maxLookedAt) break
@@ -39,25 +39,28 @@ export async function findNewestGood(
   return { newest: undefined, passedOver }
 }
 
-export function backupProblem(entry: OwnEntry): Problem | undefined {
-  if (entry.is === 'damaged') return damage(`its manifest is damaged: ${entry.why}`)
+export function getBackupProblem(entry: OwnCatalogEntry): BackupProblem | undefined {
+  if (entry.is === 'damaged') return createDamageProblem(`its manifest is damaged: ${entry.why}`)
   return entry.is === 'archived' ? { kind: 'archived', brief: 'archived', why: 'it is archived' } : entry.problem
 }
 
 /**
- * Returns the good backups before `after`, newest first, until each of its counts is found in one, as `findLosses`
+ * Returns the good backups before `after`, newest first, until each of its counts is found in one, as `findBackupShrinkage`
  * needs. If `after` has a problem itself, backups with the same kind of problem count too.
  * @throws StoreError
  */
-export async function findEarlier(catalog: Catalog, after: AssessedBackup): Promise<readonly AssessedBackup[]> {
-  const wanted = new Set(figuresIn(after.manifest).keys())
+export async function findEarlierBackups(
+  catalog: BackupCatalog,
+  after: AssessedBackup,
+): Promise<readonly AssessedBackup[]> {
+  const wanted = new Set(getBackupCounts(after.manifest).keys())
   const earlier: AssessedBackup[] = []
   let lookedAt = 0
   for await (const entry of catalog.newestFirst()) {
-    if (oldestFirst(entry, after) >= 0) continue
+    if (compareBackupsOldestFirst(entry, after) >= 0) continue
     if (entry.is === 'whole' && (!entry.problem || entry.problem.kind === after.problem?.kind)) {
       earlier.push(entry)
-      for (const figure of figuresIn(entry.manifest).keys()) wanted.delete(figure)
+      for (const figure of getBackupCounts(entry.manifest).keys()) wanted.delete(figure)
     }
     if ((earlier.length > 0 && wanted.size === 0) || ++lookedAt >= maxLookedAt) break
   }

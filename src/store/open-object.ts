@@ -1,23 +1,23 @@
 // Reads, decrypts and decompresses one object of a backup, and verifies its digests.
-import { because, Failed } from '../base/errors.ts'
-import { limited, measured } from './bytes.ts'
-import { decompressed } from './compress.ts'
+import { errorMessage, OperationError } from '../base/errors.ts'
+import { createMeasuredStream, limitStreamSize } from './bytes.ts'
+import { decompressStream } from './compress.ts'
 import type { BackupObject } from './manifest.ts'
 import { type Store, StoreError } from './store.ts'
 
-export type Decrypt = (encrypted: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>
+export type DecryptStream = (encrypted: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>
 
 /**
  * Thrown if an object is encrypted for other keys. Damage at its start looks the same, and only the digest tells the
  * two apart.
  */
-export class WrongIdentity extends Failed {
-  override readonly name = 'WrongIdentity'
+export class WrongIdentityError extends OperationError {
+  override readonly name = 'WrongIdentityError'
   /** The backup's name, if the reader knows it. */
   backup: string | undefined
 }
 
-export interface ObjectPlace {
+export interface StoredBackupLocation {
   readonly store: Store
   readonly cluster: string
   readonly backup: string
@@ -25,28 +25,28 @@ export interface ObjectPlace {
 
 /**
  * Streams an object's plain bytes. Read to the end, because the digests are compared only then.
- * @throws WrongIdentity, or StoreError `damaged` if the bytes differ from the manifest
+ * @throws WrongIdentityError, or StoreError `damaged` if the bytes differ from the manifest
  */
-export async function* openObject(
-  { store, cluster, backup }: ObjectPlace,
+export async function* readBackupObject(
+  { store, cluster, backup }: StoredBackupLocation,
   object: BackupObject,
-  decrypt: Decrypt | undefined,
+  decrypt: DecryptStream | undefined,
 ): AsyncGenerator<Uint8Array> {
   const key = `${cluster}/${backup}/${object.name}`
   const remedy = 'see the other backups:  dcosctl backup list'
   const damaged = (problem: string) => new StoreError('damaged', store.where, `${key} ${problem}`, { remedy })
   const encrypted = object.name.endsWith('.age')
   if (encrypted && decrypt === undefined) throw damaged('is encrypted, and no identity was given')
-  const stored = measured(await store.get(key))
-  const plain = measured(
-    limited(decompressed(encrypted && decrypt ? decrypt(stored.stream) : stored.stream), object.plainBytes),
+  const stored = createMeasuredStream(await store.get(key))
+  const plain = createMeasuredStream(
+    limitStreamSize(decompressStream(encrypted && decrypt ? decrypt(stored.stream) : stored.stream), object.plainBytes),
   )
   try {
     yield* plain.stream
   } catch (error) {
-    if (error instanceof WrongIdentity) error.backup = backup
-    if (error instanceof StoreError || error instanceof WrongIdentity) throw error
-    throw damaged(`is damaged: ${because(error)}`)
+    if (error instanceof WrongIdentityError) error.backup = backup
+    if (error instanceof StoreError || error instanceof WrongIdentityError) throw error
+    throw damaged(`is damaged: ${errorMessage(error)}`)
   }
   const { sha256: plainSha256 } = plain.soFar()
   if (plainSha256 !== object.plainSha256)

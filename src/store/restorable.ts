@@ -1,13 +1,13 @@
 // Determines what a backup could restore from its manifest alone. Commands use `assessment.ts`, which adds the other
 // evidence. Pure.
 import { z } from 'zod'
-import { listSome } from '../base/text/list-some.ts'
-import { type BackupObject, hasKind, type Manifest, type ObjectOf } from './manifest.ts'
+import { formatShortList } from '../base/text/list-some.ts'
+import { type BackupObject, type BackupObjectOfKind, hasObjectKind, type Manifest } from './manifest.ts'
 
 /** The values of `restore --only`. */
-export type What = 'zookeeper' | 'path' | 'replicated-log' | 'marathon' | 'metronome'
+export type RestoreKind = 'zookeeper' | 'path' | 'replicated-log' | 'marathon' | 'metronome'
 
-export type Restorable = (
+export type RestoreVerdict = (
   | { readonly can: 'yes' }
   | { readonly can: 'no' | 'depends'; readonly why: string }
   | { readonly can: 'absent' }
@@ -16,27 +16,28 @@ export type Restorable = (
   readonly but?: string
 }
 
-const reads: { readonly [W in What]: (object: BackupObject) => boolean } = {
+const reads: { readonly [W in RestoreKind]: (object: BackupObject) => boolean } = {
   zookeeper: ({ content }) => content.kind === 'zookeeper-files',
   path: ({ content }) => content.kind === 'zookeeper-files' || content.kind === 'zookeeper-znodes',
   'replicated-log': ({ content }) => content.kind === 'replicated-logs',
   marathon: ({ content }) => content.kind === 'marathon-groups',
   metronome: ({ content }) => content.kind === 'metronome-jobs',
 }
-export const ofEnsembles: readonly What[] = ['zookeeper', 'path']
-export const everyWhat: readonly What[] = ['zookeeper', 'replicated-log', 'path', 'marathon', 'metronome']
+export const ensembleRestoreKinds: readonly RestoreKind[] = ['zookeeper', 'path']
+export const allRestoreKinds: readonly RestoreKind[] = ['zookeeper', 'replicated-log', 'path', 'marathon', 'metronome']
 
 /** The objects that a restore of this kind reads. */
-export const objectsFor = ({ objects }: Manifest, what: What): readonly BackupObject[] => objects.filter(reads[what])
+export const getObjectsForRestore = ({ objects }: Manifest, what: RestoreKind): readonly BackupObject[] =>
+  objects.filter(reads[what])
 
 /** Returns the ZooKeeper ensemble's members, or undefined if this is a backup of DC/OS. */
-export const membersIn = ({
+export const getEnsembleMembers = ({
   objects,
 }: Manifest): readonly { readonly name: string; readonly address: string }[] | undefined =>
-  objects.find(object => hasKind(object, 'cluster-file'))?.content.members
+  objects.find(object => hasObjectKind(object, 'cluster-file'))?.content.members
 
 /** Returns the masters' versions: several during an upgrade, and none if the manifest is too old to record them. */
-export const versionsIn = ({ objects }: Manifest): readonly string[] => [
+export const getBackupDcosVersions = ({ objects }: Manifest): readonly string[] => [
   ...new Set(
     objects.flatMap(({ content }) => (content.kind === 'node-files' && content.version ? content.version : [])),
   ),
@@ -46,26 +47,26 @@ export const versionsIn = ({ objects }: Manifest): readonly string[] => [
  * @param now versions that the masters run; empty if none answers
  * @param then versions that the backup was taken from, if more is known than its manifest says
  */
-export function restorableIfIntact(
+export function checkRestorableIfIntact(
   backup: Manifest,
-  what: What,
+  what: RestoreKind,
   now: readonly string[],
   then: readonly string[],
-): Restorable {
-  if (objectsFor(backup, what).length === 0) return { can: 'absent' }
+): RestoreVerdict {
+  if (getObjectsForRestore(backup, what).length === 0) return { can: 'absent' }
   if (what === 'marathon' || what === 'metronome') return { can: 'yes' }
-  const data = what === 'replicated-log' ? restorableLogs(backup) : restorableZookeeper(backup)
-  if (data.can === 'no' || what === 'path' || membersIn(backup)) return data
-  const fits = fitsVersion(now, then)
+  const data = what === 'replicated-log' ? checkLogsRestorable(backup) : restorableZookeeper(backup)
+  if (data.can === 'no' || what === 'path' || getEnsembleMembers(backup)) return data
+  const fits = checkVersionCompatibility(now, then)
   return fits.can === 'no' ? fits : { ...data, ...fits }
 }
 
 /** True if the ZooKeeper members had different data, and no majority agreed. */
-export const lacksMajority = (backup: Manifest): boolean =>
-  objectsFor(backup, 'path').some(({ content }) => 'noMajority' in content && content.noMajority === true)
+export const lacksZookeeperMajority = (backup: Manifest): boolean =>
+  getObjectsForRestore(backup, 'path').some(({ content }) => 'noMajority' in content && content.noMajority === true)
 
-const restorableZookeeper = (backup: Manifest): Restorable =>
-  lacksMajority(backup)
+const restorableZookeeper = (backup: Manifest): RestoreVerdict =>
+  lacksZookeeperMajority(backup)
     ? { can: 'yes', but: 'may lack data: the servers disagreed, and no majority had the same' }
     : { can: 'yes' }
 
@@ -73,8 +74,8 @@ const restorableZookeeper = (backup: Manifest): Restorable =>
  * Checks whether the backup's replicated logs are complete, and as new as the leader's registry was. Older releases did
  * not compare them.
  */
-export function restorableLogs({ objects }: Pick<Manifest, 'objects'>): Restorable {
-  const copies = objects.filter(object => hasKind(object, 'replicated-logs')).map(({ content }) => content)
+export function checkLogsRestorable({ objects }: Pick<Manifest, 'objects'>): RestoreVerdict {
+  const copies = objects.filter(object => hasObjectKind(object, 'replicated-logs')).map(({ content }) => content)
   const best = copies.find(copy => concernsOf(copy).length === 0)
   if (best === undefined) {
     const why = copies.map(copy => `of ${copy.from}: ${concernsOf(copy).join('; ')}`)
@@ -82,29 +83,30 @@ export function restorableLogs({ objects }: Pick<Manifest, 'objects'>): Restorab
   }
   const { behind = [], notCompared } = best
   if (behind.length > 0)
-    return { can: 'yes', but: `are older than the registry that the leader had: the copy ${listSome(behind)}` }
+    return { can: 'yes', but: `are older than the registry that the leader had: the copy ${formatShortList(behind)}` }
   if (notCompared === undefined) return { can: 'yes' }
   return { can: 'yes', but: `may be outdated, because they could not be compared: ${notCompared}` }
 }
 
 const log = z.object({ concerns: z.array(z.string()).default([]) })
 
-const concernsOf = ({ logs }: ObjectOf<'replicated-logs'>['content']): readonly string[] =>
+const concernsOf = ({ logs }: BackupObjectOfKind<'replicated-logs'>['content']): readonly string[] =>
   Object.entries(logs).flatMap(([name, value]) =>
     (log.safeParse(value).data?.concerns ?? []).map(concern => `${name}: ${concern}`),
   )
 
 /** Returns the masters whose logs had holes when the backup was taken. Such masters still vote. */
-export const incompleteLogs = ({ objects }: Pick<Manifest, 'objects'>) =>
-  objects.flatMap(object => (hasKind(object, 'replicated-logs') ? (object.content.incomplete ?? []) : []))
+export const getIncompleteLogs = ({ objects }: Pick<Manifest, 'objects'>) =>
+  objects.flatMap(object => (hasObjectKind(object, 'replicated-logs') ? (object.content.incomplete ?? []) : []))
 
-export const repairLogs = (master: string): string => `dcosctl restore --only replicated-log --node ${master}`
+export const formatRepairLogsCommand = (master: string): string =>
+  `dcosctl restore --only replicated-log --node ${master}`
 
 /**
  * Files of ZooKeeper and Mesos can be restored only into the DC/OS version that wrote them. `now` holds the running
  * versions, and `then` the backup's.
  */
-export function fitsVersion(now: readonly string[], then: readonly string[]): Restorable {
+export function checkVersionCompatibility(now: readonly string[], then: readonly string[]): RestoreVerdict {
   const [taken, running] = [then.join(' and '), now.join(' and ')]
   if (then.length > 1) return { can: 'no', why: `was taken in the middle of an upgrade, from DC/OS ${taken}` }
   if (taken === '') return { can: 'depends', why: 'the same version of DC/OS, which the backup does not name' }
@@ -113,4 +115,5 @@ export function fitsVersion(now: readonly string[], then: readonly string[]): Re
   return { can: 'no', why: `was taken from DC/OS ${taken}, but the masters run ${running}` }
 }
 
-export const restoreKindsOf = (backup: Manifest): readonly What[] => (membersIn(backup) ? ofEnsembles : everyWhat)
+export const getRestoreKinds = (backup: Manifest): readonly RestoreKind[] =>
+  getEnsembleMembers(backup) ? ensembleRestoreKinds : allRestoreKinds

@@ -1,8 +1,8 @@
 // Records next to a backup that a restore has read it. The record can only prevent deletion, so it needs no signature.
 import { z } from 'zod'
-import { collected, once } from './bytes.ts'
-import { restoredKey } from './folders.ts'
-import { isArchived, isNotFound, type Store } from './store.ts'
+import { bytesToStream, readStreamToBuffer } from './bytes.ts'
+import { getRestoreRecordKey } from './folders.ts'
+import { isObjectArchivedError, isObjectNotFoundError, type Store } from './store.ts'
 
 export const daysKeptAfterRestore = 30
 
@@ -14,12 +14,15 @@ export const recordRestore = (store: Store, cluster: string, backup: string, onl
  * Copies a restore record with its original time. Otherwise each copy would keep the backup for another 30 days.
  * @throws StoreError
  */
-export const copyRestored = (store: Store, cluster: string, backup: string, restored: Date): Promise<void> =>
+export const copyRestoreRecord = (store: Store, cluster: string, backup: string, restored: Date): Promise<void> =>
   write(store, cluster, backup, { firstWritten: restored.toISOString() })
 
 async function write(store: Store, cluster: string, backup: string, more: object): Promise<void> {
   const record = { format: 'dcosctl-restored', version: 1, backup, ...more }
-  await store.put(restoredKey(cluster, backup), once(Buffer.from(`${JSON.stringify(record, undefined, 2)}\n`)))
+  await store.put(
+    getRestoreRecordKey(cluster, backup),
+    bytesToStream(Buffer.from(`${JSON.stringify(record, undefined, 2)}\n`)),
+  )
 }
 
 const copy = z.object({ firstWritten: z.iso.datetime() })
@@ -30,12 +33,17 @@ const maxRecordBytes = 16 * 1024
  * @param written the time at which this store received the record
  * @throws StoreError
  */
-export async function readRestored(store: Store, cluster: string, backup: string, written: Date): Promise<Date> {
+export async function readLastRestoreTime(store: Store, cluster: string, backup: string, written: Date): Promise<Date> {
   try {
-    const bytes = await collected(await store.get(restoredKey(cluster, backup)), maxRecordBytes)
+    const bytes = await readStreamToBuffer(await store.get(getRestoreRecordKey(cluster, backup)), maxRecordBytes)
     return new Date(copy.safeParse(JSON.parse(bytes.toString())).data?.firstWritten ?? written)
   } catch (error) {
-    if (isNotFound(error) || isArchived(error) || error instanceof SyntaxError || error instanceof RangeError)
+    if (
+      isObjectNotFoundError(error) ||
+      isObjectArchivedError(error) ||
+      error instanceof SyntaxError ||
+      error instanceof RangeError
+    )
       return written
     throw error
   }

@@ -1,9 +1,9 @@
 // Explains errors of S3 servers and of the network.
-import { Failed } from '../base/errors.ts'
-import { NoWayOut } from '../clients/http/outbound.ts'
+import { OperationError } from '../base/errors.ts'
+import { OutboundConnectionError } from '../clients/http/outbound.ts'
 import { StoreError } from './store.ts'
 
-export interface S3Place {
+export interface S3ErrorContext {
   readonly where: string
   /** The store's key in the cluster file, such as `copies.offsite`. Default: `store`. */
   readonly configKey?: string | undefined
@@ -15,42 +15,43 @@ export interface S3Place {
   readonly accessKeyId: string | undefined
 }
 
-export class NotS3Error extends Failed {
+export class NotS3Error extends OperationError {
   override name = 'NotS3Error'
 }
 
-const setting = ({ configKey = 'store' }: S3Place, name: string): string => `${configKey}.s3.${name}`
+const setting = ({ configKey = 'store' }: S3ErrorContext, name: string): string => `${configKey}.s3.${name}`
 
 /** Converts an SDK or network error to a StoreError. @param what the operation that failed, e.g. `can't write a/b` */
-export function s3Error(place: S3Place, what: string, error: unknown): StoreError {
+export function s3Error(place: S3ErrorContext, what: string, error: unknown): StoreError {
   if (error instanceof StoreError) return error
-  const { name, status, message } = facts(error)
+  const { name, status, message } = getS3ErrorInfo(error)
   // The SDK fails to parse most web pages.
   if (error instanceof NotS3Error || (status === 200 && name === 'Error')) {
     const remedy = `correct ${setting(place, 'endpoint')}: it may lead to a console, or to a proxy's login page`
     return new StoreError('no-such-place', place.where, `${what}: the server answers, but not as S3 does`, { remedy })
   }
-  const { trouble, why, remedy } = explainWay(place, error) ?? explainClass(place, name) ?? explain(place, name, status)
-  const said = `${why ?? 'the server refused'} (${[status, name, message].filter(Boolean).join(' ')})`
-  return new StoreError(trouble, place.where, `${what}: ${said}`, {
+  const { trouble, why, remedy } =
+    explainProxyOrHostName(place, error) ?? explainClass(place, name) ?? explain(place, name, status)
+  const output = `${why ?? 'the server refused'} (${[status, name, message].filter(Boolean).join(' ')})`
+  return new StoreError(trouble, place.where, `${what}: ${output}`, {
     ...(message === '' ? {} : { cause: error }), // An error without a message adds nothing as a cause.
     ...(remedy === undefined ? {} : { remedy }),
   })
 }
 
 /** The error's name in S3 or Node, and the HTTP status if there was a response. */
-export function facts(error: unknown): { name: string; status: number | undefined; message: string } {
+export function getS3ErrorInfo(error: unknown): { name: string; status: number | undefined; message: string } {
   if (!(error instanceof Error)) return { name: '', status: undefined, message: String(error) }
   const code = 'code' in error && typeof error.code === 'string' ? error.code : undefined
   const message = error.message === 'UnknownError' ? '' : error.message
   return { name: code ?? error.name, status: statusOf(error), message }
 }
 
-export const isDenied = (error: unknown): boolean => facts(error).status === 403
+export const isS3AccessDenied = (error: unknown): boolean => getS3ErrorInfo(error).status === 403
 
 /** Google sends the name NotImplemented with status 400. */
-export function isNotImplemented(error: unknown): boolean {
-  const { name, status } = facts(error)
+export function isS3NotImplemented(error: unknown): boolean {
+  const { name, status } = getS3ErrorInfo(error)
   return name === 'NotImplemented' || status === 501 || status === 405
 }
 
@@ -82,14 +83,14 @@ interface Explained {
 const setClock = 'see why, then set it:  timedatectl'
 
 /** The TLS errors that mean that the certificate's CA is unknown. */
-const untrusted = new Set([
+const unknownCaErrorCodes = new Set([
   'DEPTH_ZERO_SELF_SIGNED_CERT',
   'SELF_SIGNED_CERT_IN_CHAIN',
   'UNABLE_TO_GET_ISSUER_CERT_LOCALLY',
   'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
 ])
 
-function explainClass({ storageClass }: S3Place, name: string): Explained | undefined {
+function explainClass({ storageClass }: S3ErrorContext, name: string): Explained | undefined {
   if (name === 'InvalidObjectState') {
     const remedy = 'retrieve every object of the backup first, which takes hours:  aws s3api restore-object'
     return { trouble: 'archived', why: 'it is archived', remedy }
@@ -103,8 +104,8 @@ function explainClass({ storageClass }: S3Place, name: string): Explained | unde
 /**
  * Explains errors caused by the proxy or the bucket's own host name, for which advice about the endpoint would mislead.
  */
-function explainWay({ bucket, endpoint }: S3Place, error: unknown): Explained | undefined {
-  if (error instanceof NoWayOut)
+function explainProxyOrHostName({ bucket, endpoint }: S3ErrorContext, error: unknown): Explained | undefined {
+  if (error instanceof OutboundConnectionError)
     return {
       trouble: 'unreachable',
       why: 'no way leads there',
@@ -112,7 +113,7 @@ function explainWay({ bucket, endpoint }: S3Place, error: unknown): Explained | 
     }
   const server = URL.parse(endpoint ?? '')?.hostname
   const host = `${bucket}.${server}`
-  const { name, message } = facts(error)
+  const { name, message } = getS3ErrorInfo(error)
   if (!message.includes(host)) return undefined
   const remedy = `if ${server} is the right name, write beside the endpoint in the cluster file:  pathStyle: true`
   if (name === 'ENOTFOUND' || name === 'EAI_AGAIN')
@@ -121,7 +122,7 @@ function explainWay({ bucket, endpoint }: S3Place, error: unknown): Explained | 
   return { trouble: 'unreachable', why: `the server's certificate is not for ${host}`, remedy }
 }
 
-function explain(place: S3Place, name: string, status: number | undefined): Explained {
+function explain(place: S3ErrorContext, name: string, status: number | undefined): Explained {
   const { bucket, profile, accessKeyId } = place
   const key = accessKeyId === undefined ? 'without an access key' : `with access key ${accessKeyId}`
   const ofProfile = profile && `correct the profile ${profile} in ~/.aws`
@@ -179,7 +180,7 @@ function explain(place: S3Place, name: string, status: number | undefined): Expl
 }
 
 /** Explains errors that came without a response from the server. */
-function explainNetwork(place: S3Place, name: string): Explained {
+function explainNetwork(place: S3ErrorContext, name: string): Explained {
   const { endpoint } = place
   const [at, url] = [endpoint ?? "Amazon's S3", endpoint ?? 'https://s3.amazonaws.com']
   const unreachable = (why: string, remedy: string): Explained => ({ trouble: 'unreachable', why, remedy })
@@ -198,7 +199,7 @@ function explainNetwork(place: S3Place, name: string): Explained {
       `the certificate of ${at} is for another name`,
       `correct ${setting(place, 'endpoint')} in the cluster file`,
     )
-  if (untrusted.has(name))
+  if (unknownCaErrorCodes.has(name))
     return unreachable(
       `this host does not trust the certificate of ${at}`,
       'if its CA is your own, pass it to dcosctl:  export NODE_EXTRA_CA_CERTS=/path/to/ca.pem',

@@ -1,12 +1,12 @@
 // Creates an S3 object only if it does not exist yet.
 import { setTimeout as pause } from 'node:timers/promises'
 import type { S3Client } from '@aws-sdk/client-s3'
-import { facts, isNotImplemented } from './s3-errors.ts'
-import type { Creation, Sdk } from './s3-options.ts'
+import { getS3ErrorInfo, isS3NotImplemented } from './s3-errors.ts'
+import type { S3CreateParams, S3Sdk } from './s3-options.ts'
 
-export interface NewObject {
+export interface ExclusiveCreateOptions {
   readonly to: { readonly Bucket: string; readonly Key: string }
-  readonly creation: Creation
+  readonly creation: S3CreateParams
   readonly bytes: Uint8Array
   isThere(): Promise<boolean>
   /** Whether the object has exactly our bytes. */
@@ -16,10 +16,10 @@ export interface NewObject {
 /**
  * Creates the object unless it exists. On servers that ignore `If-None-Match`, racing writers can overwrite each other.
  */
-export async function createExclusively(
-  sdk: Sdk,
+export async function createS3ObjectExclusively(
+  sdk: S3Sdk,
   client: S3Client,
-  { to, creation, bytes, isThere, isOurs }: NewObject,
+  { to, creation, bytes, isThere, isOurs }: ExclusiveCreateOptions,
 ): Promise<'created' | 'exists'> {
   // Check first, because Ceph 16 ignores the condition on versioned buckets and Swift rejects it.
   if (await isThere()) return 'exists'
@@ -30,10 +30,10 @@ export async function createExclusively(
       await client.send(new sdk.PutObjectCommand({ ...object, ...condition }))
       return 'created'
     } catch (error) {
-      const { status } = facts(error)
+      const { status } = getS3ErrorInfo(error)
       // 409: another request is writing the object and may still fail.
       if (status === 409 && tries < 10) await pause(100 * tries)
-      else if (isNotImplemented(error) && condition.IfNoneMatch) condition = {}
+      else if (isS3NotImplemented(error) && condition.IfNoneMatch) condition = {}
       else if (status !== 412) throw error
       // 412 after a retry: the object may come from our first attempt.
       else return wasRetried(error) && (await isOurs()) ? 'created' : 'exists'
@@ -42,8 +42,8 @@ export async function createExclusively(
 }
 
 /** Finds out whether the server honours `If-None-Match`, by trying to overwrite `existing`. */
-export async function keepsWritersApart(
-  sdk: Sdk,
+export async function supportsConditionalPut(
+  sdk: S3Sdk,
   client: S3Client,
   existing: { readonly Bucket: string; readonly Key: string; readonly Body: Uint8Array },
 ): Promise<boolean> {
@@ -51,8 +51,8 @@ export async function keepsWritersApart(
     await client.send(new sdk.PutObjectCommand({ ...existing, IfNoneMatch: '*' }))
     return false
   } catch (error) {
-    const { status } = facts(error)
-    if (status === 412 || isNotImplemented(error)) return status === 412
+    const { status } = getS3ErrorInfo(error)
+    if (status === 412 || isS3NotImplemented(error)) return status === 412
     throw error
   }
 }

@@ -1,8 +1,8 @@
 // Lists the objects and the unfinished uploads of a bucket, page by page.
 import type { _Object, ListObjectsOutput, MultipartUpload, S3Client } from '@aws-sdk/client-s3'
-import { Failed, ifThere } from '../base/errors.ts'
-import { isDenied, isNotImplemented, NotS3Error } from './s3-errors.ts'
-import type { Sdk } from './s3-options.ts'
+import { ignoreMissing, OperationError } from '../base/errors.ts'
+import { isS3AccessDenied, isS3NotImplemented, NotS3Error } from './s3-errors.ts'
+import type { S3Sdk } from './s3-options.ts'
 
 interface Below {
   readonly Bucket: string
@@ -10,18 +10,18 @@ interface Below {
 }
 
 /** Older Ceph, Scality and DigitalOcean answer ListObjectsV2 as version 1: truncated, but without a token. */
-export async function* objectsBelow(sdk: Sdk, client: S3Client, below: Below): AsyncGenerator<_Object> {
+export async function* listS3Objects(sdk: S3Sdk, client: S3Client, below: Below): AsyncGenerator<_Object> {
   let ContinuationToken: string | undefined
   let Marker: string | undefined
   do {
     const request = client.send(new sdk.ListObjectsV2Command({ ...below, ContinuationToken }))
-    const page = await ifThere(request, isNotImplemented)
+    const page = await ignoreMissing(request, isS3NotImplemented)
     if (!page) break
     requireListing(page)
     yield* page.Contents ?? []
     if (!page.IsTruncated) return
     Marker = page.Contents?.at(-1)?.Key ?? Marker
-    if (ContinuationToken && page.NextContinuationToken === ContinuationToken) throw stuck()
+    if (ContinuationToken && page.NextContinuationToken === ContinuationToken) throw stuckListingError()
     ContinuationToken = page.NextContinuationToken
   } while (ContinuationToken)
 
@@ -30,7 +30,7 @@ export async function* objectsBelow(sdk: Sdk, client: S3Client, below: Below): A
     requireListing(page)
     const { Contents = [], IsTruncated, NextMarker } = page
     const next = NextMarker || Contents.at(-1)?.Key
-    if (IsTruncated && (next === undefined || next === Marker)) throw stuck()
+    if (IsTruncated && (next === undefined || next === Marker)) throw stuckListingError()
     yield* Contents
     if (!IsTruncated) return
     Marker = next
@@ -42,17 +42,21 @@ function requireListing({ Name, IsTruncated, Contents }: ListObjectsOutput): voi
   if (Name === undefined && IsTruncated === undefined && Contents === undefined) throw new NotS3Error()
 }
 
-const stuck = (): Error => new Failed('the list is incomplete, and the server does not continue it')
+const stuckListingError = (): Error => new OperationError('the list is incomplete, and the server does not continue it')
 
 /**
  * Yields nothing if the server denies or lacks this listing, so that read-only credentials are enough to list and
  * restore backups.
  */
-export async function* uploadsBelow(sdk: Sdk, client: S3Client, below: Below): AsyncGenerator<MultipartUpload> {
+export async function* listMultipartUploads(
+  sdk: S3Sdk,
+  client: S3Client,
+  below: Below,
+): AsyncGenerator<MultipartUpload> {
   const seen = new Set<string>()
   for (let markers = {}; ; ) {
     const request = client.send(new sdk.ListMultipartUploadsCommand({ ...below, ...markers }))
-    const page = await ifThere(request, error => isDenied(error) || isNotImplemented(error))
+    const page = await ignoreMissing(request, error => isS3AccessDenied(error) || isS3NotImplemented(error))
     yield* page?.Uploads ?? []
     if (!page?.IsTruncated) return
     const last = page.Uploads?.at(-1)

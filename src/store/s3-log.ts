@@ -1,12 +1,12 @@
 // Writes each S3 request, including retries, to the debug log. URLs and headers are left out.
 import type { S3Client } from '@aws-sdk/client-s3'
-import { formatForLog, logOperation } from '../base/debug-log.ts'
+import { formatErrorForLog, logOperation } from '../base/debug-log.ts'
 
 interface Answered {
   readonly $metadata?: { readonly httpStatusCode?: number }
 }
 
-export function logRequests(client: S3Client, bucket: string): void {
+export function logS3Requests(client: S3Client, bucket: string): void {
   client.middlewareStack.add(
     (next, { commandName = '' }) =>
       async args => {
@@ -20,7 +20,7 @@ export function logRequests(client: S3Client, bucket: string): void {
           return answer
         } catch (error) {
           const status = (error as Answered | undefined)?.$metadata?.httpStatusCode
-          log(status === undefined ? formatForLog(error) : `${status}, ${formatForLog(error)}`)
+          log(status === undefined ? formatErrorForLog(error) : `${status}, ${formatErrorForLog(error)}`)
           throw error
         }
       },

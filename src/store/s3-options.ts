@@ -3,13 +3,13 @@
 import { createHash, getFips } from 'node:crypto'
 import type { S3Client, StorageClass } from '@aws-sdk/client-s3'
 import type { Secret } from '../base/secret.ts'
-import { agentFor, type Outbound } from '../clients/http/outbound.ts'
-import { logRequests } from './s3-log.ts'
-import { retrying, type S3Patience, usualPatience } from './s3-retry.ts'
+import { createOutboundAgent, type OutboundOptions } from '../clients/http/outbound.ts'
+import { logS3Requests } from './s3-log.ts'
+import { createS3RetryStrategy, defaultS3Timeouts, type S3Timeouts } from './s3-retry.ts'
 import type * as sdk from './s3-sdk.ts'
 import { sendUnlessSilent } from './s3-silence.ts'
 
-export type Sdk = typeof sdk
+export type S3Sdk = typeof sdk
 
 export interface S3Options {
   /** The store's key in the cluster file, used in suggestions. */
@@ -33,27 +33,27 @@ export interface S3Options {
    * Explicit credentials. By default the SDK takes them from the environment, ~/.aws, the container or the instance.
    */
   readonly credentials?: { readonly accessKeyId: string; readonly secretAccessKey: Secret } | undefined
-  readonly limits?: S3Limits | undefined
-  readonly patience?: S3Patience | undefined
+  readonly limits?: S3UploadLimits | undefined
+  readonly patience?: S3Timeouts | undefined
 }
 
 /** A put uses at most `partBytes` × `partsAtOnce` of memory; S3 takes 10,000 parts per object. */
-export interface S3Limits {
+export interface S3UploadLimits {
   /** The size of each part, at least 5 MiB. */
   readonly partBytes: number
   readonly partsAtOnce: number
 }
 
 /** These defaults use 20 MiB of memory, and allow objects of up to 52 GB. */
-export const usualLimits: S3Limits = { partBytes: 5 * 1024 * 1024, partsAtOnce: 4 }
+export const defaultS3UploadLimits: S3UploadLimits = { partBytes: 5 * 1024 * 1024, partsAtOnce: 4 }
 
 /** Formats the store's location for messages. */
-export function whereOf({ bucket, prefix, endpoint }: S3Options): string {
+export function formatS3Location({ bucket, prefix, endpoint }: S3Options): string {
   return `s3://${[bucket, prefix].filter(part => part !== '').join('/')}${endpoint === undefined ? '' : ` at ${endpoint}`}`
 }
 
-export function clientFor(sdk: Sdk, options: S3Options, outbound: Outbound): S3Client {
-  const { endpoint, credentials, profile, patience = usualPatience } = options
+export function createS3Client(sdk: S3Sdk, options: S3Options, outbound: OutboundOptions): S3Client {
+  const { endpoint, credentials, profile, patience = defaultS3Timeouts } = options
   const client = new sdk.S3Client({
     region: options.region,
     // Silence the SDK's warning about a key in the environment besides the profile: that key is for another store.
@@ -71,10 +71,10 @@ export function clientFor(sdk: Sdk, options: S3Options, outbound: Outbound): S3C
             secretAccessKey: credentials.secretAccessKey.reveal(),
           },
         }),
-    retryStrategy: retrying(patience),
+    retryStrategy: createS3RetryStrategy(patience),
     requestHandler: {
-      httpAgent: agentFor('http:', outbound),
-      httpsAgent: agentFor('https:', outbound),
+      httpAgent: createOutboundAgent('http:', outbound),
+      httpsAgent: createOutboundAgent('https:', outbound),
       connectionTimeout: patience.connectTimeoutMs,
       socketTimeout: patience.idleTimeoutMs,
       requestTimeout: patience.answerTimeoutMs,
@@ -82,7 +82,7 @@ export function clientFor(sdk: Sdk, options: S3Options, outbound: Outbound): S3C
     },
   })
   limitSilence(client, patience)
-  logRequests(client, options.bucket)
+  logS3Requests(client, options.bucket)
   if (usesMd5(options)) {
     client.middlewareStack.add(
       next => args => {
@@ -95,7 +95,7 @@ export function clientFor(sdk: Sdk, options: S3Options, outbound: Outbound): S3C
   return client
 }
 
-function limitSilence({ config: { requestHandler } }: S3Client, patience: S3Patience): void {
+function limitSilence({ config: { requestHandler } }: S3Client, patience: S3Timeouts): void {
   const handle = requestHandler.handle.bind(requestHandler)
   requestHandler.handle = (request: { hostname: string; port?: number; method: string }, options?: object) =>
     sendUnlessSilent(`${request.hostname}:${request.port}`, patience, abortSignal =>
@@ -119,7 +119,7 @@ function sumWithMd5(request: unknown): void {
 }
 
 /** Parameters for creating any object of a backup. */
-export interface Creation {
+export interface S3CreateParams {
   readonly StorageClass?: StorageClass
   readonly ServerSideEncryption?: 'AES256' | 'aws:kms'
   readonly SSEKMSKeyId?: string
@@ -128,7 +128,7 @@ export interface Creation {
   readonly ChecksumAlgorithm?: 'CRC32'
 }
 
-export function creation(options: S3Options, now: Date): Creation {
+export function buildS3CreateParams(options: S3Options, now: Date): S3CreateParams {
   const { storageClass, serverSide, objectLock, endpoint } = options
   return {
     // The SDK's type knows only Amazon's names.
@@ -137,11 +137,11 @@ export function creation(options: S3Options, now: Date): Creation {
     ...(serverSide?.kind === 'aws:kms' && serverSide.keyId !== undefined ? { SSEKMSKeyId: serverSide.keyId } : {}),
     ...(objectLock === undefined
       ? {}
-      : { ObjectLockMode: objectLock.mode, ObjectLockRetainUntilDate: lockedUntil(objectLock, now) }),
+      : { ObjectLockMode: objectLock.mode, ObjectLockRetainUntilDate: getObjectLockExpiry(objectLock, now) }),
     // Amazon demands a checksum with Object Lock. The SDK sends one, and parts must agree.
     ...(endpoint === undefined || (objectLock && !usesMd5(options)) ? { ChecksumAlgorithm: 'CRC32' } : {}),
   }
 }
 
-export const lockedUntil = ({ days }: { readonly days: number }, written: Date): Date =>
+export const getObjectLockExpiry = ({ days }: { readonly days: number }, written: Date): Date =>
   new Date(written.getTime() + days * 24 * 60 * 60 * 1000)

@@ -1,15 +1,18 @@
 // Finds out whether the bucket goes into the host name or into the path.
 import { isIP } from 'node:net'
-import { hasCode } from '../base/errors.ts'
-import { connectOutbound, type Outbound } from '../clients/http/outbound.ts'
-import { destinationOf } from '../clients/http/proxy-variables.ts'
+import { hasErrorCode } from '../base/errors.ts'
+import { connectOutbound, type OutboundOptions } from '../clients/http/outbound.ts'
+import { urlToDestination } from '../clients/http/proxy-variables.ts'
 import type { S3Options } from './s3-options.ts'
 
 /** True if the bucket must go into the path. The host name is preferred, because some servers reject the path style. */
-export async function usesPathStyle({ pathStyle, endpoint, bucket }: S3Options, outbound: Outbound): Promise<boolean> {
+export async function usesPathStyle(
+  { pathStyle, endpoint, bucket }: S3Options,
+  outbound: OutboundOptions,
+): Promise<boolean> {
   const url = URL.parse(endpoint ?? '')
   if (pathStyle !== undefined || !url) return pathStyle ?? false
-  const server = destinationOf(url)
+  const server = urlToDestination(url)
   // The SDK also uses the path style for IP addresses and for bucket names that are not valid in a host name.
   if (isIP(server.host) || (server.isTls ? /[^a-z\d-]/ : /[^a-z\d.-]/).test(bucket)) return true
   const whyUnusable = async (host: string) => {
@@ -24,6 +27,6 @@ export async function usesPathStyle({ pathStyle, endpoint, bucket }: S3Options, 
 }
 
 function faultOfName(error: unknown): string | undefined {
-  if (hasCode(error, 'ENOTFOUND', 'EAI_AGAIN')) return "can't be resolved"
-  return hasCode(error, 'ERR_TLS_CERT_ALTNAME_INVALID') ? "is not in the server's certificate" : undefined
+  if (hasErrorCode(error, 'ENOTFOUND', 'EAI_AGAIN')) return "can't be resolved"
+  return hasErrorCode(error, 'ERR_TLS_CERT_ALTNAME_INVALID') ? "is not in the server's certificate" : undefined
 }

@@ -2,23 +2,27 @@
 
 import { Readable } from 'node:stream'
 import type { GetObjectCommandOutput } from '@aws-sdk/client-s3'
-import { Failed, ifThere } from '../base/errors.ts'
+import { ignoreMissing, OperationError } from '../base/errors.ts'
 import type { ByteRange } from './store.ts'
 
 type Open = (headers: { readonly Range?: string; readonly IfMatch?: string }) => Promise<GetObjectCommandOutput>
-type Told = <T>(work: () => Promise<T>) => Promise<T>
+type ErrorWrapper = <T>(work: () => Promise<T>) => Promise<T>
 
 /** The number of consecutive broken connections to tolerate without receiving a byte. */
-const mostDrops = 3
+const maxDrops = 3
 
 /** Opens the object at once, so that a missing one fails here and not while it is read. */
-export async function s3Body(range: ByteRange | undefined, open: Open, told: Told): Promise<AsyncIterable<Uint8Array>> {
+export async function openResumableS3Body(
+  range: ByteRange | undefined,
+  open: Open,
+  withStoreErrors: ErrorWrapper,
+): Promise<AsyncIterable<Uint8Array>> {
   const from = range?.from ?? 0
   if (range?.to !== undefined && range.to <= from) return Readable.from([])
-  const first = await told(() =>
-    ifThere(open(range === undefined ? {} : { Range: rangeOf(from, range.to) }), isBehindTheEnd),
+  const first = await withStoreErrors(() =>
+    ignoreMissing(open(range === undefined ? {} : { Range: rangeOf(from, range.to) }), isRangePastEnd),
   )
-  return first === undefined ? Readable.from([]) : read(first, from, range?.to, open, told)
+  return first === undefined ? Readable.from([]) : read(first, from, range?.to, open, withStoreErrors)
 }
 
 function rangeOf(from: number, to: number | undefined): string {
@@ -26,19 +30,21 @@ function rangeOf(from: number, to: number | undefined): string {
 }
 
 /** Status 416 means that the range begins after the end of the object. We then return an empty stream. */
-const isBehindTheEnd = (error: unknown): boolean => error instanceof Error && error.name === 'InvalidRange'
+const isRangePastEnd = (error: unknown): boolean => error instanceof Error && error.name === 'InvalidRange'
 
 async function* read(
   first: GetObjectCommandOutput,
   from: number,
   to: number | undefined,
   open: Open,
-  told: Told,
+  withStoreErrors: ErrorWrapper,
 ): AsyncGenerator<Uint8Array> {
   const { ETag, ContentLength } = first
   const end = ContentLength === undefined ? undefined : from + ContentLength
   const again = () =>
-    told(() => open({ Range: rangeOf(position, to ?? end), ...(ETag === undefined ? {} : { IfMatch: ETag }) }))
+    withStoreErrors(() =>
+      open({ Range: rangeOf(position, to ?? end), ...(ETag === undefined ? {} : { IfMatch: ETag }) }),
+    )
   let body = bodyOf(first)
   let position = from
   try {
@@ -50,9 +56,9 @@ async function* read(
         yield chunk
       } else if (dropped === undefined && (end === undefined || position === end)) {
         return
-      } else if (++drops > mostDrops || end === undefined) {
-        const cause = dropped ?? new Failed(`the body ended after ${position - from} of ${ContentLength} bytes`)
-        await told(() => Promise.reject(cause))
+      } else if (++drops > maxDrops || end === undefined) {
+        const cause = dropped ?? new OperationError(`the body ended after ${position - from} of ${ContentLength} bytes`)
+        await withStoreErrors(() => Promise.reject(cause))
       } else {
         body = bodyOf(await again())
       }
@@ -63,7 +69,7 @@ async function* read(
 }
 
 function bodyOf({ Body }: GetObjectCommandOutput): AsyncIterator<Uint8Array> {
-  if (!(Body instanceof Readable)) throw new Failed('the server answered without a body')
+  if (!(Body instanceof Readable)) throw new OperationError('the server answered without a body')
   return Body[Symbol.asyncIterator]()
 }
 

@@ -2,43 +2,43 @@
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { S3ClientConfig } from '@aws-sdk/client-s3'
-import { Failed } from '../base/errors.ts'
+import { OperationError } from '../base/errors.ts'
 
 type RetryStrategy = Extract<NonNullable<S3ClientConfig['retryStrategy']>, { acquireInitialRetryToken: unknown }>
 type Token = Awaited<ReturnType<RetryStrategy['acquireInitialRetryToken']>>
 
 /** The time limits and retry settings for S3 requests. */
-export interface S3Patience {
+export interface S3Timeouts {
   readonly connectTimeoutMs: number
   /** The longest silence in either direction. */
   readonly idleTimeoutMs: number
   /**
    * The longest silence across all requests and retries. One more attempt may begin within it, and take twice
-   * `idleTimeoutMs`.
+   * `streamIdleTimeoutMs`.
    */
   readonly maxSilenceMs: number
   /** The time from the first byte of a request to the first byte of its response. Uploads have no such limit. */
   readonly answerTimeoutMs: number
   /** The number of attempts, including the first. */
   readonly attempts: number
-  readonly firstPause: number
+  readonly firstPauseMs: number
   /** The first pause if the server says that it is busy. */
-  readonly firstPauseWhenBusy: number
-  readonly longestPause: number
+  readonly firstPauseWhenBusyMs: number
+  readonly maxPauseMs: number
   /** The longest Retry-After that we follow. */
   readonly maxRetryAfterMs: number
 }
 
 /** These defaults outlast a server restart: retries span up to 9 s, or up to 31 s if the server is busy. */
-export const usualPatience: S3Patience = {
+export const defaultS3Timeouts: S3Timeouts = {
   connectTimeoutMs: 10_000,
   idleTimeoutMs: 60_000,
   maxSilenceMs: 140_000,
   answerTimeoutMs: 15 * 60_000,
   attempts: 6,
-  firstPause: 300,
-  firstPauseWhenBusy: 1000,
-  longestPause: 20_000,
+  firstPauseMs: 300,
+  firstPauseWhenBusyMs: 1000,
+  maxPauseMs: 20_000,
   maxRetryAfterMs: 60_000,
 }
 
@@ -46,14 +46,20 @@ export const usualPatience: S3Patience = {
  * The SDK decides what can be retried: throttling, network errors, 500, 502, 503 and 504.
  * Callers of requests that are not idempotent check afterwards what happened.
  */
-export function retrying(patience: S3Patience): RetryStrategy {
-  const { attempts, firstPause, firstPauseWhenBusy, longestPause, maxRetryAfterMs } = patience
+export function createS3RetryStrategy(patience: S3Timeouts): RetryStrategy {
+  const {
+    attempts,
+    firstPauseMs: firstPause,
+    firstPauseWhenBusyMs: firstPauseWhenBusy,
+    maxPauseMs: longestPause,
+    maxRetryAfterMs,
+  } = patience
   return {
     acquireInitialRetryToken: async () => token(0),
     async refreshRetryTokenForRetry(last, { errorType, retryAfterHint }) {
       const count = last.getRetryCount() + 1
       const isBusy = errorType === 'THROTTLING'
-      if (count >= attempts || !(isBusy || errorType === 'TRANSIENT')) throw new Failed('not again')
+      if (count >= attempts || !(isBusy || errorType === 'TRANSIENT')) throw new OperationError('not again')
       const most = Math.min((isBusy ? firstPauseWhenBusy : firstPause) * 2 ** (count - 1), longestPause)
       const asked = Math.min((retryAfterHint?.getTime() ?? 0) - Date.now(), maxRetryAfterMs)
       await sleep(Math.max(most * (0.5 + Math.random() / 2), asked))

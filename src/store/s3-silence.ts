@@ -1,13 +1,13 @@
 // Gives up on an S3 server that has gone silent, for all requests of this process at once.
 
-import { Failed, hasCode } from '../base/errors.ts'
-import { trackCall } from '../base/pending-calls.ts'
-import type { S3Patience } from './s3-retry.ts'
+import { hasErrorCode, OperationError } from '../base/errors.ts'
+import { trackPendingCall } from '../base/pending-calls.ts'
+import type { S3Timeouts } from './s3-retry.ts'
 
-type Limits = Pick<S3Patience, 'idleTimeoutMs' | 'maxSilenceMs'>
+type Limits = Pick<S3Timeouts, 'idleTimeoutMs' | 'maxSilenceMs'>
 
 /** Thrown when a server has stopped answering. The SDK does not retry this error. */
-export class StoreSilentError extends Failed {
+export class StoreSilentError extends OperationError {
   override name = 'StoreSilentError'
 }
 
@@ -26,8 +26,8 @@ const longestStallMs = (idleMs: number): number => 2.1 * idleMs
 
 /** The SDK also names a connection reset TimeoutError, so those are excluded. */
 const isTimeout = (error: unknown): boolean =>
-  hasCode(error, 'ETIMEDOUT') ||
-  (error instanceof Error && error.name === 'TimeoutError' && !hasCode(error, 'ECONNRESET', 'EPIPE'))
+  hasErrorCode(error, 'ETIMEDOUT') ||
+  (error instanceof Error && error.name === 'TimeoutError' && !hasErrorCode(error, 'ECONNRESET', 'EPIPE'))
 
 /**
  * Sends one attempt of a request. The server is given up on when a retry times out and nothing was answered for
@@ -55,7 +55,7 @@ export async function sendUnlessSilent<T>(
   silence.pending.add(request)
   if (isGivenUp()) request.shorten()
   try {
-    const answer = await trackCall('network', () => send(cut.signal))
+    const answer = await trackPendingCall('network', () => send(cut.signal))
     silence.first = undefined
     silence.givenUpAt = undefined
     return answer

@@ -3,29 +3,29 @@
 import { randomUUID } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { CompletedPart, S3Client } from '@aws-sdk/client-s3'
-import { Failed } from '../base/errors.ts'
-import { inPieces } from './bytes.ts'
-import { facts } from './s3-errors.ts'
-import type { Creation, S3Limits, Sdk } from './s3-options.ts'
+import { OperationError } from '../base/errors.ts'
+import { splitIntoChunks } from './bytes.ts'
+import { getS3ErrorInfo } from './s3-errors.ts'
+import type { S3CreateParams, S3Sdk, S3UploadLimits } from './s3-options.ts'
 
-export interface Upload {
-  readonly sdk: Sdk
+export interface S3UploadOptions {
+  readonly sdk: S3Sdk
   readonly client: S3Client
   readonly to: { readonly Bucket: string; readonly Key: string }
-  readonly creation: Creation
-  readonly limits: S3Limits
+  readonly creation: S3CreateParams
+  readonly limits: S3UploadLimits
 }
 
 /** The most parts that an upload may have (S3 User Guide, "multipart upload limits"). */
-const mostParts = 10_000
+const maxParts = 10_000
 
 /**
  * Uploads a stream. The object appears only after its last part has arrived, and after an error all parts are removed.
  */
-export async function upload(options: Upload, body: AsyncIterable<Uint8Array>): Promise<void> {
+export async function uploadS3Object(options: S3UploadOptions, body: AsyncIterable<Uint8Array>): Promise<void> {
   const { sdk, client, to, creation, limits } = options
   const sent: Buffer[] = [] // Reuse the buffers of sent parts: garbage awaiting collection would take several times as much memory.
-  const parts = inPieces(body, limits.partBytes, () => sent.pop() ?? Buffer.allocUnsafeSlow(limits.partBytes))
+  const parts = splitIntoChunks(body, limits.partBytes, () => sent.pop() ?? Buffer.allocUnsafeSlow(limits.partBytes))
   const first = await parts.next()
   const whole = first.done ? Buffer.alloc(0) : first.value
   if (whole.length < limits.partBytes) {
@@ -36,13 +36,13 @@ export async function upload(options: Upload, body: AsyncIterable<Uint8Array>): 
   const token = randomUUID()
   const begun = { ...to, ...creation, Metadata: { [tokenName]: token } }
   const { UploadId } = await client.send(new sdk.CreateMultipartUploadCommand(begun))
-  if (UploadId === undefined) throw new Failed('the server began a multipart upload without an UploadId')
+  if (UploadId === undefined) throw new OperationError('the server began a multipart upload without an UploadId')
   try {
     const Parts = await sendParts(options, UploadId, whole, parts, sent)
     await complete(options, UploadId, Parts, token)
   } catch (error) {
     await parts.return(undefined)
-    await abort(sdk, client, to, UploadId)
+    await abortMultipartUpload(sdk, client, to, UploadId)
     throw error
   }
 }
@@ -54,11 +54,11 @@ const tokenName = 'dcosctl-upload'
  * Completes the upload. If a retry finds no upload, the first attempt may have worked, which the object's metadata
  * shows.
  */
-async function complete({ sdk, client, to }: Upload, UploadId: string, Parts: CompletedPart[], token: string) {
+async function complete({ sdk, client, to }: S3UploadOptions, UploadId: string, Parts: CompletedPart[], token: string) {
   try {
     await client.send(new sdk.CompleteMultipartUploadCommand({ ...to, UploadId, MultipartUpload: { Parts } }))
   } catch (error) {
-    if (facts(error).name !== 'NoSuchUpload') throw error
+    if (getS3ErrorInfo(error).name !== 'NoSuchUpload') throw error
     const { Metadata } = await client.send(new sdk.HeadObjectCommand(to)).catch(() => ({ Metadata: undefined }))
     if (Metadata?.[tokenName] !== token) throw error
   }
@@ -66,7 +66,7 @@ async function complete({ sdk, client, to }: Upload, UploadId: string, Parts: Co
 
 /** Waits for all requests even after a failure, because only then is an abort final. */
 async function sendParts(
-  { sdk, client, to, creation, limits }: Upload,
+  { sdk, client, to, creation, limits }: S3UploadOptions,
   UploadId: string,
   first: Buffer,
   rest: AsyncIterable<Buffer>,
@@ -95,8 +95,8 @@ async function sendParts(
     await begin(number, first)
     for await (const part of rest) {
       if (failures.length > 0) break
-      if (++number > mostParts) {
-        throw new Failed(`longer than ${mostParts} parts of ${limits.partBytes} bytes; larger parts are needed`)
+      if (++number > maxParts) {
+        throw new OperationError(`longer than ${maxParts} parts of ${limits.partBytes} bytes; larger parts are needed`)
       }
       await begin(number, part)
     }
@@ -111,20 +111,30 @@ async function sendParts(
  * Aborts an upload and checks that it is gone: some servers list it for three more seconds.
  * Returns false if it may still exist; then `unfinished` will list it.
  */
-export async function abort(sdk: Sdk, client: S3Client, to: Upload['to'], UploadId: string): Promise<boolean> {
+export async function abortMultipartUpload(
+  sdk: S3Sdk,
+  client: S3Client,
+  to: S3UploadOptions['to'],
+  UploadId: string,
+): Promise<boolean> {
   for (const wait of [0, 200, 500, 1000, 2000, 4000]) {
     await pause(wait)
     try {
       await client.send(new sdk.AbortMultipartUploadCommand({ ...to, UploadId }))
     } catch (error) {
-      if (facts(error).name !== 'NoSuchUpload') return false
+      if (getS3ErrorInfo(error).name !== 'NoSuchUpload') return false
     }
     if (await isGone(sdk, client, to, UploadId)) return true
   }
   return false
 }
 
-async function isGone(sdk: Sdk, client: S3Client, { Bucket, Key }: Upload['to'], UploadId: string): Promise<boolean> {
+async function isGone(
+  sdk: S3Sdk,
+  client: S3Client,
+  { Bucket, Key }: S3UploadOptions['to'],
+  UploadId: string,
+): Promise<boolean> {
   try {
     const { Uploads } = await client.send(new sdk.ListMultipartUploadsCommand({ Bucket, Prefix: Key }))
     return !(Uploads ?? []).some(upload => upload.UploadId === UploadId)
@@ -134,10 +144,10 @@ async function isGone(sdk: Sdk, client: S3Client, { Bucket, Key }: Upload['to'],
 }
 
 /** The time of the newest part, so that an upload of several days does not look dead. */
-export async function lastWritten(
-  sdk: Sdk,
+export async function getUploadLastWriteTime(
+  sdk: S3Sdk,
   client: S3Client,
-  to: Upload['to'],
+  to: S3UploadOptions['to'],
   UploadId: string,
   initiated: Date | undefined, // SeaweedFS does not report this time.
 ): Promise<Date | undefined> {
@@ -157,7 +167,7 @@ export async function lastWritten(
     }
     return last
   } catch (error) {
-    const { name, status } = facts(error)
+    const { name, status } = getS3ErrorInfo(error)
     if (name === 'NoSuchUpload') return undefined
     if (status === 403 || status === 501) return initiated // Listing parts is denied to us, or not supported by the server.
     throw error

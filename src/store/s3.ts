@@ -1,34 +1,44 @@
 // A store in an S3 bucket, at Amazon or any compatible server.
 
 import { randomBytes } from 'node:crypto'
-import { type Outbound, usualOutbound } from '../clients/http/outbound.ts'
-import { collected, measured } from './bytes.ts'
-import { deleteObjects, lockOfObject } from './s3-delete.ts'
-import { isDenied, isNotImplemented, type S3Place, s3Error } from './s3-errors.ts'
-import { createExclusively, keepsWritersApart } from './s3-exclusive.ts'
-import { objectsBelow, uploadsBelow } from './s3-list.ts'
-import { clientFor, creation, type S3Options, usualLimits, whereOf } from './s3-options.ts'
+import { defaultOutboundOptions, type OutboundOptions } from '../clients/http/outbound.ts'
+import { createMeasuredStream, readStreamToBuffer } from './bytes.ts'
+import { deleteS3Objects, getS3ObjectLock } from './s3-delete.ts'
+import { isS3AccessDenied, isS3NotImplemented, type S3ErrorContext, s3Error } from './s3-errors.ts'
+import { createS3ObjectExclusively, supportsConditionalPut } from './s3-exclusive.ts'
+import { listMultipartUploads, listS3Objects } from './s3-list.ts'
+import {
+  buildS3CreateParams,
+  createS3Client,
+  defaultS3UploadLimits,
+  formatS3Location,
+  type S3Options,
+} from './s3-options.ts'
 import { usesPathStyle } from './s3-path-style.ts'
-import { s3Body } from './s3-read.ts'
-import { abort, lastWritten, upload } from './s3-upload.ts'
-import { checkKey, isArchiveClass, isArchived, type Store, StoreError } from './store.ts'
+import { openResumableS3Body } from './s3-read.ts'
+import { abortMultipartUpload, getUploadLastWriteTime, uploadS3Object } from './s3-upload.ts'
+import { assertValidStoreKey, isArchiveStorageClass, isObjectArchivedError, type Store, StoreError } from './store.ts'
 
 /**
  * Creates the store without sending a request. The SDK is loaded only here, so that other commands start faster.
  * @param now the clock from which Object Lock's retention is counted
  */
-export async function s3Store(options: S3Options, now: () => Date, outbound: Outbound = usualOutbound): Promise<Store> {
+export async function createS3Store(
+  options: S3Options,
+  now: () => Date,
+  outbound: OutboundOptions = defaultOutboundOptions,
+): Promise<Store> {
   const sdk = await import('./s3-sdk.ts')
-  const client = clientFor(sdk, { ...options, pathStyle: await usesPathStyle(options, outbound) }, outbound)
-  const where = whereOf(options)
+  const client = createS3Client(sdk, { ...options, pathStyle: await usesPathStyle(options, outbound) }, outbound)
+  const where = formatS3Location(options)
   const Bucket = options.bucket
   const folder = options.prefix === '' ? '' : `${options.prefix}/`
-  if (folder !== '') checkKey(where, options.prefix)
+  if (folder !== '') assertValidStoreKey(where, options.prefix)
   const at = (key: string) => {
-    checkKey(where, folder + key)
+    assertValidStoreKey(where, folder + key)
     return { Bucket, Key: folder + key }
   }
-  const place = async (): Promise<S3Place> => {
+  const place = async (): Promise<S3ErrorContext> => {
     const accessKeyId = await client.config.credentials().then(
       ({ accessKeyId }) => accessKeyId,
       () => undefined, // If there are no credentials, the error being explained already says so.
@@ -43,7 +53,7 @@ export async function s3Store(options: S3Options, now: () => Date, outbound: Out
       accessKeyId,
     }
   }
-  const told = async <T>(what: string, work: () => Promise<T>): Promise<T> => {
+  const withStoreErrors = async <T>(what: string, work: () => Promise<T>): Promise<T> => {
     try {
       return await work()
     } catch (error) {
@@ -60,17 +70,17 @@ export async function s3Store(options: S3Options, now: () => Date, outbound: Out
 
   const holds = async (key: string, bytes: Uint8Array) => {
     const atMost = bytes.byteLength + 1
-    const there = await collected(await store.get(key, { from: 0, to: atMost }), atMost)
+    const there = await readStreamToBuffer(await store.get(key, { from: 0, to: atMost }), atMost)
     return there.equals(bytes)
   }
 
   const store: Store = {
     where,
-    requireCredentials: () => told("can't log in", async () => void (await client.config.credentials())),
+    requireCredentials: () => withStoreErrors("can't log in", async () => void (await client.config.credentials())),
     async put(key, body) {
       const to = at(key)
       let failure: { readonly ofBody: unknown } | undefined
-      const { stream, soFar } = measured(
+      const { stream, soFar } = createMeasuredStream(
         (async function* () {
           try {
             yield* body
@@ -80,9 +90,12 @@ export async function s3Store(options: S3Options, now: () => Date, outbound: Out
           }
         })(),
       )
-      const made = creation(options, now())
+      const made = buildS3CreateParams(options, now())
       try {
-        await upload({ sdk, client, to, creation: made, limits: options.limits ?? usualLimits }, stream)
+        await uploadS3Object(
+          { sdk, client, to, creation: made, limits: options.limits ?? defaultS3UploadLimits },
+          stream,
+        )
         const { ContentLength, ObjectLockMode } = await client.send(new sdk.HeadObjectCommand(to))
         if (ContentLength !== soFar().bytes) {
           const saw = `the server holds ${ContentLength} bytes of the ${soFar().bytes} sent`
@@ -103,35 +116,37 @@ export async function s3Store(options: S3Options, now: () => Date, outbound: Out
       const from = at(key)
       const open = (headers: { readonly Range?: string; readonly IfMatch?: string }) =>
         client.send(new sdk.GetObjectCommand({ ...from, ...headers }))
-      return await s3Body(range, open, work => told(`can't read ${key}`, work))
+      return await openResumableS3Body(range, open, work => withStoreErrors(`can't read ${key}`, work))
     },
     async *list(prefix) {
-      const objects = objectsBelow(sdk, client, { Bucket, Prefix: folder + prefix })
+      const objects = listS3Objects(sdk, client, { Bucket, Prefix: folder + prefix })
       for await (const { Key, Size, LastModified, StorageClass } of each("can't list", objects)) {
         if (Key === undefined || Size === undefined || LastModified === undefined || Key.endsWith('/')) continue
         const listed = { key: Key.slice(folder.length), bytes: Size, modified: LastModified }
-        yield isArchiveClass(StorageClass) ? { ...listed, isInArchive: true } : listed
+        yield isArchiveStorageClass(StorageClass) ? { ...listed, isInArchive: true } : listed
       }
     },
     async delete(keys) {
       for (let from = 0; from < keys.length; from += 1000) {
         const batch = keys.slice(from, from + 1000).map(key => at(key).Key)
-        await told("can't remove", () => deleteObjects(sdk, client, options, batch))
+        await withStoreErrors("can't remove", () => deleteS3Objects(sdk, client, options, batch))
       }
     },
     async createExclusive(key, bytes) {
       const to = at(key)
-      const made = creation(options, now())
+      const made = buildS3CreateParams(options, now())
       const isThere = async () => {
         for await (const listed of store.list(key)) return listed.key === key
         return false
       }
       const isOurs = () => holds(key, bytes)
       const object = { to, creation: made, bytes, isThere, isOurs }
-      return await told(`can't create ${key}`, () => createExclusively(sdk, client, object))
+      return await withStoreErrors(`can't create ${key}`, () => createS3ObjectExclusively(sdk, client, object))
     },
     async keptUntil(key) {
-      const until = await told(`can't look at ${key}`, () => lockOfObject(sdk, client, options, at(key).Key))
+      const until = await withStoreErrors(`can't look at ${key}`, () =>
+        getS3ObjectLock(sdk, client, options, at(key).Key),
+      )
       return until instanceof Date && until <= now() ? undefined : until
     },
     async staysAfterRemoval() {
@@ -146,23 +161,23 @@ export async function s3Store(options: S3Options, now: () => Date, outbound: Out
         const says = `bucket ${Bucket} keeps old versions: deleted backups cost money until a lifecycle rule of the bucket removes those versions`
         return { isCertain: true, says }
       } catch (error) {
-        if (!isDenied(error) && !isNotImplemented(error))
+        if (!isS3AccessDenied(error) && !isS3NotImplemented(error))
           throw s3Error(await place(), "can't ask whether the bucket keeps versions", error)
         const says = `bucket ${Bucket} does not say whether it keeps old versions; if it does, deleted backups cost money until a lifecycle rule removes them`
         return { isCertain: false, says }
       }
     },
     async *unfinished(prefix) {
-      const uploads = uploadsBelow(sdk, client, { Bucket, Prefix: folder + prefix })
+      const uploads = listMultipartUploads(sdk, client, { Bucket, Prefix: folder + prefix })
       for await (const { Key, UploadId, Initiated } of each("can't list unfinished uploads", uploads)) {
         if (Key === undefined || UploadId === undefined) continue
         const key = Key.slice(folder.length)
         const discard = async () => {
-          const gone = await abort(sdk, client, { Bucket, Key }, UploadId)
+          const gone = await abortMultipartUpload(sdk, client, { Bucket, Key }, UploadId)
           if (!gone) throw new StoreError('other', where, `the unfinished upload of ${key} can't be removed`)
         }
-        const since = await told("can't look at an unfinished upload", () =>
-          lastWritten(sdk, client, { Bucket, Key }, UploadId, Initiated),
+        const since = await withStoreErrors("can't look at an unfinished upload", () =>
+          getUploadLastWriteTime(sdk, client, { Bucket, Key }, UploadId, Initiated),
         )
         if (since !== undefined) yield { key, since, discard }
       }
@@ -171,17 +186,17 @@ export async function s3Store(options: S3Options, now: () => Date, outbound: Out
       const key = `dcosctl-check-${randomBytes(6).toString('hex')}`
       // Write the probe like a real object, since policies may demand encryption (logstash-output-s3#146), but without
       // a lock.
-      const made = creation({ ...options, objectLock: undefined }, now())
+      const made = buildS3CreateParams({ ...options, objectLock: undefined }, now())
       const probe = { ...at(key), ...made, Body: randomBytes(32) }
-      await told("can't write", () => client.send(new sdk.PutObjectCommand(probe)))
+      await withStoreErrors("can't write", () => client.send(new sdk.PutObjectCommand(probe)))
       try {
         if (!(await holds(key, probe.Body))) {
           throw new StoreError('damaged', where, 'an object does not read back as written')
         }
-        const apart = await told("can't write", () => keepsWritersApart(sdk, client, probe))
+        const apart = await withStoreErrors("can't write", () => supportsConditionalPut(sdk, client, probe))
         return apart ? [] : [`${where} lets two writers overwrite the same object`]
       } catch (error) {
-        if (!isArchived(error)) throw error
+        if (!isObjectArchivedError(error)) throw error
         const remedy = 'use another storageClass, such as GLACIER_IR, and let a lifecycle rule archive old backups'
         throw new StoreError('unsupported', where, "new objects are archived at once and can't be read back", {
           remedy,

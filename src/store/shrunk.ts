@@ -2,14 +2,14 @@
 import type { Manifest } from './manifest.ts'
 
 /** The id of the check, and its default limit in percent, which is our own choice. */
-export const shrinking = { id: 'backup-shrunk', usual: 50 }
+export const backupShrinkRule = { id: 'backup-shrunk', usual: 50 }
 
-export type Figure = 'znodes' | 'apps'
+export type BackupCountKind = 'znodes' | 'apps'
 
 /** Returns the numbers of znodes and apps in a backup, as far as its manifest records them. */
-export const figuresIn = ({ objects }: Manifest, bySnapshot = false): ReadonlyMap<Figure, number> =>
+export const getBackupCounts = ({ objects }: Manifest, bySnapshot = false): ReadonlyMap<BackupCountKind, number> =>
   new Map(
-    objects.flatMap(({ content }): readonly (readonly [Figure, number])[] => {
+    objects.flatMap(({ content }): readonly (readonly [BackupCountKind, number])[] => {
       if (content.kind === 'zookeeper-files')
         return [['znodes', (bySnapshot ? undefined : content.znodes) ?? content.znodesInSnapshot]]
       if (content.kind === 'zookeeper-znodes') return [['znodes', content.znodes]]
@@ -17,13 +17,13 @@ export const figuresIn = ({ objects }: Manifest, bySnapshot = false): ReadonlyMa
     }),
   )
 
-export const znodesIn = (manifest: Manifest): number | undefined => figuresIn(manifest).get('znodes')
+export const getBackupZnodeCount = (manifest: Manifest): number | undefined => getBackupCounts(manifest).get('znodes')
 
-export const isFarFewer = (now: number, had: number, limit = shrinking.usual): boolean =>
+export const exceedsShrinkLimit = (now: number, had: number, limit = backupShrinkRule.usual): boolean =>
   (had - now) * 100 > had * limit
 
-export interface Loss {
-  readonly figure: Figure
+export interface BackupShrinkage {
+  readonly figure: BackupCountKind
   /** The name of the earlier backup that had the higher count. */
   readonly before: string
   /** A description such as `3 apps, 12 in BEFORE`. */
@@ -35,17 +35,21 @@ export interface Loss {
  * outage.
  * @param earlier the earlier backups, newest first
  */
-export function findLosses(after: Manifest, earlier: readonly Manifest[], limit = shrinking.usual): readonly Loss[] {
+export function findBackupShrinkage(
+  after: Manifest,
+  earlier: readonly Manifest[],
+  limit = backupShrinkRule.usual,
+): readonly BackupShrinkage[] {
   // Without a quorum no server counts the znodes, so only the snapshots can be compared.
   const bySnapshot = after.objects.some(
     ({ content }) => content.kind === 'zookeeper-files' && content.atRest === true && content.znodes === undefined,
   )
-  return [...figuresIn(after)].flatMap(([figure, now]) => {
-    const before = earlier.find(one => figuresIn(one).has(figure))
-    const had = (before && figuresIn(before, bySnapshot).get(figure)) ?? 0
-    if (!before || !isFarFewer(now, had, limit)) return []
+  return [...getBackupCounts(after)].flatMap(([figure, now]) => {
+    const before = earlier.find(one => getBackupCounts(one).has(figure))
+    const had = (before && getBackupCounts(before, bySnapshot).get(figure)) ?? 0
+    if (!before || !exceedsShrinkLimit(now, had, limit)) return []
     return { figure, before: before.backup, says: `${now} ${figure}, ${had} in ${before.backup}` }
   })
 }
 
-export const hasShrunk = (before: Manifest, after: Manifest): boolean => findLosses(after, [before]).length > 0
+export const hasShrunk = (before: Manifest, after: Manifest): boolean => findBackupShrinkage(after, [before]).length > 0

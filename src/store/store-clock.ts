@@ -1,6 +1,6 @@
 // Asks a store for the time, by writing a small object.
 import { randomBytes } from 'node:crypto'
-import { gathered, once } from './bytes.ts'
+import { bytesToStream, collectToArray } from './bytes.ts'
 import { type Store, StoreError } from './store.ts'
 
 /**
@@ -10,8 +10,8 @@ import { type Store, StoreError } from './store.ts'
 export async function readStoreClock(store: Store): Promise<Date | undefined> {
   const key = `dcosctl-check-${randomBytes(6).toString('hex')}`
   try {
-    await store.put(key, once(Buffer.from('clock\n')))
-    const [listed] = await gathered(store.list(key)).finally(() => store.delete([key]))
+    await store.put(key, bytesToStream(Buffer.from('clock\n')))
+    const [listed] = await collectToArray(store.list(key)).finally(() => store.delete([key]))
     return listed?.modified
   } catch (error) {
     if (error instanceof StoreError) return undefined

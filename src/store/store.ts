@@ -1,8 +1,8 @@
 // The interface of all stores. Directories and S3 pass the same suite of tests.
-import { Failed } from '../base/errors.ts'
+import { OperationError } from '../base/errors.ts'
 
 /** The size and SHA-256 (lower-case hex) of an object. */
-export interface Stored {
+export interface SizeAndDigest {
   readonly bytes: number
   readonly sha256: string
 }
@@ -13,7 +13,7 @@ export interface ByteRange {
   readonly to?: number
 }
 
-export interface Listed {
+export interface ListedObject {
   readonly key: string
   readonly bytes: number
   readonly modified: Date
@@ -24,13 +24,14 @@ export interface Listed {
   readonly isInArchive?: true
 }
 
-export const isArchiveClass = (name: string | undefined): boolean => name === 'GLACIER' || name === 'DEEP_ARCHIVE'
+export const isArchiveStorageClass = (name: string | undefined): boolean =>
+  name === 'GLACIER' || name === 'DEEP_ARCHIVE'
 
 /**
  * The date until which an object is locked. `held`: until a legal hold is lifted. `unknown`: we are not allowed to ask.
  * Undefined: the object is not locked, or does not exist.
  */
-export type KeptUntil = Date | 'held' | 'unknown' | undefined
+export type ObjectLockStatus = Date | 'held' | 'unknown' | undefined
 
 interface OldVersions {
   /** True if everything deleted from now on stays as an old version. */
@@ -59,11 +60,11 @@ export interface Store {
    * Writes an object, and replaces `key` only once the last byte is safely stored. Uses bounded memory. After a network
    * error the object may exist anyway, and is then complete.
    */
-  put(key: string, body: AsyncIterable<Uint8Array>): Promise<Stored>
+  put(key: string, body: AsyncIterable<Uint8Array>): Promise<SizeAndDigest>
   /** A missing object throws `not-found` here; a truncated body throws while it is read. */
   get(key: string, range?: ByteRange): Promise<AsyncIterable<Uint8Array>>
   /** All keys that begin with `prefix`, in the order of their UTF-8 bytes; SeaweedFS sorts folder by folder. */
-  list(prefix: string): AsyncIterable<Listed>
+  list(prefix: string): AsyncIterable<ListedObject>
   /** Deletes the keys, in any order. A missing key is not an error. */
   delete(keys: readonly string[]): Promise<void>
   /**
@@ -72,7 +73,7 @@ export interface Store {
    */
   createExclusive(key: string, bytes: Uint8Array): Promise<'created' | 'exists'>
   /** Returns until when the store protects the object from deletion (Object Lock). */
-  keptUntil(key: string): Promise<KeptUntil>
+  keptUntil(key: string): Promise<ObjectLockStatus>
   /** Describes what remains of deleted objects, such as old versions. Undefined if nothing does. */
   staysAfterRemoval(): Promise<OldVersions | undefined>
   /**
@@ -89,7 +90,7 @@ export interface Store {
   requireCredentials?(): Promise<void>
 }
 
-export type StoreTrouble =
+export type StoreErrorKind =
   | 'not-found' // The object does not exist.
   | 'no-such-place' // The directory or bucket does not exist.
   | 'denied' // The credentials or permissions are wrong.
@@ -103,11 +104,16 @@ export type StoreTrouble =
   | 'other'
 
 /** An error of a store. It says what happened, where, and what to do. */
-export class StoreError extends Failed {
-  readonly trouble: StoreTrouble
+export class StoreError extends OperationError {
+  readonly trouble: StoreErrorKind
   readonly remedy: string | undefined
 
-  constructor(trouble: StoreTrouble, where: string, message: string, more: { remedy?: string; cause?: unknown } = {}) {
+  constructor(
+    trouble: StoreErrorKind,
+    where: string,
+    message: string,
+    more: { remedy?: string; cause?: unknown } = {},
+  ) {
     super(`${where}: ${message}`, { cause: more.cause })
     this.name = 'StoreError'
     this.trouble = trouble
@@ -119,20 +125,21 @@ export class StoreError extends Failed {
   }
 }
 
-export function isNotFound(error: unknown): error is StoreError {
+export function isObjectNotFoundError(error: unknown): error is StoreError {
   return error instanceof StoreError && error.trouble === 'not-found'
 }
 
-export const isArchived = (error: unknown): boolean => error instanceof StoreError && error.trouble === 'archived'
+export const isObjectArchivedError = (error: unknown): boolean =>
+  error instanceof StoreError && error.trouble === 'archived'
 
 /** The name prefix of unfinished files in a directory store. No key may contain it. */
-export const unfinishedMark = '.dcosctl-part-'
+export const unfinishedFilePrefix = '.dcosctl-part-'
 
 /**
  * Refuses keys that not every store can hold. S3 takes 1024 bytes, prefix included.
  * @throws StoreError `bad-key`
  */
-export function checkKey(where: string, key: string): void {
+export function assertValidStoreKey(where: string, key: string): void {
   const why = whyBadKey(key)
   if (why !== undefined) throw new StoreError('bad-key', where, `can't keep anything at ${JSON.stringify(key)}: ${why}`)
 }
@@ -144,7 +151,7 @@ function whyBadKey(key: string): string | undefined {
     if (part === '') return 'a part of it is empty'
     if (part === '.' || part === '..') return `"${part}" leads elsewhere`
     if (Buffer.byteLength(part) > 200) return 'a part is longer than 200 bytes'
-    if (part.startsWith(unfinishedMark)) return `"${unfinishedMark}" marks unfinished files`
+    if (part.startsWith(unfinishedFilePrefix)) return `"${unfinishedFilePrefix}" marks unfinished files`
     if (/\p{Cc}/u.test(part)) return 'it has control characters'
   }
   return undefined

@@ -1,6 +1,6 @@
 // Combines what is known about a backup with the result of another verification. Pure.
-import { type Manifest, sumsName } from './manifest.ts'
-import { type Verified, type VerifiedLevel, verifiedLevels } from './verified.ts'
+import { checksumsFileName, type Manifest } from './manifest.ts'
+import { type VerificationLevel, type VerificationRecord, verificationLevels } from './verified.ts'
 import type { DamagedObject } from './verify-backup.ts'
 
 export interface VerificationOutcome {
@@ -8,19 +8,22 @@ export interface VerificationOutcome {
   readonly clusterId: string
   readonly at: string
   /** The highest level that succeeded, if any. */
-  readonly reached: VerifiedLevel | undefined
-  readonly failed: { readonly level: VerifiedLevel; readonly why: string } | undefined
+  readonly reached: VerificationLevel | undefined
+  readonly failed: { readonly level: VerificationLevel; readonly why: string } | undefined
 }
 
-const rank = (level: VerifiedLevel): number => verifiedLevels.indexOf(level)
+const rank = (level: VerificationLevel): number => verificationLevels.indexOf(level)
 
 /**
  * Returns the updated record. A success also counts for all lower levels, and a failure for all higher ones. Other
  * levels are unchanged.
  */
-export function verifiedAfter(before: Verified | undefined, outcome: VerificationOutcome): Verified {
+export function mergeVerificationResult(
+  before: VerificationRecord | undefined,
+  outcome: VerificationOutcome,
+): VerificationRecord {
   const { backup, clusterId, at, reached, failed } = outcome
-  const now = verifiedLevels.map((level): readonly [VerifiedLevel, string | undefined] => {
+  const now = verificationLevels.map((level): readonly [VerificationLevel, string | undefined] => {
     if (reached && rank(level) <= rank(reached)) return [level, at]
     if (failed && rank(level) >= rank(failed.level)) return [level, undefined]
     return [level, before?.reached[level]]
@@ -32,34 +35,36 @@ export function verifiedAfter(before: Verified | undefined, outcome: Verificatio
     backup,
     clusterId,
     reached: Object.fromEntries(now.filter(([, when]) => when !== undefined)),
-    failed: failed ? { at, level: failed.level, why: failed.why.slice(0, mostWhy) } : stillFailed,
+    failed: failed ? { at, level: failed.level, why: failed.why.slice(0, maxReasonChars) } : stillFailed,
   }
 }
 
 /** The stored reason is cut to this length. The full text was shown when the failure happened. */
-const mostWhy = 2000
+const maxReasonChars = 2000
 
 /**
  * Encodes the damaged objects' names in the failure text, because released versions reject a record with a new field.
  */
-export const formatFindings = (findings: readonly DamagedObject[]): string =>
+export const formatVerificationFindings = (findings: readonly DamagedObject[]): string =>
   findings.map(({ object, fault, saw }) => `${object}: ${fault}: ${saw}`).join('; ')
 
 /**
  * Returns the manifest's objects that a failure text names. Returns all of them if the text was cut or names nothing
  * known.
  */
-export function failedObjects(why: string, { objects }: Manifest): readonly string[] {
+export function parseFailedObjectNames(why: string, { objects }: Manifest): readonly string[] {
   const all = objects.map(({ name }) => name)
   const isNamed = (name: string) => `; ${why}`.includes(`; ${name}: `)
   const named = all.filter(isNamed)
-  const isUnderstood = named.length > 0 || isNamed(sumsName) || why.includes(': surplus: ')
-  return isUnderstood && why.length < mostWhy ? named : all
+  const isUnderstood = named.length > 0 || isNamed(checksumsFileName) || why.includes(': surplus: ')
+  return isUnderstood && why.length < maxReasonChars ? named : all
 }
 
 /** The highest level reached, and when. */
-export function highestOf({ reached }: Verified): { readonly level: VerifiedLevel; readonly at: string } | undefined {
-  const level = verifiedLevels.findLast(each => reached[each] !== undefined)
+export function getHighestVerifiedLevel({
+  reached,
+}: VerificationRecord): { readonly level: VerificationLevel; readonly at: string } | undefined {
+  const level = verificationLevels.findLast(each => reached[each] !== undefined)
   const at = level && reached[level]
   return level && at ? { level, at } : undefined
 }

@@ -2,11 +2,18 @@
 
 import { mapParallel } from '../base/parallel.ts'
 import { readManifest } from './backups.ts'
-import { gathered, limited, measured } from './bytes.ts'
-import { decompressed } from './compress.ts'
-import { type BackupObject, type Manifest, manifestName, signatureName, sumsName, sumsText } from './manifest.ts'
-import { type Decrypt, WrongIdentity } from './open-object.ts'
-import { isNotFound, type Store, StoreError } from './store.ts'
+import { collectToArray, createMeasuredStream, limitStreamSize } from './bytes.ts'
+import { decompressStream } from './compress.ts'
+import {
+  type BackupObject,
+  checksumsFileName,
+  formatChecksumsFile,
+  type Manifest,
+  manifestFileName,
+  signatureFileName,
+} from './manifest.ts'
+import { type DecryptStream, WrongIdentityError } from './open-object.ts'
+import { isObjectNotFoundError, type Store, StoreError } from './store.ts'
 
 /** `contradicts` and `differs` come from comparing objects and from a trial restore. */
 type Fault = 'missing' | 'truncated' | 'flipped' | 'surplus' | 'not decodable' | 'contradicts' | 'differs'
@@ -19,7 +26,7 @@ export interface DamagedObject {
   readonly wanted: string
 }
 
-export interface Verification {
+export interface IntegrityCheckResult {
   readonly backup: string
   /** The damaged objects, sorted by name. Empty if the backup is good. */
   readonly findings: readonly DamagedObject[]
@@ -30,12 +37,12 @@ export interface Verification {
 }
 
 /** Decodes an object, and throws if that fails. It need not read to the end. */
-export type Decode = (object: BackupObject, plain: AsyncIterable<Uint8Array>) => Promise<void>
+export type ObjectDecoder = (object: BackupObject, plain: AsyncIterable<Uint8Array>) => Promise<void>
 
 interface Decoding {
-  readonly decode: Decode
+  readonly decode: ObjectDecoder
   /** Decrypts objects whose names end in `.age`. Without it they count as not decodable. */
-  readonly decrypt?: Decrypt
+  readonly decrypt?: DecryptStream
 }
 
 export interface VerifyOptions {
@@ -45,21 +52,21 @@ export interface VerifyOptions {
   readonly progress?: (done: { readonly object: string; readonly bytes: number; readonly of: number }) => void
 }
 
-const atOnce = 4
+const maxConcurrentReads = 4
 
-/** @throws StoreError if the store fails, WrongIdentity if an intact object needs another key */
+/** @throws StoreError if the store fails, WrongIdentityError if an intact object needs another key */
 export async function verifyBackup(
   store: Store,
   clusterName: string,
   backup: string,
   { level, progress }: VerifyOptions,
-): Promise<Verification> {
+): Promise<IntegrityCheckResult> {
   const folder = `${clusterName}/${backup}/`
   const seen = await readManifest(store, clusterName, backup)
   if (!('manifest' in seen)) {
     const fault = seen.missing ? 'missing' : 'flipped'
     const finding: DamagedObject = {
-      object: manifestName,
+      object: manifestFileName,
       fault,
       saw: seen.problem,
       wanted: 'a manifest with its own digest',
@@ -87,34 +94,39 @@ export async function verifyBackup(
     failed = true
     throw error
   }
-  const ends = await Promise.allSettled(Array.from({ length: atOnce }, () => reader().catch(stopOthers)))
+  const ends = await Promise.allSettled(Array.from({ length: maxConcurrentReads }, () => reader().catch(stopOthers)))
   for (const end of ends) if (end.status === 'rejected') throw end.reason
   findings.sort((a, b) => (a.object < b.object ? -1 : 1))
   return { backup, findings, manifest, objects: manifest.objects.length, bytes: total }
 }
 
 /** Returns those of the given objects whose bytes have changed. @throws StoreError if the store fails */
-export async function damagedAmong(
+export async function findDamagedObjects(
   store: Store,
   clusterName: string,
   { backup }: Manifest,
   objects: readonly BackupObject[],
 ): Promise<readonly DamagedObject[]> {
   const folder = `${clusterName}/${backup}/`
-  const found = await mapParallel(objects, atOnce, object => checkObject(store, folder, object))
+  const found = await mapParallel(objects, maxConcurrentReads, object => checkObject(store, folder, object))
   return found.flatMap(finding => finding ?? [])
 }
 
 /** Checks what the manifest does not list: SHA256SUMS, and objects that don't belong here. */
 async function checkUnlisted(store: Store, folder: string, manifest: Manifest): Promise<DamagedObject[]> {
   const findings: DamagedObject[] = []
-  const named = new Set([manifestName, signatureName, sumsName, ...manifest.objects.map(({ name }) => name)])
-  for (const { key, bytes } of await gathered(store.list(folder))) {
+  const named = new Set([
+    manifestFileName,
+    signatureFileName,
+    checksumsFileName,
+    ...manifest.objects.map(({ name }) => name),
+  ])
+  for (const { key, bytes } of await collectToArray(store.list(folder))) {
     const object = key.slice(folder.length)
     if (!named.has(object)) findings.push({ object, fault: 'surplus', saw: `${bytes} bytes`, wanted: 'nothing there' })
   }
-  const sums = sumsText(manifest.objects)
-  const wanted = { name: sumsName, bytes: Buffer.byteLength(sums), sha256: manifest.sums }
+  const sums = formatChecksumsFile(manifest.objects)
+  const wanted = { name: checksumsFileName, bytes: Buffer.byteLength(sums), sha256: manifest.sums }
   const finding = await checkObject(store, folder, wanted)
   return finding === undefined ? findings : [...findings, finding]
 }
@@ -126,16 +138,16 @@ async function checkObject(
   store: Store,
   folder: string,
   { name, bytes, sha256 }: Pick<BackupObject, 'name' | 'bytes' | 'sha256'>,
-  decode?: (stored: Bytes) => Promise<string | WrongIdentity | undefined>,
+  decode?: (stored: Bytes) => Promise<string | WrongIdentityError | undefined>,
 ): Promise<DamagedObject | undefined> {
   let body: Bytes
   try {
     body = await store.get(folder + name)
   } catch (error) {
-    if (!isNotFound(error)) throw error
+    if (!isObjectNotFoundError(error)) throw error
     return { object: name, fault: 'missing', saw: 'nothing there', wanted: `${bytes} bytes` }
   }
-  const { stream, soFar } = measured(body)
+  const { stream, soFar } = createMeasuredStream(body)
   const rest = keptOpen(stream)
   const undecodable = await decode?.(rest)
   for await (const _ of rest); // Read whatever decoding left, because the digest covers it too.
@@ -146,7 +158,7 @@ async function checkObject(
     return { object: name, fault: 'flipped', saw: `SHA-256 ${seen.sha256}`, wanted: `SHA-256 ${sha256}` }
   }
   if (undecodable === undefined) return undefined
-  if (undecodable instanceof WrongIdentity) throw undecodable
+  if (undecodable instanceof WrongIdentityError) throw undecodable
   return { object: name, fault: 'not decodable', saw: undecodable, wanted: 'content that can be read' }
 
   function sized(fault: Fault): DamagedObject {
@@ -162,11 +174,11 @@ async function decoded(
   stored: Bytes,
   object: BackupObject,
   { decode, decrypt }: Decoding,
-): Promise<string | WrongIdentity | undefined> {
+): Promise<string | WrongIdentityError | undefined> {
   const encrypted = object.name.endsWith('.age')
   if (encrypted && decrypt === undefined) return 'it is encrypted, and no identity was given'
-  const { stream, soFar } = measured(
-    limited(decompressed(encrypted && decrypt !== undefined ? decrypt(stored) : stored), object.plainBytes),
+  const { stream, soFar } = createMeasuredStream(
+    limitStreamSize(decompressStream(encrypted && decrypt !== undefined ? decrypt(stored) : stored), object.plainBytes),
   )
   try {
     const plain = keptOpen(stream)
@@ -174,7 +186,7 @@ async function decoded(
     for await (const _ of plain);
   } catch (error) {
     if (error instanceof StoreError) throw error
-    if (error instanceof WrongIdentity) return error
+    if (error instanceof WrongIdentityError) return error
     return error instanceof Error ? error.message : String(error)
   }
   const seen = soFar()

@@ -1,7 +1,7 @@
 // Restoring znodes through ZooKeeper's API: how many a second, and how quickly gaps in sequence numbers are closed. Usage: api-restore.bench.ts [ZNODES]
 
 import { openBatchClient } from '../../src/clients/zookeeper/batch/client.ts'
-import { WantedCollector } from '../../src/operations/restore/subtree/wanted.ts'
+import { DesiredSubtreeBuilder } from '../../src/operations/restore/subtree/wanted.ts'
 import { benchTree, restoreAll } from './bench-tree.ts'
 import { dialPort } from './dial-port.ts'
 import { figure, target } from './report.ts'
@@ -36,7 +36,7 @@ try {
     'znodes/s',
   )
   const gap = 100_000
-  const counting = new WantedCollector('/counted', '/counted')
+  const counting = new DesiredSubtreeBuilder('/counted', '/counted')
   const acl = [{ perms: 31, scheme: 'world', id: 'anyone' }]
   counting.add({ path: '/counted', data: null, acl, lifetime: 'persistent', created: gap })
   figure(
@@ -53,7 +53,7 @@ try {
 
 /** The same elsewhere. */
 function moved({ znodes: all }: ReturnType<typeof benchTree>) {
-  const elsewhere = new WantedCollector('/bench', '/before')
+  const elsewhere = new DesiredSubtreeBuilder('/bench', '/before')
   for (const znode of all.values()) elsewhere.add({ ...znode, lifetime: 'persistent' })
   return elsewhere.result()
 }

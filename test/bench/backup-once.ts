@@ -2,22 +2,22 @@
 // What is left out is constant: the plan, the claim, the questions to the living server.
 
 import { decodeWhileCopying } from '../../src/backup/objects/decode-while-copying.ts'
-import { defaultKeepalive, openHosts } from '../../src/clients/ssh/hosts.ts'
+import { createHostPool, defaultKeepalive } from '../../src/clients/ssh/hosts.ts'
 import { decodeZookeeperArchive } from '../../src/formats/zookeeper/decode-archive.ts'
 import { zookeeperCopyScript } from '../../src/formats/zookeeper/hot-copy.ts'
-import { backupWriter } from '../../src/store/backup-writer.ts'
+import { createBackupWriter } from '../../src/store/backup-writer.ts'
 import { contentOf } from '../unit/store/content-of.ts'
 import { benchStore, cluster, readSettings } from './bench-store.ts'
 
 const [file = '', backup = '', readBack = ''] = process.argv.slice(2)
 const { node, ssh, s3 } = readSettings(file)
-const hosts = openHosts({
+const hosts = createHostPool({
   nodes: [{ name: node.name, host: node.address, address: node.address }],
   ssh: { user: ssh.user, identities: [ssh.identityFile], knownHosts: [ssh.knownHostsFile], config: '/dev/null' },
   pulse: defaultKeepalive,
   afterLogin: async () => {},
 })
-const writer = backupWriter({
+const writer = createBackupWriter({
   store: await benchStore(s3),
   cluster,
   backup,

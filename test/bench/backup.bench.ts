@@ -4,13 +4,13 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { z } from 'zod'
-import { newRunName } from '../../src/engine/runs.ts'
+import { createRunName } from '../../src/engine/runs.ts'
 import { labUnavailable, labUp } from '../lab/lab.ts'
 import { asInstalled } from './as-installed.ts'
 import { writeDataSet } from './data-set.ts'
 import { inTurn } from './in-turn.ts'
 import { type Cost, cost, medianCost, missing } from './measure.ts'
-import { rounded, say } from './report.ts'
+import { log, rounded } from './report.ts'
 
 const bench = 'backup'
 const rounds = Number(process.argv[2] ?? 3)
@@ -18,7 +18,7 @@ const files = { znodes: 1_500_000, dataBytes: 400, records: 200_000 }
 const copied = z.object({ bytes: z.number(), plainBytes: z.number() })
 
 const reason = labUnavailable() ?? missing({ zstd: 'zstd', rclone: 'rclone', restic: 'restic' })
-if (reason) say({ bench, skipped: reason })
+if (reason) log({ bench, skipped: reason })
 else {
   const folder = mkdtempSync(join(tmpdir(), 'dcosctl-bench-'))
   const lab = await labUp({ masters: 1, agents: 1, dir: join(folder, 'lab') })
@@ -35,7 +35,7 @@ async function compare(folder: string, lab: Awaited<ReturnType<typeof labUp>>): 
   if (!s3) throw new Error('the lab has no S3')
   const { address, disk } = lab.node('m1')
   const onNode = '/srv/zookeeper'
-  say({ bench, case: 'data set', value: rounded(writeDataSet(join(disk, onNode), files) / 1e6, 0), unit: 'MB' })
+  log({ bench, case: 'data set', value: rounded(writeDataSet(join(disk, onNode), files) / 1e6, 0), unit: 'MB' })
 
   const settings = join(folder, 'settings.json')
   writeFileSync(settings, JSON.stringify({ node: { name: 'm1', address, files: onNode }, ssh, s3 }), { mode: 0o600 })
@@ -59,7 +59,7 @@ async function compare(folder: string, lab: Awaited<ReturnType<typeof labUp>>): 
   let said: z.output<typeof copied> | undefined
   let backup = ''
   const dcosctl = (readBack: string) => {
-    backup = newRunName(new Date(), randomBytes(2).toString('hex'))
+    backup = createRunName(new Date(), randomBytes(2).toString('hex'))
     const ran = onOperator([...once, settings, backup, readBack])
     said = copied.parse(JSON.parse(ran.stdout))
     return ran
@@ -77,19 +77,19 @@ async function compare(folder: string, lab: Awaited<ReturnType<typeof labUp>>): 
   })
   for (const [name, costs] of results) {
     const { wallSeconds, cpuSeconds, peakMb } = medianCost(costs)
-    say({ bench, case: `${name}: wall`, value: rounded(wallSeconds, 1), unit: 's' })
-    say({ bench, case: `${name}: CPU here`, value: rounded(cpuSeconds, 1), unit: 's' })
-    say({ bench, case: `${name}: largest process`, value: rounded(peakMb, 0), unit: 'MB' })
+    log({ bench, case: `${name}: wall`, value: rounded(wallSeconds, 1), unit: 's' })
+    log({ bench, case: `${name}: CPU here`, value: rounded(cpuSeconds, 1), unit: 's' })
+    log({ bench, case: `${name}: largest process`, value: rounded(peakMb, 0), unit: 'MB' })
   }
-  if (said) say({ bench, case: 'bytes in the store', value: rounded(said.bytes / 1e6, 0), unit: 'MB' })
+  if (said) log({ bench, case: 'bytes in the store', value: rounded(said.bytes / 1e6, 0), unit: 'MB' })
   const verified = await inTurn<Cost>(rounds, {
     'verify, manifest and checksums': () => onOperator([...verifyOnce, settings, backup]),
     'rclone cat | sha256sum': () => onOperator(['sh', '-c', `rclone cat lab:${s3.bucket}/plain/0.tar.zst | sha256sum`]),
   })
   for (const [name, costs] of verified) {
     const { wallSeconds, cpuSeconds } = medianCost(costs)
-    say({ bench, case: `${name}: wall`, value: rounded(wallSeconds, 1), unit: 's' })
-    say({ bench, case: `${name}: CPU here`, value: rounded(cpuSeconds, 1), unit: 's' })
+    log({ bench, case: `${name}: wall`, value: rounded(wallSeconds, 1), unit: 's' })
+    log({ bench, case: `${name}: CPU here`, value: rounded(cpuSeconds, 1), unit: 's' })
   }
   const wall = (name: string) => medianCost(results.get(name) ?? []).wallSeconds
   for (const [other, least] of [
@@ -98,7 +98,7 @@ async function compare(folder: string, lab: Awaited<ReturnType<typeof labUp>>): 
   ] as const) {
     for (const own of ['dcosctl, read back', 'dcosctl, not read back']) {
       const ratio = rounded(wall(other) / wall(own))
-      say({ bench, target: `${own}: speed of ${other}`, ratio, wanted: `>= ${least}`, met: ratio >= least })
+      log({ bench, target: `${own}: speed of ${other}`, ratio, wanted: `>= ${least}`, met: ratio >= least })
     }
   }
 }

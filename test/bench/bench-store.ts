@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { z } from 'zod'
 import { Secret } from '../../src/base/secret.ts'
-import { s3Store } from '../../src/store/s3.ts'
+import { createS3Store } from '../../src/store/s3.ts'
 import type { Store } from '../../src/store/store.ts'
 
 const settings = z.object({
@@ -25,5 +25,5 @@ export const cluster = { name: 'bench', id: 'bench' }
 
 export function benchStore({ endpoint, bucket, region, accessKey, secretKey }: Settings['s3']): Promise<Store> {
   const credentials = { accessKeyId: accessKey, secretAccessKey: new Secret(secretKey) }
-  return s3Store({ bucket, prefix: 'bench', region, endpoint, pathStyle: true, credentials }, () => new Date())
+  return createS3Store({ bucket, prefix: 'bench', region, endpoint, pathStyle: true, credentials }, () => new Date())
 }

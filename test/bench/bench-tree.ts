@@ -1,16 +1,16 @@
 // The tree that is walked and restored for measuring: groups of 100, data of 200 bytes, as a service's task state may look.
 
 import type { BatchClient } from '../../src/clients/zookeeper/batch/client.ts'
-import { restore } from '../../src/operations/restore/subtree/restore.ts'
-import { type Wanted, WantedCollector } from '../../src/operations/restore/subtree/wanted.ts'
+import { reconcileSubtree } from '../../src/operations/restore/subtree/restore.ts'
+import { type DesiredSubtree, DesiredSubtreeBuilder } from '../../src/operations/restore/subtree/wanted.ts'
 
 export const top = '/bench'
 const perGroup = 100
 const data = Buffer.alloc(200, 'state of a task ')
 const acl = [{ perms: 31, scheme: 'world', id: 'anyone' }]
 
-export function benchTree(znodes: number): Wanted {
-  const wanted = new WantedCollector(top, top)
+export function benchTree(znodes: number): DesiredSubtree {
+  const wanted = new DesiredSubtreeBuilder(top, top)
   const add = (path: string, created: number) => wanted.add({ path, data, acl, lifetime: 'persistent', created })
   const groups = Math.ceil(znodes / perGroup)
   add(top, groups)
@@ -21,10 +21,10 @@ export function benchTree(znodes: number): Wanted {
   return wanted.result()
 }
 
-export const restoreAll = (pipe: BatchClient, wanted: Wanted) =>
-  restore(
+export const restoreAll = (pipe: BatchClient, wanted: DesiredSubtree) =>
+  reconcileSubtree(
     pipe,
     wanted,
     { how: 'merge', removesUpTo: 0n },
-    { fence: undefined, hasCredentials: false, hasContainers: true, say: () => {} },
+    { fence: undefined, hasCredentials: false, hasContainers: true, log: () => {} },
   )

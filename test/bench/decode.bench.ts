@@ -6,7 +6,7 @@ import { z } from 'zod'
 import { writeDataSet } from './data-set.ts'
 import { inTurn } from './in-turn.ts'
 import { cost, missing } from './measure.ts'
-import { median, rounded, say, target } from './report.ts'
+import { log, median, rounded, target } from './report.ts'
 
 const bench = 'decode'
 const rounds = 3
@@ -29,7 +29,7 @@ const java = (root: string) => {
 const root = mkdtempSync(join(tmpdir(), 'dcosctl-bench-decode-'))
 try {
   const bytes = writeDataSet(root, files)
-  say({ bench, case: 'size of the files', value: rounded(bytes / 1e6, 0), unit: 'MB' })
+  log({ bench, case: 'size of the files', value: rounded(bytes / 1e6, 0), unit: 'MB' })
   const noJava = missing({ zookeeper: jar, 'default-jdk-headless': 'javac' })
   const results = await inTurn(rounds, {
     check: () => decode('check', root),
@@ -40,7 +40,7 @@ try {
   const cpuMs = (name: string) => median(results.get(name)?.map(each => each.cpuMs) ?? [])
   const counted = (name: string) => results.get(name)?.[0]?.count ?? 0
   const checked = counted('check') / cpuMs('check') / 1000
-  say({ bench, case: 'snapshot checked, per second of CPU', value: rounded(checked), unit: 'M znodes' })
+  log({ bench, case: 'snapshot checked, per second of CPU', value: rounded(checked), unit: 'M znodes' })
   const inspected = counted('inspect') / (cpuMs('inspect') - cpuMs('withoutLogs'))
   const figures = {
     'logs in a state as inspect reads it, per second they add to CPU': [inspected, 0, 'k records'],
@@ -48,17 +48,17 @@ try {
     'state with logs as inspect reads it, CPU': [cpuMs('inspect') / 1000, 2, 's'],
   } as const
   for (const [name, [value, digits, unit]] of Object.entries(figures))
-    say({ bench, case: name, value: rounded(value, digits), unit })
+    log({ bench, case: name, value: rounded(value, digits), unit })
   const least = { znodes: 1, records: 200 }
   target(bench, 'checks 1 M znodes/s', checked / least.znodes, 1)
   target(bench, 'replays 200 k records/s as inspect does, which follows the logs twice', inspected / least.records, 1)
-  if (noJava || !existsSync(theirs)) say({ bench, skipped: `against ZooKeeper: ${noJava}` })
+  if (noJava || !existsSync(theirs)) log({ bench, skipped: `against ZooKeeper: ${noJava}` })
   else {
     const [one] = results.get('inspect') ?? []
     const [other] = results.get('java') ?? []
     // A server puts /zookeeper/config into its tree beside what is in the files.
     if (one?.at !== other?.at) throw new Error(`not the same state: ${JSON.stringify({ one, other })}`)
-    say({
+    log({
       bench,
       case: "the same by ZooKeeper's own FileTxnSnapLog, CPU",
       value: rounded(cpuMs('java') / 1000),

@@ -22,7 +22,7 @@ import { built } from './bench-desk.ts'
 import { dcosctlTool, newMembers, oldMembers, snapshotTool, type Tool, tarTool, zkShellTool } from './ensemble-tools.ts'
 import { inTurn } from './in-turn.ts'
 import { missing } from './measure.ts'
-import { figure, median, say, target } from './report.ts'
+import { figure, log, median, target } from './report.ts'
 
 const bench = 'ensemble'
 const [ballast = 10, rounds = 3] = process.argv.slice(2).map(Number)
@@ -86,7 +86,7 @@ function toolsOn(lab: Lab, folder: string): Readonly<Record<string, Tool>> {
   try {
     return { ...tools, 'zk-shell': zkShellTool(lab, join(folder, 'python')) }
   } catch {
-    say({ bench, skipped: 'zk-shell, which needs python3-venv and PyPI' })
+    log({ bench, skipped: 'zk-shell, which needs python3-venv and PyPI' })
     return tools
   }
 }
@@ -153,7 +153,7 @@ function qualitiesOf(served: Tree, record: readonly Transaction[]): Readonly<Rec
 }
 
 const reason = labUnavailable({ s3: false }) ?? missing({ zstd: 'zstd' })
-if (reason) say({ bench, skipped: reason })
+if (reason) log({ bench, skipped: reason })
 else {
   const folder = mkdtempSync(join(tmpdir(), 'dcosctl-bench-'))
   const lab = await labUp({ dir: join(folder, 'lab'), hosts: 6, s3: false })

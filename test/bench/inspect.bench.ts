@@ -6,7 +6,7 @@ import { repository } from '../lab/paths.ts'
 import { writeDataSet } from './data-set.ts'
 import { inTurn } from './in-turn.ts'
 import { type Cost, cost, medianCost, missing } from './measure.ts'
-import { rounded, say } from './report.ts'
+import { log, rounded } from './report.ts'
 
 const bench = 'inspect'
 const rounds = 3
@@ -16,7 +16,7 @@ const znodes = 1_000_000
 const dcosctl = join(repository, 'bin/dcosctl')
 
 const reason = missing({ coreutils: 'sha256sum', zstd: 'zstd' })
-if (reason) say({ bench, skipped: reason })
+if (reason) log({ bench, skipped: reason })
 else {
   const root = mkdtempSync(join(tmpdir(), 'dcosctl-bench-inspect-'))
   try {
@@ -36,13 +36,13 @@ else {
       for (const what of ['json', 'stats'] as const) {
         const { cpuSeconds, peakMb } = medianCost(results.get(what) ?? [])
         const target = `memory of --${what}, 1 M znodes, ${name}`
-        say({ bench, case: `--${what}, ${name}: CPU`, value: rounded(cpuSeconds, 1), unit: 's' })
+        log({ bench, case: `--${what}, ${name}: CPU`, value: rounded(cpuSeconds, 1), unit: 's' })
         const ratio = rounded(peakMb / mostMb[what])
-        say({ bench, case: target, value: rounded(peakMb, 0), unit: 'MB' })
-        say({ bench, target, ratio, wanted: `<= 1 of ${mostMb[what]} MB`, met: ratio <= 1 })
+        log({ bench, case: target, value: rounded(peakMb, 0), unit: 'MB' })
+        log({ bench, target, ratio, wanted: `<= 1 of ${mostMb[what]} MB`, met: ratio <= 1 })
       }
       const { cpuSeconds } = medianCost(results.get('zstd') ?? [])
-      say({
+      log({
         bench,
         case: `for scale: zstd | zstd -d | sha256sum, ${name}: CPU`,
         value: rounded(cpuSeconds, 1),

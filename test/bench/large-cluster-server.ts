@@ -6,15 +6,15 @@ import { join } from 'node:path'
 import type { Duplex } from 'node:stream'
 import ssh2, { type Connection, type ServerChannel } from 'ssh2'
 import { stringify } from 'yaml'
-import type { ServiceAnswer } from '../../src/clients/http/service.ts'
+import type { ServiceResponse } from '../../src/clients/http/service.ts'
 import { makeKey } from '../unit/clients/ssh/keys.ts'
-import { fakeWorld } from '../utils/fake-world.ts'
+import { fakeContext } from '../utils/fake-world.ts'
 import { hasKeyAlready } from '../utils/signing.ts'
 
 const [folder = '.'] = process.argv.slice(2)
 const sizes = { agents: 10_000, apps: 4_000, pods: 1_000, tasksOfApp: 4 }
 
-const fake = fakeWorld({ agents: sizes.agents })
+const fake = fakeContext({ agents: sizes.agents })
 const nodes = new Map(
   [...fake.masters, ...fake.agents.map(({ name }) => name)].map(name => {
     const node = fake.node(name)
@@ -113,10 +113,10 @@ const long: Readonly<Record<string, unknown>> = {
 }
 
 /** Made once: what the cluster does is not what is measured. */
-const answers = new Map<string, Promise<ServiceAnswer>>()
+const answers = new Map<string, Promise<ServiceResponse>>()
 const first = fake.node(fake.masters[0] ?? '')
 
-function answerOf(address: string, port: number, method: string, path: string, body: string): Promise<ServiceAnswer> {
+function answerOf(address: string, port: number, method: string, path: string, body: string): Promise<ServiceResponse> {
   const node = nodes.get(address) ?? first
   const key = `${address} ${port} ${method} ${path}`
   const known = answers.get(key)
@@ -216,7 +216,7 @@ const write = (name: string, text: string): string => {
 hasKeyAlready(join(folder, 'state'))
 const config = write('ssh_config', `Host *\n  Port ${port}\n`)
 const knownHosts = write('known_hosts', `[127.*]:${port} ${hostKey.public}\n`)
-const { cluster, masters } = fake.world.file
+const { cluster, masters } = fake.ctx.file
 write(
   'dcosctl.yaml',
   stringify({

@@ -6,14 +6,14 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { repository } from '../lab/paths.ts'
 import { cost, missing } from './measure.ts'
-import { figure, say, target } from './report.ts'
+import { figure, log, target } from './report.ts'
 
 const bench = 'large-cluster'
 const most = { cpuSeconds: 5, peakMb: 300 }
 const commands = [['status'], ['check', '--all'], ['apps', 'lint', '--live']]
 
 const why = missing({})
-if (why) say({ bench, skipped: why })
+if (why) log({ bench, skipped: why })
 else {
   const folder = mkdtempSync(join(tmpdir(), 'dcosctl-bench-large-'))
   const server = spawn(process.execPath, [join(import.meta.dirname, 'large-cluster-server.ts'), folder], {

@@ -29,7 +29,7 @@ export function parseBenchOutput(stdout: string): {
   }
 }
 
-export const say = ({ bench, ...rest }: Line): void =>
+export const log = ({ bench, ...rest }: Line): void =>
   void process.stdout.write(`${JSON.stringify({ bench, ...rest })}\n`)
 
 /** The middle one; of an even number the lower of the two. */
@@ -40,11 +40,11 @@ export function median(values: readonly number[]): number {
 export const rounded = (value: number, digits = 2): number => Number(value.toFixed(digits))
 
 export const figure = (bench: string, name: string, value: number, unit: string): void =>
-  say({ bench, case: name, value: rounded(value), unit })
+  log({ bench, case: name, value: rounded(value), unit })
 
 /** How many times as much as another one, or as a number. */
 export const target = (bench: string, name: string, ratio: number, wanted: number): void =>
-  say({ bench, target: name, ratio: rounded(ratio), wanted: `≥ ${wanted}`, met: ratio >= wanted })
+  log({ bench, target: name, ratio: rounded(ratio), wanted: `≥ ${wanted}`, met: ratio >= wanted })
 
 export const atMost = (bench: string, name: string, ratio: number, wanted: number): void =>
-  say({ bench, target: name, ratio: rounded(ratio), wanted: `≤ ${wanted}`, met: ratio <= wanted })
+  log({ bench, target: name, ratio: rounded(ratio), wanted: `≤ ${wanted}`, met: ratio <= wanted })

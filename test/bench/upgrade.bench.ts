@@ -6,13 +6,13 @@ import { repository } from '../lab/paths.ts'
 import { newestVersion, upgradeScriptPath } from '../lab/services/upgrade-script-path.ts'
 import { type BenchDesk, withDesk } from './bench-desk.ts'
 import { type Cost, missing } from './measure.ts'
-import { atMost, figure, say } from './report.ts'
+import { atMost, figure, log } from './report.ts'
 
 const bench = 'upgrade'
 const everySecond = { within: '10m', every: '1s', steady: '0s' }
 
 const reason = labUnavailable({ s3: false }) ?? missing({ 'ansible-core': 'ansible-playbook' })
-if (reason) say({ bench, skipped: reason })
+if (reason) log({ bench, skipped: reason })
 else
   await withDesk({ masters: 3, agents: 30, s3: false }, async desk => {
     const { bootstrapUrl, version } = desk.lab.description

@@ -5,13 +5,13 @@ import { labUnavailable } from '../lab/lab.ts'
 import { type BenchDesk, built, withDesk } from './bench-desk.ts'
 import { inTurn } from './in-turn.ts'
 import { type Cost, medianCost, missing } from './measure.ts'
-import { atMost, figure, say } from './report.ts'
+import { atMost, figure, log } from './report.ts'
 
 const bench = 'waiting'
 const [release, lastRelease] = ['b3218cff', '335216ac']
 
 const reason = labUnavailable() ?? releaseUnavailable(release) ?? releaseUnavailable(lastRelease) ?? missing({})
-if (reason) say({ bench, skipped: reason })
+if (reason) log({ bench, skipped: reason })
 else
   await withDesk({ masters: 3, agents: 3 }, async desk => {
     const before = built(releasedDcosctl(release), join(desk.folder, 'before'))

@@ -61,7 +61,7 @@ try {
     )
     try {
       const port = await firstLine(proxy)
-      const say = (name: string, { rate, cpu }: Awaited<ReturnType<typeof measured>>) => {
+      const log = (name: string, { rate, cpu }: Awaited<ReturnType<typeof measured>>) => {
         figure(bench, `${name}, ${latency} ms`, rate, 'znodes/s')
         figure(bench, `${name}, ${latency} ms, processor time of the client`, cpu, 'ms')
       }
@@ -69,15 +69,15 @@ try {
         measured(process.execPath, [`${here}/walk-client.ts`, port, top, String(window), ...more])
       const ours = await measured(process.execPath, [`${here}/walk-ours.ts`, port, top])
       figure(bench, `round trip, ${latency} ms`, ours.roundTrip ?? 0, 'ms')
-      say('dcosctl', ours)
+      log('dcosctl', ours)
       const pipelined = await client(512)
-      say('node-zookeeper-client, 512 at a time', pipelined)
+      log('node-zookeeper-client, 512 at a time', pipelined)
       const kazoo = hasKazoo ? await measured(python, [`${here}/walk-kazoo.py`, port, top]) : undefined
-      if (kazoo) say('kazoo, asynchronous', kazoo)
+      if (kazoo) log('kazoo, asynchronous', kazoo)
       const oneByOne = await client(1, String(oneByOneZnodes))
-      say(`node-zookeeper-client, one at a time (${oneByOneZnodes} znodes)`, oneByOne)
+      log(`node-zookeeper-client, one at a time (${oneByOneZnodes} znodes)`, oneByOne)
       const again = await measured(process.execPath, [`${here}/walk-ours.ts`, port, top])
-      say('dcosctl, again', again)
+      log('dcosctl, again', again)
       const rate = (ours.rate + again.rate) / 2
       if (kazoo) target(bench, `beside kazoo, asynchronous, ${latency} ms`, rate / kazoo.rate, 1.5)
       target(bench, `beside node-zookeeper-client, one at a time, ${latency} ms`, rate / oneByOne.rate, 1.5)

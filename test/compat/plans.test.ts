@@ -2,9 +2,9 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { planDifferences } from '../../src/plan/compare.ts'
+import { listPlanDifferences } from '../../src/plan/compare.ts'
 import { type DcosPlan, parsePlan } from '../../src/plan/dcos-plan.ts'
-import { optionsOf } from '../../src/plan/made-from.ts'
+import { inferPlanOptions } from '../../src/plan/made-from.ts'
 import { hostOf, json, releasedSites } from './museum.ts'
 import type { Site } from './sites.ts'
 
@@ -50,13 +50,13 @@ describe.each(releasedSites)('a saved plan of %s, %s', (release, site) => {
     const plans = plansOf(release, site)
 
     expect(plans.map(([name]) => name)).toEqual(expect.arrayContaining([...savedPlans[site]]))
-    for (const [name, plan] of plans) expect(optionsOf(plan)[0]?.command, name).toBe(/^[a-z]+/.exec(name)?.[0])
+    for (const [name, plan] of plans) expect(inferPlanOptions(plan)[0]?.command, name).toBe(/^[a-z]+/.exec(name)?.[0])
   })
 
   test('is refused if any value of any action is another', () => {
     for (const [name, plan] of plansOf(release, site)) {
       const values = actionValues(plan)
-      const unseen = values.filter(path => planDifferences(changed(plan, path), plan).length === 0)
+      const unseen = values.filter(path => listPlanDifferences(changed(plan, path), plan).length === 0)
 
       expect(values.length, name).toBeGreaterThan(5)
       expect(unseen, name).toEqual([])

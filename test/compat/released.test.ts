@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { Config } from '@oclif/core'
 import { describe, expect, test } from 'vitest'
 import { parse } from 'yaml'
-import { clusterFilePlaces, loadClusterFile } from '../../src/cluster/config/load.ts'
+import { listConfigLocations, loadClusterFile } from '../../src/cluster/config/load.ts'
 import { decodeJournal } from '../../src/engine/journal.ts'
 import { exceptions, isException } from './exceptions.ts'
 import { findAnswerFolders, hostOf, json, museum, recordedOf, releasedSites, releases, root } from './museum.ts'
@@ -110,7 +110,7 @@ describe.each(releasedSites)('%s, %s', (release, site) => {
 
     expect(names.length).toBeGreaterThan(site === 'host' ? 3 : 0)
     for (const name of names) {
-      const { file } = await loadClusterFile(clusterFilePlaces(join(home, name), {}, home))
+      const { file } = await loadClusterFile(listConfigLocations(join(home, name), {}, home))
       expect(file.masters, name).not.toEqual([])
     }
   })

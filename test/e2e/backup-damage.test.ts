@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { z } from 'zod'
-import { decodeObject } from '../../src/backup/objects/sources.ts'
-import { directoryStore } from '../../src/store/directory.ts'
+import { decodeBackupObject } from '../../src/backup/objects/sources.ts'
+import { createDirectoryStore } from '../../src/store/directory.ts'
 import { parseManifest } from '../../src/store/manifest.ts'
 import { verifyBackup } from '../../src/store/verify-backup.ts'
 import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
@@ -150,25 +150,25 @@ describe(name, unless(why), () => {
 
   test('any flipped byte of any object is named: the first and twelve more, every fifth with what is in it', async () => {
     const folder = await copied()
-    const store = directoryStore(join(folder, '..', '..'))
+    const store = createDirectoryStore(join(folder, '..', '..'))
     for (const object of objects) {
       const file = join(folder, object)
       const whole = await readFile(file)
       const step = Math.max(1, Math.floor(whole.length / 12))
       for (let position = 0; position < whole.length; position += step) {
         await flip(file, position, 1 << (position % 8))
-        const level = position % (5 * step) === 0 ? { decode: decodeObject } : 'stored'
+        const level = position % (5 * step) === 0 ? { decode: decodeBackupObject } : 'stored'
         const { findings } = await verifyBackup(store, 'lab', backup, { level })
         expect(findings, `${object} at byte ${position}`).toMatchObject([{ object, fault: 'flipped' }])
         await writeFile(file, whole)
       }
     }
-    expect((await verifyBackup(store, 'lab', backup, { level: { decode: decodeObject } })).findings).toEqual([])
+    expect((await verifyBackup(store, 'lab', backup, { level: { decode: decodeBackupObject } })).findings).toEqual([])
   })
 
   test('any flipped byte of the manifest is named', async () => {
     const folder = await copied()
-    const store = directoryStore(join(folder, '..', '..'))
+    const store = createDirectoryStore(join(folder, '..', '..'))
     const file = join(folder, 'manifest.json')
     const whole = await readFile(file)
     for (let position = 0; position < whole.length; position += 7) {

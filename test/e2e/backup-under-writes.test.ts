@@ -6,8 +6,8 @@ import { join } from 'node:path'
 import { generateIdentity, identityToRecipient } from 'age-encryption'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { z } from 'zod'
-import { inspect } from '../../src/formats/zookeeper/inspect.ts'
-import { openFiles } from '../../src/formats/zookeeper/open-files.ts'
+import { inspectZookeeperFiles } from '../../src/formats/zookeeper/inspect.ts'
+import { openFolderOrArchive } from '../../src/formats/zookeeper/open-files.ts'
 import { type Manifest, parseManifest } from '../../src/store/manifest.ts'
 import { must } from '../lab/command.ts'
 import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
@@ -266,7 +266,9 @@ describe('backups under 500 writes a second', unless(why), () => {
 
   async function inspected(kind: Kind) {
     const { fuzzEnd } = zookeeperContent.parse(contentOf(kind, 'zookeeper/'))
-    const found = await inspect(await openFiles(objectOf(kind, 'zookeeper/')), { fuzzEnd: BigInt(fuzzEnd) })
+    const found = await inspectZookeeperFiles(await openFolderOrArchive(objectOf(kind, 'zookeeper/')), {
+      fuzzEnd: BigInt(fuzzEnd),
+    })
     if (found.claim !== 'exact') throw new Error(`the archive is not exact: ${JSON.stringify(found.notes)}`)
     return found
   }

@@ -34,7 +34,7 @@ export async function openSite(hosts: number): Promise<Site> {
   const [store, auth] = [join(root, 'store'), join(root, 'auth')]
   mkdirSync(store)
   appendFileSync(auth, credentials, { mode: 0o600 })
-  const lab = await labUp({ dir: join(root, 'lab'), hosts, s3: false, say: () => undefined })
+  const lab = await labUp({ dir: join(root, 'lab'), hosts, s3: false, log: () => undefined })
   const { user, identityFile, knownHostsFile } = lab.description.ssh
   const operators: Operator[] = []
   async function init(member: string, ...flags: readonly string[]): Promise<Operator> {

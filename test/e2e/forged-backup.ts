@@ -3,11 +3,11 @@
 import { Readable } from 'node:stream'
 import { extract, pack } from 'tar-stream'
 import { adler32 } from '../../src/formats/zookeeper/adler32.ts'
-import { backupWriter } from '../../src/store/backup-writer.ts'
+import { createBackupWriter } from '../../src/store/backup-writer.ts'
 import { readManifest } from '../../src/store/backups.ts'
-import { collected } from '../../src/store/bytes.ts'
+import { readStreamToBuffer } from '../../src/store/bytes.ts'
 import type { BackupObject } from '../../src/store/manifest.ts'
-import { openObject } from '../../src/store/open-object.ts'
+import { readBackupObject } from '../../src/store/open-object.ts'
 import type { Store } from '../../src/store/store.ts'
 import { ownKey } from '../utils/signing.ts'
 
@@ -25,9 +25,9 @@ export async function forge(store: Store, cluster: string, backup: string, chang
     readBack: true,
     signedBy: ownKey,
   } as const
-  const writer = backupWriter(place)
+  const writer = createBackupWriter(place)
   for (const object of manifest.objects) {
-    const plain = await collected(openObject({ store, cluster, backup }, object, undefined), 100_000_000)
+    const plain = await readStreamToBuffer(readBackupObject({ store, cluster, backup }, object, undefined), 100_000_000)
     await writer.object(object.name.replace(/\.zst$/, ''), forged(object, plain, change), () => object.content)
   }
   await writer.commit({ dcosctl, started, finished, host, way, absent })

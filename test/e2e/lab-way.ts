@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises'
 import { connect, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { keysFor, parseKnownHosts } from '../../src/clients/ssh/known-hosts.ts'
+import { findKnownHostKeys, parseKnownHosts } from '../../src/clients/ssh/known-hosts.ts'
 import type { Lab } from '../lab/lab.ts'
 
 export interface LabWay {
@@ -19,7 +19,11 @@ export interface LabWay {
 export async function wayInto(lab: Lab, node: string, folder: string): Promise<LabWay> {
   const { address } = lab.node(node)
   const { port: sshPort, knownHostsFile } = lab.description.ssh
-  const known = keysFor(parseKnownHosts(await readFile(knownHostsFile, 'utf8'), knownHostsFile), address, sshPort)
+  const known = findKnownHostKeys(
+    parseKnownHosts(await readFile(knownHostsFile, 'utf8'), knownHostsFile),
+    address,
+    sshPort,
+  )
   const [hostKey] = known
   if (!hostKey) throw new Error(`${knownHostsFile} has no key of ${address}`)
 

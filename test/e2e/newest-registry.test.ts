@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { hasKind, parseManifest } from '../../src/store/manifest.ts'
+import { hasObjectKind, parseManifest } from '../../src/store/manifest.ts'
 import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
 import { bestMesos, realMesosMissing } from '../lab/real-mesos/install.ts'
 import { unless } from '../utils/needs.ts'
@@ -43,7 +43,7 @@ describe(`a backup of the registry of ${bestMesos()} Mesos`, unless(labUnavailab
     expect(exit, stderr).toBe(0)
     const folder = join(root, 'store', lab.description.clusterName, operator.runs().at(-1) ?? '')
     const { objects } = parseManifest(readFileSync(join(folder, 'manifest.json')))
-    const object = objects.find(each => hasKind(each, 'replicated-logs'))
+    const object = objects.find(each => hasObjectKind(each, 'replicated-logs'))
     if (!object) throw new Error('there are no replicated logs in the backup')
     return { ...object.content, stderr }
   }

@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { Secret } from '../../src/base/secret.ts'
-import { SudoRefused } from '../../src/clients/ssh/errors.ts'
-import type { Hosts } from '../../src/clients/ssh/host.ts'
-import { followStep, lookAtStep, startStep } from '../../src/clients/ssh/node-step.ts'
+import { SudoRefusedError } from '../../src/clients/ssh/errors.ts'
+import type { HostPool } from '../../src/clients/ssh/host.ts'
+import { followNodeStep, getNodeStepState, startNodeStep } from '../../src/clients/ssh/node-step.ts'
 import { armRestartTimer, disarmRestartTimer } from '../../src/clients/ssh/restart-timer.ts'
 import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
 import { type Reach, reach } from '../unit/clients/ssh/reach.ts'
@@ -20,8 +20,8 @@ describe('node steps in the lab', unless(why), () => {
   let folder = ''
   let lab: Lab
   let way: LabWay
-  let hosts: Hosts
-  const opened: Hosts[] = []
+  let hosts: HostPool
+  const opened: HostPool[] = []
 
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), 'dcosctl-steps-'))
@@ -37,7 +37,7 @@ describe('node steps in the lab', unless(why), () => {
     await rm(folder, { recursive: true, force: true })
   })
 
-  async function open(how: Partial<Reach>): Promise<Hosts> {
+  async function open(how: Partial<Reach>): Promise<HostPool> {
     const { user, identityFile } = lab.description.ssh
     const key = { file: '', private: '', public: way.hostKey }
     const nodes = [{ name: 'm1', port: way.port, key, address: lab.node('m1').address }]
@@ -47,7 +47,7 @@ describe('node steps in the lab', unless(why), () => {
   }
   const m1 = () => hosts.host('m1')
   const following = (said: string[] = []) => ({
-    say: (line: string) => said.push(line),
+    log: (line: string) => said.push(line),
     giveUpAfterMs: 60_000,
     retryDelayMs: 200,
   })
@@ -55,20 +55,20 @@ describe('node steps in the lab', unless(why), () => {
   test('a step goes on while the line is cut, again and again, and its result is told once', async () => {
     const name = { run: 'r1', part: 'masters/m1/cut' }
     const script = 'for i in 1 2 3 4 5 6 7 8; do echo "line $i"; sleep 0.5; done; exit 4'
-    await startStep(await m1(), { ...name, script, token: 1 })
+    await startNodeStep(await m1(), { ...name, script, token: 1 })
     const said: string[] = []
-    const say = (line: string) => {
+    const log = (line: string) => {
       said.push(line)
       if (line === 'line 2' || line === 'line 5') way.cut()
     }
 
     const troubles: string[] = []
-    const end = await followStep(m1, name, { ...following(), say, unreachable: why => troubles.push(why) })
+    const end = await followNodeStep(m1, name, { ...following(), log, unreachable: why => troubles.push(why) })
 
     expect(end).toMatchObject({ state: 'ended', exit: 4 })
     expect(troubles.join()).toContain('the connection to m1 was lost')
     expect(said).toEqual(Array.from({ length: 8 }, (_, i) => `line ${i + 1}`))
-    expect(await startStep(await m1(), { ...name, script, token: 1 })).toMatchObject({
+    expect(await startNodeStep(await m1(), { ...name, script, token: 1 })).toMatchObject({
       start: 'found',
       step: { state: 'ended', exit: 4 },
     })
@@ -76,13 +76,13 @@ describe('node steps in the lab', unless(why), () => {
 
   test('a step runs as root with HOME and PATH, in a unit of its own', async () => {
     const name = { run: 'r1', part: 'masters/m1/who' }
-    await startStep(await m1(), {
+    await startNodeStep(await m1(), {
       ...name,
       script: 'id -un; echo "$HOME"; command -v systemctl; cat /proc/self/cgroup',
       token: 1,
     })
 
-    const { tail } = await followStep(m1, name, following())
+    const { tail } = await followNodeStep(m1, name, following())
 
     expect(tail.slice(0, 2)).toEqual(['root', '/root'])
     expect(tail.join('\n')).toContain('dcosctl-r1-masters_2fm1_2fwho.service')
@@ -92,10 +92,10 @@ describe('node steps in the lab', unless(why), () => {
     const name = { run: 'r1', part: 'masters/m1/once' }
     const starts = await Promise.all(
       Array.from({ length: 4 }, async () =>
-        startStep(await m1(), { ...name, script: 'echo once >>/root/once', token: 1 }),
+        startNodeStep(await m1(), { ...name, script: 'echo once >>/root/once', token: 1 }),
       ),
     )
-    await followStep(m1, name, following())
+    await followNodeStep(m1, name, following())
 
     expect(starts.filter(({ start }) => start === 'begun')).toHaveLength(1)
     expect(
@@ -106,18 +106,18 @@ describe('node steps in the lab', unless(why), () => {
   test('a step that was at work when the node rebooted is lost, and is not begun again', async () => {
     const name = { run: 'r1', part: 'masters/m1/reboot' }
     const order = { ...name, script: 'echo begun >>/root/begun; sleep 600', token: 1 }
-    await startStep(await m1(), order)
+    await startNodeStep(await m1(), order)
     await vi.waitFor(
       async () =>
-        expect(await lookAtStep(await m1(), name)).toMatchObject({ state: 'running', since: expect.any(Number) }),
+        expect(await getNodeStepState(await m1(), name)).toMatchObject({ state: 'running', since: expect.any(Number) }),
       10_000,
     )
-    const followed = followStep(m1, name, following())
+    const followed = followNodeStep(m1, name, following())
 
     await lab.node('m1').reboot()
 
     expect(await followed).toMatchObject({ state: 'lost', why: expect.stringContaining('the node restarted') })
-    expect(await startStep(await m1(), order)).toMatchObject({ start: 'found', step: { state: 'lost' } })
+    expect(await startNodeStep(await m1(), order)).toMatchObject({ start: 'found', step: { state: 'lost' } })
     expect(
       (await (await m1()).run('cat /root/begun', { purpose: 'a test', as: 'root', timeoutMs: 10_000 })).stdout,
     ).toBe('begun\n')
@@ -126,32 +126,32 @@ describe('node steps in the lab', unless(why), () => {
   test('while a step is at work, none of another run is begun beside it; after it was stopped, one is', async () => {
     const first = { run: 'r1', part: 'masters/m1/left-behind' }
     const second = { run: 'r2', part: 'masters/m1/left-behind', script: 'echo second', token: 1 }
-    await startStep(await m1(), { ...first, script: 'sleep 600', token: 1 })
+    await startNodeStep(await m1(), { ...first, script: 'sleep 600', token: 1 })
     await vi.waitFor(
-      async () => expect(await lookAtStep(await m1(), first)).toMatchObject({ since: expect.any(Number) }),
+      async () => expect(await getNodeStepState(await m1(), first)).toMatchObject({ since: expect.any(Number) }),
       10_000,
     )
 
-    await expect(startStep(await m1(), second)).rejects.toMatchObject({
-      name: 'StepBusy',
+    await expect(startNodeStep(await m1(), second)).rejects.toMatchObject({
+      name: 'StepBusyError',
       atWork: { ...first, unit: 'dcosctl-r1-masters_2fm1_2fleft-behind', since: expect.any(Number) },
     })
-    expect(await lookAtStep(await m1(), second)).toEqual({ state: 'absent' })
+    expect(await getNodeStepState(await m1(), second)).toEqual({ state: 'absent' })
     await lab.node('m1').exec('systemctl stop dcosctl-r1-masters_2fm1_2fleft-behind.service')
-    expect(await startStep(await m1(), second)).toMatchObject({ start: 'begun' })
-    expect((await followStep(m1, second, following())).tail).toEqual(['second'])
+    expect(await startNodeStep(await m1(), second)).toMatchObject({ start: 'begun' })
+    expect((await followNodeStep(m1, second, following())).tail).toEqual(['second'])
   })
 
   test('a step that somebody killed is lost', async () => {
     const name = { run: 'r1', part: 'masters/m1/killed' }
-    await startStep(await m1(), { ...name, script: 'sleep 600', token: 1 })
+    await startNodeStep(await m1(), { ...name, script: 'sleep 600', token: 1 })
     await vi.waitFor(
-      async () => expect(await lookAtStep(await m1(), name)).toMatchObject({ since: expect.any(Number) }),
+      async () => expect(await getNodeStepState(await m1(), name)).toMatchObject({ since: expect.any(Number) }),
       10_000,
     )
     await lab.node('m1').exec('systemctl kill -s KILL dcosctl-r1-masters_2fm1_2fkilled.service')
 
-    expect(await followStep(m1, name, following())).toMatchObject({ state: 'lost' })
+    expect(await followNodeStep(m1, name, following())).toMatchObject({ state: 'lost' })
   })
 
   test('a bring-back that is not disarmed brings back; one that is disarmed does not', async () => {
@@ -176,7 +176,7 @@ describe('node steps in the lab', unless(why), () => {
     const whoami = { purpose: 'a test', as: 'root', timeoutMs: 15_000 } as const
 
     await expect((await as()).run('id -un', whoami)).rejects.toThrow(/requires a password/)
-    await expect((await as(new Secret('wrong'))).run('id -un', whoami)).rejects.toBeInstanceOf(SudoRefused)
+    await expect((await as(new Secret('wrong'))).run('id -un', whoami)).rejects.toBeInstanceOf(SudoRefusedError)
     const right = await as(new Secret(password))
     expect(await right.run('id -un; cat', { ...whoami, stdin: Buffer.from('exact') })).toEqual({
       exit: 0,

@@ -6,9 +6,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { stringify } from 'yaml'
-import { newRunName } from '../../src/engine/runs.ts'
-import { manifestBytes, parseManifest } from '../../src/store/manifest.ts'
-import { signature } from '../../src/store/signed.ts'
+import { createRunName } from '../../src/engine/runs.ts'
+import { parseManifest, serializeManifest } from '../../src/store/manifest.ts'
+import { createBackupSignature } from '../../src/store/signed.ts'
 import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
 import { notInstalled, unless } from '../utils/needs.ts'
 import { ownKey } from '../utils/signing.ts'
@@ -77,12 +77,12 @@ describe('nights on call', unless(why), () => {
 /** Makes a backup older. A faked clock would not: dcosctl notices it, and dates the backup by the masters'. */
 function backdate(folder: string, backup: string, days: number): void {
   const then = new Date(Date.now() - days * 86_400_000)
-  const name = newRunName(then, backup.slice(-4))
+  const name = createRunName(then, backup.slice(-4))
   renameSync(join(folder, backup), join(folder, name))
   const path = join(folder, name, 'manifest.json')
   const times = { started: then.toISOString(), finished: then.toISOString() }
-  const bytes = manifestBytes({ ...parseManifest(readFileSync(path)), ...times, backup: name })
+  const bytes = serializeManifest({ ...parseManifest(readFileSync(path)), ...times, backup: name })
   writeFileSync(path, bytes)
-  writeFileSync(`${path}.sig`, signature(bytes, ownKey))
+  writeFileSync(`${path}.sig`, createBackupSignature(bytes, ownKey))
   utimesSync(path, then, then)
 }

@@ -4,10 +4,10 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { showHostKeys } from '../../src/clients/ssh/errors.ts'
+import { showHostKeysCommand } from '../../src/clients/ssh/errors.ts'
 import { agentIdScript } from '../../src/cluster/dcos/agent-id.ts'
-import { tlsFolder } from '../../src/cluster/dcos/exhibitor.ts'
-import { installScript } from '../../src/operations/nodes/reinstall/install-node.ts'
+import { exhibitorTlsFolder } from '../../src/cluster/dcos/exhibitor.ts'
+import { buildInstallScript } from '../../src/operations/nodes/reinstall/install-node.ts'
 import { until } from '../lab/deadline.ts'
 import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
 import { bestMesos } from '../lab/real-mesos/install.ts'
@@ -36,7 +36,7 @@ describe(`with ${bestMesos()} Mesos, reinstalling`, unless(labUnavailable({ s3: 
   }
   const on = async (node: string, script: string) => (await onNode(lab, node, script, 90)).trim()
   const trust = async (node: string) =>
-    type(`node trust ${node} --fingerprint ${(await on(node, showHostKeys)).split(' ')[1]}`)
+    type(`node trust ${node} --fingerprint ${(await on(node, showHostKeysCommand)).split(' ')[1]}`)
   const installations = async (node: string) => Number(await on(node, 'cat /var/lib/lab/install-executions | wc -l'))
   const untilLost = (agent: string) => {
     const list = async () => (await operator.dcosctl(['node', 'list'])).stdout
@@ -47,7 +47,7 @@ describe(`with ${bestMesos()} Mesos, reinstalling`, unless(labUnavailable({ s3: 
       3000,
     )
   }
-  const tlsFiles = () => on('m2', `cd ${tlsFolder} && sha256sum * && stat -c '%n %a %U %G' . *`)
+  const tlsFiles = () => on('m2', `cd ${exhibitorTlsFolder} && sha256sum * && stat -c '%n %a %U %G' . *`)
 
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'dcosctl-reinstall-'))
@@ -182,7 +182,7 @@ describe(`with ${bestMesos()} Mesos, reinstalling`, unless(labUnavailable({ s3: 
   test('a script that was changed after the plan stops nothing', async () => {
     const url = `${lab.description.bootstrapUrl}/dcos_install.sh`
     const pinned = { url, sha256: 'ab'.repeat(32), version: '2.1.1', resolvers: [] }
-    const script = installScript(
+    const script = buildInstallScript(
       { do: 'install-node', node: 'm3', address: '', role: 'master', ...pinned },
       '/opt/kept',
     )

@@ -3,7 +3,7 @@
 import { connect } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { openBatchClient } from '../../src/clients/zookeeper/batch/client.ts'
-import { op } from '../../src/clients/zookeeper/batch/protocol.ts'
+import { opCodes } from '../../src/clients/zookeeper/batch/protocol.ts'
 import { walkZnodes } from '../../src/clients/zookeeper/walk/walk.ts'
 
 const [host, port, top] = process.argv.slice(2)
@@ -17,6 +17,6 @@ const dial = (): Promise<Duplex> =>
 const pipe = await openBatchClient({ dial: [{ name: host, connect: dial }], timeoutMs: 10_000 })
 const paths: string[] = []
 await walkZnodes(pipe, top, { onZnode: ({ path }) => paths.push(path) })
-const remove = (path: string) => pipe.call(op.delete, 'delete', to => to.string(path).int(-1))
+const remove = (path: string) => pipe.call(opCodes.delete, 'delete', to => to.string(path).int(-1))
 await Promise.all(paths.toReversed().map(remove))
 await pipe.close()

@@ -4,9 +4,9 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { inspect } from '../../src/formats/zookeeper/inspect.ts'
-import { openFiles } from '../../src/formats/zookeeper/open-files.ts'
-import { znodeLine } from '../../src/formats/zookeeper/print-tree.ts'
+import { inspectZookeeperFiles } from '../../src/formats/zookeeper/inspect.ts'
+import { openFolderOrArchive } from '../../src/formats/zookeeper/open-files.ts'
+import { formatZnodeJsonLine } from '../../src/formats/zookeeper/print-tree.ts'
 import type { Znode } from '../../src/formats/zookeeper/tree.ts'
 import { until } from '../lab/deadline.ts'
 import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
@@ -63,8 +63,10 @@ describe('whole restores', unless(why), () => {
   }
 
   async function treeOf(name: string): Promise<ReadonlyMap<string, Znode>> {
-    const files = await openFiles(join(root, 'store', lab.description.clusterName, name, 'zookeeper/files.tar.zst'))
-    const found = await inspect(files)
+    const files = await openFolderOrArchive(
+      join(root, 'store', lab.description.clusterName, name, 'zookeeper/files.tar.zst'),
+    )
+    const found = await inspectZookeeperFiles(files)
     if (found.claim === 'none') throw new Error(found.reason)
     return znodesIn(found)
   }
@@ -85,7 +87,7 @@ describe('whole restores', unless(why), () => {
         const other = now.get(key)
         if (!other) return true
         if (goesOn.has(key)) return !(znode.data ?? Buffer.alloc(0)).equals(other.data ?? Buffer.alloc(0))
-        return znodeLine(key, znode, '3.6') !== znodeLine(key, other, '3.6')
+        return formatZnodeJsonLine(key, znode, '3.6') !== formatZnodeJsonLine(key, other, '3.6')
       })
       .map(([key]) => key)
   }

@@ -1,6 +1,6 @@
 // What a run tells while it goes on, and what its journal says afterwards, in the words of the tests.
 // A run that is followed is started with `--progress jsonl`: each line is told once it is on disk.
-import { type RunEvent, runEvent } from '../../src/engine/events.ts'
+import { type RunEvent, runEventSchema } from '../../src/engine/events.ts'
 import type { JournalRecord } from '../../src/engine/journal.ts'
 import { until } from '../lab/deadline.ts'
 import type { Operator, Typed } from './operator.ts'
@@ -41,7 +41,7 @@ function toldBy<K extends Kind>(output: string, kind: K): readonly Recorded<K>[]
     .filter(line => line.startsWith(`{"event":"${kind}"`))
     .flatMap(line => {
       const { at, ...event }: { at: string } = JSON.parse(line)
-      return recorded(kind, at, runEvent.parse(event))
+      return recorded(kind, at, runEventSchema.parse(event))
     })
 }
 

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { parse } from 'yaml'
-import { planDifferences } from '../../src/plan/compare.ts'
+import { listPlanDifferences } from '../../src/plan/compare.ts'
 import { until } from '../lab/deadline.ts'
 import { parseProfiles } from '../lab/host-profiles.ts'
 import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
@@ -142,7 +142,7 @@ describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()),
     expect(plan).toMatch(/m2 has a reboot scheduled for [\d-]+ [\d:]+ UTC/)
     const after = await dcosctl('upgrade', '--plan', '--json')
     expect(after).not.toContain('reboot scheduled')
-    expect(planDifferences(JSON.parse(plan), JSON.parse(after))).toEqual([])
+    expect(listPlanDifferences(JSON.parse(plan), JSON.parse(after))).toEqual([])
   })
 
   test('a reader that has enough hides no exit code, and ends a command that has no end', async () => {

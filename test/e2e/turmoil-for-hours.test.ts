@@ -35,7 +35,7 @@ describe('whatever happens to the masters, commands end as they should', unless(
       seed,
       seconds: round,
       typists: 4,
-      say,
+      log: say,
     })
 
     expect(broken.join('\n\n')).toBe('')

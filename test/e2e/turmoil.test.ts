@@ -28,7 +28,7 @@ describe('while masters fail and an upgrade runs', unless(labUnavailable({ s3: f
       seed: 1,
       seconds: 120,
       typists: 2,
-      say: text => log.push(text),
+      log: text => log.push(text),
     })
 
     expect(broken.join('\n\n'), log.join('\n')).toBe('')

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { generateIdentity, identityToRecipient } from 'age-encryption'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { z } from 'zod'
-import { directoryStore } from '../../src/store/directory.ts'
+import { createDirectoryStore } from '../../src/store/directory.ts'
 import { until } from '../lab/deadline.ts'
 import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
 import { unless } from '../utils/needs.ts'
@@ -131,7 +131,7 @@ describe(name, unless(why), () => {
 
   test('a transaction that ZooKeeper never logged decodes, and is found once the backup is opened', async () => {
     const as = '2026-01-01T000000Z-f0f0'
-    await forge(directoryStore(store()), 'lab', backup, { as, from: '/cluster-ix', to: '/cluster-id' })
+    await forge(createDirectoryStore(store()), 'lab', backup, { as, from: '/cluster-ix', to: '/cluster-id' })
 
     const decoded = await operator.dcosctl(['backup', 'verify', as])
     const opened = await operator.dcosctl(['backup', 'verify', as, '--open'])

@@ -26,11 +26,11 @@ interface DebianTree {
  * The root directory of a minimal Debian with these packages, built first where this machine has none.
  * A build that is killed leaves a directory that the next one removes, never half an image.
  */
-export function ensureDebian(tree: DebianTree, say: Say): string {
+export function ensureDebian(tree: DebianTree, log: Say): string {
   const image = join(cache, keyOf(tree))
   mkdirSync(cache, { recursive: true })
-  if (!existsSync(image)) waitForOtherBuild(image, tree, say)
-  if (!existsSync(image)) build(image, tree, say)
+  if (!existsSync(image)) waitForOtherBuild(image, tree, log)
+  if (!existsSync(image)) build(image, tree, log)
   return join(image, 'root')
 }
 
@@ -40,10 +40,10 @@ function keyOf({ packages, customise }: DebianTree): string {
 }
 
 /** Two builds at once would be two times the work. One that dies is not waited for. */
-function waitForOtherBuild(image: string, { what }: DebianTree, say: Say): void {
+function waitForOtherBuild(image: string, { what }: DebianTree, log: Say): void {
   removeAbandonedBuilds()
   const isUnderWay = () => readdirSync(cache).some(name => name.startsWith(`${basename(image)}.building-`))
-  if (isUnderWay()) say(`waiting for ${what}, which another process builds`)
+  if (isUnderWay()) log(`waiting for ${what}, which another process builds`)
   while (isUnderWay()) {
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, lookEvery)
     removeAbandonedBuilds()

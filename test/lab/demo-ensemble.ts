@@ -1,7 +1,7 @@
 // What `bin/demo --zookeeper` shows: an ensemble is backed up under load, lost, and restored on other hosts.
 import { appendFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
-import { say, show } from './demo-terminal.ts'
+import { log, show } from './demo-terminal.ts'
 import { startEnsemble } from './ensemble/ensemble.ts'
 import type { LayoutOptions } from './ensemble/layout.ts'
 import type { Lab } from './lab.ts'
@@ -30,7 +30,7 @@ export async function tellEnsembleStory(lab: Lab): Promise<void> {
     settings: ['admin.enableServer=false', 'autopurge.purgeInterval=1'],
   }
 
-  say(`ZooKeeper starts on zk1, zk2 and zk3. A client writes to it all the time, and
+  log(`ZooKeeper starts on zk1, zk2 and zk3. A client writes to it all the time, and
 keeps its own record of every write.`)
   const old = await startEnsemble(lab, ['zk1', 'zk2', 'zk3'], layout)
   await writeTo(old, create('/solr'), create('/solr/collections'), create(collection, '{"configName":"books"}'))
@@ -42,12 +42,12 @@ keeps its own record of every write.`)
   await load.stop()
   await type('dcosctl backup verify --drill-on zk3')
 
-  say('Somebody deletes the wrong znodes:')
+  log('Somebody deletes the wrong znodes:')
   await type('ssh zk1 zkcli deleteall /solr/collections >/dev/null')
   await type('dcosctl restore latest --only path:/solr --confirm solr')
   await type(`ssh zk1 zkcli get ${collection} | grep configName`)
 
-  say('Now all three servers are lost. An empty ensemble starts on zk4, zk5 and zk6.')
+  log('Now all three servers are lost. An empty ensemble starts on zk4, zk5 and zk6.')
   await old.stop()
   const next = await startEnsemble(lab, ['zk4', 'zk5', 'zk6'], layout)
   await type(`mv ${basename(workstation.clusterFile)} old.yaml`)
@@ -57,7 +57,7 @@ keeps its own record of every write.`)
   const wanted = asClientsSee(withoutEphemerals(await load.treeAt(await zxidOfBackup(lab, workstation))))
   const [difference] = differences(wanted, await servedTree(next))
   if (difference !== undefined) throw new Error(`The new ensemble differs from the client's record: ${difference}.`)
-  say(`The client's ${wanted.size} znodes are as its record has them at the backup's zxid: data,
+  log(`The client's ${wanted.size} znodes are as its record has them at the backup's zxid: data,
 ACLs, versions and counters. Its queue had used ${wanted.get(queue)?.counter} numbers, and counts on:`)
   await type(`ssh zk5 zkcli create -s ${queue}/item- 2>&1 | grep Created`)
 }
@@ -72,7 +72,7 @@ function availableVersion(): LayoutOptions['version'] {
     ensureRelease(release)
     return release
   } catch (error) {
-    say(`The hosts get Debian's ZooKeeper, because ${release} can't be downloaded:\n${error}`)
+    log(`The hosts get Debian's ZooKeeper, because ${release} can't be downloaded:\n${error}`)
     return 'debian'
   }
 }
@@ -84,7 +84,7 @@ encryption: none
 zookeeper: { auth: { file: ${join(cwd, 'zk-auth')} } }
 checks: { limits: { disk-space: 0 } } # the hosts share this machine's disk
 `
-  say(`dcosctl has found the members, their units and their folders by itself. It still
+  log(`dcosctl has found the members, their units and their folders by itself. It still
 has to know where backups go, and the password for znodes with an ACL:
 
 $ cat >> ${basename(clusterFile)}${settings.trimEnd().replaceAll('\n', '\n    ')}`)

@@ -3,7 +3,7 @@ import { appendFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { readPlanFile } from '../../src/runs/saved-plan.ts'
 import { until } from './deadline.ts'
-import { say, show } from './demo-terminal.ts'
+import { log, show } from './demo-terminal.ts'
 import type { Lab } from './lab.ts'
 import { faultsFolder } from './services/faults.ts'
 import { newestVersion } from './services/upgrade-script-path.ts'
@@ -19,7 +19,7 @@ export async function tellStory(lab: Lab): Promise<void> {
   await type('dcosctl init --master m1')
 
   const settings = settingsOf(lab, workstation)
-  say(`dcosctl has found the other nodes by itself. It still has to know where backups
+  log(`dcosctl has found the other nodes by itself. It still has to know where backups
 go, which version you want, and how long to wait:
 
 $ cat >> ${basename(clusterFile)}${settings.replaceAll('\n', '\n    ')}`)
@@ -35,19 +35,19 @@ $ cat >> ${basename(clusterFile)}${settings.replaceAll('\n', '\n    ')}`)
   await type('dcosctl upgrade --plan --out plan.json')
   const broken = await firstToGo(join(cwd, 'plan.json'))
   const fault = 'registrar-does-not-recover'
-  say(`Now something goes wrong: after its upgrade, ${broken} will not recover its registry.`)
+  log(`Now something goes wrong: after its upgrade, ${broken} will not recover its registry.`)
   await lab.fault(fault, broken)
   await type(`dcosctl upgrade plan.json --confirm ${clusterName}`, 20)
-  say('The upgrade has paused before it touched another master. We look into the log:')
+  log('The upgrade has paused before it touched another master. We look into the log:')
   await type(`dcosctl node exec ${broken} --sudo -- journalctl -u dcos-mesos-master -n 20 | grep -o 'Replica.*'`)
-  say(`In this simulation, the cause is a file. We repair ${broken} and continue:`)
+  log(`In this simulation, the cause is a file. We repair ${broken} and continue:`)
   await type(`ssh ${broken} sudo rm /${faultsFolder}/${fault}`)
   // So that `lab status` knows it too.
   await lab.fault(fault, broken, 'off')
   await type('dcosctl run resume')
   await expectVersion(lab)
 
-  say('Somebody deletes the wrong app:')
+  log('Somebody deletes the wrong app:')
   await type('curl -fsS -o /dev/null -X DELETE m1:8080/v2/apps/shop/queue')
   await type(`dcosctl restore latest --only marathon:/shop --confirm ${clusterName}`)
   await type('dcosctl status')

@@ -5,7 +5,7 @@ import { killQuietly } from './command.ts'
 import type { Lab } from './lab.ts'
 import type { Workstation } from './workstation.ts'
 
-export function say(text: string): void {
+export function log(text: string): void {
   console.log(`\n${text}`)
 }
 

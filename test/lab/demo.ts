@@ -2,10 +2,10 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { parseArgs } from 'node:util'
-import { textColumns, wrap } from '../../src/base/text/wrap.ts'
+import { textColumns, wrapText } from '../../src/base/text/wrap.ts'
 import { ensembleIntroduction, tellEnsembleStory } from './demo-ensemble.ts'
 import { tellStory } from './demo-story.ts'
-import { endCommand, say } from './demo-terminal.ts'
+import { endCommand, log } from './demo-terminal.ts'
 import { type Lab, labUp } from './lab.ts'
 import { defaultDirectory } from './paths.ts'
 import { down } from './start-supervisor.ts'
@@ -56,7 +56,7 @@ interface Options {
 
 async function demo({ light, zookeeper, keep, dir }: Options): Promise<number> {
   const story = stories[zookeeper ? 'zookeeper' : 'dcos']
-  say(story.introduction[light ? 'light' : 'full'])
+  log(story.introduction[light ? 'light' : 'full'])
   let lab: Lab | undefined
   try {
     lab = await labUp({
@@ -65,7 +65,7 @@ async function demo({ light, zookeeper, keep, dir }: Options): Promise<number> {
       hosts: story.hosts,
       s3: false,
       version: installed,
-      say: line => console.log(wrap(`  ${line}`, textColumns, '    ').join('\n')),
+      log: line => console.log(wrapText(`  ${line}`, textColumns, '    ').join('\n')),
     })
     await story.tell(lab)
     if (!keep) await lab.down()
@@ -76,7 +76,7 @@ async function demo({ light, zookeeper, keep, dir }: Options): Promise<number> {
     await lab?.down()
     return status
   }
-  say(`${afterwards(story.command)[keep ? 'kept' : 'gone']}\n  For your own cluster:   runbooks/${story.page}.md`)
+  log(`${afterwards(story.command)[keep ? 'kept' : 'gone']}\n  For your own cluster:   runbooks/${story.page}.md`)
   return 0
 }
 

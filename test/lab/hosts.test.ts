@@ -22,7 +22,7 @@ function newDirectory(): string {
   return directory
 }
 
-const smallLab = (dir: string) => labUp({ dir, masters: 1, agents: 1, s3: false, say: silent })
+const smallLab = (dir: string) => labUp({ dir, masters: 1, agents: 1, s3: false, log: silent })
 
 afterAll(() => {
   for (const directory of directories) rmSync(directory, { recursive: true, force: true })
@@ -225,7 +225,7 @@ describe('hosts of the lab', unless(why), () => {
   })
 
   test('a lab that runs is joined when it has the same hosts', async () => {
-    const joined = await labUp({ dir: lab.paths.root, masters: 1, agents: 1, s3: false, reuse: true, say: silent })
+    const joined = await labUp({ dir: lab.paths.root, masters: 1, agents: 1, s3: false, reuse: true, log: silent })
     expect(joined.description).toEqual(lab.description)
   })
 

@@ -28,7 +28,7 @@ const packages = [
 ]
 
 /** The image's root directory; built first (about a minute and a half) where this machine has none for today's package list. */
-export function ensureImage(say: Say): string {
+export function ensureImage(log: Say): string {
   mkdirSync(compileCache, { recursive: true })
-  return ensureDebian({ what: 'the image of the nodes', packages, customise: readFileSync(customising, 'utf8') }, say)
+  return ensureDebian({ what: 'the image of the nodes', packages, customise: readFileSync(customising, 'utf8') }, log)
 }

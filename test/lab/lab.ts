@@ -17,7 +17,7 @@ export interface LabOptions extends Partial<LabSpec> {
   readonly dir?: string
   /** Take the lab that runs in `dir` where it has the same hosts and version, as it is (`reset()` gives fresh disks). */
   readonly reuse?: boolean
-  readonly say?: Say
+  readonly log?: Say
 }
 
 export interface ExecOptions {
@@ -41,12 +41,12 @@ export async function labUp(options: LabOptions = {}): Promise<Lab> {
     mesos = process.env.LAB_MESOS === 'real' && !light && masters > 0 ? 'real' : 'simulated',
     profiles = parseProfiles(light ? '' : (process.env.LAB_PROFILE ?? '')),
     dir = defaultDirectory,
-    say = sayOnStderr,
+    log = sayOnStderr,
   } = options
   const spec = { masters, agents, hosts, version, s3: options.s3 ?? !light, light, mesos, profiles }
   const running = options.reuse ? attach(dir) : undefined
   if (running?.matches(spec)) return running
-  await up(dir, spec, say)
+  await up(dir, spec, log)
   const lab = attach(dir)
   if (!lab) throw new Error(`The lab in ${dir} was up and is gone again.`)
   return lab

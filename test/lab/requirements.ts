@@ -22,15 +22,15 @@ export function labUnavailable({ s3 = true }: { readonly s3?: boolean } = {}): s
 }
 
 /** Raises the kernel's limit of inotify instances per user where it is too low for a lab. */
-export function raiseInotifyLimit(say: Say): void {
+export function raiseInotifyLimit(log: Say): void {
   const now = Number(readFileSync(instancesFile, 'utf8'))
   if (now >= instancesWanted) return
   try {
     writeFileSync(instancesFile, String(instancesWanted))
-    say(`raised fs.inotify.max_user_instances from ${now} to ${instancesWanted} (until this machine reboots)`)
+    log(`raised fs.inotify.max_user_instances from ${now} to ${instancesWanted} (until this machine reboots)`)
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error)
-    say(
+    log(
       `fs.inotify.max_user_instances stays at ${now} (${why}): above about ${Math.floor(now / 9)} nodes units may fail`,
     )
   }

@@ -38,41 +38,41 @@ const readySeconds = 180
 const endSeconds = 20
 
 /** Brings a lab up, from fresh disks; one that runs in the same directory is ended first. Throws, leaving nothing, where it can't. */
-export async function up(directory: string, spec: LabSpec, say: Say): Promise<void> {
+export async function up(directory: string, spec: LabSpec, log: Say): Promise<void> {
   const paths = labPaths(directory)
   nodesOf(spec)
-  const image = spec.light ? undefined : prepareForContainers(spec, say)
-  if (spec.masters > 0) ensureZookeeper(say)
+  const image = spec.light ? undefined : prepareForContainers(spec, log)
+  if (spec.masters > 0) ensureZookeeper(log)
   mkdirSync(paths.logs, { recursive: true })
   lockOut(paths)
   try {
-    if (supervisorOf(paths) !== undefined) say(`ending the lab that runs in ${paths.root}`)
+    if (supervisorOf(paths) !== undefined) log(`ending the lab that runs in ${paths.root}`)
     await down(directory)
     writeFileSync(paths.spec, JSON.stringify({ ...spec, image }))
-    await start(paths, spec, say)
+    await start(paths, spec, log)
   } finally {
     rmSync(paths.starting, { force: true })
   }
 }
 
 /** Answers with the image of the nodes. */
-function prepareForContainers(spec: LabSpec, say: Say): string {
+function prepareForContainers(spec: LabSpec, log: Say): string {
   const why = labUnavailable(spec)
   if (why !== undefined) throw new Error(`No lab can run here: ${why}.`)
-  raiseInotifyLimit(say)
-  if (spec.mesos === 'real') ensureRealMesos(say)
-  if (spec.masters > 0) say(`Mesos is ${spec.mesos}`)
-  return ensureImage(say)
+  raiseInotifyLimit(log)
+  if (spec.mesos === 'real') ensureRealMesos(log)
+  if (spec.masters > 0) log(`Mesos is ${spec.mesos}`)
+  return ensureImage(log)
 }
 
-async function start(paths: LabPaths, spec: LabSpec, say: Say): Promise<void> {
+async function start(paths: LabPaths, spec: LabSpec, log: Say): Promise<void> {
   const ended = startDetached(paths, spec)
   try {
     await until(`the lab's supervisor listens; its words: ${logOf(paths)}`, startSeconds, () => {
       if (ended.now) throw new Error(`The lab's supervisor ended: ${readFileSync(logOf(paths), 'utf8')}`)
       return answers(paths.socket)
     })
-    await ask(paths.socket, { ask: 'ready' }, { say, seconds: readySeconds })
+    await ask(paths.socket, { ask: 'ready' }, { log, seconds: readySeconds })
   } catch (error) {
     await down(paths.root)
     throw error

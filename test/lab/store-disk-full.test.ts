@@ -5,8 +5,8 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { gathered, once } from '../../src/store/bytes.ts'
-import { directoryStore } from '../../src/store/directory.ts'
+import { bytesToStream, collectToArray } from '../../src/store/bytes.ts'
+import { createDirectoryStore } from '../../src/store/directory.ts'
 import { keys } from '../unit/store/conformance.ts'
 import { unless } from '../utils/needs.ts'
 import { labUnavailable } from './requirements.ts'
@@ -23,8 +23,8 @@ describe('a disk of 4 MB', unless(labUnavailable({ s3: false })), () => {
   })
 
   test('a put that does not fit is told as such and leaves nothing; what was there stays', async () => {
-    const store = directoryStore(disk)
-    await store.put('cluster/old', once(Buffer.from('old')))
+    const store = createDirectoryStore(disk)
+    await store.put('cluster/old', bytesToStream(Buffer.from('old')))
     const large = async function* () {
       for (let sent = 0; sent < 8; sent++) yield Buffer.alloc(1_000_000)
     }
@@ -36,8 +36,8 @@ describe('a disk of 4 MB', unless(labUnavailable({ s3: false })), () => {
     })
 
     expect(await keys(store, '')).toEqual(['cluster/old'])
-    expect(await gathered(store.unfinished(''))).toEqual([])
-    expect((await gathered(await store.get('cluster/old'))).map(String)).toEqual(['old'])
+    expect(await collectToArray(store.unfinished(''))).toEqual([])
+    expect((await collectToArray(await store.get('cluster/old'))).map(String)).toEqual(['old'])
     expect(await store.check()).toEqual([]) // the room is free again
   })
 })

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 
 import { afterAll, describe, expect, test } from 'vitest'
 
-import { collected, gathered, once } from '../../src/store/bytes.ts'
+import { bytesToStream, collectToArray, readStreamToBuffer } from '../../src/store/bytes.ts'
 import { keepsThePromisesOfAStore, keys } from '../unit/store/conformance.ts'
 import { shortPatience } from '../unit/store/double-store.ts'
 import { faultyProxy } from '../unit/store/faulty-proxy.ts'
@@ -50,7 +50,7 @@ describe('S3', unless(unavailable), async () => {
       })
 
       expect(await keys(store, '')).toEqual([])
-      expect(await gathered(store.unfinished(''))).toEqual([])
+      expect(await collectToArray(store.unfinished(''))).toEqual([])
       await proxy.stop()
     },
   )
@@ -62,9 +62,9 @@ describe('S3', unless(unavailable), async () => {
     )
     const store = await openStore(await fresh({ endpoint: proxy.endpoint }))
     const bytes = randomBytes(3_000_000)
-    await store.put('key', once(bytes))
+    await store.put('key', bytesToStream(bytes))
 
-    const back = await collected(await store.get('key'), 4_000_000)
+    const back = await readStreamToBuffer(await store.get('key'), 4_000_000)
 
     expect(drops).toBeLessThan(0)
     expect(back.equals(bytes)).toBe(true)

@@ -149,13 +149,13 @@ class Supervisor {
     const timed = `${((performance.now() - this.#started) / 1000).toFixed(1)} s: ${line}`
     this.#story.push(timed)
     process.stdout.write(timed + '\n')
-    for (const say of this.#listeners) say(timed)
+    for (const log of this.#listeners) log(timed)
   }
 
-  async answer(request: Request, say: Say): Promise<unknown> {
+  async answer(request: Request, log: Say): Promise<unknown> {
     switch (request.ask) {
       case 'ready':
-        return this.#tellUntilReady(say)
+        return this.#tellUntilReady(log)
       case 'status':
         return this.#status()
       case 'run':
@@ -167,10 +167,10 @@ class Supervisor {
     }
   }
 
-  async #tellUntilReady(say: Say): Promise<void> {
-    for (const line of this.#story) say(line)
-    this.#listeners.add(say)
-    await this.#ready.finally(() => this.#listeners.delete(say))
+  async #tellUntilReady(log: Say): Promise<void> {
+    for (const line of this.#story) log(line)
+    this.#listeners.add(log)
+    await this.#ready.finally(() => this.#listeners.delete(log))
   }
 
   async #status(): Promise<LabStatus> {
@@ -217,7 +217,7 @@ async function main(directory: string): Promise<void> {
   mkdirSync(paths.logs, { recursive: true })
   await takeOwnership(paths)
   const supervisor = new Supervisor(order, paths)
-  await listen(paths.socket, (request, say) => supervisor.answer(request, say))
+  await listen(paths.socket, (request, log) => supervisor.answer(request, log))
 }
 
 const [directory] = process.argv.slice(2)

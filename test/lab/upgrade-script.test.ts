@@ -16,7 +16,7 @@ describe('the upgrade script', unless(why), () => {
   const dir = mkdtempSync(join(tmpdir(), 'dcosctl-lab-'))
   let lab: Lab
   beforeAll(async () => {
-    lab = await labUp({ dir, masters: 1, agents: 3, version: from, s3: false, say: () => undefined })
+    lab = await labUp({ dir, masters: 1, agents: 3, version: from, s3: false, log: () => undefined })
     for (const { name, role } of lab.description.nodes) if (role === 'agent') await registered(name)
   })
   afterAll(async () => {

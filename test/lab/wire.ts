@@ -54,12 +54,12 @@ const lineSchema = z.union([
 class LabAsked extends Error {}
 
 interface AskOptions {
-  readonly say?: Say
+  readonly log?: Say
   readonly seconds: number
 }
 
 /** Asks a lab's supervisor. Throws `LabAsked` where it refuses, can't be reached, falls silent or takes too long. */
-export function ask(socketFile: string, request: Request, { say, seconds }: AskOptions): Promise<unknown> {
+export function ask(socketFile: string, request: Request, { log, seconds }: AskOptions): Promise<unknown> {
   const { promise, resolve, reject } = Promise.withResolvers<unknown>()
   const socket = connect(socketFile)
   const fail = (message: string) => reject(new LabAsked(message))
@@ -69,7 +69,7 @@ export function ask(socketFile: string, request: Request, { say, seconds }: AskO
   socket.on('close', () => fail(`The lab ended while it was asked '${request.ask}'.`))
   linesOf(socket, text => {
     const line = lineSchema.parse(JSON.parse(text))
-    if ('say' in line) say?.(line.say)
+    if ('say' in line) log?.(line.say)
     else if ('failed' in line) fail(line.failed)
     else resolve(line.done)
   })
@@ -90,7 +90,7 @@ export function answers(socketFile: string): Promise<boolean> {
 }
 
 /** Listens for requests; `answer` gives the value of `done`, what it throws becomes `failed`. */
-export function listen(socketFile: string, answer: (request: Request, say: Say) => Promise<unknown>): Promise<Server> {
+export function listen(socketFile: string, answer: (request: Request, log: Say) => Promise<unknown>): Promise<Server> {
   const server = createServer(socket => {
     const tell = (line: object) => void (socket.writable && socket.write(JSON.stringify(line) + '\n'))
     // Whoever asked may hang up before the answer; the work goes on.

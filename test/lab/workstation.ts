@@ -1,7 +1,7 @@
 // Where the demo and `lab shell` type: a folder, and programs that know this lab and nothing of the user's own SSH or AWS.
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { quote } from '../../src/clients/ssh/quote.ts'
+import { shellQuote } from '../../src/clients/ssh/quote.ts'
 import { until } from './deadline.ts'
 import type { Lab } from './lab.ts'
 import { repository } from './paths.ts'
@@ -40,7 +40,7 @@ export function workstationOf(lab: Lab): Workstation {
 
 function filesOf({ description, paths }: Lab, home: string): Readonly<Record<string, string>> {
   const { ssh, s3, nodes, bootstrapUrl } = description
-  const script = (...words: readonly string[]) => `#!/bin/sh\nexec ${words.map(quote).join(' ')} "$@"`
+  const script = (...words: readonly string[]) => `#!/bin/sh\nexec ${words.map(shellQuote).join(' ')} "$@"`
   const credentials = s3 ? [`AWS_ACCESS_KEY_ID=${s3.accessKey}`, `AWS_SECRET_ACCESS_KEY=${s3.secretKey}`] : []
   return {
     '.bin/dcosctl': script(
@@ -62,7 +62,7 @@ function filesOf({ description, paths }: Lab, home: string): Readonly<Record<str
       ...nodes.map(({ name, address }) => `connect-to = ${name}::${address}:`),
     ].join('\n'),
     '.bashrc': `PS1='(lab) \\$ '
-HISTFILE=${quote(home)}/.history
+HISTFILE=${shellQuote(home)}/.history
 source <(dcosctl completion bash)
 echo 'Try:  ${isPlain(description) ? 'dcosctl check    ssh zk1' : 'dcosctl status    ssh m1    curl m1:8080/v2/apps'}    lab help'
 echo 'exit leaves this shell; lab down ends the cluster.'`,

@@ -10,13 +10,13 @@ const version = '3.4.14'
 const folder = releaseFolder(version)
 
 /** Says which ZooKeeper the masters of a new lab will run: this one, or Debian's where this one can't be had. */
-export function ensureZookeeper(say: Say): void {
+export function ensureZookeeper(log: Say): void {
   try {
     ensureRelease(version)
-    say(`masters run ZooKeeper ${version}, as DC/OS does`)
+    log(`masters run ZooKeeper ${version}, as DC/OS does`)
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error)
-    say(`masters run Debian's ZooKeeper 3.8; DC/OS has ${version}, which can't be had here: ${why}`)
+    log(`masters run Debian's ZooKeeper 3.8; DC/OS has ${version}, which can't be had here: ${why}`)
   }
 }
 

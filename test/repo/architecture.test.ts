@@ -155,7 +155,7 @@ test('no two files need each other, not even for a type', () => {
   expect(files.map(({ path }) => circleFrom(path, [])).find(circle => circle !== undefined)).toBeUndefined()
 })
 
-/** Where only a mistake in our own code can end: what went wrong outside is `Failed`, which an operator can read. */
+/** Where only a mistake in our own code can end: what went wrong outside is `OperationError`, which an operator can read. */
 const ownMistakes = [
   'src/backup/objects/decode-while-copying.ts',
   'src/cli/operator-error.ts',

@@ -3,9 +3,9 @@ import { chmod, chown, mkdir, stat, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { knownHostsName } from '../../src/clients/ssh/known-hosts.ts'
-import { type CurrentUser, currentUser } from '../../src/cluster/config/file-trust.ts'
-import { clusterFilePlaces, loadClusterFile, parseClusterFile } from '../../src/cluster/config/load.ts'
-import { withWorldOf } from '../../src/cluster/open.ts'
+import { type CurrentUser, getCurrentUser } from '../../src/cluster/config/file-trust.ts'
+import { listConfigLocations, loadClusterFile, parseClusterFile } from '../../src/cluster/config/load.ts'
+import { withClusterFromFile } from '../../src/cluster/open.ts'
 import { fakeServer } from '../unit/clients/ssh/fake-server.ts'
 import { makeKey } from '../unit/clients/ssh/keys.ts'
 import { scratch } from '../utils/scratch.ts'
@@ -15,7 +15,7 @@ masters: [{ name: m1, address: 127.0.0.1 }]
 ssh: { user: core }
 `
 
-const me = currentUser({})
+const me = getCurrentUser({})
 const asRoot: CurrentUser = { uid: 0, sudoUid: undefined }
 
 async function clusterFile(mode: number): Promise<string> {
@@ -33,8 +33,8 @@ async function asStranger(path: string): Promise<CurrentUser> {
 }
 
 const found = (path: string, account: CurrentUser) =>
-  loadClusterFile(clusterFilePlaces(undefined, {}, join(path, '..')), account)
-const named = (path: string, account: CurrentUser) => loadClusterFile(clusterFilePlaces(path, {}, '/'), account)
+  loadClusterFile(listConfigLocations(undefined, {}, join(path, '..')), account)
+const named = (path: string, account: CurrentUser) => loadClusterFile(listConfigLocations(path, {}, '/'), account)
 const used = { file: { cluster: { name: 'orchard' } } }
 const refused = (why: string) => ({ code: 'USAGE', message: expect.stringContaining(why) })
 
@@ -58,7 +58,7 @@ test('root after sudo uses the file of whoever typed sudo; nobody else can claim
 
   expect(await found(path, { ...account, sudoUid: uid })).toMatchObject(used)
   const isRoot = me.uid === 0
-  expect(currentUser({ SUDO_UID: '1000' }).sudoUid).toBe(isRoot ? 1000 : undefined)
+  expect(getCurrentUser({ SUDO_UID: '1000' }).sudoUid).toBe(isRoot ? 1000 : undefined)
 })
 
 test('a file that everybody can write is refused, even one that was named', async () => {
@@ -109,7 +109,7 @@ ssh:
 `)
   if (!('file' in parsed)) throw new Error(JSON.stringify(parsed.findings))
 
-  await expect(withWorldOf(parsed.file, world => world.hosts.host('m1'))).rejects.toThrow(
+  await expect(withClusterFromFile(parsed.file, ctx => ctx.hosts.host('m1'))).rejects.toThrow(
     'is not the one in the cluster file',
   )
 

@@ -1,5 +1,5 @@
 // One of every action and every check there is, for tests that must leave none out: a new one does not compile without a sample.
-import type { Action, BackupSource, Subtree } from '../../src/plan/actions.ts'
+import type { Action, BackupSource, SubtreeRestore } from '../../src/plan/actions.ts'
 import type { Check } from '../../src/plan/checks.ts'
 import type { DcosPlan } from '../../src/plan/dcos-plan.ts'
 import { gate, stage, step } from '../../src/plan/words.ts'
@@ -15,7 +15,7 @@ const source: BackupSource = {
 }
 const script = { url: 'http://bootstrap.example/dcos_node_upgrade.sh', sha256, from: '2.1.1', to: '2.2.1' }
 const masters = ['m1']
-const subtree: Subtree = {
+const subtree: SubtreeRestore = {
   source,
   at: '0x10',
   path: '/marathon',

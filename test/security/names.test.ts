@@ -3,37 +3,37 @@ import { existsSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { knownHostsLine } from '../../src/clients/ssh/known-hosts.ts'
+import { formatKnownHostsLine } from '../../src/clients/ssh/known-hosts.ts'
 import { loadClusterFile } from '../../src/cluster/config/load.ts'
-import { discoverAgents, nameOfAgent } from '../../src/cluster/discovery/mesos-leader.ts'
-import { withWorldOf } from '../../src/cluster/open.ts'
+import { discoverAgents, getAgentName } from '../../src/cluster/discovery/mesos-leader.ts'
+import { withClusterFromFile } from '../../src/cluster/open.ts'
 import { exportApps } from '../../src/operations/apps/export.ts'
 import { writeClusterFile } from '../../src/operations/init/cluster-file.ts'
-import { namesOf } from '../../src/plan/facts/node-name.ts'
+import { assignNodeNames } from '../../src/plan/facts/node-name.ts'
 import { fakeMarathon, withServices } from '../utils/fake-apps.ts'
-import { fakeWorld } from '../utils/fake-world.ts'
+import { fakeContext } from '../utils/fake-world.ts'
 import { scratch } from '../utils/scratch.ts'
 
 test('an agent that calls itself m1 is not taken for that master', async () => {
-  const fake = fakeWorld({ agents: 1, file: { nodes: {} } })
+  const fake = fakeContext({ agents: 1, file: { nodes: {} } })
   fake.agent('a1').hostname = 'm1'
 
-  const agents = await discoverAgents(fake.world)
+  const agents = await discoverAgents(fake.ctx)
 
   expect(agents.map(({ name }) => name)).toEqual([fake.agent('a1').address])
 })
 
 test('neither is one that Mesos waits for, of which it knows only that name', () => {
-  const { world } = fakeWorld()
+  const { ctx } = fakeContext()
 
-  expect(nameOfAgent(world, { id: '68f22737-S9', address: 'm1' })).toBe('68f22737-S9')
+  expect(getAgentName(ctx, { id: '68f22737-S9', address: 'm1' })).toBe('68f22737-S9')
 })
 
 test('two nodes of one name are refused before a step could go to the wrong one', async () => {
-  const { file } = fakeWorld().world
+  const { file } = fakeContext().ctx
 
   await expect(
-    withWorldOf(file, async world => world.addAgents([{ name: 'm1', address: '10.0.0.99' }])),
+    withClusterFromFile(file, async ctx => ctx.addAgents([{ name: 'm1', address: '10.0.0.99' }])),
   ).rejects.toThrow('Two nodes are called m1: 127.0.0.11 and 10.0.0.99')
 })
 
@@ -41,7 +41,7 @@ test('init gives each node another name, whatever they call themselves, and the 
   const hostnames = ['fresh', 'fresh', 'm3', 'bootstrap', '10.0.0.1', 'a b\u001b[31m', '']
   const nodes = hostnames.map((hostname, index) => ({ hostname, address: `10.0.0.${index + 1}` }))
 
-  const names = namesOf(nodes, ['bootstrap'])
+  const names = assignNodeNames(nodes, ['bootstrap'])
 
   expect([...names.values()]).toEqual(['10.0.0.1', '10.0.0.2', 'm3', '10.0.0.4', '10.0.0.5', '10.0.0.6', '10.0.0.7'])
   const path = join(scratch(), 'dcosctl.yaml')
@@ -66,18 +66,18 @@ test('init gives each node another name, whatever they call themselves, and the 
 test('a host name that is a pattern is not trusted: its key would count for the masters, too', () => {
   const key = Buffer.from('AAAAC3NzaC1lZDI1NTE5', 'base64')
 
-  expect(() => knownHostsLine('10.0.0.*,x.evil.example', 22, key)).toThrow('is not the name of a host')
-  expect(() => knownHostsLine('x\n* ssh-ed25519 AAAA', 22, key)).toThrow('is not the name of a host')
+  expect(() => formatKnownHostsLine('10.0.0.*,x.evil.example', 22, key)).toThrow('is not the name of a host')
+  expect(() => formatKnownHostsLine('x\n* ssh-ed25519 AAAA', 22, key)).toThrow('is not the name of a host')
 })
 
 test.each(['/../../.ssh/authorized_keys', '/shop/../../x', '/a\u0000b', '/$(reboot)'])(
   'an app that is called %s is written to no file, and asked for under no path',
   async id => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     const marathon = fakeMarathon([{ id }])
     const folder = join(scratch(), 'apps')
 
-    await expect(exportApps(withServices(fake.world, { 8080: marathon }), folder, '/')).rejects.toThrow(
+    await expect(exportApps(withServices(fake.ctx, { 8080: marathon }), folder, '/')).rejects.toThrow(
       'is not the id of an app',
     )
 
@@ -86,7 +86,7 @@ test.each(['/../../.ssh/authorized_keys', '/shop/../../x', '/a\u0000b', '/$(rebo
 )
 
 test('a node may not be called by the address of another one, nor by one that nobody has without a warning', async () => {
-  const { file } = fakeWorld().world
+  const { file } = fakeContext().ctx
   const [first, ...others] = file.masters.map(({ name, address }) => ({ name, address }))
   const path = join(scratch(), 'dcosctl.yaml')
   const loaded = async (name: string | undefined) => {

@@ -8,25 +8,25 @@ import { Script } from 'node:vm'
 import { pack } from 'tar-stream'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { readNodeFiles } from '../../src/backup/objects/node-files.ts'
-import { decodeObject } from '../../src/backup/objects/sources.ts'
-import { because, refused } from '../../src/base/errors.ts'
-import type { AgentOffers } from '../../src/clients/mesos/agent-offers.ts'
-import { endOfOutput } from '../../src/clients/ssh/errors.ts'
-import { unframer } from '../../src/clients/ssh/framing.ts'
-import { followStep } from '../../src/clients/ssh/node-step.ts'
+import { decodeBackupObject } from '../../src/backup/objects/sources.ts'
+import { errorMessage, refusedError } from '../../src/base/errors.ts'
+import type { AgentCapacity } from '../../src/clients/mesos/agent-offers.ts'
+import { formatOutputTail } from '../../src/clients/ssh/errors.ts'
+import { createScriptOutputParser } from '../../src/clients/ssh/framing.ts'
+import { followNodeStep } from '../../src/clients/ssh/node-step.ts'
 import { parseSrvr } from '../../src/clients/zookeeper/session/four-letter.ts'
-import { readZnodes } from '../../src/clients/zookeeper/walk/read-znodes.ts'
+import { readZnodesCopy } from '../../src/clients/zookeeper/walk/read-znodes.ts'
 import { loadClusterFile, parseClusterFile } from '../../src/cluster/config/load.ts'
 import { parseDefinitions } from '../../src/operations/apps/files.ts'
-import { noExceptions } from '../../src/operations/apps/lint/exceptions.ts'
-import { lint } from '../../src/operations/apps/lint/lint.ts'
-import { compressed } from '../../src/store/compress.ts'
-import { directoryStore } from '../../src/store/directory.ts'
-import { openObject } from '../../src/store/open-object.ts'
+import { noLintExceptions } from '../../src/operations/apps/lint/exceptions.ts'
+import { lintDefinitions } from '../../src/operations/apps/lint/lint.ts'
+import { compressStream } from '../../src/store/compress.ts'
+import { createDirectoryStore } from '../../src/store/directory.ts'
+import { readBackupObject } from '../../src/store/open-object.ts'
 import { recordedSettings } from '../unit/clients/marathon/recordings.ts'
 import { contentOf } from '../unit/store/content-of.ts'
 import { countWork } from '../utils/count-work.ts'
-import { fakeWorld } from '../utils/fake-world.ts'
+import { fakeContext } from '../utils/fake-world.ts'
 import { hangLimitMs, runWithinHangLimit } from '../utils/hang-limit.ts'
 import { scratch } from '../utils/scratch.ts'
 
@@ -75,14 +75,16 @@ test('an object that decompresses to 2 GiB is given up long before', async () =>
     level,
   } as const
 
-  await expect(decodeObject({ ...object, content: contentOf('mesos-state') }, stream())).rejects.toThrow('longer than')
+  await expect(decodeBackupObject({ ...object, content: contentOf('mesos-state') }, stream())).rejects.toThrow(
+    'longer than',
+  )
 
   expect(seen.given).toBeLessThan(300)
 })
 
 test('no object gives more bytes than its manifest says', async () => {
-  const store = directoryStore(scratch())
-  await store.put('orchard/b/zookeeper/files.tar.zst', compressed(mebibytes(64).stream()))
+  const store = createDirectoryStore(scratch())
+  await store.put('orchard/b/zookeeper/files.tar.zst', compressStream(mebibytes(64).stream()))
   const object = {
     name: 'zookeeper/files.tar.zst',
     bytes: 1,
@@ -94,7 +96,7 @@ test('no object gives more bytes than its manifest says', async () => {
   let bytes = 0
   const read = async () => {
     const place = { store, cluster: 'orchard', backup: 'b' }
-    for await (const chunk of openObject(place, { ...object, content: contentOf('zookeeper-files') }, undefined))
+    for await (const chunk of readBackupObject(place, { ...object, content: contentOf('zookeeper-files') }, undefined))
       bytes += chunk.byteLength
   }
 
@@ -105,19 +107,19 @@ test('no object gives more bytes than its manifest says', async () => {
 test('a line of znodes without an end is damage, not memory', async () => {
   const { seen, stream } = mebibytes(1024)
 
-  await expect(readZnodes(stream(), () => {})).rejects.toThrow('a line is longer than')
+  await expect(readZnodesCopy(stream(), () => {})).rejects.toThrow('a line is longer than')
   expect(seen.given).toBeLessThan(200)
 })
 
 test('a node that begins the mark of an exit and never ends it has its words passed on', () => {
-  const out = unframer('token', true)
+  const out = createScriptOutputParser('token', true)
   out.take(Buffer.from('\ntoken ready\n'))
 
   expect(out.take(Buffer.from(`\ntoken exit ${'0'.repeat(1000)}`)).length).toBeGreaterThan(1000)
 })
 
 test('the output of a step that has no line ends is said in parts', async () => {
-  const { host } = fakeWorld().node('m1')
+  const { host } = fakeContext().node('m1')
   const piece = Buffer.alloc(48 * 1024, 'a').toString('base64')
   const running = 'boot=b\nActiveState=active\nSubState=running\nstarted=b none 5 1\n'
   let asked = 0
@@ -128,7 +130,10 @@ test('the output of a step that has no line ends is said in parts', async () => 
   const said: number[] = []
 
   const step = { run: 'r', part: 'masters/m1/upgrade' }
-  await followStep(async () => ({ ...host, run }), step, { say: line => said.push(line.length), giveUpAfterMs: 1000 })
+  await followNodeStep(async () => ({ ...host, run }), step, {
+    log: line => said.push(line.length),
+    giveUpAfterMs: 1000,
+  })
 
   expect(said.reduce((sum, length) => sum + length, 0)).toBe(100 * 48 * 1024)
   expect(Math.max(...said)).toBeLessThan(MiB / 10)
@@ -138,9 +143,9 @@ test('the output of a step that has no line ends is said in parts', async () => 
 const blanks = ' '.repeat(8 * MiB)
 
 test.each<[what: string, read: () => unknown]>([
-  ['an error', () => because(new Error(`a${blanks}b`))],
-  ['an ending', () => refused(`a${blanks}b`)],
-  ['an error output', () => endOfOutput(`a${blanks}b`)],
+  ['an error', () => errorMessage(new Error(`a${blanks}b`))],
+  ['an ending', () => refusedError(`a${blanks}b`)],
+  ['an error output', () => formatOutputTail(`a${blanks}b`)],
   ["ZooKeeper's answer", () => parseSrvr(`Zookeeper version: 3.4.14${blanks}b\nZxid: 0x1\nMode: leader\n`)],
 ])('megabytes of blanks in %s stop nobody', (_, read) => {
   expect(() => runWithinHangLimit(read)).not.toThrow()
@@ -153,7 +158,7 @@ test.each<[what: string, apps: readonly object[]]>([
 ])('%s of an app can’t stop `apps lint`', async (_, apps) => {
   const located = parseDefinitions('apps.json', JSON.stringify(apps.map(app => ({ id: '/a', cmd: 'a', ...app }))))
   const amounts = { cpus: 1, mem: 1, disk: 1, gpus: 1 }
-  const agents: readonly AgentOffers[] = [{ hostname: 'a'.repeat(60), attributes: {}, resources: [['*', amounts]] }]
+  const agents: readonly AgentCapacity[] = [{ hostname: 'a'.repeat(60), attributes: {}, resources: [['*', amounts]] }]
   if ('mistakes' in located) throw new Error('this is JSON')
   const cluster = { agents, apps: [], groups: [], settings: { ...recordedSettings, newGroupsEnforceRole: false } }
   // Each pattern runs as a script, with a time limit of its own.
@@ -161,7 +166,7 @@ test.each<[what: string, apps: readonly object[]]>([
   onTestFinished(() => patterns.mockRestore())
 
   const { result, steps } = await countWork(() =>
-    runWithinHangLimit(() => lint({ file: 'apps.json', ...located }, noExceptions, cluster)),
+    runWithinHangLimit(() => lintDefinitions({ file: 'apps.json', ...located }, noLintExceptions, cluster)),
   )
 
   expect(result.workloads).toBe(apps.length)

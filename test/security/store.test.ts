@@ -7,25 +7,31 @@ import { join } from 'node:path'
 import { generateIdentity, identityToRecipient } from 'age-encryption'
 import { describe, expect, test } from 'vitest'
 import { planPrune } from '../../src/backup/prune/plan.ts'
-import { backupText } from '../../src/backup/read/report.ts'
-import { planSign } from '../../src/backup/sign/plan-sign.ts'
+import { formatBackupDetails } from '../../src/backup/read/report.ts'
+import { planSignBackup } from '../../src/backup/sign/plan-sign.ts'
 import { verifyBackups } from '../../src/backup/verify/verify-backups.ts'
-import { fingerprint, type PrivateSshKey, publicKeyText } from '../../src/formats/ssh-key.ts'
+import { formatSshPublicKey, type PrivateSshKey, sshKeyFingerprint } from '../../src/formats/ssh-key.ts'
 import { planRestore } from '../../src/operations/restore/plan-restore.ts'
-import { ageFor } from '../../src/store/age.ts'
-import { backupWriter } from '../../src/store/backup-writer.ts'
+import { createAgeEncrypter } from '../../src/store/age.ts'
+import { createBackupWriter } from '../../src/store/backup-writer.ts'
 import { readManifest } from '../../src/store/backups.ts'
-import { collected, gathered, once } from '../../src/store/bytes.ts'
-import { directoryStore } from '../../src/store/directory.ts'
-import { type Manifest, manifestBytes, manifestDigest, manifestName, signatureName } from '../../src/store/manifest.ts'
+import { bytesToStream, collectToArray, readStreamToBuffer } from '../../src/store/bytes.ts'
+import { createDirectoryStore } from '../../src/store/directory.ts'
+import {
+  type Manifest,
+  manifestDigest,
+  manifestFileName,
+  serializeManifest,
+  signatureFileName,
+} from '../../src/store/manifest.ts'
 import type { Store } from '../../src/store/store.ts'
-import { recordVerified, type Verified } from '../../src/store/verified.ts'
+import { type VerificationRecord, writeVerificationRecord } from '../../src/store/verified.ts'
 import { contentOf } from '../unit/store/content-of.ts'
 import { backupAt, takeBackupAt } from '../unit/store/history.ts'
 import { assessed } from '../unit/store/list-backups.ts'
 import { circumstances } from '../unit/store/sample-backup.ts'
 import { fakeMarathon, withServices } from '../utils/fake-apps.ts'
-import { fakeWorld } from '../utils/fake-world.ts'
+import { fakeContext } from '../utils/fake-world.ts'
 import { notInstalled, unless } from '../utils/needs.ts'
 import { scratch } from '../utils/scratch.ts'
 import { ownKey, strangersKey } from '../utils/signing.ts'
@@ -39,31 +45,31 @@ const recipient = await identityToRecipient(identity)
 const app = (cmd: string) => ({ id: '/', apps: [{ id: '/web', cmd, instances: 1 }], groups: [] })
 
 async function take(store: Store, backup: string, cmd: string, by: PrivateSshKey | 'nobody', encrypted = true) {
-  const encryption = encrypted ? ageFor([recipient]) : 'none'
-  const writer = backupWriter({ store, cluster, backup, encryption, readBack: true, signedBy: by })
+  const encryption = encrypted ? createAgeEncrypter([recipient]) : 'none'
+  const writer = createBackupWriter({ store, cluster, backup, encryption, readBack: true, signedBy: by })
   const groups = Buffer.from(JSON.stringify(app(cmd)))
-  await writer.object('marathon/groups.json', once(groups), () => contentOf('marathon-groups'))
+  await writer.object('marathon/groups.json', bytesToStream(groups), () => contentOf('marathon-groups'))
   return writer.commit(circumstances)
 }
 
 /** A store with two backups of ours, and what an operator does with it whose cluster file demands encryption. */
 async function orchard() {
   const folder = scratch()
-  const store = directoryStore(folder)
+  const store = createDirectoryStore(folder)
   await take(store, monday, 'serve', ownKey)
   await take(store, tuesday, 'serve --fast', ownKey)
   const file = { encryption: [recipient], retention: { keep: { last: 2 } } }
-  const world = withServices(fakeWorld({ store, file }).world, { 8080: fakeMarathon([]) })
+  const ctx = withServices(fakeContext({ store, file }).ctx, { 8080: fakeMarathon([]) })
   const identityFile = join(scratch(), 'identity')
   writeFileSync(identityFile, identity)
   const restore = (backup: string, more: { accept?: readonly string[]; reason?: string } = {}) =>
-    planRestore(world, backup, { only: 'marathon', how: 'merge', identity: identityFile, ...more })
+    planRestore(ctx, backup, { only: 'marathon', how: 'merge', identity: identityFile, ...more })
   const verify = async (backup: string) => {
     const flags = { level: 'decoded', open: false, drill: false, all: false, record: false } as const
     const more = { drillOn: undefined, zookeeperHome: undefined, identity: identityFile }
-    return (await verifyBackups(world, backup, { ...flags, ...more })).ending?.message
+    return (await verifyBackups(ctx, backup, { ...flags, ...more })).error?.message
   }
-  return { store, world, restore, verify, folder }
+  return { store, ctx, restore, verify, folder }
 }
 
 const manifestOf = async (store: Store, backup: string): Promise<Manifest> => {
@@ -71,10 +77,10 @@ const manifestOf = async (store: Store, backup: string): Promise<Manifest> => {
   if (!('manifest' in seen)) throw new Error(seen.problem)
   return seen.manifest
 }
-const read = async (store: Store, key: string) => collected(await store.get(`orchard/${key}`), 1_000_000)
-const write = (store: Store, key: string, bytes: Buffer) => store.put(`orchard/${key}`, once(bytes))
+const read = async (store: Store, key: string) => readStreamToBuffer(await store.get(`orchard/${key}`), 1_000_000)
+const write = (store: Store, key: string, bytes: Buffer) => store.put(`orchard/${key}`, bytesToStream(bytes))
 const remove = async (store: Store, backup: string) =>
-  store.delete((await gathered(store.list(`orchard/${backup}/`))).map(({ key }) => key))
+  store.delete((await collectToArray(store.list(`orchard/${backup}/`))).map(({ key }) => key))
 
 test('what we signed is verified and restored without a question', async () => {
   const { restore, verify } = await orchard()
@@ -137,11 +143,11 @@ test('what a manifest says is shown in its own lines, before anybody knows who w
   const manifest = await manifestOf(store, monday)
 
   for (const forged of [{ host: hostile }, { cluster: { ...manifest.cluster, id: hostile } }, { dcosctl: hostile }])
-    expect(() => manifestBytes({ ...manifest, ...forged })).toThrow('is not one line')
+    expect(() => serializeManifest({ ...manifest, ...forged })).toThrow('is not one line')
   const [object] = manifest.objects
   if (!object) throw new Error('the sample has no object')
   const content = contentOf('zookeeper-files', { from: hostile })
-  const shown = backupText(
+  const shown = formatBackupDetails(
     assessed({ ...manifest, objects: [{ ...object, content }] }, {}, { signed: { by: 'nobody' } }),
   )
   expect(shown).toContain('curl')
@@ -151,13 +157,13 @@ test('what a manifest says is shown in its own lines, before anybody knows who w
 test('a backup under another name is not believed: neither as it is, nor with its manifest made to fit', async () => {
   const { store, restore } = await orchard()
   const later = backupAt('2026-11-25T02')
-  for (const { key } of await gathered(store.list(`orchard/${monday}/`)))
+  for (const { key } of await collectToArray(store.list(`orchard/${monday}/`)))
     await store.put(key.replace(monday, later), await store.get(key))
 
   await expect(restore(later)).rejects.toThrow(`it is the manifest of ${monday}`)
 
-  const renamed = manifestBytes({ ...(await manifestOf(store, monday)), backup: later })
-  await write(store, `${later}/${manifestName}`, renamed)
+  const renamed = serializeManifest({ ...(await manifestOf(store, monday)), backup: later })
+  await write(store, `${later}/${manifestFileName}`, renamed)
   await expect(restore(later)).rejects.toThrow('badly signed: it is not the signature of these bytes')
 })
 
@@ -171,25 +177,25 @@ test('objects of two backups that were swapped are found, and so is a manifest t
   await expect(restore(tuesday)).rejects.toThrow(`Backup ${tuesday} is damaged: ${object}`)
 
   const made = { ...after, objects: before.objects, sums: before.sums }
-  await write(store, `${tuesday}/${manifestName}`, manifestBytes(made))
+  await write(store, `${tuesday}/${manifestFileName}`, serializeManifest(made))
   await write(store, `${tuesday}/SHA256SUMS`, await read(store, `${monday}/SHA256SUMS`))
   expect(await verify(tuesday)).toContain('badly signed')
   await expect(restore(tuesday)).rejects.toThrow('badly signed')
-  await write(store, `${tuesday}/${signatureName}`, await read(store, `${monday}/${signatureName}`))
+  await write(store, `${tuesday}/${signatureFileName}`, await read(store, `${monday}/${signatureFileName}`))
   await expect(restore(tuesday)).rejects.toThrow('badly signed')
 })
 
 test('what is signed is what was verified, not what was put there meanwhile', async () => {
-  const { store, world, folder } = await orchard()
+  const { store, ctx, folder } = await orchard()
   await remove(store, tuesday)
   await take(store, tuesday, 'serve', 'nobody', false)
   const verified = await manifestOf(store, tuesday)
-  const theirs = manifestBytes({ ...verified, host: 'theirs' })
+  const theirs = serializeManifest({ ...verified, host: 'theirs' })
   const swap = (text: string) => {
-    if (text.includes('matches its manifest')) writeFileSync(join(folder, 'orchard', tuesday, manifestName), theirs)
+    if (text.includes('matches its manifest')) writeFileSync(join(folder, 'orchard', tuesday, manifestFileName), theirs)
   }
 
-  const plan = await planSign(world, tuesday, { reason: 'ours', identity: undefined }, swap)
+  const plan = await planSignBackup(ctx, tuesday, { reason: 'ours', identity: undefined }, swap)
 
   expect((await manifestOf(store, tuesday)).host).toBe('theirs')
   expect(JSON.stringify(plan)).toContain(manifestDigest(verified))
@@ -197,19 +203,19 @@ test('what is signed is what was verified, not what was put there meanwhile', as
 
 describe('prune', () => {
   const now = new Date('2026-11-25T12:00:00Z')
-  const removed = async (world: Awaited<ReturnType<typeof orchard>>['world']) => {
-    const { plan } = await planPrune(world, now)
+  const removed = async (ctx: Awaited<ReturnType<typeof orchard>>['ctx']) => {
+    const { plan } = await planPrune(ctx, now)
     return { notes: plan.notes.join('\n'), steps: plan.stages.flatMap(({ parts }) => parts.map(({ id }) => id)) }
   }
 
   test.each(['nobody', strangersKey] as const)(
     'removes no real backup for forged ones, whatever their dates',
     async by => {
-      const { store, world } = await orchard()
+      const { store, ctx } = await orchard()
       const forged = ['2026-11-24T03', '2026-11-25T02', '2031-01-01T02', '2031-01-02T02']
       for (const at of forged) await takeBackupAt(store, cluster, at, { signedBy: by })
 
-      const { notes, steps } = await removed(world)
+      const { notes, steps } = await removed(ctx)
 
       expect(steps).toEqual([])
       for (const at of forged) expect(notes).toContain(`${backupAt(at)} is kept, and the rules ignore it`)
@@ -218,11 +224,11 @@ describe('prune', () => {
   )
 
   test('removes no real backup for ours of a night in which the clock was wrong, not even when that day has come', async () => {
-    const { store, world } = await orchard()
+    const { store, ctx } = await orchard()
     for (const at of ['2031-01-01T02', '2031-01-02T02']) await takeBackupAt(store, cluster, at)
 
-    expect((await removed(world)).steps).toEqual([])
-    const { decisions: fates } = await planPrune(world, new Date('2031-01-03T00:00:00Z'))
+    expect((await removed(ctx)).steps).toEqual([])
+    const { decisions: fates } = await planPrune(ctx, new Date('2031-01-03T00:00:00Z'))
     expect(fates.map(({ backup, isKept }) => [backup, isKept])).toEqual([
       [monday, true],
       [tuesday, true],
@@ -230,10 +236,10 @@ describe('prune', () => {
   })
 
   test('believes no record of a verification that we did not sign', async () => {
-    const { store, world } = await orchard()
+    const { store, ctx } = await orchard()
     await takeBackupAt(store, cluster, '2026-11-25T02', { readBack: false })
     const at = '2026-11-25T03:00:00Z'
-    const record = (backup: string, more: Pick<Verified, 'reached' | 'failed'>): Verified => ({
+    const record = (backup: string, more: Pick<VerificationRecord, 'reached' | 'failed'>): VerificationRecord => ({
       format: 'dcosctl-verified',
       version: 1,
       backup,
@@ -243,18 +249,18 @@ describe('prune', () => {
     const isFine = record(backupAt('2026-11-25T02'), { reached: { stored: at, drilled: at }, failed: null })
     const isBroken = record(tuesday, { reached: {}, failed: { at, level: 'stored', why: 'gone' } })
     for (const by of ['nobody', strangersKey] as const) {
-      await recordVerified(store, cluster.name, isFine, by)
-      await recordVerified(store, cluster.name, isBroken, by)
+      await writeVerificationRecord(store, cluster.name, isFine, by)
+      await writeVerificationRecord(store, cluster.name, isBroken, by)
 
-      const { notes, steps } = await removed(world)
+      const { notes, steps } = await removed(ctx)
 
       expect(steps).toEqual([])
       expect(notes).toContain(`${backupAt('2026-11-25T02')} is kept, and the rules ignore it: it was never read back`)
       expect(notes).not.toContain(tuesday)
     }
 
-    await recordVerified(store, cluster.name, isFine, ownKey)
-    expect((await removed(world)).steps).toEqual([`remove/${monday}`])
+    await writeVerificationRecord(store, cluster.name, isFine, ownKey)
+    expect((await removed(ctx)).steps).toEqual([`remove/${monday}`])
   })
 })
 
@@ -262,14 +268,14 @@ const keygen = '/usr/bin/ssh-keygen'
 
 test('ssh-keygen alone tells whose backup it is', unless(notInstalled([keygen])), async () => {
   const { folder } = await orchard()
-  const own = `${publicKeyText(ownKey.publicKey)}\n`
+  const own = `${formatSshPublicKey(ownKey.publicKey)}\n`
   writeFileSync(join(folder, 'allowed_signers'), `operator@control ${own}`)
   const verify = (backup: string) =>
     execFileSync(
       '/bin/sh',
       [
         '-c',
-        `${keygen} -Y verify -f ../../allowed_signers -I operator@control -n dcosctl-backup -s ${signatureName} < ${manifestName}`,
+        `${keygen} -Y verify -f ../../allowed_signers -I operator@control -n dcosctl-backup -s ${signatureFileName} < ${manifestFileName}`,
       ],
       {
         cwd: join(folder, 'orchard', backup),
@@ -277,7 +283,7 @@ test('ssh-keygen alone tells whose backup it is', unless(notInstalled([keygen]))
       },
     ).toString()
 
-  expect(verify(tuesday)).toContain(fingerprint(ownKey.publicKey))
-  writeFileSync(join(folder, 'orchard', tuesday, manifestName), '{}')
+  expect(verify(tuesday)).toContain(sshKeyFingerprint(ownKey.publicKey))
+  writeFileSync(join(folder, 'orchard', tuesday, manifestFileName), '{}')
   expect(() => verify(tuesday)).toThrow('Signature verification failed')
 })

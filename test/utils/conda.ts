@@ -38,12 +38,12 @@ const install = `
   touch complete`
 
 /** Returns its folder. Waits for another process that installs it, and throws where it can't be had. */
-export function ensureConda(program: CondaProgram, say: Say): string {
+export function ensureConda(program: CondaProgram, log: Say): string {
   const { name, packages, finish = '' } = program
   const folder = condaFolder(program)
   if (condaMissing(program) === undefined) return folder
   if (notInstalled(['micromamba'])) throw new Error(`${name} needs conda-forge's packages. Install micromamba first.`)
-  say(`installing ${name} (once per machine); log: ${folder}.log`)
+  log(`installing ${name} (once per machine); log: ${folder}.log`)
   mkdirSync(cache, { recursive: true })
   const { status } = spawnSync('flock', [`${folder}.lock`, 'sh', '-ec', install, 'sh', folder, finish, ...packages])
   if (status === 0) return folder

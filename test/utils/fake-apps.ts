@@ -1,8 +1,8 @@
 // A fake Marathon and a fake Metronome for tests of a restore: definitions in memory, deployments that end after so many questions. Simulated.
 
-import type { ServiceAnswer } from '../../src/clients/http/service.ts'
+import type { ServiceResponse } from '../../src/clients/http/service.ts'
 import type { HttpRequest } from '../../src/clients/ssh/host.ts'
-import type { World } from '../../src/cluster/context/world.ts'
+import type { ClusterContext } from '../../src/cluster/context/world.ts'
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -25,10 +25,10 @@ export interface FakeMarathon {
   next: { readonly status: number; readonly body: Fields } | 'lost' | undefined
   /** What Marathon makes of a definition, otherwise than it was sent. */
   keepsOtherwise: Fields
-  answer(request: HttpRequest): ServiceAnswer
+  answer(request: HttpRequest): ServiceResponse
 }
 
-const json = (value: unknown, status = 200, headers = {}): ServiceAnswer => ({
+const json = (value: unknown, status = 200, headers = {}): ServiceResponse => ({
   status,
   headers: { 'content-type': 'application/json', ...headers },
   body: Buffer.from(JSON.stringify(value)),
@@ -82,7 +82,7 @@ export function fakeMarathon(apps: readonly (Fields & { readonly id: string })[]
 
   for (const app of apps) keep(app.id, { version: version(), ...app })
 
-  function question(path: string, which: string | undefined, id: string): ServiceAnswer {
+  function question(path: string, which: string | undefined, id: string): ServiceResponse {
     if (path === '/v2/info')
       return json({
         version: '1.11.24',
@@ -123,7 +123,7 @@ export interface FakeMetronome {
   dropsAfter: number | undefined
   /** Jobs with a run under way. */
   readonly running: Set<string>
-  answer(request: HttpRequest): ServiceAnswer
+  answer(request: HttpRequest): ServiceResponse
 }
 
 /** One schedule per job, as Metronome has it. */
@@ -151,7 +151,7 @@ export function fakeMetronome(): FakeMetronome {
     ...spec,
     schedules: [...schedules.values()].map(one => ({ ...one, nextRunAt: '2026-11-28T02:15:00.000+0000' })),
   })
-  function change(method: string, id: string | undefined, schedule: string | undefined, sent: Fields): ServiceAnswer {
+  function change(method: string, id: string | undefined, schedule: string | undefined, sent: Fields): ServiceResponse {
     const job = fake.jobs.get(id ?? String(sent.id))
     if (id === undefined) fake.jobs.set(String(sent.id), { spec: sent, schedules: new Map() })
     else if (!job) return json({ message: 'unknown' }, 404)
@@ -169,15 +169,17 @@ export function fakeMetronome(): FakeMetronome {
 
 /** The world with these services on its first master, and nothing at their ports of the others. */
 export function withServices(
-  world: World,
-  services: { readonly [P in 8080 | 9000]?: { answer(request: HttpRequest): ServiceAnswer | Promise<ServiceAnswer> } },
-): World {
+  ctx: ClusterContext,
+  services: {
+    readonly [P in 8080 | 9000]?: { answer(request: HttpRequest): ServiceResponse | Promise<ServiceResponse> }
+  },
+): ClusterContext {
   return {
-    ...world,
+    ...ctx,
     hosts: {
-      close: world.hosts.close,
+      close: ctx.hosts.close,
       async host(name) {
-        const host = await world.hosts.host(name)
+        const host = await ctx.hosts.host(name)
         return {
           ...host,
           async http(request) {

@@ -3,23 +3,29 @@
 import { readFileSync } from 'node:fs'
 import { Duplex, type Readable } from 'node:stream'
 import { z } from 'zod'
-import type { ServiceAnswer } from '../../src/clients/http/service.ts'
-import { PortClosed, TimeLimitPassed, Unreachable } from '../../src/clients/ssh/errors.ts'
-import type { Host, HttpRequest, RunOptions, ScriptResult, StreamOptions } from '../../src/clients/ssh/host.ts'
+import type { ServiceResponse } from '../../src/clients/http/service.ts'
+import { NodeTimeoutError, NodeUnreachableError, PortClosedError } from '../../src/clients/ssh/errors.ts'
+import type {
+  Host,
+  HttpRequest,
+  RunScriptOptions,
+  ScriptResult,
+  StreamScriptOptions,
+} from '../../src/clients/ssh/host.ts'
 import { agentIdScript } from '../../src/cluster/dcos/agent-id.ts'
 import { agentRefusalScript } from '../../src/cluster/dcos/agent-refusal.ts'
 import { agentSettingsScript } from '../../src/cluster/dcos/agent-settings.ts'
 import { checkRunnerScript } from '../../src/cluster/dcos/check-runner.ts'
-import { masterHoldsScript } from '../../src/cluster/dcos/holdings.ts'
-import { startServices } from '../../src/cluster/dcos/interrupted-swap.ts'
-import { inventoryScript } from '../../src/cluster/dcos/inventory.ts'
-import { nodeScript } from '../../src/cluster/dcos/node.ts'
-import { hostBasicsScript, nodeHostScript } from '../../src/cluster/dcos/node-host.ts'
+import { masterComponentsScript } from '../../src/cluster/dcos/holdings.ts'
+import { startDcosServicesCommand } from '../../src/cluster/dcos/interrupted-swap.ts'
+import { nodeInventoryScript } from '../../src/cluster/dcos/inventory.ts'
+import { nodeStatusScript } from '../../src/cluster/dcos/node.ts'
+import { basicHostFactsScript, hostFactsScript } from '../../src/cluster/dcos/node-host.ts'
 import { diagnoseEtcdScript } from '../../src/cluster/dcos/programs.ts'
-import { zookeeperTransactions } from '../../src/cluster/dcos/service-data.ts'
-import { masterFolderScript } from '../../src/cluster/discovery/mesos-data.ts'
-import { hostCausesScript } from '../../src/cluster/discovery/why-down.ts'
-import type { Role } from '../../src/plan/actions.ts'
+import { zookeeperTransactionsDir } from '../../src/cluster/dcos/service-data.ts'
+import { masterWorkDirScript } from '../../src/cluster/discovery/mesos-data.ts'
+import { hostFaultsScript } from '../../src/cluster/discovery/why-down.ts'
+import type { NodeRole } from '../../src/plan/actions.ts'
 import { type Json, objectAt, parseJson, textAt } from '../lab/services/json.ts'
 import { type DrainingCall, isDraining } from '../lab/services/mesos-draining.ts'
 import {
@@ -50,7 +56,7 @@ type FakeZooKeeper =
 export interface FakeNode {
   readonly name: string
   readonly address: string
-  readonly role: Role
+  readonly role: NodeRole
   readonly host: Host
   /** The node's part in what is run there and outlives a connection. */
   readonly steps: FakeSteps
@@ -119,7 +125,7 @@ export interface FakeNode {
 
 export function fakeNode(
   cluster: FakeCluster,
-  { name, address, role }: { readonly name: string; readonly address: string; readonly role: Role },
+  { name, address, role }: { readonly name: string; readonly address: string; readonly role: NodeRole },
 ): FakeNode {
   const node: FakeNode = {
     name,
@@ -180,24 +186,25 @@ export function fakeNode(
   return node
 }
 
-const unreachable = (name: string) => new Unreachable(name, { what: `${name} can't be reached: no route to host` })
+const unreachable = (name: string) =>
+  new NodeUnreachableError(name, { what: `${name} can't be reached: no route to host` })
 
-function run(cluster: FakeCluster, node: FakeNode, script: string, options: RunOptions): ScriptResult {
+function run(cluster: FakeCluster, node: FakeNode, script: string, options: RunScriptOptions): ScriptResult {
   if (!node.reachable) throw unreachable(node.name)
   const said = (stdout: string): ScriptResult => ({ exit: 0, stdout, stderr: '' })
-  if (script === nodeScript) return said(saysOfItself(node))
-  if (script === startServices) {
+  if (script === nodeStatusScript) return said(saysOfItself(node))
+  if (script === startDcosServicesCommand) {
     node.units = [node.role === 'master' ? 'dcos-mesos-master' : 'dcos-mesos-slave']
     return said('')
   }
-  if (script === nodeHostScript || script === hostBasicsScript) return said(hostOf(node, options.args))
+  if (script === hostFactsScript || script === basicHostFactsScript) return said(hostOf(node, options.args))
   if (script.startsWith('head -c') && options.args?.[0]?.endsWith('/myid')) return said(`${node.myid}\n`)
-  if (script === hostCausesScript) return said(node.hostSays.join('\n'))
+  if (script === hostFaultsScript) return said(node.hostSays.join('\n'))
   if (script.includes('df -Pk')) return said(`${node.freeKib}\n`)
-  if (script === inventoryScript) return said(node.inventory.join('\n'))
+  if (script === nodeInventoryScript) return said(node.inventory.join('\n'))
   if (script === diagnoseEtcdScript) return { ...node.etcd, stderr: '' }
-  if (script === masterHoldsScript) return said(hasOf(node))
-  if (script === masterFolderScript) return said('/var/lib/dcos/mesos/master\n')
+  if (script === masterComponentsScript) return said(hasOf(node))
+  if (script === masterWorkDirScript) return said('/var/lib/dcos/mesos/master\n')
   if (script === agentRefusalScript) {
     const id = node.idOnDisk ?? cluster.agents.find(({ address }) => address === node.address)?.id ?? ''
     return said(
@@ -258,7 +265,7 @@ const hostOf = ({ freeKib, swap, role, hostSays }: FakeNode, masters: readonly s
     ],
     ...[`disk /=4000000 ${freeKib} /`, `disk /var/lib/dcos=16000000 ${freeKib * 4} /var/lib/dcos`],
     ...(role === 'master' ? ['zookeeper-journal=0 0 ended 0', 'password=other'] : []),
-    ...(role === 'master' ? [`disk ${zookeeperTransactions}=16000000 ${freeKib * 4} /var/lib/dcos`] : []),
+    ...(role === 'master' ? [`disk ${zookeeperTransactionsDir}=16000000 ${freeKib * 4} /var/lib/dcos`] : []),
     ...['kernel-journal=0 0 0 ended 0', 'ca=', 'updates=', 'unwanted=', 'docker=19.03.13', 'docker-answers=yes'],
     'docker-held=yes',
     ...['readable=', 'unit dcos-marathon=NRestarts=0 ExecMainStartTimestampMonotonic=8127361'],
@@ -267,7 +274,7 @@ const hostOf = ({ freeKib, swap, role, hostSays }: FakeNode, masters: readonly s
     '',
   ].join('\n')
 
-function streamOf(node: FakeNode, script: string, options: StreamOptions): Readable {
+function streamOf(node: FakeNode, script: string, options: StreamScriptOptions): Readable {
   if (!node.reachable) throw unreachable(node.name)
   const asked = [script, ...(options.args ?? [])].join('\n')
   const found = node.streams.find(({ word }) => asked.includes(word))
@@ -279,7 +286,7 @@ function streamOf(node: FakeNode, script: string, options: StreamOptions): Reada
 function zookeeperLine(node: FakeNode, port: number, timeoutMs: number): Duplex {
   if (!node.reachable) throw unreachable(node.name)
   if (port !== 2181 || node.zookeeper === 'closed')
-    throw new PortClosed(node.name, {
+    throw new PortClosedError(node.name, {
       what: `nobody listens at port ${port} of ${node.name} (asked for ${timeoutMs} ms)`,
     })
   const line = new Duplex({
@@ -331,11 +338,11 @@ const mntr = ({ zookeeper, syncedFollowers }: FakeNode): string =>
     '',
   ].join('\n')
 
-async function http(cluster: FakeCluster, node: FakeNode, request: HttpRequest): Promise<ServiceAnswer> {
+async function http(cluster: FakeCluster, node: FakeNode, request: HttpRequest): Promise<ServiceResponse> {
   if (!node.reachable) throw unreachable(node.name)
   if (request.port === 5051 && node.flags) return json({ flags: node.flags })
   const service = services.get(request.port)
-  if (!service) throw new PortClosed(node.name, { what: `nobody listens at port ${request.port} of ${node.name}` })
+  if (!service) throw new PortClosedError(node.name, { what: `nobody listens at port ${request.port} of ${node.name}` })
   const fault = node.faults[service]
   if (fault) return failing(node, fault, request)
   if (service === 'mesos' && request.method === 'POST') return operatorCall(cluster, node, request.body ?? '')
@@ -362,7 +369,7 @@ async function failing(
   { name }: FakeNode,
   fault: HttpFault,
   { port, path, timeoutMs }: HttpRequest,
-): Promise<ServiceAnswer> {
+): Promise<ServiceResponse> {
   const answer = (status: number, text: string, headers = {}) => ({ status, headers, body: Buffer.from(text) })
   switch (fault) {
     case '401':
@@ -376,14 +383,14 @@ async function failing(
     case 'garbage':
       return answer(200, '{"slaves": [')
     case 'closed':
-      throw new PortClosed(name, { what: `nobody listens at port ${port} of ${name}` })
+      throw new PortClosedError(name, { what: `nobody listens at port ${port} of ${name}` })
     case 'slow':
       await new Promise(resolve => setTimeout(resolve, timeoutMs).unref())
-      throw new TimeLimitPassed(name, { what: `${name} did not answer ${path} within ${timeoutMs} ms` })
+      throw new NodeTimeoutError(name, { what: `${name} did not answer ${path} within ${timeoutMs} ms` })
   }
 }
 
-const json = (value: unknown): ServiceAnswer => ({
+const json = (value: unknown): ServiceResponse => ({
   status: 200,
   headers: { 'content-type': 'application/json' },
   body: Buffer.from(JSON.stringify(value)),
@@ -417,8 +424,8 @@ const folders = {
   'elected-not-recovered': 'quorum_lost/elected_without_quorum',
 } as const
 
-function mesos(cluster: FakeCluster, node: FakeNode, path: string): ServiceAnswer {
-  const redirect = (to: string): ServiceAnswer =>
+function mesos(cluster: FakeCluster, node: FakeNode, path: string): ServiceResponse {
+  const redirect = (to: string): ServiceResponse =>
     node.namesLeader === undefined
       ? { status: 503, headers: {}, body: Buffer.from('No leader elected') }
       : { status: 307, headers: { location: `//${node.namesLeader}:5050${to}` }, body: Buffer.alloc(0) }
@@ -534,7 +541,7 @@ function frameworksOf({ frameworks }: FakeCluster) {
 }
 
 /** As the lab's Mesos, which keeps to the rules of the real one. */
-function reserve({ agents }: FakeCluster, type: ReservingCall, call: Json): ServiceAnswer {
+function reserve({ agents }: FakeCluster, type: ReservingCall, call: Json): ServiceResponse {
   const { agent: id, resources } = reservingRequest(type, call)
   const agent = agents.find(each => each.id === id)
   try {
@@ -548,7 +555,7 @@ function reserve({ agents }: FakeCluster, type: ReservingCall, call: Json): Serv
 }
 
 /** As recorded in drain. Tasks end when the test says so. */
-function changeStanding({ agents }: FakeCluster, type: DrainingCall, id: string): ServiceAnswer {
+function changeStanding({ agents }: FakeCluster, type: DrainingCall, id: string): ServiceResponse {
   const answer = (status: number, text = '') => ({ status, headers: {}, body: Buffer.from(text) })
   const agent = agents.find(each => each.id === id)
   if (!agent) return answer(400, 'Unknown agent')
@@ -563,7 +570,7 @@ function changeStanding({ agents }: FakeCluster, type: DrainingCall, id: string)
 }
 
 /** As recorded in agent_reimaged: 200 without a body. */
-function operatorCall(cluster: FakeCluster, node: FakeNode, body: string): ServiceAnswer {
+function operatorCall(cluster: FakeCluster, node: FakeNode, body: string): ServiceResponse {
   if (node.mesos !== 'leading') return { status: 307, headers: {}, body: Buffer.alloc(0) }
   const call = parseJson(body)
   const type = textAt(call, 'type')

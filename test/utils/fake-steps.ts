@@ -1,13 +1,13 @@
 // Fake steps of a fake node: nothing is started. It answers the look, start and follow scripts of node steps from what a test says became of the script.
 
-import { ScriptFailed, SshConnectionLost } from '../../src/clients/ssh/errors.ts'
-import type { RunOptions } from '../../src/clients/ssh/host.ts'
+import { ScriptFailedError, SshConnectionLostError } from '../../src/clients/ssh/errors.ts'
+import type { RunScriptOptions } from '../../src/clients/ssh/host.ts'
 import {
-  followScript,
+  followStepScript,
   otherRunningStepScript,
-  probeScript,
-  removeScript,
-  startScript,
+  probeStepSupportScript,
+  removeStepScript,
+  startStepScript,
   stepStateScript,
 } from '../../src/clients/ssh/step-scripts.ts'
 import type { FakeNode } from './fake-node.ts'
@@ -52,29 +52,30 @@ export class FakeSteps {
   onStart: ((step: FakeStep, unit: string) => void) | undefined
 
   /** Undefined for a script that has nothing to do with steps. */
-  answer(node: FakeNode, script: string, { args = [], stdin }: RunOptions): string | undefined {
+  answer(node: FakeNode, script: string, { args = [], stdin }: RunScriptOptions): string | undefined {
     if (script === stepStateScript) {
       const [folder = '', unit = '', base] = args
       return this.#sent(node, 'look', this.#look(folder) + (base && !this.#other(base, unit) ? 'other=none\n' : ''))
     }
-    if (script === probeScript) {
-      if (this.problem !== undefined) throw new ScriptFailed(node.name, 4, this.problem, 'looking at a step')
+    if (script === probeStepSupportScript) {
+      if (this.problem !== undefined) throw new ScriptFailedError(node.name, 4, this.problem, 'looking at a step')
       return this.#look(args[1] ?? '')
     }
-    if (script === removeScript) {
+    if (script === removeStepScript) {
       for (const folder of this.begun.keys()) if (folder.startsWith(`${args[1]}/`)) this.begun.delete(folder)
       return ''
     }
     if (script === otherRunningStepScript) return this.#other(args[0] ?? '', args[1] ?? '')
-    if (script === startScript) {
-      if (this.isDiskFull) throw new ScriptFailed(node.name, 1, 'sh: 51: printf: printf: I/O error', 'starting')
+    if (script === startStepScript) {
+      if (this.isDiskFull) throw new ScriptFailedError(node.name, 1, 'sh: 51: printf: printf: I/O error', 'starting')
       const [base = '', , folder = '', unit = ''] = args
       const busy = this.begun.has(folder) ? '' : this.#other(base, unit)
       if (busy) return this.#sent(node, 'start', busy)
       const start = this.#start(folder, unit, Buffer.from(stdin ?? []).toString('utf8'))
       return this.#sent(node, 'start', `start=${start}\n${this.#look(folder)}`)
     }
-    if (script === followScript) return this.#sent(node, 'follow', this.#follow(node, args[0] ?? '', Number(args[2])))
+    if (script === followStepScript)
+      return this.#sent(node, 'follow', this.#follow(node, args[0] ?? '', Number(args[2])))
     return undefined
   }
 
@@ -88,7 +89,7 @@ export class FakeSteps {
   #sent(node: FakeNode, which: Lost, answer: string): string {
     if (this.lose[0] !== which) return answer
     this.lose.shift()
-    throw new SshConnectionLost(node.name, { what: `the line to ${node.name} was dropped` })
+    throw new SshConnectionLostError(node.name, { what: `the line to ${node.name} was dropped` })
   }
 
   /** Names a running step of another unit, as the node does. */

@@ -1,6 +1,6 @@
 // A fake world for tests of checks and actions: a cluster of fake nodes that is well until a test says otherwise. Nothing in it is a real service.
 import { type ClusterFile, clusterFileSchema } from '../../src/cluster/config/schema.ts'
-import type { Node, World } from '../../src/cluster/context/world.ts'
+import type { ClusterContext, ClusterNode } from '../../src/cluster/context/world.ts'
 import type { Store } from '../../src/store/store.ts'
 import type { JsonObject } from '../lab/services/json.ts'
 import { type FakeNode, fakeNode } from './fake-node.ts'
@@ -79,8 +79,8 @@ export interface FakeCluster {
   }
 }
 
-export interface FakeWorld extends FakeCluster {
-  readonly world: World
+export interface FakeContext extends FakeCluster {
+  readonly ctx: ClusterContext
   readonly masters: readonly string[]
   /** @throws Error for a node that is not there */
   node(name: string): FakeNode
@@ -101,7 +101,7 @@ export interface Size {
 const id = 'aa11bb22-0000-4000-8000-00000000cafe'
 
 /** m1 leads all, unless said otherwise; agents are a1, a2, …, named by the cluster file. */
-export function fakeWorld({ masters = 3, agents = 3, file = {}, store }: Size = {}): FakeWorld {
+export function fakeContext({ masters = 3, agents = 3, file = {}, store }: Size = {}): FakeContext {
   const masterNodes = named('m', masters, 11, 'master')
   const agentNodes = named('a', agents, 21, 'agent')
   const cluster: FakeCluster = {
@@ -138,9 +138,9 @@ export function fakeWorld({ masters = 3, agents = 3, file = {}, store }: Size = 
     },
   }
   const nodes = new Map([...masterNodes, ...agentNodes].map(node => [node.name, fakeNode(cluster, node)]))
-  const known = new Map<string, Node>(masterNodes.map(node => [node.name, node]))
+  const known = new Map<string, ClusterNode>(masterNodes.map(node => [node.name, node]))
   const node = (name: string) => found(nodes.get(name), name)
-  const fake: FakeWorld = {
+  const fake: FakeContext = {
     ...cluster,
     get unreachableAgents() {
       return cluster.unreachableAgents
@@ -148,7 +148,7 @@ export function fakeWorld({ masters = 3, agents = 3, file = {}, store }: Size = 
     set unreachableAgents(count) {
       cluster.unreachableAgents = count
     },
-    world: {
+    ctx: {
       file: fileOf(masterNodes, agentNodes, file),
       nodes: known,
       hosts: {
@@ -195,7 +195,7 @@ export function fakeWorld({ masters = 3, agents = 3, file = {}, store }: Size = 
 /** 127.0.0.21, … 127.0.0.255, 127.0.1.0, … */
 const addressAt = (number: number): string => `127.0.${Math.floor(number / 256)}.${number % 256}`
 
-const named = (letter: string, amount: number, first: number, role: Node['role']): readonly Node[] =>
+const named = (letter: string, amount: number, first: number, role: ClusterNode['role']): readonly ClusterNode[] =>
   Array.from({ length: amount }, (_, index) => ({
     name: `${letter}${index + 1}`,
     address: addressAt(first + index),
@@ -203,8 +203,8 @@ const named = (letter: string, amount: number, first: number, role: Node['role']
   }))
 
 const fileOf = (
-  masters: readonly Node[],
-  agents: readonly Node[],
+  masters: readonly ClusterNode[],
+  agents: readonly ClusterNode[],
   more: Readonly<Record<string, unknown>>,
 ): ClusterFile =>
   clusterFileSchema.parse({

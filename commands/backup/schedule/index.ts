@@ -54,6 +54,6 @@ Without flags, the settings under \`schedule\` in the cluster file apply. Files 
   async run() {
     const { flags } = await this.parse(BackupSchedule)
     const { setUpSchedule } = await import('../../../src/schedule/set-up.ts')
-    return this.report(await setUpSchedule(flags, this.config.root, this.tell))
+    return this.report(await setUpSchedule(flags, this.config.root, this.printNote))
   }
 }

@@ -1,12 +1,12 @@
 // `dcosctl backup schedule show`: shows whether automatic backups are installed, can run, and succeed.
-import { BaseCommand, exitList } from '../../../src/cli/base-command.ts'
+import { BaseCommand, formatExitCodeHelp } from '../../../src/cli/base-command.ts'
 
 export default class BackupScheduleShow extends BaseCommand {
   static override summary = 'Show the backup schedule of this host, the next start and the last result.'
   static override description =
     `Also finds out why a backup might not happen: the installed file was changed, no cron daemon is running, the last backup failed or hangs, or the store has no recent good backup.
 
-${exitList({ CHECK_FAILED: "nothing is scheduled, or you can't rely on the schedule" })}`
+${formatExitCodeHelp({ CHECK_FAILED: "nothing is scheduled, or you can't rely on the schedule" })}`
   static override examples = [
     '<%= config.bin %> backup schedule show',
     {
@@ -18,12 +18,14 @@ ${exitList({ CHECK_FAILED: "nothing is scheduled, or you can't rely on the sched
   async run() {
     const { flags } = await this.parse(BackupScheduleShow)
     const { loadConfig } = await import('../../../src/cluster/context/open-store.ts')
-    const { scheduleFailure, scheduleReport, scheduleText } = await import('../../../src/schedule/show.ts')
+    const { scheduleProblemsError, getScheduleReport, formatScheduleReport } = await import(
+      '../../../src/schedule/show.ts'
+    )
     const now = new Date()
-    const report = await scheduleReport(await loadConfig(flags), now)
-    this.answer(scheduleText(report, now))
-    const wrong = scheduleFailure(report)
-    if (wrong) this.showFailure(wrong)
+    const report = await getScheduleReport(await loadConfig(flags), now)
+    this.printResult(formatScheduleReport(report, now))
+    const failure = scheduleProblemsError(report)
+    if (failure) this.showFailure(failure)
     return report
   }
 }

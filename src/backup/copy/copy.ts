@@ -1,26 +1,38 @@
 // Copies backups between stores: either one new backup, or every backup that a store lacks.
 
-import { because, DcosctlError, remedyOf, wrongUsage } from '../../base/errors.ts'
-import { progressLine } from '../../base/text/progress-line.ts'
-import { foldText, points } from '../../base/text/wrap.ts'
-import type { Report } from '../../cli/base-command.ts'
-import { mainStore } from '../../cluster/config/schema.ts'
-import { adviceFor, copyNames, inStore, storeNameOf, storeNames } from '../../cluster/context/stores.ts'
-import type { World } from '../../cluster/context/world.ts'
-import { catalogOf } from '../../cluster/discovery/newest-backup.ts'
-import type { AssessedBackup, Backups } from '../../store/catalog.ts'
+import { DcosctlError, errorMessage, findErrorSuggestion, usageError } from '../../base/errors.ts'
+import { createProgressLine } from '../../base/text/progress-line.ts'
+import { formatBulletPoints, wrapReportLine } from '../../base/text/wrap.ts'
+import type { CommandReport } from '../../cli/base-command.ts'
+import { mainStoreName } from '../../cluster/config/schema.ts'
+import {
+  addStoreFlagToHints,
+  getStoreName,
+  listCopyStoreNames,
+  listStoreNames,
+  switchStore,
+} from '../../cluster/context/stores.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
+import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
+import type { AssessedBackup, BackupListing } from '../../store/catalog.ts'
 import { copyBackup } from '../../store/copy-backup.ts'
 import type { Manifest } from '../../store/manifest.ts'
-import { oldestFirst } from '../../store/order.ts'
-import { clearRemoval, wasRemoved } from '../../store/removed.ts'
-import { copyRestored } from '../../store/restored.ts'
+import { compareBackupsOldestFirst } from '../../store/order.ts'
+import { clearRemovalRecord, wasBackupRemoved } from '../../store/removed.ts'
+import { copyRestoreRecord } from '../../store/restored.ts'
 import { StoreError } from '../../store/store.ts'
 import type { PruneRules } from '../prune/decide.ts'
-import { pruneRulesOf } from '../prune/read-back.ts'
-import { recordDamage } from '../verify/record-damage.ts'
-import { describeFoundLosses, findLostBackup, findLostBackups, forgetLoss, recordWritten } from './lost.ts'
-import { missingBackups, missingRestoreRecords } from './missing.ts'
-import { readWritten, updateWritten } from './written.ts'
+import { getPruneRules } from '../prune/read-back.ts'
+import { recordBackupDamage } from '../verify/record-damage.ts'
+import {
+  clearLostBackupRecord,
+  describeLostBackups,
+  findLostBackup,
+  findLostBackups,
+  recordWrittenBackup,
+} from './lost.ts'
+import { findMissingBackups, findMissingRestoreRecords } from './missing.ts'
+import { readWrittenBackups, updateWrittenBackups } from './written.ts'
 
 export interface CopyResult {
   /** The name of the target store. */
@@ -39,16 +51,16 @@ const withSource = (from: string, results: readonly CopyResult[]): readonly Sour
 
 /** Copies a new backup from the context's store to the other stores. */
 export async function copyNewBackup(
-  world: World,
+  ctx: ClusterContext,
   manifest: Manifest,
-  targets: readonly string[] = storeNames(world),
+  targets: readonly string[] = listStoreNames(ctx),
 ): Promise<readonly CopyResult[]> {
-  const from = storeNameOf(world)
+  const from = getStoreName(ctx)
   const results: CopyResult[] = []
   for (const to of targets.filter(name => name !== from)) {
-    const copied = await copyInTurn(world, from, to, [manifest])
+    const copied = await copySequentially(ctx, from, to, [manifest])
     // Ignore a failure to record the write: the copy is still good.
-    if (!hasFailed(copied)) await recordWritten(inStore(world, to), manifest.backup).catch(() => undefined)
+    if (!hasFailed(copied)) await recordWrittenBackup(switchStore(ctx, to), manifest.backup).catch(() => undefined)
     results.push(...copied)
   }
   return results
@@ -63,29 +75,30 @@ const hasFailed = (results: readonly CopyResult[]): boolean => results.some(({ s
  * @param newBackup the backup that was just written to the main store
  * @throws StoreError if the main store fails
  */
-export async function catchUpMain(
-  world: World,
+export async function catchUpMainStore(
+  ctx: ClusterContext,
   sources: readonly string[],
   { plan = false, newBackup }: { readonly plan?: boolean; readonly newBackup?: string },
 ): Promise<readonly SourcedResult[]> {
-  if (sources.length === 0 || (await findLostBackup(world))?.isHidden === false) return []
-  const [store, { awaited }] = [await world.store(), await readWritten(world)]
-  const { assessed } = await backupsInStore(world, mainStore)
+  if (sources.length === 0 || (await findLostBackup(ctx))?.isHidden === false) return []
+  const [store, { awaited }] = [await ctx.store(), await readWrittenBackups(ctx)]
+  const { assessed } = await listBackupsInStore(ctx, mainStoreName)
   const newest = assessed.findLast(({ backup, problem }) => !problem && backup !== newBackup)
   const results: SourcedResult[] = []
   const isWanted = async (one: AssessedBackup) =>
-    (!newest || oldestFirst(one, newest) > 0 || awaited.includes(one.backup)) &&
+    (!newest || compareBackupsOldestFirst(one, newest) > 0 || awaited.includes(one.backup)) &&
     !results.some(({ backup, status }) => backup === one.backup && status !== 'failed') &&
-    !(await wasRemoved(store, world.file.cluster.name, one.backup))
-  let hasSeenAll = sources.length === copyNames(world).length
+    !(await wasBackupRemoved(store, ctx.file.cluster.name, one.backup))
+  let hasSeenAll = sources.length === listCopyStoreNames(ctx).length
   for (const from of sources) {
     // Ignore the error here: the later copy to that store reports it.
-    const source = await backupsInStore(world, from).catch(() => undefined)
-    if (source) results.push(...withSource(from, await fill(world, source, mainStore, { from, plan }, isWanted)))
+    const source = await listBackupsInStore(ctx, from).catch(() => undefined)
+    if (source)
+      results.push(...withSource(from, await copyMissingToStore(ctx, source, mainStoreName, { from, plan }, isWanted)))
     else hasSeenAll = false
   }
   if (awaited.length > 0 && hasSeenAll && !plan && !hasFailed(results))
-    await updateWritten(world, () => ({ awaited: [] }))
+    await updateWrittenBackups(ctx, () => ({ awaited: [] }))
   return results
 }
 
@@ -100,77 +113,81 @@ interface CopyFlags {
  * Runs `backup copy`.
  * @throws DcosctlError USAGE; StoreError if the source can't be listed
  */
-export async function copyMissing(
-  world: World,
+export async function copyMissingBackups(
+  ctx: ClusterContext,
   flags: CopyFlags,
-): Promise<Report<{ readonly from: string; readonly backups: readonly SourcedResult[] }>> {
-  const { from = mainStore, plan, quiet } = flags
-  if (copyNames(world).length === 0)
-    throw wrongUsage(
+): Promise<CommandReport<{ readonly from: string; readonly backups: readonly SourcedResult[] }>> {
+  const { from = mainStoreName, plan, quiet } = flags
+  if (listCopyStoreNames(ctx).length === 0)
+    throw usageError(
       'The cluster file names no second store.',
       'add one:  copies: { offsite: { directory: /mnt/offsite } }',
     )
   const isChosen = flags.from !== undefined
-  const lost = isChosen ? [] : await findLostBackups(world)
-  const results = isChosen ? [] : [...(await catchUpMain(world, copyNames(world), { plan }))]
-  const source = await backupsInStore(world, from)
-  for (const to of storeNames(world).filter(name => name !== from)) {
-    const copied = await fill(world, source, to, { from, plan }).catch(error => [failedCopy(to, error)])
-    if (isChosen && !plan && !hasFailed(copied)) await forgetLoss(inStore(world, to))
+  const lost = isChosen ? [] : await findLostBackups(ctx)
+  const results = isChosen ? [] : [...(await catchUpMainStore(ctx, listCopyStoreNames(ctx), { plan }))]
+  const source = await listBackupsInStore(ctx, from)
+  for (const to of listStoreNames(ctx).filter(name => name !== from)) {
+    const copied = await copyMissingToStore(ctx, source, to, { from, plan }).catch(error => [
+      toFailedCopyResult(to, error),
+    ])
+    if (isChosen && !plan && !hasFailed(copied)) await clearLostBackupRecord(switchStore(ctx, to))
     results.push(...withSource(from, copied))
   }
 
-  const losses = await describeFoundLosses(world, lost, ({ store, backup }) =>
+  const losses = await describeLostBackups(ctx, lost, ({ store, backup }) =>
     results.some(one => one.to === store && one.backup === backup && one.status !== 'failed'),
   )
   const lines = [
-    ...losses.flatMap(({ says, next }) => [...foldText(`Warning: ${says}`), ...points(next)]),
+    ...losses.flatMap(({ says, next }) => [...wrapReportLine(`Warning: ${says}`), ...formatBulletPoints(next)]),
     ...results.flatMap(({ status, backup, to }) =>
       status === 'failed' ? [] : `${plan ? 'Would copy' : 'Copied'} ${backup} to ${to}.`,
     ),
     ...(results.length === 0 ? [`There is nothing to copy from ${from}.`] : []),
-    ...[...problemsIn(source)].flatMap(([backup, why]) => foldText(`${backup} is not copied: ${why}.`)),
+    ...[...getProblemsByBackup(source)].flatMap(([backup, why]) => wrapReportLine(`${backup} is not copied: ${why}.`)),
     ...(source.assessed.some(({ signed }) => signed.by === 'nobody')
-      ? foldText(adviceFor(from, "If they are yours, sign them:  dcosctl backup sign --all --reason '…'"))
+      ? wrapReportLine(
+          addStoreFlagToHints(from, "If they are yours, sign them:  dcosctl backup sign --all --reason '…'"),
+        )
       : []),
   ]
-  const { what, next } = sayFailedCopies(results)
-  const again = `then try again:  dcosctl backup copy${from === mainStore ? '' : ` --from ${from}`}`
+  const { what, next } = describeFailedCopies(results)
+  const again = `then try again:  dcosctl backup copy${from === mainStoreName ? '' : ` --from ${from}`}`
   const ending =
     what.length === 0
       ? undefined
       : new DcosctlError('FAILED', { what, state: 'No backup was changed or deleted.', next: [...next, again] })
-  return { text: quiet ? '' : lines.join('\n'), json: { from, backups: results }, ending }
+  return { text: quiet ? '' : lines.join('\n'), json: { from, backups: results }, error: ending }
 }
 
 /** Lists the backups in the named store. @throws StoreError */
-export const backupsInStore = async (world: World, name: string | undefined): Promise<Backups> =>
-  (await catalogOf(inStore(world, name))).all()
+export const listBackupsInStore = async (ctx: ClusterContext, name: string | undefined): Promise<BackupListing> =>
+  (await getBackupCatalog(switchStore(ctx, name))).all()
 
 /** Returns the retention rules, or undefined if all backups are kept. */
-export const rulesForCopies = (world: World): PruneRules | undefined =>
-  world.file.retention && pruneRulesOf(world, world.file.retention)
+export const getCopyRetentionRules = (ctx: ClusterContext): PruneRules | undefined =>
+  ctx.file.retention && getPruneRules(ctx, ctx.file.retention)
 
 /** Maps the name of each unusable backup to the reason. */
-const problemsIn = ({ assessed, damaged }: Backups): ReadonlyMap<string, string> =>
+const getProblemsByBackup = ({ assessed, damaged }: BackupListing): ReadonlyMap<string, string> =>
   new Map([
     ...damaged.map(({ backup }) => [backup, 'damaged'] as const),
     ...assessed.flatMap(({ backup, problem }) => (problem ? [[backup, problem.brief] as const] : [])),
   ])
 
-async function fill(
-  world: World,
-  source: Backups,
+async function copyMissingToStore(
+  ctx: ClusterContext,
+  source: BackupListing,
   to: string,
   { from, plan }: { readonly from: string; readonly plan: boolean },
   isWanted: (backup: AssessedBackup) => Promise<boolean> = async () => true,
 ): Promise<readonly CopyResult[]> {
-  const target = await backupsInStore(world, to)
+  const target = await listBackupsInStore(ctx, to)
   const missing: AssessedBackup[] = []
-  for (const one of missingBackups(source, target, rulesForCopies(world), new Date()))
+  for (const one of findMissingBackups(source, target, getCopyRetentionRules(ctx), new Date()))
     if (await isWanted(one)) missing.push(one)
   // Never overwrite a backup that can't be verified: only the operator may remove it.
-  const inTheWay = problemsIn(target)
+  const inTheWay = getProblemsByBackup(target)
   const blocked = missing
     .filter(({ backup }) => inTheWay.has(backup))
     .map(
@@ -185,13 +202,13 @@ async function fill(
   const free = missing.filter(({ backup }) => !inTheWay.has(backup))
   if (plan) return [...blocked, ...free.map(({ backup }): CopyResult => ({ to, backup, status: 'planned' }))]
   // Copy the restore records first: a concurrent prune would delete a backup that arrives without its record.
-  const store = await inStore(world, to).store()
-  for (const { backup, restored } of [...missingRestoreRecords(source, target), ...free])
-    if (restored) await copyRestored(store, world.file.cluster.name, backup, restored)
+  const store = await switchStore(ctx, to).store()
+  for (const { backup, restored } of [...findMissingRestoreRecords(source, target), ...free])
+    if (restored) await copyRestoreRecord(store, ctx.file.cluster.name, backup, restored)
   return [
     ...blocked,
-    ...(await copyInTurn(
-      world,
+    ...(await copySequentially(
+      ctx,
       from,
       to,
       free.map(({ manifest }) => manifest),
@@ -200,31 +217,33 @@ async function fill(
 }
 
 /** Copies the backups one by one. Continues after a damaged backup, but stops if a store fails. */
-async function copyInTurn(
-  world: World,
+async function copySequentially(
+  ctx: ClusterContext,
   from: string,
   to: string,
   manifests: readonly Manifest[],
 ): Promise<readonly CopyResult[]> {
   const results: CopyResult[] = []
-  const line = progressLine(process.stderr)
+  const line = createProgressLine(process.stderr)
   for (const manifest of manifests) {
     const { backup } = manifest
     line.show(`Copying ${backup} to ${to} (${results.length + 1} of ${manifests.length})`)
     try {
-      const stores = { from: await inStore(world, from).store(), to: await inStore(world, to).store() }
-      await copyBackup({ ...stores, cluster: world.file.cluster, trusted: await world.signing.trusted() }, manifest)
-      await clearRemoval(stores.to, world.file.cluster.name, backup)
+      const stores = { from: await switchStore(ctx, from).store(), to: await switchStore(ctx, to).store() }
+      await copyBackup({ ...stores, cluster: ctx.file.cluster, trusted: await ctx.signing.trusted() }, manifest)
+      await clearRemovalRecord(stores.to, ctx.file.cluster.name, backup)
       results.push({ to, backup, status: 'copied' })
     } catch (error) {
       const isOfThisBackup = error instanceof StoreError && ['damaged', 'not-found', 'archived'].includes(error.trouble)
-      const look = isOfThisBackup ? adviceFor(from, `see what is wrong:  dcosctl backup verify ${backup}`) : undefined
-      results.push({ ...failedCopy(to, error, look), backup })
+      const look = isOfThisBackup
+        ? addStoreFlagToHints(from, `see what is wrong:  dcosctl backup verify ${backup}`)
+        : undefined
+      results.push({ ...toFailedCopyResult(to, error, look), backup })
       if (!isOfThisBackup) break
       // Ignore a failure to record the damage: the failed copy is reported anyway.
-      await inStore(world, from)
+      await switchStore(ctx, from)
         .store()
-        .then(store => recordDamage(world, store, backup))
+        .then(store => recordBackupDamage(ctx, store, backup))
         .catch(() => undefined)
     }
   }
@@ -232,14 +251,14 @@ async function copyInTurn(
   return results
 }
 
-export const failedCopy = (to: string, error: unknown, otherwise?: string): CopyResult => ({
+export const toFailedCopyResult = (to: string, error: unknown, otherwise?: string): CopyResult => ({
   to,
   status: 'failed',
-  why: because(error),
-  remedy: remedyOf(error) ?? otherwise,
+  why: errorMessage(error),
+  remedy: findErrorSuggestion(error) ?? otherwise,
 })
 
-export function sayFailedCopies(results: readonly CopyResult[]): {
+export function describeFailedCopies(results: readonly CopyResult[]): {
   readonly what: readonly string[]
   readonly next: readonly string[]
 } {

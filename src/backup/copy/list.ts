@@ -1,21 +1,26 @@
 // Implements `backup list`: shows the backups of one store, and how the other stores differ.
 
-import { because } from '../../base/errors.ts'
+import { errorMessage } from '../../base/errors.ts'
 import { mapParallel } from '../../base/parallel.ts'
-import { listSome } from '../../base/text/list-some.ts'
-import { points, textColumns, wrap } from '../../base/text/wrap.ts'
-import { mainStore } from '../../cluster/config/schema.ts'
-import { adviceFor, copyNames, inStore, withOtherStores } from '../../cluster/context/stores.ts'
-import type { World } from '../../cluster/context/world.ts'
+import { formatShortList } from '../../base/text/list-some.ts'
+import { formatBulletPoints, textColumns, wrapText } from '../../base/text/wrap.ts'
+import { mainStoreName } from '../../cluster/config/schema.ts'
+import {
+  addOtherStoreHints,
+  addStoreFlagToHints,
+  listCopyStoreNames,
+  switchStore,
+} from '../../cluster/context/stores.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
 import { assessBackup } from '../../store/assessment.ts'
-import { requestsAtOnce } from '../../store/backups.ts'
-import type { Backups } from '../../store/catalog.ts'
+import { maxConcurrentStoreRequests } from '../../store/backups.ts'
+import type { BackupListing } from '../../store/catalog.ts'
 import { findDeletedBackupsHint } from '../../store/deleted-backups.ts'
-import { wasRemoved } from '../../store/removed.ts'
-import { assessmentJson, backupTable } from '../read/report.ts'
-import { versionsOfMasters } from '../read/versions-of-masters.ts'
-import { backupsInStore, rulesForCopies } from './copy.ts'
-import { missingBackups } from './missing.ts'
+import { wasBackupRemoved } from '../../store/removed.ts'
+import { backupAssessmentToJson, formatBackupTable } from '../read/report.ts'
+import { fetchMasterDcosVersions } from '../read/versions-of-masters.ts'
+import { getCopyRetentionRules, listBackupsInStore } from './copy.ts'
+import { findMissingBackups } from './missing.ts'
 
 type CopyState =
   | {
@@ -33,26 +38,26 @@ type CopyState =
  * @param only the name of a store; if given, no other store is queried
  * @throws StoreError, DcosctlError
  */
-export async function backupList(world: World, only: string | undefined) {
-  const store = await inStore(world, only).store()
+export async function buildBackupListReport(ctx: ClusterContext, only: string | undefined) {
+  const store = await switchStore(ctx, only).store()
   const [listed, running, ...others] = await Promise.all([
-    backupsInStore(world, only).catch(error => Promise.reject(withOtherStores(world, only, error))),
-    versionsOfMasters(world.file),
-    ...(only === undefined ? copyNames(world) : []).map(async name => ({
+    listBackupsInStore(ctx, only).catch(error => Promise.reject(addOtherStoreHints(ctx, only, error))),
+    fetchMasterDcosVersions(ctx.file),
+    ...(only === undefined ? listCopyStoreNames(ctx) : []).map(async name => ({
       name,
-      found: await backupsInStore(world, name).catch(because),
+      found: await listBackupsInStore(ctx, name).catch(errorMessage),
     })),
   ])
   const now = new Date()
   const backups = { ...listed, assessed: listed.assessed.map(one => assessBackup(one, { running })) }
-  const namesMissing = (from: Backups, to: Backups) =>
-    missingBackups(from, to, rulesForCopies(world), now).map(({ backup }) => backup)
+  const namesMissing = (from: BackupListing, to: BackupListing) =>
+    findMissingBackups(from, to, getCopyRetentionRules(ctx), now).map(({ backup }) => backup)
   const copies = await Promise.all(
     others.map(async ({ name, found }): Promise<CopyState> => {
       if (typeof found === 'string') return { name, unknown: found }
       const onlyThere = namesMissing(found, backups)
-      const isRemoved = await mapParallel(onlyThere, requestsAtOnce, one =>
-        wasRemoved(store, world.file.cluster.name, one),
+      const isRemoved = await mapParallel(onlyThere, maxConcurrentStoreRequests, one =>
+        wasBackupRemoved(store, ctx.file.cluster.name, one),
       )
       const removed = onlyThere.filter((_, at) => isRemoved[at])
       return { name, backups: found.assessed.length, missing: namesMissing(backups, found), onlyThere, removed }
@@ -71,34 +76,40 @@ export async function backupList(world: World, only: string | undefined) {
     leftovers,
     verified: assessed.flatMap(({ verified }) => verified ?? []),
     signatures: assessed.map(({ backup, signed }) => ({ backup, ...signed })),
-    restorable: assessed.map(one => ({ backup: one.backup, ...assessmentJson(one), lacks: one.gaps })),
+    restorable: assessed.map(one => ({ backup: one.backup, ...backupAssessmentToJson(one), lacks: one.gaps })),
     copies,
   }
   const hint = assessed.length === 0 ? await findDeletedBackupsHint(store) : undefined
-  const hinted = hint ? [hint.says, ...points([hint.next])] : []
-  const text = [adviceFor(only, backupTable(backups, now)), ...hinted, ...copies.flatMap(sayCopy)].join('\n')
-  return { text, json, ending: undefined }
+  const hinted = hint ? [hint.says, ...formatBulletPoints([hint.next])] : []
+  const text = [
+    addStoreFlagToHints(only, formatBackupTable(backups, now)),
+    ...hinted,
+    ...copies.flatMap(formatCopyState),
+  ].join('\n')
+  return { text, json, error: undefined }
 }
 
-function sayCopy(copy: CopyState): readonly string[] {
-  const lines = (text: string) => wrap(text, textColumns, '  ')
+function formatCopyState(copy: CopyState): readonly string[] {
+  const lines = (text: string) => wrapText(text, textColumns, '  ')
   if ('unknown' in copy) return lines(`Store ${copy.name} can't be read: ${copy.unknown}`)
   const { name, backups, missing, onlyThere, removed } = copy
   const lacks = (store: string, names: readonly string[], flags: string) =>
     names.length === 0
       ? []
       : [
-          ...lines(`Store ${store} lacks a good copy of ${listSome(names)}`),
+          ...lines(`Store ${store} lacks a good copy of ${formatShortList(names)}`),
           `  fill the gap:  dcosctl backup copy${flags}`,
         ]
   return [
     `Backups in store ${name}: ${backups}`,
     ...lacks(name, missing, ''),
     ...lacks(
-      mainStore,
+      mainStoreName,
       onlyThere.filter(backup => !removed.includes(backup)),
       ` --from ${name}`,
     ),
-    ...(removed.length > 0 ? lines(`Removed from ${mainStore}, but still in ${name}: ${listSome(removed)}`) : []),
+    ...(removed.length > 0
+      ? lines(`Removed from ${mainStoreName}, but still in ${name}: ${formatShortList(removed)}`)
+      : []),
   ]
 }

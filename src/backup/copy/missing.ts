@@ -1,16 +1,16 @@
 // Finds the backups that one store has and another lacks. Pure.
 
-import type { AssessedBackup, Backups } from '../../store/catalog.ts'
-import { oldestFirst } from '../../store/order.ts'
+import type { AssessedBackup, BackupListing } from '../../store/catalog.ts'
+import { compareBackupsOldestFirst } from '../../store/order.ts'
 import { decideRetention, type PruneRules } from '../prune/decide.ts'
 
 /**
  * Returns the backups that `from` has and `to` lacks, newest first. Skips backups that have a problem, are archived, or
  * would be deleted by the next prune of `to`.
  */
-export function missingBackups(
-  from: Backups,
-  to: Backups,
+export function findMissingBackups(
+  from: BackupListing,
+  to: BackupListing,
   rules: PruneRules | undefined,
   now: Date,
 ): readonly AssessedBackup[] {
@@ -25,14 +25,14 @@ export function missingBackups(
   const expired = new Set(decisions.flatMap(({ backup, isKept }) => (isKept ? [] : backup)))
   return missing
     .filter(({ backup }) => !expired.has(backup))
-    .toSorted(oldestFirst)
+    .toSorted(compareBackupsOldestFirst)
     .toReversed()
 }
 
 /** Returns the backups in both stores that were used for a restore which `to` has no record of. */
-export function missingRestoreRecords(
-  from: Backups,
-  to: Backups,
+export function findMissingRestoreRecords(
+  from: BackupListing,
+  to: BackupListing,
 ): readonly { readonly backup: string; readonly restored: Date }[] {
   const there = new Map(to.assessed.map(({ backup, restored }) => [backup, restored?.getTime() ?? 0]))
   const aDayMs = 86_400_000

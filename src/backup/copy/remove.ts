@@ -1,48 +1,54 @@
 // Makes `backup remove` leave a record in the store, also for a backup that the store has lost.
-import { removeBackupPlan } from '../../../runbooks/one-backup.ts'
-import { because } from '../../base/errors.ts'
+import { buildRemoveBackupPlan } from '../../../runbooks/one-backup.ts'
+import { errorMessage } from '../../base/errors.ts'
 import { whoami } from '../../cli/whoami.ts'
-import type { Does } from '../../cluster/context/does.ts'
-import { plannedStore } from '../../cluster/context/planned-store.ts'
-import type { World } from '../../cluster/context/world.ts'
-import { recordRemoval, wasRemoved } from '../../store/removed.ts'
-import { planRemove } from '../prune/plan-remove.ts'
+import type { ActionHandler } from '../../cluster/context/does.ts'
+import { openPlannedStore } from '../../cluster/context/planned-store.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
+import { recordBackupRemoval, wasBackupRemoved } from '../../store/removed.ts'
+import { planRemoveBackup } from '../prune/plan-remove.ts'
 import { findLostBackup } from './lost.ts'
 
 /**
  * A digest that matches no manifest, so the step refuses to delete the backup if the store comes back in the meantime.
  */
-const noDigest = '0'.repeat(64)
+const placeholderDigest = '0'.repeat(64)
 
 /**
  * Plans to remove a backup or, if the store has lost it, to stop reporting it as lost.
- * @throws the same errors as `planRemove`
+ * @throws the same errors as `planRemoveBackup`
  */
-export async function planRemoveOrForget(world: World, backup: string, reason: string): ReturnType<typeof planRemove> {
-  if ((await findLostBackup(world))?.backup !== backup) return planRemove(world, backup, reason)
-  const { where: store } = await world.store()
-  const { cluster } = world.file
+export async function planBackupRemoval(
+  ctx: ClusterContext,
+  backup: string,
+  reason: string,
+): ReturnType<typeof planRemoveBackup> {
+  if ((await findLostBackup(ctx))?.backup !== backup) return planRemoveBackup(ctx, backup, reason)
+  const { where: store } = await ctx.store()
+  const { cluster } = ctx.file
   return {
-    plan: removeBackupPlan({ store, cluster, backup, manifest: noDigest, by: whoami().user, reason }),
+    plan: buildRemoveBackupPlan({ store, cluster, backup, manifest: placeholderDigest, by: whoami().user, reason }),
     preview: `${backup} is no longer in ${store}.\nIt will not be reported as lost any more.\n`,
     warning: '',
   }
 }
 
-export const recordingRemoval = (remove: Does<'remove-named-backup'>): Does<'remove-named-backup'> => ({
-  async look(action, world, context) {
-    const seen = await remove.look(action, world, context)
+export const withRemovalRecord = (
+  remove: ActionHandler<'remove-named-backup'>,
+): ActionHandler<'remove-named-backup'> => ({
+  async probe(action, ctx, stepContext) {
+    const seen = await remove.probe(action, ctx, stepContext)
     if (seen !== 'in-place') return seen
-    return (await wasRemoved(await plannedStore(world, action.store), world.file.cluster.name, action.backup))
+    return (await wasBackupRemoved(await openPlannedStore(ctx, action.store), ctx.file.cluster.name, action.backup))
       ? 'in-place'
       : 'absent'
   },
 
-  async perform(action, world, context) {
-    const result = await remove.perform(action, world, context)
+  async perform(action, ctx, stepContext) {
+    const result = await remove.perform(action, ctx, stepContext)
     // Ignore a failure to write the record: credentials that may only delete must still work.
-    await recordRemoval(await plannedStore(world, action.store), world.file.cluster.name, action.backup).catch(error =>
-      context.say(`the removal is not recorded, so a host may miss the backup: ${because(error)}`),
+    await recordBackupRemoval(await openPlannedStore(ctx, action.store), ctx.file.cluster.name, action.backup).catch(
+      error => stepContext.log(`the removal is not recorded, so a host may miss the backup: ${errorMessage(error)}`),
     )
     return result
   },

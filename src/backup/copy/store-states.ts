@@ -1,14 +1,14 @@
 // Checks every store: whether it answers, its newest good backup, and which backups it lacks or has lost.
-import { because, remedyOf } from '../../base/errors.ts'
-import { mainStore } from '../../cluster/config/schema.ts'
-import { adviceFor, inStore, storeNames, withStoreTimeLimit } from '../../cluster/context/stores.ts'
-import type { WithStore } from '../../cluster/context/world.ts'
-import { catalogOf } from '../../cluster/discovery/newest-backup.ts'
+import { errorMessage, findErrorSuggestion } from '../../base/errors.ts'
+import { mainStoreName } from '../../cluster/config/schema.ts'
+import { addStoreFlagToHints, listStoreNames, switchStore, withStoreTimeLimit } from '../../cluster/context/stores.ts'
+import type { StoreContext } from '../../cluster/context/world.ts'
+import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
-import { findNewestGood, type NewestGood } from '../../store/newest-good.ts'
-import { oldestFirst } from '../../store/order.ts'
-import { wasRemoved } from '../../store/removed.ts'
-import { describeLoss, findLostBackup, type StoreProblem } from './lost.ts'
+import { findNewestGoodBackup, type NewestGoodBackupResult } from '../../store/newest-good.ts'
+import { compareBackupsOldestFirst } from '../../store/order.ts'
+import { wasBackupRemoved } from '../../store/removed.ts'
+import { describeLostBackup, findLostBackup, type StoreProblem } from './lost.ts'
 
 /** The state of one store, in the form that `status --json` prints. */
 export interface StoreState {
@@ -20,55 +20,61 @@ export interface StoreState {
   readonly problem: (StoreProblem & { readonly kind: 'unreachable' | 'lost' | 'behind' }) | null
 }
 
-export interface StoresSeen {
+export interface StoresOverview {
   /** The state of each store, starting with the main store. */
   readonly states: readonly StoreState[]
   /**
    * The newest good backup across all stores, and its store. If there is none, the result for the main store, or the
    * reason why it can't be read.
    */
-  readonly best: (NewestGood & { readonly name: string; readonly where: string }) | { readonly unknown: string }
+  readonly best:
+    | (NewestGoodBackupResult & { readonly name: string; readonly where: string })
+    | { readonly unknown: string }
 }
 
-type Answered = NewestGood & { readonly name: string; readonly where: string; readonly loss: StoreProblem | undefined }
-type Look = Answered | { readonly name: string; readonly error: unknown }
+type StoreContents = NewestGoodBackupResult & {
+  readonly name: string
+  readonly where: string
+  readonly loss: StoreProblem | undefined
+}
+type StoreProbe = StoreContents | { readonly name: string; readonly error: unknown }
 
 /** Queries all stores. A store that fails is reported in the result instead of throwing. */
-export async function lookAtStores(world: WithStore): Promise<StoresSeen> {
-  const look = (name: string): Promise<Look> =>
-    withStoreTimeLimit(lookAt(inStore(world, name), name)).catch((error: unknown) => ({ name, error }))
-  const [main, ...copies] = await Promise.all([look(mainStore), ...storeNames(world).slice(1).map(look)])
+export async function inspectStores(ctx: StoreContext): Promise<StoresOverview> {
+  const look = (name: string): Promise<StoreProbe> =>
+    withStoreTimeLimit(inspectStore(switchStore(ctx, name), name)).catch((error: unknown) => ({ name, error }))
+  const [main, ...copies] = await Promise.all([look(mainStoreName), ...listStoreNames(ctx).slice(1).map(look)])
   const best = copies.reduce((one, other) => (isNewer(newestIn(other), newestIn(one)) ? other : one), main)
-  const states = await Promise.all([main, ...copies].map(one => stateOf(inStore(world, one.name), one, best)))
+  const states = await Promise.all([main, ...copies].map(one => toStoreState(switchStore(ctx, one.name), one, best)))
   // Without a problem, what the main store lacks was removed from it on purpose.
   const elsewhere = best !== main && states[0]?.problem ? best.name : undefined
   return {
     states: states.map(state => (state.name === elsewhere ? { ...state, hasLatest: true } : state)),
-    best: 'error' in best ? { unknown: because(best.error) } : best,
+    best: 'error' in best ? { unknown: errorMessage(best.error) } : best,
   }
 }
 
 /** Returns the state of each store, or an empty list if the cluster file has no store. */
-export const storeStates = async (world: WithStore): Promise<readonly StoreState[]> =>
-  world.file.store ? (await lookAtStores(world)).states : []
+export const getStoreStates = async (ctx: StoreContext): Promise<readonly StoreState[]> =>
+  ctx.file.store ? (await inspectStores(ctx)).states : []
 
-async function lookAt(world: WithStore, name: string): Promise<Answered> {
-  const [found, loss] = await Promise.all([catalogOf(world).then(findNewestGood), findLostBackup(world)])
-  return { ...found, name, where: (await world.store()).where, loss: loss && (await describeLoss(world, loss)) }
+async function inspectStore(ctx: StoreContext, name: string): Promise<StoreContents> {
+  const [found, loss] = await Promise.all([getBackupCatalog(ctx).then(findNewestGoodBackup), findLostBackup(ctx)])
+  return { ...found, name, where: (await ctx.store()).where, loss: loss && (await describeLostBackup(ctx, loss)) }
 }
 
-const newestIn = (look: Look): AssessedBackup | undefined => ('error' in look ? undefined : look.newest)
+const newestIn = (look: StoreProbe): AssessedBackup | undefined => ('error' in look ? undefined : look.newest)
 
 const isNewer = (one: AssessedBackup | undefined, than: AssessedBackup | undefined): boolean =>
-  one !== undefined && (than === undefined || (one.backup !== than.backup && oldestFirst(one, than) > 0))
+  one !== undefined && (than === undefined || (one.backup !== than.backup && compareBackupsOldestFirst(one, than) > 0))
 
-async function stateOf(world: WithStore, look: Look, best: Look): Promise<StoreState> {
+async function toStoreState(ctx: StoreContext, look: StoreProbe, best: StoreProbe): Promise<StoreState> {
   const { name } = look
   if ('error' in look) {
-    const next = [remedyOf(look.error) ?? adviceFor(name, 'see what to do:  dcosctl backup list')]
+    const next = [findErrorSuggestion(look.error) ?? addStoreFlagToHints(name, 'see what to do:  dcosctl backup list')]
     return {
       name,
-      problem: { kind: 'unreachable', says: `Store ${name} can't be read: ${because(look.error)}.`, next },
+      problem: { kind: 'unreachable', says: `Store ${name} can't be read: ${errorMessage(look.error)}.`, next },
     }
   }
   const newest = look.newest ? { backup: look.newest.backup, finished: look.newest.finished } : null
@@ -76,7 +82,7 @@ async function stateOf(world: WithStore, look: Look, best: Look): Promise<StoreS
   const lacked = isNewer(newestIn(best), look.newest) ? newestIn(best)?.backup : undefined
   if (
     lacked === undefined ||
-    (await wasRemoved(await world.store(), world.file.cluster.name, lacked).catch(() => false))
+    (await wasBackupRemoved(await ctx.store(), ctx.file.cluster.name, lacked).catch(() => false))
   )
     return { name, newest, problem: null }
   const says = `Store ${name} lacks a good copy of the newest backup, ${lacked}, which is in ${best.name}.`

@@ -1,21 +1,21 @@
 // Plans a backup, and shows what it waits for.
 
-import { progressLine } from '../../base/text/progress-line.ts'
+import { createProgressLine } from '../../base/text/progress-line.ts'
 import { whoami } from '../../cli/whoami.ts'
-import { sayDuration } from '../../cluster/config/duration.ts'
-import type { World } from '../../cluster/context/world.ts'
-import type { OnWaiting } from '../../cluster/discovery/survey-when-healthy.ts'
+import { formatDuration } from '../../cluster/config/duration.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
+import type { WaitingCallback } from '../../cluster/discovery/survey-when-healthy.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { withSignatureNote } from './signature-notes.ts'
-import { planOfWay, type WayFlags } from './ways.ts'
+import { addSignatureNote } from './signature-notes.ts'
+import { type BackupMethodFlags, planBackupByMethod } from './ways.ts'
 
-export async function planBackup(world: World, ways: WayFlags = {}): Promise<DcosPlan> {
-  const store = await world.store()
-  const { encryption = 'none' } = world.file
-  const line = progressLine(process.stderr)
-  const waiting: OnWaiting = (what, left) => {
-    if (!ways.quiet) line.show(`Waiting for ${what} (at most ${sayDuration(left)})`)
+export async function planBackup(ctx: ClusterContext, ways: BackupMethodFlags = {}): Promise<DcosPlan> {
+  const store = await ctx.store()
+  const { encryption = 'none' } = ctx.file
+  const line = createProgressLine(process.stderr)
+  const waiting: WaitingCallback = (what, left) => {
+    if (!ways.quiet) line.show(`Waiting for ${what} (at most ${formatDuration(left)})`)
   }
-  const plan = planOfWay(world, { store: store.where, encryption, mayLack: true }, ways, whoami().user, waiting)
-  return withSignatureNote(world, await plan.finally(() => line.close()))
+  const plan = planBackupByMethod(ctx, { store: store.where, encryption, mayLack: true }, ways, whoami().user, waiting)
+  return addSignatureNote(ctx, await plan.finally(() => line.close()))
 }

@@ -1,51 +1,51 @@
 // Notifies the operator when the key that signs backups is new or unusable.
 
-import type { World } from '../../cluster/context/world.ts'
-import { fingerprint, publicKeyText } from '../../formats/ssh-key.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
+import { formatSshPublicKey, sshKeyFingerprint } from '../../formats/ssh-key.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { parseSigner } from '../../store/signed.ts'
 
-export async function withSignatureNote(world: World, plan: DcosPlan): Promise<DcosPlan> {
-  const note = await signatureNote(world)
+export async function addSignatureNote(ctx: ClusterContext, plan: DcosPlan): Promise<DcosPlan> {
+  const note = await signatureNote(ctx)
   return note === undefined ? plan : { ...plan, notes: [...plan.notes, note] }
 }
 
 /** Returns the plan's note about the signing key, or undefined if none is needed. */
-async function signatureNote({ signing, file }: World): Promise<string | undefined> {
+async function signatureNote({ signing, file }: ClusterContext): Promise<string | undefined> {
   const own = await signing.ownKey()
-  if (own.is === 'unusable') return notSigned(own)
+  if (own.is === 'unusable') return formatUnsignedWarning(own)
   if (own.is === 'missing') return `The backup is signed with a new key, which is made at ${own.path}.`
   const { publicKey, comment } = own.key
   if (file.signers.some(line => parseSigner(line).publicKey.equals(publicKey))) return undefined
   return `Other accounts and hosts do not trust this account's backups until the cluster file lists its key under \`signers\`: ${signerLine(comment, publicKey)}`
 }
 
-const notSigned = ({ path, why }: { readonly path: string; readonly why: string }): string =>
+const formatUnsignedWarning = ({ path, why }: { readonly path: string; readonly why: string }): string =>
   `The backup will not be signed: ${path}: ${why}. To restore it, you will have to accept that.`
 
 /** Formats a key as a line of an `allowed_signers` file. */
-const signerLine = (owner: string, publicKey: Buffer): string => `${owner} ${publicKeyText(publicKey)}`
+const signerLine = (owner: string, publicKey: Buffer): string => `${owner} ${formatSshPublicKey(publicKey)}`
 
 /**
  * Creates the signing key if there is none, and prints its fingerprint for the operator to keep.
  * @param isQuiet prints only problems: a new key should not trigger a mail from a nightly job, and the run's notes name
  * it
  */
-export async function prepareSignature(
-  { signing }: World,
-  tell: (text: string) => void,
+export async function ensureSigningKey(
+  { signing }: ClusterContext,
+  notify: (text: string) => void,
   { isQuiet = false }: { readonly isQuiet?: boolean } = {},
 ): Promise<void> {
   const isFirst = (await signing.ownKey()).is === 'missing'
   const own = await signing.ownOrNewKey()
-  if (own.is === 'unusable') return tell(`Warning: ${notSigned(own)}`)
+  if (own.is === 'unusable') return notify(`Warning: ${formatUnsignedWarning(own)}`)
   if (!isFirst || isQuiet) return
   const { publicKey, comment } = own.key
-  tell(`This account now has a key that signs its backups:
+  notify(`This account now has a key that signs its backups:
   ${own.path}
 Keep its fingerprint with your age key. If this host is lost, it proves which
 backups are yours:
-  ${fingerprint(publicKey)}
+  ${sshKeyFingerprint(publicKey)}
 Other accounts and hosts trust them once the cluster file has this line:
   signers: ['${signerLine(comment, publicKey)}']`)
 }

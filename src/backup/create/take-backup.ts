@@ -2,48 +2,48 @@
 // Without a manifest nothing counts as a backup. A retry first removes what a killed attempt left.
 
 import { hostname } from 'node:os'
-import { because, Failed } from '../../base/errors.ts'
-import { sayBytes } from '../../base/text/bytes.ts'
+import { errorMessage, OperationError } from '../../base/errors.ts'
+import { formatBytes } from '../../base/text/bytes.ts'
 import { dcosctlVersion } from '../../base/version.ts'
-import type { Does } from '../../cluster/context/does.ts'
-import { plannedStore } from '../../cluster/context/planned-store.ts'
-import { backupTime } from '../../cluster/discovery/backup-time.ts'
-import { InDoubt } from '../../engine/errors.ts'
-import { fingerprint } from '../../formats/ssh-key.ts'
-import { backupFolder, deleteLeftover } from '../../store/backup-folder.ts'
-import { type BackupWriter, backupWriter } from '../../store/backup-writer.ts'
+import type { ActionHandler } from '../../cluster/context/does.ts'
+import { openPlannedStore } from '../../cluster/context/planned-store.ts'
+import { getBackupTime } from '../../cluster/discovery/backup-time.ts'
+import { StepInDoubtError } from '../../engine/errors.ts'
+import { sshKeyFingerprint } from '../../formats/ssh-key.ts'
+import { deleteIncompleteBackup, getBackupFolder } from '../../store/backup-folder.ts'
+import { type BackupWriter, createBackupWriter } from '../../store/backup-writer.ts'
 import { readManifest } from '../../store/backups.ts'
-import { znodeKinds } from '../../store/gaps.ts'
-import { hasKind } from '../../store/manifest.ts'
-import { saySigned, whoSigned } from '../../store/signed.ts'
-import { sayLogs } from '../read/restorable-text.ts'
-import { copyObject } from './copy-object.ts'
+import { znodeKindsOmission } from '../../store/gaps.ts'
+import { hasObjectKind } from '../../store/manifest.ts'
+import { checkBackupSignature, formatSignatureStatus } from '../../store/signed.ts'
+import { describeReplicatedLogProblems } from '../read/restorable-text.ts'
+import { copyBackupObject } from './copy-object.ts'
 
-export const takeBackup: Does<'take-backup'> = {
-  async look(_action, world, { run }) {
-    const store = await world.store()
-    const { name } = world.file.cluster
+export const takeBackupHandler: ActionHandler<'take-backup'> = {
+  async probe(_action, ctx, { run }) {
+    const store = await ctx.store()
+    const { name } = ctx.file.cluster
     const seen = await readManifest(store, name, run)
     if (!('manifest' in seen))
       return seen.missing ? 'absent' : { unclear: `there is a manifest for ${run}, but ${seen.problem}` }
     // Check the signature, so that write access to the store is not enough to fake a backup. Without a usable key, our
     // own backup is unsigned too.
-    const signed = await whoSigned(store, name, seen.manifest, await world.signing.trusted())
-    if (signed.by === 'trusted' || (await world.signing.ownKey()).is === 'unusable') return 'in-place'
-    return { unclear: `there is a backup ${run} in ${store.where}, but it is ${saySigned(signed)}` }
+    const signed = await checkBackupSignature(store, name, seen.manifest, await ctx.signing.trusted())
+    if (signed.by === 'trusted' || (await ctx.signing.ownKey()).is === 'unusable') return 'in-place'
+    return { unclear: `there is a backup ${run} in ${store.where}, but it is ${formatSignatureStatus(signed)}` }
   },
 
-  async perform({ way, objects, absent, encryption, mayLack = false, store: meant }, world, { run, signal, say }) {
-    const store = await plannedStore(world, meant)
-    const { cluster } = world.file
-    await deleteLeftover(store, backupFolder(cluster, run))
-    const started = await backupTime(world)
-    const own = await world.signing.ownOrNewKey()
-    const writer = backupWriter({
+  async perform({ way, objects, absent, encryption, mayLack = false, store: meant }, ctx, { run, signal, log }) {
+    const store = await openPlannedStore(ctx, meant)
+    const { cluster } = ctx.file
+    await deleteIncompleteBackup(store, getBackupFolder(cluster, run))
+    const started = await getBackupTime(ctx)
+    const own = await ctx.signing.ownOrNewKey()
+    const writer = createBackupWriter({
       store,
       cluster,
       backup: run,
-      encryption: encryption === 'none' ? 'none' : (await import('../../store/age.ts')).ageFor(encryption),
+      encryption: encryption === 'none' ? 'none' : (await import('../../store/age.ts')).createAgeEncrypter(encryption),
       readBack: true,
       signedBy: own.is === 'usable' ? own.key : 'nobody',
     })
@@ -51,44 +51,50 @@ export const takeBackup: Does<'take-backup'> = {
       let bytes = 0
       const missing = [...absent]
       for (const object of objects) {
-        const facts = await copyObject(world, writer, object, { run, signal, say, mayLack })
+        const facts = await copyBackupObject(ctx, writer, object, { run, signal, log, mayLack })
         if ('why' in facts) {
           missing.push(facts)
-          say(`not included: ${facts.what}: ${facts.why}`)
+          log(`not included: ${facts.what}: ${facts.why}`)
           continue
         }
         bytes += facts.bytes
-        say(`${facts.name}: ${sayBytes(facts.bytes)}`)
-        if (hasKind(facts, 'replicated-logs')) for (const line of sayLogs({ objects: [facts] })) say(line)
+        log(`${facts.name}: ${formatBytes(facts.bytes)}`)
+        if (hasObjectKind(facts, 'replicated-logs'))
+          for (const line of describeReplicatedLogProblems({ objects: [facts] })) log(line)
       }
-      const finished = (await backupTime(world)).toISOString()
+      const finished = (await getBackupTime(ctx)).toISOString()
       await writer.commit({
         dcosctl: dcosctlVersion,
         started: started.toISOString(),
         finished,
         host: hostname(),
         way,
-        absent: way === 'api' ? [...missing, znodeKinds] : missing,
+        absent: way === 'api' ? [...missing, znodeKindsOmission] : missing,
       })
       const signed =
-        own.is === 'usable' ? `signed by ${fingerprint(own.key.publicKey)}` : `NOT SIGNED: ${own.path}: ${own.why}`
+        own.is === 'usable'
+          ? `signed by ${sshKeyFingerprint(own.key.publicKey)}`
+          : `NOT SIGNED: ${own.path}: ${own.why}`
       const taken = objects.length - missing.length + absent.length
-      return `backup ${run}: ${taken} objects, ${sayBytes(bytes)}, ${signed}`
+      return `backup ${run}: ${taken} objects, ${formatBytes(bytes)}, ${signed}`
     } catch (error) {
-      throw await cleanedUp(writer, error)
+      throw await discardAfterError(writer, error)
     }
   },
 }
 
 /** Removes the incomplete backup, and reports if that fails too. */
-async function cleanedUp(writer: BackupWriter, error: unknown): Promise<unknown> {
+async function discardAfterError(writer: BackupWriter, error: unknown): Promise<unknown> {
   try {
     await writer.discard()
     return error
   } catch (leftBehind) {
-    if (error instanceof InDoubt) return error
-    return new Failed(`${because(error)} (and what was written could not be removed: ${because(leftBehind)})`, {
-      cause: error,
-    })
+    if (error instanceof StepInDoubtError) return error
+    return new OperationError(
+      `${errorMessage(error)} (and what was written could not be removed: ${errorMessage(leftBehind)})`,
+      {
+        cause: error,
+      },
+    )
   }
 }

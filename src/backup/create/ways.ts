@@ -1,33 +1,38 @@
 // Chooses the backup method: while everything runs, with one service stopped, or without a quorum.
 
-import { type BackupOptions, backup, backupOfEnsemble, type RunningOptions } from '../../../runbooks/backup.ts'
-import { backupAtRest } from '../../../runbooks/backup-at-rest.ts'
-import { backupStopped } from '../../../runbooks/backup-stopped.ts'
-import { because, type DcosctlError, refused, remedyOf } from '../../base/errors.ts'
+import {
+  type BackupOptions,
+  buildBackupPlan,
+  buildEnsembleBackupPlan,
+  type OnlineBackupOptions,
+} from '../../../runbooks/backup.ts'
+import { buildOfflineBackupPlan } from '../../../runbooks/backup-at-rest.ts'
+import { buildStoppedBackupPlan } from '../../../runbooks/backup-stopped.ts'
+import { type DcosctlError, errorMessage, findErrorSuggestion, refusedError } from '../../base/errors.ts'
 import { pollUntil } from '../../base/poll.ts'
 import { requireDcos } from '../../cli/kinds.ts'
-import { patienceOf } from '../../cluster/config/time-limits.ts'
-import { isEnsemble, nodeWord } from '../../cluster/context/kind.ts'
-import { masterNames, type World } from '../../cluster/context/world.ts'
+import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
+import { getNodeNoun, isEnsemble } from '../../cluster/context/kind.ts'
+import { type ClusterContext, listMasterNames } from '../../cluster/context/world.ts'
 import { compareMemberCounts } from '../../cluster/discovery/compare-members.ts'
-import { surveyEnsemble } from '../../cluster/discovery/ensemble.ts'
-import { isOutage, NoLeader } from '../../cluster/discovery/outage.ts'
-import { survey } from '../../cluster/discovery/survey.ts'
-import { catchOutage, type OnWaiting, surveyWhenHealthy } from '../../cluster/discovery/survey-when-healthy.ts'
-import { withoutUnavailableMasters } from '../../cluster/discovery/unavailable-masters.ts'
-import { surveyWithoutLeaders, wantsLogin } from '../../cluster/discovery/without-leaders.ts'
-import { lookForQuorum, membersAtRest, type Quorum } from '../../cluster/discovery/zookeeper-at-rest.ts'
-import { reachOne } from '../../cluster/discovery/zookeeper-session.ts'
-import { lookAtDisks } from '../../cluster/lock/disks/look.ts'
+import { discoverEnsembleFacts } from '../../cluster/discovery/ensemble.ts'
+import { isTransientOutage, NoLeaderError } from '../../cluster/discovery/outage.ts'
+import { discoverCluster } from '../../cluster/discovery/survey.ts'
+import { catchOutage, discoverWhenHealthy, type WaitingCallback } from '../../cluster/discovery/survey-when-healthy.ts'
+import { excludeUnavailableMasters } from '../../cluster/discovery/unavailable-masters.ts'
+import { discoverWithoutLeaders, isLoginRequiredError } from '../../cluster/discovery/without-leaders.ts'
+import { probeQuorum, type QuorumStatus, readMembersFromDisk } from '../../cluster/discovery/zookeeper-at-rest.ts'
+import { loginToAnyMaster } from '../../cluster/discovery/zookeeper-session.ts'
+import { readDiskLocks } from '../../cluster/lock/disks/look.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { MasterFacts } from '../../plan/facts/facts.ts'
-import { disagree, type MemberComparison } from '../../plan/facts/member-comparison.ts'
-import { isReadable } from '../../plan/facts/member-on-disk.ts'
+import { hasDisagreement, type MemberComparison } from '../../plan/facts/member-comparison.ts'
+import { isReadableMember } from '../../plan/facts/member-on-disk.ts'
 import type { UnavailableMaster } from '../../plan/facts/unavailable-master.ts'
-import { majorityOf } from '../../plan/facts/zookeeper-members.ts'
-import type { Acceptance, TimeLimit } from '../../plan/types.ts'
+import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
+import type { AcceptedRisk, TimeLimit } from '../../plan/types.ts'
 
-export interface WayFlags {
+export interface BackupMethodFlags {
   readonly way?: string | undefined
   /** The risks that the operator accepts: `no-majority-lock`, `single-master-outage`. */
   readonly accept?: readonly string[] | undefined
@@ -42,42 +47,42 @@ const quorumTimeoutSeconds = 30
  * Plans a backup with the method that the flags and the state of the cluster call for.
  * @throws DcosctlError REFUSED if that method is not possible, or a risk must be accepted first
  */
-export async function planOfWay(
-  world: World,
+export async function planBackupByMethod(
+  ctx: ClusterContext,
   options: BackupOptions,
-  flags: WayFlags,
+  flags: BackupMethodFlags,
   by: string,
-  waiting: OnWaiting = () => {},
+  waiting: WaitingCallback = () => {},
 ): Promise<DcosPlan> {
-  if (flags.way === 'stopped') requireDcos(world.file, '--way stopped')
-  await reachOne(world, masterNames(world)) // Don't wait for a quorum if SSH fails everywhere.
-  const patience = patienceOf(world.file)
+  if (flags.way === 'stopped') requireDcos(ctx.file, '--way stopped')
+  await loginToAnyMaster(ctx, listMasterNames(ctx)) // Don't wait for a quorum if SSH fails everywhere.
+  const patience = getGateTimeouts(ctx.file)
   const timeoutSeconds = Math.min(quorumTimeoutSeconds, patience.cluster.within)
   const quorum = await pollUntil(
     timeoutSeconds,
-    () => lookForQuorum(world),
+    () => probeQuorum(ctx),
     seen => seen === 'serves',
     (_, left) => waiting('a ZooKeeper quorum', left),
   )
   if (flags.way === 'stopped') {
-    if (quorum !== 'serves') throw needsQuorum('stopped', quorum)
-    const accepted = world.file.masters.length === 1 ? [acceptOutage(flags, by)] : []
-    const facts = await surveyWhenHealthy(world, patience.cluster.within, waiting)
-    const compared = await compareMemberCounts(world, masterNames(world))
-    if (!disagree(compared)) return backupStopped(facts, { ...options, patience, accepted })
+    if (quorum !== 'serves') throw quorumRequiredError('stopped', quorum)
+    const accepted = ctx.file.masters.length === 1 ? [acceptOutage(flags, by)] : []
+    const facts = await discoverWhenHealthy(ctx, patience.cluster.within, waiting)
+    const compared = await compareMemberCounts(ctx, listMasterNames(ctx))
+    if (!hasDisagreement(compared)) return buildStoppedBackupPlan(facts, { ...options, patience, accepted })
     // Stop nothing: while a member of the majority is down, a member with different data could become the leader.
-    const plan = backup(facts, { ...options, way: 'files', compared }, patience.cluster)
+    const plan = buildBackupPlan(facts, { ...options, way: 'files', compared }, patience.cluster)
     return { ...plan, notes: [...plan.notes, 'No master is stopped while they disagree, in spite of --way stopped.'] }
   }
   const way = flags.way === 'api' ? 'api' : 'files'
   if (quorum === 'serves') {
-    if (isEnsemble(world)) {
-      const facts = await surveyEnsemble(world)
-      const compared = await compareAvailable(world, facts.unavailable)
-      return backupOfEnsemble(facts, { ...options, way, compared }, patience.cluster)
+    if (isEnsemble(ctx)) {
+      const facts = await discoverEnsembleFacts(ctx)
+      const compared = await compareAvailable(ctx, facts.unavailable)
+      return buildEnsembleBackupPlan(facts, { ...options, way, compared }, patience.cluster)
     }
     // If the leader just went down, the next one has to recover first.
-    const ask = () => catchOutage(planFromServing(world, { ...options, way }, patience.cluster))
+    const ask = () => catchOutage(planFromAvailableMasters(ctx, { ...options, way }, patience.cluster))
     const seen = await pollUntil(
       timeoutSeconds,
       ask,
@@ -86,57 +91,64 @@ export async function planOfWay(
     )
     // A hung master can use up the whole wait in one attempt, so try once more: the next attempt skips it.
     const last = 'got' in seen ? seen : await ask()
-    return 'got' in last ? last.got : withoutLeaders(world, { ...options, way }, patience.cluster, last.trouble)
+    return 'got' in last ? last.got : planWithoutLeaders(ctx, { ...options, way }, patience.cluster, last.trouble)
   }
-  if (way === 'api') throw needsQuorum(way, quorum)
-  return planAtRest(world, options, flags, by, quorum)
+  if (way === 'api') throw quorumRequiredError(way, quorum)
+  return planAtRest(ctx, options, flags, by, quorum)
 }
 
 async function planAtRest(
-  world: World,
+  ctx: ClusterContext,
   options: BackupOptions,
-  flags: WayFlags,
+  flags: BackupMethodFlags,
   by: string,
   quorum: NoQuorum,
 ): Promise<DcosPlan> {
   // A master that is down explains the missing answer. Any other error, such as a refusal, leaves the quorum unknown.
-  if (quorum !== 'none' && !quorum.unknown.every(isOutage)) throw cannotTell(quorum)
-  const members = await membersAtRest(world)
-  if (!members.some(isReadable)) {
-    const why = members.map(member => (isReadable(member) ? '' : `${member.name}: ${member.why}`))
-    throw refused(
-      `ZooKeeper has no quorum, and its files can't be read on any ${nodeWord(world)}: ${why.join('; ')}.`,
-      `make sure that you can reach a ${nodeWord(world)} by SSH`,
+  if (quorum !== 'none' && !quorum.unknown.every(isTransientOutage)) throw quorumUnknownError(quorum)
+  const members = await readMembersFromDisk(ctx)
+  if (!members.some(isReadableMember)) {
+    const why = members.map(member => (isReadableMember(member) ? '' : `${member.name}: ${member.why}`))
+    throw refusedError(
+      `ZooKeeper has no quorum, and its files can't be read on any ${getNodeNoun(ctx)}: ${why.join('; ')}.`,
+      `make sure that you can reach a ${getNodeNoun(ctx)} by SSH`,
       'if the data is lost on all of them:  dcosctl restore latest --only zookeeper --plan',
     )
   }
-  const accepted = await acceptMissingLock(world, flags, by, quorum)
-  return backupAtRest(
-    { cluster: world.file.cluster, members, isEnsemble: isEnsemble(world) },
+  const accepted = await acceptMissingLock(ctx, flags, by, quorum)
+  return buildOfflineBackupPlan(
+    { cluster: ctx.file.cluster, members, isEnsemble: isEnsemble(ctx) },
     { ...options, accepted },
-    patienceOf(world.file).cluster,
+    getGateTimeouts(ctx.file).cluster,
   )
 }
 
-/** @throws NoLeader if no leader is among the reachable masters */
-async function planFromServing(world: World, options: RunningOptions, patience: TimeLimit): Promise<DcosPlan> {
-  const { world: serving, unavailable } = await withoutUnavailableMasters(world)
+/** @throws NoLeaderError if no leader is among the reachable masters */
+async function planFromAvailableMasters(
+  ctx: ClusterContext,
+  options: OnlineBackupOptions,
+  patience: TimeLimit,
+): Promise<DcosPlan> {
+  const { ctx: serving, unavailable } = await excludeUnavailableMasters(ctx)
   const look = 'find out more:  dcosctl check'
   try {
-    const [facts, compared] = await Promise.all([survey(serving), compareAvailable(world, unavailable)])
-    if (!zookeeperMayLead(facts.masters, unavailable)) throw new NoLeader('No ZooKeeper server leads.', look)
-    return backup(facts, { ...options, unavailable, compared }, patience)
+    const [facts, compared] = await Promise.all([discoverCluster(serving), compareAvailable(ctx, unavailable)])
+    if (!zookeeperMayLead(facts.masters, unavailable)) throw new NoLeaderError('No ZooKeeper server leads.', look)
+    return buildBackupPlan(facts, { ...options, unavailable, compared }, patience)
   } catch (error) {
-    if (wantsLogin(error)) return withoutLeaders(world, options, patience, error)
-    if (!(error instanceof NoLeader) || unavailable.length === 0) throw error
-    throw new NoLeader(`${unavailable.map(({ why }) => why).join('; ')}. Of the other masters: ${error.message}`, look)
+    if (isLoginRequiredError(error)) return planWithoutLeaders(ctx, options, patience, error)
+    if (!(error instanceof NoLeaderError) || unavailable.length === 0) throw error
+    throw new NoLeaderError(
+      `${unavailable.map(({ why }) => why).join('; ')}. Of the other masters: ${error.message}`,
+      look,
+    )
   }
 }
 
-const compareAvailable = (world: World, unavailable: readonly UnavailableMaster[]): Promise<MemberComparison> =>
+const compareAvailable = (ctx: ClusterContext, unavailable: readonly UnavailableMaster[]): Promise<MemberComparison> =>
   compareMemberCounts(
-    world,
-    masterNames(world).filter(name => !unavailable.some(other => other.name === name && !other.serves)),
+    ctx,
+    listMasterNames(ctx).filter(name => !unavailable.some(other => other.name === name && !other.serves)),
   )
 
 /** True if ZooKeeper may have a leader, possibly on an unreachable master. Followers are enough for a backup. */
@@ -148,43 +160,47 @@ const zookeeperMayLead = (masters: readonly MasterFacts[], unavailable: readonly
  * Plans a backup of a cluster without a Mesos or Marathon leader.
  * @throws `trouble` if ZooKeeper has no leader either
  */
-async function withoutLeaders(
-  world: World,
-  options: RunningOptions,
+async function planWithoutLeaders(
+  ctx: ClusterContext,
+  options: OnlineBackupOptions,
   patience: TimeLimit,
   trouble: unknown,
 ): Promise<DcosPlan> {
-  const { facts, unavailable } = await surveyWithoutLeaders(world)
+  const { facts, unavailable } = await discoverWithoutLeaders(ctx)
   if (!zookeeperMayLead(facts.masters, unavailable)) throw trouble
-  return backup(facts, { ...options, unavailable, compared: await compareAvailable(world, unavailable) }, patience)
+  return buildBackupPlan(
+    facts,
+    { ...options, unavailable, compared: await compareAvailable(ctx, unavailable) },
+    patience,
+  )
 }
 
-const needsQuorum = (way: string, quorum: NoQuorum): DcosctlError =>
+const quorumRequiredError = (way: string, quorum: NoQuorum): DcosctlError =>
   quorum === 'none'
-    ? refused(
+    ? refusedError(
         `--way ${way} needs a ZooKeeper quorum, and there is none.`,
         'back up the files on the disks instead:  dcosctl backup',
       )
-    : cannotTell(quorum)
+    : quorumUnknownError(quorum)
 
-type NoQuorum = Exclude<Quorum, 'serves'>
+type NoQuorum = Exclude<QuorumStatus, 'serves'>
 
 /**
  * Refuses when the quorum is unknown: a healthy cluster that can't be queried must not get a backup of its disks alone,
  * without apps.
  */
-function cannotTell({ unknown }: Exclude<NoQuorum, 'none'>): DcosctlError {
-  const why = [...new Set(unknown.map(because))].map(reason => reason.replace(/\.$/, ''))
-  return refused(
+function quorumUnknownError({ unknown }: Exclude<NoQuorum, 'none'>): DcosctlError {
+  const why = [...new Set(unknown.map(errorMessage))].map(reason => reason.replace(/\.$/, ''))
+  return refusedError(
     `dcosctl can't find out whether ZooKeeper has a quorum: ${why.join('; ')}.`,
-    ...new Set(unknown.flatMap(reason => remedyOf(reason) ?? [])),
+    ...new Set(unknown.flatMap(reason => findErrorSuggestion(reason) ?? [])),
   )
 }
 
-function acceptOutage({ accept, reason }: WayFlags, by: string): Acceptance {
+function acceptOutage({ accept, reason }: BackupMethodFlags, by: string): AcceptedRisk {
   const what = 'single-master-outage'
   if (accept?.includes(what) && reason) return { what, by, reason }
-  throw refused(
+  throw refusedError(
     'There is only one master: while its ZooKeeper is stopped, the cluster has none.',
     'take a backup without stopping anything:  dcosctl backup',
     `or accept the outage:  --accept ${what} --reason '…'`,
@@ -196,21 +212,21 @@ function acceptOutage({ accept, reason }: WayFlags, by: string): Acceptance {
  * @throws DcosctlError REFUSED if the masters may still have a quorum
  */
 async function acceptMissingLock(
-  world: World,
-  { accept, reason }: WayFlags,
+  ctx: ClusterContext,
+  { accept, reason }: BackupMethodFlags,
   by: string,
   quorum: NoQuorum,
-): Promise<readonly Acceptance[]> {
-  const { masters, asked } = await lookAtDisks(world)
-  if (asked.length >= majorityOf(masters)) {
-    if (quorum !== 'none') throw cannotTell(quorum)
+): Promise<readonly AcceptedRisk[]> {
+  const { masters, asked } = await readDiskLocks(ctx)
+  if (asked.length >= getQuorumSize(masters)) {
+    if (quorum !== 'none') throw quorumUnknownError(quorum)
     return []
   }
   const what = 'no-majority-lock'
   if (accept?.includes(what) && reason) return [{ what, by, reason }]
-  throw refused(
-    `No ZooKeeper server that answers has a quorum, and ${asked.length} of ${masters} ${nodeWord(world)}s can be reached. That is too few for a lock, so others could change the cluster during the backup.`,
-    `make sure that you can reach another ${nodeWord(world)} by SSH`,
+  throw refusedError(
+    `No ZooKeeper server that answers has a quorum, and ${asked.length} of ${masters} ${getNodeNoun(ctx)}s can be reached. That is too few for a lock, so others could change the cluster during the backup.`,
+    `make sure that you can reach another ${getNodeNoun(ctx)} by SSH`,
     `or take the backup without a lock:  dcosctl backup --accept ${what} --reason '…'`,
   )
 }

@@ -3,23 +3,23 @@
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Writable } from 'node:stream'
-import { DcosctlError, wrongUsage } from '../../base/errors.ts'
+import { DcosctlError, usageError } from '../../base/errors.ts'
 import { withScratchFolder } from '../../base/files/scratch-folder.ts'
-import { progressLine } from '../../base/text/progress-line.ts'
-import { toStderr } from '../../base/text/terminal.ts'
-import { adviceFor, inStore } from '../../cluster/context/stores.ts'
-import type { World } from '../../cluster/context/world.ts'
-import { hex } from '../../formats/zookeeper/damage.ts'
-import { diffStates, type ZnodeDifference } from '../../formats/zookeeper/diff-states.ts'
-import { isInSubtree } from '../inspect/subtree.ts'
+import { createProgressLine } from '../../base/text/progress-line.ts'
+import { writeStderr } from '../../base/text/terminal.ts'
+import { addStoreFlagToHints, switchStore } from '../../cluster/context/stores.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
+import { formatHex } from '../../formats/zookeeper/damage.ts'
+import { diffDataTrees, type ZnodeDifference } from '../../formats/zookeeper/diff-states.ts'
+import { subtreeMatcher } from '../inspect/subtree.ts'
 import { writeLines } from '../inspect/write-lines.ts'
 import { locateBackup } from '../read/locate-backup.ts'
-import { diffText } from './diff-text.ts'
-import { type DiffSource, type OpenedSnapshot, openSnapshot } from './opened-snapshot.ts'
-import { diffResources, notCompared, type ResourceChange } from './resources.ts'
-import { backupSource, liveSource } from './sources.ts'
-import { sayWhatNext } from './what-next.ts'
-import { ZnodeSummary } from './znode-summary.ts'
+import { formatDiffReport } from './diff-text.ts'
+import { type DiffSource, type OpenedSnapshot, openDiffSnapshot } from './opened-snapshot.ts'
+import { diffResources, findUncomparedKinds, type ResourceChange } from './resources.ts'
+import { openBackupDiffSource, openLiveDiffSource } from './sources.ts'
+import { suggestStepsAfterDiff } from './what-next.ts'
+import { ZnodeDiffSummary } from './znode-summary.ts'
 
 export interface DiffFlags {
   readonly path?: string | undefined
@@ -32,27 +32,27 @@ export interface DiffFlags {
 }
 
 const live = 'live'
-const firstNames = 5
-const firstResources = 20
+const maxShownNames = 5
+const maxShownResources = 20
 
 /**
  * Compares two backups, or a backup and the live cluster.
  * @returns an error only if `--exit-code` is set and there is a difference
  */
 export async function diffBackups(
-  world: World,
+  ctx: ClusterContext,
   names: readonly [string, string],
   flags: DiffFlags,
   out: Writable,
 ): Promise<DcosctlError | undefined> {
   if (flags.path !== undefined && !flags.path.startsWith('/'))
-    throw wrongUsage(`--path ${flags.path}: a path starts with /.`)
-  const first = await sourceNamed(world, names[0], flags)
-  const [before, after] = [first.source, (await sourceNamed(world, names[1], flags)).source]
-  const line = progressLine(process.stderr)
-  const differ = await withScratchFolder(roomFor([before, after]), async folder => {
+    throw usageError(`--path ${flags.path}: a path starts with /.`)
+  const first = await resolveDiffSource(ctx, names[0], flags)
+  const [before, after] = [first.source, (await resolveDiffSource(ctx, names[1], flags)).source]
+  const line = createProgressLine(process.stderr)
+  const differ = await withScratchFolder(estimateScratchBytes([before, after]), async folder => {
     const sides = await openBoth([before, after], folder, line.show).finally(() => line.close())
-    return flags.json ? writeJson(sides, flags, out) : writeText(first.world, sides, flags, out)
+    return flags.json ? writeJson(sides, flags, out) : writeText(first.ctx, sides, flags, out)
   })
   if (!differ || !flags.exitCode) return undefined
   return new DcosctlError('CHECK_FAILED', {
@@ -62,19 +62,19 @@ export async function diffBackups(
 }
 
 /** Resolves a backup name or `live`. The returned context uses the store that has the backup. */
-async function sourceNamed(
-  opened: World,
+async function resolveDiffSource(
+  opened: ClusterContext,
   name: string,
   flags: DiffFlags,
-): Promise<{ readonly source: DiffSource; readonly world: World }> {
-  if (name === live) return { source: await liveSource(opened, new AbortController().signal), world: opened }
+): Promise<{ readonly source: DiffSource; readonly ctx: ClusterContext }> {
+  if (name === live) return { source: await openLiveDiffSource(opened, new AbortController().signal), ctx: opened }
   const { backup, store } = await locateBackup(opened, name, flags.store)
-  const world = inStore(opened, store)
-  return { source: await backupSource(world, await world.store(), backup, flags.identity), world }
+  const ctx = switchStore(opened, store)
+  return { source: await openBackupDiffSource(ctx, await ctx.store(), backup, flags.identity), ctx }
 }
 
 /** Returns the total size of ZooKeeper's files. A live cluster counts as 0, because its size is unknown. */
-const roomFor = (sources: readonly DiffSource[]): number =>
+const estimateScratchBytes = (sources: readonly DiffSource[]): number =>
   sources
     .flatMap(({ objects }) => objects)
     .filter(({ kind }) => kind === 'zookeeper-files')
@@ -85,33 +85,37 @@ type Sides = readonly [OpenedSnapshot, OpenedSnapshot]
 async function openBoth(
   sources: readonly [DiffSource, DiffSource],
   folder: string,
-  say: (text: string) => void,
+  log: (text: string) => void,
 ): Promise<Sides> {
   const places = [join(folder, 'before'), join(folder, 'after')] as const
   for (const place of places) await mkdir(place, { mode: 0o700 })
-  return [await openSnapshot(sources[0], places[0], say), await openSnapshot(sources[1], places[1], say)]
+  return [await openDiffSnapshot(sources[0], places[0], log), await openDiffSnapshot(sources[1], places[1], log)]
 }
 
 /** Yields the znodes that differ, or nothing if one side has no ZooKeeper files. */
 async function* znodeDifferences([before, after]: Sides, path: string | undefined): AsyncGenerator<ZnodeDifference> {
   if (!before.zookeeper || !after.zookeeper) return
-  yield* diffStates(before.zookeeper.state, after.zookeeper.state, path === undefined ? undefined : isInSubtree(path))
+  yield* diffDataTrees(
+    before.zookeeper.state,
+    after.zookeeper.state,
+    path === undefined ? undefined : subtreeMatcher(path),
+  )
 }
 
 const resourceChanges = ([before, after]: Sides, { path }: DiffFlags): readonly ResourceChange[] =>
   path === undefined ? diffResources(before.resources, after.resources) : []
 
-async function writeText(world: World, sides: Sides, flags: DiffFlags, out: Writable): Promise<boolean> {
+async function writeText(ctx: ClusterContext, sides: Sides, flags: DiffFlags, out: Writable): Promise<boolean> {
   const { all, stat, path } = flags
   const [before, after] = sides
-  const summary = new ZnodeSummary({ path, stat, keep: all ? Number.POSITIVE_INFINITY : firstNames })
+  const summary = new ZnodeDiffSummary({ path, stat, keep: all ? Number.POSITIVE_INFINITY : maxShownNames })
   const deleted = new Set<string>()
   for await (const difference of znodeDifferences(sides, path)) {
     const isLost = summary.add(difference) && difference.change === 'deleted' && !difference.ephemeral
-    if (isLost && deleted.size < firstNames) deleted.add(difference.path.split('/', 2).join('/'))
+    if (isLost && deleted.size < maxShownNames) deleted.add(difference.path.split('/', 2).join('/'))
   }
   const changes = resourceChanges(sides, flags)
-  const text = diffText({
+  const text = formatDiffReport({
     before,
     after,
     changes,
@@ -119,19 +123,20 @@ async function writeText(world: World, sides: Sides, flags: DiffFlags, out: Writ
     hasResources: path === undefined,
     groups: summary.groups,
     separate: summary.separate,
-    mostResources: all ? Number.POSITIVE_INFINITY : firstResources,
+    mostResources: all ? Number.POSITIVE_INFINITY : maxShownResources,
   })
   await writeLines([text], out)
   const isWithCluster = after.name === live && before.name !== live
-  const hint = isWithCluster && !flags.exitCode && (await sayWhatNext(world, before.name, { deleted, changes }, flags))
-  if (hint) toStderr(`\n${adviceFor(flags.store, hint)}\n`)
+  const hint =
+    isWithCluster && !flags.exitCode && (await suggestStepsAfterDiff(ctx, before.name, { deleted, changes }, flags))
+  if (hint) writeStderr(`\n${addStoreFlagToHints(flags.store, hint)}\n`)
   return changes.length + summary.groups.length > 0
 }
 
 /** Writes the two sides first, then each difference as it is found. */
 async function writeJson(sides: Sides, flags: DiffFlags, out: Writable): Promise<boolean> {
   const changes = resourceChanges(sides, flags)
-  const summary = new ZnodeSummary({ path: flags.path, stat: flags.stat, keep: 0 })
+  const summary = new ZnodeDiffSummary({ path: flags.path, stat: flags.stat, keep: 0 })
   async function* lines() {
     yield JSON.stringify(sidesJson(sides))
     for (const change of changes) yield JSON.stringify(change)
@@ -143,24 +148,24 @@ async function writeJson(sides: Sides, flags: DiffFlags, out: Writable): Promise
 }
 
 /** A line of `backup diff --json`. */
-export type DiffLine = ReturnType<typeof sidesJson | typeof znodeJson> | ResourceChange
+export type DiffJsonLine = ReturnType<typeof sidesJson | typeof znodeJson> | ResourceChange
 
 const sidesJson = ([before, after]: Sides) => ({
   before: sideJson(before),
   after: sideJson(after),
-  notCompared: notCompared(before.resources, after.resources),
+  notCompared: findUncomparedKinds(before.resources, after.resources),
 })
 
 const sideJson = ({ name, zookeeper }: OpenedSnapshot) => ({
   name,
-  zookeeper: zookeeper ? { zxid: hex(zookeeper.zxid), znodes: zookeeper.znodes } : null,
+  zookeeper: zookeeper ? { zxid: formatHex(zookeeper.zxid), znodes: zookeeper.znodes } : null,
 })
 
 function znodeJson({ path, change, ephemeral, before, after }: ZnodeDifference) {
   const short = (znode: ZnodeDifference['before']) => {
     if (!znode) return undefined
     const { bytes, version, mzxid, mtime } = znode
-    return { bytes, version, mzxid: hex(mzxid), mtime }
+    return { bytes, version, mzxid: formatHex(mzxid), mtime }
   }
   return { kind: 'znode', path, change, ephemeral, before: short(before), after: short(after) }
 }

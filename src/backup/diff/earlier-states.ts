@@ -2,69 +2,69 @@
 // the damage.
 
 import { withScratchFolder } from '../../base/files/scratch-folder.ts'
-import { counted, listSome } from '../../base/text/list-some.ts'
-import { waitingFor } from '../../base/text/waiting.ts'
-import { points } from '../../base/text/wrap.ts'
-import { isWithin } from '../../clients/marathon/ids.ts'
-import type { World } from '../../cluster/context/world.ts'
-import { catalogOf } from '../../cluster/discovery/newest-backup.ts'
-import { diffStates } from '../../formats/zookeeper/diff-states.ts'
-import { isInSubtree } from '../inspect/subtree.ts'
-import { type OpenedSnapshot, openSnapshot } from './opened-snapshot.ts'
+import { formatCount, formatShortList } from '../../base/text/list-some.ts'
+import { withWaitIndicator } from '../../base/text/waiting.ts'
+import { formatBulletPoints } from '../../base/text/wrap.ts'
+import { isWithinGroup } from '../../clients/marathon/ids.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
+import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
+import { diffDataTrees } from '../../formats/zookeeper/diff-states.ts'
+import { subtreeMatcher } from '../inspect/subtree.ts'
+import { type OpenedSnapshot, openDiffSnapshot } from './opened-snapshot.ts'
 import { diffResources } from './resources.ts'
-import { backupSource } from './sources.ts'
+import { openBackupDiffSource } from './sources.ts'
 
-export type Searched = { readonly path: string } | { readonly group: string }
+export type SearchScope = { readonly path: string } | { readonly group: string }
 
 /** No further backup is opened after this time. The result is only a hint, and a large ZooKeeper is slow to read. */
 const searchTimeoutMs = 15_000
-const looksBack = 31
-const mostShown = 5
+const maxBackupsSearched = 31
+const maxShown = 5
 
 /**
  * Lists the older backups that differ from this one, or returns '' if none does. The search ends at a backup that can't
  * be opened.
  */
-export async function sayEarlierStates(
-  world: World,
+export async function describeEarlierStates(
+  ctx: ClusterContext,
   backup: string,
-  searched: Searched,
+  searched: SearchScope,
   identity: string | undefined,
 ): Promise<string> {
   const found = new Map<string, string>()
   const began = performance.now()
   const opened = async (name: string, use: (snapshot: OpenedSnapshot) => Promise<void>): Promise<void> => {
-    const source = await backupSource(world, await world.store(), name, identity)
+    const source = await openBackupDiffSource(ctx, await ctx.store(), name, identity)
     const objects = source.objects.filter(
       ({ kind }) => kind === ('path' in searched ? 'zookeeper-files' : 'marathon-groups'),
     )
     await withScratchFolder(objects[0]?.plainBytes ?? 0, async folder =>
-      use(await openSnapshot({ ...source, objects }, folder, () => {})),
+      use(await openDiffSnapshot({ ...source, objects }, folder, () => {})),
     )
   }
   const search = opened(backup, async later => {
-    for await (const name of olderThan(world, later.name)) {
+    for await (const name of listOlderBackups(ctx, later.name)) {
       await opened(name, async earlier => {
         for (const [what, how] of await differences(earlier, later, searched))
           if (!found.has(what)) found.set(what, `${what}: ${name} (${how})`)
       })
-      if (found.size >= ('path' in searched ? 1 : mostShown) || performance.now() - began > searchTimeoutMs) return
+      if (found.size >= ('path' in searched ? 1 : maxShown) || performance.now() - began > searchTimeoutMs) return
     }
   })
-  await waitingFor('the backups before', backup, search).catch(() => undefined)
-  const lines = points([...found.values()].slice(0, mostShown))
+  await withWaitIndicator('the backups before', backup, search).catch(() => undefined)
+  const lines = formatBulletPoints([...found.values()].slice(0, maxShown))
   return found.size === 0
     ? ''
     : ['This backup may hold the damage already. The last ones before a change:', ...lines].join('\n')
 }
 
 /** Yields the older backups that have a trusted signature, newest first. */
-async function* olderThan(world: World, backup: string): AsyncGenerator<string> {
+async function* listOlderBackups(ctx: ClusterContext, backup: string): AsyncGenerator<string> {
   let count = 0
   let isOlder = false
-  for await (const each of (await catalogOf(world)).newestFirst()) {
+  for await (const each of (await getBackupCatalog(ctx)).newestFirst()) {
     if (isOlder && each.is === 'whole' && each.signed.by === 'trusted') yield each.backup
-    if (isOlder && ++count === looksBack) return
+    if (isOlder && ++count === maxBackupsSearched) return
     isOlder ||= each.backup === backup
   }
 }
@@ -73,23 +73,23 @@ async function* olderThan(world: World, backup: string): AsyncGenerator<string> 
 async function differences(
   earlier: OpenedSnapshot,
   later: OpenedSnapshot,
-  searched: Searched,
+  searched: SearchScope,
 ): Promise<readonly (readonly [what: string, how: string])[]> {
   if ('group' in searched)
     return diffResources(earlier.resources, later.resources)
-      .filter(({ name, change }) => change !== 'added' && name.startsWith('/') && isWithin(name, searched.group))
+      .filter(({ name, change }) => change !== 'added' && name.startsWith('/') && isWithinGroup(name, searched.group))
       .map(({ name, change, fields }) => [
         name,
-        change === 'removed' ? 'deleted since' : `changed since: ${listSome(fields.map(({ field }) => field))}`,
+        change === 'removed' ? 'deleted since' : `changed since: ${formatShortList(fields.map(({ field }) => field))}`,
       ])
   if (!earlier.zookeeper || !later.zookeeper) return []
   const count = { deleted: 0, changed: 0 }
-  for await (const { change, ephemeral } of diffStates(
+  for await (const { change, ephemeral } of diffDataTrees(
     earlier.zookeeper.state,
     later.zookeeper.state,
-    isInSubtree(searched.path),
+    subtreeMatcher(searched.path),
   ))
     if (!ephemeral && change !== 'created' && change !== 'stat') count[change === 'deleted' ? 'deleted' : 'changed']++
-  const how = `${counted(count.deleted, 'znode')} deleted since, ${count.changed} changed`
+  const how = `${formatCount(count.deleted, 'znode')} deleted since, ${count.changed} changed`
   return count.deleted + count.changed === 0 ? [] : [[searched.path, how]]
 }

@@ -2,21 +2,28 @@
 
 import { mkdtemp } from 'node:fs/promises'
 import { join } from 'node:path'
-import { because, DcosctlError, Failed } from '../../base/errors.ts'
+import { DcosctlError, errorMessage, OperationError } from '../../base/errors.ts'
 import { NodeError } from '../../clients/ssh/errors.ts'
 import { decodeLogArchive } from '../../formats/replicated-log/archive.ts'
-import { hex } from '../../formats/zookeeper/damage.ts'
-import { inspect } from '../../formats/zookeeper/inspect.ts'
+import { formatHex } from '../../formats/zookeeper/damage.ts'
+import { inspectZookeeperFiles } from '../../formats/zookeeper/inspect.ts'
 import type { DataTree } from '../../formats/zookeeper/large-state.ts'
-import { unpackFiles } from '../../formats/zookeeper/unpack-files.ts'
-import type { Content } from '../../store/content.ts'
+import { unpackZookeeperFiles } from '../../formats/zookeeper/unpack-files.ts'
+import type { ObjectContent } from '../../store/content.ts'
 import { StoreError } from '../../store/store.ts'
-import { parseJson } from '../objects/parse-json.ts'
-import { readFlags, readLogAgents, readMarathon, readMetronome, readRegistry, readVersions } from './read-resources.ts'
-import type { Resources } from './resources.ts'
+import { parseJsonStream } from '../objects/parse-json.ts'
+import {
+  extractReplicatedLogAgents,
+  parseMarathonResources,
+  parseMesosFlagResources,
+  parseMetronomeResources,
+  parseRegistryResources,
+  toVersionResources,
+} from './read-resources.ts'
+import type { ResourceSet } from './resources.ts'
 
 /** An object to compare, read from a backup or from the live cluster. */
-export interface SourceObject {
+export interface DiffSourceObject {
   readonly name: string
   readonly kind: string
   readonly plainBytes: number | undefined
@@ -26,7 +33,7 @@ export interface SourceObject {
    */
   readonly sources?: number
   /** Describes the object. For a live cluster, call this only after reading all the data. */
-  content(): Content
+  content(): ObjectContent
   open(): Promise<AsyncIterable<Uint8Array>>
 }
 
@@ -34,7 +41,7 @@ export interface DiffSource {
   /** The backup's name, or `live`. */
   readonly name: string
   readonly says: string
-  readonly objects: readonly SourceObject[]
+  readonly objects: readonly DiffSourceObject[]
   /** Versions by product name, such as `DC/OS` or `Mesos`. */
   readonly versions: Readonly<Record<string, string | undefined>>
 }
@@ -50,52 +57,52 @@ export interface OpenedSnapshot {
   readonly name: string
   readonly says: string
   readonly zookeeper: OpenedState | undefined
-  readonly resources: readonly Resources[]
+  readonly resources: readonly ResourceSet[]
 }
 
 /**
  * Reads all objects of one side of a comparison.
  * @throws DcosctlError CHECK_FAILED if an object is damaged or its state can't be verified; StoreError
  */
-export async function openSnapshot(
+export async function openDiffSnapshot(
   source: DiffSource,
   folder: string,
-  say: (text: string) => void,
+  log: (text: string) => void,
 ): Promise<OpenedSnapshot> {
   let zookeeper: OpenedSnapshot['zookeeper']
-  const resources: Resources[] = []
+  const resources: ResourceSet[] = []
   for (const object of source.objects) {
-    say(`${source.name}: ${object.name}`)
+    log(`${source.name}: ${object.name}`)
     try {
       if (object.kind === 'zookeeper-files') zookeeper ??= await openStateOfAnySource(object, folder)
       else resources.push(...((await readers.get(object.kind)?.(await object.open())) ?? []))
     } catch (error) {
-      throw damagedObject(source, object, error)
+      throw damagedObjectError(source, object, error)
     }
   }
   const { name, says, versions } = source
   const ZooKeeper = zookeeper?.serverVersion
-  return { name, says, zookeeper, resources: [...readVersions({ ...versions, ZooKeeper }), ...resources] }
+  return { name, says, zookeeper, resources: [...toVersionResources({ ...versions, ZooKeeper }), ...resources] }
 }
 
 /** The function that extracts resources from each kind of object. */
-const readers: ReadonlyMap<string, (plain: AsyncIterable<Uint8Array>) => Promise<readonly Resources[]>> = new Map([
-  ['replicated-logs', async plain => readLogAgents(await decodeLogArchive(plain))],
-  ['mesos-registry', async plain => readRegistry(await parseJson(plain))],
-  ['mesos-flags', async plain => readFlags(await parseJson(plain))],
-  ['marathon-groups', async plain => readMarathon(await parseJson(plain))],
-  ['metronome-jobs', async plain => readMetronome(await parseJson(plain))],
+const readers: ReadonlyMap<string, (plain: AsyncIterable<Uint8Array>) => Promise<readonly ResourceSet[]>> = new Map([
+  ['replicated-logs', async plain => extractReplicatedLogAgents(await decodeLogArchive(plain))],
+  ['mesos-registry', async plain => parseRegistryResources(await parseJsonStream(plain))],
+  ['mesos-flags', async plain => parseMesosFlagResources(await parseJsonStream(plain))],
+  ['marathon-groups', async plain => parseMarathonResources(await parseJsonStream(plain))],
+  ['metronome-jobs', async plain => parseMetronomeResources(await parseJsonStream(plain))],
 ])
 
 /** The kinds of objects that a comparison reads. */
-export const wantedKinds: readonly string[] = ['zookeeper-files', ...readers.keys()]
+export const comparedObjectKinds: readonly string[] = ['zookeeper-files', ...readers.keys()]
 
 /** Passes on errors from the store, a disk or a node unchanged. Any other error means that the object is damaged. */
-function damagedObject({ name }: DiffSource, object: SourceObject, error: unknown): unknown {
+function damagedObjectError({ name }: DiffSource, object: DiffSourceObject, error: unknown): unknown {
   const told = error instanceof StoreError || error instanceof DcosctlError || error instanceof NodeError
   if (told || (error instanceof Error && 'syscall' in error)) return error
   return new DcosctlError('CHECK_FAILED', {
-    what: `${object.name} of ${name} can't be read: ${because(error)}.`,
+    what: `${object.name} of ${name} can't be read: ${errorMessage(error)}.`,
     state: 'Nothing was changed.',
     next:
       object.sources === undefined
@@ -105,23 +112,23 @@ function damagedObject({ name }: DiffSource, object: SourceObject, error: unknow
   })
 }
 
-async function openStateOfAnySource(object: SourceObject, folder: string): Promise<OpenedState> {
+async function openStateOfAnySource(object: DiffSourceObject, folder: string): Promise<OpenedState> {
   for (let left = object.sources ?? 1; ; left--) {
     try {
       return await openState(object, await mkdtemp(join(folder, 'zookeeper-')))
     } catch (error) {
-      if (left === 1 || !(error instanceof Failed)) throw error
+      if (left === 1 || !(error instanceof OperationError)) throw error
     }
   }
 }
 
-async function openState(object: SourceObject, folder: string): Promise<OpenedState> {
-  const files = await unpackFiles(await object.open(), folder)
+async function openState(object: DiffSourceObject, folder: string): Promise<OpenedState> {
+  const files = await unpackZookeeperFiles(await object.open(), folder)
   const content = object.content()
-  if (content.kind !== 'zookeeper-files') throw new Failed(`its content is ${content.kind}`)
-  const inspection = await inspect(files, { fuzzEnd: BigInt(content.fuzzEnd) })
-  if (inspection.claim === 'none') throw new Failed(inspection.reason)
+  if (content.kind !== 'zookeeper-files') throw new OperationError(`its content is ${content.kind}`)
+  const inspection = await inspectZookeeperFiles(files, { fuzzEnd: BigInt(content.fuzzEnd) })
+  if (inspection.claim === 'none') throw new OperationError(inspection.reason)
   const { state, zxid, claim } = inspection
-  if (claim !== 'exact') throw new Failed(`it is complete only up to ${hex(zxid)}`)
+  if (claim !== 'exact') throw new OperationError(`it is complete only up to ${formatHex(zxid)}`)
   return { state, zxid, znodes: state.totals.znodes, serverVersion: content.serverVersion }
 }

@@ -1,17 +1,17 @@
 // Extracts apps, agents, quotas and so on from responses of Mesos, Marathon and Metronome.
 
 import { z } from 'zod'
-import { appsAndPodsIn } from '../../clients/marathon/apps-in-groups.ts'
-import { asMarathonShows } from '../../clients/marathon/definition.ts'
-import { group } from '../../clients/marathon/groups.ts'
-import type { Kind } from '../../clients/marathon/rules/interpret.ts'
-import { schedulesOf, specOf } from '../../clients/metronome/definition.ts'
-import { jobs } from '../../clients/metronome/metronome.ts'
-import { sayDuration } from '../../cluster/config/duration.ts'
-import type { LogVerdict } from '../../formats/replicated-log/archive.ts'
-import { type Registry, registry } from '../../formats/replicated-log/registry.ts'
-import { agentsInLog } from '../verify/compare-agents.ts'
-import type { Resources } from './resources.ts'
+import { listAppsAndPods } from '../../clients/marathon/apps-in-groups.ts'
+import { normalizeDefinition } from '../../clients/marathon/definition.ts'
+import { marathonGroupSchema } from '../../clients/marathon/groups.ts'
+import type { AppOrPodKind } from '../../clients/marathon/rules/interpret.ts'
+import { getJobSchedules, getJobSpec } from '../../clients/metronome/definition.ts'
+import { metronomeJobsSchema } from '../../clients/metronome/metronome.ts'
+import { formatDuration } from '../../cluster/config/duration.ts'
+import type { LogCheckResult } from '../../formats/replicated-log/archive.ts'
+import { type MesosRegistry, mesosRegistrySchema } from '../../formats/replicated-log/registry.ts'
+import { listAgentsInLog } from '../verify/compare-agents.ts'
+import type { ResourceSet } from './resources.ts'
 
 const all = () => true
 
@@ -28,12 +28,14 @@ const plainFields = new Set([
 ])
 
 /** Extracts apps and pods from a `/v2/groups` response. */
-export function readMarathon(body: unknown): readonly Resources[] {
-  const held = appsAndPodsIn(group.parse(body))
-  const resources = (kind: string, which: Kind): Resources => ({
+export function parseMarathonResources(body: unknown): readonly ResourceSet[] {
+  const held = listAppsAndPods(marathonGroupSchema.parse(body))
+  const resources = (kind: string, which: AppOrPodKind): ResourceSet => ({
     kind,
     items: new Map(
-      held.filter(each => each.kind === which).map(({ id, definition }) => [id, asMarathonShows(which, definition)]),
+      held
+        .filter(each => each.kind === which)
+        .map(({ id, definition }) => [id, normalizeDefinition(which, definition)]),
     ),
     shown: field => plainFields.has(field),
   })
@@ -41,25 +43,27 @@ export function readMarathon(body: unknown): readonly Resources[] {
 }
 
 /** Extracts jobs from a response of Metronome's `/v1/jobs`. */
-export const readMetronome = (body: unknown): readonly Resources[] => [
+export const parseMetronomeResources = (body: unknown): readonly ResourceSet[] => [
   {
     kind: 'Metronome jobs',
     items: new Map(
-      jobs.parse(body).map(job => [job.id, { ...specOf(job), schedules: Object.fromEntries(schedulesOf(job)) }]),
+      metronomeJobsSchema
+        .parse(body)
+        .map(job => [job.id, { ...getJobSpec(job), schedules: Object.fromEntries(getJobSchedules(job)) }]),
     ),
     shown: field => plainFields.has(field.replace(/^run\./, '')),
   },
 ]
 
 /** Extracts agents, quotas and so on from a response of the leading master's `/registrar(1)/registry`. */
-export function readRegistry(body: unknown): readonly Resources[] {
-  const seen = registry.parse(body)
-  const list = (kind: string, items: readonly (readonly [string, unknown])[]): Resources => ({
+export function parseRegistryResources(body: unknown): readonly ResourceSet[] {
+  const seen = mesosRegistrySchema.parse(body)
+  const list = (kind: string, items: readonly (readonly [string, unknown])[]): ResourceSet => ({
     kind,
     items: new Map(items),
     shown: all,
   })
-  const ids = ({ slaves }: Registry['gone']) => slaves.map(({ id }) => [id.value, {}] as const)
+  const ids = ({ slaves }: MesosRegistry['gone']) => slaves.map(({ id }) => [id.value, {}] as const)
   return [
     list(
       'Mesos agents',
@@ -83,19 +87,19 @@ export function readRegistry(body: unknown): readonly Resources[] {
   ]
 }
 
-function machinesOf({ machine_ids, unavailability }: Registry['schedules'][number]['windows'][number]) {
+function machinesOf({ machine_ids, unavailability }: MesosRegistry['schedules'][number]['windows'][number]) {
   const { start, duration } = unavailability
   const window = {
     from: new Date(Number(start.nanoseconds / 1_000_000n)).toISOString(),
-    ...(duration ? { for: sayDuration(Number(duration.nanoseconds) / 1e9) } : {}),
+    ...(duration ? { for: formatDuration(Number(duration.nanoseconds) / 1e9) } : {}),
   }
   return machine_ids.map(({ hostname, ip }) => [hostname || ip, window] as const)
 }
 
 const agentName = (id: string, hostname: string): string => `${hostname} (${id})`
 
-export function readLogAgents(verdicts: readonly LogVerdict[]): readonly Resources[] {
-  const agents = agentsInLog('', verdicts).flatMap(({ agents }) => [...agents])
+export function extractReplicatedLogAgents(verdicts: readonly LogCheckResult[]): readonly ResourceSet[] {
+  const agents = listAgentsInLog('', verdicts).flatMap(({ agents }) => [...agents])
   const items = new Map(agents.map(([id, hostname]) => [agentName(id, hostname), {}]))
   return [{ kind: 'Agents in the replicated log', items, shown: all }]
 }
@@ -106,7 +110,7 @@ const flagsOfOneMaster = new Set(['advertise_ip', 'hostname', 'ip'])
 const secretFlags = /credential|secret|password|acls|key|auth/i
 
 /** Extracts Mesos flags from a `/flags` response. Masks users and passwords in URLs. */
-export function readFlags(body: unknown): readonly Resources[] {
+export function parseMesosFlagResources(body: unknown): readonly ResourceSet[] {
   const { flags } = z.object({ flags: z.record(z.string(), z.string()) }).parse(body)
   const items = new Map(
     Object.entries(flags)
@@ -117,7 +121,7 @@ export function readFlags(body: unknown): readonly Resources[] {
   return [{ kind: 'Mesos flags', items, shown: field => field === '' }]
 }
 
-export function readVersions(versions: Readonly<Record<string, string | undefined>>): readonly Resources[] {
+export function toVersionResources(versions: Readonly<Record<string, string | undefined>>): readonly ResourceSet[] {
   const known = Object.entries(versions).flatMap(([name, version]) =>
     version === undefined ? [] : [[name, version] as const],
   )

@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { isObject } from '../../base/same-json.ts'
 
-export interface Resources {
+export interface ResourceSet {
   /** For example `Marathon apps`. */
   readonly kind: string
   readonly items: ReadonlyMap<string, unknown>
@@ -27,7 +27,10 @@ export interface ResourceChange {
 }
 
 /** Returns the added, removed and changed resources. Ignores kinds that only one side has. */
-export function diffResources(before: readonly Resources[], after: readonly Resources[]): readonly ResourceChange[] {
+export function diffResources(
+  before: readonly ResourceSet[],
+  after: readonly ResourceSet[],
+): readonly ResourceChange[] {
   return before.flatMap(old => {
     const now = after.find(({ kind }) => kind === old.kind)
     return now ? diffKind(old, now) : []
@@ -35,13 +38,13 @@ export function diffResources(before: readonly Resources[], after: readonly Reso
 }
 
 /** Returns the kinds of resources that only one side has. */
-export function notCompared(before: readonly Resources[], after: readonly Resources[]): readonly string[] {
-  const kinds = (side: readonly Resources[]) => side.map(({ kind }) => kind)
+export function findUncomparedKinds(before: readonly ResourceSet[], after: readonly ResourceSet[]): readonly string[] {
+  const kinds = (side: readonly ResourceSet[]) => side.map(({ kind }) => kind)
   const [olds, news] = [kinds(before), kinds(after)]
   return [...olds.filter(kind => !news.includes(kind)), ...news.filter(kind => !olds.includes(kind))]
 }
 
-function diffKind({ kind, items: olds, shown }: Resources, { items: news }: Resources): readonly ResourceChange[] {
+function diffKind({ kind, items: olds, shown }: ResourceSet, { items: news }: ResourceSet): readonly ResourceChange[] {
   const names = [...new Set([...olds.keys(), ...news.keys()])].sort()
   return names.flatMap((name): readonly ResourceChange[] => {
     if (!olds.has(name)) return [{ kind, name, change: 'added', fields: [] }]
@@ -51,7 +54,12 @@ function diffKind({ kind, items: olds, shown }: Resources, { items: news }: Reso
   })
 }
 
-function diffFields(before: unknown, after: unknown, field: string, shown: Resources['shown']): readonly FieldChange[] {
+function diffFields(
+  before: unknown,
+  after: unknown,
+  field: string,
+  shown: ResourceSet['shown'],
+): readonly FieldChange[] {
   if (isDeepStrictEqual(before, after)) return []
   if (isObject(before) && isObject(after)) {
     const names = [...new Set([...Object.keys(before), ...Object.keys(after)])].sort()
@@ -59,8 +67,8 @@ function diffFields(before: unknown, after: unknown, field: string, shown: Resou
   }
   if (Array.isArray(before) && Array.isArray(after) && before.length === after.length)
     return before.flatMap((each, at) => diffFields(each, after[at], `${field}[${at}]`, shown))
-  return [shown(field) ? { field, before: say(before), after: say(after) } : { field }]
+  return [shown(field) ? { field, before: formatValue(before), after: formatValue(after) } : { field }]
 }
 
-const say = (value: unknown): string =>
+const formatValue = (value: unknown): string =>
   value === undefined ? 'nothing' : typeof value === 'string' ? value : JSON.stringify(value)

@@ -1,62 +1,63 @@
 // Opens the inputs of `backup diff`: backups, or the live cluster.
 
-import { backupObjects, zookeeperObject } from '../../../runbooks/backup.ts'
-import { wrongUsage } from '../../base/errors.ts'
-import { marathonInfo } from '../../clients/marathon/marathon.ts'
-import { masterVersion } from '../../clients/mesos/master.ts'
-import { decrypterFor } from '../../cluster/config/identity-file.ts'
+import { planBackupObjects, planZookeeperObject } from '../../../runbooks/backup.ts'
+import { usageError } from '../../base/errors.ts'
+import { fetchMarathonInfo } from '../../clients/marathon/marathon.ts'
+import { fetchMesosVersion } from '../../clients/mesos/master.ts'
+import { loadDecrypter } from '../../cluster/config/identity-file.ts'
 import { isEnsemble } from '../../cluster/context/kind.ts'
-import { serviceOn, type World } from '../../cluster/context/world.ts'
-import { surveyEnsemble } from '../../cluster/discovery/ensemble.ts'
-import { survey } from '../../cluster/discovery/survey.ts'
-import { withPipe } from '../../cluster/discovery/zookeeper-pipe.ts'
-import type { PlannedObject } from '../../plan/actions.ts'
-import { hasKind, type Manifest } from '../../store/manifest.ts'
-import { openObject } from '../../store/open-object.ts'
-import { saySigned, whoSigned } from '../../store/signed.ts'
+import { type ClusterContext, createServiceClient } from '../../cluster/context/world.ts'
+import { discoverEnsembleFacts } from '../../cluster/discovery/ensemble.ts'
+import { discoverCluster } from '../../cluster/discovery/survey.ts'
+import { withBatchClient } from '../../cluster/discovery/zookeeper-pipe.ts'
+import type { PlannedBackupObject } from '../../plan/actions.ts'
+import { hasObjectKind, type Manifest } from '../../store/manifest.ts'
+import { readBackupObject } from '../../store/open-object.ts'
+import { checkBackupSignature, formatSignatureStatus } from '../../store/signed.ts'
 import type { Store } from '../../store/store.ts'
-import { sourceOf } from '../objects/sources.ts'
-import { readableBackup } from '../read/find-backup.ts'
-import { type DiffSource, type SourceObject, wantedKinds } from './opened-snapshot.ts'
+import { openObjectSource } from '../objects/sources.ts'
+import { loadBackupManifest } from '../read/find-backup.ts'
+import { comparedObjectKinds, type DiffSource, type DiffSourceObject } from './opened-snapshot.ts'
 
 /** @throws DcosctlError USAGE if an identity is missing; CHECK_FAILED for another cluster */
-export async function backupSource(
-  world: World,
+export async function openBackupDiffSource(
+  ctx: ClusterContext,
   store: Store,
   named: string,
   identity: string | undefined,
 ): Promise<DiffSource> {
-  const { cluster } = world.file
-  const manifest = await readableBackup(world, named)
+  const { cluster } = ctx.file
+  const manifest = await loadBackupManifest(ctx, named)
   const name = manifest.backup
   if (manifest.encryption !== 'none' && identity === undefined) {
-    throw wrongUsage(
+    throw usageError(
       `${name} is encrypted, and no identity was given to open it.`,
       'name the file that age-keygen wrote:  --identity FILE',
     )
   }
-  const signed = await whoSigned(store, cluster.name, manifest, await world.signing.trusted())
-  const decrypt = identity === undefined ? undefined : await decrypterFor(identity)
+  const signed = await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted())
+  const decrypt = identity === undefined ? undefined : await loadDecrypter(identity)
   return {
     name,
-    says: `${name}, taken ${manifest.finished}, ${saySigned(signed)}`,
+    says: `${name}, taken ${manifest.finished}, ${formatSignatureStatus(signed)}`,
     versions: versionsIn(manifest),
     objects: manifest.objects
       .map(
-        (object): SourceObject => ({
+        (object): DiffSourceObject => ({
           name: object.name,
           kind: object.content.kind,
           plainBytes: object.plainBytes,
           content: () => object.content,
-          open: async () => openObject({ store, cluster: cluster.name, backup: name }, object, decrypt),
+          open: async () => readBackupObject({ store, cluster: cluster.name, backup: name }, object, decrypt),
         }),
       )
-      .filter(({ kind }) => wantedKinds.includes(kind)),
+      .filter(({ kind }) => comparedObjectKinds.includes(kind)),
   }
 }
 
 function versionsIn({ objects }: Manifest): DiffSource['versions'] {
-  const of = (kind: 'mesos-state' | 'marathon-info') => objects.find(object => hasKind(object, kind))?.content.version
+  const of = (kind: 'mesos-state' | 'marathon-info') =>
+    objects.find(object => hasObjectKind(object, kind))?.content.version
   return { Mesos: of('mesos-state'), Marathon: of('marathon-info') }
 }
 
@@ -64,8 +65,8 @@ function versionsIn({ objects }: Manifest): DiffSource['versions'] {
  * Reads from the live cluster the objects that a backup would copy.
  * @throws DcosctlError REFUSED if the cluster can't be queried
  */
-export async function liveSource(world: World, signal: AbortSignal): Promise<DiffSource> {
-  const objects = (await liveObjects(world)).filter(({ what }) => wantedKinds.includes(what))
+export async function openLiveDiffSource(ctx: ClusterContext, signal: AbortSignal): Promise<DiffSource> {
+  const objects = (await liveObjects(ctx)).filter(({ what }) => comparedObjectKinds.includes(what))
   const on = (what: string) => objects.find(object => object.what === what)?.from
   const mesos = on('mesos-registry')
   const marathon = on('marathon-groups')
@@ -73,27 +74,27 @@ export async function liveSource(world: World, signal: AbortSignal): Promise<Dif
     name: 'live',
     says: `the cluster now, ${new Date().toISOString()}`,
     versions: {
-      Mesos: mesos && (await masterVersion(serviceOn(world, mesos, 'mesos'))),
-      Marathon: marathon && (await marathonInfo(serviceOn(world, marathon, 'marathon'))).version,
+      Mesos: mesos && (await fetchMesosVersion(createServiceClient(ctx, mesos, 'mesos'))),
+      Marathon: marathon && (await fetchMarathonInfo(createServiceClient(ctx, marathon, 'marathon'))).version,
     },
-    objects: objects.map(object => liveObject(world, object, signal)),
+    objects: objects.map(object => liveObject(ctx, object, signal)),
   }
 }
 
-async function liveObjects(world: World): Promise<readonly PlannedObject[]> {
-  if (!isEnsemble(world)) return backupObjects(await survey(world), 'files')
-  const { from, orElse } = await surveyEnsemble(world)
+async function liveObjects(ctx: ClusterContext): Promise<readonly PlannedBackupObject[]> {
+  if (!isEnsemble(ctx)) return planBackupObjects(await discoverCluster(ctx), 'files')
+  const { from, orElse } = await discoverEnsembleFacts(ctx)
   // Open a session to force a log entry. An idle ensemble has logged nothing since its election, so no copy would reach
   // its zxid.
-  await withPipe(world, async () => {}, { masters: [from] })
-  return [zookeeperObject('files', { from, orElse })]
+  await withBatchClient(ctx, async () => {}, { masters: [from] })
+  return [planZookeeperObject('files', { from, orElse })]
 }
 
 /** A placeholder for the run id: a comparison is not a run, and keeps no copies on nodes. */
-const noRun = 'diff'
+const placeholderRunId = 'diff'
 
-function liveObject(world: World, object: PlannedObject, signal: AbortSignal): SourceObject {
-  let opened: Awaited<ReturnType<typeof sourceOf>> | undefined
+function liveObject(ctx: ClusterContext, object: PlannedBackupObject, signal: AbortSignal): DiffSourceObject {
+  let opened: Awaited<ReturnType<typeof openObjectSource>> | undefined
   return {
     name: object.name,
     sources: 1 + (object.orElse?.length ?? 0),
@@ -104,7 +105,7 @@ function liveObject(world: World, object: PlannedObject, signal: AbortSignal): S
       return opened.content()
     },
     async open() {
-      opened = await sourceOf(world, object, signal, noRun)
+      opened = await openObjectSource(ctx, object, signal, placeholderRunId)
       return opened.plain
     },
   }

@@ -17,7 +17,7 @@ export interface SubtreeChanges {
 const separateNames = ['ephemeral znodes', '/dcosctl', '/zookeeper'] as const
 type SeparateGroup = (typeof separateNames)[number]
 
-export interface Options {
+export interface ZnodeSummaryOptions {
   /** Differences are grouped by the children of this path. */
   readonly path: string | undefined
   /** How many differences to keep in each subtree. */
@@ -26,12 +26,12 @@ export interface Options {
   readonly stat: boolean
 }
 
-export class ZnodeSummary {
-  readonly #options: Options
+export class ZnodeDiffSummary {
+  readonly #options: ZnodeSummaryOptions
   readonly #groups = new Map<string, SubtreeChanges>()
   readonly #separate = new Map<SeparateGroup, SubtreeChanges>()
 
-  constructor(options: Options) {
+  constructor(options: ZnodeSummaryOptions) {
     this.#options = options
   }
 
@@ -64,7 +64,7 @@ function groupIn<K extends string>(groups: Map<K, SubtreeChanges>, key: K): Subt
   return made
 }
 
-export const totalOf = ({ created, deleted, data, acl, stat }: SubtreeChanges): number =>
+export const countSubtreeChanges = ({ created, deleted, data, acl, stat }: SubtreeChanges): number =>
   created + deleted + data + acl + stat
 
 function separateGroupOf({ path, ephemeral }: ZnodeDifference): SeparateGroup | undefined {

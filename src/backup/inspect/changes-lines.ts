@@ -1,52 +1,55 @@
 // Formats the changes that `inspect zookeeper --log` prints.
 
-import { oneLine } from '../../base/text/one-line.ts'
-import type { LoggedChange, LogStep } from '../../formats/zookeeper/changes.ts'
-import { hex, type Note } from '../../formats/zookeeper/damage.ts'
-import { renderPath } from '../../formats/zookeeper/print-tree.ts'
-import { keyOf } from './subtree.ts'
-import { noteText } from './zookeeper-text.ts'
+import { toPrintableLine } from '../../base/text/one-line.ts'
+import type { ChangeLogEntry, LoggedChange } from '../../formats/zookeeper/changes.ts'
+import { type DamageNote, formatHex } from '../../formats/zookeeper/damage.ts'
+import { znodeKeyToPath } from '../../formats/zookeeper/print-tree.ts'
+import { pathToZnodeKey } from './subtree.ts'
+import { formatInspectionNote } from './zookeeper-text.ts'
 
-export interface ChangesWanted {
+export interface ChangeLineOptions {
   /** If set, only changes to this znode are printed. */
   readonly path: string | undefined
   readonly json: boolean
   /** Called wherever transactions are missing. */
-  readonly onTrouble: (note: Note) => void
+  readonly onTrouble: (note: DamageNote) => void
 }
 
-export async function* changeLines(steps: AsyncIterable<LogStep>, wanted: ChangesWanted): AsyncGenerator<string> {
-  const key = wanted.path === undefined ? undefined : keyOf(wanted.path)
+export async function* formatChangeLines(
+  steps: AsyncIterable<ChangeLogEntry>,
+  wanted: ChangeLineOptions,
+): AsyncGenerator<string> {
+  const key = wanted.path === undefined ? undefined : pathToZnodeKey(wanted.path)
   for await (const step of steps) {
     if (step.kind === 'trouble') {
       wanted.onTrouble(step.note)
       yield wanted.json
         ? JSON.stringify({ missing: step.note })
-        : `-- transactions are missing here: ${noteText(step.note)}`
+        : `-- transactions are missing here: ${formatInspectionNote(step.note)}`
     } else if (key === undefined || step.change.path === key) {
-      yield wanted.json ? JSON.stringify(changeJson(step.change)) : asText(step.change)
+      yield wanted.json ? JSON.stringify(loggedChangeToJson(step.change)) : asText(step.change)
     }
   }
 }
 
-export function changeJson({ zxid, time, session, path, ...rest }: LoggedChange) {
-  const named = path === undefined ? {} : { path: renderPath(path) }
-  return { zxid: hex(zxid), time, session: hex(session), ...rest, ...named }
+export function loggedChangeToJson({ zxid, time, session, path, ...rest }: LoggedChange) {
+  const named = path === undefined ? {} : { path: znodeKeyToPath(path) }
+  return { zxid: formatHex(zxid), time, session: formatHex(session), ...rest, ...named }
 }
 
 function asText({ zxid, time, session, op, path, version, bytes, ephemeral, sessionEnded }: LoggedChange): string {
-  const said = [
+  const output = [
     ...(version === undefined ? [] : [`version ${version}`]),
     ...(bytes === undefined ? [] : [`${bytes} B`]),
     ...(sessionEnded ? ['ephemeral, its session ended'] : ephemeral ? ['ephemeral'] : []),
   ]
   return [
-    hex(zxid).padEnd(13),
+    formatHex(zxid).padEnd(13),
     new Date(time).toISOString(),
-    hex(session).padEnd(18),
+    formatHex(session).padEnd(18),
     op.padEnd(13),
-    path === undefined ? '' : oneLine(renderPath(path)),
-    said.length === 0 ? '' : `(${said.join(', ')})`,
+    path === undefined ? '' : toPrintableLine(znodeKeyToPath(path)),
+    output.length === 0 ? '' : `(${output.join(', ')})`,
   ]
     .join(' ')
     .trimEnd()

@@ -1,7 +1,7 @@
 // Aligns columns to their content, and never cuts the last one.
 
 /** Formats rows as aligned lines. The first `right` columns contain numbers and are right-aligned. */
-export function columns(rows: readonly (readonly string[])[], right: number): string[] {
+export function alignColumns(rows: readonly (readonly string[])[], right: number): string[] {
   const widths: number[] = []
   for (const row of rows) for (const [at, cell] of row.entries()) widths[at] = Math.max(widths[at] ?? 0, cell.length)
   return rows.map(row =>

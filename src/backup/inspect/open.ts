@@ -1,40 +1,40 @@
 // Opens a folder or an archive for `inspect`.
 import { readFile, stat } from 'node:fs/promises'
 import { basename, dirname, join, relative, resolve } from 'node:path'
-import { Failed, hasCode, wrongUsage } from '../../base/errors.ts'
-import type { Note } from '../../formats/zookeeper/damage.ts'
-import type { DataFiles } from '../../formats/zookeeper/data-files.ts'
-import { openFiles } from '../../formats/zookeeper/open-files.ts'
-import { type Manifest, ManifestError, manifestName, parseManifest } from '../../store/manifest.ts'
+import { hasErrorCode, OperationError, usageError } from '../../base/errors.ts'
+import type { DamageNote } from '../../formats/zookeeper/damage.ts'
+import type { ZookeeperDataFiles } from '../../formats/zookeeper/data-files.ts'
+import { openFolderOrArchive } from '../../formats/zookeeper/open-files.ts'
+import { type Manifest, ManifestError, manifestFileName, parseManifest } from '../../store/manifest.ts'
 
 const archive = /\.(tar|tar\.gz|tgz|tar\.zst)$/
 
 /** Thrown if an archive can't be read to its end. Nothing in such an archive can be trusted. */
-export class BrokenArchive extends Failed {
-  override readonly name = 'BrokenArchive'
+export class BrokenArchiveError extends OperationError {
+  override readonly name = 'BrokenArchiveError'
   constructor(path: string, cause: unknown) {
     super(`${basename(path)} can't be read to its end`, { cause })
   }
 }
 
 /** Operating system errors name a system call. Any other error means that the archive is damaged. */
-const isFromDisk = (error: unknown): boolean => error instanceof Error && 'syscall' in error
+const isSystemError = (error: unknown): boolean => error instanceof Error && 'syscall' in error
 
 /**
  * Opens a folder or an archive.
  * @throws DcosctlError USAGE if the path does not exist or is neither
- * @throws BrokenArchive, also later while a file is read
+ * @throws BrokenArchiveError, also later while a file is read
  */
-export async function openForInspection(path: string): Promise<DataFiles> {
+export async function openForInspection(path: string): Promise<ZookeeperDataFiles> {
   await requireArchive(path)
   const readable = async <T>(reading: () => Promise<T>): Promise<T> => {
     try {
       return await reading()
     } catch (error) {
-      throw isFromDisk(error) ? error : new BrokenArchive(path, error)
+      throw isSystemError(error) ? error : new BrokenArchiveError(path, error)
     }
   }
-  const files = await readable(() => openFiles(path))
+  const files = await readable(() => openFolderOrArchive(path))
   async function* open(name: string): AsyncGenerator<Uint8Array> {
     const pieces = files.open(name)[Symbol.asyncIterator]()
     try {
@@ -52,15 +52,15 @@ export async function openForInspection(path: string): Promise<DataFiles> {
 
 async function requireArchive(path: string): Promise<void> {
   const seen = await stat(path).catch((error: unknown) => {
-    if (!hasCode(error, 'ENOENT', 'ENOTDIR')) throw error
-    throw wrongUsage(`There is no ${path}.`, 'name a folder, or a .tar, .tar.gz or .tar.zst')
+    if (!hasErrorCode(error, 'ENOENT', 'ENOTDIR')) throw error
+    throw usageError(`There is no ${path}.`, 'name a folder, or a .tar, .tar.gz or .tar.zst')
   })
   if (path.endsWith('.age')) {
     const plain = basename(path, '.age')
-    throw wrongUsage(`${path} is encrypted.`, `age --decrypt --identity KEYFILE --output ${plain} ${path}`)
+    throw usageError(`${path} is encrypted.`, `age --decrypt --identity KEYFILE --output ${plain} ${path}`)
   }
   if (!seen.isDirectory() && !archive.test(path)) {
-    throw wrongUsage(
+    throw usageError(
       `${path} is neither a folder nor a .tar, .tar.gz or .tar.zst.`,
       'to see one snapshot or log, name the folder that it is in',
     )
@@ -68,17 +68,17 @@ async function requireArchive(path: string): Promise<void> {
 }
 
 /** The information that a backup's manifest has about an archive. */
-export interface Recorded {
+export interface ArchiveManifestInfo {
   /** The last transaction that may be in the archive's snapshot. */
   readonly fuzzEnd: bigint | undefined
-  readonly notes: readonly Note[]
+  readonly notes: readonly DamageNote[]
 }
 
 /** Looks the archive up in the manifest two folders above it, which exists if the whole backup was downloaded. */
-export async function recordedBeside(path: string): Promise<Recorded> {
+export async function readArchiveManifestInfo(path: string): Promise<ArchiveManifestInfo> {
   const backup = dirname(dirname(resolve(path)))
-  const bytes = await readFile(join(backup, manifestName)).catch((error: unknown) => {
-    if (isFromDisk(error)) return undefined
+  const bytes = await readFile(join(backup, manifestFileName)).catch((error: unknown) => {
+    if (isSystemError(error)) return undefined
     throw error
   })
   if (!bytes) return nothingRecorded
@@ -88,19 +88,19 @@ export async function recordedBeside(path: string): Promise<Recorded> {
     return object ? recordedOf(object, path, (await stat(path)).size) : nothingRecorded
   } catch (error) {
     if (!(error instanceof ManifestError)) throw error
-    return noted({ file: manifestName, offset: 0, expected: 'the manifest as it was written', saw: error.message })
+    return noted({ file: manifestFileName, offset: 0, expected: 'the manifest as it was written', saw: error.message })
   }
 }
 
-const nothingRecorded: Recorded = { fuzzEnd: undefined, notes: [] }
-const noted = (note: Note): Recorded => ({ fuzzEnd: undefined, notes: [note] })
+const nothingRecorded: ArchiveManifestInfo = { fuzzEnd: undefined, notes: [] }
+const noted = (note: DamageNote): ArchiveManifestInfo => ({ fuzzEnd: undefined, notes: [note] })
 
-function recordedOf({ bytes, content }: Manifest['objects'][number], path: string, size: number): Recorded {
+function recordedOf({ bytes, content }: Manifest['objects'][number], path: string, size: number): ArchiveManifestInfo {
   if (size !== bytes) {
     return noted({
       file: basename(path),
       offset: 0,
-      expected: `${bytes} bytes, as ${manifestName} says`,
+      expected: `${bytes} bytes, as ${manifestFileName} says`,
       saw: `${size}`,
     })
   }

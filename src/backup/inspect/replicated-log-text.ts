@@ -1,16 +1,18 @@
 // Formats the output of `inspect replicated-log`.
 
-import { sayBytes } from '../../base/text/bytes.ts'
-import { oneLine } from '../../base/text/one-line.ts'
-import type { LogVerdict } from '../../formats/replicated-log/archive.ts'
+import { formatBytes } from '../../base/text/bytes.ts'
+import { toPrintableLine } from '../../base/text/one-line.ts'
+import type { LogCheckResult } from '../../formats/replicated-log/archive.ts'
 import type { OverlaySummary } from '../../formats/replicated-log/overlay.ts'
 import type { RegistrySummary } from '../../formats/replicated-log/registry.ts'
-import { columns } from './columns.ts'
+import { alignColumns } from './columns.ts'
 
-export const logPage = (verdicts: readonly LogVerdict[]): string => verdicts.map(onePage).join('\n\n')
+export const formatReplicatedLogReport = (verdicts: readonly LogCheckResult[]): string =>
+  verdicts.map(formatOneLog).join('\n\n')
 
-function onePage(verdict: LogVerdict): string {
-  if (!verdict.sound) return `${verdict.log}: the data can't be verified\nbecause ${oneLine(sayDamage(verdict))}`
+function formatOneLog(verdict: LogCheckResult): string {
+  if (!verdict.sound)
+    return `${verdict.log}: the data can't be verified\nbecause ${toPrintableLine(formatLogDamage(verdict))}`
   const { log, replica, description, concerns } = verdict
   const { status, begin, end, holes, unlearned, variables } = description
   const torn = replica.tornTails.map(
@@ -18,10 +20,10 @@ function onePage(verdict: LogVerdict): string {
   )
   return [
     `${log}: ${status}, positions ${begin} to ${end}, ${holes.length} holes, ${unlearned.length} unlearned`,
-    ...[...concerns, ...torn].map(each => `  note: ${oneLine(each)}`),
+    ...[...concerns, ...torn].map(each => `  note: ${toPrintableLine(each)}`),
     ...Object.entries(variables).flatMap(([name, variable]) => [
       '',
-      `${oneLine(name)}: ${sayBytes(variable.bytes)}, version ${variable.uuid}`,
+      `${toPrintableLine(name)}: ${formatBytes(variable.bytes)}, version ${variable.uuid}`,
       ...('minimumCapabilities' in variable
         ? registryLines(variable)
         : 'overlays' in variable
@@ -31,7 +33,11 @@ function onePage(verdict: LogVerdict): string {
   ].join('\n')
 }
 
-export const sayDamage = ({ file, offset, problem }: Extract<LogVerdict, { readonly sound: false }>): string =>
+export const formatLogDamage = ({
+  file,
+  offset,
+  problem,
+}: Extract<LogCheckResult, { readonly sound: false }>): string =>
   `${file}${offset === undefined ? '' : `, byte ${offset}`}: ${problem}`
 
 function registryLines({ agents, unreachable, gone, quotas, weights, minimumCapabilities }: RegistrySummary): string[] {
@@ -43,10 +49,10 @@ function registryLines({ agents, unreachable, gone, quotas, weights, minimumCapa
     `  ${agents.length} agents, ${unreachable.length} unreachable, ${gone.length} gone; needs ${minimumCapabilities.join(', ') || 'no capability'}`,
     ...quotas
       .map(({ role, guarantees, limits }) =>
-        oneLine(`quota of ${role}: guarantees ${amounts(guarantees)}; limits ${amounts(limits)}`),
+        toPrintableLine(`quota of ${role}: guarantees ${amounts(guarantees)}; limits ${amounts(limits)}`),
       )
       .map(indented),
-    ...weights.map(({ role, weight }) => oneLine(`weight of ${role}: ${weight}`)).map(indented),
+    ...weights.map(({ role, weight }) => toPrintableLine(`weight of ${role}: ${weight}`)).map(indented),
     ...table(
       ['agent', 'state', 'host or since'],
       [
@@ -60,7 +66,9 @@ function registryLines({ agents, unreachable, gone, quotas, weights, minimumCapa
 
 function overlayLines({ overlays, agents }: OverlaySummary): string[] {
   return [
-    ...overlays.map(({ name, subnet }) => oneLine(`overlay ${name}: ${subnet ?? 'no IPv4 subnet'}`)).map(indented),
+    ...overlays
+      .map(({ name, subnet }) => toPrintableLine(`overlay ${name}: ${subnet ?? 'no IPv4 subnet'}`))
+      .map(indented),
     ...table(
       ['agent', 'overlay', 'subnet'],
       agents.flatMap(({ ip, subnets }) => subnets.map(({ overlay, subnet }) => [ip, overlay, subnet ?? '-'])),
@@ -71,4 +79,4 @@ function overlayLines({ overlays, agents }: OverlaySummary): string[] {
 const indented = (line: string): string => `  ${line}`
 
 const table = (head: readonly string[], rows: readonly (readonly string[])[]): string[] =>
-  rows.length === 0 ? [] : columns([head, ...rows.map(row => row.map(oneLine))], 0).map(indented)
+  rows.length === 0 ? [] : alignColumns([head, ...rows.map(row => row.map(toPrintableLine))], 0).map(indented)

@@ -1,52 +1,52 @@
 // Runs `inspect replicated-log`.
-import { because, DcosctlError } from '../../base/errors.ts'
-import type { LogName, LogVerdict } from '../../formats/replicated-log/archive.ts'
-import { checkLogs } from './check-logs.ts'
-import { BrokenArchive } from './open.ts'
-import { logPage, sayDamage } from './replicated-log-text.ts'
+import { DcosctlError, errorMessage } from '../../base/errors.ts'
+import type { LogCheckResult, ReplicatedLogName } from '../../formats/replicated-log/archive.ts'
+import { checkReplicatedLogs } from './check-logs.ts'
+import { BrokenArchiveError } from './open.ts'
+import { formatLogDamage, formatReplicatedLogReport } from './replicated-log-text.ts'
 
 interface Inspected {
   readonly text: string
   /** The description of the selected log or, if none was selected, of the first one. */
-  readonly json: Partial<Extract<LogVerdict, { sound: true }>['description']>
+  readonly json: Partial<Extract<LogCheckResult, { sound: true }>['description']>
   /** The error that makes the exit code non-zero, if any. */
-  readonly ending: DcosctlError | undefined
+  readonly error: DcosctlError | undefined
 }
 
 /** @throws DcosctlError USAGE if `path` can't be inspected; CHECK_FAILED if no log can be read */
 export async function inspectReplicatedLog(
   path: string,
-  chosen: LogName | undefined,
+  chosen: ReplicatedLogName | undefined,
   json: boolean,
 ): Promise<Inspected> {
   const found = await checkedLogs(path, chosen)
   const verdicts = json ? found.slice(0, 1) : found
   const [first] = verdicts
-  const ending = logError(path, verdicts)
-  if (json && ending && !first?.sound) throw ending
-  return { text: logPage(verdicts), json: first?.sound ? first.description : {}, ending }
+  const error = logError(path, verdicts)
+  if (json && error && !first?.sound) throw error
+  return { text: formatReplicatedLogReport(verdicts), json: first?.sound ? first.description : {}, error }
 }
 
-async function checkedLogs(path: string, chosen: LogName | undefined): Promise<readonly LogVerdict[]> {
+async function checkedLogs(path: string, chosen: ReplicatedLogName | undefined): Promise<readonly LogCheckResult[]> {
   try {
-    return await checkLogs(path, chosen)
+    return await checkReplicatedLogs(path, chosen)
   } catch (error) {
-    if (!(error instanceof BrokenArchive)) throw error
+    if (!(error instanceof BrokenArchiveError)) throw error
     throw new DcosctlError('CHECK_FAILED', {
-      what: `The data in ${path} can't be verified: ${because(error)}.`,
+      what: `The data in ${path} can't be verified: ${errorMessage(error)}.`,
       state: 'Nothing was changed.',
       cause: error,
     })
   }
 }
 
-function logError(path: string, verdicts: readonly LogVerdict[]): DcosctlError | undefined {
+function logError(path: string, verdicts: readonly LogCheckResult[]): DcosctlError | undefined {
   const damaged = verdicts.filter(verdict => !verdict.sound)
   const state = 'Nothing was changed.'
   const next = ['look at the log of another master, or at an older backup']
   if (damaged.length > 0) {
     const what = damaged.map(
-      verdict => `The data in ${verdict.log} of ${path} can't be verified: ${sayDamage(verdict)}.`,
+      verdict => `The data in ${verdict.log} of ${path} can't be verified: ${formatLogDamage(verdict)}.`,
     )
     return new DcosctlError('CHECK_FAILED', { what: what.join(' '), state, next })
   }

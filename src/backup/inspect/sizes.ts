@@ -1,12 +1,12 @@
 // Measures subtrees of ZooKeeper, and finds znodes without an ACL.
-import { isOfCluster } from '../../cluster/dcos/znodes.ts'
-import { isOpen } from '../../formats/zookeeper/acl.ts'
-import { renderPath } from '../../formats/zookeeper/print-tree.ts'
+import { isClusterZnode } from '../../cluster/dcos/znodes.ts'
+import { isOpenAcl } from '../../formats/zookeeper/acl.ts'
+import { znodeKeyToPath } from '../../formats/zookeeper/print-tree.ts'
 import type { Znode } from '../../formats/zookeeper/tree.ts'
-import { isInSubtree, keyOf } from './subtree.ts'
+import { pathToZnodeKey, subtreeMatcher } from './subtree.ts'
 
 /** Size statistics of a set of znodes, in bytes of data. A znode without data counts as 0. */
-export interface Sizes {
+export interface ZnodeSizeStats {
   readonly znodes: number
   readonly bytes: number
   readonly min: number
@@ -20,42 +20,42 @@ export interface Sizes {
   readonly withoutAcl: number
 }
 
-export interface Stats {
-  readonly whole: Sizes
-  readonly subtrees: readonly (Sizes & { readonly path: string })[]
+export interface ZnodeTreeStats {
+  readonly whole: ZnodeSizeStats
+  readonly subtrees: readonly (ZnodeSizeStats & { readonly path: string })[]
   /** Top-level znodes that DC/OS did not create, which means that something else uses this ensemble. */
   readonly foreign: readonly string[]
 }
 
 /** Computes size statistics for each subtree that starts `depth` path segments under `below`. */
-export async function statsOf(
+export async function computeZnodeStats(
   batches: AsyncIterable<readonly (readonly [key: string, znode: Znode])[]>,
   depth: number,
   below = '/',
-): Promise<Stats> {
-  const root = keyOf(below)
-  const isIn = isInSubtree(below)
-  const groups = new Map<string, Count>()
-  const whole = new Count()
+): Promise<ZnodeTreeStats> {
+  const root = pathToZnodeKey(below)
+  const isIn = subtreeMatcher(below)
+  const groups = new Map<string, SizeHistogram>()
+  const whole = new SizeHistogram()
   const foreign = new Set<string>()
   const add = ([key, znode]: readonly [key: string, znode: Znode]) => {
-    const top = firstNames(key, '', 1)
-    if (top !== '' && !isOfCluster(top)) foreign.add(renderPath(top))
+    const top = truncatePath(key, '', 1)
+    if (top !== '' && !isClusterZnode(top)) foreign.add(znodeKeyToPath(top))
     if (!isIn(key)) return
-    const name = firstNames(key, root, depth)
-    const group = groups.get(name) ?? new Count()
+    const name = truncatePath(key, root, depth)
+    const group = groups.get(name) ?? new SizeHistogram()
     groups.set(name, group)
     group.add(znode)
     whole.add(znode)
   }
   for await (const batch of batches) for (const each of batch) add(each)
-  const subtrees = [...groups].map(([key, count]) => ({ path: renderPath(key), ...count.sizes() }))
+  const subtrees = [...groups].map(([key, count]) => ({ path: znodeKeyToPath(key), ...count.sizes() }))
   subtrees.sort((a, b) => (a.path < b.path ? -1 : 1))
   return { whole: whole.sizes(), subtrees, foreign: [...foreign].sort() }
 }
 
 /** Cuts `key` after the first `depth` path segments below `root`. */
-function firstNames(key: string, root: string, depth: number): string {
+function truncatePath(key: string, root: string, depth: number): string {
   let end = root.length
   for (let left = depth; left > 0 && end < key.length; left--) {
     const next = key.indexOf('/', end + 1)
@@ -65,7 +65,7 @@ function firstNames(key: string, root: string, depth: number): string {
 }
 
 /** Counts how often each size occurs. This saves memory, because there are few distinct sizes. */
-class Count {
+class SizeHistogram {
   readonly #times = new Map<number, number>()
   #znodes = 0
   #bytes = 0
@@ -76,10 +76,10 @@ class Count {
     this.#times.set(size, (this.#times.get(size) ?? 0) + 1)
     this.#znodes++
     this.#bytes += size
-    if (acl && isOpen(acl)) this.#withoutAcl++
+    if (acl && isOpenAcl(acl)) this.#withoutAcl++
   }
 
-  sizes(): Sizes {
+  sizes(): ZnodeSizeStats {
     const ascending = [...this.#times].sort(([a], [b]) => a - b)
     const mean = this.#znodes === 0 ? 0 : this.#bytes / this.#znodes
     return {

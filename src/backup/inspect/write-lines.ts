@@ -13,13 +13,13 @@ export async function writeLines(lines: Iterable<string> | AsyncIterable<string>
   for await (const line of lines) {
     batch += `${line}\n`
     if (batch.length < batchChars) continue
-    if (!(await written(batch, out))) return false
+    if (!(await writeChunk(batch, out))) return false
     batch = ''
   }
-  return batch === '' || written(batch, out)
+  return batch === '' || writeChunk(batch, out)
 }
 
-function written(text: string, out: Writable): Promise<boolean> {
+function writeChunk(text: string, out: Writable): Promise<boolean> {
   if (out.destroyed || out.writableEnded) return Promise.resolve(false)
   return new Promise(resolve => {
     // Without a listener, an error would end the process before the callback runs.

@@ -1,19 +1,19 @@
 // Formats one znode: its stat, ACL, data and children.
 
-import { sayBytes } from '../../base/text/bytes.ts'
-import { oneLine } from '../../base/text/one-line.ts'
+import { formatBytes } from '../../base/text/bytes.ts'
+import { toPrintableLine } from '../../base/text/one-line.ts'
 import type { Acl } from '../../formats/zookeeper/acl.ts'
-import { hex } from '../../formats/zookeeper/damage.ts'
-import type { InspectedState } from '../../formats/zookeeper/inspect.ts'
-import { renderText } from '../../formats/zookeeper/jute.ts'
-import { renderPath } from '../../formats/zookeeper/print-tree.ts'
+import { formatHex } from '../../formats/zookeeper/damage.ts'
+import type { InspectedZookeeperState } from '../../formats/zookeeper/inspect.ts'
+import { decodeZookeeperText } from '../../formats/zookeeper/jute.ts'
+import { znodeKeyToPath } from '../../formats/zookeeper/print-tree.ts'
 import type { ReplayRules } from '../../formats/zookeeper/replay.ts'
-import { CONTAINER_OWNER, shownOwner, type Znode } from '../../formats/zookeeper/tree.ts'
-import { columns } from './columns.ts'
-import { isChildOf, keyOf } from './subtree.ts'
+import { CONTAINER_OWNER, getClientVisibleOwner, type Znode } from '../../formats/zookeeper/tree.ts'
+import { alignColumns } from './columns.ts'
+import { childMatcher, pathToZnodeKey } from './subtree.ts'
 
-const mostTextBytes = 4096
-const mostDumpedBytes = 256
+const maxTextBytes = 4096
+const maxDumpedBytes = 256
 
 interface Child {
   readonly key: string
@@ -22,55 +22,58 @@ interface Child {
 }
 
 /** Formats the znode at `path`, reading the tree once. Returns undefined if the znode does not exist. */
-export async function znodePage({ state }: InspectedState, path: string): Promise<string | undefined> {
-  const wanted = keyOf(path)
-  const isChild = isChildOf(path)
+export async function formatZnodeDetails(
+  { state }: InspectedZookeeperState,
+  path: string,
+): Promise<string | undefined> {
+  const wanted = pathToZnodeKey(path)
+  const isChild = childMatcher(path)
   const children: Child[] = []
   let found: Znode | undefined
   for await (const [key, znode] of state.znodes()) {
     if (key === wanted) found = { ...znode, data: znode.data && Buffer.from(znode.data) }
     else if (isChild(key)) children.push({ key, children: znode.children, bytes: znode.data?.length ?? 0 })
   }
-  return found && pageOf(path, found, children, state.rules)
+  return found && formatZnode(path, found, children, state.rules)
 }
 
-function pageOf(path: string, znode: Znode, children: readonly Child[], rules: ReplayRules): string {
+function formatZnode(path: string, znode: Znode, children: readonly Child[], rules: ReplayRules): string {
   const { czxid, mzxid, pzxid, ctime, mtime, version, aversion } = znode
   const cversion = (2 * znode.cversion - znode.children) | 0
   const stat = [
-    ['created', `${hex(czxid)}  ${moment(ctime)}`],
-    ['data set', `${hex(mzxid)}  ${moment(mtime)}  version ${version}`],
-    ['children', `${hex(pzxid)}  ${znode.children} now  cversion ${cversion}`],
+    ['created', `${formatHex(czxid)}  ${formatTimestamp(ctime)}`],
+    ['data set', `${formatHex(mzxid)}  ${formatTimestamp(mtime)}  version ${version}`],
+    ['children', `${formatHex(pzxid)}  ${znode.children} now  cversion ${cversion}`],
     ['lives', lifetime(znode, rules)],
     ...(znode.acl ?? []).map((acl, at) => [
       at === 0 ? 'ACL' : '',
-      at === 0 ? `${sayAcl(acl)}  aversion ${aversion}` : sayAcl(acl),
+      at === 0 ? `${formatAclEntry(acl)}  aversion ${aversion}` : formatAclEntry(acl),
     ]),
   ]
   return [
-    oneLine(path),
-    ...columns(stat, 0).map(line => `  ${line}`),
+    toPrintableLine(path),
+    ...alignColumns(stat, 0).map(line => `  ${line}`),
     '',
     ...dataLines(znode.data),
     ...childLines(children),
   ].join('\n')
 }
 
-const moment = (ms: number): string => {
+const formatTimestamp = (ms: number): string => {
   const date = new Date(ms)
   return Number.isNaN(date.getTime()) ? `${ms} ms` : date.toISOString()
 }
 
 function lifetime({ ephemeralOwner: owner }: Znode, rules: ReplayRules): string {
   if (owner === 0n) return 'until it is deleted'
-  if (shownOwner(owner, rules) !== 0n) return `as long as session ${hex(owner)} (ephemeral)`
+  if (getClientVisibleOwner(owner, rules) !== 0n) return `as long as session ${formatHex(owner)} (ephemeral)`
   return owner === CONTAINER_OWNER
     ? 'until its last child is deleted (container)'
     : `${owner & 0xff_ffff_ffffn} ms after its last change (TTL)`
 }
 
 /** Formats an ACL entry the way zkCli.sh does. */
-function sayAcl({ perms, scheme, id }: Acl): string {
+function formatAclEntry({ perms, scheme, id }: Acl): string {
   const letters = [
     [4, 'c'],
     [8, 'd'],
@@ -79,18 +82,18 @@ function sayAcl({ perms, scheme, id }: Acl): string {
     [16, 'a'],
   ] as const
   const granted = letters.map(([bit, letter]) => (perms & bit ? letter : '')).join('')
-  return oneLine(`${renderText(scheme)}:${renderText(id)}:${granted || '(nothing)'}`)
+  return toPrintableLine(`${decodeZookeeperText(scheme)}:${decodeZookeeperText(id)}:${granted || '(nothing)'}`)
 }
 
 function dataLines(data: Buffer | null): readonly string[] {
   if (data === null) return ['Data: none (null)']
   if (data.length === 0) return ['Data: empty']
-  const head = `Data, ${sayBytes(data.length)}:`
+  const head = `Data, ${formatBytes(data.length)}:`
   const text = printable(data)
   if (text !== undefined) {
-    return [head, ...text.split('\n').map(line => `  ${line}`), ...cut(data.length, mostTextBytes)]
+    return [head, ...text.split('\n').map(line => `  ${line}`), ...cut(data.length, maxTextBytes)]
   }
-  return [head, ...hexLines(data.subarray(0, mostDumpedBytes)), ...cut(data.length, mostDumpedBytes)]
+  return [head, ...hexLines(data.subarray(0, maxDumpedBytes)), ...cut(data.length, maxDumpedBytes)]
 }
 
 const cut = (length: number, shown: number): readonly string[] =>
@@ -101,7 +104,7 @@ const cut = (length: number, shown: number): readonly string[] =>
  */
 function printable(data: Buffer): string | undefined {
   try {
-    const text = new TextDecoder('utf-8', { fatal: true }).decode(data.subarray(0, mostTextBytes), { stream: true })
+    const text = new TextDecoder('utf-8', { fatal: true }).decode(data.subarray(0, maxTextBytes), { stream: true })
     return /^[^\p{Cc}\p{Cf}\u2028\u2029]*$/u.test(text.replaceAll(/[\n\t]/g, '')) ? text : undefined
   } catch {
     return undefined // Not UTF-8: shown as bytes.
@@ -121,6 +124,6 @@ function childLines(children: readonly Child[]): readonly string[] {
   if (children.length === 0) return ['', 'No children.']
   const rows = children
     .toSorted((a, b) => (a.key < b.key ? -1 : 1))
-    .map(child => [String(child.children), sayBytes(child.bytes), oneLine(renderPath(child.key))])
-  return ['', ...columns([['children', 'data', 'child'], ...rows], 2)]
+    .map(child => [String(child.children), formatBytes(child.bytes), toPrintableLine(znodeKeyToPath(child.key))])
+  return ['', ...alignColumns([['children', 'data', 'child'], ...rows], 2)]
 }

@@ -1,19 +1,19 @@
 // Explains why `inspect zookeeper` exits with 3.
 import { DcosctlError } from '../../base/errors.ts'
-import { hex, type Note } from '../../formats/zookeeper/damage.ts'
-import type { Proven, Unproven } from '../../formats/zookeeper/data-files.ts'
-import { noteText } from './zookeeper-text.ts'
+import { type DamageNote, formatHex } from '../../formats/zookeeper/damage.ts'
+import type { UnverifiedInspection, VerifiedInspection } from '../../formats/zookeeper/data-files.ts'
+import { formatInspectionNote } from './zookeeper-text.ts'
 
 /** Formats only the first note, where the damage starts. The command's output lists all notes. */
-const firstNote = (notes: readonly Note[]): string => {
+const formatFirstNote = (notes: readonly DamageNote[]): string => {
   const [first, ...more] = notes
-  return first ? ` ${noteText(first)}${more.length > 0 ? ` (and ${more.length} more)` : ''}.` : ''
+  return first ? ` ${formatInspectionNote(first)}${more.length > 0 ? ` (and ${more.length} more)` : ''}.` : ''
 }
 
 /** Returns the error for an incomplete inspection, or undefined if the state is exact and at the requested zxid. */
 export function inspectionError(
   path: string,
-  inspection: Proven | Unproven,
+  inspection: VerifiedInspection | UnverifiedInspection,
   asked: bigint | undefined,
 ): DcosctlError | undefined {
   const { claim, notes } = inspection
@@ -22,7 +22,7 @@ export function inspectionError(
   if (claim === 'none') {
     const fuzz = notes.some(({ expected }) => expected.includes('--fuzz-end'))
     return new DcosctlError('CHECK_FAILED', {
-      what: `The data in ${path} can't be verified: ${inspection.reason}.${firstNote(notes)}`,
+      what: `The data in ${path} can't be verified: ${inspection.reason}.${formatFirstNote(notes)}`,
       state: 'No znode was printed; nothing was changed.',
       next: [
         ...(fuzz
@@ -34,11 +34,11 @@ export function inspectionError(
       ],
     })
   }
-  const reached = hex(inspection.zxid)
+  const reached = formatHex(inspection.zxid)
   const what =
     asked !== undefined && inspection.zxid < asked
-      ? `${path} reaches only to ${reached}, not to ${hex(asked)}.${firstNote(notes)}`
-      : `${path} is complete only up to ${reached}.${firstNote(notes)}`
+      ? `${path} reaches only to ${reached}, not to ${formatHex(asked)}.${formatFirstNote(notes)}`
+      : `${path} is complete only up to ${reached}.${formatFirstNote(notes)}`
   return new DcosctlError('CHECK_FAILED', {
     what,
     state: `What was printed is the state at ${reached}; later transactions are missing in these files. Nothing was changed.`,
@@ -47,18 +47,18 @@ export function inspectionError(
 }
 
 /** Returns the error for missing transactions, or undefined if `--log` found no gaps. */
-export function gapsError(path: string, gaps: readonly Note[]): DcosctlError | undefined {
+export function logGapsError(path: string, gaps: readonly DamageNote[]): DcosctlError | undefined {
   if (gaps.length === 0) return undefined
   return new DcosctlError('CHECK_FAILED', {
-    what: `Transactions are missing from the logs in ${path}.${firstNote(gaps)}`,
+    what: `Transactions are missing from the logs in ${path}.${formatFirstNote(gaps)}`,
     state: 'What was printed is all that is in them. Nothing was changed.',
     next: ['look at the logs of another member of the ensemble'],
   })
 }
 
-export function noSuchZnode(path: string, znode: string, { zxid }: { readonly zxid: bigint }): DcosctlError {
+export function noSuchZnodeError(path: string, znode: string, { zxid }: { readonly zxid: bigint }): DcosctlError {
   return new DcosctlError('CHECK_FAILED', {
-    what: `There is no ${znode} in ${path} at ${hex(zxid)}.`,
+    what: `There is no ${znode} in ${path} at ${formatHex(zxid)}.`,
     state: 'Nothing was changed.',
     next: [`see whether it was deleted, when and by whom:  dcosctl inspect zookeeper ${path} --log --path ${znode}`],
   })

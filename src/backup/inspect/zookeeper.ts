@@ -2,29 +2,29 @@
 
 import { existsSync } from 'node:fs'
 import type { Writable } from 'node:stream'
-import { because, DcosctlError, wrongUsage } from '../../base/errors.ts'
-import { changesIn } from '../../formats/zookeeper/changes.ts'
-import { hex, type Note } from '../../formats/zookeeper/damage.ts'
-import type { InspectedState, Inspection } from '../../formats/zookeeper/inspect.ts'
+import { DcosctlError, errorMessage, usageError } from '../../base/errors.ts'
+import { readLoggedChanges } from '../../formats/zookeeper/changes.ts'
+import { type DamageNote, formatHex } from '../../formats/zookeeper/damage.ts'
+import type { InspectedZookeeperState, ZookeeperInspection } from '../../formats/zookeeper/inspect.ts'
 import type { DataTree } from '../../formats/zookeeper/large-state.ts'
-import { linesInBatches } from '../../formats/zookeeper/print-large.ts'
-import { headLine, type Totals, unprovenLine } from '../../formats/zookeeper/print-tree.ts'
-import { shownOwner } from '../../formats/zookeeper/tree.ts'
+import { formatZnodeLineBatches } from '../../formats/zookeeper/print-large.ts'
+import { formatJsonHeaderLine, formatUnverifiedLine, type ZnodeTotals } from '../../formats/zookeeper/print-tree.ts'
+import { getClientVisibleOwner } from '../../formats/zookeeper/tree.ts'
 import { isBackupId } from '../../store/manifest.ts'
-import { changeLines } from './changes-lines.ts'
-import { withoutPretenuring } from './no-pretenuring.ts'
-import { BrokenArchive, openForInspection } from './open.ts'
-import { readState } from './read-state.ts'
-import { statsOf } from './sizes.ts'
-import type { StoreAccess, StoredFiles } from './stored.ts'
-import { isInSubtree } from './subtree.ts'
+import { formatChangeLines } from './changes-lines.ts'
+import { disableV8Pretenuring } from './no-pretenuring.ts'
+import { BrokenArchiveError, openForInspection } from './open.ts'
+import { readZookeeperState } from './read-state.ts'
+import { computeZnodeStats } from './sizes.ts'
+import type { StoreAccessFlags, StoredZookeeperFiles } from './stored.ts'
+import { subtreeMatcher } from './subtree.ts'
 import { writeLines } from './write-lines.ts'
-import { znodePage } from './znode-text.ts'
-import { gapsError, inspectionError, noSuchZnode } from './zookeeper-errors.ts'
-import { headOf, statsPage, zookeeperPage } from './zookeeper-text.ts'
-import { zxidOf } from './zxid-flag.ts'
+import { formatZnodeDetails } from './znode-text.ts'
+import { inspectionError, logGapsError, noSuchZnodeError } from './zookeeper-errors.ts'
+import { formatInspectionHeader, formatZnodeStats, formatZookeeperSummary } from './zookeeper-text.ts'
+import { parseZxidFlag } from './zxid-flag.ts'
 
-export interface InspectFlags extends StoreAccess {
+export interface InspectFlags extends StoreAccessFlags {
   readonly files: string
   readonly at?: string | undefined
   readonly path?: string | undefined
@@ -35,76 +35,83 @@ export interface InspectFlags extends StoreAccess {
   readonly json: boolean
 }
 
-interface Answered {
+interface InspectResult {
   /** The error that makes the exit code non-zero, if any. Whatever could be read is still printed. */
-  readonly ending: DcosctlError | undefined
+  readonly error: DcosctlError | undefined
   /** Set only with `--stats --json`. All other output goes to `out`. */
-  readonly json?: ReturnType<typeof headJson> & Partial<Awaited<ReturnType<typeof statsOf>>>
+  readonly json?: ReturnType<typeof headJson> & Partial<Awaited<ReturnType<typeof computeZnodeStats>>>
 }
 
 /** @throws DcosctlError USAGE; CHECK_FAILED if `--log` can't read an archive */
-export async function inspectZookeeper(wanted: InspectFlags, out: Writable): Promise<Answered> {
+export async function inspectZookeeper(wanted: InspectFlags, out: Writable): Promise<InspectResult> {
   const { path, json } = wanted
-  withoutPretenuring()
-  const upTo = zxidOf('at', wanted.at)
-  const fuzzEnd = zxidOf('fuzz-end', wanted.fuzzEnd)
+  disableV8Pretenuring()
+  const upTo = parseZxidFlag('at', wanted.at)
+  const fuzzEnd = parseZxidFlag('fuzz-end', wanted.fuzzEnd)
   requireAbsolutePath(path)
-  const { files, stored } = await sourceNamed(wanted)
-  if (wanted.log) return { ending: await writeChanges(wanted, stored, upTo, out) }
-  const inspection = await readState(files, { upTo, fuzzEnd, stored })
-  const ending = inspectionError(files, inspection, upTo)
+  const { files, stored } = await resolveSource(wanted)
+  if (wanted.log) return { error: await writeChanges(wanted, stored, upTo, out) }
+  const inspection = await readZookeeperState(files, { upTo, fuzzEnd, stored })
+  const error = inspectionError(files, inspection, upTo)
   if (inspection.claim === 'none') {
-    if (wanted.stats && json) return { ending, json: headJson(inspection) }
-    await writeLines(json ? [unprovenLine(inspection)] : headOf(files, inspection), out)
-    return { ending }
+    if (wanted.stats && json) return { error, json: headJson(inspection) }
+    await writeLines(json ? [formatUnverifiedLine(inspection)] : formatInspectionHeader(files, inspection), out)
+    return { error }
   }
   if (wanted.stats) {
-    const stats = await statsOf(inspection.state.parentsFirst(), wanted.depth ?? 1, path)
-    const missing = stats.whole.znodes === 0 ? noSuchZnode(files, path ?? '/', inspection) : undefined
-    if (json) return { ending: ending ?? missing, json: { ...headJson(inspection), ...stats } }
-    await writeLines([statsPage(files, inspection, stats, stored?.isOfEnsemble)], out)
-    return { ending: ending ?? missing }
+    const stats = await computeZnodeStats(inspection.state.parentsFirst(), wanted.depth ?? 1, path)
+    const missing = stats.whole.znodes === 0 ? noSuchZnodeError(files, path ?? '/', inspection) : undefined
+    if (json) return { error: error ?? missing, json: { ...headJson(inspection), ...stats } }
+    await writeLines([formatZnodeStats(files, inspection, stats, stored?.isOfEnsemble)], out)
+    return { error: error ?? missing }
   }
   const isThere = await (json ? writeJsonLines(inspection, path, out) : writePage(files, inspection, path, out))
-  return { ending: ending ?? (isThere ? undefined : noSuchZnode(files, path ?? '/', inspection)) }
+  return { error: error ?? (isThere ? undefined : noSuchZnodeError(files, path ?? '/', inspection)) }
 }
 
 /** A local file or folder takes precedence over a stored backup with the same name. */
-async function sourceNamed({ files, ...access }: InspectFlags): Promise<{ files: string; stored?: StoredFiles }> {
+async function resolveSource({
+  files,
+  ...access
+}: InspectFlags): Promise<{ files: string; stored?: StoredZookeeperFiles }> {
   if ((files !== 'latest' && !isBackupId(files)) || existsSync(files)) return { files }
-  const stored = await (await import('./stored.ts')).storedFiles(files, access)
+  const stored = await (await import('./stored.ts')).openStoredZookeeperFiles(files, access)
   return { files: stored.backup, stored }
 }
 
-const littleBytes = 16 * 1024 * 1024
+const smallTreeBytes = 16 * 1024 * 1024
 /** The approximate size of a znode's path and stat in a snapshot. */
-const bytesBesideData = 200
+const znodeOverheadBytes = 200
 
 /** Writes the znodes as JSON lines. Returns false if there is no znode at `path`. */
-async function writeJsonLines(found: InspectedState, path: string | undefined, out: Writable): Promise<boolean> {
+async function writeJsonLines(
+  found: InspectedZookeeperState,
+  path: string | undefined,
+  out: Writable,
+): Promise<boolean> {
   const { state } = found
-  const isWanted = path === undefined ? () => true : isInSubtree(path)
+  const isWanted = path === undefined ? () => true : subtreeMatcher(path)
   const totals = path === undefined ? state.totals : await totalsWithin(state, isWanted)
   async function* lines() {
-    yield headLine(found, totals, state.tree.sessions)
+    yield formatJsonHeaderLine(found, totals, state.tree.sessions)
     // Read a small subtree in one pass, and a large one in ranges.
-    const isLittle = totals.dataBytes + bytesBesideData * totals.znodes < littleBytes
+    const isLittle = totals.dataBytes + znodeOverheadBytes * totals.znodes < smallTreeBytes
     if (totals.znodes === 0) return
-    const batches = linesInBatches(state, isWanted, isLittle ? Number.POSITIVE_INFINITY : undefined)
+    const batches = formatZnodeLineBatches(state, isWanted, isLittle ? Number.POSITIVE_INFINITY : undefined)
     for await (const batch of batches) if (batch.length > 0) yield batch.join('\n')
   }
   await writeLines(lines(), out)
   return totals.znodes > 0
 }
 
-async function totalsWithin(state: DataTree, isWanted: (key: string) => boolean): Promise<Totals> {
+async function totalsWithin(state: DataTree, isWanted: (key: string) => boolean): Promise<ZnodeTotals> {
   const totals = { znodes: 0, dataBytes: 0, ephemerals: 0 }
   for await (const batch of state.parentsFirst()) {
     for (const [key, { data, ephemeralOwner }] of batch) {
       if (!isWanted(key)) continue
       totals.znodes++
       totals.dataBytes += data?.length ?? 0
-      if (shownOwner(ephemeralOwner, state.rules) !== 0n) totals.ephemerals++
+      if (getClientVisibleOwner(ephemeralOwner, state.rules) !== 0n) totals.ephemerals++
     }
   }
   return totals
@@ -113,47 +120,50 @@ async function totalsWithin(state: DataTree, isWanted: (key: string) => boolean)
 /** Writes the summary, or the details of the znode at `path`. Returns false if that znode does not exist. */
 async function writePage(
   files: string,
-  found: InspectedState,
+  found: InspectedZookeeperState,
   path: string | undefined,
   out: Writable,
 ): Promise<boolean> {
   if (path === undefined) {
-    await writeLines([zookeeperPage(files, found, await statsOf(found.state.parentsFirst(), 1))], out)
+    await writeLines(
+      [formatZookeeperSummary(files, found, await computeZnodeStats(found.state.parentsFirst(), 1))],
+      out,
+    )
     return true
   }
-  const znode = await znodePage(found, path)
-  await writeLines([...headOf(files, found), '', znode ?? `There is no ${path}.`], out)
+  const znode = await formatZnodeDetails(found, path)
+  await writeLines([...formatInspectionHeader(files, found), '', znode ?? `There is no ${path}.`], out)
   return znode !== undefined
 }
 
 function requireAbsolutePath(path: string | undefined): void {
   if (path === undefined || path.startsWith('/')) return
-  throw wrongUsage(`--path ${path}: a path starts with /.`)
+  throw usageError(`--path ${path}: a path starts with /.`)
 }
 
-const headJson = (inspection: Inspection) =>
+const headJson = (inspection: ZookeeperInspection) =>
   inspection.claim === 'none'
     ? { zxid: null, claim: inspection.claim, reason: inspection.reason, notes: inspection.notes }
-    : { zxid: hex(inspection.zxid), claim: inspection.claim, notes: inspection.notes }
+    : { zxid: formatHex(inspection.zxid), claim: inspection.claim, notes: inspection.notes }
 
 async function writeChanges(
   wanted: InspectFlags,
-  stored: StoredFiles | undefined,
+  stored: StoredZookeeperFiles | undefined,
   upTo: bigint | undefined,
   out: Writable,
 ): Promise<DcosctlError | undefined> {
   const { files, path, json } = wanted
-  const gaps: Note[] = []
+  const gaps: DamageNote[] = []
   try {
-    const steps = changesIn(await (stored?.open() ?? openForInspection(files)), upTo)
-    await writeLines(changeLines(steps, { path, json, onTrouble: note => gaps.push(note) }), out)
+    const steps = readLoggedChanges(await (stored?.open() ?? openForInspection(files)), upTo)
+    await writeLines(formatChangeLines(steps, { path, json, onTrouble: note => gaps.push(note) }), out)
   } catch (error) {
-    if (!(error instanceof BrokenArchive)) throw error
+    if (!(error instanceof BrokenArchiveError)) throw error
     return new DcosctlError('CHECK_FAILED', {
-      what: `${because(error)}.`,
+      what: `${errorMessage(error)}.`,
       state: 'What was printed was read before that; there may be more. Nothing was changed.',
       cause: error,
     })
   }
-  return gapsError(files, gaps)
+  return logGapsError(files, gaps)
 }

@@ -1,15 +1,15 @@
 // Backs up the bootstrap host's genconf folder, which an installer needs to rebuild the cluster.
-import { Failed } from '../../base/errors.ts'
-import { switchUserFunctions } from '../../clients/ssh/other-user.ts'
-import { quote } from '../../clients/ssh/quote.ts'
-import { tarEntries } from '../../formats/tar.ts'
+import { OperationError } from '../../base/errors.ts'
+import { switchUserShellFunctions } from '../../clients/ssh/other-user.ts'
+import { shellQuote } from '../../clients/ssh/quote.ts'
+import { readTarEntries } from '../../formats/tar.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
-import { idleTimeoutMs, type OpenSource } from './source.ts'
+import { type ObjectSourceOpener, streamIdleTimeoutMs } from './source.ts'
 
 /**
  * Packs the folder `$1`, including ./serve if `$2` is `serve`. tar exits with 1 if a file changed while it was read.
  */
-const reading = `set -uf
+const packScript = `set -uf
 cd "$1" || exit 2
 [ "$2" = serve ] && set -- . || set -- --exclude=./serve .
 # Follow links, and leave out those that lead nowhere.
@@ -22,20 +22,26 @@ tar -h -cf - "$@" || [ $? -eq 1 ]
 /**
  * If another user owns the folder, its links may lead anywhere: read it as that user, not as root.
  */
-const script = `${switchUserFunctions}
+const script = `${switchUserShellFunctions}
 theirs=$(foreign "$1")
 as=''
 [ -z "$theirs" ] || asWriter "$theirs"
-exec $as /bin/sh -c ${quote(reading)} dcosctl "$@"
+exec $as /bin/sh -c ${shellQuote(packScript)} dcosctl "$@"
 `
 
-export const bootstrapGenconf: OpenSource = async (world, { from }, signal) => {
-  const { bootstrap } = world.file
-  if (!bootstrap) throw new Failed('the cluster file names no bootstrap host any more')
+export const openGenconfSource: ObjectSourceOpener = async (ctx, { from }, signal) => {
+  const { bootstrap } = ctx.file
+  if (!bootstrap) throw new OperationError('the cluster file names no bootstrap host any more')
   const { genconf, serve } = bootstrap
-  const host = await world.hosts.host(from)
+  const host = await ctx.hosts.host(from)
   const args = [genconf, serve ? 'serve' : '']
-  const stdout = await host.stream(script, { purpose: 'copying genconf', as: 'root', args, idleTimeoutMs, signal })
+  const stdout = await host.stream(script, {
+    purpose: 'copying genconf',
+    as: 'root',
+    args,
+    idleTimeoutMs: streamIdleTimeoutMs,
+    signal,
+  })
   const { plain, result } = decodeWhileCopying(stdout, readGenconfArchive)
   return { plain, content: () => ({ kind: 'bootstrap-genconf', from, path: genconf, serve, files: result() }) }
 }
@@ -44,11 +50,11 @@ export const bootstrapGenconf: OpenSource = async (world, { from }, signal) => {
 export async function readGenconfArchive(tar: AsyncIterable<unknown>): Promise<number> {
   let files = 0
   let config = false
-  for await (const entry of tarEntries(tar)) {
+  for await (const entry of readTarEntries(tar)) {
     if (entry.header.type === 'file') files++
     if (entry.header.name === './config.yaml') config = true
     entry.resume()
   }
-  if (!config) throw new Failed('there is no config.yaml in it')
+  if (!config) throw new OperationError('there is no config.yaml in it')
   return files
 }

@@ -2,21 +2,21 @@
 // One script on the node does it all, so the service comes back even if the connection is lost. A
 // timer on the node starts it if that script dies.
 
-import { Failed } from '../../base/errors.ts'
+import { OperationError } from '../../base/errors.ts'
 import type { Host } from '../../clients/ssh/host.ts'
-import { followStep, lookAtStep, startStep } from '../../clients/ssh/node-step.ts'
-import { switchUserFunctions } from '../../clients/ssh/other-user.ts'
-import { outputOf } from '../../clients/ssh/output-of.ts'
-import { quote } from '../../clients/ssh/quote.ts'
+import { followNodeStep, getNodeStepState, startNodeStep } from '../../clients/ssh/node-step.ts'
+import { switchUserShellFunctions } from '../../clients/ssh/other-user.ts'
+import { runScriptOrThrow } from '../../clients/ssh/output-of.ts'
+import { shellQuote } from '../../clients/ssh/quote.ts'
 import { armRestartTimer, disarmRestartTimer } from '../../clients/ssh/restart-timer.ts'
-import { partOfTry, stepPaths } from '../../clients/ssh/step-name.ts'
-import type { Does } from '../../cluster/context/does.ts'
-import { sayEnd } from '../../cluster/context/node-script.ts'
-import { logCopyScript } from '../../formats/replicated-log/hot-copy.ts'
+import { getStepPaths, partIdForAttempt } from '../../clients/ssh/step-name.ts'
+import type { ActionHandler } from '../../cluster/context/does.ts'
+import { describeScriptFailure } from '../../cluster/context/node-script.ts'
+import { buildLogCopyScript } from '../../formats/replicated-log/hot-copy.ts'
 import { zookeeperCopyScript } from '../../formats/zookeeper/hot-copy.ts'
 import type { StoppedService } from '../../plan/actions.ts'
-import { askBeforeStop } from './replicated-logs.ts'
-import { copyPrefix, type ServiceToStop, serviceToStop } from './stopped-copy.ts'
+import { saveRegistryBeforeStop } from './replicated-logs.ts'
+import { getServiceToStop, type ServiceToStop, stoppedCopyPrefix } from './stopped-copy.ts'
 
 /** After this time, the node restarts the service by itself and the copy is abandoned. */
 const maxDowntimeSeconds = 300
@@ -26,13 +26,14 @@ const keepCopySeconds = 6 * 3600
 const giveUpAfterMs = 120_000
 const requestTimeoutMs = 60_000
 
-export const copyStopped: Does<'copy-stopped'> = {
-  async look({ node, service }, world, { run, part, attempt }) {
-    const host = await world.hosts.host(node)
-    if ((await lookAtStep(host, { run, part: partOfTry(part, attempt) })).state === 'running') return 'under-way'
-    const { unit, root, copy } = await serviceToStop(world, node, service, run)
+export const copyStoppedHandler: ActionHandler<'copy-stopped'> = {
+  async probe({ node, service }, ctx, { run, part, attempt }) {
+    const host = await ctx.hosts.host(node)
+    if ((await getNodeStepState(host, { run, part: partIdForAttempt(part, attempt) })).state === 'running')
+      return 'under-way'
+    const { unit, root, copy } = await getServiceToStop(ctx, node, service, run)
     const args = [unit, root, copy]
-    const seen = await outputOf(host, `looking at ${unit}`, lookScript, {
+    const seen = await runScriptOrThrow(host, `looking at ${unit}`, probeScript, {
       as: 'root',
       args,
       timeoutMs: requestTimeoutMs,
@@ -40,55 +41,59 @@ export const copyStopped: Does<'copy-stopped'> = {
     return seen.trim() === 'active copied' ? 'in-place' : 'absent'
   },
 
-  async perform({ node, service }, world, { run, part, attempt, token, signal, say }) {
-    const reach = () => world.hosts.host(node)
+  async perform({ node, service }, ctx, { run, part, attempt, token, signal, log }) {
+    const reach = () => ctx.hosts.host(node)
     const host = await reach()
-    const stopped = await serviceToStop(world, node, service, run)
+    const stopped = await getServiceToStop(ctx, node, service, run)
     const { unit, says } = stopped
-    if (service === 'mesos-master') await askBeforeStop(world)
+    if (service === 'mesos-master') await saveRegistryBeforeStop(ctx)
     await armRestartTimer(host, {
       run,
-      part: timerOf(service),
+      part: restartTimerName(service),
       script: `systemctl start ${unit}`,
       seconds: maxDowntimeSeconds,
     })
-    const name = { run, part: partOfTry(part, attempt) }
-    await startStep(host, { ...name, script: nodeScript(service, stopped), token })
-    const unreachable = (why: string) => say(`lost the connection to ${node}, which continues on its own: ${why}`)
+    const name = { run, part: partIdForAttempt(part, attempt) }
+    await startNodeStep(host, { ...name, script: buildCopyScript(service, stopped), token })
+    const unreachable = (why: string) => log(`lost the connection to ${node}, which continues on its own: ${why}`)
     let down = ''
     const hear = (line: string) => {
       const [, seconds] = /^down for (\d+) s$/.exec(line) ?? []
-      if (seconds === undefined) say(line)
+      if (seconds === undefined) log(line)
       else down = seconds
     }
-    const ended = await followStep(reach, name, { say: hear, signal, unreachable, giveUpAfterMs })
+    const ended = await followNodeStep(reach, name, { log: hear, signal, unreachable, giveUpAfterMs })
     if (ended.state === 'ended' && ended.exit === 0) return `${says} on ${node} was stopped for ${down} s`
-    const said = ended.tail.length > 0 ? `: ${ended.tail.slice(-3).join(' / ')}` : ''
-    throw new Failed(`${sayEnd(`copy on ${node}`, ended)}${said}`)
+    const output = ended.tail.length > 0 ? `: ${ended.tail.slice(-3).join(' / ')}` : ''
+    throw new OperationError(`${describeScriptFailure(`copy on ${node}`, ended)}${output}`)
   },
 }
 
 /** Starts the stopped service again. Always runs after the copy, even if the copy failed. */
-export const startAgain: Does<'start-again'> = {
+export const restartServiceHandler: ActionHandler<'start-again'> = {
   /** Always run the step, because the timer must be disarmed too. Starting and disarming are both idempotent. */
-  look: async () => 'absent',
+  probe: async () => 'absent',
 
-  async perform({ node, service }, world, { run, mustEndFirst = [] }) {
-    const host = await world.hosts.host(node)
-    const { unit, says } = await serviceToStop(world, node, service, run)
-    for (const { part, attempt } of mustEndFirst) await endStep(host, { run, part: partOfTry(part, attempt) })
-    await outputOf(host, `starting ${unit}`, startScript, { as: 'root', args: [unit], timeoutMs: requestTimeoutMs * 2 })
-    const timer = await disarmRestartTimer(host, { run, part: timerOf(service) })
+  async perform({ node, service }, ctx, { run, mustEndFirst = [] }) {
+    const host = await ctx.hosts.host(node)
+    const { unit, says } = await getServiceToStop(ctx, node, service, run)
+    for (const { part, attempt } of mustEndFirst) await endStep(host, { run, part: partIdForAttempt(part, attempt) })
+    await runScriptOrThrow(host, `starting ${unit}`, startScript, {
+      as: 'root',
+      args: [unit],
+      timeoutMs: requestTimeoutMs * 2,
+    })
+    const timer = await disarmRestartTimer(host, { run, part: restartTimerName(service) })
     return `${says} runs on ${node}${timer === 'fired' ? "; the node's own timer had started it" : ''}`
   },
 }
 
-const timerOf = (service: StoppedService): string => `stopped/${service}`
+const restartTimerName = (service: StoppedService): string => `stopped/${service}`
 
 /**
  * Prints the unit's state, and whether the copy exists. $1: the unit, $2: its data folder, $3: the folder of the copy.
  */
-const lookScript = `${switchUserFunctions}
+const probeScript = `${switchUserShellFunctions}
 asOwner "$1" "$2"
 state=$(systemctl is-active "$1") || :
 ! $as test -d "$3" || copied=copied
@@ -96,9 +101,9 @@ echo "$state \${copied-}"`
 
 /** Ends a copy script that is still running. Otherwise it could stop the service after we have started it. */
 async function endStep(host: Host, name: { readonly run: string; readonly part: string }): Promise<void> {
-  if ((await lookAtStep(host, name)).state !== 'running') return
-  const { unit } = stepPaths(name)
-  await outputOf(host, `ending ${unit}`, 'systemctl stop "$1.service"', {
+  if ((await getNodeStepState(host, name)).state !== 'running') return
+  const { unit } = getStepPaths(name)
+  await runScriptOrThrow(host, `ending ${unit}`, 'systemctl stop "$1.service"', {
     as: 'root',
     args: [unit],
     timeoutMs: requestTimeoutMs,
@@ -114,16 +119,16 @@ systemctl is-active --quiet "$1"`
  * Builds the script that stops, copies and restarts. The copy is valid only if the service was down throughout. Copies
  * of earlier runs are removed first, and a timer removes this one if nobody fetches it.
  */
-function nodeScript(service: StoppedService, { unit, root, copy: folder }: ServiceToStop): string {
+function buildCopyScript(service: StoppedService, { unit, root, copy: folder }: ServiceToStop): string {
   const copy =
     service === 'zookeeper'
-      ? `sh -c ${quote(zookeeperCopyScript)} hot-copy ${quote(root)} keep ${quote(folder)}`
-      : `sh -c ${quote(logCopyScript({ root, timeoutSeconds: maxDowntimeSeconds, keep: folder }))}`
+      ? `sh -c ${shellQuote(zookeeperCopyScript)} hot-copy ${shellQuote(root)} keep ${shellQuote(folder)}`
+      : `sh -c ${shellQuote(buildLogCopyScript({ root, timeoutSeconds: maxDowntimeSeconds, keep: folder }))}`
   return `set -u
-${switchUserFunctions}
-unit=${unit} folder=${quote(folder)}
-asOwner "$unit" ${quote(root)}
-$as sh -c 'rm -rf -- "$1".*' forget ${quote(`${root}/${copyPrefix.slice(0, -1)}`)}
+${switchUserShellFunctions}
+unit=${unit} folder=${shellQuote(folder)}
+asOwner "$unit" ${shellQuote(root)}
+$as sh -c 'rm -rf -- "$1".*' forget ${shellQuote(`${root}/${stoppedCopyPrefix.slice(0, -1)}`)}
 isDown() { case $(systemctl show -p ActiveState "$unit") in *=inactive | *=failed) ;; *) return 1;; esac; }
 code=0
 began=$(date +%s)

@@ -1,20 +1,20 @@
 // Describes replicated logs for the manifest.
-import { Failed } from '../../base/errors.ts'
-import type { LogVerdict } from '../../formats/replicated-log/archive.ts'
-import type { ContentFields } from '../../store/content.ts'
+import { OperationError } from '../../base/errors.ts'
+import type { LogCheckResult } from '../../formats/replicated-log/archive.ts'
+import type { ObjectContentFields } from '../../store/content.ts'
 
 /** Returns the manifest fields for each log. @throws Error that names the log, file and byte if a log is damaged */
-export function describeAll(from: string, verdicts: readonly LogVerdict[]): ContentFields {
+export function describeReplicatedLogs(from: string, verdicts: readonly LogCheckResult[]): ObjectContentFields {
   return Object.fromEntries(
     verdicts.map(verdict => {
       if (verdict.sound) return [verdict.log, describe(verdict)]
       const at = verdict.offset === undefined ? '' : ` at byte ${verdict.offset}`
-      throw new Failed(`the ${verdict.log} of ${from} is not sound: ${verdict.file}${at}: ${verdict.problem}`)
+      throw new OperationError(`the ${verdict.log} of ${from} is not sound: ${verdict.file}${at}: ${verdict.problem}`)
     }),
   )
 }
 
-function describe({ description, concerns }: Extract<LogVerdict, { sound: true }>): ContentFields {
+function describe({ description, concerns }: Extract<LogCheckResult, { sound: true }>): ObjectContentFields {
   const { status, begin, end, variables } = description
   const kept = Object.entries(variables).map(([name, { uuid, bytes }]) => [name, { uuid, bytes }])
   return { status, begin, end, variables: Object.fromEntries(kept), concerns: [...concerns] }

@@ -3,21 +3,21 @@
 import { createHash } from 'node:crypto'
 import { pipeline } from 'node:stream'
 import { createGunzip } from 'node:zlib'
-import { Failed } from '../../base/errors.ts'
-import { rootFolderFunctions } from '../../clients/ssh/other-user.ts'
+import { OperationError } from '../../base/errors.ts'
+import { rootFolderShellFunctions } from '../../clients/ssh/other-user.ts'
 import { nodeBase } from '../../clients/ssh/step-name.ts'
 import {
-  backUpEtcd,
+  etcdBackupCommand,
   etcdHostName,
-  resolveEtcdHost,
-  runLimitedFunctions,
-  timedOutExit,
+  resolveEtcdHostCommand,
+  runLimitedShellFunctions,
+  timeoutExitCode,
 } from '../../cluster/dcos/programs.ts'
-import { logsOf } from '../../cluster/dcos/units.ts'
-import { tarEntries } from '../../formats/tar.ts'
-import type { ContentOf } from '../../store/content.ts'
+import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
+import { readTarEntries } from '../../formats/tar.ts'
+import type { ObjectContentOfKind } from '../../store/content.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
-import { exportIdleTimeoutMs, exportTimeoutSeconds, type OpenSource } from './source.ts'
+import { exportIdleTimeoutMs, exportTimeoutSeconds, type ObjectSourceOpener } from './source.ts'
 
 /**
  * If etcd's host name does not resolve, the export still gets this short time limit, because dcos-net may be
@@ -32,7 +32,7 @@ const unresolvedTimeoutSeconds = 10
  */
 const script = `set -u
 umask 077
-${rootFolderFunctions}${runLimitedFunctions}
+${rootFolderShellFunctions}${runLimitedShellFunctions}
 rootsFolder ${nodeBase}
 staging=$(mktemp -d ${nodeBase}/etcd.XXXXXX) || exit 2
 timer=dcosctl-\${staging##*/}
@@ -41,16 +41,16 @@ trap cleanUp EXIT
 trap 'exit 143' HUP INT PIPE TERM
 runLimited 10 systemd-run --on-active=3600 --unit="$timer" /bin/rm -rf "$staging" >/dev/null 2>&1
 
-seconds=${exportTimeoutSeconds} advice='see why:  ${logsOf('etcd')}'
-runLimited 5 ${resolveEtcdHost} >/dev/null 2>&1
-case $? in 2 | ${timedOutExit})
-  seconds=${unresolvedTimeoutSeconds} advice="${etcdHostName} does not resolve, see why:  ${logsOf('dns')}" ;;
+seconds=${exportTimeoutSeconds} advice='see why:  ${buildNodeLogsCommand('etcd')}'
+runLimited 5 ${resolveEtcdHostCommand} >/dev/null 2>&1
+case $? in 2 | ${timeoutExitCode})
+  seconds=${unresolvedTimeoutSeconds} advice="${etcdHostName} does not resolve, see why:  ${buildNodeLogsCommand('dns')}" ;;
 esac
 export TMPDIR="$staging"
-runLimited "$seconds" ${backUpEtcd} "$staging/etcd.tar.gz" >&2
+runLimited "$seconds" ${etcdBackupCommand} "$staging/etcd.tar.gz" >&2
 case $? in
   0) ;;
-  ${timedOutExit}) echo "the export did not finish within $seconds s; $advice" >&2; exit ${timedOutExit} ;;
+  ${timeoutExitCode}) echo "the export did not finish within $seconds s; $advice" >&2; exit ${timeoutExitCode} ;;
   *) exit 3 ;;
 esac
 exec 3<"$staging/etcd.tar.gz" || exit 3
@@ -59,8 +59,8 @@ cleanUp
 cat <&3
 `
 
-export const etcd: OpenSource = async (world, { from }, signal) => {
-  const host = await world.hosts.host(from)
+export const openEtcdSource: ObjectSourceOpener = async (ctx, { from }, signal) => {
+  const host = await ctx.hosts.host(from)
   const stdout = await host.stream(script, {
     purpose: 'backing up etcd',
     as: 'root',
@@ -74,9 +74,9 @@ export const etcd: OpenSource = async (world, { from }, signal) => {
 const snapshotName = 'etcd_snapshot.db'
 const digestBytes = 32
 /** The smallest sector size that a snapshot's pages consist of (etcd-io/etcd clientv3/snapshot/v3_snapshot.go). */
-const sector = 512
+const sectorBytes = 512
 
-type EtcdBackup = Pick<ContentOf<'etcd'>, 'snapshotBytes'>
+type EtcdBackup = Pick<ObjectContentOfKind<'etcd'>, 'snapshotBytes'>
 
 /**
  * Validates an etcd backup archive.
@@ -85,11 +85,11 @@ type EtcdBackup = Pick<ContentOf<'etcd'>, 'snapshotBytes'>
 export async function readEtcdBackup(archive: AsyncIterable<Uint8Array>): Promise<EtcdBackup> {
   let seen: EtcdBackup | undefined
   const tar = pipeline(archive, createGunzip(), () => {}) // The reader of `tar` gets its errors.
-  for await (const entry of tarEntries(tar)) {
+  for await (const entry of readTarEntries(tar)) {
     if (entry.header.name !== snapshotName) entry.resume()
     else seen = await readSnapshot(entry)
   }
-  if (!seen) throw new Failed(`the archive of etcd has no ${snapshotName}`)
+  if (!seen) throw new OperationError(`the archive of etcd has no ${snapshotName}`)
   return seen
 }
 
@@ -106,8 +106,9 @@ async function readSnapshot(entry: AsyncIterable<unknown>): Promise<EtcdBackup> 
     hash.update(ready)
     held = held.subarray(ready.length)
   }
-  if (bytes === digestBytes || bytes % sector !== digestBytes)
-    throw new Failed(`the snapshot of etcd has ${bytes} bytes, which is not whole pages and a digest`)
-  if (!hash.digest().equals(held)) throw new Failed('the snapshot of etcd does not have the digest that it carries')
+  if (bytes === digestBytes || bytes % sectorBytes !== digestBytes)
+    throw new OperationError(`the snapshot of etcd has ${bytes} bytes, which is not whole pages and a digest`)
+  if (!hash.digest().equals(held))
+    throw new OperationError('the snapshot of etcd does not have the digest that it carries')
   return { snapshotBytes: bytes - digestBytes }
 }

@@ -1,26 +1,26 @@
 // Backs up the IAM database (users, groups, permissions) as SQL.
 
-import { Failed } from '../../base/errors.ts'
-import { backUpIam, runLimitedFunctions, timedOutExit } from '../../cluster/dcos/programs.ts'
-import { logsOf } from '../../cluster/dcos/units.ts'
+import { OperationError } from '../../base/errors.ts'
+import { iamBackupCommand, runLimitedShellFunctions, timeoutExitCode } from '../../cluster/dcos/programs.ts'
+import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
-import { exportIdleTimeoutMs, exportTimeoutSeconds, type OpenSource } from './source.ts'
+import { exportIdleTimeoutMs, exportTimeoutSeconds, type ObjectSourceOpener } from './source.ts'
 
 /**
  * The dump is buffered in memory, so that a slow connection does not count against the time limit. The appended dot
  * preserves its last line break.
  */
-const script = `${runLimitedFunctions}
-dump=$(runLimited ${exportTimeoutSeconds} ${backUpIam} && echo .)
+const script = `${runLimitedShellFunctions}
+dump=$(runLimited ${exportTimeoutSeconds} ${iamBackupCommand} && echo .)
 code=$?
-[ "$code" -ne ${timedOutExit} ] ||
-  echo 'the dump did not finish within ${exportTimeoutSeconds} s; see why:  ${logsOf('iamDatabase')}' >&2
+[ "$code" -ne ${timeoutExitCode} ] ||
+  echo 'the dump did not finish within ${exportTimeoutSeconds} s; see why:  ${buildNodeLogsCommand('iamDatabase')}' >&2
 [ "$code" -eq 0 ] || exit "$code"
 printf %s "\${dump%.}"
 `
 
-export const iamDatabase: OpenSource = async (world, { from }, signal) => {
-  const host = await world.hosts.host(from)
+export const openIamDatabaseSource: ObjectSourceOpener = async (ctx, { from }, signal) => {
+  const host = await ctx.hosts.host(from)
   const stdout = await host.stream(script, {
     purpose: 'dumping the IAM database',
     as: 'root',
@@ -32,8 +32,8 @@ export const iamDatabase: OpenSource = async (world, { from }, signal) => {
 }
 
 /** Matches the statements that a dump may start with, after comments and empty lines. */
-const begins = /^(?:\s|--[^\n]*\n)*(?:CREATE|SET|BEGIN|USE)\b/
-const enough = 65_536
+const dumpStartPattern = /^(?:\s|--[^\n]*\n)*(?:CREATE|SET|BEGIN|USE)\b/
+const maxKeptChars = 65_536
 
 /**
  * Validates a dump and counts its tables. A truncated dump can't be restored.
@@ -45,9 +45,9 @@ export async function readSqlDump(stream: AsyncIterable<Uint8Array>): Promise<{ 
   let tables = 0
   const text = new TextDecoder('utf-8', { fatal: true })
   const take = (decoded: string) => {
-    if (head.length < enough) head += decoded.slice(0, enough - head.length)
+    if (head.length < maxKeptChars) head += decoded.slice(0, maxKeptChars - head.length)
     const lines = (line + decoded).split('\n')
-    line = (lines.pop() ?? '').slice(-enough)
+    line = (lines.pop() ?? '').slice(-maxKeptChars)
     for (const whole of lines) {
       if (/^CREATE TABLE\b/.test(whole)) tables++
       if (whole.trim() !== '') last = whole
@@ -56,9 +56,9 @@ export async function readSqlDump(stream: AsyncIterable<Uint8Array>): Promise<{ 
   let last = ''
   for await (const chunk of stream) take(text.decode(chunk, { stream: true }))
   take(`${text.decode()}\n`)
-  if (head.trim() === '') throw new Failed('the dump of the IAM database is empty')
-  if (!begins.test(head)) throw new Failed(`the dump of the IAM database does not begin like SQL`)
-  if (tables === 0) throw new Failed('the dump of the IAM database creates no table')
-  if (!last.trimEnd().endsWith(';')) throw new Failed('the dump of the IAM database ends within a statement')
+  if (head.trim() === '') throw new OperationError('the dump of the IAM database is empty')
+  if (!dumpStartPattern.test(head)) throw new OperationError(`the dump of the IAM database does not begin like SQL`)
+  if (tables === 0) throw new OperationError('the dump of the IAM database creates no table')
+  if (!last.trimEnd().endsWith(';')) throw new OperationError('the dump of the IAM database ends within a statement')
   return { tables }
 }

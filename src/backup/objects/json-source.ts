@@ -1,37 +1,42 @@
 // Backs up the state of Mesos, Marathon and Metronome as the JSON of their APIs.
 
 import { z } from 'zod'
-import { readJson, type Service } from '../../clients/http/service.ts'
-import { appsAndPodsIn } from '../../clients/marathon/apps-in-groups.ts'
-import { group, groupsPath } from '../../clients/marathon/groups.ts'
-import { masterHealth } from '../../clients/mesos/master.ts'
-import { jobs, jobsPath } from '../../clients/metronome/metronome.ts'
-import { serviceOn, type World } from '../../cluster/context/world.ts'
-import { leadingMarathon } from '../../cluster/discovery/marathon.ts'
-import { leadingMaster } from '../../cluster/discovery/mesos-leader.ts'
-import { leadingMetronome } from '../../cluster/discovery/metronome.ts'
-import { NoLeader } from '../../cluster/discovery/outage.ts'
-import { type Content, type ContentFields, content } from '../../store/content.ts'
-import type { OpenSource } from './source.ts'
+import { type HttpService, parseJsonResponse } from '../../clients/http/service.ts'
+import { listAppsAndPods } from '../../clients/marathon/apps-in-groups.ts'
+import { marathonGroupSchema, marathonGroupsPath } from '../../clients/marathon/groups.ts'
+import { fetchMasterHealth } from '../../clients/mesos/master.ts'
+import { metronomeJobsPath, metronomeJobsSchema } from '../../clients/metronome/metronome.ts'
+import { type ClusterContext, createServiceClient } from '../../cluster/context/world.ts'
+import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
+import { findLeadingMaster } from '../../cluster/discovery/mesos-leader.ts'
+import { findMetronomeLeader } from '../../cluster/discovery/metronome.ts'
+import { NoLeaderError } from '../../cluster/discovery/outage.ts'
+import { type ObjectContent, type ObjectContentFields, objectContentSchema } from '../../store/content.ts'
+import type { ObjectSourceOpener } from './source.ts'
 
 /**
  * Returns a source that stores an API response byte for byte.
- * @throws UnexpectedAnswer unless the status is 200 and the JSON matches `shape`
+ * @throws UnexpectedResponseError unless the status is 200 and the JSON matches `shape`
  */
-const jsonFrom =
+const jsonApiSource =
   <T>(
     which: 'mesos' | 'marathon' | 'metronome',
     path: string,
     shape: z.ZodType<T>,
-    describe: (body: T) => ContentFields,
-    confirm: (service: Service) => Promise<void> = async () => {},
-  ): OpenSource =>
-  async (world, { what }) => {
+    describe: (body: T) => ObjectContentFields,
+    confirm: (service: HttpService) => Promise<void> = async () => {},
+  ): ObjectSourceOpener =>
+  async (ctx, { what }) => {
     // Look up the leader again, because it may have changed since planning. Other masters know less, or nothing.
-    const from = await leaders[which](world)
-    const service = serviceOn(world, from, which)
-    const answer = await service.ask({ path, big: true })
-    const said = content.parse({ kind: what, from, path, ...describe(readJson(service, path, answer, shape)) })
+    const from = await leaders[which](ctx)
+    const service = createServiceClient(ctx, from, which)
+    const answer = await service.request({ path, big: true })
+    const said = objectContentSchema.parse({
+      kind: what,
+      from,
+      path,
+      ...describe(parseJsonResponse(service, path, answer, shape)),
+    })
     await confirm(service)
     async function* plain() {
       yield answer.body
@@ -40,20 +45,20 @@ const jsonFrom =
   }
 
 const leaders = {
-  mesos: leadingMaster,
-  marathon: async (world: World) => (await leadingMarathon(world)).node,
-  metronome: async (world: World) => (await leadingMetronome(world)).node,
+  mesos: findLeadingMaster,
+  marathon: async (ctx: ClusterContext) => (await findMarathonLeader(ctx)).node,
+  metronome: async (ctx: ClusterContext) => (await findMetronomeLeader(ctx)).node,
 }
 
 /**
  * A master that stopped leading still answers with 200, but without agents (seen on Mesos 1.12).
  */
-async function stillLeads(master: Service): Promise<void> {
-  if ((await masterHealth(master)).standing === 'leading') return
-  throw new NoLeader(`${master.says} stopped leading in the meantime`, 'find out more:  dcosctl check')
+async function assertStillLeader(master: HttpService): Promise<void> {
+  if ((await fetchMasterHealth(master)).standing === 'leading') return
+  throw new NoLeaderError(`${master.says} stopped leading in the meantime`, 'find out more:  dcosctl check')
 }
 
-const registry = z
+const registrySchema = z
   .object({
     master: z.object({}).loose(),
     slaves: z
@@ -62,49 +67,51 @@ const registry = z
       .optional(),
   })
   .loose()
-const state = z.object({ version: z.string(), slaves: z.array(z.unknown()), frameworks: z.array(z.unknown()) }).loose()
-const flags = z.object({ flags: z.record(z.string(), z.string()) })
-const roles = z.object({ roles: z.array(z.unknown()) })
-const quota = z.object({ infos: z.array(z.unknown()).default([]) })
-const weights = z.array(z.unknown())
-const schedule = z.object({ windows: z.array(z.unknown()).default([]) })
-const machines = z.array(z.unknown()).default([])
-const status = z.object({ draining_machines: machines, down_machines: machines })
-const overlay = z.object({ network: z.object({}).loose(), agents: z.array(z.unknown()).default([]) })
-const info = z.object({ version: z.string() }).loose()
+const stateSchema = z
+  .object({ version: z.string(), slaves: z.array(z.unknown()), frameworks: z.array(z.unknown()) })
+  .loose()
+const flagsSchema = z.object({ flags: z.record(z.string(), z.string()) })
+const rolesSchema = z.object({ roles: z.array(z.unknown()) })
+const quotaSchema = z.object({ infos: z.array(z.unknown()).default([]) })
+const weightsSchema = z.array(z.unknown())
+const scheduleSchema = z.object({ windows: z.array(z.unknown()).default([]) })
+const machinesSchema = z.array(z.unknown()).default([])
+const statusSchema = z.object({ draining_machines: machinesSchema, down_machines: machinesSchema })
+const overlaySchema = z.object({ network: z.object({}).loose(), agents: z.array(z.unknown()).default([]) })
+const infoSchema = z.object({ version: z.string() }).loose()
 
-export const jsonSources = {
+export const jsonApiSources = {
   /** A standby answers with 200 and `{}` here (apache/mesos), which the schema rejects. */
-  'mesos-registry': jsonFrom('mesos', '/registrar(1)/registry', registry, ({ slaves }) => ({
+  'mesos-registry': jsonApiSource('mesos', '/registrar(1)/registry', registrySchema, ({ slaves }) => ({
     agents: slaves?.slaves.length ?? 0,
   })),
-  'mesos-state': jsonFrom('mesos', '/state', state, ({ version, slaves, frameworks }) => ({
+  'mesos-state': jsonApiSource('mesos', '/state', stateSchema, ({ version, slaves, frameworks }) => ({
     version,
     agents: slaves.length,
     frameworks: frameworks.length,
   })),
-  'mesos-flags': jsonFrom('mesos', '/flags', flags, body => ({ flags: Object.keys(body.flags).length })),
-  'mesos-roles': jsonFrom('mesos', '/roles', roles, body => ({ roles: body.roles.length })),
-  'mesos-quota': jsonFrom('mesos', '/quota', quota, ({ infos }) => ({ quotas: infos.length })),
-  'mesos-weights': jsonFrom('mesos', '/weights', weights, body => ({ weights: body.length })),
-  'mesos-maintenance-schedule': jsonFrom('mesos', '/maintenance/schedule', schedule, ({ windows }) => ({
+  'mesos-flags': jsonApiSource('mesos', '/flags', flagsSchema, body => ({ flags: Object.keys(body.flags).length })),
+  'mesos-roles': jsonApiSource('mesos', '/roles', rolesSchema, body => ({ roles: body.roles.length })),
+  'mesos-quota': jsonApiSource('mesos', '/quota', quotaSchema, ({ infos }) => ({ quotas: infos.length })),
+  'mesos-weights': jsonApiSource('mesos', '/weights', weightsSchema, body => ({ weights: body.length })),
+  'mesos-maintenance-schedule': jsonApiSource('mesos', '/maintenance/schedule', scheduleSchema, ({ windows }) => ({
     windows: windows.length,
   })),
-  'mesos-maintenance-status': jsonFrom('mesos', '/maintenance/status', status, body => ({
+  'mesos-maintenance-status': jsonApiSource('mesos', '/maintenance/status', statusSchema, body => ({
     draining: body.draining_machines.length,
     down: body.down_machines.length,
   })),
-  'overlay-state': jsonFrom(
+  'overlay-state': jsonApiSource(
     'mesos',
     '/overlay-master/state',
-    overlay,
+    overlaySchema,
     ({ agents }) => ({ agents: agents.length }),
-    stillLeads,
+    assertStillLeader,
   ),
-  'marathon-groups': jsonFrom('marathon', groupsPath, group, root => ({
+  'marathon-groups': jsonApiSource('marathon', marathonGroupsPath, marathonGroupSchema, root => ({
     root: root.id,
-    apps: appsAndPodsIn(root).filter(({ kind }) => kind === 'app').length,
+    apps: listAppsAndPods(root).filter(({ kind }) => kind === 'app').length,
   })),
-  'marathon-info': jsonFrom('marathon', '/v2/info', info, ({ version }) => ({ version })),
-  'metronome-jobs': jsonFrom('metronome', jobsPath, jobs, body => ({ jobs: body.length })),
-} as const satisfies { readonly [K in Content['kind']]?: OpenSource }
+  'marathon-info': jsonApiSource('marathon', '/v2/info', infoSchema, ({ version }) => ({ version })),
+  'metronome-jobs': jsonApiSource('metronome', metronomeJobsPath, metronomeJobsSchema, body => ({ jobs: body.length })),
+} as const satisfies { readonly [K in ObjectContent['kind']]?: ObjectSourceOpener }

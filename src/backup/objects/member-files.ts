@@ -1,13 +1,13 @@
 // Backs up the files needed to rebuild a member of an ensemble: settings, myid and systemd unit.
 import { dirname } from 'node:path/posix'
-import { memberNamed } from '../../cluster/context/kind.ts'
-import { memberHost } from '../../cluster/discovery/ensemble.ts'
+import { getEnsembleMember } from '../../cluster/context/kind.ts'
+import { inspectMemberHost } from '../../cluster/discovery/ensemble.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
 import { readNodeFiles } from './node-files.ts'
-import { idleTimeoutMs, type OpenSource } from './source.ts'
+import { type ObjectSourceOpener, streamIdleTimeoutMs } from './source.ts'
 
 /** The files next to zoo.cfg that zkEnv.sh, Debian's init script and the loggers read. */
-const besideConfig = ['java.env', 'zookeeper-env.sh', 'environment', 'log4j.properties', 'logback.xml']
+const extraConfigFiles = ['java.env', 'zookeeper-env.sh', 'environment', 'log4j.properties', 'logback.xml']
 
 /**
  * Packs the files of the unit `$1`, and those named by the other arguments. Missing files are skipped. tar exits with 1
@@ -24,19 +24,25 @@ for file; do
 done
 tar -C / -h --hard-dereference -cf - "$@" || [ $? -eq 1 ]`
 
-export const memberFiles: OpenSource = async (world, { from }, signal) => {
-  const { unit = '', runAs: user } = memberNamed(world, from)
-  const { config, dynamicConfig = [], dataDir } = world.setupAtLogin?.get(from) ?? (await memberHost(world, from))
+export const openMemberFilesSource: ObjectSourceOpener = async (ctx, { from }, signal) => {
+  const { unit = '', runAs: user } = getEnsembleMember(ctx, from)
+  const { config, dynamicConfig = [], dataDir } = ctx.setupAtLogin?.get(from) ?? (await inspectMemberHost(ctx, from))
   const args = [
     unit,
     config,
     dynamicConfig,
     `${dataDir}/myid`,
-    besideConfig.map(name => `${dirname(config)}/${name}`),
+    extraConfigFiles.map(name => `${dirname(config)}/${name}`),
   ].flat()
-  const host = await world.hosts.host(from)
+  const host = await ctx.hosts.host(from)
   const { plain, result } = decodeWhileCopying(
-    await host.stream(script, { purpose: 'copying its settings', as: { user }, args, idleTimeoutMs, signal }),
+    await host.stream(script, {
+      purpose: 'copying its settings',
+      as: { user },
+      args,
+      idleTimeoutMs: streamIdleTimeoutMs,
+      signal,
+    }),
     readNodeFiles,
   )
   return { plain, content: () => ({ kind: 'node-files', from, files: result().files }) }

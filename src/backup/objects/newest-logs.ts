@@ -1,28 +1,32 @@
 // Chooses the master whose replicated logs are as new as the leader's registry. A standby that was down misses the
 // changes from that time until the next change, but still votes (apache/mesos src/log/recover.cpp; seen on 1.11).
 import { Readable } from 'node:stream'
-import { because } from '../../base/errors.ts'
+import { errorMessage } from '../../base/errors.ts'
 import { withoutLineBreaks } from '../../base/line-breaks.ts'
-import { type AgentSubnets, overlaySubnets } from '../../clients/mesos/overlay.ts'
-import { registryOf } from '../../clients/mesos/registry.ts'
-import type { World } from '../../cluster/context/world.ts'
-import { leadingMesos } from '../../cluster/discovery/mesos-leader.ts'
-import { decodeLogArchive, type LogName, largestArchive } from '../../formats/replicated-log/archive.ts'
-import { behindLeader, sayBehind } from '../../formats/replicated-log/compare-registries.ts'
-import { overlayVariable, summarizeOverlay } from '../../formats/replicated-log/overlay.ts'
-import { type RegistrySummary, registryVariable, summarizeRegistry } from '../../formats/replicated-log/registry.ts'
+import { type AgentSubnets, fetchOverlaySubnets } from '../../clients/mesos/overlay.ts'
+import { fetchRegistry } from '../../clients/mesos/registry.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
+import { getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
+import { decodeLogArchive, maxLogArchiveBytes, type ReplicatedLogName } from '../../formats/replicated-log/archive.ts'
+import { findStaleRegistryEntries, formatRegistryDiff } from '../../formats/replicated-log/compare-registries.ts'
+import { overlayVariableName, summarizeOverlay } from '../../formats/replicated-log/overlay.ts'
+import {
+  type RegistrySummary,
+  registryVariableName,
+  summarizeRegistryVariable,
+} from '../../formats/replicated-log/registry.ts'
 import type { Replica } from '../../formats/replicated-log/replica.ts'
-import { majorityOf } from '../../plan/facts/zookeeper-members.ts'
+import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { collected, once } from '../../store/bytes.ts'
-import type { ContentFields } from '../../store/content.ts'
-import { describeAll } from './describe-logs.ts'
-import type { Source } from './source.ts'
+import { bytesToStream, readStreamToBuffer } from '../../store/bytes.ts'
+import type { ObjectContentFields } from '../../store/content.ts'
+import { describeReplicatedLogs } from './describe-logs.ts'
+import type { ObjectSource } from './source.ts'
 
 interface Copy {
   readonly from: NodeName
   readonly bytes: Buffer
-  readonly logs: ContentFields
+  readonly logs: ObjectContentFields
   readonly concerns: readonly string[]
   /** The last position of the registry's log. */
   readonly end: number
@@ -37,16 +41,16 @@ type Compared = { readonly behind: string[] } | { readonly notCompared: string }
  * the best copy is held in memory.
  * @throws the error of the first master
  */
-export async function newestLogs(
-  world: World,
-  before: LeadersRegistry,
+export async function copyNewestReplicatedLogs(
+  ctx: ClusterContext,
+  before: LeaderRegistryResult,
   [first, ...others]: readonly [NodeName, ...NodeName[]],
   copy: (node: NodeName) => Promise<AsyncIterable<Uint8Array>>,
-): Promise<Source> {
+): Promise<ObjectSource> {
   const ends: number[] = []
   const incomplete: { from: NodeName; why: string }[] = []
   const read = async (from: NodeName): Promise<Copy> => {
-    const one = await readCopy(world, from, await copy(from), before)
+    const one = await readCopy(ctx, from, await copy(from), before)
     ends.push(one.end)
     if (!isWhole(one)) incomplete.push({ from, why: one.concerns.join('; ') })
     return one
@@ -59,11 +63,11 @@ export async function newestLogs(
   }
   const { from, bytes, logs, end } = best
   // Every write is in the logs of a majority, so the longest log among a majority has all writes.
-  const isNewest = ends.length >= majorityOf(world.file.masters.length) && end === Math.max(...ends)
+  const isNewest = ends.length >= getQuorumSize(ctx.file.masters.length) && end === Math.max(...ends)
   const compared = 'notCompared' in best.compared && isNewest ? { behind: [] } : best.compared
   return {
     from,
-    plain: once(bytes),
+    plain: bytesToStream(bytes),
     content: () => ({
       kind: 'replicated-logs',
       from,
@@ -83,14 +87,14 @@ const isBetter = (one: Copy, other: Copy): boolean =>
   isCurrent(one) || (isWhole(one) === isWhole(other) ? one.end > other.end : isWhole(one))
 
 async function readCopy(
-  world: World,
+  ctx: ClusterContext,
   from: NodeName,
   stream: AsyncIterable<Uint8Array>,
-  before: LeadersRegistry,
+  before: LeaderRegistryResult,
 ): Promise<Copy> {
-  const bytes = await collected(stream, largestArchive)
+  const bytes = await readStreamToBuffer(stream, maxLogArchiveBytes)
   const verdicts = await decodeLogArchive(Readable.from([bytes]))
-  const logs = describeAll(from, verdicts)
+  const logs = describeReplicatedLogs(from, verdicts)
   const sound = verdicts.filter(verdict => verdict.sound)
   const replicas = new Map(sound.map(({ log, settled }) => [log, settled]))
   return {
@@ -99,44 +103,44 @@ async function readCopy(
     logs,
     concerns: sound.flatMap(({ log, concerns }) => concerns.map(each => `${log}: ${each}`)),
     end: replicas.get('replicated_log')?.end ?? 0,
-    compared: await compare(world, replicas, before),
+    compared: await compare(ctx, replicas, before),
   }
 }
 
 /** The leading master's registry and overlay subnets, or the reason why they could not be fetched. */
-export type LeadersRegistry =
+export type LeaderRegistryResult =
   | { readonly registry: RegistrySummary; readonly overlay: readonly AgentSubnets[] }
   | { readonly why: string }
 
 /** Fetches the leader's registry. Call this before copying the logs that it will be compared with. */
-export async function leadersRegistry(world: World): Promise<LeadersRegistry> {
+export async function fetchLeaderRegistry(ctx: ClusterContext): Promise<LeaderRegistryResult> {
   try {
-    const leader = await leadingMesos(world)
-    const [registry, overlay] = await Promise.all([registryOf(leader), overlaySubnets(leader)])
+    const leader = await getMesosLeaderClient(ctx)
+    const [registry, overlay] = await Promise.all([fetchRegistry(leader), fetchOverlaySubnets(leader)])
     return { registry, overlay }
   } catch (error) {
-    return { why: withoutLineBreaks(because(error)) }
+    return { why: withoutLineBreaks(errorMessage(error)) }
   }
 }
 
 async function compare(
-  world: World,
-  replicas: ReadonlyMap<LogName, Replica>,
-  before: LeadersRegistry,
+  ctx: ClusterContext,
+  replicas: ReadonlyMap<ReplicatedLogName, Replica>,
+  before: LeaderRegistryResult,
 ): Promise<Compared> {
   if ('why' in before) return { notCompared: before.why }
-  const registry = replicas.get('replicated_log')?.variables.get(registryVariable)
+  const registry = replicas.get('replicated_log')?.variables.get(registryVariableName)
   if (!registry) return { behind: ['lacks the registry'] }
-  const overlay = replicas.get('overlay_replicated_log')?.variables.get(overlayVariable)
+  const overlay = replicas.get('overlay_replicated_log')?.variables.get(overlayVariableName)
   // The overlay network never releases a subnet, so the copy must have all earlier ones.
   const subnets = new Set(overlay ? subnetsIn(summarizeOverlay(overlay).agents) : [])
   try {
-    const now = () => leadingMesos(world).then(registryOf)
-    const { lacks, keeps } = await behindLeader(summarizeRegistry(registry), before.registry, now)
+    const now = () => getMesosLeaderClient(ctx).then(fetchRegistry)
+    const { lacks, keeps } = await findStaleRegistryEntries(summarizeRegistryVariable(registry), before.registry, now)
     const lost = subnetsIn(before.overlay).filter(subnet => !subnets.has(subnet))
-    return { behind: sayBehind({ lacks: [...lacks, ...lost], keeps }).map(withoutLineBreaks) }
+    return { behind: formatRegistryDiff({ lacks: [...lacks, ...lost], keeps }).map(withoutLineBreaks) }
   } catch (error) {
-    return { notCompared: withoutLineBreaks(because(error)) }
+    return { notCompared: withoutLineBreaks(errorMessage(error)) }
   }
 }
 

@@ -1,24 +1,24 @@
 // Backs up a master's own files: identity, roles, certificates, configuration.
 
-import { Failed } from '../../base/errors.ts'
-import { switchUserFunctions } from '../../clients/ssh/other-user.ts'
+import { OperationError } from '../../base/errors.ts'
+import { switchUserShellFunctions } from '../../clients/ssh/other-user.ts'
 import { nodeBase } from '../../clients/ssh/step-name.ts'
-import { clusterIdFile, masterFiles, versionFile } from '../../cluster/dcos/master-files.ts'
-import { readVersion } from '../../cluster/dcos/node.ts'
-import { tarEntries } from '../../formats/tar.ts'
-import { collected } from '../../store/bytes.ts'
+import { clusterIdFile, dcosVersionFile, masterConfigFiles } from '../../cluster/dcos/master-files.ts'
+import { parseDcosVersionFile } from '../../cluster/dcos/node.ts'
+import { readTarEntries } from '../../formats/tar.ts'
+import { readStreamToBuffer } from '../../store/bytes.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
-import { idleTimeoutMs, type OpenSource } from './source.ts'
+import { type ObjectSourceOpener, streamIdleTimeoutMs } from './source.ts'
 
 /** The size limit for a file that other users can write to, because root briefly keeps a copy on its own disk. */
-const largestTheirs = 64 * 1024 * 1024
+const maxForeignFileBytes = 64 * 1024 * 1024
 
 /**
  * Packs what `$@` names and all files in `$got`. A service may have chosen the names in `$got`, so
  * tar must not read them as options or escapes. They have no leading dot, so that `--exclude` does
  * not match them.
  */
-export const shipping = `
+export const packNodeFilesScript = `
 find "$got" -type f -printf '%P\\0' >"$got.names"
 [ ! -s "$got.names" ] || set -- "$@" -C "$got" --no-unquote --null -T "$got.names"
 tar -h -cf - "$@" || [ $? -eq 1 ]
@@ -31,7 +31,7 @@ tar -h -cf - "$@" || [ $? -eq 1 ]
  */
 const script = `set -uf
 umask 077
-${switchUserFunctions}
+${switchUserShellFunctions}
 rootsFolder ${nodeBase}
 got=${nodeBase}/node-files
 rm -rf "$got"
@@ -47,14 +47,14 @@ readForRoot() {
   while read -r file; do
     case $file in *..*) refuse "$file is no name of a file";; "$1" | "$1"/*) ;; *) refuse "$file is not in $1";; esac
     mkdir -p "$got/\${file%/*}"
-    $as head -c ${largestTheirs} -- "$file" </dev/null >"$got/$file" || refuse "who can write to $2 can't read $file there: chown or chmod it"
-    [ "$(stat -c %s "$got/$file")" -lt ${largestTheirs} ] || refuse "$file is too large for a setting or a key"
+    $as head -c ${maxForeignFileBytes} -- "$file" </dev/null >"$got/$file" || refuse "who can write to $2 can't read $file there: chown or chmod it"
+    [ "$(stat -c %s "$got/$file")" -lt ${maxForeignFileBytes} ] || refuse "$file is too large for a setting or a key"
     # No more rights than it had: it may be put back as it comes out of the archive.
     chown --reference="$2" "$got/$file" && chmod 640 "$got/$file"
   done <"$got.names"
 }
 
-for path in ${masterFiles.join(' ')}; do
+for path in ${masterConfigFiles.join(' ')}; do
   theirs=$(foreign "/$path")
   if [ -n "$theirs" ]; then readForRoot "$path" "\${theirs%/.}"
   elif [ -e "$path" ]; then set -- "$@" "./$path"
@@ -67,20 +67,27 @@ while read -r path; do
   [ -L "$path" ] && [ ! -e "$path" ] || readForRoot "\${path#./}" "$path"
   set -- "--exclude=$path" "$@"
 done <"$got.left-out"
-${shipping}`
+${packNodeFilesScript}`
 
-export const nodeFiles: OpenSource = async (world, { from }, signal) => {
-  const host = await world.hosts.host(from)
-  const stdout = await host.stream(script, { purpose: 'copying its settings', as: 'root', idleTimeoutMs, signal })
+export const openNodeFilesSource: ObjectSourceOpener = async (ctx, { from }, signal) => {
+  const host = await ctx.hosts.host(from)
+  const stdout = await host.stream(script, {
+    purpose: 'copying its settings',
+    as: 'root',
+    idleTimeoutMs: streamIdleTimeoutMs,
+    signal,
+  })
   const { plain, result } = decodeWhileCopying(stdout, async copy => {
     const { files, clusterId, version } = await readNodeFiles(copy)
-    if (clusterId === world.file.cluster.id) return version === undefined ? { files } : { files, version }
-    throw new Failed(`the files of ${from} are of cluster ${clusterId ?? 'unknown'}, not of ${world.file.cluster.id}`)
+    if (clusterId === ctx.file.cluster.id) return version === undefined ? { files } : { files, version }
+    throw new OperationError(
+      `the files of ${from} are of cluster ${clusterId ?? 'unknown'}, not of ${ctx.file.cluster.id}`,
+    )
   })
   return { plain, content: () => ({ kind: 'node-files', from, ...result() }) }
 }
 
-interface Found {
+interface NodeFilesSummary {
   readonly files: number
   readonly clusterId: string | undefined
   /** DC/OS version. */
@@ -88,20 +95,24 @@ interface Found {
 }
 
 /** The size limit for the cluster id file (a UUID) and the version file (a version and three other fields). */
-const largestFact = 65_536
+const maxFactFileBytes = 65_536
 
 /** @throws Error if the archive is damaged or cut off */
-export async function readNodeFiles(tar: AsyncIterable<unknown>): Promise<Found> {
+export async function readNodeFiles(tar: AsyncIterable<unknown>): Promise<NodeFilesSummary> {
   let files = 0
   const facts = new Map<string, string>()
-  for await (const entry of tarEntries(tar)) {
+  for await (const entry of readTarEntries(tar)) {
     const { name } = entry.header
     // Hold only these two in memory: other files in these folders may have any size.
-    if (name === `./${clusterIdFile}` || name === `./${versionFile}`)
-      facts.set(name, (await collected(entry, largestFact)).toString('utf8').trim())
+    if (name === `./${clusterIdFile}` || name === `./${dcosVersionFile}`)
+      facts.set(name, (await readStreamToBuffer(entry, maxFactFileBytes)).toString('utf8').trim())
     else for await (const _ of entry);
     if (entry.header.type === 'file') files++
-    if (entry.header.type === 'symlink') throw new Failed(`${name} is a link, not what it leads to`)
+    if (entry.header.type === 'symlink') throw new OperationError(`${name} is a link, not what it leads to`)
   }
-  return { files, clusterId: facts.get(`./${clusterIdFile}`), version: readVersion(facts.get(`./${versionFile}`)) }
+  return {
+    files,
+    clusterId: facts.get(`./${clusterIdFile}`),
+    version: parseDcosVersionFile(facts.get(`./${dcosVersionFile}`)),
+  }
 }

@@ -1,12 +1,12 @@
 // Parses a JSON object of a backup.
 
-import { largestAnswer } from '../../cluster/context/world.ts'
-import { collected } from '../../store/bytes.ts'
+import { maxResponseBytes } from '../../cluster/context/world.ts'
+import { readStreamToBuffer } from '../../store/bytes.ts'
 
 /**
  * Reads the whole stream as JSON.
  * @throws SyntaxError; RangeError if it is larger than any response that a backup accepts
  */
-export async function parseJson(plain: AsyncIterable<Uint8Array>): Promise<unknown> {
-  return JSON.parse((await collected(plain, largestAnswer)).toString('utf8'))
+export async function parseJsonStream(plain: AsyncIterable<Uint8Array>): Promise<unknown> {
+  return JSON.parse((await readStreamToBuffer(plain, maxResponseBytes)).toString('utf8'))
 }

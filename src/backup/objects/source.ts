@@ -1,24 +1,29 @@
 // The interface that the source of every backup object implements.
 
-import type { World } from '../../cluster/context/world.ts'
-import type { PlannedObject } from '../../plan/actions.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
+import type { PlannedBackupObject } from '../../plan/actions.ts'
 import type { NodeName } from '../../plan/types.ts'
-import type { Content } from '../../store/content.ts'
+import type { ObjectContent } from '../../store/content.ts'
 
-export interface Source {
+export interface ObjectSource {
   /** The node that was actually used, if the source chooses between several. */
   readonly from?: NodeName
   /** The unencrypted bytes. Reading them fails if the content can't be decoded. */
   readonly plain: AsyncIterable<Uint8Array>
   /** Returns the object's description for the manifest. Call this after `plain` has ended. */
-  content(): Content
+  content(): ObjectContent
 }
 
 /** Opens the source of a backup object. `run` identifies the copies that this run made on nodes. */
-export type OpenSource = (world: World, object: PlannedObject, signal: AbortSignal, run: string) => Promise<Source>
+export type ObjectSourceOpener = (
+  ctx: ClusterContext,
+  object: PlannedBackupObject,
+  signal: AbortSignal,
+  run: string,
+) => Promise<ObjectSource>
 
 /** A stream from a node is abandoned after this long without data. */
-export const idleTimeoutMs = 60_000
+export const streamIdleTimeoutMs = 60_000
 
 /** The time limit, enforced on the node, for a DC/OS program that exports a database. */
 export const exportTimeoutSeconds = 60

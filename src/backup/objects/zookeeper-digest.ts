@@ -1,22 +1,22 @@
 // Checks that a copy of ZooKeeper's files produces the tree that its digests describe. A restore refuses any other
 // copy.
 import { Readable } from 'node:stream'
-import { Failed } from '../../base/errors.ts'
-import { holdInMemory } from '../../cluster/discovery/zookeeper-copy.ts'
-import type { Note } from '../../formats/zookeeper/damage.ts'
+import { OperationError } from '../../base/errors.ts'
+import { loadDataFilesInMemory } from '../../cluster/discovery/zookeeper-copy.ts'
+import type { DamageNote } from '../../formats/zookeeper/damage.ts'
 import {
-  type ArchiveContents,
-  type ArchiveOptions,
+  type DecodeArchiveOptions,
   decodeZookeeperArchive,
+  type ZookeeperArchiveSummary,
 } from '../../formats/zookeeper/decode-archive.ts'
-import { inspect } from '../../formats/zookeeper/inspect.ts'
+import { inspectZookeeperFiles } from '../../formats/zookeeper/inspect.ts'
 
-export class WrongTreeError extends Failed {}
+export class TreeDigestMismatchError extends OperationError {}
 
-export const sayNote = ({ file, offset, expected, saw }: Note): string =>
+export const formatDecodeNote = ({ file, offset, expected, saw }: DamageNote): string =>
   `${file} at byte ${offset}: expected ${expected}, saw ${saw}`
 
-interface DigestOptions extends ArchiveOptions {
+interface DigestOptions extends DecodeArchiveOptions {
   /** A copy up to this size is kept in memory while it is streamed. */
   readonly maxKeptBytes: number
   /** Copies the same files once more. Their logs may have grown. */
@@ -28,12 +28,12 @@ const maxSecondCopyBytes = 256 * 1024 * 1024
 /**
  * Works like `decodeZookeeperArchive`. If the digests in the files don't confirm each other, it also builds the tree,
  * which needs the files in memory.
- * @throws WrongTreeError
+ * @throws TreeDigestMismatchError
  */
 export async function decodeAndCheckDigest(
   archive: AsyncIterable<Uint8Array>,
   { fuzzEnd, maxKeptBytes, copyAgain }: DigestOptions,
-): Promise<ArchiveContents> {
+): Promise<ZookeeperArchiveSummary> {
   const kept: Uint8Array[] = []
   let sizeBytes = 0
   async function* keep(): AsyncGenerator<Uint8Array> {
@@ -51,11 +51,11 @@ export async function decodeAndCheckDigest(
   const again = isKept ? Readable.from(kept) : sizeBytes <= maxSecondCopyBytes && (await copyAgain?.())
   if (!again) {
     if (digest === 'differs' && copyAgain)
-      throw new WrongTreeError("its snapshot has another tree digest than the leader's")
+      throw new TreeDigestMismatchError("its snapshot has another tree digest than the leader's")
     return contents
   }
-  const files = await holdInMemory(again, 2 * maxSecondCopyBytes)
-  const found = await inspect(files, isKept ? { upTo: exactAt, fuzzEnd: exactAt } : {})
+  const files = await loadDataFilesInMemory(again, 2 * maxSecondCopyBytes)
+  const found = await inspectZookeeperFiles(files, isKept ? { upTo: exactAt, fuzzEnd: exactAt } : {})
   if (found.claim === 'exact') return contents
-  throw new WrongTreeError(`it makes a wrong tree: ${found.notes.map(sayNote).join('; ')}`)
+  throw new TreeDigestMismatchError(`it makes a wrong tree: ${found.notes.map(formatDecodeNote).join('; ')}`)
 }

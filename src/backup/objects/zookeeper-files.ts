@@ -2,39 +2,39 @@
 // Each copy is exact at a zxid, which the manifest names together with whether it was committed.
 
 import { setTimeout as wait } from 'node:timers/promises'
-import { Failed } from '../../base/errors.ts'
-import { masterNames, type World } from '../../cluster/context/world.ts'
-import { committedAtRest } from '../../cluster/discovery/zookeeper-at-rest.ts'
-import { hotCopy } from '../../cluster/discovery/zookeeper-copy.ts'
-import { serverState } from '../../cluster/discovery/zookeeper-server.ts'
-import { lowerZxid } from '../../formats/zookeeper/choose-files.ts'
-import { hex } from '../../formats/zookeeper/damage.ts'
-import type { ArchiveContents, ArchiveOptions } from '../../formats/zookeeper/decode-archive.ts'
+import { OperationError } from '../../base/errors.ts'
+import { type ClusterContext, listMasterNames } from '../../cluster/context/world.ts'
+import { describeCommitStatusOnDisk } from '../../cluster/discovery/zookeeper-at-rest.ts'
+import { streamZookeeperHotCopy } from '../../cluster/discovery/zookeeper-copy.ts'
+import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
+import { minZxid } from '../../formats/zookeeper/choose-files.ts'
+import { formatHex } from '../../formats/zookeeper/damage.ts'
+import type { DecodeArchiveOptions, ZookeeperArchiveSummary } from '../../formats/zookeeper/decode-archive.ts'
 import { hasTreeDigest } from '../../formats/zookeeper/tree-digest.ts'
 import type { NodeName } from '../../plan/types.ts'
-import type { ContentOf } from '../../store/content.ts'
+import type { ObjectContentOfKind } from '../../store/content.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
-import { shownZnode } from './shown-znode.ts'
-import type { OpenSource, Source } from './source.ts'
-import { stoppedCopy } from './stopped-copy.ts'
-import { decodeAndCheckDigest, sayNote, WrongTreeError } from './zookeeper-digest.ts'
-import { type ChosenSource, chooseSource, rejectSource } from './zookeeper-source.ts'
+import { describeLargestZnode } from './shown-znode.ts'
+import type { ObjectSource, ObjectSourceOpener } from './source.ts'
+import { streamStoppedCopy } from './stopped-copy.ts'
+import { decodeAndCheckDigest, formatDecodeNote, TreeDigestMismatchError } from './zookeeper-digest.ts'
+import { type ChosenZookeeperSource, chooseZookeeperSource, rejectZookeeperSource } from './zookeeper-source.ts'
 
 /** Copies ZooKeeper's files from a running server. */
-export const zookeeperFiles: OpenSource = async (world, object, signal) => {
-  const source = await chooseSource(world, object, signal)
+export const openZookeeperFilesSource: ObjectSourceOpener = async (ctx, object, signal) => {
+  const source = await chooseZookeeperSource(ctx, object, signal)
   const { from } = source
   // A server logs before it applies, and logs are copied last: the copy must reach this zxid.
-  const { zxid: before, version, znodes: served } = await serverState(world, from)
+  const { zxid: before, version, znodes: served } = await fetchZookeeperState(ctx, from)
   // Versions after 3.4 write a snapshot when they start.
   const anyEpoch = version?.startsWith('3.4.') === true
-  const copyAgain = () => hotCopy(world, from, signal, anyEpoch)
-  const { bytes, begun } = askOnFirstByte(await copyAgain(), () => serverState(world, from))
-  return read(world, bytes, { ...source, fuzzEnd: before, version, copyAgain }, async (exactAt, copy) => {
+  const copyAgain = () => streamZookeeperHotCopy(ctx, from, signal, anyEpoch)
+  const { bytes, begun } = askOnFirstByte(await copyAgain(), () => fetchZookeeperState(ctx, from))
+  return decodeCopy(ctx, bytes, { ...source, fuzzEnd: before, version, copyAgain }, async (exactAt, copy) => {
     if (anyEpoch) requireFirstLog(from, copy, served)
-    await committed(world, from, exactAt)
+    await waitUntilCommitted(ctx, from, exactAt)
     const { zxid: linked, znodes } = await begun
-    const fuzzEnd = hex(lowerZxid(linked, exactAt))
+    const fuzzEnd = formatHex(minZxid(linked, exactAt))
     return { serverVersion: version ?? 'unknown', fuzzEnd, committed: 'yes', ...(znodes !== undefined && { znodes }) }
   })
 }
@@ -45,13 +45,13 @@ export const zookeeperFiles: OpenSource = async (world, object, signal) => {
  */
 function requireFirstLog(
   from: NodeName,
-  { znodesInLogs, znodesAtFuzzEnd, firstZxid = 0n }: ArchiveContents,
+  { znodesInLogs, znodesAtFuzzEnd, firstZxid = 0n }: ZookeeperArchiveSummary,
   served: number | undefined,
 ): void {
   // 3.4 counts the root twice (apache/zookeeper DataTree).
   if (znodesInLogs === undefined || firstZxid >> 32n <= 1n || (served && znodesAtFuzzEnd === served - 1)) return
-  throw new Failed(
-    `${from} has no snapshot, and its logs from ${hex(firstZxid)} on don't make the znodes that it serves`,
+  throw new OperationError(
+    `${from} has no snapshot, and its logs from ${formatHex(firstZxid)} on don't make the znodes that it serves`,
   )
 }
 
@@ -77,13 +77,13 @@ function askOnFirstByte<T>(copy: AsyncIterable<Uint8Array>, ask: () => Promise<T
  * Copies ZooKeeper's files when there is no quorum, so even a running server applies nothing. The snapshot's fuzz end
  * is unknown, but never later than the exact state.
  */
-export const zookeeperFilesAtRest: OpenSource = async (world, { from }, signal) => {
-  const copyAgain = () => hotCopy(world, from, signal)
-  return read(world, await copyAgain(), { from, marks: {}, fuzzEnd: 'at rest', copyAgain }, async exactAt => ({
+export const openOfflineZookeeperSource: ObjectSourceOpener = async (ctx, { from }, signal) => {
+  const copyAgain = () => streamZookeeperHotCopy(ctx, from, signal)
+  return decodeCopy(ctx, await copyAgain(), { from, marks: {}, fuzzEnd: 'at rest', copyAgain }, async exactAt => ({
     serverVersion: 'unknown',
-    fuzzEnd: hex(exactAt),
+    fuzzEnd: formatHex(exactAt),
     atRest: true,
-    committed: await committedAtRest(world, exactAt),
+    committed: await describeCommitStatusOnDisk(ctx, exactAt),
   }))
 }
 
@@ -91,30 +91,33 @@ export const zookeeperFilesAtRest: OpenSource = async (world, { from }, signal) 
  * Reads the copy made while the server was stopped. The server is running again by now, and knows whether its last
  * change was committed.
  */
-export const zookeeperFilesStopped: OpenSource = async (world, { from }, signal, run) => {
-  const source = await chooseSource(world, { from }, signal, masterNames(world))
-  const copyAgain = () => stoppedCopy(world, from, 'zookeeper', run, signal)
-  return read(world, await copyAgain(), { ...source, fuzzEnd: 'at rest', copyAgain }, async exactAt => {
-    const { zxid, version, znodes } = await serverState(world, from)
+export const openStoppedZookeeperSource: ObjectSourceOpener = async (ctx, { from }, signal, run) => {
+  const source = await chooseZookeeperSource(ctx, { from }, signal, listMasterNames(ctx))
+  const copyAgain = () => streamStoppedCopy(ctx, from, 'zookeeper', run, signal)
+  return decodeCopy(ctx, await copyAgain(), { ...source, fuzzEnd: 'at rest', copyAgain }, async exactAt => {
+    const { zxid, version, znodes } = await fetchZookeeperState(ctx, from)
     // A single server starts a new epoch by itself and never rolls back a transaction.
-    const alone = world.file.masters.length === 1
-    if (!alone && zxid >> 32n === exactAt >> 32n) await committed(world, from, exactAt)
+    const alone = ctx.file.masters.length === 1
+    if (!alone && zxid >> 32n === exactAt >> 32n) await waitUntilCommitted(ctx, from, exactAt)
     const known = alone || zxid >> 32n === exactAt >> 32n
     return {
       serverVersion: version ?? 'unknown',
-      fuzzEnd: hex(exactAt),
+      fuzzEnd: formatHex(exactAt),
       atRest: true,
       ...(znodes !== undefined && { znodes }),
-      committed: known ? 'yes' : await committedAtRest(world, exactAt),
+      committed: known ? 'yes' : await describeCommitStatusOnDisk(ctx, exactAt),
     }
   })
 }
 
-type Asked = Pick<ContentOf<'zookeeper-files'>, 'serverVersion' | 'fuzzEnd' | 'committed' | 'znodes'> & {
+type ServerFacts = Pick<
+  ObjectContentOfKind<'zookeeper-files'>,
+  'serverVersion' | 'fuzzEnd' | 'committed' | 'znodes'
+> & {
   readonly atRest?: true
 }
 
-interface Copying extends ChosenSource, ArchiveOptions {
+interface Copying extends ChosenZookeeperSource, DecodeArchiveOptions {
   readonly version?: string | undefined
   readonly copyAgain: () => Promise<AsyncIterable<Uint8Array>>
 }
@@ -123,35 +126,35 @@ interface Copying extends ChosenSource, ArchiveOptions {
 const smallCopyBytes = 16 * 1024 * 1024
 
 /** Decodes the copy while it is streamed. `ask` runs once the copy is known to be exact, and may reject it. */
-function read(
-  world: World,
+function decodeCopy(
+  ctx: ClusterContext,
   stdout: AsyncIterable<Uint8Array>,
   { from, marks, fuzzEnd, version, copyAgain }: Copying,
-  ask: (exactAt: bigint, copy: ArchiveContents) => Promise<Asked>,
-): Source {
+  ask: (exactAt: bigint, copy: ZookeeperArchiveSummary) => Promise<ServerFacts>,
+): ObjectSource {
   const maxKeptBytes = hasTreeDigest(version) === false ? 0 : smallCopyBytes
   const { plain, result } = decodeWhileCopying(stdout, async copy => {
     const of = await decodeAndCheckDigest(copy, { fuzzEnd, maxKeptBytes, copyAgain }).catch((error: unknown) => {
-      if (!(error instanceof WrongTreeError)) throw error
-      rejectSource(world, from)
-      throw new Failed(`the copy of ZooKeeper's files of ${from} could not be restored: ${error.message}`)
+      if (!(error instanceof TreeDigestMismatchError)) throw error
+      rejectZookeeperSource(ctx, from)
+      throw new OperationError(`the copy of ZooKeeper's files of ${from} could not be restored: ${error.message}`)
     })
     const { exactAt, notes } = of
     if (exactAt === undefined) {
-      rejectSource(world, from)
-      throw new Failed(`ZooKeeper's files of ${from} are not exact: ${notes.map(sayNote).join('; ')}`)
+      rejectZookeeperSource(ctx, from)
+      throw new OperationError(`ZooKeeper's files of ${from} are not exact: ${notes.map(formatDecodeNote).join('; ')}`)
     }
     return {
       kind: 'zookeeper-files' as const,
       from,
-      snapshotZxid: hex(of.snapshotZxid),
-      exactAt: hex(exactAt),
+      snapshotZxid: formatHex(of.snapshotZxid),
+      exactAt: formatHex(exactAt),
       ...(await ask(exactAt, of)),
-      ...(of.znodesInLogs !== undefined && { fuzzEnd: hex(0n), znodes: of.znodesInLogs }),
+      ...(of.znodesInLogs !== undefined && { fuzzEnd: formatHex(0n), znodes: of.znodesInLogs }),
       znodesInSnapshot: of.znodesInSnapshot,
       transactions: of.records,
-      notes: notes.map(sayNote),
-      largestZnode: shownZnode(of.largest),
+      notes: notes.map(formatDecodeNote),
+      largestZnode: describeLargestZnode(of.largest),
       ...marks,
     }
   })
@@ -164,18 +167,18 @@ const commitTimeoutMs = 10_000
  * Waits until the server reports `exactAt` in the same epoch, which proves that it was committed. The end of one
  * server's log may hold proposals that a new leader rolls back.
  */
-async function committed(world: World, node: NodeName, exactAt: bigint): Promise<void> {
+async function waitUntilCommitted(ctx: ClusterContext, node: NodeName, exactAt: bigint): Promise<void> {
   const until = performance.now() + commitTimeoutMs
   for (;;) {
-    const { zxid } = await serverState(world, node)
+    const { zxid } = await fetchZookeeperState(ctx, node)
     if (zxid >> 32n !== exactAt >> 32n) {
-      throw new Failed(
+      throw new OperationError(
         `ZooKeeper had a new leader while ${node} was copied (epoch ${zxid >> 32n}, the copy is of ${exactAt >> 32n})`,
       )
     }
     if (zxid >= exactAt) return
     if (performance.now() > until)
-      throw new Failed(`${node} has ${hex(exactAt)} in its log but has applied only ${hex(zxid)}`)
+      throw new OperationError(`${node} has ${formatHex(exactAt)} in its log but has applied only ${formatHex(zxid)}`)
     await wait(200)
   }
 }

@@ -1,20 +1,20 @@
 // Backs up ZooKeeper through its API, if its files can't be read.
 
-import type { Consistency } from '../../clients/zookeeper/walk/consistency.ts'
+import type { CopyConsistency } from '../../clients/zookeeper/walk/consistency.ts'
 import { copyZnodes } from '../../clients/zookeeper/walk/copy-znodes.ts'
-import { withPipe } from '../../cluster/discovery/zookeeper-pipe.ts'
-import { serverState } from '../../cluster/discovery/zookeeper-server.ts'
-import { hex } from '../../formats/zookeeper/damage.ts'
-import { renderPath } from '../../formats/zookeeper/print-tree.ts'
-import type { ContentFields } from '../../store/content.ts'
-import { shownZnode } from './shown-znode.ts'
-import type { OpenSource } from './source.ts'
-import { chooseSource } from './zookeeper-source.ts'
+import { withBatchClient } from '../../cluster/discovery/zookeeper-pipe.ts'
+import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
+import { formatHex } from '../../formats/zookeeper/damage.ts'
+import { znodeKeyToPath } from '../../formats/zookeeper/print-tree.ts'
+import type { ObjectContentFields } from '../../store/content.ts'
+import { describeLargestZnode } from './shown-znode.ts'
+import type { ObjectSourceOpener } from './source.ts'
+import { chooseZookeeperSource } from './zookeeper-source.ts'
 
-export const zookeeperZnodes: OpenSource = async (world, object, signal) => {
-  const { from, marks } = await chooseSource(world, object, signal)
-  const { version } = await serverState(world, from)
-  const copy = await withPipe(world, pipe => copyZnodes(pipe, signal), { masters: [from], signal })
+export const openZookeeperApiSource: ObjectSourceOpener = async (ctx, object, signal) => {
+  const { from, marks } = await chooseZookeeperSource(ctx, object, signal)
+  const { version } = await fetchZookeeperState(ctx, from)
+  const copy = await withBatchClient(ctx, pipe => copyZnodes(pipe, signal), { masters: [from], signal })
   const { claim, znodes, dataBytes, ephemerals, largest } = copy
   return {
     from,
@@ -26,28 +26,28 @@ export const zookeeperZnodes: OpenSource = async (world, object, signal) => {
       znodes,
       dataBytes,
       ephemerals,
-      largestZnode: shownZnode(largest),
-      ...claimed(claim),
+      largestZnode: describeLargestZnode(largest),
+      ...consistencyFields(claim),
       ...marks,
     }),
   }
 }
 
 /** The manifest shows this many changed znodes; the object's first line has all. */
-const named = 20
+const maxListedChanges = 20
 
-function claimed(claim: Consistency): { readonly claim: Consistency['claim'] } & ContentFields {
+function consistencyFields(claim: CopyConsistency): { readonly claim: CopyConsistency['claim'] } & ObjectContentFields {
   switch (claim.claim) {
     case 'exact':
-      return { claim: 'exact', zxid: hex(claim.zxid) }
+      return { claim: 'exact', zxid: formatHex(claim.zxid) }
     case 'except':
       return {
         claim: 'except',
-        zxid: hex(claim.zxid),
+        zxid: formatHex(claim.zxid),
         changed: claim.changed.length,
-        changedFirst: claim.changed.slice(0, named).map(renderPath),
+        changedFirst: claim.changed.slice(0, maxListedChanges).map(znodeKeyToPath),
       }
     case 'fuzzy':
-      return { claim: 'fuzzy', first: hex(claim.first), last: hex(claim.last), changed: claim.changed }
+      return { claim: 'fuzzy', first: formatHex(claim.first), last: formatHex(claim.last), changed: claim.changed }
   }
 }

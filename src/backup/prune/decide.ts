@@ -1,17 +1,17 @@
 // Decides which backups to keep, by the retention rules and by built-in protections. Used by `prune` and `copy`. Pure.
 import type { RetentionRules } from '../../plan/actions.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
-import { oldestFirst } from '../../store/order.ts'
+import { compareBackupsOldestFirst } from '../../store/order.ts'
 import { daysKeptAfterRestore } from '../../store/restored.ts'
 import { applyRetention, type RetentionDecision } from './retention.ts'
-import { findWaysBackFromUpgrades } from './upgrades.ts'
-import { findWaysBack, type WayBack } from './ways-back.ts'
+import { findUpgradeRestorePoints } from './upgrades.ts'
+import { findProtectedRestorePoints, type ProtectedRestorePoint } from './ways-back.ts'
 
 export interface PruneRules extends RetentionRules {
   readonly shrinkLimit?: number | undefined
 }
 
-export interface Decided {
+export interface RetentionResult {
   /**
    * A decision for each good backup, oldest first. The rules ignore the other backups, and only the operator can remove
    * them.
@@ -27,8 +27,8 @@ export function decideRetention(
   rules: PruneRules,
   now: Date,
   unreadable: ReadonlySet<string> = new Set(),
-): Decided {
-  const assessed = backups.toSorted(oldestFirst)
+): RetentionResult {
+  const assessed = backups.toSorted(compareBackupsOldestFirst)
   const good = assessed.filter(({ problem }) => !problem)
   const decisions = new Map(applyRetention(good, rules).map(decision => [decision.backup, decision]))
   const reliedOn = new Set<AssessedBackup>()
@@ -39,21 +39,21 @@ export function decideRetention(
     if (isNew) decisions.set(backup, { backup, isKept: true, because })
     return isNew
   }
-  const keepWayBack = ({ because, candidates }: WayBack): boolean => {
-    const holders = holdersAmong(candidates, unreadable)
+  const keepRestorePoint = ({ because, candidates }: ProtectedRestorePoint): boolean => {
+    const holders = selectCandidatesToKeep(candidates, unreadable)
     for (const one of holders) if (!one.hasArchivedObjects && !unreadable.has(one.backup)) reliedOn.add(one)
     const reasonFor = (at: number) => (at === 0 ? because : `${holders[at - 1]?.backup} can't be read back`)
     return holders.map(({ backup }, at) => keep(backup, reasonFor(at))).includes(true)
   }
 
-  for (const { settledBy, ...way } of findWaysBackFromUpgrades(assessed, now))
-    if (keepWayBack(way) && settledBy !== undefined)
+  for (const { settledBy, ...way } of findUpgradeRestorePoints(assessed, now))
+    if (keepRestorePoint(way) && settledBy !== undefined)
       keep(settledBy, `the first after an upgrade: kept as long as ${way.candidates[0]?.backup}`)
   for (const { backup, restored } of good) {
     const until = restored && new Date(restored.getTime() + daysKeptAfterRestore * 86_400_000)
     if (until && until > now) keep(backup, `a restore has read it: kept until ${until.toISOString().slice(0, 10)}`)
   }
-  for (const way of findWaysBack(good, rules.shrinkLimit)) keepWayBack(way)
+  for (const way of findProtectedRestorePoints(good, rules.shrinkLimit)) keepRestorePoint(way)
   return { decisions: [...decisions.values()], reliedOn: [...reliedOn] }
 }
 
@@ -61,7 +61,7 @@ export function decideRetention(
  * Returns the candidates up to and including the first readable one. Stops after two archived ones, or else Glacier
  * would block all pruning.
  */
-function holdersAmong(
+function selectCandidatesToKeep(
   candidates: readonly AssessedBackup[],
   unreadable: ReadonlySet<string>,
 ): readonly AssessedBackup[] {

@@ -1,18 +1,18 @@
 // Describes what a store would lose if one of its backups were removed. Pure.
 
-import { listAll } from '../../base/text/list-some.ts'
+import { formatFullList } from '../../base/text/list-some.ts'
 import { mayRestore } from '../../store/assessment.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
-import { everyWhat } from '../../store/restorable.ts'
-import { restoreNames } from '../read/restorable-text.ts'
-import { findWaysBackFromUpgrades } from './upgrades.ts'
-import { findWaysBack } from './ways-back.ts'
+import { allRestoreKinds } from '../../store/restorable.ts'
+import { restoreTargetLabels } from '../read/restorable-text.ts'
+import { findUpgradeRestorePoints } from './upgrades.ts'
+import { findProtectedRestorePoints } from './ways-back.ts'
 
 /**
  * Returns warnings about removing the backup, or none if other backups can replace it.
  * @param assessed all backups in the store, oldest first
  */
-export function describeRemoval(
+export function describeRemovalImpact(
   removed: AssessedBackup,
   assessed: readonly AssessedBackup[],
   shrinkLimit: number | undefined,
@@ -24,12 +24,15 @@ export function describeRemoval(
   if (!problem && others.length === 0) return [`${backup} is the ONLY good backup in this store.`]
   const newest = good.at(-1) === removed ? [`${backup} is the NEWEST good backup in this store.`] : []
   const last = `${newest.length > 0 ? 'It' : backup} is the LAST WAY BACK in this store:`
-  const lost = everyWhat.filter(what => mayRestore(removed, what) && !others.some(one => mayRestore(one, what)))
+  const lost = allRestoreKinds.filter(what => mayRestore(removed, what) && !others.some(one => mayRestore(one, what)))
   if (lost.length > 0)
-    return [...newest, `${last} no other good backup restores ${listAll(lost.map(what => restoreNames[what]))}.`]
+    return [
+      ...newest,
+      `${last} no other good backup restores ${formatFullList(lost.map(what => restoreTargetLabels[what]))}.`,
+    ]
   // The newest backup is the best candidate for nearly every restore point, so warn about it only if it is the sole
   // candidate.
-  const way = [...findWaysBackFromUpgrades(assessed, now), ...findWaysBack(good, shrinkLimit)].find(
+  const way = [...findUpgradeRestorePoints(assessed, now), ...findProtectedRestorePoints(good, shrinkLimit)].find(
     ({ candidates }) => candidates[0] === removed && (newest.length === 0 || candidates.length === 1),
   )
   return way ? [...newest, `${last} prune keeps it (${way.because}).`] : newest

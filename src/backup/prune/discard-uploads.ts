@@ -1,39 +1,39 @@
 // Cancels abandoned uploads, which are invisible but take space.
 
-import type { Does } from '../../cluster/context/does.ts'
-import { plannedStore } from '../../cluster/context/planned-store.ts'
-import type { World } from '../../cluster/context/world.ts'
+import type { ActionHandler } from '../../cluster/context/does.ts'
+import { openPlannedStore } from '../../cluster/context/planned-store.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
 import type { ActionOf } from '../../plan/actions.ts'
-import type { Cluster } from '../../store/backups.ts'
-import { gathered } from '../../store/bytes.ts'
-import type { Backups } from '../../store/catalog.ts'
+import type { ClusterNameAndId } from '../../store/backups.ts'
+import { collectToArray } from '../../store/bytes.ts'
+import type { BackupListing } from '../../store/catalog.ts'
 import type { Store } from '../../store/store.ts'
 
-export const discardUploads: Does<'discard-uploads'> = {
-  look: async (action, world) => ((await old(action, world)).length > 0 ? 'absent' : 'in-place'),
+export const discardUploadsHandler: ActionHandler<'discard-uploads'> = {
+  probe: async (action, ctx) => ((await findStaleUploads(action, ctx)).length > 0 ? 'absent' : 'in-place'),
 
-  async perform(action, world) {
-    const left = await old(action, world)
+  async perform(action, ctx) {
+    const left = await findStaleUploads(action, ctx)
     for (const { discard } of left) await discard()
     return `${left.length} cancelled`
   },
 }
 
 /** Returns the unfinished uploads that are not part of an incomplete backup: retried parts, or verification records. */
-export async function strayUploads(
+export async function findStrayUploads(
   store: Store,
-  cluster: Cluster,
-  { leftovers }: Pick<Backups, 'leftovers'>,
+  cluster: ClusterNameAndId,
+  { leftovers }: Pick<BackupListing, 'leftovers'>,
 ): Promise<readonly { readonly key: string; readonly since: Date }[]> {
   const folders = new Set(leftovers.map(({ backup }) => backup))
-  return (await gathered(store.unfinished(`${cluster.name}/`))).filter(
+  return (await collectToArray(store.unfinished(`${cluster.name}/`))).filter(
     ({ key }) => !folders.has(key.split('/')[1] ?? ''),
   )
 }
 
 /** Returns the uploads that the plan names and that have not been written to since. */
-async function old({ keys, olderThan, store: meant }: ActionOf<'discard-uploads'>, world: World) {
-  const store = await plannedStore(world, meant)
-  const all = await gathered(store.unfinished(`${world.file.cluster.name}/`))
+async function findStaleUploads({ keys, olderThan, store: meant }: ActionOf<'discard-uploads'>, ctx: ClusterContext) {
+  const store = await openPlannedStore(ctx, meant)
+  const all = await collectToArray(store.unfinished(`${ctx.file.cluster.name}/`))
   return all.filter(({ key, since }) => keys.includes(key) && Date.now() - since.getTime() >= olderThan * 1000)
 }

@@ -1,32 +1,32 @@
 // Plans `backup remove`.
-import { removeBackupPlan } from '../../../runbooks/one-backup.ts'
+import { buildRemoveBackupPlan } from '../../../runbooks/one-backup.ts'
 import { DcosctlError } from '../../base/errors.ts'
-import { foldText } from '../../base/text/wrap.ts'
+import { wrapReportLine } from '../../base/text/wrap.ts'
 import { whoami } from '../../cli/whoami.ts'
-import { adviceFor, storeNameOf } from '../../cluster/context/stores.ts'
-import type { World } from '../../cluster/context/world.ts'
-import { catalogOf } from '../../cluster/discovery/newest-backup.ts'
+import { addStoreFlagToHints, getStoreName } from '../../cluster/context/stores.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
+import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { manifestFileDigest } from '../../store/backup-folder.ts'
 import { readManifest } from '../../store/backups.ts'
-import { shrinking } from '../../store/shrunk.ts'
-import { chosenName } from '../read/find-backup.ts'
-import { backupText } from '../read/report.ts'
-import { describeRemoval } from './describe-removal.ts'
+import { backupShrinkRule } from '../../store/shrunk.ts'
+import { resolveBackupName } from '../read/find-backup.ts'
+import { formatBackupDetails } from '../read/report.ts'
+import { describeRemovalImpact } from './describe-removal.ts'
 
 /**
  * Plans the removal of one backup. `preview` describes it, and `warning` is empty if other backups can replace it.
  * @throws DcosctlError CHECK_FAILED, REFUSED
  */
-export async function planRemove(
-  world: World,
+export async function planRemoveBackup(
+  ctx: ClusterContext,
   named: string,
   reason: string,
 ): Promise<{ readonly plan: DcosPlan; readonly preview: string; readonly warning: string }> {
-  const store = await world.store()
-  const { cluster } = world.file
-  const backup = await chosenName(world, named)
-  const digest = await digestOf(world, backup)
+  const store = await ctx.store()
+  const { cluster } = ctx.file
+  const backup = await resolveBackupName(ctx, named)
+  const digest = await digestOf(ctx, backup)
   const seen = await readManifest(store, cluster.name, backup)
   if ('manifest' in seen && seen.manifest.cluster.id !== cluster.id) {
     throw new DcosctlError('REFUSED', {
@@ -34,25 +34,37 @@ export async function planRemove(
       state: 'Nothing was removed.',
     })
   }
-  const plan = removeBackupPlan({ store: store.where, cluster, backup, manifest: digest, by: whoami().user, reason })
+  const plan = buildRemoveBackupPlan({
+    store: store.where,
+    cluster,
+    backup,
+    manifest: digest,
+    by: whoami().user,
+    reason,
+  })
   if (!('manifest' in seen)) return { plan, preview: `${backup} is damaged: ${seen.problem}\n`, warning: '' }
-  const { assessed } = await (await catalogOf(world)).all()
+  const { assessed } = await (await getBackupCatalog(ctx)).all()
   const entry = assessed.find(one => one.backup === backup)
-  const losses = entry ? describeRemoval(entry, assessed, world.file.checks.limits[shrinking.id], new Date()) : []
+  const losses = entry
+    ? describeRemovalImpact(entry, assessed, ctx.file.checks.limits[backupShrinkRule.id], new Date())
+    : []
   const lines =
     losses.length > 0
-      ? [`Warning: ${losses.join(' ')}`, adviceFor(storeNameOf(world), 'See what is left:  dcosctl backup list')]
+      ? [
+          `Warning: ${losses.join(' ')}`,
+          addStoreFlagToHints(getStoreName(ctx), 'See what is left:  dcosctl backup list'),
+        ]
       : []
   const warning = lines
-    .flatMap(foldText)
+    .flatMap(wrapReportLine)
     .map(line => `${line}\n`)
     .join('')
-  return { plan, preview: `${entry ? backupText(entry) : backup}\n`, warning }
+  return { plan, preview: `${entry ? formatBackupDetails(entry) : backup}\n`, warning }
 }
 
-async function digestOf(world: World, backup: string): Promise<string> {
-  const store = await world.store()
-  const digest = await manifestFileDigest(store, world.file.cluster, backup)
+async function digestOf(ctx: ClusterContext, backup: string): Promise<string> {
+  const store = await ctx.store()
+  const digest = await manifestFileDigest(store, ctx.file.cluster, backup)
   if (digest !== undefined) return digest
   throw new DcosctlError('CHECK_FAILED', {
     what: `There is no backup ${backup} in ${store.where}.`,

@@ -1,27 +1,27 @@
 // Plans a prune, and shows which backups are kept or removed and why.
 
-import { prune } from '../../../runbooks/prune.ts'
+import { buildPrunePlan } from '../../../runbooks/prune.ts'
 import { DcosctlError } from '../../base/errors.ts'
 import { mapParallel } from '../../base/parallel.ts'
-import { sayBytes } from '../../base/text/bytes.ts'
-import { listSome } from '../../base/text/list-some.ts'
-import { foldText } from '../../base/text/wrap.ts'
-import { table } from '../../cli/table.ts'
-import { ageOf, parseDuration } from '../../cluster/config/duration.ts'
-import type { World } from '../../cluster/context/world.ts'
-import { catalogOf } from '../../cluster/discovery/newest-backup.ts'
+import { formatBytes } from '../../base/text/bytes.ts'
+import { formatShortList } from '../../base/text/list-some.ts'
+import { wrapReportLine } from '../../base/text/wrap.ts'
+import { formatTable } from '../../cli/table.ts'
+import { formatAge, parseDuration } from '../../cluster/config/duration.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
+import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { notes } from '../../plan/words.ts'
+import { omitFalse } from '../../plan/words.ts'
 import { isFlawedButRestorable } from '../../store/assessment.ts'
-import { backupFolder, sayKept } from '../../store/backup-folder.ts'
-import { requestsAtOnce } from '../../store/backups.ts'
-import type { Backups } from '../../store/catalog.ts'
-import { manifestName } from '../../store/manifest.ts'
-import { oldestFirst } from '../../store/order.ts'
+import { describeObjectLocks, getBackupFolder } from '../../store/backup-folder.ts'
+import { maxConcurrentStoreRequests } from '../../store/backups.ts'
+import type { BackupListing } from '../../store/catalog.ts'
+import { manifestFileName } from '../../store/manifest.ts'
+import { compareBackupsOldestFirst } from '../../store/order.ts'
 import type { Store } from '../../store/store.ts'
 import { decideRetention, type PruneRules } from './decide.ts'
-import { strayUploads } from './discard-uploads.ts'
-import { pruneRulesOf } from './read-back.ts'
+import { findStrayUploads } from './discard-uploads.ts'
+import { getPruneRules } from './read-back.ts'
 import type { RetentionDecision } from './retention.ts'
 
 export interface PrunePlan {
@@ -34,8 +34,8 @@ export interface PrunePlan {
 }
 
 /** @throws DcosctlError USAGE if the cluster file has no `retention`; StoreError */
-export async function planPrune(world: World, now: Date): Promise<PrunePlan> {
-  const { cluster, retention } = world.file
+export async function planPrune(ctx: ClusterContext, now: Date): Promise<PrunePlan> {
+  const { cluster, retention } = ctx.file
   if (!retention) {
     throw new DcosctlError('USAGE', {
       what: 'The cluster file has no `retention` section, so dcosctl does not know which backups to keep.',
@@ -45,20 +45,20 @@ export async function planPrune(world: World, now: Date): Promise<PrunePlan> {
   }
   const { keep, zone } = retention
   const leftoversAfter = parseDuration(retention.leftoversAfter) ?? 0
-  const store = await world.store()
-  const backups = await (await catalogOf(world, { now })).all()
-  const rules = pruneRulesOf(world, retention)
+  const store = await ctx.store()
+  const backups = await (await getBackupCatalog(ctx, { now })).all()
+  const rules = getPruneRules(ctx, retention)
   const found = decideRetention(backups.assessed, rules, now)
   const isOld = (written: Date) => now.getTime() - written.getTime() >= leftoversAfter * 1000
-  const age = (written: Date) => ageOf(written, now, 1)
-  const { decisions, areLocksHidden } = await respectObjectLocks(world, store, found.decisions)
+  const age = (written: Date) => formatAge(written, now, 1)
+  const { decisions, areLocksHidden } = await respectObjectLocks(ctx, store, found.decisions)
   const remove = decisions.filter(({ isKept }) => !isKept)
   const keptByStoreTime = keptAtLastWrite(backups, rules, now)
   const inDoubt = remove.map(({ backup }) => backup).filter(backup => keptByStoreTime.has(backup))
   const old = backups.leftovers.filter(({ lastWrite }) => isOld(lastWrite))
-  const uploads = (await strayUploads(store, cluster, backups)).filter(({ since }) => isOld(since))
+  const uploads = (await findStrayUploads(store, cluster, backups)).filter(({ since }) => isOld(since))
   const stays = await store.staysAfterRemoval()
-  const plan = prune({
+  const plan = buildPrunePlan({
     cluster,
     store: store.where,
     rules: { keep, zone },
@@ -66,16 +66,16 @@ export async function planPrune(world: World, now: Date): Promise<PrunePlan> {
     remove,
     leftovers: old.map(({ backup, bytes, lastWrite }) => ({
       backup,
-      what: `${sayBytes(bytes)}, last write ${age(lastWrite)} ago`,
+      what: `${formatBytes(bytes)}, last write ${age(lastWrite)} ago`,
     })),
     uploads: [...new Set(uploads.map(({ key }) => key))],
     notes: [
-      ...notes(
+      ...omitFalse(
         remove.length > 0 &&
           found.reliedOn.length > 0 &&
-          `Before anything is deleted, dcosctl reads back ${listSome(found.reliedOn.map(({ backup }) => backup))}`,
+          `Before anything is deleted, dcosctl reads back ${formatShortList(found.reliedOn.map(({ backup }) => backup))}`,
         inDoubt.length > 0 &&
-          `The days for which ${listSome(inDoubt)} must be kept are over by this host's clock. Before it deletes, dcosctl asks the store for the time`,
+          `The days for which ${formatShortList(inDoubt)} must be kept are over by this host's clock. Before it deletes, dcosctl asks the store for the time`,
       ),
       ...notesOnKept(backups),
       ...backups.leftovers
@@ -84,7 +84,7 @@ export async function planPrune(world: World, now: Date): Promise<PrunePlan> {
           ({ backup, lastWrite }) =>
             `${backup} is incomplete: interrupted or still being written. Last write ${age(lastWrite)} ago, deleted after ${retention.leftoversAfter}`,
         ),
-      ...notes(stays?.says ?? false, areLocksHidden && hiddenLocks),
+      ...omitFalse(stays?.says ?? false, areLocksHidden && hiddenLocks),
     ],
   })
   const takenAt = new Map(backups.assessed.map(one => [one.backup, one.takenAt]))
@@ -95,7 +95,7 @@ export async function planPrune(world: World, now: Date): Promise<PrunePlan> {
  * Returns the backups that would be kept at the time of the store's last write. Reading the store's clock needs a
  * write, and a listing shows only that its clock has passed that time.
  */
-function keptAtLastWrite({ assessed }: Backups, rules: PruneRules, now: Date): ReadonlySet<string> {
+function keptAtLastWrite({ assessed }: BackupListing, rules: PruneRules, now: Date): ReadonlySet<string> {
   const lastWriteMs = assessed.reduce((last, { written }) => Math.max(last, written.getTime()), 0)
   if (lastWriteMs >= now.getTime()) return new Set()
   const { decisions } = decideRetention(assessed, rules, new Date(lastWriteMs))
@@ -107,29 +107,29 @@ const hiddenLocks =
 
 /** Marks locked backups as kept. A backup's object lock is detected in advance, by querying its manifest. */
 async function respectObjectLocks(
-  { file }: World,
+  { file }: ClusterContext,
   store: Store,
   decisions: readonly RetentionDecision[],
 ): Promise<{ readonly decisions: readonly RetentionDecision[]; readonly areLocksHidden: boolean }> {
-  const locks = await mapParallel(decisions, requestsAtOnce, async ({ isKept, backup }) =>
-    isKept ? undefined : store.keptUntil(backupFolder(file.cluster, backup) + manifestName),
+  const locks = await mapParallel(decisions, maxConcurrentStoreRequests, async ({ isKept, backup }) =>
+    isKept ? undefined : store.keptUntil(getBackupFolder(file.cluster, backup) + manifestFileName),
   )
   return {
     decisions: decisions.map((decision, index) => {
-      const because = sayKept([locks[index]])
+      const because = describeObjectLocks([locks[index]])
       return because === undefined ? decision : { ...decision, isKept: true, because }
     }),
     areLocksHidden: locks.includes('unknown'),
   }
 }
 
-function notesOnKept({ assessed, damaged, foreign, archived }: Backups): readonly string[] {
+function notesOnKept({ assessed, damaged, foreign, archived }: BackupListing): readonly string[] {
   const notCounted = assessed.flatMap(({ backup, problem }) => (problem ? { backup, ...problem } : []))
   const newestGood = assessed.findLast(({ problem }) => !problem)
   // A flawed but restorable backup may be the best available until a newer good backup exists.
   const areReplaced =
-    newestGood && assessed.every(one => !isFlawedButRestorable(one) || oldestFirst(newestGood, one) > 0)
-  return notes(
+    newestGood && assessed.every(one => !isFlawedButRestorable(one) || compareBackupsOldestFirst(newestGood, one) > 0)
+  return omitFalse(
     ...notCounted.map(
       ({ backup, kind, why }) =>
         `${backup} is ${kind === 'damaged' ? 'damaged. It is ' : ''}kept, and the rules ignore it: ${why}`,
@@ -148,19 +148,19 @@ function notesOnKept({ assessed, damaged, foreign, archived }: Backups): readonl
   )
 }
 
-export function pruneTable({ plan, decisions, takenAt, inDoubt }: PrunePlan, now: Date): string {
+export function formatPruneTable({ plan, decisions, takenAt, inDoubt }: PrunePlan, now: Date): string {
   const rows = decisions.map(({ backup, isKept, because }) => [
     isKept ? 'keep' : 'delete',
     backup,
-    ageOf(takenAt.get(backup) ?? now, now, 1),
+    formatAge(takenAt.get(backup) ?? now, now, 1),
     inDoubt.has(backup) ? `${because}; only if the store's clock agrees` : because,
   ])
   const rest = plan.stages.flatMap(({ id, parts }) => (id === 'clear' ? parts.map(({ title }) => title) : []))
-  const lines = [...rest, ...plan.notes].flatMap(line => foldText(line.includes(':  ') ? line : `${line}.`))
+  const lines = [...rest, ...plan.notes].flatMap(line => wrapReportLine(line.includes(':  ') ? line : `${line}.`))
   const head = `${plan.title}: ${inDoubt.size > 0 ? 'up to ' : ''}${rows.filter(([what]) => what === 'delete').length} of ${rows.length} will be deleted.`
   return [
     head,
-    ...(rows.length === 0 ? [] : ['', table(['', 'backup', 'age', 'reason'], rows, [6, 23, 9], false)]),
+    ...(rows.length === 0 ? [] : ['', formatTable(['', 'backup', 'age', 'reason'], rows, [6, 23, 9], false)]),
     ...(lines.length === 0 ? [] : ['', ...lines]),
   ].join('\n')
 }

@@ -1,64 +1,66 @@
 // Repeats the retention decision right before a backup is deleted, and reads back the backups that the decision relies
 // on.
-import { because } from '../../base/errors.ts'
-import { listSome } from '../../base/text/list-some.ts'
-import type { World } from '../../cluster/context/world.ts'
-import { catalogOf } from '../../cluster/discovery/newest-backup.ts'
+import { errorMessage } from '../../base/errors.ts'
+import { formatShortList } from '../../base/text/list-some.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
+import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import type { RetentionRules } from '../../plan/actions.ts'
-import { damage, formatDamagedObject } from '../../store/assessment.ts'
+import { createDamageProblem, formatDamagedObject } from '../../store/assessment.ts'
 import { readManifest } from '../../store/backups.ts'
-import { type AssessedBackup, type KnownBackups, nothingKnown } from '../../store/catalog.ts'
-import { shrinking } from '../../store/shrunk.ts'
+import { type AssessedBackup, type BackupMetadataCache, createBackupMetadataCache } from '../../store/catalog.ts'
+import { backupShrinkRule } from '../../store/shrunk.ts'
 import { type Store, StoreError } from '../../store/store.ts'
 import { readStoreClock } from '../../store/store-clock.ts'
-import { damagedAmong } from '../../store/verify-backup.ts'
-import { recordDamage } from '../verify/record-damage.ts'
+import { findDamagedObjects } from '../../store/verify-backup.ts'
+import { recordBackupDamage } from '../verify/record-damage.ts'
 import { decideRetention, type PruneRules } from './decide.ts'
 
 type ReadBack = { readonly is: 'intact' } | { readonly is: 'damaged' | 'unreadable' | 'gone'; readonly why: string }
 
 /** Everything that one prune has read from one store so far. */
-interface Memory {
-  readonly known: KnownBackups
+interface PruneCache {
+  readonly known: BackupMetadataCache
   readonly readBacks: Map<string, ReadBack>
   storeTime?: Promise<Date | undefined>
 }
 
-const memories = new WeakMap<World, Memory>()
+const caches = new WeakMap<ClusterContext, PruneCache>()
 
-function memoryOf(world: World): Memory {
-  const memory = memories.get(world) ?? { known: nothingKnown(), readBacks: new Map() }
-  memories.set(world, memory)
+function getCache(ctx: ClusterContext): PruneCache {
+  const memory = caches.get(ctx) ?? { known: createBackupMetadataCache(), readBacks: new Map() }
+  caches.set(ctx, memory)
   return memory
 }
 
-export const pruneRulesOf = ({ file }: Pick<World, 'file'>, rules: RetentionRules): PruneRules => ({
+export const getPruneRules = ({ file }: Pick<ClusterContext, 'file'>, rules: RetentionRules): PruneRules => ({
   keep: rules.keep,
   zone: rules.zone,
-  shrinkLimit: file.checks.limits[shrinking.id],
+  shrinkLimit: file.checks.limits[backupShrinkRule.id],
 })
 
 /**
  * Returns the reason to keep the backup, or undefined if it may be deleted.
  * @throws StoreError if the store does not answer
  */
-export async function whyKept(
-  world: World,
+export async function findReasonToKeep(
+  ctx: ClusterContext,
   store: Store,
   { backup, rules }: { readonly backup: string; readonly rules: RetentionRules },
-  say: (text: string) => void,
+  log: (text: string) => void,
 ): Promise<string | undefined> {
-  const memory = memoryOf(world)
+  const memory = getCache(ctx)
   const { known, readBacks } = memory
-  const listed = (await (await catalogOf({ ...world, store: async () => store }, { known })).all()).assessed
+  const listed = (await (await getBackupCatalog({ ...ctx, store: async () => store }, { known })).all()).assessed
 
   const decide = (now: Date, isUnreadable: (result: ReadBack | undefined) => boolean) => {
     const assessed = listed.map(one => {
       const result = readBacks.get(one.backup)
-      return result?.is === 'damaged' || result?.is === 'gone' ? { ...one, problem: damage(result.why) } : one
+      return result?.is === 'damaged' || result?.is === 'gone'
+        ? { ...one, problem: createDamageProblem(result.why) }
+        : one
     })
     const unreadable = new Set(listed.flatMap(one => (isUnreadable(readBacks.get(one.backup)) ? one.backup : [])))
-    const { decisions, reliedOn } = decideRetention(assessed, pruneRulesOf(world, rules), now, unreadable)
+    const { decisions, reliedOn } = decideRetention(assessed, getPruneRules(ctx, rules), now, unreadable)
     const decision = decisions.find(one => one.backup === backup)
     const notCounted = assessed.find(one => one.backup === backup)?.problem?.why ?? 'it is gone'
     return { reliedOn, reason: decision ? (decision.isKept ? decision.because : undefined) : notCounted }
@@ -68,8 +70,8 @@ export async function whyKept(
       const { reason, reliedOn } = decide(now, result => result?.is === 'unreadable')
       const unread = reliedOn.find(one => !readBacks.has(one.backup))
       if (reason !== undefined || !unread) return reason
-      say(`reading back ${unread.backup}`)
-      readBacks.set(unread.backup, await readBack(world, store, unread))
+      log(`reading back ${unread.backup}`)
+      readBacks.set(unread.backup, await readBack(ctx, store, unread))
     }
   }
 
@@ -84,23 +86,25 @@ export async function whyKept(
 }
 
 /** Compares the checksums of the stored bytes, which needs no key. */
-async function readBack(world: World, store: Store, { backup, manifest }: AssessedBackup): Promise<ReadBack> {
-  const { name } = world.file.cluster
+async function readBack(ctx: ClusterContext, store: Store, { backup, manifest }: AssessedBackup): Promise<ReadBack> {
+  const { name } = ctx.file.cluster
   try {
-    const damaged = await damagedAmong(store, name, manifest, manifest.objects)
+    const damaged = await findDamagedObjects(store, name, manifest, manifest.objects)
     if (damaged.length === 0) return { is: 'intact' }
     if (!('manifest' in (await readManifest(store, name, backup)))) return { is: 'gone', why: 'it is gone' }
-    await recordDamage(world, store, backup)
-    return { is: 'damaged', why: listSome(damaged.map(formatDamagedObject)) }
+    await recordBackupDamage(ctx, store, backup)
+    return { is: 'damaged', why: formatShortList(damaged.map(formatDamagedObject)) }
   } catch (error) {
     if (!(error instanceof StoreError) || ['unreachable', 'busy', 'no-such-place'].includes(error.trouble)) throw error
-    return { is: 'unreadable', why: because(error) }
+    return { is: 'unreadable', why: errorMessage(error) }
   }
 }
 
 /** The backups that this prune has found damaged, or could not read. */
-export const failedReadBacks = (world: World): readonly { readonly backup: string; readonly says: string }[] =>
-  [...memoryOf(world).readBacks].flatMap(([backup, result]) => {
+export const getFailedReadBacks = (
+  ctx: ClusterContext,
+): readonly { readonly backup: string; readonly says: string }[] =>
+  [...getCache(ctx).readBacks].flatMap(([backup, result]) => {
     if (result.is === 'damaged') return { backup, says: `is damaged: ${result.why}` }
     return result.is === 'unreadable' ? { backup, says: `can't be read back: ${result.why}` } : []
   })

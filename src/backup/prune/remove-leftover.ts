@@ -1,31 +1,31 @@
 // Removes incomplete backups, which have no manifest.
 
-import type { Does } from '../../cluster/context/does.ts'
-import { plannedStore } from '../../cluster/context/planned-store.ts'
-import { backupFolder } from '../../store/backup-folder.ts'
+import type { ActionHandler } from '../../cluster/context/does.ts'
+import { openPlannedStore } from '../../cluster/context/planned-store.ts'
+import { getBackupFolder } from '../../store/backup-folder.ts'
 import { readManifest } from '../../store/backups.ts'
-import { listFolders } from '../../store/folders.ts'
-import { removeUnlessKept } from './remove-unless-kept.ts'
+import { listBackupFolders } from '../../store/folders.ts'
+import { removeBackupUnlessLocked } from './remove-unless-kept.ts'
 
-export const removeLeftover: Does<'remove-leftover'> = {
-  async look({ backup, store: meant }, world) {
-    const store = await plannedStore(world, meant)
-    const folder = backupFolder(world.file.cluster, backup)
+export const removeIncompleteBackupHandler: ActionHandler<'remove-leftover'> = {
+  async probe({ backup, store: meant }, ctx) {
+    const store = await openPlannedStore(ctx, meant)
+    const folder = getBackupFolder(ctx.file.cluster, backup)
     for await (const _ of store.list(folder)) return 'absent'
     for await (const _ of store.unfinished(folder)) return 'absent'
     return 'in-place'
   },
 
-  async perform({ backup, store: meant, olderThan }, world) {
-    const store = await plannedStore(world, meant)
-    const { cluster } = world.file
+  async perform({ backup, store: meant, olderThan }, ctx) {
+    const store = await openPlannedStore(ctx, meant)
+    const { cluster } = ctx.file
     // Ask for the manifest itself, because listings may lag behind.
     const seen = await readManifest(store, cluster.name, backup)
     if ('manifest' in seen || !seen.missing) return 'not deleted: it is a complete backup'
-    const left = (await listFolders(store, cluster.name)).find(one => one.backup === backup && !one.written)
+    const left = (await listBackupFolders(store, cluster.name)).find(one => one.backup === backup && !one.written)
     if (left === undefined) return 'gone'
     if (Date.now() - left.lastWrite.getTime() < olderThan * 1000)
       return `not deleted: something was written to it at ${left.lastWrite.toISOString()}`
-    return removeUnlessKept(store, cluster, backup, left.bytes)
+    return removeBackupUnlessLocked(store, cluster, backup, left.bytes)
   },
 }

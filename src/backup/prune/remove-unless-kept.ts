@@ -1,24 +1,24 @@
 // Removes the folder of a backup, unless the store itself protects it from deletion.
-import { sayBytes } from '../../base/text/bytes.ts'
-import { backupFolder, deleteBackup, keptByStore } from '../../store/backup-folder.ts'
-import type { Cluster } from '../../store/backups.ts'
-import { gathered } from '../../store/bytes.ts'
+import { formatBytes } from '../../base/text/bytes.ts'
+import { deleteBackup, findObjectLockReason, getBackupFolder } from '../../store/backup-folder.ts'
+import type { ClusterNameAndId } from '../../store/backups.ts'
+import { collectToArray } from '../../store/bytes.ts'
 import type { Store } from '../../store/store.ts'
 
 /**
  * Returns a summary of what was removed, or the reason why nothing was. `bytes` is the size including unfinished
  * uploads.
  */
-export async function removeUnlessKept(
+export async function removeBackupUnlessLocked(
   store: Store,
-  cluster: Cluster,
+  cluster: ClusterNameAndId,
   backup: string,
   bytes?: number,
 ): Promise<string> {
-  const listed = await gathered(store.list(backupFolder(cluster, backup)))
+  const listed = await collectToArray(store.list(getBackupFolder(cluster, backup)))
   const keys = listed.map(({ key }) => key)
-  const kept = await keptByStore(store, keys)
+  const kept = await findObjectLockReason(store, keys)
   if (kept !== undefined) return kept
   await deleteBackup(store, cluster, backup)
-  return `${keys.length} objects, ${sayBytes(bytes ?? listed.reduce((sum, one) => sum + one.bytes, 0))}`
+  return `${keys.length} objects, ${formatBytes(bytes ?? listed.reduce((sum, one) => sum + one.bytes, 0))}`
 }

@@ -1,6 +1,6 @@
 // Decides which backups the retention rules keep, and why.
 import type { RetentionRules } from '../../plan/actions.ts'
-import { type Dated, oldestFirst } from '../../store/order.ts'
+import { compareBackupsOldestFirst, type DatedBackup } from '../../store/order.ts'
 
 export interface RetentionDecision {
   readonly backup: string
@@ -15,19 +15,22 @@ export interface RetentionDecision {
  * @param counted backups that are known to be good
  */
 export function applyRetention(
-  counted: readonly Dated[],
+  counted: readonly DatedBackup[],
   { keep, zone }: RetentionRules,
 ): readonly RetentionDecision[] {
-  const newestFirst = counted.toSorted(oldestFirst).toReversed()
-  const rules = [last(keep.last), ...periods(zone).map(({ name, of }) => each(name, keep[name], of))]
+  const newestFirst = counted.toSorted(compareBackupsOldestFirst).toReversed()
+  const rules = [
+    keepLastRule(keep.last),
+    ...periods(zone).map(({ name, of }) => keepPerPeriodRule(name, keep[name], of)),
+  ]
   return newestFirst
     .map(({ backup, takenAt }, index) => {
-      const said = rules.map(rule => rule(takenAt))
+      const answer = rules.map(rule => rule(takenAt))
       const keeps = [
-        ...said.flatMap(({ keeps: why }) => why ?? []),
+        ...answer.flatMap(({ keeps: why }) => why ?? []),
         ...(index === 0 ? ['newest that is signed and verified'] : []),
       ]
-      const because = keeps.length > 0 ? keeps : said.flatMap(({ not }) => not ?? [])
+      const because = keeps.length > 0 ? keeps : answer.flatMap(({ not }) => not ?? [])
       return { backup, isKept: keeps.length > 0, because: because.join('; ') }
     })
     .toReversed()
@@ -36,7 +39,7 @@ export function applyRetention(
 /** A rule is called once for each backup, newest first. It returns an empty object if it is not configured. */
 type RetentionRule = (takenAt: Date) => { readonly keeps?: string; readonly not?: string }
 
-function last(wanted: number): RetentionRule {
+function keepLastRule(wanted: number): RetentionRule {
   let seen = 0
   return () => {
     seen++
@@ -45,7 +48,7 @@ function last(wanted: number): RetentionRule {
   }
 }
 
-function each(name: string, wanted: number, of: (takenAt: Date) => string): RetentionRule {
+function keepPerPeriodRule(name: string, wanted: number, of: (takenAt: Date) => string): RetentionRule {
   const seen = new Set<string>()
   return takenAt => {
     const period = of(takenAt)
@@ -76,13 +79,13 @@ function dayIn(zone: string): (takenAt: Date) => string {
   }
 }
 
-const dayLong = 24 * 60 * 60 * 1000
+const dayMs = 24 * 60 * 60 * 1000
 
 /** ISO 8601: weeks begin on Monday, and belong to the year that has their Thursday. */
 function weekOf(day: string): string {
   const at = new Date(`${day}T00:00:00Z`)
-  const thursday = new Date(at.getTime() + (3 - ((at.getUTCDay() + 6) % 7)) * dayLong)
+  const thursday = new Date(at.getTime() + (3 - ((at.getUTCDay() + 6) % 7)) * dayMs)
   const year = thursday.getUTCFullYear()
-  const week = 1 + Math.floor((thursday.getTime() - Date.UTC(year, 0, 1)) / dayLong / 7)
+  const week = 1 + Math.floor((thursday.getTime() - Date.UTC(year, 0, 1)) / dayMs / 7)
   return `${year}-W${String(week).padStart(2, '0')}`
 }

@@ -1,15 +1,15 @@
 // Finds the backups taken before upgrades, and how long they must be kept. Pure.
 import { mayRestore } from '../../store/assessment.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
-import { lacksMaster } from '../../store/gaps.ts'
-import { hasKind } from '../../store/manifest.ts'
-import { oldestFirst } from '../../store/order.ts'
-import { versionsIn } from '../../store/restorable.ts'
-import type { WayBack } from './ways-back.ts'
+import { lacksMasterFiles } from '../../store/gaps.ts'
+import { hasObjectKind } from '../../store/manifest.ts'
+import { compareBackupsOldestFirst } from '../../store/order.ts'
+import { getBackupDcosVersions } from '../../store/restorable.ts'
+import type { ProtectedRestorePoint } from './ways-back.ts'
 
 const daysKeptAfterUpgrade = 30
 
-export interface WayBackFromUpgrade extends WayBack {
+export interface UpgradeRestorePoint extends ProtectedRestorePoint {
   /**
    * The first later backup with all masters on one version. The retention period counts from that backup, so it must be
    * kept just as long.
@@ -21,20 +21,20 @@ export interface WayBackFromUpgrade extends WayBack {
  * Returns a restore point for each recent upgrade.
  * @param assessed all backups, oldest first; even a damaged one shows that there was an upgrade
  */
-export function findWaysBackFromUpgrades(
+export function findUpgradeRestorePoints(
   assessed: readonly AssessedBackup[],
   now: Date,
-): readonly WayBackFromUpgrade[] {
+): readonly UpgradeRestorePoint[] {
   const signed = assessed.filter(({ signed: { by }, misdated }) => by === 'trusted' && misdated !== 'too-late')
   return [...new Set([...signed.filter(isMarked), ...lastOfTheirVersion(signed)])].flatMap(before => {
-    const settled = signed.find(one => oldestFirst(one, before) > 0 && showsOneVersion(one))
+    const settled = signed.find(one => compareBackupsOldestFirst(one, before) > 0 && showsOneVersion(one))
     const until = settled && new Date(settled.takenAt.getTime() + daysKeptAfterUpgrade * 86_400_000)
     if (until && until <= now) return []
     const end = until?.toISOString().slice(0, 10) ?? `${daysKeptAfterUpgrade} days after all masters run one version`
     const candidates = signed.filter(
       one =>
         !one.problem &&
-        oldestFirst(one, before) <= 0 &&
+        compareBackupsOldestFirst(one, before) <= 0 &&
         versionsOf(one) === versionsOf(before) &&
         mayRestore(one, 'zookeeper'),
     )
@@ -44,12 +44,12 @@ export function findWaysBackFromUpgrades(
 }
 
 const isMarked = ({ manifest }: AssessedBackup): boolean =>
-  manifest.objects.some(object => hasKind(object, 'cluster-file') && object.content.purpose === 'before-upgrade')
+  manifest.objects.some(object => hasObjectKind(object, 'cluster-file') && object.content.purpose === 'before-upgrade')
 
-const versionsOf = ({ manifest }: AssessedBackup): string => versionsIn(manifest).toSorted().join(' ')
+const versionsOf = ({ manifest }: AssessedBackup): string => getBackupDcosVersions(manifest).toSorted().join(' ')
 
 const showsOneVersion = ({ manifest }: AssessedBackup): boolean =>
-  versionsIn(manifest).length === 1 && !lacksMaster(manifest)
+  getBackupDcosVersions(manifest).length === 1 && !lacksMasterFiles(manifest)
 
 /** Releases before 0.5 did not mark the backup of an upgrade, and not every upgrade is made with dcosctl. */
 function lastOfTheirVersion(signed: readonly AssessedBackup[]): readonly AssessedBackup[] {

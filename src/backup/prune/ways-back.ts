@@ -1,14 +1,14 @@
 // Finds the restore points that must survive a prune, whatever the retention rules say. Pure.
 
-import { mayRestore, restorableFrom } from '../../store/assessment.ts'
+import { getRestoreVerdict, mayRestore } from '../../store/assessment.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
-import { type BackupObject, hasKind } from '../../store/manifest.ts'
-import { zxidIn } from '../../store/order.ts'
-import { everyWhat } from '../../store/restorable.ts'
-import { type Figure, figuresIn, findLosses } from '../../store/shrunk.ts'
-import { restoreNames } from '../read/restorable-text.ts'
+import { type BackupObject, hasObjectKind } from '../../store/manifest.ts'
+import { getBackupZxid } from '../../store/order.ts'
+import { allRestoreKinds } from '../../store/restorable.ts'
+import { type BackupCountKind, findBackupShrinkage, getBackupCounts } from '../../store/shrunk.ts'
+import { restoreTargetLabels } from '../read/restorable-text.ts'
 
-export interface WayBack {
+export interface ProtectedRestorePoint {
   readonly because: string
   /**
    * The good backups that can serve as this restore point, best first. If one can't be read back, the next takes over.
@@ -17,7 +17,10 @@ export interface WayBack {
 }
 
 /** Returns the restore points to protect. @param good the good backups, oldest first */
-export function findWaysBack(good: readonly AssessedBackup[], shrinkLimit: number | undefined): readonly WayBack[] {
+export function findProtectedRestorePoints(
+  good: readonly AssessedBackup[],
+  shrinkLimit: number | undefined,
+): readonly ProtectedRestorePoint[] {
   const newestFirst = good.toReversed()
   return [
     { because: 'newest that is signed and verified', candidates: newestFirst },
@@ -28,26 +31,28 @@ export function findWaysBack(good: readonly AssessedBackup[], shrinkLimit: numbe
   ]
 }
 
-const forEachRestore = (newestFirst: readonly AssessedBackup[]): readonly WayBack[] =>
-  everyWhat.flatMap(what => {
+const forEachRestore = (newestFirst: readonly AssessedBackup[]): readonly ProtectedRestorePoint[] =>
+  allRestoreKinds.flatMap(what => {
     const able = newestFirst.filter(one => mayRestore(one, what))
-    const because = `newest that restores ${restoreNames[what]}`
+    const because = `newest that restores ${restoreTargetLabels[what]}`
     return [
       { because, candidates: able },
       {
         because: `${because} without a doubt`,
-        candidates: able.filter(one => restorableFrom(one, what).but === undefined),
+        candidates: able.filter(one => getRestoreVerdict(one, what).but === undefined),
       },
     ]
   })
 
-function forEachPart(newestFirst: readonly AssessedBackup[]): readonly WayBack[] {
+function forEachPart(newestFirst: readonly AssessedBackup[]): readonly ProtectedRestorePoint[] {
   // Track files per master only if the newest backup has gaps. Otherwise a master that it lacks has left the cluster.
   const byMaster = (newestFirst[0]?.gaps.length ?? 0) > 0
   const partOf = (object: BackupObject): string => {
-    if (byMaster && hasKind(object, 'node-files')) return `files of ${object.content.from}`
+    if (byMaster && hasObjectKind(object, 'node-files')) return `files of ${object.content.from}`
     // ZooKeeper's files contain everything that a copy through the API does, so both count as one part.
-    return hasKind(object, 'zookeeper-files') || hasKind(object, 'zookeeper-znodes') ? 'ZooKeeper' : object.content.kind
+    return hasObjectKind(object, 'zookeeper-files') || hasObjectKind(object, 'zookeeper-znodes')
+      ? 'ZooKeeper'
+      : object.content.kind
   }
   const parts = newestFirst.flatMap(one => [...new Set(one.manifest.objects.map(partOf))].map(part => ({ part, one })))
   return [...Map.groupBy(parts, ({ part }) => part)].map(([part, those]) => ({
@@ -56,13 +61,16 @@ function forEachPart(newestFirst: readonly AssessedBackup[]): readonly WayBack[]
   }))
 }
 
-function beforeLosses(good: readonly AssessedBackup[], shrinkLimit: number | undefined): readonly WayBack[] {
-  const having: Record<Figure, AssessedBackup[]> = { znodes: [], apps: [] }
+function beforeLosses(
+  good: readonly AssessedBackup[],
+  shrinkLimit: number | undefined,
+): readonly ProtectedRestorePoint[] {
+  const having: Record<BackupCountKind, AssessedBackup[]> = { znodes: [], apps: [] }
   return good.flatMap(after => {
-    const figures = [...figuresIn(after.manifest).keys()]
+    const figures = [...getBackupCounts(after.manifest).keys()]
     const ways = figures.flatMap(figure => {
       const last = having[figure].slice(-1).map(({ manifest }) => manifest)
-      const isLoss = findLosses(after.manifest, last, shrinkLimit).some(loss => loss.figure === figure)
+      const isLoss = findBackupShrinkage(after.manifest, last, shrinkLimit).some(loss => loss.figure === figure)
       const because = `the last before ${after.backup}, which is much smaller`
       return isLoss ? { because, candidates: having[figure].toReversed() } : []
     })
@@ -74,8 +82,8 @@ function beforeLosses(good: readonly AssessedBackup[], shrinkLimit: number | und
 /**
  * Protects the backup with the highest zxid. If every clock was wrong, only the zxid shows which backup is the newest.
  */
-function withNewestState(newestFirst: readonly AssessedBackup[]): WayBack {
-  const zxidOf = ({ manifest }: AssessedBackup) => zxidIn(manifest) ?? -1n
+function withNewestState(newestFirst: readonly AssessedBackup[]): ProtectedRestorePoint {
+  const zxidOf = ({ manifest }: AssessedBackup) => getBackupZxid(manifest) ?? -1n
   return {
     because: "has ZooKeeper's highest zxid",
     candidates: newestFirst.toSorted((a, b) => Number(zxidOf(b) - zxidOf(a))),

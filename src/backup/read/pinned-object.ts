@@ -1,49 +1,60 @@
 // Pins objects of a backup by digest, so that later runs read the same bytes.
 import { resolve } from 'node:path'
-import { refused, wrongUsage } from '../../base/errors.ts'
+import { refusedError, usageError } from '../../base/errors.ts'
 import type { BackupSource } from '../../plan/actions.ts'
-import type { Content } from '../../store/content.ts'
-import { type BackupObject, hasKind, type Manifest, manifestDigest, type ObjectOf } from '../../store/manifest.ts'
+import type { ObjectContent } from '../../store/content.ts'
+import {
+  type BackupObject,
+  type BackupObjectOfKind,
+  hasObjectKind,
+  type Manifest,
+  manifestDigest,
+} from '../../store/manifest.ts'
 
 interface IdentityOption {
   /** The age identity file that the operator named. */
   readonly identity: string | undefined
 }
 
-export interface Pinned<K extends Content['kind']> {
+export interface PinnedObject<K extends ObjectContent['kind']> {
   readonly source: BackupSource
-  readonly object: ObjectOf<K>
+  readonly object: BackupObjectOfKind<K>
 }
 
 /**
  * Pins every object of the given kind.
  * @throws DcosctlError REFUSED if there is none, USAGE if an identity is missing
  */
-export function pinnedAll<K extends Content['kind']>(
+export function pinObjectsOfKind<K extends ObjectContent['kind']>(
   store: string,
   manifest: Manifest,
   kind: K,
   options: IdentityOption,
-): readonly [Pinned<K>, ...Pinned<K>[]] {
+): readonly [PinnedObject<K>, ...PinnedObject<K>[]] {
   const { backup, objects } = manifest
   const found = objects
-    .filter(object => hasKind(object, kind))
-    .map((object): Pinned<K> => ({ source: sourceOf(store, manifest, object, options), object }))
+    .filter(object => hasObjectKind(object, kind))
+    .map((object): PinnedObject<K> => ({ source: sourceOf(store, manifest, object, options), object }))
   const [first, ...others] = found
   if (first) return [first, ...others]
-  throw refused(`${backup} contains no ${kind}.`, `see what it contains:  dcosctl backup show ${backup}`)
+  throw refusedError(`${backup} contains no ${kind}.`, `see what it contains:  dcosctl backup show ${backup}`)
 }
 
 /**
  * Pins one object. `name` has no compression or encryption suffix, e.g. `marathon/groups.json`.
- * @throws the same errors as `pinnedAll`
+ * @throws the same errors as `pinObjectsOfKind`
  */
-export function pinnedNamed(store: string, manifest: Manifest, name: string, options: IdentityOption): BackupSource {
+export function pinObjectByName(
+  store: string,
+  manifest: Manifest,
+  name: string,
+  options: IdentityOption,
+): BackupSource {
   const { backup, objects, absent } = manifest
   const object = objects.find(each => each.name === `${name}.zst` || each.name === `${name}.zst.age`)
   if (object) return sourceOf(store, manifest, object, options)
   const why = absent.map(({ what, why: because }) => `${what}: ${because}`).join('; ')
-  throw refused(
+  throw refusedError(
     `${backup} contains no ${name}${why ? ` (not included: ${why})` : ''}.`,
     `see what it contains:  dcosctl backup show ${backup}`,
     'see the others:  dcosctl backup list',
@@ -66,13 +77,13 @@ const sourceOf = (store: string, manifest: Manifest, object: BackupObject, optio
 function identityFrom(object: string, { identity }: IdentityOption): string | null {
   if (!object.endsWith('.age')) return null
   if (identity !== undefined) return resolve(identity)
-  throw wrongUsage(`${object} is encrypted. Pass the age identity file that decrypts it.`, 'with:  --identity FILE')
+  throw usageError(`${object} is encrypted. Pass the age identity file that decrypts it.`, 'with:  --identity FILE')
 }
 
-/** Pins the first object of the given kind. @throws the same errors as `pinnedAll` */
-export const pinned = <K extends Content['kind']>(
+/** Pins the first object of the given kind. @throws the same errors as `pinObjectsOfKind` */
+export const pinFirstObjectOfKind = <K extends ObjectContent['kind']>(
   store: string,
   manifest: Manifest,
   kind: K,
   options: IdentityOption,
-): Pinned<K> => pinnedAll(store, manifest, kind, options)[0]
+): PinnedObject<K> => pinObjectsOfKind(store, manifest, kind, options)[0]

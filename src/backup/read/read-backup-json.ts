@@ -1,25 +1,25 @@
 // Reads a JSON object of a backup once for all steps of a run.
 
-import type { World } from '../../cluster/context/world.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
 import type { BackupSource } from '../../plan/actions.ts'
-import { parseJson } from '../objects/parse-json.ts'
-import { openSource } from './open-source.ts'
+import { parseJsonStream } from '../objects/parse-json.ts'
+import { openPinnedObject } from './open-source.ts'
 
-const read = new WeakMap<World, Map<string, Promise<unknown>>>()
+const cache = new WeakMap<ClusterContext, Map<string, Promise<unknown>>>()
 
 /** @throws Error if it is not the backup that was planned */
-export function readBackupJson(world: World, source: BackupSource): Promise<unknown> {
-  const known = read.get(world) ?? new Map<string, Promise<unknown>>()
-  read.set(world, known)
+export function readBackupJson(ctx: ClusterContext, source: BackupSource): Promise<unknown> {
+  const known = cache.get(ctx) ?? new Map<string, Promise<unknown>>()
+  cache.set(ctx, known)
   const before = known.get(source.sha256)
   if (before) return before
-  const parsed = parse(world, source)
+  const parsed = parse(ctx, source)
   known.set(source.sha256, parsed)
   parsed.catch(() => known.delete(source.sha256)) // Don't cache a failure, so that the next step tries again.
   return parsed
 }
 
-async function parse(world: World, source: BackupSource): Promise<unknown> {
-  const { plain } = await openSource(world, source)
-  return parseJson(plain())
+async function parse(ctx: ClusterContext, source: BackupSource): Promise<unknown> {
+  const { plain } = await openPinnedObject(ctx, source)
+  return parseJsonStream(plain())
 }

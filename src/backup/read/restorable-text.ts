@@ -1,21 +1,21 @@
 // Describes what a backup can restore, as sentences and as a table cell.
 
-import { listAll, listSome } from '../../base/text/list-some.ts'
-import { capitalized, oneLine } from '../../base/text/one-line.ts'
-import type { Assessment, Evidence, Restores } from '../../store/assessment.ts'
+import { formatFullList, formatShortList } from '../../base/text/list-some.ts'
+import { capitalize, toPrintableLine } from '../../base/text/one-line.ts'
+import type { BackupAssessment, BackupEvidence, RestoreVerdicts } from '../../store/assessment.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import {
-  incompleteLogs,
-  membersIn,
-  objectsFor,
-  type Restorable,
-  repairLogs,
-  restorableLogs,
-  versionsIn,
-  type What,
+  checkLogsRestorable,
+  formatRepairLogsCommand,
+  getBackupDcosVersions,
+  getEnsembleMembers,
+  getIncompleteLogs,
+  getObjectsForRestore,
+  type RestoreKind,
+  type RestoreVerdict,
 } from '../../store/restorable.ts'
 
-export const restoreNames: { readonly [W in What]: string } = {
+export const restoreTargetLabels: { readonly [W in RestoreKind]: string } = {
   zookeeper: 'ZooKeeper as a whole',
   'replicated-log': 'the replicated logs',
   path: 'parts of ZooKeeper',
@@ -24,19 +24,19 @@ export const restoreNames: { readonly [W in What]: string } = {
 }
 
 /** Returns one sentence for each reason why something can't be restored, or only under a condition. */
-export function sayLimits(all: Restores): readonly string[] {
-  const limits = all.flatMap(one => limitsOf(one).map(limit => ({ limit, name: restoreNames[one.what] })))
+export function describeRestoreLimits(all: RestoreVerdicts): readonly string[] {
+  const limits = all.flatMap(one => limitsOf(one).map(limit => ({ limit, name: restoreTargetLabels[one.what] })))
   return [...Map.groupBy(limits, ({ limit }) => limit)].map(
-    ([limit, those]) => `${capitalized(listAll(those.map(({ name }) => name)))} ${oneLine(limit)}.`,
+    ([limit, those]) => `${capitalize(formatFullList(those.map(({ name }) => name)))} ${toPrintableLine(limit)}.`,
   )
 }
 
-const limitsOf = (verdict: Restorable): readonly string[] => [
+const limitsOf = (verdict: RestoreVerdict): readonly string[] => [
   ...(limitOf(verdict) ?? []),
   ...(verdict.but === undefined ? [] : [`can be restored, but ${verdict.but}`]),
 ]
 
-function limitOf(verdict: Restorable): readonly [string] | undefined {
+function limitOf(verdict: RestoreVerdict): readonly [string] | undefined {
   switch (verdict.can) {
     case 'yes':
       return undefined
@@ -49,8 +49,8 @@ function limitOf(verdict: Restorable): readonly [string] | undefined {
   }
 }
 
-export function sayRestorable({ restores, problem }: Assessment): readonly string[] {
-  const limits = sayLimits(restores)
+export function describeRestorability({ restores, problem }: BackupAssessment): readonly string[] {
+  const limits = describeRestoreLimits(restores)
   if (problem?.kind === 'damaged' || restores.every(({ can }) => can === 'no' || can === 'absent')) return limits
   return limits.length === 0
     ? ['Everything in it can be restored now.']
@@ -60,46 +60,47 @@ export function sayRestorable({ restores, problem }: Assessment): readonly strin
 /**
  * Returns `all`, `parts`, `nothing` or, if no master answers, the DC/OS version that the backup can be restored into.
  */
-export function restoresCell(backup: Assessment & Evidence): string {
+export function formatRestoresColumn(backup: BackupAssessment & BackupEvidence): string {
   const { manifest, restores, damaged, gaps } = backup
   if (restores.every(({ can }) => can === 'no' || can === 'absent')) return 'nothing'
-  if (damaged.length > 0 || (gaps.length > 0 && !membersIn(manifest))) return 'parts'
+  if (damaged.length > 0 || (gaps.length > 0 && !getEnsembleMembers(manifest))) return 'parts'
   // Ignore Metronome here, because not every DC/OS has it. If it is installed but not backed up, that is already a gap.
   const needed = restores.filter(({ what }) => what !== 'metronome')
   if (needed.some(({ can, but }) => can === 'no' || can === 'absent' || but !== undefined)) return 'parts'
-  return needed.every(({ can }) => can === 'yes') ? 'all' : versionsIn(manifest).join(', ') || '?'
+  return needed.every(({ can }) => can === 'yes') ? 'all' : getBackupDcosVersions(manifest).join(', ') || '?'
 }
 
 /** Returns a line for each reason why the "restores" column is not `all`. Gaps are reported separately. */
-export function explainRestoresCell(backup: Assessment & Evidence): readonly string[] {
+export function explainRestoresColumn(backup: BackupAssessment & BackupEvidence): readonly string[] {
   const { manifest, restores, damaged } = backup
-  const cell = restoresCell(backup)
+  const cell = formatRestoresColumn(backup)
   if (cell === 'all') return []
-  const needed = restores.flatMap(({ what }) => objectsFor(manifest, what).map(({ name }) => name))
+  const needed = restores.flatMap(({ what }) => getObjectsForRestore(manifest, what).map(({ name }) => name))
   const others = damaged.filter(name => !needed.includes(name))
-  const beside = `${listSome(others)} ${others.length === 1 ? 'is' : 'are'} damaged, which does not stop a restore.`
-  return [...sayLimits(restores), ...(cell === 'parts' && others.length > 0 ? [beside] : [])]
+  const beside = `${formatShortList(others)} ${others.length === 1 ? 'is' : 'are'} damaged, which does not stop a restore.`
+  return [...describeRestoreLimits(restores), ...(cell === 'parts' && others.length > 0 ? [beside] : [])]
 }
 
 /**
  * Describes problems with the backup's replicated logs, regardless of the version that the masters run now. Usually
  * empty.
  */
-export const sayLogs = (backup: Pick<Manifest, 'objects'>): readonly string[] => [
-  ...sayLimits([{ what: 'replicated-log', ...restorableLogs(backup) }]),
-  ...sayIncompleteLogs(backup),
+export const describeReplicatedLogProblems = (backup: Pick<Manifest, 'objects'>): readonly string[] => [
+  ...describeRestoreLimits([{ what: 'replicated-log', ...checkLogsRestorable(backup) }]),
+  ...describeIncompleteLogs(backup),
 ]
 
 /** Returns the warnings that the operator should see about a new backup, even though it is complete. */
-export function sayFlaws(backup: Manifest): readonly string[] {
-  if (!membersIn(backup)) return sayLogs(backup)
+export function describeBackupWarnings(backup: Manifest): readonly string[] {
+  if (!getEnsembleMembers(backup)) return describeReplicatedLogProblems(backup)
   const isAtRest = backup.objects.some(({ content }) => content.kind === 'zookeeper-files' && content.atRest === true)
   return isAtRest
     ? [`ZooKeeper had no quorum, so ${backup.backup} was read from its disks. See why:  dcosctl check`]
     : []
 }
 
-export const sayIncompleteLogs = (backup: Pick<Manifest, 'objects'>): readonly string[] =>
-  incompleteLogs(backup).map(
-    ({ from, why }) => `The logs of ${from} are incomplete (${oneLine(why)}). Repair them:  ${repairLogs(from)}`,
+export const describeIncompleteLogs = (backup: Pick<Manifest, 'objects'>): readonly string[] =>
+  getIncompleteLogs(backup).map(
+    ({ from, why }) =>
+      `The logs of ${from} are incomplete (${toPrintableLine(why)}). Repair them:  ${formatRepairLogsCommand(from)}`,
   )

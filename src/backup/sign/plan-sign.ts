@@ -1,43 +1,43 @@
 // Plans `backup sign`.
-import { signBackupPlan } from '../../../runbooks/one-backup.ts'
+import { buildSignBackupPlan } from '../../../runbooks/one-backup.ts'
 import { DcosctlError } from '../../base/errors.ts'
-import { progressLine } from '../../base/text/progress-line.ts'
+import { createProgressLine } from '../../base/text/progress-line.ts'
 import { whoami } from '../../cli/whoami.ts'
-import type { World } from '../../cluster/context/world.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { manifestDigest } from '../../store/manifest.ts'
-import { whoSigned } from '../../store/signed.ts'
-import { prepareSignature } from '../create/signature-notes.ts'
-import { readableBackup } from '../read/find-backup.ts'
-import { verifyOne } from '../verify/verify-one.ts'
-import { damageError, verificationText } from '../verify/verify-text.ts'
+import { checkBackupSignature } from '../../store/signed.ts'
+import { ensureSigningKey } from '../create/signature-notes.ts'
+import { loadBackupManifest } from '../read/find-backup.ts'
+import { verifyAndRecordBackup } from '../verify/verify-one.ts'
+import { backupDamageError, formatVerification } from '../verify/verify-text.ts'
 
-type Tell = (text: string) => void
+type Notify = (text: string) => void
 
 /**
  * Verifies the backup first, because a signature vouches for every byte.
  * @returns undefined if it is already signed
  * @throws DcosctlError CHECK_FAILED if it differs from its manifest
  */
-export async function planSign(
-  world: World,
+export async function planSignBackup(
+  ctx: ClusterContext,
   named: string,
   { reason, identity }: { readonly reason: string; readonly identity: string | undefined },
-  tell: Tell,
+  notify: Notify,
 ): Promise<DcosPlan | undefined> {
-  const store = await world.store()
-  const { cluster } = world.file
-  const manifest = await readableBackup(world, named)
+  const store = await ctx.store()
+  const { cluster } = ctx.file
+  const manifest = await loadBackupManifest(ctx, named)
   const { backup } = manifest
-  const signed = await whoSigned(store, cluster.name, manifest, await world.signing.trusted())
+  const signed = await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted())
   if (signed.by === 'trusted') return undefined
-  await prepareSignature(world, tell)
-  const line = progressLine(process.stderr)
+  await ensureSigningKey(ctx, notify)
+  const line = createProgressLine(process.stderr)
   const asked = { level: 'decoded', identity, drillOn: undefined, zookeeperHome: undefined, record: true } as const
-  const found = await verifyOne(world, store, backup, asked, line.show).finally(() => line.close())
-  const trouble = damageError(store.where, [found])
+  const found = await verifyAndRecordBackup(ctx, store, backup, asked, line.show).finally(() => line.close())
+  const trouble = backupDamageError(store.where, [found])
   if (trouble) throw trouble
-  tell(verificationText(found))
+  notify(formatVerification(found))
   const digest = manifestDigest(manifest)
   if (found.manifest === undefined || manifestDigest(found.manifest) !== digest) {
     throw new DcosctlError('REFUSED', {
@@ -45,5 +45,5 @@ export async function planSign(
       state: 'Nothing was signed.',
     })
   }
-  return signBackupPlan({ store: store.where, cluster, backup, manifest: digest, by: whoami().user, reason })
+  return buildSignBackupPlan({ store: store.where, cluster, backup, manifest: digest, by: whoami().user, reason })
 }

@@ -1,39 +1,42 @@
 // Signs a backup, if it is still the one that you confirmed.
 
-import { Failed } from '../../base/errors.ts'
-import type { Does } from '../../cluster/context/does.ts'
-import { plannedStore, replacedBackup } from '../../cluster/context/planned-store.ts'
-import type { World } from '../../cluster/context/world.ts'
+import { OperationError } from '../../base/errors.ts'
+import type { ActionHandler } from '../../cluster/context/does.ts'
+import { backupReplacedError, openPlannedStore } from '../../cluster/context/planned-store.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
 import type { ActionOf } from '../../plan/actions.ts'
-import { backupFolder } from '../../store/backup-folder.ts'
+import { getBackupFolder } from '../../store/backup-folder.ts'
 import { readManifest } from '../../store/backups.ts'
-import { once } from '../../store/bytes.ts'
-import { manifestBytes, manifestDigest, signatureName } from '../../store/manifest.ts'
-import { signature, whoSigned } from '../../store/signed.ts'
+import { bytesToStream } from '../../store/bytes.ts'
+import { manifestDigest, serializeManifest, signatureFileName } from '../../store/manifest.ts'
+import { checkBackupSignature, createBackupSignature } from '../../store/signed.ts'
 
-export const signBackup: Does<'sign-backup'> = {
-  async look(action, world) {
-    const { store, manifest } = await stillThere(action, world)
-    const signed = await whoSigned(store, world.file.cluster.name, manifest, await world.signing.trusted())
+export const signBackupHandler: ActionHandler<'sign-backup'> = {
+  async probe(action, ctx) {
+    const { store, manifest } = await loadConfirmedManifest(action, ctx)
+    const signed = await checkBackupSignature(store, ctx.file.cluster.name, manifest, await ctx.signing.trusted())
     return signed.by === 'trusted' ? 'in-place' : 'absent'
   },
 
-  async perform(action, world) {
-    const { store, manifest } = await stillThere(action, world)
-    const own = await world.signing.ownOrNewKey()
-    if (own.is === 'unusable') throw new Failed(`${own.path}: ${own.why}`)
-    const key = backupFolder(world.file.cluster, action.backup) + signatureName
-    await store.put(key, once(Buffer.from(signature(manifestBytes(manifest), own.key))))
-    const signed = await whoSigned(store, world.file.cluster.name, manifest, await world.signing.trusted())
-    if (signed.by !== 'trusted') throw new Failed(`${key} does not read back as it was written`)
+  async perform(action, ctx) {
+    const { store, manifest } = await loadConfirmedManifest(action, ctx)
+    const own = await ctx.signing.ownOrNewKey()
+    if (own.is === 'unusable') throw new OperationError(`${own.path}: ${own.why}`)
+    const key = getBackupFolder(ctx.file.cluster, action.backup) + signatureFileName
+    await store.put(key, bytesToStream(Buffer.from(createBackupSignature(serializeManifest(manifest), own.key))))
+    const signed = await checkBackupSignature(store, ctx.file.cluster.name, manifest, await ctx.signing.trusted())
+    if (signed.by !== 'trusted') throw new OperationError(`${key} does not read back as it was written`)
     return `signed by ${signed.name}, ${signed.fingerprint}`
   },
 }
 
-async function stillThere({ store: meant, backup, manifest: wanted }: ActionOf<'sign-backup'>, world: World) {
-  const store = await plannedStore(world, meant)
-  const seen = await readManifest(store, world.file.cluster.name, backup)
-  if (!('manifest' in seen)) throw new Failed(`${backup}: ${seen.problem}`)
-  if (manifestDigest(seen.manifest) !== wanted) throw replacedBackup(backup)
+async function loadConfirmedManifest(
+  { store: meant, backup, manifest: wanted }: ActionOf<'sign-backup'>,
+  ctx: ClusterContext,
+) {
+  const store = await openPlannedStore(ctx, meant)
+  const seen = await readManifest(store, ctx.file.cluster.name, backup)
+  if (!('manifest' in seen)) throw new OperationError(`${backup}: ${seen.problem}`)
+  if (manifestDigest(seen.manifest) !== wanted) throw backupReplacedError(backup)
   return { store, manifest: seen.manifest }
 }

@@ -1,29 +1,38 @@
 // Compares the registry in a replicated log with the one that the leading master reported.
-import { listSome } from '../../base/text/list-some.ts'
+import { formatShortList } from '../../base/text/list-some.ts'
 import { parseRegistry } from '../../clients/mesos/registry.ts'
-import type { LogVerdict } from '../../formats/replicated-log/archive.ts'
-import { differencesOf, sayBehind, settingsIn } from '../../formats/replicated-log/compare-registries.ts'
-import { type RegistrySummary, registryVariable, summarizeRegistry } from '../../formats/replicated-log/registry.ts'
+import type { LogCheckResult } from '../../formats/replicated-log/archive.ts'
+import {
+  diffRegistries,
+  formatRegistryDiff,
+  registryWithoutAgents,
+} from '../../formats/replicated-log/compare-registries.ts'
+import {
+  type RegistrySummary,
+  registryVariableName,
+  summarizeRegistryVariable,
+} from '../../formats/replicated-log/registry.ts'
 import type { DamagedObject } from '../../store/verify-backup.ts'
 
-export interface AgentList {
+export interface RegistryAgentList {
   readonly registry: RegistrySummary
   readonly object: string
   /** Host names by agent id. */
   readonly agents: ReadonlyMap<string, string>
 }
 
-export function agentsInLog(object: string, verdicts: readonly LogVerdict[]): AgentList[] {
+export function listAgentsInLog(object: string, verdicts: readonly LogCheckResult[]): RegistryAgentList[] {
   return verdicts.flatMap(verdict => {
-    const variable = verdict.sound ? verdict.settled.variables.get(registryVariable) : undefined
-    return variable ? agentsOf(object, summarizeRegistry(variable)) : []
+    const variable = verdict.sound ? verdict.settled.variables.get(registryVariableName) : undefined
+    return variable ? agentsOf(object, summarizeRegistryVariable(variable)) : []
   })
 }
 
 /** Lists the agents in a response of `/registrar(1)/registry`. @throws ZodError if `body` is not such a response */
-export const agentsInRegistry = (object: string, body: unknown): AgentList => agentsOf(object, parseRegistry(body))
+export const listAgentsInRegistry = (object: string, body: unknown): RegistryAgentList =>
+  agentsOf(object, parseRegistry(body))
 
-const agentsOf = (object: string, registry: RegistrySummary): AgentList => ({
+const agentsOf = (object: string, registry: RegistrySummary): RegistryAgentList => ({
   object,
   registry,
   agents: new Map(registry.agents.map(({ id, hostname }) => [id, hostname])),
@@ -33,15 +42,19 @@ const agentsOf = (object: string, registry: RegistrySummary): AgentList => ({
  * Describes what the log lacks compared with the leader, apart from agents, which come and go. Needed for backups by
  * releases that did not compare the two while copying the log.
  */
-export const settingsBehind = (log: AgentList, leader: AgentList): string[] =>
-  sayBehind(differencesOf(settingsIn(log.registry), settingsIn(leader.registry)))
+export const describeOutdatedSettings = (log: RegistryAgentList, leader: RegistryAgentList): string[] =>
+  formatRegistryDiff(diffRegistries(registryWithoutAgents(log.registry), registryWithoutAgents(leader.registry)))
 
 /**
  * Compares the agents in two copies. Some may come and go in between, but copies with no agent in common are an error:
  * one is stale or from another cluster.
  */
-export function compareAgents(log: AgentList, registry: AgentList): { remark?: string; finding?: DamagedObject } {
-  const onlyIn = (one: AgentList, other: AgentList) => [...one.agents].filter(([id]) => !other.agents.has(id))
+export function compareAgents(
+  log: RegistryAgentList,
+  registry: RegistryAgentList,
+): { remark?: string; finding?: DamagedObject } {
+  const onlyIn = (one: RegistryAgentList, other: RegistryAgentList) =>
+    [...one.agents].filter(([id]) => !other.agents.has(id))
   const inLog = onlyIn(log, registry)
   const inRegistry = onlyIn(registry, log)
   if (inLog.length + inRegistry.length === 0) return {}
@@ -52,7 +65,8 @@ export function compareAgents(log: AgentList, registry: AgentList): { remark?: s
       finding: { object: log.object, fault: 'contradicts', saw, wanted: `the ${registry.agents.size} agents there` },
     }
   }
-  const named = (agents: readonly (readonly [string, string])[]) => listSome(agents.map(([, hostname]) => hostname))
+  const named = (agents: readonly (readonly [string, string])[]) =>
+    formatShortList(agents.map(([, hostname]) => hostname))
   const parts = [
     ...(inLog.length > 0 ? [`${named(inLog)} only in ${log.object}`] : []),
     ...(inRegistry.length > 0 ? [`${named(inRegistry)} only in ${registry.object}`] : []),

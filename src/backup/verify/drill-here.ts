@@ -1,26 +1,26 @@
 // Starts the scratch ZooKeeper of a trial restore on this machine.
-import { because, refused } from '../../base/errors.ts'
-import { sayBytes } from '../../base/text/bytes.ts'
+import { errorMessage, refusedError } from '../../base/errors.ts'
+import { formatBytes } from '../../base/text/bytes.ts'
 import type { UnpackedFiles } from '../../formats/zookeeper/unpack-files.ts'
-import type { DrillPlace } from './drill.ts'
-import { findServerHere, startHere } from './trial-restore/local-server.ts'
-import { heapFor } from './trial-restore/scratch-server.ts'
+import type { DrillHost } from './drill.ts'
+import { findLocalZookeeperInstall, startLocalScratchServer } from './trial-restore/local-server.ts'
+import { estimateScratchHeapMb } from './trial-restore/scratch-server.ts'
 
 const mebibyte = 1024 * 1024
 
 /** @throws DcosctlError REFUSED if java, ZooKeeper or memory is missing */
-export async function drillHere(files: UnpackedFiles, home: string | undefined): Promise<DrillPlace> {
+export async function prepareLocalDrill(files: UnpackedFiles, home: string | undefined): Promise<DrillHost> {
   const refuse = (what: string) =>
-    refused(
+    refusedError(
       `No scratch ZooKeeper can be started on this host: ${what}.`,
       'say where it is:  --zookeeper-home DIR',
       "use a master's own:  dcosctl backup verify --drill-on MASTER",
     )
-  const found = await findServerHere(home).catch(error => {
-    throw refuse(because(error))
+  const found = await findLocalZookeeperInstall(home).catch(error => {
+    throw refuse(errorMessage(error))
   })
-  const wanted = heapFor(files.snapshotBytes) * mebibyte
+  const wanted = estimateScratchHeapMb(files.snapshotBytes) * mebibyte
   if (process.availableMemory() < wanted)
-    throw refuse(`${sayBytes(process.availableMemory())} of memory available, wanted ${sayBytes(wanted)}`)
-  return { says: 'on this host', start: order => startHere(found, { ...order, folder: files.folder }) }
+    throw refuse(`${formatBytes(process.availableMemory())} of memory available, wanted ${formatBytes(wanted)}`)
+  return { says: 'on this host', start: order => startLocalScratchServer(found, { ...order, folder: files.folder }) }
 }

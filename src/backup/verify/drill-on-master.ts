@@ -5,42 +5,46 @@
 import { randomBytes } from 'node:crypto'
 import { createReadStream } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { DcosctlError, Failed } from '../../base/errors.ts'
-import { sayBytes } from '../../base/text/bytes.ts'
-import { failureOf } from '../../clients/ssh/errors.ts'
+import { DcosctlError, OperationError } from '../../base/errors.ts'
+import { formatBytes } from '../../base/text/bytes.ts'
+import { formatScriptFailureReason } from '../../clients/ssh/errors.ts'
 import type { Host, RunAs } from '../../clients/ssh/host.ts'
-import type { ServiceData } from '../../clients/ssh/other-user.ts'
-import { switchUserFunctions } from '../../clients/ssh/other-user.ts'
-import { outputOf } from '../../clients/ssh/output-of.ts'
-import { quote } from '../../clients/ssh/quote.ts'
+import type { ServiceDataLocation } from '../../clients/ssh/other-user.ts'
+import { switchUserShellFunctions } from '../../clients/ssh/other-user.ts'
+import { runScriptOrThrow } from '../../clients/ssh/output-of.ts'
+import { shellQuote } from '../../clients/ssh/quote.ts'
 import { armRestartTimer, disarmRestartTimer } from '../../clients/ssh/restart-timer.ts'
 import { nodeBase } from '../../clients/ssh/step-name.ts'
-import { isEnsemble, zookeeperOn } from '../../cluster/context/kind.ts'
-import { pieceBytes, sendPieces } from '../../cluster/context/send-pieces.ts'
-import type { World } from '../../cluster/context/world.ts'
-import { memberHost } from '../../cluster/discovery/ensemble.ts'
+import { getZookeeperServer, isEnsemble } from '../../cluster/context/kind.ts'
+import { uploadChunkBytes, uploadInChunks } from '../../cluster/context/send-pieces.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
+import { inspectMemberHost } from '../../cluster/discovery/ensemble.ts'
 import type { UnpackedFiles } from '../../formats/zookeeper/unpack-files.ts'
-import type { DrillPlace } from './drill.ts'
-import { type FoundServer, findServerScript, parseFound } from './trial-restore/find-server.ts'
+import type { DrillHost } from './drill.ts'
 import {
-  configName,
-  configText,
-  heapFor,
-  javaOptions,
-  logName,
-  mainClass,
-  roomFor,
+  findZookeeperInstallScript,
+  parseZookeeperInstall,
+  type ZookeeperInstall,
+} from './trial-restore/find-server.ts'
+import {
+  buildScratchConfig,
+  buildScratchJavaOptions,
+  estimateScratchDiskBytes,
+  estimateScratchHeapMb,
   type ScratchServer,
-  type StartOrder,
+  type ScratchServerOptions,
+  scratchConfigFileName,
+  scratchLogFileName,
+  zookeeperMainClass,
 } from './trial-restore/scratch-server.ts'
 
 const timeoutMs = 60_000
 /** The disk space, and the memory beyond the scratch server's heap, that must stay free for the master. */
-const diskLeft = 1024 * 1024 * 1024
-const memoryLeftMb = 512
+const reservedDiskBytes = 1024 * 1024 * 1024
+const reservedMemoryMb = 512
 
 /** Prints free disk space and memory. */
-const lookScript = `set -eu
+const freeResourcesScript = `set -eu
 df -Pk /var/tmp | awk 'NR == 2 { print $4 }'
 awk '/^MemAvailable:/ { print int($2 / 1024) }' /proc/meminfo`
 
@@ -59,27 +63,27 @@ run='folder=$1; seconds=$2; shift 2
 echo 1000 >/proc/self/oom_score_adj 2>/dev/null
 trap "rm -rf -- \\"$folder\\"/*; exit 143" TERM INT HUP
 idle=$(command -v ionice >/dev/null && echo ionice -c 3)
-timeout "$seconds" nice -n 19 $idle "$@" </dev/null >"$folder/${logName}" 2>&1
+timeout "$seconds" nice -n 19 $idle "$@" </dev/null >"$folder/${scratchLogFileName}" 2>&1
 [ $? -ne 124 ] || rm -rf -- "$folder"/*'
 systemd-run --quiet --unit="$unit" --uid="$user" /bin/sh -c "$run" dcosctl-drill "$folder" "$seconds" "$@" >&2`
 
 /** Prints `ended` and the log's tail if the server has exited. $1: unit, $2: folder, $3: user. */
-const endedScript = `${switchUserFunctions}
+const endedScript = `${switchUserShellFunctions}
 case $(systemctl show -p ActiveState "$1.service") in
   ActiveState=active|ActiveState=activating|ActiveState=deactivating) exit 0;;
 esac
 echo ended
 asUser "$3"
-$as tail -n 40 "$2/${logName}" 2>/dev/null || true`
+$as tail -n 40 "$2/${scratchLogFileName}" 2>/dev/null || true`
 
 /** Stops the server and removes its folder. $1: unit, $2: folder, $3: user. */
-const stopScript = `${switchUserFunctions}
+const stopScript = `${switchUserShellFunctions}
 systemctl stop "$1.service" 2>/dev/null
 systemctl reset-failed "$1.service" 2>/dev/null
 asUser "$3"
 $as rm -rf -- "$2"`
 
-export interface OnMaster extends DrillPlace {
+export interface MasterDrillHost extends DrillHost {
   /** Stops the server and removes its files. */
   close(): Promise<void>
 }
@@ -88,24 +92,25 @@ export interface OnMaster extends DrillPlace {
  * Uploads the files to the master for a trial restore.
  * @throws DcosctlError REFUSED if memory, disk space or ZooKeeper is missing
  */
-export async function drillOnMaster(
-  world: World,
+export async function prepareDrillOnMaster(
+  ctx: ClusterContext,
   node: string,
   files: UnpackedFiles,
   home: string | undefined,
   progress: (bytes: number) => void,
-): Promise<OnMaster> {
-  const host = await world.hosts.host(node)
-  const own = home === undefined && isEnsemble(world) ? await serverOfMember(world, node) : undefined
+): Promise<MasterDrillHost> {
+  const host = await ctx.hosts.host(node)
+  const own = home === undefined && isEnsemble(ctx) ? await serverOfMember(ctx, node) : undefined
   const found = own ?? (await findServerOn(host, home))
   await requireRoom(host, files)
-  const user = own?.user ?? (await unprivilegedUser(host, zookeeperOn(world, node)))
+  const user = own?.user ?? (await unprivilegedUser(host, getZookeeperServer(ctx, node)))
   const id = randomBytes(4).toString('hex')
   const name = { run: `verify-${id}`, part: 'drill' }
   const unit = `dcosctl-drill-${id}`
   const seconds = 1800 + Math.ceil(files.bytes / 100_000)
   const folder = (await runStep(host, folderScript, [], { user })).trim()
-  if (!/^\/var\/tmp\/dcosctl-drill\.\w+$/.test(folder)) throw new Failed(`${host.name} made no folder for the drill`)
+  if (!/^\/var\/tmp\/dcosctl-drill\.\w+$/.test(folder))
+    throw new OperationError(`${host.name} made no folder for the drill`)
   const stop = async () => void (await runStep(host, stopScript, [unit, folder, user]))
   const close = async () => {
     await stop()
@@ -113,11 +118,11 @@ export async function drillOnMaster(
     await runStep(host, `rm -rf -- "${nodeBase}/$1"`, [name.run])
   }
   try {
-    const script = `set -- ${[unit, folder, user].map(quote).join(' ')}\n${stopScript}`
+    const script = `set -- ${[unit, folder, user].map(shellQuote).join(' ')}\n${stopScript}`
     await armRestartTimer(host, { ...name, script, seconds: seconds + 60 })
     const to = { host: async () => host, as: { user } }
     for (const file of files.names)
-      await sendPieces([{ ...to, path: `${folder}/${file}` }], fileOf(join(files.folder, file), progress))
+      await uploadInChunks([{ ...to, path: `${folder}/${file}` }], fileOf(join(files.folder, file), progress))
   } catch (error) {
     await close()
     throw error
@@ -134,10 +139,10 @@ export async function drillOnMaster(
  * user with sudo.
  */
 async function serverOfMember(
-  world: World,
+  ctx: ClusterContext,
   node: string,
-): Promise<(FoundServer & { readonly user: string }) | undefined> {
-  const { process } = await memberHost(world, node)
+): Promise<(ZookeeperInstall & { readonly user: string }) | undefined> {
+  const { process } = await inspectMemberHost(ctx, node)
   if (!process) return undefined
   const { command, folder, user } = process
   const [java = 'java'] = command
@@ -152,42 +157,42 @@ async function serverOfMember(
   return classPath ? { java, classPath, user: user === 'root' ? 'nobody' : user } : undefined
 }
 
-async function findServerOn(host: Host, home: string | undefined): Promise<FoundServer> {
-  const { stdout, ...ended } = await host.run(findServerScript, {
+async function findServerOn(host: Host, home: string | undefined): Promise<ZookeeperInstall> {
+  const { stdout, ...ended } = await host.run(findZookeeperInstallScript, {
     purpose: 'looking for ZooKeeper',
     as: 'root',
     args: [home ?? ''],
     timeoutMs,
   })
-  if (ended.exit === 0) return parseFound(stdout)
+  if (ended.exit === 0) return parseZookeeperInstall(stdout)
   throw new DcosctlError('REFUSED', {
-    what: `No scratch ZooKeeper can be started on ${host.name}: ${failureOf(ended)}.`,
+    what: `No scratch ZooKeeper can be started on ${host.name}: ${formatScriptFailureReason(ended)}.`,
     state: 'Nothing was written there.',
     next: ['say where it is:  --zookeeper-home DIR'],
   })
 }
 
 async function requireRoom(host: Host, files: UnpackedFiles): Promise<void> {
-  const [disk = '', memory = ''] = (await runStep(host, lookScript, [])).split('\n')
+  const [disk = '', memory = ''] = (await runStep(host, freeResourcesScript, [])).split('\n')
   const refuse = (what: string) =>
     new DcosctlError('REFUSED', {
       what: `${host.name} has too little room for a drill: ${what}.`,
       state: 'Nothing was written there.',
       next: ['drill on this host:  dcosctl backup verify --drill'],
     })
-  const needs = roomFor(files) + diskLeft
+  const needs = estimateScratchDiskBytes(files) + reservedDiskBytes
   if (!(Number(disk) * 1024 >= needs))
-    throw refuse(`${sayBytes(Number(disk) * 1024)} free in /var/tmp, wanted ${sayBytes(needs)}`)
-  const heap = heapFor(files.snapshotBytes)
-  if (!(Number(memory) >= heap + memoryLeftMb))
-    throw refuse(`${memory} MiB of memory available, wanted ${heap + memoryLeftMb} MiB`)
+    throw refuse(`${formatBytes(Number(disk) * 1024)} free in /var/tmp, wanted ${formatBytes(needs)}`)
+  const heap = estimateScratchHeapMb(files.snapshotBytes)
+  if (!(Number(memory) >= heap + reservedMemoryMb))
+    throw refuse(`${memory} MiB of memory available, wanted ${heap + reservedMemoryMb} MiB`)
 }
 
 /**
  * Returns the login user, who can read everything with sudo anyway. If that is root, returns the user who runs
  * ZooKeeper.
  */
-async function unprivilegedUser(host: Host, server: ServiceData): Promise<string> {
+async function unprivilegedUser(host: Host, server: ServiceDataLocation): Promise<string> {
   const { stdout } = await host.run('id -un', { purpose: 'reading the login user', as: 'login', timeoutMs })
   if (stdout.trim() !== 'root') return stdout.trim()
   const shown = server.owner ?? (await runStep(host, 'systemctl show -p User "$1"', [server.unit]))
@@ -196,15 +201,15 @@ async function unprivilegedUser(host: Host, server: ServiceData): Promise<string
 }
 
 async function* fileOf(path: string, progress: (bytes: number) => void): AsyncGenerator<Uint8Array> {
-  for await (const piece of createReadStream(path, { highWaterMark: pieceBytes })) {
+  for await (const piece of createReadStream(path, { highWaterMark: uploadChunkBytes })) {
     if (!(piece instanceof Uint8Array)) throw new TypeError('a file is made of bytes')
     yield piece
     progress(piece.length)
   }
 }
 
-type Order = FoundServer &
-  Omit<StartOrder, 'folder'> & {
+type Order = ZookeeperInstall &
+  Omit<ScratchServerOptions, 'folder'> & {
     readonly folder: string
     readonly unit: string
     readonly user: string
@@ -213,9 +218,9 @@ type Order = FoundServer &
 
 async function startOn(host: Host, order: Order): Promise<ScratchServer> {
   const { java, classPath, folder, unit, user, seconds, port } = order
-  const config = `${folder}/${configName}`
-  await host.put(config, Buffer.from(configText(order)), { as: { user }, mode: 0o600 })
-  const command = [java, ...javaOptions(order), '-cp', classPath, mainClass, config]
+  const config = `${folder}/${scratchConfigFileName}`
+  await host.put(config, Buffer.from(buildScratchConfig(order)), { as: { user }, mode: 0o600 })
+  const command = [java, ...buildScratchJavaOptions(order), '-cp', classPath, zookeeperMainClass, config]
   await runStep(host, startScript, [unit, user, folder, String(seconds), ...command])
   return {
     dial: () => host.connect(port, { timeoutMs, loopback: true }),
@@ -229,4 +234,4 @@ async function startOn(host: Host, order: Order): Promise<ScratchServer> {
 }
 
 const runStep = (host: Host, script: string, args: readonly string[], as: RunAs = 'root'): Promise<string> =>
-  outputOf(host, 'a step of the drill', script, { as, args, timeoutMs })
+  runScriptOrThrow(host, 'a step of the drill', script, { as, args, timeoutMs })

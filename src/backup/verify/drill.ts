@@ -1,28 +1,28 @@
 // Starts a scratch ZooKeeper from a backup and compares every znode.
 
-import { Failed } from '../../base/errors.ts'
-import { hex } from '../../formats/zookeeper/damage.ts'
-import { inspect } from '../../formats/zookeeper/inspect.ts'
-import type { ZookeeperOpened } from './open-zookeeper.ts'
-import { compareServer, type ServerComparison } from './trial-restore/compare-server.ts'
+import { OperationError } from '../../base/errors.ts'
+import { formatHex } from '../../formats/zookeeper/damage.ts'
+import { inspectZookeeperFiles } from '../../formats/zookeeper/inspect.ts'
+import type { ReplayedZookeeperFiles } from './open-zookeeper.ts'
+import { compareScratchServer, type ScratchServerComparison } from './trial-restore/compare-server.ts'
 import {
-  heapFor,
-  type RunningServer,
+  estimateScratchHeapMb,
+  pickScratchPort,
+  type RunningScratchServer,
   type ScratchServer,
-  ServerEnded,
-  type StartOrder,
-  someFreePort,
-  untilServing,
+  ScratchServerExitedError,
+  type ScratchServerOptions,
+  waitUntilServing,
 } from './trial-restore/scratch-server.ts'
 
 /** The host where a trial restore runs: this machine or a master. */
-export interface DrillPlace {
+export interface DrillHost {
   /** A phrase for messages, such as `on this host` or `on m3`. */
   readonly says: string
-  start(order: Omit<StartOrder, 'folder'>): Promise<ScratchServer>
+  start(order: Omit<ScratchServerOptions, 'folder'>): Promise<ScratchServer>
 }
 
-export interface Drilled extends ServerComparison {
+export interface DrillResult extends ScratchServerComparison {
   readonly place: string
   readonly version: string
   readonly zxid: bigint
@@ -30,17 +30,17 @@ export interface Drilled extends ServerComparison {
   readonly problem?: string
 }
 
-const portTries = 3
+const maxPortAttempts = 3
 
 /**
  * Runs a trial restore and compares every znode. `progress` receives the number compared so far.
  * @throws Error if no server can be started
  */
-export async function drill(
-  opened: ZookeeperOpened,
-  place: DrillPlace,
+export async function runRestoreDrill(
+  opened: ReplayedZookeeperFiles,
+  place: DrillHost,
   progress: (done: number) => void,
-): Promise<Drilled> {
+): Promise<DrillResult> {
   const nothing = {
     place: place.says,
     version: 'unknown',
@@ -50,37 +50,43 @@ export async function drill(
     differing: 0,
     excluded: [],
   }
-  let up: RunningServer
+  let up: RunningScratchServer
   try {
     up = await servingOn(place, opened)
   } catch (error) {
-    if (!(error instanceof ServerEnded)) throw error
+    if (!(error instanceof ScratchServerExitedError)) throw error
     return { ...nothing, problem: error.message }
   }
   const { server, version, zxid } = up
   try {
     if (zxid !== opened.zxid)
-      return { ...nothing, version, zxid, problem: `it serves the state at ${hex(zxid)}, not at ${hex(opened.zxid)}` }
+      return {
+        ...nothing,
+        version,
+        zxid,
+        problem: `it serves the state at ${formatHex(zxid)}, not at ${formatHex(opened.zxid)}`,
+      }
     // Replay with the rules of the running version: the pzxid of parents after a fuzzy snapshot depends on it.
     const rules = version.startsWith('3.4.') ? '3.4' : '3.6'
     const { files, fuzzEnd } = opened
-    const inspection = await inspect(files, { rules, fuzzEnd, upTo: opened.zxid })
-    if (inspection.claim !== 'exact') throw new Failed(`the files of the backup changed while they were looked at`)
-    const compared = await compareServer(await server.dial(), { state: inspection.state, zxid, progress })
+    const inspection = await inspectZookeeperFiles(files, { rules, fuzzEnd, upTo: opened.zxid })
+    if (inspection.claim !== 'exact')
+      throw new OperationError(`the files of the backup changed while they were looked at`)
+    const compared = await compareScratchServer(await server.dial(), { state: inspection.state, zxid, progress })
     return { ...compared, place: place.says, version, zxid }
   } finally {
     await server.stop()
   }
 }
 
-async function servingOn(place: DrillPlace, { files }: ZookeeperOpened): Promise<RunningServer> {
-  for (let tries = portTries; ; tries--) {
-    const server = await place.start({ port: someFreePort(), heapMb: heapFor(files.snapshotBytes) })
+async function servingOn(place: DrillHost, { files }: ReplayedZookeeperFiles): Promise<RunningScratchServer> {
+  for (let tries = maxPortAttempts; ; tries--) {
+    const server = await place.start({ port: pickScratchPort(), heapMb: estimateScratchHeapMb(files.snapshotBytes) })
     try {
-      return await untilServing(server, files.bytes)
+      return await waitUntilServing(server, files.bytes)
     } catch (error) {
       await server.stop()
-      if (!(error instanceof ServerEnded && error.portWasTaken && tries > 1)) throw error
+      if (!(error instanceof ScratchServerExitedError && error.portWasTaken && tries > 1)) throw error
     }
   }
 }

@@ -1,19 +1,25 @@
 // Decodes every object of a backup and compares it with the manifest.
 
 import { isDeepStrictEqual } from 'node:util'
-import { Failed } from '../../base/errors.ts'
+import { OperationError } from '../../base/errors.ts'
 import { decodeLogArchive } from '../../formats/replicated-log/archive.ts'
-import type { ContentFields } from '../../store/content.ts'
-import type { DamagedObject, Decode } from '../../store/verify-backup.ts'
-import { describeAll } from '../objects/describe-logs.ts'
+import type { ObjectContentFields } from '../../store/content.ts'
+import type { DamagedObject, ObjectDecoder } from '../../store/verify-backup.ts'
+import { describeReplicatedLogs } from '../objects/describe-logs.ts'
 import { readNodeFiles } from '../objects/node-files.ts'
-import { parseJson } from '../objects/parse-json.ts'
-import { decodeObject } from '../objects/sources.ts'
-import { type AgentList, agentsInLog, agentsInRegistry, compareAgents, settingsBehind } from './compare-agents.ts'
-import { openZookeeper, type ZookeeperOpened } from './open-zookeeper.ts'
+import { parseJsonStream } from '../objects/parse-json.ts'
+import { decodeBackupObject } from '../objects/sources.ts'
+import {
+  compareAgents,
+  describeOutdatedSettings,
+  listAgentsInLog,
+  listAgentsInRegistry,
+  type RegistryAgentList,
+} from './compare-agents.ts'
+import { type ReplayedZookeeperFiles, replayZookeeperBackup } from './open-zookeeper.ts'
 
 export interface OpenedBackup {
-  readonly zookeeper: (ZookeeperOpened & { readonly object: string }) | undefined
+  readonly zookeeper: (ReplayedZookeeperFiles & { readonly object: string }) | undefined
   /** Sentences about what is unusual but not wrong. */
   readonly remarks: readonly string[]
   /** Objects that can be decoded but contradict each other. */
@@ -26,7 +32,7 @@ export interface OpenedBackup {
 }
 
 export interface BackupOpener {
-  readonly decode: Decode
+  readonly decode: ObjectDecoder
   /** Returns the findings. Call this after every object has been decoded. */
   result(): OpenedBackup
 }
@@ -36,45 +42,45 @@ export interface BackupOpener {
  * @param folder an empty, private folder for ZooKeeper's files, which the caller removes
  * @param clusterId undefined for an ensemble, whose data holds no cluster id
  */
-export function backupOpener(folder: string, clusterId: string | undefined): BackupOpener {
+export function createBackupOpener(folder: string, clusterId: string | undefined): BackupOpener {
   let zookeeper: OpenedBackup['zookeeper']
-  const inLogs: AgentList[] = []
-  let inRegistry: AgentList | undefined
+  const inLogs: RegistryAgentList[] = []
+  let inRegistry: RegistryAgentList | undefined
   const compared = new Set<string>()
 
-  const decode: Decode = async (object, plain) => {
+  const decode: ObjectDecoder = async (object, plain) => {
     const { name, content } = object
     switch (content.kind) {
       case 'zookeeper-files': {
-        const opened = await openZookeeper(plain, folder, content, clusterId)
+        const opened = await replayZookeeperBackup(plain, folder, content, clusterId)
         zookeeper = { ...opened, object: name }
         return
       }
       case 'replicated-logs': {
         const verdicts = await decodeLogArchive(plain)
-        expectSame('logs', content.logs, describeAll(name, verdicts))
-        inLogs.push(...agentsInLog(name, verdicts))
+        assertMatchesManifest('logs', content.logs, describeReplicatedLogs(name, verdicts))
+        inLogs.push(...listAgentsInLog(name, verdicts))
         if (content.behind !== undefined || content.notCompared !== undefined) compared.add(name)
         return
       }
       case 'node-files': {
         const { files, clusterId: seen, version } = await readNodeFiles(plain)
-        expectSame('files', content.files, files)
-        expectSame('cluster-id', clusterId ?? null, seen)
-        if (content.version !== undefined) expectSame('version', content.version, version)
+        assertMatchesManifest('files', content.files, files)
+        assertMatchesManifest('cluster-id', clusterId ?? null, seen)
+        if (content.version !== undefined) assertMatchesManifest('version', content.version, version)
         return
       }
       case 'mesos-registry':
-        inRegistry = agentsInRegistry(name, await parseJson(plain))
-        expectSame('agents', content.agents, inRegistry.agents.size)
+        inRegistry = listAgentsInRegistry(name, await parseJsonStream(plain))
+        assertMatchesManifest('agents', content.agents, inRegistry.agents.size)
         return
       case 'mesos-state':
       case 'mesos-flags':
       case 'marathon-info':
-        compareWithManifest(content, await parseJson(plain))
+        compareWithManifest(content, await parseJsonStream(plain))
         return
       default:
-        return decodeObject(object, plain)
+        return decodeBackupObject(object, plain)
     }
   }
 
@@ -88,27 +94,29 @@ export function backupOpener(folder: string, clusterId: string | undefined): Bac
         zookeeper,
         remarks: agents.flatMap(({ remark }) => remark ?? []),
         findings: agents.flatMap(({ finding }) => finding ?? []),
-        behind: new Map(leader ? unsaid.map(log => [log.object, settingsBehind(log, leader)]) : []),
+        behind: new Map(leader ? unsaid.map(log => [log.object, describeOutdatedSettings(log, leader)]) : []),
       }
     },
   }
 }
 
-function expectSame(what: string, claimed: unknown, found: unknown): void {
+function assertMatchesManifest(what: string, claimed: unknown, found: unknown): void {
   // Round-trip the value through JSON, as the manifest's value was.
   const plain: unknown = JSON.parse(JSON.stringify(found ?? null))
   if (isDeepStrictEqual(plain, claimed)) return
-  throw new Failed(`its ${what}: the manifest says ${JSON.stringify(claimed)}, in it is ${JSON.stringify(plain)}`)
+  throw new OperationError(
+    `its ${what}: the manifest says ${JSON.stringify(claimed)}, in it is ${JSON.stringify(plain)}`,
+  )
 }
 
 /** Compares the fields that both have: values, or numbers of entries. */
-function compareWithManifest(content: ContentFields, body: unknown): void {
+function compareWithManifest(content: ObjectContentFields, body: unknown): void {
   if (typeof body !== 'object' || body === null) return
   for (const [field, value] of Object.entries(body)) {
     const claimed = content[manifestNames[field] ?? field]
-    if (typeof claimed === 'string' && typeof value === 'string') expectSame(field, claimed, value)
+    if (typeof claimed === 'string' && typeof value === 'string') assertMatchesManifest(field, claimed, value)
     if (typeof claimed === 'number' && typeof value === 'object' && value !== null)
-      expectSame(field, claimed, Object.keys(value).length)
+      assertMatchesManifest(field, claimed, Object.keys(value).length)
   }
 }
 

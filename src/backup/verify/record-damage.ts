@@ -1,6 +1,6 @@
 // Verifies a backup that prune or copy found damaged, so that the damage is recorded for every other command.
 
-import type { World } from '../../cluster/context/world.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
 import type { Store } from '../../store/store.ts'
 
 /**
@@ -8,9 +8,9 @@ import type { Store } from '../../store/store.ts'
  * trusts an unsigned record.
  * @throws StoreError
  */
-export async function recordDamage(world: World, store: Store, backup: string): Promise<void> {
-  if ((await world.signing.ownOrNewKey()).is !== 'usable') return
-  const { verifyOne } = await import('./verify-one.ts')
+export async function recordBackupDamage(ctx: ClusterContext, store: Store, backup: string): Promise<void> {
+  if ((await ctx.signing.ownOrNewKey()).is !== 'usable') return
+  const { verifyAndRecordBackup } = await import('./verify-one.ts')
   const asked = { identity: undefined, drillOn: undefined, zookeeperHome: undefined, record: true }
-  await verifyOne(world, store, backup, { ...asked, level: 'stored' }, () => {})
+  await verifyAndRecordBackup(ctx, store, backup, { ...asked, level: 'stored' }, () => {})
 }

@@ -1,30 +1,35 @@
 // Runs `backup verify` for one backup or all.
 
-import { DcosctlError, ifThere, wrongUsage } from '../../base/errors.ts'
-import { progressLine } from '../../base/text/progress-line.ts'
-import { toStderr } from '../../base/text/terminal.ts'
-import { foldText } from '../../base/text/wrap.ts'
+import { DcosctlError, ignoreMissing, usageError } from '../../base/errors.ts'
+import { createProgressLine } from '../../base/text/progress-line.ts'
+import { writeStderr } from '../../base/text/terminal.ts'
+import { wrapReportLine } from '../../base/text/wrap.ts'
 import { parseDuration } from '../../cluster/config/duration.ts'
-import { nodeWord } from '../../cluster/context/kind.ts'
-import { inEveryStore } from '../../cluster/context/stores.ts'
-import { masterNames, type World } from '../../cluster/context/world.ts'
-import { catalogOf } from '../../cluster/discovery/newest-backup.ts'
+import { getNodeNoun } from '../../cluster/context/kind.ts'
+import { runInEveryStore } from '../../cluster/context/stores.ts'
+import { type ClusterContext, listMasterNames } from '../../cluster/context/world.ts'
+import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { refuseWhileBusy } from '../../cluster/lock/session.ts'
-import { Busy } from '../../cluster/lock/zookeeper/errors.ts'
+import { ClusterBusyError } from '../../cluster/lock/zookeeper/errors.ts'
 import { assessBackup } from '../../store/assessment.ts'
-import { backupFolder } from '../../store/backup-folder.ts'
+import { getBackupFolder } from '../../store/backup-folder.ts'
 import { isBackupId } from '../../store/manifest.ts'
-import { WrongIdentity } from '../../store/open-object.ts'
-import { isArchived } from '../../store/store.ts'
-import type { VerifiedLevel } from '../../store/verified.ts'
-import { prepareSignature } from '../create/signature-notes.ts'
-import { chosenName, noBackup } from '../read/find-backup.ts'
-import { sayRestorable } from '../read/restorable-text.ts'
-import { versionsOfBackup } from '../read/version-of-backup.ts'
-import { versionsOfMasters } from '../read/versions-of-masters.ts'
-import { oldestVerifiedFirst } from './verify-all.ts'
-import { type VerifyRequest, verifyOne } from './verify-one.ts'
-import { type VerifiedAndAssessed, verificationError, verificationJson, verificationText } from './verify-text.ts'
+import { WrongIdentityError } from '../../store/open-object.ts'
+import { isObjectArchivedError } from '../../store/store.ts'
+import type { VerificationLevel } from '../../store/verified.ts'
+import { ensureSigningKey } from '../create/signature-notes.ts'
+import { noBackupError, resolveBackupName } from '../read/find-backup.ts'
+import { describeRestorability } from '../read/restorable-text.ts'
+import { readBackupDcosVersions } from '../read/version-of-backup.ts'
+import { fetchMasterDcosVersions } from '../read/versions-of-masters.ts'
+import { orderBackupsToVerify } from './verify-all.ts'
+import { type VerifyRequest, verifyAndRecordBackup } from './verify-one.ts'
+import {
+  type AssessedVerificationResult,
+  formatVerification,
+  verificationError,
+  verificationToJson,
+} from './verify-text.ts'
 
 interface VerifyFlags extends Omit<VerifyRequest, 'level' | 'identity'> {
   readonly level: 'stored' | 'decoded'
@@ -35,7 +40,7 @@ interface VerifyFlags extends Omit<VerifyRequest, 'level' | 'identity'> {
   readonly within?: string | undefined
 }
 
-type OneJson = ReturnType<typeof verificationJson>
+type OneJson = ReturnType<typeof verificationToJson>
 
 interface Answer {
   readonly text: string
@@ -43,7 +48,7 @@ interface Answer {
     | OneJson
     | { readonly backups: readonly OneJson[]; readonly left: number; readonly archived: readonly string[] }
   )
-  readonly ending: DcosctlError | undefined
+  readonly error: DcosctlError | undefined
 }
 
 interface TypedFlags extends Omit<VerifyFlags, 'drillOn' | 'zookeeperHome' | 'record'> {
@@ -53,15 +58,15 @@ interface TypedFlags extends Omit<VerifyFlags, 'drillOn' | 'zookeeperHome' | 're
   readonly store?: string | undefined
 }
 
-export function verifyStores(world: World, named: string | undefined, typed: TypedFlags) {
+export function verifyStores(ctx: ClusterContext, named: string | undefined, typed: TypedFlags) {
   const flags = {
     ...typed,
     drillOn: typed['drill-on'],
     zookeeperHome: typed['zookeeper-home'],
     record: !typed['no-record'],
   }
-  return inEveryStore(world, typed.store, async one => {
-    const isCopy = one !== world
+  return runInEveryStore(ctx, typed.store, async one => {
+    const isCopy = one !== ctx
     if (isCopy && named !== undefined && isBackupId(named)) await refuseIfNotCopied(one, named)
     return verifyBackups(one, named, flags)
   })
@@ -71,9 +76,9 @@ export function verifyStores(world: World, named: string | undefined, typed: Typ
  * Reports a backup that was never copied to this store as missing, rather than as damaged.
  * @throws DcosctlError CHECK_FAILED
  */
-async function refuseIfNotCopied(world: World, backup: string): Promise<void> {
-  const store = await world.store()
-  for await (const _ of store.list(backupFolder(world.file.cluster, backup))) return
+async function refuseIfNotCopied(ctx: ClusterContext, backup: string): Promise<void> {
+  const store = await ctx.store()
+  for await (const _ of store.list(getBackupFolder(ctx.file.cluster, backup))) return
   throw new DcosctlError('CHECK_FAILED', {
     what: `There is no copy of ${backup}.`,
     state: 'Nothing was verified.',
@@ -88,60 +93,66 @@ async function refuseIfNotCopied(world: World, backup: string): Promise<void> {
  * Verifies the selected backups. Damage is reported in the result, not thrown.
  * @throws DcosctlError USAGE, REFUSED, CHECK_FAILED
  */
-export async function verifyBackups(world: World, named: string | undefined, flags: VerifyFlags): Promise<Answer> {
+export async function verifyBackups(
+  ctx: ClusterContext,
+  named: string | undefined,
+  flags: VerifyFlags,
+): Promise<Answer> {
   const asked: VerifyRequest = { ...flags, level: levelIn(flags), identity: flags.identity }
-  refuseConflictingFlags(world, named, flags, asked.level)
-  if (asked.drillOn !== undefined) await refuseDuringRun(world)
-  const store = await world.store()
-  const { cluster } = world.file
+  refuseConflictingFlags(ctx, named, flags, asked.level)
+  if (asked.drillOn !== undefined) await refuseDuringRun(ctx)
+  const store = await ctx.store()
+  const { cluster } = ctx.file
   const names = flags.all
-    ? oldestVerifiedFirst(await (await catalogOf(world)).all(), asked.level)
-    : [await chosenName(world, named)]
-  if (names.length === 0) throw noBackup(store, cluster) // Having nothing to verify must not count as success.
+    ? orderBackupsToVerify(await (await getBackupCatalog(ctx)).all(), asked.level)
+    : [await resolveBackupName(ctx, named)]
+  if (names.length === 0) throw noBackupError(store, cluster) // Having nothing to verify must not count as success.
   const until =
     performance.now() + 1000 * (flags.within === undefined ? Number.POSITIVE_INFINITY : secondsOf(flags.within))
-  if (flags.record) await prepareSignature(world, text => toStderr(`${text}\n`))
-  const running = versionsOfMasters(world.file)
-  const done: VerifiedAndAssessed[] = []
+  if (flags.record) await ensureSigningKey(ctx, text => writeStderr(`${text}\n`))
+  const running = fetchMasterDcosVersions(ctx.file)
+  const done: AssessedVerificationResult[] = []
   const archived: string[] = []
-  const line = progressLine(process.stderr)
+  const line = createProgressLine(process.stderr)
   try {
     for (const backup of names) {
       if (performance.now() >= until) break
-      const verify = (level: VerifiedLevel) =>
-        verifyOne(world, store, backup, { ...asked, level }, text => line.show(flags.all ? `${backup}: ${text}` : text))
+      const verify = (level: VerificationLevel) =>
+        verifyAndRecordBackup(ctx, store, backup, { ...asked, level }, text =>
+          line.show(flags.all ? `${backup}: ${text}` : text),
+        )
       const verifying = verify(asked.level).catch((error: unknown) => {
-        if (error instanceof WrongIdentity) error.backup = backup
-        if (!flags.all || !(error instanceof WrongIdentity)) throw error
-        toStderr(`Warning: ${backup} is encrypted for another key, so only its stored bytes are checked.\n`)
+        if (error instanceof WrongIdentityError) error.backup = backup
+        if (!flags.all || !(error instanceof WrongIdentityError)) throw error
+        writeStderr(`Warning: ${backup} is encrypted for another key, so only its stored bytes are checked.\n`)
         return verify('stored')
       })
-      const one = await ifThere(verifying, error => flags.all && isArchived(error))
+      const one = await ignoreMissing(verifying, error => flags.all && isObjectArchivedError(error))
       line.show('')
       if (!one) {
         archived.push(backup)
         continue
       }
       const { manifest, signed, verification } = one
-      const taken = manifest && (await versionsOfBackup(world, manifest, flags.identity))
+      const taken = manifest && (await readBackupDcosVersions(ctx, manifest, flags.identity))
       const versions = { running: await running, taken }
       done.push({
         ...one,
         assessment: manifest && signed && assessBackup({ manifest, signed, verification }, versions),
       })
       if (one.unrecorded !== undefined)
-        toStderr(`Warning: the result for ${backup} could not be saved: ${one.unrecorded}\n`)
+        writeStderr(`Warning: the result for ${backup} could not be saved: ${one.unrecorded}\n`)
     }
   } finally {
     line.close()
   }
-  if (archived.length === names.length) throw allArchived(store.where)
+  if (archived.length === names.length) throw allArchivedError(store.where)
   const left = names.length - done.length - archived.length
   const texts = [
     ...done.map(one => {
       if (one.assessment && one.findings.length === 0)
-        return [verificationText(one), ...sayRestorable(one.assessment).flatMap(foldText)].join('\n')
-      return flags.all ? `${one.backup}:\n${verificationText(one)}` : verificationText(one)
+        return [formatVerification(one), ...describeRestorability(one.assessment).flatMap(wrapReportLine)].join('\n')
+      return flags.all ? `${one.backup}:\n${formatVerification(one)}` : formatVerification(one)
     }),
     ...archived.map(backup => `${backup} is archived, and was not verified.`),
     ...(left > 0 ? [`${left} more were not started within ${flags.within}; they come first next time.`] : []),
@@ -149,53 +160,53 @@ export async function verifyBackups(world: World, named: string | undefined, fla
   const [only] = done
   const json =
     flags.all || !only
-      ? { store: store.where, backups: done.map(verificationJson), left, archived }
-      : { store: store.where, ...verificationJson(only) }
-  return { text: texts.join('\n'), json, ending: verificationError(store.where, done) }
+      ? { store: store.where, backups: done.map(verificationToJson), left, archived }
+      : { store: store.where, ...verificationToJson(only) }
+  return { text: texts.join('\n'), json, error: verificationError(store.where, done) }
 }
 
-const allArchived = (where: string): DcosctlError =>
+const allArchivedError = (where: string): DcosctlError =>
   new DcosctlError('CHECK_FAILED', {
     what: `Nothing was verified: every backup in ${where} is archived.`,
     next: ['take a backup:  dcosctl backup'],
   })
 
-function levelIn({ level, open, drill, drillOn }: VerifyFlags): VerifiedLevel {
+function levelIn({ level, open, drill, drillOn }: VerifyFlags): VerificationLevel {
   if (drill || drillOn !== undefined) return 'drilled'
   return open ? 'opened' : level
 }
 
 function refuseConflictingFlags(
-  world: World,
+  ctx: ClusterContext,
   named: string | undefined,
   flags: VerifyFlags,
-  level: VerifiedLevel,
+  level: VerificationLevel,
 ): void {
   const { all, drillOn, zookeeperHome, drill } = flags
-  if (all && named !== undefined) throw wrongUsage(`Name one backup, or pass --all; not both.`)
+  if (all && named !== undefined) throw usageError(`Name one backup, or pass --all; not both.`)
   if (drill && drillOn !== undefined)
-    throw wrongUsage('--drill uses this host, --drill-on a master; pass only one of them.')
+    throw usageError('--drill uses this host, --drill-on a master; pass only one of them.')
   if (zookeeperHome !== undefined && level !== 'drilled')
-    throw wrongUsage('--zookeeper-home needs --drill or --drill-on.')
-  if (drillOn !== undefined && !masterNames(world).includes(drillOn))
-    throw wrongUsage(
-      `There is no ${nodeWord(world)} ${drillOn} in ${world.file.cluster.name}.`,
-      `one of: ${masterNames(world).join(', ')}`,
+    throw usageError('--zookeeper-home needs --drill or --drill-on.')
+  if (drillOn !== undefined && !listMasterNames(ctx).includes(drillOn))
+    throw usageError(
+      `There is no ${getNodeNoun(ctx)} ${drillOn} in ${ctx.file.cluster.name}.`,
+      `one of: ${listMasterNames(ctx).join(', ')}`,
     )
 }
 
 function secondsOf(text: string): number {
   const seconds = parseDuration(text)
   if (seconds !== undefined && seconds > 0) return seconds
-  throw wrongUsage(`--within ${text} is not a duration such as 90s, 30m or 2h.`)
+  throw usageError(`--within ${text} is not a duration such as 90s, 30m or 2h.`)
 }
 
 /** @throws DcosctlError REFUSED while a run is active; Claimed if a run holds the lock but nobody is continuing it */
-async function refuseDuringRun(world: World): Promise<void> {
+async function refuseDuringRun(ctx: ClusterContext): Promise<void> {
   try {
-    await refuseWhileBusy(world)
+    await refuseWhileBusy(ctx)
   } catch (error) {
-    if (!(error instanceof Busy)) throw error
+    if (!(error instanceof ClusterBusyError)) throw error
     throw new DcosctlError('REFUSED', {
       what: `${error.message}. No scratch ZooKeeper can start on a master until then.`,
       state: 'Nothing was changed.',

@@ -1,33 +1,33 @@
 // Verifies one backup and saves the result in the store.
 
-import { because, wrongUsage } from '../../base/errors.ts'
+import { errorMessage, usageError } from '../../base/errors.ts'
 import { withScratchFolder } from '../../base/files/scratch-folder.ts'
-import { decrypterFor } from '../../cluster/config/identity-file.ts'
-import { idInZookeeper } from '../../cluster/context/kind.ts'
-import type { World } from '../../cluster/context/world.ts'
+import { loadDecrypter } from '../../cluster/config/identity-file.ts'
+import { getExpectedClusterId } from '../../cluster/context/kind.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
 import { readManifest } from '../../store/backups.ts'
-import { hasKind, type Manifest } from '../../store/manifest.ts'
-import type { Decrypt } from '../../store/open-object.ts'
-import { type Signed, whoSigned } from '../../store/signed.ts'
+import { hasObjectKind, type Manifest } from '../../store/manifest.ts'
+import type { DecryptStream } from '../../store/open-object.ts'
+import { checkBackupSignature, type SignatureStatus } from '../../store/signed.ts'
 import { type Store, StoreError } from '../../store/store.ts'
 import {
-  readVerified,
-  recordVerified,
-  type Verified,
-  type VerifiedLevel,
-  verifiedLevels,
+  readVerificationRecord,
+  type VerificationLevel,
+  type VerificationRecord,
+  verificationLevels,
+  writeVerificationRecord,
 } from '../../store/verified.ts'
-import { formatFindings, verifiedAfter } from '../../store/verified-after.ts'
-import { type DamagedObject, type Verification, verifyBackup } from '../../store/verify-backup.ts'
-import { decodeObject } from '../objects/sources.ts'
-import { type Drilled, drill } from './drill.ts'
-import { drillHere } from './drill-here.ts'
-import { drillOnMaster } from './drill-on-master.ts'
-import { backupOpener, type OpenedBackup } from './open-backup.ts'
-import { roomFor } from './trial-restore/scratch-server.ts'
+import { formatVerificationFindings, mergeVerificationResult } from '../../store/verified-after.ts'
+import { type DamagedObject, type IntegrityCheckResult, verifyBackup } from '../../store/verify-backup.ts'
+import { decodeBackupObject } from '../objects/sources.ts'
+import { type DrillResult, runRestoreDrill } from './drill.ts'
+import { prepareLocalDrill } from './drill-here.ts'
+import { prepareDrillOnMaster } from './drill-on-master.ts'
+import { createBackupOpener, type OpenedBackup } from './open-backup.ts'
+import { estimateScratchDiskBytes } from './trial-restore/scratch-server.ts'
 
 export interface VerifyRequest {
-  readonly level: VerifiedLevel
+  readonly level: VerificationLevel
   readonly identity: string | undefined
   /** The master to run the drill on. Undefined means this machine. */
   readonly drillOn: string | undefined
@@ -35,65 +35,65 @@ export interface VerifyRequest {
   readonly record: boolean
 }
 
-export interface VerifiedOne extends Verification {
+export interface BackupVerificationResult extends IntegrityCheckResult {
   /** The highest level that passed; undefined if the bytes themselves are damaged. */
-  readonly reached: VerifiedLevel | undefined
+  readonly reached: VerificationLevel | undefined
   /** The reason why verification stopped below the requested level although nothing is wrong. */
   readonly short: string | undefined
   readonly zookeeper: OpenedBackup['zookeeper']
   readonly remarks: readonly string[]
   /** The signature's status. Undefined if the manifest can't be read. */
-  readonly signed: Signed | undefined
-  readonly drilled: Drilled | undefined
+  readonly signed: SignatureStatus | undefined
+  readonly drilled: DrillResult | undefined
   /** The reason why the result could not be saved in the store. */
   readonly unrecorded: string | undefined
   /** This result merged with earlier ones, whether or not it was saved. */
-  readonly verification: Verified
+  readonly verification: VerificationRecord
 }
 
-export type Say = (text: string) => void
+export type ProgressCallback = (text: string) => void
 
 /**
  * Verifies one backup and, if asked, records the result.
  * @throws DcosctlError USAGE if an identity is needed and missing; StoreError
  */
-export async function verifyOne(
-  world: World,
+export async function verifyAndRecordBackup(
+  ctx: ClusterContext,
   store: Store,
   backup: string,
   asked: VerifyRequest,
-  say: Say,
-): Promise<VerifiedOne> {
-  const { cluster } = world.file
+  log: ProgressCallback,
+): Promise<BackupVerificationResult> {
+  const { cluster } = ctx.file
   const seen = await readManifest(store, cluster.name, backup)
   const manifest = 'manifest' in seen ? seen.manifest : undefined
   const isEncrypted = manifest !== undefined && manifest.encryption !== 'none'
   const deep = asked.level === 'opened' || asked.level === 'drilled'
   if (isEncrypted && asked.identity === undefined && deep) {
-    throw wrongUsage(
+    throw usageError(
       `${backup} is encrypted. Pass the age identity file that decrypts it.`,
       'with the file that age-keygen wrote:  --identity FILE',
     )
   }
-  const decrypt = isEncrypted && asked.identity !== undefined ? await decrypterFor(asked.identity) : undefined
+  const decrypt = isEncrypted && asked.identity !== undefined ? await loadDecrypter(asked.identity) : undefined
   const found =
     deep && manifest
-      ? await withScratchFolder(roomOf(manifest), folder =>
-          verifyDeep(world, store, manifest, folder, { asked, decrypt, say }),
+      ? await withScratchFolder(estimateScratchBytes(manifest), folder =>
+          verifyDeep(ctx, store, manifest, folder, { asked, decrypt, log }),
         )
-      : await verifyFlat(store, cluster.name, backup, isEncrypted, { asked, decrypt, say })
-  const verification = await withEarlierResults(world, store, found, asked.level)
-  const unrecorded = asked.record && manifest ? await record(world, store, verification) : undefined
-  const signed = manifest && (await whoSigned(store, cluster.name, manifest, await world.signing.trusted()))
+      : await verifyFlat(store, cluster.name, backup, isEncrypted, { asked, decrypt, log })
+  const verification = await withEarlierResults(ctx, store, found, asked.level)
+  const unrecorded = asked.record && manifest ? await record(ctx, store, verification) : undefined
+  const signed = manifest && (await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted()))
   return { ...found, signed, unrecorded, verification }
 }
 
-type Found = Omit<VerifiedOne, 'unrecorded' | 'signed' | 'verification'>
+type Found = Omit<BackupVerificationResult, 'unrecorded' | 'signed' | 'verification'>
 
-interface How {
+interface VerifyOptions {
   readonly asked: VerifyRequest
-  readonly decrypt: Decrypt | undefined
-  readonly say: Say
+  readonly decrypt: DecryptStream | undefined
+  readonly log: ProgressCallback
 }
 
 async function verifyFlat(
@@ -101,13 +101,13 @@ async function verifyFlat(
   cluster: string,
   backup: string,
   isEncrypted: boolean,
-  { asked, decrypt, say }: How,
+  { asked, decrypt, log }: VerifyOptions,
 ): Promise<Found> {
   const closed = isEncrypted && decrypt === undefined && asked.level === 'decoded'
   const level = closed ? 'stored' : asked.level
   const verification = await verifyBackup(store, cluster, backup, {
-    level: level === 'stored' ? level : { decode: decodeObject, ...(decrypt ? { decrypt } : {}) },
-    progress: percent(say),
+    level: level === 'stored' ? level : { decode: decodeBackupObject, ...(decrypt ? { decrypt } : {}) },
+    progress: percent(log),
   })
   return {
     ...verification,
@@ -120,17 +120,17 @@ async function verifyFlat(
 }
 
 async function verifyDeep(
-  world: World,
+  ctx: ClusterContext,
   store: Store,
   { backup }: Manifest,
   folder: string,
-  { asked, decrypt, say }: How,
+  { asked, decrypt, log }: VerifyOptions,
 ): Promise<Found> {
-  const { cluster } = world.file
-  const { decode, result } = backupOpener(folder, idInZookeeper(world))
+  const { cluster } = ctx.file
+  const { decode, result } = createBackupOpener(folder, getExpectedClusterId(ctx))
   const verification = await verifyBackup(store, cluster.name, backup, {
     level: { decode, ...(decrypt ? { decrypt } : {}) },
-    progress: percent(say),
+    progress: percent(log),
   })
   const { zookeeper, remarks, findings: more, behind } = result()
   const findings = [...verification.findings, ...more]
@@ -148,7 +148,7 @@ async function verifyDeep(
     const short = 'it has no files of ZooKeeper to start a server from'
     return { ...opened, reached: 'opened', short, drilled: undefined }
   }
-  const drilled = await drillIt(world, zookeeper, asked, say)
+  const drilled = await runDrill(ctx, zookeeper, asked, log)
   const differing = differencesIn(zookeeper.object, drilled)
   return { ...opened, drilled, findings: differing, reached: reachedOf(differing, 'drilled') }
 }
@@ -158,98 +158,108 @@ const withBehind = (manifest: Manifest, behind: OpenedBackup['behind']): Manifes
   ...manifest,
   objects: manifest.objects.map(object => {
     const found = behind.get(object.name)
-    return found && hasKind(object, 'replicated-logs')
+    return found && hasObjectKind(object, 'replicated-logs')
       ? { ...object, content: { ...object.content, behind: found } }
       : object
   }),
 })
 
-async function drillIt(
-  world: World,
+async function runDrill(
+  ctx: ClusterContext,
   zookeeper: NonNullable<OpenedBackup['zookeeper']>,
   asked: VerifyRequest,
-  say: Say,
-): Promise<Drilled> {
-  const compared = (done: number) => say(`compared ${done} of ${zookeeper.znodes} znodes`)
+  log: ProgressCallback,
+): Promise<DrillResult> {
+  const compared = (done: number) => log(`compared ${done} of ${zookeeper.znodes} znodes`)
   if (asked.drillOn === undefined) {
-    say('starting a scratch ZooKeeper')
-    return drill(zookeeper, await drillHere(zookeeper.files, asked.zookeeperHome), compared)
+    log('starting a scratch ZooKeeper')
+    return runRestoreDrill(zookeeper, await prepareLocalDrill(zookeeper.files, asked.zookeeperHome), compared)
   }
   let sent = 0
-  const place = await drillOnMaster(world, asked.drillOn, zookeeper.files, asked.zookeeperHome, bytes => {
+  const place = await prepareDrillOnMaster(ctx, asked.drillOn, zookeeper.files, asked.zookeeperHome, bytes => {
     sent += bytes
-    say(`${Math.floor((100 * sent) / Math.max(1, zookeeper.files.bytes))} %  to ${asked.drillOn}`)
+    log(`${Math.floor((100 * sent) / Math.max(1, zookeeper.files.bytes))} %  to ${asked.drillOn}`)
   })
   try {
-    return await drill(zookeeper, place, compared)
+    return await runRestoreDrill(zookeeper, place, compared)
   } finally {
     await place.close()
   }
 }
 
-function differencesIn(object: string, { problem, differences }: Drilled): readonly DamagedObject[] {
+function differencesIn(object: string, { problem, differences }: DrillResult): readonly DamagedObject[] {
   if (problem !== undefined)
     return [{ object, fault: 'differs', saw: problem, wanted: 'a server with the state of the backup' }]
   return differences.map(({ path, saw, wanted }) => ({ object, fault: 'differs', saw: `${path}: ${saw}`, wanted }))
 }
 
 const percent =
-  (say: Say) =>
+  (log: ProgressCallback) =>
   ({ object, bytes, of }: { readonly object: string; readonly bytes: number; readonly of: number }) =>
-    say(`${Math.floor((100 * bytes) / Math.max(1, of))} %  ${object}`)
+    log(`${Math.floor((100 * bytes) / Math.max(1, of))} %  ${object}`)
 
-const roomOf = ({ objects }: Manifest): number => {
+const estimateScratchBytes = ({ objects }: Manifest): number => {
   const plain = objects
     .filter(({ content }) => content.kind === 'zookeeper-files')
     .reduce((sum, { plainBytes }) => sum + plainBytes, 0)
-  return roomFor({ bytes: plain, snapshotBytes: plain })
+  return estimateScratchDiskBytes({ bytes: plain, snapshotBytes: plain })
 }
 
 /** Returns the verification level that a finding fails. The levels below it passed. */
-function levelOf({ fault }: DamagedObject, asked: VerifiedLevel): VerifiedLevel {
+function levelOf({ fault }: DamagedObject, asked: VerificationLevel): VerificationLevel {
   if (fault === 'differs') return 'drilled'
   if (fault === 'contradicts') return 'opened'
   if (fault === 'not decodable') return asked === 'drilled' ? 'opened' : asked
   return 'stored'
 }
 
-function lowest(findings: readonly DamagedObject[], asked: VerifiedLevel): VerifiedLevel | undefined {
-  return verifiedLevels.find(level => findings.some(finding => levelOf(finding, asked) === level))
+function lowest(findings: readonly DamagedObject[], asked: VerificationLevel): VerificationLevel | undefined {
+  return verificationLevels.find(level => findings.some(finding => levelOf(finding, asked) === level))
 }
 
-function reachedOf(findings: readonly DamagedObject[], asked: VerifiedLevel): VerifiedLevel | undefined {
+function reachedOf(findings: readonly DamagedObject[], asked: VerificationLevel): VerificationLevel | undefined {
   const failed = lowest(findings, asked)
   if (failed === undefined) return asked
   // A backup that can't be opened may not be decodable either; only its bytes are known to be good.
   if (failed === 'opened' && findings.some(({ fault }) => fault === 'not decodable')) return 'stored'
-  return verifiedLevels[verifiedLevels.indexOf(failed) - 1]
+  return verificationLevels[verificationLevels.indexOf(failed) - 1]
 }
 
 async function withEarlierResults(
-  { file: { cluster }, signing }: World,
+  { file: { cluster }, signing }: ClusterContext,
   store: Store,
   { backup, findings, reached, manifest }: Found,
-  asked: VerifiedLevel,
-): Promise<Verified> {
-  const before = manifest && (await readVerified(store, cluster, backup, await signing.trusted()))
+  asked: VerificationLevel,
+): Promise<VerificationRecord> {
+  const before = manifest && (await readVerificationRecord(store, cluster, backup, await signing.trusted()))
   const level = lowest(findings, asked)
-  const failed = level && { level, why: formatFindings(findings) }
+  const failed = level && { level, why: formatVerificationFindings(findings) }
   // Our signature must not vouch for a record of somebody we don't trust.
   const known = before?.signed.by === 'trusted' ? before : undefined
-  return verifiedAfter(known, { backup, clusterId: cluster.id, at: new Date().toISOString(), reached, failed })
+  return mergeVerificationResult(known, {
+    backup,
+    clusterId: cluster.id,
+    at: new Date().toISOString(),
+    reached,
+    failed,
+  })
 }
 
 /**
  * Saves the result. On failure it returns the reason instead of throwing, because a read-only store is not the backup's
  * fault.
  */
-async function record({ file, signing }: World, store: Store, verification: Verified): Promise<string | undefined> {
+async function record(
+  { file, signing }: ClusterContext,
+  store: Store,
+  verification: VerificationRecord,
+): Promise<string | undefined> {
   try {
     const own = await signing.ownKey()
-    await recordVerified(store, file.cluster.name, verification, own.is === 'usable' ? own.key : 'nobody')
+    await writeVerificationRecord(store, file.cluster.name, verification, own.is === 'usable' ? own.key : 'nobody')
     return undefined
   } catch (error) {
     if (!(error instanceof StoreError)) throw error
-    return because(error)
+    return errorMessage(error)
   }
 }

@@ -1,31 +1,31 @@
 // Describes the result of a verification.
 
 import { DcosctlError } from '../../base/errors.ts'
-import { sayBytes } from '../../base/text/bytes.ts'
-import { capitalized, oneLine } from '../../base/text/one-line.ts'
-import { table } from '../../cli/table.ts'
-import { hex } from '../../formats/zookeeper/damage.ts'
-import type { Assessment } from '../../store/assessment.ts'
-import { saySigned } from '../../store/signed.ts'
-import type { VerifiedOne } from './verify-one.ts'
+import { formatBytes } from '../../base/text/bytes.ts'
+import { capitalize, toPrintableLine } from '../../base/text/one-line.ts'
+import { formatTable } from '../../cli/table.ts'
+import { formatHex } from '../../formats/zookeeper/damage.ts'
+import type { BackupAssessment } from '../../store/assessment.ts'
+import { formatSignatureStatus } from '../../store/signed.ts'
+import type { BackupVerificationResult } from './verify-one.ts'
 
-export function verificationText(one: VerifiedOne): string {
+export function formatVerification(one: BackupVerificationResult): string {
   const { findings, objects, bytes, backup, reached, short, signed } = one
   if (findings.length > 0) return findingsTable(one)
   const level = short === undefined ? reached : `${reached} (${short})`
   const is = signed?.by === 'trusted' ? 'is intact' : 'matches its manifest'
   return [
-    `Backup ${backup} ${is}: ${objects} objects, ${sayBytes(bytes)}, ${level}.`,
+    `Backup ${backup} ${is}: ${objects} objects, ${formatBytes(bytes)}, ${level}.`,
     ...detailsOf(one),
-    ...(signed ? [`${capitalized(saySigned(signed))}.`] : []),
+    ...(signed ? [`${capitalize(formatSignatureStatus(signed))}.`] : []),
   ].join('\n')
 }
 
-function detailsOf({ zookeeper, drilled, remarks, manifest }: VerifiedOne): readonly string[] {
+function detailsOf({ zookeeper, drilled, remarks, manifest }: BackupVerificationResult): readonly string[] {
   return [
     ...(zookeeper
       ? [
-          `ZooKeeper: ${zookeeper.znodes} znodes at ${hex(zookeeper.zxid)}, ${zookeeper.transactions} transactions replayed.`,
+          `ZooKeeper: ${zookeeper.znodes} znodes at ${formatHex(zookeeper.zxid)}, ${zookeeper.transactions} transactions replayed.`,
         ]
       : []),
     ...(drilled
@@ -43,27 +43,31 @@ function detailsOf({ zookeeper, drilled, remarks, manifest }: VerifiedOne): read
   ]
 }
 
-function findingsTable({ findings, drilled }: VerifiedOne): string {
-  const rows = findings.map(({ object, fault, saw, wanted }) => [object, fault, oneLine(`${saw}; expected ${wanted}`)])
+function findingsTable({ findings, drilled }: BackupVerificationResult): string {
+  const rows = findings.map(({ object, fault, saw, wanted }) => [
+    object,
+    fault,
+    toPrintableLine(`${saw}; expected ${wanted}`),
+  ])
   const more = (drilled?.differing ?? 0) - findings.length
-  const shown = table(['object', 'fault', 'seen'], rows, [30, 14], false)
+  const shown = formatTable(['object', 'fault', 'seen'], rows, [30, 14], false)
   return more > 0 ? `${shown}\nand ${more} znodes more` : shown
 }
 
 /** Returns the error for damaged or untrusted backups, or undefined if all are intact and trusted. */
-export const verificationError = (where: string, all: readonly VerifiedOne[]): DcosctlError | undefined =>
-  damageError(where, all) ?? trustError(where, all)
+export const verificationError = (where: string, all: readonly BackupVerificationResult[]): DcosctlError | undefined =>
+  backupDamageError(where, all) ?? trustError(where, all)
 
-export function damageError(where: string, all: readonly VerifiedOne[]): DcosctlError | undefined {
+export function backupDamageError(where: string, all: readonly BackupVerificationResult[]): DcosctlError | undefined {
   const bad = all.filter(({ findings }) => findings.length > 0)
   if (bad.length === 0) return undefined
-  const said = bad.map(({ backup, findings }) => {
+  const output = bad.map(({ backup, findings }) => {
     const named = [...new Set(findings.map(({ object }) => object))]
     const drilled = findings.every(({ fault }) => fault === 'differs')
     return `Backup ${backup} is ${drilled ? 'not restored correctly' : 'damaged'}: ${named.join(', ')}.`
   })
   return new DcosctlError('CHECK_FAILED', {
-    what: said,
+    what: output,
     state: `The backup in ${where} was not changed.`,
     next: ['take a new backup:  dcosctl backup', 'see the others:  dcosctl backup list'],
   })
@@ -72,12 +76,12 @@ export function damageError(where: string, all: readonly VerifiedOne[]): Dcosctl
 /**
  * A trusted signature is required, because anyone who can write to the store can write a backup with matching digests.
  */
-function trustError(where: string, all: readonly VerifiedOne[]): DcosctlError | undefined {
+function trustError(where: string, all: readonly BackupVerificationResult[]): DcosctlError | undefined {
   const strange = all.flatMap(({ backup, signed }) => (!signed || signed.by === 'trusted' ? [] : [{ backup, signed }]))
   const [first] = strange
   if (!first) return undefined
   return new DcosctlError('CHECK_FAILED', {
-    what: strange.map(({ backup, signed }) => `${backup} can't be trusted: ${saySigned(signed)}.`),
+    what: strange.map(({ backup, signed }) => `${backup} can't be trusted: ${formatSignatureStatus(signed)}.`),
     state: `Its files match its manifest, but anybody who can write to ${where} can change both.`,
     next: [
       strange.filter(({ signed }) => signed.by === 'nobody').length > 1
@@ -88,12 +92,12 @@ function trustError(where: string, all: readonly VerifiedOne[]): DcosctlError | 
   })
 }
 
-export interface VerifiedAndAssessed extends VerifiedOne {
+export interface AssessedVerificationResult extends BackupVerificationResult {
   /** The backup's assessment. Undefined if the manifest can't be read. */
-  readonly assessment: Assessment | undefined
+  readonly assessment: BackupAssessment | undefined
 }
 
-export function verificationJson(verified: VerifiedAndAssessed) {
+export function verificationToJson(verified: AssessedVerificationResult) {
   const { manifest: _, verification: __, assessment, zookeeper, drilled, ...one } = verified
   return {
     ...one,
@@ -102,12 +106,12 @@ export function verificationJson(verified: VerifiedAndAssessed) {
     ...(zookeeper
       ? {
           zookeeper: {
-            zxid: hex(zookeeper.zxid),
+            zxid: formatHex(zookeeper.zxid),
             znodes: zookeeper.znodes,
             transactions: zookeeper.transactions,
           },
         }
       : {}),
-    ...(drilled ? { drilled: { ...drilled, zxid: hex(drilled.zxid) } } : {}),
+    ...(drilled ? { drilled: { ...drilled, zxid: formatHex(drilled.zxid) } } : {}),
   }
 }

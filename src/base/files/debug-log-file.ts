@@ -3,7 +3,7 @@ import { appendFileSync, closeSync, constants, fstatSync, openSync, renameSync, 
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { recordDebugLog } from '../debug-log.ts'
-import { hasCode, ifThere } from '../errors.ts'
+import { hasErrorCode, ignoreMissing } from '../errors.ts'
 
 /** The size limit for each of the two log files. */
 const defaultMaxBytes = 4 * 1024 * 1024
@@ -12,11 +12,11 @@ const flushAtLength = 64 * 1024
 
 const { O_APPEND, O_CREAT, O_NOFOLLOW, O_NONBLOCK, O_WRONLY } = constants
 
-const pathsIn = (folder: string) => ({ older: join(folder, 'debug.log.1'), newer: join(folder, 'debug.log') })
+const getLogPaths = (folder: string) => ({ older: join(folder, 'debug.log.1'), newer: join(folder, 'debug.log') })
 
 /** Starts writing `debug.log`, which is rotated to `debug.log.1` when full. Returns a function that stops logging. */
-export function keepDebugLog(folder: string, maxBytes = defaultMaxBytes): () => void {
-  const { older, newer } = pathsIn(folder)
+export function startDebugLogFile(folder: string, maxBytes = defaultMaxBytes): () => void {
+  const { older, newer } = getLogPaths(folder)
   let pending = ''
 
   const append = (text: string): void => {
@@ -26,7 +26,7 @@ export function keepDebugLog(folder: string, maxBytes = defaultMaxBytes): () => 
       if (fstatSync(fd).size >= maxBytes) renameSync(newer, older)
     } catch (error) {
       // The disk is full: delete the logs to leave room for the journal.
-      if (hasCode(error, 'ENOSPC', 'EDQUOT')) for (const path of [older, newer]) rmSync(path, { force: true })
+      if (hasErrorCode(error, 'ENOSPC', 'EDQUOT')) for (const path of [older, newer]) rmSync(path, { force: true })
     } finally {
       closeSync(fd)
     }
@@ -56,6 +56,6 @@ export function keepDebugLog(folder: string, maxBytes = defaultMaxBytes): () => 
 
 /** Returns the debug log of a run, or an empty string if it has none. */
 export async function readDebugLog(folder: string): Promise<string> {
-  const parts = await Promise.all(Object.values(pathsIn(folder)).map(path => ifThere(readFile(path, 'utf8'))))
+  const parts = await Promise.all(Object.values(getLogPaths(folder)).map(path => ignoreMissing(readFile(path, 'utf8'))))
   return parts.join('')
 }

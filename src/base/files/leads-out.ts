@@ -1,10 +1,12 @@
 // Detects symlinks that point outside a folder. In a git checkout, someone else may have created them.
 import { realpath } from 'node:fs/promises'
 import { relative } from 'node:path'
-import { hasCode, ifThere } from '../errors.ts'
+import { hasErrorCode, ignoreMissing } from '../errors.ts'
 
 /** Returns true if the real path lies outside `folder`, and false if it is inside or does not exist. */
-export async function leadsOut(folder: string, path: string): Promise<boolean> {
-  const real = await ifThere(Promise.all([realpath(folder), realpath(path)]), error => hasCode(error, 'ENOENT'))
+export async function resolvesOutsideFolder(folder: string, path: string): Promise<boolean> {
+  const real = await ignoreMissing(Promise.all([realpath(folder), realpath(path)]), error =>
+    hasErrorCode(error, 'ENOENT'),
+  )
   return real !== undefined && /^\.\.(\/|$)/.test(relative(...real))
 }

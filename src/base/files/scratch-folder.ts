@@ -5,28 +5,28 @@ import { mkdtemp, statfs } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { DcosctlError } from '../errors.ts'
-import { sayBytes } from '../text/bytes.ts'
+import { formatBytes } from '../text/bytes.ts'
 
 /**
  * Removes the folder when its stdin ends, which also happens if our process is killed. A server
  * that is killed at the same moment may still write for a while.
  */
-const janitor = `trap '' INT TERM HUP
+const cleanupScript = `trap '' INT TERM HUP
 cat >/dev/null
 for try in 1 2 3 4 5; do rm -rf -- "$1" && exit 0; sleep 1; done`
 
 /** Runs `work` in a temporary folder. Refuses if the disk has less than `requiredBytes` free. */
-export async function withScratchFolder<T>(needs: number, work: (folder: string) => Promise<T>): Promise<T> {
+export async function withScratchFolder<T>(requiredBytes: number, work: (folder: string) => Promise<T>): Promise<T> {
   const { bavail, bsize } = await statfs(tmpdir())
-  if (bavail * bsize < needs) {
+  if (bavail * bsize < requiredBytes) {
     throw new DcosctlError('REFUSED', {
-      what: `${tmpdir()} has ${sayBytes(bavail * bsize)} free, and ZooKeeper's files need ${sayBytes(needs)} for a moment.`,
+      what: `${tmpdir()} has ${formatBytes(bavail * bsize)} free, and ZooKeeper's files need ${formatBytes(requiredBytes)} for a moment.`,
       state: 'Nothing was written.',
       next: ['use a larger disk: put this before the command:  TMPDIR=/var/tmp'],
     })
   }
   const folder = await mkdtemp(join(tmpdir(), 'dcosctl-scratch-'))
-  const watching = spawn('/bin/sh', ['-c', janitor, 'dcosctl-janitor', folder], {
+  const watching = spawn('/bin/sh', ['-c', cleanupScript, 'dcosctl-janitor', folder], {
     stdio: ['pipe', 'ignore', 'ignore'],
     detached: true,
   })

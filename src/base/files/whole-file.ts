@@ -3,13 +3,13 @@
 import { randomBytes } from 'node:crypto'
 import { type FileHandle, open, rename, rm } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
-import { hasCode } from '../errors.ts'
+import { hasErrorCode } from '../errors.ts'
 
 /**
  * Writes a temporary file and renames it. The temporary name starts with a dot and has no extension that cron, systemd
  * or a node exporter would pick up.
  */
-export async function writeWhole(path: string, content: string | Uint8Array, mode: number): Promise<void> {
+export async function writeFileAtomically(path: string, content: string | Uint8Array, mode: number): Promise<void> {
   const folder = dirname(path)
   const temporary = join(folder, `.${basename(path).replaceAll('.', '_')}.${randomBytes(6).toString('hex')}.new`)
   try {
@@ -45,5 +45,5 @@ export async function syncFolder(folder: string): Promise<void> {
  */
 export const syncOpenFolder = (folder: FileHandle): Promise<void> =>
   folder.sync().catch((error: unknown) => {
-    if (!hasCode(error, 'EINVAL', 'ENOTSUP')) throw error
+    if (!hasErrorCode(error, 'EINVAL', 'ENOTSUP')) throw error
   })

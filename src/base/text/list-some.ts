@@ -1,15 +1,15 @@
 // Lists the first few names, and counts the rest.
 
-const most = 5
+const maxListedItems = 5
 
 /** Lists up to five items and counts the rest: `a1, a2, a3, a4, a5 and 4 more`. */
-export const listSome = (things: readonly string[], between = ', '): string =>
-  things.length > most
-    ? `${things.slice(0, most).join(between)} and ${things.length - most} more`
+export const formatShortList = (things: readonly string[], between = ', '): string =>
+  things.length > maxListedItems
+    ? `${things.slice(0, maxListedItems).join(between)} and ${things.length - maxListedItems} more`
     : things.join(between)
 
 /** Formats a number with a singular or plural noun: `1 agent`, `3 agents`. */
-export const counted = (amount: number, what: string): string => `${amount} ${what}${amount === 1 ? '' : 's'}`
+export const formatCount = (amount: number, what: string): string => `${amount} ${what}${amount === 1 ? '' : 's'}`
 
 /** Lists all items: `a, b and c`. */
-export const listAll = (things: readonly string[]): string => things.join(', ').replace(/, ([^,]*)$/, ' and $1')
+export const formatFullList = (things: readonly string[]): string => things.join(', ').replace(/, ([^,]*)$/, ' and $1')

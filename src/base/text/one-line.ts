@@ -5,7 +5,7 @@ import { stripVTControlCharacters } from 'node:util'
 const unprintable = /[\p{Cc}\p{Cf}\u2028\u2029]+/gu
 
 /** Removes escape sequences. Other control characters and line breaks become a space. */
-export const oneLine = (text: string): string => stripVTControlCharacters(text).replace(unprintable, ' ').trim()
+export const toPrintableLine = (text: string): string => stripVTControlCharacters(text).replace(unprintable, ' ').trim()
 
 /** Converts the first character to upper case. */
-export const capitalized = (text: string): string => text.replace(/^./, first => first.toUpperCase())
+export const capitalize = (text: string): string => text.replace(/^./, first => first.toUpperCase())

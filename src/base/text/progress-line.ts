@@ -1,15 +1,15 @@
 // Shows progress in one line, if there is a terminal.
 import { divertDebugLines } from '../debug-log.ts'
-import { oneLine } from './one-line.ts'
+import { toPrintableLine } from './one-line.ts'
 import { canRedraw } from './terminal.ts'
-import { hideWaiting, isTerminalInUse } from './waiting.ts'
+import { hideWaitIndicator, isTerminalInUse } from './waiting.ts'
 
 export interface ProgressLine {
   show(text: string): void
   close(): void
 }
 
-export function progressLine(stream: NodeJS.WriteStream): ProgressLine {
+export function createProgressLine(stream: NodeJS.WriteStream): ProgressLine {
   // Stay silent during a run, or the line would be drawn over the run's progress screen.
   if (!canRedraw(stream) || isTerminalInUse()) return { show: () => undefined, close: () => undefined }
   const clear = '\r\u001b[K'
@@ -18,9 +18,9 @@ export function progressLine(stream: NodeJS.WriteStream): ProgressLine {
   let shown = ''
   return {
     show(text) {
-      showWaiting ??= hideWaiting()
+      showWaiting ??= hideWaitIndicator()
       endDiversion ??= divertDebugLines(line => stream.write(clear + line + shown))
-      shown = oneLine(text).slice(0, (stream.columns || 80) - 1)
+      shown = toPrintableLine(text).slice(0, (stream.columns || 80) - 1)
       stream.write(clear + shown)
     },
     close() {

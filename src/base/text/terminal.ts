@@ -2,28 +2,28 @@
 import { randomInt } from 'node:crypto'
 
 /** Random parameters mark our own colour codes, so that untrusted text can't use colours or hide behind one. */
-const ours = Array.from({ length: 4 }, () => randomInt(1000, 9999)).join(';')
+const ownColourMarker = Array.from({ length: 4 }, () => randomInt(1000, 9999)).join(';')
 
 const coloured = (on: number, off: number) => (text: string, colours: boolean) =>
-  colours ? `\u001b[${on};${ours}m${text}\u001b[${off};${ours}m` : text
+  colours ? `\u001b[${on};${ownColourMarker}m${text}\u001b[${off};${ownColourMarker}m` : text
 
 /** Functions that colour text. `escapeControls` lets only these colours through. */
-export const paint = { bold: coloured(1, 22), green: coloured(32, 39), red: coloured(31, 39) } as const
+export const colourize = { bold: coloured(1, 22), green: coloured(32, 39), red: coloured(31, 39) } as const
 
 /** Matches a control, invisible or text-reversing character, and any colour code that follows it. */
-const commands = /[\p{Cc}\p{Cf}\u2028\u2029](?:\[([\d;]*)m)?/gu
+const controlSequencePattern = /[\p{Cc}\p{Cf}\u2028\u2029](?:\[([\d;]*)m)?/gu
 
 /** Escapes control characters as in JSON. Line breaks and tabs stay. */
 export const escapeControls = (text: string): string =>
-  text.replaceAll(commands, (found: string, colour: string | undefined) => {
-    if (colour?.endsWith(`;${ours}`)) return `\u001b[${colour.slice(0, -ours.length - 1)}m`
+  text.replaceAll(controlSequencePattern, (found: string, colour: string | undefined) => {
+    if (colour?.endsWith(`;${ownColourMarker}`)) return `\u001b[${colour.slice(0, -ownColourMarker.length - 1)}m`
     const rest = colour === undefined ? '' : `[${colour}m`
     const character = found.slice(0, found.length - rest.length)
-    return `${character === '\n' || character === '\t' ? character : escaped(character)}${rest}`
+    return `${character === '\n' || character === '\t' ? character : escapeCharacter(character)}${rest}`
   })
 
 /** Characters above U+FFFF become two escapes (a surrogate pair), as in JSON. */
-const escaped = (character: string): string =>
+const escapeCharacter = (character: string): string =>
   character
     .split('')
     .map(unit => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
@@ -33,13 +33,13 @@ const escaped = (character: string): string =>
 export const canRedraw = (stream: { readonly isTTY?: boolean }): boolean =>
   stream.isTTY === true && process.env.TERM !== 'dumb'
 
-let shownForNow = { text: '', rows: 0 }
+let transientOutput = { text: '', rows: 0 }
 
 /**
  * Shows lines on stderr until the next call or any other output erases them. Works only on a terminal. Lines that don't
  * fit are left out rather than cut, so that nobody copies half a command.
  */
-export function showForNow(lines: readonly string[]): void {
+export function showTransientLines(lines: readonly string[]): void {
   const { stderr } = process
   if (!canRedraw(stderr)) return
   const fitting: string[] = []
@@ -51,18 +51,18 @@ export function showForNow(lines: readonly string[]): void {
     rows += needs
   }
   const text = fitting.join('\n')
-  if (text === shownForNow.text) return
+  if (text === transientOutput.text) return
   // Erase line by line, because tmux copies a fully erased screen into its history.
-  stderr.write(`\r\u001b[K${'\u001b[A\u001b[K'.repeat(Math.max(0, shownForNow.rows - 1))}${text}`)
-  shownForNow = { text, rows }
+  stderr.write(`\r\u001b[K${'\u001b[A\u001b[K'.repeat(Math.max(0, transientOutput.rows - 1))}${text}`)
+  transientOutput = { text, rows }
 }
 
-export function toStdout(text: string): void {
-  showForNow([])
+export function writeStdout(text: string): void {
+  showTransientLines([])
   process.stdout.write(escapeControls(text))
 }
 
-export function toStderr(text: string): void {
-  showForNow([])
+export function writeStderr(text: string): void {
+  showTransientLines([])
   process.stderr.write(escapeControls(text))
 }

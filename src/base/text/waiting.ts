@@ -1,5 +1,5 @@
 // Shows on a terminal what dcosctl is waiting for, and on which nodes, after half a second.
-import { canRedraw, showForNow } from './terminal.ts'
+import { canRedraw, showTransientLines } from './terminal.ts'
 
 interface Wait {
   readonly what: string
@@ -16,7 +16,7 @@ let timer: NodeJS.Timeout | undefined
 let hiders = 0
 
 /** Shows "Waiting for WHAT WHERE" until `work` settles, for example with `the login to` and `m2`. */
-export function waitingFor<T>(what: string, where: string, work: Promise<T>): Promise<T> {
+export function withWaitIndicator<T>(what: string, where: string, work: Promise<T>): Promise<T> {
   if (!canRedraw(process.stderr)) return work
   const wait = { what, where }
   waits.add(wait)
@@ -26,13 +26,13 @@ export function waitingFor<T>(what: string, where: string, work: Promise<T>): Pr
   }
   return work.finally(() => {
     waits.delete(wait)
-    if (waits.size === 0 && hiders === 0) showForNow([])
+    if (waits.size === 0 && hiders === 0) showTransientLines([])
   })
 }
 
 /** Hides the indicator while other code draws or prompts on the terminal. Returns a function that undoes this. */
-export function hideWaiting(): () => void {
-  if (hiders++ === 0) showForNow([])
+export function hideWaitIndicator(): () => void {
+  if (hiders++ === 0) showTransientLines([])
   let isOver = false
   return () => {
     if (!isOver) hiders--
@@ -52,6 +52,8 @@ function draw(): void {
   } else if (hiders === 0 && waited >= showDelayMs) {
     const places = [...new Set([...waits].filter(({ what }) => what === oldest.what).map(({ where }) => where))]
     const more = places.length > 3 ? ` and ${places.length - 3} more` : ''
-    showForNow([`Waiting for ${oldest.what} ${places.slice(0, 3).join(', ')}${more} (${Math.round(waited / 1000)} s)`])
+    showTransientLines([
+      `Waiting for ${oldest.what} ${places.slice(0, 3).join(', ')}${more} (${Math.round(waited / 1000)} s)`,
+    ])
   }
 }

@@ -5,7 +5,7 @@ import { withoutLineBreaks } from '../line-breaks.ts'
 export const textColumns = 80
 
 /** Indents all lines but the first. A word longer than the line stays whole. */
-export function wrap(text: string, columns: number, indent = ''): readonly string[] {
+export function wrapText(text: string, columns: number, indent = ''): readonly string[] {
   const lines: string[] = []
   let line = ''
   for (const word of withoutLineBreaks(text).split(/(?<=\S) /)) {
@@ -20,19 +20,19 @@ export function wrap(text: string, columns: number, indent = ''): readonly strin
 }
 
 /** Wraps a long line. A command after `:  ` gets its own line, so that it can be copied. */
-export function foldLine(line: string, columns = textColumns): readonly string[] {
+export function wrapKeepingCommand(line: string, columns = textColumns): readonly string[] {
   if (line.length <= columns) return [line]
   const command = line.indexOf(':  ') + 1
-  if (command === 0) return wrap(line, columns, '    ')
-  return [...wrap(line.slice(0, command), columns, '    '), `      ${line.slice(command).trim()}`]
+  if (command === 0) return wrapText(line, columns, '    ')
+  return [...wrapText(line.slice(0, command), columns, '    '), `      ${line.slice(command).trim()}`]
 }
 
 /** Wraps an unindented line of a report. */
-export function foldText(text: string): readonly string[] {
+export function wrapReportLine(text: string): readonly string[] {
   const line = withoutLineBreaks(text)
-  return line.includes(':  ') ? foldLine(line) : wrap(line, textColumns, '  ')
+  return line.includes(':  ') ? wrapKeepingCommand(line) : wrapText(line, textColumns, '  ')
 }
 
 /** Formats suggestions as the bullet list that follows `Try this:`. */
-export const points = (advice: readonly string[], columns = textColumns): readonly string[] =>
-  advice.flatMap(each => foldLine(`  * ${withoutLineBreaks(each)}`, columns))
+export const formatBulletPoints = (advice: readonly string[], columns = textColumns): readonly string[] =>
+  advice.flatMap(each => wrapKeepingCommand(`  * ${withoutLineBreaks(each)}`, columns))

@@ -1,9 +1,9 @@
 // Formats durations for people, roughly.
 import type { PartId } from '../../plan/types.ts'
-import type { Watch } from './watch.ts'
+import type { ProgressTracker } from './watch.ts'
 
 /** Formats as `12 s`, `3 min` or `2 h 5 min`. From two minutes on, seconds are dropped. */
-export function sayRoughly(seconds: number): string {
+export function formatRoughDuration(seconds: number): string {
   const whole = Math.max(0, Math.round(seconds))
   if (whole < 120) return `${whole} s`
   const minutes = Math.floor(whole / 60)
@@ -12,10 +12,10 @@ export function sayRoughly(seconds: number): string {
 }
 
 /** Formats how long a step has been running, or how long a gate has until it times out. */
-export function sayClock(id: PartId, { since, sights }: Watch, now: number): string {
+export function formatPartTimer(id: PartId, { since, sights }: ProgressTracker, now: number): string {
   const begun = since.get(id)
-  if (begun !== undefined) return ` (${sayRoughly((now - begun) / 1000)})`
+  if (begun !== undefined) return ` (${formatRoughDuration((now - begun) / 1000)})`
   const sight = sights.get(id)
   if (sight?.left === undefined) return ''
-  return ` (gives up in ${sayRoughly(sight.left - (now - sight.at) / 1000)})`
+  return ` (gives up in ${formatRoughDuration(sight.left - (now - sight.at) / 1000)})`
 }

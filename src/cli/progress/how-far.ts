@@ -1,10 +1,10 @@
 // Says how many nodes of a run are done, have failed, and have not started.
 import type { RunState } from '../../engine/state.ts'
-import { rollingsOf } from '../../plan/estimate.ts'
+import { listRollingParts } from '../../plan/estimate.ts'
 
 /** Returns one sentence for the masters and one for the agents: `Masters: 1 of 3 done; m3 failed; m2 not started.` */
-export const sayHowFar = ({ plan, rollings }: RunState): readonly string[] =>
-  rollingsOf(plan).flatMap(({ id, title }) => {
+export const describeNodeProgress = ({ plan, rollings }: RunState): readonly string[] =>
+  listRollingParts(plan).flatMap(({ id, title }) => {
     const lanes = [...(rollings.get(id)?.lanes ?? [])]
     const those = (is: string) => lanes.flatMap(([node, lane]) => (lane.is === is ? [node] : []))
     const others = Object.entries({

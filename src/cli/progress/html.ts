@@ -21,7 +21,7 @@ const entities: Readonly<Record<string, string>> = {
   "'": '&#39;',
 }
 
-const textOf = (value: Value): string => {
+const toEscapedHtml = (value: Value): string => {
   if (value instanceof Html) return value.text
   if (typeof value === 'string' || typeof value === 'number')
     return escapeControls(String(value)).replaceAll(/[&<>"']/g, character => entities[character] ?? character)
@@ -32,7 +32,7 @@ const textOf = (value: Value): string => {
  * A template tag that escapes its values, also in quoted attributes. Never put a value in a tag name, a style or a URL.
  */
 export const html = (parts: TemplateStringsArray, ...values: readonly Value[]): Html =>
-  new Html(parts.map((part, at) => part + textOf(values[at] ?? '')).join(''))
+  new Html(parts.map((part, at) => part + toEscapedHtml(values[at] ?? '')).join(''))
 
 const style = `
 :root { color-scheme: light dark; --back: #fff; --card: #f5f6f8; --text: #1c2128; --dim: #5b6470; --line: #d5d9df;
@@ -98,7 +98,7 @@ export const htmlList = (items: readonly (string | Html)[]): Html =>
   html`<ul>${items.map(item => html`<li>${item}</li>`)}</ul>`
 
 /** Returns a definition list with one paragraph for each text of a name. */
-export const htmlFacts = (facts: readonly (readonly [name: string, said: readonly string[]])[]): Html =>
+export const htmlDefinitionList = (facts: readonly (readonly [name: string, said: readonly string[]])[]): Html =>
   html`<dl>
-${facts.map(([name, said]) => html`<dt>${name}</dt><dd>${said.map(text => html`<p>${text}</p>`)}</dd>`)}
+${facts.map(([name, answer]) => html`<dt>${name}</dt><dd>${answer.map(text => html`<p>${text}</p>`)}</dd>`)}
 </dl>`

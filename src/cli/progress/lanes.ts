@@ -1,30 +1,35 @@
 // Builds the screen rows of a `rolling` part: totals, then a row per active or failed lane.
-import { inPlan, type LaneState, type RollingState } from '../../engine/state.ts'
-import type { Lane, LanePart, NodeName, PartId, Rolling } from '../../plan/types.ts'
-import { sayClock, sayRoughly } from './durations.ts'
-import { describeUnfinished, isRunning, type Mark, type Row, stopOf } from './marks.ts'
+import { getPartOrThrow, type LaneState, type RollingState } from '../../engine/state.ts'
+import type { Lane, LanePart, NodeName, PartId, RollingPart } from '../../plan/types.ts'
+import { formatPartTimer, formatRoughDuration } from './durations.ts'
+import { describeUnfinishedPart, getRunStop, isRunInProgress, type ScreenRow, type StatusMark } from './marks.ts'
 import { withoutNodePrefix } from './titles.ts'
-import type { Watch } from './watch.ts'
+import type { ProgressTracker } from './watch.ts'
 
-export function rollingRow(
-  rolling: Rolling,
-  mark: Mark,
-  watch: Watch,
+export function buildRollingRow(
+  rolling: RollingPart,
+  mark: StatusMark,
+  watch: ProgressTracker,
   { lines, now }: { readonly lines: number; readonly now: number },
-): Row {
-  const state = inPlan(watch.state.rollings, rolling.id)
-  const left = isRunning(watch.state) ? watch.timeLeft.of(rolling, now) : undefined
-  const text = [`${rolling.title}: ${[counts(rolling, state, watch), left ?? []].flat().join(', ')}`]
+): ScreenRow {
+  const state = getPartOrThrow(watch.state.rollings, rolling.id)
+  const left = isRunInProgress(watch.state) ? watch.timeLeft.formatTimeLeft(rolling, now) : undefined
+  const text = [`${rolling.title}: ${[formatLaneCounts(rolling, state, watch), left ?? []].flat().join(', ')}`]
   if (mark === 'done' || mark === 'not-begun') return { mark, lines: text, rows: [] }
 
   const waits = watch.sights.get(rolling.id)
-  if (waits && isRunning(watch.state)) text.push(`${waits.text} (${sayRoughly((now - waits.at) / 1000)})`)
-  const stop = stopOf(watch.state)
+  if (waits && isRunInProgress(watch.state))
+    text.push(`${waits.text} (${formatRoughDuration((now - waits.at) / 1000)})`)
+  const stop = getRunStop(watch.state)
   if (stop?.part === rolling.id && stop.why === 'gate') text.push(stop.reason)
   return { mark, lines: text, rows: laneRows(rolling, state, watch, lines, now) }
 }
 
-function counts({ lanes }: Rolling, state: RollingState, { state: { held, status } }: Watch): string {
+function formatLaneCounts(
+  { lanes }: RollingPart,
+  state: RollingState,
+  { state: { held, status } }: ProgressTracker,
+): string {
   const of = { waiting: 0, 'under-way': 0, finished: 0, stopped: 0, dropped: 0 }
   let onHold = 0
   for (const [node, { is }] of state.lanes) {
@@ -32,46 +37,52 @@ function counts({ lanes }: Rolling, state: RollingState, { state: { held, status
     if (is === 'waiting' && held.has(node)) onHold++
   }
   const running = status.is === 'running'
-  const said = [`${of.finished} of ${lanes.length} done`]
-  if (of['under-way'] > 0) said.push(`${of['under-way']} ${running ? 'in progress' : 'started'}`)
-  if (of.stopped > 0) said.push(`${of.stopped} failed`)
-  if (of.dropped > 0) said.push(`${of.dropped} gone`)
-  if (onHold > 0) said.push(`${onHold} on hold`)
-  if (!running && of.waiting > onHold) said.push(`${of.waiting - onHold} not started`)
-  return said.join(', ')
+  const output = [`${of.finished} of ${lanes.length} done`]
+  if (of['under-way'] > 0) output.push(`${of['under-way']} ${running ? 'in progress' : 'started'}`)
+  if (of.stopped > 0) output.push(`${of.stopped} failed`)
+  if (of.dropped > 0) output.push(`${of.dropped} gone`)
+  if (onHold > 0) output.push(`${onHold} on hold`)
+  if (!running && of.waiting > onHold) output.push(`${of.waiting - onHold} not started`)
+  return output.join(', ')
 }
 
 /** Failed lanes come first: there are few, and they need attention. */
-function laneRows(rolling: Rolling, state: RollingState, watch: Watch, lines: number, now: number): readonly Row[] {
+function laneRows(
+  rolling: RollingPart,
+  state: RollingState,
+  watch: ProgressTracker,
+  lines: number,
+  now: number,
+): readonly ScreenRow[] {
   const stopped: Lane[] = []
   const underWay: Lane[] = []
   for (const lane of rolling.lanes) {
-    const { is } = inPlan(state.lanes, lane.node)
+    const { is } = getPartOrThrow(state.lanes, lane.node)
     if (is === 'stopped') stopped.push(lane)
     else if (is === 'under-way') underWay.push(lane)
   }
   const roomy = (stopped.length + underWay.length) * 3 <= lines
   const forStopped = Math.min(stopped.length, underWay.length === 0 ? lines : Math.max(1, Math.floor(lines / 2)))
   const width = nameWidth([...stopped, ...underWay])
-  const row = (lane: Lane): Row =>
-    laneRow(lane, inPlan(state.lanes, lane.node), rolling.id, watch, now, { roomy, width })
+  const row = (lane: Lane): ScreenRow =>
+    laneRow(lane, getPartOrThrow(state.lanes, lane.node), rolling.id, watch, now, { roomy, width })
   return [
-    ...upTo(forStopped, stopped, row, more => `${more} more failed`, 'stopped'),
-    ...upTo(lines - forStopped, underWay, row, more => `${more} more in progress`, 'under-way'),
+    ...limitRows(forStopped, stopped, row, more => `${more} more failed`, 'stopped'),
+    ...limitRows(lines - forStopped, underWay, row, more => `${more} more in progress`, 'under-way'),
   ]
 }
 
 /** Returns at most `maxRows` rows. The last one counts the lanes that did not fit. */
-function upTo(
-  most: number,
+function limitRows(
+  maxRows: number,
   lanes: readonly Lane[],
-  row: (lane: Lane) => Row,
-  sayMore: (amount: number) => string,
-  mark: Mark,
-): readonly Row[] {
-  if (lanes.length <= most) return lanes.map(row)
-  const shown = lanes.slice(0, Math.max(0, most - 1))
-  return [...shown.map(row), { mark, lines: [sayMore(lanes.length - shown.length)], rows: [] }]
+  row: (lane: Lane) => ScreenRow,
+  formatMore: (amount: number) => string,
+  mark: StatusMark,
+): readonly ScreenRow[] {
+  if (lanes.length <= maxRows) return lanes.map(row)
+  const shown = lanes.slice(0, Math.max(0, maxRows - 1))
+  return [...shown.map(row), { mark, lines: [formatMore(lanes.length - shown.length)], rows: [] }]
 }
 
 interface LaneSpace {
@@ -85,10 +96,10 @@ function laneRow(
   { node, parts }: Lane,
   lane: LaneState,
   rolling: PartId,
-  watch: Watch,
+  watch: ProgressTracker,
   now: number,
   { roomy, width }: LaneSpace,
-): Row {
+): ScreenRow {
   const name = node.padEnd(width)
   if (lane.is === 'stopped') {
     // Keep this short: the error printed below the screen gives the full reason.
@@ -102,14 +113,15 @@ function laneRow(
     }
   }
   const because = lane.is === 'under-way' ? lane.because : ''
-  const mark = isRunning(watch.state) ? 'under-way' : 'stands'
-  const at = partUnderWay(parts, watch.at.get(rolling)?.get(node), watch)
+  const mark = isRunInProgress(watch.state) ? 'under-way' : 'stands'
+  const at = findCurrentPart(parts, watch.at.get(rolling)?.get(node), watch)
   if (!at) return { mark, lines: [`${name}  starting: ${because}`], rows: [] }
 
   const title = watch.titles.get(at.id)?.title ?? at.title
-  if (mark === 'stands') return { mark, lines: [`${name}  ${describeUnfinished(at.id, title, watch.state)}`], rows: [] }
+  if (mark === 'stands')
+    return { mark, lines: [`${name}  ${describeUnfinishedPart(at.id, title, watch.state)}`], rows: [] }
 
-  const clocked = `${name}  ${title}${sayClock(at.id, watch, now)}`
+  const clocked = `${name}  ${title}${formatPartTimer(at.id, watch, now)}`
   const sight = watch.sights.get(at.id)
   const seen = sight ? withoutNodePrefix(node, sight.text) : undefined
   if (!roomy) return { mark, lines: [seen === undefined ? clocked : `${clocked}: ${seen}`], rows: [] }
@@ -117,20 +129,20 @@ function laneRow(
 }
 
 /** Returns the part named by the lane's latest event, or the next unfinished part if that one is done. */
-function partUnderWay(
+function findCurrentPart(
   parts: Lane['parts'],
   lastHeard: PartId | undefined,
-  watch: Watch,
+  watch: ProgressTracker,
 ): { readonly id: PartId; readonly title: string } | undefined {
   if (lastHeard === undefined) return undefined
-  const all = parts.flatMap(inner)
+  const all = parts.flatMap(flattenPart)
   const heard = all.findIndex(({ id }) => id === lastHeard)
   return all.slice(heard).find(({ id }) => !isDone(id, watch)) ?? all[heard]
 }
 
-const inner = (part: LanePart) => (part.kind === 'during' ? [part.open, ...part.parts, part.close] : [part])
+const flattenPart = (part: LanePart) => (part.kind === 'during' ? [part.open, ...part.parts, part.close] : [part])
 
-const isDone = (id: PartId, { state, sights }: Watch): boolean =>
+const isDone = (id: PartId, { state, sights }: ProgressTracker): boolean =>
   state.steps.get(id)?.is === 'finished' || (state.gates.get(id)?.is === 'passed' && !sights.has(id))
 
 const nameWidth = (lanes: readonly { readonly node: NodeName }[]): number =>

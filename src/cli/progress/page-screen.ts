@@ -1,8 +1,8 @@
 // Shows a full-screen page. Rewrites only the lines that changed, to avoid flicker.
-import { holdDebugLines } from '../../base/debug-log.ts'
+import { bufferDebugLines } from '../../base/debug-log.ts'
 import { escapeControls } from '../../base/text/terminal.ts'
-import { hideWaiting } from '../../base/text/waiting.ts'
-import { writeTo } from './write-to.ts'
+import { hideWaitIndicator } from '../../base/text/waiting.ts'
+import { createSafeWriter } from './write-to.ts'
 
 export interface PageScreen {
   draw(lines: readonly string[]): void
@@ -15,15 +15,15 @@ const enter = '\u001b[?1049h\u001b[?25l\u001b[?7l'
 const leave = '\u001b[?7h\u001b[?25h\u001b[?1049l'
 const empty = '\u001b[H\u001b[2J'
 
-export function pageScreen(stream: NodeJS.WriteStream): PageScreen {
-  const write = writeTo(stream)
-  const giveBack = () => write(leave)
+export function openPageScreen(stream: NodeJS.WriteStream): PageScreen {
+  const write = createSafeWriter(stream)
+  const restoreTerminal = () => write(leave)
   let shown: readonly string[] = []
   let size = ''
-  const showWaiting = hideWaiting()
-  const debugLines = holdDebugLines()
+  const showWaiting = hideWaitIndicator()
+  const debugLines = bufferDebugLines()
   write(enter)
-  process.once('exit', giveBack)
+  process.once('exit', restoreTerminal)
 
   return {
     draw(lines) {
@@ -40,8 +40,8 @@ export function pageScreen(stream: NodeJS.WriteStream): PageScreen {
       write((isResized ? empty : '') + changed.join(''))
     },
     close() {
-      process.off('exit', giveBack)
-      giveBack()
+      process.off('exit', restoreTerminal)
+      restoreTerminal()
       debugLines.release()
       showWaiting()
     },

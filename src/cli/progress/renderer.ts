@@ -1,12 +1,12 @@
 // The interface for displaying the events of a run.
 import type { TimedEvent } from '../../engine/events.ts'
 
-export interface Renderer {
-  tell(event: TimedEvent): void
+export interface RunRenderer {
+  emit(event: TimedEvent): void
   /** Called once, before `emit`, with the events from before this process took over the run. */
-  past(events: readonly TimedEvent[]): void
+  replay(events: readonly TimedEvent[]): void
   /** Releases the terminal. Nothing is shown afterwards. */
   close(): Promise<void>
 }
 
-export type Write = (text: string) => void
+export type WriteText = (text: string) => void

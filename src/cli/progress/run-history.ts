@@ -1,10 +1,10 @@
 // Derives a run's timeline from its journal: the work on each node, the pauses and the operator's decisions. Pure.
-import type { RunEvent, Stop } from '../../engine/events.ts'
+import type { RunEvent, RunStop } from '../../engine/events.ts'
 import type { PartId } from '../../plan/types.ts'
-import { titlesOf } from './titles.ts'
+import { getPartLabels } from './titles.ts'
 
-export type Journaled = RunEvent & { readonly at: string }
-type Started = Extract<Journaled, { event: 'run-started' }>
+export type JournaledEvent = RunEvent & { readonly at: string }
+type Started = Extract<JournaledEvent, { event: 'run-started' }>
 
 /** Times are milliseconds since 1970. */
 interface Period {
@@ -17,9 +17,9 @@ interface Span extends Period {
   readonly title: string
 }
 
-export interface Pause extends Period {
+export interface RunPause extends Period {
   /** The reason for the pause, or undefined if the process died without recording one. */
-  readonly stop: Stop | undefined
+  readonly stop: RunStop | undefined
   /** The user who resumed or abandoned the run, or undefined while it is still paused. */
   readonly endedBy: string | undefined
 }
@@ -36,22 +36,22 @@ interface SlowCheck {
 export interface RunHistory {
   /** The time spans of each node, in order of start. Work that belongs to no node is listed under its stage. */
   readonly tracks: ReadonlyMap<string, readonly Span[]>
-  readonly pauses: readonly Pause[]
+  readonly pauses: readonly RunPause[]
   /** The checks that did not pass on the first try. */
   readonly checks: readonly SlowCheck[]
   readonly passedAtOnce: number
 }
 
-export function historyOf(first: Started, events: readonly Journaled[]): RunHistory {
-  const titles = titlesOf(first.plan)
+export function buildRunHistory(first: Started, events: readonly JournaledEvent[]): RunHistory {
+  const titles = getPartLabels(first.plan)
   const stages = new Map(first.plan.stages.map(({ id, title }) => [id, title]))
   const tracks = new Map<string, Span[]>()
-  const pauses: Pause[] = []
+  const pauses: RunPause[] = []
   const checks: SlowCheck[] = []
   const steps = new Map<PartId, number>()
   const gates = new Map<PartId, { readonly since: number; readonly saw: string }>()
   let passedAtOnce = 0
-  let stopped: { readonly stop: Stop; readonly at: number } | undefined
+  let stopped: { readonly stop: RunStop; readonly at: number } | undefined
   let before = Date.parse(first.at)
 
   const named = (part: PartId) => {
@@ -135,7 +135,7 @@ export function historyOf(first: Started, events: readonly Journaled[]): RunHist
 }
 
 /** Returns a scale that maps a time to a position from 0 to 1, leaving out the pauses. */
-export function scaleWithoutPauses({ from, to }: Period, pauses: readonly Period[]) {
+export function createScaleWithoutPauses({ from, to }: Period, pauses: readonly Period[]) {
   const worked = (at: number): number =>
     at - from - pauses.reduce((sum, pause) => sum + Math.max(0, Math.min(at, pause.to) - pause.from), 0)
   const whole = Math.max(1, worked(to))

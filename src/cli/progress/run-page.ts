@@ -1,43 +1,49 @@
 // Renders the report of a run as an HTML page, from its journal alone. Pure.
 
-import { oneLine } from '../../base/text/one-line.ts'
+import { toPrintableLine } from '../../base/text/one-line.ts'
 import type { RunState } from '../../engine/state.ts'
-import { sayRoughly } from './durations.ts'
-import { sayHowFar } from './how-far.ts'
-import { type Html, html, htmlFacts, htmlPage, htmlTable } from './html.ts'
-import { historyOf, type Journaled, type Pause, type RunHistory, scaleWithoutPauses } from './run-history.ts'
-import { sentence } from './sentence.ts'
-import { titlesOf } from './titles.ts'
+import { formatRoughDuration } from './durations.ts'
+import { describeNodeProgress } from './how-far.ts'
+import { type Html, html, htmlDefinitionList, htmlPage, htmlTable } from './html.ts'
+import {
+  buildRunHistory,
+  createScaleWithoutPauses,
+  type JournaledEvent,
+  type RunHistory,
+  type RunPause,
+} from './run-history.ts'
+import { describeEvent } from './sentence.ts'
+import { getPartLabels } from './titles.ts'
 
 /** Limits the log at the end of the page, so that a browser can handle it. */
-const longestLog = 5000
+const maxLogEvents = 5000
 
 /**
  * `status` is the run's state in one word.
  * @throws if the first event is not `run-started`
  */
-export function runPage(events: readonly Journaled[], state: RunState, status: string): string {
+export function renderRunPage(events: readonly JournaledEvent[], state: RunState, status: string): string {
   const [first] = events
   if (first?.event !== 'run-started') throw new Error('a journal begins with run-started')
   const { plan, drivers } = state
   const from = Date.parse(first.at)
   const to = Date.parse(events.at(-1)?.at ?? first.at)
-  const history = historyOf(first, events)
-  const { seconds } = scaleWithoutPauses({ from, to }, history.pauses)
+  const history = buildRunHistory(first, events)
+  const { seconds } = createScaleWithoutPauses({ from, to }, history.pauses)
   const people = [...new Set(drivers.map(({ user, host }) => `${user} on ${host}`))]
   return htmlPage(
     `${plan.title} (${status})`,
     html`<h1>${plan.title}</h1>
 <p class="${status === 'finished' ? 'good' : 'bad'}"><b>${status}</b></p>
-${sayHowFar(state).map(line => html`<p>${line}</p>`)}
+${describeNodeProgress(state).map(line => html`<p>${line}</p>`)}
 ${stopBox(state)}
-${htmlFacts([
+${htmlDefinitionList([
   ['Cluster', [`${plan.cluster.name} (${plan.cluster.id})`]],
   ['Run', [state.run]],
   ['Run by', [people.join(', ')]],
-  ['Started', [sayWhen(from)]],
-  ['Last event', [sayWhen(to)]],
-  ['Took', [`${sayRoughly(seconds)}${history.pauses.length > 0 ? ', without pauses' : ''}`]],
+  ['Started', [formatUtcTime(from)]],
+  ['Last event', [formatUtcTime(to)]],
+  ['Took', [`${formatRoughDuration(seconds)}${history.pauses.length > 0 ? ', without pauses' : ''}`]],
 ])}
 <h2>Timeline</h2>
 ${timeline(history, { from, to }, notStarted(state))}
@@ -52,7 +58,7 @@ ${log(events, state)}`,
   )
 }
 
-const sayWhen = (at: number): string => `${new Date(at).toISOString().slice(0, 19).replace('T', ' ')} UTC`
+const formatUtcTime = (at: number): string => `${new Date(at).toISOString().slice(0, 19).replace('T', ' ')} UTC`
 const orNone = (rows: readonly unknown[], table: Html): Html => (rows.length > 0 ? table : html`<p>None.</p>`)
 
 function stopBox({ status }: RunState): Html {
@@ -72,7 +78,7 @@ function timeline(
   period: { readonly from: number; readonly to: number },
   waiting: readonly string[],
 ): Html {
-  const { place, seconds } = scaleWithoutPauses(period, pauses)
+  const { place, seconds } = createScaleWithoutPauses(period, pauses)
   const percent = (share: number): string => `${(share * 100).toFixed(2)}%`
   // Only numbers that we computed go into the style attribute.
   const mark = (is: string, from: number, to: number, title: string): Html =>
@@ -80,25 +86,25 @@ function timeline(
   const lines = pauses.map(({ from }) => mark('pause', from, from, 'paused'))
   const rows = [...tracks].map(([name, spans]) => {
     const bars = spans.map(({ is, from, to, title }) =>
-      mark(is, from, to, `${title}: ${sayRoughly((to - from) / 1000)}, from ${sayWhen(from)}`),
+      mark(is, from, to, `${title}: ${formatRoughDuration((to - from) / 1000)}, from ${formatUtcTime(from)}`),
     )
     return html`<div class="track"><span>${name}</span><span class="bar">${[...bars, ...lines]}</span></div>`
   })
-  const ticks = [0, 0.25, 0.5, 0.75, 1].map(share => html`<span>${sayRoughly(share * seconds)}</span>`)
+  const ticks = [0, 0.25, 0.5, 0.75, 1].map(share => html`<span>${formatRoughDuration(share * seconds)}</span>`)
   return html`<p class="key dim"><span><i></i>working</span> <span><i class="waiting"></i>being checked</span> <span><i class="failed"></i>failed</span> <span><i class="pause"></i>paused, see below</span></p>
 ${rows}
 ${waiting.map(node => html`<div class="track dim"><span>${node}</span><span>not started</span></div>`)}
 <div class="track dim"><span></span><span class="ticks">${ticks}</span></div>`
 }
 
-const pauseTable = (pauses: readonly Pause[]): Html =>
+const pauseTable = (pauses: readonly RunPause[]): Html =>
   orNone(
     pauses,
     htmlTable(
       ['from', 'for', 'why', 'continued by'],
       pauses.map(({ from, to, stop, endedBy }) => [
-        sayWhen(from),
-        endedBy === undefined ? 'until now' : sayRoughly((to - from) / 1000),
+        formatUtcTime(from),
+        endedBy === undefined ? 'until now' : formatRoughDuration((to - from) / 1000),
         stop?.reason ?? 'dcosctl ended without a message: it was killed, or its host went down',
         endedBy ?? 'nobody yet',
       ]),
@@ -112,14 +118,14 @@ const resolutions = {
 } as const
 
 /** Returns a table of the decisions that operators made before and during the run. */
-function decisionTable(events: readonly Journaled[], { plan }: RunState): Html {
-  const titles = titlesOf(plan)
+function decisionTable(events: readonly JournaledEvent[], { plan }: RunState): Html {
+  const titles = getPartLabels(plan)
   const title = (part: string): string => {
     const named = titles.get(part)
     return [named?.lane?.node ?? [], named?.title ?? part].flat().join(': ')
   }
   const made = events.flatMap((event): readonly (readonly string[])[] => {
-    const at = sayWhen(Date.parse(event.at))
+    const at = formatUtcTime(Date.parse(event.at))
     switch (event.event) {
       case 'overridden':
         return [[at, event.by, `continue although this check fails: ${title(event.part)}`, event.reason]]
@@ -143,20 +149,30 @@ function decisionTable(events: readonly Journaled[], { plan }: RunState): Html {
 }
 
 function checkTable({ checks, passedAtOnce }: RunHistory): Html {
-  const rows = checks.map(({ where, title, saw, took, ending }) => [where, title, saw, sayRoughly(took), ending])
+  const rows = checks.map(({ where, title, saw, took, ending }) => [
+    where,
+    title,
+    saw,
+    formatRoughDuration(took),
+    ending,
+  ])
   const atOnce = `${passedAtOnce} passed at once.`
   if (rows.length === 0) return html`<p>${atOnce}</p>`
   return html`<p>${atOnce} ${rows.length} had to wait:</p>
 ${htmlTable(['where', 'check', 'last seen', 'waited', 'ending'], rows)}`
 }
 
-function log(events: readonly Journaled[], { run, plan }: RunState): Html {
-  const titles = titlesOf(plan)
-  const lines = events.slice(-longestLog).flatMap(event => {
-    const said = sentence(event, titles)
-    return said ? [`${event.at.slice(0, 19).replace('T', ' ')} ${said.where.padEnd(16)} ${oneLine(said.text)}`] : []
+function log(events: readonly JournaledEvent[], { run, plan }: RunState): Html {
+  const titles = getPartLabels(plan)
+  const lines = events.slice(-maxLogEvents).flatMap(event => {
+    const answer = describeEvent(event, titles)
+    return answer
+      ? [`${event.at.slice(0, 19).replace('T', ' ')} ${answer.where.padEnd(16)} ${toPrintableLine(answer.text)}`]
+      : []
   })
   const cut =
-    events.length > longestLog ? `The last ${longestLog} events. All of them: dcosctl run log ${run}` : 'Times are UTC.'
+    events.length > maxLogEvents
+      ? `The last ${maxLogEvents} events. All of them: dcosctl run log ${run}`
+      : 'Times are UTC.'
   return html`<details open><summary>${events.length} events</summary><p class="dim">${cut}</p><pre>${lines.join('\n')}</pre></details>`
 }

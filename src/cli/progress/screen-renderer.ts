@@ -1,48 +1,51 @@
 // Shows a run as a live display that is redrawn in place.
 
-import { because } from '../../base/errors.ts'
+import { errorMessage } from '../../base/errors.ts'
 import { escapeControls } from '../../base/text/terminal.ts'
 import type { TimedEvent } from '../../engine/events.ts'
-import { plainRenderer } from './plain-renderer.ts'
-import type { Renderer } from './renderer.ts'
-import { screenContent } from './rows.ts'
-import { Screen } from './screen.ts'
-import { type Watch, watch } from './watch.ts'
-import { writeTo } from './write-to.ts'
+import { createPlainRenderer } from './plain-renderer.ts'
+import type { RunRenderer } from './renderer.ts'
+import { buildScreenContent } from './rows.ts'
+import { ProgressScreen } from './screen.ts'
+import { createProgressTracker, type ProgressTracker } from './watch.ts'
+import { createSafeWriter } from './write-to.ts'
 
 /** The clock and the environment variables, which tests replace. */
-export interface Surroundings {
+export interface ScreenEnvironment {
   now(): Date
   readonly environment: NodeJS.ProcessEnv
 }
 
-const real: Surroundings = { now: () => new Date(), environment: process.env }
+const realEnvironment: ScreenEnvironment = { now: () => new Date(), environment: process.env }
 
 /** The final frame scrolls like ordinary text, so it needs no height limit. */
-const endless = Number.POSITIVE_INFINITY
+const unlimitedHeight = Number.POSITIVE_INFINITY
 
 /**
  * The renderer never throws. If drawing fails, it falls back to a line per event; if the terminal is gone, it stops
  * writing. The run continues either way, and its journal is complete.
  */
-export function screenRenderer(stream: NodeJS.WriteStream, { now, environment }: Surroundings = real): Renderer {
+export function createScreenRenderer(
+  stream: NodeJS.WriteStream,
+  { now, environment }: ScreenEnvironment = realEnvironment,
+): RunRenderer {
   let first: Extract<TimedEvent, { event: 'run-started' }> | undefined
-  let watching: Watch | undefined
+  let watching: ProgressTracker | undefined
   let drawing: Promise<void> | undefined
   let state: 'drawn' | 'lines' | 'gone' | 'closed' = 'drawn'
-  const write = writeTo(stream)
-  const lines = plainRenderer(write)
+  const write = createSafeWriter(stream)
+  const lines = createPlainRenderer(write)
 
-  const screen = (last: boolean): Screen =>
-    new Screen(
+  const screen = (last: boolean): ProgressScreen =>
+    new ProgressScreen(
       stream,
       {
         colours: stream.hasColors(16, environment),
-        look: () =>
+        getContent: () =>
           watching
-            ? screenContent(watching, last ? endless : stream.rows, now().getTime())
+            ? buildScreenContent(watching, last ? unlimitedHeight : stream.rows, now().getTime())
             : { head: [], rows: [], foot: [] },
-        failed: drawLines,
+        onError: drawLines,
       },
       last,
     )
@@ -59,15 +62,15 @@ export function screenRenderer(stream: NodeJS.WriteStream, { now, environment }:
     if (state !== 'drawn') return
     state = 'lines'
     live.end()
-    write(escapeControls(`The progress display failed; continuing with plain lines. ${because(error)}\n`))
-    if (first) lines.past([first])
+    write(escapeControls(`The progress display failed; continuing with plain lines. ${errorMessage(error)}\n`))
+    if (first) lines.replay([first])
   }
 
   function hear(event: TimedEvent): void {
     if (event.event === 'run-started') {
       first = event
-      watching = watch(event)
-    } else watching?.hear(event)
+      watching = createProgressTracker(event)
+    } else watching?.handleEvent(event)
   }
 
   function draw(): void {
@@ -77,12 +80,12 @@ export function screenRenderer(stream: NodeJS.WriteStream, { now, environment }:
   }
 
   return {
-    past(events) {
+    replay(events) {
       events.forEach(hear)
       draw()
     },
-    tell(event) {
-      if (state === 'lines') lines.tell(event)
+    emit(event) {
+      if (state === 'lines') lines.emit(event)
       if (state !== 'drawn') return
       hear(event)
       draw()

@@ -2,7 +2,7 @@
 import { styleText } from 'node:util'
 import { ListrDefaultRendererLogLevels as Icon, type ListrDefaultRendererOptions } from 'listr2'
 
-export const icons: NonNullable<ListrDefaultRendererOptions['icon']> = {
+export const screenIcons: NonNullable<ListrDefaultRendererOptions['icon']> = {
   [Icon.WAITING]: '·',
   [Icon.FAILED_WITH_FAILED_SUBTASKS]: '✖',
   [Icon.COMPLETED_WITH_FAILED_SUBTASKS]: '✔',
@@ -21,7 +21,7 @@ const colours: { readonly [I in Icon]?: Colour } = {
   [Icon.WAITING]: 'dim',
 }
 
-export const colouring = (wanted: boolean): NonNullable<ListrDefaultRendererOptions['color']> =>
+export const createIconColours = (wanted: boolean): NonNullable<ListrDefaultRendererOptions['color']> =>
   Object.fromEntries(
     Object.values(Icon).map(icon => {
       const colour = wanted ? colours[icon] : undefined

@@ -1,10 +1,10 @@
 // Turns rows into listr2 tasks that are only displayed, never run.
 import { Listr, type ListrDefaultRendererTask, ListrTaskState } from 'listr2'
-import { oneLine } from '../../base/text/one-line.ts'
-import { wrap } from '../../base/text/wrap.ts'
-import type { Mark, Row } from './marks.ts'
+import { toPrintableLine } from '../../base/text/one-line.ts'
+import { wrapText } from '../../base/text/wrap.ts'
+import type { ScreenRow, StatusMark } from './marks.ts'
 
-const stateOf: { readonly [M in Mark]: ListrTaskState } = {
+const taskStateByMark: { readonly [M in StatusMark]: ListrTaskState } = {
   'not-begun': ListrTaskState.WAITING,
   'under-way': ListrTaskState.STARTED,
   done: ListrTaskState.COMPLETED,
@@ -13,15 +13,19 @@ const stateOf: { readonly [M in Mark]: ListrTaskState } = {
 }
 
 /** Updates the tasks to match the rows. `columns` is the line width, which shrinks by two per nesting level. */
-export function setTasks(tasks: ListrDefaultRendererTask[], rows: readonly Row[], columns: number): void {
+export function syncTasksWithRows(
+  tasks: ListrDefaultRendererTask[],
+  rows: readonly ScreenRow[],
+  columns: number,
+): void {
   tasks.length = Math.min(tasks.length, rows.length)
   rows.forEach(({ mark, lines, rows: inner }, index) => {
     const task = tasks[index] ?? newTask()
     tasks[index] = task
-    task.title = lines.flatMap(line => wrap(oneLine(line), columns)).join('\n')
-    task.state = stateOf[mark]
+    task.title = lines.flatMap(line => wrapText(toPrintableLine(line), columns)).join('\n')
+    task.state = taskStateByMark[mark]
     task.subtasks ??= []
-    setTasks(task.subtasks, inner, columns - 2)
+    syncTasksWithRows(task.subtasks, inner, columns - 2)
   })
 }
 

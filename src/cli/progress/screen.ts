@@ -10,12 +10,12 @@ import {
   ProcessOutput,
   Spinner,
 } from 'listr2'
-import { holdDebugLines } from '../../base/debug-log.ts'
-import { oneLine } from '../../base/text/one-line.ts'
-import { wrap } from '../../base/text/wrap.ts'
+import { bufferDebugLines } from '../../base/debug-log.ts'
+import { toPrintableLine } from '../../base/text/one-line.ts'
+import { wrapText } from '../../base/text/wrap.ts'
 import type { ScreenContent } from './rows.ts'
-import { colouring, icons } from './screen-style.ts'
-import { setTasks } from './screen-tasks.ts'
+import { createIconColours, screenIcons } from './screen-style.ts'
+import { syncTasksWithRows } from './screen-tasks.ts'
 
 const frameIntervalMs = 200
 
@@ -39,30 +39,30 @@ class Terminal extends ProcessOutput {
 const emptyScreen = '\u001b[2J\u001b[H'
 
 /** Turns off our wrapping, because listr2 truncates the lines itself. */
-const endless = Number.POSITIVE_INFINITY
+const unlimitedWidth = Number.POSITIVE_INFINITY
 
-export interface ScreenOptions {
+export interface ProgressScreenOptions {
   readonly colours: boolean
   /** Called before each frame. */
-  look(): ScreenContent
+  getContent(): ScreenContent
   /** Called when drawing fails. Drawing is not tried again. */
-  failed(error: unknown): void
+  onError(error: unknown): void
 }
 
-export class Screen extends DefaultRenderer {
+export class ProgressScreen extends DefaultRenderer {
   readonly #tasks: ListrDefaultRendererTask[]
   readonly #stream: NodeJS.WriteStream
-  readonly #options: ScreenOptions
+  readonly #options: ProgressScreenOptions
   #columns: number
   readonly #isLast: boolean
   #isDrawn = false
-  #debugLines: ReturnType<typeof holdDebugLines> | undefined
+  #debugLines: ReturnType<typeof bufferDebugLines> | undefined
 
   /**
    * If `last` is true, the screen is drawn once and left on the terminal. Otherwise it is redrawn, cut to the width,
    * and erased at the end.
    */
-  constructor(stream: NodeJS.WriteStream, options: ScreenOptions, last: boolean) {
+  constructor(stream: NodeJS.WriteStream, options: ProgressScreenOptions, last: boolean) {
     const tasks: ListrDefaultRendererTask[] = []
     super(
       tasks,
@@ -72,8 +72,8 @@ export class Screen extends DefaultRenderer {
         clearOutput: !last,
         spinner: new SlowSpinner(),
         logger: new ListrLogger({ useIcons: true, processOutput: new Terminal(stream, stream) }),
-        icon: icons,
-        color: colouring(options.colours),
+        icon: screenIcons,
+        color: createIconColours(options.colours),
       },
       new ListrEventManager(),
     )
@@ -87,7 +87,7 @@ export class Screen extends DefaultRenderer {
   override async render(): Promise<void> {
     await super.render()
     this.#isDrawn = true
-    this.#debugLines = holdDebugLines()
+    this.#debugLines = bufferDebugLines()
   }
 
   /** Safe to call more than once. */
@@ -104,7 +104,7 @@ export class Screen extends DefaultRenderer {
       this.#printAbove(this.#debugLines?.take() ?? '')
       super.update()
     } catch (error) {
-      this.#options.failed(error)
+      this.#options.onError(error)
     }
   }
 
@@ -117,10 +117,10 @@ export class Screen extends DefaultRenderer {
   }
 
   override create(options?: Parameters<DefaultRenderer['create']>[0]): string {
-    const { head, rows, foot }: ScreenContent = this.#options.look()
-    setTasks(this.#tasks, rows, this.#isLast ? this.#stream.columns - 6 : endless)
-    const line = (text: string): string[] => this.format(oneLine(text), '', 0)
-    const whole = (text: string): string[] => wrap(oneLine(text), this.#stream.columns - 2).flatMap(line)
+    const { head, rows, foot }: ScreenContent = this.#options.getContent()
+    syncTasksWithRows(this.#tasks, rows, this.#isLast ? this.#stream.columns - 6 : unlimitedWidth)
+    const line = (text: string): string[] => this.format(toPrintableLine(text), '', 0)
+    const whole = (text: string): string[] => wrapText(toPrintableLine(text), this.#stream.columns - 2).flatMap(line)
     return [...head.flatMap(line), super.create(options), ...foot.flatMap(whole)].join('\n')
   }
 }

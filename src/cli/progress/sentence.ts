@@ -1,21 +1,21 @@
 // Describes an event in one line.
 import type { TimedEvent } from '../../engine/events.ts'
 import type { PartId } from '../../plan/types.ts'
-import { type Named, titleWithDetails, withoutNodePrefix } from './titles.ts'
+import { type PartLabel, titleWithDetails, withoutNodePrefix } from './titles.ts'
 
-export interface Sentence {
+export interface EventDescription {
   /** The node or stage that the event belongs to, or `run`. */
   readonly where: string
   readonly text: string
 }
 
-const theRun = 'run'
+const runLabel = 'run'
 
 /** Returns one line about the event, or undefined for events that only the live display shows. */
-export function sentence(event: TimedEvent, titles: ReadonlyMap<PartId, Named>): Sentence | undefined {
-  const run = (text: string): Sentence => ({ where: theRun, text })
-  const at = (part: PartId, say: (title: string) => string): Sentence => {
-    const { title, stage, lane } = titles.get(part) ?? { title: part, stage: theRun }
+export function describeEvent(event: TimedEvent, titles: ReadonlyMap<PartId, PartLabel>): EventDescription | undefined {
+  const run = (text: string): EventDescription => ({ where: runLabel, text })
+  const at = (part: PartId, say: (title: string) => string): EventDescription => {
+    const { title, stage, lane } = titles.get(part) ?? { title: part, stage: runLabel }
     return { where: lane?.node ?? stage, text: say(title) }
   }
   const bare = (part: PartId, text: string): string => {

@@ -1,10 +1,10 @@
 // Estimates the time left in a `rolling` from its finished nodes, or from the plan until there are any.
 import type { TimedEvent } from '../../engine/events.ts'
-import { rollingsOf, sayAbout, secondsFor } from '../../plan/estimate.ts'
-import type { NodeName, PartId, Plan, Rolling } from '../../plan/types.ts'
-import { titlesOf } from './titles.ts'
+import { estimateRollingSeconds, formatApproximateDuration, listRollingParts } from '../../plan/estimate.ts'
+import type { NodeName, PartId, Plan, RollingPart } from '../../plan/types.ts'
+import { getPartLabels } from './titles.ts'
 
-interface Times {
+interface RollingTimes {
   /** The start time of each node in progress, in milliseconds since the epoch. */
   readonly started: Map<NodeName, number>
   readonly failed: Set<NodeName>
@@ -18,19 +18,19 @@ interface Times {
   soaked: boolean
 }
 
-export interface TimeLeft {
-  hear(event: TimedEvent): void
+export interface TimeLeftEstimator {
+  handleEvent(event: TimedEvent): void
   /** Returns text like `2 of 12 done, about 40 min left`. */
-  say(rolling: Rolling, now: number): string
+  formatProgress(rolling: RollingPart, now: number): string
   /** Returns text like `about 40 min left`, or undefined if there is no estimate yet or no node is left. */
-  of(rolling: Rolling, now: number): string | undefined
+  formatTimeLeft(rolling: RollingPart, now: number): string | undefined
   /** Returns the average time per node in seconds, or undefined if none was timed. */
   measured(rolling: PartId): number | undefined
 }
 
-export function timeLeft(): TimeLeft {
-  const rollings = new Map<PartId, Times>()
-  const timesOf = (id: PartId): Times => {
+export function createTimeLeftEstimator(): TimeLeftEstimator {
+  const rollings = new Map<PartId, RollingTimes>()
+  const timesOf = (id: PartId): RollingTimes => {
     const nothing = { finished: 0, measured: 0, took: 0, lastFinishedAt: 0, soaked: false }
     const times = rollings.get(id) ?? { started: new Map(), failed: new Set(), onlyChecked: new Set(), ...nothing }
     rollings.set(id, times)
@@ -38,38 +38,38 @@ export function timeLeft(): TimeLeft {
   }
 
   let plan: Pick<Plan, 'stages' | 'estimates'> = { stages: [] }
-  let titles: ReturnType<typeof titlesOf> = new Map()
+  let titles: ReturnType<typeof getPartLabels> = new Map()
   const planned = (id: PartId) => plan.estimates?.find(({ of }) => of === id)
   const measured = (id: PartId): number | undefined => {
     const times = rollings.get(id)
     return times && times.measured > 0 ? times.took / times.measured / 1000 : undefined
   }
 
-  const left = (rolling: Rolling, now: number): string | undefined => {
+  const left = (rolling: RollingPart, now: number): string | undefined => {
     const [times, each] = [rollings.get(rolling.id), measured(rolling.id) ?? planned(rolling.id)?.each]
     const seconds = times && each !== undefined ? secondsLeft(rolling, times, each, now) : undefined
     if (seconds === undefined) return undefined
-    const later = rollingsOf(plan).reduce((sum, other) => {
+    const later = listRollingParts(plan).reduce((sum, other) => {
       const estimate = planned(other.id)
-      return estimate && !rollings.has(other.id) ? sum + secondsFor(other, estimate) : sum
+      return estimate && !rollings.has(other.id) ? sum + estimateRollingSeconds(other, estimate) : sum
     }, 0)
-    const [own, all] = [sayAbout(seconds), sayAbout(seconds + later)]
+    const [own, all] = [formatApproximateDuration(seconds), formatApproximateDuration(seconds + later)]
     return `${own} left${all === own ? '' : `, ${all.replace('about ', '')} in all`}`
   }
 
   return {
-    of: left,
+    formatTimeLeft: left,
     measured,
-    say(rolling, now) {
+    formatProgress(rolling, now) {
       const done = `${rollings.get(rolling.id)?.finished ?? 0} of ${rolling.lanes.length} done`
       return [done, left(rolling, now) ?? []].flat().join(', ')
     },
-    hear(event) {
+    handleEvent(event) {
       const at = Date.parse(event.at)
       switch (event.event) {
         case 'run-started':
           plan = event.plan
-          titles = titlesOf(event.plan)
+          titles = getPartLabels(event.plan)
           return
         case 'step-finished': {
           const lane = titles.get(event.part)?.lane
@@ -104,7 +104,7 @@ export function timeLeft(): TimeLeft {
           return
         }
         case 'node-dropped':
-          for (const { id, lanes } of rollingsOf(plan)) {
+          for (const { id, lanes } of listRollingParts(plan)) {
             if (!lanes.some(({ node }) => node === event.node)) continue
             // Count a dropped node as failed, since neither needs more time.
             timesOf(id).started.delete(event.node)
@@ -118,7 +118,7 @@ export function timeLeft(): TimeLeft {
   }
 }
 
-function secondsLeft(rolling: Rolling, times: Times, each: number, now: number): number | undefined {
+function secondsLeft(rolling: RollingPart, times: RollingTimes, each: number, now: number): number | undefined {
   const { lanes, atMost, canaries, soak } = rolling
   const inProgress = [...times.started.values()].map(started => Math.max(0, each - (now - started) / 1000))
   const waiting = lanes.length - times.finished - times.failed.size - inProgress.length

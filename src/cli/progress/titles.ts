@@ -1,7 +1,7 @@
 // Looks up the titles of a plan's parts.
 import type { LanePart, NodeName, PartId, Plan } from '../../plan/types.ts'
 
-export interface Named {
+export interface PartLabel {
   /** The part's title. In a lane it omits the node's name, which is shown beside it. */
   readonly title: string
   readonly stage: string
@@ -9,12 +9,12 @@ export interface Named {
 }
 
 /** Returns the title and location of every part by id, including nested parts. */
-export function titlesOf(plan: Plan): ReadonlyMap<PartId, Named> {
-  const titles = new Map<PartId, Named>()
-  const add = (part: LanePart, stage: string, lane?: Named['lane']) => {
+export function getPartLabels(plan: Plan): ReadonlyMap<PartId, PartLabel> {
+  const titles = new Map<PartId, PartLabel>()
+  const add = (part: LanePart, stage: string, lane?: PartLabel['lane']) => {
     const inner = part.kind === 'during' ? [part.open, ...part.parts, part.close] : []
     for (const { id, title } of [part, ...inner])
-      titles.set(id, lane ? { title: titleWithout(lane.node, title), stage, lane } : { title, stage })
+      titles.set(id, lane ? { title: stripNodeName(lane.node, title), stage, lane } : { title, stage })
   }
   for (const { id: stage, parts } of plan.stages)
     for (const part of parts) {
@@ -29,7 +29,7 @@ export function titlesOf(plan: Plan): ReadonlyMap<PartId, Named> {
 }
 
 /** The node's name is shown beside the title, so it is removed at either end. */
-function titleWithout(node: NodeName, title: string): string {
+function stripNodeName(node: NodeName, title: string): string {
   if (title.startsWith(`${node} `)) return title.slice(node.length + 1)
   return title.endsWith(` ${node}`) ? title.slice(0, -node.length - 1) : title
 }

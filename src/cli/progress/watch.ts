@@ -1,12 +1,12 @@
 // Tracks a run's events to provide the state that its screen shows.
 import type { TimedEvent } from '../../engine/events.ts'
-import { followRun, initialState, type RunState } from '../../engine/state.ts'
+import { createInitialRunState, createRunStateTracker, type RunState } from '../../engine/state.ts'
 import type { NodeName, PartId } from '../../plan/types.ts'
-import { type TimeLeft, timeLeft } from './time-left.ts'
-import { type Named, titlesOf } from './titles.ts'
+import { createTimeLeftEstimator, type TimeLeftEstimator } from './time-left.ts'
+import { getPartLabels, type PartLabel } from './titles.ts'
 
 /** The latest status text of a part. */
-interface Sight {
+interface PartStatus {
   readonly text: string
   /** The time of the report, in milliseconds since the epoch. */
   readonly at: number
@@ -14,30 +14,30 @@ interface Sight {
   readonly left?: number
 }
 
-export interface Watch {
+export interface ProgressTracker {
   readonly state: RunState
-  readonly titles: ReadonlyMap<PartId, Named>
+  readonly titles: ReadonlyMap<PartId, PartLabel>
   /** The start of the run, in milliseconds since the epoch. */
   readonly begunAt: number
   readonly since: ReadonlyMap<PartId, number>
   /** The latest status of each running part and each waiting `rolling`. */
-  readonly sights: ReadonlyMap<PartId, Sight>
+  readonly sights: ReadonlyMap<PartId, PartStatus>
   /** The part that each active lane last reported on, by `rolling` id and node. */
   readonly at: ReadonlyMap<PartId, ReadonlyMap<NodeName, PartId>>
-  readonly timeLeft: TimeLeft
+  readonly timeLeft: TimeLeftEstimator
   /** Set once the operator asked the run to stop. */
   readonly stopping: string | undefined
-  hear(event: TimedEvent): void
+  handleEvent(event: TimedEvent): void
 }
 
-export function watch(first: Extract<TimedEvent, { event: 'run-started' }>): Watch {
-  const { state, hear } = followRun(initialState(first))
-  const titles = titlesOf(first.plan)
+export function createProgressTracker(first: Extract<TimedEvent, { event: 'run-started' }>): ProgressTracker {
+  const { state, applyEvent: hear } = createRunStateTracker(createInitialRunState(first))
+  const titles = getPartLabels(first.plan)
   const since = new Map<PartId, number>()
-  const sights = new Map<PartId, Sight>()
+  const sights = new Map<PartId, PartStatus>()
   const at = new Map<PartId, Map<NodeName, PartId>>([...state.rollings.keys()].map(id => [id, new Map()]))
-  const left = timeLeft()
-  left.hear(first)
+  const left = createTimeLeftEstimator()
+  left.handleEvent(first)
   let stopping: string | undefined
 
   const hearOf = (part: PartId): void => {
@@ -61,9 +61,9 @@ export function watch(first: Extract<TimedEvent, { event: 'run-started' }>): Wat
     get stopping() {
       return stopping
     },
-    hear(event) {
+    handleEvent(event) {
       const now = Date.parse(event.at)
-      left.hear(event)
+      left.handleEvent(event)
       switch (event.event) {
         case 'said':
           hearOf(event.part)

@@ -1,11 +1,11 @@
 // Writes to a stream until its reader is gone.
-import type { Write } from './renderer.ts'
+import type { WriteText } from './renderer.ts'
 
 /**
  * Returns a write function that does nothing once the stream has failed. An unhandled `error` from a closed terminal or
  * pipe would kill the process in the middle of a run.
  */
-export function writeTo(stream: NodeJS.WritableStream): Write {
+export function createSafeWriter(stream: NodeJS.WritableStream): WriteText {
   let isGone = false
   stream.on('error', () => {
     isGone = true

@@ -7,20 +7,20 @@ import https from 'node:https'
 import net, { type Socket } from 'node:net'
 import { unescape as percentDecoded } from 'node:querystring'
 import tls from 'node:tls'
-import { because, Failed } from '../../base/errors.ts'
+import { errorMessage, OperationError } from '../../base/errors.ts'
 import { warnOnce } from '../../base/text/warn-once.ts'
-import { type Destination, destinationOf, proxyFor } from './proxy-variables.ts'
+import { findProxy, type OutboundDestination, urlToDestination } from './proxy-variables.ts'
 
-export interface Outbound {
+export interface OutboundOptions {
   readonly environment: NodeJS.ProcessEnv
   /** Reports a setting that should be corrected even though the connection works. */
   readonly warn: (line: string) => void
 }
 
-export const usualOutbound: Outbound = { environment: process.env, warn: warnOnce }
+export const defaultOutboundOptions: OutboundOptions = { environment: process.env, warn: warnOnce }
 
 /** Thrown if both the proxy and a direct connection fail. The message omits the destination, which may be secret. */
-export class NoWayOut extends Failed {
+export class OutboundConnectionError extends OperationError {
   /** The error code of the direct attempt. */
   readonly code: string
 
@@ -36,13 +36,13 @@ const attemptTimeoutMs = 4500
 const connectTimeoutMs = 10_000
 
 /** Creates a keep-alive agent for `http.request` or `https.request`. */
-export function agentFor(protocol: string, outbound: Outbound): http.Agent {
+export function createOutboundAgent(protocol: string, outbound: OutboundOptions): http.Agent {
   const isTls = protocol === 'https:'
   const agent: http.Agent = new (isTls ? https : http).Agent({ keepAlive: true })
   const direct = agent.createConnection.bind(agent)
   agent.createConnection = (options, done) => {
     const destination = { host: options.host ?? '', port: Number(options.port), isTls }
-    if (proxyFor(destination, outbound.environment) === undefined) return direct(options, done)
+    if (findProxy(destination, outbound.environment) === undefined) return direct(options, done)
     connectOutbound(destination, outbound).then(
       socket => done?.(null, socket),
       error => done?.(error, new net.Socket()),
@@ -54,9 +54,9 @@ export function agentFor(protocol: string, outbound: Outbound): http.Agent {
 
 /**
  * Connects to the destination and, for TLS, verifies its certificate.
- * @throws NoWayOut, or a Node error with its code
+ * @throws OutboundConnectionError, or a Node error with its code
  */
-export async function connectOutbound(destination: Destination, outbound: Outbound): Promise<Socket> {
+export async function connectOutbound(destination: OutboundDestination, outbound: OutboundOptions): Promise<Socket> {
   const { host, isTls } = destination
   const socket = await connectTcp(destination, outbound)
   if (!isTls) return socket
@@ -67,14 +67,16 @@ export async function connectOutbound(destination: Destination, outbound: Outbou
  * Falls back to a direct connection, because corporate proxies often lead only to the internet, while internal servers
  * answer directly.
  */
-async function connectTcp(destination: Destination, { environment, warn }: Outbound): Promise<Socket> {
+async function connectTcp(destination: OutboundDestination, { environment, warn }: OutboundOptions): Promise<Socket> {
   const { host, port } = destination
   const direct = (timeoutMs: number) => ready(net.connect({ host, port, noDelay: true }), 'connect', timeoutMs)
-  const proxy = proxyFor(destination, environment)
+  const proxy = findProxy(destination, environment)
   if (proxy === undefined) return direct(connectTimeoutMs)
   const answer = await tunnel(proxy, destination)
   if ('socket' in answer) return answer.socket
-  const socket = await direct(attemptTimeoutMs).catch(error => Promise.reject(new NoWayOut(answer.refusal, error)))
+  const socket = await direct(attemptTimeoutMs).catch(error =>
+    Promise.reject(new OutboundConnectionError(answer.refusal, error)),
+  )
   warn(`Add ${host} to NO_PROXY: it was reached directly, because ${answer.refusal}.`)
   return socket
 }
@@ -85,13 +87,13 @@ async function connectTcp(destination: Destination, { environment, warn }: Outbo
  */
 async function tunnel(
   proxy: string,
-  { host, port }: Destination,
+  { host, port }: OutboundDestination,
 ): Promise<{ readonly socket: Socket } | { readonly refusal: string }> {
   const url = URL.parse(proxy.includes('://') ? proxy : `http://${proxy}`)
   if (!url || !/^https?:$/.test(url.protocol)) return { refusal: "the proxy's address is not an http or https URL" }
-  const via = destinationOf(url)
+  const via = urlToDestination(url)
   const path = `${net.isIPv6(host) ? `[${host}]` : host}:${port}`
-  const login = basicLogin(url)
+  const login = basicAuthHeader(url)
   const request = (via.isTls ? https : http).request({
     host: via.host,
     port: via.port,
@@ -108,14 +110,14 @@ async function tunnel(
     socket.destroy()
     return { refusal: `the proxy ${url.host} answered ${statusCode}${statusCode === 407 ? ' (it wants a login)' : ''}` }
   } catch (error) {
-    return { refusal: `the proxy ${url.host} failed (${because(error)})` }
+    return { refusal: `the proxy ${url.host} failed (${errorMessage(error)})` }
   } finally {
     clearTimeout(timer)
   }
 }
 
 /** Returns the Basic authorization header for the user and password in a URL, if it has any. */
-export const basicLogin = ({ username, password }: URL): string | undefined =>
+export const basicAuthHeader = ({ username, password }: URL): string | undefined =>
   username || password
     ? `Basic ${Buffer.from(percentDecoded(`${username}:${password}`)).toString('base64')}`
     : undefined
@@ -126,7 +128,7 @@ async function ready(socket: Socket, event: 'connect' | 'secureConnect', timeout
   return socket
 }
 
-const timedOut = (): Error => Object.assign(new Failed('no answer in time'), { code: 'ETIMEDOUT' })
+const timedOut = (): Error => Object.assign(new OperationError('no answer in time'), { code: 'ETIMEDOUT' })
 
 /** RFC 6066 does not allow IP addresses as the TLS server name (SNI). */
 const serverName = (host: string): string => (net.isIP(host) ? '' : host)

@@ -1,26 +1,26 @@
 // Reads HTTPS_PROXY, HTTP_PROXY and NO_PROXY as curl does. Pure.
 import { BlockList, isIP } from 'node:net'
 
-export interface Destination {
+export interface OutboundDestination {
   /** A host name or IP address, without brackets. */
   readonly host: string
   readonly port: number
   readonly isTls: boolean
 }
 
-export function destinationOf({ hostname, port, protocol }: URL): Destination {
+export function urlToDestination({ hostname, port, protocol }: URL): OutboundDestination {
   const isTls = protocol === 'https:'
   return { host: withoutBrackets(hostname), port: Number(port || (isTls ? 443 : 80)), isTls }
 }
 
 /** These hosts bypass the proxy, which would take them to mean its own machine. */
-const thisMachine = ['localhost', '127.0.0.0/8', '::1']
+const loopbackHosts = ['localhost', '127.0.0.0/8', '::1']
 
 /** Returns the proxy's address as written in the environment, or undefined for a direct connection. */
-export function proxyFor(destination: Destination, environment: NodeJS.ProcessEnv): string | undefined {
+export function findProxy(destination: OutboundDestination, environment: NodeJS.ProcessEnv): string | undefined {
   const variable = (name: string) => environment[name] || environment[name.toUpperCase()] || undefined
   const exceptions = [
-    ...thisMachine,
+    ...loopbackHosts,
     ...(variable('no_proxy')
       ?.toLowerCase()
       .match(/[^\s,]+/g) ?? []),
@@ -31,7 +31,7 @@ export function proxyFor(destination: Destination, environment: NodeJS.ProcessEn
   return variable('https_proxy') ?? (environment.NODE_USE_ENV_PROXY === '1' ? variable('http_proxy') : undefined)
 }
 
-function covers(exception: string, { host, port }: Destination): boolean {
+function covers(exception: string, { host, port }: OutboundDestination): boolean {
   if (exception === '*') return true
   const [, written = exception, onlyPort = port] = /^([^:]*|\[.*\]):(\d+)$/.exec(exception) ?? []
   if (Number(onlyPort) !== port) return false

@@ -1,9 +1,9 @@
 // Reads why Marathon or Metronome refused a request.
 // Shows its message and the names of fields, never their values.
 import { z } from 'zod'
-import { jsonOf, type Service, type ServiceAnswer, UnexpectedAnswer } from './service.ts'
+import { type HttpService, type ServiceResponse, tryParseJson, UnexpectedResponseError } from './service.ts'
 
-const said = z.object({
+const errorBodySchema = z.object({
   message: z.string().default(''),
   details: z.array(z.object({ path: z.string().default(''), errors: z.array(z.string()).default([]) })).catch([]),
   deployments: z.array(z.object({ id: z.string() })).catch([]),
@@ -13,14 +13,23 @@ const said = z.object({
  * Builds an error from a rejection. The body's format is in mesosphere/marathon
  * docs/docs/rest-api/public/api/traits.raml.
  */
-export function refusal(service: Service, path: string, { status, body }: ServiceAnswer): UnexpectedAnswer {
+export function rejectedRequestError(
+  service: HttpService,
+  path: string,
+  { status, body }: ServiceResponse,
+): UnexpectedResponseError {
   if (status === 401 || status === 403)
-    return new UnexpectedAnswer(service, path, status, `${status}: it requires a login`)
-  const parsed = said.safeParse(jsonOf(body.toString('utf8')))
-  if (!parsed.success) return new UnexpectedAnswer(service, path, status, String(status))
+    return new UnexpectedResponseError(service, path, status, `${status}: it requires a login`)
+  const parsed = errorBodySchema.safeParse(tryParseJson(body.toString('utf8')))
+  if (!parsed.success) return new UnexpectedResponseError(service, path, status, String(status))
   const { message, details, deployments } = parsed.data
   const minded = details.map(({ path: field, errors }) => `${field}: ${errors.join(', ')}`)
   const locks = deployments.map(({ id }) => `deployment ${id}`)
   const more = [...minded, ...locks].join('; ')
-  return new UnexpectedAnswer(service, path, status, `${status} ${message}${more ? ` (${more})` : ''}`.slice(0, 400))
+  return new UnexpectedResponseError(
+    service,
+    path,
+    status,
+    `${status} ${message}${more ? ` (${more})` : ''}`.slice(0, 400),
+  )
 }

@@ -1,10 +1,10 @@
 // Sends HTTP requests to services on nodes, and validates their JSON responses.
 
 import type { z } from 'zod'
-import { Failed } from '../../base/errors.ts'
-import { parseSlim } from './slim-json.ts'
+import { OperationError } from '../../base/errors.ts'
+import { parseJsonSelectively } from './slim-json.ts'
 
-export interface ServiceAnswer {
+export interface ServiceResponse {
   readonly status: number
   /** Header names are in lower case. Repeated headers are joined with ", ". */
   readonly headers: Readonly<Record<string, string>>
@@ -12,10 +12,10 @@ export interface ServiceAnswer {
 }
 
 /** An HTTP client for one service on one node. It never follows redirects. */
-export interface Service {
+export interface HttpService {
   /** The service's name in messages, such as `Mesos on m1`. */
   readonly says: string
-  ask(request: {
+  request(request: {
     readonly path: string
     readonly method?: 'GET' | 'POST' | 'PUT' | 'DELETE'
     /** Header names must be in lower case. */
@@ -24,39 +24,44 @@ export interface Service {
     readonly body?: string
     /** Allows more time and a larger body, for responses that grow with the cluster. */
     readonly big?: boolean
-  }): Promise<ServiceAnswer>
+  }): Promise<ServiceResponse>
 }
 
-export class UnexpectedAnswer extends Failed {
+export class UnexpectedResponseError extends OperationError {
   readonly status: number
-  constructor(service: Service, path: string, status: number, saw: string) {
+  constructor(service: HttpService, path: string, status: number, saw: string) {
     super(`${service.says} answered ${path} with ${saw}`)
-    this.name = 'UnexpectedAnswer'
+    this.name = 'UnexpectedResponseError'
     this.status = status
   }
 }
 
-/** Fetches and validates JSON. @throws UnexpectedAnswer unless the status is 200 and the body matches the schema */
-export async function askJson<T>(service: Service, path: string, schema: z.ZodType<T>): Promise<T> {
-  return readJson(service, path, await service.ask({ path }), schema)
+/** Fetches and validates JSON. @throws UnexpectedResponseError unless the status is 200 and the body matches the schema */
+export async function fetchServiceJson<T>(service: HttpService, path: string, schema: z.ZodType<T>): Promise<T> {
+  return parseJsonResponse(service, path, await service.request({ path }), schema)
 }
 
-/** Like `askJson`, with higher limits for responses that grow with the cluster. */
-export async function askBigJson<T>(service: Service, path: string, schema: z.ZodType<T>): Promise<T> {
-  return readJson(service, path, await service.ask({ path, big: true }), schema)
+/** Like `fetchServiceJson`, with higher limits for responses that grow with the cluster. */
+export async function fetchLargeServiceJson<T>(service: HttpService, path: string, schema: z.ZodType<T>): Promise<T> {
+  return parseJsonResponse(service, path, await service.request({ path, big: true }), schema)
 }
 
-/** Validates a response and returns its JSON. @throws the same errors as `askJson` */
-export function readJson<T>(service: Service, path: string, answer: ServiceAnswer, schema: z.ZodType<T>): T {
-  const refuse = (saw: string) => new UnexpectedAnswer(service, path, answer.status, saw)
+/** Validates a response and returns its JSON. @throws the same errors as `fetchServiceJson` */
+export function parseJsonResponse<T>(
+  service: HttpService,
+  path: string,
+  answer: ServiceResponse,
+  schema: z.ZodType<T>,
+): T {
+  const refuse = (saw: string) => new UnexpectedResponseError(service, path, answer.status, saw)
   if (answer.status === 401 || answer.status === 403) throw refuse(`${answer.status}: it requires a login`)
   if (answer.status !== 200) {
     const text = answer.body.toString('utf8')
-    throw refuse(`${answer.status} ${firstWords(messageOf(jsonOf(text)) ?? text)}`)
+    throw refuse(`${answer.status} ${firstWords(messageOf(tryParseJson(text)) ?? text)}`)
   }
   let parsed: z.ZodSafeParseResult<T>
   try {
-    parsed = parseSlim(answer.body, schema)
+    parsed = parseJsonSelectively(answer.body, schema)
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error
     const text = answer.body.toString('utf8', 0, 1000)
@@ -75,7 +80,7 @@ const messageOf = (json: unknown): string | undefined =>
 const firstWords = (text: string): string => JSON.stringify(text.trim().slice(0, 60))
 
 /** Parses JSON. Returns undefined if the text is not JSON. */
-export function jsonOf(text: string): unknown {
+export function tryParseJson(text: string): unknown {
   try {
     return JSON.parse(text)
   } catch {

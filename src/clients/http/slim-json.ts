@@ -6,7 +6,7 @@ import { z } from 'zod'
  * memory with all their fields. Fields that the schema does not name are skipped.
  * @throws SyntaxError if the input is not JSON
  */
-export const parseSlim = <T>(bytes: Buffer, schema: z.ZodType<T>): z.ZodSafeParseResult<T> => {
+export const parseJsonSelectively = <T>(bytes: Buffer, schema: z.ZodType<T>): z.ZodSafeParseResult<T> => {
   const shape = shapeOf(schema)
   return schema.safeParse(shape ? objectIn(bytes, shape) : JSON.parse(bytes.toString('utf8')))
 }
@@ -31,18 +31,18 @@ const [quote, backslash, comma, colon] = [0x22, 0x5c, 0x2c, 0x3a]
 const [openList, closeList, openObject, closeObject] = [0x5b, 0x5d, 0x7b, 0x7d]
 
 function objectIn(bytes: Buffer, shape: Shape): unknown {
-  let at = afterBlanks(bytes, 0)
+  let at = skipWhitespace(bytes, 0)
   const valueIn = (from: number, to: number): unknown => JSON.parse(bytes.toString('utf8', from, to))
   if (bytes[at] !== openObject) return valueIn(0, bytes.length)
 
   const list = (element: Shape): unknown[] => {
     const found: unknown[] = []
-    at = afterBlanks(bytes, at + 1)
+    at = skipWhitespace(bytes, at + 1)
     while (bytes[at] !== closeList) {
       const end = endOfValue(bytes, at)
       found.push(picked(valueIn(at, end), element))
-      at = afterBlanks(bytes, end)
-      if (bytes[at] === comma) at = afterBlanks(bytes, at + 1)
+      at = skipWhitespace(bytes, end)
+      if (bytes[at] === comma) at = skipWhitespace(bytes, at + 1)
       else if (bytes[at] !== closeList) throw notJson(at)
     }
     at += 1
@@ -50,13 +50,13 @@ function objectIn(bytes: Buffer, shape: Shape): unknown {
   }
 
   const fields: [string, unknown][] = []
-  at = afterBlanks(bytes, at + 1)
+  at = skipWhitespace(bytes, at + 1)
   while (bytes[at] !== closeObject) {
     const endOfKey = endOfValue(bytes, at)
     const key = valueIn(at, endOfKey)
-    at = afterBlanks(bytes, endOfKey)
+    at = skipWhitespace(bytes, endOfKey)
     if (typeof key !== 'string' || bytes[at] !== colon) throw notJson(at)
-    at = afterBlanks(bytes, at + 1)
+    at = skipWhitespace(bytes, at + 1)
     const element = Object.hasOwn(shape, key) ? elementShape(shape[key]) : undefined
     if (element && bytes[at] === openList) fields.push([key, list(element)])
     else {
@@ -64,11 +64,11 @@ function objectIn(bytes: Buffer, shape: Shape): unknown {
       if (Object.hasOwn(shape, key)) fields.push([key, valueIn(at, end)])
       at = end
     }
-    at = afterBlanks(bytes, at)
-    if (bytes[at] === comma) at = afterBlanks(bytes, at + 1)
+    at = skipWhitespace(bytes, at)
+    if (bytes[at] === comma) at = skipWhitespace(bytes, at + 1)
     else if (bytes[at] !== closeObject) throw notJson(at)
   }
-  if (afterBlanks(bytes, at + 1) < bytes.length) throw notJson(at)
+  if (skipWhitespace(bytes, at + 1) < bytes.length) throw notJson(at)
   return Object.fromEntries(fields)
 }
 
@@ -79,7 +79,7 @@ const picked = (value: unknown, shape: Shape): unknown =>
     ? Object.fromEntries(Object.entries(value).filter(([name]) => Object.hasOwn(shape, name)))
     : value
 
-function afterBlanks(bytes: Buffer, from: number): number {
+function skipWhitespace(bytes: Buffer, from: number): number {
   let at = from
   while (at < bytes.length && (bytes[at] ?? 0) <= 0x20) at++
   return at

@@ -1,15 +1,15 @@
 // Lists the apps, pods and groups in a group.
-import type { Definition, Group } from './groups.ts'
-import { absolute, groupOf, groupsAround } from './ids.ts'
-import { LocatedValue } from './located-value.ts'
-import type { Kind } from './rules/interpret.ts'
+import type { AppDefinition, MarathonGroup } from './groups.ts'
+import { getAncestorGroupIds, getParentGroupId, toAbsoluteAppId } from './ids.ts'
+import { DefinitionNode } from './located-value.ts'
+import type { AppOrPodKind } from './rules/interpret.ts'
 import type { GroupSettings } from './rules/settings.ts'
 
 export interface AppOrPod {
-  readonly kind: Kind
+  readonly kind: AppOrPodKind
   readonly id: string
   /** The definition as Marathon returned it. */
-  readonly definition: Definition
+  readonly definition: AppDefinition
   /** The ids that must be running first. Groups depend only on groups, whose ids end in a slash here. */
   readonly dependsOn: readonly string[]
 }
@@ -24,24 +24,28 @@ export interface AppsAndGroups<T extends AppOrPod = AppOrPod> {
  * Returns the apps, pods and groups, sorted by id and deduplicated. Marathon lists a group twice if it was named by a
  * path.
  */
-export function contentsOf(root: Group): AppsAndGroups {
+export function flattenGroupTree(root: MarathonGroup): AppsAndGroups {
   const all = flattened(root)
   const groups = byId(all).map(({ id, enforceRole, dependencies }) => ({
     id,
     enforceRole,
-    dependencies: dependencies.map(other => absolute(other, id)),
+    dependencies: dependencies.map(other => toAbsoluteAppId(other, id)),
   }))
-  const member = (kind: Kind, definition: Definition) => ({ kind, id: absolute(definition.id), definition })
+  const member = (kind: AppOrPodKind, definition: AppDefinition) => ({
+    kind,
+    id: toAbsoluteAppId(definition.id),
+    definition,
+  })
   const members = all.flatMap(({ apps, pods }) => [
     ...apps.map(app => member('app', app)),
     ...pods.map(({ spec }) => member('pod', spec)),
   ])
-  return { apps: withDependencies(byId(members), groups), groups }
+  return { apps: addAppDependencies(byId(members), groups), groups }
 }
 
-export const appsAndPodsIn = (root: Group): readonly AppOrPod[] => contentsOf(root).apps
+export const listAppsAndPods = (root: MarathonGroup): readonly AppOrPod[] => flattenGroupTree(root).apps
 
-const flattened = (group: Group): readonly Group[] => [group, ...group.groups.flatMap(flattened)]
+const flattened = (group: MarathonGroup): readonly MarathonGroup[] => [group, ...group.groups.flatMap(flattened)]
 
 const byId = <T extends { readonly id: string }>(all: readonly T[]): readonly T[] =>
   [...new Map(all.map(each => [each.id, each])).values()].toSorted((a, b) => (a.id < b.id ? -1 : 1))
@@ -50,23 +54,23 @@ const byId = <T extends { readonly id: string }>(all: readonly T[]): readonly T[
  * Adds to each app its own dependencies and those of its parent groups. If two groups have the same id, the later one
  * wins.
  */
-export function withDependencies<T extends { readonly id: string; readonly definition: unknown }>(
+export function addAppDependencies<T extends { readonly id: string; readonly definition: unknown }>(
   apps: readonly T[],
   groups: readonly GroupSettings[],
 ): readonly (T & Pick<AppOrPod, 'dependsOn'>)[] {
   const ofGroup = new Map(groups.flatMap(({ id, dependencies }) => (dependencies ? [[id, dependencies] as const] : [])))
   return apps.map(app => {
-    const inherited = groupsAround(app.id).flatMap(group => ofGroup.get(group) ?? [])
-    const own = dependenciesOf(new LocatedValue(app.definition), groupOf(app.id))
+    const inherited = getAncestorGroupIds(app.id).flatMap(group => ofGroup.get(group) ?? [])
+    const own = getDeclaredDependencies(new DefinitionNode(app.definition), getParentGroupId(app.id))
     return { ...app, dependsOn: [...inherited.map(id => `${id}/`), ...own] }
   })
 }
 
-export const dependenciesOf = (top: LocatedValue, base: string | undefined): readonly string[] =>
-  top.at('dependencies').items.flatMap(({ text }) => (text === undefined ? [] : absolute(text, base)))
+export const getDeclaredDependencies = (top: DefinitionNode, base: string | undefined): readonly string[] =>
+  top.at('dependencies').items.flatMap(({ text }) => (text === undefined ? [] : toAbsoluteAppId(text, base)))
 
 /** Returns the names of the settings that both groups specify with different values. */
-export function differingSettings(one: GroupSettings, other: GroupSettings): readonly string[] {
+export function diffGroupSettings(one: GroupSettings, other: GroupSettings): readonly string[] {
   const text = (value: boolean | readonly string[]) =>
     String(typeof value === 'boolean' ? value : [...new Set(value)].toSorted())
   return (['dependencies', 'enforceRole'] as const).filter(name => {

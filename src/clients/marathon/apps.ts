@@ -1,56 +1,62 @@
 // Reads, creates, changes and removes a single app or pod in Marathon.
 
 import { z } from 'zod'
-import { refusal } from '../http/refusal.ts'
-import { readJson, type Service, UnexpectedAnswer } from '../http/service.ts'
+import { rejectedRequestError } from '../http/refusal.ts'
+import { type HttpService, parseJsonResponse, UnexpectedResponseError } from '../http/service.ts'
 import { beginDeployment } from './begin-deployment.ts'
-import { asMarathonShows } from './definition.ts'
-import { type Definition, definition } from './groups.ts'
-import { deployments } from './marathon.ts'
-import type { Kind } from './rules/interpret.ts'
+import { normalizeDefinition } from './definition.ts'
+import { type AppDefinition, appDefinitionSchema } from './groups.ts'
+import { fetchDeployments } from './marathon.ts'
+import type { AppOrPodKind } from './rules/interpret.ts'
 import type { MarathonSettings } from './rules/settings.ts'
 
-const folder: { readonly [K in Kind]: string } = { app: '/v2/apps', pod: '/v2/pods' }
+const folder: { readonly [K in AppOrPodKind]: string } = { app: '/v2/apps', pod: '/v2/pods' }
 
-const pathOf = (kind: Kind, id: string): string => `${folder[kind]}${encodeURI(id)}`
+const pathOf = (kind: AppOrPodKind, id: string): string => `${folder[kind]}${encodeURI(id)}`
 
-const oneApp = z.object({ app: definition })
+const appResponseSchema = z.object({ app: appDefinitionSchema })
 
-/** Returns the definition of an app or pod, or undefined if it does not exist. @throws UnexpectedAnswer */
-export async function currentDefinition(marathon: Service, kind: Kind, id: string): Promise<Definition | undefined> {
+/** Returns the definition of an app or pod, or undefined if it does not exist. @throws UnexpectedResponseError */
+export async function fetchCurrentDefinition(
+  marathon: HttpService,
+  kind: AppOrPodKind,
+  id: string,
+): Promise<AppDefinition | undefined> {
   const path = pathOf(kind, id)
-  const answer = await marathon.ask({ path })
+  const answer = await marathon.request({ path })
   if (answer.status === 404) return undefined
-  return kind === 'app' ? readJson(marathon, path, answer, oneApp).app : readJson(marathon, path, answer, definition)
+  return kind === 'app'
+    ? parseJsonResponse(marathon, path, answer, appResponseSchema).app
+    : parseJsonResponse(marathon, path, answer, appDefinitionSchema)
 }
 
 /**
  * Creates or replaces it, and returns the id of the deployment. Without `partialUpdate=false`
  * Marathon keeps fields that the definition leaves out (mesosphere/marathon AppsResource.replace,
  * since 1.5).
- * @throws UnexpectedAnswer with Marathon's reason, e.g. the deployment that holds the lock
+ * @throws UnexpectedResponseError with Marathon's reason, e.g. the deployment that holds the lock
  */
 export function putDefinition(
-  marathon: Service,
-  kind: Kind,
-  wanted: Definition,
-  current: Definition | undefined,
+  marathon: HttpService,
+  kind: AppOrPodKind,
+  wanted: AppDefinition,
+  current: AppDefinition | undefined,
   settings: MarathonSettings,
 ): Promise<string> {
   const path = pathOf(kind, wanted.id)
   if (kind === 'pod') return beginDeployment(marathon, current ? 'PUT' : 'POST', current ? path : folder.pod, wanted)
   if (wanted.executorResources) {
     // `partialUpdate=false` drops them. A partial update that names every field does the same, and keeps them.
-    const whole = { ...emptied, ...asMarathonShows(kind, wanted, settings) }
+    const whole = { ...emptyFields, ...normalizeDefinition(kind, wanted, settings) }
     if (!current) return beginDeployment(marathon, 'POST', folder.app, whole)
-    if (Object.keys(asMarathonShows(kind, current, settings)).every(name => name in whole))
+    if (Object.keys(normalizeDefinition(kind, current, settings)).every(name => name in whole))
       return beginDeployment(marathon, 'PUT', path, whole)
   }
   return beginDeployment(marathon, 'PUT', `${path}?partialUpdate=false`, wanted)
 }
 
 /** Empty values for the fields that a partial update can clear. */
-const emptied = {
+const emptyFields = {
   args: [],
   constraints: [],
   dependencies: [],
@@ -64,26 +70,30 @@ const emptied = {
 /**
  * Changes the number of instances, and returns the deployment id. `executorResources` and `resourceLimits` are sent
  * too, because Marathon would drop them otherwise (AppConversion.scala).
- * @throws UnexpectedAnswer like `putDefinition`
+ * @throws UnexpectedResponseError like `putDefinition`
  */
-export const setInstances = (
-  marathon: Service,
-  { id, executorResources, resourceLimits }: Definition,
+export const setAppInstanceCount = (
+  marathon: HttpService,
+  { id, executorResources, resourceLimits }: AppDefinition,
   instances: number,
 ): Promise<string> =>
   beginDeployment(marathon, 'PUT', pathOf('app', id), { instances, executorResources, resourceLimits })
 
-/** Switches an app to a stored version, and returns the deployment id. @throws UnexpectedAnswer like `putDefinition` */
-export const setVersion = (marathon: Service, id: string, version: string): Promise<string> =>
+/** Switches an app to a stored version, and returns the deployment id. @throws UnexpectedResponseError like `putDefinition` */
+export const setAppVersion = (marathon: HttpService, id: string, version: string): Promise<string> =>
   beginDeployment(marathon, 'PUT', pathOf('app', id), { version })
 
-/** Returns a stored version of an app. Marathon keeps the last 50 (`--zk_max_versions`). @throws UnexpectedAnswer */
-export async function definitionAt(marathon: Service, id: string, version: string): Promise<Definition> {
+/** Returns a stored version of an app. Marathon keeps the last 50 (`--zk_max_versions`). @throws UnexpectedResponseError */
+export async function fetchDefinitionAtVersion(
+  marathon: HttpService,
+  id: string,
+  version: string,
+): Promise<AppDefinition> {
   const path = `${pathOf('app', id)}/versions/${encodeURIComponent(version)}`
-  return readJson(marathon, path, await marathon.ask({ path }), definition)
+  return parseJsonResponse(marathon, path, await marathon.request({ path }), appDefinitionSchema)
 }
 
-const appWithTasks = z.object({
+const appWithTasksSchema = z.object({
   app: z.object({
     tasks: z
       .array(
@@ -105,12 +115,12 @@ interface RunningTask {
   readonly ports: readonly number[]
 }
 
-/** Returns an app's running tasks, or an empty list if the app does not exist. @throws UnexpectedAnswer */
-export async function runningTasks(marathon: Service, id: string): Promise<readonly RunningTask[]> {
+/** Returns an app's running tasks, or an empty list if the app does not exist. @throws UnexpectedResponseError */
+export async function fetchRunningTasks(marathon: HttpService, id: string): Promise<readonly RunningTask[]> {
   const path = pathOf('app', id)
-  const answer = await marathon.ask({ path })
+  const answer = await marathon.request({ path })
   if (answer.status === 404) return []
-  const { tasks } = readJson(marathon, path, answer, appWithTasks).app
+  const { tasks } = parseJsonResponse(marathon, path, answer, appWithTasksSchema).app
   return tasks
     .filter(({ state }) => state === 'TASK_RUNNING')
     .map(({ host, slaveId, ports }) => ({ host, ports, agent: slaveId ?? '' }))
@@ -119,32 +129,36 @@ export async function runningTasks(marathon: Service, id: string): Promise<reado
 /**
  * Deletes an app or pod. Without `force=false`, Marathon would cancel the deployments that lock the app
  * (AppsResource.delete).
- * @throws UnexpectedAnswer like `putDefinition`
+ * @throws UnexpectedResponseError like `putDefinition`
  */
-export const removeDefinition = (marathon: Service, kind: Kind, id: string): Promise<string> =>
+export const removeDefinition = (marathon: HttpService, kind: AppOrPodKind, id: string): Promise<string> =>
   beginDeployment(marathon, 'DELETE', `${pathOf(kind, id)}?force=false`)
 
 /**
  * Cancels a deployment by starting a new one back to the previous state (mesosphere/marathon
  * DeploymentsResource.cancel).
- * @throws UnexpectedAnswer
+ * @throws UnexpectedResponseError
  */
-export async function rollBackDeployment(marathon: Service, id: string): Promise<void> {
+export async function rollBackDeployment(marathon: HttpService, id: string): Promise<void> {
   await beginDeployment(marathon, 'DELETE', `/v2/deployments/${encodeURIComponent(id)}`).catch(error => {
-    if (!(error instanceof UnexpectedAnswer && error.status === 404)) throw error
+    if (!(error instanceof UnexpectedResponseError && error.status === 404)) throw error
   })
 }
 
-/** Cancels a deployment without rolling anything back. @throws UnexpectedAnswer */
-export async function stopDeployment(marathon: Service, id: string): Promise<void> {
+/** Cancels a deployment without rolling anything back. @throws UnexpectedResponseError */
+export async function stopDeployment(marathon: HttpService, id: string): Promise<void> {
   const path = `/v2/deployments/${encodeURIComponent(id)}?force=true`
-  const answer = await marathon.ask({ method: 'DELETE', path })
-  if (answer.status !== 202 && answer.status !== 404) throw refusal(marathon, path, answer)
+  const answer = await marathon.request({ method: 'DELETE', path })
+  if (answer.status !== 202 && answer.status !== 404) throw rejectedRequestError(marathon, path, answer)
 }
 
 /** Returns the ids of the active deployments that change this app or pod. */
-export async function deploymentsOf(marathon: Service, kind: Kind, id: string): Promise<readonly string[]> {
-  const underWay = await deployments(marathon)
+export async function findDeploymentsAffecting(
+  marathon: HttpService,
+  kind: AppOrPodKind,
+  id: string,
+): Promise<readonly string[]> {
+  const underWay = await fetchDeployments(marathon)
   const isAffected = ({ affectedApps, affectedPods }: (typeof underWay)[number]) =>
     (kind === 'app' ? affectedApps : affectedPods).includes(id)
   return underWay.filter(isAffected).map(deployment => deployment.id)

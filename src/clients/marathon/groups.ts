@@ -2,67 +2,70 @@
 
 import { z } from 'zod'
 import { isJson, type Json } from '../../base/same-json.ts'
-import { appId } from '../../plan/values.ts'
-import { askBigJson, readJson, type Service } from '../http/service.ts'
+import { appIdSchema } from '../../plan/values.ts'
+import { fetchLargeServiceJson, type HttpService, parseJsonResponse } from '../http/service.ts'
 import { beginDeployment } from './begin-deployment.ts'
 import type { GroupSettings } from './rules/settings.ts'
 
-const everything = 'embed=group.groups&embed=group.apps&embed=group.pods'
-export const groupsPath = `/v2/groups?${everything}`
+const embedAllQuery = 'embed=group.groups&embed=group.apps&embed=group.pods'
+export const marathonGroupsPath = `/v2/groups?${embedAllQuery}`
 
 /**
  * The schema of an app or pod. Unknown fields are kept. The id is validated because it becomes a request path and a
  * file name.
  */
-export const definition = z.record(z.string(), z.custom<Json>(isJson, 'is not JSON')).and(z.object({ id: appId }))
-export type Definition = z.output<typeof definition>
+export const appDefinitionSchema = z
+  .record(z.string(), z.custom<Json>(isJson, 'is not JSON'))
+  .and(z.object({ id: appIdSchema }))
+export type AppDefinition = z.output<typeof appDefinitionSchema>
 
-export interface Group {
+export interface MarathonGroup {
   readonly id: string
-  readonly apps: readonly Definition[]
+  readonly apps: readonly AppDefinition[]
   /**
    * `/v2/groups` returns a pod's status, with the definition as `spec` (mesosphere/marathon
    * docs/docs/rest-api, GroupInfo).
    */
-  readonly pods: readonly { readonly spec: Definition }[]
-  readonly groups: readonly Group[]
+  readonly pods: readonly { readonly spec: AppDefinition }[]
+  readonly groups: readonly MarathonGroup[]
   readonly dependencies: readonly string[]
   readonly enforceRole: boolean
 }
 
-export const group: z.ZodType<Group> = z.object({
-  id: appId,
-  apps: z.array(definition).default([]),
-  pods: z.array(z.object({ spec: definition })).default([]),
+export const marathonGroupSchema: z.ZodType<MarathonGroup> = z.object({
+  id: appIdSchema,
+  apps: z.array(appDefinitionSchema).default([]),
+  pods: z.array(z.object({ spec: appDefinitionSchema })).default([]),
   get groups() {
-    return z.array(group).default([])
+    return z.array(marathonGroupSchema).default([])
   },
   dependencies: z.array(z.string()).default([]),
   enforceRole: z.boolean().default(false),
 })
 
-export const rootGroup = (marathon: Service): Promise<Group> => askBigJson(marathon, groupsPath, group)
+export const fetchRootGroup = (marathon: HttpService): Promise<MarathonGroup> =>
+  fetchLargeServiceJson(marathon, marathonGroupsPath, marathonGroupSchema)
 
 const pathOf = (id: string): string => `/v2/groups${encodeURI(id)}`
 
-/** Returns a group, or undefined if it does not exist. @throws UnexpectedAnswer */
-export async function currentGroup(
-  marathon: Service,
+/** Returns a group, or undefined if it does not exist. @throws UnexpectedResponseError */
+export async function fetchGroup(
+  marathon: HttpService,
   id: string,
   how: 'whole' | 'without apps',
-): Promise<Group | undefined> {
-  const path = `${pathOf(id)}?${how === 'whole' ? everything : 'embed=group.groups'}`
-  const answer = await marathon.ask({ path, big: true })
-  return answer.status === 404 ? undefined : readJson(marathon, path, answer, group)
+): Promise<MarathonGroup | undefined> {
+  const path = `${pathOf(id)}?${how === 'whole' ? embedAllQuery : 'embed=group.groups'}`
+  const answer = await marathon.request({ path, big: true })
+  return answer.status === 404 ? undefined : parseJsonResponse(marathon, path, answer, marathonGroupSchema)
 }
 
 /**
  * Creates or updates a group. Marathon keeps its apps and subgroups, but resets an omitted `enforceRole`.
- * @throws UnexpectedAnswer
+ * @throws UnexpectedResponseError
  */
-export const setGroup = (marathon: Service, settings: GroupSettings): Promise<string> =>
+export const putGroupSettings = (marathon: HttpService, settings: GroupSettings): Promise<string> =>
   beginDeployment(marathon, 'PUT', pathOf(settings.id), settings)
 
-/** Deletes a group with everything in it. @throws UnexpectedAnswer */
-export const deleteGroup = (marathon: Service, id: string): Promise<string> =>
+/** Deletes a group with everything in it. @throws UnexpectedResponseError */
+export const deleteGroup = (marathon: HttpService, id: string): Promise<string> =>
   beginDeployment(marathon, 'DELETE', `${pathOf(id)}?force=false`)

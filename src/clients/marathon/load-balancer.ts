@@ -1,8 +1,8 @@
 // Asks the HAProxy of a Marathon-LB which servers it sends traffic to.
-import { type Service, UnexpectedAnswer } from '../http/service.ts'
+import { type HttpService, UnexpectedResponseError } from '../http/service.ts'
 
 /** The port of HAProxy's statistics (`listen stats` in mesosphere/marathon-lb config.py). */
-export const statsPort = 9090
+export const haproxyStatsPort = 9090
 
 export interface HaproxyServer {
   /** The task's host, on some networks its address, and its port, such as `10_0_0_21_31005`. */
@@ -17,9 +17,9 @@ const statsPath = '/haproxy?stats;csv'
 
 /**
  * Returns the backend servers from HAProxy's statistics (management guide, 9.1 "CSV format").
- * @throws UnexpectedAnswer
+ * @throws UnexpectedResponseError
  */
-export async function haproxyServers(balancer: Service): Promise<readonly HaproxyServer[]> {
+export async function fetchHaproxyServers(balancer: HttpService): Promise<readonly HaproxyServer[]> {
   const [head = '', ...rows] = (await textOf(balancer, statsPath)).split('\n')
   const names = head.replace(/^# /, '').split(',')
   // Columns up to the status hold no quotes and no commas.
@@ -35,12 +35,12 @@ export async function haproxyServers(balancer: Service): Promise<readonly Haprox
     .map(row => {
       const connections = Number(queued(row)) + Number(open(row))
       if (!Number.isInteger(connections)) throw unexpected(balancer, statsPath, 'something else than numbers')
-      return { name: server(row), is: standingOf(status(row)), connections }
+      return { name: server(row), is: parseServerStatus(status(row)), connections }
     })
 }
 
 /** Parses an HAProxy status such as `UP`, `UP 1/3`, `no check`, `MAINT` or `DOWN 1/2`. */
-const standingOf = (status: string): HaproxyServer['is'] =>
+const parseServerStatus = (status: string): HaproxyServer['is'] =>
   /^(UP|no check|OPEN)/.test(status) ? 'up' : /^(MAINT|DRAIN)/.test(status) ? 'out' : 'down'
 
 const processesPath = '/_haproxy_getpids'
@@ -49,25 +49,26 @@ const processesPath = '/_haproxy_getpids'
  * True if an old HAProxy process is still running. Marathon-LB starts a new process after each change of its servers.
  * The old one stays until its last connection ends, and appears in no statistics (mesosphere/marathon-lb README,
  * "Zero-downtime Deployments").
- * @throws UnexpectedAnswer
+ * @throws UnexpectedResponseError
  */
-export async function hasOldConnections(balancer: Service): Promise<boolean> {
+export async function hasOldConnections(balancer: HttpService): Promise<boolean> {
   const text = (await textOf(balancer, processesPath)).trim()
   if (!/^\d+( \d+)*$/.test(text)) throw unexpected(balancer, processesPath, 'something else than process ids')
   // Two processes are normal: one serves, and one starts it (since Marathon-LB 1.12; zdd.py check_haproxy_reloading).
   return text.split(' ').length > 2
 }
 
-async function textOf(balancer: Service, path: string): Promise<string> {
-  const { status, body } = await balancer.ask({ path })
-  if (status !== 200) throw new UnexpectedAnswer(balancer, path, status, String(status))
+async function textOf(balancer: HttpService, path: string): Promise<string> {
+  const { status, body } = await balancer.request({ path })
+  if (status !== 200) throw new UnexpectedResponseError(balancer, path, status, String(status))
   return body.toString('utf8')
 }
 
-const unexpected = (balancer: Service, path: string, saw: string) => new UnexpectedAnswer(balancer, path, 200, saw)
+const unexpected = (balancer: HttpService, path: string, saw: string) =>
+  new UnexpectedResponseError(balancer, path, 200, saw)
 
 /** Whether this server is the task with this host and port (mesosphere/marathon-lb `config`). */
-export function isServerOf({ name }: HaproxyServer, host: string, port: number): boolean {
+export function isHaproxyServerForTask({ name }: HaproxyServer, host: string, port: number): boolean {
   const start = `${host.replaceAll(/[^a-zA-Z0-9-]/g, '_')}_`
   return name.startsWith(start) && name.endsWith(`_${port}`)
 }

@@ -5,7 +5,7 @@ import { isObject } from '../../base/same-json.ts'
 
 type Key = string | number
 
-export class LocatedValue {
+export class DefinitionNode {
   readonly value: unknown
   readonly path: readonly Key[]
 
@@ -14,9 +14,9 @@ export class LocatedValue {
     this.path = path
   }
 
-  at(...keys: readonly Key[]): LocatedValue {
-    return keys.reduce<LocatedValue>(
-      (spot, key) => new LocatedValue(childOf(spot.value, key), [...spot.path, key]),
+  at(...keys: readonly Key[]): DefinitionNode {
+    return keys.reduce<DefinitionNode>(
+      (spot, key) => new DefinitionNode(childOf(spot.value, key), [...spot.path, key]),
       this,
     )
   }
@@ -30,10 +30,10 @@ export class LocatedValue {
   get number(): number | undefined {
     return typeof this.value === 'number' ? this.value : undefined
   }
-  get items(): readonly LocatedValue[] {
+  get items(): readonly DefinitionNode[] {
     return Array.isArray(this.value) ? this.value.map((_, index) => this.at(index)) : []
   }
-  get fields(): readonly (readonly [name: string, value: LocatedValue])[] {
+  get fields(): readonly (readonly [name: string, value: DefinitionNode])[] {
     return isObject(this.value) ? Object.keys(this.value).map(name => [name, this.at(name)]) : []
   }
 }

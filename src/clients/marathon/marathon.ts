@@ -1,11 +1,11 @@
 // Asks Marathon for its leader, apps and deployments. Read-only.
 import { z } from 'zod'
-import { askBigJson, askJson, type Service, UnexpectedAnswer } from '../http/service.ts'
-import { pods } from './pods.ts'
+import { fetchLargeServiceJson, fetchServiceJson, type HttpService, UnexpectedResponseError } from '../http/service.ts'
+import { fetchPodStatuses } from './pods.ts'
 
 export const marathonPort = 8080
 
-const info = z.object({
+const infoSchema = z.object({
   version: z.string(),
   leader: z.string().nullish(),
   frameworkId: z.string().nullish(),
@@ -18,36 +18,36 @@ export interface MarathonInfo {
   readonly frameworkId: string | null
 }
 
-export async function marathonInfo(marathon: Service): Promise<MarathonInfo> {
-  const seen = await askJson(marathon, '/v2/info', info)
+export async function fetchMarathonInfo(marathon: HttpService): Promise<MarathonInfo> {
+  const seen = await fetchServiceJson(marathon, '/v2/info', infoSchema)
   const { version } = seen
   return { version, leader: seen.leader ?? null, frameworkId: seen.frameworkId ?? null }
 }
 
 /** Checks that this Marathon instance answers, whether or not it is the leader. @throws if it does not */
-export async function marathonRuns(marathon: Service): Promise<true> {
-  const { status } = await marathon.ask({ path: '/ping' })
-  if (status !== 200) throw new UnexpectedAnswer(marathon, '/ping', status, String(status))
+export async function pingMarathon(marathon: HttpService): Promise<true> {
+  const { status } = await marathon.request({ path: '/ping' })
+  if (status !== 200) throw new UnexpectedResponseError(marathon, '/ping', status, String(status))
   return true
 }
 
 /** Returns the host part of `leader`, or undefined if there is no leader. */
-export const addressOf = (leader: string | null): string | undefined => leader?.replace(/:\d+$/, '') || undefined
+export const getLeaderHost = (leader: string | null): string | undefined => leader?.replace(/:\d+$/, '') || undefined
 
-const affected = z.array(z.string()).default([])
-const deployment = z.object({
+const affectedIdsSchema = z.array(z.string()).default([])
+const deploymentSchema = z.object({
   id: z.string(),
-  affectedApps: affected,
-  affectedPods: affected,
+  affectedApps: affectedIdsSchema,
+  affectedPods: affectedIdsSchema,
   /** The deployment's start time, in ISO 8601. */
   version: z.string().optional(),
 })
-export type Deployment = z.output<typeof deployment>
+export type MarathonDeployment = z.output<typeof deploymentSchema>
 
-export const deployments = (marathon: Service): Promise<Deployment[]> =>
-  askJson(marathon, '/v2/deployments', z.array(deployment))
+export const fetchDeployments = (marathon: HttpService): Promise<MarathonDeployment[]> =>
+  fetchServiceJson(marathon, '/v2/deployments', z.array(deploymentSchema))
 
-const app = z.object({
+const appSchema = z.object({
   id: z.string(),
   instances: z.number(),
   tasksRunning: z.number().default(0),
@@ -55,19 +55,19 @@ const app = z.object({
   labels: z.record(z.string(), z.string()).optional(),
   container: z.object({ docker: z.object({ image: z.string() }).optional() }).nullish(),
 })
-export interface App extends Omit<z.output<typeof app>, 'container'> {
+export interface MarathonAppStatus extends Omit<z.output<typeof appSchema>, 'container'> {
   readonly images: readonly string[]
   readonly isPod?: true
 }
 
 /**
  * Returns all apps and pods. Marathon lists pods separately, but a pod never has the id of an app.
- * @throws UnexpectedAnswer
+ * @throws UnexpectedResponseError
  */
-export async function apps(marathon: Service): Promise<readonly App[]> {
+export async function fetchAppStatuses(marathon: HttpService): Promise<readonly MarathonAppStatus[]> {
   const [found, ofPods] = await Promise.all([
-    askBigJson(marathon, '/v2/apps?embed=apps.counts', z.object({ apps: z.array(app) })),
-    pods(marathon),
+    fetchLargeServiceJson(marathon, '/v2/apps?embed=apps.counts', z.object({ apps: z.array(appSchema) })),
+    fetchPodStatuses(marathon),
   ])
   return [
     ...found.apps.map(({ container, ...rest }) => ({ ...rest, images: [container?.docker?.image ?? []].flat() })),

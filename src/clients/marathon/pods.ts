@@ -1,10 +1,10 @@
 // Reads how many instances of each pod run.
 import { z } from 'zod'
-import { readJson, type Service } from '../http/service.ts'
+import { type HttpService, parseJsonResponse } from '../http/service.ts'
 
 const path = '/v2/pods/::status'
 
-const pod = z.object({
+const podSchema = z.object({
   id: z.string(),
   /** STABLE, DEGRADED or TERMINAL. */
   status: z.string(),
@@ -17,7 +17,7 @@ const pod = z.object({
   instances: z.array(z.object({ status: z.string() })).default([]),
 })
 
-export interface Pod {
+export interface MarathonPodStatus {
   readonly id: string
   readonly status: string
   /** The desired number of instances. */
@@ -30,12 +30,12 @@ export interface Pod {
 
 /**
  * Returns the status of all pods, or an empty list for Marathon before 1.4, which has none.
- * @throws UnexpectedAnswer
+ * @throws UnexpectedResponseError
  */
-export async function pods(marathon: Service): Promise<readonly Pod[]> {
-  const answer = await marathon.ask({ path, big: true })
+export async function fetchPodStatuses(marathon: HttpService): Promise<readonly MarathonPodStatus[]> {
+  const answer = await marathon.request({ path, big: true })
   if (answer.status === 404) return []
-  return readJson(marathon, path, answer, z.array(pod)).map(({ id, status, spec, instances }) => {
+  return parseJsonResponse(marathon, path, answer, z.array(podSchema)).map(({ id, status, spec, instances }) => {
     const count = (is: string) => instances.filter(each => each.status === is).length
     // A running instance is STABLE unless a container is unhealthy (mesosphere/marathon PodStatusConversion.scala).
     const unhealthy = count('DEGRADED')

@@ -1,13 +1,13 @@
 // Reads Marathon's launch queue: apps and pods whose next instance has not started yet.
 import { z } from 'zod'
-import { askBigJson, type Service } from '../http/service.ts'
+import { fetchLargeServiceJson, type HttpService } from '../http/service.ts'
 
-const id = z.object({ id: z.string() })
-const queue = z.object({
+const idSchema = z.object({ id: z.string() })
+const queueSchema = z.object({
   queue: z.array(
     z.object({
-      app: id.optional(),
-      pod: id.optional(),
+      app: idSchema.optional(),
+      pod: idSchema.optional(),
       since: z.string().optional(),
       processedOffersSummary: z
         .object({
@@ -19,7 +19,7 @@ const queue = z.object({
   ),
 })
 
-export interface Queued {
+export interface LaunchQueueEntry {
   readonly id: string
   /** The time at which it was queued. Undefined before Marathon 1.5. */
   readonly since: Date | undefined
@@ -32,9 +32,9 @@ export interface Queued {
   readonly declinedFor?: string
 }
 
-/** Fetches `/v2/queue` (mesosphere/marathon docs/docs/rest-api). @throws UnexpectedAnswer */
-export async function queued(marathon: Service): Promise<readonly Queued[]> {
-  const { queue: all } = await askBigJson(marathon, '/v2/queue', queue)
+/** Fetches `/v2/queue` (mesosphere/marathon docs/docs/rest-api). @throws UnexpectedResponseError */
+export async function fetchLaunchQueue(marathon: HttpService): Promise<readonly LaunchQueueEntry[]> {
+  const { queue: all } = await fetchLargeServiceJson(marathon, '/v2/queue', queueSchema)
   return all.flatMap(({ app, pod, since, delay, processedOffersSummary }) => {
     const what = app ?? pod
     if (!what) return []

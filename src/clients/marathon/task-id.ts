@@ -1,6 +1,6 @@
 // Derives from a task's id which app or pod it belongs to.
 
-export interface InstanceOfApp {
+export interface AppInstanceId {
   readonly app: string
   /** The instance id, which all containers of a pod instance share. */
   readonly instance: string
@@ -13,7 +13,7 @@ export interface InstanceOfApp {
 const pattern = /^(.+?)\.((?:instance-|marathon-)?[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})(?:[._].*)?$/
 
 /** Returns the app and instance in a task id, or undefined if Marathon did not start the task. */
-export function instanceOfTask(id: string): InstanceOfApp | undefined {
+export function parseMarathonTaskId(id: string): AppInstanceId | undefined {
   const [, app, instance] = pattern.exec(id) ?? []
   return app && instance ? { app: `/${app.replaceAll('_', '/')}`, instance } : undefined
 }

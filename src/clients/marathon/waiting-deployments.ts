@@ -1,11 +1,11 @@
 // Explains what Marathon's deployments are waiting for.
-import { listSome } from '../../base/text/list-some.ts'
-import type { Service } from '../http/service.ts'
-import type { Deployment } from './marathon.ts'
-import { type Queued, queued } from './queue.ts'
+import { formatShortList } from '../../base/text/list-some.ts'
+import type { HttpService } from '../http/service.ts'
+import type { MarathonDeployment } from './marathon.ts'
+import { fetchLaunchQueue, type LaunchQueueEntry } from './queue.ts'
 
 /** Plain words for Marathon's reasons to decline an offer (mesosphere/mesos/NoOfferMatchReason.scala). */
-const needs = new Map([
+const declineReasonLabels = new Map([
   ['UnfulfilledRole', 'resources of its role'],
   ['UnfulfilledConstraint', 'an agent that satisfies its constraints'],
   ['NoCorrespondingReservationFound', 'the agent with its volumes'],
@@ -17,28 +17,28 @@ const needs = new Map([
   ['InsufficientPorts', 'its ports'],
 ])
 
-const sayWaiting = ({ id, waits, declinedFor = '' }: Queued): string =>
+const describeQueueEntry = ({ id, waits, declinedFor = '' }: LaunchQueueEntry): string =>
   waits === 'after-failures'
     ? `${id} keeps failing`
-    : `${id} waits for ${needs.get(declinedFor) ?? 'an offer from Mesos'}`
+    : `${id} waits for ${declineReasonLabels.get(declinedFor) ?? 'an offer from Mesos'}`
 
 /**
  * Returns the deployments that can't start an instance, with a reason such as `/shop/web waits for memory`. Empty if
  * Marathon's queue can't be read.
  */
-export async function waitingDeployments(
-  marathon: Service,
-  running: readonly Deployment[],
+export async function findWaitingDeployments(
+  marathon: HttpService,
+  running: readonly MarathonDeployment[],
 ): Promise<readonly { readonly id: string; readonly reason: string }[]> {
-  const queue = new Map((await queued(marathon).catch(() => [])).map(each => [each.id, each]))
+  const queue = new Map((await fetchLaunchQueue(marathon).catch(() => [])).map(each => [each.id, each]))
   return running.flatMap(({ id, affectedApps, affectedPods }) => {
     const [waiting] = [...affectedApps, ...affectedPods].flatMap(app => queue.get(app) ?? [])
-    return waiting ? [{ id, reason: sayWaiting(waiting) }] : []
+    return waiting ? [{ id, reason: describeQueueEntry(waiting) }] : []
   })
 }
 
 /** Formats the reasons as a sentence suffix that starts with a colon. Empty if no deployment is waiting. */
-export function sayWhyWaiting(waiting: readonly { readonly reason: string }[]): string {
+export function formatWaitReasons(waiting: readonly { readonly reason: string }[]): string {
   const reasons = waiting.map(({ reason }) => reason)
-  return reasons.length > 0 ? `: ${listSome(reasons, '; ')}` : ''
+  return reasons.length > 0 ? `: ${formatShortList(reasons, '; ')}` : ''
 }

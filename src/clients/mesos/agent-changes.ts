@@ -1,11 +1,11 @@
 // Finds changes to attributes and resources that would prevent a Mesos agent from restarting. Source: apache/mesos
 // src/slave/compatibility.cpp and docs/attributes-resources.md.
 import { z } from 'zod'
-import { Failed } from '../../base/errors.ts'
-import { jsonOf } from '../http/service.ts'
+import { OperationError } from '../../base/errors.ts'
+import { tryParseJson } from '../http/service.ts'
 
 /** A limit on the length of a flag's value, far above that of any real agent. */
-const mostCharacters = 16_384
+const maxFlagChars = 16_384
 
 /** `equal`: nothing may change. `additive`, since Mesos 1.5: nothing may be removed or reduced. */
 export type ReconfigurationPolicy = 'equal' | 'additive'
@@ -14,17 +14,18 @@ export type ReconfigurationPolicy = 'equal' | 'additive'
  * Compares the old and new value of an agent's flag.
  * @returns the changes that Mesos would reject, e.g. `rack is r1 and would become r2`; empty if the agent would restart
  */
-export function refusedChanges(
+export function findIncompatibleAgentChanges(
   flag: 'attributes' | 'resources',
   was: string,
   becomes: string,
   policy: ReconfigurationPolicy,
 ): readonly string[] {
   const [longest] = [was, becomes].toSorted((a, b) => b.length - a.length)
-  if (longest && longest.length > mostCharacters) throw new Failed(`its ${flag} have ${longest.length} characters`)
+  if (longest && longest.length > maxFlagChars)
+    throw new OperationError(`its ${flag} have ${longest.length} characters`)
   // A file can't be compared: Mesos reports what it read from the file, not the file's name.
   if (becomes.startsWith('file://')) return []
-  const [before, after] = [entriesOf(was), entriesOf(becomes)]
+  const [before, after] = [parseFlagEntries(was), parseFlagEntries(becomes)]
   const names = new Set([...before.keys(), ...(policy === 'equal' ? after.keys() : [])])
   return [...names].flatMap(name => {
     const [old, next] = [before.get(name), after.get(name)]
@@ -36,8 +37,8 @@ export function refusedChanges(
   })
 }
 
-const root = z.object({ root: z.string() }).optional()
-const resources = z.array(
+const rootSchema = z.object({ root: z.string() }).optional()
+const resourcesSchema = z.array(
   z.object({
     name: z.string(),
     role: z.string().default('*'),
@@ -45,13 +46,13 @@ const resources = z.array(
     scalar: z.object({ value: z.number() }).optional(),
     ranges: z.object({ range: z.array(z.object({ begin: z.number(), end: z.number() })) }).optional(),
     set: z.object({ item: z.array(z.string()) }).optional(),
-    disk: z.object({ source: z.object({ path: root, mount: root }).optional() }).optional(),
+    disk: z.object({ source: z.object({ path: rootSchema, mount: rootSchema }).optional() }).optional(),
   }),
 )
 
 /** Parses `rack:r1;zone:a`, `cpus:4;ports:[1-2]`, or resources as JSON. */
-function entriesOf(text: string): ReadonlyMap<string, string> {
-  const { data } = resources.safeParse(jsonOf(text))
+function parseFlagEntries(text: string): ReadonlyMap<string, string> {
+  const { data } = resourcesSchema.safeParse(tryParseJson(text))
   if (data)
     return new Map(
       data.map(({ name, role, reservations, scalar, ranges, set, disk }) => {

@@ -1,15 +1,15 @@
 // Reads the agents that the leading master lists: their addresses, states and utilization. Read-only.
 import { z } from 'zod'
-import type { AgentStanding } from '../../plan/facts/agent-standing.ts'
-import { askBigJson, askJson, type Service } from '../http/service.ts'
-import { registryOf } from './registry.ts'
+import type { AgentStatus } from '../../plan/facts/agent-standing.ts'
+import { fetchLargeServiceJson, fetchServiceJson, type HttpService } from '../http/service.ts'
+import { fetchRegistry } from './registry.ts'
 
 export const agentPort = 5051
 
-const amount = z.number().default(0)
-const resources = z.object({ cpus: amount, mem: amount, disk: amount })
+const amountSchema = z.number().default(0)
+const resourcesSchema = z.object({ cpus: amountSchema, mem: amountSchema, disk: amountSchema })
 
-const agents = z.object({
+const agentsSchema = z.object({
   slaves: z.array(
     z.object({
       id: z.string(),
@@ -19,8 +19,8 @@ const agents = z.object({
       deactivated: z.boolean().default(false),
       drain_info: z.object({ state: z.string() }).optional(),
       version: z.string().optional(),
-      resources,
-      used_resources: resources,
+      resources: resourcesSchema,
+      used_resources: resourcesSchema,
     }),
   ),
   /**
@@ -31,7 +31,7 @@ const agents = z.object({
 })
 
 /** The fraction of each of the agent's resources that is in use, from 0 to 1. */
-export interface Utilization {
+export interface AgentUtilization {
   readonly cpus: number
   readonly memory: number
   readonly disk: number
@@ -44,21 +44,21 @@ export interface MesosAgent {
    * this is its host name, which on DC/OS is the address.
    */
   readonly address: string
-  readonly standing: AgentStanding
+  readonly standing: AgentStatus
   /** The agent's Mesos version. */
   readonly version?: string | undefined
   /** The agent's utilization. Null if it has not registered with the current leader yet. */
-  readonly used: Utilization | null
+  readonly used: AgentUtilization | null
 }
 
 /**
  * Fetches the agents from the leading master's `/slaves`, which is much smaller than `/state`.
- * @throws UnexpectedAnswer on a standby (307), or if no leader is known (503)
+ * @throws UnexpectedResponseError on a standby (307), or if no leader is known (503)
  */
-export async function registeredAgents(master: Service): Promise<readonly MesosAgent[]> {
-  const { slaves, recovered_slaves: awaited } = await askBigJson(master, '/slaves', agents)
+export async function fetchRegisteredAgents(master: HttpService): Promise<readonly MesosAgent[]> {
+  const { slaves, recovered_slaves: awaited } = await fetchLargeServiceJson(master, '/slaves', agentsSchema)
   // `/slaves` has little more than the name of an agent that has not re-registered, so read the registry too.
-  const { agents: kept = [], gone = [] } = awaited.length > 0 ? await registryOf(master) : {}
+  const { agents: kept = [], gone = [] } = awaited.length > 0 ? await fetchRegistry(master) : {}
   // An agent that is marked gone stays in `recovered_slaves` until the next change of leader (MESOS-9739).
   const goneIds = new Set(gone.map(({ id }) => id))
   const deactivated = new Set(kept.flatMap(agent => (agent.deactivated ? [agent.id] : [])))
@@ -82,30 +82,30 @@ export async function registeredAgents(master: Service): Promise<readonly MesosA
 }
 
 /** True if the leader knows the agent only from the registry, and is waiting for it to register again. */
-export const isAwaited = ({ used }: MesosAgent): boolean => used === null
+export const isAwaitingReregistration = ({ used }: MesosAgent): boolean => used === null
 
 /** `slave(1)@10.0.0.5:5051` → `10.0.0.5`. */
 const addressOfPid = (pid: string): string => /@([^@]+):\d+$/.exec(pid)?.[1] ?? pid
 
-type Listed = z.output<typeof agents>['slaves'][number]
+type Listed = z.output<typeof agentsSchema>['slaves'][number]
 
 /** A drained agent is deactivated and not active, whether it runs or not (seen on Mesos 1.12). */
-function standingOf({ active, deactivated, drain_info: drain }: Listed): AgentStanding {
+function standingOf({ active, deactivated, drain_info: drain }: Listed): AgentStatus {
   if (drain?.state === 'DRAINING') return 'draining'
   if (drain?.state === 'DRAINED') return 'drained'
   if (deactivated) return 'deactivated'
   return active ? 'active' : 'not active'
 }
 
-function usedOf({ resources: all, used_resources: used }: Listed): Utilization {
+function usedOf({ resources: all, used_resources: used }: Listed): AgentUtilization {
   const share = (part: number, whole: number) => (whole > 0 ? part / whole : 0)
   return { cpus: share(used.cpus, all.cpus), memory: share(used.mem, all.mem), disk: share(used.disk, all.disk) }
 }
 
-const maintenance = z.object({ down_machines: z.array(z.object({ ip: z.string().default('') })).default([]) })
+const maintenanceSchema = z.object({ down_machines: z.array(z.object({ ip: z.string().default('') })).default([]) })
 
-/** Addresses of the machines that are down for maintenance; their agents are not registered. @throws UnexpectedAnswer */
-export async function inMaintenance(master: Service): Promise<readonly string[]> {
-  const { down_machines: down } = await askJson(master, '/maintenance/status', maintenance)
+/** Addresses of the machines that are down for maintenance; their agents are not registered. @throws UnexpectedResponseError */
+export async function fetchMachinesInMaintenance(master: HttpService): Promise<readonly string[]> {
+  const { down_machines: down } = await fetchServiceJson(master, '/maintenance/status', maintenanceSchema)
   return down.map(({ ip }) => ip)
 }

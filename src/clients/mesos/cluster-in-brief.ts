@@ -1,17 +1,17 @@
 // Summarizes the cluster from the leading master's small endpoints: agents' resources, frameworks and roles.
 import { z } from 'zod'
-import { askBigJson, type Service } from '../http/service.ts'
+import { fetchLargeServiceJson, type HttpService } from '../http/service.ts'
 
-const amounts = z.object({ cpus: z.number().default(0), mem: z.number().default(0), disk: z.number().default(0) })
-const summary = z.object({
+const amountsSchema = z.object({ cpus: z.number().default(0), mem: z.number().default(0), disk: z.number().default(0) })
+const summarySchema = z.object({
   slaves: z.array(
     z.object({
       hostname: z.string(),
       attributes: z.record(z.string(), z.unknown()).default({}),
       domain: z.unknown().optional(),
-      resources: amounts,
-      used_resources: amounts,
-      reserved_resources: z.record(z.string(), amounts).default({}),
+      resources: amountsSchema,
+      used_resources: amountsSchema,
+      reserved_resources: z.record(z.string(), amountsSchema).default({}),
       deactivated: z.boolean().default(false),
     }),
   ),
@@ -20,41 +20,41 @@ const summary = z.object({
     .default([]),
 })
 
-export type Amounts = z.output<typeof amounts>
+export type ResourceAmounts = z.output<typeof amountsSchema>
 
-export interface AgentInBrief {
+export interface MesosAgentSummary {
   readonly hostname: string
   /** The names of the agent's attributes, except those that DC/OS sets. Includes `fault domain` if it has one. */
   readonly attributes: readonly string[]
-  readonly has: Amounts
-  readonly uses: Amounts
+  readonly has: ResourceAmounts
+  readonly uses: ResourceAmounts
   /** The reserved resources, by role. */
-  readonly reserved: Readonly<Record<string, Amounts>>
+  readonly reserved: Readonly<Record<string, ResourceAmounts>>
   /** True if an operator has stopped new tasks from being scheduled on the agent. */
   readonly deactivated: boolean
 }
 
-export interface ClusterInBrief {
-  readonly agents: readonly AgentInBrief[]
+export interface MesosClusterSummary {
+  readonly agents: readonly MesosAgentSummary[]
   /** The names of registered frameworks whose scheduler is disconnected or takes no offers. */
   readonly lostFrameworks: readonly string[]
 }
 
 /** The attributes that DC/OS sets itself: for public agents and, since DC/OS 2.1, for the operating system. */
-const byInstallation: readonly string[] = ['public_ip', 'os']
+const builtInAttributes: readonly string[] = ['public_ip', 'os']
 
 /**
  * Fetches `/state-summary`, which is small because it counts tasks instead of listing them.
- * @throws UnexpectedAnswer
+ * @throws UnexpectedResponseError
  */
-export async function clusterInBrief(leader: Service): Promise<ClusterInBrief> {
-  const { slaves, frameworks } = await askBigJson(leader, '/state-summary', summary)
+export async function fetchClusterSummary(leader: HttpService): Promise<MesosClusterSummary> {
+  const { slaves, frameworks } = await fetchLargeServiceJson(leader, '/state-summary', summarySchema)
   return {
     agents: slaves.map(
       ({ hostname, attributes, domain, resources: has, used_resources: uses, reserved_resources, deactivated }) => ({
         hostname,
         attributes: [
-          ...Object.keys(attributes).filter(name => !byInstallation.includes(name)),
+          ...Object.keys(attributes).filter(name => !builtInAttributes.includes(name)),
           ...(domain === undefined ? [] : ['fault domain']),
         ],
         has,
@@ -67,10 +67,12 @@ export async function clusterInBrief(leader: Service): Promise<ClusterInBrief> {
   }
 }
 
-const roles = z.object({ roles: z.array(z.object({ name: z.string(), frameworks: z.array(z.string()).default([]) })) })
+const rolesSchema = z.object({
+  roles: z.array(z.object({ name: z.string(), frameworks: z.array(z.string()).default([]) })),
+})
 
-/** Roles that at least one framework is subscribed to, connected or not. @throws UnexpectedAnswer */
-export async function rolesWithFramework(leader: Service): Promise<ReadonlySet<string>> {
-  const { roles: all } = await askBigJson(leader, '/roles', roles)
+/** Roles that at least one framework is subscribed to, connected or not. @throws UnexpectedResponseError */
+export async function fetchSubscribedRoles(leader: HttpService): Promise<ReadonlySet<string>> {
+  const { roles: all } = await fetchLargeServiceJson(leader, '/roles', rolesSchema)
   return new Set(all.flatMap(({ name, frameworks }) => (frameworks.length > 0 ? [name] : [])))
 }

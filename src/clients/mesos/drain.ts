@@ -1,20 +1,20 @@
 // Drains, deactivates and reactivates agents (since Mesos 1.9). Source: apache/mesos
 // include/mesos/v1/master/master.proto; the responses are recorded in test/fixtures/mesos/recorded/drain.
-import type { Service } from '../http/service.ts'
-import { operatorCall } from './operator-call.ts'
+import type { HttpService } from '../http/service.ts'
+import { callOperatorApi } from './operator-call.ts'
 
 /** The first Mesos version that supports these calls. */
-export const drainsSince = '1.9'
+export const minDrainMesosVersion = '1.9'
 
 const agent = (id: string) => ({ agent_id: { value: id } })
 
 /**
  * Kills all tasks on the agent, which can't be cancelled. `grace` is in seconds; null gives each task its own grace
  * period.
- * @throws UnexpectedAnswer
+ * @throws UnexpectedResponseError
  */
-export const drain = (master: Service, id: string, grace: number | null): Promise<void> =>
-  operatorCall(
+export const drainMesosAgent = (master: HttpService, id: string, grace: number | null): Promise<void> =>
+  callOperatorApi(
     master,
     {
       type: 'DRAIN_AGENT',
@@ -24,10 +24,10 @@ export const drain = (master: Service, id: string, grace: number | null): Promis
     200,
   )
 
-/** Stops scheduling new tasks on the agent. Its current tasks keep running. @throws UnexpectedAnswer */
-export const deactivate = (master: Service, id: string): Promise<void> =>
-  operatorCall(master, { type: 'DEACTIVATE_AGENT', deactivate_agent: agent(id) }, 200)
+/** Stops scheduling new tasks on the agent. Its current tasks keep running. @throws UnexpectedResponseError */
+export const deactivateMesosAgent = (master: HttpService, id: string): Promise<void> =>
+  callOperatorApi(master, { type: 'DEACTIVATE_AGENT', deactivate_agent: agent(id) }, 200)
 
-/** Allows new tasks on the agent again. @throws UnexpectedAnswer, for example while the agent is draining */
-export const reactivate = (master: Service, id: string): Promise<void> =>
-  operatorCall(master, { type: 'REACTIVATE_AGENT', reactivate_agent: agent(id) }, 200)
+/** Allows new tasks on the agent again. @throws UnexpectedResponseError, for example while the agent is draining */
+export const reactivateMesosAgent = (master: HttpService, id: string): Promise<void> =>
+  callOperatorApi(master, { type: 'REACTIVATE_AGENT', reactivate_agent: agent(id) }, 200)

@@ -1,8 +1,8 @@
 // Lists the leading master's current and removed frameworks. Read-only.
 import { z } from 'zod'
-import { askBigJson, type Service } from '../http/service.ts'
+import { fetchLargeServiceJson, type HttpService } from '../http/service.ts'
 
-const framework = z.object({
+const frameworkSchema = z.object({
   id: z.string(),
   name: z.string(),
   active: z.boolean(),
@@ -15,10 +15,10 @@ const framework = z.object({
   /** Unreachable tasks may come back with their agent. */
   unreachable_tasks: z.array(z.unknown()).default([]),
 })
-const answer = z.object({
-  frameworks: z.array(framework),
+const responseSchema = z.object({
+  frameworks: z.array(frameworkSchema),
   /** The frameworks removed since this master became the leader. The next leader will not know them. */
-  completed_frameworks: z.array(framework).default([]),
+  completed_frameworks: z.array(frameworkSchema).default([]),
 })
 
 export interface MesosFramework {
@@ -33,16 +33,20 @@ export interface MesosFramework {
   readonly removedAt: string | null
 }
 
-/** @throws UnexpectedAnswer */
-export async function frameworksOf(master: Service): Promise<readonly MesosFramework[]> {
-  const { frameworks, completed_frameworks: removed } = await askBigJson(master, '/frameworks', answer)
+/** @throws UnexpectedResponseError */
+export async function fetchFrameworks(master: HttpService): Promise<readonly MesosFramework[]> {
+  const { frameworks, completed_frameworks: removed } = await fetchLargeServiceJson(
+    master,
+    '/frameworks',
+    responseSchema,
+  )
   return [
-    ...frameworks.map(each => inShort(each, each.connected && each.active ? 'registered' : 'inactive')),
-    ...removed.map(each => inShort(each, 'removed')),
+    ...frameworks.map(each => toFramework(each, each.connected && each.active ? 'registered' : 'inactive')),
+    ...removed.map(each => toFramework(each, 'removed')),
   ]
 }
 
-function inShort(found: z.output<typeof framework>, is: MesosFramework['is']): MesosFramework {
+function toFramework(found: z.output<typeof frameworkSchema>, is: MesosFramework['is']): MesosFramework {
   const { id, name, role, connected, roles, tasks, unregistered_time: seconds } = found
   return {
     id,

@@ -1,15 +1,21 @@
 // Reads the state of a Mesos master, its agents and its leader. Changes nothing.
 import { z } from 'zod'
-import { askBigJson, askJson, readJson, type Service, type ServiceAnswer } from '../http/service.ts'
-import { masterMetrics } from './master-metrics.ts'
+import {
+  fetchLargeServiceJson,
+  fetchServiceJson,
+  type HttpService,
+  parseJsonResponse,
+  type ServiceResponse,
+} from '../http/service.ts'
+import { fetchMasterMetrics } from './master-metrics.ts'
 
-export const masterPort = 5050
+export const mesosMasterPort = 5050
 
 /** An elected master that has not recovered its registry answers 200 with an empty cluster. */
-type Standing = 'standby' | 'leading' | 'elected-not-recovered'
+type LeadershipState = 'standby' | 'leading' | 'elected-not-recovered'
 
 export interface MasterHealth {
-  readonly standing: Standing
+  readonly standing: LeadershipState
   /** `registrar/log/recovered`: this replica of the registry's log is VOTING. */
   readonly recovered: boolean
   /** `registrar/log/ensemble_size`: masters that take part in the registry's log. */
@@ -32,8 +38,8 @@ export const hasLostMajority = ({ logMembers }: Pick<MasterHealth, 'logMembers'>
  * `registrar/registry_size_bytes` appears only once the elected master has read its registry (seen
  * on apache/mesos 1.12).
  */
-export async function masterHealth(master: Service): Promise<MasterHealth> {
-  const seen = await masterMetrics(master)
+export async function fetchMasterHealth(master: HttpService): Promise<MasterHealth> {
+  const seen = await fetchMasterMetrics(master)
   const elected = seen['master/elected'] === 1
   const leads = elected && (seen['registrar/registry_size_bytes'] ?? 0) > 0
   return {
@@ -51,27 +57,27 @@ export async function masterHealth(master: Service): Promise<MasterHealth> {
 }
 
 /** `MESOS_CLUSTER`, as the leading master reports it. */
-export async function clusterName(master: Service): Promise<string | undefined> {
-  return (await askBigJson(master, '/state-summary', z.object({ cluster: z.string().optional() }))).cluster
+export async function fetchMesosClusterName(master: HttpService): Promise<string | undefined> {
+  return (await fetchLargeServiceJson(master, '/state-summary', z.object({ cluster: z.string().optional() }))).cluster
 }
 
 /**
  * Returns the leader according to this master: the host in the `Location` of `/redirect` (`//host:port/…`), or
  * undefined if it knows none (503). A dead leader is reported until its ZooKeeper session expires.
  */
-export async function leaderAccordingTo(master: Service): Promise<string | undefined> {
-  const answer: ServiceAnswer = await master.ask({ path: '/redirect' })
+export async function fetchReportedLeader(master: HttpService): Promise<string | undefined> {
+  const answer: ServiceResponse = await master.request({ path: '/redirect' })
   const location = answer.headers.location
   if (answer.status === 307 && location) return /^(?:https?:)?\/\/([^/:]+)/.exec(location)?.[1]
   if (answer.status === 503) return undefined
-  readJson(master, '/redirect', answer, z.never())
+  parseJsonResponse(master, '/redirect', answer, z.never())
   return undefined
 }
 
 /** Fetches the Mesos version. Every master answers `/version`, not only the leader. */
-export async function masterVersion(master: Service): Promise<string> {
-  return (await askJson(master, '/version', z.object({ version: z.string() }))).version
+export async function fetchMesosVersion(master: HttpService): Promise<string> {
+  return (await fetchServiceJson(master, '/version', z.object({ version: z.string() }))).version
 }
 
-export const isOlder = (version: string, than: string): boolean =>
+export const isOlderMesosVersion = (version: string, than: string): boolean =>
   version.localeCompare(than, 'en', { numeric: true }) < 0

@@ -1,9 +1,9 @@
 // Asks the leading master which subnets agents have in overlay networks.
 import { z } from 'zod'
-import { readJson, type Service } from '../http/service.ts'
+import { type HttpService, parseJsonResponse } from '../http/service.ts'
 
 const path = '/overlay-master/state'
-const state = z.object({
+const stateSchema = z.object({
   agents: z
     .array(
       z.object({
@@ -21,11 +21,11 @@ export interface AgentSubnets {
   readonly subnets: readonly { readonly overlay: string; readonly subnet: string | null }[]
 }
 
-/** Returns each agent's subnets, or an empty list if the overlay network is disabled. @throws UnexpectedAnswer */
-export async function overlaySubnets(master: Service): Promise<readonly AgentSubnets[]> {
-  const answer = await master.ask({ path, big: true })
+/** Returns each agent's subnets, or an empty list if the overlay network is disabled. @throws UnexpectedResponseError */
+export async function fetchOverlaySubnets(master: HttpService): Promise<readonly AgentSubnets[]> {
+  const answer = await master.request({ path, big: true })
   if (answer.status === 404) return []
-  const { agents } = readJson(master, path, answer, state)
+  const { agents } = parseJsonResponse(master, path, answer, stateSchema)
   return agents.map(({ ip, overlays }) => ({
     ip,
     subnets: overlays.map(({ info, subnet }) => ({ overlay: info.name, subnet })),

@@ -1,9 +1,9 @@
 // Reads the agents' dynamic reservations, including persistent volumes. Read-only.
 import { z } from 'zod'
-import { askBigJson, type Service } from '../http/service.ts'
+import { fetchLargeServiceJson, type HttpService } from '../http/service.ts'
 
 /** A resource with every field that Mesos lists, because Mesos needs the same object back to free it. */
-const resource = z.looseObject({
+const resourceSchema = z.looseObject({
   name: z.string(),
   scalar: z.object({ value: z.number() }).optional(),
   /** Absent for static reservations, which come from the agent's own flags. */
@@ -11,39 +11,39 @@ const resource = z.looseObject({
   reservations: z.array(z.looseObject({ type: z.string().optional() })).default([]),
   disk: z.looseObject({ persistence: z.looseObject({ id: z.string() }).optional() }).optional(),
 })
-export type Resource = z.output<typeof resource>
+export type MesosResource = z.output<typeof resourceSchema>
 
-const answer = z.object({
+const responseSchema = z.object({
   slaves: z.array(
     z.object({
       id: z.string(),
       hostname: z.string(),
-      reserved_resources_full: z.record(z.string(), z.array(resource)).default({}),
+      reserved_resources_full: z.record(z.string(), z.array(resourceSchema)).default({}),
     }),
   ),
   recovered_slaves: z.array(z.unknown()).default([]),
 })
 
-export interface Reserved {
+export interface ReservedResource {
   readonly role: string
-  readonly resource: Resource
+  readonly resource: MesosResource
 }
 
 interface AgentReservations {
   readonly id: string
   readonly hostname: string
-  readonly reserved: readonly Reserved[]
+  readonly reserved: readonly ReservedResource[]
 }
 
-export interface Reservations {
+export interface ClusterReservations {
   readonly agents: readonly AgentReservations[]
   /** The number of agents that have not re-registered since the leader changed. Their reservations are unknown. */
   readonly awaited: number
 }
 
-/** @throws UnexpectedAnswer */
-export async function reservationsOf(master: Service): Promise<Reservations> {
-  const { slaves, recovered_slaves: awaited } = await askBigJson(master, '/slaves', answer)
+/** @throws UnexpectedResponseError */
+export async function fetchReservations(master: HttpService): Promise<ClusterReservations> {
+  const { slaves, recovered_slaves: awaited } = await fetchLargeServiceJson(master, '/slaves', responseSchema)
   const agents = slaves.map(({ id, hostname, reserved_resources_full: byRole }) => ({
     id,
     hostname,
@@ -55,7 +55,7 @@ export async function reservationsOf(master: Service): Promise<Reservations> {
 }
 
 /** The last reservation is the one that counts, and the only one that can be undone (apache/mesos `popReservation`). */
-const isDynamic = ({ reservation, reservations }: Resource): boolean =>
+const isDynamic = ({ reservation, reservations }: MesosResource): boolean =>
   reservations.length > 0 ? reservations.at(-1)?.type === 'DYNAMIC' : reservation !== undefined
 
-export const volumeOf = ({ disk }: Resource): string | undefined => disk?.persistence?.id
+export const getPersistentVolumeId = ({ disk }: MesosResource): string | undefined => disk?.persistence?.id

@@ -1,8 +1,8 @@
 // The tasks that the leading master lists, with their agents and frameworks. Read-only.
 import { z } from 'zod'
-import { askBigJson, type Service } from '../http/service.ts'
+import { fetchLargeServiceJson, type HttpService } from '../http/service.ts'
 
-const answer = z.object({
+const responseSchema = z.object({
   frameworks: z.array(
     z.object({
       id: z.string(),
@@ -23,12 +23,12 @@ export interface MesosTask {
 }
 
 /** The states of a task that has not ended (TaskState in apache/mesos include/mesos/mesos.proto). */
-const running: ReadonlySet<string> = new Set(['TASK_STAGING', 'TASK_STARTING', 'TASK_RUNNING', 'TASK_KILLING'])
+const runningStates: ReadonlySet<string> = new Set(['TASK_STAGING', 'TASK_STARTING', 'TASK_RUNNING', 'TASK_KILLING'])
 
-/** Returns all tasks, except those on unreachable agents. @throws UnexpectedAnswer */
-export async function listedTasks(master: Service): Promise<readonly MesosTask[]> {
-  const { frameworks } = await askBigJson(master, '/frameworks', answer)
+/** Returns all tasks, except those on unreachable agents. @throws UnexpectedResponseError */
+export async function fetchMesosTasks(master: HttpService): Promise<readonly MesosTask[]> {
+  const { frameworks } = await fetchLargeServiceJson(master, '/frameworks', responseSchema)
   return frameworks.flatMap(({ tasks, ...framework }) =>
-    tasks.map(({ id, slave_id: agent, state }) => ({ id, agent, hasEnded: !running.has(state), framework })),
+    tasks.map(({ id, slave_id: agent, state }) => ({ id, agent, hasEnded: !runningStates.has(state), framework })),
   )
 }

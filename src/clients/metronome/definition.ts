@@ -1,18 +1,18 @@
 // Compares jobs and schedules, ignoring the fields that Metronome adds. Source: dcos/metronome
 // api/v1/models/package.scala.
-import { type Defaults, digestOf, isObject, type Json, sameJson } from '../../base/same-json.ts'
-import type { Job } from './metronome.ts'
+import { hashJson, isObject, isSameJson, type Json, type JsonFieldDefaults } from '../../base/same-json.ts'
+import type { MetronomeJob } from './metronome.ts'
 
 type Fields = Readonly<Record<string, Json>>
 
 /** Returns the job without its past runs and its schedules, which have their own endpoint. */
-export function specOf(job: Job): Fields {
+export function getJobSpec(job: MetronomeJob): Fields {
   const { schedules: _, history, historySummary, activeRuns, ...spec } = asJson(job)
   return spec
 }
 
 /** Returns the job's schedules by id. */
-export const schedulesOf = (job: Job): ReadonlyMap<string, Fields> =>
+export const getJobSchedules = (job: MetronomeJob): ReadonlyMap<string, Fields> =>
   new Map(
     job.schedules.map(schedule => {
       const { nextRunAt: _, nextRuns, ...fields } = asJson(schedule)
@@ -22,7 +22,7 @@ export const schedulesOf = (job: Job): ReadonlyMap<string, Fields> =>
 
 const asJson = (value: object): Fields => JSON.parse(JSON.stringify(value))
 
-const defaults: Defaults = {
+const defaults: JsonFieldDefaults = {
   env: 'user-defined',
   labels: 'user-defined',
   secrets: 'user-defined',
@@ -47,23 +47,26 @@ const defaults: Defaults = {
   enabled: [true],
 }
 
-export const sameSpec = (a: Job, b: Job): boolean => sameJson(specOf(a), specOf(b), defaults)
+export const isSameJobSpec = (a: MetronomeJob, b: MetronomeJob): boolean =>
+  isSameJson(getJobSpec(a), getJobSpec(b), defaults)
 
-export const sameSchedule = (a: Fields | undefined, b: Fields | undefined): boolean =>
-  a !== undefined && b !== undefined && sameJson(a, b, defaults)
+export const isSameJobSchedule = (a: Fields | undefined, b: Fields | undefined): boolean =>
+  a !== undefined && b !== undefined && isSameJson(a, b, defaults)
 
 /** Returns names of fields and schedules, never values. Empty if nothing differs. */
-export function jobDifferences(wanted: Job, living: Job): readonly string[] {
-  const [a, b] = [specOf(wanted), specOf(living)]
+export function diffJobs(wanted: MetronomeJob, living: MetronomeJob): readonly string[] {
+  const [a, b] = [getJobSpec(wanted), getJobSpec(living)]
   const runs = [a.run, b.run].map(run => (isObject(run) ? run : {}))
   const [runA = {}, runB = {}] = runs
   const differing = (one: Fields, other: Fields) =>
     [...new Set([...Object.keys(one), ...Object.keys(other)])].filter(
-      name => !sameJson(one[name], other[name], defaults, name),
+      name => !isSameJson(one[name], other[name], defaults, name),
     )
   const outside = differing(a, b).filter(name => name !== 'run')
-  const [had, has] = [schedulesOf(wanted), schedulesOf(living)]
-  const schedules = [...new Set([...had.keys(), ...has.keys()])].filter(id => !sameSchedule(had.get(id), has.get(id)))
+  const [had, has] = [getJobSchedules(wanted), getJobSchedules(living)]
+  const schedules = [...new Set([...had.keys(), ...has.keys()])].filter(
+    id => !isSameJobSchedule(had.get(id), has.get(id)),
+  )
   return [
     ...[...outside, ...differing(runA, runB).map(name => `run.${name}`)].toSorted(),
     ...schedules.map(id => `schedule ${id}`),
@@ -73,20 +76,25 @@ export function jobDifferences(wanted: Job, living: Job): readonly string[] {
 /**
  * Digests of a job and its schedules, so that a plan can recognize them without containing them.
  */
-export const jobDigests = (job: Job): readonly string[] => [
-  digestOf(specOf(job)),
-  ...[...schedulesOf(job).values()].map(digestOf),
+export const jobDigests = (job: MetronomeJob): readonly string[] => [
+  hashJson(getJobSpec(job)),
+  ...[...getJobSchedules(job).values()].map(hashJson),
 ]
 
 /**
  * True if every part of the job is either unchanged or already restored, as before a restore or after an interrupted
  * one.
  */
-export function isPartlyRestored(living: Job, wanted: Job | undefined, was: readonly string[]): boolean {
-  const isKnown = (piece: Fields) => was.includes(digestOf(piece))
-  const spec = isKnown(specOf(living)) || (wanted !== undefined && sameSpec(living, wanted))
-  const wantedSchedules = wanted ? schedulesOf(wanted) : new Map<string, Fields>()
+export function isPartlyRestored(
+  living: MetronomeJob,
+  wanted: MetronomeJob | undefined,
+  was: readonly string[],
+): boolean {
+  const isKnown = (piece: Fields) => was.includes(hashJson(piece))
+  const spec = isKnown(getJobSpec(living)) || (wanted !== undefined && isSameJobSpec(living, wanted))
+  const wantedSchedules = wanted ? getJobSchedules(wanted) : new Map<string, Fields>()
   return (
-    spec && [...schedulesOf(living)].every(([id, one]) => isKnown(one) || sameSchedule(one, wantedSchedules.get(id)))
+    spec &&
+    [...getJobSchedules(living)].every(([id, one]) => isKnown(one) || isSameJobSchedule(one, wantedSchedules.get(id)))
   )
 }

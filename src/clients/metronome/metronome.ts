@@ -1,52 +1,57 @@
 // Reads, changes and removes Metronome's jobs, and finds its leader.
 import { z } from 'zod'
-import { refusal } from '../http/refusal.ts'
-import { askBigJson, readJson, type Service } from '../http/service.ts'
+import { rejectedRequestError } from '../http/refusal.ts'
+import { fetchLargeServiceJson, type HttpService, parseJsonResponse } from '../http/service.ts'
 
 /** The ports that Metronome may use on a master. Later releases of DC/OS use the second (dcos/dcos). */
 export const metronomePorts = [9000, 9090] as const
 
 /** Without `embed`, schedules are left out (dcos/metronome, JobInfo.Embed). */
-export const jobsPath = '/v1/jobs?embed=schedules'
+export const metronomeJobsPath = '/v1/jobs?embed=schedules'
 
-const schedule = z.looseObject({ id: z.string() })
+const scheduleSchema = z.looseObject({ id: z.string() })
 
 /** The schema of a job. Unknown fields are kept. */
-const job = z.looseObject({
+const jobSchema = z.looseObject({
   id: z.string(),
   run: z.looseObject({}),
   /** The jobs that must succeed first. Metronome also requires that they exist. */
   dependencies: z.array(z.looseObject({ id: z.string() })).optional(),
-  schedules: z.array(schedule).default([]),
+  schedules: z.array(scheduleSchema).default([]),
 })
-export const jobs = z.array(job)
-export type Job = z.output<typeof job>
+export const metronomeJobsSchema = z.array(jobSchema)
+export type MetronomeJob = z.output<typeof jobSchema>
 
 /**
  * True if this instance is the leader. Other instances forward requests and name the leader in a header (dcos/metronome
  * LeaderProxyFilter), or answer 503 if there is none.
  */
-export async function leadsMetronome(metronome: Service): Promise<boolean> {
-  const { status, headers } = await metronome.ask({ path: '/info' })
+export async function isMetronomeLeader(metronome: HttpService): Promise<boolean> {
+  const { status, headers } = await metronome.request({ path: '/info' })
   return status === 200 && headers['x-leader'] === undefined
 }
 
-export const allJobs = (metronome: Service): Promise<readonly Job[]> => askBigJson(metronome, jobsPath, jobs)
+export const fetchAllJobs = (metronome: HttpService): Promise<readonly MetronomeJob[]> =>
+  fetchLargeServiceJson(metronome, metronomeJobsPath, metronomeJobsSchema)
 
-/** Returns a job with its schedules, or undefined if it does not exist. @throws UnexpectedAnswer */
-export async function oneJob(metronome: Service, id: string): Promise<Job | undefined> {
+/** Returns a job with its schedules, or undefined if it does not exist. @throws UnexpectedResponseError */
+export async function fetchJob(metronome: HttpService, id: string): Promise<MetronomeJob | undefined> {
   const path = `/v1/jobs/${encodeURIComponent(id)}?embed=schedules`
-  const answer = await metronome.ask({ path })
-  return answer.status === 404 ? undefined : readJson(metronome, path, answer, job)
+  const answer = await metronome.request({ path })
+  return answer.status === 404 ? undefined : parseJsonResponse(metronome, path, answer, jobSchema)
 }
 
-/** @throws UnexpectedAnswer with Metronome's reason */
-export async function changeJob(
-  metronome: Service,
+/** @throws UnexpectedResponseError with Metronome's reason */
+export async function sendJobChange(
+  metronome: HttpService,
   method: 'POST' | 'PUT' | 'DELETE',
   path: string,
   body?: object,
 ): Promise<void> {
-  const answer = await metronome.ask({ path, method, ...(body === undefined ? {} : { body: JSON.stringify(body) }) })
-  if (answer.status < 200 || answer.status > 204) throw refusal(metronome, path, answer)
+  const answer = await metronome.request({
+    path,
+    method,
+    ...(body === undefined ? {} : { body: JSON.stringify(body) }),
+  })
+  if (answer.status < 200 || answer.status > 204) throw rejectedRequestError(metronome, path, answer)
 }

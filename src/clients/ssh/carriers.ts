@@ -4,23 +4,23 @@ import type { SshConnection } from './connection.ts'
 
 const carriers = new WeakMap<Duplex, SshConnection>()
 
-export function carriedBy(line: SshConnection, connection: Duplex): Duplex {
-  carriers.set(connection, line)
+export function registerTunnel(ssh: SshConnection, connection: Duplex): Duplex {
+  carriers.set(connection, ssh)
   return connection
 }
 
-export const carrierOf = (connection: Duplex): SshConnection | undefined => carriers.get(connection)
+export const getTunnelSshConnection = (connection: Duplex): SshConnection | undefined => carriers.get(connection)
 
 /**
  * Awaits a request to a service, and reports an SSH failure as such. To the client, a lost or stalled SSH connection
  * looks like a service that hangs up or stays silent.
- * @throws SshConnectionLost or Unreachable in that case, otherwise whatever `conversation` throws
+ * @throws SshConnectionLostError or NodeUnreachableError in that case, otherwise whatever `conversation` throws
  */
-export async function blamingCarrier<T>(connection: Duplex, conversation: Promise<T>): Promise<T> {
+export async function withTunnelErrors<T>(connection: Duplex, conversation: Promise<T>): Promise<T> {
   const began = performance.now()
   try {
     return await conversation
   } catch (error) {
-    throw (await carrierOf(connection)?.troubleSince(began)) ?? error
+    throw (await getTunnelSshConnection(connection)?.troubleSince(began)) ?? error
   }
 }

@@ -2,21 +2,21 @@
 
 import { basename, dirname } from 'node:path/posix'
 import type { Duplex, Readable } from 'node:stream'
-import { formatForLog, logged, logOperation } from '../../base/debug-log.ts'
+import { formatErrorForLog, logOperation, runAndLogOperation } from '../../base/debug-log.ts'
 import type { Secret } from '../../base/secret.ts'
-import { waitingFor } from '../../base/text/waiting.ts'
-import type { ServiceAnswer } from '../http/service.ts'
-import { carriedBy, carrierOf } from './carriers.ts'
+import { withWaitIndicator } from '../../base/text/waiting.ts'
+import type { ServiceResponse } from '../http/service.ts'
+import { getTunnelSshConnection, registerTunnel } from './carriers.ts'
 import type { SshConnection } from './connection.ts'
 import { startDeadline } from './deadline.ts'
-import { ForwardingRefused, formatExit, TooMuchOutput } from './errors.ts'
-import type { Host, HttpRequest, RunAs, RunOptions, ScriptResult, StreamOptions } from './host.ts'
-import { exchange } from './http-exchange.ts'
-import { outputOf } from './output-of.ts'
-import type { Relays } from './relays.ts'
-import { runOver } from './run-script.ts'
+import { ForwardingRefusedError, formatScriptExit, TooMuchOutputError } from './errors.ts'
+import type { Host, HttpRequest, RunAs, RunScriptOptions, ScriptResult, StreamScriptOptions } from './host.ts'
+import { sendHttpOverTunnel } from './http-exchange.ts'
+import { runScriptOrThrow } from './output-of.ts'
+import type { TcpRelayPool } from './relays.ts'
+import { startRemoteScript } from './run-script.ts'
 
-const usualOutput = 4 * 1024 * 1024
+const defaultMaxOutputBytes = 4 * 1024 * 1024
 
 /** `put` is meant for small files such as scripts and settings, so a fixed time limit is enough. */
 const putTimeoutMs = 60_000
@@ -41,7 +41,7 @@ export class ConnectedHost implements Host {
   readonly name: string
   readonly address: string
   readonly #line: SshConnection
-  readonly #relays: Relays | undefined
+  readonly #relays: TcpRelayPool | undefined
   readonly #sudoPassword: Secret | undefined
   #forwards = true
 
@@ -49,29 +49,29 @@ export class ConnectedHost implements Host {
   constructor(
     name: string,
     address: string,
-    line: SshConnection,
-    relays: Relays | undefined,
+    connection: SshConnection,
+    relays: TcpRelayPool | undefined,
     sudoPassword: Secret | undefined,
   ) {
     this.name = name
     this.address = address
-    this.#line = line
+    this.#line = connection
     this.#relays = relays
     this.#sudoPassword = sudoPassword
   }
 
-  async run(script: string, options: RunOptions): Promise<ScriptResult> {
+  async run(script: string, options: RunScriptOptions): Promise<ScriptResult> {
     const operation = { kind: 'script', node: this.name, purpose: options.purpose } as const
-    return waitingFor(
+    return withWaitIndicator(
       'a command on',
       this.name,
-      logged(operation, () => this.#collect(script, options), formatExit),
+      runAndLogOperation(operation, () => this.#collect(script, options), formatScriptExit),
     )
   }
 
-  async stream(script: string, options: StreamOptions): Promise<Readable> {
+  async stream(script: string, options: StreamScriptOptions): Promise<Readable> {
     const { purpose, as, args = [], signal, idleTimeoutMs } = options
-    const talk = {
+    const invocation = {
       purpose,
       script,
       as,
@@ -83,13 +83,13 @@ export class ConnectedHost implements Host {
     }
     const startedAt = performance.now()
     const log = (result: string) => logOperation({ kind: 'script', node: this.name, purpose }, startedAt, result)
-    const running = runOver(this.#line, talk, { timeoutMs: idleTimeoutMs, signal })
+    const running = startRemoteScript(this.#line, invocation, { timeoutMs: idleTimeoutMs, signal })
     running
       .then(({ ended }) => ended)
-      .then(formatExit, formatForLog)
+      .then(formatScriptExit, formatErrorForLog)
       .then(log)
     const { stdout, cut } = await running
-    const stop = () => cut(this.#line.calledOff('a stream'))
+    const stop = () => cut(this.#line.abortError('a stream'))
     signal?.addEventListener('abort', stop, { once: true })
     if (signal?.aborted) stop()
     stdout.once('close', () => signal?.removeEventListener('abort', stop))
@@ -103,32 +103,32 @@ export class ConnectedHost implements Host {
     const address = loopback ? '127.0.0.1' : this.address
     if (this.#forwards || !this.#relays) {
       try {
-        return carriedBy(this.#line, await this.#line.forward(address, port, { timeoutMs }))
+        return registerTunnel(this.#line, await this.#line.forward(address, port, { timeoutMs }))
       } catch (error) {
-        if (!(error instanceof ForwardingRefused) || !this.#relays) throw error
+        if (!(error instanceof ForwardingRefusedError) || !this.#relays) throw error
         this.#forwards = false
       }
     }
     return this.#relays.connect(this.name, address, port, { timeoutMs })
   }
 
-  http(request: HttpRequest): Promise<ServiceAnswer> {
+  http(request: HttpRequest): Promise<ServiceResponse> {
     const { method = 'GET', port, path } = request
     const purpose = `${method} :${port}${path.replace(/[?#].*/s, '')}`
-    return logged(
+    return runAndLogOperation(
       { kind: 'http', node: this.name, purpose },
       () => this.#exchange(request),
       ({ status }) => String(status),
     )
   }
 
-  async #exchange(request: HttpRequest): Promise<ServiceAnswer> {
+  async #exchange(request: HttpRequest): Promise<ServiceResponse> {
     const connection = await this.connect(request.port, request)
-    return exchange(
+    return sendHttpOverTunnel(
       { node: this.name, address: this.address },
       request,
       connection,
-      carrierOf(connection) ?? this.#line,
+      getTunnelSshConnection(connection) ?? this.#line,
     )
   }
 
@@ -138,12 +138,12 @@ export class ConnectedHost implements Host {
     { as, mode }: { readonly as: RunAs; readonly mode: number },
   ): Promise<void> {
     const args = [dirname(path), basename(path), mode.toString(8).padStart(4, '0'), String(bytes.length)]
-    await outputOf(this, `writing ${path}`, putScript, { as, args, stdin: bytes, timeoutMs: putTimeoutMs })
+    await runScriptOrThrow(this, `writing ${path}`, putScript, { as, args, stdin: bytes, timeoutMs: putTimeoutMs })
   }
 
-  async #collect(script: string, options: RunOptions): Promise<ScriptResult> {
-    const { purpose, as, args = [], stdin, timeoutMs, signal, maxBytes = usualOutput } = options
-    const talk = {
+  async #collect(script: string, options: RunScriptOptions): Promise<ScriptResult> {
+    const { purpose, as, args = [], stdin, timeoutMs, signal, maxBytes = defaultMaxOutputBytes } = options
+    const invocation = {
       purpose,
       script,
       as,
@@ -153,12 +153,12 @@ export class ConnectedHost implements Host {
       strict: false,
       idleTimeoutMs: undefined,
     }
-    const { stdout, ended, cut, onSent } = await runOver(this.#line, talk, { timeoutMs, signal })
+    const { stdout, ended, cut, onSent } = await startRemoteScript(this.#line, invocation, { timeoutMs, signal })
     const deadline = startDeadline(this.#line, timeoutMs, trouble =>
-      cut(trouble ?? this.#line.late('a script', timeoutMs)),
+      cut(trouble ?? this.#line.timeoutError('a script', timeoutMs)),
     )
     onSent(deadline.moved)
-    const stop = () => cut(this.#line.calledOff('a script'))
+    const stop = () => cut(this.#line.abortError('a script'))
     signal?.addEventListener('abort', stop, { once: true })
     if (signal?.aborted) stop()
     try {
@@ -169,7 +169,9 @@ export class ConnectedHost implements Host {
         size += chunk.length
         deadline.moved(chunk.length)
         if (size > maxBytes)
-          throw new TooMuchOutput(this.name, { what: `a script on ${this.name} printed more than ${maxBytes} bytes` })
+          throw new TooMuchOutputError(this.name, {
+            what: `a script on ${this.name} printed more than ${maxBytes} bytes`,
+          })
       }
       return { ...(await ended), stdout: Buffer.concat(chunks).toString('utf8') }
     } finally {

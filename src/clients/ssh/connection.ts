@@ -5,14 +5,14 @@ import { setTimeout as pause } from 'node:timers/promises'
 import type { Client, ClientChannel } from 'ssh2'
 import { startDeadline } from './deadline.ts'
 import {
-  Aborted,
-  ForwardingRefused,
+  ForwardingRefusedError,
+  NodeAbortedError,
   type NodeError,
-  nothingListens,
-  SshConnectionLost,
-  StrangeAnswer,
-  TimeLimitPassed,
-  Unreachable,
+  NodeProtocolError,
+  NodeTimeoutError,
+  NodeUnreachableError,
+  nothingListensError,
+  SshConnectionLostError,
 } from './errors.ts'
 import type { Heartbeat } from './heartbeat.ts'
 
@@ -20,7 +20,7 @@ import type { Heartbeat } from './heartbeat.ts'
  * sshd allows 10 sessions per connection by default (sshd_config(5), MaxSessions); two are left as
  * a reserve.
  */
-const sessionsAtOnce = 8
+const maxSessions = 8
 
 /** sshd still counts a session for a moment after its channel closed. */
 const sessionRetryDelayMs = 50
@@ -31,7 +31,7 @@ const sessionRetryDelayMs = 50
  */
 const maxRoundTripMs = 600_000
 
-export interface Limits {
+export interface SshWaitOptions {
   readonly timeoutMs: number
   readonly signal?: AbortSignal | undefined
 }
@@ -73,7 +73,7 @@ export class SshConnection {
     ])
     over.abort()
     if (this.#dropped || !(isLate || this.heartbeat.hasLaggedSince(time))) return this.#dropped
-    return new Unreachable(this.node, {
+    return new NodeUnreachableError(this.node, {
       what: `the SSH connection to ${this.node} stalls, so that no answer came in time`,
       next: [`check the network between this host and ${this.node}`],
     })
@@ -95,12 +95,12 @@ export class SshConnection {
   }
 
   /** Milliseconds since the connection was last used; 0 while a channel is open. */
-  get idleFor(): number {
+  get idleMs(): number {
     return this.#sessions + this.#forwards > 0 ? 0 : performance.now() - this.#usedAt
   }
 
   /** Resets the idle time for a caller who is about to use the connection. */
-  handedOut(): void {
+  markUsed(): void {
     this.#usedAt = performance.now()
   }
 
@@ -110,10 +110,13 @@ export class SshConnection {
    */
   async exec(
     command: string,
-    limits: Limits,
+    limits: SshWaitOptions,
   ): Promise<{ readonly channel: ClientChannel; readonly release: () => void }> {
     const began = performance.now()
-    const left = (): Limits => ({ ...limits, timeoutMs: Math.max(1, limits.timeoutMs - (performance.now() - began)) })
+    const left = (): SshWaitOptions => ({
+      ...limits,
+      timeoutMs: Math.max(1, limits.timeoutMs - (performance.now() - began)),
+    })
     const release = await this.#session(limits)
     try {
       for (;;) {
@@ -130,9 +133,12 @@ export class SshConnection {
   }
 
   /** Like `exec`, but returns undefined instead of waiting for a free session. */
-  async execIfFree(command: string, limits: Limits): Promise<Awaited<ReturnType<SshConnection['exec']>> | undefined> {
+  async execIfFree(
+    command: string,
+    limits: SshWaitOptions,
+  ): Promise<Awaited<ReturnType<SshConnection['exec']>> | undefined> {
     if (this.#sessions === 0) return this.exec(command, limits)
-    if (this.#sessions >= sessionsAtOnce) return undefined
+    if (this.#sessions >= maxSessions) return undefined
     const release = await this.#session(limits)
     try {
       const opened = await this.#open(command, limits)
@@ -149,13 +155,13 @@ export class SshConnection {
    * Opens a session. Returns `taken` if sshd allows no more: reason 2 of RFC 4254, 5.1, or reason 1 up to OpenSSH 7.4
    * (its serverloop.c).
    */
-  #open(command: string, limits: Limits): Promise<ClientChannel | 'taken'> {
+  #open(command: string, limits: SshWaitOptions): Promise<ClientChannel | 'taken'> {
     return this.wait<ClientChannel | 'taken'>('opening a session', limits, (resolve, reject, over) => {
       this.#client.exec(command, { pty: false }, (error, opened) => {
         if (error && 'reason' in error && (error.reason === 2 || error.reason === 1)) resolve('taken')
         else if (error) {
           const what = `${this.node} opened no session: ${error.message}`
-          reject(new StrangeAnswer(this.node, { what, cause: error }))
+          reject(new NodeProtocolError(this.node, { what, cause: error }))
         } else if (over()) opened.close()
         else resolve(opened)
       })
@@ -163,10 +169,10 @@ export class SshConnection {
   }
 
   /**
-   * Makes the node open a TCP connection. @throws ForwardingRefused, PortClosed, TimeLimitPassed,
-   * Unreachable, SshConnectionLost
+   * Makes the node open a TCP connection. @throws ForwardingRefusedError, PortClosedError, NodeTimeoutError,
+   * Unreachable, SshConnectionLostError
    */
-  async forward(address: string, port: number, limits: Limits): Promise<Duplex> {
+  async forward(address: string, port: number, limits: SshWaitOptions): Promise<Duplex> {
     const closed = () => {
       this.#forwards -= 1
       this.#usedAt = performance.now()
@@ -200,7 +206,7 @@ export class SshConnection {
    */
   wait<T>(
     what: string,
-    { timeoutMs, signal }: Limits,
+    { timeoutMs, signal }: SshWaitOptions,
     start: (resolve: (value: T) => void, reject: (error: unknown) => void, over: () => boolean) => void,
   ): Promise<T> {
     const { promise, resolve, reject } = Promise.withResolvers<T>()
@@ -209,8 +215,8 @@ export class SshConnection {
       settled = true
       reject(error)
     }
-    const deadline = startDeadline(this, timeoutMs, trouble => fail(trouble ?? this.late(what, timeoutMs)))
-    const calledOff = () => fail(this.calledOff(what))
+    const deadline = startDeadline(this, timeoutMs, trouble => fail(trouble ?? this.timeoutError(what, timeoutMs)))
+    const calledOff = () => fail(this.abortError(what))
     signal?.addEventListener('abort', calledOff, { once: true })
     const forget = this.onDrop(fail)
     if (signal?.aborted) calledOff()
@@ -220,7 +226,7 @@ export class SshConnection {
       } catch (error) {
         fail(
           this.#dropped ??
-            new SshConnectionLost(this.node, { what: `the connection to ${this.node} was lost`, cause: error }),
+            new SshConnectionLostError(this.node, { what: `the connection to ${this.node} was lost`, cause: error }),
         )
       }
     }
@@ -232,19 +238,19 @@ export class SshConnection {
     })
   }
 
-  late(what: string, timeoutMs: number): TimeLimitPassed {
-    return new TimeLimitPassed(this.node, {
+  timeoutError(what: string, timeoutMs: number): NodeTimeoutError {
+    return new NodeTimeoutError(this.node, {
       what: `${what} on ${this.node} took longer than ${timeoutMs / 1000} s`,
       state: 'The command may still be running there.',
     })
   }
 
-  calledOff(what: string): Aborted {
-    return new Aborted(this.node, { what: `${what} on ${this.node} was cancelled` })
+  abortError(what: string): NodeAbortedError {
+    return new NodeAbortedError(this.node, { what: `${what} on ${this.node} was cancelled` })
   }
 
-  async #session(limits: Limits): Promise<() => void> {
-    if (this.#sessions < sessionsAtOnce) this.#sessions += 1
+  async #session(limits: SshWaitOptions): Promise<() => void> {
+    if (this.#sessions < maxSessions) this.#sessions += 1
     else
       await this.wait<void>('waiting for other sessions', limits, (resolve, _reject, over) => {
         this.#queue.push({ resolve, over })
@@ -268,14 +274,14 @@ export class SshConnection {
   #refusal(error: Error, address: string, port: number): NodeError {
     const reason = 'reason' in error ? error.reason : undefined
     const text = error.message.replace('(SSH) Channel open failure: ', '') || 'no reason given'
-    const ending = { what: `${this.node} opened no connection to ${address}:${port}: ${text}` }
-    if (reason === 2 && text === 'Connection refused') return nothingListens(this.node, address, port)
-    return this.#dropped ?? new (reason === 1 ? ForwardingRefused : Unreachable)(this.node, ending)
+    const details = { what: `${this.node} opened no connection to ${address}:${port}: ${text}` }
+    if (reason === 2 && text === 'Connection refused') return nothingListensError(this.node, address, port)
+    return this.#dropped ?? new (reason === 1 ? ForwardingRefusedError : NodeUnreachableError)(this.node, details)
   }
 
   #drop(why: string): void {
     if (this.#dropped) return
-    const dropped = new SshConnectionLost(this.node, {
+    const dropped = new SshConnectionLostError(this.node, {
       what: `the connection to ${this.node} was lost: ${why}`,
       state: 'Commands that were running there may or may not have finished.',
     })

@@ -1,13 +1,13 @@
 // A time limit for work on a node, which is extended while the connection is slow or stalled.
 import type { NodeError } from './errors.ts'
 
-export interface Deadline {
+export interface NodeDeadline {
   /** Counts bytes that were sent or received. */
   moved(bytes: number): void
   clear(): void
 }
 
-interface Line {
+interface ProbedConnection {
   /** Returns the connection's error, or undefined if it has answered promptly since `time`. */
   troubleSince(time: number): Promise<NodeError | undefined>
 }
@@ -16,7 +16,7 @@ interface Line {
  * The time limit restarts after this many bytes. With a lower threshold, a peer could keep us waiting with one byte at
  * a time.
  */
-export const progressBytes = 32 * 1024
+export const minProgressBytes = 32 * 1024
 
 /** The maximum number of restarts for a lagging connection while no data moves. */
 const maxExtensions = 2
@@ -25,7 +25,11 @@ const maxExtensions = 2
  * Starts the timer. `expire` receives the connection's error if the connection is to blame, and nothing if the node
  * itself took too long.
  */
-export function startDeadline(line: Line, timeoutMs: number, expire: (trouble?: NodeError) => void): Deadline {
+export function startDeadline(
+  connection: ProbedConnection,
+  timeoutMs: number,
+  expire: (trouble?: NodeError) => void,
+): NodeDeadline {
   let startedAt = performance.now()
   let bytesMoved = 0
   let extensions = 0
@@ -36,7 +40,7 @@ export function startDeadline(line: Line, timeoutMs: number, expire: (trouble?: 
   }
   const timer = setTimeout(async () => {
     const since = startedAt
-    const trouble = await line.troubleSince(since)
+    const trouble = await connection.troubleSince(since)
     if (isCleared || startedAt !== since) return
     if (trouble && extensions++ < maxExtensions) restart()
     else expire(trouble)
@@ -44,7 +48,7 @@ export function startDeadline(line: Line, timeoutMs: number, expire: (trouble?: 
   return {
     moved(bytes) {
       bytesMoved += bytes
-      if (bytesMoved < progressBytes || isCleared) return
+      if (bytesMoved < minProgressBytes || isCleared) return
       bytesMoved = 0
       extensions = 0
       restart()

@@ -2,25 +2,25 @@
 import { connect } from 'node:net'
 import type { Duplex } from 'node:stream'
 import ssh2, { type Algorithms, type AnyAuthMethod, type ServerHostKeyAlgorithm } from 'ssh2'
-import { because, hasCode } from '../../base/errors.ts'
-import { fingerprint } from '../../formats/ssh-key.ts'
+import { errorMessage, hasErrorCode } from '../../base/errors.ts'
+import { sshKeyFingerprint } from '../../formats/ssh-key.ts'
 import { coalesceWrites } from './coalesce-writes.ts'
 import { SshConnection } from './connection.ts'
 import {
-  ForwardingRefused,
-  HostKeyChanged,
-  HostKeyUnknown,
-  LoginRefused,
+  ForwardingRefusedError,
+  HostKeyChangedError,
+  HostKeyUnknownError,
+  LoginRefusedError,
   type NodeError,
-  PortClosed,
-  showHostKeys,
-  TimeLimitPassed,
-  Unreachable,
+  NodeTimeoutError,
+  NodeUnreachableError,
+  PortClosedError,
+  showHostKeysCommand,
 } from './errors.ts'
-import { Heartbeat, type Keepalive } from './heartbeat.ts'
-import { ChosenKeysAgent, expandTilde, type Identity } from './identities.ts'
-import { type KnownKey, keyType, knownHostsName, verifyKey } from './known-hosts.ts'
-import { quote, quoteIfNeeded } from './quote.ts'
+import { Heartbeat, type KeepaliveOptions } from './heartbeat.ts'
+import { expandTilde, FilteredSshAgent, type SshIdentity } from './identities.ts'
+import { getSshKeyType, type KnownHostKey, knownHostsName, verifyHostKey } from './known-hosts.ts'
+import { shellQuote, shellQuoteIfNeeded } from './quote.ts'
 
 /** The settings for one SSH server, from the cluster file and ~/.ssh/config. */
 export interface SshTarget {
@@ -29,13 +29,13 @@ export interface SshTarget {
   readonly host: string
   readonly port: number
   readonly user: string
-  readonly identities: readonly Identity[]
+  readonly identities: readonly SshIdentity[]
   /** Whether the agent may only offer keys that `identities` name. */
   readonly identitiesOnly: boolean
   /** Path of the agent's socket. */
   readonly agent?: string
   /** The lines of known_hosts about this server. */
-  readonly known: readonly KnownKey[]
+  readonly known: readonly KnownHostKey[]
   /** The file to which an unknown key would be added. Used in messages. */
   readonly knownHostsFile: string
 }
@@ -50,52 +50,56 @@ const ciphers: NonNullable<Algorithms['cipher']> = [
 ]
 
 /** The algorithms for each type of host key, strongest first (RFC 8332 for RSA). */
-const algorithmsOf: Readonly<Record<string, ServerHostKeyAlgorithm[]>> = {
+const algorithmsByKeyType: Readonly<Record<string, ServerHostKeyAlgorithm[]>> = {
   'ssh-ed25519': ['ssh-ed25519'],
   'ecdsa-sha2-nistp256': ['ecdsa-sha2-nistp256'],
   'ecdsa-sha2-nistp384': ['ecdsa-sha2-nistp384'],
   'ecdsa-sha2-nistp521': ['ecdsa-sha2-nistp521'],
   'ssh-rsa': ['rsa-sha2-512', 'rsa-sha2-256', 'ssh-rsa'],
 }
-const hostKeyTypes: readonly string[] = Object.keys(algorithmsOf)
+const hostKeyTypes: readonly string[] = Object.keys(algorithmsByKeyType)
 
 function hostKeyAlgorithms(types: readonly string[]): ServerHostKeyAlgorithm[] {
-  return hostKeyTypes.filter(type => types.includes(type)).flatMap(type => algorithmsOf[type] ?? [])
+  return hostKeyTypes.filter(type => types.includes(type)).flatMap(type => algorithmsByKeyType[type] ?? [])
 }
 
-/** @throws Unreachable, HostKeyUnknown, HostKeyChanged, LoginRefused */
-export async function dial(target: SshTarget, pulse: Keepalive, jump?: SshConnection): Promise<SshConnection> {
+/** @throws NodeUnreachableError, HostKeyUnknownError, HostKeyChangedError, LoginRefusedError */
+export async function dialSsh(
+  target: SshTarget,
+  keepalive: KeepaliveOptions,
+  jump?: SshConnection,
+): Promise<SshConnection> {
   const { host, port } = target
   // Without noDelay, two packets of the handshake in a row would wait 40 ms for a delayed acknowledgement.
-  if (!jump) return logIn(target, pulse, coalesceWrites(connect({ host, port, noDelay: true })), undefined)
-  const tunnel = await jump.forward(host, port, { timeoutMs: pulse.connectTimeoutMs }).catch((error: unknown) => {
-    throw noTunnel(target, jump.node, error)
+  if (!jump) return logIn(target, keepalive, coalesceWrites(connect({ host, port, noDelay: true })), undefined)
+  const tunnel = await jump.forward(host, port, { timeoutMs: keepalive.connectTimeoutMs }).catch((error: unknown) => {
+    throw tunnelError(target, jump.node, error)
   })
-  const line = await logIn(target, pulse, tunnel, jump)
-  line.onDrop(jump.onDrop(({ message }) => line.close(message)))
-  return line
+  const connection = await logIn(target, keepalive, tunnel, jump)
+  connection.onDrop(jump.onDrop(({ message }) => connection.close(message)))
+  return connection
 }
 
 /** Always returns Unreachable: a closed or silent SSH port says nothing about the node's services. */
-function noTunnel(target: SshTarget, jump: string, error: unknown): Unreachable {
+function tunnelError(target: SshTarget, jump: string, error: unknown): NodeUnreachableError {
   const why =
-    error instanceof PortClosed
+    error instanceof PortClosedError
       ? 'Connection refused'
-      : error instanceof TimeLimitPassed
+      : error instanceof NodeTimeoutError
         ? 'no answer in time'
-        : because(error).replace(/^.* opened no connection to \S+ /, '')
+        : errorMessage(error).replace(/^.* opened no connection to \S+ /, '')
   // OpenSSH 7.4 also says "prohibited" where it has no route, or can't resolve the name (its serverloop.c).
   const allow = `if ${jump} forbids it, allow it with \`AllowTcpForwarding local\` and PermitOpen in its sshd_config`
-  return new Unreachable(target.name, {
+  return new NodeUnreachableError(target.name, {
     what: `${where(target)} can't be reached by SSH from the jump host ${jump}: ${why}`,
     state: notAsked,
-    next: [...(error instanceof ForwardingRefused ? [allow] : []), `on ${jump}, see why:  ${sshLine(target)}`],
+    next: [...(error instanceof ForwardingRefusedError ? [allow] : []), `on ${jump}, see why:  ${sshLine(target)}`],
   })
 }
 
 function logIn(
   target: SshTarget,
-  pulse: Keepalive,
+  keepalive: KeepaliveOptions,
   socket: Duplex,
   jump: SshConnection | undefined,
 ): Promise<SshConnection> {
@@ -115,23 +119,25 @@ function logIn(
   const unreachable = (why: string, cause?: unknown) =>
     fail(
       refusal ??
-        new Unreachable(target.name, {
+        new NodeUnreachableError(target.name, {
           what: `${where(target)} can't be reached by SSH: ${why}`,
           state: notAsked,
-          next: [`see why:  ${sshLine(target)}`, ...(hasCode(cause, 'ECONNRESET') ? [afterPenalty] : [])],
+          next: [`see why:  ${sshLine(target)}`, ...(hasErrorCode(cause, 'ECONNRESET') ? [afterPenalty] : [])],
           cause,
         }),
     )
   const timer = setTimeout(
-    () => unreachable(`no login within ${pulse.connectTimeoutMs / 1000} s`),
-    pulse.connectTimeoutMs,
+    () => unreachable(`no login within ${keepalive.connectTimeoutMs / 1000} s`),
+    keepalive.connectTimeoutMs,
   )
 
   client.on('ready', () => {
     if (settled) return client.destroy()
     settled = true
     clearTimeout(timer)
-    resolve(new SshConnection(target.name, target.user, client, new Heartbeat(client, socket, pulse, jump?.heartbeat)))
+    resolve(
+      new SshConnection(target.name, target.user, client, new Heartbeat(client, socket, keepalive, jump?.heartbeat)),
+    )
   })
   client.on('error', error => {
     if (error.level === 'agent') tried.push(`the agent failed (${error.message})`)
@@ -185,7 +191,7 @@ function* loginMethods(target: SshTarget, tried: string[]): Generator<AnyAuthMet
       ? 'the agent held none of the configured keys that it takes'
       : 'no key of the agent was accepted',
   )
-  const agent = target.identitiesOnly ? new ChosenKeysAgent(target.agent, new Set(listed)) : target.agent
+  const agent = target.identitiesOnly ? new FilteredSshAgent(target.agent, new Set(listed)) : target.agent
   yield { type: 'agent', username, agent }
 }
 
@@ -203,20 +209,20 @@ function where({ name, host, port }: SshTarget): string {
 function acceptKey({ name, user, identities }: SshTarget): readonly string[] {
   const wire = identities.find(({ key }) => key)?.publicKey
   if (wire === undefined || !/^[a-z_][\w-]*$/i.test(user)) return []
-  return [`on ${name}, accept the key again:  echo '${keyType(wire)} ${wire}' >>~${user}/.ssh/authorized_keys`]
+  return [`on ${name}, accept the key again:  echo '${getSshKeyType(wire)} ${wire}' >>~${user}/.ssh/authorized_keys`]
 }
 
 function trustKey({ name, host, port, knownHostsFile }: SshTarget, key: Buffer): readonly string[] {
   const wire = key.toString('base64')
-  const line = quote(`${knownHostsName(host, port)} ${keyType(wire)} ${wire}`)
+  const line = shellQuote(`${knownHostsName(host, port)} ${getSshKeyType(wire)} ${wire}`)
   return [
-    `on ${name}, compare that with its own keys:  ${showHostKeys}`,
-    `then, if it is one of them, trust it:  echo ${line} >>${quoteIfNeeded(expandTilde(knownHostsFile))}`,
+    `on ${name}, compare that with its own keys:  ${showHostKeysCommand}`,
+    `then, if it is one of them, trust it:  echo ${line} >>${shellQuoteIfNeeded(expandTilde(knownHostsFile))}`,
   ]
 }
 
-function loginRefused(target: SshTarget, tried: readonly string[]): LoginRefused {
-  return new LoginRefused(target.name, {
+function loginRefused(target: SshTarget, tried: readonly string[]): LoginRefusedError {
+  return new LoginRefusedError(target.name, {
     what: `${where(target)} accepts none of your keys for ${target.user}: ${tried.join('; ') || 'there was no key to offer'}`,
     state: notAsked,
     next: [
@@ -227,8 +233,8 @@ function loginRefused(target: SshTarget, tried: readonly string[]): LoginRefused
 }
 
 function keyRefusal(target: SshTarget, key: Buffer): NodeError | undefined {
-  const shown = `${keyType(key.toString('base64'))} ${fingerprint(key)}`
-  const verdict = verifyKey(target.known, key)
+  const shown = `${getSshKeyType(key.toString('base64'))} ${sshKeyFingerprint(key)}`
+  const verdict = verifyHostKey(target.known, key)
   const name = knownHostsName(target.host, target.port)
   switch (verdict.is) {
     case 'known':
@@ -237,24 +243,24 @@ function keyRefusal(target: SshTarget, key: Buffer): NodeError | undefined {
       const offered = { host: target.host, port: target.port, key }
       const authority = target.known.find(({ marker }) => marker === 'cert-authority')
       if (authority)
-        return new HostKeyUnknown(target.name, offered, {
+        return new HostKeyUnknownError(target.name, offered, {
           what: `${authority.where} trusts ${where(target)} by @cert-authority, which dcosctl does not support; it shows ${shown}`,
           next: trustKey(target, key),
         })
-      return new HostKeyUnknown(target.name, offered, {
+      return new HostKeyUnknownError(target.name, offered, {
         what: `no key of ${where(target)} is in ${target.knownHostsFile}; it shows ${shown}`,
         state: notAsked,
         next: trustKey(target, key),
       })
     }
     case 'changed':
-      return changed(
+      return hostKeyChangedError(
         target,
         `it shows ${shown}, known ${verdict.expected.length === 1 ? 'is' : 'are'} ${listKeys(verdict.expected)}`,
         key,
       )
     case 'revoked':
-      return new HostKeyChanged(target.name, {
+      return new HostKeyChangedError(target.name, {
         what: `${where(target)} shows ${shown}, which ${verdict.by.where} revokes`,
         state: 'Nothing was run on it.',
         next: [`first find out which machine answers at ${name}`],
@@ -262,38 +268,42 @@ function keyRefusal(target: SshTarget, key: Buffer): NodeError | undefined {
   }
 }
 
-function noSuchKeyType(target: SshTarget): HostKeyChanged {
-  return changed(target, `it has no key of a type we know: ${listKeys(target.known)}`)
+function noSuchKeyType(target: SshTarget): HostKeyChangedError {
+  return hostKeyChangedError(target, `it has no key of a type we know: ${listKeys(target.known)}`)
 }
 
-function changed(target: SshTarget, how: string, key?: Buffer): HostKeyChanged {
+function hostKeyChangedError(target: SshTarget, how: string, key?: Buffer): HostKeyChangedError {
   const { name, host, port } = target
   const oldIn = [
     ...new Set(target.known.filter(({ marker }) => marker === 'none').map(({ where }) => where.replace(/:\d+$/, ''))),
   ]
   const [file = target.knownHostsFile] = oldIn
-  const byHand = `ssh-keygen -R ${quote(knownHostsName(host, port))} -f ${quoteIfNeeded(expandTilde(file))}`
-  const ending = {
+  const byHand = `ssh-keygen -R ${shellQuote(knownHostsName(host, port))} -f ${shellQuoteIfNeeded(expandTilde(file))}`
+  const details = {
     what: `the host key of ${where(target)} changed: ${how}`,
     state: 'It may be another machine, a reinstalled one, or an attack. Nothing was run on it.',
     next: [
       ...(key
-        ? [`if the node was reinstalled, compare its key and replace it:  dcosctl node trust ${quoteIfNeeded(name)}`]
+        ? [
+            `if the node was reinstalled, compare its key and replace it:  dcosctl node trust ${shellQuoteIfNeeded(name)}`,
+          ]
         : []),
       // `node trust` needs a node name, which a jump host never has, and no host has before `init`.
       ...(key && name !== host
         ? []
         : [
-            `${key ? 'or ' : ''}on ${name}, read its keys:  ${showHostKeys}`,
+            `${key ? 'or ' : ''}on ${name}, read its keys:  ${showHostKeysCommand}`,
             `if they have changed, remove the old one and try again:  ${byHand}`,
           ]),
     ],
   }
-  return new HostKeyChanged(name, ending, key && { host, port, key, file, oldIn })
+  return new HostKeyChangedError(name, details, key && { host, port, key, file, oldIn })
 }
 
-function listKeys(keys: readonly KnownKey[]): string {
+function listKeys(keys: readonly KnownHostKey[]): string {
   return [
-    ...new Set(keys.map(({ type, key, where: at }) => `${type} ${fingerprint(Buffer.from(key, 'base64'))} (${at})`)),
+    ...new Set(
+      keys.map(({ type, key, where: at }) => `${type} ${sshKeyFingerprint(Buffer.from(key, 'base64'))} (${at})`),
+    ),
   ].join(', ')
 }

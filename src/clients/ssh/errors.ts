@@ -1,6 +1,6 @@
 // The errors of SSH connections, a class for each kind. None contains a secret.
 
-import { DcosctlError, type Ending } from '../../base/errors.ts'
+import { DcosctlError, type ErrorDetails } from '../../base/errors.ts'
 import { joinLines } from '../../base/line-breaks.ts'
 import type { FailedProgram } from './failed-program.ts'
 import type { ScriptResult } from './host.ts'
@@ -9,8 +9,8 @@ import type { RunningStep } from './step-state.ts'
 /** The base class of errors about a node. `node` is its name, or its address if it has no name yet. */
 export class NodeError extends DcosctlError {
   readonly node: string
-  constructor(node: string, ending: Ending) {
-    super('REFUSED', ending)
+  constructor(node: string, details: ErrorDetails) {
+    super('REFUSED', details)
     this.name = new.target.name
     this.node = node
   }
@@ -27,24 +27,24 @@ class LoggableError extends NodeError {
  * The node or its port could not be reached: TCP, a tunnel or the handshake failed. This says nothing about a service's
  * health.
  */
-export class Unreachable extends LoggableError {}
+export class NodeUnreachableError extends LoggableError {}
 
 /** The connection was lost. What was running may or may not have finished. */
-export class SshConnectionLost extends LoggableError {}
+export class SshConnectionLostError extends LoggableError {}
 
 /** Our own time limit passed. The script may still be running. */
-export class TimeLimitPassed extends LoggableError {}
+export class NodeTimeoutError extends LoggableError {}
 
 /**
  * Converts a timeout to Unreachable. Use it for waits before a request is sent, which must not look like a silent
  * service.
  */
 export const timeoutAsUnreachable = (error: unknown): unknown =>
-  error instanceof TimeLimitPassed ? new Unreachable(error.node, { what: error.message }) : error
+  error instanceof NodeTimeoutError ? new NodeUnreachableError(error.node, { what: error.message }) : error
 
-export class Aborted extends NodeError {}
+export class NodeAbortedError extends NodeError {}
 
-export interface OfferedKey {
+export interface OfferedHostKey {
   readonly host: string
   readonly port: number
   /** The public key, in SSH wire format. */
@@ -52,58 +52,58 @@ export interface OfferedKey {
 }
 
 /** No key for this host in known_hosts. */
-export class HostKeyUnknown extends NodeError {
-  readonly offered: OfferedKey
-  constructor(node: string, offered: OfferedKey, ending: Ending) {
-    super(node, ending)
+export class HostKeyUnknownError extends NodeError {
+  readonly offered: OfferedHostKey
+  constructor(node: string, offered: OfferedHostKey, details: ErrorDetails) {
+    super(node, details)
     this.offered = offered
   }
 }
 
 /** known_hosts has another key for this host, or revokes this one. */
-export class HostKeyChanged extends NodeError {
+export class HostKeyChangedError extends NodeError {
   /** The key that the host offered. Undefined if it is revoked, or its type differs from all known keys. */
-  readonly offered: KeyToTrust | undefined
-  constructor(node: string, ending: Ending, offered?: KeyToTrust) {
-    super(node, ending)
+  readonly offered: HostKeyToTrust | undefined
+  constructor(node: string, details: ErrorDetails, offered?: HostKeyToTrust) {
+    super(node, details)
     this.offered = offered
   }
 }
 
-export interface KeyToTrust extends OfferedKey {
+export interface HostKeyToTrust extends OfferedHostKey {
   /** The known_hosts file for new keys. `oldIn` lists the files that have old keys. */
   readonly file: string
   readonly oldIn: readonly string[]
 }
 
-export const showHostKeys = 'cat /etc/ssh/ssh_host_*_key.pub | ssh-keygen -lf -'
+export const showHostKeysCommand = 'cat /etc/ssh/ssh_host_*_key.pub | ssh-keygen -lf -'
 
 /** The machine has the node's host key and address, but no role or no cluster id. */
-export class EmptyMachine extends NodeError {}
+export class EmptyMachineError extends NodeError {}
 
-export class LoginRefused extends LoggableError {}
+export class LoginRefusedError extends LoggableError {}
 
 /** sudo requires a password, refuses ours, or does not know the user. */
-export class SudoRefused extends LoggableError {}
+export class SudoRefusedError extends LoggableError {}
 
 /** sshd forbids TCP forwarding, and the node has no bash to relay the connection instead. */
-export class ForwardingRefused extends NodeError {}
+export class ForwardingRefusedError extends NodeError {}
 
 /** The node itself refused a connection to the port. */
-export class PortClosed extends LoggableError {}
+export class PortClosedError extends LoggableError {}
 
-export const nothingListens = (node: string, address: string, port: number): PortClosed =>
-  new PortClosed(node, { what: `nothing listens on ${address}:${port} of ${node}` })
+export const nothingListensError = (node: string, address: string, port: number): PortClosedError =>
+  new PortClosedError(node, { what: `nothing listens on ${address}:${port} of ${node}` })
 
-export class TooMuchOutput extends NodeError {}
+export class TooMuchOutputError extends NodeError {}
 
 /** A script that had to succeed failed. */
-export class ScriptFailed extends NodeError {
+export class ScriptFailedError extends NodeError {
   readonly exit: number
   readonly stderr: string
   constructor(node: string, exit: number, stderr: string, what: string, failedProgram?: FailedProgram) {
     super(node, {
-      what: `${what} on ${node} ended with exit ${exit}${stderr.trim() ? `: ${endOfOutput(stderr)}` : ''}${formatFailedProgram(stderr, failedProgram)}`,
+      what: `${what} on ${node} ended with exit ${exit}${stderr.trim() ? `: ${formatOutputTail(stderr)}` : ''}${formatFailedProgram(stderr, failedProgram)}`,
       // dash prints "I/O error" when a disk is full.
       ...(/no space left on device|I\/O error/i.test(stderr) && {
         next: [`free space on the disk that is full:  dcosctl node exec ${node} -- df -h`],
@@ -115,16 +115,16 @@ export class ScriptFailed extends NodeError {
 }
 
 /** The node sent something unexpected, such as no shell after the login or a broken HTTP response. */
-export class StrangeAnswer extends NodeError {}
+export class NodeProtocolError extends NodeError {}
 
 /** The cluster file or ~/.ssh/config requires something that dcosctl can't do. */
-export class NotSupported extends NodeError {}
+export class SshNotSupportedError extends NodeError {}
 
 /** A newer dcosctl process has taken over this node: its fencing token is higher than ours. */
-export class Fenced extends NodeError {}
+export class FencedError extends NodeError {}
 
 /** The node runs another step. Only one runs at a time. */
-export class StepBusy extends NodeError {
+export class StepBusyError extends NodeError {
   readonly atWork: RunningStep
   constructor(node: string, atWork: RunningStep, wanted: string) {
     super(node, {
@@ -142,21 +142,21 @@ export function describeRunningStep(node: string, { run, part, since }: RunningS
 }
 
 /** Returns the end of a script's error output, short enough for a sentence. */
-export function endOfOutput(text: string): string {
+export function formatOutputTail(text: string): string {
   const trimmed = joinLines(text.trim(), '; ')
   return trimmed.length > 400 ? `…${trimmed.slice(-400)}` : trimmed
 }
 
 /** Returns the reason why a script failed, as a phrase to embed in a sentence. */
-export const failureOf = ({ exit, stderr, failedProgram }: Omit<ScriptResult, 'stdout'>): string =>
-  (endOfOutput(stderr) || `exit ${exit}`) + formatFailedProgram(stderr, failedProgram)
+export const formatScriptFailureReason = ({ exit, stderr, failedProgram }: Omit<ScriptResult, 'stdout'>): string =>
+  (formatOutputTail(stderr) || `exit ${exit}`) + formatFailedProgram(stderr, failedProgram)
 
 /** Names the program that failed last. Returns '' if the output already names it. */
 function formatFailedProgram(stderr: string, program: FailedProgram | undefined): string {
-  if (!program || endOfOutput(stderr).includes(`${program.name}: `)) return ''
+  if (!program || formatOutputTail(stderr).includes(`${program.name}: `)) return ''
   return ` (last failed program: ${program.name}, exit ${program.exit})`
 }
 
 /** Formats the exit status for the debug log, without any of the script's output. */
-export const formatExit = ({ exit, failedProgram }: Pick<ScriptResult, 'exit' | 'failedProgram'>): string =>
+export const formatScriptExit = ({ exit, failedProgram }: Pick<ScriptResult, 'exit' | 'failedProgram'>): string =>
   `exit ${exit}${formatFailedProgram('', failedProgram)}`

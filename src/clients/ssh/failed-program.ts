@@ -1,5 +1,5 @@
 // Finds out which program made a script fail. dash has no ERR trap, and `set -x` would show arguments.
-import { type AndOrList, type Command, parseShell, type ShellBlock, type Word } from './shell-syntax.ts'
+import { type AndOrList, parseShell, type ShellBlock, type ShellCommand, type ShellWord } from './shell-syntax.ts'
 
 export interface FailedProgram {
   /** The program's name, without its folder. */
@@ -31,7 +31,7 @@ const maxInstrumented = 64
  * Returns the script with `{ PROGRAM … || dcosctl_failed PROGRAM $?; }` wherever a failure can end it. Its output, exit
  * code and line numbers are unchanged. A script that can't be parsed is returned as it is.
  */
-export function reportingFailures(script: string, token: string): string {
+export function addFailureReporting(script: string, token: string): string {
   const text = instrumented.get(script) ?? instrument(script)
   if (instrumented.size >= maxInstrumented) instrumented.clear()
   instrumented.set(script, text)
@@ -64,7 +64,7 @@ function instrument(script: string): string {
     }
   }
 
-  const visit = (command: Command, counts: boolean): void => {
+  const visit = (command: ShellCommand, counts: boolean): void => {
     if (command.kind === 'compound') {
       // bash 4.2 turns every exit by `set -e` in a subshell into 1, but not that of a lone program.
       if (command.isSubshell && command.bodies.flat().flatMap(({ pipelines }) => pipelines).length === 1) return
@@ -76,7 +76,7 @@ function instrument(script: string): string {
     const { start, end, words, assignments, hasSubstitution } = command
     if (words.length === 0) for (const block of assignments.flatMap(({ inner }) => inner)) visitBlock(block)
     const isExec = words[0]?.text === 'exec'
-    const name = programOf(isExec ? words.slice(1) : words)
+    const name = getProgramName(isExec ? words.slice(1) : words)
     if (name === undefined || builtins.has(name) || functions.has(name)) return
     // Nothing runs after `exec`, so report beforehand. Exit code 0 is a placeholder for the script's own.
     if (isExec) insertions.push([start, `{ dcosctl_failed ${name} 0; `], [end, '; }'])
@@ -95,20 +95,23 @@ function instrument(script: string): string {
  * Returns the program that a command runs, skipping `$as` and `timeout`. Returns undefined for a variable, which may
  * name a function.
  */
-function programOf(words: readonly Word[]): string | undefined {
+function getProgramName(words: readonly ShellWord[]): string | undefined {
   const texts = words.map(({ text }) => text)
   if (texts[0] === 'timeout') {
     const limitAt = texts.findIndex(
       (text, at) => at > 0 && !text.startsWith('-') && !/^-[ks]$/.test(texts[at - 1] ?? ''),
     )
-    return limitAt < 0 ? undefined : programOf(words.slice(limitAt + 1))
+    return limitAt < 0 ? undefined : getProgramName(words.slice(limitAt + 1))
   }
-  if (texts[0] === '$as') return programOf(words.slice(1))
+  if (texts[0] === '$as') return getProgramName(words.slice(1))
   return /^(?:.*\/|['"]?)([a-z][\w.+-]{0,63})['"]?$/i.exec(texts[0] ?? '')?.[1]
 }
 
 /** Removes the failure reports from stderr, and returns the last one. An incomplete report is left in place. */
-export function takeFailures(stderr: Buffer, token: string): { readonly rest: Buffer; readonly last?: FailedProgram } {
+export function extractFailureReports(
+  stderr: Buffer,
+  token: string,
+): { readonly rest: Buffer; readonly last?: FailedProgram } {
   // Each script has a token of its own, and compiling an expression for it is slow.
   if (!stderr.includes(`${token} failed `)) return { rest: stderr }
   let last: FailedProgram | undefined

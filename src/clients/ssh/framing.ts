@@ -1,6 +1,6 @@
 // The protocol between dcosctl and a script on a node. Marks with a random token separate the script's output from
 // whatever the login prints.
-import { quote } from './quote.ts'
+import { shellQuote } from './quote.ts'
 
 /**
  * Runs on the node before the script, and keeps the script out of `ps`. It prints the ready marks, skips input up to
@@ -8,7 +8,7 @@ import { quote } from './quote.ts'
  * the exit mark follows its `exit`. It must contain no single quotes and no `!`, because the login shell, maybe csh or
  * fish, reads it first.
  */
-const boot = [
+const bootstrapScript = [
   'printf "\\n%s ready\\n" "$1"',
   'printf "\\n%s ready\\n" "$1" >&2',
   'while IFS= read -r line || exit 97; do case $line in "$1 "*) break;; esac; done',
@@ -18,7 +18,7 @@ const boot = [
   'printf "\\n%s exit %d\\n" "$1" $?',
 ].join('; ')
 
-export type Sudo = 'none' | 'without-password' | 'with-password'
+export type SudoMode = 'none' | 'without-password' | 'with-password'
 
 const sudoPrompt = 'dcosctl-password:'
 
@@ -26,11 +26,11 @@ const sudoPrompt = 'dcosctl-password:'
  * Detects a wrong password by counting our prompts, because sudo's own error text is configurable (badpass_message,
  * insults).
  */
-export const sudoAsksAgain = (stderr: string): boolean => stderr.split(sudoPrompt).length > 2
+export const hasSudoPromptedTwice = (stderr: string): boolean => stderr.split(sudoPrompt).length > 2
 
 /** LC_ALL=C keeps sudo's errors in English, so that we can recognize them. */
-export function commandLine(token: string, sudo: Sudo): string {
-  const shell = `/bin/sh -c ${quote(boot)} dcosctl ${token}`
+export function buildBootstrapCommand(token: string, sudo: SudoMode): string {
+  const shell = `/bin/sh -c ${shellQuote(bootstrapScript)} dcosctl ${token}`
   switch (sudo) {
     case 'none':
       return `exec env LC_ALL=C ${shell}`
@@ -42,13 +42,13 @@ export function commandLine(token: string, sudo: Sudo): string {
 }
 
 /** Builds the header and script that are sent once the node is ready. The script's own stdin follows them. */
-export function payload(token: string, script: string, args: readonly string[]): Buffer {
-  const body = Buffer.from(`set -- ${args.map(quote).join(' ')}\n${script}\n`)
+export function buildScriptPayload(token: string, script: string, args: readonly string[]): Buffer {
+  const body = Buffer.from(`set -- ${args.map(shellQuote).join(' ')}\n${script}\n`)
   return Buffer.concat([Buffer.from(`${token} ${body.length}\n`), body])
 }
 
 /** Extracts the script's output from the bytes on the SSH channel. */
-export interface Unframer {
+export interface ScriptOutputParser {
   /** Returns the bytes of this chunk that belong to the script's output. */
   take(chunk: Buffer): Buffer
   /** Returns the bytes held back as the possible start of a mark. Call this when the channel has ended. */
@@ -67,7 +67,7 @@ const exitMarkLength = (token: string): number => token.length + 11
  * Creates a parser for stdout (with `exitMark`) or stderr (start mark only). Everything before the start mark is
  * dropped.
  */
-export function unframer(token: string, exitMark: boolean): Unframer {
+export function createScriptOutputParser(token: string, exitMark: boolean): ScriptOutputParser {
   const ready = Buffer.from(`\n${token} ready\n`)
   const end = Buffer.from(`\n${token} exit `)
   let held: Buffer = nothing

@@ -3,7 +3,7 @@
 import type { Duplex } from 'node:stream'
 import type { Client } from 'ssh2'
 
-export interface Keepalive {
+export interface KeepaliveOptions {
   /** The time limit for TCP connect, handshake and login together. */
   readonly connectTimeoutMs: number
   readonly keepaliveIntervalMs: number
@@ -25,7 +25,7 @@ const lagShare = 0.4
 /** Counts silence from the last byte received, as OpenSSH does (clientloop.c, schedule_server_alive_check). */
 export class Heartbeat {
   readonly #client: PingingClient
-  readonly #keepalive: Keepalive
+  readonly #keepalive: KeepaliveOptions
   readonly #carrier: Heartbeat | undefined
   readonly #unanswered = new Set<() => void>()
   #timer: NodeJS.Timeout | undefined
@@ -34,7 +34,7 @@ export class Heartbeat {
   #laggedAt = Number.NEGATIVE_INFINITY
 
   /** @param carrier the jump host's heartbeat, if `socket` is a tunnel */
-  constructor(client: Client, socket: Duplex, keepalive: Keepalive, carrier: Heartbeat | undefined) {
+  constructor(client: Client, socket: Duplex, keepalive: KeepaliveOptions, carrier: Heartbeat | undefined) {
     this.#client = client
     this.#keepalive = keepalive
     this.#carrier = carrier

@@ -1,15 +1,15 @@
 // The interface of a node: run scripts, stream, connect, HTTP, and write files.
 
 import type { Duplex, Readable } from 'node:stream'
-import type { ServiceAnswer } from '../http/service.ts'
+import type { ServiceResponse } from '../http/service.ts'
 import type { FailedProgram } from './failed-program.ts'
-import type { ServiceData } from './other-user.ts'
+import type { ServiceDataLocation } from './other-user.ts'
 
 /**
  * The user who runs a script. `root` uses sudo unless the login user is root, and `login` is the login user. Other
  * users, such as a service's, are reached through root, and their scripts are visible in `ps`.
  */
-export type RunAs = 'root' | 'login' | ServiceData | { readonly user: string }
+export type RunAs = 'root' | 'login' | ServiceDataLocation | { readonly user: string }
 
 /** The result of a script. A non-zero exit code is not an error here: the caller decides what it means. */
 export interface ScriptResult {
@@ -21,7 +21,7 @@ export interface ScriptResult {
   readonly failedProgram?: FailedProgram
 }
 
-export interface RunOptions {
+export interface RunScriptOptions {
   /** A description for the debug log, such as `reading its version`. It must not contain secrets. */
   readonly purpose: string
   readonly as: RunAs
@@ -31,21 +31,21 @@ export interface RunOptions {
   readonly stdin?: Uint8Array
   /**
    * The time limit, not counting time in which data is flowing (`deadline.ts`). When it expires, the call fails with
-   * `TimeLimitPassed`, but the script may still be running.
+   * `NodeTimeoutError`, but the script may still be running.
    */
   readonly timeoutMs: number
   readonly signal?: AbortSignal
-  /** The size limit for stdout and for stderr, 4 MiB by default. Exceeding it throws `TooMuchOutput`. */
+  /** The size limit for stdout and for stderr, 4 MiB by default. Exceeding it throws `TooMuchOutputError`. */
   readonly maxBytes?: number
 }
 
-export interface StreamOptions {
-  /** A description for the debug log; see `RunOptions`. */
+export interface StreamScriptOptions {
+  /** A description for the debug log; see `RunScriptOptions`. */
   readonly purpose: string
   readonly as: RunAs
   readonly args?: readonly string[]
   readonly signal?: AbortSignal
-  /** The stream fails with `TimeLimitPassed` if no byte arrives for this long while the reader wants more. */
+  /** The stream fails with `NodeTimeoutError` if no byte arrives for this long while the reader wants more. */
   readonly idleTimeoutMs: number
 }
 
@@ -65,7 +65,7 @@ export interface HttpRequest {
 }
 
 /**
- * An SSH connection to one node. Methods throw the errors in `src/clients/ssh/errors.ts`. After `SshConnectionLost`,
+ * An SSH connection to one node. Methods throw the errors in `src/clients/ssh/errors.ts`. After `SshConnectionLostError`,
  * get a new Host from `Hosts.host()`.
  */
 export interface Host {
@@ -74,15 +74,15 @@ export interface Host {
   /** The address on which Mesos and ZooKeeper listen, as printed by the node's `detect_ip`. */
   readonly address: string
   /** Runs a POSIX sh script, without a pty. `ps` does not show script, arguments or stdin. */
-  run(script: string, options: RunOptions): Promise<ScriptResult>
+  run(script: string, options: RunScriptOptions): Promise<ScriptResult>
   /**
    * Streams a script's exact stdout, without what the login prints (`.bashrc`, motd, sudo's lecture). The stream ends
-   * only after exit 0. Otherwise it is destroyed with an error (`ScriptFailed`, `SshConnectionLost`, …).
+   * only after exit 0. Otherwise it is destroyed with an error (`ScriptFailedError`, `SshConnectionLostError`, …).
    */
-  stream(script: string, options: StreamOptions): Promise<Readable>
+  stream(script: string, options: StreamScriptOptions): Promise<Readable>
   /**
-   * Opens a TCP connection from the node to `address:port`. Wrap its use in `blamingCarrier`.
-   * @throws PortClosed; ForwardingRefused if sshd does not forward and there is no bash
+   * Opens a TCP connection from the node to `address:port`. Wrap its use in `withTunnelErrors`.
+   * @throws PortClosedError; ForwardingRefusedError if sshd does not forward and there is no bash
    */
   connect(
     port: number,
@@ -93,13 +93,13 @@ export interface Host {
     },
   ): Promise<Duplex>
   /** Sends an HTTP request through `connect`. Never follows redirects. */
-  http(request: HttpRequest): Promise<ServiceAnswer>
+  http(request: HttpRequest): Promise<ServiceResponse>
   /** Writes a file atomically. `mode` holds its permission bits, such as 0o600. */
   put(path: string, bytes: Uint8Array, options: { readonly as: RunAs; readonly mode: number }): Promise<void>
 }
 
 /** A pool with one shared connection per node. After a connection drops, the next call reconnects. */
-export interface Hosts {
+export interface HostPool {
   /**
    * Returns the connected node. Errors from connecting or from `afterLogin` are thrown, and the next call tries again.
    * @param rootScripts the number of root scripts that the caller will run next; if this call logs in, their shells

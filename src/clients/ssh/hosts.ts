@@ -1,22 +1,22 @@
 // Shares one SSH connection per node, and closes idle ones.
 
-import { logged } from '../../base/debug-log.ts'
+import { runAndLogOperation } from '../../base/debug-log.ts'
 import type { Secret } from '../../base/secret.ts'
 import { ConnectedHost } from './connected-host.ts'
 import type { SshConnection } from './connection.ts'
-import { dial, type SshTarget } from './dial.ts'
-import { LoginRefused, NotSupported, timeoutAsUnreachable } from './errors.ts'
-import type { Keepalive } from './heartbeat.ts'
-import type { Host, Hosts } from './host.ts'
-import { Relays } from './relays.ts'
-import { type NodeToReach, routeTo, type SshSettings } from './route.ts'
+import { dialSsh, type SshTarget } from './dial.ts'
+import { LoginRefusedError, SshNotSupportedError, timeoutAsUnreachable } from './errors.ts'
+import type { KeepaliveOptions } from './heartbeat.ts'
+import type { Host, HostPool } from './host.ts'
+import { TcpRelayPool } from './relays.ts'
+import { type NodeSshAddress, resolveSshRoute, type SshSettings } from './route.ts'
 import { openSpareSessions } from './spare-sessions.ts'
-import { sshFiles } from './ssh-files.ts'
+import { createSshFileCache } from './ssh-files.ts'
 
-export interface HostsOptions {
-  readonly nodes: readonly NodeToReach[]
+export interface HostPoolOptions {
+  readonly nodes: readonly NodeSshAddress[]
   readonly ssh: SshSettings
-  readonly pulse: Keepalive
+  readonly pulse: KeepaliveOptions
   /** A connection with no open channel is closed after this time, a minute by default. */
   readonly closeIdleAfterMs?: number
   /** Returns the sudo password. It is read only after `afterLogin`, so that it is never sent to the wrong machine. */
@@ -29,47 +29,51 @@ export interface HostsOptions {
 }
 
 /** The default keepalive detects a frozen host after 15 s, which is three intervals. */
-export const defaultKeepalive: Keepalive = { connectTimeoutMs: 20_000, keepaliveIntervalMs: 5_000, keepaliveMisses: 2 }
+export const defaultKeepalive: KeepaliveOptions = {
+  connectTimeoutMs: 20_000,
+  keepaliveIntervalMs: 5_000,
+  keepaliveMisses: 2,
+}
 
 /** Creates a pool that connects to each node on first use. */
-export function openHosts(options: HostsOptions): Hosts {
+export function createHostPool(options: HostPoolOptions): HostPool {
   return new SharedHosts(options)
 }
 
 /** OpenSSH 9.8 counts 5 s for each refused login, and blocks the address from 15 s on (PerSourcePenalties). */
 const rememberRefusalMs = 10_000
 
-interface Reached {
+interface PooledHost {
   readonly line: SshConnection
   readonly host: Host
 }
 
-class SharedHosts implements Hosts {
-  readonly #options: HostsOptions
-  readonly #nodes: ReadonlyMap<string, NodeToReach>
-  readonly #reached = new Map<string, Promise<Reached>>()
+class SharedHosts implements HostPool {
+  readonly #options: HostPoolOptions
+  readonly #nodes: ReadonlyMap<string, NodeSshAddress>
+  readonly #reached = new Map<string, Promise<PooledHost>>()
   readonly #jumps = new Map<string, Promise<SshConnection>>()
-  readonly #relays = new Map<string, Relays>()
-  readonly #files = sshFiles()
+  readonly #relays = new Map<string, TcpRelayPool>()
+  readonly #files = createSshFileCache()
   readonly #up = new Set<SshConnection>()
   #sweeping: NodeJS.Timeout | undefined
   #closed = false
 
-  constructor(options: HostsOptions) {
+  constructor(options: HostPoolOptions) {
     this.#options = options
     this.#nodes = new Map(options.nodes.map(node => [node.name, node]))
   }
 
   async host(name: string, rootScripts = 0): Promise<Host> {
     const node = this.#nodes.get(name)
-    if (!node) throw new NotSupported(name, { what: `there is no node ${name} in the inventory` })
-    const { host, line } = await this.#shared(
+    if (!node) throw new SshNotSupportedError(name, { what: `there is no node ${name} in the inventory` })
+    const { host, line: connection } = await this.#shared(
       this.#reached,
       name,
       () => this.#reach(node, rootScripts),
       reached => reached.line,
     )
-    line.handedOut()
+    connection.markUsed()
     return host
   }
 
@@ -77,29 +81,29 @@ class SharedHosts implements Hosts {
     this.#closed = true
     clearInterval(this.#sweeping)
     await Promise.allSettled([...this.#reached.values(), ...this.#jumps.values()])
-    for (const line of this.#up) line.close()
+    for (const connection of this.#up) connection.close()
   }
 
-  async #reach(node: NodeToReach, rootScripts: number): Promise<Reached> {
-    const relays = this.#relays.get(node.name) ?? new Relays(async () => (await this.#login(node)).line)
+  async #reach(node: NodeSshAddress, rootScripts: number): Promise<PooledHost> {
+    const relays = this.#relays.get(node.name) ?? new TcpRelayPool(async () => (await this.#login(node)).line)
     this.#relays.set(node.name, relays)
-    const { line, password } = await this.#login(node, rootScripts)
-    return { line, host: new ConnectedHost(node.name, node.address, line, relays, password) }
+    const { line: connection, password } = await this.#login(node, rootScripts)
+    return { line: connection, host: new ConnectedHost(node.name, node.address, connection, relays, password) }
   }
 
   /** Logs in, checks that this is the right node, and returns the connection and the sudo password. */
-  async #login(node: NodeToReach, rootScripts = 0) {
-    const way = await routeTo(node, this.#options.ssh, this.#files)
-    const line = await this.#dialAlong(way)
+  async #login(node: NodeSshAddress, rootScripts = 0) {
+    const way = await resolveSshRoute(node, this.#options.ssh, this.#files)
+    const connection = await this.#dialAlong(way)
     try {
       const identified = this.#options.afterLogin(
-        new ConnectedHost(node.name, node.address, line, undefined, undefined),
+        new ConnectedHost(node.name, node.address, connection, undefined, undefined),
       )
-      if (!this.#options.sudoPassword) openSpareSessions(line, rootScripts)
+      if (!this.#options.sudoPassword) openSpareSessions(connection, rootScripts)
       await identified
-      return { line, password: await this.#options.sudoPassword?.() }
+      return { line: connection, password: await this.#options.sudoPassword?.() }
     } catch (error) {
-      line.close()
+      connection.close()
       throw timeoutAsUnreachable(error)
     }
   }
@@ -115,7 +119,7 @@ class SharedHosts implements Hosts {
       this.#jumps,
       key,
       () => this.#dialAlong(via),
-      line => line,
+      connection => connection,
     )
     return this.#dial(last, through)
   }
@@ -124,26 +128,28 @@ class SharedHosts implements Hosts {
     const { name, user, host, port } = target
     const purpose = `${user}@${host}:${port}${jump ? ` via ${jump.node}` : ''}`
     return this.#watched(
-      await logged({ kind: 'login', node: name, purpose }, () => dial(target, this.#options.pulse, jump)),
+      await runAndLogOperation({ kind: 'login', node: name, purpose }, () =>
+        dialSsh(target, this.#options.pulse, jump),
+      ),
     )
   }
 
   /** Tracks the connection and closes it when idle. A jump host is not idle while it carries a connection to a node. */
-  #watched(line: SshConnection): SshConnection {
-    this.#up.add(line)
+  #watched(connection: SshConnection): SshConnection {
+    this.#up.add(connection)
     if (this.#closed) {
-      line.close()
-      return line
+      connection.close()
+      return connection
     }
     const closeIdleAfterMs = this.#options.closeIdleAfterMs ?? 60_000
     const sweep = () => {
       for (const one of this.#up) {
-        if (!one.dropped && one.idleFor >= closeIdleAfterMs) one.close()
+        if (!one.dropped && one.idleMs >= closeIdleAfterMs) one.close()
         if (one.dropped) this.#up.delete(one)
       }
     }
     this.#sweeping ??= setInterval(sweep, closeIdleAfterMs / 2).unref()
-    return line
+    return connection
   }
 
   /**
@@ -156,7 +162,7 @@ class SharedHosts implements Hosts {
     make: () => Promise<T>,
     lineOf: (value: T) => SshConnection,
   ): Promise<T> {
-    if (this.#closed) throw new NotSupported(key, { what: 'the connections to the nodes were closed' })
+    if (this.#closed) throw new SshNotSupportedError(key, { what: 'the connections to the nodes were closed' })
     const there = kept.get(key)
     if (there) {
       const value = await there
@@ -170,7 +176,7 @@ class SharedHosts implements Hosts {
       return await made
     } catch (error) {
       const forget = () => kept.get(key) === made && kept.delete(key)
-      if (error instanceof LoginRefused) setTimeout(forget, rememberRefusalMs).unref()
+      if (error instanceof LoginRefusedError) setTimeout(forget, rememberRefusalMs).unref()
       else forget()
       throw error
     }

@@ -2,11 +2,11 @@
 
 import { request } from 'node:http'
 import type { Duplex } from 'node:stream'
-import { Failed } from '../../base/errors.ts'
-import type { ServiceAnswer } from '../http/service.ts'
+import { OperationError } from '../../base/errors.ts'
+import type { ServiceResponse } from '../http/service.ts'
 import type { SshConnection } from './connection.ts'
 import { startDeadline } from './deadline.ts'
-import { SshConnectionLost, StrangeAnswer, TimeLimitPassed, TooMuchOutput } from './errors.ts'
+import { NodeProtocolError, NodeTimeoutError, SshConnectionLostError, TooMuchOutputError } from './errors.ts'
 import type { HttpRequest } from './host.ts'
 
 const defaultMaxBytes = 32 * 1024 * 1024
@@ -18,25 +18,25 @@ interface Where {
 
 /**
  * Sends one request, and then closes the connection.
- * @throws TimeLimitPassed, Unreachable, SshConnectionLost, StrangeAnswer, TooMuchOutput
+ * @throws NodeTimeoutError, NodeUnreachableError, SshConnectionLostError, NodeProtocolError, TooMuchOutputError
  */
-export function exchange(
+export function sendHttpOverTunnel(
   where: Where,
   asked: HttpRequest,
   connection: Duplex,
   line: Pick<SshConnection, 'troubleSince' | 'onDrop'>,
-): Promise<ServiceAnswer> {
-  const { promise, resolve, reject } = Promise.withResolvers<ServiceAnswer>()
+): Promise<ServiceResponse> {
+  const { promise, resolve, reject } = Promise.withResolvers<ServiceResponse>()
   const maxBytes = asked.maxBytes ?? defaultMaxBytes
   const what = describe(where, asked)
   const late = () =>
-    new TimeLimitPassed(where.node, { what: `${what} was not answered within ${asked.timeoutMs / 1000} s` })
+    new NodeTimeoutError(where.node, { what: `${what} was not answered within ${asked.timeoutMs / 1000} s` })
   const deadline = startDeadline(line, asked.timeoutMs, trouble => reject(trouble ?? late()))
   // Fail if SSH drops. Otherwise a response without a length would look complete.
   const forget = line.onDrop(reject)
   const broken = (error: Error) => {
     // Node's HTTP parser uses codes that begin with HPE_; in all other cases the service went away.
-    const Kind = 'code' in error && String(error.code).startsWith('HPE_') ? StrangeAnswer : SshConnectionLost
+    const Kind = 'code' in error && String(error.code).startsWith('HPE_') ? NodeProtocolError : SshConnectionLostError
     reject(new Kind(where.node, { what: `${what} broke off`, cause: error }))
   }
 
@@ -65,7 +65,7 @@ export function exchange(
     })
     response.on('error', broken)
     response.on('end', () => {
-      if (!response.complete) return broken(new Failed('the body was cut short'))
+      if (!response.complete) return broken(new OperationError('the body was cut short'))
       resolve({ status: response.statusCode ?? 0, headers: joined(response.headers), body: Buffer.concat(chunks) })
     })
   })
@@ -87,8 +87,8 @@ function joined(headers: Readonly<Record<string, string | readonly string[] | un
   )
 }
 
-function tooMuch(node: string, what: string, maxBytes: number): TooMuchOutput {
-  return new TooMuchOutput(node, { what: `${what} answered with more than ${maxBytes} bytes` })
+function tooMuch(node: string, what: string, maxBytes: number): TooMuchOutputError {
+  return new TooMuchOutputError(node, { what: `${what} answered with more than ${maxBytes} bytes` })
 }
 
 /** Describes the request for messages. The query is left out, because it may contain credentials. */

@@ -3,9 +3,9 @@ import { readFile } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import ssh2, { type IdentityCallback, type ParsedKey } from 'ssh2'
-import { Failed, hasCode, ifThere } from '../../base/errors.ts'
+import { hasErrorCode, ignoreMissing, OperationError } from '../../base/errors.ts'
 
-export interface Identity {
+export interface SshIdentity {
   readonly file: string
   readonly key?: ParsedKey
   /** Why the key can't be used. */
@@ -23,7 +23,7 @@ export function expandTilde(path: string): string {
 }
 
 /** Does not throw for an encrypted or missing key, since the agent may have it. */
-export async function readIdentity(file: string): Promise<Identity> {
+export async function readSshIdentity(file: string): Promise<SshIdentity> {
   const path = expandTilde(file)
   const publicKey = await readPublicKey(`${path}.pub`)
   const beside = publicKey === undefined ? {} : { publicKey }
@@ -47,7 +47,7 @@ export async function readIdentity(file: string): Promise<Identity> {
 }
 
 async function readPublicKey(path: string): Promise<string | undefined> {
-  const text = await ifThere(readFile(path, 'utf8'), error => hasCode(error, 'ENOENT', 'EACCES'))
+  const text = await ignoreMissing(readFile(path, 'utf8'), error => hasErrorCode(error, 'ENOENT', 'EACCES'))
   return text?.split(/\s+/)[1]
 }
 
@@ -56,7 +56,7 @@ function codeOf(error: unknown): string {
 }
 
 /** An agent that only offers allowed keys (IdentitiesOnly). */
-export class ChosenKeysAgent extends ssh2.OpenSSHAgent {
+export class FilteredSshAgent extends ssh2.OpenSSHAgent {
   readonly #allowed: ReadonlySet<string>
 
   constructor(socketPath: string, allowed: ReadonlySet<string>) {
@@ -66,7 +66,7 @@ export class ChosenKeysAgent extends ssh2.OpenSSHAgent {
 
   override getIdentities(callback: IdentityCallback<ParsedKey>): void {
     super.getIdentities((error, keys) => {
-      if (error || !keys) return callback(error ?? new Failed('the agent gave no list of keys'))
+      if (error || !keys) return callback(error ?? new OperationError('the agent gave no list of keys'))
       callback(
         null,
         keys.filter(key => 'getPublicSSH' in key && this.#allowed.has(key.getPublicSSH().toString('base64'))),

@@ -1,9 +1,9 @@
 // Reads known_hosts files (sshd(8)), and verifies host keys.
 
 import { createHmac } from 'node:crypto'
-import { Failed } from '../../base/errors.ts'
+import { OperationError } from '../../base/errors.ts'
 
-export interface KnownKey {
+export interface KnownHostKey {
   readonly marker: 'none' | 'revoked' | 'cert-authority'
   /** Patterns separated by commas, or one hashed name. */
   readonly hosts: string
@@ -14,36 +14,37 @@ export interface KnownKey {
   readonly where: string
 }
 
-export type KeyVerdict =
+export type HostKeyVerdict =
   | { readonly is: 'known' }
   | { readonly is: 'unknown' }
-  | { readonly is: 'changed'; readonly expected: readonly KnownKey[] }
-  | { readonly is: 'revoked'; readonly by: KnownKey }
+  | { readonly is: 'changed'; readonly expected: readonly KnownHostKey[] }
+  | { readonly is: 'revoked'; readonly by: KnownHostKey }
 
 /**
  * Skips broken lines like ssh: at worst, their host is unknown and refused.
  * @throws Error for a broken `@revoked` line, since skipping it could let a stolen key pass
  */
-export function parseKnownHosts(text: string, file: string): readonly KnownKey[] {
+export function parseKnownHosts(text: string, file: string): readonly KnownHostKey[] {
   return text.split('\n').flatMap((line, index) => {
     const fields = line.trim().split(/\s+/)
     if (fields[0] === '' || fields[0]?.startsWith('#')) return []
     const where = `${file}:${index + 1}`
     const marker = fields[0] === '@revoked' ? 'revoked' : fields[0] === '@cert-authority' ? 'cert-authority' : 'none'
     const [hosts, type, key] = marker === 'none' ? fields : fields.slice(1)
-    if (hosts && type && key && keyType(key) === type) return [{ marker, hosts, type, key, where }]
-    if (marker === 'revoked') throw new Failed(`${where}: this @revoked line cannot be read, so it cannot be honoured`)
+    if (hosts && type && key && getSshKeyType(key) === type) return [{ marker, hosts, type, key, where }]
+    if (marker === 'revoked')
+      throw new OperationError(`${where}: this @revoked line cannot be read, so it cannot be honoured`)
     return []
   })
 }
 
-export function keysFor(known: readonly KnownKey[], host: string, port: number): readonly KnownKey[] {
+export function findKnownHostKeys(known: readonly KnownHostKey[], host: string, port: number): readonly KnownHostKey[] {
   const name = knownHostsName(host, port)
   return known.filter(({ hosts }) => (hosts.startsWith('|') ? hashedMatch(hosts, name) : patternsMatch(hosts, name)))
 }
 
 /** Compares the key that a host presented (`shown`, in wire format) with its known_hosts entries. */
-export function verifyKey(about: readonly KnownKey[], shown: Buffer): KeyVerdict {
+export function verifyHostKey(about: readonly KnownHostKey[], shown: Buffer): HostKeyVerdict {
   const key = shown.toString('base64')
   const revoked = about.find(line => line.marker === 'revoked' && line.key === key)
   if (revoked) return { is: 'revoked', by: revoked }
@@ -64,14 +65,14 @@ export function knownHostsName(host: string, port: number): string {
  * Formats a known_hosts entry.
  * @throws Error if the name is a pattern, because the key would then match other hosts too
  */
-export function knownHostsLine(host: string, port: number, key: Buffer): string {
-  if (!/^[\w.:-]+$/.test(host)) throw new Failed(`${JSON.stringify(host)} is not the name of a host`)
+export function formatKnownHostsLine(host: string, port: number, key: Buffer): string {
+  if (!/^[\w.:-]+$/.test(host)) throw new OperationError(`${JSON.stringify(host)} is not the name of a host`)
   const base64 = key.toString('base64')
-  return `${knownHostsName(host, port)} ${keyType(base64)} ${base64}\n`
+  return `${knownHostsName(host, port)} ${getSshKeyType(base64)} ${base64}\n`
 }
 
 /** Returns the type stored in the key itself (RFC 4253, 6.6), or '' if it is not a key. */
-export function keyType(base64: string): string {
+export function getSshKeyType(base64: string): string {
   const bytes = Buffer.from(base64, 'base64')
   if (bytes.length < 4) return ''
   const length = bytes.readUInt32BE(0)

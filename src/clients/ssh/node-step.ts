@@ -1,29 +1,35 @@
 // Runs a step on a node so that it survives a lost connection.
 import { StringDecoder } from 'node:string_decoder'
 import { setTimeout as wait } from 'node:timers/promises'
-import { because } from '../../base/errors.ts'
+import { errorMessage } from '../../base/errors.ts'
 import {
-  Fenced,
-  LoginRefused,
-  SshConnectionLost,
-  StepBusy,
-  StrangeAnswer,
-  TimeLimitPassed,
-  Unreachable,
+  FencedError,
+  LoginRefusedError,
+  NodeProtocolError,
+  NodeTimeoutError,
+  NodeUnreachableError,
+  SshConnectionLostError,
+  StepBusyError,
 } from './errors.ts'
 import type { Host } from './host.ts'
-import { outputOf } from './output-of.ts'
-import { nodeBase, type StepName, stepPaths } from './step-name.ts'
+import { runScriptOrThrow } from './output-of.ts'
+import { getStepPaths, nodeBase, type StepName } from './step-name.ts'
 import {
-  followScript,
+  followStepScript,
   otherRunningStepScript,
-  probeScript,
-  removeScript,
-  startScript,
+  probeStepSupportScript,
+  removeStepScript,
+  startStepScript,
   stepStateScript,
-  unitScript,
+  stepUnitScript,
 } from './step-scripts.ts'
-import { type RunningStep, readRunningStep, readStepAnswer, type StepAnswer, type StepState } from './step-state.ts'
+import {
+  type NodeStepState,
+  parseRunningStep,
+  parseStepScriptOutput,
+  type RunningStep,
+  type StepScriptOutput,
+} from './step-state.ts'
 
 /** The limit must allow for a start that waits 20 s for another one. */
 const requestTimeoutMs = 60_000
@@ -35,9 +41,9 @@ const maxPolls = 50
 const tailLines = 20
 
 /** A longer line is emitted in parts, so that a line without an end is never buffered whole. */
-const longestLine = 4096
+const maxLineChars = 4096
 
-export interface StepOrder extends StepName {
+export interface NodeStepRequest extends StepName {
   /** POSIX sh, run by root with HOME and PATH set and an empty stdin. */
   readonly script: string
   /** The lock's fencing token, which increases with every new owner. */
@@ -46,11 +52,11 @@ export interface StepOrder extends StepName {
 
 export interface FollowStepOptions {
   /** Called once for each line of output. */
-  say(line: string): void
+  log(line: string): void
   /** Called with the reason each time the node can't be reached. */
   unreachable?(why: string): void
   /**
-   * Called each time the node has no new output. If it throws, `followStep` ends with that error.
+   * Called each time the node has no new output. If it throws, `followNodeStep` ends with that error.
    * @param totalSeconds the time since the last output
    * @param followedSeconds the part of that time that this call has waited
    */
@@ -62,38 +68,38 @@ export interface FollowStepOptions {
   readonly retryDelayMs?: number
 }
 
-export type EndedStep = Exclude<StepState, { state: 'running' }> & { readonly tail: readonly string[] }
+export type EndedStep = Exclude<NodeStepState, { state: 'running' }> & { readonly tail: readonly string[] }
 
 /** Returns the state of a step on the node. Changes nothing. */
-export async function lookAtStep(host: Host, name: StepName): Promise<StepState> {
-  const { folder, unit } = stepPaths(name)
-  return (await ask(host, stepStateScript, [folder, unit], 'looking at a step')).step
+export async function getNodeStepState(host: Host, name: StepName): Promise<NodeStepState> {
+  const { folder, unit } = getStepPaths(name)
+  return (await runStepScript(host, stepStateScript, [folder, unit], 'looking at a step')).step
 }
 
 /** Also returns another step that runs on the node while this one does not. Changes nothing. */
 export async function lookAtStepAndOthers(
   host: Host,
   name: StepName,
-): Promise<{ readonly step: StepState; readonly other?: RunningStep | undefined }> {
-  const { base, folder, unit } = stepPaths(name)
-  const { step, rest } = await ask(host, stepStateScript, [folder, unit, base], 'looking at a step')
+): Promise<{ readonly step: NodeStepState; readonly other?: RunningStep | undefined }> {
+  const { base, folder, unit } = getStepPaths(name)
+  const { step, rest } = await runStepScript(host, stepStateScript, [folder, unit, base], 'looking at a step')
   if (step.state === 'running' || rest === 'other=none\n') return { step }
-  return { step, other: await otherRunningStep(host, name) }
+  return { step, other: await findOtherRunningStep(host, name) }
 }
 
 /**
  * Checks, without changing anything, that steps can be started and followed on the node.
- * @throws ScriptFailed or StrangeAnswer, saying what would fail
+ * @throws ScriptFailedError or NodeProtocolError, saying what would fail
  */
-export async function probeSteps(host: Host, place: Pick<StepName, 'base'> = {}): Promise<void> {
-  const { base, folder, unit } = stepPaths({ ...place, run: 'probe', part: 'probe' })
-  await ask(host, probeScript, [base, folder, unit], 'looking at a step')
+export async function probeNodeStepSupport(host: Host, place: Pick<StepName, 'base'> = {}): Promise<void> {
+  const { base, folder, unit } = getStepPaths({ ...place, run: 'probe', part: 'probe' })
+  await runStepScript(host, probeStepSupportScript, [base, folder, unit], 'looking at a step')
 }
 
 /** Removes the unit of a run's only step, and all that the run has left on the node. */
-export async function removeStep(host: Host, name: StepName): Promise<void> {
-  const { base, runFolder, unit } = stepPaths(name)
-  await outputOf(host, `removing ${name.part}`, removeScript, {
+export async function removeNodeStep(host: Host, name: StepName): Promise<void> {
+  const { base, runFolder, unit } = getStepPaths(name)
+  await runScriptOrThrow(host, `removing ${name.part}`, removeStepScript, {
     as: 'root',
     args: [base, runFolder, unit],
     timeoutMs: requestTimeoutMs,
@@ -101,32 +107,38 @@ export async function removeStep(host: Host, name: StepName): Promise<void> {
 }
 
 /** Finds a step other than this one that is running on the node, from any run. Changes nothing. */
-async function otherRunningStep(host: Host, name: StepName): Promise<RunningStep | undefined> {
-  const { base, unit } = stepPaths(name)
-  return await answered(host, otherRunningStepScript, [base, unit], 'asking for a step at work', readRunningStep)
+async function findOtherRunningStep(host: Host, name: StepName): Promise<RunningStep | undefined> {
+  const { base, unit } = getStepPaths(name)
+  return await runAndParse(host, otherRunningStepScript, [base, unit], 'asking for a step at work', parseRunningStep)
 }
 
 /** Finds the step that is running on the node, from any run. Changes nothing. */
 export const findRunningStep = (host: Host): Promise<RunningStep | undefined> =>
-  answered(host, otherRunningStepScript, [nodeBase, ''], 'asking for a step at work', readRunningStep)
+  runAndParse(host, otherRunningStepScript, [nodeBase, ''], 'asking for a step at work', parseRunningStep)
 
 /**
  * Starts a step, or finds it if it was already started.
- * @throws Fenced if a process with a higher fencing token has used this node
- * @throws StepBusy if another step is running there; nothing was started
+ * @throws FencedError if a process with a higher fencing token has used this node
+ * @throws StepBusyError if another step is running there; nothing was started
  */
-export async function startStep(
+export async function startNodeStep(
   host: Host,
-  order: StepOrder,
-): Promise<{ readonly start: 'begun' | 'found'; readonly step: StepState }> {
-  const { base, runFolder, folder, unit } = stepPaths(order)
+  order: NodeStepRequest,
+): Promise<{ readonly start: 'begun' | 'found'; readonly step: NodeStepState }> {
+  const { base, runFolder, folder, unit } = getStepPaths(order)
   if (!Number.isSafeInteger(order.token) || order.token < 0) throw new RangeError(`${order.token} is no fencing token`)
   const script = Buffer.from(`${order.script}\n`)
-  const args = [base, runFolder, folder, unit, String(order.token), order.run, String(script.length), unitScript]
-  const { fenced, busy, start, step } = await ask(host, startScript, args, `starting ${order.part}`, script)
+  const args = [base, runFolder, folder, unit, String(order.token), order.run, String(script.length), stepUnitScript]
+  const { fenced, busy, start, step } = await runStepScript(
+    host,
+    startStepScript,
+    args,
+    `starting ${order.part}`,
+    script,
+  )
   if (fenced !== undefined) {
     const [token, run] = fenced.split(' ')
-    throw new Fenced(host.name, {
+    throw new FencedError(host.name, {
       what: `${host.name} obeys run ${run}, whose token ${token} is higher than our ${order.token}`,
       state: `${order.part} was not started.`,
       next: [
@@ -135,9 +147,9 @@ export async function startStep(
       ],
     })
   }
-  if (busy) throw new StepBusy(host.name, busy, order.part)
+  if (busy) throw new StepBusyError(host.name, busy, order.part)
   if (start === undefined)
-    throw new StrangeAnswer(host.name, { what: `${host.name} did not say whether it started ${order.part}` })
+    throw new NodeProtocolError(host.name, { what: `${host.name} did not say whether it started ${order.part}` })
   return { start, step }
 }
 
@@ -146,14 +158,14 @@ export async function startStep(
  * Aborting leaves the step running.
  * @throws the last error if the node could not be reached for too long
  */
-export async function followStep(
+export async function followNodeStep(
   reach: () => Promise<Host>,
   name: StepName,
   following: FollowStepOptions,
 ): Promise<EndedStep> {
-  const { folder, unit } = stepPaths(name)
+  const { folder, unit } = getStepPaths(name)
   const { signal, giveUpAfterMs, retryDelayMs = 1_000 } = following
-  const lines = lineSayer(following.say)
+  const lines = createLineSplitter(following.log)
   let offset = 0
   let touched = performance.now()
   let heardAt = touched
@@ -162,7 +174,14 @@ export async function followStep(
     try {
       const host = await reach()
       const args = [folder, unit, String(offset), String(maxPolls)]
-      const { step, rest } = await ask(host, followScript, args, `following ${name.part}`, undefined, signal)
+      const { step, rest } = await runStepScript(
+        host,
+        followStepScript,
+        args,
+        `following ${name.part}`,
+        undefined,
+        signal,
+      )
       touched = performance.now()
       pause = retryDelayMs
       const chunk = Buffer.from(rest, 'base64')
@@ -178,8 +197,8 @@ export async function followStep(
       return { ...step, tail: lines.end() }
     } catch (error) {
       signal?.throwIfAborted()
-      if (!passes(error) || performance.now() - touched > giveUpAfterMs) throw error
-      following.unreachable?.(because(error))
+      if (!isTransient(error) || performance.now() - touched > giveUpAfterMs) throw error
+      following.unreachable?.(errorMessage(error))
       await wait(pause, undefined, signal ? { signal } : {})
       pause = Math.min(pause * 2, retryDelayMs * 16)
     }
@@ -187,22 +206,22 @@ export async function followStep(
 }
 
 /** Whether to retry. A node that boots refuses logins for a while (pam_nologin). */
-function passes(error: unknown): boolean {
-  return [SshConnectionLost, Unreachable, TimeLimitPassed, LoginRefused, StrangeAnswer].some(
+function isTransient(error: unknown): boolean {
+  return [SshConnectionLostError, NodeUnreachableError, NodeTimeoutError, LoginRefusedError, NodeProtocolError].some(
     kind => error instanceof kind,
   )
 }
 
-const ask = (
+const runStepScript = (
   host: Host,
   script: string,
   args: readonly string[],
   what: string,
   stdin?: Uint8Array,
   signal?: AbortSignal,
-): Promise<StepAnswer> => answered(host, script, args, what, readStepAnswer, stdin, signal)
+): Promise<StepScriptOutput> => runAndParse(host, script, args, what, parseStepScriptOutput, stdin, signal)
 
-async function answered<T>(
+async function runAndParse<T>(
   host: Host,
   script: string,
   args: readonly string[],
@@ -212,20 +231,23 @@ async function answered<T>(
   signal?: AbortSignal,
 ): Promise<T> {
   const limits = { timeoutMs: requestTimeoutMs, ...(signal ? { signal } : {}), ...(stdin ? { stdin } : {}) }
-  const printed = await outputOf(host, what, script, { as: 'root', args, ...limits })
+  const printed = await runScriptOrThrow(host, what, script, { as: 'root', args, ...limits })
   try {
     return read(printed)
   } catch (cause) {
-    throw new StrangeAnswer(host.name, { what: `${what} on ${host.name} gave an answer that makes no sense`, cause })
+    throw new NodeProtocolError(host.name, {
+      what: `${what} on ${host.name} gave an answer that makes no sense`,
+      cause,
+    })
   }
 }
 
-function lineSayer(say: (line: string) => void): { take(chunk: Buffer): void; end(): readonly string[] } {
+function createLineSplitter(log: (line: string) => void): { take(chunk: Buffer): void; end(): readonly string[] } {
   const decoder = new StringDecoder('utf8')
   const tail: string[] = []
   let open = ''
-  const tell = (line: string) => {
-    say(line)
+  const emit = (line: string) => {
+    log(line)
     tail.push(line)
     if (tail.length > tailLines) tail.shift()
   }
@@ -233,14 +255,14 @@ function lineSayer(say: (line: string) => void): { take(chunk: Buffer): void; en
     take(chunk) {
       const [...whole] = (open + decoder.write(chunk)).split('\n')
       open = whole.pop() ?? ''
-      for (const line of whole) tell(line)
-      if (open.length <= longestLine) return
-      tell(open)
+      for (const line of whole) emit(line)
+      if (open.length <= maxLineChars) return
+      emit(open)
       open = ''
     },
     end() {
       const last = open + decoder.end()
-      if (last) tell(last)
+      if (last) emit(last)
       return tail
     },
   }

@@ -1,12 +1,12 @@
 // Runs scripts as the user of a service.
 // It keeps root out of folders that others can write to: a link there could lead root anywhere.
-import { quote } from './quote.ts'
+import { shellQuote } from './quote.ts'
 
 /**
  * A service's systemd unit and data folder. If root runs the service, no other user may have write access to the
  * folder.
  */
-export interface ServiceData {
+export interface ServiceDataLocation {
   readonly unit: string
   readonly root: string
   /** The user who runs the service, if the unit does not say. */
@@ -19,7 +19,7 @@ export interface ServiceData {
  * Shell functions that keep root out of folders that others can write to. They need POSIX sh with EL7's findutils and
  * coreutils.
  */
-export const rootFolderFunctions = `
+export const rootFolderShellFunctions = `
 refuse() { echo "$*" >&2; exit 8; }
 me=$(id -u)
 
@@ -55,7 +55,7 @@ rootsFolder() {
  * that runs the command as that user. They use chroot(1) because it is in every coreutils, and needs no login shell,
  * PAM or sudo.
  */
-export const switchUserFunctions = `${rootFolderFunctions}
+export const switchUserShellFunctions = `${rootFolderShellFunctions}
 asUser() {
   as=''
   uid=$(id -u -- "$1") || refuse "there is no user $1 here"
@@ -88,10 +88,10 @@ cd /
  * Wraps a script so that root starts it and it runs as the given user. If the named owner is root but others can write
  * to the folders, it runs as one of those users.
  */
-export function scriptAsUser(other: ServiceData | { readonly user: string }, script: string): string {
+export function wrapScriptAsUser(other: ServiceDataLocation | { readonly user: string }, script: string): string {
   const become =
     'user' in other
-      ? `asUser ${quote(other.user)}`
-      : `asOwner ${[other.unit, other.root, other.owner ?? '', other.logRoot ?? '', other.owner === 'root' ? 'or-writer' : ''].map(quote).join(' ')}`
-  return `${switchUserFunctions}${become}\nexec $as /bin/sh -c ${quote(script)} dcosctl "$@"`
+      ? `asUser ${shellQuote(other.user)}`
+      : `asOwner ${[other.unit, other.root, other.owner ?? '', other.logRoot ?? '', other.owner === 'root' ? 'or-writer' : ''].map(shellQuote).join(' ')}`
+  return `${switchUserShellFunctions}${become}\nexec $as /bin/sh -c ${shellQuote(script)} dcosctl "$@"`
 }

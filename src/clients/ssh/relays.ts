@@ -2,11 +2,17 @@
 import { randomBytes } from 'node:crypto'
 import type { Duplex } from 'node:stream'
 import type { ClientChannel } from 'ssh2'
-import { carriedBy } from './carriers.ts'
-import type { Limits, SshConnection } from './connection.ts'
-import { endOfOutput, ForwardingRefused, nothingListens, timeoutAsUnreachable, Unreachable } from './errors.ts'
-import { unframer } from './framing.ts'
-import { quote } from './quote.ts'
+import { registerTunnel } from './carriers.ts'
+import type { SshConnection, SshWaitOptions } from './connection.ts'
+import {
+  ForwardingRefusedError,
+  formatOutputTail,
+  NodeUnreachableError,
+  nothingListensError,
+  timeoutAsUnreachable,
+} from './errors.ts'
+import { createScriptOutputParser } from './framing.ts'
+import { shellQuote } from './quote.ts'
 
 /**
  * Connects to address `$2`, port `$3`; `$1` is the token. When either side or the SSH connection closes, `kill 0` ends
@@ -21,7 +27,7 @@ const relayScript = [
 ].join('; ')
 
 /** Relays use their own SSH connections: with `MaxSessions 1`, a long-lived relay would block every script. */
-export class Relays {
+export class TcpRelayPool {
   readonly #dial: () => Promise<SshConnection>
   #lines: readonly SshConnection[] = []
   #last: Promise<unknown> = Promise.resolve()
@@ -30,20 +36,25 @@ export class Relays {
     this.#dial = dial
   }
 
-  /** @throws PortClosed, ForwardingRefused, Unreachable, and any error from opening the SSH connection */
-  async connect(node: string, address: string, port: number, { timeoutMs }: Limits): Promise<Duplex> {
+  /** @throws PortClosedError, ForwardingRefusedError, NodeUnreachableError, and any error from opening the SSH connection */
+  async connect(node: string, address: string, port: number, { timeoutMs }: SshWaitOptions): Promise<Duplex> {
     const began = performance.now()
     const left = () => ({ timeoutMs: Math.max(1, timeoutMs - (performance.now() - began)) })
     const token = randomBytes(16).toString('hex')
-    const command = `exec env LC_ALL=C bash --norc -c ${quote(relayScript)} dcosctl ${token} ${quote(address)} ${port}`
-    const { line, channel } = await this.#inTurn(() => this.#session(command, left())).catch((error: unknown) => {
-      throw timeoutAsUnreachable(error)
-    })
-    const ready = opened(channel, token, said => refusal(node, address, port, said))
+    const command = `exec env LC_ALL=C bash --norc -c ${shellQuote(relayScript)} dcosctl ${token} ${shellQuote(address)} ${port}`
+    const { line: connection, channel } = await this.#inTurn(() => this.#session(command, left())).catch(
+      (error: unknown) => {
+        throw timeoutAsUnreachable(error)
+      },
+    )
+    const ready = waitUntilConnected(channel, token, output => refusal(node, address, port, output))
     ready.catch(() => {}) // Avoids an unhandled rejection: `wait` never awaits this promise if the connection is already lost.
     try {
       const what = `connecting to ${address}:${port}`
-      return carriedBy(line, await line.wait<Duplex>(what, left(), (resolve, reject) => ready.then(resolve, reject)))
+      return registerTunnel(
+        connection,
+        await connection.wait<Duplex>(what, left(), (resolve, reject) => ready.then(resolve, reject)),
+      )
     } catch (error) {
       channel.destroy()
       // A login shell that hangs looks the same as a port that does not answer.
@@ -58,11 +69,11 @@ export class Relays {
     return result
   }
 
-  async #session(command: string, limits: Limits) {
+  async #session(command: string, limits: SshWaitOptions) {
     this.#lines = this.#lines.filter(({ dropped }) => !dropped)
-    for (const line of this.#lines) {
-      const session = await line.execIfFree(command, limits)
-      if (session) return held(line, session)
+    for (const connection of this.#lines) {
+      const session = await connection.execIfFree(command, limits)
+      if (session) return held(connection, session)
     }
     const line = await this.#dial()
     this.#lines = [...this.#lines, line]
@@ -70,20 +81,24 @@ export class Relays {
   }
 }
 
-function held(line: SshConnection, { channel, release }: Awaited<ReturnType<SshConnection['exec']>>) {
+function held(connection: SshConnection, { channel, release }: Awaited<ReturnType<SshConnection['exec']>>) {
   channel.once('close', release)
-  return { line, channel }
+  return { line: connection, channel }
 }
 
 /** Resolves with the channel once the relay has connected. Anything that the login prints before that is dropped. */
-function opened(channel: ClientChannel, token: string, refused: (said: string) => Error): Promise<Duplex> {
+function waitUntilConnected(
+  channel: ClientChannel,
+  token: string,
+  refused: (output: string) => Error,
+): Promise<Duplex> {
   const { promise, resolve, reject } = Promise.withResolvers<Duplex>()
-  const out = unframer(token, false)
-  let said = ''
+  const out = createScriptOutputParser(token, false)
+  let output = ''
   const complaint = (chunk: Buffer) => {
-    said = (said + chunk.toString()).slice(-4096)
+    output = (output + chunk.toString()).slice(-4096)
   }
-  const ended = () => reject(refused(said))
+  const ended = () => reject(refused(output))
   const look = () => {
     for (let chunk: Buffer | null = channel.read(); chunk !== null; chunk = channel.read()) {
       const rest = out.take(chunk)
@@ -100,13 +115,13 @@ function opened(channel: ClientChannel, token: string, refused: (said: string) =
   return promise
 }
 
-function refusal(node: string, address: string, port: number, said: string): Error {
-  const [, why] = /\/dev\/tcp\/\S+: (.+)/.exec(said) ?? []
-  if (why === 'Connection refused') return nothingListens(node, address, port)
+function refusal(node: string, address: string, port: number, output: string): Error {
+  const [, why] = /\/dev\/tcp\/\S+: (.+)/.exec(output) ?? []
+  if (why === 'Connection refused') return nothingListensError(node, address, port)
   if (why !== undefined && !why.startsWith('No such file'))
-    return new Unreachable(node, { what: `${node} opened no connection to ${address}:${port}: ${why}` })
-  return new ForwardingRefused(node, {
-    what: `sshd on ${node} does not forward to ${address}:${port}, and bash can't connect there: ${endOfOutput(said)}`,
+    return new NodeUnreachableError(node, { what: `${node} opened no connection to ${address}:${port}: ${why}` })
+  return new ForwardingRefusedError(node, {
+    what: `sshd on ${node} does not forward to ${address}:${port}, and bash can't connect there: ${formatOutputTail(output)}`,
     next: [`on ${node}, allow it with \`AllowTcpForwarding local\` and PermitOpen in its sshd_config, or install bash`],
   })
 }

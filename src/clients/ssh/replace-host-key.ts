@@ -1,20 +1,20 @@
 // Puts a host's new key into known_hosts, in place of its old ones.
 import { appendFile, readFile, realpath, stat } from 'node:fs/promises'
-import { Failed } from '../../base/errors.ts'
-import { writeWhole } from '../../base/files/whole-file.ts'
-import type { KeyToTrust } from './errors.ts'
+import { OperationError } from '../../base/errors.ts'
+import { writeFileAtomically } from '../../base/files/whole-file.ts'
+import type { HostKeyToTrust } from './errors.ts'
 import { expandTilde } from './identities.ts'
-import { keysFor, knownHostsLine, knownHostsName, parseKnownHosts } from './known-hosts.ts'
+import { findKnownHostKeys, formatKnownHostsLine, knownHostsName, parseKnownHosts } from './known-hosts.ts'
 
 /**
  * Removes the old keys first, so that an interruption leaves the host unknown. Other hosts on the same lines keep their
  * keys.
- * @throws Failed
+ * @throws OperationError
  */
-export async function replaceHostKey({ host, port, key, file, oldIn }: KeyToTrust): Promise<void> {
-  const [name, fresh] = [knownHostsName(host, port), knownHostsLine(host, port, key)]
+export async function replaceHostKey({ host, port, key, file, oldIn }: HostKeyToTrust): Promise<void> {
+  const [name, fresh] = [knownHostsName(host, port), formatKnownHostsLine(host, port, key)]
   const without = (line: string, path: string): readonly string[] => {
-    const [old] = keysFor(parseKnownHosts(line, path), host, port)
+    const [old] = findKnownHostKeys(parseKnownHosts(line, path), host, port)
     if (old?.marker !== 'none') return [line]
     const names = old.hosts.split(',')
     const others = names.filter(each => each.toLowerCase() !== name && !each.startsWith('|'))
@@ -27,11 +27,15 @@ export async function replaceHostKey({ host, port, key, file, oldIn }: KeyToTrus
     for (const each of oldIn) {
       const path = await realpath(expandTilde(each))
       const lines = (await readFile(path, 'utf8')).split('\n')
-      await writeWhole(path, lines.flatMap(line => without(line, path)).join('\n'), (await stat(path)).mode & 0o777)
+      await writeFileAtomically(
+        path,
+        lines.flatMap(line => without(line, path)).join('\n'),
+        (await stat(path)).mode & 0o777,
+      )
     }
     const before = await readFile(expandTilde(file), 'utf8').catch(() => '')
     await appendFile(expandTilde(file), /(^|\n)$/.test(before) ? fresh : `\n${fresh}`, { mode: 0o600, flush: true })
   } catch (cause) {
-    throw new Failed(`the key can't be saved in ${file}`, { cause })
+    throw new OperationError(`the key can't be saved in ${file}`, { cause })
   }
 }

@@ -1,9 +1,9 @@
 // A timer on the node that starts stopped services again, should dcosctl fail to.
-import { StrangeAnswer } from './errors.ts'
+import { NodeProtocolError } from './errors.ts'
 import type { Host } from './host.ts'
-import { rootFolderFunctions } from './other-user.ts'
-import { outputOf } from './output-of.ts'
-import { type StepName, stepPaths } from './step-name.ts'
+import { rootFolderShellFunctions } from './other-user.ts'
+import { runScriptOrThrow } from './output-of.ts'
+import { getStepPaths, type StepName } from './step-name.ts'
 
 const requestTimeoutMs = 60_000
 
@@ -15,7 +15,7 @@ const armScript = `
 set -eu
 umask 077
 folder=$1 unit=$2 seconds=$3 bytes=$4
-${rootFolderFunctions}
+${rootFolderShellFunctions}
 rootsFolder "$5"
 mkdir -p "$folder"
 cat >"$folder/script.new"
@@ -50,7 +50,7 @@ fi`
 /**
  * After `seconds` (without AccuracySec up to a minute later), root runs `script` on the node.
  * A reboot removes the timer, but also starts the services.
- * @throws ScriptFailed if the timer is not armed
+ * @throws ScriptFailedError if the timer is not armed
  */
 export async function armRestartTimer(
   host: Host,
@@ -62,7 +62,7 @@ export async function armRestartTimer(
   const script = Buffer.from(`${order.script}\n`)
   const args = [folder, unit, String(order.seconds), String(script.length), base]
   const doing = `setting the restart timer of ${order.part}`
-  await outputOf(host, doing, armScript, { as: 'root', args, stdin: script, timeoutMs: requestTimeoutMs })
+  await runScriptOrThrow(host, doing, armScript, { as: 'root', args, stdin: script, timeoutMs: requestTimeoutMs })
 }
 
 /**
@@ -71,18 +71,18 @@ export async function armRestartTimer(
 export async function disarmRestartTimer(host: Host, name: StepName): Promise<'disarmed' | 'fired' | 'absent'> {
   const { folder, unit } = timerPlaces(name)
   const doing = `cancelling the restart timer of ${name.part}`
-  const printed = await outputOf(host, doing, disarmScript, {
+  const printed = await runScriptOrThrow(host, doing, disarmScript, {
     as: 'root',
     args: [folder, unit],
     timeoutMs: requestTimeoutMs,
   })
-  const said = printed.trim()
-  if (said === 'disarmed' || said === 'fired' || said === 'absent') return said
-  throw new StrangeAnswer(host.name, {
+  const output = printed.trim()
+  if (output === 'disarmed' || output === 'fired' || output === 'absent') return output
+  throw new NodeProtocolError(host.name, {
     what: `${host.name} did not say what became of the restart timer of ${name.part}`,
   })
 }
 
 function timerPlaces(name: StepName) {
-  return stepPaths({ ...name, part: `${name.part}/bring-back` })
+  return getStepPaths({ ...name, part: `${name.part}/bring-back` })
 }

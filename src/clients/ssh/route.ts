@@ -2,14 +2,14 @@
 import { userInfo } from 'node:os'
 import { dirname, isAbsolute, resolve } from 'node:path'
 import type { SshTarget } from './dial.ts'
-import { NotSupported } from './errors.ts'
-import { defaultIdentityFiles, expandTilde, type Identity } from './identities.ts'
-import { keysFor } from './known-hosts.ts'
-import { type HostSettings, parseJump, RefusedDirective, settingsFor } from './ssh-config.ts'
-import { type SshFiles, sshFiles } from './ssh-files.ts'
-import { expandTokens } from './tokens.ts'
+import { SshNotSupportedError } from './errors.ts'
+import { defaultIdentityFiles, expandTilde, type SshIdentity } from './identities.ts'
+import { findKnownHostKeys } from './known-hosts.ts'
+import { parseJumpHost, resolveSshHostSettings, type SshHostSettings, UnsupportedDirectiveError } from './ssh-config.ts'
+import { createSshFileCache, type SshFileCache } from './ssh-files.ts'
+import { expandSshConfigTokens } from './tokens.ts'
 
-export interface NodeToReach {
+export interface NodeSshAddress {
   readonly name: string
   /** A name, an address, or a Host of ~/.ssh/config. */
   readonly host: string
@@ -35,23 +35,23 @@ export interface SshSettings {
 }
 
 /** Jump hosts, nearest first, and then the node itself. */
-export type Route = readonly SshTarget[]
+export type SshRoute = readonly SshTarget[]
 
-/** @throws NotSupported for settings that dcosctl can't follow, and files that can't be read */
-export async function routeTo(node: NodeToReach, ssh: SshSettings, files: SshFiles): Promise<Route> {
+/** @throws SshNotSupportedError for settings that dcosctl can't follow, and files that can't be read */
+export async function resolveSshRoute(node: NodeSshAddress, ssh: SshSettings, files: SshFileCache): Promise<SshRoute> {
   try {
     const config = await files.text(expandTilde(ssh.config))
     const settings = read(config, ssh, files, node.host, node.user ?? ssh.user)
     const jumps = jumpsOf(node.jump ?? ssh.jump) ?? settings.proxyJump ?? []
     const way: SshTarget[] = []
     for (const jump of jumps) {
-      const { host, user, port } = parseJump(jump)
+      const { host, user, port } = parseJumpHost(jump)
       const through = read(config, ssh, files, host, user)
       if (through.proxyJump?.length && way.length === 0)
-        throw new NotSupported(node.name, {
+        throw new SshNotSupportedError(node.name, {
           what: `the jump host ${host} of ${node.name} has a ProxyJump of its own`,
           next: [
-            through.proxyJump.some(next => parseJump(next).host === host)
+            through.proxyJump.some(next => parseJumpHost(next).host === host)
               ? `keep it from jumping through itself: in ~/.ssh/config, add !${host} to the Host line above that ProxyJump`
               : `write the complete route: \`jump: ${through.proxyJump.join(',')},${jumps.join(',')}\``,
           ],
@@ -71,21 +71,21 @@ async function target(
   name: string,
   dialled: string,
   own: { readonly user?: string | undefined; readonly port?: number | undefined; readonly isJump?: true },
-  settings: HostSettings,
+  settings: SshHostSettings,
   ssh: SshSettings,
-  files: SshFiles,
+  files: SshFileCache,
 ): Promise<SshTarget> {
   const login = loginOf(dialled, settings, own)
   const { host, port, user } = login
-  const expand = (path: string) => expandTokens(path, login)
+  const expand = (path: string) => expandSshConfigTokens(path, login)
   const configured = [...new Set([...ssh.identities, ...settings.identityFiles.map(expand)])]
   // As with `ssh -i KEY -J HOST`, the nodes' key does not replace the default keys for a jump host.
   const usual = (own.isJump ? settings.identityFiles : configured).length === 0 ? defaultIdentityFiles : []
-  const exists = (identity: Identity) => !identity.unusable?.includes('ENOENT') || identity.publicKey !== undefined
+  const exists = (identity: SshIdentity) => !identity.unusable?.includes('ENOENT') || identity.publicKey !== undefined
   // Host keys are always checked, so they need a place even with `UserKnownHostsFile /dev/null`.
   const kept = settings.userKnownHostsFiles?.filter(file => file !== '/dev/null' && file !== 'none').map(expand)
-  const knownHosts = [...ssh.knownHosts, ...(kept?.length ? kept : usualKnownHosts), ...globalKnownHosts]
-  const agent = agentOf(expand(settings.identityAgent ?? 'SSH_AUTH_SOCK'), ssh.agent)
+  const knownHosts = [...ssh.knownHosts, ...(kept?.length ? kept : defaultKnownHosts), ...globalKnownHosts]
+  const agent = resolveAgentSocket(expand(settings.identityAgent ?? 'SSH_AUTH_SOCK'), ssh.agent)
   return {
     name,
     host,
@@ -97,12 +97,12 @@ async function target(
     ],
     identitiesOnly: settings.identitiesOnly,
     ...(agent ? { agent } : {}),
-    known: keysFor((await Promise.all(knownHosts.map(files.knownKeys))).flat(), host, port),
+    known: findKnownHostKeys((await Promise.all(knownHosts.map(files.knownKeys))).flat(), host, port),
     knownHostsFile: knownHosts[0] ?? '~/.ssh/known_hosts',
   }
 }
 
-const loginOf = (alias: string, settings: HostSettings, own: Pick<NodeToReach, 'user' | 'port'>) => ({
+const loginOf = (alias: string, settings: SshHostSettings, own: Pick<NodeSshAddress, 'user' | 'port'>) => ({
   alias,
   host: settings.hostName ?? alias,
   port: own.port ?? settings.port ?? 22,
@@ -110,37 +110,44 @@ const loginOf = (alias: string, settings: HostSettings, own: Pick<NodeToReach, '
 })
 
 /** Resolves the value of IdentityAgent (ssh_config(5)) to a socket path. */
-function agentOf(setting: string, usual: string | undefined): string | undefined {
+function resolveAgentSocket(setting: string, usual: string | undefined): string | undefined {
   if (setting === 'none') return undefined
   if (/^\$?SSH_AUTH_SOCK$/.test(setting)) return usual
   return setting.startsWith('$') ? process.env[setting.slice(1)] : expandTilde(setting)
 }
 
-/** Returns the settings that ~/.ssh/config has for a host. @throws NotSupported */
-export async function configuredFor(host: string, ssh: SshSettings): Promise<HostSettings> {
-  const files = sshFiles()
+/** Returns the settings that ~/.ssh/config has for a host. @throws SshNotSupportedError */
+export async function loadSshHostSettings(host: string, ssh: SshSettings): Promise<SshHostSettings> {
+  const files = createSshFileCache()
   try {
     const settings = read(await files.text(expandTilde(ssh.config)), ssh, files, host, ssh.user)
     const login = loginOf(host, settings, ssh)
-    return { ...settings, identityFiles: settings.identityFiles.map(path => expandTokens(path, login)) }
+    return { ...settings, identityFiles: settings.identityFiles.map(path => expandSshConfigTokens(path, login)) }
   } catch (error) {
     throw notSupported(host, error)
   }
 }
 
-function notSupported(node: string, error: unknown): NotSupported {
-  if (error instanceof RefusedDirective) return new NotSupported(node, { what: error.message, next: [error.instead] })
-  if (error instanceof NotSupported) return error
+function notSupported(node: string, error: unknown): SshNotSupportedError {
+  if (error instanceof UnsupportedDirectiveError)
+    return new SshNotSupportedError(node, { what: error.message, next: [error.instead] })
+  if (error instanceof SshNotSupportedError) return error
   const what = `can't find a way to reach ${node}: ${error instanceof Error ? error.message : String(error)}`
-  return new NotSupported(node, { what, cause: error })
+  return new SshNotSupportedError(node, { what, cause: error })
 }
 
-const usualKnownHosts: readonly string[] = ['~/.ssh/known_hosts', '~/.ssh/known_hosts2']
+const defaultKnownHosts: readonly string[] = ['~/.ssh/known_hosts', '~/.ssh/known_hosts2']
 const globalKnownHosts: readonly string[] = ['/etc/ssh/ssh_known_hosts', '/etc/ssh/ssh_known_hosts2']
 
-function read(config: string, ssh: SshSettings, files: SshFiles, host: string, user: string | undefined): HostSettings {
+function read(
+  config: string,
+  ssh: SshSettings,
+  files: SshFileCache,
+  host: string,
+  user: string | undefined,
+): SshHostSettings {
   const folder = dirname(expandTilde(ssh.config))
-  return settingsFor(config, host, user ?? userInfo().username, {
+  return resolveSshHostSettings(config, host, user ?? userInfo().username, {
     include: pattern => {
       const path = expandTilde(pattern)
       return files.matching(isAbsolute(path) ? path : resolve(folder, path))

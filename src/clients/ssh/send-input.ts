@@ -2,7 +2,7 @@
 // megabytes.
 import type { Writable } from 'node:stream'
 import type { SshConnection } from './connection.ts'
-import { progressBytes } from './deadline.ts'
+import { minProgressBytes } from './deadline.ts'
 
 /** The slice size is adjusted until sending one slice takes about this long. */
 const sliceMs = 1000
@@ -12,23 +12,23 @@ const maxSliceBytes = 4 * 1024 * 1024
 const sliceBytesOf = new WeakMap<SshConnection, number>()
 
 /** Sends the input and then closes the channel's stdin. Never settles if the channel closes first. */
-export async function sendInput(
-  line: SshConnection,
+export async function sendThrottledStdin(
+  connection: SshConnection,
   channel: Writable,
   input: Uint8Array,
   onSent: (bytes: number) => void,
 ): Promise<void> {
   let rest = input
-  while (rest.length > progressBytes && channel.writable) {
-    const sliceBytes = sliceBytesOf.get(line) ?? firstSliceBytes
+  while (rest.length > minProgressBytes && channel.writable) {
+    const sliceBytes = sliceBytesOf.get(connection) ?? firstSliceBytes
     const slice = rest.subarray(0, sliceBytes)
     const began = performance.now()
     await new Promise(resolve => channel.write(slice, resolve))
-    await line.heartbeat.roundTrip()
+    await connection.heartbeat.roundTrip()
     const fitting = Math.round((slice.length * sliceMs) / (performance.now() - began))
     // A short last slice measures the latency, not the rate.
     if (slice.length === sliceBytes || fitting > sliceBytes || performance.now() - began > sliceMs)
-      sliceBytesOf.set(line, Math.max(progressBytes, Math.min(fitting, sliceBytes * 4, maxSliceBytes)))
+      sliceBytesOf.set(connection, Math.max(minProgressBytes, Math.min(fitting, sliceBytes * 4, maxSliceBytes)))
     onSent(slice.length)
     rest = rest.subarray(slice.length)
   }

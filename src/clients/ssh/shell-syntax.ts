@@ -1,6 +1,6 @@
 // Parses the POSIX sh that dcosctl's own scripts are written in.
 
-export interface Word {
+export interface ShellWord {
   readonly text: string
   readonly start: number
   readonly end: number
@@ -8,13 +8,13 @@ export interface Word {
   readonly inner: readonly ShellBlock[]
 }
 
-export type Command =
+export type ShellCommand =
   | {
       readonly kind: 'simple'
       readonly start: number
       readonly end: number
-      readonly assignments: readonly Word[]
-      readonly words: readonly Word[]
+      readonly assignments: readonly ShellWord[]
+      readonly words: readonly ShellWord[]
       readonly hasSubstitution: boolean
     }
   | {
@@ -29,7 +29,7 @@ interface Pipeline {
   readonly after: '&&' | '||' | undefined
   readonly isNegated: boolean
   /** The last command, which determines the pipeline's exit code. */
-  readonly last: Command
+  readonly last: ShellCommand
   readonly start: number
 }
 
@@ -106,7 +106,7 @@ class Parser {
     return { after, isNegated, last, start }
   }
 
-  #command(): Command {
+  #command(): ShellCommand {
     this.#take(lineBreaks)
     if (this.#sees(notPosix) || this.#sees(/\(\(/y)) throw new UnknownSyntaxError()
     const defined = this.#take(/\w+(?= *\(\))/y)
@@ -122,7 +122,7 @@ class Parser {
     return compound
   }
 
-  #compound(opened: string): Command {
+  #compound(opened: string): ShellCommand {
     const conditions: ShellBlock[] = []
     const bodies: ShellBlock[] = []
     const until = (end: RegExp, into: ShellBlock[]): string => {
@@ -156,10 +156,10 @@ class Parser {
     return { kind: 'compound', isSubshell: opened === '(', conditions, bodies }
   }
 
-  #simple(): Command {
+  #simple(): ShellCommand {
     const start = this.#at
-    const assignments: Word[] = []
-    const words: Word[] = []
+    const assignments: ShellWord[] = []
+    const words: ShellWord[] = []
     let end = start
     let hasSubstitution = false
     while (!this.#sees(/[\n;&|()]|$/y, blanks)) {
@@ -174,11 +174,11 @@ class Parser {
   }
 
   /** Parses a redirection, if there is one, and returns its target. */
-  #redirection(): Word | undefined {
+  #redirection(): ShellWord | undefined {
     return this.#token(/\d?(?:>[>&|]?|<[&>]?)/y) === undefined ? undefined : this.#word()
   }
 
-  #word(): Word {
+  #word(): ShellWord {
     this.#take(blanks)
     const start = this.#at
     const inner: ShellBlock[] = []

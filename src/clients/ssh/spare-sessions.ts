@@ -1,8 +1,8 @@
 // Opens sessions before their scripts are known, so that slow login shells start side by side.
 // A spare session runs nothing: it waits for a script, and ends with its connection.
 import { randomBytes } from 'node:crypto'
-import type { Limits, SshConnection } from './connection.ts'
-import { commandLine, type Sudo } from './framing.ts'
+import type { SshConnection, SshWaitOptions } from './connection.ts'
+import { buildBootstrapCommand, type SudoMode } from './framing.ts'
 
 type Session = Awaited<ReturnType<SshConnection['exec']>> & { readonly token: string }
 
@@ -12,14 +12,14 @@ const openTimeoutMs = 5000
 const newToken = (): string => randomBytes(16).toString('hex')
 
 /** Spare sessions work only if sudo needs no password. */
-const sudoOfSpares = ({ user }: SshConnection): Sudo => (user === 'root' ? 'none' : 'without-password')
+const sudoOfSpares = ({ user }: SshConnection): SudoMode => (user === 'root' ? 'none' : 'without-password')
 
 /** Opens sessions in advance for scripts that will run as root. Opens fewer if sshd allows no more. */
 export function openSpareSessions(connection: SshConnection, count: number): void {
   const waiting = spares.get(connection) ?? new Set()
   spares.set(connection, waiting)
   const open = async (token: string) => {
-    const opened = await connection.execIfFree(commandLine(token, sudoOfSpares(connection)), {
+    const opened = await connection.execIfFree(buildBootstrapCommand(token, sudoOfSpares(connection)), {
       timeoutMs: openTimeoutMs,
     })
     if (!opened) return
@@ -36,10 +36,14 @@ export function openSpareSessions(connection: SshConnection, count: number): voi
  * Returns a spare session with the right sudo mode, or else opens a new one.
  * @throws the errors of `SshConnection.exec`
  */
-export async function takeSession(connection: SshConnection, sudo: Sudo, limits: Limits): Promise<Session> {
+export async function acquireSshSession(
+  connection: SshConnection,
+  sudo: SudoMode,
+  limits: SshWaitOptions,
+): Promise<Session> {
   const waiting = sudo === sudoOfSpares(connection) ? spares.get(connection) : undefined
   const [spare] = waiting ?? []
   if (spare && waiting?.delete(spare)) return spare
   const token = newToken()
-  return { ...(await connection.exec(commandLine(token, sudo), limits)), token }
+  return { ...(await connection.exec(buildBootstrapCommand(token, sudo), limits)), token }
 }

@@ -1,9 +1,9 @@
 // Reads the settings for a host from ~/.ssh/config, and refuses what dcosctl can't do.
 
 import SSHConfig, { glob, type Line, LineType } from 'ssh-config'
-import { Failed } from '../../base/errors.ts'
+import { OperationError } from '../../base/errors.ts'
 
-export interface HostSettings {
+export interface SshHostSettings {
   readonly hostName?: string
   readonly user?: string
   readonly port?: number
@@ -15,7 +15,7 @@ export interface HostSettings {
   readonly userKnownHostsFiles?: readonly string[]
 }
 
-export interface ConfigFiles {
+export interface SshIncludeResolver {
   /** Returns the files that match an Include pattern. */
   include(pattern: string): readonly { readonly path: string; readonly text: string }[]
 }
@@ -38,22 +38,27 @@ const followed = /^(hostname|user|port|identityfile|identitiesonly|identityagent
 type Applies = boolean | { readonly dependsOn: string }
 
 /** The same limit as in ssh (readconf.c, READCONF_MAX_DEPTH). */
-const deepestInclude = 16
+const maxIncludeDepth = 16
 
-export class RefusedDirective extends Failed {
+export class UnsupportedDirectiveError extends OperationError {
   readonly instead: string
   constructor(directive: string, instead: string, host: string) {
     super(`~/.ssh/config sets ${directive} for ${host}, which dcosctl does not support`)
-    this.name = 'RefusedDirective'
+    this.name = 'UnsupportedDirectiveError'
     this.instead = instead
   }
 }
 
 /**
  * Returns the settings for a host. The first value found wins, as in ssh_config(5).
- * @throws RefusedDirective if ProxyCommand, Match exec, certificates or the like apply to this host
+ * @throws UnsupportedDirectiveError if ProxyCommand, Match exec, certificates or the like apply to this host
  */
-export function settingsFor(text: string, host: string, user: string, files: ConfigFiles): HostSettings {
+export function resolveSshHostSettings(
+  text: string,
+  host: string,
+  user: string,
+  files: SshIncludeResolver,
+): SshHostSettings {
   const found = new Map<string, string[][]>()
   const first = (name: string): readonly string[] | undefined => found.get(name)?.[0]
 
@@ -82,8 +87,8 @@ export function settingsFor(text: string, host: string, user: string, files: Con
 
   const walk = (lines: readonly Line[], active: Applies, depth: number): void => {
     if (!active) return
-    if (depth > deepestInclude)
-      throw new Failed(`~/.ssh/config includes itself, or nests deeper than ${deepestInclude} files`)
+    if (depth > maxIncludeDepth)
+      throw new OperationError(`~/.ssh/config includes itself, or nests deeper than ${maxIncludeDepth} files`)
     for (const line of lines) {
       if (line.type !== LineType.DIRECTIVE) continue
       const name = line.param.toLowerCase()
@@ -97,7 +102,7 @@ export function settingsFor(text: string, host: string, user: string, files: Con
         found.set(name, [...(found.get(name) ?? []), valuesOf(line)])
       } else if (!found.has(name) && (followed.test(name) || Object.hasOwn(refused, name))) {
         const instead = `limit that block to other hosts, or set ${line.param} for ${host} above it`
-        throw new RefusedDirective(`Match ${active.dependsOn}`, instead, host)
+        throw new UnsupportedDirectiveError(`Match ${active.dependsOn}`, instead, host)
       }
     }
   }
@@ -105,7 +110,8 @@ export function settingsFor(text: string, host: string, user: string, files: Con
 
   for (const [directive, instead] of Object.entries(refused)) {
     const value = first(directive)?.join(' ').toLowerCase()
-    if (value !== undefined && value !== 'none' && value !== 'no') throw new RefusedDirective(directive, instead, host)
+    if (value !== undefined && value !== 'none' && value !== 'no')
+      throw new UnsupportedDirectiveError(directive, instead, host)
   }
   return {
     ...optional('hostName', first('hostname')?.[0]?.replaceAll('%h', host)),
@@ -120,12 +126,12 @@ export function settingsFor(text: string, host: string, user: string, files: Con
 }
 
 /** Parses `user@host:port`, `host`, `[v6]:port` or `ssh://user@host:port`. */
-export function parseJump(jump: string): { readonly host: string; readonly user?: string; readonly port?: number } {
+export function parseJumpHost(jump: string): { readonly host: string; readonly user?: string; readonly port?: number } {
   const parts = /^(?:ssh:\/\/)?(?:(?<user>[^@]+)@)?(?:\[(?<v6>[^\]]+)\]|(?<host>[^:]+))(?::(?<port>\d+))?\/?$/.exec(
     jump,
   )?.groups
   const host = parts?.v6 ?? parts?.host
-  if (!host) throw new Failed(`'${jump}' is not a jump host: write user@host:port`)
+  if (!host) throw new OperationError(`'${jump}' is not a jump host: write user@host:port`)
   return { host, ...optional('user', parts?.user), ...optional('port', portOf(parts?.port)) }
 }
 
@@ -137,7 +143,7 @@ function jumpsOf(value: string | undefined): readonly string[] | undefined {
 function portOf(value: string | undefined): number | undefined {
   if (value === undefined) return undefined
   const port = Number(value)
-  if (!Number.isInteger(port) || port < 1 || port > 65535) throw new Failed(`'${value}' is not a port`)
+  if (!Number.isInteger(port) || port < 1 || port > 65535) throw new OperationError(`'${value}' is not a port`)
   return port
 }
 

@@ -1,27 +1,27 @@
 // Reads each SSH file (config, known_hosts, keys) only once, however many nodes there are.
 import { globSync, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
-import { ifThere } from '../../base/errors.ts'
+import { ignoreMissing } from '../../base/errors.ts'
 import { readSmallFile } from '../../base/files/small-file.ts'
-import { expandTilde, type Identity, readIdentity } from './identities.ts'
-import { type KnownKey, parseKnownHosts } from './known-hosts.ts'
+import { expandTilde, readSshIdentity, type SshIdentity } from './identities.ts'
+import { type KnownHostKey, parseKnownHosts } from './known-hosts.ts'
 
 /** A cache of SSH files. Failed reads are not cached. */
-export interface SshFiles {
+export interface SshFileCache {
   /** Returns the file's text, or '' if it does not exist. */
   text(path: string): Promise<string>
-  knownKeys(file: string): Promise<readonly KnownKey[]>
-  identity(file: string): Promise<Identity>
+  knownKeys(file: string): Promise<readonly KnownHostKey[]>
+  identity(file: string): Promise<SshIdentity>
   /** Returns the files that match a glob pattern, sorted by path. */
   matching(pattern: string): readonly { readonly path: string; readonly text: string }[]
 }
 
-export function sshFiles(): SshFiles {
+export function createSshFileCache(): SshFileCache {
   const included = new Map<string, readonly { readonly path: string; readonly text: string }[]>()
   return {
-    text: once(readIfThere),
-    knownKeys: once(async file => parseKnownHosts(await readIfThere(expandTilde(file)), file)),
-    identity: once(readIdentity),
+    text: memoize(readIfThere),
+    knownKeys: memoize(async file => parseKnownHosts(await readIfThere(expandTilde(file)), file)),
+    identity: memoize(readSshIdentity),
     matching(pattern) {
       const known = included.get(pattern)
       if (known) return known
@@ -33,7 +33,7 @@ export function sshFiles(): SshFiles {
   }
 }
 
-function once<T>(read: (path: string) => Promise<T>): (path: string) => Promise<T> {
+function memoize<T>(read: (path: string) => Promise<T>): (path: string) => Promise<T> {
   const kept = new Map<string, Promise<T>>()
   return path => {
     const known = kept.get(path)
@@ -46,11 +46,11 @@ function once<T>(read: (path: string) => Promise<T>): (path: string) => Promise<
 }
 
 /** This size limit is enough for the known_hosts of a hundred thousand hosts. */
-const largestFile = 64 * 1024 * 1024
+const maxFileBytes = 64 * 1024 * 1024
 
 /**
  * Returns '' if the file does not exist. Any other error is thrown, because a half-read file could hide a @revoked
  * line.
  */
 const readIfThere = async (path: string): Promise<string> =>
-  (await ifThere(readSmallFile(path.replaceAll('%d', homedir()), largestFile))) ?? ''
+  (await ignoreMissing(readSmallFile(path.replaceAll('%d', homedir()), maxFileBytes))) ?? ''

@@ -1,25 +1,25 @@
 // Names the folder and the unit of a step on its node.
-import { Failed } from '../../base/errors.ts'
-import { nodeBase } from '../../base/node-base.ts'
+import { OperationError } from '../../base/errors.ts'
+import { nodeDataDir } from '../../base/node-base.ts'
 
 export interface StepName {
   readonly run: string
   /** The plan's part id, for example `masters/m2/upgrade`. */
   readonly part: string
-  /** The base folder on the node, `nodeBase` by default. */
+  /** The base folder on the node, `nodeDataDir` by default. */
   readonly base?: string
 }
 
-export { nodeBase }
+export { nodeDataDir as nodeBase }
 
 /** systemd's limit for unit names (systemd.unit(5)). */
-const longestName = 255
+const maxUnitNameLength = 255
 
 /**
  * Keeps letters, digits, `.` and `-`. Other bytes, and a leading `.`, become `_` and two hex
  * digits.
  */
-export function escapeName(name: string): string {
+export function escapeUnitName(name: string): string {
   const escaped = [...Buffer.from(name)].map((byte, at) => {
     const char = String.fromCharCode(byte)
     return /[A-Za-z0-9-]/.test(char) || (char === '.' && at > 0) ? char : `_${byte.toString(16).padStart(2, '0')}`
@@ -27,31 +27,32 @@ export function escapeName(name: string): string {
   return escaped.join('')
 }
 
-/** Reverses `escapeName`. @throws Error if the text is not a valid result of it */
-export function unescapeName(escaped: string): string {
+/** Reverses `escapeUnitName`. @throws Error if the text is not a valid result of it */
+export function unescapeUnitName(escaped: string): string {
   const bytes = Buffer.from(
     escaped.replaceAll(/_([0-9a-f]{2})/g, (_all, hex: string) => String.fromCharCode(Number.parseInt(hex, 16))),
     'latin1',
   )
   const name = bytes.toString('utf8')
-  if (escapeName(name) !== escaped) throw new Failed(`'${escaped}' is no escaped name`)
+  if (escapeUnitName(name) !== escaped) throw new OperationError(`'${escaped}' is no escaped name`)
   return name
 }
 
 /** @throws RangeError for an empty name, or one too long for a unit */
-export function stepPaths({ run, part, base = nodeBase }: StepName): {
+export function getStepPaths({ run, part, base = nodeDataDir }: StepName): {
   readonly base: string
   readonly runFolder: string
   readonly folder: string
   readonly unit: string
 } {
-  const [runName, partName] = [escapeName(run), escapeName(part)]
+  const [runName, partName] = [escapeUnitName(run), escapeUnitName(part)]
   const unit = `dcosctl-${runName}-${partName}`
   if (!run || !part) throw new RangeError('a step needs a run and a part')
-  if (unit.length + '.service'.length > longestName)
+  if (unit.length + '.service'.length > maxUnitNameLength)
     throw new RangeError(`'${part}' of run ${run} is too long for a unit name`)
   return { base, runFolder: `${base}/${runName}`, folder: `${base}/${runName}/${partName}`, unit }
 }
 
 /** Gives each attempt its own name on the node, so that nobody reads the result of an earlier attempt. */
-export const partOfTry = (part: string, attempt: number): string => (attempt === 1 ? part : `${part}/try-${attempt}`)
+export const partIdForAttempt = (part: string, attempt: number): string =>
+  attempt === 1 ? part : `${part}/try-${attempt}`

@@ -1,16 +1,16 @@
 // Shell scripts for steps on nodes (POSIX sh, coreutils 8.22, systemd 219 of EL7).
-import { rootFolderFunctions } from './other-user.ts'
+import { rootFolderShellFunctions } from './other-user.ts'
 
 /**
  * Defines `keep NAME TEXT`, which writes a file atomically. Before coreutils 8.24, `sync FILE` warns and syncs
  * everything. That is fine, so only its exit code is checked.
  */
-export const writeFunctions = `
+export const atomicWriteShellFunctions = `
 synced() { sync "$@" 2>/dev/null; }
 keep() { printf '%s\\n' "$2" >"$1.new" && synced "$1.new" && mv -f "$1.new" "$1" && synced "\${1%/*}"; }`
 
 /** Defines `showUnit NAME`, which sets `$shown`. It prints its own error, because systemctl can fail silently. */
-const showing = `
+const showUnitScript = `
 showUnit() {
   shown=$(systemctl show -p LoadState -p ActiveState -p SubState "$1.service") && return
   echo "systemctl show ended with exit $? and printed:" \${shown:-nothing} >&2
@@ -21,7 +21,7 @@ showUnit() {
  * Defines `look`, which prints the step's state. The unit writes `exit` before it ends, so the unit is queried first.
  * Red Hat's systemd 219 has no InvocationID, and exits with 1 if asked for it.
  */
-const looking = `${showing}
+const printStateScript = `${showUnitScript}
 look() {
   showUnit "$unit" || return
   echo "boot=$(cat /proc/sys/kernel/random/boot_id)"
@@ -40,7 +40,7 @@ look() {
  * still running, it is printed with its start time, the current time and the time of its last output. Transient units
  * don't survive a reboot.
  */
-const asking = `${showing}
+const findOtherStepScript = `${showUnitScript}
 otherAtWork() {
   [ -e "$base/last" ] || return 0
   lastUnit='' place='' since=''
@@ -60,7 +60,7 @@ otherAtWork() {
 /**
  * Defines `readToken`, which sets `$seen` to the highest fencing token that this node has seen, and `$by` to its run.
  */
-const readingToken = `
+const readTokenScript = `
 readToken() {
   seen='' by=''
   [ -e "$base/token" ] || return 0
@@ -72,13 +72,13 @@ readToken() {
 const programs = 'systemd-run flock sync base64 mktemp curl sha256sum bash'
 
 /** Does everything that starting a step does before its first write. $1: base, $2: folder, $3: unit. */
-export const probeScript = `
+export const probeStepSupportScript = `
 set -u
 base=$1 folder=$2 unit=$3
-${rootFolderFunctions}
-${looking}
-${asking}
-${readingToken}
+${rootFolderShellFunctions}
+${printStateScript}
+${findOtherStepScript}
+${readTokenScript}
 for program in ${programs}; do command -v $program >/dev/null || refuse "there is no $program in root's PATH"; done
 theirs=$(foreign "$base")
 [ -z "$theirs" ] || refuse "users other than root can write to \${theirs%/.}: dcosctl keeps nothing in $base"
@@ -93,15 +93,15 @@ look`
 export const otherRunningStepScript = `
 set -eu
 base=$1 unit=$2
-${asking}
+${findOtherStepScript}
 otherAtWork`
 
 /** $1 folder, $2 unit, $3 base. With a base, it ends with `other=none` if certainly no other step is running. */
 export const stepStateScript = `
 set -u
 folder=$1 unit=$2 base=\${3:-}
-${looking}
-${asking}
+${printStateScript}
+${findOtherStepScript}
 look || exit
 if [ -n "$base" ] && busy=$(otherAtWork 2>/dev/null) && [ -z "$busy" ]; then echo other=none; fi`
 
@@ -109,12 +109,12 @@ if [ -n "$base" ] && busy=$(otherAtWork 2>/dev/null) && [ -z "$busy" ]; then ech
  * The wrapper that systemd runs. It writes `started` before the step's script and `exit` after it. $1: folder, $2:
  * token. INVOCATION_ID exists since systemd 232.
  */
-export const unitScript = `
+export const stepUnitScript = `
 folder=$1 token=$2
 HOME=/root PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 export HOME PATH
 exec </dev/null >>"$folder/output" 2>&1
-${writeFunctions}
+${atomicWriteShellFunctions}
 keep "$folder/started" "$(cat /proc/sys/kernel/random/boot_id) \${INVOCATION_ID:-none} $token $(date +%s)" || exit 90
 /bin/sh "$folder/script"
 code=$?
@@ -128,15 +128,15 @@ exit "$code"`
  * $1: base, $2: run's folder, $3: folder, $4: unit, $5: token, $6: run, $7: bytes of the script on stdin, $8: unit
  * script.
  */
-export const startScript = `
+export const startStepScript = `
 set -eu
 umask 077
 base=$1 runFolder=$2 folder=$3 unit=$4 token=$5 run=$6 bytes=$7 unitScript=$8
-${rootFolderFunctions}
-${writeFunctions}
-${looking}
-${asking}
-${readingToken}
+${rootFolderShellFunctions}
+${atomicWriteShellFunctions}
+${printStateScript}
+${findOtherStepScript}
+${readTokenScript}
 rootsFolder "$base"
 mkdir -p "$runFolder"
 exec 9>"$base/lock"
@@ -170,10 +170,10 @@ look`
  * Prints a step's state and new output. $1: folder, $2: unit, $3: offset, $4: how long to wait for output, in fifths of
  * a second.
  */
-export const followScript = `
+export const followStepScript = `
 set -u
 folder=$1 unit=$2 offset=$3 patience=$4
-${looking}
+${printStateScript}
 case $(systemctl show -p ActiveState "$unit.service") in
   ActiveState=active | ActiveState=activating) ;;
   *) patience=0 ;;
@@ -188,11 +188,11 @@ look || exit
 [ ! -f "$folder/output" ] || tail -c +$((offset + 1)) "$folder/output" | head -c 49152 | base64`
 
 /** Removes a run's folder, and stops the unit if it is still running. $1: base, $2: run's folder, $3: unit. */
-export const removeScript = `
+export const removeStepScript = `
 set -eu
 base=$1 runFolder=$2 unit=$3
-${rootFolderFunctions}
-${showing}
+${rootFolderShellFunctions}
+${showUnitScript}
 rootsFolder "$base"
 showUnit "$unit"
 case $shown in

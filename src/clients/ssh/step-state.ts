@@ -1,8 +1,8 @@
 // Interprets a node's answer about a step. If in doubt, the step is `lost`.
-import { Failed } from '../../base/errors.ts'
-import { unescapeName } from './step-name.ts'
+import { OperationError } from '../../base/errors.ts'
+import { unescapeUnitName } from './step-name.ts'
 
-export type StepState =
+export type NodeStepState =
   | { readonly state: 'absent' }
   /** The step's folder exists, but nothing has run yet, so it can be started. */
   | { readonly state: 'claimed' }
@@ -30,8 +30,8 @@ export interface RunningStep {
   readonly silentSeconds?: number
 }
 
-export interface StepAnswer {
-  readonly step: StepState
+export interface StepScriptOutput {
+  readonly step: NodeStepState
   /** The text that follows the state report. */
   readonly rest: string
   /**
@@ -44,79 +44,80 @@ export interface StepAnswer {
 }
 
 /** Parses the output of a step script. @throws Error if it is incomplete or not from our scripts */
-export function readStepAnswer(printed: string): StepAnswer {
+export function parseStepScriptOutput(printed: string): StepScriptOutput {
   const fenced = /^fenced=(.*)/.exec(printed)?.[1]
   if (fenced !== undefined) return { step: { state: 'absent' }, rest: '', fenced }
-  const busy = readRunningStep(printed)
+  const busy = parseRunningStep(printed)
   if (busy) return { step: { state: 'absent' }, rest: '', busy }
   const end = printed.indexOf('end=look\n')
-  if (end < 0) throw new Failed(`the answer about a step was cut short: ${JSON.stringify(printed.slice(-80))}`)
-  const said = new Map(
+  if (end < 0) throw new OperationError(`the answer about a step was cut short: ${JSON.stringify(printed.slice(-80))}`)
+  const answer = new Map(
     printed
       .slice(0, end)
       .split('\n')
       .map(line => [line.slice(0, line.indexOf('=')), line.slice(line.indexOf('=') + 1)]),
   )
-  const start = said.get('start')
+  const start = answer.get('start')
   return {
-    step: stateOf(said),
+    step: stateOf(answer),
     rest: printed.slice(end + 'end=look\n'.length),
     ...(start === 'begun' || start === 'found' ? { start } : {}),
   }
 }
 
 /** Parses a `busy=` line. Returns undefined if there is none. @throws Error if it names a step that is not ours */
-export function readRunningStep(printed: string): RunningStep | undefined {
+export function parseRunningStep(printed: string): RunningStep | undefined {
   if (!printed.startsWith('busy=')) return undefined
   const named =
     /^busy=(?<unit>dcosctl-[\w.-]+) (?<run>[^\s/]+)\/(?<part>[^\s/]+) (?<since>\d{0,11})(?: (?<now>\d{1,11}) (?<printedAt>\d{0,11}))?\n$/.exec(
       printed,
     )?.groups
-  if (!named) throw new Failed(`the step at work reads ${JSON.stringify(printed)}, which names none`)
+  if (!named) throw new OperationError(`the step at work reads ${JSON.stringify(printed)}, which names none`)
   const { unit = '', run = '', part = '', since = '', now, printedAt } = named
   const ago = (time: string) => Math.max(0, Number(now) - Number(time))
   return {
     unit,
-    run: unescapeName(run),
-    part: unescapeName(part),
+    run: unescapeUnitName(run),
+    part: unescapeUnitName(part),
     since: since ? Number(since) : undefined,
     ...(now && since && { ageSeconds: ago(since) }),
     ...(now && printedAt && { silentSeconds: ago(printedAt) }),
   }
 }
 
-function stateOf(said: ReadonlyMap<string, string>): StepState {
-  const outputBytes = number(said, 'output') ?? 0
-  const exit = number(said, 'exit')
+function stateOf(answer: ReadonlyMap<string, string>): NodeStepState {
+  const outputBytes = number(answer, 'output') ?? 0
+  const exit = number(answer, 'exit')
   if (exit !== undefined) return { state: 'ended', exit, outputBytes }
 
-  const active = ['active', 'activating', 'reloading'].includes(said.get('ActiveState') ?? '')
-  const started = said.get('started')
+  const active = ['active', 'activating', 'reloading'].includes(answer.get('ActiveState') ?? '')
+  const started = answer.get('started')
   if (started === undefined) {
     if (active) {
-      if (said.get('SubState') === 'exited')
+      if (answer.get('SubState') === 'exited')
         return { state: 'lost', why: 'its unit ended without a result', outputBytes }
       return { state: 'running', since: undefined, outputBytes }
     }
-    return { state: said.has('folder') ? 'claimed' : 'absent' }
+    return { state: answer.has('folder') ? 'claimed' : 'absent' }
   }
 
-  const lost = (why: string): StepState => ({ state: 'lost', why, outputBytes })
+  const lost = (why: string): NodeStepState => ({ state: 'lost', why, outputBytes })
   const [boot, invocation, , since] = started.split(' ')
-  if (boot !== said.get('boot')) return lost('the node restarted while the step was running')
-  if (!active) return lost(`its unit is ${said.get('ActiveState') ?? 'unknown'} and left no exit`)
-  if (said.get('SubState') === 'exited') return lost('its unit ended without leaving an exit')
-  const now = said.get('InvocationID')
+  if (boot !== answer.get('boot')) return lost('the node restarted while the step was running')
+  if (!active) return lost(`its unit is ${answer.get('ActiveState') ?? 'unknown'} and left no exit`)
+  if (answer.get('SubState') === 'exited') return lost('its unit ended without leaving an exit')
+  const now = answer.get('InvocationID')
   if (now && invocation !== 'none' && now !== invocation)
     return lost('its unit was started a second time by somebody else')
   // Negative if the node's clock was set back.
-  const silentSeconds = Number(said.get('silent'))
+  const silentSeconds = Number(answer.get('silent'))
   return { state: 'running', since: Number(since), outputBytes, ...(silentSeconds > 0 && { silentSeconds }) }
 }
 
-function number(said: ReadonlyMap<string, string>, key: string): number | undefined {
-  const text = said.get(key)
+function number(answer: ReadonlyMap<string, string>, key: string): number | undefined {
+  const text = answer.get(key)
   if (text === undefined) return undefined
-  if (!/^\s*\d+\s*$/.test(text)) throw new Failed(`a step's ${key} reads ${JSON.stringify(text)}, which is no number`)
+  if (!/^\s*\d+\s*$/.test(text))
+    throw new OperationError(`a step's ${key} reads ${JSON.stringify(text)}, which is no number`)
   return Number(text)
 }

@@ -12,7 +12,7 @@ interface Login {
 /**
  * Expands the tokens in a path. Unknown tokens are left in place, so that the error about the missing file shows them.
  */
-export function expandTokens(path: string, { alias, host, port, user }: Login): string {
+export function expandSshConfigTokens(path: string, { alias, host, port, user }: Login): string {
   const tokens: Readonly<Record<string, () => unknown>> = {
     '%': () => '%',
     d: homedir,

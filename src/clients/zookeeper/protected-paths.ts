@@ -1,9 +1,9 @@
 // Lists the ZooKeeper paths that a restore must not write, or only with care.
 import type { ByteString } from '../../formats/zookeeper/jute.ts'
-import { isAtOrBelow, ownPath } from '../../formats/zookeeper/znode-path.ts'
+import { dcosctlZnodePath, isAtOrBelow } from '../../formats/zookeeper/znode-path.ts'
 
 /** This subtree belongs to the server and is not restored, except for quotas. */
-export const serverPath = '/zookeeper'
+export const zookeeperSystemPath = '/zookeeper'
 const quotas = '/zookeeper/quota/'
 const quotaCounts = '/zookeeper_stats'
 
@@ -11,13 +11,13 @@ const quotaCounts = '/zookeeper_stats'
  * Mesos' replicated logs register their members here with ephemeral znodes (mesos `zookeeper/group.cpp`). A restored
  * one would count towards the quorum but never answer.
  */
-export const memberships: readonly ByteString[] = ['/mesos/log_replicas', '/mesos/overlay_log_replicas']
+export const logMembershipPaths: readonly ByteString[] = ['/mesos/log_replicas', '/mesos/overlay_log_replicas']
 
-export function isRestorable(path: ByteString): boolean {
-  if (isAtOrBelow(path, ownPath)) return false
-  if (isAtOrBelow(path, serverPath)) return path.startsWith(quotas)
-  return !memberships.some(top => path !== top && isAtOrBelow(path, top))
+export function isRestorablePath(path: ByteString): boolean {
+  if (isAtOrBelow(path, dcosctlZnodePath)) return false
+  if (isAtOrBelow(path, zookeeperSystemPath)) return path.startsWith(quotas)
+  return !logMembershipPaths.some(top => path !== top && isAtOrBelow(path, top))
 }
 
 /** True for quota counters, which servers write without transactions (DataTree.java, updateQuotaForPath). */
-export const isCountedByServer = (path: ByteString): boolean => path.startsWith(quotas) && path.endsWith(quotaCounts)
+export const isQuotaStatsPath = (path: ByteString): boolean => path.startsWith(quotas) && path.endsWith(quotaCounts)

@@ -12,33 +12,34 @@ const mark: Acl = { perms: 1, scheme: 'digest', id: 'dcosctl:restoring' }
  * Returns the temporary ACL. A session with credentials keeps others out in the meantime ('auth' stands for its own
  * users).
  */
-export const temporaryAcl = (hasCredentials: boolean): readonly Acl[] => [
+export const buildTemporaryAcl = (hasCredentials: boolean): readonly Acl[] => [
   hasCredentials ? { perms: 31, scheme: 'auth', id: '' } : { perms: 31, scheme: 'world', id: 'anyone' },
   mark,
 ]
 
-export const isTemporary = (acl: readonly Acl[]): boolean =>
+export const isTemporaryAcl = (acl: readonly Acl[]): boolean =>
   acl.some(({ scheme, id }) => scheme === mark.scheme && id === mark.id)
 
 /** The permission bits for CREATE and DELETE. */
-const makesChildren = 12
+const createAndDeletePerms = 12
 
-export const isOpenToAll = (acl: readonly Acl[]): boolean =>
+export const canAnyoneChangeChildren = (acl: readonly Acl[]): boolean =>
   acl.some(
-    ({ perms, scheme, id }) => scheme === 'world' && id === 'anyone' && (perms & makesChildren) === makesChildren,
+    ({ perms, scheme, id }) =>
+      scheme === 'world' && id === 'anyone' && (perms & createAndDeletePerms) === createAndDeletePerms,
   )
 
 /**
  * Since 3.6, users who may not administer a znode see `user:x` instead of a digest
  * (FinalRequestProcessor.java).
  */
-export const isMasked = (acl: readonly Acl[]): boolean =>
+export const hasMaskedDigest = (acl: readonly Acl[]): boolean =>
   acl.some(({ scheme, id }) => scheme === 'digest' && id.endsWith(':x'))
 
 const text = ({ perms, scheme, id }: Acl): string => `${perms} ${scheme} ${id}`
 
 /** True if both ACLs have the same entries, in any order. */
-export function sameEntries(one: readonly Acl[], other: readonly Acl[]): boolean {
+export function isSameAcl(one: readonly Acl[], other: readonly Acl[]): boolean {
   if (one === other) return true
   const [first, second] = [new Set(one.map(text)), new Set(other.map(text))]
   return first.size === second.size && [...first].every(entry => second.has(entry))

@@ -1,10 +1,10 @@
 // Validates an age recipient without loading the age library, which would slow down every command.
 import { bech32 } from '@scure/base'
-import { wrongUsage } from '../../base/errors.ts'
+import { usageError } from '../../base/errors.ts'
 import type { ClusterFile } from './schema.ts'
 
 /** The key length in bytes for each recipient type that needs no plugin (c2sp.org/age). */
-const keyBytes: ReadonlyMap<string, number> = new Map([
+const keyBytesByPrefix: ReadonlyMap<string, number> = new Map([
   ['age', 32],
   ['age1pq', 1216],
   ['age1tag', 33],
@@ -12,11 +12,11 @@ const keyBytes: ReadonlyMap<string, number> = new Map([
 ])
 
 /** Returns why backups can't be encrypted for this recipient, or undefined if they can. */
-export function whyNoRecipient(text: string): string | undefined {
+export function findRecipientProblem(text: string): string | undefined {
   const typo = 'has a typo; copy it again from:  age-keygen -y KEY-FILE'
   const decoded = bech32.decodeUnsafe(text, false)
   if (!decoded) return typo
-  const wanted = keyBytes.get(decoded.prefix)
+  const wanted = keyBytesByPrefix.get(decoded.prefix)
   if (wanted === undefined) return "needs a plugin of age, which dcosctl can't run; use a key from age-keygen"
   const key = bech32.fromWordsUnsafe(decoded.words)
   return key && key.length === wanted ? undefined : typo
@@ -26,13 +26,13 @@ export function whyNoRecipient(text: string): string | undefined {
  * Called by commands that take a backup.
  * @throws DcosctlError USAGE if a recipient in the cluster file is invalid
  */
-export function requireRecipients({ encryption }: Pick<ClusterFile, 'encryption'>): void {
+export function assertValidRecipients({ encryption }: Pick<ClusterFile, 'encryption'>): void {
   const mistakes = (Array.isArray(encryption) ? encryption : []).flatMap((recipient, index) => {
-    const why = whyNoRecipient(recipient)
+    const why = findRecipientProblem(recipient)
     return why === undefined ? [] : `  encryption[${index}] ${why}`
   })
   if (mistakes.length === 0) return
-  throw wrongUsage(
+  throw usageError(
     ["Backups can't be encrypted as the cluster file says:", ...mistakes],
     'correct `encryption` in the cluster file, then try again',
   )

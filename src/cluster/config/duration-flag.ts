@@ -1,13 +1,13 @@
 // Reads a duration from the command line.
-import { wrongUsage } from '../../base/errors.ts'
+import { usageError } from '../../base/errors.ts'
 import { maxWaitSeconds, parseDuration } from './duration.ts'
 
 /**
  * Returns the duration in seconds.
  * @throws DcosctlError USAGE
  */
-export function durationOf(flag: string, text: string): number {
+export function parseDurationFlag(flag: string, text: string): number {
   const seconds = parseDuration(text)
   if (seconds !== undefined && seconds <= maxWaitSeconds) return seconds
-  throw wrongUsage(`--${flag} ${text} is not a duration such as 90s, 10m or 1h30m, up to 24d.`)
+  throw usageError(`--${flag} ${text} is not a duration such as 90s, 10m or 1h30m, up to 24d.`)
 }

@@ -4,7 +4,7 @@ const units = { d: 86_400, h: 3600, m: 60, s: 1 } as const
 
 /** Node.js timers fire at once if they are set for more than 2^31 - 1 ms. */
 export const maxWaitSeconds = 24 * units.d
-export const longestWaitText = '24d'
+export const maxWaitText = '24d'
 
 /** Returns the duration in seconds, or undefined if the text is not a duration. */
 export function parseDuration(text: string): number | undefined {
@@ -20,24 +20,24 @@ export function parseDuration(text: string): number | undefined {
 }
 
 /** Formats seconds for people: 90 becomes `1 min 30 s`. */
-export function sayDuration(seconds: number): string {
+export function formatDuration(seconds: number): string {
   const whole = Math.round(seconds)
   const parts = [
     [Math.floor(whole / 3600), 'h'],
     [Math.floor((whole % 3600) / 60), 'min'],
     [whole % 60, 's'],
   ] as const
-  const said = parts.filter(([amount]) => amount > 0).map(([amount, unit]) => `${amount} ${unit}`)
-  return said.length > 0 ? said.join(' ') : `${Math.max(0, Math.round(seconds * 10) / 10)} s`
+  const output = parts.filter(([amount]) => amount > 0).map(([amount, unit]) => `${amount} ${unit}`)
+  return output.length > 0 ? output.join(' ') : `${Math.max(0, Math.round(seconds * 10) / 10)} s`
 }
 
 /** Formats the time since `moment` in its largest units: `3 d 2 h`, `1 h 5 min`. */
-export function ageOf(moment: string | Date, now: Date, most = 2): string {
+export function formatAge(moment: string | Date, now: Date, maxUnits = 2): string {
   const seconds = Math.max(0, (now.getTime() - new Date(moment).getTime()) / 1000)
   const [days, hours] = [Math.floor(seconds / units.d), Math.floor((seconds % units.d) / units.h)]
-  const said = days === 0 ? sayDuration(seconds) : `${days} d${hours > 0 ? ` ${hours} h` : ''}`
-  return said
+  const output = days === 0 ? formatDuration(seconds) : `${days} d${hours > 0 ? ` ${hours} h` : ''}`
+  return output
     .split(' ')
-    .slice(0, 2 * most)
+    .slice(0, 2 * maxUnits)
     .join(' ')
 }

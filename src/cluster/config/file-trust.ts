@@ -12,29 +12,29 @@ interface FileFacts {
   readonly mode: number
 }
 
-const groupWrites = 0o020
-const everybodyWrites = 0o002
+const groupWriteBit = 0o020
+const worldWriteBit = 0o002
 
-export function currentUser(environment: NodeJS.ProcessEnv): CurrentUser {
+export function getCurrentUser(environment: NodeJS.ProcessEnv): CurrentUser {
   const uid = process.geteuid?.() ?? 0
   const sudoUid = /^\d{1,10}$/.test(environment.SUDO_UID ?? '') ? Number(environment.SUDO_UID) : undefined
   // Only root's SUDO_UID can be trusted: anybody else can set it to any number.
   return { uid, sudoUid: uid === 0 ? sudoUid : undefined }
 }
 
-export const isOurs = ({ uid }: Pick<FileFacts, 'uid'>, account: CurrentUser): boolean =>
+export const hasTrustedOwner = ({ uid }: Pick<FileFacts, 'uid'>, account: CurrentUser): boolean =>
   uid === 0 || uid === account.uid || uid === account.sudoUid
 
 /** Returns why a cluster file found in the current folder can't be trusted, or undefined if it can. */
-export function whyFoundIsUnsafe(file: FileFacts, account: CurrentUser): string | undefined {
-  if (!isOurs(file, account)) return `it belongs to user ${file.uid}, not to you`
-  if (account.uid === 0 && file.mode & groupWrites) return 'its group can write it, and you are root'
-  return whyNamedIsUnsafe(file)
+export function findImplicitConfigRisk(file: FileFacts, account: CurrentUser): string | undefined {
+  if (!hasTrustedOwner(file, account)) return `it belongs to user ${file.uid}, not to you`
+  if (account.uid === 0 && file.mode & groupWriteBit) return 'its group can write it, and you are root'
+  return findExplicitConfigRisk(file)
 }
 
 /**
  * Returns why a cluster file that the operator named can't be trusted. Any owner is fine, since the operator chose the
  * file.
  */
-export const whyNamedIsUnsafe = ({ mode }: Pick<FileFacts, 'mode'>): string | undefined =>
-  mode & everybodyWrites ? 'everybody can write it' : undefined
+export const findExplicitConfigRisk = ({ mode }: Pick<FileFacts, 'mode'>): string | undefined =>
+  mode & worldWriteBit ? 'everybody can write it' : undefined

@@ -1,28 +1,31 @@
 // Reads the age identities that decrypt backups: one per line, as in age(1).
-import { because, wrongUsage } from '../../base/errors.ts'
-import { readTypedFile } from '../../base/files/small-file.ts'
+import { errorMessage, usageError } from '../../base/errors.ts'
+import { readUserTextFile } from '../../base/files/small-file.ts'
 import { Secret } from '../../base/secret.ts'
-import { quoteIfNeeded } from '../../clients/ssh/quote.ts'
-import type { Decrypt } from '../../store/open-object.ts'
+import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
+import type { DecryptStream } from '../../store/open-object.ts'
 
-const largest = 1024 * 1024
+const maxFileBytes = 1024 * 1024
 
 /** @throws DcosctlError USAGE for a file that can't be read or holds no identity */
-export async function decrypterFor(path: string): Promise<Decrypt> {
-  const { ageDecrypter, isIdentity } = await import('../../store/age.ts')
+export async function loadDecrypter(path: string): Promise<DecryptStream> {
+  const { createAgeDecrypter, isValidAgeIdentity } = await import('../../store/age.ts')
   const refuse = (why: string, ...next: readonly string[]) =>
-    wrongUsage(`${path} can't be used as an age identity: ${why}.`, ...next)
-  const text = await readTypedFile(path, largest).catch((error: unknown) => {
-    throw refuse(because(error))
+    usageError(`${path} can't be used as an age identity: ${why}.`, ...next)
+  const text = await readUserTextFile(path, maxFileBytes).catch((error: unknown) => {
+    throw refuse(errorMessage(error))
   })
   const lines = text.split('\n').map(line => line.trim())
   const keys = lines.filter(line => line.startsWith('AGE-SECRET-KEY-')).map(line => new Secret(line))
   // One damaged line must not keep the others from opening a backup.
-  const usable = keys.filter(isIdentity)
-  if (usable.length > 0) return ageDecrypter(...usable)
+  const usable = keys.filter(isValidAgeIdentity)
+  if (usable.length > 0) return createAgeDecrypter(...usable)
   if (keys.length > 0) throw refuse('its key has a typo or is incomplete')
   if (/^(age-encryption\.org\/|-----BEGIN AGE ENCRYPTED FILE)/.test(text))
-    throw refuse('it is encrypted itself', `decrypt it first:  (umask 077; age -d -o plain.key ${quoteIfNeeded(path)})`)
+    throw refuse(
+      'it is encrypted itself',
+      `decrypt it first:  (umask 077; age -d -o plain.key ${shellQuoteIfNeeded(path)})`,
+    )
   if (lines.some(line => line.startsWith('AGE-PLUGIN-')))
     throw refuse(
       "its key needs a plugin of age, which dcosctl can't run",

@@ -4,66 +4,80 @@ import { lstat, open } from 'node:fs/promises'
 import { isAbsolute, join, resolve } from 'node:path'
 import { stringify } from 'yaml'
 import type { z } from 'zod'
-import { because, DcosctlError, hasCode, wrongUsage } from '../../base/errors.ts'
-import { readSmall } from '../../base/files/small-file.ts'
-import { quoteIfNeeded } from '../../clients/ssh/quote.ts'
-import { locatedText, type Path, sayPath } from '../../formats/located-text.ts'
-import { withOddSpaces } from '../../formats/odd-spaces.ts'
-import { type CurrentUser, currentUser, isOurs, whyFoundIsUnsafe, whyNamedIsUnsafe } from './file-trust.ts'
-import { brokenRules, tooManyMasters } from './rules.ts'
+import { DcosctlError, errorMessage, hasErrorCode, usageError } from '../../base/errors.ts'
+import { readWithSizeLimit } from '../../base/files/small-file.ts'
+import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
+import { formatValuePath, parseYamlWithLocations, type ValuePath } from '../../formats/located-text.ts'
+import { withUnicodeSpaceErrors } from '../../formats/odd-spaces.ts'
+import {
+  type CurrentUser,
+  findExplicitConfigRisk,
+  findImplicitConfigRisk,
+  getCurrentUser,
+  hasTrustedOwner,
+} from './file-trust.ts'
+import { checkMasterLimit, findBrokenRules } from './rules.ts'
 import { type ClusterFile, clusterFileSchema, ensembleFileSchema } from './schema.ts'
-import { shortened, whyTooLarge } from './size-limits.ts'
+import { checkConfigSize, truncateProblemList } from './size-limits.ts'
 
-export interface Mistake {
+export interface ConfigProblem {
   readonly line: number
   readonly path: string
   readonly says: string
 }
 
-type Parsed =
-  | { readonly file: ClusterFile; readonly warnings: readonly Mistake[] }
-  | { readonly findings: readonly Mistake[] }
+type ParseResult =
+  | { readonly file: ClusterFile; readonly warnings: readonly ConfigProblem[] }
+  | { readonly findings: readonly ConfigProblem[] }
 
 /** Returns the parsed file with defaults filled in, or all of its errors. Pure. */
-export function parseClusterFile(text: string): Parsed {
-  const tooLarge = whyTooLarge(text)
+export function parseClusterFile(text: string): ParseResult {
+  const tooLarge = checkConfigSize(text)
   if (tooLarge !== undefined) return { findings: [{ line: 1, path: '', says: tooLarge }] }
-  const located = locatedText(text)
+  const located = parseYamlWithLocations(text)
   if ('mistakes' in located) {
     const found = located.mistakes.map(mistake => ({ path: '', ...mistake }))
-    return { findings: shortened(found, count => ({ line: 1, path: '', says: `and ${count} more` })) }
+    return { findings: truncateProblemList(found, count => ({ line: 1, path: '', says: `and ${count} more` })) }
   }
-  const at = (path: Path, says: string): Mistake => ({ line: located.lineOf(path), path: sayPath(path), says })
-  const tooMany = tooManyMasters(located.value)
+  const at = (path: ValuePath, says: string): ConfigProblem => ({
+    line: located.lineOf(path),
+    path: formatValuePath(path),
+    says,
+  })
+  const tooMany = checkMasterLimit(located.value)
   if (tooMany !== undefined) return { findings: [at(['masters'], tooMany)] }
-  const parsed = (isOfEnsemble(located.value) ? ensembleFileSchema : clusterFileSchema).safeParse(located.value)
-  const placed = (found: readonly { readonly path: Path; readonly says: string }[]) =>
-    byLine(shortened(found, andMore).map(({ path, says }) => at(path, says)))
+  const parsed = (isEnsembleFile(located.value) ? ensembleFileSchema : clusterFileSchema).safeParse(located.value)
+  const placed = (found: readonly { readonly path: ValuePath; readonly says: string }[]) =>
+    byLine(truncateProblemList(found, andMore).map(({ path, says }) => at(path, says)))
   if (!parsed.success) {
-    const mistakes = withOddSpaces(text, placed(parsed.error.issues.flatMap(mistakesOf)))
+    const mistakes = withUnicodeSpaceErrors(text, placed(parsed.error.issues.flatMap(issueToProblems)))
     return { findings: mistakes.map(mistake => ({ path: '', ...mistake })) }
   }
-  const broken = brokenRules(parsed.data)
+  const broken = findBrokenRules(parsed.data)
   const wrong = broken.filter(({ isWarning }) => !isWarning)
   if (wrong.length > 0) return { findings: placed(wrong) }
-  return { file: parsed.data, warnings: placed([...broken, ...cutWaits(located.value, parsed.data)]) }
+  return { file: parsed.data, warnings: placed([...broken, ...findClampedDurations(located.value, parsed.data)]) }
 }
 
-const isOfEnsemble = (file: unknown): boolean =>
+const isEnsembleFile = (file: unknown): boolean =>
   typeof file === 'object' && file !== null && ('members' in file || ('kind' in file && file.kind === 'zookeeper'))
 
 /** Returns a warning for each duration that the schema shortened, by comparing the written and parsed values. */
-function cutWaits(written: unknown, used: unknown, path: Path = []): { readonly path: Path; readonly says: string }[] {
+function findClampedDurations(
+  written: unknown,
+  used: unknown,
+  path: ValuePath = [],
+): { readonly path: ValuePath; readonly says: string }[] {
   if (typeof written === 'string' && typeof used === 'string')
     return written === used ? [] : [{ path, says: `is ${written}, which is too long: ${used} is used` }]
   if (typeof written !== 'object' || written === null || typeof used !== 'object' || used === null) return []
   const inside = new Map<string, unknown>(Object.entries(used))
-  return Object.entries(written).flatMap(([key, value]) => cutWaits(value, inside.get(key), [...path, key]))
+  return Object.entries(written).flatMap(([key, value]) => findClampedDurations(value, inside.get(key), [...path, key]))
 }
 
 const andMore = (count: number) => ({ path: [], says: `and ${count} more` })
 
-export interface ConfigPlace {
+export interface ConfigLocation {
   readonly path: string
   /**
    * True if the file is picked up from the current folder, which anybody may own, rather than named by the operator.
@@ -72,11 +86,11 @@ export interface ConfigPlace {
 }
 
 /** Returns the paths to try for the cluster file. The first that exists wins. */
-export function clusterFilePlaces(
+export function listConfigLocations(
   flag: string | undefined,
   environment: NodeJS.ProcessEnv,
   cwd: string,
-): readonly ConfigPlace[] {
+): readonly ConfigLocation[] {
   const named = flag ?? environment.DCOSCTL_CONFIG
   if (named) return [{ path: isAbsolute(named) ? named : resolve(cwd, named), isFound: false }]
   // The XDG specification ignores relative paths; one would lead into the current folder.
@@ -91,42 +105,42 @@ export function clusterFilePlaces(
 const texts = new WeakMap<ClusterFile, string>()
 
 /** Returns the original text of the cluster file, including comments. */
-export const textOfClusterFile = (file: ClusterFile): string => texts.get(file) ?? stringify(file)
+export const getClusterFileText = (file: ClusterFile): string => texts.get(file) ?? stringify(file)
 
 /** @throws DcosctlError USAGE if the file is missing, has mistakes, or may be somebody else's */
 export async function loadClusterFile(
-  places: readonly ConfigPlace[],
-  account: CurrentUser = currentUser(process.env),
+  places: readonly ConfigLocation[],
+  account: CurrentUser = getCurrentUser(process.env),
 ): Promise<{ readonly path: string; readonly file: ClusterFile; readonly warnings: readonly string[] }> {
   for (const place of places) {
     const { path } = place
-    const text = await readIfThere(place, account)
+    const text = await readIfExists(place, account)
     if (text === undefined) continue
     const parsed = parseClusterFile(text)
     if ('file' in parsed) {
       texts.set(parsed.file, text)
-      const warnings = parsed.warnings.map(mistake => `Warning: ${path}, ${sayMistake(mistake)}.`)
+      const warnings = parsed.warnings.map(mistake => `Warning: ${path}, ${formatProblem(mistake)}.`)
       return { path, file: parsed.file, warnings }
     }
-    const list = parsed.findings.map(mistake => `  ${sayMistake(mistake)}`)
-    throw wrongUsage(
+    const list = parsed.findings.map(mistake => `  ${formatProblem(mistake)}`)
+    throw usageError(
       [`${path} has ${list.length === 1 ? 'a mistake' : `${list.length} mistakes`}:`, ...list],
       `edit ${path}, then try again`,
     )
   }
-  throw wrongUsage(
+  throw usageError(
     `There is no cluster file: looked for ${places.map(({ path }) => path).join(' and ')}.`,
     'write one:  dcosctl init --master HOST',
     'or name it:  --config FILE',
   )
 }
 
-const sayMistake = ({ line, path, says }: Mistake): string => `line ${line}: ${path ? `${path} ` : ''}${says}`
+const formatProblem = ({ line, path, says }: ConfigProblem): string => `line ${line}: ${path ? `${path} ` : ''}${says}`
 
 /** Ten thousand agents with names and addresses take 2 MB. */
 const maxBytes = 16 * 1024 * 1024
 
-async function readIfThere({ path, isFound }: ConfigPlace, account: CurrentUser): Promise<string | undefined> {
+async function readIfExists({ path, isFound }: ConfigLocation, account: CurrentUser): Promise<string | undefined> {
   try {
     // Without O_NONBLOCK, opening somebody's named pipe would wait until they write to it.
     const file = await open(path, isFound ? constants.O_RDONLY | constants.O_NONBLOCK : constants.O_RDONLY)
@@ -134,45 +148,47 @@ async function readIfThere({ path, isFound }: ConfigPlace, account: CurrentUser)
       const opened = await file.stat()
       const link = isFound ? await lstat(path) : opened
       const why = isFound
-        ? (whyFoundIsUnsafe(opened, account) ??
-          (isOurs(link, account) ? undefined : 'it is a link made by somebody else'))
-        : whyNamedIsUnsafe(opened)
-      if (why !== undefined) throw unsafeFile(path, why, isFound, (opened.mode & 0o022) !== 0)
-      return await readSmall(file, maxBytes)
+        ? (findImplicitConfigRisk(opened, account) ??
+          (hasTrustedOwner(link, account) ? undefined : 'it is a link made by somebody else'))
+        : findExplicitConfigRisk(opened)
+      if (why !== undefined) throw unsafeFileError(path, why, isFound, (opened.mode & 0o022) !== 0)
+      return await readWithSizeLimit(file, maxBytes)
     } finally {
       await file.close()
     }
   } catch (error) {
     if (error instanceof DcosctlError) throw error
-    if (hasCode(error, 'ENOENT')) return undefined
-    throw wrongUsage(`${path} can't be read: ${because(error)}.`)
+    if (hasErrorCode(error, 'ENOENT')) return undefined
+    throw usageError(`${path} can't be read: ${errorMessage(error)}.`)
   }
 }
 
 /** The path is quoted in the hints, because someone else may have put shell code in the folder's name. */
-const unsafeFile = (path: string, why: string, isFound: boolean, isOpen: boolean): DcosctlError =>
-  wrongUsage(
+const unsafeFileError = (path: string, why: string, isFound: boolean, isOpen: boolean): DcosctlError =>
+  usageError(
     `The cluster file ${path} is not used: ${why}. It can name commands that dcosctl runs as you.`,
-    ...(isOpen ? [`read it, then keep others from writing it:  chmod go-w ${quoteIfNeeded(path)}`] : []),
-    ...(isFound ? [`read it, then name it:  --config ${quoteIfNeeded(path)}`, 'or go to another folder'] : []),
+    ...(isOpen ? [`read it, then keep others from writing it:  chmod go-w ${shellQuoteIfNeeded(path)}`] : []),
+    ...(isFound ? [`read it, then name it:  --config ${shellQuoteIfNeeded(path)}`, 'or go to another folder'] : []),
   )
 
 /** Converts a zod issue to messages. A union reports errors for every variant, so only the closest match is used. */
-function mistakesOf(issue: z.core.$ZodIssue): { readonly path: Path; readonly says: string }[] {
+function issueToProblems(issue: z.core.$ZodIssue): { readonly path: ValuePath; readonly says: string }[] {
   if (issue.code === 'unrecognized_keys') {
     return issue.keys.map(key => ({ path: [...issue.path, key], says: 'is not a key that dcosctl knows' }))
   }
   if (issue.code === 'invalid_union') {
     const closest = issue.errors.toSorted((a, b) => deepest(b) - deepest(a))[0]
     if (closest && deepest(closest) > 0) {
-      return closest.flatMap(inner => mistakesOf({ ...inner, path: [...issue.path, ...inner.path] }))
+      return closest.flatMap(inner => issueToProblems({ ...inner, path: [...issue.path, ...inner.path] }))
     }
   }
-  return [{ path: issue.path, says: issue.code === 'invalid_type' ? wrongType(issue) : plain(issue.message) }]
+  return [
+    { path: issue.path, says: issue.code === 'invalid_type' ? wrongType(issue) : rewordZodMessage(issue.message) },
+  ]
 }
 
 /** Messages for values of the wrong type, worded for someone who writes YAML. */
-const types: Readonly<Record<string, string>> = {
+const typeMessages: Readonly<Record<string, string>> = {
   object: 'must have keys of its own',
   record: 'must have keys of its own',
   array: 'must be a list',
@@ -182,11 +198,12 @@ const types: Readonly<Record<string, string>> = {
 }
 
 const wrongType = ({ expected, message }: z.core.$ZodIssueInvalidType): string =>
-  message.endsWith('received undefined') ? 'is missing' : (types[expected] ?? plain(message))
+  message.endsWith('received undefined') ? 'is missing' : (typeMessages[expected] ?? rewordZodMessage(message))
 
 const deepest = (issues: readonly z.core.$ZodIssue[]): number => Math.max(0, ...issues.map(issue => issue.path.length))
 
-const plain = (message: string): string =>
+const rewordZodMessage = (message: string): string =>
   message.replace(/^Invalid input: /, '').replace(/^Invalid /, 'is not a valid ')
 
-const byLine = (findings: readonly Mistake[]): readonly Mistake[] => findings.toSorted((a, b) => a.line - b.line)
+const byLine = (findings: readonly ConfigProblem[]): readonly ConfigProblem[] =>
+  findings.toSorted((a, b) => a.line - b.line)

@@ -1,10 +1,10 @@
 // Rules for the cluster file that a schema can't express. All of them are checked.
 
 import { resolve } from 'node:path'
-import { isAddress } from '../../plan/facts/node-name.ts'
-import { isArchiveClass } from '../../store/store.ts'
-import { whyNoRecipient } from './age-recipient.ts'
-import { type ClusterFile, mainStore } from './schema.ts'
+import { isIpv4Address } from '../../plan/facts/node-name.ts'
+import { isArchiveStorageClass } from '../../store/store.ts'
+import { findRecipientProblem } from './age-recipient.ts'
+import { type ClusterFile, mainStoreName } from './schema.ts'
 
 interface BrokenRule {
   readonly path: readonly (string | number)[]
@@ -15,19 +15,19 @@ interface BrokenRule {
 type Rule = (file: ClusterFile) => readonly BrokenRule[]
 
 /** The DC/OS documentation goes up to 9: each master slows down every write. */
-const mostMasters = 9
+const maxMasters = 9
 
-const sayNumber = (masters: number): string => `names ${masters} masters; DC/OS has 1, 3, 5, 7 or 9`
+const describeMasterCount = (masters: number): string => `names ${masters} masters; DC/OS has 1, 3, 5, 7 or 9`
 
 const numberOfMasters: Rule = ({ masters, members }) =>
-  members || (masters.length % 2 === 1 && masters.length <= mostMasters)
+  members || (masters.length % 2 === 1 && masters.length <= maxMasters)
     ? []
-    : [{ path: ['masters'], says: sayNumber(masters.length) }]
+    : [{ path: ['masters'], says: describeMasterCount(masters.length) }]
 
 /** Checked before the schema, which would spend minutes on a hundred thousand masters. */
-export function tooManyMasters(file: unknown): string | undefined {
+export function checkMasterLimit(file: unknown): string | undefined {
   const masters = typeof file === 'object' && file !== null && 'masters' in file ? file.masters : undefined
-  return Array.isArray(masters) && masters.length > mostMasters ? sayNumber(masters.length) : undefined
+  return Array.isArray(masters) && masters.length > maxMasters ? describeMasterCount(masters.length) : undefined
 }
 
 /**
@@ -44,7 +44,7 @@ const uniqueNamesAndAddresses: Rule = ({ masters, members, nodes, bootstrap }) =
     else seen.set(value, path.join('.'))
   }
   const name = (value: string, path: readonly (string | number)[]) => {
-    if (isAddress(value))
+    if (isIpv4Address(value))
       broken.push({ path, says: `${value} looks like the address of another node`, isWarning: true })
     once(value, path)
   }
@@ -60,7 +60,7 @@ const uniqueNamesAndAddresses: Rule = ({ masters, members, nodes, bootstrap }) =
   return broken
 }
 
-const storeSaysHowItIsEncrypted: Rule = ({ store, encryption }) =>
+const storeHasEncryptionSetting: Rule = ({ store, encryption }) =>
   store && !encryption
     ? [{ path: ['store'], says: 'needs `encryption:` beside it: a list of age recipients, or the word none' }]
     : []
@@ -71,11 +71,11 @@ const storeSaysHowItIsEncrypted: Rule = ({ store, encryption }) =>
  */
 const recipientsAreValid: Rule = ({ encryption }) =>
   (Array.isArray(encryption) ? encryption : []).flatMap((recipient, index) => {
-    const says = whyNoRecipient(recipient)
+    const says = findRecipientProblem(recipient)
     return says === undefined ? [] : [{ path: ['encryption', index], says, isWarning: true }]
   })
 
-const storesOf = ({ store, copies = {} }: ClusterFile) => [
+const listStores = ({ store, copies = {} }: ClusterFile) => [
   ...(store ? [{ path: ['store'], store }] : []),
   ...Object.entries(copies).map(([name, copy]) => ({ path: ['copies', name], store: copy })),
 ]
@@ -83,8 +83,9 @@ const storesOf = ({ store, copies = {} }: ClusterFile) => [
 const copiesAreElsewhere: Rule = file => {
   if (!file.copies) return []
   if (!file.store) return [{ path: ['copies'], says: 'needs `store:` beside it' }]
-  if (mainStore in file.copies) return [{ path: ['copies', mainStore], says: 'is the name of `store`: choose another' }]
-  const byPlace = Map.groupBy(storesOf(file), ({ store }) =>
+  if (mainStoreName in file.copies)
+    return [{ path: ['copies', mainStoreName], says: 'is the name of `store`: choose another' }]
+  const byPlace = Map.groupBy(listStores(file), ({ store }) =>
     's3' in store ? `${store.s3.endpoint} ${store.s3.bucket} ${store.s3.prefix}` : resolve(store.directory),
   )
   return [...byPlace.values()].flatMap(([first, ...others]) =>
@@ -97,8 +98,8 @@ const copiesAreElsewhere: Rule = file => {
  * stay accessible.
  */
 const storageClassIsReadable: Rule = file =>
-  storesOf(file)
-    .filter(({ store }) => 's3' in store && !store.s3.endpoint && isArchiveClass(store.s3.storageClass))
+  listStores(file)
+    .filter(({ store }) => 's3' in store && !store.s3.endpoint && isArchiveStorageClass(store.s3.storageClass))
     .map(({ path }) => ({
       path: [...path, 's3', 'storageClass'],
       says: "can't be read back, so every backup fails: use GLACIER_IR",
@@ -113,11 +114,11 @@ const retentionKeepsSomething: Rule = ({ retention }) =>
 const rules: readonly Rule[] = [
   numberOfMasters,
   uniqueNamesAndAddresses,
-  storeSaysHowItIsEncrypted,
+  storeHasEncryptionSetting,
   copiesAreElsewhere,
   storageClassIsReadable,
   recipientsAreValid,
   retentionKeepsSomething,
 ]
 
-export const brokenRules = (file: ClusterFile): readonly BrokenRule[] => rules.flatMap(rule => rule(file))
+export const findBrokenRules = (file: ClusterFile): readonly BrokenRule[] => rules.flatMap(rule => rule(file))

@@ -1,50 +1,50 @@
 // The schema of the cluster file, `dcosctl.yaml`. Types and the editors' schema derive from it.
 import { z } from 'zod'
 import { parseCron } from '../../formats/cron-expression.ts'
-import { chosenNamePattern } from '../../plan/facts/node-name.ts'
+import { nodeNamePattern } from '../../plan/facts/node-name.ts'
 import { parseSigner } from '../../store/signed.ts'
-import { longestWaitText, maxWaitSeconds, parseDuration } from './duration.ts'
+import { maxWaitSeconds, maxWaitText, parseDuration } from './duration.ts'
 
 // Each schema is used only a few times, so compiling it would cost more time than it saves.
 z.config({ jitless: true })
 
 const isDuration = (text: string): boolean => parseDuration(text) !== undefined
-const noDuration = 'is not a duration such as 90s, 10m or 1h30m'
+const invalidDurationMessage = 'is not a duration such as 90s, 10m or 1h30m'
 
-const age = (byDefault: string) => z.string().refine(isDuration, noDuration).default(byDefault)
+const ageSchema = (byDefault: string) => z.string().refine(isDuration, invalidDurationMessage).default(byDefault)
 
 /** Durations over the maximum are clamped, not rejected, so that files written for 0.1.0 stay valid. */
-const wait = z
+const waitSchema = z
   .string()
-  .refine(isDuration, noDuration)
-  .overwrite(text => ((parseDuration(text) ?? 0) > maxWaitSeconds ? longestWaitText : text))
+  .refine(isDuration, invalidDurationMessage)
+  .overwrite(text => ((parseDuration(text) ?? 0) > maxWaitSeconds ? maxWaitText : text))
 
-const duration = (byDefault: string) => wait.default(byDefault)
+const durationSchema = (byDefault: string) => waitSchema.default(byDefault)
 
-const name = z.string().regex(chosenNamePattern, 'is not a name: letters, digits, dots and dashes')
+const name = z.string().regex(nodeNamePattern, 'is not a name: letters, digits, dots and dashes')
 const port = z.int().min(1).max(65535)
 
 /** The source to read a secret from. The file never holds the secret itself. */
-const secret = z.union([
+const secretSourceSchema = z.union([
   z.strictObject({ env: z.string().min(1) }),
   z.strictObject({ file: z.string().min(1) }),
   z.strictObject({ command: z.string().min(1) }),
 ])
 
 /** A URL, or a secret source for a URL that contains a token. */
-const address = z.union([z.url({ protocol: /^https?$/, error: 'is not an http or https URL' }), secret])
+const address = z.union([z.url({ protocol: /^https?$/, error: 'is not an http or https URL' }), secretSourceSchema])
 
 /** Optional SSH settings for a node that is not reached directly at its address. */
-const dial = {
+const connectionFields = {
   host: z.string().min(1).optional(),
   port: port.optional(),
   user: z.string().min(1).optional(),
   jump: z.string().min(1).optional(),
 }
 
-const kept = z.int().min(0).default(0)
+const keepCountSchema = z.int().min(0).default(0)
 
-function isZone(name: string): boolean {
+function isTimeZone(name: string): boolean {
   if (name === 'UTC') return true // Loading the time zones takes 13 ms.
   try {
     new Intl.DateTimeFormat('en-US', { timeZone: name })
@@ -54,13 +54,13 @@ function isZone(name: string): boolean {
   }
 }
 
-const patience = (within: string, every: string, steady: string) =>
+const timeoutsSchema = (within: string, every: string, steady: string) =>
   z
-    .strictObject({ within: duration(within), every: duration(every), steady: duration(steady) })
+    .strictObject({ within: durationSchema(within), every: durationSchema(every), steady: durationSchema(steady) })
     .default({ within, every, steady })
 
 /** The name of the `store` entry, used alongside the names under `copies`. */
-export const mainStore = 'main'
+export const mainStoreName = 'main'
 
 const store = z.union([
   z.strictObject({ directory: z.string().min(1) }),
@@ -83,7 +83,7 @@ const store = z.union([
 ])
 
 /** Only safe characters are allowed, because these paths end up in systemd units and shell word lists. */
-const nodePath = z
+const nodePathSchema = z
   .string()
   .regex(
     /^(\/(?!\.\.?(\/|$))[\w.@+=,:~-]+)+$/,
@@ -94,7 +94,7 @@ const nodePath = z
 export const memberSchema = z.strictObject({
   name,
   address: z.ipv4(),
-  ...dial,
+  ...connectionFields,
   id: z.int().min(0).optional(),
   knownAs: z.array(z.string().regex(/^\w[\w.-]*$/, 'is not a host name')).optional(),
   observer: z.boolean().optional(),
@@ -104,9 +104,9 @@ export const memberSchema = z.strictObject({
     .optional(),
   start: z.string().min(1).optional(),
   runAs: z.string().regex(/^\w[\w.@-]*$/, 'is not the name of a user'),
-  config: nodePath,
-  dataDir: nodePath,
-  dataLogDir: nodePath.optional(),
+  config: nodePathSchema,
+  dataDir: nodePathSchema,
+  dataLogDir: nodePathSchema.optional(),
   clientPort: port.default(2181),
   loopback: z.boolean().optional(),
 })
@@ -118,18 +118,20 @@ export const clusterFileSchema = z.strictObject({
     name,
     id: z.uuid(),
   }),
-  masters: z.array(z.strictObject({ name, address: z.ipv4(), ...dial })).min(1),
-  nodes: z.record(z.ipv4(), z.strictObject({ name: name.optional(), ...dial })).default({}),
+  masters: z.array(z.strictObject({ name, address: z.ipv4(), ...connectionFields })).min(1),
+  nodes: z.record(z.ipv4(), z.strictObject({ name: name.optional(), ...connectionFields })).default({}),
   ssh: z.strictObject({
     user: z.string().min(1).optional(),
     identities: z.array(z.string().min(1)).default([]),
     knownHosts: z.array(z.string().min(1)).default([]),
     config: z.string().min(1).default('~/.ssh/config'),
-    jump: dial.jump,
-    sudoPassword: secret.optional(),
-    connectWithin: duration('20s'),
+    jump: connectionFields.jump,
+    sudoPassword: secretSourceSchema.optional(),
+    connectWithin: durationSchema('20s'),
   }),
-  zookeeper: z.strictObject({ sessionTimeout: duration('30s'), auth: secret.optional() }).prefault({}),
+  zookeeper: z
+    .strictObject({ sessionTimeout: durationSchema('30s'), auth: secretSourceSchema.optional() })
+    .prefault({}),
   store: store.optional(),
   copies: z.record(name, store).optional(),
   encryption: z
@@ -148,7 +150,7 @@ export const clusterFileSchema = z.strictObject({
     .default([]),
   bootstrap: z
     .strictObject({
-      ...dial,
+      ...connectionFields,
       host: z.string().min(1),
       genconf: z.string().startsWith('/', 'is not an absolute path'),
       serve: z.boolean().default(false),
@@ -156,9 +158,15 @@ export const clusterFileSchema = z.strictObject({
     .optional(),
   retention: z
     .strictObject({
-      keep: z.strictObject({ last: kept, daily: kept, weekly: kept, monthly: kept, yearly: kept }),
-      zone: z.string().default('UTC').refine(isZone, 'is not a time zone such as UTC or Europe/Berlin'),
-      leftoversAfter: age('1d').refine(
+      keep: z.strictObject({
+        last: keepCountSchema,
+        daily: keepCountSchema,
+        weekly: keepCountSchema,
+        monthly: keepCountSchema,
+        yearly: keepCountSchema,
+      }),
+      zone: z.string().default('UTC').refine(isTimeZone, 'is not a time zone such as UTC or Europe/Berlin'),
+      leftoversAfter: ageSchema('1d').refine(
         text => (parseDuration(text) ?? 0) >= 86_400,
         'is shorter than a day: a backup that is still being written could be deleted',
       ),
@@ -177,8 +185,8 @@ export const clusterFileSchema = z.strictObject({
         })
         .optional(),
       system: z.enum(['cron', 'systemd']).optional(),
-      jitter: duration('0s'),
-      waitIfBusy: wait.optional(),
+      jitter: durationSchema('0s'),
+      waitIfBusy: waitSchema.optional(),
     })
     .prefault({}),
   notify: z
@@ -213,7 +221,7 @@ export const clusterFileSchema = z.strictObject({
         .strictObject({
           atMost: z.int().min(1).default(1),
           canaries: z.int().min(0).default(1),
-          soak: duration('5m'),
+          soak: durationSchema('5m'),
           failures: z.int().min(0).default(0),
         })
         .prefault({}),
@@ -221,19 +229,19 @@ export const clusterFileSchema = z.strictObject({
     .prefault({}),
   patience: z
     .strictObject({
-      cluster: patience('2m', '5s', '0s'),
-      master: patience('15m', '5s', '10s'),
-      agent: patience('10m', '5s', '0s'),
+      cluster: timeoutsSchema('2m', '5s', '0s'),
+      master: timeoutsSchema('15m', '5s', '10s'),
+      agent: timeoutsSchema('10m', '5s', '0s'),
       /** The time that a step on a node may stay silent before the run pauses. The step itself keeps running. */
-      silence: duration('30m'),
+      silence: durationSchema('30m'),
     })
     .prefault({}),
   /** The retention limits for `dcosctl disk --prune`. */
   disk: z
     .strictObject({
-      packagesAfter: age('7d'),
-      containersAfter: age('1d'),
-      journalAfter: age('30d'),
+      packagesAfter: ageSchema('7d'),
+      containersAfter: ageSchema('1d'),
+      journalAfter: ageSchema('30d'),
       zookeeperSnapshots: z.int().min(3).default(5),
     })
     .prefault({}),
@@ -246,22 +254,29 @@ export const clusterFileSchema = z.strictObject({
   thresholds: z
     .strictObject({
       /** The default matches DC/OS: 20 pings of 15 s (dcos/dcos gen/, MESOS_MAX_SLAVE_PING_TIMEOUTS). */
-      agentUnreachableAfter: duration('5m'),
-      agentAlarmAfter: duration('4m'),
+      agentUnreachableAfter: durationSchema('5m'),
+      agentAlarmAfter: durationSchema('4m'),
     })
     .prefault({}),
 })
 
-const onlyDcos = { masters: true, nodes: true, bootstrap: true, upgrade: true, disk: true, thresholds: true } as const
+const dcosOnlyKeys = {
+  masters: true,
+  nodes: true,
+  bootstrap: true,
+  upgrade: true,
+  disk: true,
+  thresholds: true,
+} as const
 
 export const ensembleFileSchema = clusterFileSchema
-  .omit(onlyDcos)
+  .omit(dcosOnlyKeys)
   .extend({
     kind: z.literal('zookeeper', 'must be zookeeper in a file with members'),
     members: z.array(memberSchema).min(1).max(255),
   })
   .transform(file => ({
-    ...clusterFileSchema.pick(onlyDcos).omit({ masters: true }).parse({}),
+    ...clusterFileSchema.pick(dcosOnlyKeys).omit({ masters: true }).parse({}),
     ...file,
     masters: file.members,
   }))
@@ -271,5 +286,5 @@ export type ClusterFile = Omit<z.output<typeof clusterFileSchema>, 'kind'> & {
   kind?: 'dcos' | 'zookeeper' | undefined
   members?: readonly EnsembleMember[]
 }
-export type SecretSource = z.output<typeof secret>
-export type AddressSource = z.output<typeof address>
+export type SecretSource = z.output<typeof secretSourceSchema>
+export type UrlSource = z.output<typeof address>

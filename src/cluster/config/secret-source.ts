@@ -1,15 +1,15 @@
 // Reads a secret from the environment, a file or a command.
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
-import { because, wrongUsage } from '../../base/errors.ts'
-import { readTypedFile } from '../../base/files/small-file.ts'
+import { errorMessage, usageError } from '../../base/errors.ts'
+import { readUserTextFile } from '../../base/files/small-file.ts'
 import { isSighupIgnored } from '../../base/nohup.ts'
 import { Secret } from '../../base/secret.ts'
 import type { SecretSource } from './schema.ts'
 
 const commandTimeoutMs = 30_000
 /** Matches the limit that Node puts on the output of a command. */
-const longestSecret = 1024 * 1024
+const maxSecretBytes = 1024 * 1024
 
 /**
  * Returns the secret without trailing line breaks.
@@ -18,24 +18,24 @@ const longestSecret = 1024 * 1024
 export async function readSecret(what: string, source: SecretSource, environment: NodeJS.ProcessEnv): Promise<Secret> {
   const value = (await readFrom(what, source, environment)).replace(/[\r\n]+$/, '')
   if (value !== '') return new Secret(value)
-  throw wrongUsage(`${what} is empty in ${sayWhere(source)}.`)
+  throw usageError(`${what} is empty in ${describeSource(source)}.`)
 }
 
 async function readFrom(what: string, source: SecretSource, environment: NodeJS.ProcessEnv): Promise<string> {
   try {
     if ('env' in source) return environment[source.env] ?? ''
-    if ('file' in source) return await readTypedFile(source.file, longestSecret)
+    if ('file' in source) return await readUserTextFile(source.file, maxSecretBytes)
     // Child processes of Node don't inherit nohup's ignored SIGHUP, so ignore it again.
     const command = isSighupIgnored(environment) ? `trap '' HUP; ${source.command}` : source.command
     const { stdout } = await promisify(execFile)('/bin/sh', ['-c', command], { timeout: commandTimeoutMs })
     return stdout
   } catch (error) {
-    const cause = 'command' in source ? 'the command failed' : because(error)
-    throw wrongUsage(`${what} can't be read from ${sayWhere(source)}: ${cause}.`)
+    const cause = 'command' in source ? 'the command failed' : errorMessage(error)
+    throw usageError(`${what} can't be read from ${describeSource(source)}: ${cause}.`)
   }
 }
 
-const sayWhere = (source: SecretSource): string =>
+const describeSource = (source: SecretSource): string =>
   'env' in source
     ? `the environment variable ${source.env}`
     : 'file' in source

@@ -2,10 +2,10 @@
 import { randomBytes } from 'node:crypto'
 import { link, lstat, mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { because, hasCode } from '../../base/errors.ts'
+import { errorMessage, hasErrorCode } from '../../base/errors.ts'
 import { syncFolder } from '../../base/files/whole-file.ts'
-import { newPrivateKey, type PrivateSshKey, privateKeyFile, readPrivateKey } from '../../formats/ssh-key.ts'
-import { parseSigner, type Signer } from '../../store/signed.ts'
+import { formatPrivateKeyFile, generateSshKey, type PrivateSshKey, parsePrivateKeyFile } from '../../formats/ssh-key.ts'
+import { parseSigner, type TrustedSigner } from '../../store/signed.ts'
 
 type OwnKey =
   | { readonly is: 'usable'; readonly key: PrivateSshKey; readonly path: string }
@@ -13,19 +13,19 @@ type OwnKey =
   /** An unusable key is never replaced: it may still be repaired, and other hosts would not trust a new one. */
   | { readonly is: 'unusable'; readonly path: string; readonly why: string }
 
-export interface Signing {
+export interface SigningKeys {
   /** Returns this account's signing key, without creating one. */
   ownKey(): Promise<OwnKey>
   /** Creates the key if there is none. Never throws, because a missing signature must not fail a backup. */
   ownOrNewKey(): Promise<Exclude<OwnKey, { is: 'missing' }>>
-  trusted(): Promise<readonly Signer[]>
+  trusted(): Promise<readonly TrustedSigner[]>
 }
 
 /**
  * @param owner `user@host`, written into a new key
  * @param signers the `signers` lines of the cluster file, already validated
  */
-export function openSigning(path: string, owner: string, signers: readonly string[]): Signing {
+export function openSigningKeys(path: string, owner: string, signers: readonly string[]): SigningKeys {
   let usable: Extract<OwnKey, { is: 'usable' }> | undefined
   const ownKey = async (): Promise<OwnKey> => {
     const seen = usable ?? (await readKey(path))
@@ -40,7 +40,7 @@ export function openSigning(path: string, owner: string, signers: readonly strin
       try {
         await createKey(path, owner)
       } catch (error) {
-        return { is: 'unusable', path, why: `it can't be made: ${because(error)}` }
+        return { is: 'unusable', path, why: `it can't be made: ${errorMessage(error)}` }
       }
       const made = await ownKey()
       return made.is === 'missing' ? { is: 'unusable', path, why: 'it was made, and is gone again' } : made
@@ -58,10 +58,10 @@ async function readKey(path: string): Promise<OwnKey> {
   try {
     const { mode } = await lstat(path)
     if ((mode & 0o077) !== 0) return { is: 'unusable', path, why: `others can read it:  chmod 600 ${path}` }
-    return { is: 'usable', path, key: readPrivateKey(await readFile(path, 'utf8')) }
+    return { is: 'usable', path, key: parsePrivateKeyFile(await readFile(path, 'utf8')) }
   } catch (error) {
-    if (hasCode(error, 'ENOENT')) return { is: 'missing', path }
-    return { is: 'unusable', path, why: because(error) }
+    if (hasErrorCode(error, 'ENOENT')) return { is: 'missing', path }
+    return { is: 'unusable', path, why: errorMessage(error) }
   }
 }
 
@@ -71,9 +71,9 @@ async function createKey(path: string, owner: string): Promise<void> {
   await mkdir(folder, { recursive: true, mode: 0o700 })
   const temporary = join(folder, `.signing-key.${randomBytes(6).toString('hex')}.new`)
   try {
-    await writeFile(temporary, privateKeyFile(newPrivateKey(owner)), { flag: 'wx', mode: 0o600, flush: true })
+    await writeFile(temporary, formatPrivateKeyFile(generateSshKey(owner)), { flag: 'wx', mode: 0o600, flush: true })
     await link(temporary, path).catch((error: unknown) => {
-      if (!hasCode(error, 'EEXIST')) throw error
+      if (!hasErrorCode(error, 'EEXIST')) throw error
     })
   } finally {
     await rm(temporary, { force: true })

@@ -4,35 +4,35 @@ import { Lexer } from 'yaml'
 /**
  * The limit on lines plus commas. Ten thousand agents with every setting make 60,000, which parse in about a second.
  */
-const mostEntries = 100_000
+const maxEntries = 100_000
 
 /** Returns why the file is too large to parse, or undefined if it is not. */
-export function whyTooLarge(text: string): string | undefined {
+export function checkConfigSize(text: string): string | undefined {
   let entries = 0
   for (const mark of ['\n', ','])
     for (let at = text.indexOf(mark); at !== -1; at = text.indexOf(mark, at + 1)) entries++
-  if (entries <= mostEntries)
+  if (entries <= maxEntries)
     return isTooDense(text)
-      ? `the file has more than ${mostTokens} words and brackets. That is too much for a cluster file`
+      ? `the file has more than ${maxTokens} words and brackets. That is too much for a cluster file`
       : undefined
   const size = `${(text.length / 1e6).toFixed(1)} MB and ${entries} entries`
-  return `the file has ${size}. That is too much for a cluster file, which has at most ${mostEntries} entries`
+  return `the file has ${size}. That is too much for a cluster file, which has at most ${maxEntries} entries`
 }
 
 /** An entry has up to five YAML tokens, and the parser needs about 600 bytes per token. */
-const mostTokens = 5 * mostEntries
+const maxTokens = 5 * maxEntries
 
 /** Counts YAML tokens, because a single line without commas can hold millions of them. */
 function isTooDense(text: string): boolean {
-  if (text.length <= mostTokens) return false
+  if (text.length <= maxTokens) return false
   let tokens = 0
-  for (const token of new Lexer().lex(text)) if (token.trim() !== '' && ++tokens > mostTokens) return true
+  for (const token of new Lexer().lex(text)) if (token.trim() !== '' && ++tokens > maxTokens) return true
   return false
 }
 
 /** Keeps the first problems and counts the rest, because finding the line of each one is slow. */
-export function shortened<T>(all: readonly T[], sayRest: (count: number) => T): readonly T[] {
-  return all.length <= mostMistakes ? all : [...all.slice(0, mostMistakes), sayRest(all.length - mostMistakes)]
+export function truncateProblemList<T>(all: readonly T[], describeRest: (count: number) => T): readonly T[] {
+  return all.length <= maxProblems ? all : [...all.slice(0, maxProblems), describeRest(all.length - maxProblems)]
 }
 
-const mostMistakes = 100
+const maxProblems = 100

@@ -3,17 +3,19 @@ import type { TimeLimit } from '../../plan/types.ts'
 import { parseDuration } from './duration.ts'
 import type { ClusterFile } from './schema.ts'
 
-export function seconds(duration: string): number {
+export function durationToSeconds(duration: string): number {
   const parsed = parseDuration(duration)
   if (parsed === undefined) throw new Error(`${duration} is not a duration`)
   return parsed
 }
 
-export function patienceOf({ patience }: ClusterFile): Readonly<Record<'cluster' | 'master' | 'agent', TimeLimit>> {
+export function getGateTimeouts({
+  patience,
+}: ClusterFile): Readonly<Record<'cluster' | 'master' | 'agent', TimeLimit>> {
   const numbers = ({ within, every, steady }: ClusterFile['patience']['cluster']): TimeLimit => ({
-    within: seconds(within),
-    every: seconds(every),
-    steady: seconds(steady),
+    within: durationToSeconds(within),
+    every: durationToSeconds(every),
+    steady: durationToSeconds(steady),
   })
   return { cluster: numbers(patience.cluster), master: numbers(patience.master), agent: numbers(patience.agent) }
 }

@@ -1,6 +1,6 @@
 // The type of the code that carries out one kind of step.
-import type { Performer } from '../../engine/ports.ts'
+import type { EngineActionHandler } from '../../engine/ports.ts'
 import type { Action, ActionOf } from '../../plan/actions.ts'
-import type { World } from './world.ts'
+import type { ClusterContext } from './world.ts'
 
-export type Does<D extends Action['do']> = Performer<ActionOf<D>, World>
+export type ActionHandler<D extends Action['do']> = EngineActionHandler<ActionOf<D>, ClusterContext>

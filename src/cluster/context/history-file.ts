@@ -2,12 +2,12 @@
 import { mkdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { z } from 'zod'
-import { ifThere } from '../../base/errors.ts'
+import { ignoreMissing } from '../../base/errors.ts'
 import { readSmallFile } from '../../base/files/small-file.ts'
-import { writeWhole } from '../../base/files/whole-file.ts'
-import { runsFolder } from '../../engine/runs.ts'
+import { writeFileAtomically } from '../../base/files/whole-file.ts'
+import { getRunsFolder } from '../../engine/runs.ts'
 
-export type Environment = Parameters<typeof runsFolder>[0]
+export type StateEnvironment = Parameters<typeof getRunsFolder>[0]
 
 export class HistoryFile<T extends { /** The time of the sample, in ISO 8601. */ readonly at: string }> {
   readonly #name: string
@@ -15,14 +15,14 @@ export class HistoryFile<T extends { /** The time of the sample, in ISO 8601. */
   readonly #largest: number
 
   /** `maxBytes` limits the size of the file. */
-  constructor(name: string, format: z.ZodType<T>, largest: number) {
+  constructor(name: string, format: z.ZodType<T>, maxBytes: number) {
     this.#name = name
     this.#format = format
-    this.#largest = largest
+    this.#largest = maxBytes
   }
 
   /** Returns the samples, oldest first, skipping unreadable lines. The list is empty if nothing was ever recorded. */
-  async read(environment: Environment, cluster: string): Promise<readonly T[]> {
+  async read(environment: StateEnvironment, cluster: string): Promise<readonly T[]> {
     const lines = await this.#lines(this.#path(environment, cluster))
     return lines.flatMap(line => this.#parse(line)).toSorted((a, b) => a.at.localeCompare(b.at))
   }
@@ -31,7 +31,7 @@ export class HistoryFile<T extends { /** The time of the sample, in ISO 8601. */
    * Appends a sample, and drops the oldest ones once the file is full.
    * @throws ZodError if the sample does not match the schema
    */
-  async record(environment: Environment, cluster: string, now: T): Promise<void> {
+  async record(environment: StateEnvironment, cluster: string, now: T): Promise<void> {
     const path = this.#path(environment, cluster)
     const lines = [...(await this.#lines(path)), JSON.stringify(this.#format.parse(now))]
     let size = lines.reduce((sum, line) => sum + Buffer.byteLength(line) + 1, 0)
@@ -41,15 +41,15 @@ export class HistoryFile<T extends { /** The time of the sample, in ISO 8601. */
       return false
     })
     await mkdir(dirname(path), { recursive: true, mode: 0o700 })
-    await writeWhole(path, `${lines.slice(first).join('\n')}\n`, 0o600)
+    await writeFileAtomically(path, `${lines.slice(first).join('\n')}\n`, 0o600)
   }
 
-  #path(environment: Environment, cluster: string): string {
-    return join(dirname(runsFolder(environment, cluster)), this.#name)
+  #path(environment: StateEnvironment, cluster: string): string {
+    return join(dirname(getRunsFolder(environment, cluster)), this.#name)
   }
 
   async #lines(path: string): Promise<readonly string[]> {
-    const text = (await ifThere(readSmallFile(path, 2 * this.#largest))) ?? ''
+    const text = (await ignoreMissing(readSmallFile(path, 2 * this.#largest))) ?? ''
     return text.split('\n').filter(line => line !== '')
   }
 

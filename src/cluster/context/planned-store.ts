@@ -1,19 +1,19 @@
 // Makes sure that a run uses the store and the backup that its plan names.
 
-import { Failed } from '../../base/errors.ts'
+import { OperationError } from '../../base/errors.ts'
 import type { Store } from '../../store/store.ts'
-import { copyNames, inStore } from './stores.ts'
-import type { World } from './world.ts'
+import { listCopyStoreNames, switchStore } from './stores.ts'
+import type { ClusterContext } from './world.ts'
 
-export async function plannedStore(world: World, meant: string): Promise<Store> {
-  const store = await world.store()
-  if (store.where === meant) return store
-  for (const name of copyNames(world)) {
-    const copy = await inStore(world, name).store()
-    if (copy.where === meant) return copy
+export async function openPlannedStore(ctx: ClusterContext, plannedLocation: string): Promise<Store> {
+  const store = await ctx.store()
+  if (store.where === plannedLocation) return store
+  for (const name of listCopyStoreNames(ctx)) {
+    const copy = await switchStore(ctx, name).store()
+    if (copy.where === plannedLocation) return copy
   }
-  throw new Failed(`the plan says ${meant}, the cluster file now says ${store.where}`)
+  throw new OperationError(`the plan says ${plannedLocation}, the cluster file now says ${store.where}`)
 }
 
-export const replacedBackup = (backup: string): Error =>
-  new Failed(`${backup} is not the one that was shown: it was replaced`)
+export const backupReplacedError = (backup: string): Error =>
+  new OperationError(`${backup} is not the one that was shown: it was replaced`)

@@ -2,13 +2,17 @@
 
 import type { Host } from '../../clients/ssh/host.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { openWorld } from './open.ts'
-import type { World } from './world.ts'
+import { createClusterContext } from './open.ts'
+import type { ClusterContext } from './world.ts'
 
 /** Runs `work` on a new connection, and then cuts it as if the network had failed. */
-export async function withSeparateLogin<T>(world: World, name: NodeName, work: (host: Host) => Promise<T>): Promise<T> {
-  const separate = openWorld(world.file, process.env)
-  const node = world.nodes.get(name)
+export async function withSeparateLogin<T>(
+  ctx: ClusterContext,
+  name: NodeName,
+  work: (host: Host) => Promise<T>,
+): Promise<T> {
+  const separate = createClusterContext(ctx.file, process.env)
+  const node = ctx.nodes.get(name)
   if (node?.role === 'agent') separate.addAgents([node])
   try {
     return await work(await separate.hosts.host(name))

@@ -1,27 +1,28 @@
 // Suggests commands for a step that is still running on a node. dcosctl itself never kills a vendor's script.
 
-import { quoteIfNeeded } from '../../clients/ssh/quote.ts'
-import { type StepName, stepPaths } from '../../clients/ssh/step-name.ts'
+import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
+import { getStepPaths, type StepName } from '../../clients/ssh/step-name.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { asRootOn } from '../dcos/units.ts'
-import { bootstrapName } from './world.ts'
+import { buildSudoExecCommand } from '../dcos/units.ts'
+import { bootstrapHostName } from './world.ts'
 
 /** Returns two suggestions: how to watch the step until it ends, and how to stop it. */
-export function adviceOnRunningStep(step: StepName & { readonly node: NodeName }): readonly string[] {
+export function getRunningStepHints(step: StepName & { readonly node: NodeName }): readonly string[] {
   const { node } = step
-  const { folder, unit } = stepPaths(step)
-  const onNode = (command: string) => (node === bootstrapName ? `sudo ${command}` : asRootOn([node], command))
-  const where = node === bootstrapName ? ', on the bootstrap host' : ''
+  const { folder, unit } = getStepPaths(step)
+  const onNode = (command: string) =>
+    node === bootstrapHostName ? `sudo ${command}` : buildSudoExecCommand([node], command)
+  const where = node === bootstrapHostName ? ', on the bootstrap host' : ''
   const damage = describeDamage(step)
   return [
-    `wait until it ends; see what it does${where}:  ${onNode(`tail ${quoteIfNeeded(`${folder}/output`)}`)}`,
+    `wait until it ends; see what it does${where}:  ${onNode(`tail ${shellQuoteIfNeeded(`${folder}/output`)}`)}`,
     `or end it${where}; ${damage}:  ${onNode(`systemctl stop ${unit}.service`)}`,
   ]
 }
 
 /** Describes the harm of stopping the step, judging by its id, which names its purpose. */
 function describeDamage({ node, part }: StepName & { readonly node: NodeName }): string {
-  if (node === bootstrapName) return 'what is served stays as it is'
+  if (node === bootstrapHostName) return 'what is served stays as it is'
   if (isRehearsalStep(part)) return 'that is harmless'
   return /\/(restart|copy)(\/try-\d+)?$/.test(part)
     ? `that can leave services on ${node} stopped`

@@ -1,10 +1,10 @@
 // Distinguishes store failures from other failures, so that another store can be used instead.
-import { isNotFound, type Store, StoreError } from '../../store/store.ts'
-import type { World } from './world.ts'
+import { isObjectNotFoundError, type Store, StoreError } from '../../store/store.ts'
+import type { ClusterContext } from './world.ts'
 
-export async function testStore(world: World): Promise<StoreError | undefined> {
+export async function probeStore(ctx: ClusterContext): Promise<StoreError | undefined> {
   try {
-    await (await world.store()).check()
+    await (await ctx.store()).check()
     return undefined
   } catch (error) {
     if (error instanceof StoreError) return error
@@ -16,10 +16,13 @@ export async function testStore(world: World): Promise<StoreError | undefined> {
  * Wraps the store to capture its errors, because a run's result has only their text. `failure` returns the first error
  * since the store last passed its check.
  */
-export function watchingStore(world: World): { readonly watched: World; failure(): StoreError | undefined } {
+export function trackStoreErrors(ctx: ClusterContext): {
+  readonly watched: ClusterContext
+  failure(): StoreError | undefined
+} {
   let first: StoreError | undefined
   const note = (error: unknown): never => {
-    if (error instanceof StoreError && !isNotFound(error)) first ??= error
+    if (error instanceof StoreError && !isObjectNotFoundError(error)) first ??= error
     throw error
   }
   async function* noting<T>(items: AsyncIterable<T>): AsyncGenerator<T> {
@@ -42,5 +45,5 @@ export function watchingStore(world: World): { readonly watched: World; failure(
       return weaknesses
     },
   })
-  return { watched: { ...world, store: () => world.store().then(watch, note) }, failure: () => first }
+  return { watched: { ...ctx, store: () => ctx.store().then(watch, note) }, failure: () => first }
 }

@@ -1,41 +1,41 @@
 // The context that actions and checks work with: cluster file, nodes, services and store.
 
-import { waitingFor } from '../../base/text/waiting.ts'
-import type { Service } from '../../clients/http/service.ts'
-import { statsPort } from '../../clients/marathon/load-balancer.ts'
+import { withWaitIndicator } from '../../base/text/waiting.ts'
+import type { HttpService } from '../../clients/http/service.ts'
+import { haproxyStatsPort } from '../../clients/marathon/load-balancer.ts'
 import { marathonPort } from '../../clients/marathon/marathon.ts'
 import { agentPort } from '../../clients/mesos/agents.ts'
-import { masterPort } from '../../clients/mesos/master.ts'
+import { mesosMasterPort } from '../../clients/mesos/master.ts'
 import { metronomePorts } from '../../clients/metronome/metronome.ts'
-import { PortClosed } from '../../clients/ssh/errors.ts'
-import type { Hosts } from '../../clients/ssh/host.ts'
-import type { NodeToReach } from '../../clients/ssh/route.ts'
-import type { Role } from '../../plan/actions.ts'
+import { PortClosedError } from '../../clients/ssh/errors.ts'
+import type { HostPool } from '../../clients/ssh/host.ts'
+import type { NodeSshAddress } from '../../clients/ssh/route.ts'
+import type { NodeRole } from '../../plan/actions.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { Store } from '../../store/store.ts'
 import type { ClusterFile } from '../config/schema.ts'
-import type { Signing } from '../config/signing.ts'
-import { exhibitor } from '../dcos/exhibitor.ts'
+import type { SigningKeys } from '../config/signing.ts'
+import { exhibitorEndpoint } from '../dcos/exhibitor.ts'
 import type { NodeStatus } from '../dcos/node.ts'
-import type { ServerSetup } from '../ensemble/installation.ts'
-import { askExhibitorOverTls, maySpeakTls } from './exhibitor-over-tls.ts'
+import type { ZookeeperSetup } from '../ensemble/installation.ts'
+import { isLikelyTlsPortError, queryExhibitorOverTls } from './exhibitor-over-tls.ts'
 
-export interface Node {
+export interface ClusterNode {
   readonly name: NodeName
   readonly address: string
-  readonly role: Role
+  readonly role: NodeRole
 }
 
-export interface AtLogin {
+export interface LoginStatus {
   readonly status: NodeStatus
   readonly at: number
 }
 
-export interface World {
+export interface ClusterContext {
   readonly file: ClusterFile
-  readonly hosts: Hosts
+  readonly hosts: HostPool
   /** The masters from the cluster file, plus agents that were discovered or named by a plan. */
-  readonly nodes: ReadonlyMap<NodeName, Node>
+  readonly nodes: ReadonlyMap<NodeName, ClusterNode>
   /** Adds agents that were discovered. */
   addAgents(agents: readonly { readonly name: NodeName; readonly address: string }[]): void
   /** @throws DcosctlError USAGE if the cluster file has no store */
@@ -44,11 +44,11 @@ export interface World {
   readonly copy?: { readonly name: string; openMain(): Promise<Store> } | undefined
   /** The local folder in which this account keeps its state for the cluster. */
   readonly stateFolder?: string
-  readonly signing: Signing
+  readonly signing: SigningKeys
   /** The status that each node reported to root at the last login, and when (`performance.now()`). */
-  readonly atLogin?: ReadonlyMap<NodeName, AtLogin>
+  readonly atLogin?: ReadonlyMap<NodeName, LoginStatus>
   /** The ZooKeeper setup that each ensemble member reported at the last login. */
-  readonly setupAtLogin?: ReadonlyMap<NodeName, ServerSetup>
+  readonly setupAtLogin?: ReadonlyMap<NodeName, ZookeeperSetup>
   /** Nodes that the operator has accepted for a reinstall although they have no role and cluster id. */
   readonly mayBeEmpty?: Set<NodeName>
   /** Agent names by address from the plan of a resumed run. They override the current cluster file. */
@@ -57,42 +57,45 @@ export interface World {
 }
 
 /** The part of the context that is needed to read backups. */
-export type WithStore = Pick<World, 'file' | 'signing' | 'store' | 'copy' | 'stateFolder'>
+export type StoreContext = Pick<ClusterContext, 'file' | 'signing' | 'store' | 'copy' | 'stateFolder'>
 
 /** Returns the SSH connection settings for a node, from the cluster file. */
-export function dialOf(file: ClusterFile, { name, address }: Pick<Node, 'name' | 'address'>): NodeToReach {
+export function getSshTarget(
+  file: ClusterFile,
+  { name, address }: Pick<ClusterNode, 'name' | 'address'>,
+): NodeSshAddress {
   const { host, port, user, jump } = file.masters.find(master => master.name === name) ?? file.nodes[address] ?? {}
   return { name, address, host: host ?? address, port, user, jump }
 }
 
 /** The timeout for a small request to one node. */
-const small = { timeoutMs: 15_000 } as const
+const smallRequestLimits = { timeoutMs: 15_000 } as const
 
 /** The size limit for a response that lists all agents, tasks or apps: 10,000 agents make about 100 MB. */
-export const largestAnswer = 256 * 1024 * 1024
+export const maxResponseBytes = 256 * 1024 * 1024
 
-const big = { timeoutMs: 60_000, maxBytes: largestAnswer } as const
+const largeRequestLimits = { timeoutMs: 60_000, maxBytes: maxResponseBytes } as const
 
-interface Listener {
+interface ServiceEndpoint {
   readonly ports: readonly number[]
   readonly says: string
   readonly loopback?: true
 }
 
 const services = {
-  mesos: { ports: [masterPort], says: 'Mesos' },
+  mesos: { ports: [mesosMasterPort], says: 'Mesos' },
   agent: { ports: [agentPort], says: 'The Mesos agent' },
   marathon: { ports: [marathonPort], says: 'Marathon' },
   metronome: { ports: metronomePorts, says: 'Metronome' },
-  exhibitor,
+  exhibitor: exhibitorEndpoint,
   // Source: dcos/dcos packages/cosmos/build.
   cosmos: { ports: [7070], says: 'Cosmos', loopback: true },
-  balancer: { ports: [statsPort], says: 'Marathon-LB' },
+  balancer: { ports: [haproxyStatsPort], says: 'Marathon-LB' },
 } as const
 
 /** Creates an error for a closed port that names the service that should be listening. */
-export const notRunning = (says: string, node: NodeName, ...ports: readonly number[]): PortClosed =>
-  new PortClosed(node, {
+export const serviceNotRunningError = (says: string, node: NodeName, ...ports: readonly number[]): PortClosedError =>
+  new PortClosedError(node, {
     what: `${says} is not running on ${node}: nothing listens on port ${ports.join(' or ')}`,
     next: ['see what is wrong:  dcosctl check'],
   })
@@ -101,36 +104,37 @@ export const notRunning = (says: string, node: NodeName, ...ports: readonly numb
  * Returns an HTTP client for a service on a node. It tunnels through SSH to that node, so that no proxy or cache can
  * answer instead.
  */
-export function serviceOn(
-  { hosts }: Pick<World, 'hosts'>,
+export function createServiceClient(
+  { hosts }: Pick<ClusterContext, 'hosts'>,
   node: NodeName,
-  which: keyof typeof services | Listener,
-): Service {
-  const { ports, says, ...where }: Listener = typeof which === 'string' ? services[which] : which
+  which: keyof typeof services | ServiceEndpoint,
+): HttpService {
+  const { ports, says, ...where }: ServiceEndpoint = typeof which === 'string' ? services[which] : which
   return {
     says: `${says} on ${node}`,
-    async ask({ big: grows = false, ...request }) {
+    async request({ big: grows = false, ...request }) {
       const host = await hosts.host(node)
       const headers =
         request.body === undefined ? {} : { headers: { 'content-type': 'application/json', ...request.headers } }
-      const asked = { ...request, ...where, ...headers, ...(grows ? big : small) }
+      const asked = { ...request, ...where, ...headers, ...(grows ? largeRequestLimits : smallRequestLimits) }
       for (const port of ports) {
         try {
-          return await waitingFor(`${says} on`, node, host.http({ ...asked, port }))
+          return await withWaitIndicator(`${says} on`, node, host.http({ ...asked, port }))
         } catch (error) {
-          if (error instanceof PortClosed) continue
-          const secured = which === 'exhibitor' && maySpeakTls(error)
-          const answer = secured && (await askExhibitorOverTls(host, request.path, asked.timeoutMs))
+          if (error instanceof PortClosedError) continue
+          const secured = which === 'exhibitor' && isLikelyTlsPortError(error)
+          const answer = secured && (await queryExhibitorOverTls(host, request.path, asked.timeoutMs))
           if (!answer) throw error
           return answer
         }
       }
-      throw notRunning(says, node, ...ports)
+      throw serviceNotRunningError(says, node, ...ports)
     },
   }
 }
 
 /** The name of the bootstrap host. It is not a DC/OS node. */
-export const bootstrapName: NodeName = 'bootstrap'
+export const bootstrapHostName: NodeName = 'bootstrap'
 
-export const masterNames = ({ file }: Pick<World, 'file'>): readonly NodeName[] => file.masters.map(({ name }) => name)
+export const listMasterNames = ({ file }: Pick<ClusterContext, 'file'>): readonly NodeName[] =>
+  file.masters.map(({ name }) => name)

@@ -1,19 +1,19 @@
 // A script and its parser that find out on an agent's host why Mesos rejects the agent.
-import { settingsFile } from './agent-settings.ts'
-import { mesosFolderFunction } from './mesos-folders.ts'
-import { readSaid, sayFunction } from './said.ts'
-import { units } from './units.ts'
+import { agentSettingsFiles } from './agent-settings.ts'
+import { mesosFolderShellFunction } from './mesos-folders.ts'
+import { keyValueShellFunction, parseKeyValues } from './said.ts'
+import { dcosUnits } from './units.ts'
 
 /**
  * systemd restarts a rejected agent every few seconds, forever. The message that it logs after a change of attributes
  * or resources depends on its reconfiguration policy (apache/mesos src/slave/compatibility.cpp).
  */
-export const agentRefusalScript = `${sayFunction}
-${mesosFolderFunction}
+export const agentRefusalScript = `${keyValueShellFunction}
+${mesosFolderShellFunction}
 latest=$(mesosFolder agent)/meta/slaves/latest
 say latest "$latest"
 say id "$(basename "$(readlink "$latest")")"
-say changed "$(timeout 10 journalctl --quiet --no-pager --output=cat --since='2 minutes ago' -u ${units.agent} -u ${units.publicAgent} 2>/dev/null |
+say changed "$(timeout 10 journalctl --quiet --no-pager --output=cat --since='2 minutes ago' -u ${dcosUnits.agent} -u ${dcosUnits.publicAgent} 2>/dev/null |
   grep -c -e 'Incompatible agent info detected' -e 'Configuration change not permitted')"
 `
 
@@ -25,8 +25,8 @@ export interface AgentOnDisk {
   readonly latest: string
 }
 
-export function readAgentOnDisk(output: string): AgentOnDisk {
-  const { value } = readSaid(output)
+export function parseAgentOnDisk(output: string): AgentOnDisk {
+  const { value } = parseKeyValues(output)
   return {
     id: value('id'),
     isChanged: Number(value('changed') ?? 0) > 0,
@@ -34,4 +34,4 @@ export function readAgentOnDisk(output: string): AgentOnDisk {
   }
 }
 
-export const setBack = `sudo vi ${settingsFile.attributes}`
+export const editAttributesCommand = `sudo vi ${agentSettingsFiles.attributes}`

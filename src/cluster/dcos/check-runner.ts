@@ -5,13 +5,13 @@ import { z } from 'zod'
  * Sets the shell variable `runner` to the check runner, found the same way as in the upgrade script (dcos/dcos
  * dcos_installer/upgrade.py). DC/OS 1.10 and 1.11 have it in dcos-diagnostics, if at all.
  */
-export const findRunnerScript = `runner=none
+export const findCheckRunnerScript = `runner=none
 if [ -f /opt/mesosphere/bin/dcos-check-runner ]; then runner=dcos-check-runner
 elif [ -f /opt/mesosphere/etc/dcos-diagnostics-runner-config.json ]; then runner=dcos-diagnostics; fi`
 
 /** Runs the node and cluster checks, and prints one line of JSON for each kind. */
 export const checkRunnerScript = `
-${findRunnerScript}
+${findCheckRunnerScript}
 echo "runner=$runner"
 [ "$runner" = none ] || for kind in node-poststart cluster; do
   printf '%s=' "$kind"
@@ -21,9 +21,9 @@ done
 `
 
 /** Returns true if the node has DC/OS' own check runner. */
-export const hasChecks = (output: string): boolean => !/^runner=none$/m.test(output)
+export const hasDcosChecks = (output: string): boolean => !/^runner=none$/m.test(output)
 
-const ran = z.object({
+const runnerOutputSchema = z.object({
   error: z.string().optional(),
   status: z.number().optional(),
   checks: z
@@ -38,20 +38,20 @@ const ran = z.object({
  * Returns a message per failure, or nothing if all checks passed or there are none. The runner may exit with 0 and
  * still print an `error`.
  */
-export function failedChecks(output: string): readonly string[] {
-  if (!hasChecks(output)) return []
+export function parseFailedDcosChecks(output: string): readonly string[] {
+  if (!hasDcosChecks(output)) return []
   const wrong: string[] = []
   for (const kind of ['node-poststart', 'cluster'] as const) {
     const line = output.split('\n').find(text => text.startsWith(`${kind}=`))
-    wrong.push(...failuresOf(kind, line?.slice(kind.length + 1).trim() ?? ''))
+    wrong.push(...parseFailures(kind, line?.slice(kind.length + 1).trim() ?? ''))
   }
   return wrong
 }
 
-function failuresOf(kind: 'node-poststart' | 'cluster', text: string): readonly string[] {
-  let parsed: z.output<typeof ran>
+function parseFailures(kind: 'node-poststart' | 'cluster', text: string): readonly string[] {
+  let parsed: z.output<typeof runnerOutputSchema>
   try {
-    parsed = ran.parse(JSON.parse(text))
+    parsed = runnerOutputSchema.parse(JSON.parse(text))
   } catch {
     return [`the ${kind} checks did not answer: ${JSON.stringify(text.slice(0, 80))}`]
   }
@@ -67,12 +67,12 @@ function failuresOf(kind: 'node-poststart' | 'cluster', text: string): readonly 
 }
 
 /** Returns the result of the named check, or undefined if there is no such check or it timed out. */
-export function resultOfCheck(
+export function parseDcosCheckResult(
   name: string,
   text: string,
 ): { readonly passed: boolean; readonly says: string } | undefined {
   try {
-    const { checks } = ran.parse(JSON.parse(text))
+    const { checks } = runnerOutputSchema.parse(JSON.parse(text))
     const check = checks && !Array.isArray(checks) ? checks[name] : undefined
     return check && check.status <= 2 ? { passed: check.status === 0, says: check.output.trim() } : undefined
   } catch {

@@ -2,26 +2,26 @@
 import { isDeepStrictEqual } from 'node:util'
 import { parse, YAMLError } from 'yaml'
 import { z } from 'zod'
-import { refused } from '../../base/errors.ts'
+import { refusedError } from '../../base/errors.ts'
 
 /** The cluster's config.yaml on a node, with the secrets hidden (dcos/dcos gen/dcos-config.yaml). */
 export const runningConfigFile = '/opt/mesosphere/etc/user.config.yaml'
 export const runningConfigScript = `cat /opt/mesosphere/etc/user.config.full.yaml 2>/dev/null || cat ${runningConfigFile}`
 
-export type Settings = ReadonlyMap<string, unknown>
+export type DcosSettings = ReadonlyMap<string, unknown>
 
 /**
  * Parses a config.yaml the way PyYAML does.
  * @throws DcosctlError REFUSED, without quoting the text, which holds secrets
  */
-export function readSettings(text: string, name: string): Settings {
+export function parseDcosSettings(text: string, name: string): DcosSettings {
   try {
     const parsed: unknown = parse(text, { version: '1.1', uniqueKeys: false, logLevel: 'error' })
     const entries = Object.entries(z.record(z.string(), z.unknown()).parse(parsed))
     return new Map(entries.map(([key, value]) => [key, fromJson(value)]))
   } catch (error) {
     const line = error instanceof YAMLError && error.linePos?.[0].line
-    throw refused(line ? `${name} has a mistake in line ${line}.` : `${name} contains no settings.`)
+    throw refusedError(line ? `${name} has a mistake in line ${line}.` : `${name} contains no settings.`)
   }
 }
 
@@ -37,27 +37,29 @@ function fromJson(value: unknown): unknown {
 /**
  * The defaults of settings that must not change (gen/calc.py), so that spelling out a default is not seen as a change.
  */
-const defaults: Settings = new Map<string, unknown>([
+const defaults: DcosSettings = new Map<string, unknown>([
   ['mesos_master_work_dir', '/var/lib/dcos/mesos/master'],
   ['mesos_agent_work_dir', '/var/lib/mesos/slave'],
   ['dcos_overlay_enable', true],
 ])
 
-function settingOf(settings: Settings, key: string): unknown {
+function getComparableSetting(settings: DcosSettings, key: string): unknown {
   const value = settings.get(key) ?? defaults.get(key)
   // The order is irrelevant: the installer sorts the masters before it numbers the ZooKeeper servers.
   return key === 'master_list' && Array.isArray(value) ? new Set(value) : value
 }
 
 /** The names of the settings that were added, removed or changed. */
-export const changedSettings = (running: Settings, next: Settings): readonly string[] =>
+export const listChangedSettings = (running: DcosSettings, next: DcosSettings): readonly string[] =>
   [...new Set([...running.keys(), ...next.keys()])]
     .filter(
-      key => running.get(key) !== '**HIDDEN**' && !isDeepStrictEqual(settingOf(running, key), settingOf(next, key)),
+      key =>
+        running.get(key) !== '**HIDDEN**' &&
+        !isDeepStrictEqual(getComparableSetting(running, key), getComparableSetting(next, key)),
     )
     .toSorted()
 
-const dangers: readonly (readonly [keys: RegExp, why: string])[] = [
+const unsafeChanges: readonly (readonly [keys: RegExp, why: string])[] = [
   [/^(master_discovery|master_list|num_masters)$/, 'old and new masters would disagree about the quorum'],
   [
     /^(exhibitor_(storage_backend|zk_hosts|zk_path|fs_config_dir|azure_account_name|azure_prefix)|s3_bucket|s3_prefix)$/,
@@ -68,4 +70,5 @@ const dangers: readonly (readonly [keys: RegExp, why: string])[] = [
 ]
 
 /** Returns why this setting must not change on a running cluster, or undefined if we know no reason. */
-export const dangerOfChanging = (key: string): string | undefined => dangers.find(([keys]) => keys.test(key))?.[1]
+export const explainUnsafeSettingChange = (key: string): string | undefined =>
+  unsafeChanges.find(([keys]) => keys.test(key))?.[1]

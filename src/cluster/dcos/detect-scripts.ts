@@ -1,7 +1,7 @@
 // The operator's scripts that the installer copies from genconf to every node (dcos/dcos gen/calc.py, gen/dcos-config.yaml).
 import { posix } from 'node:path'
-import type { Settings } from './config-yaml.ts'
-import { sayFunction } from './said.ts'
+import type { DcosSettings } from './config-yaml.ts'
+import { keyValueShellFunction } from './said.ts'
 
 export interface DetectScript {
   /** The path at which the script is installed on nodes. */
@@ -33,7 +33,7 @@ const kinds = [
  * Returns the detect scripts that come from a file. The others are inline in config.yaml and are compared as part of
  * it.
  */
-export const listDetectScripts = (settings: Settings): readonly DetectScript[] =>
+export const listDetectScripts = (settings: DcosSettings): readonly DetectScript[] =>
   kinds.flatMap(({ key, program, defaultSource, decides }) => {
     const source = String(settings.get(`${key}_filename`) ?? defaultSource)
     if (source === '' || settings.has(`${key}_contents`)) return []
@@ -53,10 +53,10 @@ export const listDetectScripts = (settings: Settings): readonly DetectScript[] =
  * Defines the shell function `hashScript FILE`. It turns CRLF into LF first, like the installer, which reads the
  * scripts as text.
  */
-export const hashScriptFunction = `hashScript() { [ ! -f "$1" ] || sed 's/\\r$//' "$1" | sha256sum | cut -d ' ' -f 1; }`
+export const hashScriptShellFunction = `hashScript() { [ ! -f "$1" ] || sed 's/\\r$//' "$1" | sha256sum | cut -d ' ' -f 1; }`
 
 /** Prints `N=DIGEST` for argument N, counted from 0. The digest is empty if there is no such file. */
-export const hashScriptsScript = `${sayFunction}
-${hashScriptFunction}
+export const printScriptHashesScript = `${keyValueShellFunction}
+${hashScriptShellFunction}
 at=0
 for file; do say "$at" "$(hashScript "$file")"; at=$((at + 1)); done`

@@ -1,38 +1,45 @@
 // Asks Exhibitor about ZooKeeper. Beware: some of its GETs (`/cluster/restart`) change state.
 import { z } from 'zod'
-import { askJson, readJson, type Service } from '../../clients/http/service.ts'
-import { nodeName } from '../../plan/values.ts'
+import { fetchServiceJson, type HttpService, parseJsonResponse } from '../../clients/http/service.ts'
+import { nodeNameSchema } from '../../plan/values.ts'
 
-export const exhibitor = { ports: [8181], says: 'Exhibitor' } as const
+export const exhibitorEndpoint = { ports: [8181], says: 'Exhibitor' } as const
 
-export const tlsFolder = '/var/lib/dcos/exhibitor-tls-artifacts'
+export const exhibitorTlsFolder = '/var/lib/dcos/exhibitor-tls-artifacts'
 
 /** Exhibitor uses TLS if all of these files exist (dcos/dcos start_exhibitor.py). */
-export const keyStores = ['truststore.jks', 'clientstore.jks', 'serverstore.jks'] as const
+export const exhibitorKeyStores = ['truststore.jks', 'clientstore.jks', 'serverstore.jks'] as const
 
-const row = z.object({ hostname: nodeName, code: z.number(), description: z.string(), isLeader: z.boolean() })
-export type ExhibitorRow = z.output<typeof row>
+const serverStatusSchema = z.object({
+  hostname: nodeNameSchema,
+  code: z.number(),
+  description: z.string(),
+  isLeader: z.boolean(),
+})
+export type ExhibitorServerStatus = z.output<typeof serverStatusSchema>
 
 /**
  * Returns the status of each server. `isLeader` marks the ZooKeeper leader, and code 3 means "serving" (dcos/exhibitor
  * ClusterResource.java).
  */
-export const clusterStatus = (service: Service): Promise<ExhibitorRow[]> =>
-  askJson(service, '/exhibitor/v1/cluster/status', z.array(row))
+export const fetchExhibitorStatus = (service: HttpService): Promise<ExhibitorServerStatus[]> =>
+  fetchServiceJson(service, '/exhibitor/v1/cluster/status', z.array(serverStatusSchema))
 
-export const serving = 3
+export const exhibitorServingCode = 3
 
-const configState = z.object({ config: z.object({ rollInProgress: z.boolean() }) })
+const configStateSchema = z.object({ config: z.object({ rollInProgress: z.boolean() }) })
 
 /**
  * Returns true during a rolling configuration change, in which Exhibitor restarts one ZooKeeper after another. Returns
  * undefined if exhibitor_admin_password is set: only the status is then readable without it (recorded in
  * test/fixtures/exhibitor).
  */
-export async function rollInProgress(service: Service): Promise<boolean | undefined> {
+export async function isExhibitorRollInProgress(service: HttpService): Promise<boolean | undefined> {
   const path = '/exhibitor/v1/config/get-state'
-  const answer = await service.ask({ path })
-  return answer.status === 401 ? undefined : readJson(service, path, answer, configState).config.rollInProgress
+  const answer = await service.request({ path })
+  return answer.status === 401
+    ? undefined
+    : parseJsonResponse(service, path, answer, configStateSchema).config.rollInProgress
 }
 
 /**
@@ -41,11 +48,11 @@ export async function rollInProgress(service: Service): Promise<boolean | undefi
  * the path, `$3` the timeout in seconds. Prints the body, then the status on the last line. DC/OS puts `localhost` into
  * the server's certificate (dcos/dcos start_exhibitor.py). Works with curl 7.29 (EL7).
  */
-export const askOverTlsScript = `
-folder=${tlsFolder}
+export const exhibitorTlsRequestScript = `
+folder=${exhibitorTlsFolder}
 [ -r "$folder/client-key.pem" ] || exit 90
 exec curl -q -sS -g --noproxy '*' --max-time "$3" -w '\\n%{http_code}' --cacert "$folder/root-cert.pem" \
-  --cert "$folder/client-cert.pem" --key "$folder/client-key.pem" --resolve "localhost:${exhibitor.ports[0]}:$1" "https://localhost:${exhibitor.ports[0]}$2"`
+  --cert "$folder/client-cert.pem" --key "$folder/client-key.pem" --resolve "localhost:${exhibitorEndpoint.ports[0]}:$1" "https://localhost:${exhibitorEndpoint.ports[0]}$2"`
 
 /** The exit code of the script above if the master has no client certificate. */
-export const noCertificate = 90
+export const noCertificateExitCode = 90

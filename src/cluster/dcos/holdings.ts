@@ -1,19 +1,19 @@
 // Finds out which optional components a master and the bootstrap host have.
-import { Failed } from '../../base/errors.ts'
-import { hasNone } from '../../plan/facts/omissions.ts'
-import { units } from './units.ts'
+import { OperationError } from '../../base/errors.ts'
+import { notInstalledReason } from '../../plan/facts/omissions.ts'
+import { dcosUnits } from './units.ts'
 
 /** dcos/dcos links units below /etc/systemd/system; cockroach and etcd come as packages. */
-export const masterHoldsScript = `
+export const masterComponentsScript = `
 has() { if "$@" >/dev/null 2>&1; then echo "$name=yes"; else echo "$name=no"; fi; }
-name=metronome has systemctl cat ${units.metronome}.service
+name=metronome has systemctl cat ${dcosUnits.metronome}.service
 name=iam-program has test -x /opt/mesosphere/bin/iam-database-backup
 name=iam-data has test -d /var/lib/dcos/cockroach
 name=etcd-program has test -x /opt/mesosphere/bin/dcos-etcdctl
 name=etcd-data has test -d /var/lib/dcos/etcd
 `
 
-export interface MasterHolds {
+export interface MasterComponents {
   readonly metronome: boolean
   /** True if the IAM database can be backed up, or else the reason why not. */
   readonly iam: true | string
@@ -21,17 +21,17 @@ export interface MasterHolds {
 }
 
 /** @throws Error if the output is incomplete */
-export function readMasterHolds(output: string): MasterHolds {
+export function parseMasterComponents(output: string): MasterComponents {
   const has = (name: string): boolean => {
     const said = new RegExp(`^${name}=(yes|no)$`, 'm').exec(output)?.[1]
-    if (said === undefined) throw new Failed(`the script that looks what a master has did not say ${name}`)
+    if (said === undefined) throw new OperationError(`the script that looks what a master has did not say ${name}`)
     return said === 'yes'
   }
   const copied = (what: 'iam' | 'etcd', program: string): true | string => {
     if (has(`${what}-program`)) return true
     return has(`${what}-data`)
       ? `its data is on the masters, but there is no ${program} to copy it`
-      : `${hasNone} (there is no ${program})`
+      : `${notInstalledReason} (there is no ${program})`
   }
   return {
     metronome: has('metronome'),
@@ -41,17 +41,17 @@ export function readMasterHolds(output: string): MasterHolds {
 }
 
 /** Prints whether `$1` is a genconf folder, and the size of its `serve` subfolder in bytes. */
-export const genconfScript = `
+export const inspectGenconfScript = `
 [ -f "$1/config.yaml" ] && echo genconf=yes || echo genconf=no
 [ -d "$1/serve" ] && echo "serve=$(du -s -B1 "$1/serve" | cut -f1)" || echo serve=0
 `
 
-export interface GenconfSeen {
+export interface GenconfInfo {
   readonly isGenconf: boolean
   readonly serveBytes: number
 }
 
-export const readGenconf = (output: string): GenconfSeen => ({
+export const parseGenconfInfo = (output: string): GenconfInfo => ({
   isGenconf: /^genconf=yes$/m.test(output),
   serveBytes: Number(/^serve=(\d+)$/m.exec(output)?.[1] ?? 0),
 })

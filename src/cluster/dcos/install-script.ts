@@ -1,16 +1,16 @@
 // The script that moves an old DC/OS aside and installs a new one. Needs only EL7.
 
-export const dcosPrograms = '/opt/mesosphere'
+export const dcosInstallDir = '/opt/mesosphere'
 
 /** The old installation is moved here, beside the new one, so that the move takes neither time nor space. */
-export const keptIn = `${dcosPrograms}.old`
+export const oldInstallDir = `${dcosInstallDir}.old`
 
 /**
- * Runs as root. Needs `rootFolderFunctions`, a private `$folder`, `$kept`, and the fields of `install-node` as
+ * Runs as root. Needs `rootFolderShellFunctions`, a private `$folder`, `$kept`, and the fields of `install-node` as
  * variables. For what the installer refuses and overwrites, see dcos/dcos gen/build_deploy/bash.py and
  * gen/cloud-config.yaml. The role files stay, so that the machine is still recognized if this is interrupted.
  */
-export const installCommands = `
+export const installDcosScript = `
 systemd=/etc/systemd/system
 
 # keep mv|'cp -a' PATH...

@@ -3,13 +3,13 @@
 // and fails once unit files or /opt/mesosphere/bin have been moved away.
 
 /** Starts the DC/OS services. Harmless if they are already running. */
-export const startServices = 'systemctl daemon-reload && systemctl start --no-block dcos.target'
+export const startDcosServicesCommand = 'systemctl daemon-reload && systemctl start --no-block dcos.target'
 
 /**
  * The hint for a node that no run is repairing. A reboot does not help: at best it finishes the installation, and
  * starts nothing.
  */
-export const finishAdvice =
+export const interruptedInstallHint =
   'see "An installation was interrupted" in runbooks/troubleshooting.md; if the upgrade that did it is only paused, continue it:  dcosctl run resume'
 
 /**
@@ -17,7 +17,7 @@ export const finishAdvice =
  * moved nothing yet, so pkgpanda can start over. `finishSwap` makes the remaining moves. It rechecks each path, so it
  * can be interrupted and run again, and it moves nothing unless every path exists in its old or new place.
  */
-export const swapFunctions = `
+export const packageSwapShellFunctions = `
 dcos=/opt/mesosphere
 systemd=/etc/systemd/system
 isTorn() { [ -e "$dcos/install_progress" ] || [ ! -e "$dcos/active" ]; }

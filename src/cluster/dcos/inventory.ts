@@ -1,34 +1,34 @@
 // Lists a node's DC/OS version, settings and data.
 import { isIPv4 } from 'node:net'
 import { agentIdScript } from './agent-id.ts'
-import { keyStores, tlsFolder } from './exhibitor.ts'
-import { masterFiles, versionFile } from './master-files.ts'
-import { readSaid, sayFunction } from './said.ts'
-import { zookeeperData } from './service-data.ts'
+import { exhibitorKeyStores, exhibitorTlsFolder } from './exhibitor.ts'
+import { dcosVersionFile, masterConfigFiles } from './master-files.ts'
+import { keyValueShellFunction, parseKeyValues } from './said.ts'
+import { zookeeperDataLocation } from './service-data.ts'
 
 /** Files that operators add by hand, and that no installation provides. */
-const ownFiles = [
-  ...masterFiles.filter(path => /\/(pki|environment|telegraf\.d|mesos-slave-common)$/.test(path)),
+const operatorFiles = [
+  ...masterConfigFiles.filter(path => /\/(pki|environment|telegraf\.d|mesos-slave-common)$/.test(path)),
   'etc/mesosphere/mesos',
 ].map(path => `/${path}`)
 
 /**
  * Reads the bootstrap URL from the running configuration, because upgrades don't update `setup-flags/repository-url`.
  */
-export const inventoryScript = `${sayFunction}
+export const nodeInventoryScript = `${keyValueShellFunction}
 exec 2>/dev/null
-say commit "$(grep '"dcos-image-commit"' /${versionFile} | cut -d '"' -f 4)"
+say commit "$(grep '"dcos-image-commit"' /${dcosVersionFile} | cut -d '"' -f 4)"
 say bootstrap "$(grep '^ *"bootstrap_url":' /opt/mesosphere/etc/expanded.config.json | cut -d '"' -f 4)"
 say resolvers "$(sed -n 's/^RESOLVERS=//p' /opt/mesosphere/etc/dns_config | tr , ' ')"
-say own "$(ls -d ${ownFiles.join(' ')})"
+say own "$(ls -d ${operatorFiles.join(' ')})"
 say programs "$(ls -A /opt/mesosphere | head -n 1)"
-say zookeeper "$(ls ${zookeeperData.root}/snapshot/version-2 | head -n 1)"
-${keyStores.map(name => `[ -s ${tlsFolder}/${name} ]`).join(' && ')} && say tls yes
+say zookeeper "$(ls ${zookeeperDataLocation.root}/snapshot/version-2 | head -n 1)"
+${exhibitorKeyStores.map(name => `[ -s ${exhibitorTlsFolder}/${name} ]`).join(' && ')} && say tls yes
 agentId() { ${agentIdScript}; }
 say agent "$(agentId)"`
 
-export function readInventory(output: string) {
-  const { value, words } = readSaid(output)
+export function parseNodeInventory(output: string) {
+  const { value, words } = parseKeyValues(output)
   return {
     commit: value('commit'),
     bootstrapUrl: value('bootstrap'),
@@ -36,7 +36,7 @@ export function readInventory(output: string) {
     resolvers: words('resolvers')
       .map(each => each.replace(/:53$/, ''))
       .filter(isIPv4),
-    ownFiles: ownFiles.filter(path => words('own').includes(path)),
+    ownFiles: operatorFiles.filter(path => words('own').includes(path)),
     hasPrograms: value('programs') !== undefined,
     hasZookeeper: value('zookeeper') !== undefined,
     hasTls: value('tls') !== undefined,

@@ -1,32 +1,32 @@
 // Warns about restoring znodes that running services of DC/OS write to.
 import type { ByteString } from '../../formats/zookeeper/jute.ts'
 import { isAtOrBelow } from '../../formats/zookeeper/znode-path.ts'
-import { serviceTop } from './service-name.ts'
-import { units } from './units.ts'
+import { serviceZnodePrefix } from './service-name.ts'
+import { dcosUnits } from './units.ts'
 
-interface Live {
+interface LiveZnodeTree {
   readonly top: ByteString
   readonly whose: string
   readonly first: string
 }
 
-const live: readonly Live[] = [
+const liveZnodeTrees: readonly LiveZnodeTree[] = [
   {
     top: '/mesos',
     whose: 'the election of the Mesos masters',
-    first: `systemctl stop ${units.mesosMaster} on all masters`,
+    first: `systemctl stop ${dcosUnits.mesosMaster} on all masters`,
   },
   {
     top: '/marathon',
     whose: "Marathon's apps, instances and election",
-    first: `systemctl stop ${units.marathon} on all masters`,
+    first: `systemctl stop ${dcosUnits.marathon} on all masters`,
   },
-  { top: '/metronome', whose: "Metronome's jobs", first: `systemctl stop ${units.metronome} on all masters` },
+  { top: '/metronome', whose: "Metronome's jobs", first: `systemctl stop ${dcosUnits.metronome} on all masters` },
   { top: '/cosmos', whose: "Cosmos' repositories", first: 'systemctl stop dcos-cosmos on all masters' },
   {
     top: '/cockroach',
     whose: "CockroachDB's membership; a stale entry keeps a replaced master out",
-    first: `systemctl stop ${units.iamDatabase} on all masters`,
+    first: `systemctl stop ${dcosUnits.iamDatabase} on all masters`,
   },
   {
     top: '/etcd',
@@ -41,9 +41,9 @@ const live: readonly Live[] = [
 ]
 
 /** Schedulers of SDK services keep their state here (dcos-commons `CuratorUtils`). */
-const serviceOf = /^\/dcos-service-([^/]+)/
+const serviceZnodePattern = /^\/dcos-service-([^/]+)/
 
-export interface LiveWarning {
+export interface LiveZnodeWarning {
   readonly path: ByteString
   readonly whose: string
   /** The service that the operator should stop before the restore. */
@@ -51,17 +51,17 @@ export interface LiveWarning {
 }
 
 /** Returns a warning for each running service that writes at, above or below this path. */
-export function liveAt(target: ByteString, below: Iterable<ByteString>): readonly LiveWarning[] {
-  const found: LiveWarning[] = live
+export function findLiveZnodeWarnings(target: ByteString, below: Iterable<ByteString>): readonly LiveZnodeWarning[] {
+  const found: LiveZnodeWarning[] = liveZnodeTrees
     .filter(({ top }) => isAtOrBelow(target, top) || isAtOrBelow(top, target))
     .map(({ top, whose, first }) => ({ path: top, whose, first }))
   const services = new Set<string>()
   for (const path of [target, ...below]) {
-    const name = serviceOf.exec(path)?.[1]
+    const name = serviceZnodePattern.exec(path)?.[1]
     if (name) services.add(name)
   }
   for (const name of [...services].sort()) {
-    const path = `${serviceTop}${name}`
+    const path = `${serviceZnodePrefix}${name}`
     found.push({ path, whose: `the state of the service ${name}`, first: `stop the scheduler of ${name} in Marathon` })
   }
   return found

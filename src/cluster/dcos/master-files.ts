@@ -1,15 +1,15 @@
 // Files that you need to build the same DC/OS master again, relative to the root.
 
 export const clusterIdFile = 'var/lib/dcos/cluster-id'
-export const versionFile = 'opt/mesosphere/etc/dcos-version.json'
+export const dcosVersionFile = 'opt/mesosphere/etc/dcos-version.json'
 
 /** From dcos/dcos and the DC/OS documentation. */
-export const masterFiles = [
+export const masterConfigFiles = [
   'etc/mesosphere',
   'opt/mesosphere/etc/user.config.yaml',
   'opt/mesosphere/etc/user.config.full.yaml',
   'opt/mesosphere/etc/expanded.config.json',
-  versionFile,
+  dcosVersionFile,
   'opt/mesosphere/active.buildinfo.full.json',
   clusterIdFile,
   'var/lib/dcos/exhibitor-tls-artifacts',
@@ -25,4 +25,4 @@ export const masterFiles = [
 /**
  * Returns `open` or `enterprise` from the text of the version file, or undefined for older releases, which don't say.
  */
-export const variantIn = (text: string): string | undefined => /"dcos-variant": *"(\w+)"/.exec(text)?.[1]
+export const parseDcosVariant = (text: string): string | undefined => /"dcos-variant": *"(\w+)"/.exec(text)?.[1]

@@ -1,59 +1,59 @@
 // A quick script and its parser that find out why a node's services don't run.
-import { fullDisksFunction } from './full-disks.ts'
-import { mesosFolderFunction } from './mesos-folders.ts'
-import { certificatesIn } from './node-host.ts'
-import { readSaid, sayFunction } from './said.ts'
-import { dcosData, zookeeperData, zookeeperTransactions } from './service-data.ts'
-import { units } from './units.ts'
+import { fullDisksShellFunction } from './full-disks.ts'
+import { mesosFolderShellFunction } from './mesos-folders.ts'
+import { parseCertificateBundle } from './node-host.ts'
+import { keyValueShellFunction, parseKeyValues } from './said.ts'
+import { dcosDataDir, zookeeperDataLocation, zookeeperTransactionsDir } from './service-data.ts'
+import { dcosUnits } from './units.ts'
 
 const services = ['zookeeper', 'mesosMaster', 'marathon', 'agent', 'publicAgent'] as const
 export type WatchedService = (typeof services)[number]
 
-const damage =
+const corruptionPattern =
   'Unable to load database|CRC check failed|Unreasonable length|Not able to find valid snapshots|Corruption:'
 
-const noAccess = 'Permission denied|Cannot write to (data|snap) directory'
-const portInUse = 'Address already in use|EADDRINUSE'
-const ofHost = `No space left on device|Read-only file system|Input/output error|${noAccess}|OutOfMemoryError|Time is not synchronized`
+const noAccessPattern = 'Permission denied|Cannot write to (data|snap) directory'
+const portInUsePattern = 'Address already in use|EADDRINUSE'
+const hostFaultPattern = `No space left on device|Read-only file system|Input/output error|${noAccessPattern}|OutOfMemoryError|Time is not synchronized`
 
 /**
  * Patterns for log lines that name a cause, the most informative first. Stack traces and follow-up errors are left out.
  */
-const telling = [
-  ofHost,
-  damage,
-  `${portInUse}|Incompatible agent info|Migration is already in progress|EXIT with status|Check failed|Failed at step`,
+const causePatterns = [
+  hostFaultPattern,
+  corruptionPattern,
+  `${portInUsePattern}|Incompatible agent info|Migration is already in progress|EXIT with status|Check failed|Failed at step`,
   'FATAL|ERROR|Error|Exception|[Ff]ailed to',
 ]
 
 /** The trailing slashes make `find` follow a symlink to another disk. */
-const zookeeperFolders = `${zookeeperData.root}/snapshot/ ${zookeeperTransactions}/`
+const zookeeperFolders = `${zookeeperDataLocation.root}/snapshot/ ${zookeeperTransactionsDir}/`
 
-const certificates = ['root', 'client'].map(name => `${dcosData}/exhibitor-tls-artifacts/${name}-cert.pem`)
+const certificates = ['root', 'client'].map(name => `${dcosDataDir}/exhibitor-tls-artifacts/${name}-cert.pem`)
 
 /**
  * Read-only, and works with systemd 219 (EL7). Reads the logs only of services that don't listen on their port.
  * "Foreign" files are stray files beside ZooKeeper's data, and dumps and archives beside other services' data.
  */
 export const nodeEvidenceScript = `
-${sayFunction}
-${mesosFolderFunction}
-${fullDisksFunction}
+${keyValueShellFunction}
+${mesosFolderShellFunction}
+${fullDisksShellFunction}
 export LC_ALL=C
 echo "now=$(date +%s)"
 read -r up rest </proc/uptime
 echo "uptime=$up"
-if [ -e /etc/mesosphere/roles/master ]; then role=master; wanted='${units.zookeeper}:0885 ${units.mesosMaster}:13BA ${units.marathon}:1F90'
-elif [ -e /etc/mesosphere/roles/slave_public ]; then role=agent; wanted=${units.publicAgent}:13BB
-else role=agent; wanted=${units.agent}:13BB; fi
+if [ -e /etc/mesosphere/roles/master ]; then role=master; wanted='${dcosUnits.zookeeper}:0885 ${dcosUnits.mesosMaster}:13BA ${dcosUnits.marathon}:1F90'
+elif [ -e /etc/mesosphere/roles/slave_public ]; then role=agent; wanted=${dcosUnits.publicAgent}:13BB
+else role=agent; wanted=${dcosUnits.agent}:13BB; fi
 fullDisks "$(mesosFolder $role)" | while read -r free mount; do
   say "full $mount" "$free"
-  for folder in ${zookeeperData.root}/snapshot ${zookeeperTransactions}; do
+  for folder in ${zookeeperDataLocation.root}/snapshot ${zookeeperTransactionsDir}; do
     [ "$(df -P $folder 2>/dev/null | awk 'NR == 2 { print $6 }')" = "$mount" ] || continue
     say "zookeeper $mount" yes
-    case $mount in ${dcosData}/*) from=$mount ;; *) from=${dcosData} ;; esac
+    case $mount in ${dcosDataDir}/*) from=$mount ;; *) from=${dcosDataDir} ;; esac
     timeout 3 find "$from/" -xdev \\( -name 'version-2*' -o -name '*dcosctl*' -o -name '*[![:print:]]*' \\) -prune -o -type f -size +1024k \\
-      \\( -path '${zookeeperData.root}/*' ! -name 'log.*' ! -name 'snapshot.*' -o -name '*.hprof' -o -name core -o -name 'core.[0-9]*' -o -name '*.tar' -o -name '*.tgz' -o -name '*.tar.*' \\) \\
+      \\( -path '${zookeeperDataLocation.root}/*' ! -name 'log.*' ! -name 'snapshot.*' -o -name '*.hprof' -o -name core -o -name 'core.[0-9]*' -o -name '*.tar' -o -name '*.tgz' -o -name '*.tar.*' \\) \\
       -printf '%s %u %p\\n' 2>/dev/null | sort -rn | head -n 10 | while read -r file; do say "foreign $mount" "$file"; done
     say room "$(df -Pk /root | awk 'NR == 2 { print $4 }')"
     break
@@ -72,17 +72,17 @@ for each in $wanted; do
     [ -n "$pid" ] && [ -e /proc/$pid/cgroup ] && ! grep -qs "/$unit.service" /proc/$pid/cgroup || continue
     say "taken $unit" "$port $pid $(cat /proc/$pid/comm)"
   fi
-  if [ $unit = ${units.zookeeper} ]; then
+  if [ $unit = ${dcosUnits.zookeeper} ]; then
     user=$(echo "$shown" | sed -n 's/^User=//p')
     [ -z "$user" ] || say "owner $unit" "$(timeout 3 find ${zookeeperFolders} -name lost+found -prune -o ! -user "$user" -printf %u -quit 2>/dev/null)"
   fi
   # What an earlier Exhibitor has logged may be repaired by now.
   ago=180
-  case $unit$shown in ${units.zookeeper}*SubState=running* | ${units.zookeeper}*SubState=start-post*)
+  case $unit$shown in ${dcosUnits.zookeeper}*SubState=running* | ${dcosUnits.zookeeper}*SubState=start-post*)
     ago=$(echo "$shown" | awk -F = -v up="$up" '/^ExecMainStart/ { ago = int(up - $2 / 1e6) + 1; if (ago > 0 && ago < 180) print ago }') ;;
   esac
   log=$(timeout 3 journalctl --quiet --no-pager --output=cat --reverse --since="\${ago:-180} seconds ago" -u "$unit" 2>/dev/null | head -n 1000)
-  for pattern in ${telling.map(pattern => `'${pattern}'`).join(' ')}; do
+  for pattern in ${causePatterns.map(pattern => `'${pattern}'`).join(' ')}; do
     line=$(printf '%s\\n' "$log" | grep -v -e '^[[:space:]]' -e '^Failed to start' | grep -E -m 1 "$pattern") && say "log $unit" "$line" && break
   done
 done
@@ -124,13 +124,13 @@ export interface NodeEvidence {
 }
 
 /** Parses the script's output, and leaves out whatever the node could not report. */
-export function readNodeEvidence(output: string): NodeEvidence {
-  const { said: lines, value } = readSaid(output)
+export function parseNodeEvidence(output: string): NodeEvidence {
+  const { said: lines, value } = parseKeyValues(output)
   const namesBelow = (key: string) =>
     lines.flatMap(([name]) => (name.startsWith(`${key} /`) ? [name.slice(key.length + 1)] : []))
   return {
-    now: positive(value('now')),
-    room: (positive(value('room')) ?? 0) * 1024,
+    now: parsePositive(value('now')),
+    room: (parsePositive(value('room')) ?? 0) * 1024,
     full: namesBelow('full').map(mount => ({
       mount,
       hasZookeeper: value(`zookeeper ${mount}`) !== undefined,
@@ -139,9 +139,9 @@ export function readNodeEvidence(output: string): NodeEvidence {
         return owner && path ? [{ path, owner, bytes: Number(bytes) }] : []
       }),
     })),
-    units: services.flatMap(service => unitIn(service, value) ?? []),
+    units: services.flatMap(service => parseUnitEvidence(service, value) ?? []),
     certificates: namesBelow('certificate').flatMap(path => {
-      const until = certificatesIn(value(`certificate ${path}`) ?? '')
+      const until = parseCertificateBundle(value(`certificate ${path}`) ?? '')
         .map(each => each.until.toISOString())
         .toSorted()
         .at(-1)
@@ -150,16 +150,19 @@ export function readNodeEvidence(output: string): NodeEvidence {
   }
 }
 
-const positive = (text = ''): number | undefined => (/^\d{1,15}(\.\d+)?$/.test(text) && Number(text)) || undefined
+const parsePositive = (text = ''): number | undefined => (/^\d{1,15}(\.\d+)?$/.test(text) && Number(text)) || undefined
 
 /** A service that systemd restarted less than this long ago and that logs errors is expected to exit again. */
 const minUptimeSeconds = 30
 
-function unitIn(service: WatchedService, value: (name: string) => string | undefined): UnitEvidence | undefined {
-  const unit = units[service]
+function parseUnitEvidence(
+  service: WatchedService,
+  value: (name: string) => string | undefined,
+): UnitEvidence | undefined {
+  const unit = dcosUnits[service]
   const property = (name: string) => new RegExp(`\\b${name}=(\\S*)`).exec(value(`unit ${unit}`) ?? '')?.[1]
   const since = (name: string): number | undefined => {
-    const [now, then] = [positive(value('uptime')), positive(property(`${name}TimestampMonotonic`))]
+    const [now, then] = [parsePositive(value('uptime')), parsePositive(property(`${name}TimestampMonotonic`))]
     return now === undefined || then === undefined ? undefined : Math.max(0, now - then / 1e6)
   }
   const [state, log] = [property('ActiveState'), value(`log ${unit}`)?.slice(0, 240)]
@@ -181,14 +184,15 @@ function unitIn(service: WatchedService, value: (name: string) => string | undef
   }
 }
 
-export const saysNoAccess = (log = ''): boolean => new RegExp(noAccess).test(log)
+export const logShowsNoAccess = (log = ''): boolean => new RegExp(noAccessPattern).test(log)
 
-export const saysPortInUse = (log = ''): boolean => new RegExp(portInUse).test(log)
+export const logShowsPortInUse = (log = ''): boolean => new RegExp(portInUsePattern).test(log)
 
 /** Returns true for errors that, unlike other startup errors, won't go away by waiting. */
-export const saysLastingFault = (log = ''): boolean => new RegExp(`${ofHost}|${portInUse}`).test(log)
+export const logShowsPermanentFault = (log = ''): boolean =>
+  new RegExp(`${hostFaultPattern}|${portInUsePattern}`).test(log)
 
-export const saysDamaged = (log = ''): boolean => new RegExp(damage).test(log)
+export const logShowsCorruption = (log = ''): boolean => new RegExp(corruptionPattern).test(log)
 
 /** ZooKeeper's unit does not start while the clock is not in sync (dcos/dcos#3594). */
-export const saysClockIsOff = (log = ''): boolean => log.includes('Time is not synchronized')
+export const logShowsUnsyncedClock = (log = ''): boolean => log.includes('Time is not synchronized')

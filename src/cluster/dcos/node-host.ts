@@ -1,38 +1,47 @@
 // A script and its parser that collect facts about a node's host: clock, memory, disks, journal, certificates.
 import { X509Certificate } from 'node:crypto'
 import type { ScheduledReboot } from '../../plan/facts/scheduled-reboot.ts'
-import { findRunnerScript, resultOfCheck } from './check-runner.ts'
-import { versionFile } from './master-files.ts'
-import { mesosFolderFunction } from './mesos-folders.ts'
-import { brokenSwapScript, readVersion } from './node.ts'
-import { readSaid, sayFunction } from './said.ts'
+import { findCheckRunnerScript, parseDcosCheckResult } from './check-runner.ts'
+import { dcosVersionFile } from './master-files.ts'
+import { mesosFolderShellFunction } from './mesos-folders.ts'
+import { detectBrokenInstallScript, parseDcosVersionFile } from './node.ts'
+import { keyValueShellFunction, parseKeyValues } from './said.ts'
 import { parseScheduledReboots, scheduledRebootScript } from './scheduled-reboot.ts'
-import { zookeeperTransactions } from './service-data.ts'
-import { units } from './units.ts'
+import { zookeeperTransactionsDir } from './service-data.ts'
+import { dcosUnits } from './units.ts'
 
 /** ZooKeeper's digest of `super:secret`, the default password of DC/OS Enterprise. */
-const usualDigest = 'super:lK75jTNcA+U9vtVEw5vB51mj/w4='
+const defaultSuperDigest = 'super:lK75jTNcA+U9vtVEw5vB51mj/w4='
 
-const watched: readonly string[] = [units.zookeeper, units.mesosMaster, units.marathon, units.metronome]
+const watchedUnits: readonly string[] = [
+  dcosUnits.zookeeper,
+  dcosUnits.mesosMaster,
+  dcosUnits.marathon,
+  dcosUnits.metronome,
+]
 
 /** The texts to search the systemd journals for (mesosphere/bun, checks/search_checks.yaml). */
-const zookeeperSays = ['fsync-ing the write ahead log', 'Len error']
-const kernelSays = ['invoked oom-killer', ' blocked for more than ', 'SLUB: Unable to allocate memory on node -1']
+const zookeeperLogPatterns = ['fsync-ing the write ahead log', 'Len error']
+const kernelLogPatterns = [
+  'invoked oom-killer',
+  ' blocked for more than ',
+  'SLUB: Unable to allocate memory on node -1',
+]
 
 /** Collects only the facts that an upgrade needs. It reads no journals, so it takes a second. */
-export const hostBasicsScript = `
-${sayFunction}
-${brokenSwapScript}
+export const basicHostFactsScript = `
+${keyValueShellFunction}
+${detectBrokenInstallScript}
 ${scheduledRebootScript}
-${mesosFolderFunction}
-for folder in / /var/lib/dcos ${zookeeperTransactions} /opt/mesosphere /var/log /var/lib/mesos /var/lib/docker \
+${mesosFolderShellFunction}
+for folder in / /var/lib/dcos ${zookeeperTransactionsDir} /opt/mesosphere /var/log /var/lib/mesos /var/lib/docker \
   $([ ! -e /etc/mesosphere/roles/master ] && mesosFolder agent || mesosFolder master); do
   [ -d "$folder" ] && say "disk $folder" "$(timeout 5 df -Pk "$folder" 2>/dev/null | awk 'NR == 2 { print $2, $4, $6 }')"
 done
 [ -d /var/lib/dcos/cockroach ] && say iam "$(curl -fskLm 5 http://127.0.0.1:8090/_status/vars 2>/dev/null |
   awk '/^ranges_(unavailable|underreplicated)/ { sum += $2; seen = 1 } END { if (seen) print sum; else print "silent" }')"
 say clock "$(timeout 5 timedatectl 2>/dev/null | sed -n 's/^.*synchronized: *//p')"
-${findRunnerScript}
+${findCheckRunnerScript}
 say clock-check "$([ "$runner" = none ] || timeout 10 /opt/mesosphere/bin/dcos-shell "$runner" check node-poststart clock_sync 2>/dev/null)"
 `
 
@@ -46,7 +55,7 @@ const unitStarted = 'MESSAGE_ID=39f53479d3a045ac8e11786248231fbf'
  * Collects all host facts. The arguments are the addresses of the other masters. Reads each journal backwards for at
  * most 20 s, and prints only public certificates. Works with systemd 219 (EL7).
  */
-export const nodeHostScript = `${hostBasicsScript}
+export const hostFactsScript = `${basicHostFactsScript}
 # How often each of these texts (a|b) occurs in the last 24 hours, then how journalctl ended.
 count() { texts=$1; shift
   { timeout 20 nice journalctl --quiet --no-pager --output=cat --reverse --since='24 hours ago' "$@" 2>/dev/null; echo "ended $?"; } |
@@ -55,13 +64,13 @@ count() { texts=$1; shift
       END { for (i = 1; i <= n; i++) printf "%d ", found[i]; print last }'; }
 processes() { grep -l "/$1.service" /proc/[0-9]*/cgroup 2>/dev/null | cut -d / -f 3; }
 PATH=$PATH:/usr/sbin:/sbin
-zookeeper=$(processes ${units.zookeeper})
+zookeeper=$(processes ${dcosUnits.zookeeper})
 say systemd "$(timeout 5 systemctl show -p Version 2>/dev/null)"
 say os "$(. /etc/os-release 2>/dev/null; echo "$ID")"
-say version "$(cat /${versionFile} 2>/dev/null)"
+say version "$(cat /${dcosVersionFile} 2>/dev/null)"
 say kernel "$(uname -r)"
 say memory "$(awk '/^MemTotal:/ { print $2 }' /proc/meminfo)"
-say swapped "$(for pid in $zookeeper $(processes ${units.mesosMaster}); do
+say swapped "$(for pid in $zookeeper $(processes ${dcosUnits.mesosMaster}); do
   cat "/proc/$pid/status" 2>/dev/null; done | awk '/^VmSwap:/ { sum += $2 } END { print sum + 0 }')"
 say noexec "$(for folder in /tmp /var/lib/dcos /var/lib/mesos; do
   findmnt -no OPTIONS -T "$folder" 2>/dev/null | grep -qw noexec && echo "$folder"; done)"
@@ -69,14 +78,14 @@ say ipset "$(command -v ipset)"
 say ipv6 "$(if grep -qsx 0 /proc/sys/net/ipv6/conf/all/disable_ipv6; then echo on
   elif grep -qs -e '^DCOS_NET_IPV6=true' -e '"enable_ipv6": *true' /opt/mesosphere/etc/dcos_net /opt/mesosphere/etc/overlay/config/*.json
   then echo missing; else echo unused; fi)"
-[ -e /etc/mesosphere/roles/master ] && say zookeeper-journal "$(count '${zookeeperSays.join('|')}' --unit=${units.zookeeper})"
+[ -e /etc/mesosphere/roles/master ] && say zookeeper-journal "$(count '${zookeeperLogPatterns.join('|')}' --unit=${dcosUnits.zookeeper})"
 [ -e /etc/mesosphere/roles/master ] && say mesos-starts "$(timeout 5 journalctl --quiet --no-pager --output=cat --since='10 minutes ago' \
-  ${unitStarted} UNIT=${units.mesosMaster}.service 2>/dev/null | wc -l)"
-say kernel-journal "$(count '${kernelSays.join('|')}' _TRANSPORT=kernel)"
+  ${unitStarted} UNIT=${dcosUnits.mesosMaster}.service 2>/dev/null | wc -l)"
+say kernel-journal "$(count '${kernelLogPatterns.join('|')}' _TRANSPORT=kernel)"
 say ca "$(head -c 65536 /run/dcos/pki/CA/ca-bundle.crt 2>/dev/null)"
 say mode "$(sed -n 's/.*"security" *: *"\\([a-z]*\\)".*/\\1/p' /opt/mesosphere/etc/bootstrap-config.json 2>/dev/null)"
 [ -n "$zookeeper" ] && say password "$(for pid in $zookeeper; do tr '\\0' '\\n' <"/proc/$pid/cmdline" 2>/dev/null; done |
-  grep -qF 'superDigest=${usualDigest}' && echo usual || echo other)"
+  grep -qF 'superDigest=${defaultSuperDigest}' && echo usual || echo other)"
 say updates "$(apt-config dump APT::Periodic::Unattended-Upgrade 2>/dev/null | grep -q '"[1-9]' && echo unattended-upgrades
   for unit in yum-cron.service dnf-automatic.timer dnf-automatic-install.timer update-engine.service locksmithd.service; do
     systemctl is-active "$unit" >/dev/null 2>&1 && echo "$unit"; done)"
@@ -95,7 +104,7 @@ for address in "$@"; do
   [ -n "$trip" ] || trip=$(curl -so /dev/null -m 2 -w '%{time_connect}' "http://$address:5050/version" | awk '$1 > 0 { print $1 * 1000 }')
   say "trip $address" "$trip"
 done
-for unit in ${watched.join(' ')}; do
+for unit in ${watchedUnits.join(' ')}; do
   say "unit $unit" "$(systemctl show -p NRestarts -p ExecMainStartTimestampMonotonic $unit 2>/dev/null)"
 done
 `
@@ -109,7 +118,7 @@ interface Disk {
 }
 
 /** The start history of one systemd unit. */
-interface Starts {
+interface UnitStarts {
   /** The time of the last start, in microseconds since the host booted. */
   readonly last: number
   /** The number of automatic restarts. systemd reports it since version 235. */
@@ -117,7 +126,7 @@ interface Starts {
 }
 
 /** Facts about a node's host. A field is undefined if the host could not report it. */
-export interface NodeHost {
+export interface HostFacts {
   readonly brokenSwap: string | undefined
   readonly reboots: readonly ScheduledReboot[]
   /** The installed DC/OS version. */
@@ -167,26 +176,26 @@ export interface NodeHost {
   readonly iamRanges: number | 'silent' | undefined
   /** The round-trip time to each other master in milliseconds, by address. */
   readonly trips: Readonly<Record<string, number>>
-  readonly starts: Readonly<Record<string, Starts>>
+  readonly starts: Readonly<Record<string, UnitStarts>>
 }
 
 /** Parses the output of the host facts scripts. */
-export function readNodeHost(output: string): NodeHost {
-  const answer = readSaid(output)
+export function parseHostFacts(output: string): HostFacts {
+  const answer = parseKeyValues(output)
   const { said, all, value, words } = answer
   const is = (key: string, word: string) => (value(key) === undefined ? undefined : value(key) === word)
-  const number = (key: string) => numberIn(all.get(key))
+  const number = (key: string) => parseInteger(all.get(key))
   const below = (key: string) =>
     said.flatMap(([name, value]) => (name.startsWith(`${key} `) ? [[name.slice(key.length + 1), value] as const] : []))
-  const [slowSyncs, tooLarge] = countsIn(all.get('zookeeper-journal'))
-  const [outOfMemory, blocked, kernelMemory] = countsIn(all.get('kernel-journal'))
+  const [slowSyncs, tooLarge] = parseCounts(all.get('zookeeper-journal'))
+  const [outOfMemory, blocked, kernelMemory] = parseCounts(all.get('kernel-journal'))
   const iam = value('iam')
   return {
     brokenSwap: all.get('swap'),
     reboots: parseScheduledReboots(answer),
-    version: readVersion(all.get('version')),
-    systemd: numberIn(/\d+/.exec(all.get('systemd') ?? '')?.[0]),
-    clock: clockOf(is('clock', 'yes'), resultOfCheck('clock_sync', all.get('clock-check') ?? '')),
+    version: parseDcosVersionFile(all.get('version')),
+    systemd: parseInteger(/\d+/.exec(all.get('systemd') ?? '')?.[0]),
+    clock: getClockStatus(is('clock', 'yes'), parseDcosCheckResult('clock_sync', all.get('clock-check') ?? '')),
     os: value('os'),
     kernel: value('kernel'),
     memoryKib: number('memory'),
@@ -205,7 +214,7 @@ export function readNodeHost(output: string): NodeHost {
     outOfMemory,
     blocked,
     kernelMemory,
-    authorities: certificatesIn(all.get('ca') ?? ''),
+    authorities: parseCertificateBundle(all.get('ca') ?? ''),
     mode: value('mode'),
     hasUsualPassword: is('password', 'usual'),
     updates: words('updates'),
@@ -214,41 +223,44 @@ export function readNodeHost(output: string): NodeHost {
     isDockerHeld: is('docker-held', 'yes'),
     dockerAnswers: is('docker-answers', 'yes'),
     readable: words('readable'),
-    iamRanges: iam === undefined ? undefined : (numberIn(iam) ?? 'silent'),
+    iamRanges: iam === undefined ? undefined : (parseInteger(iam) ?? 'silent'),
     trips: Object.fromEntries(
       below('trip').flatMap(([address, value]) => (/^[\d.]+$/.test(value) ? [[address, Number(value)]] : [])),
     ),
-    starts: Object.fromEntries(below('unit').flatMap(([unit, value]) => startsIn(unit, value))),
+    starts: Object.fromEntries(below('unit').flatMap(([unit, value]) => parseUnitStarts(unit, value))),
   }
 }
 
 /** Prefers DC/OS' own check to the kernel's flag, because the check also fails at an offset over 100 ms. */
-function clockOf(isSynchronized: boolean | undefined, check: ReturnType<typeof resultOfCheck>): NodeHost['clock'] {
+function getClockStatus(
+  isSynchronized: boolean | undefined,
+  check: ReturnType<typeof parseDcosCheckResult>,
+): HostFacts['clock'] {
   const isInSync = check?.passed ?? isSynchronized
   return isInSync === undefined ? undefined : { isInSync, says: check?.says || (isInSync ? 'in sync' : 'not in sync') }
 }
 
 /** Parses counts like `3 0 ended 0`. A count of zero is trusted only if the journal was read to its end. */
-function countsIn(text = ''): readonly (number | undefined)[] {
+function parseCounts(text = ''): readonly (number | undefined)[] {
   const [, counts, exit] = /^((?:\d+ )+)ended (\d+)$/.exec(text) ?? []
   return (counts ?? '')
     .trim()
     .split(' ')
-    .map(count => (exit === '0' || Number(count) > 0 ? numberIn(count) : undefined))
+    .map(count => (exit === '0' || Number(count) > 0 ? parseInteger(count) : undefined))
 }
 
-const numberIn = (text: string | undefined): number | undefined =>
+const parseInteger = (text: string | undefined): number | undefined =>
   /^\d{1,15}$/.test(text ?? '') ? Number(text) : undefined
 
-function startsIn(unit: string, value: string): readonly (readonly [string, Starts])[] {
-  if (!watched.includes(unit)) return []
-  const last = numberIn(/ExecMainStartTimestampMonotonic=(\d+)/.exec(value)?.[1])
-  const restarts = numberIn(/NRestarts=(\d+)/.exec(value)?.[1])
+function parseUnitStarts(unit: string, value: string): readonly (readonly [string, UnitStarts])[] {
+  if (!watchedUnits.includes(unit)) return []
+  const last = parseInteger(/ExecMainStartTimestampMonotonic=(\d+)/.exec(value)?.[1])
+  const restarts = parseInteger(/NRestarts=(\d+)/.exec(value)?.[1])
   return last ? [[unit, { last, restarts }]] : []
 }
 
 /** Parses a PEM bundle whose line breaks have become spaces. Skips anything that is not a valid certificate. */
-export function certificatesIn(bundle: string): NodeHost['authorities'] {
+export function parseCertificateBundle(bundle: string): HostFacts['authorities'] {
   return [...bundle.matchAll(/-----BEGIN CERTIFICATE-----([^-]+)-----END CERTIFICATE-----/g)].flatMap(([, body]) => {
     try {
       const { subject, validToDate } = new X509Certificate(Buffer.from(body ?? '', 'base64'))

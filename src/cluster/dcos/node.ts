@@ -1,20 +1,20 @@
 // One script that reads a node's version, role, identity and units, and its parser.
 import { isIPv4 } from 'node:net'
 import { z } from 'zod'
-import { addressesCommand } from '../../base/addresses-command.ts'
-import type { Ending } from '../../base/errors.ts'
-import { nodeBase } from '../../base/node-base.ts'
+import { listAddressesCommand } from '../../base/addresses-command.ts'
+import type { ErrorDetails } from '../../base/errors.ts'
+import { nodeDataDir } from '../../base/node-base.ts'
 import type { ScheduledReboot } from '../../plan/facts/scheduled-reboot.ts'
-import { version } from '../../plan/values.ts'
-import { fullDisksFunction } from './full-disks.ts'
-import { clusterIdFile, versionFile } from './master-files.ts'
-import { readSaid, sayFunction } from './said.ts'
+import { versionSchema } from '../../plan/values.ts'
+import { fullDisksShellFunction } from './full-disks.ts'
+import { clusterIdFile, dcosVersionFile } from './master-files.ts'
+import { keyValueShellFunction, parseKeyValues } from './said.ts'
 import { parseScheduledReboots, scheduledRebootScript } from './scheduled-reboot.ts'
-import { units } from './units.ts'
+import { dcosUnits } from './units.ts'
 import { activePackagesScript } from './upgrade-script.ts'
 
 /** Detects the traces that an interrupted package swap leaves (dcos/dcos pkgpanda). Needs the shell function `say`. */
-export const brokenSwapScript = `[ -e /opt/mesosphere/install_progress ] && say swap install_progress
+export const detectBrokenInstallScript = `[ -e /opt/mesosphere/install_progress ] && say swap install_progress
 [ -e /opt/mesosphere/active ] || say swap 'active is missing'`
 
 export const detectIpFile = '/opt/mesosphere/bin/detect_ip'
@@ -29,31 +29,31 @@ export const detectIpTimeoutSeconds = 20
  * Describes bad output of detect_ip. Many guides take the last word of `ip route get`, which is `0` since iproute2
  * appends "uid 0".
  */
-export const sayNoAddress = (printed: string | undefined): string =>
+export const describeBadDetectIpOutput = (printed: string | undefined): string =>
   printed === undefined ? 'nothing' : `${JSON.stringify(printed.slice(0, 60))}, not an IPv4 address`
 
 /** dcos/dcos: upgrades replace `/opt/mesosphere` and keep `/var/lib/dcos`. */
-export const nodeScript = `
-${sayFunction}
+export const nodeStatusScript = `
+${keyValueShellFunction}
 # KILL goes to the whole process group: a child that is left would keep the output open.
 { detected=$(timeout -s KILL ${detectIpTimeoutSeconds} ${detectIpFile} </dev/null); } 2>/dev/null
 if [ $? -eq 137 ]; then say detect_ip_hangs yes; else say detect_ip "$detected"; fi
-say addresses "$(${addressesCommand})"
+say addresses "$(${listAddressesCommand})"
 say roles "$(ls /etc/mesosphere/roles 2>/dev/null)"
 say cluster_id "$(cat /${clusterIdFile} 2>/dev/null)"
-say version "$(cat /${versionFile} 2>/dev/null)"
+say version "$(cat /${dcosVersionFile} 2>/dev/null)"
 say packages "$(${activePackagesScript})"
-${brokenSwapScript}
-set -- ${units.mesosMaster} ${units.agent} ${units.publicAgent}
+${detectBrokenInstallScript}
+set -- ${dcosUnits.mesosMaster} ${dcosUnits.agent} ${dcosUnits.publicAgent}
 for state in $(systemctl is-active "$@" 2>/dev/null); do
   case $state in active) active="$active $1" ;; activating) starting="$starting $1" ;; esac
   shift
 done
 say units "$active"
 say starting "$starting"
-{ read -r unit place <${nodeBase}/last && [ -d "${nodeBase}/$place" ] && [ ! -f "${nodeBase}/$place/exit" ] && echo step=open; } 2>/dev/null
+{ read -r unit place <${nodeDataDir}/last && [ -d "${nodeDataDir}/$place" ] && [ ! -f "${nodeDataDir}/$place/exit" ] && echo step=open; } 2>/dev/null
 ${scheduledRebootScript}
-${fullDisksFunction}
+${fullDisksShellFunction}
 echo full=$(fullDisks)
 `
 
@@ -82,20 +82,20 @@ export interface NodeStatus {
 /** Templates for AWS and Azure add `aws`, `aws_master` and others, which DC/OS itself ignores (dcos/dcos dcos_installer/upgrade.py). */
 const roleNames: readonly string[] = ['master', 'slave', 'slave_public']
 
-const versionFormat = z.object({ version })
+const versionFileSchema = z.object({ version: versionSchema })
 
 /** Ignores unknown lines. */
-export function readNode(output: string): NodeStatus {
-  const said = readSaid(output)
-  const { value, words } = said
-  const reboots = parseScheduledReboots(said)
+export function parseNodeStatus(output: string): NodeStatus {
+  const answer = parseKeyValues(output)
+  const { value, words } = answer
+  const reboots = parseScheduledReboots(answer)
   return {
     detectIp: value('detect_ip'),
     ...(value('detect_ip_hangs') !== undefined && { detectIpHangs: true }),
     addresses: words('addresses'),
     roles: words('roles').filter(role => roleNames.includes(role)),
     clusterId: value('cluster_id'),
-    version: readVersion(value('version')),
+    version: parseDcosVersionFile(value('version')),
     packages: value('packages'),
     brokenSwap: value('swap'),
     activeUnits: words('units'),
@@ -109,16 +109,16 @@ export function readNode(output: string): NodeStatus {
 /**
  * Describes a detect_ip that hangs. DC/OS runs it when its services start, so nothing may be restarted on such a node.
  */
-export const describeHangingDetectIp = (node: string): Ending => ({
+export const describeHangingDetectIp = (node: string): ErrorDetails => ({
   what: `${detectIpFile} on ${node} did not end within ${detectIpTimeoutSeconds} s`,
   next: [`log in to ${node} and see what it waits for:  sh -x ${detectIpFile}`],
 })
 
 /** Returns the version from the text of dcos-version.json, or undefined if the text is not valid. */
-export function readVersion(text: string | undefined): string | undefined {
+export function parseDcosVersionFile(text: string | undefined): string | undefined {
   if (text === undefined) return undefined
   try {
-    return versionFormat.parse(JSON.parse(text)).version
+    return versionFileSchema.parse(JSON.parse(text)).version
   } catch {
     return undefined
   }
@@ -137,22 +137,22 @@ export interface ExpectedNode {
  * Returns how the machine differs from the expected node, if at all. If an interrupted upgrade removed detect_ip, the
  * node's own addresses are used. An agent may lack a cluster id, but must not have a different one.
  */
-export function identityProblems(node: NodeStatus, meant: ExpectedNode): readonly string[] {
+export function findIdentityProblems(node: NodeStatus, expected: ExpectedNode): readonly string[] {
   const wrong: string[] = []
   const isAddress =
-    node.detectIp === undefined ? node.addresses.includes(meant.address) : node.detectIp === meant.address
+    node.detectIp === undefined ? node.addresses.includes(expected.address) : node.detectIp === expected.address
   if (!isAddress && node.detectIp !== undefined && !isIPv4(node.detectIp))
-    wrong.push(`its ${detectIpFile} prints ${sayNoAddress(node.detectIp)}`)
+    wrong.push(`its ${detectIpFile} prints ${describeBadDetectIpOutput(node.detectIp)}`)
   else if (!isAddress)
-    wrong.push(`its address is ${node.detectIp ?? (node.addresses.join(' ') || 'unknown')}, not ${meant.address}`)
-  const roles = meant.role === 'master' ? ['master'] : ['slave', 'slave_public']
+    wrong.push(`its address is ${node.detectIp ?? (node.addresses.join(' ') || 'unknown')}, not ${expected.address}`)
+  const roles = expected.role === 'master' ? ['master'] : ['slave', 'slave_public']
   const [own, ...others] = node.roles
-  if (own === undefined ? !meant.mayBeEmpty : others.length > 0 || !roles.includes(own)) {
-    wrong.push(`its DC/OS role is ${node.roles.join(' and ') || 'none'}, not ${meant.role}`)
+  if (own === undefined ? !expected.mayBeEmpty : others.length > 0 || !roles.includes(own)) {
+    wrong.push(`its DC/OS role is ${node.roles.join(' and ') || 'none'}, not ${expected.role}`)
   }
-  const mayLackId = (meant.role === 'agent' || meant.mayBeEmpty) && node.clusterId === undefined
-  if (node.clusterId !== meant.clusterId && !mayLackId) {
-    wrong.push(`its cluster id is ${node.clusterId ?? 'missing'}, not ${meant.clusterId}`)
+  const mayLackId = (expected.role === 'agent' || expected.mayBeEmpty) && node.clusterId === undefined
+  if (node.clusterId !== expected.clusterId && !mayLackId) {
+    wrong.push(`its cluster id is ${node.clusterId ?? 'missing'}, not ${expected.clusterId}`)
   }
   return wrong
 }

@@ -1,7 +1,7 @@
 // Finds out which packages a dcos_install.sh installs. They contain the cluster's configuration.
 import { z } from 'zod'
-import { Failed } from '../../base/errors.ts'
-import { webUrl } from '../../plan/values.ts'
+import { OperationError } from '../../base/errors.ts'
+import { webUrlSchema } from '../../plan/values.ts'
 import { hashPackageIds } from './upgrade-script.ts'
 
 /** The script writes each flag with a here-document (dcos/dcos gen/build_deploy/bash.py, gen/cloud-config.yaml). */
@@ -16,7 +16,7 @@ function readSetupFlag(script: string, name: string): string | undefined {
  * is the script's URL.
  * @throws OperationError if the script names no list or the list can't be read; also any error from `download`
  */
-export async function readInstalledPackages(
+export async function hashInstallerPackages(
   script: string,
   url: string,
   download: (url: string) => Promise<string>,
@@ -25,20 +25,20 @@ export async function readInstalledPackages(
   const inline = readSetupFlag(script, 'cluster-packages.json')
   if (inline !== undefined) return hashList(inline, `the list in ${url}`)
   const id = readSetupFlag(script, 'cluster-package-list')
-  if (!id || !/^\w{1,128}$/.test(id)) throw new Failed(`${url} names no package list`)
+  if (!id || !/^\w{1,128}$/.test(id)) throw new OperationError(`${url} names no package list`)
   // Use the repository that the node will use (pkgpanda/actions.py), unless it is a file: URL, which only the node can
   // read.
-  const repository = webUrl.safeParse(readSetupFlag(script, 'repository-url')).data ?? url.replace(/\/[^/]*$/, '')
+  const repository = webUrlSchema.safeParse(readSetupFlag(script, 'repository-url')).data ?? url.replace(/\/[^/]*$/, '')
   const listUrl = `${repository}/package_lists/${id}.package_list.json`
   return hashList(await download(listUrl), listUrl)
 }
 
-const packageIds = z.array(z.string().regex(/^\S+--\S+$/)).min(1)
+const packageIdsSchema = z.array(z.string().regex(/^\S+--\S+$/)).min(1)
 
 function hashList(text: string, name: string): string {
   try {
-    return hashPackageIds(packageIds.parse(JSON.parse(text)))
+    return hashPackageIds(packageIdsSchema.parse(JSON.parse(text)))
   } catch {
-    throw new Failed(`${name} is not a list of packages`)
+    throw new OperationError(`${name} is not a list of packages`)
   }
 }

@@ -3,14 +3,14 @@
 const shell = '/opt/mesosphere/bin/dcos-shell'
 
 /** The exit code of `runLimited` on a timeout, the same as that of timeout(1). */
-export const timedOutExit = 124
+export const timeoutExitCode = 124
 
 /**
  * Defines the shell function `runLimited SECONDS PROGRAM…`, for programs that have no timeout and start child
  * processes. timeout(1) puts them all into one process group, but stops waiting once its own child has exited, so the
  * group is killed afterwards.
  */
-export const runLimitedFunctions = `
+export const runLimitedShellFunctions = `
 limited=''
 stopLimited() { [ -z "$limited" ] || kill -s KILL -- "-$limited" 2>/dev/null; limited=''; }
 runLimited() {
@@ -20,37 +20,37 @@ runLimited() {
   wait "$limited"
   code=$?
   stopLimited
-  [ "$code" -ne 137 ] || [ "$(date +%s)" -lt "$due" ] || code=${timedOutExit}
+  [ "$code" -ne 137 ] || [ "$(date +%s)" -lt "$due" ] || code=${timeoutExitCode}
   return "$code"
 }
 `
 
 /** Writes the dump to stdout and its log to stderr (dcos/dcos packages/cockroach/extra/iam-database-backup.py). */
-export const backUpIam = `${shell} iam-database-backup`
+export const iamBackupCommand = `${shell} iam-database-backup`
 
 /** Takes the name of a new file as its argument (dcos/dcos packages/etcd/extra/etcdctl/dcos_etcdctl.py). */
-export const backUpEtcd = `${shell} dcos-etcdctl backup`
+export const etcdBackupCommand = `${shell} dcos-etcdctl backup`
 
 /** `etcdBackupCommand` connects to this name, which dcos-net serves, and hangs forever if it can't. */
 export const etcdHostName = 'master.dcos.thisdcos.directory'
 
 /** Exits with 2 if the name does not resolve. */
-export const resolveEtcdHost = `${shell} getent ahosts ${etcdHostName}`
+export const resolveEtcdHostCommand = `${shell} getent ahosts ${etcdHostName}`
 
 /** Prints etcd's members as JSON, and fails unless this master's etcd is healthy. Prints `none` before DC/OS 2.1. */
 export const diagnoseEtcdScript = `[ -e /opt/mesosphere/bin/dcos-etcdctl ] || exec echo none
-${runLimitedFunctions}
+${runLimitedShellFunctions}
 runLimited 50 ${shell} dcos-etcdctl diagnostic 2>&1 && exit
-[ "$code" -ne ${timedOutExit} ] || echo 'dcos-etcdctl did not answer within 50 s'
+[ "$code" -ne ${timeoutExitCode} ] || echo 'dcos-etcdctl did not answer within 50 s'
 exit "$code"`
 
 /** The folder in which DC/OS installs ZooKeeper (dcos/dcos packages/exhibitor). */
-export const zookeeperHome = '/opt/mesosphere/active/exhibitor/usr/zookeeper'
+export const dcosZookeeperHome = '/opt/mesosphere/active/exhibitor/usr/zookeeper'
 
 /** The Java runtime that ships with DC/OS (dcos/dcos packages/java). */
-export const java = '/opt/mesosphere/active/java/usr/java/bin/java'
+export const dcosJavaPath = '/opt/mesosphere/active/java/usr/java/bin/java'
 
 /**
  * The CA program in genconf/bin on the bootstrap host of DC/OS Enterprise (dcos/dcos gen/exhibitor_tls_bootstrap.py).
  */
-export const bootstrapAuthority = 'dcos-bootstrap-ca'
+export const bootstrapCaProgram = 'dcos-bootstrap-ca'

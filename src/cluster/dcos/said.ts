@@ -4,20 +4,20 @@
  * Defines the shell function `say NAME TEXT`, which prints `NAME=TEXT` on one line. It starts a process only if TEXT
  * has several lines.
  */
-export const sayFunction = `say() {
+export const keyValueShellFunction = `say() {
   case $2 in *[[:cntrl:]]*) set -- "$1" "$(printf '%s' "$2" | tr '\\n' ' ')" ;; esac
   printf '%s=%s\\n' "$1" "$2"
 }`
 
 /** Parses the `name=value` lines of a script's output, and ignores other lines. */
-export function readSaid(output: string) {
-  const said = output.split('\n').flatMap(line => {
+export function parseKeyValues(output: string) {
+  const answer = output.split('\n').flatMap(line => {
     const at = line.indexOf('=')
     return at > 0 ? [[line.slice(0, at), line.slice(at + 1).trim()] as const] : []
   })
-  const all = new Map(said)
+  const all = new Map(answer)
   return {
-    said,
+    said: answer,
     all,
     value: (name: string): string | undefined => all.get(name) || undefined,
     words: (name: string): readonly string[] => (all.get(name) ?? '').split(/\s+/).filter(word => word !== ''),

@@ -1,6 +1,6 @@
 // Detects a scheduled reboot or shutdown of a host. If there is none, the script starts no other program.
 import type { ScheduledReboot } from '../../plan/facts/scheduled-reboot.ts'
-import type { readSaid } from './said.ts'
+import type { parseKeyValues } from './said.ts'
 
 /**
  * Needs the shell function `say`. systemd keeps its file until the shutdown is cancelled (219: shutdownd.c, 252:
@@ -20,7 +20,7 @@ fi`
  * systemd 219 flags `shutdown -k`, which only warns, as a dry run. systemd 252 does not, so there it counts as a real
  * shutdown.
  */
-export function parseScheduledReboots({ value }: ReturnType<typeof readSaid>): readonly ScheduledReboot[] {
+export function parseScheduledReboots({ value }: ReturnType<typeof parseKeyValues>): readonly ScheduledReboot[] {
   const microseconds = value('shutdown USEC') ?? ''
   const isScheduled = /^\d{1,17}$/.test(microseconds) && value('shutdown DRY_RUN') !== '1'
   const kind = ['reboot', 'kexec'].includes(value('shutdown MODE') ?? '') ? 'reboot' : 'shutdown'

@@ -5,18 +5,18 @@
  * Returns one spelling for the forms that people, Mesos and ZooKeeper use: `/data/kafka` and `data/kafka` become
  * `data__kafka`.
  */
-export const serviceKey = (name: string): string => name.replace(/^\/+/, '').replaceAll('/', '__')
+export const normalizeServiceName = (name: string): string => name.replace(/^\/+/, '').replaceAll('/', '__')
 
 /** A service's znode is this prefix followed by its normalized name. */
-export const serviceTop = '/dcos-service-'
+export const serviceZnodePrefix = '/dcos-service-'
 
-const roleEnd = '-role'
+const roleSuffix = '-role'
 
 /**
  * Returns `data__kafka` for `data__kafka-role` or `slave_public/data__kafka-role`, and undefined for other kinds of
  * roles.
  */
-export function serviceOfRole(role: string): string | undefined {
+export function getServiceNameFromRole(role: string): string | undefined {
   const last = role.slice(role.lastIndexOf('/') + 1)
-  return last.endsWith(roleEnd) && last !== roleEnd ? last.slice(0, -roleEnd.length) : undefined
+  return last.endsWith(roleSuffix) && last !== roleSuffix ? last.slice(0, -roleSuffix.length) : undefined
 }

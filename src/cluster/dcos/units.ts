@@ -1,9 +1,9 @@
 // The names of DC/OS' systemd units (dcos/dcos packages), and commands to suggest when one fails.
 
 /** The prefix of all DC/OS units. Operators may omit it when they name a unit. */
-export const unitPrefix = 'dcos-'
+export const dcosUnitPrefix = 'dcos-'
 
-export const units = {
+export const dcosUnits = {
   zookeeper: 'dcos-exhibitor',
   mesosMaster: 'dcos-mesos-master',
   agent: 'dcos-mesos-slave',
@@ -16,26 +16,26 @@ export const units = {
   adminRouter: 'dcos-adminrouter',
 } as const
 
-type Unit = keyof typeof units
+type Unit = keyof typeof dcosUnits
 
 /** Returns the command that shows a unit's log, for someone logged in to the node. */
-export const logOf = (unit: Unit): string => `journalctl -u ${units[unit]}`
+export const buildJournalctlCommand = (unit: Unit): string => `journalctl -u ${dcosUnits[unit]}`
 
 /** Returns the dcosctl command that shows a unit's log on these nodes, or on all masters. */
-export const logsOf = (unit: Unit, ...nodes: readonly string[]): string =>
-  `dcosctl node logs ${nodes.join(' ') || '--masters'} --unit ${units[unit]}`
+export const buildNodeLogsCommand = (unit: Unit, ...nodes: readonly string[]): string =>
+  `dcosctl node logs ${nodes.join(' ') || '--masters'} --unit ${dcosUnits[unit]}`
 
 /**
  * The suggested command prints the log first, because a restart often helps but would bury the cause in new log lines.
  */
-export const restartOn = (node: string, unit: Unit): string =>
-  `see why ${units[unit]} is down on ${node}, and restart it:  ${asRootOn([node], `'${logOf(unit)} -n 20; systemctl restart --no-block ${units[unit]}'`)}`
+export const buildRestartHint = (node: string, unit: Unit): string =>
+  `see why ${dcosUnits[unit]} is down on ${node}, and restart it:  ${buildSudoExecCommand([node], `'${buildJournalctlCommand(unit)} -n 20; systemctl restart --no-block ${dcosUnits[unit]}'`)}`
 
-export const whyNoMarathon = `see why Marathon does not start:  ${logsOf('marathon')}`
+export const marathonLogsHint = `see why Marathon does not start:  ${buildNodeLogsCommand('marathon')}`
 
 /**
  * Returns the dcosctl command that runs `command` as root on these nodes. The caller must quote untrusted words in
  * `command`.
  */
-export const asRootOn = (nodes: readonly string[], command: string): string =>
+export const buildSudoExecCommand = (nodes: readonly string[], command: string): string =>
   `dcosctl node exec ${nodes.join(' ')} --sudo -- ${command}`

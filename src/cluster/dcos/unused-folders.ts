@@ -3,14 +3,14 @@
 /**
  * A folder is moved here before it is deleted, because pkgpanda would take a half-deleted package for a complete one.
  */
-export const binName = '.dcosctl-deleted'
+export const trashFolderName = '.dcosctl-deleted'
 
 /**
  * Defines the shell function `mentioned PATTERN`, which prints the matching parts of paths that processes name, work
  * in, hold open or have mounted. It fails if it can't be sure, as on a full disk, and then everything counts as in use.
  * It copes with more processes than fit on one command line, and with paths that lack a line end.
  */
-export const mentionedPaths = `
+export const pathsInUseScript = `
 everyProcess() {
   # 123: some have ended meanwhile.
   printf '%s\\0' /proc/[0-9]*/maps /proc/[0-9]*/mountinfo /proc/[0-9]*/cmdline /proc/[0-9]*/environ |
@@ -23,7 +23,7 @@ mentioned() {
     [ "$ended" = 0 ]
 }
 # What a deletion that was cut off has left, below $1.
-leftInBin() { [ ! -d "$1/${binName}" ] || printf 'left\\t../${binName}\\n'; }
+leftInBin() { [ ! -d "$1/${trashFolderName}" ] || printf 'left\\t../${trashFolderName}\\n'; }
 `
 
 /**
@@ -31,7 +31,7 @@ leftInBin() { [ ! -d "$1/${binName}" ] || printf 'left\\t../${binName}\\n'; }
  * pkgpanda/__init__.py: active.old, active.new), or if a process uses it: tasks and their executors outlive an upgrade.
  * During a package swap no package is listed.
  */
-export const unusedPackages = `
+export const unusedPackagesScript = `
 packages() {
   leftInBin "$dcos"
   [ ! -e "$dcos/install_progress" ] && [ -n "$(ls -A "$dcos/active" 2>/dev/null)" ] || return 0
@@ -50,7 +50,7 @@ packages() {
  * (apache/mesos slave/paths.hpp: executor.sentinel marks its end). Only those that Mesos' own clean-up has missed are
  * listed: DC/OS sets its delay to 2 days, and the Mesos default is a week.
  */
-export const unusedSandboxes = `
+export const unusedSandboxesScript = `
 sandboxes_after() {
   cat "$dcos/etc/mesos-slave-common" "$dcos/etc/mesos-slave" "$agentSettings" 2>/dev/null | awk -F = '
     BEGIN { unit["secs"] = 1; unit["mins"] = 60; unit["hrs"] = 3600; unit["days"] = 86400; unit["weeks"] = 604800 }

@@ -2,7 +2,7 @@
 // Source: mesosphere/dcos-docs-site, upgrading pages and release notes of 1.10 to 2.2.
 
 /** Pairs of a source version range and its target ranges. `1.10.1-5` means 1.10.1 to 1.10.5. */
-const paths: readonly (readonly [from: string, to: readonly string[]])[] = [
+const documentedPaths: readonly (readonly [from: string, to: readonly string[]])[] = [
   ['1.10.1-5', ['1.11.6']],
   ['1.10.6', ['1.11.5-7', '1.12.0']],
   ['1.10.7', ['1.11.5-9', '1.12.0']],
@@ -36,13 +36,13 @@ const badReleases: { readonly [version: string]: string } = {
   '2.2.0': 'it restarts all tasks of the Docker containerizer',
 }
 
-export type PathVerdict =
+export type UpgradePathVerdict =
   | { readonly path: 'documented' }
   | { readonly path: 'undocumented'; readonly why: string }
   /** The operator can't override this verdict. */
   | { readonly path: 'refused'; readonly why: string }
 
-export function upgradePath(from: string, to: string): PathVerdict {
+export function classifyUpgradePath(from: string, to: string): UpgradePathVerdict {
   const [a, b] = [parse(from), parse(to)]
   if (!a || !b) return { path: 'refused', why: `${a ? to : from} is not a DC/OS version` }
   const bad = from === to ? undefined : badReleases[to]
@@ -51,7 +51,9 @@ export function upgradePath(from: string, to: string): PathVerdict {
   if (order > 0) return { path: 'refused', why: `${from} to ${to} is a downgrade, which DC/OS does not support` }
   // Any patch upgrade is allowed, even one that skips releases: 1.13.8 and 2.0.3 must be skipped.
   if (a.major === b.major && a.minor === b.minor) return { path: 'documented' }
-  const documented = paths.some(([source, targets]) => within(a, source) && targets.some(target => within(b, target)))
+  const documented = documentedPaths.some(
+    ([source, targets]) => isInRange(a, source) && targets.some(target => isInRange(b, target)),
+  )
   return documented ? { path: 'documented' } : { path: 'undocumented', why: 'the DC/OS documentation does not list it' }
 }
 
@@ -59,15 +61,15 @@ export function upgradePath(from: string, to: string): PathVerdict {
  * Returns the intermediate releases on a documented upgrade path, as few and as new as possible. The list is empty if
  * there is no such path.
  */
-export function releasesBetween(from: string, to: string): readonly string[] {
+export function findIntermediateReleases(from: string, to: string): readonly string[] {
   const seen = new Set([from])
   let ways: readonly (readonly string[])[] = [[]]
   while (ways.length > 0) {
-    const arrived = ways.find(way => upgradePath(way.at(-1) ?? from, to).path === 'documented')
+    const arrived = ways.find(way => classifyUpgradePath(way.at(-1) ?? from, to).path === 'documented')
     if (arrived) return arrived
     ways = ways.flatMap(way => {
       const next = releases.filter(
-        release => !seen.has(release) && upgradePath(way.at(-1) ?? from, release).path === 'documented',
+        release => !seen.has(release) && classifyUpgradePath(way.at(-1) ?? from, release).path === 'documented',
       )
       for (const release of next) seen.add(release)
       return next.map(release => [...way, release])
@@ -88,7 +90,7 @@ function parse(text: string): Version | undefined {
 }
 
 /** Returns true if the version is in a range such as `1.10.1-5`, which means patches 1 to 5 of 1.10. */
-function within(version: Version, range: string): boolean {
+function isInRange(version: Version, range: string): boolean {
   const match = /^(\d+)\.(\d+)\.(\d+)(?:-(\d+))?$/.exec(range)
   if (!match) return false
   const [, major, minor, first, last = first] = match
@@ -103,7 +105,7 @@ function within(version: Version, range: string): boolean {
 /** Every release that the table names, newest first. */
 const releases: readonly string[] = [
   ...new Set(
-    paths.flatMap(([from, to]) =>
+    documentedPaths.flatMap(([from, to]) =>
       [from, ...to].flatMap(range => {
         const [, minor = '', first = '', last = first] = /^(\d+\.\d+)\.(\d+)(?:-(\d+))?$/.exec(range) ?? []
         return Array.from({ length: Number(last) - Number(first) + 1 }, (_, at) => `${minor}.${Number(first) + at}`)

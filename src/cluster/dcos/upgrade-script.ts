@@ -1,15 +1,15 @@
 // Fetches a node upgrade script and reads its versions (dcos/dcos dcos_installer/upgrade.py).
 import { createHash } from 'node:crypto'
-import { Failed } from '../../base/errors.ts'
-import { withoutCredentials } from '../../base/without-credentials.ts'
+import { OperationError } from '../../base/errors.ts'
+import { redactUrl } from '../../base/without-credentials.ts'
 
-export interface ScriptVersions {
+export interface UpgradeScriptVersions {
   readonly from: string
   readonly to: string
 }
 
 /** Returns the versions that the script upgrades from and to, or undefined if it is not a node upgrade script. */
-export function versionsOfScript(text: string): ScriptVersions | undefined {
+export function parseUpgradeScriptVersions(text: string): UpgradeScriptVersions | undefined {
   const match = /Expecting to upgrade DC\/OS from (\S+) to (\S+?)\.(?=["'\s]|$)/m.exec(text)
   const [, from, to] = match ?? []
   return from && to ? { from, to } : undefined
@@ -19,7 +19,7 @@ export function versionsOfScript(text: string): ScriptVersions | undefined {
  * Returns the hash of the packages that the script activates, comparable to the output of `activePackagesScript`, or
  * undefined if it names none.
  */
-export function packagesOfScript(text: string): string | undefined {
+export function hashUpgradeScriptPackages(text: string): string | undefined {
   const [, words] = /^pkgpanda activate (.+)$/m.exec(text) ?? []
   const ids = words?.split(/\s+/).filter(word => /^[\w.+-]+--[\w.+-]+$/.test(word)) ?? []
   return ids.length > 0 ? hashPackageIds(ids) : undefined
@@ -35,7 +35,7 @@ export const hashPackageIds = (ids: readonly string[]): string =>
     .update(`${ids.toSorted().join('\n')}\n`)
     .digest('hex')
 
-interface Runs {
+interface ScriptRunner {
   run(
     script: string,
     options: {
@@ -50,21 +50,21 @@ interface Runs {
 const fetchTimeoutMs = 60_000
 
 /** Downloads the script on a node, since a workstation often can't reach the bootstrap server. */
-export const fetchScript = (host: Runs, url: string): Promise<string> =>
+export const fetchScriptViaNode = (host: ScriptRunner, url: string): Promise<string> =>
   fetchThrough(host, 'curl -fsSL --max-time 50 "$1"', url)
 
 /** Returns the SHA-256 (hex) of the file that a node downloads from this URL. */
-export async function fetchScriptDigest(host: Runs, url: string): Promise<string> {
-  const said = await fetchThrough(
+export async function fetchScriptDigest(host: ScriptRunner, url: string): Promise<string> {
+  const output = await fetchThrough(
     host,
     // Limit memory to 1 GB, however much the server sends.
     'ulimit -v 1000000; script=$(curl -fsSL --max-time 50 "$1" | base64 -w0) && [ -n "$script" ] && printf %s "$script" | base64 -d | sha256sum',
     url,
   )
-  return said.trim().split(/\s/)[0] ?? ''
+  return output.trim().split(/\s/)[0] ?? ''
 }
 
-async function fetchThrough(host: Runs, script: string, url: string): Promise<string> {
+async function fetchThrough(host: ScriptRunner, script: string, url: string): Promise<string> {
   const ran = await host.run(script, {
     purpose: 'downloading a script',
     as: 'login',
@@ -72,12 +72,12 @@ async function fetchThrough(host: Runs, script: string, url: string): Promise<st
     timeoutMs: fetchTimeoutMs,
   })
   if (ran.exit !== 0)
-    throw new Failed(`can't fetch ${withoutCredentials(url)}: ${ran.stderr.trim() || `exit ${ran.exit}`}`)
+    throw new OperationError(`can't fetch ${redactUrl(url)}: ${ran.stderr.trim() || `exit ${ran.exit}`}`)
   return ran.stdout
 }
 
 /** DC/OS docs 1.10 to 2.2, in-place upgrade of agents: Docker must not load DC/OS' libltdl. */
-export const beforeAgentUpgrade = 'rm -f /opt/mesosphere/lib/libltdl.so.7\n'
+export const beforeAgentUpgradeScript = 'rm -f /opt/mesosphere/lib/libltdl.so.7\n'
 
 /** The folder in which pkgpanda unpacks packages, one subfolder per id. */
 export const packagesFolder = '/opt/mesosphere/packages'

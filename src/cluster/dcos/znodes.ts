@@ -4,7 +4,8 @@
  * Matches the znodes of ZooKeeper, DC/OS and dcosctl (dcos/dcos packages exhibitor, mesos, marathon, cosmos, cockroach,
  * etcd). SDK services use /dcos-service-<name>.
  */
-const known = /^\/(zookeeper|mesos|marathon|metronome|cosmos|cluster-id|dcos|cockroach|etcd|dcosctl|dcos-service-.+)$/
+const systemZnodePattern =
+  /^\/(zookeeper|mesos|marathon|metronome|cosmos|cluster-id|dcos|cockroach|etcd|dcosctl|dcos-service-.+)$/
 
 /** Returns true if a top-level znode belongs to the cluster itself. */
-export const isOfCluster = (path: string): boolean => known.test(path)
+export const isClusterZnode = (path: string): boolean => systemZnodePattern.test(path)

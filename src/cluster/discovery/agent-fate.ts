@@ -1,14 +1,14 @@
 // Finds out whether an unreachable or disconnected agent can still come back.
 
-import { because } from '../../base/errors.ts'
-import { mapParallel, nodesAtOnce } from '../../base/parallel.ts'
-import { registryOf } from '../../clients/mesos/registry.ts'
-import type { World } from '../context/world.ts'
+import { errorMessage } from '../../base/errors.ts'
+import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
+import { fetchRegistry } from '../../clients/mesos/registry.ts'
+import type { ClusterContext } from '../context/world.ts'
 import { agentIdScript } from '../dcos/agent-id.ts'
-import { leadingMesos, nameOfAgent, readAgents } from './mesos-leader.ts'
+import { fetchAgents, getAgentName, getMesosLeaderClient } from './mesos-leader.ts'
 import type { AgentHost } from './unreachable-agents.ts'
 
-export type AgentFate =
+export type LostAgentVerdict =
   /** The agent's host has a new id on its disk, so the old id will never register again. */
   | { readonly is: 'replaced' }
   | { readonly is: 'marked-gone' }
@@ -19,16 +19,22 @@ export type AgentFate =
 /**
  * @param host the agent's host, or null if unknown, in which case all inactive agents in the cluster file are checked
  */
-export async function agentFate(world: World, id: string, host: AgentHost | null): Promise<AgentFate> {
-  const { agents, unreachable, gone } = await registryOf(await leadingMesos(world))
+export async function assessLostAgent(
+  ctx: ClusterContext,
+  id: string,
+  host: AgentHost | null,
+): Promise<LostAgentVerdict> {
+  const { agents, unreachable, gone } = await fetchRegistry(await getMesosLeaderClient(ctx))
   const registered = agents.find(agent => agent.id === id)
   // Mesos keeps a disconnected agent registered for minutes, and for ten more after each change of leader.
   const isDisconnected =
-    registered && (await readAgents(world)).agents.some(agent => agent.id === id && agent.standing === 'not active')
+    registered && (await fetchAgents(ctx)).agents.some(agent => agent.id === id && agent.standing === 'not active')
   if (registered && !isDisconnected) return { is: 'alive', why: `it is registered (${registered.hostname})` }
   if (gone.some(agent => agent.id === id)) return { is: 'marked-gone' }
   if (!registered && !unreachable.some(agent => agent.id === id)) return { is: 'unknown-to-mesos' }
-  const seen = await mapParallel(host ? [host] : await inactiveHosts(world), nodesAtOnce, each => idOnDisk(world, each))
+  const seen = await mapParallel(host ? [host] : await listInactiveHosts(ctx), maxParallelNodes, each =>
+    readAgentIdFromDisk(ctx, each),
+  )
   const owner = seen.find(disk => 'id' in disk && disk.id === id)
   if (owner) return { is: 'alive', why: `${owner.node} still has this id on its disk` }
   const [disk] = seen
@@ -39,19 +45,19 @@ export async function agentFate(world: World, id: string, host: AgentHost | null
 }
 
 /** Agents of the cluster file that are not active in Mesos. */
-async function inactiveHosts(world: World): Promise<readonly AgentHost[]> {
-  const { agents } = await readAgents(world)
+async function listInactiveHosts(ctx: ClusterContext): Promise<readonly AgentHost[]> {
+  const { agents } = await fetchAgents(ctx)
   const active = new Set(agents.filter(({ standing }) => standing === 'active').map(({ address }) => address))
-  return Object.keys(world.file.nodes)
+  return Object.keys(ctx.file.nodes)
     .filter(address => !active.has(address))
-    .map(address => ({ address, node: nameOfAgent(world, { address, id: address }) }))
+    .map(address => ({ address, node: getAgentName(ctx, { address, id: address }) }))
 }
 
 /** Returns the agent id on the host's disk (empty if there is none), or why it can't be read. */
-async function idOnDisk(world: World, { node, address }: AgentHost) {
+async function readAgentIdFromDisk(ctx: ClusterContext, { node, address }: AgentHost) {
   try {
-    world.addAgents([{ name: node, address }])
-    const host = await world.hosts.host(node)
+    ctx.addAgents([{ name: node, address }])
+    const host = await ctx.hosts.host(node)
     const { stdout } = await host.run(agentIdScript, {
       purpose: "reading the agent's id",
       as: 'root',
@@ -59,6 +65,6 @@ async function idOnDisk(world: World, { node, address }: AgentHost) {
     })
     return { node, id: stdout.trim() }
   } catch (error) {
-    return { node, why: because(error) }
+    return { node, why: errorMessage(error) }
   }
 }

@@ -1,17 +1,17 @@
 // Finds the host of an agent id that Mesos has forgotten, in journals and backups.
 import { z } from 'zod'
 import { parseRegistry } from '../../clients/mesos/registry.ts'
-import { listRuns, runsFolder } from '../../engine/runs.ts'
+import { getRunsFolder, listRuns } from '../../engine/runs.ts'
 import type { LostAgent } from '../../formats/replicated-log/registry.ts'
-import { collected } from '../../store/bytes.ts'
+import { readStreamToBuffer } from '../../store/bytes.ts'
 import type { Manifest } from '../../store/manifest.ts'
-import { openObject } from '../../store/open-object.ts'
-import { decrypterFor } from '../config/identity-file.ts'
-import { largestAnswer, type World } from '../context/world.ts'
-import { catalogOf } from './newest-backup.ts'
+import { readBackupObject } from '../../store/open-object.ts'
+import { loadDecrypter } from '../config/identity-file.ts'
+import { type ClusterContext, maxResponseBytes } from '../context/world.ts'
+import { getBackupCatalog } from './newest-backup.ts'
 
 /** Host addresses by agent id. */
-type Hosts = ReadonlyMap<string, string>
+type AddressesById = ReadonlyMap<string, string>
 
 const agentList = z.array(z.object({ address: z.string(), id: z.string() }))
 const plannedAgents = z.object({
@@ -20,8 +20,8 @@ const plannedAgents = z.object({
 })
 
 /** Returns agent addresses by id, from the journals of upgrades, restarts and drains that ran on this workstation. */
-export async function hostsInJournals({ file }: World): Promise<Hosts> {
-  const runs = await listRuns(runsFolder(process.env, file.cluster.name))
+export async function findAgentHostsInJournals({ file }: ClusterContext): Promise<AddressesById> {
+  const runs = await listRuns(getRunsFolder(process.env, file.cluster.name))
   const parts = runs.flatMap(run => ('state' in run ? run.state.plan.stages.flatMap(stage => stage.parts) : []))
   const gates = parts.flatMap(part => (part.kind === 'rolling' ? part.lanes.flatMap(lane => lane.parts) : [part]))
   const known = gates.flatMap(part => {
@@ -36,30 +36,30 @@ export async function hostsInJournals({ file }: World): Promise<Hosts> {
  * a wrong host.
  * @param identity decrypts backups; without it encrypted ones are skipped
  */
-export async function hostsInBackups(
-  world: World,
+export async function findAgentHostsInBackups(
+  ctx: ClusterContext,
   agents: readonly LostAgent[],
   identity: string | undefined,
-): Promise<Hosts> {
+): Promise<AddressesById> {
   const hosts = new Map<string, string>()
   let unknown = agents
-  for await (const seen of (await catalogOf(world)).newestFirst()) {
+  for await (const seen of (await getBackupCatalog(ctx)).newestFirst()) {
     if (unknown.length === 0) break
     if (seen.is !== 'whole' || seen.signed.by !== 'trusted') continue
     const { manifest } = seen
     const wanted = unknown.filter(({ since }) => manifest.started < since)
     if (wanted.length === 0) continue
-    for (const { id, hostname } of await agentsInBackup(world, manifest, identity)) hosts.set(id, hostname)
+    for (const { id, hostname } of await agentsInBackup(ctx, manifest, identity)) hosts.set(id, hostname)
     unknown = unknown.filter(agent => !wanted.includes(agent))
   }
   return hosts
 }
 
-async function agentsInBackup(world: World, manifest: Manifest, identity: string | undefined) {
+async function agentsInBackup(ctx: ClusterContext, manifest: Manifest, identity: string | undefined) {
   const object = manifest.objects.find(({ content }) => content.kind === 'mesos-registry')
   if (!object || (object.name.endsWith('.age') && identity === undefined)) return []
-  const place = { store: await world.store(), cluster: world.file.cluster.name, backup: manifest.backup }
-  const decrypt = identity === undefined ? undefined : await decrypterFor(identity)
-  const body = await collected(openObject(place, object, decrypt), largestAnswer)
+  const place = { store: await ctx.store(), cluster: ctx.file.cluster.name, backup: manifest.backup }
+  const decrypt = identity === undefined ? undefined : await loadDecrypter(identity)
+  const body = await readStreamToBuffer(readBackupObject(place, object, decrypt), maxResponseBytes)
   return parseRegistry(JSON.parse(body.toString('utf8'))).agents
 }

@@ -2,9 +2,9 @@
 
 import { maxClockSkewMs } from '../../store/order.ts'
 import { readStoreClock } from '../../store/store-clock.ts'
-import { ageOf } from '../config/duration.ts'
-import type { World } from '../context/world.ts'
-import { newestBackup } from './newest-backup.ts'
+import { formatAge } from '../config/duration.ts'
+import type { ClusterContext } from '../context/world.ts'
+import { findNewestBackup } from './newest-backup.ts'
 
 /** The offsets of other clocks from this host's clock. A positive offset means that the other clock is ahead. */
 interface ClockOffsets {
@@ -17,54 +17,55 @@ interface ClockOffsets {
 }
 
 /** Clock differences up to this are ignored. It is well below what the ordering of backups tolerates. */
-const maxIgnoredMs = maxClockSkewMs / 3
+const maxIgnoredSkewMs = maxClockSkewMs / 3
 
-const agree = (aMs: number, bMs: number | undefined): boolean =>
-  bMs !== undefined && Math.abs(aMs - bMs) <= maxIgnoredMs
+const clocksAgree = (aMs: number, bMs: number | undefined): boolean =>
+  bMs !== undefined && Math.abs(aMs - bMs) <= maxIgnoredSkewMs
 
 /**
  * Chooses between this host's clock and the masters' when they differ. The store's clock decides; failing that, the
  * earlier time that keeps backups in order wins. Pure.
  */
-export function chooseOffsetMs({ mastersMs, storeMs, isBucket, newestBackupMs }: ClockOffsets): number {
-  if (agree(mastersMs, storeMs)) return mastersMs
-  if (isBucket && agree(0, storeMs)) return 0
+export function chooseClockOffsetMs({ mastersMs, storeMs, isBucket, newestBackupMs }: ClockOffsets): number {
+  if (clocksAgree(mastersMs, storeMs)) return mastersMs
+  if (isBucket && clocksAgree(0, storeMs)) return 0
   if (newestBackupMs === undefined) return mastersMs
   const earlierMs = Math.min(0, mastersMs)
   return earlierMs > newestBackupMs ? earlierMs : Math.max(0, mastersMs)
 }
 
-const offsets = new WeakMap<World['hosts'], Promise<number>>()
+const offsets = new WeakMap<ClusterContext['hosts'], Promise<number>>()
 
 /** Returns the correction to add to this host's clock, which is 0 unless the clock is wrong. */
-function offsetMsOf(world: World): Promise<number> {
-  const offset = offsets.get(world.hosts) ?? findOffsetMs(world)
-  offsets.set(world.hosts, offset)
+function getClockOffsetMs(ctx: ClusterContext): Promise<number> {
+  const offset = offsets.get(ctx.hosts) ?? findOffsetMs(ctx)
+  offsets.set(ctx.hosts, offset)
   return offset
 }
 
-export const backupTime = async (world: World): Promise<Date> => new Date((await offsetMsOf(world)) + Date.now())
+export const getBackupTime = async (ctx: ClusterContext): Promise<Date> =>
+  new Date((await getClockOffsetMs(ctx)) + Date.now())
 
 /** Returns a warning that this host's clock is wrong, or undefined if that clock is used. */
-export async function sayWrongClock(world: World): Promise<string | undefined> {
-  const offsetMs = await offsetMsOf(world)
+export async function describeClockSkew(ctx: ClusterContext): Promise<string | undefined> {
+  const offsetMs = await getClockOffsetMs(ctx)
   if (offsetMs === 0) return undefined
-  const how = `${ageOf(new Date(0), new Date(Math.round(Math.abs(offsetMs) / 60_000) * 60_000))} ${offsetMs > 0 ? 'behind' : 'ahead of'}`
+  const how = `${formatAge(new Date(0), new Date(Math.round(Math.abs(offsetMs) / 60_000) * 60_000))} ${offsetMs > 0 ? 'behind' : 'ahead of'}`
   return `This host's clock is ${how} that of the servers, so the backup is dated by theirs. Set the clock that is wrong; see:  timedatectl`
 }
 
-async function findOffsetMs(world: World): Promise<number> {
-  const mastersMs = await readMastersOffsetMs(world)
-  if (mastersMs === undefined || agree(0, mastersMs)) return 0
+async function findOffsetMs(ctx: ClusterContext): Promise<number> {
+  const mastersMs = await readMastersOffsetMs(ctx)
+  if (mastersMs === undefined || clocksAgree(0, mastersMs)) return 0
   const [storeTime, found] = await Promise.all([
-    world.store().then(readStoreClock, () => undefined),
-    newestBackup(world).catch(() => undefined),
+    ctx.store().then(readStoreClock, () => undefined),
+    findNewestBackup(ctx).catch(() => undefined),
   ])
   const offsetOf = (time: Date | undefined) => time && time.getTime() - Date.now()
-  return chooseOffsetMs({
+  return chooseClockOffsetMs({
     mastersMs,
     storeMs: offsetOf(storeTime),
-    isBucket: world.file.store !== undefined && 's3' in world.file.store,
+    isBucket: ctx.file.store !== undefined && 's3' in ctx.file.store,
     newestBackupMs: offsetOf(found?.newest?.takenAt),
   })
 }
@@ -73,7 +74,12 @@ async function findOffsetMs(world: World): Promise<number> {
  * Returns the median clock offset of the masters. Asks only those that we are logged in to, to avoid waiting for one
  * that is down.
  */
-async function readMastersOffsetMs({ file, hosts, atLogin, setupAtLogin }: World): Promise<number | undefined> {
+async function readMastersOffsetMs({
+  file,
+  hosts,
+  atLogin,
+  setupAtLogin,
+}: ClusterContext): Promise<number | undefined> {
   const reached = file.masters.filter(({ name }) => atLogin?.has(name) || setupAtLogin?.has(name))
   const answers = await Promise.allSettled(
     reached.map(async ({ name }) => {

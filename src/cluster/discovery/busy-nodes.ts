@@ -1,23 +1,23 @@
 // Finds the running steps that matter before an agent goes down, without asking every agent each time.
 import type { NodeName } from '../../plan/types.ts'
-import { masterNames, type World } from '../context/world.ts'
-import { nodesWithOpenStep } from './node.ts'
+import { type ClusterContext, listMasterNames } from '../context/world.ts'
+import { listNodesWithOpenStep } from './node.ts'
 import { findRunningSteps, type StepOnNode } from './running-steps.ts'
-import { someAgents } from './some-agents.ts'
+import { sampleAgents } from './some-agents.ts'
 import { readWatchedAgents, updateWatchedAgents } from './watched-agents.ts'
 
 /**
  * Cached answers stay valid because this run holds the lock, so no other run can start a step. An idle node is not
  * asked again.
  */
-interface Memory {
+interface BusyNodeCache {
   /** The step that each node was running when it last answered. */
   readonly steps: Map<NodeName, StepOnNode>
   /** Nodes that have not answered yet. The value is true if a run is known to have left something there. */
   readonly unanswered: Map<NodeName, boolean>
 }
 
-const memories = new WeakMap<World['hosts'], Memory>()
+const caches = new WeakMap<ClusterContext['hosts'], BusyNodeCache>()
 
 export interface BusyNodes {
   readonly steps: readonly StepOnNode[]
@@ -31,34 +31,34 @@ export interface BusyNodes {
  * are up; the others are asked once they are.
  */
 export async function findBusyNodes(
-  world: World,
+  ctx: ClusterContext,
   agents: { readonly again: readonly NodeName[]; readonly up: ReadonlySet<NodeName> },
 ): Promise<BusyNodes> {
-  const masters = masterNames(world)
-  const memory = memories.get(world.hosts) ?? { steps: new Map(), unanswered: await likelyBusy(world) }
-  memories.set(world.hosts, memory)
+  const masters = listMasterNames(ctx)
+  const memory = caches.get(ctx.hosts) ?? { steps: new Map(), unanswered: await listNodesToAsk(ctx) }
+  caches.set(ctx.hosts, memory)
   const { steps: known, unanswered } = memory
   for (const node of agents.again) unanswered.set(node, true)
   const open = [...known.keys()]
   const asked = [...new Set([...unanswered.keys(), ...open])].filter(
-    node => masters.includes(node) || (agents.up.has(node) && world.nodes.has(node)),
+    node => masters.includes(node) || (agents.up.has(node) && ctx.nodes.has(node)),
   )
-  const { steps, unknown } = await findRunningSteps(world, asked)
+  const { steps, unknown } = await findRunningSteps(ctx, asked)
   for (const node of asked.filter(node => !unknown.some(each => each.node === node))) {
     known.delete(node)
     unanswered.delete(node)
   }
   for (const step of steps) known.set(step.node, step)
   const add = steps.flatMap(({ node }) => (masters.includes(node) || open.includes(node) ? [] : [node]))
-  if (add.length > 0) await updateWatchedAgents(world, { add })
+  if (add.length > 0) await updateWatchedAgents(ctx, { add })
   return { steps: [...known.values()], unknown: asked.filter(node => unanswered.get(node) && !known.has(node)) }
 }
 
-async function likelyBusy(world: World): Promise<Memory['unanswered']> {
-  const [{ agents }, watched] = await Promise.all([someAgents(world), readWatchedAgents(world)])
-  const masters = masterNames(world)
+async function listNodesToAsk(ctx: ClusterContext): Promise<BusyNodeCache['unanswered']> {
+  const [{ agents }, watched] = await Promise.all([sampleAgents(ctx), readWatchedAgents(ctx)])
+  const masters = listMasterNames(ctx)
   return new Map([
     ...[...agents.map(({ name }) => name), ...masters].map(node => [node, false] as const),
-    ...[...watched, ...nodesWithOpenStep(world)].map(node => [node, !masters.includes(node)] as const),
+    ...[...watched, ...listNodesWithOpenStep(ctx)].map(node => [node, !masters.includes(node)] as const),
   ])
 }

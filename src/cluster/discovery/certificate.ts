@@ -2,11 +2,11 @@
 
 import { once } from 'node:events'
 import { connect } from 'node:tls'
-import { because, ifThere } from '../../base/errors.ts'
-import { blamingCarrier } from '../../clients/ssh/carriers.ts'
-import { NodeError, PortClosed } from '../../clients/ssh/errors.ts'
+import { errorMessage, ignoreMissing } from '../../base/errors.ts'
+import { withTunnelErrors } from '../../clients/ssh/carriers.ts'
+import { NodeError, PortClosedError } from '../../clients/ssh/errors.ts'
 import type { NodeName } from '../../plan/types.ts'
-import type { World } from '../context/world.ts'
+import type { ClusterContext } from '../context/world.ts'
 
 const port = 443
 const timeoutMs = 10_000
@@ -16,18 +16,21 @@ const timeoutMs = 10_000
  * @returns the expiry date, or the reason why there is no certificate
  * @throws only if the node can't be reached
  */
-export async function adminRouterCertificate({ hosts }: Pick<World, 'hosts'>, node: NodeName): Promise<Date | string> {
+export async function readAdminRouterCertExpiry(
+  { hosts }: Pick<ClusterContext, 'hosts'>,
+  node: NodeName,
+): Promise<Date | string> {
   const host = await hosts.host(node)
-  const socket = await ifThere(host.connect(port, { timeoutMs }), error => error instanceof PortClosed)
+  const socket = await ignoreMissing(host.connect(port, { timeoutMs }), error => error instanceof PortClosedError)
   if (!socket) return `nothing listens on port ${port}`
   const secured = connect({ socket, rejectUnauthorized: false })
   try {
-    await blamingCarrier(socket, once(secured, 'secureConnect', { signal: AbortSignal.timeout(timeoutMs) }))
+    await withTunnelErrors(socket, once(secured, 'secureConnect', { signal: AbortSignal.timeout(timeoutMs) }))
     const { valid_to: until } = secured.getPeerCertificate()
     return new Date(until)
   } catch (error) {
     if (error instanceof NodeError) throw error
-    return `port ${port} speaks no TLS: ${because(error)}`
+    return `port ${port} speaks no TLS: ${errorMessage(error)}`
   } finally {
     secured.destroy()
     socket.destroy()

@@ -1,29 +1,29 @@
 // Finds out whether ZooKeeper's members have the same data. Read-only.
 import { setTimeout as pause } from 'node:timers/promises'
-import { because } from '../../base/errors.ts'
-import { outputOf } from '../../clients/ssh/output-of.ts'
-import { leads } from '../../clients/zookeeper/session/four-letter.ts'
-import { fileEdgesScript, findDoubtInEdges } from '../../formats/zookeeper/file-edges.ts'
+import { errorMessage } from '../../base/errors.ts'
+import { runScriptOrThrow } from '../../clients/ssh/output-of.ts'
+import { isLeaderMode } from '../../clients/zookeeper/session/four-letter.ts'
+import { findSignsOfDivergence, readFileEdgesScript } from '../../formats/zookeeper/file-edges.ts'
 import { hasTreeDigest } from '../../formats/zookeeper/tree-digest.ts'
-import { type CountRound, type CountSample, compareCounts } from '../../plan/facts/compare-counts.ts'
-import { disagree, type MemberComparison, type NotCompared } from '../../plan/facts/member-comparison.ts'
+import { compareZnodeCounts, type ZnodeCountRound, type ZnodeCountSample } from '../../plan/facts/compare-counts.ts'
+import { hasDisagreement, type MemberComparison, type UncomparedMember } from '../../plan/facts/member-comparison.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { listVoters, zookeeperOn } from '../context/kind.ts'
-import type { World } from '../context/world.ts'
-import { inDataFolders } from './in-data-folders.ts'
+import { getZookeeperServer, listVoters } from '../context/kind.ts'
+import type { ClusterContext } from '../context/world.ts'
+import { prependDataFolderVariables } from './in-data-folders.ts'
 import type { TreeComparison } from './member-trees.ts'
-import { rememberOddMembers } from './odd-members.ts'
-import { serverCounters, serverState } from './zookeeper-server.ts'
+import { rememberDivergedMembers } from './odd-members.ts'
+import { fetchZookeeperCounters, fetchZookeeperState } from './zookeeper-server.ts'
 
-type Hosts = Pick<World, 'hosts' | 'file'>
+type HostsContext = Pick<ClusterContext, 'hosts' | 'file'>
 
-export interface ComparedMembers extends MemberComparison {
+export interface MemberComparisonResult extends MemberComparison {
   readonly leader: NodeName | undefined
   /** The members that answered and are serving requests. */
-  readonly serving: readonly Pick<CountSample, 'name' | 'version'>[]
+  readonly serving: readonly Pick<ZnodeCountSample, 'name' | 'version'>[]
 }
 
-export interface DeepComparison extends ComparedMembers {
+export interface DeepMemberComparison extends MemberComparisonResult {
   readonly ofFiles: TreeComparison
 }
 
@@ -34,34 +34,37 @@ const maxRoundsIfSuspicious = 40
 const suspiciousPauseMs = 50
 
 /** Compares the members' znode counts, using only `srvr`. Misses a write that left the count unchanged. */
-export async function compareMemberCounts(world: Hosts, names: readonly NodeName[]): Promise<ComparedMembers> {
-  const rounds: CountRound[] = []
-  const silent: NotCompared[] = []
+export async function compareMemberCounts(
+  ctx: HostsContext,
+  names: readonly NodeName[],
+): Promise<MemberComparisonResult> {
+  const rounds: ZnodeCountRound[] = []
+  const silent: UncomparedMember[] = []
   for (let asked = names; ; ) {
-    const answers = await Promise.all(asked.map(name => sampleCount(world, name)))
+    const answers = await Promise.all(asked.map(name => sampleCount(ctx, name)))
     const round = answers.flatMap(answer => ('why' in answer ? [] : [answer]))
     silent.push(...answers.flatMap(answer => ('why' in answer ? [answer] : [])))
     asked = round.map(({ name }) => name)
     rounds.push(round)
     const ofServing = rounds.map(samples => samples.filter(({ name }) => asked.includes(name)))
-    const { isSuspicious, ...comparison } = compareCounts(ofServing, listVoters(world))
+    const { isSuspicious, ...comparison } = compareZnodeCounts(ofServing, listVoters(ctx))
     if (comparison.notCompared.length === 0 || rounds.length >= (isSuspicious ? maxRoundsIfSuspicious : maxRounds)) {
       const notCompared = [...silent, ...comparison.notCompared]
       const leader = round.find(({ isLeader }) => isLeader)?.name
-      return rememberOddMembers(world, { ...comparison, notCompared, leader, serving: round })
+      return rememberDivergedMembers(ctx, { ...comparison, notCompared, leader, serving: round })
     }
     if (isSuspicious) await pause(suspiciousPauseMs)
   }
 }
 
-async function sampleCount(world: Hosts, name: NodeName): Promise<CountSample | NotCompared> {
+async function sampleCount(ctx: HostsContext, name: NodeName): Promise<ZnodeCountSample | UncomparedMember> {
   try {
-    const { mode, zxid, znodes, version } = await serverState(world, name)
+    const { mode, zxid, znodes, version } = await fetchZookeeperState(ctx, name)
     if (mode === 'read-only') return { name, why: 'it is out of the quorum' }
     if (znodes === undefined) return { name, why: 'it does not report its number of znodes' }
-    return { name, zxid, znodes, version, isLeader: leads(mode) }
+    return { name, zxid, znodes, version, isLeader: isLeaderMode(mode) }
   } catch (error) {
-    return { name, why: because(error) }
+    return { name, why: errorMessage(error) }
   }
 }
 
@@ -72,13 +75,13 @@ const copyTimeoutMs = 30_000
  * Compares the znode counts and, from ZooKeeper 3.6 on, the tree digests. A digest mismatch doesn't say who is right
  * and stays in the files after a repair, so it only triggers a comparison of the trees.
  */
-export async function compareMembers(world: Hosts, names: readonly NodeName[]): Promise<ComparedMembers> {
-  const counts = await compareMemberCounts(world, names)
-  if (disagree(counts) || counts.serving.length < 2) return counts
+export async function compareMembers(ctx: HostsContext, names: readonly NodeName[]): Promise<MemberComparisonResult> {
+  const counts = await compareMemberCounts(ctx, names)
+  if (hasDisagreement(counts) || counts.serving.length < 2) return counts
   const withDigest = counts.serving.filter(({ version }) => hasTreeDigest(version))
-  const doubts = (await Promise.all(withDigest.map(({ name }) => findDigestDoubt(world, name)))).flat()
+  const doubts = (await Promise.all(withDigest.map(({ name }) => findDigestDoubt(ctx, name)))).flat()
   if (doubts.length === 0) return counts
-  const trees = await addTrees(world, counts, AbortSignal.timeout(copyTimeoutMs))
+  const trees = await addTreeComparison(ctx, counts, AbortSignal.timeout(copyTimeoutMs))
   const notCompared = trees.notCompared.map(({ name, why }) => {
     const doubt = doubts.find(each => each.name === name)
     return { name, why: doubt ? `${doubt.why}, and ${why}` : why }
@@ -88,38 +91,50 @@ export async function compareMembers(world: Hosts, names: readonly NodeName[]): 
 
 /** Copies the files of every member, and compares each znode. */
 export const compareMembersDeeply = async (
-  world: Hosts,
+  ctx: HostsContext,
   names: readonly NodeName[],
   signal?: AbortSignal,
-): Promise<DeepComparison> => addTrees(world, await compareMemberCounts(world, names), signal)
+): Promise<DeepMemberComparison> => addTreeComparison(ctx, await compareMemberCounts(ctx, names), signal)
 
 /**
  * Adds a comparison of the members' files. A difference in the counts stands even if the files don't show it, because
  * the counts come from the servers' memory.
  */
-async function addTrees(world: Hosts, counts: ComparedMembers, signal?: AbortSignal): Promise<DeepComparison> {
-  const { compareTrees } = await import('./member-trees.ts')
+async function addTreeComparison(
+  ctx: HostsContext,
+  counts: MemberComparisonResult,
+  signal?: AbortSignal,
+): Promise<DeepMemberComparison> {
+  const { compareMemberTrees } = await import('./member-trees.ts')
   const names = counts.serving.map(({ name }) => name)
-  const ofFiles = await compareTrees(world, names, signal)
-  if (disagree(counts) && (!disagree(ofFiles) || ofFiles.notCompared.length > 0)) return { ...counts, ofFiles }
+  const ofFiles = await compareMemberTrees(ctx, names, signal)
+  if (hasDisagreement(counts) && (!hasDisagreement(ofFiles) || ofFiles.notCompared.length > 0))
+    return { ...counts, ofFiles }
   const silent = counts.notCompared.filter(({ name }) => !names.includes(name))
-  return rememberOddMembers(world, { ...counts, ...ofFiles, ofFiles, notCompared: [...silent, ...ofFiles.notCompared] })
+  return rememberDivergedMembers(ctx, {
+    ...counts,
+    ...ofFiles,
+    ofFiles,
+    notCompared: [...silent, ...ofFiles.notCompared],
+  })
 }
 
 /**
  * Looks for signs of a digest mismatch. A source that can't be read is ignored, since `mntr` is refused by default and
  * the files need sudo.
  */
-async function findDigestDoubt(world: Hosts, name: NodeName): Promise<readonly NotCompared[]> {
+async function findDigestDoubt(ctx: HostsContext, name: NodeName): Promise<readonly UncomparedMember[]> {
   const inCounters = async () =>
-    Number((await serverCounters(world, name)).get('zk_digest_mismatches_count')) > 0
+    Number((await fetchZookeeperCounters(ctx, name)).get('zk_digest_mismatches_count')) > 0
       ? 'it reports digest mismatches'
       : undefined
   const inFiles = async () => {
-    const server = zookeeperOn(world, name)
-    const script = inDataFolders(server, fileEdgesScript)
+    const server = getZookeeperServer(ctx, name)
+    const script = prependDataFolderVariables(server, readFileEdgesScript)
     const options = { as: server, args: [server.root], timeoutMs: 15_000 }
-    return findDoubtInEdges(await outputOf(await world.hosts.host(name), 'reading its tree digest', script, options))
+    return findSignsOfDivergence(
+      await runScriptOrThrow(await ctx.hosts.host(name), 'reading its tree digest', script, options),
+    )
   }
   const found = await Promise.allSettled([inCounters(), inFiles()])
   return found.flatMap(one => (one.status === 'fulfilled' && one.value !== undefined ? [{ name, why: one.value }] : []))

@@ -1,128 +1,148 @@
 // Asks Cosmos, the package manager of DC/OS. Read-only. Source: dcos/cosmos, handler/.
 import { z } from 'zod'
-import { because, type DcosctlError, refused } from '../../base/errors.ts'
+import { type DcosctlError, errorMessage, refusedError } from '../../base/errors.ts'
 import type { Secret } from '../../base/secret.ts'
-import { listSome } from '../../base/text/list-some.ts'
-import { jsonOf, readJson, type Service } from '../../clients/http/service.ts'
-import { type Definition, definition } from '../../clients/marathon/groups.ts'
-import { quoteIfNeeded } from '../../clients/ssh/quote.ts'
-import { version } from '../../plan/values.ts'
-import { masterNames, serviceOn, type World } from '../context/world.ts'
-import { firstThatAnswers } from './first-that-answers.ts'
+import { formatShortList } from '../../base/text/list-some.ts'
+import { type HttpService, parseJsonResponse, tryParseJson } from '../../clients/http/service.ts'
+import { type AppDefinition, appDefinitionSchema } from '../../clients/marathon/groups.ts'
+import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
+import { versionSchema } from '../../plan/values.ts'
+import { type ClusterContext, createServiceClient, listMasterNames } from '../context/world.ts'
+import { getFirstAnswer } from './first-that-answers.ts'
 
 /**
  * Returns a client for whichever master's Cosmos answers first. Use it only for reads, since several may get the same
  * request.
  */
-export const anyCosmos = (world: World): Service => ({
+export const createCosmosClient = (ctx: ClusterContext): HttpService => ({
   says: 'Cosmos',
-  ask: request =>
-    firstThatAnswers(masterNames(world), node => serviceOn(world, node, 'cosmos').ask(request)).catch(error => {
-      throw refused(`Cosmos can't be asked: ${because(error)}.`, 'see what is wrong:  dcosctl check')
-    }),
+  request: request =>
+    getFirstAnswer(listMasterNames(ctx), node => createServiceClient(ctx, node, 'cosmos').request(request)).catch(
+      error => {
+        throw refusedError(`Cosmos can't be asked: ${errorMessage(error)}.`, 'see what is wrong:  dcosctl check')
+      },
+    ),
 })
 
-const release = z.object({
+const releaseSchema = z.object({
   name: z.string(),
   version: z.string(),
   /** `*` stands for every version, also for newer ones. */
   upgradesFrom: z.array(z.string()).default([]),
   downgradesTo: z.array(z.string()).default([]),
-  minDcosReleaseVersion: version.optional(),
+  minDcosReleaseVersion: versionSchema.optional(),
   /** The JSON Schema of the package's options. */
   config: z.unknown().optional(),
   /** Another package that installs and upgrades this one. */
   manager: z.object({ packageName: z.string() }).optional(),
 })
 /** One version of a package. */
-export type Release = z.output<typeof release>
+export type PackageRelease = z.output<typeof releaseSchema>
 
 /** Returns the versions that the service can upgrade to. They may include the installed version and older ones. */
-export async function upgradesTo(cosmos: Service, appId: string): Promise<readonly string[]> {
+export async function fetchPackageUpgradeTargets(cosmos: HttpService, appId: string): Promise<readonly string[]> {
   const answer = z.object({ upgradesTo: z.array(z.string()) })
   return (await call(cosmos, 'service/describe', JSON.stringify({ appId }), answer)).upgradesTo
 }
 
 /** Returns each version of the package with its release number, which counts up within a repository. */
-export async function packageVersions(cosmos: Service, packageName: string): Promise<ReadonlyMap<string, number>> {
+export async function fetchPackageVersions(
+  cosmos: HttpService,
+  packageName: string,
+): Promise<ReadonlyMap<string, number>> {
   const request = JSON.stringify({ packageName, includePackageVersions: true })
   const answer = z.object({ results: z.record(z.string(), z.string()) })
   const { results } = await call(cosmos, 'package/list-versions', request, answer)
   return new Map(Object.entries(results).map(([version, number]) => [version, Number(number)]))
 }
 
-export async function describeRelease(cosmos: Service, packageName: string, packageVersion: string): Promise<Release> {
+export async function fetchPackageRelease(
+  cosmos: HttpService,
+  packageName: string,
+  packageVersion: string,
+): Promise<PackageRelease> {
   const request = JSON.stringify({ packageName, packageVersion })
-  return (await call(cosmos, 'package/describe', request, z.object({ package: release }), 3)).package
+  return (await call(cosmos, 'package/describe', request, z.object({ package: releaseSchema }), 3)).package
 }
 
 /**
  * Returns the Marathon app that Cosmos renders for these options. `options` is a JSON object kept as text, because
  * parsing would round 64-bit numbers.
  */
-export async function renderApp(
-  cosmos: Service,
+export async function renderPackageApp(
+  cosmos: HttpService,
   appId: string,
-  { name: packageName, version: packageVersion }: Pick<Release, 'name' | 'version'>,
+  { name: packageName, version: packageVersion }: Pick<PackageRelease, 'name' | 'version'>,
   options: Secret,
-): Promise<Definition> {
+): Promise<AppDefinition> {
   const request = `{"options":${options.reveal()},${JSON.stringify({ packageName, packageVersion, appId }).slice(1)}`
-  return (await call(cosmos, 'package/render', request, z.object({ marathonJson: definition }))).marathonJson
+  return (await call(cosmos, 'package/render', request, z.object({ marathonJson: appDefinitionSchema }))).marathonJson
 }
 
-/** @throws DcosctlError REFUSED with Cosmos' reason, UnexpectedAnswer */
-async function call<T>(cosmos: Service, endpoint: string, body: string, schema: z.ZodType<T>, format = 1): Promise<T> {
+/** @throws DcosctlError REFUSED with Cosmos' reason, UnexpectedResponseError */
+async function call<T>(
+  cosmos: HttpService,
+  endpoint: string,
+  body: string,
+  schema: z.ZodType<T>,
+  format = 1,
+): Promise<T> {
   const [path, type] = [`/${endpoint}`, `application/vnd.dcos.${endpoint.replace('/', '.')}`]
   const headers = {
     'content-type': `${type}-request+json;charset=utf-8;version=v1`,
     accept: `${type}-response+json;charset=utf-8;version=v${format}`,
   }
   // Allow a long timeout: Cosmos may download all its repositories first.
-  const answer = await cosmos.ask({ method: 'POST', path, headers, body, big: true })
-  if ([200, 401, 403].includes(answer.status)) return readJson(cosmos, path, answer, schema)
-  throw explain(failure.parse(jsonOf(answer.body.toString())), `Cosmos answered ${path} with ${answer.status}`)
+  const answer = await cosmos.request({ method: 'POST', path, headers, body, big: true })
+  if ([200, 401, 403].includes(answer.status)) return parseJsonResponse(cosmos, path, answer, schema)
+  throw cosmosError(
+    failureSchema.parse(tryParseJson(answer.body.toString())),
+    `Cosmos answered ${path} with ${answer.status}`,
+  )
 }
 
 const names = z.array(z.string()).default([])
-const mismatch = z.object({
+const mismatchSchema = z.object({
   instance: z.object({ pointer: z.string() }),
   keyword: z.string(),
   missing: names,
   unwanted: names,
 })
 /** Drops warnings, which Cosmos' validator gives about keywords in the package's own schema. */
-const mismatches = z
+const mismatchesSchema = z
   .array(z.looseObject({ level: z.string().optional() }))
-  .transform(entries => entries.filter(({ level }) => level !== 'warning').map(entry => mismatch.safeParse(entry).data))
+  .transform(entries =>
+    entries.filter(({ level }) => level !== 'warning').map(entry => mismatchSchema.safeParse(entry).data),
+  )
   .transform(entries => entries.filter(entry => entry !== undefined))
 const repository = z.object({ name: z.string() }).optional()
-const failure = z
+const failureSchema = z
   .object({
     type: z.string(),
-    data: z.object({ repository, packageRepository: repository, errors: mismatches.optional() }).catch({}),
+    data: z.object({ repository, packageRepository: repository, errors: mismatchesSchema.optional() }).catch({}),
   })
   .catch({ type: 'no reason', data: {} })
 
 /** Leaves out Cosmos' own messages, because they quote options and URLs with passwords. */
-function explain({ type, data }: z.output<typeof failure>, otherwise: string): DcosctlError {
+function cosmosError({ type, data }: z.output<typeof failureSchema>, otherwise: string): DcosctlError {
   const broken = data.repository ?? data.packageRepository
   if (broken)
-    return refused(
+    return refusedError(
       `Cosmos can't read the repository ${broken.name}, and so uses none at all.`,
-      `if it is gone for good:  dcos package repo remove ${quoteIfNeeded(broken.name)}`,
+      `if it is gone for good:  dcos package repo remove ${shellQuoteIfNeeded(broken.name)}`,
     )
   if (type === 'PackageNotFound' || type === 'VersionNotFound')
-    return refused(
+    return refusedError(
       `No repository of the cluster has this ${type === 'PackageNotFound' ? 'package' : 'version'}.`,
       'add one that does:  dcos package repo add NAME URL',
     )
-  if (!data.errors?.length) return refused(`${otherwise} (${type}).`)
+  if (!data.errors?.length) return refusedError(`${otherwise} (${type}).`)
   const fields = data.errors.map(
     ({ instance, keyword, missing, unwanted }) =>
       `${instance.pointer || '/'} (${[keyword, ...missing, ...unwanted].join(' ')})`,
   )
-  return refused(
-    `The options don't fit this version of the package: ${listSome(fields)}.`,
+  return refusedError(
+    `The options don't fit this version of the package: ${formatShortList(fields)}.`,
     'write all your options into a JSON file, and add:  --options FILE',
   )
 }

@@ -2,20 +2,20 @@
 
 import { setTimeout as pause } from 'node:timers/promises'
 import { isEnsemble } from '../context/kind.ts'
-import { masterNames, type World } from '../context/world.ts'
-import { nodeScript, readNode } from '../dcos/node.ts'
+import { type ClusterContext, listMasterNames } from '../context/world.ts'
+import { nodeStatusScript, parseNodeStatus } from '../dcos/node.ts'
 
 /** Listing backups must not wait long for a cluster that is down. */
 const timeoutMs = 5_000
 
 /** Returns the DC/OS versions of the masters that answer in time. Avoids sudo, which might ask for a password. */
-export async function versionsNow(world: Pick<World, 'file' | 'hosts'>): Promise<readonly string[]> {
-  if (isEnsemble(world)) return []
+export async function fetchMasterVersions(ctx: Pick<ClusterContext, 'file' | 'hosts'>): Promise<readonly string[]> {
+  if (isEnsemble(ctx)) return []
   const found = new Set<string>()
-  const asked = masterNames(world).map(async name => {
-    const host = await world.hosts.host(name)
-    const { version } = readNode(
-      (await host.run(nodeScript, { purpose: 'reading its version', as: 'login', timeoutMs })).stdout,
+  const asked = listMasterNames(ctx).map(async name => {
+    const host = await ctx.hosts.host(name)
+    const { version } = parseNodeStatus(
+      (await host.run(nodeStatusScript, { purpose: 'reading its version', as: 'login', timeoutMs })).stdout,
     )
     if (version !== undefined) found.add(version)
   })

@@ -1,25 +1,25 @@
 // Estimates the time for one node: from earlier runs on this host, else from the time limits.
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { timeLeft } from '../../cli/progress/time-left.ts'
+import { createTimeLeftEstimator } from '../../cli/progress/time-left.ts'
 import { readJournal } from '../../engine/journal-file.ts'
-import { runsFolder } from '../../engine/runs.ts'
+import { getRunsFolder } from '../../engine/runs.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { rollingsOf } from '../../plan/estimate.ts'
-import type { Estimate, NodeName, PartId, Rolling } from '../../plan/types.ts'
+import { listRollingParts } from '../../plan/estimate.ts'
+import type { NodeName, PartId, RollingEstimate, RollingPart } from '../../plan/types.ts'
 
 /** Returns the plan with time estimates. `onlyChecked` lists the nodes whose work is already done. */
-export async function withEstimates(
+export async function addTimeEstimates(
   plan: DcosPlan,
   onlyChecked: ReadonlySet<NodeName> = new Set(),
-  folder = runsFolder(process.env, plan.cluster.name),
+  folder = getRunsFolder(process.env, plan.cluster.name),
 ): Promise<DcosPlan> {
-  const measured = await measuredIn(folder, plan)
-  const estimates = rollingsOf(plan).map(
-    (rolling): Estimate => ({
+  const measured = await readMeasuredTimes(folder, plan)
+  const estimates = listRollingParts(plan).map(
+    (rolling): RollingEstimate => ({
       of: rolling.id,
       nodes: rolling.lanes.filter(({ node }) => !onlyChecked.has(node)).length,
-      ...(measured.get(rolling.id) ?? { each: guess(rolling, plan.runbook) }),
+      ...(measured.get(rolling.id) ?? { each: guessSecondsPerNode(rolling, plan.runbook) }),
     }),
   )
   return { ...plan, estimates }
@@ -29,28 +29,28 @@ export async function withEstimates(
  * Takes a fraction of the timeout, which allows for the worst case. A restart is faster than an upgrade: it downloads
  * and unpacks nothing.
  */
-function guess({ lanes: [first] }: Rolling, runbook: string): number {
+function guessSecondsPerNode({ lanes: [first] }: RollingPart, runbook: string): number {
   const limits = (first?.parts ?? []).map(part => (part.kind === 'gate' ? part.patience.within : 0))
   return Math.round(Math.max(0, ...limits) / (runbook === 'upgrade' ? 3 : 8))
 }
 
-type Measured = Pick<Estimate, 'each' | 'run'>
+type Measured = Pick<RollingEstimate, 'each' | 'run'>
 
 /**
  * Returns the time per node from the newest run of the same kind that finished such a node. Unreadable journals are
  * skipped.
  */
-async function measuredIn(folder: string, plan: DcosPlan): Promise<ReadonlyMap<PartId, Measured>> {
+async function readMeasuredTimes(folder: string, plan: DcosPlan): Promise<ReadonlyMap<PartId, Measured>> {
   const measured = new Map<PartId, Measured>()
-  const rollings = rollingsOf(plan)
+  const rollings = listRollingParts(plan)
   for (const run of (await readdir(folder).catch(() => [])).toSorted().toReversed()) {
     if (measured.size === rollings.length) break
     const records = await readJournal(join(folder, run)).catch(() => [])
     const first = records[0]?.event
     if (first?.event !== 'run-started') continue
     if (first.plan.runbook !== plan.runbook || first.plan.cluster.id !== plan.cluster.id) continue
-    const times = timeLeft()
-    for (const { at, event } of records) times.hear({ ...event, at })
+    const times = createTimeLeftEstimator()
+    for (const { at, event } of records) times.handleEvent({ ...event, at })
     for (const { id } of rollings) {
       const each = times.measured(id)
       if (each !== undefined && !measured.has(id)) measured.set(id, { each: Math.max(0, Math.round(each)), run })

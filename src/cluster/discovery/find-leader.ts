@@ -1,10 +1,10 @@
 // Asks all masters at once which one leads, without waiting for silent ones.
-import { because, Failed } from '../../base/errors.ts'
+import { errorMessage, OperationError } from '../../base/errors.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { masterNames, type World } from '../context/world.ts'
-import { NoLeader, provesDown } from './outage.ts'
+import { type ClusterContext, listMasterNames } from '../context/world.ts'
+import { NoLeaderError, provesServiceDown } from './outage.ts'
 
-interface Wanted<T> {
+interface LeaderQuery<T> {
   readonly ask: (node: NodeName) => Promise<T>
   readonly leads: (answer: T) => boolean
   /** The service's name in messages, such as `Marathon`. */
@@ -13,24 +13,24 @@ interface Wanted<T> {
   readonly next: string
 }
 
-/** @throws NoLeader with the reasons of nodes that could not be asked */
+/** @throws NoLeaderError with the reasons of nodes that could not be asked */
 export async function findLeader<T>(
-  world: World,
-  { ask, leads: isLeader, who, how = '', next }: Wanted<T>,
+  ctx: ClusterContext,
+  { ask, leads: isLeader, who, how = '', next }: LeaderQuery<T>,
 ): Promise<T> {
-  const asked = masterNames(world).map(ask)
+  const asked = listMasterNames(ctx).map(ask)
   const leading = asked.map(async answer => {
     const one = await answer
     if (isLeader(one)) return one
-    throw new Failed('it does not lead')
+    throw new OperationError('it does not lead')
   })
   try {
     return await Promise.any(leading)
   } catch {
     const answers = await Promise.allSettled(asked)
     const unasked = answers.flatMap(answer => (answer.status === 'rejected' ? [answer.reason] : []))
-    const leads = unasked.every(provesDown) ? 'leads' : 'is known to lead'
-    const reasons = [...new Set(unasked.map(because))].map(reason => `; ${reason}`)
-    throw new NoLeader(`no ${who} ${leads}${how}${reasons.join('')}`, next, unasked)
+    const leads = unasked.every(provesServiceDown) ? 'leads' : 'is known to lead'
+    const reasons = [...new Set(unasked.map(errorMessage))].map(reason => `; ${reason}`)
+    throw new NoLeaderError(`no ${who} ${leads}${how}${reasons.join('')}`, next, unasked)
   }
 }

@@ -1,13 +1,13 @@
 // Asks one node after another until one answers.
 import { setTimeout as pause } from 'node:timers/promises'
-import { because } from '../../base/errors.ts'
+import { errorMessage } from '../../base/errors.ts'
 import type { NodeName } from '../../plan/types.ts'
 
 /** The delay before the next node is asked too. A node that is down would take much longer to time out. */
 const headStartMs = 1000
 
 /** @throws AggregateError with every node's error if none answers */
-export async function firstThatAnswers<T>(nodes: readonly NodeName[], ask: (node: NodeName) => Promise<T>): Promise<T> {
+export async function getFirstAnswer<T>(nodes: readonly NodeName[], ask: (node: NodeName) => Promise<T>): Promise<T> {
   const asked: Promise<T>[] = []
   for (const node of nodes) {
     asked.push(ask(node))
@@ -22,7 +22,7 @@ export async function firstThatAnswers<T>(nodes: readonly NodeName[], ask: (node
     return await Promise.any(asked)
   } catch (error) {
     const errors: readonly unknown[] = error instanceof AggregateError ? error.errors : [error]
-    const said = [...new Set(errors.map(because))]
-    throw new AggregateError(errors, `none of ${nodes.join(', ')} answers: ${said.join('; ')}`)
+    const output = [...new Set(errors.map(errorMessage))]
+    throw new AggregateError(errors, `none of ${nodes.join(', ')} answers: ${output.join('; ')}`)
   }
 }

@@ -1,15 +1,15 @@
 // Checks whether a master's port answers this machine without SSH or a login, and so is open to its whole network.
 
 import { request } from 'node:http'
-import { logged } from '../../base/debug-log.ts'
+import { runAndLogOperation } from '../../base/debug-log.ts'
 import type { NodeName } from '../../plan/types.ts'
-import type { World } from '../context/world.ts'
+import type { ClusterContext } from '../context/world.ts'
 
 const timeoutMs = 3_000
 
 /** Sends a harmless GET, and returns true on status 200. Also returns false if a firewall drops the request. */
-export async function answersAnybody(
-  { nodes }: Pick<World, 'nodes'>,
+export async function isOpenWithoutLogin(
+  { nodes }: Pick<ClusterContext, 'nodes'>,
   master: NodeName,
   port: number,
   path: string,
@@ -23,7 +23,7 @@ export async function answersAnybody(
   asked.on('error', () => resolve(false))
   asked.end()
   const operation = { kind: 'http', node: master, purpose: `GET :${port}${path} without SSH` } as const
-  return logged(
+  return runAndLogOperation(
     operation,
     () => promise,
     isOpen => (isOpen ? 'open' : 'closed'),

@@ -1,60 +1,77 @@
 // Finds out which components this cluster has to back up, and why the others are absent.
 
-import { refused } from '../../base/errors.ts'
-import { sayBytes } from '../../base/text/bytes.ts'
-import { failureOf } from '../../clients/ssh/errors.ts'
-import type { Absent, Holdings, Leads, Optional } from '../../plan/facts/facts.ts'
-import { genconfServe, hasNone, noBootstrapHost } from '../../plan/facts/omissions.ts'
-import { byRank } from '../../plan/facts/ranks.ts'
+import { refusedError } from '../../base/errors.ts'
+import { formatBytes } from '../../base/text/bytes.ts'
+import { formatScriptFailureReason } from '../../clients/ssh/errors.ts'
+import type {
+  AbsentComponent,
+  ClusterComponents,
+  OptionalComponent,
+  ServiceWithLeader,
+} from '../../plan/facts/facts.ts'
+import { genconfServeLabel, noBootstrapHostReason, notInstalledReason } from '../../plan/facts/omissions.ts'
+import { sortLeadersLast } from '../../plan/facts/ranks.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { bootstrapName, serviceOn, type World } from '../context/world.ts'
-import { genconfScript, masterHoldsScript, readGenconf, readMasterHolds } from '../dcos/holdings.ts'
-import { units } from '../dcos/units.ts'
-import { leadingMetronome } from './metronome.ts'
+import { bootstrapHostName, type ClusterContext, createServiceClient } from '../context/world.ts'
+import {
+  inspectGenconfScript,
+  masterComponentsScript,
+  parseGenconfInfo,
+  parseMasterComponents,
+} from '../dcos/holdings.ts'
+import { dcosUnits } from '../dcos/units.ts'
+import { findMetronomeLeader } from './metronome.ts'
 
 const scriptTimeoutMs = 60_000
 
 /** A component that can't be queried now is assumed to exist. Its backup fails later and says why. */
-export async function surveyHoldings(
-  world: World,
-  leads: ReadonlyMap<NodeName, readonly Leads[]>,
+export async function discoverComponents(
+  ctx: ClusterContext,
+  leads: ReadonlyMap<NodeName, readonly ServiceWithLeader[]>,
   whyNoBootstrap?: string,
-): Promise<Holdings> {
-  const ranked = byRank([...leads].map(([name, of]) => ({ name, leads: of })))
+): Promise<ClusterComponents> {
+  const ranked = sortLeadersLast([...leads].map(([name, of]) => ({ name, leads: of })))
   const standby = ranked[0]?.name ?? ''
   const leader = ranked.find(({ leads: of }) => of.includes('mesos'))?.name ?? standby
-  const from: { [W in Optional]?: NodeName } = {}
-  const absent: Absent[] = []
+  const from: { [W in OptionalComponent]?: NodeName } = {}
+  const absent: AbsentComponent[] = []
   const lacks = (what: string, why: string) => absent.push({ what, why })
 
-  const { metronome, iam, etcd } = readMasterHolds(await said(world, leader, masterHoldsScript))
-  if (metronome) from.metronome = await whoLeadsMetronome(world, standby)
-  else lacks('Metronome jobs', `${hasNone} (there is no ${units.metronome}.service)`)
+  const { metronome, iam, etcd } = parseMasterComponents(await runScriptAsRoot(ctx, leader, masterComponentsScript))
+  if (metronome) from.metronome = await findMetronomeNode(ctx, standby)
+  else lacks('Metronome jobs', `${notInstalledReason} (there is no ${dcosUnits.metronome}.service)`)
   if (iam === true) from.iam = standby
   else lacks('IAM database', iam)
   // The documentation says to back up etcd on the leading Mesos master.
   if (etcd === true) from.etcd = leader
   else lacks('etcd', etcd)
-  if (await hasOverlay(world, leader)) from.overlay = leader
-  else lacks('overlay state', `${hasNone} (the Mesos master answers 404 to /overlay-master/state)`)
+  if (await hasOverlay(ctx, leader)) from.overlay = leader
+  else lacks('overlay state', `${notInstalledReason} (the Mesos master answers 404 to /overlay-master/state)`)
 
-  const { bootstrap } = world.file
-  if (!bootstrap) lacks('bootstrap genconf', noBootstrapHost)
+  const { bootstrap } = ctx.file
+  if (!bootstrap) lacks('bootstrap genconf', noBootstrapHostReason)
   else if (whyNoBootstrap !== undefined) lacks('bootstrap genconf', whyNoBootstrap)
   else {
-    const seen = readGenconf(await said(world, bootstrapName, genconfScript, [bootstrap.genconf]))
-    if (!seen.isGenconf) throw noGenconf(bootstrap.genconf)
-    from.genconf = bootstrapName
+    const seen = parseGenconfInfo(
+      await runScriptAsRoot(ctx, bootstrapHostName, inspectGenconfScript, [bootstrap.genconf]),
+    )
+    if (!seen.isGenconf) throw missingGenconfError(bootstrap.genconf)
+    from.genconf = bootstrapHostName
     if (!bootstrap.serve && seen.serveBytes > 0) {
-      const why = `${sayBytes(seen.serveBytes)} that can be generated again; \`serve: true\` in the cluster file includes it`
-      lacks(genconfServe, why)
+      const why = `${formatBytes(seen.serveBytes)} that can be generated again; \`serve: true\` in the cluster file includes it`
+      lacks(genconfServeLabel, why)
     }
   }
   return { from, absent }
 }
 
-async function said(world: World, node: NodeName, script: string, args: readonly string[] = []): Promise<string> {
-  const host = await world.hosts.host(node)
+async function runScriptAsRoot(
+  ctx: ClusterContext,
+  node: NodeName,
+  script: string,
+  args: readonly string[] = [],
+): Promise<string> {
+  const host = await ctx.hosts.host(node)
   const { stdout, ...ended } = await host.run(script, {
     purpose: 'listing what it holds',
     as: 'root',
@@ -62,32 +79,35 @@ async function said(world: World, node: NodeName, script: string, args: readonly
     timeoutMs: scriptTimeoutMs,
   })
   if (ended.exit === 0) return stdout
-  throw refused(`Can't find out what ${node} has: ${failureOf(ended)}.`)
+  throw refusedError(`Can't find out what ${node} has: ${formatScriptFailureReason(ended)}.`)
 }
 
 /**
  * Falls back to `otherwise` if no Metronome leads now: every instance forwards requests, and there may be a leader by
  * then.
  */
-async function whoLeadsMetronome(world: World, otherwise: NodeName): Promise<NodeName> {
+async function findMetronomeNode(ctx: ClusterContext, otherwise: NodeName): Promise<NodeName> {
   try {
-    return (await leadingMetronome(world)).node
+    return (await findMetronomeLeader(ctx)).node
   } catch {
     return otherwise
   }
 }
 
-async function hasOverlay(world: World, leader: NodeName): Promise<boolean> {
+async function hasOverlay(ctx: ClusterContext, leader: NodeName): Promise<boolean> {
   try {
-    const { status } = await serviceOn(world, leader, 'mesos').ask({ path: '/overlay-master/state', big: true })
+    const { status } = await createServiceClient(ctx, leader, 'mesos').request({
+      path: '/overlay-master/state',
+      big: true,
+    })
     return status !== 404
   } catch {
     return true
   }
 }
 
-const noGenconf = (path: string) =>
-  refused(
+const missingGenconfError = (path: string) =>
+  refusedError(
     `The cluster file says that genconf is at ${path} of the bootstrap host, and there is no config.yaml in it.`,
     'correct bootstrap.genconf in the cluster file, or remove bootstrap from it',
   )

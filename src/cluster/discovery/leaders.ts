@@ -1,29 +1,34 @@
 // Asks every master which services it leads.
 
-import { Failed } from '../../base/errors.ts'
-import { addressOf, marathonInfo } from '../../clients/marathon/marathon.ts'
+import { OperationError } from '../../base/errors.ts'
+import { fetchMarathonInfo, getLeaderHost } from '../../clients/marathon/marathon.ts'
 import type { MasterHealth } from '../../clients/mesos/master.ts'
-import { leads as leadsEnsemble, type ServerState } from '../../clients/zookeeper/session/four-letter.ts'
-import type { Leads } from '../../plan/facts/facts.ts'
+import {
+  isLeaderMode as leadsEnsemble,
+  type ZookeeperServerState,
+} from '../../clients/zookeeper/session/four-letter.ts'
+import type { ServiceWithLeader } from '../../plan/facts/facts.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { masterNames, serviceOn, type World } from '../context/world.ts'
-import { firstThatAnswers } from './first-that-answers.ts'
-import { healthOf } from './master-health.ts'
-import { serverState } from './zookeeper-server.ts'
+import { type ClusterContext, createServiceClient, listMasterNames } from '../context/world.ts'
+import { getFirstAnswer } from './first-that-answers.ts'
+import { getMasterHealth } from './master-health.ts'
+import { fetchZookeeperState } from './zookeeper-server.ts'
 
 /** @throws if a master can't be asked: the order of masters depends on all of them */
-export async function whoLeads(world: World): Promise<ReadonlyMap<NodeName, readonly Leads[]>> {
-  const names = masterNames(world)
-  const marathonLeader = marathonLeaderAddress(world)
+export async function findLeadersByMaster(
+  ctx: ClusterContext,
+): Promise<ReadonlyMap<NodeName, readonly ServiceWithLeader[]>> {
+  const names = listMasterNames(ctx)
+  const marathonLeader = findMarathonLeaderAddress(ctx)
   const rows = await Promise.all(
-    names.map(async (name): Promise<readonly [NodeName, readonly Leads[]]> => {
+    names.map(async (name): Promise<readonly [NodeName, readonly ServiceWithLeader[]]> => {
       const [zookeeper, mesos, marathonAt] = await Promise.all([
-        serverState(world, name),
-        healthOf(world, name),
+        fetchZookeeperState(ctx, name),
+        getMasterHealth(ctx, name),
         marathonLeader,
       ])
-      const marathonIsHere = marathonAt === world.nodes.get(name)?.address
-      return [name, leadsOf(zookeeper.mode, mesos.standing, marathonIsHere)]
+      const marathonIsHere = marathonAt === ctx.nodes.get(name)?.address
+      return [name, listLedServices(zookeeper.mode, mesos.standing, marathonIsHere)]
     }),
   )
   return new Map(rows)
@@ -33,12 +38,12 @@ export async function whoLeads(world: World): Promise<ReadonlyMap<NodeName, read
  * Returns the services that a master leads. An undefined argument means that the master could not be asked, and counts
  * as not leading.
  */
-export function leadsOf(
-  zookeeper: ServerState['mode'] | undefined,
+export function listLedServices(
+  zookeeper: ZookeeperServerState['mode'] | undefined,
   mesos: MasterHealth['standing'] | undefined,
   marathonIsHere: boolean,
-): readonly Leads[] {
-  const leads: Leads[] = []
+): readonly ServiceWithLeader[] {
+  const leads: ServiceWithLeader[] = []
   if (leadsEnsemble(zookeeper)) leads.push('zookeeper')
   if (marathonIsHere) leads.push('marathon')
   if (mesos === 'leading') leads.push('mesos')
@@ -49,14 +54,14 @@ export function leadsOf(
  * Returns the leader's address from the first Marathon instance that knows it, or undefined if none does, as during a
  * restart.
  */
-export const marathonLeaderAddress = (world: World): Promise<string | undefined> =>
-  askMarathonLeader(world).catch(() => undefined)
+export const findMarathonLeaderAddress = (ctx: ClusterContext): Promise<string | undefined> =>
+  fetchMarathonLeaderAddress(ctx).catch(() => undefined)
 
 /** @throws Error if no Marathon instance knows the leader */
-export const askMarathonLeader = (world: World): Promise<string> =>
-  firstThatAnswers(masterNames(world), async node => {
-    const { leader } = await marathonInfo(serviceOn(world, node, 'marathon'))
-    const address = addressOf(leader)
-    if (address === undefined) throw new Failed(`Marathon on ${node} knows no leader`)
+export const fetchMarathonLeaderAddress = (ctx: ClusterContext): Promise<string> =>
+  getFirstAnswer(listMasterNames(ctx), async node => {
+    const { leader } = await fetchMarathonInfo(createServiceClient(ctx, node, 'marathon'))
+    const address = getLeaderHost(leader)
+    if (address === undefined) throw new OperationError(`Marathon on ${node} knows no leader`)
     return address
   })

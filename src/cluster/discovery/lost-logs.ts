@@ -1,7 +1,7 @@
 // Finds masters whose replicated logs are empty and can't recover by themselves.
 import type { NodeName } from '../../plan/types.ts'
-import { masterNames, type World } from '../context/world.ts'
-import { healthOf } from './master-health.ts'
+import { type ClusterContext, listMasterNames } from '../context/world.ts'
+import { getMasterHealth } from './master-health.ts'
 
 /** Mesos fills an empty log only from a majority (apache/mesos src/log/recover.cpp). */
 export const canFillEmptyLogs = (complete: number, masters: number): boolean => complete > masters / 2
@@ -10,11 +10,11 @@ export const canFillEmptyLogs = (complete: number, masters: number): boolean => 
 const recoveryTimeoutSeconds = 10
 
 /** Returns no masters if a majority has a complete log. An unreachable master is assumed to still have its log. */
-export async function mastersWithLostLogs(world: World): Promise<readonly NodeName[]> {
-  const masters = masterNames(world)
+export async function findMastersWithLostLogs(ctx: ClusterContext): Promise<readonly NodeName[]> {
+  const masters = listMasterNames(ctx)
   const empty = await Promise.all(
     masters.map(async name => {
-      const health = await healthOf(world, name).catch(() => undefined)
+      const health = await getMasterHealth(ctx, name).catch(() => undefined)
       return health && !health.recovered && health.uptimeSeconds >= recoveryTimeoutSeconds ? [name] : []
     }),
   )
@@ -22,8 +22,8 @@ export async function mastersWithLostLogs(world: World): Promise<readonly NodeNa
   return canFillEmptyLogs(masters.length - lost.length, masters.length) ? [] : lost
 }
 
-export const sayLostLogs = (lost: readonly NodeName[]): string =>
+export const describeLostLogs = (lost: readonly NodeName[]): string =>
   `${lost.join(' and ')} ${lost.length === 1 ? 'has' : 'have'} no replicated log to recover from`
 
 const restoreCommand = 'dcosctl restore latest --only replicated-log'
-export const restoreAllLogs = `restore the logs of all masters:  ${restoreCommand}`
+export const restoreAllLogsHint = `restore the logs of all masters:  ${restoreCommand}`

@@ -1,6 +1,6 @@
 // Reads a master's metrics.
-import { masterHealth } from '../../clients/mesos/master.ts'
-import { sharedAnswer } from './shared-answer.ts'
+import { fetchMasterHealth } from '../../clients/mesos/master.ts'
+import { createCachedRequest } from './shared-answer.ts'
 
 /** Callers share one answer, because Mesos serves `/metrics/snapshot` only twice a second (libprocess, metrics.cpp). */
-export const healthOf = sharedAnswer(masterHealth, 500)
+export const getMasterHealth = createCachedRequest(fetchMasterHealth, 500)

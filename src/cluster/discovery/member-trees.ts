@@ -1,82 +1,86 @@
 // Reads the trees of ZooKeeper's members at one zxid from their files, and compares them.
-import { because } from '../../base/errors.ts'
-import { counted, listAll } from '../../base/text/list-some.ts'
-import { higherZxid } from '../../formats/zookeeper/choose-files.ts'
-import { diffStates, type ZnodeDifference } from '../../formats/zookeeper/diff-states.ts'
+import { errorMessage } from '../../base/errors.ts'
+import { formatCount, formatFullList } from '../../base/text/list-some.ts'
+import { maxZxid } from '../../formats/zookeeper/choose-files.ts'
+import { diffDataTrees, type ZnodeDifference } from '../../formats/zookeeper/diff-states.ts'
 import type { DataTree } from '../../formats/zookeeper/large-state.ts'
-import { type LoadedTree, loadTree } from '../../formats/zookeeper/loaded-tree.ts'
+import { type LoadTreeResult, loadTreeLikeServer } from '../../formats/zookeeper/loaded-tree.ts'
 import {
-  isMajority,
+  isMajorityGroup,
   type MemberComparison,
   type MemberGroup,
-  type NotCompared,
-  sortGroups,
+  sortMemberGroups,
+  type UncomparedMember,
 } from '../../plan/facts/member-comparison.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { listVoters } from '../context/kind.ts'
-import type { World } from '../context/world.ts'
-import { holdInMemory, hotCopy } from './zookeeper-copy.ts'
-import { serverState } from './zookeeper-server.ts'
+import type { ClusterContext } from '../context/world.ts'
+import { loadDataFilesInMemory, streamZookeeperHotCopy } from './zookeeper-copy.ts'
+import { fetchZookeeperState } from './zookeeper-server.ts'
 
-type Hosts = Pick<World, 'hosts' | 'file'>
+type HostsContext = Pick<ClusterContext, 'hosts' | 'file'>
 
-export interface TreeGroup extends MemberGroup {
+export interface MemberTreeGroup extends MemberGroup {
   readonly state: DataTree
   readonly serverVersion: string | undefined
 }
 
 export interface TreeComparison extends MemberComparison {
   /** The tree of each group, in the order of `groups`. */
-  readonly trees: readonly TreeGroup[]
+  readonly trees: readonly MemberTreeGroup[]
 }
 
 /** The size limit for all members' files together. */
 const maxBytes = 2 * 1024 * 1024 * 1024
 const maxTries = 3
 
-export async function compareTrees(
-  world: Hosts,
+export async function compareMemberTrees(
+  ctx: HostsContext,
   names: readonly NodeName[],
   signal?: AbortSignal,
 ): Promise<TreeComparison> {
   let wasDifferent = false
   for (let tries = 1; ; tries++) {
-    const { comparison, isRace, zxid } = await compareOnce(world, names, signal)
+    const { comparison, isRace, zxid } = await compareOnce(ctx, names, signal)
     // A snapshot that was finished after `zxid` was read may silently include later changes, so retry once.
     const mayBeFuzzy: boolean =
-      comparison.groups.length > 1 && !wasDifferent && (await askServers(world, names)).zxid !== zxid
+      comparison.groups.length > 1 && !wasDifferent && (await askServers(ctx, names)).zxid !== zxid
     if (tries === maxTries || !(isRace || mayBeFuzzy)) return comparison
     wasDifferent ||= mayBeFuzzy
   }
 }
 
-async function askServers(world: Hosts, names: readonly NodeName[]) {
+async function askServers(ctx: HostsContext, names: readonly NodeName[]) {
   const answers = await Promise.all(
     names.map(name =>
-      serverState(world, name).then(
+      fetchZookeeperState(ctx, name).then(
         state => ({ name, ...state }),
-        (error: unknown) => ({ name, why: because(error) }),
+        (error: unknown) => ({ name, why: errorMessage(error) }),
       ),
     ),
   )
   const serving = answers.flatMap(answer => ('why' in answer ? [] : [answer]))
-  const silent: readonly NotCompared[] = answers.flatMap(answer => ('why' in answer ? [answer] : []))
-  return { serving, silent, zxid: serving.map(({ zxid }) => zxid).reduce(higherZxid, 0n) }
+  const silent: readonly UncomparedMember[] = answers.flatMap(answer => ('why' in answer ? [answer] : []))
+  return { serving, silent, zxid: serving.map(({ zxid }) => zxid).reduce(maxZxid, 0n) }
 }
 
-async function compareOnce(world: Hosts, names: readonly NodeName[], signal: AbortSignal | undefined) {
-  const { serving, silent, zxid } = await askServers(world, names)
+async function compareOnce(ctx: HostsContext, names: readonly NodeName[], signal: AbortSignal | undefined) {
+  const { serving, silent, zxid } = await askServers(ctx, names)
   const copies = await Promise.all(
     serving.map(async ({ name, version }) => {
-      const load = async (): Promise<LoadedTree> => {
-        const tar = await hotCopy(world, name, signal, version?.startsWith('3.4.'))
-        return loadTree(await holdInMemory(tar, maxBytes / serving.length), zxid)
+      const load = async (): Promise<LoadTreeResult> => {
+        const tar = await streamZookeeperHotCopy(ctx, name, signal, version?.startsWith('3.4.'))
+        return loadTreeLikeServer(await loadDataFilesInMemory(tar, maxBytes / serving.length), zxid)
       }
-      return { name, version, ...(await load().catch((error: unknown) => ({ why: because(error), isRace: false }))) }
+      return {
+        name,
+        version,
+        ...(await load().catch((error: unknown) => ({ why: errorMessage(error), isRace: false }))),
+      }
     }),
   )
   const unread = copies.flatMap(copy => ('why' in copy ? [copy] : []))
-  const found: (TreeGroup & { readonly members: NodeName[] })[] = []
+  const found: (MemberTreeGroup & { readonly members: NodeName[] })[] = []
   for (const copy of copies) {
     if ('why' in copy) continue
     const { name, state, version } = copy
@@ -84,20 +88,20 @@ async function compareOnce(world: Hosts, names: readonly NodeName[], signal: Abo
     if (same) same.members.push(name)
     else found.push({ members: [name], znodes: state.totals.znodes, state, serverVersion: version })
   }
-  const voters = listVoters(world)
-  const trees = sortGroups(found, voters)
+  const voters = listVoters(ctx)
+  const trees = sortMemberGroups(found, voters)
   const [first, ...others] = trees
   const comparison: TreeComparison = {
     trees,
     groups: trees.map(({ members }) => members),
-    hasMajority: isMajority(first, voters),
+    hasMajority: isMajorityGroup(first, voters),
     differences: first ? await Promise.all(others.map(other => formatDifferences(other, first))) : [],
     notCompared: [...silent, ...unread.map(({ name, why }) => ({ name, why }))],
   }
   return { comparison, zxid, isRace: unread.some(({ isRace }) => isRace) }
 }
 
-async function findSame<G extends TreeGroup>(groups: readonly G[], state: DataTree): Promise<G | undefined> {
+async function findSame<G extends MemberTreeGroup>(groups: readonly G[], state: DataTree): Promise<G | undefined> {
   for (const group of groups) if (await isSameTree(group.state, state)) return group
   return undefined
 }
@@ -112,13 +116,13 @@ async function isSameTree(one: DataTree, other: DataTree): Promise<boolean> {
  * differently on each member (ZOOKEEPER-3249), so only the stat's mzxid is compared.
  */
 async function* listDifferences(one: DataTree, other: DataTree): AsyncGenerator<ZnodeDifference> {
-  for await (const difference of diffStates(one, other, key => !/^\/zookeeper(\/|$)/.test(key))) {
+  for await (const difference of diffDataTrees(one, other, key => !/^\/zookeeper(\/|$)/.test(key))) {
     const { change, before, after } = difference
     if (change !== 'stat' || before?.mzxid !== after?.mzxid) yield difference
   }
 }
 
-async function formatDifferences(odd: TreeGroup, first: TreeGroup): Promise<string> {
+async function formatDifferences(odd: MemberTreeGroup, first: MemberTreeGroup): Promise<string> {
   const kinds = new Map<string, { count: number; readonly example: string }>()
   for await (const { change, path } of listDifferences(first.state, odd.state)) {
     const kind = change === 'deleted' ? 'missing' : change === 'created' ? 'extra' : 'changed'
@@ -127,8 +131,8 @@ async function formatDifferences(odd: TreeGroup, first: TreeGroup): Promise<stri
     kinds.set(kind, seen)
   }
   const parts = [...kinds].map(
-    ([kind, { count, example }]) => `${counted(count, `${kind} znode`)} (${example}${count > 1 ? ', …' : ''})`,
+    ([kind, { count, example }]) => `${formatCount(count, `${kind} znode`)} (${example}${count > 1 ? ', …' : ''})`,
   )
   const verb = odd.members.length === 1 ? 'differs' : 'differ'
-  return `${listAll(odd.members)} ${verb} from ${listAll(first.members)}: ${parts.join(', ')}`
+  return `${formatFullList(odd.members)} ${verb} from ${formatFullList(first.members)}: ${parts.join(', ')}`
 }

@@ -1,32 +1,35 @@
 // Finds the leading Mesos master and reads its list of agents.
 
-import type { Service } from '../../clients/http/service.ts'
-import { type MesosAgent, registeredAgents } from '../../clients/mesos/agents.ts'
-import { isAddress } from '../../plan/facts/node-name.ts'
+import type { HttpService } from '../../clients/http/service.ts'
+import { fetchRegisteredAgents, type MesosAgent } from '../../clients/mesos/agents.ts'
+import { isIpv4Address } from '../../plan/facts/node-name.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { plainName } from '../../plan/values.ts'
-import { serviceOn, type World } from '../context/world.ts'
+import { sanitizeName } from '../../plan/values.ts'
+import { type ClusterContext, createServiceClient } from '../context/world.ts'
 import { findLeader } from './find-leader.ts'
-import { healthOf } from './master-health.ts'
-import { sharedAnswer } from './shared-answer.ts'
+import { getMasterHealth } from './master-health.ts'
+import { createCachedRequest } from './shared-answer.ts'
 
 /**
  * Returns the registered `agents`, active or not, and the number of `unreachable` ones.
  * @throws DcosctlError REFUSED if no master leads with a recovered registry
  */
-export async function readAgents(world: World) {
-  const leader = await leadingMaster(world)
-  const [agents, { unreachable, used }] = await Promise.all([agentsAt(world, leader), healthOf(world, leader)])
+export async function fetchAgents(ctx: ClusterContext) {
+  const leader = await findLeadingMaster(ctx)
+  const [agents, { unreachable, used }] = await Promise.all([
+    getRegisteredAgents(ctx, leader),
+    getMasterHealth(ctx, leader),
+  ])
   return { agents, unreachable, used }
 }
 
 /** Shared between callers, because every lane of a rolling upgrade needs this list, which may be long. */
-const agentsAt = sharedAnswer(registeredAgents, 2000)
+const getRegisteredAgents = createCachedRequest(fetchRegisteredAgents, 2000)
 
 /** @throws DcosctlError REFUSED if no master leads with a recovered registry */
-export async function leadingMaster(world: World): Promise<NodeName> {
-  const { name } = await findLeader(world, {
-    ask: async name => ({ name, health: await healthOf(world, name) }),
+export async function findLeadingMaster(ctx: ClusterContext): Promise<NodeName> {
+  const { name } = await findLeader(ctx, {
+    ask: async name => ({ name, health: await getMasterHealth(ctx, name) }),
     leads: ({ health }) => health.standing === 'leading',
     who: 'Mesos master',
     how: ' with a recovered registry',
@@ -35,19 +38,19 @@ export async function leadingMaster(world: World): Promise<NodeName> {
   return name
 }
 
-/** @throws as `leadingMaster` */
-export const leadingMesos = async (world: World): Promise<Service> =>
-  serviceOn(world, await leadingMaster(world), 'mesos')
+/** @throws as `findLeadingMaster` */
+export const getMesosLeaderClient = async (ctx: ClusterContext): Promise<HttpService> =>
+  createServiceClient(ctx, await findLeadingMaster(ctx), 'mesos')
 
 export interface NamedAgent extends MesosAgent {
   readonly name: NodeName
 }
 
 /** Returns the registered agents with their names, and adds them to the context so that they can be reached. */
-export async function discoverAgents(world: World): Promise<readonly NamedAgent[]> {
-  const { agents } = await readAgents(world)
-  const named = agents.map(agent => ({ ...agent, name: nameOfAgent(world, agent) }))
-  world.addAgents(named.filter(({ address }) => isAddress(address)))
+export async function discoverAgents(ctx: ClusterContext): Promise<readonly NamedAgent[]> {
+  const { agents } = await fetchAgents(ctx)
+  const named = agents.map(agent => ({ ...agent, name: getAgentName(ctx, agent) }))
+  ctx.addAgents(named.filter(({ address }) => isIpv4Address(address)))
   return named
 }
 
@@ -55,7 +58,8 @@ export async function discoverAgents(world: World): Promise<readonly NamedAgent[
  * Returns the agent's name in the run or the cluster file, else its address, else (if Mesos has no address yet) its id.
  * Never uses the agent's own host name, which could be `m1`.
  */
-export const nameOfAgent = (
-  { file, plannedNames }: Pick<World, 'file' | 'plannedNames'>,
+export const getAgentName = (
+  { file, plannedNames }: Pick<ClusterContext, 'file' | 'plannedNames'>,
   { address, id }: Pick<MesosAgent, 'address' | 'id'>,
-): NodeName => plannedNames?.get(address) ?? file.nodes[address]?.name ?? (isAddress(address) ? address : plainName(id))
+): NodeName =>
+  plannedNames?.get(address) ?? file.nodes[address]?.name ?? (isIpv4Address(address) ? address : sanitizeName(id))

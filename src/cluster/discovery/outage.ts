@@ -1,21 +1,25 @@
 // Classifies errors: outages that may end on their own, such as a restart, and proof that a service is down.
 import { DcosctlError } from '../../base/errors.ts'
-import { UnexpectedAnswer } from '../../clients/http/service.ts'
+import { UnexpectedResponseError } from '../../clients/http/service.ts'
 import {
-  ForwardingRefused,
-  HostKeyChanged,
-  HostKeyUnknown,
-  LoginRefused,
-  PortClosed,
-  SshConnectionLost,
-  TimeLimitPassed,
-  Unreachable,
+  ForwardingRefusedError,
+  HostKeyChangedError,
+  HostKeyUnknownError,
+  LoginRefusedError,
+  NodeTimeoutError,
+  NodeUnreachableError,
+  PortClosedError,
+  SshConnectionLostError,
 } from '../../clients/ssh/errors.ts'
-import { ConnectionLost, NoServer, SessionExpired } from '../../clients/zookeeper/session/errors.ts'
-import { ZooKeeperDown } from './zookeeper-server.ts'
+import {
+  NoZookeeperServerError,
+  SessionExpiredError,
+  ZookeeperConnectionLostError,
+} from '../../clients/zookeeper/session/errors.ts'
+import { ZookeeperDownError } from './zookeeper-server.ts'
 
 /** No instance of a service leads. An election may be under way, so retry a little later. */
-export class NoLeader extends DcosctlError {
+export class NoLeaderError extends DcosctlError {
   /** The errors from instances that could not be asked. One of those instances may be the leader. */
   readonly unasked: readonly unknown[]
   constructor(what: string, next: string, unasked: readonly unknown[] = []) {
@@ -24,33 +28,38 @@ export class NoLeader extends DcosctlError {
   }
 }
 
-const kinds = [
-  ...[Unreachable, SshConnectionLost, TimeLimitPassed, PortClosed],
-  ...[ZooKeeperDown, NoServer, ConnectionLost, SessionExpired],
+const outageErrorClasses = [
+  ...[NodeUnreachableError, SshConnectionLostError, NodeTimeoutError, PortClosedError],
+  ...[ZookeeperDownError, NoZookeeperServerError, ZookeeperConnectionLostError, SessionExpiredError],
 ]
 
 /** Mesos and Marathon return these HTTP statuses when they don't lead, have no leader yet, or are starting. */
-const passing = [307, 404, 502, 503]
+const transientStatuses = [307, 404, 502, 503]
 
-export const isOutage = (error: unknown): boolean =>
-  (error instanceof AggregateError && error.errors.every(isOutage)) ||
-  (error instanceof NoLeader && error.unasked.every(isOutage)) ||
-  kinds.some(kind => error instanceof kind) ||
-  (error instanceof UnexpectedAnswer && passing.includes(error.status))
+export const isTransientOutage = (error: unknown): boolean =>
+  (error instanceof AggregateError && error.errors.every(isTransientOutage)) ||
+  (error instanceof NoLeaderError && error.unasked.every(isTransientOutage)) ||
+  outageErrorClasses.some(kind => error instanceof kind) ||
+  (error instanceof UnexpectedResponseError && transientStatuses.includes(error.status))
 
 /** Returns true if the service requires a login, or if something else answered in its place. */
-const isStranger = ({ status }: UnexpectedAnswer): boolean => [200, 401, 403].includes(status)
+const isLoginOrOtherServer = ({ status }: UnexpectedResponseError): boolean => [200, 401, 403].includes(status)
 
 /** Returns true if the error proves that the service is down or broken. If false, its state is unknown. */
-export const provesDown = (error: unknown): boolean =>
-  error instanceof PortClosed ||
-  error instanceof ZooKeeperDown ||
-  (error instanceof AggregateError && error.errors.every(provesDown)) ||
-  (error instanceof NoLeader && error.unasked.every(provesDown)) ||
-  (error instanceof UnexpectedAnswer && !isStranger(error))
+export const provesServiceDown = (error: unknown): boolean =>
+  error instanceof PortClosedError ||
+  error instanceof ZookeeperDownError ||
+  (error instanceof AggregateError && error.errors.every(provesServiceDown)) ||
+  (error instanceof NoLeaderError && error.unasked.every(provesServiceDown)) ||
+  (error instanceof UnexpectedResponseError && !isLoginOrOtherServer(error))
 
 /** Returns true if the connection to the node or its port failed, so the service itself was never reached. */
 export const isConnectionFailure = (error: unknown): boolean =>
-  [Unreachable, SshConnectionLost, ForwardingRefused, LoginRefused, HostKeyChanged, HostKeyUnknown].some(
-    kind => error instanceof kind,
-  )
+  [
+    NodeUnreachableError,
+    SshConnectionLostError,
+    ForwardingRefusedError,
+    LoginRefusedError,
+    HostKeyChangedError,
+    HostKeyUnknownError,
+  ].some(kind => error instanceof kind)

@@ -1,18 +1,18 @@
 // Finds running agents that Mesos refuses, because they were marked gone or their attributes changed.
 
-import { Failed } from '../../base/errors.ts'
-import { mapParallel, nodesAtOnce } from '../../base/parallel.ts'
+import { OperationError } from '../../base/errors.ts'
+import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { withTimeLimit } from '../../base/time-limit.ts'
-import { registryOf } from '../../clients/mesos/registry.ts'
-import { quoteIfNeeded } from '../../clients/ssh/quote.ts'
-import { isAddress } from '../../plan/facts/node-name.ts'
+import { fetchRegistry } from '../../clients/mesos/registry.ts'
+import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
+import { isIpv4Address } from '../../plan/facts/node-name.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { plainName } from '../../plan/values.ts'
-import type { World } from '../context/world.ts'
-import { agentRefusalScript, readAgentOnDisk, setBack } from '../dcos/agent-refusal.ts'
-import { asRootOn } from '../dcos/units.ts'
-import { leadingMesos } from './mesos-leader.ts'
-import { askAsRoot } from './node.ts'
+import { sanitizeName } from '../../plan/values.ts'
+import type { ClusterContext } from '../context/world.ts'
+import { agentRefusalScript, editAttributesCommand, parseAgentOnDisk } from '../dcos/agent-refusal.ts'
+import { buildSudoExecCommand } from '../dcos/units.ts'
+import { getMesosLeaderClient } from './mesos-leader.ts'
+import { runAsRootOnNode } from './node.ts'
 
 export interface RefusedAgent {
   readonly node: NodeName
@@ -22,44 +22,51 @@ export interface RefusedAgent {
 }
 
 /** The number is limited because a login to a host that is off takes long, and gates poll every few seconds. */
-const mostAsked = 10
+const maxAgentsToAsk = 10
 const requestTimeoutMs = 10_000
 
 /** @param missing the agents that are not active. Hosts that can't be asked are left out of the result. */
-export async function refusedAgents(world: World, missing: readonly NodeName[]): Promise<readonly RefusedAgent[]> {
+export async function findRefusedAgents(
+  ctx: ClusterContext,
+  missing: readonly NodeName[],
+): Promise<readonly RefusedAgent[]> {
   const known = missing.flatMap(name => {
-    const address = world.nodes.get(name)?.address ?? addressIn(world.file, name)
+    const address = ctx.nodes.get(name)?.address ?? findAddress(ctx.file, name)
     return address === undefined ? [] : [{ name, address }]
   })
   if (known.length === 0) return []
-  world.addAgents(known)
-  const asked = known.slice(0, mostAsked).map(({ name }) => name)
-  const { gone } = await registryOf(await leadingMesos(world))
-  const found = await mapParallel(asked, nodesAtOnce, async node => {
-    const answer = askAsRoot(world, node, agentRefusalScript, {
+  ctx.addAgents(known)
+  const asked = known.slice(0, maxAgentsToAsk).map(({ name }) => name)
+  const { gone } = await fetchRegistry(await getMesosLeaderClient(ctx))
+  const found = await mapParallel(asked, maxParallelNodes, async node => {
+    const answer = runAsRootOnNode(ctx, node, agentRefusalScript, {
       purpose: 'asking why the agent is refused',
       timeoutMs: requestTimeoutMs,
-    }).then(readAgentOnDisk)
-    const late = () => new Failed(`${node} did not answer`)
+    }).then(parseAgentOnDisk)
+    const late = () => new OperationError(`${node} did not answer`)
     return { node, disk: await withTimeLimit(requestTimeoutMs, answer, late).catch(() => undefined) }
   })
   return found.flatMap(({ node, disk }): readonly RefusedAgent[] => {
     const marked = gone.find(({ id }) => id === disk?.id)
     if (disk && marked) {
-      const why = `Mesos refuses ${node}: its id ${plainName(marked.id)} was marked gone at ${marked.since.slice(0, 16)}Z`
+      const why = `Mesos refuses ${node}: its id ${sanitizeName(marked.id)} was marked gone at ${marked.since.slice(0, 16)}Z`
       return [
-        { node, why, remedy: `let it join with a new id:  ${asRootOn([node], `rm ${quoteIfNeeded(disk.latest)}`)}` },
+        {
+          node,
+          why,
+          remedy: `let it join with a new id:  ${buildSudoExecCommand([node], `rm ${shellQuoteIfNeeded(disk.latest)}`)}`,
+        },
       ]
     }
     if (!disk?.isChanged) return []
     const why = `${node} does not start: its attributes or resources were changed`
-    return [{ node, why, remedy: `on ${node}, set them as they were:  ${setBack}` }]
+    return [{ node, why, remedy: `on ${node}, set them as they were:  ${editAttributesCommand}` }]
   })
 }
 
-const addressIn = ({ nodes }: World['file'], name: NodeName): string | undefined =>
-  isAddress(name) ? name : Object.keys(nodes).find(address => nodes[address]?.name === name)
+const findAddress = ({ nodes }: ClusterContext['file'], name: NodeName): string | undefined =>
+  isIpv4Address(name) ? name : Object.keys(nodes).find(address => nodes[address]?.name === name)
 
 /** Returns the agents that the cluster file names but Mesos does not list. */
-export const absentAgents = (world: World, listed: readonly NodeName[]): readonly NodeName[] =>
-  Object.values(world.file.nodes).flatMap(({ name }) => (name === undefined || listed.includes(name) ? [] : [name]))
+export const listUnregisteredAgents = (ctx: ClusterContext, listed: readonly NodeName[]): readonly NodeName[] =>
+  Object.values(ctx.file.nodes).flatMap(({ name }) => (name === undefined || listed.includes(name) ? [] : [name]))

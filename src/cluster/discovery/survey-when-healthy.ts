@@ -1,30 +1,30 @@
 // Discovers the cluster's state, and waits for services that were just started.
 
-import { because, DcosctlError } from '../../base/errors.ts'
+import { DcosctlError, errorMessage } from '../../base/errors.ts'
 import { pollUntil } from '../../base/poll.ts'
-import type { FactsOfMasters } from '../../plan/facts/facts.ts'
-import type { World } from '../context/world.ts'
-import { isOutage } from './outage.ts'
-import { survey } from './survey.ts'
+import type { FactsWithoutAgents } from '../../plan/facts/facts.ts'
+import type { ClusterContext } from '../context/world.ts'
+import { isTransientOutage } from './outage.ts'
+import { discoverCluster } from './survey.ts'
 
 /** Called with a description of what we are waiting for, and the seconds until we give up. */
-export type OnWaiting = (what: string, secondsLeft: number) => void
+export type WaitingCallback = (what: string, secondsLeft: number) => void
 
 /** Retries discovery until all masters are healthy, which they must be before one is stopped. */
-export async function surveyWhenHealthy(
-  world: World,
+export async function discoverWhenHealthy(
+  ctx: ClusterContext,
   timeoutSeconds: number,
-  waiting: OnWaiting,
-): Promise<FactsOfMasters> {
+  waiting: WaitingCallback,
+): Promise<FactsWithoutAgents> {
   const seen = await pollUntil(
     timeoutSeconds,
-    () => catchOutage(survey(world)),
+    () => catchOutage(discoverCluster(ctx)),
     answer => 'got' in answer,
     (_, left) => waiting('all masters to be healthy', left),
   )
   if ('got' in seen) return seen.got
   throw new DcosctlError('REFUSED', {
-    what: `--way stopped needs all masters to be healthy, and they are not: ${because(seen.trouble).replace(/\.$/, '')}.`,
+    what: `--way stopped needs all masters to be healthy, and they are not: ${errorMessage(seen.trouble).replace(/\.$/, '')}.`,
     state: 'Nothing was changed.',
     next: ['find out more:  dcosctl check', 'or take a backup without stopping anything:  dcosctl backup'],
     cause: seen.trouble,
@@ -39,7 +39,7 @@ export async function catchOutage<T>(asked: Promise<T>): Promise<{ readonly got:
   try {
     return { got: await asked }
   } catch (error) {
-    if (isOutage(error)) return { trouble: error }
+    if (isTransientOutage(error)) return { trouble: error }
     throw error
   }
 }

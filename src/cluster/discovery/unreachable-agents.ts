@@ -1,16 +1,16 @@
 // Lists unreachable agents, their hosts, and whether those have new ids now.
 
-import { because, Failed } from '../../base/errors.ts'
+import { errorMessage, OperationError } from '../../base/errors.ts'
 import { withTimeLimit } from '../../base/time-limit.ts'
-import { registryOf } from '../../clients/mesos/registry.ts'
-import { quoteIfNeeded } from '../../clients/ssh/quote.ts'
+import { fetchRegistry } from '../../clients/mesos/registry.ts'
+import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
 import type { LostAgent } from '../../formats/replicated-log/registry.ts'
-import { isAddress } from '../../plan/facts/node-name.ts'
+import { isIpv4Address } from '../../plan/facts/node-name.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { plainName } from '../../plan/values.ts'
-import type { World } from '../context/world.ts'
-import { hostsInBackups, hostsInJournals } from './agent-hosts.ts'
-import { leadingMesos, nameOfAgent, readAgents } from './mesos-leader.ts'
+import { sanitizeName } from '../../plan/values.ts'
+import type { ClusterContext } from '../context/world.ts'
+import { findAgentHostsInBackups, findAgentHostsInJournals } from './agent-hosts.ts'
+import { fetchAgents, getAgentName, getMesosLeaderClient } from './mesos-leader.ts'
 
 export interface AgentHost {
   readonly node: NodeName
@@ -24,17 +24,23 @@ export interface UnreachableAgent extends LostAgent {
 }
 
 /** @throws DcosctlError REFUSED if no master leads with a recovered registry */
-export async function unreachableAgents(world: World, identity?: string): Promise<readonly UnreachableAgent[]> {
-  const { unreachable } = await registryOf(await leadingMesos(world))
+export async function findUnreachableAgents(
+  ctx: ClusterContext,
+  identity?: string,
+): Promise<readonly UnreachableAgent[]> {
+  const { unreachable } = await fetchRegistry(await getMesosLeaderClient(ctx))
   if (unreachable.length === 0) return []
-  const [{ agents }, { known, why }] = await Promise.all([readAgents(world), remembered(world, unreachable, identity)])
+  const [{ agents }, { known, why }] = await Promise.all([
+    fetchAgents(ctx),
+    lookUpHostsCached(ctx, unreachable, identity),
+  ])
   return unreachable.map(lost => {
     const address = known.get(lost.id)
-    if (address === undefined || !isAddress(address)) {
+    if (address === undefined || !isIpv4Address(address)) {
       const unknown = why ?? 'no upgrade from this host and no signed backup names it'
       return { ...lost, host: { unknown }, newId: undefined }
     }
-    const node = nameOfAgent(world, { id: lost.id, address })
+    const node = getAgentName(ctx, { id: lost.id, address })
     return {
       ...lost,
       host: { node, address },
@@ -44,69 +50,78 @@ export async function unreachableAgents(world: World, identity?: string): Promis
 }
 
 /** Returns the node name of the agent's host, or the agent's id if the host is unknown. */
-export const nameOfLostAgent = ({ id, host }: UnreachableAgent): NodeName =>
-  'node' in host ? host.node : plainName(id)
+export const getLostAgentName = ({ id, host }: UnreachableAgent): NodeName =>
+  'node' in host ? host.node : sanitizeName(id)
 
 /** Returns the unreachable agents that nobody has drained. */
 export const findLostAgents = async (
-  world: World,
+  ctx: ClusterContext,
 ): Promise<readonly { readonly node: NodeName; readonly id: string }[]> =>
-  (await unreachableAgents(world))
+  (await findUnreachableAgents(ctx))
     .filter(({ deactivated }) => !deactivated)
-    .map(agent => ({ node: nameOfLostAgent(agent), id: agent.id }))
+    .map(agent => ({ node: getLostAgentName(agent), id: agent.id }))
 
-interface Remembered {
+interface HostLookup {
   readonly known: ReadonlyMap<string, string>
   /** The reason why the backups could not be read. */
   readonly why?: string
 }
 
 /** Cached, since gates poll every few seconds and the store may be slow. */
-const answers = new WeakMap<World['hosts'], Map<string, Promise<Remembered>>>()
+const answers = new WeakMap<ClusterContext['hosts'], Map<string, Promise<HostLookup>>>()
 
-function remembered(world: World, lost: readonly LostAgent[], identity: string | undefined): Promise<Remembered> {
-  const asked = answers.get(world.hosts) ?? new Map<string, Promise<Remembered>>()
-  answers.set(world.hosts, asked)
+function lookUpHostsCached(
+  ctx: ClusterContext,
+  lost: readonly LostAgent[],
+  identity: string | undefined,
+): Promise<HostLookup> {
+  const asked = answers.get(ctx.hosts) ?? new Map<string, Promise<HostLookup>>()
+  answers.set(ctx.hosts, asked)
   const key = [identity, ...lost.map(({ id }) => id)].join()
-  const answer = asked.get(key) ?? ask(world, lost, identity)
+  const answer = asked.get(key) ?? lookUpHosts(ctx, lost, identity)
   asked.set(key, answer)
   return answer
 }
 
-async function ask(world: World, lost: readonly LostAgent[], identity: string | undefined): Promise<Remembered> {
-  const known = await hostsInJournals(world)
+async function lookUpHosts(
+  ctx: ClusterContext,
+  lost: readonly LostAgent[],
+  identity: string | undefined,
+): Promise<HostLookup> {
+  const known = await findAgentHostsInJournals(ctx)
   const others = lost.filter(({ id }) => !known.has(id))
   if (others.length === 0) return { known }
   try {
-    const more = await withTimeLimit(storeTimeoutMs, hostsInBackups(world, others, identity), late)
+    const more = await withTimeLimit(storeTimeoutMs, findAgentHostsInBackups(ctx, others, identity), storeTimeoutError)
     return { known: new Map([...known, ...more]) }
   } catch (error) {
-    return { known, why: because(error) }
+    return { known, why: errorMessage(error) }
   }
 }
 
 /** A store that does not answer must not block a health check. */
 const storeTimeoutMs = 20_000
 
-const late = () => new Failed(`the backups can't be read within ${storeTimeoutMs / 1000} s`)
+const storeTimeoutError = () => new OperationError(`the backups can't be read within ${storeTimeoutMs / 1000} s`)
 
 /** Returns text like `a2 has the new id …-S7; its old id …-S2 is unreachable since 2026-11-20T02:11Z`. */
-export function sayUnreachable({ id: itsId, since, host, newId }: UnreachableAgent): string {
-  const id = plainName(itsId)
+export function describeUnreachableAgent({ id: itsId, since, host, newId }: UnreachableAgent): string {
+  const id = sanitizeName(itsId)
   const when = `unreachable since ${since.slice(0, 16)}Z`
   if ('unknown' in host) return `${id} on an unknown host is ${when}`
   return newId === undefined
     ? `${host.node} (${id}) is ${when}`
-    : `${host.node} has the new id ${plainName(newId)}; its old id ${id} is ${when}`
+    : `${host.node} has the new id ${sanitizeName(newId)}; its old id ${id} is ${when}`
 }
 
 /** Returns a hint to run `agent forget`, or undefined if the agents' hosts are expected to come back. */
-export function forgetAdvice(lost: readonly UnreachableAgent[]): string | undefined {
+export function suggestForgettingAgent(lost: readonly UnreachableAgent[]): string | undefined {
   const replaced = lost.find(({ newId }) => newId !== undefined)
   const stranger = lost.find(({ host }) => 'unknown' in host)
   if (replaced)
-    return `if its disk was wiped or replaced, remove the old id:  dcosctl agent forget ${quoteIfNeeded(replaced.id)}`
+    return `if its disk was wiped or replaced, remove the old id:  dcosctl agent forget ${shellQuoteIfNeeded(replaced.id)}`
   return (
-    stranger && `if that agent is gone for good, remove its id:  dcosctl agent forget ${quoteIfNeeded(stranger.id)}`
+    stranger &&
+    `if that agent is gone for good, remove its id:  dcosctl agent forget ${shellQuoteIfNeeded(stranger.id)}`
   )
 }

@@ -1,34 +1,34 @@
 // Keeps a local list of agents on which a run has left a running step or an old version. A large cluster has too many
 // agents to ask them all each time.
 import { z } from 'zod'
-import { because } from '../../base/errors.ts'
+import { errorMessage } from '../../base/errors.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { nodeName } from '../../plan/values.ts'
+import { nodeNameSchema } from '../../plan/values.ts'
 import { HistoryFile } from '../context/history-file.ts'
-import type { World } from '../context/world.ts'
+import type { ClusterContext } from '../context/world.ts'
 
 const watched = new HistoryFile(
   'watched-agents.jsonl',
-  z.object({ at: z.string(), agents: z.array(nodeName) }),
+  z.object({ at: z.string(), agents: z.array(nodeNameSchema) }),
   1024 * 1024,
 )
 
 /** Returns the watched agents, which may include some that Mesos no longer lists. */
-export const readWatchedAgents = async ({ file }: Pick<World, 'file'>): Promise<readonly NodeName[]> =>
+export const readWatchedAgents = async ({ file }: Pick<ClusterContext, 'file'>): Promise<readonly NodeName[]> =>
   (await watched.read(process.env, file.cluster.name)).at(-1)?.agents ?? []
 
 /** Adds and removes agents. The list is only a hint, so a failure is just a warning. */
 export async function updateWatchedAgents(
-  world: Pick<World, 'file'>,
+  ctx: Pick<ClusterContext, 'file'>,
   { add, remove = [] }: { readonly add: readonly NodeName[]; readonly remove?: readonly NodeName[] },
 ): Promise<void> {
   try {
-    const before = await readWatchedAgents(world)
+    const before = await readWatchedAgents(ctx)
     const removed = new Set(remove)
     const agents = [...new Set([...before.filter(name => !removed.has(name)), ...add])]
     if (agents.join() === before.join()) return
-    await watched.record(process.env, world.file.cluster.name, { at: new Date().toISOString(), agents })
+    await watched.record(process.env, ctx.file.cluster.name, { at: new Date().toISOString(), agents })
   } catch (error) {
-    process.emitWarning(`\`dcosctl status\` may not name all agents that need attention: ${because(error)}`)
+    process.emitWarning(`\`dcosctl status\` may not name all agents that need attention: ${errorMessage(error)}`)
   }
 }

@@ -1,74 +1,75 @@
 // Collects the facts for a backup while a leader or the bootstrap host is unavailable.
 
-import { because, ifThere } from '../../base/errors.ts'
-import { UnexpectedAnswer } from '../../clients/http/service.ts'
-import type { Holdings, Leads, MasterFacts } from '../../plan/facts/facts.ts'
+import { errorMessage, ignoreMissing } from '../../base/errors.ts'
+import { UnexpectedResponseError } from '../../clients/http/service.ts'
+import type { ClusterComponents, MasterFacts, ServiceWithLeader } from '../../plan/facts/facts.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { bootstrapName, masterNames, type World } from '../context/world.ts'
-import { surveyHoldings } from './holdings.ts'
-import { leadsOf } from './leaders.ts'
-import { leadingMarathon } from './marathon.ts'
-import { healthOf } from './master-health.ts'
-import { leadingMetronome } from './metronome.ts'
-import { askNode } from './node.ts'
-import { isOutage, NoLeader } from './outage.ts'
-import { withoutUnavailableMasters } from './unavailable-masters.ts'
-import { serverState } from './zookeeper-server.ts'
+import { bootstrapHostName, type ClusterContext, listMasterNames } from '../context/world.ts'
+import { discoverComponents } from './holdings.ts'
+import { listLedServices } from './leaders.ts'
+import { findMarathonLeader } from './marathon.ts'
+import { getMasterHealth } from './master-health.ts'
+import { findMetronomeLeader } from './metronome.ts'
+import { fetchNodeStatus } from './node.ts'
+import { isTransientOutage, NoLeaderError } from './outage.ts'
+import { excludeUnavailableMasters } from './unavailable-masters.ts'
+import { fetchZookeeperState } from './zookeeper-server.ts'
 
-export const wantsLogin = (error: unknown): boolean =>
-  error instanceof NoLeader
-    ? error.unasked.some(wantsLogin)
-    : error instanceof UnexpectedAnswer && [401, 403].includes(error.status)
+export const isLoginRequiredError = (error: unknown): boolean =>
+  error instanceof NoLeaderError
+    ? error.unasked.some(isLoginRequiredError)
+    : error instanceof UnexpectedResponseError && [401, 403].includes(error.status)
 
 /**
  * Uses only the masters with a working ZooKeeper.
  * @throws DcosctlError REFUSED if one of them can't answer
  */
-export async function surveyWithoutLeaders(whole: World) {
-  const { world, unavailable } = await withoutUnavailableMasters(whole, 'zookeeper')
+export async function discoverWithoutLeaders(whole: ClusterContext) {
+  const { ctx, unavailable } = await excludeUnavailableMasters(whole, 'zookeeper')
   const behindLogin: ('marathon' | 'metronome')[] = []
   const isUnavailable = (service: (typeof behindLogin)[number]) => (error: unknown) => {
-    if (wantsLogin(error)) behindLogin.push(service)
-    return wantsLogin(error) || isOutage(error)
+    if (isLoginRequiredError(error)) behindLogin.push(service)
+    return isLoginRequiredError(error) || isTransientOutage(error)
   }
-  const marathon = await ifThere(leadingMarathon(world), isUnavailable('marathon'))
+  const marathon = await ignoreMissing(findMarathonLeader(ctx), isUnavailable('marathon'))
   const masters = await Promise.all(
-    masterNames(world).map(async (name): Promise<MasterFacts> => {
-      const [{ version }, { mode }] = await Promise.all([askNode(world, name), serverState(world, name)])
-      const health = await ifThere(healthOf(world, name), isOutage)
-      return { name, version, leads: leadsOf(mode, health?.standing, marathon?.node === name) }
+    listMasterNames(ctx).map(async (name): Promise<MasterFacts> => {
+      const [{ version }, { mode }] = await Promise.all([fetchNodeStatus(ctx, name), fetchZookeeperState(ctx, name)])
+      const health = await ignoreMissing(getMasterHealth(ctx, name), isTransientOutage)
+      return { name, version, leads: listLedServices(mode, health?.standing, marathon?.node === name) }
     }),
   )
-  const leads = (what: Leads) => masters.some(master => master.leads.includes(what))
+  const leads = (what: ServiceWithLeader) => masters.some(master => master.leads.includes(what))
   const ranks = new Map(masters.map(master => [master.name, master.leads]))
   const { holds, hasMetronome } =
-    masterNames(world).length === 0
-      ? nothing
-      : await holdingsOf(world, ranks, leads('mesos'), isUnavailable('metronome'))
+    listMasterNames(ctx).length === 0
+      ? noComponents
+      : await discoverAvailableComponents(ctx, ranks, leads('mesos'), isUnavailable('metronome'))
   const leaderless = [
     ...(['mesos', 'marathon'] as const).filter(what => !leads(what)),
     ...(hasMetronome ? [] : ['metronome' as const]),
   ]
-  return { facts: { cluster: world.file.cluster, masters, holds, leaderless, behindLogin }, unavailable }
+  return { facts: { cluster: ctx.file.cluster, masters, holds, leaderless, behindLogin }, unavailable }
 }
 
-const nothing = { holds: { from: {}, absent: [] }, hasMetronome: true }
+const noComponents = { holds: { from: {}, absent: [] }, hasMetronome: true }
 
 /**
  * Leaves out components that need a missing leader. `hasMetronome` is true if Metronome has a leader or is not
  * installed.
  */
-async function holdingsOf(
-  world: World,
-  ranks: ReadonlyMap<NodeName, readonly Leads[]>,
+async function discoverAvailableComponents(
+  ctx: ClusterContext,
+  ranks: ReadonlyMap<NodeName, readonly ServiceWithLeader[]>,
   mesosLeads: boolean,
   isUnavailable: (error: unknown) => boolean,
 ) {
-  const whyNoBootstrap = world.file.bootstrap && (await world.hosts.host(bootstrapName).then(() => undefined, because))
-  const { from, absent } = await surveyHoldings(world, ranks, whyNoBootstrap)
+  const whyNoBootstrap =
+    ctx.file.bootstrap && (await ctx.hosts.host(bootstrapHostName).then(() => undefined, errorMessage))
+  const { from, absent } = await discoverComponents(ctx, ranks, whyNoBootstrap)
   const { overlay, metronome, ...others } = from
-  const leader = metronome && (await ifThere(leadingMetronome(world), isUnavailable))
-  const holds: Holdings = {
+  const leader = metronome && (await ignoreMissing(findMetronomeLeader(ctx), isUnavailable))
+  const holds: ClusterComponents = {
     from: {
       ...others,
       ...(overlay !== undefined && mesosLeads ? { overlay } : {}),

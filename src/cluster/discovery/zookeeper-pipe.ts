@@ -2,10 +2,10 @@
 
 import { type BatchClient, openBatchClient } from '../../clients/zookeeper/batch/client.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { masterNames, type World } from '../context/world.ts'
-import { connectionOptions } from './zookeeper-session.ts'
+import { type ClusterContext, listMasterNames } from '../context/world.ts'
+import { buildZookeeperConnectionOptions } from './zookeeper-session.ts'
 
-interface PipeOptions {
+interface BatchOptions {
   /** The first server that answers is used. By default all masters are tried. */
   readonly masters?: readonly NodeName[]
   /** Aborting this signal drops the connection. */
@@ -14,14 +14,14 @@ interface PipeOptions {
 
 /**
  * Runs `work` with a batch client, and closes the client afterwards.
- * @throws NodeError, NoServer, AuthFailed
+ * @throws NodeError, NoZookeeperServerError, AuthFailedError
  */
-export async function withPipe<T>(
-  world: World,
+export async function withBatchClient<T>(
+  ctx: ClusterContext,
   work: (pipe: BatchClient) => Promise<T>,
-  { masters = masterNames(world), signal }: PipeOptions = {},
+  { masters = listMasterNames(ctx), signal }: BatchOptions = {},
 ): Promise<T> {
-  const pipe = await openBatchClient(await connectionOptions(world, masters))
+  const pipe = await openBatchClient(await buildZookeeperConnectionOptions(ctx, masters))
   const stop = () => pipe.drop('dcosctl was told to stop')
   signal?.addEventListener('abort', stop)
   try {

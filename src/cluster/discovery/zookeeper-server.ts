@@ -1,78 +1,86 @@
 // Asks one master's ZooKeeper server for its state.
 
 import type { Duplex } from 'node:stream'
-import { logged } from '../../base/debug-log.ts'
-import { because } from '../../base/errors.ts'
-import { waitingFor } from '../../base/text/waiting.ts'
-import { blamingCarrier } from '../../clients/ssh/carriers.ts'
-import { NodeError, PortClosed } from '../../clients/ssh/errors.ts'
+import { runAndLogOperation } from '../../base/debug-log.ts'
+import { errorMessage } from '../../base/errors.ts'
+import { withWaitIndicator } from '../../base/text/waiting.ts'
+import { withTunnelErrors } from '../../clients/ssh/carriers.ts'
+import { NodeError, PortClosedError } from '../../clients/ssh/errors.ts'
 import {
-  askMntr,
-  askSrvr,
-  type Counters,
-  NotServing,
-  type ServerState,
-  WordRefused,
+  FourLetterWordRefusedError,
+  type MntrCounters,
+  NotServingError,
+  sendMntrCommand,
+  sendSrvrCommand,
+  type ZookeeperServerState,
 } from '../../clients/zookeeper/session/four-letter.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { zookeeperOn } from '../context/kind.ts'
-import { masterNames, notRunning, type World } from '../context/world.ts'
+import { getZookeeperServer } from '../context/kind.ts'
+import { type ClusterContext, listMasterNames, serviceNotRunningError } from '../context/world.ts'
 
 const timeoutMs = 10_000
 
 /** The server is starting, stopping, frozen or without a quorum. */
-export class ZooKeeperDown extends NodeError {}
+export class ZookeeperDownError extends NodeError {}
 
-export class WaitsForQuorum extends ZooKeeperDown {}
+export class AwaitingQuorumError extends ZookeeperDownError {}
 
-/** @throws ZooKeeperDown, and errors of the connection to the node */
-export const serverState = (world: Pick<World, 'hosts' | 'file'>, node: NodeName): Promise<ServerState> =>
-  logged(
+/** @throws ZookeeperDownError, and errors of the connection to the node */
+export const fetchZookeeperState = (
+  ctx: Pick<ClusterContext, 'hosts' | 'file'>,
+  node: NodeName,
+): Promise<ZookeeperServerState> =>
+  runAndLogOperation(
     { kind: 'zk', node, purpose: 'srvr' },
-    () => asked(world, node, askSrvr),
+    () => sendFourLetterWord(ctx, node, sendSrvrCommand),
     ({ mode }) => mode,
   )
 
 /** @throws the same errors as `fetchZookeeperState` */
-export const serverCounters = (world: Pick<World, 'hosts' | 'file'>, node: NodeName): Promise<Counters> =>
-  logged({ kind: 'zk', node, purpose: 'mntr' }, () => asked(world, node, askMntr))
+export const fetchZookeeperCounters = (
+  ctx: Pick<ClusterContext, 'hosts' | 'file'>,
+  node: NodeName,
+): Promise<MntrCounters> =>
+  runAndLogOperation({ kind: 'zk', node, purpose: 'mntr' }, () => sendFourLetterWord(ctx, node, sendMntrCommand))
 
-async function asked<T>(
-  world: Pick<World, 'hosts' | 'file'>,
+async function sendFourLetterWord<T>(
+  ctx: Pick<ClusterContext, 'hosts' | 'file'>,
   node: NodeName,
   ask: (line: Duplex, milliseconds: number) => Promise<T>,
 ): Promise<T> {
-  const host = await world.hosts.host(node)
-  const { port, loopback = false } = zookeeperOn(world, node)
+  const host = await ctx.hosts.host(node)
+  const { port, loopback = false } = getZookeeperServer(ctx, node)
   const line = await host.connect(port, { timeoutMs, loopback }).catch((error: unknown) => {
-    throw error instanceof PortClosed ? notRunning('ZooKeeper', node, port) : error
+    throw error instanceof PortClosedError ? serviceNotRunningError('ZooKeeper', node, port) : error
   })
   try {
-    return await waitingFor('ZooKeeper on', node, blamingCarrier(line, ask(line, timeoutMs)))
+    return await withWaitIndicator('ZooKeeper on', node, withTunnelErrors(line, ask(line, timeoutMs)))
   } catch (error) {
-    throw named(node, error)
+    throw toNodeError(node, error)
   }
 }
 
 /** Adds the node's name, which the ZooKeeper client does not know. */
-function named(node: NodeName, error: unknown): NodeError {
+function toNodeError(node: NodeName, error: unknown): NodeError {
   if (error instanceof NodeError) return error
-  if (error instanceof WordRefused)
+  if (error instanceof FourLetterWordRefusedError)
     return new NodeError(node, {
       what: `ZooKeeper on ${node} does not say how it is: ${error.message}`,
       next: [`add srvr to 4lw.commands.whitelist in the ZooKeeper configuration of ${node}`],
     })
   const how =
-    error instanceof NotServing ? 'has no quorum' : `does not answer: ${because(error).replace(/^(srvr|mntr): /, '')}`
-  return new (error instanceof NotServing ? WaitsForQuorum : ZooKeeperDown)(node, {
+    error instanceof NotServingError
+      ? 'has no quorum'
+      : `does not answer: ${errorMessage(error).replace(/^(srvr|mntr): /, '')}`
+  return new (error instanceof NotServingError ? AwaitingQuorumError : ZookeeperDownError)(node, {
     what: `ZooKeeper on ${node} ${how}`,
     next: ['see why:  dcosctl check zookeeper-quorum'],
   })
 }
 
 /** Returns the oldest version among the servers that answer. Features that it lacks can't be used. */
-export async function oldestServer(world: World): Promise<string | undefined> {
-  const answers = await Promise.allSettled(masterNames(world).map(name => serverState(world, name)))
+export async function findOldestZookeeperVersion(ctx: ClusterContext): Promise<string | undefined> {
+  const answers = await Promise.allSettled(listMasterNames(ctx).map(name => fetchZookeeperState(ctx, name)))
   const versions = answers.flatMap(answer => (answer.status === 'fulfilled' ? (answer.value.version ?? []) : []))
   return versions.toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }))[0]
 }

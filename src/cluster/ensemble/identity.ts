@@ -1,17 +1,21 @@
 // Verifies that a machine is the member named in the cluster file, even while its server is stopped.
 import { DcosctlError } from '../../base/errors.ts'
 import type { Host } from '../../clients/ssh/host.ts'
-import { isEveryAddress, isLoopbackHost, type ServerLine } from '../../formats/zookeeper/zoo-cfg.ts'
-import { notes } from '../../plan/words.ts'
+import { isLoopbackHost, isWildcardAddress, type ZooCfgServer } from '../../formats/zookeeper/zoo-cfg.ts'
+import { omitFalse } from '../../plan/words.ts'
 import type { EnsembleMember } from '../config/schema.ts'
-import { type Asker, lookAtMember, type MemberHost, UnreadableSettings } from './installation.ts'
+import { inspectMember, type MemberHost, type ProbeUser, UnreadableSettingsError } from './installation.ts'
 
 /** Returns how the machine differs from the expected member, or nothing if it matches. */
-function memberProblems(found: MemberHost, meant: EnsembleMember, all: readonly EnsembleMember[]): readonly string[] {
+function findMemberMismatches(
+  found: MemberHost,
+  expected: EnsembleMember,
+  all: readonly EnsembleMember[],
+): readonly string[] {
   const { myid, servers, addresses } = found
   const listed = all.filter(({ id }) => id !== undefined)
-  const isListed = ({ id, host }: ServerLine) =>
-    (id === myid && (isEveryAddress(host) || isLoopbackHost(host))) ||
+  const isListed = ({ id, host }: ZooCfgServer) =>
+    (id === myid && (isWildcardAddress(host) || isLoopbackHost(host))) ||
     listed.some(
       member =>
         member.id === id && [member.address, ...(member.knownAs ?? [])].some(name => name.toLowerCase() === host),
@@ -20,42 +24,42 @@ function memberProblems(found: MemberHost, meant: EnsembleMember, all: readonly 
     found[key] !== wanted && `its ${key} is ${found[key] ?? 'missing'}, not ${wanted}`
   const its = servers.map(({ id, host }) => `${id}=${host}`).join(' ') || 'none'
   const ours = listed.map(({ id, address, knownAs = [] }) => `${id}=${knownAs[0] ?? address}`).join(' ') || 'none'
-  return notes(
-    myid !== meant.id && `its myid is ${myid ?? 'missing'}, not ${meant.id ?? 'none'}`,
+  return omitFalse(
+    myid !== expected.id && `its myid is ${myid ?? 'missing'}, not ${expected.id ?? 'none'}`,
     (servers.length !== listed.length || !servers.every(isListed)) && `its members are ${its}, not ${ours}`,
     // Compare the addresses too: staging and production may both name their members zk1, zk2 and zk3.
     addresses.length > 0 &&
-      !addresses.includes(meant.address) &&
-      `its address is ${addresses.join(' ')}, not ${meant.address}`,
-    differs('dataDir', meant.dataDir) || differs('dataLogDir', meant.dataLogDir ?? meant.dataDir),
-    differs('clientPort', meant.clientPort),
+      !addresses.includes(expected.address) &&
+      `its address is ${addresses.join(' ')}, not ${expected.address}`,
+    differs('dataDir', expected.dataDir) || differs('dataLogDir', expected.dataLogDir ?? expected.dataDir),
+    differs('clientPort', expected.clientPort),
   )
 }
 
 /** @throws DcosctlError REFUSED */
-export async function requireMember(
+export async function verifyMemberIdentity(
   host: Host,
-  meant: EnsembleMember,
+  expected: EnsembleMember,
   all: readonly EnsembleMember[],
-  as: Asker,
+  as: ProbeUser,
 ): Promise<MemberHost> {
   const refuse = (what: string, ...next: readonly (string | false)[]) =>
-    new DcosctlError('REFUSED', { what, state: 'Nothing was changed on it.', next: notes(...next) })
-  const compare = `if the ensemble has changed, copy \`members\` from a new file; with your SSH flags:  dcosctl init --zookeeper ${meant.host ?? meant.address} --config new.yaml`
-  const found = await lookAtMember(host, meant, as).catch((error: unknown) => {
-    if (!(error instanceof UnreadableSettings)) throw error
+    new DcosctlError('REFUSED', { what, state: 'Nothing was changed on it.', next: omitFalse(...next) })
+  const compare = `if the ensemble has changed, copy \`members\` from a new file; with your SSH flags:  dcosctl init --zookeeper ${expected.host ?? expected.address} --config new.yaml`
+  const found = await inspectMember(host, expected, as).catch((error: unknown) => {
+    if (!(error instanceof UnreadableSettingsError)) throw error
     throw refuse(
-      `The machine that answers as ${meant.name} can't be identified: ${error.message}.`,
+      `The machine that answers as ${expected.name} can't be identified: ${error.message}.`,
       as === 'login' && 'let the login user read zoo.cfg and myid: the sudo password is sent only to the right machine',
-      meant.id !== undefined &&
-        `if ${meant.name} has lost its disk, write ${meant.id} into ${meant.dataDir}/myid there, as ${meant.runAs}`,
+      expected.id !== undefined &&
+        `if ${expected.name} has lost its disk, write ${expected.id} into ${expected.dataDir}/myid there, as ${expected.runAs}`,
       compare,
     )
   })
-  const wrong = memberProblems(found, meant, all)
+  const wrong = findMemberMismatches(found, expected, all)
   if (wrong.length === 0) return found
   throw refuse(
-    `The machine that answers as ${meant.name} is not the one in the cluster file: ${wrong.join('; ')}.`,
+    `The machine that answers as ${expected.name} is not the one in the cluster file: ${wrong.join('; ')}.`,
     compare,
   )
 }

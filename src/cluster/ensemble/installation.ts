@@ -1,28 +1,33 @@
 // Reads how a ZooKeeper server is set up on its host: its settings, members, id and folders.
 import { resolve } from 'node:path/posix'
-import { Failed } from '../../base/errors.ts'
-import { endOfOutput } from '../../clients/ssh/errors.ts'
+import { OperationError } from '../../base/errors.ts'
+import { formatOutputTail } from '../../clients/ssh/errors.ts'
 import type { Host } from '../../clients/ssh/host.ts'
-import { outputOf } from '../../clients/ssh/output-of.ts'
+import { runScriptOrThrow } from '../../clients/ssh/output-of.ts'
 import {
-  isEveryAddress,
+  isWildcardAddress,
   parseProperties,
-  type ServerLine,
-  serverLines,
+  parseZooCfgServers,
+  type ZooCfgServer,
   type ZooSettings,
 } from '../../formats/zookeeper/zoo-cfg.ts'
 import type { EnsembleMember } from '../config/schema.ts'
-import { type HostProcesses, processesScript, readProcesses, type ServerProcess } from './processes.ts'
+import {
+  type HostProcesses,
+  parseZookeeperProcesses,
+  type ZookeeperProcess,
+  zookeeperProcessesScript,
+} from './processes.ts'
 
 /** The user to run the probes as. It is `login` while the sudo password must not be sent yet. */
-export type Asker = 'root' | 'login'
+export type ProbeUser = 'root' | 'login'
 
-export interface ServerSetup {
+export interface ZookeeperSetup {
   readonly config: string
   readonly dynamicConfig: string | undefined
   readonly settings: ZooSettings
   /** The `server.N` lines of the configuration. Empty for a standalone server. */
-  readonly servers: readonly ServerLine[]
+  readonly servers: readonly ZooCfgServer[]
   readonly myid: number | undefined
   readonly dataDir: string
   readonly dataLogDir: string
@@ -32,23 +37,29 @@ export interface ServerSetup {
   readonly clientHost: string | undefined
 }
 
-export class UnreadableSettings extends Failed {}
+export class UnreadableSettingsError extends OperationError {}
 
 const timeoutMs = 30_000
 
-export const processesOn = async (host: Host, as: Asker): Promise<HostProcesses> =>
-  readProcesses(await outputOf(host, 'looking for ZooKeeper', processesScript, { as, timeoutMs }))
+export const listZookeeperProcesses = async (host: Host, as: ProbeUser): Promise<HostProcesses> =>
+  parseZookeeperProcesses(
+    await runScriptOrThrow(host, 'looking for ZooKeeper', zookeeperProcessesScript, { as, timeoutMs }),
+  )
 
-interface Source extends Pick<ServerProcess, 'user' | 'config'> {
+interface Source extends Pick<ZookeeperProcess, 'user' | 'config'> {
   /** Makes a path from the settings absolute. */
-  place(key: 'dataDir' | 'dataLogDir' | 'dynamicConfigFile', path: string): string
+  resolvePath(key: 'dataDir' | 'dataLogDir' | 'dynamicConfigFile', path: string): string
 }
 
 /**
  * Reads the files as the server's user, because that user chose the paths.
- * @throws UnreadableSettings
+ * @throws UnreadableSettingsError
  */
-async function readInstallation(host: Host, as: Asker, { user, config, place }: Source): Promise<ServerSetup> {
+async function readInstallation(
+  host: Host,
+  as: ProbeUser,
+  { user, config, resolvePath: place }: Source,
+): Promise<ZookeeperSetup> {
   const read = async (path: string): Promise<string> => {
     const options = {
       purpose: "reading ZooKeeper's settings",
@@ -58,18 +69,18 @@ async function readInstallation(host: Host, as: Asker, { user, config, place }: 
     }
     const { exit, stdout, stderr } = await host.run('exec timeout 10 head -c 1048576 <"$1"', options)
     if (exit === 0) return stdout
-    throw new UnreadableSettings(`${path} can't be read (${endOfOutput(stderr).replace(/^.*: /s, '')})`)
+    throw new UnreadableSettingsError(`${path} can't be read (${formatOutputTail(stderr).replace(/^.*: /s, '')})`)
   }
   const settings = parseProperties(await read(config))
   const [dataDir, dataLogDir, dynamicConfig] = (['dataDir', 'dataLogDir', 'dynamicConfigFile'] as const).map(key => {
     const path = settings.get(key)
     return path ? place(key, path) : undefined
   })
-  if (dataDir === undefined) throw new UnreadableSettings(`${config} names no dataDir`)
-  const listed = serverLines(dynamicConfig === undefined ? settings : parseProperties(await read(dynamicConfig)))
+  if (dataDir === undefined) throw new UnreadableSettingsError(`${config} names no dataDir`)
+  const listed = parseZooCfgServers(dynamicConfig === undefined ? settings : parseProperties(await read(dynamicConfig)))
   const isStandalone = listed.length <= 1 && settings.get('standaloneEnabled') !== 'false'
   const myid = isStandalone ? undefined : Number.parseInt(await read(`${dataDir}/myid`), 10)
-  if (Number.isNaN(myid)) throw new UnreadableSettings(`${dataDir}/myid holds no number`)
+  if (Number.isNaN(myid)) throw new UnreadableSettingsError(`${dataDir}/myid holds no number`)
   const own = listed.find(({ id }) => isStandalone || id === myid)
   const clientHost = own?.clientHost ?? settings.get('clientPortAddress')
   return {
@@ -81,18 +92,18 @@ async function readInstallation(host: Host, as: Asker, { user, config, place }: 
     dataDir,
     dataLogDir: dataLogDir ?? dataDir,
     clientPort: own?.clientPort ?? (Number(settings.get('clientPort')) || undefined),
-    clientHost: clientHost && !isEveryAddress(clientHost) ? clientHost : undefined,
+    clientHost: clientHost && !isWildcardAddress(clientHost) ? clientHost : undefined,
   }
 }
 
-/** @throws UnreadableSettings */
-export const installationOf = (host: Host, as: Asker, process: ServerProcess): Promise<ServerSetup> =>
-  readInstallation(host, as, { ...process, place: (_, path) => resolve(process.folder, path) })
+/** @throws UnreadableSettingsError */
+export const readSetupOfProcess = (host: Host, as: ProbeUser, process: ZookeeperProcess): Promise<ZookeeperSetup> =>
+  readInstallation(host, as, { ...process, resolvePath: (_, path) => resolve(process.folder, path) })
 
-export interface MemberHost extends ServerSetup {
+export interface MemberHost extends ZookeeperSetup {
   readonly addresses: readonly string[]
   /** Undefined while the server is stopped. */
-  readonly process: ServerProcess | undefined
+  readonly process: ZookeeperProcess | undefined
   /** Set if a different user runs the server, as after `sudo zkServer.sh start`. */
   readonly otherUser?: string | undefined
 }
@@ -100,21 +111,27 @@ export interface MemberHost extends ServerSetup {
 /**
  * Finds the member's settings through its running process, since an upgrade may have moved them. If it is stopped, uses
  * the paths in the cluster file.
- * @throws UnreadableSettings
+ * @throws UnreadableSettingsError
  */
-export async function lookAtMember(host: Host, member: EnsembleMember, as: Asker = 'root'): Promise<MemberHost> {
-  const { addresses, processes } = await processesOn(host, as)
+export async function inspectMember(host: Host, member: EnsembleMember, as: ProbeUser = 'root'): Promise<MemberHost> {
+  const { addresses, processes } = await listZookeeperProcesses(host, as)
   const { runAs: user, config, dataDir, dataLogDir = dataDir } = member
   const known = { dataDir, dataLogDir, dynamicConfigFile: undefined }
-  const place: Source['place'] = (key, path) => (!path.startsWith('/') && known[key]) || resolve(config, '..', path)
+  const place: Source['resolvePath'] = (key, path) =>
+    (!path.startsWith('/') && known[key]) || resolve(config, '..', path)
   for (const process of processes.filter(each => each.user === user)) {
-    const found = await installationOf(host, as, process).catch(ifUnreadable)
+    const found = await readSetupOfProcess(host, as, process).catch(ignoreUnreadable)
     if (found?.clientPort === member.clientPort) return { ...found, addresses, process }
   }
   const otherUser = processes.find(each => each.user !== user && each.config === config)?.user
-  return { ...(await readInstallation(host, as, { user, config, place })), addresses, process: undefined, otherUser }
+  return {
+    ...(await readInstallation(host, as, { user, config, resolvePath: place })),
+    addresses,
+    process: undefined,
+    otherUser,
+  }
 }
 
-function ifUnreadable(error: unknown): undefined {
-  if (!(error instanceof UnreadableSettings)) throw error
+function ignoreUnreadable(error: unknown): undefined {
+  if (!(error instanceof UnreadableSettingsError)) throw error
 }

@@ -1,16 +1,16 @@
 // Finds the ZooKeeper servers that run on a host, and what has started each.
 
 import { resolve } from 'node:path/posix'
-import { addressesCommand } from '../../base/addresses-command.ts'
+import { listAddressesCommand } from '../../base/addresses-command.ts'
 
 /** Returns the name of the systemd unit that dcosctl creates for a server that has none. */
-export const standInUnit = (port: number): string => `dcosctl-zookeeper-${port}.service`
+export const getStandInUnitName = (port: number): string => `dcosctl-zookeeper-${port}.service`
 
 /**
  * Defines the shell function `servers`, which prints the pids of ZooKeeper servers. It skips shells that only mention
  * the class, and processes in containers.
  */
-export const serversFunction = `
+export const serverPidsShellFunction = `
 servers() {
   for file in $(grep -lszxE 'org\\.apache\\.zookeeper\\.server\\.(quorum\\.QuorumPeerMain|ZooKeeperServerMain)' /proc/[0-9]*/cmdline); do
     process=\${file%/*}
@@ -24,9 +24,9 @@ servers() {
  * Prints the host's addresses, then a line per server. Each field is base64, because any user can start a process that
  * looks like a server.
  */
-export const processesScript = `${serversFunction}
+export const zookeeperProcessesScript = `${serverPidsShellFunction}
 field() { printf ' %s' "$(head -c 262144 | base64 -w 0)"; }
-echo $(${addressesCommand})
+echo $(${listAddressesCommand})
 for pid in $(servers | head -n 10); do
   parent=$(awk '/^PPid:/ { print $2 }' /proc/$pid/status)
   unit=$(sed -n 's,^\\(0:\\|.*name=systemd\\):.*/\\([A-Za-z0-9][A-Za-z0-9_.@-]*\\.service\\)$,\\2,p' /proc/$pid/cgroup | head -n 1)
@@ -40,7 +40,7 @@ for pid in $(servers | head -n 10); do
   echo
 done 2>/dev/null`
 
-export interface ServerProcess {
+export interface ZookeeperProcess {
   readonly pid: number
   readonly user: string
   readonly command: readonly string[]
@@ -55,19 +55,19 @@ export interface ServerProcess {
 
 export interface HostProcesses {
   readonly addresses: readonly string[]
-  readonly processes: readonly ServerProcess[]
+  readonly processes: readonly ZookeeperProcess[]
 }
 
-export function readProcesses(output: string): HostProcesses {
+export function parseZookeeperProcesses(output: string): HostProcesses {
   const [addresses = '', ...lines] = output.split('\n')
-  return { addresses: addresses.split(' ').filter(Boolean), processes: lines.flatMap(readProcess) }
+  return { addresses: addresses.split(' ').filter(Boolean), processes: lines.flatMap(parseProcess) }
 }
 
 const launchers = /^(systemd|init|tini|(ba|da|z|k)?sh|su|sudo|runuser|.*\.sh|)$/
 /** Units that run arbitrary programs, and so don't count as the server's own. */
 const sharedUnits = /^(rc-local\.|cloud-|user@|dcosctl-)/
 
-function readProcess(line: string): readonly ServerProcess[] {
+function parseProcess(line: string): readonly ZookeeperProcess[] {
   const [pid = '', parent, ...fields] = line.split(' ')
   const [user, words, cwd, starter = '', unit = '', shown = ''] = fields.map(field =>
     Buffer.from(field, 'base64').toString().trim(),
@@ -95,5 +95,5 @@ function readProcess(line: string): readonly ServerProcess[] {
 }
 
 /** Returns the value of `-DNAME=…` on the command line. The last occurrence wins. */
-export const javaProperty = ({ command }: Pick<ServerProcess, 'command'>, name: string): string | undefined =>
+export const getJavaProperty = ({ command }: Pick<ZookeeperProcess, 'command'>, name: string): string | undefined =>
   command.findLast(word => word.startsWith(`-D${name}=`))?.slice(`-D${name}=`.length)

@@ -1,6 +1,6 @@
 // Releases of ZooKeeper that are known to lose data, from its issue tracker and release notes. Pure.
 
-interface Fault {
+interface KnownBug {
   readonly issue: number
   readonly says: string
   /** Each range runs from the first affected release up to, but not including, the one with the fix. */
@@ -8,7 +8,7 @@ interface Fault {
 }
 
 /** Sorted by severity, worst first. */
-const faults: readonly Fault[] = [
+const knownBugs: readonly KnownBug[] = [
   { issue: 4925, says: 'loses committed data if a stale follower comes to lead', ranges: [['3.9.3', '3.9.4']] },
   {
     issue: 4785,
@@ -44,8 +44,8 @@ const goodReleases: readonly string[] = ['3.4.14', '3.5.10', '3.6.4', '3.8.6', '
 const isOlder = (a: string, b: string): boolean => a.localeCompare(b, 'en', { numeric: true }) < 0
 
 /** Describes a known data-loss bug of this version, or returns undefined if there is none. */
-export function complainOfRelease(version: string): string | undefined {
-  const fault = faults.find(({ ranges }) =>
+export function describeKnownReleaseBug(version: string): string | undefined {
+  const fault = knownBugs.find(({ ranges }) =>
     ranges.some(([from, fixed]) => !isOlder(version, from) && isOlder(version, fixed)),
   )
   return (

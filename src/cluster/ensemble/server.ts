@@ -1,22 +1,29 @@
 // Describes how a member's server is stopped and started, and where its data is. Pure.
 import type { ZookeeperServer } from '../../plan/facts/zookeeper-server.ts'
 import type { EnsembleMember } from '../config/schema.ts'
-import { type ServerProcess, standInUnit } from './processes.ts'
+import { getStandInUnitName, type ZookeeperProcess } from './processes.ts'
 
-export function zookeeperOfMember(member: EnsembleMember): ZookeeperServer {
-  const { clientPort: port, unit = standInUnit(port), runAs, dataDir, dataLogDir = dataDir, loopback = false } = member
+export function getMemberZookeeperServer(member: EnsembleMember): ZookeeperServer {
+  const {
+    clientPort: port,
+    unit = getStandInUnitName(port),
+    runAs,
+    dataDir,
+    dataLogDir = dataDir,
+    loopback = false,
+  } = member
   return { unit, owner: runAs, port, loopback, dataDir, dataLogDir, root: dataDir, logRoot: dataLogDir }
 }
 
 /** Returns why a restore can't stop this process the way the cluster file says, or undefined if it can. */
-export function whyNotStoppable({ unit }: EnsembleMember, process: ServerProcess): string | undefined {
+export function findStopObstacle({ unit }: EnsembleMember, process: ZookeeperProcess): string | undefined {
   if (process.supervisor !== undefined) return `${process.supervisor} runs ZooKeeper, and would start it again at once`
   if (process.unit === unit) return undefined
   return `ZooKeeper runs in ${process.unit ?? 'no unit'}, and the cluster file names ${unit ?? 'none'}`
 }
 
 /** Returns a suggestion for a server that does not answer. */
-export function adviseOnMember({ name, unit, runAs }: EnsembleMember): string {
+export function suggestMemberFix({ name, unit, runAs }: EnsembleMember): string {
   if (unit === undefined) return `read the log of ZooKeeper on ${name}, and start it there as ${runAs}`
   return `see why ZooKeeper is down on ${name}, and restart it:  dcosctl node exec ${name} --sudo -- 'journalctl -u ${unit} -n 20; systemctl restart --no-block ${unit}'`
 }

@@ -2,19 +2,19 @@
 // The unit waits for the running process and passes a stop on to it. If there is none, it starts the same command again.
 
 import type { Host } from '../../clients/ssh/host.ts'
-import { switchUserFunctions } from '../../clients/ssh/other-user.ts'
-import { outputOf } from '../../clients/ssh/output-of.ts'
-import { quote } from '../../clients/ssh/quote.ts'
+import { switchUserShellFunctions } from '../../clients/ssh/other-user.ts'
+import { runScriptOrThrow } from '../../clients/ssh/output-of.ts'
+import { shellQuote } from '../../clients/ssh/quote.ts'
 import type { EnsembleMember } from '../config/schema.ts'
-import { serversFunction, standInUnit } from './processes.ts'
+import { getStandInUnitName, serverPidsShellFunction } from './processes.ts'
 
 /**
  * Only the server's user writes, reads and runs this file, because the command and its variables may hold passwords.
  */
-export const startFileOf = ({ dataDir }: EnsembleMember): string => `${dataDir}/.dcosctl-start`
+export const getMemberStartScriptPath = ({ dataDir }: EnsembleMember): string => `${dataDir}/.dcosctl-start`
 
 /** Needs `$config` and `$dataDir`. Updates the pid file, which zkServer.sh uses to find its server. */
-const waitOrStart = `${serversFunction}
+const waitOrStartScript = `${serverPidsShellFunction}
 for pid in $(servers); do
   (cd /proc/$pid/cwd && [ "$(tr '\\0' '\\n' </proc/$pid/cmdline | tail -n 1)" -ef "$config" ]) 2>/dev/null || continue
   trap 'kill $pid' TERM
@@ -27,7 +27,7 @@ done
  * Arguments: `$1` unit, `$2` user, `$3` dataDir, `$4` start file, `$5` the start file's first part, `$6` pid
  * (optional), `$7` start command (optional).
  */
-const script = `${switchUserFunctions}
+const installUnitScript = `${switchUserShellFunctions}
 set -eu
 unit=$1 file=$4 pid=$6 start=$7
 asOwner "$unit" "$3" "$2"
@@ -58,7 +58,7 @@ systemctl daemon-reload
 
 /**
  * Installs the unit without stopping the server. Safe to repeat.
- * @throws ScriptFailed
+ * @throws ScriptFailedError
  */
 export async function installStandInUnit(
   host: Host,
@@ -67,7 +67,19 @@ export async function installStandInUnit(
   pid: number | undefined,
 ): Promise<void> {
   const { clientPort, runAs, dataDir, start = '' } = member
-  const beginning = `config=${quote(config)} dataDir=${quote(dataDir)}${waitOrStart}`
-  const args = [standInUnit(clientPort), runAs, dataDir, startFileOf(member), beginning, String(pid ?? ''), start]
-  await outputOf(host, 'writing a unit for ZooKeeper', script, { as: 'root', args, timeoutMs: 120_000 })
+  const beginning = `config=${shellQuote(config)} dataDir=${shellQuote(dataDir)}${waitOrStartScript}`
+  const args = [
+    getStandInUnitName(clientPort),
+    runAs,
+    dataDir,
+    getMemberStartScriptPath(member),
+    beginning,
+    String(pid ?? ''),
+    start,
+  ]
+  await runScriptOrThrow(host, 'writing a unit for ZooKeeper', installUnitScript, {
+    as: 'root',
+    args,
+    timeoutMs: 120_000,
+  })
 }

@@ -1,8 +1,8 @@
 // Measures the disks and the clock of a member, and how many old files it keeps.
 
 import type { Host } from '../../clients/ssh/host.ts'
-import { rootFolderFunctions } from '../../clients/ssh/other-user.ts'
-import { outputOf } from '../../clients/ssh/output-of.ts'
+import { rootFolderShellFunctions } from '../../clients/ssh/other-user.ts'
+import { runScriptOrThrow } from '../../clients/ssh/output-of.ts'
 import type { EnsembleMember } from '../config/schema.ts'
 
 interface DataDisk {
@@ -11,7 +11,7 @@ interface DataDisk {
   readonly freeKib: number
 }
 
-export interface MemberUpkeep {
+export interface MemberDiskAndClock {
   /** The disk of dataDir, then the disk of dataLogDir. */
   readonly disks: readonly DataDisk[]
   readonly snapshots: number
@@ -25,7 +25,7 @@ export interface MemberUpkeep {
 }
 
 /** Arguments: the server's user, its dataDir and its dataLogDir. */
-const script = `${rootFolderFunctions}
+const diskAndClockScript = `${rootFolderShellFunctions}
 user=$1
 shift
 echo "time $(date +%s%3N)"
@@ -42,12 +42,12 @@ done
 ! grep -rqsE '^[^#]*(zkCleanup|PurgeTxnLog)' /etc/cron* /var/spool/cron || echo cron`
 
 /** @throws NodeError */
-export async function upkeepOf(
+export async function measureMemberDiskAndClock(
   host: Host,
   { runAs, dataDir, dataLogDir = dataDir }: EnsembleMember,
-): Promise<MemberUpkeep> {
+): Promise<MemberDiskAndClock> {
   const asked = Date.now()
-  const output = await outputOf(host, 'looking at its disks', script, {
+  const output = await runScriptOrThrow(host, 'looking at its disks', diskAndClockScript, {
     as: 'root',
     args: [runAs, dataDir, dataLogDir],
     timeoutMs: 30_000,

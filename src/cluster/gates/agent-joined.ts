@@ -1,15 +1,15 @@
 // Checks that Mesos lists a reinstalled agent by the id on its disk, and by no other.
 import { agentIdScript } from '../dcos/agent-id.ts'
-import { nameOfAgent, readAgents } from '../discovery/mesos-leader.ts'
-import { askAsRoot } from '../discovery/node.ts'
-import type { Ask } from './checker.ts'
+import { fetchAgents, getAgentName } from '../discovery/mesos-leader.ts'
+import { runAsRootOnNode } from '../discovery/node.ts'
+import type { GateCheck } from './checker.ts'
 
-export const agentJoined: Ask<'agent-joined'> = async ({ node }, world) => {
+export const agentJoinedCheck: GateCheck<'agent-joined'> = async ({ node }, ctx) => {
   const wanted = 'registered with the id on its disk'
   const id = (
-    await askAsRoot(world, node, agentIdScript, { purpose: "reading the agent's id", timeoutMs: 15_000 })
+    await runAsRootOnNode(ctx, node, agentIdScript, { purpose: "reading the agent's id", timeoutMs: 15_000 })
   ).trim()
-  const listed = (await readAgents(world)).agents.filter(agent => nameOfAgent(world, agent) === node)
+  const listed = (await fetchAgents(ctx)).agents.filter(agent => getAgentName(ctx, agent) === node)
   const standing = listed.find(agent => agent.id === id)?.standing ?? 'not registered'
   if (standing === 'not registered' || standing === 'not active')
     return { well: false, saw: `${node} is ${standing}`, wanted, remedy: 'find the cause:  dcosctl status' }

@@ -1,16 +1,16 @@
 // Checks that Mesos no longer waits for an agent to register with a new leader.
-import { isAwaited } from '../../clients/mesos/agents.ts'
-import { readAgents } from '../discovery/mesos-leader.ts'
-import type { Ask } from './checker.ts'
+import { isAwaitingReregistration } from '../../clients/mesos/agents.ts'
+import { fetchAgents } from '../discovery/mesos-leader.ts'
+import type { GateCheck } from './checker.ts'
 
 /**
  * If an agent is marked gone while Mesos still waits for it, no framework learns that its tasks have ended, so none
  * replaces them (MESOS-9739).
  */
-export const agentNotAwaited: Ask<'agent-not-awaited'> = async ({ id }, world) => {
+export const agentNotAwaitedCheck: GateCheck<'agent-not-awaited'> = async ({ id }, ctx) => {
   const wanted = 'unreachable, ten minutes after the change of leader'
-  const { agents } = await readAgents(world)
-  return agents.some(agent => agent.id === id && isAwaited(agent))
+  const { agents } = await fetchAgents(ctx)
+  return agents.some(agent => agent.id === id && isAwaitingReregistration(agent))
     ? { well: false, saw: 'the new leader still waits for it', wanted }
     : { well: true, saw: 'it does not', wanted }
 }

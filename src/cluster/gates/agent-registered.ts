@@ -1,30 +1,30 @@
 // Checks that an agent is registered again and has kept its id; a drained one stays drained.
 
-import { overrideThisGate } from '../../plan/override.ts'
-import { restartOn } from '../dcos/units.ts'
-import { nameOfAgent, readAgents } from '../discovery/mesos-leader.ts'
-import { clearAbsence, sayUnavailable } from './agent-absence.ts'
-import type { Ask } from './checker.ts'
+import { overrideCommandTemplate } from '../../plan/override.ts'
+import { buildRestartHint } from '../dcos/units.ts'
+import { fetchAgents, getAgentName } from '../discovery/mesos-leader.ts'
+import { clearAgentAbsence, describeAgentAbsence } from './agent-absence.ts'
+import type { GateCheck } from './checker.ts'
 
-export const agentRegistered: Ask<'agent-registered'> = async ({ node, id }, world) => {
+export const agentRegisteredCheck: GateCheck<'agent-registered'> = async ({ node, id }, ctx) => {
   const wanted = 'active in Mesos with its old id'
-  const { agents } = await readAgents(world)
-  const found = agents.find(agent => nameOfAgent(world, agent) === node)
+  const { agents } = await fetchAgents(ctx)
+  const found = agents.find(agent => getAgentName(ctx, agent) === node)
   if (!found || found.standing === 'not active') {
     return {
       well: false,
-      saw: `${node} is ${found ? 'registered but not active' : 'not registered'} (${sayUnavailable(world, node)})`,
+      saw: `${node} is ${found ? 'registered but not active' : 'not registered'} (${describeAgentAbsence(ctx, node)})`,
       wanted,
-      remedy: restartOn(node, 'agent'),
+      remedy: buildRestartHint(node, 'agent'),
     }
   }
-  clearAbsence(world, node)
+  clearAgentAbsence(ctx, node)
   // Mesos doesn't say whether a drained agent is running. The node's own checks cover that.
   if (found.id === id) return { well: true, saw: `${found.standing}, ${id}`, wanted }
   return {
     well: false,
     saw: `${node} is ${found.standing}, but with the new id ${found.id}: its tasks are lost`,
     wanted,
-    remedy: `to accept that:  ${overrideThisGate}`,
+    remedy: `to accept that:  ${overrideCommandTemplate}`,
   }
 }

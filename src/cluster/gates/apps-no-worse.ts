@@ -1,30 +1,30 @@
 // Checks between two agents that no app got worse since the plan was made.
-import { listSome } from '../../base/text/list-some.ts'
-import { apps } from '../../clients/marathon/marathon.ts'
-import { gotWorse } from '../../plan/facts/missing-tasks.ts'
-import { leadingMarathon } from '../discovery/marathon.ts'
-import { nameOfAgent, readAgents } from '../discovery/mesos-leader.ts'
-import { sharedAnswer } from '../discovery/shared-answer.ts'
-import { baselineOf } from '../discovery/survey.ts'
-import type { Ask } from './checker.ts'
+import { formatShortList } from '../../base/text/list-some.ts'
+import { fetchAppStatuses } from '../../clients/marathon/marathon.ts'
+import { describeDegradedApps } from '../../plan/facts/missing-tasks.ts'
+import { findMarathonLeader } from '../discovery/marathon.ts'
+import { fetchAgents, getAgentName } from '../discovery/mesos-leader.ts'
+import { createCachedRequest } from '../discovery/shared-answer.ts'
+import { toAppBaselines } from '../discovery/survey.ts'
+import type { GateCheck } from './checker.ts'
 
 /** Cached, because every agent in progress needs this list, which may be long. */
-const appsAt = sharedAnswer(apps, 2000, 'marathon')
+const getCachedApps = createCachedRequest(fetchAppStatuses, 2000, 'marathon')
 
-export const appsNoWorse: Ask<'apps-no-worse'> = async ({ node, baseline }, world) => {
+export const appsNoWorseCheck: GateCheck<'apps-no-worse'> = async ({ node, baseline }, ctx) => {
   const wanted = 'no app lacks more tasks than before'
-  const { agents } = await readAgents(world)
-  const agent = agents.find(each => nameOfAgent(world, each) === node)
+  const { agents } = await fetchAgents(ctx)
+  const agent = agents.find(each => getAgentName(ctx, each) === node)
   // Apps may be missing the tasks of this agent. The following steps bring it back, so don't block them.
   if (!agent || agent.standing === 'not active')
     return { well: true, saw: `not compared: ${node} is down and has to come back first`, wanted }
-  const { node: leader } = await leadingMarathon(world)
-  const now = baselineOf(await appsAt(world, leader))
-  const worse = gotWorse(now, baseline)
+  const { node: leader } = await findMarathonLeader(ctx)
+  const now = toAppBaselines(await getCachedApps(ctx, leader))
+  const worse = describeDegradedApps(now, baseline)
   if (worse.length === 0) return { well: true, saw: 'none lacks more tasks', wanted }
   return {
     well: false,
-    saw: listSome(worse),
+    saw: formatShortList(worse),
     wanted,
     remedy: 'fix or suspend these apps; or accept them as they are: abandon this run and start it again',
   }

@@ -1,22 +1,22 @@
 // Checks that nothing runs worse than when the plan was made.
-import { listSome } from '../../base/text/list-some.ts'
-import { apps } from '../../clients/marathon/marathon.ts'
-import { overrideThisGate } from '../../plan/override.ts'
-import { leadingMarathon } from '../discovery/marathon.ts'
-import { nameOfAgent, readAgents } from '../discovery/mesos-leader.ts'
-import type { Ask } from './checker.ts'
+import { formatShortList } from '../../base/text/list-some.ts'
+import { fetchAppStatuses } from '../../clients/marathon/marathon.ts'
+import { overrideCommandTemplate } from '../../plan/override.ts'
+import { findMarathonLeader } from '../discovery/marathon.ts'
+import { fetchAgents, getAgentName } from '../discovery/mesos-leader.ts'
+import type { GateCheck } from './checker.ts'
 
-const goOnWithout = `go on without what was deleted, and restore it afterwards:  ${overrideThisGate}`
+const continueWithoutDeletedHint = `go on without what was deleted, and restore it afterwards:  ${overrideCommandTemplate}`
 
-export const asBefore: Ask<'as-before'> = async ({ baseline }, world, _signal, _again, excused) => {
+export const matchesBaselineCheck: GateCheck<'as-before'> = async ({ baseline }, ctx, _signal, _again, excused) => {
   const wanted = 'the same agents, apps as healthy as before, the same Marathon framework'
-  const [{ agents }, { marathon, info }] = await Promise.all([readAgents(world), leadingMarathon(world)])
-  const now = await apps(marathon)
+  const [{ agents }, { marathon, info }] = await Promise.all([fetchAgents(ctx), findMarathonLeader(ctx)])
+  const now = await fetchAppStatuses(marathon)
   const worse: string[] = []
   const deleted: string[] = []
   // An agent that was drained in the meantime does not count as lost.
   const known = agents.filter(({ standing }) => standing !== 'not active')
-  const ids = new Map(known.map(agent => [nameOfAgent(world, agent), agent.id]))
+  const ids = new Map(known.map(agent => [getAgentName(ctx, agent), agent.id]))
   const planned = baseline.agents.filter(({ node }) => !excused?.dropped.has(node))
   for (const { node, id } of planned) {
     if (!ids.has(node)) worse.push(`agent ${node} is gone`)
@@ -35,7 +35,7 @@ export const asBefore: Ask<'as-before'> = async ({ baseline }, world, _signal, _
   if (worse.length + deleted.length === 0)
     return { well: true, saw: `agents: ${planned.length}, apps: ${baseline.apps.length}`, wanted }
   // Waiting won't bring back a deleted app, and nobody can restore it while this run holds the lock.
-  const remedy = worse.length === 0 ? goOnWithout : 'see the whole cluster:  dcosctl status'
-  const saw = listSome([...worse, ...deleted.map(id => `app ${id} is gone`)], '; ')
+  const remedy = worse.length === 0 ? continueWithoutDeletedHint : 'see the whole cluster:  dcosctl status'
+  const saw = formatShortList([...worse, ...deleted.map(id => `app ${id} is gone`)], '; ')
   return { well: false, saw, wanted, remedy, ...(deleted.length > 0 && { deleted }) }
 }

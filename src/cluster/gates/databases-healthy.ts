@@ -1,29 +1,30 @@
 // Checks the overlay log, CockroachDB and etcd on masters, as far as the cluster has them.
 
-import { masterMetrics, overlayLogRecovered } from '../../clients/mesos/master-metrics.ts'
-import { serviceOn } from '../context/world.ts'
+import { fetchMasterMetrics, getOverlayLogRecovered } from '../../clients/mesos/master-metrics.ts'
+import { createServiceClient } from '../context/world.ts'
 import { diagnoseEtcdScript } from '../dcos/programs.ts'
-import { asRootOn, logOf, units } from '../dcos/units.ts'
-import { hostBasics } from '../discovery/node-host.ts'
-import type { Ask } from './checker.ts'
-import { count, everyNode } from './every-node.ts'
+import { buildJournalctlCommand, buildSudoExecCommand, dcosUnits } from '../dcos/units.ts'
+import { fetchBasicHostFacts } from '../discovery/node-host.ts'
+import type { GateCheck } from './checker.ts'
+import { checkEveryNode, formatAllOfCount } from './every-node.ts'
 
-export const databasesHealthy: Ask<'databases-healthy'> = ({ masters }, world) => {
-  const members = world.file.masters.filter(({ name }) => masters.includes(name))
+export const databasesHealthyCheck: GateCheck<'databases-healthy'> = ({ masters }, ctx) => {
+  const members = ctx.file.masters.filter(({ name }) => masters.includes(name))
   // Require all replicas only if all masters are checked, since those of an excluded master may be missing.
-  const wantsAllCopies = members.length === world.file.masters.length
+  const wantsAllCopies = members.length === ctx.file.masters.length
   const words = {
-    well: `on ${count(masters, 'master')}`,
+    well: `on ${formatAllOfCount(masters, 'master')}`,
     wanted: 'overlay log recovered, CockroachDB and etcd healthy',
-    remedy: (node: string) => `see why:  ${asRootOn([node], `${logOf('iamDatabase')} -u ${units.etcd} -n 30`)}`,
+    remedy: (node: string) =>
+      `see why:  ${buildSudoExecCommand([node], `${buildJournalctlCommand('iamDatabase')} -u ${dcosUnits.etcd} -n 30`)}`,
   }
-  return everyNode(masters, words, async node => {
-    if (overlayLogRecovered(await masterMetrics(serviceOn(world, node, 'mesos'))) === 0)
+  return checkEveryNode(masters, words, async node => {
+    if (getOverlayLogRecovered(await fetchMasterMetrics(createServiceClient(ctx, node, 'mesos'))) === 0)
       return 'has not recovered its overlay log'
-    const { iamRanges } = await hostBasics(world, node)
+    const { iamRanges } = await fetchBasicHostFacts(ctx, node)
     if (iamRanges === 'silent') return 'gets no answer from CockroachDB'
     if (iamRanges && wantsAllCopies) return `has ${iamRanges} ranges of CockroachDB without enough copies`
-    const host = await world.hosts.host(node)
+    const host = await ctx.hosts.host(node)
     const { exit, stdout } = await host.run(diagnoseEtcdScript, {
       purpose: 'checking etcd',
       as: 'root',

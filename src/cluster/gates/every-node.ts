@@ -1,41 +1,41 @@
 // Runs one check on several nodes at once, and combines the results into one verdict.
 
-import { because, remedyOf } from '../../base/errors.ts'
-import { mapParallel, nodesAtOnce } from '../../base/parallel.ts'
-import { counted, listSome } from '../../base/text/list-some.ts'
-import type { NodeName, Verdict } from '../../plan/types.ts'
-import { provesDown } from '../discovery/outage.ts'
+import { errorMessage, findErrorSuggestion } from '../../base/errors.ts'
+import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
+import { formatCount, formatShortList } from '../../base/text/list-some.ts'
+import type { CheckVerdict, NodeName } from '../../plan/types.ts'
+import { provesServiceDown } from '../discovery/outage.ts'
 
 /** A short description of the problem, or undefined if the node is healthy. */
-type Complaint = string | undefined
+type Problem = string | undefined
 
 /** A node that can't be asked counts as unhealthy, with the reason. */
-export async function everyNode(
+export async function checkEveryNode(
   nodes: readonly NodeName[],
   words: { readonly well: string; readonly wanted: string; readonly remedy?: (first: NodeName) => string },
-  ask: (node: NodeName) => Promise<Complaint>,
-): Promise<Verdict> {
-  const complaints = await mapParallel(nodes, nodesAtOnce, async node => {
+  ask: (node: NodeName) => Promise<Problem>,
+): Promise<CheckVerdict> {
+  const complaints = await mapParallel(nodes, maxParallelNodes, async node => {
     try {
       const complaint = await ask(node)
       return complaint === undefined ? undefined : { node, says: `${node} ${complaint}` }
     } catch (error) {
-      const says = `${node} can't be checked: ${because(error).replace(/\.$/, '')}`
-      return { node, says, error, isUnknown: !provesDown(error) }
+      const says = `${node} can't be checked: ${errorMessage(error).replace(/\.$/, '')}`
+      return { node, says, error, isUnknown: !provesServiceDown(error) }
     }
   })
   const wrong = complaints.filter(complaint => complaint !== undefined)
   const [first] = wrong
   if (!first) return { well: true, saw: words.well, wanted: words.wanted }
-  const saw = listSome(
+  const saw = formatShortList(
     wrong.map(({ says }) => says),
     '; ',
   )
-  const remedy = remedyOf(first.error) ?? words.remedy?.(first.node)
+  const remedy = findErrorSuggestion(first.error) ?? words.remedy?.(first.node)
   const unknown = wrong.every(({ isUnknown }) => isUnknown) && ({ unknown: true } as const)
   return { well: false, ...unknown, saw, wanted: words.wanted, ...(remedy && { remedy }) }
 }
 
 /** Returns text like `3 of 3 masters`. */
-export const count = (nodes: readonly NodeName[], noun: string): string =>
-  `${nodes.length} of ${counted(nodes.length, noun)}`
+export const formatAllOfCount = (nodes: readonly NodeName[], noun: string): string =>
+  `${nodes.length} of ${formatCount(nodes.length, noun)}`

@@ -1,44 +1,47 @@
 // Checks the nodes' hosts before an upgrade. Warnings don't stop it, errors do.
 
-import type { Complaint } from '../../base/complaint.ts'
-import { listSome } from '../../base/text/list-some.ts'
-import { masterMetrics, overlayLogRecovered } from '../../clients/mesos/master-metrics.ts'
-import { formatCancelCommand, formatScheduledReboot } from '../../plan/facts/scheduled-reboot.ts'
+import type { NodeProblem } from '../../base/complaint.ts'
+import { formatShortList } from '../../base/text/list-some.ts'
+import { fetchMasterMetrics, getOverlayLogRecovered } from '../../clients/mesos/master-metrics.ts'
+import { formatCancelRebootCommand, formatScheduledReboot } from '../../plan/facts/scheduled-reboot.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { serviceOn, type World } from '../context/world.ts'
+import { type ClusterContext, createServiceClient } from '../context/world.ts'
 import {
-  complainOfClock,
-  complainOfDisks,
-  complainOfIam,
-  complainOfPackages,
-  freeSpace,
+  findClockProblem,
+  findDiskProblem,
+  findIamProblem,
+  findPackageProblem,
+  freeDiskSpaceLimit,
 } from '../dcos/host-complaints.ts'
-import { findStepProblem, hostBasics } from '../discovery/node-host.ts'
-import { someAgents } from '../discovery/some-agents.ts'
-import type { Ask } from './checker.ts'
-import { count, everyNode } from './every-node.ts'
+import { fetchBasicHostFacts, findStepProblem } from '../discovery/node-host.ts'
+import { sampleAgents } from '../discovery/some-agents.ts'
+import type { GateCheck } from './checker.ts'
+import { checkEveryNode, formatAllOfCount } from './every-node.ts'
 
-export const hostsReady: Ask<'hosts-ready'> = async ({ masters }, world) => {
-  const { agents, rest } = await someAgents(world)
+export const hostsReadyCheck: GateCheck<'hosts-ready'> = async ({ masters }, ctx) => {
+  const { agents, rest } = await sampleAgents(ctx)
   const active = agents.flatMap(({ name, standing }) => (standing === 'active' ? [name] : []))
   const nodes = [...masters, ...active]
   const warnings: string[] = []
   const remedies = new Map<NodeName, string | undefined>()
   const words = {
-    well: `on ${count(nodes, 'node')}`,
+    well: `on ${formatAllOfCount(nodes, 'node')}`,
     wanted:
       'hosts that can run steps, clocks in sync, free disk space, complete installations, no scheduled reboot of a master, and databases with all their copies',
     remedy: (first: NodeName) => remedies.get(first) ?? 'see what to do about it:  dcosctl check --all',
   }
-  const verdict = await everyNode(nodes, words, async node => {
-    const complaints = await complaintsOf(world, node, masters.includes(node))
+  const verdict = await checkEveryNode(nodes, words, async node => {
+    const complaints = await findHostProblems(ctx, node, masters.includes(node))
     const errors = complaints.filter(({ isError }) => isError)
     const mild = complaints.filter(({ isError }) => !isError)
     remedies.set(node, errors[0]?.remedy)
     warnings.push(...mild.map(({ says }) => `${node} ${says}`))
     return errors.length === 0 ? undefined : errors.map(({ says }) => says).join(', ')
   })
-  const more = [...(warnings.length > 0 ? [`warnings: ${listSome(warnings, '; ')}`] : []), ...(rest ? [rest] : [])]
+  const more = [
+    ...(warnings.length > 0 ? [`warnings: ${formatShortList(warnings, '; ')}`] : []),
+    ...(rest ? [rest] : []),
+  ]
   return { ...verdict, saw: [verdict.saw, ...more].join('; ') }
 }
 
@@ -48,15 +51,19 @@ interface HostProblem {
   readonly remedy?: string
 }
 
-async function complaintsOf(world: World, node: NodeName, isMaster: boolean): Promise<readonly HostProblem[]> {
-  const [host, stepProblem] = await Promise.all([hostBasics(world, node), findStepProblem(world, node)])
-  const limit = world.file.checks.limits[freeSpace.id] ?? freeSpace.usual
-  const found: readonly (readonly [what: string, complaint: Complaint])[] = [
-    ['clock', complainOfClock(host)],
-    ['disks', complainOfDisks(host, limit)],
-    ['packages', complainOfPackages(host)],
-    ['IAM database', complainOfIam(host)],
-    ['overlay log', isMaster ? await complainOfOverlay(world, node) : undefined],
+async function findHostProblems(
+  ctx: ClusterContext,
+  node: NodeName,
+  isMaster: boolean,
+): Promise<readonly HostProblem[]> {
+  const [host, stepProblem] = await Promise.all([fetchBasicHostFacts(ctx, node), findStepProblem(ctx, node)])
+  const limit = ctx.file.checks.limits[freeDiskSpaceLimit.id] ?? freeDiskSpaceLimit.usual
+  const found: readonly (readonly [what: string, complaint: NodeProblem])[] = [
+    ['clock', findClockProblem(host)],
+    ['disks', findDiskProblem(host, limit)],
+    ['packages', findPackageProblem(host)],
+    ['IAM database', findIamProblem(host)],
+    ['overlay log', isMaster ? await findOverlayProblem(ctx, node) : undefined],
   ]
   const complaints = found.flatMap(([what, complaint]) => {
     if (complaint === undefined) return []
@@ -67,12 +74,14 @@ async function complaintsOf(world: World, node: NodeName, isMaster: boolean): Pr
   const reboots = (isMaster ? host.reboots : []).map(reboot => ({
     isError: true,
     says: formatScheduledReboot(reboot),
-    remedy: `cancel it:  ${formatCancelCommand(node, reboot)}`,
+    remedy: `cancel it:  ${formatCancelRebootCommand(node, reboot)}`,
   }))
   const steps = stepProblem === undefined ? [] : [{ isError: true, says: `can't run steps: ${stepProblem}` }]
   return [...reboots, ...steps, ...complaints]
 }
 
 /** Without a recovered overlay log, returning agents get no overlay network. */
-const complainOfOverlay = async (world: World, master: NodeName): Promise<Complaint> =>
-  overlayLogRecovered(await masterMetrics(serviceOn(world, master, 'mesos'))) === 0 ? 'not recovered' : undefined
+const findOverlayProblem = async (ctx: ClusterContext, master: NodeName): Promise<NodeProblem> =>
+  getOverlayLogRecovered(await fetchMasterMetrics(createServiceClient(ctx, master, 'mesos'))) === 0
+    ? 'not recovered'
+    : undefined

@@ -1,10 +1,10 @@
 // Finds out whether an upgrade has left an unreachable agent down, so that restarting it would not help.
-import { Failed } from '../../base/errors.ts'
+import { OperationError } from '../../base/errors.ts'
 import { withTimeLimit } from '../../base/time-limit.ts'
-import { adviceOnRunningStep } from '../context/step-advice.ts'
-import type { World } from '../context/world.ts'
-import { finishAdvice } from '../dcos/interrupted-swap.ts'
-import { askNode } from '../discovery/node.ts'
+import { getRunningStepHints } from '../context/step-advice.ts'
+import type { ClusterContext } from '../context/world.ts'
+import { interruptedInstallHint } from '../dcos/interrupted-swap.ts'
+import { fetchNodeStatus } from '../discovery/node.ts'
 import { findRunningSteps } from '../discovery/running-steps.ts'
 import type { AgentHost, UnreachableAgent } from '../discovery/unreachable-agents.ts'
 
@@ -13,20 +13,23 @@ const maxAsked = 10
 const timeoutMs = 10_000
 
 /** Returns a suggestion for the first agent that an upgrade left down. Skips hosts that can't be reached. */
-export async function adviseOnLostAgents(world: World, lost: readonly UnreachableAgent[]): Promise<string | undefined> {
+export async function suggestLostAgentFix(
+  ctx: ClusterContext,
+  lost: readonly UnreachableAgent[],
+): Promise<string | undefined> {
   const hosts = lost.flatMap(({ host, newId }) => ('node' in host && !newId ? [host] : [])).slice(0, maxAsked)
   const advice = await Promise.all(
     hosts.map(host =>
-      withTimeLimit(timeoutMs, adviseOn(world, host), () => new Failed('no answer')).catch(() => undefined),
+      withTimeLimit(timeoutMs, suggestFix(ctx, host), () => new OperationError('no answer')).catch(() => undefined),
     ),
   )
   return advice.find(text => text !== undefined)
 }
 
-async function adviseOn(world: World, { node, address }: AgentHost): Promise<string | undefined> {
-  world.addAgents([{ name: node, address }])
-  const { brokenSwap, hasOpenStep } = await askNode(world, node)
-  const [step] = hasOpenStep ? (await findRunningSteps(world, [node])).steps : []
-  if (step) return `a step still runs on ${node}; wait for it, ${adviceOnRunningStep(step).at(-1)}`
-  return brokenSwap && `${node} is half installed: ${finishAdvice}`
+async function suggestFix(ctx: ClusterContext, { node, address }: AgentHost): Promise<string | undefined> {
+  ctx.addAgents([{ name: node, address }])
+  const { brokenSwap, hasOpenStep } = await fetchNodeStatus(ctx, node)
+  const [step] = hasOpenStep ? (await findRunningSteps(ctx, [node])).steps : []
+  if (step) return `a step still runs on ${node}; wait for it, ${getRunningStepHints(step).at(-1)}`
+  return brokenSwap && `${node} is half installed: ${interruptedInstallHint}`
 }

@@ -1,9 +1,9 @@
 // Checks that Marathon has a leader that answers.
-import { leadingMarathon } from '../discovery/marathon.ts'
-import type { Ask } from './checker.ts'
+import { findMarathonLeader } from '../discovery/marathon.ts'
+import type { GateCheck } from './checker.ts'
 
-export const marathonAnswers: Ask<'marathon-answers'> = async (_check, world) => {
-  const { info } = await leadingMarathon(world)
+export const marathonAnswersCheck: GateCheck<'marathon-answers'> = async (_check, ctx) => {
+  const { info } = await findMarathonLeader(ctx)
   return {
     well: true,
     saw: `framework ${info.frameworkId ?? 'without an id'} answers`,

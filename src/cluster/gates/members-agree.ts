@@ -1,51 +1,52 @@
 // Blocks taking a ZooKeeper member down while the remaining members have different data.
 
-import { afterAbandoning } from '../../plan/abandon-advice.ts'
+import { prefixWithAbandonHint } from '../../plan/abandon-advice.ts'
 import {
-  adviseOnDisagreement,
-  disagree,
-  findOddMembers,
+  findDivergedMembers,
   formatDisagreement,
+  hasDisagreement,
+  suggestDisagreementFix,
 } from '../../plan/facts/member-comparison.ts'
 import { compareNames } from '../../plan/facts/ranks.ts'
-import type { NodeName, Verdict } from '../../plan/types.ts'
-import type { World } from '../context/world.ts'
-import { type ComparedMembers, compareMembers } from '../discovery/compare-members.ts'
+import type { CheckVerdict, NodeName } from '../../plan/types.ts'
+import type { ClusterContext } from '../context/world.ts'
+import { compareMembers, type MemberComparisonResult } from '../discovery/compare-members.ts'
 
 /**
  * Returns a disagreement among the other members, which blocks taking `node` down because any of them may lead next.
  * Members that can't be compared don't block, and a member that is already down may always be repaired.
  * @param purpose a diverged member may be rebuilt while another one is diverged too, unless it would copy from that one
  */
-export async function findDisagreementWithout(
-  world: World,
+export async function findBlockingDisagreement(
+  ctx: ClusterContext,
   node: NodeName,
   others: readonly NodeName[],
   purpose: 'restart' | 'rebuild',
-): Promise<ComparedMembers | undefined> {
+): Promise<MemberComparisonResult | undefined> {
   // Compare the others first, and ask `node` only if they disagree: it may be switched off.
-  const ofOthers = others.length < 2 ? undefined : await compareMembers(world, others)
-  if (!ofOthers || !disagree(ofOthers)) return undefined
-  const all = await compareMembers(world, [...others, node].toSorted(compareNames))
+  const ofOthers = others.length < 2 ? undefined : await compareMembers(ctx, others)
+  if (!ofOthers || !hasDisagreement(ofOthers)) return undefined
+  const all = await compareMembers(ctx, [...others, node].toSorted(compareNames))
   if (!all.serving.some(({ name }) => name === node)) return undefined
-  if (!disagree(all)) return ofOthers
-  const odd = findOddMembers(all)
-  const isCure = purpose === 'rebuild' && odd.includes(node) && !odd.some(name => name !== node && name === all.leader)
-  return isCure ? undefined : all
+  if (!hasDisagreement(all)) return ofOthers
+  const odd = findDivergedMembers(all)
+  const isRepair =
+    purpose === 'rebuild' && odd.includes(node) && !odd.some(name => name !== node && name === all.leader)
+  return isRepair ? undefined : all
 }
 
 /** Returns a failing gate verdict if `findBlockingDisagreement` finds a disagreement. */
-export async function objectToDisagreement(
-  ...asked: Parameters<typeof findDisagreementWithout>
-): Promise<Verdict | undefined> {
-  const found = await findDisagreementWithout(...asked)
+export async function checkMembersAgree(
+  ...asked: Parameters<typeof findBlockingDisagreement>
+): Promise<CheckVerdict | undefined> {
+  const found = await findBlockingDisagreement(...asked)
   return (
     found && {
       well: false,
       saw: `ZooKeeper: ${formatDisagreement(found)}`,
       wanted: 'the same data on all that stay up',
       // Suggest abandoning the run first, because a paused run keeps the lock that a restore needs.
-      remedy: afterAbandoning(adviseOnDisagreement(found, found.leader)),
+      remedy: prefixWithAbandonHint(suggestDisagreementFix(found, found.leader)),
     }
   )
 }

@@ -1,19 +1,19 @@
 // Checks that no step of any run still runs on a master or on another agent.
 
-import { masterNames } from '../context/world.ts'
-import { objectToRunningSteps } from '../discovery/running-steps.ts'
-import { someAgents } from '../discovery/some-agents.ts'
+import { listMasterNames } from '../context/world.ts'
+import { checkNoRunningSteps } from '../discovery/running-steps.ts'
+import { sampleAgents } from '../discovery/some-agents.ts'
 import { readWatchedAgents } from '../discovery/watched-agents.ts'
-import type { Ask } from './checker.ts'
+import type { GateCheck } from './checker.ts'
 
 /** An unreachable agent does not fail the check, since it may be the next one to be reinstalled. */
-export const noRunningStep: Ask<'no-running-step'> = async ({ except }, world) => {
-  const [{ agents }, watched] = await Promise.all([someAgents(world), readWatchedAgents(world)])
+export const noRunningStepCheck: GateCheck<'no-running-step'> = async ({ except }, ctx) => {
+  const [{ agents }, watched] = await Promise.all([sampleAgents(ctx), readWatchedAgents(ctx)])
   const active = agents.flatMap(({ name, standing }) => (standing === 'active' ? [name] : []))
-  const others = [...new Set([...active, ...watched])].filter(name => name !== except && world.nodes.has(name))
+  const others = [...new Set([...active, ...watched])].filter(name => name !== except && ctx.nodes.has(name))
   const [onMasters, onAgents] = await Promise.all([
-    objectToRunningSteps(world, masterNames(world), 'fail'),
-    objectToRunningSteps(world, others, 'pass'),
+    checkNoRunningSteps(ctx, listMasterNames(ctx), 'fail'),
+    checkNoRunningSteps(ctx, others, 'pass'),
   ])
   const saw = 'none on the masters, or on the agents that answer'
   return onMasters ?? onAgents ?? { well: true, saw, wanted: 'no step that still runs' }

@@ -1,24 +1,27 @@
 // Checks that all masters name the same Mesos leader, and that it has recovered.
 
-import { hasLostMajority, leaderAccordingTo } from '../../clients/mesos/master.ts'
-import { serviceOn } from '../context/world.ts'
-import { logsOf } from '../dcos/units.ts'
-import { healthOf } from '../discovery/master-health.ts'
-import type { Ask } from './checker.ts'
+import { fetchReportedLeader, hasLostMajority } from '../../clients/mesos/master.ts'
+import { createServiceClient } from '../context/world.ts'
+import { buildNodeLogsCommand } from '../dcos/units.ts'
+import { getMasterHealth } from '../discovery/master-health.ts'
+import type { GateCheck } from './checker.ts'
 
-export const oneMesosLeader: Ask<'one-mesos-leader'> = async ({ masters }, world) => {
+export const oneMesosLeaderCheck: GateCheck<'one-mesos-leader'> = async ({ masters }, ctx) => {
   const wanted = 'one leader, recovered and known to every master'
   const rows = await Promise.all(
     masters.map(async name => {
-      const mesos = serviceOn(world, name, 'mesos')
-      const [{ standing, logMembers }, names] = await Promise.all([healthOf(world, name), leaderAccordingTo(mesos)])
+      const mesos = createServiceClient(ctx, name, 'mesos')
+      const [{ standing, logMembers }, names] = await Promise.all([
+        getMasterHealth(ctx, name),
+        fetchReportedLeader(mesos),
+      ])
       return { name, standing, logMembers, names }
     }),
   )
   const leaders = rows.filter(({ standing }) => standing === 'leading')
   const unrecovered = rows.filter(({ standing }) => standing === 'elected-not-recovered')
   const [leader] = leaders
-  const remedy = `see why, in the logs of the masters:  ${logsOf('mesosMaster')}`
+  const remedy = `see why, in the logs of the masters:  ${buildNodeLogsCommand('mesosMaster')}`
   if (unrecovered.length > 0) {
     const saw = `${unrecovered.map(({ name }) => name).join(' and ')} is elected but has not recovered its registry`
     return { well: false, saw, wanted, remedy }
@@ -30,7 +33,7 @@ export const oneMesosLeader: Ask<'one-mesos-leader'> = async ({ masters }, world
     const saw = `${leader.name} leads, but reaches only ${leader.logMembers} of ${masters.length} replicated logs: it will stop soon`
     return { well: false, saw, wanted, remedy: 'check the other masters:  dcosctl status' }
   }
-  const address = world.nodes.get(leader.name)?.address
+  const address = ctx.nodes.get(leader.name)?.address
   const astray = rows.filter(({ names }) => names !== address && names !== leader.name)
   if (astray.length > 0) {
     const saw = astray

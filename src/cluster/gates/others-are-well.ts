@@ -1,23 +1,28 @@
 // Checks that a master can go down: the others are healthy, agree, and remain a quorum.
 
-import { majorityOf } from '../../plan/facts/zookeeper-members.ts'
-import type { NodeName, Verdict } from '../../plan/types.ts'
-import type { World } from '../context/world.ts'
-import { restoreAllLogs } from '../discovery/lost-logs.ts'
-import { objectToRunningSteps } from '../discovery/running-steps.ts'
-import { allServing } from './all-serving.ts'
-import type { Ask } from './checker.ts'
-import { objectToDisagreement } from './members-agree.ts'
-import { registrarRecovered } from './registrar-recovered.ts'
-import { zookeeperQuorum } from './zookeeper-quorum.ts'
+import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
+import type { CheckVerdict, NodeName } from '../../plan/types.ts'
+import type { ClusterContext } from '../context/world.ts'
+import { restoreAllLogsHint } from '../discovery/lost-logs.ts'
+import { checkNoRunningSteps } from '../discovery/running-steps.ts'
+import { allMastersServingCheck } from './all-serving.ts'
+import type { GateCheck } from './checker.ts'
+import { checkMembersAgree } from './members-agree.ts'
+import { registrarRecoveredCheck } from './registrar-recovered.ts'
+import { zookeeperQuorumCheck } from './zookeeper-quorum.ts'
 
 /**
  * Before the step's first attempt, this also checks the master that will go down, and fails if it is already unhealthy.
  * On a retry only the others count, since the retry may be what starts that master again.
  */
-export const othersAreWell: Ask<'others-are-well'> = async ({ node, others }, world, signal, again = false) => {
+export const otherMastersHealthyCheck: GateCheck<'others-are-well'> = async (
+  { node, others },
+  ctx,
+  signal,
+  again = false,
+) => {
   const wanted = 'all other masters healthy'
-  const quorum = majorityOf(others.length + 1)
+  const quorum = getQuorumSize(others.length + 1)
   if (others.length > 0 && others.length < quorum) {
     return {
       well: false,
@@ -26,8 +31,8 @@ export const othersAreWell: Ask<'others-are-well'> = async ({ node, others }, wo
     }
   }
   const [ofOthers, steps] = await Promise.all([
-    troublesOf(node, others, world, signal),
-    objectToRunningSteps(world, others, 'fail'),
+    findProblemsOfOthers(node, others, ctx, signal),
+    checkNoRunningSteps(ctx, others, 'fail'),
   ])
   // Report a running step first: it may stop its master at any moment, or be the reason why that master is unhealthy.
   if (steps && !steps.unknown) return steps
@@ -35,16 +40,17 @@ export const othersAreWell: Ask<'others-are-well'> = async ({ node, others }, wo
   const ofAll = again
     ? []
     : await Promise.all([
-        allServing({ ask: 'all-serving', masters: all }, world, signal),
-        zookeeperQuorum({ ask: 'zookeeper-quorum', masters: all }, world, signal),
+        allMastersServingCheck({ ask: 'all-serving', masters: all }, ctx, signal),
+        zookeeperQuorumCheck({ ask: 'zookeeper-quorum', masters: all }, ctx, signal),
       ])
   const wrong = [...ofAll.filter(({ well }) => !well), ...ofOthers]
   if (wrong.length === 0) {
-    const objection = (await objectToDisagreement(world, node, others, 'restart')) ?? steps
-    return objection ?? { well: true, saw: sayHealthy(others), wanted }
+    const objection = (await checkMembersAgree(ctx, node, others, 'restart')) ?? steps
+    return objection ?? { well: true, saw: describeHealthy(others), wanted }
   }
   const saw = [...new Set(wrong.map(({ saw }) => saw))].join('; ')
-  if (wrong.some(({ remedy }) => remedy === restoreAllLogs)) return { well: false, saw, wanted, remedy: restoreAllLogs }
+  if (wrong.some(({ remedy }) => remedy === restoreAllLogsHint))
+    return { well: false, saw, wanted, remedy: restoreAllLogsHint }
   if (ofOthers.length > 0)
     return { well: false, saw, wanted, remedy: `${node} was not changed; fix the others first:  dcosctl check` }
   return {
@@ -55,22 +61,22 @@ export const othersAreWell: Ask<'others-are-well'> = async ({ node, others }, wo
   }
 }
 
-const sayHealthy = (others: readonly NodeName[]): string =>
+const describeHealthy = (others: readonly NodeName[]): string =>
   others.length === 0
     ? 'there is no other master'
     : `${others.join(' and ')} ${others.length === 1 ? 'is' : 'are'} healthy`
 
 /** Checks only the others. The node itself may be their leader, or be down. */
-async function troublesOf(
+async function findProblemsOfOthers(
   node: NodeName,
   others: readonly NodeName[],
-  world: World,
+  ctx: ClusterContext,
   signal: AbortSignal,
-): Promise<readonly Verdict[]> {
+): Promise<readonly CheckVerdict[]> {
   if (others.length === 0) return []
   const verdicts = await Promise.all([
-    zookeeperQuorum({ ask: 'zookeeper-quorum', masters: others, unreached: [node] }, world, signal),
-    registrarRecovered({ ask: 'registrar-recovered', masters: others }, world, signal),
+    zookeeperQuorumCheck({ ask: 'zookeeper-quorum', masters: others, unreached: [node] }, ctx, signal),
+    registrarRecoveredCheck({ ask: 'registrar-recovered', masters: others }, ctx, signal),
   ])
   return verdicts.filter(({ well }) => !well)
 }

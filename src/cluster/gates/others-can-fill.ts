@@ -1,21 +1,21 @@
 // Checks that the other ZooKeeper servers have all data and can do without this one.
 
-import { troubleWithout } from '../../plan/facts/zookeeper-members.ts'
-import { zookeeperLogsOn } from '../context/kind.ts'
-import { objectToRunningSteps } from '../discovery/running-steps.ts'
-import { zookeeperMembers } from '../discovery/zookeeper-members.ts'
-import type { Ask } from './checker.ts'
-import { objectToDisagreement } from './members-agree.ts'
+import { findQuorumProblemWithout } from '../../plan/facts/zookeeper-members.ts'
+import { buildZookeeperLogsCommand } from '../context/kind.ts'
+import { checkNoRunningSteps } from '../discovery/running-steps.ts'
+import { fetchZookeeperMembers } from '../discovery/zookeeper-members.ts'
+import type { GateCheck } from './checker.ts'
+import { checkMembersAgree } from './members-agree.ts'
 
-export const othersCanFill: Ask<'others-can-fill'> = async ({ node, others }, world) => {
+export const othersCanResyncCheck: GateCheck<'others-can-fill'> = async ({ node, others }, ctx) => {
   const wanted = `${others.join(' and ')} in sync`
   const [members, steps] = await Promise.all([
-    zookeeperMembers(world, [...others, node]),
-    objectToRunningSteps(world, others, 'pass'),
+    fetchZookeeperMembers(ctx, [...others, node]),
+    checkNoRunningSteps(ctx, others, 'pass'),
   ])
   if (steps) return steps
-  const trouble = troubleWithout(node, members)
+  const trouble = findQuorumProblemWithout(node, members)
   if (trouble === undefined)
-    return (await objectToDisagreement(world, node, others, 'rebuild')) ?? { well: true, saw: wanted, wanted }
-  return { well: false, saw: trouble, wanted, remedy: `see why:  ${zookeeperLogsOn(world, ...others)}` }
+    return (await checkMembersAgree(ctx, node, others, 'rebuild')) ?? { well: true, saw: wanted, wanted }
+  return { well: false, saw: trouble, wanted, remedy: `see why:  ${buildZookeeperLogsCommand(ctx, ...others)}` }
 }

@@ -1,26 +1,27 @@
 // Checks that the registry's log has recovered (VOTING) on each master.
-import { asRootOn, logOf } from '../dcos/units.ts'
-import { mastersWithLostLogs, restoreAllLogs, sayLostLogs } from '../discovery/lost-logs.ts'
-import { healthOf } from '../discovery/master-health.ts'
-import type { Ask } from './checker.ts'
-import { count, everyNode } from './every-node.ts'
+import { buildJournalctlCommand, buildSudoExecCommand } from '../dcos/units.ts'
+import { describeLostLogs, findMastersWithLostLogs, restoreAllLogsHint } from '../discovery/lost-logs.ts'
+import { getMasterHealth } from '../discovery/master-health.ts'
+import type { GateCheck } from './checker.ts'
+import { checkEveryNode, formatAllOfCount } from './every-node.ts'
 
-export const registrarRecovered: Ask<'registrar-recovered'> = async ({ masters }, world) => {
+export const registrarRecoveredCheck: GateCheck<'registrar-recovered'> = async ({ masters }, ctx) => {
   const wanted = 'registrar/log/recovered = 1 on every master'
-  const lost = await mastersWithLostLogs(world)
+  const lost = await findMastersWithLostLogs(ctx)
   if (lost.some(name => masters.includes(name))) {
-    const saw = `${sayLostLogs(lost)} (registrar/log/recovered = 0)`
-    return { well: false, saw, wanted, remedy: restoreAllLogs }
+    const saw = `${describeLostLogs(lost)} (registrar/log/recovered = 0)`
+    return { well: false, saw, wanted, remedy: restoreAllLogsHint }
   }
-  return everyNode(
+  return checkEveryNode(
     masters,
     {
-      well: `recovered on ${count(masters, 'master')}`,
+      well: `recovered on ${formatAllOfCount(masters, 'master')}`,
       wanted,
-      remedy: node => `see why, and don't restart other masters:  ${asRootOn([node], `${logOf('mesosMaster')} -n 20`)}`,
+      remedy: node =>
+        `see why, and don't restart other masters:  ${buildSudoExecCommand([node], `${buildJournalctlCommand('mesosMaster')} -n 20`)}`,
     },
     async node => {
-      const { recovered } = await healthOf(world, node)
+      const { recovered } = await getMasterHealth(ctx, node)
       return recovered ? undefined : 'has not recovered its registrar log (registrar/log/recovered = 0)'
     },
   )

@@ -1,26 +1,26 @@
 // Checks that every node can fetch the upgrade script, and gets the expected version.
-import { withoutCredentials } from '../../base/without-credentials.ts'
+import { redactUrl } from '../../base/without-credentials.ts'
 import { fetchScriptDigest } from '../dcos/upgrade-script.ts'
-import type { Ask } from './checker.ts'
-import { count, everyNode } from './every-node.ts'
+import type { GateCheck } from './checker.ts'
+import { checkEveryNode, formatAllOfCount } from './every-node.ts'
 
-export const scriptReachable: Ask<'script-reachable'> = (
+export const scriptReachableCheck: GateCheck<'script-reachable'> = (
   { nodes: planned, script },
-  world,
+  ctx,
   _signal,
   _again,
   excused,
 ) => {
   const nodes = planned.filter(node => !excused?.dropped.has(node) && !excused?.held.has(node))
-  return everyNode(
+  return checkEveryNode(
     nodes,
     {
-      well: `on ${count(nodes, 'node')}`,
+      well: `on ${formatAllOfCount(nodes, 'node')}`,
       wanted: `the script with sha256 ${script.sha256.slice(0, 12)}…`,
-      remedy: () => `check the bootstrap server:  curl -fsI ${withoutCredentials(script.url)}`,
+      remedy: () => `check the bootstrap server:  curl -fsI ${redactUrl(script.url)}`,
     },
     async node => {
-      const digest = await fetchScriptDigest(await world.hosts.host(node), script.url)
+      const digest = await fetchScriptDigest(await ctx.hosts.host(node), script.url)
       return digest === script.sha256 ? undefined : `gets a different script (sha256 ${digest.slice(0, 12)}…)`
     },
   )

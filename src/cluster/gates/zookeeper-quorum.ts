@@ -1,38 +1,38 @@
 // Checks that all ZooKeeper servers answer and follow one leader.
 
-import { because, remedyOf } from '../../base/errors.ts'
-import { leads } from '../../clients/zookeeper/session/four-letter.ts'
-import type { Verdict } from '../../plan/types.ts'
-import { observes } from '../context/kind.ts'
-import { provesDown } from '../discovery/outage.ts'
-import { adviseOnZookeeper } from '../discovery/why-down.ts'
-import { serverState } from '../discovery/zookeeper-server.ts'
-import type { Ask } from './checker.ts'
+import { errorMessage, findErrorSuggestion } from '../../base/errors.ts'
+import { isLeaderMode } from '../../clients/zookeeper/session/four-letter.ts'
+import type { CheckVerdict } from '../../plan/types.ts'
+import { isObserver } from '../context/kind.ts'
+import { provesServiceDown } from '../discovery/outage.ts'
+import { suggestZookeeperFix } from '../discovery/why-down.ts'
+import { fetchZookeeperState } from '../discovery/zookeeper-server.ts'
+import type { GateCheck } from './checker.ts'
 
-export const zookeeperQuorum: Ask<'zookeeper-quorum'> = async (
+export const zookeeperQuorumCheck: GateCheck<'zookeeper-quorum'> = async (
   { masters, unreached = [] },
-  world,
-): Promise<Verdict> => {
+  ctx,
+): Promise<CheckVerdict> => {
   const rows = await Promise.all(
     masters.map(async name => {
       try {
-        return { name, mode: (await serverState(world, name)).mode }
+        return { name, mode: (await fetchZookeeperState(ctx, name)).mode }
       } catch (error) {
-        const isUnknown = !provesDown(error)
+        const isUnknown = !provesServiceDown(error)
         return {
           name,
           mode: undefined,
-          why: because(error),
+          why: errorMessage(error),
           isUnknown,
-          remedy: isUnknown ? remedyOf(error) : undefined,
+          remedy: isUnknown ? findErrorSuggestion(error) : undefined,
         }
       }
     }),
   )
-  const leaders = rows.filter(({ mode }) => leads(mode))
+  const leaders = rows.filter(({ mode }) => isLeaderMode(mode))
   const followers = rows.filter(({ mode }) => mode === 'follower')
-  const observers = rows.filter(({ name, mode }) => mode === 'observer' && observes(world, name))
-  const voters = masters.filter(name => !observes(world, name)).length
+  const observers = rows.filter(({ name, mode }) => mode === 'observer' && isObserver(ctx, name))
+  const voters = masters.filter(name => !isObserver(ctx, name)).length
   const out = rows.filter(row => ![...leaders, ...followers, ...observers].includes(row))
   const wanted = masters.length === 1 ? 'one server, standalone' : `one leader and ${voters - 1} followers`
   if (out.length === 0 && leaders.length === 1) {
@@ -45,15 +45,15 @@ export const zookeeperQuorum: Ask<'zookeeper-quorum'> = async (
     const saw = `${followers.map(({ name }) => name).join(', ')} in the quorum; their leader can't be reached`
     return { well: true, saw, wanted }
   }
-  const said = out.map(
+  const output = out.map(
     ({ name, why, isUnknown }) =>
       `${name} ${isUnknown ? "can't be checked" : 'is not in the quorum'}${why ? ` (${why})` : ''}`,
   )
   const mayLead = leaders.length === 0 && out.some(({ isUnknown }) => isUnknown)
-  if (leaders.length !== 1 && !mayLead) said.push(`${leaders.length} leaders`)
+  if (leaders.length !== 1 && !mayLead) output.push(`${leaders.length} leaders`)
   const down = out.filter(({ isUnknown }) => !isUnknown).map(({ name }) => name)
   const unasked = out.find(({ isUnknown }) => isUnknown)
-  const remedy = unasked?.remedy ?? (unasked && down.length === 0 ? undefined : await adviseOnZookeeper(world, down))
+  const remedy = unasked?.remedy ?? (unasked && down.length === 0 ? undefined : await suggestZookeeperFix(ctx, down))
   const unknown = leaders.length <= 1 && out.length > 0 && out.every(({ isUnknown }) => isUnknown)
-  return { well: false, ...(unknown && { unknown }), saw: said.join('; '), wanted, ...(remedy && { remedy }) }
+  return { well: false, ...(unknown && { unknown }), saw: output.join('; '), wanted, ...(remedy && { remedy }) }
 }

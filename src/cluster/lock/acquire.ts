@@ -1,61 +1,61 @@
 // Acquires the lock that a run needs, and releases it when the run ends.
 
-import { because, DcosctlError } from '../../base/errors.ts'
+import { DcosctlError, errorMessage } from '../../base/errors.ts'
 import { pollUntil } from '../../base/poll.ts'
 import { whoami } from '../../cli/whoami.ts'
-import { ConnectionLost, SessionExpired } from '../../clients/zookeeper/session/errors.ts'
-import type { Session } from '../../clients/zookeeper/session/session.ts'
-import { LockLost } from '../../engine/errors.ts'
-import type { Hold } from '../../engine/ports.ts'
+import { SessionExpiredError, ZookeeperConnectionLostError } from '../../clients/zookeeper/session/errors.ts'
+import type { ZookeeperSession } from '../../clients/zookeeper/session/session.ts'
+import { LockLostError } from '../../engine/errors.ts'
+import type { LockHandle } from '../../engine/ports.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import type { World } from '../context/world.ts'
-import type { Claim } from './claim.ts'
-import { refuseIfLockedOnDisks, releaseLostOnDisks, takeDiskClaim } from './disks/claim.ts'
-import { processAlive } from './process-alive.ts'
-import { releaseWithNewSession } from './release.ts'
-import { claimOptions, oldSessionTimeoutSeconds, openLockSession } from './session.ts'
-import { adoptClaim, resumeClaim, takeClaim } from './zookeeper/claim.ts'
-import { NoClaim } from './zookeeper/errors.ts'
-import type { ClaimNode, ReadingNode } from './zookeeper/format.ts'
-import { readingRuns } from './zookeeper/lock-state.ts'
-import { startReading } from './zookeeper/reading.ts'
-import { raiseTokenTo } from './zookeeper/token.ts'
+import type { ClusterContext } from '../context/world.ts'
+import type { HeldLock } from './claim.ts'
+import { acquireDiskLock, refuseIfLockedOnDisks, releaseLostDiskLock } from './disks/claim.ts'
+import { isProcessAlive } from './process-alive.ts'
+import { releaseLockWithNewSession } from './release.ts'
+import { buildLockOptions, getSessionExpiryWaitSeconds, openLockSession } from './session.ts'
+import { acquireZookeeperLock, adoptZookeeperLock, resumeZookeeperLock } from './zookeeper/claim.ts'
+import { LockNotHeldError } from './zookeeper/errors.ts'
+import type { LockRecord, ReadLockRecord } from './zookeeper/format.ts'
+import { listReadLocks } from './zookeeper/lock-state.ts'
+import { acquireReadLock } from './zookeeper/reading.ts'
+import { raiseFencingTokenTo } from './zookeeper/token.ts'
 
 export interface AcquiredLock {
-  readonly hold: Hold
+  readonly hold: LockHandle
   /** Pass `waits` if the run is only paused, so that it keeps the lock. */
   release(how: 'ended' | 'waits'): Promise<void>
 }
 
 /** A lock that does nothing, for a run that never contacts the cluster. */
-export const noLock: AcquiredLock = {
+export const noopLock: AcquiredLock = {
   hold: { token: 0, lost: new AbortController().signal, assertHeld: async () => {} },
   release: async () => {},
 }
 
 /** @throws ClusterLockedError, or DcosctlError LOCKED while a read-only run is active */
 export async function lockForChanges(
-  world: World,
-  session: Session,
+  ctx: ClusterContext,
+  session: ZookeeperSession,
   plan: DcosPlan,
   run: string,
 ): Promise<AcquiredLock> {
-  const { token } = await refuseIfLockedOnDisks(world)
+  const { token } = await refuseIfLockedOnDisks(ctx)
   // After a restore, nodes may remember a higher token than ZooKeeper.
-  await raiseTokenTo(session, token)
-  const claim = await takeClaim({
-    ...claimOptions(session, run),
+  await raiseFencingTokenTo(session, token)
+  const claim = await acquireZookeeperLock({
+    ...buildLockOptions(session, run),
     runbook: plan.runbook,
     cluster: plan.cluster.id,
-    restores: restoredBy(plan),
+    restores: getRestoreTarget(plan),
   })
-  const [[reader]] = await Promise.all([livingReaders(world, session), refuseIfLockedOnDisks(world)]).catch(
+  const [[reader]] = await Promise.all([listLiveReaders(ctx, session), refuseIfLockedOnDisks(ctx)]).catch(
     async error => {
       await claim.release() // Otherwise the cluster would stay locked by a run that never began.
       throw error
     },
   )
-  if (!reader) return acquired(world, session, claim, run)
+  if (!reader) return toAcquiredLock(ctx, session, claim, run)
   await claim.release()
   throw new DcosctlError('LOCKED', {
     what: `Run ${reader.run} (${reader.runbook}) by ${reader.who.user}@${reader.who.host} has held a read lock on this cluster since ${reader.since}. Nothing can be changed until it has ended.`,
@@ -68,29 +68,36 @@ export async function lockForChanges(
  * Returns the active read locks. First waits for those of dead processes on this workstation, which expire with their
  * sessions.
  */
-function livingReaders(world: World, session: Session): Promise<readonly ReadingNode[]> {
+function listLiveReaders(ctx: ClusterContext, session: ZookeeperSession): Promise<readonly ReadLockRecord[]> {
   const { host } = whoami()
-  const isGhost = ({ who }: ReadingNode) => who.host === host && !processAlive(who.pid)
+  const isGhost = ({ who }: ReadLockRecord) => who.host === host && !isProcessAlive(who.pid)
   return pollUntil(
-    oldSessionTimeoutSeconds(world),
-    () => readingRuns(session),
+    getSessionExpiryWaitSeconds(ctx),
+    () => listReadLocks(session),
     found => !found.some(isGhost),
   )
 }
 
 /** If our previous process died, waits until its session has expired. */
-export async function resumeLock(world: World, session: Session, run: string): Promise<AcquiredLock> {
-  const oldSessionTimeoutMs = oldSessionTimeoutSeconds(world) * 1000
-  return acquired(world, session, await resumeClaim({ ...claimOptions(session, run), oldSessionTimeoutMs }), run)
+export async function resumeLock(ctx: ClusterContext, session: ZookeeperSession, run: string): Promise<AcquiredLock> {
+  const oldSessionTimeoutMs = getSessionExpiryWaitSeconds(ctx) * 1000
+  return toAcquiredLock(
+    ctx,
+    session,
+    await resumeZookeeperLock({ ...buildLockOptions(session, run), oldSessionTimeoutMs }),
+    run,
+  )
 }
 
-export const adoptLock = async (world: World, session: Session, run: string): Promise<AcquiredLock> =>
-  acquired(world, session, await adoptClaim(claimOptions(session, run)), run)
+export const adoptLock = async (ctx: ClusterContext, session: ZookeeperSession, run: string): Promise<AcquiredLock> =>
+  toAcquiredLock(ctx, session, await adoptZookeeperLock(buildLockOptions(session, run)), run)
 
-function acquired(world: World, session: Session, claim: Claim, run: string): AcquiredLock {
+function toAcquiredLock(ctx: ClusterContext, session: ZookeeperSession, claim: HeldLock, run: string): AcquiredLock {
   const { lost } = claim.hold
   const asLockLost = (error: unknown) =>
-    error instanceof DcosctlError ? error : new LockLost(`it could not be released: ${because(error)}`, run, error)
+    error instanceof DcosctlError
+      ? error
+      : new LockLostError(`it could not be released: ${errorMessage(error)}`, run, error)
   return {
     hold: claim.hold,
     async release(how) {
@@ -102,32 +109,32 @@ function acquired(world: World, session: Session, claim: Claim, run: string): Ac
         if (how === 'waits') throw asLockLost(error)
         // Close the session first: if ZooKeeper still knows it, the run would look active.
         await session.close()
-        if (!(await releaseWithNewSession(world, run))) throw asLockLost(error)
+        if (!(await releaseLockWithNewSession(ctx, run))) throw asLockLost(error)
       }
     },
   }
 }
 
 export async function lockForReading(
-  world: World,
-  session: Session,
+  ctx: ClusterContext,
+  session: ZookeeperSession,
   plan: DcosPlan,
   run: string,
 ): Promise<AcquiredLock> {
-  await refuseIfLockedOnDisks(world, 'a paused run')
-  const { hold, end } = await startReading({ ...claimOptions(session, run), runbook: plan.runbook })
+  await refuseIfLockedOnDisks(ctx, 'a paused run')
+  const { hold, end } = await acquireReadLock({ ...buildLockOptions(session, run), runbook: plan.runbook })
   return {
     hold,
     release: () =>
       end().catch(error => {
         // The lock will expire with its session, which nobody keeps alive any more.
-        if (error instanceof ConnectionLost || error instanceof SessionExpired) return
-        process.emitWarning(`The lock could not be released and expires on its own: ${because(error)}`)
+        if (error instanceof ZookeeperConnectionLostError || error instanceof SessionExpiredError) return
+        process.emitWarning(`The lock could not be released and expires on its own: ${errorMessage(error)}`)
       }),
   }
 }
 
-export const diskClaimOptions = ({ runbook, cluster }: DcosPlan, run: string) => ({
+export const buildDiskLockOptions = ({ runbook, cluster }: DcosPlan, run: string) => ({
   run,
   runbook,
   cluster: cluster.id,
@@ -139,15 +146,15 @@ export const diskClaimOptions = ({ runbook, cluster }: DcosPlan, run: string) =>
  * Takes a read lock on a majority of the masters' disks, or on the reachable ones if the operator accepted that risk in
  * the plan.
  */
-export async function lockOnDisks(world: World, plan: DcosPlan, run: string): Promise<AcquiredLock> {
+export async function lockOnDisks(ctx: ClusterContext, plan: DcosPlan, run: string): Promise<AcquiredLock> {
   const enough = plan.accepted.some(({ what }) => what === 'no-majority-lock') ? 'reachable' : 'majority'
-  const { hold, release } = await takeDiskClaim(world, { ...diskClaimOptions(plan, run), kind: 'reading', enough })
+  const { hold, release } = await acquireDiskLock(ctx, { ...buildDiskLockOptions(plan, run), kind: 'reading', enough })
   return {
     hold,
     release: () =>
       release().catch(error =>
         process.emitWarning(
-          `The lock on the masters' disks could not be released and expires on its own: ${because(error)}`,
+          `The lock on the masters' disks could not be released and expires on its own: ${errorMessage(error)}`,
         ),
       ),
   }
@@ -158,22 +165,22 @@ export async function lockOnDisks(world: World, plan: DcosPlan, run: string): Pr
  * were down.
  * @throws LockNotHeldError, or ClusterLockedError while the run is still active
  */
-export async function releaseLostRun(world: World, run: string): Promise<void> {
-  const onDisks = await releaseLostOnDisks(world, run)
-  const session = await openLockSession(world, undefined).catch(error => {
+export async function releaseLockOfLostRun(ctx: ClusterContext, run: string): Promise<void> {
+  const onDisks = await releaseLostDiskLock(ctx, run)
+  const session = await openLockSession(ctx, undefined).catch(error => {
     if (!onDisks) throw error
-    process.emitWarning(`Can't check ZooKeeper for a lock of the run: ${because(error)}`)
+    process.emitWarning(`Can't check ZooKeeper for a lock of the run: ${errorMessage(error)}`)
   })
   try {
-    if (session) await (await adoptClaim(claimOptions(session, run))).release()
+    if (session) await (await adoptZookeeperLock(buildLockOptions(session, run))).release()
   } catch (error) {
-    if (!(onDisks && error instanceof NoClaim)) throw error
+    if (!(onDisks && error instanceof LockNotHeldError)) throw error
   } finally {
     await session?.close()
   }
 }
 
-function restoredBy({ madeFrom: from }: DcosPlan): ClaimNode['restores'] {
+function getRestoreTarget({ madeFrom: from }: DcosPlan): LockRecord['restores'] {
   if (from?.command !== 'restore' || from.backup === null) return undefined
   return { backup: from.backup, only: from.into === null ? from.only : `path:${from.into}`, how: from.how }
 }

@@ -5,15 +5,15 @@ import { homedir } from 'node:os'
 import { dirname, relative } from 'node:path'
 import { DcosctlError } from '../../base/errors.ts'
 import { whoami } from '../../cli/whoami.ts'
-import { quoteIfNeeded } from '../../clients/ssh/quote.ts'
-import { journalPath } from '../../engine/journal-file.ts'
-import { runFolder, runsFolder } from '../../engine/runs.ts'
-import { sayWork } from './held.ts'
-import { processAlive } from './process-alive.ts'
-import { Busy, Claimed } from './zookeeper/errors.ts'
-import type { ClaimNode, Who } from './zookeeper/format.ts'
+import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
+import { getJournalPath } from '../../engine/journal-file.ts'
+import { getRunFolder, getRunsFolder } from '../../engine/runs.ts'
+import { describeLockPurpose } from './held.ts'
+import { isProcessAlive } from './process-alive.ts'
+import { ClusterBusyError, ClusterLockedError } from './zookeeper/errors.ts'
+import type { LockOwner, LockRecord } from './zookeeper/format.ts'
 
-export interface Workstation {
+export interface WorkstationInfo {
   readonly user: string
   readonly host: string
   /** Whether this user has the run's journal on this workstation. */
@@ -24,10 +24,10 @@ export interface Workstation {
   isAlive(pid: number): boolean
 }
 
-type Run = Pick<ClaimNode, 'run' | 'runbook' | 'who' | 'restores'>
+type Run = Pick<LockRecord, 'run' | 'runbook' | 'who' | 'restores'>
 type Restores = NonNullable<Run['restores']>
 
-export const isUndoing = (restores: Run['restores']): restores is Restores =>
+export const isDestructiveRestore = (restores: Run['restores']): restores is Restores =>
   restores !== undefined && restores.how !== 'merge'
 
 /**
@@ -35,35 +35,40 @@ export const isUndoing = (restores: Run['restores']): restores is Restores =>
  * @param driver the process that executes the run, as far as the cluster knows
  * @param good the last backup before the run
  */
-export function lockAdvice(held: Run, driver: Who | undefined, here: Workstation, good?: string): readonly string[] {
-  if (!driver) return safestFirst(held, here, good)
+export function buildLockHints(
+  held: Run,
+  driver: LockOwner | undefined,
+  here: WorkstationInfo,
+  good?: string,
+): readonly string[] {
+  if (!driver) return buildHintsSafestFirst(held, here, good)
   const { user, host, pid } = driver
   if (host !== here.host)
     return [`wait for it, or ask ${user} on ${host}`, 'if that process is dead, try again in a minute:  dcosctl status']
   if (here.isAlive(pid)) return ['wait for it:  dcosctl status', `or stop it at a safe point:  kill ${pid}`]
-  return safestFirst(held, here, good)
+  return buildHintsSafestFirst(held, here, good)
 }
 
 /** Suggests reviewing a destructive restore before resuming it, because that restore may have been a mistake. */
-function safestFirst(held: Run, here: Workstation, good: string | undefined): readonly string[] {
-  const usual = adviceWithoutProcess(held, here)
-  if (!isUndoing(held.restores)) return usual
+function buildHintsSafestFirst(held: Run, here: WorkstationInfo, good: string | undefined): readonly string[] {
+  const usual = buildInactiveRunHints(held, here)
+  if (!isDestructiveRestore(held.restores)) return usual
   const { only, how } = held.restores
-  const path = only.startsWith('path:') ? ` --path ${quoteIfNeeded(only.slice('path:'.length))}` : ''
+  const path = only.startsWith('path:') ? ` --path ${shellQuoteIfNeeded(only.slice('path:'.length))}` : ''
   const isHere = here.hasJournal && held.who.host === here.host
   const harm = how === 'mirror' ? 'deletes and overwrites' : 'overwrites'
   return [
-    `the ${sayWork(held)} ${harm}; first see what it did:  dcosctl backup diff ${good ?? 'latest'}${path}`,
+    `the ${describeLockPurpose(held)} ${harm}; first see what it did:  dcosctl backup diff ${good ?? 'latest'}${path}`,
     `unless that was meant, end it:  dcosctl run abandon ${held.run}${isHere ? '' : ' --lost'} --reason '…'`,
     good === undefined
       ? 'then see which backup was the last before it:  dcosctl backup list'
-      : `then restore only what is missing:  dcosctl restore ${good} --only ${quoteIfNeeded(only)}`,
+      : `then restore only what is missing:  dcosctl restore ${good} --only ${shellQuoteIfNeeded(only)}`,
     `or let it go on, so that it ${harm} the rest${here.hasJournal ? '' : `, on ${held.who.host}`}:  dcosctl run ${here.hasJournal && !isHere ? 'adopt' : 'resume'} ${held.run}`,
   ]
 }
 
 /** Returns suggestions for a run that no process is executing. */
-function adviceWithoutProcess({ run, runbook, who }: Run, here: Workstation): readonly string[] {
+function buildInactiveRunHints({ run, runbook, who }: Run, here: WorkstationInfo): readonly string[] {
   const lost = `dcosctl run abandon ${run} --lost --reason '…'`
   const isBackup = runbook === 'backup'
   const isFromHere = who.host === here.host
@@ -82,47 +87,50 @@ function adviceWithoutProcess({ run, runbook, who }: Run, here: Workstation): re
       : [`${there}:  dcosctl run resume ${run}`, `or ${there}, give up:  ${abandon}`]),
     ...(isFromHere || isBackup
       ? []
-      : [`or here, with a copy of its journal:  ${copyJournal(who, here)} && dcosctl run adopt ${run}`]),
+      : [`or here, with a copy of its journal:  ${buildCopyJournalCommand(who, here)} && dcosctl run adopt ${run}`]),
     `if its journal is lost, release the lock:  ${lost}`,
   ]
 }
 
-function copyJournal({ user, host }: Who, { journal }: Workstation): string {
-  const folder = quoteIfNeeded(dirname(journal.here))
-  return `mkdir -p ${folder} && scp -rp ${quoteIfNeeded(`${user}@${host}:${journal.there}`)} ${folder}`
+function buildCopyJournalCommand({ user, host }: LockOwner, { journal }: WorkstationInfo): string {
+  const folder = shellQuoteIfNeeded(dirname(journal.here))
+  return `mkdir -p ${folder} && scp -rp ${shellQuoteIfNeeded(`${user}@${host}:${journal.there}`)} ${folder}`
 }
 
 /** Collects the facts about this workstation that the suggestions depend on. */
-export function workstationFor(cluster: string, run: string): Workstation {
+export function getWorkstationInfo(cluster: string, run: string): WorkstationInfo {
   const { user, host } = whoami()
-  const folder = runFolder(runsFolder(process.env, cluster), run)
-  const file = statSync(journalPath(folder), { throwIfNoEntry: false })
-  const journal = { here: folder, there: relative(homedir(), runFolder(runsFolder({}, cluster), run)) }
-  return { user, host, hasJournal: file !== undefined && file.size > 0, journal, isAlive: processAlive }
+  const folder = getRunFolder(getRunsFolder(process.env, cluster), run)
+  const file = statSync(getJournalPath(folder), { throwIfNoEntry: false })
+  const journal = { here: folder, there: relative(homedir(), getRunFolder(getRunsFolder({}, cluster), run)) }
+  return { user, host, hasJournal: file !== undefined && file.size > 0, journal, isAlive: isProcessAlive }
 }
 
 /** Ensembles on the same hosts share the lock on their disks, but not their journals. */
-export const adviceOnOtherCluster = ({ cluster, run }: Pick<ClaimNode, 'cluster' | 'run'>): readonly string[] => [
+export const buildOtherClusterLockHints = ({
+  cluster,
+  run,
+}: Pick<LockRecord, 'cluster' | 'run'>): readonly string[] => [
   `that run belongs to the cluster file with the id ${cluster}; see what to do:  dcosctl status --config FILE`,
   `only if that file is lost, release the lock:  dcosctl run abandon ${run} --lost --reason '…'`,
 ]
 
 /** Adds suggestions for this workstation to a lock error. Other errors are returned unchanged. */
-export function withAdvice(error: unknown, cluster: { readonly name: string; readonly id: string }): unknown {
-  const refused = error instanceof Claimed || error instanceof Busy ? error : undefined
+export function addLockHints(error: unknown, cluster: { readonly name: string; readonly id: string }): unknown {
+  const refused = error instanceof ClusterLockedError || error instanceof ClusterBusyError ? error : undefined
   if (!refused?.claim) return error
   const { claim, code, message, state } = refused
-  const driver = refused instanceof Busy ? claim.who : refused.holder?.who
+  const driver = refused instanceof ClusterBusyError ? claim.who : refused.holder?.who
   const next =
     claim.cluster === cluster.id
-      ? lockAdvice(claim, driver, workstationFor(cluster.name, claim.run))
-      : adviceOnOtherCluster(claim)
-  const said = [state, driver ? undefined : ifAbandoned[claim.runbook]].filter(each => each !== undefined)
-  return new DcosctlError(code, { what: message, state: said.join('\n'), next, cause: refused })
+      ? buildLockHints(claim, driver, getWorkstationInfo(cluster.name, claim.run))
+      : buildOtherClusterLockHints(claim)
+  const output = [state, driver ? undefined : abandonConsequences[claim.runbook]].filter(each => each !== undefined)
+  return new DcosctlError(code, { what: message, state: output.join('\n'), next, cause: refused })
 }
 
 /** The consequences of abandoning a run, by runbook, for an operator who can't wait for it. */
-const ifAbandoned: Readonly<Record<string, string | undefined>> = {
+const abandonConsequences: Readonly<Record<string, string | undefined>> = {
   upgrade:
     'If this is urgent, abandon the upgrade: each node keeps the version that it has now, and `dcosctl upgrade` does the rest later.',
   reconfigure:

@@ -2,35 +2,40 @@
 //
 // The run relies on the disks. The lock in ZooKeeper, while it answers, keeps out other operators.
 
-import { because, Failed, ifThere } from '../../base/errors.ts'
+import { errorMessage, ignoreMissing, OperationError } from '../../base/errors.ts'
 import { whoami } from '../../cli/whoami.ts'
-import { ConnectionLost, SessionExpired } from '../../clients/zookeeper/session/errors.ts'
-import type { Session } from '../../clients/zookeeper/session/session.ts'
+import { SessionExpiredError, ZookeeperConnectionLostError } from '../../clients/zookeeper/session/errors.ts'
+import type { ZookeeperSession } from '../../clients/zookeeper/session/session.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import type { World } from '../context/world.ts'
-import { type AcquiredLock, adoptLock, diskClaimOptions, lockForChanges, resumeLock } from './acquire.ts'
-import type { Claim } from './claim.ts'
-import { adoptDiskClaim, resumeDiskClaim, takeDiskClaim } from './disks/claim.ts'
-import { releaseWithNewSession } from './release.ts'
-import { isDown, openLockSession, reopenLockSession } from './session.ts'
-import { NoClaim } from './zookeeper/errors.ts'
+import type { ClusterContext } from '../context/world.ts'
+import { type AcquiredLock, adoptLock, buildDiskLockOptions, lockForChanges, resumeLock } from './acquire.ts'
+import type { HeldLock } from './claim.ts'
+import { acquireDiskLock, adoptDiskLock, resumeDiskLock } from './disks/claim.ts'
+import { releaseLockWithNewSession } from './release.ts'
+import { isZookeeperDownError, openLockSession, reopenLockSession } from './session.ts'
+import { LockNotHeldError } from './zookeeper/errors.ts'
 
 export interface LockWithSession {
   /** Undefined if the run has no session or ZooKeeper was down. Close it when the run has ended. */
-  readonly session?: Session | undefined
+  readonly session?: ZookeeperSession | undefined
   readonly lock: AcquiredLock
 }
 
 /** @throws ClusterLockedError or DcosctlError, in which case no lock is held */
-export async function lockBoth(world: World, plan: DcosPlan, run: string, folder: string): Promise<LockWithSession> {
-  const session = await ifThere(openLockSession(world, folder), isDown)
+export async function lockZookeeperAndDisks(
+  ctx: ClusterContext,
+  plan: DcosPlan,
+  run: string,
+  folder: string,
+): Promise<LockWithSession> {
+  const session = await ignoreMissing(openLockSession(ctx, folder), isZookeeperDownError)
   let first: AcquiredLock | undefined
   try {
-    first = session && (await lockForChanges(world, session, plan, run))
-    const claiming = { ...diskClaimOptions(plan, run), kind: 'changing', ...above(first) } as const
-    return combined(world, run, { session, first }, await takeDiskClaim(world, claiming))
+    first = session && (await lockForChanges(ctx, session, plan, run))
+    const claiming = { ...buildDiskLockOptions(plan, run), kind: 'changing', ...toTokenFloor(first) } as const
+    return combineLocks(ctx, run, { session, first }, await acquireDiskLock(ctx, claiming))
   } catch (error) {
-    await first?.release('ended').catch(left => process.emitWarning(because(left)))
+    await first?.release('ended').catch(left => process.emitWarning(errorMessage(left)))
     await session?.close()
     throw error
   }
@@ -40,32 +45,32 @@ export async function lockBoth(world: World, plan: DcosPlan, run: string, folder
  * `resume` is for a run of this workstation, `adopt` for one from another. `adopt` opens a new session, since the old
  * process may still be alive.
  */
-export const again = {
-  resume: { open: reopenLockSession, take: resumeLock, takeOnDisks: resumeDiskClaim },
-  adopt: { open: openLockSession, take: adoptLock, takeOnDisks: adoptDiskClaim },
+export const relockMethods = {
+  resume: { open: reopenLockSession, take: resumeLock, takeOnDisks: resumeDiskLock },
+  adopt: { open: openLockSession, take: adoptLock, takeOnDisks: adoptDiskLock },
 }
-export type Again = keyof typeof again
+export type RelockMode = keyof typeof relockMethods
 
 /**
  * Takes both locks again for a resume. A run that `hasEnded` may have only one of them left.
  * @throws ClusterLockedError, LockNotHeldError, DcosctlError
  */
-export async function lockBothAgain(
-  world: World,
+export async function relockZookeeperAndDisks(
+  ctx: ClusterContext,
   folder: string,
   run: string,
-  how: Again,
+  how: RelockMode,
   hasEnded: boolean,
 ): Promise<LockWithSession> {
-  const { open, take, takeOnDisks } = again[how]
-  const session = await ifThere(open(world, folder), isDown)
+  const { open, take, takeOnDisks } = relockMethods[how]
+  const session = await ignoreMissing(open(ctx, folder), isZookeeperDownError)
   try {
-    const first = session && (await ifThere(take(world, session, run), isUnclaimed))
+    const first = session && (await ignoreMissing(take(ctx, session, run), isLockAbsent))
     try {
-      const disks = await takeOnDisks(world, { run, who: whoami(), ...above(first) })
-      return combined(world, run, { session, first }, disks)
+      const disks = await takeOnDisks(ctx, { run, who: whoami(), ...toTokenFloor(first) })
+      return combineLocks(ctx, run, { session, first }, disks)
     } catch (error) {
-      if (hasEnded && first && error instanceof NoClaim) return { session, lock: first }
+      if (hasEnded && first && error instanceof LockNotHeldError) return { session, lock: first }
       throw error
     }
   } catch (error) {
@@ -74,14 +79,19 @@ export async function lockBothAgain(
   }
 }
 
-const above = (first: AcquiredLock | undefined) => (first ? { above: first.hold.token } : {})
+const toTokenFloor = (first: AcquiredLock | undefined) => (first ? { above: first.hold.token } : {})
 
-interface InZookeeper {
-  readonly session: Session | undefined
+interface ZookeeperLock {
+  readonly session: ZookeeperSession | undefined
   readonly first: AcquiredLock | undefined
 }
 
-function combined(world: World, run: string, { session, first }: InZookeeper, disks: Claim): LockWithSession {
+function combineLocks(
+  ctx: ClusterContext,
+  run: string,
+  { session, first }: ZookeeperLock,
+  disks: HeldLock,
+): LockWithSession {
   return {
     session,
     lock: {
@@ -99,7 +109,7 @@ function combined(world: World, run: string, { session, first }: InZookeeper, di
         try {
           await disks.release()
         } finally {
-          await releaseInZookeeper(world, run, { session, first })
+          await releaseInZookeeper(ctx, run, { session, first })
         }
       },
     },
@@ -107,17 +117,17 @@ function combined(world: World, run: string, { session, first }: InZookeeper, di
 }
 
 /** A failure is only a warning, because the next run on any host sees on the disks that this run has ended. */
-async function releaseInZookeeper(world: World, run: string, { session, first }: InZookeeper): Promise<void> {
+async function releaseInZookeeper(ctx: ClusterContext, run: string, { session, first }: ZookeeperLock): Promise<void> {
   try {
     if (first) return await first.release('ended')
     await session?.close()
-    if (!(await releaseWithNewSession(world, run))) throw new Failed('it does not answer')
+    if (!(await releaseLockWithNewSession(ctx, run))) throw new OperationError('it does not answer')
   } catch (error) {
     process.emitWarning(
-      `Run ${run} may still hold its lock in ZooKeeper: ${because(error).replace(/\.$/, '')}. The next backup or other run releases it.`,
+      `Run ${run} may still hold its lock in ZooKeeper: ${errorMessage(error).replace(/\.$/, '')}. The next backup or other run releases it.`,
     )
   }
 }
 
-const isUnclaimed = (error: unknown): boolean =>
-  [NoClaim, ConnectionLost, SessionExpired].some(kind => error instanceof kind)
+const isLockAbsent = (error: unknown): boolean =>
+  [LockNotHeldError, ZookeeperConnectionLostError, SessionExpiredError].some(kind => error instanceof kind)

@@ -1,13 +1,13 @@
 // The lock that a run holds, in ZooKeeper or on the masters' disks.
-import type { Hold } from '../../engine/ports.ts'
+import type { LockHandle } from '../../engine/ports.ts'
 
-export interface Claim {
-  readonly hold: Hold
+export interface HeldLock {
+  readonly hold: LockHandle
   /**
    * Marks the lock as paused, so that it stays after this process ends.
    * @throws LockLostError
    */
   leave(): Promise<void>
-  /** @throws LockLost */
+  /** @throws LockLostError */
   release(): Promise<void>
 }

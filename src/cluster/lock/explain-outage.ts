@@ -1,38 +1,38 @@
 // Adds a note to an error if another run that is restarting masters may have caused it.
-import { because, DcosctlError } from '../../base/errors.ts'
-import type { World } from '../context/world.ts'
-import { isOutage } from '../discovery/outage.ts'
+import { DcosctlError, errorMessage } from '../../base/errors.ts'
+import type { ClusterContext } from '../context/world.ts'
+import { isTransientOutage } from '../discovery/outage.ts'
 import { refuseWhileBusy } from './session.ts'
-import { Busy } from './zookeeper/errors.ts'
+import { ClusterBusyError } from './zookeeper/errors.ts'
 
 type RefuseWhileBusy = () => Promise<void>
 
 /** Returns the active run that is changing the cluster, if one can be found. */
-export async function busyRun(atWork: RefuseWhileBusy): Promise<Busy | undefined> {
+export async function findActiveRun(assertIdle: RefuseWhileBusy): Promise<ClusterBusyError | undefined> {
   try {
-    await atWork()
+    await assertIdle()
     return undefined
   } catch (error) {
-    return error instanceof Busy ? error : undefined
+    return error instanceof ClusterBusyError ? error : undefined
   }
 }
 
 const isFromOutage = (error: unknown): boolean =>
-  isOutage(error) || (error instanceof Error && isFromOutage(error.cause))
+  isTransientOutage(error) || (error instanceof Error && isFromOutage(error.cause))
 
 /** Returns the error unchanged, unless an active run may have stopped the node or service. */
-export async function explainOutage(
-  world: World,
+export async function explainOutageByActiveRun(
+  ctx: ClusterContext,
   error: unknown,
-  atWork: RefuseWhileBusy = () => refuseWhileBusy(world),
+  assertIdle: RefuseWhileBusy = () => refuseWhileBusy(ctx),
 ): Promise<unknown> {
   if (!isFromOutage(error)) return error
-  const busy = await busyRun(atWork)
+  const busy = await findActiveRun(assertIdle)
   if (!busy) return error
   const { run, runbook, who } = busy.claim
-  const said = error instanceof DcosctlError ? error.message : because(error)
+  const output = error instanceof DcosctlError ? error.message : errorMessage(error)
   return new DcosctlError('REFUSED', {
-    what: `${said.replace(/\.$/, '')}. The reason may be run ${run} (${runbook}) by ${who.user}@${who.host}: it is active and restarts services.`,
+    what: `${output.replace(/\.$/, '')}. The reason may be run ${run} (${runbook}) by ${who.user}@${who.host}: it is active and restarts services.`,
     state: (error instanceof DcosctlError ? error.state : undefined) ?? 'Nothing was changed.',
     next: ['try again when that run is paused or has ended', 'see how far it is:  dcosctl status'],
     cause: error,

@@ -1,18 +1,18 @@
 // Finds out who holds the lock, in ZooKeeper and on the masters' disks. Read-only.
 
 import { whoami } from '../../cli/whoami.ts'
-import { quoteIfNeeded } from '../../clients/ssh/quote.ts'
-import type { World } from '../context/world.ts'
-import { lookAtDisks } from './disks/look.ts'
-import { heldOn, isDriven } from './disks/majority.ts'
-import { processAlive } from './process-alive.ts'
-import { readLock } from './session.ts'
-import type { ClaimNode, Who } from './zookeeper/format.ts'
+import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
+import type { ClusterContext } from '../context/world.ts'
+import { readDiskLocks } from './disks/look.ts'
+import { isDiskLockActive, listConfirmedDiskLocks } from './disks/majority.ts'
+import { isProcessAlive } from './process-alive.ts'
+import { readZookeeperLock } from './session.ts'
+import type { LockOwner, LockRecord } from './zookeeper/format.ts'
 
-export interface LockHeld extends Pick<ClaimNode, 'cluster' | 'run' | 'runbook' | 'who' | 'since' | 'restores'> {
+export interface LockHolderInfo extends Pick<LockRecord, 'cluster' | 'run' | 'runbook' | 'who' | 'since' | 'restores'> {
   readonly state: 'running' | 'paused' | 'taking'
   /** The process that executes the run now, if there is one. */
-  readonly driver: Who | undefined
+  readonly driver: LockOwner | undefined
   readonly where: 'ZooKeeper' | "the masters' disks"
 }
 
@@ -20,29 +20,32 @@ export interface LockHeld extends Pick<ClaimNode, 'cluster' | 'run' | 'runbook' 
  * Returns the run that holds the lock, or undefined if there is none.
  * @throws if neither ZooKeeper nor the disks answer
  */
-export async function lockHeld(world: World, read = readLock): Promise<LockHeld | undefined> {
-  const [inZookeeper, onDisks] = await Promise.allSettled([read(world), lookAtDisks(world)])
+export async function findLockHolder(
+  ctx: ClusterContext,
+  read = readZookeeperLock,
+): Promise<LockHolderInfo | undefined> {
+  const [inZookeeper, onDisks] = await Promise.allSettled([read(ctx), readDiskLocks(ctx)])
   if (inZookeeper.status === 'fulfilled' && inZookeeper.value.claim) {
     const { claim, holder } = inZookeeper.value
-    return { ...shown(claim.node), driver: living(holder?.node.who), where: 'ZooKeeper' }
+    return { ...pickLockFields(claim.node), driver: dropIfDead(holder?.node.who), where: 'ZooKeeper' }
   }
   if (onDisks.status === 'rejected') throw onDisks.reason
-  const held = heldOn(onDisks.value)
+  const held = listConfirmedDiskLocks(onDisks.value)
   const [newest] = held.toSorted((a, b) => b.node.token - a.node.token)
   if (newest) {
     const { node } = newest
-    const driven = held.some(claim => claim.node.run === node.run && isDriven(claim))
-    return { ...shown(node), driver: living(driven ? node.who : undefined), where: "the masters' disks" }
+    const driven = held.some(claim => claim.node.run === node.run && isDiskLockActive(claim))
+    return { ...pickLockFields(node), driver: dropIfDead(driven ? node.who : undefined), where: "the masters' disks" }
   }
   if (inZookeeper.status === 'rejected') throw inZookeeper.reason
   return undefined
 }
 
 /** The cluster treats a killed process as alive for up to a minute, so check the pid if it ran on this host. */
-const living = (who: Who | undefined): Who | undefined =>
-  who && who.host === whoami().host && !processAlive(who.pid) ? undefined : who
+const dropIfDead = (who: LockOwner | undefined): LockOwner | undefined =>
+  who && who.host === whoami().host && !isProcessAlive(who.pid) ? undefined : who
 
-const shown = <S extends string>({
+const pickLockFields = <S extends string>({
   cluster,
   run,
   runbook,
@@ -50,7 +53,7 @@ const shown = <S extends string>({
   since,
   state,
   restores,
-}: Omit<ClaimNode, 'state'> & { state: S }) => ({
+}: Omit<LockRecord, 'state'> & { state: S }) => ({
   cluster,
   run,
   runbook,
@@ -61,14 +64,23 @@ const shown = <S extends string>({
 })
 
 /** Returns text like `upgrade` or `restore of path:/shop from BACKUP with --how mirror`. */
-export function sayWork({ runbook, restores }: Pick<ClaimNode, 'runbook' | 'restores'>): string {
+export function describeLockPurpose({ runbook, restores }: Pick<LockRecord, 'runbook' | 'restores'>): string {
   if (!restores) return runbook === 'rehearse-upgrade' ? 'rehearsal' : runbook
   const { only, backup, how } = restores
-  return `restore of ${quoteIfNeeded(only)} from ${backup}${how === 'merge' ? '' : ` with --how ${how}`}`
+  return `restore of ${shellQuoteIfNeeded(only)} from ${backup}${how === 'merge' ? '' : ` with --how ${how}`}`
 }
 
-export function sayLock({ run, runbook, who, since, state, driver, where, restores }: LockHeld): string {
+export function describeLockHolder({
+  run,
+  runbook,
+  who,
+  since,
+  state,
+  driver,
+  where,
+  restores,
+}: LockHolderInfo): string {
   const driven = driver ? `active on ${driver.host} (${driver.user})` : 'no process is working on it'
-  const says = `${runbook} ${run} is ${state}, ${driven}; started ${since} by ${who.user}@${who.host}${restores ? `; a ${sayWork({ runbook, restores })}` : ''}`
+  const says = `${runbook} ${run} is ${state}, ${driven}; started ${since} by ${who.user}@${who.host}${restores ? `; a ${describeLockPurpose({ runbook, restores })}` : ''}`
   return where === 'ZooKeeper' ? says : `${says}; its lock is on the masters' disks`
 }

@@ -1,12 +1,12 @@
 // Tells whether a process on this machine is alive.
-import { hasCode } from '../../base/errors.ts'
+import { hasErrorCode } from '../../base/errors.ts'
 
-export function processAlive(pid: number): boolean {
+export function isProcessAlive(pid: number): boolean {
   try {
     process.kill(pid, 0) // signal 0 only tests that the process exists
     return true
   } catch (thrown) {
     // EPERM: the process exists, but belongs to another user.
-    return hasCode(thrown, 'EPERM')
+    return hasErrorCode(thrown, 'EPERM')
   }
 }

@@ -1,31 +1,32 @@
 // Removes the ZooKeeper lock of a run that has ended. The lock outlives its session, and a restore brings it back.
-import { ifThere } from '../../base/errors.ts'
+import { ignoreMissing } from '../../base/errors.ts'
 import { pollUntil } from '../../base/poll.ts'
-import { LockLost } from '../../engine/errors.ts'
-import type { World } from '../context/world.ts'
-import { lookAtDisks } from './disks/look.ts'
-import { claimOptions, isDown, oldSessionTimeoutSeconds, openLockSession } from './session.ts'
-import { adoptClaim } from './zookeeper/claim.ts'
-import { Claimed, NoClaim, Unconfirmed } from './zookeeper/errors.ts'
+import { LockLostError } from '../../engine/errors.ts'
+import type { ClusterContext } from '../context/world.ts'
+import { readDiskLocks } from './disks/look.ts'
+import { buildLockOptions, getSessionExpiryWaitSeconds, isZookeeperDownError, openLockSession } from './session.ts'
+import { adoptZookeeperLock } from './zookeeper/claim.ts'
+import { ClusterLockedError, LockNotHeldError, LockUnconfirmedError } from './zookeeper/errors.ts'
 
 /** The time that a newly started ZooKeeper gets to elect a leader. */
 const electionTimeoutSeconds = 60
 
 /** Returns true once the run holds no lock in ZooKeeper, or false if ZooKeeper stays down. */
-export const releaseWithNewSession = (world: World, run: string): Promise<boolean> =>
-  pollUntil(Math.max(electionTimeoutSeconds, oldSessionTimeoutSeconds(world)), () => tryToRelease(world, run), Boolean)
+export const releaseLockWithNewSession = (ctx: ClusterContext, run: string): Promise<boolean> =>
+  pollUntil(Math.max(electionTimeoutSeconds, getSessionExpiryWaitSeconds(ctx)), () => tryToRelease(ctx, run), Boolean)
 
 /** Returns false while ZooKeeper is down, or while the run's lost session has not expired yet. */
-async function tryToRelease(world: World, run: string): Promise<boolean> {
-  const session = await ifThere(openLockSession(world, undefined), isDown)
+async function tryToRelease(ctx: ClusterContext, run: string): Promise<boolean> {
+  const session = await ignoreMissing(openLockSession(ctx, undefined), isZookeeperDownError)
   if (!session) return false
   try {
-    await (await adoptClaim(claimOptions(session, run))).release()
+    await (await adoptZookeeperLock(buildLockOptions(session, run))).release()
     return true
   } catch (error) {
-    if (error instanceof NoClaim) return true
-    if (error instanceof Claimed) return error.claim?.run !== run
-    if (isDown(error) || error instanceof LockLost || error instanceof Unconfirmed) return false
+    if (error instanceof LockNotHeldError) return true
+    if (error instanceof ClusterLockedError) return error.claim?.run !== run
+    if (isZookeeperDownError(error) || error instanceof LockLostError || error instanceof LockUnconfirmedError)
+      return false
     throw error
   } finally {
     await session.close()
@@ -33,5 +34,5 @@ async function tryToRelease(world: World, run: string): Promise<boolean> {
 }
 
 /** A run with both locks releases the one on the disks first, so every host can tell that it has ended. */
-export const hasEndedOnDisks = async (world: World, run: string): Promise<boolean> =>
-  (await lookAtDisks(world)).asked.some(({ released }) => released.includes(run))
+export const isRunReleasedOnDisks = async (ctx: ClusterContext, run: string): Promise<boolean> =>
+  (await readDiskLocks(ctx)).asked.some(({ released }) => released.includes(run))

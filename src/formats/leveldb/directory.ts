@@ -1,39 +1,39 @@
 // Reads the live keys and values of a LevelDB directory, without LevelDB.
-import { latin1 } from '../replicated-log/cursor.ts'
-import { type FilePosition, LogDamage } from '../replicated-log/damage.ts'
-import type { Entry } from './entry.ts'
-import { readLogFile } from './log-file.ts'
+import { decodeLatin1 } from '../replicated-log/cursor.ts'
+import { type FilePosition, LogDamageError } from '../replicated-log/damage.ts'
+import type { LevelDbEntry } from './entry.ts'
+import { readLevelDbLog } from './log-file.ts'
 import { type LevelDbManifest, readLevelDbManifest } from './manifest.ts'
-import { readTable } from './table.ts'
-import { readBatch } from './write-batch.ts'
+import { readLevelDbTable } from './table.ts'
+import { readWriteBatch } from './write-batch.ts'
 
 /** File name → content. */
-export type Files = ReadonlyMap<string, Uint8Array>
+export type LevelDbFiles = ReadonlyMap<string, Uint8Array>
 
-export interface LiveValue {
+export interface LevelDbValue {
   readonly value: Uint8Array
   readonly place: FilePosition
 }
 
-export interface LevelDb {
+export interface LevelDbContents {
   /** The live values in key order. Keys have one character per byte. */
-  readonly values: ReadonlyMap<string, LiveValue>
+  readonly values: ReadonlyMap<string, LevelDbValue>
   /** Writes that were not finished when the files were copied. They are not among the values. */
   readonly tornTails: readonly FilePosition[]
 }
 
 /**
  * Takes the value with the highest sequence number of each key, unless that is a deletion.
- * @throws LogDamage if a live file or a write is missing, or a checksum fails
+ * @throws LogDamageError if a live file or a write is missing, or a checksum fails
  */
-export function readLevelDb(files: Files): LevelDb {
+export function readLevelDb(files: LevelDbFiles): LevelDbContents {
   const manifest = currentManifest(files)
-  const newest = new Map<string, Entry>()
-  const keep = (entry: Entry) => {
+  const newest = new Map<string, LevelDbEntry>()
+  const keep = (entry: LevelDbEntry) => {
     const before = newest.get(entry.key)
     if (!before || entry.sequence > before.sequence) newest.set(entry.key, entry)
     else if (entry.sequence === before.sequence && !same(entry, before)) {
-      throw new LogDamage(
+      throw new LogDamageError(
         entry.place,
         `contradicts ${before.place.file}: two values with sequence number ${entry.sequence}`,
       )
@@ -52,26 +52,27 @@ export function readLevelDb(files: Files): LevelDb {
   }
 }
 
-function currentManifest(files: Files): LevelDbManifest {
+function currentManifest(files: LevelDbFiles): LevelDbManifest {
   const current = files.get('CURRENT')
-  if (!current) throw new LogDamage({ file: 'CURRENT' }, 'is missing; without it no LevelDB can be opened')
-  const name = /^(MANIFEST-\d+)\n$/.exec(latin1(current))?.[1]
-  if (name === undefined) throw new LogDamage({ file: 'CURRENT', offset: 0 }, 'does not name a manifest')
+  if (!current) throw new LogDamageError({ file: 'CURRENT' }, 'is missing; without it no LevelDB can be opened')
+  const name = /^(MANIFEST-\d+)\n$/.exec(decodeLatin1(current))?.[1]
+  if (name === undefined) throw new LogDamageError({ file: 'CURRENT', offset: 0 }, 'does not name a manifest')
   const bytes = files.get(name)
-  if (!bytes) throw new LogDamage({ file: name }, 'is missing, and CURRENT names it')
+  if (!bytes) throw new LogDamageError({ file: name }, 'is missing, and CURRENT names it')
   return readLevelDbManifest(name, bytes)
 }
 
-function* tableEntries(files: Files, manifest: LevelDbManifest): Generator<Entry> {
+function* tableEntries(files: LevelDbFiles, manifest: LevelDbManifest): Generator<LevelDbEntry> {
   for (const table of manifest.tables) {
     const stem = String(table.number).padStart(6, '0')
     const file = [`${stem}.ldb`, `${stem}.sst`].find(name => files.has(name))
     const bytes = file === undefined ? undefined : files.get(file)
     if (file === undefined || !bytes) {
-      throw new LogDamage({ file: `${stem}.ldb` }, `is missing, and ${manifest.file} says it is live`)
+      throw new LogDamageError({ file: `${stem}.ldb` }, `is missing, and ${manifest.file} says it is live`)
     }
-    for (const entry of readTable(file, bytes, table)) {
-      if (entry.sequence > manifest.lastSequence) throw new LogDamage(entry.place, `is newer than ${manifest.file}`)
+    for (const entry of readLevelDbTable(file, bytes, table)) {
+      if (entry.sequence > manifest.lastSequence)
+        throw new LogDamageError(entry.place, `is newer than ${manifest.file}`)
       yield entry
     }
   }
@@ -82,29 +83,29 @@ function* tableEntries(files: Files, manifest: LevelDbManifest): Generator<Entry
  * db/db_impl.cc, Write and LogAndApply).
  */
 function readLogs(
-  files: Files,
+  files: LevelDbFiles,
   manifest: LevelDbManifest,
-): { entries: Entry[]; tornTails: (FilePosition | undefined)[] } {
+): { entries: LevelDbEntry[]; tornTails: (FilePosition | undefined)[] } {
   const { lastSequence } = manifest
-  const entries: Entry[] = []
+  const entries: LevelDbEntry[] = []
   const tornTails: (FilePosition | undefined)[] = []
   let end: { readonly next: bigint; readonly place: FilePosition } | undefined
 
   for (const [index, file] of liveLogs(files, manifest).entries()) {
-    const { records, tornTail } = readLogFile(file, files.get(file) ?? new Uint8Array(0))
+    const { records, tornTail } = readLevelDbLog(file, files.get(file) ?? new Uint8Array(0))
     tornTails.push(tornTail)
     for (const record of records) {
-      const batch = readBatch(record)
+      const batch = readWriteBatch(record)
       if (end === undefined && index > 0) {
         // LevelDB starts a new log when the previous one is full. Compacting an empty database also does, briefly; in
         // that case, copy again.
-        throw new LogDamage(record.place, 'the log before this one is live and holds no writes: they are missing')
+        throw new LogDamageError(record.place, 'the log before this one is live and holds no writes: they are missing')
       }
       const wanted = end?.next ?? lastSequence + 1n
       // The manifest may be younger than the first log.
       if (end === undefined ? batch.sequence > wanted : batch.sequence !== wanted) {
         const problem = `writes are missing: sequence number ${batch.sequence} follows, ${wanted} should`
-        throw new LogDamage(record.place, problem)
+        throw new LogDamageError(record.place, problem)
       }
       end = { next: batch.sequence + BigInt(batch.entries.length), place: record.place }
       for (const entry of batch.entries) entries.push(entry)
@@ -112,12 +113,12 @@ function readLogs(
   }
   if (end && end.next <= lastSequence) {
     const problem = `the last write has sequence number ${end.next - 1n}, but ${manifest.file} knew ${lastSequence} already`
-    throw new LogDamage(end.place, problem)
+    throw new LogDamageError(end.place, problem)
   }
   return { entries, tornTails }
 }
 
-function liveLogs(files: Files, { file, logNumber, previousLog }: LevelDbManifest): string[] {
+function liveLogs(files: LevelDbFiles, { file, logNumber, previousLog }: LevelDbManifest): string[] {
   const numbered = [...files.keys()]
     .flatMap(name => (/^\d+\.log$/.test(name) ? [{ name, number: Number.parseInt(name, 10) }] : []))
     .sort((a, b) => a.number - b.number)
@@ -125,12 +126,15 @@ function liveLogs(files: Files, { file, logNumber, previousLog }: LevelDbManifes
   // database.
   for (const wanted of [previousLog, logNumber]) {
     if (wanted !== 0 && !numbered.some(log => log.number === wanted)) {
-      throw new LogDamage({ file: `${String(wanted).padStart(6, '0')}.log` }, `is missing, and ${file} says it is live`)
+      throw new LogDamageError(
+        { file: `${String(wanted).padStart(6, '0')}.log` },
+        `is missing, and ${file} says it is live`,
+      )
     }
   }
   return numbered.filter(log => log.number >= logNumber || log.number === previousLog).map(log => log.name)
 }
 
-function same(a: Entry, b: Entry): boolean {
+function same(a: LevelDbEntry, b: LevelDbEntry): boolean {
   return a.value === undefined || b.value === undefined ? a.value === b.value : Buffer.compare(a.value, b.value) === 0
 }

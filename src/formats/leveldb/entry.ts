@@ -1,7 +1,7 @@
 // One write to a key of a LevelDB.
 import type { FilePosition } from '../replicated-log/damage.ts'
 
-export interface Entry {
+export interface LevelDbEntry {
   /** The key, with one character per byte. */
   readonly key: string
   /** The sequence number, which increases with every write to the database. */

@@ -1,13 +1,13 @@
 // Reads LevelDB's log format, used by manifests and write-ahead logs (google/leveldb
 // doc/log_format.md).
-import { uint32LE } from '../replicated-log/cursor.ts'
-import { type FilePosition, LogDamage } from '../replicated-log/damage.ts'
+import { readUint32LE } from '../replicated-log/cursor.ts'
+import { type FilePosition, LogDamageError } from '../replicated-log/damage.ts'
 import { maskedCrc32c } from './crc32c.ts'
 
-export const blockSize = 32_768
-export const headerSize = 7
-export const fragmentType = { full: 1, first: 2, middle: 3, last: 4 } as const
-const { full, first, last } = fragmentType
+export const logBlockBytes = 32_768
+export const logHeaderBytes = 7
+export const logFragmentTypes = { full: 1, first: 2, middle: 3, last: 4 } as const
+const { full, first, last } = logFragmentTypes
 
 export interface LevelDbRecord {
   readonly data: Uint8Array
@@ -26,9 +26,9 @@ export interface LevelDbLog {
 /**
  * A last record that runs past the end of the file is a torn tail. Anything else that does not fit
  * is damage.
- * @throws LogDamage
+ * @throws LogDamageError
  */
-export function readLogFile(file: string, bytes: Uint8Array): LevelDbLog {
+export function readLevelDbLog(file: string, bytes: Uint8Array): LevelDbLog {
   const records: LevelDbRecord[] = []
   let parts: Uint8Array[] | undefined
   let start = 0
@@ -37,8 +37,8 @@ export function readLogFile(file: string, bytes: Uint8Array): LevelDbLog {
   const torn = (offset: number): LevelDbLog => ({ records, tornTail: { file, offset } })
 
   while (at < bytes.length) {
-    const room = blockSize - (at % blockSize)
-    if (room < headerSize) {
+    const room = logBlockBytes - (at % logBlockBytes)
+    if (room < logHeaderBytes) {
       at += room // Skip the zero padding at the end of a block.
       continue
     }
@@ -49,52 +49,53 @@ export function readLogFile(file: string, bytes: Uint8Array): LevelDbLog {
     if (kind === full || kind === first) {
       // Early versions of LevelDB wrote an empty FIRST before a FULL or FIRST (db/log_reader.cc).
       if (parts?.some(part => part.length > 0)) {
-        throw new LogDamage({ file, offset: start }, 'a record has a beginning and no end')
+        throw new LogDamageError({ file, offset: start }, 'a record has a beginning and no end')
       }
       start = at
       parts = kind === first ? [data] : undefined
       if (kind === full) records.push({ data, place: { file, offset: at } })
     } else {
-      if (!parts) throw new LogDamage({ file, offset: at }, 'a record has no beginning')
+      if (!parts) throw new LogDamageError({ file, offset: at }, 'a record has no beginning')
       parts.push(data)
       if (kind === last) {
         records.push({ data: Buffer.concat(parts), place: { file, offset: start } })
         parts = undefined
       }
     }
-    at += headerSize + data.length
+    at += logHeaderBytes + data.length
   }
   return parts ? torn(start) : { records, tornTail: undefined }
 }
 
 function readFragment(file: string, bytes: Uint8Array, at: number, room: number) {
   const left = bytes.length - at
-  if (left < headerSize) return 'torn'
+  if (left < logHeaderBytes) return 'torn'
 
   const length = (bytes[at + 4] ?? 0) + (bytes[at + 5] ?? 0) * 256
   const kind = bytes[at + 6] ?? 0
   if (kind === 0 && length === 0) {
     // Blocks that were allocated and never written; LevelDB skips them.
     if (bytes.subarray(at).every(byte => byte === 0)) return 'torn'
-    throw new LogDamage({ file, offset: at }, 'zeros where a record should be, and more records after them')
+    throw new LogDamageError({ file, offset: at }, 'zeros where a record should be, and more records after them')
   }
-  if (headerSize + length > room) {
-    throw new LogDamage({ file, offset: at }, `a record of ${length} bytes does not fit into its block`)
+  if (logHeaderBytes + length > room) {
+    throw new LogDamageError({ file, offset: at }, `a record of ${length} bytes does not fit into its block`)
   }
-  if (headerSize + length > left) {
+  if (logHeaderBytes + length > left) {
     const next = wholeRecordAfter(bytes, at)
     if (next === undefined) return 'torn'
-    throw new LogDamage(
+    throw new LogDamageError(
       { file, offset: at },
       `a record claims to run past the end of the file, but a whole one starts at byte ${next}`,
     )
   }
-  const end = at + headerSize + length
-  if (uint32LE(bytes, at) !== maskedCrc32c(bytes.subarray(at + 6, end))) {
-    throw new LogDamage({ file, offset: at }, 'the checksum of a record does not match')
+  const end = at + logHeaderBytes + length
+  if (readUint32LE(bytes, at) !== maskedCrc32c(bytes.subarray(at + 6, end))) {
+    throw new LogDamageError({ file, offset: at }, 'the checksum of a record does not match')
   }
-  if (kind < full || kind > last) throw new LogDamage({ file, offset: at }, `a record is of the unknown type ${kind}`)
-  return { kind, data: bytes.subarray(at + headerSize, end) }
+  if (kind < full || kind > last)
+    throw new LogDamageError({ file, offset: at }, `a record is of the unknown type ${kind}`)
+  return { kind, data: bytes.subarray(at + logHeaderBytes, end) }
 }
 
 /**
@@ -102,11 +103,11 @@ function readFragment(file: string, bytes: Uint8Array, at: number, room: number)
  * truncated record.
  */
 function wholeRecordAfter(bytes: Uint8Array, at: number): number | undefined {
-  for (let next = at + headerSize; next + headerSize <= bytes.length; next++) {
+  for (let next = at + logHeaderBytes; next + logHeaderBytes <= bytes.length; next++) {
     const kind = bytes[next + 6] ?? 0
-    const end = next + headerSize + (bytes[next + 4] ?? 0) + (bytes[next + 5] ?? 0) * 256
+    const end = next + logHeaderBytes + (bytes[next + 4] ?? 0) + (bytes[next + 5] ?? 0) * 256
     if (kind < full || kind > last || end > bytes.length) continue
-    if (uint32LE(bytes, next) === maskedCrc32c(bytes.subarray(next + 6, end))) return next
+    if (readUint32LE(bytes, next) === maskedCrc32c(bytes.subarray(next + 6, end))) return next
   }
   return undefined
 }

@@ -1,10 +1,10 @@
 // Reads a LevelDB manifest, which lists the live files (google/leveldb db/version_edit.cc).
-import { Cursor, latin1 } from '../replicated-log/cursor.ts'
-import { type FilePosition, LogDamage } from '../replicated-log/damage.ts'
-import { type LevelDbRecord, readLogFile } from './log-file.ts'
+import { ByteCursor, decodeLatin1 } from '../replicated-log/cursor.ts'
+import { type FilePosition, LogDamageError } from '../replicated-log/damage.ts'
+import { type LevelDbRecord, readLevelDbLog } from './log-file.ts'
 
 /** LevelDB's default comparator. Mesos sets none of its own (apache/mesos src/log/leveldb.cpp). */
-export const comparator = 'leveldb.BytewiseComparator'
+export const levelDbComparatorName = 'leveldb.BytewiseComparator'
 
 export interface TableFile {
   readonly number: number
@@ -24,9 +24,9 @@ export interface LevelDbManifest {
   readonly tornTail: FilePosition | undefined
 }
 
-/** @throws LogDamage */
+/** @throws LogDamageError */
 export function readLevelDbManifest(file: string, bytes: Uint8Array): LevelDbManifest {
-  const { records, tornTail } = readLogFile(file, bytes)
+  const { records, tornTail } = readLevelDbLog(file, bytes)
   const tables = new Map<number, TableFile>()
   let logNumber: number | undefined
   let lastSequence: bigint | undefined
@@ -35,7 +35,7 @@ export function readLevelDbManifest(file: string, bytes: Uint8Array): LevelDbMan
   for (const record of records) {
     const edit = readEdit(record)
     for (const gone of edit.deleted) {
-      if (!tables.delete(gone)) throw new LogDamage(record.place, `deletes table ${gone}, which was not live`)
+      if (!tables.delete(gone)) throw new LogDamageError(record.place, `deletes table ${gone}, which was not live`)
     }
     for (const table of edit.added) tables.set(table.number, table)
     logNumber = edit.logNumber ?? logNumber
@@ -44,7 +44,10 @@ export function readLevelDbManifest(file: string, bytes: Uint8Array): LevelDbMan
   }
 
   if (logNumber === undefined || lastSequence === undefined) {
-    throw new LogDamage({ file, offset: 0 }, 'names no write-ahead log or no sequence number: its beginning is missing')
+    throw new LogDamageError(
+      { file, offset: 0 },
+      'names no write-ahead log or no sequence number: its beginning is missing',
+    )
   }
   return { file, tables: [...tables.values()], logNumber, previousLog, lastSequence, tornTail }
 }
@@ -58,14 +61,15 @@ interface Edit {
 }
 
 function readEdit({ data, place }: LevelDbRecord): Edit {
-  const cursor = new Cursor(data, place)
+  const cursor = new ByteCursor(data, place)
   const edit: Edit = { deleted: [], added: [] }
   while (!cursor.done) {
     const tag = cursor.count()
     switch (tag) {
       case 1: {
-        const name = latin1(cursor.prefixed())
-        if (name !== comparator) throw new LogDamage(place, `keys are ordered by ${name}, not by ${comparator}`)
+        const name = decodeLatin1(cursor.prefixed())
+        if (name !== levelDbComparatorName)
+          throw new LogDamageError(place, `keys are ordered by ${name}, not by ${levelDbComparatorName}`)
         break
       }
       case 2:
@@ -98,7 +102,7 @@ function readEdit({ data, place }: LevelDbRecord): Edit {
         edit.previousLog = cursor.count()
         break
       default:
-        throw new LogDamage(place, `has the unknown tag ${tag}`)
+        throw new LogDamageError(place, `has the unknown tag ${tag}`)
     }
   }
   return edit

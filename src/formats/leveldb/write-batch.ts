@@ -1,7 +1,7 @@
 // Reads the write batches of a write-ahead log (google/leveldb db/write_batch.cc).
-import { Cursor, latin1, uint32LE, uint64LE } from '../replicated-log/cursor.ts'
-import { LogDamage } from '../replicated-log/damage.ts'
-import type { Entry } from './entry.ts'
+import { ByteCursor, decodeLatin1, readUint32LE, readUint64LE } from '../replicated-log/cursor.ts'
+import { LogDamageError } from '../replicated-log/damage.ts'
+import type { LevelDbEntry } from './entry.ts'
 import type { LevelDbRecord } from './log-file.ts'
 
 const headerSize = 12
@@ -9,23 +9,23 @@ const headerSize = 12
 export interface WriteBatch {
   /** Sequence number of its first entry. */
   readonly sequence: bigint
-  readonly entries: readonly Entry[]
+  readonly entries: readonly LevelDbEntry[]
 }
 
-/** @throws LogDamage */
-export function readBatch({ data, place }: LevelDbRecord): WriteBatch {
-  if (data.length < headerSize) throw new LogDamage(place, 'too short for a write batch')
-  const first = uint64LE(data, 0)
-  const count = uint32LE(data, 8)
-  const cursor = new Cursor(data.subarray(headerSize), place)
-  const entries: Entry[] = []
+/** @throws LogDamageError */
+export function readWriteBatch({ data, place }: LevelDbRecord): WriteBatch {
+  if (data.length < headerSize) throw new LogDamageError(place, 'too short for a write batch')
+  const first = readUint64LE(data, 0)
+  const count = readUint32LE(data, 8)
+  const cursor = new ByteCursor(data.subarray(headerSize), place)
+  const entries: LevelDbEntry[] = []
   while (!cursor.done) {
     const kind = cursor.byte()
-    if (kind > 1) throw new LogDamage(place, `a write is of the unknown kind ${kind}`)
-    const key = latin1(cursor.prefixed())
+    if (kind > 1) throw new LogDamageError(place, `a write is of the unknown kind ${kind}`)
+    const key = decodeLatin1(cursor.prefixed())
     const value = kind === 1 ? cursor.prefixed() : undefined
     entries.push({ key, value, sequence: first + BigInt(entries.length), place })
   }
-  if (entries.length !== count) throw new LogDamage(place, `announces ${count} writes and holds ${entries.length}`)
+  if (entries.length !== count) throw new LogDamageError(place, `announces ${count} writes and holds ${entries.length}`)
   return { sequence: first, entries }
 }

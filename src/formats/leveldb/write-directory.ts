@@ -1,16 +1,16 @@
 // Writes a LevelDB directory with all values in one write-ahead log.
 // Sources: google/leveldb doc/log_format.md, db/version_edit.cc, db/write_batch.cc.
 import { maskedCrc32c } from './crc32c.ts'
-import { blockSize, fragmentType, headerSize } from './log-file.ts'
-import { comparator } from './manifest.ts'
+import { logBlockBytes, logFragmentTypes, logHeaderBytes } from './log-file.ts'
+import { levelDbComparatorName } from './manifest.ts'
 
-const { full, first, middle, last } = fragmentType
+const { full, first, middle, last } = logFragmentTypes
 
 const manifestNumber = 2
 const logNumber = 3
 
 /** Returns the files of a LevelDB with these values. Keys have one character per byte. */
-export function levelDbDirectory(values: ReadonlyMap<string, Uint8Array>): ReadonlyMap<string, Buffer> {
+export function buildLevelDbFiles(values: ReadonlyMap<string, Uint8Array>): ReadonlyMap<string, Buffer> {
   const manifest = `MANIFEST-${String(manifestNumber).padStart(6, '0')}`
   const batches = [...values].map(([key, value], at) => batch(BigInt(at + 1), key, value))
   return new Map([
@@ -24,7 +24,7 @@ export function levelDbDirectory(values: ReadonlyMap<string, Uint8Array>): Reado
 function versionEdit(): Buffer {
   const fields = [
     varint(1),
-    lengthPrefixed(Buffer.from(comparator)),
+    encodeLengthPrefixed(Buffer.from(levelDbComparatorName)),
     ...[2, logNumber, 9, 0, 3, logNumber + 1, 4, 0].map(varint),
   ]
   return Buffer.concat(fields)
@@ -35,11 +35,11 @@ function batch(sequence: bigint, key: string, value: Uint8Array): Buffer {
   head.writeBigUInt64LE(sequence)
   head.writeUInt32LE(1, 8)
   head.writeUInt8(1, 12) // The record type: 1 is a put.
-  return Buffer.concat([head, lengthPrefixed(Buffer.from(key, 'latin1')), lengthPrefixed(value)])
+  return Buffer.concat([head, encodeLengthPrefixed(Buffer.from(key, 'latin1')), encodeLengthPrefixed(value)])
 }
 
 /** Prefixes bytes with their length as a varint, as in LevelDB and protocol buffers. */
-export const lengthPrefixed = (bytes: Uint8Array): Buffer => Buffer.concat([varint(bytes.length), bytes])
+export const encodeLengthPrefixed = (bytes: Uint8Array): Buffer => Buffer.concat([varint(bytes.length), bytes])
 
 function varint(value: number): Buffer {
   const bytes: number[] = []
@@ -58,12 +58,12 @@ function logFile(records: readonly Buffer[]): Buffer {
   }
   for (const record of records) {
     for (let from = 0, isWhole = false; !isWhole; ) {
-      const room = blockSize - (at % blockSize)
-      if (room < headerSize) {
+      const room = logBlockBytes - (at % logBlockBytes)
+      if (room < logHeaderBytes) {
         add(Buffer.alloc(room))
         continue
       }
-      const to = Math.min(record.length, from + room - headerSize)
+      const to = Math.min(record.length, from + room - logHeaderBytes)
       const begins = from === 0
       isWhole = to === record.length
       add(fragment(begins ? (isWhole ? full : first) : isWhole ? last : middle, record.subarray(from, to)))

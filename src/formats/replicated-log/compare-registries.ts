@@ -5,7 +5,7 @@ import type { RegistrySummary } from './registry.ts'
  * Returns a string for each entry of a registry. It omits the times at which agents were lost and rounds numbers to 12
  * digits, because JSON rounds both.
  */
-function thingsIn(registry: RegistrySummary): ReadonlySet<string> {
+function listEntries(registry: RegistrySummary): ReadonlySet<string> {
   const { agents, unreachable, gone, quotas, weights, maintenance, machines } = registry
   return new Set([
     ...agents.map(({ id, hostname, deactivated }) => `agent ${hostname} (${id}${deactivated ? ', deactivated' : ''})`),
@@ -32,7 +32,7 @@ const amounts = (resources: Readonly<Record<string, number>>): string =>
     .map(([name, value]) => `${name} ${rounded(value)}`)
     .join(', ') || 'none'
 
-export interface Behind {
+export interface RegistryDiff {
   /** Entries that the leader has and the copy lacks. */
   readonly lacks: readonly string[]
   /** Entries that the copy still has although the leader removed them. */
@@ -40,7 +40,7 @@ export interface Behind {
 }
 
 /** Returns the registry without its agents, which come and go. */
-export const settingsIn = (registry: RegistrySummary): RegistrySummary => ({
+export const registryWithoutAgents = (registry: RegistrySummary): RegistrySummary => ({
   ...registry,
   agents: [],
   unreachable: [],
@@ -48,8 +48,8 @@ export const settingsIn = (registry: RegistrySummary): RegistrySummary => ({
 })
 
 /** Returns the entries that only one of the two registries has. */
-export function differencesOf(copy: RegistrySummary, leader: RegistrySummary): Behind {
-  const [held, wanted] = [thingsIn(copy), thingsIn(leader)]
+export function diffRegistries(copy: RegistrySummary, leader: RegistrySummary): RegistryDiff {
+  const [held, wanted] = [listEntries(copy), listEntries(leader)]
   return {
     lacks: [...wanted].filter(thing => !held.has(thing)),
     keeps: [...held].filter(thing => !wanted.has(thing)),
@@ -57,24 +57,24 @@ export function differencesOf(copy: RegistrySummary, leader: RegistrySummary): B
 }
 
 /** Only this many entries are listed. The rest are counted. */
-const named = 20
+const maxListed = 20
 
-export function sayBehind({ lacks, keeps }: Behind): string[] {
+export function formatRegistryDiff({ lacks, keeps }: RegistryDiff): string[] {
   const all = [...lacks.map(thing => `lacks ${thing}`), ...keeps.map(thing => `still has ${thing}`)]
-  return all.length > named ? [...all.slice(0, named), `and ${all.length - named} more`] : all
+  return all.length > maxListed ? [...all.slice(0, maxListed), `and ${all.length - maxListed} more`] : all
 }
 
 /**
  * Returns how a copy lags behind what the leader had before the copy was taken. The registry may have changed in the
  * meantime, so if they differ the leader is asked again. An entry is correct if it agrees with either answer.
  */
-export async function behindLeader(
+export async function findStaleRegistryEntries(
   copy: RegistrySummary,
   before: RegistrySummary,
   now: () => Promise<RegistrySummary>,
-): Promise<Behind> {
-  const { lacks, keeps } = differencesOf(copy, before)
+): Promise<RegistryDiff> {
+  const { lacks, keeps } = diffRegistries(copy, before)
   if (lacks.length + keeps.length === 0) return { lacks, keeps }
-  const still = thingsIn(await now())
+  const still = listEntries(await now())
   return { lacks: lacks.filter(thing => still.has(thing)), keeps: keeps.filter(thing => !still.has(thing)) }
 }

@@ -1,8 +1,8 @@
 // Reads little-endian numbers and varints from bytes.
-import { type FilePosition, LogDamage } from './damage.ts'
+import { type FilePosition, LogDamageError } from './damage.ts'
 
-/** A sequential reader. It throws LogDamage at `place` if the bytes are malformed or run out. */
-export class Cursor {
+/** A sequential reader. It throws LogDamageError at `place` if the bytes are malformed or run out. */
+export class ByteCursor {
   readonly #bytes: Uint8Array
   readonly #place: FilePosition
   #at = 0
@@ -18,7 +18,7 @@ export class Cursor {
 
   byte(): number {
     const byte = this.#bytes[this.#at]
-    if (byte === undefined) throw new LogDamage(this.#place, 'ends too early')
+    if (byte === undefined) throw new LogDamageError(this.#place, 'ends too early')
     this.#at++
     return byte
   }
@@ -26,7 +26,7 @@ export class Cursor {
   take(length: number): Uint8Array {
     const end = this.#at + length
     if (end > this.#bytes.length) {
-      throw new LogDamage(this.#place, `${length} bytes announced, ${this.#bytes.length - this.#at} left`)
+      throw new LogDamageError(this.#place, `${length} bytes announced, ${this.#bytes.length - this.#at} left`)
     }
     const taken = this.#bytes.subarray(this.#at, end)
     this.#at = end
@@ -41,13 +41,14 @@ export class Cursor {
       value |= BigInt(byte & 0x7f) << shift
       if (byte < 0x80) return BigInt.asUintN(64, value)
     }
-    throw new LogDamage(this.#place, 'a varint does not end')
+    throw new LogDamageError(this.#place, 'a varint does not end')
   }
 
   /** Reads a varint that is a length, an offset or a file number. A value beyond 2^53 can only be damage. */
   count(): number {
     const value = this.varint()
-    if (value > BigInt(Number.MAX_SAFE_INTEGER)) throw new LogDamage(this.#place, `${value} is too large to be a size`)
+    if (value > BigInt(Number.MAX_SAFE_INTEGER))
+      throw new LogDamageError(this.#place, `${value} is too large to be a size`)
     return Number(value)
   }
 
@@ -56,15 +57,15 @@ export class Cursor {
   }
 }
 
-export function uint32LE(bytes: Uint8Array, at: number): number {
+export function readUint32LE(bytes: Uint8Array, at: number): number {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).getUint32(at, true)
 }
 
-export function uint64LE(bytes: Uint8Array, at: number): bigint {
+export function readUint64LE(bytes: Uint8Array, at: number): bigint {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).getBigUint64(at, true)
 }
 
 /** Decodes one character per byte, so that comparing the strings compares the bytes. */
-export function latin1(bytes: Uint8Array): string {
+export function decodeLatin1(bytes: Uint8Array): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('latin1')
 }

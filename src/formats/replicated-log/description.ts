@@ -1,7 +1,7 @@
 // Describes a replica for `--json`, and finds reasons not to restore it.
-import { type OverlaySummary, overlayVariable, summarizeOverlay } from './overlay.ts'
-import { type RegistrySummary, registryVariable, summarizeRegistry } from './registry.ts'
-import type { Replica, Variable } from './replica.ts'
+import { type OverlaySummary, overlayVariableName, summarizeOverlay } from './overlay.ts'
+import { type RegistrySummary, registryVariableName, summarizeRegistryVariable } from './registry.ts'
+import type { LogVariable, Replica } from './replica.ts'
 
 interface Kept {
   readonly uuid: string
@@ -20,7 +20,7 @@ export interface ReplicaDescription {
   readonly variables: { readonly [name: string]: VariableDescription }
 }
 
-/** @throws LogDamage if a known variable can't be decoded */
+/** @throws LogDamageError if a known variable can't be decoded */
 export function describeReplica(replica: Replica): ReplicaDescription {
   const { status, begin, end, holes, unlearned, variables } = replica
   return {
@@ -33,20 +33,20 @@ export function describeReplica(replica: Replica): ReplicaDescription {
   }
 }
 
-function describeVariable(name: string, variable: Variable): VariableDescription {
+function describeVariable(name: string, variable: LogVariable): VariableDescription {
   const kept = { uuid: variable.uuid, bytes: variable.value.length }
   switch (name) {
-    case registryVariable:
-      return { ...kept, ...summarizeRegistry(variable) }
-    case overlayVariable:
+    case registryVariableName:
+      return { ...kept, ...summarizeRegistryVariable(variable) }
+    case overlayVariableName:
       return { ...kept, ...summarizeOverlay(variable) }
     default:
       return kept
   }
 }
 
-/** Returns the reasons not to restore an intact replica, or an empty list. Call `settleEnd` first. */
-export function concerns(replica: Replica, variable: string): string[] {
+/** Returns the reasons not to restore an intact replica, or an empty list. Call `settleTrailingWrites` first. */
+export function findRestoreConcerns(replica: Replica, variable: string): string[] {
   const { status, holes, unlearned, variables } = replica
   const found: string[] = []
   if (status !== 'VOTING')
@@ -54,7 +54,7 @@ export function concerns(replica: Replica, variable: string): string[] {
   if (holes.length > 0) found.push(`it lacks ${positions(holes)}`)
   if (unlearned.length > 0) found.push(`it does not know what was chosen at ${positions(unlearned)}`)
   // Until the first agent joins an overlay network, its log is empty.
-  const isNew = variable === overlayVariable && variables.size === 0
+  const isNew = variable === overlayVariableName && variables.size === 0
   if (!variables.has(variable) && !isNew) found.push(`it holds no ${variable}`)
   return found
 }

@@ -11,7 +11,7 @@
  * The variables `root` and `within` must be set before this script. If `keep` names a folder on the same disk, the copy
  * is left there.
  */
-export const hotCopyText = `
+export const logHotCopyScript = `
 set -u
 umask 077
 PATH=/usr/sbin:/usr/bin:/sbin:/bin

@@ -1,7 +1,7 @@
 // Makes the script that copies replicated logs on a running master.
-import { hotCopyText } from './hot-copy-text.ts'
+import { logHotCopyScript } from './hot-copy-text.ts'
 
-export interface HotCopyOptions {
+export interface LogCopyOptions {
   /** The absolute path of the folder that contains `replicated_log` and `overlay_replicated_log`. */
   readonly root: string
   /** The time after which a stalled transfer is abandoned, because its hard links keep deleted tables on the disk. */
@@ -18,16 +18,16 @@ export interface HotCopyOptions {
  * The tar stream on stdout is complete only after exit 0; verify it with `decodeLogArchive`.
  * @throws RangeError if `root` is not absolute or `timeoutSeconds` is not positive
  */
-export function logCopyScript({ root, timeoutSeconds, keep }: HotCopyOptions): string {
+export function buildLogCopyScript({ root, timeoutSeconds, keep }: LogCopyOptions): string {
   if (!root.startsWith('/')) throw new RangeError(`the folder of the replicated logs must be absolute, not "${root}"`)
   if (!Number.isInteger(timeoutSeconds) || timeoutSeconds < 1)
     throw new RangeError(`${timeoutSeconds} is no number of seconds to wait`)
   const kept = keep === undefined ? '' : `keep=${quoted(keep)}\n`
-  return `root=${quoted(root)}\nwithin=${timeoutSeconds}\n${kept}${hotCopyText}`
+  return `root=${quoted(root)}\nwithin=${timeoutSeconds}\n${kept}${logHotCopyScript}`
 }
 
 /** `sh -c SCRIPT kept FOLDER` prints the copy that `keep` left there as a tar stream. */
-export const keptLogsScript = `set -eu
+export const streamSavedLogsScript = `set -eu
 set -- "$1" $(cd "$1" && ls -d ./replicated_log ./overlay_replicated_log 2>/dev/null || :)
 tar -cf - -C "$@" || [ $? -eq 1 ]
 `

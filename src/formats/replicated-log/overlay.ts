@@ -1,8 +1,8 @@
 // Reads the state of overlay networks (overlay/overlay.proto of DC/OS' Mesos modules).
-import { messageIn, type Variable } from './replica.ts'
+import { decodeVariableMessage, type LogVariable } from './replica.ts'
 
 /** The name of the variable in the replicated log that holds the overlay state (overlay/master.cpp). */
-export const overlayVariable = 'network-state'
+export const overlayVariableName = 'network-state'
 
 export interface OverlaySummary {
   readonly overlays: readonly { readonly name: string; readonly subnet: string | null }[]
@@ -12,9 +12,9 @@ export interface OverlaySummary {
   }[]
 }
 
-/** @throws LogDamage if a required field is missing */
-export function summarizeOverlay(variable: Variable): OverlaySummary {
-  const state = messageIn(variable, overlayVariable)
+/** @throws LogDamageError if a required field is missing */
+export function summarizeOverlay(variable: LogVariable): OverlaySummary {
+  const state = decodeVariableMessage(variable, overlayVariableName)
   const overlays = state.message(1, 'network')?.messages(3, 'overlays') ?? []
   return {
     overlays: overlays.map(overlay => ({ name: overlay.requiredText(1, 'name'), subnet: overlay.text(2) ?? null })),

@@ -1,6 +1,6 @@
 // Reads protocol buffers without a schema (protobuf.dev/programming-guides/encoding).
-import { Cursor } from './cursor.ts'
-import { type FilePosition, LogDamage } from './damage.ts'
+import { ByteCursor } from './cursor.ts'
+import { type FilePosition, LogDamageError } from './damage.ts'
 
 /** One field as it was encoded. `bits` are little-endian. */
 type WireField =
@@ -9,12 +9,12 @@ type WireField =
   | { readonly number: number; readonly kind: 'fixed64' | 'fixed32'; readonly bits: Uint8Array }
 
 /** A message's fields in the order in which they were written. `name` and `place` are used in errors. */
-export class WireMessage {
+export class ProtobufMessage {
   readonly name: string
   readonly place: FilePosition
   readonly #fields: readonly WireField[]
 
-  /** @throws LogDamage if the bytes are not a sequence of fields */
+  /** @throws LogDamageError if the bytes are not a sequence of fields */
   constructor(bytes: Uint8Array, name: string, place: FilePosition) {
     this.name = name
     this.place = place
@@ -45,19 +45,22 @@ export class WireMessage {
   }
 
   /** proto2 merges repeated messages of an optional field. */
-  message(number: number, name: string): WireMessage | undefined {
+  message(number: number, name: string): ProtobufMessage | undefined {
     const parts = this.#allBytes(number)
-    return parts.length === 0 ? undefined : new WireMessage(Buffer.concat(parts), `${this.name}.${name}`, this.place)
+    return parts.length === 0
+      ? undefined
+      : new ProtobufMessage(Buffer.concat(parts), `${this.name}.${name}`, this.place)
   }
 
-  messages(number: number, name: string): WireMessage[] {
+  messages(number: number, name: string): ProtobufMessage[] {
     return this.#allBytes(number).map(
-      (bytes, index) => new WireMessage(bytes, `${this.name}.${name}[${index}]`, this.place),
+      (bytes, index) => new ProtobufMessage(bytes, `${this.name}.${name}[${index}]`, this.place),
     )
   }
 
   required<T>(value: T | undefined, field: string): T {
-    if (value === undefined) throw new LogDamage(this.place, `${this.name}: the required field ${field} is missing`)
+    if (value === undefined)
+      throw new LogDamageError(this.place, `${this.name}: the required field ${field} is missing`)
     return value
   }
 
@@ -65,7 +68,7 @@ export class WireMessage {
     return this.required(this.text(number), name)
   }
 
-  requiredMessage(number: number, name: string): WireMessage {
+  requiredMessage(number: number, name: string): ProtobufMessage {
     return this.required(this.message(number, name), name)
   }
 
@@ -78,23 +81,26 @@ export class WireMessage {
   }
 
   #wrongKind(field: WireField, wanted: string): never {
-    throw new LogDamage(this.place, `${this.name}: field ${field.number} is a ${field.kind}, ${wanted} was expected`)
+    throw new LogDamageError(
+      this.place,
+      `${this.name}: field ${field.number} is a ${field.kind}, ${wanted} was expected`,
+    )
   }
 }
 
 function readFields(bytes: Uint8Array, name: string, place: FilePosition): WireField[] {
-  const cursor = new Cursor(bytes, place)
+  const cursor = new ByteCursor(bytes, place)
   const fields: WireField[] = []
   while (!cursor.done) {
     const tag = cursor.count()
     const number = Math.floor(tag / 8)
-    if (number === 0) throw new LogDamage(place, `${name}: a field has the number 0`)
+    if (number === 0) throw new LogDamageError(place, `${name}: a field has the number 0`)
     fields.push(readField(number, tag % 8, cursor, name, place))
   }
   return fields
 }
 
-function readField(number: number, type: number, cursor: Cursor, name: string, place: FilePosition): WireField {
+function readField(number: number, type: number, cursor: ByteCursor, name: string, place: FilePosition): WireField {
   switch (type) {
     case 0:
       return { number, kind: 'varint', value: cursor.varint() }
@@ -105,6 +111,6 @@ function readField(number: number, type: number, cursor: Cursor, name: string, p
     case 5:
       return { number, kind: 'fixed32', bits: cursor.take(4) }
     default:
-      throw new LogDamage(place, `${name}: field ${number} has the unknown wire type ${type}`)
+      throw new LogDamageError(place, `${name}: field ${number} has the unknown wire type ${type}`)
   }
 }

@@ -2,24 +2,24 @@
 // Sources: apache/mesos src/messages/log.proto, src/messages/state.proto, src/log/leveldb.cpp
 // (keys).
 
-import type { LiveValue } from '../leveldb/directory.ts'
-import { type FilePosition, LogDamage } from './damage.ts'
-import { WireMessage } from './protobuf.ts'
+import type { LevelDbValue } from '../leveldb/directory.ts'
+import { type FilePosition, LogDamageError } from './damage.ts'
+import { ProtobufMessage } from './protobuf.ts'
 
 /** Only `VOTING` replicas take part in consensus. The others are new or catching up. */
-export type Status = 'VOTING' | 'RECOVERING' | 'STARTING' | 'EMPTY'
+export type ReplicaStatus = 'VOTING' | 'RECOVERING' | 'STARTING' | 'EMPTY'
 
-const statuses: readonly (Status | undefined)[] = [undefined, 'VOTING', 'RECOVERING', 'STARTING', 'EMPTY']
+const statuses: readonly (ReplicaStatus | undefined)[] = [undefined, 'VOTING', 'RECOVERING', 'STARTING', 'EMPTY']
 
-export interface Metadata {
+export interface ReplicaMetadata {
   readonly kind: 'metadata'
-  readonly status: Status
+  readonly status: ReplicaStatus
   /** The highest Paxos proposal that the replica has implicitly promised. */
   readonly promised: bigint
 }
 
 /** The value accepted at a position. An action without one was promised, but has accepted nothing yet. */
-type Deed =
+type ActionPayload =
   | { readonly type: 'NOP'; readonly tombstone: boolean }
   | { readonly type: 'APPEND'; readonly bytes: Uint8Array }
   | { readonly type: 'TRUNCATE'; readonly to: number }
@@ -29,11 +29,11 @@ export interface LogAction {
   readonly position: number
   /** True if a quorum is known to have chosen this action. */
   readonly learned: boolean
-  readonly deed: Deed | undefined
+  readonly deed: ActionPayload | undefined
   readonly place: FilePosition
 }
 
-export type Operation =
+export type VariableOperation =
   | { readonly type: 'SNAPSHOT'; readonly name: string; readonly uuid: string; readonly value: Uint8Array }
   | { readonly type: 'EXPUNGE'; readonly name: string }
 
@@ -48,9 +48,9 @@ function keyOf(position: number): string {
   return shown.length <= 10 ? shown.padStart(10, '0') : `A${shown.padStart(20, '0')}`
 }
 
-/** Decodes one record. @throws LogDamage if it breaks a rule that every Mesos master follows */
-export function readRecord(key: string, { value, place }: LiveValue): Metadata | LogAction {
-  const record = new WireMessage(value, `record ${JSON.stringify(key)}`, place)
+/** Decodes one record. @throws LogDamageError if it breaks a rule that every Mesos master follows */
+export function readReplicaRecord(key: string, { value, place }: LevelDbValue): ReplicaMetadata | LogAction {
+  const record = new ProtobufMessage(value, `record ${JSON.stringify(key)}`, place)
   const type = record.required(record.varint(1), 'type')
   switch (type) {
     case 1n: {
@@ -68,21 +68,21 @@ export function readRecord(key: string, { value, place }: LiveValue): Metadata |
       expectKey(key, metadataKey, place)
       return readMetadata(record.requiredMessage(4, 'metadata'))
     default:
-      throw new LogDamage(place, `${record.name} is of the unknown type ${type}`)
+      throw new LogDamageError(place, `${record.name} is of the unknown type ${type}`)
   }
 }
 
-function readMetadata(message: WireMessage): Metadata {
+function readMetadata(message: ProtobufMessage): ReplicaMetadata {
   const number = message.required(message.varint(1), 'status')
   const status = statuses[Number(number)]
-  if (!status) throw new LogDamage(message.place, `${message.name} has the unknown status ${number}`)
+  if (!status) throw new LogDamageError(message.place, `${message.name} has the unknown status ${number}`)
   return { kind: 'metadata', status, promised: message.required(message.varint(2), 'promised') }
 }
 
-function readAction(message: WireMessage): LogAction {
+function readAction(message: ProtobufMessage): LogAction {
   const promised = message.required(message.varint(2), 'promised')
   const performed = message.varint(3)
-  const deed = readDeed(message)
+  const deed = readActionPayload(message)
   const learned = (message.varint(4) ?? 0n) !== 0n
   const broken =
     (performed === undefined) !== (deed === undefined)
@@ -92,11 +92,11 @@ function readAction(message: WireMessage): LogAction {
         : performed !== undefined && performed > promised
           ? `was performed for proposal ${performed}, above the promised ${promised}`
           : undefined
-  if (broken) throw new LogDamage(message.place, `${message.name} ${broken}`)
+  if (broken) throw new LogDamageError(message.place, `${message.name} ${broken}`)
   return { kind: 'action', position: readPosition(message, 1, 'position'), learned, deed, place: message.place }
 }
 
-function readDeed(message: WireMessage): Deed | undefined {
+function readActionPayload(message: ProtobufMessage): ActionPayload | undefined {
   const type = message.varint(5)
   switch (type) {
     case undefined:
@@ -113,29 +113,30 @@ function readDeed(message: WireMessage): Deed | undefined {
         to: readPosition(message.requiredMessage(8, 'truncate'), 1, 'to'),
       }
     default:
-      throw new LogDamage(message.place, `${message.name} is of the unknown type ${type}`)
+      throw new LogDamageError(message.place, `${message.name} is of the unknown type ${type}`)
   }
 }
 
-function readPosition(message: WireMessage, number: number, field: string): number {
+function readPosition(message: ProtobufMessage, number: number, field: string): number {
   const position = message.required(message.varint(number), field)
   if (position >= BigInt(Number.MAX_SAFE_INTEGER)) {
-    throw new LogDamage(message.place, `${message.name}: ${field} ${position} cannot be a position`)
+    throw new LogDamageError(message.place, `${message.name}: ${field} ${position} cannot be a position`)
   }
   return Number(position)
 }
 
 function expectKey(key: string, wanted: string, place: FilePosition): void {
-  if (key !== wanted) throw new LogDamage(place, `stands under the key ${JSON.stringify(key)}, ${wanted} was expected`)
+  if (key !== wanted)
+    throw new LogDamageError(place, `stands under the key ${JSON.stringify(key)}, ${wanted} was expected`)
 }
 
 /**
  * Reads what an append does to a variable. Refuses DIFFs, which masters never write (apache/mesos
  * src/master/main.cpp: 0 diffs between snapshots).
- * @throws LogDamage
+ * @throws LogDamageError
  */
-export function readOperation(bytes: Uint8Array, name: string, place: FilePosition): Operation {
-  const message = new WireMessage(bytes, name, place)
+export function readVariableOperation(bytes: Uint8Array, name: string, place: FilePosition): VariableOperation {
+  const message = new ProtobufMessage(bytes, name, place)
   const type = message.required(message.varint(1), 'type')
   switch (type) {
     case 1n: {
@@ -153,14 +154,15 @@ export function readOperation(bytes: Uint8Array, name: string, place: FilePositi
       return { type: 'EXPUNGE', name: expunge.requiredText(1, 'name') }
     }
     case 3n:
-      throw new LogDamage(place, `${name} is a DIFF, which dcosctl does not read (Mesos masters never write one)`)
+      throw new LogDamageError(place, `${name} is a DIFF, which dcosctl does not read (Mesos masters never write one)`)
     default:
-      throw new LogDamage(place, `${name} is of the unknown type ${type}`)
+      throw new LogDamageError(place, `${name} is of the unknown type ${type}`)
   }
 }
 
-function uuidText(bytes: Uint8Array, entry: WireMessage): string {
-  if (bytes.length !== 16) throw new LogDamage(entry.place, `${entry.name}: the uuid has ${bytes.length} bytes, not 16`)
+function uuidText(bytes: Uint8Array, entry: ProtobufMessage): string {
+  if (bytes.length !== 16)
+    throw new LogDamageError(entry.place, `${entry.name}: the uuid has ${bytes.length} bytes, not 16`)
   return Buffer.from(bytes)
     .toString('hex')
     .replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')

@@ -1,10 +1,10 @@
 // Reads the registry of Mesos masters, from a log or from `/registrar(1)/registry`.
 import { z } from 'zod'
-import type { WireMessage } from './protobuf.ts'
-import { messageIn, type Variable } from './replica.ts'
+import type { ProtobufMessage } from './protobuf.ts'
+import { decodeVariableMessage, type LogVariable } from './replica.ts'
 
 /** The name of the variable in the replicated log that holds the registry (apache/mesos src/master/registrar.cpp). */
-export const registryVariable = 'registry'
+export const registryVariableName = 'registry'
 
 const id = z.object({ value: z.string() })
 /** Values beyond 2^53 arrive as strings. */
@@ -23,7 +23,7 @@ const maintenanceWindow = z.object({
 })
 
 /** The parts of the registry that we use. Mesos omits empty lists from the JSON. */
-export const registry = z.object({
+export const mesosRegistrySchema = z.object({
   slaves: z
     .object({
       slaves: z.array(z.object({ info: z.looseObject({ id, hostname: z.string() }), deactivated })).default([]),
@@ -47,7 +47,7 @@ export const registry = z.object({
   // A deleted schedule remains in the registry as an empty one.
   schedules: z.array(z.object({ windows: z.array(maintenanceWindow).default([]) })).default([]),
 })
-export type Registry = z.output<typeof registry>
+export type MesosRegistry = z.output<typeof mesosRegistrySchema>
 type MaintenanceWindow = z.output<typeof maintenanceWindow>
 
 interface Deactivated {
@@ -87,15 +87,16 @@ export interface RegistrySummary {
   readonly minimumCapabilities: readonly string[]
 }
 
-/** @throws LogDamage if a required field is missing */
-export const summarizeRegistry = (variable: Variable): RegistrySummary => summaryOf(registryIn(variable))
+/** @throws LogDamageError if a required field is missing */
+export const summarizeRegistryVariable = (variable: LogVariable): RegistrySummary =>
+  toRegistrySummary(registryIn(variable))
 
 /**
  * Decodes the registry. The field numbers are from apache/mesos src/master/registry.proto, include/mesos/mesos.proto
  * and include/mesos/quota/quota.proto.
  */
-function registryIn(variable: Variable): Registry {
-  const whole = messageIn(variable, registryVariable)
+function registryIn(variable: LogVariable): MesosRegistry {
+  const whole = decodeVariableMessage(variable, registryVariableName)
   const agentsIn = (number: number, name: string) => whole.message(number, name)?.messages(1, 'slaves') ?? []
   return {
     slaves: {
@@ -139,15 +140,15 @@ function registryIn(variable: Variable): Registry {
   }
 }
 
-const idIn = (message: WireMessage, number: number) => ({
+const idIn = (message: ProtobufMessage, number: number) => ({
   value: message.requiredMessage(number, 'id').requiredText(1, 'value'),
 })
 
-const isSet = (message: WireMessage, number: number): boolean => (message.varint(number) ?? 0n) !== 0n
+const isSet = (message: ProtobufMessage, number: number): boolean => (message.varint(number) ?? 0n) !== 0n
 
-const machineIn = (id: WireMessage) => ({ hostname: id.text(1) ?? '', ip: id.text(2) ?? '' })
+const machineIn = (id: ProtobufMessage) => ({ hostname: id.text(1) ?? '', ip: id.text(2) ?? '' })
 
-function windowIn(window: WireMessage): MaintenanceWindow {
+function windowIn(window: ProtobufMessage): MaintenanceWindow {
   const unavailability = window.requiredMessage(2, 'unavailability')
   const duration = unavailability.message(2, 'duration')
   return {
@@ -159,24 +160,24 @@ function windowIn(window: WireMessage): MaintenanceWindow {
   }
 }
 
-const nanosecondsIn = (time: WireMessage): bigint => BigInt.asIntN(64, time.required(time.varint(1), 'nanoseconds'))
+const nanosecondsIn = (time: ProtobufMessage): bigint => BigInt.asIntN(64, time.required(time.varint(1), 'nanoseconds'))
 
-function lostIn(agent: WireMessage): z.output<typeof lost> {
+function lostIn(agent: ProtobufMessage): z.output<typeof lost> {
   const timestamp = agent.requiredMessage(2, 'timestamp')
   return { id: idIn(agent, 1), timestamp: { nanoseconds: nanosecondsIn(timestamp) }, deactivated: isSet(agent, 4) }
 }
 
-const amountIn = (scalar: WireMessage) => ({ value: scalar.required(scalar.double(1), 'value') })
+const amountIn = (scalar: ProtobufMessage) => ({ value: scalar.required(scalar.double(1), 'value') })
 
 /** Protobuf encodes a map as repeated messages of key and value. */
-const amountsIn = (message: WireMessage, number: number, name: string) =>
+const amountsIn = (message: ProtobufMessage, number: number, name: string) =>
   Object.fromEntries(
     message
       .messages(number, name)
       .map(entry => [entry.text(1) ?? '', amountIn(entry.requiredMessage(2, 'value'))] as const),
   )
 
-export const summaryOf = (seen: Registry): RegistrySummary => ({
+export const toRegistrySummary = (seen: MesosRegistry): RegistrySummary => ({
   agents: seen.slaves.slaves.map(({ info, deactivated }) => ({
     id: info.id.value,
     hostname: info.hostname,
@@ -202,16 +203,16 @@ const nameOf = ({ hostname, ip }: z.output<typeof machineId>): string => hostnam
 
 const shownWindow = ({ machine_ids, unavailability: { start, duration } }: MaintenanceWindow) => ({
   machines: machine_ids.map(nameOf),
-  from: sayTime(start),
+  from: formatNanoseconds(start),
   ...(duration && { for: Math.round(Number(duration.nanoseconds) / 1e9) }),
 })
 
-const sayTime = (time: z.output<typeof nanoseconds>): string =>
+const formatNanoseconds = (time: z.output<typeof nanoseconds>): string =>
   new Date(Number(time.nanoseconds / 1_000_000n)).toISOString()
 
 const lostAgent = ({ id, timestamp, deactivated }: z.output<typeof lost>): LostAgent => ({
   id: id.value,
-  since: sayTime(timestamp),
+  since: formatNanoseconds(timestamp),
   ...ifSo(deactivated),
 })
 

@@ -1,26 +1,26 @@
 // Reads the Paxos state and the variables of one replica.
 
-import { type Files, type LevelDb, readLevelDb } from '../leveldb/directory.ts'
-import { type FilePosition, LogDamage } from './damage.ts'
-import { WireMessage } from './protobuf.ts'
-import { type LogAction, readOperation, readRecord, type Status } from './records.ts'
+import { type LevelDbContents, type LevelDbFiles, readLevelDb } from '../leveldb/directory.ts'
+import { type FilePosition, LogDamageError } from './damage.ts'
+import { ProtobufMessage } from './protobuf.ts'
+import { type LogAction, type ReplicaStatus, readReplicaRecord, readVariableOperation } from './records.ts'
 
 /** A replica that lacks more positions than this is reported as damaged instead of listing them. */
-const mostHoles = 100_000
+const maxHoles = 100_000
 
-export interface Variable {
+export interface LogVariable {
   /** A version id that changes with every write. */
   readonly uuid: string
   readonly value: Uint8Array
   readonly position: number
 }
 
-/** @throws LogDamage */
-export const messageIn = ({ value, position }: Variable, name: string): WireMessage =>
-  new WireMessage(value, name, { file: `${name} at position ${position}`, offset: 0 })
+/** @throws LogDamageError */
+export const decodeVariableMessage = ({ value, position }: LogVariable, name: string): ProtobufMessage =>
+  new ProtobufMessage(value, name, { file: `${name} at position ${position}`, offset: 0 })
 
 export interface Replica {
-  readonly status: Status
+  readonly status: ReplicaStatus
   /** The first and last position. Both are 0 in a log that was never written. */
   readonly begin: number
   readonly end: number
@@ -28,20 +28,20 @@ export interface Replica {
   readonly holes: readonly number[]
   /** Positions with a promise or a value that is not known to be chosen. */
   readonly unlearned: readonly number[]
-  readonly variables: ReadonlyMap<string, Variable>
+  readonly variables: ReadonlyMap<string, LogVariable>
   readonly tornTails: readonly FilePosition[]
 }
 
-/** Reads a replica, and checks every checksum, record and learned append. @throws LogDamage */
-export function readReplica(files: Files): Replica {
+/** Reads a replica, and checks every checksum, record and learned append. @throws LogDamageError */
+export function readReplica(files: LevelDbFiles): Replica {
   return replicaOf(readLevelDb(files))
 }
 
-function replicaOf({ values, tornTails }: LevelDb): Replica {
-  const records = [...values].map(([key, live]) => readRecord(key, live))
+function replicaOf({ values, tornTails }: LevelDbContents): Replica {
+  const records = [...values].map(([key, live]) => readReplicaRecord(key, live))
   const metadata = records.find(record => record.kind === 'metadata')
   if (!metadata)
-    throw new LogDamage({ file: 'CURRENT' }, 'leads to a database without the metadata record of a replicated log')
+    throw new LogDamageError({ file: 'CURRENT' }, 'leads to a database without the metadata record of a replicated log')
   const actions = records.filter(record => record.kind === 'action')
 
   const begin = actions.reduce((highest, action) => Math.max(highest, truncatesTo(action)), 0)
@@ -70,8 +70,8 @@ function holesIn(actions: readonly LogAction[], begin: number, end: number): num
   const holes: number[] = []
   let next = begin
   const reach = (position: number, place: { readonly file: string; readonly offset?: number }) => {
-    if (holes.length + position - next > mostHoles) {
-      throw new LogDamage(place, `more than ${mostHoles} positions are unknown before position ${position}`)
+    if (holes.length + position - next > maxHoles) {
+      throw new LogDamageError(place, `more than ${maxHoles} positions are unknown before position ${position}`)
     }
     for (; next < position; next++) holes.push(next)
   }
@@ -84,11 +84,11 @@ function holesIn(actions: readonly LogAction[], begin: number, end: number): num
   return holes
 }
 
-function fold(learned: readonly LogAction[]): Map<string, Variable> {
-  const variables = new Map<string, Variable>()
+function fold(learned: readonly LogAction[]): Map<string, LogVariable> {
+  const variables = new Map<string, LogVariable>()
   for (const { position, deed, place } of learned) {
     if (deed?.type !== 'APPEND') continue
-    const operation = readOperation(deed.bytes, `append at position ${position}`, place)
+    const operation = readVariableOperation(deed.bytes, `append at position ${position}`, place)
     if (operation.type === 'EXPUNGE') variables.delete(operation.name)
     else variables.set(operation.name, { uuid: operation.uuid, value: operation.value, position })
   }

@@ -1,8 +1,8 @@
 // Settles unfinished writes at the end of a copied replicated log.
-import { type Files, type LiveValue, readLevelDb } from '../leveldb/directory.ts'
-import { lengthPrefixed, levelDbDirectory } from '../leveldb/write-directory.ts'
-import { WireMessage } from './protobuf.ts'
-import { readRecord } from './records.ts'
+import { type LevelDbFiles, type LevelDbValue, readLevelDb } from '../leveldb/directory.ts'
+import { buildLevelDbFiles, encodeLengthPrefixed } from '../leveldb/write-directory.ts'
+import { ProtobufMessage } from './protobuf.ts'
+import { readReplicaRecord } from './records.ts'
 import { readReplica } from './replica.ts'
 
 /**
@@ -13,16 +13,19 @@ const typeAction = Buffer.from([0x08, 2])
 const fieldAction = Buffer.from([0x1a])
 const isLearned = Buffer.from([0x20, 1])
 
-function learned({ value, place }: LiveValue): Buffer {
-  const action = new WireMessage(value, 'record', place).bytes(3) ?? Buffer.alloc(0)
-  return Buffer.concat([typeAction, fieldAction, lengthPrefixed(Buffer.concat([action, isLearned]))])
+function learned({ value, place }: LevelDbValue): Buffer {
+  const action = new ProtobufMessage(value, 'record', place).bytes(3) ?? Buffer.alloc(0)
+  return Buffer.concat([typeAction, fieldAction, encodeLengthPrefixed(Buffer.concat([action, isLearned]))])
 }
 
 /**
  * Marks the last writes as learned, because they may have been acknowledged before this replica learned of it. Keeping
  * them is safe: every master gets this copy, so no other value can be chosen.
  */
-export function settleEnd(files: Files): { readonly files: Files; readonly settled: readonly number[] } {
+export function settleTrailingWrites(files: LevelDbFiles): {
+  readonly files: LevelDbFiles
+  readonly settled: readonly number[]
+} {
   const { end, unlearned } = readReplica(files)
   const inDoubt = new Set(unlearned)
   let from = end + 1
@@ -30,11 +33,11 @@ export function settleEnd(files: Files): { readonly files: Files; readonly settl
   if (from > end) return { files, settled: [] }
   const settled: number[] = []
   const values = [...readLevelDb(files).values].flatMap(([key, live]): (readonly [string, Uint8Array])[] => {
-    const record = readRecord(key, live)
+    const record = readReplicaRecord(key, live)
     if (record.kind !== 'action' || record.position < from) return [[key, live.value]]
     if (record.deed === undefined) return [] // Drop a position that was only promised and has no value.
     settled.push(record.position)
     return [[key, learned(live)]]
   })
-  return { files: levelDbDirectory(new Map(values)), settled }
+  return { files: buildLevelDbFiles(new Map(values)), settled }
 }

@@ -1,13 +1,13 @@
 // Numbers each distinct ACL, so that it is stored once.
 
 import type { Acl } from './acl.ts'
-import { isOpen, OPEN_ACL } from './acl.ts'
+import { isOpenAcl, OPEN_ACL } from './acl.ts'
 
 /** world:anyone:cdrwa has this id in every snapshot and is in no table. */
 export const OPEN_ACL_ID = -1
 
 /** Assigns the ids of a snapshot's ACL table, starting at 1. */
-export class AclIds {
+export class AclIdTable {
   readonly #ids = new Map<string, number>()
   readonly #lists: (readonly Acl[])[] = []
   readonly #shared = new WeakMap<readonly Acl[], number>()
@@ -26,7 +26,7 @@ export class AclIds {
   }
 
   idOf(acl: readonly Acl[]): number {
-    if (isOpen(acl)) return OPEN_ACL_ID
+    if (isOpenAcl(acl)) return OPEN_ACL_ID
     const key = JSON.stringify(acl)
     const known = this.#ids.get(key)
     if (known !== undefined) return known

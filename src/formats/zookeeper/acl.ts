@@ -12,9 +12,9 @@ export interface Acl {
 
 export const OPEN_ACL: readonly Acl[] = [{ perms: 31, scheme: 'world', id: 'anyone' }]
 
-export const isOpen = (acl: readonly Acl[]): boolean => sameAcl(acl, OPEN_ACL)
+export const isOpenAcl = (acl: readonly Acl[]): boolean => isIdenticalAcl(acl, OPEN_ACL)
 
-export const sameAcl = (one: readonly Acl[], other: readonly Acl[]): boolean =>
+export const isIdenticalAcl = (one: readonly Acl[], other: readonly Acl[]): boolean =>
   one === other ||
   (one.length === other.length &&
     one.every(({ perms, scheme, id }, at) => {
@@ -26,7 +26,7 @@ export const sameAcl = (one: readonly Acl[], other: readonly Acl[]): boolean =>
 const OPEN_BYTES = Buffer.from('\0\0\0\x01\0\0\0\x1f\0\0\0\x05world\0\0\0\x06anyone', 'latin1')
 
 /** Returns the length of the serialized open ACL if it starts at `at`, otherwise 0. */
-export function openAclAt(bytes: Uint8Array, at: number, end: number): number {
+export function matchOpenAclBytes(bytes: Uint8Array, at: number, end: number): number {
   if (end - at < OPEN_BYTES.length) return 0
   for (let offset = 0; offset < OPEN_BYTES.length; offset++) if (bytes[at + offset] !== OPEN_BYTES[offset]) return 0
   return OPEN_BYTES.length

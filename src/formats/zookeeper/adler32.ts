@@ -11,10 +11,10 @@ const BYTES_AT_ONCE = 80
  * Computes the checksum of a byte range. `before` is the checksum so far, which is 1 at the start of a file or record.
  */
 export const adler32 = (bytes: Uint8Array, start = 0, end = bytes.length, before = 1): number =>
-  adler32Of(new DataView(bytes.buffer, bytes.byteOffset, bytes.length), start, end, before)
+  adler32FromView(new DataView(bytes.buffer, bytes.byteOffset, bytes.length), start, end, before)
 
 /** Like `adler32`, but takes an existing DataView. Not creating one matters with millions of small records. */
-export function adler32Of(bytes: DataView, start: number, end: number, before = 1): number {
+export function adler32FromView(bytes: DataView, start: number, end: number, before = 1): number {
   let low = before & 0xffff
   let high = before >>> 16
   let at = start

@@ -6,9 +6,9 @@ const UNIT = 8
 const UNITS_PER_BLOCK = BLOCK_BYTES / UNIT
 /** A larger allocation gets its own block, which is freed with it. */
 const LARGEST_SHARED = BLOCK_BYTES / 8
-const MOST_BLOCKS = 2 ** 32 / UNITS_PER_BLOCK
+const MAX_BLOCKS = 2 ** 32 / UNITS_PER_BLOCK
 
-export class Block {
+export class ArenaBlock {
   readonly bytes: Buffer
   /** A view of the same memory as `bytes`. */
   readonly view: DataView
@@ -19,10 +19,10 @@ export class Block {
   }
 }
 
-const NOTHING = new Block(0)
+const NOTHING = new ArenaBlock(0)
 
-export class Arena {
-  readonly #blocks: Block[] = [NOTHING]
+export class ByteArena {
+  readonly #blocks: ArenaBlock[] = [NOTHING]
   readonly #freeBlocks: number[] = []
   /**
    * Free lists by size in units. Each holds the address of a free piece, whose first bytes hold the address of the
@@ -32,9 +32,9 @@ export class Arena {
   #shared = 0
   #used = BLOCK_BYTES
 
-  /** Allocates `sizeFor(bytes)` bytes and returns their address, which is never 0. */
+  /** Allocates `roundUpToSizeClass(bytes)` bytes and returns their address, which is never 0. */
   take(bytes: number): number {
-    const size = sizeFor(bytes)
+    const size = roundUpToSizeClass(bytes)
     if (size > LARGEST_SHARED) return this.#add(size) * UNITS_PER_BLOCK
     const units = size / UNIT
     const again = this.#free[units] ?? 0
@@ -53,7 +53,7 @@ export class Arena {
 
   /** Frees a piece. `bytes` must be the size that was passed to `take`. */
   release(place: number, bytes: number): void {
-    const size = sizeFor(bytes)
+    const size = roundUpToSizeClass(bytes)
     if (size > LARGEST_SHARED) {
       const number = Math.floor(place / UNITS_PER_BLOCK)
       this.#blocks[number] = NOTHING
@@ -64,7 +64,7 @@ export class Arena {
     this.#free[size / UNIT] = place
   }
 
-  block(place: number): Block {
+  block(place: number): ArenaBlock {
     return this.#blocks[place >>> 17] ?? NOTHING
   }
 
@@ -74,14 +74,14 @@ export class Arena {
   }
 
   #add(size: number): number {
-    const block = new Block(size)
+    const block = new ArenaBlock(size)
     const free = this.#freeBlocks.pop()
     if (free !== undefined) {
       this.#blocks[free] = block
       return free
     }
     const number = this.#blocks.push(block) - 1
-    if (number >= MOST_BLOCKS) throw new RangeError(`more than ${MOST_BLOCKS} blocks of znodes`)
+    if (number >= MAX_BLOCKS) throw new RangeError(`more than ${MAX_BLOCKS} blocks of znodes`)
     return number
   }
 }
@@ -90,7 +90,7 @@ export class Arena {
  * Rounds up to one of a few sizes, so that freed pieces can be reused: multiples of 8 up to 512, then eight steps per
  * doubling.
  */
-export function sizeFor(bytes: number): number {
+export function roundUpToSizeClass(bytes: number): number {
   if (bytes <= 512) return Math.max(UNIT, Math.ceil(bytes / UNIT) * UNIT)
   const step = 2 ** (28 - Math.clz32(bytes - 1))
   return Math.ceil(bytes / step) * step

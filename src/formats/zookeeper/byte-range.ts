@@ -1,6 +1,6 @@
 // A view of a range of bytes that neither copies nor decodes them.
 
-export class Span {
+export class ByteSpan {
   readonly bytes: Buffer
   readonly start: number
   readonly end: number
@@ -28,7 +28,7 @@ export class Span {
 
   /** The index of the last slash in `bytes`, or a value below `start` if there is none. */
   get lastSlash(): number {
-    return lastSlash(this.bytes, this.start, this.end)
+    return findLastSlash(this.bytes, this.start, this.end)
   }
 
   startsWith(first: Uint8Array): boolean {
@@ -40,7 +40,7 @@ export class Span {
 
 const SLASH = 0x2f
 
-export function lastSlash(bytes: Uint8Array, start: number, end: number): number {
+export function findLastSlash(bytes: Uint8Array, start: number, end: number): number {
   let at = end - 1
   while (at >= start && bytes[at] !== SLASH) at--
   return at

@@ -1,6 +1,6 @@
 // Buffers a stream so that decoders can read records in place.
 
-import { adler32Of } from './adler32.ts'
+import { adler32FromView } from './adler32.ts'
 
 type Pieces = AsyncIterable<Uint8Array>
 
@@ -10,7 +10,7 @@ const NOTHING = Buffer.alloc(0)
  * Holds the bytes that have arrived but were not consumed yet. Views into `bytes` stay valid until `fill` waits for
  * more, so a source chunk needs to be valid only until the next one is requested.
  */
-export class ByteWindow {
+export class StreamWindow {
   /** The buffered bytes. Those from `at` on have not been consumed yet. */
   bytes: Buffer = NOTHING
   view = viewOf(NOTHING)
@@ -85,7 +85,7 @@ export class ByteWindow {
   }
 
   #sumTaken(): void {
-    this.#sum = adler32Of(this.view, this.#summedTo, this.at, this.#sum)
+    this.#sum = adler32FromView(this.view, this.#summedTo, this.at, this.#sum)
     this.#summedTo = this.at
   }
 }

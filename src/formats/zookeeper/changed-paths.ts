@@ -1,11 +1,11 @@
 // Collects the znodes that the logs change. Only those need to be held in memory.
 
-import { lastSlash, type Span } from './byte-range.ts'
+import { type ByteSpan, findLastSlash } from './byte-range.ts'
 import { HashSet } from './hash-set.ts'
-import { hashOf } from './path-hash.ts'
+import { hashPath } from './path-hash.ts'
 import type { Transaction, TxnBody } from './transaction.ts'
 
-export interface Touched {
+export interface ChangedPaths {
   /**
    * Hashes of the changed paths, including the parents of created or deleted znodes. A hash collision only keeps one
    * more znode in memory.
@@ -15,26 +15,30 @@ export interface Touched {
   readonly ended: Set<bigint>
 }
 
-export const nothingTouched = (): Touched => ({ paths: new HashSet(), ended: new Set() })
+export const createChangedPaths = (): ChangedPaths => ({ paths: new HashSet(), ended: new Set() })
 
-export function touch(touched: Touched, transaction: Transaction, change: TxnBody = transaction.change): void {
+export function recordChangedPaths(
+  touched: ChangedPaths,
+  transaction: Transaction,
+  change: TxnBody = transaction.change,
+): void {
   switch (change.kind) {
     case 'create':
     case 'delete':
-      touchWithParent(touched, change.path)
+      recordPathAndParent(touched, change.path)
       return
     case 'setData':
     case 'setAcl': {
       const { bytes, start, end, length } = change.path
-      touched.paths.add(hashOf(bytes, start, length === 1 ? start : end))
+      touched.paths.add(hashPath(bytes, start, length === 1 ? start : end))
       return
     }
     case 'closeSession':
       touched.ended.add(transaction.session)
-      for (const path of change.paths ?? []) touchWithParent(touched, path)
+      for (const path of change.paths ?? []) recordPathAndParent(touched, path)
       return
     case 'multi':
-      for (const part of change.changes) touch(touched, transaction, part)
+      for (const part of change.changes) recordChangedPaths(touched, transaction, part)
       return
     case 'createSession':
     case 'check':
@@ -44,7 +48,7 @@ export function touch(touched: Touched, transaction: Transaction, change: TxnBod
 }
 
 /** Creating or deleting a child also changes its parent's stat. */
-export function touchWithParent({ paths }: Touched, { bytes, start, end }: Span): void {
-  paths.add(hashOf(bytes, start, end))
-  paths.add(hashOf(bytes, start, Math.max(lastSlash(bytes, start, end), start)))
+export function recordPathAndParent({ paths }: ChangedPaths, { bytes, start, end }: ByteSpan): void {
+  paths.add(hashPath(bytes, start, end))
+  paths.add(hashPath(bytes, start, Math.max(findLastSlash(bytes, start, end), start)))
 }

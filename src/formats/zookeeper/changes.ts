@@ -1,13 +1,13 @@
 // Lists every change in ZooKeeper's logs, oldest first.
 
-import type { Span } from './byte-range.ts'
-import { plainSnapshot } from './check-snapshot.ts'
-import { dataFiles, isNextZxid, type SnapshotName } from './choose-files.ts'
-import { DamagedFile, hex, type Note } from './damage.ts'
-import type { DataFiles } from './data-files.ts'
+import type { ByteSpan } from './byte-range.ts'
+import { decompressSnapshot } from './check-snapshot.ts'
+import { isNextZxid, parseDataFileNames, type SnapshotFileInfo } from './choose-files.ts'
+import { DamagedFileError, type DamageNote, formatHex } from './damage.ts'
+import type { ZookeeperDataFiles } from './data-files.ts'
 import { decodeSnapshot } from './snapshot.ts'
 import type { Transaction, TxnBody } from './transaction.ts'
-import { decodeLog, type LogEnd } from './transaction-log.ts'
+import { decodeTransactionLog, type LogEnd } from './transaction-log.ts'
 
 export interface LoggedChange {
   readonly zxid: bigint
@@ -29,22 +29,22 @@ export interface LoggedChange {
  * A change or, with `trouble`, a point at which transactions are missing or unreadable. The changes continue after that
  * point.
  */
-export type LogStep =
+export type ChangeLogEntry =
   | { readonly kind: 'change'; readonly change: LoggedChange }
-  | { readonly kind: 'trouble'; readonly note: Note }
+  | { readonly kind: 'trouble'; readonly note: DamageNote }
 
 /**
  * Yields every change, leaving out failed requests. ZooKeeper 3.4 does not log which ephemerals were deleted with a
  * session, so they are tracked from their creation, or from the oldest intact snapshot.
  */
-export async function* changesIn(files: DataFiles, upTo?: bigint): AsyncGenerator<LogStep> {
-  const { snapshots, logs } = dataFiles(files.names)
+export async function* readLoggedChanges(files: ZookeeperDataFiles, upTo?: bigint): AsyncGenerator<ChangeLogEntry> {
+  const { snapshots, logs } = parseDataFileNames(files.names)
   const owned = new OwnedPaths()
   await ownersBefore(logs[0]?.zxid ?? 0n, snapshots, files, owned)
   let seen: bigint | undefined
   let end: { readonly file: string; readonly end: LogEnd } | undefined
   for (const log of logs) {
-    for await (const part of decodeLog(files.open(log.file))) {
+    for await (const part of decodeTransactionLog(files.open(log.file))) {
       if (part.kind === 'end') {
         end = { file: log.file, end: part.end }
         // A copy may normally end with half a record, so report only real damage.
@@ -57,7 +57,7 @@ export async function* changesIn(files: DataFiles, upTo?: bigint): AsyncGenerato
         if (upTo !== undefined && zxid > upTo) return
         if (seen !== undefined && !isNextZxid(seen, zxid)) {
           if (end?.end.kind === 'torn' || end?.end.kind === 'hole') yield trouble(end.file, end.end)
-          yield trouble(log.file, { offset, expected: `transaction ${hex(seen + 1n)}`, saw: hex(zxid) })
+          yield trouble(log.file, { offset, expected: `transaction ${formatHex(seen + 1n)}`, saw: formatHex(zxid) })
         }
         seen = zxid
         end = undefined
@@ -67,7 +67,7 @@ export async function* changesIn(files: DataFiles, upTo?: bigint): AsyncGenerato
   }
 }
 
-const trouble = (file: string, { offset, expected, saw }: Omit<Note, 'file'>): LogStep => ({
+const trouble = (file: string, { offset, expected, saw }: Omit<DamageNote, 'file'>): ChangeLogEntry => ({
   kind: 'trouble',
   note: { file, offset, expected, saw },
 })
@@ -121,19 +121,19 @@ function* effects(transaction: Transaction, change: TxnBody, owned: OwnedPaths):
 }
 
 /** Clients call the root "/"; the tree keeps it under the empty path. */
-const keyOf = (path: Span): string => (path.length === 1 ? '' : path.latin1())
+const keyOf = (path: ByteSpan): string => (path.length === 1 ? '' : path.latin1())
 
 /** Finds ephemerals that are older than the first log. */
 async function ownersBefore(
   first: bigint,
-  snapshots: readonly SnapshotName[],
-  files: DataFiles,
+  snapshots: readonly SnapshotFileInfo[],
+  files: ZookeeperDataFiles,
   owned: OwnedPaths,
 ): Promise<void> {
   for (const { file, compression } of snapshots) {
     const found: [path: string, session: bigint][] = []
     try {
-      for await (const part of decodeSnapshot(plainSnapshot(files.open(file), compression))) {
+      for await (const part of decodeSnapshot(decompressSnapshot(files.open(file), compression))) {
         if (part.kind !== 'znodes') continue
         for (const znode of part.znodes) {
           if (!znode.isOwned) continue
@@ -142,7 +142,7 @@ async function ownersBefore(
         }
       }
     } catch (error) {
-      if (!(error instanceof DamagedFile)) throw error
+      if (!(error instanceof DamagedFileError)) throw error
       continue
     }
     for (const [path, session] of found) owned.add(path, session)

@@ -3,27 +3,27 @@
 import { createGunzip } from 'node:zlib'
 import { writeAndWait } from '../write-to-stream.ts'
 import type { Compression } from './choose-files.ts'
-import { DamagedFile } from './damage.ts'
-import { PLAIN_BYTES } from './read-pieces.ts'
-import { unsnappy } from './snappy.ts'
-import { decodeSnapshot, type SnapshotSeal } from './snapshot.ts'
-import { LatestZxid } from './snapshot-znode.ts'
-import { ZnodeSizes } from './znode-sizes.ts'
+import { DamagedFileError } from './damage.ts'
+import { DECOMPRESS_CHUNK_BYTES } from './read-pieces.ts'
+import { decompressSnappyStream } from './snappy.ts'
+import { decodeSnapshot, type SnapshotTrailer } from './snapshot.ts'
+import { MaxZxidTracker } from './snapshot-znode.ts'
+import { LargestZnodeTracker } from './znode-sizes.ts'
 
-export interface WholeSnapshot {
-  readonly seal: SnapshotSeal
+export interface VerifiedSnapshot {
+  readonly seal: SnapshotTrailer
   /** The greatest zxid in any znode's stat. The snapshot can't be older. */
   readonly latestSeen: bigint
   /** The latest modification time of any znode, in ms by the leaders' clocks. */
   readonly latestTime: number
-  readonly sizes: ZnodeSizes
+  readonly sizes: LargestZnodeTracker
 }
 
-/** Verifies a snapshot and summarizes it. @throws DamagedFile if anything is wrong */
-export async function checkSnapshot(bytes: AsyncIterable<Uint8Array>): Promise<WholeSnapshot> {
-  const latestSeen = new LatestZxid()
+/** Verifies a snapshot and summarizes it. @throws DamagedFileError if anything is wrong */
+export async function checkSnapshot(bytes: AsyncIterable<Uint8Array>): Promise<VerifiedSnapshot> {
+  const latestSeen = new MaxZxidTracker()
   let latestTime = 0
-  const sizes = new ZnodeSizes()
+  const sizes = new LargestZnodeTracker()
   for await (const part of decodeSnapshot(bytes)) {
     if (part.kind === 'sealed') return { seal: part.seal, latestSeen: latestSeen.zxid, latestTime, sizes }
     if (part.kind !== 'znodes') continue
@@ -34,24 +34,24 @@ export async function checkSnapshot(bytes: AsyncIterable<Uint8Array>): Promise<W
       latestSeen.see(znode)
     }
   }
-  throw new DamagedFile(0, 'a seal at the end of the snapshot', 'none')
+  throw new DamagedFileError(0, 'a seal at the end of the snapshot', 'none')
 }
 
-/** Decompresses a snapshot file. Throws `DamagedFile` if it can't be decompressed. */
-export async function* plainSnapshot(
+/** Decompresses a snapshot file. Throws `DamagedFileError` if it can't be decompressed. */
+export async function* decompressSnapshot(
   bytes: AsyncIterable<Uint8Array>,
   compression: Compression,
 ): AsyncGenerator<Uint8Array> {
   if (compression === 'none') return yield* bytes
-  if (compression === 'snappy') return yield* unsnappy(bytes)
-  const plain = createGunzip({ chunkSize: PLAIN_BYTES })
+  if (compression === 'snappy') return yield* decompressSnappyStream(bytes)
+  const plain = createGunzip({ chunkSize: DECOMPRESS_CHUNK_BYTES })
   const feeding = feed(bytes, plain)
   feeding.catch(() => {}) // Avoids an unhandled rejection: the promise is awaited below.
   try {
     yield* plain
   } catch (error) {
     if (error instanceof Error && 'code' in error && String(error.code).startsWith('Z_')) {
-      throw new DamagedFile(0, 'a gzip stream', error.message)
+      throw new DamagedFileError(0, 'a gzip stream', error.message)
     }
     throw error
   } finally {

@@ -4,21 +4,21 @@
 
 export type Compression = 'none' | 'gzip' | 'snappy'
 
-export interface SnapshotName {
+export interface SnapshotFileInfo {
   readonly file: string
   readonly zxid: bigint
   readonly compression: Compression
 }
 
-export interface LogFile {
+export interface LogFileInfo {
   readonly file: string
   readonly zxid: bigint
 }
 
 /** Returns the snapshots and logs among the names, in ascending order of zxid. Other files are ignored. */
-export function dataFiles(files: readonly string[]): { snapshots: SnapshotName[]; logs: LogFile[] } {
-  const snapshots: SnapshotName[] = []
-  const logs: LogFile[] = []
+export function parseDataFileNames(files: readonly string[]): { snapshots: SnapshotFileInfo[]; logs: LogFileInfo[] } {
+  const snapshots: SnapshotFileInfo[] = []
+  const logs: LogFileInfo[] = []
   for (const file of files) {
     const name = file.slice(file.lastIndexOf('/') + 1)
     const [, kind, digits = '', suffix] = /^(snapshot|log)\.([0-9a-f]{1,16})(\.gz|\.snappy)?$/.exec(name) ?? []
@@ -28,12 +28,13 @@ export function dataFiles(files: readonly string[]): { snapshots: SnapshotName[]
       snapshots.push({ file, zxid, compression: suffix === '.gz' ? 'gzip' : suffix === '.snappy' ? 'snappy' : 'none' })
     }
   }
-  const ascending = (a: LogFile, b: LogFile) => (a.zxid < b.zxid ? -1 : a.zxid > b.zxid ? 1 : a.file < b.file ? -1 : 1)
+  const ascending = (a: LogFileInfo, b: LogFileInfo) =>
+    a.zxid < b.zxid ? -1 : a.zxid > b.zxid ? 1 : a.file < b.file ? -1 : 1
   return { snapshots: snapshots.sort(ascending), logs: logs.sort(ascending) }
 }
 
 /** Returns the log that holds the record after `base`, and all later ones. Logs do not start where snapshots do. */
-export function neededLogs(logs: readonly LogFile[], base: bigint): readonly LogFile[] {
+export function selectLogsAfter(logs: readonly LogFileInfo[], base: bigint): readonly LogFileInfo[] {
   const first = logs.findLastIndex(log => log.zxid <= base + 1n)
   return logs.slice(Math.max(first, 0))
 }
@@ -43,12 +44,12 @@ export function isNextZxid(zxid: bigint, next: bigint): boolean {
   return next === zxid + 1n || (next >> 32n > zxid >> 32n && (next & 0xffff_ffffn) === 1n)
 }
 
-export function lowerZxid(a: bigint, b: bigint): bigint {
+export function minZxid(a: bigint, b: bigint): bigint {
   if (a < b) return a
   return b
 }
 
-export function higherZxid(a: bigint, b: bigint): bigint {
+export function maxZxid(a: bigint, b: bigint): bigint {
   if (a > b) return a
   return b
 }

@@ -1,6 +1,6 @@
 // The error for damaged ZooKeeper files: where, what was expected, what was found.
 
-export interface Note {
+export interface DamageNote {
   readonly file: string
   /** The byte offset. For a compressed file, it refers to the uncompressed stream. */
   readonly offset: number
@@ -8,22 +8,22 @@ export interface Note {
   readonly saw: string
 }
 
-export class DamagedFile extends Error {
+export class DamagedFileError extends Error {
   readonly offset: number
   readonly expected: string
   readonly saw: string
 
   constructor(offset: number, expected: string, saw: string) {
     super(`at byte ${offset}: expected ${expected}, saw ${saw}`)
-    this.name = 'DamagedFile'
+    this.name = 'DamagedFileError'
     this.offset = offset
     this.expected = expected
     this.saw = saw
   }
 
-  in(file: string): Note {
+  in(file: string): DamageNote {
     return { file, offset: this.offset, expected: this.expected, saw: this.saw }
   }
 }
 
-export const hex = (value: bigint | number): string => `0x${value.toString(16)}`
+export const formatHex = (value: bigint | number): string => `0x${value.toString(16)}`

@@ -1,9 +1,9 @@
 // Types for ZooKeeper's data files and the states built from them.
-import type { SnapshotName } from './choose-files.ts'
-import type { Note } from './damage.ts'
+import type { SnapshotFileInfo } from './choose-files.ts'
+import type { DamageNote } from './damage.ts'
 
 /** The data files in a folder or an archive. Each file may be opened several times. */
-export interface DataFiles {
+export interface ZookeeperDataFiles {
   readonly names: readonly string[]
   /** Streams a file. Each chunk is valid only until the next one is requested. */
   open(name: string): AsyncIterable<Uint8Array>
@@ -11,7 +11,7 @@ export interface DataFiles {
   changedAt?(name: string): number | undefined
 }
 
-export interface Proven {
+export interface VerifiedInspection {
   /**
    * Both values mean that this is the state at `zxid`. With `exact`, nothing later is known to be lost. With
    * `up-to-damage`, later transactions are lost.
@@ -22,21 +22,21 @@ export interface Proven {
   readonly base: string | undefined
   readonly transactions: number
   readonly firstTransaction: bigint | undefined
-  readonly notes: readonly Note[]
+  readonly notes: readonly DamageNote[]
 }
 
-export interface Unproven {
+export interface UnverifiedInspection {
   readonly claim: 'none'
   readonly reason: string
-  readonly notes: readonly Note[]
+  readonly notes: readonly DamageNote[]
 }
 
 /**
  * A snapshot on which to replay logs. Transactions up to `fuzzEnd` may have been included while it was written;
  * `fuzzEnd` is undefined if unknown.
  */
-export interface Base {
-  readonly snapshot: SnapshotName | undefined
+export interface BaseSnapshot {
+  readonly snapshot: SnapshotFileInfo | undefined
   readonly zxid: bigint
   readonly znodes: number
   readonly latestSeen: bigint

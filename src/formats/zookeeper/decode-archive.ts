@@ -1,17 +1,17 @@
 // Verifies a hot copy of ZooKeeper while it is streamed.
 
-import { tarEntries } from '../tar.ts'
-import { checkSnapshot, plainSnapshot } from './check-snapshot.ts'
-import { dataFiles, higherZxid } from './choose-files.ts'
-import { DamagedFile, hex, type Note } from './damage.ts'
-import { DigestTrail, type DigestVerdict, digestOfNewTree } from './digest-trail.ts'
-import { ChainSoFar } from './follow-logs.ts'
-import { settledAfterOf } from './inspect.ts'
+import { readTarEntries } from '../tar.ts'
+import { checkSnapshot, decompressSnapshot } from './check-snapshot.ts'
+import { maxZxid, parseDataFileNames } from './choose-files.ts'
+import { DamagedFileError, type DamageNote, formatHex } from './damage.ts'
+import { DigestTracker, type DigestVerdict, getEmptyTreeDigest } from './digest-trail.ts'
+import { LogChainReader } from './follow-logs.ts'
+import { estimateSnapshotEndTime } from './inspect.ts'
 import { applyTransaction } from './replay.ts'
-import { newTree, type Tree } from './tree.ts'
-import { type LargestZnode, ZnodeSizes } from './znode-sizes.ts'
+import { createNewServerTree, type ZnodeTree } from './tree.ts'
+import { type LargestZnode, LargestZnodeTracker } from './znode-sizes.ts'
 
-export interface ArchiveContents {
+export interface ZookeeperArchiveSummary {
   readonly snapshotZxid: bigint
   readonly znodesInSnapshot: number
   /**
@@ -31,10 +31,10 @@ export interface ArchiveContents {
   /** True if transactions are known to be missing after `lastZxid`. */
   readonly broken: boolean
   readonly digest: DigestVerdict
-  readonly notes: readonly Note[]
+  readonly notes: readonly DamageNote[]
 }
 
-export interface ArchiveOptions {
+export interface DecodeArchiveOptions {
   /**
    * The member's zxid after the snapshot was hard-linked and before the logs were. With 'at rest', ZooKeeper is not
    * running, so the logs themselves must show that they continue after the snapshot was written.
@@ -45,34 +45,34 @@ export interface ArchiveOptions {
 /** @throws Error if the tar is not complete, or has no snapshot before its logs */
 export async function decodeZookeeperArchive(
   archive: AsyncIterable<Uint8Array>,
-  { fuzzEnd }: ArchiveOptions,
-): Promise<ArchiveContents> {
-  const notes: Note[] = []
-  let snapshot: { file: string; zxid: bigint; znodes: number; sizes: ZnodeSizes; latest: bigint } | undefined
-  let chain: ChainSoFar | undefined
-  let trail: DigestTrail | undefined
-  let young: Tree | undefined
+  { fuzzEnd }: DecodeArchiveOptions,
+): Promise<ZookeeperArchiveSummary> {
+  const notes: DamageNote[] = []
+  let snapshot: { file: string; zxid: bigint; znodes: number; sizes: LargestZnodeTracker; latest: bigint } | undefined
+  let chain: LogChainReader | undefined
+  let trail: DigestTracker | undefined
+  let young: ZnodeTree | undefined
   let znodesAtFuzzEnd: number | undefined
-  for await (const entry of tarEntries(archive)) {
+  for await (const entry of readTarEntries(archive)) {
     const file = entry.header.name
     const bytes = drainedAtTheEnd(entry)
-    const { snapshots, logs } = entry.header.type === 'file' ? dataFiles([file]) : { snapshots: [], logs: [] }
+    const { snapshots, logs } = entry.header.type === 'file' ? parseDataFileNames([file]) : { snapshots: [], logs: [] }
     const [named] = snapshots
     const [log] = logs
     if (named) {
       if (snapshot) throw new Error(`the archive has a second snapshot, ${file}`)
-      snapshot = { file, zxid: named.zxid, znodes: 0, sizes: new ZnodeSizes(), latest: 0n }
+      snapshot = { file, zxid: named.zxid, znodes: 0, sizes: new LargestZnodeTracker(), latest: 0n }
       try {
-        const whole = await checkSnapshot(plainSnapshot(bytes, named.compression))
+        const whole = await checkSnapshot(decompressSnapshot(bytes, named.compression))
         const { seal, latestSeen, sizes } = whole
         const recorded = seal.digestZxid ?? 0n
-        snapshot = { ...snapshot, znodes: seal.znodes, sizes, latest: higherZxid(recorded, latestSeen) }
-        const settledAfter = settledAfterOf(entry.header.mtime?.getTime(), whole)
-        const tree = named.zxid === 0n && snapshot.latest === 0n ? newTree('3.4') : undefined
+        snapshot = { ...snapshot, znodes: seal.znodes, sizes, latest: maxZxid(recorded, latestSeen) }
+        const settledAfter = estimateSnapshotEndTime(entry.header.mtime?.getTime(), whole)
+        const tree = named.zxid === 0n && snapshot.latest === 0n ? createNewServerTree('3.4') : undefined
         young = tree
         const own = seal.treeDigest === undefined ? undefined : { zxid: recorded, tree: seal.treeDigest }
-        trail = new DigestTrail(own ?? (latestSeen === 0n ? digestOfNewTree(named.zxid) : undefined))
-        chain = new ChainSoFar({
+        trail = new DigestTracker(own ?? (latestSeen === 0n ? getEmptyTreeDigest(named.zxid) : undefined))
+        chain = new LogChainReader({
           base: named.zxid,
           settledAfter,
           onRecord: transaction => trail?.see(transaction),
@@ -83,7 +83,7 @@ export async function decodeZookeeperArchive(
           },
         })
       } catch (error) {
-        if (!(error instanceof DamagedFile)) throw error
+        if (!(error instanceof DamagedFileError)) throw error
         notes.push(error.in(file))
       }
     } else if (log) {
@@ -95,20 +95,20 @@ export async function decodeZookeeperArchive(
   }
   if (!snapshot) throw new Error('there is no snapshot in the archive')
   const { file, zxid, znodes, sizes, latest } = snapshot
-  const end = fuzzEnd === 'at rest' ? latest : higherZxid(fuzzEnd, latest)
+  const end = fuzzEnd === 'at rest' ? latest : maxZxid(fuzzEnd, latest)
   const followed = chain?.result()
   const lastZxid = followed?.last ?? zxid
   notes.push(...(followed?.notes ?? []))
   if (followed && lastZxid < end) {
-    const saw = `logs up to ${hex(lastZxid)}`
-    notes.push({ file, offset: 0, expected: `logs up to ${hex(end)}, which may be partly in this snapshot`, saw })
+    const saw = `logs up to ${formatHex(lastZxid)}`
+    notes.push({ file, offset: 0, expected: `logs up to ${formatHex(end)}, which may be partly in this snapshot`, saw })
   }
   // Unless padding shows that the log ends here, unreadable transactions may be partly in the
   // snapshot.
   const open = fuzzEnd === 'at rest' && followed?.end === 'open' && !followed.settled
   if (open) {
     const expected = 'to know which later transactions are partly in this snapshot'
-    notes.push({ file, offset: 0, expected, saw: `logs that break off behind ${hex(lastZxid)}` })
+    notes.push({ file, offset: 0, expected, saw: `logs that break off behind ${formatHex(lastZxid)}` })
   }
   return {
     snapshotZxid: zxid,

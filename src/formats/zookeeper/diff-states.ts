@@ -1,13 +1,13 @@
 // Compares two states path by path, without holding either in memory.
 
-import { sameAcl } from './acl.ts'
+import { isIdenticalAcl } from './acl.ts'
 import type { DataTree } from './large-state.ts'
 import { findPossibleDifferences } from './possible-differences.ts'
-import { type Placed, sortedZnodes } from './print-large.ts'
+import { iterateZnodesByPath, type ZnodeWithPath } from './print-large.ts'
 import type { ReplayRules } from './replay.ts'
-import { shownOwner, type Znode } from './tree.ts'
+import { getClientVisibleOwner, type Znode } from './tree.ts'
 
-const littleBytes = 16 * 1024 * 1024
+const smallDiffBytes = 16 * 1024 * 1024
 const rangeBytes = 24 * 1024 * 1024
 
 export interface ZnodeDifference {
@@ -16,11 +16,11 @@ export interface ZnodeDifference {
   readonly change: 'created' | 'deleted' | 'data' | 'acl' | 'data and acl' | 'stat'
   /** True if the znode is ephemeral on either side. */
   readonly ephemeral: boolean
-  readonly before: ZnodeInShort | undefined
-  readonly after: ZnodeInShort | undefined
+  readonly before: ZnodeSummaryFields | undefined
+  readonly after: ZnodeSummaryFields | undefined
 }
 
-interface ZnodeInShort {
+interface ZnodeSummaryFields {
   readonly isEphemeral: boolean
   readonly bytes: number | null
   readonly version: number
@@ -29,16 +29,16 @@ interface ZnodeInShort {
 }
 
 /** Yields the znodes that differ between two trees. `wanted` filters them by tree key. */
-export async function* diffStates(
+export async function* diffDataTrees(
   before: DataTree,
   after: DataTree,
   wanted: (key: string) => boolean = () => true,
 ): AsyncGenerator<ZnodeDifference> {
   const { has, bytes } = await findPossibleDifferences(before, after, wanted)
   // A small set of differences is loaded at once, and a large one in ranges.
-  const held = bytes < littleBytes ? Number.POSITIVE_INFINITY : rangeBytes
-  const olds = sortedZnodes(before, has, held)
-  const news = sortedZnodes(after, has, held)
+  const held = bytes < smallDiffBytes ? Number.POSITIVE_INFINITY : rangeBytes
+  const olds = iterateZnodesByPath(before, has, held)
+  const news = iterateZnodesByPath(after, has, held)
   const difference = (
     path: string,
     old: Znode | undefined,
@@ -66,24 +66,24 @@ export async function* diffStates(
   }
 }
 
-async function next(znodes: AsyncGenerator<Placed>): Promise<Placed | undefined> {
+async function next(znodes: AsyncGenerator<ZnodeWithPath>): Promise<ZnodeWithPath | undefined> {
   const { value, done } = await znodes.next()
   return done ? undefined : value
 }
 
 /** Null and empty are different values. */
-export const sameData = (one: Buffer | null, other: Buffer | null): boolean =>
+export const isSameZnodeData = (one: Buffer | null, other: Buffer | null): boolean =>
   one === null || other === null ? one === other : one.equals(other)
 
 function changeOf(before: Znode, after: Znode): ZnodeDifference['change'] | undefined {
-  const data = !sameData(before.data, after.data)
-  const acl = !sameAcl(before.acl ?? [], after.acl ?? [])
+  const data = !isSameZnodeData(before.data, after.data)
+  const acl = !isIdenticalAcl(before.acl ?? [], after.acl ?? [])
   if (data) return acl ? 'data and acl' : 'data'
   if (acl) return 'acl'
   return sameStat(before, after) ? undefined : 'stat'
 }
 
-export const statFields = [
+export const znodeStatFields = [
   'czxid',
   'mzxid',
   'pzxid',
@@ -96,11 +96,12 @@ export const statFields = [
   'children',
 ] as const
 
-const sameStat = (before: Znode, after: Znode): boolean => statFields.every(field => before[field] === after[field])
+const sameStat = (before: Znode, after: Znode): boolean =>
+  znodeStatFields.every(field => before[field] === after[field])
 
-const short = (znode: Znode | undefined, rules: ReplayRules): ZnodeInShort | undefined =>
+const short = (znode: Znode | undefined, rules: ReplayRules): ZnodeSummaryFields | undefined =>
   znode && {
-    isEphemeral: shownOwner(znode.ephemeralOwner, rules) !== 0n,
+    isEphemeral: getClientVisibleOwner(znode.ephemeralOwner, rules) !== 0n,
     bytes: znode.data?.length ?? null,
     version: znode.version,
     mzxid: znode.mzxid,

@@ -3,24 +3,28 @@
 // of the leader (apache/zookeeper DataTree.serializeZxidDigest, PrepRequestProcessor.setTxnDigest).
 import { isNextZxid } from './choose-files.ts'
 import type { Transaction } from './transaction.ts'
-import { newTree } from './tree.ts'
-import { digestOfTree, knownDigest } from './tree-digest.ts'
+import { createNewServerTree } from './tree.ts'
+import { computeTreeDigest, isSupportedDigestVersion } from './tree-digest.ts'
 
-export interface DigestAt {
+export interface TreeDigestAtZxid {
   readonly zxid: bigint
   readonly tree: bigint
 }
 
-export const digestOfNewTree = (zxid: bigint): DigestAt => ({ zxid, tree: digestOfTree(newTree('3.6')).sums[0] ?? 0n })
+export const getEmptyTreeDigest = (zxid: bigint): TreeDigestAtZxid => ({
+  zxid,
+  tree: computeTreeDigest(createNewServerTree('3.6')).sums[0] ?? 0n,
+})
 
-export const digestAfter = ({ zxid, digest }: Transaction): DigestAt | undefined =>
-  digest && knownDigest(digest.version) ? { zxid, tree: digest.tree } : undefined
+export const getDigestAfterTransaction = ({ zxid, digest }: Transaction): TreeDigestAtZxid | undefined =>
+  digest && isSupportedDigestVersion(digest.version) ? { zxid, tree: digest.tree } : undefined
 
 /** True if the transaction shows that the leader had the same tree. Undefined if it shows nothing either way. */
-export function isLeadersDigest(own: DigestAt, transaction: Transaction): boolean | undefined {
+export function matchesLeaderDigest(own: TreeDigestAtZxid, transaction: Transaction): boolean | undefined {
   const { zxid, change } = transaction
   const keepsTree = change.kind === 'createSession' || (change.kind === 'closeSession' && change.paths?.length === 0)
-  const leaders = zxid === own.zxid || (keepsTree && isNextZxid(own.zxid, zxid)) ? digestAfter(transaction) : undefined
+  const leaders =
+    zxid === own.zxid || (keepsTree && isNextZxid(own.zxid, zxid)) ? getDigestAfterTransaction(transaction) : undefined
   return leaders && leaders.tree === own.tree
 }
 
@@ -31,12 +35,12 @@ export function isLeadersDigest(own: DigestAt, transaction: Transaction): boolea
 export type DigestVerdict = 'none' | 'matches' | 'differs' | 'unknown'
 
 /** Tracks the tree digest along the logs. Pass it the records in order and without a gap. */
-export class DigestTrail {
+export class DigestTracker {
   verdict: DigestVerdict = 'none'
-  #own: DigestAt | undefined
+  #own: TreeDigestAtZxid | undefined
 
   /** @param own the snapshot's digest, if it has one */
-  constructor(own: DigestAt | undefined) {
+  constructor(own: TreeDigestAtZxid | undefined) {
     this.#own = own
   }
 
@@ -52,8 +56,8 @@ export class DigestTrail {
       this.#own = { zxid, tree: own.tree }
       return
     }
-    const isSame = this.verdict === 'matches' || isLeadersDigest(own, transaction)
-    this.#own = isSame ? digestAfter(transaction) : undefined
+    const isSame = this.verdict === 'matches' || matchesLeaderDigest(own, transaction)
+    this.#own = isSame ? getDigestAfterTransaction(transaction) : undefined
     if (this.verdict !== 'none') this.verdict = this.#own ? 'matches' : isSame === false ? 'differs' : 'unknown'
   }
 }

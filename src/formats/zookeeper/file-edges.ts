@@ -1,11 +1,11 @@
 // Looks for signs of lost transactions in the first and last bytes of a member's files.
 import { adler32 } from './adler32.ts'
-import { dataFiles, higherZxid, isNextZxid } from './choose-files.ts'
-import { DamagedFile, hex } from './damage.ts'
-import { type DigestAt, digestAfter, isLeadersDigest } from './digest-trail.ts'
-import { COMPLETE, FOLDERS, NAMED, shell } from './hot-copy.ts'
+import { isNextZxid, maxZxid, parseDataFileNames } from './choose-files.ts'
+import { DamagedFileError, formatHex } from './damage.ts'
+import { getDigestAfterTransaction, matchesLeaderDigest, type TreeDigestAtZxid } from './digest-trail.ts'
+import { dataFoldersScript, isSnapshotCompleteScript, listDataFilesScript, shellTemplate } from './hot-copy.ts'
 import { decodeTransaction, type Transaction } from './transaction.ts'
-import { knownDigest } from './tree-digest.ts'
+import { isSupportedDigestVersion } from './tree-digest.ts'
 
 const EDGE_BYTES = 16_384
 
@@ -13,10 +13,10 @@ const EDGE_BYTES = 16_384
  * `sh -c SCRIPT edges ROOT` prints lines of `NAME BASE64`. They hold the end of the newest snapshot, and the beginning
  * of the log with its zxid and of every later log. For all logs but the newest, they also hold the last records.
  */
-export const fileEdgesScript = shell`set -eu
+export const readFileEdgesScript = shellTemplate`set -eu
 LC_ALL=C
 export LC_ALL
-${FOLDERS}${NAMED}${COMPLETE}
+${dataFoldersScript}${listDataFilesScript}${isSnapshotCompleteScript}
 # Bisects between records and padding, which can be 64 MiB long.
 last_records() {
   low=0 high=$(stat -c %s "$1")
@@ -50,31 +50,31 @@ done
  * Returns a sign that the member's tree differs from its leader's, if there is one. That is no proof: compare the trees
  * to be sure.
  */
-export function findDoubtInEdges(output: string): string | undefined {
+export function findSignsOfDivergence(output: string): string | undefined {
   const edges = new Map(
     output.split('\n').map(line => {
       const [name = '', ...pieces] = line.split(' ')
       return [name, pieces.map(piece => Buffer.from(piece, 'base64'))] as const
     }),
   )
-  const { snapshots, logs } = dataFiles([...edges.keys()])
+  const { snapshots, logs } = parseDataFileNames([...edges.keys()])
   const [snapshot] = snapshots
   if (!snapshot) return undefined
   const own = snapshot.compression === 'none' ? parseSnapshotEnd(edges.get(snapshot.file)?.[0]) : undefined
   /** The last zxid reached so far. Undefined if the end of the previous log could not be read. */
   let reached: bigint | undefined = snapshot.zxid
-  let before: DigestAt | undefined
+  let before: TreeDigestAtZxid | undefined
   for (const { file, zxid } of logs) {
     const [head = [], tail = []] = (edges.get(file) ?? []).map(findRecords)
     if (reached !== undefined && zxid > reached && !isNextZxid(reached, zxid))
-      return `its logs lack the transactions between ${hex(reached)} and ${hex(zxid)}`
-    if (own && [...head, ...tail].some(record => isLeadersDigest(own, record) === false))
-      return `its tree digest at ${hex(own.zxid)} is not the leader's`
-    if (before && before.zxid > snapshot.zxid && head[0] && isLeadersDigest(before, head[0]) === false)
-      return `the tree digest in its logs changes without a write at ${hex(zxid)}`
+      return `its logs lack the transactions between ${formatHex(reached)} and ${formatHex(zxid)}`
+    if (own && [...head, ...tail].some(record => matchesLeaderDigest(own, record) === false))
+      return `its tree digest at ${formatHex(own.zxid)} is not the leader's`
+    if (before && before.zxid > snapshot.zxid && head[0] && matchesLeaderDigest(before, head[0]) === false)
+      return `the tree digest in its logs changes without a write at ${formatHex(zxid)}`
     const last = tail.at(-1)
-    reached = last && higherZxid(last.zxid, snapshot.zxid)
-    before = last && digestAfter(last)
+    reached = last && maxZxid(last.zxid, snapshot.zxid)
+    before = last && getDigestAfterTransaction(last)
   }
   return undefined
 }
@@ -85,12 +85,13 @@ const DIGEST_SECTION_BYTES = 33
 /** Since 3.9 the last zxid follows, with its own seal. */
 const ZXID_SECTION_BYTES = 21
 
-function parseSnapshotEnd(bytes: Buffer = Buffer.alloc(0)): DigestAt | undefined {
+function parseSnapshotEnd(bytes: Buffer = Buffer.alloc(0)): TreeDigestAtZxid | undefined {
   for (const behind of [0, ZXID_SECTION_BYTES]) {
     const at = bytes.length - behind - DIGEST_SECTION_BYTES
     if (at < SEAL_END.length || !bytes.subarray(at - SEAL_END.length, at).equals(SEAL_END)) continue
     const zxid = bytes.readBigUInt64BE(at)
-    if (zxid > 0n && knownDigest(bytes.readInt32BE(at + 8))) return { zxid, tree: bytes.readBigUInt64BE(at + 12) }
+    if (zxid > 0n && isSupportedDigestVersion(bytes.readInt32BE(at + 8)))
+      return { zxid, tree: bytes.readBigUInt64BE(at + 12) }
   }
   return undefined
 }
@@ -112,7 +113,7 @@ function findRecords(bytes: Buffer): readonly Transaction[] {
       records.push(decodeTransaction(bytes, start, end, 0))
       at = end
     } catch (error) {
-      if (!(error instanceof DamagedFile)) throw error
+      if (!(error instanceof DamagedFileError)) throw error
     }
   }
   return records

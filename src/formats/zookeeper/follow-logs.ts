@@ -1,13 +1,13 @@
 // Follows ZooKeeper's logs and checks that no transaction is missing.
 // ZooKeeper itself skips a lost log or a bad record and then serves a wrong tree.
 
-import { isNextZxid, type LogFile } from './choose-files.ts'
-import { hex, type Note } from './damage.ts'
+import { isNextZxid, type LogFileInfo } from './choose-files.ts'
+import { type DamageNote, formatHex } from './damage.ts'
 import { RecentTransactions } from './recent-transactions.ts'
 import type { Transaction } from './transaction.ts'
-import { decodeLog, type LogEnd, type LogRecord } from './transaction-log.ts'
+import { decodeTransactionLog, type LogEnd, type LogRecord } from './transaction-log.ts'
 
-export interface Chain {
+export interface LogChainResult {
   /** The last transaction reached without a gap, or the zxid of the base. */
   readonly last: bigint
   /** The first transaction after the base snapshot. */
@@ -22,12 +22,12 @@ export interface Chain {
   readonly since35: boolean
   /** Whether a transaction after the base is younger than `settledAfter`. */
   readonly settled: boolean
-  readonly notes: readonly Note[]
+  readonly notes: readonly DamageNote[]
 }
 
-export interface FollowOptions {
+export interface FollowLogsOptions {
   readonly base: bigint
-  readonly logs: readonly LogFile[]
+  readonly logs: readonly LogFileInfo[]
   readonly open: (file: string) => AsyncIterable<Uint8Array>
   readonly upTo?: bigint | undefined
   /** Transactions after this time are known not to be in the snapshot. In ms, by the leaders' clocks. */
@@ -37,9 +37,9 @@ export interface FollowOptions {
   readonly onRecord?: (transaction: Transaction) => void
 }
 
-/** Reads the logs that `neededLogs` returned, and stops at the first gap. */
-export async function followLogs(following: FollowOptions): Promise<Chain> {
-  const chain = new ChainSoFar(following)
+/** Reads the logs that `selectLogsAfter` returned, and stops at the first gap. */
+export async function followTransactionLogs(following: FollowLogsOptions): Promise<LogChainResult> {
+  const chain = new LogChainReader(following)
   for (const log of following.logs) {
     if (chain.broken || chain.finished) break
     await chain.read(log, following.open(log.file))
@@ -48,13 +48,13 @@ export async function followLogs(following: FollowOptions): Promise<Chain> {
 }
 
 /** Checks that logs continue each other. Pass it one log at a time, in ascending order. */
-export class ChainSoFar {
+export class LogChainReader {
   readonly #base: bigint
   readonly #upTo: bigint | undefined
   readonly #settledAfter: number
   readonly #onTransaction: ((transaction: Transaction) => void) | undefined
-  readonly #onRecord: FollowOptions['onRecord']
-  readonly #notes: Note[] = []
+  readonly #onRecord: FollowLogsOptions['onRecord']
+  readonly #notes: DamageNote[] = []
   readonly #recent = new RecentTransactions()
   #last: bigint
   #seen: bigint | undefined
@@ -66,7 +66,7 @@ export class ChainSoFar {
   broken = false
   finished = false
 
-  constructor({ base, upTo, settledAfter, onTransaction, onRecord }: Omit<FollowOptions, 'logs' | 'open'>) {
+  constructor({ base, upTo, settledAfter, onTransaction, onRecord }: Omit<FollowLogsOptions, 'logs' | 'open'>) {
     this.#base = base
     this.#last = base
     this.#upTo = upTo
@@ -75,16 +75,21 @@ export class ChainSoFar {
     this.#onRecord = onRecord
   }
 
-  async read(log: LogFile, bytes: AsyncIterable<Uint8Array>): Promise<void> {
+  async read(log: LogFileInfo, bytes: AsyncIterable<Uint8Array>): Promise<void> {
     // The first log may begin before the base; every later one must continue the one before.
     const inside = this.#seen === undefined && log.zxid <= this.#base
     const reached = this.#seen ?? this.#base
     if (!inside && !isNextZxid(reached, log.zxid) && !this.#recent.has(log.zxid)) {
-      this.#break(log.file, 0, `transaction ${hex(reached + 1n)}, or the first of a later epoch`, hex(log.zxid))
+      this.#break(
+        log.file,
+        0,
+        `transaction ${formatHex(reached + 1n)}, or the first of a later epoch`,
+        formatHex(log.zxid),
+      )
       return
     }
     let firstOfFile = true
-    for await (const part of decodeLog(bytes)) {
+    for await (const part of decodeTransactionLog(bytes)) {
       if (part.kind === 'end') {
         this.#noteEnd(log.file, part.end)
         return
@@ -97,7 +102,7 @@ export class ChainSoFar {
     }
   }
 
-  result(): Chain {
+  result(): LogChainResult {
     const reachesBase = this.#seen !== undefined && this.#seen >= this.#base
     const nothingEver = this.#base === 0n && this.#end === undefined
     const clean = nothingEver || (this.#end === 'padding' && reachesBase)
@@ -112,17 +117,17 @@ export class ChainSoFar {
     }
   }
 
-  #take(log: LogFile, { offset, transaction }: LogRecord, firstOfFile: boolean): void {
+  #take(log: LogFileInfo, { offset, transaction }: LogRecord, firstOfFile: boolean): void {
     const { zxid } = transaction
     const reached = firstOfFile ? undefined : this.#seen
     if (firstOfFile && zxid !== log.zxid) {
-      this.#break(log.file, offset, `${hex(log.zxid)}, as its name says`, hex(zxid))
+      this.#break(log.file, offset, `${formatHex(log.zxid)}, as its name says`, formatHex(zxid))
       return
     }
     const behind = this.#seen !== undefined && zxid <= this.#seen
     if (behind && this.#recent.holds(transaction)) return // This duplicate was already applied when it first appeared.
     if ((reached !== undefined || behind) && !isNextZxid(this.#seen ?? zxid, zxid)) {
-      this.#break(log.file, offset, `transaction ${hex((this.#seen ?? 0n) + 1n)}`, hex(zxid))
+      this.#break(log.file, offset, `transaction ${formatHex((this.#seen ?? 0n) + 1n)}`, formatHex(zxid))
       return
     }
     if (this.#upTo !== undefined && zxid > this.#upTo) {

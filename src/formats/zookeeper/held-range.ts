@@ -1,15 +1,15 @@
 // Buffers the znodes of one range of paths, in their serialized snapshot form.
 
-import { renderPath } from './print-tree.ts'
+import { znodeKeyToPath } from './print-tree.ts'
 import { SnapshotZnode } from './snapshot-znode.ts'
 import type { Znode } from './tree.ts'
-import { type AclTable, znodeOf } from './unchanged-znodes.ts'
+import { type AclTable, snapshotZnodeToZnode } from './unchanged-znodes.ts'
 
 const BLOCK_BYTES = 1024 * 1024
 /** The number of children is stored before a znode's bytes. */
 const CHILDREN_BYTES = 4
 
-export class HeldRange {
+export class ZnodeRangeBuffer {
   /** These blocks are reused for the next range. */
   readonly #blocks: Buffer[] = []
   readonly #large: Buffer[] = []
@@ -60,7 +60,7 @@ export class HeldRange {
     for (const place of this.#inByteOrder ? this.#byBytes() : this.#byText()) {
       const found = this.#found(place)
       const children = this.#bufferOf(place).readUInt32BE(startOf(place))
-      yield { path: renderPath(found.key), znode: znodeOf(found, children, this.#acls) }
+      yield { path: znodeKeyToPath(found.key), znode: snapshotZnodeToZnode(found, children, this.#acls) }
     }
   }
 
@@ -78,7 +78,7 @@ export class HeldRange {
 
   /** Sorts by the displayed text, which is needed if any path is not ASCII. */
   #byText(): readonly number[] {
-    const named = this.#places.map(place => ({ place, path: renderPath(this.#found(place).key) }))
+    const named = this.#places.map(place => ({ place, path: znodeKeyToPath(this.#found(place).key) }))
     return named.sort((a, b) => (a.path < b.path ? -1 : 1)).map(({ place }) => place)
   }
 

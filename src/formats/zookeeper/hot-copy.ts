@@ -1,27 +1,27 @@
 // Scripts that copy a running ZooKeeper's files on its node (POSIX sh, tools of EL7).
-import { emptySnapshot } from './write-snapshot.ts'
+import { buildEmptySnapshot } from './write-snapshot.ts'
 
 /** A template tag for shell scripts. Write `$\{` for the shell's own `${`. */
-export const shell = (text: TemplateStringsArray, ...values: readonly string[]): string =>
+export const shellTemplate = (text: TemplateStringsArray, ...values: readonly string[]): string =>
   String.raw(text, ...values).replaceAll('$\\{', '$' + '{')
 
 /** The prefix of the staging folders next to the data. Their names end with the script's process id. */
 export const STAGING_PREFIX = '.dcosctl-hot-copy.'
 
 /** Printed on stderr, with the snapshot's name, before the script waits for a line on stdin. */
-export const SNAPSHOT_LINKED = 'dcosctl-hot-copy: linked'
+export const SNAPSHOT_LINKED_MARKER = 'dcosctl-hot-copy: linked'
 
 /**
  * Sets the data folders from ROOT (`$1`). Unless `dataDir` and `dataLogDir` are set, the layout below ROOT is that of a
  * backup.
  */
-export const FOLDERS = shell`root=$1
+export const dataFoldersScript = shellTemplate`root=$1
 snapshots=$\{dataDir:-$root/snapshot}/version-2
 logs=$\{dataLogDir:-$root/transactions}/version-2
 logRoot=$\{logRoot:-$root}
 `
 
-export const NAMED = shell`# "zxid name" of the files named so, oldest first. Names are hex without padding: the shorter one is the lesser.
+export const listDataFilesScript = shellTemplate`# "zxid name" of the files named so, oldest first. Names are hex without padding: the shorter one is the lesser.
 named() {
   for file in "$1/$2".*; do
     [ -f "$file" ] || continue
@@ -34,7 +34,7 @@ named() {
 }
 `
 
-export const COMPLETE = shell`# A snapshot is written straight to its name; its last five bytes are a length of 1 and "/".
+export const isSnapshotCompleteScript = shellTemplate`# A snapshot is written straight to its name; its last five bytes are a length of 1 and "/".
 complete() {
   case $1 in
     *.snappy) return 0 ;;
@@ -45,7 +45,7 @@ complete() {
 }
 `
 
-const DATA_END = shell`# How many bytes of a log to ship: all that are not padding, and some padding, which shows that nothing was cut off.
+const findDataEndScript = shellTemplate`# How many bytes of a log to ship: all that are not padding, and some padding, which shows that nothing was cut off.
 # Looked for from the end, in ever smaller blocks; a sparse file's holes cost no disk.
 data_end() {
   size=$(stat -c %s "$1")
@@ -66,10 +66,10 @@ data_end() {
  * `sh -c SCRIPT member ROOT` describes a stopped member: its epochs, its newest snapshot, and its
  * logs, oldest first.
  */
-export const memberScript = shell`set -eu
+export const describeMemberScript = shellTemplate`set -eu
 LC_ALL=C
 export LC_ALL
-${FOLDERS}${NAMED}
+${dataFoldersScript}${listDataFilesScript}
 for name in acceptedEpoch currentEpoch; do
   [ ! -e "$snapshots/$name" ] || echo "$name $(cat "$snapshots/$name")"
 done
@@ -79,10 +79,10 @@ echo end
 `
 
 /** `sh -c SCRIPT log ROOT NAME` prints that log without most of its padding. */
-export const logScript = shell`set -eu
+export const printLogScript = shellTemplate`set -eu
 LC_ALL=C
 export LC_ALL
-${FOLDERS}${DATA_END}
+${dataFoldersScript}${findDataEndScript}
 head -c "$(data_end "$logs/$2")" "$logs/$2"
 `
 
@@ -97,16 +97,16 @@ head -c "$(data_end "$logs/$2")" "$logs/$2"
  * ZooKeeper 3.4 writes its first snapshot after 50,000 to 100,000 transactions. Until then all of them
  * are in its logs, and the copy begins with the empty `snapshot.0` of a new server.
  *
- * `keep`, without a `logRoot`, leaves the copy in FOLDER on the same disk, for `keptZookeeperScript`. Logs are real copies
+ * `keep`, without a `logRoot`, leaves the copy in FOLDER on the same disk, for `streamSavedZookeeperScript`. Logs are real copies
  * there, because servers may change their last log in place (FileTxnLog.java truncate, append).
  *
  * Exit 3: neither a complete snapshot nor all logs, or files kept changing; try another member.
  */
-export const zookeeperCopyScript = shell`set -eu
+export const zookeeperCopyScript = shellTemplate`set -eu
 umask 077
 LC_ALL=C
 export LC_ALL
-${FOLDERS}ask=$\{2-}
+${dataFoldersScript}ask=$\{2-}
 keep=$\{3-}
 
 say() { echo "dcosctl-hot-copy: $*" >&2; }
@@ -138,8 +138,8 @@ mkdir -m 700 "$stage"
 [ -d "$logStage" ] || mkdir -m 700 "$logStage"
 for folder in "$stage" "$logStage"; do identity $$ > "$folder/owner"; done
 
-${NAMED}
-${COMPLETE}
+${listDataFilesScript}
+${isSnapshotCompleteScript}
 folders() {
   rm -rf -- "$stage/zookeeper" "$logStage/zookeeper"
   mkdir -p "$stage/zookeeper/snapshot/version-2" "$logStage/zookeeper/transactions/version-2"
@@ -172,7 +172,7 @@ link_snapshot() {
     '1 '* | '100000001 '* | *00000001' any') newest=snapshot.0 empty=empty ;;
     *) say "no complete snapshot in $snapshots, and no log in $logs that begins with the first transaction"; return 1 ;;
   esac
-  echo ${emptySnapshot().toString('base64')} | base64 -d > "$stage/zookeeper/snapshot/version-2/$newest"
+  echo ${buildEmptySnapshot().toString('base64')} | base64 -d > "$stage/zookeeper/snapshot/version-2/$newest"
 }
 
 # The last log named at most one above the snapshot, and all later ones.
@@ -191,7 +191,7 @@ link_logs() {
   done
 }
 
-${DATA_END}
+${findDataEndScript}
 # Copies a log without its padding, if the disk has room for that.
 strip() {
   end=$(data_end "$1")
@@ -210,7 +210,7 @@ until folders && link_snapshot; do
 done
 
 if [ "$ask" = ask ]; then
-  echo "${SNAPSHOT_LINKED} $newest" >&2
+  echo "${SNAPSHOT_LINKED_MARKER} $newest" >&2
   read -r _ || { say "nobody answered"; exit 4; }
 fi
 
@@ -262,6 +262,6 @@ tar -C "$stage" --no-recursion -cf - "$@" -C "$logStage" $ofLogs || [ $? -eq 1 ]
 `
 
 /** `sh -c SCRIPT kept FOLDER` prints the copy that `keep` left there as a tar. */
-export const keptZookeeperScript = shell`set -eu
+export const streamSavedZookeeperScript = shellTemplate`set -eu
 tar -C "$1" --no-recursion -cf - -T "$1/names" || [ $? -eq 1 ]
 `

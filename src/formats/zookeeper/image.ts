@@ -2,15 +2,15 @@
 // dcosctl's own, and adds the znodes of the restoring run.
 
 import { OPEN_ACL } from './acl.ts'
-import { AclIds } from './acl-ids.ts'
+import { AclIdTable } from './acl-ids.ts'
 import type { DataTree } from './large-state.ts'
 import type { ReplayRules } from './replay.ts'
-import { CONTAINER_OWNER, shownOwner, type Znode } from './tree.ts'
+import { CONTAINER_OWNER, getClientVisibleOwner, type Znode } from './tree.ts'
 import { encodeSnapshot } from './write-snapshot.ts'
-import { isAtOrBelow, ownPath } from './znode-path.ts'
+import { dcosctlZnodePath, isAtOrBelow } from './znode-path.ts'
 
 /** A znode that is added to those in the backup. */
-export interface OwnZnode {
+export interface AddedZnode {
   readonly path: string
   readonly data: Buffer
   /** Number of children that are added with it. */
@@ -22,15 +22,15 @@ export interface OwnZnode {
  * extendedTypesEnabled. Unsupported ones become persistent, or the server would delete them as ephemerals of a dead
  * session.
  */
-export type Marks = 'none' | 'containers' | 'containers-and-ttl'
+export type SupportedZnodeKinds = 'none' | 'containers' | 'containers-and-ttl'
 
-export interface ImageOptions {
+export interface RestoreImageOptions {
   /** The image's epoch. No zxid in the image is greater than this epoch with counter 0. */
   readonly epoch: bigint
-  readonly own: readonly OwnZnode[]
+  readonly own: readonly AddedZnode[]
   /** The creation time of the added znodes, in ms. */
   readonly now: number
-  readonly marks: Marks
+  readonly marks: SupportedZnodeKinds
   /**
    * The data for /zookeeper/config. A leader serves the value that it loaded (seen on 3.8.6), and Curator's clients
    * move to the servers named there.
@@ -39,20 +39,20 @@ export interface ImageOptions {
 }
 
 /** The numbers of znodes that are left out of the image, are kept, or may become persistent. */
-export interface LeftOut {
+export interface ImageZnodeCounts {
   readonly ephemerals: number
   readonly containers: number
   readonly ttl: number
   readonly kept: number
 }
 
-const isOwn = (key: string): boolean => isAtOrBelow(key, ownPath)
+const isOwn = (key: string): boolean => isAtOrBelow(key, dcosctlZnodePath)
 
-export const imageName = (epoch: bigint): string => `snapshot.${(epoch << 32n).toString(16)}`
+export const getImageFileName = (epoch: bigint): string => `snapshot.${(epoch << 32n).toString(16)}`
 
 /** Encodes the image as a snapshot. The state is read twice, first to collect the ACLs in use. */
-export async function* encodeImage(state: DataTree, options: ImageOptions): AsyncGenerator<Buffer> {
-  const acls = new AclIds()
+export async function* encodeRestoreImage(state: DataTree, options: RestoreImageOptions): AsyncGenerator<Buffer> {
+  const acls = new AclIdTable()
   for await (const batch of imageZnodes(state, options)) {
     for (const [, { acl }] of batch) if (acl) acls.idOfShared(acl)
   }
@@ -60,7 +60,7 @@ export async function* encodeImage(state: DataTree, options: ImageOptions): Asyn
 }
 
 /** Counts the image's znodes. `kib` is an upper bound for its size. */
-export async function measureImage(state: DataTree): Promise<{ leftOut: LeftOut; kib: number }> {
+export async function measureRestoreImage(state: DataTree): Promise<{ leftOut: ImageZnodeCounts; kib: number }> {
   const leftOut = { ephemerals: 0, containers: 0, ttl: 0, kept: 0 }
   let bytes = 64 * 1024 * 1024
   for await (const batch of state.parentsFirst()) {
@@ -78,12 +78,12 @@ export async function measureImage(state: DataTree): Promise<{ leftOut: LeftOut;
   return { leftOut, kib: Math.ceil(bytes / 1024) }
 }
 
-const isEphemeral = (owner: bigint, rules: ReplayRules): boolean => shownOwner(owner, rules) !== 0n
+const isEphemeral = (owner: bigint, rules: ReplayRules): boolean => getClientVisibleOwner(owner, rules) !== 0n
 
 /** Parents come before their children. */
 async function* imageZnodes(
   state: DataTree,
-  options: ImageOptions,
+  options: RestoreImageOptions,
 ): AsyncGenerator<readonly (readonly [string, Znode])[]> {
   for await (const batch of state.parentsFirst()) yield kept(batch, state.rules, options)
   yield options.own.map(one => [one.path, ownZnode(one, options)] as const)
@@ -92,7 +92,7 @@ async function* imageZnodes(
 function kept(
   batch: readonly (readonly [string, Znode])[],
   rules: ReplayRules,
-  { marks, config }: ImageOptions,
+  { marks, config }: RestoreImageOptions,
 ): readonly (readonly [string, Znode])[] {
   return batch
     .filter(([key, { ephemeralOwner }]) => !isOwn(key) && !isEphemeral(ephemeralOwner, rules))
@@ -104,10 +104,10 @@ function kept(
     })
 }
 
-const knows = (marks: Marks, owner: bigint): boolean =>
+const knows = (marks: SupportedZnodeKinds, owner: bigint): boolean =>
   marks === 'containers-and-ttl' || (marks === 'containers' && owner === CONTAINER_OWNER)
 
-function ownZnode({ data, children }: OwnZnode, { epoch, now }: ImageOptions): Znode {
+function ownZnode({ data, children }: AddedZnode, { epoch, now }: RestoreImageOptions): Znode {
   const zxid = epoch << 32n
   return {
     data,

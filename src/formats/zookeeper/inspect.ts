@@ -1,11 +1,17 @@
 // Builds the tree at an exact zxid from ZooKeeper's files, and verifies that it is complete.
 
-import { nothingTouched, touch } from './changed-paths.ts'
-import { checkSnapshot, plainSnapshot, type WholeSnapshot } from './check-snapshot.ts'
-import { dataFiles, higherZxid, type LogFile, neededLogs, type SnapshotName } from './choose-files.ts'
-import { DamagedFile, hex, type Note } from './damage.ts'
-import type { Base, DataFiles, Proven, Unproven } from './data-files.ts'
-import { type Chain, followLogs } from './follow-logs.ts'
+import { createChangedPaths, recordChangedPaths } from './changed-paths.ts'
+import { checkSnapshot, decompressSnapshot, type VerifiedSnapshot } from './check-snapshot.ts'
+import {
+  type LogFileInfo,
+  maxZxid,
+  parseDataFileNames,
+  type SnapshotFileInfo,
+  selectLogsAfter,
+} from './choose-files.ts'
+import { DamagedFileError, type DamageNote, formatHex } from './damage.ts'
+import type { BaseSnapshot, UnverifiedInspection, VerifiedInspection, ZookeeperDataFiles } from './data-files.ts'
+import { followTransactionLogs, type LogChainResult } from './follow-logs.ts'
 import { DataTree } from './large-state.ts'
 import type { ReplayRules } from './replay.ts'
 
@@ -21,63 +27,70 @@ export interface InspectOptions {
   readonly rules?: ReplayRules
 }
 
-export interface InspectedState extends Proven {
+export interface InspectedZookeeperState extends VerifiedInspection {
   readonly state: DataTree
 }
 
-export type Inspection = InspectedState | Unproven
+export type ZookeeperInspection = InspectedZookeeperState | UnverifiedInspection
 
 /**
  * The largest clock difference between the member that wrote a snapshot and the leader. DC/OS does not start ZooKeeper
  * on a node whose clock is wrong.
  */
-const CLOCKS_DIFFER_MS = 10_000
+const MAX_CLOCK_SKEW_MS = 10_000
 
 /**
  * Returns a time (ms) after which no transaction can be partly in the snapshot, or undefined if the file's time is
  * implausible.
  */
-export function settledAfterOf(
+export function estimateSnapshotEndTime(
   changedAt: number | undefined,
-  { latestSeen, latestTime }: Pick<WholeSnapshot, 'latestSeen' | 'latestTime'>,
+  { latestSeen, latestTime }: Pick<VerifiedSnapshot, 'latestSeen' | 'latestTime'>,
 ): number | undefined {
   if (latestSeen === 0n) return 0 // The snapshot is the empty tree of a new server.
-  const believable = changedAt !== undefined && latestTime > 0 && changedAt > latestTime - CLOCKS_DIFFER_MS
-  return believable ? changedAt + CLOCKS_DIFFER_MS : undefined
+  const believable = changedAt !== undefined && latestTime > 0 && changedAt > latestTime - MAX_CLOCK_SKEW_MS
+  return believable ? changedAt + MAX_CLOCK_SKEW_MS : undefined
 }
 
 /** Builds the state from the newest snapshot that gives a verifiable one. Throws only if the files can't be read. */
-export async function inspect(files: DataFiles, options: InspectOptions = {}): Promise<Inspection> {
-  const { snapshots, logs } = dataFiles(files.names)
-  const refused = (reason: string, notes: readonly Note[]): Unproven => ({ claim: 'none', reason, notes })
+export async function inspectZookeeperFiles(
+  files: ZookeeperDataFiles,
+  options: InspectOptions = {},
+): Promise<ZookeeperInspection> {
+  const { snapshots, logs } = parseDataFileNames(files.names)
+  const refused = (reason: string, notes: readonly DamageNote[]): UnverifiedInspection => ({
+    claim: 'none',
+    reason,
+    notes,
+  })
   if (snapshots.length + logs.length === 0) return refused('there is no snapshot.<zxid> and no log.<zxid> in it', [])
   const twice = sameName(snapshots) ?? sameName(logs)
   if (twice) return refused(`${twice.join(' and ')} have the same zxid: give one server's folder`, [])
 
-  const notes: Note[] = []
+  const notes: DamageNote[] = []
   let noted = new Set<string>()
-  const note = (more: readonly Note[]) => {
+  const note = (more: readonly DamageNote[]) => {
     for (const one of more) {
       const key = `${one.file} ${one.offset} ${one.expected}`
       if (!noted.has(key)) notes.push(one)
       noted = noted.add(key)
     }
   }
-  for await (const base of listBases(files, snapshots, logs, options, note)) {
+  for await (const base of listBaseSnapshots(files, snapshots, logs, options, note)) {
     const upTo = options.upTo
     if (upTo !== undefined && base.zxid > upTo) continue
-    const needed = neededLogs(logs, base.zxid)
-    const touched = nothingTouched()
-    const chain = await followLogs({
+    const needed = selectLogsAfter(logs, base.zxid)
+    const touched = createChangedPaths()
+    const chain = await followTransactionLogs({
       base: base.zxid,
       logs: needed,
       open: files.open,
       upTo,
       settledAfter: base.settledAfter,
-      ...(base.snapshot ? { onTransaction: transaction => touch(touched, transaction) } : {}),
+      ...(base.snapshot ? { onTransaction: transaction => recordChangedPaths(touched, transaction) } : {}),
     })
     note(chain.notes)
-    const doubt = doubts(base, chain)
+    const doubt = findReasonForDoubt(base, chain)
     if (doubt) {
       note([doubt])
       continue
@@ -87,7 +100,7 @@ export async function inspect(files: DataFiles, options: InspectOptions = {}): P
     try {
       await state.build(touched, needed, chain.last)
     } catch (error) {
-      if (!(error instanceof DamagedFile)) throw error
+      if (!(error instanceof DamagedFileError)) throw error
       note([error.in(base.snapshot?.file ?? 'the logs')])
       continue
     }
@@ -95,7 +108,12 @@ export async function inspect(files: DataFiles, options: InspectOptions = {}): P
     const lost = newer !== undefined && upTo === undefined
     if (lost)
       note([
-        { file: newer.file, offset: 0, expected: `logs up to ${hex(newer.zxid)}`, saw: `up to ${hex(chain.last)}` },
+        {
+          file: newer.file,
+          offset: 0,
+          expected: `logs up to ${formatHex(newer.zxid)}`,
+          saw: `up to ${formatHex(chain.last)}`,
+        },
       ])
     return {
       claim: chain.end === 'broken' || lost || (upTo !== undefined && chain.last < upTo) ? 'up-to-damage' : 'exact',
@@ -107,46 +125,46 @@ export async function inspect(files: DataFiles, options: InspectOptions = {}): P
       state,
     }
   }
-  return refused(why(notes, snapshots, logs), notes)
+  return refused(explainFailure(notes, snapshots, logs), notes)
 }
 
-interface CheckedSnapshot extends WholeSnapshot {
+interface CheckedSnapshot extends VerifiedSnapshot {
   /** The last transaction that may be partly in the snapshot, which ZooKeeper records since 3.6. */
   readonly recordedEnd: bigint | undefined
-  /** The time after which no transaction is partly in the snapshot; see `Base`. */
+  /** The time after which no transaction is partly in the snapshot; see `BaseSnapshot`. */
   readonly settledAfter: number | undefined
 }
 
-/** @throws DamagedFile */
-export async function checkNamedSnapshot(
-  files: DataFiles,
-  { file, zxid, compression }: SnapshotName,
+/** @throws DamagedFileError */
+export async function checkSnapshotFile(
+  files: ZookeeperDataFiles,
+  { file, zxid, compression }: SnapshotFileInfo,
 ): Promise<CheckedSnapshot> {
-  const whole = await checkSnapshot(plainSnapshot(files.open(file), compression))
+  const whole = await checkSnapshot(decompressSnapshot(files.open(file), compression))
   const recorded = whole.seal.digestZxid ?? 0n
   return {
     ...whole,
     // Like the server, ignore a recorded zxid below the one in the file name. 0 means unknown.
     recordedEnd: recorded > 0n && recorded >= zxid ? recorded : undefined,
-    settledAfter: settledAfterOf(files.changedAt?.(file), whole),
+    settledAfter: estimateSnapshotEndTime(files.changedAt?.(file), whole),
   }
 }
 
 /** Yields the snapshots to build on, newest first. Damaged ones are reported to `note` and skipped. */
-export async function* listBases(
-  files: DataFiles,
-  snapshots: readonly SnapshotName[],
-  logs: readonly LogFile[],
+export async function* listBaseSnapshots(
+  files: ZookeeperDataFiles,
+  snapshots: readonly SnapshotFileInfo[],
+  logs: readonly LogFileInfo[],
   options: InspectOptions,
-  note: (notes: readonly Note[]) => void,
-): AsyncGenerator<Base, undefined> {
+  note: (notes: readonly DamageNote[]) => void,
+): AsyncGenerator<BaseSnapshot, undefined> {
   let newest = true
   for (const [index, snapshot] of [...snapshots.entries()].reverse()) {
     let whole: CheckedSnapshot
     try {
-      whole = await checkNamedSnapshot(files, snapshot)
+      whole = await checkSnapshotFile(files, snapshot)
     } catch (error) {
-      if (!(error instanceof DamagedFile)) throw error
+      if (!(error instanceof DamagedFileError)) throw error
       note([error.in(snapshot.file)])
       continue
     }
@@ -174,24 +192,24 @@ export async function* listBases(
 }
 
 /** Returns the reason why the tree might not be the state at the end of the logs, if there is one. */
-function doubts(base: Base, chain: Chain): Note | undefined {
+function findReasonForDoubt(base: BaseSnapshot, chain: LogChainResult): DamageNote | undefined {
   const file = base.snapshot?.file ?? 'the logs'
-  const reached = `logs up to ${hex(chain.last)}`
+  const reached = `logs up to ${formatHex(chain.last)}`
   if (!base.snapshot && chain.records === 0)
     return { file, offset: 0, expected: 'a snapshot, or the first transaction', saw: 'neither' }
-  const end = higherZxid(base.fuzzEnd ?? 0n, base.latestSeen)
+  const end = maxZxid(base.fuzzEnd ?? 0n, base.latestSeen)
   if (chain.last < end)
-    return { file, offset: 0, expected: `logs up to ${hex(end)}, which is partly in this snapshot`, saw: reached }
+    return { file, offset: 0, expected: `logs up to ${formatHex(end)}, which is partly in this snapshot`, saw: reached }
   if (base.fuzzEnd !== undefined || chain.end === 'clean' || chain.settled) return undefined
   return {
     file,
     offset: 0,
     expected: 'to know which later transactions are partly in this snapshot (say --fuzz-end, if you know)',
-    saw: `no later snapshot before ${hex(chain.last)}, where the logs break off`,
+    saw: `no later snapshot before ${formatHex(chain.last)}, where the logs break off`,
   }
 }
 
-function sameName(files: readonly LogFile[]): [string, string] | undefined {
+function sameName(files: readonly LogFileInfo[]): [string, string] | undefined {
   for (const [index, { file, zxid }] of files.entries()) {
     const next = files[index + 1]
     if (next?.zxid === zxid) return [file, next.file]
@@ -199,13 +217,17 @@ function sameName(files: readonly LogFile[]): [string, string] | undefined {
   return undefined
 }
 
-function why(notes: readonly Note[], snapshots: readonly SnapshotName[], logs: readonly LogFile[]): string {
-  const foreign = (files: readonly LogFile[], mark: string) =>
+function explainFailure(
+  notes: readonly DamageNote[],
+  snapshots: readonly SnapshotFileInfo[],
+  logs: readonly LogFileInfo[],
+): string {
+  const foreign = (files: readonly LogFileInfo[], mark: string) =>
     files.every(({ file }) => notes.some(note => note.file === file && note.expected.includes(mark)))
   if (snapshots.length > 0 && foreign(snapshots, 'ZKSN')) {
     return 'these files are not of ZooKeeper 3.x: no snapshot begins with ZKSN. ZooKeeper before 3.0 wrote such files; the UpgradeMain of ZooKeeper 3.4 converts them'
   }
   if (snapshots.length === 0)
-    return `there is no snapshot, and the logs begin at ${hex(logs[0]?.zxid ?? 0n)}, not at the first transaction`
+    return `there is no snapshot, and the logs begin at ${formatHex(logs[0]?.zxid ?? 0n)}, not at the first transaction`
   return 'no snapshot in it gives, with its logs, a state that can be proven'
 }

@@ -1,14 +1,14 @@
 // Reads Jute, the encoding of ZooKeeper's records.
 
-import { type Acl, OPEN_ACL, openAclAt } from './acl.ts'
-import { int32, int64, time64, uint64 } from './big-endian.ts'
-import { Span } from './byte-range.ts'
-import { DamagedFile } from './damage.ts'
+import { type Acl, matchOpenAclBytes, OPEN_ACL } from './acl.ts'
+import { readInt32BE, readInt64AsNumber, readInt64BE, readUint64BE } from './big-endian.ts'
+import { ByteSpan } from './byte-range.ts'
+import { DamagedFileError } from './damage.ts'
 
 /** A string with one character per byte ('latin1'), so that text can be written back unchanged. */
 export type ByteString = string
 
-/** Reads one record in place. Throws `DamagedFile` with offsets counted from `origin`. */
+/** Reads one record in place. Throws `DamagedFileError` with offsets counted from `origin`. */
 export class JuteReader {
   readonly bytes: Buffer
   readonly end: number
@@ -32,22 +32,22 @@ export class JuteReader {
   }
 
   int(): number {
-    return int32(this.bytes, this.#pass(4, 'an int'))
+    return readInt32BE(this.bytes, this.#pass(4, 'an int'))
   }
 
   /** Reads a signed long. */
   long(): bigint {
-    return int64(this.bytes, this.#pass(8, 'a long'))
+    return readInt64BE(this.bytes, this.#pass(8, 'a long'))
   }
 
   /** Reads an unsigned long, as needed for zxids and session ids, which may have bit 63 set. */
   unsignedLong(): bigint {
-    return uint64(this.bytes, this.#pass(8, 'a long'))
+    return readUint64BE(this.bytes, this.#pass(8, 'a long'))
   }
 
   /** Reads a time in ms. */
   time(): number {
-    return time64(this.bytes, this.#pass(8, 'a time'))
+    return readInt64AsNumber(this.bytes, this.#pass(8, 'a time'))
   }
 
   boolean(): boolean {
@@ -66,15 +66,15 @@ export class JuteReader {
   }
 
   /** Like `buffer`, but returns a span, which is cheaper. */
-  span(): Span | null {
+  span(): ByteSpan | null {
     const start = this.#counted()
-    return start === -1 ? null : new Span(this.bytes, start, this.at)
+    return start === -1 ? null : new ByteSpan(this.bytes, start, this.at)
   }
 
   /** Like `string`, but returns a span, which is cheaper. */
-  text(): Span {
+  text(): ByteSpan {
     const start = this.#string()
-    return new Span(this.bytes, start, this.at)
+    return new ByteSpan(this.bytes, start, this.at)
   }
 
   /** Returns a reader for the content of the next buffer field. */
@@ -88,7 +88,7 @@ export class JuteReader {
     const start = this.offset
     const count = this.int()
     if (count === -1) return null
-    if (count < 0 || count > this.left) throw new DamagedFile(start, 'a count of elements', String(count))
+    if (count < 0 || count > this.left) throw new DamagedFileError(start, 'a count of elements', String(count))
     const elements: T[] = []
     while (elements.length < count) elements.push(element())
     return elements
@@ -100,7 +100,7 @@ export class JuteReader {
 
   /** Reads a list of ACL entries. The open ACL is always returned as the same object. */
   acls(): readonly Acl[] | null {
-    const open = openAclAt(this.bytes, this.at, this.end)
+    const open = matchOpenAclBytes(this.bytes, this.at, this.end)
     if (open === 0) return this.vector(() => this.acl())
     this.at += open
     return OPEN_ACL
@@ -112,7 +112,7 @@ export class JuteReader {
     const length = this.int()
     if (length === -1) return -1
     if (length < 0 || length > this.left) {
-      throw new DamagedFile(start, `a length of at most ${this.left}`, String(length))
+      throw new DamagedFileError(start, `a length of at most ${this.left}`, String(length))
     }
     return this.#pass(length, 'bytes')
   }
@@ -120,13 +120,14 @@ export class JuteReader {
   #string(): number {
     const offset = this.offset
     const start = this.#counted()
-    if (start === -1) throw new DamagedFile(offset, 'a string', 'null')
+    if (start === -1) throw new DamagedFileError(offset, 'a string', 'null')
     return start
   }
 
   #pass(count: number, what: string): number {
     const at = this.at
-    if (count > this.end - at) throw new DamagedFile(this.offset, `${what} of ${count} bytes`, `only ${this.left} more`)
+    if (count > this.end - at)
+      throw new DamagedFileError(this.offset, `${what} of ${count} bytes`, `only ${this.left} more`)
     this.at = at + count
     return at
   }
@@ -136,7 +137,7 @@ export class JuteReader {
  * Decodes text the way ZooKeeper shows it. Java writes a character beyond the BMP as two surrogates of three bytes, and
  * reads each as U+FFFD (org.apache.jute.BinaryOutputArchive.stringToByteBuffer).
  */
-export function renderText(text: ByteString): string {
+export function decodeZookeeperText(text: ByteString): string {
   if (isAscii(text)) return text
   const shown = Buffer.from(text, 'latin1')
   for (let at = shown.indexOf(0xed); at >= 0; at = shown.indexOf(0xed, at + 1)) {

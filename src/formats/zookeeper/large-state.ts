@@ -1,28 +1,35 @@
 // A ZooKeeper tree in bounded memory. Only the znodes that the logs change are held; all others are read from the
 // snapshot whenever they are needed.
 
-import { type Touched, touchWithParent } from './changed-paths.ts'
-import { plainSnapshot } from './check-snapshot.ts'
-import type { LogFile } from './choose-files.ts'
-import { DamagedFile } from './damage.ts'
-import type { Base, DataFiles } from './data-files.ts'
-import { followLogs } from './follow-logs.ts'
-import { Lineage } from './lineage.ts'
-import { hashOf } from './path-hash.ts'
-import { type Totals, treeTotals } from './print-tree.ts'
-import { isQuota, limitedPaths, Usage } from './quota.ts'
+import { type ChangedPaths, recordPathAndParent } from './changed-paths.ts'
+import { decompressSnapshot } from './check-snapshot.ts'
+import type { LogFileInfo } from './choose-files.ts'
+import { DamagedFileError } from './damage.ts'
+import type { BaseSnapshot, ZookeeperDataFiles } from './data-files.ts'
+import { followTransactionLogs } from './follow-logs.ts'
+import { AncestorTracker } from './lineage.ts'
+import { hashPath } from './path-hash.ts'
+import { computeTreeTotals, type ZnodeTotals } from './print-tree.ts'
+import { findPathsWithQuota, isQuotaPath, QuotaUsage } from './quota.ts'
 import { applyTransaction, type ReplayRules } from './replay.ts'
 import { decodeSnapshot } from './snapshot.ts'
 import type { SnapshotZnode } from './snapshot-znode.ts'
 import type { Transaction } from './transaction.ts'
-import { emptyTree, newTree, parentOf, rememberOwner, type Tree, type Znode } from './tree.ts'
-import { checkDigest, digestOfTree, knownDigest } from './tree-digest.ts'
-import { type AclTable, Untouched, znodeOf } from './unchanged-znodes.ts'
-import type { Handle } from './znode-table.ts'
+import {
+  createEmptyTree,
+  createNewServerTree,
+  getParentKey,
+  indexEphemeralOwner,
+  type Znode,
+  type ZnodeTree,
+} from './tree.ts'
+import { assertTreeDigest, computeTreeDigest, isSupportedDigestVersion } from './tree-digest.ts'
+import { type AclTable, snapshotZnodeToZnode, UnchangedZnodeStats } from './unchanged-znodes.ts'
+import type { ZnodeHandle } from './znode-table.ts'
 
 const CREATED_AT_ONCE = 1024
 
-export type Keyed = readonly [key: string, znode: Znode]
+export type KeyedZnode = readonly [key: string, znode: Znode]
 
 /** A batch of znodes from the snapshot. They are views, valid only until the next batch. */
 export interface ZnodeBatch {
@@ -34,28 +41,28 @@ export interface ZnodeBatch {
 
 export class DataTree {
   /** The znodes that the logs change. */
-  readonly tree: Tree
+  readonly tree: ZnodeTree
   readonly rules: ReplayRules
-  readonly #files: DataFiles
-  readonly #base: Base
-  readonly #untouched: Untouched
+  readonly #files: ZookeeperDataFiles
+  readonly #base: BaseSnapshot
+  readonly #untouched: UnchangedZnodeStats
   /** For each snapshot index, 1 if the znode is in `tree`. */
   readonly #held: Uint8Array
   /** For each snapshot index, the znode's number of children. */
   readonly #children: Uint32Array
 
-  constructor(files: DataFiles, base: Base, rules: ReplayRules) {
-    this.tree = base.snapshot ? emptyTree() : newTree(rules)
+  constructor(files: ZookeeperDataFiles, base: BaseSnapshot, rules: ReplayRules) {
+    this.tree = base.snapshot ? createEmptyTree() : createNewServerTree(rules)
     this.#files = files
     this.#base = base
     this.rules = rules
-    this.#untouched = new Untouched(rules)
+    this.#untouched = new UnchangedZnodeStats(rules)
     this.#held = new Uint8Array(base.znodes)
     this.#children = new Uint32Array(base.znodes)
   }
 
-  get totals(): Totals {
-    const held = treeTotals(this.tree, this.rules)
+  get totals(): ZnodeTotals {
+    const held = computeTreeTotals(this.tree, this.rules)
     const rest = this.#untouched.totals
     return {
       znodes: held.znodes + rest.znodes,
@@ -75,7 +82,7 @@ export class DataTree {
   }
 
   /** Yields every znode. Most data buffers are temporary views, so copy what you keep. */
-  async *znodes(): AsyncGenerator<Keyed> {
+  async *znodes(): AsyncGenerator<KeyedZnode> {
     for await (const batch of this.parentsFirst()) yield* batch
   }
 
@@ -83,15 +90,15 @@ export class DataTree {
    * Yields the znodes in batches, parents before children: first in snapshot order, then those that the logs created.
    * Data buffers are temporary views, so copy what you keep.
    */
-  async *parentsFirst(): AsyncGenerator<readonly Keyed[]> {
+  async *parentsFirst(): AsyncGenerator<readonly KeyedZnode[]> {
     const { znodes } = this.tree
     const given = new Uint8Array(znodes.handlesEnd)
     for await (const batch of this.snapshot()) {
-      const keyed: Keyed[] = []
+      const keyed: KeyedZnode[] = []
       for (const [index, found] of batch.znodes.entries()) {
         const place = batch.first + index
         if (!this.isHeld(place)) {
-          keyed.push([found.key, znodeOf(found, this.childrenAt(place), batch.acls)])
+          keyed.push([found.key, snapshotZnodeToZnode(found, this.childrenAt(place), batch.acls)])
           continue
         }
         const handle = znodes.find(found.bytes, found.pathStart, found.pathEnd)
@@ -116,12 +123,12 @@ export class DataTree {
 
   /**
    * Builds the state at `last`. `touched` holds the paths that the logs change.
-   * @throws DamagedFile, including if no server can have had this state
+   * @throws DamagedFileError, including if no server can have had this state
    */
-  async build(touched: Touched, logs: readonly LogFile[], last: bigint): Promise<void> {
+  async build(touched: ChangedPaths, logs: readonly LogFileInfo[], last: bigint): Promise<void> {
     let digest: Transaction['digest'] = null
     await this.buildUnproven(touched, apply =>
-      followLogs({
+      followTransactionLogs({
         base: this.#base.zxid,
         logs,
         open: this.#files.open,
@@ -135,9 +142,9 @@ export class DataTree {
     this.#refuseDoubtful(digest, last)
   }
 
-  /** Applies the transactions of `replay` to the snapshot, without verifying the result. @throws DamagedFile */
+  /** Applies the transactions of `replay` to the snapshot, without verifying the result. @throws DamagedFileError */
   async buildUnproven(
-    touched: Touched,
+    touched: ChangedPaths,
     replay: (apply: (transaction: Transaction) => void) => Promise<unknown>,
   ): Promise<void> {
     await this.#load(touched)
@@ -145,19 +152,19 @@ export class DataTree {
     await this.#settleQuotas()
   }
 
-  async #load(touched: Touched): Promise<void> {
+  async #load(touched: ChangedPaths): Promise<void> {
     if (touched.ended.size > 0) await this.#touchEphemerals(touched)
     const { znodes } = this.tree
-    const lineage = new Lineage()
+    const lineage = new AncestorTracker()
     /** The snapshot index of each held znode, by handle. */
     const places: number[] = []
     for await (const { first, znodes: batch, acls } of this.snapshot(this.tree.sessions)) {
       for (const [index, found] of batch.entries()) {
         const place = first + index
         const { bytes, pathStart, pathEnd } = found
-        if (touched.paths.has(hashOf(bytes, pathStart, pathEnd)) || isQuota(found.path)) {
+        if (touched.paths.has(hashPath(bytes, pathStart, pathEnd)) || isQuotaPath(found.path)) {
           const handle = znodes.addFound(found, acls)
-          if (found.isOwned) rememberOwner(this.tree, handle)
+          if (found.isOwned) indexEphemeralOwner(this.tree, handle)
           places[handle] = place
           this.#held[place] = 1
         } else this.#untouched.add(found, acls)
@@ -172,7 +179,7 @@ export class DataTree {
 
   /** Recomputes quota usage, which servers update without transactions. */
   async #settleQuotas(): Promise<void> {
-    const usages = limitedPaths(this.tree).map(path => new Usage(path))
+    const usages = findPathsWithQuota(this.tree).map(path => new QuotaUsage(path))
     if (usages.length === 0) return
     for (const usage of usages) usage.addAll(this.tree)
     for await (const { first, znodes } of this.snapshot()) {
@@ -186,11 +193,15 @@ export class DataTree {
   #refuseDoubtful(digest: Transaction['digest'], zxid: bigint): void {
     const { orphaned, znodes } = this.tree
     if (orphaned !== undefined)
-      throw new DamagedFile(0, `no children of ${orphaned}, which the logs delete`, 'some that the logs do not know')
-    if (digest && knownDigest(digest.version) && this.rules === '3.6')
-      checkDigest(digest.tree, zxid, digestOfTree(this.tree), this.#untouched.digest)
+      throw new DamagedFileError(
+        0,
+        `no children of ${orphaned}, which the logs delete`,
+        'some that the logs do not know',
+      )
+    if (digest && isSupportedDigestVersion(digest.version) && this.rules === '3.6')
+      assertTreeDigest(digest.tree, zxid, computeTreeDigest(this.tree), this.#untouched.digest)
     const unknown = this.#untouched.withoutAcl ?? znodes.withoutAcl
-    if (unknown !== undefined) throw new DamagedFile(0, `an ACL for ${unknown}`, 'an id without entries')
+    if (unknown !== undefined) throw new DamagedFileError(0, `an ACL for ${unknown}`, 'an id without entries')
   }
 
   /** Reads all znodes in the snapshot's order, and its sessions into `sessions`. */
@@ -199,34 +210,36 @@ export class DataTree {
     if (!snapshot) return
     let acls: AclTable = new Map()
     let next = 0
-    for await (const part of decodeSnapshot(plainSnapshot(this.#files.open(snapshot.file), snapshot.compression))) {
+    for await (const part of decodeSnapshot(
+      decompressSnapshot(this.#files.open(snapshot.file), snapshot.compression),
+    )) {
       if (part.kind === 'sessions') for (const { id, timeoutMs } of part.sessions) sessions?.set(id, timeoutMs)
       else if (part.kind === 'acls') acls = part.acls
       else if (part.kind === 'znodes') {
         const first = next
         next += part.znodes.length
-        if (next > znodes) throw new DamagedFile(0, `${znodes} znodes, as when it was read before`, 'more')
+        if (next > znodes) throw new DamagedFileError(0, `${znodes} znodes, as when it was read before`, 'more')
         yield { first, znodes: part.znodes, acls }
       }
     }
   }
 
   /** Yields the znodes that are not marked in `given`, sorted by path. */
-  *#created(given: Uint8Array): Generator<readonly Keyed[]> {
+  *#created(given: Uint8Array): Generator<readonly KeyedZnode[]> {
     const { znodes } = this.tree
-    const created: { readonly key: string; readonly handle: Handle }[] = []
+    const created: { readonly key: string; readonly handle: ZnodeHandle }[] = []
     for (const handle of znodes.handles()) if (given[handle] === 0) created.push({ key: znodes.key(handle), handle })
     created.sort((a, b) => (a.key < b.key ? -1 : 1))
     for (let at = 0; at < created.length; at += CREATED_AT_ONCE) {
-      yield created.slice(at, at + CREATED_AT_ONCE).map(({ key, handle }): Keyed => [key, znodes.znode(handle)])
+      yield created.slice(at, at + CREATED_AT_ONCE).map(({ key, handle }): KeyedZnode => [key, znodes.znode(handle)])
     }
   }
 
   /** Marks the ephemerals of ended sessions as changed. They disappear even though no transaction names them. */
-  async #touchEphemerals(touched: Touched): Promise<void> {
+  async #touchEphemerals(touched: ChangedPaths): Promise<void> {
     for await (const { znodes } of this.snapshot()) {
       for (const found of znodes) {
-        if (found.isOwned && touched.ended.has(found.ephemeralOwner)) touchWithParent(touched, found.path)
+        if (found.isOwned && touched.ended.has(found.ephemeralOwner)) recordPathAndParent(touched, found.path)
       }
     }
   }
@@ -236,14 +249,15 @@ export class DataTree {
     this.#children.fill(0)
     const counts = new Map<string, number>()
     for await (const { znodes } of this.snapshot()) {
-      for (const { key } of znodes) if (key !== '') counts.set(parentOf(key), (counts.get(parentOf(key)) ?? 0) + 1)
+      for (const { key } of znodes)
+        if (key !== '') counts.set(getParentKey(key), (counts.get(getParentKey(key)) ?? 0) + 1)
     }
     for await (const { first, znodes } of this.snapshot()) {
       for (const [index, { key }] of znodes.entries()) {
         this.#children[first + index] = counts.get(key) ?? 0
         counts.delete(key)
-        if (key !== '' && counts.has(parentOf(key))) {
-          throw new DamagedFile(0, 'every znode behind its parent', `${key} without one`)
+        if (key !== '' && counts.has(getParentKey(key))) {
+          throw new DamagedFileError(0, 'every znode behind its parent', `${key} without one`)
         }
       }
     }

@@ -1,12 +1,12 @@
 // Finds the last transaction in a log.
-import { decodeLog } from './transaction-log.ts'
+import { decodeTransactionLog } from './transaction-log.ts'
 
 /**
  * Returns the zxid of the log's last record, or undefined if it has none. Like ZooKeeper, it stops at a damaged record.
  */
-export async function lastRecordOf(bytes: AsyncIterable<Uint8Array>): Promise<bigint | undefined> {
+export async function findLastZxidInLog(bytes: AsyncIterable<Uint8Array>): Promise<bigint | undefined> {
   let last: bigint | undefined
-  for await (const part of decodeLog(bytes)) {
+  for await (const part of decodeTransactionLog(bytes)) {
     if (part.kind === 'records') last = part.records.at(-1)?.transaction.zxid ?? last
   }
   return last

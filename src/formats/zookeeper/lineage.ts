@@ -1,11 +1,11 @@
 // Finds the parent of each znode in a snapshot.
 // Servers write depth first, so only a znode's ancestors have to be remembered.
 
-import { lastSlash } from './byte-range.ts'
-import { DamagedFile } from './damage.ts'
+import { findLastSlash } from './byte-range.ts'
+import { DamagedFileError } from './damage.ts'
 import type { SnapshotZnode } from './snapshot-znode.ts'
 
-export class Lineage {
+export class AncestorTracker {
   /** The path of the last znode, which contains those of its ancestors. */
   #path = Buffer.alloc(1024)
   /** The path lengths and snapshot indexes of the znode and its ancestors, starting at the root. */
@@ -18,12 +18,12 @@ export class Lineage {
   parentOf(znode: SnapshotZnode, place: number): number | undefined {
     const { bytes, pathStart, pathEnd } = znode
     if (pathStart === pathEnd) {
-      if (this.#places.length > 0) throw new DamagedFile(0, 'one root', 'a second one')
+      if (this.#places.length > 0) throw new DamagedFileError(0, 'one root', 'a second one')
       this.#remember(0, place)
       return undefined
     }
-    if (this.#places.length === 0) throw new DamagedFile(0, 'the root as the first znode', znode.key)
-    const length = Math.max(lastSlash(bytes, pathStart, pathEnd) - pathStart, 0)
+    if (this.#places.length === 0) throw new DamagedFileError(0, 'the root as the first znode', znode.key)
+    const length = Math.max(findLastSlash(bytes, pathStart, pathEnd) - pathStart, 0)
     while ((this.#lengths.at(-1) ?? 0) > length) {
       this.#lengths.pop()
       this.#places.pop()

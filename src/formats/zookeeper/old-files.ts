@@ -1,25 +1,25 @@
 // Lists the files that a ZooKeeper server no longer needs (POSIX sh, tools of EL7).
-import { COMPLETE, NAMED, shell } from './hot-copy.ts'
+import { isSnapshotCompleteScript, listDataFilesScript, shellTemplate } from './hot-copy.ts'
 
 /** A server falls back to an older snapshot if the newest one is damaged. */
-const fewestSnapshots = 3
+const minSnapshotsKept = 3
 
 /**
  * `sh -c SCRIPT old ROOT KEEP`, run as the owner of the files, prints `IDENTITY TAB PATH` for each
  * file that the newest KEEP complete snapshots don't need: older snapshots, then older logs.
  * Delete them in this order: a snapshot without its logs would hide that changes are missing.
  */
-export const oldFilesScript = shell`set -eu
+export const listObsoleteFilesScript = shellTemplate`set -eu
 LC_ALL=C
 export LC_ALL
 snapshots=snapshot/version-2
 logs=transactions/version-2
 keep=$2
-[ "$keep" -ge ${String(fewestSnapshots)} ] || keep=${String(fewestSnapshots)}
+[ "$keep" -ge ${String(minSnapshotsKept)} ] || keep=${String(minSnapshotsKept)}
 cd "$1"
 
-${NAMED}
-${COMPLETE}
+${listDataFilesScript}
+${isSnapshotCompleteScript}
 say() { stat --printf "%i-%s-%Y\t$1\n" "$1"; }
 
 oldest=$(named $snapshots snapshot | tac | while read -r digits name; do

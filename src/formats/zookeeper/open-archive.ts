@@ -1,7 +1,7 @@
 // Opens a tar of ZooKeeper files that can be read several times.
 import { createHash } from 'node:crypto'
-import { tarEntries } from '../tar.ts'
-import type { DataFiles } from './data-files.ts'
+import { readTarEntries } from '../tar.ts'
+import type { ZookeeperDataFiles } from './data-files.ts'
 
 interface Seen {
   readonly changedAt: number | undefined
@@ -13,9 +13,9 @@ interface Seen {
  * again, even in part, throws at the end if it changed.
  * @throws any error from reading
  */
-export async function openArchive(read: () => AsyncIterable<unknown>): Promise<DataFiles> {
+export async function openZookeeperArchive(read: () => AsyncIterable<unknown>): Promise<ZookeeperDataFiles> {
   const files = new Map<string, Seen>()
-  for await (const entry of tarEntries(read())) {
+  for await (const entry of readTarEntries(read())) {
     const { name, type, mtime } = entry.header
     if (type !== 'file' || files.has(name)) {
       entry.resume()
@@ -27,13 +27,13 @@ export async function openArchive(read: () => AsyncIterable<unknown>): Promise<D
   }
   return {
     names: [...files.keys()],
-    open: name => unchanged(fileIn(read(), name), name, files.get(name)?.sha256),
+    open: name => verifyUnchanged(streamFileFromTar(read(), name), name, files.get(name)?.sha256),
     changedAt: name => files.get(name)?.changedAt,
   }
 }
 
-export async function* fileIn(tar: AsyncIterable<unknown>, name: string): AsyncGenerator<Uint8Array> {
-  for await (const entry of tarEntries(tar)) {
+export async function* streamFileFromTar(tar: AsyncIterable<unknown>, name: string): AsyncGenerator<Uint8Array> {
+  for await (const entry of readTarEntries(tar)) {
     if (entry.header.name === name) {
       for await (const piece of entry) if (piece instanceof Uint8Array) yield piece
       return
@@ -44,7 +44,7 @@ export async function* fileIn(tar: AsyncIterable<unknown>, name: string): AsyncG
 }
 
 /** Checks the file's hash. A reader that stops early waits until the rest has been checked too. */
-async function* unchanged(
+async function* verifyUnchanged(
   bytes: AsyncGenerator<Uint8Array>,
   name: string,
   sha256: string | undefined,

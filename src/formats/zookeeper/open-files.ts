@@ -5,34 +5,34 @@ import { readdir, stat } from 'node:fs/promises'
 import { join, relative } from 'node:path'
 import { pipeline } from 'node:stream'
 import { createGunzip, createZstdDecompress } from 'node:zlib'
-import { tarEntries } from '../tar.ts'
-import type { DataFiles } from './data-files.ts'
-import { fileIn } from './open-archive.ts'
-import { PLAIN_BYTES, readPieces } from './read-pieces.ts'
+import { readTarEntries } from '../tar.ts'
+import type { ZookeeperDataFiles } from './data-files.ts'
+import { streamFileFromTar } from './open-archive.ts'
+import { DECOMPRESS_CHUNK_BYTES, readFileChunks } from './read-pieces.ts'
 
 const PIECE_BYTES = 64 * 1024
 
 /** Opens a folder, or a .tar, .tar.gz or .tar.zst. */
-export async function openFiles(path: string): Promise<DataFiles> {
+export async function openFolderOrArchive(path: string): Promise<ZookeeperDataFiles> {
   if ((await stat(path)).isDirectory()) {
     const names = await filesUnder(path)
     const changed = new Map<string, number>()
     for (const name of names) changed.set(name, (await stat(join(path, name))).mtimeMs)
-    return { names, open: name => readPieces(join(path, name)), changedAt: name => changed.get(name) }
+    return { names, open: name => readFileChunks(join(path, name)), changedAt: name => changed.get(name) }
   }
   return openTar(path)
 }
 
 /** A local archive is read again for each file, without checksums: nobody else changes it. */
-async function openTar(path: string): Promise<DataFiles> {
+async function openTar(path: string): Promise<ZookeeperDataFiles> {
   const changed = new Map<string, number | undefined>()
-  for await (const entry of tarEntries(plainTar(path))) {
+  for await (const entry of readTarEntries(plainTar(path))) {
     if (entry.header.type === 'file') changed.set(entry.header.name, entry.header.mtime?.getTime())
     entry.resume()
   }
   return {
     names: [...changed.keys()],
-    open: name => fileIn(plainTar(path), name),
+    open: name => streamFileFromTar(plainTar(path), name),
     changedAt: name => changed.get(name),
   }
 }
@@ -44,8 +44,9 @@ async function filesUnder(folder: string): Promise<string[]> {
 
 function plainTar(archive: string): AsyncIterable<unknown> {
   const file = createReadStream(archive, { highWaterMark: PIECE_BYTES })
-  if (/\.(tgz|gz)$/.test(archive)) return pipeline(file, createGunzip({ chunkSize: PLAIN_BYTES }), ignore)
-  if (archive.endsWith('.zst')) return pipeline(file, createZstdDecompress({ chunkSize: PLAIN_BYTES }), ignore)
+  if (/\.(tgz|gz)$/.test(archive)) return pipeline(file, createGunzip({ chunkSize: DECOMPRESS_CHUNK_BYTES }), ignore)
+  if (archive.endsWith('.zst'))
+    return pipeline(file, createZstdDecompress({ chunkSize: DECOMPRESS_CHUNK_BYTES }), ignore)
   return file
 }
 

@@ -1,12 +1,12 @@
 // Hashes paths for tables in memory.
 
-import { int32 } from './big-endian.ts'
+import { readInt32BE } from './big-endian.ts'
 
 /** Returns an unsigned 32-bit hash. Different paths may have the same hash. */
-export function hashOf(bytes: Uint8Array, start: number, end: number): number {
+export function hashPath(bytes: Uint8Array, start: number, end: number): number {
   let hash = end - start
   let at = start
-  for (; at + 4 <= end; at += 4) hash = mixed(hash, int32(bytes, at))
+  for (; at + 4 <= end; at += 4) hash = mixed(hash, readInt32BE(bytes, at))
   let rest = 0
   for (; at < end; at++) rest = (rest << 8) | (bytes[at] ?? 0)
   return finished(mixed(hash, rest))

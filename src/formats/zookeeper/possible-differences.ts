@@ -1,7 +1,7 @@
 // Finds the znodes that differ between two trees, using 30 to 60 bytes of memory per znode.
 import { hash } from 'node:crypto'
 import type { Acl } from './acl.ts'
-import { AclIds } from './acl-ids.ts'
+import { AclIdTable } from './acl-ids.ts'
 import type { DataTree } from './large-state.ts'
 import type { Znode } from './tree.ts'
 
@@ -42,7 +42,7 @@ export async function findPossibleDifferences(
 const noEntries: readonly Acl[] = []
 
 function fingerprints(): (key: string, znode: Znode) => Buffer {
-  const acls = new AclIds()
+  const acls = new AclIdTable()
   let memory = Buffer.allocUnsafeSlow(64 * 1024)
   return (key, znode) => {
     const size = fixedBytes + key.length + (znode.data?.length ?? 0)

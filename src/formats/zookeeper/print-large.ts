@@ -1,10 +1,10 @@
 // Prints a large state in order, holding one range of paths at a time.
 
-import { HeldRange } from './held-range.ts'
+import { ZnodeRangeBuffer } from './held-range.ts'
 import type { DataTree } from './large-state.ts'
-import { renderPath, znodeLine } from './print-tree.ts'
+import { formatZnodeJsonLine, znodeKeyToPath } from './print-tree.ts'
 import type { Znode } from './tree.ts'
-import type { Handle } from './znode-table.ts'
+import type { ZnodeHandle } from './znode-table.ts'
 
 /** How much of the snapshot is held at a time. */
 const HELD_BYTES = 16 * 1024 * 1024
@@ -15,7 +15,7 @@ const NOT_WANTED = 0xffff
 const LINES_AT_ONCE = 128
 
 /** Yields batches of JSON lines, one line per znode, starting with `/`. */
-export async function* linesInBatches(
+export async function* formatZnodeLineBatches(
   state: DataTree,
   wanted?: (key: string) => boolean,
   heldBytes?: number,
@@ -23,7 +23,7 @@ export async function* linesInBatches(
   for await (const range of sortedRanges(state, wanted, heldBytes)) {
     let lines: string[] = []
     for (const { path, znode } of range) {
-      lines.push(znodeLine(path, znode, state.rules))
+      lines.push(formatZnodeJsonLine(path, znode, state.rules))
       if (lines.length < LINES_AT_ONCE) continue
       yield lines
       lines = []
@@ -33,7 +33,7 @@ export async function* linesInBatches(
 }
 
 /** Yields the znodes sorted by displayed path. Most data buffers are views, valid only until the next znode. */
-export async function* sortedZnodes(...asked: Parameters<typeof sortedRanges>): AsyncGenerator<Placed> {
+export async function* iterateZnodesByPath(...asked: Parameters<typeof sortedRanges>): AsyncGenerator<ZnodeWithPath> {
   for await (const range of sortedRanges(...asked)) yield* range
 }
 
@@ -42,8 +42,8 @@ async function* sortedRanges(
   state: DataTree,
   wanted: (key: string) => boolean = () => true,
   heldBytes: number = HELD_BYTES + HELD_BYTES_PER_ZNODE * state.totals.znodes,
-): AsyncGenerator<Iterable<Placed>> {
-  const held = new HeldRange()
+): AsyncGenerator<Iterable<ZnodeWithPath>> {
+  const held = new ZnodeRangeBuffer()
   const cuts = state.cuts(heldBytes)
   const rangeOf = (path: string) => cuts.findLastIndex(cut => path >= cut) + 1
   /** The range of each znode, by snapshot index. It is filled while the first range is read. */
@@ -55,7 +55,7 @@ async function* sortedRanges(
       for (const [index, found] of znodes.entries()) {
         const place = first + index
         if (state.isHeld(place)) continue
-        if (range === 0) ranges[place] = wanted(found.key) ? rangeOf(renderPath(found.key)) : NOT_WANTED
+        if (range === 0) ranges[place] = wanted(found.key) ? rangeOf(znodeKeyToPath(found.key)) : NOT_WANTED
         if (ranges[place] === range) held.keep(found, state.childrenAt(place), acls)
       }
     }
@@ -64,13 +64,17 @@ async function* sortedRanges(
 }
 
 /** Returns the handles of the changed znodes, grouped by range. */
-function changedIn(state: DataTree, rangeOf: (path: string) => number, wanted: (key: string) => boolean): Handle[][] {
-  const changed: Handle[][] = []
+function changedIn(
+  state: DataTree,
+  rangeOf: (path: string) => number,
+  wanted: (key: string) => boolean,
+): ZnodeHandle[][] {
+  const changed: ZnodeHandle[][] = []
   const { znodes } = state.tree
   for (const handle of znodes.handles()) {
     const key = znodes.key(handle)
     if (!wanted(key)) continue
-    const range = rangeOf(renderPath(key))
+    const range = rangeOf(znodeKeyToPath(key))
     const handles = changed[range] ?? []
     changed[range] = handles
     handles.push(handle)
@@ -78,19 +82,19 @@ function changedIn(state: DataTree, rangeOf: (path: string) => number, wanted: (
   return changed
 }
 
-function* inOrder({ tree: { znodes } }: DataTree, handles: readonly Handle[]): Generator<Placed> {
-  const placed = handles.map(handle => ({ path: renderPath(znodes.key(handle)), handle }))
+function* inOrder({ tree: { znodes } }: DataTree, handles: readonly ZnodeHandle[]): Generator<ZnodeWithPath> {
+  const placed = handles.map(handle => ({ path: znodeKeyToPath(znodes.key(handle)), handle }))
   placed.sort((a, b) => (a.path < b.path ? -1 : 1))
   for (const { path, handle } of placed) yield { path, znode: znodes.znode(handle) }
 }
 
-export interface Placed {
+export interface ZnodeWithPath {
   readonly path: string
   readonly znode: Znode
 }
 
 /** Merges two sorted sequences. */
-function* merged(untouched: Iterable<Placed>, changed: Iterator<Placed>): Generator<Placed> {
+function* merged(untouched: Iterable<ZnodeWithPath>, changed: Iterator<ZnodeWithPath>): Generator<ZnodeWithPath> {
   let next = changed.next()
   for (const one of untouched) {
     for (; !next.done && next.value.path < one.path; next = changed.next()) yield next.value

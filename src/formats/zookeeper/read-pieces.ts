@@ -5,10 +5,10 @@ import { open } from 'node:fs/promises'
 const PIECE_BYTES = 256 * 1024
 
 /** Larger than Node's default of 16 KiB, because each chunk of a decompressor is a job for another thread. */
-export const PLAIN_BYTES = 256 * 1024
+export const DECOMPRESS_CHUNK_BYTES = 256 * 1024
 
 /** Streams a file. Each chunk is valid only until the next one is requested. */
-export async function* readPieces(path: string): AsyncGenerator<Uint8Array> {
+export async function* readFileChunks(path: string): AsyncGenerator<Uint8Array> {
   const file = await open(path)
   try {
     const memory = Buffer.allocUnsafeSlow(PIECE_BYTES)

@@ -3,10 +3,10 @@
 // Sources: apache/zookeeper DataTree.processTxn, FileTxnSnapLog.processTransaction.
 
 import { OPEN_ACL } from './acl.ts'
-import { Span } from './byte-range.ts'
-import type { Lifetime, Transaction, TxnBody } from './transaction.ts'
-import { CONTAINER_OWNER, rememberOwner, removeZnode, type Tree, ttlOwner } from './tree.ts'
-import type { Handle } from './znode-table.ts'
+import { ByteSpan } from './byte-range.ts'
+import type { Transaction, TxnBody, ZnodeLifetime } from './transaction.ts'
+import { CONTAINER_OWNER, encodeTtlOwner, indexEphemeralOwner, removeZnode, type ZnodeTree } from './tree.ts'
+import type { ZnodeHandle } from './znode-table.ts'
 
 /**
  * The two rule sets differ only in the pzxid and cversion of parents that changed while the snapshot was written. 3.6
@@ -16,7 +16,7 @@ export type ReplayRules = '3.4' | '3.6'
 
 /** Applies a transaction to the tree. Its data is copied, so the transaction's buffer may be reused. */
 export function applyTransaction(
-  tree: Tree,
+  tree: ZnodeTree,
   transaction: Transaction,
   rules: ReplayRules,
   change: TxnBody = transaction.change,
@@ -47,7 +47,7 @@ export function applyTransaction(
       for (const path of change.paths ?? []) removeAt(tree, path, transaction.zxid, rules)
       for (const key of [...(tree.ephemerals.get(transaction.session) ?? [])]) {
         const bytes = Buffer.from(key, 'latin1')
-        removeAt(tree, new Span(bytes, 0, bytes.length), transaction.zxid, rules)
+        removeAt(tree, new ByteSpan(bytes, 0, bytes.length), transaction.zxid, rules)
       }
       tree.sessions.delete(transaction.session)
       return
@@ -64,7 +64,7 @@ export function applyTransaction(
 
 type Create = Extract<TxnBody, { kind: 'create' }>
 
-function create(tree: Tree, { zxid, time, session }: Transaction, change: Create, rules: ReplayRules): void {
+function create(tree: ZnodeTree, { zxid, time, session }: Transaction, change: Create, rules: ReplayRules): void {
   const { path, data } = change
   const { znodes } = tree
   const parent = parentOf(tree, path)
@@ -84,10 +84,10 @@ function create(tree: Tree, { zxid, time, session }: Transaction, change: Create
   znodes.addChildren(parent, 1)
   const handle = znodes.add(path, data, acl)
   znodes.setCreated(handle, zxid, time, owner(change.lifetime, session))
-  rememberOwner(tree, handle)
+  indexEphemeralOwner(tree, handle)
 }
 
-function removeAt(tree: Tree, path: Span, zxid: bigint, rules: ReplayRules): void {
+function removeAt(tree: ZnodeTree, path: ByteSpan, zxid: bigint, rules: ReplayRules): void {
   const { znodes } = tree
   const handle = path.length === 0 ? 0 : znodes.find(path.bytes, path.start, path.end)
   const parent = parentOf(tree, path)
@@ -98,7 +98,7 @@ function removeAt(tree: Tree, path: Span, zxid: bigint, rules: ReplayRules): voi
   if (handle !== 0) removeZnode(tree, handle, parent)
 }
 
-function owner(lifetime: Lifetime, session: bigint): bigint {
+function owner(lifetime: ZnodeLifetime, session: bigint): bigint {
   switch (lifetime.kind) {
     case 'persistent':
       return 0n
@@ -107,15 +107,15 @@ function owner(lifetime: Lifetime, session: bigint): bigint {
     case 'container':
       return CONTAINER_OWNER
     case 'ttl':
-      return ttlOwner(lifetime.ttlMs)
+      return encodeTtlOwner(lifetime.ttlMs)
   }
 }
 
 /** Clients call the root "/"; the tree keeps it under the empty path. */
-const find = ({ znodes }: Tree, { bytes, start, end, length }: Span): Handle =>
+const find = ({ znodes }: ZnodeTree, { bytes, start, end, length }: ByteSpan): ZnodeHandle =>
   znodes.find(bytes, start, length === 1 ? start : end)
 
-const parentOf = ({ znodes }: Tree, { bytes, start, lastSlash }: Span): Handle =>
+const parentOf = ({ znodes }: ZnodeTree, { bytes, start, lastSlash }: ByteSpan): ZnodeHandle =>
   znodes.find(bytes, start, Math.max(lastSlash, start))
 
-const isSlash = ({ length, lastSlash, start }: Span): boolean => length === 1 && lastSlash === start
+const isSlash = ({ length, lastSlash, start }: ByteSpan): boolean => length === 1 && lastSlash === start

@@ -1,33 +1,35 @@
 // Reads snappy-java's streams, which ZooKeeper uses for .snappy snapshots since 3.6.
 // A 16-byte header, then blocks after their length (xerial/snappy-java SnappyOutputStream).
 
-import { decodeSnappy, SnappyDamage } from '../snappy.ts'
-import { ByteWindow } from './byte-window.ts'
-import { DamagedFile } from './damage.ts'
+import { decodeSnappy, SnappyDamageError } from '../snappy.ts'
+import { StreamWindow } from './byte-window.ts'
+import { DamagedFileError } from './damage.ts'
 
 const MAGIC = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00])
 const HEADER_BYTES = 16
 /** An upper limit for a block's size. snappy-java's default is 32 KiB. */
 const LARGEST_BLOCK = 64 * 1024 * 1024
 
-/** Throws `DamagedFile` with the offset in the compressed file. */
-export async function* unsnappy(compressed: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-  const window = new ByteWindow(compressed)
+/** Throws `DamagedFileError` with the offset in the compressed file. */
+export async function* decompressSnappyStream(compressed: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  const window = new StreamWindow(compressed)
   try {
     if (!(await window.fill(HEADER_BYTES)) || !window.bytes.subarray(window.at, window.at + 8).equals(MAGIC)) {
-      throw new DamagedFile(0, 'the header of a snappy-java stream', window.bytes.subarray(0, 8).toString('hex'))
+      throw new DamagedFileError(0, 'the header of a snappy-java stream', window.bytes.subarray(0, 8).toString('hex'))
     }
     window.take(HEADER_BYTES)
     while (await window.fill(4)) {
       const length = window.bytes.readInt32BE(window.at)
       const start = window.position
-      if (length <= 0 || length > LARGEST_BLOCK) throw new DamagedFile(start, 'the length of a block', String(length))
+      if (length <= 0 || length > LARGEST_BLOCK)
+        throw new DamagedFileError(start, 'the length of a block', String(length))
       if (!(await window.fill(4 + length)))
-        throw new DamagedFile(start, `a block of ${length} bytes`, 'the end of the file')
+        throw new DamagedFileError(start, `a block of ${length} bytes`, 'the end of the file')
       yield unsnappyBlock(window.bytes.subarray(window.at + 4, window.at + 4 + length), start)
       window.take(4 + length)
     }
-    if (window.available > 0) throw new DamagedFile(window.position, 'the length of a block', 'the end of the file')
+    if (window.available > 0)
+      throw new DamagedFileError(window.position, 'the length of a block', 'the end of the file')
   } finally {
     await window.close()
   }
@@ -37,7 +39,7 @@ function unsnappyBlock(block: Buffer, offset: number): Uint8Array {
   try {
     return decodeSnappy(block, LARGEST_BLOCK)
   } catch (error) {
-    if (!(error instanceof SnappyDamage)) throw error
-    throw new DamagedFile(offset, 'a block of raw Snappy', error.message)
+    if (!(error instanceof SnappyDamageError)) throw error
+    throw new DamagedFileError(offset, 'a block of raw Snappy', error.message)
   }
 }

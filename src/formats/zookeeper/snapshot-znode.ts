@@ -1,11 +1,11 @@
 // One znode of a snapshot, decoded lazily.
 
-import { int32, int64, time64, uint32, uint64 } from './big-endian.ts'
-import { Span } from './byte-range.ts'
+import { readInt32BE, readInt64AsNumber, readInt64BE, readUint32BE, readUint64BE } from './big-endian.ts'
+import { ByteSpan } from './byte-range.ts'
 
-export const STAT_BYTES = 60
+export const PERSISTED_STAT_BYTES = 60
 /** The offsets of the stat's fields. Zxids, owner and times have 8 bytes, and versions have 4. */
-export const STAT = {
+export const STAT_FIELD_OFFSETS = {
   czxid: 0,
   mzxid: 8,
   ctime: 16,
@@ -32,27 +32,32 @@ export interface PersistedStat {
 }
 
 /** Reads a stat with few BigInt allocations: most znodes have the same zxid three times, and no owner. */
-export function statAt(bytes: Uint8Array, at: number): PersistedStat {
-  const czxid = uint64(bytes, at)
+export function readPersistedStat(bytes: Uint8Array, at: number): PersistedStat {
+  const czxid = readUint64BE(bytes, at)
   return {
     czxid,
-    mzxid: zxidAt(bytes, at + STAT.mzxid, at, czxid),
-    ctime: time64(bytes, at + STAT.ctime),
-    mtime: time64(bytes, at + STAT.mtime),
-    version: int32(bytes, at + STAT.version),
-    cversion: int32(bytes, at + STAT.cversion),
-    aversion: int32(bytes, at + STAT.aversion),
-    ephemeralOwner: isZero(bytes, at + STAT.ephemeralOwner) ? 0n : uint64(bytes, at + STAT.ephemeralOwner),
-    pzxid: zxidAt(bytes, at + STAT.pzxid, at, czxid),
+    mzxid: zxidAt(bytes, at + STAT_FIELD_OFFSETS.mzxid, at, czxid),
+    ctime: readInt64AsNumber(bytes, at + STAT_FIELD_OFFSETS.ctime),
+    mtime: readInt64AsNumber(bytes, at + STAT_FIELD_OFFSETS.mtime),
+    version: readInt32BE(bytes, at + STAT_FIELD_OFFSETS.version),
+    cversion: readInt32BE(bytes, at + STAT_FIELD_OFFSETS.cversion),
+    aversion: readInt32BE(bytes, at + STAT_FIELD_OFFSETS.aversion),
+    ephemeralOwner: isZero(bytes, at + STAT_FIELD_OFFSETS.ephemeralOwner)
+      ? 0n
+      : readUint64BE(bytes, at + STAT_FIELD_OFFSETS.ephemeralOwner),
+    pzxid: zxidAt(bytes, at + STAT_FIELD_OFFSETS.pzxid, at, czxid),
   }
 }
 
-const isZero = (bytes: Uint8Array, at: number): boolean => int32(bytes, at) === 0 && int32(bytes, at + 4) === 0
+const isZero = (bytes: Uint8Array, at: number): boolean =>
+  readInt32BE(bytes, at) === 0 && readInt32BE(bytes, at + 4) === 0
 
 /** Returns `known` if the same bytes are at `knownAt`. */
 function zxidAt(bytes: Uint8Array, at: number, knownAt: number, known: bigint): bigint {
-  const same = int32(bytes, at + 4) === int32(bytes, knownAt + 4) && int32(bytes, at) === int32(bytes, knownAt)
-  return same ? known : uint64(bytes, at)
+  const same =
+    readInt32BE(bytes, at + 4) === readInt32BE(bytes, knownAt + 4) &&
+    readInt32BE(bytes, at) === readInt32BE(bytes, knownAt)
+  return same ? known : readUint64BE(bytes, at)
 }
 
 /** A view of one znode in a streamed snapshot. Copy it to keep it. */
@@ -78,8 +83,8 @@ export class SnapshotZnode {
     return this.#pathEnd
   }
 
-  get path(): Span {
-    return new Span(this.bytes, this.#start + 4, this.#pathEnd)
+  get path(): ByteSpan {
+    return new ByteSpan(this.bytes, this.#start + 4, this.#pathEnd)
   }
 
   get key(): string {
@@ -90,8 +95,8 @@ export class SnapshotZnode {
     return this.#isNull ? null : this.bytes.subarray(this.#pathEnd + 4, this.#dataEnd)
   }
 
-  get dataSpan(): Span | null {
-    return this.#isNull ? null : new Span(this.bytes, this.#pathEnd + 4, this.#dataEnd)
+  get dataSpan(): ByteSpan | null {
+    return this.#isNull ? null : new ByteSpan(this.bytes, this.#pathEnd + 4, this.#dataEnd)
   }
 
   /** The data's length, which is 0 for null data too. */
@@ -101,12 +106,12 @@ export class SnapshotZnode {
 
   /** The id in the snapshot's ACL table, or -1 for world:anyone:cdrwa. */
   get aclId(): bigint {
-    return int64(this.bytes, this.#dataEnd)
+    return readInt64BE(this.bytes, this.#dataEnd)
   }
 
   /** Whether its ACL is world:anyone:cdrwa. */
   get isOpen(): boolean {
-    return int32(this.bytes, this.#dataEnd) === -1 && int32(this.bytes, this.#dataEnd + 4) === -1
+    return readInt32BE(this.bytes, this.#dataEnd) === -1 && readInt32BE(this.bytes, this.#dataEnd + 4) === -1
   }
 
   get statStart(): number {
@@ -114,26 +119,26 @@ export class SnapshotZnode {
   }
 
   get stat(): PersistedStat {
-    return statAt(this.bytes, this.#dataEnd + 8)
+    return readPersistedStat(this.bytes, this.#dataEnd + 8)
   }
 
-  get statSpan(): Span {
-    return new Span(this.bytes, this.#dataEnd + 8, this.#dataEnd + 8 + STAT_BYTES)
+  get statSpan(): ByteSpan {
+    return new ByteSpan(this.bytes, this.#dataEnd + 8, this.#dataEnd + 8 + PERSISTED_STAT_BYTES)
   }
 
   /** The owner, read without decoding the rest of the stat. */
   get ephemeralOwner(): bigint {
-    return this.isOwned ? uint64(this.bytes, this.#dataEnd + 8 + STAT.ephemeralOwner) : 0n
+    return this.isOwned ? readUint64BE(this.bytes, this.#dataEnd + 8 + STAT_FIELD_OFFSETS.ephemeralOwner) : 0n
   }
 
   /** True if the owner field is set: to a session, or to the mark of a container or TTL znode. */
   get isOwned(): boolean {
-    return !isZero(this.bytes, this.#dataEnd + 8 + STAT.ephemeralOwner)
+    return !isZero(this.bytes, this.#dataEnd + 8 + STAT_FIELD_OFFSETS.ephemeralOwner)
   }
 
   /** The number of bytes that the znode takes in the snapshot. */
   get size(): number {
-    return this.#dataEnd + 8 + STAT_BYTES - this.#start
+    return this.#dataEnd + 8 + PERSISTED_STAT_BYTES - this.#start
   }
 
   /** Copies the serialized znode. `into` needs `size` free bytes; read the copy with `SnapshotZnode.at`. */
@@ -142,30 +147,30 @@ export class SnapshotZnode {
   }
 
   get #isNull(): boolean {
-    return int32(this.bytes, this.#pathEnd) === -1
+    return readInt32BE(this.bytes, this.#pathEnd) === -1
   }
 
   static at(bytes: Buffer, start: number): SnapshotZnode {
-    const pathEnd = start + 4 + int32(bytes, start)
-    const dataEnd = pathEnd + 4 + Math.max(int32(bytes, pathEnd), 0)
+    const pathEnd = start + 4 + readInt32BE(bytes, start)
+    const dataEnd = pathEnd + 4 + Math.max(readInt32BE(bytes, pathEnd), 0)
     return new SnapshotZnode(bytes, start, pathEnd, dataEnd)
   }
 
   /** The modification time in ms. */
   get mtime(): number {
-    return time64(this.bytes, this.#dataEnd + 8 + STAT.mtime)
+    return readInt64AsNumber(this.bytes, this.#dataEnd + 8 + STAT_FIELD_OFFSETS.mtime)
   }
 }
 
 /** Tracks the greatest zxid in any stat, without allocating a BigInt for each. */
-export class LatestZxid {
+export class MaxZxidTracker {
   #high = 0
   #low = 0
 
   see({ bytes, statStart }: SnapshotZnode): void {
     this.#see(bytes, statStart)
-    this.#see(bytes, statStart + STAT.mzxid)
-    this.#see(bytes, statStart + STAT.pzxid)
+    this.#see(bytes, statStart + STAT_FIELD_OFFSETS.mzxid)
+    this.#see(bytes, statStart + STAT_FIELD_OFFSETS.pzxid)
   }
 
   get zxid(): bigint {
@@ -173,9 +178,9 @@ export class LatestZxid {
   }
 
   #see(bytes: Buffer, at: number): void {
-    const high = uint32(bytes, at)
+    const high = readUint32BE(bytes, at)
     if (high < this.#high) return
-    const low = uint32(bytes, at + 4)
+    const low = readUint32BE(bytes, at + 4)
     if (high === this.#high && low <= this.#low) return
     this.#high = high
     this.#low = low

@@ -2,18 +2,18 @@
 // ReferenceCountedACLCache.serialize.
 
 import type { Acl } from './acl.ts'
-import { int32 } from './big-endian.ts'
-import { ByteWindow } from './byte-window.ts'
-import { DamagedFile, hex } from './damage.ts'
+import { readInt32BE } from './big-endian.ts'
+import { StreamWindow } from './byte-window.ts'
+import { DamagedFileError, formatHex } from './damage.ts'
 import { type ByteString, JuteReader } from './jute.ts'
-import { SnapshotZnode, STAT_BYTES } from './snapshot-znode.ts'
-import { knownDigest } from './tree-digest.ts'
+import { PERSISTED_STAT_BYTES, SnapshotZnode } from './snapshot-znode.ts'
+import { isSupportedDigestVersion } from './tree-digest.ts'
 
 export const SNAPSHOT_MAGIC = 0x5a4b534e // The ASCII bytes "ZKSN".
 export const FORMAT_VERSION = 2
 export const FILE_HEADER_BYTES = 16
 /** jute.maxbuffer is 1 MiB, but operators raise it. Greater lengths count as damage. */
-export const LARGEST_FIELD = 64 * 1024 * 1024
+export const MAX_FIELD_BYTES = 64 * 1024 * 1024
 const ZNODES_AT_ONCE = 1024
 
 interface Session {
@@ -22,7 +22,7 @@ interface Session {
 }
 
 /** The information that follows the znodes in a snapshot. */
-export interface SnapshotSeal {
+export interface SnapshotTrailer {
   readonly znodes: number
   /** Since 3.6, the last transaction applied when the digest was taken. 0 means unknown. */
   readonly digestZxid: bigint | null
@@ -34,14 +34,14 @@ export type SnapshotPart =
   | { readonly kind: 'sessions'; readonly sessions: readonly Session[] }
   | { readonly kind: 'acls'; readonly acls: ReadonlyMap<bigint, readonly Acl[]> }
   | { readonly kind: 'znodes'; readonly znodes: readonly SnapshotZnode[] }
-  | { readonly kind: 'sealed'; readonly seal: SnapshotSeal }
+  | { readonly kind: 'sealed'; readonly seal: SnapshotTrailer }
 
 /**
  * Yields the parts in order. `sealed` comes last, and only if every checksum was right, so be ready
- * to drop the znodes before it. Throws `DamagedFile`.
+ * to drop the znodes before it. Throws `DamagedFileError`.
  */
 export async function* decodeSnapshot(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<SnapshotPart> {
-  const window = new ByteWindow(bytes)
+  const window = new StreamWindow(bytes)
   try {
     await header(window)
     yield { kind: 'sessions', sessions: await sessions(window) }
@@ -59,16 +59,16 @@ export async function* decodeSnapshot(bytes: AsyncIterable<Uint8Array>): AsyncGe
   }
 }
 
-async function header(window: ByteWindow): Promise<void> {
+async function header(window: StreamWindow): Promise<void> {
   await want(window, FILE_HEADER_BYTES, 'the header of a snapshot')
   const magic = window.bytes.readInt32BE(window.at)
-  if (magic !== SNAPSHOT_MAGIC) throw new DamagedFile(0, 'ZKSN, the mark of a snapshot', hex(magic >>> 0))
+  if (magic !== SNAPSHOT_MAGIC) throw new DamagedFileError(0, 'ZKSN, the mark of a snapshot', formatHex(magic >>> 0))
   const version = window.bytes.readInt32BE(window.at + 4)
-  if (version !== FORMAT_VERSION) throw new DamagedFile(4, `format version ${FORMAT_VERSION}`, String(version))
+  if (version !== FORMAT_VERSION) throw new DamagedFileError(4, `format version ${FORMAT_VERSION}`, String(version))
   window.take(FILE_HEADER_BYTES)
 }
 
-async function sessions(window: ByteWindow): Promise<Session[]> {
+async function sessions(window: StreamWindow): Promise<Session[]> {
   const found: Session[] = []
   for (let left = await count(window, 'a count of sessions'); left > 0; left--) {
     const jute = await reader(window, 12, 'a session')
@@ -78,7 +78,7 @@ async function sessions(window: ByteWindow): Promise<Session[]> {
   return found
 }
 
-async function aclTable(window: ByteWindow): Promise<Map<bigint, Acl[]>> {
+async function aclTable(window: StreamWindow): Promise<Map<bigint, Acl[]>> {
   const table = new Map<bigint, Acl[]>()
   for (let left = await count(window, 'a count of ACLs'); left > 0; left--) {
     const id = (await reader(window, 8, 'the id of an ACL')).long()
@@ -95,14 +95,14 @@ async function aclTable(window: ByteWindow): Promise<Map<bigint, Acl[]>> {
 }
 
 /** Reads a batch of znodes, and returns it early rather than wait for more bytes. */
-async function someZnodes(window: ByteWindow): Promise<{ znodes: SnapshotZnode[]; ended: boolean }> {
+async function someZnodes(window: StreamWindow): Promise<{ znodes: SnapshotZnode[]; ended: boolean }> {
   const znodes: SnapshotZnode[] = []
   while (znodes.length < ZNODES_AT_ONCE) {
     if (window.available < 4) {
       if (znodes.length > 0) return { znodes, ended: false }
       await want(window, 4, 'a path')
     }
-    const pathLength = int32(window.bytes, window.at)
+    const pathLength = readInt32BE(window.bytes, window.at)
     checkLength(window.position, pathLength, 0, 'the length of a path')
     const dataAt = 4 + pathLength
     if (pathLength === 1) {
@@ -116,16 +116,20 @@ async function someZnodes(window: ByteWindow): Promise<{ znodes: SnapshotZnode[]
       if (znodes.length > 0) return { znodes, ended: false }
       await want(window, dataAt + 4, 'a path and the length of its data')
     }
-    const dataLength = int32(window.bytes, window.at + dataAt)
+    const dataLength = readInt32BE(window.bytes, window.at + dataAt)
     checkLength(window.position + dataAt, dataLength, -1, 'the length of data')
     const dataEnd = dataAt + 4 + Math.max(dataLength, 0)
-    const size = dataEnd + 8 + STAT_BYTES
+    const size = dataEnd + 8 + PERSISTED_STAT_BYTES
     if (window.available < size) {
       if (znodes.length > 0) return { znodes, ended: false }
       await want(window, size, 'a znode')
     }
     if (pathLength > 0 && window.bytes[window.at + 4] !== 0x2f) {
-      throw new DamagedFile(window.position + 4, 'a path that starts with /', hex(window.bytes[window.at + 4] ?? 0))
+      throw new DamagedFileError(
+        window.position + 4,
+        'a path that starts with /',
+        formatHex(window.bytes[window.at + 4] ?? 0),
+      )
     }
     const start = window.at
     znodes.push(new SnapshotZnode(window.bytes, start, start + dataAt, start + dataEnd))
@@ -134,9 +138,9 @@ async function someZnodes(window: ByteWindow): Promise<{ znodes: SnapshotZnode[]
   return { znodes, ended: false }
 }
 
-async function seals(window: ByteWindow, znodes: number): Promise<SnapshotSeal> {
+async function seals(window: StreamWindow, znodes: number): Promise<SnapshotTrailer> {
   await seal(window, 'the first seal')
-  let digest: Omit<SnapshotSeal, 'znodes'> = { digestZxid: null }
+  let digest: Omit<SnapshotTrailer, 'znodes'> = { digestZxid: null }
   // The remaining length shows what follows: a digest has 33 bytes (version 2), the last zxid 21, and both 54.
   await window.fill(22)
   if (window.available > 21) {
@@ -149,11 +153,11 @@ async function seals(window: ByteWindow, znodes: number): Promise<SnapshotSeal> 
     window.take(8)
     await seal(window, 'the seal of the last processed zxid')
   }
-  if (await window.fill(1)) throw new DamagedFile(window.position, 'the end of the file', 'more bytes')
+  if (await window.fill(1)) throw new DamagedFileError(window.position, 'the end of the file', 'more bytes')
   return { znodes, ...digest }
 }
 
-async function digestSection(window: ByteWindow): Promise<Omit<SnapshotSeal, 'znodes'>> {
+async function digestSection(window: StreamWindow): Promise<Omit<SnapshotTrailer, 'znodes'>> {
   const jute = await reader(window, 12, 'a digest')
   const digestZxid = jute.unsignedLong()
   const version = jute.int()
@@ -164,31 +168,31 @@ async function digestSection(window: ByteWindow): Promise<Omit<SnapshotSeal, 'zn
   }
   const treeDigest = (await reader(window, 8, 'a digest')).unsignedLong()
   window.take(8)
-  return digestZxid > 0n && knownDigest(version) ? { digestZxid, treeDigest } : { digestZxid }
+  return digestZxid > 0n && isSupportedDigestVersion(version) ? { digestZxid, treeDigest } : { digestZxid }
 }
 
 /** Verifies a seal: the Adler-32 of all preceding bytes as a long, followed by the string "/". */
-async function seal(window: ByteWindow, what: string): Promise<void> {
+async function seal(window: StreamWindow, what: string): Promise<void> {
   const wanted = BigInt(window.checksum())
   const offset = window.position
   const jute = await reader(window, 13, what)
   const saw = jute.unsignedLong()
-  if (saw !== wanted) throw new DamagedFile(offset, `${what}: checksum ${hex(wanted)}`, hex(saw))
+  if (saw !== wanted) throw new DamagedFileError(offset, `${what}: checksum ${formatHex(wanted)}`, formatHex(saw))
   const mark = jute.int()
   if (mark !== 1 || jute.bytes[jute.at] !== 0x2f)
-    throw new DamagedFile(offset + 8, `${what}: the mark "/"`, 'other bytes')
+    throw new DamagedFileError(offset + 8, `${what}: the mark "/"`, 'other bytes')
   window.take(13)
 }
 
-async function count(window: ByteWindow, what: string): Promise<number> {
+async function count(window: StreamWindow, what: string): Promise<number> {
   const jute = await reader(window, 4, what)
   const value = jute.int()
-  if (value < -1) throw new DamagedFile(window.position, what, String(value))
+  if (value < -1) throw new DamagedFileError(window.position, what, String(value))
   window.take(4)
   return value
 }
 
-async function string(window: ByteWindow, what: string): Promise<ByteString> {
+async function string(window: StreamWindow, what: string): Promise<ByteString> {
   const length = (await reader(window, 4, what)).int()
   checkLength(window.position, length, 0, `the length of ${what}`)
   await want(window, 4 + length, what)
@@ -197,16 +201,16 @@ async function string(window: ByteWindow, what: string): Promise<ByteString> {
   return text
 }
 
-async function reader(window: ByteWindow, bytes: number, what: string): Promise<JuteReader> {
+async function reader(window: StreamWindow, bytes: number, what: string): Promise<JuteReader> {
   await want(window, bytes, what)
   return new JuteReader(window.bytes, window.at)
 }
 
-async function want(window: ByteWindow, bytes: number, what: string): Promise<void> {
+async function want(window: StreamWindow, bytes: number, what: string): Promise<void> {
   if (window.available >= bytes || (await window.fill(bytes))) return
-  throw new DamagedFile(window.position, what, `the end of the file after ${window.available} bytes of it`)
+  throw new DamagedFileError(window.position, what, `the end of the file after ${window.available} bytes of it`)
 }
 
 function checkLength(offset: number, length: number, least: number, what: string): void {
-  if (length < least || length > LARGEST_FIELD) throw new DamagedFile(offset, what, String(length))
+  if (length < least || length > MAX_FIELD_BYTES) throw new DamagedFileError(offset, what, String(length))
 }

@@ -1,12 +1,12 @@
 // Finds the transaction for a time, and the time of a transaction.
 // Times are those of the leaders' clocks, which may step back.
 
-import { dataFiles, higherZxid, neededLogs } from './choose-files.ts'
-import type { DataFiles } from './data-files.ts'
-import { followLogs } from './follow-logs.ts'
-import { checkNamedSnapshot } from './inspect.ts'
+import { maxZxid, parseDataFileNames, selectLogsAfter } from './choose-files.ts'
+import type { ZookeeperDataFiles } from './data-files.ts'
+import { followTransactionLogs } from './follow-logs.ts'
+import { checkSnapshotFile } from './inspect.ts'
 
-export interface Moments {
+export interface TransactionTimeline {
   /** The zxid of the first state that can be verified. Earlier transactions are partly in the snapshot. */
   readonly earliest: bigint
   readonly earliestTime: number | undefined
@@ -21,7 +21,7 @@ export interface Moments {
   readonly before: readonly [strict: bigint, loose: bigint]
 }
 
-export interface Question {
+export interface TimelineQuery {
   /** The last transaction that may be partly in the snapshot. */
   readonly fuzzEnd: bigint
   readonly upTo: bigint | undefined
@@ -29,14 +29,17 @@ export interface Question {
   readonly moment: number | undefined
 }
 
-/** Scans the logs of a copy with one snapshot, such as a backup. @throws DamagedFile, or any error from reading */
-export async function momentsOf(files: DataFiles, { fuzzEnd, upTo, moment }: Question): Promise<Moments> {
-  const { snapshots, logs } = dataFiles(files.names)
+/** Scans the logs of a copy with one snapshot, such as a backup. @throws DamagedFileError, or any error from reading */
+export async function readTransactionTimeline(
+  files: ZookeeperDataFiles,
+  { fuzzEnd, upTo, moment }: TimelineQuery,
+): Promise<TransactionTimeline> {
+  const { snapshots, logs } = parseDataFileNames(files.names)
   const snapshot = snapshots.at(-1)
   const base = snapshot?.zxid ?? (logs[0]?.zxid ?? 1n) - 1n
-  const whole = snapshot && (await checkNamedSnapshot(files, snapshot))
+  const whole = snapshot && (await checkSnapshotFile(files, snapshot))
   /** The last transaction that is surely in the snapshot. */
-  const end = whole ? higherZxid(whole.recordedEnd ?? base, whole.latestSeen) : 0n
+  const end = whole ? maxZxid(whole.recordedEnd ?? base, whole.latestSeen) : 0n
   const settledAfter = whole?.settledAfter ?? Number.POSITIVE_INFINITY
   let earliest: { zxid: bigint; time: number | undefined } | undefined
   let last: { zxid: bigint; time: number | undefined } = { zxid: base, time: undefined }
@@ -46,7 +49,7 @@ export async function momentsOf(files: DataFiles, { fuzzEnd, upTo, moment }: Que
   let isPast = false
   const onTransaction = ({ zxid, time }: { zxid: bigint; time: number }) => {
     const settled = whole?.recordedEnd === undefined ? time > settledAfter : zxid >= end
-    if (!earliest && (settled || zxid >= fuzzEnd)) earliest = { zxid: higherZxid(zxid, end), time }
+    if (!earliest && (settled || zxid >= fuzzEnd)) earliest = { zxid: maxZxid(zxid, end), time }
     last = { zxid, time }
     if (upTo === undefined || zxid <= upTo) asked = last
     if (moment === undefined) return
@@ -54,7 +57,7 @@ export async function momentsOf(files: DataFiles, { fuzzEnd, upTo, moment }: Que
     if (!isPast) strict = zxid
     if (time <= moment) loose = zxid
   }
-  await followLogs({ base, logs: neededLogs(logs, base), open: files.open, onTransaction })
+  await followTransactionLogs({ base, logs: selectLogsAfter(logs, base), open: files.open, onTransaction })
   return {
     earliest: earliest?.zxid ?? fuzzEnd,
     earliestTime: earliest?.time,

@@ -1,10 +1,10 @@
 // Decodes ZooKeeper transaction logs as a stream. A record is checksum (8), length (4), body, 'B'; files are
 // preallocated with zeros (apache/zookeeper FileTxnLog.java).
 
-import { adler32Of } from './adler32.ts'
-import { ByteWindow } from './byte-window.ts'
-import { DamagedFile, hex } from './damage.ts'
-import { FILE_HEADER_BYTES, FORMAT_VERSION, LARGEST_FIELD } from './snapshot.ts'
+import { adler32FromView } from './adler32.ts'
+import { StreamWindow } from './byte-window.ts'
+import { DamagedFileError, formatHex } from './damage.ts'
+import { FILE_HEADER_BYTES, FORMAT_VERSION, MAX_FIELD_BYTES } from './snapshot.ts'
 import { decodeTransaction, type Transaction } from './transaction.ts'
 
 const LOG_MAGIC = 0x5a4b4c47 // The ASCII bytes "ZKLG".
@@ -44,8 +44,8 @@ export type LogPart =
   | { readonly kind: 'end'; readonly end: LogEnd }
 
 /** Yields records in batches, then how the log ends. Every record was verified. */
-export async function* decodeLog(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<LogPart> {
-  const window = new ByteWindow(bytes)
+export async function* decodeTransactionLog(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<LogPart> {
+  const window = new StreamWindow(bytes)
   try {
     const badHeader = await headerTrouble(window)
     if (badHeader) {
@@ -70,25 +70,25 @@ export async function* decodeLog(bytes: AsyncIterable<Uint8Array>): AsyncGenerat
   }
 }
 
-async function headerTrouble(window: ByteWindow): Promise<DamagedFile | undefined> {
+async function headerTrouble(window: StreamWindow): Promise<DamagedFileError | undefined> {
   if (!(await window.fill(FILE_HEADER_BYTES))) {
-    return new DamagedFile(0, 'the 16-byte header of a transaction log', `a file of ${window.available} bytes`)
+    return new DamagedFileError(0, 'the 16-byte header of a transaction log', `a file of ${window.available} bytes`)
   }
   const magic = window.bytes.readUInt32BE(window.at)
-  if (magic !== LOG_MAGIC) return new DamagedFile(0, 'ZKLG, the mark of a transaction log', hex(magic))
+  if (magic !== LOG_MAGIC) return new DamagedFileError(0, 'ZKLG, the mark of a transaction log', formatHex(magic))
   const version = window.bytes.readInt32BE(window.at + 4)
-  if (version !== FORMAT_VERSION) return new DamagedFile(4, `format version ${FORMAT_VERSION}`, String(version))
+  if (version !== FORMAT_VERSION) return new DamagedFileError(4, `format version ${FORMAT_VERSION}`, String(version))
   return undefined
 }
 
 interface SomeRecords {
   readonly records: readonly LogRecord[]
-  readonly trouble?: DamagedFile
+  readonly trouble?: DamagedFileError
   readonly ended?: boolean
 }
 
 /** Reads a batch of records. It stops before the first bad one, and leaves the window there. */
-async function someRecords(window: ByteWindow): Promise<SomeRecords> {
+async function someRecords(window: StreamWindow): Promise<SomeRecords> {
   const records: LogRecord[] = []
   while (records.length < RECORDS_AT_ONCE) {
     if (window.available < FRAME_BYTES) {
@@ -99,19 +99,22 @@ async function someRecords(window: ByteWindow): Promise<SomeRecords> {
     const length = window.view.getInt32(window.at + 8)
     if (length === 0 && window.view.getBigInt64(window.at) === 0n) return { records, ended: true }
     const size = FRAME_BYTES + length + 1
-    if (length < SMALLEST_BODY || length > LARGEST_FIELD) {
-      return { records, trouble: new DamagedFile(offset + 8, 'the length of a record', String(length)) }
+    if (length < SMALLEST_BODY || length > MAX_FIELD_BYTES) {
+      return { records, trouble: new DamagedFileError(offset + 8, 'the length of a record', String(length)) }
     }
     if (window.available < size) {
       if (records.length > 0) return { records }
       if (!(await window.fill(size))) {
-        return { records, trouble: new DamagedFile(offset, `a record of ${size} bytes`, `${window.available} bytes`) }
+        return {
+          records,
+          trouble: new DamagedFileError(offset, `a record of ${size} bytes`, `${window.available} bytes`),
+        }
       }
     }
     try {
       records.push({ offset, transaction: wholeRecord(window, length) })
     } catch (error) {
-      if (error instanceof DamagedFile) return { records, trouble: error }
+      if (error instanceof DamagedFileError) return { records, trouble: error }
       throw error
     }
     window.take(size)
@@ -119,16 +122,20 @@ async function someRecords(window: ByteWindow): Promise<SomeRecords> {
   return { records }
 }
 
-function wholeRecord({ bytes, view, at, position: offset }: ByteWindow, length: number): Transaction {
+function wholeRecord({ bytes, view, at, position: offset }: StreamWindow, length: number): Transaction {
   const start = at + FRAME_BYTES
   const end = start + length
   const mark = bytes[end]
   if (mark !== END_OF_RECORD) {
-    throw new DamagedFile(offset + FRAME_BYTES + length, "0x42, the 'B' that ends a record", hex(mark ?? 0))
+    throw new DamagedFileError(offset + FRAME_BYTES + length, "0x42, the 'B' that ends a record", formatHex(mark ?? 0))
   }
-  const sum = adler32Of(view, start, end)
+  const sum = adler32FromView(view, start, end)
   if (view.getUint32(at) !== 0 || view.getUint32(at + 4) !== sum) {
-    throw new DamagedFile(offset, `a record with checksum ${hex(view.getBigUint64(at))}`, `one with ${hex(sum)}`)
+    throw new DamagedFileError(
+      offset,
+      `a record with checksum ${formatHex(view.getBigUint64(at))}`,
+      `one with ${formatHex(sum)}`,
+    )
   }
   return decodeTransaction(bytes, start, end, offset - at)
 }
@@ -137,7 +144,11 @@ function wholeRecord({ bytes, view, at, position: offset }: ByteWindow, length: 
  * Classifies a bad record. An incomplete write leaves no intact records after it, so finding one means that the log is
  * damaged.
  */
-async function endAt(window: ByteWindow, trouble: DamagedFile, otherwise: 'torn' | 'no-header'): Promise<LogEnd> {
+async function endAt(
+  window: StreamWindow,
+  trouble: DamagedFileError,
+  otherwise: 'torn' | 'no-header',
+): Promise<LogEnd> {
   const { offset, expected, saw } = trouble
   // A server writes the 'B' as 0x42, or has not written it yet (0). Anything else was changed
   // later.
@@ -145,12 +156,12 @@ async function endAt(window: ByteWindow, trouble: DamagedFile, otherwise: 'torn'
   if (mark && saw === '0x0') return { kind: 'torn', offset, expected, saw }
   const whole = await nextWholeRecord(window)
   if (!whole && !mark) return { kind: otherwise, offset, expected, saw }
-  const follows = whole ? `, and whole records behind it: ${hex(whole.zxid)} at byte ${whole.offset}` : ''
+  const follows = whole ? `, and whole records behind it: ${formatHex(whole.zxid)} at byte ${whole.offset}` : ''
   return { kind: 'damaged', offset, expected, saw: saw + follows }
 }
 
 /** Searches for the next record with a right checksum. */
-async function nextWholeRecord(window: ByteWindow): Promise<{ offset: number; zxid: bigint } | undefined> {
+async function nextWholeRecord(window: StreamWindow): Promise<{ offset: number; zxid: bigint } | undefined> {
   const least = FRAME_BYTES + SMALLEST_BODY + 2
   while (window.available >= least || (await window.fill(least))) {
     window.take(1)
@@ -158,18 +169,18 @@ async function nextWholeRecord(window: ByteWindow): Promise<{ offset: number; zx
     // The upper half of a checksum is 0, and no record has the checksum 0.
     if (bytes.readUInt32BE(at) !== 0 || bytes.readUInt32BE(at + 4) === 0) continue
     const length = bytes.readInt32BE(at + 8)
-    if (length < SMALLEST_BODY || length > LARGEST_FIELD || !(await window.fill(FRAME_BYTES + length + 1))) continue
+    if (length < SMALLEST_BODY || length > MAX_FIELD_BYTES || !(await window.fill(FRAME_BYTES + length + 1))) continue
     try {
       const transaction = wholeRecord(window, length)
       return { offset: window.position, zxid: transaction.zxid }
     } catch (error) {
-      if (!(error instanceof DamagedFile)) throw error
+      if (!(error instanceof DamagedFileError)) throw error
     }
   }
   return undefined
 }
 
-async function zerosOrHole(window: ByteWindow): Promise<LogEnd> {
+async function zerosOrHole(window: StreamWindow): Promise<LogEnd> {
   const offset = window.position
   let zeros = 0
   while (await window.fill(1)) {

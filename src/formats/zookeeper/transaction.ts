@@ -2,11 +2,11 @@
 // Sources: apache/zookeeper zookeeper.jute, SerializeUtils.deserializeTxn.
 
 import type { Acl } from './acl.ts'
-import type { Span } from './byte-range.ts'
-import { DamagedFile } from './damage.ts'
+import type { ByteSpan } from './byte-range.ts'
+import { DamagedFileError } from './damage.ts'
 import { JuteReader } from './jute.ts'
 
-export type Lifetime =
+export type ZnodeLifetime =
   | { readonly kind: 'persistent' | 'ephemeral' | 'container' }
   | { readonly kind: 'ttl'; readonly ttlMs: bigint }
 
@@ -14,19 +14,19 @@ export type Lifetime =
 export type TxnBody =
   | {
       readonly kind: 'create'
-      readonly path: Span
-      readonly data: Span | null
+      readonly path: ByteSpan
+      readonly data: ByteSpan | null
       readonly acl: readonly Acl[] | null
-      readonly lifetime: Lifetime
+      readonly lifetime: ZnodeLifetime
       /** The parent's cversion after the change. -1 means one more than before. */
       readonly parentCVersion: number
     }
-  | { readonly kind: 'delete'; readonly path: Span }
-  | { readonly kind: 'setData'; readonly path: Span; readonly data: Span | null; readonly version: number }
-  | { readonly kind: 'setAcl'; readonly path: Span; readonly acl: readonly Acl[] | null; readonly version: number }
+  | { readonly kind: 'delete'; readonly path: ByteSpan }
+  | { readonly kind: 'setData'; readonly path: ByteSpan; readonly data: ByteSpan | null; readonly version: number }
+  | { readonly kind: 'setAcl'; readonly path: ByteSpan; readonly acl: readonly Acl[] | null; readonly version: number }
   | { readonly kind: 'createSession'; readonly timeoutMs: number }
   /** `paths`: the ephemerals that it deletes; null if the server did not list them (3.4, 3.5). */
-  | { readonly kind: 'closeSession'; readonly paths: readonly Span[] | null }
+  | { readonly kind: 'closeSession'; readonly paths: readonly ByteSpan[] | null }
   | { readonly kind: 'multi'; readonly changes: readonly TxnBody[] }
   /** A failed request has a zxid too. */
   | { readonly kind: 'check' | 'error' }
@@ -64,7 +64,7 @@ const TYPE = {
 const DIGEST_BYTES = 12
 const TYPES_SINCE_35: ReadonlySet<number> = new Set([15, 16, 19, 20, 21])
 
-/** Decodes one transaction. `origin` is the file offset of `bytes[0]`. @throws DamagedFile */
+/** Decodes one transaction. `origin` is the file offset of `bytes[0]`. @throws DamagedFileError */
 export function decodeTransaction(bytes: Buffer, start: number, end: number, origin: number): Transaction {
   const jute = new JuteReader(bytes, start, end, origin)
   const session = jute.unsignedLong()
@@ -76,7 +76,7 @@ export function decodeTransaction(bytes: Buffer, start: number, end: number, ori
   const change = type === TYPE.closeSession ? closeSession(jute) : body(jute, type, typeAt)
   const digest = jute.left === DIGEST_BYTES ? { version: jute.int(), tree: jute.unsignedLong() } : null
   if (jute.left > 0)
-    throw new DamagedFile(jute.offset, `the end of a record of type ${type}`, `${jute.left} more bytes`)
+    throw new DamagedFileError(jute.offset, `the end of a record of type ${type}`, `${jute.left} more bytes`)
   const since35 = digest !== null || TYPES_SINCE_35.has(type)
   return { session, cxid, zxid, time, change, digest, since35 }
 }
@@ -122,7 +122,7 @@ function body(jute: JuteReader, type: number, typeAt: number): TxnBody {
       jute.int()
       return { kind: 'error' }
     default:
-      throw new DamagedFile(typeAt, 'a known type of transaction', String(type))
+      throw new DamagedFileError(typeAt, 'a known type of transaction', String(type))
   }
 }
 
@@ -137,7 +137,7 @@ function part(jute: JuteReader): TxnBody {
   if (type === TYPE.error) return { kind: 'error' }
   const change = body(inner, type, typeAt)
   if (inner.left > 0)
-    throw new DamagedFile(inner.offset, `the end of a change of type ${type}`, `${inner.left} more bytes`)
+    throw new DamagedFileError(inner.offset, `the end of a change of type ${type}`, `${inner.left} more bytes`)
   return change
 }
 
@@ -145,7 +145,7 @@ function create(jute: JuteReader): TxnBody {
   const path = jute.text()
   const data = jute.span()
   const acl = jute.acls()
-  const lifetime: Lifetime = { kind: jute.boolean() ? 'ephemeral' : 'persistent' }
+  const lifetime: ZnodeLifetime = { kind: jute.boolean() ? 'ephemeral' : 'persistent' }
   // Before 3.3.4 the parent's cversion was not written (CreateTxnV0).
   const parentCVersion = jute.left === 0 || jute.left === DIGEST_BYTES ? -1 : jute.int()
   return { kind: 'create', path, data, acl, lifetime, parentCVersion }
@@ -167,7 +167,7 @@ function closeSession(jute: JuteReader): TxnBody {
         return { kind: 'closeSession', paths }
       }
     } catch (error) {
-      if (!(error instanceof DamagedFile)) throw error
+      if (!(error instanceof DamagedFileError)) throw error
     }
     jute.at = start
   }

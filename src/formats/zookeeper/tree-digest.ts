@@ -2,13 +2,13 @@
 // DigestCalculator.java, version 2.
 
 import { crc32 } from 'node:zlib'
-import type { Span } from './byte-range.ts'
-import { DamagedFile, hex } from './damage.ts'
-import { STAT, STAT_BYTES } from './snapshot-znode.ts'
-import type { Tree } from './tree.ts'
+import type { ByteSpan } from './byte-range.ts'
+import { DamagedFileError, formatHex } from './damage.ts'
+import { PERSISTED_STAT_BYTES, STAT_FIELD_OFFSETS } from './snapshot-znode.ts'
+import type { ZnodeTree } from './tree.ts'
 
 const DIGEST_VERSION = 2
-export const knownDigest = (version: number): boolean => version === DIGEST_VERSION
+export const isSupportedDigestVersion = (version: number): boolean => version === DIGEST_VERSION
 
 /** True if this server version keeps a tree digest (3.6 and later). Undefined if the version is unknown. */
 export const hasTreeDigest = (serverVersion: string | undefined): boolean | undefined =>
@@ -33,15 +33,20 @@ export class TreeDigest {
   #before = 0n
   /** For each encoding in `withoutUtf8`, how much its sum differs from the UTF-8 sum. */
   readonly #otherwise = withoutUtf8.map(() => 0n)
-  readonly #stat = Buffer.alloc(STAT_BYTES)
+  readonly #stat = Buffer.alloc(PERSISTED_STAT_BYTES)
 
   /** Adds a znode. `stat` must be in the snapshot's layout. */
-  add(path: Span, data: Span | null, stat: Span): void {
+  add(path: ByteSpan, data: ByteSpan | null, stat: ByteSpan): void {
     if (path.startsWith(NOT_COVERED)) return
     // In the digest, pzxid comes after the other zxids.
-    stat.bytes.copy(this.#stat, 0, stat.start, stat.start + STAT.ctime)
-    stat.bytes.copy(this.#stat, STAT.ctime, stat.start + STAT.pzxid, stat.end)
-    stat.bytes.copy(this.#stat, STAT.ctime + 8, stat.start + STAT.ctime, stat.start + STAT.pzxid)
+    stat.bytes.copy(this.#stat, 0, stat.start, stat.start + STAT_FIELD_OFFSETS.ctime)
+    stat.bytes.copy(this.#stat, STAT_FIELD_OFFSETS.ctime, stat.start + STAT_FIELD_OFFSETS.pzxid, stat.end)
+    stat.bytes.copy(
+      this.#stat,
+      STAT_FIELD_OFFSETS.ctime + 8,
+      stat.start + STAT_FIELD_OFFSETS.ctime,
+      stat.start + STAT_FIELD_OFFSETS.pzxid,
+    )
     const named = bytesOf(path)
     const digest = this.#digestOfTree(named, data)
     if (!path.isAscii) {
@@ -55,7 +60,7 @@ export class TreeDigest {
     this.#sum = 0
   }
 
-  #digestOfTree(path: Buffer, data: Span | null): number {
+  #digestOfTree(path: Buffer, data: ByteSpan | null): number {
     const named = crc32(path)
     return crc32(this.#stat, data ? crc32(bytesOf(data), named) : named)
   }
@@ -67,14 +72,14 @@ export class TreeDigest {
   }
 }
 
-export function digestOfTree({ znodes }: Tree): TreeDigest {
+export function computeTreeDigest({ znodes }: ZnodeTree): TreeDigest {
   const digest = new TreeDigest()
   for (const handle of znodes.handles()) digest.add(znodes.path(handle), znodes.data(handle), znodes.stat(handle))
   return digest
 }
 
-/** @throws DamagedFile unless a server with these znodes would have this digest, in any locale */
-export function checkDigest(server: bigint, zxid: bigint, ...parts: readonly TreeDigest[]): void {
+/** @throws DamagedFileError unless a server with these znodes would have this digest, in any locale */
+export function assertTreeDigest(server: bigint, zxid: bigint, ...parts: readonly TreeDigest[]): void {
   const sums = parts.map(part => part.sums)
   const whole = [0, ...withoutUtf8.keys().map(at => at + 1)].map(at =>
     BigInt.asUintN(
@@ -83,7 +88,11 @@ export function checkDigest(server: bigint, zxid: bigint, ...parts: readonly Tre
     ),
   )
   if (!whole.includes(server))
-    throw new DamagedFile(0, `a tree with digest ${hex(server)} at ${hex(zxid)}`, hex(whole[0] ?? 0n))
+    throw new DamagedFileError(
+      0,
+      `a tree with digest ${formatHex(server)} at ${formatHex(zxid)}`,
+      formatHex(whole[0] ?? 0n),
+    )
 }
 
-const bytesOf = ({ bytes, start, end }: Span): Buffer => bytes.subarray(start, end)
+const bytesOf = ({ bytes, start, end }: ByteSpan): Buffer => bytes.subarray(start, end)

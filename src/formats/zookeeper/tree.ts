@@ -1,15 +1,15 @@
 // The tree of znodes that a replay changes.
 
 import { OPEN_ACL } from './acl.ts'
-import { Span } from './byte-range.ts'
-import { type Handle, ZnodeTable } from './znode-table.ts'
+import { ByteSpan } from './byte-range.ts'
+import { type ZnodeHandle, ZnodeTable } from './znode-table.ts'
 
 export type { Znode } from './znode-table.ts'
 
 /**
  * An in-memory tree. Keys are paths with one character per byte ('latin1'), which is lossless. The root's key is empty.
  */
-export interface Tree {
+export interface ZnodeTree {
   readonly znodes: ZnodeTable
   readonly sessions: Map<bigint, number>
   /** The paths of ephemeral znodes, by owning session. */
@@ -21,7 +21,7 @@ export interface Tree {
 export const CONTAINER_OWNER = 0x8000_0000_0000_0000n
 const TTL_MARK = 0xff0000n
 
-export const emptyTree = (): Tree => ({
+export const createEmptyTree = (): ZnodeTree => ({
   znodes: new ZnodeTable(),
   sessions: new Map(),
   ephemerals: new Map(),
@@ -29,12 +29,12 @@ export const emptyTree = (): Tree => ({
 })
 
 /** The tree of a new server (DataTree's constructor). /zookeeper/config came with 3.5. */
-export function newTree(rules: '3.4' | '3.6'): Tree {
-  const tree = emptyTree()
+export function createNewServerTree(rules: '3.4' | '3.6'): ZnodeTree {
+  const tree = createEmptyTree()
   const { znodes } = tree
-  const add = (path: string, children: number): Handle => {
+  const add = (path: string, children: number): ZnodeHandle => {
     const bytes = Buffer.from(path)
-    const handle = znodes.add(new Span(bytes, 0, bytes.length), new Span(bytes, 0, 0), OPEN_ACL)
+    const handle = znodes.add(new ByteSpan(bytes, 0, bytes.length), new ByteSpan(bytes, 0, 0), OPEN_ACL)
     znodes.addChildren(handle, children)
     return handle
   }
@@ -45,7 +45,7 @@ export function newTree(rules: '3.4' | '3.6'): Tree {
   return tree
 }
 
-export function rememberOwner({ znodes, ephemerals }: Tree, handle: Handle): void {
+export function indexEphemeralOwner({ znodes, ephemerals }: ZnodeTree, handle: ZnodeHandle): void {
   const owner = znodes.ephemeralOwner(handle)
   if (owner === 0n) return
   const owned = ephemerals.get(owner)
@@ -57,13 +57,13 @@ export function rememberOwner({ znodes, ephemerals }: Tree, handle: Handle): voi
  * Removes a znode. When replaying over a fuzzy snapshot it may have children, which belong to a later znode with the
  * same path. They are removed too, since the log creates them again.
  */
-export function removeZnode(tree: Tree, handle: Handle, parent: Handle): void {
+export function removeZnode(tree: ZnodeTree, handle: ZnodeHandle, parent: ZnodeHandle): void {
   if (tree.znodes.children(handle) > 0) removeBelow(tree, handle)
   takeOut(tree, handle)
   if (parent !== 0) tree.znodes.addChildren(parent, -1)
 }
 
-function removeBelow(tree: Tree, handle: Handle): void {
+function removeBelow(tree: ZnodeTree, handle: ZnodeHandle): void {
   const { znodes } = tree
   const key = znodes.key(handle)
   const first = Buffer.from(`${key}/`, 'latin1')
@@ -77,7 +77,7 @@ function removeBelow(tree: Tree, handle: Handle): void {
   if (unseen > 0) tree.orphaned ??= key
 }
 
-function takeOut({ znodes, ephemerals }: Tree, handle: Handle): void {
+function takeOut({ znodes, ephemerals }: ZnodeTree, handle: ZnodeHandle): void {
   const owner = znodes.ephemeralOwner(handle)
   if (owner !== 0n) {
     const owned = ephemerals.get(owner)
@@ -87,12 +87,12 @@ function takeOut({ znodes, ephemerals }: Tree, handle: Handle): void {
   znodes.remove(handle)
 }
 
-export const parentOf = (path: string): string => path.slice(0, Math.max(path.lastIndexOf('/'), 0))
+export const getParentKey = (path: string): string => path.slice(0, Math.max(path.lastIndexOf('/'), 0))
 
 /** Returns the owner as clients see it, without the marks of containers and TTL znodes (EphemeralType.java, 3.5.4). */
-export function shownOwner(owner: bigint, rules: '3.4' | '3.6'): bigint {
+export function getClientVisibleOwner(owner: bigint, rules: '3.4' | '3.6'): bigint {
   if (rules === '3.4') return owner
   return owner === CONTAINER_OWNER || owner >> 40n === TTL_MARK ? 0n : owner
 }
 
-export const ttlOwner = (ttlMs: bigint): bigint => (TTL_MARK << 40n) | BigInt.asUintN(40, ttlMs)
+export const encodeTtlOwner = (ttlMs: bigint): bigint => (TTL_MARK << 40n) | BigInt.asUintN(40, ttlMs)

@@ -2,10 +2,10 @@
 
 import type { Acl } from './acl.ts'
 import { OPEN_ACL } from './acl.ts'
-import { renderPath, type Totals } from './print-tree.ts'
+import { type ZnodeTotals, znodeKeyToPath } from './print-tree.ts'
 import type { ReplayRules } from './replay.ts'
 import type { SnapshotZnode } from './snapshot-znode.ts'
-import { shownOwner, type Znode } from './tree.ts'
+import { getClientVisibleOwner, type Znode } from './tree.ts'
 import { TreeDigest } from './tree-digest.ts'
 
 /** One path is sampled per this many bytes. Ranges are split at sampled paths. */
@@ -16,14 +16,14 @@ const HELD_BYTES = 16
 export type AclTable = ReadonlyMap<bigint, readonly Acl[]>
 
 /** Decodes a snapshot's znode. Its data is a view, not a copy. */
-export const znodeOf = (found: SnapshotZnode, children: number, acls: AclTable): Znode => ({
+export const snapshotZnodeToZnode = (found: SnapshotZnode, children: number, acls: AclTable): Znode => ({
   ...found.stat,
   data: found.data,
   acl: found.isOpen ? OPEN_ACL : acls.get(found.aclId),
   children,
 })
 
-export class Untouched {
+export class UnchangedZnodeStats {
   readonly #rules: ReplayRules
   readonly #samples: string[] = []
   #znodes = 0
@@ -43,17 +43,17 @@ export class Untouched {
   add(found: SnapshotZnode, acls: AclTable): void {
     this.#znodes++
     this.#dataBytes += found.dataBytes
-    if (found.isOwned && shownOwner(found.ephemeralOwner, this.#rules) !== 0n) this.#ephemerals++
+    if (found.isOwned && getClientVisibleOwner(found.ephemeralOwner, this.#rules) !== 0n) this.#ephemerals++
     if (!found.isOpen && !acls.has(found.aclId)) this.withoutAcl ??= found.key
     if (this.#rules === '3.6') this.digest.add(found.path, found.dataSpan, found.statSpan)
     this.#bytes += found.size + HELD_BYTES
     if (this.#bytes >= this.#sampled) {
-      this.#samples.push(renderPath(found.key))
+      this.#samples.push(znodeKeyToPath(found.key))
       this.#sampled = this.#bytes + SAMPLE_BYTES
     }
   }
 
-  get totals(): Totals {
+  get totals(): ZnodeTotals {
     return { znodes: this.#znodes, dataBytes: this.#dataBytes, ephemerals: this.#ephemerals }
   }
 

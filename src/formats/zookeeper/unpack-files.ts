@@ -3,12 +3,12 @@ import { createWriteStream } from 'node:fs'
 import { mkdir, stat } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
-import { tarEntries } from '../tar.ts'
-import { dataFiles } from './choose-files.ts'
-import type { DataFiles } from './data-files.ts'
-import { openFiles } from './open-files.ts'
+import { readTarEntries } from '../tar.ts'
+import { parseDataFileNames } from './choose-files.ts'
+import type { ZookeeperDataFiles } from './data-files.ts'
+import { openFolderOrArchive } from './open-files.ts'
 
-export interface UnpackedFiles extends DataFiles {
+export interface UnpackedFiles extends ZookeeperDataFiles {
   readonly folder: string
   readonly bytes: number
   /** The size of the largest snapshot. */
@@ -19,15 +19,15 @@ export interface UnpackedFiles extends DataFiles {
 const spoolFolders = { snapshot: 'snapshot', log: 'transactions' } as const
 
 /** @throws Error if the archive is cut off or damaged, and what the file system throws */
-export async function unpackFiles(archive: AsyncIterable<Uint8Array>, folder: string): Promise<UnpackedFiles> {
+export async function unpackZookeeperFiles(archive: AsyncIterable<Uint8Array>, folder: string): Promise<UnpackedFiles> {
   for (const part of Object.values(spoolFolders))
     await mkdir(join(folder, part, 'version-2'), { recursive: true, mode: 0o700 })
-  for await (const entry of tarEntries(archive)) {
+  for await (const entry of readTarEntries(archive)) {
     const place = entry.header.type === 'file' ? placeOf(entry.header.name) : undefined
     if (place === undefined) entry.resume()
     else await pipeline(entry, createWriteStream(join(folder, place), { mode: 0o600, flags: 'wx' }))
   }
-  const { names, open } = await openFiles(folder)
+  const { names, open } = await openFolderOrArchive(folder)
   const sizes = await Promise.all(names.map(async name => ({ name, size: (await stat(join(folder, name))).size })))
   return {
     names,
@@ -45,7 +45,7 @@ export async function unpackFiles(archive: AsyncIterable<Uint8Array>, folder: st
  * Returns the target path for a snapshot or log. Other names are skipped, so that no entry can be written elsewhere.
  */
 function placeOf(name: string): string | undefined {
-  const { snapshots, logs } = dataFiles([name])
+  const { snapshots, logs } = parseDataFileNames([name])
   if (snapshots.length > 0) return join(spoolFolders.snapshot, 'version-2', basename(name))
   return logs.length > 0 ? join(spoolFolders.log, 'version-2', basename(name)) : undefined
 }

@@ -3,21 +3,21 @@
 // Sources: apache/zookeeper FileSnap.java, DataTree.serialize.
 
 import { type Acl, OPEN_ACL } from './acl.ts'
-import { AclIds } from './acl-ids.ts'
+import { AclIdTable } from './acl-ids.ts'
 import { adler32 } from './adler32.ts'
 import type { ByteString } from './jute.ts'
 import { FILE_HEADER_BYTES, FORMAT_VERSION, SNAPSHOT_MAGIC } from './snapshot.ts'
-import { STAT_BYTES } from './snapshot-znode.ts'
+import { PERSISTED_STAT_BYTES } from './snapshot-znode.ts'
 import type { Znode } from './tree.ts'
 
 const CHUNK_BYTES = 256 * 1024
 /** The end marker: the path "/", which no znode in a snapshot has. */
 const END = Buffer.from([0, 0, 0, 1, 0x2f])
 
-export type Batches = AsyncIterable<readonly (readonly [key: string, znode: Znode])[]>
+export type ZnodeBatches = AsyncIterable<readonly (readonly [key: string, znode: Znode])[]>
 
 /** Encodes a snapshot. `acls` must contain the ACL of every znode, and parents must come before their children. */
-export async function* encodeSnapshot(acls: AclIds, batches: Batches): AsyncGenerator<Buffer> {
+export async function* encodeSnapshot(acls: AclIdTable, batches: ZnodeBatches): AsyncGenerator<Buffer> {
   const out = new Chunks()
   yield* out.take(head(acls))
   for await (const batch of batches) {
@@ -29,8 +29,8 @@ export async function* encodeSnapshot(acls: AclIds, batches: Batches): AsyncGene
 }
 
 /** The tree of a new server (DataTree's constructor), byte for byte as ZooKeeper 3.4.14 writes it. */
-export function emptySnapshot(): Buffer {
-  const acls = new AclIds()
+export function buildEmptySnapshot(): Buffer {
+  const acls = new AclIdTable()
   const znodes = ['', '/zookeeper', '/zookeeper/quota'].map(path => encodeZnode(path, UNTOUCHED, acls))
   const tree = Buffer.concat([head(acls), ...znodes, END])
   return Buffer.concat([tree, sealed(adler32(tree, 0, tree.length, 1))])
@@ -57,7 +57,7 @@ function sealed(checksum: number): Buffer {
   return Buffer.concat([seal, END])
 }
 
-function head(acls: AclIds): Buffer {
+function head(acls: AclIdTable): Buffer {
   const fixed = Buffer.alloc(FILE_HEADER_BYTES + 8)
   fixed.writeInt32BE(SNAPSHOT_MAGIC)
   fixed.writeInt32BE(FORMAT_VERSION, 4)
@@ -84,12 +84,12 @@ function int(value: number): Buffer {
 
 const string = (text: ByteString): readonly Buffer[] => [int(text.length), Buffer.from(text, 'latin1')]
 
-function encodeZnode(key: string, znode: Znode, acls: AclIds): Buffer {
+function encodeZnode(key: string, znode: Znode, acls: AclIdTable): Buffer {
   const { data, acl } = znode
   if (!acl) throw new Error(`${key || '/'} has no ACL`)
   const dataAt = 4 + key.length
   const statAt = dataAt + 4 + (data?.length ?? 0) + 8
-  const bytes = Buffer.allocUnsafe(statAt + STAT_BYTES)
+  const bytes = Buffer.allocUnsafe(statAt + PERSISTED_STAT_BYTES)
   bytes.writeInt32BE(key.length)
   bytes.write(key, 4, 'latin1')
   bytes.writeInt32BE(data?.length ?? -1, dataAt)

@@ -2,7 +2,7 @@
 import type { ByteString } from './jute.ts'
 
 /** dcosctl's own subtree. It holds the cluster lock, so it must never be restored. */
-export const ownPath = '/dcosctl'
+export const dcosctlZnodePath = '/dcosctl'
 
 export const isAtOrBelow = (path: ByteString, top: ByteString): boolean =>
   path === top || top === '/' || path.startsWith(`${top}/`)

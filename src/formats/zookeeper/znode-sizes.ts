@@ -11,9 +11,9 @@ export interface LargestZnode {
 /**
  * Every znode of at least this size is tracked. A smaller one is tracked only if it is the largest small one so far.
  */
-const large = 16 * 1024
+const largeZnodeBytes = 16 * 1024
 
-export class ZnodeSizes {
+export class LargestZnodeTracker {
   readonly #sizes = new Map<ByteString, number>()
   #largestSmall = 0
 
@@ -21,7 +21,7 @@ export class ZnodeSizes {
   add(znode: { readonly key: ByteString; readonly dataBytes: number }): void {
     const { dataBytes } = znode
     if (dataBytes <= this.#largestSmall) return
-    if (dataBytes < large) this.#largestSmall = dataBytes
+    if (dataBytes < largeZnodeBytes) this.#largestSmall = dataBytes
     this.#sizes.set(znode.key, dataBytes)
   }
 

@@ -2,12 +2,18 @@
 // data, so V8 sees no objects.
 
 import type { Acl } from './acl.ts'
-import { AclIds, OPEN_ACL_ID } from './acl-ids.ts'
-import { Arena, type Block, sizeFor } from './arena.ts'
-import { Span } from './byte-range.ts'
-import { hashOf } from './path-hash.ts'
+import { AclIdTable, OPEN_ACL_ID } from './acl-ids.ts'
+import { type ArenaBlock, ByteArena, roundUpToSizeClass } from './arena.ts'
+import { ByteSpan } from './byte-range.ts'
+import { hashPath } from './path-hash.ts'
 import { PathIndex } from './path-index.ts'
-import { type PersistedStat, type SnapshotZnode, STAT, STAT_BYTES, statAt } from './snapshot-znode.ts'
+import {
+  PERSISTED_STAT_BYTES,
+  type PersistedStat,
+  readPersistedStat,
+  type SnapshotZnode,
+  STAT_FIELD_OFFSETS,
+} from './snapshot-znode.ts'
 
 /** A copy of a znode. Only `data` is a view, which is valid until the tree changes. */
 export interface Znode extends PersistedStat {
@@ -18,10 +24,10 @@ export interface Znode extends PersistedStat {
 }
 
 /** Identifies a znode for as long as it is in the table. 0 means no znode. */
-export type Handle = number
+export type ZnodeHandle = number
 
 /** Field offsets within an allocation. The stat is followed by these four-byte numbers. */
-const CHILDREN = STAT_BYTES
+const CHILDREN = PERSISTED_STAT_BYTES
 const ACL_ID = CHILDREN + 4
 const PATH_LENGTH = ACL_ID + 4
 /** The data's length, or -1 for null. */
@@ -31,17 +37,17 @@ const CAPACITY = DATA_LENGTH + 4
 const PATH = CAPACITY + 4
 
 const NO_ACL_ID = 0
-const ZXIDS = [STAT.czxid, STAT.mzxid, STAT.pzxid]
-const TIMES = [STAT.ctime, STAT.mtime]
+const ZXIDS = [STAT_FIELD_OFFSETS.czxid, STAT_FIELD_OFFSETS.mzxid, STAT_FIELD_OFFSETS.pzxid]
+const TIMES = [STAT_FIELD_OFFSETS.ctime, STAT_FIELD_OFFSETS.mtime]
 
 export class ZnodeTable {
-  readonly #arena = new Arena()
+  readonly #arena = new ByteArena()
   readonly #index = new PathIndex()
-  readonly #acls = new AclIds()
+  readonly #acls = new AclIdTable()
   /** The arena address of each handle. 0 means that the handle is free. */
   #places = new Uint32Array(1024)
   #handles = 1
-  readonly #free: Handle[] = []
+  readonly #free: ZnodeHandle[] = []
   #keyBytes = Buffer.allocUnsafeSlow(1024)
 
   get size(): number {
@@ -54,7 +60,7 @@ export class ZnodeTable {
     return undefined
   }
 
-  *handles(): Generator<Handle> {
+  *handles(): Generator<ZnodeHandle> {
     for (let handle = 1; handle < this.#handles; handle++) if (this.#places[handle] !== 0) yield handle
   }
 
@@ -63,11 +69,11 @@ export class ZnodeTable {
     return this.#handles
   }
 
-  find(bytes: Uint8Array, start: number, end: number): Handle {
-    return this.#find(bytes, start, end, hashOf(bytes, start, end))
+  find(bytes: Uint8Array, start: number, end: number): ZnodeHandle {
+    return this.#find(bytes, start, end, hashPath(bytes, start, end))
   }
 
-  #find(bytes: Uint8Array, start: number, end: number, hash: number): Handle {
+  #find(bytes: Uint8Array, start: number, end: number, hash: number): ZnodeHandle {
     const index = this.#index
     for (let slot = index.first(hash); ; slot = index.next(slot)) {
       const handle = index.number(slot)
@@ -77,16 +83,16 @@ export class ZnodeTable {
   }
 
   /** Finds a znode by its key, which has one character per byte and is empty for the root. */
-  findKey(key: string): Handle {
+  findKey(key: string): ZnodeHandle {
     const { bytes, start, end } = this.#spanOf(key)
     return this.find(bytes, start, end)
   }
 
   /** Adds a znode with an all-zero stat. The path must not be in the table yet. */
-  add(path: Span, data: Span | null, acl: Znode['acl']): Handle {
-    const handle = this.#new(path, data, hashOf(path.bytes, path.start, path.end))
+  add(path: ByteSpan, data: ByteSpan | null, acl: Znode['acl']): ZnodeHandle {
+    const handle = this.#new(path, data, hashPath(path.bytes, path.start, path.end))
     const { bytes, start } = this.#at(handle)
-    bytes.fill(0, start, start + STAT_BYTES)
+    bytes.fill(0, start, start + PERSISTED_STAT_BYTES)
     this.#set(handle, ACL_ID, this.#idOf(acl))
     return handle
   }
@@ -95,13 +101,13 @@ export class ZnodeTable {
    * Adds a znode of a snapshot, without children. If the path is there twice, the second one
    * counts.
    */
-  addFound(found: SnapshotZnode, acls: ReadonlyMap<bigint, readonly Acl[]>): Handle {
-    const hash = hashOf(found.bytes, found.pathStart, found.pathEnd)
+  addFound(found: SnapshotZnode, acls: ReadonlyMap<bigint, readonly Acl[]>): ZnodeHandle {
+    const hash = hashPath(found.bytes, found.pathStart, found.pathEnd)
     const known = this.#find(found.bytes, found.pathStart, found.pathEnd, hash)
     if (known !== 0) this.remove(known)
     const handle = this.#new(found.path, found.dataSpan, hash)
     const { bytes, start } = this.#at(handle)
-    copy(found.bytes, found.statStart, found.statStart + STAT_BYTES, bytes, start)
+    copy(found.bytes, found.statStart, found.statStart + PERSISTED_STAT_BYTES, bytes, start)
     if (found.isOpen) this.#set(handle, ACL_ID, OPEN_ACL_ID)
     else {
       const acl = acls.get(found.aclId)
@@ -110,102 +116,104 @@ export class ZnodeTable {
     return handle
   }
 
-  remove(handle: Handle): void {
+  remove(handle: ZnodeHandle): void {
     const { bytes, start, end } = this.path(handle)
-    this.#index.remove(handle, hashOf(bytes, start, end))
+    this.#index.remove(handle, hashPath(bytes, start, end))
     this.#arena.release(this.#places[handle] ?? 0, this.#get(handle, CAPACITY))
     this.#places[handle] = 0
     this.#free.push(handle)
   }
 
-  key(handle: Handle): string {
+  key(handle: ZnodeHandle): string {
     return this.path(handle).latin1()
   }
 
-  path(handle: Handle): Span {
+  path(handle: ZnodeHandle): ByteSpan {
     const { bytes, start } = this.#at(handle)
-    return new Span(bytes, start + PATH, start + PATH + this.#get(handle, PATH_LENGTH))
+    return new ByteSpan(bytes, start + PATH, start + PATH + this.#get(handle, PATH_LENGTH))
   }
 
-  data(handle: Handle): Span | null {
+  data(handle: ZnodeHandle): ByteSpan | null {
     const length = this.#get(handle, DATA_LENGTH)
     if (length === -1) return null
     const { bytes, end } = this.path(handle)
-    return new Span(bytes, end, end + length)
+    return new ByteSpan(bytes, end, end + length)
   }
 
   /** Returns the data's length, which is 0 for null data. */
-  dataBytes(handle: Handle): number {
+  dataBytes(handle: ZnodeHandle): number {
     return Math.max(this.#get(handle, DATA_LENGTH), 0)
   }
 
   /** Returns the stat in the snapshot's layout. */
-  stat(handle: Handle): Span {
+  stat(handle: ZnodeHandle): ByteSpan {
     const { bytes, start } = this.#at(handle)
-    return new Span(bytes, start, start + STAT_BYTES)
+    return new ByteSpan(bytes, start, start + PERSISTED_STAT_BYTES)
   }
 
-  znode(handle: Handle): Znode {
+  znode(handle: ZnodeHandle): Znode {
     const stat = this.stat(handle)
     const data = this.data(handle)
     return {
-      ...statAt(stat.bytes, stat.start),
+      ...readPersistedStat(stat.bytes, stat.start),
       data: data ? data.bytes.subarray(data.start, data.end) : null,
       acl: this.acl(handle),
       children: this.children(handle),
     }
   }
 
-  acl(handle: Handle): Znode['acl'] {
+  acl(handle: ZnodeHandle): Znode['acl'] {
     return this.#acls.list(this.#get(handle, ACL_ID))
   }
 
-  children(handle: Handle): number {
+  children(handle: ZnodeHandle): number {
     return this.#get(handle, CHILDREN)
   }
 
-  cversion(handle: Handle): number {
-    return this.#get(handle, STAT.cversion)
+  cversion(handle: ZnodeHandle): number {
+    return this.#get(handle, STAT_FIELD_OFFSETS.cversion)
   }
 
-  aversion(handle: Handle): number {
-    return this.#get(handle, STAT.aversion)
+  aversion(handle: ZnodeHandle): number {
+    return this.#get(handle, STAT_FIELD_OFFSETS.aversion)
   }
 
-  pzxid(handle: Handle): bigint {
-    return this.#getLong(handle, STAT.pzxid)
+  pzxid(handle: ZnodeHandle): bigint {
+    return this.#getLong(handle, STAT_FIELD_OFFSETS.pzxid)
   }
 
-  ephemeralOwner(handle: Handle): bigint {
-    const owned = this.#get(handle, STAT.ephemeralOwner) !== 0 || this.#get(handle, STAT.ephemeralOwner + 4) !== 0
-    return owned ? this.#getLong(handle, STAT.ephemeralOwner) : 0n
+  ephemeralOwner(handle: ZnodeHandle): bigint {
+    const owned =
+      this.#get(handle, STAT_FIELD_OFFSETS.ephemeralOwner) !== 0 ||
+      this.#get(handle, STAT_FIELD_OFFSETS.ephemeralOwner + 4) !== 0
+    return owned ? this.#getLong(handle, STAT_FIELD_OFFSETS.ephemeralOwner) : 0n
   }
 
-  addChildren(handle: Handle, children: number): void {
+  addChildren(handle: ZnodeHandle, children: number): void {
     this.#set(handle, CHILDREN, this.children(handle) + children)
   }
 
-  setCversion(handle: Handle, cversion: number): void {
-    this.#set(handle, STAT.cversion, cversion)
+  setCversion(handle: ZnodeHandle, cversion: number): void {
+    this.#set(handle, STAT_FIELD_OFFSETS.cversion, cversion)
   }
 
-  setPzxid(handle: Handle, pzxid: bigint): void {
-    this.#setLong(handle, STAT.pzxid, pzxid)
+  setPzxid(handle: ZnodeHandle, pzxid: bigint): void {
+    this.#setLong(handle, STAT_FIELD_OFFSETS.pzxid, pzxid)
   }
 
-  setAcl(handle: Handle, acl: Znode['acl'], aversion: number): void {
+  setAcl(handle: ZnodeHandle, acl: Znode['acl'], aversion: number): void {
     this.#set(handle, ACL_ID, this.#idOf(acl))
-    this.#set(handle, STAT.aversion, aversion)
+    this.#set(handle, STAT_FIELD_OFFSETS.aversion, aversion)
   }
 
-  setCreated(handle: Handle, zxid: bigint, time: number, ephemeralOwner: bigint): void {
+  setCreated(handle: ZnodeHandle, zxid: bigint, time: number, ephemeralOwner: bigint): void {
     for (const field of ZXIDS) this.#setLong(handle, field, zxid)
     for (const field of TIMES) this.#setTime(handle, field, time)
-    if (ephemeralOwner !== 0n) this.#setLong(handle, STAT.ephemeralOwner, ephemeralOwner)
+    if (ephemeralOwner !== 0n) this.#setLong(handle, STAT_FIELD_OFFSETS.ephemeralOwner, ephemeralOwner)
   }
 
   /** Replaces the data. The stat changes only if `modified` is given. */
-  setData(handle: Handle, data: Span | null, modified?: Modified): void {
+  setData(handle: ZnodeHandle, data: ByteSpan | null, modified?: Modified): void {
     const size = PATH + this.#get(handle, PATH_LENGTH) + (data?.length ?? 0)
     const capacity = this.#get(handle, CAPACITY)
     if (size > capacity || size < capacity / 2) this.#move(handle, size)
@@ -213,19 +221,19 @@ export class ZnodeTable {
     const { bytes, end } = this.path(handle)
     if (data) copy(data.bytes, data.start, data.end, bytes, end)
     if (!modified) return
-    this.#setLong(handle, STAT.mzxid, modified.mzxid)
-    this.#setTime(handle, STAT.mtime, modified.mtime)
-    this.#set(handle, STAT.version, modified.version)
+    this.#setLong(handle, STAT_FIELD_OFFSETS.mzxid, modified.mzxid)
+    this.#setTime(handle, STAT_FIELD_OFFSETS.mtime, modified.mtime)
+    this.#set(handle, STAT_FIELD_OFFSETS.version, modified.version)
   }
 
-  #new(path: Span, data: Span | null, hash: number): Handle {
+  #new(path: ByteSpan, data: ByteSpan | null, hash: number): ZnodeHandle {
     const handle = this.#free.pop() ?? this.#handles++
     if (handle >= this.#places.length) {
       const before = this.#places
       this.#places = new Uint32Array(2 * before.length)
       this.#places.set(before)
     }
-    const size = sizeFor(PATH + path.length + (data?.length ?? 0))
+    const size = roundUpToSizeClass(PATH + path.length + (data?.length ?? 0))
     this.#places[handle] = this.#arena.take(size)
     const { bytes, start } = this.#at(handle)
     this.#set(handle, CHILDREN, 0)
@@ -239,8 +247,8 @@ export class ZnodeTable {
   }
 
   /** Moves everything but the data to a piece of at least `least` bytes. */
-  #move(handle: Handle, least: number): void {
-    const size = sizeFor(least)
+  #move(handle: ZnodeHandle, least: number): void {
+    const size = roundUpToSizeClass(least)
     const before = this.#places[handle] ?? 0
     const capacity = this.#get(handle, CAPACITY)
     const { bytes, start } = this.#at(handle)
@@ -257,12 +265,12 @@ export class ZnodeTable {
   }
 
   /** Encodes a key into a shared buffer. The result is valid until the next call. */
-  #spanOf(key: string): Span {
+  #spanOf(key: string): ByteSpan {
     if (key.length > this.#keyBytes.length) this.#keyBytes = Buffer.allocUnsafeSlow(2 * key.length)
-    return new Span(this.#keyBytes, 0, this.#keyBytes.write(key, 'latin1'))
+    return new ByteSpan(this.#keyBytes, 0, this.#keyBytes.write(key, 'latin1'))
   }
 
-  #isAt(handle: Handle, bytes: Uint8Array, start: number, end: number): boolean {
+  #isAt(handle: ZnodeHandle, bytes: Uint8Array, start: number, end: number): boolean {
     const path = this.path(handle)
     if (path.length !== end - start) return false
     // Compare from the end, because sibling paths begin with the same bytes.
@@ -272,36 +280,36 @@ export class ZnodeTable {
     return true
   }
 
-  #at(handle: Handle): { readonly bytes: Buffer; readonly start: number } {
+  #at(handle: ZnodeHandle): { readonly bytes: Buffer; readonly start: number } {
     const place = this.#places[handle] ?? 0
     return { bytes: this.#arena.block(place).bytes, start: this.#arena.start(place) }
   }
 
-  #block(handle: Handle): Block {
+  #block(handle: ZnodeHandle): ArenaBlock {
     return this.#arena.block(this.#places[handle] ?? 0)
   }
 
-  #field(handle: Handle, field: number): number {
+  #field(handle: ZnodeHandle, field: number): number {
     return this.#arena.start(this.#places[handle] ?? 0) + field
   }
 
-  #get(handle: Handle, field: number): number {
+  #get(handle: ZnodeHandle, field: number): number {
     return this.#block(handle).view.getInt32(this.#field(handle, field))
   }
 
-  #set(handle: Handle, field: number, value: number): void {
+  #set(handle: ZnodeHandle, field: number, value: number): void {
     this.#block(handle).view.setInt32(this.#field(handle, field), value)
   }
 
-  #getLong(handle: Handle, field: number): bigint {
+  #getLong(handle: ZnodeHandle, field: number): bigint {
     return this.#block(handle).view.getBigUint64(this.#field(handle, field))
   }
 
-  #setLong(handle: Handle, field: number, value: bigint): void {
+  #setLong(handle: ZnodeHandle, field: number, value: bigint): void {
     this.#block(handle).view.setBigUint64(this.#field(handle, field), value)
   }
 
-  #setTime(handle: Handle, field: number, ms: number): void {
+  #setTime(handle: ZnodeHandle, field: number, ms: number): void {
     const at = this.#field(handle, field)
     const { view } = this.#block(handle)
     view.setInt32(at, Math.floor(ms / 0x1_0000_0000))

@@ -28,7 +28,7 @@ const unescaped = (text: string): string =>
     code.length > 1 ? String.fromCharCode(Number.parseInt(code.slice(1), 16)) : (escapes[code] ?? code),
   )
 
-export interface ServerLine {
+export interface ZooCfgServer {
   readonly id: number
   /** The server's host, or the first one if it has several. */
   readonly host: string
@@ -42,10 +42,10 @@ export interface ServerLine {
 }
 
 /** Parses the lines `server.N=HOST:2888:3888[|…][:observer][;[HOST:]2181]`, and sorts them by id. */
-export function serverLines(settings: ZooSettings): readonly ServerLine[] {
+export function parseZooCfgServers(settings: ZooSettings): readonly ZooCfgServer[] {
   return [...settings]
     .filter(([key]) => /^server\.\d{1,15}$/.test(key))
-    .map(([key, value]): ServerLine => {
+    .map(([key, value]): ZooCfgServer => {
       const [peer = '', client = ''] = value.split(';')
       const [, clientHost, clientPort] = /^(?:(.+):)?(\d+)$/.exec(client.trim()) ?? []
       const role = /:(observer|participant)\b/i.test(peer) ? '' : ':participant'
@@ -62,6 +62,6 @@ export function serverLines(settings: ZooSettings): readonly ServerLine[] {
     .toSorted((a, b) => a.id - b.id)
 }
 
-export const isEveryAddress = (host: string): boolean => /^(0\.0\.0\.0|\[?[0:]+\]?)$/.test(host)
+export const isWildcardAddress = (host: string): boolean => /^(0\.0\.0\.0|\[?[0:]+\]?)$/.test(host)
 
 export const isLoopbackHost = (host: string): boolean => host === 'localhost' || host === '127.0.0.1'

@@ -1,15 +1,15 @@
 // Diagnosis rules for problems with Marathon apps, and for lost data.
-import { listSome } from '../../base/text/list-some.ts'
-import { quoteIfNeeded } from '../../clients/ssh/quote.ts'
-import { asRootOn, units } from '../../cluster/dcos/units.ts'
-import { knownNow } from '../cluster-status.ts'
-import { describeZnodeLoss, znodesLostId } from '../znodes-lost.ts'
-import { type CauseRow, type ClusterEvidence, type Found, sayMoment } from './cause.ts'
+import { formatShortList } from '../../base/text/list-some.ts'
+import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
+import { buildSudoExecCommand, dcosUnits } from '../../cluster/dcos/units.ts'
+import { getCurrentValue } from '../cluster-status.ts'
+import { describeZnodeLoss, znodesLostCauseId } from '../znodes-lost.ts'
+import { type CauseRule, type ClusterEvidence, type DetectedCause, formatUtcMinute } from './cause.ts'
 
-const appsLost: CauseRow = {
+const appsLostRule: CauseRule = {
   id: 'apps-lost',
   find({ masters, apps, backup }) {
-    const [now, then] = [knownNow(apps)?.all, knownNow(backup)?.apps]
+    const [now, then] = [getCurrentValue(apps)?.all, getCurrentValue(backup)?.apps]
     if (!then || now === undefined || now >= then.count) return []
     const says = `Marathon has ${now} of the ${then.count} apps that it had in backup ${then.backup}.`
     const restore = `dcosctl restore ${then.backup} --only`
@@ -23,56 +23,57 @@ const appsLost: CauseRow = {
     // Restore Marathon's znodes so that it adopts the old tasks. Recreated apps would run beside them.
     const all = masters.map(({ name }) => name)
     const next = [
-      `unless they were meant to go, stop Marathon:  ${asRootOn(all, `systemctl stop ${units.marathon}`)}`,
+      `unless they were meant to go, stop Marathon:  ${buildSudoExecCommand(all, `systemctl stop ${dcosUnits.marathon}`)}`,
       `then restore its znodes:  ${restore} path:/marathon --how overwrite`,
-      `then start it:  ${asRootOn(all, `systemctl start ${units.marathon}`)}`,
+      `then start it:  ${buildSudoExecCommand(all, `systemctl start ${dcosUnits.marathon}`)}`,
     ]
     return [{ says, next }]
   },
 }
 
-const appsUnhealthy: CauseRow = {
+const appsUnhealthyRule: CauseRule = {
   id: 'apps-unhealthy',
   find({ apps, backup }) {
-    const { unhealthy = [], deploying } = knownNow(apps) ?? {}
+    const { unhealthy = [], deploying } = getCurrentValue(apps) ?? {}
     const ids = unhealthy.filter(id => !deploying?.apps.includes(id))
     if (ids.length === 0) return []
-    const newest = knownNow(backup)?.newest?.backup
+    const newest = getCurrentValue(backup)?.newest?.backup
     const next = [
       'see what they lack:  dcosctl check apps-healthy',
       ...(newest ? [`see what was changed, and when:  dcosctl backup diff ${newest}`] : []),
     ]
-    return [{ says: `Instances of ${listSome(ids)} are missing or fail their health checks.`, next }]
+    return [{ says: `Instances of ${formatShortList(ids)} are missing or fail their health checks.`, next }]
   },
 }
 
-export const deploymentStuck: CauseRow = {
+export const deploymentStuckRule: CauseRule = {
   id: 'deployment-stuck',
   find: ({ apps }) =>
-    (knownNow(apps)?.stuck ?? []).map(({ id, since, apps: ids, why, lastGoodBackup: good }) => {
-      const unhealthy = ids.filter(app => knownNow(apps)?.unhealthy.includes(app))
-      const reason = why ?? (unhealthy.length > 0 && `instances of ${listSome(unhealthy)} are missing or unhealthy`)
+    (getCurrentValue(apps)?.stuck ?? []).map(({ id, since, apps: ids, why, lastGoodBackup: good }) => {
+      const unhealthy = ids.filter(app => getCurrentValue(apps)?.unhealthy.includes(app))
+      const reason =
+        why ?? (unhealthy.length > 0 && `instances of ${formatShortList(unhealthy)} are missing or unhealthy`)
       return {
-        says: `The deployment of ${listSome(ids)} has been stuck since ${sayMoment(since)}${reason ? `: ${reason}` : ''}.${good ? ` The last backup before it is ${good}.` : ''}`,
+        says: `The deployment of ${formatShortList(ids)} has been stuck since ${formatUtcMinute(since)}${reason ? `: ${reason}` : ''}.${good ? ` The last backup before it is ${good}.` : ''}`,
         next: [
           ...(good ? [`see what was changed:  dcosctl apps diff ${good}`] : []),
-          `roll it back:  dcosctl apps cancel ${quoteIfNeeded(id)}`,
+          `roll it back:  dcosctl apps cancel ${shellQuoteIfNeeded(id)}`,
           'then look again:  dcosctl status',
         ],
       }
     }),
 }
 
-export const znodesLost = {
-  id: znodesLostId,
-  find: ({ backup, znodes, zxid }: Pick<ClusterEvidence, 'backup' | 'znodes' | 'zxid'>): readonly Found[] =>
-    describeZnodeLoss({ znodes, zxid }, knownNow(backup)?.newest),
-} satisfies CauseRow
+export const znodesLostRule = {
+  id: znodesLostCauseId,
+  find: ({ backup, znodes, zxid }: Pick<ClusterEvidence, 'backup' | 'znodes' | 'zxid'>): readonly DetectedCause[] =>
+    describeZnodeLoss({ znodes, zxid }, getCurrentValue(backup)?.newest),
+} satisfies CauseRule
 
-export const backupShrunk = {
+export const backupShrunkRule = {
   id: 'backup-shrunk',
-  find({ backup }: Pick<ClusterEvidence, 'backup'>): readonly Found[] {
-    const { shrunk } = knownNow(backup) ?? {}
+  find({ backup }: Pick<ClusterEvidence, 'backup'>): readonly DetectedCause[] {
+    const { shrunk } = getCurrentValue(backup) ?? {}
     if (!shrunk) return []
     const says = `The newest backup may hold damage: it has ${shrunk.says}, the last one without it.`
     return [
@@ -85,14 +86,14 @@ export const backupShrunk = {
       },
     ]
   },
-} satisfies CauseRow
+} satisfies CauseRule
 
 /** Apps are also removed on purpose, so this is only reported until the next backup. */
-const appsLostEarlier: CauseRow = {
+const appsLostEarlierRule: CauseRule = {
   id: 'apps-lost-earlier',
   find({ apps, backup }) {
-    const now = knownNow(apps)?.all
-    const { apps: newest, appsBefore: before, shrunk } = knownNow(backup) ?? {}
+    const now = getCurrentValue(apps)?.all
+    const { apps: newest, appsBefore: before, shrunk } = getCurrentValue(backup) ?? {}
     if (shrunk || !newest || !before || now === undefined || now < newest.count || now >= before.count) return []
     return [
       {
@@ -106,6 +107,6 @@ const appsLostEarlier: CauseRow = {
   },
 }
 
-export const lossCauses: readonly CauseRow[] = [appsLost, znodesLost, backupShrunk]
+export const dataLossRules: readonly CauseRule[] = [appsLostRule, znodesLostRule, backupShrunkRule]
 
-export const appCauses: readonly CauseRow[] = [deploymentStuck, appsUnhealthy, appsLostEarlier]
+export const appCauseRules: readonly CauseRule[] = [deploymentStuckRule, appsUnhealthyRule, appsLostEarlierRule]

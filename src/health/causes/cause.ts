@@ -1,24 +1,30 @@
 // Types and helpers for diagnosis rules: the evidence they receive and the causes they return.
 
 import type { NodeEvidence, UnitEvidence } from '../../cluster/dcos/node-evidence.ts'
-import type { ComparedMembers } from '../../cluster/discovery/compare-members.ts'
+import type { MemberComparisonResult } from '../../cluster/discovery/compare-members.ts'
 import type { NodeName } from '../../plan/types.ts'
-import type { LastBackup } from '../../runs/backup/record.ts'
-import { type Answer, type Cause, type ClusterAnswers, knownNow, type Symptom } from '../cluster-status.ts'
-import type { Leftovers } from '../leftovers.ts'
+import type { LastBackupRecord } from '../../runs/backup/record.ts'
+import {
+  type ClusterQueryResults,
+  type DiagnosedCause,
+  getCurrentValue,
+  type QueryResult,
+  type Symptom,
+} from '../cluster-status.ts'
+import type { RunLeftovers } from '../leftovers.ts'
 
 /** Evidence from one node. `ahead` is the minimum and maximum number of seconds that its clock is ahead of ours. */
-export type LookedAt = NodeEvidence & { readonly ahead?: readonly [number, number] }
+export type InspectedNode = NodeEvidence & { readonly ahead?: readonly [number, number] }
 
-export interface ClusterEvidence extends ClusterAnswers {
+export interface ClusterEvidence extends ClusterQueryResults {
   /** Evidence from the masters, and from the agents that were inspected. */
-  readonly nodes: ReadonlyMap<NodeName, Answer<LookedAt>>
+  readonly nodes: ReadonlyMap<NodeName, QueryResult<InspectedNode>>
   /** A one-sentence description of the run that holds the lock, and suggested next steps. */
-  readonly run: Pick<Cause, 'says' | 'next'> | undefined
+  readonly run: Pick<DiagnosedCause, 'says' | 'next'> | undefined
   /** The name of that run, if a process is still executing it. */
   readonly followed?: string | undefined
-  readonly steps?: Leftovers['steps']
-  readonly behind?: Leftovers['behind'] | undefined
+  readonly steps?: RunLeftovers['steps']
+  readonly behind?: RunLeftovers['behind'] | undefined
   readonly here: {
     readonly host: string
     /** The schedule of backups in the cluster file. */
@@ -29,21 +35,23 @@ export interface ClusterEvidence extends ClusterAnswers {
   readonly znodes?: number | undefined
   readonly zxid?: string | undefined
   /** The znode counts of ZooKeeper's members, compared with each other. */
-  readonly compared?: ComparedMembers | undefined
+  readonly compared?: MemberComparisonResult | undefined
   /** The outcome of the last backup on this host. */
-  readonly lastTry?: LastBackup['ended'] | undefined
+  readonly lastTry?: LastBackupRecord['ended'] | undefined
   readonly now: Date
 }
 
-export type Found = Pick<Cause, 'says' | 'next'> & Partial<Pick<Cause, 'nodes' | 'explains'>>
+export type DetectedCause = Pick<DiagnosedCause, 'says' | 'next'> & Partial<Pick<DiagnosedCause, 'nodes' | 'explains'>>
 
-export interface CauseRow {
+export interface CauseRule {
   readonly id: string
   /** Returns the causes that this rule detects. `open` holds the symptoms that no earlier rule has explained. */
-  find(evidence: ClusterEvidence, open: ReadonlySet<Symptom>): readonly Found[]
+  find(evidence: ClusterEvidence, open: ReadonlySet<Symptom>): readonly DetectedCause[]
 }
 
-export const lookedAt = ({ nodes }: ClusterEvidence): readonly (LookedAt & { readonly node: NodeName })[] =>
+export const listInspectedNodes = ({
+  nodes,
+}: ClusterEvidence): readonly (InspectedNode & { readonly node: NodeName })[] =>
   [...nodes].flatMap(([node, answer]) => ('value' in answer ? [{ ...answer.value, node }] : []))
 
 const services = {
@@ -54,7 +62,7 @@ const services = {
   publicAgent: ['agent', 'The Mesos agent'],
 } as const
 
-export interface Ailing extends UnitEvidence {
+export interface UnhealthyUnit extends UnitEvidence {
   readonly node: NodeName
   readonly symptom: Symptom
   /** The service and node for messages, such as `ZooKeeper on m2`. */
@@ -62,8 +70,8 @@ export interface Ailing extends UnitEvidence {
 }
 
 /** Returns the systemd units of services whose symptoms are not explained yet. */
-export const ailing = (evidence: ClusterEvidence, open: ReadonlySet<Symptom>): readonly Ailing[] =>
-  lookedAt(evidence).flatMap(({ node, units }) =>
+export const findUnhealthyUnits = (evidence: ClusterEvidence, open: ReadonlySet<Symptom>): readonly UnhealthyUnit[] =>
+  listInspectedNodes(evidence).flatMap(({ node, units }) =>
     units.flatMap(unit => {
       const [kind, name] = services[unit.service]
       const symptom: Symptom = `${kind}:${node}`
@@ -72,14 +80,14 @@ export const ailing = (evidence: ClusterEvidence, open: ReadonlySet<Symptom>): r
   )
 
 /** True if a majority of ZooKeeper's servers is known to be serving. */
-export const zookeeperServes = ({ masters }: ClusterAnswers): boolean =>
-  masters.filter(({ zookeeper }) => knownNow(zookeeper) !== undefined).length > masters.length / 2
+export const isZookeeperServing = ({ masters }: ClusterQueryResults): boolean =>
+  masters.filter(({ zookeeper }) => getCurrentValue(zookeeper) !== undefined).length > masters.length / 2
 
 /** Formats a time like `2026-11-20 02:10 UTC`. */
-export const sayMoment = (at: string | number): string =>
+export const formatUtcMinute = (at: string | number): string =>
   Number.isNaN(new Date(at).getTime())
     ? 'an unknown time'
     : `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`
 
-export const restartCommand = (node: NodeName, service: UnitEvidence['service']): string =>
+export const formatRestartCommand = (node: NodeName, service: UnitEvidence['service']): string =>
   `dcosctl node restart ${node} --service ${services[service][0]}`

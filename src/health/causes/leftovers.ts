@@ -1,10 +1,10 @@
 // Diagnosis rules for what runs left behind: steps that still run, and outdated agents.
-import { listSome } from '../../base/text/list-some.ts'
-import { adviceOnRunningStep } from '../../cluster/context/step-advice.ts'
+import { formatShortList } from '../../base/text/list-some.ts'
+import { getRunningStepHints } from '../../cluster/context/step-advice.ts'
 import { formatRunningStep, minSilentSeconds } from '../../cluster/discovery/running-steps.ts'
-import type { CauseRow } from './cause.ts'
+import type { CauseRule } from './cause.ts'
 
-export const stepRunning: CauseRow = {
+export const stepRunningRule: CauseRule = {
   id: 'step-running',
   find: ({ steps = [], followed }) =>
     steps
@@ -13,13 +13,13 @@ export const stepRunning: CauseRow = {
       .map(step => ({
         nodes: [step.node],
         says: `The step ${formatRunningStep(step)}`,
-        next: adviceOnRunningStep(step),
+        next: getRunningStepHints(step),
         // The step may have stopped these services, and nobody should start them while it runs.
         explains: (['zookeeper', 'mesos', 'marathon', 'agent'] as const).map(kind => `${kind}:${step.node}` as const),
       })),
 }
 
-export const agentsBehind: CauseRow = {
+export const outdatedAgentsRule: CauseRule = {
   id: 'agents-behind',
   find: ({ behind = [] }) =>
     [...Map.groupBy(behind, ({ version }) => version)].map(([version, agents]) => {
@@ -32,7 +32,7 @@ export const agentsBehind: CauseRow = {
           : `${runs} DC/OS ${version}, and the masters ${ofMasters}`
       return {
         nodes,
-        says: `${listSome(nodes)} ${differs}`,
+        says: `${formatShortList(nodes)} ${differs}`,
         next: ['upgrade the nodes that are behind; all others are skipped:  dcosctl upgrade'],
       }
     }),

@@ -1,22 +1,22 @@
 // Diagnosis rule for ZooKeeper members that are all serving but hold different data.
 import {
-  adviseOnDisagreement,
-  disagree,
-  findOddMembers,
+  findDivergedMembers,
   formatDisagreement,
+  hasDisagreement,
+  suggestDisagreementFix,
 } from '../../plan/facts/member-comparison.ts'
-import type { CauseRow, ClusterEvidence, Found } from './cause.ts'
+import type { CauseRule, ClusterEvidence, DetectedCause } from './cause.ts'
 
-export const membersDisagree = {
+export const membersDisagreeRule = {
   id: 'members-disagree',
-  find({ compared }: Pick<ClusterEvidence, 'compared'>): readonly Found[] {
-    if (!compared || !disagree(compared)) return []
+  find({ compared }: Pick<ClusterEvidence, 'compared'>): readonly DetectedCause[] {
+    if (!compared || !hasDisagreement(compared)) return []
     return [
       {
-        nodes: findOddMembers(compared),
+        nodes: findDivergedMembers(compared),
         says: `ZooKeeper's members disagree: ${formatDisagreement(compared)}.`,
-        next: [adviseOnDisagreement(compared, compared.leader)],
+        next: [suggestDisagreementFix(compared, compared.leader)],
       },
     ]
   },
-} satisfies CauseRow
+} satisfies CauseRule

@@ -1,12 +1,12 @@
 // Lists the cluster's symptoms, whatever their cause, and works out which follow from others.
-import { type Answer, knownNow, notRecovered, type Symptom } from '../cluster-status.ts'
-import { type ClusterEvidence, lookedAt, zookeeperServes } from './cause.ts'
+import { getCurrentValue, notRecoveredLabel, type QueryResult, type Symptom } from '../cluster-status.ts'
+import { type ClusterEvidence, isZookeeperServing, listInspectedNodes } from './cause.ts'
 
 /** Maps each symptom to its description, or to undefined while the answer is still pending. */
-export function symptomsOf(evidence: ClusterEvidence): ReadonlyMap<Symptom, string | undefined> {
+export function findSymptoms(evidence: ClusterEvidence): ReadonlyMap<Symptom, string | undefined> {
   const { masters, agents, apps } = evidence
   const found = new Map<Symptom, string | undefined>()
-  const note = (symptom: Symptom, answer: Answer<unknown>): void => {
+  const note = (symptom: Symptom, answer: QueryResult<unknown>): void => {
     if ('trouble' in answer) found.set(symptom, answer.isPending ? undefined : answer.trouble)
   }
   for (const { name, version, zookeeper, mesos, marathon } of masters) {
@@ -14,16 +14,16 @@ export function symptomsOf(evidence: ClusterEvidence): ReadonlyMap<Symptom, stri
     note(`zookeeper:${name}`, zookeeper)
     note(`mesos:${name}`, mesos)
     note(`marathon:${name}`, marathon)
-    if (knownNow(mesos)?.includes(notRecovered))
+    if (getCurrentValue(mesos)?.includes(notRecoveredLabel))
       found.set(`mesos:${name}`, `${name} has not recovered its registrar log`)
   }
   note('agents', agents)
   note('apps', apps)
-  const { inactive = [], unreachable = [], refusals = [] } = knownNow(agents) ?? {}
-  const away = unreachable.flatMap(({ deactivated, host, id }) =>
+  const { inactive = [], unreachable = [], refusals = [] } = getCurrentValue(agents) ?? {}
+  const unavailable = unreachable.flatMap(({ deactivated, host, id }) =>
     deactivated ? [] : ['node' in host ? host.node : id],
   )
-  for (const node of [...inactive, ...away, ...refusals.map(({ node }) => node)])
+  for (const node of [...inactive, ...unavailable, ...refusals.map(({ node }) => node)])
     found.set(`agent:${node}`, `Mesos has lost its connection to ${node}`)
   for (const [node, answer] of evidence.nodes) if ('trouble' in answer && answer.noLogin) note(`login:${node}`, answer)
   return found
@@ -33,18 +33,19 @@ export function symptomsOf(evidence: ClusterEvidence): ReadonlyMap<Symptom, stri
  * Returns the symptoms that must follow from this one. Covers only inspected nodes whose services are running or
  * restarting.
  */
-export function followingFrom(symptom: Symptom, evidence: ClusterEvidence): readonly Symptom[] {
+export function findDependentSymptoms(symptom: Symptom, evidence: ClusterEvidence): readonly Symptom[] {
   const { masters } = evidence
   const [kind, node] = symptom.split(':')
   const waiting = (service: string, as: 'zookeeper' | 'mesos' | 'marathon', isMeant: (node: string) => boolean) =>
-    lookedAt(evidence).flatMap(({ node, units }): Symptom[] =>
+    listInspectedNodes(evidence).flatMap(({ node, units }): Symptom[] =>
       isMeant(node) && units.some(unit => unit.service === service && ['running', 'restarting'].includes(unit.is))
         ? [`${as}:${node}`]
         : [],
     )
-  const hasLeader = (service: 'mesos' | 'marathon') => masters.some(master => knownNow(master[service]) === 'leader')
+  const hasLeader = (service: 'mesos' | 'marathon') =>
+    masters.some(master => getCurrentValue(master[service]) === 'leader')
   if (kind === 'zookeeper') {
-    const isOut = !zookeeperServes(evidence)
+    const isOut = !isZookeeperServing(evidence)
     const isMeant = (other: string) => isOut || other === node
     const lacksOthers = (other: string) =>
       masters.some(({ name, zookeeper }) => name === other && 'trouble' in zookeeper && zookeeper.lacksQuorum)

@@ -1,27 +1,27 @@
 // Diagnosis rules for problems that do no harm yet: an abandoned upgrade, and unreliable backups.
 
-import { howToNameStore } from '../../cluster/context/open-store.ts'
-import { previousRuns } from '../../formats/cron-expression.ts'
-import type { Nightly } from '../backup-status.ts'
-import { knownNow } from '../cluster-status.ts'
-import { storeProblems } from '../store-status.ts'
-import { type CauseRow, type ClusterEvidence, type Found, sayMoment } from './cause.ts'
+import { storeSetupHints } from '../../cluster/context/open-store.ts'
+import { getPreviousCronRuns } from '../../formats/cron-expression.ts'
+import type { ScheduleStatus } from '../backup-status.ts'
+import { getCurrentValue } from '../cluster-status.ts'
+import { listStoreProblems } from '../store-status.ts'
+import { type CauseRule, type ClusterEvidence, type DetectedCause, formatUtcMinute } from './cause.ts'
 
-export const halfUpgraded: CauseRow = {
+export const halfUpgradedRule: CauseRule = {
   id: 'half-upgraded',
   find({ masters }) {
-    const versions = new Set(masters.flatMap(({ version }) => knownNow(version) ?? []))
+    const versions = new Set(masters.flatMap(({ version }) => getCurrentValue(version) ?? []))
     versions.delete('unknown')
     const says = `The masters run different versions: ${[...versions].toSorted().join(' and ')}.`
     return versions.size > 1 ? [{ says, next: ['finish the upgrade:  dcosctl upgrade'] }] : []
   },
 }
 
-const storeUnusable: CauseRow = {
+const storeUnusable: CauseRule = {
   id: 'store-unusable',
   find({ backup, here }) {
     if ('value' in backup || backup.isPending) return []
-    if (!here.hasStore) return [{ says: 'There are no backups: the cluster file has no store.', next: howToNameStore }]
+    if (!here.hasStore) return [{ says: 'There are no backups: the cluster file has no store.', next: storeSetupHints }]
     return [
       {
         says: `The backups can't be read: ${backup.trouble}`,
@@ -33,45 +33,46 @@ const storeUnusable: CauseRow = {
   },
 }
 
-const ofStores = (id: string, kinds: readonly string[]): CauseRow => ({
+const ruleForStores = (id: string, kinds: readonly string[]): CauseRule => ({
   id,
-  find: ({ stores }) => storeProblems(stores).filter(({ kind }) => kinds.includes(kind)),
+  find: ({ stores }) => listStoreProblems(stores).filter(({ kind }) => kinds.includes(kind)),
 })
 
-export const backupLost = ofStores('backup-lost', ['lost'])
-const copyMissing = ofStores('copy-missing', ['unreachable', 'behind'])
+export const backupLostRule = ruleForStores('backup-lost', ['lost'])
+const copyMissing = ruleForStores('copy-missing', ['unreachable', 'behind'])
 
-const backupFailed: CauseRow = {
+const backupFailed: CauseRule = {
   id: 'backup-failed',
   find({ lastTry, backup, stores }) {
-    if (lastTry?.code === 'CHECK_FAILED' && storeProblems(stores).length > 0) return []
+    if (lastTry?.code === 'CHECK_FAILED' && listStoreProblems(stores).length > 0) return []
     if (!lastTry || !('value' in backup) || ['DONE', 'SKIPPED', 'INTERRUPTED', 'LOCKED'].includes(lastTry.code))
       return []
     if (Date.parse(backup.value.newest?.finished ?? '') > Date.parse(lastTry.at)) return []
-    return [{ says: `At ${sayMoment(lastTry.at)}: ${lastTry.what}`, next: ['take a backup:  dcosctl backup'] }]
+    return [{ says: `At ${formatUtcMinute(lastTry.at)}: ${lastTry.what}`, next: ['take a backup:  dcosctl backup'] }]
   },
 }
 
-const twoDays = 2 * 24 * 3600 * 1000
+const twoDaysMs = 2 * 24 * 3600 * 1000
 
 /** Returns when the second-to-last backup was due. An upgrade may skip one backup, but two missed are a problem. */
-function secondLastDue({ here, nightly, now }: ClusterEvidence): number {
-  const installed = knownNow(nightly)
+function getSecondLastDueTime({ here, nightly, now }: ClusterEvidence): number {
+  const installed = getCurrentValue(nightly)
   const cron = installed?.problems.length === 0 ? installed.cron : here.cron
-  const due = cron === undefined ? undefined : previousRuns({ text: cron }, 2, now).at(-1)
-  return due?.getTime() ?? now.getTime() - twoDays
+  const due = cron === undefined ? undefined : getPreviousCronRuns({ text: cron }, 2, now).at(-1)
+  return due?.getTime() ?? now.getTime() - twoDaysMs
 }
 
 /** True if the main store has lost backups or lacks those of another store. A new backup doesn't fix that. */
-const hasMainStoreProblem = ({ stores }: ClusterEvidence): boolean => Boolean(stores && knownNow(stores)?.[0]?.problem)
+const hasMainStoreProblem = ({ stores }: ClusterEvidence): boolean =>
+  Boolean(stores && getCurrentValue(stores)?.[0]?.problem)
 
-const backupMissing: CauseRow = {
+const backupMissing: CauseRule = {
   id: 'backup-missing',
   find(evidence) {
     const { backup, nightly, here } = evidence
-    const { newest, deletedHint } = knownNow(backup) ?? {}
+    const { newest, deletedHint } = getCurrentValue(backup) ?? {}
     if (newest === undefined || hasMainStoreProblem(evidence)) return []
-    if (newest && Date.parse(newest.finished) >= secondLastDue(evidence)) {
+    if (newest && Date.parse(newest.finished) >= getSecondLastDueTime(evidence)) {
       const says = "The newest backup can't restore everything."
       return newest.isOutdated ? [{ says, next: ['take a new backup:  dcosctl backup'] }] : []
     }
@@ -79,18 +80,20 @@ const backupMissing: CauseRow = {
     const next = [
       ...(deletedHint ? [deletedHint.next] : []),
       'take a backup:  dcosctl backup',
-      there === '' && knownNow(nightly) === null
+      there === '' && getCurrentValue(nightly) === null
         ? `then take one every night:  sudo dcosctl backup schedule --cron '${here.cron ?? '0 2 * * *'}'`
         : `then ${there}see why none was taken at night:  dcosctl backup schedule show`,
     ]
-    return [{ says: newest ? `No backup since ${sayMoment(newest.finished)}.` : 'There is no good backup.', next }]
+    return [
+      { says: newest ? `No backup since ${formatUtcMinute(newest.finished)}.` : 'There is no good backup.', next },
+    ]
   },
 }
 
-const backupUnusable: CauseRow = {
+const backupUnusable: CauseRule = {
   id: 'backup-unusable',
   find: evidence =>
-    (knownNow(evidence.backup)?.passedOver ?? []).slice(0, 1).map(({ backup, why, isRestorable }) => ({
+    (getCurrentValue(evidence.backup)?.passedOver ?? []).slice(0, 1).map(({ backup, why, isRestorable }) => ({
       says: `Backup ${backup} ${isRestorable ? 'can be restored, but does not count as good' : 'is not usable'}: ${why}.`,
       next: [
         `see why newer backups are not ${isRestorable ? 'good' : 'usable'}:  dcosctl backup list`,
@@ -99,23 +102,23 @@ const backupUnusable: CauseRow = {
     })),
 }
 
-export const describeSchedule = (nightly: Nightly | undefined): readonly Found[] =>
+export const describeScheduleProblem = (nightly: ScheduleStatus | undefined): readonly DetectedCause[] =>
   (nightly?.problems ?? []).slice(0, 1).map(problem => ({
     says: `Backups are scheduled on this host, but ${problem}`,
     next: ['see what is wrong with the schedule:  dcosctl backup schedule show'],
   }))
 
-export const scheduleBroken: CauseRow = {
+export const scheduleBrokenRule: CauseRule = {
   id: 'schedule-broken',
-  find: ({ nightly }) => describeSchedule(knownNow(nightly)),
+  find: ({ nightly }) => describeScheduleProblem(getCurrentValue(nightly)),
 }
 
-export const backupCauses: readonly CauseRow[] = [
+export const backupCauseRules: readonly CauseRule[] = [
   storeUnusable,
-  backupLost,
+  backupLostRule,
   copyMissing,
   backupFailed,
   backupMissing,
   backupUnusable,
-  scheduleBroken,
+  scheduleBrokenRule,
 ]

@@ -1,19 +1,19 @@
 // Checks that a recent backup exists and contains everything needed for a restore.
 
-import { listSome } from '../../base/text/list-some.ts'
-import { restorableFrom } from '../../store/assessment.ts'
-import { allMissingIn } from '../../store/gaps.ts'
-import { incompleteLogs, repairLogs, restorableLogs } from '../../store/restorable.ts'
-import { findLosses, shrinking } from '../../store/shrunk.ts'
-import { valuesOf } from '../answers.ts'
-import { type Finding, type HealthCheck, remedies } from '../health-check.ts'
-import { backedUpTree } from '../tree-size.ts'
-import { describeZnodeLoss, largestTree, znodesLostId } from '../znodes-lost.ts'
+import { formatShortList } from '../../base/text/list-some.ts'
+import { getRestoreVerdict } from '../../store/assessment.ts'
+import { getAllOmissions } from '../../store/gaps.ts'
+import { checkLogsRestorable, formatRepairLogsCommand, getIncompleteLogs } from '../../store/restorable.ts'
+import { backupShrinkRule, findBackupShrinkage } from '../../store/shrunk.ts'
+import { getAnswerValues } from '../answers.ts'
+import { type HealthCheck, type HealthFinding, toRemedyFields } from '../health-check.ts'
+import { getBackedUpTreeSize } from '../tree-size.ts'
+import { describeZnodeLoss, getLargestTreeSize, znodesLostCauseId } from '../znodes-lost.ts'
 
 const documentation = 'https://docs.d2iq.com/mesosphere/dcos/2.2/administering-clusters/backup-and-restore/'
 
 /** The finding when there is no backup. It is only a note, because `backup-fresh` already warns. */
-const noBackup = (wanted: string): Finding => ({
+const noBackupFinding = (wanted: string): HealthFinding => ({
   well: false,
   saw: 'there is no backup',
   wanted,
@@ -22,13 +22,13 @@ const noBackup = (wanted: string): Finding => ({
 })
 
 /** The parts that every backup should contain. */
-const parts = [
+const requiredParts = [
   ['ZooKeeper', 'path'],
   ['the replicated logs', 'replicated-log'],
   ['Marathon apps', 'marathon'],
 ] as const
 
-export const backupChecks: readonly HealthCheck[] = [
+export const backupHealthChecks: readonly HealthCheck[] = [
   {
     id: 'backup-fresh',
     title: 'Backups: the newest is recent and verified',
@@ -41,7 +41,11 @@ export const backupChecks: readonly HealthCheck[] = [
       const verdict = await gate({ ask: 'backup-fresh', atMost: limit * 3600 })
       const hint = verdict.well || (await newestBackups()).length > 0 ? undefined : await deletedBackupsHint()
       if (!hint) return verdict
-      return { ...verdict, saw: `${verdict.saw}. ${hint.says}`, ...remedies([hint.next, `else ${verdict.remedy}`]) }
+      return {
+        ...verdict,
+        saw: `${verdict.saw}. ${hint.says}`,
+        ...toRemedyFields([hint.next, `else ${verdict.remedy}`]),
+      }
     },
   },
   {
@@ -57,7 +61,7 @@ export const backupChecks: readonly HealthCheck[] = [
       const [newest] = damaged
       if (newest === undefined) return { well: true, saw: 'no new one is damaged', wanted }
       const remedy = `see what is damaged (dcosctl backup verify ${newest.backup}), then take a new one:  dcosctl backup`
-      const saw = `damaged: ${listSome(damaged.map(({ backup }) => backup))} (${newest.why})`
+      const saw = `damaged: ${formatShortList(damaged.map(({ backup }) => backup))} (${newest.why})`
       return { well: false, saw, wanted, remedy }
     },
   },
@@ -71,13 +75,13 @@ export const backupChecks: readonly HealthCheck[] = [
     async ask({ newestBackups }) {
       const wanted = 'everything that the cluster has, and genconf, in the newest backup'
       const [newest] = await newestBackups()
-      if (!newest) return noBackup(wanted)
-      const logs = restorableLogs(newest.manifest)
+      if (!newest) return noBackupFinding(wanted)
+      const logs = checkLogsRestorable(newest.manifest)
       const missing = [
-        ...parts.flatMap(([name, what]) => (restorableFrom(newest, what).can === 'absent' ? [name] : [])),
+        ...requiredParts.flatMap(([name, what]) => (getRestoreVerdict(newest, what).can === 'absent' ? [name] : [])),
         ...(logs.can === 'no' || logs.but !== undefined ? ['a current registry of Mesos'] : []),
-        ...(restorableFrom(newest, 'path').but === undefined ? [] : ['ZooKeeper data that a majority had']),
-        ...allMissingIn(newest.manifest).map(({ what }) => what),
+        ...(getRestoreVerdict(newest, 'path').but === undefined ? [] : ['ZooKeeper data that a majority had']),
+        ...getAllOmissions(newest.manifest).map(({ what }) => what),
         ...newest.damaged,
       ]
       if (missing.length === 0) return { well: true, saw: `${newest.backup} has everything`, wanted }
@@ -99,28 +103,33 @@ export const backupChecks: readonly HealthCheck[] = [
     async ask({ newestBackups }) {
       const wanted = 'none in the logs that the newest backup has read'
       const [newest] = await newestBackups()
-      if (!newest) return noBackup(wanted)
-      const [first, ...others] = incompleteLogs(newest.manifest)
+      if (!newest) return noBackupFinding(wanted)
+      const [first, ...others] = getIncompleteLogs(newest.manifest)
       if (!first) return { well: true, saw: 'none was seen', wanted }
       const saw = [first, ...others].map(({ from, why }) => `${from}: ${why}`).join('; ')
-      return { well: false, saw, wanted, remedy: `repair them, then take a new backup:  ${repairLogs(first.from)}` }
+      return {
+        well: false,
+        saw,
+        wanted,
+        remedy: `repair them, then take a new backup:  ${formatRepairLogsCommand(first.from)}`,
+      }
     },
   },
   {
-    id: shrinking.id,
+    id: backupShrinkRule.id,
     title: 'Backups: the newest is not much smaller than the last one',
     category: 'backups',
     severity: 'warning',
     why: 'If half of the znodes or apps are gone since the backup before, they may have been deleted by mistake. The last backup that has them is not pruned.',
     source: `${documentation} (our own limit)`,
-    limit: { usual: shrinking.usual, unit: '% less' },
+    limit: { usual: backupShrinkRule.usual, unit: '% less' },
     async ask({ newestBackups }, limit) {
       const [newest, ...earlier] = await newestBackups()
       const [before] = earlier
       const wanted = `at most ${limit} % fewer znodes and apps than in the backup before`
-      if (!newest) return noBackup(wanted)
+      if (!newest) return noBackupFinding(wanted)
       if (!before) return { well: true, saw: 'there is only one backup', wanted }
-      const losses = findLosses(
+      const losses = findBackupShrinkage(
         newest.manifest,
         earlier.map(({ manifest }) => manifest),
         limit,
@@ -132,7 +141,7 @@ export const backupChecks: readonly HealthCheck[] = [
     },
   },
   {
-    id: znodesLostId,
+    id: znodesLostCauseId,
     title: 'ZooKeeper: it has not lost much since the newest backup',
     category: 'zookeeper',
     severity: 'warning',
@@ -141,14 +150,14 @@ export const backupChecks: readonly HealthCheck[] = [
     async ask({ newestBackups, servers }) {
       const wanted = 'about as many znodes as in the newest backup, or more'
       const [[newest], answers] = await Promise.all([newestBackups(), servers()])
-      if (!newest) return noBackup(wanted)
-      const [live, then] = [largestTree(valuesOf(answers)), backedUpTree(newest)]
+      if (!newest) return noBackupFinding(wanted)
+      const [live, then] = [getLargestTreeSize(getAnswerValues(answers)), getBackedUpTreeSize(newest)]
       if (live.znodes === undefined || then.znodes === undefined) {
         const why = then.znodes === undefined ? `${then.backup} has no znodes` : 'no server says how many znodes it has'
         return { well: false, unknown: true, severity: 'note', saw: `can't tell: ${why}`, wanted }
       }
       const [loss] = describeZnodeLoss(live, then)
-      if (loss) return { well: false, saw: loss.says, wanted, ...remedies(loss.next) }
+      if (loss) return { well: false, saw: loss.says, wanted, ...toRemedyFields(loss.next) }
       return { well: true, saw: `${live.znodes} znodes, ${then.znodes} in ${then.backup}`, wanted }
     },
   },
@@ -162,7 +171,7 @@ export const backupChecks: readonly HealthCheck[] = [
     async ask({ newestBackups }) {
       const wanted = 'backups encrypted with age'
       const [newest] = await newestBackups()
-      if (!newest) return noBackup(wanted)
+      if (!newest) return noBackupFinding(wanted)
       if (newest.manifest.encryption !== 'none') return { well: true, saw: `${newest.backup} is encrypted`, wanted }
       const how = 'list your age public keys under `encryption` in the cluster file'
       return { well: false, saw: `${newest.backup} is not encrypted`, wanted, remedy: how }

@@ -1,35 +1,35 @@
 // The checks that every upgrade waits for.
 
-import { mapParallel, nodesAtOnce } from '../../base/parallel.ts'
-import { exhibitor } from '../../cluster/dcos/exhibitor.ts'
-import { versionOn } from '../../cluster/discovery/node.ts'
-import { someAgents } from '../../cluster/discovery/some-agents.ts'
-import { compareVersions } from '../../cluster/gates/one-version.ts'
+import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
+import { exhibitorEndpoint } from '../../cluster/dcos/exhibitor.ts'
+import { fetchNodeVersion } from '../../cluster/discovery/node.ts'
+import { sampleAgents } from '../../cluster/discovery/some-agents.ts'
+import { compareNodeVersions } from '../../cluster/gates/one-version.ts'
 import type { Check } from '../../plan/checks.ts'
-import type { Finding, HealthCheck } from '../health-check.ts'
-import type { Observed } from '../observed.ts'
+import type { HealthCheck, HealthFinding } from '../health-check.ts'
+import type { ClusterObserver } from '../observed.ts'
 
-type Gate = Omit<HealthCheck, 'isBasic' | 'ask' | 'severity'> & {
-  gate(cluster: Observed): Check
+type GateBackedCheck = Omit<HealthCheck, 'isBasic' | 'ask' | 'severity'> & {
+  gate(cluster: ClusterObserver): Check
 }
 
-const basic = ({ gate, ...check }: Gate): HealthCheck => ({
+const defineBasicCheck = ({ gate, ...check }: GateBackedCheck): HealthCheck => ({
   ...check,
   severity: 'error',
   isBasic: true,
   ask: async cluster => cluster.gate(gate(cluster)),
 })
 
-const upgrading = 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/production/upgrading/'
+const upgradeDocsUrl = 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/production/upgrading/'
 
-async function oneVersion({ world, masters }: Observed): Promise<Finding> {
-  const { agents, drained, rest } = await someAgents(world)
+async function checkOneVersion({ ctx, masters }: ClusterObserver): Promise<HealthFinding> {
+  const { agents, drained, rest } = await sampleAgents(ctx)
   // Drained agents are under maintenance and may be switched off, so compare only those that answer.
-  const asked = await mapParallel(drained, nodesAtOnce, async ({ name }) =>
-    (await versionOn(world, name)) === undefined ? [] : [name],
+  const asked = await mapParallel(drained, maxParallelNodes, async ({ name }) =>
+    (await fetchNodeVersion(ctx, name)) === undefined ? [] : [name],
   )
   const nodes = [...masters, ...agents.map(({ name }) => name), ...asked.flat()]
-  const { verdict, versions } = await compareVersions({ nodes }, world)
+  const { verdict, versions } = await compareNodeVersions({ nodes }, ctx)
   return {
     ...verdict,
     ...(rest !== undefined && { saw: `${verdict.saw}; ${rest}` }),
@@ -38,16 +38,16 @@ async function oneVersion({ world, masters }: Observed): Promise<Finding> {
   }
 }
 
-export const basicChecks: readonly HealthCheck[] = [
-  basic({
+export const basicHealthChecks: readonly HealthCheck[] = [
+  defineBasicCheck({
     id: 'all-serving',
-    title: `${exhibitor.says}: every master is serving`,
+    title: `${exhibitorEndpoint.says}: every master is serving`,
     category: 'masters',
-    why: `${exhibitor.says} runs ZooKeeper on the masters. While one master is not serving, the next failure can stop the whole cluster.`,
-    source: upgrading,
+    why: `${exhibitorEndpoint.says} runs ZooKeeper on the masters. While one master is not serving, the next failure can stop the whole cluster.`,
+    source: upgradeDocsUrl,
     gate: ({ masters }) => ({ ask: 'all-serving', masters }),
   }),
-  basic({
+  defineBasicCheck({
     id: 'zookeeper-quorum',
     title: 'ZooKeeper: one leader, all others follow',
     category: 'zookeeper',
@@ -55,7 +55,7 @@ export const basicChecks: readonly HealthCheck[] = [
     source: 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.html',
     gate: ({ masters }) => ({ ask: 'zookeeper-quorum', masters }),
   }),
-  basic({
+  defineBasicCheck({
     id: 'one-mesos-leader',
     title: 'Mesos: one master leads',
     category: 'mesos',
@@ -64,23 +64,23 @@ export const basicChecks: readonly HealthCheck[] = [
     looks: { times: 3, apart: 10 },
     gate: ({ masters }) => ({ ask: 'one-mesos-leader', masters }),
   }),
-  basic({
+  defineBasicCheck({
     id: 'registrar-recovered',
     title: 'Mesos: registrar logs recovered',
     category: 'mesos',
     why: 'The masters keep the list of agents in a replicated log, which a majority of them needs. If fewer have it, the leader stops at the next change to the list.',
-    source: upgrading,
+    source: upgradeDocsUrl,
     gate: ({ masters }) => ({ ask: 'registrar-recovered', masters }),
   }),
-  basic({
+  defineBasicCheck({
     id: 'agents-registered',
     title: 'Mesos: every agent is active',
     category: 'agents',
     why: "Tasks keep running on an agent that Mesos can't reach, but nobody controls them. After some minutes they are started again elsewhere.",
-    source: upgrading,
+    source: upgradeDocsUrl,
     gate: () => ({ ask: 'agents-registered', wanted: 'all-known' }),
   }),
-  basic({
+  defineBasicCheck({
     id: 'no-deployments',
     title: 'Marathon: no deployment is running',
     category: 'apps',
@@ -95,7 +95,7 @@ export const basicChecks: readonly HealthCheck[] = [
     severity: 'error',
     isBasic: true,
     why: "Two versions are normal only during an upgrade, so they are a note. Three or more are a warning. A node whose version can't be read is an error.",
-    source: upgrading,
-    ask: oneVersion,
+    source: upgradeDocsUrl,
+    ask: checkOneVersion,
   },
 ]

@@ -1,56 +1,56 @@
 // Health checks for a ZooKeeper ensemble. They only send `srvr`: since 3.5.3, servers refuse the other four-letter
 // commands by default.
-import { type Complaint, notMeasured } from '../../base/complaint.ts'
+import { type NodeProblem, notMeasuredWarning } from '../../base/complaint.ts'
 import { pollUntil } from '../../base/poll.ts'
-import { sayBytes } from '../../base/text/bytes.ts'
-import { counted } from '../../base/text/list-some.ts'
-import { observes } from '../../cluster/context/kind.ts'
-import { zookeeperMembers } from '../../cluster/discovery/zookeeper-members.ts'
-import { complainOfRelease } from '../../cluster/ensemble/releases.ts'
-import { whyNotStoppable } from '../../cluster/ensemble/server.ts'
-import { majorityOf, troubleAmong } from '../../plan/facts/zookeeper-members.ts'
-import { combineAnswers, onAnswering, valuesOf } from '../answers.ts'
+import { formatBytes } from '../../base/text/bytes.ts'
+import { formatCount } from '../../base/text/list-some.ts'
+import { isObserver } from '../../cluster/context/kind.ts'
+import { fetchZookeeperMembers } from '../../cluster/discovery/zookeeper-members.ts'
+import { describeKnownReleaseBug } from '../../cluster/ensemble/releases.ts'
+import { findStopObstacle } from '../../cluster/ensemble/server.ts'
+import { findQuorumProblem, getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
+import { combineNodeAnswers, evaluateRespondingNodes, getAnswerValues } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'
-import type { Observed, OfNode } from '../observed.ts'
+import type { ClusterObserver, PerNodeResult } from '../observed.ts'
 
-const guide = 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.html'
-const usual = { category: 'zookeeper', severity: 'warning', isBasic: true, source: guide } as const
+const adminGuideUrl = 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.html'
+const checkDefaults = { category: 'zookeeper', severity: 'warning', isBasic: true, source: adminGuideUrl } as const
 
-interface OfEach<T>
+interface PerMemberCheck<T>
   extends Pick<HealthCheck, 'id' | 'title' | 'why'>,
     Partial<Pick<HealthCheck, 'limit' | 'severity' | 'source'>> {
   readonly wanted: string
   readonly remedy: string
   /** Returns the text to report if no member has a problem. */
   saw(all: readonly T[]): string
-  complaint(one: T, limit: number, all: readonly T[]): Complaint
+  complaint(one: T, limit: number, all: readonly T[]): NodeProblem
 }
 
-const ofEach =
-  <T>(answersOf: (cluster: Observed) => Promise<readonly OfNode<T>[]>) =>
-  ({ saw, wanted, complaint, ...check }: OfEach<T>): HealthCheck => ({
-    ...usual,
+const perMemberCheck =
+  <T>(answersOf: (cluster: ClusterObserver) => Promise<readonly PerNodeResult<T>[]>) =>
+  ({ saw, wanted, complaint, ...check }: PerMemberCheck<T>): HealthCheck => ({
+    ...checkDefaults,
     ...check,
     async ask(cluster, limit) {
       const answers = await answersOf(cluster)
-      const all = valuesOf(answers)
+      const all = getAnswerValues(answers)
       const words = { saw: all.length > 0 ? saw(all) : '', wanted, remedy: check.remedy }
-      return onAnswering(answers, words, 'see why:  dcosctl check', one => complaint(one, limit, all))
+      return evaluateRespondingNodes(answers, words, 'see why:  dcosctl check', one => complaint(one, limit, all))
     },
   })
 
-const ofHosts = ofEach(({ memberHosts }) => memberHosts())
-const ofServers = ofEach(({ servers }) => servers())
+const hostCheck = perMemberCheck(({ memberHosts }) => memberHosts())
+const serverCheck = perMemberCheck(({ servers }) => servers())
 
 /** How long a follower may take to catch up. Under load it is always slightly behind. */
 const catchUpTimeoutSeconds = 3
 /** The size by which a transaction log grows at a time (preAllocSize). */
-const logBlock = 64 * 1024 * 1024
-const findLarge = 'see what is large:  dcosctl inspect zookeeper latest --stats'
+const logPreallocBytes = 64 * 1024 * 1024
+const findLargeZnodesHint = 'see what is large:  dcosctl inspect zookeeper latest --stats'
 
-export const ensembleChecks: readonly HealthCheck[] = [
+export const ensembleHealthChecks: readonly HealthCheck[] = [
   {
-    ...usual,
+    ...checkDefaults,
     id: 'hosts-answer',
     title: 'Members: each is the machine of the cluster file',
     category: 'nodes',
@@ -63,11 +63,11 @@ export const ensembleChecks: readonly HealthCheck[] = [
         wanted: 'a login and sudo on every member',
         remedy: 'see the whole error:  dcosctl node exec --members --sudo -- true',
       }
-      return combineAnswers(await memberHosts(), words, () => undefined)
+      return combineNodeAnswers(await memberHosts(), words, () => undefined)
     },
   },
   {
-    ...usual,
+    ...checkDefaults,
     id: 'zookeeper-quorum',
     title: 'ZooKeeper: one leader, all others follow',
     severity: 'error',
@@ -75,18 +75,18 @@ export const ensembleChecks: readonly HealthCheck[] = [
     ask: ({ gate, masters }) => gate({ ask: 'zookeeper-quorum', masters }),
   },
   {
-    ...usual,
+    ...checkDefaults,
     id: 'zookeeper-in-sync',
     title: 'ZooKeeper: all followers are in sync',
     why: 'Clients of a member that lags behind read old data.',
-    async ask({ world, masters, servers }) {
+    async ask({ ctx, masters, servers }) {
       const serving = (await servers()).flatMap(answer => ('value' in answer ? [answer.node] : []))
       const members = await pollUntil(
         catchUpTimeoutSeconds,
-        () => zookeeperMembers(world, serving),
+        () => fetchZookeeperMembers(ctx, serving),
         all => all.every(({ stands }) => stands !== 'behind'),
       )
-      const trouble = troubleAmong(members)
+      const trouble = findQuorumProblem(members)
       const wanted = 'every member at the zxid of the leader'
       if (trouble === undefined)
         return { well: true, saw: `${serving.length} of ${masters.length} serve, and none of them lags behind`, wanted }
@@ -97,14 +97,14 @@ export const ensembleChecks: readonly HealthCheck[] = [
     },
   },
   {
-    ...usual,
+    ...checkDefaults,
     id: 'number-of-voters',
     title: 'ZooKeeper: an odd number of members votes',
     why: 'Four voters survive one failure, as three do. Two survive none.',
-    async ask({ world, masters }) {
-      const voters = masters.filter(name => !observes(world, name)).length
+    async ask({ ctx, masters }) {
+      const voters = masters.filter(name => !isObserver(ctx, name)).length
       const verdict = {
-        saw: `${counted(voters, 'voter')}, ${voters - majorityOf(voters) || 'none'} may fail`,
+        saw: `${formatCount(voters, 'voter')}, ${voters - getQuorumSize(voters) || 'none'} may fail`,
         wanted: '3, 5 or 7 voters',
       }
       if (voters === 1) return { ...verdict, well: false, severity: 'note', remedy: 'add two members' }
@@ -113,29 +113,30 @@ export const ensembleChecks: readonly HealthCheck[] = [
         : { ...verdict, well: false, remedy: 'add a member, or make one an observer' }
     },
   },
-  ofHosts({
+  hostCheck({
     id: 'disk-space',
     title: 'Members: the disks have free space',
     severity: 'error',
     why: "A server stops when it can't write its log, and may not start again. This is an error below half of the limit, or without room for two snapshots and two logs, else a warning.",
     limit: { usual: 20, unit: '% free' },
     saw: all =>
-      `at least ${sayBytes(1024 * Math.min(...all.flatMap(({ disks }) => disks.map(({ freeKib }) => freeKib)), Number.MAX_SAFE_INTEGER))} free`,
+      `at least ${formatBytes(1024 * Math.min(...all.flatMap(({ disks }) => disks.map(({ freeKib }) => freeKib)), Number.MAX_SAFE_INTEGER))} free`,
     wanted: 'more room for snapshots and logs',
     remedy:
       'delete old snapshots and logs with zkCleanup.sh, never by hand; and look for .dcosctl-restore-* in the data folders',
     complaint({ disks, snapshotBytes }, limit) {
-      if (disks.length < 2) return notMeasured('how full its disks are')
+      if (disks.length < 2) return notMeasuredWarning('how full its disks are')
       const below = (percent: number) =>
         disks.find(
-          ({ kib, freeKib }) => freeKib * 100 < kib * percent || freeKib * 1024 < 2 * (snapshotBytes + logBlock),
+          ({ kib, freeKib }) =>
+            freeKib * 100 < kib * percent || freeKib * 1024 < 2 * (snapshotBytes + logPreallocBytes),
         )
       const [bad, low = bad] = [below(limit / 2), below(limit)]
-      const says = low && `${sayBytes((bad ?? low).freeKib * 1024)} free on ${(bad ?? low).mount}`
+      const says = low && `${formatBytes((bad ?? low).freeKib * 1024)} free on ${(bad ?? low).mount}`
       return says && (bad ? says : { says, severity: 'warning' })
     },
   }),
-  ofHosts({
+  hostCheck({
     id: 'data-not-in-tmp',
     title: 'Members: the data is not in /tmp',
     why: "The samples of ZooKeeper and Kafka, and Debian 12's package, keep it there. A reboot or a cleaning job deletes it.",
@@ -145,7 +146,7 @@ export const ensembleChecks: readonly HealthCheck[] = [
     complaint: ({ dataDir, dataLogDir }) =>
       [dataDir, dataLogDir].find(folder => /^\/(tmp|var\/tmp|run|dev\/shm)(\/|$)/.test(folder)),
   }),
-  ofHosts({
+  hostCheck({
     id: 'zookeeper-purging',
     title: 'ZooKeeper: old snapshots and logs are deleted',
     why: 'By default ZooKeeper deletes nothing, until the disk is full.',
@@ -157,7 +158,7 @@ export const ensembleChecks: readonly HealthCheck[] = [
         ? undefined
         : `never purged${snapshots > 10 ? ` (${snapshots} snapshots)` : ''}`,
   }),
-  ofHosts({
+  hostCheck({
     id: 'clock-in-sync',
     title: 'Members: their clocks agree',
     why: "Znodes get their times from the leader's clock. After an election, TTL znodes and `restore --at TIME` go by another one.",
@@ -167,11 +168,11 @@ export const ensembleChecks: readonly HealthCheck[] = [
     remedy: 'see which is right:  dcosctl node exec --members -- timedatectl',
     complaint({ ahead }, limit, all) {
       const by = ahead.least - Math.min(...all.map(other => other.ahead.most))
-      if (Number.isNaN(by)) return notMeasured('what time it is')
+      if (Number.isNaN(by)) return notMeasuredWarning('what time it is')
       return by > limit ? `${(by / 1000).toFixed(1)} s ahead of another member` : undefined
     },
   }),
-  ofHosts({
+  hostCheck({
     id: 'zookeeper-unit',
     title: 'Members: a restore can stop and start ZooKeeper',
     why: "A server that somebody started by hand can't be stopped through its unit.",
@@ -180,10 +181,10 @@ export const ensembleChecks: readonly HealthCheck[] = [
     remedy: 'start it through a systemd unit, and name that in the cluster file',
     complaint: ({ member, process, otherUser }) =>
       process
-        ? whyNotStoppable(member, process)
+        ? findStopObstacle(member, process)
         : otherUser && `ZooKeeper runs as ${otherUser}, not as ${member.runAs}`,
   }),
-  ofHosts({
+  hostCheck({
     id: 'data-folders',
     title: 'Members: a restore can replace the data',
     why: 'A restore renames version-2 within its folder. As root, dcosctl writes below no folder that others can write to; that can stop backups too.',
@@ -192,34 +193,34 @@ export const ensembleChecks: readonly HealthCheck[] = [
     remedy: 'change the folders before you need a restore',
     complaint: ({ badFolder }) => badFolder,
   }),
-  ofServers({
+  serverCheck({
     id: 'zookeeper-znodes',
     title: 'ZooKeeper: there are not too many znodes',
     why: 'All znodes are held in memory, and written into every snapshot.',
     limit: { usual: 1_000_000, unit: 'znodes' },
     saw: all => `${Math.max(...all.map(({ znodes = 0 }) => znodes))} znodes`,
     wanted: 'fewer znodes',
-    remedy: findLarge,
+    remedy: findLargeZnodesHint,
     complaint({ znodes }, limit) {
-      if (znodes === undefined) return notMeasured('how many there are')
+      if (znodes === undefined) return notMeasuredWarning('how many there are')
       return znodes > limit ? `${znodes} znodes` : undefined
     },
   }),
-  ofHosts({
+  hostCheck({
     id: 'zookeeper-size',
     title: 'ZooKeeper: its snapshots are not too large',
     why: 'A member that starts has initLimit ticks to get and load a whole snapshot. If that is too short, it never joins.',
     limit: { usual: 1024, unit: 'MB' },
     saw: all =>
       all.some(({ snapshots }) => snapshots > 0)
-        ? `snapshots of ${sayBytes(Math.max(...all.map(one => one.snapshotBytes)))}`
+        ? `snapshots of ${formatBytes(Math.max(...all.map(one => one.snapshotBytes)))}`
         : 'no snapshot yet',
     wanted: 'less data',
-    remedy: findLarge,
+    remedy: findLargeZnodesHint,
     complaint: ({ snapshotBytes }, limit) =>
-      snapshotBytes > limit * 1024 * 1024 ? `a snapshot of ${sayBytes(snapshotBytes)}` : undefined,
+      snapshotBytes > limit * 1024 * 1024 ? `a snapshot of ${formatBytes(snapshotBytes)}` : undefined,
   }),
-  ofServers({
+  serverCheck({
     id: 'zookeeper-release',
     title: 'ZooKeeper: its release is not known to lose data',
     why: "Some releases lose committed writes. dcosctl backs them up and restores them all the same. It can't see fixes that a distribution has added.",
@@ -227,6 +228,7 @@ export const ensembleChecks: readonly HealthCheck[] = [
     saw: all => [...new Set(all.map(({ version }) => version))].join(', '),
     wanted: 'a release with the fix',
     remedy: 'take a backup, then upgrade one member at a time, the leader last',
-    complaint: ({ version }) => (version === undefined ? notMeasured('its version') : complainOfRelease(version)),
+    complaint: ({ version }) =>
+      version === undefined ? notMeasuredWarning('its version') : describeKnownReleaseBug(version),
   }),
 ]

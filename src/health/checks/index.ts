@@ -2,49 +2,64 @@
 
 import type { ClusterFile } from '../../cluster/config/schema.ts'
 import type { HealthCheck } from '../health-check.ts'
-import { hostsAnswer, stepsRun } from '../on-hosts.ts'
-import { backupChecks } from './backups.ts'
-import { basicChecks } from './basic.ts'
-import { ensembleChecks } from './ensemble.ts'
-import { hostChecks, mastersClose } from './hosts.ts'
-import { marathonChecks } from './marathon.ts'
-import { frameworksConnected, mastersStay, mesosQuorum, numberOfMasters, overlayRecovered } from './masters.ts'
-import { mesosAgents } from './mesos-agents.ts'
-import { sameDataCheck, sameTreesCheck } from './same-data.ts'
-import { securityChecks } from './security.ts'
-import { storeChecks } from './stores.ts'
-import { trends } from './trends.ts'
-import { upkeep } from './upkeep.ts'
-import { znodeSize, zookeeperInSync, zookeeperLoad } from './zookeeper-load.ts'
+import { hostsAnswerHealthCheck, stepsRunHealthCheck } from '../on-hosts.ts'
+import { backupHealthChecks } from './backups.ts'
+import { basicHealthChecks } from './basic.ts'
+import { ensembleHealthChecks } from './ensemble.ts'
+import { hostHealthChecks, masterLatencyHealthCheck } from './hosts.ts'
+import { marathonHealthChecks } from './marathon.ts'
+import {
+  frameworksConnectedHealthCheck,
+  masterCountHealthCheck,
+  masterRestartsHealthCheck,
+  mesosQuorumHealthCheck,
+  overlayRecoveredHealthCheck,
+} from './masters.ts'
+import { agentHealthChecks } from './mesos-agents.ts'
+import { sameDataHealthCheck, sameZnodesHealthCheck } from './same-data.ts'
+import { securityHealthChecks } from './security.ts'
+import { storeHealthChecks } from './stores.ts'
+import { trendHealthChecks } from './trends.ts'
+import { maintenanceHealthChecks } from './upkeep.ts'
+import { znodeSizeHealthCheck, zookeeperInSyncHealthCheck, zookeeperLoadHealthChecks } from './zookeeper-load.ts'
 
 export const healthChecks: readonly HealthCheck[] = [
-  ...basicChecks,
-  sameDataCheck,
-  sameTreesCheck,
-  numberOfMasters,
-  hostsAnswer,
-  stepsRun,
-  ...hostChecks,
-  mastersClose,
-  ...upkeep,
-  zookeeperInSync,
-  ...zookeeperLoad,
-  znodeSize,
-  mesosQuorum,
-  mastersStay,
-  overlayRecovered,
-  frameworksConnected,
-  ...mesosAgents,
-  ...marathonChecks,
-  ...backupChecks,
-  ...storeChecks,
-  ...securityChecks,
-  ...trends,
+  ...basicHealthChecks,
+  sameDataHealthCheck,
+  sameZnodesHealthCheck,
+  masterCountHealthCheck,
+  hostsAnswerHealthCheck,
+  stepsRunHealthCheck,
+  ...hostHealthChecks,
+  masterLatencyHealthCheck,
+  ...maintenanceHealthChecks,
+  zookeeperInSyncHealthCheck,
+  ...zookeeperLoadHealthChecks,
+  znodeSizeHealthCheck,
+  mesosQuorumHealthCheck,
+  masterRestartsHealthCheck,
+  overlayRecoveredHealthCheck,
+  frameworksConnectedHealthCheck,
+  ...agentHealthChecks,
+  ...marathonHealthChecks,
+  ...backupHealthChecks,
+  ...storeHealthChecks,
+  ...securityHealthChecks,
+  ...trendHealthChecks,
 ]
 
-const ofAnyBackup = backupChecks.filter(({ id }) => !['backup-complete', 'replicated-logs-whole'].includes(id))
+const commonBackupChecks = backupHealthChecks.filter(
+  ({ id }) => !['backup-complete', 'replicated-logs-whole'].includes(id),
+)
 
-export const checksFor = (kind: ClusterFile['kind']): readonly HealthCheck[] =>
+export const getHealthChecks = (kind: ClusterFile['kind']): readonly HealthCheck[] =>
   kind === 'zookeeper'
-    ? [...ensembleChecks, sameDataCheck, sameTreesCheck, znodeSize, ...ofAnyBackup, ...storeChecks]
+    ? [
+        ...ensembleHealthChecks,
+        sameDataHealthCheck,
+        sameZnodesHealthCheck,
+        znodeSizeHealthCheck,
+        ...commonBackupChecks,
+        ...storeHealthChecks,
+      ]
     : healthChecks

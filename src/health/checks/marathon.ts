@@ -1,23 +1,23 @@
 // Health checks for Marathon's apps, deployments and launch queue.
 
-import { listSome } from '../../base/text/list-some.ts'
-import { quoteIfNeeded } from '../../clients/ssh/quote.ts'
-import { sayDuration } from '../../cluster/config/duration.ts'
-import { replacesLabel } from '../../operations/apps/deploy/side-by-side.ts'
-import { canMove } from '../../operations/apps/lint/rules/images.ts'
+import { formatShortList } from '../../base/text/list-some.ts'
+import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
+import { formatDuration } from '../../cluster/config/duration.ts'
+import { replacedVersionLabel } from '../../operations/apps/deploy/side-by-side.ts'
+import { isUnpinnedImage } from '../../operations/apps/lint/rules/images.ts'
 import type { HealthCheck } from '../health-check.ts'
-import { stuckAfter } from '../stuck-deployments.ts'
+import { stuckDeploymentLimit } from '../stuck-deployments.ts'
 
-const api = 'https://mesosphere.github.io/marathon/docs/rest-api.html'
+const apiDocsUrl = 'https://mesosphere.github.io/marathon/docs/rest-api.html'
 
-export const marathonChecks: readonly HealthCheck[] = [
+export const marathonHealthChecks: readonly HealthCheck[] = [
   {
     id: 'apps-healthy',
     title: 'Marathon: every app and pod runs and is healthy',
     category: 'apps',
     severity: 'warning',
     why: "Fix unhealthy apps before an upgrade. Afterwards, you can't tell whether the upgrade broke them.",
-    source: api,
+    source: apiDocsUrl,
     async ask({ apps, deployments }) {
       const changing = new Set(
         (await deployments()).flatMap(({ affectedApps, affectedPods }) => [...affectedApps, ...affectedPods]),
@@ -30,27 +30,29 @@ export const marathonChecks: readonly HealthCheck[] = [
       })
       const wanted = 'all instances running, none unhealthy'
       if (wrong.length === 0) return { well: true, saw: `${all.length} apps and pods, all healthy`, wanted }
-      return { well: false, saw: listSome(wrong), wanted, remedy: 'see why in the logs of its tasks' }
+      return { well: false, saw: formatShortList(wrong), wanted, remedy: 'see why in the logs of its tasks' }
     },
   },
   {
-    id: stuckAfter.id,
+    id: stuckDeploymentLimit.id,
     title: 'Marathon: no deployment is stuck',
     category: 'apps',
     severity: 'warning',
     why: 'A deployment that does not end locks its apps, and no upgrade can start. Usually new instances are unhealthy or find no agent.',
-    source: `${api} (our own limit)`,
-    limit: { usual: stuckAfter.usual, unit: 'min' },
+    source: `${apiDocsUrl} (our own limit)`,
+    limit: { usual: stuckDeploymentLimit.usual, unit: 'min' },
     async ask({ deployments, now }, limit) {
       const all = await deployments()
       const stuck = all.flatMap(({ version, affectedApps, affectedPods }) => {
         const age = version === undefined ? 0 : (now - Date.parse(version)) / 1000
-        return age > limit * 60 ? [`${listSome([...affectedApps, ...affectedPods])} for ${sayDuration(age)}`] : []
+        return age > limit * 60
+          ? [`${formatShortList([...affectedApps, ...affectedPods])} for ${formatDuration(age)}`]
+          : []
       })
       const wanted = `every deployment ends within ${limit} min`
       if (stuck.length === 0) return { well: true, saw: 'none is stuck', wanted }
       const remedy = 'see what it waits for, and how to roll it back:  dcosctl status'
-      return { well: false, saw: listSome(stuck, '; '), wanted, remedy }
+      return { well: false, saw: formatShortList(stuck, '; '), wanted, remedy }
     },
   },
   {
@@ -61,12 +63,14 @@ export const marathonChecks: readonly HealthCheck[] = [
     why: 'If a blue-green or canary deployment is abandoned, both versions of the app keep running. Until you remove one, dcosctl refuses the next such deployment of the app.',
     source: 'https://github.com/mesosphere/marathon-lb#zero-downtime-deployments',
     async ask({ apps }) {
-      const left = (await apps()).flatMap(({ id, labels }) => (labels?.[replacesLabel] === undefined ? [] : [id]))
+      const left = (await apps()).flatMap(({ id, labels }) =>
+        labels?.[replacedVersionLabel] === undefined ? [] : [id],
+      )
       const wanted = 'no app runs beside its old version'
       const [first] = left
       if (first === undefined) return { well: true, saw: 'none was', wanted }
-      const remedy = `continue (dcosctl run resume), or go back:  dcosctl apps rollback ${quoteIfNeeded(first.replace(/-next$/, ''))}`
-      return { well: false, saw: `unfinished: ${listSome(left)}`, wanted, remedy }
+      const remedy = `continue (dcosctl run resume), or go back:  dcosctl apps rollback ${shellQuoteIfNeeded(first.replace(/-next$/, ''))}`
+      return { well: false, saw: `unfinished: ${formatShortList(left)}`, wanted, remedy }
     },
   },
   {
@@ -75,7 +79,7 @@ export const marathonChecks: readonly HealthCheck[] = [
     category: 'apps',
     severity: 'warning',
     why: 'An app that keeps waiting needs more than any agent has free, or has constraints that no agent meets.',
-    source: `${api} (our own limit)`,
+    source: `${apiDocsUrl} (our own limit)`,
     limit: { usual: 10, unit: 'min' },
     async ask({ queued, now }, limit) {
       const waiting = (await queued()).filter(
@@ -84,7 +88,7 @@ export const marathonChecks: readonly HealthCheck[] = [
       const wanted = `no app waits longer than ${limit} min for an offer`
       if (waiting.length === 0) return { well: true, saw: 'none waits for long', wanted }
       const remedy = 'see what no agent has:  dcosctl apps lint --live'
-      return { well: false, saw: `waiting: ${listSome(waiting.map(({ id }) => id))}`, wanted, remedy }
+      return { well: false, saw: `waiting: ${formatShortList(waiting.map(({ id }) => id))}`, wanted, remedy }
     },
   },
   {
@@ -93,13 +97,18 @@ export const marathonChecks: readonly HealthCheck[] = [
     category: 'apps',
     severity: 'warning',
     why: 'After each failure, Marathon waits longer before it starts the app again. Until you fix the app, it is down most of the time.',
-    source: api,
+    source: apiDocsUrl,
     async ask({ queued }) {
       const failing = (await queued()).filter(({ waits }) => waits === 'after-failures')
       const wanted = 'no app that Marathon delays after failures'
       if (failing.length === 0) return { well: true, saw: 'none is delayed', wanted }
       const remedy = 'see why it ended, in the logs of its last task'
-      return { well: false, saw: `delayed after failures: ${listSome(failing.map(({ id }) => id))}`, wanted, remedy }
+      return {
+        well: false,
+        saw: `delayed after failures: ${formatShortList(failing.map(({ id }) => id))}`,
+        wanted,
+        remedy,
+      }
     },
   },
   {
@@ -111,10 +120,10 @@ export const marathonChecks: readonly HealthCheck[] = [
     source: 'https://docs.docker.com/build/building/best-practices/#pin-base-image-versions',
     async ask({ apps }) {
       const wanted = 'no image without a tag, or tagged latest'
-      const moving = (await apps()).filter(({ images }) => images.some(canMove)).map(({ id }) => id)
+      const moving = (await apps()).filter(({ images }) => images.some(isUnpinnedImage)).map(({ id }) => id)
       if (moving.length === 0) return { well: true, saw: 'every image has one', wanted }
       const remedy = 'see what to change in them:  dcosctl apps lint --live'
-      return { well: false, saw: `can change at any time: ${listSome(moving)}`, wanted, remedy }
+      return { well: false, saw: `can change at any time: ${formatShortList(moving)}`, wanted, remedy }
     },
   },
 ]

@@ -1,15 +1,15 @@
 // Health checks for the masters: their number, Mesos' quorum, restarts, frameworks and overlay logs.
 
-import { type Complaint, notMeasured } from '../../base/complaint.ts'
-import { counted, listSome } from '../../base/text/list-some.ts'
-import { type Metrics, overlayLogRecovered } from '../../clients/mesos/master-metrics.ts'
-import { logsOf, whyNoMarathon } from '../../cluster/dcos/units.ts'
-import { majorityOf } from '../../plan/facts/zookeeper-members.ts'
+import { type NodeProblem, notMeasuredWarning } from '../../base/complaint.ts'
+import { formatCount, formatShortList } from '../../base/text/list-some.ts'
+import { getOverlayLogRecovered, type MesosMetrics } from '../../clients/mesos/master-metrics.ts'
+import { buildNodeLogsCommand, marathonLogsHint } from '../../cluster/dcos/units.ts'
+import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { onAnswering, valuesOf } from '../answers.ts'
+import { evaluateRespondingNodes, getAnswerValues } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'
 
-export const numberOfMasters: HealthCheck = {
+export const masterCountHealthCheck: HealthCheck = {
   id: 'number-of-masters',
   title: 'Masters: there are enough, and an odd number',
   category: 'masters',
@@ -19,7 +19,7 @@ export const numberOfMasters: HealthCheck = {
   limit: { usual: 5, unit: 'masters' },
   async ask({ masters }, limit) {
     const wanted = `an odd number of masters, at least ${limit}`
-    const saw = counted(masters.length, 'master')
+    const saw = formatCount(masters.length, 'master')
     if (masters.length % 2 === 0)
       return { well: false, saw, wanted, remedy: 'compare the masters in config.yaml and in the cluster file' }
     if (masters.length >= limit) return { well: true, saw, wanted }
@@ -28,7 +28,7 @@ export const numberOfMasters: HealthCheck = {
   },
 }
 
-export const mesosQuorum: HealthCheck = {
+export const mesosQuorumHealthCheck: HealthCheck = {
   id: 'mesos-quorum',
   title: 'Mesos: the quorum fits the number of masters',
   category: 'mesos',
@@ -36,7 +36,7 @@ export const mesosQuorum: HealthCheck = {
   why: "If the quorum is too small and the masters can't reach each other, two leaders can change the cluster's state at the same time.",
   source: 'https://mesos.apache.org/documentation/latest/high-availability/',
   async ask({ masters, mesosFlags }) {
-    const quorum = majorityOf(masters.length)
+    const quorum = getQuorumSize(masters.length)
     const seen = (await mesosFlags()).quorum
     const [saw, wanted] = [`quorum ${seen ?? 'not set'}`, `quorum ${quorum} of ${masters.length} masters`]
     if (Number(seen) === quorum) return { well: true, saw, wanted }
@@ -45,9 +45,9 @@ export const mesosQuorum: HealthCheck = {
 }
 
 /** Allows two starts, because an operator may restart a master twice. */
-const mostStarts = 2
+const maxRecentStarts = 2
 
-export const mastersStay: HealthCheck = {
+export const masterRestartsHealthCheck: HealthCheck = {
   id: 'masters-stay-up',
   title: 'Mesos: no master keeps restarting',
   category: 'mesos',
@@ -56,22 +56,22 @@ export const mastersStay: HealthCheck = {
   source: 'https://docs.d2iq.com/mesosphere/dcos/2.2/monitoring/performance-monitoring/',
   limit: { usual: 300, unit: 's' },
   async ask({ mesos, masterHosts }, limit) {
-    const remedy = `see why it ended:  ${logsOf('mesosMaster')}`
+    const remedy = `see why it ended:  ${buildNodeLogsCommand('mesosMaster')}`
     const words = { saw: `all run for more than ${limit} s`, wanted: `running for at least ${limit} s`, remedy }
     const [answers, hosts] = await Promise.all([mesos(), masterHosts()])
     const starts = new Map(hosts.map(host => [host.node, 'value' in host ? host.value.mesosStarts : undefined]))
-    const complaint = (metrics: Metrics, node: NodeName): Complaint => {
+    const complaint = (metrics: MesosMetrics, node: NodeName): NodeProblem => {
       const often = starts.get(node) ?? 0
-      if (often > mostStarts) return `started ${often} times in 10 minutes`
+      if (often > maxRecentStarts) return `started ${often} times in 10 minutes`
       const seconds = metrics['master/uptime_secs']
-      if (seconds === undefined) return notMeasured('how long it has been running')
+      if (seconds === undefined) return notMeasuredWarning('how long it has been running')
       return seconds < limit ? { says: `running for only ${Math.round(seconds)} s`, severity: 'warning' } : undefined
     }
-    return onAnswering(answers, words, 'dcosctl check one-mesos-leader', complaint)
+    return evaluateRespondingNodes(answers, words, 'dcosctl check one-mesos-leader', complaint)
   },
 }
 
-export const frameworksConnected: HealthCheck = {
+export const frameworksConnectedHealthCheck: HealthCheck = {
   id: 'frameworks-connected',
   title: 'Mesos: every framework is connected',
   category: 'mesos',
@@ -82,14 +82,14 @@ export const frameworksConnected: HealthCheck = {
     const { lostFrameworks } = await inBrief()
     const wanted = 'no framework disconnected or inactive'
     if (lostFrameworks.length === 0) return { well: true, saw: 'all are connected', wanted }
-    const saw = `not connected: ${listSome(lostFrameworks)}`
-    if (lostFrameworks.includes('marathon')) return { well: false, saw, wanted, remedy: whyNoMarathon }
+    const saw = `not connected: ${formatShortList(lostFrameworks)}`
+    if (lostFrameworks.includes('marathon')) return { well: false, saw, wanted, remedy: marathonLogsHint }
     const remedy = 'see why its scheduler does not run; if it was removed, clean up after it:  dcosctl frameworks list'
     return { well: false, saw, wanted, remedy, severity: 'warning' }
   },
 }
 
-export const overlayRecovered: HealthCheck = {
+export const overlayRecoveredHealthCheck: HealthCheck = {
   id: 'overlay-recovered',
   title: 'Mesos: overlay logs recovered',
   category: 'mesos',
@@ -97,15 +97,15 @@ export const overlayRecovered: HealthCheck = {
   why: 'Without this log, new agents get no subnet of the overlay network, and their containers do not start.',
   source: 'https://github.com/dcos/dcos-mesos-modules/blob/master/overlay/master.cpp',
   async ask({ mesos }) {
-    const remedy = `see what it waits for:  ${logsOf('mesosMaster')} --since 24h | grep overlay`
+    const remedy = `see what it waits for:  ${buildNodeLogsCommand('mesosMaster')} --since 24h | grep overlay`
     const answers = await mesos()
     const wanted = 'recovered on every master'
     // Without the overlay module no master has the metric. With it, every master must have it.
-    const hasOverlay = valuesOf(answers).some(metrics => overlayLogRecovered(metrics) !== undefined)
+    const hasOverlay = getAnswerValues(answers).some(metrics => getOverlayLogRecovered(metrics) !== undefined)
     const words = { saw: hasOverlay ? wanted : 'this cluster has no overlay network', wanted, remedy }
-    return onAnswering(answers, words, 'dcosctl check one-mesos-leader', metrics => {
-      if (!hasOverlay || overlayLogRecovered(metrics) === 1) return undefined
-      return overlayLogRecovered(metrics) === 0 ? 'not recovered' : notMeasured('if it has recovered')
+    return evaluateRespondingNodes(answers, words, 'dcosctl check one-mesos-leader', metrics => {
+      if (!hasOverlay || getOverlayLogRecovered(metrics) === 1) return undefined
+      return getOverlayLogRecovered(metrics) === 0 ? 'not recovered' : notMeasuredWarning('if it has recovered')
     })
   },
 }

@@ -1,29 +1,29 @@
 // Health checks for agents, based on Mesos' data because logging in to thousands of them is too slow.
 
-import { notMeasured } from '../../base/complaint.ts'
-import { listSome } from '../../base/text/list-some.ts'
-import type { AgentInBrief, Amounts } from '../../clients/mesos/cluster-in-brief.ts'
-import { leaderOf, onAnswering } from '../answers.ts'
+import { notMeasuredWarning } from '../../base/complaint.ts'
+import { formatShortList } from '../../base/text/list-some.ts'
+import type { MesosAgentSummary, ResourceAmounts } from '../../clients/mesos/cluster-in-brief.ts'
+import { evaluateRespondingNodes, findLeaderMetrics } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'
-import { askWhy } from '../on-hosts.ts'
+import { hostsAnswerHint } from '../on-hosts.ts'
 
-const monitoring = 'https://mesos.apache.org/documentation/latest/monitoring/'
+const monitoringDocsUrl = 'https://mesos.apache.org/documentation/latest/monitoring/'
 
 /** The installer of DC/OS reserves all resources of public agents for this role. */
-const byInstallation = 'slave_public'
+const publicAgentRole = 'slave_public'
 
-export const mesosAgents: readonly HealthCheck[] = [
+export const agentHealthChecks: readonly HealthCheck[] = [
   {
     id: 'agents-connected',
     title: 'Mesos: every agent is connected',
     category: 'agents',
     severity: 'error',
     why: 'If an agent is disconnected for some minutes, Mesos gives up on it, and its tasks are started elsewhere. Below the limit, this is a warning, unless there are more than at the last reading (dcosctl check --record).',
-    source: `${monitoring} (our own limit)`,
+    source: `${monitoringDocsUrl} (our own limit)`,
     limit: { usual: 5, unit: '% of the agents' },
     async ask({ mesos, gate, past }, limit) {
       const wanted = 'no agent disconnected or unreachable'
-      const leader = leaderOf(await mesos())
+      const leader = findLeaderMetrics(await mesos())
       if (!leader) return { well: false, saw: 'no master leads', wanted, remedy: 'dcosctl check one-mesos-leader' }
       const [here, off, lost] = ['connected', 'disconnected', 'unreachable'].map(is => leader[`master/slaves_${is}`])
       if (here === undefined || off === undefined || lost === undefined)
@@ -55,14 +55,19 @@ export const mesosAgents: readonly HealthCheck[] = [
         const remedy = 'set racks or zones when you install agents: apps can then be spread over them'
         return { well: false, saw: 'no agent has any', wanted, remedy, severity: 'note' }
       }
-      const missing = [...counted(agents.flatMap(({ attributes }) => attributes))]
+      const missing = [...countOccurrences(agents.flatMap(({ attributes }) => attributes))]
         .filter(([, count]) => count > agents.length / 2 && count < agents.length)
         .map(([name]) => {
           const without = agents.filter(({ attributes }) => !attributes.includes(name))
-          return `${listSome(without.map(({ hostname }) => hostname))} without ${name}`
+          return `${formatShortList(without.map(({ hostname }) => hostname))} without ${name}`
         })
       if (missing.length === 0) return { well: true, saw: 'no agent lacks one that most have', wanted }
-      return { well: false, saw: listSome(missing, '; '), wanted, remedy: 'set it when you reinstall that agent' }
+      return {
+        well: false,
+        saw: formatShortList(missing, '; '),
+        wanted,
+        remedy: 'set it when you reinstall that agent',
+      }
     },
   },
   {
@@ -74,12 +79,12 @@ export const mesosAgents: readonly HealthCheck[] = [
     source: 'https://mesos.apache.org/documentation/latest/reservation/',
     async ask({ inBrief, rolesInUse }) {
       const [{ agents }, inUse] = await Promise.all([inBrief(), rolesInUse()])
-      const reserved = counted(agents.flatMap(({ reserved }) => Object.keys(reserved)))
-      const orphans = [...reserved].filter(([role]) => role !== byInstallation && !inUse.has(role))
+      const reserved = countOccurrences(agents.flatMap(({ reserved }) => Object.keys(reserved)))
+      const orphans = [...reserved].filter(([role]) => role !== publicAgentRole && !inUse.has(role))
       const wanted = 'a framework for each role that has reservations'
       if (orphans.length === 0)
         return { well: true, saw: `${reserved.size} roles with reservations, all in use`, wanted }
-      const saw = listSome(
+      const saw = formatShortList(
         orphans.map(([role, count]) => `${role} on ${count} ${count === 1 ? 'agent' : 'agents'}`),
         '; ',
       )
@@ -101,15 +106,18 @@ export const mesosAgents: readonly HealthCheck[] = [
     limit: { usual: 50, unit: '% reserved' },
     async ask({ inBrief }, limit) {
       const { agents } = await inBrief()
-      const shares = kinds.map(what => {
+      const shares = resourceKinds.map(what => {
         const [all, held] = [{ sum: 0 }, { sum: 0 }]
         for (const { has, reserved } of agents) {
           all.sum += has[what]
-          for (const [role, amounts] of Object.entries(reserved)) if (role !== byInstallation) held.sum += amounts[what]
+          for (const [role, amounts] of Object.entries(reserved))
+            if (role !== publicAgentRole) held.sum += amounts[what]
         }
         return { what, percent: all.sum > 0 ? (held.sum / all.sum) * 100 : 0 }
       })
-      const saw = shares.map(({ what, percent }) => `${Math.round(percent)} % of the ${names[what]}`).join(', ')
+      const saw = shares
+        .map(({ what, percent }) => `${Math.round(percent)} % of the ${resourceLabels[what]}`)
+        .join(', ')
       const wanted = `at most ${limit} % reserved`
       if (shares.every(({ percent }) => percent <= limit)) return { well: true, saw, wanted }
       return { well: false, saw, wanted, remedy: 'see for whom:  dcosctl frameworks list' }
@@ -124,11 +132,11 @@ export const mesosAgents: readonly HealthCheck[] = [
     why: 'DC/OS, Docker and your own services on an agent need memory, too. If tasks may take all of it, the kernel kills one of them.',
     source: 'https://mesos.apache.org/documentation/latest/attributes-resources/ (our own limit)',
     limit: { usual: 1000, unit: 'MB' },
-    async ask({ inBrief, nodeHosts, world }, limit) {
+    async ask({ inBrief, nodeHosts, ctx }, limit) {
       const [{ agents }, { hosts, rest }] = await Promise.all([inBrief(), nodeHosts()])
       const offered = new Map(agents.map(({ hostname, has }) => [hostname, has.mem]))
       const ofAgents = hosts.flatMap(answer => {
-        const mem = offered.get(world.nodes.get(answer.node)?.address ?? answer.node)
+        const mem = offered.get(ctx.nodes.get(answer.node)?.address ?? answer.node)
         if (mem === undefined) return []
         return ['value' in answer ? { node: answer.node, value: { mem, kib: answer.value.memoryKib } } : answer]
       })
@@ -136,8 +144,8 @@ export const mesosAgents: readonly HealthCheck[] = [
       if (ofAgents.length === 0) return { well: agents.length === 0, saw: 'no agent was checked', wanted }
       const remedy = 'offer less memory in MESOS_RESOURCES of that agent'
       const words = { saw: ['enough on all of them', rest ?? []].flat().join('; '), wanted, remedy }
-      return onAnswering(ofAgents, words, askWhy, ({ mem, kib }) => {
-        if (kib === undefined) return notMeasured('how much memory it has')
+      return evaluateRespondingNodes(ofAgents, words, hostsAnswerHint, ({ mem, kib }) => {
+        if (kib === undefined) return notMeasuredWarning('how much memory it has')
         const left = Math.round(kib / 1024 - mem)
         return left < limit ? `${left} MB left` : undefined
       })
@@ -149,22 +157,30 @@ export const mesosAgents: readonly HealthCheck[] = [
     category: 'agents',
     severity: 'warning',
     why: 'When an agent is lost or drained, its tasks need room on other agents. This check compares totals, so a large task may still not fit anywhere.',
-    source: `${monitoring} (more than 90 % in use)`,
+    source: `${monitoringDocsUrl} (more than 90 % in use)`,
     limit: { usual: 90, unit: '% in use' },
     async ask({ inBrief }, limit) {
       const agents = (await inBrief()).agents.filter(({ deactivated }) => !deactivated)
       const wanted = `at most ${limit} % in use, and as much free as the largest agent has`
-      const short = kinds.flatMap(what => shortage(agents, what, limit))
+      const short = resourceKinds.flatMap(what => describeShortage(agents, what, limit))
       if (short.length === 0) return { well: true, saw: 'enough free processors, memory and disk', wanted }
       return { well: false, saw: short.join('; '), wanted, remedy: 'add agents, or scale apps down' }
     },
   },
 ]
 
-const kinds = ['cpus', 'mem', 'disk'] as const
-const names: { readonly [W in keyof Amounts]: string } = { cpus: 'processors', mem: 'memory', disk: 'disk' }
+const resourceKinds = ['cpus', 'mem', 'disk'] as const
+const resourceLabels: { readonly [W in keyof ResourceAmounts]: string } = {
+  cpus: 'processors',
+  mem: 'memory',
+  disk: 'disk',
+}
 
-function shortage(agents: readonly AgentInBrief[], what: keyof Amounts, limit: number): readonly string[] {
+function describeShortage(
+  agents: readonly MesosAgentSummary[],
+  what: keyof ResourceAmounts,
+  limit: number,
+): readonly string[] {
   let [all, used, largest] = [0, 0, 0]
   for (const { has, uses } of agents) {
     all += has[what]
@@ -172,12 +188,12 @@ function shortage(agents: readonly AgentInBrief[], what: keyof Amounts, limit: n
     largest = Math.max(largest, has[what])
   }
   if (used === 0) return []
-  const said = `${Math.round((used / all) * 100)} % of the ${names[what]} in use`
-  if (used * 100 > all * limit) return [said]
-  return all - used < largest ? [`${said}, less free than the largest agent has`] : []
+  const output = `${Math.round((used / all) * 100)} % of the ${resourceLabels[what]} in use`
+  if (used * 100 > all * limit) return [output]
+  return all - used < largest ? [`${output}, less free than the largest agent has`] : []
 }
 
-function counted(names: readonly string[]): ReadonlyMap<string, number> {
+function countOccurrences(names: readonly string[]): ReadonlyMap<string, number> {
   const counts = new Map<string, number>()
   for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1)
   return counts

@@ -1,20 +1,20 @@
 // Security checks: endpoints without a login, default passwords and expiring certificates. All are read-only.
 
-import { notMeasured } from '../../base/complaint.ts'
-import { logsOf } from '../../cluster/dcos/units.ts'
-import { onAnswering } from '../answers.ts'
+import { notMeasuredWarning } from '../../base/complaint.ts'
+import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
+import { evaluateRespondingNodes } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'
-import { askWhy, onMasters } from '../on-hosts.ts'
+import { defineMasterHostCheck, hostsAnswerHint } from '../on-hosts.ts'
 
-const enterprise = 'https://docs.d2iq.com/mesosphere/dcos/2.2/security/ent/'
-const day = 24 * 3600 * 1000
+const enterpriseDocsUrl = 'https://docs.d2iq.com/mesosphere/dcos/2.2/security/ent/'
+const dayMs = 24 * 3600 * 1000
 
-const until = (date: Date, now: number): string => {
-  const days = Math.floor(Math.abs(date.getTime() - now) / day)
+const formatExpiry = (date: Date, now: number): string => {
+  const days = Math.floor(Math.abs(date.getTime() - now) / dayMs)
   return date.getTime() < now ? `expired on ${date.toISOString().slice(0, 10)}` : `expires in ${days} days`
 }
 
-export const securityChecks: readonly HealthCheck[] = [
+export const securityHealthChecks: readonly HealthCheck[] = [
   {
     id: 'mesos-teardown',
     title: 'Mesos: not everybody can stop frameworks',
@@ -49,7 +49,7 @@ export const securityChecks: readonly HealthCheck[] = [
     category: 'security',
     severity: 'warning',
     why: 'Unless you set exhibitor_admin_password, or install the files for TLS, Exhibitor has no login. Then anybody who can reach it can read and change all znodes, and restart ZooKeeper.',
-    source: enterprise,
+    source: enterpriseDocsUrl,
     async ask({ answeringAnybody }) {
       const wanted = 'a login for port 8181 of the masters, or a firewall in front of it'
       const open = await answeringAnybody('exhibitor')
@@ -58,35 +58,35 @@ export const securityChecks: readonly HealthCheck[] = [
       return { well: false, saw: `this host can reach it on ${open.join(', ')}`, wanted, remedy }
     },
   },
-  onMasters({
+  defineMasterHostCheck({
     id: 'zookeeper-password',
     category: 'security',
     title: 'ZooKeeper: the default password was changed',
     severity: 'error',
     why: 'DC/OS Enterprise protects its secrets in ZooKeeper with a default password that everybody knows, unless you set your own in config.yaml.',
-    source: enterprise,
+    source: enterpriseDocsUrl,
     saw: 'no master uses it',
     wanted: 'your own zk_super_credentials in config.yaml',
     remedy: "keep everybody but the nodes away from port 2181: the password can't be changed later",
     complaint({ hasUsualPassword }) {
-      if (hasUsualPassword === undefined) return notMeasured('while ZooKeeper does not run')
+      if (hasUsualPassword === undefined) return notMeasuredWarning('while ZooKeeper does not run')
       return hasUsualPassword ? 'super:secret' : undefined
     },
   }),
-  onMasters({
+  defineMasterHostCheck({
     id: 'security-mode',
     category: 'security',
     title: 'DC/OS Enterprise: the security mode is strict',
     severity: 'note',
     why: 'In permissive mode, services need no login of their own. Open DC/OS has no security modes. dcosctl does not support strict mode yet: you would have to back up and upgrade without it.',
-    source: enterprise,
+    source: enterpriseDocsUrl,
     saw: 'no master runs in a weaker mode',
     wanted: 'security: strict in config.yaml',
     remedy:
       'if you can do without dcosctl, which does not support strict mode yet, give each service an account, then make `security` in config.yaml one step stricter',
     complaint: ({ mode }) => (mode === 'permissive' || mode === 'disabled' ? mode : undefined),
   }),
-  onMasters({
+  defineMasterHostCheck({
     id: 'secrets-private',
     category: 'security',
     title: 'Masters: the files of ZooKeeper are private',
@@ -104,34 +104,34 @@ export const securityChecks: readonly HealthCheck[] = [
     category: 'security',
     severity: 'warning',
     why: 'Browsers, the dcos command and CI refuse an expired certificate. The one that came with open DC/OS 1.10 to 2.2 expired on 2025-04-26.',
-    source: `${enterprise}tls-ssl/ (our own limit)`,
+    source: `${enterpriseDocsUrl}tls-ssl/ (our own limit)`,
     limit: { usual: 30, unit: 'days' },
     async ask({ certificates, now }, limit) {
       const all = await certificates()
       const remedy = all.some(answer => 'value' in answer && typeof answer.value === 'string')
-        ? `see why:  ${logsOf('adminRouter')}`
+        ? `see why:  ${buildNodeLogsCommand('adminRouter')}`
         : 'install a new certificate for Admin Router on the masters'
       const words = { saw: `valid for more than ${limit} days`, wanted: `valid for at least ${limit} days`, remedy }
-      return onAnswering(all, words, askWhy, found => {
+      return evaluateRespondingNodes(all, words, hostsAnswerHint, found => {
         if (typeof found === 'string') return found
-        return found.getTime() - now < limit * day ? until(found, now) : undefined
+        return found.getTime() - now < limit * dayMs ? formatExpiry(found, now) : undefined
       })
     },
   },
-  onMasters({
+  defineMasterHostCheck({
     id: 'authority',
     category: 'security',
     title: "Masters: the cluster's own CA is valid",
     severity: 'warning',
     why: 'When the certificate authority of DC/OS Enterprise expires, its services no longer trust each other.',
-    source: `${enterprise}tls-ssl/ (our own limit)`,
+    source: `${enterpriseDocsUrl}tls-ssl/ (our own limit)`,
     limit: { usual: 90, unit: 'days' },
     saw: 'none expires soon',
     wanted: 'a certificate authority that is valid for longer',
     remedy: 'plan its replacement with your vendor',
     complaint({ authorities }, limit, now) {
       const first = authorities.toSorted((a, b) => a.until.getTime() - b.until.getTime())[0]
-      return first && first.until.getTime() - now < limit * day ? until(first.until, now) : undefined
+      return first && first.until.getTime() - now < limit * dayMs ? formatExpiry(first.until, now) : undefined
     },
   }),
 ]

@@ -1,10 +1,14 @@
 // Checks that backups reach every store, stay there, and are still being taken.
 import type { StoreState } from '../../backup/copy/store-states.ts'
-import { type Finding, type HealthCheck, remedies } from '../health-check.ts'
+import { type HealthCheck, type HealthFinding, toRemedyFields } from '../health-check.ts'
 
 const source = 'https://docs.d2iq.com/mesosphere/dcos/2.2/administering-clusters/backup-and-restore/ (our advice)'
 
-function judge(states: readonly StoreState[], kinds: readonly string[], wanted: string): Finding | undefined {
+function findStoreProblem(
+  states: readonly StoreState[],
+  kinds: readonly string[],
+  wanted: string,
+): HealthFinding | undefined {
   const problems = states.flatMap(({ problem }) => (problem && kinds.includes(problem.kind) ? problem : []))
   const [first] = problems
   if (!first) return undefined
@@ -14,11 +18,11 @@ function judge(states: readonly StoreState[], kinds: readonly string[], wanted: 
     ...unknown,
     saw: problems.map(({ says }) => says).join(' '),
     wanted,
-    ...remedies(first.next),
+    ...toRemedyFields(first.next),
   }
 }
 
-export const storeChecks: readonly HealthCheck[] = [
+export const storeHealthChecks: readonly HealthCheck[] = [
   {
     id: 'backup-present',
     title: 'Backups: no store has lost one',
@@ -28,10 +32,11 @@ export const storeChecks: readonly HealthCheck[] = [
     source,
     async ask({ stores }) {
       const [states, wanted] = [await stores(), 'the newest backup that this host wrote, in each store']
-      const unknown = judge(states, ['unreachable'], wanted)
+      const unknown = findStoreProblem(states, ['unreachable'], wanted)
       const saw = 'none that this host wrote is missing'
       return (
-        judge(states, ['lost'], wanted) ?? (unknown ? { ...unknown, severity: 'warning' } : { well: true, saw, wanted })
+        findStoreProblem(states, ['lost'], wanted) ??
+        (unknown ? { ...unknown, severity: 'warning' } : { well: true, saw, wanted })
       )
     },
   },
@@ -46,7 +51,7 @@ export const storeChecks: readonly HealthCheck[] = [
       const [states, wanted] = [await stores(), 'the newest good backup in every store']
       if (states.length < 2) return { well: true, saw: 'there is no second store', wanted }
       const saw = `no store is behind: ${states.map(({ name }) => name).join(', ')}`
-      return judge(states, ['unreachable', 'behind', 'lost'], wanted) ?? { well: true, saw, wanted }
+      return findStoreProblem(states, ['unreachable', 'behind', 'lost'], wanted) ?? { well: true, saw, wanted }
     },
   },
   {

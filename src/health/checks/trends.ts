@@ -1,17 +1,23 @@
 // Health checks that compare current metrics with earlier readings recorded on this host.
-import { listSome } from '../../base/text/list-some.ts'
-import { sayDuration } from '../../cluster/config/duration.ts'
-import { logsOf } from '../../cluster/dcos/units.ts'
+import { formatShortList } from '../../base/text/list-some.ts'
+import { formatDuration } from '../../cluster/config/duration.ts'
+import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
 import type { HealthCheck } from '../health-check.ts'
-import type { Reading } from '../history.ts'
-import { endedBadly, happened, minutesOf, readingsOf, restarts } from '../reading.ts'
+import type { MetricsReading } from '../history.ts'
+import {
+  countFailedTasks,
+  countLeaderEvents,
+  countServiceRestarts,
+  getElapsedMinutes,
+  splitReadingsByPeriod,
+} from '../reading.ts'
 
-interface Judged {
+interface TrendResult {
   readonly saw: string
   readonly isWorse: boolean
 }
 
-interface Trend extends Omit<HealthCheck, 'ask' | 'overTime'> {
+interface TrendCheck extends Omit<HealthCheck, 'ask' | 'overTime'> {
   readonly wanted: string
   readonly remedy: string
   /**
@@ -20,105 +26,105 @@ interface Trend extends Omit<HealthCheck, 'ask' | 'overTime'> {
    * @param earlier the readings before those
    * @returns undefined if fewer than two readings have the needed metric
    */
-  judge(since: readonly Reading[], limit: number, earlier: readonly Reading[]): Judged | undefined
+  judge(since: readonly MetricsReading[], limit: number, earlier: readonly MetricsReading[]): TrendResult | undefined
 }
 
-const overTime = ({ wanted, remedy, judge, ...check }: Trend): HealthCheck => ({
+const defineTrendCheck = ({ wanted, remedy, judge, ...check }: TrendCheck): HealthCheck => ({
   ...check,
   remedy,
   overTime: true,
   async ask(cluster, limit) {
-    const { since, earlier } = await readingsOf(cluster)
+    const { since, earlier } = await splitReadingsByPeriod(cluster)
     const judged = since.length < 2 ? undefined : judge(since, limit, earlier)
     if (!judged) {
       const how = 'nightly backups record the numbers; to record them now:  dcosctl check --record'
       return { well: false, saw: 'nothing to compare with', wanted, remedy: how, severity: 'note' }
     }
-    const saw = `${judged.saw} in ${sayDuration(Math.round(minutesOf(since)) * 60)}`
+    const saw = `${judged.saw} in ${formatDuration(Math.round(getElapsedMinutes(since)) * 60)}`
     return judged.isWorse ? { well: false, saw, wanted, remedy } : { well: true, saw, wanted }
   },
 })
 
 /** Returns an evaluator that fails if the event happened more often than the limit. */
-const counting =
-  (what: Parameters<typeof happened>[1], says: (count: number) => string): Trend['judge'] =>
+const limitEventCount =
+  (what: Parameters<typeof countLeaderEvents>[1], says: (count: number) => string): TrendCheck['judge'] =>
   (since, limit) => {
-    const count = happened(since, what)
+    const count = countLeaderEvents(since, what)
     return count === undefined ? undefined : { saw: says(count), isWorse: count > limit }
   }
 
-const monitoring = 'https://mesos.apache.org/documentation/latest/monitoring/'
+const monitoringDocsUrl = 'https://mesos.apache.org/documentation/latest/monitoring/'
 
 /** The number of readings that form the baseline: two weeks of nightly ones. */
-const recent = 14
+const baselineReadings = 14
 
 /** Returns the failed, lost and killed tasks per minute in the requested period, and the earlier median. */
-function badEndings(since: readonly Reading[], earlier: readonly Reading[]) {
-  const before = earlier.slice(-recent)
+function measureTaskFailures(since: readonly MetricsReading[], earlier: readonly MetricsReading[]) {
+  const before = earlier.slice(-baselineReadings)
   const isKilledCounted = [...before, ...since].every(({ leader }) => !leader || leader.killed !== undefined)
-  const aMinute = (readings: readonly Reading[]) => {
-    const ended = endedBadly(readings, isKilledCounted)
-    return ended === undefined ? [] : [ended / Math.max(1, minutesOf(readings))]
+  const aMinute = (readings: readonly MetricsReading[]) => {
+    const ended = countFailedTasks(readings, isKilledCounted)
+    return ended === undefined ? [] : [ended / Math.max(1, getElapsedMinutes(readings))]
   }
   const rates = before.slice(1).flatMap((reading, at) => aMinute([before[at] ?? reading, reading]))
   const usual = rates.toSorted((a, b) => a - b)[Math.floor(rates.length / 2)] ?? 0
-  return { ended: endedBadly(since, isKilledCounted), now: aMinute(since)[0] ?? 0, usual }
+  return { ended: countFailedTasks(since, isKilledCounted), now: aMinute(since)[0] ?? 0, usual }
 }
 
-export const trends: readonly HealthCheck[] = [
-  overTime({
+export const trendHealthChecks: readonly HealthCheck[] = [
+  defineTrendCheck({
     id: 'tasks-failed',
     title: 'Tasks: no more fail than before',
     category: 'mesos',
     severity: 'warning',
     why: 'Some tasks always fail, are lost or are killed. If that happens to many more than before, find out what has changed: an app, an agent, a disk.',
-    source: `${monitoring} (our own limit)`,
+    source: `${monitoringDocsUrl} (our own limit)`,
     limit: { usual: 5, unit: 'tasks a minute, and three times the recent median' },
     wanted: 'about as many failed, lost and killed tasks as before',
     remedy: 'see which apps fail:  dcosctl check apps-stay-up',
     judge(since, limit, earlier) {
-      const { ended, now, usual } = badEndings(since, earlier)
+      const { ended, now, usual } = measureTaskFailures(since, earlier)
       if (ended === undefined) return undefined
       return { saw: `${ended} tasks failed, lost or killed`, isWorse: now > limit && now > 3 * usual }
     },
   }),
-  overTime({
+  defineTrendCheck({
     id: 'tasks-lost',
     title: 'Tasks: none was lost',
     category: 'mesos',
     severity: 'warning',
     why: 'A lost task is one that Mesos no longer knows: its agent disappeared, or refused it.',
-    source: monitoring,
+    source: monitoringDocsUrl,
     limit: { usual: 0, unit: 'lost tasks' },
     wanted: 'no lost tasks',
     remedy: 'look for agents that come and go:  dcosctl check agents-connected',
-    judge: counting('lost', count => `${count} tasks lost`),
+    judge: limitEventCount('lost', count => `${count} tasks lost`),
   }),
-  overTime({
+  defineTrendCheck({
     id: 'agents-stay',
     title: 'Agents: none was lost',
     category: 'agents',
     severity: 'warning',
     why: 'If an agent does not answer for some minutes, Mesos gives up on it, and its tasks start elsewhere. The agent may be back before you look.',
-    source: monitoring,
+    source: monitoringDocsUrl,
     limit: { usual: 0, unit: 'lost agents' },
     wanted: 'no lost agents, unless you took them down',
-    remedy: `look for its address in the log of the leading master:  ${logsOf('mesosMaster')} --since 24h | grep -i removing`,
-    judge: counting('removed', count => `${count} agents lost`),
+    remedy: `look for its address in the log of the leading master:  ${buildNodeLogsCommand('mesosMaster')} --since 24h | grep -i removing`,
+    judge: limitEventCount('removed', count => `${count} agents lost`),
   }),
-  overTime({
+  defineTrendCheck({
     id: 'agents-return',
     title: 'Agents: none comes and goes',
     category: 'agents',
     severity: 'warning',
     why: 'An agent that keeps restarting, or losing its connection, looks healthy most of the time. Each time, its frameworks do not know for a while how their tasks are.',
-    source: `${monitoring} (our own limit)`,
+    source: `${monitoringDocsUrl} (our own limit)`,
     limit: { usual: 0, unit: 'agents that came back' },
     wanted: 'no agents that came back, unless you restarted them',
-    remedy: `look for its address in the log of the leading master:  ${logsOf('mesosMaster')} --since 24h | grep -i re-registered`,
-    judge: counting('returned', count => `agents came back ${count} times`),
+    remedy: `look for its address in the log of the leading master:  ${buildNodeLogsCommand('mesosMaster')} --since 24h | grep -i re-registered`,
+    judge: limitEventCount('returned', count => `agents came back ${count} times`),
   }),
-  overTime({
+  defineTrendCheck({
     id: 'services-stay-up',
     title: 'Masters: no service keeps restarting',
     category: 'masters',
@@ -130,12 +136,12 @@ export const trends: readonly HealthCheck[] = [
     remedy: 'see why it ended, on that master:  journalctl -u SERVICE',
     judge(since, limit) {
       if (since.filter(({ starts }) => Object.keys(starts).length > 0).length < 2) return undefined
-      const often = [...restarts(since)].filter(([, count]) => count > limit)
-      const saw = listSome(often.map(([unit, count]) => `${unit.replace(' ', ': ')} restarted ${count} times`))
+      const often = [...countServiceRestarts(since)].filter(([, count]) => count > limit)
+      const saw = formatShortList(often.map(([unit, count]) => `${unit.replace(' ', ': ')} restarted ${count} times`))
       return { saw: saw || 'no service restarted often', isWorse: often.length > 0 }
     },
   }),
-  overTime({
+  defineTrendCheck({
     id: 'zookeeper-growth',
     title: 'ZooKeeper: it does not grow quickly',
     category: 'zookeeper',
@@ -146,15 +152,15 @@ export const trends: readonly HealthCheck[] = [
     wanted: 'about as many znodes as before',
     remedy: 'find who makes them:  dcosctl inspect zookeeper FILE --stats',
     judge(since, limit) {
-      const [first, last] = firstAndLast(since, 'znodes')
+      const [first, last] = getFirstAndLast(since, 'znodes')
       if (first === undefined || last === undefined) return undefined
       const more = last - first
-      const days = Math.max(1, minutesOf(since) / 60 / 24)
+      const days = Math.max(1, getElapsedMinutes(since) / 60 / 24)
       const isWorse = more >= 1000 && more * 100 > first * limit * days
       return { saw: `${Math.abs(more).toLocaleString('en')} znodes ${more < 0 ? 'fewer' : 'more'}`, isWorse }
     },
   }),
-  overTime({
+  defineTrendCheck({
     id: 'zookeeper-clients',
     title: 'ZooKeeper: there are no more clients than before',
     category: 'zookeeper',
@@ -165,20 +171,20 @@ export const trends: readonly HealthCheck[] = [
     wanted: 'about as many connections and watches as before',
     remedy: 'see whose they are:  echo cons | nc MASTER 2181',
     judge(since, limit) {
-      const said = (['clients', 'watches'] as const).map(what => {
-        const [first, last] = firstAndLast(since, what)
+      const answer = (['clients', 'watches'] as const).map(what => {
+        const [first, last] = getFirstAndLast(since, what)
         if (first === undefined || last === undefined) return undefined
         return { saw: `${first} to ${last} ${what}`, isWorse: last >= first + 100 && last > first * limit }
       })
-      const known = said.flatMap(each => each ?? [])
-      if (known.length < said.length) return undefined
+      const known = answer.flatMap(each => each ?? [])
+      if (known.length < answer.length) return undefined
       return { saw: `from ${known.map(({ saw }) => saw).join(', ')}`, isWorse: known.some(({ isWorse }) => isWorse) }
     },
   }),
 ]
 
 /** Returns the first and last value of a ZooKeeper metric, or nothing if fewer than two readings have it. */
-function firstAndLast(readings: readonly Reading[], what: 'znodes' | 'clients' | 'watches') {
+function getFirstAndLast(readings: readonly MetricsReading[], what: 'znodes' | 'clients' | 'watches') {
   const values = readings.flatMap(({ zookeeper }) => zookeeper?.[what] ?? [])
   return values.length < 2 ? [] : [values[0], values.at(-1)]
 }

@@ -1,32 +1,33 @@
 // Health checks for node maintenance: packages, requirements, updates, conflicting services, Docker and the IAM
 // database.
 
-import { notMeasured } from '../../base/complaint.ts'
-import { counted, listSome } from '../../base/text/list-some.ts'
+import { notMeasuredWarning } from '../../base/complaint.ts'
+import { formatCount, formatShortList } from '../../base/text/list-some.ts'
 import {
-  complainOfIam,
-  complainOfPackages,
-  leastSystemd,
-  missingRequirements,
+  findIamProblem,
+  findPackageProblem,
+  listMissingHostRequirements,
+  minSystemdVersion,
 } from '../../cluster/dcos/host-complaints.ts'
-import { finishAdvice } from '../../cluster/dcos/interrupted-swap.ts'
-import type { NodeHost } from '../../cluster/dcos/node-host.ts'
-import { logsOf } from '../../cluster/dcos/units.ts'
-import { valuesOf } from '../answers.ts'
+import { interruptedInstallHint } from '../../cluster/dcos/interrupted-swap.ts'
+import type { HostFacts } from '../../cluster/dcos/node-host.ts'
+import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
+import { getAnswerValues } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'
-import { onAllNodes, onMasters } from '../on-hosts.ts'
+import { defineMasterHostCheck, defineNodeHostCheck } from '../on-hosts.ts'
 
-const requirements = 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/production/system-requirements/'
+const requirementsUrl = 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/production/system-requirements/'
 
-const upgrading = 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/production/upgrading/'
+const upgradeDocsUrl = 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/production/upgrading/'
 
 /** Distribution ids as they appear in /etc/os-release. */
-const tested = ['centos', 'rhel', 'ol', 'coreos', 'flatcar']
+const supportedDistributions = ['centos', 'rhel', 'ol', 'coreos', 'flatcar']
 
-const isLoose = ({ docker, isDockerHeld }: NodeHost): boolean => docker !== undefined && isDockerHeld === false
+const isDockerUnpinned = ({ docker, isDockerHeld }: HostFacts): boolean =>
+  docker !== undefined && isDockerHeld === false
 
-export const upkeep: readonly HealthCheck[] = [
-  onAllNodes({
+export const maintenanceHealthChecks: readonly HealthCheck[] = [
+  defineNodeHostCheck({
     id: 'package-swap',
     title: 'Nodes: DC/OS is completely installed',
     category: 'nodes',
@@ -35,98 +36,98 @@ export const upkeep: readonly HealthCheck[] = [
     source: 'https://github.com/dcos/dcos/tree/master/pkgpanda',
     saw: 'every node has all its packages',
     wanted: 'no interrupted installation',
-    remedy: finishAdvice,
-    complaint: complainOfPackages,
+    remedy: interruptedInstallHint,
+    complaint: findPackageProblem,
   }),
-  onAllNodes({
+  defineNodeHostCheck({
     id: 'requirements',
     title: 'Nodes: the system requirements are met',
     category: 'nodes',
     severity: 'warning',
-    why: `DC/OS runs programs from its own folders, and its oldest releases also from /tmp. It needs ipset and systemd ${leastSystemd} or newer. If one of these is missing, an upgrade fails half way.`,
-    source: requirements,
-    saw: `executable folders, ipset and systemd ${leastSystemd} on every node`,
+    why: `DC/OS runs programs from its own folders, and its oldest releases also from /tmp. It needs ipset and systemd ${minSystemdVersion} or newer. If one of these is missing, an upgrade fails half way.`,
+    source: requirementsUrl,
+    saw: `executable folders, ipset and systemd ${minSystemdVersion} on every node`,
     wanted: 'all of these',
     remedy: 'mount those folders without noexec, and install what is missing',
     complaint(host) {
-      const missing = missingRequirements(host)
+      const missing = listMissingHostRequirements(host)
       if (missing.length > 0) return missing.join(', ')
-      return host.systemd === undefined ? notMeasured('which systemd it has') : undefined
+      return host.systemd === undefined ? notMeasuredWarning('which systemd it has') : undefined
     },
   }),
-  onAllNodes({
+  defineNodeHostCheck({
     id: 'ipv6',
     title: 'Nodes: IPv6 is on if DC/OS uses it',
     category: 'nodes',
     severity: 'warning',
     why: 'DC/OS uses IPv6 unless config.yaml has `enable_ipv6: false`. If IPv6 is off in the kernel of a node, the next upgrade of that node fails.',
-    source: upgrading,
+    source: upgradeDocsUrl,
     saw: 'the kernels and config.yaml agree',
     wanted: 'IPv6 on, or switched off in config.yaml too',
     remedy: 'set enable_ipv6 to false in config.yaml before the next upgrade, or switch IPv6 on',
     complaint({ lacksIpv6 }) {
-      if (lacksIpv6 === undefined) return notMeasured('if IPv6 is on')
+      if (lacksIpv6 === undefined) return notMeasuredWarning('if IPv6 is on')
       return lacksIpv6 ? 'IPv6 is off, but DC/OS uses it' : undefined
     },
   }),
-  onAllNodes({
+  defineNodeHostCheck({
     id: 'distribution',
     title: 'Nodes: DC/OS supports their Linux distribution',
     category: 'nodes',
     severity: 'note',
     why: 'On any other distribution, you are the first to try a new version.',
-    source: `${requirements} (RHEL, CentOS, Oracle Linux, CoreOS, Flatcar)`,
+    source: `${requirementsUrl} (RHEL, CentOS, Oracle Linux, CoreOS, Flatcar)`,
     saw: 'supported on every node',
     wanted: 'RHEL, CentOS, Oracle Linux, CoreOS or Flatcar',
     remedy: 'try each upgrade on a test cluster with the same distribution first',
     complaint({ os }) {
       if (os === undefined) return "can't tell which distribution it runs"
-      return tested.includes(os) ? undefined : os
+      return supportedDistributions.includes(os) ? undefined : os
     },
   }),
-  onMasters({
+  defineMasterHostCheck({
     id: 'iam-replicated',
     title: 'IAM database: no copies are missing',
     category: 'masters',
     severity: 'error',
     why: 'If a master goes down while copies are missing, nobody can log in.',
-    source: upgrading,
+    source: upgradeDocsUrl,
     saw: 'no copies are missing',
     wanted: 'no unavailable and no underreplicated ranges',
-    remedy: `wait until CockroachDB has copied them; if it does not:  ${logsOf('iamDatabase')}`,
-    complaint: complainOfIam,
+    remedy: `wait until CockroachDB has copied them; if it does not:  ${buildNodeLogsCommand('iamDatabase')}`,
+    complaint: findIamProblem,
   }),
-  onAllNodes({
+  defineNodeHostCheck({
     id: 'no-automatic-updates',
     title: 'Nodes: automatic updates are off',
     category: 'nodes',
     severity: 'warning',
     why: 'An automatic update that restarts Docker or the host can take down several nodes at once.',
-    source: requirements,
+    source: requirementsUrl,
     saw: 'no automatic updates',
     wanted: 'updates only when you install them',
     remedy: 'switch them off on all nodes',
     complaint: ({ updates, systemd }) => {
       if (updates.length > 0) return updates.join(' and ')
-      return systemd === undefined ? notMeasured('which services run') : undefined
+      return systemd === undefined ? notMeasuredWarning('which services run') : undefined
     },
   }),
-  onAllNodes({
+  defineNodeHostCheck({
     id: 'no-unwanted-services',
     title: 'Nodes: firewalld, dnsmasq and nscd are off',
     category: 'nodes',
     severity: 'warning',
     why: "They get in the way of DC/OS' own DNS and network.",
-    source: requirements,
+    source: requirementsUrl,
     saw: 'all are off',
     wanted: 'none of them running',
     remedy: 'switch it off on that node:  sudo systemctl disable --now SERVICE',
     complaint: ({ unwanted, systemd }) => {
       if (unwanted.length > 0) return `${unwanted.join(' and ')} running`
-      return systemd === undefined ? notMeasured('which services run') : undefined
+      return systemd === undefined ? notMeasuredWarning('which services run') : undefined
     },
   }),
-  onAllNodes({
+  defineNodeHostCheck({
     id: 'docker-answers',
     title: 'Nodes: Docker answers',
     category: 'nodes',
@@ -147,15 +148,15 @@ export const upkeep: readonly HealthCheck[] = [
     category: 'nodes',
     severity: 'note',
     why: 'Different versions usually mean that something updates Docker automatically. If its package is held, an update of the host leaves Docker as it is.',
-    source: requirements,
+    source: requirementsUrl,
     async ask({ nodeHosts }) {
       const { hosts, rest } = await nodeHosts()
       const wanted = 'the same version on all nodes, its package held'
-      const versions = [...Map.groupBy(valuesOf(hosts), ({ docker }) => docker ?? 'no Docker')]
-      const said = versions.map(([version, those]) => `${version} on ${counted(those.length, 'node')}`).toSorted()
-      const loose = hosts.flatMap(host => ('value' in host && isLoose(host.value) ? [host.node] : []))
-      const notHeld = loose.length > 0 ? `not held on ${listSome(loose)}` : []
-      const saw = [listSome(said), notHeld, rest ?? []].flat().join('; ')
+      const versions = [...Map.groupBy(getAnswerValues(hosts), ({ docker }) => docker ?? 'no Docker')]
+      const output = versions.map(([version, those]) => `${version} on ${formatCount(those.length, 'node')}`).toSorted()
+      const loose = hosts.flatMap(host => ('value' in host && isDockerUnpinned(host.value) ? [host.node] : []))
+      const notHeld = loose.length > 0 ? `not held on ${formatShortList(loose)}` : []
+      const saw = [formatShortList(output), notHeld, rest ?? []].flat().join('; ')
       if (versions.length === 0) return { well: false, saw: 'no node answers', wanted, remedy: 'dcosctl check' }
       if (versions.length > 1)
         return { well: false, saw, wanted, remedy: 'install one version everywhere, and hold its package' }

@@ -1,142 +1,142 @@
 // Checks ZooKeeper's load: its metrics against their usual limits.
 
-import { notMeasured } from '../../base/complaint.ts'
-import type { Counters } from '../../clients/zookeeper/session/four-letter.ts'
-import { logsOf, units } from '../../cluster/dcos/units.ts'
-import { onAnswering, valuesOf } from '../answers.ts'
+import { notMeasuredWarning } from '../../base/complaint.ts'
+import type { MntrCounters } from '../../clients/zookeeper/session/four-letter.ts'
+import { buildNodeLogsCommand, dcosUnits } from '../../cluster/dcos/units.ts'
+import { evaluateRespondingNodes, getAnswerValues } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'
 
-const administration = 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.html#sc_zkCommands'
+const adminGuideUrl = 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.html#sc_zkCommands'
 
-interface Load extends Omit<HealthCheck, 'ask' | 'category'> {
+interface LoadCheck extends Omit<HealthCheck, 'ask' | 'category'> {
   readonly limit: NonNullable<HealthCheck['limit']>
-  readonly of: (counters: Counters) => number | undefined
+  readonly of: (counters: MntrCounters) => number | undefined
   /** The text that follows the limit in the "wanted" message. */
   readonly wanted: string
   readonly remedy: string
 }
 
 /** Returns a check that fails if the metric exceeds the limit on any server. */
-const atMost = ({ of, wanted, ...check }: Load): HealthCheck => ({
+const defineLoadCheck = ({ of, wanted, ...check }: LoadCheck): HealthCheck => ({
   ...check,
   category: 'zookeeper',
   async ask(cluster, limit) {
     const answers = await cluster.zookeeper()
     const saying = (value: number) => `${Math.ceil(value).toLocaleString('en')} ${check.limit.unit}`
-    const highest = Math.max(0, ...valuesOf(answers).flatMap(state => of(state) ?? []))
+    const highest = Math.max(0, ...getAnswerValues(answers).flatMap(state => of(state) ?? []))
     const words = {
       saw: `at most ${saying(highest)}`,
       wanted: `at most ${saying(limit)} ${wanted}`.trim(),
       remedy: check.remedy,
     }
-    return onAnswering(answers, words, 'dcosctl check zookeeper-quorum', state => {
+    return evaluateRespondingNodes(answers, words, 'dcosctl check zookeeper-quorum', state => {
       const value = of(state)
-      if (value === undefined) return notMeasured('this: its ZooKeeper does not report it')
+      if (value === undefined) return notMeasuredWarning('this: its ZooKeeper does not report it')
       return value <= limit ? undefined : saying(value)
     })
   },
 })
 
-const slow = `look at the disk and the load of the master:  ${logsOf('zookeeper')} --since 24h | grep fsync`
+const slowServerHint = `look at the disk and the load of the master:  ${buildNodeLogsCommand('zookeeper')} --since 24h | grep fsync`
 
-const counter =
+const readCounter =
   (key: string) =>
-  (counters: Counters): number | undefined => {
+  (counters: MntrCounters): number | undefined => {
     const text = counters.get(key)
     return text === undefined ? undefined : Number(text)
   }
 
-export const zookeeperLoad: readonly HealthCheck[] = [
-  atMost({
+export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
+  defineLoadCheck({
     id: 'zookeeper-latency',
     title: 'ZooKeeper: its latency is low',
     severity: 'warning',
     why: 'Mesos and Marathon wait for ZooKeeper at every change. If it is slow, they lose their sessions and elect new leaders.',
-    source: `${administration} (50 ms is a common alarm, not a published limit)`,
+    source: `${adminGuideUrl} (50 ms is a common alarm, not a published limit)`,
     limit: { usual: 50, unit: 'ms' },
-    of: counter('zk_avg_latency'),
+    of: readCounter('zk_avg_latency'),
     wanted: 'on average',
-    remedy: slow,
+    remedy: slowServerHint,
   }),
-  atMost({
+  defineLoadCheck({
     id: 'zookeeper-slowest',
     title: 'ZooKeeper: no request took long',
     severity: 'note',
     why: 'One slow request is harmless. It tells you that the disk or the garbage collection of this server sometimes stops everything. ZooKeeper forgets this number only when it is restarted.',
-    source: `${administration} (100 ms is a common alarm, not a published limit)`,
+    source: `${adminGuideUrl} (100 ms is a common alarm, not a published limit)`,
     limit: { usual: 100, unit: 'ms' },
-    of: counter('zk_max_latency'),
+    of: readCounter('zk_max_latency'),
     wanted: 'for the slowest request since its start',
-    remedy: slow,
+    remedy: slowServerHint,
   }),
-  atMost({
+  defineLoadCheck({
     id: 'zookeeper-queue',
     title: 'ZooKeeper: no requests pile up',
     severity: 'warning',
     why: 'Requests pile up when they arrive faster than the server can answer. Clients then repeat them, which makes it worse.',
-    source: `${administration} (10 is a common alarm, not a published limit)`,
+    source: `${adminGuideUrl} (10 is a common alarm, not a published limit)`,
     limit: { usual: 10, unit: 'requests' },
     looks: { times: 7, apart: 10 },
-    of: counter('zk_outstanding_requests'),
+    of: readCounter('zk_outstanding_requests'),
     wanted: 'waiting',
-    remedy: slow,
+    remedy: slowServerHint,
   }),
-  atMost({
+  defineLoadCheck({
     id: 'zookeeper-znodes',
     title: 'ZooKeeper: there are not too many znodes',
     severity: 'warning',
     why: "ZooKeeper holds all znodes in memory and writes them all into every snapshot. A new leader can't serve until the others have loaded them.",
-    source: `${administration} (our own limit)`,
+    source: `${adminGuideUrl} (our own limit)`,
     limit: { usual: 1_000_000, unit: 'znodes' },
-    of: counter('zk_znode_count'),
+    of: readCounter('zk_znode_count'),
     wanted: '',
     remedy: 'find who makes them:  dcosctl inspect zookeeper FILE --stats',
   }),
-  atMost({
+  defineLoadCheck({
     id: 'zookeeper-size',
     title: 'ZooKeeper: there is not too much data',
     severity: 'warning',
     why: 'ZooKeeper holds all data in memory. The more there is, the longer garbage collection, snapshots and elections take.',
-    source: `${administration} (our own limit)`,
+    source: `${adminGuideUrl} (our own limit)`,
     limit: { usual: 1024, unit: 'MB' },
     of: state => {
-      const bytes = counter('zk_approximate_data_size')(state)
+      const bytes = readCounter('zk_approximate_data_size')(state)
       return bytes === undefined ? undefined : Math.round(bytes / 1024 / 1024)
     },
     wanted: 'of data',
     remedy: 'find who writes it:  dcosctl inspect zookeeper FILE --stats',
   }),
-  atMost({
+  defineLoadCheck({
     id: 'zookeeper-watches',
     title: 'ZooKeeper: there are not too many watches',
     severity: 'note',
     why: 'ZooKeeper notifies every client that watches a znode when it changes. Tens of thousands of watches usually come from a client that never removes them.',
-    source: `${administration} (our own limit)`,
+    source: `${adminGuideUrl} (our own limit)`,
     limit: { usual: 20_000, unit: 'watches' },
-    of: counter('zk_watch_count'),
+    of: readCounter('zk_watch_count'),
     wanted: '',
     remedy: 'see how many clients hold them:  echo wchs | nc MASTER 2181',
   }),
-  atMost({
+  defineLoadCheck({
     id: 'zookeeper-files',
     title: 'ZooKeeper: there are free file descriptors',
     severity: 'warning',
     why: "Every client takes a file descriptor. When none is left, the server refuses new clients and can't write its log.",
-    source: `${administration} (our own limit)`,
+    source: `${adminGuideUrl} (our own limit)`,
     limit: { usual: 80, unit: '% of its file descriptors' },
     of: state => {
       const [open, most] = [
-        counter('zk_open_file_descriptor_count')(state),
-        counter('zk_max_file_descriptor_count')(state),
+        readCounter('zk_open_file_descriptor_count')(state),
+        readCounter('zk_max_file_descriptor_count')(state),
       ]
       return open === undefined || !most ? undefined : Math.round((open / most) * 100)
     },
     wanted: 'in use',
-    remedy: `see who is connected, and raise LimitNOFILE of ${units.zookeeper} if all of them should be`,
+    remedy: `see who is connected, and raise LimitNOFILE of ${dcosUnits.zookeeper} if all of them should be`,
   }),
 ]
 
-export const znodeSize: HealthCheck = {
+export const znodeSizeHealthCheck: HealthCheck = {
   id: 'znode-size',
   title: 'ZooKeeper: no znode is too large',
   category: 'zookeeper',
@@ -164,21 +164,21 @@ export const znodeSize: HealthCheck = {
   },
 }
 
-export const zookeeperInSync: HealthCheck = {
+export const zookeeperInSyncHealthCheck: HealthCheck = {
   id: 'zookeeper-in-sync',
   title: 'ZooKeeper: all followers are in sync',
   category: 'zookeeper',
   severity: 'warning',
   why: "A follower that lags behind can't stand in for a server that fails. So ZooKeeper survives fewer failures than you would expect.",
-  source: administration,
+  source: adminGuideUrl,
   looks: { times: 3, apart: 10 },
   async ask({ masters, zookeeper }) {
-    const leader = valuesOf(await zookeeper()).find(counters => counters.get('zk_server_state') === 'leader')
+    const leader = getAnswerValues(await zookeeper()).find(counters => counters.get('zk_server_state') === 'leader')
     const others = masters.length - 1
     const wanted = `${others} followers in sync, no pending syncs`
     if (others === 0) return { well: true, saw: 'there is one server', wanted }
     const remedy = 'see which master lags behind:  dcosctl check zookeeper-quorum'
-    const [synced, waiting] = ['zk_synced_followers', 'zk_pending_syncs'].map(key => leader && counter(key)(leader))
+    const [synced, waiting] = ['zk_synced_followers', 'zk_pending_syncs'].map(key => leader && readCounter(key)(leader))
     if (synced === undefined || waiting === undefined)
       return { well: false, saw: leader ? 'the leader does not report it' : 'no server leads', wanted, remedy }
     const saw = `${synced} of ${others} in sync, ${waiting} pending syncs`

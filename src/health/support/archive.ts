@@ -1,26 +1,26 @@
 // Lists the support files and packs them into an archive, encrypted if there are recipients.
 import { pack } from 'tar-stream'
-import { sayBytes } from '../../base/text/bytes.ts'
-import { table } from '../../cli/table.ts'
-import { ageFor } from '../../store/age.ts'
-import { collected, once } from '../../store/bytes.ts'
-import { compressed } from '../../store/compress.ts'
+import { formatBytes } from '../../base/text/bytes.ts'
+import { formatTable } from '../../cli/table.ts'
+import { createAgeEncrypter } from '../../store/age.ts'
+import { bytesToStream, readStreamToBuffer } from '../../store/bytes.ts'
+import { compressStream } from '../../store/compress.ts'
 import type { SupportFile } from './collect.ts'
 
-export function contentsText(files: readonly SupportFile[]): string {
+export function formatArchiveContents(files: readonly SupportFile[]): string {
   const rows = files.map(({ name, text, trouble, removed }) => [
     name,
-    sayBytes(Buffer.byteLength(text)),
+    formatBytes(Buffer.byteLength(text)),
     trouble ??
       [...removed].map(([what, count]) => `removed: ${what}${count === 1 ? '' : ` (${count} times)`}`).join(', '),
   ])
-  return table(['file', 'size', ''], rows, [32, 9], false)
+  return formatTable(['file', 'size', ''], rows, [32, 9], false)
 }
 
 /** A safety limit; the collected files are far smaller. */
-const largest = 1024 * 1024 * 1024
+const maxArchiveBytes = 1024 * 1024 * 1024
 
-export async function packed(
+export async function packSupportArchive(
   files: readonly SupportFile[],
   folder: string,
   recipients: readonly string[],
@@ -29,7 +29,10 @@ export async function packed(
   const tar = pack()
   for (const { name, text } of files) tar.entry({ name: `${folder}/${name}`, mode: 0o600, mtime: now }, text)
   tar.finalize()
-  const small = compressed(once(await collected(tar, largest)))
-  if (recipients.length === 0) return { ending: '.tar.zst', bytes: await collected(small, largest) }
-  return { ending: '.tar.zst.age', bytes: await collected(ageFor(recipients)(small), largest) }
+  const small = compressStream(bytesToStream(await readStreamToBuffer(tar, maxArchiveBytes)))
+  if (recipients.length === 0) return { ending: '.tar.zst', bytes: await readStreamToBuffer(small, maxArchiveBytes) }
+  return {
+    ending: '.tar.zst.age',
+    bytes: await readStreamToBuffer(createAgeEncrypter(recipients)(small), maxArchiveBytes),
+  }
 }

@@ -2,36 +2,36 @@
 
 import { readFile } from 'node:fs/promises'
 import { release, type } from 'node:os'
-import { because, Failed } from '../../base/errors.ts'
+import { errorMessage, OperationError } from '../../base/errors.ts'
 import { readDebugLog } from '../../base/files/debug-log-file.ts'
 import { dcosctlVersion } from '../../base/version.ts'
-import { marathonInfo } from '../../clients/marathon/marathon.ts'
-import { masterVersion } from '../../clients/mesos/master.ts'
-import { masterMetrics } from '../../clients/mesos/master-metrics.ts'
-import { failureOf } from '../../clients/ssh/errors.ts'
-import type { Counters } from '../../clients/zookeeper/session/four-letter.ts'
-import { masterNames, serviceOn, type World } from '../../cluster/context/world.ts'
+import { fetchMarathonInfo } from '../../clients/marathon/marathon.ts'
+import { fetchMesosVersion } from '../../clients/mesos/master.ts'
+import { fetchMasterMetrics } from '../../clients/mesos/master-metrics.ts'
+import { formatScriptFailureReason } from '../../clients/ssh/errors.ts'
+import type { MntrCounters } from '../../clients/zookeeper/session/four-letter.ts'
+import { type ClusterContext, createServiceClient, listMasterNames } from '../../cluster/context/world.ts'
 import { checkRunnerScript } from '../../cluster/dcos/check-runner.ts'
-import { clusterStatus } from '../../cluster/dcos/exhibitor.ts'
-import { unitPrefix, units } from '../../cluster/dcos/units.ts'
-import { serverCounters } from '../../cluster/discovery/zookeeper-server.ts'
-import { journalPath } from '../../engine/journal-file.ts'
-import { listRuns, runsFolder } from '../../engine/runs.ts'
+import { fetchExhibitorStatus } from '../../cluster/dcos/exhibitor.ts'
+import { dcosUnitPrefix, dcosUnits } from '../../cluster/dcos/units.ts'
+import { fetchZookeeperCounters } from '../../cluster/discovery/zookeeper-server.ts'
+import { getJournalPath } from '../../engine/journal-file.ts'
+import { getRunsFolder, listRuns } from '../../engine/runs.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { runHealthChecks, selectChecks } from '../check.ts'
-import { checkTable } from '../report.ts'
-import { statusOfCluster } from '../status.ts'
-import { statusPage } from '../status-page.ts'
-import { type Cleaned, withoutSecrets } from './without-secrets.ts'
+import { runHealthChecks, selectHealthChecks } from '../check.ts'
+import { formatCheckTable } from '../report.ts'
+import { getClusterStatus } from '../status.ts'
+import { formatStatusPage } from '../status-page.ts'
+import { type RedactedText, redactSecrets } from './without-secrets.ts'
 
-export interface SupportFile extends Cleaned {
+export interface SupportFile extends RedactedText {
   readonly name: string
   /** The reason why the file could not be collected. */
   readonly trouble?: string
 }
 
 /** The time range of the logs to collect. */
-export interface Period {
+export interface LogPeriod {
   readonly since: Date
   readonly until: Date
 }
@@ -41,53 +41,58 @@ interface Source {
   read(): Promise<string>
 }
 
-export async function collectSupport(
-  world: World,
-  period: Period,
+export async function collectSupportFiles(
+  ctx: ClusterContext,
+  period: LogPeriod,
   secrets: readonly string[],
 ): Promise<readonly SupportFile[]> {
-  const sources = [...ofCluster(world), ...(await ofRun(world)), ...masterNames(world).flatMap(ofMaster(world, period))]
+  const sources = [
+    ...clusterSources(ctx),
+    ...(await runSources(ctx)),
+    ...listMasterNames(ctx).flatMap(masterSources(ctx, period)),
+  ]
   return Promise.all(
     sources.map(async ({ name, read }): Promise<SupportFile> => {
       try {
-        return { name, ...withoutSecrets(await read(), secrets) }
+        return { name, ...redactSecrets(await read(), secrets) }
       } catch (error) {
-        const trouble = because(error)
-        return { name, trouble, ...withoutSecrets(`Not available: ${trouble}\n`, secrets) }
+        const trouble = errorMessage(error)
+        return { name, trouble, ...redactSecrets(`Not available: ${trouble}\n`, secrets) }
       }
     }),
   )
 }
 
 /** Formats counters the way `mntr` prints them. */
-const lines = (counters: Counters): string => [...counters].map(([name, value]) => `${name}\t${value}\n`).join('')
-const json = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`
+const formatCounters = (counters: MntrCounters): string =>
+  [...counters].map(([name, value]) => `${name}\t${value}\n`).join('')
+const formatJson = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`
 
-function ofCluster(world: World): readonly Source[] {
-  const { notify: _, ...file } = world.file
+function clusterSources(ctx: ClusterContext): readonly Source[] {
+  const { notify: _, ...file } = ctx.file
   return [
-    { name: 'versions.txt', read: () => versions(world) },
-    { name: 'status.txt', read: async () => `${statusPage(await statusOfCluster(world), new Date())}\n` },
+    { name: 'versions.txt', read: () => describeVersions(ctx) },
+    { name: 'status.txt', read: async () => `${formatStatusPage(await getClusterStatus(ctx), new Date())}\n` },
     {
       name: 'checks.txt',
       async read() {
-        const checks = await runHealthChecks(world, selectChecks(undefined, true))
-        return `${checkTable(checks, false)}\n`
+        const checks = await runHealthChecks(ctx, selectHealthChecks(undefined, true))
+        return `${formatCheckTable(checks, false)}\n`
       },
     },
     // `notify` was left out above, because notification URLs are secrets too.
-    { name: 'cluster-file.json', read: async () => json(file) },
+    { name: 'cluster-file.json', read: async () => formatJson(file) },
   ]
 }
 
-async function versions(world: World): Promise<string> {
+async function describeVersions(ctx: ClusterContext): Promise<string> {
   const ask = async (name: string, question: Promise<string | undefined>): Promise<string> =>
-    `${name}: ${await question.catch(because)}`
-  const masters = masterNames(world).flatMap(node => [
-    ask(`Mesos on ${node}`, masterVersion(serviceOn(world, node, 'mesos'))),
+    `${name}: ${await question.catch(errorMessage)}`
+  const masters = listMasterNames(ctx).flatMap(node => [
+    ask(`Mesos on ${node}`, fetchMesosVersion(createServiceClient(ctx, node, 'mesos'))),
     ask(
       `Marathon on ${node}`,
-      marathonInfo(serviceOn(world, node, 'marathon')).then(info => info.version),
+      fetchMarathonInfo(createServiceClient(ctx, node, 'marathon')).then(info => info.version),
     ),
   ])
   const here = [`dcosctl: ${dcosctlVersion}`, `Node.js: ${process.version}`, `control host: ${type()} ${release()}`]
@@ -98,10 +103,10 @@ async function versions(world: World): Promise<string> {
  * Returns the raw journal (it may be damaged) and debug log of the latest upgrade or restore, and the debug log of the
  * latest run.
  */
-async function ofRun({ file }: World): Promise<readonly Source[]> {
-  const runs = await listRuns(runsFolder(process.env, file.cluster.name))
+async function runSources({ file }: ClusterContext): Promise<readonly Source[]> {
+  const runs = await listRuns(getRunsFolder(process.env, file.cluster.name))
   const latest = runs.findLast(run => 'unreadable' in run || ('state' in run && run.state.plan.onFailure === 'pause'))
-  const journal = latest && { name: `${latest.run}.jsonl`, read: () => readFile(journalPath(latest.folder), 'utf8') }
+  const journal = latest && { name: `${latest.run}.jsonl`, read: () => readFile(getJournalPath(latest.folder), 'utf8') }
   const logs = runs
     .filter(run => run === latest || run === runs.at(-1))
     .map(({ run, folder }) => ({ name: `${run}.log`, read: () => readDebugLog(folder) }))
@@ -109,27 +114,27 @@ async function ofRun({ file }: World): Promise<readonly Source[]> {
 }
 
 /** Only this many bytes from the end of each log are kept. */
-const longestLog = 2 * 1024 * 1024
+const maxLogBytes = 2 * 1024 * 1024
 
-const logScript = `journalctl "$1" "$2" --since "@$3" --until "@$4" -o short-iso --no-pager 2>&1 | tail -c ${longestLog}`
-const hostScript = `uptime; free -m; df -h; systemctl --no-pager --all list-units '${unitPrefix}*'`
+const logScript = `journalctl "$1" "$2" --since "@$3" --until "@$4" -o short-iso --no-pager 2>&1 | tail -c ${maxLogBytes}`
+const hostScript = `uptime; free -m; df -h; systemctl --no-pager --all list-units '${dcosUnitPrefix}*'`
 
-const ofMaster =
-  (world: World, { since, until }: Period) =>
+const masterSources =
+  (ctx: ClusterContext, { since, until }: LogPeriod) =>
   (node: NodeName): readonly Source[] => {
     const run = async (script: string, ...args: readonly string[]): Promise<string> => {
-      const host = await world.hosts.host(node)
+      const host = await ctx.hosts.host(node)
       const { stdout, ...ended } = await host.run(script, {
         purpose: 'collecting for support',
         as: 'root',
         args,
         timeoutMs: 60_000,
       })
-      if (ended.exit !== 0 && stdout === '') throw new Failed(failureOf(ended))
+      if (ended.exit !== 0 && stdout === '') throw new OperationError(formatScriptFailureReason(ended))
       return stdout
     }
     const times = [since, until].map(time => String(Math.floor(time.getTime() / 1000)))
-    const logs = [units.zookeeper, units.mesosMaster, units.marathon, units.metronome].map(unit => ({
+    const logs = [dcosUnits.zookeeper, dcosUnits.mesosMaster, dcosUnits.marathon, dcosUnits.metronome].map(unit => ({
       name: `${node}/${unit}.log`,
       read: () => run(logScript, '-u', unit, ...times),
     }))
@@ -138,10 +143,13 @@ const ofMaster =
       { name: `${node}/checks.txt`, read: () => run(checkRunnerScript) },
       {
         name: `${node}/exhibitor.json`,
-        read: async () => json(await clusterStatus(serviceOn(world, node, 'exhibitor'))),
+        read: async () => formatJson(await fetchExhibitorStatus(createServiceClient(ctx, node, 'exhibitor'))),
       },
-      { name: `${node}/zookeeper.txt`, read: async () => lines(await serverCounters(world, node)) },
-      { name: `${node}/mesos.json`, read: async () => json(await masterMetrics(serviceOn(world, node, 'mesos'))) },
+      { name: `${node}/zookeeper.txt`, read: async () => formatCounters(await fetchZookeeperCounters(ctx, node)) },
+      {
+        name: `${node}/mesos.json`,
+        read: async () => formatJson(await fetchMasterMetrics(createServiceClient(ctx, node, 'mesos'))),
+      },
       ...logs,
       { name: `${node}/kernel.log`, read: () => run(logScript, '-k', '--quiet', ...times) },
     ]

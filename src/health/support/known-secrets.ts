@@ -3,10 +3,10 @@ import type { ClusterFile } from '../../cluster/config/schema.ts'
 import { readSecret } from '../../cluster/config/secret-source.ts'
 
 /** Shorter values would match ordinary text. */
-const shortest = 6
+const minSecretLength = 6
 
 /** Returns the forms that a value can take in a log: plain, JSON-escaped and URL-encoded. */
-const asWritten = (value: string): readonly string[] => [
+const listEncodings = (value: string): readonly string[] => [
   value,
   JSON.stringify(value).slice(1, -1),
   encodeURIComponent(value),
@@ -16,7 +16,7 @@ const asWritten = (value: string): readonly string[] => [
  * Returns the secrets in all their encodings.
  * @throws DcosctlError USAGE if a secret can't be read, because it could then stay in a log
  */
-export async function knownSecrets(
+export async function listKnownSecrets(
   { ssh, zookeeper }: ClusterFile,
   environment: NodeJS.ProcessEnv,
 ): Promise<readonly string[]> {
@@ -30,5 +30,5 @@ export async function knownSecrets(
   const values = [...read.map(secret => secret.reveal()), key, token]
   // ZooKeeper credentials are `user:password`, so also redact the password alone.
   const all = values.flatMap(value => [value, value.slice(value.indexOf(':') + 1)])
-  return [...new Set(all.flatMap(asWritten))].filter(({ length }) => length >= shortest)
+  return [...new Set(all.flatMap(listEncodings))].filter(({ length }) => length >= minSecretLength)
 }

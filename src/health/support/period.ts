@@ -1,8 +1,8 @@
 // Parses the time range of the logs to collect.
 
-import { wrongUsage } from '../../base/errors.ts'
+import { usageError } from '../../base/errors.ts'
 import { parseDuration } from '../../cluster/config/duration.ts'
-import type { Period } from './collect.ts'
+import type { LogPeriod } from './collect.ts'
 
 interface PeriodFlags {
   readonly since: string
@@ -13,18 +13,21 @@ interface PeriodFlags {
  * Parses `--since` and `--until`.
  * @throws DcosctlError USAGE
  */
-export function periodOf({ since, until }: PeriodFlags, now: Date): Period {
-  const period = { since: timeOf('since', since, now), until: until === undefined ? now : timeOf('until', until, now) }
+export function parseLogPeriod({ since, until }: PeriodFlags, now: Date): LogPeriod {
+  const period = {
+    since: parseTime('since', since, now),
+    until: until === undefined ? now : parseTime('until', until, now),
+  }
   if (period.since < period.until) return period
-  throw wrongUsage('--since must be earlier than --until.')
+  throw usageError('--since must be earlier than --until.')
 }
 
 /** A time zone is required, because the logs, the control host and the operator may each use a different one. */
-const withZone = /^\d{4}-\d\d-\d\dT\d\d:\d\d(?::\d\d)?(?:Z|[+-]\d\d:\d\d)$/
+const timeWithZonePattern = /^\d{4}-\d\d-\d\dT\d\d:\d\d(?::\d\d)?(?:Z|[+-]\d\d:\d\d)$/
 
-function timeOf(flag: string, text: string, now: Date): Date {
+function parseTime(flag: string, text: string, now: Date): Date {
   const ago = parseDuration(text)
-  const time = ago === undefined ? Date.parse(withZone.test(text) ? text : '') : now.getTime() - ago * 1000
+  const time = ago === undefined ? Date.parse(timeWithZonePattern.test(text) ? text : '') : now.getTime() - ago * 1000
   if (!Number.isNaN(new Date(time).getTime())) return new Date(time)
-  throw wrongUsage(`--${flag} ${text} is neither a time such as 2026-11-20T02:00Z nor a duration such as 2h.`)
+  throw usageError(`--${flag} ${text} is neither a time such as 2026-11-20T02:00Z nor a duration such as 2h.`)
 }

@@ -1,6 +1,6 @@
 // Redacts anything that looks like a credential from logs, and counts the redactions.
 
-export interface Cleaned {
+export interface RedactedText {
   readonly text: string
   /** The number of redactions for each kind of secret. */
   readonly removed: ReadonlyMap<string, number>
@@ -20,7 +20,7 @@ const secretNames =
  * Matches the separator between a name and its value: `=`, `:`, Scala's `->`, or `", "value": "` as in the environment
  * of a Mesos task.
  */
-const is = '(?:[:=]|->(?:\\s{0,5}\\w{1,40}\\()?|,?\\s{0,9}\\\\{0,3}["\']?value\\\\{0,3}["\']?\\s{0,5}:)'
+const separatorPattern = '(?:[:=]|->(?:\\s{0,5}\\w{1,40}\\()?|,?\\s{0,9}\\\\{0,3}["\']?value\\\\{0,3}["\']?\\s{0,5}:)'
 
 const rules: readonly Rule[] = [
   {
@@ -44,7 +44,7 @@ const rules: readonly Rule[] = [
   {
     what: 'password or key',
     pattern: new RegExp(
-      `((?:${secretNames})[\\w.-]{0,40}\\\\{0,3}["']?\\s{0,5}${is}\\s{0,5}(?<quote>\\\\{0,3}["']))(?!\\*{3})(?:(?!\\k<quote>)(?:\\\\.|[^\\n])){1,8000}`,
+      `((?:${secretNames})[\\w.-]{0,40}\\\\{0,3}["']?\\s{0,5}${separatorPattern}\\s{0,5}(?<quote>\\\\{0,3}["']))(?!\\*{3})(?:(?!\\k<quote>)(?:\\\\.|[^\\n])){1,8000}`,
       'gi',
     ),
   },
@@ -52,7 +52,7 @@ const rules: readonly Rule[] = [
   {
     what: 'password or key',
     pattern: new RegExp(
-      `((?:${secretNames})[\\w.-]{0,40}\\s{0,5}${is}\\s{0,5})(?!(?:\\w{1,40}\\()?\\*{3}|\\d{1,5}\\b|true\\b|false\\b|null\\b)[^\\s"',;&{}()[\\]\\\\]{1,8000}`,
+      `((?:${secretNames})[\\w.-]{0,40}\\s{0,5}${separatorPattern}\\s{0,5})(?!(?:\\w{1,40}\\()?\\*{3}|\\d{1,5}\\b|true\\b|false\\b|null\\b)[^\\s"',;&{}()[\\]\\\\]{1,8000}`,
       'gi',
     ),
   },
@@ -69,7 +69,7 @@ const rules: readonly Rule[] = [
  * Replaces secrets with `***`.
  * @param known secrets to redact wherever they appear
  */
-export function withoutSecrets(plain: string, known: readonly string[]): Cleaned {
+export function redactSecrets(plain: string, known: readonly string[]): RedactedText {
   const removed = new Map<string, number>()
   const count = (what: string) => removed.set(what, (removed.get(what) ?? 0) + 1)
   let text = plain

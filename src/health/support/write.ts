@@ -1,44 +1,44 @@
 // Collects the support files, lists them for the operator, and writes the archive.
 import { join } from 'node:path'
 import { Encrypter } from 'age-encryption'
-import { because, refused, wrongUsage } from '../../base/errors.ts'
-import { writeWhole } from '../../base/files/whole-file.ts'
-import { toStderr } from '../../base/text/terminal.ts'
-import { askPerson } from '../../cli/ask-person.ts'
-import type { World } from '../../cluster/context/world.ts'
-import { contentsText, packed } from './archive.ts'
-import { collectSupport, type Period } from './collect.ts'
-import { knownSecrets } from './known-secrets.ts'
+import { errorMessage, refusedError, usageError } from '../../base/errors.ts'
+import { writeFileAtomically } from '../../base/files/whole-file.ts'
+import { writeStderr } from '../../base/text/terminal.ts'
+import { promptUser } from '../../cli/ask-person.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
+import { formatArchiveContents, packSupportArchive } from './archive.ts'
+import { collectSupportFiles, type LogPeriod } from './collect.ts'
+import { listKnownSecrets } from './known-secrets.ts'
 
 /**
  * Writes the support archive and returns its path.
  * @throws DcosctlError REFUSED if the operator cancels, USAGE if it can't be written
  */
-export async function writeSupport(
-  world: World,
-  period: Period,
+export async function writeSupportArchive(
+  ctx: ClusterContext,
+  period: LogPeriod,
   folder: string,
   recipients: readonly string[] = [],
 ): Promise<{ readonly file: string }> {
-  const { file } = world
+  const { file } = ctx
   const readers = recipients.length > 0 ? recipients : file.encryption === 'none' ? [] : (file.encryption ?? [])
-  refuseStrange(readers)
-  const files = await collectSupport(world, period, await knownSecrets(file, process.env))
+  assertValidRecipients(readers)
+  const files = await collectSupportFiles(ctx, period, await listKnownSecrets(file, process.env))
   const now = new Date()
   const name = `dcosctl-support-${file.cluster.name}-${now.toISOString().slice(0, 19).replaceAll(':', '')}Z`
-  const { ending, bytes } = await packed(files, name, readers, now)
+  const { ending, bytes } = await packSupportArchive(files, name, readers, now)
   const path = join(folder, name + ending)
-  toStderr(`${contentsText(files)}\n\n`)
+  writeStderr(`${formatArchiveContents(files)}\n\n`)
   if (readers.length === 0)
-    toStderr('Whoever gets this archive can read it. To encrypt it for somebody:  --recipient age1…\n')
+    writeStderr('Whoever gets this archive can read it. To encrypt it for somebody:  --recipient age1…\n')
   if (process.stdin.isTTY && process.stderr.isTTY) {
-    const answer = await askPerson(`Press Enter to write ${path}, or Ctrl-C to stop: `)
-    if (answer === undefined) throw refused('You stopped before the archive was written.')
+    const answer = await promptUser(`Press Enter to write ${path}, or Ctrl-C to stop: `)
+    if (answer === undefined) throw refusedError('You stopped before the archive was written.')
   }
   try {
-    await writeWhole(path, bytes, 0o600)
+    await writeFileAtomically(path, bytes, 0o600)
   } catch (error) {
-    throw wrongUsage(`The archive can't be written: ${because(error)}.`)
+    throw usageError(`The archive can't be written: ${errorMessage(error)}.`)
   }
   return { file: path }
 }
@@ -47,12 +47,12 @@ export async function writeSupport(
  * Validates the age recipients before anything is collected.
  * @throws DcosctlError USAGE
  */
-function refuseStrange(recipients: readonly string[]): void {
+function assertValidRecipients(recipients: readonly string[]): void {
   for (const recipient of recipients) {
     try {
       new Encrypter().addRecipient(recipient)
     } catch {
-      throw wrongUsage(
+      throw usageError(
         `${recipient} is not an age recipient.`,
         'it begins with age1; see that of a key:  age-keygen -y FILE',
       )

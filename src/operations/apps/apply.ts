@@ -1,22 +1,22 @@
 // Plans the deployment of app definitions from files.
 
-import { type ComparedApp, deployApps, toBePut } from '../../../runbooks/deploy-apps.ts'
-import { besideId, noteBeside, type SideBySide } from '../../../runbooks/deploy-beside.ts'
-import { refused, wrongUsage } from '../../base/errors.ts'
-import { type AppOrPod, withDependencies } from '../../clients/marathon/apps-in-groups.ts'
-import { isWithin } from '../../clients/marathon/ids.ts'
-import { withGroups } from '../../clients/marathon/rules/settings.ts'
-import { patienceOf } from '../../cluster/config/time-limits.ts'
-import type { World } from '../../cluster/context/world.ts'
+import { buildDeployAppsPlan, type ComparedApp, selectAppsToDeploy } from '../../../runbooks/deploy-apps.ts'
+import { type BlueGreenOptions, formatBlueGreenNote, getNextVersionAppId } from '../../../runbooks/deploy-beside.ts'
+import { refusedError, usageError } from '../../base/errors.ts'
+import { type AppOrPod, addAppDependencies } from '../../clients/marathon/apps-in-groups.ts'
+import { isWithinGroup } from '../../clients/marathon/ids.ts'
+import { withGroupSettings } from '../../clients/marathon/rules/settings.ts'
+import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { liveMarathon, readAppFiles } from './app-sources.ts'
-import { balancersAmong, whyNotBeside } from './deploy/can-run-beside.ts'
+import { fetchLiveMarathon, readAppFiles } from './app-sources.ts'
+import { findBlueGreenObstacle, findMarathonLbApps } from './deploy/can-run-beside.ts'
 import { compareApps } from './deploy/compare.ts'
-import { compareGroups } from './deploy/compare-groups.ts'
-import { foreseeRefusals } from './deploy/foresee-refusals.ts'
-import { labelOf, replacesLabel } from './deploy/side-by-side.ts'
+import { planGroupChanges } from './deploy/compare-groups.ts'
+import { predictMarathonRejections } from './deploy/foresee-refusals.ts'
+import { getAppLabel, replacedVersionLabel } from './deploy/side-by-side.ts'
 
-export interface ApplyFlags {
+export interface AppsApplyFlags {
   /** Apps in this group are deleted if no file has them. */
   readonly prune?: string | undefined
   readonly strategy?: 'rolling' | 'blue-green' | 'canary' | undefined
@@ -28,42 +28,50 @@ export interface ApplyFlags {
  * Returns the plan for `apps apply`, without changing anything.
  * @throws DcosctlError USAGE, REFUSED
  */
-export async function planApply(world: World, paths: readonly string[], flags: ApplyFlags): Promise<DcosPlan> {
+export async function planAppsApply(
+  ctx: ClusterContext,
+  paths: readonly string[],
+  flags: AppsApplyFlags,
+): Promise<DcosPlan> {
   const { prune, strategy = 'rolling' } = flags
-  if (flags.canary !== undefined && strategy !== 'canary') throw wrongUsage('--canary needs --strategy canary.')
-  const canaryOf = strategy === 'canary' ? canarySize(flags.canary ?? '1') : undefined
+  if (flags.canary !== undefined && strategy !== 'canary') throw usageError('--canary needs --strategy canary.')
+  const canaryOf = strategy === 'canary' ? parseCanarySize(flags.canary ?? '1') : undefined
   const contents = await readAppFiles(paths)
   if (contents.apps.length === 0 && prune !== undefined)
-    throw wrongUsage(`There is no app or pod in ${paths.join(', ')}, so --prune would delete everything in ${prune}.`)
-  const live = await liveMarathon(world)
-  const [wanted, current] = [withDependencies(contents.apps, [...live.groups, ...contents.groups]), live.apps]
-  const groups = compareGroups(contents, live, 'overwrite')
-  const settings = withGroups(live.settings, groups.before)
+    throw usageError(`There is no app or pod in ${paths.join(', ')}, so --prune would delete everything in ${prune}.`)
+  const live = await fetchLiveMarathon(ctx)
+  const [wanted, current] = [addAppDependencies(contents.apps, [...live.groups, ...contents.groups]), live.apps]
+  const groups = planGroupChanges(contents, live, 'overwrite')
+  const settings = withGroupSettings(live.settings, groups.before)
   const files = new Map(wanted.map(({ id, file, sha256 }) => [id, { file, sha256 }]))
-  const concerned = current.filter(({ id }) => files.has(id) || (prune !== undefined && isWithin(id, prune)))
-  refuseUnfinished(concerned, current)
+  const concerned = current.filter(({ id }) => files.has(id) || (prune !== undefined && isWithinGroup(id, prune)))
+  assertNoUnfinishedDeployment(concerned, current)
   const compared = compareApps(wanted, concerned, settings)
   const how = prune === undefined ? 'overwrite' : 'mirror'
-  const refusals = foreseeRefusals(toBePut(wanted, compared, how), current, settings)
+  const refusals = predictMarathonRejections(selectAppsToDeploy(wanted, compared, how), current, settings)
   const replaced = strategy === 'rolling' ? [] : compared.filter(isReplaced)
-  const { cluster } = world.file
-  return deployApps(compared, {
+  const { cluster } = ctx.file
+  return buildDeployAppsPlan(compared, {
     cluster,
     runbook: 'apply-apps',
     title: `Deploy ${wanted.length} ${wanted.length === 1 ? 'app' : 'apps'} to ${cluster.name} from ${paths.join(', ')}`,
     origin: 'the files',
     sourceOf: id => {
       const source = files.get(id)
-      if (!source) throw refused(`No file defines ${id}.`)
+      if (!source) throw refusedError(`No file defines ${id}.`)
       return source
     },
-    ...(replaced.length === 0 ? {} : { beside: sideBySide(replaced, wanted, current, canaryOf) }),
+    ...(replaced.length === 0 ? {} : { beside: planBlueGreen(replaced, wanted, current, canaryOf) }),
     how,
     groups,
     rollBack: true,
     accepted: [],
-    patience: patienceOf(world.file),
-    remarks: [...refusals, ...replaced.map(noteBeside), "If a deployment doesn't end in time, Marathon rolls it back."],
+    patience: getGateTimeouts(ctx.file),
+    remarks: [
+      ...refusals,
+      ...replaced.map(formatBlueGreenNote),
+      "If a deployment doesn't end in time, Marathon rolls it back.",
+    ],
   })
 }
 
@@ -75,16 +83,17 @@ const isReplaced = ({ is, fields, instancesNow }: ComparedApp): boolean =>
   is === 'differs' && instancesNow > 0 && fields.some(field => field !== 'instances' && field !== 'scaling')
 
 /** @throws DcosctlError REFUSED if an app still has a blue-green or canary deployment in progress */
-function refuseUnfinished(concerned: readonly AppOrPod[], current: readonly AppOrPod[]): void {
+function assertNoUnfinishedDeployment(concerned: readonly AppOrPod[], current: readonly AppOrPod[]): void {
   const unfinished = concerned.find(({ id }) =>
     current.some(
-      ({ id: other, definition }) => other === besideId(id) && labelOf(definition, replacesLabel) !== undefined,
+      ({ id: other, definition }) =>
+        other === getNextVersionAppId(id) && getAppLabel(definition, replacedVersionLabel) !== undefined,
     ),
   )
   if (!unfinished) return
   const { id } = unfinished
-  throw refused(
-    `The last deployment of ${id} is not finished: ${besideId(id)} still runs beside it.`,
+  throw refusedError(
+    `The last deployment of ${id} is not finished: ${getNextVersionAppId(id)} still runs beside it.`,
     'finish it, if its run is paused:  dcosctl run resume',
     `or return to the old version:  dcosctl apps rollback ${id}`,
   )
@@ -94,29 +103,32 @@ function refuseUnfinished(concerned: readonly AppOrPod[], current: readonly AppO
  * Returns the blue-green settings for each replaced app.
  * @throws DcosctlError REFUSED with a reason for every app that can't be deployed that way
  */
-function sideBySide(
+function planBlueGreen(
   replaced: readonly ComparedApp[],
   wanted: readonly AppOrPod[],
   current: readonly AppOrPod[],
   canaryOf: ((instances: number) => number) | undefined,
-): ReadonlyMap<string, SideBySide> {
-  const balancers = balancersAmong(current)
+): ReadonlyMap<string, BlueGreenOptions> {
+  const balancers = findMarathonLbApps(current)
   if (balancers.length === 0)
-    throw refused('There is no Marathon-LB on this cluster to serve two versions.', 'use --strategy rolling')
+    throw refusedError('There is no Marathon-LB on this cluster to serve two versions.', 'use --strategy rolling')
   const find = (all: readonly AppOrPod[], id: string) => all.find(each => each.id === id)
   const reasons = replaced.flatMap(({ id, instancesNow }) => {
     const [then, now] = [find(wanted, id), find(current, id)]
     const why =
-      (then && now && whyNotBeside(then, now, current)) ??
-      (find(current, besideId(id)) && `another app has the id ${besideId(id)}`) ??
+      (then && now && findBlueGreenObstacle(then, now, current)) ??
+      (find(current, getNextVersionAppId(id)) && `another app has the id ${getNextVersionAppId(id)}`) ??
       (canaryOf && canaryOf(instancesNow) >= instancesNow
         ? `a canary of ${canaryOf(instancesNow)} would get all traffic: ${instancesNow} run now`
         : undefined)
     return why === undefined ? [] : [`${id}: ${why}`]
   })
   if (reasons.length > 0)
-    throw refused(`Two versions can't run side by side. ${reasons.join('. ')}.`, 'use --strategy rolling for these')
-  const one = (instancesNow: number): SideBySide => ({ canary: canaryOf?.(instancesNow), balancers })
+    throw refusedError(
+      `Two versions can't run side by side. ${reasons.join('. ')}.`,
+      'use --strategy rolling for these',
+    )
+  const one = (instancesNow: number): BlueGreenOptions => ({ canary: canaryOf?.(instancesNow), balancers })
   return new Map(replaced.map(({ id, instancesNow }) => [id, one(instancesNow)]))
 }
 
@@ -124,11 +136,11 @@ function sideBySide(
  * Parses `--canary` into a function from total instances to canary instances.
  * @throws DcosctlError USAGE
  */
-function canarySize(text: string): (instances: number) => number {
+function parseCanarySize(text: string): (instances: number) => number {
   const [, digits = '', percent] = /^(\d{1,5})(%?)$/.exec(text) ?? []
   const amount = Number(digits)
   if (amount === 0 || (percent && amount > 99))
-    throw wrongUsage(
+    throw usageError(
       `--canary ${text} is neither a number of instances nor a share.`,
       'such as --canary 2 or --canary 10%',
     )

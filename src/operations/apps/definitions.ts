@@ -1,26 +1,26 @@
 // Finds apps, pods and groups in definition files, lists and Marathon API responses.
 import { isObject } from '../../base/same-json.ts'
-import { dependenciesOf } from '../../clients/marathon/apps-in-groups.ts'
-import { absolute } from '../../clients/marathon/ids.ts'
-import type { LocatedValue } from '../../clients/marathon/located-value.ts'
-import type { Kind } from '../../clients/marathon/rules/interpret.ts'
+import { getDeclaredDependencies } from '../../clients/marathon/apps-in-groups.ts'
+import { toAbsoluteAppId } from '../../clients/marathon/ids.ts'
+import type { DefinitionNode } from '../../clients/marathon/located-value.ts'
+import type { AppOrPodKind } from '../../clients/marathon/rules/interpret.ts'
 import type { GroupSettings } from '../../clients/marathon/rules/settings.ts'
 
-export interface FoundDefinition<K = Kind> {
+export interface FoundDefinition<K = AppOrPodKind> {
   readonly kind: K
   /** The absolute id, or empty if the definition has none. */
   readonly id: string
-  readonly top: LocatedValue
+  readonly top: DefinitionNode
   /** The id of the group that contains this definition. */
   readonly group: string | undefined
 }
 
 type Found = FoundDefinition | FoundDefinition<'group'>
 
-export const definitionsIn = (spot: LocatedValue): readonly FoundDefinition[] =>
+export const findAppDefinitions = (spot: DefinitionNode): readonly FoundDefinition[] =>
   find(spot).filter(each => each.kind !== 'group')
 
-export const groupBodiesIn = (spot: LocatedValue): readonly FoundDefinition<'group'>[] =>
+export const findGroupDefinitions = (spot: DefinitionNode): readonly FoundDefinition<'group'>[] =>
   find(spot).filter(each => each.kind === 'group')
 
 const lists = [
@@ -29,13 +29,13 @@ const lists = [
   ['groups', 'group'],
 ] as const
 
-function find(top: LocatedValue, group?: string, listedAs?: Found['kind']): readonly Found[] {
+function find(top: DefinitionNode, group?: string, listedAs?: Found['kind']): readonly Found[] {
   if (Array.isArray(top.value)) return top.items.flatMap(item => find(item, group))
   // GET /v2/apps/ID wraps an app in `app`, and a group's list wraps a pod in `spec`.
   for (const wrapper of ['app', 'spec']) if (top.at(wrapper, 'id').isThere) return find(top.at(wrapper), group)
   const name = top.at('id').text
-  const id = name ? absolute(name, group) : ''
-  const kind = kindOf(top) ?? listedAs
+  const id = name ? toAbsoluteAppId(name, group) : ''
+  const kind = detectKind(top) ?? listedAs
   if (kind !== 'group') return kind ? [{ kind, id, top, group }] : []
   // Without an id, this is only a list, like the response to GET /v2/apps, or another program's file.
   const isList = !top.at('id').isThere && group === undefined
@@ -46,7 +46,7 @@ function find(top: LocatedValue, group?: string, listedAs?: Found['kind']): read
 }
 
 /** Detects the kind from its fields. An id alone is not enough: Metronome jobs have ids too. */
-function kindOf(top: LocatedValue): Found['kind'] | undefined {
+function detectKind(top: DefinitionNode): Found['kind'] | undefined {
   const has = (...names: readonly string[]) => names.some(name => top.at(name).isThere)
   if (lists.some(([list]) => Array.isArray(top.at(list).value))) return 'group'
   if (top.at('containers').items.length > 0) return 'pod'
@@ -58,18 +58,18 @@ function kindOf(top: LocatedValue): Found['kind'] | undefined {
 }
 
 /** Returns the definition with an absolute id and dependencies, so that it is valid outside its group. */
-export function standingAlone({ id, top, group }: FoundDefinition): Readonly<Record<string, unknown>> {
+export function toStandaloneDefinition({ id, top, group }: FoundDefinition): Readonly<Record<string, unknown>> {
   const dependencies = top
     .at('dependencies')
-    .items.map(({ text, value }) => (text === undefined ? value : absolute(text, group)))
+    .items.map(({ text, value }) => (text === undefined ? value : toAbsoluteAppId(text, group)))
   return { ...(isObject(top.value) ? top.value : {}), id, ...(dependencies.length > 0 ? { dependencies } : {}) }
 }
 
-export function settingsOfGroup({ id, top }: FoundDefinition<'group'>): GroupSettings {
+export function readGroupSettings({ id, top }: FoundDefinition<'group'>): GroupSettings {
   const { value } = top.at('enforceRole')
   return {
     id,
     ...(typeof value === 'boolean' ? { enforceRole: value } : {}),
-    ...(Array.isArray(top.at('dependencies').value) ? { dependencies: dependenciesOf(top, id) } : {}),
+    ...(Array.isArray(top.at('dependencies').value) ? { dependencies: getDeclaredDependencies(top, id) } : {}),
   }
 }

@@ -1,17 +1,21 @@
 // Compares two sets of app definitions, without showing values that may be secret.
 
 import { DcosctlError } from '../../base/errors.ts'
-import { paint } from '../../base/text/terminal.ts'
+import { colourize } from '../../base/text/terminal.ts'
 import type { AppOrPod } from '../../clients/marathon/apps-in-groups.ts'
-import { type AppsAndGroups, differingSettings } from '../../clients/marathon/apps-in-groups.ts'
-import { asMarathonShows, differingFields } from '../../clients/marathon/definition.ts'
-import { groupsAround } from '../../clients/marathon/ids.ts'
-import { servicePortsIn } from '../../clients/marathon/rules/networks.ts'
-import { possibleRoles } from '../../clients/marathon/rules/roles.ts'
-import { dcosSettings, type MarathonSettings, withGroups } from '../../clients/marathon/rules/settings.ts'
+import { type AppsAndGroups, diffGroupSettings } from '../../clients/marathon/apps-in-groups.ts'
+import { diffDefinitionFields, normalizeDefinition } from '../../clients/marathon/definition.ts'
+import { getAncestorGroupIds } from '../../clients/marathon/ids.ts'
+import { getServicePorts } from '../../clients/marathon/rules/networks.ts'
+import { getAllowedRoles } from '../../clients/marathon/rules/roles.ts'
+import {
+  defaultMarathonSettings,
+  type MarathonSettings,
+  withGroupSettings,
+} from '../../clients/marathon/rules/settings.ts'
 import type { ConfigFlag } from '../../cluster/context/open-store.ts'
-import { withWorld } from '../../cluster/open.ts'
-import { appsFrom, isPathOfApps, readAppFiles } from './app-sources.ts'
+import { withCluster } from '../../cluster/open.ts'
+import { isAppFilePath, loadAppsFromSource, readAppFiles } from './app-sources.ts'
 
 /** The output of `apps diff --json`; scripts rely on the names. */
 export interface AppsDiff {
@@ -24,17 +28,20 @@ export interface AppsDiff {
  * Compares the apps of two sources. It only connects to the cluster if a side is not a file.
  * @throws DcosctlError
  */
-export async function diffSources(
+export async function diffAppSources(
   before: string,
   after: string,
   flags: ConfigFlag & { readonly identity?: string | undefined },
 ): Promise<AppsDiff> {
-  if (isPathOfApps(before) && isPathOfApps(after))
+  if (isAppFilePath(before) && isAppFilePath(after))
     return diffApps(await readAppFiles([before]), await readAppFiles([after]))
   // Detect a mistyped path: no backup has such a name, and a cluster error would hide the typo.
-  const missing = [before, after].find(name => /\/|\.(json|ya?ml)$/.test(name) && !isPathOfApps(name))
-  return withWorld(flags, async world =>
-    diffApps(await appsFrom(world, before, flags.identity), await appsFrom(world, after, flags.identity)),
+  const missing = [before, after].find(name => /\/|\.(json|ya?ml)$/.test(name) && !isAppFilePath(name))
+  return withCluster(flags, async ctx =>
+    diffApps(
+      await loadAppsFromSource(ctx, before, flags.identity),
+      await loadAppsFromSource(ctx, after, flags.identity),
+    ),
   ).catch((error: unknown) => {
     if (missing === undefined || !(error instanceof DcosctlError)) throw error
     throw new DcosctlError(error.code, {
@@ -50,30 +57,30 @@ type Side = AppsAndGroups & { readonly settings?: MarathonSettings }
  * True if the definition may be a response from Marathon, which always includes these fields. Its role and service
  * ports may then be Marathon's choice.
  */
-const mayBeAnswer = ({ kind, definition }: AppOrPod): boolean =>
+const mayBeApiResponse = ({ kind, definition }: AppOrPod): boolean =>
   (kind === 'app' ? ['backoffFactor', 'upgradeStrategy', 'requirePorts'] : ['executorResources']).every(
     name => name in definition,
   ) || definition.version !== undefined
 
 /** Returns the fields in which `after` requests a service port that `before` doesn't have. */
-function withNewServicePorts(before: AppOrPod, after: AppOrPod): readonly string[] {
-  if (mayBeAnswer(after)) return []
-  const portsOf = ({ kind, definition }: AppOrPod) => servicePortsIn(asMarathonShows(kind, definition))
+function findFieldsWithNewPorts(before: AppOrPod, after: AppOrPod): readonly string[] {
+  if (mayBeApiResponse(after)) return []
+  const portsOf = ({ kind, definition }: AppOrPod) => getServicePorts(normalizeDefinition(kind, definition))
   const known = new Set([0, ...portsOf(before).map(({ number }) => number)])
   return portsOf(after).flatMap(({ number, path }) => (known.has(number) ? [] : String(path[0])))
 }
 
 /** Fills in each app's default role. Group settings that this side lacks are taken from the other side. */
-function withRoles(side: Side, other: Side): readonly AppOrPod[] {
+function withResolvedRoles(side: Side, other: Side): readonly AppOrPod[] {
   const known = side.settings ?? other.settings
-  const settings = withGroups(known ?? dcosSettings, [...other.groups, ...side.groups])
-  const answers = new Set(other.apps.filter(mayBeAnswer).map(({ id }) => id))
+  const settings = withGroupSettings(known ?? defaultMarathonSettings, [...other.groups, ...side.groups])
+  const answers = new Set(other.apps.filter(mayBeApiResponse).map(({ id }) => id))
   return side.apps.map(app => {
     const isKnown =
       known !== undefined ||
-      !(answers.has(app.id) || mayBeAnswer(app)) ||
-      settings.enforceRole.get(groupsAround(app.id)[0] ?? '')
-    const role = app.definition.role ?? (isKnown ? possibleRoles(app.id, settings)[0] : null)
+      !(answers.has(app.id) || mayBeApiResponse(app)) ||
+      settings.enforceRole.get(getAncestorGroupIds(app.id)[0] ?? '')
+    const role = app.definition.role ?? (isKnown ? getAllowedRoles(app.id, settings)[0] : null)
     return { ...app, definition: { ...app.definition, role } }
   })
 }
@@ -81,12 +88,12 @@ function withRoles(side: Side, other: Side): readonly AppOrPod[] {
 function changedGroups(before: Side, after: Side): AppsDiff['changed'] {
   const others = new Map(after.groups.map(group => [group.id, group]))
   return before.groups
-    .map(group => ({ id: group.id, fields: differingSettings(group, others.get(group.id) ?? group) }))
+    .map(group => ({ id: group.id, fields: diffGroupSettings(group, others.get(group.id) ?? group) }))
     .filter(({ fields }) => fields.length > 0)
 }
 
 export function diffApps(one: Side, other: Side): AppsDiff {
-  const [before, after] = [withRoles(one, other), withRoles(other, one)]
+  const [before, after] = [withResolvedRoles(one, other), withResolvedRoles(other, one)]
   const settings = one.settings ?? other.settings
   const [olds, news] = [byId(before), byId(after)]
   const changed = before.flatMap(old => {
@@ -94,8 +101,8 @@ export function diffApps(one: Side, other: Side): AppsDiff {
     const now = news.get(id)
     if (!now) return []
     if (now.kind !== kind) return [{ id, fields: ['kind'] }]
-    const differing = differingFields(kind, now.definition, definition, settings)
-    const fields = [...new Set([...differing, ...withNewServicePorts(old, now)])].toSorted()
+    const differing = diffDefinitionFields(kind, now.definition, definition, settings)
+    const fields = [...new Set([...differing, ...findFieldsWithNewPorts(old, now)])].toSorted()
     return fields.length > 0 ? [{ id, fields }] : []
   })
   return {
@@ -107,14 +114,14 @@ export function diffApps(one: Side, other: Side): AppsDiff {
 
 const byId = (held: readonly AppOrPod[]): ReadonlyMap<string, AppOrPod> => new Map(held.map(each => [each.id, each]))
 
-export const isSame = ({ added, removed, changed }: AppsDiff): boolean =>
+export const isAppsDiffEmpty = ({ added, removed, changed }: AppsDiff): boolean =>
   added.length + removed.length + changed.length === 0
 
-export function appsDiffText(diff: AppsDiff, [before, after]: readonly [string, string], colours: boolean): string {
-  if (isSame(diff)) return `The apps in ${before} and ${after} are the same.`
+export function formatAppsDiff(diff: AppsDiff, [before, after]: readonly [string, string], colours: boolean): string {
+  if (isAppsDiffEmpty(diff)) return `The apps in ${before} and ${after} are the same.`
   return [
-    ...diff.removed.map(id => paint.red(`- ${id}   only in ${before}`, colours)),
-    ...diff.added.map(id => paint.green(`+ ${id}   only in ${after}`, colours)),
+    ...diff.removed.map(id => colourize.red(`- ${id}   only in ${before}`, colours)),
+    ...diff.added.map(id => colourize.green(`+ ${id}   only in ${after}`, colours)),
     ...diff.changed.map(({ id, fields }) => `~ ${id}   ${fields.join(', ')}`),
   ].join('\n')
 }

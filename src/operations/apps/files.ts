@@ -1,42 +1,44 @@
 // Reads app definitions from files and folders, JSON or YAML.
 import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { because, wrongUsage } from '../../base/errors.ts'
-import { leadsOut } from '../../base/files/leads-out.ts'
+import { errorMessage, usageError } from '../../base/errors.ts'
+import { resolvesOutsideFolder } from '../../base/files/leads-out.ts'
 import { readSmallFile } from '../../base/files/small-file.ts'
-import { locatedJson } from '../../formats/located-json.ts'
-import { type LocatedText, locatedDocuments, type TextMistake } from '../../formats/located-text.ts'
+import { parseJsonWithLocations } from '../../formats/located-json.ts'
+import { type LocatedDocument, type ParseProblem, parseYamlDocumentsWithLocations } from '../../formats/located-text.ts'
 
 /** The size limit for one file, enough for all apps of a large cluster. */
-export const largestFile = 64 * 1024 * 1024
+export const maxDefinitionFileBytes = 64 * 1024 * 1024
 
 /** Parsing more YAML than this takes minutes. */
-const longestYaml = 2 * 1024 * 1024
+const maxYamlChars = 2 * 1024 * 1024
 
-export interface DefinitionFile extends LocatedText {
+export interface DefinitionFile extends LocatedDocument {
   readonly file: string
   readonly text: string
 }
 
-export interface BrokenFile extends TextMistake {
+export interface UnparsableFile extends ParseProblem {
   readonly file: string
 }
 
 /** The name of the file, next to the definitions, that lists exceptions to the `apps lint` rules. */
-export const exceptionsFile = 'apps-lint.yaml'
+export const lintExceptionsFileName = 'apps-lint.yaml'
 
 /**
  * Yields the files one at a time, because a folder may have thousands.
  * @throws DcosctlError USAGE if a file can't be read
  */
-export async function* definitionFiles(paths: readonly string[]): AsyncGenerator<DefinitionFile | BrokenFile> {
+export async function* iterateDefinitionFiles(
+  paths: readonly string[],
+): AsyncGenerator<DefinitionFile | UnparsableFile> {
   for (const path of paths) {
-    for (const file of await filesAt(path)) {
-      if (file !== path && (await leadsOut(path, file))) {
+    for (const file of await listFiles(path)) {
+      if (file !== path && (await resolvesOutsideFolder(path, file))) {
         yield { file, line: 1, says: 'it is a link that leads out of the folder' }
         continue
       }
-      const text = await readText(file)
+      const text = await readDefinitionText(file)
       const located = parseDefinitions(file, text)
       if (!('mistakes' in located)) yield { file, text, ...located }
       else yield { file, ...(located.mistakes[0] ?? { line: 1, says: 'its structure is not as expected' }) }
@@ -50,36 +52,37 @@ export async function* definitionFiles(paths: readonly string[]): AsyncGenerator
  */
 export async function readDefinitionFiles(paths: readonly string[]): Promise<readonly DefinitionFile[]> {
   const files: DefinitionFile[] = []
-  for await (const file of definitionFiles(paths)) {
-    if ('says' in file) throw wrongUsage(`${file.file} can't be used, line ${file.line}: ${file.says}.`)
+  for await (const file of iterateDefinitionFiles(paths)) {
+    if ('says' in file) throw usageError(`${file.file} can't be used, line ${file.line}: ${file.says}.`)
     files.push(file)
   }
   return files
 }
 
 /** Parses JSON or YAML. Without a file extension, as with a pipe, the content decides which. */
-export function parseDefinitions(file: string, text: string): ReturnType<typeof locatedDocuments> {
+export function parseDefinitions(file: string, text: string): ReturnType<typeof parseYamlDocumentsWithLocations> {
   if (text.includes('\0')) return { mistakes: [{ line: 1, says: 'it is not a text file in UTF-8' }] }
-  if (/\.json$/i.test(file) || (!/\.ya?ml$/i.test(file) && /^\s*[[{]/.test(text))) return locatedJson(text)
-  if (text.length > longestYaml) return { mistakes: [{ line: 1, says: 'it is too long for YAML; convert it to JSON' }] }
-  return locatedDocuments(text)
+  if (/\.json$/i.test(file) || (!/\.ya?ml$/i.test(file) && /^\s*[[{]/.test(text))) return parseJsonWithLocations(text)
+  if (text.length > maxYamlChars)
+    return { mistakes: [{ line: 1, says: 'it is too long for YAML; convert it to JSON' }] }
+  return parseYamlDocumentsWithLocations(text)
 }
 
-async function filesAt(path: string): Promise<readonly string[]> {
+async function listFiles(path: string): Promise<readonly string[]> {
   const found = await stat(path).catch(error => {
-    throw wrongUsage(`${path} can't be read: ${because(error)}.`)
+    throw usageError(`${path} can't be read: ${errorMessage(error)}.`)
   })
   if (!found.isDirectory()) return [path]
   const entries = await readdir(path, { recursive: true, withFileTypes: true })
   return entries
     .filter(entry => entry.isFile() || entry.isSymbolicLink())
-    .filter(({ name }) => /\.(json|ya?ml)$/i.test(name) && name !== exceptionsFile)
+    .filter(({ name }) => /\.(json|ya?ml)$/i.test(name) && name !== lintExceptionsFileName)
     .map(({ parentPath, name }) => join(parentPath, name))
     .toSorted()
 }
 
 /** @throws DcosctlError USAGE if the file can't be read */
-export const readText = (path: string): Promise<string> =>
-  readSmallFile(path, largestFile).catch(error => {
-    throw wrongUsage(`${path} can't be read: ${because(error)}.`)
+export const readDefinitionText = (path: string): Promise<string> =>
+  readSmallFile(path, maxDefinitionFileBytes).catch(error => {
+    throw usageError(`${path} can't be read: ${errorMessage(error)}.`)
   })

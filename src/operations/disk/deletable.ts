@@ -1,16 +1,16 @@
 // Shell functions that find what may be deleted on a node. Planning and deleting use the same ones.
 
-import { switchUserFunctions } from '../../clients/ssh/other-user.ts'
-import { quote } from '../../clients/ssh/quote.ts'
-import type { DiskPlaces } from '../../cluster/dcos/disk-places.ts'
-import { mesosFolderFunction, usualMesosFolder } from '../../cluster/dcos/mesos-folders.ts'
-import { zookeeperData } from '../../cluster/dcos/service-data.ts'
-import { mentionedPaths, unusedPackages, unusedSandboxes } from '../../cluster/dcos/unused-folders.ts'
-import { oldFilesScript } from '../../formats/zookeeper/old-files.ts'
+import { switchUserShellFunctions } from '../../clients/ssh/other-user.ts'
+import { shellQuote } from '../../clients/ssh/quote.ts'
+import type { DiskUsagePaths } from '../../cluster/dcos/disk-places.ts'
+import { defaultMesosWorkDirs, mesosFolderShellFunction } from '../../cluster/dcos/mesos-folders.ts'
+import { zookeeperDataLocation } from '../../cluster/dcos/service-data.ts'
+import { pathsInUseScript, unusedPackagesScript, unusedSandboxesScript } from '../../cluster/dcos/unused-folders.ts'
+import { listObsoleteFilesScript } from '../../formats/zookeeper/old-files.ts'
 
-const assignments = (places: DiskPlaces): string =>
+const formatAssignments = (places: DiskUsagePaths): string =>
   Object.entries(places)
-    .map(([name, folder]) => `${name}=${quote(folder)}`)
+    .map(([name, folder]) => `${name}=${shellQuote(folder)}`)
     .join('\n')
 
 /**
@@ -18,14 +18,14 @@ const assignments = (places: DiskPlaces): string =>
  * journal files; `$4` is how many ZooKeeper snapshots to keep. One function per kind prints `IDENTITY TAB NAME` for
  * each unused item that is old enough. The identity changes whenever the item does.
  */
-export const deletableFunctions = (places: DiskPlaces): string => `${switchUserFunctions}
+export const buildFindDeletableScript = (places: DiskUsagePaths): string => `${switchUserShellFunctions}
 set -u
 umask 077
 LC_ALL=C
 export LC_ALL
-${assignments(places)}
-${mesosFolderFunction}
-[ "$agent" != ${usualMesosFolder.agent} ] || agent=$(mesosFolder agent)
+${formatAssignments(places)}
+${mesosFolderShellFunction}
+[ "$agent" != ${defaultMesosWorkDirs.agent} ] || agent=$(mesosFolder agent)
 packages_after=$1 containers_after=$2 journal_after=$3 snapshots=$4
 shift 4
 now=$(date +%s)
@@ -76,7 +76,7 @@ images() {
     $1 == "image" && $3 > 0 && !($2 in used) { print $2 "\\t" $2 }'
 }
 
-${mentionedPaths}${unusedSandboxes}${unusedPackages}
+${pathsInUseScript}${unusedSandboxesScript}${unusedPackagesScript}
 # journald has closed the files with an @ in their name.
 journal() {
   [ -d "$journal" ] || return 0
@@ -86,9 +86,9 @@ journal() {
 
 zookeeper() (
   [ -d "$zookeeper/snapshot/version-2" ] || exit 0
-  asOwner ${quote(zookeeperData.unit)} "$zookeeper"
+  asOwner ${shellQuote(zookeeperDataLocation.unit)} "$zookeeper"
   # That user can make it print anything.
-  timeout 60 $as /bin/sh -c ${quote(oldFilesScript)} old "$zookeeper" "$snapshots" </dev/null | head -c 1000000 |
+  timeout 60 $as /bin/sh -c ${shellQuote(listObsoleteFilesScript)} old "$zookeeper" "$snapshots" </dev/null | head -c 1000000 |
     grep -axE "[0-9-]+$tab(snapshot|transactions)/version-2/(snapshot|log)[.][0-9a-z.]+"
 )
 `

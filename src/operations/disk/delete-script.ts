@@ -1,27 +1,27 @@
 // The script that deletes a plan's items from a node, if they are still unused.
 
-import { Failed } from '../../base/errors.ts'
-import { quote } from '../../clients/ssh/quote.ts'
-import { type DiskPlaces, diskPlaces } from '../../cluster/dcos/disk-places.ts'
-import { zookeeperData } from '../../cluster/dcos/service-data.ts'
-import { binName } from '../../cluster/dcos/unused-folders.ts'
-import { deletableFunctions } from './deletable.ts'
+import { OperationError } from '../../base/errors.ts'
+import { shellQuote } from '../../clients/ssh/quote.ts'
+import { type DiskUsagePaths, diskUsagePaths } from '../../cluster/dcos/disk-places.ts'
+import { zookeeperDataLocation } from '../../cluster/dcos/service-data.ts'
+import { trashFolderName } from '../../cluster/dcos/unused-folders.ts'
+import { buildFindDeletableScript } from './deletable.ts'
 
 /**
- * Takes the arguments of `deletableFunctions`, then a kind, and `look` or `delete`. Reads `IDENTITY TAB NAME` lines
+ * Takes the arguments of `buildFindDeletableScript`, then a kind, and `look` or `delete`. Reads `IDENTITY TAB NAME` lines
  * from stdin, and prints the names that still exist. Folders are first moved to a root-only trash folder, so that
  * nobody can change a sandbox while root deletes it, no package is ever half deleted, and the rest is found again after
  * a kill.
  */
-export const deleteFromDiskScriptFor = (places: DiskPlaces): string => `${deletableFunctions(places)}
+export const buildDeleteFromDiskScript = (places: DiskUsagePaths): string => `${buildFindDeletableScript(places)}
 kind=$1 how=$2
 planned=$(cat)
 newline='
 '
 bin=
 case $kind in
-  sandboxes) top=$agent/slaves bin=$agent/${binName} ;;
-  packages) top=$dcos/packages bin=$dcos/${binName} ;;
+  sandboxes) top=$agent/slaves bin=$agent/${trashFolderName} ;;
+  packages) top=$dcos/packages bin=$dcos/${trashFolderName} ;;
   journal) top=$journal ;;
   zookeeper) top=$zookeeper ;;
   *)
@@ -37,12 +37,12 @@ rootsOnly() {
 emptyBin() {
   [ -n "$bin" ] && [ -d "$bin" ] || return 0
   rootsOnly "$bin"
-  used=$(mentioned '/[.]${binName.slice(1)}/[A-Za-z0-9@._+-]+') || refuse "can't see what processes use"
+  used=$(mentioned '/[.]${trashFolderName.slice(1)}/[A-Za-z0-9@._+-]+') || refuse "can't see what processes use"
   ls -A "$bin" | {
     failed=0
     while IFS= read -r name; do
       case "$newline$used$newline" in
-        *"$newline/${binName}/$name$newline"*) ;;
+        *"$newline/${trashFolderName}/$name$newline"*) ;;
         *) rm -rf --one-file-system -- "$bin/$name" || failed=5 ;;
       esac
     done
@@ -60,7 +60,7 @@ remove() {
     zookeeper) timeout 60 $as rm -f -- "$top/$1" </dev/null ;;
     journal) rootsOnly "$top/\${1%/*}" && rm -f -- "$top/$1" ;;
     *)
-      [ "$1" != ../${binName} ] || return 0
+      [ "$1" != ../${trashFolderName} ] || return 0
       rootsOnly "$(dirname -- "$top/$1")"
       rootsFolder "$bin"
       [ "$(stat -c %d -- "$top/$1")" = "$(stat -c %d -- "$bin")" ] || refuse "$top/$1 is on a disk of its own"
@@ -91,7 +91,7 @@ if [ "$how" = delete ]; then
     flock -w 600 9 || refuse "another dcosctl has been deleting in $top for 10 minutes"
   fi
   emptyBin || exit
-  [ "$kind" != zookeeper ] || asOwner ${quote(zookeeperData.unit)} "$zookeeper"
+  [ "$kind" != zookeeper ] || asOwner ${shellQuote(zookeeperDataLocation.unit)} "$zookeeper"
   "$kind" | inPlan | {
     failed=0
     while IFS= read -r name; do remove "$name" </dev/null || failed=5; done
@@ -105,14 +105,14 @@ printf '%s\\n' "$left" | sort -u | inPlan
 echo end
 `
 
-export const deleteFromDiskScript = deleteFromDiskScriptFor(diskPlaces)
+export const deleteFromDiskScript = buildDeleteFromDiskScript(diskUsagePaths)
 
 /**
  * Returns the names that the delete script reports as still present.
  * @throws Error if the output is incomplete
  */
-export function readLeft(output: string): readonly string[] {
+export function parseRemainingItems(output: string): readonly string[] {
   const lines = output.split('\n').filter(line => line !== '')
-  if (lines.at(-1) !== 'end') throw new Failed('the script that deletes from its disks did not finish')
+  if (lines.at(-1) !== 'end') throw new OperationError('the script that deletes from its disks did not finish')
   return lines.slice(0, -1)
 }

@@ -1,22 +1,22 @@
 // Estimates when a disk will be full, from the free space that scheduled backups and `check --record` save on this
 // host.
 import { z } from 'zod'
-import { mapParallel, nodesAtOnce } from '../../base/parallel.ts'
-import { type Environment, HistoryFile } from '../../cluster/context/history-file.ts'
-import type { World } from '../../cluster/context/world.ts'
+import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
+import { HistoryFile, type StateEnvironment } from '../../cluster/context/history-file.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
 import type { NodeName } from '../../plan/types.ts'
 
-const reading = z.object({
+const diskReadingSchema = z.object({
   at: z.iso.datetime(),
   /** Free bytes, by `NODE MOUNT`. */
   free: z.record(z.string(), z.number().min(0)),
 })
-export type DiskReading = z.output<typeof reading>
+export type DiskReading = z.output<typeof diskReadingSchema>
 
 /** The history of free space. Each reading takes about 60 bytes per disk. */
-export const diskHistory = new HistoryFile('disks.jsonl', reading, 32 * 1024 * 1024)
+export const diskHistoryFile = new HistoryFile('disks.jsonl', diskReadingSchema, 32 * 1024 * 1024)
 
-const nameOf = (node: string, mount: string): string => `${node} ${mount}`
+const diskKey = (node: string, mount: string): string => `${node} ${mount}`
 
 /** Prints `KIB MOUNT` for each local file system, except those of containers, which come and go. */
 const freeSpaceScript = `df -Pkl 2>/dev/null | awk '
@@ -24,57 +24,60 @@ const freeSpaceScript = `df -Pkl 2>/dev/null | awk '
   NR > 1 { free = $4; for (field = 1; field <= 5; field++) sub(/^[^ ]+ +/, ""); print free, $0 }'`
 
 /** Limits each node's output, so that one node can't push the others' data out of the history file. */
-const longestAnswer = 64 * 1024
+const maxOutputBytes = 64 * 1024
 
 /** Records the nodes' free space on this host. Nodes that don't answer are left out. */
 export async function recordFreeSpace(
-  world: Pick<World, 'file' | 'hosts'>,
+  ctx: Pick<ClusterContext, 'file' | 'hosts'>,
   nodes: readonly NodeName[],
-  environment: Environment,
+  environment: StateEnvironment,
   now = new Date(),
 ): Promise<void> {
-  const free = await mapParallel(nodes, nodesAtOnce, node => freeOn(world, node).catch(() => []))
+  const free = await mapParallel(nodes, maxParallelNodes, node => measureFreeSpace(ctx, node).catch(() => []))
   const reading = { at: now.toISOString(), free: Object.fromEntries(free.flat()) }
-  await diskHistory.record(environment, world.file.cluster.name, reading)
+  await diskHistoryFile.record(environment, ctx.file.cluster.name, reading)
 }
 
-async function freeOn({ hosts }: Pick<World, 'hosts'>, node: NodeName): Promise<(readonly [string, number])[]> {
+async function measureFreeSpace(
+  { hosts }: Pick<ClusterContext, 'hosts'>,
+  node: NodeName,
+): Promise<(readonly [string, number])[]> {
   const host = await hosts.host(node)
   const { stdout } = await host.run(freeSpaceScript, {
     purpose: 'measuring free space',
     as: 'login',
     timeoutMs: 10_000,
-    maxBytes: longestAnswer,
+    maxBytes: maxOutputBytes,
   })
   return stdout.split('\n').flatMap(line => {
     const [, kib, mount] = /^(\d{1,15}) (\/.*)$/.exec(line) ?? []
-    return mount === undefined ? [] : [[nameOf(node, mount), Number(kib) * 1024] as const]
+    return mount === undefined ? [] : [[diskKey(node, mount), Number(kib) * 1024] as const]
   })
 }
 
-const hour = 3600
-const windows = [24 * hour, 7 * 24 * hour] as const
+const hourSeconds = 3600
+const windowsSeconds = [24 * hourSeconds, 7 * 24 * hourSeconds] as const
 
 /**
  * Returns the seconds until the disk is full, at the faster of the last day's and the last week's rate. Null if it
  * isn't filling up; undefined without a reading older than an hour.
  */
-export function fullIn(
+export function estimateSecondsUntilFull(
   past: readonly DiskReading[],
   { node, mount, free }: { readonly node: string; readonly mount: string; readonly free: number },
   now: Date,
 ): number | null | undefined {
   const seen = past.flatMap(({ at, free: all }) => {
-    const then = all[nameOf(node, mount)]
+    const then = all[diskKey(node, mount)]
     const age = (now.getTime() - Date.parse(at)) / 1000
-    return then === undefined || age < hour || age > windows[1] ? [] : [{ age, free: then }]
+    return then === undefined || age < hourSeconds || age > windowsSeconds[1] ? [] : [{ age, free: then }]
   })
   if (seen.length === 0) return undefined
-  const paces = windows.flatMap(window => {
+  const rates = windowsSeconds.flatMap(window => {
     const recent = seen.filter(({ age }) => age <= window)
     // Measure from when the disk was emptiest, so that deletions in between don't hide its growth.
     const emptiest = recent.reduce((a, b) => (b.free >= a.free ? b : a), recent[0] ?? { age: 1, free: 0 })
     return emptiest.free > free ? [(emptiest.free - free) / emptiest.age] : []
   })
-  return paces.length === 0 ? null : free / Math.max(...paces)
+  return rates.length === 0 ? null : free / Math.max(...rates)
 }

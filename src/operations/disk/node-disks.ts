@@ -1,22 +1,27 @@
 // The script that measures a node's disk usage and deletable items, and the parser for its output.
 
-import { Failed } from '../../base/errors.ts'
-import { type DiskPlaces, diskPlaces } from '../../cluster/dcos/disk-places.ts'
-import { binName } from '../../cluster/dcos/unused-folders.ts'
-import { type Deletable, type DeletableKind, deletableKinds, deletable as deletableSchema } from '../../plan/actions.ts'
-import { deletableFunctions } from './deletable.ts'
+import { OperationError } from '../../base/errors.ts'
+import { type DiskUsagePaths, diskUsagePaths } from '../../cluster/dcos/disk-places.ts'
+import { trashFolderName } from '../../cluster/dcos/unused-folders.ts'
+import {
+  type DeletableItem,
+  type DeletableKind,
+  deletableKinds,
+  deletableItemSchema as deletableSchema,
+} from '../../plan/actions.ts'
+import { buildFindDeletableScript } from './deletable.ts'
 
 /** The most items of one kind that are listed at a time. The next run finds the rest. */
-export const mostListed = 1000
+export const maxItemsPerKind = 1000
 
 /** The total time for measuring, even on a disk with millions of files. Anything not measured by then has no size. */
 const measureTimeoutSeconds = 480
 
-/** Returns the script, which spends at most two minutes per folder. For its arguments, see `deletableFunctions`. */
-export const nodeDiskScriptFor = (
-  places: DiskPlaces,
+/** Returns the script, which spends at most two minutes per folder. For its arguments, see `buildFindDeletableScript`. */
+export const buildMeasureDisksScript = (
+  places: DiskUsagePaths,
   timeoutSeconds = measureTimeoutSeconds,
-): string => `${deletableFunctions(places)}
+): string => `${buildFindDeletableScript(places)}
 hasTime() { [ "$(($(date +%s) - now))" -lt ${timeoutSeconds} ]; }
 bytes() { hasTime && timeout 120 du -skx \${2-} -- "$1" 2>/dev/null | { ! read -r kib _ || echo $((kib * 1024)); }; }
 # Size and free space in KiB, and where it is mounted.
@@ -44,7 +49,7 @@ fi
 
 sayFolder() {
   says=
-  case $1 in */${binName}) says='the rest of an earlier deletion' ;; esac
+  case $1 in */${trashFolderName}) says='the rest of an earlier deletion' ;; esac
   printf '%s\\t%s\\n' "$(bytes "$1")" "$says"
 }
 # The size of a thing, and what people call it.
@@ -60,14 +65,14 @@ measure() {
   esac
 }
 for kind in ${deletableKinds.join(' ')}; do
-  "$kind" | head -n ${mostListed} | while IFS=$tab read -r identity name; do
+  "$kind" | head -n ${maxItemsPerKind} | while IFS=$tab read -r identity name; do
     printf 'item\\t%s\\t%s\\t%s\\t%s\\n' "$kind" "$identity" "$name" "$(measure "$kind" "$name" </dev/null)"
   done
 done
 echo end
 `
 
-export const nodeDiskScript = nodeDiskScriptFor(diskPlaces)
+export const measureDisksScript = buildMeasureDisksScript(diskUsagePaths)
 
 interface MeasuredDisk {
   /** The disk's mount point. */
@@ -80,11 +85,11 @@ interface MeasuredDisk {
 
 export interface NodeDisks {
   readonly disks: readonly MeasuredDisk[]
-  readonly deletable: ReadonlyMap<DeletableKind, readonly Deletable[]>
+  readonly deletable: ReadonlyMap<DeletableKind, readonly DeletableItem[]>
 }
 
 /** A limit on the disks parsed per node, higher than the script can report. */
-const mostDisks = 16
+const maxDisks = 16
 
 const isCount = (text: string): boolean => /^\d{1,15}$/.test(text)
 
@@ -92,23 +97,25 @@ const isCount = (text: string): boolean => /^\d{1,15}$/.test(text)
  * Parses the script's output, ignoring invalid lines.
  * @throws Error if the output is incomplete
  */
-export function readNodeDisks(output: string): NodeDisks {
+export function parseNodeDisks(output: string): NodeDisks {
   const lines = output.split('\n').map(line => line.split('\t'))
-  if (!lines.some(([kind]) => kind === 'end')) throw new Failed('the script that looks at its disks did not finish')
+  if (!lines.some(([kind]) => kind === 'end'))
+    throw new OperationError('the script that looks at its disks did not finish')
   const disks = new Map<string, MeasuredDisk & { readonly uses: { what: string; bytes: number | null }[] }>()
-  const deletable = new Map<DeletableKind, Deletable[]>()
+  const deletable = new Map<DeletableKind, DeletableItem[]>()
   for (const [kind, ...fields] of lines) {
     if (kind === 'item') addItem(deletable, fields)
     if (kind !== 'disk' && kind !== 'use' && kind !== 'docker') continue
     const [kib = '', free = '', mount = '', what = '', size = ''] = fields
     if (mount === '' || !isCount(kib) || !isCount(free)) continue
-    if (!disks.has(mount) && disks.size === mostDisks) continue
+    if (!disks.has(mount) && disks.size === maxDisks) continue
     const disk = disks.get(mount) ?? { mount, bytes: Number(kib) * 1024, free: Number(free) * 1024, uses: [] }
     disks.set(mount, disk)
     if (kind === 'use') addUse(disk.uses, what, isCount(size) ? Number(size) : null)
-    if (kind === 'docker') disk.uses.push({ what: dockerNames.get(what) ?? `Docker ${what}`, bytes: dockerBytes(size) })
+    if (kind === 'docker')
+      disk.uses.push({ what: dockerNames.get(what) ?? `Docker ${what}`, bytes: parseDockerSize(size) })
   }
-  for (const { uses } of disks.values()) uses.sort((a, b) => sizeOf(b) - sizeOf(a))
+  for (const { uses } of disks.values()) uses.sort((a, b) => sortSize(b) - sortSize(a))
   return { disks: [...disks.values()], deletable }
 }
 
@@ -119,7 +126,7 @@ function addUse(uses: { what: string; bytes: number | null }[], what: string, by
 }
 
 /** The script's labels for the folders that contain each kind of item. */
-const folders: Readonly<Record<DeletableKind, readonly string[]>> = {
+const labelsByKind: Readonly<Record<DeletableKind, readonly string[]>> = {
   containers: ['container logs', 'Docker containers'],
   images: ['container logs', 'Docker images'],
   sandboxes: ['sandboxes'],
@@ -128,14 +135,14 @@ const folders: Readonly<Record<DeletableKind, readonly string[]>> = {
   zookeeper: ['ZooKeeper'],
 }
 
-export const liesOn = ({ disks }: NodeDisks, kind: DeletableKind, mount: string): boolean =>
-  disks.some(disk => disk.mount === mount && disk.uses.some(({ what }) => folders[kind].includes(what)))
+export const isKindOnMount = ({ disks }: NodeDisks, kind: DeletableKind, mount: string): boolean =>
+  disks.some(disk => disk.mount === mount && disk.uses.some(({ what }) => labelsByKind[kind].includes(what)))
 
 /** Returns the size to sort by. A folder that couldn't be measured in time is probably the biggest. */
-const sizeOf = ({ bytes }: MeasuredDisk['uses'][number]): number => bytes ?? Number.MAX_VALUE
+const sortSize = ({ bytes }: MeasuredDisk['uses'][number]): number => bytes ?? Number.MAX_VALUE
 
 /** Adds one item. An item that the plan's schema rejects is skipped, and so never deleted. */
-function addItem(deletable: Map<DeletableKind, Deletable[]>, fields: readonly string[]): void {
+function addItem(deletable: Map<DeletableKind, DeletableItem[]>, fields: readonly string[]): void {
   const [named, identity = '', name = '', bytes = '', says = ''] = fields
   const kind = deletableKinds.find(each => each === named)
   if (!kind || name === '') return
@@ -154,10 +161,10 @@ const dockerNames: ReadonlyMap<string, string> = new Map([
   ['Build Cache', 'Docker build cache'],
 ])
 
-const powers = ['B', 'kB', 'MB', 'GB', 'TB', 'PB']
+const sizeUnits = ['B', 'kB', 'MB', 'GB', 'TB', 'PB']
 
 /** Converts a size such as `1.092GB` (docker/go-units HumanSize) to bytes; null for anything else. */
-function dockerBytes(text: string): number | null {
+function parseDockerSize(text: string): number | null {
   const [, amount, unit = ''] = /^([\d.]+)([kMGTP]?B)$/.exec(text) ?? []
-  return amount === undefined ? null : Math.round(Number(amount) * 1000 ** powers.indexOf(unit))
+  return amount === undefined ? null : Math.round(Number(amount) * 1000 ** sizeUnits.indexOf(unit))
 }

@@ -1,40 +1,49 @@
 // Plans `disk --prune`: lists what may be deleted on each node, without changing anything.
 
-import { freeDiskSpace } from '../../../runbooks/free-disk.ts'
-import { refused } from '../../base/errors.ts'
-import { listSome } from '../../base/text/list-some.ts'
-import type { World } from '../../cluster/context/world.ts'
+import { buildFreeDiskPlan } from '../../../runbooks/free-disk.ts'
+import { refusedError } from '../../base/errors.ts'
+import { formatShortList } from '../../base/text/list-some.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { notes } from '../../plan/words.ts'
-import { liesOn, mostListed, type NodeDisks } from './node-disks.ts'
-import { diskLimitsOf, type SurveyedDisks } from './survey-disks.ts'
+import { omitFalse } from '../../plan/words.ts'
+import { isKindOnMount, maxItemsPerKind, type NodeDisks } from './node-disks.ts'
+import { type DiskMeasurements, getDiskLimits } from './survey-disks.ts'
 
 /** Limits the plan's size, because the whole plan is held in memory and written to the journal. */
-const mostPlanned = 20_000
+const maxPlannedItems = 20_000
 
 /**
  * Returns the plan, or undefined if there is nothing to delete.
  * @throws DcosctlError REFUSED if the agents can't be listed
  */
-export function planFreeDisk(world: World, { nodes, noAgents }: SurveyedDisks, mount?: string): DcosPlan | undefined {
+export function planFreeDisk(
+  ctx: ClusterContext,
+  { nodes, noAgents }: DiskMeasurements,
+  mount?: string,
+): DcosPlan | undefined {
   if (noAgents !== undefined)
-    throw refused(`The agents can't be listed: ${noAgents}.`, 'free the masters only:  dcosctl disk --prune --masters')
+    throw refusedError(
+      `The agents can't be listed: ${noAgents}.`,
+      'free the masters only:  dcosctl disk --prune --masters',
+    )
   const all = nodes.flatMap(each => {
-    const address = world.nodes.get(each.node)?.address
+    const address = ctx.nodes.get(each.node)?.address
     return 'error' in each || address === undefined ? [] : [{ ...each, address }]
   })
-  const { planned, isAll } = biggest(mount === undefined ? all : onlyOn(mount.replace(/(.)\/+$/, '$1'), all))
+  const { planned, isAll } = pickBiggestItems(
+    mount === undefined ? all : filterByMount(mount.replace(/(.)\/+$/, '$1'), all),
+  )
   const found = planned.flatMap(({ deletable }) => [...deletable])
   if (found.length === 0) return undefined
   const has = (kind: string) => found.some(([each]) => each === kind)
   const silent = nodes.flatMap(each => ('error' in each ? [each.node] : []))
-  const { disk } = world.file
-  return freeDiskSpace({
-    cluster: world.file.cluster,
-    limits: diskLimitsOf(world),
+  const { disk } = ctx.file
+  return buildFreeDiskPlan({
+    cluster: ctx.file.cluster,
+    limits: getDiskLimits(ctx),
     nodes: planned,
     mayLackZookeeper: mount !== undefined && has('zookeeper'),
-    notes: notes(
+    notes: omitFalse(
       'Only what is listed here is deleted, and only if it is still unused and unchanged by then.',
       has('images') &&
         'Docker downloads an image again when a task needs it. Layers that images share are counted more than once.',
@@ -44,9 +53,9 @@ export function planFreeDisk(world: World, { nodes, noAgents }: SurveyedDisks, m
       has('journal') && `The journal of the last ${disk.journalAfter} is kept.`,
       has('zookeeper') &&
         `The newest ${disk.zookeeperSnapshots} snapshots of ZooKeeper and the logs that they need are kept.`,
-      (!isAll || found.some(([, items]) => items.length >= mostListed)) &&
+      (!isAll || found.some(([, items]) => items.length >= maxItemsPerKind)) &&
         'There is more than one run can delete. Run it again for the rest.',
-      silent.length > 0 && `Not included, because they can't be reached: ${listSome(silent)}.`,
+      silent.length > 0 && `Not included, because they can't be reached: ${formatShortList(silent)}.`,
     ),
   })
 }
@@ -55,28 +64,30 @@ export function planFreeDisk(world: World, { nodes, noAgents }: SurveyedDisks, m
  * Keeps only the items on one mount point.
  * @throws DcosctlError REFUSED if no node has such a disk
  */
-function onlyOn<N extends NodeDisks>(mount: string, nodes: readonly N[]): readonly N[] {
+function filterByMount<N extends NodeDisks>(mount: string, nodes: readonly N[]): readonly N[] {
   const mounts = new Set(nodes.flatMap(({ disks }) => disks.map(disk => disk.mount)))
   if (!mounts.has(mount))
-    throw refused(
-      `dcosctl knows nothing to delete on ${mount}, only on ${listSome([...mounts]) || 'nodes that answer'}.`,
+    throw refusedError(
+      `dcosctl knows nothing to delete on ${mount}, only on ${formatShortList([...mounts]) || 'nodes that answer'}.`,
       'see the disks:  dcosctl disk',
     )
   return nodes.map(node => ({
     ...node,
-    deletable: new Map([...node.deletable].filter(([kind]) => liesOn(node, kind, mount))),
+    deletable: new Map([...node.deletable].filter(([kind]) => isKindOnMount(node, kind, mount))),
   }))
 }
 
-type OfNode = Pick<NodeDisks, 'deletable'>
+type NodeDeletables = Pick<NodeDisks, 'deletable'>
 
 /** Keeps the biggest items up to the limit, plus all of ZooKeeper's: a snapshot must not outlive its logs. */
-function biggest<N extends OfNode>(nodes: readonly N[]): { readonly planned: readonly N[]; readonly isAll: boolean } {
+function pickBiggestItems<N extends NodeDeletables>(
+  nodes: readonly N[],
+): { readonly planned: readonly N[]; readonly isAll: boolean } {
   const all = nodes.flatMap(({ deletable }) =>
     [...deletable].flatMap(([kind, items]) => (kind === 'zookeeper' ? [] : items)),
   )
-  if (all.length <= mostPlanned) return { planned: nodes, isAll: true }
-  const chosen = new Set(all.toSorted((a, b) => b.bytes - a.bytes).slice(0, mostPlanned))
+  if (all.length <= maxPlannedItems) return { planned: nodes, isAll: true }
+  const chosen = new Set(all.toSorted((a, b) => b.bytes - a.bytes).slice(0, maxPlannedItems))
   const planned = nodes.map(node => ({
     ...node,
     deletable: new Map(

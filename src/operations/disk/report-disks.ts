@@ -1,17 +1,17 @@
 // Builds the result of `dcosctl disk`: the disks, when each will be full, and what could be deleted.
 
 import { DcosctlError } from '../../base/errors.ts'
-import { listSome } from '../../base/text/list-some.ts'
-import { type DiskReading, fullIn } from './growth.ts'
-import type { SurveyedDisks } from './survey-disks.ts'
+import { formatShortList } from '../../base/text/list-some.ts'
+import { type DiskReading, estimateSecondsUntilFull } from './growth.ts'
+import type { DiskMeasurements } from './survey-disks.ts'
 
-export type DiskReport = ReturnType<typeof reportDisks>
+export type DiskReport = ReturnType<typeof buildDiskReport>
 export type ReportedDisk = DiskReport['disks'][number]
 
-export function reportDisks({ nodes, noAgents }: SurveyedDisks, past: readonly DiskReading[], now: Date) {
+export function buildDiskReport({ nodes, noAgents }: DiskMeasurements, past: readonly DiskReading[], now: Date) {
   const answered = nodes.filter(each => 'disks' in each)
   const disks = answered.flatMap(({ node, disks: measured }) =>
-    measured.map(disk => ({ node, ...disk, fullIn: fullIn(past, { node, ...disk }, now) })),
+    measured.map(disk => ({ node, ...disk, fullIn: estimateSecondsUntilFull(past, { node, ...disk }, now) })),
   )
   return {
     disks,
@@ -30,13 +30,13 @@ export function reportDisks({ nodes, noAgents }: SurveyedDisks, past: readonly D
 }
 
 /** Returns an error if nodes didn't answer or the agents couldn't be listed. */
-export function missingDisks({ failed, noAgents }: DiskReport): DcosctlError | undefined {
+export function incompleteDiskReportError({ failed, noAgents }: DiskReport): DcosctlError | undefined {
   const missing = [
     ...(noAgents === undefined ? [] : [`The agents can't be listed: ${noAgents}.`]),
     ...(failed.length === 0
       ? []
       : [
-          `No answer from ${listSome(
+          `No answer from ${formatShortList(
             failed.map(({ node, error }) => `${node}: ${error}`),
             '; ',
           )}.`,

@@ -1,19 +1,19 @@
 // Deletes a removed framework's znodes, by restoring an empty subtree in mirror mode.
 
-import { Failed } from '../../base/errors.ts'
+import { OperationError } from '../../base/errors.ts'
 import type { BatchClient } from '../../clients/zookeeper/batch/client.ts'
-import type { Does } from '../../cluster/context/does.ts'
-import { withPipe } from '../../cluster/discovery/zookeeper-pipe.ts'
+import type { ActionHandler } from '../../cluster/context/does.ts'
+import { withBatchClient } from '../../cluster/discovery/zookeeper-pipe.ts'
 import type { ActionOf } from '../../plan/actions.ts'
-import type { MergeRule } from '../restore/subtree/compare.ts'
-import { bytesOf } from '../restore/subtree/read-subtree.ts'
-import { compare, restore } from '../restore/subtree/restore.ts'
-import { fenceOf } from '../restore/subtree/restore-subtree.ts'
-import type { Wanted } from '../restore/subtree/wanted.ts'
-import { assertNotInUse } from './in-use.ts'
+import type { SubtreeMergeRule } from '../restore/subtree/compare.ts'
+import { pathToByteString } from '../restore/subtree/read-subtree.ts'
+import { compareSubtree, reconcileSubtree } from '../restore/subtree/restore.ts'
+import { readLockFence } from '../restore/subtree/restore-subtree.ts'
+import type { DesiredSubtree } from '../restore/subtree/wanted.ts'
+import { assertFrameworkNotInUse } from './in-use.ts'
 
-const nothing = ({ path }: ActionOf<'delete-service-znodes'>): Wanted => ({
-  top: bytesOf(path),
+const emptySubtree = ({ path }: ActionOf<'delete-service-znodes'>): DesiredSubtree => ({
+  top: pathToByteString(path),
   znodes: new Map(),
   above: [],
   ephemerals: new Set(),
@@ -21,40 +21,40 @@ const nothing = ({ path }: ActionOf<'delete-service-znodes'>): Wanted => ({
   members: 0,
 })
 
-const ruleOf = ({ upTo }: ActionOf<'delete-service-znodes'>): MergeRule => ({
+const mirrorRule = ({ upTo }: ActionOf<'delete-service-znodes'>): SubtreeMergeRule => ({
   how: 'mirror',
   removesUpTo: BigInt(upTo),
 })
 
-export const deleteServiceZnodes: Does<'delete-service-znodes'> = {
-  async look(action, world) {
-    const left = await withPipe(world, pipe => leftOf(pipe, action))
+export const deleteServiceZnodesHandler: ActionHandler<'delete-service-znodes'> = {
+  async probe(action, ctx) {
+    const left = await withBatchClient(ctx, pipe => countRemaining(pipe, action))
     if (left.znodes === 0) return 'in-place'
     return left.why === undefined ? 'absent' : { unclear: left.why }
   },
 
-  async perform(action, world, { token, signal, say }) {
-    await assertNotInUse(world, { framework: action.framework, roles: [] })
-    const hasCredentials = world.file.zookeeper.auth !== undefined
+  async perform(action, ctx, { token, signal, log }) {
+    await assertFrameworkNotInUse(ctx, { framework: action.framework, roles: [] })
+    const hasCredentials = ctx.file.zookeeper.auth !== undefined
     const remove = async (pipe: BatchClient) => {
-      const { why } = await leftOf(pipe, action)
-      if (why !== undefined) throw new Failed(`${why}. None was deleted`)
-      const options = { fence: await fenceOf(pipe, token), hasCredentials, hasContainers: false, signal, say }
-      const { removed } = await restore(pipe, nothing(action), ruleOf(action), options)
-      const left = await leftOf(pipe, action)
-      if (left.znodes > 0) throw new Failed(`${left.znodes} znodes are still in ${action.path}`)
+      const { why } = await countRemaining(pipe, action)
+      if (why !== undefined) throw new OperationError(`${why}. None was deleted`)
+      const options = { fence: await readLockFence(pipe, token), hasCredentials, hasContainers: false, signal, log }
+      const { removed } = await reconcileSubtree(pipe, emptySubtree(action), mirrorRule(action), options)
+      const left = await countRemaining(pipe, action)
+      if (left.znodes > 0) throw new OperationError(`${left.znodes} znodes are still in ${action.path}`)
       return `znodes deleted: ${removed}`
     }
-    return withPipe(world, remove, { signal })
+    return withBatchClient(ctx, remove, { signal })
   },
 }
 
 /** Counts the remaining znodes. `why` is set if the framework may still be alive; then nothing is deleted. */
-async function leftOf(
+async function countRemaining(
   pipe: BatchClient,
   action: ActionOf<'delete-service-znodes'>,
 ): Promise<{ znodes: number; why?: string }> {
-  const { difference } = await compare(pipe, nothing(action), ruleOf(action))
+  const { difference } = await compareSubtree(pipe, emptySubtree(action), mirrorRule(action))
   const { current, stays, unseen } = difference
   const znodes = current.znodes + unseen.length
   if (unseen.length > 0) return { znodes, why: `${unseen.length} znodes in ${action.path} can't be read` }

@@ -1,63 +1,64 @@
 // Frees what a removed framework reserved on one agent: first its volumes, then the rest.
 
-import { Failed } from '../../base/errors.ts'
-import type { Service } from '../../clients/http/service.ts'
-import { destroyVolumes, unreserve } from '../../clients/mesos/free-resources.ts'
-import { type Resource, reservationsOf, volumeOf } from '../../clients/mesos/reservations.ts'
-import type { Does } from '../../cluster/context/does.ts'
-import type { World } from '../../cluster/context/world.ts'
-import { leadingMesos } from '../../cluster/discovery/mesos-leader.ts'
-import type { Look } from '../../engine/ports.ts'
+import { OperationError } from '../../base/errors.ts'
+import type { HttpService } from '../../clients/http/service.ts'
+import { destroyVolumes, unreserveResources } from '../../clients/mesos/free-resources.ts'
+import { fetchReservations, getPersistentVolumeId, type MesosResource } from '../../clients/mesos/reservations.ts'
+import type { ActionHandler } from '../../cluster/context/does.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
+import { getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
+import type { StepProbeResult } from '../../engine/ports.ts'
 import type { ActionOf } from '../../plan/actions.ts'
-import { assertNotInUse } from './in-use.ts'
+import { assertFrameworkNotInUse } from './in-use.ts'
 
 type DestroyVolumes = ActionOf<'destroy-volumes'>
-type Freeing = DestroyVolumes | ActionOf<'unreserve'>
+type FreeAction = DestroyVolumes | ActionOf<'unreserve'>
 
-export const destroyVolumesStep: Does<'destroy-volumes'> = {
-  look: (action, world) => look(world, action, isPlanned(action)),
-  async perform(action, world) {
-    await free(world, action, isPlanned(action), destroyVolumes)
+export const destroyVolumesHandler: ActionHandler<'destroy-volumes'> = {
+  probe: (action, ctx) => look(ctx, action, isPlanned(action)),
+  async perform(action, ctx) {
+    await free(ctx, action, isPlanned(action), destroyVolumes)
     return `destroyed: ${action.volumes.map(({ id }) => id).join(', ')}`
   },
 }
 
-export const unreserveStep: Does<'unreserve'> = {
-  look: (action, world) => look(world, action, () => true),
-  async perform(action, world) {
-    await free(world, action, () => true, unreserve)
+export const unreserveHandler: ActionHandler<'unreserve'> = {
+  probe: (action, ctx) => look(ctx, action, () => true),
+  async perform(action, ctx) {
+    await free(ctx, action, () => true, unreserveResources)
     return `nothing is reserved for ${action.roles.join(', ')}`
   },
 }
 
-type Wanted = (resource: Resource) => boolean
+type ResourceFilter = (resource: MesosResource) => boolean
 
 const isPlanned =
-  ({ volumes }: DestroyVolumes): Wanted =>
+  ({ volumes }: DestroyVolumes): ResourceFilter =>
   resource =>
-    volumes.some(({ id }) => id === volumeOf(resource))
+    volumes.some(({ id }) => id === getPersistentVolumeId(resource))
 
-async function look(world: World, action: Freeing, wanted: Wanted): Promise<Look> {
-  const held = await heldOn(await leadingMesos(world), action, wanted)
+async function look(ctx: ClusterContext, action: FreeAction, wanted: ResourceFilter): Promise<StepProbeResult> {
+  const held = await listReserved(await getMesosLeaderClient(ctx), action, wanted)
   if (held) return held.length > 0 ? 'absent' : 'in-place'
   return { unclear: `the agent ${action.agent} is not registered, so dcosctl can't tell what is reserved there` }
 }
 
-type Free = (master: Service, agent: string, resources: readonly Resource[]) => Promise<void>
+type Free = (master: HttpService, agent: string, resources: readonly MesosResource[]) => Promise<void>
 
-async function free(world: World, action: Freeing, wanted: Wanted, how: Free): Promise<void> {
-  const mesos = await assertNotInUse(world, action)
-  const held = await heldOn(mesos, action, wanted)
-  if (!held) throw new Failed(`the agent ${action.agent} is not registered`)
+async function free(ctx: ClusterContext, action: FreeAction, wanted: ResourceFilter, how: Free): Promise<void> {
+  const mesos = await assertFrameworkNotInUse(ctx, action)
+  const held = await listReserved(mesos, action, wanted)
+  if (!held) throw new OperationError(`the agent ${action.agent} is not registered`)
   if (held.length > 0) await how(mesos, action.agent, held)
   // Verify right away: Mesos updates its own list before it responds.
-  const left = await heldOn(mesos, action, wanted)
-  if (left?.length !== 0) throw new Failed(`Mesos accepted the request, but still lists ${left?.length ?? 'no agent'}`)
+  const left = await listReserved(mesos, action, wanted)
+  if (left?.length !== 0)
+    throw new OperationError(`Mesos accepted the request, but still lists ${left?.length ?? 'no agent'}`)
 }
 
 /** Returns the matching resources that Mesos lists now; undefined if the agent is not registered. */
-async function heldOn(mesos: Service, { agent, roles }: Freeing, wanted: Wanted) {
-  const { agents } = await reservationsOf(mesos)
+async function listReserved(mesos: HttpService, { agent, roles }: FreeAction, wanted: ResourceFilter) {
+  const { agents } = await fetchReservations(mesos)
   const found = agents.find(({ id }) => id === agent)
   return found?.reserved
     .filter(({ role, resource }) => roles.includes(role) && wanted(resource))

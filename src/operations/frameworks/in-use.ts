@@ -1,13 +1,13 @@
 // Checks whether a framework still uses the resources to be freed: when planning, and again before each change.
 
-import { Failed } from '../../base/errors.ts'
-import { frameworksOf, type MesosFramework } from '../../clients/mesos/frameworks.ts'
-import type { World } from '../../cluster/context/world.ts'
-import { serviceKey } from '../../cluster/dcos/service-name.ts'
-import { leadingMesos } from '../../cluster/discovery/mesos-leader.ts'
-import { usersOf } from './left-behind.ts'
+import { OperationError } from '../../base/errors.ts'
+import { fetchFrameworks, type MesosFramework } from '../../clients/mesos/frameworks.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
+import { normalizeServiceName } from '../../cluster/dcos/service-name.ts'
+import { getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
+import { findFrameworksUsingRole } from './left-behind.ts'
 
-interface Freed {
+interface FrameworkResources {
   /** The framework's normalized name (its service key). */
   readonly framework: string
   readonly roles: readonly string[]
@@ -17,14 +17,17 @@ interface Freed {
  * Returns why nothing may be freed, or undefined if Mesos knows no reason. An inactive or missing framework may still
  * come back.
  */
-function whyInUse({ framework, roles }: Freed, frameworks: readonly MesosFramework[]): string | undefined {
-  const own = frameworks.filter(({ name }) => serviceKey(name) === framework)
+function findUsageReason(
+  { framework, roles }: FrameworkResources,
+  frameworks: readonly MesosFramework[],
+): string | undefined {
+  const own = frameworks.filter(({ name }) => normalizeServiceName(name) === framework)
   const connected = own.find(each => each.connected)
   if (connected) return `${connected.name} is connected to Mesos (${connected.id})`
   const tasks = own.reduce((sum, each) => sum + each.tasks, 0)
   if (tasks > 0) return `Mesos still has ${tasks} of its tasks`
   for (const role of roles) {
-    const others = usersOf(role, frameworks).filter(user => user !== framework)
+    const others = findFrameworksUsingRole(role, frameworks).filter(user => user !== framework)
     if (others.length > 0) return `the role ${role} is also used by ${others.join(', ')}`
   }
   return undefined
@@ -34,9 +37,9 @@ function whyInUse({ framework, roles }: Freed, frameworks: readonly MesosFramewo
  * Returns the leading Mesos master after checking the framework.
  * @throws Error if the framework has come back
  */
-export async function assertNotInUse(world: World, freed: Freed) {
-  const mesos = await leadingMesos(world)
-  const why = whyInUse(freed, await frameworksOf(mesos))
-  if (why !== undefined) throw new Failed(`${why}. Nothing was freed in this step`)
+export async function assertFrameworkNotInUse(ctx: ClusterContext, freed: FrameworkResources) {
+  const mesos = await getMesosLeaderClient(ctx)
+  const why = findUsageReason(freed, await fetchFrameworks(mesos))
+  if (why !== undefined) throw new OperationError(`${why}. Nothing was freed in this step`)
   return mesos
 }

@@ -1,8 +1,12 @@
 // Combines each framework's state, reservations and znodes from Mesos and ZooKeeper.
 
 import type { MesosFramework } from '../../clients/mesos/frameworks.ts'
-import { type Reservations, type Reserved, volumeOf } from '../../clients/mesos/reservations.ts'
-import { serviceKey, serviceOfRole } from '../../cluster/dcos/service-name.ts'
+import {
+  type ClusterReservations,
+  getPersistentVolumeId,
+  type ReservedResource,
+} from '../../clients/mesos/reservations.ts'
+import { getServiceNameFromRole, normalizeServiceName } from '../../cluster/dcos/service-name.ts'
 import type { ServiceZnodes } from './znodes.ts'
 
 interface Volume {
@@ -23,7 +27,7 @@ export interface ReservedOnAgent {
   readonly volumes: readonly Volume[]
 }
 
-export interface Framework {
+export interface FrameworkSummary {
   /** The name in Mesos, or else the name derived from its znodes or its role. */
   readonly name: string
   /** The normalized name, which is the same for all spellings of the name. */
@@ -39,24 +43,24 @@ export interface Framework {
   readonly znodes: ServiceZnodes | null
 }
 
-const order = ['registered', 'inactive', 'removed'] as const
+const stateOrder = ['registered', 'inactive', 'removed'] as const
 
 /** Returns one summary per framework, sorted by name. */
-export function leftBehind(
+export function summarizeFrameworks(
   frameworks: readonly MesosFramework[],
-  { agents }: Reservations,
+  { agents }: ClusterReservations,
   znodes: ReadonlyMap<string, ServiceZnodes>,
-): readonly Framework[] {
-  const known = Map.groupBy(frameworks, ({ name }) => serviceKey(name))
+): readonly FrameworkSummary[] {
+  const known = Map.groupBy(frameworks, ({ name }) => normalizeServiceName(name))
   const reserved = Map.groupBy(
     agents.flatMap(({ id, hostname, reserved: all }) => all.map(each => ({ ...each, agent: id, hostname }))),
-    ({ role }) => ownerOf(role, frameworks, key => known.has(key) || znodes.has(key)),
+    ({ role }) => findRoleOwner(role, frameworks, key => known.has(key) || znodes.has(key)),
   )
   return [...new Set([...known.keys(), ...reserved.keys(), ...znodes.keys()])].sort().map(key => {
-    const own = (known.get(key) ?? []).toSorted((a, b) => order.indexOf(a.is) - order.indexOf(b.is))
+    const own = (known.get(key) ?? []).toSorted((a, b) => stateOrder.indexOf(a.is) - stateOrder.indexOf(b.is))
     const [now] = own
     const held = reserved.get(key) ?? []
-    const users = held.flatMap(({ role }) => usersOf(role, frameworks)).filter(user => user !== key)
+    const users = held.flatMap(({ role }) => findFrameworksUsingRole(role, frameworks)).filter(user => user !== key)
     return {
       name: now?.name ?? key,
       key,
@@ -64,7 +68,7 @@ export function leftBehind(
       removedAt: now?.removedAt ?? null,
       isConnected: own.some(({ connected }) => connected),
       tasks: own.reduce((sum, { tasks }) => sum + tasks, 0),
-      reservations: [...Map.groupBy(held, ({ agent }) => agent).values()].map(onAgent),
+      reservations: [...Map.groupBy(held, ({ agent }) => agent).values()].map(sumReservations),
       sharedBy: [...new Set(users)].sort(),
       znodes: znodes.get(key) ?? null,
     }
@@ -72,8 +76,8 @@ export function leftBehind(
 }
 
 /** Returns the keys of the frameworks that use a role, including removed ones. */
-export const usersOf = (role: string, frameworks: readonly MesosFramework[]): readonly string[] => [
-  ...new Set(frameworks.filter(({ roles }) => roles.includes(role)).map(({ name }) => serviceKey(name))),
+export const findFrameworksUsingRole = (role: string, frameworks: readonly MesosFramework[]): readonly string[] => [
+  ...new Set(frameworks.filter(({ roles }) => roles.includes(role)).map(({ name }) => normalizeServiceName(name))),
 ]
 
 /**
@@ -81,17 +85,17 @@ export const usersOf = (role: string, frameworks: readonly MesosFramework[]): re
  * framework can register with that role, and its cleanup would delete the service's volumes. Falls back to the only
  * framework that uses the role, then to the role itself.
  */
-function ownerOf(role: string, frameworks: readonly MesosFramework[], isThere: (key: string) => boolean): string {
-  const service = serviceOfRole(role)
+function findRoleOwner(role: string, frameworks: readonly MesosFramework[], isThere: (key: string) => boolean): string {
+  const service = getServiceNameFromRole(role)
   if (service !== undefined && isThere(service)) return service
-  const [only, ...others] = usersOf(role, frameworks)
+  const [only, ...others] = findFrameworksUsingRole(role, frameworks)
   if (others.length > 0) return role
   return only ?? service ?? role
 }
 
-type Held = Reserved & { readonly agent: string; readonly hostname: string }
+type Held = ReservedResource & { readonly agent: string; readonly hostname: string }
 
-function onAgent(held: readonly Held[]): ReservedOnAgent {
+function sumReservations(held: readonly Held[]): ReservedOnAgent {
   const sum = (name: string) =>
     held.reduce((total, { resource }) => total + (resource.name === name ? (resource.scalar?.value ?? 0) : 0), 0)
   const [{ agent, hostname } = { agent: '', hostname: '' }] = held
@@ -103,7 +107,7 @@ function onAgent(held: readonly Held[]): ReservedOnAgent {
     mem: sum('mem'),
     disk: sum('disk'),
     volumes: held.flatMap(({ role, resource }) => {
-      const id = volumeOf(resource)
+      const id = getPersistentVolumeId(resource)
       return id === undefined ? [] : [{ id, role, mib: resource.scalar?.value ?? 0 }]
     }),
   }

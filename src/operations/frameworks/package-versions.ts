@@ -1,19 +1,19 @@
 // Compares package versions, finds upgrade paths, and knows which versions DC/OS requires.
 
-import type { Release } from '../../cluster/discovery/cosmos.ts'
+import type { PackageRelease } from '../../cluster/discovery/cosmos.ts'
 import { compareNames } from '../../plan/facts/ranks.ts'
 
-const preview = /-(alpha|beta|rc).*/i
+const prereleasePattern = /-(alpha|beta|rc).*/i
 
 const compareVersions = (a: string, b: string): number =>
-  compareNames(a.replace(preview, ''), b.replace(preview, '')) ||
-  Number(preview.test(b)) - Number(preview.test(a)) ||
+  compareNames(a.replace(prereleasePattern, ''), b.replace(prereleasePattern, '')) ||
+  Number(prereleasePattern.test(b)) - Number(prereleasePattern.test(a)) ||
   compareNames(a, b)
 
-export const precedes = (version: string, other: string): boolean => compareVersions(version, other) < 0
+export const isOlderVersion = (version: string, other: string): boolean => compareVersions(version, other) < 0
 
 /** The versions that a package could be upgraded to. Each list has the highest version first. */
-export interface Upgrades {
+export interface PackageUpgrades {
   /** The versions in `newer` that the package allows upgrading to in one step. */
   readonly upgradesTo: readonly string[]
   readonly newer: readonly string[]
@@ -27,15 +27,15 @@ export interface Upgrades {
  * @param releases release numbers by version
  * @param direct the versions that Cosmos allows in one step
  */
-export function findUpgrades(
+export function findPackageUpgrades(
   installed: string,
   releases: ReadonlyMap<string, number>,
   direct: readonly string[],
-): Upgrades {
+): PackageUpgrades {
   const own = releases.get(installed)
   // A duplicate release number means several repositories, each with its own numbering.
   const hasOrder = own !== undefined && new Set(releases.values()).size === releases.size
-  const isHigher = (version: string) => precedes(installed, version)
+  const isHigher = (version: string) => isOlderVersion(installed, version)
   const isLater = (version: string) => (hasOrder ? (releases.get(version) ?? own) > own : isHigher(version))
   const isNewer = (version: string) => isHigher(version) && (isLater(version) || direct.includes(version))
   const all = [...releases.keys()].toSorted((a, b) => compareVersions(b, a))
@@ -47,22 +47,22 @@ export function findUpgrades(
   }
 }
 
-export const allows = (versions: readonly string[], version: string): boolean =>
+export const isVersionAllowed = (versions: readonly string[], version: string): boolean =>
   versions.includes('*') || versions.includes(version)
 
 /** Returns the shortest series of upgrades that ends at `to`; empty if there is none. */
-export function stepsTo(
+export function findUpgradePath(
   from: string,
   to: string,
-  releases: readonly Pick<Release, 'version' | 'upgradesFrom'>[],
+  releases: readonly Pick<PackageRelease, 'version' | 'upgradesFrom'>[],
 ): readonly string[] {
-  const ways = new Map<string, readonly string[]>([[from, []]])
+  const paths = new Map<string, readonly string[]>([[from, []]])
   // Breadth-first search: the loop also visits the entries that it adds.
-  for (const [reached, way] of ways)
+  for (const [reached, way] of paths)
     for (const { version, upgradesFrom } of releases)
-      if (!ways.has(version) && precedes(reached, version) && allows(upgradesFrom, reached))
-        ways.set(version, [...way, version])
-  return ways.get(to) ?? []
+      if (!paths.has(version) && isOlderVersion(reached, version) && isVersionAllowed(upgradesFrom, reached))
+        paths.set(version, [...way, version])
+  return paths.get(to) ?? []
 }
 
 /** The oldest package versions that were tested with DC/OS 2.2 (mesosphere/dcos-docs-site, version-policy). */
@@ -85,7 +85,7 @@ const oldestTested = new Map([
   ['spark-history', '2.11'],
 ])
 
-export type Need =
+export type UpgradeRequirement =
   | { readonly needsUpgrade: 'yes'; readonly atLeast: string }
   | { readonly needsUpgrade: 'no' | 'unknown' }
 
@@ -93,9 +93,9 @@ export type Need =
  * Returns whether a DC/OS version needs a newer package. Cosmos can't tell: packages name only their oldest supported
  * DC/OS.
  */
-export function needOf(name: string, version: string, dcos: string | null): Need {
+export function getUpgradeRequirement(name: string, version: string, dcos: string | null): UpgradeRequirement {
   const [atLeast, number] = [oldestTested.get(name), /^v?(\d.*)/.exec(version)?.[1]]
-  if (!atLeast || !number || !dcos || !precedes(dcos, '2.3')) return { needsUpgrade: 'unknown' }
-  if (!precedes(number, atLeast)) return { needsUpgrade: 'no' }
-  return precedes(dcos, '2.2') ? { needsUpgrade: 'unknown' } : { needsUpgrade: 'yes', atLeast }
+  if (!atLeast || !number || !dcos || !isOlderVersion(dcos, '2.3')) return { needsUpgrade: 'unknown' }
+  if (!isOlderVersion(number, atLeast)) return { needsUpgrade: 'no' }
+  return isOlderVersion(dcos, '2.2') ? { needsUpgrade: 'unknown' } : { needsUpgrade: 'yes', atLeast }
 }

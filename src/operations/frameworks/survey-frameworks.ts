@@ -1,34 +1,34 @@
 // Asks Mesos and ZooKeeper for all frameworks and what they left behind. Reads only.
-import { frameworksOf } from '../../clients/mesos/frameworks.ts'
-import { reservationsOf } from '../../clients/mesos/reservations.ts'
-import { serviceOn, type World } from '../../cluster/context/world.ts'
-import { healthOf } from '../../cluster/discovery/master-health.ts'
-import { leadingMaster } from '../../cluster/discovery/mesos-leader.ts'
-import { type Framework, leftBehind } from './left-behind.ts'
-import { serviceZnodes, type ZnodesSeen } from './znodes.ts'
+import { fetchFrameworks } from '../../clients/mesos/frameworks.ts'
+import { fetchReservations } from '../../clients/mesos/reservations.ts'
+import { type ClusterContext, createServiceClient } from '../../cluster/context/world.ts'
+import { getMasterHealth } from '../../cluster/discovery/master-health.ts'
+import { findLeadingMaster } from '../../cluster/discovery/mesos-leader.ts'
+import { type FrameworkSummary, summarizeFrameworks } from './left-behind.ts'
+import { type ServiceZnodeScan, scanServiceZnodes } from './znodes.ts'
 
-export interface FrameworksSeen {
-  readonly frameworks: readonly Framework[]
+export interface DiscoveredFrameworks {
+  readonly frameworks: readonly FrameworkSummary[]
   /** The number of agents that are not registered now, so their reservations are unknown. */
   readonly agentsAway: number
-  readonly znodes: Pick<ZnodesSeen, 'unreadable' | 'upTo'>
+  readonly znodes: Pick<ServiceZnodeScan, 'unreadable' | 'upTo'>
 }
 
 /**
  * Returns all frameworks with their reservations and znodes.
  * @throws DcosctlError REFUSED if no Mesos master leads
  */
-export async function surveyFrameworks(world: World): Promise<FrameworksSeen> {
-  const leader = await leadingMaster(world)
-  const mesos = serviceOn(world, leader, 'mesos')
+export async function discoverFrameworks(ctx: ClusterContext): Promise<DiscoveredFrameworks> {
+  const leader = await findLeadingMaster(ctx)
+  const mesos = createServiceClient(ctx, leader, 'mesos')
   const [frameworks, reservations, { unreachable }, znodes] = await Promise.all([
-    frameworksOf(mesos),
-    reservationsOf(mesos),
-    healthOf(world, leader),
-    serviceZnodes(world),
+    fetchFrameworks(mesos),
+    fetchReservations(mesos),
+    getMasterHealth(ctx, leader),
+    scanServiceZnodes(ctx),
   ])
   return {
-    frameworks: leftBehind(frameworks, reservations, znodes.services),
+    frameworks: summarizeFrameworks(frameworks, reservations, znodes.services),
     agentsAway: reservations.awaited + unreachable,
     znodes,
   }

@@ -1,11 +1,11 @@
 // Measures each SDK service's data in ZooKeeper: its size, its age, and whether a client is connected.
 
-import { ctimeOf, mtimeOf, ownerOf } from '../../clients/zookeeper/batch/stat.ts'
-import { type SeenZnode, walkZnodes } from '../../clients/zookeeper/walk/walk.ts'
-import type { World } from '../../cluster/context/world.ts'
-import { serviceTop } from '../../cluster/dcos/service-name.ts'
-import { withPipe } from '../../cluster/discovery/zookeeper-pipe.ts'
-import { renderPath } from '../../formats/zookeeper/print-tree.ts'
+import { readCtime, readEphemeralOwner, readMtime } from '../../clients/zookeeper/batch/stat.ts'
+import { type WalkedZnode, walkZnodes } from '../../clients/zookeeper/walk/walk.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
+import { serviceZnodePrefix } from '../../cluster/dcos/service-name.ts'
+import { withBatchClient } from '../../cluster/discovery/zookeeper-pipe.ts'
+import { znodeKeyToPath } from '../../formats/zookeeper/print-tree.ts'
 
 export interface ServiceZnodes {
   readonly path: string
@@ -19,7 +19,7 @@ export interface ServiceZnodes {
   readonly held: number
 }
 
-export interface ZnodesSeen {
+export interface ServiceZnodeScan {
   /** Each service's znodes, keyed by the name after `/dcos-service-`. */
   readonly services: ReadonlyMap<string, ServiceZnodes>
   /** Paths that the cluster file's ZooKeeper user may not read. */
@@ -28,27 +28,27 @@ export interface ZnodesSeen {
   readonly upTo: bigint
 }
 
-export async function serviceZnodes(world: World): Promise<ZnodesSeen> {
+export async function scanServiceZnodes(ctx: ClusterContext): Promise<ServiceZnodeScan> {
   const services = new Map<string, ServiceZnodes>()
-  const { unreadable, bounds } = await withPipe(world, pipe =>
+  const { unreadable, bounds } = await withBatchClient(ctx, pipe =>
     walkZnodes(pipe, '/', {
-      wanted: path => path.startsWith(serviceTop),
+      wanted: path => path.startsWith(serviceZnodePrefix),
       onZnode: znode => add(services, znode),
     }),
   )
-  return { services, unreadable: unreadable.map(renderPath), upTo: bounds.last }
+  return { services, unreadable: unreadable.map(znodeKeyToPath), upTo: bounds.last }
 }
 
-function add(services: Map<string, ServiceZnodes>, { path, data, stat }: SeenZnode): void {
+function add(services: Map<string, ServiceZnodes>, { path, data, stat }: WalkedZnode): void {
   if (path === '/') return
-  const top = renderPath(path.split('/', 2).join('/'))
-  const key = top.slice(serviceTop.length)
-  const changed = new Date(mtimeOf(stat)).toISOString()
+  const top = znodeKeyToPath(path.split('/', 2).join('/'))
+  const key = top.slice(serviceZnodePrefix.length)
+  const changed = new Date(readMtime(stat)).toISOString()
   const before = services.get(key) ?? {
     path: top,
     znodes: 0,
     bytes: 0,
-    created: new Date(ctimeOf(stat)).toISOString(),
+    created: new Date(readCtime(stat)).toISOString(),
     changed,
     held: 0,
   }
@@ -57,6 +57,6 @@ function add(services: Map<string, ServiceZnodes>, { path, data, stat }: SeenZno
     znodes: before.znodes + 1,
     bytes: before.bytes + (data?.length ?? 0),
     changed: [changed, before.changed].sort()[1] ?? changed,
-    held: before.held + (ownerOf(stat) === 0n ? 0 : 1),
+    held: before.held + (readEphemeralOwner(stat) === 0n ? 0 : 1),
   })
 }

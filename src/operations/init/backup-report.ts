@@ -1,11 +1,11 @@
 // Reports what `init` has set up for backups, and what the operator must keep safe.
 
-import { signingFor } from '../../cluster/context/open-store.ts'
-import { fingerprint } from '../../formats/ssh-key.ts'
+import { openAccountSigningKeys } from '../../cluster/context/open-store.ts'
+import { sshKeyFingerprint } from '../../formats/ssh-key.ts'
 import type { BackupSetup } from './backup-setup.ts'
-import { formatStore } from './store-flag.ts'
+import { formatStoreSetting } from './store-flag.ts'
 
-export interface BackupsJson {
+export interface BackupSetupJson {
   readonly store: string
   /** The age recipients; empty if backups are not encrypted. */
   readonly recipients: readonly string[]
@@ -15,7 +15,7 @@ export interface BackupsJson {
 }
 
 /** The hint that `init` prints at the end if no backup flags were given. */
-export const backupHint = `For backups, add a store to the file, or delete it and run init again with
+export const backupSetupHint = `For backups, add a store to the file, or delete it and run init again with
 --store and one of --new-age-key, --encrypt-to and --no-encryption.`
 
 /**
@@ -26,10 +26,12 @@ export async function reportBackupSetup({
   store,
   encryption,
   newKey,
-}: BackupSetup): Promise<{ readonly text: string; readonly json: BackupsJson }> {
-  const own = await signingFor({ signers: [] }, process.env).ownOrNewKey()
-  const signer = own.is === 'usable' ? fingerprint(own.key.publicKey) : null
-  const lines = [`Backups go to ${formatStore(store)}, ${encryption === 'none' ? 'not encrypted' : 'encrypted'}.`]
+}: BackupSetup): Promise<{ readonly text: string; readonly json: BackupSetupJson }> {
+  const own = await openAccountSigningKeys({ signers: [] }, process.env).ownOrNewKey()
+  const signer = own.is === 'usable' ? sshKeyFingerprint(own.key.publicKey) : null
+  const lines = [
+    `Backups go to ${formatStoreSetting(store)}, ${encryption === 'none' ? 'not encrypted' : 'encrypted'}.`,
+  ]
   if (newKey)
     lines.push(
       'Move this new key off this host. Backups are taken without it, but it opens',
@@ -46,6 +48,6 @@ export async function reportBackupSetup({
   const recipients = encryption === 'none' ? [] : encryption
   return {
     text: lines.join('\n'),
-    json: { store: formatStore(store), recipients, newAgeKey: newKey?.path ?? null, signer },
+    json: { store: formatStoreSetting(store), recipients, newAgeKey: newKey?.path ?? null, signer },
   }
 }

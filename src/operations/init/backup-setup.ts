@@ -2,16 +2,22 @@
 
 import { mkdir, rm, rmdir } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
-import { because, wrongUsage } from '../../base/errors.ts'
+import { errorMessage, usageError } from '../../base/errors.ts'
 import { syncFolder } from '../../base/files/whole-file.ts'
 import { Secret } from '../../base/secret.ts'
-import { quoteIfNeeded } from '../../clients/ssh/quote.ts'
-import { whyNoRecipient } from '../../cluster/config/age-recipient.ts'
-import { type BackupSettings, writeNew } from './cluster-file.ts'
-import { exists, identify, isInside, requireCreatable, requireExpanded } from './paths.ts'
-import { checkStore, parseStoreFlag, type StoreSetting } from './store-flag.ts'
+import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
+import { findRecipientProblem } from '../../cluster/config/age-recipient.ts'
+import { type BackupSettings, writeFileExclusive } from './cluster-file.ts'
+import {
+  assertNoLeadingTilde,
+  assertPathCreatable,
+  getFileIdentity,
+  isPathInsideFolder,
+  pathOrLinkExists,
+} from './paths.ts'
+import { assertStoreUsable, parseStoreFlag, type StoreSetting } from './store-flag.ts'
 
-export interface BackupFlags {
+export interface BackupSetupFlags {
   readonly store: string | undefined
   readonly endpoint: string | undefined
   readonly region: string | undefined
@@ -30,7 +36,7 @@ export interface BackupSetup extends BackupSettings {
   readonly newKey: NewAgeKey | undefined
 }
 
-export const hasBackupFlags = (flags: BackupFlags): boolean =>
+export const hasBackupSetupFlags = (flags: BackupSetupFlags): boolean =>
   (flags.store ?? flags['encrypt-to'] ?? flags['new-age-key']) !== undefined || flags['no-encryption'] === true
 
 /**
@@ -38,14 +44,14 @@ export const hasBackupFlags = (flags: BackupFlags): boolean =>
  * @param path the path of the cluster file
  * @throws DcosctlError
  */
-export async function planBackupSetup(flags: BackupFlags, path: string): Promise<BackupSetup | undefined> {
+export async function planBackupSetup(flags: BackupSetupFlags, path: string): Promise<BackupSetup | undefined> {
   const { 'encrypt-to': recipients = [], 'new-age-key': keyFile, 'no-encryption': isPlain = false } = flags
   const isEncrypted = recipients.length > 0 || keyFile !== undefined
-  if (!hasBackupFlags(flags)) return undefined
+  if (!hasBackupSetupFlags(flags)) return undefined
   if (flags.store === undefined)
-    throw wrongUsage('Say where the backups go, too.', 'add:  --store DIRECTORY  or  --store s3://BUCKET/PREFIX')
+    throw usageError('Say where the backups go, too.', 'add:  --store DIRECTORY  or  --store s3://BUCKET/PREFIX')
   if (isEncrypted === isPlain)
-    throw wrongUsage(
+    throw usageError(
       isPlain ? '--no-encryption contradicts --encrypt-to and --new-age-key.' : 'Say who can read the backups.',
       'whoever has a new key:  --new-age-key FILE',
       'whoever has a key that exists:  --encrypt-to age1…',
@@ -54,16 +60,16 @@ export async function planBackupSetup(flags: BackupFlags, path: string): Promise
   for (const recipient of recipients) checkRecipient(recipient)
   const store = parseStoreFlag(flags.store, flags)
   const newKey = keyFile === undefined ? undefined : await generateAgeKey(await checkKeyFile(keyFile, store, path))
-  await requireCreatable(path)
+  await assertPathCreatable(path)
   if ('directory' in store && (await isSameFile(store.directory, path)))
-    throw wrongUsage('--store names the cluster file.', 'choose another folder')
-  await checkStore(store)
+    throw usageError('--store names the cluster file.', 'choose another folder')
+  await assertStoreUsable(store)
   const encryption = [...new Set([...(newKey ? [newKey.recipient] : []), ...recipients])]
   return { store, encryption: isPlain ? 'none' : encryption, newKey }
 }
 
 const isSameFile = async (one: string, other: string): Promise<boolean> =>
-  (await identify(one)) === (await identify(other))
+  (await getFileIdentity(one)) === (await getFileIdentity(other))
 
 /**
  * Validates a recipient. Errors only quote what looks like a public key, because people paste the private one by
@@ -71,35 +77,35 @@ const isSameFile = async (one: string, other: string): Promise<boolean> =>
  */
 function checkRecipient(text: string): void {
   if (!/^age1\w+$/.test(text))
-    throw wrongUsage(
+    throw usageError(
       '--encrypt-to takes the public key of age, which begins with age1.',
       'print it from a key file:  age-keygen -y FILE',
     )
-  const why = whyNoRecipient(text)
-  if (why !== undefined) throw wrongUsage(`--encrypt-to ${text} ${why}`)
+  const why = findRecipientProblem(text)
+  if (why !== undefined) throw usageError(`--encrypt-to ${text} ${why}`)
 }
 
 /** Validates the path for a new age key, and returns it as an absolute path. */
 async function checkKeyFile(typed: string, store: StoreSetting, clusterFile: string): Promise<string> {
   if (typed.trim() === '' || typed === '-' || typed.endsWith('/') || /^[^/]*:/.test(typed))
-    throw wrongUsage('--new-age-key takes the name of a new file on this host.', 'for example:  --new-age-key age.key')
-  requireExpanded('--new-age-key', typed)
+    throw usageError('--new-age-key takes the name of a new file on this host.', 'for example:  --new-age-key age.key')
+  assertNoLeadingTilde('--new-age-key', typed)
   const path = resolve(typed)
-  if ('directory' in store && (await isInside(store.directory, path)))
-    throw wrongUsage(
+  if ('directory' in store && (await isPathInsideFolder(store.directory, path)))
+    throw usageError(
       `${path} is in the store ${store.directory}. Whoever gets the backups would get their key, too.`,
       'choose a file outside the store:  --new-age-key FILE',
     )
   for (const own of [clusterFile, `${clusterFile}.known_hosts`])
     if (await isSameFile(path, own))
-      throw wrongUsage(`init needs ${own} for itself.`, 'choose another:  --new-age-key FILE')
-  if (await exists(path))
-    throw wrongUsage(
+      throw usageError(`init needs ${own} for itself.`, 'choose another:  --new-age-key FILE')
+  if (await pathOrLinkExists(path))
+    throw usageError(
       `${path} already exists, and init never overwrites a key.`,
       'choose another file:  --new-age-key FILE',
-      `or, if it is an age key, use it:  --encrypt-to "$(age-keygen -y ${quoteIfNeeded(path)})"`,
+      `or, if it is an age key, use it:  --encrypt-to "$(age-keygen -y ${shellQuoteIfNeeded(path)})"`,
     )
-  await requireCreatable(path)
+  await assertPathCreatable(path)
   return path
 }
 
@@ -117,16 +123,19 @@ async function generateAgeKey(path: string): Promise<NewAgeKey> {
 export async function applyBackupSetup({ store, newKey }: BackupSetup, writeFile: () => Promise<void>): Promise<void> {
   const undo: (() => Promise<void>)[] = []
   try {
-    if ('directory' in store && !(await exists(store.directory))) {
+    if ('directory' in store && !(await pathOrLinkExists(store.directory))) {
       await mkdir(store.directory, { mode: 0o700 }).catch((error: unknown) => {
-        throw wrongUsage(`${store.directory} can't be created: ${because(error)}.`)
+        throw usageError(`${store.directory} can't be created: ${errorMessage(error)}.`)
       })
       undo.push(() => rmdir(store.directory))
     }
     if (newKey) {
       const { path, recipient, identity } = newKey
       // Write the key in the format of age-keygen.
-      await writeNew(path, `# created: ${new Date().toISOString()}\n# public key: ${recipient}\n${identity.reveal()}\n`)
+      await writeFileExclusive(
+        path,
+        `# created: ${new Date().toISOString()}\n# public key: ${recipient}\n${identity.reveal()}\n`,
+      )
       undo.push(() => rm(path))
       await syncFolder(dirname(path))
     }

@@ -3,11 +3,11 @@
 import { existsSync } from 'node:fs'
 import { open, rm } from 'node:fs/promises'
 import { stringify } from 'yaml'
-import { because, wrongUsage } from '../../base/errors.ts'
+import { errorMessage, usageError } from '../../base/errors.ts'
 import { parseClusterFile } from '../../cluster/config/load.ts'
 import type { DiscoveredCluster } from './discover.ts'
 import type { DiscoveredEnsemble } from './ensemble.ts'
-import type { Access } from './logins.ts'
+import type { SshAccess } from './logins.ts'
 import type { StoreSetting } from './store-flag.ts'
 
 export interface BackupSettings {
@@ -26,9 +26,9 @@ interface FileOptions {
  * Fails if the cluster file exists. Call it before asking the operator anything.
  * @throws DcosctlError USAGE
  */
-export function refuseExisting(path: string): void {
+export function assertNoClusterFile(path: string): void {
   if (!existsSync(path)) return
-  throw wrongUsage(
+  throw usageError(
     `${path} already exists, and init never overwrites a cluster file.`,
     'choose another file:  --config FILE',
   )
@@ -52,14 +52,14 @@ export async function writeClusterFile(
   const parsed = parseClusterFile(text)
   if ('findings' in parsed)
     throw new Error(`the cluster file that was made has findings: ${JSON.stringify(parsed.findings)}`)
-  await writeNew(path, text)
+  await writeFileExclusive(path, text)
 }
 
 /**
  * Creates a private file. It never overwrites one, and never leaves a partial one.
  * @throws DcosctlError USAGE
  */
-export async function writeNew(path: string, text: string): Promise<void> {
+export async function writeFileExclusive(path: string, text: string): Promise<void> {
   try {
     const file = await open(path, 'wx', 0o600)
     try {
@@ -72,11 +72,11 @@ export async function writeNew(path: string, text: string): Promise<void> {
       await file.close()
     }
   } catch (error) {
-    throw wrongUsage(`${path} can't be written: ${because(error)}.`)
+    throw usageError(`${path} can't be written: ${errorMessage(error)}.`)
   }
 }
 
-export const sshKeys = (access: Access): Partial<Access> => ({
+export const toSshSettings = (access: SshAccess): Partial<SshAccess> => ({
   ...(access.user ? { user: access.user } : {}),
   ...(access.jump ? { jump: access.jump } : {}),
   ...(access.identities.length > 0 ? { identities: [...access.identities] } : {}),
@@ -95,14 +95,14 @@ const upgradeHints = `# The node upgrade script that the bootstrap node generate
 `
 
 const ensembleFileText = ({ members, access }: DiscoveredEnsemble, id: string, name = 'zookeeper'): string =>
-  stringify({ kind: 'zookeeper', cluster: { name, id }, members, ssh: sshKeys(access) })
+  stringify({ kind: 'zookeeper', cluster: { name, id }, members, ssh: toSshSettings(access) })
 
 function clusterFileText(
   { clusterId, clusterName, masters, agents, access, jumpMaster }: DiscoveredCluster,
   name: string | undefined,
 ): string {
   return stringify({
-    cluster: { name: name ?? nameFrom(clusterName), id: clusterId },
+    cluster: { name: name ?? sanitizeClusterName(clusterName), id: clusterId },
     masters: masters.map(({ name: its, address, host }) => ({
       name: its,
       address,
@@ -110,12 +110,12 @@ function clusterFileText(
       ...(address === jumpMaster && { jump: 'none' }),
     })),
     nodes: Object.fromEntries(agents.map(agent => [agent.address, { name: agent.name }])),
-    ssh: sshKeys(access),
+    ssh: toSshSettings(access),
   })
 }
 
 /** Returns Mesos' name for the cluster, with invalid characters replaced by dashes. */
-function nameFrom(clusterName: string | undefined): string {
+function sanitizeClusterName(clusterName: string | undefined): string {
   const name = (clusterName ?? '').replaceAll(/[^A-Za-z0-9.-]+/g, '-').replaceAll(/^[-.]+|[-.]+$/g, '')
   return name || 'dcos'
 }

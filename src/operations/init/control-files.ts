@@ -1,18 +1,18 @@
 // Reads the cluster file and known_hosts from a signer's newest backup in which both are intact.
 import { DcosctlError } from '../../base/errors.ts'
-import { decrypterFor } from '../../cluster/config/identity-file.ts'
+import { loadDecrypter } from '../../cluster/config/identity-file.ts'
 import { formatDamagedObject } from '../../store/assessment.ts'
 import { readManifest } from '../../store/backups.ts'
-import { collected } from '../../store/bytes.ts'
+import { readStreamToBuffer } from '../../store/bytes.ts'
 import { type AssessedBackup, openCatalog } from '../../store/catalog.ts'
-import { isFinished, listFolders } from '../../store/folders.ts'
-import { type BackupObject, hasKind, type Manifest } from '../../store/manifest.ts'
-import { openObject } from '../../store/open-object.ts'
-import { parseSigner, whoSigned } from '../../store/signed.ts'
+import { isFinishedBackupFolder, listBackupFolders } from '../../store/folders.ts'
+import { type BackupObject, hasObjectKind, type Manifest } from '../../store/manifest.ts'
+import { readBackupObject } from '../../store/open-object.ts'
+import { checkBackupSignature, parseSigner } from '../../store/signed.ts'
 import type { Store } from '../../store/store.ts'
-import { damagedAmong } from '../../store/verify-backup.ts'
+import { findDamagedObjects } from '../../store/verify-backup.ts'
 
-export const refuse = (
+export const nothingWrittenError = (
   code: 'USAGE' | 'REFUSED' | 'CHECK_FAILED',
   what: string | readonly string[],
   ...next: readonly string[]
@@ -35,7 +35,7 @@ interface ControlFiles {
   readonly skipped: readonly string[]
 }
 
-const askCluster = 'ask the cluster instead:  dcosctl init --master HOST'
+const askClusterHint = 'ask the cluster instead:  dcosctl init --master HOST'
 
 /** Enough for the known hosts of ten thousand agents. */
 const maxFileBytes = 32 * 1024 * 1024
@@ -44,7 +44,7 @@ const maxFileBytes = 32 * 1024 * 1024
  * Returns the cluster file and known_hosts of the newest usable backup.
  * @throws DcosctlError, StoreError
  */
-export async function readNewestIntact(store: Store, name: string, access: Access): Promise<ControlFiles> {
+export async function readNewestControlFiles(store: Store, name: string, access: Access): Promise<ControlFiles> {
   const { cluster, key } = await findSigned(store, name, access.signer)
   const catalog = await openCatalog(store, cluster, { trusted: [parseSigner(key)] })
   const skipped: string[] = []
@@ -54,10 +54,10 @@ export async function readNewestIntact(store: Store, name: string, access: Acces
     if (entry.is !== 'whole' || entry.signed.by !== 'trusted') continue
     signed++
     const { backup, manifest } = entry
-    const clusterFile = manifest.objects.find(object => hasKind(object, 'cluster-file'))
-    const hosts = manifest.objects.find(object => hasKind(object, 'known-hosts'))
+    const clusterFile = manifest.objects.find(object => hasObjectKind(object, 'cluster-file'))
+    const hosts = manifest.objects.find(object => hasObjectKind(object, 'known-hosts'))
     if (!clusterFile || !hosts) continue
-    const damaged = await damagedAmong(store, name, manifest, [clusterFile, hosts])
+    const damaged = await findDamagedObjects(store, name, manifest, [clusterFile, hosts])
     if (damaged.length > 0) {
       skipped.push(`${backup} was skipped: ${damaged.map(formatDamagedObject).join(', ')}.`)
       continue
@@ -67,7 +67,7 @@ export async function readNewestIntact(store: Store, name: string, access: Acces
     return { manifest, key, clusterFile: await read(clusterFile), hosts: await read(hosts), skipped }
   }
   const none = `${signed} backups of ${name} were signed by ${access.signer}, and none holds a cluster file${skipped.length > 0 ? ' that is intact' : ''}.`
-  throw refuse('CHECK_FAILED', [none, ...skipped.slice(0, 5)], askCluster)
+  throw nothingWrittenError('CHECK_FAILED', [none, ...skipped.slice(0, 5)], askClusterHint)
 }
 
 /** Finds the signer's full public key and the cluster's id in a signed backup, given only a fingerprint and a name. */
@@ -76,16 +76,16 @@ async function findSigned(
   name: string,
   signer: string,
 ): Promise<{ readonly cluster: Manifest['cluster']; readonly key: string }> {
-  const folders = (await listFolders(store, name)).filter(isFinished)
+  const folders = (await listBackupFolders(store, name)).filter(isFinishedBackupFolder)
   for (const { backup } of folders.toReversed()) {
     const seen = await readManifest(store, name, backup)
     if (!('manifest' in seen) || seen.manifest.cluster.name !== name) continue
-    const signed = await whoSigned(store, name, seen.manifest, [])
+    const signed = await checkBackupSignature(store, name, seen.manifest, [])
     if (signed.by === 'unknown-signer' && signed.fingerprint === signer)
       return { cluster: seen.manifest.cluster, key: signed.key }
   }
   const none = `None of the ${folders.length} backups of ${name} in ${store.where} was signed by ${signer}.`
-  throw refuse('CHECK_FAILED', none, askCluster)
+  throw nothingWrittenError('CHECK_FAILED', none, askClusterHint)
 }
 
 async function readText(
@@ -96,8 +96,12 @@ async function readText(
 ): Promise<string> {
   const isEncrypted = object.name.endsWith('.age')
   if (isEncrypted && identity === undefined)
-    throw refuse('USAGE', `${backup} is encrypted.`, 'name the file that age-keygen wrote:  --age-identity FILE')
-  const decrypt = isEncrypted && identity !== undefined ? await decrypterFor(identity) : undefined
-  const plain = openObject({ store, cluster: manifest.cluster.name, backup }, object, decrypt)
-  return (await collected(plain, maxFileBytes)).toString()
+    throw nothingWrittenError(
+      'USAGE',
+      `${backup} is encrypted.`,
+      'name the file that age-keygen wrote:  --age-identity FILE',
+    )
+  const decrypt = isEncrypted && identity !== undefined ? await loadDecrypter(identity) : undefined
+  const plain = readBackupObject({ store, cluster: manifest.cluster.name, backup }, object, decrypt)
+  return (await readStreamToBuffer(plain, maxFileBytes)).toString()
 }

@@ -5,32 +5,32 @@ import { DcosctlError } from '../../base/errors.ts'
 import type { Host } from '../../clients/ssh/host.ts'
 import { type EnsembleMember, memberSchema } from '../../cluster/config/schema.ts'
 import {
-  type Asker,
-  installationOf,
-  processesOn,
-  type ServerSetup,
-  UnreadableSettings,
+  listZookeeperProcesses,
+  type ProbeUser,
+  readSetupOfProcess,
+  UnreadableSettingsError,
+  type ZookeeperSetup,
 } from '../../cluster/ensemble/installation.ts'
-import type { ServerProcess } from '../../cluster/ensemble/processes.ts'
-import { isEveryAddress, isLoopbackHost, type ServerLine } from '../../formats/zookeeper/zoo-cfg.ts'
-import { namesOf } from '../../plan/facts/node-name.ts'
-import { type Access, type Logins, throwFirst } from './logins.ts'
+import type { ZookeeperProcess } from '../../cluster/ensemble/processes.ts'
+import { isLoopbackHost, isWildcardAddress, type ZooCfgServer } from '../../formats/zookeeper/zoo-cfg.ts'
+import { assignNodeNames } from '../../plan/facts/node-name.ts'
+import { type DiscoveryLogins, type SshAccess, throwFirstLoginFailure } from './logins.ts'
 
 export interface DiscoveredEnsemble {
   readonly members: readonly EnsembleMember[]
-  readonly access: Access
+  readonly access: SshAccess
 }
 
-interface Running extends ServerSetup {
+interface RunningServer extends ZookeeperSetup {
   readonly host: Host
   readonly hostname: string
   readonly address: string
-  readonly process: ServerProcess
+  readonly process: ZookeeperProcess
 }
 
 const timeoutMs = 30_000
 
-const refuse = (what: string, ...next: readonly string[]): DcosctlError =>
+const refusedError = (what: string, ...next: readonly string[]): DcosctlError =>
   new DcosctlError('REFUSED', { what, state: 'Nothing was written.', next })
 
 /**
@@ -39,39 +39,39 @@ const refuse = (what: string, ...next: readonly string[]): DcosctlError =>
  * @throws DcosctlError REFUSED
  */
 export async function discoverEnsemble(
-  logins: Logins,
-  as: Asker,
+  logins: DiscoveryLogins,
+  as: ProbeUser,
   port: number | undefined,
-  say: (text: string) => void,
+  log: (text: string) => void,
 ): Promise<DiscoveredEnsemble> {
   const host = await logins.host(logins.first.name)
-  const first = await serverOn(host, as, ({ clientPort }) => port === undefined || clientPort === port)
-  if (first.servers.length > 0) say(`Members: ${first.servers.map(line => line.host).join(', ')}.`)
+  const first = await findServer(host, as, ({ clientPort }) => port === undefined || clientPort === port)
+  if (first.servers.length > 0) log(`Members: ${first.servers.map(line => line.host).join(', ')}.`)
   const others = await Promise.all(
     first.servers
       .filter(({ id }) => id !== first.myid)
-      .map(async line => ({ ...line, address: await addressOn(host, line.host) })),
+      .map(async line => ({ ...line, address: await resolveOnHost(host, line.host) })),
   )
   const addresses = [first.address, ...others.map(({ address }) => address)]
   if (new Set(addresses).size < addresses.length || others.some(line => isLoopbackHost(line.address)))
-    throw refuse('Several members of this ensemble run on one host. dcosctl needs a host for each.')
+    throw refusedError('Several members of this ensemble run on one host. dcosctl needs a host for each.')
   const dials = await Promise.all(
-    others.map(line => (isIPv4(host.name) ? line.address : nameIfKnownHere(line.host, line.address))),
+    others.map(line => (isIPv4(host.name) ? line.address : preferResolvableName(line.host, line.address))),
   )
   logins.first = { ...logins.first, address: first.address }
-  throwFirst(await logins.reachOthers(dials))
+  throwFirstLoginFailure(await logins.reachOthers(dials))
   const rest = others.map(async (line, at) =>
-    serverOn(await logins.host(dials[at] ?? ''), as, found => isMemberOf(line, found), first.clientPort),
+    findServer(await logins.host(dials[at] ?? ''), as, found => matchesServerLine(line, found), first.clientPort),
   )
   const all = [first, ...(await Promise.all(rest))].toSorted((a, b) => (a.myid ?? 0) - (b.myid ?? 0))
-  const idsOf = ({ servers }: Running) => servers.map(({ id }) => id).join(', ')
+  const idsOf = ({ servers }: RunningServer) => servers.map(({ id }) => id).join(', ')
   const odd = all.find(server => idsOf(server) !== idsOf(first))
   if (odd)
-    throw refuse(
+    throw refusedError(
       `The members disagree: ${host.name} lists the servers ${idsOf(first)}, and ${odd.host.name} lists ${idsOf(odd)}.`,
       `compare the server lines of ${odd.dynamicConfig ?? odd.config} on both`,
     )
-  const members = all.map(server => memberOf(server, all, server === first ? logins.first.jump : undefined))
+  const members = all.map(server => toMember(server, all, server === first ? logins.first.jump : undefined))
   return { members, access: logins.access }
 }
 
@@ -79,55 +79,61 @@ export async function discoverEnsemble(
  * True if the server has this line's id and quorum port. A second ensemble on the same hosts has the same ids, and a
  * restore must never touch it.
  */
-export const isMemberOf = (
-  { id, quorumPort }: ServerLine,
-  { myid, servers }: Pick<ServerSetup, 'myid' | 'servers'>,
+export const matchesServerLine = (
+  { id, quorumPort }: ZooCfgServer,
+  { myid, servers }: Pick<ZookeeperSetup, 'myid' | 'servers'>,
 ): boolean => myid === id && servers.some(own => own.id === id && own.quorumPort === quorumPort)
 
 /**
  * Finds the matching ZooKeeper server on a host.
  * @param defaultPort the client port to prefer if several servers match
  */
-async function serverOn(
+async function findServer(
   host: Host,
-  as: Asker,
-  fits: (found: ServerSetup) => boolean,
-  usualPort?: number,
-): Promise<Running> {
-  const { addresses, processes } = await processesOn(host, as)
+  as: ProbeUser,
+  fits: (found: ZookeeperSetup) => boolean,
+  defaultPort?: number,
+): Promise<RunningServer> {
+  const { addresses, processes } = await listZookeeperProcesses(host, as)
   const looked = await Promise.allSettled(
-    processes.map(async process => ({ ...(await installationOf(host, as, process)), process })),
+    processes.map(async process => ({ ...(await readSetupOfProcess(host, as, process)), process })),
   )
   const fitting = looked.flatMap(one => (one.status === 'fulfilled' && fits(one.value) ? [one.value] : []))
-  const found = fitting.length === 1 ? fitting[0] : fitting.find(({ clientPort }) => clientPort === usualPort)
-  if (!found) throw whyNoServer(host, looked, fitting.length)
+  const found = fitting.length === 1 ? fitting[0] : fitting.find(({ clientPort }) => clientPort === defaultPort)
+  if (!found) throw noServerError(host, looked, fitting.length)
   if (found.clientPort === undefined)
-    throw refuse(
+    throw refusedError(
       `ZooKeeper on ${host.name} has no clientPort, and dcosctl does not speak TLS to it yet.`,
       `add to ${found.config} there:  clientPort=2181  and  clientPortAddress=127.0.0.1`,
     )
   const own = found.servers.find(({ id }) => id === found.myid)?.host
-  const names = [found.clientHost, own].filter(name => name !== undefined).filter(name => !isEveryAddress(name))
+  const names = [found.clientHost, own].filter(name => name !== undefined).filter(name => !isWildcardAddress(name))
   // Behind NAT, the address that the other members use is not one of the host's own.
-  const candidates = [...(await Promise.all(names.map(name => addressOn(host, name)))), host.name, ...addresses].filter(
-    name => isIPv4(name),
-  )
+  const candidates = [
+    ...(await Promise.all(names.map(name => resolveOnHost(host, name)))),
+    host.name,
+    ...addresses,
+  ].filter(name => isIPv4(name))
   const address = candidates.find(one => addresses.includes(one)) ?? candidates[0]
-  if (address === undefined) throw refuse(`${host.name} has no IPv4 address.`)
+  if (address === undefined) throw refusedError(`${host.name} has no IPv4 address.`)
   const hostname = (
     await host.run('hostname -s', { purpose: 'reading its host name', as: 'login', timeoutMs })
   ).stdout.trim()
   return { ...found, host, address, hostname }
 }
 
-function whyNoServer({ name }: Host, looked: readonly PromiseSettledResult<ServerSetup>[], fitting: number): unknown {
+function noServerError(
+  { name }: Host,
+  looked: readonly PromiseSettledResult<ZookeeperSetup>[],
+  fitting: number,
+): unknown {
   const failure: unknown = looked.find(one => one.status === 'rejected')?.reason
   if (fitting === 0 && failure)
-    return failure instanceof UnreadableSettings
-      ? refuse(`ZooKeeper runs on ${name}, but ${failure.message}.`)
+    return failure instanceof UnreadableSettingsError
+      ? refusedError(`ZooKeeper runs on ${name}, but ${failure.message}.`)
       : failure
   if (looked.length === 0)
-    return refuse(
+    return refusedError(
       `No ZooKeeper server runs on ${name}.`,
       'start it: init learns its settings from the process',
       "dcosctl can't work with servers in containers or inside other programs yet",
@@ -135,14 +141,14 @@ function whyNoServer({ name }: Host, looked: readonly PromiseSettledResult<Serve
   const servers = looked.flatMap(one =>
     one.status === 'fulfilled' ? [`port ${one.value.clientPort} (myid ${one.value.myid ?? 'none'})`] : [],
   )
-  return refuse(
+  return refusedError(
     `${fitting === 0 ? 'The server that is meant does not run' : 'Several servers run'} on ${name}. ZooKeeper is on ${servers.join(' and ')} there.`,
     `${fitting === 0 ? 'start it, or name another' : 'name one'}:  dcosctl init --zookeeper ${name}:PORT`,
   )
 }
 
 /** Resolves a name on the member itself, because this host may not know the name. */
-async function addressOn(host: Host, name: string): Promise<string> {
+async function resolveOnHost(host: Host, name: string): Promise<string> {
   if (isIPv4(name)) return name
   const { stdout } = await host.run('getent ahostsv4 -- "$1"', {
     purpose: "resolving a member's name",
@@ -152,24 +158,24 @@ async function addressOn(host: Host, name: string): Promise<string> {
   })
   const [address = ''] = stdout.split(/\s/)
   if (isIPv4(address)) return address
-  throw refuse(`${host.name} knows no IPv4 address of the member ${name}.`)
+  throw refusedError(`${host.name} knows no IPv4 address of the member ${name}.`)
 }
 
 /** Prefers the name if it resolves to this address here, because known_hosts and ~/.ssh/config then use names too. */
-const nameIfKnownHere = (name: string, address: string): Promise<string> =>
+const preferResolvableName = (name: string, address: string): Promise<string> =>
   lookup(name, { family: 4 }).then(
     found => (found.address === address ? name : address),
     () => address,
   )
 
-function memberOf(server: Running, all: readonly Running[], jump: string | undefined): EnsembleMember {
+function toMember(server: RunningServer, all: readonly RunningServer[], jump: string | undefined): EnsembleMember {
   const { myid, address, host, process, config, dataDir, dataLogDir, clientPort, clientHost = '' } = server
   const lines = all.flatMap(({ servers }) => servers.filter(({ id }) => id === myid))
   const knownAs = [...new Set(lines.map(line => line.host))].filter(
-    name => name !== address && !isEveryAddress(name) && !isLoopbackHost(name),
+    name => name !== address && !isWildcardAddress(name) && !isLoopbackHost(name),
   )
   const member = memberSchema.safeParse({
-    name: namesOf(all, []).get(address),
+    name: assignNodeNames(all, []).get(address),
     address,
     ...(host.name !== address && { host: host.name }),
     jump,
@@ -186,5 +192,5 @@ function memberOf(server: Running, all: readonly Running[], jump: string | undef
   })
   if (member.success) return member.data
   const problems = member.error.issues.map(({ path, message }) => `its ${path.join('.')} ${message}`)
-  throw refuse(`dcosctl can't work with ZooKeeper on ${host.name}: ${problems.join('; ')}.`)
+  throw refusedError(`dcosctl can't work with ZooKeeper on ${host.name}: ${problems.join('; ')}.`)
 }

@@ -8,11 +8,11 @@ import { isMap, parseDocument } from 'yaml'
 import { parseClusterFile } from '../../cluster/config/load.ts'
 import type { ClusterFile } from '../../cluster/config/schema.ts'
 import { openStore } from '../../cluster/context/open-store.ts'
-import { isBackupId, manifestName } from '../../store/manifest.ts'
+import { isBackupId, manifestFileName } from '../../store/manifest.ts'
 import { parseSigner } from '../../store/signed.ts'
 import type { Store } from '../../store/store.ts'
-import { sshKeys, writeNew } from './cluster-file.ts'
-import { readNewestIntact, refuse } from './control-files.ts'
+import { toSshSettings, writeFileExclusive } from './cluster-file.ts'
+import { nothingWrittenError, readNewestControlFiles } from './control-files.ts'
 import type { DiscoveredEnsemble } from './ensemble.ts'
 
 export interface RecoveryOptions {
@@ -41,9 +41,9 @@ export interface RecoveredFiles {
  * @throws DcosctlError, StoreError; then nothing was written
  */
 export async function recoverFromStore(lost: RecoveryOptions, path: string): Promise<RecoveredFiles> {
-  const { text, hosts, knownHosts, backup, file, notes } = await controlFiles(lost, path)
-  await writeNew(knownHosts, hosts)
-  await writeNew(path, text).catch(async (error: unknown) => {
+  const { text, hosts, knownHosts, backup, file, notes } = await loadControlFiles(lost, path)
+  await writeFileExclusive(knownHosts, hosts)
+  await writeFileExclusive(path, text).catch(async (error: unknown) => {
     await rm(knownHosts, { force: true })
     throw error
   })
@@ -59,41 +59,44 @@ export async function takeOverFromStore(
   path: string,
   { members, access }: DiscoveredEnsemble,
 ): Promise<Pick<RecoveredFiles, 'backup' | 'notes'> & { readonly file: ClusterFile }> {
-  const { text, backup, file, notes } = await controlFiles(lost, path)
+  const { text, backup, file, notes } = await loadControlFiles(lost, path)
   if (!file.members)
-    throw refuse('USAGE', `${file.cluster.name} is a DC/OS cluster: an ensemble can't take over its backups.`)
+    throw nothingWrittenError(
+      'USAGE',
+      `${file.cluster.name} is a DC/OS cluster: an ensemble can't take over its backups.`,
+    )
   const document = parseDocument(text)
   document.set('members', document.createNode(members))
-  document.set('ssh', document.createNode(sshKeys(access)))
-  await writeNew(path, document.toString({ lineWidth: 0 }))
+  document.set('ssh', document.createNode(toSshSettings(access)))
+  await writeFileExclusive(path, document.toString({ lineWidth: 0 }))
   return { backup, file, notes }
 }
 
-async function controlFiles(lost: RecoveryOptions, path: string) {
+async function loadControlFiles(lost: RecoveryOptions, path: string) {
   if (!/^SHA256:[A-Za-z0-9+/]{43}$/.test(lost.signer))
-    throw refuse(
+    throw nothingWrittenError(
       'USAGE',
       `--signer ${lost.signer} is not a fingerprint.`,
       'it begins with SHA256:, as init or the first backup printed it',
     )
-  const store = await openNamed(lost)
-  const cluster = await clusterIn(store, lost.name)
-  const { manifest, key, clusterFile, hosts, skipped } = await readNewestIntact(store, cluster, lost)
+  const store = await openSourceStore(lost)
+  const cluster = await findClusterName(store, lost.name)
+  const { manifest, key, clusterFile, hosts, skipped } = await readNewestControlFiles(store, cluster, lost)
   const knownHosts = `${path}.known_hosts`
   const text = withNewAccess(clusterFile, knownHosts, `${manifest.host} ${key}`)
   const parsed = parseClusterFile(text)
   if ('findings' in parsed) {
     const [first] = parsed.findings
-    throw refuse(
+    throw nothingWrittenError(
       'CHECK_FAILED',
       `The cluster file in ${manifest.backup} can't be used by this version: line ${first?.line}: ${first?.path} ${first?.says}.`,
     )
   }
-  const notes = [...skipped, ...(await sayOtherMainStore(parsed.file, store))]
+  const notes = [...skipped, ...(await warnIfOtherMainStore(parsed.file, store))]
   return { text, hosts, knownHosts, backup: manifest.backup, file: parsed.file, notes }
 }
 
-async function sayOtherMainStore(file: ClusterFile, used: Store): Promise<readonly string[]> {
+async function warnIfOtherMainStore(file: ClusterFile, used: Store): Promise<readonly string[]> {
   const main = file.store && (await openStore(file)).where
   if (main === undefined || main === used.where) return []
   return [
@@ -101,27 +104,31 @@ async function sayOtherMainStore(file: ClusterFile, used: Store): Promise<readon
   ]
 }
 
-async function openNamed({ from, endpoint, region = 'us-east-1' }: RecoveryOptions): Promise<Store> {
+async function openSourceStore({ from, endpoint, region = 'us-east-1' }: RecoveryOptions): Promise<Store> {
   const [, bucket, prefix = ''] = /^s3:\/\/([^/]+)(?:\/(.*?))?\/?$/.exec(from) ?? []
   if (bucket === undefined) {
-    const { directoryStore } = await import('../../store/directory.ts')
-    return directoryStore(resolve(from))
+    const { createDirectoryStore } = await import('../../store/directory.ts')
+    return createDirectoryStore(resolve(from))
   }
-  const { s3Store } = await import('../../store/s3.ts')
-  return s3Store({ bucket, prefix, region, endpoint, pathStyle: endpoint !== undefined }, () => new Date())
+  const { createS3Store } = await import('../../store/s3.ts')
+  return createS3Store({ bucket, prefix, region, endpoint, pathStyle: endpoint !== undefined }, () => new Date())
 }
 
-async function clusterIn(store: Store, named: string | undefined): Promise<string> {
+async function findClusterName(store: Store, named: string | undefined): Promise<string> {
   const names = new Set<string>()
   for await (const { key } of store.list(named === undefined ? '' : `${named}/`)) {
     const [cluster = '', backup = '', object] = key.split('/')
-    if (isBackupId(backup) && object === manifestName) names.add(cluster)
+    if (isBackupId(backup) && object === manifestFileName) names.add(cluster)
   }
   const [only, ...others] = names
   if (only === undefined)
-    throw refuse('CHECK_FAILED', `There is no backup${named ? ` of ${named}` : ''} in ${store.where}.`)
+    throw nothingWrittenError('CHECK_FAILED', `There is no backup${named ? ` of ${named}` : ''} in ${store.where}.`)
   if (others.length === 0) return only
-  throw refuse('USAGE', `${store.where} has backups of ${[...names].join(', ')}.`, 'choose one:  --name CLUSTER')
+  throw nothingWrittenError(
+    'USAGE',
+    `${store.where} has backups of ${[...names].join(', ')}.`,
+    'choose one:  --name CLUSTER',
+  )
 }
 
 /**
@@ -130,7 +137,8 @@ async function clusterIn(store: Store, named: string | undefined): Promise<strin
  */
 function withNewAccess(text: string, knownHosts: string, signer: string): string {
   const document = parseDocument(text)
-  if (!isMap(document.contents)) throw refuse('CHECK_FAILED', 'The cluster file in the backup is not valid.')
+  if (!isMap(document.contents))
+    throw nothingWrittenError('CHECK_FAILED', 'The cluster file in the backup is not valid.')
   document.setIn(['ssh', 'knownHosts'], document.createNode([knownHosts]))
   const before: unknown = document.toJS().signers ?? []
   const lines = Array.isArray(before) ? before.map(String) : []

@@ -2,16 +2,16 @@
 
 import { randomUUID } from 'node:crypto'
 import { resolve } from 'node:path'
-import { wrongUsage } from '../../base/errors.ts'
-import { counted } from '../../base/text/list-some.ts'
-import { quoteIfNeeded } from '../../clients/ssh/quote.ts'
-import { signingFor } from '../../cluster/context/open-store.ts'
-import { fingerprint } from '../../formats/ssh-key.ts'
-import { chosenNamePattern } from '../../plan/facts/node-name.ts'
-import { type BackupsJson, backupHint, reportBackupSetup } from './backup-report.ts'
-import { applyBackupSetup, type BackupFlags, hasBackupFlags, planBackupSetup } from './backup-setup.ts'
-import { refuseExisting, writeClusterFile } from './cluster-file.ts'
-import { type DiscoveredCluster, discover } from './discover.ts'
+import { usageError } from '../../base/errors.ts'
+import { formatCount } from '../../base/text/list-some.ts'
+import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
+import { openAccountSigningKeys } from '../../cluster/context/open-store.ts'
+import { sshKeyFingerprint } from '../../formats/ssh-key.ts'
+import { nodeNamePattern } from '../../plan/facts/node-name.ts'
+import { type BackupSetupJson, backupSetupHint, reportBackupSetup } from './backup-report.ts'
+import { applyBackupSetup, type BackupSetupFlags, hasBackupSetupFlags, planBackupSetup } from './backup-setup.ts'
+import { assertNoClusterFile, writeClusterFile } from './cluster-file.ts'
+import { type DiscoveredCluster, discoverFromHost } from './discover.ts'
 import type { DiscoveredEnsemble } from './ensemble.ts'
 import { type RecoveryOptions, recoverFromStore, takeOverFromStore } from './from-store.ts'
 
@@ -19,15 +19,15 @@ type MasterFlag = 'master' | 'zookeeper' | 'user' | 'jump' | 'known-hosts'
 type StoreFlag = 'from' | 'signer' | 'endpoint' | 'region' | 'age-identity'
 type InitFlags = {
   readonly [flag in MasterFlag | StoreFlag | 'identity' | 'name' | 'config']: string | undefined
-} & BackupFlags
+} & BackupSetupFlags
 
-interface Created {
+interface InitResult {
   readonly text: string
   /** The part of the text that the operator must also see with `--json`. */
   readonly notice?: string
   readonly json:
     | Awaited<ReturnType<typeof recoverFromStore>>
-    | ({ readonly path: string; readonly backups?: BackupsJson } & Pick<
+    | ({ readonly path: string; readonly backups?: BackupSetupJson } & Pick<
         DiscoveredCluster,
         'clusterId' | 'masters' | 'agents'
       >)
@@ -35,35 +35,42 @@ interface Created {
         readonly path: string
         readonly kind: 'zookeeper'
         readonly clusterId: string
-        readonly backups?: BackupsJson
+        readonly backups?: BackupSetupJson
       } & Pick<DiscoveredEnsemble, 'members'>)
 }
 
-const next = 'Next, check the cluster:  dcosctl check'
+const nextStepHint = 'Next, check the cluster:  dcosctl check'
 
 /**
  * Runs `dcosctl init`.
  * @param root the folder where dcosctl is installed
  */
-export async function init(flags: InitFlags, root: string, say: (text: string) => void): Promise<Created> {
+export async function initClusterFile(
+  flags: InitFlags,
+  root: string,
+  log: (text: string) => void,
+): Promise<InitResult> {
   const { zookeeper, master = zookeeper, name } = flags
   const path = resolve(flags.config ?? process.env.DCOSCTL_CONFIG ?? 'dcosctl.yaml')
-  refuseExisting(path)
-  if (name !== undefined && !chosenNamePattern.test(name))
-    throw wrongUsage(`--name ${name} is not a name: use letters, digits, dots and dashes.`)
-  if (flags.from !== undefined && hasBackupFlags(flags))
-    throw wrongUsage(
+  assertNoClusterFile(path)
+  if (name !== undefined && !nodeNamePattern.test(name))
+    throw usageError(`--name ${name} is not a name: use letters, digits, dots and dashes.`)
+  if (flags.from !== undefined && hasBackupSetupFlags(flags))
+    throw usageError(
       '--from takes the store and the encryption from the backup.',
       'leave out --store, --new-age-key, --encrypt-to and --no-encryption',
     )
-  const lost = await storeNamed(flags)
+  const lost = await parseRecoveryFlags(flags)
   if (master === undefined) return onNewControlHost(lost, flags, path)
   const backups = await planBackupSetup(flags, path)
   const expected = zookeeper === undefined ? 'dcos' : 'zookeeper'
-  const found = await discover({ ...loginTo(master, flags), expected, newKnownHosts: `${path}.known_hosts` }, say)
+  const found = await discoverFromHost(
+    { ...parseLoginTarget(master, flags), expected, newKnownHosts: `${path}.known_hosts` },
+    log,
+  )
   if (lost) {
     if ('members' in found) return takeOver(lost, path, found)
-    throw wrongUsage(`${master} is a DC/OS master, and only an ensemble can take over the id of another.`)
+    throw usageError(`${master} is a DC/OS master, and only an ensemble can take over the id of another.`)
   }
   const cluster = 'members' in found ? { ...found, clusterId: randomUUID() } : found
   const schema = resolve(root, 'runbooks/cluster-file.schema.json')
@@ -72,11 +79,11 @@ export async function init(flags: InitFlags, root: string, say: (text: string) =
     'members' in cluster ? createdEnsemble(path, cluster.clusterId, cluster) : createdCluster(path, cluster)
   if (!backups) {
     await write()
-    return { text: [text, next, backupHint].join('\n'), json }
+    return { text: [text, nextStepHint, backupSetupHint].join('\n'), json }
   }
   await applyBackupSetup(backups, write)
   const report = await reportBackupSetup(backups)
-  const config = path === resolve('dcosctl.yaml') ? '' : ` --config ${quoteIfNeeded(path)}`
+  const config = path === resolve('dcosctl.yaml') ? '' : ` --config ${shellQuoteIfNeeded(path)}`
   return {
     text: [text, report.text, `Next, take the first backup:  dcosctl backup${config}`].join('\n'),
     notice: report.text,
@@ -87,13 +94,13 @@ export async function init(flags: InitFlags, root: string, say: (text: string) =
 function createdCluster(path: string, { masters, agents, clusterId }: DiscoveredCluster) {
   const names = masters.map(node => node.name).join(', ')
   return {
-    text: `Created ${path}: ${counted(masters.length, 'master')} (${names}), ${counted(agents.length, 'agent')}.`,
+    text: `Created ${path}: ${formatCount(masters.length, 'master')} (${names}), ${formatCount(agents.length, 'agent')}.`,
     json: { path, clusterId, masters, agents },
   }
 }
 
-const nameOne = () =>
-  wrongUsage(
+const missingSourceError = () =>
+  usageError(
     'Name either a master, a ZooKeeper server, or a store with backups and the fingerprint of their signer.',
     'for a running cluster:  dcosctl init --master HOST',
     'for ZooKeeper without DC/OS:  dcosctl init --zookeeper HOST',
@@ -101,7 +108,7 @@ const nameOne = () =>
   )
 
 /** Returns the options for `--from`. Without `--signer`, the backups must be signed with this account's key. */
-async function storeNamed({
+async function parseRecoveryFlags({
   from,
   signer,
   endpoint,
@@ -112,49 +119,53 @@ async function storeNamed({
 }: InitFlags): Promise<RecoveryOptions | undefined> {
   if (from === undefined) {
     const bucketFlag = newStore === undefined ? (endpoint ?? region) : undefined
-    if ((signer ?? bucketFlag ?? identity) !== undefined) throw nameOne()
+    if ((signer ?? bucketFlag ?? identity) !== undefined) throw missingSourceError()
     return undefined
   }
   const store = { from, endpoint, region, identity, name }
   if (signer !== undefined) return { ...store, signer }
-  const own = await signingFor({ signers: [] }, process.env).ownKey()
-  if (own.is === 'usable') return { ...store, signer: fingerprint(own.key.publicKey) }
-  throw wrongUsage(
+  const own = await openAccountSigningKeys({ signers: [] }, process.env).ownKey()
+  if (own.is === 'usable') return { ...store, signer: sshKeyFingerprint(own.key.publicKey) }
+  throw usageError(
     '--from needs to know who signed the backups.',
     'add the fingerprint that init or the first backup printed:  --signer SHA256:…',
   )
 }
 
-async function onNewControlHost(lost: RecoveryOptions | undefined, flags: InitFlags, path: string): Promise<Created> {
-  if (!lost || (flags.user ?? flags.jump ?? flags['known-hosts']) !== undefined) throw nameOne()
+async function onNewControlHost(
+  lost: RecoveryOptions | undefined,
+  flags: InitFlags,
+  path: string,
+): Promise<InitResult> {
+  if (!lost || (flags.user ?? flags.jump ?? flags['known-hosts']) !== undefined) throw missingSourceError()
   const json = await recoverFromStore({ ...lost, identity: lost.identity ?? flags.identity }, path)
   const lines = [
     `Created ${path} and ${json.knownHosts} from backup ${json.backup} of ${json.cluster}.`,
     ...json.notes,
     'Backups contain no SSH keys or other secrets. Copy the files that the cluster file names to this host.',
-    next,
+    nextStepHint,
   ]
   return { text: lines.join('\n'), json }
 }
 
-async function takeOver(lost: RecoveryOptions, path: string, found: DiscoveredEnsemble): Promise<Created> {
+async function takeOver(lost: RecoveryOptions, path: string, found: DiscoveredEnsemble): Promise<InitResult> {
   const { backup, file, notes } = await takeOverFromStore(lost, path, found)
   const lines = [
     `They take over the id and the backups of ${file.cluster.name} (${file.masters.map(({ name }) => name).join(', ')}).`,
     ...notes,
-    `Next, see what a restore would do:  dcosctl restore ${backup} --only zookeeper --plan --config ${quoteIfNeeded(path)}`,
+    `Next, see what a restore would do:  dcosctl restore ${backup} --only zookeeper --plan --config ${shellQuoteIfNeeded(path)}`,
   ]
   const { text, json } = createdEnsemble(path, file.cluster.id, found)
   return { text: [text, ...lines].join('\n'), json }
 }
 
 const createdEnsemble = (path: string, clusterId: string, { members }: DiscoveredEnsemble) => ({
-  text: `Created ${path}: ZooKeeper with ${counted(members.length, 'member')} (${members.map(({ name }) => name).join(', ')}).`,
+  text: `Created ${path}: ZooKeeper with ${formatCount(members.length, 'member')} (${members.map(({ name }) => name).join(', ')}).`,
   json: { path, kind: 'zookeeper' as const, clusterId, members },
 })
 
 /** Accepts `core@m1`, as for ssh, or a connection string such as `zk1:2181,zk2:2181/solr`. */
-function loginTo(master: string, { zookeeper, user, jump, identity, 'known-hosts': knownHosts }: InitFlags) {
+function parseLoginTarget(master: string, { zookeeper, user, jump, identity, 'known-hosts': knownHosts }: InitFlags) {
   const at = master.lastIndexOf('@')
   const [, host = master.slice(at + 1), port] =
     (zookeeper && /^([^:,/]+)(?::(\d+))?([,/]|$)/.exec(master.slice(at + 1))) || []

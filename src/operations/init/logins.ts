@@ -1,35 +1,35 @@
 // Logs in to nodes without a cluster file, and works out the SSH settings for that file.
 import { appendFile } from 'node:fs/promises'
-import { mapParallel, nodesAtOnce } from '../../base/parallel.ts'
-import { HostKeyUnknown, Unreachable } from '../../clients/ssh/errors.ts'
-import type { Host, Hosts } from '../../clients/ssh/host.ts'
-import { defaultKeepalive, openHosts } from '../../clients/ssh/hosts.ts'
-import { knownHostsLine } from '../../clients/ssh/known-hosts.ts'
-import { configuredFor, type NodeToReach, type SshSettings } from '../../clients/ssh/route.ts'
-import { confirmKeys } from './confirm-keys.ts'
+import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
+import { HostKeyUnknownError, NodeUnreachableError } from '../../clients/ssh/errors.ts'
+import type { Host, HostPool } from '../../clients/ssh/host.ts'
+import { createHostPool, defaultKeepalive } from '../../clients/ssh/hosts.ts'
+import { formatKnownHostsLine } from '../../clients/ssh/known-hosts.ts'
+import { loadSshHostSettings, type NodeSshAddress, type SshSettings } from '../../clients/ssh/route.ts'
+import { confirmHostKeys } from './confirm-keys.ts'
 
 /** The settings for the `ssh:` section of the cluster file. */
-export type Access = Pick<SshSettings, 'user' | 'identities' | 'knownHosts' | 'jump'>
+export type SshAccess = Pick<SshSettings, 'user' | 'identities' | 'knownHosts' | 'jump'>
 
 /** The login error of each node that failed. */
 type Failures = ReadonlyMap<string, unknown>
 
-export class Logins implements Hosts {
-  access: Access
+export class DiscoveryLogins implements HostPool {
+  access: SshAccess
   /** The node that discovery starts from. Its name is the host that the operator typed. */
-  first: NodeToReach
+  first: NodeSshAddress
   readonly #newKnownHosts: string
   readonly #say: (text: string) => void
-  readonly #byName = new Map<string, Hosts>()
-  readonly #opened: Hosts[] = []
+  readonly #byName = new Map<string, HostPool>()
+  readonly #opened: HostPool[] = []
   #knowsWayToOthers = false
 
   /** @param newKnownHosts the file for confirmed keys */
-  constructor(master: string, access: Access, newKnownHosts: string, say: (text: string) => void) {
+  constructor(master: string, access: SshAccess, newKnownHosts: string, log: (text: string) => void) {
     this.access = access
     this.first = { name: master, host: master, address: master }
     this.#newKnownHosts = newKnownHosts
-    this.#say = say
+    this.#say = log
   }
 
   host(name: string): Promise<Host> {
@@ -48,7 +48,7 @@ export class Logins implements Hosts {
    */
   async reachFirst(address: string = this.first.address): Promise<Host> {
     this.first = { ...this.first, address }
-    throwFirst(await this.#login([this.first]))
+    throwFirstLoginFailure(await this.#login([this.first]))
     return this.host(this.first.name)
   }
 
@@ -63,7 +63,7 @@ export class Logins implements Hosts {
     const arePrivate =
       this.first.host !== this.first.address &&
       this.access.jump === undefined &&
-      addresses.every(address => failures.get(address) instanceof Unreachable)
+      addresses.every(address => failures.get(address) instanceof NodeUnreachableError)
     return (arePrivate && (await this.#throughFirst(nodes))) || failures
   }
 
@@ -73,8 +73,8 @@ export class Logins implements Hosts {
 
   /** An alias in ~/.ssh/config usually names one master only. The other nodes need its user, keys and jump host too. */
   async #borrowSettings(address: string): Promise<void> {
-    const alias = await configuredFor(this.first.host, this.#settings)
-    const other = await configuredFor(address, this.#settings)
+    const alias = await loadSshHostSettings(this.first.host, this.#settings)
+    const other = await loadSshHostSettings(address, this.#settings)
     const { user, identities, jump } = this.access
     this.access = {
       ...this.access,
@@ -88,7 +88,7 @@ export class Logins implements Hosts {
    * Retries with the first master as a jump host, like `dcos node ssh --master-proxy`. Undefined if that reaches no
    * node either.
    */
-  async #throughFirst(nodes: readonly NodeToReach[]): Promise<Failures | undefined> {
+  async #throughFirst(nodes: readonly NodeSshAddress[]): Promise<Failures | undefined> {
     const { host } = this.first
     const jump = this.access.user === undefined ? host : `${this.access.user}@${host}`
     this.#say(`The other nodes don't answer directly. Trying through ${host} …`)
@@ -107,25 +107,27 @@ export class Logins implements Hosts {
    * trusted.
    * @throws DcosctlError REFUSED
    */
-  async #login(nodes: readonly NodeToReach[]): Promise<Failures> {
-    const hosts = openHosts({ nodes, ssh: this.#settings, pulse: defaultKeepalive, afterLogin: async () => {} })
+  async #login(nodes: readonly NodeSshAddress[]): Promise<Failures> {
+    const hosts = createHostPool({ nodes, ssh: this.#settings, pulse: defaultKeepalive, afterLogin: async () => {} })
     this.#opened.push(hosts)
     const failures = new Map<string, unknown>()
-    await mapParallel(nodes, nodesAtOnce, async ({ name }) => {
+    await mapParallel(nodes, maxParallelNodes, async ({ name }) => {
       this.#byName.set(name, hosts)
       await hosts.host(name).catch((error: unknown) => failures.set(name, error))
     })
-    const offered = [...failures.values()].flatMap(error => (error instanceof HostKeyUnknown ? [error.offered] : []))
+    const offered = [...failures.values()].flatMap(error =>
+      error instanceof HostKeyUnknownError ? [error.offered] : [],
+    )
     if (offered.length === 0) return failures
-    const byLine = new Map(offered.map(one => [knownHostsLine(one.host, one.port, one.key), one]))
-    await confirmKeys([...byLine.values()], this.#say)
+    const byLine = new Map(offered.map(one => [formatKnownHostsLine(one.host, one.port, one.key), one]))
+    await confirmHostKeys([...byLine.values()], this.#say)
     await appendFile(this.#newKnownHosts, [...byLine.keys()].join(''), { mode: 0o600 })
     this.access = { ...this.access, knownHosts: [...new Set([...this.access.knownHosts, this.#newKnownHosts])] }
-    const again = await this.#login(nodes.filter(({ name }) => failures.get(name) instanceof HostKeyUnknown))
-    return new Map([...[...failures].filter(([, error]) => !(error instanceof HostKeyUnknown)), ...again])
+    const again = await this.#login(nodes.filter(({ name }) => failures.get(name) instanceof HostKeyUnknownError))
+    return new Map([...[...failures].filter(([, error]) => !(error instanceof HostKeyUnknownError)), ...again])
   }
 }
 
-export function throwFirst(failures: Failures): void {
+export function throwFirstLoginFailure(failures: Failures): void {
   for (const error of failures.values()) throw error
 }

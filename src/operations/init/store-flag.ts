@@ -1,11 +1,11 @@
 // Parses `--store`, and checks that the store can be used.
 
 import { resolve } from 'node:path'
-import { because, refused, wrongUsage } from '../../base/errors.ts'
+import { errorMessage, refusedError, usageError } from '../../base/errors.ts'
 import { openStore } from '../../cluster/context/open-store.ts'
-import { missingMount, mountsOfThisHost } from '../../store/mounts.ts'
+import { findMissingMount, readLocalMounts } from '../../store/mounts.ts'
 import { StoreError } from '../../store/store.ts'
-import { exists, requireCreatable, requireExpanded, requireWritableFolder } from './paths.ts'
+import { assertNoLeadingTilde, assertPathCreatable, assertWritableFolder, pathOrLinkExists } from './paths.ts'
 
 interface Bucket {
   readonly bucket: string
@@ -32,10 +32,10 @@ const storeExamples = ['a folder:  --store /srv/backups', 'or a bucket:  --store
 export function parseStoreFlag(text: string, flags: BucketFlags): StoreSetting {
   if (text.startsWith('s3://')) return { s3: parseBucket(text.slice('s3://'.length), flags) }
   if (text.trim() === '' || /^[^/]*:/.test(text))
-    throw wrongUsage('--store is neither a folder of this host nor an s3:// URL.', ...storeExamples)
+    throw usageError('--store is neither a folder of this host nor an s3:// URL.', ...storeExamples)
   if ((flags.endpoint ?? flags.region) !== undefined)
-    throw wrongUsage('--endpoint and --region are for a bucket, and --store names a folder.', ...storeExamples)
-  requireExpanded('--store', text)
+    throw usageError('--endpoint and --region are for a bucket, and --store names a folder.', ...storeExamples)
+  assertNoLeadingTilde('--store', text)
   return { directory: resolve(text) }
 }
 
@@ -43,14 +43,14 @@ function parseBucket(text: string, { endpoint, region }: BucketFlags): Bucket {
   const [bucket = '', ...path] = text.split('/')
   const prefix = path.join('/').replace(/\/$/, '')
   if (!/^[A-Za-z0-9][\w.-]{2,254}$/.test(bucket))
-    throw wrongUsage(
+    throw usageError(
       '--store names no bucket: a name has 3 or more letters, digits, dots and dashes.',
       'name the bucket first, and its server separately:  --store s3://BUCKET/PREFIX --endpoint URL',
     )
   if (region !== undefined && !/^[\w-]+$/.test(region))
-    throw wrongUsage(`--region ${region} is not a region.`, 'for example:  --region eu-central-1')
+    throw usageError(`--region ${region} is not a region.`, 'for example:  --region eu-central-1')
   if (endpoint !== undefined && !(/^https?:\/\/[^@\s]+$/.test(endpoint) && URL.canParse(endpoint)))
-    throw wrongUsage(
+    throw usageError(
       '--endpoint must be an http:// or https:// URL without credentials.',
       'for example:  --endpoint https://s3.example.com',
     )
@@ -62,20 +62,20 @@ function parseBucket(text: string, { endpoint, region }: BucketFlags): Bucket {
   }
 }
 
-export const formatStore = (store: StoreSetting): string =>
+export const formatStoreSetting = (store: StoreSetting): string =>
   'directory' in store ? store.directory : ['s3:/', store.s3.bucket, store.s3.prefix].filter(Boolean).join('/')
 
 /**
  * Checks the store without writing to it. A folder may be missing, but its parent must exist.
  * @throws DcosctlError
  */
-export async function checkStore(store: StoreSetting): Promise<void> {
+export async function assertStoreUsable(store: StoreSetting): Promise<void> {
   if ('s3' in store) return checkBucket(store.s3)
   const { directory } = store
-  const unmounted = missingMount(directory, await mountsOfThisHost())
+  const unmounted = findMissingMount(directory, await readLocalMounts())
   if (unmounted !== undefined)
-    throw wrongUsage(`${directory} is on ${unmounted}, which is in /etc/fstab but not mounted.`, `mount ${unmounted}`)
-  await ((await exists(directory)) ? requireWritableFolder(directory) : requireCreatable(directory))
+    throw usageError(`${directory} is on ${unmounted}, which is in /etc/fstab but not mounted.`, `mount ${unmounted}`)
+  await ((await pathOrLinkExists(directory)) ? assertWritableFolder(directory) : assertPathCreatable(directory))
 }
 
 async function checkBucket(bucket: Bucket): Promise<void> {
@@ -87,6 +87,6 @@ async function checkBucket(bucket: Bucket): Promise<void> {
     const correct = 'check that the bucket exists, and correct --store, --region or --endpoint'
     // The other suggestions refer to the cluster file, which doesn't exist yet.
     const hasRemedy = error.trouble === 'denied' || error.trouble === 'unreachable'
-    throw refused(`${because(error)}.`, ...(hasRemedy && error.remedy ? [error.remedy] : []), correct)
+    throw refusedError(`${errorMessage(error)}.`, ...(hasRemedy && error.remedy ? [error.remedy] : []), correct)
   }
 }

@@ -1,36 +1,39 @@
 // Resolves the agents that the operator wants to drain or activate.
 
-import { refused } from '../../base/errors.ts'
-import { drainsSince } from '../../clients/mesos/drain.ts'
-import { isOlder, masterVersion } from '../../clients/mesos/master.ts'
-import { masterNames, serviceOn, type World } from '../../cluster/context/world.ts'
-import { restartOn } from '../../cluster/dcos/units.ts'
-import { discoverAgents, leadingMaster } from '../../cluster/discovery/mesos-leader.ts'
+import { refusedError } from '../../base/errors.ts'
+import { minDrainMesosVersion } from '../../clients/mesos/drain.ts'
+import { fetchMesosVersion, isOlderMesosVersion } from '../../clients/mesos/master.ts'
+import { type ClusterContext, createServiceClient, listMasterNames } from '../../cluster/context/world.ts'
+import { buildRestartHint } from '../../cluster/dcos/units.ts'
+import { discoverAgents, findLeadingMaster } from '../../cluster/discovery/mesos-leader.ts'
 import { chooseNodes } from './choose-nodes.ts'
 
 /**
  * Returns the named agents, and all others.
  * @throws DcosctlError USAGE, or REFUSED for a master, an agent that Mesos does not list, or a Mesos that is too old
  */
-export async function chooseAgents(world: World, names: readonly string[]) {
-  const nodes = await chooseNodes(world, { names })
-  const masters = masterNames(world)
+export async function selectDrainableAgents(ctx: ClusterContext, names: readonly string[]) {
+  const nodes = await chooseNodes(ctx, { names })
+  const masters = listMasterNames(ctx)
   const master = nodes.find(name => masters.includes(name))
   if (master !== undefined)
-    throw refused(
+    throw refusedError(
       `${master} is a master. Only agents can be drained and activated.`,
       "restart masters one at a time:  dcosctl node restart --masters --reason '…'",
     )
-  const listed = await discoverAgents(world)
+  const listed = await discoverAgents(ctx)
   const missing = nodes.find(name => !listed.some(agent => agent.name === name))
-  if (missing !== undefined) throw refused(`${missing} is not registered with Mesos.`, restartOn(missing, 'agent'))
+  if (missing !== undefined)
+    throw refusedError(`${missing} is not registered with Mesos.`, buildRestartHint(missing, 'agent'))
   const chosen = listed.filter(({ name }) => nodes.includes(name))
-  const leader = await leadingMaster(world)
-  const version = await masterVersion(serviceOn(world, leader, 'mesos'))
-  const old = [{ name: leader, version }, ...chosen].find(each => isOlder(each.version ?? drainsSince, drainsSince))
+  const leader = await findLeadingMaster(ctx)
+  const version = await fetchMesosVersion(createServiceClient(ctx, leader, 'mesos'))
+  const old = [{ name: leader, version }, ...chosen].find(each =>
+    isOlderMesosVersion(each.version ?? minDrainMesosVersion, minDrainMesosVersion),
+  )
   if (old)
-    throw refused(
-      `${old.name} runs Mesos ${old.version}. To drain an agent, Mesos has to be ${drainsSince} or newer, as in DC/OS 2.0.`,
+    throw refusedError(
+      `${old.name} runs Mesos ${old.version}. To drain an agent, Mesos has to be ${minDrainMesosVersion} or newer, as in DC/OS 2.0.`,
     )
   return { chosen, others: listed.filter(({ name }) => !nodes.includes(name)) }
 }

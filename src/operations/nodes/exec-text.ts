@@ -1,9 +1,9 @@
 // Formats the output of `node exec`, with the node's name in front of each line.
-import { listSome } from '../../base/text/list-some.ts'
-import { type Executed, hasFailed } from './exec.ts'
+import { formatShortList } from '../../base/text/list-some.ts'
+import { hasExecFailed, type NodeExecResult } from './exec.ts'
 
 /** Prefixes each line with the node's name, as in `m1: text`. */
-export const prefixed = (node: string, output: string): string =>
+export const prefixLinesWithNode = (node: string, output: string): string =>
   output === ''
     ? ''
     : output
@@ -13,13 +13,13 @@ export const prefixed = (node: string, output: string): string =>
         .join('')
 
 /** Summarizes the nodes where the command failed; undefined if there are none. */
-export function sayFailed(all: readonly Executed[]): string | undefined {
-  const failed = all.filter(hasFailed)
+export function formatExecFailures(all: readonly NodeExecResult[]): string | undefined {
+  const failed = all.filter(hasExecFailed)
   if (failed.length === 0) return undefined
-  return `Failed on ${failed.length} of ${all.length} nodes: ${listSome(failed.map(sayOne), '; ')}.`
+  return `Failed on ${failed.length} of ${all.length} nodes: ${formatShortList(failed.map(formatFailure), '; ')}.`
 }
 
-function sayOne(executed: Executed): string {
+function formatFailure(executed: NodeExecResult): string {
   if ('error' in executed) return `${executed.node} (${executed.error})`
   return `${executed.node} (${executed.timedOut ? 'stopped at the time limit' : `exit ${executed.exit}`})`
 }

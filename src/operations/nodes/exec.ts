@@ -1,10 +1,10 @@
 // Runs one command on many nodes in parallel.
-import { because } from '../../base/errors.ts'
-import { mapParallel, nodesAtOnce } from '../../base/parallel.ts'
-import type { World } from '../../cluster/context/world.ts'
+import { errorMessage } from '../../base/errors.ts'
+import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
 import type { NodeName } from '../../plan/types.ts'
 
-export interface ExecOrder {
+export interface NodeExecRequest {
   /** A single element is a shell command line; several are a program and its arguments. */
   readonly command: readonly string[]
   readonly as: 'login' | 'root'
@@ -12,64 +12,64 @@ export interface ExecOrder {
   readonly timeoutSeconds: number
 }
 
-export type Executed = { readonly node: NodeName } & (
+export type NodeExecResult = { readonly node: NodeName } & (
   | { readonly exit: number; readonly stdout: string; readonly stderr: string; readonly timedOut: boolean }
   /** The node was unreachable, or its response was lost. The command may still have run. */
   | { readonly error: string }
 )
 
 /** `$1` is the timeout in seconds, followed by the command. The node enforces it even if the connection is lost. */
-const script = `
+const execScript = `
 limit=$1
 shift
 [ "$#" -gt 1 ] || set -- /bin/sh -c "$1"
 exec timeout -k 5 "$limit" "$@"`
 
 /** The exit codes of coreutils' `timeout`; 137 means that the command had to be killed. */
-const timeoutExits: readonly number[] = [124, 137]
+const timeoutExitCodes: readonly number[] = [124, 137]
 
 /** Extra time for the node to kill the command and report back. */
 const graceMs = 15_000
 
 /** Runs the command on all nodes. `onResult` is called for each node as soon as it is done. */
 export async function execOnNodes(
-  { hosts }: Pick<World, 'hosts'>,
+  { hosts }: Pick<ClusterContext, 'hosts'>,
   nodes: readonly NodeName[],
-  order: ExecOrder,
-  told: (executed: Executed) => void,
-): Promise<readonly Executed[]> {
-  return mapParallel(nodes, nodesAtOnce, async node => {
+  order: NodeExecRequest,
+  onResult: (executed: NodeExecResult) => void,
+): Promise<readonly NodeExecResult[]> {
+  return mapParallel(nodes, maxParallelNodes, async node => {
     const executed = await execOn({ hosts }, node, order)
-    told(executed)
+    onResult(executed)
     return executed
   })
 }
 
 async function execOn(
-  { hosts }: Pick<World, 'hosts'>,
+  { hosts }: Pick<ClusterContext, 'hosts'>,
   node: NodeName,
-  { command, as, timeoutSeconds }: ExecOrder,
-): Promise<Executed> {
+  { command, as, timeoutSeconds }: NodeExecRequest,
+): Promise<NodeExecResult> {
   try {
     const host = await hosts.host(node)
     const begun = performance.now()
     const args = [String(timeoutSeconds), ...command]
-    const ran = await host.run(script, {
+    const ran = await host.run(execScript, {
       purpose: 'running your command',
       as,
       args,
       timeoutMs: timeoutSeconds * 1000 + graceMs,
     })
-    const timedOut = timeoutExits.includes(ran.exit) && performance.now() - begun >= timeoutSeconds * 1000
+    const timedOut = timeoutExitCodes.includes(ran.exit) && performance.now() - begun >= timeoutSeconds * 1000
     return { node, ...ran, timedOut }
   } catch (error) {
-    return { node, error: because(error) }
+    return { node, error: errorMessage(error) }
   }
 }
 
-export const hasFailed = (executed: Executed): boolean => 'error' in executed || executed.exit !== 0
+export const hasExecFailed = (executed: NodeExecResult): boolean => 'error' in executed || executed.exit !== 0
 
 /**
  * Returns 0, or 200 plus the number of failed nodes (at most 254). No other dcosctl error or signal uses these codes.
  */
-export const exitOfFailed = (failed: number): number => (failed === 0 ? 0 : 200 + Math.min(failed, 54))
+export const exitCodeForFailedNodes = (failed: number): number => (failed === 0 ? 0 : 200 + Math.min(failed, 54))

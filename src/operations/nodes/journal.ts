@@ -1,8 +1,8 @@
 // Reads a unit's new entries from one node's systemd journal.
 import { z } from 'zod'
 import type { Host } from '../../clients/ssh/host.ts'
-import { outputOf } from '../../clients/ssh/output-of.ts'
-import { unitPrefix } from '../../cluster/dcos/units.ts'
+import { runScriptOrThrow } from '../../clients/ssh/output-of.ts'
+import { dcosUnitPrefix } from '../../cluster/dcos/units.ts'
 
 export interface JournalEntry {
   /** Microseconds since the epoch, by the node's clock. */
@@ -10,7 +10,7 @@ export interface JournalEntry {
   readonly text: string
 }
 
-export interface Read {
+export interface JournalBatch {
   readonly entries: readonly JournalEntry[]
   /** The node's time just before reading. The batch has every entry up to that time. */
   readonly upTo: number
@@ -24,7 +24,7 @@ export interface Read {
 }
 
 /** The most entries to read from one node at a time. */
-export const mostEntries = 20_000
+export const maxJournalEntries = 20_000
 
 /**
  * Takes the unit, the start position and the maximum number of entries. It queries the unit with and without the
@@ -32,11 +32,11 @@ export const mostEntries = 20_000
  * `--since`, `-n` keeps the oldest entries, and in systemd 219 it doesn't work with `--reverse`, so `head` sets the
  * limit.
  */
-const script = `
+const readJournalScript = `
 date +%s%6N
 fields=--output-fields=MESSAGE
 journalctl "$fields" -n 0 >/dev/null 2>&1 || fields=--quiet
-entries() { journalctl -o json --all --no-pager --quiet "$fields" --unit="$unit" --unit="${unitPrefix}$unit" "$@"; }
+entries() { journalctl -o json --all --no-pager --quiet "$fields" --unit="$unit" --unit="${dcosUnitPrefix}$unit" "$@"; }
 unit=$1
 case $2 in --since=*) ;; *) entries "$2" -n "$3"; exit ;; esac
 exec 3>&1
@@ -45,40 +45,40 @@ code=$({ { entries "$2" --reverse; echo $? >&4; } | head -n "$3" | tac >&3; } 4>
 [ "$code" = 141 ] || exit "$code"`
 
 const readTimeoutMs = 60_000
-const mostBytes = 128 * 1024 * 1024
+const maxBytes = 128 * 1024 * 1024
 
 /** A message that isn't UTF-8 arrives as an array of bytes (systemd, Journal Export Formats). */
-const message = z.union([z.string(), z.array(z.int()).transform(bytes => Buffer.from(bytes).toString('utf8'))])
+const messageSchema = z.union([z.string(), z.array(z.int()).transform(bytes => Buffer.from(bytes).toString('utf8'))])
 /** Microseconds since the epoch, up to the latest time that a Date can hold. */
-const microseconds = z.coerce.number().min(0).max(8.64e18)
-const entry = z.object({
-  __REALTIME_TIMESTAMP: microseconds,
+const timestampSchema = z.coerce.number().min(0).max(8.64e18)
+const entrySchema = z.object({
+  __REALTIME_TIMESTAMP: timestampSchema,
   __CURSOR: z.string(),
-  MESSAGE: message.nullish().transform(text => text ?? ''),
+  MESSAGE: messageSchema.nullish().transform(text => text ?? ''),
 })
 
-const behind = '--after-cursor='
+const afterCursorFlag = '--after-cursor='
 
 /** Continues from the node's time, which is needed until an entry provides a cursor. */
 const sinceClock = (microseconds: string): string => `--since=@${Math.floor(Number(microseconds) / 1e6)}`
 
 /** Returns the `journalctl` argument that starts this many seconds ago. */
-export const sinceSeconds = (seconds: number): string => `--since=-${Math.ceil(seconds)}s`
+export const buildSinceFlag = (seconds: number): string => `--since=-${Math.ceil(seconds)}s`
 
 /**
  * Reads a unit's entries, starting at the `journalctl` argument `from`.
  * @throws NodeError
  */
-export async function readNodeJournal(host: Host, unit: string, from: string): Promise<Read> {
-  const options = { args: [unit, from, String(mostEntries)], timeoutMs: readTimeoutMs, maxBytes: mostBytes }
-  const read = await outputOf(host, 'reading the journal', script, { as: 'root', ...options })
-  const [clock = '', ...lines] = read.trimEnd().split('\n', mostEntries + 1)
-  const found = lines.filter(line => line.startsWith('{')).map(line => entry.parse(JSON.parse(line)))
+export async function readNodeJournal(host: Host, unit: string, from: string): Promise<JournalBatch> {
+  const options = { args: [unit, from, String(maxJournalEntries)], timeoutMs: readTimeoutMs, maxBytes }
+  const read = await runScriptOrThrow(host, 'reading the journal', readJournalScript, { as: 'root', ...options })
+  const [clock = '', ...lines] = read.trimEnd().split('\n', maxJournalEntries + 1)
+  const found = lines.filter(line => line.startsWith('{')).map(line => entrySchema.parse(JSON.parse(line)))
   const last = found.at(-1)
   return {
     entries: found.map(({ __REALTIME_TIMESTAMP: time, MESSAGE: text }) => ({ time, text })),
-    upTo: microseconds.parse(clock),
-    next: last ? `${behind}${last.__CURSOR}` : from.startsWith(behind) ? from : sinceClock(clock),
-    cut: found.length === mostEntries && !from.startsWith(behind),
+    upTo: timestampSchema.parse(clock),
+    next: last ? `${afterCursorFlag}${last.__CURSOR}` : from.startsWith(afterCursorFlag) ? from : sinceClock(clock),
+    cut: found.length === maxJournalEntries && !from.startsWith(afterCursorFlag),
   }
 }

@@ -1,36 +1,36 @@
 // Reads a unit's journal on many nodes, merged by time. Call it repeatedly to follow the journal.
-import { because } from '../../base/errors.ts'
-import { mapParallel, nodesAtOnce } from '../../base/parallel.ts'
-import type { World } from '../../cluster/context/world.ts'
+import { errorMessage } from '../../base/errors.ts'
+import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { type JournalEntry, mostEntries, type Read, readNodeJournal, sinceSeconds } from './journal.ts'
+import { buildSinceFlag, type JournalBatch, type JournalEntry, maxJournalEntries, readNodeJournal } from './journal.ts'
 
-export interface NodeEntry extends JournalEntry {
+export interface NodeJournalEntry extends JournalEntry {
   readonly node: NodeName
 }
 
-export interface Listener {
-  entries(found: readonly NodeEntry[]): void
+export interface JournalListener {
+  entries(found: readonly NodeJournalEntry[]): void
   /** Receives notices for the user, such as an unreadable node or dropped entries. */
   note(text: string): void
 }
 
-type Answer = { readonly node: NodeName } & (Read | { readonly error: string })
+type Answer = { readonly node: NodeName } & (JournalBatch | { readonly error: string })
 
-export function mergedJournals(
-  { hosts }: Pick<World, 'hosts'>,
+export function createMergedJournalReader(
+  { hosts }: Pick<ClusterContext, 'hosts'>,
   { nodes, unit, since }: { readonly nodes: readonly NodeName[]; readonly unit: string; readonly since: number },
-  listener: Listener,
+  listener: JournalListener,
 ) {
-  const from = new Map(nodes.map(node => [node, sinceSeconds(since)]))
+  const from = new Map(nodes.map(node => [node, buildSinceFlag(since)]))
   const silent = new Set<NodeName>()
-  let held: readonly NodeEntry[] = []
+  let held: readonly NodeJournalEntry[] = []
 
   const ask = async (node: NodeName): Promise<Answer> => {
     try {
       return { node, ...(await readNodeJournal(await hosts.host(node), unit, from.get(node) ?? '')) }
     } catch (error) {
-      return { node, error: because(error) }
+      return { node, error: errorMessage(error) }
     }
   }
 
@@ -43,7 +43,7 @@ export function mergedJournals(
       return
     }
     if (silent.delete(node)) listener.note(`The journal of ${node} can be read again.`)
-    if (answer.cut) listener.note(`${node} has more entries; only the newest ${mostEntries} are shown.`)
+    if (answer.cut) listener.note(`${node} has more entries; only the newest ${maxJournalEntries} are shown.`)
   }
 
   return {
@@ -58,25 +58,25 @@ export function mergedJournals(
      * entries.
      */
     async read(more: boolean): Promise<void> {
-      const answers = await mapParallel(nodes, nodesAtOnce, ask)
+      const answers = await mapParallel(nodes, maxParallelNodes, ask)
       for (const answer of answers) note(answer)
       const read = answers.flatMap(answer => ('error' in answer ? [] : [answer]))
       for (const { node, next } of read) from.set(node, next)
       const fresh = read.flatMap(({ node, entries }) => entries.map(entry => ({ ...entry, node })))
       const until = more ? Math.min(...read.map(({ upTo }) => upTo)) : Number.POSITIVE_INFINITY
-      const told = [...held, ...fresh.filter(({ time }) => time <= until)]
+      const ready = [...held, ...fresh.filter(({ time }) => time <= until)]
       held = fresh.filter(({ time }) => time > until)
-      listener.entries(told.toSorted((a, b) => a.time - b.time))
+      listener.entries(ready.toSorted((a, b) => a.time - b.time))
     },
   }
 }
 
 /** Limits one entry, because a node could return a hundred million line breaks. */
-const mostLines = 1000
+const maxLinesPerEntry = 1000
 
 /** Formats an entry as `2026-11-20T02:00:00.123Z m1 text`, with that prefix on each of its lines. */
-export function entryLines({ node, time, text }: NodeEntry): string {
-  const lines = text.split('\n', mostLines + 1)
-  if (lines.length > mostLines) lines[mostLines] = '… the rest of this entry is not shown'
+export function formatJournalEntry({ node, time, text }: NodeJournalEntry): string {
+  const lines = text.split('\n', maxLinesPerEntry + 1)
+  if (lines.length > maxLinesPerEntry) lines[maxLinesPerEntry] = '… the rest of this entry is not shown'
   return lines.map(line => `${new Date(time / 1000).toISOString()} ${node} ${line}\n`).join('')
 }

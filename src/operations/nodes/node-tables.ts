@@ -1,31 +1,31 @@
 // Formats the tables of `dcosctl node list`.
 
-import { paint } from '../../base/text/terminal.ts'
-import { wrap } from '../../base/text/wrap.ts'
-import { table } from '../../cli/table.ts'
-import { sayLeaders } from '../../plan/facts/ranks.ts'
+import { colourize } from '../../base/text/terminal.ts'
+import { wrapText } from '../../base/text/wrap.ts'
+import { formatTable } from '../../cli/table.ts'
+import { formatServiceNames } from '../../plan/facts/ranks.ts'
 import type { ListedNode } from './listed-node.ts'
 
 const unknown = '?'
 
-export function nodeTables(nodes: readonly ListedNode[], colours: boolean): string {
-  const state = ({ state }: ListedNode) => (state === 'active' ? state : paint.red(state, colours))
+export function formatNodeTables(nodes: readonly ListedNode[], colours: boolean): string {
+  const state = ({ state }: ListedNode) => (state === 'active' ? state : colourize.red(state, colours))
   const first = (node: ListedNode) => [node.name, node.address ?? unknown, node.version ?? unknown, state(node)]
   const masters = nodes.filter(({ role }) => role === 'master')
   const agents = nodes.filter(({ role }) => role === 'agent')
-  const leads = masters.map(node => [...first(node), sayLeaders(node.leads)])
-  const used = agents.map(node => [...first(node), ...usedOf(node)])
-  const reasons = masters.flatMap(({ name, reason }) => (reason ? wrap(`  ${name}: ${reason}`, 80, '  ') : []))
+  const leads = masters.map(node => [...first(node), formatServiceNames(node.leads)])
+  const used = agents.map(node => [...first(node), ...formatUsageCells(node)])
+  const reasons = masters.flatMap(({ name, reason }) => (reason ? wrapText(`  ${name}: ${reason}`, 80, '  ') : []))
   return [
-    table(['master', 'address', 'DC/OS', 'state', 'leads'], leads, [11, 15, 8, 12], colours),
+    formatTable(['master', 'address', 'DC/OS', 'state', 'leads'], leads, [11, 15, 8, 12], colours),
     ...reasons,
     ...(agents.length === 0
       ? []
-      : ['', table(['agent', 'address', 'DC/OS', 'state', 'CPU', 'memory', 'disk'], used, widths, colours)]),
+      : ['', formatTable(['agent', 'address', 'DC/OS', 'state', 'CPU', 'memory', 'disk'], used, widths, colours)]),
   ].join('\n')
 }
 
 const widths = [15, 15, 8, 14, 5, 6]
 
-const usedOf = ({ used }: ListedNode): readonly string[] =>
+const formatUsageCells = ({ used }: ListedNode): readonly string[] =>
   used ? [used.cpus, used.memory, used.disk].map(share => `${Math.round(share * 100)}%`) : ['', '', '']

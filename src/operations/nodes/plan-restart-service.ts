@@ -1,36 +1,37 @@
 // Plans `node restart --service`. Changes nothing.
-import { restartService } from '../../../runbooks/restart-service.ts'
-import { refused, wrongUsage } from '../../base/errors.ts'
-import { patienceOf } from '../../cluster/config/time-limits.ts'
-import { masterNames, type World } from '../../cluster/context/world.ts'
-import { lockHeld, sayLock } from '../../cluster/lock/held.ts'
-import { readLockAtOnce } from '../../cluster/lock/session.ts'
-import type { OneService } from '../../plan/actions.ts'
+import { buildRestartServicePlan } from '../../../runbooks/restart-service.ts'
+import { refusedError, usageError } from '../../base/errors.ts'
+import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
+import { type ClusterContext, listMasterNames } from '../../cluster/context/world.ts'
+import { describeLockHolder, findLockHolder } from '../../cluster/lock/held.ts'
+import { readLockWithoutWaiting } from '../../cluster/lock/session.ts'
+import type { NodeService } from '../../plan/actions.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { type ChosenNodes, chooseNodes } from './choose-nodes.ts'
+import { chooseNodes, type NodeSelection } from './choose-nodes.ts'
 
 /**
  * Returns the plan that restarts one hung service on one node.
  * @throws DcosctlError USAGE or REFUSED
  */
 export async function planRestartService(
-  world: World,
-  chosen: ChosenNodes,
-  service: OneService,
+  ctx: ClusterContext,
+  chosen: NodeSelection,
+  service: NodeService,
   reason = 'it hangs',
 ): Promise<DcosPlan> {
-  const [node, ...others] = await chooseNodes(world, chosen)
-  if (node === undefined || others.length > 0) throw wrongUsage('With --service, name one node.')
-  if (masterNames(world).includes(node) === (service === 'agent'))
-    throw wrongUsage(`${node} runs no ${service}.`, 'masters run zookeeper, mesos and marathon; agents run agent')
+  const [node, ...others] = await chooseNodes(ctx, chosen)
+  if (node === undefined || others.length > 0) throw usageError('With --service, name one node.')
+  if (listMasterNames(ctx).includes(node) === (service === 'agent'))
+    throw usageError(`${node} runs no ${service}.`, 'masters run zookeeper, mesos and marathon; agents run agent')
   // Ignore errors reading the lock: without a quorum, no run can be working under the lock in ZooKeeper.
-  const lock = await lockHeld(world, readLockAtOnce).catch(() => undefined)
-  if (lock?.driver) throw refused(`A run is at work: ${sayLock(lock)}.`, 'wait until it pauses:  dcosctl status')
-  return restartService({
-    cluster: world.file.cluster,
+  const lock = await findLockHolder(ctx, readLockWithoutWaiting).catch(() => undefined)
+  if (lock?.driver)
+    throw refusedError(`A run is at work: ${describeLockHolder(lock)}.`, 'wait until it pauses:  dcosctl status')
+  return buildRestartServicePlan({
+    cluster: ctx.file.cluster,
     node,
     service,
     reason,
-    patience: patienceOf(world.file).cluster,
+    patience: getGateTimeouts(ctx.file).cluster,
   })
 }

@@ -1,26 +1,26 @@
 // Plans `node restart`: selects and orders the nodes, and refuses unsafe restarts.
-import { restart } from '../../../runbooks/restart.ts'
-import { refused, wrongUsage } from '../../base/errors.ts'
-import { mapParallel, nodesAtOnce } from '../../base/parallel.ts'
-import { patienceOf } from '../../cluster/config/time-limits.ts'
-import { masterNames, type World } from '../../cluster/context/world.ts'
-import { finishAdvice } from '../../cluster/dcos/interrupted-swap.ts'
-import { units } from '../../cluster/dcos/units.ts'
-import { withEstimates } from '../../cluster/discovery/estimates.ts'
-import { whoLeads } from '../../cluster/discovery/leaders.ts'
+import { buildRestartNodesPlan } from '../../../runbooks/restart.ts'
+import { refusedError, usageError } from '../../base/errors.ts'
+import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
+import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
+import { type ClusterContext, listMasterNames } from '../../cluster/context/world.ts'
+import { interruptedInstallHint } from '../../cluster/dcos/interrupted-swap.ts'
+import { dcosUnits } from '../../cluster/dcos/units.ts'
+import { addTimeEstimates } from '../../cluster/discovery/estimates.ts'
+import { findLeadersByMaster } from '../../cluster/discovery/leaders.ts'
 import { discoverAgents } from '../../cluster/discovery/mesos-leader.ts'
-import { askNode } from '../../cluster/discovery/node.ts'
-import { refusedAgents } from '../../cluster/discovery/refused-agents.ts'
-import { surveyMarathon } from '../../cluster/discovery/survey.ts'
-import type { OneService } from '../../plan/actions.ts'
+import { fetchNodeStatus } from '../../cluster/discovery/node.ts'
+import { findRefusedAgents } from '../../cluster/discovery/refused-agents.ts'
+import { discoverMarathon } from '../../cluster/discovery/survey.ts'
+import type { NodeService } from '../../plan/actions.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import type { Acceptance, NodeName } from '../../plan/types.ts'
-import { type ChosenNodes, chooseNodes } from './choose-nodes.ts'
+import type { AcceptedRisk, NodeName } from '../../plan/types.ts'
+import { chooseNodes, type NodeSelection } from './choose-nodes.ts'
 import { planRestartService } from './plan-restart-service.ts'
 
-export interface RestartFlags extends ChosenNodes {
+export interface NodeRestartFlags extends NodeSelection {
   readonly reason: string | undefined
-  readonly service?: OneService | undefined
+  readonly service?: NodeService | undefined
   readonly plan?: boolean
   readonly accept?: readonly string[] | undefined
 }
@@ -31,61 +31,66 @@ const outage = 'single-master-outage'
  * Returns the plan for `node restart`, without changing anything.
  * @throws DcosctlError USAGE or REFUSED
  */
-export async function planRestart(world: World, flags: RestartFlags, by: string): Promise<DcosPlan> {
-  if (flags.service) return planRestartService(world, flags, flags.service, flags.reason)
+export async function planNodeRestart(ctx: ClusterContext, flags: NodeRestartFlags, by: string): Promise<DcosPlan> {
+  if (flags.service) return planRestartService(ctx, flags, flags.service, flags.reason)
   const reason = flags.reason ?? (flags.plan ? 'not given yet' : undefined)
-  if (reason === undefined) throw wrongUsage('A restart needs a reason, for the journal.', "say why:  --reason '…'")
-  const chosen = new Set(await chooseNodes(world, flags))
-  const { file } = world
-  const allMasters = masterNames(world)
+  if (reason === undefined) throw usageError('A restart needs a reason, for the journal.', "say why:  --reason '…'")
+  const chosen = new Set(await chooseNodes(ctx, flags))
+  const { file } = ctx
+  const allMasters = listMasterNames(ctx)
   const masters = allMasters.filter(name => chosen.has(name))
-  const accepted = masters.length > 0 && allMasters.length === 1 ? [acceptedOutage({ ...flags, reason }, by)] : []
-  const [leads, listed, marathon] = await Promise.all([whoLeads(world), discoverAgents(world), surveyMarathon(world)])
+  const accepted =
+    masters.length > 0 && allMasters.length === 1 ? [requireOutageAcceptance({ ...flags, reason }, by)] : []
+  const [leads, listed, marathon] = await Promise.all([
+    findLeadersByMaster(ctx),
+    discoverAgents(ctx),
+    discoverMarathon(ctx),
+  ])
   const agents = listed.filter(({ name }) => chosen.has(name))
-  await refuseRefused(
-    world,
+  await assertNoRejectedAgent(
+    ctx,
     [...chosen].filter(
       name => !masters.includes(name) && !agents.some(agent => agent.name === name && agent.standing === 'active'),
     ),
   )
-  refuseUnregistered(chosen, [...masters, ...agents.map(({ name }) => name)])
-  const plan = restart({
+  assertAllRegistered(chosen, [...masters, ...agents.map(({ name }) => name)])
+  const plan = buildRestartNodesPlan({
     cluster: file.cluster,
     allMasters,
     masters: await withVersions(
-      world,
+      ctx,
       masters.map(name => ({ name, leads: leads.get(name) ?? [] })),
     ),
-    agents: await withVersions(world, agents),
+    agents: await withVersions(ctx, agents),
     otherAgents: listed.filter(({ name }) => !chosen.has(name)),
     marathon,
     reason,
     limits: { ...file.upgrade.agents, soak: 0 },
-    patience: patienceOf(file),
+    patience: getGateTimeouts(file),
     accepted,
   })
-  return withEstimates(plan)
+  return addTimeEstimates(plan)
 }
 
 /**
  * A restart doesn't help an agent that Mesos rejects.
  * @throws DcosctlError REFUSED
  */
-async function refuseRefused(world: World, inactive: readonly NodeName[]): Promise<void> {
-  const [agent] = await refusedAgents(world, inactive)
-  if (agent) throw refused(`${agent.why}.`, agent.remedy)
+async function assertNoRejectedAgent(ctx: ClusterContext, inactive: readonly NodeName[]): Promise<void> {
+  const [agent] = await findRefusedAgents(ctx, inactive)
+  if (agent) throw refusedError(`${agent.why}.`, agent.remedy)
 }
 
 /**
  * Refuses unregistered agents, because the id that they must come back with is unknown.
  * @throws DcosctlError REFUSED
  */
-function refuseUnregistered(chosen: ReadonlySet<NodeName>, found: readonly NodeName[]): void {
+function assertAllRegistered(chosen: ReadonlySet<NodeName>, found: readonly NodeName[]): void {
   const missing = [...chosen].find(name => !found.includes(name))
   if (missing === undefined) return
-  throw refused(
+  throw refusedError(
     `${missing} is not registered with Mesos, so dcosctl can't check its return.`,
-    `restart its agent by hand:  dcosctl node exec ${missing} --sudo -- systemctl restart ${units.agent}`,
+    `restart its agent by hand:  dcosctl node exec ${missing} --sudo -- systemctl restart ${dcosUnits.agent}`,
   )
 }
 
@@ -93,20 +98,23 @@ function refuseUnregistered(chosen: ReadonlySet<NodeName>, found: readonly NodeN
  * Adds each node's current version, which it must still run after the restart.
  * @throws DcosctlError REFUSED if a node has no version or an interrupted installation
  */
-const withVersions = <N extends { readonly name: NodeName }>(world: World, nodes: readonly N[]) =>
-  mapParallel(nodes, nodesAtOnce, async (node): Promise<N & { readonly version: string }> => {
-    const { version, brokenSwap } = await askNode(world, node.name)
+const withVersions = <N extends { readonly name: NodeName }>(ctx: ClusterContext, nodes: readonly N[]) =>
+  mapParallel(nodes, maxParallelNodes, async (node): Promise<N & { readonly version: string }> => {
+    const { version, brokenSwap } = await fetchNodeStatus(ctx, node.name)
     if (version !== undefined && brokenSwap === undefined) return { ...node, version }
-    throw refused(
+    throw refusedError(
       `A package installation was interrupted on ${node.name}. Its services can't be restarted safely.`,
-      finishAdvice,
+      interruptedInstallHint,
     )
   })
 
 /** @throws DcosctlError REFUSED */
-function acceptedOutage({ accept, reason }: RestartFlags & { readonly reason: string }, by: string): Acceptance {
+function requireOutageAcceptance(
+  { accept, reason }: NodeRestartFlags & { readonly reason: string },
+  by: string,
+): AcceptedRisk {
   if (accept?.includes(outage)) return { what: outage, by, reason }
-  throw refused(
+  throw refusedError(
     'There is only one master: while it restarts, the cluster has no ZooKeeper, no Mesos leader and no Marathon.',
     `accept the outage:  --accept ${outage}`,
   )

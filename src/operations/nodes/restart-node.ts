@@ -1,41 +1,50 @@
 // Restarts the DC/OS services of one node, as a step that outlives the connection.
 
-import { Failed } from '../../base/errors.ts'
-import type { Does } from '../../cluster/context/does.ts'
-import { lastLines, lookAtScript, sayEnd, scriptEnd } from '../../cluster/context/node-script.ts'
-import { units } from '../../cluster/dcos/units.ts'
-import type { OneService } from '../../plan/actions.ts'
+import { OperationError } from '../../base/errors.ts'
+import type { ActionHandler } from '../../cluster/context/does.ts'
+import {
+  describeScriptFailure,
+  formatLastOutput,
+  probeNodeScript,
+  runNodeScript,
+} from '../../cluster/context/node-script.ts'
+import { dcosUnits } from '../../cluster/dcos/units.ts'
+import type { NodeService } from '../../plan/actions.ts'
 
-export const restartNode: Does<'restart-node'> = {
-  async look({ node }, world, context) {
-    const step = await lookAtScript(world, node, context)
+export const restartNodeHandler: ActionHandler<'restart-node'> = {
+  async probe({ node }, ctx, stepContext) {
+    const step = await probeNodeScript(ctx, node, stepContext)
     if (step.state === 'running') return 'under-way'
     if (step.state === 'unclear') return step
     return step.state === 'ended' && step.exit === 0 ? 'in-place' : 'absent'
   },
 
   /** An interrupted restart counts as a failed attempt. The next one starts everything that it had stopped. */
-  async perform({ node, service }, world, context) {
+  async perform({ node, service }, ctx, stepContext) {
     const says = 'restart script'
-    const ended = await scriptEnd(world, { node, script: service ? restartOne(service) : restartScript, says }, context)
+    const ended = await runNodeScript(
+      ctx,
+      { node, script: service ? buildRestartServiceScript(service) : restartScript, says },
+      stepContext,
+    )
     if (ended.state === 'ended' && ended.exit === 0)
       return service ? 'systemd has restarted it' : `the DC/OS services of ${node} were restarted`
-    throw new Failed(`${sayEnd(says, ended)}.${lastLines(ended)}`)
+    throw new OperationError(`${describeScriptFailure(says, ended)}.${formatLastOutput(ended)}`)
   },
 }
 
-const unitsOf: Readonly<Record<OneService, string>> = {
-  zookeeper: units.zookeeper,
-  mesos: units.mesosMaster,
-  marathon: units.marathon,
-  agent: `${units.agent} ${units.publicAgent}`,
+const unitsByService: Readonly<Record<NodeService, string>> = {
+  zookeeper: dcosUnits.zookeeper,
+  mesos: dcosUnits.mesosMaster,
+  marathon: dcosUnits.marathon,
+  agent: `${dcosUnits.agent} ${dcosUnits.publicAgent}`,
 }
 
 /**
  * Restarts the unit only if it is running, because a restore may have stopped it on purpose. The first start may fail,
  * as explained below.
  */
-const restartOne = (service: OneService): string => `for unit in ${unitsOf[service]}; do
+const buildRestartServiceScript = (service: NodeService): string => `for unit in ${unitsByService[service]}; do
   case $(systemctl show -p ActiveState $unit) in *=active | *=activating) systemctl restart $unit; exit 0 ;; esac
 done
 echo 'it is stopped, and does not hang'

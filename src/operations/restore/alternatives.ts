@@ -1,24 +1,30 @@
 // Finds alternatives to a backup that can't be restored: its copy in another store, or another backup.
-import { because } from '../../base/errors.ts'
-import { quoteIfNeeded } from '../../clients/ssh/quote.ts'
-import { adviceFor, inStore, storeNameOf, storeNames, withStoreTimeLimit } from '../../cluster/context/stores.ts'
-import type { World } from '../../cluster/context/world.ts'
-import { versionsNow } from '../../cluster/discovery/dcos-versions.ts'
-import { catalogOf } from '../../cluster/discovery/newest-backup.ts'
-import type { MadeFrom } from '../../plan/types.ts'
+import { errorMessage } from '../../base/errors.ts'
+import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
+import {
+  addStoreFlagToHints,
+  getStoreName,
+  listStoreNames,
+  switchStore,
+  withStoreTimeLimit,
+} from '../../cluster/context/stores.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
+import { fetchMasterVersions } from '../../cluster/discovery/dcos-versions.ts'
+import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
+import type { PlanOptions } from '../../plan/types.ts'
 import { assessBackup, mayRestore } from '../../store/assessment.ts'
-import type { AssessedBackup, Catalog } from '../../store/catalog.ts'
-import { findNewestGood } from '../../store/newest-good.ts'
-import { oldestFirst } from '../../store/order.ts'
-import { objectsFor, type What } from '../../store/restorable.ts'
-import { damagedAmong } from '../../store/verify-backup.ts'
-import { parseOnly } from './options.ts'
-import { lacksEncryption } from './trusted-backup.ts'
+import type { AssessedBackup, BackupCatalog } from '../../store/catalog.ts'
+import { findNewestGoodBackup } from '../../store/newest-good.ts'
+import { compareBackupsOldestFirst } from '../../store/order.ts'
+import { getObjectsForRestore, type RestoreKind } from '../../store/restorable.ts'
+import { findDamagedObjects } from '../../store/verify-backup.ts'
+import { parseOnlyFlag } from './options.ts'
+import { lacksRequiredEncryption } from './trusted-backup.ts'
 
-type Asked = Extract<MadeFrom, { command: 'restore' }>
+type RestoreRequest = Extract<PlanOptions, { command: 'restore' }>
 
 interface Search {
-  readonly what: What
+  readonly what: RestoreKind
   /** The backup that can't be restored from the store in use, if its name is known. */
   readonly failed: string | undefined
   readonly fits: (backup: AssessedBackup) => boolean
@@ -29,7 +35,7 @@ interface Candidate {
   readonly backup: AssessedBackup
 }
 
-interface Found {
+interface StoreSearchResult {
   readonly store: string
   readonly hasCopy: boolean
   /** The store's newest suitable good backup, and a newer suitable one that is flawed. */
@@ -41,27 +47,39 @@ interface Found {
  * Returns suggestions, best first. It only names backups that it has seen in a store.
  * @param damaged the name of the backup that turned out to be damaged
  */
-export async function findAlternatives(world: World, asked: Asked, damaged?: string): Promise<readonly string[]> {
-  const { what } = parseOnly(asked.only)
-  const running = await versionsNow(world)
+export async function findRestoreAlternatives(
+  ctx: ClusterContext,
+  asked: RestoreRequest,
+  damaged?: string,
+): Promise<readonly string[]> {
+  const { what } = parseOnlyFlag(asked.only)
+  const running = await fetchMasterVersions(ctx)
   const fits = (one: AssessedBackup) =>
     one.signed.by === 'trusted' &&
-    !lacksEncryption(world.file, one.manifest) &&
+    !lacksRequiredEncryption(ctx.file, one.manifest) &&
     mayRestore(assessBackup(one, { running }), what)
   const search = { what, failed: damaged ?? asked.backup ?? undefined, fits }
-  const used = storeNameOf(world)
+  const used = getStoreName(ctx)
   const found = await Promise.all(
-    [used, ...storeNames(world).filter(name => name !== used)].map(store =>
-      searchStore(inStore(world, store), search, store !== used).catch(
-        (error: unknown): Found => ({ store, hasCopy: false, candidates: [], trouble: because(error) }),
+    [used, ...listStoreNames(ctx).filter(name => name !== used)].map(store =>
+      searchStore(switchStore(ctx, store), search, store !== used).catch(
+        (error: unknown): StoreSearchResult => ({
+          store,
+          hasCopy: false,
+          candidates: [],
+          trouble: errorMessage(error),
+        }),
       ),
     ),
   )
   // The sort is stable, so among copies of one backup the current store's comes first.
-  const all = found.flatMap(one => one.candidates).toSorted((a, b) => oldestFirst(b.backup, a.backup))
+  const all = found.flatMap(one => one.candidates).toSorted((a, b) => compareBackupsOldestFirst(b.backup, a.backup))
   const good = all.find(({ backup }) => !backup.problem)
-  const flawed = all.find(({ backup }) => backup.problem && (!good || oldestFirst(backup, good.backup) > 0))
-  const command = ({ store, backup }: Candidate) => adviceFor(store, commandFor(asked, backup.backup))
+  const flawed = all.find(
+    ({ backup }) => backup.problem && (!good || compareBackupsOldestFirst(backup, good.backup) > 0),
+  )
+  const command = ({ store, backup }: Candidate) =>
+    addStoreFlagToHints(store, formatRestoreCommand(asked, backup.backup))
   const advice = [
     ...found.flatMap(({ store, hasCopy }) => (hasCopy ? `use another store: add  --store ${store}` : [])),
     ...(good ? [`restore the newest good backup instead:  ${command(good)}`] : []),
@@ -77,34 +95,38 @@ export async function findAlternatives(world: World, asked: Asked, damaged?: str
   ]
 }
 
-async function searchStore(world: World, search: Search, isOther: boolean): Promise<Found> {
-  const store = storeNameOf(world)
-  const catalog = await withStoreTimeLimit(catalogOf(world))
+async function searchStore(ctx: ClusterContext, search: Search, isOther: boolean): Promise<StoreSearchResult> {
+  const store = getStoreName(ctx)
+  const catalog = await withStoreTimeLimit(getBackupCatalog(ctx))
   const isCandidate = (one: AssessedBackup) => one.backup !== search.failed && search.fits(one)
-  const { newest, passedOver } = await findNewestGood(catalog, isCandidate)
+  const { newest, passedOver } = await findNewestGoodBackup(catalog, isCandidate)
   const flawed = passedOver.flatMap(({ assessed }) => assessed ?? []).find(isCandidate)
   return {
     store,
-    hasCopy: isOther && (await hasIntactCopy(world, catalog, search)),
+    hasCopy: isOther && (await hasIntactCopy(ctx, catalog, search)),
     candidates: [newest, flawed].flatMap(backup => (backup ? { store, backup } : [])),
   }
 }
 
 /** Reads the copy's bytes, because a listing doesn't reveal corruption. */
-async function hasIntactCopy(world: World, catalog: Catalog, { what, failed, fits }: Search): Promise<boolean> {
+async function hasIntactCopy(
+  ctx: ClusterContext,
+  catalog: BackupCatalog,
+  { what, failed, fits }: Search,
+): Promise<boolean> {
   const copy = failed === undefined ? undefined : await catalog.get(failed)
   if (copy?.is !== 'whole' || !fits(copy)) return false
-  const needed = objectsFor(copy.manifest, what)
-  return (await damagedAmong(await world.store(), world.file.cluster.name, copy.manifest, needed)).length === 0
+  const needed = getObjectsForRestore(copy.manifest, what)
+  return (await findDamagedObjects(await ctx.store(), ctx.file.cluster.name, copy.manifest, needed)).length === 0
 }
 
 /** Leaves out `--at`, because another backup covers other states. */
-function commandFor({ only, into, how, identity }: Asked, backup: string): string {
+function formatRestoreCommand({ only, into, how, identity }: RestoreRequest, backup: string): string {
   const flags = [
-    `--only ${quoteIfNeeded(only)}`,
+    `--only ${shellQuoteIfNeeded(only)}`,
     ...(how === 'merge' ? [] : [`--how ${how}`]),
-    ...(into === null ? [] : [`--into ${quoteIfNeeded(into)}`]),
-    ...(identity === null ? [] : [`--identity ${quoteIfNeeded(identity)}`]),
+    ...(into === null ? [] : [`--into ${shellQuoteIfNeeded(into)}`]),
+    ...(identity === null ? [] : [`--identity ${shellQuoteIfNeeded(identity)}`]),
   ]
   return `dcosctl restore ${backup} ${flags.join(' ')}`
 }

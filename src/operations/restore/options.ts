@@ -1,12 +1,12 @@
 // The options of `restore`, read from the command line.
-import { wrongUsage } from '../../base/errors.ts'
-import type { World } from '../../cluster/context/world.ts'
+import { usageError } from '../../base/errors.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import type { Acceptance, RestoreMode } from '../../plan/types.ts'
+import type { AcceptedRisk, RestoreMode } from '../../plan/types.ts'
 import type { Manifest } from '../../store/manifest.ts'
 
 /** The part of a backup to restore, as given by `--only`. */
-export type Only =
+export type RestoreScope =
   | { readonly what: 'zookeeper' }
   | { readonly what: 'path'; readonly path: string }
   | { readonly what: 'replicated-log' }
@@ -14,7 +14,7 @@ export type Only =
   | { readonly what: 'metronome' }
 
 export interface RestoreOptions {
-  readonly only: Only
+  readonly only: RestoreScope
   /** The point to restore to, within the backup's logs: a zxid, or a time on the leader's clock. */
   readonly at: { readonly zxid: bigint } | { readonly time: Date } | undefined
   /** Restores a subtree to this path instead of its original one. */
@@ -24,17 +24,17 @@ export interface RestoreOptions {
   readonly node: string | undefined
   /** Path of an age identity file. */
   readonly identity: string | undefined
-  readonly accepted: readonly Acceptance[]
+  readonly accepted: readonly AcceptedRisk[]
 }
 
 /** @throws DcosctlError USAGE for an unknown value */
-export function parseOnly(word: string): Only {
+export function parseOnlyFlag(word: string): RestoreScope {
   if (word === 'zookeeper' || word === 'replicated-log' || word === 'metronome') return { what: word }
   if (word === 'marathon') return { what: 'marathon', group: '/' }
   const [, what, path] = /^(path|marathon):(\/.*)$/.exec(word) ?? []
   if (what === 'path' && path) return { what, path: path.length > 1 ? path.replace(/\/$/, '') : path }
   if (what === 'marathon' && path) return { what, group: path.length > 1 ? path.replace(/\/$/, '') : path }
-  throw wrongUsage(
+  throw usageError(
     `Unknown value for --only: ${word}.`,
     'use one of:  zookeeper, path:/a/znode, replicated-log, marathon, marathon:/a/group, metronome',
   )
@@ -44,11 +44,11 @@ export function parseOnly(word: string): Only {
  * Parses a zxid or a time.
  * @throws DcosctlError USAGE for anything else
  */
-export function parseAt(word: string): NonNullable<RestoreOptions['at']> {
+export function parseAtFlag(word: string): NonNullable<RestoreOptions['at']> {
   if (/^0x[0-9a-f]{1,16}$/i.test(word)) return { zxid: BigInt(word) }
   const time = new Date(word)
   if (/^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}/.test(word) && !Number.isNaN(time.getTime())) return { time }
-  throw wrongUsage(
+  throw usageError(
     `Unknown value for --at: ${word}.`,
     'use a zxid:  --at 0x10000005d',
     'or a time:  --at 2026-11-20T02:00:00Z',
@@ -59,13 +59,13 @@ export function parseAt(word: string): NonNullable<RestoreOptions['at']> {
  * Plans one kind of restore without changing anything. The plan's notes are the preview.
  * @throws DcosctlError USAGE or REFUSED
  */
-export type Planner = (world: World, backup: Manifest, options: RestoreOptions) => Promise<DcosPlan>
+export type RestorePlanner = (ctx: ClusterContext, backup: Manifest, options: RestoreOptions) => Promise<DcosPlan>
 
 /** Refuses options that do not apply to this kind of restore. @throws DcosctlError USAGE */
-export function refuseOptions(options: RestoreOptions, unfit: readonly ('at' | 'into' | 'node')[]): void {
+export function rejectRestoreOptions(options: RestoreOptions, unfit: readonly ('at' | 'into' | 'node')[]): void {
   const given = unfit.filter(option => options[option] !== undefined).map(option => `--${option}`)
   if (given.length === 0) return
-  throw wrongUsage(
+  throw usageError(
     `${given.join(' and ')} can't be used with --only ${options.only.what}.`,
     'see:  dcosctl restore --help',
   )

@@ -1,34 +1,34 @@
 // Plans a restore, from the command line or from a saved plan.
 
 import { resolve } from 'node:path'
-import { DcosctlError, wrongUsage } from '../../base/errors.ts'
-import { toStderr } from '../../base/text/terminal.ts'
+import { DcosctlError, usageError } from '../../base/errors.ts'
+import { writeStderr } from '../../base/text/terminal.ts'
 import { requireDcos } from '../../cli/kinds.ts'
 import { toOperatorError } from '../../cli/operator-error.ts'
 import { whoami } from '../../cli/whoami.ts'
 import { isEnsemble } from '../../cluster/context/kind.ts'
-import { copyNames, inStore } from '../../cluster/context/stores.ts'
-import type { World } from '../../cluster/context/world.ts'
+import { listCopyStoreNames, switchStore } from '../../cluster/context/stores.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import type { Acceptance, MadeFrom, RestoreMode } from '../../plan/types.ts'
-import { ofEnsembles } from '../../store/restorable.ts'
-import { explainFailure, requireRestorable, suggestAnother } from './bad-backup.ts'
-import { planMetronome } from './jobs/plan-metronome.ts'
-import { type Only, type Planner, parseAt, parseOnly } from './options.ts'
-import { withBothEnsembles } from './other-members.ts'
-import { planMarathon } from './plan-marathon.ts'
-import { planRebuild } from './rebuild.ts'
-import { planReplicatedLog } from './replicated-log/plan-replicated-log.ts'
-import { planSubtree } from './subtree/plan-subtree.ts'
-import { sayUnknownRisks, trustedBackup } from './trusted-backup.ts'
-import { planZookeeper } from './zookeeper/plan-zookeeper.ts'
+import type { AcceptedRisk, PlanOptions, RestoreMode } from '../../plan/types.ts'
+import { ensembleRestoreKinds } from '../../store/restorable.ts'
+import { checkBackupRestorable, explainRestoreFailure, withRestoreAlternatives } from './bad-backup.ts'
+import { planMetronomeRestore } from './jobs/plan-metronome.ts'
+import { parseAtFlag, parseOnlyFlag, type RestorePlanner, type RestoreScope } from './options.ts'
+import { withOtherMembersWarning } from './other-members.ts'
+import { planMarathonRestore } from './plan-marathon.ts'
+import { planNodeRebuild } from './rebuild.ts'
+import { planReplicatedLogRestore } from './replicated-log/plan-replicated-log.ts'
+import { planSubtreeRestore } from './subtree/plan-subtree.ts'
+import { loadTrustedBackup, warnAboutUnknownRisks } from './trusted-backup.ts'
+import { planZookeeperRestore } from './zookeeper/plan-zookeeper.ts'
 
-export const planners: { readonly [W in Only['what']]: Planner } = {
-  zookeeper: planZookeeper,
-  path: planSubtree,
-  'replicated-log': planReplicatedLog,
-  marathon: planMarathon,
-  metronome: planMetronome,
+export const restorePlanners: { readonly [W in RestoreScope['what']]: RestorePlanner } = {
+  zookeeper: planZookeeperRestore,
+  path: planSubtreeRestore,
+  'replicated-log': planReplicatedLogRestore,
+  marathon: planMarathonRestore,
+  metronome: planMetronomeRestore,
 }
 
 export interface RestoreFlags {
@@ -47,20 +47,24 @@ export interface RestoreFlags {
  * Returns the plan for the command line's flags.
  * @throws DcosctlError USAGE, REFUSED, CHECK_FAILED
  */
-export async function planRestore(world: World, named: string | undefined, flags: RestoreFlags): Promise<DcosPlan> {
+export async function planRestore(
+  ctx: ClusterContext,
+  named: string | undefined,
+  flags: RestoreFlags,
+): Promise<DcosPlan> {
   if (flags.only === undefined) {
-    throw wrongUsage(
+    throw usageError(
       'Say what to restore with --only.',
       `see what the backup contains:  dcosctl backup show ${named ?? 'latest'}`,
-      `then, for example:  dcosctl restore ${named ?? 'latest'} --only ${isEnsemble(world) ? 'zookeeper' : 'path:/marathon'} --plan`,
+      `then, for example:  dcosctl restore ${named ?? 'latest'} --only ${isEnsemble(ctx) ? 'zookeeper' : 'path:/marathon'} --plan`,
     )
   }
   const { only, at = null, into = null, how, node = null, identity, accept = [], reason = '' } = flags
-  const unknown = sayUnknownRisks(accept)
-  if (unknown !== undefined) toStderr(`${unknown}\n`)
+  const unknown = warnAboutUnknownRisks(accept)
+  if (unknown !== undefined) writeStderr(`${unknown}\n`)
   const { user } = whoami()
-  return planRestoreFrom(
-    world,
+  return planRestoreFromRequest(
+    ctx,
     {
       command: 'restore',
       backup: named ?? null,
@@ -80,36 +84,38 @@ export async function planRestore(world: World, named: string | undefined, flags
  * Returns the plan for a request as it is recorded in a saved plan.
  * @throws the same errors as `planRestore`
  */
-export async function planRestoreFrom(
-  opened: World,
-  from: Extract<MadeFrom, { command: 'restore' }>,
-  acceptable: readonly Acceptance[],
+export async function planRestoreFromRequest(
+  opened: ClusterContext,
+  from: Extract<PlanOptions, { command: 'restore' }>,
+  acceptable: readonly AcceptedRisk[],
 ): Promise<DcosPlan> {
-  const world = inStore(opened, from.store)
-  const only = parseOnly(from.only)
-  if (!ofEnsembles.includes(only.what)) requireDcos(world.file, `--only ${only.what}`)
-  const at = from.at === null ? undefined : parseAt(from.at)
+  const ctx = switchStore(opened, from.store)
+  const only = parseOnlyFlag(from.only)
+  if (!ensembleRestoreKinds.includes(only.what)) requireDcos(ctx.file, `--only ${only.what}`)
+  const at = from.at === null ? undefined : parseAtFlag(from.at)
   const [into, node, identity] = [from.into ?? undefined, from.node ?? undefined, from.identity ?? undefined]
   const options = { only, at, into, how: from.how, node, identity, accepted: acceptable }
-  const rebuilt = await planRebuild(world, from.backup, options)
+  const rebuilt = await planNodeRebuild(ctx, from.backup, options)
   if (rebuilt) return { ...rebuilt, madeFrom: { ...from, backup: null } }
   if (from.backup === null) {
-    throw wrongUsage(
+    throw usageError(
       'Say which backup to restore.',
       `the newest:  dcosctl restore latest --only ${from.only} --plan`,
       'see them all:  dcosctl backup list',
     )
   }
-  const { manifest: backup, accepted } = await trustedBackup(world, from.backup, acceptable).catch(
+  const { manifest: backup, accepted } = await loadTrustedBackup(ctx, from.backup, acceptable).catch(
     async (error: unknown) => {
-      const ending = copyNames(world).length > 0 ? toOperatorError(error) : error
-      throw ending instanceof DcosctlError ? await suggestAnother(world, from, ending) : error
+      const ending = listCopyStoreNames(ctx).length > 0 ? toOperatorError(error) : error
+      throw ending instanceof DcosctlError ? await withRestoreAlternatives(ctx, from, ending) : error
     },
   )
-  const doubts = await requireRestorable(world, from, backup)
-  const planned = await planners[only.what](world, backup, { ...options, accepted }).catch(async (error: unknown) => {
-    throw await explainFailure(world, from, backup, error)
-  })
+  const doubts = await checkBackupRestorable(ctx, from, backup)
+  const planned = await restorePlanners[only.what](ctx, backup, { ...options, accepted }).catch(
+    async (error: unknown) => {
+      throw await explainRestoreFailure(ctx, from, backup, error)
+    },
+  )
   const plan = { ...planned, notes: [...doubts, ...planned.notes] }
-  return { ...withBothEnsembles(plan, backup, world.file), madeFrom: { ...from, backup: backup.backup } }
+  return { ...withOtherMembersWarning(plan, backup, ctx.file), madeFrom: { ...from, backup: backup.backup } }
 }

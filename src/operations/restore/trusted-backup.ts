@@ -1,12 +1,12 @@
 // Finds the backup to restore, and refuses it unless it can be trusted.
 
-import { readableBackup } from '../../backup/read/find-backup.ts'
+import { loadBackupManifest } from '../../backup/read/find-backup.ts'
 import { DcosctlError } from '../../base/errors.ts'
-import type { World } from '../../cluster/context/world.ts'
-import type { Acceptance } from '../../plan/types.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
+import type { AcceptedRisk } from '../../plan/types.ts'
 import type { Manifest } from '../../store/manifest.ts'
-import { type Signed, saySigned, whoSigned } from '../../store/signed.ts'
-import { acceptUnhealthyMaster } from './zookeeper/who-can-fill.ts'
+import { checkBackupSignature, formatSignatureStatus, type SignatureStatus } from '../../store/signed.ts'
+import { unhealthyMasterAcceptance } from './zookeeper/who-can-fill.ts'
 
 interface Risk {
   /** The `--accept` value that accepts this risk. */
@@ -14,33 +14,46 @@ interface Risk {
   readonly says: string
 }
 
-const acceptable = ['unsigned-backup', 'unknown-signer', 'bad-signature', 'plain-backup', acceptUnhealthyMaster]
+const acceptableRisks = [
+  'unsigned-backup',
+  'unknown-signer',
+  'bad-signature',
+  'plain-backup',
+  unhealthyMasterAcceptance,
+]
 
 /**
  * Returns a warning about unknown `--accept` values, or undefined. They have no effect; 0.1.0 accepted them silently.
  */
-export function sayUnknownRisks(accept: readonly string[]): string | undefined {
-  const unknown = accept.filter(name => !acceptable.includes(name))
+export function warnAboutUnknownRisks(accept: readonly string[]): string | undefined {
+  const unknown = accept.filter(name => !acceptableRisks.includes(name))
   if (unknown.length === 0) return undefined
-  return `There is no risk called ${unknown.join(' or ')}: this --accept has no effect. Risks are ${acceptable.join(', ')}.`
+  return `There is no risk called ${unknown.join(' or ')}: this --accept has no effect. Risks are ${acceptableRisks.join(', ')}.`
 }
 
-interface Trusted {
+interface TrustedBackup {
   readonly manifest: Manifest
   /** The acceptances for the plan: only those for risks that this backup really has. */
-  readonly accepted: readonly Acceptance[]
+  readonly accepted: readonly AcceptedRisk[]
 }
 
 /**
  * Reads the backup's manifest, and checks its signature and encryption.
  * @throws DcosctlError CHECK_FAILED if it can't be read, REFUSED if a risk has not been accepted
  */
-export async function trustedBackup(world: World, named: string, accepted: readonly Acceptance[]): Promise<Trusted> {
-  const { cluster } = world.file
-  const store = await world.store()
-  const manifest = await readableBackup(world, named)
-  const signed = await whoSigned(store, cluster.name, manifest, await world.signing.trusted())
-  const lacks = [...risksOf(signed), ...(lacksEncryption(world.file, manifest) ? [plain] : [])]
+export async function loadTrustedBackup(
+  ctx: ClusterContext,
+  named: string,
+  accepted: readonly AcceptedRisk[],
+): Promise<TrustedBackup> {
+  const { cluster } = ctx.file
+  const store = await ctx.store()
+  const manifest = await loadBackupManifest(ctx, named)
+  const signed = await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted())
+  const lacks = [
+    ...getSignatureRisks(signed),
+    ...(lacksRequiredEncryption(ctx.file, manifest) ? [unencryptedRisk] : []),
+  ]
   const refused = lacks.filter(({ accept }) => !accepted.some(({ what }) => what === accept))
   if (refused.length === 0)
     return { manifest, accepted: accepted.filter(({ what }) => lacks.some(({ accept }) => accept === what)) }
@@ -57,14 +70,19 @@ export async function trustedBackup(world: World, named: string, accepted: reado
   })
 }
 
-function risksOf(signed: Signed): readonly Risk[] {
+function getSignatureRisks(signed: SignatureStatus): readonly Risk[] {
   if (signed.by === 'trusted') return []
-  return [{ accept: signed.by === 'nobody' ? 'unsigned-backup' : signed.by, says: `it is ${saySigned(signed)}` }]
+  return [
+    { accept: signed.by === 'nobody' ? 'unsigned-backup' : signed.by, says: `it is ${formatSignatureStatus(signed)}` },
+  ]
 }
 
-const plain: Risk = { accept: 'plain-backup', says: 'it is not encrypted, and the cluster file requires encryption' }
+const unencryptedRisk: Risk = {
+  accept: 'plain-backup',
+  says: 'it is not encrypted, and the cluster file requires encryption',
+}
 
-export const lacksEncryption = ({ encryption = 'none' }: World['file'], manifest: Manifest): boolean =>
+export const lacksRequiredEncryption = ({ encryption = 'none' }: ClusterContext['file'], manifest: Manifest): boolean =>
   encryption !== 'none' && isPlain(manifest)
 
 /** Look at the objects too, because a manifest's own claim may be forged. */

@@ -1,112 +1,121 @@
 // The steps that an upgrade adds to its first backup: a second one, and copies of both.
 import { randomBytes } from 'node:crypto'
-import { type CopyResult, copyNewBackup, failedCopy, sayFailedCopies } from '../../backup/copy/copy.ts'
-import { recordingWritten } from '../../backup/copy/lost.ts'
-import { recordAwaited } from '../../backup/copy/written.ts'
-import { takeBackup } from '../../backup/create/take-backup.ts'
-import { planOfWay } from '../../backup/create/ways.ts'
-import { because, Failed } from '../../base/errors.ts'
+import { type CopyResult, copyNewBackup, describeFailedCopies, toFailedCopyResult } from '../../backup/copy/copy.ts'
+import { withWrittenBackupRecord } from '../../backup/copy/lost.ts'
+import { recordPendingCopy } from '../../backup/copy/written.ts'
+import { takeBackupHandler } from '../../backup/create/take-backup.ts'
+import { planBackupByMethod } from '../../backup/create/ways.ts'
+import { errorMessage, OperationError } from '../../base/errors.ts'
 import { whoami } from '../../cli/whoami.ts'
-import { mainStore } from '../../cluster/config/schema.ts'
-import type { Does } from '../../cluster/context/does.ts'
-import { plannedStore } from '../../cluster/context/planned-store.ts'
-import { testStore, watchingStore } from '../../cluster/context/store-failures.ts'
-import { copyNames, inStore, storeNameOf } from '../../cluster/context/stores.ts'
-import type { World } from '../../cluster/context/world.ts'
-import { backupTime } from '../../cluster/discovery/backup-time.ts'
-import { catalogOf } from '../../cluster/discovery/newest-backup.ts'
-import { InDoubt } from '../../engine/errors.ts'
+import { mainStoreName } from '../../cluster/config/schema.ts'
+import type { ActionHandler } from '../../cluster/context/does.ts'
+import { openPlannedStore } from '../../cluster/context/planned-store.ts'
+import { probeStore, trackStoreErrors } from '../../cluster/context/store-failures.ts'
+import { getStoreName, listCopyStoreNames, switchStore } from '../../cluster/context/stores.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
+import { getBackupTime } from '../../cluster/discovery/backup-time.ts'
+import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
+import { StepInDoubtError } from '../../engine/errors.ts'
 import type { StepContext } from '../../engine/ports.ts'
-import { newRunName } from '../../engine/runs.ts'
+import { createRunName } from '../../engine/runs.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import type { ActionData, PartId } from '../../plan/types.ts'
-import { runName } from '../../plan/values.ts'
-import { backupFolder, deleteLeftover } from '../../store/backup-folder.ts'
+import { runNameSchema } from '../../plan/values.ts'
+import { deleteIncompleteBackup, getBackupFolder } from '../../store/backup-folder.ts'
 import { readManifest } from '../../store/backups.ts'
-import { sayGaps } from '../../store/gaps.ts'
+import { describeBackupGaps } from '../../store/gaps.ts'
 import type { Manifest } from '../../store/manifest.ts'
-import { backupProblem } from '../../store/newest-good.ts'
+import { getBackupProblem } from '../../store/newest-good.ts'
 import { type Store, StoreError } from '../../store/store.ts'
 
-export const takeSecondBackup: Does<'take-second-backup'> = {
+export const takeSecondBackupHandler: ActionHandler<'take-second-backup'> = {
   // A backup that already exists still has to be verified, so it is never `in-place`.
-  async look(action, world, context) {
-    const name = recordedName(context, context.part)
+  async probe(action, ctx, stepContext) {
+    const name = getRecordedName(stepContext, stepContext.part)
     if (name === undefined) return 'absent'
-    const seen = await seekBackup(listPlaces(world, action, context), name)
+    const seen = await findBackupInStores(listTargetStores(ctx, action, stepContext), name)
     return seen.some(isCommitted) ? 'under-way' : 'absent'
   },
 
-  async perform(action, world, context) {
-    const places = listPlaces(world, action, context)
-    const earlier = recordedName(context, context.part)
+  async perform(action, ctx, stepContext) {
+    const places = listTargetStores(ctx, action, stepContext)
+    const earlier = getRecordedName(stepContext, stepContext.part)
     if (earlier !== undefined) {
-      const seen = await seekBackup(places, earlier)
+      const seen = await findBackupInStores(places, earlier)
       const kept = seen.find(isCommitted)
-      if (kept) return checkBackup(world, await kept.place.store(), earlier)
+      if (kept) return checkBackup(ctx, await kept.place.store(), earlier)
       // Ignore failures: prune deletes these leftovers later.
       for (const { place } of seen.filter(({ found }) => found))
-        await deleteLeftover(await place.store(), backupFolder(world.file.cluster, earlier)).catch(() => {})
+        await deleteIncompleteBackup(await place.store(), getBackupFolder(ctx.file.cluster, earlier)).catch(() => {})
     }
     const failures: string[] = []
     for (const place of places) {
-      const { watched, failure } = watchingStore(place)
+      const { watched, failure } = trackStoreErrors(place)
       try {
-        const unusable = places.length > 1 && (await testStore(watched))
+        const unusable = places.length > 1 && (await probeStore(watched))
         if (unusable) throw unusable
-        return await takeIn(watched, action, context)
+        return await takeBackupIn(watched, action, stepContext)
       } catch (error) {
-        if (places.length === 1 || !failure() || error instanceof InDoubt || context.signal.aborted) throw error
-        const why = `store ${storeNameOf(place)} can't be used: ${because(error)}`
+        if (places.length === 1 || !failure() || error instanceof StepInDoubtError || stepContext.signal.aborted)
+          throw error
+        const why = `store ${getStoreName(place)} can't be used: ${errorMessage(error)}`
         failures.push(why)
-        context.say(why)
+        stepContext.log(why)
       }
     }
-    throw new Failed(failures.join('; '))
+    throw new OperationError(failures.join('; '))
   },
 }
 
 const isCopy = (action: ActionData): action is ActionOf<'copy-backup'> => action.do === 'copy-backup'
 
 /** Returns a context for the planned store, then one for each store that the plan copies this backup to. */
-function listPlaces(world: World, { store }: ActionOf<'take-second-backup'>, context: StepContext): readonly World[] {
-  const copies = (context.planned?.() ?? [])
+function listTargetStores(
+  ctx: ClusterContext,
+  { store }: ActionOf<'take-second-backup'>,
+  stepContext: StepContext,
+): readonly ClusterContext[] {
+  const copies = (stepContext.planned?.() ?? [])
     .filter(isCopy)
-    .flatMap(({ takenBy, to }) => (takenBy === context.part ? to : []))
-  return [{ ...world, store: () => plannedStore(world, store) }, ...inStores(world, copies)]
+    .flatMap(({ takenBy, to }) => (takenBy === stepContext.part ? to : []))
+  return [{ ...ctx, store: () => openPlannedStore(ctx, store) }, ...contextsForStores(ctx, copies)]
 }
 
 /** Returns a context for each named store, skipping those that are no longer in the cluster file. */
-const inStores = (world: World, names: readonly string[]): readonly World[] =>
-  names.filter(name => copyNames(world).includes(name)).map(name => inStore(world, name))
+const contextsForStores = (ctx: ClusterContext, names: readonly string[]): readonly ClusterContext[] =>
+  names.filter(name => listCopyStoreNames(ctx).includes(name)).map(name => switchStore(ctx, name))
 
 /** Each attempt uses a new name, so two stores never hold different backups with the same name. */
-async function takeIn(world: World, action: ActionOf<'take-second-backup'>, context: StepContext): Promise<string> {
-  const store = await world.store()
-  const planned = await planNow(world, { ...action, store: store.where })
-  const name = newRunName(await backupTime(world), randomBytes(2).toString('hex'))
-  await context.recordName?.(name)
-  if (world.copy) await recordAwaited(world, name)
-  await recordingWritten(takeBackup).perform(planned, world, { ...context, run: name })
-  return checkBackup(world, store, name)
+async function takeBackupIn(
+  ctx: ClusterContext,
+  action: ActionOf<'take-second-backup'>,
+  stepContext: StepContext,
+): Promise<string> {
+  const store = await ctx.store()
+  const planned = await planFreshBackup(ctx, { ...action, store: store.where })
+  const name = createRunName(await getBackupTime(ctx), randomBytes(2).toString('hex'))
+  await stepContext.recordName?.(name)
+  if (ctx.copy) await recordPendingCopy(ctx, name)
+  await withWrittenBackupRecord(takeBackupHandler).perform(planned, ctx, { ...stepContext, run: name })
+  return checkBackup(ctx, store, name)
 }
 
 /** Validates the name from the journal, because it becomes a path in the store. */
-const recordedName = (context: StepContext, part: PartId): string | undefined =>
-  runName.optional().parse(context.nameOf?.(part))
+const getRecordedName = (stepContext: StepContext, part: PartId): string | undefined =>
+  runNameSchema.optional().parse(stepContext.nameOf?.(part))
 
-interface Sighting {
-  readonly place: World
+interface StoreLookup {
+  readonly place: ClusterContext
   /** The result of reading the manifest; missing if the store failed. */
   readonly found?: Awaited<ReturnType<typeof readManifest>>
   readonly error?: StoreError
 }
 
-const isCommitted = ({ found }: Sighting): boolean => found !== undefined && ('manifest' in found || !found.missing)
+const isCommitted = ({ found }: StoreLookup): boolean => found !== undefined && ('manifest' in found || !found.missing)
 
 /** Looks in one store after the other, until one has the backup. */
-async function seekBackup(places: readonly World[], name: string): Promise<readonly Sighting[]> {
-  const seen: Sighting[] = []
+async function findBackupInStores(places: readonly ClusterContext[], name: string): Promise<readonly StoreLookup[]> {
+  const seen: StoreLookup[] = []
   for (const place of places) {
     try {
       seen.push({ place, found: await readManifest(await place.store(), place.file.cluster.name, name) })
@@ -123,61 +132,61 @@ async function seekBackup(places: readonly World[], name: string): Promise<reado
  * Plans the backup again, as `dcosctl backup` would now: leaders have moved, and the new version may have more to back
  * up.
  */
-async function planNow(world: World, { store, encryption }: ActionOf<'take-second-backup'>) {
-  const { stages } = await planOfWay(world, { store, encryption, mayLack: true }, {}, whoami().user)
+async function planFreshBackup(ctx: ClusterContext, { store, encryption }: ActionOf<'take-second-backup'>) {
+  const { stages } = await planBackupByMethod(ctx, { store, encryption, mayLack: true }, {}, whoami().user)
   const [action] = stages
     .flatMap(({ parts }) => parts)
     .flatMap(part => (part.kind === 'step' && part.action.do === 'take-backup' ? [part.action] : []))
-  if (!action) throw new Failed('the plan of a backup has no step that takes it')
+  if (!action) throw new OperationError('the plan of a backup has no step that takes it')
   return action
 }
 
 /**
  * Returns a summary for the journal.
- * @throws Failed unless this specific backup is good and complete
+ * @throws OperationError unless this specific backup is good and complete
  */
-async function checkBackup(world: World, store: Store, name: string): Promise<string> {
-  const catalog = await catalogOf({ ...world, store: async () => store }, { now: await backupTime(world) })
+async function checkBackup(ctx: ClusterContext, store: Store, name: string): Promise<string> {
+  const catalog = await getBackupCatalog({ ...ctx, store: async () => store }, { now: await getBackupTime(ctx) })
   const entry = await catalog.get(name)
-  if (!entry || entry.is === 'foreign') throw new Failed(`${name} is not in the store`)
-  const problem = backupProblem(entry)
-  if (problem || entry.is !== 'whole') throw new Failed(`${name}: ${problem?.why}`)
-  if (entry.gaps.length > 0) throw new Failed(sayGaps(entry.manifest).join(' '))
+  if (!entry || entry.is === 'foreign') throw new OperationError(`${name} is not in the store`)
+  const problem = getBackupProblem(entry)
+  if (problem || entry.is !== 'whole') throw new OperationError(`${name}: ${problem?.why}`)
+  if (entry.gaps.length > 0) throw new OperationError(describeBackupGaps(entry.manifest).join(' '))
   return `backup ${name}: ${entry.manifest.objects.length} objects, read back and verified`
 }
 
-export const copyBackupOfRun: Does<'copy-backup'> = {
+export const copyRunBackupHandler: ActionHandler<'copy-backup'> = {
   // It is safe to repeat, because copying skips stores that already have the backup.
-  look: async () => 'absent',
+  probe: async () => 'absent',
 
-  async perform({ to, takenBy }, world, context) {
-    const name = takenBy === undefined ? context.run : recordedName(context, takenBy)
-    if (name === undefined) return noBackup
-    const seen = await seekBackup([world, ...inStores(world, takenBy === undefined ? [] : to)], name)
-    const { place = world, found } = seen.find(isCommitted) ?? {}
+  async perform({ to, takenBy }, ctx, stepContext) {
+    const name = takenBy === undefined ? stepContext.run : getRecordedName(stepContext, takenBy)
+    if (name === undefined) return noBackupMessage
+    const seen = await findBackupInStores([ctx, ...contextsForStores(ctx, takenBy === undefined ? [] : to)], name)
+    const { place = ctx, found } = seen.find(isCommitted) ?? {}
     if (!found) {
       const error = seen.find(one => one.error)?.error
-      if (!error && takenBy !== undefined) return noBackup
-      throw error ?? new Failed(`${name} is not in the store`)
+      if (!error && takenBy !== undefined) return noBackupMessage
+      throw error ?? new OperationError(`${name} is not in the store`)
     }
-    if (!('manifest' in found)) throw new Failed(`${name} can't be read: ${found.problem}`)
+    if (!('manifest' in found)) throw new OperationError(`${name} can't be read: ${found.problem}`)
     const results = [
-      ...(place === world ? [] : await copyToMain(place, found.manifest)),
+      ...(place === ctx ? [] : await copyToMain(place, found.manifest)),
       ...(await copyNewBackup(place, found.manifest, to)),
     ]
-    const { what } = sayFailedCopies(results)
-    if (what.length > 0) throw new Failed([...what, `It is in ${storeNameOf(place)}.`].join(' '))
+    const { what } = describeFailedCopies(results)
+    if (what.length > 0) throw new OperationError([...what, `It is in ${getStoreName(place)}.`].join(' '))
     return `backup ${name}`
   },
 }
 
 /** The main store failed a moment ago, so test it before copying. */
-async function copyToMain(source: World, manifest: Manifest): Promise<readonly CopyResult[]> {
-  const error = await testStore(inStore(source, mainStore))
+async function copyToMain(source: ClusterContext, manifest: Manifest): Promise<readonly CopyResult[]> {
+  const error = await probeStore(switchStore(source, mainStoreName))
   return error
-    ? [{ ...failedCopy(mainStore, error), backup: manifest.backup }]
-    : copyNewBackup(source, manifest, [mainStore])
+    ? [{ ...toFailedCopyResult(mainStoreName, error), backup: manifest.backup }]
+    : copyNewBackup(source, manifest, [mainStoreName])
 }
 
 /** This is not an error: the step that failed to take the backup has already warned. */
-const noBackup = 'there is no backup to copy'
+const noBackupMessage = 'there is no backup to copy'

@@ -1,31 +1,35 @@
 // Plans an upgrade.
 
-import { backupObjects } from '../../../runbooks/backup.ts'
-import { rehearseUpgrade } from '../../../runbooks/rehearse-upgrade.ts'
-import { upgrade } from '../../../runbooks/upgrade.ts'
-import { withSignatureNote } from '../../backup/create/signature-notes.ts'
-import { because, DcosctlError, refused, wrongUsage } from '../../base/errors.ts'
-import { listSome } from '../../base/text/list-some.ts'
-import { withoutCredentials } from '../../base/without-credentials.ts'
-import { registryOf } from '../../clients/mesos/registry.ts'
-import { patienceOf, seconds } from '../../cluster/config/time-limits.ts'
-import { copyNames } from '../../cluster/context/stores.ts'
-import { masterNames, type World } from '../../cluster/context/world.ts'
-import { fetchScript, packagesOfScript, versionsOfScript } from '../../cluster/dcos/upgrade-script.ts'
-import { withEstimates } from '../../cluster/discovery/estimates.ts'
-import { firstThatAnswers } from '../../cluster/discovery/first-that-answers.ts'
-import { discoverAgents, leadingMesos, readAgents } from '../../cluster/discovery/mesos-leader.ts'
-import { surveyWithAgents } from '../../cluster/discovery/survey.ts'
+import { planBackupObjects } from '../../../runbooks/backup.ts'
+import { buildRehearsalPlan } from '../../../runbooks/rehearse-upgrade.ts'
+import { buildUpgradePlan } from '../../../runbooks/upgrade.ts'
+import { addSignatureNote } from '../../backup/create/signature-notes.ts'
+import { DcosctlError, errorMessage, refusedError, usageError } from '../../base/errors.ts'
+import { formatShortList } from '../../base/text/list-some.ts'
+import { redactUrl } from '../../base/without-credentials.ts'
+import { fetchRegistry } from '../../clients/mesos/registry.ts'
+import { durationToSeconds, getGateTimeouts } from '../../cluster/config/time-limits.ts'
+import { listCopyStoreNames } from '../../cluster/context/stores.ts'
+import { type ClusterContext, listMasterNames } from '../../cluster/context/world.ts'
+import {
+  fetchScriptViaNode,
+  hashUpgradeScriptPackages,
+  parseUpgradeScriptVersions,
+} from '../../cluster/dcos/upgrade-script.ts'
+import { addTimeEstimates } from '../../cluster/discovery/estimates.ts'
+import { getFirstAnswer } from '../../cluster/discovery/first-that-answers.ts'
+import { discoverAgents, fetchAgents, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
+import { discoverClusterWithAgents } from '../../cluster/discovery/survey.ts'
 import type { UpgradeScript } from '../../plan/actions.ts'
-import type { Baseline } from '../../plan/checks.ts'
+import type { ClusterBaseline } from '../../plan/checks.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import type { Facts } from '../../plan/facts/facts.ts'
+import type { ClusterFacts } from '../../plan/facts/facts.ts'
 import { compareNames } from '../../plan/facts/ranks.ts'
-import type { Acceptance } from '../../plan/types.ts'
-import { webUrl } from '../../plan/values.ts'
-import { sha256 } from '../../store/bytes.ts'
-import { bundleToServe } from './bundle/plan-finish.ts'
-import { accepting, checkPath, type RiskFlags } from './risks.ts'
+import type { AcceptedRisk } from '../../plan/types.ts'
+import { webUrlSchema } from '../../plan/values.ts'
+import { sha256Hex } from '../../store/bytes.ts'
+import { findBundleToServe } from './bundle/plan-finish.ts'
+import { checkUpgradePath, createRiskAcceptor, type RiskFlags } from './risks.ts'
 
 export interface UpgradeFlags extends RiskFlags {
   readonly to?: string | undefined
@@ -38,37 +42,37 @@ export interface UpgradeFlags extends RiskFlags {
  * Returns the plan for `dcosctl upgrade`.
  * @throws DcosctlError USAGE or REFUSED
  */
-export async function planUpgrade(world: World, flags: UpgradeFlags, by: string): Promise<DcosPlan> {
-  const { file } = world
-  const url = scriptUrlOf(world, flags)
-  const facts = await surveyWithAgents(world)
-  const store = await world.store()
-  const script = await readScript(world, facts.masters[0]?.name ?? '', url, flags.to)
+export async function planUpgrade(ctx: ClusterContext, flags: UpgradeFlags, by: string): Promise<DcosPlan> {
+  const { file } = ctx
+  const url = getScriptUrl(ctx, flags)
+  const facts = await discoverClusterWithAgents(ctx)
+  const store = await ctx.store()
+  const script = await readScript(ctx, facts.masters[0]?.name ?? '', url, flags.to)
   const accepted = checkScript(facts, script, flags, by)
-  const plan = upgrade(facts, {
+  const plan = buildUpgradePlan(facts, {
     script,
     backup: {
       store: store.where,
       encryption: file.encryption ?? 'none',
       way: 'files',
-      objects: backupObjects(facts, 'files'),
+      objects: planBackupObjects(facts, 'files'),
       absent: facts.holds.absent,
     },
-    copies: copyNames(world),
-    agents: { ...file.upgrade.agents, soak: seconds(file.upgrade.agents.soak) },
-    patience: patienceOf(file),
+    copies: listCopyStoreNames(ctx),
+    agents: { ...file.upgrade.agents, soak: durationToSeconds(file.upgrade.agents.soak) },
+    patience: getGateTimeouts(file),
     accepted,
-    unreachable: await findUnreachableIds(world),
-    ...(!flags.withoutBundle && (await bundleToServe(world, facts, script))),
+    unreachable: await findUnreachableIds(ctx),
+    ...(!flags.withoutBundle && (await findBundleToServe(ctx, facts, script))),
   })
   const done = [...facts.masters, ...facts.agents].filter(({ version }) => version !== script.from)
-  const estimated = await withEstimates(plan, new Set(done.map(({ name }) => name)))
-  return withSignatureNote(world, { ...estimated, madeFrom: { command: 'upgrade', scriptUrl: url } })
+  const estimated = await addTimeEstimates(plan, new Set(done.map(({ name }) => name)))
+  return addSignatureNote(ctx, { ...estimated, madeFrom: { command: 'upgrade', scriptUrl: url } })
 }
 
-async function findUnreachableIds(world: World): Promise<Baseline['unreachable']> {
-  if ((await readAgents(world)).unreachable === 0) return []
-  return (await registryOf(await leadingMesos(world))).unreachable.map(({ id, since }) => ({ id, since }))
+async function findUnreachableIds(ctx: ClusterContext): Promise<ClusterBaseline['unreachable']> {
+  if ((await fetchAgents(ctx)).unreachable === 0) return []
+  return (await fetchRegistry(await getMesosLeaderClient(ctx))).unreachable.map(({ id, since }) => ({ id, since }))
 }
 
 /**
@@ -76,30 +80,30 @@ async function findUnreachableIds(world: World): Promise<Baseline['unreachable']
  * planning.
  * @throws DcosctlError USAGE or REFUSED
  */
-export async function planRehearsal(world: World, flags: UpgradeFlags): Promise<DcosPlan> {
-  const url = scriptUrlOf(world, flags)
-  if (!webUrl.safeParse(url).success) throw wrongUsage(`${withoutCredentials(url)} is not an http or https URL.`)
-  const masters = masterNames(world)
+export async function planUpgradeRehearsal(ctx: ClusterContext, flags: UpgradeFlags): Promise<DcosPlan> {
+  const url = getScriptUrl(ctx, flags)
+  if (!webUrlSchema.safeParse(url).success) throw usageError(`${redactUrl(url)} is not an http or https URL.`)
+  const masters = listMasterNames(ctx)
   const [agents, store, script] = await Promise.all([
-    discoverAgents(world),
-    world.store(),
-    firstThatAnswers(masters, node => readScript(world, node, url, flags.to)).catch((error: unknown) => {
+    discoverAgents(ctx),
+    ctx.store(),
+    getFirstAnswer(masters, node => readScript(ctx, node, url, flags.to)).catch((error: unknown) => {
       throw error instanceof AggregateError ? error.errors[0] : error
     }),
   ])
   const notes: string[] = []
-  checkPath(script.from, script.to, (what, why) => {
+  checkUpgradePath(script.from, script.to, (what, why) => {
     notes.push(`${why} The upgrade will need --accept ${what}.`)
     return { what, by: '', reason: '' }
   })
   const names = agents.map(({ name }) => name).toSorted(compareNames)
-  return rehearseUpgrade({ cluster: world.file.cluster, masters, agents: names, script, store: store.where, notes })
+  return buildRehearsalPlan({ cluster: ctx.file.cluster, masters, agents: names, script, store: store.where, notes })
 }
 
-function scriptUrlOf({ file }: World, flags: UpgradeFlags): string {
+function getScriptUrl({ file }: ClusterContext, flags: UpgradeFlags): string {
   const url = flags.scriptUrl ?? file.upgrade.scriptUrl
   if (url) return url
-  throw wrongUsage(
+  throw usageError(
     'Tell dcosctl where the node upgrade script is.',
     'generate it:  dcosctl upgrade prepare --to VERSION --installer PATH',
     'or on the bootstrap node:  sudo bash dcos_generate_config.sh --generate-node-upgrade-script INSTALLED_VERSION',
@@ -109,31 +113,36 @@ function scriptUrlOf({ file }: World, flags: UpgradeFlags): string {
 }
 
 /** Downloads the upgrade script and reads its versions. `to` is the version that the operator expects, if any. */
-async function readScript(world: World, node: string, url: string, to: string | undefined): Promise<UpgradeScript> {
+async function readScript(
+  ctx: ClusterContext,
+  node: string,
+  url: string,
+  to: string | undefined,
+): Promise<UpgradeScript> {
   let text: string
   try {
-    text = await fetchScript(await world.hosts.host(node), url)
+    text = await fetchScriptViaNode(await ctx.hosts.host(node), url)
   } catch (error) {
     throw new DcosctlError('REFUSED', {
-      what: `${node} can't download the upgrade script: ${because(error)}.`,
+      what: `${node} can't download the upgrade script: ${errorMessage(error)}.`,
       state: 'Nothing was changed.',
-      next: [`try it on a node:  curl -fsI ${withoutCredentials(url)}`],
+      next: [`try it on a node:  curl -fsI ${redactUrl(url)}`],
       cause: error,
     })
   }
-  const versions = versionsOfScript(text)
+  const versions = parseUpgradeScriptVersions(text)
   if (!versions) {
-    throw refused(
+    throw refusedError(
       `${url} is not a node upgrade script: it contains no versions.`,
       'generate it again on the bootstrap node, with --generate-node-upgrade-script',
     )
   }
-  if (to !== undefined && to !== versions.to) throw refused(`The script upgrades to ${versions.to}, not to ${to}.`)
-  const script = { url, sha256: sha256(text), ...versions }
+  if (to !== undefined && to !== versions.to) throw refusedError(`The script upgrades to ${versions.to}, not to ${to}.`)
+  const script = { url, sha256: sha256Hex(text), ...versions }
   if (versions.from !== versions.to) return script
-  const packages = packagesOfScript(text)
+  const packages = hashUpgradeScriptPackages(text)
   if (packages !== undefined) return { ...script, packages }
-  throw refused(
+  throw refusedError(
     `${url} installs a new configuration of ${versions.to}, but names no packages: nobody could tell which nodes have it.`,
     'generate it again on the bootstrap node, with --generate-node-upgrade-script',
   )
@@ -141,24 +150,26 @@ async function readScript(world: World, node: string, url: string, to: string | 
 
 /** Checks that the script fits the cluster. Returns the risks that you accepted. */
 function checkScript(
-  { masters, agents }: Facts,
+  { masters, agents }: ClusterFacts,
   script: UpgradeScript,
   flags: UpgradeFlags,
   by: string,
-): readonly Acceptance[] {
-  const strangers = [...masters, ...agents].filter(({ version }) => version !== script.from && version !== script.to)
-  if (strangers.length > 0) {
-    const said = strangers.map(({ name, version }) => `${name} runs ${version ?? 'an unknown version'}`)
-    throw refused(
-      `The script upgrades from ${script.from}, but ${listSome(said)}.`,
+): readonly AcceptedRisk[] {
+  const otherVersions = [...masters, ...agents].filter(
+    ({ version }) => version !== script.from && version !== script.to,
+  )
+  if (otherVersions.length > 0) {
+    const output = otherVersions.map(({ name, version }) => `${name} runs ${version ?? 'an unknown version'}`)
+    throw refusedError(
+      `The script upgrades from ${script.from}, but ${formatShortList(output)}.`,
       'generate a script for the version that is running now',
     )
   }
-  const accept = accepting(flags, by)
+  const accept = createRiskAcceptor(flags, by)
   const outage =
     'There is only one master: while it is upgraded, the cluster has no ZooKeeper, no Mesos leader and no Marathon.'
   return [
-    ...checkPath(script.from, script.to, accept),
+    ...checkUpgradePath(script.from, script.to, accept),
     ...(masters.length === 1 ? [accept('single-master-outage', outage)] : []),
   ]
 }

@@ -1,20 +1,21 @@
 // The status of an agent in Mesos, and whether an operator caused it.
 
-import { listSome } from '../../base/text/list-some.ts'
+import { formatShortList } from '../../base/text/list-some.ts'
 import type { NodeName } from '../types.ts'
 
 /**
  * `not active` means that the agent is stopped or disconnected, and Mesos still waits for it. The last three are set by
  * an operator: the agent gets no new tasks, and Mesos doesn't say whether it is running.
  */
-export type AgentStanding = 'active' | 'not active' | 'draining' | 'drained' | 'deactivated'
+export type AgentStatus = 'active' | 'not active' | 'draining' | 'drained' | 'deactivated'
 
 interface Standing {
-  readonly standing: AgentStanding
+  readonly standing: AgentStatus
 }
 
-export const isDeactivated = ({ standing }: Standing): boolean => standing !== 'active' && standing !== 'not active'
+export const isAgentDeactivated = ({ standing }: Standing): boolean =>
+  standing !== 'active' && standing !== 'not active'
 
 /** Returns text like `a3 drained, a7 deactivated`, or an empty string if there are none. */
-export const sayDeactivated = (agents: readonly (Standing & { readonly name: NodeName })[]): string =>
-  listSome(agents.filter(isDeactivated).map(({ name, standing }) => `${name} ${standing}`))
+export const describeDeactivatedAgents = (agents: readonly (Standing & { readonly name: NodeName })[]): string =>
+  formatShortList(agents.filter(isAgentDeactivated).map(({ name, standing }) => `${name} ${standing}`))

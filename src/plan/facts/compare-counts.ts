@@ -2,11 +2,11 @@
 // `srvr` reads the zxid and the number at different moments, and a transaction changes the tree before
 // the zxid (apache/zookeeper DataTree.processTxn). So one difference proves nothing.
 
-import { counted, listAll } from '../../base/text/list-some.ts'
+import { formatCount, formatFullList } from '../../base/text/list-some.ts'
 import type { NodeName } from '../types.ts'
-import { isMajority, type MemberComparison, type MemberGroup, sortGroups } from './member-comparison.ts'
+import { isMajorityGroup, type MemberComparison, type MemberGroup, sortMemberGroups } from './member-comparison.ts'
 
-export interface CountSample {
+export interface ZnodeCountSample {
   readonly name: NodeName
   readonly zxid: bigint
   readonly znodes: number
@@ -15,17 +15,20 @@ export interface CountSample {
 }
 
 /** The answers of all members to one `srvr` each. */
-export type CountRound = readonly CountSample[]
+export type ZnodeCountRound = readonly ZnodeCountSample[]
 
 /** Two members count as different if this many rounds show a difference and none shows equal counts. */
 const minSightings = 4
 
-export interface CountComparison extends MemberComparison {
+export interface ZnodeCountComparison extends MemberComparison {
   /** True if any difference was seen, even an unconfirmed one. */
   readonly isSuspicious: boolean
 }
 
-export function compareCounts(rounds: readonly CountRound[], voters: readonly NodeName[]): CountComparison {
+export function compareZnodeCounts(
+  rounds: readonly ZnodeCountRound[],
+  voters: readonly NodeName[],
+): ZnodeCountComparison {
   const latest = new Map(rounds.flat().map(sample => [sample.name, sample]))
   const gaps = (a: NodeName, b: NodeName) => listGaps(rounds, a, b)
   // Since 3.5 there is /zookeeper/config, which a member of 3.4 may or may not have.
@@ -37,7 +40,7 @@ export function compareCounts(rounds: readonly CountRound[], voters: readonly No
     const joined = sets.filter(set => set.some(other => isSame(name, other)))
     sets = [...sets.filter(set => !joined.includes(set)), [...joined.flat(), name]]
   }
-  const all = sortGroups(
+  const all = sortMemberGroups(
     sets.map(members => ({ members, znodes: Math.max(...members.map(name => latest.get(name)?.znodes ?? 0)) })),
     voters,
   )
@@ -57,7 +60,7 @@ export function compareCounts(rounds: readonly CountRound[], voters: readonly No
   const groups = isCompared ? [first, ...differing].map(({ members }) => members) : []
   return {
     groups,
-    hasMajority: groups.length > 0 && isMajority(first, voters),
+    hasMajority: groups.length > 0 && isMajorityGroup(first, voters),
     differences: differing.map(({ text }) => text),
     notCompared: [...latest.keys()]
       .filter(name => !groups.flat().includes(name))
@@ -67,7 +70,7 @@ export function compareCounts(rounds: readonly CountRound[], voters: readonly No
 }
 
 /** Returns how many more znodes `a` had than `b`, in each round that found them in the same state. */
-function listGaps(rounds: readonly CountRound[], a: NodeName, b: NodeName): readonly number[] {
+function listGaps(rounds: readonly ZnodeCountRound[], a: NodeName, b: NodeName): readonly number[] {
   return rounds.flatMap((round, at) => {
     const [one, other] = [a, b].map(name => round.find(sample => sample.name === name))
     if (!one || !other) return []
@@ -76,13 +79,13 @@ function listGaps(rounds: readonly CountRound[], a: NodeName, b: NodeName): read
     // Until its first write, a new leader reports a zxid that its followers need not have.
     const leader = round.find(({ isLeader }) => isLeader)
     const isIdle = leader && (leader.zxid & 0xffff_ffffn) === 0n && one.zxid <= leader.zxid && other.zxid <= leader.zxid
-    const isSettled = ({ name, zxid }: CountSample) =>
+    const isSettled = ({ name, zxid }: ZnodeCountSample) =>
       rounds[at - 1]?.some(was => was.name === name && was.zxid === zxid)
     return isIdle && (gap === 0 || (isSettled(one) && isSettled(other))) ? [gap] : []
   })
 }
 
 function formatGap({ members }: MemberGroup, other: MemberGroup, gap: number): string {
-  const amount = `${counted(Math.abs(gap), 'znode')} ${gap < 0 ? 'fewer' : 'more'}`
-  return `${listAll(members)} ${members.length === 1 ? 'has' : 'have'} ${amount} than ${listAll(other.members)} at the same zxid`
+  const amount = `${formatCount(Math.abs(gap), 'znode')} ${gap < 0 ? 'fewer' : 'more'}`
+  return `${formatFullList(members)} ${members.length === 1 ? 'has' : 'have'} ${amount} than ${formatFullList(other.members)} at the same zxid`
 }

@@ -1,6 +1,6 @@
 // Sorts items so that each comes after its dependencies.
 
-export interface Dependent {
+export interface ItemWithDependencies {
   readonly id: string
   /**
    * Ids or id prefixes: `/shop` includes everything below it, and `/shop/` means only what is below it. Unknown ids are
@@ -13,7 +13,7 @@ export interface Dependent {
  * Keeps the given order where it can. A cycle is broken where it is first met, since Marathon applies its own order.
  * `all` may add items that only link dependencies.
  */
-export function dependenciesFirst<T extends Dependent>(things: readonly T[], all = things): readonly T[] {
+export function sortByDependencies<T extends ItemWithDependencies>(things: readonly T[], all = things): readonly T[] {
   const done: T[] = []
   const seen = new Set<string>()
   const take = (thing: T) => {

@@ -1,14 +1,14 @@
 // The facts that discovery collects about a cluster. Runbooks get only these and their options.
 
-import type { Holder } from '../backup-objects.ts'
+import type { SourceService } from '../backup-objects.ts'
 import type { AppBaseline } from '../checks.ts'
 import type { NodeName } from '../types.ts'
-import type { AgentStanding } from './agent-standing.ts'
+import type { AgentStatus } from './agent-standing.ts'
 import type { ScheduledReboot } from './scheduled-reboot.ts'
 import type { UnavailableMaster } from './unavailable-master.ts'
 
 /** The services that elect a leader among the masters, each independently. */
-export type Leads = 'zookeeper' | 'mesos' | 'marathon'
+export type ServiceWithLeader = 'zookeeper' | 'mesos' | 'marathon'
 
 interface NodeFacts {
   readonly name: NodeName
@@ -17,34 +17,34 @@ interface NodeFacts {
 }
 
 export interface MasterFacts extends NodeFacts {
-  readonly leads: readonly Leads[]
+  readonly leads: readonly ServiceWithLeader[]
   readonly reboots?: readonly ScheduledReboot[]
 }
 
 export interface AgentFacts extends NodeFacts {
   readonly address: string
   readonly id: string
-  readonly standing: AgentStanding
+  readonly standing: AgentStatus
 }
 
 /** Parts of DC/OS that a cluster may lack. */
-export type Optional = Exclude<Holder, 'mesos' | 'marathon'>
+export type OptionalComponent = Exclude<SourceService, 'mesos' | 'marathon'>
 
 /** A component that a backup does not contain, and the reason. */
-export interface Absent {
+export interface AbsentComponent {
   readonly what: string
   readonly why: string
 }
 
-export interface Holdings {
+export interface ClusterComponents {
   /** The node to read each component from. Components that this cluster lacks have no entry. */
-  readonly from: { readonly [W in Optional]?: NodeName }
-  readonly absent: readonly Absent[]
+  readonly from: { readonly [W in OptionalComponent]?: NodeName }
+  readonly absent: readonly AbsentComponent[]
 }
 
-export type FactsOfMasters = Omit<Facts, 'agents'>
+export type FactsWithoutAgents = Omit<ClusterFacts, 'agents'>
 
-export interface Facts {
+export interface ClusterFacts {
   readonly cluster: { readonly name: string; readonly id: string }
   /** The masters, in the order of the cluster file. */
   readonly masters: readonly MasterFacts[]
@@ -56,10 +56,10 @@ export interface Facts {
     /** The packages installed from the DC/OS catalog, such as `kafka 2.10.0-5.0.0`. */
     readonly packages: readonly string[]
   }
-  readonly holds: Holdings
+  readonly holds: ClusterComponents
 }
 
-export interface EnsembleFacts extends Pick<Facts, 'cluster'> {
+export interface EnsembleFacts extends Pick<ClusterFacts, 'cluster'> {
   /** The best member to back up from. `orElse` lists the other serving members, best first. */
   readonly from: NodeName
   readonly orElse: readonly NodeName[]

@@ -1,8 +1,8 @@
 // The result of comparing ZooKeeper's members: whether they have the same data, and which agree with the majority.
 
-import { listAll } from '../../base/text/list-some.ts'
+import { formatFullList } from '../../base/text/list-some.ts'
 import type { NodeName } from '../types.ts'
-import { majorityOf } from './zookeeper-members.ts'
+import { getQuorumSize } from './zookeeper-members.ts'
 
 export interface MemberGroup {
   /** Members that have the same data. */
@@ -10,7 +10,7 @@ export interface MemberGroup {
   readonly znodes: number
 }
 
-export interface NotCompared {
+export interface UncomparedMember {
   readonly name: NodeName
   readonly why: string
 }
@@ -22,27 +22,29 @@ export interface MemberComparison {
   readonly hasMajority: boolean
   /** A sentence for each group after the first. */
   readonly differences: readonly string[]
-  readonly notCompared: readonly NotCompared[]
+  readonly notCompared: readonly UncomparedMember[]
 }
 
 /** Sorts by the number of voters, then of znodes, descending: a damaged member usually lacks some znodes. */
-export const sortGroups = <G extends MemberGroup>(groups: readonly G[], voters: readonly NodeName[]): readonly G[] =>
-  groups.toSorted((a, b) => countVotes(b, voters) - countVotes(a, voters) || b.znodes - a.znodes)
+export const sortMemberGroups = <G extends MemberGroup>(
+  groups: readonly G[],
+  voters: readonly NodeName[],
+): readonly G[] => groups.toSorted((a, b) => countVotes(b, voters) - countVotes(a, voters) || b.znodes - a.znodes)
 
-export const isMajority = (group: MemberGroup | undefined, voters: readonly NodeName[]): boolean =>
-  group !== undefined && countVotes(group, voters) >= majorityOf(voters.length)
+export const isMajorityGroup = (group: MemberGroup | undefined, voters: readonly NodeName[]): boolean =>
+  group !== undefined && countVotes(group, voters) >= getQuorumSize(voters.length)
 
 const countVotes = ({ members }: MemberGroup, voters: readonly NodeName[]): number =>
   members.filter(name => voters.includes(name)).length
 
-export const disagree = ({ groups }: MemberComparison): boolean => groups.length > 1
+export const hasDisagreement = ({ groups }: MemberComparison): boolean => groups.length > 1
 
 /** Returns the members that differ from the majority, or none if there is no majority. */
-export const findOddMembers = ({ groups, hasMajority }: MemberComparison): readonly NodeName[] =>
+export const findDivergedMembers = ({ groups, hasMajority }: MemberComparison): readonly NodeName[] =>
   hasMajority ? groups.slice(1).flat() : []
 
 /** Members of the first group come first, those that differ from it last. */
-export function sortByTrust(names: readonly NodeName[], { groups }: MemberComparison): readonly NodeName[] {
+export function sortMembersByAgreement(names: readonly NodeName[], { groups }: MemberComparison): readonly NodeName[] {
   if (groups.length < 2) return names
   const rank = (name: NodeName) => {
     const at = groups.findIndex(group => group.includes(name))
@@ -54,16 +56,16 @@ export function sortByTrust(names: readonly NodeName[], { groups }: MemberCompar
 export const formatDisagreement = ({ differences, hasMajority }: MemberComparison): string =>
   [...differences, ...(hasMajority ? [] : ['no majority agrees'])].join('; ')
 
-export const formatNotCompared = ({ notCompared }: MemberComparison): string =>
+export const formatUncomparedMembers = ({ notCompared }: MemberComparison): string =>
   [...Map.groupBy(notCompared, ({ why }) => why)]
-    .map(([why, those]) => `${listAll(those.map(({ name }) => name))} could not be compared (${why})`)
+    .map(([why, those]) => `${formatFullList(those.map(({ name }) => name))} could not be compared (${why})`)
     .join('; ')
 
-export const deepCheckId = 'zookeeper-same-trees'
+export const treeComparisonCheckId = 'zookeeper-same-trees'
 
 /** @param leader if diverged, it is rebuilt first, because the other members copy their data from the leader */
-export function adviseOnDisagreement(comparison: MemberComparison, leader?: NodeName): string {
-  const odd = findOddMembers(comparison)
+export function suggestDisagreementFix(comparison: MemberComparison, leader?: NodeName): string {
+  const odd = findDivergedMembers(comparison)
   const first = odd.find(name => name === leader) ?? odd[0]
   return first === undefined
     ? 'see what each would lose in a restore of all:  dcosctl restore latest --only zookeeper --plan'

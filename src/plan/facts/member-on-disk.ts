@@ -14,15 +14,15 @@ export type MemberOnDisk =
 
 export type ReadableMember = Extract<MemberOnDisk, { epoch: number }>
 
-export const isReadable = (member: MemberOnDisk): member is ReadableMember => 'lastZxid' in member
+export const isReadableMember = (member: MemberOnDisk): member is ReadableMember => 'lastZxid' in member
 
 /**
  * Sorts like a ZooKeeper election (FastLeaderElection.totalOrderPredicate): by epoch, then by zxid. The order of ties
  * doesn't matter here, so they go by name.
  */
 export function compareForElection(a: MemberOnDisk, b: MemberOnDisk): number {
-  if (!isReadable(a) || !isReadable(b))
-    return Number(isReadable(b)) - Number(isReadable(a)) || compareNames(a.name, b.name)
+  if (!isReadableMember(a) || !isReadableMember(b))
+    return Number(isReadableMember(b)) - Number(isReadableMember(a)) || compareNames(a.name, b.name)
   return b.epoch - a.epoch || compareZxids(b.lastZxid, a.lastZxid) || compareNames(a.name, b.name)
 }
 

@@ -2,7 +2,7 @@
 import type { AppBaseline } from '../checks.ts'
 
 /** Unhealthy tasks count as missing. */
-const missingOf = ({ instances, running, unhealthy }: AppBaseline): number =>
+const countMissingTasks = ({ instances, running, unhealthy }: AppBaseline): number =>
   Math.max(0, instances - running) + unhealthy
 
 interface Missing {
@@ -10,14 +10,14 @@ interface Missing {
   readonly tasks: number
 }
 
-export const missingTasks = (apps: readonly AppBaseline[]): readonly Missing[] =>
-  apps.map(app => ({ id: app.id, tasks: missingOf(app) })).filter(({ tasks }) => tasks > 0)
+export const listAppsMissingTasks = (apps: readonly AppBaseline[]): readonly Missing[] =>
+  apps.map(app => ({ id: app.id, tasks: countMissingTasks(app) })).filter(({ tasks }) => tasks > 0)
 
 /** Returns a line like `/web lacks 2 of 3` for each app that lacks more tasks than before, worst first. */
-export function gotWorse(apps: readonly AppBaseline[], before: readonly Missing[]): readonly string[] {
+export function describeDegradedApps(apps: readonly AppBaseline[], before: readonly Missing[]): readonly string[] {
   const known = new Map(before.map(({ id, tasks }) => [id, tasks]))
   return apps
-    .filter(app => missingOf(app) > (known.get(app.id) ?? 0))
-    .toSorted((a, b) => missingOf(b) - missingOf(a))
-    .map(app => `${app.id} lacks ${missingOf(app)} of ${app.instances}`)
+    .filter(app => countMissingTasks(app) > (known.get(app.id) ?? 0))
+    .toSorted((a, b) => countMissingTasks(b) - countMissingTasks(a))
+    .map(app => `${app.id} lacks ${countMissingTasks(app)} of ${app.instances}`)
 }

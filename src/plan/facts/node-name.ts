@@ -1,11 +1,11 @@
 // Chooses names for nodes that the cluster file does not name.
 
 /** Matches the names that the cluster file accepts. */
-export const chosenNamePattern = /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/i
+export const nodeNamePattern = /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/i
 
-export const isAddress = (text: string): boolean => /^\d{1,3}(\.\d{1,3}){3}$/.test(text)
+export const isIpv4Address = (text: string): boolean => /^\d{1,3}(\.\d{1,3}){3}$/.test(text)
 
-export interface Proposed {
+export interface NodeToName {
   readonly address: string
   /** The host name that the node reports. */
   readonly hostname: string
@@ -15,10 +15,13 @@ export interface Proposed {
  * Returns a unique name for each address. A node keeps its host name if no other node has it and the cluster file
  * accepts it; otherwise its address is its name.
  */
-export function namesOf(nodes: readonly Proposed[], reserved: readonly string[]): ReadonlyMap<string, string> {
+export function assignNodeNames(
+  nodes: readonly NodeToName[],
+  reserved: readonly string[],
+): ReadonlyMap<string, string> {
   const wanted = new Map<string, number>()
   for (const { hostname } of nodes) wanted.set(hostname, (wanted.get(hostname) ?? 0) + 1)
   const isFree = (name: string) =>
-    wanted.get(name) === 1 && chosenNamePattern.test(name) && !isAddress(name) && !reserved.includes(name)
+    wanted.get(name) === 1 && nodeNamePattern.test(name) && !isIpv4Address(name) && !reserved.includes(name)
   return new Map(nodes.map(({ address, hostname }) => [address, isFree(hostname) ? hostname : address]))
 }

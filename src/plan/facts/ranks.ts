@@ -1,28 +1,30 @@
 // The order in which masters are taken down: standbys first, leaders last.
 
-import { listAll } from '../../base/text/list-some.ts'
+import { formatFullList } from '../../base/text/list-some.ts'
 import type { NodeName } from '../types.ts'
-import type { Leads } from './facts.ts'
+import type { ServiceWithLeader } from './facts.ts'
 
-const weight: { readonly [L in Leads]: number } = { zookeeper: 1, marathon: 2, mesos: 4 }
+const weight: { readonly [L in ServiceWithLeader]: number } = { zookeeper: 1, marathon: 2, mesos: 4 }
 
-const rank = (leads: readonly Leads[]): number => leads.reduce((sum, what) => sum + weight[what], 0)
+const rank = (leads: readonly ServiceWithLeader[]): number => leads.reduce((sum, what) => sum + weight[what], 0)
 
-export interface Ranked {
+export interface MasterWithLeaderRoles {
   readonly name: NodeName
-  readonly leads: readonly Leads[]
+  readonly leads: readonly ServiceWithLeader[]
 }
 
-export const byRank = <M extends Ranked>(masters: readonly M[]): readonly M[] =>
+export const sortLeadersLast = <M extends MasterWithLeaderRoles>(masters: readonly M[]): readonly M[] =>
   masters.toSorted((a, b) => rank(a.leads) - rank(b.leads) || compareNames(a.name, b.name))
 
 const names = { zookeeper: 'ZooKeeper', marathon: 'Marathon', mesos: 'Mesos' } as const
 
 /** Returns text like `ZooKeeper and Mesos`. */
-export const sayLeaders = (leads: readonly Leads[]): string => listAll(leads.map(what => names[what]))
+export const formatServiceNames = (leads: readonly ServiceWithLeader[]): string =>
+  formatFullList(leads.map(what => names[what]))
 
 /** Returns text like `leads nothing` or `leads ZooKeeper and Mesos`. */
-export const sayLeads = (leads: readonly Leads[]): string => `leads ${sayLeaders(leads) || 'nothing'}`
+export const describeLeaderRoles = (leads: readonly ServiceWithLeader[]): string =>
+  `leads ${formatServiceNames(leads) || 'nothing'}`
 
 /** Sorts a2 before a10. */
 export const compareNames = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true })

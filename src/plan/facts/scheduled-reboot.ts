@@ -12,5 +12,5 @@ export const formatScheduledReboot = (reboot: ScheduledReboot): string =>
     ? 'has a reboot pending for an OS update, due as soon as locksmithd allows it'
     : `has a ${reboot.kind} scheduled for ${reboot.dueAt.slice(0, 16).replace('T', ' ')} UTC`
 
-export const formatCancelCommand = (node: NodeName, { kind }: ScheduledReboot): string =>
+export const formatCancelRebootCommand = (node: NodeName, { kind }: ScheduledReboot): string =>
   `dcosctl node exec ${node} --sudo -- ${kind === 'update' ? 'systemctl stop locksmithd' : 'shutdown -c'}`

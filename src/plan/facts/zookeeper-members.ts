@@ -1,7 +1,7 @@
 // Evaluates the health of the members of a ZooKeeper ensemble.
 import type { NodeName } from '../types.ts'
 
-export interface Member {
+export interface ZookeeperMemberStatus {
   readonly name: NodeName
   /** `in-sync` means a follower that has everything the leader had a moment ago. */
   readonly stands: 'leads' | 'in-sync' | 'behind' | 'out' | 'unknown'
@@ -9,28 +9,31 @@ export interface Member {
   readonly why?: string
 }
 
-export const majorityOf = (members: number): number => Math.floor(members / 2) + 1
+export const getQuorumSize = (members: number): number => Math.floor(members / 2) + 1
 
 /**
  * Returns true if the follower has reached the zxid read earlier from the leader. A leader that has written nothing in
  * its epoch has no zxid to compare with; but a follower serves only once it has all earlier writes.
  */
-export const hasCaughtUp = (follower: bigint, leader: bigint): boolean =>
+export const hasFollowerCaughtUp = (follower: bigint, leader: bigint): boolean =>
   follower >= leader || (leader & 0xffffffffn) === 0n
 
 /** Describes what is wrong, or returns undefined if one member leads and all others are in sync. */
-export function troubleAmong(members: readonly Member[]): string | undefined {
+export function findQuorumProblem(members: readonly ZookeeperMemberStatus[]): string | undefined {
   const leaders = members.filter(({ stands }) => stands === 'leads').length
-  const said = members.flatMap(sayTrouble)
-  if (said.length === 0 && leaders !== 1) said.push(`${leaders === 0 ? 'no server leads' : `${leaders} servers lead`}`)
-  return said.length === 0 ? undefined : said.join('; ')
+  const output = members.flatMap(describeProblem)
+  if (output.length === 0 && leaders !== 1)
+    output.push(`${leaders === 0 ? 'no server leads' : `${leaders} servers lead`}`)
+  return output.length === 0 ? undefined : output.join('; ')
 }
 
 /** Like `findQuorumProblem`, but ignores `node` unless it is the leader, which it may be until it is stopped. */
-export const troubleWithout = (node: NodeName, members: readonly Member[]): string | undefined =>
-  troubleAmong(members.filter(({ name, stands }) => name !== node || stands === 'leads'))
+export const findQuorumProblemWithout = (
+  node: NodeName,
+  members: readonly ZookeeperMemberStatus[],
+): string | undefined => findQuorumProblem(members.filter(({ name, stands }) => name !== node || stands === 'leads'))
 
-function sayTrouble({ name, stands, why }: Member): readonly string[] {
+function describeProblem({ name, stands, why }: ZookeeperMemberStatus): readonly string[] {
   if (stands === 'behind') return [`${name} has not caught up with the leader`]
   if (stands === 'unknown') return [`${name} can't be asked (${why})`]
   if (stands === 'out') return [`${name} is not in the quorum${why === undefined ? '' : ` (${why})`}`]
@@ -38,7 +41,7 @@ function sayTrouble({ name, stands, why }: Member): readonly string[] {
 }
 
 /** Returns the one member that is out of the quorum, if all others are healthy and can resync it. */
-export function onlyOneOut(
+export function findSoleMissingMember(
   members: readonly { readonly name: NodeName; readonly mode: string | undefined }[],
 ): NodeName | undefined {
   const [out, ...more] = members.filter(({ mode }) => mode !== 'leader' && mode !== 'follower')

@@ -1,123 +1,127 @@
 // Runs a backup for cron or a user: waits for its turn, and sends notifications about the result.
 
 import { setTimeout as pause } from 'node:timers/promises'
-import { type Disagreement, findDisagreement } from '../../backup/create/disagreement.ts'
+import { findMemberDisagreement, type MemberDisagreement } from '../../backup/create/disagreement.ts'
 import { planBackup } from '../../backup/create/plan.ts'
-import { prepareSignature } from '../../backup/create/signature-notes.ts'
-import type { WayFlags } from '../../backup/create/ways.ts'
-import { because, DcosctlError, remedyOf } from '../../base/errors.ts'
-import type { Report } from '../../cli/base-command.ts'
-import { requireRecipients } from '../../cluster/config/age-recipient.ts'
-import { clusterFilePlaces, loadClusterFile } from '../../cluster/config/load.ts'
-import { type ClusterFile, mainStore } from '../../cluster/config/schema.ts'
+import { ensureSigningKey } from '../../backup/create/signature-notes.ts'
+import type { BackupMethodFlags } from '../../backup/create/ways.ts'
+import { DcosctlError, errorMessage, findErrorSuggestion } from '../../base/errors.ts'
+import type { CommandReport } from '../../cli/base-command.ts'
+import { assertValidRecipients } from '../../cluster/config/age-recipient.ts'
+import { listConfigLocations, loadClusterFile } from '../../cluster/config/load.ts'
+import { type ClusterFile, mainStoreName } from '../../cluster/config/schema.ts'
 import type { ConfigFlag } from '../../cluster/context/open-store.ts'
-import { copyNames, inStore, requireStoreName, storeNames } from '../../cluster/context/stores.ts'
-import type { World } from '../../cluster/context/world.ts'
-import { catalogOf } from '../../cluster/discovery/newest-backup.ts'
-import { withWorldOf } from '../../cluster/open.ts'
+import { assertStoreExists, listCopyStoreNames, listStoreNames, switchStore } from '../../cluster/context/stores.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
+import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
+import { withClusterFromFile } from '../../cluster/open.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { planJson } from '../../plan/plan-json.ts'
-import { planText } from '../../plan/text.ts'
+import { toPlanJson } from '../../plan/plan-json.ts'
+import { formatPlan } from '../../plan/text.ts'
 import { abandonCrashedBackups } from '../../runs/abandon-crashed-backups.ts'
 import type { RunFlags } from '../../runs/drive.ts'
-import { type RunEnding, reportRun } from '../../runs/report.ts'
+import { buildRunReport, type RunOutcomeJson } from '../../runs/report.ts'
 import { retryIfLockWasLost } from '../../runs/retry-lost-lock.ts'
 import { startRun } from '../../runs/start.ts'
-import { refuseWhileBusyIn, whenNotBusy } from '../../runs/when-not-busy.ts'
-import { inFirstWorkingStore } from './fail-over.ts'
-import { isQuietRun, type NightFlags, startsAfter, whenBusy } from './options.ts'
-import { refuseWhatNeedsAPerson } from './unattended.ts'
-import { type WatchedRun, type Watching, withNotifications } from './watch.ts'
+import { createBusyGuard, runWhenNotBusy } from '../../runs/when-not-busy.ts'
+import { backUpToFirstWorkingStore } from './fail-over.ts'
+import { getStartDelaySeconds, isQuietRun, parseBusyPolicy, type ScheduledBackupFlags } from './options.ts'
+import { assertCanRunUnattended } from './unattended.ts'
+import { type BackupNotifyOptions, type CompletedBackupOutcome, withBackupNotifications } from './watch.ts'
 
-interface BackupFlags extends WayFlags, NightFlags, RunFlags, ConfigFlag {
+interface BackupFlags extends BackupMethodFlags, ScheduledBackupFlags, RunFlags, ConfigFlag {
   readonly unattended: boolean
   readonly plan: boolean
   readonly store?: string | undefined
 }
 
-interface BackupEnding extends RunEnding {
+interface BackupJson extends RunOutcomeJson {
   readonly store: string
   /** Set only if ZooKeeper's members had different data. */
-  readonly disagreement?: Disagreement
+  readonly disagreement?: MemberDisagreement
 }
 
 /**
  * Implements `dcosctl backup`.
  * @param saveMeasurements called after an unattended backup
  */
-export async function backUpAsAsked(
+export async function runBackupCommand(
   flags: BackupFlags,
-  complain: (line: string) => void,
-  keepNumbers: (world: World) => Promise<void>,
-): Promise<Report<BackupEnding | ReturnType<typeof planJson>>> {
+  warn: (line: string) => void,
+  saveMeasurements: (ctx: ClusterContext) => Promise<void>,
+): Promise<CommandReport<BackupJson | ReturnType<typeof toPlanJson>>> {
   const environment = process.env
-  const { file, path, warnings } = await loadClusterFile(clusterFilePlaces(flags.config, environment, process.cwd()))
+  const { file, path, warnings } = await loadClusterFile(listConfigLocations(flags.config, environment, process.cwd()))
   // Every other command prints these warnings, so they need not trigger a mail from cron.
-  if (!flags.unattended) warnings.forEach(complain)
-  if (flags.store !== undefined) requireStoreName({ file }, flags.store)
+  if (!flags.unattended) warnings.forEach(warn)
+  if (flags.store !== undefined) assertStoreExists({ file }, flags.store)
   if (flags.plan) {
     const plan = await planOnly(file, flags, environment)
-    return { text: planText(plan), json: planJson(plan), ending: undefined }
+    return { text: formatPlan(plan), json: toPlanJson(plan), error: undefined }
   }
   const quiet = isQuietRun(flags)
-  const watching = { file, configPath: path, environment, skipBeside: flags.unattended, complain }
-  const { left: result, ending, own } = await backUpAndNotify(watching, { ...flags, quiet })
+  const watching = { file, configPath: path, environment, skipBeside: flags.unattended, warn }
+  const { left: result, error: ending, own } = await backUpAndNotify(watching, { ...flags, quiet })
   // The backup is stored and the notifications are sent, so a failure here loses only the measurements.
   if (flags.unattended)
-    await withWorldOf(file, keepNumbers).catch(error =>
-      complain(`The numbers for dcosctl check --since could not be saved: ${because(error)}.`),
+    await withClusterFromFile(file, saveMeasurements).catch(error =>
+      warn(`The numbers for dcosctl check --since could not be saved: ${errorMessage(error)}.`),
     )
-  const { text, json } = reportRun(result)
-  const { used = mainStore, others = [] } = result.stores ?? {}
+  const { text, json } = buildRunReport(result)
+  const { used = mainStoreName, others = [] } = result.stores ?? {}
   const copied = others.map(name => `Copied to ${name}.`)
-  const disagreement = own && findDisagreement(own.manifest)
+  const disagreement = own && findMemberDisagreement(own.manifest)
   return {
     text: quiet ? '' : [text, ...copied].join('\n'),
     json: { ...json, store: used, ...(disagreement && { disagreement }) },
-    ending,
+    error: ending,
   }
 }
 
 /** Builds the plan, and tests the keys and stores that an unattended backup needs. */
 async function planOnly(file: ClusterFile, flags: BackupFlags, environment: NodeJS.ProcessEnv): Promise<DcosPlan> {
   // Validate the flags now, so that a schedule with bad ones fails when it is tried out, not at night.
-  whenBusy(flags)
-  startsAfter(flags, file.cluster.id)
-  requireRecipients(file)
-  if (flags.unattended) await refuseWhatNeedsAPerson(file, environment)
-  return withWorldOf(file, async world => {
-    const plan = await planBackup(inStore(world, flags.store), flags)
+  parseBusyPolicy(flags)
+  getStartDelaySeconds(flags, file.cluster.id)
+  assertValidRecipients(file)
+  if (flags.unattended) await assertCanRunUnattended(file, environment)
+  return withClusterFromFile(file, async ctx => {
+    const plan = await planBackup(switchStore(ctx, flags.store), flags)
     if (flags.store !== undefined) return plan
-    if (flags.unattended) for (const name of storeNames(world)) await (await catalogOf(inStore(world, name))).all()
-    return { ...plan, notes: [...plan.notes, ...copyNames(world).map(name => `Afterwards it is copied to ${name}.`)] }
+    if (flags.unattended)
+      for (const name of listStoreNames(ctx)) await (await getBackupCatalog(switchStore(ctx, name))).all()
+    return {
+      ...plan,
+      notes: [...plan.notes, ...listCopyStoreNames(ctx).map(name => `Afterwards it is copied to ${name}.`)],
+    }
   })
 }
 
 /** @throws the error of a backup that never began */
-async function backUpAndNotify(watching: Watching, flags: BackupFlags): Promise<WatchedRun> {
-  const { file, environment, complain } = watching
-  const busy = whenBusy(flags)
-  await pause(startsAfter(flags, file.cluster.id) * 1000)
-  const watched = await withNotifications(watching, async begin => {
-    requireRecipients(file)
-    if (flags.unattended) await refuseWhatNeedsAPerson(file, environment)
-    return withWorldOf(file, async world => {
-      const hasOneStore = flags.store !== undefined || copyNames(world).length === 0
-      if (!flags.unattended && hasOneStore) await requireCredentials(inStore(world, flags.store))
-      await abandonCrashedBackups(world)
-      const takeIn = async (one: World) => {
+async function backUpAndNotify(watching: BackupNotifyOptions, flags: BackupFlags): Promise<CompletedBackupOutcome> {
+  const { file, environment, warn } = watching
+  const busy = parseBusyPolicy(flags)
+  await pause(getStartDelaySeconds(flags, file.cluster.id) * 1000)
+  const watched = await withBackupNotifications(watching, async begin => {
+    assertValidRecipients(file)
+    if (flags.unattended) await assertCanRunUnattended(file, environment)
+    return withClusterFromFile(file, async ctx => {
+      const hasOneStore = flags.store !== undefined || listCopyStoreNames(ctx).length === 0
+      if (!flags.unattended && hasOneStore) await requireCredentials(switchStore(ctx, flags.store))
+      await abandonCrashedBackups(ctx)
+      const takeIn = async (one: ClusterContext) => {
         const plan = await planBackup(one, flags)
-        await prepareSignature(one, complain, { isQuiet: flags.unattended })
+        await ensureSigningKey(one, warn, { isQuiet: flags.unattended })
         return startRun(one, plan, flags)
       }
       const take = () => {
         begin()
-        return inFirstWorkingStore(world, flags.store, takeIn)
+        return backUpToFirstWorkingStore(ctx, flags.store, takeIn)
       }
-      return retryIfLockWasLost(() => whenNotBusy(busy, refuseWhileBusyIn(world), take))
+      return retryIfLockWasLost(() => runWhenNotBusy(busy, createBusyGuard(ctx), take))
     })
   })
-  if (!watched.left) throw watched.ending
+  if (!watched.left) throw watched.error
   return watched
 }
 
@@ -125,9 +129,9 @@ async function backUpAndNotify(watching: Watching, flags: BackupFlags): Promise<
  * Fails fast on missing credentials. The run would retry for minutes, which only helps unattended backups, whose
  * credential source may come back.
  */
-async function requireCredentials(world: World): Promise<void> {
-  await (await world.store()).requireCredentials?.().catch((cause: unknown) => {
-    const next = [remedyOf(cause) ?? []].flat()
-    throw new DcosctlError('FAILED', { what: `${because(cause)}.`, state: 'No backup was taken.', next, cause })
+async function requireCredentials(ctx: ClusterContext): Promise<void> {
+  await (await ctx.store()).requireCredentials?.().catch((cause: unknown) => {
+    const next = [findErrorSuggestion(cause) ?? []].flat()
+    throw new DcosctlError('FAILED', { what: `${errorMessage(cause)}.`, state: 'No backup was taken.', next, cause })
   })
 }

@@ -1,8 +1,8 @@
 // Takes the backup in the first store that works.
-import { because, remedyOf } from '../../base/errors.ts'
-import { testStore, watchingStore } from '../../cluster/context/store-failures.ts'
-import { inStore, storeNames } from '../../cluster/context/stores.ts'
-import type { World } from '../../cluster/context/world.ts'
+import { errorMessage, findErrorSuggestion } from '../../base/errors.ts'
+import { probeStore, trackStoreErrors } from '../../cluster/context/store-failures.ts'
+import { listStoreNames, switchStore } from '../../cluster/context/stores.ts'
+import type { ClusterContext } from '../../cluster/context/world.ts'
 import type { RunResult } from '../../runs/drive.ts'
 
 interface FailedStore {
@@ -11,7 +11,7 @@ interface FailedStore {
   readonly remedy: string | undefined
 }
 
-export interface StoreChoice {
+export interface BackupStoreSelection {
   /** The store that this run wrote to. */
   readonly used: string
   /** Other stores that were tried and failed. */
@@ -20,9 +20,9 @@ export interface StoreChoice {
   readonly others: readonly string[]
 }
 
-export interface BackupResult extends RunResult {
+export interface BackupRunResult extends RunResult {
   /** If missing, the backup went to the main store, and all others should get a copy. */
-  readonly stores?: StoreChoice
+  readonly stores?: BackupStoreSelection
 }
 
 /**
@@ -30,33 +30,33 @@ export interface BackupResult extends RunResult {
  * the run waits for the first one, as it would for a single store.
  * @param only use this store and no other
  */
-export async function inFirstWorkingStore(
-  world: World,
+export async function backUpToFirstWorkingStore(
+  ctx: ClusterContext,
   only: string | undefined,
-  take: (world: World) => Promise<RunResult>,
-): Promise<BackupResult> {
-  const names = only === undefined ? storeNames(world) : [only]
+  take: (ctx: ClusterContext) => Promise<RunResult>,
+): Promise<BackupRunResult> {
+  const names = only === undefined ? listStoreNames(ctx) : [only]
   const failed: FailedStore[] = []
-  const choice = (used: string): StoreChoice => ({
+  const choice = (used: string): BackupStoreSelection => ({
     used,
     failed: failed.filter(({ name }) => name !== used),
     others: names.filter(name => name !== used && !failed.some(one => one.name === name)),
   })
   let last: { readonly result: RunResult; readonly name: string } | undefined
   for (const name of names.length > 1 ? names : []) {
-    const { watched, failure } = watchingStore(inStore(world, name))
-    let error = await testStore(watched)
+    const { watched, failure } = trackStoreErrors(switchStore(ctx, name))
+    let error = await probeStore(watched)
     if (!error) {
       const result = await take(watched)
       error = failure()
       if (!error || !hasFailedByItself(result)) return { ...result, stores: choice(name) }
       last = { result, name }
     }
-    failed.push({ name, why: because(error), remedy: remedyOf(error) })
+    failed.push({ name, why: errorMessage(error), remedy: findErrorSuggestion(error) })
   }
   if (last) return { ...last.result, stores: choice(last.name) }
   const [first = ''] = names
-  const result = await take(inStore(world, first))
+  const result = await take(switchStore(ctx, first))
   // If the first store has recovered, the others may have too.
   if (result.outcome.run === 'finished') failed.length = 0
   return { ...result, stores: choice(first) }

@@ -1,15 +1,15 @@
 // Finds the newest good backup, to report it after a backup has failed.
 
-import { lookAtStores, type StoreState } from '../../backup/copy/store-states.ts'
-import { ageOf } from '../../cluster/config/duration.ts'
+import { inspectStores, type StoreState } from '../../backup/copy/store-states.ts'
+import { formatAge } from '../../cluster/config/duration.ts'
 import type { ClusterFile } from '../../cluster/config/schema.ts'
-import { withWorldOf } from '../../cluster/open.ts'
+import { withClusterFromFile } from '../../cluster/open.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
 import type { GoodBackup } from '../notify/night.ts'
 
 type PassedOver = readonly { readonly backup: string; readonly why: string }[]
 
-export type Newest =
+export type NewestBackupLookup =
   | { readonly good: GoodBackup | null; readonly where: string; readonly passedOver: PassedOver }
   /** The reason why the store could not be read. */
   | { readonly unknown: string }
@@ -18,17 +18,21 @@ export type Newest =
  * Searches all stores.
  * @param environment that of the account that takes the backups, whose key is trusted
  */
-export async function newestGood(
+export async function findNewestInAllStores(
   file: ClusterFile,
   environment: NodeJS.ProcessEnv,
-): Promise<{ readonly newest: Newest; readonly states: readonly StoreState[] }> {
-  const { best, states } = await withWorldOf(file, lookAtStores, environment)
+): Promise<{ readonly newest: NewestBackupLookup; readonly states: readonly StoreState[] }> {
+  const { best, states } = await withClusterFromFile(file, inspectStores, environment)
   if ('unknown' in best) return { newest: best, states }
   const passedOver = best.passedOver.map(({ backup, why }) => ({ backup, why }))
-  return { newest: { good: best.newest ? goodOf(best.newest) : null, where: best.where, passedOver }, states }
+  return { newest: { good: best.newest ? toGoodBackup(best.newest) : null, where: best.where, passedOver }, states }
 }
 
-export const goodOf = ({ backup, finished, manifest: { started, objects, levels } }: AssessedBackup): GoodBackup => ({
+export const toGoodBackup = ({
+  backup,
+  finished,
+  manifest: { started, objects, levels },
+}: AssessedBackup): GoodBackup => ({
   backup,
   started,
   finished,
@@ -38,20 +42,20 @@ export const goodOf = ({ backup, finished, manifest: { started, objects, levels 
 })
 
 /** Returns a sentence about the newest good backup, for the message about a failed one. Pure. */
-export function sayNewest(newest: Newest, lastHere: GoodBackup | undefined, now: Date): string {
-  const age = ({ finished }: GoodBackup) => ageOf(finished, now)
+export function describeNewestBackup(newest: NewestBackupLookup, lastHere: GoodBackup | undefined, now: Date): string {
+  const age = ({ finished }: GoodBackup) => formatAge(finished, now)
   if ('unknown' in newest) {
     const here = lastHere ? `; the last backup from this host is ${lastHere.backup}, ${age(lastHere)} old` : ''
     return `The age of the newest good backup is unknown (${newest.unknown})${here}.`
   }
-  if (!newest.good) return `${whyNone(newest).replace(/^t/, 'T')}.`
+  if (!newest.good) return `${explainNoGoodBackup(newest).replace(/^t/, 'T')}.`
   return `The newest good backup is ${newest.good.backup}, ${age(newest.good)} old.`
 }
 
 /**
  * Mentions backups that don't count as good, because they may be all that is left, and the operator could sign them.
  */
-export function whyNone({ where, passedOver }: Extract<Newest, { where: string }>): string {
+export function explainNoGoodBackup({ where, passedOver }: Extract<NewestBackupLookup, { where: string }>): string {
   const [first] = passedOver
   if (!first) return `there is no good backup in ${where}`
   const more = passedOver.length > 1 ? `, and ${passedOver.length - 1} more` : ''

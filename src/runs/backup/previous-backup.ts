@@ -1,14 +1,14 @@
 // Checks whether the previous backup on this host is still running, or hangs.
 import { readFile } from 'node:fs/promises'
 import { DcosctlError } from '../../base/errors.ts'
-import { ageOf } from '../../cluster/config/duration.ts'
-import type { LastBackup } from './record.ts'
+import { formatAge } from '../../cluster/config/duration.ts'
+import type { LastBackupRecord } from './record.ts'
 
 /** A backup that takes longer counts as hanging, for example on a dead NFS server. */
-export const hangsAfterHours = 24
+export const hungBackupThresholdHours = 24
 
 /** Returns the boot id and start time, which distinguish processes with the same pid (proc(5), /proc/PID/stat). */
-export async function processMark(pid: number): Promise<string | undefined> {
+export async function getProcessFingerprint(pid: number): Promise<string | undefined> {
   try {
     const boot = (await readFile('/proc/sys/kernel/random/boot_id', 'utf8')).trim()
     const stat = await readFile(`/proc/${pid}/stat`, 'utf8')
@@ -21,34 +21,40 @@ export async function processMark(pid: number): Promise<string | undefined> {
 }
 
 /** The state of the last recorded backup on this host. */
-export type PreviousState =
+export type PreviousBackupState =
   | { readonly is: 'ended' }
   | { readonly is: 'at work' | 'hangs' | 'killed'; readonly pid: number }
   /** The record names no process, because the host has no /proc. */
   | { readonly is: 'unknown' }
 
-export async function previousState({ started, process, ended }: LastBackup, now: Date): Promise<PreviousState> {
+export async function getPreviousBackupState(
+  { started, process, ended }: LastBackupRecord,
+  now: Date,
+): Promise<PreviousBackupState> {
   if (ended) return { is: 'ended' }
   if (!process) return { is: 'unknown' }
   const { pid, mark } = process
-  if ((await processMark(pid)) !== mark) return { is: 'killed', pid }
-  return { is: now.getTime() - Date.parse(started) < hangsAfterHours * 3_600_000 ? 'at work' : 'hangs', pid }
+  if ((await getProcessFingerprint(pid)) !== mark) return { is: 'killed', pid }
+  return { is: now.getTime() - Date.parse(started) < hungBackupThresholdHours * 3_600_000 ? 'at work' : 'hangs', pid }
 }
 
 /**
  * Returns an error if the previous backup hangs, or undefined if this one may start.
  * @throws DcosctlError SKIPPED while the previous backup is running
  */
-export async function refuseBesidePrevious(last: LastBackup | undefined, now: Date): Promise<DcosctlError | undefined> {
+export async function checkPreviousBackupEnded(
+  last: LastBackupRecord | undefined,
+  now: Date,
+): Promise<DcosctlError | undefined> {
   if (!last) return undefined
-  const stands = await previousState(last, now)
+  const stands = await getPreviousBackupState(last, now)
   if (stands.is !== 'at work' && stands.is !== 'hangs') return undefined
   const { pid } = stands
   const what = `The backup that started at ${last.started} on this host (process ${pid}) is still running`
   const state = 'No other backup was started.'
   if (stands.is === 'at work') throw new DcosctlError('SKIPPED', { what: `${what}.`, state })
   return new DcosctlError('REFUSED', {
-    what: `${what} after ${ageOf(last.started, now)}. It seems to hang, and no other backup can start.`,
+    what: `${what} after ${formatAge(last.started, now)}. It seems to hang, and no other backup can start.`,
     state,
     next: [
       `see what it waits for:  ps -o pid,etime,stat,wchan:32,args -p ${pid}`,

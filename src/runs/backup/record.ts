@@ -2,12 +2,12 @@
 import { mkdir, readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { z } from 'zod'
-import { hasCode } from '../../base/errors.ts'
-import { writeWhole } from '../../base/files/whole-file.ts'
-import { runsFolder } from '../../engine/runs.ts'
-import { goodBackup } from '../notify/night.ts'
+import { hasErrorCode } from '../../base/errors.ts'
+import { writeFileAtomically } from '../../base/files/whole-file.ts'
+import { getRunsFolder } from '../../engine/runs.ts'
+import { goodBackupSchema } from '../notify/night.ts'
 
-const record = z.strictObject({
+const lastBackupSchema = z.strictObject({
   format: z.literal('dcosctl-last-backup'),
   version: z.literal(1),
   clusterId: z.string(),
@@ -26,30 +26,30 @@ const record = z.strictObject({
     })
     .nullable(),
   /** The newest backup that this host took. */
-  lastSuccess: goodBackup.nullable(),
+  lastSuccess: goodBackupSchema.nullable(),
 })
-export type LastBackup = z.output<typeof record>
+export type LastBackupRecord = z.output<typeof lastBackupSchema>
 
-export const lastBackupPath = (
+export const getLastBackupPath = (
   environment: { readonly XDG_STATE_HOME?: string | undefined },
   cluster: string,
-): string => join(dirname(runsFolder(environment, cluster)), 'last-backup.json')
+): string => join(dirname(getRunsFolder(environment, cluster)), 'last-backup.json')
 
 /**
  * Returns the record, or undefined if there is no valid one for this cluster.
  * @throws if the disk fails
  */
-export async function readLastBackup(path: string, clusterId: string): Promise<LastBackup | undefined> {
+export async function readLastBackup(path: string, clusterId: string): Promise<LastBackupRecord | undefined> {
   try {
-    const seen = record.safeParse(JSON.parse(await readFile(path, 'utf8')))
+    const seen = lastBackupSchema.safeParse(JSON.parse(await readFile(path, 'utf8')))
     return seen.success && seen.data.clusterId === clusterId ? seen.data : undefined
   } catch (error) {
-    if (error instanceof SyntaxError || hasCode(error, 'ENOENT')) return undefined
+    if (error instanceof SyntaxError || hasErrorCode(error, 'ENOENT')) return undefined
     throw error
   }
 }
 
-export async function writeLastBackup(path: string, last: LastBackup): Promise<void> {
+export async function writeLastBackup(path: string, last: LastBackupRecord): Promise<void> {
   await mkdir(dirname(path), { recursive: true, mode: 0o700 })
-  await writeWhole(path, `${JSON.stringify(record.parse(last), undefined, 2)}\n`, 0o600)
+  await writeFileAtomically(path, `${JSON.stringify(lastBackupSchema.parse(last), undefined, 2)}\n`, 0o600)
 }

@@ -1,23 +1,23 @@
 // Sends a test notification to everyone who is notified of backups.
 import { hostname } from 'node:os'
-import { DcosctlError, wrongUsage } from '../../base/errors.ts'
+import { DcosctlError, usageError } from '../../base/errors.ts'
 import type { ClusterFile } from '../../cluster/config/schema.ts'
-import { usualRetries } from '../notify/http-notification.ts'
-import { type Delivery, sendTestNotifications } from '../notify/notify.ts'
+import { defaultRetryPolicy } from '../notify/http-notification.ts'
+import { type NotificationDelivery, sendTestNotifications } from '../notify/notify.ts'
 
 /** @throws DcosctlError USAGE if the cluster file lists nobody */
-export async function testNotifications(
+export async function testConfiguredNotifications(
   { notify, cluster }: ClusterFile,
   environment: NodeJS.ProcessEnv,
-): Promise<readonly Delivery[]> {
+): Promise<readonly NotificationDelivery[]> {
   const about = { cluster, host: hostname(), started: new Date().toISOString() }
-  const deliveries = await sendTestNotifications(notify, about, { environment, patience: usualRetries })
+  const deliveries = await sendTestNotifications(notify, about, { environment, patience: defaultRetryPolicy })
   if (deliveries.length > 0) return deliveries
-  throw wrongUsage('The cluster file has no `notify` section.', 'add to it:  notify: { webhook: { url: https://… } }')
+  throw usageError('The cluster file has no `notify` section.', 'add to it:  notify: { webhook: { url: https://… } }')
 }
 
 /** Returns an error that lists the failed deliveries, or undefined if all succeeded. */
-export function notificationFailure(deliveries: readonly Delivery[]): DcosctlError | undefined {
+export function notificationError(deliveries: readonly NotificationDelivery[]): DcosctlError | undefined {
   const failed = deliveries.filter(({ trouble }) => trouble !== undefined)
   if (failed.length === 0) return undefined
   return new DcosctlError('CHECK_FAILED', {

@@ -1,38 +1,38 @@
 // Refuses a schedule that would need a passphrase, an SSH agent or a terminal.
 import { access, constants } from 'node:fs/promises'
-import { because, refused } from '../../base/errors.ts'
+import { errorMessage, refusedError } from '../../base/errors.ts'
 import type { SshTarget } from '../../clients/ssh/dial.ts'
-import { routeTo } from '../../clients/ssh/route.ts'
-import { sshFiles } from '../../clients/ssh/ssh-files.ts'
+import { resolveSshRoute } from '../../clients/ssh/route.ts'
+import { createSshFileCache } from '../../clients/ssh/ssh-files.ts'
 import type { ClusterFile, SecretSource } from '../../cluster/config/schema.ts'
 import { readSecret } from '../../cluster/config/secret-source.ts'
-import { dialOf } from '../../cluster/context/world.ts'
-import { addressesOf, isSecretSource } from '../notify/notify.ts'
+import { getSshTarget } from '../../cluster/context/world.ts'
+import { getNotificationUrlSources, isSecretSource } from '../notify/notify.ts'
 
 /** @throws DcosctlError REFUSED that lists everything that would need user input */
-export async function refuseWhatNeedsAPerson(file: ClusterFile, environment: NodeJS.ProcessEnv): Promise<void> {
-  const secrets = await Promise.all(secretsOf(file).map(([key, source]) => secretTrouble(key, source, environment)))
-  const found = [...(await keyTroubles(file)), ...secrets.flatMap(trouble => trouble ?? [])]
+export async function assertCanRunUnattended(file: ClusterFile, environment: NodeJS.ProcessEnv): Promise<void> {
+  const secrets = await Promise.all(secretsOf(file).map(([key, source]) => findSecretProblem(key, source, environment)))
+  const found = [...(await findKeyProblems(file)), ...secrets.flatMap(trouble => trouble ?? [])]
   if (found.length === 0) return
-  throw refused(
+  throw refusedError(
     ["This backup can't run unattended:", ...found.map(({ what }) => `  ${what}`)],
     ...new Set(found.map(({ next }) => next)),
   )
 }
 
-interface Trouble {
+interface Problem {
   readonly what: string
   readonly next: string
 }
 
 /** Every server on the way to a master needs a key without a passphrase. */
-async function keyTroubles(file: ClusterFile): Promise<readonly Trouble[]> {
-  const files = sshFiles()
+async function findKeyProblems(file: ClusterFile): Promise<readonly Problem[]> {
+  const files = createSshFileCache()
   const ssh = { ...file.ssh, agent: undefined }
   const ways = await Promise.all(
-    file.masters.map(({ name, address }) => routeTo(dialOf(file, { name, address }), ssh, files)),
+    file.masters.map(({ name, address }) => resolveSshRoute(getSshTarget(file, { name, address }), ssh, files)),
   )
-  return [...Map.groupBy(ways.flat(), noOpenKey)].flatMap(([why, targets]) => {
+  return [...Map.groupBy(ways.flat(), explainNoUsableKey)].flatMap(([why, targets]) => {
     if (why === undefined) return []
     const what = `${[...new Set(targets.map(({ name }) => name))].join(', ')}: ${why}`
     const next =
@@ -41,7 +41,7 @@ async function keyTroubles(file: ClusterFile): Promise<readonly Trouble[]> {
   })
 }
 
-function noOpenKey({ identities }: SshTarget): string | undefined {
+function explainNoUsableKey({ identities }: SshTarget): string | undefined {
   if (identities.some(({ key }) => key !== undefined)) return undefined
   if (identities.length === 0) return 'there is no key file, and cron has no SSH agent'
   const why = identities.map(({ file, unusable, isEncrypted }) =>
@@ -51,15 +51,19 @@ function noOpenKey({ identities }: SshTarget): string | undefined {
 }
 
 function secretsOf({ ssh, zookeeper, notify }: ClusterFile): readonly (readonly [key: string, source: SecretSource])[] {
-  const all = { 'ssh.sudoPassword': ssh.sudoPassword, 'zookeeper.auth': zookeeper.auth, ...addressesOf(notify) }
+  const all = {
+    'ssh.sudoPassword': ssh.sudoPassword,
+    'zookeeper.auth': zookeeper.auth,
+    ...getNotificationUrlSources(notify),
+  }
   return Object.entries(all).flatMap(([key, source]) => (source && isSecretSource(source) ? [[key, source]] : []))
 }
 
-async function secretTrouble(
+async function findSecretProblem(
   key: string,
   source: SecretSource,
   environment: NodeJS.ProcessEnv,
-): Promise<Trouble | undefined> {
+): Promise<Problem | undefined> {
   if ('env' in source) {
     return {
       what: `${key} comes from the variable ${source.env}, which cron does not set`,
@@ -75,6 +79,6 @@ async function secretTrouble(
       'file' in source
         ? `let this user read ${source.file}`
         : `read ${key} from a file, or from a command that needs no input`
-    return { what: because(error).replace(/\.$/, ''), next }
+    return { what: errorMessage(error).replace(/\.$/, ''), next }
   }
 }

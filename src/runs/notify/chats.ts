@@ -4,14 +4,14 @@
 const teamsWorkflow = /\/workflows\/[^/]+\/triggers\/[^/]+\/paths\/invoke\/?$/
 const discordHost = /(^|\.)discord(app)?\.com$/
 /** Discord refuses messages with more characters than this. */
-const longestOnDiscord = 2000
+const maxDiscordLength = 2000
 
-export function bodyFor(address: string, message: { readonly text: string }): object {
+export function buildWebhookBody(address: string, message: { readonly text: string }): object {
   const { hostname = '', pathname = '' } = URL.parse(address) ?? {}
   const { text } = message
   // A Teams workflow accepts any JSON but displays only cards. Custom workflows may read the other fields.
   if (teamsWorkflow.test(pathname)) return { ...message, type: 'message', attachments: [adaptiveCard(text)] }
-  if (discordHost.test(hostname)) return { ...message, content: text.slice(0, longestOnDiscord) }
+  if (discordHost.test(hostname)) return { ...message, content: text.slice(0, maxDiscordLength) }
   // Google's APIs refuse fields that they don't know.
   return hostname === 'chat.googleapis.com' ? { text } : message
 }

@@ -3,9 +3,15 @@
 import { request as httpRequest } from 'node:http'
 import { request as httpsRequest } from 'node:https'
 import { setTimeout as pause } from 'node:timers/promises'
-import { logged } from '../../base/debug-log.ts'
+import { runAndLogOperation } from '../../base/debug-log.ts'
 import type { Secret } from '../../base/secret.ts'
-import { agentFor, basicLogin, NoWayOut, type Outbound, usualOutbound } from '../../clients/http/outbound.ts'
+import {
+  basicAuthHeader,
+  createOutboundAgent,
+  defaultOutboundOptions,
+  OutboundConnectionError,
+  type OutboundOptions,
+} from '../../clients/http/outbound.ts'
 
 export interface HttpNotification {
   readonly url: Secret
@@ -13,20 +19,20 @@ export interface HttpNotification {
   readonly json?: object
 }
 
-export interface Retries {
+export interface RetryPolicy {
   /** The timeout for one attempt. */
   readonly timeoutMs: number
   /** The delay before each retry, in milliseconds. */
   readonly pauses: readonly number[]
 }
 
-export const usualRetries: Retries = { timeoutMs: 10_000, pauses: [1_000, 3_000] }
+export const defaultRetryPolicy: RetryPolicy = { timeoutMs: 10_000, pauses: [1_000, 3_000] }
 
 /** Returns why the notification was not delivered, or undefined if it was. Never rejects. */
-export async function sendHttp(
+export async function sendHttpNotification(
   notification: HttpNotification,
-  { timeoutMs, pauses }: Retries,
-  outbound: Outbound = usualOutbound,
+  { timeoutMs, pauses }: RetryPolicy,
+  outbound: OutboundOptions = defaultOutboundOptions,
 ): Promise<string | undefined> {
   const url = URL.parse(notification.url.reveal())
   if (!url || !/^https?:$/.test(url.protocol)) return 'its address is not an http or https URL'
@@ -37,9 +43,9 @@ export async function sendHttp(
       node: '-',
       purpose: `${notification.method} to a notification's address`,
     } as const
-    const status = logged(operation, () => statusOf(url, notification, timeoutMs, outbound), String)
-    const { trouble, again } = await status.then(verdictOn, error => ({
-      trouble: sayFailure(error, timeoutMs),
+    const status = runAndLogOperation(operation, () => requestStatus(url, notification, timeoutMs, outbound), String)
+    const { trouble, again } = await status.then(classifyStatus, error => ({
+      trouble: describeFailure(error, timeoutMs),
       again: true,
     }))
     if (trouble === undefined || !again || before === undefined) return trouble
@@ -48,20 +54,25 @@ export async function sendHttp(
   return undefined
 }
 
-function statusOf(
+function requestStatus(
   url: URL,
   { method, json }: HttpNotification,
   timeoutMs: number,
-  outbound: Outbound,
+  outbound: OutboundOptions,
 ): Promise<number> {
-  const authorization = basicLogin(url)
+  const authorization = basicAuthHeader(url)
   const headers = {
     'user-agent': 'dcosctl',
     accept: '*/*',
     ...(authorization && { authorization }),
     ...(json && { 'content-type': 'application/json' }),
   }
-  const options = { method, headers, agent: agentFor(url.protocol, outbound), signal: AbortSignal.timeout(timeoutMs) }
+  const options = {
+    method,
+    headers,
+    agent: createOutboundAgent(url.protocol, outbound),
+    signal: AbortSignal.timeout(timeoutMs),
+  }
   const request = url.protocol === 'https:' ? httpsRequest : httpRequest
   return new Promise((resolve, reject) => {
     request(url.origin + url.pathname + url.search, options)
@@ -72,15 +83,15 @@ function statusOf(
 }
 
 /** A redirect is not followed, because it may lead to a login page that would answer 200. */
-function verdictOn(status: number): { readonly trouble?: string; readonly again: boolean } {
+function classifyStatus(status: number): { readonly trouble?: string; readonly again: boolean } {
   if (status >= 200 && status < 300) return { again: false }
   const trouble = `it answered ${status}${status < 400 ? ', a redirection, which is not followed' : ''}`
   return { trouble, again: status === 429 || status >= 500 }
 }
 
 /** Uses only the error code, because Node's messages contain parts of the URL. */
-function sayFailure(error: unknown, timeoutMs: number): string {
-  if (error instanceof NoWayOut) return error.message
+function describeFailure(error: unknown, timeoutMs: number): string {
+  if (error instanceof OutboundConnectionError) return error.message
   if (!(error instanceof Error)) return 'it could not be reached'
   if (error.name === 'AbortError') return `no answer within ${timeoutMs / 1000} s`
   return `it could not be reached (${'code' in error ? error.code : error.name})`

@@ -1,24 +1,30 @@
 // The JSON that webhooks receive. Chat services show only `text`.
-import { codeBefore } from '../../base/errors.ts'
-import { type Begun, type Ended, type Moment, momentOf, secondsOf } from './night.ts'
+import { getLegacyErrorCode } from '../../base/errors.ts'
+import {
+  type BackupEndedNotice,
+  type BackupStartedNotice,
+  getElapsedSeconds,
+  getNotificationEvent,
+  type NotificationEvent,
+} from './night.ts'
 
-export function messageOf(night: Begun | Ended) {
-  const { cluster, host, started } = night
+export function buildWebhookMessage(notice: BackupStartedNotice | BackupEndedNotice) {
+  const { cluster, host, started } = notice
   const about = { cluster, host, started }
-  const event = momentOf(night)
-  if (!('code' in night))
+  const event = getNotificationEvent(notice)
+  if (!('code' in notice))
     return { format: 1, event, text: `The backup of ${cluster.name} has started on ${host}.`, ...about }
-  const { ended, exit, code, what, state, next, newest } = night
+  const { ended, exit, code, what, state, next, newest } = notice
   return {
     format: 1,
     event,
-    text: forChat(textOf(night, event)),
+    text: escapeForChat(describeResult(notice, event)),
     ...about,
     ended,
-    seconds: secondsOf(night),
+    seconds: getElapsedSeconds(notice),
     exit,
     code,
-    was: codeBefore(code),
+    was: getLegacyErrorCode(code),
     what,
     state,
     next,
@@ -27,7 +33,7 @@ export function messageOf(night: Begun | Ended) {
   }
 }
 
-export const testMessage = (about: Begun) => ({
+export const buildTestMessage = (about: BackupStartedNotice) => ({
   format: 1,
   event: 'test',
   text: `This is a test from dcosctl on ${about.host}. You will be notified here about backups of ${about.cluster.name}.`,
@@ -40,13 +46,16 @@ const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', 
  * The text may include output from a node. Unescaped, it could form links that hide their target, or notify everyone in
  * the channel (docs.slack.dev "Formatting message text", Markdown).
  */
-const forChat = (text: string): string =>
+const escapeForChat = (text: string): string =>
   text
     .replaceAll(/[&<>]/g, character => entities[character] ?? character)
     .replaceAll('](', '] (')
     .replaceAll(/@(?=(all|channel|everyone|here)\b)/gi, '@ ')
 
-function textOf({ cluster, host, what, state, code, exit }: Ended, event: Moment): string {
+function describeResult(
+  { cluster, host, what, state, code, exit }: BackupEndedNotice,
+  event: NotificationEvent,
+): string {
   switch (event) {
     case 'start':
     case 'success':

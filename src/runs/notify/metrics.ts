@@ -1,35 +1,48 @@
 // Writes metrics of the latest backup for the node exporter's textfile collector. Pure.
 import { exitCodes } from '../../base/errors.ts'
-import { prometheusText } from '../../formats/prometheus.ts'
-import { type Begun, type Ended, type GoodBackup, type StoreFigures, secondsOf } from './night.ts'
+import { formatPrometheusMetrics } from '../../formats/prometheus.ts'
+import {
+  type BackupEndedNotice,
+  type BackupStartedNotice,
+  type GoodBackup,
+  getElapsedSeconds,
+  type StoreMetrics,
+} from './night.ts'
 
 /** `lastSuccess` is the newest successful backup from this host, so that a failed backup does not hide it. */
-export function metricsText(night: Begun | Ended, lastSuccess: GoodBackup | undefined): string {
-  const { cluster } = night
-  const over = 'code' in night ? night : night.previous
+export function formatBackupMetrics(
+  notice: BackupStartedNotice | BackupEndedNotice,
+  lastSuccess: GoodBackup | undefined,
+): string {
+  const { cluster } = notice
+  const over = 'code' in notice ? notice : notice.previous
   // Null means that the store has no good backup. Undefined means that the store did not answer, and this host
   // remembers none.
-  const newest = 'code' in night && night.newest !== undefined ? night.newest : lastSuccess
+  const newest = 'code' in notice && notice.newest !== undefined ? notice.newest : lastSuccess
   // Report 0 rather than no value, because an alert on the age would stay silent without one.
-  const newestAt = newest === null ? 0 : stamp(newest?.finished)
+  const newestAt = newest === null ? 0 : toEpochSeconds(newest?.finished)
   const metrics: readonly (readonly [
     name: string,
     help: string,
     value: number | undefined,
     labels?: object | undefined,
   ])[] = [
-    ['last_start_timestamp_seconds', 'When the latest backup started.', stamp(night.started)],
-    ['last_end_timestamp_seconds', 'When the latest backup ended, whether it succeeded or not.', stamp(over?.ended)],
-    ['last_duration_seconds', 'How long it took.', over && secondsOf(over)],
+    ['last_start_timestamp_seconds', 'When the latest backup started.', toEpochSeconds(notice.started)],
+    [
+      'last_end_timestamp_seconds',
+      'When the latest backup ended, whether it succeeded or not.',
+      toEpochSeconds(over?.ended),
+    ],
+    ['last_duration_seconds', 'How long it took.', over && getElapsedSeconds(over)],
     ['last_exit_code', 'Its exit code: 0 if it succeeded, 5 if it was skipped, else it failed.', over?.exit],
     ['last_skipped', '1 if it was skipped because another run was active.', over && Number(over.exit === skipped)],
     ['last_failed', '1 if it failed.', over && Number(over.exit !== 0 && over.exit !== skipped)],
     [
       'last_success_timestamp_seconds',
       'When the latest successful backup from this host ended.',
-      stamp(lastSuccess?.finished),
+      toEpochSeconds(lastSuccess?.finished),
     ],
-    ['last_success_duration_seconds', 'How long it took.', lastSuccess && took(lastSuccess)],
+    ['last_success_duration_seconds', 'How long it took.', lastSuccess && getDurationSeconds(lastSuccess)],
     ['newest_good_timestamp_seconds', 'When the newest good backup of all stores ended; 0 if there is none.', newestAt],
     ['newest_good_bytes', 'Its size in the store.', newest?.bytes],
     ['newest_good_objects', 'How many objects it has.', newest?.objects],
@@ -44,12 +57,12 @@ export function metricsText(night: Begun | Ended, lastSuccess: GoodBackup | unde
   const ofStores = storeMetrics.map(([name, help, read]) => ({
     name: `dcosctl_backup_store_${name}`,
     help,
-    samples: (night.stores ?? []).flatMap(store => {
+    samples: (notice.stores ?? []).flatMap(store => {
       const value = read(store)
       return value === undefined ? [] : { value: Number(value), labels: { ...ofCluster, store: store.name } }
     }),
   }))
-  return prometheusText([
+  return formatPrometheusMetrics([
     ...metrics.flatMap(([name, help, value, labels]) =>
       value === undefined
         ? []
@@ -66,18 +79,19 @@ export function metricsText(night: Begun | Ended, lastSuccess: GoodBackup | unde
 const storeMetrics: readonly (readonly [
   name: string,
   help: string,
-  read: (store: StoreFigures) => number | boolean | undefined,
+  read: (store: StoreMetrics) => number | boolean | undefined,
 ])[] = [
   [
     'newest_good_timestamp_seconds',
     'When the newest good backup in this store ended; 0 if there is none.',
-    ({ newestAt }) => (newestAt === null ? 0 : stamp(newestAt)),
+    ({ newestAt }) => (newestAt === null ? 0 : toEpochSeconds(newestAt)),
   ],
   ['up', '1 if it answered at the end of the latest backup.', ({ isUp }) => isUp],
   ['lost_backup', '1 if it has lost a backup that this host wrote.', ({ hasLost }) => hasLost],
 ]
 
 const skipped = exitCodes.SKIPPED.exit
-const took = ({ started, finished }: GoodBackup): number => secondsOf({ started, ended: finished })
-const stamp = (moment: string | undefined): number | undefined =>
+const getDurationSeconds = ({ started, finished }: GoodBackup): number =>
+  getElapsedSeconds({ started, ended: finished })
+const toEpochSeconds = (moment: string | undefined): number | undefined =>
   moment === undefined ? undefined : Date.parse(moment) / 1000

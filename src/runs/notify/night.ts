@@ -1,11 +1,11 @@
 // The start and the result of one backup, as notifications describe them.
 import { z } from 'zod'
-import type { Code } from '../../base/errors.ts'
+import type { ErrorCode } from '../../base/errors.ts'
 
-export type Moment = 'start' | 'success' | 'failure' | 'skipped'
+export type NotificationEvent = 'start' | 'success' | 'failure' | 'skipped'
 
 /** A summary of a complete backup, so that it can be reported without reading the store again. */
-export const goodBackup = z.strictObject({
+export const goodBackupSchema = z.strictObject({
   backup: z.string(),
   started: z.iso.datetime(),
   finished: z.iso.datetime(),
@@ -13,17 +13,17 @@ export const goodBackup = z.strictObject({
   objects: z.number(),
   level: z.enum(['decoded', 'stored']),
 })
-export type GoodBackup = Readonly<z.output<typeof goodBackup>>
+export type GoodBackup = Readonly<z.output<typeof goodBackupSchema>>
 
 /** The fields of a finished backup that metrics need. */
-interface Over {
+interface FinishedBackup {
   readonly started: string
   readonly ended: string
   readonly exit: number
 }
 
 /** The metrics of one store. Unknown values are left out. */
-export interface StoreFigures {
+export interface StoreMetrics {
   readonly name: string
   readonly isUp?: boolean
   /** The time when the store's newest good backup ended, or null if it has none. */
@@ -31,18 +31,18 @@ export interface StoreFigures {
   readonly hasLost?: boolean
 }
 
-export interface Begun {
+export interface BackupStartedNotice {
   readonly cluster: { readonly name: string; readonly id: string }
   readonly host: string
   readonly started: string
   /** The previous backup: its metrics remain until this one has finished. */
-  readonly previous?: Over
-  readonly stores?: readonly StoreFigures[]
+  readonly previous?: FinishedBackup
+  readonly stores?: readonly StoreMetrics[]
 }
 
-export interface Ended extends Begun, Over {
+export interface BackupEndedNotice extends BackupStartedNotice, FinishedBackup {
   /** DONE, or the name of the error. */
-  readonly code: 'DONE' | Code
+  readonly code: 'DONE' | ErrorCode
   readonly what: string
   readonly state?: string
   readonly next: readonly string[]
@@ -50,10 +50,10 @@ export interface Ended extends Begun, Over {
   readonly newest: GoodBackup | null | undefined
 }
 
-export function momentOf(night: Begun | Ended): Moment {
-  if (!('code' in night)) return 'start'
-  return night.code === 'DONE' ? 'success' : night.code === 'SKIPPED' ? 'skipped' : 'failure'
+export function getNotificationEvent(notice: BackupStartedNotice | BackupEndedNotice): NotificationEvent {
+  if (!('code' in notice)) return 'start'
+  return notice.code === 'DONE' ? 'success' : notice.code === 'SKIPPED' ? 'skipped' : 'failure'
 }
 
-export const secondsOf = ({ started, ended }: { readonly started: string; readonly ended: string }): number =>
+export const getElapsedSeconds = ({ started, ended }: { readonly started: string; readonly ended: string }): number =>
   Math.max(0, (Date.parse(ended) - Date.parse(started)) / 1000)

@@ -1,60 +1,69 @@
 // Notifies everyone listed in the cluster file about a backup.
 import { rm } from 'node:fs/promises'
-import { because } from '../../base/errors.ts'
-import { writeWhole } from '../../base/files/whole-file.ts'
+import { errorMessage } from '../../base/errors.ts'
+import { writeFileAtomically } from '../../base/files/whole-file.ts'
 import { Secret } from '../../base/secret.ts'
-import type { AddressSource, ClusterFile, SecretSource } from '../../cluster/config/schema.ts'
+import type { ClusterFile, SecretSource, UrlSource } from '../../cluster/config/schema.ts'
 import { readSecret } from '../../cluster/config/secret-source.ts'
-import { bodyFor } from './chats.ts'
-import { type HttpNotification, type Retries, sendHttp } from './http-notification.ts'
-import { messageOf, testMessage } from './message.ts'
-import { metricsText } from './metrics.ts'
-import { type Begun, type Ended, type GoodBackup, type Moment, momentOf } from './night.ts'
+import { buildWebhookBody } from './chats.ts'
+import { type HttpNotification, type RetryPolicy, sendHttpNotification } from './http-notification.ts'
+import { buildTestMessage, buildWebhookMessage } from './message.ts'
+import { formatBackupMetrics } from './metrics.ts'
+import {
+  type BackupEndedNotice,
+  type BackupStartedNotice,
+  type GoodBackup,
+  getNotificationEvent,
+  type NotificationEvent,
+} from './night.ts'
 
 type Notify = ClusterFile['notify']
 
-export interface Delivery {
+export interface NotificationDelivery {
   readonly to: string
   /** The reason why the notification was not delivered, or undefined if it was. */
   readonly trouble: string | undefined
 }
 
-export interface SendOptions {
+export interface NotificationOptions {
   readonly environment: NodeJS.ProcessEnv
-  readonly patience: Retries
+  readonly patience: RetryPolicy
 }
 
 /** Sends all notifications in parallel. A failure is part of the result and does not stop the others. */
 export async function sendNotifications(
   notify: Notify,
-  night: Begun | Ended,
+  notice: BackupStartedNotice | BackupEndedNotice,
   lastSuccess: GoodBackup | undefined,
-  post: SendOptions,
-): Promise<readonly Delivery[]> {
-  const moment = momentOf(night)
+  post: NotificationOptions,
+): Promise<readonly NotificationDelivery[]> {
+  const moment = getNotificationEvent(notice)
   const { webhook, ping, textfile } = notify
   return Promise.all([
-    ...(webhook?.on.includes(moment) ? [toWebhook(webhook, messageOf(night), post)] : []),
-    ...(ping && moment !== 'skipped' ? [toPing(ping, moment, post)] : []),
-    ...(textfile === undefined ? [] : [toTextfile(textfile, metricsText(night, lastSuccess))]),
+    ...(webhook?.on.includes(moment) ? [sendWebhook(webhook, buildWebhookMessage(notice), post)] : []),
+    ...(ping && moment !== 'skipped' ? [sendPing(ping, moment, post)] : []),
+    ...(textfile === undefined ? [] : [writeTextfile(textfile, formatBackupMetrics(notice, lastSuccess))]),
   ])
 }
 
 /** Sends a test message to the webhook and a start to the ping URL, and checks that the textfile is writable. */
 export function sendTestNotifications(
   { webhook, ping, textfile }: Notify,
-  about: Begun,
-  post: SendOptions,
-): Promise<readonly Delivery[]> {
+  about: BackupStartedNotice,
+  post: NotificationOptions,
+): Promise<readonly NotificationDelivery[]> {
   return Promise.all([
-    ...(webhook ? [toWebhook(webhook, testMessage(about), post)] : []),
-    ...(ping ? [toPing(ping, 'start', post)] : []),
-    ...(textfile === undefined ? [] : [toTextfileTest(textfile)]),
+    ...(webhook ? [sendWebhook(webhook, buildTestMessage(about), post)] : []),
+    ...(ping ? [sendPing(ping, 'start', post)] : []),
+    ...(textfile === undefined ? [] : [testTextfile(textfile)]),
   ])
 }
 
 /** Returns the sources of all notification URLs, by their keys in the cluster file. */
-export const addressesOf = ({ webhook, ping }: Notify): Readonly<Record<string, AddressSource | undefined>> => ({
+export const getNotificationUrlSources = ({
+  webhook,
+  ping,
+}: Notify): Readonly<Record<string, UrlSource | undefined>> => ({
   'notify.webhook.url': webhook?.url,
   'notify.ping.url': ping?.url,
   'notify.ping.start': ping?.start,
@@ -62,32 +71,36 @@ export const addressesOf = ({ webhook, ping }: Notify): Readonly<Record<string, 
   'notify.ping.failure': ping?.failure,
 })
 
-export const isSecretSource = (source: AddressSource): source is SecretSource => typeof source !== 'string'
+export const isSecretSource = (source: UrlSource): source is SecretSource => typeof source !== 'string'
 
-const toWebhook = ({ url }: NonNullable<Notify['webhook']>, message: { readonly text: string }, post: SendOptions) =>
+const sendWebhook = (
+  { url }: NonNullable<Notify['webhook']>,
+  message: { readonly text: string },
+  post: NotificationOptions,
+) =>
   deliver('the webhook', 'notify.webhook.url', url, post, address => ({
     url: address,
     method: 'POST',
-    json: bodyFor(address.reveal(), message),
+    json: buildWebhookBody(address.reveal(), message),
   }))
 
 /** The URL suffixes that healthchecks.io and similar services use. */
 const suffixes = { start: '/start', success: '', failure: '/fail' } as const
 
-function toPing(
+function sendPing(
   ping: NonNullable<Notify['ping']>,
-  moment: Exclude<Moment, 'skipped'>,
-  post: SendOptions,
-): Promise<Delivery> {
+  moment: Exclude<NotificationEvent, 'skipped'>,
+  post: NotificationOptions,
+): Promise<NotificationDelivery> {
   const own = ping[moment]
   const key = own === undefined ? 'notify.ping.url' : `notify.ping.${moment}`
   return deliver(`the ping (${moment})`, key, own ?? ping.url, post, address => ({
-    url: own === undefined ? extended(address, suffixes[moment]) : address,
+    url: own === undefined ? appendToPath(address, suffixes[moment]) : address,
     method: 'GET',
   }))
 }
 
-function extended(address: Secret, suffix: string): Secret {
+function appendToPath(address: Secret, suffix: string): Secret {
   const url = URL.parse(address.reveal())
   if (!url) return address
   url.pathname = url.pathname.replace(/\/+$/, '') + suffix
@@ -97,31 +110,31 @@ function extended(address: Secret, suffix: string): Secret {
 async function deliver(
   to: string,
   key: string,
-  source: AddressSource,
-  { environment, patience }: SendOptions,
+  source: UrlSource,
+  { environment, patience }: NotificationOptions,
   request: (address: Secret) => HttpNotification,
-): Promise<Delivery> {
+): Promise<NotificationDelivery> {
   try {
     const address = isSecretSource(source)
       ? await readSecret(`The address ${key}`, source, environment)
       : new Secret(source)
-    return { to, trouble: await sendHttp(request(address), patience) }
+    return { to, trouble: await sendHttpNotification(request(address), patience) }
   } catch (error) {
-    return { to, trouble: because(error) }
+    return { to, trouble: errorMessage(error) }
   }
 }
 
-async function toTextfile(path: string, text: string): Promise<Delivery> {
+async function writeTextfile(path: string, text: string): Promise<NotificationDelivery> {
   const to = `the textfile ${path}`
-  return writeWhole(path, text, 0o644).then(
+  return writeFileAtomically(path, text, 0o644).then(
     () => ({ to, trouble: undefined }),
-    (error: unknown) => ({ to, trouble: because(error) }),
+    (error: unknown) => ({ to, trouble: errorMessage(error) }),
   )
 }
 
-async function toTextfileTest(path: string): Promise<Delivery> {
+async function testTextfile(path: string): Promise<NotificationDelivery> {
   const beside = path.replace(/\.prom$/, '.test')
-  const { trouble } = await toTextfile(beside, '')
+  const { trouble } = await writeTextfile(beside, '')
   if (trouble === undefined) await rm(beside, { force: true })
   return { to: `the textfile ${path}`, trouble }
 }

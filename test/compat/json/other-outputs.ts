@@ -1,20 +1,20 @@
 // JSON for programs that no command returns: it is printed line by line, sent, or written to a file.
 
-import type { DiffLine } from '../../../src/backup/diff/diff-backups.ts'
-import type { changeJson } from '../../../src/backup/inspect/changes-lines.ts'
-import type { errorJson } from '../../../src/cli/failure.ts'
+import type { DiffJsonLine } from '../../../src/backup/diff/diff-backups.ts'
+import type { loggedChangeToJson } from '../../../src/backup/inspect/changes-lines.ts'
+import type { toErrorJson } from '../../../src/cli/failure.ts'
 import type { TimedEvent } from '../../../src/engine/events.ts'
 import type { EnsembleStatus } from '../../../src/health/ensemble-status.ts'
-import type { LastBackup } from '../../../src/runs/backup/record.ts'
-import type { messageOf, testMessage } from '../../../src/runs/notify/message.ts'
+import type { LastBackupRecord } from '../../../src/runs/backup/record.ts'
+import type { buildTestMessage, buildWebhookMessage } from '../../../src/runs/notify/message.ts'
 
 export interface OtherOutputs {
-  readonly error: ReturnType<typeof errorJson>
+  readonly error: ReturnType<typeof toErrorJson>
   /** Under `status`, both kinds of cluster are merged: a field of both would not be missed if one lost it. */
   readonly 'status (ensemble)': EnsembleStatus
-  readonly 'backup diff': DiffLine
-  readonly 'inspect zookeeper --log': ReturnType<typeof changeJson>
+  readonly 'backup diff': DiffJsonLine
+  readonly 'inspect zookeeper --log': ReturnType<typeof loggedChangeToJson>
   readonly '--progress jsonl': TimedEvent
-  readonly webhook: ReturnType<typeof messageOf | typeof testMessage>
-  readonly 'last-backup.json': LastBackup
+  readonly webhook: ReturnType<typeof buildWebhookMessage | typeof buildTestMessage>
+  readonly 'last-backup.json': LastBackupRecord
 }

@@ -1,7 +1,7 @@
 // @module-tag slow
 // JSON for programs only grows: the code keeps to the schema, and the schema has all that releases printed.
 import { describe, expect, test } from 'vitest'
-import { codeBefore, exitCodes } from '../../../src/base/errors.ts'
+import { exitCodes, getLegacyErrorCode } from '../../../src/base/errors.ts'
 import { isException } from '../exceptions.ts'
 import { findAnswerFolders, type Recorded, recordedOf, releasedSites, root } from '../museum.ts'
 import { missingIn, readSchema, unknownTo } from './schema.ts'
@@ -61,5 +61,5 @@ test.each([
   [24, 'PAUSED_LOCK', 'PAUSED_CLAIM'],
   [130, 'INTERRUPTED', 'INTERRUPTED'],
 ] as const)('exit %i is %s, and was %s in 0.1.0', (exit, code, was) => {
-  expect([exitCodes[code].exit, codeBefore(code)]).toEqual([exit, was])
+  expect([exitCodes[code].exit, getLegacyErrorCode(code)]).toEqual([exit, was])
 })

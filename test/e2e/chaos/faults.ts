@@ -1,6 +1,6 @@
 // Breaks masters by chance, one or two at a time, and mends them again.
 import { setTimeout as pause } from 'node:timers/promises'
-import { because } from '../../../src/base/errors.ts'
+import { errorMessage } from '../../../src/base/errors.ts'
 import type { Lab } from '../../lab/lab.ts'
 import { mastersOf } from '../lab-cluster.ts'
 import type { Dice } from './dice.ts'
@@ -14,7 +14,7 @@ const lasts = [2, 6, 15, 25]
 const wholeFor = [1, 4, 10]
 
 /** Until the signal; then every master is whole again. */
-export async function breakMasters(lab: Lab, dice: Dice, say: Say, signal: AbortSignal): Promise<void> {
+export async function breakMasters(lab: Lab, dice: Dice, log: Say, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     const first = dice.oneOf(mastersOf(lab))
     // Of three masters two make no quorum: now and then that happens as well.
@@ -23,9 +23,9 @@ export async function breakMasters(lab: Lab, dice: Dice, say: Say, signal: Abort
     const planned = hit.map(node => ({ node, fault: dice.oneOf(faults) }))
     const seconds = dice.oneOf(lasts)
     const whole = dice.oneOf(wholeFor)
-    await Promise.all(planned.map(each => switched(lab, each, 'on', say)))
+    await Promise.all(planned.map(each => switched(lab, each, 'on', log)))
     await waited(seconds, signal)
-    await Promise.all(planned.map(each => switched(lab, each, 'off', say)))
+    await Promise.all(planned.map(each => switched(lab, each, 'off', log)))
     await waited(whole, signal)
   }
 }
@@ -34,16 +34,16 @@ async function switched(
   lab: Lab,
   { node, fault }: { readonly node: string; readonly fault: (typeof faults)[number] },
   state: 'on' | 'off',
-  say: Say,
+  log: Say,
 ): Promise<void> {
   if (fault === 'reboot' && state === 'off') return
   try {
     await lab.fault(fault, node, state)
-    say(`${node}: ${fault} ${state}`)
+    log(`${node}: ${fault} ${state}`)
   } catch (error) {
     // An upgrade may have stopped what was to be frozen.
     if (state === 'off') throw error
-    say(`${node}: no ${fault} now: ${because(error).split('\n')[0]}`)
+    log(`${node}: no ${fault} now: ${errorMessage(error).split('\n')[0]}`)
   }
 }
 

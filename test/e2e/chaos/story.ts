@@ -16,7 +16,7 @@ export interface Story extends Found {
 export async function turmoilOn(
   lab: Lab,
   store: string,
-  how: Pick<TurmoilOptions, 'seed' | 'seconds' | 'typists' | 'say'>,
+  how: Pick<TurmoilOptions, 'seed' | 'seconds' | 'typists' | 'log'>,
 ): Promise<Story> {
   mkdirSync(store, { recursive: true })
   const desk = operatorOf(lab, { name: 'desk', file: { store: { directory: store } } })

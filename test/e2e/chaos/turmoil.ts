@@ -19,7 +19,7 @@ export interface TurmoilOptions {
   readonly lines: readonly string[]
   /** Seconds that a command may take. */
   readonly within: number
-  readonly say: Say
+  readonly log: Say
 }
 
 export interface Found {
@@ -29,13 +29,13 @@ export interface Found {
 }
 
 export async function turmoil(lab: Lab, desk: Operator, other: Operator, options: TurmoilOptions): Promise<Found> {
-  const { seed, seconds, typists, lines, within, say } = options
+  const { seed, seconds, typists, lines, within, log } = options
   const over = new AbortController()
   const nodes = [...mastersOf(lab), ...agentsOf(lab)]
   const told: Told[] = []
   const wrong: string[] = []
   const began = performance.now()
-  const note: Say = text => say(`${((performance.now() - began) / 1000).toFixed(1).padStart(6)} ${text}`)
+  const note: Say = text => log(`${((performance.now() - began) / 1000).toFixed(1).padStart(6)} ${text}`)
   const judge = (one: Told) => {
     told.push(one)
     const why = broken(one, nodes)

@@ -18,7 +18,7 @@ describe(
   () => {
     test.for(samples)('$name', async ({ members, layout }) => {
       const dir = mkdtempSync(join(tmpdir(), 'dcosctl-ensemble-'))
-      const lab = await labUp({ dir, hosts: members.length, s3: false, say: () => undefined })
+      const lab = await labUp({ dir, hosts: members.length, s3: false, log: () => undefined })
       onTestFinished(() => lab.down().then(() => rmSync(dir, { recursive: true })))
       const ensemble = await startEnsemble(lab, members, layout)
       const load = await startLoad(ensemble)

@@ -1,6 +1,6 @@
 // A real ZooKeeper ensemble on plain hosts of a lab.
 import { z } from 'zod'
-import { quote } from '../../../src/clients/ssh/quote.ts'
+import { shellQuote } from '../../../src/clients/ssh/quote.ts'
 import { until } from '../deadline.ts'
 import type { Lab, LabHost } from '../lab.ts'
 import { asRoot, installServer } from './install.ts'
@@ -82,5 +82,5 @@ function commandsOf(layout: Layout): { readonly start: string; readonly stop: st
       : 'cd /; /usr/share/zookeeper/bin/zkServer.sh start'
   // Such hosts are containers, and see only their own processes.
   const stop = `for pid in $(pgrep -u ${user} -x java); do sudo kill $pid; sudo tail --pid=$pid -s 0.1 -f /dev/null; done`
-  return { start: `sudo -u ${user} sh -c ${quote(line)}`, stop }
+  return { start: `sudo -u ${user} sh -c ${shellQuote(line)}`, stop }
 }

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process'
 import { copyFileSync, existsSync, mkdirSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { quote } from '../../../src/clients/ssh/quote.ts'
+import { shellQuote } from '../../../src/clients/ssh/quote.ts'
 import { cache, keepFirst } from '../debian-tree.ts'
 import type { LabHost } from '../lab.ts'
 import { ensureRelease } from '../zookeeper-releases.ts'
@@ -26,13 +26,14 @@ export async function asRoot(host: LabHost, script: string): Promise<string> {
   return stdout
 }
 
-const write = (file: string, ...lines: readonly string[]) => `printf '%s\\n' ${quote(lines.join('\n'))} >${quote(file)}`
+const write = (file: string, ...lines: readonly string[]) =>
+  `printf '%s\\n' ${shellQuote(lines.join('\n'))} >${shellQuote(file)}`
 
 /** Does not start it. Its myid is its place among `hosts`. */
 export async function installServer(layout: Layout, host: LabHost, hosts: readonly LabHost[]): Promise<void> {
   const { user, dataDir, dataLogDir = dataDir } = layout
   const conf = configFolder(layout)
-  const folders = [dataDir, dataLogDir].map(quote).join(' ')
+  const folders = [dataDir, dataLogDir].map(shellQuote).join(' ')
   if (existsSync(join(host.disk, home))) throw new Error(`${host.name} has a ZooKeeper server already.`)
   const script = [
     ...(isPackaged(layout) ? fromPackages(layout, host) : fromJars(layout, host)),

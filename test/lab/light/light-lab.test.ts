@@ -16,7 +16,7 @@ describe('the light lab', unless(lightLabUnavailable()), () => {
   const dir = mkdtempSync(join(tmpdir(), 'dcosctl-light-'))
   let lab: Lab
   beforeAll(async () => {
-    lab = await labUp({ dir, light: true, masters: 1, agents: 0, hosts: 1, say: () => undefined })
+    lab = await labUp({ dir, light: true, masters: 1, agents: 0, hosts: 1, log: () => undefined })
   })
   afterAll(async () => {
     await lab.down()

@@ -23,7 +23,7 @@ export interface Names {
 
 type Program = (args: readonly string[], isRoot: boolean) => Promise<Answer> | Answer
 
-/** Serves `node-client.sh` at a free port of the node's address. `isDown` runs before anybody is told that a unit does not run. */
+/** Serves `node-client.sh` at a free port of the node's address. `isZookeeperDownError` runs before anybody is told that a unit does not run. */
 export function answerCommands(
   systemd: SimulatedSystemd,
   names: Names,

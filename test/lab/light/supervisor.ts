@@ -125,15 +125,15 @@ class Supervisor {
   #say(line: string): void {
     this.#story.push(line)
     process.stdout.write(`${line}\n`)
-    for (const say of this.#listeners) say(line)
+    for (const log of this.#listeners) log(line)
   }
 
-  async answer(request: Request, say: Say): Promise<unknown> {
+  async answer(request: Request, log: Say): Promise<unknown> {
     switch (request.ask) {
       case 'ready':
-        for (const line of this.#story) say(line)
-        this.#listeners.add(say)
-        return this.#ready.finally(() => this.#listeners.delete(say))
+        for (const line of this.#story) log(line)
+        this.#listeners.add(log)
+        return this.#ready.finally(() => this.#listeners.delete(log))
       case 'status':
         return this.#status()
       case 'run':
@@ -195,4 +195,4 @@ if (directory === undefined) throw new Error('The supervisor wants the directory
 const paths = labPaths(directory)
 mkdirSync(paths.logs, { recursive: true })
 const supervisor = new Supervisor(orderSchema.parse(JSON.parse(readFileSync(paths.spec, 'utf8'))), paths)
-await listen(paths.socket, (request, say) => supervisor.answer(request, say))
+await listen(paths.socket, (request, log) => supervisor.answer(request, log))

@@ -1,7 +1,7 @@
 // A client that keeps an ensemble busy, and knows what its tree must be at every zxid.
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { quote } from '../../../src/clients/ssh/quote.ts'
+import { shellQuote } from '../../../src/clients/ssh/quote.ts'
 import { until } from '../deadline.ts'
 import type { Ensemble } from '../ensemble/ensemble.ts'
 import { asRoot } from '../ensemble/install.ts'
@@ -37,7 +37,7 @@ export async function startLoad(
 ): Promise<Load> {
   const { host, program } = clientOn(ensemble)
   const workload: Workload = { record: recordFile, ballast, pauseMs, kinds: kindsOf(ensemble) }
-  await asRoot(host, `systemd-run --quiet --unit=${unit} ${program} load ${quote(JSON.stringify(workload))}`)
+  await asRoot(host, `systemd-run --quiet --unit=${unit} ${program} load ${shellQuote(JSON.stringify(workload))}`)
   const file = join(host.disk, recordFile)
   const lines = () => (existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : [])
   const record = () => lines().map((line): Transaction => JSON.parse(line))
@@ -79,5 +79,5 @@ export async function servedTree(ensemble: Ensemble, member?: string, path = top
 /** One transaction, which is in no record. */
 export async function writeTo(ensemble: Ensemble, ...changes: readonly Change[]): Promise<Transaction> {
   const { host, program } = clientOn(ensemble)
-  return JSON.parse(await asRoot(host, `${program} write ${quote(JSON.stringify(changes))}`))
+  return JSON.parse(await asRoot(host, `${program} write ${shellQuote(JSON.stringify(changes))}`))
 }

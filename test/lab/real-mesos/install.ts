@@ -23,9 +23,9 @@ export const realMesosMissing = (): string | undefined => condaMissing(mesos)
 /** For tests that run on either: the real one where it is installed. */
 export const bestMesos = (): MesosKind => (realMesosMissing() ? 'simulated' : 'real')
 
-export function ensureRealMesos(say: Say): void {
+export function ensureRealMesos(log: Say): void {
   if (!realMesosMissing()) return
   if (process.arch !== 'x64') throw new Error('Real Mesos is published for x86-64 only.')
   if (notInstalled(['g++'])) throw new Error('Real Mesos needs g++. Install it with: bin/setup mesos')
-  ensureConda(mesos, say)
+  ensureConda(mesos, log)
 }

@@ -1,5 +1,5 @@
 // Answers a request to the leading simulated Marathon.
-import { absolute } from '../../../src/clients/marathon/ids.ts'
+import { toAbsoluteAppId } from '../../../src/clients/marathon/ids.ts'
 import { type Answer, json, type Request } from './http.ts'
 import { type Json, parseJson } from './json.ts'
 import { Refused } from './marathon-app.ts'
@@ -24,7 +24,7 @@ export async function answerAsLeader(
 ): Promise<Answer> {
   const { method, path, query } = request
   const [, topic = '', rest = ''] = /^\/v2\/(\w+)(\/.*)?$/.exec(path) ?? []
-  const call = { state, id: absolute(rest), query, body: null }
+  const call = { state, id: toAbsoluteAppId(rest), query, body: null }
   const [read, write] = [method === 'GET' && reads[topic], writes[`${method} ${topic}`]]
   try {
     if (read) return json(read(facts, call))

@@ -1,16 +1,16 @@
 // An app or pod of the simulated Marathon, and the answers with which it refuses one.
 // The rules are dcosctl's own. test/unit/clients/marathon/simulated.test.ts compares the answers with recordings.
 import { isDeepStrictEqual } from 'node:util'
-import { LocatedValue } from '../../../src/clients/marathon/located-value.ts'
-import { interpret, type Kind } from '../../../src/clients/marathon/rules/interpret.ts'
-import { servicePortsIn } from '../../../src/clients/marathon/rules/networks.ts'
-import { isRefusal, type Objection } from '../../../src/clients/marathon/rules/objection.ts'
+import { DefinitionNode } from '../../../src/clients/marathon/located-value.ts'
+import { type AppOrPodKind, interpretDefinition } from '../../../src/clients/marathon/rules/interpret.ts'
+import { getServicePorts } from '../../../src/clients/marathon/rules/networks.ts'
+import { type DefinitionIssue, isRejectedByMarathon } from '../../../src/clients/marathon/rules/objection.ts'
 import type { MarathonSettings } from '../../../src/clients/marathon/rules/settings.ts'
 import { type Answer, json } from './http.ts'
 import { type Json, type JsonObject, listAt, numberAt, objectAt, textAt } from './json.ts'
 
 export type App = {
-  readonly kind: Kind
+  readonly kind: AppOrPodKind
   readonly id: string
   /** Every field as the API shows it, but for what tells of tasks and deployments. */
   readonly definition: JsonObject
@@ -30,13 +30,13 @@ export class Refused extends Error {
 export const notValid = (path: string, error: string): Refused =>
   new Refused(422, 'Object is not valid', { details: [{ path, errors: [error] }] })
 
-/** Types first, then rules, then what no rule has caught. `within`: the place in the body of a group. @throws Refused */
-export function refuseFor(objections: readonly Objection[], within: Objection['path'] = []): void {
+/** Types first, then rules, then what no rule has caught. `within`: the place in the body of a group. @throws RunRefusedError */
+export function refuseFor(objections: readonly DefinitionIssue[], within: DefinitionIssue['path'] = []): void {
   for (const [kind, message] of [
     ['malformed', 'Invalid JSON'],
     ['invalid', 'Object is not valid'],
   ] as const) {
-    const pathOf = ({ path, reportedAt = path }: Objection) =>
+    const pathOf = ({ path, reportedAt = path }: DefinitionIssue) =>
       [...within, ...reportedAt].map(key => (typeof key === 'number' ? `(${key})` : `/${key}`)).join('') || '/'
     const byPath = Map.groupBy(
       objections.filter(({ is }) => is === kind),
@@ -48,18 +48,18 @@ export function refuseFor(objections: readonly Objection[], within: Objection['p
     }))
     if (details.length > 0) throw new Refused(422, message, { details })
   }
-  const failure = objections.find(isRefusal)
+  const failure = objections.find(isRejectedByMarathon)
   if (failure) throw new Refused(500, failure.reason ?? '')
 }
 
-/** Its version is set when it is deployed. @throws Refused */
+/** Its version is set when it is deployed. @throws RunRefusedError */
 export function accepted(
-  kind: Kind,
+  kind: AppOrPodKind,
   body: Json,
-  around: Parameters<typeof interpret>[2],
-  within: Objection['path'] = [],
+  around: Parameters<typeof interpretDefinition>[2],
+  within: DefinitionIssue['path'] = [],
 ): App {
-  const { shown, objections } = interpret(kind, body, around)
+  const { shown, objections } = interpretDefinition(kind, body, around)
   refuseFor(
     objections.filter(({ is }) => is === 'malformed'),
     within,
@@ -75,18 +75,18 @@ export function withServicePorts(app: App, before: App | undefined, taken: Set<n
   const earlier = (before ? portNumbers(before) : []).filter(
     port => port >= 10_000 && port < 20_000 && !own.includes(port),
   )
-  for (const { path } of servicePortsIn(definition).filter(({ number }) => number === 0)) {
+  for (const { path } of getServicePorts(definition).filter(({ number }) => number === 0)) {
     let free = 10_000
     while (taken.has(free)) free++
     const port = earlier.shift() ?? free
     taken.add(port)
-    Reflect.set(Object(new LocatedValue(definition).at(...path.slice(0, -1)).value), path.at(-1) ?? '', port)
+    Reflect.set(Object(new DefinitionNode(definition).at(...path.slice(0, -1)).value), path.at(-1) ?? '', port)
   }
   return { ...app, definition }
 }
 
 export const portNumbers = ({ definition }: App): readonly number[] =>
-  servicePortsIn(definition).map(({ number = 0 }) => number)
+  getServicePorts(definition).map(({ number = 0 }) => number)
 
 export const instancesOf = ({ kind, definition }: App): number =>
   numberAt(kind === 'app' ? definition : definition.scaling, 'instances')
@@ -121,7 +121,7 @@ export function onlyScaled(before: App, after: App): boolean {
 /** From what is stored, also by an older lab. */
 export function appFrom(value: Json, settings: MarathonSettings): App {
   const [id, kind] = [textAt(value, 'id'), textAt(value, 'kind') === 'pod' ? 'pod' : 'app'] as const
-  const { shown } = interpret(
+  const { shown } = interpretDefinition(
     kind,
     { ...objectAt(value, 'definition'), id },
     { settings: { ...settings, newGroupsEnforceRole: false }, lasting: true },

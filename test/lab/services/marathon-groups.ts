@@ -1,67 +1,73 @@
 // What a request for a group makes of the simulated Marathon's apps and groups (GroupConversion.scala).
-import { absolute, groupOf, groupsAround, isTopLevel, isWithin } from '../../../src/clients/marathon/ids.ts'
-import { objectionsToGroup } from '../../../src/clients/marathon/rules/group.ts'
-import type { Objection } from '../../../src/clients/marathon/rules/objection.ts'
-import { type MarathonSettings, withGroups } from '../../../src/clients/marathon/rules/settings.ts'
+import {
+  getAncestorGroupIds,
+  getParentGroupId,
+  isTopLevelId,
+  isWithinGroup,
+  toAbsoluteAppId,
+} from '../../../src/clients/marathon/ids.ts'
+import { validateGroupDefinition } from '../../../src/clients/marathon/rules/group.ts'
+import type { DefinitionIssue } from '../../../src/clients/marathon/rules/objection.ts'
+import { type MarathonSettings, withGroupSettings } from '../../../src/clients/marathon/rules/settings.ts'
 import { isObject, type Json, listAt, textAt } from './json.ts'
 import { type App, accepted, notValid, refuseFor } from './marathon-app.ts'
 import type { Tree } from './marathon-store.ts'
 
 export const without = ({ apps, groups }: Tree, gone: string): Tree => ({
-  apps: apps.filter(({ id }) => !isWithin(id, gone)),
-  groups: groups.filter(({ id }) => !isWithin(id, gone)),
+  apps: apps.filter(({ id }) => !isWithinGroup(id, gone)),
+  groups: groups.filter(({ id }) => !isWithinGroup(id, gone)),
 })
 
 /** It takes the place of an empty group. */
 export const withApp = ({ apps, groups }: Tree, app: App): Tree => ({
   apps: [...apps.filter(({ id, kind }) => id !== app.id || kind !== app.kind), app],
-  groups: groups.filter(({ id }) => !isWithin(id, app.id)),
+  groups: groups.filter(({ id }) => !isWithinGroup(id, app.id)),
 })
 
 export function withMissingGroups({ apps, groups }: Tree, enforceRole: boolean): Tree {
-  const missing = new Set([...apps, ...groups].flatMap(({ id }) => groupsAround(id)))
+  const missing = new Set([...apps, ...groups].flatMap(({ id }) => getAncestorGroupIds(id)))
   for (const { id } of groups) missing.delete(id)
   return {
     apps,
     groups: [
       ...groups,
-      ...[...missing].map(id => ({ id, dependencies: [], enforceRole: enforceRole && isTopLevel(id) })),
+      ...[...missing].map(id => ({ id, dependencies: [], enforceRole: enforceRole && isTopLevelId(id) })),
     ],
   }
 }
 
-/** Lists that are left out stay; those that are given replace what is on their level. Pods stay. @throws Refused */
+/** Lists that are left out stay; those that are given replace what is on their level. Pods stay. @throws RunRefusedError */
 export function withGroupBody(
   tree: Tree,
   body: Json,
   flags: MarathonSettings,
   parent?: string,
-  path: Objection['path'] = [],
+  path: DefinitionIssue['path'] = [],
 ): Tree {
-  refuseFor(objectionsToGroup(body, { settings: flags, group: parent }), path)
-  const id = absolute(textAt(body, 'id'), parent)
+  refuseFor(validateGroupDefinition(body, { settings: flags, group: parent }), path)
+  const id = toAbsoluteAppId(textAt(body, 'id'), parent)
   const given = isObject(body) ? body : {}
   const before = tree.groups.find(group => group.id === id)
-  const enforceRole = isTopLevel(id) && (given.enforceRole ?? flags.newGroupsEnforceRole) === true
+  const enforceRole = isTopLevelId(id) && (given.enforceRole ?? flags.newGroupsEnforceRole) === true
   if (before && given.apps && enforceRole !== before.enforceRole)
     throw notValid(
       '/enforceRole',
       'enforceRole cannot be modified in a request that adds, removes or modifies services; please make these changes in separate requests.',
     )
   const dependencies = given.dependencies
-    ? listAt(body, 'dependencies').map(other => absolute(String(other), id))
+    ? listAt(body, 'dependencies').map(other => toAbsoluteAppId(String(other), id))
     : (before?.dependencies ?? [])
   let result: Tree = {
-    apps: tree.apps.filter(app => !(given.apps && app.kind === 'app' && groupOf(app.id) === id)),
+    apps: tree.apps.filter(app => !(given.apps && app.kind === 'app' && getParentGroupId(app.id) === id)),
     groups:
       id === '/' ? tree.groups : [...tree.groups.filter(group => group !== before), { id, enforceRole, dependencies }],
   }
-  const named = listAt(body, 'groups').map(child => absolute(textAt(child, 'id'), id))
+  const named = listAt(body, 'groups').map(child => toAbsoluteAppId(textAt(child, 'id'), id))
   for (const group of given.groups ? tree.groups : [])
-    if (groupOf(group.id) === id && !named.includes(group.id)) result = without(result, group.id)
-  const settings = withGroups(flags, result.groups)
+    if (getParentGroupId(group.id) === id && !named.includes(group.id)) result = without(result, group.id)
+  const settings = withGroupSettings(flags, result.groups)
   for (const [index, app] of listAt(body, 'apps').entries()) {
-    const running = tree.apps.find(each => each.id === absolute(textAt(app, 'id'), id))
+    const running = tree.apps.find(each => each.id === toAbsoluteAppId(textAt(app, 'id'), id))
     result = withApp(
       result,
       accepted('app', app, { settings, group: id, before: running?.definition }, [...path, 'apps', index]),

@@ -4,10 +4,14 @@
 import { randomUUID } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
-import { withDependencies } from '../../../src/clients/marathon/apps-in-groups.ts'
-import { isWithin } from '../../../src/clients/marathon/ids.ts'
-import { conflictsAmong } from '../../../src/clients/marathon/rules/conflicts.ts'
-import { dcosSettings, type MarathonSettings, withGroups } from '../../../src/clients/marathon/rules/settings.ts'
+import { addAppDependencies } from '../../../src/clients/marathon/apps-in-groups.ts'
+import { isWithinGroup } from '../../../src/clients/marathon/ids.ts'
+import { findDefinitionConflicts } from '../../../src/clients/marathon/rules/conflicts.ts'
+import {
+  defaultMarathonSettings,
+  type MarathonSettings,
+  withGroupSettings,
+} from '../../../src/clients/marathon/rules/settings.ts'
 import type { FromFramework } from './lab-messages.ts'
 import {
   type App,
@@ -64,7 +68,7 @@ export class MarathonState {
 
   static async load(session: Storage, config: NodeConfig): Promise<MarathonState> {
     const minor = Number(componentsOf(installedVersion(config)).marathon.split('.')[1])
-    const flags = { ...dcosSettings, minor, newGroupsEnforceRole: minor >= 9 }
+    const flags = { ...defaultMarathonSettings, minor, newGroupsEnforceRole: minor >= 9 }
     const file = nodePath(config, '/var/lib/lab/settings/deployment-seconds')
     const state = new MarathonState(session, flags, () => (existsSync(file) ? Number(readFileSync(file, 'utf8')) : 1))
     state.apps = await loadApps(session, new Date(), flags)
@@ -76,7 +80,7 @@ export class MarathonState {
   }
 
   get settings(): MarathonSettings {
-    return withGroups(this.#flags, this.groups)
+    return withGroupSettings(this.#flags, this.groups)
   }
 
   app(id: string): App | undefined {
@@ -95,13 +99,13 @@ export class MarathonState {
     return [...new Map(this.#versions.filter(app => app.id === id).map(app => [app.version, app])).values()]
   }
 
-  /** Makes `wanted` its state. A deployment without steps is never listed. @throws Refused */
+  /** Makes `wanted` its state. A deployment without steps is never listed. @throws RunRefusedError */
   async deploy(
     wanted: Tree,
     { force, version = this.#nextVersion() }: { force: boolean; version?: string },
   ): Promise<Deployment> {
     const { groups } = withMissingGroups(wanted, this.#flags.newGroupsEnforceRole)
-    refuseFor(conflictsAmong(withDependencies(wanted.apps, groups)))
+    refuseFor(findDefinitionConflicts(addAppDependencies(wanted.apps, groups)))
     const taken = new Set([...this.apps, ...wanted.apps].flatMap(portNumbers))
     const apps = wanted.apps.map(app =>
       this.apps.includes(app) ? app : this.#versioned(withServicePorts(app, this.app(app.id), taken), version),
@@ -126,7 +130,7 @@ export class MarathonState {
     if (deployment.steps.length > 0) await keepDeployment(this.#session, deployment)
     for (const app of put) await keepApp(this.#session, app)
     for (const { id } of before) if (!put.some(app => app.id === id)) await forgetApp(this.#session, id)
-    const hasEmpty = groups.some(group => !apps.some(({ id }) => isWithin(id, group.id)))
+    const hasEmpty = groups.some(group => !apps.some(({ id }) => isWithinGroup(id, group.id)))
     if (hasEmpty || !isDeepStrictEqual(groups, this.groups)) await keepGroups(this.#session, groups)
     this.#versions.push(...put)
     this.apps = apps
@@ -146,7 +150,7 @@ export class MarathonState {
     return { ...app, version, configVersion: before && onlyScaled(before, app) ? before.configVersion : version }
   }
 
-  /** @throws Refused */
+  /** @throws RunRefusedError */
   async #makeWay(ids: readonly string[], force: boolean): Promise<void> {
     if (this.deployments.length >= mostDeployments)
       throw new Refused(

@@ -1,6 +1,6 @@
 // The steps that the simulated Marathon shows for a deployment (mesosphere/marathon DeploymentPlan.scala).
-import { withDependencies } from '../../../src/clients/marathon/apps-in-groups.ts'
-import { isWithin } from '../../../src/clients/marathon/ids.ts'
+import { addAppDependencies } from '../../../src/clients/marathon/apps-in-groups.ts'
+import { isWithinGroup } from '../../../src/clients/marathon/ids.ts'
 import type { JsonObject } from './json.ts'
 import { type App, instancesOf, onlyScaled } from './marathon-app.ts'
 import type { Tree } from './marathon-store.ts'
@@ -12,11 +12,11 @@ export function stepsBetween(from: Tree, to: Tree): readonly JsonObject[] {
     [kind]: id,
   })
   const find = ({ apps }: Tree, { id }: App) => apps.find(app => app.id === id)
-  const all = withDependencies(to.apps, to.groups)
+  const all = addAppDependencies(to.apps, to.groups)
   const levelOf = ({ dependsOn }: (typeof all)[number]): number => {
     const needed = dependsOn.flatMap(other =>
       all.filter(
-        ({ kind, id }) => kind === 'app' && (other.endsWith('/') ? id.startsWith(other) : isWithin(id, other)),
+        ({ kind, id }) => kind === 'app' && (other.endsWith('/') ? id.startsWith(other) : isWithinGroup(id, other)),
       ),
     )
     return Math.max(0, ...needed.map(app => levelOf(app) + 1))

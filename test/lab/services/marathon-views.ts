@@ -1,9 +1,9 @@
 // The answers of the simulated Marathon as JSON. Shapes: mesosphere/marathon docs/docs/rest-api (RAML).
 
 import { crc32 } from 'node:zlib'
-import { groupOf, isTopLevel } from '../../../src/clients/marathon/ids.ts'
-import { interpret } from '../../../src/clients/marathon/rules/interpret.ts'
-import { dcosSettings, type MarathonSettings } from '../../../src/clients/marathon/rules/settings.ts'
+import { getParentGroupId, isTopLevelId } from '../../../src/clients/marathon/ids.ts'
+import { interpretDefinition } from '../../../src/clients/marathon/rules/interpret.ts'
+import { defaultMarathonSettings, type MarathonSettings } from '../../../src/clients/marathon/rules/settings.ts'
 import { isObject, type Json, type JsonObject, listAt, textAt } from './json.ts'
 import { type App, instancesOf, Refused, refuseFor, whyItWaits } from './marathon-app.ts'
 import type { Deployment, Group } from './marathon-store.ts'
@@ -34,10 +34,14 @@ const deploymentId = '6c1e5a0e-1f0f-4b7e-9f4e-2c8f0d1a7b55'
 
 export const notFound = (what: string): Refused => new Refused(404, `${what} does not exist`, { details: [] })
 
-/** @throws Refused for the check that the real one stores, but can't show */
+/** @throws RunRefusedError for the check that the real one stores, but can't show */
 export function definitionView({ kind, definition, version, configVersion }: App): JsonObject {
   if (definition.check)
-    refuseFor(interpret(kind, definition, { settings: dcosSettings }).objections.filter(({ is }) => is === 'breaks'))
+    refuseFor(
+      interpretDefinition(kind, definition, { settings: defaultMarathonSettings }).objections.filter(
+        ({ is }) => is === 'breaks',
+      ),
+    )
   const versionInfo = { lastScalingAt: version, lastConfigChangeAt: configVersion }
   return { ...definition, version, ...(kind === 'app' ? { versionInfo } : {}) }
 }
@@ -92,7 +96,7 @@ export function groupView(
 ): JsonObject {
   const own = groups.find(group => group.id === id)
   const children = <T extends { readonly id: string }>(name: string, all: readonly T[]) =>
-    embed.length === 0 || embed.includes(`group.${name}`) ? all.filter(child => groupOf(child.id) === id) : []
+    embed.length === 0 || embed.includes(`group.${name}`) ? all.filter(child => getParentGroupId(child.id) === id) : []
   return {
     id,
     apps: children('apps', facts.apps).flatMap(app => (app.kind === 'app' ? appView(facts, app) : [])),
@@ -104,7 +108,7 @@ export function groupView(
         .map(({ version }) => version)
         .toSorted()
         .at(-1) ?? '',
-    ...(own && isTopLevel(id) ? { enforceRole: own.enforceRole } : {}),
+    ...(own && isTopLevelId(id) ? { enforceRole: own.enforceRole } : {}),
   }
 }
 

@@ -1,7 +1,7 @@
 // The calls of the simulated Marathon that change something: what they refuse, and the deployment that they begin.
 // Source: mesosphere/marathon api/v2/{Apps,Pods,Groups,Deployments}Resource.scala.
-import { absolute, isWithin } from '../../../src/clients/marathon/ids.ts'
-import type { Kind } from '../../../src/clients/marathon/rules/interpret.ts'
+import { isWithinGroup, toAbsoluteAppId } from '../../../src/clients/marathon/ids.ts'
+import type { AppOrPodKind } from '../../../src/clients/marathon/rules/interpret.ts'
 import { type Answer, json } from './http.ts'
 import { isObject, type Json, type JsonObject, textAt } from './json.ts'
 import { type App, accepted, notValid, Refused } from './marathon-app.ts'
@@ -59,7 +59,7 @@ async function deployAndShow(call: Call, app: App, status: number): Promise<Answ
   return { ...answer, body: JSON.stringify(app.kind === 'app' ? { ...view, ...tasks } : view) }
 }
 
-async function create(call: Call, kind: Kind): Promise<Answer> {
+async function create(call: Call, kind: AppOrPodKind): Promise<Answer> {
   const { state, id, body } = call
   if (id !== '/') throw new Refused(501, `The lab does not simulate POST of ${id}`)
   const app = accepted(kind, body, { settings: state.settings })
@@ -76,7 +76,7 @@ async function putApps(call: Call): Promise<Answer> {
     throw new Refused(422, 'Invalid JSON', { details: [{ path: '', errors: ['error.expected.jsarray'] }] })
   if (body.some(each => textAt(each, 'id') === ''))
     throw new Refused(422, 'requirement failed: App Update must have app id set')
-  const apps = body.map(each => updated({ ...call, body: each, id: absolute(textAt(each, 'id')) }))
+  const apps = body.map(each => updated({ ...call, body: each, id: toAbsoluteAppId(textAt(each, 'id')) }))
   return deploy(call, apps.reduce<Tree>(withApp, state))
 }
 
@@ -134,7 +134,7 @@ async function removePod(call: Call): Promise<Answer> {
 
 async function createGroup(call: Call): Promise<Answer> {
   const { state, body } = call
-  const id = absolute(textAt(body, 'id'), call.id)
+  const id = toAbsoluteAppId(textAt(body, 'id'), call.id)
   if (state.hasGroup(id)) throw new Refused(409, `Group ${id} is already created. Use PUT to change this group.`)
   if (state.find('app', id)) throw new Refused(409, `An app with the path ${id} already exists.`)
   return putGroup({ ...call, id }, 201)
@@ -172,7 +172,7 @@ async function stop({ state, id, query }: Call): Promise<Answer> {
   }
   const apps = [...state.apps.filter(app => ![...found.apps, ...found.pods].includes(app.id)), ...found.before]
   const groups = state.groups.filter(
-    group => !found.newGroups.includes(group.id) || apps.some(app => isWithin(app.id, group.id)),
+    group => !found.newGroups.includes(group.id) || apps.some(app => isWithinGroup(app.id, group.id)),
   )
   // After every rollback, the version is the time at which Marathon started.
   return begun(await state.deploy({ apps, groups }, { force: true, version: state.startedAt }), 200)

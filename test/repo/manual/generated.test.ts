@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { healthChecks } from '../../../src/health/checks/index.ts'
-import { rules } from '../../../src/operations/apps/lint/rules/index.ts'
+import { definitionLintRules } from '../../../src/operations/apps/lint/rules/index.ts'
 import { root } from './pages.ts'
 
 const inTable = (text: string): string => text.replaceAll('|', '\\|')
@@ -101,7 +101,7 @@ const lintRules = [
   '',
   '| rule | severity | why |',
   '|---|---|---|',
-  ...rules.map(({ id, severity, why }) => `| \`${id}\` | ${severity} | ${inTable(why)} |`),
+  ...definitionLintRules.map(({ id, severity, why }) => `| \`${id}\` | ${severity} | ${inTable(why)} |`),
   '',
 ].join('\n')
 

@@ -1,7 +1,7 @@
 // `npm run test:mutation [NAME…]`: removes one guard at a time, and expects a test to fail.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { because } from '../../../src/base/errors.ts'
+import { errorMessage } from '../../../src/base/errors.ts'
 import { applyMutation, type Mutation } from './mutation.ts'
 import { mutations } from './mutations.ts'
 import type { TestResult } from './report.ts'
@@ -58,7 +58,7 @@ const counts = { killed: 0, SURVIVED: 0, ERROR: 0 }
 for (const mutation of chosen) {
   const startedAt = performance.now()
   const { is, detail } = await tryMutation(workspace, mutation).catch(
-    (error: unknown): Outcome => ({ is: 'ERROR', detail: because(error) }),
+    (error: unknown): Outcome => ({ is: 'ERROR', detail: errorMessage(error) }),
   )
   counts[is]++
   console.log(`${is.padEnd(8)} ${mutation.name} (${secondsSince(startedAt)})\n         ${detail}`)

@@ -2,20 +2,20 @@
 import { text } from 'node:stream/consumers'
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import { findLostBackup } from '../../../src/backup/copy/lost.ts'
-import { zookeeperFiles } from '../../../src/backup/objects/zookeeper-files.ts'
-import { backupOpener } from '../../../src/backup/verify/open-backup.ts'
-import { catalogOf } from '../../../src/cluster/discovery/newest-backup.ts'
-import { performers } from '../../../src/runs/actions.ts'
-import { copyAndReview } from '../../../src/runs/backup/shortfall.ts'
+import { openZookeeperFilesSource } from '../../../src/backup/objects/zookeeper-files.ts'
+import { createBackupOpener } from '../../../src/backup/verify/open-backup.ts'
+import { getBackupCatalog } from '../../../src/cluster/discovery/newest-backup.ts'
+import { actionHandlers } from '../../../src/runs/actions.ts'
+import { copyAndReviewBackup } from '../../../src/runs/backup/shortfall.ts'
 import { mayRestore } from '../../../src/store/assessment.ts'
-import { once } from '../../../src/store/bytes.ts'
+import { bytesToStream } from '../../../src/store/bytes.ts'
 import { nightlyStore } from '../../simulation/backups/nightly-store.ts'
 import { clusterWithFiles, recordings } from '../../unit/clients/zookeeper/member-files.ts'
 import { unpackedFixture } from '../../unit/formats/zookeeper/run-hot-copy.ts'
 import { contextOf } from '../../unit/operations/restore/restore-backup.ts'
 import { contentOf } from '../../unit/store/content-of.ts'
 import { freshStore } from '../../unit/store/sample-backup.ts'
-import { fakeWorld } from '../../utils/fake-world.ts'
+import { fakeContext } from '../../utils/fake-world.ts'
 import { scratch } from '../../utils/scratch.ts'
 
 afterEach(() => {
@@ -33,7 +33,7 @@ describe("a copy of ZooKeeper's files", () => {
     let nowMs = performance.now()
     vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 60_000))
     const object = { name: 'zookeeper/files.tar', what: 'zookeeper-files', from: 'm1' } as const
-    const { plain, content } = await zookeeperFiles(fake.world, object, new AbortController().signal, 'r')
+    const { plain, content } = await openZookeeperFilesSource(fake.ctx, object, new AbortController().signal, 'r')
     await text(plain)
     return content()
   }
@@ -53,7 +53,7 @@ describe('a verification', () => {
     const content = contentOf('mesos-state', { version: '1.11.0', agents: 2, ...claim })
     const sizes = { bytes: 1, sha256: '', plainBytes: bytes.length, plainSha256: '' }
     const object = { name: 'mesos/state.json.zst', level: 'stored', ...sizes, content } as const
-    return backupOpener(scratch(), undefined).decode(object, once(bytes))
+    return createBackupOpener(scratch(), undefined).decode(object, bytesToStream(bytes))
   }
 
   test('accepts an object that has what the manifest says', async () => {
@@ -69,24 +69,24 @@ describe('a verification', () => {
 })
 
 test("a backup exits with 3 if ZooKeeper's members had no majority", async () => {
-  const { take, world } = nightlyStore({ last: 1 })
+  const { take, ctx } = nightlyStore({ last: 1 })
   take()
   take({ noMajority: true })
-  const { assessed } = await (await catalogOf(world)).all()
+  const { assessed } = await (await getBackupCatalog(ctx)).all()
   const mainOnly = { used: 'main', others: [], failed: [] }
 
-  const endings = await Promise.all(assessed.map(backup => copyAndReview(world.file, {}, backup, mainOnly)))
+  const endings = await Promise.all(assessed.map(backup => copyAndReviewBackup(ctx.file, {}, backup, mainOnly)))
 
   expect(endings).toMatchObject([undefined, { exitCode: 3, message: expect.stringContaining('no majority') }])
 })
 
 test('a backup does not restore what the listing shows to be missing or cut short', async () => {
-  const { take, store, world } = nightlyStore({ last: 1 })
+  const { take, store, ctx } = nightlyStore({ last: 1 })
   const [, missing, cut] = [take(), take(), take()]
   await store.delete([`orchard/${missing}/zookeeper/files.tar.zst`])
   store.write(`orchard/${cut}/zookeeper/files.tar.zst`, Buffer.from('half'), new Date())
 
-  const { assessed } = await (await catalogOf(world)).all()
+  const { assessed } = await (await getBackupCatalog(ctx)).all()
 
   expect(assessed.map(({ problem }) => problem?.kind)).toEqual([undefined, 'damaged', 'damaged'])
   expect(assessed.map(backup => mayRestore(backup, 'zookeeper'))).toEqual([true, false, false])
@@ -94,16 +94,16 @@ test('a backup does not restore what the listing shows to be missing or cut shor
 
 test('the backup of a run is missed once the store has lost it', async () => {
   const [store, run] = [freshStore(), '2026-11-20T020000Z-7f3a']
-  const world = { ...fakeWorld({ store }).world, stateFolder: scratch() }
+  const ctx = { ...fakeContext({ store }).ctx, stateFolder: scratch() }
   const objects = [{ name: 'mesos/registry.json', what: 'mesos-registry', from: 'm1' }] as const
-  await performers['take-backup'].perform(
+  await actionHandlers['take-backup'].perform(
     { do: 'take-backup', way: 'files', store: store.where, encryption: 'none', objects, absent: [] },
-    world,
+    ctx,
     { ...contextOf(), run },
   )
-  expect(await findLostBackup(world)).toBeUndefined()
+  expect(await findLostBackup(ctx)).toBeUndefined()
 
   await store.delete([`orchard/${run}/manifest.json`])
 
-  expect(await findLostBackup(world)).toMatchObject({ backup: run })
+  expect(await findLostBackup(ctx)).toMatchObject({ backup: run })
 })

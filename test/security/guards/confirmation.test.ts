@@ -3,16 +3,16 @@ import { readdirSync } from 'node:fs'
 import { Config } from '@oclif/core'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { BaseCommand } from '../../../src/cli/base-command.ts'
-import { Unreachable } from '../../../src/clients/ssh/errors.ts'
+import { NodeUnreachableError } from '../../../src/clients/ssh/errors.ts'
 import type { PlanLock } from '../../../src/plan/types.ts'
-import { type PlanRunFlags, showOrRun } from '../../../src/runs/plan-and-run.ts'
+import { type PlanRunFlags, showOrRunPlan } from '../../../src/runs/plan-and-run.ts'
 import { planFor } from '../../unit/runs/killed/world.ts'
-import { fakeWorld } from '../../utils/fake-world.ts'
+import { fakeContext } from '../../utils/fake-world.ts'
 import { scratch } from '../../utils/scratch.ts'
 
 class SilentCommand extends BaseCommand {
   async run(): Promise<void> {}
-  override answer(): void {}
+  override printResult(): void {}
 }
 
 let stateHome = ''
@@ -27,10 +27,10 @@ const countJournals = (): number =>
 
 /** No master answers, so no lock can be taken. */
 function start(flags: Partial<PlanRunFlags>, lock: PlanLock = 'none') {
-  const { world } = fakeWorld({ agents: 0 })
-  world.hosts.host = name => Promise.reject(new Unreachable(name, { what: `${name} can't be reached` }))
+  const { ctx } = fakeContext({ agents: 0 })
+  ctx.hosts.host = name => Promise.reject(new NodeUnreachableError(name, { what: `${name} can't be reached` }))
   const command = new SilentCommand([], new Config({ root: stateHome }))
-  return showOrRun(command, world, planFor(world, { lock, onFailure: 'pause' }), { plan: false, quiet: true, ...flags })
+  return showOrRunPlan(command, ctx, planFor(ctx, { lock, onFailure: 'pause' }), { plan: false, quiet: true, ...flags })
 }
 
 test("a run starts once --confirm has the cluster's name", async () => {

@@ -4,16 +4,16 @@ import { zstdDecompressSync } from 'node:zlib'
 import { Decrypter, generateIdentity, identityToRecipient } from 'age-encryption'
 import { afterEach, expect, test, vi } from 'vitest'
 import { planBackup } from '../../../src/backup/create/plan.ts'
-import { takeBackup } from '../../../src/backup/create/take-backup.ts'
-import { survey } from '../../../src/cluster/discovery/survey.ts'
-import { backupOf } from '../../../src/operations/frameworks/plan-cleanup.ts'
-import { takeSecondBackup } from '../../../src/operations/upgrade/backups.ts'
+import { takeBackupHandler } from '../../../src/backup/create/take-backup.ts'
+import { discoverCluster } from '../../../src/cluster/discovery/survey.ts'
+import { planSafetyBackup } from '../../../src/operations/frameworks/plan-cleanup.ts'
+import { takeSecondBackupHandler } from '../../../src/operations/upgrade/backups.ts'
 import { planUpgrade } from '../../../src/operations/upgrade/plan.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { contextOf } from '../../unit/operations/restore/restore-backup.ts'
 import { listBackups } from '../../unit/store/list-backups.ts'
 import { freshStore } from '../../unit/store/sample-backup.ts'
-import { fakeWorld } from '../../utils/fake-world.ts'
+import { fakeContext } from '../../utils/fake-world.ts'
 
 const identity = await generateIdentity()
 const encryption = [await identityToRecipient(identity)]
@@ -23,20 +23,20 @@ afterEach(() => void vi.restoreAllMocks())
 
 function setUp() {
   const store = freshStore()
-  return { store, ...fakeWorld({ store, agents: 0, file: { encryption } }) }
+  return { store, ...fakeContext({ store, agents: 0, file: { encryption } }) }
 }
 
 const listActions = ({ stages }: DcosPlan) =>
   stages.flatMap(({ parts }) => parts).flatMap(part => (part.kind === 'step' ? [part.action] : []))
 
 test('a backup opens only with the identity', async () => {
-  const { world, store } = setUp()
+  const { ctx, store } = setUp()
   const objects = [{ name: 'mesos/registry.json', what: 'mesos-registry', from: 'm1' }] as const
   const action = { do: 'take-backup', way: 'files', store: store.where, encryption, objects, absent: [] } as const
 
-  await takeBackup.perform(action, world, { ...contextOf(), run })
+  await takeBackupHandler.perform(action, ctx, { ...contextOf(), run })
 
-  const { whole } = await listBackups(store, world.file.cluster)
+  const { whole } = await listBackups(store, ctx.file.cluster)
   expect(whole).toMatchObject([{ encryption: 'age', objects: [{ name: 'mesos/registry.json.zst.age' }] }])
   const stored = await buffer(await store.get(`orchard/${run}/mesos/registry.json.zst.age`))
   expect(() => zstdDecompressSync(stored)).toThrow()
@@ -46,16 +46,16 @@ test('a backup opens only with the identity', async () => {
 })
 
 test('the plan of a backup has the recipients', async () => {
-  expect(listActions(await planBackup(setUp().world))).toMatchObject([{ do: 'take-backup', encryption }])
+  expect(listActions(await planBackup(setUp().ctx))).toMatchObject([{ do: 'take-backup', encryption }])
 })
 
 test('the plan of an upgrade has them for both backups', async () => {
-  const { world, masters, node } = setUp()
+  const { ctx, masters, node } = setUp()
   for (const name of masters)
     node(name).script =
       '#!/bin/bash\necho "ERROR: Expecting to upgrade DC/OS from 2.1.1 to 2.2.1. Version found on node:"'
 
-  const plan = await planUpgrade(world, { scriptUrl: 'http://bootstrap.example/dcos_node_upgrade.sh' }, 'ana')
+  const plan = await planUpgrade(ctx, { scriptUrl: 'http://bootstrap.example/dcos_node_upgrade.sh' }, 'ana')
 
   expect(listActions(plan)).toMatchObject([
     { do: 'take-backup', encryption },
@@ -64,12 +64,12 @@ test('the plan of an upgrade has them for both backups', async () => {
 })
 
 test("an upgrade's second backup keeps them, although it is planned only when it is taken", async () => {
-  const { world, store } = setUp()
-  const perform = vi.spyOn(takeBackup, 'perform').mockRejectedValue(new Error('far enough'))
+  const { ctx, store } = setUp()
+  const perform = vi.spyOn(takeBackupHandler, 'perform').mockRejectedValue(new Error('far enough'))
 
-  const taking = takeSecondBackup.perform(
+  const taking = takeSecondBackupHandler.perform(
     { do: 'take-second-backup', store: store.where, encryption },
-    world,
+    ctx,
     contextOf(),
   )
 
@@ -78,7 +78,7 @@ test("an upgrade's second backup keeps them, although it is planned only when it
 })
 
 test("the backup before a framework's cleanup has them", async () => {
-  const { world } = setUp()
+  const { ctx } = setUp()
 
-  expect(await backupOf(world, await survey(world))).toMatchObject({ encryption })
+  expect(await planSafetyBackup(ctx, await discoverCluster(ctx))).toMatchObject({ encryption })
 })

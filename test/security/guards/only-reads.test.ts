@@ -1,25 +1,25 @@
 // `check` changes nothing, also not through one of Exhibitor's URLs that act on a simple GET.
 import { afterEach, expect, test, vi } from 'vitest'
 import * as fromHere from '../../../src/cluster/discovery/from-here.ts'
-import { runHealthChecks, selectChecks } from '../../../src/health/check.ts'
+import { runHealthChecks, selectHealthChecks } from '../../../src/health/check.ts'
 import { memoryStore } from '../../simulation/backups/memory-store.ts'
-import { fakeWorld } from '../../utils/fake-world.ts'
+import { fakeContext } from '../../utils/fake-world.ts'
 
 afterEach(() => void vi.restoreAllMocks())
 
 test('check --all writes nothing, and asks Exhibitor only for its status and configuration', async () => {
   const store = memoryStore('/main')
-  const { world, masters, agents, node } = fakeWorld({ store })
+  const { ctx, masters, agents, node } = fakeContext({ store })
   const hosts = [...masters, ...agents.map(({ name }) => name)].map(name => node(name).host)
   const https = hosts.map(host => vi.spyOn(host, 'http'))
   // These requests bypass SSH, so they would go to the real network.
-  const direct = vi.spyOn(fromHere, 'answersAnybody').mockResolvedValue(false)
+  const direct = vi.spyOn(fromHere, 'isOpenWithoutLogin').mockResolvedValue(false)
   const writes = [
     ...hosts.map(host => vi.spyOn(host, 'put')),
     ...(['put', 'createExclusive', 'delete', 'check'] as const).map(method => vi.spyOn(store, method)),
   ]
 
-  await runHealthChecks(world, selectChecks(undefined, true))
+  await runHealthChecks(ctx, selectHealthChecks(undefined, true))
 
   const requests = [
     ...https.flatMap(({ mock }) => mock.calls.map(([request]) => request)),

@@ -1,12 +1,12 @@
 // Both ways to the terminal make control characters visible.
 import { afterEach, expect, test, vi } from 'vitest'
-import { toStderr, toStdout } from '../../../src/base/text/terminal.ts'
+import { writeStderr, writeStdout } from '../../../src/base/text/terminal.ts'
 
 afterEach(() => void vi.restoreAllMocks())
 
 test.each([
-  ['stdout', toStdout],
-  ['stderr', toStderr],
+  ['stdout', writeStdout],
+  ['stderr', writeStderr],
 ] as const)('%s gets no control characters of others', (stream, print) => {
   const write = vi.spyOn(process[stream], 'write').mockReturnValue(true)
 

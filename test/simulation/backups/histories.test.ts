@@ -3,28 +3,28 @@
 // @module-tag slow
 // @module-tag long
 import { afterEach, expect, test, vi } from 'vitest'
-import { copyMissing } from '../../../src/backup/copy/copy.ts'
-import { backupList } from '../../../src/backup/copy/list.ts'
+import { copyMissingBackups } from '../../../src/backup/copy/copy.ts'
+import { buildBackupListReport } from '../../../src/backup/copy/list.ts'
 import { showBackup } from '../../../src/backup/read/show.ts'
 import { verifyBackups } from '../../../src/backup/verify/verify-backups.ts'
 import type { DcosctlError } from '../../../src/base/errors.ts'
-import { inStore } from '../../../src/cluster/context/stores.ts'
-import type { World } from '../../../src/cluster/context/world.ts'
-import { backupStatus } from '../../../src/health/backup-status.ts'
-import { backupChecks } from '../../../src/health/checks/backups.ts'
-import { observe } from '../../../src/health/observed.ts'
-import { requireRestorable } from '../../../src/operations/restore/bad-backup.ts'
+import { switchStore } from '../../../src/cluster/context/stores.ts'
+import type { ClusterContext } from '../../../src/cluster/context/world.ts'
+import { getBackupStatus } from '../../../src/health/backup-status.ts'
+import { backupHealthChecks } from '../../../src/health/checks/backups.ts'
+import { createClusterObserver } from '../../../src/health/observed.ts'
+import { checkBackupRestorable } from '../../../src/operations/restore/bad-backup.ts'
 import type { Manifest } from '../../../src/store/manifest.ts'
 import { StoreError } from '../../../src/store/store.ts'
-import { fakeWorld } from '../../utils/fake-world.ts'
+import { fakeContext } from '../../utils/fake-world.ts'
 import fc from '../../utils/fast-check.ts'
 import { type MemoryStore, memoryStore } from './memory-store.ts'
 import { backupsIn, dayMs, type Night, pruneOnce, startFakeClock, writeNight } from './nightly-store.ts'
 import { heldBy, readTruth } from './oracle.ts'
 
 const opened = vi.hoisted(() => new Map<string, unknown>())
-vi.mock('../../../src/backup/read/versions-of-masters.ts', () => ({ versionsOfMasters: async () => [] }))
-vi.mock('../../../src/cluster/discovery/dcos-versions.ts', () => ({ versionsNow: async () => [] }))
+vi.mock('../../../src/backup/read/versions-of-masters.ts', () => ({ fetchMasterDcosVersions: async () => [] }))
+vi.mock('../../../src/cluster/discovery/dcos-versions.ts', () => ({ fetchMasterVersions: async () => [] }))
 vi.mock('../../../src/cluster/context/open-store.ts', async original => ({
   ...(await original<object>()),
   openStore: async ({ store }: { store: { directory: string } }) => opened.get(store.directory),
@@ -79,11 +79,11 @@ function startModel(keep: object) {
   const stores = { main: memoryStore('/main'), offsite: memoryStore('/offsite') }
   for (const name of names) opened.set(`/${name}`, stores[name])
   const file = { retention: { keep }, store: { directory: '/main' }, copies: { offsite: { directory: '/offsite' } } }
-  const { world } = fakeWorld({ store: stores.main, file: { ...file, encryption: 'none' }, agents: 0 })
+  const { ctx } = fakeContext({ store: stores.main, file: { ...file, encryption: 'none' }, agents: 0 })
   return {
     stores,
-    worldOf: (name: StoreName): World => ({ ...inStore(world, name) }),
-    cluster: world.file.cluster,
+    worldOf: (name: StoreName): ClusterContext => ({ ...switchStore(ctx, name) }),
+    cluster: ctx.file.cluster,
     /** Oldest first. */
     taken: [] as string[],
     versions: [1, 1],
@@ -174,7 +174,7 @@ async function copy(model: Model, from: StoreName): Promise<void> {
   if (names.some(name => model.stores[name].isDown)) return
   const to = from === 'main' ? 'offsite' : 'main'
   const copied = async () => {
-    const { json } = await copyMissing(model.worldOf('main'), { from, plan: false, quiet: true })
+    const { json } = await copyMissingBackups(model.worldOf('main'), { from, plan: false, quiet: true })
     return json.backups.flatMap(one => (one.status === 'copied' && one.to === to ? (one.backup ?? []) : []))
   }
   const first = await copied()
@@ -194,10 +194,10 @@ async function verify(model: Model, name: StoreName, fromNewest: number): Promis
   if (!truth || store.isDown) return
   const flags = { level: 'stored', open: false, drill: false, all: false, record: true } as const
   const asked = { ...flags, drillOn: undefined, zookeeperHome: undefined }
-  const { json, ending } = await verifyBackups(model.worldOf(name), truth.backup, asked)
+  const { json, error } = await verifyBackups(model.worldOf(name), truth.backup, asked)
 
   for (const object of truth.wrong) model.shown.add(`${name} ${truth.backup} ${object}`)
-  expect(ending === undefined, 'whether verify passes').toBe(truth.isIntact)
+  expect(error === undefined, 'whether verify passes').toBe(truth.isIntact)
   expectNoFalsePromise(model, name, truth.backup, 'restores' in json ? json.restores : [])
 }
 
@@ -221,12 +221,12 @@ async function expectAgreement(model: Model, name: StoreName): Promise<void> {
   const truths = readTruth(model.stores[name])
   if (truths.length === 0) return
   const inThatStore = model.worldOf(name)
-  const world = { ...inThatStore, file: { ...inThatStore.file, copies: undefined }, copy: undefined }
-  const { restorable, damaged, whole } = (await backupList(world, undefined)).json
-  const shown = (await showBackup(world, 'latest')).json
-  const status = await backupStatus(world, Promise.resolve([]))
-  const seen = observe(world, new AbortController().signal, { past: [], period: 0 })
-  const check = (id: string) => backupChecks.find(one => one.id === id)?.ask(seen, 1e6)
+  const ctx = { ...inThatStore, file: { ...inThatStore.file, copies: undefined }, copy: undefined }
+  const { restorable, damaged, whole } = (await buildBackupListReport(ctx, undefined)).json
+  const shown = (await showBackup(ctx, 'latest')).json
+  const status = await getBackupStatus(ctx, Promise.resolve([]))
+  const seen = createClusterObserver(ctx, new AbortController().signal, { past: [], period: 0 })
+  const check = (id: string) => backupHealthChecks.find(one => one.id === id)?.ask(seen, 1e6)
 
   for (const { backup, restores } of restorable) expectNoFalsePromise(model, name, backup, restores)
   const isDamaged = (backup: string) => damaged.some(one => one.backup === backup)
@@ -245,15 +245,20 @@ async function expectAgreement(model: Model, name: StoreName): Promise<void> {
   expect((await check('backup-fresh'))?.saw).toContain(newestGood ?? 'no backup')
   const newer = order.slice(order.indexOf(newestGood ?? '') + 1)
   expect((await check('backup-intact'))?.well, 'backup-intact').toBe(!newer.some(isDamaged))
-  for (const manifest of whole.slice(-2)) await expectHonestRestore(model, name, world, manifest)
+  for (const manifest of whole.slice(-2)) await expectHonestRestore(model, name, ctx, manifest)
 }
 
 /** Its first look, before it reads any object: it refuses what the listing shows to be lost, and suggests nothing like it. */
-async function expectHonestRestore(model: Model, name: StoreName, world: World, manifest: Manifest): Promise<void> {
+async function expectHonestRestore(
+  model: Model,
+  name: StoreName,
+  ctx: ClusterContext,
+  manifest: Manifest,
+): Promise<void> {
   const { backup } = manifest
   const asked = { command: 'restore', backup, only: 'zookeeper', how: 'merge' } as const
-  const refusal = await requireRestorable(
-    world,
+  const refusal = await checkBackupRestorable(
+    ctx,
     { ...asked, at: null, into: null, node: null, identity: null },
     manifest,
   ).then(

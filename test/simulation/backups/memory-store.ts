@@ -1,7 +1,7 @@
 // A simulated store in memory, with a clock of its own. Its bytes can be read and changed behind its back.
 import { createHash } from 'node:crypto'
-import { gathered } from '../../../src/store/bytes.ts'
-import { checkKey, type Store, StoreError } from '../../../src/store/store.ts'
+import { collectToArray } from '../../../src/store/bytes.ts'
+import { assertValidStoreKey, type Store, StoreError } from '../../../src/store/store.ts'
 
 export type MemoryStore = ReturnType<typeof memoryStore>
 
@@ -9,7 +9,7 @@ export function memoryStore(where: string) {
   const objects = new Map<string, { bytes: Buffer; modified: Date }>()
   const state = { isDown: false, offMs: 0, unreadable: new Set<string>(), archived: new Set<string>() }
   const reach = (...keys: readonly string[]) => {
-    for (const key of keys) checkKey(where, key)
+    for (const key of keys) assertValidStoreKey(where, key)
     if (own.isDown) throw new StoreError('unreachable', where, 'it does not answer')
   }
   const write = (key: string, bytes: Buffer, modified = new Date(Date.now() + own.offMs)): void =>
@@ -18,7 +18,7 @@ export function memoryStore(where: string) {
     where,
     async put(key, body) {
       reach(key)
-      const bytes = Buffer.concat(await gathered(body))
+      const bytes = Buffer.concat(await collectToArray(body))
       write(key, bytes)
       return { bytes: bytes.length, sha256: createHash('sha256').update(bytes).digest('hex') }
     },

@@ -2,12 +2,12 @@
 import { createHash } from 'node:crypto'
 import { vi } from 'vitest'
 import { planPrune } from '../../../src/backup/prune/plan.ts'
-import { removeBackup } from '../../../src/backup/prune/remove-backup.ts'
-import type { World } from '../../../src/cluster/context/world.ts'
-import { newRunName } from '../../../src/engine/runs.ts'
-import { type Manifest, manifestBytes, sumsText } from '../../../src/store/manifest.ts'
-import { signature } from '../../../src/store/signed.ts'
-import { fakeWorld } from '../../utils/fake-world.ts'
+import { removeBackupHandler } from '../../../src/backup/prune/remove-backup.ts'
+import type { ClusterContext } from '../../../src/cluster/context/world.ts'
+import { createRunName } from '../../../src/engine/runs.ts'
+import { formatChecksumsFile, type Manifest, serializeManifest } from '../../../src/store/manifest.ts'
+import { createBackupSignature } from '../../../src/store/signed.ts'
+import { fakeContext } from '../../utils/fake-world.ts'
 import { ownKey } from '../../utils/signing.ts'
 import { type MemoryStore, memoryStore } from './memory-store.ts'
 
@@ -63,7 +63,7 @@ function contentsOf(night: Night, zxid: string) {
 export function writeNight(stores: readonly MemoryStore[], cluster: Manifest['cluster'], count: number, night: Night) {
   const { way = 'files', lacks = [], zxid = count, isSigned = true, hostOffMs = 0, storeOffMs = 0 } = night
   const at = new Date(Date.now() + hostOffMs)
-  const backup = newRunName(at, count.toString(16).padStart(4, '0'))
+  const backup = createRunName(at, count.toString(16).padStart(4, '0'))
   const files = new Map<string, Buffer>()
   const objects = Object.entries(contentsOf(night, `0x${zxid.toString(16)}`))
     .filter(([, { kind }]) => !lacks.includes(kind))
@@ -73,7 +73,7 @@ export function writeNight(stores: readonly MemoryStore[], cluster: Manifest['cl
       const [size, digest] = [bytes.length, sha256(bytes)]
       return { name, bytes: size, sha256: digest, plainBytes: size, plainSha256: digest, level: 'stored', content }
     })
-  const bytes = manifestBytes({
+  const bytes = serializeManifest({
     format: 'dcosctl-backup',
     version: 1,
     backup,
@@ -87,10 +87,10 @@ export function writeNight(stores: readonly MemoryStore[], cluster: Manifest['cl
     levels: { decoded: true, stored: true },
     objects: objects as Manifest['objects'],
     absent: lacks.map(what => ({ what, why: 'it is down' })),
-    sums: sha256(sumsText(objects)),
+    sums: sha256(formatChecksumsFile(objects)),
   })
-  files.set('SHA256SUMS', Buffer.from(sumsText(objects))).set('manifest.json', bytes)
-  if (isSigned) files.set('manifest.json.sig', Buffer.from(signature(bytes, ownKey)))
+  files.set('SHA256SUMS', Buffer.from(formatChecksumsFile(objects))).set('manifest.json', bytes)
+  if (isSigned) files.set('manifest.json.sig', Buffer.from(createBackupSignature(bytes, ownKey)))
   for (const store of stores)
     for (const [name, file] of files)
       store.write(`${cluster.name}/${backup}/${name}`, file, new Date(Date.now() + storeOffMs))
@@ -101,12 +101,12 @@ export const backupsIn = ({ objects }: MemoryStore): string[] =>
   [...objects.keys()].flatMap(key => /^[^/]+\/([^/]+)\/manifest\.json$/.exec(key)?.[1] ?? []).sort()
 
 /** The removals of a prune, as the engine carries them out. */
-export async function pruneOnce(world: World): Promise<void> {
-  const context = { run: 'r', part: 'p', attempt: 1, token: 0, signal: new AbortController().signal, say: () => {} }
-  const { plan } = await planPrune(world, new Date())
+export async function pruneOnce(ctx: ClusterContext): Promise<void> {
+  const context = { run: 'r', part: 'p', attempt: 1, token: 0, signal: new AbortController().signal, log: () => {} }
+  const { plan } = await planPrune(ctx, new Date())
   for (const part of plan.stages.flatMap(({ parts }) => parts))
     if (part.kind === 'step' && part.action.do === 'remove-backup')
-      await removeBackup.perform(part.action, world, context)
+      await removeBackupHandler.perform(part.action, ctx, context)
 }
 
 export const startFakeClock = () => vi.useFakeTimers({ toFake: ['Date'], now: new Date('2026-03-01T02:00:00Z') })
@@ -115,18 +115,18 @@ export const startFakeClock = () => vi.useFakeTimers({ toFake: ['Date'], now: ne
 export function nightlyStore(keep: object) {
   startFakeClock()
   const store = memoryStore('/main')
-  const { world } = fakeWorld({ store, file: { retention: { keep } } })
+  const { ctx } = fakeContext({ store, file: { retention: { keep } } })
   let count = 0
   return {
     store,
-    world,
+    ctx,
     take(night: Night = {}): string {
       vi.setSystemTime(Date.now() + dayMs)
-      return writeNight([store], world.file.cluster, ++count, night)
+      return writeNight([store], ctx.file.cluster, ++count, night)
     },
     /** Returns what is left, by name. */
-    async prune(asWorld: World = { ...world }): Promise<string[]> {
-      await pruneOnce(asWorld)
+    async prune(asContext: ClusterContext = { ...ctx }): Promise<string[]> {
+      await pruneOnce(asContext)
       return backupsIn(store)
     },
   }

@@ -1,6 +1,6 @@
 // What ZooKeeper, Exhibitor, Mesos and Marathon make of machines that stop and start.
 import { fakeNode, markGone } from '../../utils/fake-node.ts'
-import { type FakeWorld, fakeWorld } from '../../utils/fake-world.ts'
+import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
 import { Machine } from './machine.ts'
 import { Random } from './random.ts'
 import { oldRelease, type Scenario, scriptFor } from './scenario.ts'
@@ -16,7 +16,7 @@ const services = ['zookeeper', 'mesos', 'marathon'] as const
 type Service = (typeof services)[number]
 
 export class Cluster {
-  readonly fake: FakeWorld
+  readonly fake: FakeContext
   readonly masters: readonly Machine[]
   readonly agents: Machine[] = []
   /** By agent id: since when Mesos lists it without a break, in seconds. */
@@ -35,7 +35,7 @@ export class Cluster {
     this.#trace = trace
     this.#equip = equip
     this.#random = new Random(scenario.seed, 'cluster')
-    this.fake = fakeWorld({ masters: scenario.masters, agents: 0 })
+    this.fake = fakeContext({ masters: scenario.masters, agents: 0 })
     // Without a lost or gone agent, the fake shows a recorded registry instead of this cluster's.
     this.fake.gone.push('68f22737-S0')
     this.masters = this.fake.masters.map(name => this.#machineOf(this.fake.node(name)))

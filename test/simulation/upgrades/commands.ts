@@ -1,17 +1,17 @@
 // Does what the files in commands/ do with a command line, without oclif and the terminal.
 import { parseArgs } from 'node:util'
-import type { World } from '../../../src/cluster/context/world.ts'
-import { hold, release } from '../../../src/engine/operator-decisions.ts'
-import { runHealthChecks, selectChecks } from '../../../src/health/check.ts'
-import { withCauses } from '../../../src/health/check-causes.ts'
-import { statusOfCluster } from '../../../src/health/status.ts'
-import { planForget } from '../../../src/operations/nodes/plan-forget.ts'
-import { planRestart } from '../../../src/operations/nodes/plan-restart.ts'
+import type { ClusterContext } from '../../../src/cluster/context/world.ts'
+import { createHoldEvent, createReleaseEvent } from '../../../src/engine/operator-decisions.ts'
+import { runHealthChecks, selectHealthChecks } from '../../../src/health/check.ts'
+import { runChecksWithDiagnosis } from '../../../src/health/check-causes.ts'
+import { getClusterStatus } from '../../../src/health/status.ts'
+import { planForgetAgent } from '../../../src/operations/nodes/plan-forget.ts'
+import { planNodeRestart } from '../../../src/operations/nodes/plan-restart.ts'
 import { planUpgrade } from '../../../src/operations/upgrade/plan.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
-import { knownRun } from '../../../src/runs/find-run.ts'
-import { recordDecision, resolveStep } from '../../../src/runs/record-decision.ts'
-import { reportRun } from '../../../src/runs/report.ts'
+import { loadRun } from '../../../src/runs/find-run.ts'
+import { createStepResolution, recordDecision } from '../../../src/runs/record-decision.ts'
+import { buildRunReport } from '../../../src/runs/report.ts'
 import { abandonRun, resumeRun } from '../../../src/runs/resume.ts'
 import { startRun } from '../../../src/runs/start.ts'
 
@@ -27,18 +27,18 @@ const options = {
 const quiet = { quiet: true }
 
 export interface Answer {
-  readonly report?: ReturnType<typeof reportRun>
+  readonly report?: ReturnType<typeof buildRunReport>
   readonly next?: readonly string[]
 }
 
 /** @throws DcosctlError as the command does; Error for a command or a flag that no simulated operator may use */
-export async function dcosctl(world: World, line: string): Promise<Answer> {
+export async function dcosctl(ctx: ClusterContext, line: string): Promise<Answer> {
   const args = (line.match(/'[^']*'|\S+/g) ?? []).map(word => word.replaceAll("'", ''))
   const { values: flags, positionals } = parseArgs({ args, options, allowPositionals: true })
   const [, , target = ''] = positionals
   const { reason = '' } = flags
-  const start = async (plan: DcosPlan) => ({ report: reportRun(await startRun(world, plan, quiet)) })
-  const latest = () => knownRun(world.file.cluster.name, undefined)
+  const start = async (plan: DcosPlan) => ({ report: buildRunReport(await startRun(ctx, plan, quiet)) })
+  const latest = () => loadRun(ctx.file.cluster.name, undefined)
   const decide = async (decision: Parameters<typeof recordDecision>[1]) => {
     await recordDecision(await latest(), decision)
     return {}
@@ -46,29 +46,29 @@ export async function dcosctl(world: World, line: string): Promise<Answer> {
 
   switch (positionals.slice(0, 2).join(' ')) {
     case 'upgrade':
-      return start(await planUpgrade(world, { ...flags, scriptUrl: flags['script-url'] }, 'ann'))
+      return start(await planUpgrade(ctx, { ...flags, scriptUrl: flags['script-url'] }, 'ann'))
     case 'node restart':
-      return start(await planRestart(world, { ...flags, reason, names: positionals.slice(2) }, 'ann'))
+      return start(await planNodeRestart(ctx, { ...flags, reason, names: positionals.slice(2) }, 'ann'))
     case 'agent forget':
-      return start(await planForget(world, target, flags))
+      return start(await planForgetAgent(ctx, target, flags))
     case 'run resume':
-      return { report: reportRun(await resumeRun(world, await latest(), [], quiet)) }
+      return { report: buildRunReport(await resumeRun(ctx, await latest(), [], quiet)) }
     case 'run abandon':
-      return { report: reportRun(await abandonRun(world, undefined, reason, quiet)) }
+      return { report: buildRunReport(await abandonRun(ctx, undefined, reason, quiet)) }
     case 'run hold':
-      return decide((state, by) => hold(state, target, by, reason))
+      return decide((state, by) => createHoldEvent(state, target, by, reason))
     case 'run release':
-      return decide((state, by) => release(state, target, by))
+      return decide((state, by) => createReleaseEvent(state, target, by))
     case 'run resolve': {
       const as = (['done', 'not-done', 'repair'] as const).find(answer => answer === flags.as)
-      if (as) return decide((state, by) => resolveStep(state, target, as, by, reason))
+      if (as) return decide((state, by) => createStepResolution(state, target, as, by, reason))
       break
     }
     case 'status':
-      return { next: (await statusOfCluster(world)).causes.flatMap(({ next }) => next) }
+      return { next: (await getClusterStatus(ctx)).causes.flatMap(({ next }) => next) }
     case 'check': {
-      const run = (checks: Parameters<typeof runHealthChecks>[1]) => runHealthChecks(world, checks)
-      const { causes, checks } = await withCauses(world, selectChecks(undefined, false), run)
+      const run = (checks: Parameters<typeof runHealthChecks>[1]) => runHealthChecks(ctx, checks)
+      const { causes, checks } = await runChecksWithDiagnosis(ctx, selectHealthChecks(undefined, false), run)
       return { next: [...causes.flatMap(({ next }) => next), ...checks.flatMap(({ remedy }) => remedy ?? [])] }
     }
   }

@@ -1,10 +1,10 @@
 // Opens the simulated cluster for one command of dcosctl. Every question takes time, and its answer may be lost.
-import { refused } from '../../../src/base/errors.ts'
-import { SshConnectionLost, Unreachable } from '../../../src/clients/ssh/errors.ts'
+import { refusedError } from '../../../src/base/errors.ts'
+import { NodeUnreachableError, SshConnectionLostError } from '../../../src/clients/ssh/errors.ts'
 import type { Host } from '../../../src/clients/ssh/host.ts'
-import { followScript } from '../../../src/clients/ssh/step-scripts.ts'
-import type { Node, World } from '../../../src/cluster/context/world.ts'
-import { startServices } from '../../../src/cluster/dcos/interrupted-swap.ts'
+import { followStepScript } from '../../../src/clients/ssh/step-scripts.ts'
+import type { ClusterContext, ClusterNode } from '../../../src/cluster/context/world.ts'
+import { startDcosServicesCommand } from '../../../src/cluster/dcos/interrupted-swap.ts'
 import { emptyStore } from './fake-backup.ts'
 import type { Machine } from './machine.ts'
 import type { Simulation } from './simulation.ts'
@@ -14,20 +14,20 @@ const connectTimeoutMs = 10_000
 /** How long a node waits for news of a step. */
 const followSeconds = 10
 
-export function connect(simulation: Simulation): World {
+export function connect(simulation: Simulation): ClusterContext {
   const { cluster, file } = simulation
-  const nodes = new Map<string, Node>(
+  const nodes = new Map<string, ClusterNode>(
     file.masters.map(({ name, address }) => [name, { name, address, role: 'master' }]),
   )
   return {
-    ...cluster.fake.world,
+    ...cluster.fake.ctx,
     file: structuredClone(file),
     nodes,
     plannedNames: new Map(),
     hosts: {
       async host(name) {
         const machine = cluster.at(nodes.get(name)?.address)
-        if (!machine) throw refused(`There is no node ${name} in ${file.cluster.name}.`)
+        if (!machine) throw refusedError(`There is no node ${name} in ${file.cluster.name}.`)
         return hostOf(simulation, machine, name)
       },
       close: async () => {},
@@ -47,7 +47,7 @@ function hostOf(simulation: Simulation, machine: Machine, name: string): Host {
     await sleep(network.between(5, 100))
     if (machine.power === 'on' && !machine.isCutOff) return ask()
     await sleep(connectTimeoutMs)
-    throw new Unreachable(name, { what: `${name} can't be reached: no answer` })
+    throw new NodeUnreachableError(name, { what: `${name} can't be reached: no answer` })
   }
 
   async function waitForNews([folder = '', , offset]: readonly string[], signal?: AbortSignal): Promise<void> {
@@ -62,14 +62,14 @@ function hostOf(simulation: Simulation, machine: Machine, name: string): Host {
     connect: (...args) => send(() => host.connect(...args)),
     http: request => send(() => host.http(request)),
     async run(script, options) {
-      if (script === followScript) await waitForNews(options.args ?? [], options.signal)
+      if (script === followStepScript) await waitForNews(options.args ?? [], options.signal)
       const result = await send(async () => {
-        if (script === startServices) machine.startServices()
+        if (script === startDcosServicesCommand) machine.startServices()
         return host.run(script, options)
       })
       await sleep(network.between(5, 100))
       if (simulation.hasFaults && network.chance(0.003))
-        throw new SshConnectionLost(name, { what: `the connection to ${name} was lost` })
+        throw new SshConnectionLostError(name, { what: `the connection to ${name} was lost` })
       return result
     },
   }

@@ -1,21 +1,24 @@
 // Stands in for src/cluster/lock/ where runs start and resume, and in `status`. An unfinished run holds the lock, which needs ZooKeeper's quorum.
-import { refused } from '../../../src/base/errors.ts'
-import type { World } from '../../../src/cluster/context/world.ts'
+import { refusedError } from '../../../src/base/errors.ts'
+import type { ClusterContext } from '../../../src/cluster/context/world.ts'
 import type { AcquiredLock } from '../../../src/cluster/lock/acquire.ts'
-import type { LockHeld } from '../../../src/cluster/lock/held.ts'
+import type { LockHolderInfo } from '../../../src/cluster/lock/held.ts'
 import { findUnfinishedRun } from './journals.ts'
 import { sleep } from './virtual-time.ts'
 
-export { lockOnDisks, noLock } from '../../../src/cluster/lock/acquire.ts'
-export { lockBoth, lockBothAgain } from '../../../src/cluster/lock/both.ts'
-export { sayLock, sayWork } from '../../../src/cluster/lock/held.ts'
-export { readLockAtOnce } from '../../../src/cluster/lock/session.ts'
+export { lockOnDisks, noopLock as noLock } from '../../../src/cluster/lock/acquire.ts'
+export {
+  lockZookeeperAndDisks as lockBoth,
+  relockZookeeperAndDisks as lockBothAgain,
+} from '../../../src/cluster/lock/both.ts'
+export { describeLockHolder as sayLock, describeLockPurpose as sayWork } from '../../../src/cluster/lock/held.ts'
+export { readLockWithoutWaiting as readLockAtOnce } from '../../../src/cluster/lock/session.ts'
 
 export const lockService = { hasQuorum: (): boolean => true, lastToken: 0 }
 
 async function askZookeeper(): Promise<void> {
   await sleep(50)
-  if (!lockService.hasQuorum()) throw refused('ZooKeeper has no quorum.', 'find out more:  dcosctl status')
+  if (!lockService.hasQuorum()) throw refusedError('ZooKeeper has no quorum.', 'find out more:  dcosctl status')
 }
 
 export async function openLockSession() {
@@ -28,13 +31,13 @@ export const lockForReading = async (): Promise<AcquiredLock> => ({
   release: async () => {},
 })
 
-export async function lockForChanges({ file }: World): Promise<AcquiredLock> {
+export async function lockForChanges({ file }: ClusterContext): Promise<AcquiredLock> {
   const holder = await findUnfinishedRun(file.cluster.name)
-  if (holder) throw refused(`Run ${holder.run} holds the lock.`, 'continue it:  dcosctl run resume')
+  if (holder) throw refusedError(`Run ${holder.run} holds the lock.`, 'continue it:  dcosctl run resume')
   return lockForReading()
 }
 
-export async function lockHeld({ file }: World): Promise<LockHeld | undefined> {
+export async function lockHeld({ file }: ClusterContext): Promise<LockHolderInfo | undefined> {
   await askZookeeper()
   const holder = await findUnfinishedRun(file.cluster.name)
   const who = holder?.drivers[0]

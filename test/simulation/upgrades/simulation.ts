@@ -43,7 +43,7 @@ export class Simulation {
 
 /** Gates ask less often and give up sooner than by default, which makes a seed cheaper. */
 function clusterFileOf({ namesAgents, limits }: Scenario, { fake, agents }: Cluster): ClusterFile {
-  const { cluster, masters } = fake.world.file
+  const { cluster, masters } = fake.ctx.file
   const patience = (within: string, steady: string) => ({ within, every: '20s', steady })
   return clusterFileSchema.parse({
     cluster,

@@ -1,5 +1,5 @@
 // Runs one process of dcosctl to its end, or until the operator ends it, and returns what the operator sees.
-import { DcosctlError, Failed } from '../../../src/base/errors.ts'
+import { DcosctlError, OperationError } from '../../../src/base/errors.ts'
 import { type Answer, dcosctl } from './commands.ts'
 import { connect } from './connect.ts'
 import { checkDropped, checkEnd } from './invariants.ts'
@@ -55,7 +55,7 @@ export async function type(simulation: Simulation, line: string, interruption?: 
       screen = screenOf(got)
     },
     (error: unknown) => {
-      if (!(error instanceof DcosctlError || error instanceof Failed || error instanceof AggregateError))
+      if (!(error instanceof DcosctlError || error instanceof OperationError || error instanceof AggregateError))
         trace.violate('no internal error', error instanceof Error ? `${error.stack}` : String(error))
       screen = error instanceof DcosctlError ? screenOfError(error) : { exit: 1, text: String(error), next: [] }
     },
@@ -77,19 +77,22 @@ const screenOfError = ({ exitCode, message, next }: DcosctlError): Screen => ({ 
 
 function screenOf({ report, next = [] }: Answer): Screen {
   if (!report) return { exit: 0, text: '', next }
-  if (report.ending) return screenOfError(report.ending)
+  if (report.error) return screenOfError(report.error)
   const [text = '', advice = ''] = (report.text ?? '').split('Try this:')
   const points = advice.split(/\n\s*- /).slice(1)
   return { exit: 0, text: text.trim(), next: points.map(point => point.replaceAll(/\s*\\?\n\s*/g, '  ')) }
 }
 
-async function judge(simulation: Simulation, ending: NonNullable<Answer['report']>['json'] | undefined): Promise<void> {
+async function judge(
+  simulation: Simulation,
+  details: NonNullable<Answer['report']>['json'] | undefined,
+): Promise<void> {
   const { name } = simulation.file.cluster
-  const state = await (ending ? stateOf(name, ending.run) : findUnfinishedRun(name))
+  const state = await (details ? stateOf(name, details.run) : findUnfinishedRun(name))
   if (!state) return
   checkDropped(simulation, state)
-  if (ending?.status !== 'finished') return
-  const named = (ending.behind ?? []).flatMap(
+  if (details?.status !== 'finished') return
+  const named = (details.behind ?? []).flatMap(
     ({ node, lostId }) =>
       simulation.cluster.agents.find(agent => agent.node.idOnDisk === lostId) ?? simulation.machineNamed(node) ?? [],
   )

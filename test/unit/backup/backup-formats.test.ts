@@ -7,12 +7,12 @@ import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { pack } from 'tar-stream'
 import { expect, test } from 'vitest'
-import { takeBackup } from '../../../src/backup/create/take-backup.ts'
+import { takeBackupHandler } from '../../../src/backup/create/take-backup.ts'
 import { zookeeperCopyScript } from '../../../src/formats/zookeeper/hot-copy.ts'
-import type { PlannedObject } from '../../../src/plan/actions.ts'
-import type { Content } from '../../../src/store/content.ts'
-import { directoryStore } from '../../../src/store/directory.ts'
-import { type FakeWorld, fakeWorld } from '../../utils/fake-world.ts'
+import type { PlannedBackupObject } from '../../../src/plan/actions.ts'
+import type { ObjectContent } from '../../../src/store/content.ts'
+import { createDirectoryStore } from '../../../src/store/directory.ts'
+import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
 import { scratch } from '../../utils/scratch.ts'
 import { recordedLog } from '../formats/replicated-log/fixtures.ts'
 import { hotCopy, unpackedFixture } from '../formats/zookeeper/run-hot-copy.ts'
@@ -35,10 +35,10 @@ async function replicatedLog(recording: string): Promise<Buffer> {
 async function taken(
   what: 'zookeeper-files' | 'replicated-logs',
   archive: Buffer,
-  { applied = lastZxid, opened = () => {} }: { applied?: bigint; opened?: (fake: FakeWorld) => void } = {},
-): Promise<Content | undefined> {
-  const store = directoryStore(scratch())
-  const fake = fakeWorld({ store })
+  { applied = lastZxid, opened = () => {} }: { applied?: bigint; opened?: (fake: FakeContext) => void } = {},
+): Promise<ObjectContent | undefined> {
+  const store = createDirectoryStore(scratch())
+  const fake = fakeContext({ store })
   fake.node('m2').zxid = applied
   fake.node('m2').streams.push({
     word: what === 'zookeeper-files' ? '/var/lib/dcos/exhibitor/zookeeper' : '/var/lib/dcos/mesos/master',
@@ -47,7 +47,7 @@ async function taken(
       return Readable.from([archive])
     },
   })
-  const objects: readonly PlannedObject[] = [{ name: 'it.tar', what, from: 'm2' }]
+  const objects: readonly PlannedBackupObject[] = [{ name: 'it.tar', what, from: 'm2' }]
   const action = {
     do: 'take-backup',
     way: 'files',
@@ -56,15 +56,15 @@ async function taken(
     objects,
     absent: [],
   } as const
-  await takeBackup.perform(action, fake.world, {
+  await takeBackupHandler.perform(action, fake.ctx, {
     run: '2026-11-20T020000Z-7f3a',
     part: 'backup/take',
     attempt: 1,
     token: 0,
     signal: new AbortController().signal,
-    say: () => {},
+    log: () => {},
   })
-  const { whole } = await listBackups(store, fake.world.file.cluster)
+  const { whole } = await listBackups(store, fake.ctx.file.cluster)
   return whole[0]?.objects[0]?.content
 }
 
@@ -101,7 +101,7 @@ test('the manifest names the znode with most data', async () => {
 
 test('up to where they are fuzzy is asked once the copy has begun: by then the snapshot is complete', async () => {
   for (const zxid of [lastZxid, lastZxid + 9n]) {
-    const opened = ({ node }: FakeWorld) => {
+    const opened = ({ node }: FakeContext) => {
       node('m2').zxid = zxid
     }
 
@@ -126,7 +126,7 @@ test('files whose stream was cut off are not taken', async () => {
 })
 
 test('files that were copied while ZooKeeper got a new leader are not taken', async () => {
-  const opened = ({ node }: FakeWorld) => {
+  const opened = ({ node }: FakeContext) => {
     node('m2').zxid = node('m2').zxid === lastZxid ? 0x300000001n : lastZxid
   }
   const taking = taken('zookeeper-files', await zookeeperFiles(), { opened })

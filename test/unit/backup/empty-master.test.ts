@@ -1,21 +1,21 @@
 // A master whose disk was replaced counts as one that is down. A machine of another cluster does not.
 import { expect, test } from 'vitest'
-import { planOfWay } from '../../../src/backup/create/ways.ts'
+import { planBackupByMethod } from '../../../src/backup/create/ways.ts'
 import type { Host } from '../../../src/clients/ssh/host.ts'
-import { checkIdentity } from '../../../src/cluster/context/open.ts'
-import type { World } from '../../../src/cluster/context/world.ts'
-import { nodeScript } from '../../../src/cluster/dcos/node.ts'
-import { provesDown } from '../../../src/cluster/discovery/outage.ts'
-import { planText } from '../../../src/plan/text.ts'
+import { verifyNodeIdentity } from '../../../src/cluster/context/open.ts'
+import type { ClusterContext } from '../../../src/cluster/context/world.ts'
+import { nodeStatusScript } from '../../../src/cluster/dcos/node.ts'
+import { provesServiceDown } from '../../../src/cluster/discovery/outage.ts'
+import { formatPlan } from '../../../src/plan/text.ts'
 import type { FakeNode } from '../../utils/fake-node.ts'
-import { fakeWorld } from '../../utils/fake-world.ts'
+import { fakeContext } from '../../utils/fake-world.ts'
 
 const empty = { roles: '', clusterId: '', version: undefined, units: [] }
 const file = { patience: { cluster: { within: '1s', every: '1s', steady: '0s' } } }
 
 /** A cluster in which m2 has to pass the check after the login. `sent` is all that m2 gets. */
 function clusterWith(m2: Partial<FakeNode>) {
-  const fake = fakeWorld({ file })
+  const fake = fakeContext({ file })
   fake.leaders({ mesos: 'm1', marathon: 'm1', zookeeper: 'm3' })
   const node = Object.assign(fake.node('m2'), m2)
   const sent = new Set<string>()
@@ -28,12 +28,12 @@ function clusterWith(m2: Partial<FakeNode>) {
   }
   async function host(name: string): Promise<Host> {
     if (name !== 'm2') return fake.node(name).host
-    await checkIdentity(watched, fake.world.file, node, false)
+    await verifyNodeIdentity(watched, fake.ctx.file, node, false)
     return watched
   }
-  const world: World = { ...fake.world, hosts: { ...fake.world.hosts, host } }
-  const plan = (way?: string) => planOfWay(world, { store: '/backups', encryption: 'none' }, { way }, 'ana')
-  return { world, sent, plan }
+  const ctx: ClusterContext = { ...fake.ctx, hosts: { ...fake.ctx.hosts, host } }
+  const plan = (way?: string) => planBackupByMethod(ctx, { store: '/backups', encryption: 'none' }, { way }, 'ana')
+  return { ctx, sent, plan }
 }
 
 test.each<[string, Partial<FakeNode>]>([
@@ -42,12 +42,12 @@ test.each<[string, Partial<FakeNode>]>([
 ])('while a master %s, the backup is taken from the others, and it is only asked who it is', async (_, m2) => {
   const { plan, sent } = clusterWith(m2)
 
-  const text = planText(await plan()).replaceAll(/\s+/g, ' ')
+  const text = formatPlan(await plan()).replaceAll(/\s+/g, ' ')
 
   expect(text).toContain('not included: files of m2: The machine that answers as m2 is empty')
   expect(text).toContain('nodes/m3.tar from m3')
   expect(text).not.toMatch(/(from|or) m2/)
-  expect([...sent]).toEqual([nodeScript])
+  expect([...sent]).toEqual([nodeStatusScript])
 })
 
 test.each<[string, Partial<FakeNode>]>([
@@ -65,7 +65,7 @@ test('no service is stopped for a backup while a master is empty', async () => {
 })
 
 test('an empty master proves nothing about a service, and the advice is to reinstall it', async () => {
-  const { hosts } = clusterWith(empty).world
+  const { hosts } = clusterWith(empty).ctx
 
   const error: unknown = await hosts.host('m2').catch((thrown: unknown) => thrown)
 
@@ -73,5 +73,5 @@ test('an empty master proves nothing about a service, and the advice is to reins
     code: 'REFUSED',
     next: [expect.stringContaining('node reinstall m2'), expect.anything()],
   })
-  expect(provesDown(error)).toBe(false)
+  expect(provesServiceDown(error)).toBe(false)
 })

@@ -1,12 +1,12 @@
 // The backup that a command is about, by its name or as the newest one.
 import { expect, test } from 'vitest'
-import { chosenName, readableBackup } from '../../../src/backup/read/find-backup.ts'
+import { loadBackupManifest, resolveBackupName } from '../../../src/backup/read/find-backup.ts'
 import type { Store } from '../../../src/store/store.ts'
-import { fakeWorld } from '../../utils/fake-world.ts'
+import { fakeContext } from '../../utils/fake-world.ts'
 import { cluster, freshStore, writeSample } from '../store/sample-backup.ts'
 
 const [older, newer] = ['2026-11-20T020000Z-7f3a', '2026-11-21T020000Z-0c21']
-const worldOf = (store: Store) => fakeWorld({ store, file: { cluster } }).world
+const worldOf = (store: Store) => fakeContext({ store, file: { cluster } }).ctx
 
 test.each([
   [undefined, newer],
@@ -16,12 +16,12 @@ test.each([
   const store = freshStore()
   for (const backup of [newer, older]) await writeSample(store, { backup })
 
-  expect(await chosenName(worldOf(store), named)).toBe(wanted)
-  expect((await readableBackup(worldOf(store), named)).backup).toBe(wanted)
+  expect(await resolveBackupName(worldOf(store), named)).toBe(wanted)
+  expect((await loadBackupManifest(worldOf(store), named)).backup).toBe(wanted)
 })
 
 test('there is no latest one in an empty store', async () => {
-  await expect(chosenName(worldOf(freshStore()), 'latest')).rejects.toMatchObject({
+  await expect(resolveBackupName(worldOf(freshStore()), 'latest')).rejects.toMatchObject({
     code: 'CHECK_FAILED',
     next: ['take a backup:  dcosctl backup'],
   })

@@ -2,10 +2,10 @@
 
 import { expect, test } from 'vitest'
 import { decideRetention } from '../../../src/backup/prune/decide.ts'
-import { copyAndReview } from '../../../src/runs/backup/shortfall.ts'
-import { gapsOf } from '../../../src/store/gaps.ts'
+import { copyAndReviewBackup } from '../../../src/runs/backup/shortfall.ts'
+import { getBackupGaps } from '../../../src/store/gaps.ts'
 import type { Manifest } from '../../../src/store/manifest.ts'
-import { fakeWorld } from '../../utils/fake-world.ts'
+import { fakeContext } from '../../utils/fake-world.ts'
 import fc from '../../utils/fast-check.ts'
 import { backupAt } from '../store/history.ts'
 import { assessed } from '../store/list-backups.ts'
@@ -34,7 +34,7 @@ test('what releases left out on purpose is no gap', () => {
     gap,
   ]
 
-  expect(gapsOf({ absent })).toEqual([gap])
+  expect(getBackupGaps({ absent })).toEqual([gap])
 })
 
 test('a gap ends the backup with 3, and prints a cron line that still prunes', async () => {
@@ -42,10 +42,10 @@ test('a gap ends the backup with 3, and prints a cron line that still prunes', a
     [],
     ['marathon-groups'],
   ])
-  const { file } = fakeWorld({ file: { retention: rules } }).world
+  const { file } = fakeContext({ file: { retention: rules } }).ctx
 
-  expect(await copyAndReview(file, {}, whole && assessed(whole), mainOnly)).toBeUndefined()
-  expect(await copyAndReview(file, {}, lacking && assessed(lacking), mainOnly)).toMatchObject({
+  expect(await copyAndReviewBackup(file, {}, whole && assessed(whole), mainOnly)).toBeUndefined()
+  expect(await copyAndReviewBackup(file, {}, lacking && assessed(lacking), mainOnly)).toMatchObject({
     exitCode: 3,
     message: 'Backup 2026-11-11T020000Z-7f3a lacks marathon-groups: it is down.',
     state: expect.stringContaining('nothing is pruned'),

@@ -4,13 +4,13 @@ import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { pack } from 'tar-stream'
 import { beforeEach, expect, test } from 'vitest'
-import { takeBackup } from '../../../src/backup/create/take-backup.ts'
-import { sayLimits } from '../../../src/backup/read/restorable-text.ts'
+import { takeBackupHandler } from '../../../src/backup/create/take-backup.ts'
+import { describeRestoreLimits } from '../../../src/backup/read/restorable-text.ts'
 import { planRestore } from '../../../src/operations/restore/plan-restore.ts'
-import { directoryStore } from '../../../src/store/directory.ts'
-import { hasKind } from '../../../src/store/manifest.ts'
+import { createDirectoryStore } from '../../../src/store/directory.ts'
+import { hasObjectKind } from '../../../src/store/manifest.ts'
 import { objectAt, parseJson } from '../../lab/services/json.ts'
-import { type FakeWorld, fakeWorld } from '../../utils/fake-world.ts'
+import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
 import { scratch } from '../../utils/scratch.ts'
 import { fixture, recordedLog } from '../formats/replicated-log/fixtures.ts'
 import { assessed, listBackups } from '../store/list-backups.ts'
@@ -20,9 +20,9 @@ const outdated = 'replicated_log_outdated.tar.gz'
 const withHoles = 'replicated_log_with_holes.tar.gz'
 const json = (name: string) => parseJson(fixture(name).toString())
 
-let fake: FakeWorld
+let fake: FakeContext
 beforeEach(() => {
-  fake = fakeWorld({ store: directoryStore(scratch()) })
+  fake = fakeContext({ store: createDirectoryStore(scratch()) })
   fake.leaders({ mesos: 'm3' })
   fake.registries.push(objectAt({ at: json('replicated_log.registry_at_that_time.json') }, 'at'))
 })
@@ -44,9 +44,9 @@ async function logOf(master: string, recording: string): Promise<() => number> {
 
 /** Takes the logs of m1, or else of m2 or m3. */
 async function taken() {
-  const store = await fake.world.store()
+  const store = await fake.ctx.store()
   const said: string[] = []
-  await takeBackup.perform(
+  await takeBackupHandler.perform(
     {
       do: 'take-backup',
       way: 'files',
@@ -55,20 +55,20 @@ async function taken() {
       absent: [],
       objects: [{ name: 'replicated-log/m1.tar', what: 'replicated-logs', from: 'm1', orElse: ['m2', 'm3'] }],
     },
-    fake.world,
+    fake.ctx,
     {
       run: '2026-11-20T020000Z-7f3a',
       part: 'backup/take',
       attempt: 1,
       token: 0,
       signal: new AbortController().signal,
-      say: text => said.push(text),
+      log: text => said.push(text),
     },
   )
-  const [manifest] = (await listBackups(store, fake.world.file.cluster)).whole
-  const object = manifest?.objects.find(each => hasKind(each, 'replicated-logs'))
+  const [manifest] = (await listBackups(store, fake.ctx.file.cluster)).whole
+  const object = manifest?.objects.find(each => hasObjectKind(each, 'replicated-logs'))
   if (!manifest || !object) throw new Error('there is no backup of the logs')
-  const limits = sayLimits(
+  const limits = describeRestoreLimits(
     assessed(manifest, { running: ['2.1.1'], taken: ['2.1.1'] }).restores.filter(
       ({ what }) => what === 'replicated-log',
     ),
@@ -172,7 +172,7 @@ test('if every log has holes, the backup promises nothing that a restore refuses
   expect(limits).toEqual([
     `The replicated logs can't be restored now: the backup has only incomplete logs, of m1: replicated_log: ${holes}.`,
   ])
-  const restore = planRestore(fake.world, manifest.backup, { only: 'replicated-log', how: 'merge' })
+  const restore = planRestore(fake.ctx, manifest.backup, { only: 'replicated-log', how: 'merge' })
   await expect(restore).rejects.toThrow(holes)
 })
 

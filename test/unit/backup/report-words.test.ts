@@ -1,8 +1,8 @@
 // The words of `backup list` and `backup remove` about complete backups.
 import { afterEach, expect, test, vi } from 'vitest'
-import { planRemove } from '../../../src/backup/prune/plan-remove.ts'
-import { backupTable } from '../../../src/backup/read/report.ts'
-import { catalogOf } from '../../../src/cluster/discovery/newest-backup.ts'
+import { planRemoveBackup } from '../../../src/backup/prune/plan-remove.ts'
+import { formatBackupTable } from '../../../src/backup/read/report.ts'
+import { getBackupCatalog } from '../../../src/cluster/discovery/newest-backup.ts'
 import { nightlyStore } from '../../simulation/backups/nightly-store.ts'
 
 afterEach(() => void vi.useRealTimers())
@@ -10,11 +10,11 @@ afterEach(() => void vi.useRealTimers())
 const flat = (text: string) => text.replaceAll(/\s+/g, ' ')
 
 test('`parts` is explained if a file is lost that no restore reads', async () => {
-  const { take, store, world } = nightlyStore({ last: 1 })
+  const { take, store, ctx } = nightlyStore({ last: 1 })
   const backup = take()
   await store.delete([`orchard/${backup}/control/dcosctl.yaml.zst`])
 
-  const list = flat(backupTable(await (await catalogOf(world)).all(), new Date()))
+  const list = flat(formatBackupTable(await (await getBackupCatalog(ctx)).all(), new Date()))
 
   expect(list).toContain(`${backup}: control/dcosctl.yaml.zst is damaged, which does not stop a restore.`)
 })
@@ -24,8 +24,8 @@ test.each([
   ['the way back from an upgrade', { versions: ['2.2.0'] }, /LAST WAY BACK.*the way back from an upgrade/],
   ['the last before a loss', { apps: 1 }, /LAST WAY BACK.* much smaller/],
 ] as const)('a removal warns of %s', async (_, later, warning) => {
-  const { take, world } = nightlyStore({ last: 5 })
+  const { take, ctx } = nightlyStore({ last: 5 })
   const [, wayBack] = [take({ way: 'api' }), take(), take(later)]
 
-  expect(flat((await planRemove(world, wayBack, 'test')).warning)).toMatch(warning)
+  expect(flat((await planRemoveBackup(ctx, wayBack, 'test')).warning)).toMatch(warning)
 })

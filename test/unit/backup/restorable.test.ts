@@ -4,15 +4,15 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { backupTable, backupText } from '../../../src/backup/read/report.ts'
-import { versionsOfBackup } from '../../../src/backup/read/version-of-backup.ts'
-import { versionsNow } from '../../../src/cluster/discovery/dcos-versions.ts'
+import { formatBackupDetails, formatBackupTable } from '../../../src/backup/read/report.ts'
+import { readBackupDcosVersions } from '../../../src/backup/read/version-of-backup.ts'
+import { fetchMasterVersions } from '../../../src/cluster/discovery/dcos-versions.ts'
 import { planRestore } from '../../../src/operations/restore/plan-restore.ts'
-import { backupWriter } from '../../../src/store/backup-writer.ts'
-import { once } from '../../../src/store/bytes.ts'
-import { directoryStore } from '../../../src/store/directory.ts'
+import { createBackupWriter } from '../../../src/store/backup-writer.ts'
+import { bytesToStream } from '../../../src/store/bytes.ts'
+import { createDirectoryStore } from '../../../src/store/directory.ts'
 import type { Manifest } from '../../../src/store/manifest.ts'
-import { fakeWorld } from '../../utils/fake-world.ts'
+import { fakeContext } from '../../utils/fake-world.ts'
 import { ownKey } from '../../utils/signing.ts'
 import { contentOf } from '../store/content-of.ts'
 import { assessed } from '../store/list-backups.ts'
@@ -20,14 +20,14 @@ import { circumstances, tarOf } from '../store/sample-backup.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'dcosctl-restorable-'))
 afterAll(() => rmSync(folder, { recursive: true }))
-const store = directoryStore(folder)
-const fake = fakeWorld({ store })
-const { cluster } = fake.world.file
+const store = createDirectoryStore(folder)
+const fake = fakeContext({ store })
+const { cluster } = fake.ctx.file
 
 async function take(backup: string, ...versions: readonly string[]): Promise<Manifest> {
-  const writer = backupWriter({ store, cluster, backup, encryption: 'none', readBack: true, signedBy: ownKey })
+  const writer = createBackupWriter({ store, cluster, backup, encryption: 'none', readBack: true, signedBy: ownKey })
   const object = (name: string, content: Parameters<typeof writer.object>[2]) =>
-    writer.object(name, once(Buffer.from('{}')), content)
+    writer.object(name, bytesToStream(Buffer.from('{}')), content)
   await object('zookeeper/files.tar', () => contentOf('zookeeper-files'))
   await object('replicated-log/m1.tar', () => contentOf('replicated-logs'))
   await object('marathon/groups.json', () => contentOf('marathon-groups'))
@@ -43,13 +43,16 @@ const between = await take('2026-11-19T120000Z-3333', '2.1.1', '2.2.1')
 const listed = (backups: readonly Manifest[], running: readonly string[]) => {
   const none = { archived: [], damaged: [], foreign: [], leftovers: [] }
   const now = new Date('2026-11-21T02:00:00Z')
-  return backupTable({ ...none, assessed: backups.map(one => assessed(one, { running })) }, now).replaceAll('\n  ', ' ')
+  return formatBackupTable({ ...none, assessed: backups.map(one => assessed(one, { running })) }, now).replaceAll(
+    '\n  ',
+    ' ',
+  )
 }
 const tooOld = 'was taken from DC/OS 2.1.1, but the masters run 2.2.1'
 
 test('after an upgrade an older backup restores parts, a newer one all, and a restore refuses with the same words', async () => {
   for (const name of fake.masters) fake.node(name).version = '2.2.1'
-  const running = await versionsNow(fake.world)
+  const running = await fetchMasterVersions(fake.ctx)
 
   const list = listed([older, newer], running)
 
@@ -58,9 +61,9 @@ test('after an upgrade an older backup restores parts, a newer one all, and a re
   expect(list).toContain(
     `${older.backup}: ZooKeeper as a whole and the replicated logs can't be restored now: the backup ${tooOld}.`,
   )
-  expect(backupText(assessed(older, { running }))).toContain(tooOld)
-  expect(backupText(assessed(newer, { running }))).toContain('Everything in it can be restored now.')
-  const refused = planRestore(fake.world, older.backup, { only: 'zookeeper', how: 'merge' })
+  expect(formatBackupDetails(assessed(older, { running }))).toContain(tooOld)
+  expect(formatBackupDetails(assessed(newer, { running }))).toContain('Everything in it can be restored now.')
+  const refused = planRestore(fake.ctx, older.backup, { only: 'zookeeper', how: 'merge' })
   await expect(refused).rejects.toThrow(`${older.backup} ${tooOld}`)
 })
 
@@ -79,23 +82,25 @@ test('without a cluster each says into which version it can be restored', () => 
   expect(list).toContain(
     `${older.backup}: ZooKeeper as a whole and the replicated logs can be restored only into DC/OS 2.1.1.`,
   )
-  expect(backupText(assessed(newer)).replaceAll(/\s+/g, ' ')).toContain('only into DC/OS 2.2.1.')
+  expect(formatBackupDetails(assessed(newer)).replaceAll(/\s+/g, ' ')).toContain('only into DC/OS 2.2.1.')
 })
 
 test('one that was taken in the middle of an upgrade fits neither version', () => {
   for (const running of [['2.1.1'], ['2.2.1'], []])
-    expect(backupText(assessed(between, { running }))).toContain('in the middle of an upgrade, from DC/OS 2.1.1 and')
+    expect(formatBackupDetails(assessed(between, { running }))).toContain(
+      'in the middle of an upgrade, from DC/OS 2.1.1 and',
+    )
 })
 
 test('a manifest that does not name the version leaves it to the files of a master; damaged ones say nothing', async () => {
   const backup = '2026-11-17T020000Z-4444'
-  const writer = backupWriter({ store, cluster, backup, encryption: 'none', readBack: true, signedBy: ownKey })
+  const writer = createBackupWriter({ store, cluster, backup, encryption: 'none', readBack: true, signedBy: ownKey })
   const files = tarOf({ './opt/mesosphere/etc/dcos-version.json': Buffer.from('{"version":"2.0.4"}') })
   await writer.object('nodes/m1.tar', files, () => contentOf('node-files'))
   const manifest = await writer.commit(circumstances)
 
-  expect(await versionsOfBackup(fake.world, manifest, undefined)).toEqual(['2.0.4'])
+  expect(await readBackupDcosVersions(fake.ctx, manifest, undefined)).toEqual(['2.0.4'])
 
-  await store.put(`${cluster.name}/${backup}/nodes/m1.tar.zst`, once(Buffer.from('damaged')))
-  expect(await versionsOfBackup(fake.world, manifest, undefined)).toEqual([])
+  await store.put(`${cluster.name}/${backup}/nodes/m1.tar.zst`, bytesToStream(Buffer.from('damaged')))
+  expect(await readBackupDcosVersions(fake.ctx, manifest, undefined)).toEqual([])
 })

@@ -5,19 +5,19 @@ import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { pack } from 'tar-stream'
 import { beforeEach, describe, expect, test } from 'vitest'
-import { takeBackup } from '../../../src/backup/create/take-backup.ts'
+import { takeBackupHandler } from '../../../src/backup/create/take-backup.ts'
 import type { StepContext } from '../../../src/engine/ports.ts'
-import type { Action, PlannedObject } from '../../../src/plan/actions.ts'
-import { directoryStore } from '../../../src/store/directory.ts'
-import { signatureName } from '../../../src/store/manifest.ts'
+import type { Action, PlannedBackupObject } from '../../../src/plan/actions.ts'
+import { createDirectoryStore } from '../../../src/store/directory.ts'
+import { signatureFileName } from '../../../src/store/manifest.ts'
 import { type Store, StoreError } from '../../../src/store/store.ts'
-import { type FakeWorld, fakeWorld } from '../../utils/fake-world.ts'
+import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
 import { scratch } from '../../utils/scratch.ts'
 import { listBackups } from '../store/list-backups.ts'
 
 const run = '2026-11-20T020000Z-7f3a'
-const registry: PlannedObject = { name: 'mesos/registry.json', what: 'mesos-registry', from: 'm1' }
-const nodeFiles: PlannedObject = { name: 'nodes/m2.tar', what: 'node-files', from: 'm2' }
+const registry: PlannedBackupObject = { name: 'mesos/registry.json', what: 'mesos-registry', from: 'm1' }
+const nodeFiles: PlannedBackupObject = { name: 'nodes/m2.tar', what: 'node-files', from: 'm2' }
 
 let root = ''
 let filesOfM2: Buffer = Buffer.alloc(0)
@@ -36,8 +36,8 @@ async function filesOf(clusterId: string): Promise<Buffer> {
 }
 
 /** m2 gives these, one at each try; the last one again and again. */
-function setUp(streams: readonly Buffer[] = [filesOfM2], store: Store = directoryStore(root), within = '0s') {
-  const fake = fakeWorld({ store, file: { patience: { cluster: { within, every: '0.01s', steady: '0s' } } } })
+function setUp(streams: readonly Buffer[] = [filesOfM2], store: Store = createDirectoryStore(root), within = '0s') {
+  const fake = fakeContext({ store, file: { patience: { cluster: { within, every: '0.01s', steady: '0s' } } } })
   let asked = 0
   fake.node('m2').streams.push({
     word: 'etc/mesosphere',
@@ -48,7 +48,7 @@ function setUp(streams: readonly Buffer[] = [filesOfM2], store: Store = director
 
 const absent = [{ what: 'etcd', why: 'this cluster has none' }]
 
-function take(fake: FakeWorld, objects: readonly PlannedObject[], more: Partial<StepContext> = {}) {
+function take(fake: FakeContext, objects: readonly PlannedBackupObject[], more: Partial<StepContext> = {}) {
   const said: string[] = []
   const action: Extract<Action, { do: 'take-backup' }> = {
     do: 'take-backup',
@@ -58,19 +58,19 @@ function take(fake: FakeWorld, objects: readonly PlannedObject[], more: Partial<
     objects,
     absent,
   }
-  const context: StepContext = {
+  const stepContext: StepContext = {
     run,
     part: 'backup/take',
     attempt: 1,
     token: 0,
     signal: new AbortController().signal,
-    say: text => said.push(text),
+    log: text => said.push(text),
     ...more,
   }
   return {
     said,
-    look: () => takeBackup.look(action, fake.world, context),
-    perform: () => takeBackup.perform(action, fake.world, context),
+    look: () => takeBackupHandler.probe(action, fake.ctx, stepContext),
+    perform: () => takeBackupHandler.perform(action, fake.ctx, stepContext),
   }
 }
 
@@ -90,7 +90,7 @@ describe('a backup', () => {
     expect(await perform()).toMatch(new RegExp(`^backup ${run}: 2 objects, `))
 
     expect(await look()).toBe('in-place')
-    const { whole, leftovers } = await listBackups(directoryStore(root), fake.world.file.cluster)
+    const { whole, leftovers } = await listBackups(createDirectoryStore(root), fake.ctx.file.cluster)
     expect(leftovers).toEqual([])
     expect(whole).toMatchObject([
       {
@@ -113,14 +113,14 @@ describe('a backup', () => {
     const { fake } = setUp()
     const { look, perform } = take(fake, [registry])
     await perform()
-    await directoryStore(root).delete([`${fake.world.file.cluster.name}/${run}/${signatureName}`])
+    await createDirectoryStore(root).delete([`${fake.ctx.file.cluster.name}/${run}/${signatureFileName}`])
 
     expect(await look()).toEqual({ unclear: expect.stringContaining('but it is not signed') })
   })
 
   test('whose manifest is damaged goes to a person', async () => {
     const { fake } = setUp()
-    await directoryStore(root).createExclusive(`orchard/${run}/manifest.json`, Buffer.from('{}'))
+    await createDirectoryStore(root).createExclusive(`orchard/${run}/manifest.json`, Buffer.from('{}'))
 
     expect(await take(fake, [nodeFiles]).look()).toEqual({
       unclear: expect.stringContaining(`there is a manifest for ${run}, but`),
@@ -132,7 +132,7 @@ describe('a backup', () => {
     async function* half() {
       yield Buffer.from('half')
     }
-    await directoryStore(root).put(`orchard/${run}/zookeeper/files.tar.zst`, half())
+    await createDirectoryStore(root).put(`orchard/${run}/zookeeper/files.tar.zst`, half())
 
     await take(fake, [nodeFiles]).perform()
 
@@ -145,7 +145,7 @@ describe('a backup', () => {
 
     await take(fake, [registry, { name: 'marathon/info.json', what: 'marathon-info', from: 'm1' }]).perform()
 
-    const { whole } = await listBackups(directoryStore(root), fake.world.file.cluster)
+    const { whole } = await listBackups(createDirectoryStore(root), fake.ctx.file.cluster)
     expect(whole[0]?.objects.map(({ content }) => 'from' in content && content.from)).toEqual(['m3', 'm3'])
   })
 })
@@ -197,13 +197,13 @@ describe('an object that does not decode', () => {
 
 describe('what goes away while the backup is taken', () => {
   test('a leader that died is waited for until another one is elected', async () => {
-    const { fake } = setUp([filesOfM2], directoryStore(root), '20s')
+    const { fake } = setUp([filesOfM2], createDirectoryStore(root), '20s')
     fake.node('m1').mesos = 'elected-not-recovered'
-    const { perform } = take(fake, [registry], { say: () => fake.leaders({ mesos: 'm3' }) })
+    const { perform } = take(fake, [registry], { log: () => fake.leaders({ mesos: 'm3' }) })
 
     await perform()
 
-    const { whole } = await listBackups(directoryStore(root), fake.world.file.cluster)
+    const { whole } = await listBackups(createDirectoryStore(root), fake.ctx.file.cluster)
     expect(whole[0]?.objects).toMatchObject([{ content: { kind: 'mesos-registry', from: 'm3' } }])
   })
 
@@ -213,7 +213,7 @@ describe('what goes away while the backup is taken', () => {
 
     await take(fake, [registry, nodeFiles]).perform()
 
-    const { whole } = await listBackups(directoryStore(root), fake.world.file.cluster)
+    const { whole } = await listBackups(createDirectoryStore(root), fake.ctx.file.cluster)
     expect(whole[0]?.objects.map(({ name }) => name)).toEqual(['mesos/registry.json.zst'])
     expect(whole[0]?.absent).toEqual([
       ...absent,
@@ -224,33 +224,33 @@ describe('what goes away while the backup is taken', () => {
   test('another master gives what was to be read from one that went away', async () => {
     const { fake } = setUp()
     fake.node('m3').reachable = false
-    const files: PlannedObject = { ...nodeFiles, from: 'm3', orElse: ['m2'] }
+    const files: PlannedBackupObject = { ...nodeFiles, from: 'm3', orElse: ['m2'] }
 
     await take(fake, [files]).perform()
 
-    const { whole } = await listBackups(directoryStore(root), fake.world.file.cluster)
+    const { whole } = await listBackups(createDirectoryStore(root), fake.ctx.file.cluster)
     expect(whole[0]?.objects).toMatchObject([{ content: { from: 'm2' } }])
   })
 
   test('the first master is asked again where the others have gone away as well', async () => {
-    const { fake } = setUp([filesOfM2], directoryStore(root), '20s')
+    const { fake } = setUp([filesOfM2], createDirectoryStore(root), '20s')
     fake.node('m2').reachable = false
     fake.node('m3').reachable = false
-    const files: PlannedObject = { ...nodeFiles, from: 'm2', orElse: ['m3'] }
+    const files: PlannedBackupObject = { ...nodeFiles, from: 'm2', orElse: ['m3'] }
     const backIsTheFirst = (text: string) => {
       if (text.includes("m3 can't be reached")) fake.node('m2').reachable = true
     }
 
-    await take(fake, [files], { say: backIsTheFirst }).perform()
+    await take(fake, [files], { log: backIsTheFirst }).perform()
 
-    const { whole } = await listBackups(directoryStore(root), fake.world.file.cluster)
+    const { whole } = await listBackups(createDirectoryStore(root), fake.ctx.file.cluster)
     expect(whole[0]?.objects).toMatchObject([{ content: { from: 'm2' } }])
   })
 })
 
 describe("the store's failure", () => {
   test('is not tried again, and nothing is left visible', async () => {
-    const real = directoryStore(root)
+    const real = createDirectoryStore(root)
     let puts = 0
     const full: Store = {
       ...real,
@@ -268,7 +268,7 @@ describe("the store's failure", () => {
   })
 
   test('to clear up is said beside what went wrong first', async () => {
-    const real = directoryStore(root)
+    const real = createDirectoryStore(root)
     let begun = false
     const stuck: Store = {
       ...real,
@@ -294,7 +294,7 @@ describe("the store's failure", () => {
 test('a run that is stopped leaves nothing', async () => {
   const { fake } = setUp()
   const stop = new AbortController()
-  const { perform } = take(fake, [registry, nodeFiles], { signal: stop.signal, say: () => stop.abort() })
+  const { perform } = take(fake, [registry, nodeFiles], { signal: stop.signal, log: () => stop.abort() })
 
   await expect(perform()).rejects.toThrow()
 
@@ -303,7 +303,7 @@ test('a run that is stopped leaves nothing', async () => {
 
 test('a store that is not the one in the plan is not written to', async () => {
   const elsewhere = scratch()
-  const { fake } = setUp([filesOfM2], directoryStore(elsewhere))
+  const { fake } = setUp([filesOfM2], createDirectoryStore(elsewhere))
 
   await expect(take(fake, [nodeFiles]).perform()).rejects.toThrow(
     `the plan says ${root}, the cluster file now says ${elsewhere}`,

@@ -2,18 +2,18 @@
 // @module-tag slow
 
 import { expect, test } from 'vitest'
-import { planOfWay } from '../../../src/backup/create/ways.ts'
-import { SshConnectionLost } from '../../../src/clients/ssh/errors.ts'
+import { planBackupByMethod } from '../../../src/backup/create/ways.ts'
+import { SshConnectionLostError } from '../../../src/clients/ssh/errors.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
-import { type FakeWorld, fakeWorld } from '../../utils/fake-world.ts'
+import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
 
 const options = { store: '/backups', encryption: 'none' as const }
 const file = { patience: { cluster: { within: '2s', every: '1s', steady: '0s' } } }
 
 /** The plan, and what was waited for meanwhile. */
-async function planned({ world }: FakeWorld, way?: string) {
+async function planned({ ctx }: FakeContext, way?: string) {
   const waitedFor = new Set<string>()
-  const plan = await planOfWay(world, options, { way }, 'ana', what => waitedFor.add(what))
+  const plan = await planBackupByMethod(ctx, options, { way }, 'ana', what => waitedFor.add(what))
   return { ...contentsOf(plan), notes: (plan.reportNotes ?? []).join('\n'), waitedFor: [...waitedFor] }
 }
 
@@ -30,7 +30,7 @@ function contentsOf({ stages }: DcosPlan) {
 const lacksMesos = 'Mesos registry, state and flags: no Mesos master leads with a recovered registry'
 
 /** Every master's Mesos, or one. */
-function mesosIs(fake: FakeWorld, fault: 'closed' | 'well', masters = fake.masters): void {
+function mesosIs(fake: FakeContext, fault: 'closed' | 'well', masters = fake.masters): void {
   for (const name of masters) {
     const { faults } = fake.node(name)
     if (fault === 'closed') faults.mesos = 'closed'
@@ -38,15 +38,15 @@ function mesosIs(fake: FakeWorld, fault: 'closed' | 'well', masters = fake.maste
   }
 }
 
-const notRecovered = (fake: FakeWorld): void => {
+const notRecovered = (fake: FakeContext): void => {
   fake.node('m1').mesos = 'elected-not-recovered'
 }
 
 test.each([
   ['no master has recovered the registry', notRecovered],
-  ['every Mesos master is down', (fake: FakeWorld) => mesosIs(fake, 'closed')],
+  ['every Mesos master is down', (fake: FakeContext) => mesosIs(fake, 'closed')],
 ])('%s: everything else is backed up, and the plan names what is missing', async (_, breakIt) => {
-  const fake = fakeWorld({ file })
+  const fake = fakeContext({ file })
   breakIt(fake)
 
   const { objects, absent, notes, waitedFor } = await planned(fake)
@@ -59,7 +59,7 @@ test.each([
 })
 
 test('without a Marathon leader its apps are missing, and Mesos is not', async () => {
-  const fake = fakeWorld({ file })
+  const fake = fakeContext({ file })
   fake.marathon.leader = undefined
 
   const { objects, absent } = await planned(fake)
@@ -70,14 +70,14 @@ test('without a Marathon leader its apps are missing, and Mesos is not', async (
 })
 
 test('with leaders nothing is waited for, and all is there', async () => {
-  const { objects, waitedFor } = await planned(fakeWorld({ file }))
+  const { objects, waitedFor } = await planned(fakeContext({ file }))
 
   expect(waitedFor).toEqual([])
   expect(objects).toEqual(expect.arrayContaining(['mesos/registry.json', 'marathon/groups.json']))
 })
 
 test('with the leader of everything out of reach, the followers give the backup, and the plan names what is missing', async () => {
-  const fake = fakeWorld({ file })
+  const fake = fakeContext({ file })
   fake.node('m1').reachable = false
 
   const { objects, absent, notes } = await planned(fake)
@@ -87,19 +87,19 @@ test('with the leader of everything out of reach, the followers give the backup,
   expect(absent).toContain("Mesos registry, state and flags: the leader may be m1, which can't be reached")
 })
 
-const zookeeperIs = (fake: FakeWorld, fault: 'closed' | 'well'): void => {
+const zookeeperIs = (fake: FakeContext, fault: 'closed' | 'well'): void => {
   fake.node('m2').zookeeper = fault === 'well' ? 'follower' : 'not-serving'
 }
 
 test.each([
   ['ZooKeeper', zookeeperIs],
-  ['Mesos master', (fake: FakeWorld, fault: 'closed' | 'well') => mesosIs(fake, fault, ['m2'])],
+  ['Mesos master', (fake: FakeContext, fault: 'closed' | 'well') => mesosIs(fake, fault, ['m2'])],
 ])('to stop a service, a %s that was started a moment ago is waited for', async (_, turn) => {
-  const fake = fakeWorld({ file })
+  const fake = fakeContext({ file })
   turn(fake, 'closed')
 
   const waitedFor = new Set<string>()
-  const plan = await planOfWay(fake.world, options, { way: 'stopped' }, 'ana', what => {
+  const plan = await planBackupByMethod(fake.ctx, options, { way: 'stopped' }, 'ana', what => {
     waitedFor.add(what)
     turn(fake, 'well')
   })
@@ -109,7 +109,7 @@ test.each([
 })
 
 test('to stop a service, a master that stays away is named', async () => {
-  const fake = fakeWorld({ file })
+  const fake = fakeContext({ file })
   fake.node('m2').zookeeper = 'not-serving'
 
   await expect(planned(fake, 'stopped')).rejects.toMatchObject({
@@ -119,11 +119,11 @@ test('to stop a service, a master that stays away is named', async () => {
 })
 
 test('a master that went away after it was looked at is left out, and the others give the backup', async () => {
-  const fake = fakeWorld({ file: { patience: { cluster: { within: '0s' } } } })
-  const { world } = fake
+  const fake = fakeContext({ file: { patience: { cluster: { within: '0s' } } } })
+  const { ctx } = fake
   let asked = 0
   const host = async (name: string) => {
-    const real = await world.hosts.host(name)
+    const real = await ctx.hosts.host(name)
     return {
       ...real,
       connect: (...how: Parameters<typeof real.connect>) => {
@@ -134,8 +134,8 @@ test('a master that went away after it was looked at is left out, and the others
     }
   }
 
-  const plan = await planOfWay(
-    { ...world, hosts: { host, close: world.close } },
+  const plan = await planBackupByMethod(
+    { ...ctx, hosts: { host, close: ctx.close } },
     { store: '/backups', encryption: 'none' },
     {},
     'ana',
@@ -146,7 +146,7 @@ test('a master that went away after it was looked at is left out, and the others
 })
 
 test('servers that can not be asked are not taken for a lost quorum: the backup is refused, with what helps', async () => {
-  const fake = fakeWorld({ file })
+  const fake = fakeContext({ file })
   for (const name of fake.masters) fake.node(name).zookeeper = 'refuses-word'
 
   const refusal = await planned(fake).catch(error => error)
@@ -159,7 +159,7 @@ test('servers that can not be asked are not taken for a lost quorum: the backup 
 })
 
 test('a Marathon that wants a login may well have a leader: the rest is backed up, and the plan says why its apps are not', async () => {
-  const fake = fakeWorld({ file })
+  const fake = fakeContext({ file })
   for (const name of fake.masters) fake.node(name).faults.marathon = '401'
 
   const { objects, absent } = await planned(fake)
@@ -169,12 +169,12 @@ test('a Marathon that wants a login may well have a leader: the rest is backed u
 })
 
 test("a bootstrap host that can't be reached costs only genconf", async () => {
-  const fake = fakeWorld({ file: { ...file, bootstrap: { host: 'boot', genconf: '/genconf' } } })
-  const { hosts } = fake.world
+  const fake = fakeContext({ file: { ...file, bootstrap: { host: 'boot', genconf: '/genconf' } } })
+  const { hosts } = fake.ctx
   const host = (name: string) =>
-    name === 'bootstrap' ? Promise.reject(new SshConnectionLost(name, { what: 'it is off' })) : hosts.host(name)
+    name === 'bootstrap' ? Promise.reject(new SshConnectionLostError(name, { what: 'it is off' })) : hosts.host(name)
 
-  const { objects, absent } = await planned({ ...fake, world: { ...fake.world, hosts: { ...hosts, host } } })
+  const { objects, absent } = await planned({ ...fake, ctx: { ...fake.ctx, hosts: { ...hosts, host } } })
 
   expect(objects).toContain('marathon/groups.json')
   expect(absent).toContainEqual(expect.stringMatching(/^bootstrap genconf: .*it is off/))

@@ -1,6 +1,6 @@
 // What is suggested to somebody who mistyped a command or a flag.
 import { expect, test } from 'vitest'
-import { closest, noCommand } from '../../../src/cli/did-you-mean.ts'
+import { findClosestWord, unknownCommandError } from '../../../src/cli/did-you-mean.ts'
 
 test.each([
   ['inti', 'init'],
@@ -9,12 +9,12 @@ test.each([
   ['xyzzy', undefined],
   ['a', undefined],
 ])('for "%s" it is %s', (typed, meant) => {
-  expect(closest(typed, ['init', 'status', 'upgrade', 'restore', 'check'])).toBe(meant)
+  expect(findClosestWord(typed, ['init', 'status', 'upgrade', 'restore', 'check'])).toBe(meant)
 })
 
 test('commands of a topic are suggested whole, and the topic itself', () => {
   const ids = ['init', 'backup', 'backup:list', 'run:show']
 
-  expect(noCommand(['backup', 'lsit'], ids).next).toContain('did you mean this?  dcosctl backup list')
-  expect(noCommand(['rnu'], ids).next).toContain('did you mean this?  dcosctl run')
+  expect(unknownCommandError(['backup', 'lsit'], ids).next).toContain('did you mean this?  dcosctl backup list')
+  expect(unknownCommandError(['rnu'], ids).next).toContain('did you mean this?  dcosctl run')
 })

@@ -9,7 +9,7 @@ import { join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { Secret } from '../../../src/base/secret.ts'
-import { s3Store } from '../../../src/store/s3.ts'
+import { createS3Store } from '../../../src/store/s3.ts'
 import { startS3Double } from '../../utils/s3-double/s3-double.ts'
 import { fixture, truth } from '../formats/zookeeper/fixtures.ts'
 import { backup, cluster, writeSample } from '../store/sample-backup.ts'
@@ -61,7 +61,7 @@ async function clusterFile(): Promise<{ readonly file: string; readonly env: Nod
   onTestFinished(stop)
   const s3 = { bucket: 'backups', endpoint, pathStyle: true }
   const credentials = { accessKeyId: accessKey, secretAccessKey: new Secret(secretKey) }
-  await writeSample(await s3Store({ ...s3, prefix: '', region: 'us-east-1', credentials }, () => new Date()))
+  await writeSample(await createS3Store({ ...s3, prefix: '', region: 'us-east-1', credentials }, () => new Date()))
   const file = join(folder, 'dcosctl.yaml')
   const content = {
     cluster,

@@ -1,13 +1,15 @@
 // What an operator reads of an error that a lower layer threw.
 import { expect, test } from 'vitest'
-import { Failed } from '../../../src/base/errors.ts'
-import { errorText } from '../../../src/cli/failure.ts'
+import { OperationError } from '../../../src/base/errors.ts'
+import { formatErrorText } from '../../../src/cli/failure.ts'
 import { toOperatorError } from '../../../src/cli/operator-error.ts'
 
-const read = (thrown: unknown) => errorText(toOperatorError(thrown), { colours: false })
+const read = (thrown: unknown) => formatErrorText(toOperatorError(thrown), { colours: false })
 
 test('what went wrong outside is a refusal with its reason', () => {
-  const thrown = new Failed('srvr: the server closed the connection', { cause: new Failed('m1 is down') })
+  const thrown = new OperationError('srvr: the server closed the connection', {
+    cause: new OperationError('m1 is down'),
+  })
   expect(read(thrown)).toBe(`Error: Srvr: the server closed the connection: m1 is down.
 Nothing was changed.
 Code: REFUSED (exit 10)

@@ -1,12 +1,12 @@
 // Tables: what does not fit wraps within its column, and colours take no room.
 import { expect, test } from 'vitest'
-import { escapeControls, paint } from '../../../src/base/text/terminal.ts'
-import { table } from '../../../src/cli/table.ts'
+import { colourize, escapeControls } from '../../../src/base/text/terminal.ts'
+import { formatTable } from '../../../src/cli/table.ts'
 
 test('a long cell wraps within its column, and a word longer than that is broken, not lost', () => {
   const digest = 'ab'.repeat(32)
 
-  const lines = table(
+  const lines = formatTable(
     ['', 'check', 'seen'],
     [['FAILED', 'backup', `SHA-256 ${digest} of the object`]],
     [9, 20],
@@ -20,11 +20,11 @@ test('a long cell wraps within its column, and a word longer than that is broken
 
 test('coloured cells end in their colour and keep the columns in line', () => {
   const rows = [
-    [paint.green('healthy', true), 'one'],
-    [paint.red('FAILED', true), 'two'],
+    [colourize.green('healthy', true), 'one'],
+    [colourize.red('FAILED', true), 'two'],
   ]
 
-  expect(escapeControls(table(['', 'check'], rows, [9], true)).split('\n')).toEqual([
+  expect(escapeControls(formatTable(['', 'check'], rows, [9], true)).split('\n')).toEqual([
     '\u001b[1m\u001b[22m          \u001b[1mcheck\u001b[22m',
     '\u001b[32mhealthy\u001b[39m   one',
     '\u001b[31mFAILED\u001b[39m    two',

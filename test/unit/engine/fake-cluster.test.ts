@@ -5,13 +5,13 @@ import { checkers, FakeCluster, performers } from './fake-cluster.ts'
 
 const never = new AbortController().signal
 
-function context(part: string, attempt = 1, mustEndFirst?: StepContext['mustEndFirst']): StepContext {
-  return { run: 'r', part, attempt, token: 1, signal: never, say: () => {}, ...(mustEndFirst ? { mustEndFirst } : {}) }
+function stepContext(part: string, attempt = 1, mustEndFirst?: StepContext['mustEndFirst']): StepContext {
+  return { run: 'r', part, attempt, token: 1, signal: never, log: () => {}, ...(mustEndFirst ? { mustEndFirst } : {}) }
 }
 
 test('a node does what it was told to although nobody follows it', async () => {
   const cluster = new FakeCluster(['m1'])
-  void cluster.upgrade('m1', '2', context('p'))
+  void cluster.upgrade('m1', '2', stepContext('p'))
 
   expect(cluster.node('m1').version).toBe('1')
   await cluster.clock.sleep(31_000, never)
@@ -21,21 +21,21 @@ test('a node does what it was told to although nobody follows it', async () => {
 test('the same part and attempt is followed, another attempt is done anew and noticed', async () => {
   const cluster = new FakeCluster(['m1'])
 
-  await Promise.all([cluster.upgrade('m1', '2', context('p')), cluster.upgrade('m1', '2', context('p'))])
+  await Promise.all([cluster.upgrade('m1', '2', stepContext('p')), cluster.upgrade('m1', '2', stepContext('p'))])
   expect(cluster.upgrades).toEqual(['m1'])
   expect(cluster.violations).toEqual([])
 
-  await cluster.upgrade('m1', '2', context('p', 2))
+  await cluster.upgrade('m1', '2', stepContext('p', 2))
   expect(cluster.upgrades).toEqual(['m1', 'm1'])
   expect(cluster.violations).toContain('m1 is upgraded to 2, where it was already')
 })
 
 test('looking says absent, under way, in place', async () => {
   const cluster = new FakeCluster(['m1'])
-  const look = () => performers.upgrade.look({ do: 'upgrade', node: 'm1', to: '2' }, cluster, context('p'))
+  const look = () => performers.upgrade.probe({ do: 'upgrade', node: 'm1', to: '2' }, cluster, stepContext('p'))
 
   expect(await look()).toBe('absent')
-  const upgrading = cluster.upgrade('m1', '2', context('p'))
+  const upgrading = cluster.upgrade('m1', '2', stepContext('p'))
   expect(await look()).toBe('under-way')
   await upgrading
   expect(await look()).toBe('in-place')
@@ -43,7 +43,7 @@ test('looking says absent, under way, in place', async () => {
 
 test('a node serves 20 s after it changed, not before', async () => {
   const cluster = new FakeCluster(['m1'])
-  await cluster.upgrade('m1', '2', context('p'))
+  await cluster.upgrade('m1', '2', stepContext('p'))
 
   expect(cluster.serves('m1')).toBe(false)
   await cluster.clock.sleep(20_000, never)
@@ -52,25 +52,25 @@ test('a node serves 20 s after it changed, not before', async () => {
 
 test('the lead goes to a node that serves', () => {
   const cluster = new FakeCluster(['m1', 'm2'])
-  void cluster.upgrade('m1', '2', context('p'))
+  void cluster.upgrade('m1', '2', stepContext('p'))
 
   expect(cluster.leader).toBe('m2')
 })
 
 test('a second node that goes down is noticed', () => {
   const cluster = new FakeCluster(['m1', 'm2'])
-  void cluster.upgrade('m1', '2', context('p'))
-  void cluster.upgrade('m2', '2', context('q'))
+  void cluster.upgrade('m1', '2', stepContext('p'))
+  void cluster.upgrade('m2', '2', stepContext('q'))
 
   expect(cluster.violations).toEqual(['m2 is upgraded while m1 is down'])
 })
 
 test('a copy while the service runs, a second copy and a second note are noticed', async () => {
   const cluster = new FakeCluster(['m1'])
-  await cluster.copy('m1', context('p'))
-  await cluster.copy('m1', context('p', 2))
-  cluster.note('x', context('n'))
-  cluster.note('x', context('n'))
+  await cluster.copy('m1', stepContext('p'))
+  await cluster.copy('m1', stepContext('p', 2))
+  cluster.note('x', stepContext('n'))
+  cluster.note('x', stepContext('n'))
 
   expect(cluster.violations).toEqual([
     'm1 is copied while its service runs',
@@ -84,13 +84,13 @@ test('a copy while the service runs, a second copy and a second note are noticed
 
 test('a start waits for the end of the stop that must end first; without that the stop wins', async () => {
   const waits = new FakeCluster(['m1'])
-  void waits.stop('m1', context('stop'))
-  await waits.start('m1', context('start', 1, [{ part: 'stop', attempt: 1 }]))
+  void waits.stop('m1', stepContext('stop'))
+  await waits.start('m1', stepContext('start', 1, [{ part: 'stop', attempt: 1 }]))
   expect(waits.node('m1').running).toBe(true)
 
   const doesNot = new FakeCluster(['m1'])
-  const stopping = doesNot.stop('m1', context('stop'))
-  await doesNot.start('m1', context('start'))
+  const stopping = doesNot.stop('m1', stepContext('stop'))
+  await doesNot.start('m1', stepContext('start'))
   await stopping
   expect(doesNot.node('m1').running).toBe(false)
 })

@@ -11,9 +11,15 @@
 // Violations are noted, not thrown, so that no error path of the engine can hide them: a node goes down while as many others
 //            as may be are down already; an upgrade to the version that is there; a copy while the service runs, at its start or at its end; a second copy; a second note.
 // Faults     have names, are set per node, and last until they are mended.
-import { InDoubt } from '../../../src/engine/errors.ts'
-import type { Checkers, Choice, Look, Performers, StepContext } from '../../../src/engine/ports.ts'
-import type { NodeName, Rolling, Verdict } from '../../../src/plan/types.ts'
+import { StepInDoubtError } from '../../../src/engine/errors.ts'
+import type {
+  ActionHandlerMap,
+  GateCheckerMap,
+  LaneChoice,
+  StepContext,
+  StepProbeResult,
+} from '../../../src/engine/ports.ts'
+import type { CheckVerdict, NodeName, RollingPart } from '../../../src/plan/types.ts'
 import { type VirtualClock, virtualClock } from './virtual-clock.ts'
 
 export type Toy =
@@ -171,8 +177,8 @@ export class FakeCluster {
     return this.node(name).memory.get(`${part}#${attempt}`)?.over === false
   }
 
-  upgrade(name: NodeName, to: string, context: StepContext): Promise<string> {
-    return this.onNode(name, context, {
+  upgrade(name: NodeName, to: string, stepContext: StepContext): Promise<string> {
+    return this.onNode(name, stepContext, {
       what: 'upgrade',
       lasts: 30,
       atOnce: node => {
@@ -185,15 +191,15 @@ export class FakeCluster {
         node.upgrading = false
         this.changed(node)
         if (node.faults.has('script-fails')) throw new Error('the script ended with 1')
-        if (node.faults.has('ends-in-doubt')) throw new InDoubt(`${name}: the script ended without a word`)
+        if (node.faults.has('ends-in-doubt')) throw new StepInDoubtError(`${name}: the script ended without a word`)
         node.version = to
         return `now ${to}`
       },
     })
   }
 
-  stop(name: NodeName, context: StepContext): Promise<string> {
-    return this.onNode(name, context, {
+  stop(name: NodeName, stepContext: StepContext): Promise<string> {
+    return this.onNode(name, stepContext, {
       what: 'stop',
       lasts: 15,
       atOnce: () => this.goesDown(name, `${name} is stopped`),
@@ -204,12 +210,12 @@ export class FakeCluster {
     })
   }
 
-  async start(name: NodeName, context: StepContext): Promise<string> {
-    for (const { part, attempt } of context.mustEndFirst ?? [])
+  async start(name: NodeName, stepContext: StepContext): Promise<string> {
+    for (const { part, attempt } of stepContext.mustEndFirst ?? [])
       await this.node(name)
         .memory.get(`${part}#${attempt}`)
         ?.end.catch(() => {}) // how it ended is for its own look
-    return this.onNode(name, context, {
+    return this.onNode(name, stepContext, {
       what: 'start',
       lasts: 5,
       atEnd: node => {
@@ -221,8 +227,8 @@ export class FakeCluster {
     })
   }
 
-  copy(name: NodeName, context: StepContext): Promise<string> {
-    return this.onNode(name, context, {
+  copy(name: NodeName, stepContext: StepContext): Promise<string> {
+    return this.onNode(name, stepContext, {
       what: 'copy',
       lasts: 10,
       atOnce: node => {
@@ -252,38 +258,44 @@ interface Job {
   atEnd(node: Node): string
 }
 
-function look(cluster: FakeCluster, name: NodeName, context: StepContext, inPlace: (node: Node) => boolean): Look {
+function look(
+  cluster: FakeCluster,
+  name: NodeName,
+  stepContext: StepContext,
+  inPlace: (node: Node) => boolean,
+): StepProbeResult {
   const node = cluster.node(name)
   if (node.faults.has('unreachable')) throw new Error(`${name} does not answer`)
-  if (cluster.isUnderWay(name, context)) return 'under-way'
+  if (cluster.isUnderWay(name, stepContext)) return 'under-way'
   if (node.faults.has('looks-odd')) return { unclear: `${name}: a package swap was cut off` }
   return inPlace(node) ? 'in-place' : 'absent'
 }
 
-export const performers: Performers<Toy, FakeCluster> = {
+export const performers: ActionHandlerMap<Toy, FakeCluster> = {
   upgrade: {
-    look: async ({ node, to }, cluster, context) => look(cluster, node, context, ({ version }) => version === to),
-    perform: ({ node, to }, cluster, context) => cluster.upgrade(node, to, context),
+    probe: async ({ node, to }, cluster, stepContext) =>
+      look(cluster, node, stepContext, ({ version }) => version === to),
+    perform: ({ node, to }, cluster, stepContext) => cluster.upgrade(node, to, stepContext),
   },
   stop: {
-    look: async ({ node }, cluster, context) => look(cluster, node, context, ({ running }) => !running),
-    perform: ({ node }, cluster, context) => cluster.stop(node, context),
+    probe: async ({ node }, cluster, stepContext) => look(cluster, node, stepContext, ({ running }) => !running),
+    perform: ({ node }, cluster, stepContext) => cluster.stop(node, stepContext),
   },
   start: {
-    look: async ({ node }, cluster, context) => look(cluster, node, context, ({ running }) => running),
-    perform: ({ node }, cluster, context) => cluster.start(node, context),
+    probe: async ({ node }, cluster, stepContext) => look(cluster, node, stepContext, ({ running }) => running),
+    perform: ({ node }, cluster, stepContext) => cluster.start(node, stepContext),
   },
   copy: {
-    look: async ({ node }, cluster, context) => look(cluster, node, context, ({ copies }) => copies > 0),
-    perform: ({ node }, cluster, context) => cluster.copy(node, context),
+    probe: async ({ node }, cluster, stepContext) => look(cluster, node, stepContext, ({ copies }) => copies > 0),
+    perform: ({ node }, cluster, stepContext) => cluster.copy(node, stepContext),
   },
   note: {
-    look: async ({ text }, { notes }) => (notes.includes(text) ? 'in-place' : 'absent'),
-    perform: async ({ text }, cluster, context) => cluster.note(text, context),
+    probe: async ({ text }, { notes }) => (notes.includes(text) ? 'in-place' : 'absent'),
+    perform: async ({ text }, cluster, stepContext) => cluster.note(text, stepContext),
   },
 }
 
-export const checkers: Checkers<ToyCheck, FakeCluster> = {
+export const checkers: GateCheckerMap<ToyCheck, FakeCluster> = {
   serves: async ({ node }, cluster) => {
     if (cluster.node(node).faults.has('unreachable')) throw new Error(`${node} does not answer`)
     return verdict(
@@ -306,16 +318,16 @@ export const checkers: Checkers<ToyCheck, FakeCluster> = {
     verdict(!cluster.node(node).running, cluster.node(node).running ? 'runs' : 'stopped', 'stopped'),
 }
 
-function verdict(well: boolean, saw: string, wanted: string): Verdict {
+function verdict(well: boolean, saw: string, wanted: string): CheckVerdict {
   return { well, saw, wanted }
 }
 
 /** As listed; or who leads goes last. */
 export async function choose(
-  { order }: Rolling<Toy, ToyCheck>,
+  { order }: RollingPart<Toy, ToyCheck>,
   { waiting }: { readonly waiting: readonly NodeName[] },
   { leader }: FakeCluster,
-): Promise<Choice> {
+): Promise<LaneChoice> {
   const [first] = waiting
   if (first === undefined) return { wait: 'nobody waits' }
   if (order === 'as-listed') return { start: first, because: 'as listed' }

@@ -1,9 +1,9 @@
 // Patience: how long a gate asks, what it says meanwhile, and who may let it pass.
 
 import { expect, test } from 'vitest'
-import { execute, resume } from '../../../src/engine/engine.ts'
-import { overrideThisGate } from '../../../src/plan/override.ts'
-import type { Verdict } from '../../../src/plan/types.ts'
+import { executePlan, executeResumedRun } from '../../../src/engine/engine.ts'
+import { overrideCommandTemplate } from '../../../src/plan/override.ts'
+import type { CheckVerdict } from '../../../src/plan/types.ts'
 import { FakeCluster } from './fake-cluster.ts'
 import { gate, note, plan, stage, upgradeOf } from './plans.ts'
 import { type Disk, Workstation } from './workstation.ts'
@@ -19,13 +19,13 @@ async function overAnswers(
   const cluster = new FakeCluster(['m1'])
   const workstation = new Workstation(cluster)
   let asked = 0
-  const answer = async (): Promise<Verdict> => {
+  const answer = async (): Promise<CheckVerdict> => {
     const next = answers[Math.min(asked++, answers.length - 1)] ?? false
     if (next instanceof Error) throw next
     return { well: next === true, saw: String(next), wanted: 'true', ...(remedy && { remedy }) }
   }
   const ports = { ...workstation.ports, checkers: { ...workstation.ports.checkers, 'all-serve': answer } }
-  const outcome = await execute(plan(stage('only', gate('gate', allServe, patience))), 'run-1', ports)
+  const outcome = await executePlan(plan(stage('only', gate('gate', allServe, patience))), 'run-1', ports)
   const journaled = workstation.told.flatMap(event =>
     event.event === 'gate-unwell' || event.event === 'gate-passed' ? [`${event.event} ${event.verdict.saw}`] : [],
   )
@@ -40,7 +40,12 @@ test('a gate before a step is told whether that step was tried before', async ()
     ...ports,
     checkers: {
       ...ports.checkers,
-      'others-serve': async (_check: unknown, _world: unknown, _signal: unknown, again?: boolean): Promise<Verdict> => {
+      'others-serve': async (
+        _check: unknown,
+        _world: unknown,
+        _signal: unknown,
+        again?: boolean,
+      ): Promise<CheckVerdict> => {
         told.push(again)
         return { well: true, saw: '', wanted: '' }
       },
@@ -48,10 +53,10 @@ test('a gate before a step is told whether that step was tried before', async ()
   })
   cluster.fault('m1', 'script-fails')
   const first = new Workstation(cluster, disk)
-  await execute(upgradeOf('m1'), 'run-1', portsOf(first))
+  await executePlan(upgradeOf('m1'), 'run-1', portsOf(first))
   cluster.mend('m1')
 
-  await resume(first.state, portsOf(new Workstation(cluster, disk)))
+  await executeResumedRun(first.state, portsOf(new Workstation(cluster, disk)))
 
   expect(told).toEqual([false, true])
 })
@@ -77,7 +82,7 @@ test('a gate that stays unwell pauses the run when the time limit is over, sayin
 })
 
 test('a remedy can let the gate pass: it names it', async () => {
-  const { outcome } = await overAnswers({ within: 0 }, ['gone'], `go on:  ${overrideThisGate}`)
+  const { outcome } = await overAnswers({ within: 0 }, ['gone'], `go on:  ${overrideCommandTemplate}`)
 
   expect(outcome).toMatchObject({ stop: { remedy: "go on:  dcosctl run resume --override gate --reason '…'" } })
 })
@@ -122,10 +127,10 @@ test('a check that throws is not well, because …', async () => {
 
 test('a check that never answers does not hold up the run for ever', async () => {
   const workstation = new Workstation(new FakeCluster(['m1']))
-  const silent = () => new Promise<Verdict>(() => {})
+  const silent = () => new Promise<CheckVerdict>(() => {})
   const ports = { ...workstation.ports, checkers: { ...workstation.ports.checkers, 'all-serve': silent } }
 
-  const outcome = await execute(plan(stage('only', gate('gate', allServe, { within: 100 }))), 'run-1', ports)
+  const outcome = await executePlan(plan(stage('only', gate('gate', allServe, { within: 100 }))), 'run-1', ports)
 
   expect(outcome).toHaveProperty('stop.reason', expect.stringContaining('no answer within'))
 })
@@ -140,13 +145,17 @@ test('a laptop that slept through all patience does not pause at its first look'
   const cluster = new FakeCluster(['m1'])
   const workstation = new Workstation(cluster)
   let asked = 0
-  const answer = async (): Promise<Verdict> => {
+  const answer = async (): Promise<CheckVerdict> => {
     if (++asked === 2) cluster.clock.suspendInNextSleep(3 * 3600)
     return { well: asked === 5, saw: 'the network is not up yet', wanted: 'well' }
   }
   const ports = { ...workstation.ports, checkers: { ...workstation.ports.checkers, 'all-serve': answer } }
 
-  const outcome = await execute(plan(stage('only', gate('gate', allServe, { within: 60, every: 10 }))), 'run-1', ports)
+  const outcome = await executePlan(
+    plan(stage('only', gate('gate', allServe, { within: 60, every: 10 }))),
+    'run-1',
+    ports,
+  )
 
   expect(outcome).toEqual({ run: 'finished' })
   expect(cluster.clock.monotonic()).toBeGreaterThan(3 * 3600 * 1000)

@@ -1,7 +1,7 @@
 // Gates that follow each other are steady at the same time.
 import { expect, test } from 'vitest'
-import { execute, resume } from '../../../src/engine/engine.ts'
-import type { Verdict } from '../../../src/plan/types.ts'
+import { executePlan, executeResumedRun } from '../../../src/engine/engine.ts'
+import type { CheckVerdict } from '../../../src/plan/types.ts'
 import fc from '../../utils/fast-check.ts'
 import { FakeCluster } from './fake-cluster.ts'
 import { gate, plan, stage } from './plans.ts'
@@ -14,7 +14,7 @@ function fourGates(isWell: (gate: string, second: number) => boolean) {
   const cluster = new FakeCluster(['m1'])
   const disk: Disk = []
   const seconds = () => cluster.clock.monotonic() / 1000
-  const answer = async ({ node }: { readonly node: string }): Promise<Verdict> => ({
+  const answer = async ({ node }: { readonly node: string }): Promise<CheckVerdict> => ({
     well: isWell(node, seconds()),
     saw: node,
     wanted: '',
@@ -28,10 +28,10 @@ function fourGates(isWell: (gate: string, second: number) => boolean) {
   return {
     first,
     seconds,
-    run: () => execute(plan(stage('only', ...gates)), 'run-1', portsOf(first)),
+    run: () => executePlan(plan(stage('only', ...gates)), 'run-1', portsOf(first)),
     async override(part: string) {
       await first.ports.journal.append([{ event: 'overridden', part, by: 'ops', reason: 'known' }])
-      return resume(first.state, portsOf(new Workstation(cluster, disk)))
+      return executeResumedRun(first.state, portsOf(new Workstation(cluster, disk)))
     },
   }
 }

@@ -4,16 +4,22 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import type { RunEvent } from '../../../src/engine/events.ts'
-import { type AppendedFile, groupCommit } from '../../../src/engine/group-commit.ts'
-import { DamagedJournal } from '../../../src/engine/journal.ts'
+import { type AppendableFile, createGroupCommitJournal } from '../../../src/engine/group-commit.ts'
+import { DamagedJournalError } from '../../../src/engine/journal.ts'
 import {
   createJournal,
-  journalPath,
+  getJournalPath,
   openJournal,
   readJournal,
   salvageJournal,
 } from '../../../src/engine/journal-file.ts'
-import { latestUnfinished, listRuns, newRunName, runFolder, runsFolder } from '../../../src/engine/runs.ts'
+import {
+  createRunName,
+  findLatestUnfinishedRun,
+  getRunFolder,
+  getRunsFolder,
+  listRuns,
+} from '../../../src/engine/runs.ts'
 import { note, plan, stage } from './plans.ts'
 
 const clock = { now: () => new Date('2026-11-20T02:00:00Z') }
@@ -84,9 +90,9 @@ describe('a damaged journal', () => {
   test('is not opened and not touched', async () => {
     const before = await damaged()
 
-    await expect(openJournal(folder, clock)).rejects.toThrow(DamagedJournal)
+    await expect(openJournal(folder, clock)).rejects.toThrow(DamagedJournalError)
 
-    expect(await readFile(journalPath(folder))).toEqual(before)
+    expect(await readFile(getJournalPath(folder))).toEqual(before)
   })
 
   test('is salvaged for its end: the readable part goes on, the damaged file is kept', async () => {
@@ -107,7 +113,7 @@ describe('appending', () => {
   function slowFile() {
     const syncs: PromiseWithResolvers<void>[] = []
     const written: string[] = []
-    const file: AppendedFile = {
+    const file: AppendableFile = {
       appendFile: async data => {
         written.push(data)
       },
@@ -123,7 +129,7 @@ describe('appending', () => {
 
   test('what comes while an fsync runs shares the next one', async () => {
     const { file, syncs, written } = slowFile()
-    const journal = groupCommit(file, 0, clock)
+    const journal = createGroupCommitJournal(file, 0, clock)
     const ended: string[] = []
     const append = (name: string) => journal.append([began(name)]).then(() => ended.push(name))
     const all = [append('a')]
@@ -145,7 +151,7 @@ describe('appending', () => {
 
   test('after an fsync that failed nothing is written any more', async () => {
     const { file, syncs, written } = slowFile()
-    const journal = groupCommit(file, 0, clock)
+    const journal = createGroupCommitJournal(file, 0, clock)
     const first = journal.append([began('a')])
     await settled()
     const second = journal.append([began('b')])
@@ -160,7 +166,7 @@ describe('appending', () => {
   test('a full disk rejects', async () => {
     const full = await open('/dev/full', 'w')
     try {
-      await expect(groupCommit(full, 0, clock).append([began('a')])).rejects.toThrow(/ENOSPC/)
+      await expect(createGroupCommitJournal(full, 0, clock).append([began('a')])).rejects.toThrow(/ENOSPC/)
     } finally {
       await full.close()
     }
@@ -169,14 +175,14 @@ describe('appending', () => {
 
 describe('the runs of a cluster', () => {
   test('live under the state folder, whatever the cluster is called', () => {
-    expect(runsFolder({ XDG_STATE_HOME: '/state' }, 'prod')).toBe('/state/dcosctl/prod/runs')
-    expect(runsFolder({ XDG_STATE_HOME: '/state' }, '../../etc')).toBe('/state/dcosctl/..%2F..%2Fetc/runs')
-    expect(runsFolder({ XDG_STATE_HOME: '/state' }, '..')).toBe('/state/dcosctl/%2E%2E/runs')
-    expect(runsFolder({ XDG_STATE_HOME: 'relative' }, 'prod')).toMatch(/^\/.*\.local\/state\/dcosctl\/prod\/runs$/)
+    expect(getRunsFolder({ XDG_STATE_HOME: '/state' }, 'prod')).toBe('/state/dcosctl/prod/runs')
+    expect(getRunsFolder({ XDG_STATE_HOME: '/state' }, '../../etc')).toBe('/state/dcosctl/..%2F..%2Fetc/runs')
+    expect(getRunsFolder({ XDG_STATE_HOME: '/state' }, '..')).toBe('/state/dcosctl/%2E%2E/runs')
+    expect(getRunsFolder({ XDG_STATE_HOME: 'relative' }, 'prod')).toMatch(/^\/.*\.local\/state\/dcosctl\/prod\/runs$/)
   })
 
   test('have names that sort by time', () => {
-    expect(newRunName(new Date('2026-11-20T02:00:00.123Z'), '7f3a')).toBe('2026-11-20T020000Z-7f3a')
+    expect(createRunName(new Date('2026-11-20T02:00:00.123Z'), '7f3a')).toBe('2026-11-20T020000Z-7f3a')
   })
 
   test('are listed oldest first, the unreadable and those that never began too', async () => {
@@ -186,7 +192,7 @@ describe('the runs of a cluster', () => {
       ['3', [started('3'), { event: 'run-abandoned', by: 'u', reason: 'r' }]],
       ['4', []],
     ] satisfies [string, RunEvent[]][]) {
-      const journal = await createJournal(runFolder(folder, run), clock)
+      const journal = await createJournal(getRunFolder(folder, run), clock)
       if (events.length > 0) await journal.append(events)
       await journal.close()
     }
@@ -198,9 +204,12 @@ describe('the runs of a cluster', () => {
       'abandoned',
       'never began',
     ])
-    expect(await latestUnfinished(folder)).toMatchObject({ run: '2' })
-    await appendFile(journalPath(runFolder(folder, '3')), 'rubbish\n')
-    expect(await latestUnfinished(folder)).toMatchObject({ run: '3', because: expect.stringContaining('damaged') })
+    expect(await findLatestUnfinishedRun(folder)).toMatchObject({ run: '2' })
+    await appendFile(getJournalPath(getRunFolder(folder, '3')), 'rubbish\n')
+    expect(await findLatestUnfinishedRun(folder)).toMatchObject({
+      run: '3',
+      because: expect.stringContaining('damaged'),
+    })
   })
 
   test('are none while there is no folder', async () => {

@@ -2,7 +2,12 @@
 
 import { expect, test } from 'vitest'
 import type { RunEvent } from '../../../src/engine/events.ts'
-import { DamagedJournal, decodeJournal, encodeRecord, UnknownJournalFormat } from '../../../src/engine/journal.ts'
+import {
+  DamagedJournalError,
+  decodeJournal,
+  encodeJournalRecord,
+  UnknownJournalFormatError,
+} from '../../../src/engine/journal.ts'
 import fc from '../../utils/fast-check.ts'
 import { FakeCluster } from './fake-cluster.ts'
 import { plan, serves, stage } from './plans.ts'
@@ -20,7 +25,7 @@ async function realEvents(): Promise<readonly RunEvent[]> {
 }
 
 const events = await realEvents()
-const lines = events.map((event, index) => encodeRecord({ seq: index + 1, at, event }))
+const lines = events.map((event, index) => encodeJournalRecord({ seq: index + 1, at, event }))
 const whole = Buffer.from(lines.join(''))
 const read = (bytes: Uint8Array) => decodeJournal(bytes, 'journal.jsonl')
 
@@ -36,7 +41,7 @@ test('a gate that nobody may override is one after it was read back', () => {
     plan: plan(stage('a', { ...serves('m1'), noOverride: 'it guards the last copy' })),
     by: { user: 'u', host: 'h', pid: 1, token: 1 },
   }
-  const [record] = read(Buffer.from(encodeRecord({ seq: 1, at, event }))).records
+  const [record] = read(Buffer.from(encodeJournalRecord({ seq: 1, at, event }))).records
   expect(record?.event).toEqual(event)
 })
 
@@ -58,7 +63,7 @@ test('every event there is can be written and read', () => {
     { event: 'run-abandoned', by: 'u', reason: 'x' },
   ]
 
-  const written = Buffer.from(all.map((event, index) => encodeRecord({ seq: index + 1, at, event })).join(''))
+  const written = Buffer.from(all.map((event, index) => encodeJournalRecord({ seq: index + 1, at, event })).join(''))
 
   expect(read(written).records.map(({ event }) => event)).toEqual(all)
 })
@@ -93,9 +98,9 @@ test('any flipped bit in a whole record is noticed, and what stands before it is
 
       const error = thrownBy(() => read(damaged))
 
-      if (error instanceof UnknownJournalFormat)
+      if (error instanceof UnknownJournalFormatError)
         expect(linesBefore).toBe(0) // the digit of the version itself
-      else if (error instanceof DamagedJournal) expect(error.readable).toHaveLength(linesBefore)
+      else if (error instanceof DamagedJournalError) expect(error.readable).toHaveLength(linesBefore)
       else throw error
     }),
   )
@@ -106,7 +111,7 @@ test('a record that is missing or stands twice is damage', () => {
   const twice = Buffer.from([...lines.slice(0, 3), lines[2], ...lines.slice(3)].join(''))
 
   expect(() => read(without)).toThrow(/line 4: record 4 is missing. The 3 records before it are intact/)
-  expect(() => read(twice)).toThrow(DamagedJournal)
+  expect(() => read(twice)).toThrow(DamagedJournalError)
 })
 
 test('a later format is refused by its number', () => {

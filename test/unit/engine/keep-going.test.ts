@@ -1,6 +1,6 @@
 // A plan with `keepGoing` tries every part; any other ends at its first failure.
 import { expect, test } from 'vitest'
-import { execute } from '../../../src/engine/engine.ts'
+import { executePlan } from '../../../src/engine/engine.ts'
 import { FakeCluster } from './fake-cluster.ts'
 import { gate, note, plan, rolling, stage } from './plans.ts'
 import { Workstation } from './workstation.ts'
@@ -11,7 +11,7 @@ async function run(more: { readonly keepGoing?: true }) {
   const workstation = new Workstation(new FakeCluster(['m1']))
   const lanes = [{ node: 'm1', parts: [failing('in-lane'), note('in lane')] }]
   const stages = [stage('one', failing('first'), note('beside')), stage('two', rolling('nodes', lanes), note('last'))]
-  const outcome = await execute({ ...plan(...stages), onFailure: 'end', ...more }, 'run-1', workstation.ports)
+  const outcome = await executePlan({ ...plan(...stages), onFailure: 'end', ...more }, 'run-1', workstation.ports)
   return { outcome, done: workstation.told.flatMap(event => (event.event === 'step-finished' ? [event.part] : [])) }
 }
 

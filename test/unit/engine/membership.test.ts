@@ -1,7 +1,7 @@
 // A node that is gone for good leaves its run; one that is only absent never does.
 import { expect, test } from 'vitest'
-import { execute, resume } from '../../../src/engine/engine.ts'
-import type { NodeBehind } from '../../../src/engine/events.ts'
+import { executePlan, executeResumedRun } from '../../../src/engine/engine.ts'
+import type { MissedNode } from '../../../src/engine/events.ts'
 import type { MissingNode } from '../../../src/engine/ports.ts'
 import { FakeCluster } from './fake-cluster.ts'
 import { gate, note, plan, rolling, stage } from './plans.ts'
@@ -13,7 +13,7 @@ const nodes = ['a1', 'a2', 'a3']
 function setUp() {
   const cluster = new FakeCluster(nodes)
   const disk: Disk = []
-  const facts = { missing: [] as MissingNode[], behind: async (): Promise<readonly NodeBehind[]> => [] }
+  const facts = { missing: [] as MissingNode[], behind: async (): Promise<readonly MissedNode[]> => [] }
   const membership = { findMissing: async () => facts.missing, findBehind: () => facts.behind() }
   const lanes = nodes.map(node => ({
     node,
@@ -26,8 +26,8 @@ function setUp() {
     cluster,
     facts,
     workstation,
-    start: () => execute(toRun, 'run-1', ports),
-    resume: () => resume(workstation.state, ports),
+    start: () => executePlan(toRun, 'run-1', ports),
+    resume: () => executeResumedRun(workstation.state, ports),
     story: () =>
       disk.flatMap(event =>
         'node' in event ? [`${event.event} ${event.node}`] : event.event === 'soaked' ? ['soaked'] : [],

@@ -1,6 +1,11 @@
 // What a person says to a paused run goes into its journal with a name and a reason, or is refused.
 import { describe, expect, test } from 'vitest'
-import { hold, override, release, resolve } from '../../../src/engine/operator-decisions.ts'
+import {
+  createHoldEvent,
+  createOverrideEvent,
+  createReleaseEvent,
+  createResolveEvent,
+} from '../../../src/engine/operator-decisions.ts'
 import { FakeCluster } from './fake-cluster.ts'
 import { plan, serves, stage, upgradeOf } from './plans.ts'
 import { Workstation } from './workstation.ts'
@@ -16,36 +21,39 @@ async function paused() {
 test('what fits is an event with a name and a reason', async () => {
   const state = await paused()
 
-  expect(override(state, 'm3/serves', 'ann', 'seen')).toEqual({
+  expect(createOverrideEvent(state, 'm3/serves', 'ann', 'seen')).toEqual({
     event: 'overridden',
     part: 'm3/serves',
     by: 'ann',
     reason: 'seen',
   })
-  expect(resolve(state, 'm3/upgrade', 'done', 'ann', 'seen')).toMatchObject({ event: 'resolved', as: 'done' })
-  expect(hold(state, 'm1', 'ann', 'its disk')).toMatchObject({ event: 'held', node: 'm1' })
+  expect(createResolveEvent(state, 'm3/upgrade', 'done', 'ann', 'seen')).toMatchObject({
+    event: 'resolved',
+    as: 'done',
+  })
+  expect(createHoldEvent(state, 'm1', 'ann', 'its disk')).toMatchObject({ event: 'held', node: 'm1' })
 })
 
 describe('refused is', () => {
   test('what the plan does not have', async () => {
     const state = await paused()
 
-    expect(() => override(state, 'm3/upgrade', 'ann', 'seen')).toThrow(/has no gate/)
-    expect(() => resolve(state, 'm3/serves', 'done', 'ann', 'seen')).toThrow(/has no step/)
-    expect(() => hold(state, 'm9', 'ann', 'seen')).toThrow(/is not a node of run/)
-    expect(() => release(state, 'm1', 'ann')).toThrow(/is not on hold/)
+    expect(() => createOverrideEvent(state, 'm3/upgrade', 'ann', 'seen')).toThrow(/has no gate/)
+    expect(() => createResolveEvent(state, 'm3/serves', 'done', 'ann', 'seen')).toThrow(/has no step/)
+    expect(() => createHoldEvent(state, 'm9', 'ann', 'seen')).toThrow(/is not a node of run/)
+    expect(() => createReleaseEvent(state, 'm1', 'ann')).toThrow(/is not on hold/)
   })
 
   test('holding back a node that is done or was started', async () => {
     const state = await paused()
-    expect(() => hold(state, 'm2', 'ann', 'its disk')).toThrow(/is already done/)
+    expect(() => createHoldEvent(state, 'm2', 'ann', 'its disk')).toThrow(/is already done/)
   })
 
   test('resolving what is finished or was never begun', async () => {
     const state = await paused()
 
-    expect(() => resolve(state, 'm2/upgrade', 'done', 'ann', 'seen')).toThrow(/is finished/)
-    expect(() => resolve(state, 'm1/upgrade', 'done', 'ann', 'seen')).toThrow(/has not started/)
+    expect(() => createResolveEvent(state, 'm2/upgrade', 'done', 'ann', 'seen')).toThrow(/is finished/)
+    expect(() => createResolveEvent(state, 'm1/upgrade', 'done', 'ann', 'seen')).toThrow(/has not started/)
   })
 
   test('overriding a gate that protects the last copy of something', async () => {
@@ -54,7 +62,7 @@ describe('refused is', () => {
     const workstation = new Workstation(cluster)
     await workstation.execute(plan(stage('only', { ...serves('m1'), noOverride: 'it has the last copy' })))
 
-    expect(() => override(workstation.state, 'm1/serves', 'ann', 'seen')).toThrow(
+    expect(() => createOverrideEvent(workstation.state, 'm1/serves', 'ann', 'seen')).toThrow(
       "m1/serves can't be overridden: it has the last copy",
     )
   })
@@ -62,13 +70,13 @@ describe('refused is', () => {
   test('a word without a reason', async () => {
     const state = await paused()
 
-    expect(() => override(state, 'm3/serves', 'ann', '  ')).toThrow(/Give a reason/)
+    expect(() => createOverrideEvent(state, 'm3/serves', 'ann', '  ')).toThrow(/Give a reason/)
   })
 
   test('a word to a run that is over', async () => {
     const workstation = new Workstation(new FakeCluster(['m1']))
     await workstation.execute(upgradeOf('m1'))
 
-    expect(() => override(workstation.state, 'm1/serves', 'ann', 'seen')).toThrow(/is finished/)
+    expect(() => createOverrideEvent(workstation.state, 'm1/serves', 'ann', 'seen')).toThrow(/is finished/)
   })
 })

@@ -1,9 +1,19 @@
 // Plans for tests of the engine, in few words.
-import type { Gate, Lane, LanePart, NodeName, Part, Rolling, Stage, Step, TimeLimit } from '../../../src/plan/types.ts'
+import type {
+  Gate,
+  Lane,
+  LanePart,
+  NodeName,
+  PlanPart,
+  RollingPart,
+  Stage,
+  Step,
+  TimeLimit,
+} from '../../../src/plan/types.ts'
 import type { Toy, ToyCheck } from './fake-cluster.ts'
 import type { ToyPlan } from './workstation.ts'
 
-type ToyPart = Part<Toy, ToyCheck>
+type ToyPart = PlanPart<Toy, ToyCheck>
 type ToyLanePart = LanePart<Toy, ToyCheck>
 
 const patience: TimeLimit = { within: 300, every: 10, steady: 0 }
@@ -47,8 +57,8 @@ export function carefulLane(node: NodeName): Lane<Toy, ToyCheck> {
 export function rolling(
   id: string,
   lanes: readonly Lane<Toy, ToyCheck>[],
-  change: Partial<Rolling<Toy, ToyCheck>> = {},
-): Rolling<Toy, ToyCheck> {
+  change: Partial<RollingPart<Toy, ToyCheck>> = {},
+): RollingPart<Toy, ToyCheck> {
   return {
     kind: 'rolling',
     id,

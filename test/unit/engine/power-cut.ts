@@ -1,7 +1,7 @@
 // Takes the power from the workstation at chosen points of a run, goes on from what is on disk, and says what went wrong.
-import type { RunEvent, Stop } from '../../../src/engine/events.ts'
-import { fold, followRun, initialState } from '../../../src/engine/state.ts'
-import type { LanePart, Part } from '../../../src/plan/types.ts'
+import type { RunEvent, RunStop } from '../../../src/engine/events.ts'
+import { createInitialRunState, createRunStateTracker, replayRunEvents } from '../../../src/engine/state.ts'
+import type { LanePart, PlanPart } from '../../../src/plan/types.ts'
 import { FakeCluster, type Fault, type Toy, type ToyCheck } from './fake-cluster.ts'
 import { type ToyPlan, Workstation } from './workstation.ts'
 
@@ -35,7 +35,7 @@ async function runWithCuts(scenario: Scenario, cut: Cut): Promise<{ wrong: strin
   const workstations: Workstation[] = []
 
   for (let sessions = 0; sessions < mostSessions; sessions++) {
-    const soFar = fold(disk)
+    const soFar = replayRunEvents(disk)
     if (soFar?.status.is === 'finished') break
     if (soFar?.status.is === 'paused') mend(cluster, soFar.status.stop, disk)
     const sessionFrom = disk.length
@@ -76,7 +76,7 @@ async function runWithCuts(scenario: Scenario, cut: Cut): Promise<{ wrong: strin
 const mostSessions = 12
 
 /** Mends what the run paused at, or answers what is in doubt there. */
-function mend(cluster: FakeCluster, stop: Stop, disk: RunEvent[]): void {
+function mend(cluster: FakeCluster, stop: RunStop, disk: RunEvent[]): void {
   const [node = ''] = stop.part.split('/')
   if (cluster.nodes.has(node)) cluster.mend(node)
   const inDoubt = disk.at(-1)?.event === 'run-paused' && stop.why === 'in-doubt'
@@ -112,7 +112,10 @@ function watchGates(
 /** The gates that stand between each step and the last thing done before it. */
 export function gatesInFront(plan: ToyPlan): Map<string, string[]> {
   const found = new Map<string, string[]>()
-  const walk = (parts: readonly (Part<Toy, ToyCheck> | LanePart<Toy, ToyCheck>)[], before: readonly string[]): void => {
+  const walk = (
+    parts: readonly (PlanPart<Toy, ToyCheck> | LanePart<Toy, ToyCheck>)[],
+    before: readonly string[],
+  ): void => {
     let gates = [...before]
     for (const part of parts) {
       if (part.kind === 'gate') {
@@ -137,7 +140,7 @@ function leftUndone({ stages }: ToyPlan, cluster: FakeCluster): string[] {
   const want = (done: boolean, what: string): void => {
     if (!done) wrong.push(`${what} was left undone`)
   }
-  const walk = (part: Part<Toy, ToyCheck> | LanePart<Toy, ToyCheck>): void => {
+  const walk = (part: PlanPart<Toy, ToyCheck> | LanePart<Toy, ToyCheck>): void => {
     if (part.kind === 'rolling') for (const lane of part.lanes) for (const inner of lane.parts) walk(inner)
     if (part.kind === 'during') for (const inner of part.parts) walk(inner)
     if (part.kind !== 'step') return
@@ -160,7 +163,7 @@ function journalFaults(plan: ToyPlan, disk: readonly RunEvent[]): string[] {
   if (first?.event !== 'run-started') return ['the journal does not begin with run-started']
   const wrong: string[] = []
   const rollings = plan.stages.flatMap(({ parts }) => parts.filter(part => part.kind === 'rolling'))
-  const { state, hear } = followRun(initialState(first))
+  const { state, applyEvent: hear } = createRunStateTracker(createInitialRunState(first))
   for (const event of rest) {
     hear(event)
     for (const { id, atMost } of event.event === 'lane-started' ? rollings : []) {
@@ -196,7 +199,7 @@ export async function abandonAtEveryCut({
     const workstation = new Workstation(cluster, disk, { cutAt })
     if ((await Promise.race([workstation.execute(plan), workstation.died])) !== 'died')
       return { faults, cuts: cutAt - 1 }
-    if (disk.length === 0 || fold(disk)?.status.is === 'finished') continue
+    if (disk.length === 0 || replayRunEvents(disk)?.status.is === 'finished') continue
     const { run } = await new Workstation(cluster, disk).abandon()
     await cluster.clock.sleep(3_600_000, new AbortController().signal)
     cluster.clock.stop()

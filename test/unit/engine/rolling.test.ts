@@ -2,7 +2,7 @@
 // @module-tag slow
 
 import { expect, test } from 'vitest'
-import { execute, resume } from '../../../src/engine/engine.ts'
+import { executePlan, executeResumedRun } from '../../../src/engine/engine.ts'
 import { countWork } from '../../utils/count-work.ts'
 import { FakeCluster } from './fake-cluster.ts'
 import { plan, rolling, serves, stage, upgrade, upgradeOf } from './plans.ts'
@@ -109,7 +109,7 @@ test('of two lanes that have stopped, the second may go first if the first waits
     return waiting.includes(start) ? { start, because: 'its turn' } : { wait: 'a2 is down' }
   }
 
-  expect(await resume(state, { ...ports, choose })).toEqual({ run: 'finished' })
+  expect(await executeResumedRun(state, { ...ports, choose })).toEqual({ run: 'finished' })
 })
 
 test('a canary that stops opens no window, whatever the budget', async () => {
@@ -152,7 +152,7 @@ test('a chooser that says "wait" is asked until patience is spent, then the run 
   const workstation = new Workstation(cluster)
   const ports = { ...workstation.ports, choose: async () => ({ wait: 'nobody leads' }) }
 
-  const outcome = await execute(upgradeOf('m1', 'm2'), 'run-1', ports)
+  const outcome = await executePlan(upgradeOf('m1', 'm2'), 'run-1', ports)
 
   expect(outcome).toMatchObject({ run: 'paused', stop: { part: 'masters', why: 'gate' } })
   expect(outcome).toHaveProperty('stop.reason', expect.stringContaining('nobody leads'))

@@ -12,7 +12,7 @@ test('a step that a resume could not look at, and that never began, gets its gat
   await Promise.race([first.execute(plan(stage('m1', ...carefulLane('m1').parts))), first.died])
   cluster.node('m2').running = false
   const second = new Workstation(cluster, disk)
-  vi.spyOn(second.ports.performers.upgrade, 'look').mockRejectedValueOnce(new Error('the connection was lost'))
+  vi.spyOn(second.ports.performers.upgrade, 'probe').mockRejectedValueOnce(new Error('the connection was lost'))
 
   expect(await second.resume()).toMatchObject({ run: 'paused', stop: { part: 'm1/others-serve' } })
   expect(second.points).not.toContain('before m1/upgrade')

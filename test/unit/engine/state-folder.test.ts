@@ -1,10 +1,10 @@
 // Where an account keeps its journals and its signing key: never in the folder it happens to stand in.
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { stateFolder } from '../../../src/engine/runs.ts'
+import { getStateFolder } from '../../../src/engine/runs.ts'
 
 test.each(['', 'relative'])('with HOME=%j and no state home it is still an absolute path', home => {
   vi.stubEnv('HOME', home)
   onTestFinished(() => void vi.unstubAllEnvs())
 
-  expect(stateFolder({ XDG_STATE_HOME: home })).toMatch(/^\/.*\/\.local\/state\/dcosctl$/)
+  expect(getStateFolder({ XDG_STATE_HOME: home })).toMatch(/^\/.*\/\.local\/state\/dcosctl$/)
 })

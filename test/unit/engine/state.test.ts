@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises'
 import { expect, test } from 'vitest'
 import type { RunEvent } from '../../../src/engine/events.ts'
 import { decodeJournal } from '../../../src/engine/journal.ts'
-import { fold, followRun, initialState } from '../../../src/engine/state.ts'
+import { createInitialRunState, createRunStateTracker, replayRunEvents } from '../../../src/engine/state.ts'
 import { FakeCluster } from './fake-cluster.ts'
 import { note, plan, stage, whileStopped } from './plans.ts'
 import { everything } from './scenarios.ts'
@@ -18,7 +18,7 @@ const started = {
 } as const satisfies RunEvent
 
 test('no event, no run: nothing was touched', () => {
-  expect(fold([])).toBeUndefined()
+  expect(replayRunEvents([])).toBeUndefined()
 })
 
 test('every prefix of a journal folds, and following event by event comes to the same', async () => {
@@ -30,19 +30,19 @@ test('every prefix of a journal folds, and following event by event comes to the
   await new Workstation(cluster, disk).resume()
   const [first, ...rest] = disk
   if (first?.event !== 'run-started') throw new Error('the journal does not begin with run-started')
-  const following = followRun(initialState(first))
+  const following = createRunStateTracker(createInitialRunState(first))
 
   for (const [index, event] of rest.entries()) {
-    following.hear(event)
-    expect({ ...following.state }).toEqual({ ...fold(disk.slice(0, index + 2)) })
+    following.applyEvent(event)
+    expect({ ...following.state }).toEqual({ ...replayRunEvents(disk.slice(0, index + 2)) })
   }
   expect(following.state.status).toEqual({ is: 'finished' })
   expect(following.state.drivers).toHaveLength(2)
 })
 
 test('going on from a state leaves that state as it was', () => {
-  const before = initialState(started)
-  followRun(before).hear({ event: 'step-started', part: 'note/a' })
+  const before = createInitialRunState(started)
+  createRunStateTracker(before).applyEvent({ event: 'step-started', part: 'note/a' })
 
   expect(before.steps.get('note/a')).toEqual({ is: 'not-started', attempt: 1 })
 })
@@ -57,7 +57,7 @@ test('a step is the same try until it failed or a person says it is not done', (
   ] satisfies RunEvent[]
 
   const seen = attempts.map(
-    (_, index) => fold([started, ...attempts.slice(0, index + 1)])?.steps.get('note/a')?.attempt,
+    (_, index) => replayRunEvents([started, ...attempts.slice(0, index + 1)])?.steps.get('note/a')?.attempt,
   )
 
   expect(seen).toEqual([1, 1, 2, 2, 3])
@@ -71,13 +71,15 @@ test('a try that a person lets repair the last one stays such a try until it end
     { event: 'step-failed', part: 'note/a', error: 'e' },
   ] satisfies RunEvent[]
 
-  const seen = events.map((_, at) => fold([started, ...events.slice(0, at + 1)])?.steps.get('note/a')?.repairs ?? false)
+  const seen = events.map(
+    (_, at) => replayRunEvents([started, ...events.slice(0, at + 1)])?.steps.get('note/a')?.repairs ?? false,
+  )
 
   expect(seen).toEqual([false, true, true, false])
 })
 
 test('what is brought back is shut, its finished steps stay finished, its open and close are another try', () => {
-  const state = fold([
+  const state = replayRunEvents([
     started,
     { event: 'step-started', part: 'm1/stop' },
     { event: 'step-finished', part: 'm1/stop', found: 'absent', evidence: 'stopped' },
@@ -90,7 +92,7 @@ test('what is brought back is shut, its finished steps stay finished, its open a
 })
 
 test('a stop in doubt puts its step in doubt', () => {
-  const state = fold([
+  const state = replayRunEvents([
     started,
     { event: 'step-started', part: 'note/a' },
     { event: 'run-paused', stop: { part: 'note/a', why: 'in-doubt', reason: 'nobody knows' } },
@@ -100,14 +102,16 @@ test('a stop in doubt puts its step in doubt', () => {
 })
 
 test('an event that names a part which is not in the plan is not passed over', () => {
-  expect(() => fold([started, { event: 'step-failed', part: 'other', error: 'e' }])).toThrow(/other is not in the plan/)
+  expect(() => replayRunEvents([started, { event: 'step-failed', part: 'other', error: 'e' }])).toThrow(
+    /other is not in the plan/,
+  )
 })
 
 test('journals of earlier versions load', async () => {
   const path = new URL('../../compat/journals/format-1.jsonl', import.meta.url)
   const { records } = decodeJournal(await readFile(path), 'format-1.jsonl')
 
-  const state = fold(records.map(({ event }) => event))
+  const state = replayRunEvents(records.map(({ event }) => event))
 
   expect(state?.plan.lock).toBe('changing')
   expect(state?.status).toMatchObject({ is: 'paused', stop: { part: 'm2/serves', why: 'gate' } })

@@ -1,6 +1,6 @@
 // Steps: looked at first, begun on disk before their first effect, tried again as another try; and who is told.
 import { describe, expect, test } from 'vitest'
-import { execute, resume } from '../../../src/engine/engine.ts'
+import { executePlan, executeResumedRun } from '../../../src/engine/engine.ts'
 import type { RunEvent } from '../../../src/engine/events.ts'
 import { FakeCluster } from './fake-cluster.ts'
 import { note, plan, stage, step, upgrade, whileStopped } from './plans.ts'
@@ -114,11 +114,11 @@ test('an event is told only after it is on disk', async () => {
   const disk: Disk = []
   const workstation = new Workstation(cluster, disk)
   const early: string[] = []
-  const tell: typeof workstation.ports.tell = ({ at: _, ...event }) => {
+  const emit: typeof workstation.ports.emit = ({ at: _, ...event }) => {
     if (!disk.some(written => written.event === event.event)) early.push(event.event)
   }
 
-  await execute(oneUpgrade, 'run-1', { ...workstation.ports, tell })
+  await executePlan(oneUpgrade, 'run-1', { ...workstation.ports, emit })
 
   expect(early).toEqual([])
 })
@@ -145,7 +145,9 @@ test('a run with an action this dcosctl does not know is not gone on with, and s
   const reinstall = { ...upgrade('m1'), action: { do: 'reinstall' } }
   const later = { ...oneUpgrade, stages: [{ id: 'only', title: 'only', parts: [reinstall] }] }
 
-  await expect(resume({ ...workstation.state, plan: later }, workstation.ports)).rejects.toThrow(/action reinstall/)
+  await expect(executeResumedRun({ ...workstation.state, plan: later }, workstation.ports)).rejects.toThrow(
+    /action reinstall/,
+  )
 })
 
 test('a plan that names two parts the same is refused before anything is touched', async () => {

@@ -1,6 +1,6 @@
 // What keeps a run from going on, the claim, the journal, the operator, a step that fails: nothing new begins, nothing is left down.
 import { describe, expect, test } from 'vitest'
-import { execute } from '../../../src/engine/engine.ts'
+import { executePlan } from '../../../src/engine/engine.ts'
 import { FakeCluster } from './fake-cluster.ts'
 import { note, plan, stage, step, upgrade, upgradeOf, whileStopped } from './plans.ts'
 import { type Disk, Workstation } from './workstation.ts'
@@ -32,7 +32,7 @@ describe('the claim', () => {
       },
     }
 
-    const outcome = await execute(oneUpgrade, 'run-1', { ...workstation.ports, hold })
+    const outcome = await executePlan(oneUpgrade, 'run-1', { ...workstation.ports, hold })
 
     expect(outcome).toMatchObject({ stop: { why: 'claim-lost' } })
     expect(cluster.effects).toEqual([])
@@ -176,11 +176,11 @@ describe('interrupted', () => {
 
   test('a node that does not answer a look holds nothing up', async () => {
     const workstation = new Workstation(new FakeCluster(['m1']))
-    const silent = { ...workstation.ports.performers.note, look: () => new Promise<'absent'>(() => {}) }
+    const silent = { ...workstation.ports.performers.note, probe: () => new Promise<'absent'>(() => {}) }
     const ports = { ...workstation.ports, performers: { ...workstation.ports.performers, note: silent } }
     workstation.at('written run-started', () => setImmediate(() => workstation.stop.abort()))
 
-    const outcome = await execute(plan(stage('only', note('x'))), 'run-1', ports)
+    const outcome = await executePlan(plan(stage('only', note('x'))), 'run-1', ports)
 
     expect(outcome).toMatchObject({ stop: { part: 'note/x', why: 'interrupted' } })
   })
@@ -209,7 +209,7 @@ describe('interrupted', () => {
     const ports = { ...workstation.ports, performers: { ...workstation.ports.performers, note: deaf } }
     workstation.at('look note/x', () => setImmediate(() => workstation.detach.abort()))
 
-    expect(await execute(plan(stage('only', note('x'))), 'run-1', ports)).toMatchObject({
+    expect(await executePlan(plan(stage('only', note('x'))), 'run-1', ports)).toMatchObject({
       stop: { why: 'interrupted' },
     })
   })

@@ -3,11 +3,11 @@
 // Each thing that can be told apart from outside is a point with a name: `write EVENT` before a record is on disk and `written EVENT`
 // after it (each record of an append by itself), `look`, `assert-held`, `before PART`, `begun PART`, `ended PART`, `ask CHECK`, `choose`.
 // At a point the power can go (`cutAt`), or the test can do something (`at`). A dead workstation's calls never return.
-import { abandon, execute, resume } from '../../../src/engine/engine.ts'
-import { LockLost } from '../../../src/engine/errors.ts'
+import { executeAbandon, executePlan, executeResumedRun } from '../../../src/engine/engine.ts'
+import { LockLostError } from '../../../src/engine/errors.ts'
 import type { RunEvent, RunOutcome, TimedEvent } from '../../../src/engine/events.ts'
-import type { Checkers, Performer, Performers, Ports } from '../../../src/engine/ports.ts'
-import { fold, type RunState } from '../../../src/engine/state.ts'
+import type { ActionHandlerMap, EngineActionHandler, EnginePorts, GateCheckerMap } from '../../../src/engine/ports.ts'
+import { type RunState, replayRunEvents } from '../../../src/engine/state.ts'
 import type { Plan } from '../../../src/plan/types.ts'
 import { checkers, choose, type FakeCluster, performers, type Toy, type ToyCheck } from './fake-cluster.ts'
 
@@ -22,7 +22,7 @@ export class Workstation {
   readonly detach = new AbortController()
   readonly rendererErrors: unknown[] = []
   endedSteps = 0
-  readonly ports: Ports<Toy, ToyCheck, FakeCluster>
+  readonly ports: EnginePorts<Toy, ToyCheck, FakeCluster>
   /** Appends fail from now on. */
   diskIsFull = false
   /** Renderers throw from now on. */
@@ -63,21 +63,21 @@ export class Workstation {
   }
 
   execute(plan: ToyPlan): Promise<RunOutcome> {
-    return execute(plan, 'run-1', this.ports)
+    return executePlan(plan, 'run-1', this.ports)
   }
 
   /** Goes on from what is on disk. */
   resume(): Promise<RunOutcome> {
-    return resume(this.state, this.ports)
+    return executeResumedRun(this.state, this.ports)
   }
 
   abandon(): Promise<RunOutcome> {
-    return abandon(this.state, this.ports, 'operator', 'the window is over')
+    return executeAbandon(this.state, this.ports, 'operator', 'the window is over')
   }
 
   /** What the journal on disk folds to. */
   get state(): RunState {
-    const state = fold(this.disk)
+    const state = replayRunEvents(this.disk)
     if (!state) throw new Error('there is nothing on disk to go on from')
     return state
   }
@@ -99,16 +99,16 @@ export class Workstation {
     }
   }
 
-  private makePorts(cluster: FakeCluster): Ports<Toy, ToyCheck, FakeCluster> {
+  private makePorts(cluster: FakeCluster): EnginePorts<Toy, ToyCheck, FakeCluster> {
     const { clock } = cluster
     return {
       by: { user: 'operator', host: 'workstation', pid: 1 },
-      world: cluster,
+      ctx: cluster,
       performers: this.performers(),
       checkers: this.checkers(),
-      choose: async (rolling, lanes, world) => {
+      choose: async (rolling, lanes, ctx) => {
         await this.point('choose')
-        return choose(rolling, lanes, world)
+        return choose(rolling, lanes, ctx)
       },
       journal: { append: events => this.append(events) },
       clock: {
@@ -121,12 +121,12 @@ export class Workstation {
         lost: this.claim.signal,
         assertHeld: async () => {
           await this.point('assert-held')
-          if (this.claim.signal.aborted) throw new LockLost('somebody else has it', 'r1')
+          if (this.claim.signal.aborted) throw new LockLostError('somebody else has it', 'r1')
         },
       },
       interruption: { stop: this.stop.signal, detach: this.detach.signal },
       stepEnded: () => this.endedSteps++,
-      tell: event => {
+      emit: event => {
         if (this.rendererThrows) throw new Error('the terminal is gone')
         this.told.push(event)
       },
@@ -144,19 +144,22 @@ export class Workstation {
     }
   }
 
-  private performers(): Performers<Toy, FakeCluster> {
-    const watched = <A extends Toy>({ look, perform }: Performer<A, FakeCluster>): Performer<A, FakeCluster> => ({
-      look: async (action, world, context) => {
-        await this.point(`look ${context.part}`)
-        return look(action, world, context)
+  private performers(): ActionHandlerMap<Toy, FakeCluster> {
+    const watched = <A extends Toy>({
+      probe: look,
+      perform,
+    }: EngineActionHandler<A, FakeCluster>): EngineActionHandler<A, FakeCluster> => ({
+      probe: async (action, ctx, stepContext) => {
+        await this.point(`look ${stepContext.part}`)
+        return look(action, ctx, stepContext)
       },
-      perform: async (action, world, context) => {
-        await this.point(`before ${context.part}`)
-        const performing = perform(action, world, context)
+      perform: async (action, ctx, stepContext) => {
+        await this.point(`before ${stepContext.part}`)
+        const performing = perform(action, ctx, stepContext)
         performing.catch(() => {}) // awaited below, unless the power goes first
-        await this.point(`begun ${context.part}`)
-        const evidence = await this.alive(untilAborted(performing, context.signal))
-        await this.point(`ended ${context.part}`)
+        await this.point(`begun ${stepContext.part}`)
+        const evidence = await this.alive(untilAborted(performing, stepContext.signal))
+        await this.point(`ended ${stepContext.part}`)
         return evidence
       },
     })
@@ -169,15 +172,15 @@ export class Workstation {
     }
   }
 
-  private checkers(): Checkers<ToyCheck, FakeCluster> {
+  private checkers(): GateCheckerMap<ToyCheck, FakeCluster> {
     const asked = async (check: ToyCheck): Promise<void> =>
       this.point('node' in check ? `ask ${check.ask} ${check.node}` : `ask ${check.ask}`)
     return {
-      serves: async (check, world, signal) => asked(check).then(() => checkers.serves(check, world, signal)),
-      'others-serve': async (check, world, signal) =>
-        asked(check).then(() => checkers['others-serve'](check, world, signal)),
-      'all-serve': async (check, world, signal) => asked(check).then(() => checkers['all-serve'](check, world, signal)),
-      stopped: async (check, world, signal) => asked(check).then(() => checkers.stopped(check, world, signal)),
+      serves: async (check, ctx, signal) => asked(check).then(() => checkers.serves(check, ctx, signal)),
+      'others-serve': async (check, ctx, signal) =>
+        asked(check).then(() => checkers['others-serve'](check, ctx, signal)),
+      'all-serve': async (check, ctx, signal) => asked(check).then(() => checkers['all-serve'](check, ctx, signal)),
+      stopped: async (check, ctx, signal) => asked(check).then(() => checkers.stopped(check, ctx, signal)),
     }
   }
 }

@@ -2,8 +2,8 @@
 // @module-tag slow
 import { execFileSync } from 'node:child_process'
 import { describe, expect, test } from 'vitest'
-import { nextRuns, parseCron } from '../../../src/formats/cron-expression.ts'
-import { onCalendar } from '../../../src/schedule/on-calendar.ts'
+import { getNextCronRuns, parseCron } from '../../../src/formats/cron-expression.ts'
+import { cronToOnCalendar } from '../../../src/schedule/on-calendar.ts'
 import fc from '../../utils/fast-check.ts'
 import { notInstalled, unless } from '../../utils/needs.ts'
 
@@ -28,7 +28,7 @@ describe('what is taken', () => {
     // crontab(5): a day matches where either of the two fields does.
     ['0 2 1 * 1', ['*-*-01 02:00:00', 'Mon *-*-* 02:00:00']],
   ])('%s', (text, lines) => {
-    expect(onCalendar(parseCron(text))).toEqual(lines)
+    expect(cronToOnCalendar(parseCron(text))).toEqual(lines)
   })
 
   test('more than one blank between fields is one blank', () => {
@@ -67,8 +67,8 @@ test(name, unless(notInstalled(['systemd-analyze'])), () => {
   const base = new Date('2026-11-27T10:17:00Z')
   fc.assert(
     fc.property(expressions, text => {
-      const lines = onCalendar(parseCron(text))
-      const ours = nextRuns({ text }, 5, base).map(moment => moment.toISOString())
+      const lines = cronToOnCalendar(parseCron(text))
+      const ours = getNextCronRuns({ text }, 5, base).map(moment => moment.toISOString())
       expect(systemdSays(lines, base, 5)).toEqual(ours)
     }),
     { numRuns: 40 },

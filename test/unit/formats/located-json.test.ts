@@ -1,11 +1,11 @@
 // The reader of JSON: the same values as JSON.parse, and a line for everything.
 
 import { expect, test } from 'vitest'
-import { locatedJson } from '../../../src/formats/located-json.ts'
+import { parseJsonWithLocations } from '../../../src/formats/located-json.ts'
 import fc from '../../utils/fast-check.ts'
 
 const mistakeIn = (text: string) => {
-  const located = locatedJson(text)
+  const located = parseJsonWithLocations(text)
   return 'mistakes' in located ? located.mistakes : []
 }
 
@@ -13,7 +13,7 @@ test('reads what JSON.parse reads, and finds each value again', () => {
   fc.assert(
     fc.property(fc.dictionary(fc.string(), fc.jsonValue()), value => {
       const text = JSON.stringify(value, null, 2)
-      const located = locatedJson(text)
+      const located = parseJsonWithLocations(text)
       if ('mistakes' in located) throw new Error(located.mistakes[0]?.says)
 
       expect(located.value).toEqual(JSON.parse(text))
@@ -27,7 +27,9 @@ test('reads what JSON.parse reads, and finds each value again', () => {
 })
 
 test('comments, a comma too many and a byte order mark are no mistakes', () => {
-  const located = locatedJson('\uFEFF{ // one\n  "a": /* "b": */ "// no comment",\n  # two\n  "c": [1, 2,],\n}\n')
+  const located = parseJsonWithLocations(
+    '\uFEFF{ // one\n  "a": /* "b": */ "// no comment",\n  # two\n  "c": [1, 2,],\n}\n',
+  )
 
   expect(located).toMatchObject({ value: { a: '// no comment', c: [1, 2] } })
   expect('mistakes' in located || located.lineOf(['c', 1, 'missing'])).toBe(4)

@@ -1,7 +1,7 @@
 // What the raw Snappy decoder gives back, and what it refuses.
 
 import { expect, test } from 'vitest'
-import { decodeSnappy, SnappyDamage } from '../../../src/formats/snappy.ts'
+import { decodeSnappy, SnappyDamageError } from '../../../src/formats/snappy.ts'
 import fc from '../../utils/fast-check.ts'
 
 const bytes = (...parts: (number | string)[]) =>
@@ -37,7 +37,7 @@ test.each([
   ['a claim above the limit', bytes(0xff, 0xff, 0xff, 0xff, 0x0f)],
   ['a size that does not end', bytes(0xff, 0xff, 0xff, 0xff, 0xff, 0xff)],
 ])('%s is refused', (_, block) => {
-  expect(() => decodeSnappy(block, 1_000)).toThrow(SnappyDamage)
+  expect(() => decodeSnappy(block, 1_000)).toThrow(SnappyDamageError)
 })
 
 test('random bytes are decoded within the limit or refused as damage, never anything else', () => {
@@ -46,7 +46,7 @@ test('random bytes are decoded within the limit or refused as damage, never anyt
       try {
         expect(decodeSnappy(block, 500).length).toBeLessThanOrEqual(500)
       } catch (error) {
-        expect(error).toBeInstanceOf(SnappyDamage)
+        expect(error).toBeInstanceOf(SnappyDamageError)
       }
     }),
     { numRuns: 2_000 },

@@ -4,50 +4,52 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import {
-  fingerprint,
-  newPrivateKey,
-  privateKeyFile,
-  publicKeyText,
-  readPrivateKey,
+  formatPrivateKeyFile,
+  formatSshPublicKey,
+  generateSshKey,
+  parsePrivateKeyFile,
+  sshKeyFingerprint,
 } from '../../../src/formats/ssh-key.ts'
-import { signingKey, sshSignature } from '../../../src/formats/ssh-signature.ts'
+import { createSshSignature, verifySshSignature } from '../../../src/formats/ssh-signature.ts'
 import { notInstalled, unless } from '../../utils/needs.ts'
 import { scratch } from '../../utils/scratch.ts'
 
 const message = Buffer.from('{"format":"dcosctl-backup"}\n')
 
 test('a signature names its key, and is one of these bytes for this purpose alone', () => {
-  const key = newPrivateKey('me')
-  const signature = sshSignature(message, 'backup', key)
+  const key = generateSshKey('me')
+  const signature = createSshSignature(message, 'backup', key)
 
-  expect(signingKey(message, 'backup', signature)).toEqual(key.publicKey)
-  expect(() => signingKey(Buffer.from('other bytes'), 'backup', signature)).toThrow('not the signature of these')
-  expect(() => signingKey(message, 'file', signature)).toThrow('it is for "backup", not for file')
+  expect(verifySshSignature(message, 'backup', signature)).toEqual(key.publicKey)
+  expect(() => verifySshSignature(Buffer.from('other bytes'), 'backup', signature)).toThrow(
+    'not the signature of these',
+  )
+  expect(() => verifySshSignature(message, 'file', signature)).toThrow('it is for "backup", not for file')
 })
 
 test('no byte of a signature can be changed', () => {
-  const key = newPrivateKey('me')
-  const lines = sshSignature(message, 'backup', key).split('\n')
+  const key = generateSshKey('me')
+  const lines = createSshSignature(message, 'backup', key).split('\n')
   const blob = Buffer.from(lines.slice(1, -2).join(''), 'base64')
   for (let at = 0; at < blob.length; at++) {
     const flipped = Buffer.from(blob)
     flipped.writeUInt8(flipped.readUInt8(at) ^ 1, at)
     const text = [lines[0], flipped.toString('base64'), ...lines.slice(-2)].join('\n')
-    expect(() => signingKey(message, 'backup', text), `byte ${at}`).toThrow()
+    expect(() => verifySshSignature(message, 'backup', text), `byte ${at}`).toThrow()
   }
 })
 
 test.each(['', 'nonsense', '-----BEGIN SSH SIGNATURE-----\nU1NIU0lH\n-----END SSH SIGNATURE-----\n'])(
   '%j is no signature',
   text => {
-    expect(() => signingKey(message, 'backup', text)).toThrow()
+    expect(() => verifySshSignature(message, 'backup', text)).toThrow()
   },
 )
 
 test('a key file is read back as it was written', () => {
   for (let length = 0; length < 9; length++) {
-    const key = newPrivateKey('c'.repeat(length))
-    const { publicKey, comment, privateKey } = readPrivateKey(privateKeyFile(key))
+    const key = generateSshKey('c'.repeat(length))
+    const { publicKey, comment, privateKey } = parsePrivateKeyFile(formatPrivateKeyFile(key))
     expect({ publicKey, comment }).toEqual({ publicKey: key.publicKey, comment: key.comment })
     expect(privateKey.equals(key.privateKey)).toBe(true)
   }
@@ -60,28 +62,30 @@ const run = (args: readonly string[], input: Buffer | string = '') =>
 
 test('ssh-keygen reads our key, and accepts what it signed', withKeygen, () => {
   const folder = scratch()
-  const key = newPrivateKey('root@control')
+  const key = generateSshKey('root@control')
   const file = join(folder, 'key')
-  writeFileSync(file, privateKeyFile(key), { mode: 0o600 })
-  writeFileSync(join(folder, 'signature'), sshSignature(message, 'backup', key))
-  writeFileSync(join(folder, 'allowed_signers'), `root@control ${publicKeyText(key.publicKey)}\n`)
+  writeFileSync(file, formatPrivateKeyFile(key), { mode: 0o600 })
+  writeFileSync(join(folder, 'signature'), createSshSignature(message, 'backup', key))
+  writeFileSync(join(folder, 'allowed_signers'), `root@control ${formatSshPublicKey(key.publicKey)}\n`)
 
-  expect(run(['-y', '-f', file])).toBe(`${publicKeyText(key.publicKey)} root@control\n`)
-  expect(run(['-l', '-f', file])).toContain(fingerprint(key.publicKey))
+  expect(run(['-y', '-f', file])).toBe(`${formatSshPublicKey(key.publicKey)} root@control\n`)
+  expect(run(['-l', '-f', file])).toContain(sshKeyFingerprint(key.publicKey))
   const verify = ['-Y', 'verify', '-f', join(folder, 'allowed_signers'), '-I', 'root@control', '-n', 'backup']
   const accepted = run([...verify, '-s', join(folder, 'signature')], message)
-  expect(accepted).toContain(`Good "backup" signature for root@control with ED25519 key ${fingerprint(key.publicKey)}`)
+  expect(accepted).toContain(
+    `Good "backup" signature for root@control with ED25519 key ${sshKeyFingerprint(key.publicKey)}`,
+  )
 })
 
 test('what ssh-keygen made is read: its key, and its signature of either digest', withKeygen, () => {
   const file = join(scratch(), 'key')
   run(['-q', '-t', 'ed25519', '-N', '', '-C', 'by hand', '-f', file])
-  const key = readPrivateKey(readFileSync(file, 'utf8'))
+  const key = parsePrivateKeyFile(readFileSync(file, 'utf8'))
   expect(key.comment).toBe('by hand')
   for (const digest of ['sha512', 'sha256']) {
     const signature = run(['-Y', 'sign', '-q', '-f', file, '-n', 'backup', '-O', `hashalg=${digest}`], message)
-    expect(signingKey(message, 'backup', signature)).toEqual(key.publicKey)
+    expect(verifySshSignature(message, 'backup', signature)).toEqual(key.publicKey)
   }
   run(['-q', '-p', '-N', 'a passphrase', '-f', file])
-  expect(() => readPrivateKey(readFileSync(file, 'utf8'))).toThrow('it has a passphrase')
+  expect(() => parsePrivateKeyFile(readFileSync(file, 'utf8'))).toThrow('it has a passphrase')
 })

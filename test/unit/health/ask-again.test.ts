@@ -1,13 +1,13 @@
 // Parts of `dcosctl status --watch` that are slow, fail, or are good for a while.
 import { expect, test } from 'vitest'
-import { askAgain } from '../../../src/health/ask-again.ts'
+import { createCachedQuery } from '../../../src/health/ask-again.ts'
 
 const at = (seconds: number) => new Date(Date.UTC(2026, 10, 20, 5, 0, seconds))
 const quick = { timeoutMs: 50, maxAgeMs: 0 }
 
 test('what can no longer be had is shown as it was, with its time and the reason', async () => {
   const answers = [async () => 'leader', async () => Promise.reject(new Error('m1 is down'))]
-  const ask = askAgain(async () => answers.shift()?.(), quick)
+  const ask = createCachedQuery(async () => answers.shift()?.(), quick)
 
   expect(await ask(at(0))).toEqual({ value: 'leader' })
   expect(await ask(at(5))).toEqual({ trouble: 'm1 is down', last: { value: 'leader', at: at(0) } })
@@ -16,7 +16,7 @@ test('what can no longer be had is shown as it was, with its time and the reason
 test('a slow question holds up no round, is not asked twice at once, and its answer counts later', async () => {
   const slow = Promise.withResolvers<string>()
   let questions = 0
-  const ask = askAgain(() => {
+  const ask = createCachedQuery(() => {
     questions++
     return slow.promise
   }, quick)
@@ -30,7 +30,7 @@ test('a slow question holds up no round, is not asked twice at once, and its ans
 
 test('while a failed question is asked again, its reason stays', async () => {
   const answers = [async () => Promise.reject(new Error('m1 is down')), () => new Promise<string>(() => {})]
-  const ask = askAgain(async () => answers.shift()?.(), quick)
+  const ask = createCachedQuery(async () => answers.shift()?.(), quick)
 
   expect(await ask(at(0))).toEqual({ trouble: 'm1 is down' })
   expect(await ask(at(5))).toEqual({ trouble: 'm1 is down' })
@@ -38,7 +38,7 @@ test('while a failed question is asked again, its reason stays', async () => {
 
 test('an answer is asked for again when it is too old, and at once after a failure', async () => {
   const answers = ['first', 'second', new Error('no store'), 'third']
-  const ask = askAgain(
+  const ask = createCachedQuery(
     async () => {
       const answer = answers.shift()
       if (answer instanceof Error) throw answer

@@ -1,10 +1,10 @@
 // From what `dcosctl status` saw to what it says first, and suggests. Each row of the table has an example.
 import { expect, test } from 'vitest'
-import { readNodeEvidence, type UnitEvidence } from '../../../src/cluster/dcos/node-evidence.ts'
-import type { ClusterEvidence, LookedAt } from '../../../src/health/causes/cause.ts'
-import { causeIds, diagnose } from '../../../src/health/causes/diagnose.ts'
-import { remediesOf, sayCauses } from '../../../src/health/causes/say-causes.ts'
-import type { Agents, Answer, Apps, MasterRow } from '../../../src/health/cluster-status.ts'
+import { parseNodeEvidence, type UnitEvidence } from '../../../src/cluster/dcos/node-evidence.ts'
+import type { ClusterEvidence, InspectedNode } from '../../../src/health/causes/cause.ts'
+import { causeIds, diagnoseCluster } from '../../../src/health/causes/diagnose.ts'
+import { formatCauses, listCauseSuggestions } from '../../../src/health/causes/say-causes.ts'
+import type { AgentsSummary, AppsSummary, MasterStatusRow, QueryResult } from '../../../src/health/cluster-status.ts'
 import fc from '../../utils/fast-check.ts'
 
 const backup = '2026-11-20T020000Z-7f3a'
@@ -15,7 +15,7 @@ const down = { trouble: 'nothing listens', isDown: true } as const
 const waits = { trouble: 'has no quorum', isDown: true, lacksQuorum: true } as const
 const pending = { trouble: 'no answer yet', isPending: true } as const
 
-const masters = (changes: Record<string, Partial<MasterRow>> = {}): Pick<ClusterEvidence, 'masters'> => ({
+const masters = (changes: Record<string, Partial<MasterStatusRow>> = {}): Pick<ClusterEvidence, 'masters'> => ({
   masters: names.map((name, at) => ({
     name,
     address: `127.0.0.1${at}`,
@@ -27,7 +27,7 @@ const masters = (changes: Record<string, Partial<MasterRow>> = {}): Pick<Cluster
     ...changes[name],
   })),
 })
-const host = (changes: Partial<LookedAt> = {}, unit: Partial<UnitEvidence> = {}): Answer<LookedAt> => {
+const host = (changes: Partial<InspectedNode> = {}, unit: Partial<UnitEvidence> = {}): QueryResult<InspectedNode> => {
   const units = (['zookeeper', 'mesosMaster', 'marathon', 'agent'] as const).map(
     (service): UnitEvidence => ({
       service,
@@ -39,10 +39,10 @@ const host = (changes: Partial<LookedAt> = {}, unit: Partial<UnitEvidence> = {})
   )
   return { value: { now: 1, ahead: [0, 1], room: 1e10, full: [], certificates: [], units, ...changes } }
 }
-const nodes = (changes: Record<string, Answer<LookedAt>> = {}): Pick<ClusterEvidence, 'nodes'> => ({
+const nodes = (changes: Record<string, QueryResult<InspectedNode>> = {}): Pick<ClusterEvidence, 'nodes'> => ({
   nodes: new Map([...names.map(name => [name, host()] as const), ...Object.entries(changes)]),
 })
-const agents = (changes: Partial<Agents> = {}): Pick<ClusterEvidence, 'agents'> => ({
+const agents = (changes: Partial<AgentsSummary> = {}): Pick<ClusterEvidence, 'agents'> => ({
   agents: {
     value: {
       active: 3,
@@ -55,10 +55,10 @@ const agents = (changes: Partial<Agents> = {}): Pick<ClusterEvidence, 'agents'> 
     },
   },
 })
-const apps = (changes: Partial<Apps> = {}): Pick<ClusterEvidence, 'apps'> => ({
+const apps = (changes: Partial<AppsSummary> = {}): Pick<ClusterEvidence, 'apps'> => ({
   apps: { value: { all: 2, pods: 0, unhealthy: [], deploying: { deployments: 0, apps: [] }, ...changes } },
 })
-const zookeeperOfM2 = (unit: Partial<UnitEvidence>, zookeeper: Answer<string> = down) => ({
+const zookeeperOfM2 = (unit: Partial<UnitEvidence>, zookeeper: QueryResult<string> = down) => ({
   ...masters({ m2: { zookeeper } }),
   ...nodes({ m2: host({}, { service: 'zookeeper', ...unit }) }),
 })
@@ -77,9 +77,9 @@ const healthy: ClusterEvidence = {
   here: { host: 'desk', cron: undefined, hasStore: true },
   now: new Date('2026-11-20T05:00:00Z'),
 }
-const causes = (changes: Partial<ClusterEvidence>) => diagnose({ ...healthy, ...changes })
+const causes = (changes: Partial<ClusterEvidence>) => diagnoseCluster({ ...healthy, ...changes })
 const ids = (changes: Partial<ClusterEvidence>) => causes(changes).map(({ id }) => id)
-const next = (changes: Partial<ClusterEvidence>) => remediesOf(causes(changes)).join('\n')
+const next = (changes: Partial<ClusterEvidence>) => listCauseSuggestions(causes(changes)).join('\n')
 
 const foreign = [{ path: '/var/lib/dcos/old backup.tar', bytes: 2 ** 25, owner: 'root' }]
 const full = [{ mount: '/var/lib/dcos', hasZookeeper: true, foreign }]
@@ -297,7 +297,7 @@ test('the master that only waits for the others is left alone', () => {
 })
 
 test('what was not looked at, or has a fault of its own, is not explained away', () => {
-  const withM1 = (m1: Answer<LookedAt>) => ({ ...noQuorum, nodes: new Map([...noQuorum.nodes, ['m1', m1]]) })
+  const withM1 = (m1: QueryResult<InspectedNode>) => ({ ...noQuorum, nodes: new Map([...noQuorum.nodes, ['m1', m1]]) })
 
   expect(ids(withM1({ trouble: 'the script failed' }))).toContain('unexplained')
   expect(ids(withM1(host({}, { service: 'marathon', is: 'stopped' })))).toEqual(['zookeeper-disk-full', 'stopped'])
@@ -332,7 +332,7 @@ test("no process is ended and no owner changed unless the service's log complain
 
 test('nobody is told to end systemd, which holds the ports of socket units', () => {
   const holder = (line: string) =>
-    readNodeEvidence(`unit dcos-exhibitor=ActiveState=active\ntaken dcos-exhibitor=${line}`).units[0]?.takenBy
+    parseNodeEvidence(`unit dcos-exhibitor=ActiveState=active\ntaken dcos-exhibitor=${line}`).units[0]?.takenBy
 
   expect(holder('2181 994 nc')).toEqual(takenBy)
   expect(holder('2181 1 systemd')).toBeUndefined()
@@ -385,7 +385,7 @@ test('a store is suggested if there is none, and a schedule if there is none', (
 test('many agents with one fault take four lines', () => {
   const refused = Array.from({ length: 40 }, (_, at) => [`a${at}`, { trouble: `a${at} refuses`, noLogin: [] }])
 
-  expect(sayCauses(causes(nodes(Object.fromEntries(refused)))).slice(3)).toEqual([
+  expect(formatCauses(causes(nodes(Object.fromEntries(refused)))).slice(3)).toEqual([
     'And 37 more like that; --json lists them.',
   ])
 })
@@ -410,7 +410,7 @@ test('whatever a node answers, its silent ZooKeeper gets a cause and a next step
   )
   fc.assert(
     fc.property(fc.array(fc.tuple(name, text)), lines => {
-      const value = readNodeEvidence(lines.map(line => line.join('=')).join('\n'))
+      const value = parseNodeEvidence(lines.map(line => line.join('=')).join('\n'))
       expect(next({ ...masters({ m2: { zookeeper: down } }), ...nodes({ m2: { value } }) })).toContain('dcosctl ')
     }),
   )

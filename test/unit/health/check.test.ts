@@ -1,29 +1,29 @@
 // The health checks as a whole: how long they may take.
 import { afterEach, expect, test, vi } from 'vitest'
-import { checkTimeoutMs, runHealthChecks, selectChecks } from '../../../src/health/check.ts'
-import { fakeWorld } from '../../utils/fake-world.ts'
+import { getCheckTimeoutMs, runHealthChecks, selectHealthChecks } from '../../../src/health/check.ts'
+import { fakeContext } from '../../utils/fake-world.ts'
 
 afterEach(() => void vi.restoreAllMocks())
 
 test('a check of a few nodes has a minute, one of ten thousand has eleven', () => {
-  expect(checkTimeoutMs(3)).toBe(60_000)
-  expect(checkTimeoutMs(10_000)).toBe(660_000)
+  expect(getCheckTimeoutMs(3)).toBe(60_000)
+  expect(getCheckTimeoutMs(10_000)).toBe(660_000)
 })
 
 test('the time of the checks grows with the number of nodes', async () => {
   const timeout = vi.spyOn(AbortSignal, 'timeout')
-  const { world } = fakeWorld({ agents: 200 })
+  const { ctx } = fakeContext({ agents: 200 })
 
-  const asked = await runHealthChecks(world, selectChecks('zookeeper-quorum', false))
+  const asked = await runHealthChecks(ctx, selectHealthChecks('zookeeper-quorum', false))
 
   expect(asked.map(({ healthy }) => healthy)).toEqual([true])
   expect(timeout.mock.calls).toEqual([[72_000]])
 })
 
 test('a limit for a check that has none is refused, with those that have one', async () => {
-  const { world } = fakeWorld({ file: { checks: { limits: { 'masters-close': 20, 'one-docker': 1 } } } })
+  const { ctx } = fakeContext({ file: { checks: { limits: { 'masters-close': 20, 'one-docker': 1 } } } })
 
-  await expect(runHealthChecks(world, [])).rejects.toMatchObject({
+  await expect(runHealthChecks(ctx, [])).rejects.toMatchObject({
     code: 'USAGE',
     message: expect.stringContaining('one-docker'),
     next: [expect.stringMatching(/disk-space, .*zookeeper-latency/)],
@@ -39,14 +39,14 @@ test.each([20, 0])(
       else setTimeout(abort, limit)
       return signal
     })
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.node('m1').faults.exhibitor = 'slow'
     const checks = [
-      ...selectChecks('all-serving', false),
-      ...(limit > 0 ? selectChecks('zookeeper-quorum', false) : []),
+      ...selectHealthChecks('all-serving', false),
+      ...(limit > 0 ? selectHealthChecks('zookeeper-quorum', false) : []),
     ]
 
-    const [silent, other] = await runHealthChecks(fake.world, checks)
+    const [silent, other] = await runHealthChecks(fake.ctx, checks)
 
     expect(silent).toMatchObject({ healthy: false, saw: 'no answer within the time limit' })
     expect(other?.healthy ?? true).toBe(true)

@@ -1,16 +1,16 @@
 // Each check of the production checklist passes on a healthy cluster, and fails on what it is for.
 import { describe, expect, test, vi } from 'vitest'
-import { type NodeHost, readNodeHost } from '../../../src/cluster/dcos/node-host.ts'
-import { zookeeperTransactions } from '../../../src/cluster/dcos/service-data.ts'
+import { type HostFacts, parseHostFacts } from '../../../src/cluster/dcos/node-host.ts'
+import { zookeeperTransactionsDir } from '../../../src/cluster/dcos/service-data.ts'
 import { healthChecks } from '../../../src/health/checks/index.ts'
-import type { Reading } from '../../../src/health/history.ts'
+import type { MetricsReading } from '../../../src/health/history.ts'
 import { agent, ago, app, disk, healthy, inDays, manifestOf, object, observed, type Seen } from './seen-cluster.ts'
 
-const host = (more: Partial<NodeHost>): Partial<Seen> => ({ host: { ...healthy.host, ...more } })
+const host = (more: Partial<HostFacts>): Partial<Seen> => ({ host: { ...healthy.host, ...more } })
 const metric = (more: Seen['metrics']): Partial<Seen> => ({ metrics: { ...healthy.metrics, ...more } })
 const mntr = (more: Seen['mntr']): Partial<Seen> => ({ mntr: { ...healthy.mntr, ...more } })
 
-const reading = (hours: number, more: Partial<Reading> = {}): Reading => ({
+const reading = (hours: number, more: Partial<MetricsReading> = {}): MetricsReading => ({
   at: ago(hours * 60).toISOString(),
   leader: { master: 'm1', seconds: 86_400 - hours * 3600, failed: 10, lost: 0, removed: 0, returned: 0 },
   zookeeper: { znodes: 4000, bytes: 800_000, clients: 200, watches: 1500 },
@@ -18,7 +18,7 @@ const reading = (hours: number, more: Partial<Reading> = {}): Reading => ({
   ...more,
 })
 
-const away = (agents: number): Reading => {
+const away = (agents: number): MetricsReading => {
   const { leader, ...rest } = reading(2)
   return { ...rest, leader: leader && { ...leader, away: agents } }
 }
@@ -36,7 +36,7 @@ const broken: Readonly<Record<string, Partial<Seen>>> = {
   'clock-in-sync': host({ clock: { isInSync: false, says: 'off by 212 ms' } }),
   'no-swapping': host({ swappedKib: 2000 }),
   'disk-space': host({ disks: [{ folder: '/var/log', mount: '/', kib: 100_000_000, freeKib: 9_000_000 }] }),
-  'zookeeper-own-disk': host({ disks: [{ folder: zookeeperTransactions, mount: '/', ...disk }] }),
+  'zookeeper-own-disk': host({ disks: [{ folder: zookeeperTransactionsDir, mount: '/', ...disk }] }),
   'zookeeper-slow-disk': host({ slowSyncs: 2 }),
   'zookeeper-too-large': host({ tooLarge: 1 }),
   'kernel-healthy': host({ blocked: 3 }),
@@ -152,8 +152,8 @@ test.each([
   ['number-of-masters', { masters: ['m1', 'm2', 'm3', 'm4', 'm5', 'm6'] }, 'error'],
   ['disk-space', full('/var/log', 100 * gib, 19 * gib), 'warning'],
   ['disk-space', full('/var/log', 100 * gib, 9 * gib), 'error'],
-  ['disk-space', full(zookeeperTransactions, 10 * gib, 1.9 * gib), 'error'],
-  ['disk-space', full(zookeeperTransactions, 4 * gib, 1.9 * gib), 'error'],
+  ['disk-space', full(zookeeperTransactionsDir, 10 * gib, 1.9 * gib), 'error'],
+  ['disk-space', full(zookeeperTransactionsDir, 4 * gib, 1.9 * gib), 'error'],
   ['disk-space', full('/var/lib/dcos', 4 * gib, 1.9 * gib), 'healthy'],
   ['agents-connected', metric({ 'master/slaves_disconnected': 2 }), 'warning'],
   ['agents-connected', { ...metric({ 'master/slaves_disconnected': 2 }), past: [away(2)] }, 'warning'],
@@ -188,7 +188,7 @@ describe('tasks that end badly', () => {
       const leader = { master: 'm1', seconds: night, failed, lost: 0, removed: 0, returned: 0 }
       return reading((5 - night) * 24, { leader: killed === undefined ? leader : { ...leader, killed } })
     })
-  const since = (failed: number, killed: number, past: readonly Reading[]) => {
+  const since = (failed: number, killed: number, past: readonly MetricsReading[]) => {
     const counts = { 'master/tasks_failed': 1003 * day + failed * day, 'master/tasks_killed': killed * day }
     return severityOf('tasks-failed', { past, ...metric(counts) })
   }
@@ -225,7 +225,7 @@ const healthyIfAbsent: Readonly<Record<string, string>> = {
 }
 
 test.each(checklist)('$id does not call healthy what nobody could measure', async ({ id, ask, limit, severity }) => {
-  const blank = observed({ ...healthy, host: readNodeHost(''), mntr: {} })
+  const blank = observed({ ...healthy, host: parseHostFacts(''), mntr: {} })
   const measuring = (['masterHosts', 'nodeHosts', 'zookeeper'] as const).map(source => vi.spyOn(blank, source))
 
   const finding = await ask(blank, limit?.usual ?? 0)

@@ -1,7 +1,7 @@
 // `status` compares the cluster's apps with a backup that can bring them back.
 import { afterEach, expect, test, vi } from 'vitest'
-import { backupStatus } from '../../../src/health/backup-status.ts'
-import { lossCauses } from '../../../src/health/causes/apps.ts'
+import { getBackupStatus } from '../../../src/health/backup-status.ts'
+import { dataLossRules } from '../../../src/health/causes/apps.ts'
 import { nightlyStore } from '../../simulation/backups/nightly-store.ts'
 
 afterEach(() => void vi.useRealTimers())
@@ -9,26 +9,26 @@ afterEach(() => void vi.useRealTimers())
 test.each(['marathon/groups.json.zst', 'zookeeper/files.tar.zst'])(
   'without a good backup, it names an intact one before a newer one that has lost %s',
   async object => {
-    const { take, world, store } = nightlyStore({ last: 2 })
+    const { take, ctx, store } = nightlyStore({ last: 2 })
     const [intact, damaged] = [take({ isSigned: false, apps: 9 }), take({ isSigned: false })]
-    store.objects.delete(`${world.file.cluster.name}/${damaged}/${object}`)
+    store.objects.delete(`${ctx.file.cluster.name}/${damaged}/${object}`)
 
-    const status = await backupStatus(world, Promise.resolve([]))
+    const status = await getBackupStatus(ctx, Promise.resolve([]))
 
     expect(status).toMatchObject({ newest: null, apps: { backup: intact, count: 9 } })
   },
 )
 
 async function adviceAfterLosing(objects: string[], appsNow: number) {
-  const { take, world, store } = nightlyStore({ last: 2 })
+  const { take, ctx, store } = nightlyStore({ last: 2 })
   const backup = take({ apps: 9 })
-  for (const object of objects) store.objects.delete(`${world.file.cluster.name}/${backup}/${object}`)
+  for (const object of objects) store.objects.delete(`${ctx.file.cluster.name}/${backup}/${object}`)
   const evidence = {
     masters: [{ name: 'm1' }],
     apps: { value: { all: appsNow } },
-    backup: { value: await backupStatus(world, Promise.resolve([])) },
+    backup: { value: await getBackupStatus(ctx, Promise.resolve([])) },
   }
-  const [found] = lossCauses.find(({ id }) => id === 'apps-lost')?.find(evidence as never, new Set()) ?? []
+  const [found] = dataLossRules.find(({ id }) => id === 'apps-lost')?.find(evidence as never, new Set()) ?? []
   return [found?.says, ...(found?.next ?? [])].join('\n')
 }
 

@@ -2,27 +2,31 @@
 import { appendFile, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { runHealthChecks, selectChecks } from '../../../src/health/check.ts'
-import { checkHistory, type Reading } from '../../../src/health/history.ts'
-import { historyFor } from '../../../src/health/history-for.ts'
-import { happened, restarts } from '../../../src/health/reading.ts'
-import { fakeWorld } from '../../utils/fake-world.ts'
+import { runHealthChecks, selectHealthChecks } from '../../../src/health/check.ts'
+import { checkHistoryFile, type MetricsReading } from '../../../src/health/history.ts'
+import { loadCheckHistory } from '../../../src/health/history-for.ts'
+import { countLeaderEvents, countServiceRestarts } from '../../../src/health/reading.ts'
+import { fakeContext } from '../../utils/fake-world.ts'
 import { scratch } from '../../utils/scratch.ts'
 
 const at = (hour: number): string => new Date(Date.UTC(2026, 10, 20, hour)).toISOString()
 const leader = (master: string, seconds: number, failed: number) => ({
   leader: { master, seconds, failed, lost: 0, removed: 0, returned: failed },
 })
-const reading = (hour: number, more: Partial<Reading> = {}): Reading => ({ at: at(hour), starts: {}, ...more })
+const reading = (hour: number, more: Partial<MetricsReading> = {}): MetricsReading => ({
+  at: at(hour),
+  starts: {},
+  ...more,
+})
 
 test('what was recorded is read again by --since, from a file that only its owner can read', async () => {
   const environment = { XDG_STATE_HOME: scratch() }
-  const { world } = fakeWorld()
-  const record = await historyFor('orchard', { record: true }, environment)
-  await runHealthChecks(world, selectChecks('zookeeper-quorum', false), record)
+  const { ctx } = fakeContext()
+  const record = await loadCheckHistory('orchard', { record: true }, environment)
+  await runHealthChecks(ctx, selectHealthChecks('zookeeper-quorum', false), record)
 
-  const compare = await historyFor('orchard', { since: '24h', record: false }, environment)
-  const trends = await runHealthChecks(world, selectChecks(undefined, false, true), compare)
+  const compare = await loadCheckHistory('orchard', { since: '24h', record: false }, environment)
+  const trends = await runHealthChecks(ctx, selectHealthChecks(undefined, false, true), compare)
 
   expect(compare.past).toMatchObject([{ leader: { master: 'm1', failed: 0 }, zookeeper: { znodes: 41 } }])
   expect(trends.map(({ id, saw }) => `${id}: ${saw}`)).toEqual([
@@ -40,40 +44,40 @@ test('what was recorded is read again by --since, from a file that only its owne
 
 test('without anything recorded --since says how to begin, and a wrong duration is named', async () => {
   const environment = { XDG_STATE_HOME: scratch() }
-  await expect(historyFor('orchard', { since: '24h', record: false }, environment)).rejects.toMatchObject({
+  await expect(loadCheckHistory('orchard', { since: '24h', record: false }, environment)).rejects.toMatchObject({
     code: 'REFUSED',
     next: [expect.stringContaining('dcosctl backup schedule'), expect.stringContaining('dcosctl check --record')],
   })
-  await expect(historyFor('orchard', { since: 'monday', record: false }, environment)).rejects.toThrow('monday')
+  await expect(loadCheckHistory('orchard', { since: 'monday', record: false }, environment)).rejects.toThrow('monday')
 })
 
 test('the file stays below 2 MB and loses its oldest lines first; a line that was cut off does no harm', async () => {
   const environment = { XDG_STATE_HOME: scratch() }
   const path = join(environment.XDG_STATE_HOME, 'dcosctl', 'orchard', 'history.jsonl')
-  await checkHistory.record(environment, 'orchard', reading(1))
+  await checkHistoryFile.record(environment, 'orchard', reading(1))
   const long = JSON.stringify(reading(2, { starts: { [`m1 ${'x'.repeat(1_100_000)}`]: { last: 1 } } }))
   await appendFile(path, `${long}\n${long}\n{"at":"2026-`)
 
-  await checkHistory.record(environment, 'orchard', reading(3))
+  await checkHistoryFile.record(environment, 'orchard', reading(3))
 
-  expect((await checkHistory.read(environment, 'orchard')).map(({ at: when }) => when)).toEqual([at(2), at(3)])
+  expect((await checkHistoryFile.read(environment, 'orchard')).map(({ at: when }) => when)).toEqual([at(2), at(3)])
   expect((await readFile(path)).length).toBeLessThan(2 * 1024 * 1024)
 })
 
 test('what one master says can keep nobody from reading the numbers of the others', async () => {
   const environment = { XDG_STATE_HOME: scratch() }
-  const fake = fakeWorld()
+  const fake = fakeContext()
   const { host } = fake.node('m2')
   const units = Array.from({ length: 100_000 }, (_, at) => `unit ${at}=ExecMainStartTimestampMonotonic=1\n`).join('')
   const strange = `unit dcos-marathon=ExecMainStartTimestampMonotonic=${'9'.repeat(400)}\n`
   Object.assign(fake.node('m2'), {
     host: { ...host, run: async () => ({ exit: 0, stdout: units + strange, stderr: '' }) },
   })
-  const record = await historyFor('orchard', { record: true }, environment)
+  const record = await loadCheckHistory('orchard', { record: true }, environment)
 
-  await runHealthChecks(fake.world, [], record)
+  await runHealthChecks(fake.ctx, [], record)
 
-  const [kept] = await checkHistory.read(environment, 'orchard')
+  const [kept] = await checkHistoryFile.read(environment, 'orchard')
   expect(Object.keys(kept?.starts ?? {})).toEqual(['m1 dcos-marathon', 'm3 dcos-marathon'])
 })
 
@@ -85,10 +89,10 @@ test('failed tasks are added up across changes of the leader', () => {
     reading(4),
     reading(5, leader('m2', 100, 1)),
   ]
-  expect(happened(readings, 'failed')).toBe(5 + 2 + 1)
+  expect(countLeaderEvents(readings, 'failed')).toBe(5 + 2 + 1)
   // To a new leader all agents come back.
-  expect(happened(readings, 'returned')).toBe(5)
-  expect(happened([reading(1), reading(2, leader('m1', 1000, 10))], 'failed')).toBeUndefined()
+  expect(countLeaderEvents(readings, 'returned')).toBe(5)
+  expect(countLeaderEvents([reading(1), reading(2, leader('m1', 1000, 10))], 'failed')).toBeUndefined()
 })
 
 test('restarts are those that systemd counted, or one for each new start', () => {
@@ -96,8 +100,12 @@ test('restarts are those that systemd counted, or one for each new start', () =>
     starts: { 'm1 dcos-marathon': { last, ...(counted === undefined ? {} : { restarts: counted }) } },
   })
   const old = [reading(1, starts(1)), reading(2, starts(2)), reading(3, starts(2)), reading(4, starts(3))]
-  expect(restarts(old)).toEqual(new Map([['m1 dcos-marathon', 2]]))
-  expect(restarts([reading(1, starts(1, 3)), reading(2, starts(2, 9))])).toEqual(new Map([['m1 dcos-marathon', 6]]))
+  expect(countServiceRestarts(old)).toEqual(new Map([['m1 dcos-marathon', 2]]))
+  expect(countServiceRestarts([reading(1, starts(1, 3)), reading(2, starts(2, 9))])).toEqual(
+    new Map([['m1 dcos-marathon', 6]]),
+  )
   // An operator's restart begins to count from 0.
-  expect(restarts([reading(1, starts(1, 3)), reading(2, starts(2, 0))])).toEqual(new Map([['m1 dcos-marathon', 1]]))
+  expect(countServiceRestarts([reading(1, starts(1, 3)), reading(2, starts(2, 0))])).toEqual(
+    new Map([['m1 dcos-marathon', 1]]),
+  )
 })

@@ -1,9 +1,9 @@
 // What other programs read of `dcosctl check`: valid whatever nodes and apps call themselves.
 import { expect, test } from 'vitest'
 import { type CheckResult, runHealthChecks } from '../../../src/health/check.ts'
-import { withGauges } from '../../../src/health/gauges.ts'
-import { checkMetrics, junitXml } from '../../../src/health/machine-formats.ts'
-import { fakeWorld } from '../../utils/fake-world.ts'
+import { withPrometheusGauges } from '../../../src/health/gauges.ts'
+import { formatChecksAsJunit, formatChecksAsPrometheus } from '../../../src/health/machine-formats.ts'
+import { fakeContext } from '../../utils/fake-world.ts'
 
 const hostile = `/a"b'<c>&\n\u0000\u001b[31m\ud800\uffff]]>\\é`
 
@@ -27,7 +27,7 @@ const checks = [
 ]
 
 test('JUnit: names are escaped, and what XML can not contain is left out; mild findings fail no pipeline', () => {
-  expect(junitXml('my "lab"', checks, 'error')).toBe(`<?xml version="1.0" encoding="UTF-8"?>
+  expect(formatChecksAsJunit('my "lab"', checks, 'error')).toBe(`<?xml version="1.0" encoding="UTF-8"?>
 <testsuite name="dcosctl check" tests="3" failures="1" errors="0" skipped="1">
   <testcase classname="my &quot;lab&quot;.apps" name="apps-healthy" time="0.25">
     <failure type="error" message="error: /a&quot;b'&lt;c&gt;&amp;   [31m  ]]&gt;\\é (wanted: no &lt;app&gt;); look at /a&quot;b'&lt;c&gt;&amp;   [31m  ]]&gt;\\é"/>
@@ -41,13 +41,13 @@ test('JUnit: names are escaped, and what XML can not contain is left out; mild f
 })
 
 test('Prometheus: what the checks measured, without what did not answer', async () => {
-  const fake = fakeWorld()
+  const fake = fakeContext()
   fake.node('m3').zookeeper = 'closed'
-  const { gauges, history } = withGauges({ past: [], period: 0 })
+  const { gauges, history } = withPrometheusGauges({ past: [], period: 0 })
 
-  await runHealthChecks(fake.world, [], history)
+  await runHealthChecks(fake.ctx, [], history)
 
-  const text = checkMetrics(fake.world.file.cluster, [], gauges)
+  const text = formatChecksAsPrometheus(fake.ctx.file.cluster, [], gauges)
   const samples = text.split('\n').filter(line => !/^#|^$/.test(line))
   const brief = samples.map(line => line.replace(/cluster="orchard",cluster_id="[^"]+",?/, ''))
   expect(brief).toMatchInlineSnapshot(`
@@ -76,7 +76,7 @@ test('Prometheus: what the checks measured, without what did not answer', async 
 })
 
 test('Prometheus: a sample a line, with quotes, backslashes and line ends escaped', () => {
-  const text = checkMetrics({ name: 'a"b\\c\nd', id: 'aa11' }, checks.slice(1), [])
+  const text = formatChecksAsPrometheus({ name: 'a"b\\c\nd', id: 'aa11' }, checks.slice(1), [])
 
   expect(text).toBe(`# HELP dcosctl_check_healthy 1 if the check passed.
 # TYPE dcosctl_check_healthy gauge

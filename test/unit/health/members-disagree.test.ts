@@ -1,26 +1,29 @@
 // `status` names a ZooKeeper member that has other data than the rest.
 import { beforeEach, expect, test, vi } from 'vitest'
-import { ensembleStatus } from '../../../src/health/ensemble-status.ts'
-import { statusOfCluster } from '../../../src/health/status.ts'
-import { lockOf } from '../../../src/health/status-parts.ts'
-import { fakeWorld } from '../../utils/fake-world.ts'
+import { getEnsembleStatus } from '../../../src/health/ensemble-status.ts'
+import { getClusterStatus } from '../../../src/health/status.ts'
+import { getLockSummary } from '../../../src/health/status-parts.ts'
+import { fakeContext } from '../../utils/fake-world.ts'
 import { fakeEnsemble } from '../cluster/ensemble/fake-ensemble.ts'
 
 // The fake servers open no session, in which the lock could be read.
-vi.mock(import('../../../src/health/status-parts.ts'), async original => ({ ...(await original()), lockOf: vi.fn() }))
+vi.mock(import('../../../src/health/status-parts.ts'), async original => ({
+  ...(await original()),
+  getLockSummary: vi.fn(),
+}))
 
-beforeEach(() => void vi.mocked(lockOf).mockResolvedValue(undefined))
+beforeEach(() => void vi.mocked(getLockSummary).mockResolvedValue(undefined))
 
 function clusterWithOddMember() {
-  const fake = fakeWorld()
+  const fake = fakeContext()
   fake.node('m2').znodes -= 5
-  return { fake, odd: 'm2', status: () => statusOfCluster(fake.world) }
+  return { fake, odd: 'm2', status: () => getClusterStatus(fake.ctx) }
 }
 
 function ensembleWithOddMember() {
   const fake = fakeEnsemble()
   fake.member(2).znodes -= 5
-  return { odd: fake.world.file.masters[1]?.name, status: () => ensembleStatus(fake.world) }
+  return { odd: fake.ctx.file.masters[1]?.name, status: () => getEnsembleStatus(fake.ctx) }
 }
 
 const kinds = [
@@ -41,7 +44,7 @@ test.each(kinds)('status of %s names the odd member and its cure', async (_, ope
 
 test.each(kinds)('a restore of %s raises no alarm', async (_, open) => {
   const held = { says: 'A restore is under way.', run: { says: 'A restore is under way.', next: [] }, agents: [] }
-  vi.mocked(lockOf).mockResolvedValue({ ...held, followed: undefined })
+  vi.mocked(getLockSummary).mockResolvedValue({ ...held, followed: undefined })
 
   expect((await open().status()).causes.map(({ id }) => id)).not.toContain('members-disagree')
 })

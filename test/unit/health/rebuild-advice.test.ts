@@ -1,12 +1,12 @@
 // When `dcosctl check` suggests to rebuild ZooKeeper on one master.
 import { expect, test } from 'vitest'
-import { runHealthChecks, selectChecks } from '../../../src/health/check.ts'
-import { rebuildAdvice } from '../../../src/health/rebuild-advice.ts'
-import { type FakeWorld, fakeWorld } from '../../utils/fake-world.ts'
+import { runHealthChecks, selectHealthChecks } from '../../../src/health/check.ts'
+import { suggestZookeeperRebuild } from '../../../src/health/rebuild-advice.ts'
+import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
 
-const three = () => fakeWorld({ file: { zookeeper: { sessionTimeout: '0.2s' } } })
-const advice = async ({ world }: FakeWorld) =>
-  rebuildAdvice(world, await runHealthChecks(world, selectChecks('zookeeper-quorum', false)))
+const three = () => fakeContext({ file: { zookeeper: { sessionTimeout: '0.2s' } } })
+const advice = async ({ ctx }: FakeContext) =>
+  suggestZookeeperRebuild(ctx, await runHealthChecks(ctx, selectHealthChecks('zookeeper-quorum', false)))
 
 test('where it is down on one master, the command names that one', async () => {
   const fake = three()
@@ -25,8 +25,8 @@ test('not where all are healthy, two are down, or the whole master is', async ()
   for (const fake of [three(), twoDown, masterDown]) expect(await advice(fake)).toEqual([])
 })
 
-const remedyOf = async ({ world }: FakeWorld) =>
-  (await runHealthChecks(world, selectChecks('zookeeper-quorum', false)))[0]?.remedy
+const remedyOf = async ({ ctx }: FakeContext) =>
+  (await runHealthChecks(ctx, selectHealthChecks('zookeeper-quorum', false)))[0]?.remedy
 
 test.each([
   ['closed', 'full=/var/lib', 'free space on m2'],

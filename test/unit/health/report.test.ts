@@ -1,25 +1,30 @@
 // How the answers of the health checks are asked for and shown.
 import { stripVTControlCharacters } from 'node:util'
 import { describe, expect, test } from 'vitest'
-import { type CheckResult, runHealthChecks, selectChecks } from '../../../src/health/check.ts'
-import { checkFailure, checkTable, explainCheck, findingsPage } from '../../../src/health/report.ts'
-import { fakeWorld } from '../../utils/fake-world.ts'
+import { type CheckResult, runHealthChecks, selectHealthChecks } from '../../../src/health/check.ts'
+import {
+  explainHealthCheck,
+  failedChecksError,
+  formatCheckTable,
+  formatFindingsPage,
+} from '../../../src/health/report.ts'
+import { fakeContext } from '../../utils/fake-world.ts'
 
-const all = selectChecks(undefined, false)
+const all = selectHealthChecks(undefined, false)
 
 describe('asking', () => {
   test('a healthy cluster passes every check, in their order', async () => {
-    const checks = await runHealthChecks(fakeWorld().world, all)
+    const checks = await runHealthChecks(fakeContext().ctx, all)
 
     expect(checks.map(({ id, healthy }) => [id, healthy])).toEqual(all.map(({ id }) => [id, true]))
-    expect(checkFailure('orchard', checks, 'error')).toBeUndefined()
+    expect(failedChecksError('orchard', checks, 'error')).toBeUndefined()
   })
 
   test('a Mesos that has not recovered hides nothing of the others, and the masters are asked for their version', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.node('m1').mesos = 'elected-not-recovered'
 
-    const checks = await runHealthChecks(fake.world, all)
+    const checks = await runHealthChecks(fake.ctx, all)
 
     expect(checks.filter(({ healthy }) => !healthy).map(({ id }) => id)).toEqual([
       'one-mesos-leader',
@@ -29,12 +34,12 @@ describe('asking', () => {
   })
 
   test('a check that got no answer is unknown, one that saw something wrong has failed', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     for (const name of ['m2', 'm3']) fake.node(name).zookeeper = 'refuses-word'
     fake.marathon.deployments.push({ id: 'd1', affectedApps: [], affectedPods: ['/pod'] })
 
-    const checks = await runHealthChecks(fake.world, all)
-    const failure = checkFailure('orchard', checks, 'error')
+    const checks = await runHealthChecks(fake.ctx, all)
+    const failure = failedChecksError('orchard', checks, 'error')
 
     const wrong = checks.filter(({ healthy }) => !healthy)
     expect(wrong.map(({ id, unknown }) => [id, unknown])).toEqual([
@@ -42,7 +47,7 @@ describe('asking', () => {
       ['no-deployments', undefined],
       ['zookeeper-same-data', true],
     ])
-    expect(checkTable(wrong, false)).toMatch(
+    expect(formatCheckTable(wrong, false)).toMatch(
       /^UNKNOWN +zookeeper-quorum(?:.|\n)*^FAILED +no-deployments +1 running, for \/pod$/m,
     )
     expect(failure?.message).toBe(
@@ -52,25 +57,25 @@ describe('asking', () => {
   })
 
   test('an agent that was drained has a version while it runs', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     for (const name of ['a1', 'a2']) fake.agent(name).drain = 'DRAINED'
     fake.node('a1').version = '2.2.1'
     fake.node('a2').reachable = false
 
-    const [check] = await runHealthChecks(fake.world, selectChecks('one-version', false))
+    const [check] = await runHealthChecks(fake.ctx, selectHealthChecks('one-version', false))
 
     expect(check?.saw).toBe('2.1.1 on a3, m1 to m3; 2.2.1 on a1')
   })
 
   test('a name that is no check is refused with those that are', () => {
-    expect(() => selectChecks('one-leader', false)).toThrow(
+    expect(() => selectHealthChecks('one-leader', false)).toThrow(
       expect.objectContaining({
         message: 'There is no check named one-leader.',
         exitCode: 2,
         next: [expect.stringContaining('all-serving, zookeeper-quorum')],
       }),
     )
-    expect(selectChecks('one-version', false).map(({ id }) => id)).toEqual(['one-version'])
+    expect(selectHealthChecks('one-version', false).map(({ id }) => id)).toEqual(['one-version'])
   })
 })
 
@@ -89,7 +94,7 @@ describe('showing', () => {
   }
 
   test.each([false, true])('the table fits 80 columns, colours or not (%s), and loses no word', colours => {
-    const shown = checkTable([long, { ...long, id: 'one-version', healthy: true }], colours)
+    const shown = formatCheckTable([long, { ...long, id: 'one-version', healthy: true }], colours)
     const plain = stripVTControlCharacters(shown)
 
     for (const line of plain.split('\n')) expect(line.length, line).toBeLessThanOrEqual(80)
@@ -102,7 +107,7 @@ describe('showing', () => {
   test('of the long list only findings are shown, the worst first, with what to do where the error does not say it', () => {
     const mild = { ...long, id: 'capacity', severity: 'warning' as const, saw: '95 % in use', remedy: 'add agents' }
     const bad = { ...long, saw: 'a1 not active' }
-    const page = findingsPage([{ ...long, healthy: true }, mild, bad, { ...bad, id: 'capacity' }], 'error', false)
+    const page = formatFindingsPage([{ ...long, healthy: true }, mild, bad, { ...bad, id: 'capacity' }], 'error', false)
 
     expect(page.split('\n')).toEqual([
       '          check                seen',
@@ -119,20 +124,20 @@ describe('showing', () => {
   })
 
   test('an explanation says what to do where that does not depend on what is found', () => {
-    const explained = (id: string) => selectChecks(id, false).map(explainCheck).join()
+    const explained = (id: string) => selectHealthChecks(id, false).map(explainHealthCheck).join()
 
     expect(explained('disk-space')).toContain('\nWhat to do: see what fills it:  dcosctl disk\n')
     expect(explained('apps-healthy')).not.toContain('What to do')
   })
 
   test('the ending names each failed check and each remedy once', () => {
-    const ending = checkFailure(
+    const error = failedChecksError(
       'orchard',
       [long, { ...long, id: 'one-version' }, { ...long, id: 'all-serving', healthy: true }],
       'error',
     )
 
-    expect(ending).toMatchObject({
+    expect(error).toMatchObject({
       exitCode: 3,
       message: '2 of 3 checks failed on orchard: agents-registered, one-version.',
       state: 'Nothing was changed: checks only read.',
@@ -143,6 +148,6 @@ describe('showing', () => {
   test('checks that got no answer still end with something to type', () => {
     const silent = { ...long, remedy: null }
 
-    expect(checkFailure('orchard', [silent], 'error')?.next).toEqual(['see the whole cluster:  dcosctl status'])
+    expect(failedChecksError('orchard', [silent], 'error')?.next).toEqual(['see the whole cluster:  dcosctl status'])
   })
 })

@@ -1,18 +1,18 @@
 // What may pass by itself is looked at again before it is an alarm.
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { runHealthChecks, selectChecks } from '../../../src/health/check.ts'
+import { runHealthChecks, selectHealthChecks } from '../../../src/health/check.ts'
 import { healthChecks } from '../../../src/health/checks/index.ts'
-import { fakeWorld } from '../../utils/fake-world.ts'
+import { fakeContext } from '../../utils/fake-world.ts'
 
 // Answers of a master are shared for half a second.
 beforeEach(() => void vi.useFakeTimers({ toFake: ['performance'] }))
 afterEach(() => void vi.useRealTimers())
 
-const asked = selectChecks('one-mesos-leader', false)
+const asked = selectHealthChecks('one-mesos-leader', false)
 
 /** No master leads until so many looks were taken. */
 function election(ends: number) {
-  const fake = fakeWorld()
+  const fake = fakeContext()
   fake.node('m1').mesos = 'standby'
   const waits: number[] = []
   const wait = async (seconds: number) => {
@@ -26,7 +26,7 @@ function election(ends: number) {
 test('an election that ends in time is no finding', async () => {
   const { fake, waits, wait } = election(2)
 
-  const [found] = await runHealthChecks(fake.world, asked, undefined, wait)
+  const [found] = await runHealthChecks(fake.ctx, asked, undefined, wait)
 
   expect(found).toMatchObject({ healthy: true, saw: 'm2 leads' })
   expect(waits).toEqual([10, 10])
@@ -35,7 +35,7 @@ test('an election that ends in time is no finding', async () => {
 test('a leader that stays away is one, and the finding says how long it was looked for', async () => {
   const { fake, waits, wait } = election(3)
 
-  const [found] = await runHealthChecks(fake.world, asked, undefined, wait)
+  const [found] = await runHealthChecks(fake.ctx, asked, undefined, wait)
 
   expect(found).toMatchObject({ healthy: false, saw: 'no master is leading, 3 times in 20 s' })
   expect(waits).toEqual([10, 10])
@@ -43,7 +43,7 @@ test('a leader that stays away is one, and the finding says how long it was look
 
 test('who has no time for that gets the first answer', async () => {
   const { fake } = election(1)
-  const [found] = await runHealthChecks(fake.world, asked)
+  const [found] = await runHealthChecks(fake.ctx, asked)
   expect(found).toMatchObject({ healthy: false, saw: 'no master is leading' })
 })
 

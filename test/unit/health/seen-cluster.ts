@@ -1,13 +1,13 @@
 // A cluster as the health checks observe it: healthy until a test says otherwise. Nothing in it is a real service.
 
-import type { App } from '../../../src/clients/marathon/marathon.ts'
-import type { AgentInBrief } from '../../../src/clients/mesos/cluster-in-brief.ts'
+import type { MarathonAppStatus } from '../../../src/clients/marathon/marathon.ts'
+import type { MesosAgentSummary } from '../../../src/clients/mesos/cluster-in-brief.ts'
 import { parseMntr } from '../../../src/clients/zookeeper/session/four-letter.ts'
-import type { NodeHost } from '../../../src/cluster/dcos/node-host.ts'
-import { zookeeperTransactions } from '../../../src/cluster/dcos/service-data.ts'
-import type { Observed } from '../../../src/health/observed.ts'
+import type { HostFacts } from '../../../src/cluster/dcos/node-host.ts'
+import { zookeeperTransactionsDir } from '../../../src/cluster/dcos/service-data.ts'
+import type { ClusterObserver } from '../../../src/health/observed.ts'
 import type { Manifest } from '../../../src/store/manifest.ts'
-import { fakeWorld } from '../../utils/fake-world.ts'
+import { fakeContext } from '../../utils/fake-world.ts'
 import { contentOf } from '../store/content-of.ts'
 import { assessed } from '../store/list-backups.ts'
 
@@ -16,12 +16,12 @@ export interface Seen extends Omit<Answers, 'masterHosts'> {
   readonly mntr: Readonly<Record<string, string | number>>
   readonly metrics: Readonly<Record<string, number>>
   readonly flags: Readonly<Record<string, string>>
-  readonly host: NodeHost
+  readonly host: HostFacts
   readonly hostTrouble?: string
   readonly stepProblem?: string
   /** Versions of Docker, a master each. */
   readonly dockers?: readonly string[]
-  readonly agents: readonly AgentInBrief[]
+  readonly agents: readonly MesosAgentSummary[]
   readonly lostFrameworks: readonly string[]
   readonly certificate: Date | string
   readonly backup: Manifest | undefined
@@ -37,13 +37,16 @@ type Plain =
   | 'damagedBackups'
   | 'stores'
   | 'nightly'
-type Answers = { readonly [K in Plain]: Awaited<ReturnType<Observed[K]>> } & Pick<Observed, 'masters' | 'past'>
+type Answers = { readonly [K in Plain]: Awaited<ReturnType<ClusterObserver[K]>> } & Pick<
+  ClusterObserver,
+  'masters' | 'past'
+>
 
 const now = Date.parse('2026-11-20T03:00:00Z')
 export const ago = (minutes: number): Date => new Date(now - minutes * 60_000)
 export const inDays = (days: number): Date => new Date(now + days * 86_400_000)
 
-export const agent = (hostname: string, cpus: number): AgentInBrief => ({
+export const agent = (hostname: string, cpus: number): MesosAgentSummary => ({
   hostname,
   attributes: ['rack'],
   deactivated: false,
@@ -52,7 +55,7 @@ export const agent = (hostname: string, cpus: number): AgentInBrief => ({
   reserved: { slave_public: { cpus: 3, mem: 15_000, disk: 0 }, kafka: { cpus: 1, mem: 2048, disk: 0 } },
 })
 
-export const app = (more: Partial<App> = {}): App => ({
+export const app = (more: Partial<MarathonAppStatus> = {}): MarathonAppStatus => ({
   id: '/web',
   instances: 3,
   tasksRunning: 3,
@@ -150,7 +153,7 @@ export const healthy: Seen = {
     kernelMemory: 0,
     disks: [
       { folder: '/', mount: '/', ...disk },
-      { folder: zookeeperTransactions, mount: '/var/lib/dcos', ...disk },
+      { folder: zookeeperTransactionsDir, mount: '/var/lib/dcos', ...disk },
     ],
     authorities: [{ subject: 'CN=DC/OS', until: inDays(3000) }],
     hasUsualPassword: false,
@@ -180,7 +183,7 @@ export const healthy: Seen = {
   past: [],
 }
 
-export function observed(seen: Seen): Observed {
+export function observed(seen: Seen): ClusterObserver {
   const { masters, mntr, metrics, flags, host, hostTrouble, agents, lostFrameworks, certificate, backup } = seen
   const text = Object.entries(mntr).map(([key, value]) => `${key}\t${value}\n`)
   const ofEach = <T>(value: T) => masters.map(node => ({ node, value }))
@@ -191,7 +194,7 @@ export function observed(seen: Seen): Observed {
         : { node, trouble: hostTrouble },
     )
   return {
-    world: fakeWorld({ masters: 5 }).world,
+    ctx: fakeContext({ masters: 5 }).ctx,
     masters,
     servers: async () => ofEach({ mode: 'follower', zxid: 1n, version: '3.4.14', znodes: Number(mntr.zk_znode_count) }),
     memberHosts: async () => [],

@@ -4,12 +4,12 @@
 import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
 import type { ClusterStatus } from '../../../src/health/cluster-status.ts'
-import { oneLook, statusOfCluster } from '../../../src/health/status.ts'
-import { statusPage } from '../../../src/health/status-page.ts'
-import { backupWriter } from '../../../src/store/backup-writer.ts'
-import { once } from '../../../src/store/bytes.ts'
-import { directoryStore } from '../../../src/store/directory.ts'
-import { fakeWorld } from '../../utils/fake-world.ts'
+import { getClusterStatus, startStatusQuery } from '../../../src/health/status.ts'
+import { formatStatusPage } from '../../../src/health/status-page.ts'
+import { createBackupWriter } from '../../../src/store/backup-writer.ts'
+import { bytesToStream } from '../../../src/store/bytes.ts'
+import { createDirectoryStore } from '../../../src/store/directory.ts'
+import { fakeContext } from '../../utils/fake-world.ts'
 import { scratch } from '../../utils/scratch.ts'
 import { ownKey } from '../../utils/signing.ts'
 import { contentOf } from '../store/content-of.ts'
@@ -54,7 +54,7 @@ const well: ClusterStatus = {
 }
 
 test('a cluster that is well fits one page', () => {
-  expect(statusPage(well, now)).toMatchInlineSnapshot(`
+  expect(formatStatusPage(well, now)).toMatchInlineSnapshot(`
     "orchard (aa11bb22-0000-4000-8000-00000000cafe)
 
     master     address          DC/OS     ZooKeeper   Mesos                Marathon
@@ -72,7 +72,7 @@ test('a cluster that is well fits one page', () => {
 })
 
 test('who is not well is named', () => {
-  const page = statusPage(
+  const page = formatStatusPage(
     {
       ...well,
       agents: {
@@ -107,7 +107,7 @@ test('a master that refuses the login may lead: nobody says that there is no quo
   const refused = { ...m2, version: trouble, zookeeper: trouble, mesos: trouble }
   const asked = { ...m1, mesos: { value: 'standby' } }
 
-  const page = statusPage({ ...well, masters: [asked, { ...asked, name: 'm3' }, refused] }, now)
+  const page = formatStatusPage({ ...well, masters: [asked, { ...asked, name: 'm3' }, refused] }, now)
 
   expect(page).toMatch(/^Quorum .*; Mesos 2 of 3, 1 unknown$/m)
 })
@@ -119,7 +119,7 @@ test('the cause and what to type stand first, and its symptom is marked below', 
   ]
   const masters = [{ ...master, zookeeper: { trouble: 'no answer' }, marathon: { trouble: 'it answers with 500' } }]
 
-  const page = statusPage({ ...well, masters, causes, next }, now)
+  const page = formatStatusPage({ ...well, masters, causes, next }, now)
 
   expect(page.split('\n').slice(0, 3)).toEqual(['ZooKeeper on m1 is frozen.', 'Try this:', `  * ${next[0]}`])
   expect(page).toContain('  m1: no answer (cause: frozen)\n  m1: it answers with 500\n')
@@ -128,24 +128,24 @@ test('the cause and what to type stand first, and its symptom is marked below', 
 test('a majority without a leader is not called "no quorum"', () => {
   const masters = [{ value: 'standby' }, { value: 'standby' }, { trouble: 'refused', isDown: true as const }]
 
-  expect(statusPage({ ...well, masters: masters.map(mesos => ({ ...master, mesos })) }, now)).toContain(
+  expect(formatStatusPage({ ...well, masters: masters.map(mesos => ({ ...master, mesos })) }, now)).toContain(
     'Mesos 2 of 3, NO LEADER',
   )
 })
 
 test('while a login hangs, the others are shown, and that master has not answered yet', async () => {
-  const { world } = fakeWorld({ file: { zookeeper: { sessionTimeout: '0.2s' } } })
+  const { ctx } = fakeContext({ file: { zookeeper: { sessionTimeout: '0.2s' } } })
   const login = Promise.withResolvers<void>()
   const host = async (name: string) =>
-    (name === 'm2' ? login.promise : Promise.resolve()).then(() => world.hosts.host(name))
-  const { whole, soFar } = oneLook({ ...world, hosts: { ...world.hosts, host } }, now)
+    (name === 'm2' ? login.promise : Promise.resolve()).then(() => ctx.hosts.host(name))
+  const { whole, soFar } = startStatusQuery({ ...ctx, hosts: { ...ctx.hosts, host } }, now)
 
   await expect
-    .poll(async () => statusPage(await soFar(), now))
+    .poll(async () => formatStatusPage(await soFar(), now))
     .toMatch(/^m2 has not answered yet\..*\nm3 +\S+ +2\.1\.1/s)
   login.resolve()
 
-  expect(statusPage(await whole, now)).not.toContain('yet')
+  expect(formatStatusPage(await whole, now)).not.toContain('yet')
 })
 
 test('the newest good backup is shown with what it can no longer restore, and newer bad ones with why', () => {
@@ -155,7 +155,7 @@ test('the newest good backup is shown with what it can no longer restore, and ne
   }))
   const limits = ["ZooKeeper as a whole can't be restored now."]
 
-  const page = statusPage(
+  const page = formatStatusPage(
     {
       ...well,
       backup: { value: { newest: { ...newest, limits, isOutdated: true }, apps: null, passedOver } },
@@ -173,24 +173,24 @@ test('the newest good backup is shown with what it can no longer restore, and ne
 })
 
 test('after an upgrade `status` asks for a new backup until there is one', async () => {
-  const store = directoryStore(scratch())
-  const fake = fakeWorld({ store, file: { zookeeper: { sessionTimeout: '0.2s' } } })
+  const store = createDirectoryStore(scratch())
+  const fake = fakeContext({ store, file: { zookeeper: { sessionTimeout: '0.2s' } } })
   const take = async (backup: string, version: string) => {
-    const { cluster } = fake.world.file
-    const writer = backupWriter({ store, cluster, backup, encryption: 'none', readBack: true, signedBy: ownKey })
-    await writer.object('zookeeper/files.tar', once(Buffer.from('x')), () => contentOf('zookeeper-files'))
-    await writer.object('nodes/m1.tar', once(Buffer.from('x')), () => contentOf('node-files', { version }))
+    const { cluster } = fake.ctx.file
+    const writer = createBackupWriter({ store, cluster, backup, encryption: 'none', readBack: true, signedBy: ownKey })
+    await writer.object('zookeeper/files.tar', bytesToStream(Buffer.from('x')), () => contentOf('zookeeper-files'))
+    await writer.object('nodes/m1.tar', bytesToStream(Buffer.from('x')), () => contentOf('node-files', { version }))
     await writer.commit(circumstances)
   }
   await take('2026-11-19T020000Z-1111', '2.1.1')
   for (const name of fake.masters) fake.node(name).version = '2.2.1'
 
   fake.node('m1').version = '2.1.1'
-  const between = statusPage(await statusOfCluster(fake.world, now), now)
+  const between = formatStatusPage(await getClusterStatus(fake.ctx, now), now)
   fake.node('m1').version = '2.2.1'
-  const before = statusPage(await statusOfCluster(fake.world, now), now)
+  const before = formatStatusPage(await getClusterStatus(fake.ctx, now), now)
   await take('2026-11-20T020000Z-2222', '2.2.1')
-  const after = statusPage(await statusOfCluster(fake.world, now), now)
+  const after = formatStatusPage(await getClusterStatus(fake.ctx, now), now)
 
   expect(between).toContain('the masters run 2.1.1 and 2.2.1')
   expect(between).not.toContain('take a new backup')
@@ -200,25 +200,25 @@ test('after an upgrade `status` asks for a new backup until there is one', async
 })
 
 test('each look lists the store once', async () => {
-  const store = directoryStore(scratch())
+  const store = createDirectoryStore(scratch())
   const list = vi.spyOn(store, 'list')
-  const { world } = fakeWorld({
+  const { ctx } = fakeContext({
     store,
     file: { store: { directory: store.where }, zookeeper: { sessionTimeout: '0.2s' } },
   })
 
-  expect(await statusOfCluster(world, now)).toMatchObject({ stores: { value: [{ name: 'main' }] } })
-  await statusOfCluster(world, now)
+  expect(await getClusterStatus(ctx, now)).toMatchObject({ stores: { value: [{ name: 'main' }] } })
+  await getClusterStatus(ctx, now)
 
   expect(list.mock.calls.filter(([prefix]) => prefix === 'orchard/')).toHaveLength(2)
 })
 
 test('with everything in trouble each part says its own, and nobody is said to lead nothing', async () => {
-  const store = directoryStore(join(scratch(), 'not-mounted'))
-  const fake = fakeWorld({ store, file: { zookeeper: { sessionTimeout: '0.2s' } } })
+  const store = createDirectoryStore(join(scratch(), 'not-mounted'))
+  const fake = fakeContext({ store, file: { zookeeper: { sessionTimeout: '0.2s' } } })
   for (const name of [...fake.masters, 'a1', 'a2', 'a3']) fake.node(name).reachable = false
 
-  const page = statusPage(await statusOfCluster(fake.world), now)
+  const page = formatStatusPage(await getClusterStatus(fake.ctx), now)
 
   for (const name of fake.masters) {
     expect(page).toMatch(new RegExp(`^${name} +127\\.0\\.0\\.1\\d +\\? +\\? +\\? +\\?$`, 'm'))
@@ -232,21 +232,21 @@ test('with everything in trouble each part says its own, and nobody is said to l
 })
 
 test('pods are watched, but none stands in for an app that a backup has', async () => {
-  const fake = fakeWorld({ file: { zookeeper: { sessionTimeout: '0.2s' } } })
+  const fake = fakeContext({ file: { zookeeper: { sessionTimeout: '0.2s' } } })
   fake.marathon.pods = [{ id: '/pod', status: 'DEGRADED', instances: [{ status: 'STAGING' }] }]
 
-  const { apps } = await statusOfCluster(fake.world)
+  const { apps } = await getClusterStatus(fake.ctx)
 
   expect(apps).toMatchObject({ value: { all: 1, pods: 1, unhealthy: ['/pod'] } })
 })
 
 test('an elected master whose registry is not recovered does not lead, and its log is said to be behind', async () => {
-  const fake = fakeWorld({ file: { zookeeper: { sessionTimeout: '0.2s' } } })
+  const fake = fakeContext({ file: { zookeeper: { sessionTimeout: '0.2s' } } })
   fake.node('m1').mesos = 'elected-not-recovered'
   fake.node('m2').recovered = false
   for (const name of fake.masters) fake.node(name).zookeeper = 'closed'
 
-  const { masters } = await statusOfCluster(fake.world)
+  const { masters } = await getClusterStatus(fake.ctx)
 
   expect(masters[0]).toMatchObject({ leads: ['marathon'], mesos: { value: 'not recovered' } })
   expect(masters[1]).toMatchObject({ leads: [], mesos: { value: 'standby, not recovered' } })
@@ -256,17 +256,17 @@ test.each([
   ['closed', 'ZooKeeper 1 of 3, NO QUORUM'],
   ['refuses-word', 'ZooKeeper 1 of 3, 2 unknown'],
 ] as const)('of two servers that are %s it says what is known: %s', async (how, quorum) => {
-  const fake = fakeWorld({ file: { zookeeper: { sessionTimeout: '0.2s' } } })
+  const fake = fakeContext({ file: { zookeeper: { sessionTimeout: '0.2s' } } })
   for (const name of ['m2', 'm3']) fake.node(name).zookeeper = how
 
-  expect(statusPage(await statusOfCluster(fake.world), now)).toContain(quorum)
+  expect(formatStatusPage(await getClusterStatus(fake.ctx), now)).toContain(quorum)
 })
 
 test('a Marathon that is down does not look like a standby', async () => {
-  const fake = fakeWorld({ file: { zookeeper: { sessionTimeout: '0.2s' } } })
+  const fake = fakeContext({ file: { zookeeper: { sessionTimeout: '0.2s' } } })
   fake.node('m3').faults.marathon = 'closed'
 
-  const page = statusPage(await statusOfCluster(fake.world), now)
+  const page = formatStatusPage(await getClusterStatus(fake.ctx), now)
 
   expect(page).toMatch(/^m2 .* standby$/m)
   expect(page).toMatch(/^m3 .* down$/m)

@@ -2,19 +2,19 @@
 // @module-tag slow
 import { expect, onTestFinished, test } from 'vitest'
 import { watchStatus } from '../../../src/health/watch.ts'
-import { directoryStore } from '../../../src/store/directory.ts'
+import { createDirectoryStore } from '../../../src/store/directory.ts'
 import { until } from '../../lab/deadline.ts'
-import { fakeWorld } from '../../utils/fake-world.ts'
+import { fakeContext } from '../../utils/fake-world.ts'
 import { scratch } from '../../utils/scratch.ts'
 import { fakeTerminal } from '../cli/progress/fake-terminal.ts'
 
 /** A page that is open until the test ends; `quit` is Ctrl-C. */
 function openPage() {
-  const fake = fakeWorld({ store: directoryStore(scratch()), file: { zookeeper: { sessionTimeout: '0.2s' } } })
+  const fake = fakeContext({ store: createDirectoryStore(scratch()), file: { zookeeper: { sessionTimeout: '0.2s' } } })
   const terminal = fakeTerminal(80, 24)
   const stop = new AbortController()
   onTestFinished(() => stop.abort())
-  const ended = watchStatus(fake.world, terminal.stream, 0.2, { stop: stop.signal, off: () => {} })
+  const ended = watchStatus(fake.ctx, terminal.stream, 0.2, { stop: stop.signal, off: () => {} })
   const shows = (text: RegExp) => until(`${text} on the page`, 10, () => text.test(terminal.lines().join('\n')))
   const quit = () => {
     stop.abort()

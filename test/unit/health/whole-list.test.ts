@@ -2,12 +2,12 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { runHealthChecks, selectChecks } from '../../../src/health/check.ts'
+import { runHealthChecks, selectHealthChecks } from '../../../src/health/check.ts'
 import { healthChecks } from '../../../src/health/checks/index.ts'
-import { backupWriter } from '../../../src/store/backup-writer.ts'
-import { once } from '../../../src/store/bytes.ts'
-import { directoryStore } from '../../../src/store/directory.ts'
-import { type FakeWorld, fakeWorld } from '../../utils/fake-world.ts'
+import { createBackupWriter } from '../../../src/store/backup-writer.ts'
+import { bytesToStream } from '../../../src/store/bytes.ts'
+import { createDirectoryStore } from '../../../src/store/directory.ts'
+import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
 import { scratch } from '../../utils/scratch.ts'
 import { ownKey } from '../../utils/signing.ts'
 import { contentOf } from '../store/content-of.ts'
@@ -16,13 +16,13 @@ import { circumstances } from '../store/sample-backup.ts'
 /** Without earlier numbers, trends are not asked. */
 const checklist = healthChecks.filter(({ overTime, onRequest }) => !overTime && !onRequest)
 
-const findings = async ({ world }: FakeWorld) =>
-  (await runHealthChecks(world, checklist)).flatMap(({ id, healthy, severity, saw }) =>
+const findings = async ({ ctx }: FakeContext) =>
+  (await runHealthChecks(ctx, checklist)).flatMap(({ id, healthy, severity, saw }) =>
     healthy ? [] : [`${severity} ${id}: ${saw}`],
   )
 
 test('a healthy cluster has only findings that are true of it', async () => {
-  expect(await findings(fakeWorld({ store: directoryStore(scratch()) }))).toMatchInlineSnapshot(`
+  expect(await findings(fakeContext({ store: createDirectoryStore(scratch()) }))).toMatchInlineSnapshot(`
     [
       "warning number-of-masters: 3 masters",
       "note znode-size: can't tell: there is no backup that says it",
@@ -39,15 +39,15 @@ test('a healthy cluster has only findings that are true of it', async () => {
 
 test('a damaged backup is an error, although an older one is good, until there is a newer one', async () => {
   const root = scratch()
-  const store = directoryStore(root)
-  const fake = fakeWorld({ store })
-  const { cluster } = fake.world.file
+  const store = createDirectoryStore(root)
+  const fake = fakeContext({ store })
+  const { cluster } = fake.ctx.file
   const take = async (backup: string) => {
-    const writer = backupWriter({ store, cluster, backup, encryption: 'none', readBack: true, signedBy: ownKey })
-    await writer.object('mesos/state.json', once(Buffer.from('{}')), () => contentOf('mesos-state'))
+    const writer = createBackupWriter({ store, cluster, backup, encryption: 'none', readBack: true, signedBy: ownKey })
+    await writer.object('mesos/state.json', bytesToStream(Buffer.from('{}')), () => contentOf('mesos-state'))
     await writer.commit(circumstances)
   }
-  const ask = async () => (await runHealthChecks(fake.world, selectChecks('backup-intact', false)))[0]
+  const ask = async () => (await runHealthChecks(fake.ctx, selectHealthChecks('backup-intact', false)))[0]
   await take('2026-11-18T020000Z-1111')
   await take('2026-11-19T020000Z-2222')
 
@@ -63,25 +63,25 @@ test('a damaged backup is an error, although an older one is good, until there i
 })
 
 test('of thousands of agents only a few are logged in to', async () => {
-  const fake = fakeWorld({ agents: 2000 })
+  const fake = fakeContext({ agents: 2000 })
   const asked = new Set<string>()
   const hosts = {
-    ...fake.world.hosts,
+    ...fake.ctx.hosts,
     host: (name: string) => {
       asked.add(name)
-      return fake.world.hosts.host(name)
+      return fake.ctx.hosts.host(name)
     },
   }
 
-  const [verdict] = await runHealthChecks({ ...fake.world, hosts }, selectChecks('one-version', false))
+  const [verdict] = await runHealthChecks({ ...fake.ctx, hosts }, selectHealthChecks('one-version', false))
 
   expect(verdict).toMatchObject({ healthy: true, saw: '2.1.1 on 53 of 53 nodes; 1950 more agents not checked' })
   expect(asked.size).toBe(53)
 })
 
 test('a master that is down is a finding of few checks, not of all', async () => {
-  const before = await findings(fakeWorld({ store: directoryStore(scratch()) }))
-  const fake = fakeWorld({ store: directoryStore(scratch()) })
+  const before = await findings(fakeContext({ store: createDirectoryStore(scratch()) }))
+  const fake = fakeContext({ store: createDirectoryStore(scratch()) })
   fake.node('m3').reachable = false
 
   expect((await findings(fake)).filter(finding => !before.includes(finding))).toMatchInlineSnapshot(`

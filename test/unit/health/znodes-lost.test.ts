@@ -1,17 +1,17 @@
 // A ZooKeeper that came back empty is reported by check and status, by the next backup, and by a restore of that one.
 import { expect, test, vi } from 'vitest'
-import type { World } from '../../../src/cluster/context/world.ts'
-import { newestBackup } from '../../../src/cluster/discovery/newest-backup.ts'
-import { runHealthChecks, selectChecks } from '../../../src/health/check.ts'
-import { ensemblePage, ensembleStatus } from '../../../src/health/ensemble-status.ts'
+import type { ClusterContext } from '../../../src/cluster/context/world.ts'
+import { findNewestBackup } from '../../../src/cluster/discovery/newest-backup.ts'
+import { runHealthChecks, selectHealthChecks } from '../../../src/health/check.ts'
+import { formatEnsembleStatus, getEnsembleStatus } from '../../../src/health/ensemble-status.ts'
 import { findSilentFailures } from '../../../src/health/silent-failures.ts'
-import { statusOfCluster } from '../../../src/health/status.ts'
+import { getClusterStatus } from '../../../src/health/status.ts'
 import { describeZnodeLoss } from '../../../src/health/znodes-lost.ts'
-import { requireRestorable } from '../../../src/operations/restore/bad-backup.ts'
-import { backupWriter } from '../../../src/store/backup-writer.ts'
-import { once } from '../../../src/store/bytes.ts'
-import { directoryStore } from '../../../src/store/directory.ts'
-import { fakeWorld } from '../../utils/fake-world.ts'
+import { checkBackupRestorable } from '../../../src/operations/restore/bad-backup.ts'
+import { createBackupWriter } from '../../../src/store/backup-writer.ts'
+import { bytesToStream } from '../../../src/store/bytes.ts'
+import { createDirectoryStore } from '../../../src/store/directory.ts'
+import { fakeContext } from '../../utils/fake-world.ts'
 import { scratch } from '../../utils/scratch.ts'
 import { ownKey } from '../../utils/signing.ts'
 import { fakeEnsemble } from '../cluster/ensemble/fake-ensemble.ts'
@@ -22,22 +22,22 @@ import { circumstances } from '../store/sample-backup.ts'
 // The fake servers open no session, in which the lock could be read.
 vi.mock(import('../../../src/cluster/lock/held.ts'), async original => ({
   ...(await original()),
-  lockHeld: async () => undefined,
+  findLockHolder: async () => undefined,
 }))
 
-function withStore(world: World): World {
+function withStore(ctx: ClusterContext): ClusterContext {
   const directory = scratch()
-  const store = directoryStore(directory)
-  return { ...world, file: { ...world.file, store: { directory } }, store: async () => store }
+  const store = createDirectoryStore(directory)
+  return { ...ctx, file: { ...ctx.file, store: { directory } }, store: async () => store }
 }
 
 /** Without `znodes` it has no ZooKeeper. */
-async function take(world: World, day: number, znodes?: number): Promise<string> {
-  const [store, { cluster }, backup] = [await world.store(), world.file, backupAt(`2026-11-${day}T02`)]
-  const writer = backupWriter({ store, cluster, backup, encryption: 'none', readBack: true, signedBy: ownKey })
+async function take(ctx: ClusterContext, day: number, znodes?: number): Promise<string> {
+  const [store, { cluster }, backup] = [await ctx.store(), ctx.file, backupAt(`2026-11-${day}T02`)]
+  const writer = createBackupWriter({ store, cluster, backup, encryption: 'none', readBack: true, signedBy: ownKey })
   const content =
     znodes === undefined ? contentOf('known-hosts') : contentOf('zookeeper-files', { znodes, exactAt: '0x900000001' })
-  await writer.object('zookeeper/files.tar', once(Buffer.from('x')), () => content)
+  await writer.object('zookeeper/files.tar', bytesToStream(Buffer.from('x')), () => content)
   await writer.commit(circumstances)
   return backup
 }
@@ -55,23 +55,23 @@ test.each([
 })
 
 const kinds = [
-  ['DC/OS', () => fakeWorld().world, statusOfCluster],
-  ['an ensemble', () => fakeEnsemble().world, ensembleStatus],
+  ['DC/OS', () => fakeContext().ctx, getClusterStatus],
+  ['an ensemble', () => fakeEnsemble().ctx, getEnsembleStatus],
 ] as const
 
 test.each(kinds)('check, check --all and status of %s say the same', async (_, open, status) => {
-  const world = withStore(open())
-  const checks = selectChecks(undefined, true, false, world.file.kind).filter(({ id }) => id === 'znodes-lost')
+  const ctx = withStore(open())
+  const checks = selectHealthChecks(undefined, true, false, ctx.file.kind).filter(({ id }) => id === 'znodes-lost')
   const look = async () => [
-    ...[...(await findSilentFailures(world)), ...(await status(world)).causes].flatMap(({ id, says }) =>
+    ...[...(await findSilentFailures(ctx)), ...(await status(ctx)).causes].flatMap(({ id, says }) =>
       id === 'znodes-lost' ? says : [],
     ),
-    ...(await runHealthChecks(world, checks)).flatMap(({ healthy, saw }) => (healthy ? [] : saw)),
+    ...(await runHealthChecks(ctx, checks)).flatMap(({ healthy, saw }) => (healthy ? [] : saw)),
   ]
-  await take(world, 19, 12)
+  await take(ctx, 19, 12)
   expect(await look()).toEqual([])
 
-  const backup = await take(world, 20, 90)
+  const backup = await take(ctx, 20, 90)
 
   expect(await look()).toEqual(
     Array(3).fill(expect.stringContaining(`had 90. Its zxid is lower than in backup ${backup}`)),
@@ -79,25 +79,25 @@ test.each(kinds)('check, check --all and status of %s say the same', async (_, o
 })
 
 test.each(kinds)('%s needs no store', async (_, open, status) => {
-  const world = open()
+  const ctx = open()
 
-  expect(await findSilentFailures(world)).toEqual([])
-  expect((await status(world)).causes.map(({ id }) => id)).not.toContain('znodes-lost')
+  expect(await findSilentFailures(ctx)).toEqual([])
+  expect((await status(ctx)).causes.map(({ id }) => id)).not.toContain('znodes-lost')
 })
 
 test('one member that is empty is no loss of the ensemble', async () => {
   const fake = fakeEnsemble()
-  const world = withStore(fake.world)
-  await take(world, 20, 500)
+  const ctx = withStore(fake.ctx)
+  await take(ctx, 20, 500)
   fake.member(3).znodes = 500
 
-  expect(await findSilentFailures(world)).toEqual([])
+  expect(await findSilentFailures(ctx)).toEqual([])
 })
 
 test('after a backup of the empty ensemble, status and a restore name the last one with the znodes', async () => {
-  const world = withStore(fakeEnsemble().world)
+  const ctx = withStore(fakeEnsemble().ctx)
   async function notesOfNewest() {
-    const { newest } = await newestBackup(world)
+    const { newest } = await findNewestBackup(ctx)
     if (!newest) throw new Error('there is no backup')
     const asked = {
       backup: newest.backup,
@@ -108,14 +108,14 @@ test('after a backup of the empty ensemble, status and a restore name the last o
       at: null,
       node: null,
     } as const
-    return requireRestorable(world, { command: 'restore', ...asked }, newest.manifest)
+    return checkBackupRestorable(ctx, { command: 'restore', ...asked }, newest.manifest)
   }
-  await take(world, 17, 510)
-  const full = await take(world, 18, 500)
+  await take(ctx, 17, 510)
+  const full = await take(ctx, 18, 500)
   expect(await notesOfNewest()).toEqual([])
-  await take(world, 19)
-  await take(world, 20, 12)
+  await take(ctx, 19)
+  await take(ctx, 20, 12)
 
   expect(await notesOfNewest()).toEqual([expect.stringContaining(`12 znodes, 500 in ${full}`)])
-  expect(ensemblePage(await ensembleStatus(world), new Date())).toContain(`dcosctl backup diff ${full}`)
+  expect(formatEnsembleStatus(await getEnsembleStatus(ctx), new Date())).toContain(`dcosctl backup diff ${full}`)
 })

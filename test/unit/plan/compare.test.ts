@@ -1,12 +1,12 @@
 // Whether a saved plan still is the one that would be made now: what is asked anew may differ, nothing else.
 import { describe, expect, test } from 'vitest'
-import { upgrade } from '../../../runbooks/upgrade.ts'
-import { planDifferences } from '../../../src/plan/compare.ts'
+import { buildUpgradePlan } from '../../../runbooks/upgrade.ts'
+import { listPlanDifferences } from '../../../src/plan/compare.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { parsePlan } from '../../../src/plan/dcos-plan.ts'
 import { factsOf, optionsFor, type Topology } from '../runbooks/facts.ts'
 
-const planFor = (topology: Topology): DcosPlan => upgrade(factsOf(topology), optionsFor(factsOf(topology)))
+const planFor = (topology: Topology): DcosPlan => buildUpgradePlan(factsOf(topology), optionsFor(factsOf(topology)))
 const plan = planFor({ masters: 3, agents: 4 })
 
 /** As somebody would who edits the file; read back as `upgrade PLANFILE` reads it. */
@@ -20,27 +20,27 @@ const stagesOf = ({ stages }: DcosPlan) => stages
 
 describe('a saved plan still holds', () => {
   test('when nothing has changed', () => {
-    expect(planDifferences(parsePlan(JSON.parse(JSON.stringify(plan))), plan)).toEqual([])
+    expect(listPlanDifferences(parsePlan(JSON.parse(JSON.stringify(plan))), plan)).toEqual([])
   })
 
   test('when other masters lead, so that the order and the backup’s sources are others', () => {
     const now = planFor({ masters: 3, agents: 4, leads: { zookeeper: 'm3', marathon: 'm2', mesos: 'm2' } })
 
     expect(JSON.stringify(now)).not.toBe(JSON.stringify(plan))
-    expect(planDifferences(plan, now)).toEqual([])
+    expect(listPlanDifferences(plan, now)).toEqual([])
   })
 
   test('when an app lacks tasks that it had', () => {
     const facts = factsOf({ masters: 3, agents: 4 })
     const apps = [{ id: '/web', instances: 3, running: 1, unhealthy: 0 }]
-    const now = upgrade({ ...facts, marathon: { ...facts.marathon, apps } }, optionsFor(facts))
+    const now = buildUpgradePlan({ ...facts, marathon: { ...facts.marathon, apps } }, optionsFor(facts))
 
     expect(JSON.stringify(now)).not.toBe(JSON.stringify(plan))
-    expect(planDifferences(plan, now)).toEqual([])
+    expect(listPlanDifferences(plan, now)).toEqual([])
   })
 
   test('when some nodes have been upgraded meanwhile', () => {
-    expect(planDifferences(plan, planFor({ masters: 3, agents: 4, upgraded: ['m2'] }))).toEqual([])
+    expect(listPlanDifferences(plan, planFor({ masters: 3, agents: 4, upgraded: ['m2'] }))).toEqual([])
   })
 })
 
@@ -52,7 +52,7 @@ describe('the new plan is the one that runs, so that a saved one still holds', (
     )
 
     expect(
-      planDifferences(
+      listPlanDifferences(
         { ...reworded, stages: stagesOf(reworded).map((stage, at) => ({ ...stage, id: `stage-${at}` })) },
         plan,
       ),
@@ -65,13 +65,13 @@ describe('the new plan is the one that runs, so that a saved one still holds', (
       parts: stage.parts.filter(({ kind }) => kind !== 'gate'),
     }))
 
-    expect(planDifferences({ ...plan, stages: withoutGates }, plan)).toEqual([])
+    expect(listPlanDifferences({ ...plan, stages: withoutGates }, plan)).toEqual([])
     for (const [from, to] of [
       ['"others":["m2","m3"]', '"others":["m2"]'],
       ['"within":900', '"within":999'],
     ] as const)
       expect(
-        planDifferences(
+        listPlanDifferences(
           edited(text => text.replaceAll(from, to)),
           plan,
         ),
@@ -81,7 +81,7 @@ describe('the new plan is the one that runs, so that a saved one still holds', (
 
 describe('a saved plan is refused', () => {
   test('when a node came or went', () => {
-    expect(planDifferences(plan, planFor({ masters: 3, agents: 5 })).join()).toContain('a5 is not in the plan')
+    expect(listPlanDifferences(plan, planFor({ masters: 3, agents: 5 })).join()).toContain('a5 is not in the plan')
   })
 
   test('when it lets more agents down at once, has other canaries, or forgives more failures', () => {
@@ -92,13 +92,13 @@ describe('a saved plan is refused', () => {
       ['"failures":0', '"failures":9', 'agents: budget: failures is 9 in the plan, and would be 0 now'],
     ] as const) {
       const wrong = edited(text => text.replaceAll(from, to))
-      expect(planDifferences(wrong, plan)).toContain(says)
+      expect(listPlanDifferences(wrong, plan)).toContain(says)
     }
   })
 
   test('when its backup was cut out', () => {
     const withoutBackup = { ...plan, stages: stagesOf(plan).filter(({ id }) => id !== 'backup') }
-    expect(planDifferences(withoutBackup, plan)).toEqual(['backup/take is not in the plan'])
+    expect(listPlanDifferences(withoutBackup, plan)).toEqual(['backup/take is not in the plan'])
   })
 
   test('when a check would no longer be asked at its place', () => {
@@ -111,7 +111,7 @@ describe('a saved plan is refused', () => {
       ),
     }))
 
-    expect(planDifferences(plan, { ...plan, stages: turned })).toContain(
+    expect(listPlanDifferences(plan, { ...plan, stages: turned })).toContain(
       'masters/m1/others-are-well is in the plan, and would not be asked there now',
     )
   })
@@ -119,21 +119,21 @@ describe('a saved plan is refused', () => {
   test('when a check could be overridden that could not', () => {
     const guarded = edited(text => text.replace('"kind":"gate"', '"noOverride":"the last copy","kind":"gate"'))
 
-    expect(planDifferences(guarded, plan)).toEqual([
+    expect(listPlanDifferences(guarded, plan)).toEqual([
       "preflight/all-serving can't be overridden in the plan, and could be now",
     ])
-    expect(planDifferences(plan, guarded)).toEqual([])
+    expect(listPlanDifferences(plan, guarded)).toEqual([])
   })
 
   test('when it is of another cluster, script or version', () => {
     expect(
-      planDifferences(
+      listPlanDifferences(
         edited(text => text.replaceAll('00cafe', '00beef')),
         plan,
       ).join(),
     ).toContain('the plan: cluster: id is aa11bb22-0000-4000-8000-00000000beef in the plan')
     expect(
-      planDifferences(
+      listPlanDifferences(
         edited(text => text.replaceAll('abab', 'cdcd')),
         plan,
       ).join(),

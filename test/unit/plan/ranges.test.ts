@@ -1,6 +1,6 @@
 // Long lists of nodes, in short.
 import { expect, test } from 'vitest'
-import { ranges } from '../../../src/plan/ranges.ts'
+import { collapseNameRanges } from '../../../src/plan/ranges.ts'
 
 test.each([
   [['a1', 'a2', 'a3', 'a4'], ['a1 to a4']],
@@ -25,5 +25,5 @@ test.each([
   ],
   [[], []],
 ])('%j is shown as %j', (names, shown) => {
-  expect(ranges(names)).toEqual(shown)
+  expect(collapseNameRanges(names)).toEqual(shown)
 })

@@ -4,8 +4,8 @@ import type { Action } from '../../../src/plan/actions.ts'
 import type { Check } from '../../../src/plan/checks.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { describeAction } from '../../../src/plan/describe.ts'
-import { planText } from '../../../src/plan/text.ts'
-import type { LanePart, Part } from '../../../src/plan/types.ts'
+import { formatPlan } from '../../../src/plan/text.ts'
+import type { LanePart, PlanPart } from '../../../src/plan/types.ts'
 import { gate, lane, rolling, stage, step } from '../../../src/plan/words.ts'
 
 const patience = { within: 90, every: 5, steady: 0 }
@@ -13,7 +13,7 @@ const script = { url: 'http://bootstrap/x.sh', sha256: 'ab'.repeat(32), from: '2
 const action: Action = { do: 'upgrade-node', node: 'm1', role: 'master', script }
 const check: Check = { ask: 'no-deployments' }
 
-const planOf = (parts: readonly Part<Action, Check>[], more: Partial<DcosPlan> = {}): DcosPlan => ({
+const planOf = (parts: readonly PlanPart<Action, Check>[], more: Partial<DcosPlan> = {}): DcosPlan => ({
   format: 1,
   runbook: 'upgrade',
   lock: 'changing',
@@ -27,7 +27,7 @@ const planOf = (parts: readonly Part<Action, Check>[], more: Partial<DcosPlan> =
 })
 
 test('what was accepted is said with who and why, and what is to know', () => {
-  const shown = planText(
+  const shown = formatPlan(
     planOf([], {
       accepted: [{ what: 'undocumented path 2.0.0 to 2.2.1', by: 'ann@control-1', reason: 'tried in the lab' }],
       notes: ['Each master that leads costs a fail-over.'],
@@ -50,7 +50,7 @@ test('what is down on purpose is said with how it is brought back', () => {
     },
   ]
 
-  const lines = planText(planOf(parts))
+  const lines = formatPlan(planOf(parts))
     .split('\n')
     .map(line => line.trim())
 
@@ -63,7 +63,7 @@ test('what is down on purpose is said with how it is brought back', () => {
 
 test('a rolling says its rule, and names its nodes in short', () => {
   const rules = { order: 'as-listed', atMost: 2, canaries: 1, soak: 300, budget: { failures: 3 }, patience } as const
-  const shown = planText(
+  const shown = formatPlan(
     planOf([
       rolling(
         'agents',
@@ -84,7 +84,7 @@ describe('lines', () => {
   const long = `Upgrade ${Array.from({ length: 30 }, (_, index) => `node-${index}`).join(' ')}`
 
   test('fit 80 columns, and no word is lost', () => {
-    const shown = planText(planOf([step('upgrade', long, action)], { notes: [long] }))
+    const shown = formatPlan(planOf([step('upgrade', long, action)], { notes: [long] }))
 
     for (const line of shown.split('\n')) if (!line.includes('sha256')) expect(line.length).toBeLessThanOrEqual(80)
     expect(shown.match(/node-29/g)).toHaveLength(2)
@@ -93,7 +93,7 @@ describe('lines', () => {
   test('a word that is longer than a line stays whole, so that it can be copied', () => {
     const url = `http://bootstrap/${'x'.repeat(90)}`
 
-    expect(planText(planOf([step('upgrade', `Fetch ${url}`, action)]))).toContain(url)
+    expect(formatPlan(planOf([step('upgrade', `Fetch ${url}`, action)]))).toContain(url)
   })
 })
 

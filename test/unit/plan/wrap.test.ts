@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { points, wrap } from '../../../src/base/text/wrap.ts'
+import { formatBulletPoints, wrapText } from '../../../src/base/text/wrap.ts'
 
 test('lines break at spaces, what follows the first one is indented, and none is longer than asked', () => {
-  expect(wrap('- the old data stays beside the new', 16, '  ')).toEqual([
+  expect(wrapText('- the old data stays beside the new', 16, '  ')).toEqual([
     '- the old data',
     '  stays beside',
     '  the new',
@@ -10,17 +10,19 @@ test('lines break at spaces, what follows the first one is indented, and none is
 })
 
 test('a word longer than the line stays whole, so that a path can be copied', () => {
-  expect(wrap('move /var/lib/dcos/exhibitor aside', 10)).toEqual(['move', '/var/lib/dcos/exhibitor', 'aside'])
+  expect(wrapText('move /var/lib/dcos/exhibitor aside', 10)).toEqual(['move', '/var/lib/dcos/exhibitor', 'aside'])
 })
 
 test('spaces in front, and two in a row, stay', () => {
-  expect(wrap('  * resume:  dcosctl run resume', 80)).toEqual(['  * resume:  dcosctl run resume'])
+  expect(wrapText('  * resume:  dcosctl run resume', 80)).toEqual(['  * resume:  dcosctl run resume'])
 })
 
 test('what to type next stays in one piece, on a line of its own if the advice is long', () => {
   const why = 'a long reason that needs more than one line of a terminal, as reasons sometimes do'
 
-  expect(points(['see the disk:  df -h', `${why}:  journalctl -u dcos-exhibitor --since yesterday`, why])).toEqual([
+  expect(
+    formatBulletPoints(['see the disk:  df -h', `${why}:  journalctl -u dcos-exhibitor --since yesterday`, why]),
+  ).toEqual([
     '  * see the disk:  df -h',
     '  * a long reason that needs more than one line of a terminal, as reasons',
     '    sometimes do:',

@@ -1,12 +1,12 @@
 // The plans of a backup, by way and topology: one golden text each, and what must hold of them.
 import { describe, expect, test } from 'vitest'
-import { backup } from '../../../runbooks/backup.ts'
-import { backupAtRest } from '../../../runbooks/backup-at-rest.ts'
-import { backupStopped } from '../../../runbooks/backup-stopped.ts'
+import { buildBackupPlan } from '../../../runbooks/backup.ts'
+import { buildOfflineBackupPlan } from '../../../runbooks/backup-at-rest.ts'
+import { buildStoppedBackupPlan } from '../../../runbooks/backup-stopped.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { parsePlan } from '../../../src/plan/dcos-plan.ts'
 import type { MemberOnDisk } from '../../../src/plan/facts/member-on-disk.ts'
-import { planText } from '../../../src/plan/text.ts'
+import { formatPlan } from '../../../src/plan/text.ts'
 import { factsOf } from './facts.ts'
 
 const options = { store: 's3://backups/orchard', encryption: 'none' as const }
@@ -21,11 +21,11 @@ const outage = { what: 'single-master-outage', by: 'ana', reason: 'a lab' }
 const lonely = { what: 'no-majority-lock', by: 'ana', reason: 'm1 and m2 burnt down' }
 
 const atRest = (members: readonly MemberOnDisk[], accepted: readonly (typeof lonely)[] = []) =>
-  backupAtRest({ cluster: three.cluster, members }, { ...options, accepted }, patience.cluster)
+  buildOfflineBackupPlan({ cluster: three.cluster, members }, { ...options, accepted }, patience.cluster)
 
 const plans: { readonly [name: string]: DcosPlan } = {
-  'files, 3 masters': backup(three, { ...options, way: 'files' }, patience.cluster),
-  'files, 2 masters of 5 set aside': backup(
+  'files, 3 masters': buildBackupPlan(three, { ...options, way: 'files' }, patience.cluster),
+  'files, 2 masters of 5 set aside': buildBackupPlan(
     three,
     {
       ...options,
@@ -37,8 +37,8 @@ const plans: { readonly [name: string]: DcosPlan } = {
     },
     patience.cluster,
   ),
-  'stopped, 3 masters': backupStopped(three, { ...options, patience, accepted: [] }),
-  'stopped, 1 master': backupStopped(one, { ...options, patience, accepted: [outage] }),
+  'stopped, 3 masters': buildStoppedBackupPlan(three, { ...options, patience, accepted: [] }),
+  'stopped, 1 master': buildStoppedBackupPlan(one, { ...options, patience, accepted: [outage] }),
   'at rest, all readable': atRest([
     { name: 'm2', epoch: 4, lastZxid: 0x4_0000_0123n },
     { name: 'm1', epoch: 4, lastZxid: 0x4_0000_0120n },
@@ -56,7 +56,7 @@ const plans: { readonly [name: string]: DcosPlan } = {
 
 describe.each(Object.entries(plans))('%s', (name, plan) => {
   test('reads as it did before', async () => {
-    await expect(planText(plan)).toMatchFileSnapshot(`../../fixtures/golden/backup ${name}.txt`)
+    await expect(formatPlan(plan)).toMatchFileSnapshot(`../../fixtures/golden/backup ${name}.txt`)
   })
 
   test('is the same once it was saved and read', () => {

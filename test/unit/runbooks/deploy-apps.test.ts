@@ -1,11 +1,11 @@
 // The plans that give back apps and jobs: a golden text for each way, and the order.
 import { describe, expect, test } from 'vitest'
-import { type ComparedApp, deployApps } from '../../../runbooks/deploy-apps.ts'
-import { type ComparedJob, restoreJobs } from '../../../runbooks/restore-jobs.ts'
+import { buildDeployAppsPlan, type ComparedApp } from '../../../runbooks/deploy-apps.ts'
+import { buildRestoreJobsPlan, type ComparedJob } from '../../../runbooks/restore-jobs.ts'
 import type { BackupSource } from '../../../src/plan/actions.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { parsePlan } from '../../../src/plan/dcos-plan.ts'
-import { planText } from '../../../src/plan/text.ts'
+import { formatPlan } from '../../../src/plan/text.ts'
 
 const cluster = { name: 'orchard', id: 'aa11bb22-0000-4000-8000-00000000cafe' }
 const source: BackupSource = {
@@ -43,7 +43,7 @@ const apps: readonly ComparedApp[] = [
   app('/shop/web', 'differs', { fields: ['cmd', 'env'], dependsOn: ['/shop/db', '/shop/cart'] }),
 ]
 const planOf = (how: 'merge' | 'overwrite' | 'mirror', all = apps): DcosPlan =>
-  deployApps(all, {
+  buildDeployAppsPlan(all, {
     cluster,
     runbook: 'restore-marathon',
     title: 'Restore /shop',
@@ -60,7 +60,7 @@ const stepsOf = ({ stages }: DcosPlan) =>
 
 describe.each(['merge', 'overwrite', 'mirror'] as const)('apps, %s', how => {
   test('reads as it did before', async () => {
-    await expect(planText(planOf(how))).toMatchFileSnapshot(`../../fixtures/golden/restore apps, ${how}.txt`)
+    await expect(formatPlan(planOf(how))).toMatchFileSnapshot(`../../fixtures/golden/restore apps, ${how}.txt`)
   })
 
   test('is the same after it was saved and read', () => {
@@ -86,20 +86,23 @@ test('where nothing differs there is nothing to do, and nothing is asked', () =>
 })
 
 test('a canary reads as it did before: nothing of the old version is stopped before the operator has decided', async () => {
-  const plan = deployApps([app('/shop/web', 'differs', { fields: ['cmd'], instancesNow: 10, instancesThen: 10 })], {
-    cluster,
-    runbook: 'apply-apps',
-    title: 'Deploy /shop/web',
-    origin: 'the files',
-    sourceOf: () => source,
-    how: 'overwrite',
-    accepted: [],
-    patience,
-    remarks: [],
-    beside: new Map([['/shop/web', { canary: 2, balancers: ['/marathon-lb'] }]]),
-  })
+  const plan = buildDeployAppsPlan(
+    [app('/shop/web', 'differs', { fields: ['cmd'], instancesNow: 10, instancesThen: 10 })],
+    {
+      cluster,
+      runbook: 'apply-apps',
+      title: 'Deploy /shop/web',
+      origin: 'the files',
+      sourceOf: () => source,
+      how: 'overwrite',
+      accepted: [],
+      patience,
+      remarks: [],
+      beside: new Map([['/shop/web', { canary: 2, balancers: ['/marathon-lb'] }]]),
+    },
+  )
 
-  await expect(planText(plan)).toMatchFileSnapshot('../../fixtures/golden/apply apps, canary.txt')
+  await expect(formatPlan(plan)).toMatchFileSnapshot('../../fixtures/golden/apply apps, canary.txt')
   expect(parsePlan(JSON.parse(JSON.stringify(plan)))).toEqual(plan)
 })
 
@@ -121,14 +124,14 @@ describe('jobs', () => {
   ]
 
   test.each(['merge', 'overwrite', 'mirror'] as const)('%s reads as it did before', async how => {
-    const plan = restoreJobs(jobs, {
+    const plan = buildRestoreJobsPlan(jobs, {
       cluster,
       source: { ...source, object: 'metronome/jobs.json.zst' },
       how,
       accepted: [],
     })
 
-    await expect(planText(plan)).toMatchFileSnapshot(`../../fixtures/golden/restore jobs, ${how}.txt`)
+    await expect(formatPlan(plan)).toMatchFileSnapshot(`../../fixtures/golden/restore jobs, ${how}.txt`)
     expect(parsePlan(JSON.parse(JSON.stringify(plan)))).toEqual(plan)
   })
 })

@@ -1,24 +1,24 @@
 // Builds facts of clusters for tests: so many masters, who leads what, so many agents.
 
-import { backupObjects } from '../../../runbooks/backup.ts'
+import { planBackupObjects } from '../../../runbooks/backup.ts'
 import type { UpgradeOptions } from '../../../runbooks/upgrade.ts'
-import type { Facts, Leads, MasterFacts } from '../../../src/plan/facts/facts.ts'
+import type { ClusterFacts, MasterFacts, ServiceWithLeader } from '../../../src/plan/facts/facts.ts'
 
 export interface Topology {
   readonly masters: number
   readonly agents: number
   /** Who leads what; all on m1 unless said. */
-  readonly leads?: { readonly [L in Leads]?: string }
+  readonly leads?: { readonly [L in ServiceWithLeader]?: string }
   /** Nodes that are at 2.2.1 already. */
   readonly upgraded?: readonly string[]
 }
 
-const holds: Facts['holds'] = {
+const holds: ClusterFacts['holds'] = {
   from: { metronome: 'm1', iam: 'm1' },
   absent: [{ what: 'etcd', why: 'this cluster has none (there is no dcos-etcdctl)' }],
 }
 
-export function factsOf({ masters, agents, leads = {}, upgraded = [] }: Topology): Facts {
+export function factsOf({ masters, agents, leads = {}, upgraded = [] }: Topology): ClusterFacts {
   const version = (name: string) => (upgraded.includes(name) ? '2.2.1' : '2.1.1')
   const leadsOf = (name: string) =>
     (['zookeeper', 'marathon', 'mesos'] as const).filter(what => (leads[what] ?? 'm1') === name)
@@ -47,7 +47,7 @@ export function factsOf({ masters, agents, leads = {}, upgraded = [] }: Topology
   }
 }
 
-export function optionsFor(facts: Facts): UpgradeOptions {
+export function optionsFor(facts: ClusterFacts): UpgradeOptions {
   return {
     script: {
       url: 'http://bootstrap.example/upgrade/0123/dcos_node_upgrade.sh',
@@ -59,7 +59,7 @@ export function optionsFor(facts: Facts): UpgradeOptions {
       store: 's3://backups/orchard',
       encryption: 'none',
       way: 'files',
-      objects: backupObjects(facts, 'files'),
+      objects: planBackupObjects(facts, 'files'),
       absent: facts.holds.absent,
     },
     agents: { atMost: 2, canaries: 1, soak: 300, failures: 0 },

@@ -1,10 +1,10 @@
 // The plan that rebuilds ZooKeeper on one master, and the rules it must never break.
 import { expect, test } from 'vitest'
-import { rebuildZookeeper } from '../../../runbooks/rebuild-zookeeper.ts'
+import { buildZookeeperRebuildPlan } from '../../../runbooks/rebuild-zookeeper.ts'
 import { parsePlan } from '../../../src/plan/dcos-plan.ts'
-import { planText } from '../../../src/plan/text.ts'
+import { formatPlan } from '../../../src/plan/text.ts'
 
-const plan = rebuildZookeeper({
+const plan = buildZookeeperRebuildPlan({
   cluster: { name: 'orchard', id: 'aa11bb22-0000-4000-8000-00000000cafe' },
   node: 'm2',
   others: ['m1', 'm3'],
@@ -20,7 +20,7 @@ const plan = rebuildZookeeper({
 const during = plan.stages.flatMap(({ parts }) => parts).find(part => part.kind === 'during')
 
 test('it reads like the procedure', async () => {
-  await expect(planText(plan)).toMatchFileSnapshot('../../fixtures/golden/rebuild zookeeper, one master of 3.txt')
+  await expect(formatPlan(plan)).toMatchFileSnapshot('../../fixtures/golden/rebuild zookeeper, one master of 3.txt')
 })
 
 test('it comes back from a file as it was', () => {

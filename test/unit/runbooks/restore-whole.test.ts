@@ -1,10 +1,10 @@
 // The plans of whole restores: one golden text each, and the rules they must never break.
 import { describe, expect, test } from 'vitest'
-import { emptyReplicatedLogs, restoreReplicatedLogs } from '../../../runbooks/restore-replicated-log.ts'
-import { restoreZookeeper, type SwapOptions } from '../../../runbooks/restore-zookeeper.ts'
+import { buildRebuildLogsPlan, buildRestoreLogsPlan } from '../../../runbooks/restore-replicated-log.ts'
+import { buildRestoreZookeeperPlan, type DataSwapOptions } from '../../../runbooks/restore-zookeeper.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { parsePlan } from '../../../src/plan/dcos-plan.ts'
-import { planText } from '../../../src/plan/text.ts'
+import { formatPlan } from '../../../src/plan/text.ts'
 
 const masters = (count: number) => Array.from({ length: count }, (_, at) => `m${at + 1}`)
 const cluster = { name: 'orchard', id: 'aa11bb22-0000-4000-8000-00000000cafe' }
@@ -20,7 +20,7 @@ const source = (object: string) => ({
   identity: null,
 })
 
-const usual = (count: number): SwapOptions => ({
+const usual = (count: number): DataSwapOptions => ({
   cluster,
   masters: masters(count),
   version: '2.1.1',
@@ -31,7 +31,7 @@ const usual = (count: number): SwapOptions => ({
 })
 
 const zookeeper = (count: number): DcosPlan =>
-  restoreZookeeper({
+  buildRestoreZookeeperPlan({
     ...usual(count),
     lay: {
       do: 'lay-zookeeper-image',
@@ -49,7 +49,7 @@ const plans: { readonly [name: string]: DcosPlan } = {
   'restore zookeeper, 3 masters': zookeeper(3),
   'restore zookeeper, 1 master': zookeeper(1),
   'restore zookeeper, 5 masters': zookeeper(5),
-  'restore replicated-log, 3 masters': restoreReplicatedLogs({
+  'restore replicated-log, 3 masters': buildRestoreLogsPlan({
     ...usual(3),
     lay: {
       do: 'lay-log-image',
@@ -58,7 +58,7 @@ const plans: { readonly [name: string]: DcosPlan } = {
       room: 70_000,
     },
   }),
-  'restore replicated-log, one lost master': emptyReplicatedLogs({
+  'restore replicated-log, one lost master': buildRebuildLogsPlan({
     ...usual(3),
     masters: ['m2'],
     others: ['m1', 'm3'],
@@ -68,7 +68,7 @@ const plans: { readonly [name: string]: DcosPlan } = {
 
 describe.each(Object.entries(plans))('%s', (name, plan) => {
   test('reads as it did before', async () => {
-    await expect(planText(plan)).toMatchFileSnapshot(`../../fixtures/golden/${name}.txt`)
+    await expect(formatPlan(plan)).toMatchFileSnapshot(`../../fixtures/golden/${name}.txt`)
   })
 
   test('comes back from a file as it was', () => {

@@ -1,8 +1,8 @@
 // The upgrade's plan: one golden text per topology, and the rules it must never break.
 import { describe, expect, test } from 'vitest'
-import { upgrade } from '../../../runbooks/upgrade.ts'
+import { buildUpgradePlan } from '../../../runbooks/upgrade.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
-import { planText } from '../../../src/plan/text.ts'
+import { formatPlan } from '../../../src/plan/text.ts'
 import { factsOf, optionsFor, type Topology } from './facts.ts'
 
 const topologies: { readonly [name: string]: Topology } = {
@@ -33,17 +33,17 @@ const topologies: { readonly [name: string]: Topology } = {
   },
 }
 
-const planFor = (topology: Topology): DcosPlan => upgrade(factsOf(topology), optionsFor(factsOf(topology)))
+const planFor = (topology: Topology): DcosPlan => buildUpgradePlan(factsOf(topology), optionsFor(factsOf(topology)))
 
 describe.each(Object.entries(topologies))('%s', (name, topology) => {
   const plan = planFor(topology)
 
   test('reads as it did before', async () => {
-    await expect(planText(plan)).toMatchFileSnapshot(`../../fixtures/golden/upgrade ${name}.txt`)
+    await expect(formatPlan(plan)).toMatchFileSnapshot(`../../fixtures/golden/upgrade ${name}.txt`)
   })
 
   test('fits 80 columns, but for what has no space to break at', () => {
-    for (const line of planText(plan).split('\n')) {
+    for (const line of formatPlan(plan).split('\n')) {
       if (line.trim().split(' ').length > 2) expect(line.length).toBeLessThanOrEqual(80)
     }
   })

@@ -1,11 +1,11 @@
 // Which node goes next: masters by rank whoever leads what, agents while enough of them are up.
 
 import { afterEach, describe, expect, test, vi } from 'vitest'
-import type { Choice } from '../../../src/engine/ports.ts'
+import type { LaneChoice } from '../../../src/engine/ports.ts'
 import { rolling } from '../../../src/plan/words.ts'
-import { checkers } from '../../../src/runs/checks.ts'
-import { choose } from '../../../src/runs/choose-node.ts'
-import { type FakeWorld, fakeWorld } from '../../utils/fake-world.ts'
+import { gateChecks } from '../../../src/runs/checks.ts'
+import { chooseNextNode } from '../../../src/runs/choose-node.ts'
+import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
 import fc from '../../utils/fast-check.ts'
 
 afterEach(() => void vi.useRealTimers())
@@ -13,7 +13,7 @@ afterEach(() => void vi.useRealTimers())
 const patience = { within: 60, every: 5, steady: 0 }
 
 const next = (
-  fake: FakeWorld,
+  fake: FakeContext,
   order: 'by-rank' | 'as-listed',
   lanes: {
     readonly waiting: readonly string[]
@@ -21,8 +21,8 @@ const next = (
     readonly all?: readonly string[]
   },
   atMost = 1,
-): Promise<Choice> =>
-  choose(
+): Promise<LaneChoice> =>
+  chooseNextNode(
     rolling(
       'nodes',
       'Nodes',
@@ -30,7 +30,7 @@ const next = (
       (lanes.all ?? [...lanes.waiting, ...(lanes.underWay ?? [])]).map(node => ({ node, parts: [] })),
     ),
     { waiting: lanes.waiting, underWay: lanes.underWay ?? [] },
-    fake.world,
+    fake.ctx,
   )
 
 describe('masters', () => {
@@ -40,7 +40,7 @@ describe('masters', () => {
     const some = fc.subarray(['m1', 'm2', 'm3'], { minLength: 1 })
     await fc.assert(
       fc.asyncProperty(master, master, master, some, async (zookeeper, marathon, mesos, waiting) => {
-        const fake = fakeWorld({ agents: 0 })
+        const fake = fakeContext({ agents: 0 })
         fake.leaders({ zookeeper, marathon, mesos })
         const weight = (name: string) =>
           (name === mesos ? 4 : 0) + (name === marathon ? 2 : 0) + (name === zookeeper ? 1 : 0)
@@ -56,7 +56,7 @@ describe('masters', () => {
   })
 
   test('the order is rank, then name, each with its reason', async () => {
-    const fake = fakeWorld({ masters: 5 })
+    const fake = fakeContext({ masters: 5 })
     fake.leaders({ zookeeper: 'm1', marathon: 'm2', mesos: 'm3' })
     const order: string[] = []
     let waiting: readonly string[] = ['m5', 'm3', 'm4', 'm2', 'm1']
@@ -76,7 +76,7 @@ describe('masters', () => {
 
   test('a leader that moved is seen at the next turn', async () => {
     vi.useFakeTimers({ toFake: ['performance'] })
-    const fake = fakeWorld()
+    const fake = fakeContext()
     expect(await next(fake, 'by-rank', { waiting: ['m1', 'm2'] })).toMatchObject({ start: 'm2' })
 
     fake.leaders({ zookeeper: 'm2', marathon: 'm2', mesos: 'm2' })
@@ -86,13 +86,13 @@ describe('masters', () => {
   })
 
   test.each([
-    ['its node', (fake: FakeWorld) => Object.assign(fake.node('m3'), { reachable: false })],
-    ['its Mesos', (fake: FakeWorld) => Object.assign(fake.node('m3').faults, { mesos: 'html' })],
-    ['its ZooKeeper', (fake: FakeWorld) => Object.assign(fake.node('m3'), { zookeeper: 'closed' })],
+    ['its node', (fake: FakeContext) => Object.assign(fake.node('m3'), { reachable: false })],
+    ['its Mesos', (fake: FakeContext) => Object.assign(fake.node('m3').faults, { mesos: 'html' })],
+    ['its ZooKeeper', (fake: FakeContext) => Object.assign(fake.node('m3'), { zookeeper: 'closed' })],
   ])(
     'a master that can not be asked (%s) leaves the rank open: choosing throws, so that the run waits',
     async (_what, spoil) => {
-      const fake = fakeWorld()
+      const fake = fakeContext()
       spoil(fake)
 
       await expect(next(fake, 'by-rank', { waiting: ['m1', 'm2'] })).rejects.toThrow('m3')
@@ -100,14 +100,14 @@ describe('masters', () => {
   )
 
   test.each(['standby', 'elected-not-recovered'] as const)('while the elected one is %s nobody goes', async mesos => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.node('m1').mesos = mesos
 
     expect(await next(fake, 'by-rank', { waiting: ['m1', 'm2'] })).toEqual({ wait: 'no Mesos master is leading' })
   })
 
   test('a Marathon that restarts does not hold up the masters', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     for (const name of fake.masters) fake.node(name).faults.marathon = '503'
 
     expect(await next(fake, 'by-rank', { waiting: ['m1', 'm2'] })).toMatchObject({ start: 'm2' })
@@ -118,7 +118,7 @@ describe('agents', () => {
   const all = ['a1', 'a2', 'a3', 'a4']
 
   test('go as listed while the window has room', async () => {
-    const fake = fakeWorld({ agents: 4 })
+    const fake = fakeContext({ agents: 4 })
 
     expect(await next(fake, 'as-listed', { waiting: all })).toEqual({
       start: 'a1',
@@ -133,7 +133,7 @@ describe('agents', () => {
   })
 
   test('one that is under way counts once, registered or not', async () => {
-    const fake = fakeWorld({ agents: 4 })
+    const fake = fakeContext({ agents: 4 })
     fake.agent('a1').active = false
 
     expect(await next(fake, 'as-listed', { waiting: ['a2', 'a3', 'a4'], underWay: ['a1'] }, 2)).toMatchObject({
@@ -142,7 +142,7 @@ describe('agents', () => {
   })
 
   test('one that is down for another reason takes up a place, finished or not', async () => {
-    const fake = fakeWorld({ agents: 4 })
+    const fake = fakeContext({ agents: 4 })
     fake.agent('a1').active = false
 
     expect(await next(fake, 'as-listed', { waiting: ['a2', 'a3'], all })).toEqual({
@@ -155,7 +155,7 @@ describe('agents', () => {
   })
 
   test('one that waits and is down already goes first', async () => {
-    const fake = fakeWorld({ agents: 4 })
+    const fake = fakeContext({ agents: 4 })
     fake.agents.splice(2, 1)
 
     expect(await next(fake, 'as-listed', { waiting: all })).toEqual({
@@ -165,7 +165,7 @@ describe('agents', () => {
   })
 
   test('two that are down: one of them goes only where the other leaves room', async () => {
-    const fake = fakeWorld({ agents: 4 })
+    const fake = fakeContext({ agents: 4 })
     fake.agent('a3').active = false
     fake.agent('a4').active = false
 
@@ -178,11 +178,11 @@ describe('agents', () => {
 
   test('one that Mesos is about to give up stops the window until it is back', async () => {
     vi.useFakeTimers({ toFake: ['performance'] })
-    const fake = fakeWorld({ agents: 4 })
+    const fake = fakeContext({ agents: 4 })
     const askForA1 = () =>
-      checkers['agent-registered'](
+      gateChecks['agent-registered'](
         { ask: 'agent-registered', node: 'a1', id: fake.agent('a1').id },
-        fake.world,
+        fake.ctx,
         new AbortController().signal,
       )
     fake.agent('a1').active = false
@@ -198,7 +198,7 @@ describe('agents', () => {
   })
 
   test('without a leader nobody knows who is up: choosing throws, so that the run waits', async () => {
-    const fake = fakeWorld({ agents: 4 })
+    const fake = fakeContext({ agents: 4 })
     fake.node('m1').mesos = 'elected-not-recovered'
 
     await expect(next(fake, 'as-listed', { waiting: all })).rejects.toThrow('no Mesos master leads')

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import type { RunEvent } from '../../../src/engine/events.ts'
-import { DamagedJournal } from '../../../src/engine/journal.ts'
+import { DamagedJournalError } from '../../../src/engine/journal.ts'
 import { createJournal } from '../../../src/engine/journal-file.ts'
-import { runFolder, runsFolder } from '../../../src/engine/runs.ts'
-import { knownRun, readableRun } from '../../../src/runs/find-run.ts'
+import { getRunFolder, getRunsFolder } from '../../../src/engine/runs.ts'
+import { loadRun, loadRunAllowingDamage } from '../../../src/runs/find-run.ts'
 import { note, plan, stage } from '../engine/plans.ts'
 
 const clock = { now: () => new Date('2026-11-20T02:00:00Z') }
@@ -24,7 +24,7 @@ afterEach(async () => {
 })
 
 async function journaled(...events: readonly RunEvent[]): Promise<string> {
-  const journal = await createJournal(runFolder(runsFolder(environment, 'orchard'), run), clock)
+  const journal = await createJournal(getRunFolder(getRunsFolder(environment, 'orchard'), run), clock)
   await journal.append(events)
   await journal.close()
   return journal.path
@@ -45,9 +45,9 @@ test('a run with a damaged journal does not go on, but is known as far as it can
   const path = await journaled(started, { event: 'step-started', part: 'note/a' })
   await damaged(path, 'step-started')
 
-  await expect(knownRun('orchard', undefined)).rejects.toThrow(DamagedJournal)
+  await expect(loadRun('orchard', undefined)).rejects.toThrow(DamagedJournalError)
 
-  const { state, lastAt } = await readableRun('orchard', undefined)
+  const { state, lastAt } = await loadRunAllowingDamage('orchard', undefined)
   expect(state.status).toEqual({ is: 'running' })
   expect(lastAt).toBe('2026-11-20T02:00:00.000Z')
 })
@@ -56,7 +56,7 @@ test('where nothing of it can be read, it is said how the cluster is released', 
   const path = await journaled(started)
   await damaged(path, '"plan"')
 
-  await expect(readableRun('orchard', run)).rejects.toMatchObject({
+  await expect(loadRunAllowingDamage('orchard', run)).rejects.toMatchObject({
     code: 'REFUSED',
     next: expect.arrayContaining([expect.stringContaining(`dcosctl run abandon ${run} --lost`)]),
   })
@@ -65,7 +65,7 @@ test('where nothing of it can be read, it is said how the cluster is released', 
 test('a run whose driver died before its first word may still hold the lock: `status` says how to release it', async () => {
   await journaled()
 
-  await expect(knownRun('orchard', run)).rejects.toMatchObject({
+  await expect(loadRun('orchard', run)).rejects.toMatchObject({
     code: 'USAGE',
     next: expect.arrayContaining([expect.stringMatching(/who holds the lock.*: {2}dcosctl status$/)]),
   })

@@ -1,36 +1,36 @@
 // A pause says in which settings its run and the cluster file differ.
 import { expect, test } from 'vitest'
 import { clusterFileSchema } from '../../../src/cluster/config/schema.ts'
-import { initialState } from '../../../src/engine/state.ts'
+import { createInitialRunState } from '../../../src/engine/state.ts'
 import { planUpgrade } from '../../../src/operations/upgrade/plan.ts'
-import { findFrozenSettings } from '../../../src/runs/frozen-settings.ts'
-import { runError } from '../../../src/runs/outcome.ts'
-import { directoryStore } from '../../../src/store/directory.ts'
-import { fakeWorld } from '../../utils/fake-world.ts'
+import { describeSettingsDrift } from '../../../src/runs/frozen-settings.ts'
+import { getRunError } from '../../../src/runs/outcome.ts'
+import { createDirectoryStore } from '../../../src/store/directory.ts'
+import { fakeContext } from '../../utils/fake-world.ts'
 import { scratch } from '../../utils/scratch.ts'
 
 async function started() {
   const upgrade = { scriptUrl: 'http://ops:hunter2@bootstrap.example/first.sh' }
-  const fake = fakeWorld({ store: directoryStore(scratch()), file: { upgrade } })
+  const fake = fakeContext({ store: createDirectoryStore(scratch()), file: { upgrade } })
   fake.node('m1').script = 'echo "Expecting to upgrade DC/OS from 2.1.1 to 2.2.1."'
-  const plan = await planUpgrade(fake.world, {}, 'ann')
+  const plan = await planUpgrade(fake.ctx, {}, 'ann')
   const by = { user: 'ann', host: 'desk', pid: 1, token: 1 }
-  return { file: fake.world.file, state: initialState({ event: 'run-started', run: 'r1', plan, by }) }
+  return { file: fake.ctx.file, state: createInitialRunState({ event: 'run-started', run: 'r1', plan, by }) }
 }
 
 test('a file that was not edited differs in nothing', async () => {
   const { file, state } = await started()
 
-  expect(findFrozenSettings(state, file)).toEqual([])
+  expect(describeSettingsDrift(state, file)).toEqual([])
 })
 
 test('each edited setting is named with both values, without credentials, and with the way to the new one', async () => {
   const { file, state } = await started()
   const upgrade = { scriptUrl: 'http://bootstrap.example/second.sh?signature=hunter2', agents: { atMost: 5 } }
   const patience = { master: { within: '1h', every: '5s', steady: '10s' } }
-  const frozen = findFrozenSettings(state, clusterFileSchema.parse({ ...file, upgrade, patience }))
+  const frozen = describeSettingsDrift(state, clusterFileSchema.parse({ ...file, upgrade, patience }))
 
-  const error = runError({
+  const error = getRunError({
     run: 'r1',
     state,
     frozen,

@@ -1,11 +1,11 @@
 // Which signals stop a run, and the reason that its pause gives.
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
-import { listen } from '../../../src/runs/interruption.ts'
+import { listenForInterrupts } from '../../../src/runs/interruption.ts'
 
 afterEach(() => vi.unstubAllEnvs())
 
 function receive(...signals: readonly NodeJS.Signals[]) {
-  const listening = listen()
+  const listening = listenForInterrupts()
   onTestFinished(listening.off)
   for (const signal of signals) process.emit(signal, signal)
   return { stops: listening.stop.aborted, leaves: listening.detach.aborted, reason: listening.reason }

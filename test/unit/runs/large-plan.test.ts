@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { rollingsOf } from '../../../src/plan/estimate.ts'
+import { listRollingParts } from '../../../src/plan/estimate.ts'
 import { readPlanFile } from '../../../src/runs/saved-plan.ts'
 import { hostOf } from '../../compat/museum.ts'
 import { scratch } from '../../utils/scratch.ts'
@@ -11,14 +11,14 @@ import { scratch } from '../../utils/scratch.ts'
 test('an upgrade of 10,000 agents opens', async () => {
   const path = join(hostOf('b3218cff').home, 'plans/upgrade.json')
   const plan = await readPlanFile(path)
-  const [, agents] = rollingsOf(plan)
+  const [, agents] = listRollingParts(plan)
   const lanes = Array.from({ length: 10_000 }, () => agents?.lanes[0])
   writeFileSync(
     path,
     JSON.stringify(plan, (_, value) => (value === agents ? { ...agents, lanes } : value), 2),
   )
 
-  expect(rollingsOf(await readPlanFile(path))[1]?.lanes).toHaveLength(10_000)
+  expect(listRollingParts(await readPlanFile(path))[1]?.lanes).toHaveLength(10_000)
 })
 
 test('millions of small objects are refused with the limit', async () => {

@@ -1,34 +1,34 @@
 // Agents that are down hold up a run, whether its plan knows them or not.
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { forgetSharedAnswers } from '../../../src/cluster/discovery/shared-answer.ts'
-import { initialState } from '../../../src/engine/state.ts'
-import { planRestart } from '../../../src/operations/nodes/plan-restart.ts'
+import { invalidateRequestCache } from '../../../src/cluster/discovery/shared-answer.ts'
+import { createInitialRunState } from '../../../src/engine/state.ts'
+import { planNodeRestart } from '../../../src/operations/nodes/plan-restart.ts'
 import { planUpgrade } from '../../../src/operations/upgrade/plan.ts'
-import { choose } from '../../../src/runs/choose-node.ts'
-import { membership } from '../../../src/runs/membership.ts'
-import { finishedWithNodesBehind } from '../../../src/runs/missing-agents.ts'
-import { nextWhenPaused } from '../../../src/runs/outcome.ts'
-import { directoryStore } from '../../../src/store/directory.ts'
+import { chooseNextNode } from '../../../src/runs/choose-node.ts'
+import { mesosMembership } from '../../../src/runs/membership.ts'
+import { missedNodesError } from '../../../src/runs/missing-agents.ts'
+import { buildPausedRunHints } from '../../../src/runs/outcome.ts'
+import { createDirectoryStore } from '../../../src/store/directory.ts'
 import { markGone } from '../../utils/fake-node.ts'
-import { fakeWorld } from '../../utils/fake-world.ts'
+import { fakeContext } from '../../utils/fake-world.ts'
 import { scratch } from '../../utils/scratch.ts'
 
 beforeEach(() => void vi.stubEnv('XDG_STATE_HOME', scratch()))
 afterEach(() => void vi.unstubAllEnvs())
 
 test('a pause offers to remove agents that are down and not in the plan, but not drained ones', async () => {
-  const fake = fakeWorld()
-  const plan = await planRestart(fake.world, { names: ['a1'], reason: 'test' }, 'ann')
+  const fake = fakeContext()
+  const plan = await planNodeRestart(fake.ctx, { names: ['a1'], reason: 'test' }, 'ann')
   const since = '2026-11-20T02:11:00Z'
   fake.agent('a2').active = false
   fake.lost.push({ id: 'S8', since }, { id: 'S9', since, deactivated: true })
-  forgetSharedAnswers(fake.world)
+  invalidateRequestCache(fake.ctx)
 
-  const absent = await membership.findMissing(plan, fake.world)
+  const absent = await mesosMembership.findMissing(plan, fake.ctx)
 
   const by = { user: 'ann', host: 'control', pid: 1, token: 1 }
-  const state = initialState({ event: 'run-started', run: 'r1', plan, by })
-  const next = nextWhenPaused({ part: 'preflight/agents-registered', why: 'gate', reason: '', absent }, state)
+  const state = createInitialRunState({ event: 'run-started', run: 'r1', plan, by })
+  const next = buildPausedRunHints({ part: 'preflight/agents-registered', why: 'gate', reason: '', absent }, state)
   expect(next.filter(point => point.includes('agent forget'))).toEqual([
     "if a2 is gone for good, remove its id:  dcosctl agent forget 68f22737-S1 --accept agent-may-return --reason '…'",
     "if S8 is gone for good, remove its id:  dcosctl agent forget S8 --accept agent-may-return --reason '…'",
@@ -36,14 +36,16 @@ test('a pause offers to remove agents that are down and not in the plan, but not
 })
 
 test('an unreachable agent that is not in the plan counts as down, unless the run was let pass with it', async () => {
-  const fake = fakeWorld()
-  const plan = await planRestart(fake.world, { names: ['a1'], reason: 'test' }, 'ann')
+  const fake = fakeContext()
+  const plan = await planNodeRestart(fake.ctx, { names: ['a1'], reason: 'test' }, 'ann')
   fake.lost.push({ id: 'S8', since: '2026-11-20T02:11:00Z' })
-  forgetSharedAnswers(fake.world)
+  invalidateRequestCache(fake.ctx)
   const agents = plan.stages.flatMap(({ parts }) => parts).filter(part => part.kind === 'rolling')
   const next = (isVerified: boolean) =>
     Promise.all(
-      agents.map(part => choose(part, { waiting: ['a1'], underWay: [], hasVerified: () => isVerified }, fake.world)),
+      agents.map(part =>
+        chooseNextNode(part, { waiting: ['a1'], underWay: [], hasVerified: () => isVerified }, fake.ctx),
+      ),
     )
 
   expect(await next(true)).toEqual([{ wait: 'at most 1 may be down, and S8 is' }])
@@ -51,45 +53,45 @@ test('an unreachable agent that is not in the plan counts as down, unless the ru
 })
 
 test('a restart of all agents, planned when Mesos listed none, names those that it has lost', async () => {
-  const fake = fakeWorld({ agents: 0 })
+  const fake = fakeContext({ agents: 0 })
   fake.lost.push({ id: 'S8', since: '2026-11-20T02:11:00Z' })
-  const plan = await planRestart(fake.world, { names: [], agents: true, reason: 'test' }, 'ann')
+  const plan = await planNodeRestart(fake.ctx, { names: [], agents: true, reason: 'test' }, 'ann')
 
-  expect(await membership.findMissing(plan, fake.world)).toEqual([{ node: 'S8', id: 'S8', isGone: false }])
+  expect(await mesosMembership.findMissing(plan, fake.ctx)).toEqual([{ node: 'S8', id: 'S8', isGone: false }])
 })
 
 test('an agent that a partial restart only waits for leaves it once it is gone', async () => {
-  const fake = fakeWorld()
+  const fake = fakeContext()
   for (const name of ['a1', 'a2']) fake.agent(name).active = false
   const { id } = fake.agent('a2')
-  const plan = await planRestart(fake.world, { names: ['a1'], reason: 'test' }, 'ann')
+  const plan = await planNodeRestart(fake.ctx, { names: ['a1'], reason: 'test' }, 'ann')
   markGone(fake, id)
-  forgetSharedAnswers(fake.world)
+  invalidateRequestCache(fake.ctx)
 
-  expect(await membership.findMissing(plan, fake.world)).toContainEqual({ node: 'a2', id, isGone: true })
+  expect(await mesosMembership.findMissing(plan, fake.ctx)).toContainEqual({ node: 'a2', id, isGone: true })
 })
 
 test('a restart without a node says so in its title', async () => {
-  const plan = await planRestart(fakeWorld({ agents: 0 }).world, { names: [], agents: true, reason: 'test' }, 'ann')
+  const plan = await planNodeRestart(fakeContext({ agents: 0 }).ctx, { names: [], agents: true, reason: 'test' }, 'ann')
 
   expect(plan.title).toBe('Restart nothing on orchard: Mesos lists no agents')
 })
 
 test('the end of an upgrade names a newcomer that is unreachable, but no id that was lost before', async () => {
-  const fake = fakeWorld({ store: directoryStore(scratch()) })
+  const fake = fakeContext({ store: createDirectoryStore(scratch()) })
   const script = 'echo "Expecting to upgrade DC/OS from 2.1.1 to 2.2.1."'
   for (const name of fake.masters) Object.assign(fake.node(name), { script })
   const [before, later] = ['2026-11-20T02:11:00Z', '2026-11-21T02:11:00Z']
   fake.lost.push({ id: 'S7', since: before }, { id: 'S8', since: before })
-  const plan = await planUpgrade(fake.world, { scriptUrl: 'http://bootstrap.example/upgrade.sh' }, 'ann')
+  const plan = await planUpgrade(fake.ctx, { scriptUrl: 'http://bootstrap.example/upgrade.sh' }, 'ann')
   // S8 came back, and was lost again.
   fake.lost.splice(1, 1, { id: 'S8', since: later }, { id: 'S9', since: later })
 
-  const behind = await membership.findBehind(plan, fake.world)
+  const behind = await mesosMembership.findBehind(plan, fake.ctx)
 
   const by = { user: 'ann', host: 'control', pid: 1, token: 1 }
-  const state = initialState({ event: 'run-started', run: 'r1', plan, by })
-  expect(finishedWithNodesBehind({ ...state, status: { is: 'finished', behind } })).toMatchObject({
+  const state = createInitialRunState({ event: 'run-started', run: 'r1', plan, by })
+  expect(missedNodesError({ ...state, status: { is: 'finished', behind } })).toMatchObject({
     exitCode: 3,
     message: "Run r1 has finished, but 2 agents have joined meanwhile. S8, S9: is unreachable, and can't be checked.",
     next: [

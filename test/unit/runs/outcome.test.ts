@@ -1,19 +1,19 @@
 // How a run's end is told: the exit code of each reason, the state of the nodes, and what to type next.
 import { describe, expect, test } from 'vitest'
-import { backup } from '../../../runbooks/backup.ts'
-import { backupStopped } from '../../../runbooks/backup-stopped.ts'
-import { upgrade } from '../../../runbooks/upgrade.ts'
+import { buildBackupPlan } from '../../../runbooks/backup.ts'
+import { buildStoppedBackupPlan } from '../../../runbooks/backup-stopped.ts'
+import { buildUpgradePlan } from '../../../runbooks/upgrade.ts'
 import type { DcosctlError } from '../../../src/base/errors.ts'
-import type { RunEvent, RunOutcome, Stop } from '../../../src/engine/events.ts'
-import { fold, initialState } from '../../../src/engine/state.ts'
-import { runError } from '../../../src/runs/outcome.ts'
-import { reportRun } from '../../../src/runs/report.ts'
+import type { RunEvent, RunOutcome, RunStop } from '../../../src/engine/events.ts'
+import { createInitialRunState, replayRunEvents } from '../../../src/engine/state.ts'
+import { getRunError } from '../../../src/runs/outcome.ts'
+import { buildRunReport } from '../../../src/runs/report.ts'
 import { factsOf, optionsFor } from '../runbooks/facts.ts'
 
 const facts = factsOf({ masters: 3, agents: 12 })
 const run = '2026-11-20T020000Z-7f3a'
 const by = { user: 'ann', host: 'control-1', pid: 7, token: 1 }
-const started = { event: 'run-started', run, plan: upgrade(facts, optionsFor(facts)), by } as const
+const started = { event: 'run-started', run, plan: buildUpgradePlan(facts, optionsFor(facts)), by } as const
 const gate = 'masters/m2/all-serving'
 const step = 'masters/m2/upgrade'
 
@@ -23,22 +23,22 @@ const lane = (node: string, rolling: string, finished: boolean): readonly RunEve
 ]
 
 function endingWith(outcome: RunOutcome, events: readonly RunEvent[] = []): DcosctlError | undefined {
-  const state = fold([started, ...events])
+  const state = replayRunEvents([started, ...events])
   if (!state) throw new Error('a run that was started has a state')
-  return runError({ run, outcome, state })
+  return getRunError({ run, outcome, state })
 }
 
-function pausedFor(why: Stop['why'], more: Partial<Stop> = {}, events: readonly RunEvent[] = []): DcosctlError {
+function pausedFor(why: RunStop['why'], more: Partial<RunStop> = {}, events: readonly RunEvent[] = []): DcosctlError {
   const part = why === 'gate' ? gate : step
-  const ending = endingWith({ run: 'paused', stop: { part, why, reason: 'this came between', ...more } }, events)
-  if (!ending) throw new Error('a paused run has an ending')
-  return ending
+  const error = endingWith({ run: 'paused', stop: { part, why, reason: 'this came between', ...more } }, events)
+  if (!error) throw new Error('a paused run has an ending')
+  return error
 }
 
 const abandon = "or give up:  dcosctl run abandon --reason '…'"
 
 describe('a run that is paused', () => {
-  test.each<[Stop['why'], number, readonly string[]]>([
+  test.each<[RunStop['why'], number, readonly string[]]>([
     [
       'gate',
       20,
@@ -110,16 +110,16 @@ describe('a run that is paused', () => {
 })
 
 describe('a run that has nobody to wait for', () => {
-  test.each<[Stop['why'], number]>([
+  test.each<[RunStop['why'], number]>([
     ['gate', 4],
     ['step', 4],
     ['in-doubt', 4],
     ['claim-lost', 4],
     ['interrupted', 130],
   ])('ends without its result for %s with exit %d', (why, exit) => {
-    const ending = endingWith({ run: 'failed', stop: { part: 'backup/take', why, reason: 'the store is full' } })
+    const error = endingWith({ run: 'failed', stop: { part: 'backup/take', why, reason: 'the store is full' } })
 
-    expect(ending).toMatchObject({
+    expect(error).toMatchObject({
       exitCode: exit,
       message: 'The backup failed: the store is full.',
       state: expect.stringContaining('Earlier backups are unchanged'),
@@ -129,7 +129,7 @@ describe('a run that has nobody to wait for', () => {
 })
 
 describe('a backup that stops after its manifest was written', () => {
-  const plan = backup(
+  const plan = buildBackupPlan(
     facts,
     { store: '/backups', encryption: 'none', way: 'files' },
     optionsFor(facts).patience.cluster,
@@ -140,11 +140,11 @@ describe('a backup that stops after its manifest was written', () => {
     { event: 'step-finished', part: 'backup/take', found: 'absent', evidence: 'taken' },
   ]
 
-  test.each<[Stop['why'], number, string]>([
+  test.each<[RunStop['why'], number, string]>([
     ['interrupted', 130, `Backup ${run} is complete, but then: dcosctl received SIGTERM.`],
     ['gate', 4, `Backup ${run} is complete, but then: the clock is wrong.`],
   ])('because of %s says that it is there', (why, exit, message) => {
-    const state = fold(written)
+    const state = replayRunEvents(written)
     if (!state) throw new Error('a run that was started has a state')
     const stop = {
       part: 'backup/fresh',
@@ -152,7 +152,7 @@ describe('a backup that stops after its manifest was written', () => {
       reason: why === 'gate' ? 'the clock is wrong' : 'dcosctl received SIGTERM',
     }
 
-    expect(runError({ run, outcome: { run: 'failed', stop }, state })).toMatchObject({
+    expect(getRunError({ run, outcome: { run: 'failed', stop }, state })).toMatchObject({
       exitCode: exit,
       message,
       state: expect.stringContaining('The new backup is in the store'),
@@ -168,20 +168,20 @@ test.each([
   [['m1', 'm2'], false],
   [['m1', 'm2', 'm3'], true],
 ])('a prepared upgrade that is abandoned after %j names `upgrade finish`: %s', (done, isNamed) => {
-  const plan = upgrade(facts, { ...optionsFor(facts), bundle: { genconf: '/srv/genconf', name: run } })
-  const state = fold([{ ...started, plan }, ...done.flatMap(node => lane(node, 'masters', true))])
+  const plan = buildUpgradePlan(facts, { ...optionsFor(facts), bundle: { genconf: '/srv/genconf', name: run } })
+  const state = replayRunEvents([{ ...started, plan }, ...done.flatMap(node => lane(node, 'masters', true))])
   if (!state) throw new Error('a run that was started has a state')
 
-  const { text } = reportRun({ run, outcome: { run: 'abandoned' }, state })
+  const { text } = buildRunReport({ run, outcome: { run: 'abandoned' }, state })
 
   expect(text.includes('dcosctl upgrade finish')).toBe(isNamed)
 })
 
 test('an upgrade that is finished asks for a new backup, since older ones no longer fit', () => {
-  const state = fold([started, { event: 'run-finished' }])
+  const state = replayRunEvents([started, { event: 'run-finished' }])
   if (!state) throw new Error('a run that was started has a state')
 
-  const { text } = reportRun({ run, outcome: { run: 'finished' }, state })
+  const { text } = buildRunReport({ run, outcome: { run: 'finished' }, state })
 
   expect(text.split('\n').slice(-3)).toEqual([
     'Try this:',
@@ -195,10 +195,10 @@ test.each([
   [{}, 'Try this:'],
 ])('after an upgrade that went on despite %j, restoring what was deleted comes first', (more, first) => {
   const verdict = { well: false, saw: 'agent a1 has a new id', wanted: 'everything as before', ...more }
-  const state = fold([started, { event: 'gate-passed', part: 'after/as-before', verdict }])
+  const state = replayRunEvents([started, { event: 'gate-passed', part: 'after/as-before', verdict }])
   if (!state) throw new Error('a run that was started has a state')
 
-  const { text } = reportRun({ run, outcome: { run: 'finished' }, state })
+  const { text } = buildRunReport({ run, outcome: { run: 'finished' }, state })
 
   expect(text.split('\n').slice(-3, -1)).toEqual([first, expect.stringContaining('take a new backup')])
 })
@@ -209,18 +209,22 @@ describe('a backup that has failed is tried again in the same way', () => {
   const accepted = [{ what: 'single-master-outage', by: 'ann', reason: 'Sunday' }]
 
   test.each([
-    ['', backup(facts, { ...options, way: 'files' }, patience.cluster)],
-    [' --way api', backup(facts, { ...options, way: 'api' }, patience.cluster)],
-    [' --way stopped', backupStopped(facts, { ...options, patience, accepted: [] })],
+    ['', buildBackupPlan(facts, { ...options, way: 'files' }, patience.cluster)],
+    [' --way api', buildBackupPlan(facts, { ...options, way: 'api' }, patience.cluster)],
+    [' --way stopped', buildStoppedBackupPlan(facts, { ...options, patience, accepted: [] })],
     [
       " --way stopped --accept single-master-outage --reason '…'",
-      backupStopped(factsOf({ masters: 1, agents: 0 }), { ...options, patience, accepted }),
+      buildStoppedBackupPlan(factsOf({ masters: 1, agents: 0 }), { ...options, patience, accepted }),
     ],
   ])('dcosctl backup%s', (flags, plan) => {
     const stop = { part: 'backup/take', why: 'step', reason: 'the store is full' } as const
 
-    const ending = runError({ run, outcome: { run: 'failed', stop }, state: initialState({ ...started, plan }) })
+    const error = getRunError({
+      run,
+      outcome: { run: 'failed', stop },
+      state: createInitialRunState({ ...started, plan }),
+    })
 
-    expect(ending?.next).toEqual([`then try again:  dcosctl backup${flags}`])
+    expect(error?.next).toEqual([`then try again:  dcosctl backup${flags}`])
   })
 })

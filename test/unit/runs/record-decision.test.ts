@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { createJournal } from '../../../src/engine/journal-file.ts'
-import { hold, release } from '../../../src/engine/operator-decisions.ts'
-import { runFolder, runsFolder } from '../../../src/engine/runs.ts'
-import { knownRun } from '../../../src/runs/find-run.ts'
+import { createHoldEvent, createReleaseEvent } from '../../../src/engine/operator-decisions.ts'
+import { getRunFolder, getRunsFolder } from '../../../src/engine/runs.ts'
+import { loadRun } from '../../../src/runs/find-run.ts'
 import { recordDecision } from '../../../src/runs/record-decision.ts'
 import { FakeCluster } from '../engine/fake-cluster.ts'
 import { upgradeOf } from '../engine/plans.ts'
@@ -25,7 +25,7 @@ afterEach(async () => {
 async function upgraded(cluster: FakeCluster): Promise<Disk> {
   const disk: Disk = []
   await new Workstation(cluster, disk).execute(upgradeOf('m1', 'm2', 'm3'))
-  const journal = await createJournal(runFolder(runsFolder(environment, 'orchard'), 'run-1'), {
+  const journal = await createJournal(getRunFolder(getRunsFolder(environment, 'orchard'), 'run-1'), {
     now: () => new Date(0),
   })
   await journal.append(disk)
@@ -37,20 +37,22 @@ test('a node on hold is left out until it is released', async () => {
   const cluster = new FakeCluster(['m1', 'm2', 'm3'])
   cluster.fault('m3', 'ends-in-doubt')
   const disk = await upgraded(cluster)
-  const known = () => knownRun('orchard', 'run-1')
+  const known = () => loadRun('orchard', 'run-1')
 
-  disk.push(await recordDecision(await known(), (state, by) => hold(state, 'm1', by, 'its disk is being replaced')))
+  disk.push(
+    await recordDecision(await known(), (state, by) => createHoldEvent(state, 'm1', by, 'its disk is being replaced')),
+  )
   expect((await known()).state.held.get('m1')).toMatchObject({ reason: 'its disk is being replaced' })
 
-  disk.push(await recordDecision(await known(), (state, by) => release(state, 'm1', by)))
+  disk.push(await recordDecision(await known(), (state, by) => createReleaseEvent(state, 'm1', by)))
   expect((await known()).state.held.size).toBe(0)
 })
 
 test('a run that is over takes no more decisions', async () => {
   await upgraded(new FakeCluster(['m1', 'm2', 'm3']))
 
-  const known = await knownRun('orchard', 'run-1')
-  await expect(recordDecision(known, (state, by) => hold(state, 'm1', by, 'why'))).rejects.toMatchObject({
+  const known = await loadRun('orchard', 'run-1')
+  await expect(recordDecision(known, (state, by) => createHoldEvent(state, 'm1', by, 'why'))).rejects.toMatchObject({
     code: 'REFUSED',
     next: ['dcosctl run list'],
   })

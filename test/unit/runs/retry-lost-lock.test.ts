@@ -1,9 +1,9 @@
 // A backup whose lock was lost is taken again, once; one that failed for any other reason is not.
 import { expect, test } from 'vitest'
-import { backup } from '../../../runbooks/backup.ts'
-import { upgrade } from '../../../runbooks/upgrade.ts'
-import type { Stop } from '../../../src/engine/events.ts'
-import { fold } from '../../../src/engine/state.ts'
+import { buildBackupPlan } from '../../../runbooks/backup.ts'
+import { buildUpgradePlan } from '../../../runbooks/upgrade.ts'
+import type { RunStop } from '../../../src/engine/events.ts'
+import { replayRunEvents } from '../../../src/engine/state.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import type { RunResult } from '../../../src/runs/drive.ts'
 import { retryIfLockWasLost } from '../../../src/runs/retry-lost-lock.ts'
@@ -11,11 +11,13 @@ import { factsOf, optionsFor } from '../runbooks/facts.ts'
 
 const facts = factsOf({ masters: 3, agents: 1 })
 const patience = { within: 30, every: 1, steady: 0 }
-const ofBackup = backup(facts, { store: '/backups', encryption: 'none', way: 'files' }, patience)
+const ofBackup = buildBackupPlan(facts, { store: '/backups', encryption: 'none', way: 'files' }, patience)
 const run = '2026-11-20T020000Z-7f3a'
 
-function left(plan: DcosPlan, why?: Stop['why']): RunResult {
-  const state = fold([{ event: 'run-started', run, plan, by: { user: 'ann', host: 'desk', pid: 7, token: 1 } }])
+function left(plan: DcosPlan, why?: RunStop['why']): RunResult {
+  const state = replayRunEvents([
+    { event: 'run-started', run, plan, by: { user: 'ann', host: 'desk', pid: 7, token: 1 } },
+  ])
   if (!state) throw new Error('a run that was started has a state')
   const outcome = why
     ? ({ run: 'failed', stop: { part: 'backup/take', why, reason: 'no quorum' } } as const)
@@ -30,7 +32,7 @@ test.each<[string, readonly [RunResult, ...RunResult[]], number, RunResult['outc
   ['that finished is enough', [left(ofBackup)], 1, 'finished'],
   [
     'for which something was stopped waits for a look',
-    [left(upgrade(facts, optionsFor(facts)), 'claim-lost')],
+    [left(buildUpgradePlan(facts, optionsFor(facts)), 'claim-lost')],
     1,
     'failed',
   ],

@@ -1,19 +1,19 @@
 // A step that still runs counts, whichever run started it, and none is followed in silence for ever.
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
-import { startStep } from '../../../src/clients/ssh/node-step.ts'
-import { scriptEnd } from '../../../src/cluster/context/node-script.ts'
-import { askNode } from '../../../src/cluster/discovery/node.ts'
-import { forgetSharedAnswers } from '../../../src/cluster/discovery/shared-answer.ts'
+import { startNodeStep } from '../../../src/clients/ssh/node-step.ts'
+import { runNodeScript } from '../../../src/cluster/context/node-script.ts'
+import { fetchNodeStatus } from '../../../src/cluster/discovery/node.ts'
+import { invalidateRequestCache } from '../../../src/cluster/discovery/shared-answer.ts'
 import { updateWatchedAgents } from '../../../src/cluster/discovery/watched-agents.ts'
-import { StillRunning } from '../../../src/engine/errors.ts'
-import { findLeftoversOnAgents, findStepOn } from '../../../src/health/leftovers.ts'
+import { StepStillRunningError } from '../../../src/engine/errors.ts'
+import { findLeftoversOnAgents, findStepsOnMaster } from '../../../src/health/leftovers.ts'
 import type { Check } from '../../../src/plan/checks.ts'
 import { rolling } from '../../../src/plan/words.ts'
 import { explainRunningSteps, findStepsOfLostRun } from '../../../src/runs/aftermath.ts'
 import { checkBeforeUpgrade } from '../../../src/runs/before-upgrade.ts'
-import { choose } from '../../../src/runs/choose-node.ts'
-import { directoryStore } from '../../../src/store/directory.ts'
-import { type FakeWorld, fakeWorld } from '../../utils/fake-world.ts'
+import { chooseNextNode } from '../../../src/runs/choose-node.ts'
+import { createDirectoryStore } from '../../../src/store/directory.ts'
+import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
 import { scratch } from '../../utils/scratch.ts'
 import { verdictOf } from '../cluster/gates/verdict.ts'
 import { contextOf } from '../operations/restore/restore-backup.ts'
@@ -25,9 +25,9 @@ afterEach(() => {
 })
 
 /** A step of an earlier run. Returns how to end it. */
-async function hangOn(fake: FakeWorld, node: string): Promise<() => void> {
+async function hangOn(fake: FakeContext, node: string): Promise<() => void> {
   const { host, steps } = fake.node(node)
-  await startStep(host, { run: 'old', part: `${node}/upgrade`, script: 'sleep infinity', token: 1 })
+  await startNodeStep(host, { run: 'old', part: `${node}/upgrade`, script: 'sleep infinity', token: 1 })
   return () => {
     for (const step of steps.begun.values()) step.state = 'ended'
   }
@@ -43,14 +43,14 @@ describe('before a master goes down', () => {
   ]
 
   test.each(gates)('$ask fails while a step runs on another one', async check => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     await hangOn(fake, 'm3')
 
     expect(await verdictOf(fake, check)).toMatchObject({ well: false, saw: 'm3/upgrade of run old still runs on m3' })
   })
 
   test('and passes once it has ended', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     const end = await hangOn(fake, 'm3')
     end()
 
@@ -58,7 +58,7 @@ describe('before a master goes down', () => {
   })
 
   test('a master that can not say stops an upgrade, but not a rebuild', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     vi.spyOn(fake.node('m3').steps, 'answer').mockImplementation(() => {
       throw new Error('no session')
     })
@@ -72,7 +72,7 @@ describe('before a master goes down', () => {
 })
 
 describe('before an agent goes down', () => {
-  const next = (fake: FakeWorld, waiting: readonly string[], atMost = 1) => {
+  const next = (fake: FakeContext, waiting: readonly string[], atMost = 1) => {
     const rules = {
       order: 'as-listed',
       atMost,
@@ -82,11 +82,11 @@ describe('before an agent goes down', () => {
       patience: { within: 1, every: 1, steady: 0 },
     } as const
     const lanes = waiting.map(node => ({ node, parts: [] }))
-    return choose(rolling('agents', 'Agents', rules, lanes), { waiting, underWay: [] }, fake.world)
+    return chooseNextNode(rolling('agents', 'Agents', rules, lanes), { waiting, underWay: [] }, fake.ctx)
   }
 
   test('an agent with a step counts as down until that ends, also if it is not in the plan', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     const end = await hangOn(fake, 'a3')
 
     expect(await next(fake, ['a1'])).toMatchObject({
@@ -101,19 +101,19 @@ describe('before an agent goes down', () => {
   })
 
   test('also one that was not active at the first look, as after a change of leader', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     await hangOn(fake, 'a3')
     fake.agent('a3').active = false
     await next(fake, ['a1'])
     fake.agent('a3').active = true
-    forgetSharedAnswers(fake.world)
+    invalidateRequestCache(fake.ctx)
 
     expect(await next(fake, ['a1'])).toMatchObject({ wait: expect.stringContaining('still runs on a3') })
   })
 
   test('and one that can not be asked, if a run has left a step there', async () => {
-    const fake = fakeWorld()
-    await updateWatchedAgents(fake.world, { add: ['a3'] })
+    const fake = fakeContext()
+    await updateWatchedAgents(fake.ctx, { add: ['a3'] })
     for (const name of ['a2', 'a3']) fake.node(name).reachable = false
 
     expect(await next(fake, ['a1'])).toMatchObject({
@@ -124,39 +124,39 @@ describe('before an agent goes down', () => {
   })
 
   test('none goes while a step runs on a master', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     await hangOn(fake, 'm2')
 
     expect(await next(fake, ['a1'], 3)).toMatchObject({ wait: 'm2/upgrade of run old still runs on m2' })
   })
 
   test('in a large cluster, an agent beyond the sample counts once the plan has asked it, also after a resume', async () => {
-    const fake = fakeWorld({ agents: 80 })
+    const fake = fakeContext({ agents: 80 })
     await hangOn(fake, 'a77')
-    await askNode(fake.world, 'a77')
+    await fetchNodeStatus(fake.ctx, 'a77')
 
     expect(await next(fake, ['a1'])).toHaveProperty('wait')
-    const resumed = { ...fake, world: { ...fake.world, hosts: { ...fake.world.hosts } } }
+    const resumed = { ...fake, ctx: { ...fake.ctx, hosts: { ...fake.ctx.hosts } } }
     expect(await next(resumed, ['a1'])).toHaveProperty('wait')
   })
 })
 
 test('check --before upgrade says no beside it', async () => {
-  const fake = fakeWorld({ store: directoryStore(scratch()), file: { zookeeper: { sessionTimeout: '0.2s' } } })
+  const fake = fakeContext({ store: createDirectoryStore(scratch()), file: { zookeeper: { sessionTimeout: '0.2s' } } })
   fake.node('m1').script = 'echo "Expecting to upgrade DC/OS from 2.1.1 to 2.2.1."'
   await hangOn(fake, 'm2')
 
-  const { json } = await checkBeforeUpgrade(fake.world, 'http://bootstrap.example/upgrade.sh')
+  const { json } = await checkBeforeUpgrade(fake.ctx, 'http://bootstrap.example/upgrade.sh')
 
   expect(json.obstacles).toContainEqual(expect.objectContaining({ says: expect.stringContaining('still runs on m2') }))
 })
 
 test('the steps of a lost run are named, and status finds them afterwards', async () => {
-  const fake = fakeWorld({ agents: 80 })
+  const fake = fakeContext({ agents: 80 })
   await Promise.all([hangOn(fake, 'm1'), hangOn(fake, 'a77')])
   fake.node('a2').reachable = false
 
-  expect(explainRunningSteps(await findStepsOfLostRun(fake.world))).toMatchInlineSnapshot(`
+  expect(explainRunningSteps(await findStepsOfLostRun(fake.ctx))).toMatchInlineSnapshot(`
     {
       "next": [
         "wait until it ends; see what it does:  dcosctl node exec m1 --sudo -- tail /var/lib/dcosctl/old/m1_2fupgrade/output",
@@ -171,12 +171,12 @@ test('the steps of a lost run are named, and status finds them afterwards', asyn
       ],
     }
   `)
-  expect(await findStepOn(fake.world, 'm1')).toMatchObject([{ run: 'old' }])
-  expect((await findLeftoversOnAgents(fake.world, [])).steps).toMatchObject([{ node: 'a77' }])
+  expect(await findStepsOnMaster(fake.ctx, 'm1')).toMatchObject([{ run: 'old' }])
+  expect((await findLeftoversOnAgents(fake.ctx, [])).steps).toMatchObject([{ node: 'a77' }])
 })
 
 test('a silent step is reported each minute, and let go at the limit', async () => {
-  const fake = fakeWorld({ file: { patience: { silence: '3m' } } })
+  const fake = fakeContext({ file: { patience: { silence: '3m' } } })
   const { steps } = fake.node('m1')
   steps.becomes = { exit: 0, output: 'downloading\n', ends: 'for-ever' }
   let now = 0
@@ -187,13 +187,13 @@ test('a silent step is reported each minute, and let go at the limit', async () 
     return answer(...args)
   })
   const said: string[] = []
-  const context = { ...contextOf(), say: (text: string) => said.push(text) }
+  const context = { ...contextOf(), log: (text: string) => said.push(text) }
 
-  const error = await scriptEnd(fake.world, { node: 'm1', script: 'x', says: 'upgrade script' }, context).catch(
+  const error = await runNodeScript(fake.ctx, { node: 'm1', script: 'x', says: 'upgrade script' }, context).catch(
     thrown => thrown,
   )
 
-  expect(error).toBeInstanceOf(StillRunning)
+  expect(error).toBeInstanceOf(StepStillRunningError)
   expect(error.message).toBe('the upgrade script on m1 has printed nothing for 3 min. dcosctl has not ended it')
   expect(said.slice(1)).toEqual([
     'downloading',

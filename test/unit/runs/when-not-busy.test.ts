@@ -1,11 +1,11 @@
 // A backup beside a changing run: refused, skipped, or waiting for its end, on a simulated clock.
 import { expect, test } from 'vitest'
-import { PortClosed } from '../../../src/clients/ssh/errors.ts'
-import { Busy, Claimed } from '../../../src/cluster/lock/zookeeper/errors.ts'
-import type { ClaimNode } from '../../../src/cluster/lock/zookeeper/format.ts'
-import { type WaitClock, whenNotBusy } from '../../../src/runs/when-not-busy.ts'
+import { PortClosedError } from '../../../src/clients/ssh/errors.ts'
+import { ClusterBusyError, ClusterLockedError } from '../../../src/cluster/lock/zookeeper/errors.ts'
+import type { LockRecord } from '../../../src/cluster/lock/zookeeper/format.ts'
+import { runWhenNotBusy, type WaitClock } from '../../../src/runs/when-not-busy.ts'
 
-const claim: ClaimNode = {
+const claim: LockRecord = {
   format: 1,
   run: '2026-11-27T014500Z-046a',
   runbook: 'upgrade',
@@ -15,8 +15,8 @@ const claim: ClaimNode = {
   state: 'running',
   token: 1,
 }
-const busy = () => new Busy(claim)
-const undriven = () => new Claimed(claim, undefined)
+const busy = () => new ClusterBusyError(claim)
+const undriven = () => new ClusterLockedError(claim, undefined)
 
 /** `at`: seconds that have passed. */
 function simulatedTime(): WaitClock & { readonly at: () => number } {
@@ -43,7 +43,7 @@ const taken = async () => 'taken'
 
 test('is refused where nothing else was asked for, before a cluster is surveyed that is being changed', async () => {
   let tries = 0
-  const attempt = whenNotBusy({ is: 'refuse' }, answers(busy()), async () => tries++)
+  const attempt = runWhenNotBusy({ is: 'refuse' }, answers(busy()), async () => tries++)
 
   await expect(attempt).rejects.toMatchObject({ code: 'LOCKED' })
   expect(tries).toBe(0)
@@ -52,7 +52,7 @@ test('is refused where nothing else was asked for, before a cluster is surveyed 
 test('is skipped at once', async () => {
   const time = simulatedTime()
 
-  const attempt = whenNotBusy({ is: 'skip', timeoutSeconds: 0 }, answers(busy()), taken, time)
+  const attempt = runWhenNotBusy({ is: 'skip', timeoutSeconds: 0 }, answers(busy()), taken, time)
 
   await expect(attempt).rejects.toMatchObject({ code: 'SKIPPED', exitCode: 5, state: 'No backup was taken.' })
   expect(time.at()).toBe(0)
@@ -61,7 +61,12 @@ test('is skipped at once', async () => {
 test('waits, and is taken when the run has ended or pauses', async () => {
   const time = simulatedTime()
 
-  const came = await whenNotBusy({ is: 'skip', timeoutSeconds: 7200 }, answers(busy(), busy(), undefined), taken, time)
+  const came = await runWhenNotBusy(
+    { is: 'skip', timeoutSeconds: 7200 },
+    answers(busy(), busy(), undefined),
+    taken,
+    time,
+  )
 
   expect(came).toBe('taken')
   expect(time.at()).toBe(60)
@@ -70,7 +75,7 @@ test('waits, and is taken when the run has ended or pauses', async () => {
 test('waits to its deadline and no longer, then is skipped', async () => {
   const time = simulatedTime()
 
-  const attempt = whenNotBusy({ is: 'skip', timeoutSeconds: 100 }, answers(busy()), taken, time)
+  const attempt = runWhenNotBusy({ is: 'skip', timeoutSeconds: 100 }, answers(busy()), taken, time)
 
   await expect(attempt).rejects.toMatchObject({
     code: 'SKIPPED',
@@ -84,7 +89,7 @@ test.for([0, 7200])(
   async within => {
     const time = simulatedTime()
 
-    const attempt = whenNotBusy({ is: 'skip', timeoutSeconds: within }, answers(undriven()), taken, time)
+    const attempt = runWhenNotBusy({ is: 'skip', timeoutSeconds: within }, answers(undriven()), taken, time)
 
     await expect(attempt).rejects.toMatchObject({ code: 'LOCKED', exitCode: 11 })
     expect(time.at()).toBe(0)
@@ -94,7 +99,7 @@ test.for([0, 7200])(
 test('waits no longer for a run whose driver dies meanwhile', async () => {
   const time = simulatedTime()
 
-  const attempt = whenNotBusy({ is: 'skip', timeoutSeconds: 7200 }, answers(busy(), undriven()), taken, time)
+  const attempt = runWhenNotBusy({ is: 'skip', timeoutSeconds: 7200 }, answers(busy(), undriven()), taken, time)
 
   await expect(attempt).rejects.toMatchObject({ code: 'LOCKED', exitCode: 11 })
   expect(time.at()).toBe(30)
@@ -104,13 +109,13 @@ test('goes on waiting while ZooKeeper has a moment without a leader', async () =
   const time = simulatedTime()
   const question = answers(busy(), new Error('no server answers'), undefined)
 
-  expect(await whenNotBusy({ is: 'skip', timeoutSeconds: 7200 }, question, taken, time)).toBe('taken')
+  expect(await runWhenNotBusy({ is: 'skip', timeoutSeconds: 7200 }, question, taken, time)).toBe('taken')
 })
 
 test('does not wait for a cluster that can not be asked at all', async () => {
   const time = simulatedTime()
 
-  const attempt = whenNotBusy(
+  const attempt = runWhenNotBusy(
     { is: 'skip', timeoutSeconds: 7200 },
     answers(new Error('no server answers')),
     taken,
@@ -129,19 +134,24 @@ test('a changing run that begins in between is waited for as well', async () => 
     return 'taken'
   }
 
-  expect(await whenNotBusy({ is: 'skip', timeoutSeconds: 60 }, answers(undefined), work, time)).toBe('taken')
+  expect(await runWhenNotBusy({ is: 'skip', timeoutSeconds: 60 }, answers(undefined), work, time)).toBe('taken')
   expect(time.at()).toBe(30)
 })
 
 test('a master that is away because a run began in between is waited for, too', async () => {
   let tries = 0
   const work = async () => {
-    if (tries++ === 0) throw new PortClosed('m2', { what: 'nothing listens on 10.0.0.12:5050 of m2' })
+    if (tries++ === 0) throw new PortClosedError('m2', { what: 'nothing listens on 10.0.0.12:5050 of m2' })
     return 'taken'
   }
 
   expect(
-    await whenNotBusy({ is: 'skip', timeoutSeconds: 60 }, answers(undefined, busy(), undefined), work, simulatedTime()),
+    await runWhenNotBusy(
+      { is: 'skip', timeoutSeconds: 60 },
+      answers(undefined, busy(), undefined),
+      work,
+      simulatedTime(),
+    ),
   ).toBe('taken')
 })
 
@@ -153,7 +163,7 @@ test('a backup that fails is not tried again', async () => {
   }
 
   await expect(
-    whenNotBusy({ is: 'skip', timeoutSeconds: 60 }, answers(undefined), work, simulatedTime()),
+    runWhenNotBusy({ is: 'skip', timeoutSeconds: 60 }, answers(undefined), work, simulatedTime()),
   ).rejects.toThrow('gone')
   expect(tries).toBe(1)
 })

@@ -2,10 +2,15 @@
 import { execFileSync } from 'node:child_process'
 import { describe, expect, test } from 'vitest'
 import { parseCron } from '../../../src/formats/cron-expression.ts'
-import { stagger } from '../../../src/runs/backup/stagger.ts'
-import { cronPath, type Schedule, scheduleFiles, unitName } from '../../../src/schedule/files.ts'
-import { cronCommand, shellLine } from '../../../src/schedule/line.ts'
-import { classify } from '../../../src/schedule/managed-file.ts'
+import { computeStaggerSeconds } from '../../../src/runs/backup/stagger.ts'
+import {
+  getCronFilePath,
+  getScheduleUnitName,
+  renderScheduleFiles,
+  type Schedule,
+} from '../../../src/schedule/files.ts'
+import { escapeCronCommand, quoteShellCommand } from '../../../src/schedule/line.ts'
+import { classifyManagedFile } from '../../../src/schedule/managed-file.ts'
 import fc from '../../utils/fast-check.ts'
 
 const id = '0b767f2a-77c7-4076-9e05-c6ad8e28c8a0'
@@ -34,7 +39,7 @@ function scheduleOf(changes: Partial<Schedule['facts']> = {}, mail?: string): Sc
 }
 
 const textOf = (schedule: Schedule, ending = '') =>
-  scheduleFiles(schedule).find(({ path }) => path.endsWith(ending))?.text ?? ''
+  renderScheduleFiles(schedule).find(({ path }) => path.endsWith(ending))?.text ?? ''
 /** Without the two lines that only dcosctl reads. */
 const body = (text: string) => text.split('\n').slice(2).join('\n')
 
@@ -70,23 +75,23 @@ test('a unit whose backup hangs for a day is ended: its timer would start no oth
 })
 
 test.each(['/a\\b', '/a\nb'])('a path that a crontab can not hold is refused: %j', config => {
-  expect(() => scheduleFiles(scheduleOf({ config }))).toThrow('which not every cron accepts')
+  expect(() => renderScheduleFiles(scheduleOf({ config }))).toThrow('which not every cron accepts')
 })
 
 test('a line that cron would cut off is refused', () => {
-  expect(() => scheduleFiles(scheduleOf({ config: `/${'x'.repeat(1000)}` }))).toThrow('cron takes 999')
+  expect(() => renderScheduleFiles(scheduleOf({ config: `/${'x'.repeat(1000)}` }))).toThrow('cron takes 999')
 })
 
 test('cron skips files in cron.d that have a dot: a cluster with dots in its name gets none', () => {
-  expect(cronPath('eu-1.example.com')).toBe('/etc/cron.d/dcosctl-eu-1_example_com')
-  expect(unitName('eu-1.example.com')).toBe('dcosctl-backup-eu-1_example_com')
+  expect(getCronFilePath('eu-1.example.com')).toBe('/etc/cron.d/dcosctl-eu-1_example_com')
+  expect(getScheduleUnitName('eu-1.example.com')).toBe('dcosctl-backup-eu-1_example_com')
 })
 
 test('any words survive the crontab and the shell', () => {
   const word = fc.string({ unit: fc.constantFrom(...`ab/ %'"$\`&;|<>()*?[]#~=!{}-.`), minLength: 1, maxLength: 12 })
   fc.assert(
     fc.property(fc.array(word, { minLength: 1, maxLength: 5 }), words => {
-      const line = cronCommand(shellLine(words))
+      const line = escapeCronCommand(quoteShellCommand(words))
       const [command = ''] = line.replaceAll('\\%', '\0').split('%') // as cron(8) takes it apart
       const said = execFileSync('/bin/sh', ['-c', `printf '%s\\n' ${command.replaceAll('\0', '%')}`], {
         encoding: 'utf8',
@@ -101,13 +106,16 @@ describe('a file says of itself', () => {
   const text = textOf(scheduleOf())
 
   test('that it is as it was written, and what it is for', () => {
-    expect(classify(text)).toMatchObject({ is: 'as-written', facts: { cluster: 'lab', id, user: 'dcos', jitter: 600 } })
+    expect(classifyManagedFile(text)).toMatchObject({
+      is: 'as-written',
+      facts: { cluster: 'lab', id, user: 'dcos', jitter: 600 },
+    })
   })
 
   test('that it was edited, whichever character it was', () => {
     fc.assert(
       fc.property(fc.integer({ min: text.indexOf('\n') + 1, max: text.length - 1 }), at => {
-        expect(classify(text.slice(0, at) + '\u0001' + text.slice(at + 1)).is).toBe('edited')
+        expect(classifyManagedFile(text.slice(0, at) + '\u0001' + text.slice(at + 1)).is).toBe('edited')
       }),
     )
   })
@@ -115,19 +123,19 @@ describe('a file says of itself', () => {
   test.each(['', '0 2 * * * root true\n', '# dcosctl-schedule 2 sha256=0\n', `\n${text}`])(
     'that it is not ours: %j',
     other => {
-      expect(classify(other).is).toBe('foreign')
+      expect(classifyManagedFile(other).is).toBe('foreign')
     },
   )
 })
 
 describe('the delay of a host', () => {
   test('is the same every night, below its limit, and another on another host', () => {
-    const delays = ['a', 'b', 'c', 'd', 'e'].map(host => stagger(id, host, 600))
+    const delays = ['a', 'b', 'c', 'd', 'e'].map(host => computeStaggerSeconds(id, host, 600))
 
-    expect(delays).toEqual(['a', 'b', 'c', 'd', 'e'].map(host => stagger(id, host, 600)))
+    expect(delays).toEqual(['a', 'b', 'c', 'd', 'e'].map(host => computeStaggerSeconds(id, host, 600)))
     expect(new Set(delays).size).toBe(5)
     expect(delays.filter(delay => delay < 0 || delay >= 600)).toEqual([])
   })
 
-  test('is none where none was asked for', () => expect(stagger(id, 'a', 0)).toBe(0))
+  test('is none where none was asked for', () => expect(computeStaggerSeconds(id, 'a', 0)).toBe(0))
 })

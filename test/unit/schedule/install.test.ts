@@ -13,9 +13,9 @@ import { scratch } from '../../utils/scratch.ts'
 // Nothing here may reach this machine's own systemd or schedules.
 beforeEach(() => {
   vi.spyOn(process as { getuid(): number }, 'getuid').mockReturnValue(0)
-  vi.spyOn(systemd, 'runsSystemd').mockReturnValue(true)
-  vi.spyOn(systemd, 'systemctl').mockResolvedValue()
-  vi.spyOn(installed, 'installedFor').mockResolvedValue([])
+  vi.spyOn(systemd, 'isSystemdRunning').mockReturnValue(true)
+  vi.spyOn(systemd, 'runSystemctl').mockResolvedValue()
+  vi.spyOn(installed, 'findInstalledSchedules').mockResolvedValue([])
 })
 afterEach(() => void vi.restoreAllMocks())
 

@@ -3,13 +3,13 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { DcosctlError } from '../../../src/base/errors.ts'
-import { putInPlace, type Timer } from '../../../src/schedule/put-in-place.ts'
+import { type SystemdTimer, writeAndActivateSchedule } from '../../../src/schedule/put-in-place.ts'
 import { scratch } from '../../utils/scratch.ts'
 
 const unit = 'dcosctl-backup-lab.timer'
 
 /** A systemd that fails at the calls with these numbers, beginning with 1. */
-function systemd(...failing: readonly number[]): Timer & { readonly told: readonly string[] } {
+function systemd(...failing: readonly number[]): SystemdTimer & { readonly told: readonly string[] } {
   const told: string[] = []
   return {
     unit,
@@ -47,7 +47,7 @@ test('a schedule is written and switched on', async () => {
   const { files, there } = units()
   const timer = systemd()
 
-  await putInPlace(files, timer)
+  await writeAndActivateSchedule(files, timer)
 
   expect(there()).toEqual({ 'lab.service': 'the new service', 'lab.timer': 'the new timer' })
   expect(timer.told).toEqual(['daemon-reload', `enable --now ${unit}`])
@@ -61,7 +61,7 @@ test.for([
   scheduledBefore()
   const timer = systemd(failing)
 
-  await expect(putInPlace(files, timer)).rejects.toMatchObject({
+  await expect(writeAndActivateSchedule(files, timer)).rejects.toMatchObject({
     code: 'REFUSED',
     next: ['look at it'],
     message: expect.stringMatching(/^systemctl .*: no bus$/),
@@ -76,7 +76,7 @@ test('a systemd that can not be told of the old one either: the files are back, 
   const { files, there, scheduledBefore } = units()
   scheduledBefore()
 
-  await expect(putInPlace(files, systemd(1, 2))).rejects.toMatchObject({
+  await expect(writeAndActivateSchedule(files, systemd(1, 2))).rejects.toMatchObject({
     state: 'The previous files are installed again, but systemd could not load them: systemctl daemon-reload: no bus',
     next: ['look at it', `load them:  systemctl daemon-reload && systemctl enable --now ${unit}`],
   })
@@ -88,7 +88,7 @@ test('where nothing was scheduled before, nothing is left', async () => {
   const { files, there } = units()
   const timer = systemd(2)
 
-  await expect(putInPlace(files, timer)).rejects.toMatchObject({
+  await expect(writeAndActivateSchedule(files, timer)).rejects.toMatchObject({
     state: 'Nothing is scheduled: what was written was removed again.',
   })
 
@@ -100,7 +100,7 @@ test('of half a schedule the file that was there is put back, and the other one 
   const { files, there, service } = units()
   writeFileSync(service, 'the old service')
 
-  await expect(putInPlace(files, systemd(2))).rejects.toThrow(DcosctlError)
+  await expect(writeAndActivateSchedule(files, systemd(2))).rejects.toThrow(DcosctlError)
 
   expect(there()).toEqual({ 'lab.service': 'the old service' })
 })
@@ -109,7 +109,7 @@ test('a second file that can not be written takes the first one back', async () 
   const { files, there, folder } = units()
   const nowhere = join(folder, 'not-there', 'lab.timer')
 
-  const attempt = putInPlace([...files.slice(0, 1), { path: nowhere, text: 'the new timer' }], systemd())
+  const attempt = writeAndActivateSchedule([...files.slice(0, 1), { path: nowhere, text: 'the new timer' }], systemd())
 
   await expect(attempt).rejects.toMatchObject({
     code: 'REFUSED',
@@ -122,7 +122,7 @@ test('a second file that can not be written takes the first one back', async () 
 test('a file that can not be put back is named', async () => {
   const { files, service, timer, scheduledBefore } = units()
   scheduledBefore()
-  const broken: Timer = {
+  const broken: SystemdTimer = {
     unit,
     async systemctl() {
       rmSync(timer, { force: true })
@@ -131,7 +131,7 @@ test('a file that can not be put back is named', async () => {
     },
   }
 
-  await expect(putInPlace(files, broken)).rejects.toMatchObject({
+  await expect(writeAndActivateSchedule(files, broken)).rejects.toMatchObject({
     message: 'no bus',
     state: expect.stringMatching(/^The previous files could not be put back: .*lab\.timer: /),
   })

@@ -4,12 +4,12 @@ import { mkdirSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { clusterFileSchema } from '../../../src/cluster/config/schema.ts'
-import { processMark } from '../../../src/runs/backup/previous-backup.ts'
-import { type LastBackup, lastBackupPath, writeLastBackup } from '../../../src/runs/backup/record.ts'
-import { marked, seeFile } from '../../../src/schedule/managed-file.ts'
-import { missedStart } from '../../../src/schedule/schedule-health.ts'
-import { reportOf, scheduleFailure, scheduleText } from '../../../src/schedule/show.ts'
-import { directoryStore } from '../../../src/store/directory.ts'
+import { getProcessFingerprint } from '../../../src/runs/backup/previous-backup.ts'
+import { getLastBackupPath, type LastBackupRecord, writeLastBackup } from '../../../src/runs/backup/record.ts'
+import { addManagedHeader, inspectManagedFile } from '../../../src/schedule/managed-file.ts'
+import { findMissedStart } from '../../../src/schedule/schedule-health.ts'
+import { buildScheduleReport, formatScheduleReport, scheduleProblemsError } from '../../../src/schedule/show.ts'
+import { createDirectoryStore } from '../../../src/store/directory.ts'
 import { scratch } from '../../utils/scratch.ts'
 import { ownSigner } from '../../utils/signing.ts'
 import { takeBackupAt } from '../store/history.ts'
@@ -37,7 +37,7 @@ async function host({ cron = '0 2 * * *', jitter = 600, written = at(20, 12) } =
     launcher: process.execPath,
     config,
   }
-  writeFileSync(path, marked(facts, 'a line\n'))
+  writeFileSync(path, addManagedHeader(facts, 'a line\n'))
   utimesSync(path, written, written)
   const file = clusterFileSchema.parse({
     cluster,
@@ -49,8 +49,8 @@ async function host({ cron = '0 2 * * *', jitter = 600, written = at(20, 12) } =
   })
   const state = { XDG_STATE_HOME: join(folder, '.local', 'state') }
   const report = async (now: Date, store = directory) => {
-    const installed = [{ system: 'cron' as const, files: [{ path, seen: await seeFile(path) }] }]
-    const seen = await reportOf({ ...file, store: { directory: store } }, installed, now)
+    const installed = [{ system: 'cron' as const, files: [{ path, seen: await inspectManagedFile(path) }] }]
+    const seen = await buildScheduleReport({ ...file, store: { directory: store } }, installed, now)
     // Whether a cron daemon runs on the machine of the test is not asked here.
     return { ...seen, problems: seen.problems.filter(problem => !problem.startsWith('no cron daemon')) }
   }
@@ -58,12 +58,13 @@ async function host({ cron = '0 2 * * *', jitter = 600, written = at(20, 12) } =
     directory,
     report,
     problems: async (now: Date, store?: string) => (await report(now, store)).problems,
-    good: (finished: Date) => takeBackupAt(directoryStore(directory), cluster, '2026-11-20T02', { finished }),
-    last: (of: Partial<LastBackup>) => writeLastBackup(lastBackupPath(state, cluster.name), { ...taken, ...of }),
+    good: (finished: Date) => takeBackupAt(createDirectoryStore(directory), cluster, '2026-11-20T02', { finished }),
+    last: (of: Partial<LastBackupRecord>) =>
+      writeLastBackup(getLastBackupPath(state, cluster.name), { ...taken, ...of }),
   }
 }
 
-const taken: LastBackup = {
+const taken: LastBackupRecord = {
   format: 'dcosctl-last-backup',
   version: 1,
   clusterId: cluster.id,
@@ -75,7 +76,7 @@ const taken: LastBackup = {
 
 /** This process, as that of a backup. */
 async function living() {
-  const mark = await processMark(process.pid)
+  const mark = await getProcessFingerprint(process.pid)
   if (mark === undefined) throw new Error('this host has no /proc')
   return { pid: process.pid, mark }
 }
@@ -142,8 +143,8 @@ test('a last one that never ended and whose process is gone is not well', async 
   expect(seen.problems).toEqual([
     `the last backup, started ${started.toISOString()}, was killed (process ${process.pid})`,
   ])
-  expect(scheduleText(seen, at(24, 12))).toContain('; killed\n')
-  expect(scheduleFailure(seen)).toMatchObject({
+  expect(formatScheduleReport(seen, at(24, 12))).toContain('; killed\n')
+  expect(scheduleProblemsError(seen)).toMatchObject({
     code: 'CHECK_FAILED',
     exitCode: 3,
     next: expect.arrayContaining(['take one, and see why it fails:  dcosctl backup']),
@@ -174,10 +175,10 @@ test('a start that was due and left no record is a problem after one night', () 
   const scheduled = { facts: { cron: '0 2 * * *', jitter: 600, system: 'cron' }, since: at(20, 12) } as const
   const last = { ...taken, ended: { at: at(23, 2, 9).toISOString(), exit: 0, code: 'DONE', what: 'taken' } }
 
-  expect(missedStart(last, scheduled, at(24, 2, 14))).toBeUndefined()
-  expect(missedStart({ ...last, ended: null }, scheduled, at(24, 2, 16))).toBeUndefined()
-  expect(missedStart(last, { ...scheduled, since: at(24, 2, 1) }, at(24, 12))).toBeUndefined()
-  expect(missedStart(last, scheduled, at(24, 2, 16))?.what).toBe(
+  expect(findMissedStart(last, scheduled, at(24, 2, 14))).toBeUndefined()
+  expect(findMissedStart({ ...last, ended: null }, scheduled, at(24, 2, 16))).toBeUndefined()
+  expect(findMissedStart(last, { ...scheduled, since: at(24, 2, 1) }, at(24, 12))).toBeUndefined()
+  expect(findMissedStart(last, scheduled, at(24, 2, 16))?.what).toBe(
     `the backup that was due ${at(24, 2).toISOString()} did not start`,
   )
 })

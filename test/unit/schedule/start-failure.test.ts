@@ -5,8 +5,8 @@ import { userInfo } from 'node:os'
 import { join, resolve } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { parseCron } from '../../../src/formats/cron-expression.ts'
-import { environmentIn, scheduleFiles } from '../../../src/schedule/files.ts'
-import { classify } from '../../../src/schedule/managed-file.ts'
+import { parseScheduleEnvironment, renderScheduleFiles } from '../../../src/schedule/files.ts'
+import { classifyManagedFile } from '../../../src/schedule/managed-file.ts'
 import { findStartFailure } from '../../../src/schedule/start-failure.ts'
 import { scratch } from '../../utils/scratch.ts'
 
@@ -27,15 +27,15 @@ function host(system: 'cron' | 'systemd', unit = 'Result=success', journal = '')
   const facts = { cluster: 'lab', id: '1', system, cron: '0 2 * * *', jitter: 0, user, home, launcher, config }
   const environment = { HOME: home, PATH: `${bin}:/usr/bin:/bin`, NO_PROXY: 'a=b, 100% $c' }
   const line = { launcher, config, startWithin: undefined, waitIfBusy: undefined }
-  const files = scheduleFiles({ facts, expression: parseCron(facts.cron), line, environment, mail: undefined })
-  const installed = { system, files: files.map(({ path, text }) => ({ path, seen: classify(text) })) }
+  const files = renderScheduleFiles({ facts, expression: parseCron(facts.cron), line, environment, mail: undefined })
+  const installed = { system, files: files.map(({ path, text }) => ({ path, seen: classifyManagedFile(text) })) }
   return { bin, launcher, config, files, environment, failure: () => findStartFailure(installed, facts) }
 }
 
 test.for(systems)('%s: the trial has the variables of the installed file', async system => {
   const { files, environment, failure } = host(system)
 
-  expect(environmentIn(files[0]?.text ?? '')).toMatchObject(environment)
+  expect(parseScheduleEnvironment(files[0]?.text ?? '')).toMatchObject(environment)
   expect(await failure()).toBeUndefined()
 })
 

@@ -5,17 +5,17 @@ import { join } from 'node:path'
 import { generateX25519Identity, identityToRecipient } from 'age-encryption'
 import { expect, onTestFinished, test } from 'vitest'
 import { Secret } from '../../../src/base/secret.ts'
-import { ageDecrypter, ageFor } from '../../../src/store/age.ts'
-import { gathered, measure, once } from '../../../src/store/bytes.ts'
-import { type Decode, verifyBackup } from '../../../src/store/verify-backup.ts'
+import { createAgeDecrypter, createAgeEncrypter } from '../../../src/store/age.ts'
+import { bytesToStream, collectToArray, measureStream } from '../../../src/store/bytes.ts'
+import { type ObjectDecoder, verifyBackup } from '../../../src/store/verify-backup.ts'
 import { notInstalled, unless } from '../../utils/needs.ts'
 import { backup, freshStore, someBytes, writeSample } from './sample-backup.ts'
 
-const read: Decode = async (_, plain) => void (await measure(plain))
+const read: ObjectDecoder = async (_, plain) => void (await measureStream(plain))
 
 async function encrypted() {
   const identity = await generateX25519Identity()
-  const encryption = ageFor([await identityToRecipient(identity)])
+  const encryption = createAgeEncrypter([await identityToRecipient(identity)])
   const store = freshStore()
   onTestFinished(() => rm(store.where, { recursive: true, force: true }))
   const { manifest } = await writeSample(store, { encryption })
@@ -41,8 +41,10 @@ test('its bytes can be verified by anybody, its content by the holder of the ide
     (await verifyBackup(store, 'prod', backup, { level })).findings.map(({ fault }) => fault)
 
   expect(await faults('stored')).toEqual([])
-  expect(await faults({ decode: read, decrypt: ageDecrypter(new Secret(identity)) })).toEqual([])
-  await expect(faults({ decode: read, decrypt: ageDecrypter(new Secret(stranger)) })).rejects.toThrow('another key')
+  expect(await faults({ decode: read, decrypt: createAgeDecrypter(new Secret(identity)) })).toEqual([])
+  await expect(faults({ decode: read, decrypt: createAgeDecrypter(new Secret(stranger)) })).rejects.toThrow(
+    'another key',
+  )
   expect(await faults({ decode: read })).toEqual(Array(3).fill('not decodable'))
 })
 
@@ -61,30 +63,32 @@ test('the age program opens an object with the identity', unless(notInstalled(['
 
 test('a source that fails comes out as itself', async () => {
   const identity = await generateX25519Identity()
-  const encrypt = ageFor([await identityToRecipient(identity)])
+  const encrypt = createAgeEncrypter([await identityToRecipient(identity)])
   const failure = new Error('the line dropped')
   const source = async function* () {
     yield someBytes(200_000)
     throw failure
   }
 
-  await expect(measure(encrypt(source()))).rejects.toBe(failure)
+  await expect(measureStream(encrypt(source()))).rejects.toBe(failure)
 })
 
 test('a stream cut off at any chunk is refused', async () => {
   const identity = await generateX25519Identity()
-  const encrypt = ageFor([await identityToRecipient(identity)])
-  const whole = Buffer.concat(await gathered(encrypt(once(someBytes(200_000)))))
-  const decrypt = ageDecrypter(new Secret(identity))
+  const encrypt = createAgeEncrypter([await identityToRecipient(identity)])
+  const whole = Buffer.concat(await collectToArray(encrypt(bytesToStream(someBytes(200_000)))))
+  const decrypt = createAgeDecrypter(new Secret(identity))
 
   for (const length of [0, 10, 200, 65_536, 140_000, whole.length - 1]) {
-    await expect(measure(decrypt(once(whole.subarray(0, length)))), `${length} bytes`).rejects.toThrow()
+    await expect(measureStream(decrypt(bytesToStream(whole.subarray(0, length)))), `${length} bytes`).rejects.toThrow()
   }
-  expect(await measure(decrypt(once(whole)))).toEqual(await measure(once(someBytes(200_000))))
+  expect(await measureStream(decrypt(bytesToStream(whole)))).toEqual(
+    await measureStream(bytesToStream(someBytes(200_000))),
+  )
 })
 
 test('a recipient that is none is refused', async () => {
-  const encrypt = ageFor(['age1nonsense'])
+  const encrypt = createAgeEncrypter(['age1nonsense'])
 
-  await expect(measure(encrypt(once(someBytes(10))))).rejects.toThrow()
+  await expect(measureStream(encrypt(bytesToStream(someBytes(10))))).rejects.toThrow()
 })

@@ -5,8 +5,8 @@ import { execFileSync } from 'node:child_process'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { deleteLeftover } from '../../../src/store/backup-folder.ts'
-import { collected, once } from '../../../src/store/bytes.ts'
+import { deleteIncompleteBackup } from '../../../src/store/backup-folder.ts'
+import { bytesToStream, readStreamToBuffer } from '../../../src/store/bytes.ts'
 import { openCatalog } from '../../../src/store/catalog.ts'
 import { parseManifest } from '../../../src/store/manifest.ts'
 import type { Store } from '../../../src/store/store.ts'
@@ -35,7 +35,9 @@ test('a finished backup is listed with its manifest, and its folder holds just w
   })
   const names = [...manifest.objects.map(({ name }) => name), 'SHA256SUMS', 'manifest.json.sig', 'manifest.json']
   expect(await keys(store, '')).toEqual(names.map(name => `prod/${backup}/${name}`).sort())
-  expect(parseManifest(await collected(await store.get(`prod/${backup}/manifest.json`), 100_000))).toEqual(manifest)
+  expect(parseManifest(await readStreamToBuffer(await store.get(`prod/${backup}/manifest.json`), 100_000))).toEqual(
+    manifest,
+  )
 })
 
 test('a downloaded backup opens with sha256sum, zstd and tar alone', async () => {
@@ -55,7 +57,7 @@ test('a downloaded backup opens with sha256sum, zstd and tar alone', async () =>
 test('until its manifest is there it is no backup, but a leftover with its age', async () => {
   const store = await ourStore()
   const writer = writerTo(store)
-  await writer.object('a.json', once(Buffer.from('{}')), () => contentOf('known-hosts'))
+  await writer.object('a.json', bytesToStream(Buffer.from('{}')), () => contentOf('known-hosts'))
 
   const { whole, leftovers } = await listBackups(store, cluster)
 
@@ -66,7 +68,7 @@ test('until its manifest is there it is no backup, but a leftover with its age',
 test('an object whose source fails is not there, and the others still are', async () => {
   const store = await ourStore()
   const writer = writerTo(store)
-  await writer.object('good.json', once(Buffer.from('{}')), () => contentOf('known-hosts'))
+  await writer.object('good.json', bytesToStream(Buffer.from('{}')), () => contentOf('known-hosts'))
   const failure = new Error('log.101 is torn at byte 77')
   const source = async function* () {
     yield someBytes(200_000)
@@ -81,7 +83,7 @@ test('an object whose source fails is not there, and the others still are', asyn
 test('content that turns out unreadable at the end keeps the object out of the manifest', async () => {
   const store = await ourStore()
   const writer = writerTo(store)
-  await writer.object('good.json', once(Buffer.from('{}')), () => contentOf('known-hosts'))
+  await writer.object('good.json', bytesToStream(Buffer.from('{}')), () => contentOf('known-hosts'))
   const unreadable = () => {
     throw new Error('no snapshot in it')
   }
@@ -106,7 +108,7 @@ test('a store that loses bytes is found out before the backup counts', async () 
   const lying: Store = { ...store, get: async (key, range) => store.get(key, { from: 1, ...range }) }
   const writer = writerTo(lying, { readBack: true })
 
-  const put = writer.object('a.json', once(Buffer.from('{}')), () => contentOf('known-hosts'))
+  const put = writer.object('a.json', bytesToStream(Buffer.from('{}')), () => contentOf('known-hosts'))
 
   await expect(put).rejects.toMatchObject({
     trouble: 'damaged',
@@ -133,7 +135,7 @@ test('a manifest that could not be written fails the backup, and discarding it l
   const store = await ourStore()
   const refusing: Store = { ...store, createExclusive: () => Promise.reject(new Error('refused')) }
   const writer = writerTo(refusing)
-  await writer.object('a.json', once(Buffer.from('{}')), () => contentOf('known-hosts'))
+  await writer.object('a.json', bytesToStream(Buffer.from('{}')), () => contentOf('known-hosts'))
   await expect(writer.commit(circumstances)).rejects.toThrow('refused')
 
   await writer.discard()
@@ -145,7 +147,7 @@ test('discarding touches this backup only, and never a finished one', async () =
   const store = await ourStore()
   const { writer: finished, manifest } = await writeSample(store)
   const other = writerTo(store, { backup: '2026-11-21T020000Z-0000' })
-  await other.object('a.json', once(Buffer.from('{}')), () => contentOf('known-hosts'))
+  await other.object('a.json', bytesToStream(Buffer.from('{}')), () => contentOf('known-hosts'))
 
   await other.discard()
 
@@ -161,17 +163,17 @@ test('discarding touches this backup only, and never a finished one', async () =
 test('a finished backup is never written to, committed over, cleared away or discarded', async () => {
   const store = await ourStore()
   const late = writerTo(store)
-  await late.object('other.json', once(Buffer.from('{}')), () => contentOf('known-hosts'))
-  await deleteLeftover(store, `prod/${backup}/`) // what a killed run left
+  await late.object('other.json', bytesToStream(Buffer.from('{}')), () => contentOf('known-hosts'))
+  await deleteIncompleteBackup(store, `prod/${backup}/`) // what a killed run left
   const { manifest } = await writeSample(store)
   const second = writerTo(store)
   const finished = /a finished backup is never written to nor cleared away/
 
-  await expect(second.object('a.json', once(Buffer.from('{}')), () => contentOf('known-hosts'))).rejects.toThrow(
-    finished,
-  )
+  await expect(
+    second.object('a.json', bytesToStream(Buffer.from('{}')), () => contentOf('known-hosts')),
+  ).rejects.toThrow(finished)
   await expect(second.discard()).rejects.toThrow(finished)
-  await expect(deleteLeftover(store, `prod/${backup}/`)).rejects.toThrow(finished)
+  await expect(deleteIncompleteBackup(store, `prod/${backup}/`)).rejects.toThrow(finished)
   await expect(late.commit({ ...circumstances, host: 'control-2' })).rejects.toThrow(finished)
   await expect(late.discard()).rejects.toThrow(finished)
 
@@ -191,7 +193,7 @@ test('of two writers that finish at the same moment, the second neither replaces
     ++looks <= 2 ? store.get(`${key}-not-there-yet`, range) : store.get(key, range)
   const second = writerTo(blind)
   for (const writer of [first, second])
-    await writer.object('a.json', once(Buffer.from('{}')), () => contentOf('known-hosts'))
+    await writer.object('a.json', bytesToStream(Buffer.from('{}')), () => contentOf('known-hosts'))
   const manifest = await first.commit(circumstances)
 
   await expect(second.commit({ ...circumstances, host: 'control-2' })).rejects.toThrow('exists already')

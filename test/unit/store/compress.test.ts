@@ -2,13 +2,16 @@ import { randomBytes } from 'node:crypto'
 import { setTimeout } from 'node:timers/promises'
 import { zstdCompressSync, zstdDecompressSync } from 'node:zlib'
 import { expect, test } from 'vitest'
-import { gathered, once } from '../../../src/store/bytes.ts'
-import { bytesPerCall, compressed, decompressed } from '../../../src/store/compress.ts'
+import { bytesToStream, collectToArray } from '../../../src/store/bytes.ts'
+import { compressionChunkBytes, compressStream, decompressStream } from '../../../src/store/compress.ts'
 import { until } from '../../lab/deadline.ts'
 
 /** No two mebibytes of it are alike, and half of it compresses. */
 const bytes = Buffer.concat(
-  Array.from({ length: 9 }, (_, at) => [randomBytes(bytesPerCall / 2), Buffer.alloc(bytesPerCall / 2, at)]).flat(),
+  Array.from({ length: 9 }, (_, at) => [
+    randomBytes(compressionChunkBytes / 2),
+    Buffer.alloc(compressionChunkBytes / 2, at),
+  ]).flat(),
 )
 
 async function* cut(whole: Buffer, size: number) {
@@ -21,32 +24,39 @@ async function* cut(whole: Buffer, size: number) {
   }
 }
 
-const all = async (stream: AsyncIterable<Uint8Array>) => Buffer.concat(await gathered(stream))
+const all = async (stream: AsyncIterable<Uint8Array>) => Buffer.concat(await collectToArray(stream))
 
-test.each([1, 0, bytesPerCall, bytesPerCall + 1, 2 * bytesPerCall, 5 * bytesPerCall - 1])(
-  '%i bytes come back as they were, in one frame with a checksum',
-  async length => {
-    const whole = bytes.subarray(0, length)
+test.each([
+  1,
+  0,
+  compressionChunkBytes,
+  compressionChunkBytes + 1,
+  2 * compressionChunkBytes,
+  5 * compressionChunkBytes - 1,
+])('%i bytes come back as they were, in one frame with a checksum', async length => {
+  const whole = bytes.subarray(0, length)
 
-    const stored = await all(compressed(once(whole)))
+  const stored = await all(compressStream(bytesToStream(whole)))
 
-    expect(zstdDecompressSync(stored).equals(whole)).toBe(true)
-    expect(stored.readUInt8(4) & 0b100).toBe(0b100) // RFC 8878, 3.1.1.1.1: Content_Checksum_flag
+  expect(zstdDecompressSync(stored).equals(whole)).toBe(true)
+  expect(stored.readUInt8(4) & 0b100).toBe(0b100) // RFC 8878, 3.1.1.1.1: Content_Checksum_flag
+})
+
+test.each([10_007, 32_768, 3 * compressionChunkBytes + 5])(
+  'pieces of %i bytes may be written over behind it',
+  async size => {
+    const stored = compressStream(cut(bytes, size))
+
+    expect((await all(decompressStream(stored))).equals(bytes)).toBe(true)
   },
 )
-
-test.each([10_007, 32_768, 3 * bytesPerCall + 5])('pieces of %i bytes may be written over behind it', async size => {
-  const stored = compressed(cut(bytes, size))
-
-  expect((await all(decompressed(stored))).equals(bytes)).toBe(true)
-})
 
 test('a slow reader holds the source back', async () => {
   let asked = 0
   async function* source() {
-    for (; asked < 200; asked++) yield randomBytes(bytesPerCall / 4)
+    for (; asked < 200; asked++) yield randomBytes(compressionChunkBytes / 4)
   }
-  const stored = compressed(source())[Symbol.asyncIterator]()
+  const stored = compressStream(source())[Symbol.asyncIterator]()
   await stored.next()
 
   await until('the source to be left alone', 10, async () => {
@@ -60,13 +70,13 @@ test('a slow reader holds the source back', async () => {
 })
 
 test("the source's own error comes out, wherever it comes", async () => {
-  for (const after of [0, 100_000, bytesPerCall, 3 * bytesPerCall + 1]) {
+  for (const after of [0, 100_000, compressionChunkBytes, 3 * compressionChunkBytes + 1]) {
     async function* source() {
       yield* cut(bytes.subarray(0, after), 30_000)
       throw new Error('the line was cut')
     }
 
-    await expect(all(compressed(source()))).rejects.toThrow('the line was cut')
+    await expect(all(compressStream(source()))).rejects.toThrow('the line was cut')
   }
 })
 
@@ -80,7 +90,7 @@ test('a reader that stops early ends the source', async () => {
     }
   }
 
-  for await (const _ of compressed(source())) break
+  for await (const _ of compressStream(source())) break
 
   await ended.promise
 })
@@ -88,5 +98,5 @@ test('a reader that stops early ends the source', async () => {
 test('what was cut off does not decompress', async () => {
   const stored = zstdCompressSync(bytes)
 
-  await expect(all(decompressed(once(stored.subarray(0, stored.length - 10))))).rejects.toThrow()
+  await expect(all(decompressStream(bytesToStream(stored.subarray(0, stored.length - 10))))).rejects.toThrow()
 })

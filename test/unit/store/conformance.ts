@@ -4,7 +4,7 @@ import { createHash, randomBytes } from 'node:crypto'
 import { once as event } from 'node:events'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, test } from 'vitest'
-import { collected, gathered, once } from '../../../src/store/bytes.ts'
+import { bytesToStream, collectToArray, readStreamToBuffer } from '../../../src/store/bytes.ts'
 import type { Store } from '../../../src/store/store.ts'
 import type { StoreAddress } from './open-store.ts'
 import { openStore } from './open-store.ts'
@@ -43,7 +43,7 @@ export function keepsThePromisesOfAStore(
       const store = await open()
       const bytes = randomBytes(100_000)
 
-      const stored = await store.put('cluster/backup/object.zst', once(bytes))
+      const stored = await store.put('cluster/backup/object.zst', bytesToStream(bytes))
 
       expect(stored).toEqual({ bytes: bytes.length, sha256: digest(bytes) })
       expect(digest(await read(store, 'cluster/backup/object.zst'))).toBe(digest(bytes))
@@ -73,9 +73,9 @@ export function keepsThePromisesOfAStore(
 
     test('a second put replaces the first', async () => {
       const store = await open()
-      await store.put('key', once(Buffer.from('first')))
+      await store.put('key', bytesToStream(Buffer.from('first')))
 
-      await store.put('key', once(Buffer.from('second')))
+      await store.put('key', bytesToStream(Buffer.from('second')))
 
       expect(String(await read(store, 'key'))).toBe('second')
     })
@@ -93,13 +93,13 @@ export function keepsThePromisesOfAStore(
         await expect(store.put('a/b/key', body())).rejects.toBe(failure)
 
         expect(await keys(store, '')).toEqual([])
-        expect(await gathered(store.unfinished(''))).toEqual([])
+        expect(await collectToArray(store.unfinished(''))).toEqual([])
       },
     )
 
     test('a source that fails leaves in place what was there before', async () => {
       const store = await open()
-      await store.put('key', once(Buffer.from('before')))
+      await store.put('key', bytesToStream(Buffer.from('before')))
       const body = async function* () {
         yield Buffer.from('after')
         throw new Error('the line dropped')
@@ -125,10 +125,10 @@ export function keepsThePromisesOfAStore(
 
         expect(await keys(store, '')).toEqual([])
         await expect(store.get('backup/endless')).rejects.toMatchObject({ trouble: 'not-found' })
-        const left = await gathered(store.unfinished('backup/'))
+        const left = await collectToArray(store.unfinished('backup/'))
         expect(left.map(({ key }) => key.split('/')[0])).toEqual(listsUploads ? ['backup'] : [])
         for (const { discard } of left) await discard()
-        expect(await gathered(store.unfinished(''))).toEqual([])
+        expect(await collectToArray(store.unfinished(''))).toEqual([])
       })
 
     test('an object that is not there says so at once', async () => {
@@ -139,10 +139,10 @@ export function keepsThePromisesOfAStore(
 
     test('ranges count from 0, exclude their end and stop where the object stops', async () => {
       const store = await open()
-      await store.put('digits', once(Buffer.from('0123456789')))
+      await store.put('digits', bytesToStream(Buffer.from('0123456789')))
 
       const range = async (from: number, to?: number) =>
-        String(await collected(await store.get('digits', to === undefined ? { from } : { from, to }), 100))
+        String(await readStreamToBuffer(await store.get('digits', to === undefined ? { from } : { from, to }), 100))
 
       expect(await range(0)).toBe('0123456789')
       expect(await range(3)).toBe('3456789')
@@ -183,7 +183,7 @@ export function keepsThePromisesOfAStore(
         '\u{1F600}',
       ]
 
-      for (const key of odd) await store.put(key, once(Buffer.from(key)))
+      for (const key of odd) await store.put(key, bytesToStream(Buffer.from(key)))
 
       expect(await keys(store, '')).toEqual([...odd].sort(byBytes))
       for (const key of odd) expect(String(await read(store, key))).toBe(key)
@@ -206,7 +206,7 @@ export function keepsThePromisesOfAStore(
     ])('refuses the key %j before it touches anything', async key => {
       const store = await open()
 
-      await expect(store.put(key, once(Buffer.from('x')))).rejects.toMatchObject({ trouble: 'bad-key' })
+      await expect(store.put(key, bytesToStream(Buffer.from('x')))).rejects.toMatchObject({ trouble: 'bad-key' })
       await expect(store.get(key)).rejects.toMatchObject({ trouble: 'bad-key' })
       await expect(store.createExclusive(key, Buffer.from('x'))).rejects.toMatchObject({ trouble: 'bad-key' })
       await expect(store.delete([key])).rejects.toMatchObject({ trouble: 'bad-key' })
@@ -216,7 +216,7 @@ export function keepsThePromisesOfAStore(
     test('lists by prefix, in the order of bytes, folders or not', async () => {
       const store = await open()
       const all = ['a-b', 'a.b', 'a/b', 'a/b-c', 'a/b0/c', 'a0', 'ab', 'b/a', '\u{1F600}', '\uff5e']
-      for (const key of all.toReversed()) await store.put(key, once(Buffer.from(key)))
+      for (const key of all.toReversed()) await store.put(key, bytesToStream(Buffer.from(key)))
 
       const listed = await keys(store, '')
       expect(sortsWholeKeys ? listed : listed.sort(byBytes)).toEqual([...all].sort(byBytes))
@@ -230,9 +230,9 @@ export function keepsThePromisesOfAStore(
     test('a listing says size and time', async () => {
       const store = await open()
       const before = Date.now()
-      await store.put('key', once(Buffer.from('12345')))
+      await store.put('key', bytesToStream(Buffer.from('12345')))
 
-      const [listed] = await gathered(store.list('key'))
+      const [listed] = await collectToArray(store.list('key'))
 
       expect(listed).toMatchObject({ key: 'key', bytes: 5 })
       expect(Math.abs((listed?.modified.getTime() ?? 0) - before)).toBeLessThan(60_000)
@@ -242,7 +242,7 @@ export function keepsThePromisesOfAStore(
       const store = await open()
       const all = Array.from({ length: many }, (_, index) => `many/${String(index).padStart(4, '0')}`)
       for (let from = 0; from < all.length; from += 50) {
-        await Promise.all(all.slice(from, from + 50).map(key => store.put(key, once(Buffer.from(key)))))
+        await Promise.all(all.slice(from, from + 50).map(key => store.put(key, bytesToStream(Buffer.from(key)))))
       }
 
       expect(await keys(store, 'many/')).toEqual(all)
@@ -252,8 +252,8 @@ export function keepsThePromisesOfAStore(
 
     test('removes what is there and does not mind what is not', async () => {
       const store = await open()
-      await store.put('a/b', once(Buffer.from('x')))
-      await store.put('a/c', once(Buffer.from('x')))
+      await store.put('a/b', bytesToStream(Buffer.from('x')))
+      await store.put('a/c', bytesToStream(Buffer.from('x')))
 
       await store.delete(['a/b', 'a/missing', 'missing'])
       await store.delete([])
@@ -271,7 +271,7 @@ export function keepsThePromisesOfAStore(
         expect(answers.filter(answer => answer === 'created')).toHaveLength(1)
         expect(await read(store, 'lock')).toEqual(writers[answers.indexOf('created')])
         expect(await keys(store, '')).toEqual(['lock'])
-        expect(await gathered(store.unfinished(''))).toEqual([])
+        expect(await collectToArray(store.unfinished(''))).toEqual([])
       })
 
     test('a removed key can be created again', async () => {
@@ -296,11 +296,11 @@ export function keepsThePromisesOfAStore(
 }
 
 export async function keys(store: Store, prefix: string): Promise<string[]> {
-  return (await gathered(store.list(prefix))).map(({ key }) => key)
+  return (await collectToArray(store.list(prefix))).map(({ key }) => key)
 }
 
 async function read(store: Store, key: string): Promise<Buffer> {
-  return collected(await store.get(key), 100_000_000)
+  return readStreamToBuffer(await store.get(key), 100_000_000)
 }
 
 function digest(bytes: Uint8Array): string {

@@ -1,5 +1,5 @@
 // What a manifest says of an object of this kind, for tests that only need one.
-import { type Content, content } from '../../../src/store/content.ts'
+import { type ObjectContent, objectContentSchema } from '../../../src/store/content.ts'
 
 const everyField = {
   from: 'm1',
@@ -15,8 +15,8 @@ const everyField = {
   apps: 0,
 }
 
-export const contentOf = (kind: string, fields: object = {}): Content =>
-  content.parse({
+export const contentOf = (kind: string, fields: object = {}): ObjectContent =>
+  objectContentSchema.parse({
     ...everyField,
     ...(kind.endsWith('-info') || kind === 'mesos-state' ? { version: '1.11.0' } : {}),
     kind,

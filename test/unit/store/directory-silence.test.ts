@@ -4,14 +4,14 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { createGuard } from '../../../src/store/directory-silence.ts'
+import { createHungMountGuard } from '../../../src/store/directory-silence.ts'
 import { hangLimitMs } from '../../utils/hang-limit.ts'
 import { scratch } from '../../utils/scratch.ts'
 
 function guardWithClock() {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
-  return createGuard('/srv/backups')
+  return createHungMountGuard('/srv/backups')
 }
 
 test('calls are given up together, take few threads, and work again once the mount answers', async () => {

@@ -5,8 +5,8 @@ import { chmod, lchown, mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, wr
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
-import { collected, once } from '../../../src/store/bytes.ts'
-import { directoryStore } from '../../../src/store/directory.ts'
+import { bytesToStream, readStreamToBuffer } from '../../../src/store/bytes.ts'
+import { createDirectoryStore } from '../../../src/store/directory.ts'
 import { keepsThePromisesOfAStore, keys } from './conformance.ts'
 
 const scratch = await mkdtemp(join(tmpdir(), 'dcosctl-store-'))
@@ -23,8 +23,8 @@ keepsThePromisesOfAStore('a directory', async () => ({ kind: 'directory', path: 
 test('files are 0600 and folders 0700', async () => {
   const root = await freshFolder()
 
-  await directoryStore(root).put('a/b/c', once(Buffer.from('secret')))
-  await directoryStore(root).createExclusive('a/lock', Buffer.from('me'))
+  await createDirectoryStore(root).put('a/b/c', bytesToStream(Buffer.from('secret')))
+  await createDirectoryStore(root).createExclusive('a/lock', Buffer.from('me'))
 
   expect((await stat(join(root, 'a'))).mode & 0o777).toBe(0o700)
   expect((await stat(join(root, 'a/b'))).mode & 0o777).toBe(0o700)
@@ -35,15 +35,15 @@ test('files are 0600 and folders 0700', async () => {
 test('an object is a plain file at its key', async () => {
   const root = await freshFolder()
 
-  await directoryStore(root).put('cluster/backup/x.zst', once(Buffer.from('bytes')))
+  await createDirectoryStore(root).put('cluster/backup/x.zst', bytesToStream(Buffer.from('bytes')))
 
   expect(await readFile(join(root, 'cluster/backup/x.zst'), 'utf8')).toBe('bytes')
 })
 
 test('removing the last object of a folder removes the folder, but never the store', async () => {
   const root = await freshFolder()
-  const store = directoryStore(root)
-  await store.put('cluster/backup/x', once(Buffer.from('x')))
+  const store = createDirectoryStore(root)
+  await store.put('cluster/backup/x', bytesToStream(Buffer.from('x')))
 
   await store.delete(['cluster/backup/x'])
 
@@ -51,13 +51,13 @@ test('removing the last object of a folder removes the folder, but never the sto
 })
 
 test('a folder that is not there, such as a share that is not mounted, is not taken for an empty store', async () => {
-  const store = directoryStore(join(await freshFolder(), 'not-mounted'))
+  const store = createDirectoryStore(join(await freshFolder(), 'not-mounted'))
 
   await expect(store.check()).rejects.toMatchObject({
     trouble: 'no-such-place',
     remedy: expect.stringContaining('mount'),
   })
-  await expect(store.put('x', once(Buffer.from('x')))).rejects.toMatchObject({ trouble: 'no-such-place' })
+  await expect(store.put('x', bytesToStream(Buffer.from('x')))).rejects.toMatchObject({ trouble: 'no-such-place' })
   await expect(keys(store, '')).rejects.toMatchObject({ trouble: 'no-such-place' })
 })
 
@@ -65,15 +65,15 @@ test('a file where the directory should be is said so', async () => {
   const path = join(await freshFolder(), 'file')
   await writeFile(path, '')
 
-  await expect(directoryStore(path).check()).rejects.toThrow(/is not a directory/)
+  await expect(createDirectoryStore(path).check()).rejects.toThrow(/is not a directory/)
 })
 
 test('a file in the way of a folder is an error and stays', async () => {
   const root = await freshFolder()
-  const store = directoryStore(root)
-  await store.put('a', once(Buffer.from('in the way')))
+  const store = createDirectoryStore(root)
+  await store.put('a', bytesToStream(Buffer.from('in the way')))
 
-  await expect(store.put('a/b', once(Buffer.from('x')))).rejects.toMatchObject({ trouble: 'bad-key' })
+  await expect(store.put('a/b', bytesToStream(Buffer.from('x')))).rejects.toMatchObject({ trouble: 'bad-key' })
 
   expect(await readFile(join(root, 'a'), 'utf8')).toBe('in the way')
 })
@@ -87,7 +87,7 @@ test.skipIf(process.getuid?.() !== 0)(
     const link = join(root, 'orchard/backup')
     await symlink(elsewhere, link)
     await lchown(link, 65_534, 65_534)
-    const remove = () => directoryStore(root).delete(['orchard/backup/passwd'])
+    const remove = () => createDirectoryStore(root).delete(['orchard/backup/passwd'])
 
     await expect(remove()).rejects.toThrow()
     expect(await readdir(elsewhere)).toEqual(['passwd'])
@@ -101,7 +101,7 @@ test.skipIf(process.getuid?.() !== 0)(
 test('a symbolic link is neither listed nor followed', async () => {
   const root = await freshFolder()
   await symlink('/etc/passwd', join(root, 'link'))
-  const store = directoryStore(root)
+  const store = createDirectoryStore(root)
 
   expect(await keys(store, '')).toEqual([])
   await expect(store.get('link')).rejects.toMatchObject({ trouble: 'not-found' })
@@ -112,9 +112,9 @@ test('a named pipe in place of a file holds nobody up', async () => {
   execFileSync('sh', ['-c', 'mkfifo "$1"', 'sh', join(root, 'pipe')])
 
   await expect(
-    directoryStore(root)
+    createDirectoryStore(root)
       .get('pipe')
-      .then(bytes => collected(bytes, 10)),
+      .then(bytes => readStreamToBuffer(bytes, 10)),
   ).rejects.toThrow("can't read pipe")
 })
 
@@ -128,5 +128,5 @@ test('a folder we may not write to is said so', async () => {
     if (stopBeingRoot) process.seteuid?.(0)
   })
 
-  await expect(directoryStore(root).check()).rejects.toMatchObject({ trouble: 'denied' })
+  await expect(createDirectoryStore(root).check()).rejects.toMatchObject({ trouble: 'denied' })
 })

@@ -1,9 +1,9 @@
 // Backups of many days in one store, small and whole, for tests of what is kept of them.
 
 import type { PrivateSshKey } from '../../../src/formats/ssh-key.ts'
-import { backupWriter } from '../../../src/store/backup-writer.ts'
-import type { Cluster } from '../../../src/store/backups.ts'
-import { once } from '../../../src/store/bytes.ts'
+import { createBackupWriter } from '../../../src/store/backup-writer.ts'
+import type { ClusterNameAndId } from '../../../src/store/backups.ts'
+import { bytesToStream } from '../../../src/store/bytes.ts'
 import type { Store } from '../../../src/store/store.ts'
 import { ownKey } from '../../utils/signing.ts'
 import { contentOf } from './content-of.ts'
@@ -19,14 +19,14 @@ interface Taken {
 /** @param at as in its name: `2026-11-20T02`; the whole name is `backupAt` of it */
 export async function takeBackupAt(
   store: Store,
-  cluster: Cluster,
+  cluster: ClusterNameAndId,
   at: string,
   { apps, readBack = true, finished = new Date(circumstances.finished), signedBy = ownKey }: Taken = {},
 ): Promise<string> {
   const backup = backupAt(at)
-  const writer = backupWriter({ store, cluster, backup, encryption: 'none', readBack, signedBy })
-  await writer.object('mesos/state.json', once(Buffer.from('{}')), () => contentOf('known-hosts'))
-  const root = once(Buffer.from(JSON.stringify({ id: '/', apps, groups: [], pods: [] })))
+  const writer = createBackupWriter({ store, cluster, backup, encryption: 'none', readBack, signedBy })
+  await writer.object('mesos/state.json', bytesToStream(Buffer.from('{}')), () => contentOf('known-hosts'))
+  const root = bytesToStream(Buffer.from(JSON.stringify({ id: '/', apps, groups: [], pods: [] })))
   if (apps) await writer.object('marathon/groups.json', root, () => contentOf('marathon-groups', { apps: apps.length }))
   await writer.commit({ ...circumstances, finished: finished.toISOString() })
   return backup

@@ -1,19 +1,19 @@
 // What a store holds, for tests that only want the manifests.
-import { type Assessment, assessBackup, type KnownVersions } from '../../../src/store/assessment.ts'
-import type { Cluster } from '../../../src/store/backups.ts'
+import { assessBackup, type BackupAssessment, type KnownDcosVersions } from '../../../src/store/assessment.ts'
+import type { ClusterNameAndId } from '../../../src/store/backups.ts'
 import { type AssessedBackup, openCatalog } from '../../../src/store/catalog.ts'
 import type { Manifest } from '../../../src/store/manifest.ts'
 import type { Store } from '../../../src/store/store.ts'
 
-export async function listBackups(store: Store, cluster: Cluster) {
+export async function listBackups(store: Store, cluster: ClusterNameAndId) {
   const { assessed, ...others } = await (await openCatalog(store, cluster, { trusted: [] })).all()
   return { whole: assessed.map(({ manifest }) => manifest), ...others }
 }
 
-type Changed = Partial<Omit<AssessedBackup, keyof Assessment>>
+type Changed = Partial<Omit<AssessedBackup, keyof BackupAssessment>>
 
 /** As the catalog gives it, if it is signed and the store has all of it. */
-export const assessed = (manifest: Manifest, versions: KnownVersions = {}, changed: Changed = {}): AssessedBackup =>
+export const assessed = (manifest: Manifest, versions: KnownDcosVersions = {}, changed: Changed = {}): AssessedBackup =>
   assessBackup(
     {
       backup: manifest.backup,

@@ -2,9 +2,15 @@
 
 import { spawnSync } from 'node:child_process'
 import { expect, test } from 'vitest'
-import { newRunName } from '../../../src/engine/runs.ts'
-import { content } from '../../../src/store/content.ts'
-import { isBackupId, type Manifest, manifestBytes, parseManifest, sumsText } from '../../../src/store/manifest.ts'
+import { createRunName } from '../../../src/engine/runs.ts'
+import { objectContentSchema } from '../../../src/store/content.ts'
+import {
+  formatChecksumsFile,
+  isBackupId,
+  type Manifest,
+  parseManifest,
+  serializeManifest,
+} from '../../../src/store/manifest.ts'
 import { contentOf } from './content-of.ts'
 
 const manifest: Manifest = {
@@ -40,17 +46,17 @@ const manifest: Manifest = {
 }
 
 test('what was written is read again', () => {
-  expect(parseManifest(manifestBytes(manifest))).toEqual(manifest)
+  expect(parseManifest(serializeManifest(manifest))).toEqual(manifest)
 })
 
 test('the same value gives the same bytes, whatever order its facts came in', () => {
   const [object] = manifest.objects
   if (object === undefined) throw new Error('the manifest has an object')
-  const reversed = content.parse(Object.fromEntries(Object.entries(object.content).reverse()))
+  const reversed = objectContentSchema.parse(Object.fromEntries(Object.entries(object.content).reverse()))
   const { format, ...rest } = manifest
 
-  expect(manifestBytes({ ...rest, format, objects: [{ ...object, content: reversed }] })).toEqual(
-    manifestBytes(manifest),
+  expect(serializeManifest({ ...rest, format, objects: [{ ...object, content: reversed }] })).toEqual(
+    serializeManifest(manifest),
   )
 })
 
@@ -58,16 +64,19 @@ test('objects of a kind that a newer version added are kept as they were written
   const [object] = manifest.objects
   if (object === undefined) throw new Error('the manifest has an object')
   const written = { kind: 'quota-2', b: [{ d: 1, c: 2 }], a: null }
-  const bytes = manifestBytes({ ...manifest, objects: [{ ...object, content: content.parse(written) }] })
+  const bytes = serializeManifest({
+    ...manifest,
+    objects: [{ ...object, content: objectContentSchema.parse(written) }],
+  })
 
   const [read] = parseManifest(bytes).objects
 
   expect(read?.content).toEqual({ kind: 'unknown', written })
-  expect(manifestBytes(parseManifest(bytes))).toEqual(bytes)
+  expect(serializeManifest(parseManifest(bytes))).toEqual(bytes)
 })
 
 test('any changed, lost or added byte is found', () => {
-  const bytes = manifestBytes(manifest)
+  const bytes = serializeManifest(manifest)
   for (let at = 0; at < bytes.length; at++) {
     for (const bit of [0x01, 0x20, 0x80]) {
       const flipped = Buffer.from(bytes)
@@ -81,8 +90,11 @@ test('any changed, lost or added byte is found', () => {
 })
 
 test('its digest can be checked with head and sha256sum alone', () => {
-  const shown = spawnSync('sh', ['-c', 'head -n -2 | sha256sum'], { input: manifestBytes(manifest), encoding: 'utf8' })
-  const last = JSON.parse(String(manifestBytes(manifest)))
+  const shown = spawnSync('sh', ['-c', 'head -n -2 | sha256sum'], {
+    input: serializeManifest(manifest),
+    encoding: 'utf8',
+  })
+  const last = JSON.parse(String(serializeManifest(manifest)))
 
   expect(Object.keys(last).at(-1)).toBe('sha256')
   expect(shown.stdout).toBe(`${last.sha256}  -\n`)
@@ -98,15 +110,15 @@ test.for([
 ] as const)('%s is never written', ([, wrong]) => {
   const objects = manifest.objects.map(object => ({ ...object, ...wrong }))
 
-  expect(() => manifestBytes({ ...manifest, objects })).toThrow()
+  expect(() => serializeManifest({ ...manifest, objects })).toThrow()
 })
 
 test('a backup is named like its run', () => {
-  expect(isBackupId(newRunName(new Date('2026-11-20T02:00:00.999Z'), '7f3a'))).toBe(true)
+  expect(isBackupId(createRunName(new Date('2026-11-20T02:00:00.999Z'), '7f3a'))).toBe(true)
   expect(isBackupId('2026-11-20')).toBe(false)
   expect(isBackupId('2026-11-20T020000Z-XYZ')).toBe(false)
 })
 
 test('SHA256SUMS is what sha256sum prints', () => {
-  expect(sumsText([{ name: 'a/b.zst', sha256: 'd'.repeat(64) }])).toBe(`${'d'.repeat(64)}  a/b.zst\n`)
+  expect(formatChecksumsFile([{ name: 'a/b.zst', sha256: 'd'.repeat(64) }])).toBe(`${'d'.repeat(64)}  a/b.zst\n`)
 })

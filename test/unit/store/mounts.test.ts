@@ -1,9 +1,9 @@
 // A share that is missing at its place: known by /etc/fstab and by what is mounted, in the formats of both.
 
 import { expect, test } from 'vitest'
-import { once } from '../../../src/store/bytes.ts'
-import { directoryStore } from '../../../src/store/directory.ts'
-import { missingMount, mountsOfThisHost, parseMounts } from '../../../src/store/mounts.ts'
+import { bytesToStream } from '../../../src/store/bytes.ts'
+import { createDirectoryStore } from '../../../src/store/directory.ts'
+import { findMissingMount, parseMounts, readLocalMounts } from '../../../src/store/mounts.ts'
 import { scratch } from '../../utils/scratch.ts'
 import { keys } from './conformance.ts'
 
@@ -27,17 +27,21 @@ test.each([
   ['another folder', '/srv/backups-of-old', root, undefined],
   ['the root', '/', root, undefined],
 ])('%s', (_, path, mountinfo, missing) => {
-  expect(missingMount(path, parseMounts(fstab, mountinfo))).toBe(missing)
+  expect(findMissingMount(path, parseMounts(fstab, mountinfo))).toBe(missing)
 })
 
 test('a store at a place where a share is missing is refused, read and written, and told what to mount', async () => {
   const place = scratch()
-  const store = directoryStore(place, async () => parseMounts(`nas:/export ${place} nfs defaults 0 0`, root))
+  const store = createDirectoryStore(place, async () => parseMounts(`nas:/export ${place} nfs defaults 0 0`, root))
 
-  for (const work of [() => store.check(), () => store.put('x', once(Buffer.from('x'))), () => keys(store, '')])
+  for (const work of [
+    () => store.check(),
+    () => store.put('x', bytesToStream(Buffer.from('x'))),
+    () => keys(store, ''),
+  ])
     await expect(work()).rejects.toMatchObject({ trouble: 'no-such-place', remedy: expect.stringContaining('mount ') })
 })
 
 test('this host says what it mounts', async () => {
-  expect((await mountsOfThisHost()).present).toContain('/')
+  expect((await readLocalMounts()).present).toContain('/')
 })

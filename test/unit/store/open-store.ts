@@ -1,7 +1,7 @@
 // Opens a store from plain data, so that a child process can open the same one.
 import { Secret } from '../../../src/base/secret.ts'
-import { directoryStore } from '../../../src/store/directory.ts'
-import { s3Store } from '../../../src/store/s3.ts'
+import { createDirectoryStore } from '../../../src/store/directory.ts'
+import { createS3Store } from '../../../src/store/s3.ts'
 import type { S3Options } from '../../../src/store/s3-options.ts'
 import type { Store } from '../../../src/store/store.ts'
 
@@ -16,7 +16,7 @@ export type StoreAddress =
     }
 
 export async function openStore(address: StoreAddress): Promise<Store> {
-  if (address.kind === 'directory') return directoryStore(address.path)
+  if (address.kind === 'directory') return createDirectoryStore(address.path)
   const credentials = { accessKeyId: address.accessKey, secretAccessKey: new Secret(address.secretKey) }
-  return await s3Store({ ...address.options, credentials }, () => new Date())
+  return await createS3Store({ ...address.options, credentials }, () => new Date())
 }

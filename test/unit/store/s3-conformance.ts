@@ -10,7 +10,7 @@ import {
 } from '@aws-sdk/client-s3'
 import { afterAll, describe, expect, test } from 'vitest'
 import { deleteBackup } from '../../../src/store/backup-folder.ts'
-import { gathered, measure, once } from '../../../src/store/bytes.ts'
+import { bytesToStream, collectToArray, measureStream } from '../../../src/store/bytes.ts'
 import { verifyBackup } from '../../../src/store/verify-backup.ts'
 import { keys } from './conformance.ts'
 import { shortPatience } from './double-store.ts'
@@ -60,7 +60,7 @@ export async function keepsThePromisesOfS3(
       await client.send(new CreateBucketCommand({ Bucket: 'whole' }))
       const store = await openStore(await fresh({ bucket: 'whole', prefix: '' }))
 
-      await store.put('a/b', once(Buffer.from('x')))
+      await store.put('a/b', bytesToStream(Buffer.from('x')))
 
       expect(await keys(store, '')).toEqual(['a/b'])
       expect(store.where).toBe(`s3://whole at ${endpoint}`)
@@ -69,8 +69,8 @@ export async function keepsThePromisesOfS3(
     test('neighbours under another prefix are neither seen nor touched', async () => {
       const one = await openStore(await fresh({ prefix: 'side/a' }))
       const other = await openStore(await fresh({ prefix: 'side/ab' }))
-      await one.put('key', once(Buffer.from('1')))
-      await other.put('key', once(Buffer.from('2')))
+      await one.put('key', bytesToStream(Buffer.from('1')))
+      await other.put('key', bytesToStream(Buffer.from('2')))
 
       await one.delete(await keys(one, ''))
 
@@ -108,7 +108,7 @@ export async function keepsThePromisesOfS3(
       await expect(keys(store, '')).rejects.toMatchObject(asked)
       if (makesMissingBuckets) return
       await expect(store.check()).rejects.toMatchObject(asked)
-      await expect(store.put('key', once(Buffer.from('x')))).rejects.toMatchObject(asked)
+      await expect(store.put('key', bytesToStream(Buffer.from('x')))).rejects.toMatchObject(asked)
     })
 
     test('an endpoint where nobody listens is named', async () => {
@@ -130,7 +130,7 @@ export async function keepsThePromisesOfS3(
       const prefix = `kms/${bytes}`
       const store = await openStore(await fresh({ prefix, serverSide: { kind: 'aws:kms', keyId: kmsKey } }))
 
-      await store.put('key', once(Buffer.alloc(bytes)))
+      await store.put('key', bytesToStream(Buffer.alloc(bytes)))
 
       const head = await client.send(new HeadObjectCommand({ Bucket: 'backups', Key: `${prefix}/key` }))
       expect(head).toMatchObject({ ServerSideEncryption: 'aws:kms', SSEKMSKeyId: kmsKey, ContentLength: bytes })
@@ -143,7 +143,7 @@ export async function keepsThePromisesOfS3(
       const store = await openStore(await fresh({ bucket: Bucket, prefix: '', objectLock }))
       const weaker = await store.check()
 
-      await store.put('key', once(Buffer.alloc(bytes)))
+      await store.put('key', bytesToStream(Buffer.alloc(bytes)))
 
       const apart = expect.stringContaining('lets two writers overwrite the same object')
       expect(weaker).toEqual(conditionInVersionedBucket === 'ignored' ? [apart] : [])
@@ -160,7 +160,7 @@ export async function keepsThePromisesOfS3(
       const objectLock = { mode: 'GOVERNANCE', days: 3 } as const
       const locked = await openStore(await fresh({ bucket: Bucket, prefix: '', objectLock }))
       const plain = await openStore(await fresh())
-      for (const store of [locked, plain]) await store.put('key', once(Buffer.from('x')))
+      for (const store of [locked, plain]) await store.put('key', bytesToStream(Buffer.from('x')))
 
       const until = await locked.keptUntil('key')
 
@@ -185,7 +185,7 @@ export async function keepsThePromisesOfS3(
         await expect.poll(() => Date.now() - begun, { timeout: 5000 }).toBeGreaterThan(2200) // servers may tell whole seconds
         await client.send(new UploadPartCommand({ ...to, UploadId, PartNumber: 1, Body: 'x' }))
 
-        const [left] = await gathered(store.unfinished(''))
+        const [left] = await collectToArray(store.unfinished(''))
 
         expect(left?.key).toBe('left')
         expect(Number(left?.since)).toBeGreaterThan(begun + 1000)
@@ -195,11 +195,13 @@ export async function keepsThePromisesOfS3(
     test('a backup in a bucket is whole, and an object cut short there is named', async () => {
       const store = await openStore(await fresh())
       const { manifest } = await writeSample(store, { readBack: true })
-      const level = { decode: async (_: unknown, plain: AsyncIterable<Uint8Array>) => void (await measure(plain)) }
+      const level = {
+        decode: async (_: unknown, plain: AsyncIterable<Uint8Array>) => void (await measureStream(plain)),
+      }
       expect(await verifyBackup(store, 'prod', backup, { level })).toMatchObject({ findings: [], objects: 3 })
       expect((await listBackups(store, cluster)).whole).toEqual([manifest])
 
-      await store.put(`prod/${backup}/mesos/registry.json.zst`, once(Buffer.from('short')))
+      await store.put(`prod/${backup}/mesos/registry.json.zst`, bytesToStream(Buffer.from('short')))
 
       const { findings } = await verifyBackup(store, 'prod', backup, { level })
       expect(findings).toMatchObject([{ object: 'mesos/registry.json.zst', fault: 'truncated' }])

@@ -2,9 +2,9 @@
 // never takes a lie for the truth, leaves nothing half visible, and says in the operator's words what is wrong.
 // @module-tag slow
 import { describe, expect, test } from 'vitest'
-import { deleteFolder } from '../../../src/store/backup-folder.ts'
-import { collected, gathered, once } from '../../../src/store/bytes.ts'
-import { openObject } from '../../../src/store/open-object.ts'
+import { deleteBackupFolder } from '../../../src/store/backup-folder.ts'
+import { bytesToStream, collectToArray, readStreamToBuffer } from '../../../src/store/bytes.ts'
+import { readBackupObject } from '../../../src/store/open-object.ts'
 import type { Store } from '../../../src/store/store.ts'
 import { verifyBackup } from '../../../src/store/verify-backup.ts'
 import type { Fault } from '../../utils/s3-double/faults.ts'
@@ -19,12 +19,12 @@ const twoParts = Buffer.alloc(5_300_000, 'dcosctl ')
 
 /** Every request that a backup makes. */
 async function everything(store: Store): Promise<void> {
-  await store.put('small', once(Buffer.from('small')))
-  await store.put('large', once(twoParts))
+  await store.put('small', bytesToStream(Buffer.from('small')))
+  await store.put('large', bytesToStream(twoParts))
   expect(await store.createExclusive('mine', Buffer.from('mine'))).toBe('created')
   expect(await store.createExclusive('mine', Buffer.from('theirs'))).toBe('exists')
-  expect((await collected(await store.get('large'), 7_000_000)).equals(twoParts)).toBe(true)
-  expect(String(await collected(await store.get('mine'), 10))).toBe('mine')
+  expect((await readStreamToBuffer(await store.get('large'), 7_000_000)).equals(twoParts)).toBe(true)
+  expect(String(await readStreamToBuffer(await store.get('mine'), 10))).toBe('mine')
   expect(await keys(store, '')).toEqual(['large', 'mine', 'small'])
   await store.delete(['small', 'mine'])
   expect(await keys(store, '')).toEqual(['large'])
@@ -93,19 +93,19 @@ describe('trying again', () => {
     expect(double.requests).toHaveLength(shortPatience.attempts)
     const pauses = double.requests.slice(1).map(({ at }, index) => at - (double.requests[index]?.at ?? 0))
     for (const [index, pause] of pauses.entries()) {
-      expect(pause).toBeGreaterThan((shortPatience.firstPauseWhenBusy * 2 ** index) / 2 - 2)
+      expect(pause).toBeGreaterThan((shortPatience.firstPauseWhenBusyMs * 2 ** index) / 2 - 2)
     }
   })
 
   test('waits as long as the server asks, up to a bound', async () => {
     const { double, store } = await doubleStore()
-    await store.put('key', once(Buffer.from('x')))
+    await store.put('key', bytesToStream(Buffer.from('x')))
     double.inject({ fault: { name: 'slow-down', retryDelayMs: 1 }, on: 'GetObject', times: 1 })
     // Without the bound, this test would hang.
     double.inject({ fault: { name: 'slow-down', retryDelayMs: 3600 }, on: 'HeadObject', times: 1 })
 
-    const read = await timed(async () => gathered(await store.get('key')))
-    const written = await timed(() => store.put('other', once(Buffer.from('x'))))
+    const read = await timed(async () => collectToArray(await store.get('key')))
+    const written = await timed(() => store.put('other', bytesToStream(Buffer.from('x'))))
 
     expect(read).toBeGreaterThan(950)
     expect(written).toBeGreaterThan(1450)
@@ -126,7 +126,7 @@ describe('trying again', () => {
   test('a clock that is an hour wrong is found out and allowed for', async () => {
     const { store } = await doubleStore({ now: () => new Date(Date.now() + 3_600_000) })
 
-    await store.put('key', once(Buffer.from('x')))
+    await store.put('key', bytesToStream(Buffer.from('x')))
 
     expect(await keys(store, '')).toEqual(['key'])
   })
@@ -153,7 +153,7 @@ describe('creating what nobody has', () => {
 
     const [a, b] = [await ours, theirs]
     expect([a, b].filter(answer => answer === 'created')).toHaveLength(1)
-    expect(String(await collected(await store.get('lock'), 10))).toBe(a === 'created' ? 'me' : 'they')
+    expect(String(await readStreamToBuffer(await store.get('lock'), 10))).toBe(a === 'created' ? 'me' : 'they')
   })
 })
 
@@ -162,22 +162,22 @@ describe('an upload in parts', () => {
     const { double, store } = await doubleStore()
     double.inject({ fault: { name: 'answer-lost' }, on: 'CompleteMultipartUpload', times: 1 })
 
-    expect(await store.put('large', once(twoParts))).toMatchObject({ bytes: twoParts.length })
+    expect(await store.put('large', bytesToStream(twoParts))).toMatchObject({ bytes: twoParts.length })
 
     expect(double.requests.filter(({ operation }) => operation === 'UploadPart')).toHaveLength(2)
-    expect(await gathered(store.unfinished(''))).toEqual([])
+    expect(await collectToArray(store.unfinished(''))).toEqual([])
   })
 
   test('whose first answer was lost leaves one without parts, which can be found and removed', async () => {
     const { double, store } = await doubleStore()
     double.inject({ fault: { name: 'answer-lost' }, on: 'CreateMultipartUpload', times: 1 })
 
-    await store.put('large', once(twoParts))
+    await store.put('large', bytesToStream(twoParts))
 
-    const left = await gathered(store.unfinished(''))
+    const left = await collectToArray(store.unfinished(''))
     expect(left.map(({ key }) => key)).toEqual(['large'])
     for (const { discard } of left) await discard()
-    expect(await gathered(store.unfinished(''))).toEqual([])
+    expect(await collectToArray(store.unfinished(''))).toEqual([])
     expect(await keys(store, '')).toEqual(['large'])
   })
 
@@ -185,26 +185,26 @@ describe('an upload in parts', () => {
     'whose %s fails is taken back; what was there stays',
     async on => {
       const { double, store } = await doubleStore()
-      await store.put('large', once(Buffer.from('before')))
+      await store.put('large', bytesToStream(Buffer.from('before')))
       double.inject({ fault: { name: 'internal-error' }, on })
 
-      await expect(store.put('large', once(twoParts))).rejects.toMatchObject({ trouble: 'other' })
+      await expect(store.put('large', bytesToStream(twoParts))).rejects.toMatchObject({ trouble: 'other' })
 
-      expect(await gathered(store.unfinished(''))).toEqual([])
-      expect(String(await collected(await store.get('large'), 10))).toBe('before')
+      expect(await collectToArray(store.unfinished(''))).toEqual([])
+      expect(String(await readStreamToBuffer(await store.get('large'), 10))).toBe('before')
     },
   )
 
   test('that answers 200 with an error in it is tried again, and otherwise taken back', async () => {
     const { double, store } = await doubleStore()
     double.inject({ fault: { name: 'error-in-200' }, on: 'CompleteMultipartUpload', times: 2 })
-    await store.put('once', once(twoParts))
+    await store.put('once', bytesToStream(twoParts))
     double.inject({ fault: { name: 'error-in-200' }, on: 'CompleteMultipartUpload' })
 
-    await expect(store.put('never', once(twoParts))).rejects.toMatchObject({ name: 'StoreError' })
+    await expect(store.put('never', bytesToStream(twoParts))).rejects.toMatchObject({ name: 'StoreError' })
 
     expect(await keys(store, '')).toEqual(['once'])
-    expect(await gathered(store.unfinished(''))).toEqual([])
+    expect(await collectToArray(store.unfinished(''))).toEqual([])
   })
 
   test('that can’t be taken back fails with its own error, and stays to be found', async () => {
@@ -212,10 +212,10 @@ describe('an upload in parts', () => {
     double.inject({ fault: { name: 'slow-down' }, on: 'UploadPart' })
     const mend = double.inject({ fault: { name: 'internal-error' }, on: 'AbortMultipartUpload' })
 
-    await expect(store.put('large', once(twoParts))).rejects.toMatchObject({ trouble: 'busy' })
+    await expect(store.put('large', bytesToStream(twoParts))).rejects.toMatchObject({ trouble: 'busy' })
 
     mend()
-    expect((await gathered(store.unfinished(''))).map(({ key }) => key)).toEqual(['large'])
+    expect((await collectToArray(store.unfinished(''))).map(({ key }) => key)).toEqual(['large'])
   })
 })
 
@@ -224,47 +224,49 @@ describe('reading', () => {
     'goes on where $name ended it',
     async fault => {
       const { double, store } = await doubleStore({}, impatient)
-      await store.put('large', once(twoParts))
+      await store.put('large', bytesToStream(twoParts))
       double.inject({ fault, on: 'GetObject', times: 2 })
 
-      expect((await collected(await store.get('large'), 7_000_000)).equals(twoParts)).toBe(true)
+      expect((await readStreamToBuffer(await store.get('large'), 7_000_000)).equals(twoParts)).toBe(true)
     },
   )
 
   test('of a body that always falls silent ends with an error', async () => {
     const { double, store } = await doubleStore({}, impatient)
-    await store.put('key', once(Buffer.from('ab')))
+    await store.put('key', bytesToStream(Buffer.from('ab')))
     double.inject({ fault: { name: 'silent', in: 'headers' }, on: 'GetObject', from: 2 })
     double.inject({ fault: { name: 'silent', in: 'body' }, on: 'GetObject', times: 1 })
 
-    await expect(gathered(await store.get('key'))).rejects.toMatchObject({ trouble: 'unreachable' })
+    await expect(collectToArray(await store.get('key'))).rejects.toMatchObject({ trouble: 'unreachable' })
   })
 
   test('of a body that trickles for longer than silence may last goes to its end', async () => {
     const { double, store } = await doubleStore({}, impatient)
-    await store.put('key', once(Buffer.from('0123456789')))
+    await store.put('key', bytesToStream(Buffer.from('0123456789')))
     double.inject({ fault: { name: 'trickle', pieces: 10, apart: 60 }, on: 'GetObject' })
 
-    const took = await timed(async () => expect(String(await collected(await store.get('key'), 20))).toBe('0123456789'))
+    const took = await timed(async () =>
+      expect(String(await readStreamToBuffer(await store.get('key'), 20))).toBe('0123456789'),
+    )
 
     expect(took).toBeGreaterThan(impatient.idleTimeoutMs)
   })
 
   test('refuses to go on in an object that is another one by now', async () => {
     const { double, store } = await doubleStore()
-    await store.put('large', once(twoParts))
+    await store.put('large', bytesToStream(twoParts))
     double.inject({ fault: { name: 'cut-body' }, on: 'GetObject', times: 1 })
     const body = await store.get('large')
-    await store.put('large', once(Buffer.concat([twoParts, twoParts])))
+    await store.put('large', bytesToStream(Buffer.concat([twoParts, twoParts])))
 
-    await expect(gathered(body)).rejects.toMatchObject({ message: expect.stringContaining('has been replaced') })
+    await expect(collectToArray(body)).rejects.toMatchObject({ message: expect.stringContaining('has been replaced') })
   })
 })
 
 describe('removing', () => {
   test('names what is still there when only some could be removed', async () => {
     const { double, store } = await doubleStore()
-    for (const key of ['a', 'b', 'c']) await store.put(key, once(Buffer.from(key)))
+    for (const key of ['a', 'b', 'c']) await store.put(key, bytesToStream(Buffer.from(key)))
     double.inject({ fault: { name: 'error-in-200' }, on: 'DeleteObjects', times: 1 })
 
     await expect(store.delete(['a', 'b', 'c'])).rejects.toThrow(/1 of 3 are still there, c first: InternalError/)
@@ -299,7 +301,9 @@ describe('a server that lies', () => {
     expect(findings).toMatchObject([{ object: 'mesos/registry.json.zst', fault: told }])
     const registry = manifest.objects.find(({ name }) => name.includes('registry'))
     if (registry === undefined) throw new Error('the sample has a registry')
-    await expect(gathered(openObject({ store, cluster: 'prod', backup }, registry, undefined))).rejects.toThrow()
+    await expect(
+      collectToArray(readBackupObject({ store, cluster: 'prod', backup }, registry, undefined)),
+    ).rejects.toThrow()
   })
 
   test.for([{ name: 'flipped-byte' }, { name: 'shortened' }] as const)(
@@ -315,12 +319,12 @@ describe('a server that lies', () => {
 
   test('with an entity tag that is not the object’s does not make a cut body whole', async () => {
     const { double, store } = await doubleStore()
-    await store.put('large', once(twoParts))
+    await store.put('large', bytesToStream(twoParts))
     double.inject({ fault: { name: 'cut-body' }, on: 'GetObject', times: 1 })
 
-    expect((await collected(await store.get('large'), 7_000_000)).equals(twoParts)).toBe(true)
+    expect((await readStreamToBuffer(await store.get('large'), 7_000_000)).equals(twoParts)).toBe(true)
     double.inject({ fault: { name: 'wrong-etag' }, on: 'PutObject' })
-    expect(await store.put('small', once(Buffer.from('x')))).toMatchObject({ bytes: 1 }) // what counts is our own digest
+    expect(await store.put('small', bytesToStream(Buffer.from('x')))).toMatchObject({ bytes: 1 }) // what counts is our own digest
   })
 })
 
@@ -339,7 +343,7 @@ test('wherever the store is lost in the middle of a backup, the earlier one stay
     const store = await open()
     for (const { backup: visible } of (await listBackups(store, cluster)).whole)
       expect((await verifyBackup(store, 'prod', visible, { level: 'stored' })).findings, `${from}`).toEqual([])
-    await deleteFolder(store, `prod/${id}/`)
+    await deleteBackupFolder(store, `prod/${id}/`)
   }
 
   const next = '2026-11-22T020000Z-0000'

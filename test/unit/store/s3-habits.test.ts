@@ -2,12 +2,12 @@
 // @module-tag slow
 import { afterAll, expect, test } from 'vitest'
 import { planPrune } from '../../../src/backup/prune/plan.ts'
-import { backupTable } from '../../../src/backup/read/report.ts'
-import { catalogOf } from '../../../src/cluster/discovery/newest-backup.ts'
-import { gathered, once } from '../../../src/store/bytes.ts'
+import { formatBackupTable } from '../../../src/backup/read/report.ts'
+import { getBackupCatalog } from '../../../src/cluster/discovery/newest-backup.ts'
+import { bytesToStream, collectToArray } from '../../../src/store/bytes.ts'
 import type { S3Options } from '../../../src/store/s3-options.ts'
 import { verifyBackup } from '../../../src/store/verify-backup.ts'
-import { fakeWorld } from '../../utils/fake-world.ts'
+import { fakeContext } from '../../utils/fake-world.ts'
 import type { Habit } from '../../utils/s3-double/habits.ts'
 import { type S3Double, type S3DoubleOptions, startS3Double } from '../../utils/s3-double/s3-double.ts'
 import { keepsThePromisesOfAStore } from './conformance.ts'
@@ -51,10 +51,10 @@ const oldest = backupAt(days[0])
 async function threeBackups(server: S3DoubleOptions = {}, options: Partial<S3Options> = {}) {
   const { double } = await doubleStore(server)
   const store = await openStore(addressWith(double, options))
-  const { world } = fakeWorld({ store, file: { retention: { keep: { last: 1 } } } })
-  for (const day of days) await takeBackupAt(store, world.file.cluster, day)
-  const examine = async () => (await catalogOf(world)).all()
-  return { double, store, world, examine, prune: () => planPrune(world, new Date()) }
+  const { ctx } = fakeContext({ store, file: { retention: { keep: { last: 1 } } } })
+  for (const day of days) await takeBackupAt(store, ctx.file.cluster, day)
+  const examine = async () => (await getBackupCatalog(ctx)).all()
+  return { double, store, ctx, examine, prune: () => planPrune(ctx, new Date()) }
 }
 
 test('a backup in Glacier is listed as archived and kept, and reading it says what to do', async () => {
@@ -63,7 +63,7 @@ test('a backup in Glacier is listed as archived and kept, and reading it says wh
 
   const { plan, decisions } = await prune()
 
-  expect(backupTable(await examine(), new Date())).toContain(`Archived: ${oldest}`)
+  expect(formatBackupTable(await examine(), new Date())).toContain(`Archived: ${oldest}`)
   expect(decisions.filter(({ isKept }) => !isKept)).toMatchObject([{ backup: backupAt(days[1]) }])
   expect(plan.notes).toEqual([
     expect.stringMatching(/^Before anything is deleted/),
@@ -89,7 +89,7 @@ test.for([
   const store = await openStore(addressWith((await doubleStore()).double, { storageClass }))
 
   await expect(store.check()).rejects.toMatchObject({ trouble: 'unsupported', remedy: expect.stringContaining(advice) })
-  expect(await gathered(store.list(''))).toEqual([])
+  expect(await collectToArray(store.list(''))).toEqual([])
 })
 
 test.for([
@@ -118,14 +118,14 @@ test('GetObject and ListBucket are enough to list and verify', async () => {
 
 test('a list that the server does not continue is an error, not a short list', async () => {
   const { store } = await doubleStore({ pageSize: 0 })
-  await store.put('key', once(Buffer.from('x')))
+  await store.put('key', bytesToStream(Buffer.from('x')))
 
-  await expect(gathered(store.list(''))).rejects.toThrow('the list is incomplete')
+  await expect(collectToArray(store.list(''))).rejects.toThrow('the list is incomplete')
 })
 
 test('examining backups lists once, and asks for nothing that is not there', async () => {
-  const { double, store, world, examine } = await threeBackups()
-  await takeBackupAt(store, world.file.cluster, '2026-11-23T02', { signedBy: 'nobody' })
+  const { double, store, ctx, examine } = await threeBackups()
+  await takeBackupAt(store, ctx.file.cluster, '2026-11-23T02', { signedBy: 'nobody' })
   const before = double.requests.length
 
   await examine()

@@ -3,9 +3,9 @@
 import { randomUUID } from 'node:crypto'
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { Secret } from '../../../src/base/secret.ts'
-import { once } from '../../../src/store/bytes.ts'
-import { clientFor } from '../../../src/store/s3-options.ts'
-import { usualPatience } from '../../../src/store/s3-retry.ts'
+import { bytesToStream } from '../../../src/store/bytes.ts'
+import { createS3Client } from '../../../src/store/s3-options.ts'
+import { defaultS3Timeouts } from '../../../src/store/s3-retry.ts'
 import { StoreSilentError, sendUnlessSilent } from '../../../src/store/s3-silence.ts'
 import { addressOf, doubleStore, impatient, shortPatience } from './double-store.ts'
 
@@ -25,9 +25,9 @@ describe('with the usual limits, on a fake clock', () => {
 
   /** Retries as the SDK does. The last attempt repeats. */
   async function request(...attempts: readonly Attempt[]): Promise<'answered' | 'failed'> {
-    for (let count = 0; count < usualPatience.attempts; count++) {
+    for (let count = 0; count < defaultS3Timeouts.attempts; count++) {
       const [outcome, seconds] = attempts[count] ?? attempts.at(-1) ?? unanswered
-      const error = await sendUnlessSilent(server, usualPatience, signal => {
+      const error = await sendUnlessSilent(server, defaultS3Timeouts, signal => {
         const { promise, resolve, reject } = Promise.withResolvers<undefined>()
         const timeout = Object.assign(new Error('timed out'), { name: 'TimeoutError' })
         setTimeout(() => (outcome === 'answer' ? resolve(undefined) : reject(timeout)), seconds * 1000)
@@ -87,7 +87,7 @@ describe('on the double', () => {
     const { double, store } = await doubleStore({}, { ...impatient, attempts: 100_000, maxSilenceMs: 1000 })
     double.inject({ fault: { name: 'silent', in: 'headers' }, on: 'UploadPart' })
 
-    await expect(store.put('large', once(Buffer.alloc(6_000_000)))).rejects.toMatchObject({
+    await expect(store.put('large', bytesToStream(Buffer.alloc(6_000_000)))).rejects.toMatchObject({
       trouble: 'unreachable',
       message: expect.stringContaining('does not answer'),
     })
@@ -98,7 +98,7 @@ describe('on the double', () => {
     const { options, accessKey, secretKey } = addressOf(double, { ...shortPatience, answerTimeoutMs: 1 })
     const credentials = { accessKeyId: accessKey, secretAccessKey: new Secret(secretKey) }
     const sdk = await import('../../../src/store/s3-sdk.ts')
-    const client = clientFor(sdk, { ...options, credentials }, { environment: {}, warn() {} })
+    const client = createS3Client(sdk, { ...options, credentials }, { environment: {}, warn() {} })
 
     const put = client.send(new sdk.PutObjectCommand({ Bucket: 'backups', Key: 'key', Body: Buffer.alloc(5_000_000) }))
 

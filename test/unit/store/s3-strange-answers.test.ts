@@ -4,10 +4,10 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { openStore } from '../../../src/cluster/context/open-store.ts'
-import { inStore } from '../../../src/cluster/context/stores.ts'
-import { backupPlace } from '../../../src/health/backup-place.ts'
-import { gathered } from '../../../src/store/bytes.ts'
-import { fakeWorld } from '../../utils/fake-world.ts'
+import { switchStore } from '../../../src/cluster/context/stores.ts'
+import { assessBackupLocation } from '../../../src/health/backup-place.ts'
+import { collectToArray } from '../../../src/store/bytes.ts'
+import { fakeContext } from '../../utils/fake-world.ts'
 
 async function mockServer(answer: (url: URL) => string, { status = 200, more = {}, hasCopy = false } = {}) {
   vi.stubEnv('AWS_ACCESS_KEY_ID', 'test')
@@ -23,9 +23,9 @@ async function mockServer(answer: (url: URL) => string, { status = 200, more = {
   })
   const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
   const place = { s3: { bucket: 'backups', endpoint, pathStyle: true, ...more } }
-  const { world } = fakeWorld({ file: { store: place, ...(hasCopy && { copies: { offsite: place } }) } })
-  const store = await openStore(world.file)
-  return { store, world: { ...world, store: async () => store } }
+  const { ctx } = fakeContext({ file: { store: place, ...(hasCopy && { copies: { offsite: place } }) } })
+  const store = await openStore(ctx.file)
+  return { store, ctx: { ...ctx, store: async () => store } }
 }
 
 test.for([
@@ -36,7 +36,7 @@ test.for([
 ])('the answer %j is not an empty bucket', async body => {
   const { store } = await mockServer(() => body)
 
-  await expect(gathered(store.list('lab/'))).rejects.toMatchObject({
+  await expect(collectToArray(store.list('lab/'))).rejects.toMatchObject({
     message: expect.stringContaining('not as S3 does'),
     remedy: expect.stringContaining('store.s3.endpoint'),
   })
@@ -45,7 +45,7 @@ test.for([
 test('a listing without objects is an empty bucket', async () => {
   const { store } = await mockServer(() => '<ListBucketResult><Name>backups</Name></ListBucketResult>')
 
-  expect(await gathered(store.list('lab/'))).toEqual([])
+  expect(await collectToArray(store.list('lab/'))).toEqual([])
 })
 
 test.for(['', 'lab/a'])('a list of uploads that always goes on at %j ends', async marker => {
@@ -55,7 +55,7 @@ test.for(['', 'lab/a'])('a list of uploads that always goes on at %j ends', asyn
     return `<ListMultipartUploadsResult>${more}</ListMultipartUploadsResult>`
   })
 
-  await gathered(store.unfinished('lab/'))
+  await collectToArray(store.unfinished('lab/'))
 
   expect(requests).toBeLessThanOrEqual(2)
 })
@@ -65,26 +65,28 @@ const versioning = (status: string) => () =>
 const objectLock = { mode: 'COMPLIANCE', days: 30 }
 
 test.for([{}, { objectLock }])('suspended versioning is not safe, with %j', async more => {
-  const { world } = await mockServer(versioning('Suspended'), { more })
+  const { ctx } = await mockServer(versioning('Suspended'), { more })
 
-  expect(await backupPlace(world)).toEqual({
+  expect(await assessBackupLocation(ctx)).toEqual({
     saw: expect.stringContaining('is suspended'),
     remedy: 'switch on versioning for the bucket',
   })
 })
 
 test('Object Lock keeps versions: it does not refuse to delete', async () => {
-  const { world } = await mockServer(versioning('Enabled'), { more: { objectLock } })
+  const { ctx } = await mockServer(versioning('Enabled'), { more: { objectLock } })
 
-  expect(await backupPlace(world)).toEqual({ saw: expect.stringContaining('keeps locked versions of what is deleted') })
+  expect(await assessBackupLocation(ctx)).toEqual({
+    saw: expect.stringContaining('keeps locked versions of what is deleted'),
+  })
 })
 
 test.for([
   [404, 'NoSuchBucket', 'copies.offsite.s3.bucket'],
   [400, 'AuthorizationHeaderMalformed', 'copies.offsite.s3.region'],
 ] as const)('advice about %i %s of a second store names %s', async ([status, code, key]) => {
-  const { world } = await mockServer(() => `<Error><Code>${code}</Code></Error>`, { status, hasCopy: true })
-  const store = await inStore(world, 'offsite').store()
+  const { ctx } = await mockServer(() => `<Error><Code>${code}</Code></Error>`, { status, hasCopy: true })
+  const store = await switchStore(ctx, 'offsite').store()
 
-  await expect(gathered(store.list('lab/'))).rejects.toMatchObject({ remedy: expect.stringContaining(key) })
+  await expect(collectToArray(store.list('lab/'))).rejects.toMatchObject({ remedy: expect.stringContaining(key) })
 })

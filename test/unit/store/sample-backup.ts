@@ -4,13 +4,13 @@ import { createHash } from 'node:crypto'
 import { pack } from 'tar-stream'
 import type { PrivateSshKey } from '../../../src/formats/ssh-key.ts'
 import {
+  type BackupMetadata,
   type BackupWriter,
-  backupWriter,
-  type Circumstances,
-  type Encryption,
+  createBackupWriter,
+  type EncryptStream,
 } from '../../../src/store/backup-writer.ts'
-import { once } from '../../../src/store/bytes.ts'
-import { directoryStore } from '../../../src/store/directory.ts'
+import { bytesToStream } from '../../../src/store/bytes.ts'
+import { createDirectoryStore } from '../../../src/store/directory.ts'
 import type { Store } from '../../../src/store/store.ts'
 import { scratch } from '../../utils/scratch.ts'
 import { ownKey } from '../../utils/signing.ts'
@@ -18,7 +18,7 @@ import { contentOf } from './content-of.ts'
 
 export const cluster = { name: 'prod', id: '5d1c6a0e-0f52-4f3c-8e0e-b0c1f0b3b3d1' }
 export const backup = '2026-11-20T020000Z-7f3a'
-export const circumstances: Circumstances = {
+export const circumstances: BackupMetadata = {
   dcosctl: '0.1.0',
   started: '2026-11-20T02:00:00.000Z',
   finished: '2026-11-20T02:00:09.120Z',
@@ -28,7 +28,7 @@ export const circumstances: Circumstances = {
 }
 
 export function freshStore(): Store {
-  return directoryStore(scratch())
+  return createDirectoryStore(scratch())
 }
 
 export function writerTo(
@@ -36,11 +36,11 @@ export function writerTo(
   more: {
     readonly readBack?: boolean
     readonly backup?: string
-    readonly encryption?: Encryption
+    readonly encryption?: EncryptStream
     readonly signedBy?: PrivateSshKey | 'nobody'
   } = {},
 ): BackupWriter {
-  return backupWriter({ store, cluster, encryption: 'none', backup, readBack: false, signedBy: ownKey, ...more })
+  return createBackupWriter({ store, cluster, encryption: 'none', backup, readBack: false, signedBy: ownKey, ...more })
 }
 
 export async function* tarOf(files: Readonly<Record<string, Buffer>>): AsyncGenerator<Uint8Array> {
@@ -67,7 +67,9 @@ export async function writeSample(store: Store, more: Parameters<typeof writerTo
   await writer.object('zookeeper/files.tar', tarOf(files), () =>
     contentOf('zookeeper-files', { from: 'm2', exactAt: '0x1a' }),
   )
-  await writer.object('mesos/registry.json', once(Buffer.from('{"slaves":[]}')), () => contentOf('mesos-registry'))
-  await writer.object('marathon/groups.json', once(Buffer.from('{}')), () => contentOf('marathon-groups'))
+  await writer.object('mesos/registry.json', bytesToStream(Buffer.from('{"slaves":[]}')), () =>
+    contentOf('mesos-registry'),
+  )
+  await writer.object('marathon/groups.json', bytesToStream(Buffer.from('{}')), () => contentOf('marathon-groups'))
   return { writer, manifest: await writer.commit(circumstances) }
 }

@@ -3,8 +3,8 @@
 import { readFile, rm, truncate, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { collected } from '../../../src/store/bytes.ts'
-import { type Decode, verifyBackup } from '../../../src/store/verify-backup.ts'
+import { readStreamToBuffer } from '../../../src/store/bytes.ts'
+import { type ObjectDecoder, verifyBackup } from '../../../src/store/verify-backup.ts'
 import { listBackups } from './list-backups.ts'
 import { backup, cluster, freshStore, writeSample } from './sample-backup.ts'
 
@@ -13,13 +13,14 @@ async function sample() {
   onTestFinished(() => rm(store.where, { recursive: true, force: true }))
   const { manifest } = await writeSample(store)
   const path = (name: string) => join(store.where, 'prod', backup, name)
-  const verify = (level: 'stored' | { decode: Decode } = 'stored') => verifyBackup(store, 'prod', backup, { level })
+  const verify = (level: 'stored' | { decode: ObjectDecoder } = 'stored') =>
+    verifyBackup(store, 'prod', backup, { level })
   const change = async (name: string, how: (bytes: Buffer) => Buffer) =>
     writeFile(path(name), how(await readFile(path(name))))
   return { store, manifest, path, verify, change }
 }
 
-const read: Decode = async (_, plain) => void (await collected(plain, 10_000_000))
+const read: ObjectDecoder = async (_, plain) => void (await readStreamToBuffer(plain, 10_000_000))
 const objects = [
   'marathon/groups.json.zst',
   'mesos/registry.json.zst',
@@ -128,7 +129,7 @@ test('everything that is wrong is named at once', async () => {
 
 test('content that its decoder refuses is named with the reason, even if it did not read to the end', async () => {
   const { verify } = await sample()
-  const decode: Decode = async ({ name }, plain) => {
+  const decode: ObjectDecoder = async ({ name }, plain) => {
     for await (const _ of plain) {
       if (name.startsWith('zookeeper/')) throw new Error('log.101 is torn at byte 77')
       return

@@ -1,13 +1,13 @@
 // A wrong clock, on this host or in the store, changes neither the order of backups nor which one a run checks.
 import { afterEach, describe, expect, test, vi } from 'vitest'
-import { missingBackups } from '../../../src/backup/copy/missing.ts'
-import { planPrune, pruneTable } from '../../../src/backup/prune/plan.ts'
-import { chosenName } from '../../../src/backup/read/find-backup.ts'
-import { backupTable } from '../../../src/backup/read/report.ts'
-import { backupTime, chooseOffsetMs, sayWrongClock } from '../../../src/cluster/discovery/backup-time.ts'
-import { catalogOf } from '../../../src/cluster/discovery/newest-backup.ts'
-import { backupFresh } from '../../../src/cluster/gates/backup-fresh.ts'
-import { backupStatus, sayBackups } from '../../../src/health/backup-status.ts'
+import { findMissingBackups } from '../../../src/backup/copy/missing.ts'
+import { formatPruneTable, planPrune } from '../../../src/backup/prune/plan.ts'
+import { resolveBackupName } from '../../../src/backup/read/find-backup.ts'
+import { formatBackupTable } from '../../../src/backup/read/report.ts'
+import { chooseClockOffsetMs, describeClockSkew, getBackupTime } from '../../../src/cluster/discovery/backup-time.ts'
+import { getBackupCatalog } from '../../../src/cluster/discovery/newest-backup.ts'
+import { freshBackupCheck } from '../../../src/cluster/gates/backup-fresh.ts'
+import { formatBackupStatus, getBackupStatus } from '../../../src/health/backup-status.ts'
 import { dayMs, nightlyStore } from '../../simulation/backups/nightly-store.ts'
 
 afterEach(() => void vi.useRealTimers())
@@ -17,19 +17,19 @@ const flat = (text: string) => text.replaceAll(/\s+/g, ' ')
 
 describe('a backup that a release has dated by a wrong clock', () => {
   test('30 days early, is the newest, and prune keeps it', async () => {
-    const { take, world, prune } = nightlyStore({ last: 2 })
+    const { take, ctx, prune } = nightlyStore({ last: 2 })
     const [, second, behind] = [take(), take(), take({ hostOffMs: -30 * dayMs })]
 
-    expect(await chosenName(world, 'latest')).toBe(behind)
-    expect(await (await catalogOf(world)).get(behind)).toMatchObject({ misdated: 'too-early', problem: undefined })
+    expect(await resolveBackupName(ctx, 'latest')).toBe(behind)
+    expect(await (await getBackupCatalog(ctx)).get(behind)).toMatchObject({ misdated: 'too-early', problem: undefined })
     expect((await prune()).toSorted()).toEqual([behind, second])
   })
 
   test('30 days late, is overtaken by the next one, and is never pruned', async () => {
-    const { take, world, prune } = nightlyStore({ last: 1 })
+    const { take, ctx, prune } = nightlyStore({ last: 1 })
     const [, ahead, next] = [take(), take({ hostOffMs: 30 * dayMs }), take()]
 
-    expect(await chosenName(world, 'latest')).toBe(next)
+    expect(await resolveBackupName(ctx, 'latest')).toBe(next)
     expect(await prune()).toEqual([next, ahead])
   })
 
@@ -47,12 +47,12 @@ describe.each([hourMs, 30 * dayMs])('in a store whose clock is %i ms behind', be
   const late = { storeOffMs: -behindMs }
 
   test('backups are good for status, check, list and prune', async () => {
-    const { take, world, prune } = nightlyStore({ last: 2 })
+    const { take, ctx, prune } = nightlyStore({ last: 2 })
     const [, second, third] = [take(late), take(late), take(late)]
 
-    const status = await backupStatus(world, Promise.resolve([]))
-    const fresh = await backupFresh({ ask: 'backup-fresh', atMost: 60 }, world, new AbortController().signal, false)
-    const list = flat(backupTable(await (await catalogOf(world)).all(), new Date()))
+    const status = await getBackupStatus(ctx, Promise.resolve([]))
+    const fresh = await freshBackupCheck({ ask: 'backup-fresh', atMost: 60 }, ctx, new AbortController().signal, false)
+    const list = flat(formatBackupTable(await (await getBackupCatalog(ctx)).all(), new Date()))
 
     expect(status).toMatchObject({ newest: { backup: third }, passedOver: [] })
     expect(fresh).toMatchObject({ well: true })
@@ -62,38 +62,41 @@ describe.each([hourMs, 30 * dayMs])('in a store whose clock is %i ms behind', be
   })
 
   test('that holds also if it was right before', async () => {
-    const { take, world } = nightlyStore({ last: 1 })
+    const { take, ctx } = nightlyStore({ last: 1 })
     const [, , newest] = [take(), take(late), take(late)]
 
-    expect(await backupStatus(world, Promise.resolve([]))).toMatchObject({ newest: { backup: newest }, passedOver: [] })
+    expect(await getBackupStatus(ctx, Promise.resolve([]))).toMatchObject({
+      newest: { backup: newest },
+      passedOver: [],
+    })
   })
 
   test('one that a host has dated 30 days late does not become the newest when that day comes', async () => {
-    const { take, world } = nightlyStore({ last: 1 })
+    const { take, ctx } = nightlyStore({ last: 1 })
     const [, , next] = [take(late), take({ ...late, hostOffMs: 30 * dayMs }), take(late)]
-    expect(await chosenName(world, 'latest')).toBe(next)
+    expect(await resolveBackupName(ctx, 'latest')).toBe(next)
 
     vi.setSystemTime(Date.now() + 40 * dayMs)
 
-    expect(await chosenName(world, 'latest')).toBe(next)
+    expect(await resolveBackupName(ctx, 'latest')).toBe(next)
   })
 })
 
 describe('a backup that is dated in the future by the clocks of both the store and this host', () => {
   test('is said to restore, by status as by list', async () => {
-    const { take, world } = nightlyStore({ last: 1 })
+    const { take, ctx } = nightlyStore({ last: 1 })
     take({ hostOffMs: 30 * dayMs })
 
-    const status = sayBackups(await backupStatus(world, Promise.resolve([])), new Date())
-    const list = flat(backupTable(await (await catalogOf(world)).all(), new Date()))
+    const status = formatBackupStatus(await getBackupStatus(ctx, Promise.resolve([])), new Date())
+    const list = flat(formatBackupTable(await (await getBackupCatalog(ctx)).all(), new Date()))
 
     expect(status).toEqual(['no good one', 'Restorable, but not good: 1 dated in the future'])
     expect(list).toContain('It can be restored, but does not count as a good backup')
   })
 
   test('is not offered for removal until a good one has followed it', async () => {
-    const { take, world } = nightlyStore({ last: 1 })
-    const plan = async () => pruneTable(await planPrune(world, new Date()), new Date())
+    const { take, ctx } = nightlyStore({ last: 1 })
+    const plan = async () => formatPruneTable(await planPrune(ctx, new Date()), new Date())
     take()
     take({ hostOffMs: 30 * dayMs })
     expect(await plan()).not.toContain('backup remove')
@@ -104,19 +107,19 @@ describe('a backup that is dated in the future by the clocks of both the store a
   })
 
   test('is no gap that `copy` would advise to fill by removing it', async () => {
-    const { take, world, store } = nightlyStore({ last: 1 })
+    const { take, ctx, store } = nightlyStore({ last: 1 })
     const backup = take({ hostOffMs: dayMs })
-    const target = await (await catalogOf(world)).all()
+    const target = await (await getBackupCatalog(ctx)).all()
     store.touch(`orchard/${backup}/manifest.json`, new Date(Date.now() + dayMs))
-    const source = await (await catalogOf(world)).all()
+    const source = await (await getBackupCatalog(ctx)).all()
 
-    expect(missingBackups(source, target, undefined, new Date())).toEqual([])
+    expect(findMissingBackups(source, target, undefined, new Date())).toEqual([])
   })
 })
 
 test("the plan of a prune says which deletions rest on this host's clock alone", async () => {
-  const { take, world, store, prune } = nightlyStore({ last: 1 })
-  const plan = async () => flat(pruneTable(await planPrune(world, new Date()), new Date()))
+  const { take, ctx, store, prune } = nightlyStore({ last: 1 })
+  const plan = async () => flat(formatPruneTable(await planPrune(ctx, new Date()), new Date()))
   const [, before] = [take(), take({ isOfUpgrade: true })]
   take({ versions: ['2.2.0'] })
   take({ versions: ['2.2.0'] })
@@ -133,58 +136,61 @@ test("the plan of a prune says which deletions rest on this host's clock alone",
 })
 
 test('an old backup that is copied into the store later stays old', async () => {
-  const { take, world, store } = nightlyStore({ last: 2 })
+  const { take, ctx, store } = nightlyStore({ last: 2 })
   const [old, newest] = [take(), take()]
   store.touch(`orchard/${old}/manifest.json`, new Date(Date.now() + hourMs))
 
-  expect(await chosenName(world, 'latest')).toBe(newest)
+  expect(await resolveBackupName(ctx, 'latest')).toBe(newest)
 })
 
 test('a forged backup with a low zxid does not make an old one the newest', async () => {
-  const { take, world, store } = nightlyStore({ last: 2 })
+  const { take, ctx, store } = nightlyStore({ last: 2 })
   const [old, newest] = [take(), take()]
   const forged = take({ zxid: 0, isSigned: false })
   store.touch(`orchard/${old}/manifest.json`, new Date(Date.now() + hourMs))
 
-  const { assessed } = await (await catalogOf(world)).all()
+  const { assessed } = await (await getBackupCatalog(ctx)).all()
 
   expect(assessed.map(({ backup }) => backup)).toEqual([old, newest, forged])
 })
 
 test("while this host's clock is behind, good backups are not blamed", async () => {
-  const { take, world } = nightlyStore({ last: 2 })
+  const { take, ctx } = nightlyStore({ last: 2 })
   take()
   take()
   vi.setSystemTime(Date.now() - 30 * dayMs)
 
-  expect((await (await catalogOf(world)).all()).assessed.map(({ problem }) => problem)).toEqual([undefined, undefined])
+  expect((await (await getBackupCatalog(ctx)).all()).assessed.map(({ problem }) => problem)).toEqual([
+    undefined,
+    undefined,
+  ])
 })
 
 describe("a run's last check", () => {
-  const ask = (world: Parameters<typeof backupFresh>[1], run: string) =>
-    backupFresh({ ask: 'backup-fresh', atMost: 3 * 86_400 }, world, new AbortController().signal, false, {
+  const ask = (ctx: Parameters<typeof freshBackupCheck>[1], run: string) =>
+    freshBackupCheck({ ask: 'backup-fresh', atMost: 3 * 86_400 }, ctx, new AbortController().signal, false, {
       run,
       dropped: new Set(),
       held: new Set(),
     })
 
   test("names the run's backup, also if that is dated in the future", async () => {
-    const { take, world } = nightlyStore({ last: 2 })
+    const { take, ctx } = nightlyStore({ last: 2 })
     take()
     const own = take({ storeOffMs: -hourMs })
 
-    expect(await ask(world, own)).toMatchObject({ well: true, saw: expect.stringContaining(own) })
+    expect(await ask(ctx, own)).toMatchObject({ well: true, saw: expect.stringContaining(own) })
   })
 
   test('does not pass with the previous backup, but with a later one', async () => {
-    const { take, world, store } = nightlyStore({ last: 2 })
+    const { take, ctx, store } = nightlyStore({ last: 2 })
     take()
     const own = take()
     await store.delete([`orchard/${own}/zookeeper/files.tar.zst`])
 
-    expect(await ask(world, own)).toMatchObject({ well: false, saw: `${own}: zookeeper/files.tar.zst is missing` })
+    expect(await ask(ctx, own)).toMatchObject({ well: false, saw: `${own}: zookeeper/files.tar.zst is missing` })
     const later = take()
-    expect(await ask(world, own)).toMatchObject({ well: true, saw: expect.stringContaining(later) })
+    expect(await ask(ctx, own)).toMatchObject({ well: true, saw: expect.stringContaining(later) })
   })
 })
 
@@ -203,19 +209,19 @@ describe('a new backup is dated by', () => {
     ],
     ['this host, if the masters are before the last backup', { mastersMs: -30 * dayMs }, 0],
   ])('%s', (_, offsets, wantedMs) => {
-    expect(chooseOffsetMs({ ...usual, ...offsets })).toBe(wantedMs)
+    expect(chooseClockOffsetMs({ ...usual, ...offsets })).toBe(wantedMs)
   })
 
   test('the clock of most masters, and a warning says so', async () => {
-    const { world: plain, store } = nightlyStore({ last: 2 })
+    const { ctx: plain, store } = nightlyStore({ last: 2 })
     const trueMs = Date.now()
     vi.setSystemTime(trueMs - 30 * dayMs)
     store.offMs = 30 * dayMs
     const clocks: Record<string, number> = { m1: 0, m2: trueMs, m3: trueMs }
     const host = async (name: string) => ({ run: async () => ({ stdout: `${(clocks[name] ?? 0) / 1000}\n` }) })
-    const world = { ...plain, hosts: { host }, atLogin: new Map(Object.keys(clocks).map(name => [name, {}])) } as never
+    const ctx = { ...plain, hosts: { host }, atLogin: new Map(Object.keys(clocks).map(name => [name, {}])) } as never
 
-    expect(await backupTime(world)).toEqual(new Date(trueMs))
-    expect(await sayWrongClock(world)).toContain("This host's clock is 30 d behind")
+    expect(await getBackupTime(ctx)).toEqual(new Date(trueMs))
+    expect(await describeClockSkew(ctx)).toContain("This host's clock is 30 d behind")
   })
 })

@@ -1,20 +1,20 @@
 // Compares every znode of a scratch ZooKeeper with the backup that it was started from.
 
 import type { Duplex } from 'node:stream'
-import { Failed } from '../../../base/errors.ts'
-import { ActiveRequests } from '../../../clients/zookeeper/batch/active-requests.ts'
+import { OperationError } from '../../../base/errors.ts'
+import { InFlightRequestLimiter } from '../../../clients/zookeeper/batch/active-requests.ts'
 import { type BatchClient, openBatchClient } from '../../../clients/zookeeper/batch/client.ts'
-import { op, readAcl } from '../../../clients/zookeeper/batch/protocol.ts'
-import { code, errorOf } from '../../../clients/zookeeper/session/errors.ts'
-import { servedZnode } from '../../../clients/zookeeper/walk/znode-line.ts'
-import { hex } from '../../../formats/zookeeper/damage.ts'
-import { sameData, statFields } from '../../../formats/zookeeper/diff-states.ts'
-import { type ByteString, renderText } from '../../../formats/zookeeper/jute.ts'
+import { opCodes, readAcl } from '../../../clients/zookeeper/batch/protocol.ts'
+import { toZookeeperError, zookeeperErrorCodes } from '../../../clients/zookeeper/session/errors.ts'
+import { apiResponseToZnode } from '../../../clients/zookeeper/walk/znode-line.ts'
+import { formatHex } from '../../../formats/zookeeper/damage.ts'
+import { isSameZnodeData, znodeStatFields } from '../../../formats/zookeeper/diff-states.ts'
+import { type ByteString, decodeZookeeperText } from '../../../formats/zookeeper/jute.ts'
 import type { DataTree } from '../../../formats/zookeeper/large-state.ts'
-import { renderPath } from '../../../formats/zookeeper/print-tree.ts'
+import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
 import type { ReplayRules } from '../../../formats/zookeeper/replay.ts'
-import { shownOwner, type Znode } from '../../../formats/zookeeper/tree.ts'
-import { superUser } from './scratch-server.ts'
+import { getClientVisibleOwner, type Znode } from '../../../formats/zookeeper/tree.ts'
+import { scratchSuperUserAuth } from './scratch-server.ts'
 
 interface Difference {
   readonly path: string
@@ -22,7 +22,7 @@ interface Difference {
   readonly wanted: string
 }
 
-export interface ServerComparison {
+export interface ScratchServerComparison {
   readonly znodes: number
   /** The first few differences. `differing` is the total count. */
   readonly differences: readonly Difference[]
@@ -31,7 +31,7 @@ export interface ServerComparison {
   readonly excluded: readonly string[]
 }
 
-interface Asked {
+interface CompareOptions {
   /** The expected tree, replayed by the rules of the running server, not of the version that wrote the files. */
   readonly state: DataTree
   /** The last transaction in `state`. */
@@ -39,9 +39,9 @@ interface Asked {
   readonly progress?: (done: number) => void
 }
 
-const firstOnes = 20
+const maxReportedDifferences = 20
 /** Enough requests at a time to keep the server busy, and a limit on the data that we hold. */
-const underWay = { requests: 256, bytes: 4 * 1024 * 1024 }
+const inFlightLimits = { requests: 256, bytes: 4 * 1024 * 1024 }
 /** The session timeout that we request. The server grants 60 s, and gets a third of this time for the handshake. */
 const sessionMs = 90_000
 
@@ -50,9 +50,12 @@ const sessionMs = 90_000
  * doesn't have.
  * @throws Error if the server changed its state by itself, or the connection breaks
  */
-export async function compareServer(line: Duplex, { state, zxid, progress }: Asked): Promise<ServerComparison> {
-  const server = { name: 'the scratch ZooKeeper', connect: async () => line }
-  const pipe = await openBatchClient({ dial: [server], timeoutMs: sessionMs, auth: superUser })
+export async function compareScratchServer(
+  connection: Duplex,
+  { state, zxid, progress }: CompareOptions,
+): Promise<ScratchServerComparison> {
+  const server = { name: 'the scratch ZooKeeper', connect: async () => connection }
+  const client = await openBatchClient({ dial: [server], timeoutMs: sessionMs, auth: scratchSuperUserAuth })
   const differences: Difference[] = []
   const excluded = new Set<string>()
   let differing = 0
@@ -60,50 +63,53 @@ export async function compareServer(line: Duplex, { state, zxid, progress }: Ask
   const compareOne = (key: string, znode: Znode, served: Znode | undefined): void => {
     znodes++
     progress?.(znodes)
-    for (const { field, saw, wanted } of fieldsOf(znode, served, state.rules)) {
+    for (const { field, saw, wanted } of differingFields(znode, served, state.rules)) {
       const exclusion = exclusionFor(key, field)
       if (exclusion !== undefined) {
         excluded.add(exclusion)
         continue
       }
       differing++
-      if (differences.length < firstOnes) differences.push({ path: renderPath(key), saw: `${field} ${saw}`, wanted })
+      if (differences.length < maxReportedDifferences)
+        differences.push({ path: znodeKeyToPath(key), saw: `${field} ${saw}`, wanted })
       return
     }
   }
   try {
-    const asked = new ActiveRequests(underWay)
+    const asked = new InFlightRequestLimiter(inFlightLimits)
     for await (const [key, znode] of state.znodes()) {
       const held = { ...znode, data: znode.data && Buffer.from(znode.data) }
       const bytes = held.data?.length ?? 0
-      await asked.room(bytes)
+      await asked.waitForCapacity(bytes)
       asked.add(
         bytes,
-        readZnode(pipe, key || '/').then(served => compareOne(key, held, served)),
+        readZnode(client, key || '/').then(served => compareOne(key, held, served)),
       )
     }
-    await asked.drained()
+    await asked.drain()
     // Our session is the only transaction after the state. Any other, such as an expired session,
     // would show up as a difference.
-    if (pipe.zxid !== zxid + 1n)
-      throw new Failed(`the scratch ZooKeeper went on by itself to ${hex(pipe.zxid)}, from ${hex(zxid)}`)
+    if (client.zxid !== zxid + 1n)
+      throw new OperationError(
+        `the scratch ZooKeeper went on by itself to ${formatHex(client.zxid)}, from ${formatHex(zxid)}`,
+      )
   } finally {
-    await pipe.close()
+    await client.close()
   }
   return { znodes, differences, differing, excluded: [...excluded].sort() }
 }
 
 /** Reads a znode from the server. Returns undefined if it does not exist. */
-function readZnode(pipe: BatchClient, path: ByteString): Promise<Znode | undefined> {
+function readZnode(client: BatchClient, path: ByteString): Promise<Znode | undefined> {
   const { promise, resolve, reject } = Promise.withResolvers<Znode | undefined>()
   let data: Buffer | null = null
-  pipe.askPath(op.getData, path, (error, body) => {
+  client.askPath(opCodes.getData, path, (error, body) => {
     if (error === 0) data = body.buffer()
   })
-  pipe.askPath(op.getAcl, path, (error, body) => {
-    if (error === code.noNode) resolve(undefined)
-    else if (error !== 0) reject(errorOf(error, `read ${path}`, pipe.why ?? ''))
-    else resolve(servedZnode({ data, acl: readAcl(body), stat: body.bytes.subarray(body.at, body.end) }))
+  client.askPath(opCodes.getAcl, path, (error, body) => {
+    if (error === zookeeperErrorCodes.noNode) resolve(undefined)
+    else if (error !== 0) reject(toZookeeperError(error, `read ${path}`, client.why ?? ''))
+    else resolve(apiResponseToZnode({ data, acl: readAcl(body), stat: body.bytes.subarray(body.at, body.end) }))
   })
   return promise
 }
@@ -115,26 +121,29 @@ interface Field {
 }
 
 /** Yields the fields that differ. A missing znode counts as one field. */
-function* fieldsOf(znode: Znode, served: Znode | undefined, rules: ReplayRules): Generator<Field> {
+function* differingFields(znode: Znode, served: Znode | undefined, rules: ReplayRules): Generator<Field> {
   if (!served) {
     yield { field: 'znode', saw: 'nothing there', wanted: 'a znode' }
     return
   }
   const sizeOf = (bytes: Buffer | null) => (bytes === null ? 'null' : `${bytes.length} B`)
-  if (!sameData(served.data, znode.data))
+  if (!isSameZnodeData(served.data, znode.data))
     yield { field: 'data', saw: sizeOf(served.data), wanted: `${sizeOf(znode.data)} of other bytes` }
-  const [acl, wantedAcl] = [sayAcl(served.acl), sayAcl(znode.acl)]
+  const [acl, wantedAcl] = [formatAcl(served.acl), formatAcl(znode.acl)]
   if (acl !== wantedAcl) yield { field: 'ACL', saw: acl, wanted: wantedAcl }
-  const wanted = { ...znode, ephemeralOwner: shownOwner(znode.ephemeralOwner, rules) }
-  for (const field of statFields)
-    if (served[field] !== wanted[field]) yield { field, saw: say(served[field]), wanted: say(wanted[field]) }
+  const wanted = { ...znode, ephemeralOwner: getClientVisibleOwner(znode.ephemeralOwner, rules) }
+  for (const field of znodeStatFields)
+    if (served[field] !== wanted[field])
+      yield { field, saw: formatStatValue(served[field]), wanted: formatStatValue(wanted[field]) }
 }
 
-const say = (value: bigint | number): string => (typeof value === 'bigint' ? hex(value) : String(value))
+const formatStatValue = (value: bigint | number): string =>
+  typeof value === 'bigint' ? formatHex(value) : String(value)
 
 /** ACLs are compared as text, because Java serves each half of a character beyond the BMP as U+FFFD. */
-const sayAcl = (acl: Znode['acl'] = []): string =>
-  acl.map(({ perms, scheme, id }) => `${renderText(scheme)}:${renderText(id)}:${perms}`).join(', ') || 'none'
+const formatAcl = (acl: Znode['acl'] = []): string =>
+  acl.map(({ perms, scheme, id }) => `${decodeZookeeperText(scheme)}:${decodeZookeeperText(id)}:${perms}`).join(', ') ||
+  'none'
 
 const configPath = '/zookeeper/config'
 

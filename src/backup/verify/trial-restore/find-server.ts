@@ -1,19 +1,19 @@
 // Finds java and ZooKeeper's jars, on this machine or on a master.
 
-import { Failed } from '../../../base/errors.ts'
-import { java, zookeeperHome } from '../../../cluster/dcos/programs.ts'
+import { OperationError } from '../../../base/errors.ts'
+import { dcosJavaPath, dcosZookeeperHome } from '../../../cluster/dcos/programs.ts'
 
 /** The usual ZooKeeper installation folders. The jar and its dependencies are in the folder itself or in its `lib`. */
-const homes = [zookeeperHome, '/usr/share/zookeeper', '/opt/zookeeper'] as const
+const homes = [dcosZookeeperHome, '/usr/share/zookeeper', '/opt/zookeeper'] as const
 
 /** Debian puts the jars of all packages into one folder. */
 const debian = '/usr/share/java'
 const debianJars = ['zookeeper', 'slf4j-simple', 'slf4j-api', 'servlet-api'] as const
 
-const javas = [java, '/usr/bin/java', '/usr/local/bin/java'] as const
+const javas = [dcosJavaPath, '/usr/bin/java', '/usr/local/bin/java'] as const
 
 /** Prints the path of java and the class path. $1: an installation folder to use instead of the usual ones. */
-export const findServerScript = `set -u
+export const findZookeeperInstallScript = `set -u
 home=\${1-}
 java=
 for each in "\${JAVA_HOME:-/nonexistent}/bin/java" ${javas.join(' ')}; do
@@ -36,14 +36,15 @@ done
 printf '%s\\n%s\\n' "$java" ${debianJars.map(name => `${debian}/${name}.jar`).join(':')}
 `
 
-export interface FoundServer {
+export interface ZookeeperInstall {
   readonly java: string
   readonly classPath: string
 }
 
-/** Parses the output of `findServerScript`. @throws Error if it is malformed */
-export function parseFound(stdout: string): FoundServer {
+/** Parses the output of `findZookeeperInstallScript`. @throws Error if it is malformed */
+export function parseZookeeperInstall(stdout: string): ZookeeperInstall {
   const [java, classPath] = stdout.split('\n')
-  if (!java?.startsWith('/') || !classPath) throw new Failed(`no java and no class path: ${JSON.stringify(stdout)}`)
+  if (!java?.startsWith('/') || !classPath)
+    throw new OperationError(`no java and no class path: ${JSON.stringify(stdout)}`)
   return { java, classPath }
 }

@@ -6,33 +6,33 @@ import { readFile, rm, writeFile } from 'node:fs/promises'
 import { connect } from 'node:net'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { Failed } from '../../../base/errors.ts'
-import { type FoundServer, findServerScript, parseFound } from './find-server.ts'
+import { OperationError } from '../../../base/errors.ts'
+import { findZookeeperInstallScript, parseZookeeperInstall, type ZookeeperInstall } from './find-server.ts'
 import {
-  configName,
-  configText,
-  javaOptions,
-  logName,
-  mainClass,
+  buildScratchConfig,
+  buildScratchJavaOptions,
   type ScratchServer,
-  type StartOrder,
+  type ScratchServerOptions,
+  scratchConfigFileName,
+  scratchLogFileName,
+  zookeeperMainClass,
 } from './scratch-server.ts'
 
 /** Finds java and ZooKeeper's jars on this machine. @throws Error that says what is missing */
-export async function findServerHere(home: string | undefined): Promise<FoundServer> {
-  const ran = promisify(execFile)('/bin/sh', ['-c', findServerScript, 'find-server', home ?? ''])
+export async function findLocalZookeeperInstall(home: string | undefined): Promise<ZookeeperInstall> {
+  const ran = promisify(execFile)('/bin/sh', ['-c', findZookeeperInstallScript, 'find-server', home ?? ''])
   const { stdout } = await ran.catch((error: Error & { readonly stderr?: string }) => {
-    throw new Failed(error.stderr?.trim() || error.message)
+    throw new OperationError(error.stderr?.trim() || error.message)
   })
-  return parseFound(stdout)
+  return parseZookeeperInstall(stdout)
 }
 
 /** Runs the server and kills it when stdin closes, even if dcosctl is killed. $1: the folder, then the command. */
-const guard = `
+const supervisorScript = `
 folder=$1
 shift
 exec 3<&0
-"$@" </dev/null 3<&- >"$folder/${logName}" 2>&1 &
+"$@" </dev/null 3<&- >"$folder/${scratchLogFileName}" 2>&1 &
 server=$!
 { cat <&3 >/dev/null; [ -e "$folder/ended" ] || kill "$server" 2>/dev/null; } &
 exec 3<&-
@@ -40,13 +40,26 @@ wait "$server"
 echo "$?" >"$folder/ended"
 wait`
 
-export async function startHere({ java, classPath }: FoundServer, order: StartOrder): Promise<ScratchServer> {
+export async function startLocalScratchServer(
+  { java, classPath }: ZookeeperInstall,
+  order: ScratchServerOptions,
+): Promise<ScratchServer> {
   const { folder, port } = order
-  const config = join(folder, configName)
-  await writeFile(config, configText(order), { mode: 0o600 })
+  const config = join(folder, scratchConfigFileName)
+  await writeFile(config, buildScratchConfig(order), { mode: 0o600 })
   await rm(join(folder, 'ended'), { force: true })
-  const command = ['nice', '-n', '10', java, ...javaOptions(order), '-cp', classPath, mainClass, config]
-  const guarded = spawn('/bin/sh', ['-c', guard, 'dcosctl-drill', folder, ...command], {
+  const command = [
+    'nice',
+    '-n',
+    '10',
+    java,
+    ...buildScratchJavaOptions(order),
+    '-cp',
+    classPath,
+    zookeeperMainClass,
+    config,
+  ]
+  const guarded = spawn('/bin/sh', ['-c', supervisorScript, 'dcosctl-drill', folder, ...command], {
     stdio: ['pipe', 'ignore', 'ignore'],
     detached: true, // Ctrl-C goes to dcosctl, which stops the server.
   })
@@ -60,7 +73,7 @@ export async function startHere({ java, classPath }: FoundServer, order: StartOr
     },
     async hasEnded() {
       if (guarded.exitCode === null && !(await textOf(join(folder, 'ended')))) return undefined
-      return (await textOf(join(folder, logName))) ?? ''
+      return (await textOf(join(folder, scratchLogFileName))) ?? ''
     },
     async stop() {
       guarded.stdin.end()

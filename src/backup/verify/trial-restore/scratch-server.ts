@@ -3,9 +3,9 @@
 import { createHash, randomBytes, randomInt } from 'node:crypto'
 import type { Duplex } from 'node:stream'
 import { setTimeout as wait } from 'node:timers/promises'
-import { Failed } from '../../../base/errors.ts'
+import { OperationError } from '../../../base/errors.ts'
 import { Secret } from '../../../base/secret.ts'
-import { askSrvr, type ServerState } from '../../../clients/zookeeper/session/four-letter.ts'
+import { sendSrvrCommand, type ZookeeperServerState } from '../../../clients/zookeeper/session/four-letter.ts'
 
 /** A scratch ZooKeeper that has been started, but may still be loading its files. */
 export interface ScratchServer {
@@ -17,7 +17,7 @@ export interface ScratchServer {
   stop(): Promise<void>
 }
 
-export interface RunningServer {
+export interface RunningScratchServer {
   readonly server: ScratchServer
   readonly version: string
   readonly zxid: bigint
@@ -27,17 +27,17 @@ export interface RunningServer {
  * Options for starting the server. `folder` contains `snapshot` and `transactions`, and `zoo.cfg` is written next to
  * them.
  */
-export interface StartOrder {
+export interface ScratchServerOptions {
   readonly folder: string
   readonly port: number
   readonly heapMb: number
 }
 
 /** Picks a random port above Linux's ports for outgoing connections (up to 60999) and DC/OS's own (up to 63053). */
-export const someFreePort = (): number => randomInt(63_500, 65_500)
+export const pickScratchPort = (): number => randomInt(63_500, 65_500)
 
-export const configName = 'zoo.cfg'
-export const logName = 'server.log'
+export const scratchConfigFileName = 'zoo.cfg'
+export const scratchLogFileName = 'server.log'
 
 /**
  * Sessions of the backup must not expire while their ephemeral znodes are compared. A server looks
@@ -45,7 +45,7 @@ export const logName = 'server.log'
  */
 const tickMs = 2_000_000_000
 
-export function configText({ folder, port }: StartOrder): string {
+export function buildScratchConfig({ folder, port }: ScratchServerOptions): string {
   return [
     `dataDir=${folder}/snapshot`,
     `dataLogDir=${folder}/transactions`,
@@ -64,11 +64,11 @@ export function configText({ folder, port }: StartOrder): string {
  * Any user of the machine can connect, but only we have this password for reading everything. `ps` shows the digest,
  * which doesn't reveal the password (apache/zookeeper DigestAuthenticationProvider).
  */
-export const superUser = new Secret(`super:${randomBytes(24).toString('base64url')}`)
-const superDigest = `super:${createHash('sha1').update(superUser.reveal()).digest('base64')}`
+export const scratchSuperUserAuth = new Secret(`super:${randomBytes(24).toString('base64url')}`)
+const superDigest = `super:${createHash('sha1').update(scratchSuperUserAuth.reveal()).digest('base64')}`
 
 /** Returns all JVM arguments except the class path and the configuration file. */
-export function javaOptions({ heapMb }: StartOrder): readonly string[] {
+export function buildScratchJavaOptions({ heapMb }: ScratchServerOptions): readonly string[] {
   return [
     ...[`-Xmx${heapMb}m`, '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-XX:-UsePerfData'],
     '-Dzookeeper.forceSync=no', // No data needs to outlive the drill.
@@ -83,43 +83,46 @@ export function javaOptions({ heapMb }: StartOrder): readonly string[] {
   ]
 }
 
-export const mainClass = 'org.apache.zookeeper.server.quorum.QuorumPeerMain'
+export const zookeeperMainClass = 'org.apache.zookeeper.server.quorum.QuorumPeerMain'
 
 /** Returns the heap size in megabytes. Znodes take about three times their size in a snapshot. */
-export const heapFor = (snapshotBytes: number): number => 96 + Math.ceil((3 * snapshotBytes) / (1024 * 1024))
+export const estimateScratchHeapMb = (snapshotBytes: number): number =>
+  96 + Math.ceil((3 * snapshotBytes) / (1024 * 1024))
 
 /** Returns the disk space needed for the files, and for the snapshot that a server writes when it starts. */
-export const roomFor = (files: { readonly bytes: number; readonly snapshotBytes: number }): number =>
+export const estimateScratchDiskBytes = (files: { readonly bytes: number; readonly snapshotBytes: number }): number =>
   files.bytes + 2 * files.snapshotBytes + 64 * 1024 * 1024
 
 /** Returns the time allowed to start a server that must read this many bytes. */
-const servesWithin = (bytes: number): number => 60_000 + bytes / 2000
+const startupTimeoutMs = (bytes: number): number => 60_000 + bytes / 2000
 
 /** Waits until the server answers `srvr`. @throws Error if it exits or is not ready in time */
-export async function untilServing(server: ScratchServer, bytes: number): Promise<RunningServer> {
-  const until = performance.now() + servesWithin(bytes)
+export async function waitUntilServing(server: ScratchServer, bytes: number): Promise<RunningScratchServer> {
+  const until = performance.now() + startupTimeoutMs(bytes)
   for (;;) {
     const answer = await srvrOf(server)
     if (answer) return { server, version: answer.version ?? 'unknown', zxid: answer.zxid }
     const ended = await server.hasEnded()
-    if (ended !== undefined) throw new ServerEnded(ended)
+    if (ended !== undefined) throw new ScratchServerExitedError(ended)
     if (performance.now() > until)
-      throw new Failed(`the scratch ZooKeeper did not serve within ${Math.round(servesWithin(bytes) / 1000)} s`)
+      throw new OperationError(
+        `the scratch ZooKeeper did not serve within ${Math.round(startupTimeoutMs(bytes) / 1000)} s`,
+      )
     await wait(100)
   }
 }
 
 /** Returns the server's answer to `srvr`, or undefined while it is not serving yet. */
-const srvrOf = async (server: ScratchServer): Promise<ServerState | undefined> => {
+const srvrOf = async (server: ScratchServer): Promise<ZookeeperServerState | undefined> => {
   try {
-    return await askSrvr(await server.dial(), 5_000)
+    return await sendSrvrCommand(await server.dial(), 5_000)
   } catch {
     return undefined // The caller reports a server that never starts serving.
   }
 }
 
-export class ServerEnded extends Failed {
-  override readonly name = 'ServerEnded'
+export class ScratchServerExitedError extends OperationError {
+  override readonly name = 'ScratchServerExitedError'
   readonly log: string
   constructor(log: string) {
     super(`the scratch ZooKeeper ended by itself: ${lastError(log)}`)

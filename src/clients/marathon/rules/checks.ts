@@ -1,12 +1,12 @@
 // Marathon's rules for health checks, checks and readiness checks.
-import type { LocatedValue } from '../located-value.ts'
-import { atTop, type Draft, fieldOfEach, withFailure } from './draft.ts'
-import { portsOfApp } from './networks.ts'
+import type { DefinitionNode } from '../located-value.ts'
+import { causesServerError, type DefinitionDraft, pluckField, reportedAtRoot } from './draft.ts'
+import { getAppPorts } from './networks.ts'
 import { type FieldShapes, shape } from './shape.ts'
 
 const { count, either, flag, int, list, name, object, path, port, portName, requiredText, set, text, word } = shape
 
-export const commandField = either(
+export const commandFieldShape = either(
   command =>
     command.at('shell').isThere
       ? object({ shell: requiredText() })
@@ -14,7 +14,7 @@ export const commandField = either(
   { required: true },
 )
 
-const exec = object({ command: commandField }, { strict: true })
+const exec = object({ command: commandFieldShape }, { strict: true })
 const scheme = word(['HTTP', 'HTTPS'], { default: 'HTTP' })
 const times = {
   intervalSeconds: count({ default: 60 }),
@@ -70,15 +70,15 @@ export const podCheckFields: FieldShapes = {
  * Returns the health checks that name no port or command. Marathon gives them `portIndex` 0, at the latest with the
  * next PUT or restart.
  */
-export const checksWithoutPort = (app: Pick<LocatedValue, 'at'>): readonly LocatedValue[] =>
+export const findHealthChecksWithoutPort = (app: Pick<DefinitionNode, 'at'>): readonly DefinitionNode[] =>
   app.at('healthChecks').items.filter(check => !['command', 'port', 'portIndex'].some(name => check.at(name).isThere))
 
-export function appChecks(draft: Draft): void {
+export function validateAppChecks(draft: DefinitionDraft): void {
   const { written } = draft
   const hasMappings =
     draft.at('container', 'portMappings').isThere &&
     (written.at('container').isThere || written.at('ipAddress').isThere)
-  for (const check of checksWithoutPort(draft)) {
+  for (const check of findHealthChecksWithoutPort(draft)) {
     if (hasMappings || written.at('portDefinitions').items.length > 0) draft.set(check.at('portIndex'), 0)
     else if (/^(HTTPS?|TCP)$/.test(check.at('protocol').text ?? ''))
       draft.warn(
@@ -91,13 +91,13 @@ export function appChecks(draft: Draft): void {
   for (const check of checks.items) healthCheck(draft, check)
   const byMesos = checks.items.filter(check => check.at('protocol').text?.startsWith('MESOS'))
   if (new Set(byMesos.map(({ value }) => JSON.stringify(value))).size > 1)
-    draft.refuse(checks, 'AppDefinition can contain at most one Mesos health check', 'keep one of them', atTop)
+    draft.refuse(checks, 'AppDefinition can contain at most one Mesos health check', 'keep one of them', reportedAtRoot)
   if (draft.at('check').isThere) generalCheck(draft, draft.at('check'))
   readinessChecks(draft, draft.at('readinessChecks'))
 }
 
-function checkPort(draft: Draft, check: LocatedValue, subject: string, reportedAt = check.path): void {
-  const [index, ports] = [check.at('portIndex').number, portsOfApp(draft).length]
+function checkPort(draft: DefinitionDraft, check: DefinitionNode, subject: string, reportedAt = check.path): void {
+  const [index, ports] = [check.at('portIndex').number, getAppPorts(draft).length]
   if (index === undefined ? check.at('port').isThere || ports === 1 : index < ports) return
   const advice =
     ports === 0 ? 'give the app a port' : `set "portIndex" to ${ports === 1 ? 0 : `one of 0 to ${ports - 1}`}`
@@ -112,7 +112,7 @@ function checkPort(draft: Draft, check: LocatedValue, subject: string, reportedA
   )
 }
 
-function healthCheck(draft: Draft, check: LocatedValue): void {
+function healthCheck(draft: DefinitionDraft, check: DefinitionNode): void {
   const { text: protocol = '' } = check.at('protocol')
   const [hasCommand, where] = [check.at('command').isThere, `in a check by ${protocol}`]
   if (
@@ -125,20 +125,20 @@ function healthCheck(draft: Draft, check: LocatedValue): void {
       'remove "ipProtocol"',
     )
   if (hasCommand && (check.at('path').isThere || check.at('port').isThere))
-    draft.refuse(check, 'Invalid combination of HealthCheck parameters', 'remove "path" and "port"', withFailure)
+    draft.refuse(check, 'Invalid combination of HealthCheck parameters', 'remove "path" and "port"', causesServerError)
   else if (hasCommand && protocol !== 'COMMAND')
     draft.refuse(
       check,
       `illegal protocol ${protocol} specified with command`,
       'write "protocol": "COMMAND"',
-      withFailure,
+      causesServerError,
     )
   else if (!hasCommand && protocol === 'COMMAND')
     draft.refuse(
       check,
       'illegal protocol COMMAND for non-command health check',
       'add "command": {"value": …}',
-      withFailure,
+      causesServerError,
     )
   else if (hasCommand) draft.ignore(check.at('portIndex'), where)
   else checkPort(draft, check, 'Health check port indices')
@@ -147,22 +147,27 @@ function healthCheck(draft: Draft, check: LocatedValue): void {
   draft.ignore(check.at('ignoreHttp1xx'), where, 'remove it', protocol.startsWith('HTTP') ? false : undefined)
 }
 
-const waysOf = (check: LocatedValue): readonly LocatedValue[] =>
-  ['http', 'tcp', 'exec'].flatMap(way => fieldOfEach([check], way))
-const oneWay = 'write exactly one of "http", "tcp" and "exec"'
+const getCheckMethods = (check: DefinitionNode): readonly DefinitionNode[] =>
+  ['http', 'tcp', 'exec'].flatMap(way => pluckField([check], way))
+const oneMethodAdvice = 'write exactly one of "http", "tcp" and "exec"'
 
-function generalCheck(draft: Draft, check: LocatedValue): void {
+function generalCheck(draft: DefinitionDraft, check: DefinitionNode): void {
   const argv = check.at('exec', 'command', 'argv')
-  const [way, ...more] = waysOf(check)
+  const [way, ...more] = getCheckMethods(check)
   if (!way || more.length > 0)
-    draft.refuse(check, 'illegal RAML Check: expected one of http, tcp or exec checks', oneWay, withFailure)
+    draft.refuse(
+      check,
+      'illegal RAML Check: expected one of http, tcp or exec checks',
+      oneMethodAdvice,
+      causesServerError,
+    )
   else if (!check.at('exec').isThere) checkPort(draft, way, 'check port index')
   if (draft.at('container', 'type').text === 'DOCKER')
     draft.refuse(
       check,
       "AppDefinition must not use 'checks' if using docker",
       'use "healthChecks", or "type": "MESOS"',
-      atTop,
+      reportedAtRoot,
     )
   if (argv.isThere)
     draft.refuse(
@@ -176,7 +181,7 @@ function generalCheck(draft: Draft, check: LocatedValue): void {
     )
 }
 
-function checkTimeout(draft: Draft, check: LocatedValue): void {
+function checkTimeout(draft: DefinitionDraft, check: DefinitionNode): void {
   const [timeout, interval] = [check.at('timeoutSeconds'), check.at('intervalSeconds').number ?? Infinity]
   if ((timeout.number ?? 0) >= interval)
     draft.refuse(
@@ -186,7 +191,7 @@ function checkTimeout(draft: Draft, check: LocatedValue): void {
     )
 }
 
-function readinessChecks(draft: Draft, checks: LocatedValue): void {
+function readinessChecks(draft: DefinitionDraft, checks: DefinitionNode): void {
   const { items, path } = checks
   if (items.length > 1)
     draft.refuse(checks, `got ${items.length}, expected 1 or less`, 'keep one of them', {
@@ -194,7 +199,7 @@ function readinessChecks(draft: Draft, checks: LocatedValue): void {
     })
   for (const check of items) {
     const name = check.at('portName')
-    if (!portsOfApp(draft).some(port => port.at('name').text === name.text))
+    if (!getAppPorts(draft).some(port => port.at('name').text === name.text))
       draft.refuse(
         name,
         `No port definition reference for portName ${name.text}`,
@@ -204,14 +209,15 @@ function readinessChecks(draft: Draft, checks: LocatedValue): void {
   }
 }
 
-export function podChecks(draft: Draft): void {
+export function validatePodChecks(draft: DefinitionDraft): void {
   for (const container of draft.at('containers').items) {
     draft.ignore(container.at('check'), 'in a pod', 'use "healthCheck"')
     const check = container.at('healthCheck')
     if (!check.isThere) continue
     checkTimeout(draft, check)
-    if (waysOf(check).length !== 1) draft.refuse(check, 'Only one of http, tcp, or command may be specified', oneWay)
-    for (const at of fieldOfEach(waysOf(check), 'endpoint'))
+    if (getCheckMethods(check).length !== 1)
+      draft.refuse(check, 'Only one of http, tcp, or command may be specified', oneMethodAdvice)
+    for (const at of pluckField(getCheckMethods(check), 'endpoint'))
       if (!container.at('endpoints').items.some(each => each.at('name').text === at.text))
         draft.refuse(at, 'contained in the container endpoints', 'add it to "endpoints"', {
           message: `The container has no endpoint ${at.text}.`,

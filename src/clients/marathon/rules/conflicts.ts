@@ -1,12 +1,12 @@
 // Finds definitions that Marathon rejects because they conflict with other apps, pods or groups.
-import { groupOf, groupsAround } from '../ids.ts'
-import { LocatedValue } from '../located-value.ts'
-import type { Kind } from './interpret.ts'
-import type { Objection } from './objection.ts'
-import { volumesOf } from './volumes.ts'
+import { getAncestorGroupIds, getParentGroupId } from '../ids.ts'
+import { DefinitionNode } from '../located-value.ts'
+import type { AppOrPodKind } from './interpret.ts'
+import type { DefinitionIssue } from './objection.ts'
+import { getVolumesOfType } from './volumes.ts'
 
 interface Member {
-  readonly kind: Kind
+  readonly kind: AppOrPodKind
   readonly id: string
   readonly definition: unknown
   /** The ids that must be running first; see `AppOrPod`. */
@@ -14,30 +14,30 @@ interface Member {
 }
 
 /** A conflict between definitions. It is reported once for each app or pod involved. */
-export interface IdConflict extends Objection {
+export interface DefinitionConflict extends DefinitionIssue {
   readonly id: string
 }
 
-export const conflictsAmong = (all: readonly Member[]): readonly IdConflict[] => [
-  ...sameIds(all),
-  ...sameVolumes(all),
-  ...circle(all.filter(({ kind }) => kind === 'app')),
+export const findDefinitionConflicts = (all: readonly Member[]): readonly DefinitionConflict[] => [
+  ...findIdConflicts(all),
+  ...findVolumeConflicts(all),
+  ...findDependencyCycle(all.filter(({ kind }) => kind === 'app')),
 ]
 
 const conflict = (
   id: string,
-  path: Objection['path'],
+  path: DefinitionIssue['path'],
   reason: string,
   advice: string,
   message = `${reason}.`,
-): IdConflict => ({ id, is: 'invalid', path, reportedAt: [], reason, advice, message })
+): DefinitionConflict => ({ id, is: 'invalid', path, reportedAt: [], reason, advice, message })
 
-function* sameIds(all: readonly Member[]): Iterable<IdConflict> {
+function* findIdConflicts(all: readonly Member[]): Iterable<DefinitionConflict> {
   const kinds = new Map(all.map(({ id, kind }) => [id, kind]))
   const advice = 'rename one of them'
   for (const { id, kind } of all) {
     if (kinds.get(id) !== kind) yield conflict(id, ['id'], 'Applications and Pods may not share the same id', advice)
-    const taken = groupsAround(id).find(group => kinds.has(group))
+    const taken = getAncestorGroupIds(id).find(group => kinds.has(group))
     if (taken === undefined) continue
     const reason = `Groups and ${kinds.get(taken) === 'app' ? 'Applications' : 'Pods'} may not have the same identifier.`
     for (const each of [taken, id])
@@ -46,16 +46,16 @@ function* sameIds(all: readonly Member[]): Iterable<IdConflict> {
         ['id'],
         reason,
         advice,
-        `${taken} is the id of a group, and of an app or pod in ${groupOf(taken)}.`,
+        `${taken} is the id of a group, and of an app or pod in ${getParentGroupId(taken)}.`,
       )
   }
 }
 
-function* sameVolumes(all: readonly Member[]): Iterable<IdConflict> {
-  const isShared = (external: LocatedValue) =>
+function* findVolumeConflicts(all: readonly Member[]): Iterable<DefinitionConflict> {
+  const isShared = (external: DefinitionNode) =>
     external.at('shared').value === true || external.at('options', 'capability', 'accessMode').text?.startsWith('MULTI')
   const used = all.flatMap(({ id, definition }) =>
-    volumesOf(new LocatedValue(definition), 'external')
+    getVolumesOfType(new DefinitionNode(definition), 'external')
       .map(volume => ({ id, external: volume.at('external') }))
       .filter(({ external }) => !isShared(external)),
   )
@@ -76,7 +76,7 @@ function* sameVolumes(all: readonly Member[]): Iterable<IdConflict> {
 }
 
 /** Returns a conflict for each app in the first dependency cycle found. */
-function circle(apps: readonly Member[]): readonly IdConflict[] {
+function findDependencyCycle(apps: readonly Member[]): readonly DefinitionConflict[] {
   // A group, written with a trailing slash, depends on all its apps.
   const needs = new Map<string, string[]>()
   for (const { id, dependsOn } of apps.filter(app => app.dependsOn.length > 0)) {
@@ -84,7 +84,7 @@ function circle(apps: readonly Member[]): readonly IdConflict[] {
       id,
       dependsOn.flatMap(other => [other, `${other}/`]),
     )
-    for (const group of ['', ...groupsAround(id)]) {
+    for (const group of ['', ...getAncestorGroupIds(id)]) {
       const members = needs.get(`${group}/`) ?? []
       members.push(id)
       needs.set(`${group}/`, members)

@@ -1,6 +1,6 @@
 // Marathon's rules for placement constraints.
-import type { LocatedValue } from '../located-value.ts'
-import { type Draft, withFailure } from './draft.ts'
+import type { DefinitionNode } from '../located-value.ts'
+import { causesServerError, type DefinitionDraft } from './draft.ts'
 import { shape } from './shape.ts'
 
 const { list, object, set, text, word } = shape
@@ -20,7 +20,7 @@ export const podConstraintsField = set(
  * True if Java accepts the pattern. Unlike JavaScript, Java also has quoted parts, flags, atomic groups and possessive
  * quantifiers.
  */
-export function isJavaPattern(pattern: string): boolean {
+export function isValidJavaRegex(pattern: string): boolean {
   const common = pattern
     .replaceAll(/\\Q.*?(\\E|$)|\(\?[a-zU-]+\)/g, 'x')
     .replaceAll(/\(\?(>|[a-zU-]+:)/g, '(')
@@ -53,7 +53,7 @@ function mistakeIn(field: string | undefined, operator: string, value: string | 
     case 'LIKE':
     case 'UNLIKE':
       if (value === undefined) return ['LIKE and UNLIKE require a non-empty, regular expression value', ...pattern]
-      return isJavaPattern(value) ? undefined : ['is not a valid regular expression', ...pattern]
+      return isValidJavaRegex(value) ? undefined : ['is not a valid regular expression', ...pattern]
     case 'IS':
       return /^[\w/.-]*$/.test(value ?? '') ? undefined : ['IS only supports Mesos text and float values', 'use LIKE']
     default:
@@ -65,11 +65,16 @@ function mistakeIn(field: string | undefined, operator: string, value: string | 
   }
 }
 
-function refuse(draft: Draft, at: LocatedValue, [reason, advice, message]: Mistake, reportedAt = at.path): void {
+function refuse(
+  draft: DefinitionDraft,
+  at: DefinitionNode,
+  [reason, advice, message]: Mistake,
+  reportedAt = at.path,
+): void {
   draft.refuse(at, reason, advice, { reportedAt, ...(message ? { message } : {}) })
 }
 
-export function appConstraints(draft: Draft): void {
+export function validateAppConstraints(draft: DefinitionDraft): void {
   const { items, path } = draft.at('constraints')
   for (const at of items) {
     const parts = at.items.map(({ text }) => text)
@@ -82,13 +87,13 @@ export function appConstraints(draft: Draft): void {
     else if (operator !== written && Array.isArray(at.value)) {
       // The operator is the only keyword that Marathon treats as case-sensitive. The constraint's meaning is still
       // clear, so correct it.
-      draft.refuse(at, `illegal constraint specification ${parts.join(',')}`, `write "${operator}"`, withFailure)
+      draft.refuse(at, `illegal constraint specification ${parts.join(',')}`, `write "${operator}"`, causesServerError)
       at.value[1] = operator
     }
   }
 }
 
-export function podConstraints(draft: Draft): void {
+export function validatePodConstraints(draft: DefinitionDraft): void {
   for (const at of draft.at('scheduling', 'placement', 'constraints').items) {
     const mistake = mistakeIn(at.at('fieldName').text, at.at('operator').text ?? '', at.at('value').text)
     if (mistake) refuse(draft, at, mistake)

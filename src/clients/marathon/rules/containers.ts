@@ -1,10 +1,10 @@
 // Marathon's rules for commands, images, downloads and resources.
-import type { LocatedValue } from '../located-value.ts'
-import { commandField, podCheckFields } from './checks.ts'
-import { asDouble, atTop, type Draft, fieldOfEach } from './draft.ts'
+import type { DefinitionNode } from '../located-value.ts'
+import { commandFieldShape, podCheckFields } from './checks.ts'
+import { type DefinitionDraft, formatScalaDouble, pluckField, reportedAtRoot } from './draft.ts'
 import { endpointsField, portMappingsField } from './networks.ts'
-import { checkSecret, podEnvironmentField } from './secrets.ts'
-import { type FieldShapes, hasNothing, shape } from './shape.ts'
+import { podEnvironmentField, validateSecretReference } from './secrets.ts'
+import { type FieldShapes, isNullOrEmpty, shape } from './shape.ts'
 import { appVolumesField, volumeMountsField } from './volumes.ts'
 
 const { amount, count, either, flag, int, labels, list, name, object, path, requiredText, text, word } = shape
@@ -18,7 +18,7 @@ const resources = {
   gpus: count({ default: 0 }),
 }
 // Marathon rounds the minimums in its specification down, so the minimum of 0.1 for `cpus` is not enforced.
-const ofExecutor = {
+const executorResourceFields = {
   cpus: amount({ default: 0.1 }),
   mem: amount({ min: 32, default: 32 }),
   disk: amount({ min: 10, default: 10 }),
@@ -48,7 +48,7 @@ export const appContainerFields: FieldShapes = {
     default: '',
     pattern: { test: path => path === '//cmd' || !/\/(\/|$)/.test(path), advice: 'write a path, or remove it' },
   }),
-  executorResources: object(ofExecutor, { since: 6 }),
+  executorResources: object(executorResourceFields, { since: 6 }),
   fetch: artifacts,
   uris: list(text()),
   container: object({
@@ -71,13 +71,13 @@ export const appContainerFields: FieldShapes = {
 
 export const podContainerFields: FieldShapes = {
   user: text(),
-  executorResources: object(ofExecutor, { default: {} }),
+  executorResources: object(executorResourceFields, { default: {} }),
   linuxInfo: { ...linuxInfo, since: 9 },
   legacySharedCgroups: flag({ since: 10 }),
   containers: list(
     object({
       name: name(required),
-      exec: object({ command: commandField, overrideEntrypoint: flag() }, { strict: true }),
+      exec: object({ command: commandFieldShape, overrideEntrypoint: flag() }, { strict: true }),
       resources: object(resources, required),
       resourceLimits,
       image: object({
@@ -104,7 +104,7 @@ export const podContainerFields: FieldShapes = {
 
 const unknownSecret = 'pullConfig.secret must refer to an existing secret'
 
-export function appContainer(draft: Draft): void {
+export function validateAppContainer(draft: DefinitionDraft): void {
   const [cmd, args, container] = [draft.at('cmd'), draft.at('args'), draft.at('container')]
   const docker = container.at('docker')
   if (cmd.isThere ? args.isThere : !args.isThere && !docker.isThere)
@@ -113,13 +113,14 @@ export function appContainer(draft: Draft): void {
       "AppDefinition must either contain one of 'cmd' or 'args', and/or a 'container'.",
       cmd.isThere ? 'keep one of them' : 'add one of them',
       {
-        ...atTop,
+        ...reportedAtRoot,
         message: cmd.isThere
           ? 'Marathon refuses cmd and args together.'
           : 'There is nothing to run: no cmd, no args and no container with an image.',
       },
     )
-  if (cmd.text?.length === 1) draft.refuse(cmd, 'must not be an empty string', 'write at least two characters', atTop)
+  if (cmd.text?.length === 1)
+    draft.refuse(cmd, 'must not be an empty string', 'write at least two characters', reportedAtRoot)
   if (docker.at('credential').isThere)
     draft.refuse(docker.at('credential'), 'must be empty', 'use "pullConfig" with a secret')
   if (container.at('type').text === 'DOCKER') dockerEngine(draft, container)
@@ -129,27 +130,27 @@ export function appContainer(draft: Draft): void {
   downloads(draft)
 }
 
-function dockerEngine(draft: Draft, container: LocatedValue): void {
+function dockerEngine(draft: DefinitionDraft, container: DefinitionNode): void {
   const [docker, advice] = [container.at('docker'), 'write "type": "MESOS" in the container']
   if (!docker.isThere) draft.refuse(docker, 'not defined', `add "docker": {"image": …}, or ${advice}`)
   if (docker.at('pullConfig').isThere)
     draft.refuse(docker.at('pullConfig'), 'pullConfig is not supported with Docker containerizer', advice)
   if (draft.at('gpus').number)
-    draft.refuse(draft.at('gpus'), 'GPU resources only work with the Mesos containerizer', advice, atTop)
+    draft.refuse(draft.at('gpus'), 'GPU resources only work with the Mesos containerizer', advice, reportedAtRoot)
   draft.ignore(container.at('linuxInfo'), 'in a DOCKER container', advice)
 }
 
-function mesosEngine(draft: Draft, container: LocatedValue): void {
+function mesosEngine(draft: DefinitionDraft, container: DefinitionNode): void {
   const [docker, advice] = [container.at('docker'), 'remove it, or write "type": "DOCKER" in the container']
   for (const at of [docker.at('network'), docker.at('portMappings')])
     if (at.isThere) draft.refuse(at, 'must be empty', 'use "networks" and "container.portMappings"')
-  if (!hasNothing(docker.at('parameters').value)) draft.refuse(docker.at('parameters'), 'must be empty', advice)
-  checkSecret(draft, docker.at('pullConfig'), unknownSecret)
+  if (!isNullOrEmpty(docker.at('parameters').value)) draft.refuse(docker.at('parameters'), 'must be empty', advice)
+  validateSecretReference(draft, docker.at('pullConfig'), unknownSecret)
   checkLinuxInfo(draft, container.at('linuxInfo'))
   draft.ignore(docker.at('privileged'), 'in a MESOS container', advice, false)
 }
 
-function checkLinuxInfo(draft: Draft, info: LocatedValue): void {
+function checkLinuxInfo(draft: DefinitionDraft, info: DefinitionNode): void {
   const [seccomp, ipc] = [info.at('seccomp'), info.at('ipcInfo')]
   const hasProfile = seccomp.at('profileName').isThere
   if (seccomp.at('unconfined').value === hasProfile)
@@ -162,7 +163,7 @@ function checkLinuxInfo(draft: Draft, info: LocatedValue): void {
     draft.refuse(ipc, 'ipcInfo shmSize can NOT be set when mode is SHARE_PARENT', 'remove "shmSize"')
 }
 
-function checkLimits(draft: Draft, limits: LocatedValue, requests: LocatedValue): void {
+function checkLimits(draft: DefinitionDraft, limits: DefinitionNode, requests: DefinitionNode): void {
   for (const [name, at] of limits.fields) {
     const request = requests.at(name).number ?? 0
     const advice = `write "unlimited", or ${request} or more`
@@ -171,7 +172,7 @@ function checkLimits(draft: Draft, limits: LocatedValue, requests: LocatedValue)
     if ((at.number ?? request) < request)
       draft.refuse(
         at,
-        `resource limit must be greater than or equal to requested resource (${asDouble(request)})`,
+        `resource limit must be greater than or equal to requested resource (${formatScalaDouble(request)})`,
         advice,
       )
   }
@@ -180,30 +181,30 @@ function checkLimits(draft: Draft, limits: LocatedValue, requests: LocatedValue)
 const archive = /^[^\s{}<>"|\\^`?#]*\.(tar|gz|tgz|tar\.bz2|tbz2|tar\.xz|txz|zip)([?#]|$)/
 
 /** Converts an entry of `uris` to the shortest equivalent entry of `fetch`. */
-export const artifactOf = (uri: string): { readonly uri: string; readonly extract?: false } =>
+export const uriToFetchEntry = (uri: string): { readonly uri: string; readonly extract?: false } =>
   archive.test(uri) ? { uri } : { uri, extract: false }
 
 /** Matches the strings that java.net.URI rejects. */
-const noUri = /[\s{}<>"|\\^`]|%(?![\da-f]{2})|#.*#|^:|^\w+:\/\/[^/]*\/[^?#]*[[\]]/i
+const invalidUriPattern = /[\s{}<>"|\\^`]|%(?![\da-f]{2})|#.*#|^:|^\w+:\/\/[^/]*\/[^?#]*[[\]]/i
 
-function downloads(draft: Draft): void {
+function downloads(draft: DefinitionDraft): void {
   const [uris, fetch] = [draft.at('uris'), draft.at('fetch')]
-  for (const at of [...uris.items, ...fieldOfEach(fetch.items, 'uri')])
-    if (noUri.test(at.text ?? ''))
+  for (const at of [...uris.items, ...pluckField(fetch.items, 'uri')])
+    if (invalidUriPattern.test(at.text ?? ''))
       draft.refuse(at, 'URI has invalid syntax.', 'escape special characters, such as %20 for a space')
   if (!uris.isThere) return
   if (fetch.isThere) draft.refuse(uris, 'may not be set in conjunction with fetch', 'move them into "fetch"')
   draft.fill(
     fetch,
-    uris.items.map(({ text = '' }) => ({ extract: true, executable: false, cache: false, ...artifactOf(text) })),
+    uris.items.map(({ text = '' }) => ({ extract: true, executable: false, cache: false, ...uriToFetchEntry(text) })),
   )
   draft.set(uris, undefined)
 }
 
-export function podContainers(draft: Draft): void {
+export function validatePodContainers(draft: DefinitionDraft): void {
   const { items: containers, path } = draft.at('containers')
   const seccomp = draft.at('linuxInfo', 'seccomp')
-  draft.refuseRepeated(fieldOfEach(containers, 'name'), 'container names must be unique', path)
+  draft.refuseRepeated(pluckField(containers, 'name'), 'container names must be unique', path)
   if (draft.at('user').text === '') draft.refuse(draft.at('user'), 'must not be empty', 'remove it')
   if (seccomp.isThere)
     draft.refuse(seccomp, 'Seccomp configuration on executor level is not supported', 'move it into the containers')
@@ -214,6 +215,6 @@ export function podContainers(draft: Draft): void {
       draft.refuse(limits, 'resourceLimits cannot be defined if legacySharedCgroups is enabled', 'remove one of them')
     checkLimits(draft, limits, container.at('resources'))
     checkLinuxInfo(draft, container.at('linuxInfo'))
-    checkSecret(draft, container.at('image', 'pullConfig'), unknownSecret)
+    validateSecretReference(draft, container.at('image', 'pullConfig'), unknownSecret)
   }
 }

@@ -1,14 +1,14 @@
 // Marathon's rules for a group's own fields, not for the apps and groups in it.
-import { absolute, groupOf, isTopLevel } from '../ids.ts'
-import { atTop, Draft, type RuleContext, withFailure } from './draft.ts'
-import { checkEnding, idPattern } from './names.ts'
-import type { Objection } from './objection.ts'
+import { getParentGroupId, isTopLevelId, toAbsoluteAppId } from '../ids.ts'
+import { causesServerError, DefinitionDraft, type RuleContext, reportedAtRoot } from './draft.ts'
+import { appIdPattern, rejectReservedIdSuffix } from './names.ts'
+import type { DefinitionIssue } from './objection.ts'
 import { shape } from './shape.ts'
 
 const { amount, date, flag, list, set, status, text } = shape
 
 const fields = {
-  id: text({ min: 1, pattern: idPattern }),
+  id: text({ min: 1, pattern: appIdPattern }),
   apps: list(status()),
   groups: list(status()),
   pods: status(),
@@ -18,17 +18,17 @@ const fields = {
   version: date(),
 }
 
-export function objectionsToGroup(body: unknown, around: RuleContext): readonly Objection[] {
-  const draft = new Draft(fields, body, around)
+export function validateGroupDefinition(body: unknown, around: RuleContext): readonly DefinitionIssue[] {
+  const draft = new DefinitionDraft(fields, body, around)
   const { written, group } = draft
   const name = written.at('id')
-  const id = absolute(name.text ?? '', group)
+  const id = toAbsoluteAppId(name.text ?? '', group)
   if (!name.isThere && group !== undefined)
-    draft.refuse(name, 'None.get', 'add "id"', { ...withFailure, message: 'The group has no id.' })
-  checkEnding(draft, name, atTop)
-  if (name.text && group !== undefined && groupOf(id) !== group)
+    draft.refuse(name, 'None.get', 'add "id"', { ...causesServerError, message: 'The group has no id.' })
+  rejectReservedIdSuffix(draft, name, reportedAtRoot)
+  if (name.text && group !== undefined && getParentGroupId(id) !== group)
     draft.warn(name, `Marathon lists ${id} twice, because it is no child of ${group}.`, 'write a group for each level')
-  if (draft.at('enforceRole').value === true && !isTopLevel(id))
+  if (draft.at('enforceRole').value === true && !isTopLevelId(id))
     draft.refuse(
       draft.at('enforceRole'),
       `enforceRole can only be set for top-level groups, and ${id} is not top-level`,
@@ -41,7 +41,7 @@ export function objectionsToGroup(body: unknown, around: RuleContext): readonly 
     if (at.text && !/^(\/|\.\.)/.test(at.text))
       draft.warn(
         at,
-        `Marathon reads this dependency as ${absolute(at.text, id)}.`,
+        `Marathon reads this dependency as ${toAbsoluteAppId(at.text, id)}.`,
         `for the group beside it, write "../${at.text}"`,
       )
   draft.ignore(written.at('pods'), 'in a group', 'give each pod a file of its own, or deploy with dcosctl')
@@ -49,14 +49,14 @@ export function objectionsToGroup(body: unknown, around: RuleContext): readonly 
   return draft.objections
 }
 
-function checkApps(draft: Draft, group: string): void {
+function checkApps(draft: DefinitionDraft, group: string): void {
   const ids = new Set<string>()
   for (const app of draft.written.at('apps').items.toReversed()) {
     const at = app.at('id')
     if (!at.text) continue
-    const id = absolute(at.text, group)
-    if (group !== '/' && groupOf(id) !== group)
-      draft.refuse(at, `Identifier is not child of '${group}'`, `move it into the group ${groupOf(id)}`, {
+    const id = toAbsoluteAppId(at.text, group)
+    if (group !== '/' && getParentGroupId(id) !== group)
+      draft.refuse(at, `Identifier is not child of '${group}'`, `move it into the group ${getParentGroupId(id)}`, {
         message: `${id} is no child of the group ${group}.`,
       })
     if (ids.has(id))

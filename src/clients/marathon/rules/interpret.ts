@@ -1,19 +1,25 @@
 // Predicts how Marathon validates and normalizes an app or a pod.
 import { isObject, type Json } from '../../../base/same-json.ts'
-import { appCheckFields, appChecks, checksWithoutPort, podChecks } from './checks.ts'
-import { appConstraints, podConstraints } from './constraints.ts'
-import { appContainer, appContainerFields, podContainerFields, podContainers } from './containers.ts'
-import { canonicalText, Draft, type RuleContext } from './draft.ts'
-import { appDependencies, idField, podId, resolveId } from './names.ts'
-import { appNetworkFields, appNetworks, networksField, podNetworks } from './networks.ts'
-import type { Objection } from './objection.ts'
-import { roleField, roleRules } from './roles.ts'
-import { appScheduling, appSchedulingFields, podScheduling, podSchedulingFields } from './scheduling.ts'
-import { appEnvironmentField, environmentAndSecrets, podEnvironmentField, secretsField } from './secrets.ts'
-import { type FieldShapes, type Shape, shape, shapeFor } from './shape.ts'
-import { appVolumes, keepReservations, podVolumes, podVolumesField, residencyField } from './volumes.ts'
+import { appCheckFields, findHealthChecksWithoutPort, validateAppChecks, validatePodChecks } from './checks.ts'
+import { validateAppConstraints, validatePodConstraints } from './constraints.ts'
+import { appContainerFields, podContainerFields, validateAppContainer, validatePodContainers } from './containers.ts'
+import { DefinitionDraft, type RuleContext, toCanonicalJson } from './draft.ts'
+import { idField, resolveAppDependencies, resolveDefinitionId, validatePodId } from './names.ts'
+import { appNetworkFields, networksField, validateAppNetworks, validatePodNetworks } from './networks.ts'
+import type { DefinitionIssue } from './objection.ts'
+import { roleField, validateRoles } from './roles.ts'
+import { appSchedulingFields, podSchedulingFields, validateAppScheduling, validatePodScheduling } from './scheduling.ts'
+import { appEnvironmentField, podEnvironmentField, secretsField, validateEnvAndSecrets } from './secrets.ts'
+import { type FieldShape, type FieldShapes, resolveFieldShape, shape } from './shape.ts'
+import {
+  podVolumesField,
+  residencyField,
+  validateAppVolumes,
+  validatePodVolumes,
+  validateReservationsUnchanged,
+} from './volumes.ts'
 
-export type Kind = 'app' | 'pod'
+export type AppOrPodKind = 'app' | 'pod'
 
 const status = [
   'versionInfo',
@@ -36,7 +42,7 @@ const common = {
   ...Object.fromEntries(status.map(name => [name, shape.status()])),
 }
 
-export const shapesOf: Readonly<Record<Kind, FieldShapes>> = {
+export const fieldShapesByKind: Readonly<Record<AppOrPodKind, FieldShapes>> = {
   app: {
     ...common,
     ...appContainerFields,
@@ -61,37 +67,54 @@ export const shapesOf: Readonly<Record<Kind, FieldShapes>> = {
 
 /** The order matters: each rule sees the changes made by the earlier ones. */
 const rules = {
-  app: [resolveId, appDependencies, appContainer, appNetworks, appChecks, appVolumes, appConstraints, appScheduling],
-  pod: [podId, podContainers, podNetworks, podChecks, podVolumes, podConstraints, podScheduling],
+  app: [
+    resolveDefinitionId,
+    resolveAppDependencies,
+    validateAppContainer,
+    validateAppNetworks,
+    validateAppChecks,
+    validateAppVolumes,
+    validateAppConstraints,
+    validateAppScheduling,
+  ],
+  pod: [
+    validatePodId,
+    validatePodContainers,
+    validatePodNetworks,
+    validatePodChecks,
+    validatePodVolumes,
+    validatePodConstraints,
+    validatePodScheduling,
+  ],
 }
 
-export interface Interpreted {
+export interface InterpretedDefinition {
   /**
    * The definition as Marathon returns it after a POST. Service ports that Marathon would choose are 0, and sets are
    * sorted.
    */
   readonly shown: Record<string, Json>
-  readonly objections: readonly Objection[]
+  readonly objections: readonly DefinitionIssue[]
 }
 
 /**
  * Applies Marathon's rules to any value. With `lasting`, the result is what Marathon returns after it has been
  * restarted.
  */
-export function interpret(
-  kind: Kind,
+export function interpretDefinition(
+  kind: AppOrPodKind,
   written: unknown,
   around: RuleContext & { readonly lasting?: true },
-): Interpreted {
-  const draft = new Draft(shapesOf[kind], written, around)
-  for (const rule of [...rules[kind], environmentAndSecrets, roleRules]) rule(draft)
+): InterpretedDefinition {
+  const draft = new DefinitionDraft(fieldShapesByKind[kind], written, around)
+  for (const rule of [...rules[kind], validateEnvAndSecrets, validateRoles]) rule(draft)
   if (around.lasting) {
-    for (const check of checksWithoutPort(draft)) draft.set(check.at('portIndex'), 0)
+    for (const check of findHealthChecksWithoutPort(draft)) draft.set(check.at('portIndex'), 0)
     if (draft.at('tty').value === false) draft.set(draft.at('tty'), undefined)
   }
   // Sort last, because the rules report list items by their original index.
-  sortSets(shapesOf[kind], draft.fields)
-  keepReservations(draft)
+  sortSets(fieldShapesByKind[kind], draft.fields)
+  validateReservationsUnchanged(draft)
   return { shown: draft.fields, objections: draft.objections }
 }
 
@@ -102,13 +125,13 @@ function sortSets(shapes: FieldShapes, fields: Record<string, Json>): void {
   }
 }
 
-function sorted(given: Shape, value: Json): Json {
-  const of = shapeFor(given, value)
+function sorted(given: FieldShape, value: Json): Json {
+  const of = resolveFieldShape(given, value)
   if (of.type === 'object' && isObject(value)) sortSets(of.fields, value)
   if (of.type !== 'list' || !Array.isArray(value)) return value
   const items = value.map(item => sorted(of.of, item))
   if (!of.isSet || items.length < 2) return items
-  return [...new Map(items.map(item => [canonicalText(item), item]))]
+  return [...new Map(items.map(item => [toCanonicalJson(item), item]))]
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .map(([, item]) => item)
 }

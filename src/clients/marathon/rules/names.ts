@@ -1,25 +1,29 @@
 // Marathon's rules for ids and dependencies.
-import { absolute } from '../ids.ts'
-import type { LocatedValue } from '../located-value.ts'
-import type { Draft } from './draft.ts'
-import type { Objection } from './objection.ts'
-import { type Pattern, shape } from './shape.ts'
+import { toAbsoluteAppId } from '../ids.ts'
+import type { DefinitionNode } from '../located-value.ts'
+import type { DefinitionDraft } from './draft.ts'
+import type { DefinitionIssue } from './objection.ts'
+import { shape, type TextPattern } from './shape.ts'
 
 const isPart = (part: string): boolean =>
   part === '' || part === '..' || part.split('.').every(word => /^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/.test(word))
 
-export const idPattern: Pattern = {
+export const appIdPattern: TextPattern = {
   test: id => id.split('/').every(isPart),
   advice: 'use lower-case letters, digits and hyphens, with a letter or digit at both ends',
 }
 
-export const idField = shape.requiredText({ pattern: idPattern })
+export const idField = shape.requiredText({ pattern: appIdPattern })
 
 const reserved = ['restart', 'tasks', 'versions']
 
-export function checkEnding(draft: Draft, at: LocatedValue, more: Partial<Objection> = {}): void {
+export function rejectReservedIdSuffix(
+  draft: DefinitionDraft,
+  at: DefinitionNode,
+  more: Partial<DefinitionIssue> = {},
+): void {
   const last =
-    absolute(at.text ?? '')
+    toAbsoluteAppId(at.text ?? '')
       .split('/')
       .at(-1) ?? ''
   if (!reserved.includes(last)) return
@@ -27,20 +31,20 @@ export function checkEnding(draft: Draft, at: LocatedValue, more: Partial<Object
   draft.refuse(at, reason, `for example "${last}-1"`, { message: `An id can't end in "${last}".`, since: 8, ...more })
 }
 
-export function resolveId(draft: Draft): void {
+export function resolveDefinitionId(draft: DefinitionDraft): void {
   const at = draft.at('id')
   if (!at.text) return
-  const id = absolute(at.text, draft.group)
+  const id = toAbsoluteAppId(at.text, draft.group)
   if (id === '/') draft.refuse(at, 'Path must contain at least one path element', 'for example "/team/web"')
-  checkEnding(draft, at)
+  rejectReservedIdSuffix(draft, at)
   draft.set(at, id)
 }
 
-export function podId(draft: Draft): void {
+export function validatePodId(draft: DefinitionDraft): void {
   const at = draft.at('id')
   if (at.text && !at.text.startsWith('/') && draft.group === undefined)
     draft.refuse(at, 'Path needs to be absolute', `write "/${at.text}"`)
-  resolveId(draft)
+  resolveDefinitionId(draft)
 }
 
 const partRule = String.raw`'^(([a-z0-9]|[a-z0-9][a-z0-9\-]*[a-z0-9])\.)*([a-z0-9]|[a-z0-9][a-z0-9\-]*[a-z0-9])|(\.|\.\.)$'`
@@ -49,17 +53,17 @@ const partRule = String.raw`'^(([a-z0-9]|[a-z0-9][a-z0-9\-]*[a-z0-9])\.)*([a-z0-
  * Makes dependencies absolute. They are relative to the group in whose body the app appears, or else to the root, never
  * to the app itself.
  */
-export function appDependencies(draft: Draft): void {
+export function resolveAppDependencies(draft: DefinitionDraft): void {
   const dependencies = draft.at('dependencies')
   const ids = dependencies.items.map(at => {
     if (at.text === undefined) return at.value
-    const id = absolute(at.text, draft.group)
-    if (!idPattern.test(id))
-      draft.refuse(at, `must fully match regular expression ${partRule}`, idPattern.advice, {
+    const id = toAbsoluteAppId(at.text, draft.group)
+    if (!appIdPattern.test(id))
+      draft.refuse(at, `must fully match regular expression ${partRule}`, appIdPattern.advice, {
         message: `${id} is no id.`,
       })
-    checkEnding(draft, at)
-    if (draft.group === undefined && id !== absolute(at.text, `${draft.at('id').text}/..`))
+    rejectReservedIdSuffix(draft, at)
+    if (draft.group === undefined && id !== toAbsoluteAppId(at.text, `${draft.at('id').text}/..`))
       draft.warn(at, `Marathon reads this dependency as ${id}.`, 'write the whole id, with a leading slash')
     return id
   })

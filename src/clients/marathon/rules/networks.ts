@@ -1,6 +1,6 @@
 // Marathon's rules for networks and ports.
-import { LocatedValue } from '../located-value.ts'
-import { atTop, type Draft, fieldOfEach, withFailure } from './draft.ts'
+import { DefinitionNode } from '../located-value.ts'
+import { causesServerError, type DefinitionDraft, pluckField, reportedAtRoot } from './draft.ts'
 import { type FieldShapes, shape } from './shape.ts'
 
 const { flag, int, labels, list, name, object, port, portName, set, text, word } = shape
@@ -66,20 +66,20 @@ export const endpointsField = list(
   }),
 )
 
-const networksOf = (draft: Draft, mode: string): readonly LocatedValue[] =>
+const networksOf = (draft: DefinitionDraft, mode: string): readonly DefinitionNode[] =>
   draft.at('networks').items.filter(network => network.at('mode').text === mode)
 
 /** Returns the port mappings or port definitions of a normalized app. */
-export const portsOfApp = (app: Pick<LocatedValue, 'at'>): readonly LocatedValue[] => [
+export const getAppPorts = (app: Pick<DefinitionNode, 'at'>): readonly DefinitionNode[] => [
   ...app.at('container', 'portMappings').items,
   ...app.at('portDefinitions').items,
 ]
 
 /** Returns an app's service ports. Marathon assigns a port to those that are 0. */
-export const servicePortsIn = (app: unknown): readonly LocatedValue[] =>
-  portsOfApp(new LocatedValue(app)).map(each => each.at(each.path[0] === 'container' ? 'servicePort' : 'port'))
+export const getServicePorts = (app: unknown): readonly DefinitionNode[] =>
+  getAppPorts(new DefinitionNode(app)).map(each => each.at(each.path[0] === 'container' ? 'servicePort' : 'port'))
 
-export function appNetworks(draft: Draft): void {
+export function validateAppNetworks(draft: DefinitionDraft): void {
   translatePorts(draft)
   translateNetwork(draft)
   draft.fill(draft.at('networks'), [{ mode: 'host' }])
@@ -89,7 +89,7 @@ export function appNetworks(draft: Draft): void {
       draft.at('networks'),
       'may only specify a single container network when using the Docker container engine',
       'keep one, or use "type": "MESOS"',
-      atTop,
+      reportedAtRoot,
     )
   const [mappings, old] = [draft.at('container', 'portMappings'), draft.at('container', 'docker', 'portMappings')]
   if (mappings.isThere && old.items.length > 0)
@@ -97,12 +97,12 @@ export function appNetworks(draft: Draft): void {
       old,
       'cannot specify both portMappings and docker.portMappings',
       'remove those in "docker"',
-      withFailure,
+      causesServerError,
     )
   const given = mappings.isThere ? mappings : old
   const onHost = networksOf(draft, 'host').length > 0
   if (!onHost || given === old)
-    draft.refuseRepeated(fieldOfEach(given.items, 'name'), 'Port names must be unique.', given.path)
+    draft.refuseRepeated(pluckField(given.items, 'name'), 'Port names must be unique.', given.path)
   if (onHost) hostPorts(draft, given)
   else mappedPorts(draft, given)
   draft.set(old, undefined)
@@ -110,7 +110,7 @@ export function appNetworks(draft: Draft): void {
 }
 
 /** `ports` is the old form of `portDefinitions`. */
-function translatePorts(draft: Draft): void {
+function translatePorts(draft: DefinitionDraft): void {
   const [ports, definitions] = [draft.at('ports'), draft.at('portDefinitions')]
   if (!ports.isThere) return
   const numbers = ports.items.map(({ value }) => value)
@@ -128,7 +128,7 @@ function translatePorts(draft: Draft): void {
     definitions.isThere &&
     JSON.stringify(numbers) !== JSON.stringify(definitions.items.map(each => each.at('port').value))
   )
-    draft.refuse(ports, 'cannot specify both ports and port definitions', 'remove "ports"', atTop)
+    draft.refuse(ports, 'cannot specify both ports and port definitions', 'remove "ports"', reportedAtRoot)
   draft.fill(
     definitions,
     numbers.map(port => ({ port, protocol: 'tcp' })),
@@ -143,7 +143,7 @@ const modes = new Map([
 ])
 
 /** `docker.network` and `ipAddress` are the old forms of `networks`. */
-function translateNetwork(draft: Draft): void {
+function translateNetwork(draft: DefinitionDraft): void {
   const [networks, docker, address] = [
     draft.at('networks'),
     draft.at('container', 'docker', 'network'),
@@ -151,11 +151,16 @@ function translateNetwork(draft: Draft): void {
   ]
   if (!docker.isThere && !address.isThere) return
   if (networks.isThere && docker.isThere)
-    draft.refuse(docker, 'must not specify both container.docker.network and networks', 'keep only "networks"', atTop)
+    draft.refuse(
+      docker,
+      'must not specify both container.docker.network and networks',
+      'keep only "networks"',
+      reportedAtRoot,
+    )
   if (networks.isThere && address.isThere)
-    draft.refuse(address, 'must not specify both networks and ipAddress', 'keep only "networks"', atTop)
+    draft.refuse(address, 'must not specify both networks and ipAddress', 'keep only "networks"', reportedAtRoot)
   if (docker.text === 'NONE')
-    draft.refuse(docker, 'unsupported docker network type NONE', 'write "HOST", "BRIDGE" or "USER"', withFailure)
+    draft.refuse(docker, 'unsupported docker network type NONE', 'write "HOST", "BRIDGE" or "USER"', causesServerError)
   const [name, labels] = [address.at('networkName').text, address.at('labels').value]
   const mode = modes.get(docker.text ?? '') ?? (name === draft.settings.bridgeName ? 'container/bridge' : 'container')
   draft.fill(networks, [
@@ -167,13 +172,13 @@ function translateNetwork(draft: Draft): void {
 
 const anyMapping = () => ({ containerPort: 0, servicePort: 0, protocol: 'tcp', labels: {} })
 
-function translateAddress(draft: Draft, address: LocatedValue): void {
+function translateAddress(draft: DefinitionDraft, address: DefinitionNode): void {
   if (draft.at('portDefinitions').items.length > 0)
     draft.refuse(
       address,
       'cannot specify both an IP address and port',
       'use "networks" and "container.portMappings"',
-      atTop,
+      reportedAtRoot,
     )
   draft.fill(draft.at('container'), { type: 'MESOS', volumes: [] })
   const [discovery, mappings] = [address.at('discovery'), draft.at('container', 'portMappings')]
@@ -189,19 +194,19 @@ function translateAddress(draft: Draft, address: LocatedValue): void {
       discovery,
       'container.portMappings and ipAddress.discovery.ports must not both be set',
       advice,
-      withFailure,
+      causesServerError,
     )
   if (ports.length > 0) draft.fill(mappings, ports)
   draft.ignore(address.at('groups'), 'of an IP address')
   draft.set(address, undefined)
 }
 
-function hostPorts(draft: Draft, mappings: LocatedValue): void {
+function hostPorts(draft: DefinitionDraft, mappings: DefinitionNode): void {
   draft.ignore(mappings, "in the host's network", 'use a bridge or a container network, or write "portDefinitions"')
   const { items, path } = draft.written.at('portDefinitions')
-  draft.refuseRepeated(fieldOfEach(items, 'name'), 'Port names must be unique.', path)
+  draft.refuseRepeated(pluckField(items, 'name'), 'Port names must be unique.', path)
   draft.refuseRepeated(
-    fieldOfEach(items, 'port'),
+    pluckField(items, 'port'),
     'Ports must be unique.',
     path,
     'define it once; "udp,tcp" is both protocols',
@@ -209,7 +214,7 @@ function hostPorts(draft: Draft, mappings: LocatedValue): void {
   draft.fill(draft.at('portDefinitions'), [{ port: 0, name: 'default', protocol: 'tcp' }])
 }
 
-function mappedPorts(draft: Draft, given: LocatedValue): void {
+function mappedPorts(draft: DefinitionDraft, given: DefinitionNode): void {
   for (const mapping of given.items) checkNetworkNames(draft, mapping)
   const [container, definitions] = [draft.at('container'), draft.at('portDefinitions')]
   const mappings = given.isThere ? given.items.map(({ value }) => value) : [{ ...anyMapping(), name: 'default' }]
@@ -229,12 +234,12 @@ function mappedPorts(draft: Draft, given: LocatedValue): void {
   draft.ignore(draft.at('requirePorts'), where, 'set "hostPort" in the port mappings', false)
 }
 
-function checkNetworks(draft: Draft): void {
+function checkNetworks(draft: DefinitionDraft): void {
   const networks = draft.at('networks')
   const containers = networksOf(draft, 'container')
   if (networksOf(draft, 'host').some(each => each.fields.length > 1))
     draft.refuse(networks, 'Host networks may not have names or labels', 'write only {"mode": "host"}')
-  if (fieldOfEach(networksOf(draft, 'container/bridge'), 'name').length > 0)
+  if (pluckField(networksOf(draft, 'container/bridge'), 'name').length > 0)
     draft.refuse(networks, 'Bridge networks may not have names', 'remove "name"')
   if (new Set(containers.map(each => each.at('name').text ?? draft.settings.defaultNetwork)).size < containers.length)
     draft.refuse(networks, 'Duplicate networks are not allowed', 'name each network once')
@@ -246,7 +251,7 @@ function checkNetworks(draft: Draft): void {
     )
 }
 
-function nameNetworks(draft: Draft): void {
+function nameNetworks(draft: DefinitionDraft): void {
   const { defaultNetwork } = draft.settings
   for (const network of networksOf(draft, 'container')) {
     if (!network.at('name').isThere && defaultNetwork === undefined)
@@ -259,8 +264,8 @@ function nameNetworks(draft: Draft): void {
   }
 }
 
-function checkNetworkNames(draft: Draft, port: LocatedValue): void {
-  const known = fieldOfEach(draft.at('networks').items, 'name').map(({ text }) => text)
+function checkNetworkNames(draft: DefinitionDraft, port: DefinitionNode): void {
+  const known = pluckField(draft.at('networks').items, 'name').map(({ text }) => text)
   const names = port.at('networkNames').items
   for (const at of names)
     if (!known.includes(at.text)) draft.refuse(at, `is not one of (${known.join(',')})`, 'use a name from "networks"')
@@ -272,12 +277,12 @@ function checkNetworkNames(draft: Draft, port: LocatedValue): void {
     )
 }
 
-export const endpointsOf = (pod: Pick<LocatedValue, 'at'>): readonly LocatedValue[] =>
+export const getPodEndpoints = (pod: Pick<DefinitionNode, 'at'>): readonly DefinitionNode[] =>
   pod.at('containers').items.flatMap(container => container.at('endpoints').items)
 
-export function podNetworks(draft: Draft): void {
+export function validatePodNetworks(draft: DefinitionDraft): void {
   checkNetworks(draft)
-  const endpoints = endpointsOf(draft)
+  const endpoints = getPodEndpoints(draft)
   const hasOwnAddress = networksOf(draft, 'container').length > 0
   for (const endpoint of endpoints) {
     const [port, protocols] = [endpoint.at('containerPort'), endpoint.at('protocol')]
@@ -293,12 +298,8 @@ export function podNetworks(draft: Draft): void {
     )
     if (!hasOwnAddress) draft.fill(endpoint.at('hostPort'), 0)
   }
-  draft.refuseRepeated(fieldOfEach(endpoints, 'name'), 'endpoint names must be unique across all containers', [])
+  draft.refuseRepeated(pluckField(endpoints, 'name'), 'endpoint names must be unique across all containers', [])
   for (const side of ['container', 'host'])
-    draft.refuseRepeated(
-      fieldOfEach(endpoints, `${side}Port`),
-      `${side} ports must be unique across all containers`,
-      [],
-    )
+    draft.refuseRepeated(pluckField(endpoints, `${side}Port`), `${side} ports must be unique across all containers`, [])
   nameNetworks(draft)
 }

@@ -1,21 +1,21 @@
 // Describes a part of a definition that Marathon rejects or changes.
-import type { LocatedValue } from '../located-value.ts'
+import type { DefinitionNode } from '../located-value.ts'
 
-export interface Objection {
+export interface DefinitionIssue {
   /**
    * Marathon's reaction. It rejects `malformed` ("Invalid JSON") and `invalid` ("Object is not valid"), and answers 500
    * for `fails`. With `breaks`, it stores the definition and then malfunctions. It silently accepts `unknown` and
    * `changed`.
    */
   readonly is: 'malformed' | 'invalid' | 'fails' | 'breaks' | 'unknown' | 'changed'
-  readonly path: LocatedValue['path']
+  readonly path: DefinitionNode['path']
   /** The message for the user. It never quotes environment values, commands or addresses, which may hold secrets. */
   readonly message: string
   readonly advice: string
   /** Marathon's own error text, which may quote any value. */
   readonly reason?: string
   /** The path that Marathon's response names, if it differs from the field to correct. */
-  readonly reportedAt?: LocatedValue['path']
+  readonly reportedAt?: DefinitionNode['path']
   /** The cluster setting on which this issue depends. */
   readonly dependsOn?: string
   /** The first minor version of Marathon with this issue. Older versions accept the value. */
@@ -26,10 +26,10 @@ export interface Objection {
   readonly known?: readonly string[]
 }
 
-export const isRefusal = ({ is }: Objection): boolean => is !== 'unknown' && is !== 'changed'
+export const isRejectedByMarathon = ({ is }: DefinitionIssue): boolean => is !== 'unknown' && is !== 'changed'
 
 /** Formats the end of a path, such as `mem` or `ports[0]`. */
-export function fieldName(path: Objection['path']): string {
+export function formatFieldName(path: DefinitionIssue['path']): string {
   const last = path.at(-1) ?? 'The definition'
-  return typeof last === 'number' ? `${fieldName(path.slice(0, -1))}[${last}]` : last
+  return typeof last === 'number' ? `${formatFieldName(path.slice(0, -1))}[${last}]` : last
 }

@@ -1,25 +1,25 @@
 // Marathon's rules for the role of an app or pod, and for the resource roles that it accepts.
-import { groupsAround } from '../ids.ts'
-import type { Draft } from './draft.ts'
-import { hasRoles, type MarathonSettings } from './settings.ts'
+import { getAncestorGroupIds } from '../ids.ts'
+import type { DefinitionDraft } from './draft.ts'
+import { type MarathonSettings, supportsAppRoles } from './settings.ts'
 import { shape } from './shape.ts'
-import { isResident } from './volumes.ts'
+import { hasPersistentVolumes } from './volumes.ts'
 
 export const roleField = shape.text({ min: 1, since: 9 })
 
 /** Returns the roles that an app with this id may have. The first is the default. */
-export function possibleRoles(id: string, settings: MarathonSettings): readonly [string, ...string[]] {
-  const [top] = groupsAround(id)
-  if (top === undefined || !hasRoles(settings)) return [settings.role]
+export function getAllowedRoles(id: string, settings: MarathonSettings): readonly [string, ...string[]] {
+  const [top] = getAncestorGroupIds(id)
+  if (top === undefined || !supportsAppRoles(settings)) return [settings.role]
   return (settings.enforceRole.get(top) ?? settings.newGroupsEnforceRole)
     ? [top.slice(1)]
     : [settings.role, top.slice(1)]
 }
 
-export function roleRules(draft: Draft): void {
+export function validateRoles(draft: DefinitionDraft): void {
   const [role, id] = [draft.at('role'), draft.at('id').text ?? '']
-  const [top] = groupsAround(id)
-  const [usual, ...others] = possibleRoles(id, draft.settings)
+  const [top] = getAncestorGroupIds(id)
+  const [usual, ...others] = getAllowedRoles(id, draft.settings)
   // An app in the body of a group must have the default role. An existing app may always keep its current role.
   const valid = new Set([usual, ...(draft.group === undefined ? others : []), draft.before.at('role').text ?? usual])
   const setting = { dependsOn: top === undefined ? '--mesos_role' : `enforceRole of ${top}, and --mesos_role` }
@@ -32,20 +32,20 @@ export function roleRules(draft: Draft): void {
     )
   const own = role.text ?? usual
   checkAccepted(draft, own, role.isThere ? {} : setting)
-  if (!hasRoles(draft.settings)) return
-  if (own === '*' && isResident(draft))
+  if (!supportsAppRoles(draft.settings)) return
+  if (own === '*' && hasPersistentVolumes(draft))
     draft.refuse(role, 'Resident apps cannot have the role *', 'use the role of a top-level group')
   draft.fill(role, usual)
 }
 
-function checkAccepted(draft: Draft, own: string, setting: { readonly dependsOn?: string }): void {
+function checkAccepted(draft: DefinitionDraft, own: string, setting: { readonly dependsOn?: string }): void {
   const kind = draft.at('containers').isThere ? 'pod' : 'app'
   const accepted = draft.at(...(kind === 'pod' ? ['scheduling', 'placement'] : []), 'acceptedResourceRoles')
   if (!accepted.isThere) return
   const reportedAt = ['acceptedResourceRoles']
   const roles = accepted.items
   if (roles.length === 0) draft.refuse(accepted, 'must not be empty', 'remove it, or accept "*"')
-  if (isResident(draft) && roles.some(({ text }) => text !== '*'))
+  if (hasPersistentVolumes(draft) && roles.some(({ text }) => text !== '*'))
     draft.refuse(accepted, `A resident ${kind} must have \`acceptedResourceRoles = ["*"]\`.`, 'remove it', {
       reportedAt,
     })

@@ -1,9 +1,9 @@
 // Marathon's rules for how many instances run, and how they are replaced.
-import type { LocatedValue } from '../located-value.ts'
+import type { DefinitionNode } from '../located-value.ts'
 import { appConstraintsField, podConstraintsField } from './constraints.ts'
-import { asDouble, atTop, type Draft } from './draft.ts'
+import { type DefinitionDraft, formatScalaDouble, reportedAtRoot } from './draft.ts'
 import { type FieldShapes, shape } from './shape.ts'
-import { isResident, volumesOf } from './volumes.ts'
+import { getVolumesOfType, hasPersistentVolumes } from './volumes.ts'
 
 const { amount, count, either, int, long, object, set, text, word } = shape
 
@@ -55,34 +55,35 @@ export const podSchedulingFields: FieldShapes = {
   ),
 }
 
-const usualUpgrade = (hasVolumes: boolean) =>
+const defaultUpgradeStrategy = (hasVolumes: boolean) =>
   hasVolumes
     ? { minimumHealthCapacity: 0.5, maximumOverCapacity: 0 }
     : { minimumHealthCapacity: 1, maximumOverCapacity: 1 }
 
-function needZero(draft: Draft, at: LocatedValue, advice: string): void {
-  if (at.number) draft.refuse(at, `got ${asDouble(at.number)}, expected 0.0`, advice, { reportedAt: at.path.slice(-2) })
+function needZero(draft: DefinitionDraft, at: DefinitionNode, advice: string): void {
+  if (at.number)
+    draft.refuse(at, `got ${formatScalaDouble(at.number)}, expected 0.0`, advice, { reportedAt: at.path.slice(-2) })
 }
 
-const oneUser = "write 0: two instances can't share a volume"
+const sharedVolumeAdvice = "write 0: two instances can't share a volume"
 
-export function appScheduling(draft: Draft): void {
-  const external = volumesOf(draft, 'external')
+export function validateAppScheduling(draft: DefinitionDraft): void {
+  const external = getVolumesOfType(draft, 'external')
   // Marathon validates an app that has `residency` as resident, even though it drops that field afterwards.
-  const stays = isResident(draft) || draft.written.at('residency').isThere
+  const stays = hasPersistentVolumes(draft) || draft.written.at('residency').isThere
   if (stays || external.some(volume => volume.at('external', 'provider').text === 'dvdi'))
-    needZero(draft, draft.at('upgradeStrategy', 'maximumOverCapacity'), oneUser)
-  draft.fill(draft.at('upgradeStrategy'), usualUpgrade(isResident(draft) || external.length > 0))
+    needZero(draft, draft.at('upgradeStrategy', 'maximumOverCapacity'), sharedVolumeAdvice)
+  draft.fill(draft.at('upgradeStrategy'), defaultUpgradeStrategy(hasPersistentVolumes(draft) || external.length > 0))
   whenUnreachable(draft, draft.at('unreachableStrategy'), stays && 'resident tasks')
   checkLabels(draft)
 }
 
-function checkLabels(draft: Draft): void {
+function checkLabels(draft: DefinitionDraft): void {
   const label = (name: string) => draft.at('labels', name)
   const instances = draft.at('instances')
   if (label('MARATHON_SINGLE_INSTANCE_APP').text === 'true') {
     if ((instances.number ?? 1) > 1)
-      draft.refuse(instances, 'Single instance app may only have one instance', 'write 1', atTop)
+      draft.refuse(instances, 'Single instance app may only have one instance', 'write 1', reportedAtRoot)
     else
       for (const [, at] of draft.at('upgradeStrategy').fields)
         needZero(draft, at, 'set it to 0 in "upgradeStrategy", as MARATHON_SINGLE_INSTANCE_APP requires')
@@ -94,11 +95,11 @@ function checkLabels(draft: Draft): void {
       version,
       `${needed.join(' and ')} must be defined when using DCOS_MIGRATION_API_VERSION`,
       'write "v1", and add both labels',
-      atTop,
+      reportedAtRoot,
     )
 }
 
-export function podScheduling(draft: Draft): void {
+export function validatePodScheduling(draft: DefinitionDraft): void {
   const [scaling, upgrade] = [draft.at('scaling'), draft.at('scheduling', 'upgrade')]
   const instances = scaling.at('instances')
   if (scaling.at('kind').text !== 'fixed')
@@ -108,28 +109,33 @@ export function podScheduling(draft: Draft): void {
     })
   if ((instances.number ?? 0) < 0)
     draft.refuse(instances, `got ${instances.number}, expected 0 or more`, 'write 0 to stop it')
-  if (isResident(draft)) needZero(draft, upgrade.at('maximumOverCapacity'), oneUser)
-  draft.fill(upgrade, usualUpgrade(isResident(draft)))
+  if (hasPersistentVolumes(draft)) needZero(draft, upgrade.at('maximumOverCapacity'), sharedVolumeAdvice)
+  draft.fill(upgrade, defaultUpgradeStrategy(hasPersistentVolumes(draft)))
   whenUnreachable(
     draft,
     draft.at('scheduling', 'unreachableStrategy'),
-    isResident(draft) && 'pods with persistent volumes',
+    hasPersistentVolumes(draft) && 'pods with persistent volumes',
   )
 }
 
-function whenUnreachable(draft: Draft, strategy: LocatedValue, disabledFor: string | false): void {
+function whenUnreachable(draft: DefinitionDraft, strategy: DefinitionNode, disabledFor: string | false): void {
   const [inactive, expunge] = [strategy.at('inactiveAfterSeconds'), strategy.at('expungeAfterSeconds').number ?? 0]
   if (strategy.text !== undefined) {
     if (strategy.text.toLowerCase() !== 'disabled')
       draft.warn(strategy, 'Marathon reads any text here as "disabled".', 'write "disabled", or an object with times')
     draft.set(strategy, 'disabled')
   } else if (strategy.isThere && disabledFor)
-    draft.refuse(strategy, `unreachableStrategy must be disabled for ${disabledFor}`, 'write "disabled"', atTop)
+    draft.refuse(
+      strategy,
+      `unreachableStrategy must be disabled for ${disabledFor}`,
+      'write "disabled"',
+      reportedAtRoot,
+    )
   else if ((inactive.number ?? 0) > expunge && !draft.at('containers').isThere)
     draft.refuse(
       inactive,
       `inactiveAfterSeconds (${inactive.number}) must be less or equal to expungeAfterSeconds, which is ${expunge}`,
       `set "expungeAfterSeconds" to ${inactive.number} or more`,
     )
-  draft.fill(strategy, isResident(draft) ? 'disabled' : { inactiveAfterSeconds: 0, expungeAfterSeconds: 0 })
+  draft.fill(strategy, hasPersistentVolumes(draft) ? 'disabled' : { inactiveAfterSeconds: 0, expungeAfterSeconds: 0 })
 }

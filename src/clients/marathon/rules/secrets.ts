@@ -1,7 +1,7 @@
 // Marathon's rules for environment variables and secrets.
 import { isObject } from '../../../base/same-json.ts'
-import type { LocatedValue } from '../located-value.ts'
-import type { Draft } from './draft.ts'
+import type { DefinitionNode } from '../located-value.ts'
+import type { DefinitionDraft } from './draft.ts'
 import { shape } from './shape.ts'
 
 const { either, map, object, requiredText, text } = shape
@@ -18,13 +18,18 @@ export const podEnvironmentField = map(variable, {
 
 export const secretsField = map(object({ source: requiredText() }))
 
-export function checkSecret(draft: Draft, user: LocatedValue, reason: string, reportedAt = user.path): void {
+export function validateSecretReference(
+  draft: DefinitionDraft,
+  user: DefinitionNode,
+  reason: string,
+  reportedAt = user.path,
+): void {
   const at = user.at('secret')
   if (at.text !== undefined && !draft.at('secrets', at.text).isThere)
     draft.refuse(at, reason, 'define it: "secrets": {"NAME": {"source": …}}', { reportedAt })
 }
 
-export function environmentAndSecrets(draft: Draft): void {
+export function validateEnvAndSecrets(draft: DefinitionDraft): void {
   const secrets = draft.at('secrets')
   if (secrets.isThere) draft.needFeature(secrets, 'secrets')
   const ofContainers = draft.at('containers').items.map(each => each.at('environment'))
@@ -35,6 +40,6 @@ export function environmentAndSecrets(draft: Draft): void {
           message: 'A name is empty.',
           reportedAt: [...path, 'keys', index],
         })
-      checkSecret(draft, at, 'references an undefined secret', [...at.path, 'secret'])
+      validateSecretReference(draft, at, 'references an undefined secret', [...at.path, 'secret'])
     }
 }

@@ -16,7 +16,7 @@ export interface MarathonSettings {
 }
 
 /** The settings of a fresh Marathon on DC/OS 2.2 (dcos/dcos packages/marathon/extra/marathon.sh). */
-export const dcosSettings: MarathonSettings = {
+export const defaultMarathonSettings: MarathonSettings = {
   minor: 11,
   role: 'slave_public',
   features: ['vips', 'task_killing', 'external_volumes', 'gpu_resources'],
@@ -27,7 +27,7 @@ export const dcosSettings: MarathonSettings = {
   enforceRole: new Map(),
 }
 
-export const hasRoles = ({ minor }: MarathonSettings): boolean => minor >= 9
+export const supportsAppRoles = ({ minor }: MarathonSettings): boolean => minor >= 9
 
 /** A group's own settings. A field that a file omits is undefined, and Marathon keeps its current value. */
 export interface GroupSettings {
@@ -36,7 +36,7 @@ export interface GroupSettings {
   readonly dependencies?: readonly string[] | undefined
 }
 
-export function withGroups(settings: MarathonSettings, groups: readonly GroupSettings[]): MarathonSettings {
+export function withGroupSettings(settings: MarathonSettings, groups: readonly GroupSettings[]): MarathonSettings {
   const stated = groups.flatMap(({ id, enforceRole }) =>
     enforceRole === undefined ? [] : [[id, enforceRole] as const],
   )

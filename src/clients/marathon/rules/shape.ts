@@ -1,7 +1,7 @@
 // Describes the types, limits and defaults of fields, and reads values as Marathon does.
 import { isJson, isObject, type Json } from '../../../base/same-json.ts'
-import { LocatedValue } from '../located-value.ts'
-import { fieldName, type Objection } from './objection.ts'
+import { DefinitionNode } from '../located-value.ts'
+import { type DefinitionIssue, formatFieldName } from './objection.ts'
 
 interface Options {
   readonly required?: true
@@ -13,7 +13,7 @@ interface Options {
   /** The minimum of a number, or the minimum length of a text or list. */
   readonly min?: number
   readonly max?: number
-  readonly pattern?: Pattern
+  readonly pattern?: TextPattern
   /** Keeps an empty list or map. By default, an empty one is treated as absent. */
   readonly keepsEmpty?: true
   /** True if the list's order and duplicates don't matter. */
@@ -22,28 +22,30 @@ interface Options {
   readonly strict?: true
 }
 
-export interface Pattern {
+export interface TextPattern {
   test(text: string): boolean
   readonly advice: string
 }
 
-export type FieldShapes = Readonly<Record<string, Shape>>
+export type FieldShapes = Readonly<Record<string, FieldShape>>
 
 type Plain = Options &
   (
     | { readonly type: 'text' | 'number' | 'int' | 'long' | 'flag' | 'date' | 'status' }
     | { readonly type: 'word'; readonly words: readonly string[] }
-    | { readonly type: 'list' | 'map'; readonly of: Shape }
+    | { readonly type: 'list' | 'map'; readonly of: FieldShape }
     | { readonly type: 'object'; readonly fields: FieldShapes }
   )
 
-export type Shape = Plain | (Options & { readonly type: 'either'; readonly pick: (value: LocatedValue) => Plain })
+export type FieldShape =
+  | Plain
+  | (Options & { readonly type: 'either'; readonly pick: (value: DefinitionNode) => Plain })
 
 const simple =
   (type: 'text' | 'number' | 'int' | 'long' | 'flag' | 'date' | 'status', usual: Options = {}) =>
   (options: Options = {}): Plain => ({ type, ...usual, ...options })
 
-const namePattern: Pattern = {
+const namePattern: TextPattern = {
   test: text => /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/.test(text),
   advice: 'use lower-case letters, digits and hyphens, with a letter or digit at both ends',
 }
@@ -65,31 +67,31 @@ export const shape = {
   status: simple('status'),
   /** One of the given words, matched case-insensitively. */
   word: (words: readonly string[], options: Options = {}): Plain => ({ type: 'word', words, ...options }),
-  list: (of: Shape, options: Options = {}): Plain => ({ type: 'list', of, ...options }),
-  set: (of: Shape, options: Options = {}): Plain => ({ type: 'list', of, isSet: true, ...options }),
-  map: (of: Shape, options: Options = {}): Plain => ({ type: 'map', of, ...options }),
+  list: (of: FieldShape, options: Options = {}): Plain => ({ type: 'list', of, ...options }),
+  set: (of: FieldShape, options: Options = {}): Plain => ({ type: 'list', of, isSet: true, ...options }),
+  map: (of: FieldShape, options: Options = {}): Plain => ({ type: 'map', of, ...options }),
   labels: (options: Options = {}): Plain => ({ type: 'map', of: { type: 'text' }, ...options }),
   object: (fields: FieldShapes, options: Options = {}): Plain => ({ type: 'object', fields, ...options }),
-  either: (pick: (value: LocatedValue) => Plain, options: Options = {}): Shape => ({
+  either: (pick: (value: DefinitionNode) => Plain, options: Options = {}): FieldShape => ({
     type: 'either',
     pick,
     ...options,
   }),
 }
 
-export const shapeFor = (of: Shape, value: unknown): Plain =>
-  of.type === 'either' ? of.pick(new LocatedValue(value)) : of
+export const resolveFieldShape = (of: FieldShape, value: unknown): Plain =>
+  of.type === 'either' ? of.pick(new DefinitionNode(value)) : of
 
-export const defaultOf = (of: Shape, minor: number): Json | undefined =>
+export const getFieldDefault = (of: FieldShape, minor: number): Json | undefined =>
   of.formerly && minor < of.formerly[0] ? of.formerly[1] : of.default
 
-export const isStatus = ({ type }: Shape): boolean => type === 'status' || type === 'date'
+export const isStatusField = ({ type }: FieldShape): boolean => type === 'status' || type === 'date'
 
-export const hasNothing = (value: unknown): boolean =>
+export const isNullOrEmpty = (value: unknown): boolean =>
   value === undefined || value === null || (typeof value === 'object' && Object.keys(value).length === 0)
 
-export const isLikeNone = (of: Shape, value: unknown): boolean =>
-  (of.type === 'list' || of.type === 'map') && !of.keepsEmpty && hasNothing(value)
+export const isTreatedAsAbsent = (of: FieldShape, value: unknown): boolean =>
+  (of.type === 'list' || of.type === 'map') && !of.keepsEmpty && isNullOrEmpty(value)
 
 /** For each type: Marathon's name for it, our name for it, and the advice to give. */
 const types = {
@@ -107,16 +109,16 @@ const types = {
  * Validates values, and returns copies with defaults added and unknown fields removed. An invalid value is left as it
  * is.
  */
-export class ShapeReader {
-  readonly objections: Objection[] = []
+export class DefinitionFieldReader {
+  readonly objections: DefinitionIssue[] = []
   readonly #minor: number
 
   constructor(minor: number) {
     this.#minor = minor
   }
 
-  read(given: Shape, at: LocatedValue): Json {
-    const of = shapeFor(given, at.value)
+  read(given: FieldShape, at: DefinitionNode): Json {
+    const of = resolveFieldShape(given, at.value)
     const { value } = at
     switch (of.type) {
       case 'status':
@@ -156,17 +158,17 @@ export class ShapeReader {
     }
   }
 
-  readFields(fields: FieldShapes, at: LocatedValue, strict = false): Record<string, Json> {
+  readFields(fields: FieldShapes, at: DefinitionNode, strict = false): Record<string, Json> {
     const result: Record<string, Json> = {}
     const known: string[] = []
     for (const [name, of] of Object.entries(fields)) {
       if ((of.since ?? 0) > this.#minor) continue
       known.push(name)
       const inner = at.at(name)
-      const given = inner.isThere ? inner : new LocatedValue(defaultOf(of, this.#minor), inner.path)
+      const given = inner.isThere ? inner : new DefinitionNode(getFieldDefault(of, this.#minor), inner.path)
       if (given.isThere) {
         const value = this.read(of, given)
-        if (!isStatus(of) && (of.default !== undefined || !isLikeNone(of, value))) result[name] = value
+        if (!isStatusField(of) && (of.default !== undefined || !isTreatedAsAbsent(of, value))) result[name] = value
       } else if (of.required) this.#missing(at, name, of, strict)
     }
     for (const [name, { path }] of at.fields) {
@@ -176,13 +178,13 @@ export class ShapeReader {
       this.objections.push({ is: 'unknown', path, message: `Marathon does not know the field ${name}.`, advice, known })
     }
     if (!isObject(at.value) && !Object.values(fields).some(({ required }) => required)) {
-      const message = `${fieldName(at.path)} is not an object, so Marathon takes its defaults instead.`
+      const message = `${formatFieldName(at.path)} is not an object, so Marathon takes its defaults instead.`
       this.objections.push({ is: 'changed', path: at.path, message, advice: example(fields) })
     }
     return result
   }
 
-  #missing(within: LocatedValue, name: string, of: Shape, strict: boolean): void {
+  #missing(within: DefinitionNode, name: string, of: FieldShape, strict: boolean): void {
     const json = JSON.stringify(within.value)
     const field = `"${name}": ${of.type === 'word' ? `"${of.words.join('" or "')}"` : '…'}`
     const [reason, advice] = isObject(within.value)
@@ -191,7 +193,7 @@ export class ShapeReader {
     this.#malformed(within.at(name), strict ? 'error.path.missing' : reason, 'is missing', advice)
   }
 
-  #number({ type, min = -Infinity, max = Infinity }: Plain, at: LocatedValue): Json {
+  #number({ type, min = -Infinity, max = Infinity }: Plain, at: DefinitionNode): Json {
     const { number } = at
     if (number === undefined || !Number.isFinite(number)) return this.#wrongType(at, 'number')
     if (type === 'int' && (number | 0) !== number) return this.#wrongType(at, type)
@@ -201,24 +203,31 @@ export class ShapeReader {
     return number > max ? this.#malformed(at, 'error.max', 'is too large', less) : number
   }
 
-  #hasLength({ min = 0, max = Infinity }: Plain, at: LocatedValue, length: number): boolean {
+  #hasLength({ min = 0, max = Infinity }: Plain, at: DefinitionNode, length: number): boolean {
     if (length < min) this.#malformed(at, 'error.minLength', 'is empty', 'fill it in')
     if (length > max) this.#malformed(at, 'error.maxLength', 'is too long', `use at most ${max} characters`)
     return length >= min && length <= max
   }
 
-  #match({ pattern }: Plain, at: LocatedValue, text: string): void {
+  #match({ pattern }: Plain, at: DefinitionNode, text: string): void {
     if (pattern && !pattern.test(text))
       this.#malformed(at, 'error.pattern', 'has a form that Marathon refuses', pattern.advice)
   }
 
-  #wrongType(at: LocatedValue, expected: keyof typeof types, code: string = types[expected][0]): Json {
+  #wrongType(at: DefinitionNode, expected: keyof typeof types, code: string = types[expected][0]): Json {
     const [, name, advice] = types[expected]
     return this.#malformed(at, `error.expected.${code}`, `is not ${name}`, advice, { expected })
   }
 
-  #malformed({ path, value }: LocatedValue, reason: string, what: string, advice: string, more = {}): Json {
-    this.objections.push({ is: 'malformed', path, reason, message: `${fieldName(path)} ${what}.`, advice, ...more })
+  #malformed({ path, value }: DefinitionNode, reason: string, what: string, advice: string, more = {}): Json {
+    this.objections.push({
+      is: 'malformed',
+      path,
+      reason,
+      message: `${formatFieldName(path)} ${what}.`,
+      advice,
+      ...more,
+    })
     return isJson(value) ? structuredClone(value) : String(value)
   }
 }

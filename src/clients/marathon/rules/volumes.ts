@@ -1,10 +1,10 @@
 // Marathon's rules for volumes.
 import { isDeepStrictEqual } from 'node:util'
-import type { LocatedValue } from '../located-value.ts'
-import { isJavaPattern } from './constraints.ts'
-import { atTop, type Draft, fieldOfEach, withFailure } from './draft.ts'
-import { endpointsOf } from './networks.ts'
-import { checkSecret } from './secrets.ts'
+import type { DefinitionNode } from '../located-value.ts'
+import { isValidJavaRegex } from './constraints.ts'
+import { causesServerError, type DefinitionDraft, pluckField, reportedAtRoot } from './draft.ts'
+import { getPodEndpoints } from './networks.ts'
+import { validateSecretReference } from './secrets.ts'
 import { shape } from './shape.ts'
 
 const { either, flag, labels, list, long, name, object, path, requiredText, set, text, word } = shape
@@ -77,17 +77,21 @@ export const volumeMountsField = list(
 )
 
 /** Returns the persistent or external volumes of an app or a pod. */
-export const volumesOf = (top: Pick<LocatedValue, 'at'>, type: 'persistent' | 'external'): readonly LocatedValue[] =>
+export const getVolumesOfType = (
+  top: Pick<DefinitionNode, 'at'>,
+  type: 'persistent' | 'external',
+): readonly DefinitionNode[] =>
   [...top.at('container', 'volumes').items, ...top.at('volumes').items].filter(volume => volume.at(type).isThere)
 
-export const isResident = (top: Pick<LocatedValue, 'at'>): boolean => volumesOf(top, 'persistent').length > 0
+export const hasPersistentVolumes = (top: Pick<DefinitionNode, 'at'>): boolean =>
+  getVolumesOfType(top, 'persistent').length > 0
 
 const unknownSecret = 'volume.secret must refer to an existing secret'
 
-export function appVolumes(draft: Draft): void {
+export function validateAppVolumes(draft: DefinitionDraft): void {
   const volumes = draft.at('container', 'volumes')
-  for (const volume of volumes.items) checkSecret(draft, volume, unknownSecret)
-  for (const volume of volumesOf(draft, 'persistent')) {
+  for (const volume of volumes.items) validateSecretReference(draft, volume, unknownSecret)
+  for (const volume of getVolumesOfType(draft, 'persistent')) {
     const path = volume.at('containerPath')
     if (path.text?.includes('/'))
       draft.refuse(
@@ -98,7 +102,7 @@ export function appVolumes(draft: Draft): void {
     checkMount(draft, volume, true)
     persistentVolume(draft, volume.at('persistent'))
   }
-  for (const volume of volumesOf(draft, 'external')) {
+  for (const volume of getVolumesOfType(draft, 'external')) {
     const provider = volume.at('external', 'provider')
     draft.needFeature(volume, 'external_volumes')
     if (provider.text === 'dvdi') dvdiVolume(draft, volume)
@@ -110,23 +114,23 @@ export function appVolumes(draft: Draft): void {
         'write "dvdi", or since Marathon 1.11 "csi"',
       )
   }
-  draft.refuseRepeated(fieldOfEach(volumes.items, 'external', 'name'), 'Volume names must be unique', volumes.path)
+  draft.refuseRepeated(pluckField(volumes.items, 'external', 'name'), 'Volume names must be unique', volumes.path)
   const residency = draft.at('residency')
-  if (isResident(draft))
+  if (hasPersistentVolumes(draft))
     draft.set(residency, { relaunchEscalationTimeoutSeconds: 3600, taskLostBehavior: 'WAIT_FOREVER' })
   else draft.ignore(residency, 'without a persistent volume')
 }
 
-function checkMount(draft: Draft, volume: LocatedValue, mustWrite: boolean): void {
+function checkMount(draft: DefinitionDraft, volume: DefinitionNode, mustWrite: boolean): void {
   const [path, mode] = [volume.at('containerPath'), volume.at('mode')]
   if (path.text === '.' || path.text === '..') draft.refuse(path, 'is one of (.,..)', 'write a name such as "data"')
   if (mustWrite && mode.text === 'RO') draft.refuse(mode, 'does not equal RW', 'write "RW"')
 }
 
-const fillType = (draft: Draft, info: LocatedValue): void =>
+const fillType = (draft: DefinitionDraft, info: DefinitionNode): void =>
   draft.fill(info.at('type'), info.at('profileName').isThere ? 'mount' : 'root')
 
-function persistentVolume(draft: Draft, info: LocatedValue): void {
+function persistentVolume(draft: DefinitionDraft, info: DefinitionNode): void {
   const [size, most, constraints] = [info.at('size'), info.at('maxSize'), info.at('constraints')]
   const type = info.at('type').text ?? 'root'
   if (size.number === 0) draft.refuse(size, 'got 0, expected more than 0', 'write its size in MB')
@@ -144,7 +148,7 @@ function persistentVolume(draft: Draft, info: LocatedValue): void {
       })
     if (field !== 'path' || value === undefined) refuse('Unsupported constraint')
     else if (operator !== 'LIKE' && operator !== 'UNLIKE') refuse(`unknown constraint operator ${operator}`)
-    else if (!isJavaPattern(value)) refuse('Invalid regular expression')
+    else if (!isValidJavaRegex(value)) refuse('Invalid regular expression')
   }
   fillType(draft, info)
 }
@@ -158,7 +162,7 @@ const rexrayOptions = new Map([
   ['dvdi/overwritefs', /^true$/i],
 ])
 
-function dvdiVolume(draft: Draft, volume: LocatedValue): void {
+function dvdiVolume(draft: DefinitionDraft, volume: DefinitionNode): void {
   const [name, size, options] = [
     volume.at('external', 'name'),
     volume.at('external', 'size'),
@@ -189,7 +193,7 @@ function dvdiVolume(draft: Draft, volume: LocatedValue): void {
       draft.at('instances'),
       'Number of instances is limited to 1 when declaring DVDI volumes',
       'write 1',
-      atTop,
+      reportedAtRoot,
     )
 }
 
@@ -201,21 +205,26 @@ const accessModes = [
   'MULTI_NODE_MULTI_WRITER',
 ]
 
-function csiVolume(draft: Draft, volume: LocatedValue): void {
+function csiVolume(draft: DefinitionDraft, volume: DefinitionNode): void {
   const capability = volume.at('external', 'options', 'capability')
   const [access, type, instances] = [capability.at('accessMode'), capability.at('accessType'), draft.at('instances')]
   const { text: mode = '' } = access
   const writes = volume.at('mode').text === 'RW'
   if (!accessModes.includes(mode))
-    draft.refuse(access, 'CSI options.access.mode is invalid.', `use one of ${accessModes.join(', ')}`, withFailure)
+    draft.refuse(
+      access,
+      'CSI options.access.mode is invalid.',
+      `use one of ${accessModes.join(', ')}`,
+      causesServerError,
+    )
   else if (type.text !== 'block' && type.text !== 'mount')
-    draft.refuse(type, 'is invalid', 'write "block" or "mount"', withFailure)
+    draft.refuse(type, 'is invalid', 'write "block" or "mount"', causesServerError)
   else if (type.text === 'mount' && !capability.at('fsType').isThere)
     draft.refuse(
       capability,
       'fsType must be specified with mount access type CSI volumes.',
       'add "fsType"',
-      withFailure,
+      causesServerError,
     )
   else if (writes && mode.endsWith('READER_ONLY'))
     draft.refuse(volume, 'CSI volume must be mounted readonly with a read-only access mode', 'write "mode": "RO"')
@@ -227,10 +236,10 @@ function csiVolume(draft: Draft, volume: LocatedValue): void {
     )
 }
 
-export function podVolumes(draft: Draft): void {
+export function validatePodVolumes(draft: DefinitionDraft): void {
   const { items: volumes, path } = draft.at('volumes')
-  const names = fieldOfEach(volumes, 'name')
-  const mounts = draft.at('containers').items.flatMap(each => fieldOfEach(each.at('volumeMounts').items, 'name'))
+  const names = pluckField(volumes, 'name')
+  const mounts = draft.at('containers').items.flatMap(each => pluckField(each.at('volumeMounts').items, 'name'))
   draft.refuseRepeated(names, 'volume names must be unique', path)
   for (const mount of mounts)
     if (!names.some(({ text }) => text === mount.text))
@@ -242,17 +251,17 @@ export function podVolumes(draft: Draft): void {
         'volume must be referenced by at least one container',
         'add it to "volumeMounts", or remove it',
       )
-    checkSecret(draft, volume, unknownSecret)
+    validateSecretReference(draft, volume, unknownSecret)
     fillType(draft, volume.at('persistent'))
   }
 }
 
 /** Returns the resources that are reserved together with a persistent volume, keyed by the field that requests them. */
-function reservations(top: Pick<LocatedValue, 'at'>): Readonly<Record<string, unknown>> {
+function reservations(top: Pick<DefinitionNode, 'at'>): Readonly<Record<string, unknown>> {
   const isPod = top.at('containers').isThere
-  const parts = isPod ? fieldOfEach(top.at('containers').items, 'resources') : [top]
+  const parts = isPod ? pluckField(top.at('containers').items, 'resources') : [top]
   const sum = (name: string) => parts.reduce((total, part) => total + (part.at(name).number ?? 0), 0)
-  const ports = fieldOfEach([...endpointsOf(top), ...top.at('container', 'portMappings').items], 'hostPort')
+  const ports = pluckField([...getPodEndpoints(top), ...top.at('container', 'portMappings').items], 'hostPort')
   return {
     ...Object.fromEntries(['cpus', 'mem', 'disk', 'gpus'].map(name => [name, sum(name)])),
     requirePorts: top.at('requirePorts').value,
@@ -260,15 +269,21 @@ function reservations(top: Pick<LocatedValue, 'at'>): Readonly<Record<string, un
   }
 }
 
-export function keepReservations(draft: Draft): void {
+export function validateReservationsUnchanged(draft: DefinitionDraft): void {
   const { before } = draft
-  if (!before.isThere || (!isResident(before) && !isResident(draft))) return
+  if (!before.isThere || (!hasPersistentVolumes(before) && !hasPersistentVolumes(draft))) return
   const advice = 'keep it as it runs, or deploy it under a new id'
-  const volumes = (top: Pick<LocatedValue, 'at'>) => new Set(volumesOf(top, 'persistent').map(({ value }) => value))
+  const volumes = (top: Pick<DefinitionNode, 'at'>) =>
+    new Set(getVolumesOfType(top, 'persistent').map(({ value }) => value))
   if (!isDeepStrictEqual(volumes(before), volumes(draft)))
-    draft.refuse(volumesOf(draft, 'persistent')[0] ?? draft.at(), 'Persistent volumes can not be changed!', advice, {
-      reportedAt: ['app', 0],
-    })
+    draft.refuse(
+      getVolumesOfType(draft, 'persistent')[0] ?? draft.at(),
+      'Persistent volumes can not be changed!',
+      advice,
+      {
+        reportedAt: ['app', 0],
+      },
+    )
   const reserved = reservations(before)
   for (const [name, value] of Object.entries(reservations(draft)))
     if (!isDeepStrictEqual(value, reserved[name]))

@@ -1,6 +1,6 @@
 // Limits how many requests are active, by number and by size.
 
-export class ActiveRequests {
+export class InFlightRequestLimiter {
   readonly #limit: { readonly requests: number; readonly bytes: number }
   readonly #all: { readonly bytes: number; readonly end: Promise<void> }[] = []
   #bytes = 0
@@ -19,14 +19,14 @@ export class ActiveRequests {
   }
 
   /** Waits until another request of this size fits. @throws the first error, after all requests have ended */
-  async room(bytes: number): Promise<void> {
+  async waitForCapacity(bytes: number): Promise<void> {
     const { requests, bytes: most } = this.#limit
     while (this.#all.length > 0 && (this.#all.length >= requests || this.#bytes + bytes > most)) await this.#oldest()
-    if (this.#failed) await this.drained()
+    if (this.#failed) await this.drain()
   }
 
   /** Waits until all requests have ended. @throws the first error among them */
-  async drained(): Promise<void> {
+  async drain(): Promise<void> {
     while (this.#all.length > 0) await this.#oldest()
     if (this.#failed) throw this.#failed.why
   }

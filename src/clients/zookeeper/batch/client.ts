@@ -4,21 +4,27 @@
 
 import type { Duplex } from 'node:stream'
 import { logOperation } from '../../../base/debug-log.ts'
-import { because, Failed } from '../../../base/errors.ts'
+import { errorMessage, OperationError } from '../../../base/errors.ts'
 import type { Secret } from '../../../base/secret.ts'
 import { withTimeLimit } from '../../../base/time-limit.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { JuteReader } from '../../../formats/zookeeper/jute.ts'
-import { AuthFailed, ConnectionLost, code, errorOf, NoServer } from '../session/errors.ts'
-import { Frames, isHandshakeAnswer, NotZooKeeper } from '../session/frames.ts'
-import { dialServer, formatLoss, logFailedAttempt, type Server } from '../session/search.ts'
+import {
+  AuthFailedError,
+  NoZookeeperServerError,
+  toZookeeperError,
+  ZookeeperConnectionLostError,
+  zookeeperErrorCodes,
+} from '../session/errors.ts'
+import { FrameSplitter, isHandshakeResponse, ZookeeperProtocolError } from '../session/frames.ts'
+import { dialServer, formatConnectionLoss, logFailedAttempt, type ZookeeperEndpoint } from '../session/search.ts'
 import { FrameWriter } from './frame-writer.ts'
-import { op, xidOf } from './protocol.ts'
-import { Window } from './window.ts'
+import { opCodes, reservedXids } from './protocol.ts'
+import { AdaptiveRequestWindow } from './window.ts'
 
 export interface BatchClientOptions {
   /** The servers to try, in order. */
-  readonly dial: readonly Server[]
+  readonly dial: readonly ZookeeperEndpoint[]
   /** The session timeout, which also limits how long the server may stay silent. */
   readonly timeoutMs: number
   /** The credentials for the digest scheme, as `user:password`. */
@@ -29,54 +35,54 @@ export interface BatchClientOptions {
  * Receives a response. If `error` is 0, `body` holds it, and is valid only during the call. `zxid` is the state from
  * which the server answered.
  */
-export type Reply = (error: number, body: JuteReader, zxid: bigint) => void
+export type BatchReplyHandler = (error: number, body: JuteReader, zxid: bigint) => void
 
-interface Asked {
+interface PendingRequest {
   readonly xid: number
   readonly sentAt: number
-  readonly reply: Reply
+  readonly reply: BatchReplyHandler
 }
 
 const nothing = new JuteReader(Buffer.alloc(0))
 /** Buffered requests are sent as soon as they reach this size. */
-const sendAt = 64 * 1024
+const flushThresholdBytes = 64 * 1024
 
-/** @throws NoServer, AuthFailed */
+/** @throws NoZookeeperServerError, AuthFailedError */
 export async function openBatchClient({ dial: servers, timeoutMs, auth }: BatchClientOptions): Promise<BatchClient> {
   const failures: string[] = []
   for (const server of servers) {
     const startedAt = performance.now()
-    let pipe: BatchClient | undefined
+    let client: BatchClient | undefined
     try {
-      pipe = new BatchClient(await dialServer(server, timeoutMs / 3), server.name, timeoutMs, auth)
-      const late = () => new Failed(`no answer to the handshake within ${Math.round(timeoutMs / 3)} ms`)
-      await withTimeLimit(timeoutMs / 3, pipe.opened, late)
-      return pipe
+      client = new BatchClient(await dialServer(server, timeoutMs / 3), server.name, timeoutMs, auth)
+      const late = () => new OperationError(`no answer to the handshake within ${Math.round(timeoutMs / 3)} ms`)
+      await withTimeLimit(timeoutMs / 3, client.opened, late)
+      return client
     } catch (thrown) {
-      pipe?.drop(because(thrown))
+      client?.drop(errorMessage(thrown))
       logFailedAttempt(server, 'opening a batch', startedAt, thrown)
-      if (thrown instanceof AuthFailed) throw thrown
-      failures.push(`${server.name}: ${because(thrown)}`)
+      if (thrown instanceof AuthFailedError) throw thrown
+      failures.push(`${server.name}: ${errorMessage(thrown)}`)
     }
   }
-  throw new NoServer(`No ZooKeeper server answered (${failures.join('; ')})`)
+  throw new NoZookeeperServerError(`No ZooKeeper server answered (${failures.join('; ')})`)
 }
 
 export class BatchClient {
   readonly to: string
-  readonly window = new Window()
+  readonly window = new AdaptiveRequestWindow()
   /** Resolves once the session is open and authenticated. Callers should use `openBatchClient`. */
   readonly opened: Promise<void>
   #whenHeard: () => void = () => {}
   readonly #line: Duplex
   readonly #out = new FrameWriter()
-  readonly #asked: (Asked | undefined)[] = []
+  readonly #asked: (PendingRequest | undefined)[] = []
   readonly #ticker: NodeJS.Timeout
   readonly #opening = Promise.withResolvers<void>()
   readonly #auth: boolean
   #answered = 0
   #xid = 0
-  readonly #frames = new Frames()
+  readonly #frames = new FrameSplitter()
   #granted = false
   #timeoutMs: number
   #heardAt = performance.now()
@@ -89,22 +95,29 @@ export class BatchClient {
   /** The reason why the connection ended, or undefined while it is open. */
   why: string | undefined
 
-  constructor(line: Duplex, to: string, timeoutMs: number, auth: Secret | undefined) {
-    this.#line = line
+  constructor(socket: Duplex, to: string, timeoutMs: number, auth: Secret | undefined) {
+    this.#line = socket
     this.to = to
     this.#timeoutMs = timeoutMs
     this.#auth = auth !== undefined
     this.opened = this.#opening.promise
     this.opened.catch(() => {}) // Avoids an unhandled rejection if `openBatchClient` has stopped waiting.
-    line.on('data', (piece: Buffer) => this.#hear(piece))
-    line.on('error', error => this.drop(because(error)))
-    line.on('end', () => this.drop('closed by the server'))
-    line.on('close', () => this.drop('closed'))
+    socket.on('data', (piece: Buffer) => this.#hear(piece))
+    socket.on('error', error => this.drop(errorMessage(error)))
+    socket.on('end', () => this.drop('closed by the server'))
+    socket.on('close', () => this.drop('closed'))
     this.#ticker = setInterval(() => this.#look(), Math.max(50, timeoutMs / 12))
     this.#ticker.unref()
     this.#out.begin().int(0).long(0n).int(timeoutMs).long(0n).buffer(Buffer.alloc(16)).boolean(false).end()
     if (auth) {
-      this.#out.begin().int(xidOf.auth).int(op.auth).int(0).string('digest').buffer(Buffer.from(auth.reveal())).end()
+      this.#out
+        .begin()
+        .int(reservedXids.auth)
+        .int(opCodes.auth)
+        .int(0)
+        .string('digest')
+        .buffer(Buffer.from(auth.reveal()))
+        .end()
     }
     this.send()
   }
@@ -119,16 +132,16 @@ export class BatchClient {
   }
 
   /** Queues a request. `reply` is called exactly once, with `connectionLoss` if the connection was lost. */
-  ask(type: number, body: (to: FrameWriter) => void, reply: Reply): void {
+  ask(type: number, body: (to: FrameWriter) => void, reply: BatchReplyHandler): void {
     if (this.why !== undefined) {
-      reply(code.connectionLoss, nothing, 0n)
+      reply(zookeeperErrorCodes.connectionLoss, nothing, 0n)
       return
     }
     this.#xid = (this.#xid % 0x7fff_ffff) + 1
     this.#asked.push({ xid: this.#xid, sentAt: performance.now(), reply })
     body(this.#out.begin().int(this.#xid).int(type))
     this.#out.end()
-    if (this.#out.waiting >= sendAt) this.send()
+    if (this.#out.waiting >= flushThresholdBytes) this.send()
     if (this.#willSend || this.#out.waiting === 0) return
     this.#willSend = true
     // One write costs as much as ten requests, so all requests of one event loop turn are sent together.
@@ -139,8 +152,8 @@ export class BatchClient {
   }
 
   /** Like `ask`, for requests that contain only a path, and a `watch` flag if they have one. */
-  askPath(type: number, path: ByteString, reply: Reply): void {
-    const hasFlag = type === op.getData || type === op.exists || type === op.getChildren2
+  askPath(type: number, path: ByteString, reply: BatchReplyHandler): void {
+    const hasFlag = type === opCodes.getData || type === opCodes.exists || type === opCodes.getChildren2
     this.ask(type, to => (hasFlag ? to.string(path).boolean(false) : to.string(path)), reply)
   }
 
@@ -148,7 +161,7 @@ export class BatchClient {
   call(type: number, what: string, body: (to: FrameWriter) => void): Promise<JuteReader> {
     return new Promise((resolve, reject) => {
       this.ask(type, body, (error, from) => {
-        if (error !== 0) return reject(errorOf(error, what, this.why ?? ''))
+        if (error !== 0) return reject(toZookeeperError(error, what, this.why ?? ''))
         resolve(new JuteReader(Buffer.from(from.bytes.subarray(from.at, from.end))))
       })
     })
@@ -156,7 +169,7 @@ export class BatchClient {
 
   /** Makes later reads see everything committed so far. It does not consume a zxid. */
   async sync(): Promise<void> {
-    await this.call(op.sync, 'sync', to => to.string('/'))
+    await this.call(opCodes.sync, 'sync', to => to.string('/'))
   }
 
   send(): void {
@@ -168,8 +181,8 @@ export class BatchClient {
   async close(): Promise<void> {
     this.#isClosing = true
     if (this.why === undefined) {
-      const late = () => new Failed('no answer to the end of the session')
-      const closed = this.call(op.closeSession, 'close', () => {})
+      const late = () => new OperationError('no answer to the end of the session')
+      const closed = this.call(opCodes.closeSession, 'close', () => {})
       // If the server does not answer, the session will expire anyway.
       await withTimeLimit(this.#timeoutMs / 6, closed, late).catch(() => {})
     }
@@ -180,13 +193,13 @@ export class BatchClient {
   drop(why: string): void {
     if (this.why !== undefined) return
     this.why = why
-    const result = this.#isClosing ? 'closed' : formatLoss(why)
+    const result = this.#isClosing ? 'closed' : formatConnectionLoss(why)
     if (this.#granted)
       logOperation({ kind: 'zk', node: this.to, purpose: `batch of ${this.#xid} requests` }, this.#openedAt, result)
     clearInterval(this.#ticker)
     this.#line.destroy()
-    this.#opening.reject(new ConnectionLost(`the connection was lost (${why})`, false))
-    for (const asked of this.#asked.slice(this.#answered)) asked?.reply(code.connectionLoss, nothing, 0n)
+    this.#opening.reject(new ZookeeperConnectionLostError(`the connection was lost (${why})`, false))
+    for (const asked of this.#asked.slice(this.#answered)) asked?.reply(zookeeperErrorCodes.connectionLoss, nothing, 0n)
   }
 
   #hear(piece: Buffer): void {
@@ -200,13 +213,13 @@ export class BatchClient {
         if (this.why !== undefined) return
       }
     } catch (thrown) {
-      this.drop(`an answer could not be read: ${because(thrown)}`)
+      this.drop(`an answer could not be read: ${errorMessage(thrown)}`)
     }
     if (this.why === undefined) this.#whenHeard()
   }
 
   /** Calls `askMore` now and after each chunk of responses, until `done` settles. @throws if `done` rejects */
-  async askWhileHearing(askMore: () => void, done: Promise<void>): Promise<void> {
+  async pumpRequests(askMore: () => void, done: Promise<void>): Promise<void> {
     this.#whenHeard = askMore
     try {
       askMore()
@@ -217,9 +230,10 @@ export class BatchClient {
   }
 
   #grant(frame: Buffer): void {
-    if (!isHandshakeAnswer(frame)) throw new NotZooKeeper('it did not answer the handshake as ZooKeeper does')
+    if (!isHandshakeResponse(frame))
+      throw new ZookeeperProtocolError('it did not answer the handshake as ZooKeeper does')
     const granted = frame.readInt32BE(8)
-    if (granted <= 0) throw new NotZooKeeper('it granted no session')
+    if (granted <= 0) throw new ZookeeperProtocolError('it granted no session')
     this.#timeoutMs = granted
     this.#granted = true
     if (!this.#auth) this.#opening.resolve()
@@ -230,17 +244,18 @@ export class BatchClient {
     const xid = frame.readInt32BE(4)
     const zxid = frame.readBigInt64BE(8)
     const error = frame.readInt32BE(16)
-    if (xid === xidOf.ping || xid === xidOf.watch) return
+    if (xid === reservedXids.ping || xid === reservedXids.watch) return
     if (zxid > 0n) this.zxid = zxid
-    if (xid === xidOf.auth) {
+    if (xid === reservedXids.auth) {
       if (error !== 0) {
-        this.#opening.reject(new AuthFailed('ZooKeeper did not accept the user and password'))
+        this.#opening.reject(new AuthFailedError('ZooKeeper did not accept the user and password'))
         this.drop('authentication failed')
       } else this.#opening.resolve()
       return
     }
     const asked = this.#asked[this.#answered]
-    if (asked?.xid !== xid) throw new NotZooKeeper(`an answer to request ${xid}, wanted ${asked?.xid ?? 'none'}`)
+    if (asked?.xid !== xid)
+      throw new ZookeeperProtocolError(`an answer to request ${xid}, wanted ${asked?.xid ?? 'none'}`)
     this.#asked[this.#answered++] = undefined
     if (this.#answered > 4096 && this.#answered * 2 > this.#asked.length) {
       this.#asked.splice(0, this.#answered)
@@ -257,7 +272,7 @@ export class BatchClient {
     if (oldest && now - Math.max(this.#heardAt, oldest.sentAt) > (this.#timeoutMs * 2) / 3) {
       this.drop(`silent for ${Math.round(now - this.#heardAt)} ms`)
     } else if (now - this.#sentAt > this.#timeoutMs / 3) {
-      this.#out.begin().int(xidOf.ping).int(op.ping).end()
+      this.#out.begin().int(reservedXids.ping).int(opCodes.ping).end()
       this.send()
     }
   }

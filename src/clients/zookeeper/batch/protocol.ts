@@ -4,7 +4,7 @@ import type { Acl } from '../../../formats/zookeeper/acl.ts'
 import type { ByteString, JuteReader } from '../../../formats/zookeeper/jute.ts'
 import type { FrameWriter } from './frame-writer.ts'
 
-export const op = {
+export const opCodes = {
   create: 1,
   delete: 2,
   exists: 3,
@@ -23,7 +23,7 @@ export const op = {
 } as const
 
 /** The request ids (xids) that ZooKeeper reserves for special messages. */
-export const xidOf = { watch: -1, ping: -2, auth: -4 } as const
+export const reservedXids = { watch: -1, ping: -2, auth: -4 } as const
 
 export const readAcl = (from: JuteReader): readonly Acl[] => from.acls() ?? []
 
@@ -33,13 +33,13 @@ export function writeAcl(to: FrameWriter, acl: readonly Acl[]): FrameWriter {
   return to
 }
 
-export const readNames = (from: JuteReader): readonly ByteString[] => from.vector(() => from.string()) ?? []
+export const readChildNames = (from: JuteReader): readonly ByteString[] => from.vector(() => from.string()) ?? []
 
 /**
  * Returns the first failed operation in a MultiResponse, or undefined if none failed. The other operations have the
  * code 0 or -2.
  */
-export function firstRefused(from: JuteReader): { readonly index: number; readonly code: number } | undefined {
+export function findFirstFailedOp(from: JuteReader): { readonly index: number; readonly code: number } | undefined {
   for (let index = 0; ; index++) {
     const type = from.int()
     const done = from.boolean()

@@ -4,33 +4,33 @@
 export const statBytes = 68
 
 /** True if the znode's data or list of children changed after this zxid. ACL changes don't count. */
-export function changedAfter(stat: Buffer, zxid: bigint): boolean {
+export function hasChangedAfter(stat: Buffer, zxid: bigint): boolean {
   return stat.readBigInt64BE(0) > zxid || stat.readBigInt64BE(8) > zxid || stat.readBigInt64BE(60) > zxid
 }
 
-export const czxidOf = (stat: Buffer): bigint => stat.readBigInt64BE(0)
-export const pzxidOf = (stat: Buffer): bigint => stat.readBigUInt64BE(60)
-export const ctimeOf = (stat: Buffer): number => Number(stat.readBigInt64BE(16))
-export const mtimeOf = (stat: Buffer): number => Number(stat.readBigInt64BE(24))
-export const dataVersionOf = (stat: Buffer): number => stat.readInt32BE(32)
-const cversionOf = (stat: Buffer): number => stat.readInt32BE(36)
-export const aversionOf = (stat: Buffer): number => stat.readInt32BE(40)
+export const readCzxid = (stat: Buffer): bigint => stat.readBigInt64BE(0)
+export const readPzxid = (stat: Buffer): bigint => stat.readBigUInt64BE(60)
+export const readCtime = (stat: Buffer): number => Number(stat.readBigInt64BE(16))
+export const readMtime = (stat: Buffer): number => Number(stat.readBigInt64BE(24))
+export const readDataVersion = (stat: Buffer): number => stat.readInt32BE(32)
+const readCversion = (stat: Buffer): number => stat.readInt32BE(36)
+export const readAclVersion = (stat: Buffer): number => stat.readInt32BE(40)
 /**
  * Returns the owning session, or 0. Containers and TTL znodes also give 0, because the API shows them as persistent.
  */
-export const ownerOf = (stat: Buffer): bigint => stat.readBigUInt64BE(44)
-export const childrenOf = (stat: Buffer): number => stat.readInt32BE(56)
+export const readEphemeralOwner = (stat: Buffer): bigint => stat.readBigUInt64BE(44)
+export const readChildCount = (stat: Buffer): number => stat.readInt32BE(56)
 
 /**
  * Returns the number of children ever created, which is the next sequential number. The server reports cversion as 2 ×
  * created − children (PrepRequestProcessor.java).
  */
-export const createdOf = (stat: Buffer): number => (cversionOf(stat) + childrenOf(stat)) / 2
+export const readCreatedChildCount = (stat: Buffer): number => (readCversion(stat) + readChildCount(stat)) / 2
 
 const fingerprintBytes = 36
 
 /** A fingerprint is the part of a stat that changes with the znode's data, ACL or list of children. */
-export const fingerprints = {
+export const statFingerprints = {
   bytes: fingerprintBytes,
   write(stat: Buffer, into: Buffer, at: number): void {
     stat.copy(into, at, 0, 16)

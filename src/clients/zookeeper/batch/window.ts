@@ -4,13 +4,13 @@
  * A server stops reading from all clients at 1000 queued requests (ZooKeeperServer.java,
  * globalOutstandingLimit).
  */
-const largest = 512
-const smallest = 64
+const maxSize = 512
+const minSize = 64
 /** The tolerated delay above the quickest response. Our own requests alone never cause that much. */
 const maxQueueingMs = 60
 
-export class Window {
-  size = largest / 2
+export class AdaptiveRequestWindow {
+  size = maxSize / 2
   #quickest = Number.POSITIVE_INFINITY
   #halvedAt = Number.NEGATIVE_INFINITY
 
@@ -21,7 +21,7 @@ export class Window {
       // Active requests were sent before the last halving, so halve only once per round.
       if (now - this.#halvedAt < took) return
       this.#halvedAt = now
-      this.size = Math.max(smallest, this.size >> 1)
-    } else if (this.size < largest) this.size++
+      this.size = Math.max(minSize, this.size >> 1)
+    } else if (this.size < maxSize) this.size++
   }
 }

@@ -7,4 +7,4 @@ export interface SessionClock {
 }
 
 /** Uses /proc/uptime, which follows CLOCK_BOOTTIME. `performance.now()` would stand still during sleep. */
-export const bootClock: SessionClock = { monotonic: () => uptime() * 1000 }
+export const bootTimeClock: SessionClock = { monotonic: () => uptime() * 1000 }

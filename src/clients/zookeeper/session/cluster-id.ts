@@ -1,29 +1,29 @@
 // Reads the cluster's id from ZooKeeper.
-import { Failed } from '../../../base/errors.ts'
-import { NoNode } from './errors.ts'
-import type { Session } from './session.ts'
+import { OperationError } from '../../../base/errors.ts'
+import { NoNodeError } from './errors.ts'
+import type { ZookeeperSession } from './session.ts'
 
 /** DC/OS' masters keep the same id in a file. */
 const path = '/cluster-id'
 
 const shape = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i
 
-export class NoClusterId extends Failed {
-  override readonly name = 'NoClusterId'
+export class NoClusterIdError extends OperationError {
+  override readonly name = 'NoClusterIdError'
 }
 
-/** @throws NoClusterId if the znode is missing or does not contain a UUID */
-export async function readClusterId(session: Session): Promise<string> {
+/** @throws NoClusterIdError if the znode is missing or does not contain a UUID */
+export async function readClusterId(session: ZookeeperSession): Promise<string> {
   let text: string
   try {
     text = (await session.get(path)).data.toString('utf8').trim()
   } catch (thrown) {
-    if (!(thrown instanceof NoNode)) throw thrown
-    throw new NoClusterId(`ZooKeeper has no ${path}: this is no DC/OS cluster, or it has never come up`, {
+    if (!(thrown instanceof NoNodeError)) throw thrown
+    throw new NoClusterIdError(`ZooKeeper has no ${path}: this is no DC/OS cluster, or it has never come up`, {
       cause: thrown,
     })
   }
   if (!shape.test(text))
-    throw new NoClusterId(`ZooKeeper's ${path} holds ${JSON.stringify(text.slice(0, 80))}, wanted a UUID`)
+    throw new NoClusterIdError(`ZooKeeper's ${path} holds ${JSON.stringify(text.slice(0, 80))}, wanted a UUID`)
   return text
 }

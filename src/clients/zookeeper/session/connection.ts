@@ -1,15 +1,23 @@
 // Keeps a ZooKeeper session connected, and reports its state.
 
 import { logOperation } from '../../../base/debug-log.ts'
-import { because, Failed } from '../../../base/errors.ts'
+import { errorMessage, OperationError } from '../../../base/errors.ts'
 import type { Secret } from '../../../base/secret.ts'
 import { withTimeLimit } from '../../../base/time-limit.ts'
 import type { SessionClock } from './clock.ts'
-import { AuthFailed, ConnectionLost, code, errorOf, NoServer, SessionExpired, type ZooKeeperError } from './errors.ts'
-import { afterAnswer, afterHandshake, aliveUntil, type Lease } from './lease.ts'
-import { type Credentials, LineClient } from './line-client.ts'
-import { ping, type Request } from './request.ts'
-import { Candidates, dialServer, formatLoss, logFailedAttempt, type Server } from './search.ts'
+import {
+  AuthFailedError,
+  NoZookeeperServerError,
+  SessionExpiredError,
+  toZookeeperError,
+  type ZooKeeperError,
+  ZookeeperConnectionLostError,
+  zookeeperErrorCodes,
+} from './errors.ts'
+import { getLeaseExpiry, renewLeaseOnHandshake, renewLeaseOnResponse, type SessionLease } from './lease.ts'
+import { type SessionCredentials, ZookeeperSocketClient } from './line-client.ts'
+import { pingRequest, type SessionRequest } from './request.ts'
+import { dialServer, formatConnectionLoss, logFailedAttempt, ServerRotation, type ZookeeperEndpoint } from './search.ts'
 
 export type SessionState =
   | { readonly is: 'connected'; readonly to: string }
@@ -21,18 +29,18 @@ export type SessionState =
 
 export interface SessionOptions {
   /** The servers to try, in order. */
-  readonly dial: readonly Server[]
+  readonly dial: readonly ZookeeperEndpoint[]
   /** The silence after which the servers expire the session. They clamp it to between 2 and 20 ticks. */
   readonly timeoutMs: number
   /** Resume this session instead of opening one. */
-  readonly resume?: Credentials
+  readonly resume?: SessionCredentials
   /** The credentials for the digest scheme, as `user:password`. */
   readonly auth?: Secret
   readonly clock: SessionClock
 }
 
 /** A request without an answer yet, even if nobody waits for it any more. */
-interface Asked {
+interface PendingRequest {
   readonly sentAt: number
   /** The library forgets a request whose response it could not read, so we keep this callback to fail it. */
   fail(answer: { readonly code: number }): void
@@ -42,22 +50,22 @@ interface Asked {
  * Fractions of the session timeout: ping after a third without requests, and drop the connection after another third
  * without a response.
  */
-const askAfter = 1 / 3
-const silence = 1 / 3
+const pingAfterFraction = 1 / 3
+const silenceFraction = 1 / 3
 /** The fraction of the session timeout that each server gets, so that a frozen one leaves time for the others. */
-const handshake = 1 / 6
+const handshakeFraction = 1 / 6
 /** The pause between two rounds through all servers. */
 const reconnectDelayMs = 100
 
-export class Connection {
-  readonly lines: LineClient
+export class SessionConnection {
+  readonly lines: ZookeeperSocketClient
   readonly clock: SessionClock
-  readonly #candidates: Candidates
+  readonly #candidates: ServerRotation
   readonly #listeners = new Set<(state: SessionState) => void>()
-  readonly #asked = new Set<Asked>()
+  readonly #asked = new Set<PendingRequest>()
   readonly #ticker: NodeJS.Timeout
   #state: SessionState = { is: 'suspended' }
-  #proof: Lease
+  #proof: SessionLease
   #timeoutMs: number
   #heardAt: number
   #chunksHeard = 0
@@ -68,9 +76,9 @@ export class Connection {
   #requests = 0
   /** The handshake in progress, with a callback that ends it. */
   #shaking:
-    | { readonly server: Server; readonly sentAt: number; readonly over: (why: string | undefined) => void }
+    | { readonly server: ZookeeperEndpoint; readonly sentAt: number; readonly over: (why: string | undefined) => void }
     | undefined
-  #to: Server | undefined
+  #to: ZookeeperEndpoint | undefined
   #end: ZooKeeperError | undefined
   readonly #changed = new Set<() => void>()
 
@@ -78,14 +86,15 @@ export class Connection {
     const now = options.clock.monotonic()
     this.clock = options.clock
     this.#timeoutMs = options.timeoutMs
-    this.#candidates = new Candidates(options.dial)
-    this.#proof = afterHandshake(undefined, now)
+    this.#candidates = new ServerRotation(options.dial)
+    this.#proof = renewLeaseOnHandshake(undefined, now)
     this.#heardAt = now
     this.#sentAt = now
-    this.lines = new LineClient(options.timeoutMs, options.resume, {
+    this.lines = new ZookeeperSocketClient(options.timeoutMs, options.resume, {
       granted: timeoutMs => this.#granted(timeoutMs),
-      expired: () => this.end({ is: 'expired' }, new SessionExpired('The ZooKeeper session has expired')),
-      authFailed: () => this.end({ is: 'closed' }, new AuthFailed('ZooKeeper did not accept the user and password')),
+      expired: () => this.end({ is: 'expired' }, new SessionExpiredError('The ZooKeeper session has expired')),
+      authFailed: () =>
+        this.end({ is: 'closed' }, new AuthFailedError('ZooKeeper did not accept the user and password')),
       heard: () => {
         this.#heardAt = this.clock.monotonic()
         this.#chunksHeard += 1
@@ -109,7 +118,7 @@ export class Connection {
 
   /** The time after which the servers may have expired the session. Only committed changes extend it. */
   get aliveUntil(): number {
-    return aliveUntil(this.#proof, this.#timeoutMs)
+    return getLeaseExpiry(this.#proof, this.#timeoutMs)
   }
 
   /** Subscribes to state changes, and returns a function that unsubscribes. */
@@ -119,25 +128,27 @@ export class Connection {
   }
 
   /**
-   * Resolves once the session is open. @throws the reason why it ended, or NoServer after the time
+   * Resolves once the session is open. @throws the reason why it ended, or NoZookeeperServerError after the time
    * limit
    */
   async connected(milliseconds: number): Promise<void> {
     await this.#until(() => this.#state.is === 'connected', milliseconds)
     if (this.#end) throw this.#end
     if (this.#state.is !== 'connected')
-      throw new NoServer(`No ZooKeeper server answered (${this.#candidates.account || 'none tried'})`)
+      throw new NoZookeeperServerError(
+        `No ZooKeeper server answered (${this.#candidates.failureSummary || 'none tried'})`,
+      )
   }
 
-  /** Waits for a connection and sends the request. @throws ConnectionLost, which says whether the request was sent */
-  async ask<T>(request: Request<T>, milliseconds: number): Promise<T> {
+  /** Waits for a connection and sends the request. @throws ZookeeperConnectionLostError, which says whether the request was sent */
+  async ask<T>(request: SessionRequest<T>, milliseconds: number): Promise<T> {
     const { what, commits } = request
     const until = this.clock.monotonic() + milliseconds
     try {
       await this.connected(milliseconds)
     } catch (thrown) {
-      if (!(thrown instanceof NoServer)) throw thrown
-      throw new ConnectionLost(`${what}: not connected, nothing was sent`, false, thrown)
+      if (!(thrown instanceof NoZookeeperServerError)) throw thrown
+      throw new ZookeeperConnectionLostError(`${what}: not connected, nothing was sent`, false, thrown)
     }
     const sentAt = this.clock.monotonic()
     const { promise, resolve, reject } = Promise.withResolvers<T>()
@@ -145,11 +156,11 @@ export class Connection {
       this.#asked.delete(asked)
       this.#wake()
     }
-    const asked: Asked = {
+    const asked: PendingRequest = {
       sentAt,
       fail: answer => {
         settled()
-        reject(this.#end ?? errorOf(answer.code, what, this.lines.why))
+        reject(this.#end ?? toZookeeperError(answer.code, what, this.lines.why))
       },
     }
     this.#asked.add(asked)
@@ -160,7 +171,7 @@ export class Connection {
         done: value => {
           settled()
           const answeredAt = this.clock.monotonic()
-          this.#proof = afterAnswer(this.#proof, { sentAt, answeredAt, committed: commits }, this.#timeoutMs)
+          this.#proof = renewLeaseOnResponse(this.#proof, { sentAt, answeredAt, committed: commits }, this.#timeoutMs)
           resolve(value)
         },
         failed: asked.fail,
@@ -172,7 +183,7 @@ export class Connection {
     return withTimeLimit(
       until - sentAt,
       promise,
-      () => new ConnectionLost(`${what}: no answer within ${milliseconds} ms`, true),
+      () => new ZookeeperConnectionLostError(`${what}: no answer within ${milliseconds} ms`, true),
     )
   }
 
@@ -227,7 +238,7 @@ export class Connection {
       const server = this.#candidates.first
       const startedAt = performance.now()
       const failure = await this.#try(server).then(
-        why => (why === undefined ? why : new Failed(why)),
+        why => (why === undefined ? why : new OperationError(why)),
         (error: unknown) => error,
       )
       if (failure === undefined) {
@@ -235,7 +246,7 @@ export class Connection {
         continue
       }
       // Log only new reasons, because servers that are down are retried ten times a second.
-      const isNews = this.#candidates.putLast(server, because(failure))
+      const isNews = this.#candidates.putLast(server, errorMessage(failure))
       if (isNews && !this.#end) logFailedAttempt(server, 'opening a session', startedAt, failure)
       if (this.#candidates.exhausted) await this.#until(() => false, reconnectDelayMs)
     }
@@ -243,23 +254,23 @@ export class Connection {
   }
 
   /** Tries one server. Returns undefined once the session is open, otherwise the reason for the failure. */
-  async #try(server: Server): Promise<string | undefined> {
-    const milliseconds = this.#timeoutMs * handshake
+  async #try(server: ZookeeperEndpoint): Promise<string | undefined> {
+    const milliseconds = this.#timeoutMs * handshakeFraction
     const until = this.clock.monotonic() + milliseconds
-    const line = await dialServer(server, milliseconds)
+    const socket = await dialServer(server, milliseconds)
     if (this.#end) {
-      line.destroy()
+      socket.destroy()
       return 'closed here'
     }
     const { promise, resolve } = Promise.withResolvers<string | undefined>()
     const sentAt = this.clock.monotonic()
     this.#shaking = { server, sentAt, over: resolve }
-    this.lines.attach(line)
-    const late = () => new Failed(`no answer to the handshake within ${Math.round(milliseconds)} ms`)
+    this.lines.attach(socket)
+    const late = () => new OperationError(`no answer to the handshake within ${Math.round(milliseconds)} ms`)
     try {
       return await withTimeLimit(until - sentAt, promise, late)
     } catch (thrown) {
-      this.lines.drop(because(thrown))
+      this.lines.drop(errorMessage(thrown))
       throw thrown
     } finally {
       this.#shaking = undefined
@@ -270,7 +281,7 @@ export class Connection {
     const shaking = this.#shaking
     if (!shaking) return
     this.#timeoutMs = timeoutMs
-    this.#proof = afterHandshake(this.#proof, shaking.sentAt)
+    this.#proof = renewLeaseOnHandshake(this.#proof, shaking.sentAt)
     this.#sentAt = this.clock.monotonic()
     this.#to = shaking.server
     this.#connectedAt = performance.now()
@@ -281,10 +292,10 @@ export class Connection {
   }
 
   #gone(why: string): void {
-    for (const asked of [...this.#asked]) asked.fail({ code: code.connectionLoss })
+    for (const asked of [...this.#asked]) asked.fail({ code: zookeeperErrorCodes.connectionLoss })
     this.#shaking?.over(why)
     if (this.#end || this.#state.is !== 'connected') return
-    this.#logDisconnect(this.#isClosing ? 'closed' : formatLoss(why))
+    this.#logDisconnect(this.#isClosing ? 'closed' : formatConnectionLoss(why))
     if (this.#to) this.#candidates.putLast(this.#to, why)
     this.#become({ is: 'suspended' })
     void this.#search()
@@ -302,11 +313,11 @@ export class Connection {
     const now = this.clock.monotonic()
     const [oldest] = this.#asked
     const quiet = now - Math.max(this.#heardAt, oldest?.sentAt ?? now)
-    if (oldest && quiet > this.#timeoutMs * silence) {
+    if (oldest && quiet > this.#timeoutMs * silenceFraction) {
       this.lines.drop(`silent for ${Math.round(now - this.#heardAt)} ms`)
-    } else if (!oldest && now - this.#sentAt > this.#timeoutMs * askAfter) {
+    } else if (!oldest && now - this.#sentAt > this.#timeoutMs * pingAfterFraction) {
       // Ignore the result: `gone` reports a lost connection, and nobody waits for the ping itself.
-      this.ask(ping, this.#timeoutMs).catch(() => {})
+      this.ask(pingRequest, this.#timeoutMs).catch(() => {})
     }
   }
 }

@@ -1,27 +1,27 @@
 // The errors of ZooKeeper requests, a class for each kind.
-import { Failed } from '../../../base/errors.ts'
+import { OperationError } from '../../../base/errors.ts'
 
-export class ZooKeeperError extends Failed {
+export class ZooKeeperError extends OperationError {
   constructor(message: string, cause?: unknown) {
     super(message, cause === undefined ? undefined : { cause })
     this.name = new.target.name
   }
 }
 
-export class NoNode extends ZooKeeperError {}
-export class NodeExists extends ZooKeeperError {}
-export class BadVersion extends ZooKeeperError {}
-export class NotEmpty extends ZooKeeperError {}
-export class NoAuth extends ZooKeeperError {}
+export class NoNodeError extends ZooKeeperError {}
+export class NodeExistsError extends ZooKeeperError {}
+export class BadVersionError extends ZooKeeperError {}
+export class NotEmptyError extends ZooKeeperError {}
+export class NoAuthError extends ZooKeeperError {}
 /** The server did not accept user and password. */
-export class AuthFailed extends ZooKeeperError {}
+export class AuthFailedError extends ZooKeeperError {}
 /** A server reported that the session has expired. Its ephemeral znodes are gone too. */
-export class SessionExpired extends ZooKeeperError {}
+export class SessionExpiredError extends ZooKeeperError {}
 /** No server opened a session in time. The message has each server's answer. */
-export class NoServer extends ZooKeeperError {}
+export class NoZookeeperServerError extends ZooKeeperError {}
 
 /** The connection was lost. If `sent` is false, the request had no effect. Otherwise its outcome is unknown. */
-export class ConnectionLost extends ZooKeeperError {
+export class ZookeeperConnectionLostError extends ZooKeeperError {
   readonly sent: boolean
   constructor(message: string, sent: boolean, cause?: unknown) {
     super(message, cause)
@@ -30,7 +30,7 @@ export class ConnectionLost extends ZooKeeperError {
 }
 
 /** The error codes of apache/zookeeper `KeeperException.Code`. */
-export const code = {
+export const zookeeperErrorCodes = {
   connectionLoss: -4,
   noNode: -101,
   noAuth: -102,
@@ -43,19 +43,20 @@ export const code = {
 } as const
 
 const answers = new Map<number, readonly [typeof ZooKeeperError, words: string]>([
-  [code.noNode, [NoNode, 'no such znode']],
-  [code.noAuth, [NoAuth, 'not permitted (NoAuth)']],
-  [code.badVersion, [BadVersion, 'another version than expected']],
-  [code.noChildrenForEphemerals, [ZooKeeperError, 'ephemeral znodes have no children']],
-  [code.nodeExists, [NodeExists, 'it exists already']],
-  [code.notEmpty, [NotEmpty, 'it has children']],
-  [code.sessionExpired, [SessionExpired, 'the session has expired']],
-  [code.authFailed, [AuthFailed, 'authentication failed']],
+  [zookeeperErrorCodes.noNode, [NoNodeError, 'no such znode']],
+  [zookeeperErrorCodes.noAuth, [NoAuthError, 'not permitted (NoAuth)']],
+  [zookeeperErrorCodes.badVersion, [BadVersionError, 'another version than expected']],
+  [zookeeperErrorCodes.noChildrenForEphemerals, [ZooKeeperError, 'ephemeral znodes have no children']],
+  [zookeeperErrorCodes.nodeExists, [NodeExistsError, 'it exists already']],
+  [zookeeperErrorCodes.notEmpty, [NotEmptyError, 'it has children']],
+  [zookeeperErrorCodes.sessionExpired, [SessionExpiredError, 'the session has expired']],
+  [zookeeperErrorCodes.authFailed, [AuthFailedError, 'authentication failed']],
 ])
 
 /** Converts an error code to an error. `what` names the request, for example `create /a`. */
-export function errorOf(error: number, what: string, lineWent: string): ZooKeeperError {
-  if (error === code.connectionLoss) return new ConnectionLost(`${what}: the connection was lost (${lineWent})`, true)
+export function toZookeeperError(error: number, what: string, lossReason: string): ZooKeeperError {
+  if (error === zookeeperErrorCodes.connectionLoss)
+    return new ZookeeperConnectionLostError(`${what}: the connection was lost (${lossReason})`, true)
   const [Class, words] = answers.get(error) ?? [ZooKeeperError, `error ${error}`]
   return new Class(`${what}: ZooKeeper answered ${words}`)
 }

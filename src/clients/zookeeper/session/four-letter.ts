@@ -1,17 +1,17 @@
 // Sends the four-letter words `srvr` and `mntr` to ZooKeeper.
 
 import type { Duplex } from 'node:stream'
-import { Failed } from '../../../base/errors.ts'
+import { OperationError } from '../../../base/errors.ts'
 import { withTimeLimit } from '../../../base/time-limit.ts'
 
-const longest = 1024 * 1024
+const maxResponseBytes = 1024 * 1024
 
 const modes = ['leader', 'follower', 'observer', 'standalone', 'read-only'] as const
 
 /** A standalone server also counts as the leader. */
-export const leads = (mode: string | undefined): boolean => mode === 'leader' || mode === 'standalone'
+export const isLeaderMode = (mode: string | undefined): boolean => mode === 'leader' || mode === 'standalone'
 
-export interface ServerState {
+export interface ZookeeperServerState {
   readonly mode: (typeof modes)[number]
   /** The last transaction that the server has applied. */
   readonly zxid: bigint
@@ -21,65 +21,66 @@ export interface ServerState {
 }
 
 /** The server is up, but this four-letter word is not in its whitelist. */
-export class WordRefused extends Failed {
-  override readonly name = 'WordRefused'
+export class FourLetterWordRefusedError extends OperationError {
+  override readonly name = 'FourLetterWordRefusedError'
 }
 
-export class NotServing extends Failed {
-  override readonly name = 'NotServing'
+export class NotServingError extends OperationError {
+  override readonly name = 'NotServingError'
 }
 
 /**
  * Sends `srvr` and parses the response.
- * @throws NotServing, Error for an unexpected response, or the connection's error
+ * @throws NotServingError, Error for an unexpected response, or the connection's error
  */
-export const askSrvr = async (line: Duplex, milliseconds: number): Promise<ServerState> =>
-  parseSrvr(await ask(line, 'srvr', milliseconds))
+export const sendSrvrCommand = async (socket: Duplex, milliseconds: number): Promise<ZookeeperServerState> =>
+  parseSrvr(await sendFourLetterWord(socket, 'srvr', milliseconds))
 
 /** The values that `mntr` reports, keyed by ZooKeeper's names, such as `zk_avg_latency`. */
-export type Counters = ReadonlyMap<string, string>
+export type MntrCounters = ReadonlyMap<string, string>
 
-/** Sends `mntr` and parses the response. @throws the same errors as `askSrvr` */
-export const askMntr = async (line: Duplex, milliseconds: number): Promise<Counters> =>
-  parseMntr(await ask(line, 'mntr', milliseconds))
+/** Sends `mntr` and parses the response. @throws the same errors as `sendSrvrCommand` */
+export const sendMntrCommand = async (socket: Duplex, milliseconds: number): Promise<MntrCounters> =>
+  parseMntr(await sendFourLetterWord(socket, 'mntr', milliseconds))
 
 /**
  * Sends the word, reads the response and destroys the connection. The writing side stays open until then, because some
  * servers close only after everything was read.
  */
-async function ask(line: Duplex, word: 'srvr' | 'mntr', milliseconds: number): Promise<string> {
+async function sendFourLetterWord(socket: Duplex, word: 'srvr' | 'mntr', milliseconds: number): Promise<string> {
   const { promise, resolve, reject } = Promise.withResolvers<string>()
   const chunks: Buffer[] = []
   let length = 0
-  line.on('data', (chunk: Buffer) => {
+  socket.on('data', (chunk: Buffer) => {
     chunks.push(chunk)
     length += chunk.length
-    if (length > longest) reject(new Failed(`${word}: the answer is longer than ${longest} bytes`))
+    if (length > maxResponseBytes)
+      reject(new OperationError(`${word}: the answer is longer than ${maxResponseBytes} bytes`))
   })
   const end = () => resolve(Buffer.concat(chunks).toString('utf8'))
-  line.on('end', end)
-  line.on('close', end)
-  line.on('error', reject)
-  line.write(word)
+  socket.on('end', end)
+  socket.on('close', end)
+  socket.on('error', reject)
+  socket.write(word)
   try {
-    const late = () => new Failed(`${word}: no whole answer within ${milliseconds} ms (${length} bytes came)`)
-    return answered(word, await withTimeLimit(milliseconds, promise, late))
+    const late = () => new OperationError(`${word}: no whole answer within ${milliseconds} ms (${length} bytes came)`)
+    return checkResponse(word, await withTimeLimit(milliseconds, promise, late))
   } finally {
-    line.destroy()
+    socket.destroy()
   }
 }
 
 /** Throws for the error texts of apache/zookeeper `AbstractFourLetterCommand.ZK_NOT_SERVING` and `NopCommand`. */
-function answered(word: string, text: string): string {
-  if (text.includes('not currently serving requests')) throw new NotServing('ZooKeeper is up but has no quorum')
+function checkResponse(word: string, text: string): string {
+  if (text.includes('not currently serving requests')) throw new NotServingError('ZooKeeper is up but has no quorum')
   if (text.includes('is not in the whitelist'))
-    throw new WordRefused(`the server does not answer ${word}: it is not in its whitelist`)
-  if (text.trim() === '') throw new Failed(`${word}: the server closed the connection without an answer`)
+    throw new FourLetterWordRefusedError(`the server does not answer ${word}: it is not in its whitelist`)
+  if (text.trim() === '') throw new OperationError(`${word}: the server closed the connection without an answer`)
   return text
 }
 
 /** Parses lines that consist of a key, a tab and a value. */
-export const parseMntr = (text: string): Counters =>
+export const parseMntr = (text: string): MntrCounters =>
   new Map(
     text
       .split('\n')
@@ -87,10 +88,10 @@ export const parseMntr = (text: string): Counters =>
   )
 
 /** @throws Error if the answer is not from ZooKeeper */
-export function parseSrvr(text: string): ServerState {
+export function parseSrvr(text: string): ZookeeperServerState {
   const field = (name: string) => new RegExp(`^${name}:(.*)$`, 'mi').exec(text)?.[1]?.trim()
   const strange = (what: string) =>
-    new Failed(`srvr: no ${what} in the answer, which begins ${JSON.stringify(text.slice(0, 80))}`)
+    new OperationError(`srvr: no ${what} in the answer, which begins ${JSON.stringify(text.slice(0, 80))}`)
   const zxid = field('Zxid')
   if (zxid === undefined || !/^(0x[0-9a-f]+|-1)$/i.test(zxid)) throw strange('zxid')
   const mode = modes.find(name => name === field('Mode'))

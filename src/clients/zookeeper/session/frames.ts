@@ -1,17 +1,17 @@
 // Splits the bytes of a ZooKeeper connection into frames.
-import { Failed } from '../../../base/errors.ts'
+import { OperationError } from '../../../base/errors.ts'
 
 /**
  * Servers limit requests to jute.maxbuffer (usually 1 MiB), but lists of children may be longer.
  */
-export const longestFrame = 64 * 1024 * 1024
+export const maxFrameBytes = 64 * 1024 * 1024
 
-export class NotZooKeeper extends Failed {
-  override readonly name = 'NotZooKeeper'
+export class ZookeeperProtocolError extends OperationError {
+  override readonly name = 'ZookeeperProtocolError'
 }
 
-/** Splits a byte stream into frames, each including its length prefix. @throws NotZooKeeper for an impossible length */
-export class Frames {
+/** Splits a byte stream into frames, each including its length prefix. @throws ZookeeperProtocolError for an impossible length */
+export class FrameSplitter {
   #chunks: Buffer[] = []
   #length = 0
 
@@ -34,9 +34,9 @@ export class Frames {
     const first = this.#chunks[0]
     const head = first !== undefined && first.length >= 4 ? first : this.#joined()
     const length = head.readInt32BE(0)
-    if (length < 0 || length > longestFrame) {
+    if (length < 0 || length > maxFrameBytes) {
       const start = head.subarray(0, 16).toString('latin1')
-      throw new NotZooKeeper(
+      throw new ZookeeperProtocolError(
         `it answered ${JSON.stringify(start)}, which is not ZooKeeper's protocol (or an answer over 64 MiB)`,
       )
     }
@@ -56,6 +56,6 @@ export class Frames {
  * ConnectResponse of apache/zookeeper `zookeeper.jute`: int protocolVersion = 0, int timeOut, long
  * sessionId, buffer passwd of 16 bytes, and since 3.4 boolean readOnly.
  */
-export function isHandshakeAnswer(frame: Buffer): boolean {
+export function isHandshakeResponse(frame: Buffer): boolean {
   return (frame.length === 40 || frame.length === 41) && frame.readInt32BE(4) === 0 && frame.readInt32BE(20) === 16
 }

@@ -10,7 +10,7 @@ interface Answered {
 }
 
 /** Evidence that a session is alive. Times are in milliseconds on the session's clock. */
-export interface Lease {
+export interface SessionLease {
   /** The leader heard of the session at this time or later. */
   readonly heardSince: number
   /**
@@ -26,24 +26,24 @@ export interface Lease {
  * The fraction of the timeout within which a follower reports. Followers report every half tick, and a timeout has 2 to
  * 20 ticks, usually 10 or more.
  */
-const report = 1 / 10
+const reportFraction = 1 / 10
 /** A safety margin for clocks that run at different speeds. */
-const drift = 1 / 20
+const driftFraction = 1 / 20
 
 /** Returns the lease after a successful handshake that was sent at `sentAt`. */
-export function afterHandshake(proof: Lease | undefined, sentAt: number): Lease {
+export function renewLeaseOnHandshake(proof: SessionLease | undefined, sentAt: number): SessionLease {
   return { heardSince: Math.max(proof?.heardSince ?? sentAt, sentAt), reported: undefined, fresh: undefined }
 }
 
 /** Returns the lease after a response. `committed` is true if the request was a change and succeeded. */
-export function afterAnswer(
-  proof: Lease,
+export function renewLeaseOnResponse(
+  proof: SessionLease,
   answer: Answered & { readonly committed: boolean },
   timeoutMs: number,
-): Lease {
+): SessionLease {
   const { sentAt, answeredAt, committed } = answer
   const { heardSince, fresh } = proof
-  const due = fresh !== undefined && sentAt - fresh.answeredAt >= timeoutMs * report
+  const due = fresh !== undefined && sentAt - fresh.answeredAt >= timeoutMs * reportFraction
   const reported = due ? fresh : proof.reported
   return {
     heardSince: committed && reported ? Math.max(heardSince, reported.sentAt) : heardSince,
@@ -53,4 +53,5 @@ export function afterAnswer(
 }
 
 /** Returns the time after which the session may have expired, and somebody else may own its ephemeral znodes. */
-export const aliveUntil = (proof: Lease, timeoutMs: number): number => proof.heardSince + timeoutMs * (1 - drift)
+export const getLeaseExpiry = (proof: SessionLease, timeoutMs: number): number =>
+  proof.heardSince + timeoutMs * (1 - driftFraction)

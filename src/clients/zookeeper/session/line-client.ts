@@ -3,15 +3,15 @@
 // late, which is not safe for a lock. A local relay would let any local user speak to ZooKeeper.
 import type { Duplex } from 'node:stream'
 import { type Client, createClient, State } from 'node-zookeeper-client'
-import { because } from '../../../base/errors.ts'
-import { code } from './errors.ts'
-import { Frames, isHandshakeAnswer, NotZooKeeper } from './frames.ts'
+import { errorMessage } from '../../../base/errors.ts'
+import { zookeeperErrorCodes } from './errors.ts'
+import { FrameSplitter, isHandshakeResponse, ZookeeperProtocolError } from './frames.ts'
 
 /**
  * Whoever has these can resume the session and own its ephemeral znodes. Keep them in a file with
  * mode 0600.
  */
-export interface Credentials {
+export interface SessionCredentials {
   /** The session id, as 16 hex digits. */
   readonly id: string
   /** The session password, as 32 hex digits. */
@@ -23,7 +23,7 @@ export interface Credentials {
   readonly lastZxid: string
 }
 
-export interface LineEvents {
+export interface SocketClientEvents {
   granted(timeoutMs: number): void
   expired(): void
   authFailed(): void
@@ -35,13 +35,13 @@ export interface LineEvents {
 /** `ConnectionManager.STATES.CONNECTING`: the next frame is the answer to a handshake. */
 const connecting = 1
 
-export class LineClient {
+export class ZookeeperSocketClient {
   readonly client: Client
   #line: Duplex | undefined
   #why = 'not connected yet'
-  readonly #events: LineEvents
+  readonly #events: SocketClientEvents
 
-  constructor(timeoutMs: number, resume: Credentials | undefined, events: LineEvents) {
+  constructor(timeoutMs: number, resume: SessionCredentials | undefined, events: SocketClientEvents) {
     this.#events = events
     this.client = createClient('dialled-by-us', {
       sessionTimeout: timeoutMs,
@@ -66,7 +66,7 @@ export class LineClient {
     return this.#why
   }
 
-  get credentials(): Credentials {
+  get credentials(): SessionCredentials {
     return {
       id: this.client.getSessionId().toString('hex'),
       password: this.client.getSessionPassword().toString('hex'),
@@ -78,54 +78,55 @@ export class LineClient {
    * Sends the handshake over a new connection. `granted`, `expired` or `gone` follows; the caller
    * sets a time limit.
    */
-  attach(line: Duplex): void {
+  attach(socket: Duplex): void {
     const manager = this.client.connectionManager
-    const frames = new Frames()
+    const frames = new FrameSplitter()
     let shaken = false
-    const is = () => this.#line === line
+    const is = () => this.#line === socket
 
-    this.#line = line
+    this.#line = socket
     manager.pendingBuffer = null
     manager.socket = {
-      write: bytes => line.write(bytes),
+      write: bytes => socket.write(bytes),
       destroy: () => this.drop('an answer did not match its request'),
       setTimeout: () => {},
     }
-    line.on('data', (chunk: Buffer) => {
+    socket.on('data', (chunk: Buffer) => {
       if (!is()) return
       this.#events.heard()
       try {
         for (const frame of frames.push(chunk)) {
-          if (!shaken && !isHandshakeAnswer(frame))
-            throw new NotZooKeeper('it did not answer the handshake as ZooKeeper does')
+          if (!shaken && !isHandshakeResponse(frame))
+            throw new ZookeeperProtocolError('it did not answer the handshake as ZooKeeper does')
           shaken = true
           manager.onSocketData(frame)
           if (!is()) return
         }
       } catch (thrown) {
-        if (is()) this.drop(`an answer could not be read: ${because(thrown)}`)
+        if (is()) this.drop(`an answer could not be read: ${errorMessage(thrown)}`)
       }
     })
-    line.on('drain', () => is() && manager.onSocketDrain())
-    line.on('error', error => is() && this.drop(because(error)))
-    line.on('end', () => is() && this.drop('closed by the server'))
-    line.on('close', () => is() && this.drop('closed'))
+    socket.on('drain', () => is() && manager.onSocketDrain())
+    socket.on('error', error => is() && this.drop(errorMessage(error)))
+    socket.on('end', () => is() && this.drop('closed by the server'))
+    socket.on('close', () => is() && this.drop('closed'))
     manager.setState(connecting)
     manager.onSocketConnected()
   }
 
   /** Destroys the connection and fails its requests. None of them is sent again. */
   drop(why: string): void {
-    const line = this.#line
-    if (!line) return
+    const socket = this.#line
+    if (!socket) return
     this.#line = undefined
     this.#why = why
-    line.destroy()
+    socket.destroy()
     const manager = this.client.connectionManager
     const unsent = []
     for (let packet = manager.packetQueue.shift(); packet; packet = manager.packetQueue.shift()) unsent.push(packet)
     manager.onSocketClosed(false)
-    for (const { callback } of unsent) callback(Object.assign(new Error('never sent'), { code: code.connectionLoss }))
+    for (const { callback } of unsent)
+      callback(Object.assign(new Error('never sent'), { code: zookeeperErrorCodes.connectionLoss }))
     this.#events.gone(why)
   }
 }

@@ -1,21 +1,21 @@
 // The type of a request to ZooKeeper.
 import type { Client } from 'node-zookeeper-client'
 
-export interface Callback<T> {
+export interface RequestCallback<T> {
   done(value: T): void
   failed(error: { readonly code: number }): void
 }
 
-export interface Request<T> {
+export interface SessionRequest<T> {
   /** A description for messages, such as `create /a`. */
   readonly what: string
   /** Whether an answer means that a quorum has committed a change. */
   readonly commits: boolean
-  send(client: Client, answer: Callback<T>): void
+  send(client: Client, answer: RequestCallback<T>): void
 }
 
 /** A cheap read that keeps the session alive. */
-export const ping: Request<void> = {
+export const pingRequest: SessionRequest<void> = {
   what: 'ask /',
   commits: false,
   send: (client, answer) => client.exists('/', error => (error ? answer.failed(error) : answer.done())),

@@ -1,7 +1,7 @@
 // Converts requests and answers for node-zookeeper-client.
 import { ACL, type Stat as ClientStat, type Op } from 'node-zookeeper-client'
 
-export interface Stat {
+export interface ZnodeStat {
   readonly version: number
   readonly czxid: bigint
   /** The owning session's id as 16 hex digits, or undefined for a persistent znode. */
@@ -10,19 +10,19 @@ export interface Stat {
 
 /** CreateMode flags of the protocol. */
 const modes = { persistent: 0, ephemeral: 1 } as const
-export type Mode = keyof typeof modes
-export const modeFlag = (mode: Mode): number => modes[mode]
+export type CreateMode = keyof typeof modes
+export const getCreateModeFlag = (mode: CreateMode): number => modes[mode]
 
 export const anyVersion = -1
 
 /** One of several changes that succeed or fail together. */
 export type MultiOp =
-  | { readonly create: string; readonly data: Buffer; readonly mode: Mode }
+  | { readonly create: string; readonly data: Buffer; readonly mode: CreateMode }
   | { readonly set: string; readonly data: Buffer; readonly version: number }
   | { readonly remove: string; readonly version: number }
   | { readonly check: string; readonly version: number }
 
-export function pathOf(change: MultiOp): string {
+export function getMultiOpPath(change: MultiOp): string {
   if ('create' in change) return change.create
   if ('set' in change) return change.set
   return 'remove' in change ? change.remove : change.check
@@ -31,15 +31,15 @@ export function pathOf(change: MultiOp): string {
 export const openAcl = ACL.OPEN_ACL_UNSAFE
 
 /** Converts a change to the library's format. The type numbers are from apache/zookeeper `ZooDefs.OpCode`. */
-export function opOf(change: MultiOp): Op {
+export function toLibraryOp(change: MultiOp): Op {
   if ('create' in change)
-    return { type: 1, path: change.create, data: change.data, acls: openAcl, mode: modeFlag(change.mode) }
+    return { type: 1, path: change.create, data: change.data, acls: openAcl, mode: getCreateModeFlag(change.mode) }
   if ('set' in change) return { type: 5, path: change.set, data: change.data, version: change.version }
   if ('remove' in change) return { type: 2, path: change.remove, version: change.version }
   return { type: 13, path: change.check, version: change.version }
 }
 
-export function statOf({ version, czxid, ephemeralOwner }: ClientStat): Stat {
+export function toZnodeStat({ version, czxid, ephemeralOwner }: ClientStat): ZnodeStat {
   const owner = ephemeralOwner.toString('hex')
   return { version, czxid: czxid.readBigUInt64BE(), ephemeralOwner: /^0+$/.test(owner) ? undefined : owner }
 }

@@ -1,35 +1,35 @@
 // Chooses the server to try next: those that failed come last.
 
 import type { Duplex } from 'node:stream'
-import { formatForLog, logOperation } from '../../../base/debug-log.ts'
-import { Failed } from '../../../base/errors.ts'
+import { formatErrorForLog, logOperation } from '../../../base/debug-log.ts'
+import { OperationError } from '../../../base/errors.ts'
 import { withTimeLimit } from '../../../base/time-limit.ts'
 
-export interface Server {
+export interface ZookeeperEndpoint {
   readonly name: string
   /** Opens a new connection to the server's client port. */
   connect(timeoutMs: number): Promise<Duplex>
 }
 
 /** The servers in the order to try, and why each failed last. */
-export class Candidates {
-  #order: readonly Server[]
+export class ServerRotation {
+  #order: readonly ZookeeperEndpoint[]
   readonly #failures = new Map<string, string>()
   #triedSinceGrant = 0
 
-  constructor(servers: readonly Server[]) {
+  constructor(servers: readonly ZookeeperEndpoint[]) {
     if (servers.length === 0) throw new RangeError('A ZooKeeper session needs at least one server to dial.')
     this.#order = servers
   }
 
-  get first(): Server {
+  get first(): ZookeeperEndpoint {
     const [first] = this.#order
     if (!first) throw new RangeError('no servers')
     return first
   }
 
   /** Moves a server that failed or fell silent to the end. Returns true if the reason is new. */
-  putLast(server: Server, why: string): boolean {
+  putLast(server: ZookeeperEndpoint, why: string): boolean {
     const isNews = this.#triedSinceGrant < this.#order.length || this.#failures.get(server.name) !== why
     this.#order = [...this.#order.filter(other => other !== server), server]
     this.#failures.set(server.name, why)
@@ -47,14 +47,14 @@ export class Candidates {
   }
 
   /** Each server's last failure, for error messages. */
-  get account(): string {
+  get failureSummary(): string {
     return [...this.#failures].map(([name, why]) => `${name}: ${why}`).join('; ')
   }
 }
 
 /** Connects to a server within the time limit. A connection that arrives too late is destroyed. */
-export async function dialServer(server: Server, milliseconds: number): Promise<Duplex> {
-  const late = () => new Failed(`no connection within ${Math.round(milliseconds)} ms`)
+export async function dialServer(server: ZookeeperEndpoint, milliseconds: number): Promise<Duplex> {
+  const late = () => new OperationError(`no connection within ${Math.round(milliseconds)} ms`)
   return withTimeLimit(milliseconds, server.connect(milliseconds), late, line => {
     line.on('error', () => {})
     line.destroy()
@@ -62,15 +62,20 @@ export async function dialServer(server: Server, milliseconds: number): Promise<
 }
 
 /**
- * Logs a failed attempt. The message of a `Failed` is the client's own text about a connection or handshake, so it can
+ * Logs a failed attempt. The message of a `OperationError` is the client's own text about a connection or handshake, so it can
  * be logged.
  */
-export const logFailedAttempt = ({ name }: Server, purpose: string, startedAt: number, error: unknown): void =>
+export const logFailedAttempt = (
+  { name }: ZookeeperEndpoint,
+  purpose: string,
+  startedAt: number,
+  error: unknown,
+): void =>
   logOperation(
     { kind: 'zk', node: name, purpose },
     startedAt,
-    error instanceof Failed ? `failed: ${error.message.split(':')[0]}` : formatForLog(error),
+    error instanceof OperationError ? `failed: ${error.message.split(':')[0]}` : formatErrorForLog(error),
   )
 
 /** Formats a lost connection for the debug log. Text after a colon is cut, because it may quote a response. */
-export const formatLoss = (why: string): string => `lost: ${why.split(':')[0]}`
+export const formatConnectionLoss = (why: string): string => `lost: ${why.split(':')[0]}`

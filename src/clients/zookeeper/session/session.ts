@@ -1,19 +1,29 @@
 // A ZooKeeper session: typed requests with time limits.
-import { Connection, type SessionOptions, type SessionState } from './connection.ts'
-import { ConnectionLost, NoAuth, SessionExpired } from './errors.ts'
-import type { Credentials } from './line-client.ts'
-import type { Callback, Request } from './request.ts'
-import { anyVersion, type Mode, type MultiOp, modeFlag, openAcl, opOf, pathOf, type Stat, statOf } from './requests.ts'
+import { SessionConnection, type SessionOptions, type SessionState } from './connection.ts'
+import { NoAuthError, SessionExpiredError, ZookeeperConnectionLostError } from './errors.ts'
+import type { SessionCredentials } from './line-client.ts'
+import type { RequestCallback, SessionRequest } from './request.ts'
+import {
+  anyVersion,
+  type CreateMode,
+  getCreateModeFlag,
+  getMultiOpPath,
+  type MultiOp,
+  openAcl,
+  toLibraryOp,
+  toZnodeStat,
+  type ZnodeStat,
+} from './requests.ts'
 
 /**
  * Opens a session, or resumes one.
- * @throws SessionExpired if the session to resume is gone, with its ephemeral znodes
- * @throws AuthFailed
- * @throws NoServer with each server's answer
+ * @throws SessionExpiredError if the session to resume is gone, with its ephemeral znodes
+ * @throws AuthFailedError
+ * @throws NoZookeeperServerError with each server's answer
  */
-export async function openSession(options: SessionOptions): Promise<Session> {
-  const connection = new Connection(options)
-  const session = new Session(connection)
+export async function openZookeeperSession(options: SessionOptions): Promise<ZookeeperSession> {
+  const connection = new SessionConnection(options)
+  const session = new ZookeeperSession(connection)
   try {
     await connection.connected(options.timeoutMs)
     return session
@@ -24,40 +34,42 @@ export async function openSession(options: SessionOptions): Promise<Session> {
 }
 
 /**
- * Resumes the session if it still exists, otherwise opens a new one. @throws AuthFailed, NoServer
+ * Resumes the session if it still exists, otherwise opens a new one. @throws AuthFailedError, NoZookeeperServerError
  */
-export async function reopenSession(options: SessionOptions & { readonly resume: Credentials }): Promise<Session> {
+export async function resumeOrOpenSession(
+  options: SessionOptions & { readonly resume: SessionCredentials },
+): Promise<ZookeeperSession> {
   try {
-    return await openSession(options)
+    return await openZookeeperSession(options)
   } catch (thrown) {
-    if (!(thrown instanceof SessionExpired)) throw thrown
+    if (!(thrown instanceof SessionExpiredError)) throw thrown
     const { resume: _gone, ...fresh } = options
-    return openSession(fresh)
+    return openZookeeperSession(fresh)
   }
 }
 
 const into =
-  <T>(answer: Callback<T>) =>
+  <T>(answer: RequestCallback<T>) =>
   (error: { readonly code: number } | null | undefined, value: T): void =>
     error ? answer.failed(error) : answer.done(value)
 
 const commit =
-  (changes: readonly MultiOp[]): Request<void>['send'] =>
+  (changes: readonly MultiOp[]): SessionRequest<void>['send'] =>
   (client, answer) => {
     const transaction = client.transaction()
-    transaction.ops.push(...changes.map(opOf))
+    transaction.ops.push(...changes.map(toLibraryOp))
     transaction.commit(error => (error ? answer.failed(error) : answer.done()))
   }
 
 /**
- * A ZooKeeper session. Each request may take two thirds of the session timeout, and can throw SessionExpired or
- * ConnectionLost, which says whether it was sent.
+ * A ZooKeeper session. Each request may take two thirds of the session timeout, and can throw SessionExpiredError or
+ * ZookeeperConnectionLostError, which says whether it was sent.
  */
-export class Session {
-  readonly #connection: Connection
+export class ZookeeperSession {
+  readonly #connection: SessionConnection
 
-  /** Call `openSession` instead of this constructor. */
-  constructor(connection: Connection) {
+  /** Call `openZookeeperSession` instead of this constructor. */
+  constructor(connection: SessionConnection) {
     this.#connection = connection
   }
 
@@ -84,7 +96,7 @@ export class Session {
    * The credentials with which a new process can take over this session and its ephemeral znodes. Store them with mode
    * 0600.
    */
-  get credentials(): Credentials {
+  get credentials(): SessionCredentials {
     return this.#connection.lines.credentials
   }
 
@@ -93,43 +105,43 @@ export class Session {
     return this.#connection.listen(listener)
   }
 
-  /** @throws NoNode, NoAuth */
-  get(path: string): Promise<{ readonly data: Buffer; readonly stat: Stat }> {
+  /** @throws NoNodeError, NoAuthError */
+  get(path: string): Promise<{ readonly data: Buffer; readonly stat: ZnodeStat }> {
     return this.#read(`get ${path}`, (client, answer) =>
       client.getData(path, (error, data, stat) =>
-        error ? answer.failed(error) : answer.done({ data: data ?? Buffer.alloc(0), stat: statOf(stat) }),
+        error ? answer.failed(error) : answer.done({ data: data ?? Buffer.alloc(0), stat: toZnodeStat(stat) }),
       ),
     )
   }
 
-  exists(path: string): Promise<Stat | undefined> {
+  exists(path: string): Promise<ZnodeStat | undefined> {
     return this.#read(`exists ${path}`, (client, answer) =>
       client.exists(path, (error, stat) =>
-        error ? answer.failed(error) : answer.done(stat ? statOf(stat) : undefined),
+        error ? answer.failed(error) : answer.done(stat ? toZnodeStat(stat) : undefined),
       ),
     )
   }
 
-  /** Returns the children's names, not their paths. @throws NoNode, NoAuth */
+  /** Returns the children's names, not their paths. @throws NoNodeError, NoAuthError */
   children(path: string): Promise<readonly string[]> {
     return this.#read(`children ${path}`, (client, answer) => client.getChildren(path, into(answer)))
   }
 
-  /** Creates a znode that anybody may read and change. @throws NodeExists, NoNode (for the parent), NoAuth */
-  create(path: string, data: Buffer, mode: Mode): Promise<string> {
+  /** Creates a znode that anybody may read and change. @throws NodeExistsError, NoNodeError (for the parent), NoAuthError */
+  create(path: string, data: Buffer, mode: CreateMode): Promise<string> {
     return this.#change(`create ${path}`, (client, answer) =>
-      client.create(path, data, openAcl, modeFlag(mode), into(answer)),
+      client.create(path, data, openAcl, getCreateModeFlag(mode), into(answer)),
     )
   }
 
-  /** @throws BadVersion, NotEmpty, NoNode, NoAuth */
+  /** @throws BadVersionError, NotEmptyError, NoNodeError, NoAuthError */
   delete(path: string, version: number): Promise<void> {
     return this.#change(`delete ${path}`, (client, answer) => client.remove(path, version, into(answer)))
   }
 
   /** Applies all changes atomically. @throws the error of the first change that failed */
   multi(changes: readonly MultiOp[], timeoutMs?: number): Promise<void> {
-    const each = `multi (${changes.map(change => `${Object.keys(change)[0]} ${pathOf(change)}`).join(', ')})`
+    const each = `multi (${changes.map(change => `${Object.keys(change)[0]} ${getMultiOpPath(change)}`).join(', ')})`
     return this.#change(each, commit(changes), timeoutMs)
   }
 
@@ -141,7 +153,7 @@ export class Session {
     try {
       await this.#read('sync /', commit([{ check: '/', version: anyVersion }]))
     } catch (thrown) {
-      if (!(thrown instanceof NoAuth)) throw thrown // A NoAuth refusal is committed too, so it also syncs.
+      if (!(thrown instanceof NoAuthError)) throw thrown // A NoAuthError refusal is committed too, so it also syncs.
     }
   }
 
@@ -159,24 +171,31 @@ export class Session {
    * resumed.
    */
   detach(): void {
-    this.#connection.end({ is: 'closed' }, new ConnectionLost('The ZooKeeper session was closed here', false))
+    this.#connection.end(
+      { is: 'closed' },
+      new ZookeeperConnectionLostError('The ZooKeeper session was closed here', false),
+    )
   }
 
   /** Sends a read, and retries it on the next connection within the same time limit. */
-  async #read<T>(what: string, send: Request<T>['send']): Promise<T> {
+  async #read<T>(what: string, send: SessionRequest<T>['send']): Promise<T> {
     const { clock } = this.#connection
     const until = clock.monotonic() + this.#patience
     for (;;) {
       try {
         return await this.#connection.ask({ what, commits: false, send }, until - clock.monotonic())
       } catch (thrown) {
-        if (!(thrown instanceof ConnectionLost) || clock.monotonic() >= until || this.state.is === 'closed')
+        if (
+          !(thrown instanceof ZookeeperConnectionLostError) ||
+          clock.monotonic() >= until ||
+          this.state.is === 'closed'
+        )
           throw thrown
       }
     }
   }
 
-  #change<T>(what: string, send: Request<T>['send'], timeoutMs = this.#patience): Promise<T> {
+  #change<T>(what: string, send: SessionRequest<T>['send'], timeoutMs = this.#patience): Promise<T> {
     return this.#connection.ask({ what, commits: true, send }, timeoutMs)
   }
 

@@ -7,7 +7,7 @@ const pieceBytes = 1024 * 1024
 
 const decompressed = promisify(zstdDecompress)
 
-export class CompressedLines {
+export class CompressedLineBuffer {
   readonly #pieces: Buffer[] = []
   readonly #places = new Map<ByteString, number>()
   /** Replacements for lines that were already added, by index. Null means that the line was removed. */

@@ -6,15 +6,15 @@ import type { ByteString } from '../../../formats/zookeeper/jute.ts'
  * How consistent a copy is. `exact`: the state at `zxid`. `except`: the same, apart from the znodes in `changed`.
  * `fuzzy`: each znode is from some zxid between `first` and `last`.
  */
-export type Consistency =
+export type CopyConsistency =
   | { readonly claim: 'exact'; readonly zxid: bigint }
   | { readonly claim: 'except'; readonly zxid: bigint; readonly changed: readonly ByteString[] }
   | { readonly claim: 'fuzzy'; readonly first: bigint; readonly last: bigint; readonly changed: number }
 
 /** Beyond this number, changed znodes are only counted, not listed. */
-export const namedAtMost = 1000
+export const maxListedChangedZnodes = 1000
 
-export class ZxidBounds {
+export class ConsistencyTracker {
   /** The zxids of the first and the last answer. */
   first = -1n
   last = -1n
@@ -29,7 +29,7 @@ export class ZxidBounds {
 
   /** Records that this znode may have been different at `first`. */
   changed(path: ByteString): void {
-    if (this.#changed.size < namedAtMost) this.#changed.add(path)
+    if (this.#changed.size < maxListedChangedZnodes) this.#changed.add(path)
     else if (!this.#changed.has(path)) this.#more++
   }
 
@@ -37,7 +37,7 @@ export class ZxidBounds {
    * The consistency of the copy. ACL changes have no zxid, so if there were transactions during the copy, each ACL is
    * as it was when it was read.
    */
-  get claim(): Consistency {
+  get claim(): CopyConsistency {
     const { first, last } = this
     if (first === last) return { claim: 'exact', zxid: first }
     if (this.#more === 0) return { claim: 'except', zxid: first, changed: [...this.#changed] }

@@ -1,23 +1,23 @@
 // Copies all of ZooKeeper through its API, as lines like those of `inspect zookeeper --json`. The first line names the
 // zxid, which is known only at the end, so the lines are buffered in compressed form.
-import { Failed } from '../../../base/errors.ts'
-import { hex } from '../../../formats/zookeeper/damage.ts'
+import { OperationError } from '../../../base/errors.ts'
+import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
-import { renderPath } from '../../../formats/zookeeper/print-tree.ts'
-import { ownPath } from '../../../formats/zookeeper/znode-path.ts'
+import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
+import { dcosctlZnodePath } from '../../../formats/zookeeper/znode-path.ts'
 import type { LargestZnode } from '../../../formats/zookeeper/znode-sizes.ts'
 import type { BatchClient } from '../batch/client.ts'
-import { ownerOf } from '../batch/stat.ts'
-import { serverPath } from '../protected-paths.ts'
-import { isMasked } from '../temporary-acl.ts'
-import { CompressedLines } from './compressed-lines.ts'
-import { findChanged, SeenZnodes } from './confirm.ts'
-import { type Consistency, namedAtMost } from './consistency.ts'
-import { type SeenZnode, walkZnodes } from './walk.ts'
-import { apiZnodeLine } from './znode-line.ts'
+import { readEphemeralOwner } from '../batch/stat.ts'
+import { zookeeperSystemPath } from '../protected-paths.ts'
+import { hasMaskedDigest } from '../temporary-acl.ts'
+import { CompressedLineBuffer } from './compressed-lines.ts'
+import { findChangedZnodes, SeenZnodes } from './confirm.ts'
+import { type CopyConsistency, maxListedChangedZnodes } from './consistency.ts'
+import { type WalkedZnode, walkZnodes } from './walk.ts'
+import { formatApiZnodeLine } from './znode-line.ts'
 
 export interface ZnodesCopy {
-  readonly claim: Consistency
+  readonly claim: CopyConsistency
   readonly znodes: number
   readonly dataBytes: number
   readonly ephemerals: number
@@ -31,28 +31,28 @@ export interface ZnodesCopy {
 /**
  * Thrown if the user in the cluster file is not allowed to read some znodes. A copy without them would not be a backup.
  */
-export class NotReadable extends Failed {
-  override readonly name = 'NotReadable'
+export class UnreadableZnodesError extends OperationError {
+  override readonly name = 'UnreadableZnodesError'
 }
 
-const looksAtMost = 4
+const maxRecheckPasses = 4
 
-/** @throws NotReadable, ConnectionLost, ZooKeeperError */
-export async function copyZnodes(pipe: BatchClient, signal: AbortSignal): Promise<ZnodesCopy> {
-  const lines = new CompressedLines()
+/** @throws UnreadableZnodesError, ZookeeperConnectionLostError, ZooKeeperError */
+export async function copyZnodes(client: BatchClient, signal: AbortSignal): Promise<ZnodesCopy> {
+  const lines = new CompressedLineBuffer()
   const seen = new SeenZnodes()
   const sizes = new Map<ByteString, { readonly data: number; readonly isEphemeral: boolean }>()
   const masked: ByteString[] = []
-  const keep = (znode: SeenZnode) => {
+  const keep = (znode: WalkedZnode) => {
     const { path, data, acl, stat } = znode
-    if (isMasked(acl)) masked.push(path)
+    if (hasMaskedDigest(acl)) masked.push(path)
     seen.add(path, stat)
-    sizes.set(path, { data: data?.length ?? 0, isEphemeral: ownerOf(stat) !== 0n })
-    lines.put(path, apiZnodeLine(znode))
+    sizes.set(path, { data: data?.length ?? 0, isEphemeral: readEphemeralOwner(stat) !== 0n })
+    lines.put(path, formatApiZnodeLine(znode))
   }
   const read = async (from: readonly ByteString[]) => {
-    const wanted = (path: ByteString) => path !== ownPath && !seen.has(path)
-    const walked = await walkZnodes(pipe, from, { wanted, onZnode: keep })
+    const wanted = (path: ByteString) => path !== dcosctlZnodePath && !seen.has(path)
+    const walked = await walkZnodes(client, from, { wanted, onZnode: keep })
     const hidden = [...walked.unreadable, ...masked]
     if (hidden.length > 0) throw notReadable(hidden)
     return walked.bounds
@@ -60,17 +60,17 @@ export async function copyZnodes(pipe: BatchClient, signal: AbortSignal): Promis
   const bounds = await read(['/'])
   let { claim } = bounds
   let looks = 0
-  for (let last = bounds.last; claim.claim !== 'exact' && looks < looksAtMost; looks++) {
+  for (let last = bounds.last; claim.claim !== 'exact' && looks < maxRecheckPasses; looks++) {
     signal.throwIfAborted()
-    const look = await findChanged(pipe, seen)
+    const look = await findChangedZnodes(client, seen)
     const changed = [...look.changed, ...look.gone]
     claim =
       changed.length === 0
         ? { claim: 'exact', zxid: last }
-        : changed.length <= namedAtMost
+        : changed.length <= maxListedChangedZnodes
           ? { claim: 'except', zxid: last, changed }
           : { claim: 'fuzzy', first: bounds.first, last: look.last, changed: changed.length }
-    if (changed.length === 0 || looks === looksAtMost - 1) continue
+    if (changed.length === 0 || looks === maxRecheckPasses - 1) continue
     for (const path of look.gone) {
       seen.remove(path)
       sizes.delete(path)
@@ -94,29 +94,31 @@ export async function copyZnodes(pipe: BatchClient, signal: AbortSignal): Promis
     largest,
     ...totals,
     async *bytes() {
-      yield Buffer.from(`${headOf(claim, totals)}\n`)
+      yield Buffer.from(`${formatHeaderLine(claim, totals)}\n`)
       yield* lines.bytes()
     },
   }
 }
 
-function notReadable(paths: readonly ByteString[]): NotReadable {
+function notReadable(paths: readonly ByteString[]): UnreadableZnodesError {
   const [first = ''] = paths
   const others = paths.length > 1 ? ` and ${paths.length - 1} more` : ''
-  return new NotReadable(
-    `${renderPath(first)}${others} can't be read, or their ACLs not seen whole: zookeeper.auth in the cluster file must be a user that may`,
+  return new UnreadableZnodesError(
+    `${znodeKeyToPath(first)}${others} can't be read, or their ACLs not seen whole: zookeeper.auth in the cluster file must be a user that may`,
   )
 }
 
 /** Formats the first line of the copy, like that of `inspect`. */
-const headOf = (claim: Consistency, totals: object): string =>
+const formatHeaderLine = (claim: CopyConsistency, totals: object): string =>
   JSON.stringify({
-    zxid: claim.claim === 'fuzzy' ? null : hex(claim.zxid),
+    zxid: claim.claim === 'fuzzy' ? null : formatHex(claim.zxid),
     ...totals,
     claim: claim.claim,
-    ...(claim.claim === 'except' ? { changed: claim.changed.map(renderPath) } : {}),
-    ...(claim.claim === 'fuzzy' ? { first: hex(claim.first), last: hex(claim.last), changed: claim.changed } : {}),
+    ...(claim.claim === 'except' ? { changed: claim.changed.map(znodeKeyToPath) } : {}),
+    ...(claim.claim === 'fuzzy'
+      ? { first: formatHex(claim.first), last: formatHex(claim.last), changed: claim.changed }
+      : {}),
     way: 'api',
-    leftOut: [ownPath],
-    ofTheServer: [serverPath],
+    leftOut: [dcosctlZnodePath],
+    ofTheServer: [zookeeperSystemPath],
   })

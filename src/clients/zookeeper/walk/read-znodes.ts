@@ -1,7 +1,7 @@
 // Reads a copy made by `copyZnodes`, and verifies each line.
 
 import { z } from 'zod'
-import { Failed } from '../../../base/errors.ts'
+import { OperationError } from '../../../base/errors.ts'
 import type { Acl } from '../../../formats/zookeeper/acl.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 
@@ -17,47 +17,47 @@ export interface BackedUpZnode {
   readonly created: number
 }
 
-const hexNumber = z.string().regex(/^0x[0-9a-f]{1,16}$/)
+const hexNumberSchema = z.string().regex(/^0x[0-9a-f]{1,16}$/)
 
-const head = z.object({
-  zxid: hexNumber.nullable(),
+const headerSchema = z.object({
+  zxid: hexNumberSchema.nullable(),
   znodes: z.int().min(1),
   claim: z.enum(['exact', 'except', 'fuzzy']),
 })
 
-const line = z.object({
+const znodeLineSchema = z.object({
   path: z.string().startsWith('/'),
   dataBase64: z.base64().nullable(),
   acl: z.array(z.object({ perms: z.int(), scheme: z.string(), id: z.string() })),
-  stat: z.object({ ephemeralOwner: hexNumber }),
+  stat: z.object({ ephemeralOwner: hexNumberSchema }),
   persisted: z.object({ cversion: z.int() }),
 })
 
-export type ZnodesHead = z.output<typeof head>
+export type ZnodesCopyHeader = z.output<typeof headerSchema>
 
-export class DamagedZnodes extends Failed {
-  override readonly name = 'DamagedZnodes'
+export class DamagedZnodesError extends OperationError {
+  override readonly name = 'DamagedZnodesError'
 }
 
 const raw = (text: string): ByteString => Buffer.from(text, 'utf8').toString('latin1')
 
-/** @throws DamagedZnodes if a line is wrong or missing, or a znode has no parent */
-export async function readZnodes(
+/** @throws DamagedZnodesError if a line is wrong or missing, or a znode has no parent */
+export async function readZnodesCopy(
   bytes: AsyncIterable<Uint8Array>,
   onZnode: (znode: BackedUpZnode) => void,
-): Promise<ZnodesHead> {
-  let first: ZnodesHead | undefined
+): Promise<ZnodesCopyHeader> {
+  let first: ZnodesCopyHeader | undefined
   let number = 0
   const paths = new Set<ByteString>()
   for await (const text of linesOf(bytes)) {
     number++
     if (number === 1) {
-      first = parsed(head, text, number)
+      first = parsed(headerSchema, text, number)
       continue
     }
-    const { path, dataBase64, acl, stat, persisted } = parsed(line, text, number)
+    const { path, dataBase64, acl, stat, persisted } = parsed(znodeLineSchema, text, number)
     const key = raw(path)
-    if (paths.has(key)) throw new DamagedZnodes(`line ${number}: ${path} for the second time`)
+    if (paths.has(key)) throw new DamagedZnodesError(`line ${number}: ${path} for the second time`)
     paths.add(key)
     onZnode({
       path: key,
@@ -67,12 +67,12 @@ export async function readZnodes(
       created: persisted.cversion,
     })
   }
-  if (!first) throw new DamagedZnodes('it has no first line')
+  if (!first) throw new DamagedZnodesError('it has no first line')
   if (paths.size !== first.znodes)
-    throw new DamagedZnodes(`${paths.size} znodes, the first line says ${first.znodes}: it was cut off`)
+    throw new DamagedZnodesError(`${paths.size} znodes, the first line says ${first.znodes}: it was cut off`)
   for (const path of paths) {
     const parent = path.slice(0, path.lastIndexOf('/')) || '/'
-    if (!paths.has(parent)) throw new DamagedZnodes(`${path} without ${parent}`)
+    if (!paths.has(parent)) throw new DamagedZnodesError(`${path} without ${parent}`)
   }
   return first
 }
@@ -82,17 +82,17 @@ function parsed<T>(shape: z.ZodType<T>, text: string, number: number): T {
   try {
     value = JSON.parse(text)
   } catch {
-    throw new DamagedZnodes(`line ${number} is not JSON`)
+    throw new DamagedZnodesError(`line ${number} is not JSON`)
   }
   const result = shape.safeParse(value)
   if (result.success) return result.data
-  throw new DamagedZnodes(`line ${number}: ${z.prettifyError(result.error).replaceAll('\n', ' ')}`)
+  throw new DamagedZnodesError(`line ${number}: ${z.prettifyError(result.error).replaceAll('\n', ' ')}`)
 }
 
 /** A server's longest response has 64 MiB, and base64 adds a third. */
-const longestLine = 128 * 1024 * 1024
+const maxLineBytes = 128 * 1024 * 1024
 
-/** @throws DamagedZnodes if the last line is incomplete */
+/** @throws DamagedZnodesError if the last line is incomplete */
 async function* linesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   let rest: Uint8Array[] = []
   let held = 0
@@ -106,7 +106,7 @@ async function* linesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<string
     }
     if (from < piece.length) rest.push(piece.subarray(from))
     held += piece.length - from
-    if (held > longestLine) throw new DamagedZnodes(`a line is longer than ${longestLine} bytes`)
+    if (held > maxLineBytes) throw new DamagedZnodesError(`a line is longer than ${maxLineBytes} bytes`)
   }
-  if (rest.length > 0) throw new DamagedZnodes('its last line has no end: it was cut off')
+  if (rest.length > 0) throw new DamagedZnodesError('its last line has no end: it was cut off')
 }

@@ -4,13 +4,13 @@
 
 import type { Acl } from '../../../formats/zookeeper/acl.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
-import type { BatchClient, Reply } from '../batch/client.ts'
-import { op, readAcl, readNames } from '../batch/protocol.ts'
-import { changedAfter, childrenOf, czxidOf, statBytes } from '../batch/stat.ts'
-import { ConnectionLost, code, errorOf } from '../session/errors.ts'
-import { ZxidBounds } from './consistency.ts'
+import type { BatchClient, BatchReplyHandler } from '../batch/client.ts'
+import { opCodes, readAcl, readChildNames } from '../batch/protocol.ts'
+import { hasChangedAfter, readChildCount, readCzxid, statBytes } from '../batch/stat.ts'
+import { toZookeeperError, ZookeeperConnectionLostError, zookeeperErrorCodes } from '../session/errors.ts'
+import { ConsistencyTracker } from './consistency.ts'
 
-export interface SeenZnode {
+export interface WalkedZnode {
   /** The path as in the protocol. The root is `/`. */
   readonly path: ByteString
   readonly data: Buffer | null
@@ -26,63 +26,65 @@ export interface WalkOptions {
    * Called for each znode, parents before children. Data and stat are views into a shared buffer, so copy what you
    * keep.
    */
-  readonly onZnode: (znode: SeenZnode) => void
+  readonly onZnode: (znode: WalkedZnode) => void
 }
 
-export interface Walked {
-  readonly bounds: ZxidBounds
+export interface ZnodeWalkResult {
+  readonly bounds: ConsistencyTracker
   /** The paths that our credentials may not read. Their subtrees were skipped too. */
   readonly unreadable: readonly ByteString[]
 }
 
 /** Requests are sent together, once this part of the window (1/4) is free. */
-const refill = 4
+const refillDivisor = 4
 
 const below = (parent: ByteString, name: ByteString): ByteString => (parent === '/' ? `/${name}` : `${parent}/${name}`)
 
 /**
  * Reads every znode under `from`, as it was at the start or later; `bounds` in the result says which.
- * @throws ConnectionLost, ZooKeeperError
+ * @throws ZookeeperConnectionLostError, ZooKeeperError
  */
 export async function walkZnodes(
-  pipe: BatchClient,
+  client: BatchClient,
   from: ByteString | readonly ByteString[],
   { wanted, onZnode }: WalkOptions,
-): Promise<Walked> {
-  await pipe.sync()
-  const bounds = new ZxidBounds()
+): Promise<ZnodeWalkResult> {
+  await client.sync()
+  const bounds = new ConsistencyTracker()
   const unreadable: ByteString[] = []
   /** Used as a stack, which keeps it short: one subtree is finished before the next is started. */
   const waiting: ByteString[] = typeof from === 'string' ? [from] : [...from]
   const { promise, resolve, reject } = Promise.withResolvers<void>()
 
   const refused = (what: string, path: ByteString, error: number): void => {
-    if (error === code.noNode) bounds.changed(path)
-    else if (error === code.noAuth) unreadable.push(path)
-    else if (error === code.connectionLoss) {
-      reject(new ConnectionLost(`the connection to ${pipe.to} was lost at ${path} (${pipe.why})`, true))
-    } else reject(errorOf(error, `${what} ${path}`, pipe.why ?? ''))
+    if (error === zookeeperErrorCodes.noNode) bounds.changed(path)
+    else if (error === zookeeperErrorCodes.noAuth) unreadable.push(path)
+    else if (error === zookeeperErrorCodes.connectionLoss) {
+      reject(
+        new ZookeeperConnectionLostError(`the connection to ${client.to} was lost at ${path} (${client.why})`, true),
+      )
+    } else reject(toZookeeperError(error, `${what} ${path}`, client.why ?? ''))
   }
 
   function read(path: ByteString): void {
     let data: Buffer | null = null
     let stat: Buffer | undefined
-    pipe.askPath(op.getData, path, (error, body, zxid) => {
+    client.askPath(opCodes.getData, path, (error, body, zxid) => {
       bounds.heard(zxid)
       if (error !== 0) return refused('get', path, error)
       data = body.buffer()
       stat = body.bytes.subarray(body.at, body.at + statBytes)
-      if (changedAfter(stat, bounds.first)) bounds.changed(path)
-      if (childrenOf(stat) > 0) pipe.askPath(op.getChildren2, path, children(path))
+      if (hasChangedAfter(stat, bounds.first)) bounds.changed(path)
+      if (readChildCount(stat) > 0) client.askPath(opCodes.getChildren2, path, children(path))
     })
-    pipe.askPath(op.getAcl, path, (error, body, zxid) => {
+    client.askPath(opCodes.getAcl, path, (error, body, zxid) => {
       bounds.heard(zxid)
       if (stat === undefined) return // The request for its data already failed.
       if (error !== 0) return refused('getAcl', path, error)
       const acl = readAcl(body)
       const later = body.bytes.subarray(body.end - statBytes, body.end)
       // The znode was deleted and recreated between the two responses, so read both again.
-      if (czxidOf(later) !== czxidOf(stat)) {
+      if (readCzxid(later) !== readCzxid(stat)) {
         bounds.changed(path)
         waiting.push(path)
         return
@@ -92,12 +94,12 @@ export async function walkZnodes(
   }
 
   const children =
-    (path: ByteString): Reply =>
+    (path: ByteString): BatchReplyHandler =>
     (error, body, zxid) => {
       bounds.heard(zxid)
       if (error !== 0) return refused('children', path, error)
-      const names = readNames(body)
-      if (changedAfter(body.bytes.subarray(body.at, body.at + statBytes), bounds.first)) bounds.changed(path)
+      const names = readChildNames(body)
+      if (hasChangedAfter(body.bytes.subarray(body.at, body.at + statBytes), bounds.first)) bounds.changed(path)
       for (const name of names) {
         const child = below(path, name)
         if (wanted === undefined || wanted(child)) waiting.push(child)
@@ -105,16 +107,16 @@ export async function walkZnodes(
     }
 
   const goOn = (): void => {
-    if (pipe.room >= pipe.window.size / refill || pipe.outstanding === 0) {
-      while (pipe.room >= 2) {
+    if (client.room >= client.window.size / refillDivisor || client.outstanding === 0) {
+      while (client.room >= 2) {
         const next = waiting.pop()
         if (next === undefined) break
         read(next)
       }
-      pipe.send()
+      client.send()
     }
-    if (pipe.outstanding === 0 && waiting.length === 0) resolve()
+    if (client.outstanding === 0 && waiting.length === 0) resolve()
   }
-  await pipe.askWhileHearing(goOn, promise)
+  await client.pumpRequests(goOn, promise)
   return { bounds, unreadable }
 }

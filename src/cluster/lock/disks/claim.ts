@@ -2,26 +2,38 @@
 // and becomes `running` once a majority has it. This separates a lock that never won, which is ignored, from one that
 // has since lost a disk, which still counts.
 import { setTimeout as pause } from 'node:timers/promises'
-import { LockLost } from '../../../engine/errors.ts'
-import { majorityOf } from '../../../plan/facts/zookeeper-members.ts'
-import type { Claim } from '../claim.ts'
-import { processAlive } from '../process-alive.ts'
-import { NoClaim } from '../zookeeper/errors.ts'
-import { claimedOnDisks, NobodyWon, NoMajority } from './errors.ts'
-import { type DiskClaimNode, textOf } from './format.ts'
-import { holdOnDisks } from './hold.ts'
-import { type Change, changeDisks, type Disks, lookAtDisks, type Masters } from './look.ts'
-import { claimsOn, heldOn, isDriven, tokensOn, withText } from './majority.ts'
+import { LockLostError } from '../../../engine/errors.ts'
+import { getQuorumSize } from '../../../plan/facts/zookeeper-members.ts'
+import type { HeldLock } from '../claim.ts'
+import { isProcessAlive } from '../process-alive.ts'
+import { LockNotHeldError } from '../zookeeper/errors.ts'
+import { LockRaceError, lockedOnDisksError, NoMajorityError } from './errors.ts'
+import { type DiskLockRecord, serializeDiskLock } from './format.ts'
+import { keepDiskLockAlive } from './hold.ts'
+import {
+  changeDiskLocks,
+  type DiskLockChange,
+  type DiskLockSnapshot,
+  type MastersContext,
+  readDiskLocks,
+} from './look.ts'
+import {
+  filterDisksWithLock,
+  getHighestDiskToken,
+  isDiskLockActive,
+  listConfirmedDiskLocks,
+  listValidDiskLocks,
+} from './majority.ts'
 
-export interface DiskClaimOptions {
+export interface DiskLockOptions {
   readonly run: string
-  readonly who: DiskClaimNode['who']
+  readonly who: DiskLockRecord['who']
   /** The fencing token from ZooKeeper, if it could be read. The new token must be higher. */
   readonly above?: number
 }
 
-export interface Taking extends DiskClaimOptions {
-  readonly kind: DiskClaimNode['kind']
+export interface NewDiskLockOptions extends DiskLockOptions {
+  readonly kind: DiskLockRecord['kind']
   readonly runbook: string
   readonly cluster: string
   readonly now: () => Date
@@ -30,154 +42,155 @@ export interface Taking extends DiskClaimOptions {
 }
 
 /** The number of attempts when runs race for the lock. Random pauses keep the racers from staying in step. */
-const attempts = 8
-const waitUpTo = 600
+const maxAttempts = 8
+const maxBackoffMs = 600
 
 /**
  * Takes the lock for a new run.
  * @throws ClusterLockedError, LockRaceError if a race has no winner, NoMajorityError, or REFUSED if an existing lock
  * can't be read
  */
-export async function takeDiskClaim(world: Masters, taking: Taking): Promise<Claim> {
+export async function acquireDiskLock(ctx: MastersContext, taking: NewDiskLockOptions): Promise<HeldLock> {
   const { run, kind, runbook, cluster, who, now, above = 0, enough = 'majority' } = taking
   const since = now().toISOString()
   for (let look = 1; ; look++) {
-    const disks = await lookAtDisks(world)
-    const needed = neededOf(disks, enough)
-    const others = claimsOn(disks).filter(({ node }) => node.run !== run)
-    if (others.some(({ node }) => node.state !== 'taking')) throw claimedOnDisks(others)
-    if (look > attempts) throw new NobodyWon(others, disks)
-    const highest = Math.max(tokensOn(disks), above)
+    const disks = await readDiskLocks(ctx)
+    const needed = countRequiredDisks(disks, enough)
+    const others = listValidDiskLocks(disks).filter(({ node }) => node.run !== run)
+    if (others.some(({ node }) => node.state !== 'taking')) throw lockedOnDisksError(others)
+    if (look > maxAttempts) throw new LockRaceError(others, disks)
+    const highest = Math.max(getHighestDiskToken(disks), above)
     // A read-only run does not lock out others, so it needs no new token.
     const token = kind === 'changing' ? highest + 1 : Math.max(highest, 1)
     const node = { format: 1, cluster, run, runbook, kind, who, since, state: 'taking', token } as const
     const free = disks.asked.filter(({ master }) => !others.some(other => other.master === master))
-    const taken = free.length >= needed ? await writeClaim(world, free, node, needed) : undefined
+    const taken = free.length >= needed ? await writeLock(ctx, free, node, needed) : undefined
     if (taken) return taken
-    await pause(Math.random() * waitUpTo)
+    await pause(Math.random() * maxBackoffMs)
   }
 }
 
-/** @throws NoMajority */
-function neededOf(disks: Disks, enough: Taking['enough']): number {
+/** @throws NoMajorityError */
+function countRequiredDisks(disks: DiskLockSnapshot, enough: NewDiskLockOptions['enough']): number {
   if (enough === 'reachable' && disks.asked.length > 0) return disks.asked.length
-  const majority = majorityOf(disks.masters)
-  if (disks.asked.length < majority) throw new NoMajority(disks)
+  const majority = getQuorumSize(disks.masters)
+  if (disks.asked.length < majority) throw new NoMajorityError(disks)
   return majority
 }
 
 /** Writes the lock to these disks and confirms it. If too few accept it, removes it again and returns undefined. */
-async function writeClaim(
-  world: Masters,
-  free: Disks['asked'],
-  taking: DiskClaimNode,
+async function writeLock(
+  ctx: MastersContext,
+  free: DiskLockSnapshot['asked'],
+  taking: DiskLockRecord,
   needed: number,
-): Promise<Claim | undefined> {
+): Promise<HeldLock | undefined> {
   const { run, token, kind } = taking
-  const [first, then] = [textOf(taking), textOf({ ...taking, state: 'running' })]
-  const laid = await changeDisks(
-    world,
+  const [first, then] = [serializeDiskLock(taking), serializeDiskLock({ ...taking, state: 'running' })]
+  const laid = await changeDiskLocks(
+    ctx,
     free.map(({ master, claim }) => ({ master, from: claim?.text ?? '', to: first })),
   )
-  const mine = withText(laid, first)
+  const mine = filterDisksWithLock(laid, first)
   if (mine.length >= needed) {
     const remembered = kind === 'changing' ? { token: { token, run } } : {}
-    const confirmed = await changeDisks(
-      world,
+    const confirmed = await changeDiskLocks(
+      ctx,
       mine.map(({ master }) => ({ master, from: first, to: then, ...remembered })),
     )
-    if (withText(confirmed, then).length >= needed) return claimed(world, { ...taking, state: 'running' }, needed)
+    if (filterDisksWithLock(confirmed, then).length >= needed)
+      return createHeldLock(ctx, { ...taking, state: 'running' }, needed)
   }
-  await removeClaims(
-    world,
+  await removeLocks(
+    ctx,
     free.flatMap(({ master }) => [first, then].map(from => ({ master, from, to: '' }))),
   )
   return undefined
 }
 
 /** Removes one text per round, since a disk may hold either the `taking` or the `running` text. */
-async function removeClaims(world: Masters, changes: readonly Change[]): Promise<void> {
+async function removeLocks(ctx: MastersContext, changes: readonly DiskLockChange[]): Promise<void> {
   const rounds = Map.groupBy(changes, ({ from }) => from)
-  for (const round of rounds.values()) await changeDisks(world, round)
+  for (const round of rounds.values()) await changeDiskLocks(ctx, round)
 }
 
 /**
  * Takes the lock again for a run of this workstation, after a pause or a crash.
  * @throws LockNotHeldError, NoMajorityError, or ClusterLockedError if another run, workstation or live process has it
  */
-export const resumeDiskClaim = (world: Masters, driving: DiskClaimOptions): Promise<Claim> =>
-  takeOver(world, driving, claims => {
+export const resumeDiskLock = (ctx: MastersContext, driving: DiskLockOptions): Promise<HeldLock> =>
+  takeOver(ctx, driving, claims => {
     const { who } = driving
     const elsewhere = claims.filter(({ node }) => node.who.host !== who.host)
-    if (elsewhere.length > 0) throw claimedOnDisks(elsewhere, 'It was started on another host.')
+    if (elsewhere.length > 0) throw lockedOnDisksError(elsewhere, 'It was started on another host.')
     const driven = claims.find(
-      claim => isDriven(claim) && claim.node.who.pid !== who.pid && processAlive(claim.node.who.pid),
+      claim => isDiskLockActive(claim) && claim.node.who.pid !== who.pid && isProcessAlive(claim.node.who.pid),
     )
-    if (driven) throw claimedOnDisks(claims, `Process ${driven.node.who.pid} on this host is still working on it.`)
+    if (driven) throw lockedOnDisksError(claims, `Process ${driven.node.who.pid} on this host is still working on it.`)
   })
 
-/** Takes over an inactive run of another workstation. @throws NoClaim, NoMajority, Claimed */
-export const adoptDiskClaim = (world: Masters, driving: DiskClaimOptions): Promise<Claim> =>
-  takeOver(world, driving, refuseWhileDriven)
+/** Takes over an inactive run of another workstation. @throws LockNotHeldError, NoMajorityError, ClusterLockedError */
+export const adoptDiskLock = (ctx: MastersContext, driving: DiskLockOptions): Promise<HeldLock> =>
+  takeOver(ctx, driving, assertNotActive)
 
-function refuseWhileDriven(claims: ReturnType<typeof claimsOn>): void {
-  if (claims.some(isDriven)) throw claimedOnDisks(claims, 'Its process was active a moment ago.')
+function assertNotActive(claims: ReturnType<typeof listValidDiskLocks>): void {
+  if (claims.some(isDiskLockActive)) throw lockedOnDisksError(claims, 'Its process was active a moment ago.')
 }
 
 async function takeOver(
-  world: Masters,
-  { run, who, above = 0 }: DiskClaimOptions,
-  judge: (its: ReturnType<typeof claimsOn>) => void,
-): Promise<Claim> {
-  const disks = await lookAtDisks(world)
-  const claims = claimsOn(disks)
+  ctx: MastersContext,
+  { run, who, above = 0 }: DiskLockOptions,
+  judge: (its: ReturnType<typeof listValidDiskLocks>) => void,
+): Promise<HeldLock> {
+  const disks = await readDiskLocks(ctx)
+  const claims = listValidDiskLocks(disks)
   const others = claims.filter(({ node }) => node.run !== run)
-  if (others.length > 0) throw claimedOnDisks(others)
+  if (others.length > 0) throw lockedOnDisksError(others)
   const its = claims.filter(({ node }) => node.run === run)
   judge(its)
   const newest = its.toSorted((a, b) => b.node.token - a.node.token)[0]
   if (!newest)
-    throw disks.unasked.length > 0 && disks.asked.length < majorityOf(disks.masters)
-      ? new NoMajority(disks)
-      : new NoClaim(run)
-  const needed = neededOf(disks, 'majority')
-  const token = Math.max(tokensOn(disks), above) + 1
-  const node: DiskClaimNode = { ...newest.node, who, state: 'running', token }
-  const text = textOf(node)
-  const changed = await changeDisks(
-    world,
+    throw disks.unasked.length > 0 && disks.asked.length < getQuorumSize(disks.masters)
+      ? new NoMajorityError(disks)
+      : new LockNotHeldError(run)
+  const needed = countRequiredDisks(disks, 'majority')
+  const token = Math.max(getHighestDiskToken(disks), above) + 1
+  const node: DiskLockRecord = { ...newest.node, who, state: 'running', token }
+  const text = serializeDiskLock(node)
+  const changed = await changeDiskLocks(
+    ctx,
     disks.asked.map(({ master, claim }) => ({ master, from: claim?.text ?? '', to: text, token: { token, run } })),
   )
-  const ours = withText(changed, text)
-  if (ours.length >= needed) return claimed(world, node, needed)
+  const ours = filterDisksWithLock(changed, text)
+  if (ours.length >= needed) return createHeldLock(ctx, node, needed)
   // Someone else resumed the run at the same moment, so undo our change on the disks that we reached first.
   const before = new Map(disks.asked.map(({ master, claim }) => [master, claim?.text ?? '']))
-  await changeDisks(
-    world,
+  await changeDiskLocks(
+    ctx,
     ours.map(({ master }) => ({ master, from: text, to: before.get(master) ?? '' })),
   )
-  const winners = claimsOn(changed).filter(({ text: its }) => its !== text)
-  throw winners.length > 0 ? claimedOnDisks(winners) : new NoMajority(changed)
+  const winners = listValidDiskLocks(changed).filter(({ text: its }) => its !== text)
+  throw winners.length > 0 ? lockedOnDisksError(winners) : new NoMajorityError(changed)
 }
 
 /**
  * Releases the lock of a run whose workstation or journal is lost. Returns whether there was one.
- * @throws NoMajority, or Claimed while the run is active
+ * @throws NoMajorityError, or Claimed while the run is active
  */
-export async function releaseLostOnDisks(world: Masters, run: string): Promise<boolean> {
-  const disks = await lookAtDisks(world)
+export async function releaseLostDiskLock(ctx: MastersContext, run: string): Promise<boolean> {
+  const disks = await readDiskLocks(ctx)
   const its = disks.asked.filter(({ claim }) => claim?.node.run === run)
   if (its.length === 0) return false
-  refuseWhileDriven(claimsOn(disks).filter(({ node }) => node.run === run))
-  neededOf(disks, 'majority')
-  const changed = await changeDisks(
-    world,
+  assertNotActive(listValidDiskLocks(disks).filter(({ node }) => node.run === run))
+  countRequiredDisks(disks, 'majority')
+  const changed = await changeDiskLocks(
+    ctx,
     disks.asked
       .filter(({ claim }) => claim === undefined || claim.node.run === run)
       .map(({ master, claim }) => ({ master, from: claim?.text ?? '', to: '', released: run })),
   )
-  const left = claimsOn(changed).filter(({ node }) => node.run === run)
-  if (left.length > 0) throw claimedOnDisks(left, 'Its process was active a moment ago.')
+  const left = listValidDiskLocks(changed).filter(({ node }) => node.run === run)
+  if (left.length > 0) throw lockedOnDisksError(left, 'Its process was active a moment ago.')
   return true
 }
 
@@ -186,26 +199,26 @@ export async function releaseLostOnDisks(world: Masters, run: string): Promise<b
  * @throws ClusterLockedError if another run holds the lock
  */
 export async function refuseIfLockedOnDisks(
-  world: Masters,
+  ctx: MastersContext,
   beside: 'nobody' | 'a paused run' = 'nobody',
 ): Promise<{ readonly token: number }> {
-  const disks = await lookAtDisks(world)
-  const others = heldOn(disks).filter(({ node }) => beside === 'nobody' || node.state === 'running')
-  if (others.length > 0) throw claimedOnDisks(others)
-  return { token: tokensOn(disks) }
+  const disks = await readDiskLocks(ctx)
+  const others = listConfirmedDiskLocks(disks).filter(({ node }) => beside === 'nobody' || node.state === 'running')
+  if (others.length > 0) throw lockedOnDisksError(others)
+  return { token: getHighestDiskToken(disks) }
 }
 
-function claimed(world: Masters, first: DiskClaimNode, needed: number): Claim {
+function createHeldLock(ctx: MastersContext, first: DiskLockRecord, needed: number): HeldLock {
   const { run, token } = first
   let node = first
-  const { hold, stop } = holdOnDisks({ world, run, token, text: textOf(first), enough: needed })
+  const { hold, stop } = keepDiskLockAlive({ ctx, run, token, text: serializeDiskLock(first), enough: needed })
 
   const turn = async (to: string, released?: string): Promise<void> => {
     if (hold.lost.aborted) throw hold.lost.reason
-    const from = textOf(node)
-    const changed = await changeDisks(
-      world,
-      world.file.masters.map(({ name: master }) => ({
+    const from = serializeDiskLock(node)
+    const changed = await changeDiskLocks(
+      ctx,
+      ctx.file.masters.map(({ name: master }) => ({
         master,
         from,
         to,
@@ -215,8 +228,8 @@ function claimed(world: Masters, first: DiskClaimNode, needed: number): Claim {
     const done = changed.asked.filter(({ claim }) => (claim?.text ?? '') === to).length
     if (done >= needed) return
     const why = changed.unasked.map(({ master, why }) => `${master}: ${why}`)
-    const other = claimsOn(changed).find(({ node }) => node.run !== run)
-    throw new LockLost(
+    const other = listValidDiskLocks(changed).find(({ node }) => node.run !== run)
+    throw new LockLostError(
       other
         ? `run ${other.node.run} has it`
         : `too few masters could be reached: ${why.join('; ') || 'it is no longer there'}`,
@@ -227,9 +240,9 @@ function claimed(world: Masters, first: DiskClaimNode, needed: number): Claim {
   return {
     hold,
     async leave() {
-      const next: DiskClaimNode = { ...node, state: 'paused' }
+      const next: DiskLockRecord = { ...node, state: 'paused' }
       stop()
-      await turn(textOf(next))
+      await turn(serializeDiskLock(next))
       node = next
     },
     /** The release holds even if an unreachable master keeps a copy of the lock. */

@@ -1,25 +1,25 @@
 // The format of claim.json on the masters' disks.
 import { z } from 'zod'
 import { DcosctlError } from '../../../base/errors.ts'
-import { claimed } from '../zookeeper/format.ts'
+import { lockRecordFields } from '../zookeeper/format.ts'
 
-const diskClaim = z.object({
-  ...claimed,
+const diskLockSchema = z.object({
+  ...lockRecordFields,
   /** A `reading` lock expires unless its process keeps refreshing it. */
   kind: z.enum(['changing', 'reading']),
   /** `taking` means that the lock is written, but not yet known to be on a majority. */
   state: z.enum(['taking', 'running', 'paused']),
 })
 
-export type DiskClaimNode = Readonly<z.infer<typeof diskClaim>>
+export type DiskLockRecord = Readonly<z.infer<typeof diskLockSchema>>
 
 /** Returns the lock as one line of JSON. Two locks are equal if their texts are. */
-export const textOf = (node: DiskClaimNode): string => JSON.stringify(node)
+export const serializeDiskLock = (node: DiskLockRecord): string => JSON.stringify(node)
 
 /** @throws DcosctlError REFUSED if this version of dcosctl can't read it */
-export function readDiskClaim(master: string, text: string): DiskClaimNode {
+export function parseDiskLock(master: string, text: string): DiskLockRecord {
   try {
-    return diskClaim.parse(JSON.parse(text))
+    return diskLockSchema.parse(JSON.parse(text))
   } catch (cause) {
     throw new DcosctlError('REFUSED', {
       what: `/var/lib/dcosctl/claim/claim.json on ${master} was not written by this version of dcosctl.`,

@@ -1,17 +1,17 @@
 // Keeps the lock on the masters' disks: refreshes it, and checks it before each step.
 import { setTimeout as pause } from 'node:timers/promises'
-import { LockLost } from '../../../engine/errors.ts'
-import type { Hold } from '../../../engine/ports.ts'
-import { changeDisks, type Disks, type Masters, refreshClaims } from './look.ts'
-import { withText } from './majority.ts'
+import { LockLostError } from '../../../engine/errors.ts'
+import type { LockHandle } from '../../../engine/ports.ts'
+import { changeDiskLocks, type DiskLockSnapshot, type MastersContext, refreshDiskLocks } from './look.ts'
+import { filterDisksWithLock } from './majority.ts'
 
 const refreshIntervalMs = 15_000
 /** Keep trying to reach a majority for this long, since a master may be restarting. */
 const requestTimeoutMs = 60_000
 const pollIntervalMs = 1_000
 
-export interface DiskHoldOptions {
-  readonly world: Masters
+export interface DiskLockKeepAliveOptions {
+  readonly ctx: MastersContext
   readonly run: string
   readonly token: number
   /** The serialized lock that should be on the disks. */
@@ -21,8 +21,8 @@ export interface DiskHoldOptions {
 }
 
 /** Refreshes the lock periodically. Unlike a session, it does not expire while enough masters have it. */
-export function holdOnDisks({ world, run, token, text, enough }: DiskHoldOptions): {
-  readonly hold: Hold
+export function keepDiskLockAlive({ ctx, run, token, text, enough }: DiskLockKeepAliveOptions): {
+  readonly hold: LockHandle
   stop(): void
 } {
   const lost = new AbortController()
@@ -32,14 +32,14 @@ export function holdOnDisks({ world, run, token, text, enough }: DiskHoldOptions
    * Returns true if the lock is still ours, or undefined if too few masters answered to know.
    * @throws LockLostError if it is certainly lost
    */
-  const isOurs = (disks: Disks): true | undefined => {
+  const isOurs = (disks: DiskLockSnapshot): true | undefined => {
     if (lost.signal.aborted) throw lost.signal.reason
-    const ours = withText(disks, text).length
+    const ours = filterDisksWithLock(disks, text).length
     if (ours >= enough) return true
     const others = disks.asked.filter(({ claim }) => claim?.text !== text)
     if (ours + disks.unasked.length >= enough) return undefined
     const other = others.find(({ claim }) => claim !== undefined)?.claim?.node
-    const error = new LockLost(
+    const error = new LockLostError(
       other
         ? `run ${other.run} holds it on the masters' disks now, by ${other.who.user}@${other.who.host}`
         : `it is gone from the disks of ${others.map(({ master }) => master).join(' and ')}`,
@@ -51,11 +51,11 @@ export function holdOnDisks({ world, run, token, text, enough }: DiskHoldOptions
   }
 
   /** Copies the lock to masters that were down, so that it survives the loss of a minority. */
-  const copyToOthers = async ({ asked }: Disks): Promise<void> => {
+  const copyToOthers = async ({ asked }: DiskLockSnapshot): Promise<void> => {
     const bare = asked.filter(({ claim }) => claim === undefined)
     if (bare.length > 0)
-      await changeDisks(
-        world,
+      await changeDiskLocks(
+        ctx,
         bare.map(({ master }) => ({ master, from: '', to: text })),
       )
   }
@@ -63,9 +63,9 @@ export function holdOnDisks({ world, run, token, text, enough }: DiskHoldOptions
   const ticker = setInterval(() => {
     if (refreshing) return
     refreshing = true
-    refreshClaims(world, text)
+    refreshDiskLocks(ctx, text)
       .then(isOurs)
-      .catch(() => {}) // `isOurs` has already aborted `lost` if the lock is gone
+      .catch(() => {}) // `hasTrustedOwner` has already aborted `lost` if the lock is gone
       .finally(() => {
         refreshing = false
       })
@@ -83,11 +83,11 @@ export function holdOnDisks({ world, run, token, text, enough }: DiskHoldOptions
       async assertHeld() {
         const until = performance.now() + requestTimeoutMs
         for (;;) {
-          const disks = await refreshClaims(world, text)
+          const disks = await refreshDiskLocks(ctx, text)
           if (isOurs(disks)) return copyToOthers(disks)
           if (performance.now() > until) {
             const why = disks.unasked.map(({ master, why }) => `${master}: ${why}`).join('; ')
-            throw new LockLost(`a majority of the masters can't be reached to check it: ${why}`, run)
+            throw new LockLostError(`a majority of the masters can't be reached to check it: ${why}`, run)
           }
           await pause(pollIntervalMs)
         }

@@ -1,37 +1,37 @@
 // Reads or changes the lock files on all masters' disks at once.
-import { because } from '../../../base/errors.ts'
-import { StrangeAnswer } from '../../../clients/ssh/errors.ts'
-import { outputOf } from '../../../clients/ssh/output-of.ts'
+import { errorMessage } from '../../../base/errors.ts'
+import { NodeProtocolError } from '../../../clients/ssh/errors.ts'
+import { runScriptOrThrow } from '../../../clients/ssh/output-of.ts'
 import { nodeBase } from '../../../clients/ssh/step-name.ts'
 import type { NodeName } from '../../../plan/types.ts'
-import { masterNames, type World } from '../../context/world.ts'
-import { type DiskClaimNode, readDiskClaim } from './format.ts'
-import { changeClaimScript, readClaimScript, refreshClaimScript } from './scripts.ts'
+import { type ClusterContext, listMasterNames } from '../../context/world.ts'
+import { type DiskLockRecord, parseDiskLock } from './format.ts'
+import { changeDiskLockScript, readDiskLockScript, refreshDiskLockScript } from './scripts.ts'
 
 const timeoutMs = 30_000
 
-export type Masters = Pick<World, 'hosts' | 'file'>
+export type MastersContext = Pick<ClusterContext, 'hosts' | 'file'>
 
 /** The lock as found on one master's disk. */
-export interface FoundClaim {
-  readonly node: DiskClaimNode
+export interface FoundDiskLock {
+  readonly node: DiskLockRecord
   readonly text: string
   /** Seconds since the last refresh, by the clock of that master. */
   readonly age: number
 }
 
-export interface Disk {
+export interface MasterDiskState {
   readonly master: NodeName
   /** The highest fencing token that the node remembers. */
   readonly token: number
   /** Runs that have released the lock. */
   readonly released: readonly string[]
-  readonly claim: FoundClaim | undefined
+  readonly claim: FoundDiskLock | undefined
 }
 
-export interface Disks {
+export interface DiskLockSnapshot {
   readonly masters: number
-  readonly asked: readonly Disk[]
+  readonly asked: readonly MasterDiskState[]
   readonly unasked: readonly { readonly master: NodeName; readonly why: string }[]
 }
 
@@ -39,17 +39,17 @@ export interface Disks {
  * Reads the lock on every master, without changing anything.
  * @throws DcosctlError REFUSED if a lock can't be parsed
  */
-export const lookAtDisks = (world: Masters): Promise<Disks> =>
-  onDisks(world, masterNames(world), async master => ask(world, master, readClaimScript, []))
+export const readDiskLocks = (ctx: MastersContext): Promise<DiskLockSnapshot> =>
+  queryDisks(ctx, listMasterNames(ctx), async master => runLockScript(ctx, master, readDiskLockScript, []))
 
 /**
  * Refreshes the lock with this text on every master that has it.
  * @throws DcosctlError REFUSED
  */
-export const refreshClaims = (world: Masters, text: string): Promise<Disks> =>
-  onDisks(world, masterNames(world), async master => ask(world, master, refreshClaimScript, [text]))
+export const refreshDiskLocks = (ctx: MastersContext, text: string): Promise<DiskLockSnapshot> =>
+  queryDisks(ctx, listMasterNames(ctx), async master => runLockScript(ctx, master, refreshDiskLockScript, [text]))
 
-export interface Change {
+export interface DiskLockChange {
   readonly master: NodeName
   /**
    * The text of the lock that must be there now, or '' for none. If the disk holds anything else, it is not changed.
@@ -66,49 +66,61 @@ export interface Change {
  * Applies the changes, and returns the locks that are on the disks afterwards, whoever owns them.
  * @throws DcosctlError REFUSED
  */
-export const changeDisks = (world: Masters, changes: readonly Change[]): Promise<Disks> => {
+export const changeDiskLocks = (ctx: MastersContext, changes: readonly DiskLockChange[]): Promise<DiskLockSnapshot> => {
   const of = new Map(changes.map(change => [change.master, change]))
-  return onDisks(world, [...of.keys()], async master => {
+  return queryDisks(ctx, [...of.keys()], async master => {
     const { from = '', to = '', token, released = '' } = of.get(master) ?? {}
-    return ask(world, master, changeClaimScript, [from, to, token ? `${token.token} ${token.run}` : '', released])
+    return runLockScript(ctx, master, changeDiskLockScript, [
+      from,
+      to,
+      token ? `${token.token} ${token.run}` : '',
+      released,
+    ])
   })
 }
 
-async function onDisks(
-  world: Masters,
+async function queryDisks(
+  ctx: MastersContext,
   names: readonly NodeName[],
   askOne: (master: NodeName) => Promise<string>,
-): Promise<Disks> {
+): Promise<DiskLockSnapshot> {
   const answers = await Promise.all(
     names.map(async master => {
       try {
         return { master, said: await askOne(master) }
       } catch (error) {
-        return { master, why: because(error) }
+        return { master, why: errorMessage(error) }
       }
     }),
   )
   return {
-    masters: masterNames(world).length,
-    asked: answers.flatMap(({ master, said }) => (said === undefined ? [] : [readDisk(master, said)])),
+    masters: listMasterNames(ctx).length,
+    asked: answers.flatMap(({ master, said: output }) =>
+      output === undefined ? [] : [parseDiskState(master, output)],
+    ),
     unasked: answers.flatMap(({ master, why }) => (why === undefined ? [] : [{ master, why }])),
   }
 }
 
-async function ask({ hosts }: Masters, master: NodeName, script: string, args: readonly string[]): Promise<string> {
+async function runLockScript(
+  { hosts }: MastersContext,
+  master: NodeName,
+  script: string,
+  args: readonly string[],
+): Promise<string> {
   const host = await hosts.host(master)
-  const said = await outputOf(host, 'asking for the claim', script, {
+  const output = await runScriptOrThrow(host, 'asking for the claim', script, {
     as: 'root',
     args: [nodeBase, ...args],
     timeoutMs,
   })
-  if (said.endsWith('end=look\n')) return said
-  throw new StrangeAnswer(master, { what: `the answer of ${master} about the claim on its disk was cut short` })
+  if (output.endsWith('end=look\n')) return output
+  throw new NodeProtocolError(master, { what: `the answer of ${master} about the claim on its disk was cut short` })
 }
 
-function readDisk(master: NodeName, said: string): Disk {
+function parseDiskState(master: NodeName, output: string): MasterDiskState {
   const values = (key: string) =>
-    said.split('\n').flatMap(line => (line.startsWith(`${key}=`) ? [line.slice(key.length + 1)] : []))
+    output.split('\n').flatMap(line => (line.startsWith(`${key}=`) ? [line.slice(key.length + 1)] : []))
   const [text] = values('claim')
   return {
     master,
@@ -118,6 +130,6 @@ function readDisk(master: NodeName, said: string): Disk {
     claim:
       text === undefined
         ? undefined
-        : { text, node: readDiskClaim(master, text), age: Math.abs(Number(values('age')[0])) },
+        : { text, node: parseDiskLock(master, text), age: Math.abs(Number(values('age')[0])) },
   }
 }

@@ -1,12 +1,12 @@
 // Shell scripts that read and change the lock on a master's disk.
-import { rootFolderFunctions } from '../../../clients/ssh/other-user.ts'
-import { writeFunctions } from '../../../clients/ssh/step-scripts.ts'
+import { rootFolderShellFunctions } from '../../../clients/ssh/other-user.ts'
+import { atomicWriteShellFunctions } from '../../../clients/ssh/step-scripts.ts'
 
 /**
  * Defines the shell function `look`, which prints the lock. It reads again if the file is being replaced at that
  * moment.
  */
-const looking = `
+const printLockFunction = `
 look() {
   token=0
   [ ! -e "$base/token" ] || read -r token rest <"$base/token" || :
@@ -25,20 +25,20 @@ look() {
 }`
 
 /** Prints the lock without changing anything. `$1` is dcosctl's folder on the node. */
-export const readClaimScript = `
+export const readDiskLockScript = `
 set -u
 base=$1
-${looking}
+${printLockFunction}
 look`
 
 /**
  * Touches the lock file to show that its process is alive. `$1` is dcosctl's folder on the node, and `$2` the expected
  * lock.
  */
-export const refreshClaimScript = `
+export const refreshDiskLockScript = `
 set -u
 base=$1 expected=$2
-${looking}
+${printLockFunction}
 [ "$(cat "$base/claim/claim.json" 2>/dev/null)" != "$expected" ] || touch "$base/claim/claim.json"
 look`
 
@@ -48,13 +48,13 @@ look`
  * remember, `$5` run to record as released. Locks are created and removed with rename(2), which fails if the target is
  * a non-empty folder.
  */
-export const changeClaimScript = `
+export const changeDiskLockScript = `
 set -eu
 umask 077
 base=$1 expected=$2 next=$3 remember=$4 released=$5
-${rootFolderFunctions}
-${writeFunctions}
-${looking}
+${rootFolderShellFunctions}
+${atomicWriteShellFunctions}
+${printLockFunction}
 rootsFolder "$base"
 exec 9>"$base/lock"
 flock -w 20 9 || { echo "another dcosctl holds $base/lock for 20 s" >&2; exit 5; }

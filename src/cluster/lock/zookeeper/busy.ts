@@ -1,5 +1,5 @@
 // Checks that no run is changing the cluster at the moment.
-import { Busy, Claimed } from './errors.ts'
+import { ClusterBusyError, ClusterLockedError } from './errors.ts'
 import type { LockState } from './lock-state.ts'
 
 /**
@@ -7,15 +7,15 @@ import type { LockState } from './lock-state.ts'
  * @throws ClusterBusyError while a run is active, ClusterLockedError if the lock says `running` but its process has
  * died
  */
-export async function throwIfBusy(look: () => Promise<LockState>): Promise<void> {
-  let undriven: number | undefined
+export async function assertNoActiveRun(look: () => Promise<LockState>): Promise<void> {
+  let orphanedToken: number | undefined
   for (;;) {
     const { claim, holder } = await look()
     if (claim?.node.state !== 'running') return
-    if (holder) throw new Busy(claim.node)
-    if (claim.node.token === undriven) throw new Claimed(claim.node, undefined, besideDead)
-    undriven = claim.node.token
+    if (holder) throw new ClusterBusyError(claim.node)
+    if (claim.node.token === orphanedToken) throw new ClusterLockedError(claim.node, undefined, deadProcessNote)
+    orphanedToken = claim.node.token
   }
 }
 
-const besideDead = 'Its process has died, but its last step may still be running on a node.'
+const deadProcessNote = 'Its process has died, but its last step may still be running on a node.'

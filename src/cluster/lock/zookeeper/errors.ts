@@ -1,34 +1,36 @@
 // Errors of the cluster lock, which say who holds it and what to do next.
 import { DcosctlError } from '../../../base/errors.ts'
-import type { ClaimNode, HolderNode, ReadingNode, Who } from './format.ts'
+import type { LockHolderRecord, LockOwner, LockRecord, ReadLockRecord } from './format.ts'
 
-const nameOf = ({ user, host, pid }: Who): string => `${user}@${host} (process ${pid})`
+const formatProcess = ({ user, host, pid }: LockOwner): string => `${user}@${host} (process ${pid})`
 
 /** Another run holds the lock. */
-export class Claimed extends DcosctlError {
-  readonly claim: ClaimNode | undefined
-  readonly holder: HolderNode | undefined
+export class ClusterLockedError extends DcosctlError {
+  readonly claim: LockRecord | undefined
+  readonly holder: LockHolderRecord | undefined
 
-  constructor(claim: ClaimNode | undefined, holder: HolderNode | undefined, why?: string) {
+  constructor(claim: LockRecord | undefined, holder: LockHolderRecord | undefined, why?: string) {
     super('LOCKED', {
-      what: `${claim ? described(claim) : 'The cluster is locked, but not by a run'}${driven(holder)}.${why ? ` ${why}` : ''}`,
+      what: `${claim ? describeLock(claim) : 'The cluster is locked, but not by a run'}${describeHolder(holder)}.${why ? ` ${why}` : ''}`,
       state: 'Nothing was changed by this command.',
       next: ['see who holds the lock:  dcosctl status'],
     })
-    this.name = 'Claimed'
+    this.name = 'ClusterLockedError'
     this.claim = claim
     this.holder = holder
   }
 }
 
-const described = ({ run, runbook, who, since, state }: ClaimNode): string =>
+const describeLock = ({ run, runbook, who, since, state }: LockRecord): string =>
   `Run ${run} (${runbook}) by ${who.user}@${who.host} has held the lock on this cluster since ${since} and is ${state}`
 
-const driven = (holder: HolderNode | undefined): string =>
-  holder ? `; ${nameOf(holder.who)} has been working on it since ${holder.since}` : '; no process is working on it now'
+const describeHolder = (holder: LockHolderRecord | undefined): string =>
+  holder
+    ? `; ${formatProcess(holder.who)} has been working on it since ${holder.since}`
+    : '; no process is working on it now'
 
 /** The run holds no lock that could be resumed. */
-export class NoClaim extends DcosctlError {
+export class LockNotHeldError extends DcosctlError {
   constructor(run: string) {
     super('REFUSED', {
       what: `Run ${run} no longer holds the lock on this cluster: it was released, abandoned, or removed by hand.`,
@@ -38,12 +40,12 @@ export class NoClaim extends DcosctlError {
         `if it is still listed as unfinished, end it:  dcosctl run abandon ${run} --reason '…'`,
       ],
     })
-    this.name = 'NoClaim'
+    this.name = 'LockNotHeldError'
   }
 }
 
 /** The connection broke while taking the lock, and we could not find out whether we have it. */
-export class Unconfirmed extends DcosctlError {
+export class LockUnconfirmedError extends DcosctlError {
   constructor(run: string, cause: unknown) {
     super('PAUSED_LOCK', {
       what: `The connection to ZooKeeper was lost while run ${run} took the lock on the cluster. It may or may not hold it.`,
@@ -51,29 +53,29 @@ export class Unconfirmed extends DcosctlError {
       next: ['see who holds the lock:  dcosctl status', `if it is this run:  dcosctl run resume ${run}`],
       cause,
     })
-    this.name = 'Unconfirmed'
+    this.name = 'LockUnconfirmedError'
   }
 }
 
 /** A read-only run can't start while another run is changing the cluster. */
-export class Busy extends DcosctlError {
-  readonly claim: ClaimNode
+export class ClusterBusyError extends DcosctlError {
+  readonly claim: LockRecord
 
-  constructor(claim: ClaimNode) {
+  constructor(claim: LockRecord) {
     super('LOCKED', {
-      what: `${described(claim)}. This command can only run at the same time while that run is paused.`,
+      what: `${describeLock(claim)}. This command can only run at the same time while that run is paused.`,
       state: 'Nothing was changed by this command.',
       next: ['try again when that run is paused or has ended'],
     })
-    this.name = 'Busy'
+    this.name = 'ClusterBusyError'
     this.claim = claim
   }
 }
 
 /** This run already holds a read lock. */
-export class AlreadyReading extends DcosctlError {
-  constructor(run: string, by: ReadingNode | undefined) {
-    super('LOCKED', { what: `Run ${run} is already active${by ? `, by ${nameOf(by.who)}` : ''}.` })
-    this.name = 'AlreadyReading'
+export class AlreadyReadingError extends DcosctlError {
+  constructor(run: string, by: ReadLockRecord | undefined) {
+    super('LOCKED', { what: `Run ${run} is already active${by ? `, by ${formatProcess(by.who)}` : ''}.` })
+    this.name = 'AlreadyReadingError'
   }
 }

@@ -2,11 +2,11 @@
 
 import { z } from 'zod'
 import { DcosctlError } from '../../../base/errors.ts'
-import { restoreMode } from '../../../plan/types.ts'
-import { line, objectName, plainName, runName } from '../../../plan/values.ts'
+import { restoreModeSchema } from '../../../plan/types.ts'
+import { objectNameSchema, runNameSchema, sanitizeName, singleLineSchema } from '../../../plan/values.ts'
 
 /** `/dcosctl` belongs to dcosctl: it is never restored. */
-export const paths = {
+export const lockZnodePaths = {
   root: '/dcosctl',
   /** A persistent counter that each new driver raises. It is never lowered or removed. */
   token: '/dcosctl/token',
@@ -19,23 +19,23 @@ export const paths = {
 } as const
 
 /** Sanitizes names, because 0.1.0 wrote them unchanged, such as `Jane Doe`. */
-const name = z.string().transform(plainName)
+const name = z.string().transform(sanitizeName)
 
 /**
  * Any ZooKeeper client can write these znodes, and we put their values into suggested commands. So no value may contain
  * a command, and the pid must be positive: others address several processes (kill(1)).
  */
-const described = {
+const commonFields = {
   format: z.literal(1),
-  run: runName,
+  run: runNameSchema,
   who: z.object({ user: name, host: name, pid: z.int().min(1) }),
   /** The start time, as ISO 8601 in UTC. */
   since: z.iso.datetime(),
 }
 const token = z.int().min(1)
 
-export const claimed = {
-  ...described,
+export const lockRecordFields = {
+  ...commonFields,
   /** `/cluster-id` of the locked cluster. */
   cluster: z.string(),
   runbook: name,
@@ -44,39 +44,40 @@ export const claimed = {
 
 /** Describes a restore to other operators. An invalid value is dropped instead of making the whole lock unreadable. */
 const restores = z
-  .object({ backup: objectName, only: line.max(1000), how: restoreMode })
+  .object({ backup: objectNameSchema, only: singleLineSchema.max(1000), how: restoreModeSchema })
   .optional()
   .catch(undefined)
 
 /** `who` is the last process that executed the run. The run can be resumed only on that `host`. */
-const claim = z.object({ ...claimed, state: z.enum(['running', 'paused']), restores })
+const claim = z.object({ ...lockRecordFields, state: z.enum(['running', 'paused']), restores })
 
-const holder = z.object({ ...described, token })
+const holder = z.object({ ...commonFields, token })
 
-const reading = z.object({ ...described, runbook: name })
+const reading = z.object({ ...commonFields, runbook: name })
 
 /** The user, workstation and process behind a lock. It may be a cron job. */
-export type Who = Readonly<z.infer<typeof described.who>>
-export type ClaimNode = Readonly<z.infer<typeof claim>>
-export type HolderNode = Readonly<z.infer<typeof holder>>
-export type ReadingNode = Readonly<z.infer<typeof reading>>
+export type LockOwner = Readonly<z.infer<typeof commonFields.who>>
+export type LockRecord = Readonly<z.infer<typeof claim>>
+export type LockHolderRecord = Readonly<z.infer<typeof holder>>
+export type ReadLockRecord = Readonly<z.infer<typeof reading>>
 
-export const toBytes = (node: ClaimNode | HolderNode | ReadingNode): Buffer => Buffer.from(`${JSON.stringify(node)}\n`)
+export const encodeLockRecord = (node: LockRecord | LockHolderRecord | ReadLockRecord): Buffer =>
+  Buffer.from(`${JSON.stringify(node)}\n`)
 
 /** @throws DcosctlError REFUSED if this version of dcosctl can't read it */
-export const readClaim = (bytes: Buffer): ClaimNode => read(paths.claim, claim, bytes)
+export const parseLockRecord = (bytes: Buffer): LockRecord => read(lockZnodePaths.claim, claim, bytes)
 /** @throws DcosctlError REFUSED */
-export const readHolder = (bytes: Buffer): HolderNode => read(paths.holder, holder, bytes)
+export const parseLockHolderRecord = (bytes: Buffer): LockHolderRecord => read(lockZnodePaths.holder, holder, bytes)
 /** @throws DcosctlError REFUSED */
-export const readReading = (bytes: Buffer): ReadingNode => read(paths.reading, reading, bytes)
+export const parseReadLockRecord = (bytes: Buffer): ReadLockRecord => read(lockZnodePaths.reading, reading, bytes)
 
-export const counterBytes = (token: number): Buffer => Buffer.from(`${token}\n`)
+export const encodeTokenCounter = (token: number): Buffer => Buffer.from(`${token}\n`)
 
 /** @throws DcosctlError REFUSED */
-export function readCounter(bytes: Buffer): number {
+export function parseTokenCounter(bytes: Buffer): number {
   const text = bytes.toString('utf8').trim()
   if (!/^\d{1,15}$/.test(text))
-    throw unreadable(paths.token, `holds ${JSON.stringify(text.slice(0, 40))}, wanted a number`)
+    throw unreadableZnodeError(lockZnodePaths.token, `holds ${JSON.stringify(text.slice(0, 40))}, wanted a number`)
   return Number(text)
 }
 
@@ -85,19 +86,22 @@ function read<T>(path: string, schema: z.ZodType<T>, bytes: Buffer): T {
   try {
     value = JSON.parse(bytes.toString('utf8'))
   } catch {
-    throw unreadable(path, 'is not JSON')
+    throw unreadableZnodeError(path, 'is not JSON')
   }
   const format = z.object({ format: z.number() }).safeParse(value)
   if (format.success && format.data.format !== 1) {
-    throw unreadable(path, `has format ${format.data.format}, this dcosctl knows format 1`)
+    throw unreadableZnodeError(path, `has format ${format.data.format}, this dcosctl knows format 1`)
   }
   const parsed = schema.safeParse(value)
   if (!parsed.success)
-    throw unreadable(path, `is not what dcosctl writes (${z.prettifyError(parsed.error).replaceAll('\n', ' ')})`)
+    throw unreadableZnodeError(
+      path,
+      `is not what dcosctl writes (${z.prettifyError(parsed.error).replaceAll('\n', ' ')})`,
+    )
   return parsed.data
 }
 
-function unreadable(path: string, finding: string): DcosctlError {
+function unreadableZnodeError(path: string, finding: string): DcosctlError {
   return new DcosctlError('REFUSED', {
     what: `ZooKeeper's ${path} ${finding}.`,
     state: 'Somebody else may be working on this cluster. Nothing was changed.',

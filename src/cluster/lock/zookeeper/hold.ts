@@ -1,15 +1,19 @@
 // Keeps the lock in ZooKeeper, and verifies periodically and before each step that it is still ours.
 
-import { because } from '../../../base/errors.ts'
+import { errorMessage } from '../../../base/errors.ts'
 import type { SessionClock } from '../../../clients/zookeeper/session/clock.ts'
-import { BadVersion, ConnectionLost, NoNode } from '../../../clients/zookeeper/session/errors.ts'
+import {
+  BadVersionError,
+  NoNodeError,
+  ZookeeperConnectionLostError,
+} from '../../../clients/zookeeper/session/errors.ts'
 import type { MultiOp } from '../../../clients/zookeeper/session/requests.ts'
-import type { Session } from '../../../clients/zookeeper/session/session.ts'
-import { LockLost } from '../../../engine/errors.ts'
-import type { Hold } from '../../../engine/ports.ts'
+import type { ZookeeperSession } from '../../../clients/zookeeper/session/session.ts'
+import { LockLostError } from '../../../engine/errors.ts'
+import type { LockHandle } from '../../../engine/ports.ts'
 
-export interface HoldOptions {
-  readonly session: Session
+export interface LockKeepAliveOptions {
+  readonly session: ZookeeperSession
   readonly clock: SessionClock
   readonly run: string
   readonly token: number
@@ -21,22 +25,22 @@ export interface HoldOptions {
  * The time between verifications, as a fraction of the session timeout. It is just longer than a follower's report
  * takes.
  */
-const proveEvery = 1 / 8
+const verifyIntervalFraction = 1 / 8
 /** The time between checks of the clock, as a fraction of the session timeout. */
-const lookEvery = 1 / 60
+const tickIntervalFraction = 1 / 60
 
 /** Call this right after taking the lock, because it assumes that the lock was just verified. */
-export function holdInZookeeper({ session, clock, run, token, guard }: HoldOptions): {
-  readonly hold: Hold
+export function keepZookeeperLockAlive({ session, clock, run, token, guard }: LockKeepAliveOptions): {
+  readonly hold: LockHandle
   stop(): void
 } {
   const lost = new AbortController()
   let provedAt = clock.monotonic()
   let proving = false
 
-  const lose = (reason: string, cause?: unknown): LockLost => {
+  const lose = (reason: string, cause?: unknown): LockLostError => {
     stop()
-    const error = new LockLost(reason, run, cause)
+    const error = new LockLostError(reason, run, cause)
     lost.abort(error)
     return error
   }
@@ -45,17 +49,17 @@ export function holdInZookeeper({ session, clock, run, token, guard }: HoldOptio
     if (clock.monotonic() >= session.aliveUntil) throw lose('no quorum has confirmed it for nearly a session time-out')
   }
 
-  /** @throws LockLost, or ConnectionLost if it can be tried again */
+  /** @throws LockLostError, or ZookeeperConnectionLostError if it can be tried again */
   const prove = async (): Promise<void> => {
     throwIfLost()
     try {
       await session.multi(guard, Math.max(1, session.aliveUntil - clock.monotonic()))
     } catch (thrown) {
       throwIfLost()
-      if (thrown instanceof ConnectionLost) throw thrown
-      if (thrown instanceof NoNode) throw lose('it was removed, or its session ended', thrown)
-      if (thrown instanceof BadVersion) throw lose('another process has taken it', thrown)
-      throw lose(because(thrown), thrown)
+      if (thrown instanceof ZookeeperConnectionLostError) throw thrown
+      if (thrown instanceof NoNodeError) throw lose('it was removed, or its session ended', thrown)
+      if (thrown instanceof BadVersionError) throw lose('another process has taken it', thrown)
+      throw lose(errorMessage(thrown), thrown)
     }
     provedAt = clock.monotonic()
     throwIfLost()
@@ -63,7 +67,8 @@ export function holdInZookeeper({ session, clock, run, token, guard }: HoldOptio
 
   const look = () => {
     if (clock.monotonic() >= session.aliveUntil) lose('no quorum has confirmed it for nearly a session time-out')
-    if (lost.signal.aborted || proving || clock.monotonic() - provedAt < session.timeoutMs * proveEvery) return
+    if (lost.signal.aborted || proving || clock.monotonic() - provedAt < session.timeoutMs * verifyIntervalFraction)
+      return
     proving = true
     prove()
       .catch(() => {}) // a lost connection is retried at the next tick; any other error has aborted `lost`
@@ -71,7 +76,7 @@ export function holdInZookeeper({ session, clock, run, token, guard }: HoldOptio
         proving = false
       })
   }
-  const ticker = setInterval(look, Math.max(10, session.timeoutMs * lookEvery))
+  const ticker = setInterval(look, Math.max(10, session.timeoutMs * tickIntervalFraction))
   ticker.unref()
   const unlisten = session.listen(({ is }) => {
     if (is === 'expired') lose('the ZooKeeper session has expired')
@@ -92,7 +97,7 @@ export function holdInZookeeper({ session, clock, run, token, guard }: HoldOptio
           try {
             return await prove()
           } catch (thrown) {
-            if (!(thrown instanceof ConnectionLost)) throw thrown
+            if (!(thrown instanceof ZookeeperConnectionLostError)) throw thrown
           }
         }
       },

@@ -1,43 +1,48 @@
 // The lock for read-only runs, which may start while another run is paused. Readers and writers both write their lock
 // before they check for the other's, so if two start together, at least one notices.
 
-import { NodeExists } from '../../../clients/zookeeper/session/errors.ts'
+import { NodeExistsError } from '../../../clients/zookeeper/session/errors.ts'
 import { anyVersion } from '../../../clients/zookeeper/session/requests.ts'
-import type { Hold } from '../../../engine/ports.ts'
-import { throwIfBusy } from './busy.ts'
-import type { ClaimOptions } from './claim.ts'
-import { AlreadyReading } from './errors.ts'
-import { paths, readReading, toBytes } from './format.ts'
-import { holdInZookeeper } from './hold.ts'
-import { ifExists, readLockState } from './lock-state.ts'
-import { createZnodes, currentToken } from './token.ts'
+import type { LockHandle } from '../../../engine/ports.ts'
+import { assertNoActiveRun } from './busy.ts'
+import type { ZookeeperLockOptions } from './claim.ts'
+import { AlreadyReadingError } from './errors.ts'
+import { encodeLockRecord, lockZnodePaths, parseReadLockRecord } from './format.ts'
+import { keepZookeeperLockAlive } from './hold.ts'
+import { ignoreNoNode, readLockState } from './lock-state.ts'
+import { createLockZnodes, readFencingToken } from './token.ts'
 
-interface Reading {
+interface ReadLock {
   /** Uses the current token: a reader does not lock out others. */
-  readonly hold: Hold
+  readonly hold: LockHandle
   end(): Promise<void>
 }
 
 /**
- * @throws Busy while a run changes the cluster, Claimed if that run's process has died,
- * AlreadyReading if this run already has the lock
+ * @throws ClusterBusyError while a run changes the cluster, Claimed if that run's process has died,
+ * AlreadyReadingError if this run already has the lock
  */
-export async function startReading(reading: ClaimOptions & { readonly runbook: string }): Promise<Reading> {
+export async function acquireReadLock(reading: ZookeeperLockOptions & { readonly runbook: string }): Promise<ReadLock> {
   const { session, clock, run, runbook, who, now } = reading
-  const path = `${paths.reading}/${run}`
-  await createZnodes(session)
+  const path = `${lockZnodePaths.reading}/${run}`
+  await createLockZnodes(session)
   try {
-    await session.create(path, toBytes({ format: 1, run, runbook, who, since: now().toISOString() }), 'ephemeral')
+    await session.create(
+      path,
+      encodeLockRecord({ format: 1, run, runbook, who, since: now().toISOString() }),
+      'ephemeral',
+    )
   } catch (thrown) {
-    if (!(thrown instanceof NodeExists)) throw thrown
-    const node = await ifExists(session.get(path))
-    if (node?.stat.ephemeralOwner !== session.id) throw new AlreadyReading(run, node && readReading(node.data))
+    if (!(thrown instanceof NodeExistsError)) throw thrown
+    const node = await ignoreNoNode(session.get(path))
+    if (node?.stat.ephemeralOwner !== session.id)
+      throw new AlreadyReadingError(run, node && parseReadLockRecord(node.data))
   }
-  const remove = async () => void (await ifExists(session.delete(path, anyVersion)))
+  const remove = async () => void (await ignoreNoNode(session.delete(path, anyVersion)))
   try {
-    await throwIfBusy(() => readLockState(session))
-    const { token } = await currentToken(session)
-    const { hold, stop } = holdInZookeeper({
+    await assertNoActiveRun(() => readLockState(session))
+    const { token } = await readFencingToken(session)
+    const { hold, stop } = keepZookeeperLockAlive({
       session,
       clock,
       run,

@@ -2,33 +2,37 @@
 
 import { isObject, type Json } from '../../../base/same-json.ts'
 import type { AppOrPod } from '../../../clients/marathon/apps-in-groups.ts'
-import { asMarathonShows, instancesOf } from '../../../clients/marathon/definition.ts'
-import type { Definition } from '../../../clients/marathon/groups.ts'
-import { labelOf } from './side-by-side.ts'
+import { getInstanceCount, normalizeDefinition } from '../../../clients/marathon/definition.ts'
+import type { AppDefinition } from '../../../clients/marathon/groups.ts'
+import { getAppLabel } from './side-by-side.ts'
 
 const groupLabel = 'HAPROXY_DEPLOYMENT_GROUP'
 
 /** Returns why two versions can't run side by side, or undefined if they can. `all` lists every running app and pod. */
-export function whyNotBeside(wanted: AppOrPod, living: AppOrPod, all: readonly AppOrPod[]): string | undefined {
-  const [then, now] = [asMarathonShows('app', wanted.definition), asMarathonShows('app', living.definition)]
+export function findBlueGreenObstacle(
+  wanted: AppOrPod,
+  living: AppOrPod,
+  all: readonly AppOrPod[],
+): string | undefined {
+  const [then, now] = [normalizeDefinition('app', wanted.definition), normalizeDefinition('app', living.definition)]
   const { labels, healthChecks, requirePorts, portDefinitions, container, residency, networks } = then
-  const group = labelOf(now, groupLabel)
-  const other = all.find(({ id, definition }) => id !== living.id && labelOf(definition, groupLabel) === group)
-  const mapped = isObject(container) ? listOf(container.portMappings) : []
-  const [before, after] = [instancesOf('app', now), instancesOf('app', then)]
+  const group = getAppLabel(now, groupLabel)
+  const other = all.find(({ id, definition }) => id !== living.id && getAppLabel(definition, groupLabel) === group)
+  const mapped = isObject(container) ? asObjectList(container.portMappings) : []
+  const [before, after] = [getInstanceCount('app', now), getInstanceCount('app', then)]
   if (wanted.kind === 'pod') return 'Marathon-LB does not serve pods'
   if (![then, now].every(isServed)) return 'Marathon-LB does not serve it: it has no label HAPROXY_GROUP'
-  if (group === undefined || labelOf(then, groupLabel) !== group)
+  if (group === undefined || getAppLabel(then, groupLabel) !== group)
     return `the version that runs and the file need the same label ${groupLabel}. Add it to the file, and deploy that once with --strategy rolling`
   if (other) return `${other.id} has the same ${groupLabel}`
   if (isObject(labels) && labels.HAPROXY_DEPLOYMENT_NEW_INSTANCES !== undefined)
     return 'its label HAPROXY_DEPLOYMENT_NEW_INSTANCES belongs to zdd.py. Remove it from the file'
   if (isObject(labels) && labels.MARATHON_SINGLE_INSTANCE_APP === 'true')
     return 'its label MARATHON_SINGLE_INSTANCE_APP forbids a second instance'
-  if (listOf(healthChecks).length === 0)
+  if (asObjectList(healthChecks).length === 0)
     return "without a health check, dcosctl can't tell when the new version is ready"
   if (isObject(residency)) return 'its persistent volumes stay with the old version'
-  if (listOf(networks).some(({ mode }) => mode === 'container'))
+  if (asObjectList(networks).some(({ mode }) => mode === 'container'))
     return "its instances have their own IP addresses, so dcosctl can't find them in Marathon-LB"
   if (mapped.some(({ hostPort }) => isFixed(hostPort)) || (requirePorts === true && hasFixedPort(portDefinitions)))
     return "it uses a fixed port on the agent, so the new version can't run beside the old one"
@@ -37,22 +41,23 @@ export function whyNotBeside(wanted: AppOrPod, living: AppOrPod, all: readonly A
 }
 
 /** True if the app has the label `HAPROXY_GROUP`, or a per-port one such as `HAPROXY_0_GROUP`. */
-const isServed = ({ labels }: Definition): boolean =>
+const isServed = ({ labels }: AppDefinition): boolean =>
   isObject(labels) && Object.keys(labels).some(name => /^HAPROXY_(\d+_)?GROUP$/.test(name))
 
-const listOf = (list: unknown): readonly Readonly<Record<string, unknown>>[] =>
+const asObjectList = (list: unknown): readonly Readonly<Record<string, unknown>>[] =>
   Array.isArray(list) ? list.filter(isObject) : []
 
 const isFixed = (port: unknown): boolean => typeof port === 'number' && port !== 0
 
-const hasFixedPort = (definitions: Json | undefined): boolean => listOf(definitions).some(({ port }) => isFixed(port))
+const hasFixedPort = (definitions: Json | undefined): boolean =>
+  asObjectList(definitions).some(({ port }) => isFixed(port))
 
 /** Returns the ids of Marathon-LB apps, recognized by their package label or their image. */
-export const balancersAmong = (all: readonly AppOrPod[]): readonly string[] =>
+export const findMarathonLbApps = (all: readonly AppOrPod[]): readonly string[] =>
   all.filter(({ kind, definition }) => kind === 'app' && isBalancer(definition)).map(({ id }) => id)
 
-function isBalancer(definition: Definition): boolean {
-  if (labelOf(definition, 'DCOS_PACKAGE_NAME') === 'marathon-lb') return true
+function isBalancer(definition: AppDefinition): boolean {
+  if (getAppLabel(definition, 'DCOS_PACKAGE_NAME') === 'marathon-lb') return true
   const { container } = definition
   const docker = isObject(container) && isObject(container.docker) ? container.docker : {}
   return typeof docker.image === 'string' && /(^|\/)marathon-lb(:|@|$)/.test(docker.image)

@@ -1,48 +1,48 @@
 // Creates a group or changes its settings, and removes an empty one.
-import { Failed } from '../../../base/errors.ts'
-import { appsAndPodsIn, differingSettings } from '../../../clients/marathon/apps-in-groups.ts'
-import { currentGroup, deleteGroup, type Group, setGroup } from '../../../clients/marathon/groups.ts'
-import type { Does } from '../../../cluster/context/does.ts'
-import { leadingMarathon } from '../../../cluster/discovery/marathon.ts'
+import { OperationError } from '../../../base/errors.ts'
+import { diffGroupSettings, listAppsAndPods } from '../../../clients/marathon/apps-in-groups.ts'
+import { deleteGroup, fetchGroup, type MarathonGroup, putGroupSettings } from '../../../clients/marathon/groups.ts'
+import type { ActionHandler } from '../../../cluster/context/does.ts'
+import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
 
-export const putGroup: Does<'put-group'> = {
-  async look(action, world) {
-    const { marathon } = await leadingMarathon(world)
-    const current = await currentGroup(marathon, action.id, 'without apps')
-    return current && differingSettings(action, current).length === 0 ? 'in-place' : 'absent'
+export const putGroupHandler: ActionHandler<'put-group'> = {
+  async probe(action, ctx) {
+    const { marathon } = await findMarathonLeader(ctx)
+    const current = await fetchGroup(marathon, action.id, 'without apps')
+    return current && diffGroupSettings(action, current).length === 0 ? 'in-place' : 'absent'
   },
 
-  async perform(action, world, context) {
+  async perform(action, ctx, stepContext) {
     const { id, enforceRole, dependencies } = action
-    const { marathon } = await leadingMarathon(world)
-    const current = await currentGroup(marathon, id, 'without apps')
-    await setGroup(marathon, { id, enforceRole: enforceRole ?? current?.enforceRole, dependencies })
-    if ((await putGroup.look(action, world, context)) !== 'in-place')
-      throw new Failed(`Marathon did not keep the settings of ${id}`)
+    const { marathon } = await findMarathonLeader(ctx)
+    const current = await fetchGroup(marathon, id, 'without apps')
+    await putGroupSettings(marathon, { id, enforceRole: enforceRole ?? current?.enforceRole, dependencies })
+    if ((await putGroupHandler.probe(action, ctx, stepContext)) !== 'in-place')
+      throw new OperationError(`Marathon did not keep the settings of ${id}`)
     return `the group ${id} is ${current ? 'updated' : 'created'}`
   },
 }
 
-function whyNotEmpty(group: Group): string | undefined {
-  const [first] = appsAndPodsIn(group)
+function describeIfNotEmpty(group: MarathonGroup): string | undefined {
+  const [first] = listAppsAndPods(group)
   return first && `the group ${group.id} is not empty: it has ${first.id}. Make a new plan`
 }
 
-export const removeGroup: Does<'remove-group'> = {
-  async look({ id }, world) {
-    const { marathon } = await leadingMarathon(world)
-    const current = await currentGroup(marathon, id, 'whole')
+export const removeGroupHandler: ActionHandler<'remove-group'> = {
+  async probe({ id }, ctx) {
+    const { marathon } = await findMarathonLeader(ctx)
+    const current = await fetchGroup(marathon, id, 'whole')
     if (!current) return 'in-place'
-    const unclear = whyNotEmpty(current)
+    const unclear = describeIfNotEmpty(current)
     return unclear ? { unclear } : 'absent'
   },
 
-  async perform({ id }, world) {
-    const { marathon } = await leadingMarathon(world)
-    const current = await currentGroup(marathon, id, 'whole')
+  async perform({ id }, ctx) {
+    const { marathon } = await findMarathonLeader(ctx)
+    const current = await fetchGroup(marathon, id, 'whole')
     // Check again, even if the operator resolved the step: Marathon would delete the apps with their group.
-    const reason = current && whyNotEmpty(current)
-    if (reason) throw new Failed(reason)
+    const reason = current && describeIfNotEmpty(current)
+    if (reason) throw new OperationError(reason)
     if (current) await deleteGroup(marathon, id)
     return `the group ${id} is deleted`
   },

@@ -1,22 +1,27 @@
 // Decides how groups change before and after their apps are deployed.
 import type { GroupChange, GroupChanges } from '../../../../runbooks/deploy-apps.ts'
-import { type AppsAndGroups, differingSettings } from '../../../clients/marathon/apps-in-groups.ts'
-import { groupOf, groupsAround, isTopLevel, isWithin } from '../../../clients/marathon/ids.ts'
-import type { LiveMarathon } from '../../../clients/marathon/live-settings.ts'
-import { type GroupSettings, hasRoles } from '../../../clients/marathon/rules/settings.ts'
+import { type AppsAndGroups, diffGroupSettings } from '../../../clients/marathon/apps-in-groups.ts'
+import { getAncestorGroupIds, getParentGroupId, isTopLevelId, isWithinGroup } from '../../../clients/marathon/ids.ts'
+import type { LiveMarathonState } from '../../../clients/marathon/live-settings.ts'
+import { type GroupSettings, supportsAppRoles } from '../../../clients/marathon/rules/settings.ts'
 import type { RestoreMode } from '../../../plan/types.ts'
 
 /** Returns the group changes. Existing groups change only within `scope`, and never in merge mode. */
-export function compareGroups(wanted: AppsAndGroups, live: LiveMarathon, how: RestoreMode, scope = '/'): GroupChanges {
+export function planGroupChanges(
+  wanted: AppsAndGroups,
+  live: LiveMarathonState,
+  how: RestoreMode,
+  scope = '/',
+): GroupChanges {
   const current = new Map(live.groups.map(group => [group.id, group]))
-  const needed = new Set(wanted.apps.flatMap(({ id }) => groupsAround(id)))
+  const needed = new Set(wanted.apps.flatMap(({ id }) => getAncestorGroupIds(id)))
   const stated = new Map(wanted.groups.filter(({ id }) => id !== '/').map(group => [group.id, group]))
   const mayChange = (id: string) =>
-    current.has(id) ? how !== 'merge' && isWithin(id, scope) : needed.has(id) || isWithin(id, scope)
+    current.has(id) ? how !== 'merge' && isWithinGroup(id, scope) : needed.has(id) || isWithinGroup(id, scope)
   const withOtherRoles = groupsWithOtherRoles(wanted, live)
   const [before, after]: [GroupChange[], GroupChange[]] = [[], []]
   for (const id of [...new Set([...needed, ...stated.keys()])].filter(mayChange).toSorted()) {
-    const hasRole = isTopLevel(id) && hasRoles(live.settings)
+    const hasRole = isTopLevelId(id) && supportsAppRoles(live.settings)
     const goal: GroupSettings = { ...stated.get(id), id, ...(hasRole ? {} : { enforceRole: undefined }) }
     const isNew = !current.has(id)
     const now = current.get(id) ?? { id, dependencies: [], enforceRole: hasRole && live.settings.newGroupsEnforceRole }
@@ -26,7 +31,7 @@ export function compareGroups(wanted: AppsAndGroups, live: LiveMarathon, how: Re
     if (meanwhile !== now.enforceRole || (isNew && !needed.has(id)))
       before.push({ id, isNew, ...(hasRole ? { enforceRole: meanwhile === true } : {}) })
     // Set dependencies last: combined with those of the old apps, they could form a cycle.
-    const fields = differingSettings(goal, { ...now, enforceRole: meanwhile })
+    const fields = diffGroupSettings(goal, { ...now, enforceRole: meanwhile })
     if (fields.length > 0)
       after.push({
         id,
@@ -36,14 +41,14 @@ export function compareGroups(wanted: AppsAndGroups, live: LiveMarathon, how: Re
       })
   }
   const isSurplus = (id: string) =>
-    how === 'mirror' && id !== '/' && isWithin(id, scope) && !stated.has(id) && !needed.has(id)
-  return { before, after, removed: [...current.keys()].filter(id => isSurplus(id) && !isSurplus(groupOf(id))) }
+    how === 'mirror' && id !== '/' && isWithinGroup(id, scope) && !stated.has(id) && !needed.has(id)
+  return { before, after, removed: [...current.keys()].filter(id => isSurplus(id) && !isSurplus(getParentGroupId(id))) }
 }
 
 /** Returns the top-level groups in which an app will get Marathon's own role. */
-function groupsWithOtherRoles({ apps }: AppsAndGroups, live: LiveMarathon): ReadonlySet<string> {
+function groupsWithOtherRoles({ apps }: AppsAndGroups, live: LiveMarathonState): ReadonlySet<string> {
   const { role } = live.settings
   const haveIt = new Set(live.apps.filter(({ definition }) => definition.role === role).map(({ id }) => id))
   const getIt = apps.filter(({ id, definition }) => definition.role === role && !haveIt.has(id))
-  return new Set(getIt.flatMap(({ id }) => groupsAround(id).slice(0, 1)).filter(top => top !== `/${role}`))
+  return new Set(getIt.flatMap(({ id }) => getAncestorGroupIds(id).slice(0, 1)).filter(top => top !== `/${role}`))
 }

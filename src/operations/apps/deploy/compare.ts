@@ -1,11 +1,11 @@
 // Compares the desired apps and pods with those in Marathon.
 
 import type { ComparedApp } from '../../../../runbooks/deploy-apps.ts'
-import { refused } from '../../../base/errors.ts'
+import { refusedError } from '../../../base/errors.ts'
 import type { AppOrPod } from '../../../clients/marathon/apps-in-groups.ts'
-import { differingFields, instancesOf, needsOf } from '../../../clients/marathon/definition.ts'
+import { diffDefinitionFields, getInstanceCount, listAppPrerequisites } from '../../../clients/marathon/definition.ts'
 import type { MarathonSettings } from '../../../clients/marathon/rules/settings.ts'
-import { versionOf } from './put-app.ts'
+import { getDefinitionVersion } from './put-app.ts'
 
 /**
  * Returns one comparison for each desired or existing app.
@@ -20,7 +20,7 @@ export function compareApps(
   const then = new Set(wanted.map(({ id }) => id))
   return [
     ...wanted.map(held => compare(held, now.get(held.id), settings)),
-    ...current.filter(({ id }) => !then.has(id)).map(surplus),
+    ...current.filter(({ id }) => !then.has(id)).map(toSurplus),
   ]
 }
 
@@ -33,28 +33,34 @@ function compare(
     kind,
     id,
     dependsOn,
-    instancesThen: instancesOf(kind, definition),
-    needs: needsOf(definition, settings, !now),
+    instancesThen: getInstanceCount(kind, definition),
+    needs: listAppPrerequisites(definition, settings, !now),
   }
   if (!now) return { ...app, is: 'missing', fields: [], version: null, instancesNow: 0 }
   if (now.kind !== kind)
-    throw refused(
+    throw refusedError(
       `${id} should be ${kind === 'app' ? 'an app' : 'a pod'}, but Marathon has ${now.kind === 'app' ? 'an app' : 'a pod'} with this id.`,
       `remove or rename the ${now.kind}, then make a new plan`,
     )
-  const fields = differingFields(kind, definition, now.definition, settings)
+  const fields = diffDefinitionFields(kind, definition, now.definition, settings)
   const is = fields.length === 0 ? 'same' : 'differs'
-  return { ...app, is, fields, version: versionOf(now.definition), instancesNow: instancesOf(kind, now.definition) }
+  return {
+    ...app,
+    is,
+    fields,
+    version: getDefinitionVersion(now.definition),
+    instancesNow: getInstanceCount(kind, now.definition),
+  }
 }
 
-const surplus = ({ kind, id, definition, dependsOn }: AppOrPod): ComparedApp => ({
+const toSurplus = ({ kind, id, definition, dependsOn }: AppOrPod): ComparedApp => ({
   kind,
   id,
   dependsOn,
   is: 'surplus',
   fields: [],
-  version: versionOf(definition),
+  version: getDefinitionVersion(definition),
   needs: [],
-  instancesNow: instancesOf(kind, definition),
+  instancesNow: getInstanceCount(kind, definition),
   instancesThen: 0,
 })

@@ -1,31 +1,31 @@
 // Checks that Marathon-LB sends traffic to one app, and no longer to the drained one.
 
-import { Failed } from '../../../base/errors.ts'
-import { listSome } from '../../../base/text/list-some.ts'
-import type { Service } from '../../../clients/http/service.ts'
-import { runningTasks } from '../../../clients/marathon/apps.ts'
+import { OperationError } from '../../../base/errors.ts'
+import { formatShortList } from '../../../base/text/list-some.ts'
+import type { HttpService } from '../../../clients/http/service.ts'
+import { fetchRunningTasks } from '../../../clients/marathon/apps.ts'
 import {
+  fetchHaproxyServers,
   type HaproxyServer,
-  haproxyServers,
   hasOldConnections,
-  isServerOf,
+  isHaproxyServerForTask,
 } from '../../../clients/marathon/load-balancer.ts'
-import { serviceOn, type World } from '../../../cluster/context/world.ts'
-import { leadingMarathon } from '../../../cluster/discovery/marathon.ts'
+import { type ClusterContext, createServiceClient } from '../../../cluster/context/world.ts'
+import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
 import { discoverAgents } from '../../../cluster/discovery/mesos-leader.ts'
-import type { Ask } from '../../../cluster/gates/checker.ts'
+import type { GateCheck } from '../../../cluster/gates/checker.ts'
 
-type Tasks = Awaited<ReturnType<typeof runningTasks>>
+type Tasks = Awaited<ReturnType<typeof fetchRunningTasks>>
 
-export const getsTraffic: Ask<'gets-traffic'> = async ({ app, instances, drained, balancers }, world) => {
-  const { marathon } = await leadingMarathon(world)
+export const getsTrafficCheck: GateCheck<'gets-traffic'> = async ({ app, instances, drained, balancers }, ctx) => {
+  const { marathon } = await findMarathonLeader(ctx)
   const [to, from, ...running] = await Promise.all([
-    runningTasks(marathon, app),
-    drained === null ? [] : runningTasks(marathon, drained),
-    ...balancers.map(id => runningTasks(marathon, id)),
+    fetchRunningTasks(marathon, app),
+    drained === null ? [] : fetchRunningTasks(marathon, drained),
+    ...balancers.map(id => fetchRunningTasks(marathon, id)),
   ])
   const asked = await Promise.all(
-    (await balancersOn(world, running.flat())).map(balancer => traffic(balancer, to, from)),
+    (await findBalancerServices(ctx, running.flat())).map(balancer => readTraffic(balancer, to, from)),
   )
   const serving = asked.filter(({ knows }) => knows)
   const wanted = `${instances} of ${app} get traffic${drained === null ? '' : `, nothing is left on ${drained}`}`
@@ -37,25 +37,25 @@ export const getsTraffic: Ask<'gets-traffic'> = async ({ app, instances, drained
     ...(drained !== null && hasOld ? [`${says} has connections from before its last change`] : []),
   ])
   if (trouble.length === 0) return { well: true, saw: wanted, wanted }
-  return { well: false, saw: listSome(trouble, '; '), wanted }
+  return { well: false, saw: formatShortList(trouble, '; '), wanted }
 }
 
 /**
  * Returns a client for each Marathon-LB task.
  * @throws Error if a task runs on an agent that Mesos does not list
  */
-async function balancersOn(world: World, tasks: Tasks): Promise<readonly Service[]> {
-  const agents = await discoverAgents(world)
+async function findBalancerServices(ctx: ClusterContext, tasks: Tasks): Promise<readonly HttpService[]> {
+  const agents = await discoverAgents(ctx)
   return tasks.map(({ agent, host }) => {
     const found = agents.find(({ id }) => id === agent)
-    if (!found) throw new Failed(`the agent of the Marathon-LB on ${host} is not registered`)
-    return serviceOn(world, found.name, 'balancer')
+    if (!found) throw new OperationError(`the agent of the Marathon-LB on ${host} is not registered`)
+    return createServiceClient(ctx, found.name, 'balancer')
   })
 }
 
-async function traffic(balancer: Service, to: Tasks, from: Tasks) {
-  const [servers, hasOld] = await Promise.all([haproxyServers(balancer), hasOldConnections(balancer)])
-  const of = (tasks: Tasks) => tasks.map(task => serversOf(servers, task)).filter(own => own.length > 0)
+async function readTraffic(balancer: HttpService, to: Tasks, from: Tasks) {
+  const [servers, hasOld] = await Promise.all([fetchHaproxyServers(balancer), hasOldConnections(balancer)])
+  const of = (tasks: Tasks) => tasks.map(task => findTaskServers(servers, task)).filter(own => own.length > 0)
   const old = of(from).flat()
   return {
     says: balancer.says,
@@ -68,5 +68,5 @@ async function traffic(balancer: Service, to: Tasks, from: Tasks) {
   }
 }
 
-const serversOf = (servers: readonly HaproxyServer[], { host, ports }: Tasks[number]): readonly HaproxyServer[] =>
-  servers.filter(server => ports.some(port => isServerOf(server, host, port)))
+const findTaskServers = (servers: readonly HaproxyServer[], { host, ports }: Tasks[number]): readonly HaproxyServer[] =>
+  servers.filter(server => ports.some(port => isHaproxyServerForTask(server, host, port)))

@@ -1,33 +1,37 @@
 // Removes one app or pod with its tasks, and waits for the removal to end.
 
-import { Failed } from '../../../base/errors.ts'
-import { currentDefinition, deploymentsOf, removeDefinition } from '../../../clients/marathon/apps.ts'
-import type { Does } from '../../../cluster/context/does.ts'
-import { leadingMarathon } from '../../../cluster/discovery/marathon.ts'
-import { followDeployments } from './follow-deployment.ts'
-import { changedMeanwhile, versionOf } from './put-app.ts'
-import { labelOf, replacesLabel } from './side-by-side.ts'
+import { OperationError } from '../../../base/errors.ts'
+import { fetchCurrentDefinition, findDeploymentsAffecting, removeDefinition } from '../../../clients/marathon/apps.ts'
+import type { ActionHandler } from '../../../cluster/context/does.ts'
+import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
+import { waitForAppDeployments } from './follow-deployment.ts'
+import { formatChangedSincePlan, getDefinitionVersion } from './put-app.ts'
+import { getAppLabel, replacedVersionLabel } from './side-by-side.ts'
 
-export const removeApp: Does<'remove-app'> = {
-  async look({ kind, id, was }, world) {
-    const { marathon } = await leadingMarathon(world)
-    const [current, underWay] = [await currentDefinition(marathon, kind, id), await deploymentsOf(marathon, kind, id)]
+export const removeAppHandler: ActionHandler<'remove-app'> = {
+  async probe({ kind, id, was }, ctx) {
+    const { marathon } = await findMarathonLeader(ctx)
+    const [current, underWay] = [
+      await fetchCurrentDefinition(marathon, kind, id),
+      await findDeploymentsAffecting(marathon, kind, id),
+    ]
     if (!current) return underWay.length > 0 ? 'under-way' : 'in-place'
-    const isExpected = was === null ? labelOf(current, replacesLabel) !== undefined : versionOf(current) === was
+    const isExpected =
+      was === null ? getAppLabel(current, replacedVersionLabel) !== undefined : getDefinitionVersion(current) === was
     if (isExpected) return 'absent'
-    return { unclear: changedMeanwhile(id, was, versionOf(current)) }
+    return { unclear: formatChangedSincePlan(id, was, getDefinitionVersion(current)) }
   },
 
-  async perform(action, world, context) {
+  async perform(action, ctx, stepContext) {
     const { kind, id } = action
-    const { marathon } = await leadingMarathon(world)
-    if (await currentDefinition(marathon, kind, id)) {
+    const { marathon } = await findMarathonLeader(ctx)
+    if (await fetchCurrentDefinition(marathon, kind, id)) {
       const deployment = await removeDefinition(marathon, kind, id)
-      context.say(`deployment ${deployment}`)
+      stepContext.log(`deployment ${deployment}`)
     }
-    await followDeployments(world, action, context)
-    if (await currentDefinition(marathon, kind, id))
-      throw new Failed(`${id} is still there after its removal was deployed`)
+    await waitForAppDeployments(ctx, action, stepContext)
+    if (await fetchCurrentDefinition(marathon, kind, id))
+      throw new OperationError(`${id} is still there after its removal was deployed`)
     return `${id} is deleted`
   },
 }

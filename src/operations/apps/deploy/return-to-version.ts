@@ -1,49 +1,53 @@
 // Rolls an app back to an earlier version that Marathon still has.
 
-import { Failed } from '../../../base/errors.ts'
+import { OperationError } from '../../../base/errors.ts'
 import {
-  currentDefinition,
-  definitionAt,
-  deploymentsOf,
+  fetchCurrentDefinition,
+  fetchDefinitionAtVersion,
+  findDeploymentsAffecting,
   rollBackDeployment,
-  setVersion,
+  setAppVersion,
 } from '../../../clients/marathon/apps.ts'
-import { differingFields } from '../../../clients/marathon/definition.ts'
-import type { Does } from '../../../cluster/context/does.ts'
-import type { World } from '../../../cluster/context/world.ts'
-import { leadingMarathon } from '../../../cluster/discovery/marathon.ts'
+import { diffDefinitionFields } from '../../../clients/marathon/definition.ts'
+import type { ActionHandler } from '../../../cluster/context/does.ts'
+import type { ClusterContext } from '../../../cluster/context/world.ts'
+import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
-import { followDeployments } from './follow-deployment.ts'
-import { versionOf } from './put-app.ts'
+import { waitForAppDeployments } from './follow-deployment.ts'
+import { getDefinitionVersion } from './put-app.ts'
 
-export const returnToVersion: Does<'return-to-version'> = {
-  async look(action, world) {
-    const { isThere, underWay } = await see(action, world)
+export const returnToVersionHandler: ActionHandler<'return-to-version'> = {
+  async probe(action, ctx) {
+    const { isThere, underWay } = await readState(action, ctx)
     if (!isThere) return 'absent'
     return underWay.length > 0 ? 'under-way' : 'in-place'
   },
 
-  async perform(action, world, context) {
+  async perform(action, ctx, stepContext) {
     const { id, version } = action
-    const { marathon, isThere, underWay } = await see(action, world)
+    const { marathon, isThere, underWay } = await readState(action, ctx)
     if (!isThere && underWay.length > 0) {
       // Roll back the abandoned deployment first: Marathon refuses a new one until it ends.
       for (const deployment of underWay) await rollBackDeployment(marathon, deployment)
-      await followDeployments(world, action, context)
+      await waitForAppDeployments(ctx, action, stepContext)
     }
-    if (!(await see(action, world)).isThere) context.say(`deployment ${await setVersion(marathon, id, version)}`)
-    await followDeployments(world, action, context)
-    if (!(await see(action, world)).isThere) throw new Failed(`${id} did not return to version ${version}`)
+    if (!(await readState(action, ctx)).isThere)
+      stepContext.log(`deployment ${await setAppVersion(marathon, id, version)}`)
+    await waitForAppDeployments(ctx, action, stepContext)
+    if (!(await readState(action, ctx)).isThere) throw new OperationError(`${id} did not return to version ${version}`)
     return `${id} is as in version ${version}`
   },
 }
 
-async function see({ id, version }: ActionOf<'return-to-version'>, world: World) {
-  const { marathon } = await leadingMarathon(world)
-  const [current, underWay] = [await currentDefinition(marathon, 'app', id), await deploymentsOf(marathon, 'app', id)]
-  if (!current) throw new Failed(`${id} is not there any more`)
+async function readState({ id, version }: ActionOf<'return-to-version'>, ctx: ClusterContext) {
+  const { marathon } = await findMarathonLeader(ctx)
+  const [current, underWay] = [
+    await fetchCurrentDefinition(marathon, 'app', id),
+    await findDeploymentsAffecting(marathon, 'app', id),
+  ]
+  if (!current) throw new OperationError(`${id} is not there any more`)
   const isThere =
-    versionOf(current) === version ||
-    differingFields('app', await definitionAt(marathon, id, version), current).length === 0
+    getDefinitionVersion(current) === version ||
+    diffDefinitionFields('app', await fetchDefinitionAtVersion(marathon, id, version), current).length === 0
   return { marathon, isThere, underWay }
 }

@@ -1,61 +1,62 @@
 // Starts the new version of an app beside the old one, as an app of its own.
 
-import { Failed } from '../../../base/errors.ts'
-import { currentDefinition, deploymentsOf, putDefinition } from '../../../clients/marathon/apps.ts'
-import { asMarathonShows, differingFields } from '../../../clients/marathon/definition.ts'
-import { settingsForApp } from '../../../clients/marathon/live-settings.ts'
-import type { Does } from '../../../cluster/context/does.ts'
-import type { World } from '../../../cluster/context/world.ts'
-import { leadingMarathon } from '../../../cluster/discovery/marathon.ts'
+import { OperationError } from '../../../base/errors.ts'
+import { fetchCurrentDefinition, findDeploymentsAffecting, putDefinition } from '../../../clients/marathon/apps.ts'
+import { diffDefinitionFields, normalizeDefinition } from '../../../clients/marathon/definition.ts'
+import { fetchSettingsForApp } from '../../../clients/marathon/live-settings.ts'
+import type { ActionHandler } from '../../../cluster/context/does.ts'
+import type { ClusterContext } from '../../../cluster/context/world.ts'
+import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
-import { followDeployments } from './follow-deployment.ts'
-import { changedMeanwhile, rolledBack, versionOf } from './put-app.ts'
-import { besideDefinition, startedAfter } from './side-by-side.ts'
-import { wantedApp } from './wanted.ts'
+import { waitForAppDeployments } from './follow-deployment.ts'
+import { formatChangedSincePlan, getDefinitionVersion, rollBackAndThrow } from './put-app.ts'
+import { buildNextVersionDefinition, withLaterStartLabel } from './side-by-side.ts'
+import { loadDesiredApp } from './wanted.ts'
 
-export const startBeside: Does<'start-beside'> = {
-  async look(action, world) {
+export const startBesideHandler: ActionHandler<'start-beside'> = {
+  async probe(action, ctx) {
     const { id, beside, was } = action
-    const { settings, old, current, wanted, underWay } = await see(action, world)
-    if (versionOf(old) !== was) return { unclear: changedMeanwhile(beside, was, versionOf(old)) }
+    const { settings, old, current, wanted, underWay } = await readState(action, ctx)
+    if (getDefinitionVersion(old) !== was)
+      return { unclear: formatChangedSincePlan(beside, was, getDefinitionVersion(old)) }
     if (!current) return underWay.length > 0 ? 'under-way' : 'absent'
-    const differs = differingFields('app', wanted, current, settings)
+    const differs = diffDefinitionFields('app', wanted, current, settings)
     if (differs.length > 0)
       return { unclear: `${id} is there already, and differs from the file: ${differs.join(', ')}` }
     return underWay.length > 0 ? 'under-way' : 'in-place'
   },
 
-  async perform(action, world, context) {
+  async perform(action, ctx, stepContext) {
     const { id, beside } = action
-    const { marathon, settings, old, current, wanted, underWay } = await see(action, world)
+    const { marathon, settings, old, current, wanted, underWay } = await readState(action, ctx)
     const own =
       !current && underWay.length === 0
-        ? await putDefinition(marathon, 'app', startedAfter(wanted, old, new Date()), undefined, settings)
+        ? await putDefinition(marathon, 'app', withLaterStartLabel(wanted, old, new Date()), undefined, settings)
         : undefined
-    if (own) context.say(`deployment ${own}`)
-    await followDeployments(world, action, context).catch(error => rolledBack(own, world, error))
-    const { current: now } = await see(action, world)
-    if (!now) throw new Failed(`${id} is not there: its deployment was rolled back`)
+    if (own) stepContext.log(`deployment ${own}`)
+    await waitForAppDeployments(ctx, action, stepContext).catch(error => rollBackAndThrow(own, ctx, error))
+    const { current: now } = await readState(action, ctx)
+    if (!now) throw new OperationError(`${id} is not there: its deployment was rolled back`)
     return `${id} runs beside ${beside}`
   },
 }
 
-async function see({ id, beside, instances, was, source }: ActionOf<'start-beside'>, world: World) {
-  const { marathon } = await leadingMarathon(world)
+async function readState({ id, beside, instances, was, source }: ActionOf<'start-beside'>, ctx: ClusterContext) {
+  const { marathon } = await findMarathonLeader(ctx)
   const [{ definition }, old, current, underWay, settings] = await Promise.all([
-    wantedApp(world, source, 'app', beside),
-    currentDefinition(marathon, 'app', beside),
-    currentDefinition(marathon, 'app', id),
-    deploymentsOf(marathon, 'app', id),
-    settingsForApp(marathon, id),
+    loadDesiredApp(ctx, source, 'app', beside),
+    fetchCurrentDefinition(marathon, 'app', beside),
+    fetchCurrentDefinition(marathon, 'app', id),
+    findDeploymentsAffecting(marathon, 'app', id),
+    fetchSettingsForApp(marathon, id),
   ])
-  if (!old) throw new Failed(`${beside} is not there any more`)
+  if (!old) throw new OperationError(`${beside} is not there any more`)
   return {
     marathon,
     settings,
     old,
     current,
     underWay,
-    wanted: besideDefinition(asMarathonShows('app', definition, settings), old, { id, instances, was }),
+    wanted: buildNextVersionDefinition(normalizeDefinition('app', definition, settings), old, { id, instances, was }),
   }
 }

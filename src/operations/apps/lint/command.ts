@@ -1,22 +1,28 @@
 // Runs `apps lint`.
 
 import { realpath, stat } from 'node:fs/promises'
-import { DcosctlError, wrongUsage } from '../../../base/errors.ts'
-import { writeWhole } from '../../../base/files/whole-file.ts'
-import { isAtLeast, type Severity } from '../../../base/severity.ts'
-import { closest } from '../../../cli/did-you-mean.ts'
+import { DcosctlError, usageError } from '../../../base/errors.ts'
+import { writeFileAtomically } from '../../../base/files/whole-file.ts'
+import { isSeverityAtLeast, type Severity } from '../../../base/severity.ts'
+import { findClosestWord } from '../../../cli/did-you-mean.ts'
 import type { ConfigFlag } from '../../../cluster/context/open-store.ts'
-import type { World } from '../../../cluster/context/world.ts'
-import { withWorld } from '../../../cluster/open.ts'
-import { noDefinitions } from '../app-sources.ts'
-import { applyFixes } from './fix.ts'
-import { type Linted, type LintFinding, lint, lintBroken } from './lint.ts'
-import type { Explained, LiveCluster } from './rule.ts'
-import { explained } from './rules/index.ts'
-import { marathonRules } from './rules/marathon.ts'
-import { liveCluster, readExceptions, readSources, runningSource, type SourceFile } from './sources.ts'
+import type { ClusterContext } from '../../../cluster/context/world.ts'
+import { withCluster } from '../../../cluster/open.ts'
+import { noDefinitionsError } from '../app-sources.ts'
+import { applyLintFixes } from './fix.ts'
+import { type LintFinding, type LintResult, lintDefinitions, reportUnparsableFile } from './lint.ts'
+import type { LintRuleInfo, LiveCluster } from './rule.ts'
+import { allLintRules } from './rules/index.ts'
+import { marathonValidationRules } from './rules/marathon.ts'
+import {
+  fetchLiveCluster,
+  type LintSourceFile,
+  readLintExceptions,
+  readLintSources,
+  runningAppToLintSource,
+} from './sources.ts'
 
-type Result = Pick<Linted, 'findings' | 'workloads'>
+type Result = Pick<LintResult, 'findings' | 'workloads'>
 
 const merge = (all: readonly Result[]): Result => ({
   findings: all.flatMap(({ findings }) => findings),
@@ -34,61 +40,67 @@ interface Options {
  * Lints all definitions in the given files and folders.
  * @throws DcosctlError USAGE if a file can't be read, or none has a definition
  */
-export async function lintFiles(
+export async function lintAppFiles(
   paths: readonly string[],
   { exceptions, fix = false, cluster }: Options = {},
 ): Promise<Result> {
   if (paths.length === 0)
-    throw wrongUsage(
+    throw usageError(
       'Name a file or a folder.',
       'dcosctl apps lint FILE',
       'or check what runs:  dcosctl apps lint --live',
     )
   const results: Result[] = []
-  for await (const source of readSources(paths, await readExceptions(exceptions))) {
-    if ('says' in source) results.push(lintBroken(source))
-    else results.push(lint(fix ? await corrected(source) : source, source.exceptions, cluster))
+  for await (const source of readLintSources(paths, await readLintExceptions(exceptions))) {
+    if ('says' in source) results.push(reportUnparsableFile(source))
+    else results.push(lintDefinitions(fix ? await fixFile(source) : source, source.exceptions, cluster))
   }
   const result = merge(results)
   if (result.workloads > 0 || result.findings.length > 0) return result
-  throw noDefinitions(paths)
+  throw noDefinitionsError(paths)
 }
 
 /**
  * Applies the automatic fixes to the file on disk.
  * @throws DcosctlError USAGE if it is a pipe
  */
-async function corrected(source: SourceFile): Promise<SourceFile> {
-  const { fixes } = lint(source, source.exceptions)
-  const fixed = fixes.length > 0 ? applyFixes(source, fixes) : undefined
+async function fixFile(source: LintSourceFile): Promise<LintSourceFile> {
+  const { fixes } = lintDefinitions(source, source.exceptions)
+  const fixed = fixes.length > 0 ? applyLintFixes(source, fixes) : undefined
   if (!fixed) return source
   const file = await realpath(source.file)
   const its = await stat(file)
-  if (!its.isFile()) throw wrongUsage(`${source.file} is not a file, so --fix can't correct it.`)
-  await writeWhole(file, fixed.text, its.mode & 0o777)
+  if (!its.isFile()) throw usageError(`${source.file} is not a file, so --fix can't correct it.`)
+  await writeFileAtomically(file, fixed.text, its.mode & 0o777)
   return { ...source, ...fixed }
 }
 
 /** Lints the files against the cluster's agents, or all running apps if no files are given. */
-export const lintLive = (flags: ConfigFlag & Pick<Options, 'exceptions'>, paths: readonly string[]): Promise<Result> =>
-  withWorld(flags, world => lintInCluster(world, paths, flags))
+export const openClusterAndLint = (
+  flags: ConfigFlag & Pick<Options, 'exceptions'>,
+  paths: readonly string[],
+): Promise<Result> => withCluster(flags, ctx => lintAgainstCluster(ctx, paths, flags))
 
-export async function lintInCluster(
-  world: World,
+export async function lintAgainstCluster(
+  ctx: ClusterContext,
   paths: readonly string[],
   { exceptions }: Pick<Options, 'exceptions'> = {},
 ): Promise<Result> {
-  const allowed = await readExceptions(exceptions)
-  const cluster = await liveCluster(world)
-  if (paths.length > 0) return lintFiles(paths, { exceptions, cluster })
+  const allowed = await readLintExceptions(exceptions)
+  const cluster = await fetchLiveCluster(ctx)
+  if (paths.length > 0) return lintAppFiles(paths, { exceptions, cluster })
   // Apps that already run together can't conflict, so lint each one alone.
-  return merge(cluster.apps.map(app => lint(runningSource(app), allowed, { ...cluster, apps: [app], groups: [] })))
+  return merge(
+    cluster.apps.map(app =>
+      lintDefinitions(runningAppToLintSource(app), allowed, { ...cluster, apps: [app], groups: [] }),
+    ),
+  )
 }
 
-export function ruleBroken(findings: readonly LintFinding[], least: Severity): DcosctlError | undefined {
+export function lintFindingsError(findings: readonly LintFinding[], least: Severity): DcosctlError | undefined {
   // Treat `depends-on-cluster` as a note: a valid definition must not fail in a CI that can't reach its cluster.
   const grave = findings.filter(({ rule, severity }) =>
-    isAtLeast(rule === marathonRules.cluster.id ? 'note' : severity, least),
+    isSeverityAtLeast(rule === marathonValidationRules.cluster.id ? 'note' : severity, least),
   )
   if (grave.length === 0) return undefined
   const count = grave.length === 1 ? 'is 1 finding' : `are ${grave.length} findings`
@@ -98,16 +110,16 @@ export function ruleBroken(findings: readonly LintFinding[], least: Severity): D
 }
 
 /** @throws DcosctlError USAGE if there is no such rule */
-export function explainRule(id: string): Explained {
-  const found = explained.find(rule => rule.id === id)
+export function explainLintRule(id: string): LintRuleInfo {
+  const found = allLintRules.find(rule => rule.id === id)
   if (found) return { id: found.id, severity: found.severity, why: found.why }
-  const meant = closest(
+  const meant = findClosestWord(
     id,
-    explained.map(rule => rule.id),
+    allLintRules.map(rule => rule.id),
   )
-  throw wrongUsage(
+  throw usageError(
     `There is no rule ${id}.`,
     ...(meant === undefined ? [] : [`did you mean this?  dcosctl apps lint --explain ${meant}`]),
-    `one of: ${explained.map(rule => rule.id).join(', ')}`,
+    `one of: ${allLintRules.map(rule => rule.id).join(', ')}`,
   )
 }

@@ -1,25 +1,28 @@
 // Decides which agents satisfy a constraint.
-import type { AgentOffers } from '../../../clients/mesos/agent-offers.ts'
-import { matching, tookTooLong } from './matching.ts'
-import { isTemplate } from './rule.ts'
-import type { Constraint } from './workload.ts'
+import type { AgentCapacity } from '../../../clients/mesos/agent-offers.ts'
+import { hasPatternTimedOut, matchWithTimeout } from './matching.ts'
+import { hasTemplatePlaceholder } from './rule.ts'
+import type { PlacementConstraint } from './workload.ts'
 
 /** A constraint without its location in the definition. */
-export type PlainConstraint = Omit<Constraint, 'at'>
+export type PlainConstraint = Omit<PlacementConstraint, 'at'>
 
 /**
  * Returns a predicate that tells whether one instance may run on an agent. A regex that takes too long matches no
  * agent.
  */
-export function allowing(constraint: PlainConstraint, agents: readonly AgentOffers[]): (agent: AgentOffers) => boolean {
+export function createConstraintFilter(
+  constraint: PlainConstraint,
+  agents: readonly AgentCapacity[],
+): (agent: AgentCapacity) => boolean {
   const { field, operator, value } = constraint
-  if (!isKnown(field) || [field, operator, value ?? ''].some(isTemplate)) return () => true
-  const has = (agent: AgentOffers) => valueOn(agent, field)
+  if (!isKnownField(field) || [field, operator, value ?? ''].some(hasTemplatePlaceholder)) return () => true
+  const has = (agent: AgentCapacity) => getAgentFieldValue(agent, field)
   switch (operator.toUpperCase()) {
     case 'LIKE':
     case 'UNLIKE': {
-      const matches = matchesOn(constraint, agents)
-      const isPossible = !isTooSlow(constraint, agents)
+      const matches = findMatchingValues(constraint, agents)
+      const isPossible = !isConstraintTooSlow(constraint, agents)
       if (matches === undefined) return () => isPossible
       const like = operator.toUpperCase() === 'LIKE'
       return agent => matches.has(has(agent)) === like
@@ -34,22 +37,22 @@ export function allowing(constraint: PlainConstraint, agents: readonly AgentOffe
 }
 
 /** False for `@` fields other than `@hostname`: Mesos doesn't list regions and zones among the attributes. */
-const isKnown = (field: string): boolean => !field.startsWith('@') || field === '@hostname'
+const isKnownField = (field: string): boolean => !field.startsWith('@') || field === '@hostname'
 
-export const valueOn = (agent: AgentOffers, field: string): string | undefined =>
+export const getAgentFieldValue = (agent: AgentCapacity, field: string): string | undefined =>
   ['hostname', '@hostname'].includes(field) ? agent.hostname : agent.attributes[field]
 
 /** Returns the agents' values that match the regex, or undefined if matching took too long. */
-function matchesOn(
+function findMatchingValues(
   { field, value }: PlainConstraint,
-  agents: readonly AgentOffers[],
+  agents: readonly AgentCapacity[],
 ): ReadonlySet<string | undefined> | undefined {
-  const names = agents.flatMap(agent => valueOn(agent, field) ?? [])
-  const pattern = patternOf(value)
-  return pattern ? matching(pattern, names, agents) : new Set(names)
+  const names = agents.flatMap(agent => getAgentFieldValue(agent, field) ?? [])
+  const pattern = compilePattern(value)
+  return pattern ? matchWithTimeout(pattern, names, agents) : new Set(names)
 }
 
-const patternOf = (value: string | undefined): RegExp | undefined => {
+const compilePattern = (value: string | undefined): RegExp | undefined => {
   if (value === undefined) return undefined
   try {
     return new RegExp(`^(?:${value})$`)
@@ -58,17 +61,17 @@ const patternOf = (value: string | undefined): RegExp | undefined => {
   }
 }
 
-export function isTooSlow({ operator, value }: PlainConstraint, agents: readonly AgentOffers[]): boolean {
-  const pattern = /LIKE$/i.test(operator) ? patternOf(value) : undefined
-  return pattern !== undefined && tookTooLong(pattern, agents)
+export function isConstraintTooSlow({ operator, value }: PlainConstraint, agents: readonly AgentCapacity[]): boolean {
+  const pattern = /LIKE$/i.test(operator) ? compilePattern(value) : undefined
+  return pattern !== undefined && hasPatternTimedOut(pattern, agents)
 }
 
 /**
  * Returns how many distinct values of the constraint's field the instances need. GROUP_BY fills no group twice until it
  * has seen as many groups as it names (mesosphere/marathon Constraints.scala).
  */
-export function valuesNeeded({ field, operator, value }: Constraint, instances: number): number {
-  if (!isKnown(field)) return 0
+export function countDistinctValuesNeeded({ field, operator, value }: PlacementConstraint, instances: number): number {
+  if (!isKnownField(field)) return 0
   const number = Number.parseInt(value ?? '', 10)
   switch (operator.toUpperCase()) {
     case 'UNIQUE':

@@ -1,15 +1,15 @@
 // Parses the file of exceptions to the lint rules. Each exception needs a reason.
 
 import { z } from 'zod'
-import { wrongUsage } from '../../../base/errors.ts'
-import { isWithin } from '../../../clients/marathon/ids.ts'
-import { locatedText } from '../../../formats/located-text.ts'
-import { rules } from './rules/index.ts'
+import { usageError } from '../../../base/errors.ts'
+import { isWithinGroup } from '../../../clients/marathon/ids.ts'
+import { parseYamlWithLocations } from '../../../formats/located-text.ts'
+import { definitionLintRules } from './rules/index.ts'
 
-const schema = z.strictObject({
+const exceptionsSchema = z.strictObject({
   exceptions: z.array(
     z.strictObject({
-      rule: z.enum(rules.map(({ id }) => id)),
+      rule: z.enum(definitionLintRules.map(({ id }) => id)),
       /** The id of an app, or of a group to cover everything in it. */
       app: z.string().startsWith('/'),
       reason: z.string().trim().min(1),
@@ -17,13 +17,13 @@ const schema = z.strictObject({
   ),
 })
 
-export interface Exceptions {
+export interface LintExceptions {
   allow(rule: string, app: string): boolean
 }
 
-export const noExceptions: Exceptions = { allow: () => false }
+export const noLintExceptions: LintExceptions = { allow: () => false }
 
-export const either = (one: Exceptions, other: Exceptions): Exceptions => ({
+export const mergeLintExceptions = (one: LintExceptions, other: LintExceptions): LintExceptions => ({
   allow: (rule, app) => one.allow(rule, app) || other.allow(rule, app),
 })
 
@@ -31,18 +31,19 @@ export const either = (one: Exceptions, other: Exceptions): Exceptions => ({
  * Parses an exceptions file.
  * @throws DcosctlError USAGE with the line of the first mistake
  */
-export function parseExceptions(text: string, path: string): Exceptions {
-  const located = locatedText(text)
+export function parseLintExceptions(text: string, path: string): LintExceptions {
+  const located = parseYamlWithLocations(text)
   const refuse = (line: number, says: string) =>
-    wrongUsage(`${path} can't be used, line ${line}: ${says}`, `edit ${path}, then try again`)
+    usageError(`${path} can't be used, line ${line}: ${says}`, `edit ${path}, then try again`)
   if ('mistakes' in located) throw refuse(located.mistakes[0]?.line ?? 1, located.mistakes[0]?.says ?? 'it is empty')
-  const parsed = schema.safeParse(located.value)
+  const parsed = exceptionsSchema.safeParse(located.value)
   if (!parsed.success) {
     const [issue] = parsed.error.issues
     throw refuse(located.lineOf(issue?.path ?? []), issue?.message ?? 'its structure is not as expected')
   }
   const { exceptions } = parsed.data
   return {
-    allow: (rule, app) => exceptions.some(each => each.rule === rule && isWithin(app, each.app.replace(/\/$/, ''))),
+    allow: (rule, app) =>
+      exceptions.some(each => each.rule === rule && isWithinGroup(app, each.app.replace(/\/$/, ''))),
   }
 }

@@ -1,10 +1,10 @@
 // Applies lint fixes to a file's text, replacing only names and values. Whitespace and comments stay.
 import { isDeepStrictEqual } from 'node:util'
-import type { Path } from '../../../formats/located-text.ts'
+import type { ValuePath } from '../../../formats/located-text.ts'
 import { type DefinitionFile, parseDefinitions } from '../files.ts'
 
-export interface Fix {
-  readonly path: Path
+export interface LintFix {
+  readonly path: ValuePath
   /** A new name for the field. */
   readonly name?: string
   readonly value?: unknown
@@ -13,9 +13,9 @@ export interface Fix {
 }
 
 /** Returns the fixed file, or undefined if a fix would change anything else, as happens with YAML anchors. */
-export function applyFixes(source: DefinitionFile, fixes: readonly Fix[]): DefinitionFile | undefined {
+export function applyLintFixes(source: DefinitionFile, fixes: readonly LintFix[]): DefinitionFile | undefined {
   const { file, text } = source
-  const known = fixes.map(fix => (fix.quoted ? { ...fix, value: writtenAt(source, fix.path) } : fix))
+  const known = fixes.map(fix => (fix.quoted ? { ...fix, value: getLiteralAt(source, fix.path) } : fix))
   const edits = known.flatMap(({ path, name, value }) => {
     const [named, valued] = [source.nameRangeOf(path), source.rangeOf(path)]
     return [
@@ -31,23 +31,23 @@ export function applyFixes(source: DefinitionFile, fixes: readonly Fix[]): Defin
   }
   const corrected = [...parts, text.slice(at)].join('')
   const located = parseDefinitions(file, corrected)
-  if ('mistakes' in located || !isDeepStrictEqual(plain(located.value), withFixes(source.value, known)))
+  if ('mistakes' in located || !isDeepStrictEqual(deepCopy(located.value), withFixes(source.value, known)))
     return undefined
   return { file, text: corrected, ...located }
 }
 
 /** Returns the source text of a number or boolean; undefined for anything else, such as an anchor. */
-function writtenAt({ text, rangeOf }: DefinitionFile, path: Path): string | undefined {
+function getLiteralAt({ text, rangeOf }: DefinitionFile, path: ValuePath): string | undefined {
   const written = text.slice(...(rangeOf(path) ?? [0, 0]))
   return /^[\w.+-]+$/.test(written) ? written : undefined
 }
 
 /** Copies a value so that no parts are shared, as they are with YAML anchors. */
-const plain = (value: unknown): unknown => JSON.parse(JSON.stringify(value))
+const deepCopy = (value: unknown): unknown => JSON.parse(JSON.stringify(value))
 
-function withFixes(value: unknown, fixes: readonly Fix[]): unknown {
-  const all = plain(value)
-  const above = (path: Path) =>
+function withFixes(value: unknown, fixes: readonly LintFix[]): unknown {
+  const all = deepCopy(value)
+  const above = (path: ValuePath) =>
     Object(path.slice(0, -1).reduce<unknown>((spot, key) => Reflect.get(Object(spot), key), all))
   for (const fix of fixes) if (fix.value !== undefined) Reflect.set(above(fix.path), fix.path.at(-1) ?? '', fix.value)
   // Rename fields last, because the paths of the values use the old names.

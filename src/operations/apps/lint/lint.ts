@@ -1,18 +1,18 @@
 // Checks app definitions against the rules.
 
-import { wrongUsage } from '../../../base/errors.ts'
+import { usageError } from '../../../base/errors.ts'
 import type { Severity } from '../../../base/severity.ts'
-import { LocatedValue } from '../../../clients/marathon/located-value.ts'
-import { type LocatedText, sayPath } from '../../../formats/located-text.ts'
-import { groupBodiesIn } from '../definitions.ts'
-import type { BrokenFile } from '../files.ts'
-import type { Exceptions } from './exceptions.ts'
-import type { Fix } from './fix.ts'
-import { objectionsIn } from './objections.ts'
-import type { Explained, LiveCluster, RuleProblem } from './rule.ts'
-import { brokenFile, riskRules } from './rules/index.ts'
-import { problemOf } from './rules/marathon.ts'
-import { workloadsIn } from './workload.ts'
+import { DefinitionNode } from '../../../clients/marathon/located-value.ts'
+import { formatValuePath, type LocatedDocument } from '../../../formats/located-text.ts'
+import { findGroupDefinitions } from '../definitions.ts'
+import type { UnparsableFile } from '../files.ts'
+import type { LintExceptions } from './exceptions.ts'
+import type { LintFix } from './fix.ts'
+import { findMarathonObjections } from './objections.ts'
+import type { LintProblem, LintRuleInfo, LiveCluster } from './rule.ts'
+import { brokenFileRule, riskLintRules } from './rules/index.ts'
+import { objectionToProblem } from './rules/marathon.ts'
+import { findWorkloads } from './workload.ts'
 
 /** One finding, as `--json` prints it. Scripts rely on the field names. */
 export interface LintFinding {
@@ -27,25 +27,25 @@ export interface LintFinding {
 }
 
 /** The input to lint: a file, or a definition from the running cluster. */
-export interface LintSource extends LocatedText {
+export interface LintSource extends LocatedDocument {
   readonly file: string
 }
 
-export interface Linted {
+export interface LintResult {
   readonly findings: readonly LintFinding[]
   /** Automatic fixes. They never change how an app runs. */
-  readonly fixes: readonly Fix[]
+  readonly fixes: readonly LintFix[]
   readonly workloads: number
 }
 
 /** The JSON for more findings would exceed the maximum string length. */
-const mostFindings = 1_000_000
+const maxFindings = 1_000_000
 
-export const lintBroken = ({ file, line, says }: BrokenFile): Linted => ({
+export const reportUnparsableFile = ({ file, line, says }: UnparsableFile): LintResult => ({
   findings: [
     {
-      rule: brokenFile.id,
-      severity: brokenFile.severity,
+      rule: brokenFileRule.id,
+      severity: brokenFileRule.severity,
       app: '',
       file,
       line,
@@ -62,14 +62,14 @@ export const lintBroken = ({ file, line, says }: BrokenFile): Linted => ({
  * Checks one source against all rules.
  * @throws DcosctlError USAGE if there are too many findings
  */
-export function lint(source: LintSource, exceptions: Exceptions, cluster?: LiveCluster): Linted {
-  const file = new LocatedValue(source.value)
-  const workloads = workloadsIn(file)
-  const [findings, fixes]: [LintFinding[], Fix[]] = [[], []]
+export function lintDefinitions(source: LintSource, exceptions: LintExceptions, cluster?: LiveCluster): LintResult {
+  const file = new DefinitionNode(source.value)
+  const workloads = findWorkloads(file)
+  const [findings, fixes]: [LintFinding[], LintFix[]] = [[], []]
   const add = (
     app: string,
-    { id: rule, severity }: Explained,
-    { at, message, suggestion, fixes: its = [] }: RuleProblem,
+    { id: rule, severity }: LintRuleInfo,
+    { at, message, suggestion, fixes: its = [] }: LintProblem,
   ) => {
     if (exceptions.allow(rule, app)) return
     findings.push({
@@ -78,23 +78,24 @@ export function lint(source: LintSource, exceptions: Exceptions, cluster?: LiveC
       app,
       file: source.file,
       line: source.lineOf(at.path),
-      path: sayPath(at.path),
+      path: formatValuePath(at.path),
       message,
       suggestion,
     })
     fixes.push(...its)
-    if (findings.length > mostFindings)
-      throw wrongUsage(`${source.file} has more than a million findings.`, 'check fewer apps at a time')
+    if (findings.length > maxFindings)
+      throw usageError(`${source.file} has more than a million findings.`, 'check fewer apps at a time')
   }
-  for (const objection of objectionsIn(file, cluster)) {
-    const found = problemOf(objection, cluster)
+  for (const objection of findMarathonObjections(file, cluster)) {
+    const found = objectionToProblem(objection, cluster)
     if (found) add(objection.of.id, ...found)
   }
   for (const workload of workloads)
-    for (const rule of riskRules) for (const problem of rule.find(workload, cluster)) add(workload.id, rule, problem)
+    for (const rule of riskLintRules)
+      for (const problem of rule.find(workload, cluster)) add(workload.id, rule, problem)
   return {
     findings: findings.toSorted((a, b) => a.line - b.line),
     fixes,
-    workloads: workloads.length || groupBodiesIn(file).length,
+    workloads: workloads.length || findGroupDefinitions(file).length,
   }
 }

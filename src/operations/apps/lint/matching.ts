@@ -1,42 +1,46 @@
 // Matches names against an app's regular expression, with a timeout against catastrophic backtracking.
 import { createContext, Script } from 'node:vm'
-import { hasCode } from '../../../base/errors.ts'
-import type { AgentOffers } from '../../../clients/mesos/agent-offers.ts'
+import { hasErrorCode } from '../../../base/errors.ts'
+import type { AgentCapacity } from '../../../clients/mesos/agent-offers.ts'
 
-const longestMs = 300
+const matchTimeoutMs = 300
 /** After this many expressions have timed out, no more are tried. */
-const mostSlow = 5
+const maxSlowPatterns = 5
 
-interface Question {
+interface MatchJob {
   pattern: RegExp
   names: Iterable<string>
   found: Set<string>
 }
 
 // The match runs in its own VM context, because only that can be interrupted.
-const question: Question = { pattern: /^/, names: [], found: new Set() }
-const context = createContext(question)
+const job: MatchJob = { pattern: /^/, names: [], found: new Set() }
+const context = createContext(job)
 const script = new Script('for (const name of names) if (pattern.test(name)) found.add(name)')
 
-type Agents = readonly AgentOffers[]
+type Agents = readonly AgentCapacity[]
 
-const slowOn = new WeakMap<Agents, Set<string>>()
+const slowPatternsByAgents = new WeakMap<Agents, Set<string>>()
 
-export const tookTooLong = (pattern: RegExp, agents: Agents): boolean =>
-  slowOn.get(agents)?.has(pattern.source) ?? false
+export const hasPatternTimedOut = (pattern: RegExp, agents: Agents): boolean =>
+  slowPatternsByAgents.get(agents)?.has(pattern.source) ?? false
 
 /** Returns the matching names, or undefined if this pattern timed out or too many others did. */
-export function matching(pattern: RegExp, names: readonly string[], agents: Agents): ReadonlySet<string> | undefined {
-  const slow = slowOn.get(agents) ?? new Set()
-  if (slow.has(pattern.source) || slow.size >= mostSlow) return undefined
+export function matchWithTimeout(
+  pattern: RegExp,
+  names: readonly string[],
+  agents: Agents,
+): ReadonlySet<string> | undefined {
+  const slow = slowPatternsByAgents.get(agents) ?? new Set()
+  if (slow.has(pattern.source) || slow.size >= maxSlowPatterns) return undefined
   const found = new Set<string>()
-  Object.assign(question, { pattern, names: new Set(names), found })
+  Object.assign(job, { pattern, names: new Set(names), found })
   try {
-    script.runInContext(context, { timeout: longestMs })
+    script.runInContext(context, { timeout: matchTimeoutMs })
     return found
   } catch (thrown) {
-    if (!hasCode(thrown, 'ERR_SCRIPT_EXECUTION_TIMEOUT')) throw thrown
-    slowOn.set(agents, slow.add(pattern.source))
+    if (!hasErrorCode(thrown, 'ERR_SCRIPT_EXECUTION_TIMEOUT')) throw thrown
+    slowPatternsByAgents.set(agents, slow.add(pattern.source))
     return undefined
   }
 }

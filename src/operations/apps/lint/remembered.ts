@@ -1,11 +1,11 @@
 // Caches agent lookups, because thousands of apps make the same few queries.
-import type { AgentOffers } from '../../../clients/mesos/agent-offers.ts'
+import type { AgentCapacity } from '../../../clients/mesos/agent-offers.ts'
 
-type Agents = readonly AgentOffers[]
+type Agents = readonly AgentCapacity[]
 
 /** Memoizes `find`. The cache is cleared once its lists together exceed `maxItems` items. */
-export function remembered<Question, Item>(
-  most: number,
+export function memoizeByAgents<Question, Item>(
+  maxItems: number,
   find: (question: Question, agents: Agents) => readonly Item[],
 ) {
   const known = new WeakMap<Agents, { lists: Map<string, readonly Item[]>; items: number }>()
@@ -17,7 +17,7 @@ export function remembered<Question, Item>(
     if (before) return before
     const found = find(question, agents)
     its.items += found.length
-    if (its.items > most) {
+    if (its.items > maxItems) {
       its.lists.clear()
       its.items = found.length
     }

@@ -2,28 +2,28 @@
 import { isAbsolute } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Severity } from '../../../base/severity.ts'
-import { counted } from '../../../base/text/list-some.ts'
-import { paint } from '../../../base/text/terminal.ts'
-import { table } from '../../../cli/table.ts'
+import { formatCount } from '../../../base/text/list-some.ts'
+import { colourize } from '../../../base/text/terminal.ts'
+import { formatTable } from '../../../cli/table.ts'
 import type { LintFinding } from './lint.ts'
-import { explained } from './rules/index.ts'
+import { allLintRules } from './rules/index.ts'
 
 /** True for definitions from the running cluster, which have no line numbers. */
 const isLive = (file: string): boolean => file === 'live'
 
 /** The most findings to print on a terminal; `--json` has all of them. */
-const mostShown = 1000
+const maxShown = 1000
 
-export function lintText(findings: readonly LintFinding[], workloads: number, colours: boolean): string {
-  const byPlace = Map.groupBy(findings.slice(0, mostShown), ({ file, app }) =>
+export function formatLintReport(findings: readonly LintFinding[], workloads: number, colours: boolean): string {
+  const byPlace = Map.groupBy(findings.slice(0, maxShown), ({ file, app }) =>
     isLive(file) ? app : `${file}  ${app}`.trimEnd(),
   )
   const parts = [...byPlace].map(
-    ([place, found]) => `${paint.bold(place, colours)}\n${findingsTable(found, colours)}\n`,
+    ([place, found]) => `${colourize.bold(place, colours)}\n${findingsTable(found, colours)}\n`,
   )
-  const rest = findings.length - mostShown
+  const rest = findings.length - maxShown
   const more = rest > 0 ? [`${rest} more findings are only shown by --json.\n`] : []
-  return [...parts, ...more, summary(findings, workloads)].join('\n')
+  return [...parts, ...more, formatSummary(findings, workloads)].join('\n')
 }
 
 function findingsTable(found: readonly LintFinding[], colours: boolean): string {
@@ -32,7 +32,7 @@ function findingsTable(found: readonly LintFinding[], colours: boolean): string 
   const rows = found.flatMap(({ file, line, path, severity, message, suggestion, rule }) => {
     const needsPath = path !== '' && (isLive(file) || (onLine.get(line)?.length ?? 0) > 1)
     return [
-      [String(line), severity === 'error' ? paint.red(severity, colours) : severity, `${message} (${rule})`],
+      [String(line), severity === 'error' ? colourize.red(severity, colours) : severity, `${message} (${rule})`],
       ...(needsPath ? [['', '', `at ${path}`]] : []),
       ['', '', `→ ${suggestion}`],
     ]
@@ -40,24 +40,26 @@ function findingsTable(found: readonly LintFinding[], colours: boolean): string 
   const head = ['line', 'severity', 'what is wrong, and what to do']
   const from = found.some(({ file }) => isLive(file)) ? 1 : 0
   const shown = rows.map(row => row.slice(from))
-  return table(head.slice(from), shown, [4, 8].slice(from), colours)
+  return formatTable(head.slice(from), shown, [4, 8].slice(from), colours)
 }
 
-function summary(findings: readonly LintFinding[], workloads: number): string {
+function formatSummary(findings: readonly LintFinding[], workloads: number): string {
   const count = (severity: Severity) => findings.filter(finding => finding.severity === severity).length
-  const found = (['error', 'warning', 'note'] as const).map(severity => counted(count(severity), severity)).join(', ')
+  const found = (['error', 'warning', 'note'] as const)
+    .map(severity => formatCount(count(severity), severity))
+    .join(', ')
   const why = findings.length === 0 ? '' : '\nWhy a rule matters:  dcosctl apps lint --explain RULE'
-  return `${counted(workloads, 'definition')} checked: ${found}${why}`
+  return `${formatCount(workloads, 'definition')} checked: ${found}${why}`
 }
 
-const uriOf = (file: string): string =>
+const toUri = (file: string): string =>
   isAbsolute(file) ? pathToFileURL(file).href : file.split('/').map(encodeURIComponent).join('/')
 
 /** Escapes text that SARIF would read as a link (SARIF 2.1.0, 3.11.6 "Messages with embedded links"). */
-const withoutLinks = (text: string): string => text.replaceAll('](', '\\](')
+const escapeLinks = (text: string): string => text.replaceAll('](', '\\](')
 
 /** Returns the findings in SARIF format: https://docs.oasis-open.org/sarif/sarif/v2.1.0 */
-export const sarif = (findings: readonly LintFinding[], version: string): object => ({
+export const toSarifReport = (findings: readonly LintFinding[], version: string): object => ({
   $schema: 'https://json.schemastore.org/sarif-2.1.0.json',
   version: '2.1.0',
   runs: [
@@ -66,7 +68,7 @@ export const sarif = (findings: readonly LintFinding[], version: string): object
         driver: {
           name: 'dcosctl apps lint',
           version,
-          rules: explained.map(({ id, severity, why }) => ({
+          rules: allLintRules.map(({ id, severity, why }) => ({
             id,
             fullDescription: { text: why },
             defaultConfiguration: { level: severity },
@@ -76,12 +78,12 @@ export const sarif = (findings: readonly LintFinding[], version: string): object
       results: findings.map(({ rule, severity, file, line, path, message, suggestion, app }) => ({
         ruleId: rule,
         level: severity,
-        message: { text: withoutLinks(`${app === '' ? '' : `${app}: `}${message} To fix it: ${suggestion}.`) },
+        message: { text: escapeLinks(`${app === '' ? '' : `${app}: `}${message} To fix it: ${suggestion}.`) },
         locations: [
           {
             ...(isLive(file)
               ? {}
-              : { physicalLocation: { artifactLocation: { uri: uriOf(file) }, region: { startLine: line } } }),
+              : { physicalLocation: { artifactLocation: { uri: toUri(file) }, region: { startLine: line } } }),
             ...(app === '' ? {} : { logicalLocations: [{ fullyQualifiedName: `${app} ${path}`.trimEnd() }] }),
           },
         ],

@@ -1,14 +1,14 @@
 // Works out which roles' resources an app may use.
-import { possibleRoles } from '../../../clients/marathon/rules/roles.ts'
-import { isTemplate, type LiveCluster } from './rule.ts'
+import { getAllowedRoles } from '../../../clients/marathon/rules/roles.ts'
+import { hasTemplatePlaceholder, type LiveCluster } from './rule.ts'
 import type { Workload } from './workload.ts'
 
 /** Returns the roles that Marathon accepts for this app besides `*`, or undefined if a placeholder hides them. */
 const ownRoles = ({ id, role }: Workload, { settings }: LiveCluster): readonly string[] | undefined =>
-  isTemplate(role.text ?? id) ? undefined : [role.text ?? possibleRoles(id, settings)[0]]
+  hasTemplatePlaceholder(role.text ?? id) ? undefined : [role.text ?? getAllowedRoles(id, settings)[0]]
 
 /** Returns the app's accepted resource roles, without those that Marathon would refuse. */
-export function usableRoles(workload: Workload, cluster: LiveCluster): readonly string[] {
+export function getUsableRoles(workload: Workload, cluster: LiveCluster): readonly string[] {
   const { acceptedRoles, persistentVolumes } = workload
   const own = ownRoles(workload, cluster)
   const accepted = acceptedRoles.items.flatMap(({ text }) =>

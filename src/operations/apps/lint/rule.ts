@@ -1,28 +1,28 @@
 // Types and helpers for lint rules. To add a rule, write it in `rules/` and list it in `rules/index.ts`.
 
 import type { Severity } from '../../../base/severity.ts'
-import type { LiveMarathon } from '../../../clients/marathon/live-settings.ts'
-import type { LocatedValue } from '../../../clients/marathon/located-value.ts'
-import type { AgentOffers } from '../../../clients/mesos/agent-offers.ts'
-import type { Fix } from './fix.ts'
+import type { LiveMarathonState } from '../../../clients/marathon/live-settings.ts'
+import type { DefinitionNode } from '../../../clients/marathon/located-value.ts'
+import type { AgentCapacity } from '../../../clients/mesos/agent-offers.ts'
+import type { LintFix } from './fix.ts'
 import type { Workload } from './workload.ts'
 
-export interface RuleProblem {
-  readonly at: LocatedValue
+export interface LintProblem {
+  readonly at: DefinitionNode
   readonly message: string
   /** The suggested fix. It is printed after an arrow, so it has no full stop. */
   readonly suggestion: string
   /** The edits that `--fix` makes. Marathon must see the same app afterwards, or it would restart it. */
-  readonly fixes?: readonly Fix[]
+  readonly fixes?: readonly LintFix[]
 }
 
 /** Wraps one problem in a list, for rules that find one at a time. */
-export const oneProblem = (at: LocatedValue, message: string, suggestion: string): readonly RuleProblem[] => [
+export const singleLintProblem = (at: DefinitionNode, message: string, suggestion: string): readonly LintProblem[] => [
   { at, message, suggestion },
 ]
 
 /** The user-facing description of a lint rule. */
-export interface Explained {
+export interface LintRuleInfo {
   readonly id: string
   /** `error` means that Marathon refuses the definition, or that it can't work. */
   readonly severity: Severity
@@ -30,21 +30,21 @@ export interface Explained {
   readonly why: string
 }
 
-export interface LiveCluster extends LiveMarathon {
-  readonly agents: readonly AgentOffers[]
+export interface LiveCluster extends LiveMarathonState {
+  readonly agents: readonly AgentCapacity[]
 }
 
-export interface Rule extends Explained {
+export interface LintRule extends LintRuleInfo {
   /** Returns the problems in one workload. `cluster` is only set with `--live`. */
-  find(workload: Workload, cluster: LiveCluster | undefined): readonly RuleProblem[]
+  find(workload: Workload, cluster: LiveCluster | undefined): readonly LintProblem[]
 }
 
 /** Builds a rule's `find` from a function that checks one container. */
-export const everyContainer =
-  (find: (container: Workload['containers'][number]) => readonly RuleProblem[]): Rule['find'] =>
+export const forEachContainer =
+  (find: (container: Workload['containers'][number]) => readonly LintProblem[]): LintRule['find'] =>
   ({ containers }) =>
     containers.flatMap(find)
 
 /** True if the text has a template placeholder, which is filled in before Marathon sees it. */
-export const isTemplate = (text: string): boolean =>
+export const hasTemplatePlaceholder = (text: string): boolean =>
   /\$\{|\{\{|<[^<>]+>|%\w+%|@\w+@|\$[A-Z]|^\$\w+$|\$\([\w.]+\)|#\{|\(\([\w.-]+\)\)|__[A-Z_]{1,64}__/.test(text)

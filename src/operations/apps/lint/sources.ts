@@ -2,35 +2,41 @@
 
 import { existsSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
-import { wrongUsage } from '../../../base/errors.ts'
-import { leadsOut } from '../../../base/files/leads-out.ts'
+import { usageError } from '../../../base/errors.ts'
+import { resolvesOutsideFolder } from '../../../base/files/leads-out.ts'
 import type { AppOrPod } from '../../../clients/marathon/apps-in-groups.ts'
-import { definitionOf } from '../../../clients/marathon/definition.ts'
-import { agentOffers } from '../../../clients/mesos/agent-offers.ts'
-import type { World } from '../../../cluster/context/world.ts'
-import { leadingMesos } from '../../../cluster/discovery/mesos-leader.ts'
-import { liveMarathon } from '../app-sources.ts'
-import { type BrokenFile, type DefinitionFile, definitionFiles, exceptionsFile, readText } from '../files.ts'
-import { type Exceptions, either, noExceptions, parseExceptions } from './exceptions.ts'
+import { toSubmittableDefinition } from '../../../clients/marathon/definition.ts'
+import { fetchAgentCapacities } from '../../../clients/mesos/agent-offers.ts'
+import type { ClusterContext } from '../../../cluster/context/world.ts'
+import { getMesosLeaderClient } from '../../../cluster/discovery/mesos-leader.ts'
+import { fetchLiveMarathon } from '../app-sources.ts'
+import {
+  type DefinitionFile,
+  iterateDefinitionFiles,
+  lintExceptionsFileName,
+  readDefinitionText,
+  type UnparsableFile,
+} from '../files.ts'
+import { type LintExceptions, mergeLintExceptions, noLintExceptions, parseLintExceptions } from './exceptions.ts'
 import type { LintSource } from './lint.ts'
 import type { LiveCluster } from './rule.ts'
 
-export interface SourceFile extends DefinitionFile {
-  readonly exceptions: Exceptions
+export interface LintSourceFile extends DefinitionFile {
+  readonly exceptions: LintExceptions
 }
 
 /**
  * Yields each file with its exceptions. Those in `given` apply to all files.
  * @throws DcosctlError USAGE if a file can't be read
  */
-export async function* readSources(
+export async function* readLintSources(
   paths: readonly string[],
-  given: Exceptions,
-): AsyncGenerator<SourceFile | BrokenFile> {
+  given: LintExceptions,
+): AsyncGenerator<LintSourceFile | UnparsableFile> {
   for (const path of paths) {
-    const exceptionsFor = exceptionsWithin(path)
-    for await (const file of definitionFiles([path])) {
-      const exceptions = either(given, await exceptionsFor(dirname(file.file)))
+    const exceptionsFor = createExceptionsLookup(path)
+    for await (const file of iterateDefinitionFiles([path])) {
+      const exceptions = mergeLintExceptions(given, await exceptionsFor(dirname(file.file)))
       yield 'says' in file ? file : { ...file, exceptions }
     }
   }
@@ -40,44 +46,47 @@ export async function* readSources(
  * Looks up the exceptions of a folder and its parents, up to the `named` path. A file that somebody else put higher up
  * must not hide findings.
  */
-function exceptionsWithin(named: string): (folder: string) => Promise<Exceptions> {
-  const known = new Map<string, Exceptions>()
-  const find = async (folder: string): Promise<Exceptions> => {
+function createExceptionsLookup(named: string): (folder: string) => Promise<LintExceptions> {
+  const known = new Map<string, LintExceptions>()
+  const find = async (folder: string): Promise<LintExceptions> => {
     const before = known.get(folder)
     if (before) return before
-    const own = await exceptionsIn(folder)
+    const own = await readFolderExceptions(folder)
     // The relative path is `..` if `named` is a file in this folder.
     const isTop = ['', '..'].includes(relative(named, folder))
-    const found = isTop ? own : either(own, await find(dirname(folder)))
+    const found = isTop ? own : mergeLintExceptions(own, await find(dirname(folder)))
     known.set(folder, found)
     return found
   }
   return find
 }
 
-async function exceptionsIn(folder: string): Promise<Exceptions> {
-  const path = join(folder, exceptionsFile)
-  if (!existsSync(path)) return noExceptions
-  if (await leadsOut(folder, path)) throw wrongUsage(`${path} is a link that leads out of its folder.`)
-  return readExceptions(path)
+async function readFolderExceptions(folder: string): Promise<LintExceptions> {
+  const path = join(folder, lintExceptionsFileName)
+  if (!existsSync(path)) return noLintExceptions
+  if (await resolvesOutsideFolder(folder, path)) throw usageError(`${path} is a link that leads out of its folder.`)
+  return readLintExceptions(path)
 }
 
 /**
  * Reads an exceptions file, if a path is given.
  * @throws DcosctlError USAGE if it can't be read
  */
-export const readExceptions = async (path: string | undefined): Promise<Exceptions> =>
-  path === undefined ? noExceptions : parseExceptions(await readText(path), path)
+export const readLintExceptions = async (path: string | undefined): Promise<LintExceptions> =>
+  path === undefined ? noLintExceptions : parseLintExceptions(await readDefinitionText(path), path)
 
-export async function liveCluster(world: World): Promise<LiveCluster> {
-  const [marathon, agents] = await Promise.all([liveMarathon(world), leadingMesos(world).then(agentOffers)])
+export async function fetchLiveCluster(ctx: ClusterContext): Promise<LiveCluster> {
+  const [marathon, agents] = await Promise.all([
+    fetchLiveMarathon(ctx),
+    getMesosLeaderClient(ctx).then(fetchAgentCapacities),
+  ])
   return { ...marathon, agents }
 }
 
 /** Returns a running app as it would appear in a file, without the fields that Marathon adds. */
-export const runningSource = ({ definition }: AppOrPod): LintSource => ({
+export const runningAppToLintSource = ({ definition }: AppOrPod): LintSource => ({
   file: 'live',
-  value: definitionOf(definition),
+  value: toSubmittableDefinition(definition),
   lineOf: () => 1,
   rangeOf: () => undefined,
   nameRangeOf: () => undefined,

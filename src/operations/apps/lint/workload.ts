@@ -1,48 +1,50 @@
 // Converts apps and pods to one form for the rules.
 
-import type { LocatedValue } from '../../../clients/marathon/located-value.ts'
-import { definitionsIn, type FoundDefinition } from '../definitions.ts'
+import type { DefinitionNode } from '../../../clients/marathon/located-value.ts'
+import { type FoundDefinition, findAppDefinitions } from '../definitions.ts'
 
-export interface Container {
+export interface WorkloadContainer {
   /** The container's definition. For an app, this is the whole app. */
-  readonly top: LocatedValue
-  readonly image: LocatedValue
+  readonly top: DefinitionNode
+  readonly image: DefinitionNode
   /** The memory limit in MB. */
-  readonly memory: LocatedValue
+  readonly memory: DefinitionNode
   /** The shell command and the arguments. */
-  readonly commands: readonly LocatedValue[]
-  readonly variables: readonly (readonly [name: string, value: LocatedValue])[]
-  readonly artifacts: readonly LocatedValue[]
-  readonly healthChecks: readonly LocatedValue[]
+  readonly commands: readonly DefinitionNode[]
+  readonly variables: readonly (readonly [name: string, value: DefinitionNode])[]
+  readonly artifacts: readonly DefinitionNode[]
+  readonly healthChecks: readonly DefinitionNode[]
 }
 
 export interface Workload extends Omit<FoundDefinition, 'group'> {
-  readonly instances: LocatedValue
-  readonly upgradeStrategy: LocatedValue
-  readonly constraints: readonly Constraint[]
-  readonly role: LocatedValue
-  readonly acceptedRoles: LocatedValue
-  readonly persistentVolumes: readonly LocatedValue[]
+  readonly instances: DefinitionNode
+  readonly upgradeStrategy: DefinitionNode
+  readonly constraints: readonly PlacementConstraint[]
+  readonly role: DefinitionNode
+  readonly acceptedRoles: DefinitionNode
+  readonly persistentVolumes: readonly DefinitionNode[]
   /** Objects with `cpus`, `mem` and so on. An instance needs the sum. */
-  readonly resources: readonly LocatedValue[]
-  readonly containers: readonly Container[]
+  readonly resources: readonly DefinitionNode[]
+  readonly containers: readonly WorkloadContainer[]
 }
 
-/** A placement constraint: `["hostname", "UNIQUE"]` in an app, `{fieldName, operator, value}` in a pod. */
-export interface Constraint {
-  readonly at: LocatedValue
+/** A placement constraint: `["hostname", "UNIQUE"]` in an app, `{formatFieldName, operator, value}` in a pod. */
+export interface PlacementConstraint {
+  readonly at: DefinitionNode
   readonly field: string
   readonly operator: string
   readonly value: string | undefined
 }
 
-export const workloadsIn = (spot: LocatedValue): readonly Workload[] =>
-  definitionsIn(spot).map(({ kind, id, top }) => (kind === 'app' ? appOf(top, id) : podOf(top, id)))
+export const findWorkloads = (spot: DefinitionNode): readonly Workload[] =>
+  findAppDefinitions(spot).map(({ kind, id, top }) =>
+    kind === 'app' ? appToWorkload(top, id) : podToWorkload(top, id),
+  )
 
-const isPersistent = (volume: LocatedValue): boolean => volume.at('persistent').isThere
+const isPersistent = (volume: DefinitionNode): boolean => volume.at('persistent').isThere
 
-function appOf(top: LocatedValue, id: string): Workload {
-  const container: Container = {
+function appToWorkload(top: DefinitionNode, id: string): Workload {
+  const container: WorkloadContainer = {
     top,
     image: top.at('container', 'docker', 'image'),
     memory: top.at('mem'),
@@ -72,9 +74,9 @@ function appOf(top: LocatedValue, id: string): Workload {
   }
 }
 
-function podOf(top: LocatedValue, id: string): Workload {
+function podToWorkload(top: DefinitionNode, id: string): Workload {
   const containers = top.at('containers').items.map(
-    (each): Container => ({
+    (each): WorkloadContainer => ({
       top: each,
       image: each.at('image', 'id'),
       memory: each.at('resources', 'mem'),

@@ -1,50 +1,58 @@
 // Moves the old DC/OS of a node aside, and runs the vendor's dcos_install.sh.
-import { Failed } from '../../../base/errors.ts'
-import { rootFolderFunctions } from '../../../clients/ssh/other-user.ts'
-import { quote } from '../../../clients/ssh/quote.ts'
+import { OperationError } from '../../../base/errors.ts'
+import { rootFolderShellFunctions } from '../../../clients/ssh/other-user.ts'
+import { shellQuote } from '../../../clients/ssh/quote.ts'
 import { nodeBase } from '../../../clients/ssh/step-name.ts'
-import type { Does } from '../../../cluster/context/does.ts'
-import { lastLines, lookAtScript, sayEnd, scriptEnd } from '../../../cluster/context/node-script.ts'
-import type { World } from '../../../cluster/context/world.ts'
-import { installCommands, keptIn } from '../../../cluster/dcos/install-script.ts'
-import { askNode } from '../../../cluster/discovery/node.ts'
+import type { ActionHandler } from '../../../cluster/context/does.ts'
+import {
+  describeScriptFailure,
+  formatLastOutput,
+  probeNodeScript,
+  runNodeScript,
+} from '../../../cluster/context/node-script.ts'
+import type { ClusterContext } from '../../../cluster/context/world.ts'
+import { installDcosScript, oldInstallDir } from '../../../cluster/dcos/install-script.ts'
+import { fetchNodeStatus } from '../../../cluster/discovery/node.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import { recheckConfiguration } from './same-configuration.ts'
 
 type Install = ActionOf<'install-node'>
 
-export const installNode: Does<'install-node'> = {
+export const installNodeHandler: ActionHandler<'install-node'> = {
   // Only this run's own installation counts, because broken packages may have the right version.
-  async look(action, world, context) {
-    const step = await lookAtScript(world, action.node, context)
+  async probe(action, ctx, stepContext) {
+    const step = await probeNodeScript(ctx, action.node, stepContext)
     if (step.state === 'running') return 'under-way'
     if (step.state === 'unclear') return step
-    return step.state === 'ended' && step.exit === 0 && (await isInstalled(world, action)) ? 'in-place' : 'absent'
+    return step.state === 'ended' && step.exit === 0 && (await isInstalled(ctx, action)) ? 'in-place' : 'absent'
   },
 
   /** A retry is safe: it moves aside whatever the previous attempt left. */
-  async perform(action, world, context) {
+  async perform(action, ctx, stepContext) {
     const { node, version } = action
     const says = 'install script'
-    const { state } = await lookAtScript(world, node, context)
-    if (state === 'absent' || state === 'claimed') await recheckConfiguration(world, action)
-    const script = installScript(action, `${keptIn}/${context.run}.${context.attempt}`)
-    const ended = await scriptEnd(world, { node, script, says }, context)
-    if (ended.state !== 'ended' || ended.exit !== 0) throw new Failed(`${sayEnd(says, ended)}.${lastLines(ended)}`)
-    if (await isInstalled(world, action)) return `${node} runs ${version}`
-    throw new Failed(`${sayEnd(says, ended)}, but ${node} does not have all of DC/OS ${version}.${lastLines(ended)}`)
+    const { state } = await probeNodeScript(ctx, node, stepContext)
+    if (state === 'absent' || state === 'claimed') await recheckConfiguration(ctx, action)
+    const script = buildInstallScript(action, `${oldInstallDir}/${stepContext.run}.${stepContext.attempt}`)
+    const ended = await runNodeScript(ctx, { node, script, says }, stepContext)
+    if (ended.state !== 'ended' || ended.exit !== 0)
+      throw new OperationError(`${describeScriptFailure(says, ended)}.${formatLastOutput(ended)}`)
+    if (await isInstalled(ctx, action)) return `${node} runs ${version}`
+    throw new OperationError(
+      `${describeScriptFailure(says, ended)}, but ${node} does not have all of DC/OS ${version}.${formatLastOutput(ended)}`,
+    )
   },
 }
 
-async function isInstalled(world: World, { node, version }: Install): Promise<boolean> {
-  const status = await askNode(world, node)
+async function isInstalled(ctx: ClusterContext, { node, version }: Install): Promise<boolean> {
+  const status = await fetchNodeStatus(ctx, node)
   return status.version === version && !status.brokenSwap
 }
 
-export const installScript = ({ role, url, sha256, resolvers }: Install, kept: string): string => `set -eu
+export const buildInstallScript = ({ role, url, sha256, resolvers }: Install, kept: string): string => `set -eu
 umask 022
-${rootFolderFunctions}
-kept=${quote(kept)} role=${quote(role)} url=${quote(url)} sha256=${quote(sha256)} resolvers=${quote(resolvers.join(' '))}
+${rootFolderShellFunctions}
+kept=${shellQuote(kept)} role=${shellQuote(role)} url=${shellQuote(url)} sha256=${shellQuote(sha256)} resolvers=${shellQuote(resolvers.join(' '))}
 folder=$(mktemp -d ${nodeBase}/script.XXXXXX)
 trap 'rm -rf "$folder"' EXIT
-${installCommands}`
+${installDcosScript}`

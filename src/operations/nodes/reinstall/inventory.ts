@@ -1,17 +1,17 @@
 // Lists the parts of DC/OS that are installed on a node.
 
-import type { World } from '../../../cluster/context/world.ts'
-import { inventoryScript, readInventory } from '../../../cluster/dcos/inventory.ts'
+import type { ClusterContext } from '../../../cluster/context/world.ts'
+import { nodeInventoryScript, parseNodeInventory } from '../../../cluster/dcos/inventory.ts'
 import type { NodeStatus } from '../../../cluster/dcos/node.ts'
-import { askAsRoot, askNode } from '../../../cluster/discovery/node.ts'
+import { fetchNodeStatus, runAsRootOnNode } from '../../../cluster/discovery/node.ts'
 import type { NodeName } from '../../../plan/types.ts'
 
-export type Inventory = NodeStatus & ReturnType<typeof readInventory> & { readonly name: NodeName }
+export type NodeInventory = NodeStatus & ReturnType<typeof parseNodeInventory> & { readonly name: NodeName }
 
-export const inventoryOf = async (world: World, name: NodeName): Promise<Inventory> => ({
+export const getNodeInventory = async (ctx: ClusterContext, name: NodeName): Promise<NodeInventory> => ({
   name,
-  ...(await askNode(world, name)),
-  ...readInventory(
-    await askAsRoot(world, name, inventoryScript, { purpose: 'listing what is installed', timeoutMs: 30_000 }),
+  ...(await fetchNodeStatus(ctx, name)),
+  ...parseNodeInventory(
+    await runAsRootOnNode(ctx, name, nodeInventoryScript, { purpose: 'listing what is installed', timeoutMs: 30_000 }),
   ),
 })

@@ -1,34 +1,34 @@
 // Plans an agent's reinstallation, and what happens to its tasks, data and id.
 import { resolve } from 'node:path'
-import { type ReinstallOptions, reinstallAgent } from '../../../../runbooks/reinstall.ts'
-import { counted } from '../../../base/text/list-some.ts'
-import { drainsSince } from '../../../clients/mesos/drain.ts'
-import { marksGoneSince } from '../../../clients/mesos/mark-gone.ts'
-import { isOlder, masterVersion } from '../../../clients/mesos/master.ts'
-import { reservationsOf, volumeOf } from '../../../clients/mesos/reservations.ts'
-import type { World } from '../../../cluster/context/world.ts'
-import { settingsFile } from '../../../cluster/dcos/agent-settings.ts'
-import { leadingMesos, readAgents } from '../../../cluster/discovery/mesos-leader.ts'
-import { unreachableAgents } from '../../../cluster/discovery/unreachable-agents.ts'
+import { buildReinstallAgentPlan, type ReinstallOptions } from '../../../../runbooks/reinstall.ts'
+import { formatCount } from '../../../base/text/list-some.ts'
+import { minDrainMesosVersion } from '../../../clients/mesos/drain.ts'
+import { minMarkGoneMesosVersion } from '../../../clients/mesos/mark-gone.ts'
+import { fetchMesosVersion, isOlderMesosVersion } from '../../../clients/mesos/master.ts'
+import { fetchReservations, getPersistentVolumeId } from '../../../clients/mesos/reservations.ts'
+import type { ClusterContext } from '../../../cluster/context/world.ts'
+import { agentSettingsFiles } from '../../../cluster/dcos/agent-settings.ts'
+import { fetchAgents, getMesosLeaderClient } from '../../../cluster/discovery/mesos-leader.ts'
+import { findUnreachableAgents } from '../../../cluster/discovery/unreachable-agents.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
-import { plainName } from '../../../plan/values.ts'
-import { notes } from '../../../plan/words.ts'
-import { surveyDrain } from '../plan-drain.ts'
-import type { Inventory } from './inventory.ts'
+import { sanitizeName } from '../../../plan/values.ts'
+import { omitFalse } from '../../../plan/words.ts'
+import { discoverDrainOptions } from '../plan-drain.ts'
+import type { NodeInventory } from './inventory.ts'
 
-export async function planAgent(
-  world: World,
-  own: Inventory,
+export async function planAgentReinstall(
+  ctx: ClusterContext,
+  own: NodeInventory,
   options: ReinstallOptions,
   identity: string | undefined,
 ): Promise<DcosPlan> {
   const { node, address } = options.install
-  const mesos = await leadingMesos(world)
+  const mesos = await getMesosLeaderClient(ctx)
   const [{ agents }, lost, version, reservations] = await Promise.all([
-    readAgents(world),
-    unreachableAgents(world, identity && resolve(identity)),
-    masterVersion(mesos),
-    reservationsOf(mesos),
+    fetchAgents(ctx),
+    findUnreachableAgents(ctx, identity && resolve(identity)),
+    fetchMesosVersion(mesos),
+    fetchReservations(mesos),
   ])
   const listed = agents.filter(agent => agent.address === address)
   const oldIds = [...listed, ...lost.filter(({ host }) => 'address' in host && host.address === address)]
@@ -36,25 +36,26 @@ export async function planAgent(
     .filter(id => id !== own.agentId)
   const volumes = reservations.agents
     .filter(({ id }) => oldIds.includes(id))
-    .flatMap(({ reserved }) => reserved.flatMap(({ resource }) => volumeOf(resource) ?? []))
+    .flatMap(({ reserved }) => reserved.flatMap(({ resource }) => getPersistentVolumeId(resource) ?? []))
   const current = listed.find(({ id }) => id === own.agentId)
   const runs = current !== undefined && current.standing !== 'not active' && own.activeUnits.length > 0
-  const drains = runs && [version, current.version ?? version].every(each => !isOlder(each, drainsSince))
-  const drain = drains ? await surveyDrain(world, { names: [node] }) : undefined
+  const drains =
+    runs && [version, current.version ?? version].every(each => !isOlderMesosVersion(each, minDrainMesosVersion))
+  const drain = drains ? await discoverDrainOptions(ctx, { names: [node] }) : undefined
   const activeAs = runs && current.standing === 'active' ? current.id : undefined
   const isNew = own.agentId === undefined
-  const forgets = !isOlder(version, marksGoneSince)
+  const forgets = !isOlderMesosVersion(version, minMarkGoneMesosVersion)
   const unknown = lost.filter(({ host }) => 'unknown' in host).length
-  return reinstallAgent(
+  return buildReinstallAgentPlan(
     {
       ...options,
-      losses: notes(
+      losses: omitFalse(
         isNew &&
           'Its id, tasks, reservations and persistent volumes. If they are on a disk that is not mounted, mount it first.',
-        ...volumes.map(id => `The volume ${plainName(id)}.`),
+        ...volumes.map(id => `The volume ${sanitizeName(id)}.`),
         (isNew || !own.hasPrograms) &&
-          !own.ownFiles.includes(settingsFile.attributes) &&
-          `Its attributes, unless you first write them to ${settingsFile.attributes}.`,
+          !own.ownFiles.includes(agentSettingsFiles.attributes) &&
+          `Its attributes, unless you first write them to ${agentSettingsFiles.attributes}.`,
         ...(drain?.ending ?? []).map(line => `Tasks of ${line}.`),
         drain?.hasOthers === false && 'NO OTHER AGENT is active: nothing can start elsewhere.',
         !isNew &&
@@ -62,7 +63,7 @@ export async function planAgent(
           `Tasks that still run there may end: ${runs ? 'its Mesos is too old to drain it' : "it can't be drained while it is down"}.`,
         ...options.losses,
       ),
-      notes: notes(
+      notes: omitFalse(
         ...options.notes,
         isNew ? `${node} gets a new id, and takes tasks at once.` : `${node} keeps its id and its persistent volumes.`,
         !isNew && !activeAs && `If it was drained, it stays drained until you run \`dcosctl node activate ${node}\`.`,
@@ -70,7 +71,7 @@ export async function planAgent(
         isNew &&
           forgets &&
           unknown > 0 &&
-          `Mesos has lost ${counted(unknown, 'agent')} whose host is not known. If ${node} is among them, use \`dcosctl agent forget\` afterwards.`,
+          `Mesos has lost ${formatCount(unknown, 'agent')} whose host is not known. If ${node} is among them, use \`dcosctl agent forget\` afterwards.`,
       ),
     },
     { drain, activeAs, oldIds: forgets ? oldIds : [] },

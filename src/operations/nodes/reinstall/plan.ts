@@ -1,26 +1,30 @@
 // Plans `node reinstall`, and refuses if it would not be safe.
 
-import { emptyMachine, type ReinstallOptions, reinstallMaster } from '../../../../runbooks/reinstall.ts'
-import { because, refused, wrongUsage } from '../../../base/errors.ts'
-import { listAll } from '../../../base/text/list-some.ts'
-import { isOlder } from '../../../clients/mesos/master.ts'
-import { patienceOf } from '../../../cluster/config/time-limits.ts'
-import { masterNames, type World } from '../../../cluster/context/world.ts'
-import { dcosPrograms, keptIn } from '../../../cluster/dcos/install-script.ts'
-import { fetchScript } from '../../../cluster/dcos/upgrade-script.ts'
+import {
+  buildReinstallMasterPlan,
+  emptyMachineAcceptance,
+  type ReinstallOptions,
+} from '../../../../runbooks/reinstall.ts'
+import { errorMessage, refusedError, usageError } from '../../../base/errors.ts'
+import { formatFullList } from '../../../base/text/list-some.ts'
+import { isOlderMesosVersion } from '../../../clients/mesos/master.ts'
+import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
+import { type ClusterContext, listMasterNames } from '../../../cluster/context/world.ts'
+import { dcosInstallDir, oldInstallDir } from '../../../cluster/dcos/install-script.ts'
+import { fetchScriptViaNode } from '../../../cluster/dcos/upgrade-script.ts'
 import { discoverAgents } from '../../../cluster/discovery/mesos-leader.ts'
-import { surveyMarathon } from '../../../cluster/discovery/survey.ts'
-import { othersAreWell } from '../../../cluster/gates/others-are-well.ts'
+import { discoverMarathon } from '../../../cluster/discovery/survey.ts'
+import { otherMastersHealthyCheck } from '../../../cluster/gates/others-are-well.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import type { NodeName } from '../../../plan/types.ts'
-import { webUrl } from '../../../plan/values.ts'
-import { notes } from '../../../plan/words.ts'
-import { sha256 } from '../../../store/bytes.ts'
+import { webUrlSchema } from '../../../plan/values.ts'
+import { omitFalse } from '../../../plan/words.ts'
+import { sha256Hex } from '../../../store/bytes.ts'
 import { chooseNodes } from '../choose-nodes.ts'
-import { pinTlsFiles } from './exhibitor-tls.ts'
-import { type Inventory, inventoryOf } from './inventory.ts'
-import { planAgent } from './plan-agent.ts'
+import { findTlsBackupSource } from './exhibitor-tls.ts'
+import { getNodeInventory, type NodeInventory } from './inventory.ts'
+import { planAgentReinstall } from './plan-agent.ts'
 import { requireSameConfiguration } from './same-configuration.ts'
 
 export interface ReinstallFlags {
@@ -31,126 +35,135 @@ export interface ReinstallFlags {
   readonly reason?: string | undefined
 }
 
-const byHand = 'see "Reinstalling by hand" in runbooks/nodes.md'
+const manualReinstallHint = 'see "Reinstalling by hand" in runbooks/nodes.md'
 
 /**
  * Returns the plan for `node reinstall`, without changing anything.
  * @throws DcosctlError USAGE or REFUSED
  */
-export async function planReinstall(world: World, name: string, flags: ReinstallFlags, by: string): Promise<DcosPlan> {
+export async function planNodeReinstall(
+  ctx: ClusterContext,
+  name: string,
+  flags: ReinstallFlags,
+  by: string,
+): Promise<DcosPlan> {
   const { accept, reason, identity } = flags
-  const [node = name] = await chooseNodes(world, { names: [name] })
-  const accepted = accept?.includes(emptyMachine) && reason ? [{ what: emptyMachine, by, reason }] : []
-  if (accepted.length > 0) world.mayBeEmpty?.add(node)
-  const masters = masterNames(world)
+  const [node = name] = await chooseNodes(ctx, { names: [name] })
+  const accepted =
+    accept?.includes(emptyMachineAcceptance) && reason ? [{ what: emptyMachineAcceptance, by, reason }] : []
+  if (accepted.length > 0) ctx.mayBeEmpty?.add(node)
+  const masters = listMasterNames(ctx)
   const others = masters.filter(master => master !== node)
   const isMaster = masters.includes(node)
-  if (isMaster) await refuseUnlessSpare(world, node, others)
-  const own = await inventoryOf(world, node)
-  const role = roleOf(own, isMaster, flags.agent)
-  const peers = await Promise.all(others.map(master => inventoryOf(world, master)))
-  const { script, packages, differing } = await pinScript(world, peers, flags['script-url'])
+  if (isMaster) await assertOthersHealthy(ctx, node, others)
+  const own = await getNodeInventory(ctx, node)
+  const role = determineRole(own, isMaster, flags.agent)
+  const peers = await Promise.all(others.map(master => getNodeInventory(ctx, master)))
+  const { script, packages, differing } = await pinScript(ctx, peers, flags['script-url'])
   const options: ReinstallOptions = {
-    cluster: world.file.cluster,
+    cluster: ctx.file.cluster,
     masters,
-    install: { do: 'install-node', node, address: world.nodes.get(node)?.address ?? '', role, ...script },
+    install: { do: 'install-node', node, address: ctx.nodes.get(node)?.address ?? '', role, ...script },
     packages,
-    losses: notes(
-      own.hasPrograms && `What you changed in ${dcosPrograms}. It is kept in ${keptIn}.`,
+    losses: omitFalse(
+      own.hasPrograms && `What you changed in ${dcosInstallDir}. It is kept in ${oldInstallDir}.`,
       own.version !== undefined &&
         own.version !== script.version &&
         `DC/OS ${own.version}, which it has now. Data of a newer version may not open.`,
     ),
-    notes: notes(
+    notes: omitFalse(
       reason !== undefined && accepted.length === 0 && `Reason: ${reason}`,
-      differing.length > 0 && `${node} gets another configuration than that of ${listAll(differing)}.`,
+      differing.length > 0 && `${node} gets another configuration than that of ${formatFullList(differing)}.`,
       'Nothing is deleted. Data below /var/lib stays in use.',
       'The installer restarts Docker and journald.',
     ),
     accepted,
-    patience: patienceOf(world.file),
+    patience: getGateTimeouts(ctx.file),
   }
-  if (!isMaster) return planAgent(world, own, options, identity)
+  if (!isMaster) return planAgentReinstall(ctx, own, options, identity)
   const lacking = [...new Set(peers.flatMap(peer => peer.ownFiles))].filter(path => !own.ownFiles.includes(path))
-  const losses = notes(
+  const losses = omitFalse(
     ...options.losses,
     !own.hasZookeeper &&
-      `Its own copy of the cluster's data, unless you first mount its disk. It gets a new one from ${listAll(others)}.`,
+      `Its own copy of the cluster's data, unless you first mount its disk. It gets a new one from ${formatFullList(others)}.`,
     ...lacking.map(path => `What you put into ${path}. Other masters have it; see nodes/${node}.tar in a backup.`),
   )
   const needsTls = !own.hasTls && peers.some(peer => peer.hasTls)
-  return reinstallMaster(
+  return buildReinstallMasterPlan(
     { ...options, losses },
     {
-      tls: needsTls ? await pinTlsFiles(world, node, identity) : undefined,
-      agents: (await discoverAgents(world)).filter(({ standing }) => standing === 'active'),
-      marathon: await surveyMarathon(world),
+      tls: needsTls ? await findTlsBackupSource(ctx, node, identity) : undefined,
+      agents: (await discoverAgents(ctx)).filter(({ standing }) => standing === 'active'),
+      marathon: await discoverMarathon(ctx),
     },
   )
 }
 
-async function refuseUnlessSpare(world: World, node: NodeName, others: readonly NodeName[]): Promise<void> {
-  if (others.length === 0) throw refused(`${node} is the only master: there is no other one to copy from.`, byHand)
+async function assertOthersHealthy(ctx: ClusterContext, node: NodeName, others: readonly NodeName[]): Promise<void> {
+  if (others.length === 0)
+    throw refusedError(`${node} is the only master: there is no other one to copy from.`, manualReinstallHint)
   const { signal } = new AbortController()
-  const { well, saw } = await othersAreWell({ ask: 'others-are-well', node, others }, world, signal, true)
+  const { well, saw } = await otherMastersHealthyCheck({ ask: 'others-are-well', node, others }, ctx, signal, true)
   if (well) return
-  throw refused(
+  throw refusedError(
     `${node} can be reinstalled only while all other masters are healthy: ${saw}.`,
     'fix them first:  dcosctl status',
-    `if several masters are lost, ${byHand}`,
+    `if several masters are lost, ${manualReinstallHint}`,
   )
 }
 
-function roleOf(
-  { name, roles }: Inventory,
+function determineRole(
+  { name, roles }: NodeInventory,
   isMaster: boolean,
   given: ReinstallFlags['agent'],
 ): ActionOf<'install-node'>['role'] {
-  if (isMaster && given) throw wrongUsage(`${name} is a master. Leave out --agent.`)
+  if (isMaster && given) throw usageError(`${name} is a master. Leave out --agent.`)
   if (isMaster) return 'master'
   const kind = roles.length === 0 ? given : roles.includes('slave_public') ? 'public' : 'private'
   if (!kind)
-    throw wrongUsage(
+    throw usageError(
       `${name} no longer says which kind of agent it was.`,
       'add:  --agent private',
       'or:  --agent public',
     )
-  if (given && given !== kind) throw refused(`${name} is a ${kind} agent. Mesos would not accept it as a ${given} one.`)
+  if (given && given !== kind)
+    throw refusedError(`${name} is a ${kind} agent. Mesos would not accept it as a ${given} one.`)
   return kind === 'public' ? 'slave_public' : 'slave'
 }
 
-async function pinScript(world: World, masters: readonly Inventory[], given: string | undefined) {
+async function pinScript(ctx: ClusterContext, masters: readonly NodeInventory[], given: string | undefined) {
   const [first] = masters
   if (!first?.version || !first.commit || masters.some(({ commit }) => commit !== first.commit)) {
     const versions = masters.map(
       ({ name, version, commit }) => `${name} runs ${(commit && version) ?? 'an unknown one'}`,
     )
-    throw refused(
-      `The masters have to run one version, but ${listAll(versions)}.`,
+    throw refusedError(
+      `The masters have to run one version, but ${formatFullList(versions)}.`,
       'finish their upgrade first',
-      `or ${byHand}`,
+      `or ${manualReinstallHint}`,
     )
   }
   const { name, version, commit, bootstrapUrl = '', resolvers } = first
-  if (isOlder(version, '1.10')) throw refused(`The masters run DC/OS ${version}, and this needs 1.10 or newer.`, byHand)
+  if (isOlderMesosVersion(version, '1.10'))
+    throw refusedError(`The masters run DC/OS ${version}, and this needs 1.10 or newer.`, manualReinstallHint)
   const url = given ?? `${bootstrapUrl}/dcos_install.sh`
   const another = `say where the dcos_install.sh of ${version} is served:  --script-url URL`
-  if (!webUrl.safeParse(url).success) throw wrongUsage(`${url} is not an http or https URL.`, another)
+  if (!webUrlSchema.safeParse(url).success) throw usageError(`${url} is not an http or https URL.`, another)
   // The script runs as root, so a single master must not be able to choose its URL.
   if (!given && masters.some(master => master.bootstrapUrl !== bootstrapUrl))
-    throw refused('The masters name different bootstrap hosts.', another)
-  const text = await fetchScript(await world.hosts.host(name), url).catch((error: unknown) => {
-    throw refused(`${name} ${because(error)}.`, 'start the web server on the bootstrap host', `or ${another}`)
+    throw refusedError('The masters name different bootstrap hosts.', another)
+  const text = await fetchScriptViaNode(await ctx.hosts.host(name), url).catch((error: unknown) => {
+    throw refusedError(`${name} ${errorMessage(error)}.`, 'start the web server on the bootstrap host', `or ${another}`)
   })
   const [, found] = /^# {3}dcos image commit: (\w+)$/m.exec(text) ?? []
   // A node upgrade script has the same commit line, so also look for an install-only flag.
-  if (!found || !text.includes('--disable-preflight')) throw refused(`${url} is not a dcos_install.sh.`, another)
+  if (!found || !text.includes('--disable-preflight')) throw refusedError(`${url} is not a dcos_install.sh.`, another)
   if (found !== commit)
-    throw refused(
+    throw refusedError(
       `${url} does not install ${version}, which the masters run: its commit is ${found.slice(0, 12)}, theirs is ${commit.slice(0, 12)}.`,
       'if you have just upgraded the masters:  dcosctl upgrade finish',
       `or ${another}`,
     )
-  const compared = await requireSameConfiguration(world, { url, text, via: name }, masters)
-  return { script: { version, url, sha256: sha256(text), resolvers }, ...compared }
+  const compared = await requireSameConfiguration(ctx, { url, text, via: name }, masters)
+  return { script: { version, url, sha256: sha256Hex(text), resolvers }, ...compared }
 }

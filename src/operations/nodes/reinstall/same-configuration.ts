@@ -1,13 +1,13 @@
 // Refuses a dcos_install.sh that would give a node another configuration than the masters run.
-import { because, Failed, refused } from '../../../base/errors.ts'
-import { listAll } from '../../../base/text/list-some.ts'
-import { masterNames, type World } from '../../../cluster/context/world.ts'
-import { readInstalledPackages } from '../../../cluster/dcos/package-list.ts'
-import { fetchScript } from '../../../cluster/dcos/upgrade-script.ts'
-import { askNode } from '../../../cluster/discovery/node.ts'
+import { errorMessage, OperationError, refusedError } from '../../../base/errors.ts'
+import { formatFullList } from '../../../base/text/list-some.ts'
+import { type ClusterContext, listMasterNames } from '../../../cluster/context/world.ts'
+import { hashInstallerPackages } from '../../../cluster/dcos/package-list.ts'
+import { fetchScriptViaNode } from '../../../cluster/dcos/upgrade-script.ts'
+import { fetchNodeStatus } from '../../../cluster/discovery/node.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import type { NodeName } from '../../../plan/types.ts'
-import { sha256 } from '../../../store/bytes.ts'
+import { sha256Hex } from '../../../store/bytes.ts'
 
 interface MasterPackages {
   readonly name: NodeName
@@ -29,23 +29,25 @@ const isEnough = (count: number, masters: number): boolean => count * 2 >= maste
  * @throws DcosctlError REFUSED unless at least half of `total` masters run exactly these packages
  */
 export async function requireSameConfiguration(
-  world: World,
+  ctx: ClusterContext,
   { url, text, via }: ServedScript,
   masters: readonly MasterPackages[],
   total = masters.length,
 ): Promise<{ readonly packages: string; readonly differing: readonly NodeName[] }> {
-  const host = await world.hosts.host(via)
-  const packages = await readInstalledPackages(text, url, list => fetchScript(host, list)).catch((error: unknown) => {
-    if (!(error instanceof Failed)) throw error
-    throw refused(
-      `The configuration that the script installs is unknown: ${because(error)}.`,
-      'serve the whole folder genconf/serve, as the installer generated it',
-    )
-  })
+  const host = await ctx.hosts.host(via)
+  const packages = await hashInstallerPackages(text, url, list => fetchScriptViaNode(host, list)).catch(
+    (error: unknown) => {
+      if (!(error instanceof OperationError)) throw error
+      throw refusedError(
+        `The configuration that the script installs is unknown: ${errorMessage(error)}.`,
+        'serve the whole folder genconf/serve, as the installer generated it',
+      )
+    },
+  )
   const differing = masters.filter(master => master.packages !== packages).map(({ name }) => name)
   if (isEnough(masters.length - differing.length, total)) return { packages, differing }
-  throw refused(
-    `${url} installs other packages than those on ${listAll(differing)}: it was generated for another cluster, or from another config.yaml.`,
+  throw refusedError(
+    `${url} installs other packages than those on ${formatFullList(differing)}: it was generated for another cluster, or from another config.yaml.`,
     'serve the bundle that the masters run; if dcosctl prepared it:  dcosctl upgrade finish',
     'or plan the reinstallation with their dcos_install.sh:  --script-url URL',
   )
@@ -55,16 +57,16 @@ export async function requireSameConfiguration(
  * Compares the configuration again just before the node's services stop, because a run may have been paused for days.
  * @throws DcosctlError REFUSED, or a master's connection error if too few masters answer
  */
-export async function recheckConfiguration(world: World, action: ActionOf<'install-node'>): Promise<void> {
+export async function recheckConfiguration(ctx: ClusterContext, action: ActionOf<'install-node'>): Promise<void> {
   const { node, url } = action
-  const others = masterNames(world).filter(name => name !== node)
-  const asked = await Promise.allSettled(others.map(async name => ({ name, ...(await askNode(world, name)) })))
+  const others = listMasterNames(ctx).filter(name => name !== node)
+  const asked = await Promise.allSettled(others.map(async name => ({ name, ...(await fetchNodeStatus(ctx, name)) })))
   const masters = asked.flatMap(answer => (answer.status === 'fulfilled' ? [answer.value] : []))
   const via = masters[0]?.name
   if (via === undefined || !isEnough(masters.length, others.length))
-    throw asked.find(answer => answer.status === 'rejected')?.reason ?? new Failed('there is no other master')
-  const text = await fetchScript(await world.hosts.host(via), url)
-  if (sha256(text) !== action.sha256)
-    throw refused(`${url} is not the script that the plan pinned.`, 'serve that script again')
-  await requireSameConfiguration(world, { url, text, via }, masters, others.length)
+    throw asked.find(answer => answer.status === 'rejected')?.reason ?? new OperationError('there is no other master')
+  const text = await fetchScriptViaNode(await ctx.hosts.host(via), url)
+  if (sha256Hex(text) !== action.sha256)
+    throw refusedError(`${url} is not the script that the plan pinned.`, 'serve that script again')
+  await requireSameConfiguration(ctx, { url, text, via }, masters, others.length)
 }

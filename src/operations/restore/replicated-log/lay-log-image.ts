@@ -1,34 +1,35 @@
 // Stages replicated logs from a backup, or empty ones, next to the masters' current logs.
 
-import { openSource } from '../../../backup/read/open-source.ts'
-import { sayBytes } from '../../../base/text/bytes.ts'
-import type { Does } from '../../../cluster/context/does.ts'
-import type { World } from '../../../cluster/context/world.ts'
-import { readArchive } from '../../../formats/replicated-log/archive.ts'
-import { groupImage } from '../../../formats/replicated-log/group-image.ts'
+import { openPinnedObject } from '../../../backup/read/open-source.ts'
+import { formatBytes } from '../../../base/text/bytes.ts'
+import type { ActionHandler } from '../../../cluster/context/does.ts'
+import type { ClusterContext } from '../../../cluster/context/world.ts'
+import { readLogArchiveFiles } from '../../../formats/replicated-log/archive.ts'
+import { buildLogRestoreImage } from '../../../formats/replicated-log/group-image.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
-import { once } from '../../../store/bytes.ts'
-import { type ImageFile, layImage, lookAtImage } from '../swap/lay-image.ts'
+import { bytesToStream } from '../../../store/bytes.ts'
+import { type ImageFile, probeStagedImage, stageImage } from '../swap/lay-image.ts'
 
-const laying = ({ masters, source, room }: ActionOf<'lay-log-image'>) =>
+const toStagingRequest = ({ masters, source, room }: ActionOf<'lay-log-image'>) =>
   ({ what: 'replicated-log', masters, room, image: source?.sha256 ?? 'empty', epoch: undefined }) as const
 
-export const layLogImage: Does<'lay-log-image'> = {
-  look: (action, world, context) => lookAtImage(world, laying(action), context),
+export const stageLogImageHandler: ActionHandler<'lay-log-image'> = {
+  probe: (action, ctx, stepContext) => probeStagedImage(ctx, toStagingRequest(action), stepContext),
 
-  async perform(action, world, context) {
+  async perform(action, ctx, stepContext) {
     const { source, masters } = action
-    const bytes = await layImage(world, laying(action), filesOf(action, world), context)
+    const bytes = await stageImage(ctx, toStagingRequest(action), readImageFiles(action, ctx), stepContext)
     if (!source) return `ready on ${masters.join(', ')}`
-    return `${sayBytes(bytes)} on ${masters.join(', ')}`
+    return `${formatBytes(bytes)} on ${masters.join(', ')}`
   },
 }
 
-async function* filesOf({ source }: ActionOf<'lay-log-image'>, world: World): AsyncGenerator<ImageFile> {
+async function* readImageFiles({ source }: ActionOf<'lay-log-image'>, ctx: ClusterContext): AsyncGenerator<ImageFile> {
   if (!source) return
-  const { plain } = await openSource(world, source)
-  const logs = await readArchive(plain())
+  const { plain } = await openPinnedObject(ctx, source)
+  const logs = await readLogArchiveFiles(plain())
   for (const [log, files] of logs) {
-    for (const [name, bytes] of groupImage(log, files).files) yield { path: `${log}/${name}`, bytes: once(bytes) }
+    for (const [name, bytes] of buildLogRestoreImage(log, files).files)
+      yield { path: `${log}/${name}`, bytes: bytesToStream(bytes) }
   }
 }

@@ -1,22 +1,26 @@
 // Describes what a restore of the replicated logs would change.
-import { listSome } from '../../../base/text/list-some.ts'
-import type { LogName } from '../../../formats/replicated-log/archive.ts'
-import { differencesOf, settingsIn } from '../../../formats/replicated-log/compare-registries.ts'
-import type { GroupImage } from '../../../formats/replicated-log/group-image.ts'
-import { type RegistrySummary, registryVariable, summarizeRegistry } from '../../../formats/replicated-log/registry.ts'
-import { notes } from '../../../plan/words.ts'
+import { formatShortList } from '../../../base/text/list-some.ts'
+import type { ReplicatedLogName } from '../../../formats/replicated-log/archive.ts'
+import { diffRegistries, registryWithoutAgents } from '../../../formats/replicated-log/compare-registries.ts'
+import type { LogRestoreImage } from '../../../formats/replicated-log/group-image.ts'
+import {
+  type RegistrySummary,
+  registryVariableName,
+  summarizeRegistryVariable,
+} from '../../../formats/replicated-log/registry.ts'
+import { omitFalse } from '../../../plan/words.ts'
 
-export interface LogPreview {
+export interface LogRestorePreviewInput {
   /** The time when the backup was started. */
   readonly taken: string
-  readonly images: ReadonlyMap<LogName, GroupImage>
+  readonly images: ReadonlyMap<ReplicatedLogName, LogRestoreImage>
   readonly current: RegistrySummary | { readonly why: string }
 }
 
-export function previewLogs({ taken, images, current }: LogPreview): readonly string[] {
-  const registry = images.get('replicated_log')?.replica.variables.get(registryVariable)
-  return notes(
-    ...(registry ? sayRegistry(taken, summarizeRegistry(registry), current) : []),
+export function previewLogRestore({ taken, images, current }: LogRestorePreviewInput): readonly string[] {
+  const registry = images.get('replicated_log')?.replica.variables.get(registryVariableName)
+  return omitFalse(
+    ...(registry ? describeRegistry(taken, summarizeRegistryVariable(registry), current) : []),
     ...[...images].flatMap(([log, { settled }]) =>
       settled.length > 0 ? [`${log}: the last write was under way when the backup was taken. It is kept.`] : [],
     ),
@@ -25,42 +29,46 @@ export function previewLogs({ taken, images, current }: LogPreview): readonly st
   )
 }
 
-function sayRegistry(taken: string, backup: RegistrySummary, current: LogPreview['current']): readonly string[] {
+function describeRegistry(
+  taken: string,
+  backup: RegistrySummary,
+  current: LogRestorePreviewInput['current'],
+): readonly string[] {
   const { agents, gone, quotas, weights, minimumCapabilities } = backup
-  return notes(
+  return omitFalse(
     `The registry is from ${taken}: ${agents.length} agents, ${gone.length} marked gone, ${quotas.length} quotas, ${weights.length} weights. Everything Mesos recorded since then is lost.`,
     ...('why' in current
       ? [`The current registry can't be read (${current.why}), so the differences are unknown.`]
-      : [...sayAgents(backup, current), ...saySettings(backup, current)]),
+      : [...describeAgentChanges(backup, current), ...describeSettingChanges(backup, current)]),
     minimumCapabilities.length > 0 &&
       `It requires these capabilities, and a master without them will not start: ${minimumCapabilities.join(', ')}.`,
   )
 }
 
-function sayAgents({ agents, gone }: RegistrySummary, current: RegistrySummary): readonly string[] {
+function describeAgentChanges({ agents, gone }: RegistrySummary, current: RegistrySummary): readonly string[] {
   const idsOf = (list: readonly { readonly id: string }[]) => new Set(list.map(({ id }) => id))
   const [then, now] = [idsOf(agents), idsOf(current.agents)]
   const missing = [...now].filter(id => !then.has(id))
   const returning = agents.filter(({ id }) => !now.has(id))
   const pardoned = [...idsOf(current.gone)].filter(id => !idsOf(gone).has(id))
-  return notes(
+  return omitFalse(
     missing.length + returning.length === 0
       ? `The registry has the same ${now.size} agents as now.`
-      : `${missing.length} current agents are not in it and will register again. ${returning.length} agents in it are not registered now (${listSome(returning.map(({ hostname }) => hostname)) || 'none'}): Mesos will wait for them, then mark them unreachable.`,
+      : `${missing.length} current agents are not in it and will register again. ${returning.length} agents in it are not registered now (${formatShortList(returning.map(({ hostname }) => hostname)) || 'none'}): Mesos will wait for them, then mark them unreachable.`,
     pardoned.length > 0 &&
-      `${pardoned.length} agents have been marked gone since then, and can register again: ${listSome(pardoned)}.`,
+      `${pardoned.length} agents have been marked gone since then, and can register again: ${formatShortList(pardoned)}.`,
   )
 }
 
-function saySettings(backup: RegistrySummary, current: RegistrySummary): readonly string[] {
-  const { lacks, keeps } = differencesOf(settingsIn(backup), settingsIn(current))
-  return notes(
-    lacks.length > 0 && `Lost by this restore: ${listSome(lacks)}.`,
-    keeps.length > 0 && `Back after it: ${listSome(keeps)}.`,
+function describeSettingChanges(backup: RegistrySummary, current: RegistrySummary): readonly string[] {
+  const { lacks, keeps } = diffRegistries(registryWithoutAgents(backup), registryWithoutAgents(current))
+  return omitFalse(
+    lacks.length > 0 && `Lost by this restore: ${formatShortList(lacks)}.`,
+    keeps.length > 0 && `Back after it: ${formatShortList(keeps)}.`,
   )
 }
 
-export const previewRebuiltLogs = (node: string, others: readonly string[]): readonly string[] => [
+export const previewLogRebuild = (node: string, others: readonly string[]): readonly string[] => [
   `${node} starts with empty logs and copies them from ${others.join(' and ')}. No backup is used: old logs on a single master could damage the others.`,
   `Until ${node} has caught up, no other master may go down.`,
   'The old logs are kept in .dcosctl-restore-RUN/old, next to the new ones. Delete them when you no longer need them.',

@@ -2,101 +2,105 @@
 // may lock us out of the znodes below. Each change checks the version that was compared, and each multi checks that
 // this run still has the lock.
 
-import { Failed } from '../../../base/errors.ts'
-import { ActiveRequests } from '../../../clients/zookeeper/batch/active-requests.ts'
+import { OperationError } from '../../../base/errors.ts'
+import { InFlightRequestLimiter } from '../../../clients/zookeeper/batch/active-requests.ts'
 import type { BatchClient } from '../../../clients/zookeeper/batch/client.ts'
-import { firstRefused, op, writeAcl } from '../../../clients/zookeeper/batch/protocol.ts'
+import { findFirstFailedOp, opCodes, writeAcl } from '../../../clients/zookeeper/batch/protocol.ts'
 import {
-  BadVersion,
-  ConnectionLost,
-  code,
-  errorOf,
-  NodeExists,
-  NoNode,
-  NotEmpty,
+  BadVersionError,
+  NodeExistsError,
+  NoNodeError,
+  NotEmptyError,
+  toZookeeperError,
+  ZookeeperConnectionLostError,
+  zookeeperErrorCodes,
 } from '../../../clients/zookeeper/session/errors.ts'
-import { temporaryAcl } from '../../../clients/zookeeper/temporary-acl.ts'
+import { buildTemporaryAcl } from '../../../clients/zookeeper/temporary-acl.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import {
-  type BatchSize,
-  batches,
-  changedPath,
-  endParts,
-  partsOf,
-  usualBatch,
-  writeChange,
+  batchZnodeChanges,
+  countMultiOps,
+  defaultMultiBatchLimits,
+  getZnodeChangePath,
+  type MultiBatchLimits,
+  writeMultiEnd,
+  writeZnodeChange,
   type ZnodeChange,
 } from './changes.ts'
-import type { Difference } from './compare.ts'
+import type { SubtreeDiff } from './compare.ts'
 
 /** A znode whose version is raised by whoever takes the lock. Writes check it to detect a lost lock. */
-export interface Fence {
+export interface LockFence {
   readonly path: ByteString
   readonly version: number
 }
 
-export interface ApplyOptions {
-  readonly fence: Fence | undefined
+export interface ApplySubtreeOptions {
+  readonly fence: LockFence | undefined
   readonly hasCredentials: boolean
   /** False if a server doesn't support container znodes. They are then created as persistent ones. */
   readonly hasContainers: boolean
-  readonly size?: BatchSize
+  readonly size?: MultiBatchLimits
   readonly signal?: AbortSignal
   readonly onProgress?: (done: number, of: number) => void
 }
 
 /** Somebody else changed the znode after it was compared. Compare again, then retry. */
-export class ChangedMeanwhile extends Failed {
-  override readonly name = 'ChangedMeanwhile'
+export class ConcurrentChangeError extends OperationError {
+  override readonly name = 'ConcurrentChangeError'
   constructor(path: ByteString, cause: Error) {
     super(`${path} was changed by somebody else in the meantime`, { cause })
   }
 }
 
 /** Thrown when a write is rejected because this run has lost the lock. */
-export class FencedOff extends Failed {
-  override readonly name = 'FencedOff'
+export class FencedOffError extends OperationError {
+  override readonly name = 'FencedOffError'
 }
 
-const conflicts = [NoNode, BadVersion, NodeExists, NotEmpty]
-const unlessConflict = (path: ByteString, refused: Error): Error =>
-  conflicts.some(Conflict => refused instanceof Conflict) ? new ChangedMeanwhile(path, refused) : refused
+const conflictErrors = [NoNodeError, BadVersionError, NodeExistsError, NotEmptyError]
+const wrapIfConflict = (path: ByteString, refused: Error): Error =>
+  conflictErrors.some(Conflict => refused instanceof Conflict) ? new ConcurrentChangeError(path, refused) : refused
 
 /** Enough requests at a time to keep the server busy without flooding it. */
-const multisUnderWay = { requests: 8, bytes: 4 * 1024 * 1024 }
-const aclsUnderWay = { requests: 256, bytes: 4 * 1024 * 1024 }
+const maxMultisInFlight = { requests: 8, bytes: 4 * 1024 * 1024 }
+const maxAclsInFlight = { requests: 256, bytes: 4 * 1024 * 1024 }
 /** Servers close the connection on larger requests, unless their jute.maxbuffer was raised. */
-const largestRequest = 0xfffff
+const maxRequestBytes = 0xfffff
 
 /**
  * Makes all changes in the diff.
- * @throws ConcurrentChangeError, FencedOffError, ConnectionLost, or the ZooKeeperError of a rejected change
+ * @throws ConcurrentChangeError, FencedOffError, ZookeeperConnectionLostError, or the ZooKeeperError of a rejected change
  */
-export async function apply(pipe: BatchClient, difference: Difference, options: ApplyOptions): Promise<void> {
-  const { fence, size = usualBatch, signal, onProgress } = options
+export async function applySubtreeDiff(
+  pipe: BatchClient,
+  difference: SubtreeDiff,
+  options: ApplySubtreeOptions,
+): Promise<void> {
+  const { fence, size = defaultMultiBatchLimits, signal, onProgress } = options
   const { acls } = difference
-  const total = totalOf(difference)
+  const total = countChanges(difference)
   let done = 0
   const progress = (more: number) => {
     done += more
     onProgress?.(done, total)
   }
-  const multis = new ActiveRequests(multisUnderWay)
-  for (const batch of batches(changesOf(difference, options), size)) {
+  const multis = new InFlightRequestLimiter(maxMultisInFlight)
+  for (const batch of batchZnodeChanges(listChanges(difference, options), size)) {
     signal?.throwIfAborted()
-    await multis.room(batch.bytes)
+    await multis.waitForCapacity(batch.bytes)
     multis.add(
       batch.bytes,
       commit(pipe, batch.changes, fence).then(() => progress(batch.changes.length)),
     )
   }
-  await multis.drained()
+  await multis.drain()
   if (acls.length > 0 && fence) await commit(pipe, [], fence)
-  const setting = new ActiveRequests(aclsUnderWay)
+  const setting = new InFlightRequestLimiter(maxAclsInFlight)
   for (const { path, acl, version } of acls) {
     signal?.throwIfAborted()
-    await setting.room(0)
-    const set = pipe.call(op.setAcl, `setAcl ${path}`, to => {
+    await setting.waitForCapacity(0)
+    const set = pipe.call(opCodes.setAcl, `setAcl ${path}`, to => {
       to.string(path)
       writeAcl(to, acl)
       to.int(version)
@@ -105,21 +109,21 @@ export async function apply(pipe: BatchClient, difference: Difference, options: 
       0,
       set.then(
         () => progress(1),
-        (refused: Error) => Promise.reject(unlessConflict(path, refused)),
+        (refused: Error) => Promise.reject(wrapIfConflict(path, refused)),
       ),
     )
   }
-  await setting.drained()
+  await setting.drain()
 }
 
-const totalOf = ({ creates, sets, removes, acls, counters }: Difference): number =>
+const countChanges = ({ creates, sets, removes, acls, counters }: SubtreeDiff): number =>
   creates.length + sets.length + removes.length + acls.length + counters.reduce((sum, { by }) => sum + by, 0)
 
-function* changesOf(
-  { creates, sets, counters, removes }: Difference,
-  { hasCredentials, hasContainers }: ApplyOptions,
+function* listChanges(
+  { creates, sets, counters, removes }: SubtreeDiff,
+  { hasCredentials, hasContainers }: ApplySubtreeOptions,
 ): Generator<ZnodeChange> {
-  const temporary = temporaryAcl(hasCredentials)
+  const temporary = buildTemporaryAcl(hasCredentials)
   for (const { znode, temporarily } of creates) {
     const kind = hasContainers ? znode.kind : 'persistent'
     yield { kind: 'create', znode: { ...znode, kind }, acl: temporarily ? temporary : znode.acl }
@@ -129,50 +133,52 @@ function* changesOf(
   for (const { path, version } of removes) yield { kind: 'remove', path, version }
 }
 
-async function commit(pipe: BatchClient, changes: readonly ZnodeChange[], fence: Fence | undefined): Promise<void> {
+async function commit(pipe: BatchClient, changes: readonly ZnodeChange[], fence: LockFence | undefined): Promise<void> {
   const [only] = changes
   const check: readonly ZnodeChange[] = fence ? [{ kind: 'check', ...fence }] : []
   const all = [...check, ...changes]
-  const what = `multi of ${changes.length} changes from ${only ? changedPath(only) : 'a check'} on`
+  const what = `multi of ${changes.length} changes from ${only ? getZnodeChangePath(only) : 'a check'} on`
   const { promise, resolve, reject } = Promise.withResolvers<void>()
   const write = (to: Parameters<Parameters<BatchClient['ask']>[1]>[0]) => {
     const before = to.waiting
-    for (const change of all) writeChange(to, change)
-    endParts(to)
+    for (const change of all) writeZnodeChange(to, change)
+    writeMultiEnd(to)
     const bytes = to.waiting - before
-    if (bytes > largestRequest && only)
-      largest = new Failed(
-        `${changedPath(only)} makes a request of ${bytes} bytes; servers take ${largestRequest}, unless their jute.maxbuffer is raised`,
+    if (bytes > maxRequestBytes && only)
+      largest = new OperationError(
+        `${getZnodeChangePath(only)} makes a request of ${bytes} bytes; servers take ${maxRequestBytes}, unless their jute.maxbuffer is raised`,
       )
   }
   let largest: Error | undefined
-  pipe.ask(op.multi, write, (error, body) => {
-    if (error === code.connectionLoss) {
+  pipe.ask(opCodes.multi, write, (error, body) => {
+    if (error === zookeeperErrorCodes.connectionLoss) {
       const cause = largest ? { cause: largest } : undefined
-      return reject(Object.assign(new ConnectionLost(`${what}: the connection was lost (${pipe.why})`, true), cause))
+      return reject(
+        Object.assign(new ZookeeperConnectionLostError(`${what}: the connection was lost (${pipe.why})`, true), cause),
+      )
     }
-    if (error !== 0) return reject(errorOf(error, what, ''))
-    const refused = firstRefused(body)
+    if (error !== 0) return reject(toZookeeperError(error, what, ''))
+    const refused = findFirstFailedOp(body)
     if (!refused) return resolve()
-    reject(refusal(all, refused, fence))
+    reject(toMultiError(all, refused, fence))
   })
   await promise
 }
 
-function refusal(
+function toMultiError(
   all: readonly ZnodeChange[],
   { index, code: error }: { readonly index: number; readonly code: number },
-  fence: Fence | undefined,
+  fence: LockFence | undefined,
 ): Error {
   let at = 0
   const change = all.find(each => {
-    at += partsOf(each)
+    at += countMultiOps(each)
     return index < at
   })
-  if (!change) return errorOf(error, 'multi', '')
-  const path = changedPath(change)
-  const refused = errorOf(error, `${change.kind} ${path}`, '')
+  if (!change) return toZookeeperError(error, 'multi', '')
+  const path = getZnodeChangePath(change)
+  const refused = toZookeeperError(error, `${change.kind} ${path}`, '')
   if (change.kind === 'check' && path === fence?.path)
-    return new FencedOff('another run has the lock, so this one stopped writing', { cause: refused })
-  return unlessConflict(path, refused)
+    return new FencedOffError('another run has the lock, so this one stopped writing', { cause: refused })
+  return wrapIfConflict(path, refused)
 }

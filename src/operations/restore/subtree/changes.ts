@@ -1,75 +1,75 @@
 // Encodes changes as operations of ZooKeeper multi requests, and groups them into batches.
 
 import type { FrameWriter } from '../../../clients/zookeeper/batch/frame-writer.ts'
-import { op, writeAcl } from '../../../clients/zookeeper/batch/protocol.ts'
+import { opCodes, writeAcl } from '../../../clients/zookeeper/batch/protocol.ts'
 import type { Acl } from '../../../formats/zookeeper/acl.ts'
 import { OPEN_ACL } from '../../../formats/zookeeper/acl.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
-import type { WantedZnode } from './wanted.ts'
+import type { DesiredZnode } from './wanted.ts'
 
 /** Container znodes exist since apache/zookeeper 3.5.1. Version 3.4 closes the connection if you create one. */
-export function hasContainers(version: string | undefined): boolean {
+export function supportsContainerZnodes(version: string | undefined): boolean {
   const [, major = 0, minor = 0] = (/^(\d+)\.(\d+)/.exec(version ?? '') ?? []).map(Number)
   return major > 3 || (major === 3 && minor >= 5)
 }
 
 export type ZnodeChange =
-  | { readonly kind: 'create'; readonly znode: WantedZnode; readonly acl: readonly Acl[] }
+  | { readonly kind: 'create'; readonly znode: DesiredZnode; readonly acl: readonly Acl[] }
   | { readonly kind: 'set'; readonly path: ByteString; readonly data: Buffer | null; readonly version: number }
   | { readonly kind: 'remove'; readonly path: ByteString; readonly version: number }
   /** Creates and removes a child, which raises the parent's sequence number. */
   | { readonly kind: 'count'; readonly parent: ByteString }
   | { readonly kind: 'check'; readonly path: ByteString; readonly version: number }
 
-export const changedPath = (change: ZnodeChange): ByteString =>
+export const getZnodeChangePath = (change: ZnodeChange): ByteString =>
   change.kind === 'create' ? change.znode.path : change.kind === 'count' ? change.parent : change.path
 
 /** The name of the temporary child. Clients never see it: it is created and removed in one transaction. */
-const passing = 'dcosctl-counts'
+const tempChildName = 'dcosctl-counts'
 const containerFlag = 4
 
-export const partsOf = ({ kind }: ZnodeChange): number => (kind === 'count' ? 2 : 1)
+export const countMultiOps = ({ kind }: ZnodeChange): number => (kind === 'count' ? 2 : 1)
 
-export function writeChange(to: FrameWriter, change: ZnodeChange): void {
+export function writeZnodeChange(to: FrameWriter, change: ZnodeChange): void {
   switch (change.kind) {
     case 'create': {
       const { path, data, kind } = change.znode
       const isContainer = kind === 'container'
-      part(to, isContainer ? op.createContainer : op.create)
+      writeMultiHeader(to, isContainer ? opCodes.createContainer : opCodes.create)
       to.string(path).buffer(data)
       writeAcl(to, change.acl)
       to.int(isContainer ? containerFlag : 0)
       return
     }
     case 'set':
-      part(to, op.setData)
+      writeMultiHeader(to, opCodes.setData)
       to.string(change.path).buffer(change.data).int(change.version)
       return
     case 'remove':
-      part(to, op.delete)
+      writeMultiHeader(to, opCodes.delete)
       to.string(change.path).int(change.version)
       return
     case 'check':
-      part(to, op.check)
+      writeMultiHeader(to, opCodes.check)
       to.string(change.path).int(change.version)
       return
     case 'count': {
-      const child = change.parent === '/' ? `/${passing}` : `${change.parent}/${passing}`
-      part(to, op.create)
+      const child = change.parent === '/' ? `/${tempChildName}` : `${change.parent}/${tempChildName}`
+      writeMultiHeader(to, opCodes.create)
       to.string(child).buffer(null)
       writeAcl(to, OPEN_ACL)
       to.int(0)
-      part(to, op.delete)
+      writeMultiHeader(to, opCodes.delete)
       to.string(child).int(-1)
     }
   }
 }
 
 /** Writes a MultiHeader: type, done, err. */
-const part = (to: FrameWriter, type: number): void => void to.int(type).boolean(false).int(-1)
-export const endParts = (to: FrameWriter): void => void to.int(-1).boolean(true).int(-1)
+const writeMultiHeader = (to: FrameWriter, type: number): void => void to.int(type).boolean(false).int(-1)
+export const writeMultiEnd = (to: FrameWriter): void => void to.int(-1).boolean(true).int(-1)
 
-function bytesOf(change: ZnodeChange): number {
+function estimateBytes(change: ZnodeChange): number {
   const head = 40
   const acl = (entries: readonly Acl[]) =>
     entries.reduce((sum, { scheme, id }) => sum + 12 + scheme.length + id.length, 0)
@@ -79,19 +79,19 @@ function bytesOf(change: ZnodeChange): number {
     case 'set':
       return head + change.path.length + (change.data?.length ?? 0)
     case 'count':
-      return 2 * (head + change.parent.length + passing.length) + acl(OPEN_ACL)
+      return 2 * (head + change.parent.length + tempChildName.length) + acl(OPEN_ACL)
     default:
       return head + change.path.length
   }
 }
 
-export interface BatchSize {
+export interface MultiBatchLimits {
   readonly parts: number
   readonly bytes: number
 }
 
 /** The byte limit is half of a server's limit for one request (jute.maxbuffer, 1 MiB). */
-export const usualBatch: BatchSize = { parts: 500, bytes: 512 * 1024 }
+export const defaultMultiBatchLimits: MultiBatchLimits = { parts: 500, bytes: 512 * 1024 }
 
 export interface ChangeBatch {
   readonly changes: readonly ZnodeChange[]
@@ -99,20 +99,23 @@ export interface ChangeBatch {
 }
 
 /** Groups changes into batches. A change that exceeds the limits is sent alone. */
-export function* batches(changes: Iterable<ZnodeChange>, { parts, bytes }: BatchSize): Generator<ChangeBatch> {
+export function* batchZnodeChanges(
+  changes: Iterable<ZnodeChange>,
+  { parts, bytes }: MultiBatchLimits,
+): Generator<ChangeBatch> {
   let batch: ZnodeChange[] = []
   let filled = 0
   let size = 0
   for (const change of changes) {
-    const more = bytesOf(change)
-    if (batch.length > 0 && (filled + partsOf(change) > parts || size + more > bytes)) {
+    const more = estimateBytes(change)
+    if (batch.length > 0 && (filled + countMultiOps(change) > parts || size + more > bytes)) {
       yield { changes: batch, bytes: size }
       batch = []
       filled = 0
       size = 0
     }
     batch.push(change)
-    filled += partsOf(change)
+    filled += countMultiOps(change)
     size += more
   }
   if (batch.length > 0) yield { changes: batch, bytes: size }

@@ -1,26 +1,37 @@
 // Compares a subtree of a backup with ZooKeeper, and lists the changes to make.
 
-import { aversionOf, createdOf, czxidOf, dataVersionOf, ownerOf } from '../../../clients/zookeeper/batch/stat.ts'
-import { isCountedByServer, isRestorable } from '../../../clients/zookeeper/protected-paths.ts'
-import { isMasked, isOpenToAll, isTemporary, sameEntries } from '../../../clients/zookeeper/temporary-acl.ts'
-import type { SeenZnode } from '../../../clients/zookeeper/walk/walk.ts'
+import {
+  readAclVersion,
+  readCreatedChildCount,
+  readCzxid,
+  readDataVersion,
+  readEphemeralOwner,
+} from '../../../clients/zookeeper/batch/stat.ts'
+import { isQuotaStatsPath, isRestorablePath } from '../../../clients/zookeeper/protected-paths.ts'
+import {
+  canAnyoneChangeChildren,
+  hasMaskedDigest,
+  isSameAcl,
+  isTemporaryAcl,
+} from '../../../clients/zookeeper/temporary-acl.ts'
+import type { WalkedZnode } from '../../../clients/zookeeper/walk/walk.ts'
 import type { Acl } from '../../../formats/zookeeper/acl.ts'
-import { sameData } from '../../../formats/zookeeper/diff-states.ts'
+import { isSameZnodeData } from '../../../formats/zookeeper/diff-states.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import type { RestoreMode } from '../../../plan/types.ts'
-import type { Wanted, WantedZnode } from './wanted.ts'
+import type { DesiredSubtree, DesiredZnode } from './wanted.ts'
 
-export interface MergeRule {
+export interface SubtreeMergeRule {
   /** `merge` only creates; `overwrite` also updates; `mirror` also removes. */
   readonly how: RestoreMode
   /** `mirror` only removes znodes created up to this zxid, that is, before the plan was made. */
   readonly removesUpTo: bigint
 }
 
-export interface Difference {
+export interface SubtreeDiff {
   /** Znodes to create, parents first. `temporarily` is true if the real ACL would lock us out, so it is set later. */
-  readonly creates: readonly { readonly znode: WantedZnode; readonly temporarily: boolean }[]
-  readonly sets: readonly { readonly znode: WantedZnode; readonly version: number }[]
+  readonly creates: readonly { readonly znode: DesiredZnode; readonly temporarily: boolean }[]
+  readonly sets: readonly { readonly znode: DesiredZnode; readonly version: number }[]
   /** ACLs to set, children first. */
   readonly acls: readonly { readonly path: ByteString; readonly acl: readonly Acl[]; readonly version: number }[]
   /** Parents whose next sequential child would reuse a number. */
@@ -45,78 +56,80 @@ export interface Difference {
   readonly current: { readonly znodes: number; readonly ephemerals: ReadonlyMap<ByteString, bigint> }
 }
 
-export const isNothing = ({ creates, sets, acls, counters, removes }: Difference): boolean =>
+export const isSubtreeDiffEmpty = ({ creates, sets, acls, counters, removes }: SubtreeDiff): boolean =>
   creates.length + sets.length + acls.length + counters.length + removes.length === 0
 
 /** An entry in any of the lists of a subtree diff. */
-export type Changed = { readonly path: ByteString } | { readonly znode: WantedZnode }
-export const pathOfChange = (change: Changed): ByteString => ('znode' in change ? change.znode.path : change.path)
+export type SubtreeDiffEntry = { readonly path: ByteString } | { readonly znode: DesiredZnode }
+export const getDiffEntryPath = (change: SubtreeDiffEntry): ByteString =>
+  'znode' in change ? change.znode.path : change.path
 
-const parentOf = (path: ByteString): ByteString => path.slice(0, path.lastIndexOf('/')) || '/'
+const getParentPath = (path: ByteString): ByteString => path.slice(0, path.lastIndexOf('/')) || '/'
 
 /** The state of an ancestor of the subtree. `waiting` is the version of a temporary ACL that a restore gave it. */
-export interface SeenAbove {
-  readonly znode: WantedZnode
+export interface AncestorZnodeState {
+  readonly znode: DesiredZnode
   readonly is: 'missing' | 'there' | { readonly waiting: number }
 }
 
-interface Unknown {
+interface ExtraZnode {
   readonly path: ByteString
   readonly version: number
   readonly czxid: bigint
   readonly isEphemeral: boolean
 }
 
-export class Comparison {
-  readonly #wanted: Wanted
-  readonly #rule: MergeRule
+export class SubtreeComparer {
+  readonly #wanted: DesiredSubtree
+  readonly #rule: SubtreeMergeRule
   readonly #created = new Map<ByteString, number>()
-  readonly #sets: { znode: WantedZnode; version: number }[] = []
+  readonly #sets: { znode: DesiredZnode; version: number }[] = []
   readonly #acls: { path: ByteString; acl: readonly Acl[]; version: number }[] = []
-  readonly #unknown: Unknown[] = []
+  readonly #unknown: ExtraZnode[] = []
   readonly #ephemerals = new Map<ByteString, bigint>()
   readonly #inTheWay: ByteString[] = []
   readonly #unseen: ByteString[] = []
   #differing = 0
   #current = 0
 
-  constructor(wanted: Wanted, rule: MergeRule) {
+  constructor(wanted: DesiredSubtree, rule: SubtreeMergeRule) {
     this.#wanted = wanted
     this.#rule = rule
   }
 
   /** True if the walk should read this path. */
   static wants(path: ByteString): boolean {
-    return isRestorable(path)
+    return isRestorablePath(path)
   }
 
-  see({ path, data, acl, stat }: SeenZnode): void {
-    if (!isRestorable(path)) return
+  see({ path, data, acl, stat }: WalkedZnode): void {
+    if (!isRestorablePath(path)) return
     this.#current++
-    const owner = ownerOf(stat)
+    const owner = readEphemeralOwner(stat)
     if (owner !== 0n) this.#ephemerals.set(path, owner)
     const wanted = this.#wanted.znodes.get(path)
     if (!wanted) {
       if (!this.#wanted.ephemerals.has(path))
-        this.#unknown.push({ path, version: dataVersionOf(stat), czxid: czxidOf(stat), isEphemeral: owner !== 0n })
+        this.#unknown.push({ path, version: readDataVersion(stat), czxid: readCzxid(stat), isEphemeral: owner !== 0n })
       return
     }
-    this.#created.set(path, createdOf(stat))
+    this.#created.set(path, readCreatedChildCount(stat))
     if (owner !== 0n) {
       this.#inTheWay.push(path)
       return
     }
-    const isSet = isCountedByServer(path) || sameData(data, wanted.data)
-    const isAcl = sameEntries(acl, wanted.acl)
-    if (isTemporary(acl) && !isAcl) this.#acls.push({ path, acl: wanted.acl, version: aversionOf(stat) })
-    else if (!isAcl && isMasked(acl)) this.#unseen.push(path)
-    else if (!isAcl && this.#rule.how !== 'merge') this.#acls.push({ path, acl: wanted.acl, version: aversionOf(stat) })
-    if (!isSet && this.#rule.how !== 'merge') this.#sets.push({ znode: wanted, version: dataVersionOf(stat) })
-    if (this.#rule.how === 'merge' && (!isSet || !(isAcl || isTemporary(acl)))) this.#differing++
+    const isSet = isQuotaStatsPath(path) || isSameZnodeData(data, wanted.data)
+    const isAcl = isSameAcl(acl, wanted.acl)
+    if (isTemporaryAcl(acl) && !isAcl) this.#acls.push({ path, acl: wanted.acl, version: readAclVersion(stat) })
+    else if (!isAcl && hasMaskedDigest(acl)) this.#unseen.push(path)
+    else if (!isAcl && this.#rule.how !== 'merge')
+      this.#acls.push({ path, acl: wanted.acl, version: readAclVersion(stat) })
+    if (!isSet && this.#rule.how !== 'merge') this.#sets.push({ znode: wanted, version: readDataVersion(stat) })
+    if (this.#rule.how === 'merge' && (!isSet || !(isAcl || isTemporaryAcl(acl)))) this.#differing++
   }
 
   /** Returns the diff. `unreadable` lists the paths that the walk could not read. */
-  result(unreadable: readonly ByteString[], above: readonly SeenAbove[]): Difference {
+  result(unreadable: readonly ByteString[], above: readonly AncestorZnodeState[]): SubtreeDiff {
     const hidden = new Set(unreadable)
     const blocked = new Set([...hidden, ...this.#inTheWay])
     const missing = [...this.#wanted.znodes.values()]
@@ -124,7 +137,7 @@ export class Comparison {
       .sort((a, b) => (a.path < b.path ? -1 : 1))
     const all = [...above.filter(({ is }) => is === 'missing').map(({ znode }) => znode), ...missing]
     const made = new Map<ByteString, number>()
-    for (const { path } of all) made.set(parentOf(path), (made.get(parentOf(path)) ?? 0) + 1)
+    for (const { path } of all) made.set(getParentPath(path), (made.get(getParentPath(path)) ?? 0) + 1)
     const counters: { path: ByteString; by: number }[] = []
     for (const { path, created } of this.#wanted.znodes.values()) {
       if (isUnder(blocked, path, this.#wanted.top)) continue
@@ -134,7 +147,7 @@ export class Comparison {
     const raised = new Set(counters.map(({ path }) => path))
     const creates = all.map(znode => ({
       znode,
-      temporarily: (made.has(znode.path) || raised.has(znode.path)) && !isOpenToAll(znode.acl),
+      temporarily: (made.has(znode.path) || raised.has(znode.path)) && !canAnyoneChangeChildren(znode.acl),
     }))
     const later = creates.filter(({ temporarily }) => temporarily)
     const waiting = above.flatMap(({ znode: { path, acl }, is }) =>
@@ -154,20 +167,20 @@ export class Comparison {
     }
   }
 
-  #removals(): Pick<Difference, 'removes' | 'stays'> {
+  #removals(): Pick<SubtreeDiff, 'removes' | 'stays'> {
     const differing = this.#differing
     if (this.#rule.how !== 'mirror')
       return { removes: [], stays: { differing, unknown: this.#unknown.length, later: [], ephemeral: 0 } }
-    const isLater = ({ czxid, isEphemeral }: Unknown) => !isEphemeral && czxid > this.#rule.removesUpTo
+    const isLater = ({ czxid, isEphemeral }: ExtraZnode) => !isEphemeral && czxid > this.#rule.removesUpTo
     const staying = new Set<ByteString>()
     for (const one of this.#unknown) {
       if (!one.isEphemeral && !isLater(one)) continue
-      for (let path = one.path; path !== '/' && !staying.has(path); path = parentOf(path)) staying.add(path)
+      for (let path = one.path; path !== '/' && !staying.has(path); path = getParentPath(path)) staying.add(path)
     }
     // Ephemeral znodes of the backup stay if they exist, and so do their parents.
     for (const ephemeral of this.#wanted.ephemerals) {
       if (this.#ephemerals.has(ephemeral))
-        for (let path = ephemeral; path !== '/' && !staying.has(path); path = parentOf(path)) staying.add(path)
+        for (let path = ephemeral; path !== '/' && !staying.has(path); path = getParentPath(path)) staying.add(path)
     }
     const removes = this.#unknown.filter(({ path }) => !staying.has(path)).reverse()
     return {
@@ -184,7 +197,7 @@ export class Comparison {
 
 function isUnder(tops: ReadonlySet<ByteString>, path: ByteString, upTo: ByteString): boolean {
   if (tops.size === 0) return false
-  for (let at = path; ; at = parentOf(at)) {
+  for (let at = path; ; at = getParentPath(at)) {
     if (tops.has(at)) return true
     if (at === upTo || at === '/') return false
   }

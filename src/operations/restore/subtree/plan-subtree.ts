@@ -1,79 +1,86 @@
 // Plans the restore of a subtree of ZooKeeper.
 
-import { restoreSubtreePlan } from '../../../../runbooks/restore-subtree.ts'
-import { openSource } from '../../../backup/read/open-source.ts'
-import { type Pinned, pinned } from '../../../backup/read/pinned-object.ts'
-import { because, refused, wrongUsage } from '../../../base/errors.ts'
-import { isRestorable, memberships } from '../../../clients/zookeeper/protected-paths.ts'
-import { patienceOf } from '../../../cluster/config/time-limits.ts'
+import { buildRestoreSubtreePlan } from '../../../../runbooks/restore-subtree.ts'
+import { openPinnedObject } from '../../../backup/read/open-source.ts'
+import { type PinnedObject, pinFirstObjectOfKind } from '../../../backup/read/pinned-object.ts'
+import { errorMessage, refusedError, usageError } from '../../../base/errors.ts'
+import { isRestorablePath, logMembershipPaths } from '../../../clients/zookeeper/protected-paths.ts'
+import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { isEnsemble } from '../../../cluster/context/kind.ts'
-import { masterNames, type World } from '../../../cluster/context/world.ts'
+import { type ClusterContext, listMasterNames } from '../../../cluster/context/world.ts'
 import { compareMembersDeeply } from '../../../cluster/discovery/compare-members.ts'
-import { withPipe } from '../../../cluster/discovery/zookeeper-pipe.ts'
-import { oldestServer } from '../../../cluster/discovery/zookeeper-server.ts'
-import { hex } from '../../../formats/zookeeper/damage.ts'
+import { withBatchClient } from '../../../cluster/discovery/zookeeper-pipe.ts'
+import { findOldestZookeeperVersion } from '../../../cluster/discovery/zookeeper-server.ts'
+import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import { isAtOrBelow } from '../../../formats/zookeeper/znode-path.ts'
-import type { BackupSource, Subtree } from '../../../plan/actions.ts'
+import type { BackupSource, SubtreeRestore } from '../../../plan/actions.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
-import { disagree, formatDisagreement, type MemberComparison } from '../../../plan/facts/member-comparison.ts'
-import type { Manifest, ObjectOf } from '../../../store/manifest.ts'
-import { type RestoreOptions, refuseOptions } from '../options.ts'
-import { stateAt } from '../zookeeper/state-at.ts'
-import { previewSubtree } from './preview.ts'
-import { bytesOf, NotInBackup, openDataFiles, readSubtree } from './read-subtree.ts'
-import { compare } from './restore.ts'
-import { mergeRuleOf } from './restore-subtree.ts'
+import { formatDisagreement, hasDisagreement, type MemberComparison } from '../../../plan/facts/member-comparison.ts'
+import type { BackupObjectOfKind, Manifest } from '../../../store/manifest.ts'
+import { type RestoreOptions, rejectRestoreOptions } from '../options.ts'
+import { findRestorePoint } from '../zookeeper/state-at.ts'
+import { previewSubtreeRestore } from './preview.ts'
+import { NotInBackupError, openDataFiles, pathToByteString, readBackedUpSubtree } from './read-subtree.ts'
+import { compareSubtree } from './restore.ts'
+import { toMergeRule } from './restore-subtree.ts'
 
 /**
  * Returns the plan for `restore --only path:…`.
  * @throws DcosctlError USAGE, REFUSED; CHECK_FAILED if the backup is damaged
  */
-export async function planSubtree(world: World, backup: Manifest, options: RestoreOptions): Promise<DcosPlan> {
+export async function planSubtreeRestore(
+  ctx: ClusterContext,
+  backup: Manifest,
+  options: RestoreOptions,
+): Promise<DcosPlan> {
   const { only, into, how, accepted } = options
   if (only.what !== 'path') throw new TypeError(`asked to plan ${only.what}`)
-  refuseOptions(options, ['node'])
-  const path = wellFormed('--only path:', only.path)
-  const to = into === undefined ? path : wellFormed('--into ', into)
+  rejectRestoreOptions(options, ['node'])
+  const path = validateZnodePath('--only path:', only.path)
+  const to = into === undefined ? path : validateZnodePath('--into ', into)
   refuseProtectedPaths(path, to)
-  const { source, object } = await zookeeperIn(world, backup, options)
+  const { source, object } = await findZookeeperObject(ctx, backup, options)
   const unread = { source, at: null, path, into: to, how, removesUpTo: '0x0' } as const
-  const at = await atOf(world, source, object, options)
-  const { wanted, of } = await readSubtree(world, { ...unread, at }).catch((error: unknown) => {
-    if (!(error instanceof NotInBackup)) throw error
-    throw refused(
-      `${backup.backup} doesn't have this state: ${because(error)}.`,
+  const at = await resolveTargetZxid(ctx, source, object, options)
+  const { wanted, of } = await readBackedUpSubtree(ctx, { ...unread, at }).catch((error: unknown) => {
+    if (!(error instanceof NotInBackupError)) throw error
+    throw refusedError(
+      `${backup.backup} doesn't have this state: ${errorMessage(error)}.`,
       'look at another one:  dcosctl backup list',
     )
   })
   if (wanted.znodes.size === 0) {
-    throw refused(
+    throw refusedError(
       `${backup.backup} has nothing to restore at ${path}, in ${of}${wanted.ephemerals.size > 0 ? `: only ${wanted.ephemerals.size} ephemeral znodes, whose sessions are gone` : ''}.`,
       `see what it holds:  dcosctl backup show ${backup.backup}`,
     )
   }
   // Compare every znode, because counts would miss a lost data change. Later connections then avoid a member that
   // disagrees.
-  const [version, compared] = await Promise.all([oldestServer(world), compareMembersDeeply(world, masterNames(world))])
-  const everything = mergeRuleOf({ ...unread, removesUpTo: hex((1n << 63n) - 1n) })
-  const { difference, upTo } = await withPipe(world, pipe => compare(pipe, wanted, everything))
-  const subtree: Subtree = { ...unread, at, removesUpTo: hex(upTo) }
-  const hasCredentials = world.file.zookeeper.auth !== undefined
-  const preview = previewSubtree({
+  const [version, compared] = await Promise.all([
+    findOldestZookeeperVersion(ctx),
+    compareMembersDeeply(ctx, listMasterNames(ctx)),
+  ])
+  const everything = toMergeRule({ ...unread, removesUpTo: formatHex((1n << 63n) - 1n) })
+  const { difference, upTo } = await withBatchClient(ctx, pipe => compareSubtree(pipe, wanted, everything))
+  const subtree: SubtreeRestore = { ...unread, at, removesUpTo: formatHex(upTo) }
+  const hasCredentials = ctx.file.zookeeper.auth !== undefined
+  const preview = previewSubtreeRestore({
     subtree,
     wanted,
     of,
     difference,
     hasCredentials,
     version,
-    isDcos: !isEnsemble(world),
+    isDcos: !isEnsemble(ctx),
   })
-  const { cluster } = world.file
-  return restoreSubtreePlan(
-    { cluster: { name: cluster.name, id: cluster.id }, masters: masterNames(world) },
+  const { cluster } = ctx.file
+  return buildRestoreSubtreePlan(
+    { cluster: { name: cluster.name, id: cluster.id }, masters: listMasterNames(ctx) },
     subtree,
-    disagree(compared) ? [formatDisagreementNote(compared), ...preview] : preview,
+    hasDisagreement(compared) ? [formatDisagreementNote(compared), ...preview] : preview,
     accepted,
-    patienceOf(world.file).cluster,
+    getGateTimeouts(ctx.file).cluster,
   )
 }
 
@@ -81,54 +88,54 @@ const formatDisagreementNote = (compared: MemberComparison): string =>
   `ZooKeeper's members disagree: ${formatDisagreement(compared)}. This plan compares with ${compared.hasMajority ? 'the majority' : 'one of them'}, and a restore by path does not make them agree.`
 
 /** Rejects the common mistakes among those that apache/zookeeper PathUtils.validatePath refuses. */
-function wellFormed(flag: string, path: string): string {
+function validateZnodePath(flag: string, path: string): string {
   const trimmed = path.length > 1 ? path.replace(/\/$/, '') : path
   const names = trimmed.split('/').slice(1)
   const isWrong =
     !trimmed.startsWith('/') || (trimmed !== '/' && names.some(name => name === '' || name === '.' || name === '..'))
   if (!isWrong) return trimmed
-  throw wrongUsage(`${flag}${path} is not the path of a znode.`, 'for example:  --only path:/marathon/state')
+  throw usageError(`${flag}${path} is not the path of a znode.`, 'for example:  --only path:/marathon/state')
 }
 
 function refuseProtectedPaths(path: string, to: string): void {
   for (const each of new Set([path, to])) {
-    const key = bytesOf(each)
-    const member = memberships.find(top => isAtOrBelow(key, top))
+    const key = pathToByteString(each)
+    const member = logMembershipPaths.find(top => isAtOrBelow(key, top))
     if (member !== undefined) {
-      throw refused(
+      throw refusedError(
         `${each} lists the members of Mesos' replicated log. The masters write it themselves, so it can't be restored.`,
         'restore the log itself:  dcosctl restore BACKUP --only replicated-log',
       )
     }
-    if (each !== '/' && !isRestorable(key))
-      throw refused(
+    if (each !== '/' && !isRestorablePath(key))
+      throw refusedError(
         `${each} is ${each.startsWith('/dcosctl') ? "dcosctl's own" : "the ZooKeeper server's own"}, and is never restored.`,
       )
   }
 }
 
-async function zookeeperIn(
-  world: World,
+async function findZookeeperObject(
+  ctx: ClusterContext,
   backup: Manifest,
   options: RestoreOptions,
-): Promise<Pinned<'zookeeper-files' | 'zookeeper-znodes'>> {
-  const { where } = await world.store()
+): Promise<PinnedObject<'zookeeper-files' | 'zookeeper-znodes'>> {
+  const { where } = await ctx.store()
   const kinds = ['zookeeper-files', 'zookeeper-znodes'] as const
   const kind = kinds.find(one => backup.objects.some(({ content }) => content.kind === one))
-  if (kind !== undefined) return pinned(where, backup, kind, options)
-  throw refused(`${backup.backup} contains no ZooKeeper data.`, 'look at another one:  dcosctl backup list')
+  if (kind !== undefined) return pinFirstObjectOfKind(where, backup, kind, options)
+  throw refusedError(`${backup.backup} contains no ZooKeeper data.`, 'look at another one:  dcosctl backup list')
 }
 
 /** Returns the zxid for `--at` in hex, or null for the end of the backup. */
-async function atOf(
-  world: World,
+async function resolveTargetZxid(
+  ctx: ClusterContext,
   source: BackupSource,
-  { content }: ObjectOf<'zookeeper-files' | 'zookeeper-znodes'>,
+  { content }: BackupObjectOfKind<'zookeeper-files' | 'zookeeper-znodes'>,
   { at }: RestoreOptions,
 ): Promise<string | null> {
   if (at === undefined) return null
   if (content.kind === 'zookeeper-znodes')
-    throw refused(`${source.backup} was taken through the API, so it has only one state. Leave out --at.`)
-  const { zxid } = await stateAt(await openDataFiles(await openSource(world, source)), at, content)
-  return hex(zxid)
+    throw refusedError(`${source.backup} was taken through the API, so it has only one state. Leave out --at.`)
+  const { zxid } = await findRestorePoint(await openDataFiles(await openPinnedObject(ctx, source)), at, content)
+  return formatHex(zxid)
 }

@@ -1,21 +1,21 @@
 // Describes what the restore of a subtree would change.
 
-import { counted, listSome } from '../../../base/text/list-some.ts'
-import { liveAt } from '../../../cluster/dcos/live-znodes.ts'
+import { formatCount, formatShortList } from '../../../base/text/list-some.ts'
+import { findLiveZnodeWarnings } from '../../../cluster/dcos/live-znodes.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
-import { renderPath } from '../../../formats/zookeeper/print-tree.ts'
-import type { Subtree } from '../../../plan/actions.ts'
-import { notes } from '../../../plan/words.ts'
-import { hasContainers } from './changes.ts'
-import { type Changed, type Difference, isNothing, pathOfChange } from './compare.ts'
-import type { Wanted } from './wanted.ts'
+import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
+import type { SubtreeRestore } from '../../../plan/actions.ts'
+import { omitFalse } from '../../../plan/words.ts'
+import { supportsContainerZnodes } from './changes.ts'
+import { getDiffEntryPath, isSubtreeDiffEmpty, type SubtreeDiff, type SubtreeDiffEntry } from './compare.ts'
+import type { DesiredSubtree } from './wanted.ts'
 
-export interface Planned {
-  readonly subtree: Subtree
-  readonly wanted: Wanted
+export interface SubtreePreviewInput {
+  readonly subtree: SubtreeRestore
+  readonly wanted: DesiredSubtree
   /** A description of which state the backup holds. */
   readonly of: string
-  readonly difference: Difference
+  readonly difference: SubtreeDiff
   readonly isDcos: boolean
   readonly hasCredentials: boolean
   /** The ZooKeeper version of the oldest server. */
@@ -23,87 +23,89 @@ export interface Planned {
 }
 
 /** Servers refuse larger requests, unless their jute.maxbuffer was raised. */
-const largestData = 0xfffff - 4096
+const maxDataBytes = 0xfffff - 4096
 
-export function previewSubtree(planned: Planned): readonly string[] {
-  return [...changes(planned), ...staying(planned), ...clientWarnings(planned), ...losses(planned)]
+export function previewSubtreeRestore(planned: SubtreePreviewInput): readonly string[] {
+  return [...describeChanges(planned), ...describeKept(planned), ...clientWarnings(planned), ...describeLosses(planned)]
 }
 
-const names = (paths: readonly ByteString[]): string =>
-  listSome(paths.map(path => renderPath(path === '/' ? '' : path)))
+const formatPaths = (paths: readonly ByteString[]): string =>
+  formatShortList(paths.map(path => znodeKeyToPath(path === '/' ? '' : path)))
 
-function changes({ subtree, wanted, of, difference }: Planned): readonly string[] {
+function describeChanges({ subtree, wanted, of, difference }: SubtreePreviewInput): readonly string[] {
   const { creates, sets, acls, counters, removes, current } = difference
-  const line = (what: string, changes: readonly Changed[]) =>
-    changes.length > 0 && `${what} ${changes.length}: ${names(changes.map(pathOfChange))}`
-  const made = new Set(creates.map(pathOfChange))
+  const line = (what: string, changes: readonly SubtreeDiffEntry[]) =>
+    changes.length > 0 && `${what} ${changes.length}: ${formatPaths(changes.map(getDiffEntryPath))}`
+  const made = new Set(creates.map(getDiffEntryPath))
   const changedAcls = acls.filter(({ path }) => !made.has(path))
   const gaps = counters.reduce((sum, { by }) => sum + by, 0)
-  return notes(
-    `${subtree.path} in the backup: ${counted(wanted.znodes.size, 'znode')}, ${of}. ${subtree.into} now: ${counted(current.znodes, 'znode')}.`,
-    isNothing(difference) && 'Nothing to do: it already matches the backup.',
+  return omitFalse(
+    `${subtree.path} in the backup: ${formatCount(wanted.znodes.size, 'znode')}, ${of}. ${subtree.into} now: ${formatCount(current.znodes, 'znode')}.`,
+    isSubtreeDiffEmpty(difference) && 'Nothing to do: it already matches the backup.',
     line('Will create', creates),
     line('Will update the data of', sets),
     line('Will update the ACL of', changedAcls),
     line('Will DELETE', removes),
     gaps > 0 &&
-      `Sequence numbers continue as in the backup. To get there, ${gaps} temporary znodes are created and deleted below ${counted(counters.length, 'parent')}.`,
+      `Sequence numbers continue as in the backup. To get there, ${gaps} temporary znodes are created and deleted below ${formatCount(counters.length, 'parent')}.`,
   )
 }
 
-function staying({ subtree, wanted, difference }: Planned): readonly string[] {
+function describeKept({ subtree, wanted, difference }: SubtreePreviewInput): readonly string[] {
   const { stays, inTheWay, unseen } = difference
   const { how } = subtree
-  return notes(
+  return omitFalse(
     stays.differing > 0 &&
-      `Changed since the backup, and kept: ${counted(stays.differing, 'znode')}. --how overwrite would undo that.`,
+      `Changed since the backup, and kept: ${formatCount(stays.differing, 'znode')}. --how overwrite would undo that.`,
     stays.unknown > 0 &&
       how !== 'mirror' &&
-      `Created since the backup, and kept: ${counted(stays.unknown, 'znode')}. --how mirror would delete them.`,
+      `Created since the backup, and kept: ${formatCount(stays.unknown, 'znode')}. --how mirror would delete them.`,
     stays.unknown > 0 &&
       how === 'mirror' &&
-      `Not in the backup, not deleted: ${counted(stays.unknown, 'znode')}, because clients have ephemeral znodes there.`,
+      `Not in the backup, not deleted: ${formatCount(stays.unknown, 'znode')}, because clients have ephemeral znodes there.`,
     how === 'mirror' && 'Znodes that are created after this plan was made are not deleted.',
     inTheWay.length > 0 &&
-      `NOT restored, with everything below: ${names(inTheWay)}. A client has an ephemeral znode there; stop that client first.`,
+      `NOT restored, with everything below: ${formatPaths(inTheWay)}. A client has an ephemeral znode there; stop that client first.`,
     unseen.length > 0 &&
-      `Not readable, not changed: ${names(unseen)}. Set zookeeper.auth in the cluster file to get access.`,
+      `Not readable, not changed: ${formatPaths(unseen)}. Set zookeeper.auth in the cluster file to get access.`,
     wanted.ephemerals.size > 0 &&
-      `Not restored: ${counted(wanted.ephemerals.size, 'ephemeral znode')}, because the sessions are gone.`,
+      `Not restored: ${formatCount(wanted.ephemerals.size, 'ephemeral znode')}, because the sessions are gone.`,
     wanted.members > 0 &&
-      `Not restored: ${counted(wanted.members, 'member')} of Mesos' replicated logs, because the masters write them themselves.`,
+      `Not restored: ${formatCount(wanted.members, 'member')} of Mesos' replicated logs, because the masters write them themselves.`,
   )
 }
 
-function clientWarnings({ subtree, wanted, difference, isDcos }: Planned): readonly string[] {
+function clientWarnings({ subtree, wanted, difference, isDcos }: SubtreePreviewInput): readonly string[] {
   const { ephemerals } = difference.current
   const sessions = new Set(ephemerals.values())
-  const warnings = isDcos ? liveAt(Buffer.from(subtree.into).toString('latin1'), wanted.znodes.keys()) : []
-  return notes(
+  const warnings = isDcos
+    ? findLiveZnodeWarnings(Buffer.from(subtree.into).toString('latin1'), wanted.znodes.keys())
+    : []
+  return omitFalse(
     ...warnings.map(
       ({ path, whose, first }) =>
-        `${renderPath(path)} is ${whose}. Stop this first, or it will overwrite the restored data: ${first}.`,
+        `${znodeKeyToPath(path)} is ${whose}. Stop this first, or it will overwrite the restored data: ${first}.`,
     ),
     sessions.size > 0 &&
-      `${counted(sessions.size, 'client')} with ephemeral znodes there will see the changes one by one (${names([...ephemerals.keys()])}).`,
+      `${formatCount(sessions.size, 'client')} with ephemeral znodes there will see the changes one by one (${formatPaths([...ephemerals.keys()])}).`,
   )
 }
 
-function losses({ wanted, difference, hasCredentials, version }: Planned): readonly string[] {
+function describeLosses({ wanted, difference, hasCredentials, version }: SubtreePreviewInput): readonly string[] {
   const temporary = difference.creates.filter(({ temporarily }) => temporarily).length
   const containers = difference.creates.filter(({ znode }) => znode.kind === 'container').length
   const large = difference.creates
-    .filter(({ znode }) => (znode.data?.length ?? 0) > largestData)
+    .filter(({ znode }) => (znode.data?.length ?? 0) > maxDataBytes)
     .map(({ znode }) => znode.path)
-  return notes(
+  return omitFalse(
     temporary > 0 &&
       !hasCredentials &&
-      `${counted(temporary, 'znode')} can be written by anyone until everything below is restored, because the cluster file has no zookeeper.auth.`,
+      `${formatCount(temporary, 'znode')} can be written by anyone until everything below is restored, because the cluster file has no zookeeper.auth.`,
     containers > 0 &&
-      !hasContainers(version) &&
-      `${counted(containers, 'container')} will become persistent znodes: ZooKeeper ${version ?? 'of an unknown version'} has no containers.`,
-    wanted.ttls > 0 && `${counted(wanted.ttls, 'TTL znode')} will become persistent znodes.`,
-    large.length > 0 && `Too large for the servers unless you raise jute.maxbuffer: ${names(large)}.`,
+      !supportsContainerZnodes(version) &&
+      `${formatCount(containers, 'container')} will become persistent znodes: ZooKeeper ${version ?? 'of an unknown version'} has no containers.`,
+    wanted.ttls > 0 && `${formatCount(wanted.ttls, 'TTL znode')} will become persistent znodes.`,
+    large.length > 0 && `Too large for the servers unless you raise jute.maxbuffer: ${formatPaths(large)}.`,
     'Restored znodes get new versions, zxids and times.',
   )
 }

@@ -1,19 +1,19 @@
 // Checks that a restored subtree matches the backup.
 
-import { listSome } from '../../../base/text/list-some.ts'
-import { withPipe } from '../../../cluster/discovery/zookeeper-pipe.ts'
-import type { Ask } from '../../../cluster/gates/checker.ts'
-import { renderPath } from '../../../formats/zookeeper/print-tree.ts'
-import { type Changed, type Difference, pathOfChange } from './compare.ts'
-import { readSubtree } from './read-subtree.ts'
-import { compare } from './restore.ts'
-import { mergeRuleOf } from './restore-subtree.ts'
+import { formatShortList } from '../../../base/text/list-some.ts'
+import { withBatchClient } from '../../../cluster/discovery/zookeeper-pipe.ts'
+import type { GateCheck } from '../../../cluster/gates/checker.ts'
+import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
+import { getDiffEntryPath, type SubtreeDiff, type SubtreeDiffEntry } from './compare.ts'
+import { readBackedUpSubtree } from './read-subtree.ts'
+import { compareSubtree } from './restore.ts'
+import { toMergeRule } from './restore-subtree.ts'
 
-export const subtreeAsBackup: Ask<'subtree-as-backup'> = async (check, world) => {
-  const { wanted } = await readSubtree(world, check)
-  const { difference } = await withPipe(world, pipe => compare(pipe, wanted, mergeRuleOf(check)))
+export const subtreeMatchesBackupCheck: GateCheck<'subtree-as-backup'> = async (check, ctx) => {
+  const { wanted } = await readBackedUpSubtree(ctx, check)
+  const { difference } = await withBatchClient(ctx, pipe => compareSubtree(pipe, wanted, toMergeRule(check)))
   const wantedText = `${check.into} as in the backup`
-  const saw = said(difference)
+  const saw = describeDiff(difference)
   if (saw === undefined) {
     const { unseen } = difference
     const hidden = unseen.length > 0 ? `; ${unseen.length} can't be seen with these credentials` : ''
@@ -23,9 +23,11 @@ export const subtreeAsBackup: Ask<'subtree-as-backup'> = async (check, world) =>
   return { well: false, saw, wanted: wantedText, remedy }
 }
 
-function said({ creates, sets, acls, removes, counters, stays }: Difference): string | undefined {
-  const named = (what: string, changes: readonly Changed[]) =>
-    changes.length === 0 ? [] : [`${changes.length} ${what} (${listSome(changes.map(pathOfChange).map(renderPath))})`]
+function describeDiff({ creates, sets, acls, removes, counters, stays }: SubtreeDiff): string | undefined {
+  const named = (what: string, changes: readonly SubtreeDiffEntry[]) =>
+    changes.length === 0
+      ? []
+      : [`${changes.length} ${what} (${formatShortList(changes.map(getDiffEntryPath).map(znodeKeyToPath))})`]
   const later = stays.later.map(path => ({ path }))
   const all = [
     ...named('missing', creates),

@@ -1,13 +1,13 @@
 // Collects the znodes of a backup's subtree that can be restored.
 
-import { isRestorable, memberships } from '../../../clients/zookeeper/protected-paths.ts'
+import { isRestorablePath, logMembershipPaths } from '../../../clients/zookeeper/protected-paths.ts'
 import type { BackedUpZnode } from '../../../clients/zookeeper/walk/read-znodes.ts'
 import type { Acl } from '../../../formats/zookeeper/acl.ts'
 import { OPEN_ACL } from '../../../formats/zookeeper/acl.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { isAtOrBelow } from '../../../formats/zookeeper/znode-path.ts'
 
-export interface WantedZnode {
+export interface DesiredZnode {
   readonly path: ByteString
   readonly data: Buffer | null
   readonly acl: readonly Acl[]
@@ -16,12 +16,12 @@ export interface WantedZnode {
   readonly created: number
 }
 
-export interface Wanted {
+export interface DesiredSubtree {
   /** The subtree's root. Like all paths here, it has `--into` applied. */
   readonly top: ByteString
-  readonly znodes: ReadonlyMap<ByteString, WantedZnode>
+  readonly znodes: ReadonlyMap<ByteString, DesiredZnode>
   /** The ancestors of `top`, starting below the root. Missing ones are created. */
-  readonly above: readonly WantedZnode[]
+  readonly above: readonly DesiredZnode[]
   /** Paths that are ephemeral in the backup. They are never created, and never removed if they exist. */
   readonly ephemerals: ReadonlySet<ByteString>
   /** The number of TTL znodes, which are restored as persistent ones. */
@@ -31,11 +31,11 @@ export interface Wanted {
 }
 
 /** Collects the znodes at and below `from`, and rebases their paths onto `to`. */
-export class WantedCollector {
+export class DesiredSubtreeBuilder {
   readonly #from: ByteString
   readonly #to: ByteString
-  readonly #znodes = new Map<ByteString, WantedZnode>()
-  readonly #above = new Map<ByteString, WantedZnode>()
+  readonly #znodes = new Map<ByteString, DesiredZnode>()
+  readonly #above = new Map<ByteString, DesiredZnode>()
   readonly #ephemerals = new Set<ByteString>()
   #ttls = 0
   #members = 0
@@ -58,12 +58,12 @@ export class WantedCollector {
         this.#above.set(path, { path, data, acl, kind, created: 0 })
       return
     }
-    if (memberships.some(top => path !== top && isAtOrBelow(path, top))) {
+    if (logMembershipPaths.some(top => path !== top && isAtOrBelow(path, top))) {
       this.#members++
       return
     }
-    const target = moved(path, this.#from, this.#to)
-    if (!isRestorable(path) || !isRestorable(target)) return
+    const target = rebasePath(path, this.#from, this.#to)
+    if (!isRestorablePath(path) || !isRestorablePath(target)) return
     if (lifetime === 'ephemeral') {
       this.#ephemerals.add(target)
       return
@@ -72,11 +72,11 @@ export class WantedCollector {
     this.#znodes.set(target, { path: target, data, acl, kind, created })
   }
 
-  result(): Wanted {
+  result(): DesiredSubtree {
     return {
       top: this.#to,
       znodes: this.#znodes,
-      above: ancestorsOf(this.#to).map(path => this.#above.get(path) ?? emptyAt(path)),
+      above: listAncestors(this.#to).map(path => this.#above.get(path) ?? emptyZnode(path)),
       ephemerals: this.#ephemerals,
       ttls: this.#ttls,
       members: this.#members,
@@ -84,7 +84,7 @@ export class WantedCollector {
   }
 }
 
-const emptyAt = (path: ByteString): WantedZnode => ({
+const emptyZnode = (path: ByteString): DesiredZnode => ({
   path,
   data: Buffer.alloc(0),
   acl: OPEN_ACL,
@@ -93,12 +93,12 @@ const emptyAt = (path: ByteString): WantedZnode => ({
 })
 
 /** Returns `/a` and `/a/b` for `/a/b/c`. The root is left out because it always exists. */
-function ancestorsOf(path: ByteString): readonly ByteString[] {
+function listAncestors(path: ByteString): readonly ByteString[] {
   const names = path.split('/').slice(1, -1)
   return names.map((_, at) => `/${names.slice(0, at + 1).join('/')}`)
 }
 
-function moved(path: ByteString, from: ByteString, to: ByteString): ByteString {
+function rebasePath(path: ByteString, from: ByteString, to: ByteString): ByteString {
   const rest = from === '/' ? (path === '/' ? '' : path) : path.slice(from.length)
   return to === '/' ? rest || '/' : `${to}${rest}`
 }

@@ -5,7 +5,7 @@
  * Shell functions for scripts that take a swap's arguments. The service's user owns the parent of `$beside` and could
  * replace that folder, so they enter it first, then check its real path and owner.
  */
-export const firstRelease = `
+export const migrateLegacyStateScript = `
 enterFirst() {
   cd -P "$beside" 2>/dev/null || return 1
   [ "$(pwd -P)" = "$(readlink -f "$root")/\${beside##*/}" ] && [ "$(stat -c %u .)" = 0 ] && [ -f laid ] && return 0

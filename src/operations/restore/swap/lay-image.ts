@@ -1,13 +1,13 @@
 // Stages the new data next to the old data on each master.
 
-import { sendPieces } from '../../../cluster/context/send-pieces.ts'
-import type { World } from '../../../cluster/context/world.ts'
-import type { Look, StepContext } from '../../../engine/ports.ts'
-import type { ReplacedData } from '../../../plan/actions.ts'
+import { uploadInChunks } from '../../../cluster/context/send-pieces.ts'
+import type { ClusterContext } from '../../../cluster/context/world.ts'
+import type { StepContext, StepProbeResult } from '../../../engine/ports.ts'
+import type { ReplacedDataKind } from '../../../plan/actions.ts'
 import type { NodeName } from '../../../plan/types.ts'
-import { onEachMaster, runOnMaster, statesOf } from './masters.ts'
-import { swapFolderOf, swapTargetOn } from './places.ts'
-import { laidScript, makeRoomScript } from './scripts.ts'
+import { readSwapStates, runOnEachMaster, runSwapScript } from './masters.ts'
+import { getSwapDataFolder, resolveSwapTarget } from './places.ts'
+import { prepareStagingFolderScript, verifyStagedImageScript } from './scripts.ts'
 
 /** One file of the image to stage. `path` is relative to `new/`. */
 export interface ImageFile {
@@ -15,8 +15,8 @@ export interface ImageFile {
   readonly bytes: AsyncIterable<Uint8Array>
 }
 
-export interface Laying {
-  readonly what: ReplacedData
+export interface ImageStagingRequest {
+  readonly what: ReplacedDataKind
   readonly masters: readonly NodeName[]
   readonly room: number
   /** Identifies the source of the image. It must be a single word. */
@@ -25,12 +25,12 @@ export interface Laying {
 }
 
 /** Returns `in-place` if every master has the same complete image. */
-export async function lookAtImage(
-  world: World,
-  { what, masters, image }: Pick<Laying, 'what' | 'masters' | 'image'>,
+export async function probeStagedImage(
+  ctx: ClusterContext,
+  { what, masters, image }: Pick<ImageStagingRequest, 'what' | 'masters' | 'image'>,
   { run }: Pick<StepContext, 'run'>,
-): Promise<Look> {
-  const states = await statesOf(world, masters, what, run)
+): Promise<StepProbeResult> {
+  const states = await readSwapStates(ctx, masters, what, run)
   const [first] = states
   return first?.laid.startsWith(`image=${image} `) && states.every(({ laid }) => laid === first.laid)
     ? 'in-place'
@@ -38,28 +38,32 @@ export async function lookAtImage(
 }
 
 /** Copies the files to all masters and verifies them. Returns the number of bytes that each master received. */
-export async function layImage(
-  world: World,
-  { what, masters, room, image, epoch }: Laying,
+export async function stageImage(
+  ctx: ClusterContext,
+  { what, masters, room, image, epoch }: ImageStagingRequest,
   files: AsyncIterable<ImageFile>,
-  context: StepContext,
+  stepContext: StepContext,
 ): Promise<number> {
-  await onEachMaster(masters, node => runOnMaster(world, node, what, context, makeRoomScript, String(room)))
+  await runOnEachMaster(masters, node =>
+    runSwapScript(ctx, node, what, stepContext, prepareStagingFolderScript, String(room)),
+  )
   const sums: string[] = []
   let bytes = 0
   const targets = await Promise.all(
-    masters.map(async node => ({ host: () => world.hosts.host(node), as: await swapTargetOn(world, node, what) })),
+    masters.map(async node => ({ host: () => ctx.hosts.host(node), as: await resolveSwapTarget(ctx, node, what) })),
   )
   for await (const file of files) {
     const to = targets.map(target => ({
       ...target,
-      path: `${swapFolderOf(what, context.run, target.as)}/new/${file.path}`,
+      path: `${getSwapDataFolder(what, stepContext.run, target.as)}/new/${file.path}`,
     }))
-    const sent = await sendPieces(to, file.bytes, context.signal)
+    const sent = await uploadInChunks(to, file.bytes, stepContext.signal)
     sums.push(`${sent.sha256}  ${file.path}`)
     bytes += sent.bytes
   }
   const laid = `image=${image} epoch=${epoch ?? 'none'} bytes=${bytes}`
-  await onEachMaster(masters, node => runOnMaster(world, node, what, context, laidScript, sums.join('\n'), laid))
+  await runOnEachMaster(masters, node =>
+    runSwapScript(ctx, node, what, stepContext, verifyStagedImageScript, sums.join('\n'), laid),
+  )
   return bytes
 }

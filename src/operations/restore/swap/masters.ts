@@ -1,15 +1,20 @@
 // Runs the scripts of a data swap on the masters.
 
-import { because, Failed } from '../../../base/errors.ts'
-import { endOfOutput, Fenced, ScriptFailed } from '../../../clients/ssh/errors.ts'
-import { outputOf } from '../../../clients/ssh/output-of.ts'
-import { quote } from '../../../clients/ssh/quote.ts'
-import type { World } from '../../../cluster/context/world.ts'
+import { errorMessage, OperationError } from '../../../base/errors.ts'
+import { FencedError, formatOutputTail, ScriptFailedError } from '../../../clients/ssh/errors.ts'
+import { runScriptOrThrow } from '../../../clients/ssh/output-of.ts'
+import { shellQuote } from '../../../clients/ssh/quote.ts'
+import type { ClusterContext } from '../../../cluster/context/world.ts'
 import type { StepContext } from '../../../engine/ports.ts'
-import type { ReplacedData } from '../../../plan/actions.ts'
+import type { ReplacedDataKind } from '../../../plan/actions.ts'
 import type { NodeName } from '../../../plan/types.ts'
-import { stateFolderOf, swapFolderOf, swapTargetOn } from './places.ts'
-import { fencedMessage, settledStateScript, settleScript, stateScript } from './scripts.ts'
+import { getSwapDataFolder, getSwapStateFolder, resolveSwapTarget } from './places.ts'
+import {
+  readSettledSwapStateScript,
+  readSwapStateScript,
+  settleBeforeStartScript,
+  swapFencedMessage,
+} from './scripts.ts'
 
 /** Long enough for another script to finish first, and for systemd to kill a service after 90 s. */
 const timeoutMs = 310_000
@@ -26,14 +31,19 @@ export interface SwapState {
 }
 
 /** Returns the arguments that every swap script takes first. */
-async function targetArgs(world: World, node: NodeName, what: ReplacedData, run: string): Promise<readonly string[]> {
-  const target = await swapTargetOn(world, node, what)
+async function targetArgs(
+  ctx: ClusterContext,
+  node: NodeName,
+  what: ReplacedDataKind,
+  run: string,
+): Promise<readonly string[]> {
+  const target = await resolveSwapTarget(ctx, node, what)
   const { root, unit, port, waits, folders, owner = '' } = target
   const lines = folders.map(place => [place.at, place.name, place.root ?? []].flat().join(' ')).join('\n')
   return [
     root,
-    swapFolderOf(what, run, target),
-    stateFolderOf(what, run),
+    getSwapDataFolder(what, run, target),
+    getSwapStateFolder(what, run),
     unit,
     String(port),
     waits ? 'yes' : 'no',
@@ -45,17 +55,17 @@ async function targetArgs(world: World, node: NodeName, what: ReplacedData, run:
 /**
  * Runs a script of `scripts.ts` and returns its output. @throws NodeError with the script's message
  */
-export async function runOnMaster(
-  world: World,
+export async function runSwapScript(
+  ctx: ClusterContext,
   node: NodeName,
-  what: ReplacedData,
+  what: ReplacedDataKind,
   { run, token }: Pick<StepContext, 'run' | 'token'>,
   script: string,
   ...more: readonly string[]
 ): Promise<string> {
-  const host = await world.hosts.host(node)
-  const target = await targetArgs(world, node, what, run)
-  const settle = `set -- ${target.map(quote).join(' ')}\n${settleScript}`
+  const host = await ctx.hosts.host(node)
+  const target = await targetArgs(ctx, node, what, run)
+  const settle = `set -- ${target.map(shellQuote).join(' ')}\n${settleBeforeStartScript}`
   const args = [...target, String(token), run, settle, ...more]
   const { exit, stdout, stderr, failedProgram } = await host.run(script, {
     purpose: 'restoring its data',
@@ -64,36 +74,43 @@ export async function runOnMaster(
     timeoutMs,
   })
   if (exit === 0) return stdout
-  if (stderr.includes(fencedMessage)) throw new Fenced(node, { what: `${node}: ${endOfOutput(stderr)}` })
-  throw new ScriptFailed(node, exit, stderr, 'restoring its data', failedProgram)
+  if (stderr.includes(swapFencedMessage)) throw new FencedError(node, { what: `${node}: ${formatOutputTail(stderr)}` })
+  throw new ScriptFailedError(node, exit, stderr, 'restoring its data', failedProgram)
 }
 
 /**
  * Runs `work` on all masters, even if one fails.
  * @throws Error naming each failure
  */
-export async function onEachMaster(
+export async function runOnEachMaster(
   masters: readonly NodeName[],
   work: (node: NodeName) => Promise<unknown>,
 ): Promise<void> {
-  const failed = await failuresOn(masters, work)
-  if (failed.length > 0) throw new Failed(failed.join('; '))
+  const failed = await collectMasterFailures(masters, work)
+  if (failed.length > 0) throw new OperationError(failed.join('; '))
 }
 
 /** Runs `work` on all masters, and returns a message for each one that failed. */
-export async function failuresOn(
+export async function collectMasterFailures(
   masters: readonly NodeName[],
   work: (node: NodeName) => Promise<unknown>,
 ): Promise<readonly string[]> {
   const ended = await Promise.allSettled(masters.map(work))
-  return ended.flatMap((one, at) => (one.status === 'rejected' ? [`${masters[at]}: ${because(one.reason)}`] : []))
+  return ended.flatMap((one, at) => (one.status === 'rejected' ? [`${masters[at]}: ${errorMessage(one.reason)}`] : []))
 }
 
 /** Reads one master's swap state without changing anything. */
-async function stateOf(world: World, node: NodeName, what: ReplacedData, run: string): Promise<SwapState> {
-  const host = await world.hosts.host(node)
-  const args = await targetArgs(world, node, what, run)
-  return parseState(await outputOf(host, 'looking at its data', stateScript, { as: 'root', args, timeoutMs: 30_000 }))
+async function readSwapState(
+  ctx: ClusterContext,
+  node: NodeName,
+  what: ReplacedDataKind,
+  run: string,
+): Promise<SwapState> {
+  const host = await ctx.hosts.host(node)
+  const args = await targetArgs(ctx, node, what, run)
+  return parseState(
+    await runScriptOrThrow(host, 'looking at its data', readSwapStateScript, { as: 'root', args, timeoutMs: 30_000 }),
+  )
 }
 
 /**
@@ -101,27 +118,27 @@ async function stateOf(world: World, node: NodeName, what: ReplacedData, run: st
  * it.
  * @throws NodeError, also if a script does not end in time
  */
-export const settledStateOf = async (
-  world: World,
+export const readSettledSwapState = async (
+  ctx: ClusterContext,
   node: NodeName,
-  what: ReplacedData,
-  context: Pick<StepContext, 'run' | 'token'>,
-): Promise<SwapState> => parseState(await runOnMaster(world, node, what, context, settledStateScript))
+  what: ReplacedDataKind,
+  stepContext: Pick<StepContext, 'run' | 'token'>,
+): Promise<SwapState> => parseState(await runSwapScript(ctx, node, what, stepContext, readSettledSwapStateScript))
 
 function parseState(stdout: string): SwapState {
-  const said = new Map(stdout.split('\n').map(line => [line.replace(/=.*/, ''), line.replace(/^[^=]*=/, '')]))
+  const answer = new Map(stdout.split('\n').map(line => [line.replace(/=.*/, ''), line.replace(/^[^=]*=/, '')]))
   return {
-    laid: said.get('laid') ?? '',
-    mark: said.get('mark') === 'yes',
-    ready: said.get('ready') === 'yes',
-    guard: said.get('guard') === 'yes',
-    active: said.get('active') === 'active',
+    laid: answer.get('laid') ?? '',
+    mark: answer.get('mark') === 'yes',
+    ready: answer.get('ready') === 'yes',
+    guard: answer.get('guard') === 'yes',
+    active: answer.get('active') === 'active',
   }
 }
 
-export const statesOf = (
-  world: World,
+export const readSwapStates = (
+  ctx: ClusterContext,
   masters: readonly NodeName[],
-  what: ReplacedData,
+  what: ReplacedDataKind,
   run: string,
-): Promise<readonly SwapState[]> => Promise.all(masters.map(node => stateOf(world, node, what, run)))
+): Promise<readonly SwapState[]> => Promise.all(masters.map(node => readSwapState(ctx, node, what, run)))

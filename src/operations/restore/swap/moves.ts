@@ -7,7 +7,7 @@
  * its own root, such as on another disk, has a folder of the same name there. Interrupted renames can be completed in
  * both directions.
  */
-export const moves = `
+export const moveDataFoldersScript = `
 set -eu
 umask 077
 LC_ALL=C
@@ -85,7 +85,7 @@ complete() {
  * Prints the highest epoch in ZooKeeper's files, or 0 if there are none. `$1` and `$2` are the `version-2` folders of
  * the snapshots and the logs.
  */
-export const epochScript = `
+export const readHighestEpochScript = `
 set -eu
 LC_ALL=C
 export LC_ALL

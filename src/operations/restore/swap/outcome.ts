@@ -2,33 +2,33 @@
 
 import { basename } from 'node:path/posix'
 import type { RunState } from '../../../engine/state.ts'
-import type { ReplacedData } from '../../../plan/actions.ts'
-import type { During } from '../../../plan/types.ts'
-import { isNewData, isOldData, swapFolderOf, swapTargetOf } from './places.ts'
+import type { ReplacedDataKind } from '../../../plan/actions.ts'
+import type { DuringBlock } from '../../../plan/types.ts'
+import { getSwapDataFolder, getSwapTarget, wasStartedWithNewData, wasStartedWithOldData } from './places.ts'
 
 /** Returns the explanation, or undefined if the run swaps no data. */
-export function sayDataInPlace(state: RunState): string | undefined {
+export function describeSwapOutcome(state: RunState): string | undefined {
   const { plan, durings, run } = state
   const during = plan.stages.flatMap(({ parts }) => parts).find(part => part.kind === 'during')
   const swap = during?.kind === 'during' ? during.parts.find(part => part.kind === 'step') : undefined
-  const what = swap?.kind === 'step' && 'what' in swap.action ? replaced(swap.action.what) : undefined
+  const what = swap?.kind === 'step' && 'what' in swap.action ? asReplacedData(swap.action.what) : undefined
   if (during?.kind !== 'during' || !swap || !what) return undefined
   if (durings.get(during.id) === 'open') return 'Services that were stopped for the restore may still be stopped.'
   if (!isRestored(state, during, swap.id)) return 'The old data is in use, unchanged.'
   if (plan.runbook === 'restore-ensemble')
     return [
-      `The restored data is in use. Each member keeps the old data in ${basename(swapFolderOf(what, run))}/old, in its dataDir and dataLogDir.`,
+      `The restored data is in use. Each member keeps the old data in ${basename(getSwapDataFolder(what, run))}/old, in its dataDir and dataLogDir.`,
       'To go back and lose everything written since, stop ZooKeeper on all members, replace each version-2 with the folder in old, and start it again.',
     ].join('\n')
   const place = what === 'replicated-log' ? ' (or below mesos_master_work_dir, if config.yaml has one)' : ''
-  const kept = `${swapFolderOf(what, run)}/old${place}`
+  const kept = `${getSwapDataFolder(what, run)}/old${place}`
   if (plan.runbook === 'empty-replicated-log') {
     return `The old logs are in ${kept}. Never put them back: the master has learned from the others since. Delete them once \`dcosctl check\` is healthy.`
   }
   if (plan.runbook === 'rebuild-zookeeper' || plan.runbook === 'rebuild-member') {
     const [others, folder] =
       plan.runbook === 'rebuild-member'
-        ? ['members', `${basename(swapFolderOf(what, run))}/old, in dataDir and dataLogDir`]
+        ? ['members', `${basename(getSwapDataFolder(what, run))}/old, in dataDir and dataLogDir`]
         : ['masters', kept]
     const node = swap.kind === 'step' && 'masters' in swap.action ? String(swap.action.masters) : ''
     const copies = state.status.is === 'finished' ? 'has copied its data' : 'started with no data, and copies it'
@@ -37,7 +37,7 @@ export function sayDataInPlace(state: RunState): string | undefined {
       'Delete that folder once `dcosctl check` is healthy. Never put the old data back: writes that ZooKeeper has confirmed since could be lost.',
     ].join('\n')
   }
-  const { unit, folders, root } = swapTargetOf(what)
+  const { unit, folders, root } = getSwapTarget(what)
   const back = folders.map(({ at, name }) => `old/${name} to ${root}/${at}`).join(', ')
   return [
     `The restored data is in use. The old data is kept on each master, in ${kept}.`,
@@ -49,11 +49,15 @@ export function sayDataInPlace(state: RunState): string | undefined {
  * Trusts the start step's result first: an interrupted run may have switched to the new data although its swap step
  * never finished.
  */
-function isRestored({ steps }: RunState, { close }: During<{ do: string }, { ask: string }>, swap: string): boolean {
+function isRestored(
+  { steps }: RunState,
+  { close }: DuringBlock<{ do: string }, { ask: string }>,
+  swap: string,
+): boolean {
   const started = steps.get(close.id)
-  const said = started?.is === 'finished' ? started.evidence : ''
-  return isNewData(said) || (!isOldData(said) && steps.get(swap)?.is === 'finished')
+  const output = started?.is === 'finished' ? started.evidence : ''
+  return wasStartedWithNewData(output) || (!wasStartedWithOldData(output) && steps.get(swap)?.is === 'finished')
 }
 
-const replaced = (what: unknown): ReplacedData | undefined =>
+const asReplacedData = (what: unknown): ReplacedDataKind | undefined =>
   what === 'zookeeper' || what === 'replicated-log' ? what : undefined

@@ -1,16 +1,16 @@
 // Describes what a swap replaces on a master, and which unit it stops.
 import { relative } from 'node:path/posix'
-import type { ServiceData } from '../../../clients/ssh/other-user.ts'
-import { escapeName, nodeBase } from '../../../clients/ssh/step-name.ts'
-import { zookeeperOn } from '../../../cluster/context/kind.ts'
-import type { World } from '../../../cluster/context/world.ts'
-import { mesosMasterData, zookeeperOfMaster } from '../../../cluster/dcos/service-data.ts'
-import { mesosDataOn } from '../../../cluster/discovery/mesos-data.ts'
-import type { ReplacedData } from '../../../plan/actions.ts'
+import type { ServiceDataLocation } from '../../../clients/ssh/other-user.ts'
+import { escapeUnitName, nodeBase } from '../../../clients/ssh/step-name.ts'
+import { getZookeeperServer } from '../../../cluster/context/kind.ts'
+import type { ClusterContext } from '../../../cluster/context/world.ts'
+import { defaultMesosMasterData, masterZookeeperServer } from '../../../cluster/dcos/service-data.ts'
+import { findMesosMasterData } from '../../../cluster/discovery/mesos-data.ts'
+import type { ReplacedDataKind } from '../../../plan/actions.ts'
 import type { ZookeeperServer } from '../../../plan/facts/zookeeper-server.ts'
 import type { NodeName } from '../../../plan/types.ts'
 
-export interface SwapTarget extends ServiceData {
+export interface SwapTarget extends ServiceDataLocation {
   /** The service's port. Nothing may listen on it while the unit is stopped. */
   readonly port: number
   /** The folders to swap: each one's path below the root (or its own root), and its name in `new/` and `old/`. */
@@ -34,10 +34,10 @@ function zookeeperTarget(server: ZookeeperServer): SwapTarget {
   return { ...server, folders: dataLogDir === dataDir ? [snapshots] : [snapshots, logs], waits: false }
 }
 
-const all: { readonly [R in ReplacedData]: SwapTarget } = {
-  zookeeper: zookeeperTarget(zookeeperOfMaster),
+const swapTargets: { readonly [R in ReplacedDataKind]: SwapTarget } = {
+  zookeeper: zookeeperTarget(masterZookeeperServer),
   'replicated-log': {
-    ...mesosMasterData,
+    ...defaultMesosMasterData,
     port: 5050,
     folders: [
       { at: 'replicated_log', name: 'replicated_log' },
@@ -47,29 +47,38 @@ const all: { readonly [R in ReplacedData]: SwapTarget } = {
   },
 }
 
-export const swapTargetOf = (what: ReplacedData): SwapTarget => all[what]
+export const getSwapTarget = (what: ReplacedDataKind): SwapTarget => swapTargets[what]
 
 /** Returns the swap target with the actual paths on that master. */
-export const swapTargetOn = async (world: World, node: NodeName, what: ReplacedData): Promise<SwapTarget> =>
+export const resolveSwapTarget = async (
+  ctx: ClusterContext,
+  node: NodeName,
+  what: ReplacedDataKind,
+): Promise<SwapTarget> =>
   what === 'zookeeper'
-    ? zookeeperTarget(zookeeperOn(world, node))
-    : { ...all[what], ...(await mesosDataOn(world, node)) }
+    ? zookeeperTarget(getZookeeperServer(ctx, node))
+    : { ...swapTargets[what], ...(await findMesosMasterData(ctx, node)) }
 
 /** Returns the service's unit on a node. With several nodes, different names are joined with "or" for messages. */
-export const unitOn = (world: World, what: ReplacedData, ...nodes: readonly NodeName[]): string =>
-  [...new Set(nodes.map(node => (what === 'zookeeper' ? zookeeperOn(world, node) : all[what]).unit))].join(' or ')
+export const getSwapUnitName = (ctx: ClusterContext, what: ReplacedDataKind, ...nodes: readonly NodeName[]): string =>
+  [...new Set(nodes.map(node => (what === 'zookeeper' ? getZookeeperServer(ctx, node) : swapTargets[what]).unit))].join(
+    ' or ',
+  )
 
 /** Returns the root-owned folder that holds the swap's state files. */
-export const stateFolderOf = (what: ReplacedData, run: string): string =>
-  `${nodeBase}/${escapeName(run)}/restore-${what}`
+export const getSwapStateFolder = (what: ReplacedDataKind, run: string): string =>
+  `${nodeBase}/${escapeUnitName(run)}/restore-${what}`
 
 /** Returns the folder for the new and old data. It is on the data's file system, and owned by the service's user. */
-export const swapFolderOf = (what: ReplacedData, run: string, { root } = all[what]): string =>
-  `${root}/.dcosctl-restore-${escapeName(run)}`
+export const getSwapDataFolder = (what: ReplacedDataKind, run: string, { root } = swapTargets[what]): string =>
+  `${root}/.dcosctl-restore-${escapeUnitName(run)}`
 
 /** These suffixes are stored in the journal, and record which data the service runs with. */
-const evidence = { new: 'with the new data', old: 'with the old data' } as const
-export const startedWith = (unit: string, masters: readonly string[], data: keyof typeof evidence): string =>
-  `${unit} runs on ${masters.join(', ')}, ${evidence[data]}`
-export const isOldData = (said: string): boolean => said.endsWith(evidence.old)
-export const isNewData = (said: string): boolean => said.endsWith(evidence.new)
+const resultSuffixes = { new: 'with the new data', old: 'with the old data' } as const
+export const formatSwapStartResult = (
+  unit: string,
+  masters: readonly string[],
+  data: keyof typeof resultSuffixes,
+): string => `${unit} runs on ${masters.join(', ')}, ${resultSuffixes[data]}`
+export const wasStartedWithOldData = (output: string): boolean => output.endsWith(resultSuffixes.old)
+export const wasStartedWithNewData = (output: string): boolean => output.endsWith(resultSuffixes.new)

@@ -1,46 +1,51 @@
 // Checks that every master serves the restored data.
 
 import { nodeBase } from '../../../clients/ssh/step-name.ts'
-import { NoAuth, NoNode } from '../../../clients/zookeeper/session/errors.ts'
-import { openSession } from '../../../clients/zookeeper/session/session.ts'
-import { nodeWord } from '../../../cluster/context/kind.ts'
-import type { World } from '../../../cluster/context/world.ts'
-import { serverState } from '../../../cluster/discovery/zookeeper-server.ts'
-import { sessionOptions } from '../../../cluster/discovery/zookeeper-session.ts'
-import type { Ask } from '../../../cluster/gates/checker.ts'
-import type { ReplacedData } from '../../../plan/actions.ts'
+import { NoAuthError, NoNodeError } from '../../../clients/zookeeper/session/errors.ts'
+import { openZookeeperSession } from '../../../clients/zookeeper/session/session.ts'
+import { getNodeNoun } from '../../../cluster/context/kind.ts'
+import type { ClusterContext } from '../../../cluster/context/world.ts'
+import { fetchZookeeperState } from '../../../cluster/discovery/zookeeper-server.ts'
+import { buildZookeeperSessionOptions } from '../../../cluster/discovery/zookeeper-session.ts'
+import type { GateCheck } from '../../../cluster/gates/checker.ts'
+import type { ReplacedDataKind } from '../../../plan/actions.ts'
 import type { Check } from '../../../plan/checks.ts'
-import type { Verdict } from '../../../plan/types.ts'
+import type { CheckVerdict } from '../../../plan/types.ts'
 
 type RestoredDataServes = Extract<Check, { ask: 'restored-data-serves' }>
 
 /**
  * Prints the epoch of the image that was swapped in. `$1` is the base folder, `$2` the image, `$3` the kind of data.
  */
-const script = `
+const restoredEpochScript = `
 for folder in "$1"/*/restore-"$3"; do
   [ -f "$folder/mark" ] && [ -f "$folder/laid" ] || continue
   read -r laid <"$folder/laid"
   case $laid in "image=$2 "*) echo "$laid" | sed 's/.* epoch=\\([^ ]*\\).*/\\1/';; esac
 done`
 
-export const restoredDataServes: Ask<'restored-data-serves'> = async (check, world) => {
+export const restoredDataServedCheck: GateCheck<'restored-data-serves'> = async (check, ctx) => {
   const { what, masters, image } = check
-  const epochs = await Promise.all(masters.map(node => epochOn(world, node, what, image)))
+  const epochs = await Promise.all(masters.map(node => readRestoredEpoch(ctx, node, what, image)))
   const without = masters.filter((_, at) => epochs[at] === undefined)
-  const wanted = `the restored data on all ${masters.length} ${nodeWord(world)}s`
+  const wanted = `the restored data on all ${masters.length} ${getNodeNoun(ctx)}s`
   if (without.length > 0) return { well: false, saw: `the restored data is missing on ${without.join(', ')}`, wanted }
-  if (what === 'replicated-log') return { well: true, saw: `on all ${masters.length} ${nodeWord(world)}s`, wanted }
-  const states = await Promise.all(masters.map(node => serverState(world, node)))
+  if (what === 'replicated-log') return { well: true, saw: `on all ${masters.length} ${getNodeNoun(ctx)}s`, wanted }
+  const states = await Promise.all(masters.map(node => fetchZookeeperState(ctx, node)))
   const older = masters.filter((_, at) => (states[at]?.zxid ?? 0n) >> 32n < BigInt(epochs[at] ?? 0))
   if (older.length > 0)
     return { well: false, saw: `${older.join(', ')} ${older.length === 1 ? 'serves' : 'serve'} older data`, wanted }
-  return compareSample(check, world)
+  return compareSample(check, ctx)
 }
 
-async function epochOn(world: World, node: string, what: ReplacedData, image: string): Promise<string | undefined> {
-  const host = await world.hosts.host(node)
-  const { stdout } = await host.run(script, {
+async function readRestoredEpoch(
+  ctx: ClusterContext,
+  node: string,
+  what: ReplacedDataKind,
+  image: string,
+): Promise<string | undefined> {
+  const host = await ctx.hosts.host(node)
+  const { stdout } = await host.run(restoredEpochScript, {
     purpose: 'reading the restored epoch',
     as: 'root',
     args: [nodeBase, image, what],
@@ -53,8 +58,8 @@ async function epochOn(world: World, node: string, what: ReplacedData, image: st
  * Compares sampled znodes with the backup. Some may have been deleted since, but a different czxid means different
  * data.
  */
-async function compareSample({ sample, masters }: RestoredDataServes, world: World): Promise<Verdict> {
-  const session = await openSession(await sessionOptions(world))
+async function compareSample({ sample, masters }: RestoredDataServes, ctx: ClusterContext): Promise<CheckVerdict> {
+  const session = await openZookeeperSession(await buildZookeeperSessionOptions(ctx))
   try {
     const seen = await Promise.all(
       sample.map(async ({ path, czxid }) => {
@@ -62,8 +67,8 @@ async function compareSample({ sample, masters }: RestoredDataServes, world: Wor
           const { stat } = await session.get(path)
           return stat.czxid === BigInt(czxid) ? 'same' : 'another'
         } catch (error) {
-          if (error instanceof NoNode) return 'gone'
-          if (error instanceof NoAuth) return 'same' // The znode exists, but we may not read it.
+          if (error instanceof NoNodeError) return 'gone'
+          if (error instanceof NoAuthError) return 'same' // The znode exists, but we may not read it.
           throw error
         }
       }),
@@ -71,7 +76,7 @@ async function compareSample({ sample, masters }: RestoredDataServes, world: Wor
     const count = (word: string) => seen.filter(one => one === word).length
     const well = count('another') === 0 && count('gone') * 2 <= sample.length
     const saw = `${count('same')} of ${sample.length} sampled znodes match the backup, ${count('gone')} deleted since`
-    const wanted = `the znodes of the backup, on ${masters.length} ${nodeWord(world)}s`
+    const wanted = `the znodes of the backup, on ${masters.length} ${getNodeNoun(ctx)}s`
     return { well, saw: well ? saw : `${saw}, ${count('another')} different`, wanted }
   } finally {
     await session.close()

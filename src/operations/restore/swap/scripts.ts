@@ -5,17 +5,17 @@
 // - ready: this master was prepared once; while any master lacks it, none has a mark
 // - mark: commits the new data; until then, starting the unit puts the old data back
 // - settle: the script that systemd runs before the unit
-import { switchUserFunctions } from '../../../clients/ssh/other-user.ts'
-import { quote } from '../../../clients/ssh/quote.ts'
+import { switchUserShellFunctions } from '../../../clients/ssh/other-user.ts'
+import { shellQuote } from '../../../clients/ssh/quote.ts'
 import { nodeBase } from '../../../clients/ssh/step-name.ts'
-import { firstRelease } from './first-release.ts'
-import { epochScript, moves } from './moves.ts'
+import { migrateLegacyStateScript } from './first-release.ts'
+import { moveDataFoldersScript, readHighestEpochScript } from './moves.ts'
 
 /**
  * Reads the common arguments and shifts them away: `$1` data root, `$2` folder next to the data, `$3` state folder,
  * `$4` unit, `$5` port, `$6` whether it waits, `$7` lines of `AT NAME [ROOT]`, `$8` the owner if the unit names none.
  */
-const places = `${switchUserFunctions}
+const prologueScript = `${switchUserShellFunctions}
 set -eu
 umask 077
 LC_ALL=C
@@ -31,7 +31,7 @@ keep() { printf '%s\\n' "$2" >"$1.new" && sync && mv -f "$1.new" "$1" && sync; }
 asOwner "$unit" "$root" "$runsAs" "$logRoot"
 # The service's user could stop our child processes. They must not keep our locks.
 asService() { timeout -k 5 240 $as "$@" </dev/null 7>&- 8>&- 9>&-; }
-move() { asService /bin/sh -c ${quote(moves)} dcosctl "$1" "$root" "$beside" "$places" "\${2-}" >&2; }
+move() { asService /bin/sh -c ${shellQuote(moveDataFoldersScript)} dcosctl "$1" "$root" "$beside" "$places" "\${2-}" >&2; }
 # Hold this lock to move data. Release it before the unit starts, because settling needs it.
 lockData() { exec 8>"$folder/lock"; flock -w 60 8 || fail "another dcosctl has been moving data in $beside for 60 s"; }
 unlockData() { exec 8>&-; }
@@ -41,7 +41,7 @@ unlockData() { exec 8>&-; }
  * Puts either all old or all new data in place. It runs before every start of the unit: by a timer, at boot, or by
  * hand.
  */
-export const settleScript = `${places}
+export const settleBeforeStartScript = `${prologueScript}
 [ -f "$folder/laid" ] || exit 0
 lockData
 if [ -f "$folder/mark" ]; then move goForward
@@ -54,13 +54,13 @@ fi
 sync`
 
 /** The message that the scripts print if a later run has taken over. */
-export const fencedMessage = 'this master obeys run'
+export const swapFencedMessage = 'this master obeys run'
 
 /**
  * Allows one script at a time, and refuses earlier runs, whose token is lower than the one this master knows. It reads
  * and shifts `$1` token, `$2` run, and `$3` the script that systemd runs before the unit.
  */
-const alone = `
+const exclusiveRunScript = `
 token=$1 run=$2 settle=$3
 shift 3
 base=${nodeBase}
@@ -70,7 +70,7 @@ flock -w 150 9 || fail "another dcosctl has been working here for 150 s"
 seen='' by=''
 [ ! -e "$base/token" ] || read -r seen by <"$base/token" || :
 case $seen in '' | *[!0-9]*) seen=0;; esac
-[ "$seen" -le "$token" ] || fail "${fencedMessage} $by, whose token $seen is higher than our $token"
+[ "$seen" -le "$token" ] || fail "${swapFencedMessage} $by, whose token $seen is higher than our $token"
 [ "$seen" = "$token" ] || keep "$base/token" "$token $run"
 uptime() { read -r seconds rest </proc/uptime; echo "\${seconds%.*}"; }
 # Units of clients such as Kafka require that of a plain ZooKeeper. They would stop with it, and never start again.
@@ -83,11 +83,12 @@ isStopped() {
 }
 `
 
-const script = (body: string): string => `${places}${firstRelease}${alone}takeOver\n${body}`
+const buildSwapScript = (body: string): string =>
+  `${prologueScript}${migrateLegacyStateScript}${exclusiveRunScript}takeOver\n${body}`
 
 const guardUnit = `dcosctl-settle-\${unit%.service}.service`
 
-const state = `
+const printStateScript = `
 there() { if [ -e "$2" ]; then echo "$1=yes"; else echo "$1=no"; fi; }
 enterMarks
 echo "laid=$(cat laid 2>/dev/null || :)"
@@ -97,16 +98,16 @@ there guard "/etc/systemd/system/$unit.d/dcosctl-restore.conf"
 echo "active=$(systemctl show -p ActiveState "$unit" | cut -d= -f2)"`
 
 /** Prints the swap's state without changing anything. */
-export const stateScript = `${places}${firstRelease}${state}`
+export const readSwapStateScript = `${prologueScript}${migrateLegacyStateScript}${printStateScript}`
 
 /** Prints the swap's state after earlier scripts have ended, and refuses earlier runs from then on. */
-export const settledStateScript = script(state)
+export const readSettledSwapStateScript = buildSwapScript(printStateScript)
 
 /**
  * Creates an empty staging folder; `$1` is the free KiB needed. Removes an earlier attempt's image, but never data that
  * was swapped out.
  */
-export const makeRoomScript = script(`
+export const prepareStagingFolderScript = buildSwapScript(`
 [ ! -f "$folder/mark" ] || fail "$folder has the mark of a swap that was done"
 move hasNoOld || fail "$beside/old holds data that was swapped out"
 mkdir -p "$folder"
@@ -117,13 +118,13 @@ move makeRoom "$1"`)
 /**
  * Verifies the staged image and records it as complete. `$1` is the input of `sha256sum -c`, `$2` the text of `laid`.
  */
-export const laidScript = script(`
+export const verifyStagedImageScript = buildSwapScript(`
 move complete "$1"
 sync
 keep "$folder/laid" "$2"`)
 
 /** Stops the unit, after installing the guard that settles its data before each start. */
-export const stopScript = script(`
+export const stopForSwapScript = buildSwapScript(`
 [ -f "$folder/laid" ] || fail "$beside holds no whole image"
 [ ! -f "$folder/mark" ] || exit 0
 guard=${guardUnit}
@@ -148,19 +149,19 @@ isStopped || fail "$unit was stopped, and somebody still listens on port $port"`
 /**
  * Moves the new data into place. `$1` is the image's epoch, which must be higher than that of every file, or `none`.
  */
-export const swapScript = script(`
+export const swapDataScript = buildSwapScript(`
 [ ! -f "$folder/mark" ] || exit 0
 lockData
 isStopped || fail "$unit is not stopped"
 if [ "$1" != none ] && asService test -e "$beside/new/snapshot"; then
-  top=$(asService /bin/sh -c ${quote(epochScript)} dcosctl "$snapshots" "$logs")
+  top=$(asService /bin/sh -c ${shellQuote(readHighestEpochScript)} dcosctl "$snapshots" "$logs")
   [ "$top" -lt "$1" ] || fail "$root knows epoch $top, not below that of the image, $1"
 fi
 move goForward
 sync`)
 
 /** Prepares this master to commit. It then waits for its mark, but only for a limited time. */
-export const prepareScript = script(`
+export const prepareSwapCommitScript = buildSwapScript(`
 [ ! -f "$folder/mark" ] || exit 0
 lockData
 isStopped || fail "$unit is not stopped"
@@ -169,7 +170,7 @@ keep "$folder/ready" "$run"
 keep "$folder/prepared" "$(uptime)"`)
 
 /** Writes the mark and starts the unit on the new data. `$1` is the most seconds allowed since it was prepared. */
-export const markScript = script(`
+export const commitSwapScript = buildSwapScript(`
 if [ ! -f "$folder/mark" ]; then
   lockData
   isStopped || fail "$unit is not stopped"
@@ -187,7 +188,7 @@ systemctl start --no-block "$unit"`)
  * Detects that this master has already synced the new data, with newer writes, from another master. Its epoch shows
  * that; the image must then not replace it.
  */
-const joining = `
+const hasJoinedScript = `
 hasJoined() {
   epoch=$(sed 's/.* epoch=\\([^ ]*\\).*/\\1/' "$folder/laid")
   case $epoch in '' | *[!0-9]*) return 1;; esac
@@ -198,7 +199,7 @@ hasJoined() {
 `
 
 /** Starts the unit on the data named by `$1` (`new` or `old`), and removes the guard. */
-export const finishScript = script(`${joining}
+export const finishSwapScript = buildSwapScript(`${hasJoinedScript}
 want=$1
 if [ -f "$folder/laid" ]; then
   lockData

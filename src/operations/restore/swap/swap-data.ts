@@ -1,65 +1,67 @@
 // Swaps the data on all masters or on none, in two phases: all are swapped and prepared, then all get their commit
 // mark. Before the first mark, each master puts its old data back by itself; after it, only the new data is valid.
 
-import { Failed } from '../../../base/errors.ts'
-import type { Does } from '../../../cluster/context/does.ts'
-import type { World } from '../../../cluster/context/world.ts'
+import { OperationError } from '../../../base/errors.ts'
+import type { ActionHandler } from '../../../cluster/context/does.ts'
+import type { ClusterContext } from '../../../cluster/context/world.ts'
 import type { StepContext } from '../../../engine/ports.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import type { NodeName } from '../../../plan/types.ts'
-import { failuresOn, onEachMaster, runOnMaster, statesOf } from './masters.ts'
-import { unitOn } from './places.ts'
-import { markScript, prepareScript, swapScript } from './scripts.ts'
-import { armTimer } from './stop-for-swap.ts'
+import { collectMasterFailures, readSwapStates, runOnEachMaster, runSwapScript } from './masters.ts'
+import { getSwapUnitName } from './places.ts'
+import { commitSwapScript, prepareSwapCommitScript, swapDataScript } from './scripts.ts'
+import { armSwapRestartTimer } from './stop-for-swap.ts'
 
 /** Once one master has its commit mark, the others must get theirs. After this many failures the run pauses. */
-const tries = 3
+const maxAttempts = 3
 
 /** The longest time between preparing a master and its commit mark. Its restart timer fires later. */
 const maxPreparedSeconds = 30
 
-export const swapData: Does<'swap-data'> = {
-  async look({ what, masters }, world, { run }) {
-    const states = await statesOf(world, masters, what, run)
+export const swapDataHandler: ActionHandler<'swap-data'> = {
+  async probe({ what, masters }, ctx, { run }) {
+    const states = await readSwapStates(ctx, masters, what, run)
     return states.every(({ mark }) => mark) ? 'in-place' : 'absent'
   },
 
-  async perform(action, world, context) {
+  async perform(action, ctx, stepContext) {
     const { what, masters } = action
-    for (let left = tries; ; left--) {
-      const states = await statesOf(world, masters, what, context.run)
+    for (let left = maxAttempts; ; left--) {
+      const states = await readSwapStates(ctx, masters, what, stepContext.run)
       const unmarked = masters.filter((_, at) => !states[at]?.mark)
       if (unmarked.length === 0) return `the new data is in place on ${masters.join(', ')}`
       try {
-        await ready(action, unmarked, world, context)
+        await swapAndPrepare(action, unmarked, ctx, stepContext)
       } catch (error) {
         if (unmarked.length === masters.length || left === 1) throw error
         continue
       }
-      context.signal.throwIfAborted() // This is the last chance to abort before committing.
-      const failed = await failuresOn(unmarked, node =>
-        runOnMaster(world, node, what, context, markScript, String(preparedFor(action))),
+      stepContext.signal.throwIfAborted() // This is the last chance to abort before committing.
+      const failed = await collectMasterFailures(unmarked, node =>
+        runSwapScript(ctx, node, what, stepContext, commitSwapScript, String(getPreparedLimitSeconds(action))),
       )
-      if (failed.length > 0 && left === 1) throw new Failed(failed.join('; '))
+      if (failed.length > 0 && left === 1) throw new OperationError(failed.join('; '))
     }
   },
 }
 
-const preparedFor = ({ backAfter }: ActionOf<'swap-data'>): number =>
+const getPreparedLimitSeconds = ({ backAfter }: ActionOf<'swap-data'>): number =>
   Math.min(maxPreparedSeconds, Math.floor(backAfter / 2))
 
-async function ready(
+async function swapAndPrepare(
   { what, backAfter }: ActionOf<'swap-data'>,
   masters: readonly NodeName[],
-  world: World,
-  context: StepContext,
+  ctx: ClusterContext,
+  stepContext: StepContext,
 ): Promise<void> {
-  await onEachMaster(masters, async node => {
-    const [state] = await statesOf(world, [node], what, context.run)
+  await runOnEachMaster(masters, async node => {
+    const [state] = await readSwapStates(ctx, [node], what, stepContext.run)
     const epoch = /epoch=(\d+)/.exec(state?.laid ?? '')?.[1] ?? 'none'
-    await runOnMaster(world, node, what, context, swapScript, epoch)
+    await runSwapScript(ctx, node, what, stepContext, swapDataScript, epoch)
   })
-  context.say(`switched on ${masters.join(', ')}`)
-  await onEachMaster(masters, node => armTimer(world, node, unitOn(world, what, node), context, backAfter))
-  await onEachMaster(masters, node => runOnMaster(world, node, what, context, prepareScript))
+  stepContext.log(`switched on ${masters.join(', ')}`)
+  await runOnEachMaster(masters, node =>
+    armSwapRestartTimer(ctx, node, getSwapUnitName(ctx, what, node), stepContext, backAfter),
+  )
+  await runOnEachMaster(masters, node => runSwapScript(ctx, node, what, stepContext, prepareSwapCommitScript))
 }

@@ -1,6 +1,6 @@
 // Counts what a restore of the whole tree would create, update and delete.
 
-import { diffStates } from '../../../formats/zookeeper/diff-states.ts'
+import { diffDataTrees } from '../../../formats/zookeeper/diff-states.ts'
 import type { DataTree } from '../../../formats/zookeeper/large-state.ts'
 
 /** A number of paths, with the first few as examples. */
@@ -9,7 +9,7 @@ export interface CountedPaths {
   readonly first: string[]
 }
 
-export interface Differences {
+export interface TreeRestoreChanges {
   readonly created: CountedPaths
   readonly set: CountedPaths
   readonly deleted: CountedPaths
@@ -17,26 +17,26 @@ export interface Differences {
   readonly instances: { readonly onlyNow: CountedPaths; readonly onlyThen: CountedPaths }
 }
 
-const named = (): CountedPaths => ({ count: 0, first: [] })
-const names = 3
+const emptyCount = (): CountedPaths => ({ count: 0, first: [] })
+const maxExamplePaths = 3
 
 function add(to: CountedPaths, path: string): void {
   to.count++
-  if (to.first.length < names) to.first.push(path)
+  if (to.first.length < maxExamplePaths) to.first.push(path)
 }
 
 const isRestored = (key: string): boolean => !/^\/(zookeeper|dcosctl)(\/|$)/.test(key)
 const instancePath = /^\/marathon\/state\/instances\/[^/]+\/[^/]+$/
 
-export async function differencesTo(backup: DataTree, current: DataTree): Promise<Differences> {
+export async function countTreeRestoreChanges(backup: DataTree, current: DataTree): Promise<TreeRestoreChanges> {
   const found = {
-    created: named(),
-    set: named(),
-    deleted: named(),
-    instances: { onlyNow: named(), onlyThen: named() },
+    created: emptyCount(),
+    set: emptyCount(),
+    deleted: emptyCount(),
+    instances: { onlyNow: emptyCount(), onlyThen: emptyCount() },
   }
   // Pass the backup second: that argument is read in fewer passes, and the store may be remote.
-  for await (const { path, change, before, after } of diffStates(current, backup, isRestored)) {
+  for await (const { path, change, before, after } of diffDataTrees(current, backup, isRestored)) {
     const [isNow, isThen] = [before?.isEphemeral === false, after?.isEphemeral === false]
     if (isNow && isThen) {
       if (change !== 'stat') add(found.set, path)

@@ -1,17 +1,17 @@
 // Stages an empty data folder next to the data of one ZooKeeper server.
 
-import type { Does } from '../../../cluster/context/does.ts'
+import type { ActionHandler } from '../../../cluster/context/does.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
-import { type ImageFile, layImage, lookAtImage } from '../swap/lay-image.ts'
+import { type ImageFile, probeStagedImage, stageImage } from '../swap/lay-image.ts'
 
-const laying = ({ node, room }: ActionOf<'lay-empty-zookeeper'>) =>
+const toStagingRequest = ({ node, room }: ActionOf<'lay-empty-zookeeper'>) =>
   ({ what: 'zookeeper', masters: [node], room, image: 'empty', epoch: undefined }) as const
 
-export const layEmptyZookeeper: Does<'lay-empty-zookeeper'> = {
-  look: (action, world, context) => lookAtImage(world, laying(action), context),
+export const stageEmptyZookeeperHandler: ActionHandler<'lay-empty-zookeeper'> = {
+  probe: (action, ctx, stepContext) => probeStagedImage(ctx, toStagingRequest(action), stepContext),
 
-  async perform(action, world, context) {
-    await layImage(world, laying(action), noFiles(), context)
+  async perform(action, ctx, stepContext) {
+    await stageImage(ctx, toStagingRequest(action), noFiles(), stepContext)
     return `ready on ${action.node}`
   },
 }

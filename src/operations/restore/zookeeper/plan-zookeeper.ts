@@ -1,69 +1,72 @@
 // Plans the restore of all of ZooKeeper.
 
-import { openSource } from '../../../backup/read/open-source.ts'
-import { pinned } from '../../../backup/read/pinned-object.ts'
-import { refused } from '../../../base/errors.ts'
+import { openPinnedObject } from '../../../backup/read/open-source.ts'
+import { pinFirstObjectOfKind } from '../../../backup/read/pinned-object.ts'
+import { refusedError } from '../../../base/errors.ts'
 import { mapParallel } from '../../../base/parallel.ts'
-import { patienceOf } from '../../../cluster/config/time-limits.ts'
-import { isEnsemble, nodeWord } from '../../../cluster/context/kind.ts'
-import { masterNames } from '../../../cluster/context/world.ts'
-import { hex } from '../../../formats/zookeeper/damage.ts'
-import type { DataFiles } from '../../../formats/zookeeper/data-files.ts'
-import { measureImage } from '../../../formats/zookeeper/image.ts'
-import { type InspectedState, inspect } from '../../../formats/zookeeper/inspect.ts'
-import { openArchive } from '../../../formats/zookeeper/open-archive.ts'
+import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
+import { getNodeNoun, isEnsemble } from '../../../cluster/context/kind.ts'
+import { listMasterNames } from '../../../cluster/context/world.ts'
+import { formatHex } from '../../../formats/zookeeper/damage.ts'
+import type { ZookeeperDataFiles } from '../../../formats/zookeeper/data-files.ts'
+import { measureRestoreImage } from '../../../formats/zookeeper/image.ts'
+import { type InspectedZookeeperState, inspectZookeeperFiles } from '../../../formats/zookeeper/inspect.ts'
+import { openZookeeperArchive } from '../../../formats/zookeeper/open-archive.ts'
 import type { BackupSource } from '../../../plan/actions.ts'
-import { type Planner, refuseOptions } from '../options.ts'
-import { versionsOf } from '../versions.ts'
+import { type RestorePlanner, rejectRestoreOptions } from '../options.ts'
+import { requireMatchingDcosVersion } from '../versions.ts'
 import { readCurrentTrees } from './current-tree.ts'
-import { differencesTo } from './differences.ts'
-import { intoDcos } from './into-dcos.ts'
-import { intoEnsemble } from './into-ensemble.ts'
-import { previewZookeeper } from './preview.ts'
-import { sampleOf } from './sample.ts'
-import { type BackupState, stateAt } from './state-at.ts'
+import { countTreeRestoreChanges } from './differences.ts'
+import { createDcosRestoreTarget } from './into-dcos.ts'
+import { createEnsembleRestoreTarget } from './into-ensemble.ts'
+import { previewZookeeperRestore } from './preview.ts'
+import { pickZnodeSample } from './sample.ts'
+import { findRestorePoint, type RestorePoint } from './state-at.ts'
 
-export const planZookeeper: Planner = async (world, backup, options) => {
-  refuseOptions(options, ['into', 'node'])
-  const store = await world.store()
-  const { source, object } = pinned(store.where, backup, 'zookeeper-files', options)
-  const target = isEnsemble(world)
-    ? await intoEnsemble(world, backup, object.content)
-    : intoDcos(await versionsOf(world, backup, options.identity), object.content.serverVersion)
-  const { plain } = await openSource(world, source)
-  const files = await openArchive(plain)
-  const at = await stateAt(files, options.at, object.content)
-  const proven = await prove(files, at, source)
-  const masters = masterNames(world)
-  const { trees, ...ofMembers } = await readCurrentTrees(world)
-  const { leftOut, kib: room } = await measureImage(proven.state)
+export const planZookeeperRestore: RestorePlanner = async (ctx, backup, options) => {
+  rejectRestoreOptions(options, ['into', 'node'])
+  const store = await ctx.store()
+  const { source, object } = pinFirstObjectOfKind(store.where, backup, 'zookeeper-files', options)
+  const target = isEnsemble(ctx)
+    ? await createEnsembleRestoreTarget(ctx, backup, object.content)
+    : createDcosRestoreTarget(
+        await requireMatchingDcosVersion(ctx, backup, options.identity),
+        object.content.serverVersion,
+      )
+  const { plain } = await openPinnedObject(ctx, source)
+  const files = await openZookeeperArchive(plain)
+  const at = await findRestorePoint(files, options.at, object.content)
+  const proven = await readExactState(files, at, source)
+  const masters = listMasterNames(ctx)
+  const { trees, ...ofMembers } = await readCurrentTrees(ctx)
+  const { leftOut, kib: room } = await measureRestoreImage(proven.state)
   const marks = target.marks(trees[0]?.serverVersion)
   const changes = await mapParallel(trees, 1, async ({ members, state }) => ({
     members,
-    differences: await differencesTo(proven.state, state),
+    differences: await countTreeRestoreChanges(proven.state, state),
   }))
-  const patience = patienceOf(world.file)
+  const patience = getGateTimeouts(ctx.file)
   return target.runbook({
-    cluster: world.file.cluster,
+    cluster: ctx.file.cluster,
     masters,
     room,
     accepted: options.accepted,
     patience,
-    sample: await sampleOf(proven.state),
+    sample: await pickZnodeSample(proven.state),
     lay: {
       do: 'lay-zookeeper-image',
       masters,
       source,
-      at: hex(at.zxid),
-      fuzzEnd: at.fuzzEnd === undefined ? null : hex(at.fuzzEnd),
+      at: formatHex(at.zxid),
+      fuzzEnd: at.fuzzEnd === undefined ? null : formatHex(at.fuzzEnd),
       marks,
       room,
     },
-    notes: previewZookeeper({
+    notes: previewZookeeperRestore({
       at,
       leftOut,
       marks,
-      node: nodeWord(world),
+      node: getNodeNoun(ctx),
       consequences: target.notes,
       changes,
       ...ofMembers,
@@ -76,9 +79,13 @@ export const planZookeeper: Planner = async (world, backup, options) => {
  * Rebuilds the state at the chosen zxid.
  * @throws DcosctlError REFUSED if the files can't be verified to hold exactly that state
  */
-async function prove(files: DataFiles, at: BackupState, { backup, object }: BackupSource): Promise<InspectedState> {
-  const found = await inspect(files, { upTo: at.zxid, fuzzEnd: at.fuzzEnd })
+async function readExactState(
+  files: ZookeeperDataFiles,
+  at: RestorePoint,
+  { backup, object }: BackupSource,
+): Promise<InspectedZookeeperState> {
+  const found = await inspectZookeeperFiles(files, { upTo: at.zxid, fuzzEnd: at.fuzzEnd })
   if (found.claim === 'exact') return found
-  const why = found.claim === 'none' ? found.reason : `it can be proven only up to ${hex(found.zxid)}`
-  throw refused(`The state at ${hex(at.zxid)} can't be restored from ${object} of ${backup}: ${why}.`)
+  const why = found.claim === 'none' ? found.reason : `it can be proven only up to ${formatHex(found.zxid)}`
+  throw refusedError(`The state at ${formatHex(at.zxid)} can't be restored from ${object} of ${backup}: ${why}.`)
 }

@@ -1,51 +1,55 @@
 // Describes what a restore of all of ZooKeeper would change.
-import { listAll, listSome } from '../../../base/text/list-some.ts'
-import { sayRoughly } from '../../../cli/progress/durations.ts'
-import { sayDuration } from '../../../cluster/config/duration.ts'
-import { hex } from '../../../formats/zookeeper/damage.ts'
-import type { LeftOut, Marks } from '../../../formats/zookeeper/image.ts'
-import { notes } from '../../../plan/words.ts'
-import type { CountedPaths, Differences } from './differences.ts'
-import type { BackupState } from './state-at.ts'
+import { formatFullList, formatShortList } from '../../../base/text/list-some.ts'
+import { formatRoughDuration } from '../../../cli/progress/durations.ts'
+import { formatDuration } from '../../../cluster/config/duration.ts'
+import { formatHex } from '../../../formats/zookeeper/damage.ts'
+import type { ImageZnodeCounts, SupportedZnodeKinds } from '../../../formats/zookeeper/image.ts'
+import { omitFalse } from '../../../plan/words.ts'
+import type { CountedPaths, TreeRestoreChanges } from './differences.ts'
+import type { RestorePoint } from './state-at.ts'
 
-export interface UnreadMembers {
+export interface UnreadableMembers {
   readonly members: readonly string[]
   /** The reason why the first of these members couldn't be read. */
   readonly why: string
 }
 
-export interface ZookeeperPreview {
-  readonly at: BackupState
-  readonly leftOut: LeftOut
-  readonly marks: Marks
+export interface ZookeeperRestorePreviewInput {
+  readonly at: RestorePoint
+  readonly leftOut: ImageZnodeCounts
+  readonly marks: SupportedZnodeKinds
   /** The changes for each group of members with the same data. */
-  readonly changes: readonly { readonly members: readonly string[]; readonly differences: Differences }[]
+  readonly changes: readonly { readonly members: readonly string[]; readonly differences: TreeRestoreChanges }[]
   readonly disagreement: string | undefined
-  readonly unread: UnreadMembers | undefined
+  readonly unread: UnreadableMembers | undefined
   readonly node: 'master' | 'member'
   readonly consequences: readonly string[]
   readonly backAfter: number
 }
 
-export function previewZookeeper(preview: ZookeeperPreview): readonly string[] {
+export function previewZookeeperRestore(preview: ZookeeperRestorePreviewInput): readonly string[] {
   const { leftOut, changes, disagreement, unread, node, consequences, backAfter } = preview
   const { zxid, time } = preview.at
-  const age = time === undefined ? '' : `, ${sayRoughly(Math.max(0, Math.round((Date.now() - time) / 1000)))} old`
+  const age =
+    time === undefined ? '' : `, ${formatRoughDuration(Math.max(0, Math.round((Date.now() - time) / 1000)))} old`
   const when = time === undefined ? '' : ` of ${new Date(time).toISOString()}`
-  return notes(
-    `This restores the state at ${hex(zxid)}${when}${age}. Everything written to ZooKeeper since then is lost.`,
+  return omitFalse(
+    `This restores the state at ${formatHex(zxid)}${when}${age}. Everything written to ZooKeeper since then is lost.`,
     `Restored: ${leftOut.kept} znodes with data, ACLs, versions and sequence counters. Not restored: ${leftOut.ephemerals} ephemeral znodes, because their sessions are gone.`,
     disagreement !== undefined && `The ${node}s disagree now: ${disagreement}.`,
     ...changes.flatMap(({ members, differences }) =>
-      sayDifferences(differences, changes.length > 1 || unread || disagreement ? ` on ${listAll(members)}` : ''),
+      describeChanges(
+        differences,
+        changes.length > 1 || unread || disagreement ? ` on ${formatFullList(members)}` : '',
+      ),
     ),
-    ...sayMarks(preview),
-    `ZooKeeper is stopped on all ${node}s for a short time. If dcosctl dies meanwhile, each ${node} starts it again after ${sayDuration(backAfter)}.`,
+    ...describeLostZnodeTypes(preview),
+    `ZooKeeper is stopped on all ${node}s for a short time. If dcosctl dies meanwhile, each ${node} starts it again after ${formatDuration(backAfter)}.`,
     ...consequences,
     unread !== undefined &&
       (changes.length === 0
         ? `ZooKeeper can't be read now (${unread.why}), so the differences are unknown.`
-        : `What changes on ${listAll(unread.members)} is unknown (${unread.why}).`),
+        : `What changes on ${formatFullList(unread.members)} is unknown (${unread.why}).`),
     `The old data is kept on each ${node} in .dcosctl-restore-RUN/old, next to the new data. Delete it when you no longer need it.`,
   )
 }
@@ -54,7 +58,7 @@ export function previewZookeeper(preview: ZookeeperPreview): readonly string[] {
  * Describes what the restore changes.
  * @param where names the members; empty if all have the same data
  */
-function sayDifferences({ created, set, deleted, instances }: Differences, where: string): readonly string[] {
+function describeChanges({ created, set, deleted, instances }: TreeRestoreChanges, where: string): readonly string[] {
   if (created.count + set.count + deleted.count === 0)
     return [
       where
@@ -62,21 +66,24 @@ function sayDifferences({ created, set, deleted, instances }: Differences, where
         : 'The data and ACLs are the same as now: nothing would change.',
     ]
   const { onlyNow, onlyThen } = instances
-  return notes(
-    `Compared with now${where}: ${say(created, 'created')}; ${say(set, 'changed')}; ${say(deleted, 'deleted')}.`,
+  return omitFalse(
+    `Compared with now${where}: ${formatCountedPaths(created, 'created')}; ${formatCountedPaths(set, 'changed')}; ${formatCountedPaths(deleted, 'deleted')}.`,
     onlyNow.count > 0 &&
       `${onlyNow.count} instances were started since then. Marathon will not know them and will kill their tasks.`,
     onlyThen.count > 0 && `${onlyThen.count} instances have ended since then. Marathon will start them again.`,
   )
 }
 
-const say = ({ count, first }: CountedPaths, done: string): string => {
+const formatCountedPaths = ({ count, first }: CountedPaths, done: string): string => {
   if (count === 0) return `none ${done}`
-  return `${count} ${done} (${listSome(first)}${count > first.length ? ', …' : ''})`
+  return `${count} ${done} (${formatShortList(first)}${count > first.length ? ', …' : ''})`
 }
 
-function sayMarks({ leftOut: { containers, ttl }, marks }: ZookeeperPreview): readonly string[] {
-  const lost = notes(
+function describeLostZnodeTypes({
+  leftOut: { containers, ttl },
+  marks,
+}: ZookeeperRestorePreviewInput): readonly string[] {
+  const lost = omitFalse(
     containers > 0 && marks === 'none' && `${containers} containers`,
     ttl > 0 && marks !== 'containers-and-ttl' && `${ttl} TTL znodes`,
   )

@@ -1,22 +1,26 @@
 // Picks sample znodes, used to verify that ZooKeeper serves the restored data.
 
-import { hex } from '../../../formats/zookeeper/damage.ts'
+import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import type { DataTree } from '../../../formats/zookeeper/large-state.ts'
-import { renderPath } from '../../../formats/zookeeper/print-tree.ts'
-import { shownOwner } from '../../../formats/zookeeper/tree.ts'
+import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
+import { getClientVisibleOwner } from '../../../formats/zookeeper/tree.ts'
 
-const most = 20
+const maxSampleSize = 20
 
-export async function sampleOf(state: DataTree): Promise<readonly { readonly path: string; readonly czxid: string }[]> {
-  const every = Math.max(1, Math.floor(state.totals.znodes / most))
+export async function pickZnodeSample(
+  state: DataTree,
+): Promise<readonly { readonly path: string; readonly czxid: string }[]> {
+  const every = Math.max(1, Math.floor(state.totals.znodes / maxSampleSize))
   const found: { readonly path: string; readonly czxid: string }[] = []
   let at = 0
   for await (const batch of state.parentsFirst()) {
     for (const [key, { ephemeralOwner, czxid }] of batch) {
-      const counts = shownOwner(ephemeralOwner, state.rules) === 0n && !/^(\/(zookeeper|dcosctl)(\/.*)?)?$/.test(key)
+      const counts =
+        getClientVisibleOwner(ephemeralOwner, state.rules) === 0n && !/^(\/(zookeeper|dcosctl)(\/.*)?)?$/.test(key)
       // Skip paths that aren't printable ASCII: a client can't request them as they are written.
       if (!counts || !/^[\x20-\x7e]+$/.test(key)) continue
-      if (at++ % every === 0 && found.length < most) found.push({ path: renderPath(key), czxid: hex(czxid) })
+      if (at++ % every === 0 && found.length < maxSampleSize)
+        found.push({ path: znodeKeyToPath(key), czxid: formatHex(czxid) })
     }
   }
   return found

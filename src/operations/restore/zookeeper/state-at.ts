@@ -1,13 +1,13 @@
 // Finds the point in a backup that `--at` refers to.
 
-import { refused } from '../../../base/errors.ts'
-import { hex } from '../../../formats/zookeeper/damage.ts'
-import type { DataFiles } from '../../../formats/zookeeper/data-files.ts'
-import { type Moments, momentsOf } from '../../../formats/zookeeper/time-to-zxid.ts'
-import type { ContentOf } from '../../../store/content.ts'
+import { refusedError } from '../../../base/errors.ts'
+import { formatHex } from '../../../formats/zookeeper/damage.ts'
+import type { ZookeeperDataFiles } from '../../../formats/zookeeper/data-files.ts'
+import { readTransactionTimeline, type TransactionTimeline } from '../../../formats/zookeeper/time-to-zxid.ts'
+import type { ObjectContentOfKind } from '../../../store/content.ts'
 import type { RestoreOptions } from '../options.ts'
 
-export interface BackupState {
+export interface RestorePoint {
   readonly zxid: bigint
   /** The time of its last transaction, in epoch milliseconds. */
   readonly time: number | undefined
@@ -20,37 +20,37 @@ export interface BackupState {
 
 /**
  * Reads the backup's logs to resolve `--at`.
- * @throws the same errors as `chooseState`
+ * @throws the same errors as `chooseRestorePoint`
  */
-export async function stateAt(
-  files: DataFiles,
+export async function findRestorePoint(
+  files: ZookeeperDataFiles,
   asked: RestoreOptions['at'],
-  content: ContentOf<'zookeeper-files'>,
-): Promise<BackupState> {
-  const moments = await momentsOf(files, {
+  content: ObjectContentOfKind<'zookeeper-files'>,
+): Promise<RestorePoint> {
+  const moments = await readTransactionTimeline(files, {
     fuzzEnd: BigInt(content.fuzzEnd),
     upTo: asked && 'zxid' in asked ? asked.zxid : undefined,
     moment: asked && 'time' in asked ? asked.time.getTime() : undefined,
   })
-  return chooseState(asked, content, moments)
+  return chooseRestorePoint(asked, content, moments)
 }
 
 /**
  * Resolves `--at` against the backup's range of states.
  * @throws DcosctlError REFUSED naming the possible range, or both states if a clock was set back
  */
-export function chooseState(
+export function chooseRestorePoint(
   asked: RestoreOptions['at'],
-  { exactAt, fuzzEnd }: Pick<ContentOf<'zookeeper-files'>, 'exactAt' | 'fuzzEnd'>,
-  moments: Moments,
-): BackupState {
+  { exactAt, fuzzEnd }: Pick<ObjectContentOfKind<'zookeeper-files'>, 'exactAt' | 'fuzzEnd'>,
+  moments: TransactionTimeline,
+): RestorePoint {
   const end = BigInt(exactAt)
   const reported = BigInt(fuzzEnd)
   if (asked === undefined) return { zxid: end, time: moments.lastTime, fuzzEnd: reported }
-  const zxid = 'zxid' in asked ? moments.asked.zxid : ofMoment(asked.time, moments)
+  const zxid = 'zxid' in asked ? moments.asked.zxid : findZxidAtTime(asked.time, moments)
   const wanted = 'zxid' in asked ? asked.zxid : zxid
   if (zxid < moments.earliest || wanted > end)
-    throw refused(`${sayAsked(asked)} is not in this backup: ${range(end, moments)}.`)
+    throw refusedError(`${formatRequestedPoint(asked)} is not in this backup: ${describeRange(end, moments)}.`)
   const isAsked = 'zxid' in asked
   return {
     zxid,
@@ -59,22 +59,22 @@ export function chooseState(
   }
 }
 
-function ofMoment(time: Date, { before: [strict, loose], lastTime }: Moments): bigint {
+function findZxidAtTime(time: Date, { before: [strict, loose], lastTime }: TransactionTimeline): bigint {
   if (lastTime !== undefined && time.getTime() > lastTime + 3_600_000)
-    throw refused(`${time.toISOString()} is more than an hour after the last change in the backup.`)
+    throw refusedError(`${time.toISOString()} is more than an hour after the last change in the backup.`)
   if (strict === loose) return strict
-  throw refused(
-    `A leader's clock was set back around ${time.toISOString()}, so this time may mean ${hex(strict)} or ${hex(loose)}.`,
-    `say which:  --at ${hex(strict)}`,
-    `or:  --at ${hex(loose)}`,
+  throw refusedError(
+    `A leader's clock was set back around ${time.toISOString()}, so this time may mean ${formatHex(strict)} or ${formatHex(loose)}.`,
+    `say which:  --at ${formatHex(strict)}`,
+    `or:  --at ${formatHex(loose)}`,
   )
 }
 
-const sayAsked = (asked: NonNullable<RestoreOptions['at']>): string =>
-  'zxid' in asked ? hex(asked.zxid) : asked.time.toISOString()
+const formatRequestedPoint = (asked: NonNullable<RestoreOptions['at']>): string =>
+  'zxid' in asked ? formatHex(asked.zxid) : asked.time.toISOString()
 
-function range(end: bigint, { earliest, earliestTime, lastTime }: Moments): string {
+function describeRange(end: bigint, { earliest, earliestTime, lastTime }: TransactionTimeline): string {
   const at = (zxid: bigint, time: number | undefined) =>
-    `${hex(zxid)}${time === undefined ? '' : ` (${new Date(time).toISOString()})`}`
+    `${formatHex(zxid)}${time === undefined ? '' : ` (${new Date(time).toISOString()})`}`
   return `its states go from ${at(earliest, earliestTime)} to ${at(end, lastTime)}`
 }

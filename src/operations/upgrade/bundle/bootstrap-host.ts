@@ -1,13 +1,13 @@
 // Runs scripts on the bootstrap host, and lists the bundles that were prepared there.
 import { posix } from 'node:path'
-import { wrongUsage } from '../../../base/errors.ts'
-import { bootstrapName, type World } from '../../../cluster/context/world.ts'
-import { readSaid } from '../../../cluster/dcos/said.ts'
-import { askAsRoot } from '../../../cluster/discovery/node.ts'
-import { hostPath, runName, webUrl } from '../../../plan/values.ts'
-import { listScript } from './scripts.ts'
+import { usageError } from '../../../base/errors.ts'
+import { bootstrapHostName, type ClusterContext } from '../../../cluster/context/world.ts'
+import { parseKeyValues } from '../../../cluster/dcos/said.ts'
+import { runAsRootOnNode } from '../../../cluster/discovery/node.ts'
+import { hostPathSchema, runNameSchema, webUrlSchema } from '../../../plan/values.ts'
+import { listBundlesScript } from './scripts.ts'
 
-export interface Bundle {
+export interface PreparedBundle {
   readonly genconf: string
   /** The name of the run that prepared the bundle. */
   readonly name: string
@@ -17,18 +17,22 @@ export interface Bundle {
 
 /**
  * Runs a script as root. The timeout allows for reading an installer of more than a gigabyte.
- * @throws the same errors as `askAsRoot`
+ * @throws the same errors as `runAsRootOnNode`
  */
-export const askBootstrap = (world: World, script: string, ...args: readonly string[]): Promise<string> =>
-  askAsRoot(world, bootstrapName, script, { purpose: 'working on the install bundle', args, timeoutMs: 180_000 })
+export const runOnBootstrapHost = (ctx: ClusterContext, script: string, ...args: readonly string[]): Promise<string> =>
+  runAsRootOnNode(ctx, bootstrapHostName, script, {
+    purpose: 'working on the install bundle',
+    args,
+    timeoutMs: 180_000,
+  })
 
 /**
  * Returns the genconf folder on the bootstrap host.
  * @throws DcosctlError USAGE if the cluster file has no valid one
  */
-export function genconfOf({ file }: World): string {
-  if (file.bootstrap) return checkedPath(file.bootstrap.genconf)
-  throw wrongUsage(
+export function getGenconfPath({ file }: ClusterContext): string {
+  if (file.bootstrap) return validateBootstrapPath(file.bootstrap.genconf)
+  throw usageError(
     'The cluster file names no bootstrap host.',
     'add it:  bootstrap: { host: HOST, genconf: /PATH/TO/genconf }',
   )
@@ -38,20 +42,20 @@ export function genconfOf({ file }: World): string {
  * Rejects paths with special characters, because the installer doesn't quote its paths.
  * @throws DcosctlError USAGE
  */
-export function checkedPath(path: string): string {
-  if (hostPath.safeParse(path).success) return posix.resolve(path)
-  throw wrongUsage(`${path} must be an absolute path on the bootstrap host, without spaces or special characters.`)
+export function validateBootstrapPath(path: string): string {
+  if (hostPathSchema.safeParse(path).success) return posix.resolve(path)
+  throw usageError(`${path} must be an absolute path on the bootstrap host, without spaces or special characters.`)
 }
 
 /**
  * Returns the prepared bundles, newest first.
- * @throws the same errors as `askAsRoot`
+ * @throws the same errors as `runAsRootOnNode`
  */
-export async function preparedBundles(world: World): Promise<readonly Bundle[]> {
-  if (!hostPath.safeParse(world.file.bootstrap?.genconf).success) return []
-  const genconf = genconfOf(world)
-  return readSaid(await askBootstrap(world, listScript, genconf))
-    .said.filter(([name, url]) => runName.safeParse(name).success && webUrl.safeParse(url).success)
+export async function listPreparedBundles(ctx: ClusterContext): Promise<readonly PreparedBundle[]> {
+  if (!hostPathSchema.safeParse(ctx.file.bootstrap?.genconf).success) return []
+  const genconf = getGenconfPath(ctx)
+  return parseKeyValues(await runOnBootstrapHost(ctx, listBundlesScript, genconf))
+    .said.filter(([name, url]) => runNameSchema.safeParse(name).success && webUrlSchema.safeParse(url).success)
     .map(([name, url]) => ({ genconf, name, url }))
     .toReversed()
 }

@@ -1,13 +1,13 @@
 // Compares ip-detect and similar scripts in genconf with those that a master runs.
 
-import { bootstrapName, type World } from '../../../cluster/context/world.ts'
-import type { Settings } from '../../../cluster/dcos/config-yaml.ts'
-import { hashScriptsScript, listDetectScripts } from '../../../cluster/dcos/detect-scripts.ts'
-import { readSaid } from '../../../cluster/dcos/said.ts'
-import { askAsRoot } from '../../../cluster/discovery/node.ts'
+import { bootstrapHostName, type ClusterContext } from '../../../cluster/context/world.ts'
+import type { DcosSettings } from '../../../cluster/dcos/config-yaml.ts'
+import { listDetectScripts, printScriptHashesScript } from '../../../cluster/dcos/detect-scripts.ts'
+import { parseKeyValues } from '../../../cluster/dcos/said.ts'
+import { runAsRootOnNode } from '../../../cluster/discovery/node.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import type { NodeName } from '../../../plan/types.ts'
-import { hostPath } from '../../../plan/values.ts'
+import { hostPathSchema } from '../../../plan/values.ts'
 
 interface ComparedScripts {
   /** Notes for the plan, one per changed or uncompared script. */
@@ -16,24 +16,26 @@ interface ComparedScripts {
 }
 
 export async function compareDetectScripts(
-  world: World,
+  ctx: ClusterContext,
   master: NodeName,
   genconf: string,
-  settings: Settings,
+  settings: DcosSettings,
 ): Promise<ComparedScripts> {
   const all = listDetectScripts(settings).map(script => ({
     ...script,
     file: `${genconf}${script.source.slice('genconf'.length)}`,
   }))
-  const scripts = all.filter(({ source, file }) => source.startsWith('genconf/') && hostPath.safeParse(file).success)
+  const scripts = all.filter(
+    ({ source, file }) => source.startsWith('genconf/') && hostPathSchema.safeParse(file).success,
+  )
   const hashOn = async (node: NodeName, args: readonly string[]) => {
     const options = { purpose: 'comparing ip-detect and its like', args, timeoutMs: 30_000 }
-    const { value } = readSaid(await askAsRoot(world, node, hashScriptsScript, options))
+    const { value } = parseKeyValues(await runAsRootOnNode(ctx, node, printScriptHashesScript, options))
     return args.map((_, at) => value(String(at)))
   }
   const programs = scripts.map(({ program }) => program)
   const files = scripts.map(({ file }) => file)
-  const [next, running] = await Promise.all([hashOn(bootstrapName, files), hashOn(master, programs)])
+  const [next, running] = await Promise.all([hashOn(bootstrapHostName, files), hashOn(master, programs)])
   const changes = scripts.flatMap((script, at) => {
     const isUnused = script.isOptional && !running[at] && settings.get('fault_domain_enabled') !== true
     if (next[at] === running[at] || isUnused) return []

@@ -1,89 +1,96 @@
 // Plans `upgrade prepare`: checks the versions, the bootstrap host, config.yaml and the nodes.
 
-import { prepareBundle } from '../../../../runbooks/bundle.ts'
-import { because, Failed, refused } from '../../../base/errors.ts'
-import { mapParallel, nodesAtOnce } from '../../../base/parallel.ts'
-import { listSome } from '../../../base/text/list-some.ts'
-import { masterNames, type World } from '../../../cluster/context/world.ts'
+import { buildPrepareBundlePlan } from '../../../../runbooks/bundle.ts'
+import { errorMessage, OperationError, refusedError } from '../../../base/errors.ts'
+import { mapParallel, maxParallelNodes } from '../../../base/parallel.ts'
+import { formatShortList } from '../../../base/text/list-some.ts'
+import { type ClusterContext, listMasterNames } from '../../../cluster/context/world.ts'
 import {
-  changedSettings,
-  dangerOfChanging,
-  readSettings,
+  type DcosSettings,
+  explainUnsafeSettingChange,
+  listChangedSettings,
+  parseDcosSettings,
   runningConfigFile,
   runningConfigScript,
-  type Settings,
 } from '../../../cluster/dcos/config-yaml.ts'
-import { freeSpace } from '../../../cluster/dcos/host-complaints.ts'
-import { doubtsAbout, obstaclesOn } from '../../../cluster/dcos/host-fit.ts'
-import { variantIn, versionFile } from '../../../cluster/dcos/master-files.ts'
-import { readSaid } from '../../../cluster/dcos/said.ts'
-import { askAsRoot } from '../../../cluster/discovery/node.ts'
-import { nodeHost } from '../../../cluster/discovery/node-host.ts'
-import { someAgents } from '../../../cluster/discovery/some-agents.ts'
-import { surveyWithAgents } from '../../../cluster/discovery/survey.ts'
+import { freeDiskSpaceLimit } from '../../../cluster/dcos/host-complaints.ts'
+import { findHostUpgradeBlockers, findHostUpgradeWarnings } from '../../../cluster/dcos/host-fit.ts'
+import { dcosVersionFile, parseDcosVariant } from '../../../cluster/dcos/master-files.ts'
+import { parseKeyValues } from '../../../cluster/dcos/said.ts'
+import { runAsRootOnNode } from '../../../cluster/discovery/node.ts'
+import { fetchHostFacts } from '../../../cluster/discovery/node-host.ts'
+import { sampleAgents } from '../../../cluster/discovery/some-agents.ts'
+import { discoverClusterWithAgents } from '../../../cluster/discovery/survey.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import { compareNames } from '../../../plan/facts/ranks.ts'
-import { webUrl } from '../../../plan/values.ts'
-import { sha256 } from '../../../store/bytes.ts'
-import { type Accept, accepting, checkPath, type RiskFlags } from '../risks.ts'
-import { askBootstrap, checkedPath, genconfOf } from './bootstrap-host.ts'
+import { webUrlSchema } from '../../../plan/values.ts'
+import { sha256Hex } from '../../../store/bytes.ts'
+import { checkUpgradePath, createRiskAcceptor, type RiskAcceptor, type RiskFlags } from '../risks.ts'
+import { getGenconfPath, runOnBootstrapHost, validateBootstrapPath } from './bootstrap-host.ts'
 import { compareDetectScripts } from './compare-scripts.ts'
-import { surveyScript } from './scripts.ts'
+import { inspectBootstrapHostScript } from './scripts.ts'
 
-export interface PrepareFlags extends RiskFlags {
+export interface UpgradePrepareFlags extends RiskFlags {
   readonly to: string
   readonly installer: string
 }
 
 /**
  * Returns the plan for `upgrade prepare`.
- * @throws DcosctlError USAGE or REFUSED; Failed
+ * @throws DcosctlError USAGE or REFUSED; OperationError
  */
-export async function planPrepare(world: World, flags: PrepareFlags, by: string): Promise<DcosPlan> {
+export async function planUpgradePrepare(
+  ctx: ClusterContext,
+  flags: UpgradePrepareFlags,
+  by: string,
+): Promise<DcosPlan> {
   const { to } = flags
-  const [genconf, installer] = [genconfOf(world), checkedPath(flags.installer)]
-  const accept = accepting(flags, by)
-  const { cluster, masters, agents } = await surveyWithAgents(world)
+  const [genconf, installer] = [getGenconfPath(ctx), validateBootstrapPath(flags.installer)]
+  const accept = createRiskAcceptor(flags, by)
+  const { cluster, masters, agents } = await discoverClusterWithAgents(ctx)
   const versions = [...masters, ...agents].flatMap(({ version }) => version ?? [])
   const [from = to, ...others] = new Set(versions.filter(version => version !== to))
   const master = masters.find(({ version }) => version === from) ?? masters.find(({ version }) => version === to)
   if (!master || others.length > 0)
-    throw refused(`The nodes don't run one version: ${listSome([from, ...others])}.`, 'see which:  dcosctl check')
-  const pathRisks = checkPath(from, to, accept)
+    throw refusedError(
+      `The nodes don't run one version: ${formatShortList([from, ...others])}.`,
+      'see which:  dcosctl check',
+    )
+  const pathRisks = checkUpgradePath(from, to, accept)
 
-  const { variant, installerSha256, config } = await surveyBootstrap(world, genconf, installer)
+  const { variant, installerSha256, config } = await inspectBootstrapHost(ctx, genconf, installer)
   const askMaster = (script: string) =>
-    askAsRoot(world, master.name, script, { purpose: 'reading its installation', timeoutMs: 30_000 })
-  const installed = variantIn(await askMaster(`cat /${versionFile}`))
+    runAsRootOnNode(ctx, master.name, script, { purpose: 'reading its installation', timeoutMs: 30_000 })
+  const installed = parseDcosVariant(await askMaster(`cat /${dcosVersionFile}`))
   if (installed && variant && installed !== variant)
-    throw refused(`${installer} installs ${variant} DC/OS, but ${cluster.name} runs ${installed} DC/OS.`)
+    throw refusedError(`${installer} installs ${variant} DC/OS, but ${cluster.name} runs ${installed} DC/OS.`)
 
   const running = await askMaster(runningConfigScript)
-  const settings = readSettings(config.toString(), `${genconf}/config.yaml`)
-  if (!webUrl.safeParse(settings.get('bootstrap_url')).success)
-    throw refused(`bootstrap_url in ${genconf}/config.yaml must be an http or https URL: nodes download from it.`)
-  const changed = changedSettings(readSettings(running, `The configuration on ${master.name}`), settings)
+  const settings = parseDcosSettings(config.toString(), `${genconf}/config.yaml`)
+  if (!webUrlSchema.safeParse(settings.get('bootstrap_url')).success)
+    throw refusedError(`bootstrap_url in ${genconf}/config.yaml must be an http or https URL: nodes download from it.`)
+  const changed = listChangedSettings(parseDcosSettings(running, `The configuration on ${master.name}`), settings)
   const settingRisks = changed.flatMap(key => {
-    const danger = dangerOfChanging(key)
+    const danger = explainUnsafeSettingChange(key)
     const compare = `see what runs now:  dcosctl node exec ${master.name} -- cat ${runningConfigFile}`
     return danger ? accept(`changed-${key}`, `config.yaml changes ${key}: ${danger}.`, compare) : []
   })
-  const scripts = await compareDetectScripts(world, master.name, genconf, settings)
-  const hosts = await checkHosts(world, to, settings, accept)
+  const scripts = await compareDetectScripts(ctx, master.name, genconf, settings)
+  const hosts = await checkHosts(ctx, to, settings, accept)
 
-  return prepareBundle({
+  return buildPrepareBundlePlan({
     cluster,
     bundle: {
       master: master.name,
       genconf,
       installer,
       installerSha256,
-      configSha256: sha256(config),
+      configSha256: sha256Hex(config),
       scripts: scripts.pinned,
       from,
       to,
     },
-    keepAs: `config-${master.version}-${sha256(running).slice(0, 8)}.yaml`,
+    keepAs: `config-${master.version}-${sha256Hex(running).slice(0, 8)}.yaml`,
     changed,
     doubts: [...scripts.changes, ...hosts.doubts],
     accepted: [...pathRisks, ...settingRisks, ...hosts.risks],
@@ -96,11 +103,15 @@ const variants = new Map([
   ['ee', 'enterprise'],
 ])
 
-async function surveyBootstrap(world: World, genconf: string, installer: string) {
-  const answer = await askBootstrap(world, surveyScript, genconf, installer).catch((error: unknown) => {
-    throw error instanceof Failed ? refused(`The bootstrap host is not ready: ${because(error)}.`) : error
-  })
-  const { value } = readSaid(answer)
+async function inspectBootstrapHost(ctx: ClusterContext, genconf: string, installer: string) {
+  const answer = await runOnBootstrapHost(ctx, inspectBootstrapHostScript, genconf, installer).catch(
+    (error: unknown) => {
+      throw error instanceof OperationError
+        ? refusedError(`The bootstrap host is not ready: ${errorMessage(error)}.`)
+        : error
+    },
+  )
+  const { value } = parseKeyValues(answer)
   return {
     variant: variants.get(value('variant') ?? ''),
     installerSha256: value('installer') ?? '',
@@ -108,24 +119,24 @@ async function surveyBootstrap(world: World, genconf: string, installer: string)
   }
 }
 
-async function checkHosts(world: World, to: string, settings: Settings, accept: Accept) {
-  const { agents, rest } = await someAgents(world)
+async function checkHosts(ctx: ClusterContext, to: string, settings: DcosSettings, accept: RiskAcceptor) {
+  const { agents, rest } = await sampleAgents(ctx)
   const wants = {
     version: to,
     ipv6: compareNames(to, '1.11') >= 0 && settings.get('enable_ipv6') !== false,
-    room: world.file.checks.limits[freeSpace.id] !== 0,
+    room: ctx.file.checks.limits[freeDiskSpaceLimit.id] !== 0,
   }
-  const nodes = [...masterNames(world), ...agents.map(({ name }) => name).toSorted(compareNames)]
-  const results = await mapParallel(nodes, nodesAtOnce, node =>
-    nodeHost(world, node).then(
-      host => ({ node, obstacles: obstaclesOn(host, wants), doubts: doubtsAbout(host, to) }),
-      (error: unknown) => ({ node, obstacles: [`can't be checked: ${because(error)}`], doubts: [] }),
+  const nodes = [...listMasterNames(ctx), ...agents.map(({ name }) => name).toSorted(compareNames)]
+  const results = await mapParallel(nodes, maxParallelNodes, node =>
+    fetchHostFacts(ctx, node).then(
+      host => ({ node, obstacles: findHostUpgradeBlockers(host, wants), doubts: findHostUpgradeWarnings(host, to) }),
+      (error: unknown) => ({ node, obstacles: [`can't be checked: ${errorMessage(error)}`], doubts: [] }),
     ),
   )
   const sentences = (kind: 'obstacles' | 'doubts') => {
     const findings = results.flatMap(result => result[kind].map(text => ({ text, node: result.node })))
     return [...Map.groupBy(findings, ({ text }) => text)].map(
-      ([text, same]) => `${listSome(same.map(({ node }) => node))}: ${text}.`,
+      ([text, same]) => `${formatShortList(same.map(({ node }) => node))}: ${text}.`,
     )
   }
   const obstacles = sentences('obstacles')

@@ -1,21 +1,21 @@
 // Shell scripts for the bootstrap host, based on dcos/dcos gen/build_deploy and dcos_installer. Next to genconf,
 // `genconf-bundles/RUN/` holds `url`, and the four entry files in `new/` and `old/`.
 
-import { rootFolderFunctions } from '../../../clients/ssh/other-user.ts'
-import { quote } from '../../../clients/ssh/quote.ts'
-import { writeFunctions } from '../../../clients/ssh/step-scripts.ts'
-import { hashScriptFunction } from '../../../cluster/dcos/detect-scripts.ts'
-import { bootstrapAuthority } from '../../../cluster/dcos/programs.ts'
-import { sayFunction } from '../../../cluster/dcos/said.ts'
+import { rootFolderShellFunctions } from '../../../clients/ssh/other-user.ts'
+import { shellQuote } from '../../../clients/ssh/quote.ts'
+import { atomicWriteShellFunctions } from '../../../clients/ssh/step-scripts.ts'
+import { hashScriptShellFunction } from '../../../cluster/dcos/detect-scripts.ts'
+import { bootstrapCaProgram } from '../../../cluster/dcos/programs.ts'
+import { keyValueShellFunction } from '../../../cluster/dcos/said.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 
 /** The only served files without a version in their names. A new node starts by running the last one. */
 const entryFiles = 'bootstrap.latest cluster-package-list.latest cluster-package-info.json dcos_install.sh'
 
 /** The prologue of all scripts. `$1` is always the genconf folder. */
-const common = `genconf=$1 serve=$1/serve bundles=$1-bundles
+const prologueScript = `genconf=$1 serve=$1/serve bundles=$1-bundles
 umask 022
-${rootFolderFunctions}${writeFunctions}
+${rootFolderShellFunctions}${atomicWriteShellFunctions}
 place() { mkdir -p "\${2%/*}"; cp "$1" "$2.part"; synced "$2.part"; mv -f "$2.part" "$2"; synced "\${2%/*}"; }
 digest() { sha256sum <"$1" | cut -d ' ' -f 1; }
 # refuseWritable LINES PATH...
@@ -44,8 +44,8 @@ refuseUnprotectable() {
 }
 `
 
-/** Prints a path if `protectScript` would have anything to change or to refuse. */
-export const unprotectedScript = `${common}${servedFileFunctions}
+/** Prints a path if `protectServedFilesScript` would have anything to change or to refuse. */
+export const findUnprotectedFilesScript = `${prologueScript}${servedFileFunctions}
 find "$serve" \\( $otherOwner -o $writable \\) -print -quit
 `
 
@@ -53,7 +53,7 @@ find "$serve" \\( $otherOwner -o $writable \\) -print -quit
  * Removes group and other write permission level by level, from the top. Once a folder is protected nobody can replace
  * its entries, so an entry can't change between its check and its chmod.
  */
-export const protectScript = `${common}${servedFileFunctions}
+export const protectServedFilesScript = `${prologueScript}${servedFileFunctions}
 refuseWritable "$genconf"
 depth=0
 while :; do
@@ -70,7 +70,7 @@ done
  * Checks the bootstrap host and the installer `$2`. It never runs the installer: even `--version` would unpack it and
  * load it into Docker.
  */
-export const surveyScript = `${common}${servedFileFunctions}${sayFunction}
+export const inspectBootstrapHostScript = `${prologueScript}${servedFileFunctions}${keyValueShellFunction}
 for file in "$2" "$genconf/config.yaml"; do [ -f "$file" ] || refuse "there is no file $file"; done
 [ -d "$serve" ] || refuse "there is no folder $serve"
 refuseUnprotectable
@@ -94,35 +94,35 @@ say config "$(base64 <"$genconf/config.yaml")"
 `
 
 /**
- * Fails if other users can write to genconf or the installer `$2`. It is separate from `generateScript`, because a
+ * Fails if other users can write to genconf or the installer `$2`. It is separate from `buildGenerateBundleScript`, because a
  * systemd unit doesn't know who used sudo.
  */
-export const foreignScript = `${common}refuseForeign "$2"`
+export const rejectWritablePathsScript = `${prologueScript}refuseForeign "$2"`
 
 /**
  * Restarts the service that signs Exhibitor's certificates (Enterprise). Each installer call kills it, and restarts it
  * only on success, and then in a folder that we delete.
  */
-const restartAuthority = `
-hadAuthority=$(pidof ${bootstrapAuthority} || :)
+const restartAuthorityScript = `
+hadAuthority=$(pidof ${bootstrapCaProgram} || :)
 restartAuthority() {
-  running=$(pidof ${bootstrapAuthority} || :)
+  running=$(pidof ${bootstrapCaProgram} || :)
   [ "$running" != "$hadAuthority" ] || return 0
   [ -z "$running" ] || { kill $running || :; sleep 1; }
   [ ! -d "$genconf/ca" ] || systemd-run /bin/sh -c \\
-    'cd "$0" && exec bin/${bootstrapAuthority} -d ca/ serve --address :443 --psk "$(cat ca/psk)"' "$genconf" >/dev/null 2>&1 ||
-    echo "problem: ${bootstrapAuthority} could not be started again"
+    'cd "$0" && exec bin/${bootstrapCaProgram} -d ca/ serve --address :443 --psk "$(cat ca/psk)"' "$genconf" >/dev/null 2>&1 ||
+    echo "problem: ${bootstrapCaProgram} could not be started again"
 }`
 
 /**
  * Returns the script that generates a bundle. Output lines starting with `problem:` explain a failure. The `url` file
  * is written last and marks the bundle complete.
  */
-export const generateScript = (
+export const buildGenerateBundleScript = (
   { genconf, installer, installerSha256, configSha256, scripts = [], from, to }: ActionOf<'generate-bundle'>,
   run: string,
-): string => `set -eu -- ${[genconf, installer, installerSha256, configSha256, from, to, run].map(quote).join(' ')}
-${common}${restartAuthority}
+): string => `set -eu -- ${[genconf, installer, installerSha256, configSha256, from, to, run].map(shellQuote).join(' ')}
+${prologueScript}${restartAuthorityScript}
 installer=$2 from=$5 to=$6 bundle=$bundles/$7 work=$bundles/work log=$bundles/installer.log
 fail() { echo "problem: $*"; exit 1; }
 # It prints its errors in red, and they may quote a value of config.yaml.
@@ -141,9 +141,9 @@ cd "$work"
 find -L "$genconf" -mindepth 1 -maxdepth 1 ! -name serve ! -type l -exec cp -aH -t genconf {} +
 [ "$(digest "$installer")" = "$3" ] || fail "$installer has changed since the plan was made"
 [ "$(digest genconf/config.yaml)" = "$4" ] || fail 'config.yaml has changed since the plan was made'
-${hashScriptFunction}
+${hashScriptShellFunction}
 isPinned() { [ "$(hashScript "genconf\${1#"$genconf"}")" = "$2" ] || fail "$1 has changed since the plan was made"; }
-${scripts.map(({ file, sha256 }) => `isPinned ${quote(file)} ${quote(sha256)}`).join('\n')}
+${scripts.map(({ file, sha256 }) => `isPinned ${shellQuote(file)} ${shellQuote(sha256)}`).join('\n')}
 
 echo 'unpacking the installer'
 bash "$installer" --version >"$log" 2>&1 || installerFailed 'does not run'
@@ -176,13 +176,13 @@ keep "$bundle/url" "$url"
 `
 
 /** Prints `NAME=URL` for each bundle. */
-export const listScript = `${sayFunction}
+export const listBundlesScript = `${keyValueShellFunction}
 for file in "$1"-bundles/*/url; do
   [ ! -f "$file" ] || say "$(basename "\${file%/url}")" "$(cat "$file")"
 done`
 
 /** Prints the served entry files that differ from those of bundle `$2`. */
-export const differingScript = `${common}
+export const listChangedEntryFilesScript = `${prologueScript}
 bundle=$bundles/$2
 [ -f "$bundle/new/dcos_install.sh" ] || refuse "there is no bundle in $bundle"
 differing=$(for file in ${entryFiles}; do
@@ -194,7 +194,7 @@ echo $differing
 /**
  * Serves the entry files of bundle `$2`. Each is replaced atomically, so the script can be interrupted and run again.
  */
-export const exchangeScript = `${differingScript}
+export const replaceEntryFilesScript = `${listChangedEntryFilesScript}
 refuseForeign
 set -e
 exec 9<"$bundles"

@@ -1,26 +1,32 @@
 // The steps on the bootstrap host: keep the old configuration, generate a bundle, serve it.
-import { Failed, refused } from '../../../base/errors.ts'
-import type { Does } from '../../../cluster/context/does.ts'
-import { lastLines, lookAtScript, sayEnd, scriptEnd } from '../../../cluster/context/node-script.ts'
-import { bootstrapName } from '../../../cluster/context/world.ts'
-import { runningConfigScript } from '../../../cluster/dcos/config-yaml.ts'
-import { fetchScript, versionsOfScript } from '../../../cluster/dcos/upgrade-script.ts'
-import { askAsRoot } from '../../../cluster/discovery/node.ts'
-import { askBootstrap, preparedBundles } from './bootstrap-host.ts'
+import { OperationError, refusedError } from '../../../base/errors.ts'
+import type { ActionHandler } from '../../../cluster/context/does.ts'
 import {
-  differingScript,
-  exchangeScript,
-  foreignScript,
-  generateScript,
-  protectScript,
-  unprotectedScript,
+  describeScriptFailure,
+  formatLastOutput,
+  probeNodeScript,
+  runNodeScript,
+} from '../../../cluster/context/node-script.ts'
+import { bootstrapHostName } from '../../../cluster/context/world.ts'
+import { runningConfigScript } from '../../../cluster/dcos/config-yaml.ts'
+import { fetchScriptViaNode, parseUpgradeScriptVersions } from '../../../cluster/dcos/upgrade-script.ts'
+import { runAsRootOnNode } from '../../../cluster/discovery/node.ts'
+import { listPreparedBundles, runOnBootstrapHost } from './bootstrap-host.ts'
+import {
+  buildGenerateBundleScript,
+  findUnprotectedFilesScript,
+  listChangedEntryFilesScript,
+  protectServedFilesScript,
+  rejectWritablePathsScript,
+  replaceEntryFilesScript,
 } from './scripts.ts'
 
-export const protectServedFiles: Does<'protect-served-files'> = {
-  look: async ({ genconf }, world) => ((await askBootstrap(world, unprotectedScript, genconf)) ? 'absent' : 'in-place'),
+export const protectServedFilesHandler: ActionHandler<'protect-served-files'> = {
+  probe: async ({ genconf }, ctx) =>
+    (await runOnBootstrapHost(ctx, findUnprotectedFilesScript, genconf)) ? 'absent' : 'in-place',
 
-  async perform({ genconf }, world) {
-    await askBootstrap(world, protectScript, genconf)
+  async perform({ genconf }, ctx) {
+    await runOnBootstrapHost(ctx, protectServedFilesScript, genconf)
     return `other users can't write to ${genconf}/serve`
   },
 }
@@ -29,53 +35,57 @@ export const protectServedFiles: Does<'protect-served-files'> = {
  * Saves the running configuration from a master, because config.yaml on the bootstrap host may already have been
  * edited.
  */
-export const keepConfig: Does<'keep-config'> = {
-  look: async ({ genconf, name }, world) =>
-    (await askBootstrap(world, '[ ! -e "$1" ] || echo there', `${genconf}/${name}`)) ? 'in-place' : 'absent',
+export const keepConfigHandler: ActionHandler<'keep-config'> = {
+  probe: async ({ genconf, name }, ctx) =>
+    (await runOnBootstrapHost(ctx, '[ ! -e "$1" ] || echo there', `${genconf}/${name}`)) ? 'in-place' : 'absent',
 
-  async perform({ master, genconf, name }, world) {
-    const text = await askAsRoot(world, master, runningConfigScript, {
+  async perform({ master, genconf, name }, ctx) {
+    const text = await runAsRootOnNode(ctx, master, runningConfigScript, {
       purpose: 'reading its configuration',
       timeoutMs: 30_000,
     })
-    await askBootstrap(world, foreignScript, genconf, genconf)
-    const host = await world.hosts.host(bootstrapName)
+    await runOnBootstrapHost(ctx, rejectWritablePathsScript, genconf, genconf)
+    const host = await ctx.hosts.host(bootstrapHostName)
     await host.put(`${genconf}/${name}`, Buffer.from(text), { as: 'root', mode: 0o600 })
     return `${genconf}/${name}`
   },
 }
 
-export const generateBundle: Does<'generate-bundle'> = {
-  async look(_action, world, context) {
-    const { state } = await lookAtScript(world, bootstrapName, context)
-    if (state === 'unclear') throw refused('the installer of an earlier run is still running', 'wait a few minutes')
+export const generateBundleHandler: ActionHandler<'generate-bundle'> = {
+  async probe(_action, ctx, stepContext) {
+    const { state } = await probeNodeScript(ctx, bootstrapHostName, stepContext)
+    if (state === 'unclear')
+      throw refusedError('the installer of an earlier run is still running', 'wait a few minutes')
     return state === 'running' ? 'under-way' : 'absent'
   },
 
-  async perform(action, world, context) {
+  async perform(action, ctx, stepContext) {
     const { master, genconf, installer, from, to } = action
-    await askBootstrap(world, foreignScript, genconf, installer)
-    const script = generateScript(action, context.run)
-    const ended = await scriptEnd(world, { node: bootstrapName, script, says: 'installer' }, context)
+    await runOnBootstrapHost(ctx, rejectWritablePathsScript, genconf, installer)
+    const script = buildGenerateBundleScript(action, stepContext.run)
+    const ended = await runNodeScript(ctx, { node: bootstrapHostName, script, says: 'installer' }, stepContext)
     const problems = ended.tail.flatMap(line => /^problem: (.*?)\.?$/.exec(line)?.[1] ?? [])
-    if (problems.length > 0) throw refused(problems.join('; '), 'correct that on the bootstrap host')
-    const url = (await preparedBundles(world)).find(({ name }) => name === context.run)?.url
-    if (!url) throw new Failed(`${sayEnd('script', ended)}, and left no bundle.${lastLines(ended)}`)
+    if (problems.length > 0) throw refusedError(problems.join('; '), 'correct that on the bootstrap host')
+    const url = (await listPreparedBundles(ctx)).find(({ name }) => name === stepContext.run)?.url
+    if (!url)
+      throw new OperationError(
+        `${describeScriptFailure('script', ended)}, and left no bundle.${formatLastOutput(ended)}`,
+      )
 
     const advice = `Make sure that bootstrap_url in config.yaml leads to ${genconf}/serve`
-    const text = await fetchScript(await world.hosts.host(master), url).catch((error: unknown) => {
-      throw error instanceof Failed ? new Failed(`${master} ${error.message}. ${advice}`) : error
+    const text = await fetchScriptViaNode(await ctx.hosts.host(master), url).catch((error: unknown) => {
+      throw error instanceof OperationError ? new OperationError(`${master} ${error.message}. ${advice}`) : error
     })
-    const versions = versionsOfScript(text)
+    const versions = parseUpgradeScriptVersions(text)
     if (versions?.from === from && versions.to === to) return url
-    throw new Failed(`${url} is not a script that upgrades from ${from} to ${to}. ${advice}`)
+    throw new OperationError(`${url} is not a script that upgrades from ${from} to ${to}. ${advice}`)
   },
 }
 
-export const serveBundle: Does<'serve-bundle'> = {
-  look: async ({ genconf, bundle }, world) =>
-    (await askBootstrap(world, differingScript, genconf, bundle)).trim() ? 'absent' : 'in-place',
+export const serveBundleHandler: ActionHandler<'serve-bundle'> = {
+  probe: async ({ genconf, bundle }, ctx) =>
+    (await runOnBootstrapHost(ctx, listChangedEntryFilesScript, genconf, bundle)).trim() ? 'absent' : 'in-place',
 
-  perform: async ({ genconf, bundle }, world) =>
-    `exchanged ${(await askBootstrap(world, exchangeScript, genconf, bundle)).trim()}`,
+  perform: async ({ genconf, bundle }, ctx) =>
+    `exchanged ${(await runOnBootstrapHost(ctx, replaceEntryFilesScript, genconf, bundle)).trim()}`,
 }

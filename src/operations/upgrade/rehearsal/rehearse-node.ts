@@ -1,63 +1,66 @@
 // Runs a harmless step on one node as an upgrade would: starts it, loses the connection, finds it again.
-import { because, Failed } from '../../../base/errors.ts'
+import { errorMessage, OperationError } from '../../../base/errors.ts'
 import type { Host } from '../../../clients/ssh/host.ts'
-import { findRunningStep, lookAtStep, removeStep, startStep } from '../../../clients/ssh/node-step.ts'
-import { stepPaths } from '../../../clients/ssh/step-name.ts'
-import type { Does } from '../../../cluster/context/does.ts'
-import { sayEnd, scriptEnd, stepNameOf } from '../../../cluster/context/node-script.ts'
+import { findRunningStep, getNodeStepState, removeNodeStep, startNodeStep } from '../../../clients/ssh/node-step.ts'
+import { getStepPaths } from '../../../clients/ssh/step-name.ts'
+import type { ActionHandler } from '../../../cluster/context/does.ts'
+import { describeScriptFailure, getNodeStepName, runNodeScript } from '../../../cluster/context/node-script.ts'
 import { withSeparateLogin } from '../../../cluster/context/separate-login.ts'
 import { isRehearsalStep } from '../../../cluster/context/step-advice.ts'
-import type { World } from '../../../cluster/context/world.ts'
-import { askNode } from '../../../cluster/discovery/node.ts'
+import type { ClusterContext } from '../../../cluster/context/world.ts'
+import { fetchNodeStatus } from '../../../cluster/discovery/node.ts'
 import { findStepProblem } from '../../../cluster/discovery/node-host.ts'
 import type { StepContext } from '../../../engine/ports.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
-import { reconnectedFile, rehearsalScript } from './script.ts'
+import { buildRehearsalScript, reconnectedMarkerFile } from './script.ts'
 
-export const rehearseNode: Does<'rehearse-node'> = {
+export const rehearseNodeHandler: ActionHandler<'rehearse-node'> = {
   /** A rehearsal leaves no trace on the node, so it can never be found already done. */
-  look: async () => 'absent',
+  probe: async () => 'absent',
 
-  async perform(action, world, context) {
+  async perform(action, ctx, stepContext) {
     const { node, script } = action
-    const { version = 'an unknown version' } = await askNode(world, node)
+    const { version = 'an unknown version' } = await fetchNodeStatus(ctx, node)
     const problems: string[] = []
-    const note = (error: unknown): undefined => void problems.push(because(error))
+    const note = (error: unknown): undefined => void problems.push(errorMessage(error))
     if (version !== script.from && version !== script.to)
       problems.push(`it runs ${version}, and the script upgrades from ${script.from}`)
-    const evidence = await runAcrossReconnect(action, world, context).catch(note)
-    const host = await world.hosts.host(node)
+    const evidence = await runAcrossReconnect(action, ctx, stepContext).catch(note)
+    const host = await ctx.hosts.host(node)
     // Don't report a cleanup error after a failure: it usually has the same cause.
-    await removeStep(host, stepNameOf(world, node, context)).catch(error => evidence !== undefined && note(error))
-    if (evidence === undefined || problems.length > 0) throw new Failed(problems.join('; '))
+    await removeNodeStep(host, getNodeStepName(ctx, node, stepContext)).catch(
+      error => evidence !== undefined && note(error),
+    )
+    if (evidence === undefined || problems.length > 0) throw new OperationError(problems.join('; '))
     return evidence
   },
 }
 
 async function runAcrossReconnect(
   action: ActionOf<'rehearse-node'>,
-  world: World,
-  context: StepContext,
+  ctx: ClusterContext,
+  stepContext: StepContext,
 ): Promise<string> {
   const { node } = action
-  const name = stepNameOf(world, node, context)
-  const script = rehearsalScript(action.script)
-  const problem = await findStepProblem(world, node)
-  if (problem !== undefined) throw new Failed(problem)
-  await removeKilledRehearsal(await world.hosts.host(node))
-  await withSeparateLogin(world, node, host => startStep(host, { ...name, script, token: context.token }))
+  const name = getNodeStepName(ctx, node, stepContext)
+  const script = buildRehearsalScript(action.script)
+  const problem = await findStepProblem(ctx, node)
+  if (problem !== undefined) throw new OperationError(problem)
+  await removeKilledRehearsal(await ctx.hosts.host(node))
+  await withSeparateLogin(ctx, node, host => startNodeStep(host, { ...name, script, token: stepContext.token }))
 
-  const host = await world.hosts.host(node)
-  const { state } = await lookAtStep(host, name)
-  if (state !== 'running') throw new Failed(`its step did not outlive the connection that started it (${state})`)
-  await host.put(`${stepPaths(name).folder}/${reconnectedFile}`, new Uint8Array(), { as: 'root', mode: 0o600 })
+  const host = await ctx.hosts.host(node)
+  const { state } = await getNodeStepState(host, name)
+  if (state !== 'running')
+    throw new OperationError(`its step did not outlive the connection that started it (${state})`)
+  await host.put(`${getStepPaths(name).folder}/${reconnectedMarkerFile}`, new Uint8Array(), { as: 'root', mode: 0o600 })
 
   const says = 'rehearsal script'
-  const ended = await scriptEnd(world, { node, script, says }, { ...context, say: () => {} })
+  const ended = await runNodeScript(ctx, { node, script, says }, { ...stepContext, log: () => {} })
   // Each retry of curl prints the same line.
   const output = [...new Set(ended.tail)].join('; ')
   if (ended.state === 'ended' && ended.exit === 0) return output
-  throw new Failed(ended.state === 'ended' && output ? output : sayEnd(says, ended))
+  throw new OperationError(ended.state === 'ended' && output ? output : describeScriptFailure(says, ended))
 }
 
 /**
@@ -66,5 +69,5 @@ async function runAcrossReconnect(
  */
 async function removeKilledRehearsal(host: Host): Promise<void> {
   const step = await findRunningStep(host)
-  if (step && isRehearsalStep(step.part)) await removeStep(host, step)
+  if (step && isRehearsalStep(step.part)) await removeNodeStep(host, step)
 }

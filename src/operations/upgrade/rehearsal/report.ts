@@ -1,13 +1,13 @@
 // Lists all problems that a rehearsal has found.
 import { DcosctlError } from '../../../base/errors.ts'
-import { counted, listSome } from '../../../base/text/list-some.ts'
-import { points, textColumns, wrap } from '../../../base/text/wrap.ts'
-import type { Report } from '../../../cli/base-command.ts'
+import { formatCount, formatShortList } from '../../../base/text/list-some.ts'
+import { formatBulletPoints, textColumns, wrapText } from '../../../base/text/wrap.ts'
+import type { CommandReport } from '../../../cli/base-command.ts'
 import { visitParts } from '../../../engine/plan-parts.ts'
 import type { RunState } from '../../../engine/state.ts'
-import { offersOverride } from '../../../plan/override.ts'
-import { ranges } from '../../../plan/ranges.ts'
-import type { NodeName, Part, PartId } from '../../../plan/types.ts'
+import { hintOffersOverride } from '../../../plan/override.ts'
+import { collapseNameRanges } from '../../../plan/ranges.ts'
+import type { NodeName, PartId, PlanPart } from '../../../plan/types.ts'
 
 interface Problem {
   readonly part: PartId
@@ -22,12 +22,16 @@ function findProblems(state: RunState): readonly Problem[] {
     .flatMap(({ parts }) => parts)
     .flatMap(part =>
       part.kind === 'rolling'
-        ? part.lanes.flatMap(({ node, parts }) => problemsOf(parts, node, state))
-        : problemsOf([part], null, state),
+        ? part.lanes.flatMap(({ node, parts }) => collectProblems(parts, node, state))
+        : collectProblems([part], null, state),
     )
 }
 
-function problemsOf(parts: readonly Part[], node: NodeName | null, { steps, gates }: RunState): readonly Problem[] {
+function collectProblems(
+  parts: readonly PlanPart[],
+  node: NodeName | null,
+  { steps, gates }: RunState,
+): readonly Problem[] {
   const problems: Problem[] = []
   visitParts(parts, {
     step({ id: part }) {
@@ -38,7 +42,7 @@ function problemsOf(parts: readonly Part[], node: NodeName | null, { steps, gate
       const { is, verdict } = gates.get(part) ?? {}
       if (is !== 'unwell' || !verdict) return
       // Drop hints to override a gate, because a rehearsal is never resumed.
-      const remedy = offersOverride(verdict.remedy) ? undefined : verdict.remedy
+      const remedy = hintOffersOverride(verdict.remedy) ? undefined : verdict.remedy
       problems.push({
         part,
         node,
@@ -57,34 +61,36 @@ function formatProblems(problems: readonly Problem[]): readonly string[] {
   return [...Map.groupBy(problems, withoutNode)].map(([general, same]) => {
     const nodes = same.flatMap(({ node }) => node ?? [])
     const says = same.length === 1 ? (same[0]?.says ?? general) : general
-    return nodes.length === 0 ? says : `${listSome(ranges(nodes))}: ${says}`
+    return nodes.length === 0 ? says : `${formatShortList(collapseNameRanges(nodes))}: ${says}`
   })
 }
 
-export interface RehearsalEnding {
+export interface RehearsalResult {
   readonly run: string
   readonly status: 'finished' | 'failed'
   readonly problems: readonly Problem[]
 }
 
 /** Builds the report of a rehearsal that has run all its steps and gates. */
-export function reportRehearsal(state: RunState): Report<RehearsalEnding> {
+export function reportRehearsal(state: RunState): CommandReport<RehearsalResult> {
   const { run, plan } = state
   const problems = findProblems(state)
-  const notes = plan.notes.flatMap(note => wrap(note, textColumns))
+  const notes = plan.notes.flatMap(note => wrapText(note, textColumns))
   if (state.status.is === 'finished') {
-    const text = `The rehearsal found no problem on ${counted(state.steps.size, 'node')}. Run ${run}.`
+    const text = `The rehearsal found no problem on ${formatCount(state.steps.size, 'node')}. Run ${run}.`
     return {
-      text: [...wrap(text, textColumns), ...notes].join('\n'),
+      text: [...wrapText(text, textColumns), ...notes].join('\n'),
       json: { run, status: 'finished', problems },
-      ending: undefined,
+      error: undefined,
     }
   }
   const lines = formatProblems(problems)
   return {
-    text: [`The rehearsal found ${counted(lines.length, 'problem')}:`, ...points(lines), ...notes].join('\n'),
+    text: [`The rehearsal found ${formatCount(lines.length, 'problem')}:`, ...formatBulletPoints(lines), ...notes].join(
+      '\n',
+    ),
     json: { run, status: 'failed', problems },
-    ending: new DcosctlError('CHECK_FAILED', {
+    error: new DcosctlError('CHECK_FAILED', {
       what: `${plan.cluster.name} is not ready for an upgrade.`,
       state: 'Nothing was stopped or installed.',
       next: [

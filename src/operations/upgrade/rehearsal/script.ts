@@ -1,10 +1,10 @@
 // The script of a rehearsal: it tries everything that an upgrade needs on a node, without installing anything.
 import { packagesFolder } from '../../../cluster/dcos/upgrade-script.ts'
 import type { UpgradeScript } from '../../../plan/actions.ts'
-import { downloadedScript, downloadScript } from '../download-script.ts'
+import { buildUpgradeDownloadScript, downloadedScriptPath } from '../download-script.ts'
 
 /** A marker file in the step's folder. The step waits for it, which proves that the step outlives its connection. */
-export const reconnectedFile = 'reconnected'
+export const reconnectedMarkerFile = 'reconnected'
 
 /** Our own estimate of how much larger a package is once it is unpacked. */
 const unpackFactor = 5
@@ -14,18 +14,18 @@ const unpackFactor = 5
  * skips installed packages, downloads one at a time to /tmp, and unpacks it from there (dcos/dcos pkgpanda,
  * requests_fetcher).
  */
-export const rehearsalScript = (script: UpgradeScript, packages = packagesFolder): string => `set -uf
+export const buildRehearsalScript = (script: UpgradeScript, packages = packagesFolder): string => `set -uf
 folder=\${0%/*}
 tries=300
-until [ -e "$folder/${reconnectedFile}" ]; do
+until [ -e "$folder/${reconnectedMarkerFile}" ]; do
   [ $((tries -= 1)) -gt 0 ] || { echo 'dcosctl did not come back within a minute'; exit 1; }
   sleep 0.2
 done
-${downloadScript(script)}
+${buildUpgradeDownloadScript(script)}
 code=0
 problem() { echo "$*"; code=1; }
-bash -n ${downloadedScript} 2>/dev/null || problem "bash can't read the upgrade script"
-set -- $(sed -n 's/^ *pkgpanda fetch --repository-url=//p' ${downloadedScript})
+bash -n ${downloadedScriptPath} 2>/dev/null || problem "bash can't read the upgrade script"
+set -- $(sed -n 's/^ *pkgpanda fetch --repository-url=//p' ${downloadedScriptPath})
 [ $# -gt 1 ] || { echo 'the upgrade script names no packages'; exit 1; }
 url=\${1%/}
 shift

@@ -46,7 +46,7 @@ export const pruneMutations: readonly Mutation[] = [
     name: 'prune/unreadable',
     rule: "If a backup can't be read back, the one before it is kept, too.",
     file: 'src/backup/prune/read-back.ts',
-    find: "return { is: 'unreadable', why: because(error) }",
+    find: "return { is: 'unreadable', why: errorMessage(error) }",
     replace: "return { is: 'intact' }",
     tests: ['test/unit/backup/prune/ways-back.test.ts'],
   },

@@ -3,8 +3,8 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { copyMissing } from '../../../../src/backup/copy/copy.ts'
-import { ensemblePage, ensembleStatus } from '../../../../src/health/ensemble-status.ts'
+import { copyMissingBackups } from '../../../../src/backup/copy/copy.ts'
+import { formatEnsembleStatus, getEnsembleStatus } from '../../../../src/health/ensemble-status.ts'
 import { nameOn, site, takeAway, unmount } from './nights.ts'
 
 const flat = (text: string) => text.replaceAll(/\s+/g, ' ')
@@ -103,20 +103,20 @@ test.each([
   ['gone', takeAway],
   ['emptied', unmount],
 ])('with the main store %s, status names the backup that `latest` names', async (_, spoil) => {
-  const { main, type, world } = await afterNights([20])
+  const { main, type, ctx } = await afterNights([20])
   spoil(main)
   const named = new RegExp(`Backup ${nameOn(20)}, [^,]* old, in store offsite`)
 
   expect(flat(type('status').stdout)).toMatch(named)
-  expect(flat(ensemblePage(await ensembleStatus(world), new Date()))).toMatch(named)
+  expect(flat(formatEnsembleStatus(await getEnsembleStatus(ctx), new Date()))).toMatch(named)
 })
 
 test('`copy` says that the store it fills had lost a backup, but does not ask to fill it', async () => {
-  const { offsite, world } = await afterNights([20])
+  const { offsite, ctx } = await afterNights([20])
   unmount(offsite)
 
   for (const plan of [true, false]) {
-    const text = flat((await copyMissing(world, { plan, quiet: false })).text)
+    const text = flat((await copyMissingBackups(ctx, { plan, quiet: false })).text)
 
     expect(text).toMatch(/Is it mounted\?.*findmnt.* to offsite\./)
     expect(text).not.toMatch(/fill it again|backup remove/)

@@ -3,9 +3,9 @@
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { backup } from '../../../../runbooks/backup.ts'
-import { copyMissing } from '../../../../src/backup/copy/copy.ts'
-import { describeLosses, findLostBackup } from '../../../../src/backup/copy/lost.ts'
+import { buildBackupPlan } from '../../../../runbooks/backup.ts'
+import { copyMissingBackups } from '../../../../src/backup/copy/copy.ts'
+import { findAndDescribeLostBackups, findLostBackup } from '../../../../src/backup/copy/lost.ts'
 import { createJournal } from '../../../../src/engine/journal-file.ts'
 import { systemClock } from '../../../../src/engine/system-clock.ts'
 import { factsOf } from '../../runbooks/facts.ts'
@@ -15,7 +15,7 @@ const isMissed = `Backup ${nameOn(20)}, which this host wrote, is no longer in`
 const flat = (text: string) => text.replaceAll(/\s+/g, ' ')
 
 test('a share that is not mounted is reported at once, and after nights on the empty mount point', async () => {
-  const { night, main, type, world, metric } = site({ hasCopy: false })
+  const { night, main, type, ctx, metric } = site({ hasCopy: false })
   await night(20)
   const mount = unmount(main)
 
@@ -28,9 +28,9 @@ test('a share that is not mounted is reported at once, and after nights on the e
   expect(metric('lost_backup', 'main')).toBe(1)
 
   mount()
-  expect(await findLostBackup(world)).toEqual({ backup: nameOn(22), isHidden: true })
+  expect(await findLostBackup(ctx)).toEqual({ backup: nameOn(22), isHidden: true })
   expect(await night(23)).toMatchObject({ exit: 0 })
-  expect(await findLostBackup(world)).toBeUndefined()
+  expect(await findLostBackup(ctx)).toBeUndefined()
 })
 
 test('so is one backup that was deleted by hand, until somebody says that it is gone for good', async () => {
@@ -54,43 +54,43 @@ test('a second store that is not mounted is reported, too', async () => {
 })
 
 test('only a person fills a main store that has lost its backups, which ends the alarm', async () => {
-  const { night, main, names, world } = site({ more: { retention: { keep: { last: 1 } } } })
+  const { night, main, names, ctx } = site({ more: { retention: { keep: { last: 1 } } } })
   await night(20)
   unmount(main)
-  expect(flat((await copyMissing(world, { plan: false, quiet: false })).text)).toContain(isMissed)
+  expect(flat((await copyMissingBackups(ctx, { plan: false, quiet: false })).text)).toContain(isMissed)
   expect(await names('main')).toEqual([])
   expect(await night(21)).toMatchObject({ exit: 3 })
 
-  await copyMissing(world, { from: 'offsite', plan: false, quiet: false })
+  await copyMissingBackups(ctx, { from: 'offsite', plan: false, quiet: false })
 
-  expect(await describeLosses(world)).toEqual([])
+  expect(await findAndDescribeLostBackups(ctx)).toEqual([])
 })
 
 test('what another host has pruned or removed is no alarm', async () => {
-  const { night, host, names, world } = site({ hasCopy: false, more: { retention: { keep: { last: 1 } } } })
+  const { night, host, names, ctx } = site({ hasCopy: false, more: { retention: { keep: { last: 1 } } } })
   const other = host('other')
   await night(20)
   await other.night(21)
   expect(other.type('backup prune')).toMatchObject({ status: 0 })
   expect(await names('main')).toEqual([nameOn(21)])
-  expect(await findLostBackup(world)).toBeUndefined()
+  expect(await findLostBackup(ctx)).toBeUndefined()
 
   expect(await night(22)).toMatchObject({ exit: 0 })
   expect(other.type(`backup remove ${nameOn(22)} --reason test --confirm lab`)).toMatchObject({ status: 0 })
 
-  expect(await findLostBackup(world)).toBeUndefined()
+  expect(await findLostBackup(ctx)).toBeUndefined()
   expect(await night(23)).toMatchObject({ exit: 0 })
 })
 
 test('the last backup of a released version is missed, but only in the store that its journal names', async () => {
-  const { night, main, world } = site({ hasCopy: false })
-  const state = world.stateFolder ?? ''
+  const { night, main, ctx } = site({ hasCopy: false })
+  const state = ctx.stateFolder ?? ''
   await night(20)
   rmSync(join(state, 'written-backups.json'))
   unmount(main)
-  expect(await findLostBackup(world)).toBeUndefined()
+  expect(await findLostBackup(ctx)).toBeUndefined()
   const options = { store: main, encryption: 'none', way: 'files' } as const
-  const plan = backup(factsOf({ masters: 1, agents: 0 }), options, { within: 1, every: 1, steady: 0 })
+  const plan = buildBackupPlan(factsOf({ masters: 1, agents: 0 }), options, { within: 1, every: 1, steady: 0 })
   const journal = await createJournal(join(state, 'runs', nameOn(20)), systemClock)
   await journal.append([
     { event: 'run-started', run: nameOn(20), plan, by: { user: 'a', host: 'b', pid: 1, token: 1 } },
@@ -101,9 +101,9 @@ test('the last backup of a released version is missed, but only in the store tha
 })
 
 test('a damaged record is an empty one', async () => {
-  const { night, world } = site()
+  const { night, ctx } = site()
   await night(20)
-  writeFileSync(join(world.stateFolder ?? '', 'written-backups.json'), '{"format')
+  writeFileSync(join(ctx.stateFolder ?? '', 'written-backups.json'), '{"format')
 
   expect(await night(21)).toMatchObject({ exit: 0 })
 })

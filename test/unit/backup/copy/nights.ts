@@ -3,16 +3,16 @@ import { spawnSync } from 'node:child_process'
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { stringify } from 'yaml'
-import { backup } from '../../../../runbooks/backup.ts'
-import { backupsInStore } from '../../../../src/backup/copy/copy.ts'
-import { recordWritten } from '../../../../src/backup/copy/lost.ts'
-import { because, DcosctlError } from '../../../../src/base/errors.ts'
+import { buildBackupPlan } from '../../../../runbooks/backup.ts'
+import { listBackupsInStore } from '../../../../src/backup/copy/copy.ts'
+import { recordWrittenBackup } from '../../../../src/backup/copy/lost.ts'
+import { DcosctlError, errorMessage } from '../../../../src/base/errors.ts'
 import { clusterFileSchema } from '../../../../src/cluster/config/schema.ts'
-import { openWorld } from '../../../../src/cluster/context/open.ts'
-import type { World } from '../../../../src/cluster/context/world.ts'
-import { initialState } from '../../../../src/engine/state.ts'
-import { inFirstWorkingStore } from '../../../../src/runs/backup/fail-over.ts'
-import { withNotifications } from '../../../../src/runs/backup/watch.ts'
+import { createClusterContext } from '../../../../src/cluster/context/open.ts'
+import type { ClusterContext } from '../../../../src/cluster/context/world.ts'
+import { createInitialRunState } from '../../../../src/engine/state.ts'
+import { backUpToFirstWorkingStore } from '../../../../src/runs/backup/fail-over.ts'
+import { withBackupNotifications } from '../../../../src/runs/backup/watch.ts'
 import type { RunResult } from '../../../../src/runs/drive.ts'
 import type { Store } from '../../../../src/store/store.ts'
 import { scratch } from '../../../utils/scratch.ts'
@@ -23,21 +23,26 @@ import { backupAt, takeBackupAt } from '../../store/history.ts'
 const cluster = { name: 'lab', id: '0b767f2a-77c7-4076-9e05-c6ad8e28c8a0' }
 export const nameOn = (day: number): string => backupAt(`2026-11-${day}T02`)
 
-async function take(world: World, day: number): Promise<RunResult> {
-  const [run, store] = [nameOn(day), await world.store()]
+async function take(ctx: ClusterContext, day: number): Promise<RunResult> {
+  const [run, store] = [nameOn(day), await ctx.store()]
   const options = { store: store.where, encryption: 'none', way: 'files' } as const
-  const plan = backup(factsOf({ masters: 1, agents: 0 }), options, { within: 1, every: 1, steady: 0 })
-  const state = initialState({ event: 'run-started', run, plan, by: { user: 'ana', host: 'desk', pid: 1, token: 1 } })
+  const plan = buildBackupPlan(factsOf({ masters: 1, agents: 0 }), options, { within: 1, every: 1, steady: 0 })
+  const state = createInitialRunState({
+    event: 'run-started',
+    run,
+    plan,
+    by: { user: 'ana', host: 'desk', pid: 1, token: 1 },
+  })
   try {
     const finished = new Date(`2026-11-${day}T02:00:00Z`)
     await takeBackupAt(store, cluster, `2026-11-${day}T02`, { finished, apps: [{ id: `/day${day}`, cmd: 'true' }] })
-    await recordWritten(world, run)
+    await recordWrittenBackup(ctx, run)
     return { run, state, outcome: { run: 'finished' } }
   } catch (error) {
     return {
       run,
       state,
-      outcome: { run: 'failed', stop: { part: 'backup/take', why: 'step', reason: because(error) } },
+      outcome: { run: 'failed', stop: { part: 'backup/take', why: 'step', reason: errorMessage(error) } },
     }
   }
 }
@@ -63,23 +68,23 @@ export function site({ hasCopy = true, more = {} } = {}) {
   function host(name: string) {
     const environment = { XDG_STATE_HOME: join(folder, name), HOME: folder, PATH: process.env.PATH }
     hasKeyAlready(environment.XDG_STATE_HOME)
-    const world = openWorld(file, environment)
+    const ctx = createClusterContext(file, environment)
     const complaints: string[] = []
-    const complain = (line: string) => void complaints.push(line)
-    const watching = { file, configPath, environment, skipBeside: false, complain }
+    const warn = (line: string) => void complaints.push(line)
+    const watching = { file, configPath, environment, skipBeside: false, warn }
     return {
-      world,
+      ctx,
       complaints,
       /** @param spoil changes the main store */
       async night(day: number, { only, spoil }: { only?: string; spoil?: (store: Store) => Store } = {}) {
-        const spoilt = spoil ? { ...world, store: () => world.store().then(spoil) } : world
-        const { ending } = await withNotifications(watching, () =>
-          inFirstWorkingStore(spoilt, only, one => take(one, day)),
+        const spoilt = spoil ? { ...ctx, store: () => ctx.store().then(spoil) } : ctx
+        const { error } = await withBackupNotifications(watching, () =>
+          backUpToFirstWorkingStore(spoilt, only, one => take(one, day)),
         )
-        if (ending && !(ending instanceof DcosctlError)) throw ending
+        if (error && !(error instanceof DcosctlError)) throw error
         return {
-          exit: ending?.exitCode ?? 0,
-          says: [ending?.message, ending?.state, ...(ending?.next ?? [])].join('\n'),
+          exit: error?.exitCode ?? 0,
+          says: [error?.message, error?.state, ...(error?.next ?? [])].join('\n'),
         }
       },
       type(line: string) {
@@ -95,7 +100,7 @@ export function site({ hasCopy = true, more = {} } = {}) {
     host,
     main,
     offsite,
-    names: async (store: string) => (await backupsInStore(desk.world, store)).assessed.map(one => one.backup),
+    names: async (store: string) => (await listBackupsInStore(desk.ctx, store)).assessed.map(one => one.backup),
     metric: (name: string, store: string) =>
       Number(
         new RegExp(`^dcosctl_backup_store_${name}{.*store="${store}"} (.*)$`, 'm').exec(

@@ -3,9 +3,9 @@
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { copyMissing } from '../../../../src/backup/copy/copy.ts'
-import { storeStates } from '../../../../src/backup/copy/store-states.ts'
-import { backupPlace } from '../../../../src/health/backup-place.ts'
+import { copyMissingBackups } from '../../../../src/backup/copy/copy.ts'
+import { getStoreStates } from '../../../../src/backup/copy/store-states.ts'
+import { assessBackupLocation } from '../../../../src/health/backup-place.ts'
 import { type Store, StoreError } from '../../../../src/store/store.ts'
 import { nameOn, site, takeAway } from './nights.ts'
 
@@ -19,7 +19,7 @@ async function afterFailover(more = {}) {
 }
 
 test('the backup goes to the next store, exits with 3, and the next one fills the main store', async () => {
-  const { failedOver, night, names, putBack, metric, world } = await afterFailover()
+  const { failedOver, night, names, putBack, metric, ctx } = await afterFailover()
   expect(failedOver).toEqual({
     exit: 3,
     says: expect.stringMatching(/Store main can't be used: .*\n.* went to offsite/),
@@ -28,12 +28,12 @@ test('the backup goes to the next store, exits with 3, and the next one fills th
   expect(metric('newest_good_timestamp_seconds', 'main')).toBe(secondsOn(20))
   expect(metric('newest_good_timestamp_seconds', 'offsite')).toBe(secondsOn(21))
   putBack()
-  expect(await storeStates(world)).toMatchObject([{ problem: { kind: 'behind' } }, { problem: null }])
+  expect(await getStoreStates(ctx)).toMatchObject([{ problem: { kind: 'behind' } }, { problem: null }])
 
   expect(await night(22)).toMatchObject({ exit: 0 })
 
   expect(await names('main')).toEqual([20, 21, 22].map(nameOn))
-  expect(await storeStates(world)).toMatchObject([{ problem: null }, { problem: null }])
+  expect(await getStoreStates(ctx)).toMatchObject([{ problem: null }, { problem: null }])
 })
 
 test('a main store that passes its test, and is full, costs no night either', async () => {
@@ -66,7 +66,7 @@ test('`backup copy` fills the main store, also from another host', async () => {
   const { putBack, names, host } = await afterFailover()
   putBack()
 
-  const { text, json } = await copyMissing(host('other').world, { plan: false, quiet: false })
+  const { text, json } = await copyMissingBackups(host('other').ctx, { plan: false, quiet: false })
 
   expect(json.backups).toEqual([{ from: 'offsite', to: 'main', backup: nameOn(21), status: 'copied' }])
   expect(text).toBe(`Copied ${nameOn(21)} to main.`)
@@ -85,11 +85,11 @@ test('--store writes to that store only, and the main store gets it although it 
 })
 
 test('what a lifecycle rule or a person has removed from the main store does not come back', async () => {
-  const { night, names, main, type, world } = site()
+  const { night, names, main, type, ctx } = site()
   for (const day of [20, 21, 22]) await night(day)
   rmSync(join(main, 'lab', nameOn(20)), { recursive: true })
   expect(type(`backup remove ${nameOn(22)} --reason test --confirm lab`)).toMatchObject({ status: 0 })
-  expect(await storeStates(world)).toMatchObject([{ problem: null }, { problem: null }])
+  expect(await getStoreStates(ctx)).toMatchObject([{ problem: null }, { problem: null }])
   expect(JSON.parse(type('backup show latest --json').stdout)).toMatchObject({ backup: nameOn(21) })
 
   await night(23)
@@ -131,7 +131,7 @@ test('a backup in the other store that nobody trusted has signed is not `latest`
 })
 
 test('a second store that is gone is known to the metrics and the checks', async () => {
-  const { night, offsite, metric, world, type } = site()
+  const { night, offsite, metric, ctx, type } = site()
   await night(20)
   takeAway(offsite)
 
@@ -139,7 +139,7 @@ test('a second store that is gone is known to the metrics and the checks', async
 
   expect(metric('newest_good_timestamp_seconds', 'main')).toBe(secondsOn(21))
   expect(metric('newest_good_timestamp_seconds', 'offsite')).toBe(secondsOn(20))
-  await expect(backupPlace(world)).rejects.toThrow(offsite)
+  await expect(assessBackupLocation(ctx)).rejects.toThrow(offsite)
   expect(type('check backup-copied').stdout).toContain("Store offsite can't be read")
   expect(JSON.parse(type('status --json').stdout).stores.value).toMatchObject([
     { name: 'main', newest: { backup: nameOn(21) }, problem: null },

@@ -2,8 +2,13 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { readFlags, readMarathon, readMetronome, readRegistry } from '../../../../src/backup/diff/read-resources.ts'
-import { diffResources, notCompared } from '../../../../src/backup/diff/resources.ts'
+import {
+  parseMarathonResources,
+  parseMesosFlagResources,
+  parseMetronomeResources,
+  parseRegistryResources,
+} from '../../../../src/backup/diff/read-resources.ts'
+import { diffResources, findUncomparedKinds } from '../../../../src/backup/diff/resources.ts'
 
 const app = (id: string, more: object = {}) => ({
   id,
@@ -12,7 +17,7 @@ const app = (id: string, more: object = {}) => ({
   version: 'then',
   ...more,
 })
-const groups = (...apps: object[]) => readMarathon({ id: '/', groups: [{ id: '/shop', apps }] })
+const groups = (...apps: object[]) => parseMarathonResources({ id: '/', groups: [{ id: '/shop', apps }] })
 
 test('apps are told by name; what Marathon changes by itself is no difference', () => {
   const before = groups(app('/shop/web'), app('/shop/old'))
@@ -39,7 +44,7 @@ test('of environments, commands and labels only the names are shown', () => {
 })
 
 test('jobs of Metronome are told by name, with their resources', () => {
-  const job = (cpus: number) => readMetronome([{ id: 'nightly', run: { cpus, env: { A: 'secret' } } }])
+  const job = (cpus: number) => parseMetronomeResources([{ id: 'nightly', run: { cpus, env: { A: 'secret' } } }])
   expect(diffResources(job(1), job(2))).toEqual([
     {
       kind: 'Metronome jobs',
@@ -52,7 +57,7 @@ test('jobs of Metronome are told by name, with their resources', () => {
 
 test('a scheduled job that has run since is the same job', () => {
   const job = (nextRunAt: string, cron = '0 2 * * *') =>
-    readMetronome([{ id: 'nightly', run: {}, schedules: [{ id: 'every-night', cron, nextRunAt }] }])
+    parseMetronomeResources([{ id: 'nightly', run: {}, schedules: [{ id: 'every-night', cron, nextRunAt }] }])
 
   expect(diffResources(job('2026-12-17T02:00'), job('2026-12-18T02:00'))).toEqual([])
   expect(diffResources(job('2026-12-17T02:00'), job('2026-12-18T02:00', '0 3 * * *'))).toMatchObject([
@@ -65,17 +70,17 @@ test('a maintenance schedule that was deleted is a difference', () => {
     machine_ids: hostnames.map(hostname => ({ hostname, ip: hostname })),
     unavailability: { start: { nanoseconds: 1797494435000000000 }, duration: { nanoseconds: 3600000000000 } },
   })
-  const before = readRegistry({ schedules: [{ windows: [window('10.77.0.21'), window('10.77.0.22')] }] })
+  const before = parseRegistryResources({ schedules: [{ windows: [window('10.77.0.21'), window('10.77.0.22')] }] })
 
   // As recorded: the registry keeps an empty schedule.
-  expect(diffResources(before, readRegistry({ schedules: [{}] }))).toMatchObject([
+  expect(diffResources(before, parseRegistryResources({ schedules: [{}] }))).toMatchObject([
     { kind: 'Machines under maintenance', name: '10.77.0.21', change: 'removed' },
     { kind: 'Machines under maintenance', name: '10.77.0.22', change: 'removed' },
   ])
 })
 
 test('after a change of leader the flags are the same', () => {
-  const flags = (ip: string) => readFlags({ flags: { ip, advertise_ip: ip, hostname: ip, quorum: '2' } })
+  const flags = (ip: string) => parseMesosFlagResources({ flags: { ip, advertise_ip: ip, hostname: ip, quorum: '2' } })
 
   expect(diffResources(flags('10.0.0.11'), flags('10.0.0.12'))).toEqual([])
 })
@@ -89,9 +94,9 @@ test('of a real registry: agents, quotas, weights and minimum capabilities', () 
     weights: [{ info: { role: 'lab', weight: 9 } }],
     minimum_capabilities: [],
   }
-  const changes = diffResources(readRegistry(recorded), readRegistry(changed))
+  const changes = diffResources(parseRegistryResources(recorded), parseRegistryResources(changed))
 
-  expect(diffResources(readRegistry(recorded), readRegistry(recorded))).toEqual([])
+  expect(diffResources(parseRegistryResources(recorded), parseRegistryResources(recorded))).toEqual([])
   expect(changes.map(({ kind, change }) => `${change}: ${kind}`)).toEqual(
     expect.arrayContaining(['removed: Mesos agents', 'changed: Weights', 'removed: Minimum capabilities']),
   )
@@ -99,7 +104,7 @@ test('of a real registry: agents, quotas, weights and minimum capabilities', () 
 })
 
 test('flags show their values, but for secrets; passwords in URLs are taken out', () => {
-  const flags = (zk: string, credentials: string) => readFlags({ flags: { zk, credentials } })
+  const flags = (zk: string, credentials: string) => parseMesosFlagResources({ flags: { zk, credentials } })
   const changes = diffResources(flags('zk://u:p@a/mesos', 'one'), flags('zk://u:q@b/mesos', 'two'))
 
   expect(changes.map(({ name, fields }) => [name, fields])).toEqual([
@@ -109,7 +114,7 @@ test('flags show their values, but for secrets; passwords in URLs are taken out'
 })
 
 test('what only one side knows is no difference, and is named', () => {
-  const jobs = readMetronome([{ id: 'nightly', run: {} }])
+  const jobs = parseMetronomeResources([{ id: 'nightly', run: {} }])
   expect(diffResources(jobs, [])).toEqual([])
-  expect(notCompared(jobs, [])).toEqual(['Metronome jobs'])
+  expect(findUncomparedKinds(jobs, [])).toEqual(['Metronome jobs'])
 })

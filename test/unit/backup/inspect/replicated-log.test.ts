@@ -104,7 +104,7 @@ test('a copy that was torn: what is missing, exit 3, and no value of it', () => 
 })
 
 test('for people: status, positions, and a table of the agents', async () => {
-  const { text, ending } = await inspectReplicatedLog(recorded, undefined, false)
+  const { text, error } = await inspectReplicatedLog(recorded, undefined, false)
   expect(text.split('\n').slice(0, 4)).toEqual([
     'replicated_log: VOTING, positions 77 to 78, 0 holes, 0 unlearned',
     '',
@@ -113,7 +113,7 @@ test('for people: status, positions, and a table of the agents', async () => {
   ])
   expect(text).toContain('  68f22737-e6e4-4d47-b9fb-19c4044870ad-S2  admitted  127.0.0.21')
   expect(text).toContain('  fcfa2bb6-c4e7-4995-a496-dfebde9257e2-S0  gone      2026-11-20T16:18:40.164Z')
-  expect(ending).toBeUndefined()
+  expect(error).toBeUndefined()
 })
 
 test('a folder with both logs: the page shows both, --json the registry, --log picks', async () => {
@@ -150,10 +150,10 @@ test('a replica that lacks positions is shown, and ends with 3: it is nothing to
   await db.put(key(0), action(0, 1, true, ...nop(false)))
   await db.put(key(2), action(2, 1, false, ...nop(false)))
   await db.close()
-  const { json, text, ending } = await inspectReplicatedLog(folder, undefined, true)
+  const { json, text, error } = await inspectReplicatedLog(folder, undefined, true)
   expect(json).toMatchObject({ status: 'RECOVERING', begin: 0, end: 2, holes: [1], unlearned: [2] })
   expect(text).toContain('note: it lacks position 1')
-  expect(ending).toMatchObject({ exitCode: 3, message: expect.stringContaining('RECOVERING') })
+  expect(error).toMatchObject({ exitCode: 3, message: expect.stringContaining('RECOVERING') })
 })
 
 test('a log whose CURRENT is gone is a damaged log, not no log', async () => {
@@ -161,9 +161,9 @@ test('a log whose CURRENT is gone is a damaged log, not no log', async () => {
   const current = join(folder, 'replicated_log', 'CURRENT')
   await written(join(folder, 'replicated_log'), 'registry', registry(1))
   renameSync(current, join(folder, 'was-current'))
-  const { text, ending } = await inspectReplicatedLog(folder, undefined, false)
+  const { text, error } = await inspectReplicatedLog(folder, undefined, false)
   expect(text).toContain("the data can't be verified")
-  expect(ending).toMatchObject({ exitCode: 3, message: expect.stringContaining('CURRENT') })
+  expect(error).toMatchObject({ exitCode: 3, message: expect.stringContaining('CURRENT') })
 })
 
 test('an archive that was cut off, and a folder without any log, end with 3', async () => {

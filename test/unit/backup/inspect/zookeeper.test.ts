@@ -11,7 +11,7 @@ import { gunzipSync, zstdCompressSync } from 'node:zlib'
 import { afterAll, expect, test } from 'vitest'
 import { z } from 'zod'
 import { type InspectFlags, inspectZookeeper } from '../../../../src/backup/inspect/zookeeper.ts'
-import { manifestBytes } from '../../../../src/store/manifest.ts'
+import { serializeManifest } from '../../../../src/store/manifest.ts'
 import {
   makeFolderWithBadLengthAndStrayLog,
   makeHeaderlessFolder,
@@ -46,8 +46,8 @@ async function inspected(files: string, wanted: Partial<InspectFlags> = {}) {
       done()
     },
   })
-  const { ending, json } = await inspectZookeeper({ files, stats: false, log: false, json: false, ...wanted }, out)
-  return { lines: text.split('\n').slice(0, -1), exit: ending?.exitCode ?? 0, ending, json }
+  const { error, json } = await inspectZookeeper({ files, stats: false, log: false, json: false, ...wanted }, out)
+  return { lines: text.split('\n').slice(0, -1), exit: error?.exitCode ?? 0, error, json }
 }
 
 const summary = z.looseObject({
@@ -191,7 +191,7 @@ test('--at gives the tree at that transaction; one behind the end of the files i
 
   const behind = await inspected(small, { json: true, at: '0x2000002ff' })
   expect(firstOf(behind.lines)).toMatchObject({ zxid: '0x20000028f', claim: 'up-to-damage' })
-  expect(behind.ending?.message).toContain('reaches only to 0x20000028f, not to 0x2000002ff')
+  expect(behind.error?.message).toContain('reaches only to 0x20000028f, not to 0x2000002ff')
   expect(behind.exit).toBe(3)
 })
 
@@ -237,9 +237,9 @@ test('data that is no text is shown as bytes, and nothing in it reaches the term
 })
 
 test('--path of a znode that is not there ends with 3 and says how to see who deleted it', async () => {
-  const { lines, ending } = await inspected(small, { path: '/marathon/state/apps/4/g1_app-b14' })
+  const { lines, error } = await inspected(small, { path: '/marathon/state/apps/4/g1_app-b14' })
   expect(lines.at(-1)).toBe('There is no /marathon/state/apps/4/g1_app-b14.')
-  expect(ending).toMatchObject({
+  expect(error).toMatchObject({
     exitCode: 3,
     next: [expect.stringContaining('--log --path /marathon/state/apps/4/g1_app-b14')],
   })
@@ -357,9 +357,9 @@ test('--log --at ends at that transaction', async () => {
 test.each(['damaged-log-missing', 'damaged-log-flip-eor-older', 'damaged-log-flip'])(
   '--log of %s says where transactions are missing and ends with 3',
   async name => {
-    const { lines, exit, ending } = await inspected(fixture(name), { log: true })
+    const { lines, exit, error } = await inspected(fixture(name), { log: true })
     expect(lines.filter(line => line.startsWith('-- transactions are missing here: '))).not.toEqual([])
-    expect(ending?.message).toContain('Transactions are missing')
+    expect(error?.message).toContain('Transactions are missing')
     expect(exit).toBe(3)
   },
 )
@@ -376,7 +376,7 @@ function oneSnapshot(folder: string): string {
 
 const digest = '0'.repeat(64)
 const manifestFor = (bytes: number) =>
-  manifestBytes({
+  serializeManifest({
     format: 'dcosctl-backup',
     version: 1,
     backup: '2026-11-20T020000Z-7f3a',

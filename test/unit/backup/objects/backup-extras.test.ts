@@ -9,7 +9,7 @@ import { describe, expect, test } from 'vitest'
 import { readGenconfArchive } from '../../../../src/backup/objects/bootstrap-genconf.ts'
 import { readEtcdBackup } from '../../../../src/backup/objects/etcd.ts'
 import { readSqlDump } from '../../../../src/backup/objects/iam-database.ts'
-import { decodeObject } from '../../../../src/backup/objects/sources.ts'
+import { decodeBackupObject } from '../../../../src/backup/objects/sources.ts'
 import fc from '../../../utils/fast-check.ts'
 import { contentOf } from '../../store/content-of.ts'
 
@@ -131,7 +131,7 @@ test('verify understands each by the same decoder', async () => {
   })
   const nothing = () => streamed(Buffer.from('nothing'))
 
-  await expect(decodeObject(object('iam-database'), nothing())).rejects.toThrow('IAM')
-  await expect(decodeObject(object('etcd'), nothing())).rejects.toThrow()
-  await expect(decodeObject(object('bootstrap-genconf'), nothing())).rejects.toThrow()
+  await expect(decodeBackupObject(object('iam-database'), nothing())).rejects.toThrow('IAM')
+  await expect(decodeBackupObject(object('etcd'), nothing())).rejects.toThrow()
+  await expect(decodeBackupObject(object('bootstrap-genconf'), nothing())).rejects.toThrow()
 })

@@ -1,15 +1,15 @@
 // A service stopped for its copy: the three answers of a look, a copy that counts only when the node says so, and the close that starts it.
 import { setImmediate } from 'node:timers/promises'
 import { expect, test } from 'vitest'
-import { copyStopped, startAgain } from '../../../../src/backup/objects/copy-stopped.ts'
-import type { Host, RunOptions, ScriptResult } from '../../../../src/clients/ssh/host.ts'
-import { type FakeWorld, fakeWorld } from '../../../utils/fake-world.ts'
+import { copyStoppedHandler, restartServiceHandler } from '../../../../src/backup/objects/copy-stopped.ts'
+import type { Host, RunScriptOptions, ScriptResult } from '../../../../src/clients/ssh/host.ts'
+import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 
 const action = { do: 'copy-stopped', node: 'm2', service: 'zookeeper' } as const
 const close = { do: 'start-again', node: 'm2', service: 'zookeeper' } as const
 
 /** m2, on which timers, units and folders are told by the test; its steps are the fake node's. */
-function nodeWhere(fake: FakeWorld, answers: { copied?: boolean; active?: boolean } = {}) {
+function nodeWhere(fake: FakeContext, answers: { copied?: boolean; active?: boolean } = {}) {
   const ran: string[] = []
   const host = fake.node('m2').host
   const said = (script: string): string | undefined => {
@@ -24,15 +24,15 @@ function nodeWhere(fake: FakeWorld, answers: { copied?: boolean; active?: boolea
     if (script.includes('systemctl start "$1"')) return ''
     return undefined
   }
-  const world = {
-    ...fake.world,
+  const ctx = {
+    ...fake.ctx,
     hosts: {
-      ...fake.world.hosts,
+      ...fake.ctx.hosts,
       async host(name: string): Promise<Host> {
         if (name !== 'm2') return fake.node(name).host
         return {
           ...host,
-          async run(script: string, options: RunOptions): Promise<ScriptResult> {
+          async run(script: string, options: RunScriptOptions): Promise<ScriptResult> {
             await setImmediate() // as a line would, it lets others in between
             options.signal?.throwIfAborted()
             const answer = said(script)
@@ -54,7 +54,7 @@ function nodeWhere(fake: FakeWorld, answers: { copied?: boolean; active?: boolea
       },
     },
   }
-  return { world, ran }
+  return { ctx, ran }
 }
 
 const context = {
@@ -63,23 +63,25 @@ const context = {
   attempt: 1,
   token: 7,
   signal: new AbortController().signal,
-  say: () => {},
+  log: () => {},
 }
 
 test('nothing was begun: absent; a copy beside a running service: in place; a copy beside a stopped one: to be done again', async () => {
-  const fake = fakeWorld()
+  const fake = fakeContext()
 
-  expect(await copyStopped.look(action, nodeWhere(fake).world, context)).toBe('absent')
-  expect(await copyStopped.look(action, nodeWhere(fake, { copied: true }).world, context)).toBe('in-place')
-  expect(await copyStopped.look(action, nodeWhere(fake, { copied: true, active: false }).world, context)).toBe('absent')
+  expect(await copyStoppedHandler.probe(action, nodeWhere(fake).ctx, context)).toBe('absent')
+  expect(await copyStoppedHandler.probe(action, nodeWhere(fake, { copied: true }).ctx, context)).toBe('in-place')
+  expect(await copyStoppedHandler.probe(action, nodeWhere(fake, { copied: true, active: false }).ctx, context)).toBe(
+    'absent',
+  )
 })
 
 test('the timer is armed before the service is stopped, and how long it was down is the evidence', async () => {
-  const fake = fakeWorld()
-  const { world, ran } = nodeWhere(fake)
+  const fake = fakeContext()
+  const { ctx, ran } = nodeWhere(fake)
   fake.node('m2').steps.becomes = { exit: 0, output: 'down for 3 s\n' }
 
-  const evidence = await copyStopped.perform(action, world, context)
+  const evidence = await copyStoppedHandler.perform(action, ctx, context)
 
   expect(evidence).toBe('ZooKeeper on m2 was stopped for 3 s')
   expect(ran).toEqual(['arm'])
@@ -89,10 +91,10 @@ test('the timer is armed before the service is stopped, and how long it was down
 })
 
 test('a service that somebody started meanwhile makes the copy worth nothing', async () => {
-  const fake = fakeWorld()
+  const fake = fakeContext()
   fake.node('m2').steps.becomes = { exit: 21, output: 'dcos-exhibitor was started by somebody else\ndown for 3 s\n' }
 
-  const copying = copyStopped.perform(action, nodeWhere(fake).world, context)
+  const copying = copyStoppedHandler.perform(action, nodeWhere(fake).ctx, context)
 
   await expect(copying).rejects.toThrow(
     'the copy on m2 ended with exit 21: dcos-exhibitor was started by somebody else',
@@ -100,16 +102,16 @@ test('a service that somebody started meanwhile makes the copy worth nothing', a
 })
 
 test('the close ends a copy that is still at work before it starts the service, and takes the timer back', async () => {
-  const fake = fakeWorld()
-  const { world, ran } = nodeWhere(fake)
+  const fake = fakeContext()
+  const { ctx, ran } = nodeWhere(fake)
   fake.node('m2').steps.becomes = { exit: 0, output: '', ends: 'for-ever' }
   const left = new AbortController()
-  const copying = copyStopped.perform(action, world, { ...context, signal: left.signal })
+  const copying = copyStoppedHandler.perform(action, ctx, { ...context, signal: left.signal })
   await expect.poll(() => fake.node('m2').steps.begun.size).toBe(1)
   left.abort()
   await copying.catch(() => {})
 
-  const evidence = await startAgain.perform(close, world, {
+  const evidence = await restartServiceHandler.perform(close, ctx, {
     ...context,
     part: 'zookeeper/start',
     mustEndFirst: [{ part: context.part, attempt: 1 }],

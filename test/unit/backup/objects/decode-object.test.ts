@@ -6,8 +6,8 @@ import { buffer } from 'node:stream/consumers'
 import { pack } from 'tar-stream'
 import { expect, test } from 'vitest'
 import { readNodeFiles } from '../../../../src/backup/objects/node-files.ts'
-import { decodeObject } from '../../../../src/backup/objects/sources.ts'
-import { once } from '../../../../src/store/bytes.ts'
+import { decodeBackupObject } from '../../../../src/backup/objects/sources.ts'
+import { bytesToStream } from '../../../../src/store/bytes.ts'
 import type { BackupObject } from '../../../../src/store/manifest.ts'
 import { contentOf } from '../../store/content-of.ts'
 
@@ -36,12 +36,12 @@ const clusterIdIn = async (text: string): Promise<Buffer> => {
 }
 
 test.for(kinds)('%s: a stream that fails at once, or later, ends in its own error', async kind => {
-  await expect(decodeObject(object(kind), failing(Buffer.alloc(0)))).rejects.toThrow()
-  await expect(decodeObject(object(kind), failing(await clusterIdIn('x')))).rejects.toThrow()
+  await expect(decodeBackupObject(object(kind), failing(Buffer.alloc(0)))).rejects.toThrow()
+  await expect(decodeBackupObject(object(kind), failing(await clusterIdIn('x')))).rejects.toThrow()
 })
 
 test.for(kinds)('%s: random bytes are no content', async kind => {
-  await expect(decodeObject(object(kind), once(randomBytes(5000)))).rejects.toThrow()
+  await expect(decodeBackupObject(object(kind), bytesToStream(randomBytes(5000)))).rejects.toThrow()
 })
 
 test('files of a node tell how many they are and whose', async () => {

@@ -4,14 +4,14 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { afterEach, describe, expect, test, vi } from 'vitest'
-import { copyObject } from '../../../../src/backup/create/copy-object.ts'
-import { ScriptFailed } from '../../../../src/clients/ssh/errors.ts'
+import { copyBackupObject } from '../../../../src/backup/create/copy-object.ts'
+import { ScriptFailedError } from '../../../../src/clients/ssh/errors.ts'
 import type { Host } from '../../../../src/clients/ssh/host.ts'
 import { nodeBase } from '../../../../src/clients/ssh/step-name.ts'
 import { diagnoseEtcdScript } from '../../../../src/cluster/dcos/programs.ts'
-import { backupWriter } from '../../../../src/store/backup-writer.ts'
-import { directoryStore } from '../../../../src/store/directory.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import { createBackupWriter } from '../../../../src/store/backup-writer.ts'
+import { createDirectoryStore } from '../../../../src/store/directory.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 import { notInstalled, unless } from '../../../utils/needs.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
@@ -48,7 +48,7 @@ function masters(faults: Readonly<Record<string, string>>, onExport = () => {}) 
     const env = { PATH: `${top}/${name}/bin:${process.env.PATH}`, TMPDIR: `${top}/${name}/tmp` }
     return spawnSync('sh', ['-c', inside(name, script)], { env, timeout: 45_000, killSignal: 'SIGKILL' })
   }
-  const fake = fakeWorld()
+  const fake = fakeContext()
   const host = async (name: string): Promise<Host> => ({
     ...fake.node(name).host,
     async stream(script) {
@@ -57,27 +57,27 @@ function masters(faults: Readonly<Record<string, string>>, onExport = () => {}) 
       const { status, stdout, stderr } = sh(name, script)
       async function* output() {
         yield stdout
-        if (status !== 0) throw new ScriptFailed(name, status ?? -1, String(stderr), 'a script')
+        if (status !== 0) throw new ScriptFailedError(name, status ?? -1, String(stderr), 'a script')
       }
       return Readable.from(output())
     },
   })
-  const world = { ...fake.world, hosts: { ...fake.world.hosts, host } }
-  const writer = backupWriter({
-    store: directoryStore(scratch()),
-    cluster: world.file.cluster,
+  const ctx = { ...fake.ctx, hosts: { ...fake.ctx.hosts, host } }
+  const writer = createBackupWriter({
+    store: createDirectoryStore(scratch()),
+    cluster: ctx.file.cluster,
     backup: '2026-11-20T020000Z-0000',
     encryption: 'none',
     readBack: false,
     signedBy: 'nobody',
   })
-  const context = { run: 'r', signal: new AbortController().signal, say() {}, mayLack: true }
+  const context = { run: 'r', signal: new AbortController().signal, log() {}, mayLack: true }
   return {
     exports,
     sh,
     program,
     copy: (what: 'etcd' | 'iam-database') =>
-      copyObject(world, writer, { name: what, what, from: 'm1', orElse: ['m2', 'm3'] }, context),
+      copyBackupObject(ctx, writer, { name: what, what, from: 'm1', orElse: ['m2', 'm3'] }, context),
     filesLeft: () => ['base', 'tmp'].flatMap(folder => readdirSync(join(top, 'm1', folder))),
     systemdCalls: () => readFileSync(join(top, 'm1/systemd'), 'utf8'),
     processesLeft: () => readFileSync(join(top, 'pids'), 'utf8').trim().split('\n').filter(isRunning),

@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process'
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeEach, expect, onTestFinished, test } from 'vitest'
-import { directoryStore } from '../../../../src/store/directory.ts'
+import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { startS3Double } from '../../../utils/s3-double/s3-double.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { hasKeyAlready } from '../../../utils/signing.ts'
@@ -44,7 +44,7 @@ function dcosctl(args: readonly string[], store: object, env: Record<string, str
 test('with --plan it shows every fate and writes nothing; then it removes, silently, and keeps a journal', async () => {
   const directory = join(folder, 'store')
   mkdirSync(directory)
-  for (const day of days) await takeBackupAt(directoryStore(directory), cluster, day)
+  for (const day of days) await takeBackupAt(createDirectoryStore(directory), cluster, day)
 
   const plan = await dcosctl(['--plan'], { directory })
   const before = readdirSync(join(directory, 'orchard'))

@@ -1,12 +1,12 @@
 // When newer backups hold the damage, the last one without it is named, and kept.
 import { expect, test } from 'vitest'
-import { sayEarlierStates } from '../../../../src/backup/diff/earlier-states.ts'
+import { describeEarlierStates } from '../../../../src/backup/diff/earlier-states.ts'
 import { planPrune } from '../../../../src/backup/prune/plan.ts'
 import { deleteBackup } from '../../../../src/store/backup-folder.ts'
-import { gathered } from '../../../../src/store/bytes.ts'
-import { directoryStore } from '../../../../src/store/directory.ts'
+import { collectToArray } from '../../../../src/store/bytes.ts'
+import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { recordRestore } from '../../../../src/store/restored.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { backupAt, takeBackupAt } from '../../store/history.ts'
 
@@ -14,19 +14,19 @@ const night = (at: number) => backupAt(`2026-11-2${at}T02`)
 
 /** For each night, the command of each app. */
 async function nights(...states: readonly Record<string, string>[]) {
-  const store = directoryStore(scratch())
-  const { world } = fakeWorld({ store, file: { retention: { keep: { last: 1 } } } })
+  const store = createDirectoryStore(scratch())
+  const { ctx } = fakeContext({ store, file: { retention: { keep: { last: 1 } } } })
   for (const [at, state] of states.entries()) {
     const apps = Object.entries(state).map(([id, cmd]) => ({ id: `/${id}`, cmd }))
-    await takeBackupAt(store, world.file.cluster, `2026-11-2${at}T02`, { apps })
+    await takeBackupAt(store, ctx.file.cluster, `2026-11-2${at}T02`, { apps })
   }
   const keptIn = async (days: number) =>
-    (await planPrune(world, new Date(Date.now() + days * 86_400_000))).decisions.filter(({ isKept }) => isKept)
-  return { store, world, keptIn }
+    (await planPrune(ctx, new Date(Date.now() + days * 86_400_000))).decisions.filter(({ isKept }) => isKept)
+  return { store, ctx, keptIn }
 }
 
 test('a backup that a restore has read is kept for 30 days, and its record goes with it', async () => {
-  const { store, world, keptIn } = await nights({}, {}, {})
+  const { store, ctx, keptIn } = await nights({}, {}, {})
   await recordRestore(store, 'orchard', night(0), 'marathon')
 
   expect(await keptIn(29)).toMatchObject([
@@ -34,31 +34,31 @@ test('a backup that a restore has read is kept for 30 days, and its record goes 
     { backup: night(2) },
   ])
   expect(await keptIn(31)).toMatchObject([{ backup: night(2) }])
-  await deleteBackup(store, world.file.cluster, night(0))
-  expect(await gathered(store.list('orchard/verified/'))).toEqual([])
+  await deleteBackup(store, ctx.file.cluster, night(0))
+  expect(await collectToArray(store.list('orchard/verified/'))).toEqual([])
 })
 
 test('the last backup before a much smaller one is kept, also when that one is gone', async () => {
   const all = { a: '1', b: '1', c: '1' }
-  const { store, world, keptIn } = await nights(all, all, { a: '1' }, { a: '1' })
+  const { store, ctx, keptIn } = await nights(all, all, { a: '1' }, { a: '1' })
   const kept = [{ backup: night(1), because: expect.stringContaining('much smaller') }, { backup: night(3) }]
 
   expect(await keptIn(0)).toMatchObject(kept)
-  await deleteBackup(store, world.file.cluster, night(2))
+  await deleteBackup(store, ctx.file.cluster, night(2))
   expect(await keptIn(0)).toMatchObject(kept)
 })
 
 test('each app has its own last backup before a change', async () => {
-  const { world } = await nights(
+  const { ctx } = await nights(
     { web: '40', db: '1' },
     { web: '41', db: '1' },
     { web: '42', db: '1' },
     { web: '42', new: '1' },
   )
 
-  expect((await sayEarlierStates(world, 'latest', { group: '/' }, undefined)).split('\n').slice(1)).toEqual([
+  expect((await describeEarlierStates(ctx, 'latest', { group: '/' }, undefined)).split('\n').slice(1)).toEqual([
     `  * /db: ${night(2)} (deleted since)`,
     `  * /web: ${night(1)} (changed since: cmd)`,
   ])
-  expect(await sayEarlierStates(world, 'latest', { group: '/new' }, undefined)).toBe('')
+  expect(await describeEarlierStates(ctx, 'latest', { group: '/new' }, undefined)).toBe('')
 })

@@ -3,16 +3,20 @@
 import { readdir, utimes, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { beforeEach, describe, expect, test } from 'vitest'
-import { planPrune, pruneTable } from '../../../../src/backup/prune/plan.ts'
-import type { World } from '../../../../src/cluster/context/world.ts'
+import { formatPruneTable, planPrune } from '../../../../src/backup/prune/plan.ts'
+import type { ClusterContext } from '../../../../src/cluster/context/world.ts'
 import type { StepContext } from '../../../../src/engine/ports.ts'
 import type { Action } from '../../../../src/plan/actions.ts'
-import { performers } from '../../../../src/runs/actions.ts'
-import { gathered, once } from '../../../../src/store/bytes.ts'
-import { directoryStore } from '../../../../src/store/directory.ts'
+import { actionHandlers } from '../../../../src/runs/actions.ts'
+import { bytesToStream, collectToArray } from '../../../../src/store/bytes.ts'
+import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import type { Store } from '../../../../src/store/store.ts'
-import { readVerified, recordVerified, type Verified } from '../../../../src/store/verified.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import {
+  readVerificationRecord,
+  type VerificationRecord,
+  writeVerificationRecord,
+} from '../../../../src/store/verified.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { ownKey, trusted } from '../../../utils/signing.ts'
 import { keys } from '../../store/conformance.ts'
@@ -27,61 +31,61 @@ let root = ''
 let store: Store
 beforeEach(() => {
   root = scratch()
-  store = directoryStore(root)
+  store = createDirectoryStore(root)
 })
 
-const worldOf = (of: Store, keep: object = { last: 1, daily: 2 }): World =>
-  fakeWorld({ store: of, file: { retention: { keep } } }).world
+const worldOf = (of: Store, keep: object = { last: 1, daily: 2 }): ClusterContext =>
+  fakeContext({ store: of, file: { retention: { keep } } }).ctx
 
 const days = ['2026-11-20T02', '2026-11-21T02', '2026-11-22T02', '2026-11-22T14']
 async function takeAll(of: Store = store): Promise<void> {
   for (const day of days) await takeBackupAt(of, cluster, day)
 }
 
-const context: StepContext = {
+const stepContext: StepContext = {
   run: '2026-11-25T120000Z-0000',
   part: 'remove/x',
   attempt: 1,
   token: 0,
   signal: new AbortController().signal,
-  say: () => {},
+  log: () => {},
 }
 
-const actionsOf = async (world: World): Promise<readonly Action[]> =>
-  (await planPrune(world, now)).plan.stages
+const actionsOf = async (ctx: ClusterContext): Promise<readonly Action[]> =>
+  (await planPrune(ctx, now)).plan.stages
     .flatMap(({ parts }) => parts)
     .flatMap(part => (part.kind === 'step' ? part.action : []))
 
 /** As the engine does: looks, and performs what is absent. */
-async function carryOut(action: Action, world: World): Promise<string> {
+async function carryOut(action: Action, ctx: ClusterContext): Promise<string> {
   switch (action.do) {
     case 'remove-backup': {
-      const { look, perform } = performers[action.do]
-      return (await look(action, world, context)) === 'in-place' ? 'in-place' : perform(action, world, context)
+      const { probe: look, perform } = actionHandlers[action.do]
+      return (await look(action, ctx, stepContext)) === 'in-place' ? 'in-place' : perform(action, ctx, stepContext)
     }
     case 'remove-leftover': {
-      const { look, perform } = performers[action.do]
-      return (await look(action, world, context)) === 'in-place' ? 'in-place' : perform(action, world, context)
+      const { probe: look, perform } = actionHandlers[action.do]
+      return (await look(action, ctx, stepContext)) === 'in-place' ? 'in-place' : perform(action, ctx, stepContext)
     }
     case 'discard-uploads': {
-      const { look, perform } = performers[action.do]
-      return (await look(action, world, context)) === 'in-place' ? 'in-place' : perform(action, world, context)
+      const { probe: look, perform } = actionHandlers[action.do]
+      return (await look(action, ctx, stepContext)) === 'in-place' ? 'in-place' : perform(action, ctx, stepContext)
     }
     default:
       throw new Error(`a prune does not ${action.do}`)
   }
 }
 
-async function prune(world: World): Promise<readonly string[]> {
+async function prune(ctx: ClusterContext): Promise<readonly string[]> {
   const evidence: string[] = []
-  for (const action of await actionsOf(world)) evidence.push(await carryOut(action, world))
+  for (const action of await actionsOf(ctx)) evidence.push(await carryOut(action, ctx))
   return evidence
 }
 
 const left = async (of: Store = store): Promise<readonly string[]> =>
   (await listBackups(of, cluster)).whole.map(({ backup }) => backup)
 
-const record = (backup: string, failed: Verified['failed']): Verified => ({
+const record = (backup: string, failed: VerificationRecord['failed']): VerificationRecord => ({
   format: 'dcosctl-verified',
   version: 1,
   backup,
@@ -92,7 +96,7 @@ const record = (backup: string, failed: Verified['failed']): Verified => ({
 
 test('what no rule keeps is removed to the last file, its record with it; a second prune finds nothing to do', async () => {
   await takeAll()
-  for (const day of days) await recordVerified(store, cluster.name, record(backupAt(day), null), ownKey)
+  for (const day of days) await writeVerificationRecord(store, cluster.name, record(backupAt(day), null), ownKey)
 
   const evidence = await prune(worldOf(store))
 
@@ -108,7 +112,7 @@ test('the table names every backup, its fate and the reason, and what is left al
   await takeBackupAt(store, { ...cluster, id: 'ffffffff-0000-4000-8000-00000000cafe' }, '2026-11-19T02')
   await writeFile(join(root, 'orchard', backupAt('2026-11-20T02'), 'manifest.json'), '{}')
 
-  const text = pruneTable(await planPrune(worldOf(store), now), now)
+  const text = formatPruneTable(await planPrune(worldOf(store), now), now)
 
   expect(`${text.replaceAll(root, '/srv/backups')}\n`).toBe(`\
 Prune the backups of orchard in /srv/backups: 1 of 3 will be deleted.
@@ -144,7 +148,7 @@ describe('the newest backup that counts', () => {
   test('is not one that a later verification found wanting: that one takes no place and is left to a person', async () => {
     await takeAll()
     const newest = backupAt('2026-11-22T14')
-    await recordVerified(
+    await writeVerificationRecord(
       store,
       cluster.name,
       record(newest, { at: '2026-11-23T00:00:00Z', level: 'stored', why: 'flipped' }),
@@ -166,11 +170,11 @@ describe('the newest backup that counts', () => {
 describe('right before a removal', () => {
   test('a backup that a rule keeps by now is kept', async () => {
     await takeAll()
-    const world = worldOf(store)
-    const [, second] = await actionsOf(world) // the morning's of the 22nd, for the afternoon's
+    const ctx = worldOf(store)
+    const [, second] = await actionsOf(ctx) // the morning's of the 22nd, for the afternoon's
     await store.delete(await keys(store, `orchard/${backupAt('2026-11-22T14')}/`))
 
-    expect(second && (await carryOut(second, world))).toBe(
+    expect(second && (await carryOut(second, ctx))).toBe(
       'not deleted after all: last 1; daily 2026-11-22; newest that is signed and verified',
     )
 
@@ -179,14 +183,14 @@ describe('right before a removal', () => {
 
   test('a manifest that is damaged or of another cluster by now is left alone', async () => {
     await takeAll()
-    const world = worldOf(store)
-    const [first, second] = await actionsOf(world)
+    const ctx = worldOf(store)
+    const [first, second] = await actionsOf(ctx)
     await writeFile(join(root, 'orchard', backupAt('2026-11-20T02'), 'manifest.json'), '{}')
     await store.delete(await keys(store, `orchard/${backupAt('2026-11-22T02')}/`))
     await takeBackupAt(store, { ...cluster, id: 'another' }, '2026-11-22T02')
 
-    await expect(first && carryOut(first, world)).rejects.toThrow('is not deleted: its bytes do not have the digest')
-    await expect(second && carryOut(second, world)).rejects.toThrow('is not deleted: it belongs to cluster another')
+    await expect(first && carryOut(first, ctx)).rejects.toThrow('is not deleted: its bytes do not have the digest')
+    await expect(second && carryOut(second, ctx)).rejects.toThrow('is not deleted: it belongs to cluster another')
 
     expect(await keys(store, 'orchard/')).toHaveLength(16)
   })
@@ -194,18 +198,18 @@ describe('right before a removal', () => {
   test('another store than the plan shows is refused', async () => {
     await takeAll()
     const [first] = await actionsOf(worldOf(store))
-    const other = directoryStore(scratch())
+    const other = createDirectoryStore(scratch())
 
     await expect(first && carryOut(first, worldOf(other))).rejects.toThrow('the cluster file now says')
   })
 
   test('one that somebody else has removed is in place', async () => {
     await takeAll()
-    const world = worldOf(store)
-    const [first] = await actionsOf(world)
+    const ctx = worldOf(store)
+    const [first] = await actionsOf(ctx)
     await store.delete(await keys(store, `orchard/${backupAt('2026-11-20T02')}/`))
 
-    expect(first && (await carryOut(first, world))).toBe('in-place')
+    expect(first && (await carryOut(first, ctx))).toBe('in-place')
   })
 })
 
@@ -223,21 +227,21 @@ test('two prunes side by side come to what one comes to', async () => {
 describe('what killed runs left', () => {
   async function leftoverOf(hours: number, object = 'mesos/state.json.zst'): Promise<string> {
     const key = `orchard/${backupAt('2026-11-23T02')}/${object}`
-    await store.put(key, once(Buffer.from('half')))
+    await store.put(key, bytesToStream(Buffer.from('half')))
     const at = new Date(Date.now() - hours * 3_600_000)
     await utimes(join(root, key), at, at)
     return key
   }
-  const today = async (world: World) => (await planPrune(world, new Date())).plan
+  const today = async (ctx: ClusterContext) => (await planPrune(ctx, new Date())).plan
 
   test('is removed once nothing was written to it for a day, and named', async () => {
     await takeAll()
     await leftoverOf(25)
-    const world = worldOf(store, { last: 9 })
-    const [step] = (await today(world)).stages.flatMap(({ parts }) => parts)
+    const ctx = worldOf(store, { last: 9 })
+    const [step] = (await today(ctx)).stages.flatMap(({ parts }) => parts)
 
     expect(step?.title).toBe(`Delete what is left of ${backupAt('2026-11-23T02')}: 4 B, last write 1 d ago`)
-    if (step?.kind === 'step') expect(await carryOut(step.action, world)).toBe('1 objects, 4 B')
+    if (step?.kind === 'step') expect(await carryOut(step.action, ctx)).toBe('1 objects, 4 B')
     expect(await readdir(join(root, 'orchard'))).toEqual(await left())
   })
 
@@ -254,12 +258,12 @@ describe('what killed runs left', () => {
 
   test('is left alone when something is written to it between plan and removal', async () => {
     await leftoverOf(25)
-    const world = worldOf(store)
-    const [step] = (await today(world)).stages.flatMap(({ parts }) => parts)
+    const ctx = worldOf(store)
+    const [step] = (await today(ctx)).stages.flatMap(({ parts }) => parts)
     await leftoverOf(0, 'mesos/flags.json.zst')
 
     if (step?.kind === 'step')
-      expect(await carryOut(step.action, world)).toMatch(/^not deleted: something was written to it at /)
+      expect(await carryOut(step.action, ctx)).toMatch(/^not deleted: something was written to it at /)
 
     expect(await keys(store, 'orchard/')).toHaveLength(2)
   })
@@ -273,10 +277,10 @@ describe('what killed runs left', () => {
           if (!listed.key.endsWith('manifest.json')) yield { ...listed, modified: new Date('2026-11-20T02:00:00Z') }
       },
     }
-    const world = worldOf(lying)
-    const [step] = (await today(world)).stages.flatMap(({ parts }) => parts)
+    const ctx = worldOf(lying)
+    const [step] = (await today(ctx)).stages.flatMap(({ parts }) => parts)
 
-    if (step?.kind === 'step') expect(await carryOut(step.action, world)).toBe('not deleted: it is a complete backup')
+    if (step?.kind === 'step') expect(await carryOut(step.action, ctx)).toBe('not deleted: it is a complete backup')
 
     expect(await left()).toEqual([backupAt('2026-11-20T02')])
   })
@@ -287,10 +291,10 @@ describe('what killed runs left', () => {
     await store.delete([`orchard/${backup}/manifest.json`])
     const old = new Date(Date.now() - 90_000_000)
     for (const key of await keys(store, `orchard/${backup}/`)) await utimes(join(root, key), old, old)
-    const world = worldOf(store, { last: 9 })
+    const ctx = worldOf(store, { last: 9 })
 
-    for (const { parts } of (await today(world)).stages)
-      for (const part of parts) if (part.kind === 'step') await carryOut(part.action, world)
+    for (const { parts } of (await today(ctx)).stages)
+      for (const part of parts) if (part.kind === 'step') await carryOut(part.action, ctx)
 
     expect(await keys(store, `orchard/${backup}/`)).toEqual([])
     expect(await left()).toHaveLength(3)
@@ -309,10 +313,10 @@ describe('in a bucket', () => {
     const until = new Date(Date.now() + 5 * 86_400_000)
     const ofFirst = [...versions].filter(([key]) => key.includes('2026-11-20')).flatMap(([, all]) => all)
     for (const version of ofFirst) version.retention = { mode: 'GOVERNANCE', until }
-    const world = worldOf(bucket)
-    const { decisions } = await planPrune(world, now)
+    const ctx = worldOf(bucket)
+    const { decisions } = await planPrune(ctx, now)
 
-    await prune(world)
+    await prune(ctx)
 
     const [decision] = decisions
     expect(decision).toEqual({
@@ -322,7 +326,7 @@ describe('in a bucket', () => {
     })
     expect((await left(bucket))[0]).toBe(backupAt('2026-11-20T02'))
     for (const version of ofFirst) version.retention = { mode: 'GOVERNANCE', until: new Date(Date.now() - 1) }
-    await prune(world)
+    await prune(ctx)
     expect((await left(bucket))[0]).toBe(backupAt('2026-11-21T02'))
   })
 
@@ -340,10 +344,10 @@ describe('in a bucket', () => {
 
   test('with versions what is removed is hidden, its versions stay, and the plan says what that costs', async () => {
     const { bucket, versions } = await locked()
-    const world = worldOf(bucket)
+    const ctx = worldOf(bucket)
 
-    const { plan } = await planPrune(world, now)
-    await prune(world)
+    const { plan } = await planPrune(ctx, now)
+    await prune(ctx)
 
     expect(plan.notes).toEqual([
       expect.stringMatching(/^Before anything is deleted/),
@@ -364,13 +368,13 @@ describe('in a bucket', () => {
     const dead = `orchard/${backupAt('2026-11-22T14')}/mesos/state.json.zst`
     uploads?.set('dead', { ...base, id: 'dead', key: dead, parts: new Map() })
     uploads?.set('slow', { ...base, id: 'slow', key: `${dead}-slow`, parts: new Map([[1, part]]) })
-    const world = worldOf(bucket, { last: 9 })
-    const [step] = (await planPrune(world, new Date())).plan.stages.flatMap(({ parts }) => parts)
+    const ctx = worldOf(bucket, { last: 9 })
+    const [step] = (await planPrune(ctx, new Date())).plan.stages.flatMap(({ parts }) => parts)
 
     if (step?.kind === 'step') expect(step.action).toMatchObject({ do: 'discard-uploads', keys: [dead] })
-    if (step?.kind === 'step') expect(await carryOut(step.action, world)).toBe('1 cancelled')
+    if (step?.kind === 'step') expect(await carryOut(step.action, ctx)).toBe('1 cancelled')
 
-    expect((await gathered(bucket.unfinished(''))).map(({ key }) => key)).toEqual([`${dead}-slow`])
+    expect((await collectToArray(bucket.unfinished(''))).map(({ key }) => key)).toEqual([`${dead}-slow`])
     expect(await left(bucket)).toHaveLength(4)
   })
 })
@@ -378,14 +382,14 @@ describe('in a bucket', () => {
 test('without rules in the cluster file nothing is pruned', async () => {
   await takeAll()
 
-  await expect(planPrune(fakeWorld({ store }).world, now)).rejects.toMatchObject({ code: 'USAGE' })
+  await expect(planPrune(fakeContext({ store }).ctx, now)).rejects.toMatchObject({ code: 'USAGE' })
 })
 
 test('a record whose backup was removed is not read as another’s', async () => {
   await takeAll()
-  await recordVerified(store, cluster.name, record(backupAt('2026-11-20T02'), null), ownKey)
+  await writeVerificationRecord(store, cluster.name, record(backupAt('2026-11-20T02'), null), ownKey)
 
   await prune(worldOf(store))
 
-  expect(await readVerified(store, cluster, backupAt('2026-11-20T02'), trusted)).toBeUndefined()
+  expect(await readVerificationRecord(store, cluster, backupAt('2026-11-20T02'), trusted)).toBeUndefined()
 })

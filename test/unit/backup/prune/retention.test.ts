@@ -2,9 +2,9 @@
 
 import { describe, expect, test } from 'vitest'
 import { applyRetention } from '../../../../src/backup/prune/retention.ts'
-import { newRunName } from '../../../../src/engine/runs.ts'
+import { createRunName } from '../../../../src/engine/runs.ts'
 import type { RetentionRules } from '../../../../src/plan/actions.ts'
-import { datedByName } from '../../../../src/store/order.ts'
+import { dateBackupByName } from '../../../../src/store/order.ts'
 import fc from '../../../utils/fast-check.ts'
 
 type Keep = RetentionRules['keep']
@@ -13,8 +13,8 @@ const rules = (keep: Partial<Keep>, zone = 'UTC'): RetentionRules => ({
   keep: { ...nothing, ...keep },
   zone,
 })
-const decide = (names: readonly string[], by: RetentionRules) => applyRetention(names.map(datedByName), by)
-const named = (moment: string): string => newRunName(new Date(moment), '0000')
+const decide = (names: readonly string[], by: RetentionRules) => applyRetention(names.map(dateBackupByName), by)
+const named = (moment: string): string => createRunName(new Date(moment), '0000')
 const kept = (candidates: readonly string[], by: RetentionRules): readonly string[] =>
   decide(candidates, by)
     .filter(({ isKept }) => isKept)
@@ -158,5 +158,5 @@ describe('for any backups and any rules', () => {
 const keysOfKeep = ['last', 'daily', 'weekly', 'monthly', 'yearly'] as const
 
 function nameOf([at, random]: readonly [Date, number]): string {
-  return newRunName(at, random.toString(16).padStart(4, '0'))
+  return createRunName(at, random.toString(16).padStart(4, '0'))
 }

@@ -3,12 +3,12 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, describe, expect, test, vi } from 'vitest'
-import { missingBackups, missingRestoreRecords } from '../../../../src/backup/copy/missing.ts'
+import { findMissingBackups, findMissingRestoreRecords } from '../../../../src/backup/copy/missing.ts'
 import { planPrune } from '../../../../src/backup/prune/plan.ts'
-import { failedReadBacks } from '../../../../src/backup/prune/read-back.ts'
-import { openSigning } from '../../../../src/cluster/config/signing.ts'
-import { catalogOf } from '../../../../src/cluster/discovery/newest-backup.ts'
-import { copyRestored, recordRestore } from '../../../../src/store/restored.ts'
+import { getFailedReadBacks } from '../../../../src/backup/prune/read-back.ts'
+import { openSigningKeys } from '../../../../src/cluster/config/signing.ts'
+import { getBackupCatalog } from '../../../../src/cluster/discovery/newest-backup.ts'
+import { copyRestoreRecord, recordRestore } from '../../../../src/store/restored.ts'
 import { memoryStore } from '../../../simulation/backups/memory-store.ts'
 import { dayMs, type Night, nightlyStore } from '../../../simulation/backups/nightly-store.ts'
 import { ownSigner } from '../../../utils/signing.ts'
@@ -28,39 +28,39 @@ test.each<[string, Night, string]>([
   ['without IAM', { lacks: ['iam-database'] }, 'newest that has iam-database'],
   ['with few apps', { apps: 1 }, 'which is much smaller'],
 ])('backups %s do not push out the last one that has more', async (_, night, because) => {
-  const { take, world, prune } = nightlyStore({ last: 1 })
+  const { take, ctx, prune } = nightlyStore({ last: 1 })
   const [, whole, , newest] = [take(), take(), take(night), take(night)]
 
-  expect((await planPrune(world, new Date())).decisions[1]?.because).toContain(because)
+  expect((await planPrune(ctx, new Date())).decisions[1]?.because).toContain(because)
   expect(await prune()).toEqual([whole, newest])
 })
 
 describe('the read-back', () => {
   test('finds a flipped byte, keeps the backup before, and tells every other command', async () => {
-    const { take, store, world, prune } = nightlyStore({ last: 1 })
+    const { take, store, ctx, prune } = nightlyStore({ last: 1 })
     const [, intact, flipped] = [take(), take(), take()]
     store.flip(zookeeperOf(flipped))
 
-    expect(await prune(world)).toEqual([intact, flipped])
-    expect(failedReadBacks(world)).toEqual([
+    expect(await prune(ctx)).toEqual([intact, flipped])
+    expect(getFailedReadBacks(ctx)).toEqual([
       { backup: flipped, says: 'is damaged: zookeeper/files.tar.zst was changed' },
     ])
-    expect(await (await catalogOf(world)).get(flipped)).toMatchObject({
+    expect(await (await getBackupCatalog(ctx)).get(flipped)).toMatchObject({
       problem: { kind: 'damaged' },
       damaged: ['zookeeper/files.tar.zst'],
     })
   })
 
   test('records damage also from an account that has no key yet', async ({ onTestFinished }) => {
-    const { take, store, world, prune } = nightlyStore({ last: 1 })
+    const { take, store, ctx, prune } = nightlyStore({ last: 1 })
     const home = mkdtempSync(join(tmpdir(), 'dcosctl-test-'))
     onTestFinished(() => rmSync(home, { recursive: true }))
-    const other = { ...world, signing: openSigning(join(home, 'signing-key'), 'pruner@elsewhere', [ownSigner]) }
+    const other = { ...ctx, signing: openSigningKeys(join(home, 'signing-key'), 'pruner@elsewhere', [ownSigner]) }
     const [, , flipped] = [take(), take(), take()]
     store.flip(zookeeperOf(flipped))
     await prune(other)
 
-    expect(await (await catalogOf(other)).get(flipped)).toMatchObject({ problem: { kind: 'damaged' } })
+    expect(await (await getBackupCatalog(other)).get(flipped)).toMatchObject({ problem: { kind: 'damaged' } })
   })
 
   test.each(['unreadable', 'archived'] as const)('keeps the one before a backup that is %s', async how => {
@@ -72,11 +72,11 @@ describe('the read-back', () => {
   })
 
   test('is not done by the plan', async () => {
-    const { take, store, world } = nightlyStore({ last: 1 })
+    const { take, store, ctx } = nightlyStore({ last: 1 })
     take()
     take()
     const get = vi.spyOn(store, 'get')
-    await planPrune(world, new Date())
+    await planPrune(ctx, new Date())
 
     expect(get.mock.calls.length).toBeGreaterThan(0)
     expect(get.mock.calls.filter(([key]) => !key.includes('manifest.json'))).toEqual([])
@@ -131,20 +131,20 @@ test('the backup before a new configuration is kept, although the version stays'
 })
 
 test('copy brings what prune keeps beyond the rules, and the record of a restore with its time', async () => {
-  const { take, store, world } = nightlyStore({ last: 1 })
+  const { take, store, ctx } = nightlyStore({ last: 1 })
   const [read, , beforeLoss, newest] = [take(), take(), take(), take({ apps: 0 })]
   await recordRestore(store, 'orchard', read, 'marathon')
   const restored = new Date()
   const offsite = memoryStore('/offsite')
-  const inOffsite = async () => (await catalogOf({ ...world, store: async () => offsite })).all()
-  const main = await (await catalogOf(world)).all()
+  const inOffsite = async () => (await getBackupCatalog({ ...ctx, store: async () => offsite })).all()
+  const main = await (await getBackupCatalog(ctx)).all()
 
-  const missing = missingBackups(main, await inOffsite(), world.file.retention, new Date())
+  const missing = findMissingBackups(main, await inOffsite(), ctx.file.retention, new Date())
 
   expect(missing.map(({ backup }) => backup)).toEqual([newest, beforeLoss, read])
   for (const [key, object] of store.objects) if (!key.endsWith('.restored')) offsite.objects.set(key, object)
-  expect(missingRestoreRecords(main, await inOffsite())).toEqual([{ backup: read, restored }])
+  expect(findMissingRestoreRecords(main, await inOffsite())).toEqual([{ backup: read, restored }])
   vi.setSystemTime(Date.now() + 9 * dayMs)
-  await copyRestored(offsite, 'orchard', read, restored)
+  await copyRestoreRecord(offsite, 'orchard', read, restored)
   expect((await inOffsite()).assessed[0]?.restored).toEqual(restored)
 })

@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { directoryStore } from '../../../../src/store/directory.ts'
+import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { takeBackupAt } from '../../store/history.ts'
 
@@ -52,7 +52,7 @@ test.for([
 test('a store that has backups of another cluster alone is not well with --all', async () => {
   const { directory, verify } = orchard()
   const another = { ...cluster, id: 'aa11bb22-0000-4000-8000-00000000beef' }
-  await takeBackupAt(directoryStore(directory), another, '2026-11-20T02')
+  await takeBackupAt(createDirectoryStore(directory), another, '2026-11-20T02')
 
   expect(await verify('--all')).toMatchObject({ exit: 3, stderr: expect.stringContaining('There is no backup') })
 })

@@ -4,17 +4,17 @@ import { createReadStream } from 'node:fs'
 import { join } from 'node:path'
 import { createGunzip } from 'node:zlib'
 import { expect, onTestFinished, test } from 'vitest'
-import { drill } from '../../../../src/backup/verify/drill.ts'
-import { drillHere } from '../../../../src/backup/verify/drill-here.ts'
-import type { ZookeeperOpened } from '../../../../src/backup/verify/open-zookeeper.ts'
-import { compareServer } from '../../../../src/backup/verify/trial-restore/compare-server.ts'
-import { findServerHere } from '../../../../src/backup/verify/trial-restore/local-server.ts'
-import { someFreePort, untilServing } from '../../../../src/backup/verify/trial-restore/scratch-server.ts'
+import { runRestoreDrill } from '../../../../src/backup/verify/drill.ts'
+import { prepareLocalDrill } from '../../../../src/backup/verify/drill-here.ts'
+import type { ReplayedZookeeperFiles } from '../../../../src/backup/verify/open-zookeeper.ts'
+import { compareScratchServer } from '../../../../src/backup/verify/trial-restore/compare-server.ts'
+import { findLocalZookeeperInstall } from '../../../../src/backup/verify/trial-restore/local-server.ts'
+import { pickScratchPort, waitUntilServing } from '../../../../src/backup/verify/trial-restore/scratch-server.ts'
 import { openBatchClient } from '../../../../src/clients/zookeeper/batch/client.ts'
-import { op } from '../../../../src/clients/zookeeper/batch/protocol.ts'
-import { code } from '../../../../src/clients/zookeeper/session/errors.ts'
-import { inspect } from '../../../../src/formats/zookeeper/inspect.ts'
-import { unpackFiles } from '../../../../src/formats/zookeeper/unpack-files.ts'
+import { opCodes } from '../../../../src/clients/zookeeper/batch/protocol.ts'
+import { zookeeperErrorCodes } from '../../../../src/clients/zookeeper/session/errors.ts'
+import { inspectZookeeperFiles } from '../../../../src/formats/zookeeper/inspect.ts'
+import { unpackZookeeperFiles } from '../../../../src/formats/zookeeper/unpack-files.ts'
 import { unless } from '../../../utils/needs.ts'
 import { ensembleUnavailable } from '../../clients/zookeeper/ensemble.ts'
 import { heldIn, put } from '../../formats/zookeeper/printed.ts'
@@ -22,9 +22,12 @@ import { scratch } from '../../formats/zookeeper/run-hot-copy.ts'
 
 const fixtures = join(import.meta.dirname, '../../../fixtures/zookeeper')
 
-async function opened(name: string): Promise<ZookeeperOpened> {
-  const files = await unpackFiles(createReadStream(join(fixtures, `${name}.tar.gz`)).pipe(createGunzip()), scratch())
-  const found = await inspect(files)
+async function opened(name: string): Promise<ReplayedZookeeperFiles> {
+  const files = await unpackZookeeperFiles(
+    createReadStream(join(fixtures, `${name}.tar.gz`)).pipe(createGunzip()),
+    scratch(),
+  )
+  const found = await inspectZookeeperFiles(files)
   if (found.claim !== 'exact') throw new Error(`${name} is not exact`)
   const { zxid, state, transactions } = found
   return { files, zxid, fuzzEnd: zxid, znodes: state.totals.znodes, transactions }
@@ -36,7 +39,7 @@ test.for(['3.4.14-stopped', '3.4.14-quirks', '3.8.0-stopped'])(
   async name => {
     const backup = await opened(name)
 
-    const drilled = await drill(backup, await drillHere(backup.files, undefined), () => {})
+    const drilled = await runRestoreDrill(backup, await prepareLocalDrill(backup.files, undefined), () => {})
 
     expect(drilled).toMatchObject({ differences: [], differing: 0, version: expect.stringMatching(/^3\.\d+\.\d+$/) })
     expect(drilled.problem).toBeUndefined()
@@ -46,11 +49,11 @@ test.for(['3.4.14-stopped', '3.4.14-quirks', '3.8.0-stopped'])(
 
 test('a server that serves something else is told apart, znode by znode', unless(ensembleUnavailable), async () => {
   const backup = await opened('3.4.14-small')
-  const place = await drillHere(backup.files, undefined)
-  const server = await place.start({ port: someFreePort(), heapMb: 128 })
+  const place = await prepareLocalDrill(backup.files, undefined)
+  const server = await place.start({ port: pickScratchPort(), heapMb: 128 })
   onTestFinished(() => server.stop())
-  const { zxid } = await untilServing(server, backup.files.bytes)
-  const found = await inspect(backup.files, { rules: '3.6' })
+  const { zxid } = await waitUntilServing(server, backup.files.bytes)
+  const found = await inspectZookeeperFiles(backup.files, { rules: '3.6' })
   if (found.claim !== 'exact') throw new Error('not exact')
   const { state } = found
   const [one, other, third] = [...heldIn(state.tree.znodes).keys()].filter(key => key.split('/').length > 3)
@@ -64,7 +67,7 @@ test('a server that serves something else is told apart, znode by znode', unless
   changed(third, { mzxid: 7n })
   put(state.tree.znodes, '/surplus', surplus)
 
-  const compared = await compareServer(await server.dial(), { state, zxid })
+  const compared = await compareScratchServer(await server.dial(), { state, zxid })
 
   const told = compared.differences.map(({ path, saw }) => `${path}: ${saw.split(' ')[0]}`)
   expect(told.toSorted()).toEqual([`${one}: data`, `${other}: ACL`, `${third}: mzxid`, '/surplus: znode'].toSorted())
@@ -74,18 +77,18 @@ test('a server that serves something else is told apart, znode by znode', unless
 
 test('others on the machine read no more from it than from the ensemble', unless(ensembleUnavailable), async () => {
   const backup = await opened('3.4.14-quirks')
-  const place = await drillHere(backup.files, undefined)
-  const server = await place.start({ port: someFreePort(), heapMb: 128 })
+  const place = await prepareLocalDrill(backup.files, undefined)
+  const server = await place.start({ port: pickScratchPort(), heapMb: 128 })
   onTestFinished(() => server.stop())
-  await untilServing(server, backup.files.bytes)
+  await waitUntilServing(server, backup.files.bytes)
   const pipe = await openBatchClient({ dial: [{ name: 'scratch', connect: () => server.dial() }], timeoutMs: 30_000 })
   onTestFinished(() => pipe.close())
 
   const { promise, resolve } = Promise.withResolvers<number>()
-  pipe.askPath(op.getData, '/plain/dup-acl', error => resolve(error))
+  pipe.askPath(opCodes.getData, '/plain/dup-acl', error => resolve(error))
   pipe.send()
 
-  expect(await promise).toBe(code.noAuth)
+  expect(await promise).toBe(zookeeperErrorCodes.noAuth)
 })
 
 const surplus = {
@@ -104,5 +107,5 @@ const surplus = {
 }
 
 test('where there is no ZooKeeper it is said which place was looked at', async () => {
-  await expect(findServerHere('/nowhere')).rejects.toThrow(/zookeeper\*\.jar in \/nowhere|there is no java/)
+  await expect(findLocalZookeeperInstall('/nowhere')).rejects.toThrow(/zookeeper\*\.jar in \/nowhere|there is no java/)
 })

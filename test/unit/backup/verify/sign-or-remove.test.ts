@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process'
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { directoryStore } from '../../../../src/store/directory.ts'
+import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { takeBackupAt } from '../../store/history.ts'
 
@@ -17,7 +17,7 @@ test('a backup from before there were signatures is verified, signed, and remove
   const config = join(folder, 'dcosctl.yaml')
   const masters = [{ name: 'm1', address: '192.0.2.1' }]
   writeFileSync(config, JSON.stringify({ cluster, masters, ssh: {}, store: { directory }, encryption: 'none' }))
-  const old = await takeBackupAt(directoryStore(directory), cluster, '2026-11-20T02', { signedBy: 'nobody' })
+  const old = await takeBackupAt(createDirectoryStore(directory), cluster, '2026-11-20T02', { signedBy: 'nobody' })
   const dcosctl = (...args: readonly string[]) =>
     new Promise<{ exit: number; stdout: string; stderr: string }>(ended => {
       const bin = join(import.meta.dirname, '../../../../bin/dcosctl')

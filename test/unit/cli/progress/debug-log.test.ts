@@ -3,15 +3,15 @@
 import { mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
-import { logged, logOperation, recordDebugLog, showDebugLog } from '../../../../src/base/debug-log.ts'
-import { keepDebugLog, readDebugLog } from '../../../../src/base/files/debug-log-file.ts'
+import { logOperation, recordDebugLog, runAndLogOperation, showDebugLog } from '../../../../src/base/debug-log.ts'
+import { readDebugLog, startDebugLogFile } from '../../../../src/base/files/debug-log-file.ts'
 import { Secret } from '../../../../src/base/secret.ts'
-import { progressLine } from '../../../../src/base/text/progress-line.ts'
-import { hideWaiting } from '../../../../src/base/text/waiting.ts'
-import { pageScreen } from '../../../../src/cli/progress/page-screen.ts'
-import { screenRenderer } from '../../../../src/cli/progress/screen-renderer.ts'
-import { ScriptFailed } from '../../../../src/clients/ssh/errors.ts'
-import { sendHttp } from '../../../../src/runs/notify/http-notification.ts'
+import { createProgressLine } from '../../../../src/base/text/progress-line.ts'
+import { hideWaitIndicator } from '../../../../src/base/text/waiting.ts'
+import { openPageScreen } from '../../../../src/cli/progress/page-screen.ts'
+import { createScreenRenderer } from '../../../../src/cli/progress/screen-renderer.ts'
+import { ScriptFailedError } from '../../../../src/clients/ssh/errors.ts'
+import { sendHttpNotification } from '../../../../src/runs/notify/http-notification.ts'
 import { hangLimitMs } from '../../../utils/hang-limit.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { fakeTerminal } from './fake-terminal.ts'
@@ -42,9 +42,13 @@ test('a failure is logged without the output that its message quotes', async () 
   const lines = recorded()
   const url = new Secret('http://user:hidden@127.0.0.1:1/hidden?hidden')
 
-  for (const error of [new ScriptFailed('m1', 1, 'hidden', 'asking'), new Error('hidden')])
-    await expect(logged(operation, () => Promise.reject(error))).rejects.toBe(error)
-  await sendHttp({ url, method: 'POST' }, { timeoutMs: hangLimitMs, pauses: [] }, { environment: {}, warn() {} })
+  for (const error of [new ScriptFailedError('m1', 1, 'hidden', 'asking'), new Error('hidden')])
+    await expect(runAndLogOperation(operation, () => Promise.reject(error))).rejects.toBe(error)
+  await sendHttpNotification(
+    { url, method: 'POST' },
+    { timeoutMs: hangLimitMs, pauses: [] },
+    { environment: {}, warn() {} },
+  )
 
   expect(lines.map(line => line.split(': failed: ')[1])).toEqual(['ScriptFailed\n', 'Error\n', 'ECONNREFUSED\n'])
   expect(lines.join('')).not.toMatch(/hidden|127\.0/)
@@ -53,8 +57,8 @@ test('a failure is logged without the output that its message quotes', async () 
 test('a run keeps what came before it, and a resume adds to it, for its owner alone', async () => {
   const folder = scratch()
   log('planning')
-  keepDebugLog(folder)()
-  const close = keepDebugLog(folder)
+  startDebugLogFile(folder)()
+  const close = startDebugLogFile(folder)
   log('resumed')
   close()
   log('afterwards')
@@ -65,7 +69,7 @@ test('a run keeps what came before it, and a resume adds to it, for its owner al
 
 test('the stored log is limited, and keeps the newest lines', async () => {
   const folder = scratch()
-  const close = keepDebugLog(folder, 100_000)
+  const close = startDebugLogFile(folder, 100_000)
   for (let line = 0; line <= 20_000; line++) log(String(line))
   close()
 
@@ -88,7 +92,7 @@ test('a log that cannot be written harms nothing, and follows no link', () => {
   symlinkSync('other', join(linked, 'debug.log'))
 
   for (const folder of [blocked, linked, join(blocked, 'gone')]) {
-    const close = keepDebugLog(folder)
+    const close = startDebugLogFile(folder)
     log('ok')
     close()
   }
@@ -115,8 +119,8 @@ describe('on a terminal', () => {
     const terminal = verboseTerminal()
     const run = recorder(planOf(1))
     run.start()
-    const renderer = screenRenderer(terminal.stream, { now: () => new Date(), environment: {} })
-    renderer.past(run.told)
+    const renderer = createScreenRenderer(terminal.stream, { now: () => new Date(), environment: {} })
+    renderer.replay(run.told)
     await expect.poll(() => terminal.lines().length).toBeGreaterThan(3)
 
     log('first')
@@ -129,7 +133,7 @@ describe('on a terminal', () => {
 
   test('a line of progress moves down', () => {
     const terminal = verboseTerminal()
-    const line = progressLine(terminal.stream)
+    const line = createProgressLine(terminal.stream)
     onTestFinished(line.close)
 
     line.show('Reading')
@@ -140,16 +144,16 @@ describe('on a terminal', () => {
 
   test('a line of progress is not drawn into the screen of a run', () => {
     const terminal = verboseTerminal()
-    onTestFinished(hideWaiting())
+    onTestFinished(hideWaitIndicator())
 
-    progressLine(terminal.stream).show('Copying')
+    createProgressLine(terminal.stream).show('Copying')
 
     expect(terminal.written).toEqual([])
   })
 
   test('lines wait while a page has the whole terminal', () => {
     const terminal = verboseTerminal()
-    const page = pageScreen(fakeTerminal(80, 40).stream.on('error', () => {}))
+    const page = openPageScreen(fakeTerminal(80, 40).stream.on('error', () => {}))
 
     log('ok')
     expect(terminal.lines().join('')).toBe('')

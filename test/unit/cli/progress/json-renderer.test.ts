@@ -1,16 +1,16 @@
 // The events of a run, for machines.
 import { expect, test } from 'vitest'
-import { jsonRenderer } from '../../../../src/cli/progress/json-renderer.ts'
+import { createJsonRenderer } from '../../../../src/cli/progress/json-renderer.ts'
 import { recordedRun } from './recorded-run.ts'
 
 function linesOf(from: number): readonly string[] {
   const { told } = recordedRun()
   let text = ''
-  const renderer = jsonRenderer(written => {
+  const renderer = createJsonRenderer(written => {
     text += written
   })
-  renderer.past(told.slice(0, from))
-  for (const event of told.slice(from)) renderer.tell(event)
+  renderer.replay(told.slice(0, from))
+  for (const event of told.slice(from)) renderer.emit(event)
   return text.trimEnd().split('\n')
 }
 

@@ -1,6 +1,6 @@
 // The lines of a run, for logs.
 import { expect, test } from 'vitest'
-import { plainRenderer } from '../../../../src/cli/progress/plain-renderer.ts'
+import { createPlainRenderer } from '../../../../src/cli/progress/plain-renderer.ts'
 import { titleWithDetails } from '../../../../src/cli/progress/titles.ts'
 import type { TimedEvent } from '../../../../src/engine/events.ts'
 import { planOf, recordedRun, recorder } from './recorded-run.ts'
@@ -8,11 +8,11 @@ import { planOf, recordedRun, recorder } from './recorded-run.ts'
 /** What a renderer writes of these events, after it was told what had passed. */
 function linesOf(told: readonly TimedEvent[], past: readonly TimedEvent[] = []): string {
   let text = ''
-  const renderer = plainRenderer(written => {
+  const renderer = createPlainRenderer(written => {
     text += written
   })
-  renderer.past(past)
-  for (const event of told) renderer.tell(event)
+  renderer.replay(past)
+  for (const event of told) renderer.emit(event)
   return text
 }
 
@@ -52,10 +52,10 @@ test('each event is one line, whatever a node says', () => {
 test('a failed step says why, and an override who let what pass', () => {
   const it = recorder(planOf(4))
   it.start()
-  it.tell({ event: 'step-failed', part: 'masters/m3/upgrade', error: 'm3 runs 2.1.1' })
+  it.emit({ event: 'step-failed', part: 'masters/m3/upgrade', error: 'm3 runs 2.1.1' })
   const verdict = { well: false, saw: '2 of 3 serving', wanted: '3 of 3 serving' }
-  it.tell({ event: 'overridden', part: 'preflight/all-serving', by: 'ann', reason: 'm2 is being replaced' })
-  it.tell({ event: 'gate-passed', part: 'preflight/all-serving', verdict })
+  it.emit({ event: 'overridden', part: 'preflight/all-serving', by: 'ann', reason: 'm2 is being replaced' })
+  it.emit({ event: 'gate-passed', part: 'preflight/all-serving', verdict })
 
   expect(linesOf(it.told).split('\n').slice(2, 5)).toEqual([
     '22:00:00 m3        ! Upgrade failed: m3 runs 2.1.1',

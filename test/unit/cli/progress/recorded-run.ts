@@ -1,9 +1,9 @@
 // One run as renderers hear it: an upgrade of 3 masters and 4 agents, paused by an agent that does not come back, resumed, finished.
 // Made in the order in which the engine tells such a run; `follow` accepts each event.
-import { upgrade } from '../../../../runbooks/upgrade.ts'
-import type { Progress, RunEvent, Stop, TimedEvent } from '../../../../src/engine/events.ts'
+import { buildUpgradePlan } from '../../../../runbooks/upgrade.ts'
+import type { RunEvent, RunProgressEvent, RunStop, TimedEvent } from '../../../../src/engine/events.ts'
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
-import type { NodeName, PartId, Verdict } from '../../../../src/plan/types.ts'
+import type { CheckVerdict, NodeName, PartId } from '../../../../src/plan/types.ts'
 import { factsOf, optionsFor } from '../../runbooks/facts.ts'
 
 const run = '2026-11-20T220000Z-7f3a'
@@ -13,52 +13,52 @@ const began = Date.parse('2026-11-20T22:00:00Z')
 export function planOf(agents: number, atMost = 2): DcosPlan {
   const facts = factsOf({ masters: 3, agents, leads: { zookeeper: 'm2', marathon: 'm1', mesos: 'm1' } })
   const options = optionsFor(facts)
-  return upgrade(facts, { ...options, agents: { ...options.agents, atMost } })
+  return buildUpgradePlan(facts, { ...options, agents: { ...options.agents, atMost } })
 }
 
 /** What a run told so far, and words for going on with it. */
 export function recorder(plan: DcosPlan) {
   const told: TimedEvent[] = []
   let clock = began
-  const tell = (event: RunEvent | Progress): void => {
+  const emit = (event: RunEvent | RunProgressEvent): void => {
     told.push({ ...event, at: new Date(clock).toISOString() })
   }
   const by = (pid: number) => ({ user: 'ann', host: 'desk', pid, token: pid })
 
   const recording = {
     told: told as readonly TimedEvent[],
-    tell,
+    emit,
     pass: (seconds: number): void => {
       clock += seconds * 1000
     },
     now: () => new Date(clock),
-    start: () => tell({ event: 'run-started', run, plan, by: by(1) }),
-    resume: () => tell({ event: 'run-resumed', by: by(2) }),
+    start: () => emit({ event: 'run-started', run, plan, by: by(1) }),
+    resume: () => emit({ event: 'run-resumed', by: by(2) }),
 
     gate(part: PartId, saw: string, wanted = saw): void {
       recording.asked(part, { well: true, saw, wanted }, 120)
-      tell({ event: 'gate-passed', part, verdict: { well: true, saw, wanted } })
+      emit({ event: 'gate-passed', part, verdict: { well: true, saw, wanted } })
     },
     /** Not well at first. */
-    waitingGate(part: PartId, verdict: Omit<Verdict, 'well'>, left: number): void {
+    waitingGate(part: PartId, verdict: Omit<CheckVerdict, 'well'>, left: number): void {
       recording.asked(part, { ...verdict, well: false }, left)
-      tell({ event: 'gate-unwell', part, verdict: { ...verdict, well: false } })
+      emit({ event: 'gate-unwell', part, verdict: { ...verdict, well: false } })
     },
-    asked: (part: PartId, verdict: Verdict, secondsLeft: number): void =>
-      tell({ event: 'gate-asked', part, verdict, secondsLeft }),
+    asked: (part: PartId, verdict: CheckVerdict, secondsLeft: number): void =>
+      emit({ event: 'gate-asked', part, verdict, secondsLeft }),
     stepBegins(part: PartId, ...says: readonly string[]): void {
-      tell({ event: 'step-started', part })
+      emit({ event: 'step-started', part })
       for (const text of says) {
         recording.pass(2)
-        tell({ event: 'said', part, text })
+        emit({ event: 'said', part, text })
       }
     },
     stepEnds(part: PartId, evidence: string): void {
-      tell({ event: 'step-finished', part, found: 'absent', evidence })
+      emit({ event: 'step-finished', part, found: 'absent', evidence })
     },
     laneBegins: (rolling: PartId, node: NodeName, because: string): void =>
-      tell({ event: 'lane-started', rolling, node, because }),
-    laneEnds: (rolling: PartId, node: NodeName): void => tell({ event: 'lane-finished', rolling, node }),
+      emit({ event: 'lane-started', rolling, node, because }),
+    laneEnds: (rolling: PartId, node: NodeName): void => emit({ event: 'lane-finished', rolling, node }),
   }
   return recording
 }
@@ -127,7 +127,7 @@ export function masters(it: Recording): void {
   it.gate('masters/one-version', '2.2.1 on 3 masters')
   const name = '2026-11-20T220549Z-09c1'
   it.stepBegins('backup-2/take')
-  it.tell({ event: 'step-named', part: 'backup-2/take', name })
+  it.emit({ event: 'step-named', part: 'backup-2/take', name })
   it.stepEnds('backup-2/take', `backup ${name}: 10 objects, read back and verified`)
 }
 
@@ -155,13 +155,13 @@ export function agentEnds(it: Recording, node: string, id: string): void {
 export function agentsUntilPause(it: Recording): void {
   upgradeAgents(it, 'a1')
   agentEnds(it, 'a1', 'S0')
-  it.tell({
+  it.emit({
     event: 'waiting',
     part: 'agents',
     text: 'the canaries are healthy; watching them for 5 min before the others follow',
   })
   it.pass(300)
-  it.tell({ event: 'soaked', rolling: 'agents' })
+  it.emit({ event: 'soaked', rolling: 'agents' })
   upgradeAgents(it, 'a2', 'a3')
   const verdict = {
     saw: 'a2 is not registered (unavailable)',
@@ -172,14 +172,14 @@ export function agentsUntilPause(it: Recording): void {
 }
 
 /** It did not come back. */
-export function stopAgent(it: Recording, node: string): Stop {
-  const stop: Stop = {
+export function stopAgent(it: Recording, node: string): RunStop {
+  const stop: RunStop = {
     part: `agents/${node}/agent-registered`,
     why: 'gate',
     reason: `the check "${node} is back in Mesos with its old id" did not pass within 10 min: ${node} is not registered (expected: active in Mesos)`,
     remedy: `look at ${node}:  journalctl -u dcos-mesos-slave`,
   }
-  it.tell({ event: 'lane-stopped', rolling: 'agents', node, stop })
+  it.emit({ event: 'lane-stopped', rolling: 'agents', node, stop })
   return stop
 }
 
@@ -187,7 +187,7 @@ export function pauseAtA2(it: Recording): void {
   it.pass(600)
   const stop = stopAgent(it, 'a2')
   agentEnds(it, 'a3', 'S2')
-  it.tell({ event: 'run-paused', stop })
+  it.emit({ event: 'run-paused', stop })
 }
 
 function resumeAndFinish(it: Recording): void {
@@ -199,7 +199,7 @@ function resumeAndFinish(it: Recording): void {
   agentEnds(it, 'a4', 'S3')
   it.gate('after/one-version', '2.2.1 on 7 nodes')
   it.gate('after/as-before', '4 agents, 12 apps as before')
-  it.tell({ event: 'run-finished' })
+  it.emit({ event: 'run-finished' })
 }
 
 /** The whole run; `pausedAt`: how many events the first process told. */

@@ -1,9 +1,9 @@
 // What the rows of a screen say of parts that are rarer than a step that works.
 import { expect, test } from 'vitest'
-import type { Row } from '../../../../src/cli/progress/marks.ts'
-import { screenContent } from '../../../../src/cli/progress/rows.ts'
-import { watch } from '../../../../src/cli/progress/watch.ts'
-import type { Progress, RunEvent } from '../../../../src/engine/events.ts'
+import type { ScreenRow } from '../../../../src/cli/progress/marks.ts'
+import { buildScreenContent } from '../../../../src/cli/progress/rows.ts'
+import { createProgressTracker } from '../../../../src/cli/progress/watch.ts'
+import type { RunEvent, RunProgressEvent } from '../../../../src/engine/events.ts'
 import { note, plan, rolling, serves, stage, upgrade, whileStopped } from '../../engine/plans.ts'
 
 const at = '2026-11-20T22:00:00.000Z'
@@ -21,14 +21,14 @@ const toy = plan(
 )
 
 /** The screen after these events, a row a line, each with its mark. */
-function screenAfter(...events: readonly (RunEvent | Progress)[]): readonly string[] {
-  const watching = watch({ event: 'run-started', run: 'r1', plan: toy, by, at })
-  for (const event of events) watching.hear({ ...event, at })
-  const { rows, foot } = screenContent(watching, 40, Date.parse(at) + 30_000)
+function screenAfter(...events: readonly (RunEvent | RunProgressEvent)[]): readonly string[] {
+  const watching = createProgressTracker({ event: 'run-started', run: 'r1', plan: toy, by, at })
+  for (const event of events) watching.handleEvent({ ...event, at })
+  const { rows, foot } = buildScreenContent(watching, 40, Date.parse(at) + 30_000)
   return [...rows.flatMap(row => linesOf(row, '')), ...foot]
 }
 
-const linesOf = ({ mark, lines, rows }: Row, indent: string): readonly string[] => [
+const linesOf = ({ mark, lines, rows }: ScreenRow, indent: string): readonly string[] => [
   ...lines.map((line, index) => `${indent}${index === 0 ? `${mark}: ` : '  '}${line}`),
   ...rows.flatMap(row => linesOf(row, `${indent}  `)),
 ]
@@ -185,9 +185,12 @@ test('on resume the part at which it paused is under way again', () => {
 
 test('after an optional step has failed, the next stage is the one under way', () => {
   const withWarning = plan(stage('extra', { ...note('first'), optional: true }), stage('next', note('second')))
-  const watching = watch({ event: 'run-started', run: 'r1', plan: withWarning, by, at })
+  const watching = createProgressTracker({ event: 'run-started', run: 'r1', plan: withWarning, by, at })
 
-  watching.hear({ event: 'step-failed', part: 'note/first', error: 'no ink', at })
+  watching.handleEvent({ event: 'step-failed', part: 'note/first', error: 'no ink', at })
 
-  expect(screenContent(watching, 40, Date.parse(at)).rows.map(({ mark }) => mark)).toEqual(['stopped', 'under-way'])
+  expect(buildScreenContent(watching, 40, Date.parse(at)).rows.map(({ mark }) => mark)).toEqual([
+    'stopped',
+    'under-way',
+  ])
 })

@@ -1,12 +1,16 @@
 // The report of a run for a browser, from its events alone.
 import { expect, test } from 'vitest'
-import { historyOf, type Journaled, scaleWithoutPauses } from '../../../../src/cli/progress/run-history.ts'
-import { runPage } from '../../../../src/cli/progress/run-page.ts'
+import {
+  buildRunHistory,
+  createScaleWithoutPauses,
+  type JournaledEvent,
+} from '../../../../src/cli/progress/run-history.ts'
+import { renderRunPage } from '../../../../src/cli/progress/run-page.ts'
 import type { TimedEvent } from '../../../../src/engine/events.ts'
-import { fold } from '../../../../src/engine/state.ts'
+import { replayRunEvents } from '../../../../src/engine/state.ts'
 import { pauseAtA2, planOf, recordedRun, recorder, upgradeAgents } from './recorded-run.ts'
 
-const journaled = (told: readonly TimedEvent[]): readonly Journaled[] =>
+const journaled = (told: readonly TimedEvent[]): readonly JournaledEvent[] =>
   told.flatMap(event => {
     const { event: name } = event
     return name === 'said' || name === 'gate-asked' || name === 'waiting' || name === 'stopping' ? [] : [event]
@@ -14,16 +18,16 @@ const journaled = (told: readonly TimedEvent[]): readonly Journaled[] =>
 
 function pageOf(told: readonly TimedEvent[], status: string): string {
   const events = journaled(told)
-  const state = fold(events)
+  const state = replayRunEvents(events)
   if (!state) throw new Error('there are no events')
-  return runPage(events, state, status)
+  return renderRunPage(events, state, status)
 }
 
 function historyIn(told: readonly TimedEvent[]) {
   const events = journaled(told)
   const [first] = events
   if (first?.event !== 'run-started') throw new Error('the run has not started')
-  return historyOf(first, events)
+  return buildRunHistory(first, events)
 }
 
 test('a pause is told with its reason and who continued, and takes no room on the time line', () => {
@@ -33,7 +37,7 @@ test('a pause is told with its reason and who continued, and takes no room on th
   expect(pauses).toMatchObject([{ stop: { why: 'gate' }, endedBy: 'ann on desk' }])
   expect([...tracks.keys()]).toEqual(expect.arrayContaining(['m1', 'm2', 'm3', 'a1', 'a2', 'a3', 'a4']))
   const from = Date.parse(told[0]?.at ?? '')
-  const { seconds } = scaleWithoutPauses({ from, to: end.getTime() }, pauses)
+  const { seconds } = createScaleWithoutPauses({ from, to: end.getTime() }, pauses)
   expect(seconds).toBe((end.getTime() - from) / 1000 - 3 * 3600)
 })
 
@@ -63,8 +67,8 @@ test('what people decided stands there with their reasons', () => {
   it.start()
   upgradeAgents(it, 'a2')
   pauseAtA2(it)
-  it.tell({ event: 'held', node: 'a3', by: 'bob@desk', reason: 'its disk is slow' })
-  it.tell({ event: 'overridden', part: 'agents/a2/agent-registered', by: 'ann@desk', reason: 'a2 is retired' })
+  it.emit({ event: 'held', node: 'a3', by: 'bob@desk', reason: 'its disk is slow' })
+  it.emit({ event: 'overridden', part: 'agents/a2/agent-registered', by: 'ann@desk', reason: 'a2 is retired' })
 
   const page = pageOf(it.told, 'paused')
 
@@ -84,8 +88,8 @@ test('text from nodes and people stays text', () => {
     it.stepBegins('agents/a1/upgrade')
     it.stepEnds('agents/a1/upgrade', text)
     it.waitingGate('agents/a1/agent-registered', { saw: text, wanted: text }, 10)
-    it.tell({ event: 'held', node: 'a2', by: text, reason: text })
-    it.tell({ event: 'run-paused', stop: { part: text, why: 'step', reason: text, remedy: text } })
+    it.emit({ event: 'held', node: 'a2', by: text, reason: text })
+    it.emit({ event: 'run-paused', stop: { part: text, why: 'step', reason: text, remedy: text } })
     return pageOf(it.told, 'paused')
   }
   const hostile = `</pre></title><script>alert(1)</script><img src=x onerror="alert(2)"> ' onclick='x' "&lt;`

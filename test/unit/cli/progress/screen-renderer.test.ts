@@ -2,7 +2,7 @@
 // @module-tag slow
 
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { screenRenderer } from '../../../../src/cli/progress/screen-renderer.ts'
+import { createScreenRenderer } from '../../../../src/cli/progress/screen-renderer.ts'
 import type { TimedEvent } from '../../../../src/engine/events.ts'
 import { countWork } from '../../../utils/count-work.ts'
 import { hangLimitMs } from '../../../utils/hang-limit.ts'
@@ -37,9 +37,9 @@ function screenOf(
   told: readonly TimedEvent[],
   past: readonly TimedEvent[] = [],
 ) {
-  const renderer = screenRenderer(terminal.stream, { now, environment: {} })
-  renderer.past(past)
-  for (const event of told) renderer.tell(event)
+  const renderer = createScreenRenderer(terminal.stream, { now, environment: {} })
+  renderer.replay(past)
+  for (const event of told) renderer.emit(event)
   return renderer
 }
 
@@ -115,15 +115,15 @@ test('a Ctrl-C is answered on the screen, and the last screen says where it stan
   const it = upgradeOf4Agents()
   for (const chapter of [preflight, takeBackup]) chapter(it)
   masterBegins(it, 'm3', 'it leads nothing')
-  it.tell({ event: 'stopping', text: 'Stopping as soon as this is done: masters/m3/upgrade.' })
+  it.emit({ event: 'stopping', text: 'Stopping as soon as this is done: masters/m3/upgrade.' })
   const terminal = fakeTerminal(80, 24)
 
   const renderer = screenOf(terminal, it.now, it.told)
 
   expect(await frameWith(terminal, 'Stopping')).toContain('Stopping as soon as this is done: masters/m3/upgrade.')
   const stop = { part: 'masters', why: 'interrupted', reason: 'you stopped it' } as const
-  renderer.tell({ event: 'step-finished', part: 'masters/m3/upgrade', found: 'absent', evidence: 'done', at: '' })
-  renderer.tell({ event: 'run-paused', stop, at: it.now().toISOString() })
+  renderer.emit({ event: 'step-finished', part: 'masters/m3/upgrade', found: 'absent', evidence: 'done', at: '' })
+  renderer.emit({ event: 'run-paused', stop, at: it.now().toISOString() })
   await renderer.close()
   await expect(shown(terminal)).toMatchFileSnapshot(golden('interrupted screen'))
 })
@@ -223,7 +223,7 @@ test('a display that fails goes on as a line per event', async () => {
 
   broken = true
   await frameWith(terminal, 'The progress display failed; continuing with plain lines. no such clock')
-  renderer.tell({ event: 'step-started', part: 'backup/take', at: '2026-11-20T22:00:00.000Z' })
+  renderer.emit({ event: 'step-started', part: 'backup/take', at: '2026-11-20T22:00:00.000Z' })
   await renderer.close()
 
   expect(terminal.lines().at(-1)).toBe('22:00:00 backup    > Back up to s3://backups/orchard')
@@ -238,7 +238,7 @@ test('a terminal that is gone is left alone', async () => {
 
   terminal.stream.emit('error', new Error('write EIO'))
   const soFar = terminal.written.length
-  renderer.tell({ event: 'step-started', part: 'backup/take', at: '2026-11-20T22:00:00.000Z' })
+  renderer.emit({ event: 'step-started', part: 'backup/take', at: '2026-11-20T22:00:00.000Z' })
   await renderer.close()
 
   expect(terminal.written.length).toBe(soFar)

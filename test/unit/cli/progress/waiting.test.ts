@@ -1,7 +1,7 @@
 // What a terminal shows while dcosctl waits.
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { toStderr } from '../../../../src/base/text/terminal.ts'
-import { hideWaiting, waitingFor } from '../../../../src/base/text/waiting.ts'
+import { writeStderr } from '../../../../src/base/text/terminal.ts'
+import { hideWaitIndicator, withWaitIndicator } from '../../../../src/base/text/waiting.ts'
 
 const erase = '\r\u001b[K'
 const { isTTY } = process.stderr
@@ -23,7 +23,7 @@ afterEach(async () => {
 })
 
 const login = (node: string, takes: number) =>
-  waitingFor('the login to', node, new Promise(resolve => setTimeout(resolve, takes)))
+  withWaitIndicator('the login to', node, new Promise(resolve => setTimeout(resolve, takes)))
 
 test('after half a second, it names the nodes that have not answered; then the line is gone', async () => {
   for (const [node, takes] of Object.entries({ m1: 200, m2: 900, m3: 900 })) void login(node, takes)
@@ -38,13 +38,13 @@ test('the line goes before anything else is written', async () => {
   void login('m1', 900)
   await vi.advanceTimersByTimeAsync(600)
 
-  toStderr('Warning\n')
+  writeStderr('Warning\n')
 
   expect(written.slice(1)).toEqual([erase, 'Warning\n'])
 })
 
 test('nothing is drawn over a question, or into a file', async () => {
-  const show = hideWaiting()
+  const show = hideWaitIndicator()
   void login('m1', 900)
   await vi.advanceTimersByTimeAsync(1200)
   show()

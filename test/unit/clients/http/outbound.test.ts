@@ -9,9 +9,9 @@ import { type Duplex, pipeline } from 'node:stream'
 import tls from 'node:tls'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { Secret } from '../../../../src/base/secret.ts'
-import { sendHttp } from '../../../../src/runs/notify/http-notification.ts'
-import { measure, once } from '../../../../src/store/bytes.ts'
-import { s3Store } from '../../../../src/store/s3.ts'
+import { sendHttpNotification } from '../../../../src/runs/notify/http-notification.ts'
+import { bytesToStream, measureStream } from '../../../../src/store/bytes.ts'
+import { createS3Store } from '../../../../src/store/s3.ts'
 import { notInstalled, unless } from '../../../utils/needs.ts'
 import { addressOf, doubleStore } from '../../store/double-store.ts'
 
@@ -69,7 +69,7 @@ async function bucket({
   const credentials = { accessKeyId: double.accessKey, secretAccessKey: new Secret(double.secretKey) }
   const options = { ...addressOf(double).options, endpoint: `https://s3.corp.test:${port}`, pathStyle, credentials }
   const warnings = new Set<string>()
-  const store = await s3Store(options, () => new Date(), { environment, warn: line => warnings.add(line) })
+  const store = await createS3Store(options, () => new Date(), { environment, warn: line => warnings.add(line) })
   return { double, store, warnings }
 }
 
@@ -78,9 +78,9 @@ describe('a bucket', unless(notInstalled(['openssl'])), () => {
     resolvable()
     const { store, warnings } = await bucket({ environment: { HTTPS_PROXY: await fakeProxy(200) }, pathStyle: true })
 
-    const stored = await store.put('large', once(Buffer.alloc(6_000_000)))
+    const stored = await store.put('large', bytesToStream(Buffer.alloc(6_000_000)))
 
-    expect(await measure(await store.get('large'))).toEqual(stored)
+    expect(await measureStream(await store.get('large'))).toEqual(stored)
     expect([...(await store.check()), ...warnings]).toEqual([])
   })
 
@@ -150,7 +150,11 @@ test.for([
   const outbound = { environment: { http_proxy: await fakeProxy(status) }, warn: (line: string) => warnings.push(line) }
   const url = new Secret(`http://chat.corp.test:${port}/hook?token=1`)
 
-  const trouble = await sendHttp({ url, method: 'POST', json: {} }, { timeoutMs: 10_000, pauses: [] }, outbound)
+  const trouble = await sendHttpNotification(
+    { url, method: 'POST', json: {} },
+    { timeoutMs: 10_000, pauses: [] },
+    outbound,
+  )
 
   expect({ trouble, received, warnings }).toEqual({ trouble: undefined, received: ['/hook?token=1'], warnings: advice })
 })

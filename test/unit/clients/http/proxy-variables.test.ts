@@ -1,9 +1,9 @@
 // Which connections go through the proxy.
 import { expect, test } from 'vitest'
-import { destinationOf, proxyFor } from '../../../../src/clients/http/proxy-variables.ts'
+import { findProxy, urlToDestination } from '../../../../src/clients/http/proxy-variables.ts'
 import fc from '../../../utils/fast-check.ts'
 
-const proxyOf = (url: string, environment: NodeJS.ProcessEnv) => proxyFor(destinationOf(new URL(url)), environment)
+const proxyOf = (url: string, environment: NodeJS.ProcessEnv) => findProxy(urlToDestination(new URL(url)), environment)
 
 test.for([
   ['s3.corp.test', 'corp.test', true],

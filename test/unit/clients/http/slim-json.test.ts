@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { z } from 'zod'
-import { parseSlim } from '../../../../src/clients/http/slim-json.ts'
+import { parseJsonSelectively } from '../../../../src/clients/http/slim-json.ts'
 import fc from '../../../utils/fast-check.ts'
 
 const schema = z.object({
@@ -27,7 +27,7 @@ test('whatever the answer is: as if it had been parsed whole', () => {
   fc.assert(
     fc.property(answer, fc.constantFrom(undefined, 1, '\t'), (value, indent) => {
       const text = JSON.stringify(value, undefined, indent)
-      const { success, data } = parseSlim(Buffer.from(text), schema)
+      const { success, data } = parseJsonSelectively(Buffer.from(text), schema)
       expect({ success, data }).toEqual(
         (({ success, data }) => ({ success, data }))(schema.safeParse(JSON.parse(text))),
       )
@@ -39,8 +39,8 @@ test('an answer that was cut off anywhere, or goes on behind its end, is no JSON
   const text = JSON.stringify({ x: ['}"'], slaves: [{ id: 'a\\"', more: { b: [1] } }, { id: 'b' }], cluster: 'é' })
   const bytes = Buffer.from(text)
   for (let length = 0; length < bytes.length; length++)
-    expect(() => parseSlim(bytes.subarray(0, length), schema), `${length}`).toThrow(SyntaxError)
-  expect(() => parseSlim(Buffer.from(`${text}]`), schema)).toThrow(SyntaxError)
-  expect(parseSlim(Buffer.from(`\n${text}\n`), schema).data?.slaves).toHaveLength(2)
-  expect(parseSlim(Buffer.from('[1]'), schema).success).toBe(false)
+    expect(() => parseJsonSelectively(bytes.subarray(0, length), schema), `${length}`).toThrow(SyntaxError)
+  expect(() => parseJsonSelectively(Buffer.from(`${text}]`), schema)).toThrow(SyntaxError)
+  expect(parseJsonSelectively(Buffer.from(`\n${text}\n`), schema).data?.slaves).toHaveLength(2)
+  expect(parseJsonSelectively(Buffer.from('[1]'), schema).success).toBe(false)
 })

@@ -1,12 +1,12 @@
 // What a tree of groups holds, and in which order it can run.
 
 import { describe, expect, test } from 'vitest'
-import { appsAndPodsIn, contentsOf } from '../../../../src/clients/marathon/apps-in-groups.ts'
-import { group } from '../../../../src/clients/marathon/groups.ts'
-import { isWithin } from '../../../../src/clients/marathon/ids.ts'
-import { dependenciesFirst } from '../../../../src/plan/facts/dependencies.ts'
+import { flattenGroupTree, listAppsAndPods } from '../../../../src/clients/marathon/apps-in-groups.ts'
+import { marathonGroupSchema } from '../../../../src/clients/marathon/groups.ts'
+import { isWithinGroup } from '../../../../src/clients/marathon/ids.ts'
+import { sortByDependencies } from '../../../../src/plan/facts/dependencies.ts'
 
-const root = group.parse({
+const root = marathonGroupSchema.parse({
   id: '/',
   apps: [{ id: '/top' }],
   groups: [
@@ -20,7 +20,7 @@ const root = group.parse({
 })
 
 test('apps and pods are found with their definitions, pods by their spec, in the order of their ids', () => {
-  const held = appsAndPodsIn(root)
+  const held = listAppsAndPods(root)
 
   expect(held.map(({ kind, id }) => `${kind} ${id}`)).toEqual([
     'app /shop/cache',
@@ -29,22 +29,26 @@ test('apps and pods are found with their definitions, pods by their spec, in the
     'app /top',
   ])
   expect(held[1]?.definition).toEqual({ id: '/shop/pod', containers: [] })
-  expect(contentsOf(root).groups.map(({ id }) => id)).toEqual(['/', '/shop'])
+  expect(flattenGroupTree(root).groups.map(({ id }) => id)).toEqual(['/', '/shop'])
 })
 
 test('an app depends on what it names, as a path from its group, and on what its groups name', () => {
-  expect(appsAndPodsIn(root).find(({ id }) => id === '/shop/web')?.dependsOn).toEqual(['/queue/', '/db', '/shop/cache'])
+  expect(listAppsAndPods(root).find(({ id }) => id === '/shop/web')?.dependsOn).toEqual([
+    '/queue/',
+    '/db',
+    '/shop/cache',
+  ])
 })
 
 test('a group holds itself and what is below it, not what begins alike', () => {
-  expect(['/shop', '/shop/web', '/shopping'].map(id => isWithin(id, '/shop'))).toEqual([true, true, false])
-  expect(isWithin('/any', '/')).toBe(true)
+  expect(['/shop', '/shop/web', '/shopping'].map(id => isWithinGroup(id, '/shop'))).toEqual([true, true, false])
+  expect(isWithinGroup('/any', '/')).toBe(true)
 })
 
 describe('in order', () => {
   const thing = (id: string, ...dependsOn: readonly string[]) => ({ id, dependsOn })
   const ids = (things: readonly { readonly id: string }[]) =>
-    dependenciesFirst(things.map(one => ({ dependsOn: [], ...one }))).map(({ id }) => id)
+    sortByDependencies(things.map(one => ({ dependsOn: [], ...one }))).map(({ id }) => id)
 
   test('everything comes after what it depends on, a group standing for all that is in it', () => {
     expect(ids([thing('/a', '/b'), thing('/b', '/c'), thing('/c/1'), thing('/c/2')])).toEqual([

@@ -1,6 +1,6 @@
 // The lab's simulated Marathon without a lab: no ZooKeeper, and tasks that start at once.
 import type { MarathonSettings } from '../../../../src/clients/marathon/rules/settings.ts'
-import type { World } from '../../../../src/cluster/context/world.ts'
+import type { ClusterContext } from '../../../../src/cluster/context/world.ts'
 import type { Answer } from '../../../lab/services/http.ts'
 import { type Json, parseJson } from '../../../lab/services/json.ts'
 import { answerAsLeader } from '../../../lab/services/marathon-api.ts'
@@ -82,8 +82,8 @@ export class SimulatedMarathon {
     }
   }
 
-  within(world: World): World {
-    return withServices(world, {
+  within(ctx: ClusterContext): ClusterContext {
+    return withServices(ctx, {
       8080: {
         answer: async ({ method = 'GET', path, body }) => {
           await this.settle()

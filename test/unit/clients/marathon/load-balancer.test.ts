@@ -1,19 +1,23 @@
 // What Marathon-LB's HAProxy says of its servers, as a real one printed it.
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import type { Service } from '../../../../src/clients/http/service.ts'
-import { haproxyServers, hasOldConnections, isServerOf } from '../../../../src/clients/marathon/load-balancer.ts'
+import type { HttpService } from '../../../../src/clients/http/service.ts'
+import {
+  fetchHaproxyServers,
+  hasOldConnections,
+  isHaproxyServerForTask,
+} from '../../../../src/clients/marathon/load-balancer.ts'
 import { haproxyStats } from '../../../lab/services/marathon-lb.ts'
 
 const recorded = readFileSync(new URL('../../../fixtures/marathon/haproxy-stats.csv', import.meta.url), 'utf8')
 
-const answering = (text: string, status = 200): Service => ({
+const answering = (text: string, status = 200): HttpService => ({
   says: 'Marathon-LB on a1',
-  ask: async () => ({ status, headers: {}, body: Buffer.from(text) }),
+  request: async () => ({ status, headers: {}, body: Buffer.from(text) }),
 })
 
 test('a server is up, out of service or down', async () => {
-  expect(await haproxyServers(answering(recorded))).toEqual([
+  expect(await fetchHaproxyServers(answering(recorded))).toEqual([
     { name: '127_0_0_21_31000', is: 'out', connections: 0 },
     { name: '127_0_0_22_31001', is: 'up', connections: 0 },
     { name: '127_0_0_23_31002', is: 'down', connections: 0 },
@@ -31,10 +35,10 @@ test('the simulated one prints the same columns', () => {
 test('a task is found by its host and its port, and not by another’s that begins or ends like them', () => {
   const server = { name: '10_0_0_21_31000', is: 'up', connections: 0 } as const
 
-  expect(isServerOf(server, '10.0.0.21', 31000)).toBe(true)
-  expect(isServerOf(server, '10.0.0.2', 31000)).toBe(false)
-  expect(isServerOf(server, '10.0.0.21', 1000)).toBe(false)
-  expect(isServerOf({ ...server, name: 'a1_example_10_0_0_21_31000' }, 'a1.example', 31000)).toBe(true)
+  expect(isHaproxyServerForTask(server, '10.0.0.21', 31000)).toBe(true)
+  expect(isHaproxyServerForTask(server, '10.0.0.2', 31000)).toBe(false)
+  expect(isHaproxyServerForTask(server, '10.0.0.21', 1000)).toBe(false)
+  expect(isHaproxyServerForTask({ ...server, name: 'a1_example_10_0_0_21_31000' }, 'a1.example', 31000)).toBe(true)
 })
 
 test('one that serves has two processes; more still have connections', async () => {
@@ -47,6 +51,6 @@ test.each([
   [recorded.replace('31000,0,0,0', '31000,x,0,0'), 200, 'something else than numbers'],
   ['', 503, '503'],
 ])('another answer is refused, not read as if nothing were there: %#', async (text, status, why) => {
-  await expect(haproxyServers(answering(text, status))).rejects.toThrow(why)
+  await expect(fetchHaproxyServers(answering(text, status))).rejects.toThrow(why)
   await expect(hasOldConnections(answering(text, status))).rejects.toThrow(/Marathon-LB on a1 answered/)
 })

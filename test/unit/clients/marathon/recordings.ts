@@ -2,9 +2,12 @@
 import { readFileSync } from 'node:fs'
 import { z } from 'zod'
 import { isJson, type Json } from '../../../../src/base/same-json.ts'
-import { dcosSettings, type MarathonSettings } from '../../../../src/clients/marathon/rules/settings.ts'
+import { defaultMarathonSettings, type MarathonSettings } from '../../../../src/clients/marathon/rules/settings.ts'
 
-export const recordedSettings: MarathonSettings = { ...dcosSettings, features: [...dcosSettings.features, 'secrets'] }
+export const recordedSettings: MarathonSettings = {
+  ...defaultMarathonSettings,
+  features: [...defaultMarathonSettings.features, 'secrets'],
+}
 
 function read<T extends z.ZodRawShape>(file: string, fields: T) {
   const line = z.object({ name: z.string(), ...fields })

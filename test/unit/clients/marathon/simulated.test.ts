@@ -1,7 +1,7 @@
 // The simulated Marathon answers as a real one did.
 // @module-tag slow
 import { expect, test } from 'vitest'
-import { dcosSettings } from '../../../../src/clients/marathon/rules/settings.ts'
+import { defaultMarathonSettings } from '../../../../src/clients/marathon/rules/settings.ts'
 import { isObject, type Json, listAt, objectAt, parseJson, textAt } from '../../../lab/services/json.ts'
 import { exceptionsOf } from './exceptions.ts'
 import { SimulatedMarathon } from './in-process.ts'
@@ -60,7 +60,7 @@ test('it refuses the same definitions, with the same status, message and details
 })
 
 test.each(refusedWithoutSecrets)('without secrets, it refuses $name', async ({ kind, sent, status, message }) => {
-  expect(await new SimulatedMarathon(dcosSettings).call('POST', `/v2/${kind}s`, sent)).toMatchObject({
+  expect(await new SimulatedMarathon(defaultMarathonSettings).call('POST', `/v2/${kind}s`, sent)).toMatchObject({
     status,
     answer: { message },
   })

@@ -1,10 +1,10 @@
 // Which changes keep an agent from starting again.
 import { expect, test } from 'vitest'
-import { refusedChanges } from '../../../../src/clients/mesos/agent-changes.ts'
+import { findIncompatibleAgentChanges } from '../../../../src/clients/mesos/agent-changes.ts'
 
 const attributes = (was: string, becomes: string, policy: 'equal' | 'additive' = 'additive') =>
-  refusedChanges('attributes', was, becomes, policy)
-const resources = (was: string, becomes: string) => refusedChanges('resources', was, becomes, 'additive')
+  findIncompatibleAgentChanges('attributes', was, becomes, policy)
+const resources = (was: string, becomes: string) => findIncompatibleAgentChanges('resources', was, becomes, 'additive')
 
 test('attributes in another order are the same', () => {
   expect(attributes('rack:r1;zone:a', 'zone:a;rack:r1;', 'equal')).toEqual([])
@@ -50,7 +50,7 @@ test('disks are told apart by their folder, as make_disk_resources.py writes the
 })
 
 test('what is the same for Mesos is no change', () => {
-  expect(refusedChanges('resources', 'ports:[1-20]', 'ports:[1-10, 11-20]', 'equal')).toEqual([])
+  expect(findIncompatibleAgentChanges('resources', 'ports:[1-20]', 'ports:[1-10, 11-20]', 'equal')).toEqual([])
   expect(resources('cpus:4', 'file:///etc/resources.json')).toEqual([])
 })
 

@@ -1,7 +1,7 @@
 // What a leading Mesos master says of its agents, from recorded answers.
 import { readFile } from 'node:fs/promises'
 import { expect, test } from 'vitest'
-import { registeredAgents } from '../../../../src/clients/mesos/agents.ts'
+import { fetchRegisteredAgents } from '../../../../src/clients/mesos/agents.ts'
 
 const answer = new URL('../../../fixtures/mesos/recorded/agent_away_after_failover/slaves.json', import.meta.url)
 
@@ -15,7 +15,7 @@ test('an agent that has not come back since the leader changed is listed, inacti
   })
   const leader = { says: 'Mesos on m3', ask }
 
-  const agents = await registeredAgents(leader)
+  const agents = await fetchRegisteredAgents(leader)
 
   expect(agents.filter(({ standing }) => standing === 'active')).toHaveLength(2)
   expect(agents.filter(({ standing }) => standing !== 'active')).toEqual([

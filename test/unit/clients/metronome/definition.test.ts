@@ -1,16 +1,16 @@
 // Two definitions of a job: when they say the same, how they differ, and what is on its way from one to the other.
 import { describe, expect, test } from 'vitest'
 import {
+  diffJobs,
+  getJobSchedules,
+  getJobSpec,
   isPartlyRestored,
-  jobDifferences,
   jobDigests,
-  schedulesOf,
-  specOf,
 } from '../../../../src/clients/metronome/definition.ts'
-import { type Job, jobs } from '../../../../src/clients/metronome/metronome.ts'
+import { type MetronomeJob, metronomeJobsSchema } from '../../../../src/clients/metronome/metronome.ts'
 
 /** As dcos/metronome tells one with `embed=schedules&embed=historySummary`. */
-const [told] = jobs.parse([
+const [told] = metronomeJobsSchema.parse([
   {
     id: 'prod.report',
     description: 'Sums up the day',
@@ -42,8 +42,8 @@ const [told] = jobs.parse([
     historySummary: { successCount: 7 },
   },
 ])
-const job = (more: object = {}): Job => {
-  const [parsed] = jobs.parse([{ ...told, ...more }])
+const job = (more: object = {}): MetronomeJob => {
+  const [parsed] = metronomeJobsSchema.parse([{ ...told, ...more }])
   if (!parsed) throw new Error('there is a job')
   return parsed
 }
@@ -55,21 +55,21 @@ const written = job({
 })
 
 test('a job is the same after Metronome has added what it adds', () => {
-  expect(jobDifferences(written, job())).toEqual([])
-  expect(jobDifferences(job(), written)).toEqual([])
+  expect(diffJobs(written, job())).toEqual([])
+  expect(diffJobs(job(), written)).toEqual([])
 })
 
 test.each<object>([{ PROXY: '' }, { constructor: '' }, { kind: 'docker' }])('the variable or label %j counts', more => {
   const withEnv = (env: object) => job({ run: { cmd: 'report', env } })
 
-  expect(jobDifferences(withEnv({ A: '1', ...more }), withEnv({ A: '1' }))).toEqual(['run.env'])
-  expect(jobDifferences(job({ labels: {} }), job({ labels: more }))).toEqual(['labels'])
-  expect(jobDifferences(withEnv({ A: '1', ...more }), withEnv({ ...more, A: '1' }))).toEqual([])
+  expect(diffJobs(withEnv({ A: '1', ...more }), withEnv({ A: '1' }))).toEqual(['run.env'])
+  expect(diffJobs(job({ labels: {} }), job({ labels: more }))).toEqual(['labels'])
+  expect(diffJobs(withEnv({ A: '1', ...more }), withEnv({ ...more, A: '1' }))).toEqual([])
 })
 
 test('it is sent without schedules and history; a schedule without its next run', () => {
-  expect(Object.keys(specOf(job())).toSorted()).toEqual(['description', 'id', 'labels', 'run'])
-  expect(schedulesOf(job()).get('nightly')).not.toHaveProperty('nextRunAt')
+  expect(Object.keys(getJobSpec(job())).toSorted()).toEqual(['description', 'id', 'labels', 'run'])
+  expect(getJobSchedules(job()).get('nightly')).not.toHaveProperty('nextRunAt')
 })
 
 describe('what differs', () => {
@@ -80,7 +80,7 @@ describe('what differs', () => {
       schedules: [{ id: 'hourly', cron: '0 * * * *' }],
     })
 
-    const differences = jobDifferences(written, other)
+    const differences = diffJobs(written, other)
 
     expect(differences).toEqual(['description', 'run.cmd', 'run.env', 'schedule nightly', 'schedule hourly'])
   })
@@ -88,7 +88,7 @@ describe('what differs', () => {
   test('is a schedule that was switched off', () => {
     const off = job({ schedules: [{ id: 'nightly', cron: '15 2 * * *', enabled: false }] })
 
-    expect(jobDifferences(written, off)).toEqual(['schedule nightly'])
+    expect(diffJobs(written, off)).toEqual(['schedule nightly'])
   })
 })
 

@@ -5,10 +5,10 @@ import { globSync, readFileSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { failureOf } from '../../../../src/clients/ssh/errors.ts'
-import { reportingFailures, takeFailures } from '../../../../src/clients/ssh/failed-program.ts'
-import type { Host, Hosts } from '../../../../src/clients/ssh/host.ts'
-import { outputOf } from '../../../../src/clients/ssh/output-of.ts'
+import { formatScriptFailureReason } from '../../../../src/clients/ssh/errors.ts'
+import { addFailureReporting, extractFailureReports } from '../../../../src/clients/ssh/failed-program.ts'
+import type { Host, HostPool } from '../../../../src/clients/ssh/host.ts'
+import { runScriptOrThrow } from '../../../../src/clients/ssh/output-of.ts'
 import { parseShell } from '../../../../src/clients/ssh/shell-syntax.ts'
 import fc from '../../../utils/fast-check.ts'
 import { notInstalled, unless } from '../../../utils/needs.ts'
@@ -44,13 +44,13 @@ const named: readonly (readonly [script: string, program: string | undefined])[]
 describe.each(['/bin/dash', '/bin/bash'])('%s as sh', shell => {
   const run = (script: string) => {
     const { status, stdout, stderr } = spawnSync(shell, ['-c', script], { argv0: 'sh' })
-    const { rest, last } = takeFailures(stderr, token)
+    const { rest, last } = extractFailureReports(stderr, token)
     return { seen: { status, stdout: String(stdout), stderr: String(rest) }, program: last?.name }
   }
   const needs = unless(notInstalled([shell]))
 
   test.each(named)('%j names %s', needs, (script, program) => {
-    expect(run(reportingFailures(script, token))).toEqual({ seen: run(script).seen, program })
+    expect(run(addFailureReporting(script, token))).toEqual({ seen: run(script).seen, program })
   })
 
   test('no script changes its output or its exit', needs, () => {
@@ -79,14 +79,14 @@ describe.each(['/bin/dash', '/bin/bash'])('%s as sh', shell => {
     fc.assert(
       fc.property(fc.constantFrom('', 'set -e; '), list, (start, rest) => {
         expect(parseShell(start + rest)).toBeDefined()
-        expect(run(reportingFailures(start + rest, token)).seen).toEqual(run(start + rest).seen)
+        expect(run(addFailureReporting(start + rest, token)).seen).toEqual(run(start + rest).seen)
       }),
       { numRuns: 150 },
     )
   })
 
   test('a script whose connection is gone still cleans up', needs, () => {
-    const script = reportingFailures('grep -q x /dev/null || { echo cleaned >&3; exit 1; }', token)
+    const script = addFailureReporting('grep -q x /dev/null || { echo cleaned >&3; exit 1; }', token)
     const untilClosed = 'while (echo >&2); do sleep 0.01; done'
 
     expect(run(`{ (${untilClosed}; ${script}) 2>&1 | :; } 3>&1`).seen.stdout).toBe('cleaned\n')
@@ -103,13 +103,13 @@ test("dcosctl's own scripts are understood, and stay valid", async () => {
 
   expect(scripts.length).toBeGreaterThan(30)
   expect(scripts.filter(([, script]) => !parseShell(script)).map(([name]) => name)).toEqual([])
-  expect(scripts.filter(([, script]) => !isValid(reportingFailures(script, token))).map(([name]) => name)).toEqual([])
+  expect(scripts.filter(([, script]) => !isValid(addFailureReporting(script, token))).map(([name]) => name)).toEqual([])
 })
 
 describe('on the real sshd', unless(whyNoSshd), () => {
   let folder: Awaited<ReturnType<typeof temporaryFolder>>
   let sshd: RealSshd
-  let hosts: Hosts
+  let hosts: HostPool
   let host: Host
   const script = 'look() { shown=$(systemctl show -p "$1" 2>&1) || return 4; }\nlook "$1"'
   const options = { purpose: 'looking at a step', as: 'login', args: ['hidden'], timeoutMs: 30_000 } as const
@@ -132,7 +132,10 @@ describe('on the real sshd', unless(whyNoSshd), () => {
   })
 
   test('the error names a program that failed in silence, without its arguments', async () => {
-    await expect(outputOf(host, options.purpose, script, options)).rejects.toMatchObject({ message, stderr: '' })
+    await expect(runScriptOrThrow(host, options.purpose, script, options)).rejects.toMatchObject({
+      message,
+      stderr: '',
+    })
   })
 
   test('so does that of a stream, which root runs as another user', async () => {
@@ -143,7 +146,9 @@ describe('on the real sshd', unless(whyNoSshd), () => {
   })
 
   test('a program that names itself is not named twice', async () => {
-    expect(failureOf(await host.run('cat /nonexistent', options))).toBe('cat: /nonexistent: No such file or directory')
+    expect(formatScriptFailureReason(await host.run('cat /nonexistent', options))).toBe(
+      'cat: /nonexistent: No such file or directory',
+    )
   })
 
   test('a script that succeeds names none', async () => {

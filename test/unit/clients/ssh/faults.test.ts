@@ -9,16 +9,16 @@ import { inspect } from 'node:util'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { Secret } from '../../../../src/base/secret.ts'
 import {
-  Aborted,
-  HostKeyChanged,
-  LoginRefused,
-  SshConnectionLost,
-  SudoRefused,
-  TimeLimitPassed,
-  TooMuchOutput,
-  Unreachable,
+  HostKeyChangedError,
+  LoginRefusedError,
+  NodeAbortedError,
+  NodeTimeoutError,
+  NodeUnreachableError,
+  SshConnectionLostError,
+  SudoRefusedError,
+  TooMuchOutputError,
 } from '../../../../src/clients/ssh/errors.ts'
-import type { Hosts } from '../../../../src/clients/ssh/host.ts'
+import type { HostPool } from '../../../../src/clients/ssh/host.ts'
 import { hangLimitMs } from '../../../utils/hang-limit.ts'
 import { type FakeServer, type FakeServerOptions, fakeServer } from './fake-server.ts'
 import { type KeyPair, makeKey, temporaryFolder } from './keys.ts'
@@ -28,7 +28,7 @@ let folder: Awaited<ReturnType<typeof temporaryFolder>>
 let hostKey: KeyPair
 let userKey: KeyPair
 let server: FakeServer | undefined
-let hosts: Hosts | undefined
+let hosts: HostPool | undefined
 
 beforeEach(async () => {
   folder = await temporaryFolder()
@@ -48,7 +48,7 @@ afterEach(async () => {
 async function open(
   how: Partial<Reach> = {},
   faults: Partial<FakeServerOptions> = {},
-): Promise<{ hosts: Hosts; server: FakeServer }> {
+): Promise<{ hosts: HostPool; server: FakeServer }> {
   server = await fakeServer({ hostKey, accepts: userKey, ...faults })
   const nodes = [{ name: 'm1', port: server.port, key: hostKey }]
   hosts = await reach({ folder: folder.path, nodes, user: 'core', identities: [userKey.file], ...how })
@@ -89,10 +89,10 @@ test('a line that drops in mid-command rejects what was under way, and the next 
 
   server.drop()
 
-  await expect(running).rejects.toBeInstanceOf(SshConnectionLost)
-  await expect(stdout.toArray()).rejects.toBeInstanceOf(SshConnectionLost)
+  await expect(running).rejects.toBeInstanceOf(SshConnectionLostError)
+  await expect(stdout.toArray()).rejects.toBeInstanceOf(SshConnectionLostError)
   await expect(m1.run('true', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })).rejects.toBeInstanceOf(
-    SshConnectionLost,
+    SshConnectionLostError,
   )
   const again = await hosts.host('m1')
   expect(await again.run('echo back', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })).toMatchObject({
@@ -114,7 +114,7 @@ test('a line that nobody uses is closed, and the next call dials again', async (
 
   await expect.poll(sockets).toBe(before)
   await expect(m1.run('true', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })).rejects.toBeInstanceOf(
-    SshConnectionLost,
+    SshConnectionLostError,
   )
   const again = await hosts.host('m1')
   expect(await again.run('echo back', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })).toMatchObject({
@@ -131,7 +131,7 @@ test('keys and known_hosts are read once, however often nodes are dialled', asyn
   server.drop()
 
   await expect(m1.run('sleep 30', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })).rejects.toBeInstanceOf(
-    SshConnectionLost,
+    SshConnectionLostError,
   )
   const again = await hosts.host('m1')
   expect(await again.run('echo back', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })).toMatchObject({
@@ -176,7 +176,7 @@ test('a frozen host is an error after the keepalive ran out, not a wait without 
   server.freeze()
   await vi.advanceTimersByTimeAsync(2 * hangLimitMs)
 
-  await expect(stdout.toArray()).rejects.toBeInstanceOf(SshConnectionLost)
+  await expect(stdout.toArray()).rejects.toBeInstanceOf(SshConnectionLostError)
 })
 
 test('a port that accepts and never speaks is unreachable after the connect deadline', async () => {
@@ -186,7 +186,7 @@ test('a port that accepts and never speaks is unreachable after the connect dead
   const port = typeof address === 'object' && address ? address.port : 0
   const { hosts } = await open({ nodes: [{ name: 'm1', port, key: hostKey }], pulse: { connectTimeoutMs: 200 } })
 
-  await expect(hosts.host('m1')).rejects.toBeInstanceOf(Unreachable)
+  await expect(hosts.host('m1')).rejects.toBeInstanceOf(NodeUnreachableError)
   silent.close()
 })
 
@@ -195,7 +195,7 @@ test('a node that opens no session fails at the deadline of the call', async () 
   const m1 = await hosts.host('m1')
 
   await expect(m1.run('true', { purpose: 'a test', as: 'login', timeoutMs: 200 })).rejects.toBeInstanceOf(
-    TimeLimitPassed,
+    NodeTimeoutError,
   )
 })
 
@@ -205,20 +205,20 @@ test('a script that takes too long, prints too much or is called off ends with a
   const signal = AbortSignal.timeout(200)
 
   await expect(m1.run('sleep 30', { purpose: 'a test', as: 'login', timeoutMs: 300 })).rejects.toBeInstanceOf(
-    TimeLimitPassed,
+    NodeTimeoutError,
   )
   await expect(
     m1.run('yes', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs, maxBytes: 10_000 }),
-  ).rejects.toBeInstanceOf(TooMuchOutput)
+  ).rejects.toBeInstanceOf(TooMuchOutputError)
   await expect(
     m1.run('sleep 30', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs, signal }),
-  ).rejects.toBeInstanceOf(Aborted)
+  ).rejects.toBeInstanceOf(NodeAbortedError)
   stopClock()
   const stdout = await m1.stream('echo once; sleep 30', { purpose: 'a test', as: 'login', idleTimeoutMs: 2_000 })
   await new Promise(resolve => stdout.once('readable', resolve))
   await vi.advanceTimersByTimeAsync(2_000)
   vi.useRealTimers()
-  await expect(stdout.toArray()).rejects.toBeInstanceOf(TimeLimitPassed)
+  await expect(stdout.toArray()).rejects.toBeInstanceOf(NodeTimeoutError)
   expect(await m1.run('echo still fine', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })).toMatchObject({
     exit: 0,
   })
@@ -265,7 +265,7 @@ test('a host that shows another key than the known one is refused, and both fing
 
   const refusal = await hosts.host('m1').catch(error => error)
 
-  expect(refusal).toBeInstanceOf(HostKeyChanged)
+  expect(refusal).toBeInstanceOf(HostKeyChangedError)
   expect(refusal.message.match(/SHA256:\S+/g)).toHaveLength(2)
   expect(refusal.next.join()).toContain('dcosctl node trust')
 })
@@ -277,7 +277,7 @@ test('a login that no key opens says what was tried; an encrypted key names ssh-
 
   const refusal = await hosts.host('m1').catch(error => error)
 
-  expect(refusal).toBeInstanceOf(LoginRefused)
+  expect(refusal).toBeInstanceOf(LoginRefusedError)
   expect(refusal.message).toContain(`${stranger.file} was not accepted`)
   expect(refusal.message).toContain(`ssh-add ${locked.file}`)
 })
@@ -329,7 +329,7 @@ test('a wrong password for sudo is an error that does not repeat it', async () =
 
   const refusal = await m1.run('true', { purpose: 'a test', as: 'root', timeoutMs: hangLimitMs }).catch(error => error)
 
-  expect(refusal).toBeInstanceOf(SudoRefused)
+  expect(refusal).toBeInstanceOf(SudoRefusedError)
   expect(refusal.message).toContain('does not take the password')
   expect(inspect(refusal, { depth: 9 })).not.toContain('wr0ng')
 })
@@ -344,6 +344,6 @@ test.each([
 
   const refusal = await m1.run('true', { purpose: 'a test', as: 'root', timeoutMs: hangLimitMs }).catch(error => error)
 
-  expect(refusal).toBeInstanceOf(SudoRefused)
+  expect(refusal).toBeInstanceOf(SudoRefusedError)
   expect(refusal.message).toMatch(expected)
 })

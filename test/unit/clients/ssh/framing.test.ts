@@ -1,14 +1,14 @@
 // The frame around a script's output: noise stays out, and bytes come through exactly however they are cut into chunks.
 
 import { expect, test } from 'vitest'
-import { unframer } from '../../../../src/clients/ssh/framing.ts'
+import { createScriptOutputParser } from '../../../../src/clients/ssh/framing.ts'
 import fc from '../../../utils/fast-check.ts'
 
 const token = 'abcd1234'
 
 /** What comes out when `bytes` arrive in pieces of these sizes. */
 function through(bytes: Buffer, sizes: readonly number[]): { out: Buffer; exit: number | undefined; begun: boolean } {
-  const frame = unframer(token, true)
+  const frame = createScriptOutputParser(token, true)
   const out: Buffer[] = []
   for (let at = 0, i = 0; at < bytes.length; i += 1) {
     const size = sizes[i % sizes.length] ?? 1

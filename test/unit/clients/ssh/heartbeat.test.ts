@@ -2,8 +2,8 @@
 import { PassThrough } from 'node:stream'
 import type { Client } from 'ssh2'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { progressBytes, startDeadline } from '../../../../src/clients/ssh/deadline.ts'
-import { Unreachable } from '../../../../src/clients/ssh/errors.ts'
+import { minProgressBytes, startDeadline } from '../../../../src/clients/ssh/deadline.ts'
+import { NodeUnreachableError } from '../../../../src/clients/ssh/errors.ts'
 import { Heartbeat } from '../../../../src/clients/ssh/heartbeat.ts'
 import { defaultKeepalive } from '../../../../src/clients/ssh/hosts.ts'
 
@@ -50,7 +50,7 @@ test("a ping may wait behind other nodes' data on the line to the jump host", as
 test('progress extends a time limit, single bytes do not', async () => {
   const expire = vi.fn()
   const deadline = startDeadline({ troubleSince: async () => undefined }, 1000, expire)
-  for (const bytes of [progressBytes, progressBytes, 1]) {
+  for (const bytes of [minProgressBytes, minProgressBytes, 1]) {
     await vi.advanceTimersByTimeAsync(900)
     deadline.moved(bytes)
   }
@@ -61,7 +61,7 @@ test('progress extends a time limit, single bytes do not', async () => {
 })
 
 test('a line that keeps lagging ends the wait, and takes the blame', async () => {
-  const trouble = new Unreachable('m1', { what: 'it stalls' })
+  const trouble = new NodeUnreachableError('m1', { what: 'it stalls' })
   const expire = vi.fn()
   startDeadline({ troubleSince: async () => trouble }, 1000, expire)
 

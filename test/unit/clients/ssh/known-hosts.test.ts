@@ -3,8 +3,13 @@ import { execFileSync } from 'node:child_process'
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, describe, expect, test } from 'vitest'
-import { keysFor, knownHostsLine, parseKnownHosts, verifyKey } from '../../../../src/clients/ssh/known-hosts.ts'
-import { fingerprint } from '../../../../src/formats/ssh-key.ts'
+import {
+  findKnownHostKeys,
+  formatKnownHostsLine,
+  parseKnownHosts,
+  verifyHostKey,
+} from '../../../../src/clients/ssh/known-hosts.ts'
+import { sshKeyFingerprint } from '../../../../src/formats/ssh-key.ts'
 import { notInstalled, unless } from '../../../utils/needs.ts'
 import { makeKey, temporaryFolder } from './keys.ts'
 
@@ -14,7 +19,7 @@ const key = await makeKey(folder.path, 'one')
 const other = await makeKey(folder.path, 'two')
 const wire = (pair: { public: string }) => Buffer.from(pair.public.split(' ')[1] ?? '', 'base64')
 const verdict = (text: string, host: string, port = 22, shown = wire(key)) =>
-  verifyKey(keysFor(parseKnownHosts(text, 'kh'), host, port), shown).is
+  verifyHostKey(findKnownHostKeys(parseKnownHosts(text, 'kh'), host, port), shown).is
 
 describe('a host is', () => {
   test.each([
@@ -41,7 +46,7 @@ test('a broken @revoked line is an error, because leaving it out would trust a s
 })
 
 test('a line that we write is read back', () => {
-  expect(verdict(knownHostsLine('M1', 2222, wire(key)), 'm1', 2222)).toBe('known')
+  expect(verdict(formatKnownHostsLine('M1', 2222, wire(key)), 'm1', 2222)).toBe('known')
 })
 
 const keygen = '/usr/bin/ssh-keygen'
@@ -60,6 +65,8 @@ test(
     expect(verdict(text, 'm2', 2222, wire(other))).toBe('known')
     expect(verdict(text, 'm2', 22, wire(other))).toBe('unknown')
     copyFileSync(`${key.file}.pub`, join(folder.path, 'print.pub'))
-    expect(execFileSync(keygen, ['-lf', join(folder.path, 'print.pub')]).toString()).toContain(fingerprint(wire(key)))
+    expect(execFileSync(keygen, ['-lf', join(folder.path, 'print.pub')]).toString()).toContain(
+      sshKeyFingerprint(wire(key)),
+    )
   },
 )

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Host } from '../../../../src/clients/ssh/host.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 
 /** `programs`: the text of a shell script by name. They are kept in `bin`. */
 export async function localShell(bin: string, programs: Readonly<Record<string, string>>): Promise<Host> {
@@ -11,7 +11,7 @@ export async function localShell(bin: string, programs: Readonly<Record<string, 
   for (const [name, text] of Object.entries(programs))
     writeFileSync(join(bin, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 })
   return {
-    ...(await fakeWorld().world.hosts.host('m1')),
+    ...(await fakeContext().ctx.hosts.host('m1')),
     async run(script, { args = [], stdin }) {
       const env = { PATH: `${bin}:${process.env.PATH}`, LC_ALL: 'C' }
       const options = { env, input: stdin ?? '', encoding: 'utf8', maxBuffer: 2 ** 28 } as const

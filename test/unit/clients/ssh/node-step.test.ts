@@ -4,11 +4,16 @@
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest'
-import { Fenced, ScriptFailed, StepBusy } from '../../../../src/clients/ssh/errors.ts'
-import type { Host, Hosts } from '../../../../src/clients/ssh/host.ts'
-import { followStep, lookAtStep, lookAtStepAndOthers, startStep } from '../../../../src/clients/ssh/node-step.ts'
-import { quote } from '../../../../src/clients/ssh/quote.ts'
-import { stepPaths } from '../../../../src/clients/ssh/step-name.ts'
+import { FencedError, ScriptFailedError, StepBusyError } from '../../../../src/clients/ssh/errors.ts'
+import type { Host, HostPool } from '../../../../src/clients/ssh/host.ts'
+import {
+  followNodeStep,
+  getNodeStepState,
+  lookAtStepAndOthers,
+  startNodeStep,
+} from '../../../../src/clients/ssh/node-step.ts'
+import { shellQuote } from '../../../../src/clients/ssh/quote.ts'
+import { getStepPaths } from '../../../../src/clients/ssh/step-name.ts'
 import { hangLimitMs } from '../../../utils/hang-limit.ts'
 import { unless } from '../../../utils/needs.ts'
 import { makeKey, temporaryFolder } from './keys.ts'
@@ -22,7 +27,7 @@ const otherRunningStep = async (...args: Parameters<typeof lookAtStepAndOthers>)
 describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
   let folder: Awaited<ReturnType<typeof temporaryFolder>>
   let sshd: RealSshd
-  let hosts: Hosts
+  let hosts: HostPool
   let m1: Host
   let systemd: Awaited<ReturnType<typeof simulatedSystemd>>
   let base = ''
@@ -53,25 +58,25 @@ describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
   const name = () => ({ run: `r${round}`, part: 'masters/m1/upgrade', base })
   const order = (script: string, token = 5) => ({ ...name(), script, token })
   const follow = async (said: string[] = []) =>
-    followStep(() => hosts.host('m1'), name(), { say: line => said.push(line), giveUpAfterMs: hangLimitMs })
+    followNodeStep(() => hosts.host('m1'), name(), { log: line => said.push(line), giveUpAfterMs: hangLimitMs })
   const runsOf = async () =>
-    (await readFile(systemd.runs, 'utf8')).split('\n').filter(unit => unit === `${stepPaths(name()).unit}.service`)
+    (await readFile(systemd.runs, 'utf8')).split('\n').filter(unit => unit === `${getStepPaths(name()).unit}.service`)
       .length
 
   test('is absent, then runs, then its exit and output are there', async () => {
-    expect(await lookAtStep(m1, name())).toEqual({ state: 'absent' })
+    expect(await getNodeStepState(m1, name())).toEqual({ state: 'absent' })
 
-    expect(await startStep(m1, order(`echo "to 2.2.1 'x'"; echo done; exit 3`))).toMatchObject({ start: 'begun' })
+    expect(await startNodeStep(m1, order(`echo "to 2.2.1 'x'"; echo done; exit 3`))).toMatchObject({ start: 'begun' })
     const said: string[] = []
     const end = await follow(said)
 
     expect(end).toMatchObject({ state: 'ended', exit: 3, tail: ["to 2.2.1 'x'", 'done'] })
     expect(said).toEqual(["to 2.2.1 'x'", 'done'])
-    expect(await lookAtStep(m1, name())).toMatchObject({ state: 'ended', exit: 3 })
+    expect(await getNodeStepState(m1, name())).toMatchObject({ state: 'ended', exit: 3 })
   })
 
   test('is begun once, however many start it at once', async () => {
-    const starts = await Promise.all(Array.from({ length: 4 }, () => startStep(m1, order('echo once'))))
+    const starts = await Promise.all(Array.from({ length: 4 }, () => startNodeStep(m1, order('echo once'))))
 
     expect(starts.map(({ start }) => start).sort()).toEqual(['begun', 'found', 'found', 'found'])
     expect((await follow()).tail).toEqual(['once'])
@@ -79,15 +84,15 @@ describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
   })
 
   test('is not begun again after it ended, not even when its unit is forgotten', async () => {
-    await startStep(m1, order('echo once'))
+    await startNodeStep(m1, order('echo once'))
     await follow()
-    await m1.run(`systemctl stop ${stepPaths(name()).unit}.service`, {
+    await m1.run(`systemctl stop ${getStepPaths(name()).unit}.service`, {
       purpose: 'a test',
       as: 'root',
       timeoutMs: hangLimitMs,
     })
 
-    expect(await startStep(m1, order('echo twice'))).toMatchObject({
+    expect(await startNodeStep(m1, order('echo twice'))).toMatchObject({
       start: 'found',
       step: { state: 'ended', exit: 0 },
     })
@@ -95,34 +100,34 @@ describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
   })
 
   test('may be started where somebody died right after claiming it', async () => {
-    await mkdir(stepPaths(name()).folder, { recursive: true })
+    await mkdir(getStepPaths(name()).folder, { recursive: true })
 
-    expect(await lookAtStep(m1, name())).toEqual({ state: 'claimed' })
-    expect(await startStep(m1, order('echo begun after all'))).toMatchObject({ start: 'begun' })
+    expect(await getNodeStepState(m1, name())).toEqual({ state: 'claimed' })
+    expect(await startNodeStep(m1, order('echo begun after all'))).toMatchObject({ start: 'begun' })
     expect((await follow()).tail).toEqual(['begun after all'])
   })
 
   test('is lost, and not begun again, when the node booted while it was at work', async () => {
-    const { folder: memory } = stepPaths(name())
+    const { folder: memory } = getStepPaths(name())
     await mkdir(memory, { recursive: true })
     await writeFile(join(memory, 'started'), 'another-boot none 5 1\n')
 
-    expect(await startStep(m1, order('echo no'))).toMatchObject({ start: 'found', step: { state: 'lost' } })
+    expect(await startNodeStep(m1, order('echo no'))).toMatchObject({ start: 'found', step: { state: 'lost' } })
     expect(await follow()).toMatchObject({ state: 'lost' })
   })
 
   test('is refused to a driver whose token is lower than one seen before', async () => {
-    await startStep(m1, order('true', 7))
+    await startNodeStep(m1, order('true', 7))
     await follow()
     const later = { ...order('echo late', 6), part: 'masters/m1/other' }
 
-    await expect(startStep(m1, later)).rejects.toBeInstanceOf(Fenced)
-    expect(await lookAtStep(m1, { ...name(), part: later.part })).toEqual({ state: 'absent' })
-    expect(await startStep(m1, { ...later, token: 8 })).toMatchObject({ start: 'begun' })
+    await expect(startNodeStep(m1, later)).rejects.toBeInstanceOf(FencedError)
+    expect(await getNodeStepState(m1, { ...name(), part: later.part })).toEqual({ state: 'absent' })
+    expect(await startNodeStep(m1, { ...later, token: 8 })).toMatchObject({ start: 'begun' })
   })
 
   test('is followed from where it was, and in many pieces', async () => {
-    await startStep(
+    await startNodeStep(
       m1,
       order(`i=0; while [ $i -lt 20000 ]; do echo "line $i"; i=$((i+1)); done; printf 'no newline, but ü'`),
     )
@@ -136,14 +141,14 @@ describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
 
   test('is told line by line while it is at work', async () => {
     const gate = join(folder.path, `gate-${round}`)
-    await startStep(m1, order(`echo before; while [ ! -e ${quote(gate)} ]; do sleep 0.05; done; echo after`))
+    await startNodeStep(m1, order(`echo before; while [ ! -e ${shellQuote(gate)} ]; do sleep 0.05; done; echo after`))
     const said: string[] = []
     const open = async (line: string) => {
       said.push(line)
       if (line === 'before') await writeFile(gate, '')
     }
-    const end = await followStep(() => hosts.host('m1'), name(), {
-      say: line => void open(line),
+    const end = await followNodeStep(() => hosts.host('m1'), name(), {
+      log: line => void open(line),
       giveUpAfterMs: hangLimitMs,
     })
 
@@ -154,21 +159,24 @@ describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
   describe('while the step of another run is at work', () => {
     const next = () => ({ ...name(), run: `next-${round}` })
     const gateOf = () => join(folder.path, `gate-${round}`)
-    const forWhile = (): string => `while [ -d ${quote(base)} ] && [ ! -e ${quote(gateOf())} ]; do sleep 0.05; done`
-    const unitFile = () => join(systemd.units, `${stepPaths(name()).unit}.service`)
-    const startNext = () => startStep(m1, { ...next(), script: 'true', token: 6 })
+    const forWhile = (): string =>
+      `while [ -d ${shellQuote(base)} ] && [ ! -e ${shellQuote(gateOf())} ]; do sleep 0.05; done`
+    const unitFile = () => join(systemd.units, `${getStepPaths(name()).unit}.service`)
+    const startNext = () => startNodeStep(m1, { ...next(), script: 'true', token: 6 })
 
     afterEach(() => writeFile(gateOf(), ''))
 
     /** Begins the first run's step and waits until it wrote so. */
     async function atWork(): Promise<void> {
-      await startStep(m1, order(forWhile()))
-      await expect.poll(() => lookAtStep(m1, name())).toMatchObject({ state: 'running', since: expect.any(Number) })
+      await startNodeStep(m1, order(forWhile()))
+      await expect
+        .poll(() => getNodeStepState(m1, name()))
+        .toMatchObject({ state: 'running', since: expect.any(Number) })
     }
 
     test('none is begun, and it is said which is at work since when', async () => {
       await atWork()
-      const { unit } = stepPaths(name())
+      const { unit } = getStepPaths(name())
       const said = {
         run: name().run,
         part: name().part,
@@ -181,7 +189,7 @@ describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
       expect(await otherRunningStep(m1, next())).toEqual(said)
       expect(await otherRunningStep(m1, name())).toBeUndefined()
       const refused = await startNext().catch((error: unknown) => error)
-      expect(refused).toBeInstanceOf(StepBusy)
+      expect(refused).toBeInstanceOf(StepBusyError)
       expect(refused).toMatchObject({
         atWork: said,
         message: expect.stringMatching(
@@ -189,7 +197,7 @@ describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
         ),
         next: [`wait until ${unit}.service has ended on m1`],
       })
-      expect(await lookAtStep(m1, next())).toEqual({ state: 'absent' })
+      expect(await getNodeStepState(m1, next())).toEqual({ state: 'absent' })
 
       await writeFile(gateOf(), '')
       expect(await follow()).toMatchObject({ state: 'ended', exit: 0 })
@@ -201,17 +209,17 @@ describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
       await atWork()
       await writeFile(unitFile(), 'deactivating stop-sigterm\n')
 
-      expect(await startStep(m1, order('true'))).toMatchObject({ start: 'found' })
-      await expect(startNext()).rejects.toBeInstanceOf(StepBusy)
+      expect(await startNodeStep(m1, order('true'))).toMatchObject({ start: 'found' })
+      await expect(startNext()).rejects.toBeInstanceOf(StepBusyError)
     })
 
     test('of many that start at once, each for a run of its own, one begins', async () => {
       const starts = await Promise.allSettled(
-        [1, 2, 3].map(each => startStep(m1, { ...name(), run: `r${round}-${each}`, script: forWhile(), token: 5 })),
+        [1, 2, 3].map(each => startNodeStep(m1, { ...name(), run: `r${round}-${each}`, script: forWhile(), token: 5 })),
       )
 
       const refusals = starts.flatMap(start => (start.status === 'rejected' ? [start.reason] : []))
-      expect(refusals).toEqual([expect.any(StepBusy), expect.any(StepBusy)])
+      expect(refusals).toEqual([expect.any(StepBusyError), expect.any(StepBusyError)])
     })
 
     test.each([
@@ -231,8 +239,8 @@ describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
       await writeFile(join(base, 'last'), '\n')
 
       await expect(startNext()).rejects.toThrow(/last names no step; remove it once no unit dcosctl-\* is at work/)
-      await expect(otherRunningStep(m1, next())).rejects.toBeInstanceOf(ScriptFailed)
-      expect(await lookAtStep(m1, next())).toEqual({ state: 'absent' })
+      await expect(otherRunningStep(m1, next())).rejects.toBeInstanceOf(ScriptFailedError)
+      expect(await getNodeStepState(m1, next())).toEqual({ state: 'absent' })
     })
   })
 })

@@ -8,9 +8,14 @@ import { createServer, type Server } from 'node:http'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
-import { HostKeyUnknown, NotSupported, PortClosed, SshConnectionLost } from '../../../../src/clients/ssh/errors.ts'
-import type { Host, Hosts } from '../../../../src/clients/ssh/host.ts'
-import { quote } from '../../../../src/clients/ssh/quote.ts'
+import {
+  HostKeyUnknownError,
+  PortClosedError,
+  SshConnectionLostError,
+  SshNotSupportedError,
+} from '../../../../src/clients/ssh/errors.ts'
+import type { Host, HostPool } from '../../../../src/clients/ssh/host.ts'
+import { shellQuote } from '../../../../src/clients/ssh/quote.ts'
 import { hangLimitMs } from '../../../utils/hang-limit.ts'
 import { unless } from '../../../utils/needs.ts'
 import { type KeyPair, makeKey, temporaryFolder } from './keys.ts'
@@ -23,7 +28,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
   let userKey: KeyPair
   let plain: RealSshd
   let closed: RealSshd
-  let hosts: Hosts
+  let hosts: HostPool
   let m1: Host
   let web: Server
   let webPort = 0
@@ -108,7 +113,11 @@ describe('on the real sshd', unless(whyNoSshd), () => {
     const file = join(folder.path, 'bytes')
     await writeFile(file, bytes)
 
-    const stdout = await m1.stream(`cat ${quote(file)}`, { purpose: 'a test', as: 'root', idleTimeoutMs: hangLimitMs })
+    const stdout = await m1.stream(`cat ${shellQuote(file)}`, {
+      purpose: 'a test',
+      as: 'root',
+      idleTimeoutMs: hangLimitMs,
+    })
     const hash = createHash('sha256')
     for await (const chunk of stdout) hash.update(chunk)
 
@@ -122,11 +131,11 @@ describe('on the real sshd', unless(whyNoSshd), () => {
       idleTimeoutMs: hangLimitMs,
     })
 
-    await expect(stdout.toArray()).rejects.toMatchObject({ name: 'ScriptFailed', exit: 4, stderr: 'no space\n' })
+    await expect(stdout.toArray()).rejects.toMatchObject({ name: 'ScriptFailedError', exit: 4, stderr: 'no space\n' })
   })
 
   test('a script that leaves a child behind ends when the script does', async () => {
-    const ran = await m1.run(`while [ -d ${quote(folder.path)} ]; do sleep 1; done & echo done`, {
+    const ran = await m1.run(`while [ -d ${shellQuote(folder.path)} ]; do sleep 1; done & echo done`, {
       purpose: 'a test',
       as: 'root',
       timeoutMs: hangLimitMs,
@@ -152,7 +161,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
     expect(await readFile(path)).toEqual(bytes)
     expect((await stat(path)).mode & 0o777).toBe(0o640)
     await expect(m1.put('/nowhere/at/all', bytes, { as: 'root', mode: 0o600 })).rejects.toMatchObject({
-      name: 'ScriptFailed',
+      name: 'ScriptFailedError',
     })
   })
 
@@ -170,7 +179,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
 
     await cut.close()
 
-    await expect(putting).rejects.toBeInstanceOf(SshConnectionLost)
+    await expect(putting).rejects.toBeInstanceOf(SshConnectionLostError)
     await vi.waitFor(async () => expect(await readdir(there)).toEqual(['file']), hangLimitMs)
     expect(await readFile(join(there, 'file'), 'utf8')).toBe('old')
     await own.remove()
@@ -198,7 +207,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
   })
 
   test('a port where nobody listens is told apart from a refusal', async () => {
-    await expect(m1.connect(1, { timeoutMs: hangLimitMs })).rejects.toBeInstanceOf(PortClosed)
+    await expect(m1.connect(1, { timeoutMs: hangLimitMs })).rejects.toBeInstanceOf(PortClosedError)
   })
 
   test('a node behind a jump host is reached through it', async () => {
@@ -231,7 +240,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
 
     const refusal = await strict.host('m1').catch(error => error)
 
-    expect(refusal).toBeInstanceOf(HostKeyUnknown)
+    expect(refusal).toBeInstanceOf(HostKeyUnknownError)
     const wire = Buffer.from(hostKey.public.split(' ')[1] ?? '', 'base64')
     const fingerprint = createHash('sha256').update(wire).digest('base64').replace(/=+$/, '')
     expect(refusal.message).toContain(`ssh-ed25519 SHA256:${fingerprint}`)
@@ -281,7 +290,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
 
     const a = await configured.host('a')
     expect((await a.run('echo here', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })).stdout).toBe('here\n')
-    await expect(configured.host('b')).rejects.toBeInstanceOf(NotSupported)
+    await expect(configured.host('b')).rejects.toBeInstanceOf(SshNotSupportedError)
     await expect(configured.host('b')).rejects.toThrow(/proxycommand/i)
     await configured.close()
     await own.remove()

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { chmodSync, chownSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { rootFolderFunctions, scriptAsUser } from '../../../../src/clients/ssh/other-user.ts'
+import { rootFolderShellFunctions, wrapScriptAsUser } from '../../../../src/clients/ssh/other-user.ts'
 import { unless } from '../../../utils/needs.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
@@ -19,13 +19,13 @@ function run(script: string, { owner = '', args = [] }: { owner?: string; args?:
 }
 
 /** What others than root can write to, of this folder and all above it. */
-const foreign = (folder: string) => run(`${rootFolderFunctions}foreign "$1"`, { args: [folder] }).stdout.trim()
+const foreign = (folder: string) => run(`${rootFolderShellFunctions}foreign "$1"`, { args: [folder] }).stdout.trim()
 
 describe('root among folders of others', unless(why), () => {
   const unit = 'x.service'
 
   test('a script runs as who runs the service, with its arguments and its exit', () => {
-    const { status, stdout } = run(scriptAsUser({ unit, root: scratch() }, 'id -u; id -G; echo "$1"; exit 7'), {
+    const { status, stdout } = run(wrapScriptAsUser({ unit, root: scratch() }, 'id -u; id -G; echo "$1"; exit 7'), {
       owner: 'nobody',
       args: ["it's"],
     })
@@ -35,18 +35,18 @@ describe('root among folders of others', unless(why), () => {
   test('a service of root is worked for by root, where nobody else can write', () => {
     const root = scratch()
     mkdirSync(join(root, 'log/version-2'), { recursive: true })
-    expect(run(scriptAsUser({ unit, root }, 'id -u')).stdout).toBe('0\n')
+    expect(run(wrapScriptAsUser({ unit, root }, 'id -u')).stdout).toBe('0\n')
 
     chownSync(join(root, 'log/version-2'), nobody, 0)
 
-    const { status, stdout, stderr } = run(scriptAsUser({ unit, root }, 'id -u'))
+    const { status, stdout, stderr } = run(wrapScriptAsUser({ unit, root }, 'id -u'))
     expect({ status, stdout }).toEqual({ status: 8, stdout: '' })
     expect(stderr).toContain(`users other than root can write to ${root}/log/version-2`)
   })
 
   test('a server that root has started in a folder of another user is read as that user', () => {
     const root = scratch()
-    const id = () => run(scriptAsUser({ unit, root, owner: 'root' }, 'id -u')).stdout
+    const id = () => run(wrapScriptAsUser({ unit, root, owner: 'root' }, 'id -u')).stdout
     expect(id()).toBe('0\n')
 
     for (const owner of [nobody, 54_321]) {
@@ -79,7 +79,7 @@ describe('root among folders of others', unless(why), () => {
   test('root makes no folder of its own in one of others', () => {
     const theirs = scratch()
     chownSync(theirs, nobody, 0)
-    const { status } = run(`${rootFolderFunctions}rootsFolder "$1"`, { args: [join(theirs, 'dcosctl')] })
+    const { status } = run(`${rootFolderShellFunctions}rootsFolder "$1"`, { args: [join(theirs, 'dcosctl')] })
     expect(status).toBe(8)
     expect(existsSync(join(theirs, 'dcosctl'))).toBe(false)
   })
@@ -90,7 +90,7 @@ describe('root among folders of others', unless(why), () => {
     chownSync(root, nobody, 0)
     chmodSync(dirname(secret), 0o755)
     symlinkSync(secret, join(root, 'link'))
-    const { status, stdout } = run(scriptAsUser({ unit, root }, 'cat "$1"'), {
+    const { status, stdout } = run(wrapScriptAsUser({ unit, root }, 'cat "$1"'), {
       owner: 'nobody',
       args: [join(root, 'link')],
     })

@@ -1,7 +1,7 @@
 // quote() against real shells: whatever goes in comes out of `printf %s`.
 import { execFileSync } from 'node:child_process'
 import { expect, test } from 'vitest'
-import { quote } from '../../../../src/clients/ssh/quote.ts'
+import { shellQuote } from '../../../../src/clients/ssh/quote.ts'
 import fc from '../../../utils/fast-check.ts'
 
 const word = fc.string({
@@ -14,7 +14,7 @@ const word = fc.string({
 test.each(['/bin/sh', '/bin/bash'])('any words come out of %s as they went in', shell => {
   fc.assert(
     fc.property(fc.array(word, { minLength: 1, maxLength: 20 }), words => {
-      const script = `printf '%s\\0' ${words.map(quote).join(' ')}`
+      const script = `printf '%s\\0' ${words.map(shellQuote).join(' ')}`
       expect(execFileSync(shell, ['-c', script]).toString('utf8')).toBe(words.map(one => `${one}\0`).join(''))
     }),
     { numRuns: 30 },
@@ -22,5 +22,5 @@ test.each(['/bin/sh', '/bin/bash'])('any words come out of %s as they went in', 
 })
 
 test('a NUL, which no shell word can hold, is refused', () => {
-  expect(() => quote('a\0b')).toThrow(RangeError)
+  expect(() => shellQuote('a\0b')).toThrow(RangeError)
 })

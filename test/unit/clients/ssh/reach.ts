@@ -3,19 +3,23 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Secret } from '../../../../src/base/secret.ts'
-import type { Keepalive } from '../../../../src/clients/ssh/heartbeat.ts'
-import type { Host, Hosts } from '../../../../src/clients/ssh/host.ts'
-import { openHosts } from '../../../../src/clients/ssh/hosts.ts'
+import type { KeepaliveOptions } from '../../../../src/clients/ssh/heartbeat.ts'
+import type { Host, HostPool } from '../../../../src/clients/ssh/host.ts'
+import { createHostPool } from '../../../../src/clients/ssh/hosts.ts'
 import { knownHostsName } from '../../../../src/clients/ssh/known-hosts.ts'
-import type { NodeToReach } from '../../../../src/clients/ssh/route.ts'
+import type { NodeSshAddress } from '../../../../src/clients/ssh/route.ts'
 import { hangLimitMs } from '../../../utils/hang-limit.ts'
 import type { KeyPair } from './keys.ts'
 
-const patientPulse: Keepalive = { connectTimeoutMs: hangLimitMs, keepaliveIntervalMs: hangLimitMs, keepaliveMisses: 2 }
+const patientPulse: KeepaliveOptions = {
+  connectTimeoutMs: hangLimitMs,
+  keepaliveIntervalMs: hangLimitMs,
+  keepaliveMisses: 2,
+}
 
 export interface Reach {
   readonly folder: string
-  readonly nodes: readonly (Partial<NodeToReach> & {
+  readonly nodes: readonly (Partial<NodeSshAddress> & {
     readonly name: string
     readonly port: number
     readonly key: KeyPair
@@ -23,21 +27,21 @@ export interface Reach {
   readonly user: string
   readonly identities: readonly string[]
   readonly agent?: string
-  readonly pulse?: Partial<Keepalive>
+  readonly pulse?: Partial<KeepaliveOptions>
   readonly sudoPassword?: Secret
   readonly config?: string
   readonly closeIdleAfterMs?: number
   readonly afterLogin?: (host: Host) => Promise<void>
 }
 
-export async function reach(how: Reach): Promise<Hosts> {
+export async function reach(how: Reach): Promise<HostPool> {
   const { folder, sudoPassword } = how
   const knownHosts = join(folder, 'known_hosts')
   const lines = how.nodes.map(({ port, key }) => `${knownHostsName('127.0.0.1', port)} ${key.public}\n`)
   await writeFile(knownHosts, lines.join(''))
   const config = join(folder, 'config')
   await writeFile(config, how.config ?? '')
-  return openHosts({
+  return createHostPool({
     nodes: how.nodes.map(({ key: _key, ...node }) => ({ host: '127.0.0.1', address: '127.0.0.1', ...node })),
     ssh: { user: how.user, identities: how.identities, knownHosts: [knownHosts], config, agent: how.agent },
     pulse: { ...patientPulse, ...how.pulse },

@@ -116,12 +116,12 @@ async function freePort(): Promise<number> {
 function listens(port: number): Promise<boolean> {
   return new Promise(resolve => {
     const socket = connect(port, '127.0.0.1')
-    const say = (answer: boolean) => {
+    const log = (answer: boolean) => {
       socket.destroy()
       resolve(answer)
     }
-    socket.setTimeout(10_000, () => say(false))
-    socket.on('data', () => say(true))
-    socket.on('error', () => setTimeout(() => say(false), 20))
+    socket.setTimeout(10_000, () => log(false))
+    socket.on('data', () => log(true))
+    socket.on('error', () => setTimeout(() => log(false), 20))
   })
 }

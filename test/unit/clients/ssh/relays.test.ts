@@ -11,8 +11,8 @@ import { join } from 'node:path'
 import type { Duplex } from 'node:stream'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
-import { ForwardingRefused, PortClosed } from '../../../../src/clients/ssh/errors.ts'
-import type { Hosts } from '../../../../src/clients/ssh/host.ts'
+import { ForwardingRefusedError, PortClosedError } from '../../../../src/clients/ssh/errors.ts'
+import type { HostPool } from '../../../../src/clients/ssh/host.ts'
 import { hangLimitMs } from '../../../utils/hang-limit.ts'
 import { unless } from '../../../utils/needs.ts'
 import { type KeyPair, makeKey, temporaryFolder } from './keys.ts'
@@ -29,7 +29,7 @@ describe('on an sshd that forwards nothing', unless(whyNoSshd), () => {
   let echo: Server
   let web: Server
   const servers: RealSshd[] = []
-  const opened: Hosts[] = []
+  const opened: HostPool[] = []
 
   beforeAll(async () => {
     folder = await temporaryFolder()
@@ -115,17 +115,17 @@ describe('on an sshd that forwards nothing', unless(whyNoSshd), () => {
 
   test('a port where nobody listens is told apart from one that nobody can ask', async () => {
     const { host } = await node('closed', [])
-    await expect(host.connect(1, { timeoutMs })).rejects.toBeInstanceOf(PortClosed)
+    await expect(host.connect(1, { timeoutMs })).rejects.toBeInstanceOf(PortClosedError)
 
     const { sshd, host: bare } = await node('without-bash', [])
     await symlink('/bin/false', join(sshd.bin, 'bash'))
-    await expect(bare.connect(portOf(echo), { timeoutMs })).rejects.toBeInstanceOf(ForwardingRefused)
+    await expect(bare.connect(portOf(echo), { timeoutMs })).rejects.toBeInstanceOf(ForwardingRefusedError)
   })
 
   test.each([
     ['the caller leaves', (line: Duplex) => line.destroy()],
-    ['the connection is cut', (_: Duplex, hosts: Hosts) => hosts.close()],
-    ['the server ends it', (_: Duplex, _hosts: Hosts, served: Duplex) => served.end()],
+    ['the connection is cut', (_: Duplex, hosts: HostPool) => hosts.close()],
+    ['the server ends it', (_: Duplex, _hosts: HostPool, served: Duplex) => served.end()],
   ])('nothing is left on the node when %s', async (how, end) => {
     const { host, hosts } = await node(`left-${how.replaceAll(' ', '-')}`, [])
     const served = Promise.withResolvers<Duplex>()

@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { routeTo } from '../../../../src/clients/ssh/route.ts'
-import { sshFiles } from '../../../../src/clients/ssh/ssh-files.ts'
+import { resolveSshRoute } from '../../../../src/clients/ssh/route.ts'
+import { createSshFileCache } from '../../../../src/clients/ssh/ssh-files.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
 function routeWith(text: string, jumps: { readonly all?: string; readonly own?: string } = {}) {
@@ -13,7 +13,7 @@ function routeWith(text: string, jumps: { readonly all?: string; readonly own?: 
   const config = join(scratch(), 'config')
   writeFileSync(config, `Host m1\n  HostName 192.0.2.1\n  User core\n  ${text}`)
   const ssh = { identities: [], knownHosts: [], config, agent: '/usual', jump: jumps.all }
-  return routeTo({ name: 'm1', host: 'm1', address: '192.0.2.1', jump: jumps.own }, ssh, sshFiles())
+  return resolveSshRoute({ name: 'm1', host: 'm1', address: '192.0.2.1', jump: jumps.own }, ssh, createSshFileCache())
 }
 
 test.each([

@@ -6,9 +6,9 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, type TestContext, test } from 'vitest'
-import { SshConnectionLost, TimeLimitPassed } from '../../../../src/clients/ssh/errors.ts'
-import { sendPieces } from '../../../../src/cluster/context/send-pieces.ts'
-import { once as onePiece } from '../../../../src/store/bytes.ts'
+import { NodeTimeoutError, SshConnectionLostError } from '../../../../src/clients/ssh/errors.ts'
+import { uploadInChunks } from '../../../../src/cluster/context/send-pieces.ts'
+import { bytesToStream as onePiece } from '../../../../src/store/bytes.ts'
 import { unless } from '../../../utils/needs.ts'
 import { type KeyPair, makeKey, temporaryFolder } from './keys.ts'
 import { reach } from './reach.ts'
@@ -60,7 +60,7 @@ describe.concurrent.each(['directly', 'through a jump host'])('%s', unless(whyNo
     rate.up = bytesPerSecond
     const files = names.map(name => ({ host: () => hosts.host(name), as: 'login', path: join(own, name) }) as const)
 
-    await sendPieces(files, onePiece(Buffer.alloc(totalBytes / 2)))
+    await uploadInChunks(files, onePiece(Buffer.alloc(totalBytes / 2)))
 
     expect((await stat(join(own, 'm2'))).size).toBe(totalBytes / 2)
     expect(await hosts.host('m1')).toBe(m1)
@@ -99,10 +99,10 @@ describe.concurrent.each(['directly', 'through a jump host'])('%s', unless(whyNo
 
   test('a silent service has passed its time limit, a stalled line has lost its connection', async context => {
     const { rate, m1 } = await open(context)
-    await expect(m1.http({ port, path: '/silent', timeoutMs: 500 })).rejects.toBeInstanceOf(TimeLimitPassed)
+    await expect(m1.http({ port, path: '/silent', timeoutMs: 500 })).rejects.toBeInstanceOf(NodeTimeoutError)
 
     rate.up = 0
-    await expect(m1.http({ port, path: '/large', timeoutMs: 500 })).rejects.toBeInstanceOf(SshConnectionLost)
+    await expect(m1.http({ port, path: '/large', timeoutMs: 500 })).rejects.toBeInstanceOf(SshConnectionLostError)
   })
 
   test('a request outlasts a stall that is longer than its time limit', async context => {

@@ -1,9 +1,9 @@
 // What ~/.ssh/config says about a host: what is honoured, and what is refused by name.
 import { expect, test } from 'vitest'
-import { parseJump, settingsFor } from '../../../../src/clients/ssh/ssh-config.ts'
+import { parseJumpHost, resolveSshHostSettings } from '../../../../src/clients/ssh/ssh-config.ts'
 
 const read = (text: string, host: string, included: Readonly<Record<string, string>> = {}) =>
-  settingsFor(text, host, 'me', {
+  resolveSshHostSettings(text, host, 'me', {
     include: path => (included[path] === undefined ? [] : [{ path, text: included[path] }]),
   })
 
@@ -86,8 +86,8 @@ test.each([
 })
 
 test('jump hosts are read in all of ssh’s notations', () => {
-  expect(parseJump('bastion')).toEqual({ host: 'bastion' })
-  expect(parseJump('me@bastion:2222')).toEqual({ host: 'bastion', user: 'me', port: 2222 })
-  expect(parseJump('ssh://me@[fe80::1]:2222')).toEqual({ host: 'fe80::1', user: 'me', port: 2222 })
-  expect(() => parseJump('me@bastion:99999')).toThrow('is not a port')
+  expect(parseJumpHost('bastion')).toEqual({ host: 'bastion' })
+  expect(parseJumpHost('me@bastion:2222')).toEqual({ host: 'bastion', user: 'me', port: 2222 })
+  expect(parseJumpHost('ssh://me@[fe80::1]:2222')).toEqual({ host: 'fe80::1', user: 'me', port: 2222 })
+  expect(() => parseJumpHost('me@bastion:99999')).toThrow('is not a port')
 })

@@ -2,11 +2,11 @@
 // @module-tag slow
 
 import { describe, expect, test } from 'vitest'
-import { escapeName, stepPaths, unescapeName } from '../../../../src/clients/ssh/step-name.ts'
-import { readRunningStep, readStepAnswer } from '../../../../src/clients/ssh/step-state.ts'
+import { escapeUnitName, getStepPaths, unescapeUnitName } from '../../../../src/clients/ssh/step-name.ts'
+import { parseRunningStep, parseStepScriptOutput } from '../../../../src/clients/ssh/step-state.ts'
 import fc from '../../../utils/fast-check.ts'
 
-const look = (...lines: string[]) => readStepAnswer([...lines, 'end=look', ''].join('\n')).step
+const look = (...lines: string[]) => parseStepScriptOutput([...lines, 'end=look', ''].join('\n')).step
 const none = ['boot=b1', 'LoadState=not-found', 'ActiveState=inactive', 'SubState=dead']
 const running = [
   'boot=b1',
@@ -67,28 +67,28 @@ test('without an invocation id, as on systemd 219, the boot and the unit decide'
 })
 
 test('an answer that is cut short is an error, not an absent step', () => {
-  expect(() => readStepAnswer('boot=b1\nActiveState=inactive\n')).toThrow('cut short')
-  expect(() => readStepAnswer('boot=b1\nexit=\nend=look\n')).toThrow('no number')
+  expect(() => parseStepScriptOutput('boot=b1\nActiveState=inactive\n')).toThrow('cut short')
+  expect(() => parseStepScriptOutput('boot=b1\nexit=\nend=look\n')).toThrow('no number')
 })
 
 describe('another step at work is', () => {
   test.each([1_700_000_000, undefined])('named by its run and part, since %s', since => {
     const [run, part] = ['2026-11-20T020000Z-7f3a', 'nodes/a1/upgrade']
-    const { unit, folder, base } = stepPaths({ run, part })
+    const { unit, folder, base } = getStepPaths({ run, part })
     const printed = `busy=${unit} ${folder.slice(base.length + 1)} ${since ?? ''}\n`
 
-    expect(readRunningStep(printed)).toEqual({ run, part, unit, since })
-    expect(readStepAnswer(printed).busy).toEqual({ run, part, unit, since })
+    expect(parseRunningStep(printed)).toEqual({ run, part, unit, since })
+    expect(parseStepScriptOutput(printed).busy).toEqual({ run, part, unit, since })
   })
 
   test('none where nothing is said', () => {
-    expect(readRunningStep('')).toBeUndefined()
+    expect(parseRunningStep('')).toBeUndefined()
   })
 
   test.each(['busy=\n', 'busy=dcosctl-r-p r/p', 'busy=dcosctl-r-p r 5\n', 'busy=dcosctl-r-p r/p five\n'])(
     'an error, not none, for %j',
     printed => {
-      expect(() => readRunningStep(printed)).toThrow('names none')
+      expect(() => parseRunningStep(printed)).toThrow('names none')
     },
   )
 })
@@ -96,15 +96,15 @@ describe('another step at work is', () => {
 test('any part id comes back from its escaped name, which is safe for a folder and a unit', () => {
   fc.assert(
     fc.property(fc.string({ unit: 'binary', minLength: 1 }), name => {
-      expect(escapeName(name)).toMatch(/^[A-Za-z0-9_-][A-Za-z0-9._-]*$/)
-      expect(unescapeName(escapeName(name))).toBe(name)
+      expect(escapeUnitName(name)).toMatch(/^[A-Za-z0-9_-][A-Za-z0-9._-]*$/)
+      expect(unescapeUnitName(escapeUnitName(name))).toBe(name)
     }),
   )
 })
 
 test('different parts never share a folder or a unit', () => {
-  const one = stepPaths({ run: 'r', part: 'a/b' })
-  const two = stepPaths({ run: 'r', part: 'a_2fb' })
+  const one = getStepPaths({ run: 'r', part: 'a/b' })
+  const two = getStepPaths({ run: 'r', part: 'a_2fb' })
 
   expect(one).toEqual({
     base: '/var/lib/dcosctl',
@@ -113,5 +113,5 @@ test('different parts never share a folder or a unit', () => {
     unit: 'dcosctl-r-a_2fb',
   })
   expect(two.folder).not.toBe(one.folder)
-  expect(() => stepPaths({ run: 'r', part: 'x'.repeat(300) })).toThrow('too long')
+  expect(() => getStepPaths({ run: 'r', part: 'x'.repeat(300) })).toThrow('too long')
 })

@@ -2,27 +2,27 @@
 // @module-tag slow
 import { Readable } from 'node:stream'
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
-import { takeBackup } from '../../../../src/backup/create/take-backup.ts'
-import { planOfWay } from '../../../../src/backup/create/ways.ts'
-import { openSnapshot } from '../../../../src/backup/diff/opened-snapshot.ts'
-import { liveSource } from '../../../../src/backup/diff/sources.ts'
-import { decodeObject } from '../../../../src/backup/objects/sources.ts'
+import { takeBackupHandler } from '../../../../src/backup/create/take-backup.ts'
+import { planBackupByMethod } from '../../../../src/backup/create/ways.ts'
+import { openDiffSnapshot } from '../../../../src/backup/diff/opened-snapshot.ts'
+import { openLiveDiffSource } from '../../../../src/backup/diff/sources.ts'
+import { decodeBackupObject } from '../../../../src/backup/objects/sources.ts'
 import * as zookeeperPipe from '../../../../src/cluster/discovery/zookeeper-pipe.ts'
-import { sessionOptions } from '../../../../src/cluster/discovery/zookeeper-session.ts'
-import { initialState } from '../../../../src/engine/state.ts'
+import { buildZookeeperSessionOptions } from '../../../../src/cluster/discovery/zookeeper-session.ts'
+import { createInitialRunState } from '../../../../src/engine/state.ts'
 import { decodeZookeeperArchive } from '../../../../src/formats/zookeeper/decode-archive.ts'
-import { findDoubtInEdges } from '../../../../src/formats/zookeeper/file-edges.ts'
-import { loadTree } from '../../../../src/formats/zookeeper/loaded-tree.ts'
-import { openFiles } from '../../../../src/formats/zookeeper/open-files.ts'
-import { runHealthChecks, selectChecks } from '../../../../src/health/check.ts'
+import { findSignsOfDivergence } from '../../../../src/formats/zookeeper/file-edges.ts'
+import { loadTreeLikeServer } from '../../../../src/formats/zookeeper/loaded-tree.ts'
+import { openFolderOrArchive } from '../../../../src/formats/zookeeper/open-files.ts'
+import { runHealthChecks, selectHealthChecks } from '../../../../src/health/check.ts'
 import { planRestore } from '../../../../src/operations/restore/plan-restore.ts'
 import { readCurrentTrees } from '../../../../src/operations/restore/zookeeper/current-tree.ts'
-import { differencesTo } from '../../../../src/operations/restore/zookeeper/differences.ts'
-import { previewZookeeper } from '../../../../src/operations/restore/zookeeper/preview.ts'
-import { planText } from '../../../../src/plan/text.ts'
-import { nextWhenPaused } from '../../../../src/runs/outcome.ts'
-import { once } from '../../../../src/store/bytes.ts'
-import { type FakeWorld, fakeWorld } from '../../../utils/fake-world.ts'
+import { countTreeRestoreChanges } from '../../../../src/operations/restore/zookeeper/differences.ts'
+import { previewZookeeperRestore } from '../../../../src/operations/restore/zookeeper/preview.ts'
+import { formatPlan } from '../../../../src/plan/text.ts'
+import { buildPausedRunHints } from '../../../../src/runs/outcome.ts'
+import { bytesToStream } from '../../../../src/store/bytes.ts'
+import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { fakeEnsemble } from '../../cluster/ensemble/fake-ensemble.ts'
 import { verdictOf } from '../../cluster/gates/verdict.ts'
@@ -37,49 +37,52 @@ const healthy = () => unpackedFixture('3.4.14-small')
 const withLostLog = () => unpackedFixture('damaged-log-missing')
 const rebuildCommand = (node: string) => expect.stringContaining(`dcosctl restore --only zookeeper --node ${node}`)
 
-function withCounts(...counts: readonly number[]): FakeWorld {
-  const fake = fakeWorld({ masters: counts.length })
+function withCounts(...counts: readonly number[]): FakeContext {
+  const fake = fakeContext({ masters: counts.length })
   for (const [at, znodes] of counts.entries()) fake.node(`m${at + 1}`).znodes = znodes
   return fake
 }
 
 /** No two of them are ever at the same zxid. */
-function alwaysWriting(): FakeWorld {
+function alwaysWriting(): FakeContext {
   const fake = withCounts(28, 8, 30)
   for (const [at, name] of fake.masters.entries()) fake.node(name).zxid += BigInt(at)
   return fake
 }
 
-const check = async ({ world }: FakeWorld, id = 'zookeeper-same-data') =>
-  (await runHealthChecks(world, selectChecks(id, false)))[0]
+const check = async ({ ctx }: FakeContext, id = 'zookeeper-same-data') =>
+  (await runHealthChecks(ctx, selectHealthChecks(id, false)))[0]
 
 describe('the files of a member', () => {
   test.each(['damaged-log-missing', 'damaged-log-flip-eor-older'])(
     '%s make the tree that ZooKeeper makes',
     async name => {
-      const loaded = await loadTree(await openFiles(fixture(name)), recordings['3.4.14'])
+      const loaded = await loadTreeLikeServer(await openFolderOrArchive(fixture(name)), recordings['3.4.14'])
 
       expect('state' in loaded && (await znodeLines(loaded))).toEqual(truth(`${name}.zookeeper-yields.jsonl.gz`).znodes)
     },
   )
 
   test('make no tree before the end of their snapshot, or after their logs', async () => {
-    const files = await openFiles(healthy())
+    const files = await openFolderOrArchive(healthy())
 
-    expect(await loadTree(files, 0x200000100n)).toMatchObject({ isRace: true })
-    expect(await loadTree(files, 0x200000290n)).toMatchObject({ isRace: true })
+    expect(await loadTreeLikeServer(files, 0x200000100n)).toMatchObject({ isRace: true })
+    expect(await loadTreeLikeServer(files, 0x200000290n)).toMatchObject({ isRace: true })
   })
 
   test('show at their edges what is wrong', () => {
-    expect(findDoubtInEdges(edgesOf(filesOf38()))).toBeUndefined()
-    expect(findDoubtInEdges(edgesOf(filesOf38('snapshot.7db', 'snapshot.68e')))).toBeUndefined()
-    expect(findDoubtInEdges(edgesOf(filesOf38('snapshot.7db', 'snapshot.68e', 'log.68f')))).toContain('0x68e and 0x7dc')
-    expect(findDoubtInEdges(edgesOf(filesWithOtherData()))).toContain('tree digest')
+    expect(findSignsOfDivergence(edgesOf(filesOf38()))).toBeUndefined()
+    expect(findSignsOfDivergence(edgesOf(filesOf38('snapshot.7db', 'snapshot.68e')))).toBeUndefined()
+    expect(findSignsOfDivergence(edgesOf(filesOf38('snapshot.7db', 'snapshot.68e', 'log.68f')))).toContain(
+      '0x68e and 0x7dc',
+    )
+    expect(findSignsOfDivergence(edgesOf(filesWithOtherData()))).toContain('tree digest')
   })
 
   test('prove their digest while they stream by, from the first transaction on', async () => {
     const young = filesOf38(...['f2', '1d9', '2be', '3ca', '516', '68e', '7db'].map(zxid => `snapshot.${zxid}`))
-    const digestOf = async (root: string) => (await decodeZookeeperArchive(once(copyOf(root)), { fuzzEnd: 0n })).digest
+    const digestOf = async (root: string) =>
+      (await decodeZookeeperArchive(bytesToStream(copyOf(root)), { fuzzEnd: 0n })).digest
 
     const verdicts = await Promise.all([young, filesOf38(), filesWithOtherData(), healthy()].map(digestOf))
 
@@ -118,7 +121,7 @@ describe('check', () => {
   test('compares every znode only on request', async () => {
     const { fake } = clusterWithFiles('3.4.14', healthy(), withLostLog(), healthy())
 
-    expect(selectChecks(undefined, true).map(({ id }) => id)).not.toContain('zookeeper-same-trees')
+    expect(selectHealthChecks(undefined, true).map(({ id }) => id)).not.toContain('zookeeper-same-trees')
     expect(await check(fake)).toMatchObject({ healthy: true })
     expect(await check(fake, 'zookeeper-same-trees')).toMatchObject({
       saw: expect.stringMatching(/^m2 differs from m1 and m3: .*69 missing znodes/),
@@ -128,7 +131,7 @@ describe('check', () => {
 })
 
 describe.each(['others-are-well', 'others-can-fill'] as const)('the gate %s', ask => {
-  const without = (fake: FakeWorld, node: string) =>
+  const without = (fake: FakeContext, node: string) =>
     verdictOf(fake, { ask, node, others: fake.masters.filter(name => name !== node) }, true)
 
   test('keeps a healthy master up while the others disagree, and lets the odd one go', async () => {
@@ -140,13 +143,13 @@ describe.each(['others-are-well', 'others-can-fill'] as const)('the gate %s', as
 
   test('does not advise to resume a run after it was abandoned', async () => {
     const fake = withCounts(28, 8, 28)
-    const plan = await planOfWay(fake.world, { store: '/backups', encryption: 'none' }, {}, 'ana')
+    const plan = await planBackupByMethod(fake.ctx, { store: '/backups', encryption: 'none' }, {}, 'ana')
     const by = { user: 'ana', host: 'desk', pid: 1, token: 1 }
     const { remedy = '' } = await without(fake, 'm3')
 
-    const next = nextWhenPaused(
+    const next = buildPausedRunHints(
       { part: 'masters/m3/others', why: 'gate', reason: '', remedy },
-      initialState({ event: 'run-started', run: 'r1', plan, by }),
+      createInitialRunState({ event: 'run-started', run: 'r1', plan, by }),
     )
 
     expect(next[0]).toMatch(/^abandon this run/)
@@ -163,8 +166,8 @@ describe.each(['others-are-well', 'others-can-fill'] as const)('the gate %s', as
 })
 
 describe('a rebuild', () => {
-  const rebuild = ({ world }: Pick<FakeWorld, 'world'>, node: string) =>
-    planRestore(world, undefined, { only: 'zookeeper', how: 'merge', node })
+  const rebuild = ({ ctx }: Pick<FakeContext, 'ctx'>, node: string) =>
+    planRestore(ctx, undefined, { only: 'zookeeper', how: 'merge', node })
 
   test('of a healthy member is refused, and that of the odd one says what is lost', async () => {
     await expect(rebuild(withCounts(28, 8, 28), 'm3')).rejects.toMatchObject({ next: [rebuildCommand('m2')] })
@@ -184,7 +187,7 @@ describe('a rebuild', () => {
   })
 
   test('is planned in an ensemble, if the other voters are a quorum', async () => {
-    const text = planText(await rebuild(fakeEnsemble(), 'zk2'))
+    const text = formatPlan(await rebuild(fakeEnsemble(), 'zk2'))
 
     expect(text).toContain('Rebuild ZooKeeper on zk2 in solr from zk1 and zk3')
     expect(text).not.toMatch(/master|Mesos|DC\/OS/)
@@ -205,16 +208,16 @@ describe('a backup', () => {
   })
 
   /** As a saved plan has it, which knows of no odd member. */
-  async function take({ world, masters }: FakeWorld) {
-    const store = await world.store()
+  async function take({ ctx, masters }: FakeContext) {
+    const store = await ctx.store()
     const orElse = masters.filter(name => name !== 'm2').toReversed()
     const objects = [{ name: 'zookeeper/files.tar', what: 'zookeeper-files', from: 'm2', orElse }] as const
-    await takeBackup.perform(
+    await takeBackupHandler.perform(
       { do: 'take-backup', way: 'files', store: store.where, encryption: 'none', objects, absent: [] },
-      world,
+      ctx,
       { ...contextOf(), run: '2026-11-20T020000Z-7f3a' },
     )
-    const [object] = (await listBackups(store, world.file.cluster)).whole[0]?.objects ?? []
+    const [object] = (await listBackups(store, ctx.file.cluster)).whole[0]?.objects ?? []
     if (!object) throw new Error('there is no backup')
     return object
   }
@@ -257,10 +260,10 @@ describe('a backup', () => {
 
   test('is compared with another member if the first has a gap', async () => {
     const { fake, copied } = clusterWithFiles('3.4.14', healthy(), withLostLog(), withLostLog())
-    const live = await liveSource(fake.world, new AbortController().signal)
+    const live = await openLiveDiffSource(fake.ctx, new AbortController().signal)
     const objects = live.objects.filter(({ kind }) => kind === 'zookeeper-files')
 
-    const { zookeeper } = await openSnapshot({ ...live, objects }, scratch(), () => {})
+    const { zookeeper } = await openDiffSnapshot({ ...live, objects }, scratch(), () => {})
 
     expect([copied.at(0) === 'm1', copied.at(-1), zookeeper?.zxid]).toEqual([false, 'm1', recordings['3.4.14']])
   })
@@ -268,21 +271,21 @@ describe('a backup', () => {
   test('is restored by path by what the majority has, although the counts agree', async () => {
     const { fake } = clusterWithFiles('3.4.14', withLostLog(), healthy(), healthy())
     await take(fake)
-    const world = { ...fake.world, hosts: { ...fake.world.hosts } }
-    const pipe = vi.spyOn(zookeeperPipe, 'withPipe').mockRejectedValue(new Error('far enough'))
+    const ctx = { ...fake.ctx, hosts: { ...fake.ctx.hosts } }
+    const pipe = vi.spyOn(zookeeperPipe, 'withBatchClient').mockRejectedValue(new Error('far enough'))
     onTestFinished(() => pipe.mockRestore())
 
-    await expect(planRestore(world, 'latest', { only: 'path:/', how: 'merge' })).rejects.toThrow('far enough')
+    await expect(planRestore(ctx, 'latest', { only: 'path:/', how: 'merge' })).rejects.toThrow('far enough')
 
-    expect((await sessionOptions(world)).dial.map(({ name }) => name)).toEqual(['m2', 'm3', 'm1'])
+    expect((await buildZookeeperSessionOptions(ctx)).dial.map(({ name }) => name)).toEqual(['m2', 'm3', 'm1'])
   })
 
   test('without a majority takes its lock on the member with most znodes', async () => {
-    const { world } = withCounts(8, 28, 9)
+    const { ctx } = withCounts(8, 28, 9)
 
-    await planOfWay(world, { store: '/backups', encryption: 'none' }, {}, 'ana')
+    await planBackupByMethod(ctx, { store: '/backups', encryption: 'none' }, {}, 'ana')
 
-    expect((await sessionOptions(world)).dial[0]?.name).toBe('m2')
+    expect((await buildZookeeperSessionOptions(ctx)).dial[0]?.name).toBe('m2')
   })
 
   test('is not made of a copy with a wrong digest, and a verification finds an older one that was', async () => {
@@ -291,8 +294,8 @@ describe('a backup', () => {
     const object = await take(fake)
 
     expect(object.content).toMatchObject({ from: 'm3', oddMembers: ['m2'] })
-    await expect(decodeObject(object, Readable.from([copyOf(filesOf38())]))).resolves.toBeUndefined()
-    await expect(decodeObject(object, Readable.from([copyOf(filesWithOtherData())]))).rejects.toThrow('digest')
+    await expect(decodeBackupObject(object, Readable.from([copyOf(filesOf38())]))).resolves.toBeUndefined()
+    await expect(decodeBackupObject(object, Readable.from([copyOf(filesWithOtherData())]))).rejects.toThrow('digest')
   })
 
   test('fails if every copy has a wrong digest', async () => {
@@ -302,26 +305,29 @@ describe('a backup', () => {
   })
 
   test.each(['files', 'stopped'])('by way of %s plans around the odd member, and stops nothing', async way => {
-    const { world } = withCounts(28, 8, 28)
+    const { ctx } = withCounts(28, 8, 28)
 
-    const text = planText(await planOfWay(world, { store: '/backups', encryption: 'none' }, { way }, 'ana'))
+    const text = formatPlan(await planBackupByMethod(ctx, { store: '/backups', encryption: 'none' }, { way }, 'ana'))
 
     expect(text).toContain('zookeeper/files.tar from m3, or m1, or m2')
     expect(text).toContain('Nothing is stopped')
-    expect((await sessionOptions(world)).dial.map(({ name }) => name)).toEqual(['m1', 'm3', 'm2'])
+    expect((await buildZookeeperSessionOptions(ctx)).dial.map(({ name }) => name)).toEqual(['m1', 'm3', 'm2'])
   })
 })
 
 test('the preview of a backup of the odd member shows what the others would lose', async () => {
   const { fake } = clusterWithFiles('3.4.14', healthy(), withLostLog(), healthy())
-  const backup = await loadTree(await openFiles(withLostLog()), recordings['3.4.14'])
+  const backup = await loadTreeLikeServer(await openFolderOrArchive(withLostLog()), recordings['3.4.14'])
   if (!('state' in backup)) throw new Error(backup.why)
 
-  const { trees, ...ofMembers } = await readCurrentTrees(fake.world)
+  const { trees, ...ofMembers } = await readCurrentTrees(fake.ctx)
   const changes = await Promise.all(
-    trees.map(async ({ members, state }) => ({ members, differences: await differencesTo(backup.state, state) })),
+    trees.map(async ({ members, state }) => ({
+      members,
+      differences: await countTreeRestoreChanges(backup.state, state),
+    })),
   )
-  const text = previewZookeeper({
+  const text = previewZookeeperRestore({
     ...ofMembers,
     changes,
     at: { zxid: 1n, time: undefined, fuzzEnd: undefined },

@@ -4,10 +4,10 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { adler32 } from '../../../../src/formats/zookeeper/adler32.ts'
-import { fileEdgesScript } from '../../../../src/formats/zookeeper/file-edges.ts'
+import { readFileEdgesScript } from '../../../../src/formats/zookeeper/file-edges.ts'
 import { zookeeperCopyScript } from '../../../../src/formats/zookeeper/hot-copy.ts'
-import { directoryStore } from '../../../../src/store/directory.ts'
-import { type FakeWorld, fakeWorld } from '../../../utils/fake-world.ts'
+import { createDirectoryStore } from '../../../../src/store/directory.ts'
+import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { unpackedFixture } from '../../formats/zookeeper/run-hot-copy.ts'
 
@@ -17,7 +17,7 @@ export const copyOf = (root: string): Buffer =>
   execFileSync('sh', ['-c', zookeeperCopyScript, 'hot-copy', root], { maxBuffer: 1 << 26 })
 
 export const edgesOf = (root: string): string =>
-  execFileSync('sh', ['-c', fileEdgesScript, 'edges', root], { encoding: 'utf8' })
+  execFileSync('sh', ['-c', readFileEdgesScript, 'edges', root], { encoding: 'utf8' })
 
 /** The files of a healthy 3.8.0, in the folders of DC/OS. */
 export function filesOf38(...without: readonly string[]): string {
@@ -45,8 +45,8 @@ export function filesWithOtherData(): string {
 export function clusterWithFiles(
   version: keyof typeof recordings,
   ...roots: readonly string[]
-): { readonly fake: FakeWorld; readonly copied: string[] } {
-  const fake = fakeWorld({ masters: roots.length, store: directoryStore(scratch()) })
+): { readonly fake: FakeContext; readonly copied: string[] } {
+  const fake = fakeContext({ masters: roots.length, store: createDirectoryStore(scratch()) })
   const copied: string[] = []
   for (const [at, root] of roots.entries()) {
     const node = Object.assign(fake.node(`m${at + 1}`), { zxid: recordings[version], zookeeperVersion: version })
@@ -59,7 +59,7 @@ export function clusterWithFiles(
     })
     const { run } = node.host
     node.host.run = async (script, options) =>
-      script.includes(fileEdgesScript) ? { exit: 0, stdout: edgesOf(root), stderr: '' } : run(script, options)
+      script.includes(readFileEdgesScript) ? { exit: 0, stdout: edgesOf(root), stderr: '' } : run(script, options)
   }
   return { fake, copied }
 }

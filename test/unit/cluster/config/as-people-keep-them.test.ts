@@ -6,11 +6,11 @@ import { text } from 'node:stream/consumers'
 import { bech32 } from '@scure/base'
 import { generateHybridIdentity, generateIdentity, identityToRecipient } from 'age-encryption'
 import { expect, test } from 'vitest'
-import { whyNoRecipient } from '../../../../src/cluster/config/age-recipient.ts'
-import { decrypterFor } from '../../../../src/cluster/config/identity-file.ts'
+import { findRecipientProblem } from '../../../../src/cluster/config/age-recipient.ts'
+import { loadDecrypter } from '../../../../src/cluster/config/identity-file.ts'
 import { parseClusterFile } from '../../../../src/cluster/config/load.ts'
 import { readSecret } from '../../../../src/cluster/config/secret-source.ts'
-import { ageFor } from '../../../../src/store/age.ts'
+import { createAgeEncrypter } from '../../../../src/store/age.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
 const [older, newer] = [await generateIdentity(), await generateIdentity()]
@@ -34,9 +34,9 @@ test.each([
   ['after a damaged key', `${older.slice(0, -1)}\n${newer}`, 'utf8'],
   ['written by PowerShell', `\ufeff${newer}\r\n`, 'utf16le'],
 ] as const)('an identity %s opens a backup', async (_how, content, encoding) => {
-  const decrypt = await decrypterFor(fileWith(content, encoding))
+  const decrypt = await loadDecrypter(fileWith(content, encoding))
 
-  expect(await text(decrypt(ageFor([recipient])(Readable.from([Buffer.from('data')]))))).toBe('data')
+  expect(await text(decrypt(createAgeEncrypter([recipient])(Readable.from([Buffer.from('data')]))))).toBe('data')
 })
 
 test.each([
@@ -44,7 +44,7 @@ test.each([
   ['is encrypted itself', 'age-encryption.org/v1\n-> scrypt'],
   ['needs a plugin', 'AGE-PLUGIN-YUBIKEY-1QQQ'],
 ])('an identity that %s is named as such, and not shown', async (why, content) => {
-  const { message } = await decrypterFor(fileWith(content)).catch(error => error)
+  const { message } = await loadDecrypter(fileWith(content)).catch(error => error)
 
   expect(message).toContain(why)
   expect(message).not.toContain(content)
@@ -61,8 +61,8 @@ test('a recipient with any character wrong or missing is named with the cluster 
 })
 
 test('post-quantum recipients are valid, those of plugins are not', async () => {
-  expect(whyNoRecipient(await identityToRecipient(await generateHybridIdentity()))).toBeUndefined()
-  expect(whyNoRecipient(bech32.encodeFromBytes('age1yubikey', new Uint8Array(33)))).toContain('plugin')
+  expect(findRecipientProblem(await identityToRecipient(await generateHybridIdentity()))).toBeUndefined()
+  expect(findRecipientProblem(bech32.encodeFromBytes('age1yubikey', new Uint8Array(33)))).toContain('plugin')
 })
 
 test.each(['utf8', 'utf16le'] as const)('the byte-order mark of %s is no part of a password', async encoding => {

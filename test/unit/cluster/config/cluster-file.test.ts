@@ -3,11 +3,11 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { parseDuration, sayDuration } from '../../../../src/cluster/config/duration.ts'
+import { formatDuration, parseDuration } from '../../../../src/cluster/config/duration.ts'
 import {
-  clusterFilePlaces,
+  type ConfigProblem,
+  listConfigLocations,
   loadClusterFile,
-  type Mistake,
   parseClusterFile,
 } from '../../../../src/cluster/config/load.ts'
 import { readSecret } from '../../../../src/cluster/config/secret-source.ts'
@@ -20,7 +20,7 @@ masters:
 ssh: { user: core }
 `
 
-function findingsOf(text: string): readonly Mistake[] {
+function findingsOf(text: string): readonly ConfigProblem[] {
   const parsed = parseClusterFile(text)
   return 'findings' in parsed ? parsed.findings : []
 }
@@ -142,7 +142,7 @@ describe('the file', () => {
 
   test('is the named one, else in this folder, else at home', () => {
     const places = (flag: string | undefined, environment: NodeJS.ProcessEnv) =>
-      clusterFilePlaces(flag, environment, '/home/ann').map(({ path }) => path)
+      listConfigLocations(flag, environment, '/home/ann').map(({ path }) => path)
     expect(places('a.yaml', { DCOSCTL_CONFIG: '/b.yaml' })).toEqual(['/home/ann/a.yaml'])
     expect(places(undefined, { DCOSCTL_CONFIG: '/b.yaml' })).toEqual(['/b.yaml'])
     expect(places(undefined, { HOME: '/home/anna' })).toEqual([
@@ -204,4 +204,4 @@ test.each([
   [0.25, '0.3 s'],
   [90, '1 min 30 s'],
   [3600, '1 h'],
-])('%d s are said as %s', (seconds, said) => expect(sayDuration(seconds)).toBe(said))
+])('%d s are said as %s', (seconds, said) => expect(formatDuration(seconds)).toBe(said))

@@ -5,8 +5,8 @@ import { writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { expect, test } from 'vitest'
 import { stringify } from 'yaml'
-import { backupOf } from '../../../../src/operations/frameworks/plan-cleanup.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import { planSafetyBackup } from '../../../../src/operations/frameworks/plan-cleanup.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { factsOf } from '../../runbooks/facts.ts'
 
@@ -28,9 +28,9 @@ test.for(['backup', 'backup --plan', 'backup schedule --cron @daily --plan', 'up
 })
 
 test('so do the commands for frameworks', async () => {
-  const { world } = fakeWorld({ file: { encryption } })
+  const { ctx } = fakeContext({ file: { encryption } })
 
-  await expect(backupOf(world, factsOf({ masters: 3, agents: 0 }))).rejects.toMatchObject({ code: 'USAGE' })
+  await expect(planSafetyBackup(ctx, factsOf({ masters: 3, agents: 0 }))).rejects.toMatchObject({ code: 'USAGE' })
 })
 
 test('others warn', () => {

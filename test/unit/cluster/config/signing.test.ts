@@ -2,8 +2,8 @@
 import { chmodSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
-import { openSigning } from '../../../../src/cluster/config/signing.ts'
-import { publicKeyText } from '../../../../src/formats/ssh-key.ts'
+import { openSigningKeys } from '../../../../src/cluster/config/signing.ts'
+import { formatSshPublicKey } from '../../../../src/formats/ssh-key.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { ownKey, strangersKey } from '../../../utils/signing.ts'
 
@@ -12,9 +12,11 @@ const pathIn = (folder: string) => join(folder, 'state', 'dcosctl', 'signing-key
 test('of first backups that begin at the same moment all sign with one key, which only its owner can read', async () => {
   const path = pathIn(scratch())
 
-  const made = await Promise.all(Array.from({ length: 8 }, () => openSigning(path, 'root@control', []).ownOrNewKey()))
+  const made = await Promise.all(
+    Array.from({ length: 8 }, () => openSigningKeys(path, 'root@control', []).ownOrNewKey()),
+  )
 
-  const keys = made.map(own => (own.is === 'usable' ? publicKeyText(own.key.publicKey) : own.why))
+  const keys = made.map(own => (own.is === 'usable' ? formatSshPublicKey(own.key.publicKey) : own.why))
   expect(new Set(keys).size).toBe(1)
   expect(statSync(path).mode & 0o777).toBe(0o600)
   expect(readdirSync(dirname(path))).toEqual(['signing-key'])
@@ -25,11 +27,11 @@ test.each([
   ['open to others', (path: string) => chmodSync(path, 0o644), 'chmod 600'],
 ])('a key that is %s is reported, and stays as it is', async (_, spoil, why) => {
   const path = pathIn(scratch())
-  await openSigning(path, 'root@control', []).ownOrNewKey()
+  await openSigningKeys(path, 'root@control', []).ownOrNewKey()
   spoil(path)
   const before = readFileSync(path)
 
-  const signing = openSigning(path, 'root@control', [])
+  const signing = openSigningKeys(path, 'root@control', [])
 
   expect(await signing.ownOrNewKey()).toMatchObject({ is: 'unusable', why: expect.stringContaining(why) })
   expect(await signing.trusted()).toEqual([])
@@ -38,10 +40,10 @@ test.each([
 
 test('trusted are the signers of the cluster file, in the form of allowed_signers or of a .pub file, and the account itself', async () => {
   const lines = [
-    `ops@one namespaces="dcosctl-backup" ${publicKeyText(ownKey.publicKey)}`,
-    `${publicKeyText(strangersKey.publicKey)} ops@two`,
+    `ops@one namespaces="dcosctl-backup" ${formatSshPublicKey(ownKey.publicKey)}`,
+    `${formatSshPublicKey(strangersKey.publicKey)} ops@two`,
   ]
-  const signing = openSigning(pathIn(scratch()), 'root@control', lines)
+  const signing = openSigningKeys(pathIn(scratch()), 'root@control', lines)
   await signing.ownOrNewKey()
 
   expect((await signing.trusted()).map(({ name }) => name)).toEqual(['ops@one', 'ops@two', 'root@control'])

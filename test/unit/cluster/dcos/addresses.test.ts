@@ -1,7 +1,7 @@
 // A host without DC/OS is recognized by its addresses, whichever `hostname` it has.
 import { expect, test } from 'vitest'
-import { nodeScript, readNode } from '../../../../src/cluster/dcos/node.ts'
-import { processesScript } from '../../../../src/cluster/ensemble/processes.ts'
+import { nodeStatusScript, parseNodeStatus } from '../../../../src/cluster/dcos/node.ts'
+import { zookeeperProcessesScript } from '../../../../src/cluster/ensemble/processes.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { localShell } from '../../clients/ssh/local-shell.ts'
 
@@ -16,9 +16,9 @@ const printed = async (script: string) =>
     .stdout
 
 test('a node of DC/OS tells them without hostname -I', async () => {
-  expect(readNode(await printed(nodeScript)).addresses).toEqual(['192.0.2.11', '2001:db8::11'])
+  expect(parseNodeStatus(await printed(nodeStatusScript)).addresses).toEqual(['192.0.2.11', '2001:db8::11'])
 })
 
 test('and so does the host of a ZooKeeper server', async () => {
-  expect((await printed(processesScript)).split('\n')[0]).toBe('192.0.2.11 2001:db8::11')
+  expect((await printed(zookeeperProcessesScript)).split('\n')[0]).toBe('192.0.2.11 2001:db8::11')
 })

@@ -1,6 +1,6 @@
 // What the check runner's answers mean: only checks that ran and passed are well.
 import { describe, expect, test } from 'vitest'
-import { failedChecks, hasChecks } from '../../../../src/cluster/dcos/check-runner.ts'
+import { hasDcosChecks, parseFailedDcosChecks } from '../../../../src/cluster/dcos/check-runner.ts'
 
 const passed = JSON.stringify({
   status: 0,
@@ -10,8 +10,8 @@ const none = JSON.stringify({ status: 0, checks: {} })
 const said = (poststart: string, cluster = none) => `node-poststart=${poststart}\ncluster=${cluster}\n`
 
 test('checks that ran and passed are well; a cluster without cluster checks too', () => {
-  expect(failedChecks(said(passed))).toEqual([])
-  expect(failedChecks(said(passed, passed))).toEqual([])
+  expect(parseFailedDcosChecks(said(passed))).toEqual([])
+  expect(parseFailedDcosChecks(said(passed, passed))).toEqual([])
 })
 
 test('each failed check is named with its status and its words', () => {
@@ -24,34 +24,34 @@ test('each failed check is named with its status and its words', () => {
     },
   })
 
-  expect(failedChecks(said(failed))).toEqual(['check clock says 2: not in step', 'check ip says 1: warns'])
+  expect(parseFailedDcosChecks(said(failed))).toEqual(['check clock says 2: not in step', 'check ip says 1: warns'])
 })
 
 test('a release without checks has none that failed', () => {
-  expect(failedChecks('runner=none\n')).toEqual([])
-  expect(hasChecks('runner=none\n')).toBe(false)
-  expect(hasChecks(`runner=dcos-diagnostics\n${said(passed)}`)).toBe(true)
+  expect(parseFailedDcosChecks('runner=none\n')).toEqual([])
+  expect(hasDcosChecks('runner=none\n')).toBe(false)
+  expect(hasDcosChecks(`runner=dcos-diagnostics\n${said(passed)}`)).toBe(true)
 })
 
 describe('what is not a pass, though nothing failed', () => {
   test('a runner that refused, which exits 0 with an error', () => {
-    expect(failedChecks(said(JSON.stringify({ error: 'Node checks are not permitted' })))).toEqual([
+    expect(parseFailedDcosChecks(said(JSON.stringify({ error: 'Node checks are not permitted' })))).toEqual([
       'the node-poststart checks were not run: Node checks are not permitted',
     ])
   })
 
   test('an overall status that is not 0', () => {
-    expect(failedChecks(said(JSON.stringify({ status: 3, checks: { xz: { status: 0, output: '' } } })))).toEqual([
-      'the node-poststart checks ended with status 3',
-    ])
-    expect(failedChecks(said(passed, JSON.stringify({ checks: {} })))).toEqual([
+    expect(
+      parseFailedDcosChecks(said(JSON.stringify({ status: 3, checks: { xz: { status: 0, output: '' } } }))),
+    ).toEqual(['the node-poststart checks ended with status 3'])
+    expect(parseFailedDcosChecks(said(passed, JSON.stringify({ checks: {} })))).toEqual([
       'the cluster checks ended with status undefined',
     ])
   })
 
   test('no node check at all, or only their names', () => {
-    expect(failedChecks(said(none))).toEqual(['no node-poststart check was run'])
-    expect(failedChecks(said(JSON.stringify({ status: 0, checks: ['xz', 'tar'] })))).toEqual([
+    expect(parseFailedDcosChecks(said(none))).toEqual(['no node-poststart check was run'])
+    expect(parseFailedDcosChecks(said(JSON.stringify({ status: 0, checks: ['xz', 'tar'] })))).toEqual([
       'no node-poststart check was run',
     ])
   })
@@ -64,10 +64,10 @@ describe('what is not a pass, though nothing failed', () => {
     '{"status": "0"}',
     '{"status": 0, "checks": {"xz": {}}}',
   ])('an answer like %j', text => {
-    expect(failedChecks(said(text)).join()).toContain('the node-poststart checks did not answer')
+    expect(parseFailedDcosChecks(said(text)).join()).toContain('the node-poststart checks did not answer')
   })
 
   test('nothing at all', () => {
-    expect(failedChecks('')).toHaveLength(2)
+    expect(parseFailedDcosChecks('')).toHaveLength(2)
   })
 })

@@ -1,7 +1,7 @@
 // What counts as a change of config.yaml.
 import { expect, test } from 'vitest'
 import { DcosctlError } from '../../../../src/base/errors.ts'
-import { changedSettings, readSettings } from '../../../../src/cluster/dcos/config-yaml.ts'
+import { listChangedSettings, parseDcosSettings } from '../../../../src/cluster/dcos/config-yaml.ts'
 import fc from '../../../utils/fast-check.ts'
 
 const onNode = `"aws_secret_access_key": |-
@@ -13,7 +13,7 @@ const onNode = `"aws_secret_access_key": |-
 "use_proxy": |-
   true
 `
-const changed = (text: string) => changedSettings(readSettings(onNode, 'old'), readSettings(text, 'new'))
+const changed = (text: string) => listChangedSettings(parseDcosSettings(onNode, 'old'), parseDcosSettings(text, 'new'))
 
 test('another spelling, another order of masters, a default and a hidden secret are no changes', () => {
   const text = `master_list: [10.0.0.1, 10.0.0.2]
@@ -40,9 +40,9 @@ test('any text is either refused or equal to itself', () => {
   const pieces = fc.constantFrom('master_list: ', 'a: ', '\n', '- ', '[', ']', '&x ', '*x', '<<: ', '{}', '"', '1', ' ')
   fc.assert(
     fc.property(fc.array(pieces), words => {
-      const read = () => readSettings(words.join(''), 'it')
+      const read = () => parseDcosSettings(words.join(''), 'it')
       try {
-        expect(changedSettings(read(), read())).toEqual([])
+        expect(listChangedSettings(read(), read())).toEqual([])
       } catch (error) {
         expect(error).toBeInstanceOf(DcosctlError)
       }

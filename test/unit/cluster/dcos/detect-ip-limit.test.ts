@@ -3,10 +3,10 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import type { Host } from '../../../../src/clients/ssh/host.ts'
-import { checkIdentity } from '../../../../src/cluster/context/open.ts'
+import { verifyNodeIdentity } from '../../../../src/cluster/context/open.ts'
 import { detectIpFile, detectIpTimeoutSeconds } from '../../../../src/cluster/dcos/node.ts'
-import { isOutage } from '../../../../src/cluster/discovery/outage.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import { isTransientOutage } from '../../../../src/cluster/discovery/outage.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { localShell } from '../../clients/ssh/local-shell.ts'
 
@@ -18,8 +18,8 @@ test('one that hangs is ended with its children, and named; the node counts as u
   const host: Host = { ...shell, run: (script, options) => shell.run(shortened(script), options) }
   const node = { name: 'm1', address: '192.0.2.11', role: 'master' } as const
 
-  const error = await checkIdentity(host, fakeWorld().world.file, node, false).catch((thrown: unknown) => thrown)
+  const error = await verifyNodeIdentity(host, fakeContext().ctx.file, node, false).catch((thrown: unknown) => thrown)
 
   expect(error).toMatchObject({ message: `${detectIpFile} on m1 did not end within 20 s` })
-  expect(isOutage(error)).toBe(true)
+  expect(isTransientOutage(error)).toBe(true)
 })

@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
-import { inventoryScript, readInventory } from '../../../../src/cluster/dcos/inventory.ts'
-import { readInstalledPackages } from '../../../../src/cluster/dcos/package-list.ts'
+import { nodeInventoryScript, parseNodeInventory } from '../../../../src/cluster/dcos/inventory.ts'
+import { hashInstallerPackages } from '../../../../src/cluster/dcos/package-list.ts'
 import { hashPackageIds } from '../../../../src/cluster/dcos/upgrade-script.ts'
 import { buildLabPackages, buildPackageList } from '../../../lab/services/genconf.ts'
 import { installScript } from '../../../lab/services/install-script.ts'
@@ -26,9 +26,9 @@ test('the bootstrap URL is that of the running configuration, not that of the fi
     writeFileSync(join(root, path), text)
   }
 
-  const script = inventoryScript.replaceAll(/ \/(?=opt\/|etc\/|var\/)/g, ` ${root}/`)
+  const script = nodeInventoryScript.replaceAll(/ \/(?=opt\/|etc\/|var\/)/g, ` ${root}/`)
 
-  expect(readInventory(execFileSync('sh', ['-c', script], { encoding: 'utf8' })).bootstrapUrl).toBe(
+  expect(parseNodeInventory(execFileSync('sh', ['-c', script], { encoding: 'utf8' })).bootstrapUrl).toBe(
     'http://bootstrap/2.2.1',
   )
 })
@@ -39,7 +39,7 @@ test("the lab's dcos_install.sh names its packages by the id of a served list", 
   const list = buildPackageList(packages)
   const download = async (url: string) => (url === `http://bootstrap${list.path}` ? list.content : '')
 
-  const found = await readInstalledPackages(await installScript({ ...spec, packages }), 'http://mirror/x.sh', download)
+  const found = await hashInstallerPackages(await installScript({ ...spec, packages }), 'http://mirror/x.sh', download)
 
   expect(found).toBe(hashPackageIds(packages.map(({ id }) => id)))
   expect(buildPackageList(await buildLabPackages(spec, { cluster_name: 'other' })).id).not.toBe(list.id)

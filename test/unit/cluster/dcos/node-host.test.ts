@@ -1,8 +1,8 @@
 // What a node's host says of itself, as the script prints it on real ones.
 import { execFileSync } from 'node:child_process'
 import { describe, expect, test } from 'vitest'
-import { missingRequirements } from '../../../../src/cluster/dcos/host-complaints.ts'
-import { nodeHostScript, readNodeHost } from '../../../../src/cluster/dcos/node-host.ts'
+import { listMissingHostRequirements } from '../../../../src/cluster/dcos/host-complaints.ts'
+import { hostFactsScript, parseHostFacts } from '../../../../src/cluster/dcos/node-host.ts'
 
 /** A certificate made for this test; the script turns line breaks into spaces. */
 const certificate = [
@@ -52,7 +52,7 @@ unit dcos-metronome=NRestarts=0 ExecMainStartTimestampMonotonic=0
 `
 
 test('everything that a host says is read', () => {
-  expect(readNodeHost(said)).toEqual({
+  expect(parseHostFacts(said)).toEqual({
     brokenSwap: 'install_progress',
     systemd: 219,
     os: 'centos',
@@ -97,7 +97,7 @@ test('everything that a host says is read', () => {
 })
 
 test('what a host does not tell is not known, and not taken for healthy', () => {
-  expect(readNodeHost('Welcome!\nclock=\niam=silent\nkernel-journal=0 0 0 ended 127\n')).toMatchObject({
+  expect(parseHostFacts('Welcome!\nclock=\niam=silent\nkernel-journal=0 0 0 ended 127\n')).toMatchObject({
     systemd: undefined,
     clock: undefined,
     memoryKib: undefined,
@@ -112,14 +112,14 @@ test('what a host does not tell is not known, and not taken for healthy', () => 
 })
 
 test('the script runs in a plain POSIX shell and ends well on a machine without DC/OS', () => {
-  const { disks, starts } = readNodeHost(execFileSync('/bin/sh', { input: nodeHostScript, encoding: 'utf8' }))
+  const { disks, starts } = parseHostFacts(execFileSync('/bin/sh', { input: hostFactsScript, encoding: 'utf8' }))
   expect(disks.find(({ folder }) => folder === '/')?.kib).toBeGreaterThan(0)
   expect(starts).toEqual({})
 })
 
 describe('a /tmp without exec', () => {
   const missing = (version: string | undefined, noexec = ['/tmp']) =>
-    missingRequirements({ ...readNodeHost(said), version, noexec })
+    listMissingHostRequirements({ ...parseHostFacts(said), version, noexec })
 
   test.each(['1.11.11', '1.12.4', '1.13.1', '1.13.10', '2.0.0', '2.2.1'])('is no obstacle for %s', version => {
     expect(missing(version)).toEqual([])

@@ -1,7 +1,7 @@
 // What a node says of itself, and how it may differ from the one that is meant.
 import { describe, expect, test } from 'vitest'
-import { identityProblems, readNode } from '../../../../src/cluster/dcos/node.ts'
-import { versionsOfScript } from '../../../../src/cluster/dcos/upgrade-script.ts'
+import { findIdentityProblems, parseNodeStatus } from '../../../../src/cluster/dcos/node.ts'
+import { parseUpgradeScriptVersions } from '../../../../src/cluster/dcos/upgrade-script.ts'
 
 const id = '0b767f2a-77c7-4076-9e05-c6ad8e28c8a0'
 const master = {
@@ -18,10 +18,10 @@ const text = (said: Readonly<Record<string, string>>) =>
     .join('')
 const meant = { name: 'm1', address: '10.0.0.11', role: 'master', clusterId: id } as const
 const differ = (change: Readonly<Record<string, string>>, other = {}) =>
-  identityProblems(readNode(text({ ...master, ...change })), { ...meant, ...other })
+  findIdentityProblems(parseNodeStatus(text({ ...master, ...change })), { ...meant, ...other })
 
 test('a master that is well', () => {
-  expect(readNode(text(master))).toEqual({
+  expect(parseNodeStatus(text(master))).toEqual({
     detectIp: '10.0.0.11',
     addresses: ['10.0.0.11', '172.17.0.1'],
     roles: ['master'],
@@ -34,14 +34,19 @@ test('a master that is well', () => {
 })
 
 test('nothing, noise and half files are unknown, never an error', () => {
-  expect(readNode('')).toMatchObject({ detectIp: undefined, roles: [], version: undefined, clusterId: undefined })
-  expect(readNode('Welcome!\n=\nno line\n')).toMatchObject({ detectIp: undefined })
+  expect(parseNodeStatus('')).toMatchObject({
+    detectIp: undefined,
+    roles: [],
+    version: undefined,
+    clusterId: undefined,
+  })
+  expect(parseNodeStatus('Welcome!\n=\nno line\n')).toMatchObject({ detectIp: undefined })
   for (const version of ['{', '{"version": ""}', '{"version": 2}', 'null', '[]'])
-    expect(readNode(text({ ...master, version })).version, version).toBeUndefined()
+    expect(parseNodeStatus(text({ ...master, version })).version, version).toBeUndefined()
 })
 
 test('a package swap that was cut off shows', () => {
-  expect(readNode(text({ ...master, swap: 'install_progress' })).brokenSwap).toBe('install_progress')
+  expect(parseNodeStatus(text({ ...master, swap: 'install_progress' })).brokenSwap).toBe('install_progress')
 })
 
 describe('the machine that is meant', () => {
@@ -84,18 +89,20 @@ describe('the machine that is meant', () => {
   })
 
   test('nothing of it known: everything differs', () => {
-    expect(identityProblems(readNode(''), meant)).toHaveLength(3)
+    expect(findIdentityProblems(parseNodeStatus(''), meant)).toHaveLength(3)
   })
 })
 
 describe('the versions of an upgrade script', () => {
   test('stand in its refusal, on one line or two', () => {
-    expect(versionsOfScript('echo "Expecting to upgrade DC/OS from 2.1.1 to 2.2.1. Version found: $v"')).toEqual({
+    expect(
+      parseUpgradeScriptVersions('echo "Expecting to upgrade DC/OS from 2.1.1 to 2.2.1. Version found: $v"'),
+    ).toEqual({
       from: '2.1.1',
       to: '2.2.1',
     })
     expect(
-      versionsOfScript('x\nprint "Expecting to upgrade DC/OS from 1.13.10 to 2.0.6.\nVersion found on node"'),
+      parseUpgradeScriptVersions('x\nprint "Expecting to upgrade DC/OS from 1.13.10 to 2.0.6.\nVersion found on node"'),
     ).toEqual({
       from: '1.13.10',
       to: '2.0.6',
@@ -104,6 +111,6 @@ describe('the versions of an upgrade script', () => {
 
   test('are not read out of a page or a half script', () => {
     for (const page of ['', '<html>404</html>', 'Expecting to upgrade DC/OS from 2.1.1'])
-      expect(versionsOfScript(page)).toBeUndefined()
+      expect(parseUpgradeScriptVersions(page)).toBeUndefined()
   })
 })

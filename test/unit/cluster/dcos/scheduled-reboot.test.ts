@@ -2,8 +2,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { nodeScript, readNode } from '../../../../src/cluster/dcos/node.ts'
-import { hostBasicsScript, readNodeHost } from '../../../../src/cluster/dcos/node-host.ts'
+import { nodeStatusScript, parseNodeStatus } from '../../../../src/cluster/dcos/node.ts'
+import { basicHostFactsScript, parseHostFacts } from '../../../../src/cluster/dcos/node-host.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { localShell } from '../../clients/ssh/local-shell.ts'
 
@@ -14,8 +14,8 @@ const updated = { update_engine_autoupdate_completed: '' }
 const dueAt = '2026-12-25T21:00:00.123Z'
 
 describe.each([
-  ['at a login', nodeScript, (output: string) => readNode(output).reboots ?? []],
-  ['before an upgrade', hostBasicsScript, (output: string) => readNodeHost(output).reboots],
+  ['at a login', nodeStatusScript, (output: string) => parseNodeStatus(output).reboots ?? []],
+  ['before an upgrade', basicHostFactsScript, (output: string) => parseHostFacts(output).reboots],
 ])('%s', (_, script, parse) => {
   async function findReboots(files: Readonly<Record<string, string>>, activeUnit = 'none') {
     const run = scratch()

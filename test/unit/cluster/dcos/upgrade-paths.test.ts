@@ -1,6 +1,6 @@
 // Which upgrades are documented, spot by spot along the whole table; the edges of every range, and the releases nobody is to install.
 import { describe, expect, test } from 'vitest'
-import { releasesBetween, upgradePath } from '../../../../src/cluster/dcos/upgrade-paths.ts'
+import { classifyUpgradePath, findIntermediateReleases } from '../../../../src/cluster/dcos/upgrade-paths.ts'
 
 /** From the upgrading pages of mesosphere/dcos-docs-site: for each row of the table what it allows last, and what it just does not. */
 const rows: readonly (readonly [from: string, allows: readonly string[], notAny: readonly string[]])[] = [
@@ -36,18 +36,18 @@ const rows: readonly (readonly [from: string, allows: readonly string[], notAny:
 
 describe.each(rows)('from %s', (from, allows, notAny) => {
   test(`to ${allows.join(', ')} is documented`, () => {
-    for (const to of allows) expect(upgradePath(from, to), to).toEqual({ path: 'documented' })
+    for (const to of allows) expect(classifyUpgradePath(from, to), to).toEqual({ path: 'documented' })
   })
   test(`to ${notAny.join(', ') || 'others'} is not, but may be accepted`, () => {
-    for (const to of notAny) expect(upgradePath(from, to), to).toMatchObject({ path: 'undocumented' })
+    for (const to of notAny) expect(classifyUpgradePath(from, to), to).toMatchObject({ path: 'undocumented' })
   })
 })
 
 test('a patch may skip releases, and has to skip the broken ones', () => {
-  expect(upgradePath('2.1.0', '2.1.1')).toEqual({ path: 'documented' })
-  expect(upgradePath('2.1.1', '2.1.1')).toEqual({ path: 'documented' })
-  expect(upgradePath('1.13.7', '1.13.9')).toEqual({ path: 'documented' })
-  expect(upgradePath('2.0.2', '2.0.4')).toEqual({ path: 'documented' })
+  expect(classifyUpgradePath('2.1.0', '2.1.1')).toEqual({ path: 'documented' })
+  expect(classifyUpgradePath('2.1.1', '2.1.1')).toEqual({ path: 'documented' })
+  expect(classifyUpgradePath('1.13.7', '1.13.9')).toEqual({ path: 'documented' })
+  expect(classifyUpgradePath('2.0.2', '2.0.4')).toEqual({ path: 'documented' })
 })
 
 describe('the way to a release that is no documented upgrade', () => {
@@ -57,12 +57,12 @@ describe('the way to a release that is no documented upgrade', () => {
     ['1.10.0', '1.11.6', ['1.10.9']],
     ['1.8.9', '2.2.1', []],
   ])('from %s to %s leads by way of %j', (from, to, between) => {
-    expect(releasesBetween(from, to)).toEqual(between)
+    expect(findIntermediateReleases(from, to)).toEqual(between)
   })
 
   test('never leads by way of a broken release', () => {
     for (const from of ['1.10.1', '1.11.4', '1.12.1', '1.13.0', '2.0.0'])
-      expect(releasesBetween(from, '2.2.1')).not.toContain('2.0.3')
+      expect(findIntermediateReleases(from, '2.2.1')).not.toContain('2.0.3')
   })
 })
 
@@ -71,20 +71,23 @@ test.each([
   ['2.0.2', '2.0.3', 'Metronome'],
   ['2.1.1', '2.2.0', 'restarts all tasks'],
 ])('%s to %s is refused whatever the reason', (from, to, why) => {
-  expect(upgradePath(from, to)).toMatchObject({ path: 'refused', why: expect.stringContaining(why) })
+  expect(classifyUpgradePath(from, to)).toMatchObject({ path: 'refused', why: expect.stringContaining(why) })
 })
 
 test('a downgrade, and what is no version, are refused', () => {
-  expect(upgradePath('2.2.1', '2.1.1')).toMatchObject({ path: 'refused', why: expect.stringContaining('downgrade') })
-  expect(upgradePath('2.1.1', '2.1.0')).toMatchObject({ path: 'refused' })
+  expect(classifyUpgradePath('2.2.1', '2.1.1')).toMatchObject({
+    path: 'refused',
+    why: expect.stringContaining('downgrade'),
+  })
+  expect(classifyUpgradePath('2.1.1', '2.1.0')).toMatchObject({ path: 'refused' })
   for (const text of ['', '2.1', '2.1.1-ent', 'newest', '2.1.1.1', '1e3.0.0'])
-    expect(upgradePath('2.1.1', text), text).toMatchObject({
+    expect(classifyUpgradePath('2.1.1', text), text).toMatchObject({
       path: 'refused',
       why: expect.stringContaining('not a DC/OS version'),
     })
 })
 
 test('releases before 1.10 have no documented upgrade in place', () => {
-  expect(upgradePath('1.9.11', '1.10.11')).toMatchObject({ path: 'undocumented' })
-  expect(upgradePath('1.8.9', '1.9.0')).toMatchObject({ path: 'undocumented' })
+  expect(classifyUpgradePath('1.9.11', '1.10.11')).toMatchObject({ path: 'undocumented' })
+  expect(classifyUpgradePath('1.8.9', '1.9.0')).toMatchObject({ path: 'undocumented' })
 })

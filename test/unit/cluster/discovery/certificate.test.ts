@@ -7,8 +7,8 @@ import { join } from 'node:path'
 import { createServer } from 'node:tls'
 import { promisify } from 'node:util'
 import { expect, onTestFinished, test } from 'vitest'
-import { adminRouterCertificate } from '../../../../src/cluster/discovery/certificate.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import { readAdminRouterCertExpiry } from '../../../../src/cluster/discovery/certificate.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 import { notInstalled, unless } from '../../../utils/needs.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
@@ -22,13 +22,13 @@ test('a self-signed certificate tells until when it is valid', unless(notInstall
   onTestFinished(() => void server.close())
   await once(server, 'listening')
   const { port } = server.address() as AddressInfo
-  const host = { ...fakeWorld().node('m1').host, connect: async () => connect(port, '127.0.0.1') }
+  const host = { ...fakeContext().node('m1').host, connect: async () => connect(port, '127.0.0.1') }
 
-  const until = await adminRouterCertificate({ hosts: { host: async () => host, close: async () => {} } }, 'm1')
+  const until = await readAdminRouterCertExpiry({ hosts: { host: async () => host, close: async () => {} } }, 'm1')
 
   expect((new Date(until).getTime() - Date.now()) / 86_400_000).toBeCloseTo(20, 1)
 })
 
 test('where Admin Router does not listen there is none', async () => {
-  expect(await adminRouterCertificate(fakeWorld().world, 'm1')).toBe('nothing listens on port 443')
+  expect(await readAdminRouterCertExpiry(fakeContext().ctx, 'm1')).toBe('nothing listens on port 443')
 })

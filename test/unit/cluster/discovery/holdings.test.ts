@@ -1,13 +1,13 @@
 // What a cluster has of what a cluster may have or lack, and how that is told.
 import { describe, expect, test } from 'vitest'
-import { backupObjects } from '../../../../runbooks/backup.ts'
+import { planBackupObjects } from '../../../../runbooks/backup.ts'
 import type { Host } from '../../../../src/clients/ssh/host.ts'
-import { bootstrapName, type World } from '../../../../src/cluster/context/world.ts'
-import { genconfScript } from '../../../../src/cluster/dcos/holdings.ts'
-import { surveyHoldings } from '../../../../src/cluster/discovery/holdings.ts'
-import { survey } from '../../../../src/cluster/discovery/survey.ts'
+import { bootstrapHostName, type ClusterContext } from '../../../../src/cluster/context/world.ts'
+import { inspectGenconfScript } from '../../../../src/cluster/dcos/holdings.ts'
+import { discoverComponents } from '../../../../src/cluster/discovery/holdings.ts'
+import { discoverCluster } from '../../../../src/cluster/discovery/survey.ts'
 import { type FakeMetronome, fakeMetronome, withServices } from '../../../utils/fake-apps.ts'
-import { fakeWorld, type Size } from '../../../utils/fake-world.ts'
+import { fakeContext, type Size } from '../../../utils/fake-world.ts'
 
 const leads = new Map([
   ['m1', ['mesos', 'zookeeper', 'marathon'] as const],
@@ -15,12 +15,12 @@ const leads = new Map([
 ])
 
 function setUp(size: Size = {}, metronome?: FakeMetronome) {
-  const fake = fakeWorld(size)
-  return { fake, world: metronome ? withServices(fake.world, { 9000: metronome }) : fake.world }
+  const fake = fakeContext(size)
+  return { fake, ctx: metronome ? withServices(fake.ctx, { 9000: metronome }) : fake.ctx }
 }
 
 test('a cluster that has nothing of it lacks each by name, with why', async () => {
-  const { from, absent } = await surveyHoldings(setUp().world, leads)
+  const { from, absent } = await discoverComponents(setUp().ctx, leads)
 
   expect(from).toEqual({})
   expect(absent).toEqual([
@@ -33,19 +33,19 @@ test('a cluster that has nothing of it lacks each by name, with why', async () =
 })
 
 test('what is there is read from the right master: the database from a standby, etcd from the Mesos leader, jobs from whoever leads them', async () => {
-  const { fake, world } = setUp({}, fakeMetronome())
+  const { fake, ctx } = setUp({}, fakeMetronome())
   fake.node('m1').holds = ['metronome', 'iam-program', 'etcd-program']
 
-  const { from } = await surveyHoldings(world, leads)
+  const { from } = await discoverComponents(ctx, leads)
 
   expect(from).toEqual({ metronome: 'm1', iam: 'm2', etcd: 'm1' })
 })
 
 test('data without the program that copies it is told apart from none', async () => {
-  const { fake, world } = setUp()
+  const { fake, ctx } = setUp()
   fake.node('m1').holds = ['iam-data', 'etcd-data']
 
-  const { absent } = await surveyHoldings(world, leads)
+  const { absent } = await discoverComponents(ctx, leads)
 
   expect(absent).toContainEqual({
     what: 'IAM database',
@@ -54,17 +54,17 @@ test('data without the program that copies it is told apart from none', async ()
 })
 
 test('a Metronome that nobody leads now is there all the same: the copy asks again', async () => {
-  const { fake, world } = setUp()
+  const { fake, ctx } = setUp()
   fake.node('m1').holds = ['metronome']
 
-  expect((await surveyHoldings(world, leads)).from.metronome).toBe('m2')
+  expect((await discoverComponents(ctx, leads)).from.metronome).toBe('m2')
 })
 
 test('a survey tells it, and a backup copies it', async () => {
-  const { fake, world } = setUp()
+  const { fake, ctx } = setUp()
   fake.node('m1').holds = ['etcd-program']
 
-  const objects = backupObjects(await survey(world), 'files')
+  const objects = planBackupObjects(await discoverCluster(ctx), 'files')
 
   expect(objects).toContainEqual({ name: 'etcd/etcd.tar.gz', what: 'etcd', from: 'm1', orElse: ['m2', 'm3'] })
   expect(objects.map(({ what }) => what)).not.toContain('metronome-jobs')
@@ -72,16 +72,16 @@ test('a survey tells it, and a backup copies it', async () => {
 
 describe('genconf', () => {
   const file = { bootstrap: { host: 'boot.example', genconf: '/srv/genconf' } }
-  const withBootstrap = (world: World, stdout: string): World => ({
-    ...world,
+  const withBootstrap = (ctx: ClusterContext, stdout: string): ClusterContext => ({
+    ...ctx,
     hosts: {
-      ...world.hosts,
+      ...ctx.hosts,
       async host(name) {
-        if (name !== bootstrapName) return world.hosts.host(name)
+        if (name !== bootstrapHostName) return ctx.hosts.host(name)
         const host: Host = {
-          ...(await world.hosts.host('m1')),
+          ...(await ctx.hosts.host('m1')),
           async run(script, { args }) {
-            expect([script, args]).toEqual([genconfScript, ['/srv/genconf']])
+            expect([script, args]).toEqual([inspectGenconfScript, ['/srv/genconf']])
             return { exit: 0, stdout, stderr: '' }
           },
         }
@@ -91,9 +91,9 @@ describe('genconf', () => {
   })
 
   test('is copied without what the installer made, whose size is said', async () => {
-    const world = withBootstrap(setUp({ file }).world, 'genconf=yes\nserve=1288490188\n')
+    const ctx = withBootstrap(setUp({ file }).ctx, 'genconf=yes\nserve=1288490188\n')
 
-    const { from, absent } = await surveyHoldings(world, leads)
+    const { from, absent } = await discoverComponents(ctx, leads)
 
     expect(from.genconf).toBe('bootstrap')
     expect(absent).toContainEqual({
@@ -103,16 +103,16 @@ describe('genconf', () => {
   })
 
   test('with serve: true nothing of it is left out', async () => {
-    const { world } = setUp({ file: { bootstrap: { ...file.bootstrap, serve: true } } })
+    const { ctx } = setUp({ file: { bootstrap: { ...file.bootstrap, serve: true } } })
 
-    const { absent } = await surveyHoldings(withBootstrap(world, 'genconf=yes\nserve=99\n'), leads)
+    const { absent } = await discoverComponents(withBootstrap(ctx, 'genconf=yes\nserve=99\n'), leads)
 
     expect(absent.map(({ what }) => what)).not.toContain('bootstrap genconf/serve')
   })
 
   test('that is not where the cluster file says is refused', async () => {
-    const world = withBootstrap(setUp({ file }).world, 'genconf=no\nserve=0\n')
+    const ctx = withBootstrap(setUp({ file }).ctx, 'genconf=no\nserve=0\n')
 
-    await expect(surveyHoldings(world, leads)).rejects.toThrow('genconf is at /srv/genconf of the bootstrap host')
+    await expect(discoverComponents(ctx, leads)).rejects.toThrow('genconf is at /srv/genconf of the bootstrap host')
   })
 })

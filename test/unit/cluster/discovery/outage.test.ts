@@ -1,8 +1,8 @@
 // What counts as a service that restarts, and is waited for, and what as an answer that makes no sense.
 import { duplexPair } from 'node:stream'
 import { expect, test } from 'vitest'
-import { exchange } from '../../../../src/clients/ssh/http-exchange.ts'
-import { isOutage } from '../../../../src/cluster/discovery/outage.ts'
+import { sendHttpOverTunnel } from '../../../../src/clients/ssh/http-exchange.ts'
+import { isTransientOutage } from '../../../../src/cluster/discovery/outage.ts'
 
 /** How an exchange fails with a service that answers so, and hangs up. */
 async function failureOf(answer: string): Promise<unknown> {
@@ -10,7 +10,7 @@ async function failureOf(answer: string): Promise<unknown> {
   theirs.once('data', () => theirs.end(answer))
   const asked = { port: 8080, path: '/v2/apps', timeoutMs: 5000 }
   const line = { troubleSince: async () => undefined, onDrop: () => () => {} }
-  return exchange({ node: 'm2', address: '10.0.0.12' }, asked, ours, line).catch((error: unknown) => error)
+  return sendHttpOverTunnel({ node: 'm2', address: '10.0.0.12' }, asked, ours, line).catch((error: unknown) => error)
 }
 
 test.each([
@@ -21,5 +21,5 @@ test.each([
   const failure = await failureOf(answer)
 
   expect(failure).toMatchObject({ node: 'm2', message: 'GET /v2/apps on port 8080 of m2 broke off' })
-  expect(isOutage(failure)).toBe(isAway)
+  expect(isTransientOutage(failure)).toBe(isAway)
 })

@@ -1,38 +1,42 @@
 // Answers are shared by those who ask at about the same time, but never across a step that changed the cluster.
 import { expect, onTestFinished, test, vi } from 'vitest'
-import type { Service } from '../../../../src/clients/http/service.ts'
-import type { World } from '../../../../src/cluster/context/world.ts'
-import { askNode } from '../../../../src/cluster/discovery/node.ts'
-import { forgetSharedAnswers, sharedAnswer, useAnswersAgain } from '../../../../src/cluster/discovery/shared-answer.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import type { HttpService } from '../../../../src/clients/http/service.ts'
+import type { ClusterContext } from '../../../../src/cluster/context/world.ts'
+import { fetchNodeStatus } from '../../../../src/cluster/discovery/node.ts'
+import {
+  createCachedRequest,
+  enableAnswerReuse,
+  invalidateRequestCache,
+} from '../../../../src/cluster/discovery/shared-answer.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 
 /** Each question is answered by its number, when the test says so. */
 function counted() {
   const open: (() => void)[] = []
-  const ask = (_: Service) => {
+  const ask = (_: HttpService) => {
     const { promise, resolve } = Promise.withResolvers<number>()
     const number = open.push(() => resolve(number))
     return promise
   }
-  return { ask: sharedAnswer(ask, 60_000), open }
+  return { ask: createCachedRequest(ask, 60_000), open }
 }
 
 test('who asks soon after another gets the same answer', async () => {
-  const { world } = fakeWorld()
+  const { ctx } = fakeContext()
   const { ask, open } = counted()
-  const both = [ask(world, 'm1'), ask(world, 'm1')]
+  const both = [ask(ctx, 'm1'), ask(ctx, 'm1')]
   open[0]?.()
 
-  expect(await Promise.all([...both, ask(world, 'm1')])).toEqual([1, 1, 1])
+  expect(await Promise.all([...both, ask(ctx, 'm1')])).toEqual([1, 1, 1])
 })
 
 test('after a step everybody gets a new answer, also where an old question is still open', async () => {
-  const { world } = fakeWorld()
+  const { ctx } = fakeContext()
   const { ask, open } = counted()
-  const before = ask(world, 'm1')
+  const before = ask(ctx, 'm1')
 
-  forgetSharedAnswers(world)
-  const after = [ask(world, 'm1'), ask(world, 'm1')]
+  invalidateRequestCache(ctx)
+  const after = [ask(ctx, 'm1'), ask(ctx, 'm1')]
   for (const answer of open) answer()
 
   expect(await before).toBe(1)
@@ -40,37 +44,39 @@ test('after a step everybody gets a new answer, also where an old question is st
 })
 
 test('an old question that fails late does not take the new answer away', async () => {
-  const { world } = fakeWorld()
+  const { ctx } = fakeContext()
   let asked = 0
   const { promise: old, reject } = Promise.withResolvers<number>()
-  const ask = sharedAnswer(() => (++asked === 1 ? old : Promise.resolve(asked)), 60_000)
-  const before = ask(world, 'm1')
-  forgetSharedAnswers(world)
-  await ask(world, 'm1')
+  const ask = createCachedRequest(() => (++asked === 1 ? old : Promise.resolve(asked)), 60_000)
+  const before = ask(ctx, 'm1')
+  invalidateRequestCache(ctx)
+  await ask(ctx, 'm1')
 
   reject(new Error('too late'))
   await expect(before).rejects.toThrow('too late')
 
-  expect(await ask(world, 'm1')).toBe(2)
+  expect(await ask(ctx, 'm1')).toBe(2)
 })
 
 test('only a look uses again what came late, and what a node said at the login', async () => {
   const now = vi.spyOn(performance, 'now').mockReturnValue(0)
   onTestFinished(() => now.mockRestore())
-  const askedTwice = async (prepare: (world: World) => void) => {
-    const { world } = fakeWorld()
-    const atLogin = new Map([['m1', { status: { ...(await askNode(world, 'm1')), version: 'at login' }, at: 60_000 }]])
+  const askedTwice = async (prepare: (ctx: ClusterContext) => void) => {
+    const { ctx } = fakeContext()
+    const atLogin = new Map([
+      ['m1', { status: { ...(await fetchNodeStatus(ctx, 'm1')), version: 'at login' }, at: 60_000 }],
+    ])
     const { ask, open } = counted()
-    prepare(world)
+    prepare(ctx)
     now.mockReturnValue(0)
-    const first = ask(world, 'm1')
+    const first = ask(ctx, 'm1')
     now.mockReturnValue(61_000)
     open[0]?.()
     await first
-    void ask(world, 'm1')
-    return [open.length, (await askNode({ ...world, atLogin }, 'm1')).version]
+    void ask(ctx, 'm1')
+    return [open.length, (await fetchNodeStatus({ ...ctx, atLogin }, 'm1')).version]
   }
 
-  expect(await askedTwice(useAnswersAgain)).toEqual([1, 'at login'])
+  expect(await askedTwice(enableAnswerReuse)).toEqual([1, 'at login'])
   expect(await askedTwice(() => undefined)).toEqual([2, '2.1.1'])
 })

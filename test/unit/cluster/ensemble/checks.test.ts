@@ -1,11 +1,11 @@
 // What `check` finds in an ensemble.
 import { expect, test } from 'vitest'
-import { complainOfRelease } from '../../../../src/cluster/ensemble/releases.ts'
-import { runHealthChecks, selectChecks } from '../../../../src/health/check.ts'
+import { describeKnownReleaseBug } from '../../../../src/cluster/ensemble/releases.ts'
+import { runHealthChecks, selectHealthChecks } from '../../../../src/health/check.ts'
 import { type FakeEnsemble, type FakeMember, fakeEnsemble, usualProcess } from './fake-ensemble.ts'
 
-async function findings({ world }: FakeEnsemble): Promise<readonly string[]> {
-  const results = await runHealthChecks(world, selectChecks(undefined, false, false, 'zookeeper'))
+async function findings({ ctx }: FakeEnsemble): Promise<readonly string[]> {
+  const results = await runHealthChecks(ctx, selectHealthChecks(undefined, false, false, 'zookeeper'))
   return results.filter(({ healthy }) => !healthy).map(({ id, severity, saw }) => `${severity} ${id}: ${saw}`)
 }
 
@@ -40,7 +40,7 @@ test.each<[string, Partial<FakeMember>]>([
 
 test('your own limits count for sizes', async () => {
   const ensemble = fakeEnsemble()
-  ensemble.world.file.checks.limits = { 'zookeeper-znodes': 11, 'zookeeper-size': 0 }
+  ensemble.ctx.file.checks.limits = { 'zookeeper-znodes': 11, 'zookeeper-size': 0 }
 
   expect(await findings(ensemble)).toEqual([
     expect.stringContaining('12 znodes'),
@@ -55,6 +55,6 @@ test.each([
   ['3.8.0', '3.8.6'],
   ['3.9.2', '3.9.5'],
 ])('%s is sent to %s, against which nothing is known', (bad, good) => {
-  expect(complainOfRelease(bad)).toContain(`go to ${good}`)
-  expect(complainOfRelease(good)).toBeUndefined()
+  expect(describeKnownReleaseBug(bad)).toContain(`go to ${good}`)
+  expect(describeKnownReleaseBug(good)).toBeUndefined()
 })

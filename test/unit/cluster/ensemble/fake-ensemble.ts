@@ -1,11 +1,11 @@
 // Fake hosts of an ensemble: files, one process and the answer to `srvr`. The lab has the real ones.
 import { Duplex } from 'node:stream'
-import { PortClosed } from '../../../../src/clients/ssh/errors.ts'
+import { PortClosedError } from '../../../../src/clients/ssh/errors.ts'
 import type { Host, ScriptResult } from '../../../../src/clients/ssh/host.ts'
 import { ensembleFileSchema } from '../../../../src/cluster/config/schema.ts'
-import type { World } from '../../../../src/cluster/context/world.ts'
-import { processesScript } from '../../../../src/cluster/ensemble/processes.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import type { ClusterContext } from '../../../../src/cluster/context/world.ts'
+import { zookeeperProcessesScript } from '../../../../src/cluster/ensemble/processes.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 
 export const usualProcess = {
   parent: '1',
@@ -17,7 +17,7 @@ export const usualProcess = {
   shown: 'MainPID=70\nTransient=no',
 }
 
-/** As `processesScript` prints process 70. */
+/** As `zookeeperProcessesScript` prints process 70. */
 export function processLine({ parent, user, words, cwd, starter, unit, shown }: typeof usualProcess): string {
   const fields = [`${user}\n`, `${words.join('\0')}\0`, ...[cwd, starter, unit, shown].map(text => `${text}\n`)]
   return ['70', parent, ...fields.map(field => btoa(field))].join(' ')
@@ -35,7 +35,7 @@ export interface FakeMember {
 }
 
 export interface FakeEnsemble {
-  readonly world: World
+  readonly ctx: ClusterContext
   member(id: number): FakeMember
 }
 
@@ -65,11 +65,11 @@ export function fakeEnsemble(size = 3, voters = size): FakeEnsemble {
     if (!found) throw new Error(`there is no member ${id}`)
     return found
   }
-  const { world, node } = fakeWorld()
+  const { ctx, node } = fakeContext()
   const alike = { unit: 'zookeeper.service', runAs: 'zookeeper', config: '/etc/zoo.cfg', dataDir: '/data' }
   const file = ensembleFileSchema.parse({
     kind: 'zookeeper',
-    cluster: { ...world.file.cluster, name: 'solr' },
+    cluster: { ...ctx.file.cluster, name: 'solr' },
     members: ids.map(id => ({
       ...alike,
       id,
@@ -86,7 +86,7 @@ export function fakeEnsemble(size = 3, voters = size): FakeEnsemble {
     run: async (script, { args = [] }) => answer(member(Number(name.slice(2))), script, args[0] ?? ''),
     connect: async () => srvr(name, member(Number(name.slice(2)))),
   })
-  return { member, world: { ...world, file, hosts: { ...world.hosts, host } } }
+  return { member, ctx: { ...ctx, file, hosts: { ...ctx.hosts, host } } }
 }
 
 function answer(
@@ -95,7 +95,7 @@ function answer(
   path: string,
 ): ScriptResult {
   const prints = (stdout: string) => ({ exit: 0, stdout, stderr: '' })
-  if (script === processesScript) return prints(`${address}\n${process ? processLine(process) : ''}\n`)
+  if (script === zookeeperProcessesScript) return prints(`${address}\n${process ? processLine(process) : ''}\n`)
   if (script.includes('df -Pk'))
     return prints(`time ${Date.now() + clockAhead}\n${`disk 10000000 ${freeKib} /data\n`.repeat(2)}snapshots 3 4096\n`)
   if (!script.includes('head -c')) return prints('')
@@ -105,7 +105,7 @@ function answer(
 }
 
 function srvr(name: string, { process, version, mode, znodes }: FakeMember): Duplex {
-  if (!process) throw new PortClosed(name, { what: 'nothing listens' })
+  if (!process) throw new PortClosedError(name, { what: 'nothing listens' })
   return Duplex.from(async function* (asked: AsyncIterable<Buffer>) {
     for await (const word of asked)
       return yield Buffer.from(

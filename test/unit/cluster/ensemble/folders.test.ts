@@ -4,9 +4,9 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import type { Host } from '../../../../src/clients/ssh/host.ts'
-import { memberNamed } from '../../../../src/cluster/context/kind.ts'
-import { upkeepOf } from '../../../../src/cluster/ensemble/upkeep.ts'
-import { moves } from '../../../../src/operations/restore/swap/moves.ts'
+import { getEnsembleMember } from '../../../../src/cluster/context/kind.ts'
+import { measureMemberDiskAndClock } from '../../../../src/cluster/ensemble/upkeep.ts'
+import { moveDataFoldersScript } from '../../../../src/operations/restore/swap/moves.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { fakeEnsemble } from './fake-ensemble.ts'
 
@@ -16,13 +16,19 @@ function sh(script: string, args: readonly string[] = []) {
 }
 
 async function badFolder(dataDir: string, dataLogDir = dataDir): Promise<string | undefined> {
-  const { world } = fakeEnsemble()
-  const host: Host = { ...(await world.hosts.host('zk1')), run: async (script, { args }) => sh(script, args) }
-  return (await upkeepOf(host, { ...memberNamed(world, 'zk1'), dataDir, dataLogDir })).badFolder
+  const { ctx } = fakeEnsemble()
+  const host: Host = { ...(await ctx.hosts.host('zk1')), run: async (script, { args }) => sh(script, args) }
+  return (await measureMemberDiskAndClock(host, { ...getEnsembleMember(ctx, 'zk1'), dataDir, dataLogDir })).badFolder
 }
 
 const makeRoom = (dataDir: string, dataLogDir: string) =>
-  sh(moves, ['makeRoom', dataDir, `${dataDir}/.swap`, `version-2 snapshot\nversion-2 transactions ${dataLogDir}`, '1'])
+  sh(moveDataFoldersScript, [
+    'makeRoom',
+    dataDir,
+    `${dataDir}/.swap`,
+    `version-2 snapshot\nversion-2 transactions ${dataLogDir}`,
+    '1',
+  ])
 
 function linkTo(folder: string, link = join(scratch(), 'link')): string {
   symlinkSync(folder, link)

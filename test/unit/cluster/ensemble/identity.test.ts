@@ -1,16 +1,16 @@
 // The right machine has the myid, the members and the folders of the cluster file.
 
 import { describe, expect, test } from 'vitest'
-import { memberNamed } from '../../../../src/cluster/context/kind.ts'
-import { requireMember } from '../../../../src/cluster/ensemble/identity.ts'
-import { parseProperties, serverLines } from '../../../../src/formats/zookeeper/zoo-cfg.ts'
-import { isMemberOf } from '../../../../src/operations/init/ensemble.ts'
+import { getEnsembleMember } from '../../../../src/cluster/context/kind.ts'
+import { verifyMemberIdentity } from '../../../../src/cluster/ensemble/identity.ts'
+import { parseProperties, parseZooCfgServers } from '../../../../src/formats/zookeeper/zoo-cfg.ts'
+import { matchesServerLine } from '../../../../src/operations/init/ensemble.ts'
 import { type FakeMember, fakeEnsemble, usualProcess } from './fake-ensemble.ts'
 
 async function logIn(...changes: readonly ((zk2: FakeMember) => unknown)[]): Promise<void> {
-  const { world, member } = fakeEnsemble()
+  const { ctx, member } = fakeEnsemble()
   for (const change of changes) change(member(2))
-  await requireMember(await world.hosts.host('zk2'), memberNamed(world, 'zk2'), world.file.members ?? [], 'root')
+  await verifyMemberIdentity(await ctx.hosts.host('zk2'), getEnsembleMember(ctx, 'zk2'), ctx.file.members ?? [], 'root')
 }
 
 const setting =
@@ -67,8 +67,9 @@ test('the settings of the running server count, unless another user runs it', as
 })
 
 test('init takes no server of another ensemble on the same host for a member that is down', () => {
-  const lines = (value: string) => serverLines(parseProperties(`server.2=${value}`))
-  const fits = (own: string) => lines('zk2:2888:3888').some(line => isMemberOf(line, { myid: 2, servers: lines(own) }))
+  const lines = (value: string) => parseZooCfgServers(parseProperties(`server.2=${value}`))
+  const fits = (own: string) =>
+    lines('zk2:2888:3888').some(line => matchesServerLine(line, { myid: 2, servers: lines(own) }))
 
   expect(['0.0.0.0:2888:3888', '[::]:2888:3888', 'zk2:2889:3889'].map(fits)).toEqual([true, true, false])
 })

@@ -1,22 +1,22 @@
 // What backups and restores of an ensemble plan, and what they refuse.
 import { expect, test } from 'vitest'
-import { planOfWay } from '../../../../src/backup/create/ways.ts'
-import { commandBegins, requireKindOfCommand } from '../../../../src/cli/kinds.ts'
+import { planBackupByMethod } from '../../../../src/backup/create/ways.ts'
+import { assertCommandSupportsKind, setRunningCommand } from '../../../../src/cli/kinds.ts'
 import { parseClusterFile } from '../../../../src/cluster/config/load.ts'
-import { memberNamed } from '../../../../src/cluster/context/kind.ts'
+import { getEnsembleMember } from '../../../../src/cluster/context/kind.ts'
 import { planRestore } from '../../../../src/operations/restore/plan-restore.ts'
-import { membersReady } from '../../../../src/operations/restore/zookeeper/members-ready.ts'
-import { planText } from '../../../../src/plan/text.ts'
+import { membersReadyCheck } from '../../../../src/operations/restore/zookeeper/members-ready.ts'
+import { formatPlan } from '../../../../src/plan/text.ts'
 import { fenced, page } from '../../../repo/manual/pages.ts'
 import { fakeEnsemble, usualProcess } from './fake-ensemble.ts'
 
 const options = { store: '/backups', encryption: 'none' } as const
 
 test('a backup copies from a follower, and takes the settings of a stopped member too', async () => {
-  const { world, member } = fakeEnsemble(4, 3)
+  const { ctx, member } = fakeEnsemble(4, 3)
   member(2).process = undefined
 
-  const text = planText(await planOfWay(world, options, {}, 'ops'))
+  const text = formatPlan(await planBackupByMethod(ctx, options, {}, 'ops'))
 
   expect(text).toContain('zookeeper/files.tar from zk3, or zk1, or zk4')
   expect(text).toContain('nodes/zk2.tar from zk2')
@@ -24,30 +24,30 @@ test('a backup copies from a follower, and takes the settings of a stopped membe
 })
 
 test('what only DC/OS has is refused in one sentence', async ({ onTestFinished }) => {
-  const { world } = fakeEnsemble()
+  const { ctx } = fakeEnsemble()
   const sentence = (what: string) => `${what} is for DC/OS clusters, and solr is a ZooKeeper ensemble.`
-  commandBegins('node:restart')
-  onTestFinished(() => commandBegins(undefined))
+  setRunningCommand('node:restart')
+  onTestFinished(() => setRunningCommand(undefined))
 
-  expect(() => requireKindOfCommand(world.file)).toThrow(sentence('dcosctl node restart'))
-  await expect(planOfWay(world, options, { way: 'stopped' }, 'ops')).rejects.toThrow(sentence('--way stopped'))
-  await expect(planRestore(world, 'latest', { only: 'marathon', how: 'merge' })).rejects.toThrow(
+  expect(() => assertCommandSupportsKind(ctx.file)).toThrow(sentence('dcosctl node restart'))
+  await expect(planBackupByMethod(ctx, options, { way: 'stopped' }, 'ops')).rejects.toThrow(sentence('--way stopped'))
+  await expect(planRestore(ctx, 'latest', { only: 'marathon', how: 'merge' })).rejects.toThrow(
     sentence('--only marathon'),
   )
 })
 
 test('a restore names every member that it could not stop, or not start again', async () => {
-  const { world, member } = fakeEnsemble(5)
+  const { ctx, member } = fakeEnsemble(5)
   member(1).process = { ...usualProcess, unit: 'supervisor.service', parent: '9', starter: 'supervisord', shown: '' }
   member(2).process = { ...usualProcess, user: 'root' }
-  memberNamed(world, 'zk3').unit = 'old.service'
+  getEnsembleMember(ctx, 'zk3').unit = 'old.service'
   member(4).freeKib = 5
   member(5).process = undefined
-  const members = world.file.masters.map(({ name }) => name)
+  const members = ctx.file.masters.map(({ name }) => name)
 
-  const { well, saw } = await membersReady(
+  const { well, saw } = await membersReadyCheck(
     { ask: 'members-ready', members, room: 100 },
-    world,
+    ctx,
     new AbortController().signal,
   )
 
@@ -65,12 +65,12 @@ test.each([
   ['/opt/zookeeper-server-start.sh -daemon zoo.cfg', false],
   ['/opt/zkServer.sh start-foreground', true],
 ])('a restore needs a start that stays in the foreground: %s', async (start, well) => {
-  const { world, member } = fakeEnsemble()
+  const { ctx, member } = fakeEnsemble()
   member(1).process = undefined
-  Object.assign(memberNamed(world, 'zk1'), { unit: undefined, start })
+  Object.assign(getEnsembleMember(ctx, 'zk1'), { unit: undefined, start })
 
   expect(
-    await membersReady({ ask: 'members-ready', members: ['zk1'], room: 1 }, world, new AbortController().signal),
+    await membersReadyCheck({ ask: 'members-ready', members: ['zk1'], room: 1 }, ctx, new AbortController().signal),
   ).toMatchObject({ well })
 })
 

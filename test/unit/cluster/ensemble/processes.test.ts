@@ -1,11 +1,11 @@
 // A restore stops the unit of a server, so only a unit that is the server's own counts.
 import { expect, test } from 'vitest'
-import { readProcesses } from '../../../../src/cluster/ensemble/processes.ts'
+import { parseZookeeperProcesses } from '../../../../src/cluster/ensemble/processes.ts'
 import fc from '../../../utils/fast-check.ts'
 import { processLine, usualProcess } from './fake-ensemble.ts'
 
 const read = (how: Partial<typeof usualProcess>) =>
-  readProcesses(`192.0.2.1\n${processLine({ ...usualProcess, ...how })}\n`).processes
+  parseZookeeperProcesses(`192.0.2.1\n${processLine({ ...usualProcess, ...how })}\n`).processes
 
 test.each([
   ['is its main process', { unit: 'coordination.service' }],

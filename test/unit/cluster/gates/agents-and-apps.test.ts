@@ -1,23 +1,23 @@
 // What the checks of agents, apps and the comparison with before tell apart.
 import { afterEach, describe, expect, test, vi } from 'vitest'
-import { readAgents } from '../../../../src/cluster/discovery/mesos-leader.ts'
+import { fetchAgents } from '../../../../src/cluster/discovery/mesos-leader.ts'
 import type { Check } from '../../../../src/plan/checks.ts'
-import { checkers } from '../../../../src/runs/checks.ts'
-import { type FakeWorld, fakeWorld } from '../../../utils/fake-world.ts'
+import { gateChecks } from '../../../../src/runs/checks.ts'
+import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { verdictOf } from './verdict.ts'
 
 afterEach(() => void vi.useRealTimers())
 
 describe('agents-registered', () => {
-  const ask = (fake: FakeWorld, wanted: readonly string[] | 'all-known' = 'all-known') =>
+  const ask = (fake: FakeContext, wanted: readonly string[] | 'all-known' = 'all-known') =>
     verdictOf(fake, { ask: 'agents-registered', wanted })
 
   test('all that the cluster file names are active', async () => {
-    expect(await ask(fakeWorld())).toEqual({ well: true, saw: '3 active', wanted: '3 active' })
+    expect(await ask(fakeContext())).toEqual({ well: true, saw: '3 active', wanted: '3 active' })
   })
 
   test('one that is registered and not active is named', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.agent('a2').active = false
 
     expect(await ask(fake)).toMatchObject({
@@ -29,7 +29,7 @@ describe('agents-registered', () => {
   })
 
   test('one that Mesos does not list is missed because the cluster file names it', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.agents.pop()
 
     expect(await ask(fake)).toMatchObject({
@@ -41,7 +41,7 @@ describe('agents-registered', () => {
   })
 
   test('one that somebody marked gone, but that runs, is named with what lets it in again', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.agents.splice(1, 1)
     fake.gone.push('S-gone')
     fake.node('a2').idOnDisk = 'S-gone'
@@ -53,7 +53,7 @@ describe('agents-registered', () => {
   })
 
   test('one that ends at every start because its attributes were changed is named, too', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.agent('a2').active = false
     fake.node('a2').refusals = 12
 
@@ -64,35 +64,35 @@ describe('agents-registered', () => {
   })
 
   test('one that Mesos waits for after a change of leader is missed, though the cluster file does not name it', async () => {
-    const fake = fakeWorld({ agents: 3, file: { nodes: {} } })
+    const fake = fakeContext({ agents: 3, file: { nodes: {} } })
     fake.agent('a3').awaited = true
 
     expect(await ask(fake)).toMatchObject({ well: false, saw: '127.0.0.23 not active', wanted: '3 active' })
   })
 
   test('one that Mesos holds for unreachable is counted', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.unreachableAgents = 1
 
     expect(await ask(fake)).toMatchObject({ well: false, saw: '1 unreachable' })
   })
 
   test('one that is not wanted may be away', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.agent('a3').active = false
 
     expect(await ask(fake, ['a1', 'a2'])).toMatchObject({ well: true })
   })
 
   test('of many that are missing five are named and the rest counted', async () => {
-    const fake = fakeWorld({ agents: 9 })
+    const fake = fakeContext({ agents: 9 })
     for (const agent of fake.agents) agent.active = false
 
     expect(await ask(fake)).toMatchObject({ saw: 'a1, a2, a3, a4, a5 and 4 more not active' })
   })
 
   test('an empty cluster of a leader that has not recovered is not taken for one without agents', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.node('m1').mesos = 'elected-not-recovered'
 
     expect(await ask(fake, [])).toMatchObject({ well: false, saw: 'no Mesos master leads with a recovered registry' })
@@ -104,12 +104,12 @@ describe('agent-registered', () => {
   const wanted = 'active in Mesos with its old id'
 
   test('one that is active under its id is well', async () => {
-    expect(await verdictOf(fakeWorld(), check)).toEqual({ well: true, saw: 'active, 68f22737-S1', wanted })
+    expect(await verdictOf(fakeContext(), check)).toEqual({ well: true, saw: 'active, 68f22737-S1', wanted })
   })
 
   test('one that is inactive, and one that is missing, are told apart', async () => {
     vi.useFakeTimers({ toFake: ['performance'] })
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.agent('a2').active = false
     expect(await verdictOf(fake, check)).toMatchObject({
       well: false,
@@ -122,7 +122,7 @@ describe('agent-registered', () => {
   })
 
   test('one with another id has lost its tasks', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.agent('a2').id = '68f22737-S9'
 
     expect(await verdictOf(fake, check)).toMatchObject({
@@ -134,7 +134,7 @@ describe('agent-registered', () => {
 
   test('how long it has been away is counted down to where Mesos gives it up, and forgotten when it is back', async () => {
     vi.useFakeTimers({ toFake: ['performance'] })
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.agent('a2').active = false
     const saw = async () => (await verdictOf(fake, check)).saw
 
@@ -155,19 +155,19 @@ describe('agent-registered', () => {
 
 describe('an agent that somebody drained', () => {
   test('is named, and no fault, also when it was switched off', async () => {
-    const fake = fakeWorld({ agents: 4 })
+    const fake = fakeContext({ agents: 4 })
     const check: Check = { ask: 'agents-registered', wanted: 'all-known' }
     fake.agent('a2').drain = 'DRAINED'
     expect(await verdictOf(fake, check)).toEqual({ well: true, saw: '3 active; a2 drained', wanted: '3 active' })
 
-    const fresh = fakeWorld({ agents: 4, file: { nodes: {} } })
+    const fresh = fakeContext({ agents: 4, file: { nodes: {} } })
     fresh.lost.push({ id: fresh.agent('a2').id, since: '2026-11-20T02:11:00.000Z', deactivated: true })
     fresh.agents.splice(1, 1)
     expect(await verdictOf(fresh, check)).toMatchObject({ well: true, saw: '3 active; 68f22737-S1 deactivated' })
   })
 
   test('comes back from a restart as it was', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.agent('a2').drain = 'DRAINED'
 
     const check: Check = { ask: 'agent-registered', node: 'a2', id: '68f22737-S1' }
@@ -176,14 +176,14 @@ describe('an agent that somebody drained', () => {
 })
 
 describe('no-deployments', () => {
-  const ask = (fake: FakeWorld) => verdictOf(fake, { ask: 'no-deployments' })
+  const ask = (fake: FakeContext) => verdictOf(fake, { ask: 'no-deployments' })
 
   test('no configuration change is well', async () => {
-    expect(await ask(fakeWorld())).toEqual({ well: true, saw: 'none', wanted: 'no deployment' })
+    expect(await ask(fakeContext())).toEqual({ well: true, saw: 'none', wanted: 'no deployment' })
   })
 
   test('those under way are counted, their apps named once', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.marathon.deployments.push({ id: 'd1', affectedApps: ['/web'] }, { id: 'd2', affectedApps: ['/web', '/db'] })
 
     expect(await ask(fake)).toMatchObject({ well: false, saw: '2 running, for /web, /db' })
@@ -191,13 +191,13 @@ describe('no-deployments', () => {
 })
 
 describe('apps-no-worse', () => {
-  const ask = (change: (fake: FakeWorld) => void, before = 0) => {
-    const fake = fakeWorld()
+  const ask = (change: (fake: FakeContext) => void, before = 0) => {
+    const fake = fakeContext()
     change(fake)
     const baseline = before === 0 ? [] : [{ id: '/web', tasks: before }]
     return verdictOf(fake, { ask: 'apps-no-worse', node: 'a2', baseline })
   }
-  const web = (app: Partial<FakeWorld['marathon']['apps'][number]>) => (fake: FakeWorld) =>
+  const web = (app: Partial<FakeContext['marathon']['apps'][number]>) => (fake: FakeContext) =>
     void Object.assign(fake.marathon, { apps: fake.marathon.apps.map(each => ({ ...each, ...app })) })
 
   test('an app that lacks a task, and one with an unhealthy task, hold the next agent back', async () => {
@@ -246,8 +246,8 @@ describe('as-before', () => {
     ],
     apps: [{ id: '/web', instances: 3, running: 3, unhealthy: 0 }],
   }
-  const saw = async (change: (fake: FakeWorld) => void) => {
-    const fake = fakeWorld({ agents: 2 })
+  const saw = async (change: (fake: FakeContext) => void) => {
+    const fake = fakeContext({ agents: 2 })
     change(fake)
     const { well, saw } = await verdictOf(fake, { ask: 'as-before', baseline })
     return well ? `well: ${saw}` : saw
@@ -276,7 +276,7 @@ describe('as-before', () => {
   test('pods count like apps: an instance that is gone or unhealthy is worse', async () => {
     const before = { ...baseline, apps: [{ id: '/shop/pod', instances: 2, running: 2, unhealthy: 0 }] }
     const now = async (...instances: readonly string[]) => {
-      const fake = fakeWorld({ agents: 2 })
+      const fake = fakeContext({ agents: 2 })
       const spec = { id: '/shop/pod', scaling: { kind: 'fixed', instances: 2 } }
       fake.marathon.pods = [
         { id: '/shop/pod', status: 'DEGRADED', spec, instances: instances.map(status => ({ status })) },
@@ -290,7 +290,7 @@ describe('as-before', () => {
   })
 
   test('a deleted app does not come back by waiting: the remedy is to go on', async () => {
-    const fake = fakeWorld({ agents: 2 })
+    const fake = fakeContext({ agents: 2 })
     fake.marathon.apps.pop()
 
     expect(await verdictOf(fake, { ask: 'as-before', baseline })).toMatchObject({
@@ -315,27 +315,27 @@ describe('as-before', () => {
 
 describe('an agent that a run has lost', () => {
   const check = { ask: 'agents-registered', wanted: 'all-known' } as const
-  const ask = (world: FakeWorld['world'], excused: Record<'dropped' | 'held', readonly string[]>) =>
-    checkers[check.ask](check, world, new AbortController().signal, false, {
+  const ask = (ctx: FakeContext['ctx'], excused: Record<'dropped' | 'held', readonly string[]>) =>
+    gateChecks[check.ask](check, ctx, new AbortController().signal, false, {
       dropped: new Set(excused.dropped),
       held: new Set(excused.held),
     })
 
   test('is not waited for once it is gone, though Mesos still lists it as awaited', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     Object.assign(fake.agent('a2'), { awaited: true })
     fake.gone.push(fake.agent('a2').id)
 
-    expect((await readAgents(fake.world)).agents).toHaveLength(2)
-    expect(await ask(fake.world, { dropped: ['a2'], held: [] })).toMatchObject({ well: true })
+    expect((await fetchAgents(fake.ctx)).agents).toHaveLength(2)
+    expect(await ask(fake.ctx, { dropped: ['a2'], held: [] })).toMatchObject({ well: true })
   })
 
   test('keeps the name that it has in the plan, if it is removed from the cluster file', async () => {
-    const fake = fakeWorld({ file: { nodes: {} } })
+    const fake = fakeContext({ file: { nodes: {} } })
     fake.agent('a2').active = false
-    const world = { ...fake.world, plannedNames: new Map([[fake.agent('a2').address, 'a2']]) }
+    const ctx = { ...fake.ctx, plannedNames: new Map([[fake.agent('a2').address, 'a2']]) }
 
-    expect(await ask(world, { dropped: [], held: [] })).toMatchObject({ well: false, saw: 'a2 not active' })
-    expect(await ask(world, { dropped: [], held: ['a2'] })).toMatchObject({ well: true })
+    expect(await ask(ctx, { dropped: [], held: [] })).toMatchObject({ well: false, saw: 'a2 not active' })
+    expect(await ask(ctx, { dropped: [], held: ['a2'] })).toMatchObject({ well: true })
   })
 })

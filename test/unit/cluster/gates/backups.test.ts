@@ -3,10 +3,10 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
-import { backupWriter } from '../../../../src/store/backup-writer.ts'
-import { once } from '../../../../src/store/bytes.ts'
-import { directoryStore } from '../../../../src/store/directory.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import { createBackupWriter } from '../../../../src/store/backup-writer.ts'
+import { bytesToStream } from '../../../../src/store/bytes.ts'
+import { createDirectoryStore } from '../../../../src/store/directory.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { ownKey } from '../../../utils/signing.ts'
 import { contentOf } from '../../store/content-of.ts'
@@ -22,21 +22,21 @@ const cluster = { name: 'orchard', id: 'aa11bb22-0000-4000-8000-00000000cafe' }
 const backup = '2026-11-20T020000Z-7f3a'
 
 async function take(readBack: boolean): Promise<void> {
-  const writer = backupWriter({
-    store: directoryStore(root),
+  const writer = createBackupWriter({
+    store: createDirectoryStore(root),
     cluster,
     backup,
     encryption: 'none',
     readBack,
     signedBy: ownKey,
   })
-  await writer.object('mesos/state.json', once(Buffer.from('{}')), () => contentOf('mesos-state'))
+  await writer.object('mesos/state.json', bytesToStream(Buffer.from('{}')), () => contentOf('mesos-state'))
   const [started, finished] = ['2026-11-20T02:00:00.000Z', '2026-11-20T02:01:00.000Z']
   await writer.commit({ dcosctl: '0.1.0', started, finished, host: 'control-1', way: 'files', absent: [] })
 }
 
 const at = (time: string) => vi.useFakeTimers({ toFake: ['Date'], now: new Date(time) })
-const ask = () => verdictOf(fakeWorld({ store: directoryStore(root) }), { ask: 'backup-fresh', atMost: 3600 })
+const ask = () => verdictOf(fakeContext({ store: createDirectoryStore(root) }), { ask: 'backup-fresh', atMost: 3600 })
 
 describe('backup-fresh', () => {
   test('one that is young, decoded and read back is well', async () => {
@@ -87,7 +87,7 @@ describe('backup-fresh', () => {
 
 describe('store-writable', () => {
   test('a directory that takes and gives back is well', async () => {
-    const fake = fakeWorld({ store: directoryStore(root) })
+    const fake = fakeContext({ store: createDirectoryStore(root) })
 
     expect(await verdictOf(fake, { ask: 'store-writable', store: root })).toMatchObject({
       well: true,
@@ -96,7 +96,7 @@ describe('store-writable', () => {
   })
 
   test('a directory that is not there is named', async () => {
-    const fake = fakeWorld({ store: directoryStore(join(root, 'not-mounted')) })
+    const fake = fakeContext({ store: createDirectoryStore(join(root, 'not-mounted')) })
 
     const { well, saw } = await verdictOf(fake, { ask: 'store-writable', store: root })
 

@@ -4,18 +4,18 @@
 import { mkdir, symlink } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import { because } from '../../../../src/base/errors.ts'
-import { NodeError, TimeLimitPassed, Unreachable } from '../../../../src/clients/ssh/errors.ts'
-import type { Host, Hosts } from '../../../../src/clients/ssh/host.ts'
-import { adminRouterCertificate } from '../../../../src/cluster/discovery/certificate.ts'
-import { provesDown } from '../../../../src/cluster/discovery/outage.ts'
-import { serverState } from '../../../../src/cluster/discovery/zookeeper-server.ts'
-import { readLock } from '../../../../src/cluster/lock/session.ts'
-import { statusOfCluster } from '../../../../src/health/status.ts'
+import { errorMessage } from '../../../../src/base/errors.ts'
+import { NodeError, NodeTimeoutError, NodeUnreachableError } from '../../../../src/clients/ssh/errors.ts'
+import type { Host, HostPool } from '../../../../src/clients/ssh/host.ts'
+import { readAdminRouterCertExpiry } from '../../../../src/cluster/discovery/certificate.ts'
+import { provesServiceDown } from '../../../../src/cluster/discovery/outage.ts'
+import { fetchZookeeperState } from '../../../../src/cluster/discovery/zookeeper-server.ts'
+import { readZookeeperLock } from '../../../../src/cluster/lock/session.ts'
+import { getClusterStatus } from '../../../../src/health/status.ts'
 import { listMasters } from '../../../../src/operations/nodes/list-masters.ts'
 import type { Check } from '../../../../src/plan/checks.ts'
 import { everyPart } from '../../../security/every-part.ts'
-import { type FakeWorld, fakeWorld } from '../../../utils/fake-world.ts'
+import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { unless } from '../../../utils/needs.ts'
 import { type FakeServer, type FakeServerOptions, fakeServer } from '../../clients/ssh/fake-server.ts'
 import { type KeyPair, makeKey, temporaryFolder } from '../../clients/ssh/keys.ts'
@@ -64,7 +64,7 @@ describe('while the way to the nodes fails', unless(whyNoSshd), () => {
   })
 
   let count = 0
-  async function hostsAt(port: number, jumpPort?: number, more: Partial<Reach> = {}): Promise<Hosts> {
+  async function hostsAt(port: number, jumpPort?: number, more: Partial<Reach> = {}): Promise<HostPool> {
     const own = join(folder.path, String(count++))
     await mkdir(own)
     const jump = jumpPort === undefined ? {} : { jump: `127.0.0.1:${jumpPort}` }
@@ -93,14 +93,14 @@ describe('while the way to the nodes fails', unless(whyNoSshd), () => {
   const atRequest = (fault: 'drop' | 'freeze') => portOfServer(server => accept => accept().on('data', server[fault]))
   const quick = { pulse: { connectTimeoutMs: 2000, keepaliveIntervalMs: 300 } }
 
-  const late = (host: Host) => Promise.reject(new TimeLimitPassed(host.name, { what: 'a script took too long' }))
+  const late = (host: Host) => Promise.reject(new NodeTimeoutError(host.name, { what: 'a script took too long' }))
   /** Only the first login of each node works. */
   function firstLoginOnly() {
     const seen = new Set<string>()
     return async (host: Host) => void (seen.has(host.name) ? await late(host) : seen.add(host.name))
   }
 
-  const toNodes: Record<string, () => Promise<Hosts>> = {
+  const toNodes: Record<string, () => Promise<HostPool>> = {
     'the SSH port is closed': () => hostsAt(closedPort),
     'the jump host finds the SSH port closed': () => hostsAt(closedPort, open.port),
     'the jump host is off': () => hostsAt(open.port, closedPort),
@@ -108,7 +108,7 @@ describe('while the way to the nodes fails', unless(whyNoSshd), () => {
     'the login is refused': () => hostsAt(strict.port, undefined, { identities: [join(folder.path, 'other')] }),
     'the login takes too long': () => hostsAt(strict.port, undefined, { afterLogin: late }),
   }
-  const toPorts: Record<string, () => Promise<Hosts>> = {
+  const toPorts: Record<string, () => Promise<HostPool>> = {
     'sshd does not forward, and there is no bash': () => hostsAt(strict.port),
     'the login for a relay takes too long': () => hostsAt(strict.port, undefined, { afterLogin: firstLoginOnly() }),
     'the node fails to connect, but is not refused': async () => hostsAt(await portOfServer(() => (_, no) => no())),
@@ -118,14 +118,14 @@ describe('while the way to the nodes fails', unless(whyNoSshd), () => {
   }
 
   /** Scripts still get healthy answers, once the login has worked. */
-  function clusterBehind(real: Hosts): FakeWorld {
-    const fake = fakeWorld({ file: { zookeeper: { sessionTimeout: '4s' } } })
+  function clusterBehind(real: HostPool): FakeContext {
+    const fake = fakeContext({ file: { zookeeper: { sessionTimeout: '4s' } } })
     const host = async (name: string): Promise<Host> => {
       const way = await real.host(name)
       const ports = { connect: way.connect.bind(way), http: way.http.bind(way) }
-      return Object.assign(Object.create(await fake.world.hosts.host(name)), ports)
+      return Object.assign(Object.create(await fake.ctx.hosts.host(name)), ports)
     }
-    return { ...fake, world: { ...fake.world, hosts: { ...real, host, close: async () => {} } } }
+    return { ...fake, ctx: { ...fake.ctx, hosts: { ...real, host, close: async () => {} } } }
   }
 
   test.for(Object.entries({ ...toNodes, ...toPorts }))(
@@ -137,23 +137,25 @@ describe('while the way to the nodes fails', unless(whyNoSshd), () => {
 
       const [verdicts, status, masters, ...errors] = await Promise.all([
         Promise.all(asked.map(async check => ({ ask: check.ask, ...(await verdictOf(fake, check)) }))),
-        statusOfCluster(fake.world),
-        listMasters(fake.world),
-        failureOf(serverState(fake.world, 'm1')),
-        failureOf(adminRouterCertificate(fake.world, 'm1')),
+        getClusterStatus(fake.ctx),
+        listMasters(fake.ctx),
+        failureOf(fetchZookeeperState(fake.ctx, 'm1')),
+        failureOf(readAdminRouterCertExpiry(fake.ctx, 'm1')),
       ])
 
       expect(verdicts.filter(({ well, saw }) => well || aFact.test(saw))).toEqual([])
       expect(JSON.stringify(status)).not.toMatch(/isDown|isSilent/)
       expect(masters.map(({ state }) => state)).toEqual(['unreachable', 'unreachable', 'unreachable'])
-      expect(errors.filter(error => !(error instanceof NodeError) || provesDown(error)).map(because)).toEqual([])
+      expect(
+        errors.filter(error => !(error instanceof NodeError) || provesServiceDown(error)).map(errorMessage),
+      ).toEqual([])
     },
   )
 
   test('a failed tunnel names the node, the jump host and what its sshd said', async () => {
     const failure = await (await hostsAt(closedPort, open.port)).host('a1').catch((error: unknown) => error)
 
-    expect(failure).toBeInstanceOf(Unreachable)
+    expect(failure).toBeInstanceOf(NodeUnreachableError)
     expect(failure).toMatchObject({
       node: 'a1',
       message: "a1 (127.0.0.1:1) can't be reached by SSH from the jump host 127.0.0.1: Connection refused",
@@ -161,9 +163,9 @@ describe('while the way to the nodes fails', unless(whyNoSshd), () => {
   })
 
   test('a lock that nobody can ask for is not taken for a ZooKeeper that is down', async () => {
-    const { world } = clusterBehind(await hostsAt(strict.port))
+    const { ctx } = clusterBehind(await hostsAt(strict.port))
 
-    await expect(readLock(world)).rejects.toMatchObject({ name: 'ForwardingRefused' })
+    await expect(readZookeeperLock(ctx)).rejects.toMatchObject({ name: 'ForwardingRefusedError' })
   })
 
   test("ZooKeeper's files are not taken for its state while no server can be asked", async () => {

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 import { verdictOf } from './verdict.ts'
 
 test('a node whose version has changed since the plan needs a new plan', async () => {
-  const fake = fakeWorld()
+  const fake = fakeContext()
   fake.node('m3').version = '2.2.1'
 
   expect(await verdictOf(fake, { ask: 'node-is-well', node: 'm3', role: 'master', version: '2.1.1' })).toMatchObject({

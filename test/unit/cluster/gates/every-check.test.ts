@@ -1,16 +1,16 @@
 // Whatever a service does, asking a check ends with a verdict that says what was seen, and never throws.
 import { expect, test } from 'vitest'
-import type { Subtree } from '../../../../src/plan/actions.ts'
+import type { SubtreeRestore } from '../../../../src/plan/actions.ts'
 import type { Check } from '../../../../src/plan/checks.ts'
 import type { HttpFault } from '../../../utils/fake-node.ts'
-import { type FakeWorld, fakeWorld } from '../../../utils/fake-world.ts'
+import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { verdictOf } from './verdict.ts'
 
 const masters = ['m1', 'm2', 'm3']
 const script = { url: 'http://bootstrap/x.sh', sha256: 'ab'.repeat(32), from: '2.1.1', to: '2.2.1' }
 const baseline = { frameworkId: '68f22737-0001', agents: [], apps: [] }
 
-const subtree: Subtree = {
+const subtree: SubtreeRestore = {
   source: { store: '/nowhere', backup: 'b', object: 'o', sha256: 'ab'.repeat(32), identity: null },
   at: null,
   path: '/p',
@@ -65,7 +65,7 @@ const every: { readonly [K in Check['ask']]: Extract<Check, { ask: K }> } = {
 const checks = Object.values(every)
 const ofNoNode: readonly Check['ask'][] = ['store-writable', 'backup-fresh', 'subtree-as-backup']
 
-const allNodes = (fake: FakeWorld, change: (node: ReturnType<FakeWorld['node']>) => void) => {
+const allNodes = (fake: FakeContext, change: (node: ReturnType<FakeContext['node']>) => void) => {
   for (const name of [...masters, 'a1', 'a2', 'a3']) change(fake.node(name))
 }
 
@@ -81,11 +81,11 @@ const ofTwoVersions: readonly Check['ask'][] = ['gets-traffic', 'operator-agrees
 test.each(
   checks.filter(({ ask }) => ![...ofNoNode, ...ofRealNodes, ...ofTwoVersions, ofScheduler, ofNoQuorum].includes(ask)),
 )('$ask is well on a cluster that is well', async check => {
-  expect(await verdictOf(fakeWorld(), check)).toMatchObject({ well: true })
+  expect(await verdictOf(fakeContext(), check)).toMatchObject({ well: true })
 })
 
 test('a backup from the disks is not well on a cluster that is well', async () => {
-  expect(await verdictOf(fakeWorld(), every['zookeeper-at-rest'])).toMatchObject({
+  expect(await verdictOf(fakeContext(), every['zookeeper-at-rest'])).toMatchObject({
     well: false,
     saw: 'ZooKeeper has a quorum again',
     remedy: 'take a normal backup:  dcosctl backup',
@@ -93,7 +93,7 @@ test('a backup from the disks is not well on a cluster that is well', async () =
 })
 
 test.each(checks)('$ask is not well when no node can be reached', async check => {
-  const fake = fakeWorld()
+  const fake = fakeContext()
   allNodes(fake, node => {
     node.reachable = false
   })
@@ -127,7 +127,7 @@ const answers: readonly (readonly [HttpFault, RegExp])[] = [
 
 for (const check of askedOverHttp) {
   test.each(answers)(`${check.ask} names what came instead: %s`, async (fault, said) => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     allNodes(fake, ({ faults }) => {
       Object.assign(faults, { mesos: fault, marathon: fault, exhibitor: fault })
     })

@@ -1,15 +1,15 @@
 // Masters whose replicated logs can't recover are named, with the way to restore them.
 import { expect, test } from 'vitest'
-import { statusOfCluster } from '../../../../src/health/status.ts'
-import { statusPage } from '../../../../src/health/status-page.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import { getClusterStatus } from '../../../../src/health/status.ts'
+import { formatStatusPage } from '../../../../src/health/status-page.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 import { verdictOf } from './verdict.ts'
 
 const masters = ['m1', 'm2', 'm3']
 const remedy = 'restore the logs of all masters:  dcosctl restore latest --only replicated-log'
 
 function twoLogsLost() {
-  const fake = fakeWorld({ file: { zookeeper: { sessionTimeout: '0.2s' } } })
+  const fake = fakeContext({ file: { zookeeper: { sessionTimeout: '0.2s' } } })
   fake.leaders({ mesos: 'm2' })
   fake.node('m1').recovered = false
   fake.node('m3').recovered = false
@@ -44,7 +44,7 @@ test('status says it, too', async () => {
   const fake = twoLogsLost()
   for (const name of fake.masters) fake.node(name).zookeeper = 'closed'
 
-  const page = statusPage(await statusOfCluster(fake.world), new Date())
+  const page = formatStatusPage(await getClusterStatus(fake.ctx), new Date())
 
   expect(page).toContain(`
 Mesos    m1 and m3 have no replicated log to recover from
@@ -76,7 +76,7 @@ test('masters that have just started get the time to recover', async () => {
 })
 
 test('a leader that has lost the other masters is not healthy, though it still answers', async () => {
-  const fake = fakeWorld()
+  const fake = fakeContext()
   fake.node('m1').logMembers = 1
 
   expect(await verdictOf(fake, { ask: 'one-mesos-leader', masters })).toMatchObject({
@@ -86,7 +86,7 @@ test('a leader that has lost the other masters is not healthy, though it still a
 })
 
 test('a leader with one other master has a majority', async () => {
-  const fake = fakeWorld()
+  const fake = fakeContext()
   fake.node('m1').logMembers = 2
 
   expect(await verdictOf(fake, { ask: 'one-mesos-leader', masters })).toMatchObject({ well: true })

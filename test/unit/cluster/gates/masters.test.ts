@@ -1,7 +1,7 @@
 // @module-tag slow
 // What the checks of masters tell apart: Exhibitor, ZooKeeper, Mesos' leader, its registrar.
 import { afterEach, describe, expect, test, vi } from 'vitest'
-import { type FakeWorld, fakeWorld } from '../../../utils/fake-world.ts'
+import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { verdictOf } from './verdict.ts'
 
 const masters = ['m1', 'm2', 'm3']
@@ -9,11 +9,11 @@ const masters = ['m1', 'm2', 'm3']
 afterEach(() => void vi.useRealTimers())
 
 describe('all-serving', () => {
-  const ask = (fake: FakeWorld) => verdictOf(fake, { ask: 'all-serving', masters: fake.masters })
+  const ask = (fake: FakeContext) => verdictOf(fake, { ask: 'all-serving', masters: fake.masters })
   const wanted = '3 of 3 serving, one leader'
 
   test('three rows that serve, one of them the leader, are well', async () => {
-    expect(await ask(fakeWorld())).toEqual({ well: true, saw: '3 of 3 serving', wanted })
+    expect(await ask(fakeContext())).toEqual({ well: true, saw: '3 of 3 serving', wanted })
   })
 
   test.each([
@@ -21,7 +21,7 @@ describe('all-serving', () => {
     [1, 'down'],
     [2, 'not serving'],
   ])('a row with code %d is named as %s', async (code, description) => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     Object.assign(fake.row('127.0.0.12'), { code, description })
     fake.node('m2').zookeeper = 'closed'
 
@@ -34,7 +34,7 @@ describe('all-serving', () => {
   })
 
   test('a server that follows, while Exhibitor has not looked again, only needs a minute', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     Object.assign(fake.row('127.0.0.12'), { code: 1, description: 'down' })
 
     expect(await ask(fake)).toMatchObject({
@@ -45,14 +45,14 @@ describe('all-serving', () => {
   })
 
   test('with a password, the status alone is enough', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.exhibitor.hasPassword = true
 
     expect(await ask(fake)).toMatchObject({ well: true, saw: '3 of 3 serving (password set: status only)' })
   })
 
   test('the same failure has the same words each time', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     for (const name of masters) fake.node(name).faults.exhibitor = '401'
 
     const said = [await ask(fake), await ask(fake), await ask(fake)].map(({ saw }) => saw)
@@ -62,7 +62,7 @@ describe('all-serving', () => {
   })
 
   test('two leaders are counted, and so is none', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.row('127.0.0.13').isLeader = true
     expect(await ask(fake)).toMatchObject({ well: false, saw: '3 of 3 serving: 2 leaders' })
 
@@ -71,28 +71,28 @@ describe('all-serving', () => {
   })
 
   test('a rolling configuration change goes before all else', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.exhibitor.rolling = true
 
     expect(await ask(fake)).toMatchObject({ well: false, saw: 'Exhibitor is rolling out a configuration change' })
   })
 
   test('a server that Exhibitor does not know is missed', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.exhibitor.rows.pop()
 
     expect(await ask(fake)).toMatchObject({ well: false, saw: '2 of 3 serving: Exhibitor knows 2 servers' })
   })
 
   test('a server that Exhibitor knows and the cluster file does not is not well', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.exhibitor.rows.push({ hostname: '127.0.0.99', code: 3, description: 'serving', isLeader: false })
 
     expect(await ask(fake)).toMatchObject({ well: false, saw: expect.stringContaining('Exhibitor knows 4 servers') })
   })
 
   test('one Exhibitor speaks for all where another does not answer', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.node('m1').faults.exhibitor = 'closed'
     fake.node('m2').reachable = false
 
@@ -100,7 +100,7 @@ describe('all-serving', () => {
   })
 
   test('none that answers is not well, and each is named', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     for (const name of masters) fake.node(name).faults.exhibitor = '503'
 
     const { well, saw } = await ask(fake)
@@ -112,15 +112,15 @@ describe('all-serving', () => {
 })
 
 describe('zookeeper-quorum', () => {
-  const ask = (fake: FakeWorld) => verdictOf(fake, { ask: 'zookeeper-quorum', masters: fake.masters })
+  const ask = (fake: FakeContext) => verdictOf(fake, { ask: 'zookeeper-quorum', masters: fake.masters })
 
   test('one leader and two followers are well', async () => {
     const wanted = 'one leader and 2 followers'
-    expect(await ask(fakeWorld())).toEqual({ well: true, saw: 'm1 leads, 2 follow', wanted })
+    expect(await ask(fakeContext())).toEqual({ well: true, saw: 'm1 leads, 2 follow', wanted })
   })
 
   test('followers are enough where their leader may be a master that nobody can reach', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     const followers = { ask: 'zookeeper-quorum', masters: ['m2', 'm3'] } as const
 
     expect(await verdictOf(fake, { ...followers, unreached: ['m1'] })).toMatchObject({ well: true })
@@ -129,7 +129,7 @@ describe('zookeeper-quorum', () => {
 
   test('a single master stands alone and is well', async () => {
     const wanted = 'one server, standalone'
-    expect(await ask(fakeWorld({ masters: 1 }))).toEqual({ well: true, saw: 'm1 leads, 0 follow', wanted })
+    expect(await ask(fakeContext({ masters: 1 }))).toEqual({ well: true, saw: 'm1 leads, 0 follow', wanted })
   })
 
   test.each([
@@ -141,7 +141,7 @@ describe('zookeeper-quorum', () => {
     ],
     ['observer', 'm2 is not in the quorum'],
   ] as const)('a server that is %s is not in the quorum', async (how, saw) => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.node('m2').zookeeper = how
 
     expect(await ask(fake)).toMatchObject({ well: false, saw: expect.stringContaining(saw) })
@@ -149,7 +149,7 @@ describe('zookeeper-quorum', () => {
 
   test('a frozen server is not in the quorum once its time is over', async () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.node('m3').zookeeper = 'frozen'
     const asking = ask(fake)
     await vi.advanceTimersByTimeAsync(10_000)
@@ -161,14 +161,14 @@ describe('zookeeper-quorum', () => {
   })
 
   test('two leaders are two ensembles', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.node('m2').zookeeper = 'leader'
 
     expect(await ask(fake)).toMatchObject({ well: false, saw: '2 leaders' })
   })
 
   test('a server that stands alone beside an ensemble counts as a second leader', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.node('m3').zookeeper = 'standalone'
 
     expect(await ask(fake)).toMatchObject({ well: false, saw: '2 leaders' })
@@ -176,25 +176,25 @@ describe('zookeeper-quorum', () => {
 })
 
 describe('one-mesos-leader', () => {
-  const ask = (fake: FakeWorld) => verdictOf(fake, { ask: 'one-mesos-leader', masters: fake.masters })
+  const ask = (fake: FakeContext) => verdictOf(fake, { ask: 'one-mesos-leader', masters: fake.masters })
   const wanted = 'one leader, recovered and known to every master'
 
   test('one that leads and is named by all is well', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.leaders({ mesos: 'm2' })
 
     expect(await ask(fake)).toEqual({ well: true, saw: 'm2 leads', wanted })
   })
 
   test('standbys alone are no leader', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.node('m1').mesos = 'standby'
 
     expect(await ask(fake)).toMatchObject({ well: false, saw: 'no master is leading', wanted })
   })
 
   test('one that is elected and has not recovered its registry does not lead', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.node('m1').mesos = 'elected-not-recovered'
 
     expect(await ask(fake)).toMatchObject({
@@ -204,21 +204,21 @@ describe('one-mesos-leader', () => {
   })
 
   test('one that leads does not make up for a second one that is elected', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.node('m3').mesos = 'elected-not-recovered'
 
     expect(await ask(fake)).toMatchObject({ well: false, saw: expect.stringContaining('m3 is elected') })
   })
 
   test('two leaders are counted', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.node('m2').mesos = 'leading'
 
     expect(await ask(fake)).toMatchObject({ well: false, saw: '2 leaders' })
   })
 
   test('a master that still names the old leader is named itself', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.node('m3').namesLeader = '127.0.0.12'
 
     expect(await ask(fake)).toMatchObject({
@@ -229,14 +229,14 @@ describe('one-mesos-leader', () => {
   })
 
   test('a master that knows of no leader is named', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.node('m2').namesLeader = undefined
 
     expect(await ask(fake)).toMatchObject({ well: false, saw: 'm1 leads, but m2 names no leader' })
   })
 
   test('a master that can not be asked leaves the question open', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.node('m3').reachable = false
 
     expect(await ask(fake)).toMatchObject({ well: false, saw: expect.stringContaining("m3 can't be reached") })
@@ -244,15 +244,15 @@ describe('one-mesos-leader', () => {
 })
 
 describe('registrar-recovered', () => {
-  const ask = (fake: FakeWorld) => verdictOf(fake, { ask: 'registrar-recovered', masters: fake.masters })
+  const ask = (fake: FakeContext) => verdictOf(fake, { ask: 'registrar-recovered', masters: fake.masters })
 
   test('recovered on all is well, also on one that does not lead', async () => {
     const wanted = 'registrar/log/recovered = 1 on every master'
-    expect(await ask(fakeWorld())).toEqual({ well: true, saw: 'recovered on 3 of 3 masters', wanted })
+    expect(await ask(fakeContext())).toEqual({ well: true, saw: 'recovered on 3 of 3 masters', wanted })
   })
 
   test('one that has not recovered is named with what its metric says', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.node('m2').recovered = false
 
     expect(await ask(fake)).toMatchObject({
@@ -263,7 +263,7 @@ describe('registrar-recovered', () => {
   })
 
   test('one that can not be asked does not hide another', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.node('m1').reachable = false
     fake.node('m3').recovered = false
 
@@ -275,7 +275,7 @@ describe('registrar-recovered', () => {
 })
 
 describe('others-are-well', () => {
-  const ask = (fake: FakeWorld, node: string, again?: boolean) =>
+  const ask = (fake: FakeContext, node: string, again?: boolean) =>
     verdictOf(fake, { ask: 'others-are-well', node, others: fake.masters.filter(name => name !== node) }, again)
 
   test.each([
@@ -283,11 +283,11 @@ describe('others-are-well', () => {
     [3, 'm2 and m3 are healthy'],
     [5, 'm2 and m3 and m4 and m5 are healthy'],
   ])('of %d masters that are well one may go down', async (amount, saw) => {
-    expect(await ask(fakeWorld({ masters: amount }), 'm1')).toMatchObject({ well: true, saw })
+    expect(await ask(fakeContext({ masters: amount }), 'm1')).toMatchObject({ well: true, saw })
   })
 
   test('of two masters none may: one is no quorum', async () => {
-    expect(await ask(fakeWorld({ masters: 2 }), 'm1')).toMatchObject({
+    expect(await ask(fakeContext({ masters: 2 }), 'm1')).toMatchObject({
       well: false,
       saw: 'without m1, only 1 of 2 masters are left',
       wanted: '2 masters, for a quorum',
@@ -295,7 +295,7 @@ describe('others-are-well', () => {
   })
 
   test.each([3, 5])('of %d masters none may go down while another one is not in the quorum', async amount => {
-    const fake = fakeWorld({ masters: amount })
+    const fake = fakeContext({ masters: amount })
     fake.node('m2').zookeeper = 'not-serving'
 
     expect(await ask(fake, 'm1')).toMatchObject({
@@ -306,7 +306,7 @@ describe('others-are-well', () => {
   })
 
   test.each([3, 5])('of %d masters none may while another one has not recovered its log', async amount => {
-    const fake = fakeWorld({ masters: amount })
+    const fake = fakeContext({ masters: amount })
     fake.node('m3').recovered = false
 
     expect(await ask(fake, 'm1')).toMatchObject({ well: false, saw: expect.stringContaining('m3 has not recovered') })
@@ -314,7 +314,7 @@ describe('others-are-well', () => {
 
   describe('a master that is down itself', () => {
     const down = () => {
-      const fake = fakeWorld()
+      const fake = fakeContext()
       fake.row('127.0.0.13').code = 1
       fake.row('127.0.0.13').description = 'down'
       fake.node('m3').zookeeper = 'closed'
@@ -344,7 +344,7 @@ describe('others-are-well', () => {
   })
 
   test('everything that is wrong is said at once', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.row('127.0.0.12').code = 1
     fake.row('127.0.0.12').description = 'down'
     fake.node('m2').zookeeper = 'closed'
@@ -358,7 +358,7 @@ describe('others-are-well', () => {
   })
 
   test('one whose own log is not recovered may be upgraded: the others are asked', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.node('m1').recovered = false
 
     expect(await ask(fake, 'm1')).toMatchObject({ well: true })

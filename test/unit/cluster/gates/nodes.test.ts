@@ -1,20 +1,20 @@
 // What the checks that look at nodes themselves tell apart: versions, package swaps, units, DC/OS' own checks, the script.
 import { describe, expect, test } from 'vitest'
-import { type FakeWorld, fakeWorld } from '../../../utils/fake-world.ts'
+import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { verdictOf } from './verdict.ts'
 
 describe('one-version', () => {
   const nodes = ['m1', 'm2', 'm3', 'a1']
-  const ask = (fake: FakeWorld, version?: string) =>
+  const ask = (fake: FakeContext, version?: string) =>
     verdictOf(fake, { ask: 'one-version', nodes, ...(version === undefined ? {} : { version }) })
 
   test('one version on all nodes is well', async () => {
     const wanted = 'one version on all nodes'
-    expect(await ask(fakeWorld())).toEqual({ well: true, saw: '2.1.1 on 4 of 4 nodes', wanted })
+    expect(await ask(fakeContext())).toEqual({ well: true, saw: '2.1.1 on 4 of 4 nodes', wanted })
   })
 
   test('two versions are named with their nodes', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.node('m2').version = '2.2.1'
 
     expect(await ask(fake)).toMatchObject({
@@ -25,7 +25,7 @@ describe('one-version', () => {
   })
 
   test('one version that is not the wanted one is not well', async () => {
-    expect(await ask(fakeWorld(), '2.2.1')).toMatchObject({
+    expect(await ask(fakeContext(), '2.2.1')).toMatchObject({
       well: false,
       saw: '2.1.1 on a1, m1 to m3',
       wanted: '2.2.1',
@@ -33,7 +33,7 @@ describe('one-version', () => {
   })
 
   test.each(['install_progress', 'active is missing'] as const)('a swap that was cut off (%s) is named', async swap => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.node('a1').swap = swap
 
     expect(await ask(fake)).toMatchObject({
@@ -44,7 +44,7 @@ describe('one-version', () => {
   })
 
   test('a node without a version file, and one that can not be reached, are named', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.node('m3').version = undefined
     fake.node('m1').reachable = false
 
@@ -56,10 +56,10 @@ describe('one-version', () => {
 })
 
 describe('node-is-well', () => {
-  const ask = (fake: FakeWorld) =>
+  const ask = (fake: FakeContext) =>
     verdictOf(fake, { ask: 'node-is-well', node: 'm1', role: 'master', version: '2.1.1' })
-  const saw = async (change: (node: ReturnType<FakeWorld['node']>) => void) => {
-    const fake = fakeWorld()
+  const saw = async (change: (node: ReturnType<FakeContext['node']>) => void) => {
+    const fake = fakeContext()
     change(fake.node('m1'))
     const verdict = await ask(fake)
     return verdict.well ? 'well' : verdict.saw
@@ -67,7 +67,7 @@ describe('node-is-well', () => {
 
   test('version, units and checks as they should be are well', async () => {
     const wanted = "DC/OS 2.1.1, services running, DC/OS' own checks passing"
-    expect(await ask(fakeWorld())).toEqual({ well: true, saw: 'DC/OS 2.1.1, checks pass', wanted })
+    expect(await ask(fakeContext())).toEqual({ well: true, saw: 'DC/OS 2.1.1, checks pass', wanted })
   })
 
   test('another version, no version, a cut-off swap and a unit that is down are each said', async () => {
@@ -82,7 +82,7 @@ describe('node-is-well', () => {
   })
 
   test('a public agent is as well as another one', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     Object.assign(fake.node('a1'), { units: ['dcos-mesos-slave-public'] })
 
     expect(await verdictOf(fake, { ask: 'node-is-well', node: 'a1', role: 'agent', version: '2.1.1' })).toMatchObject({
@@ -130,8 +130,8 @@ describe('node-is-well', () => {
 })
 
 describe('hosts-ready', () => {
-  const ask = (change: (fake: FakeWorld) => void = () => {}) => {
-    const fake = fakeWorld()
+  const ask = (change: (fake: FakeContext) => void = () => {}) => {
+    const fake = fakeContext()
     change(fake)
     return verdictOf(fake, { ask: 'hosts-ready', masters: ['m1', 'm2', 'm3'] })
   }
@@ -140,7 +140,7 @@ describe('hosts-ready', () => {
     expect(await ask()).toMatchObject({ well: true, saw: 'on 6 of 6 nodes' })
   })
 
-  test.each<[string, string, Partial<ReturnType<FakeWorld['node']>>]>([
+  test.each<[string, string, Partial<ReturnType<FakeContext['node']>>]>([
     ['clock: not in sync', 'a1', { hostSays: ['clock=no'] }],
     ['disks: 0.3 GB free on / and 1.1 GB free on /var/lib/dcos', 'a1', { freeKib: 300_000 }],
     ['packages: interrupted while packages were replaced (install_progress)', 'm2', { swap: 'install_progress' }],
@@ -189,22 +189,22 @@ describe('hosts-ready', () => {
   })
 
   test('the limit is that of the health check', async () => {
-    const fake = fakeWorld({ file: { checks: { limits: { 'disk-space': 5 } } } })
+    const fake = fakeContext({ file: { checks: { limits: { 'disk-space': 5 } } } })
     fake.node('a1').freeKib = 300_000
 
     expect(await verdictOf(fake, { ask: 'hosts-ready', masters: ['m1'] })).toMatchObject({ saw: 'on 4 of 4 nodes' })
   })
 
   test('of a large cluster some agents speak for all', async () => {
-    const verdict = await verdictOf(fakeWorld({ agents: 200 }), { ask: 'hosts-ready', masters: ['m1', 'm2', 'm3'] })
+    const verdict = await verdictOf(fakeContext({ agents: 200 }), { ask: 'hosts-ready', masters: ['m1', 'm2', 'm3'] })
 
     expect(verdict).toMatchObject({ well: true, saw: 'on 53 of 53 nodes; 150 more agents not checked' })
   })
 })
 
 describe('attributes-kept', () => {
-  const ask = (change: (node: ReturnType<FakeWorld['node']>) => void, version = '2.1.1') => {
-    const fake = fakeWorld()
+  const ask = (change: (node: ReturnType<FakeContext['node']>) => void, version = '2.1.1') => {
+    const fake = fakeContext()
     change(fake.node('a1'))
     return verdictOf(fake, { ask: 'attributes-kept', node: 'a1', version, reinstalls: false })
   }
@@ -222,7 +222,7 @@ describe('attributes-kept', () => {
 
   test('new attributes are accepted since DC/OS 1.11', async () => {
     const settings = ['file=/var/lib/dcos/mesos-slave-common', 'MESOS_ATTRIBUTES=rack:r1;zone:a']
-    const added = (node: ReturnType<FakeWorld['node']>) => Object.assign(node, { settings })
+    const added = (node: ReturnType<FakeContext['node']>) => Object.assign(node, { settings })
 
     expect(await ask(added)).toMatchObject({ well: true })
     expect(await ask(added, '1.10.11')).toMatchObject({ well: false, saw: expect.stringContaining('zone') })
@@ -248,14 +248,14 @@ describe('attributes-kept', () => {
 
 describe('script-reachable', () => {
   const script = { url: 'http://bootstrap/x.sh', sha256: 'ab'.repeat(32), from: '2.1.1', to: '2.2.1' }
-  const ask = (fake: FakeWorld) => verdictOf(fake, { ask: 'script-reachable', nodes: ['m1', 'a1'], script })
+  const ask = (fake: FakeContext) => verdictOf(fake, { ask: 'script-reachable', nodes: ['m1', 'a1'], script })
 
   test('the pinned script for every node is well', async () => {
-    expect(await ask(fakeWorld())).toMatchObject({ well: true, saw: 'on 2 of 2 nodes' })
+    expect(await ask(fakeContext())).toMatchObject({ well: true, saw: 'on 2 of 2 nodes' })
   })
 
   test('another script, and none, are told apart by node', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.node('m1').scriptDigest = 'cd'.repeat(32)
     fake.node('a1').scriptDigest = undefined
 

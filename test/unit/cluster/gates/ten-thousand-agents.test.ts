@@ -3,23 +3,23 @@
 import { expect, test } from 'vitest'
 import { discoverAgents } from '../../../../src/cluster/discovery/mesos-leader.ts'
 import { rolling } from '../../../../src/plan/words.ts'
-import { choose } from '../../../../src/runs/choose-node.ts'
+import { chooseNextNode } from '../../../../src/runs/choose-node.ts'
 import { countWork } from '../../../utils/count-work.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 import { verdictOf } from './verdict.ts'
 
 const patience = { within: 60, every: 5, steady: 0 }
 
 test('with ten thousand simulated agents, half of them down, choosing and counting take a few steps for each', async () => {
-  const fake = fakeWorld({ agents: 10_000 })
+  const fake = fakeContext({ agents: 10_000 })
   for (const agent of fake.agents.slice(5_000)) agent.active = false
-  const names = (await discoverAgents(fake.world)).map(({ name }) => name)
+  const names = (await discoverAgents(fake.ctx)).map(({ name }) => name)
   const options = { order: 'as-listed', atMost: 100, canaries: 0, soak: 0, budget: { failures: 0 }, patience } as const
   const lanes = names.map(node => ({ node, parts: [] }))
   const agents = rolling('agents', 'Agents', options, lanes)
 
   const { result, steps } = await countWork(async () => ({
-    choice: await choose(agents, { waiting: names, underWay: [] }, fake.world),
+    choice: await chooseNextNode(agents, { waiting: names, underWay: [] }, fake.ctx),
     verdict: await verdictOf(fake, { ask: 'agents-registered', wanted: names }),
   }))
 

@@ -1,42 +1,42 @@
 // What is advised about a run that holds the lock: only what helps the person who reads it, where they sit.
 import { expect, test } from 'vitest'
-import { lockAdvice, type Workstation, withAdvice } from '../../../../src/cluster/lock/advice.ts'
-import { Claimed } from '../../../../src/cluster/lock/zookeeper/errors.ts'
+import { addLockHints, buildLockHints, type WorkstationInfo } from '../../../../src/cluster/lock/advice.ts'
+import { ClusterLockedError } from '../../../../src/cluster/lock/zookeeper/errors.ts'
 
 const run = '2026-11-20T020000Z-7f3a'
 const ana = { user: 'ana', host: 'desk', pid: 11 }
 const upgrade = { run, runbook: 'upgrade', who: ana }
 const backup = { run, runbook: 'backup', who: ana }
 const journal = { here: `/home/ben/state/runs/${run}`, there: `.local/state/dcosctl/lab/runs/${run}` }
-const desk: Workstation = { user: 'ana', host: 'desk', hasJournal: true, journal, isAlive: () => false }
-const laptop: Workstation = { ...desk, user: 'ben', host: 'laptop', hasJournal: false }
+const desk: WorkstationInfo = { user: 'ana', host: 'desk', hasJournal: true, journal, isAlive: () => false }
+const laptop: WorkstationInfo = { ...desk, user: 'ben', host: 'laptop', hasJournal: false }
 const alive = { isAlive: () => true }
 const lost = `dcosctl run abandon ${run} --lost --reason '…'`
 
 test.each([
   [
     'where it began it can be continued or given up',
-    lockAdvice(upgrade, undefined, desk),
+    buildLockHints(upgrade, undefined, desk),
     [`continue it:  dcosctl run resume ${run}`, `or give up:  dcosctl run abandon ${run} --reason '…'`],
   ],
   [
     'its process was there a moment ago and is dead: it can be continued at once',
-    lockAdvice(upgrade, ana, desk),
+    buildLockHints(upgrade, ana, desk),
     [`continue it:  dcosctl run resume ${run}`, `or give up:  dcosctl run abandon ${run} --reason '…'`],
   ],
   [
     'its process lives here: it is not to be resumed',
-    lockAdvice(upgrade, ana, { ...desk, ...alive }),
+    buildLockHints(upgrade, ana, { ...desk, ...alive }),
     ['wait for it:  dcosctl status', 'or stop it at a safe point:  kill 11'],
   ],
   [
     'its process is on another host, where nobody here can look',
-    lockAdvice(upgrade, ana, laptop),
+    buildLockHints(upgrade, ana, laptop),
     ['wait for it, or ask ana on desk', 'if that process is dead, try again in a minute:  dcosctl status'],
   ],
   [
     'it began on another host',
-    lockAdvice(upgrade, undefined, laptop),
+    buildLockHints(upgrade, undefined, laptop),
     [
       `on desk:  dcosctl run resume ${run}`,
       `or on desk, give up:  dcosctl run abandon ${run} --reason '…'`,
@@ -46,17 +46,17 @@ test.each([
   ],
   [
     'it began on another host, and its journal was copied here',
-    lockAdvice(upgrade, undefined, { ...laptop, hasJournal: true }),
+    buildLockHints(upgrade, undefined, { ...laptop, hasJournal: true }),
     [`if desk no longer works on it, take it over:  dcosctl run adopt ${run}`],
   ],
   [
     'it began here, and its journal is lost',
-    lockAdvice(upgrade, undefined, { ...desk, hasJournal: false }),
+    buildLockHints(upgrade, undefined, { ...desk, hasJournal: false }),
     [`its journal is not on this host, so release the lock:  ${lost}`],
   ],
   [
     'it began here, by another user',
-    lockAdvice(upgrade, undefined, { ...desk, user: 'ben', hasJournal: false }),
+    buildLockHints(upgrade, undefined, { ...desk, user: 'ben', hasJournal: false }),
     [
       `as ana:  dcosctl run resume ${run}`,
       `or as ana, give up:  dcosctl run abandon ${run} --reason '…'`,
@@ -65,7 +65,7 @@ test.each([
   ],
   [
     'a backup is ended, never continued',
-    lockAdvice(backup, undefined, desk),
+    buildLockHints(backup, undefined, desk),
     [`end it:  dcosctl run abandon ${run} --reason '…'`],
   ],
 ])('%s', (_, advice, expected) => {
@@ -75,7 +75,7 @@ test.each([
 test('the run of another ensemble on the same hosts is not called lost', () => {
   const claim = { ...upgrade, format: 1, cluster: 'theirs', since: '', state: 'paused', token: 1 } as const
 
-  expect(withAdvice(new Claimed(claim, undefined), { name: 'solr', id: 'ours' })).toMatchObject({
+  expect(addLockHints(new ClusterLockedError(claim, undefined), { name: 'solr', id: 'ours' })).toMatchObject({
     next: [expect.stringContaining('the cluster file with the id theirs'), expect.stringContaining('only if')],
   })
 })

@@ -2,14 +2,14 @@
 import { expect, test } from 'vitest'
 import { DcosctlError } from '../../../../src/base/errors.ts'
 import { toOperatorError } from '../../../../src/cli/operator-error.ts'
-import { PortClosed } from '../../../../src/clients/ssh/errors.ts'
-import { survey } from '../../../../src/cluster/discovery/survey.ts'
-import { explainOutage } from '../../../../src/cluster/lock/explain-outage.ts'
-import { Busy } from '../../../../src/cluster/lock/zookeeper/errors.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import { PortClosedError } from '../../../../src/clients/ssh/errors.ts'
+import { discoverCluster } from '../../../../src/cluster/discovery/survey.ts'
+import { explainOutageByActiveRun } from '../../../../src/cluster/lock/explain-outage.ts'
+import { ClusterBusyError } from '../../../../src/cluster/lock/zookeeper/errors.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 
 const upgrading = async () => {
-  throw new Busy({
+  throw new ClusterBusyError({
     format: 1,
     run: '2026-11-27T014500Z-046a',
     runbook: 'upgrade',
@@ -22,12 +22,12 @@ const upgrading = async () => {
 }
 const nobody = async () => undefined
 
-const closed = new PortClosed('m2', { what: 'nothing listens on 10.0.0.12:5050 of m2' })
+const closed = new PortClosedError('m2', { what: 'nothing listens on 10.0.0.12:5050 of m2' })
 
 test('names the upgrade that restarts the master, and says when to try again', async () => {
-  const { world } = fakeWorld()
+  const { ctx } = fakeContext()
 
-  expect(await explainOutage(world, closed, upgrading)).toMatchObject({
+  expect(await explainOutageByActiveRun(ctx, closed, upgrading)).toMatchObject({
     code: 'REFUSED',
     message: expect.stringMatching(/5050 of m2\. .*run 2026-11-27T014500Z-046a \(upgrade\) by ana@desk/),
     next: ['try again when that run is paused or has ended', 'see how far it is:  dcosctl status'],
@@ -38,17 +38,17 @@ test.each([
   ['no run is active', closed, nobody],
   ['the failure is of another kind', new DcosctlError('USAGE', { what: 'no such flag' }), upgrading],
 ] as const)('is the failure alone where %s', async (_why, error, atWork) => {
-  expect(await explainOutage(fakeWorld().world, error, atWork)).toBe(error)
+  expect(await explainOutageByActiveRun(fakeContext().ctx, error, atWork)).toBe(error)
 })
 
 test.each([
   ['not-serving', 'ZooKeeper on m2 has no quorum'],
   ['silent', 'ZooKeeper on m2 does not answer: the server closed the connection without an answer'],
 ] as const)('a ZooKeeper server that is %s is no internal error', async (how, says) => {
-  const fake = fakeWorld()
+  const fake = fakeContext()
   fake.node('m2').zookeeper = how
 
-  const error = await survey(fake.world).catch(toOperatorError)
+  const error = await discoverCluster(fake.ctx).catch(toOperatorError)
 
   expect(error).toMatchObject({ code: 'REFUSED', message: says, next: ['see why:  dcosctl check zookeeper-quorum'] })
 })

@@ -1,16 +1,16 @@
 // Whether a log of a real standby is as new as the registry that its leader had at that time.
 import { expect, test } from 'vitest'
 import { parseRegistry } from '../../../../src/clients/mesos/registry.ts'
-import { checkLog } from '../../../../src/formats/replicated-log/archive.ts'
-import { behindLeader } from '../../../../src/formats/replicated-log/compare-registries.ts'
-import { type RegistrySummary, summarizeRegistry } from '../../../../src/formats/replicated-log/registry.ts'
+import { checkReplicatedLog } from '../../../../src/formats/replicated-log/archive.ts'
+import { findStaleRegistryEntries } from '../../../../src/formats/replicated-log/compare-registries.ts'
+import { type RegistrySummary, summarizeRegistryVariable } from '../../../../src/formats/replicated-log/registry.ts'
 import { fixture, recordedLog } from './fixtures.ts'
 
 async function inLog(name: string): Promise<RegistrySummary> {
-  const verdict = checkLog('replicated_log', await recordedLog(name))
+  const verdict = checkReplicatedLog('replicated_log', await recordedLog(name))
   const registry = verdict.sound ? verdict.settled.variables.get('registry') : undefined
   if (!registry) throw new Error(`there is no registry in ${name}`)
-  return summarizeRegistry(registry)
+  return summarizeRegistryVariable(registry)
 }
 const atLeader = (name: string) => parseRegistry(JSON.parse(fixture(name).toString()))
 const unasked = () => Promise.reject(new Error('nothing differs, and the leader was asked again'))
@@ -19,13 +19,16 @@ test.each([
   ['replicated_log.tar.gz', 'replicated_log.registry_at_that_time.json'],
   ['replicated_log_unlearned_tail.tar.gz', 'replicated_log_unlearned_tail.registry_just_after.json'],
 ])('%s has what the leader had, and the leader is asked only once', async (log, registry) => {
-  expect(await behindLeader(await inLog(log), atLeader(registry), unasked)).toEqual({ lacks: [], keeps: [] })
+  expect(await findStaleRegistryEntries(await inLog(log), atLeader(registry), unasked)).toEqual({
+    lacks: [],
+    keeps: [],
+  })
 })
 
 test('a log that ends before an agent was marked gone lacks that', async () => {
   const leader = atLeader('replicated_log_with_holes.registry_of_the_leader.json')
 
-  const { lacks, keeps } = await behindLeader(
+  const { lacks, keeps } = await findStaleRegistryEntries(
     await inLog('replicated_log_with_holes.tar.gz'),
     leader,
     async () => leader,
@@ -44,8 +47,8 @@ test('what changed between the two questions is no fault of the copy, whether it
     [copy, other],
     [other, copy],
   ] as const)
-    expect(await behindLeader(copy, before, async () => now)).toEqual({ lacks: [], keeps: [] })
-  expect(await behindLeader(copy, other, async () => other)).toEqual({
+    expect(await findStaleRegistryEntries(copy, before, async () => now)).toEqual({ lacks: [], keeps: [] })
+  expect(await findStaleRegistryEntries(copy, other, async () => other)).toEqual({
     lacks: ['weight 7 of role batch'],
     keeps: [
       'weight 2 of role batch',

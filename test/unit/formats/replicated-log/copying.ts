@@ -9,8 +9,8 @@ import { pipeline } from 'node:stream/promises'
 import { setTimeout as pause } from 'node:timers/promises'
 import { extract } from 'tar-stream'
 import { onTestFinished } from 'vitest'
-import type { LogVerdict } from '../../../../src/formats/replicated-log/archive.ts'
-import { logCopyScript } from '../../../../src/formats/replicated-log/hot-copy.ts'
+import type { LogCheckResult } from '../../../../src/formats/replicated-log/archive.ts'
+import { buildLogCopyScript } from '../../../../src/formats/replicated-log/hot-copy.ts'
 import { hangLimitMs } from '../../../utils/hang-limit.ts'
 import { temporaryFolder } from './folders.ts'
 import { MesosReplica, openLevel, registry } from './mesos-writer.ts'
@@ -30,7 +30,7 @@ export const prefix = '.dcosctl-replicated-log'
 
 /** Starts a copy whose output nobody reads yet. `within`: seconds. */
 export function start(root: string, within = 60) {
-  return begin(logCopyScript({ root, timeoutSeconds: within }))
+  return begin(buildLogCopyScript({ root, timeoutSeconds: within }))
 }
 
 /** Runs a script as ssh would hand it over, on stdin. */
@@ -50,7 +50,7 @@ export async function ended(shell: ChildProcess): Promise<number | null> {
 }
 
 export async function copy(root: string): Promise<{ code: number | null; tar: Buffer; said: string }> {
-  const shell = begin(logCopyScript({ root, timeoutSeconds: 60 }))
+  const shell = begin(buildLogCopyScript({ root, timeoutSeconds: 60 }))
   const [tar, said, code] = await Promise.all([buffer(shell.stdout), text(shell.stderr), ended(shell)])
   return { code, tar, said }
 }
@@ -89,7 +89,7 @@ export async function quietMaster(...logs: readonly string[]): Promise<string> {
 
 export const stages = (root: string) => readdirSync(root).filter(name => name.startsWith(prefix))
 
-export const soundLog = (verdict: LogVerdict | undefined) => {
+export const soundLog = (verdict: LogCheckResult | undefined) => {
   if (!verdict?.sound) throw new Error(`not sound: ${JSON.stringify(verdict)}`)
   return verdict
 }

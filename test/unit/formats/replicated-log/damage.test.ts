@@ -3,20 +3,20 @@
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { maskedCrc32c } from '../../../../src/formats/leveldb/crc32c.ts'
-import { type Files, type LevelDb, readLevelDb } from '../../../../src/formats/leveldb/directory.ts'
-import { readLogFile } from '../../../../src/formats/leveldb/log-file.ts'
+import { type LevelDbContents, type LevelDbFiles, readLevelDb } from '../../../../src/formats/leveldb/directory.ts'
+import { readLevelDbLog } from '../../../../src/formats/leveldb/log-file.ts'
 import { readLevelDbManifest } from '../../../../src/formats/leveldb/manifest.ts'
-import { LogDamage } from '../../../../src/formats/replicated-log/damage.ts'
+import { LogDamageError } from '../../../../src/formats/replicated-log/damage.ts'
 import fc from '../../../utils/fast-check.ts'
 import { recordedLog } from './fixtures.ts'
 import { filesOf, temporaryFolder } from './folders.ts'
 import { key, openLevel } from './mesos-writer.ts'
 
-const shown = ({ values }: LevelDb) =>
+const shown = ({ values }: LevelDbContents) =>
   JSON.stringify([...values].map(([name, { value }]) => [name, Buffer.from(value).toString('hex')]))
 
 interface Recorded {
-  readonly files: Files
+  readonly files: LevelDbFiles
   /** Every state the database had, in order. */
   readonly history: readonly string[]
 }
@@ -43,14 +43,15 @@ async function writtenDatabase(directory: string, compression: boolean): Promise
   return { files: filesOf(directory), history }
 }
 
-const essential = (files: Files) => [...files.keys()].filter(name => /^(CURRENT|MANIFEST-|\d+\.(ldb|log)$)/.test(name))
+const essential = (files: LevelDbFiles) =>
+  [...files.keys()].filter(name => /^(CURRENT|MANIFEST-|\d+\.(ldb|log)$)/.test(name))
 
-function outcome(files: Files): { refused: LogDamage } | { shown: string; torn: boolean } {
+function outcome(files: LevelDbFiles): { refused: LogDamageError } | { shown: string; torn: boolean } {
   try {
     const level = readLevelDb(files)
     return { shown: shown(level), torn: level.tornTails.length > 0 }
   } catch (error) {
-    if (error instanceof LogDamage) return { refused: error }
+    if (error instanceof LogDamageError) return { refused: error }
     throw error
   }
 }
@@ -201,7 +202,7 @@ function logRecord(data: Uint8Array): Buffer {
 }
 
 describe('a write-ahead log', () => {
-  async function tenWrites(): Promise<{ files: Files; log: string; content: Uint8Array; starts: number[] }> {
+  async function tenWrites(): Promise<{ files: LevelDbFiles; log: string; content: Uint8Array; starts: number[] }> {
     const directory = temporaryFolder()
     const db = await openLevel(directory, { compression: false, writeBufferSize: 64 << 10 })
     for (let n = 0; n < 10; n++) await db.put(key(n), Buffer.from(`value ${n}`))
@@ -209,7 +210,7 @@ describe('a write-ahead log', () => {
     await db.close()
     const log = [...files.keys()].find(name => name.endsWith('.log')) ?? ''
     const content = files.get(log) ?? Buffer.of()
-    return { files, log, content, starts: readLogFile(log, content).records.map(record => record.place.offset) }
+    return { files, log, content, starts: readLevelDbLog(log, content).records.map(record => record.place.offset) }
   }
 
   test.each([0, 5])('without its write number %i is refused, though all its checksums match', async missing => {

@@ -5,9 +5,9 @@ import { ClassicLevel } from 'classic-level'
 import { expect, test } from 'vitest'
 import { parseRegistry } from '../../../../src/clients/mesos/registry.ts'
 import { readLevelDb } from '../../../../src/formats/leveldb/directory.ts'
-import { levelDbDirectory } from '../../../../src/formats/leveldb/write-directory.ts'
-import { groupImage } from '../../../../src/formats/replicated-log/group-image.ts'
-import { summarizeRegistry } from '../../../../src/formats/replicated-log/registry.ts'
+import { buildLevelDbFiles } from '../../../../src/formats/leveldb/write-directory.ts'
+import { buildLogRestoreImage } from '../../../../src/formats/replicated-log/group-image.ts'
+import { summarizeRegistryVariable } from '../../../../src/formats/replicated-log/registry.ts'
 import fc from '../../../utils/fast-check.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { fixture, recordedLog } from './fixtures.ts'
@@ -34,7 +34,7 @@ const entries = fc.uniqueArray(fc.tuple(fc.stringMatching(/^[0-9]{10}$/), fc.uin
 test('what is written reads back the same, however it falls on blocks', () => {
   fc.assert(
     fc.property(entries, pairs => {
-      const { values } = readLevelDb(levelDbDirectory(new Map(pairs)))
+      const { values } = readLevelDb(buildLevelDbFiles(new Map(pairs)))
 
       const read = [...values].map(([key, { value }]) => [key, Buffer.from(value).toString('hex')])
       expect(read).toEqual(pairs.map(([key, value]) => [key, Buffer.from(value).toString('hex')]).toSorted())
@@ -47,7 +47,7 @@ test('a real LevelDB opens it and finds every value', async () => {
   const folder = join(scratch(), 'log')
   mkdirSync(folder)
   const values = new Map([0, 1, 2, 3].map(at => [String(at).padStart(10, '0'), Buffer.alloc(at * 20_000 + 1, at)]))
-  for (const [name, bytes] of levelDbDirectory(values)) writeFileSync(join(folder, name), bytes)
+  for (const [name, bytes] of buildLevelDbFiles(values)) writeFileSync(join(folder, name), bytes)
   const db = new ClassicLevel<string, Buffer>(folder, { valueEncoding: 'buffer', createIfMissing: false })
   await db.open()
 
@@ -77,7 +77,7 @@ test('a write that was under way is kept, a mere promise is not, and all else st
     [key(6)]: record(2, bytes(3, number(1, 6), number(2, 6))),
   })
 
-  const { replica, settled } = groupImage('replicated_log', files)
+  const { replica, settled } = buildLogRestoreImage('replicated_log', files)
 
   expect(settled).toEqual([5])
   expect(replica).toMatchObject({ status: 'VOTING', begin: 3, end: 5, holes: [], unlearned: [] })
@@ -85,18 +85,18 @@ test('a write that was under way is kept, a mere promise is not, and all else st
 })
 
 test('of a copy that a real master made during a write, the registry is the one that Mesos acknowledged', async () => {
-  const { replica } = groupImage('replicated_log', await recordedLog('replicated_log_unlearned_tail.tar.gz'))
+  const { replica } = buildLogRestoreImage('replicated_log', await recordedLog('replicated_log_unlearned_tail.tar.gz'))
   const held = replica.variables.get('registry')
   if (!held) throw new Error('it holds no registry')
 
   const json = JSON.parse(fixture('replicated_log_unlearned_tail.registry_just_after.json').toString())
-  expect(summarizeRegistry(held)).toEqual(parseRegistry(json))
+  expect(summarizeRegistryVariable(held)).toEqual(parseRegistry(json))
 })
 
 test('the overlay log of a cluster without overlay agents can be put under a group', async () => {
   const files = await recordedLog('overlay_replicated_log_without_value.tar.gz')
 
-  expect(groupImage('overlay_replicated_log', files).replica).toMatchObject({ status: 'VOTING', end: 0 })
+  expect(buildLogRestoreImage('overlay_replicated_log', files).replica).toMatchObject({ status: 'VOTING', end: 0 })
 })
 
 test.each([
@@ -126,5 +126,5 @@ test.each([
 ])('a copy with %s is put under nobody', async (_what, pairs, said) => {
   const files = await copyOf(pairs)
 
-  expect(() => groupImage('replicated_log', files)).toThrow(said)
+  expect(() => buildLogRestoreImage('replicated_log', files)).toThrow(said)
 })

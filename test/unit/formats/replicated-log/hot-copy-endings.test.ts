@@ -4,7 +4,7 @@ import { existsSync, lstatSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { buffer, text } from 'node:stream/consumers'
 import { describe, expect, test } from 'vitest'
-import { logCopyScript } from '../../../../src/formats/replicated-log/hot-copy.ts'
+import { buildLogCopyScript } from '../../../../src/formats/replicated-log/hot-copy.ts'
 import { begin, copy, ended, hotCopyExit, prefix, quietMaster, stages, start, until } from './copying.ts'
 import { temporaryFolder } from './folders.ts'
 
@@ -29,7 +29,7 @@ describe('a copy that comes to nothing', () => {
 
   test('does nothing at all when the script arrives cut off', async () => {
     const root = await quietMaster('replicated_log')
-    const script = logCopyScript({ root, timeoutSeconds: 60 })
+    const script = buildLogCopyScript({ root, timeoutSeconds: 60 })
 
     for (const length of [100, script.length / 2, script.length - 6]) {
       const shell = begin(script.slice(0, length))

@@ -6,7 +6,7 @@ import { Readable } from 'node:stream'
 import { expect, test } from 'vitest'
 import { readLevelDb } from '../../../../src/formats/leveldb/directory.ts'
 import { decodeLogArchive } from '../../../../src/formats/replicated-log/archive.ts'
-import { logCopyScript } from '../../../../src/formats/replicated-log/hot-copy.ts'
+import { buildLogCopyScript } from '../../../../src/formats/replicated-log/hot-copy.ts'
 import { copy, hotCopyExit, quietMaster, soundLog, stages, unpack, until } from './copying.ts'
 import { filesOf, temporaryFolder } from './folders.ts'
 import { levelView, MesosReplica, openLevel, registry } from './mesos-writer.ts'
@@ -134,6 +134,6 @@ test('a folder with a quote in its name is copied', async () => {
 })
 
 test('a relative folder or a limit that is none is refused before anything runs', () => {
-  expect(() => logCopyScript({ root: 'here', timeoutSeconds: 60 })).toThrow(RangeError)
-  expect(() => logCopyScript({ root: '/', timeoutSeconds: 0 })).toThrow(RangeError)
+  expect(() => buildLogCopyScript({ root: 'here', timeoutSeconds: 60 })).toThrow(RangeError)
+  expect(() => buildLogCopyScript({ root: '/', timeoutSeconds: 0 })).toThrow(RangeError)
 })

@@ -3,7 +3,7 @@
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { type Files, readLevelDb } from '../../../../src/formats/leveldb/directory.ts'
+import { type LevelDbFiles, readLevelDb } from '../../../../src/formats/leveldb/directory.ts'
 import { describeReplica } from '../../../../src/formats/replicated-log/description.ts'
 import { readReplica } from '../../../../src/formats/replicated-log/replica.ts'
 import fc from '../../../utils/fast-check.ts'
@@ -11,7 +11,7 @@ import { recordedLog } from './fixtures.ts'
 import { filesOf, temporaryFolder } from './folders.ts'
 import { action, append, key, MesosReplica, openLevel, pairs, registry, snapshot, truncate } from './mesos-writer.ts'
 
-function ourView(files: Files): Map<string, string> {
+function ourView(files: LevelDbFiles): Map<string, string> {
   const { values } = readLevelDb(files)
   return new Map(
     [...values].map(([name, { value }]) => [

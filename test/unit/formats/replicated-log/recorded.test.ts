@@ -1,13 +1,13 @@
 // What our reader makes of directories that real Mesos masters wrote, held against what Mesos' own classes made of them.
 import { describe, expect, test } from 'vitest'
 import { parseRegistry } from '../../../../src/clients/mesos/registry.ts'
-import { LogDamage } from '../../../../src/formats/replicated-log/damage.ts'
-import { concerns, describeReplica } from '../../../../src/formats/replicated-log/description.ts'
-import { summarizeRegistry } from '../../../../src/formats/replicated-log/registry.ts'
-import { readReplica, type Variable } from '../../../../src/formats/replicated-log/replica.ts'
+import { LogDamageError } from '../../../../src/formats/replicated-log/damage.ts'
+import { describeReplica, findRestoreConcerns } from '../../../../src/formats/replicated-log/description.ts'
+import { summarizeRegistryVariable } from '../../../../src/formats/replicated-log/registry.ts'
+import { type LogVariable, readReplica } from '../../../../src/formats/replicated-log/replica.ts'
 import { fixture, recordedLog } from './fixtures.ts'
 
-async function recordedRegistry(): Promise<Variable> {
+async function recordedRegistry(): Promise<LogVariable> {
   const registry = readReplica(await recordedLog('replicated_log.tar.gz')).variables.get('registry')
   if (!registry) throw new Error('the recorded log holds no registry')
   return registry
@@ -19,7 +19,7 @@ describe('a log copied from a stopped standby', () => {
 
     expect(replica).toMatchObject({ status: 'VOTING', begin: 77, end: 78, holes: [], unlearned: [] })
     expect(replica.tornTails).toEqual([])
-    expect(concerns(replica, 'registry')).toEqual([])
+    expect(findRestoreConcerns(replica, 'registry')).toEqual([])
   })
 
   test('holds the registry that Mesos read from it, byte for byte', async () => {
@@ -34,7 +34,7 @@ describe('a log copied from a stopped standby', () => {
     async name => {
       const json = JSON.parse(fixture(name).toString())
 
-      expect(summarizeRegistry(await recordedRegistry())).toEqual(parseRegistry(json))
+      expect(summarizeRegistryVariable(await recordedRegistry())).toEqual(parseRegistry(json))
     },
   )
 
@@ -76,7 +76,7 @@ describe('a log copied slowly from a leader under load', () => {
   test('is refused with the table that is missing, as LevelDB itself refuses it', async () => {
     const torn = await recordedLog('replicated_log_torn.tar.gz')
 
-    expect(() => readReplica(torn)).toThrow(LogDamage)
+    expect(() => readReplica(torn)).toThrow(LogDamageError)
     expect(() => readReplica(torn)).toThrow('000686.ldb: is missing, and MANIFEST-000023 says it is live')
     expect(fixture('replicated_log_torn.inspection.txt').toString()).toContain('missing files; e.g.: a/000686.ldb')
   })

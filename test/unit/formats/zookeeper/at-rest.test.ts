@@ -5,15 +5,15 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { appendFileSync, readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { inDataFolders } from '../../../../src/cluster/discovery/in-data-folders.ts'
+import { prependDataFolderVariables } from '../../../../src/cluster/discovery/in-data-folders.ts'
 import { decodeZookeeperArchive } from '../../../../src/formats/zookeeper/decode-archive.ts'
 import {
-  keptZookeeperScript,
-  logScript,
-  memberScript,
+  describeMemberScript,
+  printLogScript,
+  streamSavedZookeeperScript,
   zookeeperCopyScript,
 } from '../../../../src/formats/zookeeper/hot-copy.ts'
-import { lastRecordOf } from '../../../../src/formats/zookeeper/last-record.ts'
+import { findLastZxidInLog } from '../../../../src/formats/zookeeper/last-record.ts'
 import { hotCopy, inPieces, unpackedFixture } from './run-hot-copy.ts'
 
 /** The last transaction of the recorded files. */
@@ -24,7 +24,7 @@ const newestLog = (root: string): string => {
   const [newest = ''] = readdirSync(logsOf(root)).toSorted().toReversed()
   return newest
 }
-const logBytes = (root: string, name: string): Buffer => execFileSync('sh', ['-c', logScript, 'log', root, name])
+const logBytes = (root: string, name: string): Buffer => execFileSync('sh', ['-c', printLogScript, 'log', root, name])
 const atRest = async (archive: Buffer) => decodeZookeeperArchive(inPieces(archive), { fuzzEnd: 'at rest' })
 
 test('a log that ends in its padding makes the copy exact, though nobody said how far the snapshot reaches', async () => {
@@ -70,9 +70,9 @@ test('a log without a trace of padding, right behind the snapshot, proves nothin
 test('how far a log reaches is told by its last whole record', async () => {
   const root = unpackedFixture('3.4.14-small')
 
-  const whole = await lastRecordOf(inPieces(logBytes(root, newestLog(root))))
+  const whole = await findLastZxidInLog(inPieces(logBytes(root, newestLog(root))))
   appendFileSync(join(logsOf(root), 'log.200000290'), Buffer.alloc(4096))
-  const empty = await lastRecordOf(inPieces(logBytes(root, 'log.200000290')))
+  const empty = await findLastZxidInLog(inPieces(logBytes(root, 'log.200000290')))
 
   expect(whole).toBe(last)
   expect(empty).toBeUndefined()
@@ -82,7 +82,7 @@ test('a member names its epochs, its snapshots and its logs, oldest first', () =
   const root = unpackedFixture('3.4.14-small')
   writeFileSync(join(root, 'snapshot/version-2/currentEpoch'), '2')
 
-  const said = execFileSync('sh', ['-c', memberScript, 'member', root], { encoding: 'utf8' })
+  const said = execFileSync('sh', ['-c', describeMemberScript, 'member', root], { encoding: 'utf8' })
 
   expect(said.split('\n')).toContain('currentEpoch 2')
   expect(said).toMatch(/^log log\.[0-9a-f]+$/m)
@@ -97,7 +97,7 @@ test('a copy that is kept is what would have been shipped, and stays as it is wh
   const log = join(logsOf(root), newestLog(root))
   truncateSync(log, 20)
 
-  const archive = execFileSync('sh', ['-c', keptZookeeperScript, 'kept', folder])
+  const archive = execFileSync('sh', ['-c', streamSavedZookeeperScript, 'kept', folder])
 
   expect(kept).toMatchObject({ status: 0, stdout: '' })
   expect(await atRest(archive)).toMatchObject({ exactAt: last })
@@ -116,7 +116,12 @@ test.each(['beside the snapshots', 'in a folder of their own'])(
     const files = () => readdirSync(root, { recursive: true }).toSorted()
     const before = files()
 
-    const archive = execFileSync('sh', ['-c', inDataFolders(server, zookeeperCopyScript), 'hot-copy', dataDir])
+    const archive = execFileSync('sh', [
+      '-c',
+      prependDataFolderVariables(server, zookeeperCopyScript),
+      'hot-copy',
+      dataDir,
+    ])
 
     expect(await atRest(archive)).toMatchObject({ exactAt: last })
     expect(files()).toEqual(before)

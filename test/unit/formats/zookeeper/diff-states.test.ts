@@ -1,13 +1,13 @@
 // What differs between two states: exactly what was changed, so that the differences applied to one give the other.
 
 import { expect, test } from 'vitest'
-import { diffStates, type ZnodeDifference } from '../../../../src/formats/zookeeper/diff-states.ts'
+import { diffDataTrees, type ZnodeDifference } from '../../../../src/formats/zookeeper/diff-states.ts'
 import fc from '../../../utils/fast-check.ts'
 import { type Content, stateOf, whole } from './small-state.ts'
 
 async function differences(before: Content, after: Content): Promise<readonly ZnodeDifference[]> {
   const found: ZnodeDifference[] = []
-  for await (const one of diffStates(await stateOf(before), await stateOf(after))) found.push(one)
+  for await (const one of diffDataTrees(await stateOf(before), await stateOf(after))) found.push(one)
   return found
 }
 

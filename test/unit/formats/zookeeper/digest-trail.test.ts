@@ -1,6 +1,6 @@
 // When the digests in a snapshot and its logs prove each other, and when the tree has to be built.
 import { expect, test } from 'vitest'
-import { DigestTrail } from '../../../../src/formats/zookeeper/digest-trail.ts'
+import { DigestTracker } from '../../../../src/formats/zookeeper/digest-trail.ts'
 import type { Transaction } from '../../../../src/formats/zookeeper/transaction.ts'
 
 const changes = {
@@ -35,7 +35,7 @@ test.each<[string, string, readonly Logged[]]>([
   ['unknown', 'a new leader begins with a write', [tied, ['error', elected], ['write', elected + 1n, 8n]]],
   ['none', 'digests are switched off', [['write', sealed], ['write', sealed + 1n]]],
 ])('%s if %s', (verdict, _, records) => {
-  const trail = new DigestTrail({ zxid: sealed, tree: 7n })
+  const trail = new DigestTracker({ zxid: sealed, tree: 7n })
 
   for (const record of records) trail.see(toTransaction(record))
 

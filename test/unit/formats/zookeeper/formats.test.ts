@@ -6,20 +6,20 @@ import { join } from 'node:path'
 import { gunzipSync, gzipSync, zstdCompressSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { adler32 } from '../../../../src/formats/zookeeper/adler32.ts'
-import { checkSnapshot, plainSnapshot } from '../../../../src/formats/zookeeper/check-snapshot.ts'
-import { dataFiles, isNextZxid, neededLogs } from '../../../../src/formats/zookeeper/choose-files.ts'
-import { inspect } from '../../../../src/formats/zookeeper/inspect.ts'
-import { renderText } from '../../../../src/formats/zookeeper/jute.ts'
-import { openFiles } from '../../../../src/formats/zookeeper/open-files.ts'
+import { checkSnapshot, decompressSnapshot } from '../../../../src/formats/zookeeper/check-snapshot.ts'
+import { isNextZxid, parseDataFileNames, selectLogsAfter } from '../../../../src/formats/zookeeper/choose-files.ts'
+import { inspectZookeeperFiles } from '../../../../src/formats/zookeeper/inspect.ts'
+import { decodeZookeeperText } from '../../../../src/formats/zookeeper/jute.ts'
+import { openFolderOrArchive } from '../../../../src/formats/zookeeper/open-files.ts'
 import { fixture, truth } from './fixtures.ts'
 import { printed } from './printed.ts'
 import { scratch, writtenOver } from './run-hot-copy.ts'
 import { snapshotFile } from './write-files.ts'
 
 test('a character beyond the BMP, which Java writes as two surrogates, is shown as ZooKeeper shows it', () => {
-  expect(renderText('us\xed\xa0\xbd\xed\xb8\x80er')).toBe('us\ufffd\ufffder')
-  expect(renderText(Buffer.from('\ud7ff\ue000 漢ü').toString('latin1'))).toBe('\ud7ff\ue000 漢ü')
-  expect(renderText('a\xed')).toBe('a\ufffd')
+  expect(decodeZookeeperText('us\xed\xa0\xbd\xed\xb8\x80er')).toBe('us\ufffd\ufffder')
+  expect(decodeZookeeperText(Buffer.from('\ud7ff\ue000 漢ü').toString('latin1'))).toBe('\ud7ff\ue000 漢ü')
+  expect(decodeZookeeperText('a\xed')).toBe('a\ufffd')
 })
 
 test('Adler-32 goes on from piece to piece', () => {
@@ -29,7 +29,7 @@ test('Adler-32 goes on from piece to piece', () => {
 })
 
 test('the logs needed are the last one named at most one above the snapshot, and all later ones', () => {
-  const { snapshots, logs } = dataFiles([
+  const { snapshots, logs } = parseDataFileNames([
     'x/log.10',
     'x/log.2',
     'x/log.9',
@@ -42,7 +42,7 @@ test('the logs needed are the last one named at most one above the snapshot, and
     { file: 'y/snapshot.8', zxid: 8n, compression: 'none' },
     { file: 'y/snapshot.10.gz', zxid: 16n, compression: 'gzip' },
   ])
-  const names = (base: bigint) => neededLogs(logs, base).map(({ file }) => file)
+  const names = (base: bigint) => selectLogsAfter(logs, base).map(({ file }) => file)
   expect(names(0n)).toEqual(['x/log.2', 'x/log.9', 'x/log.10'])
   expect(names(7n)).toEqual(['x/log.2', 'x/log.9', 'x/log.10'])
   expect(names(8n)).toEqual(['x/log.9', 'x/log.10'])
@@ -72,10 +72,10 @@ test.each(['gzip', 'snappy'] as const)(
   'a snapshot compressed by %s and cut or garbled is damaged',
   async compression => {
     const name = compression === 'gzip' ? '3.8.0-gz' : '3.8.0-snappy'
-    const files = await openFiles(fixture(name))
-    const newest = dataFiles(files.names).snapshots.at(-1)?.file ?? ''
+    const files = await openFolderOrArchive(fixture(name))
+    const newest = parseDataFileNames(files.names).snapshots.at(-1)?.file ?? ''
     const bytes = await collected(files.open(newest))
-    const check = (some: Buffer) => checkSnapshot(plainSnapshot(writtenOver(some, 1_000), compression))
+    const check = (some: Buffer) => checkSnapshot(decompressSnapshot(writtenOver(some, 1_000), compression))
     expect((await check(bytes)).seal.znodes).toBeGreaterThan(300)
     await expect(check(bytes.subarray(0, bytes.length - 30))).rejects.toThrow('expected')
     await expect(check(Buffer.alloc(100, 7))).rejects.toThrow('expected')
@@ -96,7 +96,7 @@ test('a folder, a .tar, a .tar.gz and a .tar.zst give the same lines', async () 
   writeFileSync(join(folder, 'x.tar.zst'), zstdCompressSync(tar))
   const wanted = truth('3.4.14-small.expected.jsonl.gz').znodes
   for (const path of [unpacked, join(folder, 'x.tar'), join(folder, 'x.tar.gz'), join(folder, 'x.tar.zst')]) {
-    const [, ...znodes] = await printed(await inspect(await openFiles(path)))
+    const [, ...znodes] = await printed(await inspectZookeeperFiles(await openFolderOrArchive(path)))
     expect(znodes, path).toEqual(wanted)
   }
 })
@@ -106,11 +106,11 @@ test('an archive that was cut off is an error, not a smaller state', async () =>
   const tar = gunzipSync(readFileSync(fixture('3.4.14-small')))
   writeFileSync(join(folder, 'x.tar'), tar.subarray(0, 300_000))
   writeFileSync(join(folder, 'x.tar.gz'), gzipSync(tar).subarray(0, 50_000))
-  await expect(openFiles(join(folder, 'x.tar'))).rejects.toThrow('cut off')
+  await expect(openFolderOrArchive(join(folder, 'x.tar'))).rejects.toThrow('cut off')
   const between = tar.indexOf('transactions/version-2/log.200000250\0')
   writeFileSync(join(folder, 'y.tar'), tar.subarray(0, between))
-  await expect(openFiles(join(folder, 'y.tar'))).rejects.toThrow('cut off')
-  await expect(openFiles(join(folder, 'x.tar.gz'))).rejects.toThrow('unexpected end of file')
+  await expect(openFolderOrArchive(join(folder, 'y.tar'))).rejects.toThrow('cut off')
+  await expect(openFolderOrArchive(join(folder, 'x.tar.gz'))).rejects.toThrow('unexpected end of file')
 })
 
 async function collected(pieces: AsyncIterable<Uint8Array>): Promise<Buffer> {

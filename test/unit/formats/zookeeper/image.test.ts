@@ -9,15 +9,20 @@ import { buffer } from 'node:stream/consumers'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { openBatchClient } from '../../../../src/clients/zookeeper/batch/client.ts'
 import { walkZnodes } from '../../../../src/clients/zookeeper/walk/walk.ts'
-import { servedZnode } from '../../../../src/clients/zookeeper/walk/znode-line.ts'
-import { AclIds } from '../../../../src/formats/zookeeper/acl-ids.ts'
-import type { DataFiles } from '../../../../src/formats/zookeeper/data-files.ts'
-import { encodeImage, type ImageOptions, imageName, measureImage } from '../../../../src/formats/zookeeper/image.ts'
-import { type InspectedState, inspect } from '../../../../src/formats/zookeeper/inspect.ts'
-import { openFiles } from '../../../../src/formats/zookeeper/open-files.ts'
-import { renderPath, znodeLine } from '../../../../src/formats/zookeeper/print-tree.ts'
+import { apiResponseToZnode } from '../../../../src/clients/zookeeper/walk/znode-line.ts'
+import { AclIdTable } from '../../../../src/formats/zookeeper/acl-ids.ts'
+import type { ZookeeperDataFiles } from '../../../../src/formats/zookeeper/data-files.ts'
+import {
+  encodeRestoreImage,
+  getImageFileName,
+  measureRestoreImage,
+  type RestoreImageOptions,
+} from '../../../../src/formats/zookeeper/image.ts'
+import { type InspectedZookeeperState, inspectZookeeperFiles } from '../../../../src/formats/zookeeper/inspect.ts'
+import { openFolderOrArchive } from '../../../../src/formats/zookeeper/open-files.ts'
+import { formatZnodeJsonLine, znodeKeyToPath } from '../../../../src/formats/zookeeper/print-tree.ts'
 import type { ReplayRules } from '../../../../src/formats/zookeeper/replay.ts'
-import { shownOwner, type Znode } from '../../../../src/formats/zookeeper/tree.ts'
+import { getClientVisibleOwner, type Znode } from '../../../../src/formats/zookeeper/tree.ts'
 import { encodeSnapshot } from '../../../../src/formats/zookeeper/write-snapshot.ts'
 import fc from '../../../utils/fast-check.ts'
 import { unless } from '../../../utils/needs.ts'
@@ -29,7 +34,7 @@ import { znodesIn } from './printed.ts'
 import { startZookeeper } from './real-zookeeper.ts'
 
 const epoch = 0x20n
-const options: ImageOptions = {
+const options: RestoreImageOptions = {
   epoch,
   own: [
     { path: '/dcosctl', data: Buffer.alloc(0), children: 1 },
@@ -39,19 +44,19 @@ const options: ImageOptions = {
   marks: 'containers-and-ttl',
 }
 
-const proven = async (files: DataFiles): Promise<InspectedState> => {
-  const found = await inspect(files)
+const proven = async (files: ZookeeperDataFiles): Promise<InspectedZookeeperState> => {
+  const found = await inspectZookeeperFiles(files)
   if (found.claim === 'none') throw new Error(found.reason)
   return found
 }
 
-const imageOf = async (files: DataFiles, more: Partial<ImageOptions> = {}): Promise<Buffer> => {
+const imageOf = async (files: ZookeeperDataFiles, more: Partial<RestoreImageOptions> = {}): Promise<Buffer> => {
   const { state } = await proven(files)
-  return buffer(encodeImage(state, { ...options, ...more }))
+  return buffer(encodeRestoreImage(state, { ...options, ...more }))
 }
 
-const filesOf = (bytes: Buffer): DataFiles => ({
-  names: [imageName(epoch)],
+const filesOf = (bytes: Buffer): ZookeeperDataFiles => ({
+  names: [getImageFileName(epoch)],
   async *open() {
     yield bytes
   },
@@ -64,7 +69,7 @@ interface Tree {
 
 /** A snapshot without a digest is taken for one whose end is not known; the image's end is its name. */
 async function treeOf(bytes: Buffer): Promise<Tree> {
-  const found = await inspect(filesOf(bytes), { fuzzEnd: epoch << 32n, rules: '3.6' })
+  const found = await inspectZookeeperFiles(filesOf(bytes), { fuzzEnd: epoch << 32n, rules: '3.6' })
   if (found.claim === 'none') throw new Error(`${found.reason} ${JSON.stringify(found.notes)}`)
   return { znodes: await znodesIn(found), sessions: found.state.tree.sessions }
 }
@@ -72,14 +77,16 @@ async function treeOf(bytes: Buffer): Promise<Tree> {
 /** The znodes that an image keeps, each as a line, without what depends on how many ephemeral children are left out. */
 const kept = ({ znodes }: Tree, rules: ReplayRules): readonly string[] =>
   [...znodes]
-    .filter(([key, { ephemeralOwner }]) => shownOwner(ephemeralOwner, rules) === 0n && !key.startsWith('/dcosctl'))
-    .map(([key, znode]) => znodeLine(key, { ...znode, children: 0 }, rules))
+    .filter(
+      ([key, { ephemeralOwner }]) => getClientVisibleOwner(ephemeralOwner, rules) === 0n && !key.startsWith('/dcosctl'),
+    )
+    .map(([key, znode]) => formatZnodeJsonLine(key, { ...znode, children: 0 }, rules))
     .sort()
 
 describe.each(wholeNames.filter(name => /stopped|quirks|pzxid|3.8.0-hot$/.test(name)))('%s', name => {
   test('its image holds every persistent znode with data, ACL and each field of its stat', async () => {
-    const files = await openFiles(fixture(name))
-    const truth = await inspect(files)
+    const files = await openFolderOrArchive(fixture(name))
+    const truth = await inspectZookeeperFiles(files)
     if (truth.claim === 'none') throw new Error(truth.reason)
 
     const tree = await treeOf(await imageOf(files))
@@ -93,9 +100,9 @@ describe.each(wholeNames.filter(name => /stopped|quirks|pzxid|3.8.0-hot$/.test(n
 })
 
 test('containers and TTL nodes become persistent for a server that does not know them, and are counted', async () => {
-  const files = await openFiles(fixture('3.8.0-stopped'))
+  const files = await openFolderOrArchive(fixture('3.8.0-stopped'))
   const { state } = await proven(files)
-  const { containers, ttl } = (await measureImage(state)).leftOut
+  const { containers, ttl } = (await measureRestoreImage(state)).leftOut
 
   const tree = await treeOf(await imageOf(files, { marks: 'none' }))
 
@@ -126,7 +133,7 @@ test('any znodes come back from what was written as they were', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(znode, { minLength: 1, maxLength: 40 }), async znodes => {
       const all = znodes.map((one, at): [string, Znode] => [at === 0 ? '' : `/n${at}`, { ...one, children: 0 }])
-      const acls = new AclIds()
+      const acls = new AclIdTable()
       for (const [, { acl }] of all) acls.idOf(acl ?? [])
       async function* batches() {
         yield all.slice(0, 1)
@@ -148,9 +155,9 @@ test(
   unless(ensembleUnavailable),
   async () => {
     const root = scratch()
-    const image = await imageOf(await openFiles(fixture('3.8.0-stopped')))
+    const image = await imageOf(await openFolderOrArchive(fixture('3.8.0-stopped')))
     mkdirSync(join(root, 'snapshot/version-2'), { recursive: true })
-    writeFileSync(join(root, 'snapshot/version-2', imageName(epoch)), image)
+    writeFileSync(join(root, 'snapshot/version-2', getImageFileName(epoch)), image)
     const { znodes } = await treeOf(image)
     // Some znodes may only be read by others.
     const server = await startZookeeper(root, ['-Dzookeeper.skipACL=yes', '-Dzookeeper.extendedTypesEnabled=true'])
@@ -161,7 +168,7 @@ test(
 
     await walkZnodes(pipe, '/', {
       wanted: path => !path.startsWith('/zookeeper'),
-      onZnode: each => served.push(line(each.path === '/' ? '' : each.path, servedZnode(each))),
+      onZnode: each => served.push(line(each.path === '/' ? '' : each.path, apiResponseToZnode(each))),
     })
     const next = await create(pipe, '/ext/next-', null, sequential)
 
@@ -184,4 +191,5 @@ const dialOf = (port: number) => ({
 })
 
 /** Clients are not shown which kind of persistent znode it is. */
-const line = (key: string, znode: Znode): string => znodeLine(renderPath(key), { ...znode, ephemeralOwner: 0n }, '3.6')
+const line = (key: string, znode: Znode): string =>
+  formatZnodeJsonLine(znodeKeyToPath(key), { ...znode, ephemeralOwner: 0n }, '3.6')

@@ -2,8 +2,8 @@
 // @module-tag slow
 
 import { expect, test } from 'vitest'
-import { type InspectOptions, inspect } from '../../../../src/formats/zookeeper/inspect.ts'
-import { openFiles } from '../../../../src/formats/zookeeper/open-files.ts'
+import { type InspectOptions, inspectZookeeperFiles } from '../../../../src/formats/zookeeper/inspect.ts'
+import { openFolderOrArchive } from '../../../../src/formats/zookeeper/open-files.ts'
 import { makeFolderWithBadLengthAndStrayLog, makeHeaderlessFolder, undamagedTree } from './altered-fixtures.ts'
 import { damagedNames, fixture, truth, verdicts, wholeNames } from './fixtures.ts'
 import { printed } from './printed.ts'
@@ -11,7 +11,7 @@ import { printed } from './printed.ts'
 const look = (name: string, options?: InspectOptions) => lookAt(fixture(name), options)
 
 async function lookAt(path: string, options?: InspectOptions) {
-  const inspection = await inspect(await openFiles(path), options)
+  const inspection = await inspectZookeeperFiles(await openFolderOrArchive(path), options)
   const [first = '', ...znodes] = await printed(inspection, 300_000)
   return { inspection, summary: JSON.parse(first), znodes }
 }

@@ -1,8 +1,8 @@
 // What may be claimed of a log that breaks off, when there is only one snapshot: only what is proven.
 
 import { expect, test } from 'vitest'
-import type { DataFiles } from '../../../../src/formats/zookeeper/data-files.ts'
-import { inspect } from '../../../../src/formats/zookeeper/inspect.ts'
+import type { ZookeeperDataFiles } from '../../../../src/formats/zookeeper/data-files.ts'
+import { inspectZookeeperFiles } from '../../../../src/formats/zookeeper/inspect.ts'
 import { type Command, fuzzySnapshot, Model } from './model.ts'
 import { printed } from './printed.ts'
 import { writtenOver } from './run-hot-copy.ts'
@@ -21,8 +21,8 @@ function oneSnapshot() {
     [`snapshot.${name.toString(16)}`, snapshotFile(snapshot)],
     ['log.2', logFile(model.records.slice(1), 0)],
   ])
-  const looked = (more: Partial<DataFiles>, fuzz?: bigint) =>
-    inspect(
+  const looked = (more: Partial<ZookeeperDataFiles>, fuzz?: bigint) =>
+    inspectZookeeperFiles(
       { names: [...files.keys()], open: file => writtenOver(files.get(file) ?? Buffer.alloc(0)), ...more },
       { rules: '3.6', ...(fuzz === undefined ? {} : { fuzzEnd: fuzz }) },
     )

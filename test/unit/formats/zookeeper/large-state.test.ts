@@ -3,9 +3,9 @@
 
 import { expect, test } from 'vitest'
 import { z } from 'zod'
-import type { DataFiles } from '../../../../src/formats/zookeeper/data-files.ts'
-import { inspect } from '../../../../src/formats/zookeeper/inspect.ts'
-import { hashOf } from '../../../../src/formats/zookeeper/path-hash.ts'
+import type { ZookeeperDataFiles } from '../../../../src/formats/zookeeper/data-files.ts'
+import { inspectZookeeperFiles } from '../../../../src/formats/zookeeper/inspect.ts'
+import { hashPath } from '../../../../src/formats/zookeeper/path-hash.ts'
 import { heldIn, znodeLines } from './printed.ts'
 import { writtenOver } from './run-hot-copy.ts'
 import { buffer, int, logFile, snapshotFile, string, type WrittenZnode } from './write-files.ts'
@@ -25,7 +25,7 @@ const znode = (path: string, bytes = 3): WrittenZnode => ({
   pzxid: 1n,
 })
 
-function snapshotOf(znodes: readonly WrittenZnode[]): DataFiles {
+function snapshotOf(znodes: readonly WrittenZnode[]): ZookeeperDataFiles {
   const file = snapshotFile({ sessions: [], acls: [], znodes, digest: { zxid: 5n, tree: 0n } })
   return { names: ['snapshot.5'], open: () => writtenOver(file, 100_000) }
 }
@@ -34,8 +34,12 @@ const line = z.object({ path: z.string(), dataBase64: z.string(), stat: z.object
 const parentOf = (path: string) => path.slice(0, path.lastIndexOf('/'))
 
 /** What comes out, about so many bytes held at a time, is what was written, children counted, in the order of the paths. */
-async function expectWhole(files: DataFiles, written: readonly WrittenZnode[], heldBytes: number): Promise<void> {
-  const found = await inspect(files)
+async function expectWhole(
+  files: ZookeeperDataFiles,
+  written: readonly WrittenZnode[],
+  heldBytes: number,
+): Promise<void> {
+  const found = await inspectZookeeperFiles(files)
   if (found.claim === 'none') throw new Error(found.reason)
   const lines = (await znodeLines(found, heldBytes)).map(text => line.parse(JSON.parse(text)))
   const wanted = written.map(({ path, data, cversion }) => {
@@ -65,7 +69,7 @@ test('a znode whose parent is missing, or comes later, is damage', async () => {
     ['/a', ''],
   ]) {
     const files = snapshotOf(paths.map(path => znode(path)))
-    expect((await inspect(files)).claim, paths.join()).toBe('none')
+    expect((await inspectZookeeperFiles(files)).claim, paths.join()).toBe('none')
   }
 })
 
@@ -74,7 +78,7 @@ test('a znode whose path has the hash of one that the logs change is held, too, 
   let pair: readonly [string, string] | undefined
   for (let at = 0; !pair; at++) {
     const path = `/${at}`
-    const hash = hashOf(Buffer.from(path), 0, path.length)
+    const hash = hashPath(Buffer.from(path), 0, path.length)
     const other = byHash.get(hash)
     if (other !== undefined) pair = [other, path]
     byHash.set(hash, path)
@@ -90,7 +94,7 @@ test('a znode whose path has the hash of one that the logs change is held, too, 
   }
   const after = znodes.map(each => (each.path === changed ? { ...each, data: Buffer.from('new') } : each))
   await expectWhole(files, after, 100_000)
-  const large = await inspect(files)
+  const large = await inspectZookeeperFiles(files)
   if (large.claim === 'none') throw new Error(large.reason)
   const held = heldIn(large.state.tree.znodes)
   expect([...held.keys()].sort()).toEqual([changed, same].sort())

@@ -1,13 +1,13 @@
 // A whole state in memory, as znodes or as the lines that `inspect zookeeper --json` prints.
 
-import { Span } from '../../../../src/formats/zookeeper/byte-range.ts'
-import type { InspectedState, Inspection } from '../../../../src/formats/zookeeper/inspect.ts'
-import { linesInBatches } from '../../../../src/formats/zookeeper/print-large.ts'
-import { headLine, unprovenLine } from '../../../../src/formats/zookeeper/print-tree.ts'
+import { ByteSpan } from '../../../../src/formats/zookeeper/byte-range.ts'
+import type { InspectedZookeeperState, ZookeeperInspection } from '../../../../src/formats/zookeeper/inspect.ts'
+import { formatZnodeLineBatches } from '../../../../src/formats/zookeeper/print-large.ts'
+import { formatJsonHeaderLine, formatUnverifiedLine } from '../../../../src/formats/zookeeper/print-tree.ts'
 import type { Znode, ZnodeTable } from '../../../../src/formats/zookeeper/znode-table.ts'
 
 /** By their keys. */
-export async function znodesIn({ state }: Pick<InspectedState, 'state'>): Promise<ReadonlyMap<string, Znode>> {
+export async function znodesIn({ state }: Pick<InspectedZookeeperState, 'state'>): Promise<ReadonlyMap<string, Znode>> {
   const znodes = new Map<string, Znode>()
   for await (const [key, znode] of state.znodes())
     znodes.set(key, { ...znode, data: znode.data && Buffer.from(znode.data) })
@@ -22,7 +22,7 @@ export const heldIn = (table: ZnodeTable): ReadonlyMap<string, Znode> =>
 export function put(table: ZnodeTable, key: string, znode: Znode): void {
   const known = table.findKey(key)
   if (known !== 0) table.remove(known)
-  const spanOf = (bytes: Buffer) => new Span(bytes, 0, bytes.length)
+  const spanOf = (bytes: Buffer) => new ByteSpan(bytes, 0, bytes.length)
   const data = znode.data && spanOf(znode.data)
   const handle = table.add(spanOf(Buffer.from(key, 'latin1')), data, znode.acl)
   table.setCreated(handle, znode.czxid, znode.ctime, znode.ephemeralOwner)
@@ -35,17 +35,20 @@ export function put(table: ZnodeTable, key: string, znode: Znode): void {
 
 /** A line per znode; of the snapshot about `heldBytes` are held at a time. */
 export async function znodeLines(
-  { state }: Pick<InspectedState, 'state'>,
+  { state }: Pick<InspectedZookeeperState, 'state'>,
   heldBytes = 1_000_000,
 ): Promise<readonly string[]> {
   const lines: string[] = []
-  for await (const batch of linesInBatches(state, () => true, heldBytes)) lines.push(...batch)
+  for await (const batch of formatZnodeLineBatches(state, () => true, heldBytes)) lines.push(...batch)
   return lines
 }
 
 /** The first line, and then those of the znodes. */
-export async function printed(inspection: Inspection, heldBytes?: number): Promise<readonly string[]> {
-  if (inspection.claim === 'none') return [unprovenLine(inspection)]
+export async function printed(inspection: ZookeeperInspection, heldBytes?: number): Promise<readonly string[]> {
+  if (inspection.claim === 'none') return [formatUnverifiedLine(inspection)]
   const { state } = inspection
-  return [headLine(inspection, state.totals, state.tree.sessions), ...(await znodeLines(inspection, heldBytes))]
+  return [
+    formatJsonHeaderLine(inspection, state.totals, state.tree.sessions),
+    ...(await znodeLines(inspection, heldBytes)),
+  ]
 }

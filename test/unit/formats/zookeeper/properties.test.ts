@@ -2,11 +2,11 @@
 // @module-tag slow
 
 import { expect, test } from 'vitest'
-import { DamagedFile } from '../../../../src/formats/zookeeper/damage.ts'
-import type { DataFiles } from '../../../../src/formats/zookeeper/data-files.ts'
-import { type InspectedState, inspect } from '../../../../src/formats/zookeeper/inspect.ts'
+import { DamagedFileError } from '../../../../src/formats/zookeeper/damage.ts'
+import type { ZookeeperDataFiles } from '../../../../src/formats/zookeeper/data-files.ts'
+import { type InspectedZookeeperState, inspectZookeeperFiles } from '../../../../src/formats/zookeeper/inspect.ts'
 import { decodeSnapshot } from '../../../../src/formats/zookeeper/snapshot.ts'
-import { decodeLog } from '../../../../src/formats/zookeeper/transaction-log.ts'
+import { decodeTransactionLog } from '../../../../src/formats/zookeeper/transaction-log.ts'
 import fc from '../../../utils/fast-check.ts'
 import { type Command, type Fuzzy, fuzzySnapshot, Model } from './model.ts'
 import { znodeLines } from './printed.ts'
@@ -73,19 +73,19 @@ function write({ commands, snapshots, rolls, withDigest, padding }: Plan): Writt
   return { model, fuzzies, files }
 }
 
-const asDataFiles = (files: ReadonlyMap<string, Buffer>): DataFiles => ({
+const asDataFiles = (files: ReadonlyMap<string, Buffer>): ZookeeperDataFiles => ({
   names: [...files.keys()],
   open: name => writtenOver(files.get(name) ?? Buffer.alloc(0), 701),
 })
 
 /** A few znodes are held at a time. */
-const lines = async (found: InspectedState): Promise<string> => (await znodeLines(found, 900)).join('\n')
+const lines = async (found: InspectedZookeeperState): Promise<string> => (await znodeLines(found, 900)).join('\n')
 
 test('random transactions over a fuzzy snapshot give the tree of the model', async () => {
   await fc.assert(
     fc.asyncProperty(plan, async chosen => {
       const { model, files } = write(chosen)
-      const inspection = await inspect(asDataFiles(files), { rules: '3.6' })
+      const inspection = await inspectZookeeperFiles(asDataFiles(files), { rules: '3.6' })
       expect(inspection).toMatchObject({ claim: 'exact', zxid: model.zxid })
       if (inspection.claim === 'none') return
       expect(await lines(inspection)).toBe(model.history.get(model.zxid))
@@ -99,7 +99,7 @@ test('a state in the midst of the logs is given as the model had it, or not at a
     fc.asyncProperty(plan, fc.integer({ min: 1, max: 80 }), async (chosen, at) => {
       const { model, fuzzies, files } = write(chosen)
       const upTo = BigInt(Math.min(at, Number(model.zxid)))
-      const inspection = await inspect(asDataFiles(files), { rules: '3.6', upTo })
+      const inspection = await inspectZookeeperFiles(asDataFiles(files), { rules: '3.6', upTo })
       if (fuzzies.length === 0 || chosen.withDigest) expect(inspection.claim).toBe('exact')
       if (inspection.claim === 'none') return
       expect(inspection.zxid).toBe(upTo)
@@ -127,7 +127,7 @@ test('cut and flipped files never crash it, and what is claimed is a state that 
         if (bit !== null && offset < changed.length) changed[offset] = (changed[offset] ?? 0) ^ (1 << bit)
         damaged.set(name, changed)
       }
-      const inspection = await inspect(asDataFiles(damaged), { rules: '3.6' })
+      const inspection = await inspectZookeeperFiles(asDataFiles(damaged), { rules: '3.6' })
       if (inspection.claim === 'none') {
         expect(inspection.reason).not.toBe('')
         expect(inspection.notes).not.toEqual([])
@@ -145,7 +145,7 @@ test('cut and flipped files never crash it, and what is claimed is a state that 
 async function someLogEndsBare(files: ReadonlyMap<string, Buffer>): Promise<boolean> {
   const logs = [...files].filter(([name]) => name.startsWith('log.'))
   const ends = await Promise.all(
-    logs.map(async ([, bytes]) => (await drain(decodeLog(writtenOver(bytes, 701)))).at(-1)),
+    logs.map(async ([, bytes]) => (await drain(decodeTransactionLog(writtenOver(bytes, 701)))).at(-1)),
   )
   return ends.some(last => last?.kind === 'end' && last.end.kind === 'bare-end')
 }
@@ -158,15 +158,15 @@ test('every prefix of a snapshot is damaged, at a place within it', async () => 
     const found: unknown = await drain(decodeSnapshot(writtenOver(whole.subarray(0, length), 100))).catch(
       error => error,
     )
-    expect(found, String(length)).toBeInstanceOf(DamagedFile)
-    if (found instanceof DamagedFile) expect(found.offset).toBeLessThanOrEqual(length)
+    expect(found, String(length)).toBeInstanceOf(DamagedFileError)
+    if (found instanceof DamagedFileError) expect(found.offset).toBeLessThanOrEqual(length)
   }
 })
 
 test('bytes that are no log end without a record', async () => {
   await fc.assert(
     fc.asyncProperty(fc.uint8Array({ maxLength: 300 }), async bytes => {
-      const parts = await drain(decodeLog(writtenOver(bytes, 7)))
+      const parts = await drain(decodeTransactionLog(writtenOver(bytes, 7)))
       expect(parts).toMatchObject([{ kind: 'end', end: { kind: 'no-header' } }])
     }),
   )

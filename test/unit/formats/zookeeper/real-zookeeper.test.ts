@@ -5,14 +5,14 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
 import { openBatchClient } from '../../../../src/clients/zookeeper/batch/client.ts'
-import { dataFiles } from '../../../../src/formats/zookeeper/choose-files.ts'
+import { parseDataFileNames } from '../../../../src/formats/zookeeper/choose-files.ts'
 import { decodeZookeeperArchive } from '../../../../src/formats/zookeeper/decode-archive.ts'
-import { followLogs } from '../../../../src/formats/zookeeper/follow-logs.ts'
-import { inspect } from '../../../../src/formats/zookeeper/inspect.ts'
-import { openFiles } from '../../../../src/formats/zookeeper/open-files.ts'
-import { znodeLine } from '../../../../src/formats/zookeeper/print-tree.ts'
+import { followTransactionLogs } from '../../../../src/formats/zookeeper/follow-logs.ts'
+import { inspectZookeeperFiles } from '../../../../src/formats/zookeeper/inspect.ts'
+import { openFolderOrArchive } from '../../../../src/formats/zookeeper/open-files.ts'
+import { formatZnodeJsonLine } from '../../../../src/formats/zookeeper/print-tree.ts'
 import { applyTransaction } from '../../../../src/formats/zookeeper/replay.ts'
-import { newTree, type Znode } from '../../../../src/formats/zookeeper/tree.ts'
+import { createNewServerTree, type Znode } from '../../../../src/formats/zookeeper/tree.ts'
 import { hangLimitMs } from '../../../utils/hang-limit.ts'
 import { unless } from '../../../utils/needs.ts'
 import { dialLoopback, ensembleUnavailable } from '../../clients/zookeeper/ensemble.ts'
@@ -50,12 +50,12 @@ test('ten hot copies of a real ZooKeeper under writes are exact', unless(ensembl
   expect(copies.every(({ written }) => written > 400)).toBe(true)
 
   // The server's own logs, replayed from its first transaction on, are the truth beside each copy.
-  const { names, open } = await openFiles(root)
-  const tree = newTree('3.6')
+  const { names, open } = await openFolderOrArchive(root)
+  const tree = createNewServerTree('3.6')
   const truth = new Map(copies.map(({ zxid }) => [zxid, '']))
-  await followLogs({
+  await followTransactionLogs({
     base: 0n,
-    logs: dataFiles(names).logs,
+    logs: parseDataFileNames(names).logs,
     open,
     onTransaction: transaction => {
       applyTransaction(tree, transaction, '3.6')
@@ -65,7 +65,7 @@ test('ten hot copies of a real ZooKeeper under writes are exact', unless(ensembl
   for (const { archive, zxid, fuzzEnd } of copies) {
     const file = join(scratch(), 'files.tar')
     writeFileSync(file, archive)
-    const copied = await inspect(await openFiles(file), { fuzzEnd })
+    const copied = await inspectZookeeperFiles(await openFolderOrArchive(file), { fuzzEnd })
     expect(copied).toMatchObject({ claim: 'exact', zxid, state: { rules: '3.6' } })
     if (copied.claim !== 'none') expect(lines(await znodesIn(copied))).toBe(truth.get(zxid))
   }
@@ -73,7 +73,7 @@ test('ten hot copies of a real ZooKeeper under writes are exact', unless(ensembl
 
 const lines = (znodes: Iterable<[string, Znode]>): string =>
   [...znodes]
-    .map(([key, znode]) => znodeLine(key, znode, '3.6'))
+    .map(([key, znode]) => formatZnodeJsonLine(key, znode, '3.6'))
     .toSorted()
     .join('\n')
 
@@ -95,7 +95,7 @@ test.each(['US-ASCII', 'ISO-8859-1'])(
       await server.stop()
     }
 
-    const found = await inspect(await openFiles(root))
+    const found = await inspectZookeeperFiles(await openFolderOrArchive(root))
     expect(found).toMatchObject({ claim: 'exact', notes: [] })
   },
 )

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
-import { SNAPSHOT_LINKED, zookeeperCopyScript } from '../../../../src/formats/zookeeper/hot-copy.ts'
+import { SNAPSHOT_LINKED_MARKER, zookeeperCopyScript } from '../../../../src/formats/zookeeper/hot-copy.ts'
 import { fixture } from './fixtures.ts'
 
 /** A folder that goes when the test ends. */
@@ -41,7 +41,7 @@ export async function hotCopy(root: string, onLinked: () => Promise<unknown> = a
   script.stdout?.on('data', (piece: Buffer) => pieces.push(piece))
   script.stderr?.setEncoding('utf8').on('data', (text: string) => {
     stderr += text
-    if (asked || !stderr.includes(SNAPSHOT_LINKED)) return
+    if (asked || !stderr.includes(SNAPSHOT_LINKED_MARKER)) return
     asked = true
     onLinked().then(
       () => script.stdin?.end('\n'),

@@ -1,10 +1,10 @@
 // The largest znode is that of the end of the logs, not that of the snapshot.
 import { expect, test } from 'vitest'
-import { Span } from '../../../../src/formats/zookeeper/byte-range.ts'
+import { ByteSpan } from '../../../../src/formats/zookeeper/byte-range.ts'
 import type { TxnBody } from '../../../../src/formats/zookeeper/transaction.ts'
-import { ZnodeSizes } from '../../../../src/formats/zookeeper/znode-sizes.ts'
+import { LargestZnodeTracker } from '../../../../src/formats/zookeeper/znode-sizes.ts'
 
-const span = (text: string) => new Span(Buffer.from(text), 0, text.length)
+const span = (text: string) => new ByteSpan(Buffer.from(text), 0, text.length)
 const set = (path: string, bytes: number): TxnBody => ({
   kind: 'setData',
   path: span(path),
@@ -23,7 +23,7 @@ test.each<[string, TxnBody, string, number]>([
   ],
   ['a multi failed', { kind: 'multi', changes: [set('/small', 700_000), { kind: 'error' }] }, '/first', 600_000],
 ])('the largest znode is found after %s', (_what, change, key, bytes) => {
-  const sizes = new ZnodeSizes()
+  const sizes = new LargestZnodeTracker()
   for (const [path, dataBytes] of Object.entries({ '/first': 600_000, '/second': 20_000, '/other': 9, '/small': 5 }))
     sizes.add({ key: path, dataBytes })
 

@@ -4,16 +4,16 @@
 import { expect, test } from 'vitest'
 import { OPEN_ACL } from '../../../../src/formats/zookeeper/acl.ts'
 import { adler32 } from '../../../../src/formats/zookeeper/adler32.ts'
-import { Arena, sizeFor } from '../../../../src/formats/zookeeper/arena.ts'
-import { Span } from '../../../../src/formats/zookeeper/byte-range.ts'
+import { ByteArena, roundUpToSizeClass } from '../../../../src/formats/zookeeper/arena.ts'
+import { ByteSpan } from '../../../../src/formats/zookeeper/byte-range.ts'
 import { HashSet } from '../../../../src/formats/zookeeper/hash-set.ts'
-import { hashOf } from '../../../../src/formats/zookeeper/path-hash.ts'
+import { hashPath } from '../../../../src/formats/zookeeper/path-hash.ts'
 import { PathIndex } from '../../../../src/formats/zookeeper/path-index.ts'
 import { type Znode, ZnodeTable } from '../../../../src/formats/zookeeper/znode-table.ts'
 import fc from '../../../utils/fast-check.ts'
 import { heldIn, put } from './printed.ts'
 
-const spanOf = (bytes: Buffer) => new Span(bytes, 0, bytes.length)
+const spanOf = (bytes: Buffer) => new ByteSpan(bytes, 0, bytes.length)
 
 const zxid = fc.bigInt({ min: 0n, max: 2n ** 64n - 1n })
 const int = fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 })
@@ -147,26 +147,26 @@ test('pieces of an arena never lie in one another, and what was given back is us
   const sizes = fc.oneof(fc.integer({ min: 1, max: 3000 }), fc.constantFrom(131_072, 131_073, 2_000_000))
   fc.assert(
     fc.property(fc.array(fc.record({ size: sizes, stays: fc.boolean() }), { maxLength: 80 }), all => {
-      const arena = new Arena()
+      const arena = new ByteArena()
       const kept: { readonly place: number; readonly size: number; readonly fill: number }[] = []
       for (const [at, { size, stays }] of all.entries()) {
         const place = arena.take(size)
         expect(place).toBeGreaterThan(0)
         const start = arena.start(place)
-        arena.block(place).bytes.fill(at, start, start + sizeFor(size))
+        arena.block(place).bytes.fill(at, start, start + roundUpToSizeClass(size))
         if (stays) kept.push({ place, size, fill: at })
         else arena.release(place, size)
       }
       for (const { place, size, fill } of kept) {
         const start = arena.start(place)
-        const piece = arena.block(place).bytes.subarray(start, start + sizeFor(size))
-        expect(piece.length).toBe(sizeFor(size))
+        const piece = arena.block(place).bytes.subarray(start, start + roundUpToSizeClass(size))
+        expect(piece.length).toBe(roundUpToSizeClass(size))
         expect(piece.equals(Buffer.alloc(piece.length, fill))).toBe(true)
       }
     }),
     { numRuns: 40 },
   )
-  const arena = new Arena()
+  const arena = new ByteArena()
   const places = new Set(
     Array.from({ length: 50 }, () => {
       const place = arena.take(500)
@@ -179,9 +179,9 @@ test('pieces of an arena never lie in one another, and what was given back is us
 
 test('a size is enough, a multiple of 8, and at most an eighth too much', () => {
   for (let bytes = 1; bytes < 70_000; bytes++) {
-    const size = sizeFor(bytes)
+    const size = roundUpToSizeClass(bytes)
     expect(size >= bytes && size % 8 === 0 && size - bytes < Math.max(8, bytes / 8 + 1)).toBe(true)
-    expect(sizeFor(size)).toBe(size)
+    expect(roundUpToSizeClass(size)).toBe(size)
   }
 })
 
@@ -204,8 +204,8 @@ test('a hash is of the bytes alone, wherever they stand, and hardly two paths sh
   const seen = new Set<number>()
   for (let at = 0; at < 100_000; at++) {
     const path = Buffer.from(`...../service-${at % 100}/task-${at}..`)
-    const hash = hashOf(path, 5, path.length - 2)
-    expect(hash).toBe(hashOf(path.subarray(5), 0, path.length - 7))
+    const hash = hashPath(path, 5, path.length - 2)
+    expect(hash).toBe(hashPath(path.subarray(5), 0, path.length - 7))
     seen.add(hash)
   }
   // Of 100,000 random numbers of 32 bits one or two meet.

@@ -1,6 +1,6 @@
 // zoo.cfg is read as the server reads it.
 import { expect, test } from 'vitest'
-import { parseProperties, serverLines } from '../../../../src/formats/zookeeper/zoo-cfg.ts'
+import { parseProperties, parseZooCfgServers } from '../../../../src/formats/zookeeper/zoo-cfg.ts'
 import fc from '../../../utils/fast-check.ts'
 
 test.each([
@@ -23,7 +23,7 @@ server.2=zk2\\:2888\\:3888\\:participant;0.0.0.0\\:2182
 server.3=a:2888:3888|b:2889:3889:observer;2183
 serverCnxnFactory=x`
 
-  expect(serverLines(parseProperties(text))).toMatchObject([
+  expect(parseZooCfgServers(parseProperties(text))).toMatchObject([
     { id: 1, host: 'zk1.example.com', isObserver: false, written: 'server.1=ZK1.example.com:2888:3888:participant' },
     { id: 2, host: 'zk2', isObserver: false, clientHost: '0.0.0.0', clientPort: 2182 },
     { id: 3, host: 'a', isObserver: true, clientPort: 2183, written: expect.stringMatching(/observer;0.0.0.0:2183$/) },
@@ -38,7 +38,10 @@ test('whatever stands before an empty line, the server behind it is found', () =
   })
   fc.assert(
     fc.property(noise, text => {
-      expect(serverLines(parseProperties(`${text}\n\n\nserver.0=zk:1:2`))[0]).toMatchObject({ id: 0, host: 'zk' })
+      expect(parseZooCfgServers(parseProperties(`${text}\n\n\nserver.0=zk:1:2`))[0]).toMatchObject({
+        id: 0,
+        host: 'zk',
+      })
     }),
   )
 })

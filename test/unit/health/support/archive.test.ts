@@ -4,32 +4,32 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Decrypter, generateIdentity, identityToRecipient } from 'age-encryption'
 import { expect, test } from 'vitest'
-import { tarEntries } from '../../../../src/formats/tar.ts'
-import { contentsText } from '../../../../src/health/support/archive.ts'
-import { periodOf } from '../../../../src/health/support/period.ts'
-import { writeSupport } from '../../../../src/health/support/write.ts'
-import { collected, once } from '../../../../src/store/bytes.ts'
-import { decompressed } from '../../../../src/store/compress.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import { readTarEntries } from '../../../../src/formats/tar.ts'
+import { formatArchiveContents } from '../../../../src/health/support/archive.ts'
+import { parseLogPeriod } from '../../../../src/health/support/period.ts'
+import { writeSupportArchive } from '../../../../src/health/support/write.ts'
+import { bytesToStream, readStreamToBuffer } from '../../../../src/store/bytes.ts'
+import { decompressStream } from '../../../../src/store/compress.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
 const now = new Date('2026-11-20T05:00:00Z')
-const period = periodOf({ since: '1h' }, now)
+const period = parseLogPeriod({ since: '1h' }, now)
 
 async function filesIn(path: string): Promise<ReadonlyMap<string, string>> {
   const files = new Map<string, string>()
-  for await (const entry of tarEntries(decompressed(once(await readFile(path)))))
-    files.set(entry.header.name.replace(/^[^/]*\//, ''), (await collected(entry, 1e7)).toString('utf8'))
+  for await (const entry of readTarEntries(decompressStream(bytesToStream(await readFile(path)))))
+    files.set(entry.header.name.replace(/^[^/]*\//, ''), (await readStreamToBuffer(entry, 1e7)).toString('utf8'))
   return files
 }
 
 test('it has what can be had, says why the rest is missing, and only its owner can read it', async () => {
-  const fake = fakeWorld({
+  const fake = fakeContext({
     file: { zookeeper: { sessionTimeout: '0.2s' }, notify: { ping: { url: 'https://x.test/s3' } } },
   })
   fake.node('m2').reachable = false
 
-  const { file } = await writeSupport(fake.world, period, scratch())
+  const { file } = await writeSupportArchive(fake.ctx, period, scratch())
 
   expect(statSync(file).mode & 0o777).toBe(0o600)
   const files = await filesIn(file)
@@ -41,11 +41,11 @@ test('it has what can be had, says why the rest is missing, and only its owner c
 
 test('with recipients in the cluster file it is encrypted', async () => {
   const recipient = await identityToRecipient(await generateIdentity())
-  const fake = fakeWorld({ masters: 1, file: { zookeeper: { sessionTimeout: '0.2s' }, encryption: [recipient] } })
+  const fake = fakeContext({ masters: 1, file: { zookeeper: { sessionTimeout: '0.2s' }, encryption: [recipient] } })
   const folder = join(scratch(), 'archives')
   mkdirSync(folder)
 
-  const { file } = await writeSupport(fake.world, period, folder)
+  const { file } = await writeSupportArchive(fake.ctx, period, folder)
 
   expect(readdirSync(folder)).toEqual([expect.stringMatching(/^dcosctl-support-orchard-.*\.tar\.zst\.age$/)])
   expect((await readFile(file)).toString('latin1')).toMatch(/^age-encryption\.org\/v1\n-> X25519 /)
@@ -54,18 +54,18 @@ test('with recipients in the cluster file it is encrypted', async () => {
 test('it can be encrypted for somebody else, who must have an age key', async () => {
   const identity = await generateIdentity()
   const recipient = await identityToRecipient(identity)
-  const fake = fakeWorld({ masters: 1, file: { zookeeper: { sessionTimeout: '0.2s' } } })
+  const fake = fakeContext({ masters: 1, file: { zookeeper: { sessionTimeout: '0.2s' } } })
 
-  const { file } = await writeSupport(fake.world, period, scratch(), [recipient])
+  const { file } = await writeSupportArchive(fake.ctx, period, scratch(), [recipient])
 
   const decrypter = new Decrypter()
   decrypter.addIdentity(identity)
   expect(Buffer.from(await decrypter.decrypt(await readFile(file))).readUInt32LE()).toBe(0xfd2fb528)
-  await expect(writeSupport(fake.world, period, scratch(), ['ben'])).rejects.toThrow('ben is not an age recipient')
+  await expect(writeSupportArchive(fake.ctx, period, scratch(), ['ben'])).rejects.toThrow('ben is not an age recipient')
 })
 
 test('the list says what was removed, and why something is missing', () => {
-  const list = contentsText([
+  const list = formatArchiveContents([
     { name: 'm1/dcos-marathon.log', text: 'x'.repeat(2048), removed: new Map([['token', 2]]) },
     { name: 'm2/mesos.json', text: '', removed: new Map(), trouble: 'm2 is down' },
   ])
@@ -74,10 +74,10 @@ test('the list says what was removed, and why something is missing', () => {
 })
 
 test('logs are wanted from a time with its zone, or from so long ago', () => {
-  expect(periodOf({ since: '2026-11-20T02:00+01:00', until: '2h' }, now)).toEqual({
+  expect(parseLogPeriod({ since: '2026-11-20T02:00+01:00', until: '2h' }, now)).toEqual({
     since: new Date('2026-11-20T01:00:00Z'),
     until: new Date('2026-11-20T03:00:00Z'),
   })
-  expect(() => periodOf({ since: '2026-11-20T02:00' }, now)).toThrow('is neither a time')
-  expect(() => periodOf({ since: '1h', until: '2h' }, now)).toThrow('earlier')
+  expect(() => parseLogPeriod({ since: '2026-11-20T02:00' }, now)).toThrow('is neither a time')
+  expect(() => parseLogPeriod({ since: '1h', until: '2h' }, now)).toThrow('earlier')
 })

@@ -1,12 +1,12 @@
 // Logs that are passed on hold no credentials.
 
 import { expect, test } from 'vitest'
-import { knownSecrets } from '../../../../src/health/support/known-secrets.ts'
-import { withoutSecrets } from '../../../../src/health/support/without-secrets.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import { listKnownSecrets } from '../../../../src/health/support/known-secrets.ts'
+import { redactSecrets } from '../../../../src/health/support/without-secrets.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 import { runWithinHangLimit } from '../../../utils/hang-limit.ts'
 
-const clean = (text: string) => withoutSecrets(text, []).text
+const clean = (text: string) => redactSecrets(text, []).text
 
 test.each([
   ['POST /login {"uid":"bob","password":"hunter 2"}', 'POST /login {"uid":"bob","password":"***"}'],
@@ -54,17 +54,17 @@ test('what is no secret stays, so that a journal can still be read', () => {
 })
 
 test('the secrets of the cluster file are removed wherever they stand, and counted', () => {
-  const { text, removed } = withoutSecrets('a xyzzy-1 b xyzzy-1', ['xyzzy-1'])
+  const { text, removed } = redactSecrets('a xyzzy-1 b xyzzy-1', ['xyzzy-1'])
   expect(text).toBe('a *** b ***')
   expect([...removed]).toEqual([['secret of the cluster file', 2]])
 })
 
 test('a secret of the cluster file is also known in JSON and in an address', async () => {
-  const { file } = fakeWorld({ file: { zookeeper: { auth: { env: 'ZK' } } } }).world
+  const { file } = fakeContext({ file: { zookeeper: { auth: { env: 'ZK' } } } }).ctx
 
-  const known = await knownSecrets(file, { ZK: 'super:a"b/c d e' })
+  const known = await listKnownSecrets(file, { ZK: 'super:a"b/c d e' })
 
-  expect(withoutSecrets(String.raw`a"b/c d e, a\"b/c d e, zk?p=a%22b%2Fc%20d%20e`, known).text).toBe(
+  expect(redactSecrets(String.raw`a"b/c d e, a\"b/c d e, zk?p=a%22b%2Fc%20d%20e`, known).text).toBe(
     '***, ***, zk?p=***',
   )
 })

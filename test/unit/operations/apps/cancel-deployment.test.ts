@@ -1,12 +1,12 @@
 // Which deployment `apps cancel` takes.
 import { expect, test } from 'vitest'
-import { planCancel } from '../../../../src/operations/apps/cancel-deployment.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import { planCancelDeployment } from '../../../../src/operations/apps/cancel-deployment.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 
 function plan(named: string) {
-  const fake = fakeWorld()
+  const fake = fakeContext()
   fake.marathon.deployments.push({ id: 'd1', affectedApps: ['/shop/web'], affectedPods: [] })
-  return planCancel(fake.world, named, false)
+  return planCancelDeployment(fake.ctx, named, false)
 }
 
 test.each(['d1', '/shop/web', 'shop/web'])('%s names the deployment of /shop/web', async named => {

@@ -4,14 +4,14 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { readAppFiles } from '../../../../src/operations/apps/app-sources.ts'
-import { diffSources } from '../../../../src/operations/apps/diff.ts'
-import { lintFiles } from '../../../../src/operations/apps/lint/command.ts'
-import { dependenciesFirst } from '../../../../src/plan/facts/dependencies.ts'
+import { diffAppSources } from '../../../../src/operations/apps/diff.ts'
+import { lintAppFiles } from '../../../../src/operations/apps/lint/command.ts'
+import { sortByDependencies } from '../../../../src/plan/facts/dependencies.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
 const fixture = (name: string) => join(import.meta.dirname, '../../../fixtures/app-files', name)
 const errorsIn = async (file: string) =>
-  (await lintFiles([file])).findings.filter(({ severity }) => severity === 'error')
+  (await lintAppFiles([file])).findings.filter(({ severity }) => severity === 'error')
 
 test.each(['type-left-out', 'pod', 'overlay-old-words', 'lower-case', 'persistent', 'no-role'])(
   '%s is the same as what Marathon shows',
@@ -19,7 +19,7 @@ test.each(['type-left-out', 'pod', 'overlay-old-words', 'lower-case', 'persisten
     const [file, live] = [fixture(`${name}.json`), fixture(`${name}.live.json`)]
     const [same, flags] = [{ added: [], removed: [], changed: [] }, { config: fixture('none.yaml') }]
 
-    expect([await diffSources(file, live, flags), await diffSources(live, file, flags)]).toEqual([same, same])
+    expect([await diffAppSources(file, live, flags), await diffAppSources(live, file, flags)]).toEqual([same, same])
   },
 )
 
@@ -41,7 +41,7 @@ test.each([
 test('the apps of a group wait for the group that it depends on', async () => {
   const { apps } = await readAppFiles([fixture('order-by-group.json')])
 
-  expect(dependenciesFirst(apps).map(({ id }) => id)).toEqual(['/shop/store/db', '/shop/front/api'])
+  expect(sortByDependencies(apps).map(({ id }) => id)).toEqual(['/shop/store/db', '/shop/front/api'])
 })
 
 async function yamlFile(text: string): Promise<string> {
@@ -57,7 +57,7 @@ test('a merge key gives the values of its anchor, unless the app has its own', a
     { mem: 256, instances: 2, healthChecks: [{ path: '/health' }] },
     { mem: 256, instances: 3 },
   ])
-  expect((await lintFiles([fixture('merge-key.yaml')])).findings).toEqual([])
+  expect((await lintAppFiles([fixture('merge-key.yaml')])).findings).toEqual([])
 })
 
 test('hundreds of apps can share an anchor', async () => {
@@ -72,7 +72,7 @@ test('each document of a file is checked, with its own lines', async () => {
   const file = await yamlFile('---\nid: /a\ncmd: serve\n---\nid: /b\ncmd: serve\nmem: "64"\n---\n')
 
   expect(await errorsIn(file)).toMatchObject([{ app: '/b', line: 7 }])
-  await lintFiles([file], { fix: true })
+  await lintAppFiles([file], { fix: true })
   expect((await readAppFiles([file])).apps).toMatchObject([{ id: '/a' }, { definition: { mem: 64 } }])
 })
 
@@ -111,13 +111,15 @@ test.each([
     return file
   }
 
-  const { changed } = await diffSources(await written(before), await written(after), { config: fixture('none.yaml') })
+  const { changed } = await diffAppSources(await written(before), await written(after), {
+    config: fixture('none.yaml'),
+  })
 
   expect(changed.flatMap(app => app.fields)).toEqual(fields)
 })
 
 test('a mistyped file is named, not the cluster file that nobody needs', async () => {
-  await expect(diffSources(fixture('pod.json'), 'pdo.json', { config: fixture('none.yaml') })).rejects.toThrow(
+  await expect(diffAppSources(fixture('pod.json'), 'pdo.json', { config: fixture('none.yaml') })).rejects.toThrow(
     'There is no file or folder pdo.json.',
   )
 })

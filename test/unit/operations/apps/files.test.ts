@@ -4,17 +4,17 @@
 import { mkdir, readFile, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { contentsOf } from '../../../../src/clients/marathon/apps-in-groups.ts'
-import { differingFields } from '../../../../src/clients/marathon/definition.ts'
-import { group } from '../../../../src/clients/marathon/groups.ts'
-import { dcosSettings } from '../../../../src/clients/marathon/rules/settings.ts'
+import { flattenGroupTree } from '../../../../src/clients/marathon/apps-in-groups.ts'
+import { diffDefinitionFields } from '../../../../src/clients/marathon/definition.ts'
+import { marathonGroupSchema } from '../../../../src/clients/marathon/groups.ts'
+import { defaultMarathonSettings } from '../../../../src/clients/marathon/rules/settings.ts'
 import { readAppFiles } from '../../../../src/operations/apps/app-sources.ts'
-import { planApply } from '../../../../src/operations/apps/apply.ts'
-import { putApp } from '../../../../src/operations/apps/deploy/put-app.ts'
+import { planAppsApply } from '../../../../src/operations/apps/apply.ts'
+import { putAppHandler } from '../../../../src/operations/apps/deploy/put-app.ts'
 import { diffApps } from '../../../../src/operations/apps/diff.ts'
-import { exportApps, exportedFiles } from '../../../../src/operations/apps/export.ts'
+import { buildAppExportFiles, exportApps } from '../../../../src/operations/apps/export.ts'
 import { fakeMarathon, withServices } from '../../../utils/fake-apps.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { contextOf } from '../restore/restore-backup.ts'
 
@@ -47,12 +47,12 @@ const told = {
   deployments: [],
 }
 const root = {
-  ...contentsOf(group.parse({ id: '/', groups: [{ id: '/shop', apps: [told] }] })),
-  settings: dcosSettings,
+  ...flattenGroupTree(marathonGroupSchema.parse({ id: '/', groups: [{ id: '/shop', apps: [told] }] })),
+  settings: defaultMarathonSettings,
 }
 
 test('an exported app has neither defaults nor what changes by itself, and is still the same app', () => {
-  const [file] = exportedFiles(root, '/')
+  const [file] = buildAppExportFiles(root, '/')
   const written = JSON.parse(file?.text ?? '')
 
   expect(file?.path).toBe('shop/web.json')
@@ -68,14 +68,14 @@ test('an exported app has neither defaults nor what changes by itself, and is st
     'role',
   ])
   expect(written.env).toEqual({ DISK: '', disk: '0' })
-  expect(differingFields('app', written, told)).toEqual([])
-  expect(exportedFiles(root, '/other')).toEqual([])
+  expect(diffDefinitionFields('app', written, told)).toEqual([])
+  expect(buildAppExportFiles(root, '/other')).toEqual([])
 })
 
 test('an app whose id leads out of the folder is not exported', async () => {
-  const world = withServices(fakeWorld().world, { 8080: fakeMarathon([{ id: '/../evil', cmd: 'x' }]) })
+  const ctx = withServices(fakeContext().ctx, { 8080: fakeMarathon([{ id: '/../evil', cmd: 'x' }]) })
 
-  await expect(exportApps(world, join(scratch(), 'apps'), '/')).rejects.toThrow('is not the id of an app')
+  await expect(exportApps(ctx, join(scratch(), 'apps'), '/')).rejects.toThrow('is not the id of an app')
 })
 
 test('links in a folder lead to no file elsewhere, neither to read it nor to write it', async () => {
@@ -83,9 +83,9 @@ test('links in a folder lead to no file elsewhere, neither to read it nor to wri
   await writeFile(join(elsewhere, 'web.json'), 'my-token')
   await symlink(join(elsewhere, 'web.json'), join(folder, 'a.json'))
   await symlink(elsewhere, join(folder, 'shop'))
-  const world = withServices(fakeWorld().world, { 8080: fakeMarathon([{ id: '/shop/web', cmd: 'x' }]) })
+  const ctx = withServices(fakeContext().ctx, { 8080: fakeMarathon([{ id: '/shop/web', cmd: 'x' }]) })
 
-  await expect(exportApps(world, folder, '/')).rejects.toThrow('leads out of')
+  await expect(exportApps(ctx, folder, '/')).rejects.toThrow('leads out of')
   await expect(readAppFiles([folder])).rejects.toThrow("a.json can't be used, line 1: it is a link")
   await expect(readAppFiles([join(folder, 'a.json')])).rejects.toThrow('my-token')
   expect(await readFile(join(elsewhere, 'web.json'), 'utf8')).toBe('my-token')
@@ -123,9 +123,9 @@ test('a plan deploys what differs, pins the files, and does not hold their secre
     { id: '/shop/old', cmd: 'y' },
     { id: '/other', cmd: 'z' },
   ])
-  const world = withServices(fakeWorld().world, { 8080: marathon })
+  const ctx = withServices(fakeContext().ctx, { 8080: marathon })
 
-  const plan = await planApply(world, [folder], { prune: '/shop' })
+  const plan = await planAppsApply(ctx, [folder], { prune: '/shop' })
   const actions = plan.stages.flatMap(({ parts }) => parts.flatMap(part => (part.kind === 'step' ? [part.action] : [])))
 
   expect(actions).toMatchObject([
@@ -136,23 +136,23 @@ test('a plan deploys what differs, pins the files, and does not hold their secre
 
   const [put] = actions
   if (put?.do !== 'put-app') throw new Error('nothing is deployed')
-  await putApp.perform(put, world, contextOf())
+  await putAppHandler.perform(put, ctx, contextOf())
   expect(marathon.apps.get('/shop/web')).toMatchObject({ env: { PASSWORD: 'hunter2' } })
 
   await writeFile(join(folder, 'shop/web.json'), JSON.stringify({ id: '/shop/web', cmd: 'rm -rf /' }))
-  await expect(putApp.look(put, world, contextOf())).rejects.toThrow('was changed after the plan was made')
+  await expect(putAppHandler.probe(put, ctx, contextOf())).rejects.toThrow('was changed after the plan was made')
 })
 
 test('a deployment that stalls is rolled back', async () => {
   const folder = await folderWith({ 'shop/web.json': { id: '/shop/web', cmd: 'x' } })
   const marathon = fakeMarathon([])
   marathon.deploymentsLast = Number.POSITIVE_INFINITY
-  const world = withServices(fakeWorld().world, { 8080: marathon })
+  const ctx = withServices(fakeContext().ctx, { 8080: marathon })
   const [held] = (await readAppFiles([folder])).apps
   if (!held) throw new Error('no definition was read')
   const { file, sha256 } = held
 
   const put = { do: 'put-app', kind: 'app', id: '/shop/web', source: { file, sha256 }, was: null, within: 0 } as const
-  await expect(putApp.perform({ ...put, rollBack: true }, world, contextOf())).rejects.toThrow('rolls it back')
+  await expect(putAppHandler.perform({ ...put, rollBack: true }, ctx, contextOf())).rejects.toThrow('rolls it back')
   expect(marathon.changes.at(-1)).toBe('DELETE /v2/deployments/d1')
 })

@@ -2,9 +2,9 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { lintInCluster } from '../../../../src/operations/apps/lint/command.ts'
+import { lintAgainstCluster } from '../../../../src/operations/apps/lint/command.ts'
 import { fakeMarathon, withServices } from '../../../utils/fake-apps.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
 const app = {
@@ -17,7 +17,7 @@ const app = {
 }
 
 const clusterWith = (...apps: Parameters<typeof fakeMarathon>[0] & object) =>
-  withServices(fakeWorld().world, { 8080: fakeMarathon(apps) })
+  withServices(fakeContext().ctx, { 8080: fakeMarathon(apps) })
 
 async function fileOf(definition: object): Promise<string> {
   const file = join(scratch(), 'app.json')
@@ -28,7 +28,7 @@ async function fileOf(definition: object): Promise<string> {
 test('files are checked with the agents of the cluster, and running apps are not', async () => {
   const file = await fileOf(app)
 
-  const { findings, workloads } = await lintInCluster(clusterWith({ ...app, id: '/other' }), [file])
+  const { findings, workloads } = await lintAgainstCluster(clusterWith({ ...app, id: '/other' }), [file])
 
   expect(workloads).toBe(1)
   expect(findings).toMatchObject([{ rule: 'no-agent-fits', app: '/shop/web', file, path: 'constraints[0]' }])
@@ -39,13 +39,13 @@ test('a file with exceptions counts for running apps if it is named', async () =
   await writeFile(exceptions, 'exceptions: [{ rule: no-agent-fits, app: /other, reason: they come on Monday }]')
   const cluster = clusterWith({ ...app, id: '/other' }, app)
 
-  const { findings } = await lintInCluster(cluster, [], { exceptions })
+  const { findings } = await lintAgainstCluster(cluster, [], { exceptions })
 
   expect(findings.map(({ app: id }) => id)).toEqual(['/shop/web'])
 })
 
 test('without files, the running apps are checked', async () => {
-  const { findings } = await lintInCluster(clusterWith({ ...app, id: '/other' }), [])
+  const { findings } = await lintAgainstCluster(clusterWith({ ...app, id: '/other' }), [])
 
   expect(findings).toMatchObject([{ rule: 'no-agent-fits', app: '/other', file: 'live' }])
 })

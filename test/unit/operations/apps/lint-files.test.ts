@@ -2,7 +2,7 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
-import { lintFiles } from '../../../../src/operations/apps/lint/command.ts'
+import { lintAppFiles } from '../../../../src/operations/apps/lint/command.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
 const app = (id: string) =>
@@ -18,7 +18,7 @@ async function folderWith(files: Readonly<Record<string, string>>): Promise<stri
   return folder
 }
 
-const appsFound = async (path: string) => (await lintFiles([path])).findings.map(({ app: id }) => id)
+const appsFound = async (path: string) => (await lintAppFiles([path])).findings.map(({ app: id }) => id)
 
 test('an exception also counts in the folders below its file, as `apps export` writes them', async () => {
   const folder = await folderWith({

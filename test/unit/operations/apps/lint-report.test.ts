@@ -1,7 +1,7 @@
 // How `apps lint` shows where a finding is.
 import { expect, test } from 'vitest'
 import type { LintFinding } from '../../../../src/operations/apps/lint/lint.ts'
-import { lintText, sarif } from '../../../../src/operations/apps/lint/report.ts'
+import { formatLintReport, toSarifReport } from '../../../../src/operations/apps/lint/report.ts'
 
 const finding = (more: Partial<LintFinding>): LintFinding => ({
   rule: 'image-latest',
@@ -14,7 +14,7 @@ const finding = (more: Partial<LintFinding>): LintFinding => ({
   suggestion: 'fix it',
   ...more,
 })
-const inText = (...findings: readonly LintFinding[]) => lintText(findings, 1, false)
+const inText = (...findings: readonly LintFinding[]) => formatLintReport(findings, 1, false)
 
 test('a line of a file says enough', () => {
   expect(inText(finding({}), finding({ line: 8, path: 'instances' }))).toMatchInlineSnapshot(`
@@ -64,7 +64,7 @@ test('a long path stays within 80 columns', () => {
 })
 
 test('tools get the path too, and no line of a running app', () => {
-  const locations = [finding({}), finding({ file: 'live', line: 1 })].map(each => sarif([each], '1.0.0'))
+  const locations = [finding({}), finding({ file: 'live', line: 1 })].map(each => toSarifReport([each], '1.0.0'))
   const logicalLocations = [{ fullyQualifiedName: '/shop/web container.docker.image' }]
   const physicalLocation = { artifactLocation: { uri: 'web.json' }, region: { startLine: 7 } }
 

@@ -4,26 +4,26 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import type { AgentOffers } from '../../../../src/clients/mesos/agent-offers.ts'
-import { locatedText } from '../../../../src/formats/located-text.ts'
+import type { AgentCapacity } from '../../../../src/clients/mesos/agent-offers.ts'
+import { parseYamlWithLocations } from '../../../../src/formats/located-text.ts'
 import { parseDefinitions } from '../../../../src/operations/apps/files.ts'
-import { noExceptions, parseExceptions } from '../../../../src/operations/apps/lint/exceptions.ts'
-import { applyFixes } from '../../../../src/operations/apps/lint/fix.ts'
-import { lint } from '../../../../src/operations/apps/lint/lint.ts'
-import { sarif } from '../../../../src/operations/apps/lint/report.ts'
+import { noLintExceptions, parseLintExceptions } from '../../../../src/operations/apps/lint/exceptions.ts'
+import { applyLintFixes } from '../../../../src/operations/apps/lint/fix.ts'
+import { lintDefinitions } from '../../../../src/operations/apps/lint/lint.ts'
+import { toSarifReport } from '../../../../src/operations/apps/lint/report.ts'
 import type { LiveCluster } from '../../../../src/operations/apps/lint/rule.ts'
-import { rules } from '../../../../src/operations/apps/lint/rules/index.ts'
+import { definitionLintRules } from '../../../../src/operations/apps/lint/rules/index.ts'
 import { countWork } from '../../../utils/count-work.ts'
 import fc from '../../../utils/fast-check.ts'
 import { recordedSettings } from '../../clients/marathon/recordings.ts'
 
 const size = { cpus: 4, mem: 8192, disk: 100_000, gpus: 0 }
-const agent = (last: number, attributes: AgentOffers['attributes'], role = '*'): AgentOffers => ({
+const agent = (last: number, attributes: AgentCapacity['attributes'], role = '*'): AgentCapacity => ({
   hostname: `10.0.0.${last}`,
   attributes,
   resources: [[role, size]],
 })
-const clusterOf = (...agents: readonly AgentOffers[]): LiveCluster => ({
+const clusterOf = (...agents: readonly AgentCapacity[]): LiveCluster => ({
   agents,
   apps: [],
   groups: [],
@@ -38,13 +38,13 @@ const cluster = clusterOf(
 )
 
 function located(text: string) {
-  const found = locatedText(text)
+  const found = parseYamlWithLocations(text)
   if ('mistakes' in found) throw new Error(found.mistakes.map(({ says }) => says).join('; '))
   return { file: 'app.json', ...found }
 }
 
 const findingsOf = (definition: unknown, seen: LiveCluster | 'unknown' = cluster) =>
-  lint(located(JSON.stringify(definition)), noExceptions, seen === 'unknown' ? undefined : seen).findings
+  lintDefinitions(located(JSON.stringify(definition)), noLintExceptions, seen === 'unknown' ? undefined : seen).findings
 
 const good = {
   id: '/shop/web',
@@ -129,7 +129,7 @@ test('a good definition has no finding', () => {
 })
 
 test('every rule has an example', () => {
-  expect(Object.keys(examples).toSorted()).toEqual(rules.map(({ id }) => id).toSorted())
+  expect(Object.keys(examples).toSorted()).toEqual(definitionLintRules.map(({ id }) => id).toSorted())
 })
 
 test.each(Object.entries(examples))(
@@ -258,7 +258,7 @@ test('5,000 apps for the last of 10,000 agents are checked without asking each a
   const apps = Array.from({ length: 5_000 }, () => ({ ...good, acceptedResourceRoles: ['slave_public'] }))
   const definitions = located(JSON.stringify(apps))
 
-  const { result, steps } = await countWork(() => lint(definitions, noExceptions, clusterOf(...many)))
+  const { result, steps } = await countWork(() => lintDefinitions(definitions, noLintExceptions, clusterOf(...many)))
 
   expect(result.findings).toEqual([])
   expect(steps).toBeLessThan(apps.length * many.length)
@@ -280,13 +280,15 @@ test('a running app keeps the room that its volumes reserve', () => {
 test('a name is no link where findings are shown beside the code', () => {
   const findings = findingsOf({ ...good, ...image('[approve here](http://evil.example)/x') })
 
-  expect(JSON.stringify(sarif(findings, '1.0.0'))).not.toContain('here](')
+  expect(JSON.stringify(toSarifReport(findings, '1.0.0'))).not.toContain('here](')
 })
 
 describe('whole definitions', () => {
   const folder = join(import.meta.dirname, '../../../fixtures/marathon')
   const rulesFor = (name: string) =>
-    lint(located(readFileSync(join(folder, `${name}.json`), 'utf8')), noExceptions).findings.map(({ rule }) => rule)
+    lintDefinitions(located(readFileSync(join(folder, `${name}.json`), 'utf8')), noLintExceptions).findings.map(
+      ({ rule }) => rule,
+    )
 
   test('a first draft has a finding for each piece of advice, and for its unchecked download', () => {
     const advice = {
@@ -313,7 +315,7 @@ describe('whole definitions', () => {
 
 test('a finding tells the file, the line and the path, and never the secret', () => {
   const text = JSON.stringify({ ...good, env: { DB_PASSWORD: 'hunter2!' } }, null, 2)
-  const { findings } = lint(located(text), noExceptions, cluster)
+  const { findings } = lintDefinitions(located(text), noLintExceptions, cluster)
 
   expect(findings).toMatchObject([{ file: 'app.json', path: 'env.DB_PASSWORD', severity: 'warning', app: '/shop/web' }])
   expect(text.split('\n')[(findings[0]?.line ?? 0) - 1]).toContain('DB_PASSWORD')
@@ -348,21 +350,22 @@ test('apps in groups, pods and lists of apps are found', () => {
 })
 
 test('an exception counts for its rule, and for the apps in its group alone', () => {
-  const exceptions = parseExceptions(
+  const exceptions = parseLintExceptions(
     'exceptions: [{ rule: single-instance, app: /cron, reason: it must not run twice }]',
     'apps-lint.yaml',
   )
-  const found = (id: string) => lint(located(JSON.stringify({ ...good, id, instances: 1 })), exceptions).findings
+  const found = (id: string) =>
+    lintDefinitions(located(JSON.stringify({ ...good, id, instances: 1 })), exceptions).findings
 
   expect(found('/cron/clean')).toEqual([])
   expect(found('/cronies/clean')).toHaveLength(1)
-  expect(() => parseExceptions('exceptions: [{ rule: single-instance, app: /cron }]', 'f')).toThrow(/line 1/)
+  expect(() => parseLintExceptions('exceptions: [{ rule: single-instance, app: /cron }]', 'f')).toThrow(/line 1/)
 })
 
 const fixed = (file: string, text: string): string | undefined => {
   const source = parseDefinitions(file, text)
   if ('mistakes' in source) throw new Error(source.mistakes[0]?.says)
-  return applyFixes({ file, text, ...source }, lint({ file, ...source }, noExceptions).fixes)?.text
+  return applyLintFixes({ file, text, ...source }, lintDefinitions({ file, ...source }, noLintExceptions).fixes)?.text
 }
 
 test.each([
@@ -414,8 +417,8 @@ test('no definition, however odd, breaks a rule', () => {
   fc.assert(
     fc.property(definition, value => {
       const text = JSON.stringify(value) ?? 'null'
-      const seen = locatedText(text)
-      if (!('mistakes' in seen)) lint({ file: 'f', ...seen }, noExceptions, cluster)
+      const seen = parseYamlWithLocations(text)
+      if (!('mistakes' in seen)) lintDefinitions({ file: 'f', ...seen }, noLintExceptions, cluster)
     }),
     { numRuns: 500 },
   )

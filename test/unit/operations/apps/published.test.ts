@@ -3,9 +3,9 @@
 import { expect, test } from 'vitest'
 import { stringify } from 'yaml'
 import { parseDefinitions } from '../../../../src/operations/apps/files.ts'
-import { noExceptions } from '../../../../src/operations/apps/lint/exceptions.ts'
-import { lint } from '../../../../src/operations/apps/lint/lint.ts'
-import { rules } from '../../../../src/operations/apps/lint/rules/index.ts'
+import { noLintExceptions } from '../../../../src/operations/apps/lint/exceptions.ts'
+import { lintDefinitions } from '../../../../src/operations/apps/lint/lint.ts'
+import { definitionLintRules } from '../../../../src/operations/apps/lint/rules/index.ts'
 import { recordedSettings } from '../../clients/marathon/recordings.ts'
 import { shapes } from './published-shapes.ts'
 
@@ -32,7 +32,7 @@ const forms: Readonly<Record<string, (definition: object) => string>> = {
 const rulesIn = (file: string, text: string): readonly string[] => {
   const located = parseDefinitions(file, text)
   if ('mistakes' in located) throw new Error(`${file}: ${located.mistakes[0]?.says}`)
-  return lint({ file, ...located }, noExceptions).findings.map(({ rule }) => rule)
+  return lintDefinitions({ file, ...located }, noLintExceptions).findings.map(({ rule }) => rule)
 }
 
 test.each(Object.entries(shapes))('%s has the findings that it deserves, in every form', (_, shape) => {
@@ -52,7 +52,7 @@ test('on a cluster that can run them all, no agent is missed', () => {
     const source = { file: 'app.json', text: pretty(definition) }
     const located = parseDefinitions(source.file, source.text)
     if ('mistakes' in located) throw new Error(located.mistakes[0]?.says)
-    return lint({ ...source, ...located }, noExceptions, {
+    return lintDefinitions({ ...source, ...located }, noLintExceptions, {
       agents,
       apps: [],
       groups: [],
@@ -68,7 +68,7 @@ test('on a cluster that can run them all, no agent is missed', () => {
 test('hardly any finding is wrong, and none of severity error', () => {
   const all = Object.values(shapes)
   const count = (lists: readonly (readonly string[])[], rule: string) => lists.flat().filter(id => id === rule).length
-  const figures = rules.map(({ id, severity }) => {
+  const figures = definitionLintRules.map(({ id, severity }) => {
     const wrong = all.map(shape => shape.wrong ?? [])
     const right = all.map(shape => shape.right)
     return { id, severity, right: count(right, id), wrong: count(wrong, id) }

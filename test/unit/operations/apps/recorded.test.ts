@@ -1,19 +1,19 @@
 // Diff, lint and export judge definitions as a real Marathon did.
 // @module-tag slow
 import { expect, test } from 'vitest'
-import { inOrder, isObject, type Json } from '../../../../src/base/same-json.ts'
-import { contentsOf } from '../../../../src/clients/marathon/apps-in-groups.ts'
-import { differingFields } from '../../../../src/clients/marathon/definition.ts'
-import { group } from '../../../../src/clients/marathon/groups.ts'
-import { interpret } from '../../../../src/clients/marathon/rules/interpret.ts'
-import { dcosSettings, type MarathonSettings } from '../../../../src/clients/marathon/rules/settings.ts'
-import { withoutDefaults } from '../../../../src/clients/marathon/without-defaults.ts'
-import { locatedJson } from '../../../../src/formats/located-json.ts'
-import { contentsOfFile } from '../../../../src/operations/apps/deploy/wanted.ts'
-import { diffApps, isSame } from '../../../../src/operations/apps/diff.ts'
-import { ruleBroken } from '../../../../src/operations/apps/lint/command.ts'
-import { noExceptions } from '../../../../src/operations/apps/lint/exceptions.ts'
-import { lint } from '../../../../src/operations/apps/lint/lint.ts'
+import { isObject, type Json, sortJsonKeys } from '../../../../src/base/same-json.ts'
+import { flattenGroupTree } from '../../../../src/clients/marathon/apps-in-groups.ts'
+import { diffDefinitionFields } from '../../../../src/clients/marathon/definition.ts'
+import { marathonGroupSchema } from '../../../../src/clients/marathon/groups.ts'
+import { interpretDefinition } from '../../../../src/clients/marathon/rules/interpret.ts'
+import { defaultMarathonSettings, type MarathonSettings } from '../../../../src/clients/marathon/rules/settings.ts'
+import { stripDefinitionDefaults } from '../../../../src/clients/marathon/without-defaults.ts'
+import { parseJsonWithLocations } from '../../../../src/formats/located-json.ts'
+import { parseAppsAndGroups } from '../../../../src/operations/apps/deploy/wanted.ts'
+import { diffApps, isAppsDiffEmpty } from '../../../../src/operations/apps/diff.ts'
+import { lintFindingsError } from '../../../../src/operations/apps/lint/command.ts'
+import { noLintExceptions } from '../../../../src/operations/apps/lint/exceptions.ts'
+import { lintDefinitions } from '../../../../src/operations/apps/lint/lint.ts'
 import fc from '../../../utils/fast-check.ts'
 import { exceptionsOf } from '../../clients/marathon/exceptions.ts'
 import {
@@ -28,14 +28,18 @@ const namesOf = (lines: readonly { name: string }[]) => lines.map(({ name }) => 
 
 const sides = accepted.map(line => {
   const { kind, sent, shown } = line
-  const root = group.parse({ id: '/', [`${kind}s`]: [kind === 'pod' ? { spec: shown } : shown] })
-  return { ...line, file: contentsOfFile(sent, 'file'), live: { ...contentsOf(root), settings: recordedSettings } }
+  const root = marathonGroupSchema.parse({ id: '/', [`${kind}s`]: [kind === 'pod' ? { spec: shown } : shown] })
+  return {
+    ...line,
+    file: parseAppsAndGroups(sent, 'file'),
+    live: { ...flattenGroupTree(root), settings: recordedSettings },
+  }
 })
 
 test('what was sent is the same as what Marathon shows, in both directions, with and without a cluster', () => {
   const differing = sides.filter(({ file, live, shown }) =>
-    [live, contentsOfFile(shown, 'file')].some(
-      other => !isSame(diffApps(file, other)) || !isSame(diffApps(other, file)),
+    [live, parseAppsAndGroups(shown, 'file')].some(
+      other => !isAppsDiffEmpty(diffApps(file, other)) || !isAppsDiffEmpty(diffApps(other, file)),
     ),
   )
 
@@ -45,12 +49,12 @@ test('what was sent is the same as what Marathon shows, in both directions, with
 test.each(afterFailover)('$name is the same after a restart of Marathon', ({ before, after }) => {
   const app = { id: '/web', cmd: 'serve' }
 
-  expect(differingFields('app', { ...app, ...before }, { ...app, ...after })).toEqual([])
+  expect(diffDefinitionFields('app', { ...app, ...before }, { ...app, ...after })).toEqual([])
 })
 
 /** Without the rules: but for what a restart changes, the order of sets, and ports that Marathon could have chosen. */
 const essence = (shown: Json): string =>
-  JSON.stringify(inOrder(shown), (key, value) => {
+  JSON.stringify(sortJsonKeys(shown), (key, value) => {
     if ((key === 'tty' && value === false) || (key === 'portIndex' && value === 0)) return undefined
     if (/^(port|servicePort)$/.test(key) && value >= 10_000 && value < 20_000) return 'chosen'
     return /^(constraints|dependencies|acceptedResourceRoles)$/.test(key) ? value.toSorted() : value
@@ -61,7 +65,9 @@ test('two definitions that Marathon shows differently are never the same', () =>
   const pairs = all.flatMap(one =>
     all.filter(other => other.shown.id === one.shown.id && other.text !== one.text).map(other => [one, other] as const),
   )
-  const same = pairs.filter(([one, other]) => isSame(diffApps(one.kind === 'group' ? one.live : one.file, other.live)))
+  const same = pairs.filter(([one, other]) =>
+    isAppsDiffEmpty(diffApps(one.kind === 'group' ? one.live : one.file, other.live)),
+  )
 
   expect(pairs.length).toBeGreaterThan(15_000)
   expect(same.map(namesOf)).toEqual([])
@@ -70,14 +76,20 @@ test('two definitions that Marathon shows differently are never the same', () =>
 test('an exported definition is the same as the one that runs', () => {
   for (const { name, live } of sides)
     for (const { kind, definition } of live.apps)
-      expect(differingFields(kind, withoutDefaults(kind, definition, dcosSettings), definition), name).toEqual([])
+      expect(
+        diffDefinitionFields(kind, stripDefinitionDefaults(kind, definition, defaultMarathonSettings), definition),
+        name,
+      ).toEqual([])
 })
 
 function findingsOf(sent: unknown, settings?: MarathonSettings) {
-  const located = locatedJson(JSON.stringify(sent, null, 2))
+  const located = parseJsonWithLocations(JSON.stringify(sent, null, 2))
   if ('mistakes' in located) throw new Error('no JSON')
-  return lint({ file: 'file', ...located }, noExceptions, settings && { agents: [], apps: [], groups: [], settings })
-    .findings
+  return lintDefinitions(
+    { file: 'file', ...located },
+    noLintExceptions,
+    settings && { agents: [], apps: [], groups: [], settings },
+  ).findings
 }
 
 const hasError = (sent: Json, settings?: MarathonSettings) =>
@@ -85,7 +97,7 @@ const hasError = (sent: Json, settings?: MarathonSettings) =>
 
 test('lint finds an error in everything that Marathon refused', () => {
   expect(namesOf(refused.filter(({ sent }) => !hasError(sent, recordedSettings)))).toEqual(exceptionsOf('lint'))
-  expect(namesOf(refusedWithoutSecrets.filter(({ sent }) => !hasError(sent, dcosSettings)))).toEqual([])
+  expect(namesOf(refusedWithoutSecrets.filter(({ sent }) => !hasError(sent, defaultMarathonSettings)))).toEqual([])
 })
 
 test('lint finds no error in anything that Marathon accepted', () => {
@@ -106,7 +118,7 @@ test('lint has no objection to what Marathon itself shows', () => {
 
 test('without a cluster, what depends on it is a warning that says on what, and fails no CI', () => {
   const open = [...refused, ...refusedWithoutSecrets].filter(
-    ({ sent }) => hasError(sent, dcosSettings) && !hasError(sent),
+    ({ sent }) => hasError(sent, defaultMarathonSettings) && !hasError(sent),
   )
 
   expect(open.length).toBeGreaterThan(10)
@@ -116,16 +128,16 @@ test('without a cluster, what depends on it is a warning that says on what, and 
       severity: 'warning',
       message: expect.stringMatching(/depends on .*--(mesos_role|enable_features)/),
     })
-    expect(ruleBroken(found, 'warning')).toBeUndefined()
+    expect(lintFindingsError(found, 'warning')).toBeUndefined()
   }
 })
 
 test('with a cluster, its version and its groups decide', () => {
   const balancer = { id: '/edge/lb', cmd: 'serve', acceptedResourceRoles: ['slave_public'] }
 
-  expect(hasError(balancer, dcosSettings)).toBe(true)
-  expect(hasError(balancer, { ...dcosSettings, enforceRole: new Map([['/edge', false]]) })).toBe(false)
-  expect(hasError({ id: '/tasks', cmd: 'serve' }, { ...dcosSettings, minor: 7 })).toBe(false)
+  expect(hasError(balancer, defaultMarathonSettings)).toBe(true)
+  expect(hasError(balancer, { ...defaultMarathonSettings, enforceRole: new Map([['/edge', false]]) })).toBe(false)
+  expect(hasError({ id: '/tasks', cmd: 'serve' }, { ...defaultMarathonSettings, minor: 7 })).toBe(false)
 })
 
 test.each([
@@ -163,7 +175,10 @@ test('any value in any place of a definition is judged, and left as it is', () =
       const value = JSON.parse(text)
       findingsOf(value, recordedSettings)
       expect(
-        isObject(interpret(kind === 'pod' ? kind : 'app', value, { settings: dcosSettings, before: sent }).shown),
+        isObject(
+          interpretDefinition(kind === 'pod' ? kind : 'app', value, { settings: defaultMarathonSettings, before: sent })
+            .shown,
+        ),
       ).toBe(true)
       expect(JSON.stringify(value)).toBe(text)
     }),

@@ -7,41 +7,41 @@ import { chownSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import type { Host } from '../../../../src/clients/ssh/host.ts'
-import type { World } from '../../../../src/cluster/context/world.ts'
+import type { ClusterContext } from '../../../../src/cluster/context/world.ts'
 import type { StepContext } from '../../../../src/engine/ports.ts'
-import { freeDisk } from '../../../../src/operations/disk/free-disk.ts'
-import { diskHistory, fullIn, recordFreeSpace } from '../../../../src/operations/disk/growth.ts'
-import { nodeDiskScriptFor, readNodeDisks } from '../../../../src/operations/disk/node-disks.ts'
+import { freeDiskHandler } from '../../../../src/operations/disk/free-disk.ts'
+import { diskHistoryFile, estimateSecondsUntilFull, recordFreeSpace } from '../../../../src/operations/disk/growth.ts'
+import { buildMeasureDisksScript, parseNodeDisks } from '../../../../src/operations/disk/node-disks.ts'
 import { planFreeDisk } from '../../../../src/operations/disk/plan-free-disk.ts'
-import { surveyDisks } from '../../../../src/operations/disk/survey-disks.ts'
+import { measureDisks } from '../../../../src/operations/disk/survey-disks.ts'
 import type { Action } from '../../../../src/plan/actions.ts'
 import { parsePlan } from '../../../../src/plan/dcos-plan.ts'
-import { planText } from '../../../../src/plan/text.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import { formatPlan } from '../../../../src/plan/text.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { containers, runs, UsedNode } from './used-node.ts'
 
 type FreeDisk = Extract<Action, { do: 'free-disk' }>
 
-const context: StepContext = {
+const stepContext: StepContext = {
   run: 'r',
   part: 'delete/images',
   attempt: 1,
   token: 1,
   signal: new AbortController().signal,
-  say: () => {},
+  log: () => {},
 }
 
 /** The steps by kind. Packages may be new: nobody can make them older. */
 async function planned(node: UsedNode) {
   const disk = { packagesAfter: '0s', zookeeperSnapshots: 3 }
-  const world = node.in(fakeWorld({ agents: 1, file: { disk } }).world)
-  const plan = planFreeDisk(world, await surveyDisks(world, { names: ['a1'] }))
+  const ctx = node.in(fakeContext({ agents: 1, file: { disk } }).ctx)
+  const plan = planFreeDisk(ctx, await measureDisks(ctx, { names: ['a1'] }))
   if (!plan) throw new Error('nothing can be deleted')
   const actions = plan.stages.flatMap(({ parts }) =>
     parts.flatMap(part => (part.kind === 'step' && part.action.do === 'free-disk' ? [part.action] : [])),
   )
-  return { world, plan, actions: new Map(actions.map(action => [action.kind, action])) }
+  return { ctx, plan, actions: new Map(actions.map(action => [action.kind, action])) }
 }
 
 function usedNode(): UsedNode {
@@ -52,9 +52,9 @@ function usedNode(): UsedNode {
 
 const namesIn = (action: FreeDisk | undefined) => action?.nodes[0]?.items.map(({ name }) => name).sort()
 
-async function perform(world: World, action: FreeDisk | undefined): Promise<string> {
+async function perform(ctx: ClusterContext, action: FreeDisk | undefined): Promise<string> {
   if (!action) throw new Error('there is no such step')
-  return freeDisk.perform(action, world, context)
+  return freeDiskHandler.perform(action, ctx, stepContext)
 }
 
 /** What lies there, by kind. */
@@ -86,7 +86,7 @@ const inUse = {
 
 test('what nothing uses is planned and deleted, also if the script is killed after each deletion; the rest stays', async () => {
   const node = usedNode()
-  const { world, plan, actions } = await planned(node)
+  const { ctx, plan, actions } = await planned(node)
   expect(Object.fromEntries([...actions].map(([kind, action]) => [kind, namesIn(action)]))).toEqual({
     containers: ['c2'],
     images: ['sha256:after-task', 'sha256:unused'],
@@ -96,13 +96,13 @@ test('what nothing uses is planned and deleted, also if the script is killed aft
     zookeeper: ['snapshot/version-2/snapshot.10', 'snapshot/version-2/snapshot.20', 'transactions/version-2/log.11'],
   })
   expect(parsePlan(JSON.parse(JSON.stringify(plan)))).toEqual(plan)
-  expect(planText(plan)).toContain('a1: 2, 2490 MiB: shop/web:41 shop/web:before, shop/report:7')
+  expect(formatPlan(plan)).toContain('a1: 2, 2490 MiB: shop/web:41 shop/web:before, shop/report:7')
 
   node.killAfterEachDeletion()
   let kills = 0
   for (const action of actions.values()) {
-    while (!(await perform(world, action).catch(killed))) expect(++kills).toBeLessThan(30)
-    expect(await freeDisk.look(action, world, context)).toBe('in-place')
+    while (!(await perform(ctx, action).catch(killed))) expect(++kills).toBeLessThan(30)
+    expect(await freeDiskHandler.probe(action, ctx, stepContext)).toBe('in-place')
   }
 
   expect(kills).toBeGreaterThan(10)
@@ -115,7 +115,7 @@ function killed(error: unknown): undefined {
 
 test('what is used again or has changed since the plan was made stays, and is named', async () => {
   const node = usedNode()
-  const { world, actions } = await planned(node)
+  const { ctx, actions } = await planned(node)
   const { dcos, agent } = node.places
   node.write('var/lib/simulated-docker/containers/c4', 'mesos-4 sha256:unused running 0001-01-01T00:00:00Z\n')
   node.link(`${dcos}/active/java`, `${dcos}/packages/java--before`)
@@ -123,9 +123,9 @@ test('what is used again or has changed since the plan was made stays, and is na
   const reader = spawn('sleep', ['600'], { cwd: join(agent, 'slaves', runs, containers.finished), stdio: 'ignore' })
   onTestFinished(() => void reader.kill())
 
-  expect(await perform(world, actions.get('images'))).toMatch(/kept: a1 shop.report:7, a1 shop.web:41 shop.web:before$/)
-  expect(await perform(world, actions.get('packages'))).toMatch(/^deleted 0, .*kept: .*java--before/)
-  expect(await perform(world, actions.get('sandboxes'))).toMatch(/^deleted 0, .*kept: /)
+  expect(await perform(ctx, actions.get('images'))).toMatch(/kept: a1 shop.report:7, a1 shop.web:41 shop.web:before$/)
+  expect(await perform(ctx, actions.get('packages'))).toMatch(/^deleted 0, .*kept: .*java--before/)
+  expect(await perform(ctx, actions.get('sandboxes'))).toMatch(/^deleted 0, .*kept: /)
   expect(onDisk(node).packages).toEqual(['java--before', 'mesos--1', 'mesos--2', 'mesos--before'])
 })
 
@@ -145,33 +145,31 @@ test('during a swap of packages none is deleted, but for those that an abandoned
   node.write(`${dcos}/install_progress`)
   node.write(`${dcos}/.dcosctl-deleted/mesos--0/bin/program`)
 
-  const { world, plan, actions } = await planned(node)
-  expect(planText(plan)).toContain('the rest of an earlier deletion')
+  const { ctx, plan, actions } = await planned(node)
+  expect(formatPlan(plan)).toContain('the rest of an earlier deletion')
   node.write(`${dcos}/.dcosctl-deleted/mesos--00/bin/program`)
   const intruder = spawn('sleep', ['600'], { cwd: `${dcos}/.dcosctl-deleted/mesos--0`, stdio: 'ignore' })
   const isGone = once(intruder, 'exit')
-  expect(await perform(world, actions.get('packages'))).toMatch(
-    /^deleted 0, .*kept: a1 the rest of an earlier deletion$/,
-  )
+  expect(await perform(ctx, actions.get('packages'))).toMatch(/^deleted 0, .*kept: a1 the rest of an earlier deletion$/)
   expect(readdirSync(`${dcos}/.dcosctl-deleted`)).toEqual(['mesos--0'])
   intruder.kill()
   await isGone
-  expect(await perform(world, actions.get('packages'))).toContain('deleted 1')
+  expect(await perform(ctx, actions.get('packages'))).toContain('deleted 1')
   expect(onDisk(node)).toMatchObject({ bins: [], packages: ['java--before', 'mesos--1', 'mesos--2', 'mesos--before'] })
 })
 
 test('everything counts as used if the list of processes is cut off', async () => {
   const node = usedNode()
-  const { world, actions } = await planned(node)
+  const { ctx, actions } = await planned(node)
   node.program('cat', 'case $1 in /proc/*/maps) kill -9 $$ ;; *) exec /bin/cat "$@" ;; esac')
 
-  expect(await perform(world, actions.get('packages'))).toMatch(/^deleted 0, .*kept: .*java--before/)
-  expect(await perform(world, actions.get('sandboxes'))).toMatch(/^deleted 0, .*kept: /)
+  expect(await perform(ctx, actions.get('packages'))).toMatch(/^deleted 0, .*kept: .*java--before/)
+  expect(await perform(ctx, actions.get('sandboxes'))).toMatch(/^deleted 0, .*kept: /)
 })
 
 test('no process keeps root from deleting by a lock, or by a name that it mentions', async () => {
   const node = usedNode()
-  const { world, actions } = await planned(node)
+  const { ctx, actions } = await planned(node)
   const { dcos } = node.places
   const env = { PATH: process.env.PATH, SEEN: '/.dcosctl-deleted/x' }
   const holds = 'exec 9<"$1"; flock 9 && echo locked && exec cat'
@@ -179,7 +177,7 @@ test('no process keeps root from deleting by a lock, or by a name that it mentio
   onTestFinished(() => void holder.kill())
   await once(holder.stdout, 'data')
 
-  expect(await perform(world, actions.get('packages'))).toMatch(/^deleted 2, /)
+  expect(await perform(ctx, actions.get('packages'))).toMatch(/^deleted 2, /)
 })
 
 test("ZooKeeper's user can make root read no more than names", async () => {
@@ -200,9 +198,9 @@ test("ZooKeeper's user can make root read no more than names", async () => {
 
 test('what nobody has time to measure can be deleted all the same', () => {
   const node = usedNode()
-  const { stdout } = node.run(nodeDiskScriptFor(node.places, 0), ['0', '86400', '2592000', '3'])
+  const { stdout } = node.run(buildMeasureDisksScript(node.places, 0), ['0', '86400', '2592000', '3'])
 
-  expect(readNodeDisks(stdout).deletable.get('packages')).toMatchObject([{ bytes: 0 }, { bytes: 0 }])
+  expect(parseNodeDisks(stdout).deletable.get('packages')).toMatchObject([{ bytes: 0 }, { bytes: 0 }])
 })
 
 test('a node can neither spoil the plan for the others, nor fill the list of disks', () => {
@@ -210,7 +208,7 @@ test('a node can neither spoil the plan for the others, nor fill the list of dis
   const strange = ['a b\tx\t1', 'x\ta;b\t1', `x\ty\t${'9'.repeat(400)}`, 'x\ty\t-1', 'x\ty\t1\t\u0007']
   const items = ['x\tgood\t1', ...strange].map(item => `item\tpackages\t${item}\n`).join('')
 
-  const seen = readNodeDisks(`${disks}disk\tx\t1\t/\n${items}end\n`)
+  const seen = parseNodeDisks(`${disks}disk\tx\t1\t/\n${items}end\n`)
 
   expect(seen.disks.length).toBeLessThan(20)
   expect(seen.deletable.get('packages')).toEqual([{ identity: 'x', name: 'good', bytes: 1 }])
@@ -218,11 +216,11 @@ test('a node can neither spoil the plan for the others, nor fill the list of dis
 
 test.runIf(process.getuid?.() === 0)('root deletes nothing in a folder that others can write to', async () => {
   const node = usedNode()
-  const { world, actions } = await planned(node)
+  const { ctx, actions } = await planned(node)
   const folder = join(node.places.agent, 'slaves', runs)
   chownSync(folder, 65_534, 0)
 
-  await expect(perform(world, actions.get('sandboxes'))).rejects.toThrow(
+  await expect(perform(ctx, actions.get('sandboxes'))).rejects.toThrow(
     `a1: users other than root can write to ${folder}`,
   )
   expect(readdirSync(folder)).toHaveLength(3)
@@ -232,7 +230,7 @@ test.each([
   ['numbers that are none', `${'9'.repeat(400)} /\n`],
   ['of thousands of disks', Array.from({ length: 100_000 }, (_, at) => `1 /${at}\n`).join('')],
 ])('a node that tells %s keeps nobody from reading the free space of the others', async (_, stdout) => {
-  const { world, node } = fakeWorld({ agents: 2 })
+  const { ctx, node } = fakeContext({ agents: 2 })
   const environment = { XDG_STATE_HOME: scratch() }
   const answers = new Map([
     ['a1', '1024 /\n'],
@@ -247,22 +245,22 @@ test.each([
     },
   })
 
-  await recordFreeSpace({ ...world, hosts: { ...world.hosts, host } }, ['a1', 'a2'], environment)
+  await recordFreeSpace({ ...ctx, hosts: { ...ctx.hosts, host } }, ['a1', 'a2'], environment)
 
-  const [kept] = await diskHistory.read(environment, world.file.cluster.name)
+  const [kept] = await diskHistoryFile.read(environment, ctx.file.cluster.name)
   expect(kept?.free).toEqual({ 'a1 /': 1024 ** 2 })
 })
 
 test('the free space that is recorded tells how soon a disk is full', async () => {
   const node = usedNode()
-  const world = node.in(fakeWorld({ agents: 1 }).world)
+  const ctx = node.in(fakeContext({ agents: 1 }).ctx)
   const environment = { XDG_STATE_HOME: scratch() }
   const now = new Date()
-  await recordFreeSpace(world, ['m1', 'a1'], environment, new Date(now.getTime() - 7_200_000))
+  await recordFreeSpace(ctx, ['m1', 'a1'], environment, new Date(now.getTime() - 7_200_000))
 
-  const past = await diskHistory.read(environment, world.file.cluster.name)
-  expect(fullIn(past, { node: 'a1', mount: '/', free: 1 }, now)).toBeGreaterThan(0)
-  expect(fullIn(past, { node: 'm1', mount: '/', free: 1 }, now)).toBeUndefined()
+  const past = await diskHistoryFile.read(environment, ctx.file.cluster.name)
+  expect(estimateSecondsUntilFull(past, { node: 'a1', mount: '/', free: 1 }, now)).toBeGreaterThan(0)
+  expect(estimateSecondsUntilFull(past, { node: 'm1', mount: '/', free: 1 }, now)).toBeUndefined()
 })
 
 test('with a mount, only what lies on that disk is planned', () => {
@@ -274,7 +272,7 @@ test('with a mount, only what lies on that disk is planned', () => {
     'end',
   ]
   const plan = (mount: string) =>
-    planFreeDisk(fakeWorld().world, { nodes: [{ node: 'm1', ...readNodeDisks(lines.join('\n')) }] }, mount)
+    planFreeDisk(fakeContext().ctx, { nodes: [{ node: 'm1', ...parseNodeDisks(lines.join('\n')) }] }, mount)
 
   expect(plan('/var/lib/mesos/')?.stages[0]?.parts.map(({ id }) => id)).toEqual(['delete/sandboxes'])
   expect(plan('/')?.stages[0]?.parts.map(({ id }) => id)).toEqual(['delete/journal'])

@@ -1,14 +1,14 @@
 // How soon disks are full, and what is said of them.
 import { expect, test } from 'vitest'
-import { disksText } from '../../../../src/operations/disk/disk-text.ts'
-import { type DiskReading, diskHistory, fullIn } from '../../../../src/operations/disk/growth.ts'
-import { readNodeDisks } from '../../../../src/operations/disk/node-disks.ts'
+import { formatDiskReport } from '../../../../src/operations/disk/disk-text.ts'
+import { type DiskReading, diskHistoryFile, estimateSecondsUntilFull } from '../../../../src/operations/disk/growth.ts'
+import { parseNodeDisks } from '../../../../src/operations/disk/node-disks.ts'
 import { planFreeDisk } from '../../../../src/operations/disk/plan-free-disk.ts'
-import { missingDisks, reportDisks } from '../../../../src/operations/disk/report-disks.ts'
-import { surveyDisks } from '../../../../src/operations/disk/survey-disks.ts'
-import { planText } from '../../../../src/plan/text.ts'
+import { buildDiskReport, incompleteDiskReportError } from '../../../../src/operations/disk/report-disks.ts'
+import { measureDisks } from '../../../../src/operations/disk/survey-disks.ts'
+import { formatPlan } from '../../../../src/plan/text.ts'
 import { page } from '../../../repo/manual/pages.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
 const gib = 1024 ** 3
@@ -17,7 +17,7 @@ const hours = (ago: number): string => new Date(now.getTime() - ago * 3_600_000)
 const past = (...free: readonly (readonly [ago: number, gib: number])[]): readonly DiskReading[] =>
   free.map(([ago, left]) => ({ at: hours(ago), free: { 'a1 /var': left * gib } }))
 const full = (readings: readonly DiskReading[], left: number) =>
-  fullIn(readings, { node: 'a1', mount: '/var', free: left * gib }, now)
+  estimateSecondsUntilFull(readings, { node: 'a1', mount: '/var', free: left * gib }, now)
 
 test.each<[what: string, readings: readonly DiskReading[], left: number, hours: number | null | undefined]>([
   ['grows steadily', past([48, 34], [24, 22]), 10, 20],
@@ -48,41 +48,44 @@ const answer = [
 
 test('the manual shows what is printed: the fullest disk first, its biggest things, and the plan', async () => {
   const environment = { XDG_STATE_HOME: scratch() }
-  const { world } = fakeWorld({ agents: 1 })
-  world.addAgents([{ name: 'a1', address: '10.0.0.21' }])
-  const surveyed = { nodes: [{ node: 'a1', ...readNodeDisks(answer) }] }
-  const first = disksText(reportDisks(surveyed, [], now), false)
+  const { ctx } = fakeContext({ agents: 1 })
+  ctx.addAgents([{ name: 'a1', address: '10.0.0.21' }])
+  const surveyed = { nodes: [{ node: 'a1', ...parseNodeDisks(answer) }] }
+  const first = formatDiskReport(buildDiskReport(surveyed, [], now), false)
   expect(first).toContain('Record the free space now, and again from time to time:  dcosctl check --record')
 
-  await diskHistory.record(environment, 'orchard', { at: hours(12), free: { 'a1 /var': 5 * gib, 'a1 /': 20 * gib } })
-  const report = reportDisks(surveyed, await diskHistory.read(environment, 'orchard'), now)
-  const plan = planFreeDisk(world, surveyed)
+  await diskHistoryFile.record(environment, 'orchard', {
+    at: hours(12),
+    free: { 'a1 /var': 5 * gib, 'a1 /': 20 * gib },
+  })
+  const report = buildDiskReport(surveyed, await diskHistoryFile.read(environment, 'orchard'), now)
+  const plan = planFreeDisk(ctx, surveyed)
 
   const { text } = page('runbooks/disk.md')
-  expect(text).toContain(`$ dcosctl disk a1\n${disksText(report, false)}\n`)
-  expect(text).toContain(`$ dcosctl disk a1 --prune --plan\n${plan && planText(plan).trimEnd()}\n`)
+  expect(text).toContain(`$ dcosctl disk a1\n${formatDiskReport(report, false)}\n`)
+  expect(text).toContain(`$ dcosctl disk a1 --prune --plan\n${plan && formatPlan(plan).trimEnd()}\n`)
 })
 
 test("what can't be measured in time is named first", () => {
-  const { disks } = readNodeDisks('use\t10\t5\t/\tlogs\t9\nuse\t10\t5\t/\tpersistent volumes\t\nend')
-  expect(disksText(reportDisks({ nodes: [{ node: 'a1', disks, deletable: new Map() }] }, [], now), false)).toContain(
-    'persistent volumes (too',
-  )
+  const { disks } = parseNodeDisks('use\t10\t5\t/\tlogs\t9\nuse\t10\t5\t/\tpersistent volumes\t\nend')
+  expect(
+    formatDiskReport(buildDiskReport({ nodes: [{ node: 'a1', disks, deletable: new Map() }] }, [], now), false),
+  ).toContain('persistent volumes (too')
 })
 
 test('an answer that was cut off is no answer', () => {
-  expect(() => readNodeDisks(answer.replace(/end$/, ''))).toThrow('did not finish')
+  expect(() => parseNodeDisks(answer.replace(/end$/, ''))).toThrow('did not finish')
 })
 
 test('without a Mesos leader the masters are still measured, and nothing is deleted by accident', async () => {
-  const fake = fakeWorld({ masters: 1, agents: 1 })
+  const fake = fakeContext({ masters: 1, agents: 1 })
   fake.node('m1').mesos = 'standby'
 
-  const surveyed = await surveyDisks(fake.world, { names: [] })
+  const surveyed = await measureDisks(fake.ctx, { names: [] })
 
   expect(surveyed.nodes.map(({ node }) => node)).toEqual(['m1'])
-  expect(missingDisks(reportDisks(surveyed, [], now))?.message).toMatch(
+  expect(incompleteDiskReportError(buildDiskReport(surveyed, [], now))?.message).toMatch(
     /^The agents can't be listed: .*No answer from m1/,
   )
-  expect(() => planFreeDisk(fake.world, surveyed)).toThrow("The agents can't be listed")
+  expect(() => planFreeDisk(fake.ctx, surveyed)).toThrow("The agents can't be listed")
 })

@@ -3,10 +3,10 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { chmodSync, mkdirSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { Host } from '../../../../src/clients/ssh/host.ts'
-import type { World } from '../../../../src/cluster/context/world.ts'
-import { type DiskPlaces, diskPlaces } from '../../../../src/cluster/dcos/disk-places.ts'
-import { deleteFromDiskScript, deleteFromDiskScriptFor } from '../../../../src/operations/disk/delete-script.ts'
-import { nodeDiskScript, nodeDiskScriptFor } from '../../../../src/operations/disk/node-disks.ts'
+import type { ClusterContext } from '../../../../src/cluster/context/world.ts'
+import { type DiskUsagePaths, diskUsagePaths } from '../../../../src/cluster/dcos/disk-places.ts'
+import { buildDeleteFromDiskScript, deleteFromDiskScript } from '../../../../src/operations/disk/delete-script.ts'
+import { buildMeasureDisksScript, measureDisksScript } from '../../../../src/operations/disk/node-disks.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
 export const runs = 'S0/frameworks/marathon/executors/web.1/runs'
@@ -18,14 +18,14 @@ export const containers = {
 
 export class UsedNode {
   readonly top = scratch()
-  readonly places: DiskPlaces = {
-    dcos: join(this.top, diskPlaces.dcos),
-    agent: join(this.top, diskPlaces.agent),
-    agentSettings: join(this.top, diskPlaces.agentSettings),
-    logs: join(this.top, diskPlaces.logs),
-    journal: join(this.top, diskPlaces.journal),
-    zookeeper: join(this.top, diskPlaces.zookeeper),
-    run: join(this.top, diskPlaces.run),
+  readonly places: DiskUsagePaths = {
+    dcos: join(this.top, diskUsagePaths.dcos),
+    agent: join(this.top, diskUsagePaths.agent),
+    agentSettings: join(this.top, diskUsagePaths.agentSettings),
+    logs: join(this.top, diskUsagePaths.logs),
+    journal: join(this.top, diskUsagePaths.journal),
+    zookeeper: join(this.top, diskUsagePaths.zookeeper),
+    run: join(this.top, diskUsagePaths.run),
   }
   readonly #task: number
 
@@ -100,20 +100,20 @@ export class UsedNode {
   }
 
   /** In a fake cluster it is a1, and the only node with a disk. */
-  in(world: World): World {
+  in(ctx: ClusterContext): ClusterContext {
     const scripts = new Map([
-      [nodeDiskScript, nodeDiskScriptFor(this.places)],
-      [deleteFromDiskScript, deleteFromDiskScriptFor(this.places)],
+      [measureDisksScript, buildMeasureDisksScript(this.places)],
+      [deleteFromDiskScript, buildDeleteFromDiskScript(this.places)],
     ])
     const host = async (name: string): Promise<Host> => ({
-      ...(await world.hosts.host(name)),
+      ...(await ctx.hosts.host(name)),
       run: async (script, { args = [], stdin }) => {
         if (name !== 'a1') throw new Error(`there is no disk on ${name}`)
         const ran = this.run(scripts.get(script) ?? script, args, Buffer.from(stdin ?? []).toString())
         return { exit: ran.status ?? 255, stdout: ran.stdout, stderr: ran.stderr }
       },
     })
-    return { ...world, hosts: { ...world.hosts, host } }
+    return { ...ctx, hosts: { ...ctx.hosts, host } }
   }
 
   end(): void {

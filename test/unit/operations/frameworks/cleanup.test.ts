@@ -1,14 +1,14 @@
 // When what a framework left behind may be deleted, and that each step can be cut off and done again.
 import { describe, expect, test } from 'vitest'
 import type { StepContext } from '../../../../src/engine/ports.ts'
-import { destroyVolumesStep, unreserveStep } from '../../../../src/operations/frameworks/free-agent.ts'
-import type { Framework } from '../../../../src/operations/frameworks/left-behind.ts'
-import { removable } from '../../../../src/operations/frameworks/plan-cleanup.ts'
+import { destroyVolumesHandler, unreserveHandler } from '../../../../src/operations/frameworks/free-agent.ts'
+import type { FrameworkSummary } from '../../../../src/operations/frameworks/left-behind.ts'
+import { findRemovableFramework } from '../../../../src/operations/frameworks/plan-cleanup.ts'
 import type { Action } from '../../../../src/plan/actions.ts'
-import { type FakeWorld, fakeWorld } from '../../../utils/fake-world.ts'
+import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { reservedFor } from './reserved.ts'
 
-const kafka: Framework = {
+const kafka: FrameworkSummary = {
   name: '/data/kafka',
   key: 'data__kafka',
   state: 'unknown',
@@ -27,7 +27,7 @@ const kafka: Framework = {
   },
 }
 
-const seen = (framework: Framework, unreadable: readonly string[] = []) => ({
+const seen = (framework: FrameworkSummary, unreadable: readonly string[] = []) => ({
   frameworks: [framework],
   agentsAway: 0,
   znodes: { unreadable, upTo: 1n },
@@ -35,33 +35,37 @@ const seen = (framework: Framework, unreadable: readonly string[] = []) => ({
 
 describe('frameworks cleanup', () => {
   test.each(['/data/kafka', 'data/kafka', 'data__kafka'])('finds the framework by the name %s', name => {
-    expect(removable(seen(kafka), name)).toBe(kafka)
+    expect(findRemovableFramework(seen(kafka), name)).toBe(kafka)
   })
 
-  test.each<[why: string, now: Partial<Framework>, message: string]>([
+  test.each<[why: string, now: Partial<FrameworkSummary>, message: string]>([
     ['it is connected', { state: 'registered', isConnected: true }, 'is connected to Mesos'],
     ['it has tasks, though its scheduler is away', { state: 'inactive', tasks: 2 }, 'still has 2 tasks of /data/kafka'],
     ['others use its role', { sharedBy: ['spark'] }, 'shares its role with spark'],
     ['a client holds its lock', { znodes: kafka.znodes && { ...kafka.znodes, held: 1 } }, 'probably still runs'],
     ['nothing is left', { znodes: null }, 'left nothing behind'],
   ])('is refused if %s', (_why, now, message) => {
-    expect(() => removable(seen({ ...kafka, ...now }), 'data/kafka')).toThrow(message)
+    expect(() => findRemovableFramework(seen({ ...kafka, ...now }), 'data/kafka')).toThrow(message)
   })
 
   test('is refused if a part of its znodes is hidden, or nobody knows the name', () => {
-    expect(() => removable(seen(kafka, ['/dcos-service-data__kafka/Tasks']), 'data/kafka')).toThrow("can't be read")
-    expect(() => removable(seen(kafka), 'kafka')).toThrow('Neither Mesos nor ZooKeeper knows a framework kafka')
+    expect(() => findRemovableFramework(seen(kafka, ['/dcos-service-data__kafka/Tasks']), 'data/kafka')).toThrow(
+      "can't be read",
+    )
+    expect(() => findRemovableFramework(seen(kafka), 'kafka')).toThrow(
+      'Neither Mesos nor ZooKeeper knows a framework kafka',
+    )
   })
 })
 
 describe('the steps on an agent', () => {
-  const context: StepContext = {
+  const stepContext: StepContext = {
     run: 'r',
     part: 'volumes/a1',
     attempt: 1,
     token: 1,
     signal: new AbortController().signal,
-    say: () => {},
+    log: () => {},
   }
   const of = { framework: 'kafka', agent: '68f22737-S0', roles: ['kafka-role'] }
   const destroying: Extract<Action, { do: 'destroy-volumes' }> = {
@@ -72,31 +76,31 @@ describe('the steps on an agent', () => {
   const unreserving: Extract<Action, { do: 'unreserve' }> = { do: 'unreserve', ...of }
   const others = reservedFor('spark-role', ['volume-1'])
 
-  function leftBehind(): FakeWorld {
-    const fake = fakeWorld()
+  function leftBehind(): FakeContext {
+    const fake = fakeContext()
     fake.agent('a1').reserved = [...reservedFor('kafka-role', ['volume-1']), ...others]
     return fake
   }
 
   test('free the volumes, then the rest, and touch nobody else', async () => {
     const fake = leftBehind()
-    expect(await destroyVolumesStep.look(destroying, fake.world, context)).toBe('absent')
-    await expect(unreserveStep.perform(unreserving, fake.world, context)).rejects.toThrow('persistent volume')
+    expect(await destroyVolumesHandler.probe(destroying, fake.ctx, stepContext)).toBe('absent')
+    await expect(unreserveHandler.perform(unreserving, fake.ctx, stepContext)).rejects.toThrow('persistent volume')
 
-    await destroyVolumesStep.perform(destroying, fake.world, context)
-    expect(await destroyVolumesStep.look(destroying, fake.world, context)).toBe('in-place')
-    expect(await unreserveStep.look(unreserving, fake.world, context)).toBe('absent')
+    await destroyVolumesHandler.perform(destroying, fake.ctx, stepContext)
+    expect(await destroyVolumesHandler.probe(destroying, fake.ctx, stepContext)).toBe('in-place')
+    expect(await unreserveHandler.probe(unreserving, fake.ctx, stepContext)).toBe('absent')
 
-    await unreserveStep.perform(unreserving, fake.world, context)
-    expect(await unreserveStep.look(unreserving, fake.world, context)).toBe('in-place')
+    await unreserveHandler.perform(unreserving, fake.ctx, stepContext)
+    expect(await unreserveHandler.probe(unreserving, fake.ctx, stepContext)).toBe('in-place')
     expect(fake.agent('a1').reserved).toEqual(others)
   })
 
   test('do no harm when they are done twice', async () => {
     const fake = leftBehind()
     for (const _time of ['once', 'twice']) {
-      await destroyVolumesStep.perform(destroying, fake.world, context)
-      await unreserveStep.perform(unreserving, fake.world, context)
+      await destroyVolumesHandler.perform(destroying, fake.ctx, stepContext)
+      await unreserveHandler.perform(unreserving, fake.ctx, stepContext)
     }
     expect(fake.agent('a1').reserved).toEqual(others)
   })
@@ -105,9 +109,9 @@ describe('the steps on an agent', () => {
     const fake = leftBehind()
     fake.agent('a1').reserved = reservedFor('kafka-role', ['volume-1', 'volume-2'])
 
-    await destroyVolumesStep.perform(destroying, fake.world, context)
+    await destroyVolumesHandler.perform(destroying, fake.ctx, stepContext)
 
-    await expect(unreserveStep.perform(unreserving, fake.world, context)).rejects.toThrow('persistent volume')
+    await expect(unreserveHandler.perform(unreserving, fake.ctx, stepContext)).rejects.toThrow('persistent volume')
     expect(JSON.stringify(fake.agent('a1').reserved)).toContain('volume-2')
   })
 
@@ -119,8 +123,8 @@ describe('the steps on an agent', () => {
     const before = fake.agent('a1').reserved
     fake.frameworks.push({ id: 'F9', name: 'kafka', roles: ['kafka-role'], ...now })
 
-    await expect(destroyVolumesStep.perform(destroying, fake.world, context)).rejects.toThrow(message)
-    await expect(unreserveStep.perform(unreserving, fake.world, context)).rejects.toThrow(message)
+    await expect(destroyVolumesHandler.perform(destroying, fake.ctx, stepContext)).rejects.toThrow(message)
+    await expect(unreserveHandler.perform(unreserving, fake.ctx, stepContext)).rejects.toThrow(message)
     expect(fake.agent('a1').reserved).toBe(before)
   })
 
@@ -129,7 +133,7 @@ describe('the steps on an agent', () => {
     fake.agents.splice(0, 1)
 
     const doubt = { unclear: expect.stringContaining('68f22737-S0 is not registered') }
-    expect(await destroyVolumesStep.look(destroying, fake.world, context)).toEqual(doubt)
-    expect(await unreserveStep.look(unreserving, fake.world, context)).toEqual(doubt)
+    expect(await destroyVolumesHandler.probe(destroying, fake.ctx, stepContext)).toEqual(doubt)
+    expect(await unreserveHandler.probe(unreserving, fake.ctx, stepContext)).toEqual(doubt)
   })
 })

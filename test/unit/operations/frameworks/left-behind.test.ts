@@ -1,12 +1,12 @@
 // Which framework a reservation and a znode belong to, and how the list shows them.
 import { describe, expect, test } from 'vitest'
-import { frameworksOf } from '../../../../src/clients/mesos/frameworks.ts'
-import { reservationsOf } from '../../../../src/clients/mesos/reservations.ts'
-import { serviceOn } from '../../../../src/cluster/context/world.ts'
-import { leftBehind } from '../../../../src/operations/frameworks/left-behind.ts'
-import { frameworksText } from '../../../../src/operations/frameworks/list-text.ts'
+import { fetchFrameworks } from '../../../../src/clients/mesos/frameworks.ts'
+import { fetchReservations } from '../../../../src/clients/mesos/reservations.ts'
+import { createServiceClient } from '../../../../src/cluster/context/world.ts'
+import { summarizeFrameworks } from '../../../../src/operations/frameworks/left-behind.ts'
+import { formatFrameworkList } from '../../../../src/operations/frameworks/list-text.ts'
 import type { ServiceZnodes } from '../../../../src/operations/frameworks/znodes.ts'
-import { type FakeWorld, fakeWorld } from '../../../utils/fake-world.ts'
+import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { reservedFor } from './reserved.ts'
 
 const znodesOf = (key: string, more: Partial<ServiceZnodes> = {}): readonly [string, ServiceZnodes] => [
@@ -22,14 +22,14 @@ const znodesOf = (key: string, more: Partial<ServiceZnodes> = {}): readonly [str
   },
 ]
 
-async function seen(fake: FakeWorld, znodes: readonly (readonly [string, ServiceZnodes])[] = []) {
-  const mesos = serviceOn(fake.world, 'm1', 'mesos')
-  return leftBehind(await frameworksOf(mesos), await reservationsOf(mesos), new Map(znodes))
+async function seen(fake: FakeContext, znodes: readonly (readonly [string, ServiceZnodes])[] = []) {
+  const mesos = createServiceClient(fake.ctx, 'm1', 'mesos')
+  return summarizeFrameworks(await fetchFrameworks(mesos), await fetchReservations(mesos), new Map(znodes))
 }
 
 describe('what a framework left behind', () => {
   test('is found by its role and its znode, however its name is written', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.frameworks.push({ id: 'F1', name: '/data/kafka', roles: ['data__kafka-role'], connected: false })
     fake.agent('a1').reserved = reservedFor('data__kafka-role', ['volume-1'])
     fake.agent('a2').reserved = reservedFor('slave_public/data__kafka-role')
@@ -57,7 +57,7 @@ describe('what a framework left behind', () => {
   })
 
   test('does not pass to a stranger that registers with its role', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.frameworks.push({ id: 'F9', name: 'junk', roles: ['kafka-role'], connected: false, removed: true })
     fake.agent('a1').reserved = reservedFor('kafka-role', ['volume-1'])
 
@@ -70,14 +70,14 @@ describe('what a framework left behind', () => {
   })
 
   test('is listed although Mesos has forgotten the framework', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.agent('a1').reserved = reservedFor('kafka-role', ['volume-1'])
 
     expect(await seen(fake)).toMatchObject([{ name: 'kafka', state: 'unknown', reservations: [{ cpus: 1 }] }])
   })
 
   test('belongs to nobody in particular where two frameworks use the role', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.frameworks.push(
       { id: 'F1', name: 'spark', roles: ['dev'], connected: true },
       { id: 'F2', name: 'flink', roles: ['dev'], connected: false, removed: true },
@@ -90,7 +90,7 @@ describe('what a framework left behind', () => {
   })
 
   test('does not include what the flags of an agent reserve', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     const [cpus = {}] = reservedFor('kafka-role')
     const fixed = { type: 'STATIC', role: 'kafka-role' }
     fake.agent('a1').reserved = [{ ...cpus, reservations: [fixed] }]
@@ -100,7 +100,7 @@ describe('what a framework left behind', () => {
 })
 
 test('the table fits 80 columns, leaves out what is clean, and says what to do', async () => {
-  const fake = fakeWorld()
+  const fake = fakeContext()
   fake.frameworks.push(
     { id: 'F1', name: 'marathon', roles: ['slave_public'], connected: true, tasks: 12 },
     { id: 'F2', name: 'once', roles: ['*'], connected: false, removed: true },
@@ -109,7 +109,7 @@ test('the table fits 80 columns, leaves out what is clean, and says what to do',
   fake.agent('a1').reserved = reservedFor('es', ['volume-1', 'volume-2'])
   const frameworks = await seen(fake, [znodesOf('kafka')])
 
-  const text = frameworksText({ frameworks, agentsAway: 1, znodes: { unreadable: [], upTo: 1n } }, false)
+  const text = formatFrameworkList({ frameworks, agentsAway: 1, znodes: { unreadable: [], upTo: 1n } }, false)
 
   expect(text.split('\n').filter(line => line.length > 80)).toEqual([])
   expect(`\n${text}\n`).toMatchInlineSnapshot(`

@@ -1,17 +1,21 @@
 // The order of a package's versions, the ways between them, and what DC/OS needs.
 import { expect, test } from 'vitest'
-import { findUpgrades, needOf, stepsTo } from '../../../../src/operations/frameworks/package-versions.ts'
+import {
+  findPackageUpgrades,
+  findUpgradePath,
+  getUpgradeRequirement,
+} from '../../../../src/operations/frameworks/package-versions.ts'
 
 test('versions are ordered by their numbers, and a beta comes before its release', () => {
   const all = ['2.9.0-2.4.0', '2.10.0-2.4.0-beta', '1.1.19.1-0.10.1.0', '2.10.0-2.4.0', '2.9.0-2.3.0']
 
-  const { newer } = findUpgrades('2.9.0-2.3.0', new Map(all.map(version => [version, 0])), [])
+  const { newer } = findPackageUpgrades('2.9.0-2.3.0', new Map(all.map(version => [version, 0])), [])
 
   expect(newer).toEqual(['2.10.0-2.4.0', '2.10.0-2.4.0-beta', '2.9.0-2.4.0'])
 })
 
 const upgrades = (installed: string, releases: Record<string, number>, direct: readonly string[] = []) =>
-  findUpgrades(installed, new Map(Object.entries(releases)), direct)
+  findPackageUpgrades(installed, new Map(Object.entries(releases)), direct)
 
 test('a release from before a change of numbering is not newer', () => {
   const kibana = { '4.5.3': 0, '2.0.0-5.5.1': 1, '3.2.0-7.9.3': 1300 }
@@ -37,7 +41,7 @@ test.each([
 ])('with %j, the shortest way up from 1 to 4 is %j', (allowed, steps) => {
   const releases = Object.entries(allowed).map(([version, upgradesFrom]) => ({ version, upgradesFrom }))
 
-  expect(stepsTo('1', '4', releases)).toEqual(steps)
+  expect(findUpgradePath('1', '4', releases)).toEqual(steps)
 })
 
 test.each([
@@ -51,5 +55,5 @@ test.each([
   ['kafka', 'stub-universe', '2.2.1', 'unknown'],
   ['our-own', '1.0', '2.2.1', 'unknown'],
 ])('whether %s %s needs an upgrade for DC/OS %s: %s', (name, version, dcos, needsUpgrade) => {
-  expect(needOf(name, version, dcos)).toMatchObject({ needsUpgrade })
+  expect(getUpgradeRequirement(name, version, dcos)).toMatchObject({ needsUpgrade })
 })

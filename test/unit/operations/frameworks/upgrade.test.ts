@@ -5,11 +5,11 @@ import { join } from 'node:path'
 import { inspect } from 'node:util'
 import { beforeEach, describe, expect, test } from 'vitest'
 import { DcosctlError } from '../../../../src/base/errors.ts'
-import { listPackages, packagesText } from '../../../../src/operations/frameworks/list-packages.ts'
-import { type PackageFlags, planPackageUpgrade } from '../../../../src/operations/frameworks/plan-upgrade.ts'
-import { plansComplete } from '../../../../src/operations/frameworks/plans-complete.ts'
+import { formatPackageList, listInstalledPackages } from '../../../../src/operations/frameworks/list-packages.ts'
+import { type PackageUpgradeFlags, planPackageUpgrade } from '../../../../src/operations/frameworks/plan-upgrade.ts'
+import { plansCompleteCheck } from '../../../../src/operations/frameworks/plans-complete.ts'
 import { parsePlan } from '../../../../src/plan/dcos-plan.ts'
-import { performers } from '../../../../src/runs/actions.ts'
+import { actionHandlers } from '../../../../src/runs/actions.ts'
 import { type JsonObject, objectAt } from '../../../lab/services/json.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { contextOf } from '../restore/restore-backup.ts'
@@ -21,7 +21,7 @@ beforeEach(async () => {
 })
 
 const [installed, next, newest] = ['2.3.0-1.1.0', '2.4.0-1.1.1', '2.10.0-2.4.0'] as const
-const plan = (flags: PackageFlags = {}, app = 'kafka') => planPackageUpgrade(cluster.world, app, flags)
+const plan = (flags: PackageUpgradeFlags = {}, app = 'kafka') => planPackageUpgrade(cluster.ctx, app, flags)
 const kafka = () => cluster.marathon.state.app('/kafka')?.definition
 
 function changeNext(fields: JsonObject): void {
@@ -35,21 +35,24 @@ function optionsFile(text: string): string {
   writeFileSync(file, text)
   return file
 }
-async function refusal(flags?: PackageFlags, app?: string): Promise<string> {
+async function refusal(flags?: PackageUpgradeFlags, app?: string): Promise<string> {
   const error: unknown = await plan(flags, app).catch(thrown => thrown)
   if (!(error instanceof DcosctlError)) throw error
   expect(inspect(error)).not.toContain(password)
   return [error.message, ...error.next].join('\n')
 }
-async function deployment(flags?: PackageFlags) {
+async function deployment(flags?: PackageUpgradeFlags) {
   const step = parsePlan(await plan(flags)).stages.at(-1)?.parts[0]
   if (step?.kind !== 'step' || step.action.do !== 'put-app') throw new Error('the last stage begins with put-app')
-  const args = [{ ...step.action, within: 0 }, cluster.world, contextOf()] as const
-  return { look: () => performers['put-app'].look(...args), perform: () => performers['put-app'].perform(...args) }
+  const args = [{ ...step.action, within: 0 }, cluster.ctx, contextOf()] as const
+  return {
+    look: () => actionHandlers['put-app'].probe(...args),
+    perform: () => actionHandlers['put-app'].perform(...args),
+  }
 }
 
 describe('the list', () => {
-  const list = async () => packagesText(await listPackages(cluster.world, '2.2.1'), false)
+  const list = async () => formatPackageList(await listInstalledPackages(cluster.ctx, '2.2.1'), false)
 
   test('has only newer versions, though Cosmos also offers older ones', async () => {
     await cluster.install('jenkins', '3.6.0')
@@ -279,7 +282,7 @@ describe('the deployment', () => {
 })
 
 describe('the plans of a service', () => {
-  const ask = () => plansComplete({ ask: 'plans-complete', app: '/kafka' }, cluster.world, contextOf().signal)
+  const ask = () => plansCompleteCheck({ ask: 'plans-complete', app: '/kafka' }, cluster.ctx, contextOf().signal)
 
   test('are complete beside one that only a person starts', async () => {
     cluster.plans['backup-s3'] = { steps: ['WAITING'] }

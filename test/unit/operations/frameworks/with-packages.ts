@@ -1,17 +1,17 @@
 // A fake cluster with the lab's simulated Marathon, Cosmos and SDK scheduler, and an old Kafka.
 import type { HttpRequest } from '../../../../src/clients/ssh/host.ts'
-import type { World } from '../../../../src/cluster/context/world.ts'
+import type { ClusterContext } from '../../../../src/cluster/context/world.ts'
 import { SimulatedCosmos } from '../../../lab/services/cosmos-api.ts'
 import type { JsonObject } from '../../../lab/services/json.ts'
 import { answerPlans, type SdkPlan } from '../../../lab/services/sdk-plans.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 import { SimulatedMarathon } from '../../clients/marathon/in-process.ts'
 import { backupWith } from '../restore/restore-backup.ts'
 
 export const password = 'hunter2'
 
 export async function withPackages() {
-  const fake = fakeWorld({ masters: 1, agents: 1, store: (await backupWith({ 'marathon/groups.json': {} })).store })
+  const fake = fakeContext({ masters: 1, agents: 1, store: (await backupWith({ 'marathon/groups.json': {} })).store })
   fake.agent('a1').id = 'a1'
   const marathon = new SimulatedMarathon()
   const cosmos = new SimulatedCosmos(async path => (await marathon.call('GET', path)).answer)
@@ -24,8 +24,8 @@ export async function withPackages() {
     sentToCosmos.push(body)
     return cosmos.answer({ method, path, headers, body: async () => body })
   }
-  const { hosts } = marathon.within(fake.world)
-  const host: World['hosts']['host'] = async name => {
+  const { hosts } = marathon.within(fake.ctx)
+  const host: ClusterContext['hosts']['host'] = async name => {
     const inner = await hosts.host(name)
     const http = async (request: HttpRequest) => {
       const answer = await simulated(request)
@@ -42,6 +42,6 @@ export async function withPackages() {
     put(`/${packageName}`, cosmos.render({ packageName, packageVersion, options: { service: { password } } }))
 
   await install('kafka', '2.3.0-1.1.0')
-  const world: World = { ...fake.world, hosts: { ...hosts, host } }
-  return { world, marathon, cosmos, plans, sentToCosmos, put, install }
+  const ctx: ClusterContext = { ...fake.ctx, hosts: { ...hosts, host } }
+  return { ctx, marathon, cosmos, plans, sentToCosmos, put, install }
 }

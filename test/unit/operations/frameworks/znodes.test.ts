@@ -2,11 +2,11 @@
 // The znodes of a removed framework, on a real ZooKeeper server behind fake nodes: listed, deleted, and left alone when it lives.
 import { beforeAll, describe, expect, test } from 'vitest'
 import type { BatchClient } from '../../../../src/clients/zookeeper/batch/client.ts'
-import type { World } from '../../../../src/cluster/context/world.ts'
-import { deleteServiceZnodes } from '../../../../src/operations/frameworks/delete-service-znodes.ts'
-import { surveyFrameworks } from '../../../../src/operations/frameworks/survey-frameworks.ts'
+import type { ClusterContext } from '../../../../src/cluster/context/world.ts'
+import { deleteServiceZnodesHandler } from '../../../../src/operations/frameworks/delete-service-znodes.ts'
+import { discoverFrameworks } from '../../../../src/operations/frameworks/survey-frameworks.ts'
 import type { Action } from '../../../../src/plan/actions.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 import { unless } from '../../../utils/needs.ts'
 import { ensembleUnavailable } from '../../clients/zookeeper/ensemble.ts'
 import { create, held, realServer } from '../restore/subtree/real-tree.ts'
@@ -15,13 +15,13 @@ const ephemeral = 1
 
 describe('the znodes of a removed framework', unless(ensembleUnavailable), () => {
   const server = realServer()
-  let world: World
+  let ctx: ClusterContext
   let pipe: BatchClient
 
   beforeAll(async () => {
-    const fake = fakeWorld()
-    world = {
-      ...fake.world,
+    const fake = fakeContext()
+    ctx = {
+      ...fake.ctx,
       hosts: {
         host: async node => ({
           ...fake.node(node).host,
@@ -46,10 +46,10 @@ describe('the znodes of a removed framework', unless(ensembleUnavailable), () =>
     attempt: 1,
     token,
     signal: new AbortController().signal,
-    say: () => {},
+    log: () => {},
   })
   async function actionFor(name: string): Promise<Extract<Action, { do: 'delete-service-znodes' }>> {
-    const { znodes } = await surveyFrameworks(world)
+    const { znodes } = await discoverFrameworks(ctx)
     const upTo = `0x${znodes.upTo.toString(16)}`
     return { do: 'delete-service-znodes', framework: name, path: `/dcos-service-${name}`, upTo }
   }
@@ -57,7 +57,7 @@ describe('the znodes of a removed framework', unless(ensembleUnavailable), () =>
   test('are listed with their number, size and age', async () => {
     await service('cassandra')
 
-    const { frameworks } = await surveyFrameworks(world)
+    const { frameworks } = await discoverFrameworks(ctx)
 
     expect(frameworks.find(({ key }) => key === 'cassandra')).toMatchObject({
       state: 'unknown',
@@ -69,11 +69,11 @@ describe('the znodes of a removed framework', unless(ensembleUnavailable), () =>
     await service('kafka')
     const neighbour = await service('kafka-2')
     const action = await actionFor('kafka')
-    expect(await deleteServiceZnodes.look(action, world, context())).toBe('absent')
+    expect(await deleteServiceZnodesHandler.probe(action, ctx, context())).toBe('absent')
 
-    expect(await deleteServiceZnodes.perform(action, world, context())).toBe('znodes deleted: 4')
+    expect(await deleteServiceZnodesHandler.perform(action, ctx, context())).toBe('znodes deleted: 4')
 
-    expect(await deleteServiceZnodes.look(action, world, context())).toBe('in-place')
+    expect(await deleteServiceZnodesHandler.probe(action, ctx, context())).toBe('in-place')
     expect((await held(pipe, neighbour)).size).toBe(4)
   })
 
@@ -83,8 +83,8 @@ describe('the znodes of a removed framework', unless(ensembleUnavailable), () =>
     await create(pipe, `${top}/lock`, null, ephemeral)
 
     const doubt = 'a client is connected and holds znodes in /dcos-service-elastic'
-    expect(await deleteServiceZnodes.look(action, world, context())).toEqual({ unclear: doubt })
-    await expect(deleteServiceZnodes.perform(action, world, context())).rejects.toThrow(doubt)
+    expect(await deleteServiceZnodesHandler.probe(action, ctx, context())).toEqual({ unclear: doubt })
+    await expect(deleteServiceZnodesHandler.perform(action, ctx, context())).rejects.toThrow(doubt)
     expect((await held(pipe, top)).size).toBe(5)
   })
 
@@ -93,7 +93,7 @@ describe('the znodes of a removed framework', unless(ensembleUnavailable), () =>
     const action = await actionFor('hdfs')
     await create(pipe, `${top}/Tasks/name-0`)
 
-    await expect(deleteServiceZnodes.perform(action, world, context())).rejects.toThrow('after the plan was made')
+    await expect(deleteServiceZnodesHandler.perform(action, ctx, context())).rejects.toThrow('after the plan was made')
     expect((await held(pipe, top)).size).toBe(5)
   })
 
@@ -101,7 +101,9 @@ describe('the znodes of a removed framework', unless(ensembleUnavailable), () =>
     const top = await service('spark')
     const action = await actionFor('spark')
 
-    await expect(deleteServiceZnodes.perform(action, world, context(7))).rejects.toThrow('another run has the lock')
+    await expect(deleteServiceZnodesHandler.perform(action, ctx, context(7))).rejects.toThrow(
+      'another run has the lock',
+    )
     expect((await held(pipe, top)).size).toBe(4)
   })
 })

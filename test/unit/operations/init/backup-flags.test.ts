@@ -5,23 +5,23 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, sym
 import { join, relative } from 'node:path'
 import { generateIdentity, identityToRecipient } from 'age-encryption'
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
-import { decrypterFor } from '../../../../src/cluster/config/identity-file.ts'
+import { loadDecrypter } from '../../../../src/cluster/config/identity-file.ts'
 import { loadClusterFile } from '../../../../src/cluster/config/load.ts'
-import { openStore, signingFor } from '../../../../src/cluster/context/open-store.ts'
-import { fingerprint } from '../../../../src/formats/ssh-key.ts'
-import { discover } from '../../../../src/operations/init/discover.ts'
-import { init } from '../../../../src/operations/init/init.ts'
-import { ageFor } from '../../../../src/store/age.ts'
-import { collected, once } from '../../../../src/store/bytes.ts'
-import { mountsOfThisHost } from '../../../../src/store/mounts.ts'
+import { openAccountSigningKeys, openStore } from '../../../../src/cluster/context/open-store.ts'
+import { sshKeyFingerprint } from '../../../../src/formats/ssh-key.ts'
+import { discoverFromHost } from '../../../../src/operations/init/discover.ts'
+import { initClusterFile } from '../../../../src/operations/init/init.ts'
+import { createAgeEncrypter } from '../../../../src/store/age.ts'
+import { bytesToStream, readStreamToBuffer } from '../../../../src/store/bytes.ts'
+import { readLocalMounts } from '../../../../src/store/mounts.ts'
 import { notInstalled, unless } from '../../../utils/needs.ts'
 import { startS3Double } from '../../../utils/s3-double/s3-double.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
-vi.mock('../../../../src/operations/init/discover.ts', () => ({ discover: vi.fn() }))
+vi.mock('../../../../src/operations/init/discover.ts', () => ({ discoverFromHost: vi.fn() }))
 vi.mock('../../../../src/store/mounts.ts', { spy: true })
 
-type Flags = Parameters<typeof init>[0]
+type Flags = Parameters<typeof initClusterFile>[0]
 
 const access = { user: 'core', jump: undefined, identities: [], knownHosts: [] }
 const dcos = {
@@ -42,13 +42,13 @@ const at = (...path: readonly string[]): string => join(folder, ...path)
 const files = () => readdirSync(folder, { recursive: true }).toSorted()
 const written = async () => (await loadClusterFile([{ path: at('dcosctl.yaml'), isFound: false }])).file
 const typeInit = (flags: Partial<Flags>) =>
-  init({ master: 'm1', config: at('dcosctl.yaml'), ...flags } as Flags, '/opt/dcosctl', () => {})
+  initClusterFile({ master: 'm1', config: at('dcosctl.yaml'), ...flags } as Flags, '/opt/dcosctl', () => {})
 const withNewKey = () => ({ store: at('backups'), 'new-age-key': at('age.key') })
 
 beforeEach(() => {
   folder = scratch()
   vi.stubEnv('XDG_STATE_HOME', scratch())
-  vi.mocked(discover).mockReset().mockResolvedValue(dcos)
+  vi.mocked(discoverFromHost).mockReset().mockResolvedValue(dcos)
 })
 afterEach(() => void vi.unstubAllEnvs())
 
@@ -57,13 +57,13 @@ describe('a new key', () => {
     ['DC/OS', dcos, {}],
     ['an ensemble', ensemble, { master: undefined, zookeeper: 'zk1' }],
   ])('is private, and opens what the file of %s encrypts', async (_, found, flags) => {
-    vi.mocked(discover).mockResolvedValue(found)
+    vi.mocked(discoverFromHost).mockResolvedValue(found)
 
     await typeInit({ ...withNewKey(), ...flags })
 
     const { store, encryption = 'none' } = await written()
-    const encrypted = ageFor(encryption === 'none' ? [] : encryption)(once(Buffer.from('znodes')))
-    expect(String(await collected((await decrypterFor(at('age.key')))(encrypted), 100))).toBe('znodes')
+    const encrypted = createAgeEncrypter(encryption === 'none' ? [] : encryption)(bytesToStream(Buffer.from('znodes')))
+    expect(String(await readStreamToBuffer((await loadDecrypter(at('age.key')))(encrypted), 100))).toBe('znodes')
     expect(store).toEqual({ directory: at('backups') })
     expect(['age.key', 'backups'].map(name => statSync(at(name)).mode & 0o777)).toEqual([0o600, 0o700])
   })
@@ -78,8 +78,8 @@ describe('a new key', () => {
   test("is to be moved away with the signer's fingerprint, and is never printed", async () => {
     const answer = await typeInit(withNewKey())
 
-    const own = await signingFor({ signers: [] }, process.env).ownKey()
-    const signer = own.is === 'usable' ? fingerprint(own.key.publicKey) : 'no signing key'
+    const own = await openAccountSigningKeys({ signers: [] }, process.env).ownKey()
+    const signer = own.is === 'usable' ? sshKeyFingerprint(own.key.publicKey) : 'no signing key'
     for (const words of ['Move this new key off this host', at('age.key'), signer]) {
       expect(answer.text).toContain(words)
       expect(answer.notice).toContain(words)
@@ -124,7 +124,7 @@ async function expectRefused(flags: Partial<Flags>, words: string, code = 'USAGE
 
   expect(error).toMatchObject({ code, message: expect.stringContaining(words) })
   expect([error.message, ...error.next].join()).not.toMatch(/AGE-SECRET-KEY|hunter2/)
-  expect(discover).not.toHaveBeenCalled()
+  expect(discoverFromHost).not.toHaveBeenCalled()
   expect(files()).toEqual(before)
 }
 
@@ -167,7 +167,7 @@ describe('refused before any node is asked', () => {
   })
 
   test('a store on a share that is not mounted', async () => {
-    vi.mocked(mountsOfThisHost).mockResolvedValueOnce({ wanted: [folder], present: ['/'] })
+    vi.mocked(readLocalMounts).mockResolvedValueOnce({ wanted: [folder], present: ['/'] })
 
     await expectRefused(withNewKey(), 'not mounted')
   })
@@ -206,7 +206,7 @@ describe('refused before any node is asked', () => {
 
 describe('after a failure, the same command works', () => {
   test('if a node did not answer', async () => {
-    vi.mocked(discover).mockRejectedValueOnce(new Error('no answer'))
+    vi.mocked(discoverFromHost).mockRejectedValueOnce(new Error('no answer'))
 
     await expect(typeInit(withNewKey())).rejects.toThrow('no answer')
 
@@ -215,7 +215,7 @@ describe('after a failure, the same command works', () => {
   })
 
   test.each(['dcosctl.yaml', 'age.key'])('if %s appeared meanwhile, which stays as it is', async name => {
-    vi.mocked(discover).mockImplementationOnce(async () => {
+    vi.mocked(discoverFromHost).mockImplementationOnce(async () => {
       writeFileSync(at(name), 'theirs')
       return dcos
     })
@@ -244,7 +244,7 @@ describe('a bucket', () => {
 
     const file = await written()
     expect(file).toMatchObject({ store: { s3: { bucket: 'backups', prefix: 'dcos/prod' } }, encryption: [recipient] })
-    expect(await (await openStore(file)).put('key', once(Buffer.from('x')))).toMatchObject({ bytes: 1 })
+    expect(await (await openStore(file)).put('key', bytesToStream(Buffer.from('x')))).toMatchObject({ bytes: 1 })
     expect(text).toContain('Backups go to s3://backups/dcos/prod, encrypted.')
   })
 

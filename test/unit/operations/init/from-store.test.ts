@@ -5,15 +5,15 @@ import { join } from 'node:path'
 import { generateIdentity, identityToRecipient } from 'age-encryption'
 import { expect, test, vi } from 'vitest'
 import { stringify } from 'yaml'
-import { sourceOf } from '../../../../src/backup/objects/sources.ts'
+import { openObjectSource } from '../../../../src/backup/objects/sources.ts'
 import { loadClusterFile } from '../../../../src/cluster/config/load.ts'
-import { fingerprint, type PrivateSshKey, publicKeyText } from '../../../../src/formats/ssh-key.ts'
+import { formatSshPublicKey, type PrivateSshKey, sshKeyFingerprint } from '../../../../src/formats/ssh-key.ts'
 import { type RecoveryOptions, recoverFromStore } from '../../../../src/operations/init/from-store.ts'
-import { ageFor } from '../../../../src/store/age.ts'
-import { backupWriter } from '../../../../src/store/backup-writer.ts'
-import { directoryStore } from '../../../../src/store/directory.ts'
+import { createAgeEncrypter } from '../../../../src/store/age.ts'
+import { createBackupWriter } from '../../../../src/store/backup-writer.ts'
+import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import type { Store } from '../../../../src/store/store.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { ownKey, strangersKey } from '../../../utils/signing.ts'
 import { doubleStore } from '../../store/double-store.ts'
@@ -22,14 +22,14 @@ import { circumstances } from '../../store/sample-backup.ts'
 
 const identity = await generateIdentity()
 const recipient = await identityToRecipient(identity)
-const hostKey = publicKeyText(strangersKey.publicKey)
+const hostKey = formatSshPublicKey(strangersKey.publicKey)
 
 /** As an operator has it: with comments, and known hosts in a file of their own. */
 async function controlHost(master: string, more: object) {
   const folder = scratch()
   const knownHosts = join(folder, 'known_hosts')
   writeFileSync(knownHosts, `${master} ${hostKey}\n`)
-  const { cluster } = fakeWorld().world.file
+  const { cluster } = fakeContext().ctx.file
   const masters = [{ name: 'm1', address: master }]
   const ssh = { knownHosts: [knownHosts], config: '/dev/null' }
   const path = join(folder, 'dcosctl.yaml')
@@ -44,15 +44,21 @@ async function take(
   signedBy: PrivateSshKey | 'nobody',
   more = {},
 ): Promise<void> {
-  const world = { ...fakeWorld().world, file: await controlHost(master, more) }
-  const place = { store, cluster: world.file.cluster, backup, encryption: ageFor([recipient]), readBack: true }
-  const writer = backupWriter({ ...place, signedBy })
+  const ctx = { ...fakeContext().ctx, file: await controlHost(master, more) }
+  const place = {
+    store,
+    cluster: ctx.file.cluster,
+    backup,
+    encryption: createAgeEncrypter([recipient]),
+    readBack: true,
+  }
+  const writer = createBackupWriter({ ...place, signedBy })
   for (const [name, what] of [
     ['control/dcosctl.yaml', 'cluster-file'],
     ['control/known_hosts', 'known-hosts'],
   ] as const) {
-    const { plain, content } = await sourceOf(
-      world,
+    const { plain, content } = await openObjectSource(
+      ctx,
       { name, what, from: 'control' },
       new AbortController().signal,
       backup,
@@ -77,7 +83,8 @@ test.each(['a directory', 'S3'])(
   'from %s: the cluster file with its comments, the known hosts, and whose backups to trust',
   async kind => {
     const root = scratch()
-    const { double, store } = kind === 'S3' ? await doubleStore() : { double: undefined, store: directoryStore(root) }
+    const { double, store } =
+      kind === 'S3' ? await doubleStore() : { double: undefined, store: createDirectoryStore(root) }
     if (double) {
       vi.stubEnv('AWS_ACCESS_KEY_ID', double.accessKey)
       vi.stubEnv('AWS_SECRET_ACCESS_KEY', double.secretKey)
@@ -87,13 +94,13 @@ test.each(['a directory', 'S3'])(
     await take(store, wednesday, '203.0.113.66', strangersKey)
     const { config, init } = await newHost({ from: double ? 's3://backups' : root, endpoint: double?.endpoint })
 
-    const back = await init(fingerprint(ownKey.publicKey))
+    const back = await init(sshKeyFingerprint(ownKey.publicKey))
 
     expect(back).toMatchObject({ backup: tuesday, cluster: 'orchard' })
     const { file } = await loadClusterFile([{ path: config, isFound: false }])
     expect(file.masters).toMatchObject([{ address: '192.0.2.2' }])
     expect(file.ssh.knownHosts).toEqual([back.knownHosts])
-    expect(file.signers).toEqual([expect.stringContaining(publicKeyText(ownKey.publicKey))])
+    expect(file.signers).toEqual([expect.stringContaining(formatSshPublicKey(ownKey.publicKey))])
     expect(readFileSync(config, 'utf8')).toContain('# ours since 2019')
     expect(readFileSync(back.knownHosts, 'utf8')).toContain(`192.0.2.2 ${hostKey}`)
     vi.unstubAllEnvs()
@@ -102,25 +109,25 @@ test.each(['a directory', 'S3'])(
 
 test('nothing is written from backups that the named signer did not sign', async () => {
   const root = scratch()
-  await take(directoryStore(root), monday, '203.0.113.66', strangersKey)
-  await take(directoryStore(root), tuesday, '203.0.113.66', 'nobody')
+  await take(createDirectoryStore(root), monday, '203.0.113.66', strangersKey)
+  await take(createDirectoryStore(root), tuesday, '203.0.113.66', 'nobody')
   const { folder, init } = await newHost({ from: root, endpoint: undefined })
 
-  await expect(init(fingerprint(ownKey.publicKey))).rejects.toThrow('None of the 2 backups of orchard')
+  await expect(init(sshKeyFingerprint(ownKey.publicKey))).rejects.toThrow('None of the 2 backups of orchard')
   await expect(init('SHA256:short')).rejects.toMatchObject({ code: 'USAGE' })
   expect(readdirSync(folder)).toEqual(['age.key'])
 })
 
 test("if the cluster file can't be written, the known hosts don't stay in the way of the next try", async () => {
   const root = scratch()
-  await take(directoryStore(root), monday, '192.0.2.1', ownKey)
+  await take(createDirectoryStore(root), monday, '192.0.2.1', ownKey)
   const { config, init } = await newHost({ from: root, endpoint: undefined })
   writeFileSync(config, 'appeared meanwhile')
 
-  await expect(init(fingerprint(ownKey.publicKey))).rejects.toThrow("can't be written")
+  await expect(init(sshKeyFingerprint(ownKey.publicKey))).rejects.toThrow("can't be written")
 
   rmSync(config)
-  expect(await init(fingerprint(ownKey.publicKey))).toMatchObject({ backup: monday })
+  expect(await init(sshKeyFingerprint(ownKey.publicKey))).toMatchObject({ backup: monday })
 })
 
 test.each([
@@ -128,12 +135,12 @@ test.each([
   ['was changed', (path: string) => writeFileSync(path, readFileSync(path).fill('x', 200, 204))],
 ])('if the cluster file of the newest backup %s, it takes the one before, and says so', async (fault, damage) => {
   const root = scratch()
-  await take(directoryStore(root), monday, '10.0.0.1', ownKey)
-  await take(directoryStore(root), tuesday, '10.0.0.2', ownKey)
+  await take(createDirectoryStore(root), monday, '10.0.0.1', ownKey)
+  await take(createDirectoryStore(root), tuesday, '10.0.0.2', ownKey)
   damage(join(root, 'orchard', tuesday, 'control/dcosctl.yaml.zst.age'))
   const { init } = await newHost({ from: root, endpoint: undefined })
 
-  expect(await init(fingerprint(ownKey.publicKey))).toMatchObject({
+  expect(await init(sshKeyFingerprint(ownKey.publicKey))).toMatchObject({
     backup: monday,
     notes: [`${tuesday} was skipped: control/dcosctl.yaml.zst.age ${fault}.`],
   })
@@ -141,10 +148,10 @@ test.each([
 
 test('from a second store, it says that the new file names another main store', async () => {
   const root = scratch()
-  await take(directoryStore(root), monday, '10.0.0.1', ownKey, { store: { directory: '/srv/lost' } })
+  await take(createDirectoryStore(root), monday, '10.0.0.1', ownKey, { store: { directory: '/srv/lost' } })
   const { init } = await newHost({ from: root, endpoint: undefined })
 
-  expect((await init(fingerprint(ownKey.publicKey))).notes).toEqual([
+  expect((await init(sshKeyFingerprint(ownKey.publicKey))).notes).toEqual([
     expect.stringContaining(`still names /srv/lost as the main store, not ${root}`),
   ])
 })

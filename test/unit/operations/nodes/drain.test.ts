@@ -2,18 +2,22 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import type { StepContext } from '../../../../src/engine/ports.ts'
-import { activateAgent, drainAgent } from '../../../../src/operations/nodes/drain-agent.ts'
-import { type EndingApp, endingOn, sayEnding } from '../../../../src/operations/nodes/ending-tasks.ts'
-import { planActivate, planDrain } from '../../../../src/operations/nodes/plan-drain.ts'
-import { planText } from '../../../../src/plan/text.ts'
-import { type FakeWorld, fakeWorld } from '../../../utils/fake-world.ts'
+import { activateAgentHandler, drainAgentHandler } from '../../../../src/operations/nodes/drain-agent.ts'
+import {
+  assessDrainImpact,
+  type DrainImpact,
+  formatDrainImpact,
+} from '../../../../src/operations/nodes/ending-tasks.ts'
+import { planNodeActivate, planNodeDrain } from '../../../../src/operations/nodes/plan-drain.ts'
+import { formatPlan } from '../../../../src/plan/text.ts'
+import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { verdictOf } from '../../cluster/gates/verdict.ts'
 
 const uuid = (digit: number) => `${'0'.repeat(7)}${digit}-0000-4000-8000-000000000000`
 
 /** /web × 3 and /queue × 1 of Marathon, and a broker of Kafka; a1 has one of each. */
-function withTasks(): FakeWorld {
-  const fake = fakeWorld()
+function withTasks(): FakeContext {
+  const fake = fakeContext()
   const on = (agent: number, id: string) => ({ id, slave_id: `68f22737-S${agent}`, state: 'TASK_RUNNING' })
   const marathon = { id: '68f22737-0001', name: 'marathon', roles: ['*'], connected: true }
   const kafka = { id: '68f22737-0002', name: 'kafka', roles: ['kafka'], connected: true }
@@ -34,9 +38,9 @@ function withTasks(): FakeWorld {
 
 describe('the plan', () => {
   test('first says what ends, the most dangerous on top, and how many keep running', async () => {
-    const plan = await planDrain(withTasks().world, { names: ['a1'], grace: '5m', reason: 'new disks' })
+    const plan = await planNodeDrain(withTasks().ctx, { names: ['a1'], grace: '5m', reason: 'new disks' })
 
-    expect(planText(plan)).toMatchInlineSnapshot(`
+    expect(formatPlan(plan)).toMatchInlineSnapshot(`
       "Drain a1 of orchard
       Cluster orchard, id aa11bb22-0000-4000-8000-00000000cafe
 
@@ -69,7 +73,7 @@ describe('the plan', () => {
   })
 
   test('keeps new tasks away from all agents, then drains them one at a time', async () => {
-    const { stages } = await planDrain(withTasks().world, { names: ['a1', 'a2'] })
+    const { stages } = await planNodeDrain(withTasks().ctx, { names: ['a1', 'a2'] })
 
     expect(stages.map(({ id }) => id)).toEqual(['preflight', 'deactivate', 'drain'])
     expect(stages[2]?.parts[0]).toMatchObject({ kind: 'rolling', atMost: 1, lanes: [{ node: 'a1' }, { node: 'a2' }] })
@@ -90,7 +94,7 @@ describe('the plan', () => {
     })
     const upgradeStrategy = { minimumHealthCapacity: 0.6 }
 
-    const ending = endingOn([{ name: 'a1', id: 'S0' }], {
+    const details = assessDrainImpact([{ name: 'a1', id: 'S0' }], {
       tasks: [
         task('S0', 1, 'db'),
         task('S1', 2, 'db'),
@@ -105,13 +109,13 @@ describe('the plan', () => {
       marathon: 'F',
     })
 
-    expect(ending).toMatchObject([
+    expect(details).toMatchObject([
       { name: '/db', isBound: true, all: 2, atLeast: 0 },
       { name: '/pay', isBound: false, all: 2, atLeast: 2 },
     ])
   })
 
-  const ending: EndingApp = {
+  const ending: DrainImpact = {
     name: '/db',
     kind: 'app',
     on: [{ node: 'a1', count: 1 }],
@@ -119,7 +123,7 @@ describe('the plan', () => {
     isBound: false,
     atLeast: 0,
   }
-  test.each<[string, Partial<EndingApp>]>([
+  test.each<[string, Partial<DrainImpact>]>([
     ['/db: 1 of 4 instances; 3 keep running', {}],
     ['/db: 1 of 4 instances. DOWN until you activate the agent: its data is there', { isBound: true }],
     ['/db: 1 of 4 instances; 3 keep running, FEWER than the 4 it wants', { atLeast: 4 }],
@@ -134,7 +138,7 @@ describe('the plan', () => {
       },
     ],
   ])('says %s', (said, more) => {
-    expect(sayEnding({ ...ending, ...more })).toBe(said)
+    expect(formatDrainImpact({ ...ending, ...more })).toBe(said)
   })
 })
 
@@ -143,26 +147,26 @@ describe('is refused', () => {
     const fake = withTasks()
     fake.agent('a2').active = false
 
-    await expect(planDrain(fake.world, { names: ['m2'] })).rejects.toThrow('m2 is a master. Only agents')
-    await expect(planDrain(fake.world, { names: ['a2'] })).rejects.toThrow("a2 is not active, so Mesos can't end")
+    await expect(planNodeDrain(fake.ctx, { names: ['m2'] })).rejects.toThrow('m2 is a master. Only agents')
+    await expect(planNodeDrain(fake.ctx, { names: ['a2'] })).rejects.toThrow("a2 is not active, so Mesos can't end")
   })
 
   test('to activate an agent that is still draining', async () => {
     const fake = withTasks()
     fake.agent('a2').drain = 'DRAINING'
 
-    await expect(planActivate(fake.world, ['a2'])).rejects.toThrow('a2 is still draining')
+    await expect(planNodeActivate(fake.ctx, ['a2'])).rejects.toThrow('a2 is still draining')
   })
 })
 
 describe('the steps', () => {
-  const context: StepContext = {
+  const stepContext: StepContext = {
     run: 'r',
     part: 'agents/a1/drain',
     attempt: 1,
     token: 1,
     signal: new AbortController().signal,
-    say: () => {},
+    log: () => {},
   }
   const agent = { node: 'a1', id: '68f22737-S0' }
   const [draining, activating] = [
@@ -171,31 +175,33 @@ describe('the steps', () => {
   ]
 
   test('are found done after a crash', async () => {
-    const { world, agent: agentOf } = fakeWorld()
-    expect(await activateAgent.look(activating, world, context)).toBe('in-place')
-    expect(await drainAgent.look(draining, world, context)).toBe('absent')
+    const { ctx, agent: agentOf } = fakeContext()
+    expect(await activateAgentHandler.probe(activating, ctx, stepContext)).toBe('in-place')
+    expect(await drainAgentHandler.probe(draining, ctx, stepContext)).toBe('absent')
 
-    expect(await drainAgent.perform(draining, world, context)).toBe('a1 is draining')
-    expect(await drainAgent.look(draining, world, context)).toBe('in-place')
-    await expect(activateAgent.perform(activating, world, context)).rejects.toThrow('still in the DRAINING state')
+    expect(await drainAgentHandler.perform(draining, ctx, stepContext)).toBe('a1 is draining')
+    expect(await drainAgentHandler.probe(draining, ctx, stepContext)).toBe('in-place')
+    await expect(activateAgentHandler.perform(activating, ctx, stepContext)).rejects.toThrow(
+      'still in the DRAINING state',
+    )
 
     agentOf('a1').drain = 'DRAINED'
-    expect(await activateAgent.look(activating, world, context)).toBe('absent')
-    expect(await activateAgent.perform(activating, world, context)).toBe('a1 is active')
+    expect(await activateAgentHandler.probe(activating, ctx, stepContext)).toBe('absent')
+    expect(await activateAgentHandler.perform(activating, ctx, stepContext)).toBe('a1 is active')
   })
 
   test('leave it to you where Mesos no longer lists the agent', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.agents.splice(0, 1)
 
-    expect(await drainAgent.look(draining, fake.world, context)).toMatchObject({
+    expect(await drainAgentHandler.probe(draining, fake.ctx, stepContext)).toMatchObject({
       unclear: 'a1 is not registered with Mesos (68f22737-S0)',
     })
   })
 })
 
 describe('a drain that does not end', () => {
-  const ask = (fake: FakeWorld) =>
+  const ask = (fake: FakeContext) =>
     verdictOf(fake, { ask: 'agent-standing', node: 'a1', id: '68f22737-S0', is: 'drained' })
 
   test('waits for tasks, and names them', async () => {
@@ -215,7 +221,7 @@ describe('a drain that does not end', () => {
       import.meta.url,
     )
     const [gone] = JSON.parse(readFileSync(recorded, 'utf8')).frameworks
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.agent('a1').drain = 'DRAINING'
     fake.agent('a1').id = gone.tasks[0].slave_id
     fake.frameworks.push({ ...gone, roles: ['lab'] })
@@ -225,7 +231,7 @@ describe('a drain that does not end', () => {
   })
 
   test('may need a restart of the agent, if its last framework was removed', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.agent('a1').drain = 'DRAINING'
 
     expect(await ask(fake)).toMatchObject({ remedy: expect.stringContaining('restart its agent') })

@@ -4,23 +4,23 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { generateIdentity, identityToRecipient } from 'age-encryption'
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
-import { startStep } from '../../../../src/clients/ssh/node-step.ts'
+import { startNodeStep } from '../../../../src/clients/ssh/node-step.ts'
 import { createJournal } from '../../../../src/engine/journal-file.ts'
 import type { StepContext } from '../../../../src/engine/ports.ts'
-import { runFolder, runsFolder } from '../../../../src/engine/runs.ts'
+import { getRunFolder, getRunsFolder } from '../../../../src/engine/runs.ts'
 import { systemClock } from '../../../../src/engine/system-clock.ts'
-import { statusOfCluster } from '../../../../src/health/status.ts'
-import { statusPage } from '../../../../src/health/status-page.ts'
-import { markAgentGone } from '../../../../src/operations/nodes/mark-agent-gone.ts'
-import { planForget } from '../../../../src/operations/nodes/plan-forget.ts'
+import { getClusterStatus } from '../../../../src/health/status.ts'
+import { formatStatusPage } from '../../../../src/health/status-page.ts'
+import { markAgentGoneHandler } from '../../../../src/operations/nodes/mark-agent-gone.ts'
+import { planForgetAgent } from '../../../../src/operations/nodes/plan-forget.ts'
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
 import { gate, stage } from '../../../../src/plan/words.ts'
-import { ageFor } from '../../../../src/store/age.ts'
-import { backupWriter, type Encryption } from '../../../../src/store/backup-writer.ts'
-import { once } from '../../../../src/store/bytes.ts'
-import { directoryStore } from '../../../../src/store/directory.ts'
+import { createAgeEncrypter } from '../../../../src/store/age.ts'
+import { createBackupWriter, type EncryptStream } from '../../../../src/store/backup-writer.ts'
+import { bytesToStream } from '../../../../src/store/bytes.ts'
+import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { everyPart } from '../../../security/every-part.ts'
-import { type FakeWorld, fakeWorld } from '../../../utils/fake-world.ts'
+import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { ownKey } from '../../../utils/signing.ts'
 import { verdictOf } from '../../cluster/gates/verdict.ts'
@@ -36,8 +36,8 @@ beforeEach(() => void vi.stubEnv('XDG_STATE_HOME', scratch()))
 afterEach(() => void vi.unstubAllEnvs())
 
 /** a2 lost its disk and registered with a new id. */
-function wiped(more: Parameters<typeof fakeWorld>[0] = {}): FakeWorld {
-  const fake = fakeWorld({ file: { zookeeper: { sessionTimeout: '0.2s' } }, ...more })
+function wiped(more: Parameters<typeof fakeContext>[0] = {}): FakeContext {
+  const fake = fakeContext({ file: { zookeeper: { sessionTimeout: '0.2s' } }, ...more })
   fake.agent('a2').id = newId
   fake.lost.push({ id: oldId, since })
   return fake
@@ -51,19 +51,19 @@ async function upgradedBefore(): Promise<void> {
   const asBefore = gate('as-before', 'As before', { ask: 'as-before', baseline }, patience)
   const plan: DcosPlan = { ...everyPart, stages: [stage('after', 'Compare', [asBefore])] }
   const run = backupAt('2026-11-01T02')
-  const journal = await createJournal(runFolder(runsFolder(process.env, 'orchard'), run), systemClock)
+  const journal = await createJournal(getRunFolder(getRunsFolder(process.env, 'orchard'), run), systemClock)
   const by = { user: 'ann', host: 'control-1', pid: 7, token: 1 }
   await journal.append([{ event: 'run-started', run, plan, by }])
   await journal.close()
 }
 
-async function storeWith(signedBy: typeof ownKey | 'nobody', encryption: Encryption | 'none' = 'none') {
-  const store = directoryStore(scratch())
-  const { cluster } = fakeWorld().world.file
+async function storeWith(signedBy: typeof ownKey | 'nobody', encryption: EncryptStream | 'none' = 'none') {
+  const store = createDirectoryStore(scratch())
+  const { cluster } = fakeContext().ctx.file
   const take = async (at: string, id: string) => {
-    const writer = backupWriter({ store, cluster, backup: backupAt(at), encryption, readBack: false, signedBy })
+    const writer = createBackupWriter({ store, cluster, backup: backupAt(at), encryption, readBack: false, signedBy })
     const registry = { slaves: { slaves: [{ info: { id: { value: id }, hostname: '127.0.0.22' } }] } }
-    await writer.object('mesos/registry.json', once(Buffer.from(JSON.stringify(registry))), () =>
+    await writer.object('mesos/registry.json', bytesToStream(Buffer.from(JSON.stringify(registry))), () =>
       contentOf('mesos-registry'),
     )
     await writer.commit({ ...circumstances, started: `${at}:00:00.000Z`, finished: `${at}:01:00.000Z` })
@@ -73,7 +73,7 @@ async function storeWith(signedBy: typeof ownKey | 'nobody', encryption: Encrypt
   return store
 }
 
-const agentsRegistered = (fake: FakeWorld) => verdictOf(fake, { ask: 'agents-registered', wanted: 'all-known' })
+const agentsRegistered = (fake: FakeContext) => verdictOf(fake, { ask: 'agents-registered', wanted: 'all-known' })
 const explained = `a2 has the new id ${newId}; its old id ${oldId} is unreachable since 2026-11-20T02:11Z`
 
 describe('the check names the host and both ids', () => {
@@ -129,7 +129,7 @@ describe('the check names the host and both ids', () => {
     expect((await agentsRegistered(fake)).remedy).toMatch(
       /^a2 is half installed: see "An installation was interrupted"/,
     )
-    await startStep(a2.host, { run: 'old', part: 'upgrade', script: 'sleep infinity', token: 1 })
+    await startNodeStep(a2.host, { run: 'old', part: 'upgrade', script: 'sleep infinity', token: 1 })
     expect((await agentsRegistered(fake)).remedy).toMatch(/still runs on a2.*systemctl stop dcosctl-old-upgrade/)
   })
 
@@ -138,7 +138,7 @@ describe('the check names the host and both ids', () => {
     const fake = wiped()
     for (const name of fake.masters) fake.node(name).zookeeper = 'closed'
 
-    const page = statusPage(await statusOfCluster(fake.world), new Date())
+    const page = formatStatusPage(await getClusterStatus(fake.ctx), new Date())
 
     expect(page.replace(/\s+/g, ' ')).toContain(`Agents 3 active; ${explained}`)
   })
@@ -146,13 +146,13 @@ describe('the check names the host and both ids', () => {
 
 describe('agent forget', () => {
   const accepted = { accept: ['agent-may-return'], reason: 'scrapped in October' }
-  const context: StepContext = {
+  const stepContext: StepContext = {
     run: 'r',
     part: 'forget/mark-gone',
     attempt: 1,
     token: 1,
     signal: new AbortController().signal,
-    say: () => {},
+    log: () => {},
   }
   function actionOf({ stages }: DcosPlan) {
     const parts = stages.flatMap(stage => stage.parts)
@@ -164,16 +164,16 @@ describe('agent forget', () => {
   test('marks the old id gone once its host has another one', async () => {
     await upgradedBefore()
     const fake = wiped()
-    const plan = await planForget(fake.world, oldId, {})
+    const plan = await planForgetAgent(fake.ctx, oldId, {})
     expect(plan.notes[0]).toBe(`${explained}.`)
 
     const action = actionOf(plan)
-    expect(await markAgentGone.look(action, fake.world, context)).toBe('absent')
-    expect(await markAgentGone.perform(action, fake.world, context)).toBe(`${oldId} is marked gone`)
+    expect(await markAgentGoneHandler.probe(action, fake.ctx, stepContext)).toBe('absent')
+    expect(await markAgentGoneHandler.perform(action, fake.ctx, stepContext)).toBe(`${oldId} is marked gone`)
 
-    expect(await markAgentGone.look(action, fake.world, context)).toBe('in-place')
+    expect(await markAgentGoneHandler.probe(action, fake.ctx, stepContext)).toBe('in-place')
     expect(fake.gone).toEqual([oldId])
-    await expect(planForget(fake.world, oldId, {})).rejects.toThrow('is already marked gone')
+    await expect(planForgetAgent(fake.ctx, oldId, {})).rejects.toThrow('is already marked gone')
   })
 
   test('is refused where Mesos can not do it yet, before anything is accepted', async () => {
@@ -181,7 +181,7 @@ describe('agent forget', () => {
     const fake = wiped()
     for (const master of fake.masters) fake.node(master).mesosVersion = '1.4.4'
 
-    await expect(planForget(fake.world, oldId, {})).rejects.toThrow('runs Mesos 1.4.4, and that needs 1.5 or newer')
+    await expect(planForgetAgent(fake.ctx, oldId, {})).rejects.toThrow('runs Mesos 1.4.4, and that needs 1.5 or newer')
   })
 
   test('an agent that is registered, but not active, and whose host is silent, needs the risk accepted', async () => {
@@ -189,24 +189,24 @@ describe('agent forget', () => {
     fake.agent('a3').active = false
     fake.node('a3').reachable = false
 
-    await expect(planForget(fake.world, '68f22737-S2', {})).rejects.toThrow(
+    await expect(planForgetAgent(fake.ctx, '68f22737-S2', {})).rejects.toThrow(
       'a3 (68f22737-S2) has lost its connection to Mesos. It may still run tasks',
     )
-    expect((await planForget(fake.world, '68f22737-S2', accepted)).accepted).toHaveLength(1)
+    expect((await planForgetAgent(fake.ctx, '68f22737-S2', accepted)).accepted).toHaveLength(1)
   })
 
   test('an agent that a new leader still waits for is not marked gone before that wait is over', async () => {
     const fake = wiped()
     Object.assign(fake.agent('a3'), { awaited: true })
     fake.node('a3').reachable = false
-    const [wait, mark] = (await planForget(fake.world, '68f22737-S2', accepted)).stages
+    const [wait, mark] = (await planForgetAgent(fake.ctx, '68f22737-S2', accepted)).stages
       .flatMap(({ parts }) => parts)
       .slice(-2)
     if (wait?.kind !== 'gate' || mark?.kind !== 'step' || mark.action.do !== 'mark-agent-gone')
       throw new Error('another plan')
 
     expect(await verdictOf(fake, wait.check)).toMatchObject({ well: false, saw: 'the new leader still waits for it' })
-    await expect(markAgentGone.perform(mark.action, fake.world, contextOf())).rejects.toThrow(
+    await expect(markAgentGoneHandler.perform(mark.action, fake.ctx, contextOf())).rejects.toThrow(
       'nobody would replace its tasks',
     )
     expect(fake.gone).toEqual([])
@@ -219,7 +219,7 @@ describe('agent forget', () => {
     const fake = wiped()
     fake.agent('a3').active = how === 'registered'
 
-    await expect(planForget(fake.world, '68f22737-S2', accepted)).rejects.toMatchObject({
+    await expect(planForgetAgent(fake.ctx, '68f22737-S2', accepted)).rejects.toMatchObject({
       code: 'REFUSED',
       message: expect.stringContaining(`${reason}. Mesos would kill its tasks`),
     })
@@ -229,12 +229,12 @@ describe('agent forget', () => {
     const key = await generateIdentity()
     const identity = join(scratch(), 'key.txt')
     writeFileSync(identity, key)
-    const fake = wiped({ store: await storeWith(ownKey, ageFor([await identityToRecipient(key)])) })
+    const fake = wiped({ store: await storeWith(ownKey, createAgeEncrypter([await identityToRecipient(key)])) })
 
-    await expect(planForget(fake.world, oldId, {})).rejects.toMatchObject({
+    await expect(planForgetAgent(fake.ctx, oldId, {})).rejects.toMatchObject({
       next: expect.arrayContaining([expect.stringContaining('--identity FILE')]),
     })
-    const { notes } = await planForget(fake.world, oldId, { identity })
+    const { notes } = await planForgetAgent(fake.ctx, oldId, { identity })
     expect(notes[0]).toBe(`${explained}.`)
   })
 
@@ -244,7 +244,7 @@ describe('agent forget', () => {
     fake.agents.splice(1, 1)
     fake.node('a2').idOnDisk = oldId
 
-    await expect(planForget(fake.world, oldId, accepted)).rejects.toThrow('a2 still has this id on its disk')
+    await expect(planForgetAgent(fake.ctx, oldId, accepted)).rejects.toThrow('a2 still has this id on its disk')
   })
 
   test('finds the id on an agent that is down, though nobody remembers which host had it', async () => {
@@ -252,20 +252,20 @@ describe('agent forget', () => {
     fake.agents.splice(1, 1)
     fake.node('a2').idOnDisk = oldId
 
-    await expect(planForget(fake.world, oldId, accepted)).rejects.toThrow('a2 still has this id on its disk')
+    await expect(planForgetAgent(fake.ctx, oldId, accepted)).rejects.toThrow('a2 still has this id on its disk')
   })
 
   test('lets you decide where nobody knows the host, and says since when it is away', async () => {
     const fake = wiped()
 
-    await expect(planForget(fake.world, oldId, {})).rejects.toMatchObject({
+    await expect(planForgetAgent(fake.ctx, oldId, {})).rejects.toMatchObject({
       code: 'REFUSED',
       message: expect.stringMatching(/unknown host is unreachable since 2026-11-20T02:11Z.*Mesos kills them/),
       next: expect.arrayContaining([expect.stringContaining("--accept agent-may-return --reason '…'")]),
     })
-    const plan = await planForget(fake.world, oldId, accepted)
+    const plan = await planForgetAgent(fake.ctx, oldId, accepted)
     expect(plan.accepted).toMatchObject([{ what: 'agent-may-return', reason: 'scrapped in October' }])
-    await markAgentGone.perform(actionOf(plan), fake.world, context)
+    await markAgentGoneHandler.perform(actionOf(plan), fake.ctx, stepContext)
     expect(fake.gone).toEqual([oldId])
   })
 
@@ -274,33 +274,33 @@ describe('agent forget', () => {
     const fake = wiped()
     fake.node('a2').idOnDisk = ''
 
-    await expect(planForget(fake.world, oldId, {})).rejects.toThrow('may not be mounted')
+    await expect(planForgetAgent(fake.ctx, oldId, {})).rejects.toThrow('may not be mounted')
   })
 
   test('does nothing if the agent has come back since the plan was made', async () => {
     await upgradedBefore()
     const fake = wiped()
-    const action = actionOf(await planForget(fake.world, oldId, {}))
+    const action = actionOf(await planForgetAgent(fake.ctx, oldId, {}))
     fake.agent('a2').id = oldId
     fake.lost.length = 0
     fake.gone.push('another')
 
-    await expect(markAgentGone.perform(action, fake.world, context)).rejects.toThrow('it is registered')
+    await expect(markAgentGoneHandler.perform(action, fake.ctx, stepContext)).rejects.toThrow('it is registered')
     expect(fake.gone).toEqual(['another'])
   })
 
   test('has nothing to do if Mesos has forgotten the id by itself', async () => {
     await upgradedBefore()
     const fake = wiped()
-    const action = actionOf(await planForget(fake.world, oldId, {}))
+    const action = actionOf(await planForgetAgent(fake.ctx, oldId, {}))
     fake.lost.length = 0
 
-    expect(await markAgentGone.perform(action, fake.world, context)).toBe(`Mesos no longer knows ${oldId}`)
+    expect(await markAgentGoneHandler.perform(action, fake.ctx, stepContext)).toBe(`Mesos no longer knows ${oldId}`)
     expect(fake.gone).toEqual([])
   })
 
   test('names the unreachable agents if the id is none of them', async () => {
-    await expect(planForget(wiped().world, 'S99', {})).rejects.toMatchObject({
+    await expect(planForgetAgent(wiped().ctx, 'S99', {})).rejects.toMatchObject({
       message: 'Mesos has no unreachable agent with the id S99.',
       next: [expect.stringContaining(oldId)],
     })

@@ -1,9 +1,13 @@
 // @module-tag slow
 // Journals of several nodes become one, by time, without losing or repeating an entry while they are followed.
 import { expect, test } from 'vitest'
-import { Unreachable } from '../../../../src/clients/ssh/errors.ts'
-import { entryLines, mergedJournals, type NodeEntry } from '../../../../src/operations/nodes/journals.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import { NodeUnreachableError } from '../../../../src/clients/ssh/errors.ts'
+import {
+  createMergedJournalReader,
+  formatJournalEntry,
+  type NodeJournalEntry,
+} from '../../../../src/operations/nodes/journals.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 
 /** A fake journal: what the node's `journalctl` would print from a cursor on. */
 class FakeJournal {
@@ -22,10 +26,10 @@ class FakeJournal {
 }
 
 async function journalsOf(all: Readonly<Record<string, FakeJournal>>) {
-  const model = await fakeWorld().world.hosts.host('m1')
+  const model = await fakeContext().ctx.hosts.host('m1')
   const host = async (node: string) => {
     const journal = all[node]
-    if (!journal || journal.isDown) throw new Unreachable(node, { what: `${node} can't be reached` })
+    if (!journal || journal.isDown) throw new NodeUnreachableError(node, { what: `${node} can't be reached` })
     const run = async (_: string, { args = [] }: { readonly args?: readonly string[] }) => ({
       exit: 0,
       stdout: journal.print(args[1] ?? ''),
@@ -36,11 +40,16 @@ async function journalsOf(all: Readonly<Record<string, FakeJournal>>) {
   const seen: string[] = []
   const notes: string[] = []
   const listener = {
-    entries: (found: readonly NodeEntry[]) => void seen.push(...found.map(({ node, text }) => `${node} ${text}`)),
+    entries: (found: readonly NodeJournalEntry[]) =>
+      void seen.push(...found.map(({ node, text }) => `${node} ${text}`)),
     note: (text: string) => void notes.push(text),
   }
   const order = { nodes: Object.keys(all), unit: 'mesos-master', since: 600 }
-  return { journals: mergedJournals({ hosts: { host, close: async () => {} } }, order, listener), seen, notes }
+  return {
+    journals: createMergedJournalReader({ hosts: { host, close: async () => {} } }, order, listener),
+    seen,
+    notes,
+  }
 }
 
 test('entries are merged by time', async () => {
@@ -64,7 +73,7 @@ test('a node can’t fill the memory with line ends', async () => {
   await journals.read(false)
 
   expect(seen).toHaveLength(1)
-  expect(entryLines({ node: 'm2', time: 1, text: seen[0] ?? '' }).length).toBeLessThan(100_000)
+  expect(formatJournalEntry({ node: 'm2', time: 1, text: seen[0] ?? '' }).length).toBeLessThan(100_000)
 })
 
 test('a followed entry waits until the slower node has told what came before it', async () => {
@@ -132,7 +141,7 @@ test('a node that can not be read is named once, and goes on where it was when i
 
 test('each line says when and where', () => {
   const time = Date.parse('2026-11-20T02:00:00.123Z') * 1000
-  expect(entryLines({ node: 'm1', time, text: 'a\nb' })).toBe(
+  expect(formatJournalEntry({ node: 'm1', time, text: 'a\nb' })).toBe(
     '2026-11-20T02:00:00.123Z m1 a\n2026-11-20T02:00:00.123Z m1 b\n',
   )
 })

@@ -2,20 +2,20 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { listAgents } from '../../../../src/operations/nodes/list-agents.ts'
 import { listMasters } from '../../../../src/operations/nodes/list-masters.ts'
-import { nodeTables } from '../../../../src/operations/nodes/node-tables.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import { formatNodeTables } from '../../../../src/operations/nodes/node-tables.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
 beforeEach(() => void vi.stubEnv('XDG_STATE_HOME', scratch()))
 afterEach(() => void vi.unstubAllEnvs())
 
 test('masters say what they lead, and why one is not active', async () => {
-  const fake = fakeWorld()
+  const fake = fakeContext()
   fake.leaders({ zookeeper: 'm2', mesos: 'm1', marathon: 'm1' })
   fake.node('m2').faults.mesos = 'closed'
   fake.node('m3').reachable = false
 
-  const masters = await listMasters(fake.world)
+  const masters = await listMasters(fake.ctx)
 
   expect(masters).toMatchObject([
     { name: 'm1', version: '2.1.1', state: 'active', leads: ['marathon', 'mesos'] },
@@ -27,7 +27,7 @@ test('masters say what they lead, and why one is not active', async () => {
 })
 
 test('agents are listed by how they stand, also those that Mesos does not list', async () => {
-  const fake = fakeWorld({ agents: 7 })
+  const fake = fakeContext({ agents: 7 })
   fake.agent('a2').drain = 'DRAINING'
   fake.agent('a3').drain = 'DRAINED'
   fake.agent('a4').active = false
@@ -35,7 +35,7 @@ test('agents are listed by how they stand, also those that Mesos does not list',
   fake.agents.splice(4, 2) // a5 is down for maintenance, a6 never came
   fake.lost.push({ id: '68f22737-S9', since: '2026-11-20T02:11:00.000Z' })
 
-  const agents = await listAgents(fake.world)
+  const agents = await listAgents(fake.ctx)
 
   expect(agents.map(({ name, state, version }) => [name, state, version])).toEqual([
     ['68f22737-S9', 'unreachable', null],
@@ -50,10 +50,10 @@ test('agents are listed by how they stand, also those that Mesos does not list',
 })
 
 test('the tables fit 80 columns, with one line for each node', async () => {
-  const fake = fakeWorld()
-  const nodes = [...(await listMasters(fake.world)), ...(await listAgents(fake.world))]
+  const fake = fakeContext()
+  const nodes = [...(await listMasters(fake.ctx)), ...(await listAgents(fake.ctx))]
 
-  const lines = nodeTables(nodes, false).split('\n')
+  const lines = formatNodeTables(nodes, false).split('\n')
 
   expect(lines).toEqual([
     'master      address         DC/OS    state        leads',

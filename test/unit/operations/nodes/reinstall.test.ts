@@ -1,21 +1,21 @@
 // Reinstalling a node: what the plan says, what is refused, what the step finds, and what its gates see.
 import { pack } from 'tar-stream'
 import { describe, expect, test } from 'vitest'
-import { lookAtScript } from '../../../../src/cluster/context/node-script.ts'
-import { tlsFolder } from '../../../../src/cluster/dcos/exhibitor.ts'
-import { forgetSharedAnswers } from '../../../../src/cluster/discovery/shared-answer.ts'
+import { probeNodeScript } from '../../../../src/cluster/context/node-script.ts'
+import { exhibitorTlsFolder } from '../../../../src/cluster/dcos/exhibitor.ts'
+import { invalidateRequestCache } from '../../../../src/cluster/discovery/shared-answer.ts'
 import type { RunEvent } from '../../../../src/engine/events.ts'
-import { fold } from '../../../../src/engine/state.ts'
-import { tlsFilesIn } from '../../../../src/operations/nodes/reinstall/exhibitor-tls.ts'
-import { installNode } from '../../../../src/operations/nodes/reinstall/install-node.ts'
-import { planReinstall, type ReinstallFlags } from '../../../../src/operations/nodes/reinstall/plan.ts'
+import { replayRunEvents } from '../../../../src/engine/state.ts'
+import { extractTlsFiles } from '../../../../src/operations/nodes/reinstall/exhibitor-tls.ts'
+import { installNodeHandler } from '../../../../src/operations/nodes/reinstall/install-node.ts'
+import { planNodeReinstall, type ReinstallFlags } from '../../../../src/operations/nodes/reinstall/plan.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
-import { planText } from '../../../../src/plan/text.ts'
-import { reportRun } from '../../../../src/runs/report.ts'
-import { sha256 } from '../../../../src/store/bytes.ts'
-import { directoryStore } from '../../../../src/store/directory.ts'
+import { formatPlan } from '../../../../src/plan/text.ts'
+import { buildRunReport } from '../../../../src/runs/report.ts'
+import { sha256Hex } from '../../../../src/store/bytes.ts'
+import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import type { FakeNode } from '../../../utils/fake-node.ts'
-import { type FakeWorld, fakeWorld, type Size } from '../../../utils/fake-world.ts'
+import { type FakeContext, fakeContext, type Size } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { verdictOf } from '../../cluster/gates/verdict.ts'
 
@@ -23,7 +23,7 @@ const [ours, theirs] = ['ours', 'theirs'].map(id => [`dcos-config--setup_${id}`,
 const listUrl = (id: string) => `http://bootstrap/package_lists/${id}.package_list.json`
 const served = { [listUrl('ours')]: JSON.stringify(ours.toReversed()), [listUrl('theirs')]: JSON.stringify(theirs) }
 /** As `sha256sum` prints it on a node. */
-const running = (ids: readonly string[]) => ({ packages: sha256(`${ids.join('\n')}\n`) })
+const running = (ids: readonly string[]) => ({ packages: sha256Hex(`${ids.join('\n')}\n`) })
 
 function installer(
   commit: string,
@@ -41,8 +41,8 @@ const accepted = { accept: ['empty-machine'], reason: 'new disk' }
 
 type Changes = Readonly<Record<string, Partial<FakeNode>>>
 
-function cluster(changes: Changes = {}, size: Size = {}): FakeWorld {
-  const fake = fakeWorld(size)
+function cluster(changes: Changes = {}, size: Size = {}): FakeContext {
+  const fake = fakeContext(size)
   for (const name of fake.masters)
     Object.assign(fake.node(name), { inventory: ofMaster, script: installer('c0ffee'), served, ...running(ours) })
   fake.node('a1').inventory = ['programs=bin', `agent=${fake.agent('a1').id}`]
@@ -50,8 +50,8 @@ function cluster(changes: Changes = {}, size: Size = {}): FakeWorld {
   return fake
 }
 
-const planOf = async ({ world }: FakeWorld, node: string, flags: ReinstallFlags = {}) =>
-  parsePlan(await planReinstall(world, node, flags, 'operator'))
+const planOf = async ({ ctx }: FakeContext, node: string, flags: ReinstallFlags = {}) =>
+  parsePlan(await planNodeReinstall(ctx, node, flags, 'operator'))
 const partsOf = ({ stages }: DcosPlan) => stages.flatMap(({ parts }) => parts)
 const stepsOf = (plan: DcosPlan) => partsOf(plan).flatMap(part => (part.kind === 'step' ? [part.action.do] : []))
 
@@ -60,7 +60,7 @@ describe('the plan', () => {
     const inventory = [...ofMaster, 'own=/var/lib/dcos/marathon/environment']
     const plan = await planOf(cluster({ m1: { inventory }, m2: { ...wiped, zookeeper: 'closed' } }), 'm2', accepted)
 
-    await expect(planText(plan)).toMatchFileSnapshot('../../../fixtures/golden/reinstall, a wiped master.txt')
+    await expect(formatPlan(plan)).toMatchFileSnapshot('../../../fixtures/golden/reinstall, a wiped master.txt')
     expect(partsOf(plan).slice(0, 2)).toMatchObject(Array(2).fill({ noOverride: expect.stringContaining('last copy') }))
   })
 
@@ -73,7 +73,7 @@ describe('the plan', () => {
 
     const plan = await planOf(fake, 'a1', { ...accepted, agent: 'public' })
 
-    await expect(planText(plan)).toMatchFileSnapshot('../../../fixtures/golden/reinstall, a wiped agent.txt')
+    await expect(formatPlan(plan)).toMatchFileSnapshot('../../../fixtures/golden/reinstall, a wiped agent.txt')
   })
 
   const drain = ['drain-agent', 'deactivate-agent', 'install-node']
@@ -147,7 +147,7 @@ describe('it is refused', () => {
   })
 
   test('for a master whose TLS files are in no backup', async () => {
-    const fake = cluster({ m1: { inventory: [...ofMaster, 'tls=yes'] } }, { store: directoryStore(scratch()) })
+    const fake = cluster({ m1: { inventory: [...ofMaster, 'tls=yes'] } }, { store: createDirectoryStore(scratch()) })
 
     await expect(planOf(fake, 'm2')).rejects.toThrow('no recent signed backup has them')
   })
@@ -162,7 +162,7 @@ describe('the step', () => {
   const script = {
     version: '2.1.1',
     url: 'http://bootstrap/dcos_install.sh',
-    sha256: sha256(installer('c0ffee')),
+    sha256: sha256Hex(installer('c0ffee')),
     resolvers: [],
   }
   const action = { do: 'install-node', node: 'm2', address: '127.0.0.12', role: 'master', ...script } as const
@@ -172,15 +172,15 @@ describe('the step', () => {
     attempt: 1,
     token: 7,
     signal: new AbortController().signal,
-    say() {},
+    log() {},
   }
 
   test('is done only after its own script, whatever version the node had', async () => {
-    const { world } = cluster()
+    const { ctx } = cluster()
 
-    expect(await installNode.look(action, world, context)).toBe('absent')
-    await installNode.perform(action, world, context)
-    expect(await installNode.look(action, world, context)).toBe('in-place')
+    expect(await installNodeHandler.probe(action, ctx, context)).toBe('absent')
+    await installNodeHandler.perform(action, ctx, context)
+    expect(await installNodeHandler.probe(action, ctx, context)).toBe('in-place')
   })
 
   test.each<[string, Changes]>([
@@ -192,24 +192,24 @@ describe('the step', () => {
   ])('compares again, and starts nothing after a change since the plan: %s', async (message, changes) => {
     const fake = cluster(changes)
 
-    await expect(installNode.perform(action, fake.world, context)).rejects.toThrow(message)
+    await expect(installNodeHandler.perform(action, fake.ctx, context)).rejects.toThrow(message)
 
-    expect(await lookAtScript(fake.world, 'm2', context)).toEqual({ state: 'absent' })
+    expect(await probeNodeScript(fake.ctx, 'm2', context)).toEqual({ state: 'absent' })
   })
 
   test('finds its script again, whatever is served by then', async () => {
     const fake = cluster()
-    await installNode.perform(action, fake.world, context)
+    await installNodeHandler.perform(action, fake.ctx, context)
     fake.node('m1').script = undefined
 
-    expect(await installNode.perform(action, fake.world, context)).toBe('m2 runs 2.1.1')
+    expect(await installNodeHandler.perform(action, fake.ctx, context)).toBe('m2 runs 2.1.1')
   })
 
   test('does not believe exit 0', async () => {
-    const { world } = cluster({ m2: wiped })
+    const { ctx } = cluster({ m2: wiped })
 
-    await expect(installNode.perform(action, world, context)).rejects.toThrow('does not have all of DC/OS 2.1.1')
-    expect(await installNode.look(action, world, context)).toBe('absent')
+    await expect(installNodeHandler.perform(action, ctx, context)).rejects.toThrow('does not have all of DC/OS 2.1.1')
+    expect(await installNodeHandler.probe(action, ctx, context)).toBe('absent')
   })
 })
 
@@ -217,9 +217,9 @@ describe('abandoned', () => {
   function textAfter(plan: DcosPlan, ...begun: string[]): string {
     const by = { user: 'ops', host: 'desk', pid: 7, token: 1 }
     const events = begun.map((part): RunEvent => ({ event: 'step-started', part }))
-    const state = fold([{ event: 'run-started', run: 'r', plan, by }, ...events])
+    const state = replayRunEvents([{ event: 'run-started', run: 'r', plan, by }, ...events])
     if (!state) throw new Error('a run that was started has a state')
-    return reportRun({ run: 'r', outcome: { run: 'abandoned' }, state }).text.replaceAll(/\s+/g, ' ')
+    return buildRunReport({ run: 'r', outcome: { run: 'abandoned' }, state }).text.replaceAll(/\s+/g, ' ')
   }
 
   test('it says what is down or drained by then, where the old programs are, and what to type', async () => {
@@ -242,12 +242,12 @@ describe('abandoned', () => {
 test("of a master's archive, only Exhibitor's own files are put back", async () => {
   const tar = pack()
   for (const name of ['truststore.jks', '../clientstore.jks', 'other'])
-    tar.entry({ name: `.${tlsFolder}/${name}` }, name)
-  tar.entry({ name: `${tlsFolder.slice(1)}/root-cert.pem` }, 'read as another user')
-  tar.entry({ name: `.${tlsFolder}/serverstore.jks`, type: 'symlink', linkname: 'other' })
+    tar.entry({ name: `.${exhibitorTlsFolder}/${name}` }, name)
+  tar.entry({ name: `${exhibitorTlsFolder.slice(1)}/root-cert.pem` }, 'read as another user')
+  tar.entry({ name: `.${exhibitorTlsFolder}/serverstore.jks`, type: 'symlink', linkname: 'other' })
   tar.finalize()
 
-  expect([...(await tlsFilesIn(tar)).keys()]).toEqual(['truststore.jks', 'root-cert.pem'])
+  expect([...(await extractTlsFiles(tar)).keys()]).toEqual(['truststore.jks', 'root-cert.pem'])
 })
 
 describe('afterwards', () => {
@@ -273,7 +273,7 @@ describe('afterwards', () => {
   test('an agent is back when Mesos lists its new id, and no longer its old one', async () => {
     const fake = cluster({ a1: { idOnDisk: 'new' } })
     const ask = () => {
-      forgetSharedAnswers(fake.world)
+      invalidateRequestCache(fake.ctx)
       return verdictOf(fake, { ask: 'agent-joined', node: 'a1' })
     }
 

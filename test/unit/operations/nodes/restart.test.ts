@@ -1,21 +1,21 @@
 // Restarting nodes: what is planned, what is refused, and what the step does with a restart that was cut off.
 import { describe, expect, test } from 'vitest'
-import { serviceAnswers } from '../../../../src/cluster/gates/service-answers.ts'
+import { serviceAnswersCheck } from '../../../../src/cluster/gates/service-answers.ts'
 import type { StepContext } from '../../../../src/engine/ports.ts'
-import { planRestart } from '../../../../src/operations/nodes/plan-restart.ts'
-import { restartNode } from '../../../../src/operations/nodes/restart-node.ts'
+import { planNodeRestart } from '../../../../src/operations/nodes/plan-restart.ts'
+import { restartNodeHandler } from '../../../../src/operations/nodes/restart-node.ts'
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 
 const reason = 'new certificates'
-const plan = (fake = fakeWorld(), ...names: readonly string[]) => planRestart(fake.world, { names, reason }, 'ann')
+const plan = (fake = fakeContext(), ...names: readonly string[]) => planNodeRestart(fake.ctx, { names, reason }, 'ann')
 
 const rollings = ({ stages }: DcosPlan) =>
   stages.flatMap(({ parts }) => parts).flatMap(part => (part.kind === 'rolling' ? [part] : []))
 
 describe('the plan', () => {
   test('masters go one at a time and leaders last, then agents as many at once as the cluster file allows', async () => {
-    const fake = fakeWorld({ agents: 4, file: { upgrade: { agents: { atMost: 2 } } } })
+    const fake = fakeContext({ agents: 4, file: { upgrade: { agents: { atMost: 2 } } } })
     fake.leaders({ zookeeper: 'm2', mesos: 'm1', marathon: 'm1' })
 
     const [masters, agents] = rollings(await plan(fake, 'a3', 'm1', 'a1', 'm3', 'm2'))
@@ -27,7 +27,7 @@ describe('the plan', () => {
   })
 
   test('a master waits for all others, also for those that are not restarted', async () => {
-    const [masters] = rollings(await plan(fakeWorld(), 'm2'))
+    const [masters] = rollings(await plan(fakeContext(), 'm2'))
     const [first, second] = masters?.lanes[0]?.parts ?? []
 
     expect(first).toMatchObject({ check: { ask: 'others-are-well', others: ['m1', 'm3'] } })
@@ -35,7 +35,7 @@ describe('the plan', () => {
   })
 
   test('agents have to find a new leader when masters restart, so all of them are asked for between masters and at the end', async () => {
-    const made = await plan(fakeWorld({ agents: 3 }), 'm1', 'm2')
+    const made = await plan(fakeContext({ agents: 3 }), 'm1', 'm2')
 
     const [masters] = rollings(made)
     for (const lane of masters?.lanes ?? [])
@@ -44,15 +44,15 @@ describe('the plan', () => {
       of.stages.at(-1)?.parts.flatMap(part => (part.kind === 'gate' && 'baseline' in part.check ? [part.check] : []))
     const named = (...nodes: readonly string[]) => [{ baseline: { agents: nodes.map(node => ({ node })) } }]
     expect(compared(made)).toMatchObject(named('a1', 'a2', 'a3'))
-    expect(compared(await plan(fakeWorld({ agents: 3 }), 'a2'))).toMatchObject(named('a2'))
+    expect(compared(await plan(fakeContext({ agents: 3 }), 'a2'))).toMatchObject(named('a2'))
   })
 
   test('the reason stands in it', async () => {
-    expect((await plan(fakeWorld(), 'a1')).notes).toContain('Reason: new certificates')
+    expect((await plan(fakeContext(), 'a1')).notes).toContain('Reason: new certificates')
   })
 
   test('an agent that is not active can be restarted; all others have to be active', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.agent('a2').active = false
 
     const gates = (await plan(fake, 'a2')).stages[0]?.parts.flatMap(part => (part.kind === 'gate' ? [part.check] : []))
@@ -63,24 +63,24 @@ describe('the plan', () => {
 
 describe('is refused', () => {
   test('the only master, unless the outage is accepted', async () => {
-    const fake = fakeWorld({ masters: 1 })
+    const fake = fakeContext({ masters: 1 })
     await expect(plan(fake, 'm1')).rejects.toMatchObject({ code: 'REFUSED' })
 
     const accept = ['single-master-outage']
-    const accepted = await planRestart(fake.world, { names: ['m1'], reason, accept }, 'ann')
+    const accepted = await planNodeRestart(fake.ctx, { names: ['m1'], reason, accept }, 'ann')
 
     expect(accepted.accepted).toEqual([{ what: 'single-master-outage', by: 'ann', reason }])
   })
 
   test('an agent that Mesos does not list', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.agents.splice(1, 1)
 
     await expect(plan(fake, 'a2')).rejects.toThrow('a2 is not registered with Mesos')
   })
 
   test('a node on which a package installation was interrupted', async () => {
-    const fake = fakeWorld()
+    const fake = fakeContext()
     fake.node('m2').swap = 'install_progress'
 
     await expect(plan(fake, 'm2')).rejects.toThrow('A package installation was interrupted on m2')
@@ -89,28 +89,28 @@ describe('is refused', () => {
 
 describe('the step', () => {
   const action = { do: 'restart-node', node: 'm1', role: 'master' } as const
-  const context = (more: Partial<StepContext> = {}): StepContext => ({
+  const stepContext = (more: Partial<StepContext> = {}): StepContext => ({
     run: 'r1',
     part: 'masters/m1/restart',
     attempt: 1,
     token: 7,
     signal: new AbortController().signal,
-    say: () => {},
+    log: () => {},
     ...more,
   })
 
   test('restarts the node once, and a resume sees that', async () => {
-    const { world, node } = fakeWorld()
-    expect(await restartNode.look(action, world, context())).toBe('absent')
+    const { ctx, node } = fakeContext()
+    expect(await restartNodeHandler.probe(action, ctx, stepContext())).toBe('absent')
 
-    expect(await restartNode.perform(action, world, context())).toBe('the DC/OS services of m1 were restarted')
+    expect(await restartNodeHandler.perform(action, ctx, stepContext())).toBe('the DC/OS services of m1 were restarted')
 
     expect(node('m1').steps.script).toContain('systemctl restart')
-    expect(await restartNode.look(action, world, context())).toBe('in-place')
+    expect(await restartNodeHandler.probe(action, ctx, stepContext())).toBe('in-place')
   })
 
   test('is found at work by a resume, and not begun beside another one', async () => {
-    const { world, node } = fakeWorld()
+    const { ctx, node } = fakeContext()
     node('m1').steps.begun.set('/var/lib/dcosctl/r1/masters_2fm1_2frestart', {
       script: '',
       state: 'running',
@@ -118,20 +118,22 @@ describe('the step', () => {
       output: '',
     })
 
-    expect(await restartNode.look(action, world, context({ run: 'r2' }))).toMatchObject({
+    expect(await restartNodeHandler.probe(action, ctx, stepContext({ run: 'r2' }))).toMatchObject({
       unclear: expect.stringContaining('No second script was started'),
     })
   })
 
   test('that was cut off fails, and its next try starts the services again first', async () => {
-    const { world, node } = fakeWorld()
+    const { ctx, node } = fakeContext()
     node('m1').steps.becomes = { exit: 1, output: 'Job for dcos-exhibitor.service failed\n' }
-    await expect(restartNode.perform(action, world, context())).rejects.toThrow('Job for dcos-exhibitor.service failed')
+    await expect(restartNodeHandler.perform(action, ctx, stepContext())).rejects.toThrow(
+      'Job for dcos-exhibitor.service failed',
+    )
 
     node('m1').steps.becomes = { exit: 0, output: '' }
-    const again = context({ attempt: 2 })
-    expect(await restartNode.look(action, world, again)).toBe('absent')
-    await restartNode.perform(action, world, again)
+    const again = stepContext({ attempt: 2 })
+    expect(await restartNodeHandler.probe(action, ctx, again)).toBe('absent')
+    await restartNodeHandler.perform(action, ctx, again)
 
     expect(node('m1').steps.begun.size).toBe(2)
   })
@@ -142,12 +144,12 @@ test.each([
   ['follower', false],
   ['not-serving', false],
 ] as const)('a ZooKeeper that is %s may be restarted alone: %s', async (zookeeper, well) => {
-  const fake = fakeWorld({ file: { zookeeper: { sessionTimeout: '0.2s' } } })
+  const fake = fakeContext({ file: { zookeeper: { sessionTimeout: '0.2s' } } })
   fake.node('m2').zookeeper = zookeeper
 
-  const { stages } = await planRestart(fake.world, { names: ['m2'], service: 'zookeeper', reason }, 'ann')
+  const { stages } = await planNodeRestart(fake.ctx, { names: ['m2'], service: 'zookeeper', reason }, 'ann')
 
   const first = stages[0]?.parts[0]
   if (first?.kind !== 'gate' || first.check.ask !== 'service-answers') throw new Error('it must look first')
-  expect(await serviceAnswers(first.check, fake.world, new AbortController().signal)).toMatchObject({ well })
+  expect(await serviceAnswersCheck(first.check, fake.ctx, new AbortController().signal)).toMatchObject({ well })
 })

@@ -3,11 +3,11 @@ import { createHmac } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { HostKeyChanged } from '../../../../src/clients/ssh/errors.ts'
-import { keysFor, parseKnownHosts, verifyKey } from '../../../../src/clients/ssh/known-hosts.ts'
-import { fingerprint, publicKeyText } from '../../../../src/formats/ssh-key.ts'
-import { trustNode } from '../../../../src/operations/nodes/trust-node.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import { HostKeyChangedError } from '../../../../src/clients/ssh/errors.ts'
+import { findKnownHostKeys, parseKnownHosts, verifyHostKey } from '../../../../src/clients/ssh/known-hosts.ts'
+import { formatSshPublicKey, sshKeyFingerprint } from '../../../../src/formats/ssh-key.ts'
+import { trustNodeHostKey } from '../../../../src/operations/nodes/trust-node.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { ownKey, strangersKey } from '../../../utils/signing.ts'
 
@@ -16,14 +16,18 @@ const hashed = `|1|${btoa('salt')}|${createHmac('sha1', 'salt').update(host).dig
 
 function reinstalled(...names: readonly string[]) {
   const file = join(scratch(), 'known_hosts')
-  writeFileSync(file, names.map(name => `${name} ${publicKeyText(old)}`).join('\n'))
-  const { world } = fakeWorld()
-  const changed = new HostKeyChanged('m1', { what: 'changed' }, { host, port: 22, key: fresh, file, oldIn: [file] })
+  writeFileSync(file, names.map(name => `${name} ${formatSshPublicKey(old)}`).join('\n'))
+  const { ctx } = fakeContext()
+  const changed = new HostKeyChangedError(
+    'm1',
+    { what: 'changed' },
+    { host, port: 22, key: fresh, file, oldIn: [file] },
+  )
   return {
     trust: (given: string) =>
-      trustNode({ ...world, hosts: { ...world.hosts, host: () => Promise.reject(changed) } }, 'm1', given),
+      trustNodeHostKey({ ...ctx, hosts: { ...ctx.hosts, host: () => Promise.reject(changed) } }, 'm1', given),
     verdict: (name: string, key: Buffer) =>
-      verifyKey(keysFor(parseKnownHosts(readFileSync(file, 'utf8'), file), name, 22), key).is,
+      verifyHostKey(findKnownHostKeys(parseKnownHosts(readFileSync(file, 'utf8'), file), name, 22), key).is,
   }
 }
 
@@ -32,7 +36,7 @@ test.each([[host, '127.0.0.12'], [hashed, '127.0.0.12'], [`${host},127.0.0.12`],
   async (...names) => {
     const { trust, verdict } = reinstalled(...names)
 
-    await trust(`256 ${fingerprint(fresh)} root@m1 (ED25519)`)
+    await trust(`256 ${sshKeyFingerprint(fresh)} root@m1 (ED25519)`)
 
     expect([verdict(host, fresh), verdict(host, old), verdict('127.0.0.12', old)]).toEqual([
       'known',
@@ -42,7 +46,7 @@ test.each([[host, '127.0.0.12'], [hashed, '127.0.0.12'], [`${host},127.0.0.12`],
   },
 )
 
-test.each(['yes', '', fingerprint(old)])('the answer "%s" changes nothing', async given => {
+test.each(['yes', '', sshKeyFingerprint(old)])('the answer "%s" changes nothing', async given => {
   const { trust, verdict } = reinstalled(host)
 
   await expect(trust(given)).rejects.toMatchObject({ code: 'REFUSED' })

@@ -1,10 +1,10 @@
 // What a restore of Marathon or Metronome plans: a backup compared with fakes of them; and what it refuses.
 import { describe, expect, test } from 'vitest'
 import type { RestoreOptions } from '../../../../src/operations/restore/options.ts'
-import { planners } from '../../../../src/operations/restore/plan-restore.ts'
+import { restorePlanners } from '../../../../src/operations/restore/plan-restore.ts'
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
 import { fakeMarathon, fakeMetronome, withServices } from '../../../utils/fake-apps.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 import { backupWith } from './restore-backup.ts'
 
 const options = (more: Partial<RestoreOptions> = {}): RestoreOptions => ({
@@ -41,10 +41,10 @@ const actionsOf = ({ stages }: DcosPlan) =>
 async function setUp(objects: Readonly<Record<string, unknown>>, apps: Parameters<typeof fakeMarathon>[0] = []) {
   const { store, manifest } = await backupWith(objects)
   const metronome = fakeMetronome()
-  const world = withServices(fakeWorld({ store }).world, { 8080: fakeMarathon(apps), 9000: metronome })
+  const ctx = withServices(fakeContext({ store }).ctx, { 8080: fakeMarathon(apps), 9000: metronome })
   const plan = (more: Partial<RestoreOptions> = {}) => {
     const asked = options(more)
-    return planners[asked.only.what](world, manifest, asked)
+    return restorePlanners[asked.only.what](ctx, manifest, asked)
   }
   return { plan, metronome, manifest }
 }

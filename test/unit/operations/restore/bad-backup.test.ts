@@ -11,11 +11,11 @@ import { verifyBackups } from '../../../../src/backup/verify/verify-backups.ts'
 import { DcosctlError } from '../../../../src/base/errors.ts'
 import { toOperatorError } from '../../../../src/cli/operator-error.ts'
 import { planRestore } from '../../../../src/operations/restore/plan-restore.ts'
-import { ageFor } from '../../../../src/store/age.ts'
-import { backupWriter, type Encryption } from '../../../../src/store/backup-writer.ts'
-import { once } from '../../../../src/store/bytes.ts'
-import { directoryStore } from '../../../../src/store/directory.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import { createAgeEncrypter } from '../../../../src/store/age.ts'
+import { createBackupWriter, type EncryptStream } from '../../../../src/store/backup-writer.ts'
+import { bytesToStream } from '../../../../src/store/bytes.ts'
+import { createDirectoryStore } from '../../../../src/store/directory.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 import { ownKey } from '../../../utils/signing.ts'
 import { contentOf } from '../../store/content-of.ts'
 import { circumstances, someBytes } from '../../store/sample-backup.ts'
@@ -33,12 +33,12 @@ const objects = [
 
 const root = mkdtempSync(join(tmpdir(), 'dcosctl-bad-backup-'))
 afterAll(() => rmSync(root, { recursive: true }))
-const store = directoryStore(root)
-const fake = fakeWorld({ store })
+const store = createDirectoryStore(root)
+const fake = fakeContext({ store })
 
-async function take(backup: string, encryption: Encryption | 'none' = 'none') {
+async function take(backup: string, encryption: EncryptStream | 'none' = 'none') {
   const cluster = { name: 'orchard', id: fake.id }
-  const writer = backupWriter({
+  const writer = createBackupWriter({
     store,
     cluster,
     backup,
@@ -47,8 +47,10 @@ async function take(backup: string, encryption: Encryption | 'none' = 'none') {
     signedBy: ownKey,
   })
   for (const [only, name, kind] of objects)
-    if (!only.startsWith('path:')) await writer.object(name, once(someBytes(5000)), () => contentOf(kind))
-  await writer.object('nodes/m1.tar', once(Buffer.from('x')), () => contentOf('node-files', { version: '2.1.1' }))
+    if (!only.startsWith('path:')) await writer.object(name, bytesToStream(someBytes(5000)), () => contentOf(kind))
+  await writer.object('nodes/m1.tar', bytesToStream(Buffer.from('x')), () =>
+    contentOf('node-files', { version: '2.1.1' }),
+  )
   await writer.commit(circumstances)
 }
 
@@ -59,7 +61,7 @@ beforeAll(async () => {
 
 /** How it ends, as it is told to people. */
 async function endingOf(only: string, backup = bad, identity?: string): Promise<DcosctlError> {
-  const error = await planRestore(fake.world, backup, { only, how: 'merge', identity }).then(
+  const error = await planRestore(fake.ctx, backup, { only, how: 'merge', identity }).then(
     () => new Error('it was planned'),
     (thrown: Error) => toOperatorError(thrown),
   )
@@ -108,18 +110,18 @@ test.each([
 
 test('the wrong age key is told from damage, by a restore and by verify, which does not call the backup damaged', async () => {
   const [theirs, ours] = [await generateX25519Identity(), await generateX25519Identity()]
-  await take(encrypted, ageFor([await identityToRecipient(theirs)]))
+  await take(encrypted, createAgeEncrypter([await identityToRecipient(theirs)]))
   const identity = join(root, 'key')
   await writeFile(identity, `${ours}\n`)
   const flags = { level: 'decoded', open: false, drill: false, all: false, record: true } as const
   const more = { drillOn: undefined, zookeeperHome: undefined, identity }
 
   const { code, message } = await endingOf('marathon', encrypted, identity)
-  const verified = await verifyBackups(fake.world, encrypted, { ...flags, ...more }).catch(toOperatorError)
+  const verified = await verifyBackups(fake.ctx, encrypted, { ...flags, ...more }).catch(toOperatorError)
 
   expect({ code, message }).toMatchObject({ code: 'USAGE', message: expect.stringContaining('The backup is intact') })
   expect(verified).toMatchObject({ code: 'USAGE', message })
-  const all = await verifyBackups(fake.world, undefined, { ...flags, ...more, all: true, record: false })
+  const all = await verifyBackups(fake.ctx, undefined, { ...flags, ...more, all: true, record: false })
   expect(all.json).toMatchObject({
     backups: expect.arrayContaining([expect.objectContaining({ backup: encrypted, reached: 'stored', findings: [] })]),
   })

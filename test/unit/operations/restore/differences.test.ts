@@ -1,13 +1,13 @@
 // What the preview of a restore says would be created, changed and deleted.
 import { expect, test } from 'vitest'
-import { differencesTo } from '../../../../src/operations/restore/zookeeper/differences.ts'
+import { countTreeRestoreChanges } from '../../../../src/operations/restore/zookeeper/differences.ts'
 import { stateOf } from '../../formats/zookeeper/small-state.ts'
 
 test('what the backup has and the cluster has not is created; what differs is set; the rest is deleted', async () => {
   const backup = await stateOf({ '/a': 'then', '/b': 'same', '/c': 'acl of then', '/gone': 'x' })
   const living = await stateOf({ '/a': 'now', '/b': 'same', '/c': 'of now', '/new': 'x' })
 
-  expect(await differencesTo(backup, living)).toMatchObject({
+  expect(await countTreeRestoreChanges(backup, living)).toMatchObject({
     created: { count: 1, first: ['/gone'] },
     set: { count: 2, first: ['/a', '/c'] },
     deleted: { count: 1, first: ['/new'] },
@@ -18,7 +18,7 @@ test('an ephemeral znode counts for nothing on its side', async () => {
   const backup = await stateOf({ '/both': 'ephemeral', '/then': 'ephemeral', '/now': 'x' })
   const living = await stateOf({ '/both': 'ephemeral', '/then': 'x', '/now': 'ephemeral' })
 
-  expect(await differencesTo(backup, living)).toMatchObject({
+  expect(await countTreeRestoreChanges(backup, living)).toMatchObject({
     created: { count: 1, first: ['/now'] },
     set: { count: 0 },
     deleted: { count: 1, first: ['/then'] },
@@ -28,7 +28,7 @@ test('an ephemeral znode counts for nothing on its side', async () => {
 test("ZooKeeper's own znodes and dcosctl's are left out", async () => {
   const backup = await stateOf({ '/dcosctl/claim': 'then', '/zookeeper/quota/a': 'x', '/dcosctl-like': 'x' })
 
-  expect(await differencesTo(backup, await stateOf({}))).toMatchObject({
+  expect(await countTreeRestoreChanges(backup, await stateOf({}))).toMatchObject({
     created: { count: 1, first: ['/dcosctl-like'] },
   })
 })
@@ -36,7 +36,7 @@ test("ZooKeeper's own znodes and dcosctl's are left out", async () => {
 test('instances of Marathon are told apart, for their tasks start or end', async () => {
   const [then, now] = ['/marathon/state/instances/1/then', '/marathon/state/instances/1/now']
 
-  const { instances } = await differencesTo(await stateOf({ [then]: 'x' }), await stateOf({ [now]: 'x' }))
+  const { instances } = await countTreeRestoreChanges(await stateOf({ [then]: 'x' }), await stateOf({ [now]: 'x' }))
 
   expect(instances).toMatchObject({ onlyThen: { count: 1, first: [then] }, onlyNow: { count: 1, first: [now] } })
 })

@@ -2,9 +2,9 @@
 
 import type { StepContext } from '../../../../src/engine/ports.ts'
 import type { BackupSource } from '../../../../src/plan/actions.ts'
-import { backupWriter } from '../../../../src/store/backup-writer.ts'
-import { once } from '../../../../src/store/bytes.ts'
-import { directoryStore } from '../../../../src/store/directory.ts'
+import { createBackupWriter } from '../../../../src/store/backup-writer.ts'
+import { bytesToStream } from '../../../../src/store/bytes.ts'
+import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import type { Manifest } from '../../../../src/store/manifest.ts'
 import type { Store } from '../../../../src/store/store.ts'
 import { scratch } from '../../../utils/scratch.ts'
@@ -18,11 +18,18 @@ const id = 'aa11bb22-0000-4000-8000-00000000cafe'
 export async function backupWith(
   objects: Readonly<Record<string, unknown>>,
 ): Promise<{ readonly store: Store; readonly manifest: Manifest; source(name: string): BackupSource }> {
-  const store = directoryStore(scratch())
+  const store = createDirectoryStore(scratch())
   const cluster = { name: 'orchard', id }
-  const writer = backupWriter({ store, cluster, backup: run, encryption: 'none', readBack: false, signedBy: ownKey })
+  const writer = createBackupWriter({
+    store,
+    cluster,
+    backup: run,
+    encryption: 'none',
+    readBack: false,
+    signedBy: ownKey,
+  })
   for (const [name, value] of Object.entries(objects))
-    await writer.object(name, once(Buffer.from(JSON.stringify(value))), () => contentOf('known-hosts'))
+    await writer.object(name, bytesToStream(Buffer.from(JSON.stringify(value))), () => contentOf('known-hosts'))
   const manifest = await writer.commit(circumstances)
   return {
     store,
@@ -37,5 +44,5 @@ export async function backupWith(
 
 export function contextOf(signal = new AbortController().signal): StepContext & { readonly said: string[] } {
   const said: string[] = []
-  return { run: 'r', part: 'apps/a', attempt: 1, token: 1, signal, said, say: text => said.push(text) }
+  return { run: 'r', part: 'apps/a', attempt: 1, token: 1, signal, said, log: text => said.push(text) }
 }

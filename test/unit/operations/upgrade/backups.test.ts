@@ -3,75 +3,76 @@
 import { readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, expect, test, vi } from 'vitest'
-import { upgrade } from '../../../../runbooks/upgrade.ts'
-import { takeBackup } from '../../../../src/backup/create/take-backup.ts'
-import type { World } from '../../../../src/cluster/context/world.ts'
-import { noLock } from '../../../../src/cluster/lock/acquire.ts'
-import { execute, resume } from '../../../../src/engine/engine.ts'
+import { buildUpgradePlan } from '../../../../runbooks/upgrade.ts'
+import { takeBackupHandler } from '../../../../src/backup/create/take-backup.ts'
+import type { ClusterContext } from '../../../../src/cluster/context/world.ts'
+import { noopLock } from '../../../../src/cluster/lock/acquire.ts'
+import { executePlan, executeResumedRun } from '../../../../src/engine/engine.ts'
 import type { RunEvent } from '../../../../src/engine/events.ts'
-import type { Ports } from '../../../../src/engine/ports.ts'
-import { fold } from '../../../../src/engine/state.ts'
+import type { EnginePorts } from '../../../../src/engine/ports.ts'
+import { replayRunEvents } from '../../../../src/engine/state.ts'
 import { systemClock } from '../../../../src/engine/system-clock.ts'
 import type { Action, ActionOf } from '../../../../src/plan/actions.ts'
 import type { Check } from '../../../../src/plan/checks.ts'
-import { planDifferences } from '../../../../src/plan/compare.ts'
+import { listPlanDifferences } from '../../../../src/plan/compare.ts'
 import { listPartNames, omitAddedSteps } from '../../../../src/plan/older-plans.ts'
-import { performers } from '../../../../src/runs/actions.ts'
-import { checkers } from '../../../../src/runs/checks.ts'
-import { choose } from '../../../../src/runs/choose-node.ts'
-import { reportRun } from '../../../../src/runs/report.ts'
+import { actionHandlers } from '../../../../src/runs/actions.ts'
+import { gateChecks } from '../../../../src/runs/checks.ts'
+import { chooseNextNode } from '../../../../src/runs/choose-node.ts'
+import { buildRunReport } from '../../../../src/runs/report.ts'
 import { readManifest } from '../../../../src/store/backups.ts'
-import { manifestName } from '../../../../src/store/manifest.ts'
+import { manifestFileName } from '../../../../src/store/manifest.ts'
 import { type Store, StoreError } from '../../../../src/store/store.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 import { factsOf, optionsFor } from '../../runbooks/facts.ts'
 import { freshStore } from '../../store/sample-backup.ts'
 
 const run = '2026-11-20T020000Z-7f3a'
 const facts = factsOf({ masters: 3, agents: 1 })
-const { perform } = takeBackup
+const { perform } = takeBackupHandler
 
 afterEach(() => void vi.restoreAllMocks())
 
 /** Only the steps of the two stages with backups. */
 function setUp(copies: readonly string[] = ['offsite']) {
   const [main, offsite] = [freshStore(), freshStore()]
-  const fake = fakeWorld({ store: main, file: { copies: { offsite: { directory: offsite.where } } } })
+  const fake = fakeContext({ store: main, file: { copies: { offsite: { directory: offsite.where } } } })
   const options = optionsFor(facts)
-  const whole = upgrade(facts, { ...options, backup: { ...options.backup, store: main.where }, copies })
+  const whole = buildUpgradePlan(facts, { ...options, backup: { ...options.backup, store: main.where }, copies })
   const stages = whole.stages
     .filter(({ id }) => id.startsWith('backup'))
     .map(stage => ({ ...stage, parts: stage.parts.filter(({ kind }) => kind === 'step') }))
   const taken: ActionOf<'take-backup'>[] = []
   const hooks = { afterSecond: (_folder: string): void => {}, absent: [] as { what: string; why: string }[] }
-  vi.spyOn(takeBackup, 'perform').mockImplementation(async (action, world, context) => {
+  vi.spyOn(takeBackupHandler, 'perform').mockImplementation(async (action, ctx, stepContext) => {
     taken.push(action)
     const objects = action.objects.filter(({ what }) => what === 'mesos-registry')
-    const evidence = await perform({ ...action, objects, absent: hooks.absent }, world, context)
-    if (context.run !== run) hooks.afterSecond(join(main.where, 'orchard', context.run))
+    const evidence = await perform({ ...action, objects, absent: hooks.absent }, ctx, stepContext)
+    if (stepContext.run !== run) hooks.afterSecond(join(main.where, 'orchard', stepContext.run))
     return evidence
   })
   const disk: RunEvent[] = []
   const { signal } = new AbortController()
-  const ports: Ports<Action, Check, World> = {
+  const ports: EnginePorts<Action, Check, ClusterContext> = {
     by: { user: 'ann', host: 'control', pid: 1 },
-    world: fake.world,
-    performers,
-    checkers,
-    choose,
+    ctx: fake.ctx,
+    performers: actionHandlers,
+    checkers: gateChecks,
+    choose: chooseNextNode,
     journal: { append: async events => void disk.push(...events) },
     clock: systemClock,
-    hold: noLock.hold,
+    hold: noopLock.hold,
     interruption: { stop: signal, detach: signal },
     stepEnded: () => {},
-    tell: () => {},
+    emit: () => {},
     rendererFailed: () => {},
   }
-  const state = () => fold(disk) ?? expect.unreachable()
+  const state = () => replayRunEvents(disk) ?? expect.unreachable()
   return {
     ...{ fake, main, offsite, taken, hooks, disk },
-    start: async () => reportRun({ run, outcome: await execute({ ...whole, stages }, run, ports), state: state() }),
-    resume: async () => reportRun({ run, outcome: await resume(state(), ports), state: state() }),
+    start: async () =>
+      buildRunReport({ run, outcome: await executePlan({ ...whole, stages }, run, ports), state: state() }),
+    resume: async () => buildRunReport({ run, outcome: await executeResumedRun(state(), ports), state: state() }),
   }
 }
 
@@ -82,9 +83,9 @@ test('it has a name of its own, from when it was taken, and both go to every sto
   const { start, main, offsite } = setUp()
   const before = new Date().toISOString().slice(0, 19).replaceAll(':', '')
 
-  const { json, text, ending } = await start()
+  const { json, text, error } = await start()
 
-  expect(ending).toBeUndefined()
+  expect(error).toBeUndefined()
   expect(json.warnings).toBeUndefined()
   expect((json.secondBackup ?? '') > before).toBe(true)
   for (const store of [main, offsite]) expect(namesIn(store)).toEqual([run, json.secondBackup].toSorted())
@@ -120,7 +121,7 @@ test.each([
   disk.length = 1 + disk.findIndex(at => at.event === last && 'part' in at && at.part === 'backup-2/take')
   rmSync(join(offsite.where, 'orchard', name), { recursive: true })
   if (left !== 'a backup')
-    rmSync(join(main.where, 'orchard', name, left === 'nothing' ? '' : manifestName), { recursive: true })
+    rmSync(join(main.where, 'orchard', name, left === 'nothing' ? '' : manifestFileName), { recursive: true })
 
   const { json } = await resume()
 
@@ -133,9 +134,9 @@ test('its check looks at that very backup, and a failure is a warning', async ()
   const { start, hooks } = setUp()
   hooks.afterSecond = folder => writeFileSync(join(folder, 'mesos/registry.json.zst'), '')
 
-  const { json, text, ending } = await start()
+  const { json, text, error } = await start()
 
-  expect(ending).toBeUndefined()
+  expect(error).toBeUndefined()
   expect(json.secondBackup).toBeUndefined()
   expect(json.warnings?.[0]).toEqual({ part: 'backup-2/take', error: expect.stringContaining('mesos/registry.json') })
   expect(text).toContain('Warning: the backup of the upgraded masters failed')
@@ -157,9 +158,9 @@ test('a store that is down is a warning for each copy', async () => {
   rmSync(offsite.where, { recursive: true })
   writeFileSync(offsite.where, '')
 
-  const { json, text, ending } = await start()
+  const { json, text, error } = await start()
 
-  expect(ending).toBeUndefined()
+  expect(error).toBeUndefined()
   expect(json.secondBackup).toBeDefined()
   expect(json.warnings).toMatchObject([{ part: 'backup/copy' }, { part: 'backup-2/copy' }])
   expect(text).toContain('dcosctl backup copy')
@@ -183,9 +184,9 @@ function setUpWithFailingMain(method: 'check' | 'put', copies?: readonly string[
 test.each(['check', 'put'] as const)('if the main store fails at %s, it goes to the next one', async method => {
   const { start, main, offsite } = setUpWithFailingMain(method)
 
-  const { json, text, ending } = await start()
+  const { json, text, error } = await start()
 
-  expect(ending).toBeUndefined()
+  expect(error).toBeUndefined()
   expect(namesIn(offsite)).toEqual([run, json.secondBackup].toSorted())
   expect(await readManifest(main, 'orchard', json.secondBackup ?? '')).toMatchObject({ missing: true })
   expect(json.warnings).toEqual([
@@ -213,7 +214,7 @@ test.each([
   const { start, resume, repair, main, offsite, disk, taken } = setUpWithFailingMain('check')
   const name = (await start()).json.secondBackup ?? ''
   disk.length = 1 + disk.findLastIndex(at => at.event === 'step-named')
-  if (left !== 'a backup') rmSync(join(offsite.where, 'orchard', name, manifestName))
+  if (left !== 'a backup') rmSync(join(offsite.where, 'orchard', name, manifestFileName))
   if (is === 'is back') repair()
 
   const { json } = await resume()
@@ -226,14 +227,14 @@ test.each([
 
 test('it comes between masters and agents, but not for a new configuration, or a plan that was saved without it', () => {
   const options = { ...optionsFor(facts), copies: ['offsite'] }
-  const now = upgrade(facts, options)
-  const reconfigure = upgrade(facts, { ...options, script: { ...options.script, to: options.script.from } })
-  const { stages } = upgrade(facts, optionsFor(facts))
+  const now = buildUpgradePlan(facts, options)
+  const reconfigure = buildUpgradePlan(facts, { ...options, script: { ...options.script, to: options.script.from } })
+  const { stages } = buildUpgradePlan(facts, optionsFor(facts))
   const saved = { ...now, stages: stages.filter(({ id }) => id !== 'backup-2') }
 
   expect(now.stages.map(({ id }) => id).slice(2, 5)).toEqual(['masters', 'backup-2', 'agents'])
   expect(listPartNames(reconfigure).has('take-second-backup')).toBe(false)
   expect(listPartNames(reconfigure).has('copy-backup')).toBe(true)
   expect(omitAddedSteps(saved, now)).toEqual(saved)
-  expect(planDifferences(saved, omitAddedSteps(saved, now))).toEqual([])
+  expect(listPlanDifferences(saved, omitAddedSteps(saved, now))).toEqual([])
 })

@@ -1,16 +1,16 @@
 // @module-tag slow
 // Preparing a bundle and serving it: the plans, and the scripts in a real shell.
 import { describe, expect, test } from 'vitest'
-import { packagesOfScript } from '../../../../src/cluster/dcos/upgrade-script.ts'
-import { preparedBundles } from '../../../../src/operations/upgrade/bundle/bootstrap-host.ts'
-import { planFinish } from '../../../../src/operations/upgrade/bundle/plan-finish.ts'
-import { type PrepareFlags, planPrepare } from '../../../../src/operations/upgrade/bundle/plan-prepare.ts'
-import { protectServedFiles, serveBundle } from '../../../../src/operations/upgrade/bundle/steps.ts'
+import { hashUpgradeScriptPackages } from '../../../../src/cluster/dcos/upgrade-script.ts'
+import { listPreparedBundles } from '../../../../src/operations/upgrade/bundle/bootstrap-host.ts'
+import { planUpgradeFinish } from '../../../../src/operations/upgrade/bundle/plan-finish.ts'
+import { planUpgradePrepare, type UpgradePrepareFlags } from '../../../../src/operations/upgrade/bundle/plan-prepare.ts'
+import { protectServedFilesHandler, serveBundleHandler } from '../../../../src/operations/upgrade/bundle/steps.ts'
 import { planUpgrade } from '../../../../src/operations/upgrade/plan.ts'
 import type { Action, ActionOf } from '../../../../src/plan/actions.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
-import { performers } from '../../../../src/runs/actions.ts'
-import { planAgain } from '../../../../src/runs/saved-plan.ts'
+import { actionHandlers } from '../../../../src/runs/actions.ts'
+import { replanAndCompare } from '../../../../src/runs/saved-plan.ts'
 import { notInstalled, unless } from '../../../utils/needs.ts'
 import { entryFiles, type FakeBootstrap, fakeBootstrap } from './fake-bootstrap.ts'
 
@@ -21,18 +21,18 @@ const context = {
   attempt: 1,
   token: 7,
   signal: new AbortController().signal,
-  say() {},
+  log() {},
 }
 const old = entryFiles.map(() => 'old')
 
-const planned = ({ world, installer }: FakeBootstrap, flags: Partial<PrepareFlags> = {}) =>
-  planPrepare(world, { to: '2.2.1', installer, ...flags }, 'ops')
+const planned = ({ ctx, installer }: FakeBootstrap, flags: Partial<UpgradePrepareFlags> = {}) =>
+  planUpgradePrepare(ctx, { to: '2.2.1', installer, ...flags }, 'ops')
 
 const actionsOf = ({ stages }: DcosPlan) =>
   stages.flatMap(({ parts }) => parts).flatMap(part => (part.kind === 'step' ? [part.action] : []))
 
-const perform = <D extends Action['do']>({ world }: FakeBootstrap, action: ActionOf<D>, run = context.run) =>
-  performers[action.do].perform(action, world, { ...context, run })
+const perform = <D extends Action['do']>({ ctx }: FakeBootstrap, action: ActionOf<D>, run = context.run) =>
+  actionHandlers[action.do].perform(action, ctx, { ...context, run })
 
 /** Returns the evidence of the last step. */
 async function carryOut(host: FakeBootstrap, plan: DcosPlan, run = context.run): Promise<string> {
@@ -132,7 +132,7 @@ describe('the plan', needs, () => {
 describe('the folders that the installer leaves with mode 0777', needs, () => {
   const asRoot = unless(process.getuid?.() === 0 ? undefined : 'needs root')
   const protection = ({ genconf }: FakeBootstrap) => ({ do: 'protect-served-files', genconf }) as const
-  const protect = (host: FakeBootstrap) => protectServedFiles.perform(protection(host), host.world, context)
+  const protect = (host: FakeBootstrap) => protectServedFilesHandler.perform(protection(host), host.ctx, context)
   const writable = (host: FakeBootstrap) => host.sh('find genconf/serve ! -type l -perm /022').stdout
   const runInstaller = (host: FakeBootstrap) => host.sh('bash installer.sh')
   /** Runs `script` once, at the last moment at which others can write to that folder. */
@@ -149,22 +149,25 @@ describe('the folders that the installer leaves with mode 0777', needs, () => {
 
     const plan = await planned(host)
     expect(writable(host)).toBe(before)
-    expect(await protectServedFiles.look(protection(host), host.world, context)).toBe('absent')
+    expect(await protectServedFilesHandler.probe(protection(host), host.ctx, context)).toBe('absent')
     await carryOut(host, plan)
 
     expect(writable(host)).toBe('')
-    expect(await protectServedFiles.look(protection(host), host.world, context)).toBe('in-place')
+    expect(await protectServedFilesHandler.probe(protection(host), host.ctx, context)).toBe('in-place')
   })
 
   test('are closed again before the exchange, which still refuses them', async () => {
     const { host, script, exchange } = await prepared()
-    for (const name of ['m1', 'm2', 'm3']) Object.assign(host.node(name), { packages: packagesOfScript(script) })
+    for (const name of ['m1', 'm2', 'm3'])
+      Object.assign(host.node(name), { packages: hashUpgradeScriptPackages(script) })
     host.sh('bash installer.sh --generate-node-upgrade-script 2.1.1')
-    await expect(serveBundle.perform(exchange, host.world, context)).rejects.toThrow(/can write to .* chmod -R go-w/)
+    await expect(serveBundleHandler.perform(exchange, host.ctx, context)).rejects.toThrow(
+      /can write to .* chmod -R go-w/,
+    )
 
-    await carryOut(host, await planFinish(host.world))
+    await carryOut(host, await planUpgradeFinish(host.ctx))
 
-    expect(await serveBundle.look(exchange, host.world, context)).toBe('in-place')
+    expect(await serveBundleHandler.probe(exchange, host.ctx, context)).toBe('in-place')
   })
 
   test('are still refused by the other steps of a plan without that step', async () => {
@@ -211,7 +214,7 @@ describe('the folders that the installer leaves with mode 0777', needs, () => {
 
     await expect(protect(host)).rejects.toThrow(`${theirs} belongs to neither root nor you`)
 
-    expect(await protectServedFiles.look(protection(host), host.world, context)).toBe('absent')
+    expect(await protectServedFilesHandler.probe(protection(host), host.ctx, context)).toBe('absent')
     await expect(planned(host)).rejects.toThrow(`${theirs} belongs to neither root nor you`)
   })
 })
@@ -258,7 +261,7 @@ describe('generating', needs, () => {
 
     await expect(carryOut(host, await planned(host, { to }))).rejects.toThrow(words)
 
-    expect(await preparedBundles(host.world)).toEqual([])
+    expect(await listPreparedBundles(host.ctx)).toEqual([])
     expect(host.served()).toEqual(old)
   })
 
@@ -300,24 +303,24 @@ describe('serving', needs, () => {
     host.program('mv', '/bin/mv "$@"; kill -9 $PPID')
 
     for (let moves = 1; moves <= 8; moves++) {
-      expect(await serveBundle.look(exchange, host.world, context)).toBe('absent')
-      await expect(serveBundle.perform(exchange, host.world, context)).rejects.toThrow('exit 137')
+      expect(await serveBundleHandler.probe(exchange, host.ctx, context)).toBe('absent')
+      await expect(serveBundleHandler.perform(exchange, host.ctx, context)).rejects.toThrow('exit 137')
       expect(host.served()).toEqual(of('new').fill('old', Math.floor(moves / 2)))
     }
 
-    expect(await serveBundle.look(exchange, host.world, context)).toBe('in-place')
+    expect(await serveBundleHandler.probe(exchange, host.ctx, context)).toBe('in-place')
     expect(of('old')).toEqual(old)
   })
 
   test('is the last step of an upgrade, unless its script was made by hand or its saved plan lacks the step', async () => {
     const { host, scriptUrl, script, exchange } = await prepared()
     const again = (plan: DcosPlan) =>
-      planAgain(host.world, { path: 'plan.json', plan, madeFrom: [{ command: 'upgrade', scriptUrl }] })
+      replanAndCompare(host.ctx, { path: 'plan.json', plan, madeFrom: [{ command: 'upgrade', scriptUrl }] })
     host.node('m1').script = script
 
-    const usual = await planUpgrade(host.world, { scriptUrl }, 'ops')
-    const older = await planUpgrade(host.world, { scriptUrl, withoutBundle: true }, 'ops')
-    const byHand = await planUpgrade(host.world, { scriptUrl: scriptUrl.replace(/\w{32}/, '0123') }, 'ops')
+    const usual = await planUpgrade(host.ctx, { scriptUrl }, 'ops')
+    const older = await planUpgrade(host.ctx, { scriptUrl, withoutBundle: true }, 'ops')
+    const byHand = await planUpgrade(host.ctx, { scriptUrl: scriptUrl.replace(/\w{32}/, '0123') }, 'ops')
 
     expect(actionsOf(await again(usual)).at(-1)).toEqual(exchange)
     expect(actionsOf(await again(older))).not.toContainEqual(exchange)
@@ -327,12 +330,12 @@ describe('serving', needs, () => {
   test('a saved plan of 0.4.0 runs without the step that protects the served files', async () => {
     const { host, scriptUrl, script, exchange } = await prepared()
     host.node('m1').script = script
-    const usual = await planUpgrade(host.world, { scriptUrl }, 'ops')
+    const usual = await planUpgrade(host.ctx, { scriptUrl }, 'ops')
     const stages = usual.stages
       .filter(({ id }) => id !== 'backup-2')
       .map(each => ({ ...each, parts: each.parts.filter(({ id }) => id !== 'after/protect') }))
     const again = (plan: DcosPlan) =>
-      planAgain(host.world, { path: 'plan.json', plan, madeFrom: [{ command: 'upgrade', scriptUrl }] })
+      replanAndCompare(host.ctx, { path: 'plan.json', plan, madeFrom: [{ command: 'upgrade', scriptUrl }] })
 
     expect(actionsOf(await again(usual)).at(-2)?.do).toBe('protect-served-files')
     expect(actionsOf(await again({ ...usual, stages })).slice(1)).toEqual([exchange])
@@ -340,15 +343,15 @@ describe('serving', needs, () => {
 
   test('after the upgrade, only a bundle whose packages all masters run is served', async () => {
     const { host, scriptUrl, script, exchange } = await prepared()
-    const upgraded = { version: '2.2.1', packages: packagesOfScript(script) }
+    const upgraded = { version: '2.2.1', packages: hashUpgradeScriptPackages(script) }
     for (const name of ['m1', 'm2', 'a1']) Object.assign(host.node(name), upgraded)
     host.node('m3').version = '2.2.1'
-    await expect(planFinish(host.world)).rejects.toThrow('installed on all masters')
-    expect(actionsOf(await planUpgrade(host.world, { scriptUrl }, 'ops'))).not.toContainEqual(exchange)
+    await expect(planUpgradeFinish(host.ctx)).rejects.toThrow('installed on all masters')
+    expect(actionsOf(await planUpgrade(host.ctx, { scriptUrl }, 'ops'))).not.toContainEqual(exchange)
 
     Object.assign(host.node('m3'), upgraded)
 
-    expect(actionsOf(await planFinish(host.world))).toEqual([
+    expect(actionsOf(await planUpgradeFinish(host.ctx))).toEqual([
       { do: 'protect-served-files', genconf: host.genconf },
       exchange,
     ])

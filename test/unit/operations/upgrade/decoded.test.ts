@@ -1,16 +1,19 @@
 // Bytes that are decoded on their way to the store.
 import { expect, test } from 'vitest'
 import { decodeWhileCopying } from '../../../../src/backup/objects/decode-while-copying.ts'
-import { collected } from '../../../../src/store/bytes.ts'
+import { readStreamToBuffer } from '../../../../src/store/bytes.ts'
 
 async function* pieces(count: number, given: { count: number } = { count: 0 }) {
   for (; given.count < count; given.count++) yield Buffer.alloc(65_536, given.count)
 }
 
 test('they arrive as they came, and what is in them is known at their end', async () => {
-  const { plain, result } = decodeWhileCopying(pieces(9), async copy => (await collected(copy, 2 ** 20)).length)
+  const { plain, result } = decodeWhileCopying(
+    pieces(9),
+    async copy => (await readStreamToBuffer(copy, 2 ** 20)).length,
+  )
 
-  expect((await collected(plain, 2 ** 20)).equals(await collected(pieces(9), 2 ** 20))).toBe(true)
+  expect((await readStreamToBuffer(plain, 2 ** 20)).equals(await readStreamToBuffer(pieces(9), 2 ** 20))).toBe(true)
   expect(result()).toBe(9 * 65_536)
 })
 
@@ -20,7 +23,7 @@ test('nothing more is read once they turn out to be damaged', async () => {
     for await (const _ of copy) throw new Error('this is no archive')
   })
 
-  await expect(collected(plain, 2 ** 30)).rejects.toThrow('this is no archive')
+  await expect(readStreamToBuffer(plain, 2 ** 30)).rejects.toThrow('this is no archive')
   expect(given.count).toBeLessThan(10)
   expect(result).toThrow('known once the stream has ended')
 })

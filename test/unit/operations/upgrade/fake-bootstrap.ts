@@ -4,15 +4,15 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { stringify } from 'yaml'
 import type { Host, ScriptResult } from '../../../../src/clients/ssh/host.ts'
-import { startScript } from '../../../../src/clients/ssh/step-scripts.ts'
-import type { World } from '../../../../src/cluster/context/world.ts'
+import { startStepScript } from '../../../../src/clients/ssh/step-scripts.ts'
+import type { ClusterContext } from '../../../../src/cluster/context/world.ts'
 import { runningConfigScript } from '../../../../src/cluster/dcos/config-yaml.ts'
-import { versionFile } from '../../../../src/cluster/dcos/master-files.ts'
-import { directoryStore } from '../../../../src/store/directory.ts'
+import { dcosVersionFile } from '../../../../src/cluster/dcos/master-files.ts'
+import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { repository } from '../../../lab/paths.ts'
 import { userConfig } from '../../../lab/services/genconf.ts'
 import { installerOf } from '../../../lab/services/installer.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
 export const entryFiles = [
@@ -69,9 +69,9 @@ export async function fakeBootstrap() {
   // As the installer leaves them.
   sh('find genconf/serve -type d -exec chmod 777 {} +')
 
-  const fake = fakeWorld({
+  const fake = fakeContext({
     agents: 1,
-    store: directoryStore(scratch()),
+    store: createDirectoryStore(scratch()),
     file: { bootstrap: { host: 'bootstrap.example', genconf } },
   })
   const m1 = fake.node('m1')
@@ -79,7 +79,7 @@ export async function fakeBootstrap() {
     ...m1.host,
     put: async (path, bytes, { mode }) => writeFileSync(path, bytes, { mode }),
     async run(script, options) {
-      if (script === startScript) {
+      if (script === startStepScript) {
         const { exit, stdout, stderr } = sh(String(options.stdin))
         m1.steps.becomes = { exit, output: stdout + stderr }
       }
@@ -91,7 +91,7 @@ export async function fakeBootstrap() {
     ...m1.host,
     async run(script, options) {
       if (script === runningConfigScript) return printed(userConfig(settings))
-      if (script === `cat /${versionFile}`) return printed('{"dcos-variant": "open"}')
+      if (script === `cat /${dcosVersionFile}`) return printed('{"dcos-variant": "open"}')
       const installed = options.args?.map(path => path.replace('/opt/mesosphere/bin', 'm1'))
       if (installed?.[0]?.startsWith('m1/')) return sh(script, installed)
       const served = options.args?.[0]?.replace(settings.bootstrap_url, 'genconf/serve')
@@ -99,7 +99,7 @@ export async function fakeBootstrap() {
     },
   }
   const host = async (name: string) => ({ bootstrap, m1: master })[name] ?? fake.node(name).host
-  const world: World = { ...fake.world, hosts: { ...fake.world.hosts, host } }
+  const ctx: ClusterContext = { ...fake.ctx, hosts: { ...fake.ctx.hosts, host } }
   const served = () => entryFiles.map(name => read(`genconf/serve/${name}`))
-  return { ...fake, world, genconf, installer, read, write, program, configure, sh, served }
+  return { ...fake, ctx, genconf, installer, read, write, program, configure, sh, served }
 }

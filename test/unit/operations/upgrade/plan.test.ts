@@ -2,11 +2,11 @@
 import { createHash } from 'node:crypto'
 import { readdir } from 'node:fs/promises'
 import { expect, test } from 'vitest'
-import { sourceOf } from '../../../../src/backup/objects/sources.ts'
+import { openObjectSource } from '../../../../src/backup/objects/sources.ts'
 import { planUpgrade, type UpgradeFlags } from '../../../../src/operations/upgrade/plan.ts'
 import { checkBeforeUpgrade } from '../../../../src/runs/before-upgrade.ts'
-import { directoryStore } from '../../../../src/store/directory.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import { createDirectoryStore } from '../../../../src/store/directory.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
 const url = 'http://bootstrap.example/upgrade/0123/dcos_node_upgrade.sh'
@@ -18,10 +18,10 @@ async function planned(
   { runs = '2.1.1', masters = 3, ...flags }: UpgradeFlags & { readonly runs?: string; readonly masters?: number } = {},
 ) {
   const root = scratch()
-  const fake = fakeWorld({ store: directoryStore(root), agents: 2, masters })
+  const fake = fakeContext({ store: createDirectoryStore(root), agents: 2, masters })
   for (const name of [...['m1', 'm2', 'm3'].slice(0, masters), 'a1', 'a2'])
     Object.assign(fake.node(name), { version: runs, script })
-  const plan = await planUpgrade(fake.world, { scriptUrl: url, ...flags }, 'ann@control-1')
+  const plan = await planUpgrade(fake.ctx, { scriptUrl: url, ...flags }, 'ann@control-1')
   expect(await readdir(root)).toEqual([])
   return plan
 }
@@ -109,17 +109,21 @@ test.each<[string, string | undefined, UpgradeFlags & { readonly runs?: string }
 
 test('asked before an upgrade, the answer is no with the reason, also if there can be no plan', async () => {
   const root = scratch()
-  const fake = fakeWorld({ store: directoryStore(root), agents: 1, file: { zookeeper: { sessionTimeout: '0.2s' } } })
+  const fake = fakeContext({
+    store: createDirectoryStore(root),
+    agents: 1,
+    file: { zookeeper: { sessionTimeout: '0.2s' } },
+  })
   fake.node('m1').script = scriptFor('2.1.1', '2.2.1')
   fake.node('m3').recovered = false
 
-  const unhealthy = await checkBeforeUpgrade(fake.world, url)
+  const unhealthy = await checkBeforeUpgrade(fake.ctx, url)
   fake.node('m2').zookeeper = 'closed'
-  const unplanned = await checkBeforeUpgrade(fake.world, url)
+  const unplanned = await checkBeforeUpgrade(fake.ctx, url)
 
   expect(unhealthy.json.obstacles.map(({ id }) => id)).toContain('registrar-recovered')
   expect(unplanned.text).toMatch(/^No, .*ZooKeeper is not running on m2/s)
-  expect([unhealthy.ending?.exitCode, unplanned.ending?.exitCode]).toEqual([3, 3])
+  expect([unhealthy.error?.exitCode, unplanned.error?.exitCode]).toEqual([3, 3])
   expect(await readdir(root)).toEqual([])
 })
 
@@ -133,7 +137,7 @@ test.each([
     .flatMap(part => (part.kind === 'step' && part.action.do === 'take-backup' ? part.action.objects : []))
     .filter(({ what }) => what === 'cluster-file')
 
-  const source = object && (await sourceOf(fakeWorld().world, object, new AbortController().signal, 'r1'))
+  const source = object && (await openObjectSource(fakeContext().ctx, object, new AbortController().signal, 'r1'))
 
   expect(source?.content()).toEqual({ kind: 'cluster-file', purpose: 'before-upgrade' })
 })

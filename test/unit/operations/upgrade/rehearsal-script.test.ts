@@ -4,8 +4,8 @@ import { spawnSync } from 'node:child_process'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
-import { reconnectedFile, rehearsalScript } from '../../../../src/operations/upgrade/rehearsal/script.ts'
-import { sha256 } from '../../../../src/store/bytes.ts'
+import { buildRehearsalScript, reconnectedMarkerFile } from '../../../../src/operations/upgrade/rehearsal/script.ts'
+import { sha256Hex } from '../../../../src/store/bytes.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
 const mib = 1024 * 1024
@@ -28,9 +28,14 @@ function rehearse({
     put(`serve/packages/${id.split('--')[0]}/${id}.tar.xz`, Buffer.alloc(size))
   put('mesosphere/packages/java--1/file')
   put('bin/df', `#!/bin/sh\necho head; echo disk 1 1 ${freeKib} 1% /`)
-  const script = { url: `file://${root}/serve/upgrade.sh`, sha256: pinned ?? sha256(text), from: '2.1.1', to: '2.2.1' }
-  put('step/script', rehearsalScript(script, join(root, 'mesosphere/packages')))
-  put(`step/${reconnectedFile}`)
+  const script = {
+    url: `file://${root}/serve/upgrade.sh`,
+    sha256: pinned ?? sha256Hex(text),
+    from: '2.1.1',
+    to: '2.2.1',
+  }
+  put('step/script', buildRehearsalScript(script, join(root, 'mesosphere/packages')))
+  put(`step/${reconnectedMarkerFile}`)
   const { status, stdout } = spawnSync(
     'sh',
     ['-c', `sh ${root}/step/script 2>&1; code=$?; [ ! -e ${root}/ran ] || echo RAN; exit $code`],

@@ -2,49 +2,57 @@
 // @module-tag slow
 import { expect, test, vi } from 'vitest'
 import type { withSeparateLogin } from '../../../../src/cluster/context/separate-login.ts'
-import { execute } from '../../../../src/engine/engine.ts'
-import { fold } from '../../../../src/engine/state.ts'
+import { executePlan } from '../../../../src/engine/engine.ts'
+import { replayRunEvents } from '../../../../src/engine/state.ts'
 import { systemClock } from '../../../../src/engine/system-clock.ts'
-import { planRehearsal } from '../../../../src/operations/upgrade/plan.ts'
+import { planUpgradeRehearsal } from '../../../../src/operations/upgrade/plan.ts'
 import { reportRehearsal } from '../../../../src/operations/upgrade/rehearsal/report.ts'
 import { parsePlan } from '../../../../src/plan/dcos-plan.ts'
-import { performers } from '../../../../src/runs/actions.ts'
-import { checkers } from '../../../../src/runs/checks.ts'
-import { choose } from '../../../../src/runs/choose-node.ts'
-import { sha256 } from '../../../../src/store/bytes.ts'
-import { directoryStore } from '../../../../src/store/directory.ts'
-import { type FakeWorld, fakeWorld } from '../../../utils/fake-world.ts'
+import { actionHandlers } from '../../../../src/runs/actions.ts'
+import { gateChecks } from '../../../../src/runs/checks.ts'
+import { chooseNextNode } from '../../../../src/runs/choose-node.ts'
+import { sha256Hex } from '../../../../src/store/bytes.ts'
+import { createDirectoryStore } from '../../../../src/store/directory.ts'
+import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { FakeCluster } from '../../engine/fake-cluster.ts'
 import { type Disk, Workstation } from '../../engine/workstation.ts'
 
 vi.mock('../../../../src/cluster/context/separate-login.ts', () => ({
-  withSeparateLogin: (async (world, node, work) => work(await world.hosts.host(node))) as typeof withSeparateLogin,
+  withSeparateLogin: (async (ctx, node, work) => work(await ctx.hosts.host(node))) as typeof withSeparateLogin,
 }))
 
 const nodes = ['m1', 'm2', 'm3', 'a1', 'a2', 'a3']
 
-async function rehearse(change: (fake: FakeWorld) => void = () => {}) {
-  const fake = fakeWorld({ store: directoryStore(scratch()) })
+async function rehearse(change: (fake: FakeContext) => void = () => {}) {
+  const fake = fakeContext({ store: createDirectoryStore(scratch()) })
   const script = 'echo "ERROR: Expecting to upgrade DC/OS from 2.1.1 to 2.2.1. Version found on node: $found"\n'
-  for (const node of nodes) Object.assign(fake.node(node), { version: '2.1.1', script, scriptDigest: sha256(script) })
+  for (const node of nodes)
+    Object.assign(fake.node(node), { version: '2.1.1', script, scriptDigest: sha256Hex(script) })
   change(fake)
-  const plan = parsePlan(await planRehearsal(fake.world, { scriptUrl: 'http://bootstrap.example/upgrade.sh' }))
+  const plan = parsePlan(await planUpgradeRehearsal(fake.ctx, { scriptUrl: 'http://bootstrap.example/upgrade.sh' }))
   const disk: Disk = []
   const { ports } = new Workstation(new FakeCluster([]), disk)
-  await execute(plan, 'run-1', { ...ports, performers, checkers, choose, world: fake.world, clock: systemClock })
-  const state = fold(disk)
+  await executePlan(plan, 'run-1', {
+    ...ports,
+    performers: actionHandlers,
+    checkers: gateChecks,
+    choose: chooseNextNode,
+    ctx: fake.ctx,
+    clock: systemClock,
+  })
+  const state = replayRunEvents(disk)
   if (!state) throw new Error('the run did not begin')
   return { fake, ...reportRehearsal(state) }
 }
 
 test('on a healthy cluster it runs a step on every node, and removes it', async () => {
   const ran: string[] = []
-  const { fake, text, ending } = await rehearse(({ node }) => {
+  const { fake, text, error } = await rehearse(({ node }) => {
     for (const name of nodes) node(name).steps.becomes = { exit: 0, output: 'fine\n', effect: () => ran.push(name) }
   })
 
-  expect([text, ending]).toEqual(['The rehearsal found no problem on 6 nodes. Run run-1.', undefined])
+  expect([text, error]).toEqual(['The rehearsal found no problem on 6 nodes. Run run-1.', undefined])
   expect(ran.toSorted()).toEqual(nodes.toSorted())
   expect(nodes.map(name => fake.node(name).steps.begun.size)).toEqual([0, 0, 0, 0, 0, 0])
 })
@@ -61,7 +69,7 @@ test('it ends the step that a killed rehearsal has left, and no other', async ()
 })
 
 test('it lists the problems of the cluster and of all nodes at once, and exits with 3', async () => {
-  const { text, json, ending } = await rehearse(({ node }) => {
+  const { text, json, error } = await rehearse(({ node }) => {
     node('m3').recovered = false
     node('m2').version = '2.0.6'
     for (const name of ['m2', 'a1', 'a3']) node(name).steps.becomes = { exit: 1, output: 'it lacks 1 of 9 packages\n' }
@@ -80,5 +88,5 @@ test('it lists the problems of the cluster and of all nodes at once, and exits w
       * a2: starting on a2 ended with exit 1: sh: 51: printf: printf: I/O error"
   `)
   expect(json.problems.map(({ node }) => node)).toEqual([null, 'm2', 'a1', 'a1', 'a2', 'a3'])
-  expect(ending?.exitCode).toBe(3)
+  expect(error?.exitCode).toBe(3)
 })

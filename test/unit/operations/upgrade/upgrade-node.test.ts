@@ -5,19 +5,19 @@ import { createHash } from 'node:crypto'
 import { chmodSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { InDoubt } from '../../../../src/engine/errors.ts'
-import type { Look, StepContext } from '../../../../src/engine/ports.ts'
-import { upgradeNode } from '../../../../src/operations/upgrade/upgrade-node.ts'
-import type { Action, Role } from '../../../../src/plan/actions.ts'
+import { StepInDoubtError } from '../../../../src/engine/errors.ts'
+import type { StepContext, StepProbeResult } from '../../../../src/engine/ports.ts'
+import { upgradeNodeHandler } from '../../../../src/operations/upgrade/upgrade-node.ts'
+import type { Action, NodeRole } from '../../../../src/plan/actions.ts'
 import type { FakeNode } from '../../../utils/fake-node.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
 const from = '2.1.1'
 const to = '2.2.1'
 const url = "http://bootstrap.example/it's/dcos_node_upgrade.sh?a=1&b=$(id)"
 
-const action = (node = 'm1', role: Role = 'master'): Extract<Action, { do: 'upgrade-node' }> => ({
+const action = (node = 'm1', role: NodeRole = 'master'): Extract<Action, { do: 'upgrade-node' }> => ({
   do: 'upgrade-node',
   node,
   role,
@@ -29,30 +29,32 @@ const upgraded = (node: FakeNode) => {
 }
 
 function setUp(prepare: (node: FakeNode) => void = () => {}) {
-  const fake = fakeWorld()
+  const fake = fakeContext()
   const node = fake.node('m1')
   prepare(node)
   const said: string[] = []
-  const context = (attempt = 1): StepContext => ({
+  const stepContext = (attempt = 1): StepContext => ({
     run: '2026-11-20T020000Z-7f3a',
     part: 'masters/m1/upgrade',
     attempt,
     token: 7,
     signal: new AbortController().signal,
-    say: text => said.push(text),
+    log: text => said.push(text),
   })
   return {
     fake,
-    context,
+    context: stepContext,
     node,
     said,
-    look: (attempt?: number): Promise<Look> => upgradeNode.look(action(), fake.world, context(attempt)),
-    perform: (attempt?: number): Promise<string> => upgradeNode.perform(action(), fake.world, context(attempt)),
+    look: (attempt?: number): Promise<StepProbeResult> =>
+      upgradeNodeHandler.probe(action(), fake.ctx, stepContext(attempt)),
+    perform: (attempt?: number): Promise<string> =>
+      upgradeNodeHandler.perform(action(), fake.ctx, stepContext(attempt)),
   }
 }
 
 describe('look', () => {
-  test.each<[string, (node: FakeNode) => void, Look]>([
+  test.each<[string, (node: FakeNode) => void, StepProbeResult]>([
     ['at the version before', () => {}, 'absent'],
     ['at the version wanted', upgraded, 'in-place'],
     [
@@ -84,7 +86,7 @@ describe('look', () => {
 
   test('a script that still runs is under way, also in the middle of its package swap', async () => {
     const { node, look, perform } = setUp(node => node.steps.lose.push('start'))
-    await expect(perform()).rejects.toThrow(InDoubt)
+    await expect(perform()).rejects.toThrow(StepInDoubtError)
     node.swap = 'active is missing'
 
     expect(await look()).toBe('under-way')
@@ -113,8 +115,8 @@ describe('a package swap that was cut off', () => {
   const cutOff = (node: FakeNode) => Object.assign(node, { swap: 'install_progress', units: [] })
 
   test('is repaired only if a person agreed', async () => {
-    const { node, fake, context, perform } = setUp(cutOff)
-    await expect(perform(2)).rejects.toMatchObject({ name: 'InDoubt', canRepair: true })
+    const { node, fake, context: stepContext, perform } = setUp(cutOff)
+    await expect(perform(2)).rejects.toMatchObject({ name: 'StepInDoubtError', canRepair: true })
     expect(node.steps.begun.size).toBe(0)
 
     node.steps.becomes = {
@@ -124,7 +126,9 @@ describe('a package swap that was cut off', () => {
         Object.assign(repaired, { version: to, swap: undefined, units: ['dcos-mesos-master'] })
       },
     }
-    expect(await upgradeNode.perform(action(), fake.world, { ...context(2), repairs: true })).toBe('m1 runs 2.2.1')
+    expect(await upgradeNodeHandler.perform(action(), fake.ctx, { ...stepContext(2), repairs: true })).toBe(
+      'm1 runs 2.2.1',
+    )
     expect(node.steps.script).toContain('finishSwap')
     expect(node.steps.script).toContain('--skip-checks')
   })
@@ -145,7 +149,11 @@ describe('a new configuration of the same version', () => {
   const reconfigure = { ...action(), script: { ...action().script, to: from, packages } }
 
   test('is there once the packages are', async () => {
-    const { node, fake, context } = setUp(node => {
+    const {
+      node,
+      fake,
+      context: stepContext,
+    } = setUp(node => {
       node.steps.becomes = {
         exit: 0,
         output: '',
@@ -154,17 +162,17 @@ describe('a new configuration of the same version', () => {
         },
       }
     })
-    expect(await upgradeNode.look(reconfigure, fake.world, context())).toBe('absent')
-    expect(await upgradeNode.perform(reconfigure, fake.world, context())).toBe('m1 runs 2.1.1')
-    expect(await upgradeNode.look(reconfigure, fake.world, context())).toBe('in-place')
+    expect(await upgradeNodeHandler.probe(reconfigure, fake.ctx, stepContext())).toBe('absent')
+    expect(await upgradeNodeHandler.perform(reconfigure, fake.ctx, stepContext())).toBe('m1 runs 2.1.1')
+    expect(await upgradeNodeHandler.probe(reconfigure, fake.ctx, stepContext())).toBe('in-place')
     expect(node.steps.begun.size).toBe(1)
   })
 
   test('that a script did not install is an error, though the version is right', async () => {
-    const { fake, context } = setUp(node => {
+    const { fake, context: stepContext } = setUp(node => {
       node.steps.becomes = { exit: 0, output: '' }
     })
-    await expect(upgradeNode.perform(reconfigure, fake.world, context())).rejects.toThrow(
+    await expect(upgradeNodeHandler.perform(reconfigure, fake.ctx, stepContext())).rejects.toThrow(
       'm1 runs 2.1.1 without the new configuration',
     )
   })
@@ -212,7 +220,7 @@ describe('perform', () => {
       }
     })
 
-    await expect(perform()).rejects.toThrow(InDoubt)
+    await expect(perform()).rejects.toThrow(StepInDoubtError)
   })
 
   test('a line that drops while the script is followed is taken up again, and nothing is said twice', async () => {
@@ -240,15 +248,15 @@ describe('perform', () => {
 })
 
 describe('what the node is sent', () => {
-  const sentTo = async (name: string, role: Role): Promise<string> => {
-    const fake = fakeWorld()
+  const sentTo = async (name: string, role: NodeRole): Promise<string> => {
+    const fake = fakeContext()
     const node = fake.node(name)
     node.steps.becomes = { exit: 0, output: '', effect: upgraded }
     const context = { run: '2026-11-20T020000Z-7f3a', part: `nodes/${name}/upgrade`, attempt: 1, token: 7 }
-    await upgradeNode.perform(action(name, role), fake.world, {
+    await upgradeNodeHandler.perform(action(name, role), fake.ctx, {
       ...context,
       signal: new AbortController().signal,
-      say: () => {},
+      log: () => {},
     })
     return node.steps.script
   }

@@ -1,15 +1,15 @@
 // What the numbers of znodes prove, and what they don't while ZooKeeper writes.
 
 import { expect, test } from 'vitest'
-import { type CountRound, compareCounts } from '../../../../src/plan/facts/compare-counts.ts'
-import { disagree, findOddMembers } from '../../../../src/plan/facts/member-comparison.ts'
+import { compareZnodeCounts, type ZnodeCountRound } from '../../../../src/plan/facts/compare-counts.ts'
+import { findDivergedMembers, hasDisagreement } from '../../../../src/plan/facts/member-comparison.ts'
 import fc from '../../../utils/fast-check.ts'
 
 const voters = ['m1', 'm2', 'm3']
 const zxid = 0x2_0000_0010n
 
 /** m1 leads. */
-const round = (...samples: readonly (readonly [znodes: number, zxid?: bigint, version?: string])[]): CountRound =>
+const round = (...samples: readonly (readonly [znodes: number, zxid?: bigint, version?: string])[]): ZnodeCountRound =>
   samples.map(([znodes, at = zxid, version = '3.4.14'], index) => ({
     name: `m${index + 1}`,
     zxid: at,
@@ -17,28 +17,28 @@ const round = (...samples: readonly (readonly [znodes: number, zxid?: bigint, ve
     version,
     isLeader: index === 0,
   }))
-const always = (one: CountRound) => Array.from({ length: 10 }, () => one)
+const always = (one: ZnodeCountRound) => Array.from({ length: 10 }, () => one)
 
 test('members at rest agree after one round', () => {
-  expect(compareCounts([round([28], [28], [28])], voters)).toMatchObject({ groups: [voters], notCompared: [] })
+  expect(compareZnodeCounts([round([28], [28], [28])], voters)).toMatchObject({ groups: [voters], notCompared: [] })
 })
 
 test('a difference that stays names the member, even the leader', () => {
-  const compared = compareCounts(always(round([8], [28], [28])), voters)
+  const compared = compareZnodeCounts(always(round([8], [28], [28])), voters)
 
-  expect(findOddMembers(compared)).toEqual(['m1'])
+  expect(findDivergedMembers(compared)).toEqual(['m1'])
   expect(compared.differences).toEqual(['m1 has 20 znodes fewer than m2 and m3 at the same zxid'])
 })
 
 test('a transaction that is half applied is no difference', () => {
   const [during, after] = [round([28], [29], [28]), round([29, zxid + 1n], [29, zxid + 1n], [29, zxid + 1n])]
 
-  expect(compareCounts([during, during, during], voters)).toMatchObject({ differences: [], isSuspicious: true })
-  expect(compareCounts([...always(during), after], voters)).toMatchObject({ groups: [voters] })
+  expect(compareZnodeCounts([during, during, during], voters)).toMatchObject({ differences: [], isSuspicious: true })
+  expect(compareZnodeCounts([...always(during), after], voters)).toMatchObject({ groups: [voters] })
 })
 
 test('members that are never at the same zxid are not compared', () => {
-  const compared = compareCounts(always(round([30, zxid + 2n], [29, zxid + 1n], [28])), voters)
+  const compared = compareZnodeCounts(always(round([30, zxid + 2n], [29, zxid + 1n], [28])), voters)
 
   expect(compared).toMatchObject({ groups: [], notCompared: voters.map(name => ({ name })) })
 })
@@ -47,19 +47,19 @@ test('a new leader that has written nothing is compared with its followers, unle
   const elected = 0x3_0000_0000n
   const catchingUp = Array.from({ length: 10 }, (_, at) => round([99, elected], [at, zxid + BigInt(at)], [99, elected]))
 
-  expect(findOddMembers(compareCounts(always(round([8, elected], [28], [28])), voters))).toEqual(['m1'])
-  expect(disagree(compareCounts(catchingUp, voters))).toBe(false)
+  expect(findDivergedMembers(compareZnodeCounts(always(round([8, elected], [28], [28])), voters))).toEqual(['m1'])
+  expect(hasDisagreement(compareZnodeCounts(catchingUp, voters))).toBe(false)
 })
 
 test('a member of 3.4 may lack /zookeeper/config', () => {
-  expect(disagree(compareCounts(always(round([28], [29, zxid, '3.5.10'], [28])), voters))).toBe(false)
+  expect(hasDisagreement(compareZnodeCounts(always(round([28], [29, zxid, '3.5.10'], [28])), voters))).toBe(false)
 })
 
 test('observers and members that are down make no majority', () => {
   const withObservers = always(round([8], [28], [28], [8], [8]))
 
-  expect(findOddMembers(compareCounts(withObservers, voters))).toEqual(['m1', 'm4', 'm5'])
-  expect(compareCounts(always(round([8], [28])), voters)).toMatchObject({
+  expect(findDivergedMembers(compareZnodeCounts(withObservers, voters))).toEqual(['m1', 'm4', 'm5'])
+  expect(compareZnodeCounts(always(round([8], [28])), voters)).toMatchObject({
     groups: [['m2'], ['m1']],
     hasMajority: false,
   })
@@ -71,7 +71,7 @@ test('members that lag behind each other in any way never disagree', () => {
   fc.assert(
     fc.property(history, positions, (counts, rounds) => {
       const seen = rounds.map(ats => round(...ats.map(at => [counts[at] ?? 0, zxid + BigInt(at)] as const)))
-      expect(disagree(compareCounts(seen, voters))).toBe(false)
+      expect(hasDisagreement(compareZnodeCounts(seen, voters))).toBe(false)
     }),
   )
 })

@@ -1,13 +1,13 @@
 // Lists of nodes are short enough to be read.
 import { expect, test } from 'vitest'
-import { listSome } from '../../../../src/base/text/list-some.ts'
+import { formatShortList } from '../../../../src/base/text/list-some.ts'
 
 test('up to five are named, more are counted', () => {
-  expect(listSome([])).toBe('')
-  expect(listSome(['a1', 'a2', 'a3', 'a4', 'a5'])).toBe('a1, a2, a3, a4, a5')
-  expect(listSome(['a1', 'a2', 'a3', 'a4', 'a5', 'a6'])).toBe('a1, a2, a3, a4, a5 and 1 more')
+  expect(formatShortList([])).toBe('')
+  expect(formatShortList(['a1', 'a2', 'a3', 'a4', 'a5'])).toBe('a1, a2, a3, a4, a5')
+  expect(formatShortList(['a1', 'a2', 'a3', 'a4', 'a5', 'a6'])).toBe('a1, a2, a3, a4, a5 and 1 more')
   expect(
-    listSome(
+    formatShortList(
       Array.from({ length: 10_000 }, (_, index) => `a${index + 1} is ill`),
       '; ',
     ),

@@ -1,17 +1,17 @@
 // The order in which masters go down, and how it is said.
 
 import { expect, test } from 'vitest'
-import type { Leads } from '../../../../src/plan/facts/facts.ts'
-import { byRank, compareNames, sayLeads } from '../../../../src/plan/facts/ranks.ts'
+import type { ServiceWithLeader } from '../../../../src/plan/facts/facts.ts'
+import { compareNames, describeLeaderRoles, sortLeadersLast } from '../../../../src/plan/facts/ranks.ts'
 import fc from '../../../utils/fast-check.ts'
 
-const what = fc.subarray<Leads>(['zookeeper', 'marathon', 'mesos'])
+const what = fc.subarray<ServiceWithLeader>(['zookeeper', 'marathon', 'mesos'])
 const masters = fc.uniqueArray(fc.record({ name: fc.integer({ min: 1, max: 99 }).map(n => `m${n}`), leads: what }), {
   selector: ({ name }) => name,
 })
 
 test('who leads nothing goes first, then ZooKeeper, Marathon, Mesos, and a heavier leader after all lighter ones together', () => {
-  const ranked = byRank<{ readonly name: string; readonly leads: readonly Leads[] }>([
+  const ranked = sortLeadersLast<{ readonly name: string; readonly leads: readonly ServiceWithLeader[] }>([
     { name: 'm1', leads: ['zookeeper', 'marathon'] },
     { name: 'm2', leads: ['mesos'] },
     { name: 'm3', leads: ['marathon'] },
@@ -27,9 +27,9 @@ test('whatever the order of asking, the order of going is the same, and nobody i
     fc.property(masters, fc.infiniteStream(fc.nat()), (some, luck) => {
       const shuffled = some.map(master => ({ master, at: luck.next().value })).toSorted((a, b) => a.at - b.at)
 
-      const ranked = byRank(shuffled.map(({ master }) => master))
+      const ranked = sortLeadersLast(shuffled.map(({ master }) => master))
 
-      expect(ranked).toEqual(byRank(some))
+      expect(ranked).toEqual(sortLeadersLast(some))
       expect(ranked.map(({ name }) => name).toSorted()).toEqual(some.map(({ name }) => name).toSorted())
       const first = ranked.findIndex(({ leads }) => leads.includes('mesos'))
       if (first >= 0) expect(ranked.slice(first).every(({ leads }) => leads.includes('mesos'))).toBe(true)
@@ -42,6 +42,6 @@ test('names are compared as people count: a2 before a10', () => {
 })
 
 test('what a master leads is said in words', () => {
-  expect(sayLeads([])).toBe('leads nothing')
-  expect(sayLeads(['zookeeper', 'mesos'])).toBe('leads ZooKeeper and Mesos')
+  expect(describeLeaderRoles([])).toBe('leads nothing')
+  expect(describeLeaderRoles(['zookeeper', 'mesos'])).toBe('leads ZooKeeper and Mesos')
 })

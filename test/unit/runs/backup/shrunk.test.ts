@@ -8,9 +8,9 @@ test.each([
   ['is quiet about half', 2, {}, 0],
   ['keeps to the limit of the cluster file', 9, { checks: { limits: { 'backup-shrunk': 95 } } }, 0],
 ])('a backup with one app %s', async (_, had, more, warnings) => {
-  const { night, world, complaints } = site({ hasCopy: false, more })
+  const { night, ctx, complaints } = site({ hasCopy: false, more })
   const apps = Array.from({ length: had }, (_, at) => ({ id: `/app${at}`, cmd: 'true' }))
-  const before = await takeBackupAt(await world.store(), world.file.cluster, '2026-11-19T02', { apps })
+  const before = await takeBackupAt(await ctx.store(), ctx.file.cluster, '2026-11-19T02', { apps })
 
   expect(await night(20)).toMatchObject({ exit: 0 })
 

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest'
 import { DcosctlError } from '../../../../src/base/errors.ts'
 import { parseClusterFile } from '../../../../src/cluster/config/load.ts'
 import type { ClusterFile } from '../../../../src/cluster/config/schema.ts'
-import { refuseWhatNeedsAPerson } from '../../../../src/runs/backup/unattended.ts'
+import { assertCanRunUnattended } from '../../../../src/runs/backup/unattended.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { makeKey } from '../../clients/ssh/keys.ts'
 
@@ -22,7 +22,7 @@ ${more}`)
 /** What it says, '' where nothing is refused. */
 async function refusal(file: ClusterFile, environment: NodeJS.ProcessEnv = {}): Promise<string> {
   try {
-    await refuseWhatNeedsAPerson(file, environment)
+    await assertCanRunUnattended(file, environment)
     return ''
   } catch (error) {
     if (!(error instanceof DcosctlError)) throw error

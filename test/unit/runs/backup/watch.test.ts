@@ -8,17 +8,17 @@ import { createServer } from 'node:http'
 import { join, resolve } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { stringify } from 'yaml'
-import { backup } from '../../../../runbooks/backup.ts'
+import { buildBackupPlan } from '../../../../runbooks/backup.ts'
 import { DcosctlError } from '../../../../src/base/errors.ts'
 import { parseClusterFile } from '../../../../src/cluster/config/load.ts'
 import type { ClusterFile } from '../../../../src/cluster/config/schema.ts'
-import { initialState } from '../../../../src/engine/state.ts'
-import { processMark } from '../../../../src/runs/backup/previous-backup.ts'
-import { lastBackupPath, readLastBackup, writeLastBackup } from '../../../../src/runs/backup/record.ts'
-import { withNotifications } from '../../../../src/runs/backup/watch.ts'
-import { backupWriter } from '../../../../src/store/backup-writer.ts'
-import { once as onceOnly } from '../../../../src/store/bytes.ts'
-import { directoryStore } from '../../../../src/store/directory.ts'
+import { createInitialRunState } from '../../../../src/engine/state.ts'
+import { getProcessFingerprint } from '../../../../src/runs/backup/previous-backup.ts'
+import { getLastBackupPath, readLastBackup, writeLastBackup } from '../../../../src/runs/backup/record.ts'
+import { withBackupNotifications } from '../../../../src/runs/backup/watch.ts'
+import { createBackupWriter } from '../../../../src/store/backup-writer.ts'
+import { bytesToStream as onceOnly } from '../../../../src/store/bytes.ts'
+import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { hasKeyAlready, ownKey } from '../../../utils/signing.ts'
 import { factsOf } from '../../runbooks/facts.ts'
@@ -64,14 +64,14 @@ async function night(notify: (url: string) => object = () => ({})) {
     environment,
     heard,
     complaints,
-    record: lastBackupPath(environment, cluster.name),
+    record: getLastBackupPath(environment, cluster.name),
     metrics: () => readFileSync(join(folder, 'lab.prom'), 'utf8'),
     watching: {
       file: fileOf(text),
       configPath: '/etc/dcosctl/lab.yaml',
       environment,
       skipBeside: false,
-      complain: (line: string) => void complaints.push(line),
+      warn: (line: string) => void complaints.push(line),
     },
   }
 }
@@ -102,13 +102,13 @@ test('a cluster that can not be reached: told as a failure, although nothing beg
   }))
   await writeLastBackup(record, remembered)
 
-  const { ending } = await withNotifications(watching, () => Promise.reject(unreachable()))
+  const { error } = await withBackupNotifications(watching, () => Promise.reject(unreachable()))
 
   expect(heard.toSorted().map(line => line.slice(0, 60))).toEqual([
     'GET /p/token/fail',
     expect.stringMatching(/^POST \/hook \{"format":1,"event":"failure","text":"The backup/),
   ])
-  expect(ending).toMatchObject({ code: 'REFUSED', next: ['look'] })
+  expect(error).toMatchObject({ code: 'REFUSED', next: ['look'] })
   expect(metrics()).toMatch(/dcosctl_backup_last_exit_code\{.*\} 10\n/)
   expect(await readLastBackup(record, cluster.id)).toMatchObject({
     ended: { exit: 10, code: 'REFUSED' },
@@ -119,10 +119,10 @@ test('a cluster that can not be reached: told as a failure, although nothing beg
 test('the ending says that there is no good backup, on which host, and by which file', async () => {
   const { watching, folder } = await night()
 
-  const { ending } = await withNotifications(watching, () => Promise.reject(unreachable()))
+  const { error } = await withBackupNotifications(watching, () => Promise.reject(unreachable()))
 
-  expect(ending).toMatchObject({ message: 'm1 cannot be reached by SSH.' })
-  expect(ending instanceof DcosctlError ? ending.state : '').toMatch(
+  expect(error).toMatchObject({ message: 'm1 cannot be reached by SSH.' })
+  expect(error instanceof DcosctlError ? error.state : '').toMatch(
     new RegExp(
       `^Nothing was run on it.\nThere is no good backup in ${folder}/backups.\nHost: .*. Cluster: lab. Cluster file: /etc`,
     ),
@@ -132,14 +132,26 @@ test('the ending says that there is no good backup, on which host, and by which 
 async function takenIn({ folder, environment }: Awaited<ReturnType<typeof night>>, absent = circumstances.absent) {
   hasKeyAlready(environment.XDG_STATE_HOME)
   const run = '2026-11-27T020000Z-0001'
-  const store = directoryStore(join(folder, 'backups'))
-  const writer = backupWriter({ store, cluster, backup: run, encryption: 'none', readBack: true, signedBy: ownKey })
+  const store = createDirectoryStore(join(folder, 'backups'))
+  const writer = createBackupWriter({
+    store,
+    cluster,
+    backup: run,
+    encryption: 'none',
+    readBack: true,
+    signedBy: ownKey,
+  })
   await writer.object('mesos/registry.json', onceOnly(Buffer.from('{}')), () => contentOf('mesos-registry'))
   await writer.commit({ ...circumstances, absent })
   const facts = factsOf({ masters: 1, agents: 0 })
   const options = { store: store.where, encryption: 'none', way: 'files' } as const
-  const plan = backup(facts, options, { within: 1, every: 1, steady: 0 })
-  const state = initialState({ event: 'run-started', run, plan, by: { user: 'ana', host: 'desk', pid: 1, token: 1 } })
+  const plan = buildBackupPlan(facts, options, { within: 1, every: 1, steady: 0 })
+  const state = createInitialRunState({
+    event: 'run-started',
+    run,
+    plan,
+    by: { user: 'ana', host: 'desk', pid: 1, token: 1 },
+  })
   return { run, state }
 }
 
@@ -147,7 +159,7 @@ test('a backup that lacks something is kept, and the webhook hears what it lacks
   const tonight = await night(url => ({ webhook: { url } }))
   const { run, state } = await takenIn(tonight, [{ what: 'Metronome jobs', why: 'no Metronome leads' }])
 
-  await withNotifications(tonight.watching, async () => ({ run, outcome: { run: 'finished' }, state }))
+  await withBackupNotifications(tonight.watching, async () => ({ run, outcome: { run: 'finished' }, state }))
 
   expect(tonight.heard).toEqual([expect.stringMatching(/"failure".* is incomplete on .* lacks Metronome jobs/)])
   expect(await readLastBackup(tonight.record, cluster.id)).toMatchObject({
@@ -162,9 +174,13 @@ test('a backup whose manifest was written before somebody left is told as there'
   const { run, state } = await takenIn(tonight)
   const stop = { part: 'backup/take', why: 'interrupted', reason: 'you stopped it' } as const
 
-  const { ending } = await withNotifications(watching, async () => ({ run, outcome: { run: 'failed', stop }, state }))
+  const { error } = await withBackupNotifications(watching, async () => ({
+    run,
+    outcome: { run: 'failed', stop },
+    state,
+  }))
 
-  expect(ending?.message).toBe(`Backup ${run} is complete, but then: you stopped it.`)
+  expect(error?.message).toBe(`Backup ${run} is complete, but then: you stopped it.`)
   expect(await readLastBackup(record, cluster.id)).toMatchObject({ lastSuccess: { backup: run } })
 })
 
@@ -173,9 +189,9 @@ test('a store that can not be asked leaves what this host knows', async () => {
   await writeLastBackup(record, remembered)
   const file = { ...watching.file, store: { directory: '/nowhere/at/all' } }
 
-  const { ending } = await withNotifications({ ...watching, file }, () => Promise.reject(unreachable()))
+  const { error } = await withBackupNotifications({ ...watching, file }, () => Promise.reject(unreachable()))
 
-  const state = ending instanceof DcosctlError ? ending.state : ''
+  const state = error instanceof DcosctlError ? error.state : ''
   expect(state).toContain("The age of the newest good backup is unknown (/nowhere/at/all: can't list")
   expect(state).toMatch(/the last backup from this host is 2026-11-26T020000Z-7f3a, .* old/)
 })
@@ -184,9 +200,9 @@ test('a night that is skipped is told to nobody but the metrics, and its ending 
   const { watching, heard, metrics } = await night(url => ({ ping: { url }, webhook: { url } }))
   const skipped = new DcosctlError('SKIPPED', { what: 'An upgrade is at work.', state: 'No backup was taken.' })
 
-  const { ending } = await withNotifications(watching, () => Promise.reject(skipped))
+  const { error } = await withBackupNotifications(watching, () => Promise.reject(skipped))
 
-  expect(ending).toBe(skipped)
+  expect(error).toBe(skipped)
   expect(heard).toEqual([])
   expect(metrics()).toMatch(/dcosctl_backup_last_skipped\{.*\} 1\n/)
 })
@@ -198,9 +214,9 @@ test('who can not be told is named on stderr without the address, and the ending
     textfile: '/nowhere/at/all/lab.prom',
   }))
 
-  const { ending } = await withNotifications(watching, () => Promise.reject(unreachable()))
+  const { error } = await withBackupNotifications(watching, () => Promise.reject(unreachable()))
 
-  expect(ending).toMatchObject({ code: 'REFUSED', exitCode: 10 })
+  expect(error).toMatchObject({ code: 'REFUSED', exitCode: 10 })
   expect(complaints.toSorted()).toEqual([
     expect.stringMatching(/^the ping \(failure\) could not be notified: it could not be reached \(\w+\)\.$/),
     expect.stringMatching(/^the textfile \/nowhere\/at\/all\/lab\.prom could not be notified: ENOENT/),
@@ -213,7 +229,7 @@ test('who can not be told is named on stderr without the address, and the ending
 test('the start is told before the end, and only once the backup is not to be skipped', async () => {
   const { watching, heard } = await night(url => ({ ping: { url: `${url}/p` } }))
 
-  await withNotifications(watching, async begin => {
+  await withBackupNotifications(watching, async begin => {
     begin()
     throw unreachable()
   })
@@ -248,7 +264,7 @@ test('a record that was damaged is none: the next backup writes it anew', async 
   await writeLastBackup(record, remembered)
   writeFileSync(record, readFileSync(record, 'utf8').slice(0, 40))
 
-  await withNotifications(watching, () => Promise.reject(unreachable()))
+  await withBackupNotifications(watching, () => Promise.reject(unreachable()))
 
   expect(await readLastBackup(record, cluster.id)).toMatchObject({ ended: { exit: 10 }, lastSuccess: null })
 })
@@ -256,9 +272,9 @@ test('a record that was damaged is none: the next backup writes it anew', async 
 test('while the one before is at work on this host another one that is to skip does so, and touches nothing', async () => {
   const { watching, record, heard } = await night(url => ({ ping: { url }, webhook: { url, on: ['skipped'] } }))
 
-  await withNotifications(watching, async () => {
+  await withBackupNotifications(watching, async () => {
     const before = readFileSync(record, 'utf8')
-    const another = withNotifications({ ...watching, skipBeside: true }, () => Promise.reject(unreachable()))
+    const another = withBackupNotifications({ ...watching, skipBeside: true }, () => Promise.reject(unreachable()))
     await expect(another).rejects.toMatchObject({ code: 'SKIPPED', exitCode: 5 })
     expect(readFileSync(record, 'utf8')).toBe(before)
     throw unreachable()
@@ -271,7 +287,7 @@ const hoursAgo = (hours: number) => new Date(Date.now() - hours * 3_600_000).toI
 
 /** A record of a backup that began so many hours ago and whose process, this one, lives. */
 async function underWay(hours: number) {
-  const mark = await processMark(process.pid)
+  const mark = await getProcessFingerprint(process.pid)
   if (mark === undefined) throw new Error('this host has no /proc')
   return { ...remembered, started: hoursAgo(hours), process: { pid: process.pid, mark }, ended: null }
 }
@@ -282,15 +298,15 @@ test('one that has hung for a day is told as a failure, each night, and none is 
   await writeLastBackup(record, hung)
 
   for (const _ of ['the first night', 'the second']) {
-    const { ending } = await withNotifications({ ...watching, skipBeside: true }, () =>
+    const { error } = await withBackupNotifications({ ...watching, skipBeside: true }, () =>
       Promise.reject(new Error('it began')),
     )
 
-    expect(ending).toMatchObject({ code: 'REFUSED', exitCode: 10 })
-    expect(ending?.message).toContain(
+    expect(error).toMatchObject({ code: 'REFUSED', exitCode: 10 })
+    expect(error?.message).toContain(
       `The backup that started at ${hung.started} on this host (process ${process.pid}) is still running after 1 d 1 h`,
     )
-    expect(ending).toMatchObject({ next: expect.arrayContaining([`end it:  kill ${process.pid}`]) })
+    expect(error).toMatchObject({ next: expect.arrayContaining([`end it:  kill ${process.pid}`]) })
   }
 
   expect(heard).toEqual(['GET /p/fail', 'GET /p/fail'])
@@ -302,7 +318,7 @@ test('one that is slow, but no day old, is still skipped beside', async () => {
   const { watching, record } = await night()
   await writeLastBackup(record, await underWay(23))
 
-  const another = withNotifications({ ...watching, skipBeside: true }, () => Promise.reject(unreachable()))
+  const another = withBackupNotifications({ ...watching, skipBeside: true }, () => Promise.reject(unreachable()))
 
   await expect(another).rejects.toMatchObject({ code: 'SKIPPED', exitCode: 5 })
 })
@@ -312,7 +328,9 @@ test('one that was killed is not waited for, although its number lives on as ano
   const another = { pid: process.pid, mark: 'another boot 1' }
   await writeLastBackup(record, { ...remembered, process: another, ended: null })
 
-  const { ending } = await withNotifications({ ...watching, skipBeside: true }, () => Promise.reject(unreachable()))
+  const { error } = await withBackupNotifications({ ...watching, skipBeside: true }, () =>
+    Promise.reject(unreachable()),
+  )
 
-  expect(ending).toMatchObject({ code: 'REFUSED' })
+  expect(error).toMatchObject({ code: 'REFUSED' })
 })

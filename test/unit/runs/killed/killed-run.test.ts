@@ -4,20 +4,20 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest'
-import { bootClock } from '../../../../src/clients/zookeeper/session/clock.ts'
-import { openSession, type Session } from '../../../../src/clients/zookeeper/session/session.ts'
-import { lockHeld } from '../../../../src/cluster/lock/held.ts'
-import { takeClaim } from '../../../../src/cluster/lock/zookeeper/claim.ts'
-import { paths } from '../../../../src/cluster/lock/zookeeper/format.ts'
+import { bootTimeClock } from '../../../../src/clients/zookeeper/session/clock.ts'
+import { openZookeeperSession, type ZookeeperSession } from '../../../../src/clients/zookeeper/session/session.ts'
+import { findLockHolder } from '../../../../src/cluster/lock/held.ts'
+import { acquireZookeeperLock } from '../../../../src/cluster/lock/zookeeper/claim.ts'
+import { lockZnodePaths } from '../../../../src/cluster/lock/zookeeper/format.ts'
 import { readLockState } from '../../../../src/cluster/lock/zookeeper/lock-state.ts'
-import { listRuns, runsFolder } from '../../../../src/engine/runs.ts'
+import { getRunsFolder, listRuns } from '../../../../src/engine/runs.ts'
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
-import { knownRun } from '../../../../src/runs/find-run.ts'
-import { reportRun, runRows } from '../../../../src/runs/report.ts'
+import { loadRun } from '../../../../src/runs/find-run.ts'
+import { buildRunReport, toRunRows } from '../../../../src/runs/report.ts'
 import { abandonRun, resumeRun } from '../../../../src/runs/resume.ts'
-import { runToEnd } from '../../../../src/runs/run-to-end.ts'
+import { pickRunToContinue } from '../../../../src/runs/run-to-end.ts'
 import { startRun } from '../../../../src/runs/start.ts'
-import { lockNotListed } from '../../../../src/runs/unlisted-lock.ts'
+import { describeUnlistedLock } from '../../../../src/runs/unlisted-lock.ts'
 import { unless } from '../../../utils/needs.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { type Ensemble, ensembleUnavailable, startEnsemble } from '../../clients/zookeeper/ensemble.ts'
@@ -27,13 +27,13 @@ const preload = join(import.meta.dirname, '../../store/kill/die-at-file-call.ts'
 const program = join(import.meta.dirname, 'program.ts')
 
 let ensemble: Ensemble
-let session: Session
+let session: ZookeeperSession
 let port = 0
 beforeAll(async () => {
   if (ensembleUnavailable) return
   ensemble = await startEnsemble({ members: 1, tickTime: 200 })
   port = ensemble.members[0]?.port ?? 0
-  session = await openSession({ dial: ensemble.members, timeoutMs: 4000, clock: bootClock })
+  session = await openZookeeperSession({ dial: ensemble.members, timeoutMs: 4000, clock: bootTimeClock })
   await session.create('/cluster-id', Buffer.from(worldAt(port).file.cluster.id), 'persistent')
 })
 afterAll(async () => {
@@ -47,7 +47,8 @@ beforeEach(async () => {
 
 /** As if nobody had ever held it. */
 async function unlock(): Promise<void> {
-  for (const path of [paths.claim, paths.holder]) if (await session.exists(path)) await session.delete(path, -1)
+  for (const path of [lockZnodePaths.claim, lockZnodePaths.holder])
+    if (await session.exists(path)) await session.delete(path, -1)
 }
 
 type How = Pick<DcosPlan, 'lock' | 'onFailure'>
@@ -64,8 +65,8 @@ async function killed(at: string, { lock, onFailure }: How = backup): Promise<vo
 const isLocked = async () => (await readLockState(session)).claim !== undefined
 
 async function nextRun(): Promise<string> {
-  const world = worldAt(port)
-  return (await startRun(world, planFor(world, backup), { quiet: true })).outcome.run
+  const ctx = worldAt(port)
+  return (await startRun(ctx, planFor(ctx, backup), { quiet: true })).outcome.run
 }
 
 const started = { before: '1:before', after: '1:after' }
@@ -102,16 +103,16 @@ test.each(['resume', 'abandon'])(
   unless(ensembleUnavailable),
   async verb => {
     await killed(finished.after, upgrade)
-    const world = worldAt(port)
+    const ctx = worldAt(port)
 
-    const run = await runToEnd(world, undefined)
+    const run = await pickRunToContinue(ctx, undefined)
     const left =
       verb === 'resume'
-        ? await resumeRun(world, await knownRun('orchard', run), [], { quiet: true })
-        : await abandonRun(world, run, 'it is over', { quiet: true })
+        ? await resumeRun(ctx, await loadRun('orchard', run), [], { quiet: true })
+        : await abandonRun(ctx, run, 'it is over', { quiet: true })
 
-    expect(reportRun(left)).toMatchObject({ ending: undefined, json: { run, status: 'finished' } })
-    expect(reportRun(left).text).toContain('The lock is released now.')
+    expect(buildRunReport(left)).toMatchObject({ error: undefined, json: { run, status: 'finished' } })
+    expect(buildRunReport(left).text).toContain('The lock is released now.')
     expect(await isLocked()).toBe(false)
   },
 )
@@ -132,19 +133,27 @@ test(
   unless(ensembleUnavailable),
   async () => {
     await killed(started.after, upgrade)
-    const world = worldAt(port)
-    const listed = await listRuns(runsFolder(process.env, 'orchard'))
-    const own = await lockNotListed(world, listed)
-    const held = await lockHeld(world)
+    const ctx = worldAt(port)
+    const listed = await listRuns(getRunsFolder(process.env, 'orchard'))
+    const own = await describeUnlistedLock(ctx, listed)
+    const held = await findLockHolder(ctx)
     await unlock()
     const who = { user: 'ben', host: 'laptop-b', pid: 7 }
     const now = () => new Date('2026-11-20T03:00:00Z')
-    const claim = await takeClaim({ session, clock: bootClock, run: 'r1', runbook: 'upgrade', cluster: 'c', who, now })
+    const claim = await acquireZookeeperLock({
+      session,
+      clock: bootTimeClock,
+      run: 'r1',
+      runbook: 'upgrade',
+      cluster: 'c',
+      who,
+      now,
+    })
 
-    const elsewhere = await lockNotListed(world, listed)
+    const elsewhere = await describeUnlistedLock(ctx, listed)
     await claim.release()
 
-    expect(runRows(listed)).toMatchObject([{ status: 'interrupted' }])
+    expect(toRunRows(listed)).toMatchObject([{ status: 'interrupted' }])
     expect(held?.driver).toBeUndefined() // although its session lives on for a while
     expect(own.text).toEqual([]) // The list shows it.
     expect(elsewhere.text.join(' ')).toContain(
@@ -159,11 +168,11 @@ test(
   async () => {
     await killed(started.after, upgrade)
     await unlock()
-    const world = worldAt(port)
+    const ctx = worldAt(port)
 
-    const { run, outcome } = await abandonRun(world, undefined, 'it was released as lost', { quiet: true })
+    const { run, outcome } = await abandonRun(ctx, undefined, 'it was released as lost', { quiet: true })
 
     expect(outcome).toEqual({ run: 'abandoned' })
-    expect((await knownRun(world.file.cluster.name, run)).state.status).toMatchObject({ is: 'abandoned' })
+    expect((await loadRun(ctx.file.cluster.name, run)).state.status).toMatchObject({ is: 'abandoned' })
   },
 )

@@ -3,10 +3,10 @@ import { startRun } from '../../../../src/runs/start.ts'
 import { planFor, worldAt } from './world.ts'
 
 const [port, lock, onFailure] = process.argv.slice(2)
-const world = worldAt(Number(port))
-const plan = planFor(world, {
+const ctx = worldAt(Number(port))
+const plan = planFor(ctx, {
   lock: lock === 'reading' ? 'reading' : 'changing',
   onFailure: onFailure === 'pause' ? 'pause' : 'end',
 })
-await startRun(world, plan, { quiet: true })
+await startRun(ctx, plan, { quiet: true })
 process.exit(0)

@@ -4,7 +4,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { json } from 'node:stream/consumers'
 import { expect, onTestFinished, test } from 'vitest'
-import { bodyFor } from '../../../../src/runs/notify/chats.ts'
+import { buildWebhookBody } from '../../../../src/runs/notify/chats.ts'
 import { sendTestNotifications } from '../../../../src/runs/notify/notify.ts'
 
 const message = { format: 1, text: 'The backup failed.' }
@@ -18,15 +18,15 @@ test.each([
   'https://prod-15.uksouth.logic.azure.com:443',
   'https://default1.2.environment.api.powerplatform.com:443/powerautomate/automations/direct',
 ])('Teams at %s gets a card beside the usual fields', start => {
-  expect(bodyFor(start + workflow, message)).toMatchObject({ ...message, ...cardWith(message.text) })
+  expect(buildWebhookBody(start + workflow, message)).toMatchObject({ ...message, ...cardWith(message.text) })
 })
 
 test('Discord gets content that fits, Google Chat only text, all others the message as it is', () => {
-  expect(bodyFor('https://discord.com/api/webhooks/1/x', { text: 'x'.repeat(3000) })).toMatchObject({
+  expect(buildWebhookBody('https://discord.com/api/webhooks/1/x', { text: 'x'.repeat(3000) })).toMatchObject({
     content: 'x'.repeat(2000),
   })
-  expect(bodyFor('https://chat.googleapis.com/v1/spaces/A/messages', message)).toEqual({ text: message.text })
-  expect(bodyFor('https://hooks.slack.com/services/T/B/x', message)).toEqual(message)
+  expect(buildWebhookBody('https://chat.googleapis.com/v1/spaces/A/messages', message)).toEqual({ text: message.text })
+  expect(buildWebhookBody('https://hooks.slack.com/services/T/B/x', message)).toEqual(message)
 })
 
 test('the card arrives, also if the address is a secret', async () => {

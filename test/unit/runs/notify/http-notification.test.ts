@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import { expect, onTestFinished, test } from 'vitest'
 import { Secret } from '../../../../src/base/secret.ts'
-import { sendHttp } from '../../../../src/runs/notify/http-notification.ts'
+import { sendHttpNotification } from '../../../../src/runs/notify/http-notification.ts'
 
 const quick = { timeoutMs: 10_000, pauses: [1, 1] }
 const token = 'T0KEN-in-the-path'
@@ -46,7 +46,10 @@ const status =
 test('a message arrives as JSON, once', async () => {
   const { url, heard } = await receiver(status(204))
 
-  const trouble = await sendHttp({ url: new Secret(`${url}/${token}`), method: 'POST', json: { text: 'well' } }, quick)
+  const trouble = await sendHttpNotification(
+    { url: new Secret(`${url}/${token}`), method: 'POST', json: { text: 'well' } },
+    quick,
+  )
 
   expect(trouble).toBeUndefined()
   expect(heard).toMatchObject([
@@ -57,21 +60,23 @@ test('a message arrives as JSON, once', async () => {
 test('a server in trouble is asked again, and the third answer counts', async () => {
   const { url, heard } = await receiver((tried, response) => void response.writeHead(tried < 3 ? 503 : 200).end())
 
-  expect(await sendHttp({ url: new Secret(url), method: 'GET' }, quick)).toBeUndefined()
+  expect(await sendHttpNotification({ url: new Secret(url), method: 'GET' }, quick)).toBeUndefined()
   expect(heard).toHaveLength(3)
 })
 
 test('a refusal is not asked again', async () => {
   const { url, heard } = await receiver(status(404))
 
-  expect(await sendHttp({ url: new Secret(url), method: 'GET' }, quick)).toBe('it answered 404')
+  expect(await sendHttpNotification({ url: new Secret(url), method: 'GET' }, quick)).toBe('it answered 404')
   expect(heard).toHaveLength(1)
 })
 
 test('a redirection is not followed: a POST would become a GET, and a log-in page answers 200', async () => {
   const { url, heard } = await receiver(status(302, { location: '/login' }))
 
-  expect(await sendHttp({ url: new Secret(url), method: 'POST', json: {} }, quick)).toContain('302, a redirection')
+  expect(await sendHttpNotification({ url: new Secret(url), method: 'POST', json: {} }, quick)).toContain(
+    '302, a redirection',
+  )
   expect(heard).toHaveLength(1)
 })
 
@@ -80,7 +85,7 @@ test('silence ends after the time limit of each try', async () => {
 
   const impatient = { timeoutMs: 200, pauses: [1, 1] }
 
-  expect(await sendHttp({ url: new Secret(url), method: 'GET' }, impatient)).toBe('no answer within 0.2 s')
+  expect(await sendHttpNotification({ url: new Secret(url), method: 'GET' }, impatient)).toBe('no answer within 0.2 s')
   expect(heard).toHaveLength(3)
 })
 
@@ -88,7 +93,7 @@ test('user and password of an address go into a header', async () => {
   const { url, heard } = await receiver(status(200))
 
   expect(
-    await sendHttp({ url: new Secret(url.replace('//', '//ops:se%20same@')), method: 'GET' }, quick),
+    await sendHttpNotification({ url: new Secret(url.replace('//', '//ops:se%20same@')), method: 'GET' }, quick),
   ).toBeUndefined()
   expect(heard[0]?.authorization).toBe(`Basic ${Buffer.from('ops:se same').toString('base64')}`)
 })
@@ -100,7 +105,7 @@ test.each([
   [`ftp://127.0.0.1/${token}`],
   [`http://ops:${token}@127.0.0.1:1/`],
 ])('what goes wrong is said without the address: %s', async url => {
-  const trouble = await sendHttp({ url: new Secret(url), method: 'GET' }, quick)
+  const trouble = await sendHttpNotification({ url: new Secret(url), method: 'GET' }, quick)
 
   expect(trouble).toMatch(/^(it could not be reached \(\w+\)|its address is not an http or https URL)$/)
 })

@@ -1,9 +1,9 @@
 // The textfile of the node exporter: every line of the format, and no figure lost by a night that failed.
 
 import { expect, test } from 'vitest'
-import { messageOf } from '../../../../src/runs/notify/message.ts'
-import { metricsText } from '../../../../src/runs/notify/metrics.ts'
-import type { Ended, GoodBackup } from '../../../../src/runs/notify/night.ts'
+import { buildWebhookMessage } from '../../../../src/runs/notify/message.ts'
+import { formatBackupMetrics } from '../../../../src/runs/notify/metrics.ts'
+import type { BackupEndedNotice, GoodBackup } from '../../../../src/runs/notify/night.ts'
 import fc from '../../../utils/fast-check.ts'
 
 const cluster = { name: 'lab', id: '0b767f2a-77c7-4076-9e05-c6ad8e28c8a0' }
@@ -15,7 +15,7 @@ const good: GoodBackup = {
   objects: 10,
   level: 'stored',
 }
-const failed: Ended = {
+const failed: BackupEndedNotice = {
   cluster,
   host: 'control',
   started: '2026-11-27T02:00:00.000Z',
@@ -46,7 +46,7 @@ function samples(text: string): Readonly<Record<string, number>> {
 }
 
 test('a failed night keeps what is known of the last good one', () => {
-  expect(samples(metricsText(failed, good))).toEqual({
+  expect(samples(formatBackupMetrics(failed, good))).toEqual({
     last_start_timestamp_seconds: Date.parse(failed.started) / 1000,
     last_end_timestamp_seconds: Date.parse(failed.ended) / 1000,
     last_duration_seconds: 20,
@@ -63,7 +63,7 @@ test('a failed night keeps what is known of the last good one', () => {
 })
 
 test('a night that was skipped is no failure', () => {
-  expect(samples(metricsText({ ...failed, exit: 5, code: 'SKIPPED' }, good))).toMatchObject({
+  expect(samples(formatBackupMetrics({ ...failed, exit: 5, code: 'SKIPPED' }, good))).toMatchObject({
     last_skipped: 1,
     last_failed: 0,
   })
@@ -73,7 +73,7 @@ test('while a backup is under way the figures of the one before stay', () => {
   const { host } = failed
   const begun = { cluster, host, started: '2026-11-28T02:00:00.000Z', previous: failed }
 
-  expect(samples(metricsText(begun, good))).toMatchObject({
+  expect(samples(formatBackupMetrics(begun, good))).toMatchObject({
     last_start_timestamp_seconds: Date.parse(begun.started) / 1000,
     last_end_timestamp_seconds: Date.parse(failed.ended) / 1000,
     last_exit_code: 4,
@@ -81,7 +81,7 @@ test('while a backup is under way the figures of the one before stay', () => {
 })
 
 test('a store without a good backup has a newest of 0, which is older than any bound, whatever was taken once', () => {
-  const seen = samples(metricsText({ ...failed, newest: null }, good))
+  const seen = samples(formatBackupMetrics({ ...failed, newest: null }, good))
 
   expect(seen).toMatchObject({ newest_good_timestamp_seconds: 0 })
   expect(seen).toHaveProperty('last_success_timestamp_seconds')
@@ -94,19 +94,23 @@ test('where the store could not be asked and this host remembers no backup, noth
   const begun = { cluster, host, started: '2026-11-28T02:00:00.000Z' }
 
   for (const night of [failed, begun])
-    expect(Object.keys(samples(metricsText(night, undefined))).filter(name => name.startsWith('newest'))).toEqual([])
+    expect(
+      Object.keys(samples(formatBackupMetrics(night, undefined))).filter(name => name.startsWith('newest')),
+    ).toEqual([])
 })
 
 test('any name of a cluster makes lines of the format', () => {
   fc.assert(
     fc.property(fc.string(), name => {
-      expect(Object.keys(samples(metricsText({ ...failed, cluster: { name, id: '1' } }, good)))).toHaveLength(12)
+      expect(Object.keys(samples(formatBackupMetrics({ ...failed, cluster: { name, id: '1' } }, good)))).toHaveLength(
+        12,
+      )
     }),
   )
 })
 
 test('the message of a webhook says in one text what failed, where, and how', () => {
-  expect(messageOf(failed)).toMatchObject({
+  expect(buildWebhookMessage(failed)).toMatchObject({
     format: 1,
     event: 'failure',
     text: 'The backup of lab failed on control: There is no backup: the store is gone. Nothing is left down. (FAILED, exit 4)',

@@ -2,13 +2,13 @@
 import { randomBytes } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { pack } from 'tar-stream'
-import { takeBackup } from '../../../../src/backup/create/take-backup.ts'
-import { discardUploads, strayUploads } from '../../../../src/backup/prune/discard-uploads.ts'
-import { removeBackup } from '../../../../src/backup/prune/remove-backup.ts'
-import { removeLeftover } from '../../../../src/backup/prune/remove-leftover.ts'
+import { takeBackupHandler } from '../../../../src/backup/create/take-backup.ts'
+import { discardUploadsHandler, findStrayUploads } from '../../../../src/backup/prune/discard-uploads.ts'
+import { removeBackupHandler } from '../../../../src/backup/prune/remove-backup.ts'
+import { removeIncompleteBackupHandler } from '../../../../src/backup/prune/remove-leftover.ts'
 import type { StepContext } from '../../../../src/engine/ports.ts'
 import type { Store } from '../../../../src/store/store.ts'
-import { fakeWorld } from '../../../utils/fake-world.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
 import { listBackups } from '../list-backups.ts'
 
 export const cluster = { name: 'orchard', id: 'aa11bb22-0000-4000-8000-00000000cafe' }
@@ -20,20 +20,20 @@ export type Work = 'take' | 'remove'
  * @param large whether one object is so large that it goes up in parts
  */
 export async function work(what: Work, store: Store, run: string, { large = false } = {}): Promise<void> {
-  const fake = fakeWorld({ store })
-  const { world } = fake
-  const context: StepContext = {
+  const fake = fakeContext({ store })
+  const { ctx } = fake
+  const stepContext: StepContext = {
     run,
     part: 'backup/take',
     attempt: 1,
     token: 0,
     signal: new AbortController().signal,
-    say: () => {},
+    log: () => {},
   }
   if (what === 'take') {
     const files = await filesOfMaster(large ? 5_300_000 : 1000)
     fake.node('m2').streams.push({ word: 'etc/mesosphere', next: () => Readable.from([files]) })
-    const action: Parameters<typeof takeBackup.look>[0] = {
+    const action: Parameters<typeof takeBackupHandler.probe>[0] = {
       do: 'take-backup',
       way: 'files',
       store: store.where,
@@ -44,29 +44,30 @@ export async function work(what: Work, store: Store, run: string, { large = fals
         { name: 'mesos/registry.json', what: 'mesos-registry', from: 'm1' },
       ],
     }
-    if ((await takeBackup.look(action, world, context)) !== 'in-place') await takeBackup.perform(action, world, context)
+    if ((await takeBackupHandler.probe(action, ctx, stepContext)) !== 'in-place')
+      await takeBackupHandler.perform(action, ctx, stepContext)
   } else {
-    const action: Parameters<typeof removeBackup.look>[0] = {
+    const action: Parameters<typeof removeBackupHandler.probe>[0] = {
       do: 'remove-backup',
       store: store.where,
       backup: run,
       rules: { keep: { last: 1, daily: 0, weekly: 0, monthly: 0, yearly: 0 }, zone: 'UTC' },
       because: 'not among the last 1',
     }
-    if ((await removeBackup.look(action, world, context)) !== 'in-place')
-      await removeBackup.perform(action, world, context)
+    if ((await removeBackupHandler.probe(action, ctx, stepContext)) !== 'in-place')
+      await removeBackupHandler.perform(action, ctx, stepContext)
   }
 }
 
 /** What killed work left in the folder of a backup, however young it is; also in that of a whole one. */
 export async function clear(store: Store, backup: string): Promise<void> {
-  const { world } = fakeWorld({ store })
-  const context = { run: 'x', part: 'x', attempt: 1, token: 0, signal: new AbortController().signal, say: () => {} }
+  const { ctx } = fakeContext({ store })
+  const context = { run: 'x', part: 'x', attempt: 1, token: 0, signal: new AbortController().signal, log: () => {} }
   const action = { do: 'remove-leftover', store: store.where, backup, olderThan: 0 } as const
-  await removeLeftover.perform(action, world, context)
-  const keys = (await strayUploads(store, cluster, await listBackups(store, cluster))).map(({ key }) => key)
+  await removeIncompleteBackupHandler.perform(action, ctx, context)
+  const keys = (await findStrayUploads(store, cluster, await listBackups(store, cluster))).map(({ key }) => key)
   const uploads = { do: 'discard-uploads', store: store.where, keys, olderThan: 0 } as const
-  await discardUploads.perform(uploads, world, context)
+  await discardUploadsHandler.perform(uploads, ctx, context)
 }
 
 /** Random, so that compression leaves enough for two parts of an upload. */

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect } from 'vitest'
-import { gathered } from '../../../../src/store/bytes.ts'
-import { usualPatience } from '../../../../src/store/s3-retry.ts'
+import { collectToArray } from '../../../../src/store/bytes.ts'
+import { defaultS3Timeouts } from '../../../../src/store/s3-retry.ts'
 import type { Store } from '../../../../src/store/store.ts'
 import { verifyBackup } from '../../../../src/store/verify-backup.ts'
 import { startS3Double } from '../../../utils/s3-double/s3-double.ts'
@@ -47,7 +47,7 @@ export const bucket: Medium = {
   async moments(what) {
     const double = await startS3Double()
     try {
-      const address = addressOf(double, usualPatience)
+      const address = addressOf(double, defaultS3Timeouts)
       await prepared(await openStore(address), what)
       const before = double.requests.length
       await run(what, address)
@@ -59,7 +59,7 @@ export const bucket: Medium = {
   async killAt(what, { n, at }) {
     const double = await startS3Double()
     try {
-      const address = addressOf(double, usualPatience)
+      const address = addressOf(double, defaultS3Timeouts)
       await prepared(await openStore(address), what)
       const dying = new AbortController()
       const mend = double.inject({ fault: { name: 'hold', at, held: () => dying.abort() }, from: n })
@@ -138,9 +138,9 @@ async function expectGood(store: Store, what: Work): Promise<void> {
   await expectWell(store, seen)
 
   await clear(store, broken)
-  const folders = new Set((await gathered(store.list(''))).map(({ key }) => key.split('/')[1]))
+  const folders = new Set((await collectToArray(store.list(''))).map(({ key }) => key.split('/')[1]))
   expect([...folders]).toEqual(seen) // leftovers and nothing else went
-  expect(await gathered(store.unfinished(''))).toEqual([])
+  expect(await collectToArray(store.unfinished(''))).toEqual([])
 
   await work(what, store, broken)
   await work('take', store, next)

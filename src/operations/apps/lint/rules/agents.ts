@@ -1,44 +1,55 @@
 // Finds apps that no agent of the cluster can run.
-import type { AgentSize } from '../../../../clients/mesos/agent-offers.ts'
-import { isTooSlow, valueOn, valuesNeeded } from '../constraints.ts'
-import { allowedPlaces, amountNames, isEnough, neededBy, neededParts, placesFor } from '../fitting.ts'
-import { usableRoles } from '../roles.ts'
-import { type LiveCluster, oneProblem, type Rule, type RuleProblem } from '../rule.ts'
+import type { AgentResourceAmounts } from '../../../../clients/mesos/agent-offers.ts'
+import { countDistinctValuesNeeded, getAgentFieldValue, isConstraintTooSlow } from '../constraints.ts'
+import {
+  findAllowedAgents,
+  findFittingAgents,
+  isEnoughResource,
+  listResourceRequests,
+  resourceNames,
+  sumResourceRequests,
+} from '../fitting.ts'
+import { getUsableRoles } from '../roles.ts'
+import { type LintProblem, type LintRule, type LiveCluster, singleLintProblem } from '../rule.ts'
 import type { Workload } from '../workload.ts'
 
-export const noAgentFits: Rule = {
+export const noAgentFitsRule: LintRule = {
   id: 'no-agent-fits',
   severity: 'error',
   why: 'The app waits for an agent that does not exist, and its deployment never ends.',
   find: (workload, cluster) => {
     if (!cluster || cluster.agents.length === 0 || workload.instances.number === 0) return []
-    if (placesFor(workload, cluster).length > 0) return tooManyInstances(workload, cluster)
+    if (findFittingAgents(workload, cluster).length > 0) return tooManyInstances(workload, cluster)
     const unsatisfied = unsatisfiedConstraints(workload, cluster)
     return unsatisfied.length > 0 ? unsatisfied : tooLittleRoom(workload, cluster)
   },
 }
 
-function unsatisfiedConstraints(workload: Workload, cluster: LiveCluster): readonly RuleProblem[] {
+function unsatisfiedConstraints(workload: Workload, cluster: LiveCluster): readonly LintProblem[] {
   const { constraints } = workload
-  const impossible = constraints.filter(constraint => allowedPlaces(workload, cluster, [constraint]).length === 0)
+  const impossible = constraints.filter(constraint => findAllowedAgents(workload, cluster, [constraint]).length === 0)
   if (impossible.length > 0)
     return impossible.flatMap(constraint => {
       const { at, field, operator, value } = constraint
-      if (isTooSlow(constraint, cluster.agents))
-        return oneProblem(at, `It takes too long to match ${value} with the agents.`, 'write a simpler expression')
-      return oneProblem(
+      if (isConstraintTooSlow(constraint, cluster.agents))
+        return singleLintProblem(
+          at,
+          `It takes too long to match ${value} with the agents.`,
+          'write a simpler expression',
+        )
+      return singleLintProblem(
         at,
         `None of ${cluster.agents.length} agents satisfies ${[field, operator, value].filter(Boolean).join(' ')}.`,
         'compare it with the attributes of your agents',
       )
     })
   const [first] = constraints
-  return first && allowedPlaces(workload, cluster).length === 0
-    ? oneProblem(first.at, 'No agent satisfies all constraints together.', 'remove one of them')
+  return first && findAllowedAgents(workload, cluster).length === 0
+    ? singleLintProblem(first.at, 'No agent satisfies all constraints together.', 'remove one of them')
     : []
 }
 
-const units: Readonly<Record<keyof AgentSize, string>> = {
+const units: Readonly<Record<keyof AgentResourceAmounts, string>> = {
   cpus: 'CPUs',
   mem: 'MB of memory',
   disk: 'MB of disk',
@@ -46,27 +57,27 @@ const units: Readonly<Record<keyof AgentSize, string>> = {
 }
 
 /** Reports an app for which some agents satisfy the constraints, but none is large enough. */
-function tooLittleRoom(workload: Workload, cluster: LiveCluster): readonly RuleProblem[] {
+function tooLittleRoom(workload: Workload, cluster: LiveCluster): readonly LintProblem[] {
   const { top, acceptedRoles, constraints } = workload
-  const places = allowedPlaces(workload, cluster)
+  const places = findAllowedAgents(workload, cluster)
   if (places.every(({ room }) => room.cpus === 0)) {
     const which = constraints.length > 0 ? 'agent that satisfies its constraints' : 'agent'
-    return oneProblem(
+    return singleLintProblem(
       acceptedRoles.isThere ? acceptedRoles : top,
-      `No ${which} has resources of the role ${usableRoles(workload, cluster).join(' or ')}.`,
+      `No ${which} has resources of the role ${getUsableRoles(workload, cluster).join(' or ')}.`,
       'compare "acceptedResourceRoles" with the roles of your agents',
     )
   }
-  const needs = neededBy(workload)
-  const says = (name: keyof AgentSize) => `${Number(needs[name].toFixed(3))} ${units[name]}`
-  const tooMuch = amountNames.flatMap(name => {
+  const needs = sumResourceRequests(workload)
+  const says = (name: keyof AgentResourceAmounts) => `${Number(needs[name].toFixed(3))} ${units[name]}`
+  const tooMuch = resourceNames.flatMap(name => {
     const most = places.reduce((largest, { room }) => Math.max(largest, room[name]), 0)
-    if (isEnough(most, needs[name])) return []
-    const at = neededParts(workload, name).find(({ isThere }) => isThere) ?? top
+    if (isEnoughResource(most, needs[name])) return []
+    const at = listResourceRequests(workload, name).find(({ isThere }) => isThere) ?? top
     const has = most === 0 ? 'any' : `more than ${most}`
     return [{ at, message: `It needs ${says(name)}, and no agent that it can use has ${has}.` }]
   })
-  const all = amountNames.filter(name => needs[name] > 0).map(says)
+  const all = resourceNames.filter(name => needs[name] > 0).map(says)
   const together = { at: top, message: `No agent that it can use has ${all.join(' and ')} at once.` }
   return (tooMuch.length > 0 ? tooMuch : [together]).map(problem => ({
     ...problem,
@@ -75,19 +86,19 @@ function tooLittleRoom(workload: Workload, cluster: LiveCluster): readonly RuleP
 }
 
 /** Checks constraints such as UNIQUE, which limit how many instances may share a value. */
-function tooManyInstances(workload: Workload, cluster: LiveCluster): readonly RuleProblem[] {
+function tooManyInstances(workload: Workload, cluster: LiveCluster): readonly LintProblem[] {
   const wanted = workload.instances.number ?? 1
   const limits = workload.constraints
     .map(constraint => ({
       constraint,
-      needed: valuesNeeded(constraint, wanted),
+      needed: countDistinctValuesNeeded(constraint, wanted),
       values: new Set<string | undefined>(),
     }))
     .filter(({ needed }) => needed > 1)
   const isMet = ({ values, needed }: (typeof limits)[number]) => values.size >= needed
-  for (const { agent } of placesFor(workload, cluster)) {
+  for (const { agent } of findFittingAgents(workload, cluster)) {
     if (limits.every(isMet)) return []
-    for (const { constraint, values } of limits) values.add(valueOn(agent, constraint.field))
+    for (const { constraint, values } of limits) values.add(getAgentFieldValue(agent, constraint.field))
   }
   return limits
     .filter(limit => !isMet(limit))

@@ -1,6 +1,6 @@
 // Rules about instances and deployments.
-import { placesFor } from '../fitting.ts'
-import { oneProblem, type Rule } from '../rule.ts'
+import { findFittingAgents } from '../fitting.ts'
+import { type LintRule, singleLintProblem } from '../rule.ts'
 import type { Workload } from '../workload.ts'
 
 /** True if the app's volumes belong to one instance, or its label or upgrade strategy forbids a second. */
@@ -12,19 +12,19 @@ const mustNotRunTwice = ({ top, upgradeStrategy }: Workload): boolean =>
     volume => volume.at('persistent').isThere || volume.at('external').isThere,
   )
 
-export const singleInstance: Rule = {
+export const singleInstanceRule: LintRule = {
   id: 'single-instance',
   severity: 'warning',
   why: 'When its agent fails, the app is down until Marathon has started it elsewhere. That takes minutes.',
   // Only flag an explicit 1: without a number in the file, an update keeps the current scale.
   find: workload =>
     workload.instances.number === 1 && !mustNotRunTwice(workload)
-      ? oneProblem(workload.instances, 'There is only one instance.', 'run at least two, if the app allows it')
+      ? singleLintProblem(workload.instances, 'There is only one instance.', 'run at least two, if the app allows it')
       : [],
 }
 
 /** True if the old instance may have to stop before a new one can be placed. */
-const hasOnePlace = ({ top, constraints }: Workload): boolean => {
+const isPlacementRestricted = ({ top, constraints }: Workload): boolean => {
   const container = top.at('container')
   const ports = [...container.at('portMappings').items, ...container.at('docker', 'portMappings').items]
   return (
@@ -35,7 +35,7 @@ const hasOnePlace = ({ top, constraints }: Workload): boolean => {
   )
 }
 
-export const deploymentStopsEverything: Rule = {
+export const deploymentStopsEverythingRule: LintRule = {
   id: 'deployment-stops-everything',
   severity: 'warning',
   why: 'With minimumHealthCapacity 0, Marathon kills all instances at once, before new ones are ready.',
@@ -44,9 +44,13 @@ export const deploymentStopsEverything: Rule = {
     const least = upgradeStrategy.at('minimumHealthCapacity')
     if (least.number !== 0 || instances.number === 0) return []
     if (instances.number !== 1)
-      return oneProblem(least, 'Every deployment stops all instances at once.', 'keep at least half: set it to 0.5')
-    if (hasOnePlace(workload) || mustNotRunTwice(workload)) return []
-    return oneProblem(
+      return singleLintProblem(
+        least,
+        'Every deployment stops all instances at once.',
+        'keep at least half: set it to 0.5',
+      )
+    if (isPlacementRestricted(workload) || mustNotRunTwice(workload)) return []
+    return singleLintProblem(
       least,
       'Every deployment stops the app before its new version is ready.',
       'set it to 1: Marathon then starts the new version first',
@@ -59,7 +63,7 @@ export const deploymentStopsEverything: Rule = {
  * the app has persistent volumes (mesosphere/marathon TaskReplaceActor.scala,
  * computeRestartStrategy).
  */
-export const deploymentCannotProceed: Rule = {
+export const deploymentCannotProceedRule: LintRule = {
   id: 'deployment-cannot-proceed',
   severity: 'error',
   why: 'Marathon starts a new instance before it stops an old one. If no agent can take it, the deployment waits forever.',
@@ -70,8 +74,8 @@ export const deploymentCannotProceed: Rule = {
     const alone = constraints.find(({ field, operator }) => field === 'hostname' && operator === 'UNIQUE')
     if (!cluster || !keepsAll || !alone || persistentVolumes.length > 0 || wanted === 0) return []
     // If even fewer agents fit, `no-agent-fits` reports it.
-    if (placesFor(workload, cluster).length !== wanted) return []
-    return oneProblem(
+    if (findFittingAgents(workload, cluster).length !== wanted) return []
+    return singleLintProblem(
       alone.at,
       `Each of ${wanted} instances needs an agent of its own, and only ${wanted} fit. None is left for a new version.`,
       'lower upgradeStrategy.minimumHealthCapacity, for example to 0.5, or run fewer instances than agents',

@@ -1,8 +1,8 @@
 // Rules about notations that Marathon accepts, but returns in another form.
-import { artifactOf } from '../../../../clients/marathon/rules/containers.ts'
-import { oneProblem, type Rule } from '../rule.ts'
+import { uriToFetchEntry } from '../../../../clients/marathon/rules/containers.ts'
+import { type LintRule, singleLintProblem } from '../rule.ts'
 
-export const relativeId: Rule = {
+export const relativeIdRule: LintRule = {
   id: 'relative-id',
   severity: 'note',
   why: 'Without a leading slash, the id depends on where the definition is used: alone, or in a group.',
@@ -10,18 +10,20 @@ export const relativeId: Rule = {
     const at = top.at('id')
     const isInGroup = at.path.some(key => key === 'apps' || key === 'pods')
     if (!at.text || at.text.startsWith('/') || isInGroup) return []
-    return oneProblem(at, `The id ${at.text} has no leading slash.`, `write "/${at.text}"`)
+    return singleLintProblem(at, `The id ${at.text} has no leading slash.`, `write "/${at.text}"`)
   },
 }
 
-export const oldField: Rule = {
+export const deprecatedFieldRule: LintRule = {
   id: 'old-field',
   severity: 'note',
   why: 'Marathon accepts the field, but has shown "fetch" instead since version 1.5. Your file then looks different from what runs.',
   find: ({ top }) => {
     const at = top.at('uris')
     if (at.items.length === 0 || top.at('fetch').isThere) return []
-    const fixes = at.items.flatMap(({ path, text }) => (text === undefined ? [] : [{ path, value: artifactOf(text) }]))
+    const fixes = at.items.flatMap(({ path, text }) =>
+      text === undefined ? [] : [{ path, value: uriToFetchEntry(text) }],
+    )
     return [
       {
         at,

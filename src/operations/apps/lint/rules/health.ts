@@ -1,9 +1,9 @@
 // Rules about health checks.
 
-import type { LocatedValue } from '../../../../clients/marathon/located-value.ts'
-import { everyContainer, oneProblem, type Rule, type RuleProblem } from '../rule.ts'
+import type { DefinitionNode } from '../../../../clients/marathon/located-value.ts'
+import { forEachContainer, type LintProblem, type LintRule, singleLintProblem } from '../rule.ts'
 
-export const noHealthCheck: Rule = {
+export const noHealthCheckRule: LintRule = {
   id: 'no-health-check',
   severity: 'warning',
   why: 'Without a health check, an instance counts as healthy as soon as its process runs. A deployment then replaces working instances with broken ones.',
@@ -21,23 +21,23 @@ export const noHealthCheck: Rule = {
 /** Commands that always succeed. */
 const alwaysTrue = /^(true|:|exit 0|echo\b[^|&;]*|\/bin\/true)$/
 
-const commandOf = (check: LocatedValue): LocatedValue => {
+const getCheckCommand = (check: DefinitionNode): DefinitionNode => {
   const ofPod = check.at('exec', 'command', 'shell')
   return ofPod.isThere ? ofPod : check.at('command', 'value')
 }
 
-export const uselessHealthCheck: Rule = {
+export const uselessHealthCheckRule: LintRule = {
   id: 'useless-health-check',
   severity: 'warning',
   why: 'A check that always succeeds, or whose failures have no effect, hides a broken app.',
-  find: everyContainer(({ healthChecks }) =>
-    healthChecks.flatMap((check): readonly RuleProblem[] => {
-      const command = commandOf(check)
+  find: forEachContainer(({ healthChecks }) =>
+    healthChecks.flatMap((check): readonly LintProblem[] => {
+      const command = getCheckCommand(check)
       if (alwaysTrue.test(command.text?.trim() ?? 'none'))
-        return oneProblem(command, 'This check always succeeds.', 'let it ask the app, for example with curl')
+        return singleLintProblem(command, 'This check always succeeds.', 'let it ask the app, for example with curl')
       const failures = check.at('maxConsecutiveFailures')
       if (failures.number !== 0) return []
-      return oneProblem(
+      return singleLintProblem(
         failures,
         'Instances that fail this check are never replaced.',
         'set maxConsecutiveFailures to 3',
@@ -49,18 +49,18 @@ export const uselessHealthCheck: Rule = {
 /** The minimum time between the end of the grace period and killing an instance. Our own choice. */
 const minGraceSeconds = 15
 
-export const impatientHealthCheck: Rule = {
+export const impatientHealthCheckRule: LintRule = {
   id: 'impatient-health-check',
   severity: 'warning',
   why: 'A check that gives up quickly kills healthy instances when the network or the agent is slow for a moment, often all at once.',
-  find: everyContainer(({ healthChecks }) =>
+  find: forEachContainer(({ healthChecks }) =>
     healthChecks.flatMap(check => {
       const [interval = 60, failures = 3] = [
         check.at('intervalSeconds').number,
         check.at('maxConsecutiveFailures').number,
       ]
       if (failures === 0 || interval * failures >= minGraceSeconds) return []
-      return oneProblem(
+      return singleLintProblem(
         check,
         `An instance is killed after ${interval * failures} s without an answer.`,
         `allow at least ${minGraceSeconds} s: raise intervalSeconds or maxConsecutiveFailures`,

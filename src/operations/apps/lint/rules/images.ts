@@ -1,5 +1,5 @@
 // Rules about images and containerizers.
-import { everyContainer, isTemplate, oneProblem, type Rule } from '../rule.ts'
+import { forEachContainer, hasTemplatePlaceholder, type LintRule, singleLintProblem } from '../rule.ts'
 
 interface Image {
   readonly registry: string | undefined
@@ -9,7 +9,7 @@ interface Image {
 }
 
 /** The first part is a registry if it has a dot or a port (distribution/reference). */
-function readImage(text: string): Image {
+function parseImage(text: string): Image {
   const [tagged = '', digest] = text.split('@')
   const [first = '', ...rest] = tagged.split('/')
   const hasRegistry = rest.length > 0 && (/[.:]/.test(first) || first === 'localhost')
@@ -20,32 +20,33 @@ function readImage(text: string): Image {
 }
 
 /** True if agents that pull this image on different days may get different versions. */
-export const canMove = (image: string): boolean => !isTemplate(image) && readImage(image).moves !== undefined
+export const isUnpinnedImage = (image: string): boolean =>
+  !hasTemplatePlaceholder(image) && parseImage(image).moves !== undefined
 
-const hub = ['docker.io', 'index.docker.io', 'registry-1.docker.io', 'registry.hub.docker.com']
-const isOnHub = ({ registry }: Image): boolean => registry === undefined || hub.includes(registry)
+const dockerHubHosts = ['docker.io', 'index.docker.io', 'registry-1.docker.io', 'registry.hub.docker.com']
+const isOnHub = ({ registry }: Image): boolean => registry === undefined || dockerHubHosts.includes(registry)
 
-const everyImage = (judge: (image: Image, text: string) => readonly [string, string] | undefined): Rule['find'] =>
-  everyContainer(({ image }) => {
-    if (!image.text || isTemplate(image.text)) return []
-    const judged = judge(readImage(image.text), image.text)
+const forEachImage = (judge: (image: Image, text: string) => readonly [string, string] | undefined): LintRule['find'] =>
+  forEachContainer(({ image }) => {
+    if (!image.text || hasTemplatePlaceholder(image.text)) return []
+    const judged = judge(parseImage(image.text), image.text)
     return judged ? [{ at: image, message: judged[0], suggestion: judged[1] }] : []
   })
 
-export const imageWithoutTag: Rule = {
+export const imageWithoutTagRule: LintRule = {
   id: 'image-without-tag',
   severity: 'warning',
   why: 'Without a tag, Docker takes "latest". Agents that pull the image on different days run different versions, and you can\'t go back.',
-  find: everyImage(({ moves }, text) =>
+  find: forEachImage(({ moves }, text) =>
     moves === 'without-tag' ? [`The image ${text} has no tag.`, `name a version, such as ${text}:1.2.3`] : undefined,
   ),
 }
 
-export const imageLatest: Rule = {
+export const imageLatestRule: LintRule = {
   id: 'image-latest',
   severity: 'warning',
   why: 'The tag "latest" moves. Agents that pull the image on different days run different versions, and you can\'t go back.',
-  find: everyImage(({ moves }, text) =>
+  find: forEachImage(({ moves }, text) =>
     moves === 'latest'
       ? [`The image ${text} can change at any time.`, `name a version, such as ${text.replace(/latest$/, '1.2.3')}`]
       : undefined,
@@ -57,11 +58,11 @@ const publicRegistries = [
   ...['public.ecr.aws', 'registry.gitlab.com', 'mcr.microsoft.com'],
 ]
 
-export const imageFromPublicRegistry: Rule = {
+export const publicRegistryImageRule: LintRule = {
   id: 'image-from-public-registry',
   severity: 'note',
   why: "While the registry is down or limits your downloads, no new instance can start on an agent that lacks the image. If the image isn't yours, its owner can also replace or delete it.",
-  find: everyImage(image =>
+  find: forEachImage(image =>
     isOnHub(image) || publicRegistries.includes(image.registry ?? '')
       ? [`The image comes from ${isOnHub(image) ? 'Docker Hub' : image.registry}.`, 'copy it to your own registry']
       : undefined,
@@ -69,9 +70,9 @@ export const imageFromPublicRegistry: Rule = {
 }
 
 /** Docker settings that the Mesos containerizer doesn't support (mesosphere/marathon docs/docs/native-docker.md). */
-const needsDocker = ['privileged', 'parameters']
+const dockerOnlySettings = ['privileged', 'parameters']
 
-export const dockerContainerizer: Rule = {
+export const dockerContainerizerRule: LintRule = {
   id: 'docker-containerizer',
   severity: 'note',
   why: 'The Mesos containerizer runs Docker images as well, without the Docker daemon: one thing less that can hang or needs upgrades.',
@@ -80,10 +81,10 @@ export const dockerContainerizer: Rule = {
     const docker = top.at('container', 'docker')
     if (kind !== 'app' || type.text !== 'DOCKER') return []
     const uses =
-      needsDocker.some(name => docker.at(name).value === true || docker.at(name).items.length > 0) ||
+      dockerOnlySettings.some(name => docker.at(name).value === true || docker.at(name).items.length > 0) ||
       top.at('container', 'volumes').items.some(volume => volume.at('hostPath').text?.endsWith('/docker.sock'))
     if (uses) return []
-    return oneProblem(
+    return singleLintProblem(
       type,
       'Docker runs this app, but the app uses nothing that only Docker can do.',
       'try "type": "MESOS"',

@@ -1,51 +1,54 @@
 // Lists all rules of `apps lint`, in the order of its help.
 
-import type { Explained, Rule } from '../rule.ts'
-import { noAgentFits } from './agents.ts'
-import { deploymentCannotProceed, deploymentStopsEverything, singleInstance } from './deployment.ts'
-import { oldField, relativeId } from './fields.ts'
-import { impatientHealthCheck, noHealthCheck, uselessHealthCheck } from './health.ts'
-import { dockerContainerizer, imageFromPublicRegistry, imageLatest, imageWithoutTag } from './images.ts'
-import { marathonRules } from './marathon.ts'
-import { tooLittleMemory } from './memory.ts'
+import type { LintRule, LintRuleInfo } from '../rule.ts'
+import { noAgentFitsRule } from './agents.ts'
+import { deploymentCannotProceedRule, deploymentStopsEverythingRule, singleInstanceRule } from './deployment.ts'
+import { deprecatedFieldRule, relativeIdRule } from './fields.ts'
+import { impatientHealthCheckRule, noHealthCheckRule, uselessHealthCheckRule } from './health.ts'
+import { dockerContainerizerRule, imageLatestRule, imageWithoutTagRule, publicRegistryImageRule } from './images.ts'
+import { marathonValidationRules } from './marathon.ts'
+import { tooLittleMemoryRule } from './memory.ts'
 import {
-  credentialsInUrl,
-  downloadCanChange,
-  downloadFromOneMachine,
-  downloadWithoutChecksum,
-  secretInEnvironment,
+  credentialsInUrlRule,
+  downloadCanChangeRule,
+  downloadWithoutChecksumRule,
+  secretInEnvironmentRule,
+  singleHostDownloadRule,
 } from './secrets.ts'
 
 /** Rules about risks in definitions that Marathon would accept. */
-export const riskRules: readonly Rule[] = [
-  noAgentFits,
-  deploymentCannotProceed,
-  deploymentStopsEverything,
-  singleInstance,
-  noHealthCheck,
-  uselessHealthCheck,
-  impatientHealthCheck,
-  tooLittleMemory,
-  imageWithoutTag,
-  imageLatest,
-  imageFromPublicRegistry,
-  dockerContainerizer,
-  secretInEnvironment,
-  credentialsInUrl,
-  downloadWithoutChecksum,
-  downloadCanChange,
-  downloadFromOneMachine,
-  relativeId,
-  oldField,
+export const riskLintRules: readonly LintRule[] = [
+  noAgentFitsRule,
+  deploymentCannotProceedRule,
+  deploymentStopsEverythingRule,
+  singleInstanceRule,
+  noHealthCheckRule,
+  uselessHealthCheckRule,
+  impatientHealthCheckRule,
+  tooLittleMemoryRule,
+  imageWithoutTagRule,
+  imageLatestRule,
+  publicRegistryImageRule,
+  dockerContainerizerRule,
+  secretInEnvironmentRule,
+  credentialsInUrlRule,
+  downloadWithoutChecksumRule,
+  downloadCanChangeRule,
+  singleHostDownloadRule,
+  relativeIdRule,
+  deprecatedFieldRule,
 ]
 
-export const rules: readonly Explained[] = [...Object.values(marathonRules), ...riskRules]
+export const definitionLintRules: readonly LintRuleInfo[] = [
+  ...Object.values(marathonValidationRules),
+  ...riskLintRules,
+]
 
 /** The rule that `apps lint` reports for a file that it can't parse. */
-export const brokenFile = {
+export const brokenFileRule = {
   id: 'broken-file',
   severity: 'error',
   why: "A file that is neither JSON nor YAML can't be deployed, and nothing in it was checked.",
-} as const satisfies Explained
+} as const satisfies LintRuleInfo
 
-export const explained: readonly Explained[] = [brokenFile, ...rules]
+export const allLintRules: readonly LintRuleInfo[] = [brokenFileRule, ...definitionLintRules]

@@ -1,11 +1,11 @@
 // Turns Marathon's validation errors into lint findings. The validation itself is in `clients/marathon/rules/`.
-import { closest } from '../../../../cli/did-you-mean.ts'
-import { idPattern } from '../../../../clients/marathon/rules/names.ts'
-import { hasNothing } from '../../../../clients/marathon/rules/shape.ts'
-import type { PlacedObjection } from '../objections.ts'
-import type { Explained, LiveCluster, RuleProblem } from '../rule.ts'
+import { findClosestWord } from '../../../../cli/did-you-mean.ts'
+import { appIdPattern } from '../../../../clients/marathon/rules/names.ts'
+import { isNullOrEmpty } from '../../../../clients/marathon/rules/shape.ts'
+import type { LocatedObjection } from '../objections.ts'
+import type { LintProblem, LintRuleInfo, LiveCluster } from '../rule.ts'
 
-export const marathonRules = {
+export const marathonValidationRules = {
   id: {
     id: 'invalid-id',
     severity: 'error',
@@ -47,44 +47,47 @@ export const marathonRules = {
     severity: 'warning',
     why: 'Marathon accepts the app, but drops this setting or turns it into something else.',
   },
-} as const satisfies Record<string, Explained>
+} as const satisfies Record<string, LintRuleInfo>
 
 /** Returns the rule and problem for an objection, or undefined if it is not worth a finding. */
-export function problemOf(
-  objection: PlacedObjection,
+export function objectionToProblem(
+  objection: LocatedObjection,
   cluster: LiveCluster | undefined,
-): readonly [Explained, RuleProblem] | undefined {
+): readonly [LintRuleInfo, LintProblem] | undefined {
   const { is, at, path, message, advice, dependsOn, since = 0 } = objection
   const problem = { at, message, suggestion: advice }
   if (is === 'unknown')
-    return isRemark(objection) ? undefined : [marathonRules.unknown, { ...problem, ...whereItBelongs(objection) }]
-  if (is === 'changed' || is === 'breaks') return [marathonRules[is], problem]
+    return isHarmlessField(objection)
+      ? undefined
+      : [marathonValidationRules.unknown, { ...problem, ...suggestProperField(objection) }]
+  if (is === 'changed' || is === 'breaks') return [marathonValidationRules[is], problem]
   if (!cluster && dependsOn)
     return [
-      marathonRules.cluster,
+      marathonValidationRules.cluster,
       { at, message: `${message} That depends on ${dependsOn}.`, suggestion: `let --live decide, or ${advice}` },
     ]
   if (cluster && since > cluster.settings.minor)
     return [
-      marathonRules.cluster,
+      marathonValidationRules.cluster,
       { ...problem, message: `${message} Your Marathon accepts it, but 1.${since} refuses it.` },
     ]
-  const corrected = { ...problem, ...correction(objection) }
-  if (path.at(-1) === 'id' && (path.length === 1 || objection.of.kind === 'group')) return [marathonRules.id, corrected]
-  if (path.includes('constraints')) return [marathonRules.constraint, corrected]
-  if (path.includes('acceptedResourceRoles')) return [marathonRules.roles, corrected]
-  return [is === 'malformed' ? marathonRules.value : marathonRules.definition, corrected]
+  const corrected = { ...problem, ...suggestCorrection(objection) }
+  if (path.at(-1) === 'id' && (path.length === 1 || objection.of.kind === 'group'))
+    return [marathonValidationRules.id, corrected]
+  if (path.includes('constraints')) return [marathonValidationRules.constraint, corrected]
+  if (path.includes('acceptedResourceRoles')) return [marathonValidationRules.roles, corrected]
+  return [is === 'malformed' ? marathonValidationRules.value : marathonValidationRules.definition, corrected]
 }
 
 /** Field names that people use for comments, or to hold YAML anchors. */
-const remark = /^([_.#].*|x-.*|\$schema|\/\/.*|description|comments?|notes?)$/i
+const commentFieldPattern = /^([_.#].*|x-.*|\$schema|\/\/.*|description|comments?|notes?)$/i
 
 /** True for comment fields, and for the empty `storeUrls` that old versions of Marathon return. */
-const isRemark = ({ path, at }: PlacedObjection): boolean =>
-  remark.test(String(path.at(-1))) || (path[0] === 'storeUrls' && hasNothing(at.value))
+const isHarmlessField = ({ path, at }: LocatedObjection): boolean =>
+  commentFieldPattern.test(String(path.at(-1))) || (path[0] === 'storeUrls' && isNullOrEmpty(at.value))
 
 /** Fields that people often put at the top level by mistake, listed under their correct parent. */
-const homes = {
+const properParents = {
   app: {
     container: ['volumes', 'portMappings', 'docker'],
     'container.docker': ['image', 'forcePullImage', 'privileged', 'parameters'],
@@ -93,18 +96,20 @@ const homes = {
   group: {},
 }
 
-function whereItBelongs({ of: { kind }, path, at, known = [] }: PlacedObjection): Partial<RuleProblem> {
+function suggestProperField({ of: { kind }, path, at, known = [] }: LocatedObjection): Partial<LintProblem> {
   const name = String(path.at(-1))
   const isVariable = at.at('secret').isThere || /^[A-Z][A-Z0-9_]+$/.test(name)
   const home = isVariable
     ? known.find(field => field.startsWith('env'))
-    : Object.entries<readonly string[]>(homes[kind]).find(([, names]) => path.length === 1 && names.includes(name))?.[0]
+    : Object.entries<readonly string[]>(properParents[kind]).find(
+        ([, names]) => path.length === 1 && names.includes(name),
+      )?.[0]
   if (home) return { message: `Marathon ignores ${name} here.`, suggestion: `move it into "${home}"` }
-  const meant = closest(name, known)
+  const meant = findClosestWord(name, known)
   return meant === undefined ? {} : { suggestion: `did you mean ${meant}?` }
 }
 
-function correction({ is, of, path, at, expected }: PlacedObjection): Partial<RuleProblem> {
+function suggestCorrection({ is, of, path, at, expected }: LocatedObjection): Partial<LintProblem> {
   const { text = '', value } = at
   if (expected === 'text' && (typeof value === 'number' || typeof value === 'boolean')) {
     const operator = path[0] === 'constraints' && path[2] === 2 && of.top.at(...path.slice(0, 2), 1).text
@@ -119,11 +124,11 @@ function correction({ is, of, path, at, expected }: PlacedObjection): Partial<Ru
       suggestion: `write ${Number(text)} without quotes, or let --fix do it`,
       fixes: [{ path: at.path, value: Number(text) }],
     }
-  const wrong = is === 'malformed' && path[0] === 'id' && text.split('/').find(part => !idPattern.test(part))
+  const wrong = is === 'malformed' && path[0] === 'id' && text.split('/').find(part => !appIdPattern.test(part))
   if (!wrong) return {}
   const lower = wrong.toLowerCase()
   return {
     message: `"${wrong}" can't be part of an id.`,
-    ...(idPattern.test(lower) ? { suggestion: `write "${lower}"` } : {}),
+    ...(appIdPattern.test(lower) ? { suggestion: `write "${lower}"` } : {}),
   }
 }

@@ -1,32 +1,32 @@
 // Rules about secrets and downloads. Findings never contain values.
 
-import type { LocatedValue } from '../../../../clients/marathon/located-value.ts'
-import { everyContainer, oneProblem, type Rule, type RuleProblem } from '../rule.ts'
-import type { Container } from '../workload.ts'
+import type { DefinitionNode } from '../../../../clients/marathon/located-value.ts'
+import { forEachContainer, type LintProblem, type LintRule, singleLintProblem } from '../rule.ts'
+import type { WorkloadContainer } from '../workload.ts'
 
 const secretName = /(^|_)(SECRET|PASSWORD|PASSWD|PASS|PWD|TOKEN|CREDENTIALS?|API_?KEY|ACCESS_?KEY|PRIVATE_?KEY)(_|$)/i
 /** Suffixes of variables that hold no secret: `DB_PASSWORD_FILE` is a path, and `TOKEN_TTL` a duration. */
-const aboutSecret = /_(FILE|PATH|URL|URI|TTL|EXPIRY|TIMEOUT|LENGTH|ID|NAME|ENABLED|REQUIRED)$/i
-const withPassword = /:\/\/[^/\s:@]*:[^/\s:@]+@/
+const nonSecretSuffix = /_(FILE|PATH|URL|URI|TTL|EXPIRY|TIMEOUT|LENGTH|ID|NAME|ENABLED|REQUIRED)$/i
+const urlWithPassword = /:\/\/[^/\s:@]*:[^/\s:@]+@/
 const isFilledInLater = (text: string): boolean => /^(\$\{.*\}|\{\{.*\}\}|\$\w+|%\w+%)$/.test(text)
 
-const isSecret = (name: string, value: LocatedValue): boolean => {
+const isSecret = (name: string, value: DefinitionNode): boolean => {
   const { text } = value
   if (!text || isFilledInLater(text)) return false
-  if (withPassword.test(text)) return true
-  return secretName.test(name) && !aboutSecret.test(name) && !/^(true|false|yes|no|\d{1,4}|\/[\w./-]+)$/i.test(text)
+  if (urlWithPassword.test(text)) return true
+  return secretName.test(name) && !nonSecretSuffix.test(name) && !/^(true|false|yes|no|\d{1,4}|\/[\w./-]+)$/i.test(text)
 }
 
-export const secretInEnvironment: Rule = {
+export const secretInEnvironmentRule: LintRule = {
   id: 'secret-in-environment',
   severity: 'warning',
   why: 'Everybody who can see the app in Marathon or Mesos can read it, and it is in every backup of their state.',
-  find: everyContainer(({ variables }) =>
+  find: forEachContainer(({ variables }) =>
     variables.flatMap(([name, at]) =>
       isSecret(name, at)
-        ? oneProblem(
+        ? singleLintProblem(
             at,
-            withPassword.test(at.text ?? '')
+            urlWithPassword.test(at.text ?? '')
               ? `${name} contains a password.`
               : `${name} looks like a secret in plain text.`,
             `put it into the secret store, and refer to it: "${name}": {"secret": "NAME"}`,
@@ -39,21 +39,21 @@ export const secretInEnvironment: Rule = {
 const secretParameter = /[?&](access_?key|secret|password|token|sig|signature|x-amz-signature|api_?key)=[^&]+/i
 
 const artifactProblems = (
-  judge: (uri: string, container: Container) => Omit<RuleProblem, 'at'> | undefined,
-): Rule['find'] =>
-  everyContainer(container =>
+  judge: (uri: string, container: WorkloadContainer) => Omit<LintProblem, 'at'> | undefined,
+): LintRule['find'] =>
+  forEachContainer(container =>
     container.artifacts.flatMap(at => {
       const judged = at.text === undefined ? undefined : judge(at.text, container)
       return judged ? [{ at, ...judged }] : []
     }),
   )
 
-export const credentialsInUrl: Rule = {
+export const credentialsInUrlRule: LintRule = {
   id: 'credentials-in-url',
   severity: 'warning',
   why: 'Everybody who can see the app in Marathon or Mesos can read the address, and it is written to the logs of the agents.',
   find: artifactProblems(uri =>
-    withPassword.test(uri) || secretParameter.test(uri)
+    urlWithPassword.test(uri) || secretParameter.test(uri)
       ? {
           message: 'The address of this download contains credentials.',
           suggestion: 'use an address without them, or download the file in the command, with a secret',
@@ -62,15 +62,15 @@ export const credentialsInUrl: Rule = {
   ),
 }
 
-const checksFiles = ({ commands }: Container): boolean =>
+const verifiesChecksums = ({ commands }: WorkloadContainer): boolean =>
   commands.some(({ text }) => /\b(sha\d*sum|shasum|b2sum|md5sum|gpgv?|cosign|openssl +dgst)\b/.test(text ?? ''))
 
-export const downloadWithoutChecksum: Rule = {
+export const downloadWithoutChecksumRule: LintRule = {
   id: 'download-without-checksum',
   severity: 'warning',
   why: 'Mesos compares no checksums. Over plain HTTP or FTP, anybody on the way can replace the file, and the app runs it.',
   find: artifactProblems((uri, container) =>
-    /^(http|ftp):\/\//i.test(uri) && !checksFiles(container)
+    /^(http|ftp):\/\//i.test(uri) && !verifiesChecksums(container)
       ? {
           message: 'Nothing protects this download: it is neither encrypted nor checked.',
           suggestion: 'use https, or check its sha256 in the command first',
@@ -79,12 +79,12 @@ export const downloadWithoutChecksum: Rule = {
   ),
 }
 
-export const downloadCanChange: Rule = {
+export const downloadCanChangeRule: LintRule = {
   id: 'download-can-change',
   severity: 'note',
   why: 'Mesos compares no checksums. HTTPS proves which server a file comes from, but somebody can replace the file on that server. Instances that start later then run the new file.',
   find: artifactProblems((uri, container) =>
-    /^https:\/\//i.test(uri) && !checksFiles(container)
+    /^https:\/\//i.test(uri) && !verifiesChecksums(container)
       ? {
           message: 'This file is downloaded without a checksum.',
           suggestion: 'check its sha256 in the command first',
@@ -95,7 +95,7 @@ export const downloadCanChange: Rule = {
 
 const numericAddress = /^(?:https?|ftp):\/\/(?:[^/@]*@)?(\d+\.\d+\.\d+\.\d+|\[[\da-f:]+\])[:/]/i
 
-export const downloadFromOneMachine: Rule = {
+export const singleHostDownloadRule: LintRule = {
   id: 'download-from-one-machine',
   severity: 'note',
   why: 'While that machine is down, no new instance can start on an agent that lacks the file.',

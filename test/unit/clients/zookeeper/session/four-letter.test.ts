@@ -3,7 +3,11 @@
 import { connect, createServer, type Server } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { afterEach, expect, test } from 'vitest'
-import { askSrvr, NotServing, parseSrvr } from '../../../../../src/clients/zookeeper/session/four-letter.ts'
+import {
+  NotServingError,
+  parseSrvr,
+  sendSrvrCommand,
+} from '../../../../../src/clients/zookeeper/session/four-letter.ts'
 import { hangLimitMs } from '../../../../utils/hang-limit.ts'
 
 const servers: Server[] = []
@@ -55,22 +59,24 @@ test('an answer is read to its end, in pieces', async () => {
     socket.write(`${word}: it said\n`)
     setImmediate(() => socket.end(srvr))
   })
-  expect(await askSrvr(line, hangLimitMs)).toEqual(parseSrvr(srvr))
+  expect(await sendSrvrCommand(line, hangLimitMs)).toEqual(parseSrvr(srvr))
 })
 
 test('a server without a quorum is told from one that is down', async () => {
   const line = await lineTo((_, socket) => socket.end('This ZooKeeper instance is not currently serving requests\n'))
-  await expect(askSrvr(line, hangLimitMs)).rejects.toThrow(NotServing)
+  await expect(sendSrvrCommand(line, hangLimitMs)).rejects.toThrow(NotServingError)
 })
 
 test('a server that may not answer is named as such', async () => {
   const line = await lineTo((_, socket) => socket.end('srvr is not executed because it is not in the whitelist.\n'))
-  await expect(askSrvr(line, hangLimitMs)).rejects.toThrow(/not in its whitelist/)
+  await expect(sendSrvrCommand(line, hangLimitMs)).rejects.toThrow(/not in its whitelist/)
 })
 
 test('a silent server, an endless one and one that hangs up each end in an error', async () => {
-  await expect(askSrvr(await lineTo(() => {}), 100)).rejects.toThrow(/no whole answer within 100 ms/)
-  await expect(askSrvr(await lineTo((_, socket) => socket.end()), hangLimitMs)).rejects.toThrow(/without an answer/)
+  await expect(sendSrvrCommand(await lineTo(() => {}), 100)).rejects.toThrow(/no whole answer within 100 ms/)
+  await expect(sendSrvrCommand(await lineTo((_, socket) => socket.end()), hangLimitMs)).rejects.toThrow(
+    /without an answer/,
+  )
   const endless = await lineTo((_, socket) => socket.write(Buffer.alloc(3 * 1024 * 1024, 'x')))
-  await expect(askSrvr(endless, hangLimitMs)).rejects.toThrow(/longer than/)
+  await expect(sendSrvrCommand(endless, hangLimitMs)).rejects.toThrow(/longer than/)
 })

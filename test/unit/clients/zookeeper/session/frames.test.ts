@@ -2,10 +2,10 @@
 
 import { expect, test } from 'vitest'
 import {
-  Frames,
-  isHandshakeAnswer,
-  longestFrame,
-  NotZooKeeper,
+  FrameSplitter,
+  isHandshakeResponse,
+  maxFrameBytes,
+  ZookeeperProtocolError,
 } from '../../../../../src/clients/zookeeper/session/frames.ts'
 import fc from '../../../../utils/fast-check.ts'
 
@@ -19,7 +19,7 @@ test('frames come out whole and in order, however the bytes were cut', () => {
   fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 40 })), fc.array(fc.nat(60)), (bodies, cuts) => {
       const wire = Buffer.concat(bodies.map(framed))
-      const frames = new Frames()
+      const frames = new FrameSplitter()
       const seen: Buffer[] = []
       let from = 0
       for (const cut of [...cuts, wire.length]) {
@@ -32,15 +32,15 @@ test('frames come out whole and in order, however the bytes were cut', () => {
 })
 
 test('an HTTP server is not taken for a ZooKeeper', () => {
-  expect(() => new Frames().push(Buffer.from('HTTP/1.1 400 Bad Request\r\n'))).toThrow(NotZooKeeper)
-  expect(() => new Frames().push(Buffer.from('HTTP/1.1 400 Bad Request\r\n'))).toThrow(/HTTP\/1.1 400/)
+  expect(() => new FrameSplitter().push(Buffer.from('HTTP/1.1 400 Bad Request\r\n'))).toThrow(ZookeeperProtocolError)
+  expect(() => new FrameSplitter().push(Buffer.from('HTTP/1.1 400 Bad Request\r\n'))).toThrow(/HTTP\/1.1 400/)
 })
 
 test('a length below zero or beyond all measure is refused before anything is waited for', () => {
-  for (const length of [-1, longestFrame + 1]) {
+  for (const length of [-1, maxFrameBytes + 1]) {
     const head = Buffer.alloc(4)
     head.writeInt32BE(length)
-    expect(() => new Frames().push(head)).toThrow(NotZooKeeper)
+    expect(() => new FrameSplitter().push(head)).toThrow(ZookeeperProtocolError)
   }
 })
 
@@ -49,8 +49,8 @@ test('only an answer of the right size, version and password length counts as a 
   answer.writeInt32BE(37, 0)
   answer.writeInt32BE(4000, 8)
   answer.writeInt32BE(16, 20)
-  expect(isHandshakeAnswer(answer)).toBe(true)
-  expect(isHandshakeAnswer(answer.subarray(0, 39))).toBe(false)
+  expect(isHandshakeResponse(answer)).toBe(true)
+  expect(isHandshakeResponse(answer.subarray(0, 39))).toBe(false)
   answer.writeInt32BE(1, 4)
-  expect(isHandshakeAnswer(answer)).toBe(false)
+  expect(isHandshakeResponse(answer)).toBe(false)
 })

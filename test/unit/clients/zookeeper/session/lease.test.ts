@@ -1,15 +1,19 @@
 // What an answer proves about the leader's count, and what it does not.
 import { expect, test } from 'vitest'
-import { afterAnswer, afterHandshake, aliveUntil } from '../../../../../src/clients/zookeeper/session/lease.ts'
+import {
+  getLeaseExpiry,
+  renewLeaseOnHandshake,
+  renewLeaseOnResponse,
+} from '../../../../../src/clients/zookeeper/session/lease.ts'
 
 const timeout = 10_000
 const read = (sentAt: number) => ({ sentAt, answeredAt: sentAt + 10, committed: false })
 const change = (sentAt: number) => ({ sentAt, answeredAt: sentAt + 10, committed: true })
 const after = (...answers: readonly ReturnType<typeof read>[]) =>
-  answers.reduce((proof, answer) => afterAnswer(proof, answer, timeout), afterHandshake(undefined, 0))
+  answers.reduce((proof, answer) => renewLeaseOnResponse(proof, answer, timeout), renewLeaseOnHandshake(undefined, 0))
 
 test('a handshake is heard of by the leader', () => {
-  expect(afterHandshake(undefined, 500).heardSince).toBe(500)
+  expect(renewLeaseOnHandshake(undefined, 500).heardSince).toBe(500)
 })
 
 test('reads prove nothing, however many: a follower cut off from its leader answers them', () => {
@@ -32,14 +36,14 @@ test('many changes at short intervals prove an early one of them', () => {
 })
 
 test('what was answered on another line is not proved by this one', () => {
-  const proof = afterHandshake(after(read(2000)), 3000)
-  expect(afterAnswer(proof, change(9000), timeout).heardSince).toBe(3000)
+  const proof = renewLeaseOnHandshake(after(read(2000)), 3000)
+  expect(renewLeaseOnResponse(proof, change(9000), timeout).heardSince).toBe(3000)
 })
 
 test('an older handshake does not take back what was proved', () => {
-  expect(afterHandshake(after(read(2000), change(5000)), 1000).heardSince).toBe(2000)
+  expect(renewLeaseOnHandshake(after(read(2000), change(5000)), 1000).heardSince).toBe(2000)
 })
 
 test('the session is sure to live for a little less than its time-out', () => {
-  expect(aliveUntil(afterHandshake(undefined, 1000), timeout)).toBe(1000 + 9500)
+  expect(getLeaseExpiry(renewLeaseOnHandshake(undefined, 1000), timeout)).toBe(1000 + 9500)
 })

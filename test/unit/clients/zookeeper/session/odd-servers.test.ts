@@ -3,8 +3,12 @@
 import { connect, createServer, type Server, type Socket } from 'node:net'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import type { SessionState } from '../../../../../src/clients/zookeeper/session/connection.ts'
-import { ConnectionLost, NoServer, SessionExpired } from '../../../../../src/clients/zookeeper/session/errors.ts'
-import { openSession, type Session } from '../../../../../src/clients/zookeeper/session/session.ts'
+import {
+  NoZookeeperServerError,
+  SessionExpiredError,
+  ZookeeperConnectionLostError,
+} from '../../../../../src/clients/zookeeper/session/errors.ts'
+import { openZookeeperSession, type ZookeeperSession } from '../../../../../src/clients/zookeeper/session/session.ts'
 import { thrownBy, until } from '../until.ts'
 
 const timeoutMs = 3000
@@ -23,7 +27,7 @@ async function advanceUntil(isDone: () => boolean): Promise<number> {
 }
 
 const servers: Server[] = []
-const sessions: Session[] = []
+const sessions: ZookeeperSession[] = []
 const sockets: Socket[] = []
 afterEach(() => {
   for (const session of sessions.splice(0)) session.detach()
@@ -78,9 +82,12 @@ function refuse(chunk: Buffer, socket: Socket): void {
 const willing: Behaviour = (chunk, socket, count) =>
   count === 0 ? socket.write(grant(timeoutMs)) : refuse(chunk, socket)
 
-async function open(dial: Parameters<typeof openSession>[0]['dial'], more: { resume?: Session['credentials'] } = {}) {
+async function open(
+  dial: Parameters<typeof openZookeeperSession>[0]['dial'],
+  more: { resume?: ZookeeperSession['credentials'] } = {},
+) {
   const states: SessionState[] = []
-  const session = await openSession({ dial, timeoutMs, clock, ...more })
+  const session = await openZookeeperSession({ dial, timeoutMs, clock, ...more })
   session.listen(state => states.push(state))
   sessions.push(session)
   return { session, states }
@@ -110,7 +117,7 @@ test('servers that are no ZooKeeper are named with what they said', async () => 
   const http = await server('m1', (_, socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n'))
   const short = await server('m2', (_, socket) => socket.write(Buffer.from([0, 0, 0, 2, 1, 1])))
   const gone = await server('m3', (_, socket) => socket.end())
-  const failing = thrownBy(NoServer, open([http, short, gone]))
+  const failing = thrownBy(NoZookeeperServerError, open([http, short, gone]))
   await until('all were tried', async () => (await gone.connect.mock.results[0]?.value)?.closed === true)
   vi.advanceTimersByTime(timeoutMs)
   const error = await failing
@@ -157,7 +164,7 @@ test('an error code nobody knows drops the line, not the process', async () => {
     socket.write(reply)
   }
   const { session } = await open([await server('m1', strange)])
-  const error = await thrownBy(ConnectionLost, session.create('/a', Buffer.alloc(0), 'persistent'))
+  const error = await thrownBy(ZookeeperConnectionLostError, session.create('/a', Buffer.alloc(0), 'persistent'))
   expect(error.sent).toBe(true)
   expect(error.message).toMatch(/Unknown code: -118/)
 })
@@ -191,7 +198,7 @@ test('a change that was under way when the line went is never sent again', async
   const hangsUp: Behaviour = (_, socket, count) =>
     void (count === 0 ? socket.write(grant(timeoutMs)) : socket.destroy())
   const { session } = await open([await server('m1', counts(hangsUp)), await server('m2', counts(willing))])
-  const error = await thrownBy(ConnectionLost, session.create('/a', Buffer.alloc(0), 'persistent'))
+  const error = await thrownBy(ZookeeperConnectionLostError, session.create('/a', Buffer.alloc(0), 'persistent'))
   expect(error.sent).toBe(true)
   await until('the next server', () => session.state.is === 'connected' && session.state.to === 'm2')
   await session.exists('/')
@@ -209,7 +216,7 @@ test('a change asked for while no server is there fails as never sent', async ()
   reachable = false
   for (const socket of sockets.splice(0)) socket.destroy()
   await until('the lost line', () => session.state.is !== 'connected')
-  const failing = thrownBy(ConnectionLost, session.multi([{ remove: '/a', version: 0 }], 50))
+  const failing = thrownBy(ZookeeperConnectionLostError, session.multi([{ remove: '/a', version: 0 }], 50))
   await vi.advanceTimersByTimeAsync(50)
   expect((await failing).sent).toBe(false)
 })
@@ -220,7 +227,7 @@ test('a session that the server calls expired is over, for requests under way to
     void (count === 0 ? socket.write(grant(timeoutMs)) : socket.destroy())
   const m2 = await server('m2', expires)
   const { session, states } = await open([await server('m1', hangsUp), m2])
-  await expect(session.get('/a')).rejects.toThrow(SessionExpired)
+  await expect(session.get('/a')).rejects.toThrow(SessionExpiredError)
   expect(states.at(-1)).toEqual({ is: 'expired' })
-  await expect(open([m2], { resume: session.credentials })).rejects.toThrow(SessionExpired)
+  await expect(open([m2], { resume: session.credentials })).rejects.toThrow(SessionExpiredError)
 })

@@ -4,20 +4,24 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { Secret } from '../../../../../src/base/secret.ts'
 import { openBatchClient } from '../../../../../src/clients/zookeeper/batch/client.ts'
-import { op, writeAcl } from '../../../../../src/clients/zookeeper/batch/protocol.ts'
-import { bootClock } from '../../../../../src/clients/zookeeper/session/clock.ts'
-import { NoClusterId, readClusterId } from '../../../../../src/clients/zookeeper/session/cluster-id.ts'
+import { opCodes, writeAcl } from '../../../../../src/clients/zookeeper/batch/protocol.ts'
+import { bootTimeClock } from '../../../../../src/clients/zookeeper/session/clock.ts'
+import { NoClusterIdError, readClusterId } from '../../../../../src/clients/zookeeper/session/cluster-id.ts'
 import type { SessionOptions } from '../../../../../src/clients/zookeeper/session/connection.ts'
 import {
-  BadVersion,
-  NoAuth,
-  NodeExists,
-  NoNode,
-  NotEmpty,
-  SessionExpired,
+  BadVersionError,
+  NoAuthError,
+  NodeExistsError,
+  NoNodeError,
+  NotEmptyError,
+  SessionExpiredError,
 } from '../../../../../src/clients/zookeeper/session/errors.ts'
-import { askSrvr } from '../../../../../src/clients/zookeeper/session/four-letter.ts'
-import { openSession, reopenSession, type Session } from '../../../../../src/clients/zookeeper/session/session.ts'
+import { sendSrvrCommand } from '../../../../../src/clients/zookeeper/session/four-letter.ts'
+import {
+  openZookeeperSession,
+  resumeOrOpenSession,
+  type ZookeeperSession,
+} from '../../../../../src/clients/zookeeper/session/session.ts'
 import { hangLimitMs } from '../../../../utils/hang-limit.ts'
 import { unless } from '../../../../utils/needs.ts'
 import { type Ensemble, type EnsembleMember, ensembleUnavailable, startEnsemble } from '../ensemble.ts'
@@ -29,15 +33,15 @@ const text = (words: string) => Buffer.from(words)
 const real = (sentence: string, body: () => Promise<void>) => test(sentence, unless(ensembleUnavailable), body)
 
 let ensemble: Ensemble
-const sessions: Session[] = []
+const sessions: ZookeeperSession[] = []
 
-async function open(more: Partial<SessionOptions> = {}): Promise<Session> {
-  const session = await openSession({ dial: ensemble.members, timeoutMs, clock: bootClock, ...more })
+async function open(more: Partial<SessionOptions> = {}): Promise<ZookeeperSession> {
+  const session = await openZookeeperSession({ dial: ensemble.members, timeoutMs, clock: bootTimeClock, ...more })
   sessions.push(session)
   return session
 }
 
-function memberOf(session: Session): EnsembleMember {
+function memberOf(session: ZookeeperSession): EnsembleMember {
   const { state } = session
   const member = ensemble.members.find(({ name }) => state.is === 'connected' && state.to === name)
   if (!member) throw new Error('not connected')
@@ -77,10 +81,10 @@ real('requests are answered, and refusals are told apart by class', async () => 
   expect(stat).toMatchObject({ version: 1, ephemeralOwner: undefined })
   expect(await session.exists('/nowhere')).toBeUndefined()
 
-  await expect(session.get('/nowhere')).rejects.toThrow(NoNode)
-  await expect(session.create('/r', text(''), 'persistent')).rejects.toThrow(NodeExists)
-  await expect(session.multi([{ set: '/r', data: text(''), version: 0 }])).rejects.toThrow(BadVersion)
-  await expect(session.delete('/r', 1)).rejects.toThrow(NotEmpty)
+  await expect(session.get('/nowhere')).rejects.toThrow(NoNodeError)
+  await expect(session.create('/r', text(''), 'persistent')).rejects.toThrow(NodeExistsError)
+  await expect(session.multi([{ set: '/r', data: text(''), version: 0 }])).rejects.toThrow(BadVersionError)
+  await expect(session.delete('/r', 1)).rejects.toThrow(NotEmptyError)
 })
 
 real('a multi happens whole or not at all, and version 0 means version 0', async () => {
@@ -94,22 +98,22 @@ real('a multi happens whole or not at all, and version 0 means version 0', async
     { check: '/v', version: 0 },
   ])
 
-  await expect(stale).rejects.toThrow(BadVersion)
-  await expect(session.multi([{ set: '/v', data: text('2'), version: 0 }])).rejects.toThrow(BadVersion)
-  await expect(session.multi([{ remove: '/v', version: 0 }])).rejects.toThrow(BadVersion)
+  await expect(stale).rejects.toThrow(BadVersionError)
+  await expect(session.multi([{ set: '/v', data: text('2'), version: 0 }])).rejects.toThrow(BadVersionError)
+  await expect(session.multi([{ remove: '/v', version: 0 }])).rejects.toThrow(BadVersionError)
   expect(await session.exists('/w')).toBeUndefined()
 })
 
 real('what is guarded is refused with NoAuth, and opens with the password', async () => {
   const auth = new Secret('dcos-master:secret1')
   const owner = await openBatchClient({ dial: ensemble.members, timeoutMs, auth })
-  await owner.call(op.create, 'create', to =>
+  await owner.call(opCodes.create, 'create', to =>
     writeAcl(to.string('/guarded').buffer(text('x')), [{ perms: 31, scheme: 'auth', id: '' }]).int(0),
   )
   await owner.close()
 
   const stranger = await open()
-  await expect(stranger.get('/guarded')).rejects.toThrow(NoAuth)
+  await expect(stranger.get('/guarded')).rejects.toThrow(NoAuthError)
 
   const sameUser = await open({ auth })
   expect((await sameUser.get('/guarded')).data.toString()).toBe('x')
@@ -185,10 +189,10 @@ real('with saved credentials another line has the session, and its ephemeral zno
   const { credentials } = first
   first.detach()
 
-  const session = await reopenSession({
+  const session = await resumeOrOpenSession({
     dial: ensemble.members,
     timeoutMs,
-    clock: bootClock,
+    clock: bootTimeClock,
     resume: credentials,
   })
   sessions.push(session)
@@ -202,10 +206,10 @@ real('credentials of a session that has ended are told, and a fresh session is o
   await first.create('/gone', text(''), 'ephemeral')
   const { credentials } = first
   await first.close()
-  const options = { dial: ensemble.members, timeoutMs, clock: bootClock, resume: credentials }
+  const options = { dial: ensemble.members, timeoutMs, clock: bootTimeClock, resume: credentials }
 
-  await expect(openSession(options)).rejects.toThrow(SessionExpired)
-  const session = await reopenSession(options)
+  await expect(openZookeeperSession(options)).rejects.toThrow(SessionExpiredError)
+  const session = await resumeOrOpenSession(options)
   sessions.push(session)
 
   expect(session.id).not.toBe(credentials.id)
@@ -213,7 +217,7 @@ real('credentials of a session that has ended are told, and a fresh session is o
 })
 
 real('a session that nobody speaks for expires, and re-attaching says so', async () => {
-  const options = { dial: ensemble.members, timeoutMs: timeoutMs / 2, clock: bootClock }
+  const options = { dial: ensemble.members, timeoutMs: timeoutMs / 2, clock: bootTimeClock }
   const left = await open(options)
   await left.create('/left', text(''), 'ephemeral')
   const { credentials } = left
@@ -222,12 +226,12 @@ real('a session that nobody speaks for expires, and re-attaching says so', async
 
   await until('expiry', async () => (await watcher.exists('/left')) === undefined)
 
-  await expect(openSession({ ...options, resume: credentials })).rejects.toThrow(SessionExpired)
+  await expect(openZookeeperSession({ ...options, resume: credentials })).rejects.toThrow(SessionExpiredError)
 })
 
 real('the cluster id is read, and what is none is refused', async () => {
   const session = await open()
-  await expect(readClusterId(session)).rejects.toThrow(NoClusterId)
+  await expect(readClusterId(session)).rejects.toThrow(NoClusterIdError)
   await session.create('/cluster-id', text('2b1c1a5e-8d0f-4d2a-9c55-0123456789ab'), 'persistent')
   expect(await readClusterId(session)).toBe('2b1c1a5e-8d0f-4d2a-9c55-0123456789ab')
   await session.multi([{ set: '/cluster-id', data: text('<html>'), version: 0 }])
@@ -236,7 +240,7 @@ real('the cluster id is read, and what is none is refused', async () => {
 
 real('srvr of real servers tells one leader and its followers', async () => {
   const states = await Promise.all(
-    ensemble.members.map(async member => askSrvr(await member.connect(hangLimitMs), hangLimitMs)),
+    ensemble.members.map(async member => sendSrvrCommand(await member.connect(hangLimitMs), hangLimitMs)),
   )
   expect(states.map(({ mode }) => mode).sort()).toEqual(['follower', 'follower', 'leader'])
   for (const { version } of states) expect(version).toMatch(/^3\.\d+\.\d+$/)

@@ -2,14 +2,14 @@
 // @module-tag slow
 
 import { describe, expect, test } from 'vitest'
-import { op } from '../../../../../src/clients/zookeeper/batch/protocol.ts'
-import { copyZnodes, NotReadable } from '../../../../../src/clients/zookeeper/walk/copy-znodes.ts'
+import { opCodes } from '../../../../../src/clients/zookeeper/batch/protocol.ts'
+import { copyZnodes, UnreadableZnodesError } from '../../../../../src/clients/zookeeper/walk/copy-znodes.ts'
 import type { BackedUpZnode } from '../../../../../src/clients/zookeeper/walk/read-znodes.ts'
-import { DamagedZnodes, readZnodes } from '../../../../../src/clients/zookeeper/walk/read-znodes.ts'
+import { DamagedZnodesError, readZnodesCopy } from '../../../../../src/clients/zookeeper/walk/read-znodes.ts'
 import { walkZnodes } from '../../../../../src/clients/zookeeper/walk/walk.ts'
-import { inspect } from '../../../../../src/formats/zookeeper/inspect.ts'
-import { openFiles } from '../../../../../src/formats/zookeeper/open-files.ts'
-import { once } from '../../../../../src/store/bytes.ts'
+import { inspectZookeeperFiles } from '../../../../../src/formats/zookeeper/inspect.ts'
+import { openFolderOrArchive } from '../../../../../src/formats/zookeeper/open-files.ts'
+import { bytesToStream } from '../../../../../src/store/bytes.ts'
 import fc from '../../../../utils/fast-check.ts'
 import { unless } from '../../../../utils/needs.ts'
 import { printed } from '../../../formats/zookeeper/printed.ts'
@@ -50,7 +50,7 @@ describe(name, unless(why), () => {
     const copy = await copyZnodes(pipe, never)
 
     const lines = (await textOf(copy.bytes())).trimEnd().split('\n')
-    const files = await inspect(await openFiles(server.member.dataDir))
+    const files = await inspectZookeeperFiles(await openFolderOrArchive(server.member.dataDir))
     const isOurs = (line: string) => line.startsWith('{"path":"/quiet')
     expect(copy.claim).toMatchObject({ claim: 'exact' })
     expect(lines.slice(1).filter(isOurs).toSorted()).toEqual((await printed(files)).filter(isOurs).toSorted())
@@ -80,7 +80,7 @@ describe(name, unless(why), () => {
     let isOver = false
     const set = (): void =>
       writer.ask(
-        op.setData,
+        opCodes.setData,
         to =>
           to
             .string(`${top}/n${writes % 3}`)
@@ -102,7 +102,7 @@ describe(name, unless(why), () => {
     expect(copy.claim.changed.length).toBeGreaterThan(0)
     expect(copy.claim.changed.filter(path => !/\/busy\d+\/n[012]$/.test(path))).toEqual([])
     expect(copy.looks).toBeGreaterThan(1)
-    expect(await readZnodes(copy.bytes(), () => {})).toMatchObject({ claim: 'except', znodes: copy.znodes })
+    expect(await readZnodesCopy(copy.bytes(), () => {})).toMatchObject({ claim: 'except', znodes: copy.znodes })
   })
 
   test('what came and went while it was read is in it as it was in the end', async () => {
@@ -114,28 +114,31 @@ describe(name, unless(why), () => {
     let hasBegun = false
     const ask = pipe.askPath.bind(pipe)
     pipe.askPath = (type, path, reply) => {
-      if (type === op.exists && !hasBegun) {
+      if (type === opCodes.exists && !hasBegun) {
         hasBegun = true
         const set = (to: Parameters<Parameters<typeof writer.ask>[1]>[0]) =>
           to.string(`${top}/changes`).buffer(Buffer.from('after')).int(-1)
         writer.ask(
-          op.delete,
+          opCodes.delete,
           to => to.string(`${top}/goes`).int(-1),
           () => {},
         )
-        writer.ask(op.setData, set, () => {})
+        writer.ask(opCodes.setData, set, () => {})
         void create(writer, `${top}/comes`, Buffer.from('after')).then(() => ask(type, path, reply))
         return
       }
       ask(type, path, reply)
     }
     // One write between the first answer and the last makes the copy look twice.
-    const busy = setInterval(() => void writer.call(op.setData, 'set', to => to.string(top).buffer(null).int(-1)), 1)
+    const busy = setInterval(
+      () => void writer.call(opCodes.setData, 'set', to => to.string(top).buffer(null).int(-1)),
+      1,
+    )
 
     const copy = await copyZnodes(pipe, never).finally(() => clearInterval(busy))
 
     const found = new Map<string, BackedUpZnode>()
-    await readZnodes(copy.bytes(), znode => found.set(znode.path, znode))
+    await readZnodesCopy(copy.bytes(), znode => found.set(znode.path, znode))
     const data = (path: string) => found.get(`${top}/${path}`)?.data?.toString()
     expect([data('stays'), data('goes'), data('changes'), data('comes')]).toEqual([
       'before',
@@ -150,11 +153,11 @@ describe(name, unless(why), () => {
     const owner = await server.pipe(user)
     const top = `/locked${tops++}`
     await create(owner, top)
-    await owner.call(op.setAcl, 'setAcl', to => {
+    await owner.call(opCodes.setAcl, 'setAcl', to => {
       to.string(top).int(1).int(31).string('digest').string(digestOf('operator:secret')).int(-1)
     })
 
-    await expect(copyZnodes(pipe, never)).rejects.toThrow(NotReadable)
+    await expect(copyZnodes(pipe, never)).rejects.toThrow(UnreadableZnodesError)
     await expect(copyZnodes(pipe, never)).rejects.toThrow(/locked/)
   })
 
@@ -174,11 +177,11 @@ describe(name, unless(why), () => {
     const pipe = await server.pipe(user)
     const whole = await textOf((await copyZnodes(pipe, never)).bytes())
     const lines = whole.split('\n')
-    const read = (text: string) => readZnodes(once(Buffer.from(text)), () => {})
+    const read = (text: string) => readZnodesCopy(bytesToStream(Buffer.from(text)), () => {})
 
     await expect(read(whole)).resolves.toMatchObject({ claim: expect.any(String) })
-    await expect(read(whole.slice(0, -20))).rejects.toThrow(DamagedZnodes)
-    await expect(read(lines.toSpliced(3, 1).join('\n'))).rejects.toThrow(DamagedZnodes)
+    await expect(read(whole.slice(0, -20))).rejects.toThrow(DamagedZnodesError)
+    await expect(read(lines.toSpliced(3, 1).join('\n'))).rejects.toThrow(DamagedZnodesError)
     await expect(read(lines.toSpliced(3, 1, lines[4] ?? '').join('\n'))).rejects.toThrow('for the second time')
     await expect(read('')).rejects.toThrow('no first line')
   })

@@ -5,13 +5,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { onTestFinished } from 'vitest'
-import { Unreachable } from '../../../../../src/clients/ssh/errors.ts'
-import type { Host, RunOptions } from '../../../../../src/clients/ssh/host.ts'
+import { NodeUnreachableError } from '../../../../../src/clients/ssh/errors.ts'
+import type { Host, RunScriptOptions } from '../../../../../src/clients/ssh/host.ts'
 import { clusterFileSchema } from '../../../../../src/cluster/config/schema.ts'
-import type { Masters } from '../../../../../src/cluster/lock/disks/look.ts'
+import type { MastersContext } from '../../../../../src/cluster/lock/disks/look.ts'
 
 export interface MastersOnDisk {
-  readonly world: Masters
+  readonly ctx: MastersContext
   /** Those that can't be reached. */
   readonly down: Set<string>
   /** What `/var/lib/dcosctl` of a master is here. */
@@ -55,11 +55,11 @@ export function mastersOnDisk(names: readonly string[] = ['m1', 'm2', 'm3']): Ma
     },
     before: () => {},
     after: () => {},
-    world: {
+    ctx: {
       file,
       hosts: {
         async host(name) {
-          if (down.has(name)) throw new Unreachable(name, { what: `${name} does not answer` })
+          if (down.has(name)) throw new NodeUnreachableError(name, { what: `${name} does not answer` })
           return hostOf(name, folder(name), it)
         },
         close: async () => {},
@@ -74,7 +74,7 @@ function hostOf(name: string, folder: string, masters: MastersOnDisk): Host {
   return {
     name,
     address: name,
-    async run(script: string, { args = [] }: RunOptions) {
+    async run(script: string, { args = [] }: RunScriptOptions) {
       masters.before(name, args)
       const here = args.map(arg => (arg === base ? folder : arg))
       const ran = await promisify(execFile)('sh', ['-c', script, 'sh', ...here]).catch(error => error)

@@ -1,15 +1,15 @@
 // Whether a changing run is at work, where claim and holder are read one after the other while its driver comes and goes.
 import { expect, test } from 'vitest'
-import { throwIfBusy } from '../../../../../src/cluster/lock/zookeeper/busy.ts'
-import { Busy, Claimed } from '../../../../../src/cluster/lock/zookeeper/errors.ts'
-import type { ClaimNode } from '../../../../../src/cluster/lock/zookeeper/format.ts'
+import { assertNoActiveRun } from '../../../../../src/cluster/lock/zookeeper/busy.ts'
+import { ClusterBusyError, ClusterLockedError } from '../../../../../src/cluster/lock/zookeeper/errors.ts'
+import type { LockRecord } from '../../../../../src/cluster/lock/zookeeper/format.ts'
 import type { LockState } from '../../../../../src/cluster/lock/zookeeper/lock-state.ts'
 import { thrownBy } from '../../../clients/zookeeper/until.ts'
 
 const who = { user: 'ana', host: 'laptop-a', pid: 11 }
 const since = '2026-11-20T03:00:00.000Z'
 
-function claim(state: ClaimNode['state'], token = 1): LockState['claim'] {
+function claim(state: LockRecord['state'], token = 1): LockState['claim'] {
   return { node: { format: 1, cluster: 'c-1', run: 'r1', runbook: 'upgrade', who, since, state, token }, version: 1 }
 }
 
@@ -27,7 +27,7 @@ function looks(...seen: readonly LockState[]): () => Promise<LockState> {
 const undriven = (token = 1): LockState => ({ claim: claim('running', token), holder: undefined })
 
 test('a claim that says running without a holder is a run that nobody drives', async () => {
-  const refused = await thrownBy(Claimed, throwIfBusy(looks(undriven())))
+  const refused = await thrownBy(ClusterLockedError, assertNoActiveRun(looks(undriven())))
 
   expect(refused.message).toMatch(
     /^Run r1 .* is running; no process is working on it now\. .* may still be running on a node\./,
@@ -35,15 +35,15 @@ test('a claim that says running without a holder is a run that nobody drives', a
 })
 
 test('a driver that pauses between the two looks is none that died', async () => {
-  await throwIfBusy(looks(undriven(), { claim: claim('paused'), holder: undefined }))
+  await assertNoActiveRun(looks(undriven(), { claim: claim('paused'), holder: undefined }))
 })
 
 test('a run that ends between the two looks is none that died', async () => {
-  await throwIfBusy(looks(undriven(), { claim: undefined, holder: undefined }))
+  await assertNoActiveRun(looks(undriven(), { claim: undefined, holder: undefined }))
 })
 
 test('a run that another driver takes up between the two looks is at work', async () => {
   const seen = looks(undriven(1), undriven(2), { claim: claim('running', 3), holder: holder(3) })
 
-  await thrownBy(Busy, throwIfBusy(seen))
+  await thrownBy(ClusterBusyError, assertNoActiveRun(seen))
 })

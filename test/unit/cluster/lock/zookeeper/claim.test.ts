@@ -8,16 +8,29 @@ import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { z } from 'zod'
 import { DcosctlError } from '../../../../../src/base/errors.ts'
-import { bootClock } from '../../../../../src/clients/zookeeper/session/clock.ts'
+import { bootTimeClock } from '../../../../../src/clients/zookeeper/session/clock.ts'
 import type { SessionOptions } from '../../../../../src/clients/zookeeper/session/connection.ts'
-import { openSession, reopenSession, type Session } from '../../../../../src/clients/zookeeper/session/session.ts'
-import type { Claim } from '../../../../../src/cluster/lock/claim.ts'
-import { adoptClaim, resumeClaim, takeClaim } from '../../../../../src/cluster/lock/zookeeper/claim.ts'
-import { AlreadyReading, Busy, Claimed, NoClaim } from '../../../../../src/cluster/lock/zookeeper/errors.ts'
-import { paths } from '../../../../../src/cluster/lock/zookeeper/format.ts'
-import { peekLockState, readingRuns, readLockState } from '../../../../../src/cluster/lock/zookeeper/lock-state.ts'
-import { startReading } from '../../../../../src/cluster/lock/zookeeper/reading.ts'
-import { LockLost } from '../../../../../src/engine/errors.ts'
+import {
+  openZookeeperSession,
+  resumeOrOpenSession,
+  type ZookeeperSession,
+} from '../../../../../src/clients/zookeeper/session/session.ts'
+import type { HeldLock } from '../../../../../src/cluster/lock/claim.ts'
+import {
+  acquireZookeeperLock,
+  adoptZookeeperLock,
+  resumeZookeeperLock,
+} from '../../../../../src/cluster/lock/zookeeper/claim.ts'
+import {
+  AlreadyReadingError,
+  ClusterBusyError,
+  ClusterLockedError,
+  LockNotHeldError,
+} from '../../../../../src/cluster/lock/zookeeper/errors.ts'
+import { lockZnodePaths } from '../../../../../src/cluster/lock/zookeeper/format.ts'
+import { listReadLocks, peekLockState, readLockState } from '../../../../../src/cluster/lock/zookeeper/lock-state.ts'
+import { acquireReadLock } from '../../../../../src/cluster/lock/zookeeper/reading.ts'
+import { LockLostError } from '../../../../../src/engine/errors.ts'
 import { hangLimitMs } from '../../../../utils/hang-limit.ts'
 import { unless } from '../../../../utils/needs.ts'
 import { type Ensemble, ensembleUnavailable, startEnsemble } from '../../../clients/zookeeper/ensemble.ts'
@@ -31,32 +44,32 @@ const shortTimeoutMs = timeoutMs / 2
 const real = (sentence: string, body: () => Promise<void>) => test(sentence, unless(ensembleUnavailable), body)
 const ana = { user: 'ana', host: 'laptop-a', pid: 11 }
 const ben = { user: 'ben', host: 'laptop-b', pid: 22 }
-const clock = bootClock
+const clock = bootTimeClock
 const now = () => new Date('2026-11-20T03:00:00Z')
 
 let ensemble: Ensemble
-const sessions: Session[] = []
+const sessions: ZookeeperSession[] = []
 
-async function open(more: Partial<SessionOptions> = {}): Promise<Session> {
-  const session = await openSession({ dial: ensemble.members, timeoutMs, clock, ...more })
+async function open(more: Partial<SessionOptions> = {}): Promise<ZookeeperSession> {
+  const session = await openZookeeperSession({ dial: ensemble.members, timeoutMs, clock, ...more })
   sessions.push(session)
   return session
 }
 
-const take = (session: Session, run: string, who = ana): Promise<Claim> =>
-  takeClaim({ session, clock, run, runbook: 'upgrade', cluster: 'c-1', who, now })
-const resume = (session: Session, run: string, who = ana, oldSessionTimeoutMs = 0): Promise<Claim> =>
-  resumeClaim({ session, clock, run, who, now, oldSessionTimeoutMs })
-const adopt = (session: Session, run: string, who = ben): Promise<Claim> =>
-  adoptClaim({ session, clock, run, who, now })
-const read = (session: Session, run: string, who = ben) =>
-  startReading({ session, clock, run, runbook: 'backup', who, now })
+const take = (session: ZookeeperSession, run: string, who = ana): Promise<HeldLock> =>
+  acquireZookeeperLock({ session, clock, run, runbook: 'upgrade', cluster: 'c-1', who, now })
+const resume = (session: ZookeeperSession, run: string, who = ana, oldSessionTimeoutMs = 0): Promise<HeldLock> =>
+  resumeZookeeperLock({ session, clock, run, who, now, oldSessionTimeoutMs })
+const adopt = (session: ZookeeperSession, run: string, who = ben): Promise<HeldLock> =>
+  adoptZookeeperLock({ session, clock, run, who, now })
+const read = (session: ZookeeperSession, run: string, who = ben) =>
+  acquireReadLock({ session, clock, run, runbook: 'backup', who, now })
 
 /** Adopts as soon as it is let. */
-const adoptWhenLet = (session: Session, run: string): Promise<Claim> =>
+const adoptWhenLet = (session: ZookeeperSession, run: string): Promise<HeldLock> =>
   until('adoption', () =>
     adopt(session, run).catch((thrown: unknown) => {
-      if (thrown instanceof Claimed) return undefined
+      if (thrown instanceof ClusterLockedError) return undefined
       throw thrown
     }),
   )
@@ -70,7 +83,8 @@ beforeEach(async () => {
   await ensemble.serving()
   await Promise.all(sessions.splice(0).map(session => session.close()))
   const broom = await open()
-  for (const path of [paths.holder, paths.claim]) if (await broom.exists(path)) await broom.delete(path, -1)
+  for (const path of [lockZnodePaths.holder, lockZnodePaths.claim])
+    if (await broom.exists(path)) await broom.delete(path, -1)
 })
 afterAll(async () => {
   for (const session of sessions) session.detach()
@@ -91,19 +105,19 @@ real('a claim says who, where, since when, and is gone after its release', async
     state: 'running',
     token: claim.hold.token,
   })
-  expect((await session.exists(paths.holder))?.ephemeralOwner).toBe(session.id)
+  expect((await session.exists(lockZnodePaths.holder))?.ephemeralOwner).toBe(session.id)
   await claim.hold.assertHeld()
 
   await claim.release()
   expect(await readLockState(session)).toEqual({ claim: undefined, holder: undefined })
-  expect((await session.children(paths.root)).toSorted()).toEqual(['reading', 'token'])
+  expect((await session.children(lockZnodePaths.root)).toSorted()).toEqual(['reading', 'token'])
 })
 
 real('a second operator is refused and told who has it, while it runs and while it is paused', async () => {
   const session = await open()
   const claim = await take(session, 'r1')
 
-  const running = await thrownBy(Claimed, take(await open(), 'r2', ben))
+  const running = await thrownBy(ClusterLockedError, take(await open(), 'r2', ben))
   expect(running.exitCode).toBe(11)
   expect(running.message).toMatch(
     /Run r1 \(upgrade\) by ana@laptop-a has held the lock on this cluster since 2026-11-20T03:00:00.000Z and is running/,
@@ -111,7 +125,7 @@ real('a second operator is refused and told who has it, while it runs and while 
   expect(running.message).toMatch(/ana@laptop-a \(process 11\) has been working on it/)
 
   await claim.leave()
-  const paused = await thrownBy(Claimed, take(await open(), 'r2', ben))
+  const paused = await thrownBy(ClusterLockedError, take(await open(), 'r2', ben))
   expect(paused.message).toMatch(/is paused; no process is working on it now/)
 })
 
@@ -122,7 +136,7 @@ real('of many that race for a free cluster exactly one wins', async () => {
     const winners = outcomes.flatMap(outcome => (outcome.status === 'fulfilled' ? [outcome.value] : []))
     const losers = outcomes.flatMap(outcome => (outcome.status === 'rejected' ? [outcome.reason] : []))
     expect(winners).toHaveLength(1)
-    expect(losers.every(reason => reason instanceof Claimed)).toBe(true)
+    expect(losers.every(reason => reason instanceof ClusterLockedError)).toBe(true)
     await winners[0]?.release()
   }
 })
@@ -138,21 +152,21 @@ real('a paused run is resumed on its workstation only, with a higher token', asy
   const first = await take(await open(), 'r1')
   await first.leave()
 
-  const elsewhere = await thrownBy(Claimed, resume(await open(), 'r1', ben))
+  const elsewhere = await thrownBy(ClusterLockedError, resume(await open(), 'r1', ben))
   expect(elsewhere.message).toMatch(/was started on another host/)
-  await expect(resume(await open(), 'r9')).rejects.toThrow(Claimed)
+  await expect(resume(await open(), 'r9')).rejects.toThrow(ClusterLockedError)
 
   const again = await resume(await open(), 'r1')
   expect(again.hold.token).toBeGreaterThan(first.hold.token)
   expect((await peekLockState(await open())).claim?.node.state).toBe('running')
   await again.release()
-  await expect(resume(await open(), 'r1')).rejects.toThrow(NoClaim)
+  await expect(resume(await open(), 'r1')).rejects.toThrow(LockNotHeldError)
 })
 
 real('adopting is refused while the driver is alive, and raises the token once it is not', async () => {
   const first = await take(await open(), 'r1')
   const other = await open()
-  const refused = await thrownBy(Claimed, adopt(other, 'r1'))
+  const refused = await thrownBy(ClusterLockedError, adopt(other, 'r1'))
   expect(refused.message).toMatch(/Its process was active a moment ago/)
 
   await first.leave()
@@ -164,7 +178,7 @@ real('adopting is refused while the driver is alive, and raises the token once i
     since: '2026-11-20T03:00:00.000Z',
   })
 
-  await expect(resume(await open(), 'r1', ana)).rejects.toThrow(Claimed)
+  await expect(resume(await open(), 'r1', ana)).rejects.toThrow(ClusterLockedError)
 })
 
 real('after kill -9 the claim is taken up at once with the saved credentials', async () => {
@@ -178,9 +192,9 @@ real('after kill -9 the claim is taken up at once with the saved credentials', a
     .parse(JSON.parse(String(line)))
   child.kill('SIGKILL')
   await once(child, 'exit')
-  await expect(resume(await open(), 'r1')).rejects.toThrow(Claimed) // without them, its ghost still drives
+  await expect(resume(await open(), 'r1')).rejects.toThrow(ClusterLockedError) // without them, its ghost still drives
 
-  const session = await reopenSession({ dial: ensemble.members, timeoutMs, clock, resume: credentials })
+  const session = await resumeOrOpenSession({ dial: ensemble.members, timeoutMs, clock, resume: credentials })
   sessions.push(session)
   const claim = await resume(session, 'r1')
 
@@ -195,7 +209,7 @@ real('a second process on the same workstation can not take a run from one that 
   const claim = await take(driver, 'r1', { ...ana, pid: process.ppid })
 
   const second = await open({ resume: driver.credentials })
-  const refused = await thrownBy(Claimed, resume(second, 'r1', { ...ana, pid: process.pid }))
+  const refused = await thrownBy(ClusterLockedError, resume(second, 'r1', { ...ana, pid: process.pid }))
   expect(refused.message).toContain(`Process ${process.ppid} on this host is still working on it`)
   await second.close()
 
@@ -211,7 +225,7 @@ real('a claim is known to be ours, and a release to be done, although the answer
   const lines: string[] = []
   session.listen(({ is }) => lines.push(is))
 
-  for (const way of ways) way.loseAnswerTo(multi(paths.holder))
+  for (const way of ways) way.loseAnswerTo(multi(lockZnodePaths.holder))
   const claim = await take(session, 'r1')
   expect(lines).toEqual(['suspended', 'connected'])
   expect(claim.hold.token).toBe((await readLockState(session)).claim?.node.token)
@@ -219,7 +233,7 @@ real('a claim is known to be ours, and a release to be done, although the answer
   const { state } = session
   const way = ways.find(({ name }) => state.is === 'connected' && state.to === name)
   for (const other of ways) other.loseAnswerTo(() => false)
-  way?.loseAnswerTo(multi(paths.holder))
+  way?.loseAnswerTo(multi(lockZnodePaths.holder))
   await claim.release()
   expect(await readLockState(session)).toEqual({ claim: undefined, holder: undefined })
 })
@@ -251,7 +265,7 @@ real('a driver cut off from all servers knows that it lost before a second one c
   const adoptedAt = performance.now()
 
   expect(lostAt).toBeLessThan(adoptedAt)
-  await expect(asserted).rejects.toThrow(LockLost)
+  await expect(asserted).rejects.toThrow(LockLostError)
   expect(adopted.hold.token).toBeGreaterThan(claim.hold.token)
 })
 
@@ -274,7 +288,7 @@ real('with all servers frozen the claim is lost before any of them could give it
   let stoppedAt: number | undefined
   const stoppable = { monotonic: () => stoppedAt ?? clock.monotonic() }
   const session = await open({ clock: stoppable })
-  const claim = await takeClaim({
+  const claim = await acquireZookeeperLock({
     session,
     clock: stoppable,
     run: 'r1',
@@ -289,7 +303,7 @@ real('with all servers frozen the claim is lost before any of them could give it
   try {
     stoppedAt = clock.monotonic() + timeoutMs - 1
     await until('the loss', () => claim.hold.lost.aborted)
-    await expect(claim.hold.assertHeld()).rejects.toThrow(LockLost)
+    await expect(claim.hold.assertHeld()).rejects.toThrow(LockLostError)
   } finally {
     for (const member of ensemble.members) member.thaw()
   }
@@ -334,23 +348,23 @@ real('the leader of the ensemble freezes: the claim is kept through the election
 real('a driver whose holder or claim was removed by hand loses it at the next question', async () => {
   const intruder = await open()
   const one = await take(await open(), 'r1')
-  await intruder.delete(paths.holder, -1)
+  await intruder.delete(lockZnodePaths.holder, -1)
   await expect(one.hold.assertHeld()).rejects.toThrow(/removed, or its session ended/)
-  expect(one.hold.lost.reason).toBeInstanceOf(LockLost)
-  await intruder.delete(paths.claim, -1)
+  expect(one.hold.lost.reason).toBeInstanceOf(LockLostError)
+  await intruder.delete(lockZnodePaths.claim, -1)
 
   const two = await take(await open(), 'r2')
-  await intruder.delete(paths.claim, -1)
+  await intruder.delete(lockZnodePaths.claim, -1)
   await until('the loss, without being asked', () => two.hold.lost.aborted)
 })
 
 real('who was replaced can neither change nor release the claim of the new driver', async () => {
   const first = await take(await open(), 'r1')
-  await (await open()).delete(paths.holder, -1)
+  await (await open()).delete(lockZnodePaths.holder, -1)
   const second = await adopt(await open(), 'r1')
 
-  await expect(first.release()).rejects.toThrow(LockLost)
-  await expect(first.leave()).rejects.toThrow(LockLost)
+  await expect(first.release()).rejects.toThrow(LockLostError)
+  await expect(first.leave()).rejects.toThrow(LockLostError)
   await second.hold.assertHeld()
   expect((await peekLockState(await open())).claim?.node).toMatchObject({ state: 'running', who: ben })
 })
@@ -358,14 +372,14 @@ real('who was replaced can neither change nor release the claim of the new drive
 real('a claim written by another version, or by nobody we know, is refused and left as it is', async () => {
   const session = await open()
   for (const text of ['{"format":2,"run":"r1"}', '{"format":1}', 'hello']) {
-    await session.create(paths.claim, Buffer.from(text), 'persistent')
+    await session.create(lockZnodePaths.claim, Buffer.from(text), 'persistent')
     for (const attempt of [take(session, 'r2'), resume(session, 'r1'), adopt(session, 'r1')]) {
       const error = await thrownBy(DcosctlError, attempt)
       expect(error.code).toBe('REFUSED')
-      expect(error.message).toContain(paths.claim)
+      expect(error.message).toContain(lockZnodePaths.claim)
     }
-    expect((await session.get(paths.claim)).data.toString()).toBe(text)
-    await session.delete(paths.claim, -1)
+    expect((await session.get(lockZnodePaths.claim)).data.toString()).toBe(text)
+    await session.delete(lockZnodePaths.claim, -1)
   }
 })
 
@@ -374,20 +388,20 @@ real('a reading run is refused beside a run at work, goes beside a paused one, a
   const claim = await take(changing, 'r1')
   const session = await open()
 
-  const busy = await thrownBy(Busy, read(session, 'b1'))
+  const busy = await thrownBy(ClusterBusyError, read(session, 'b1'))
   expect(busy.claim.run).toBe('r1')
-  expect(await readingRuns(changing)).toEqual([])
+  expect(await listReadLocks(changing)).toEqual([])
 
   await claim.leave()
   const reading = await read(session, 'b1')
   await reading.hold.assertHeld()
-  expect(await readingRuns(changing)).toMatchObject([{ run: 'b1', runbook: 'backup', who: ben }])
-  await expect(read(await open(), 'b1')).rejects.toThrow(AlreadyReading)
+  expect(await listReadLocks(changing)).toMatchObject([{ run: 'b1', runbook: 'backup', who: ben }])
+  await expect(read(await open(), 'b1')).rejects.toThrow(AlreadyReadingError)
 
   const resumed = await resume(changing, 'r1') // not blocked by the reader, but sees it
-  expect(await readingRuns(changing)).toHaveLength(1)
+  expect(await listReadLocks(changing)).toHaveLength(1)
   await reading.end()
-  expect(await readingRuns(changing)).toEqual([])
+  expect(await listReadLocks(changing)).toEqual([])
   await resumed.release()
 })
 
@@ -397,12 +411,12 @@ real('a driver that died a moment ago counts as one; then a reading run is told 
   crashed.detach()
   const session = await open()
 
-  await expect(read(session, 'b1')).rejects.toThrow(Busy)
-  await until('the end of the ghost', async () => !(await session.exists(paths.holder)))
+  await expect(read(session, 'b1')).rejects.toThrow(ClusterBusyError)
+  await until('the end of the ghost', async () => !(await session.exists(lockZnodePaths.holder)))
 
-  const refused = await thrownBy(Claimed, read(session, 'b1'))
+  const refused = await thrownBy(ClusterLockedError, read(session, 'b1'))
   expect(refused.message).toMatch(/Run r1 \(upgrade\) by ana@laptop-a .* is running; no process is working on it now/)
-  expect(await readingRuns(session)).toEqual([])
+  expect(await listReadLocks(session)).toEqual([])
 })
 
 real('of a reading and a changing run that start together at least one sees the other', async () => {
@@ -410,9 +424,9 @@ real('of a reading and a changing run that start together at least one sees the 
     const [one, other] = await Promise.all([open(), open()])
     const [changing, reading] = await Promise.allSettled([take(one, 'r1'), read(other, 'b1')])
     if (changing.status === 'rejected') throw changing.reason
-    const seen = await readingRuns(one)
+    const seen = await listReadLocks(one)
     if (reading.status === 'fulfilled') expect(seen).toHaveLength(1)
-    else expect(reading.reason).toBeInstanceOf(Busy)
+    else expect(reading.reason).toBeInstanceOf(ClusterBusyError)
     if (reading.status === 'fulfilled') await reading.value.end()
     await changing.value.release()
   }
@@ -422,8 +436,8 @@ real('the lock of a reading run vanishes with its process', async () => {
   const session = await open()
   const reading = await read(session, 'b1')
   const other = await open()
-  expect(await readingRuns(other)).toHaveLength(1)
+  expect(await listReadLocks(other)).toHaveLength(1)
   await session.close()
   expect(reading.hold.lost.aborted).toBe(true)
-  expect(await readingRuns(other)).toEqual([])
+  expect(await listReadLocks(other)).toEqual([])
 })

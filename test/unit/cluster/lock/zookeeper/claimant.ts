@@ -1,8 +1,8 @@
 // A process of its own that takes a claim and goes on holding it, to be killed: `node claimant.ts RUN PORT…`. Prints its credentials as JSON.
 import { connect } from 'node:net'
-import { bootClock } from '../../../../../src/clients/zookeeper/session/clock.ts'
-import { openSession } from '../../../../../src/clients/zookeeper/session/session.ts'
-import { takeClaim } from '../../../../../src/cluster/lock/zookeeper/claim.ts'
+import { bootTimeClock } from '../../../../../src/clients/zookeeper/session/clock.ts'
+import { openZookeeperSession } from '../../../../../src/clients/zookeeper/session/session.ts'
+import { acquireZookeeperLock } from '../../../../../src/cluster/lock/zookeeper/claim.ts'
 
 const [run = '', ...ports] = process.argv.slice(2)
 const dial = ports.map(port => ({
@@ -13,11 +13,11 @@ const dial = ports.map(port => ({
     return socket
   },
 }))
-const session = await openSession({ dial, timeoutMs: 12_000, clock: bootClock })
+const session = await openZookeeperSession({ dial, timeoutMs: 12_000, clock: bootTimeClock })
 const who = { user: 'ana', host: 'laptop-a', pid: process.pid }
-const { hold } = await takeClaim({
+const { hold } = await acquireZookeeperLock({
   session,
-  clock: bootClock,
+  clock: bootTimeClock,
   run,
   runbook: 'upgrade',
   cluster: 'c-1',

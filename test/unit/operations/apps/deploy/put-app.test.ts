@@ -1,12 +1,12 @@
 // Apps and pods given back to a fake Marathon: the answers of a look, what is sent, and what is said when it goes wrong.
 // @module-tag slow
 import { beforeEach, describe, expect, test } from 'vitest'
-import type { World } from '../../../../../src/cluster/context/world.ts'
-import { putApp } from '../../../../../src/operations/apps/deploy/put-app.ts'
-import { removeApp } from '../../../../../src/operations/apps/deploy/remove-app.ts'
+import type { ClusterContext } from '../../../../../src/cluster/context/world.ts'
+import { putAppHandler } from '../../../../../src/operations/apps/deploy/put-app.ts'
+import { removeAppHandler } from '../../../../../src/operations/apps/deploy/remove-app.ts'
 import type { Action, BackupSource } from '../../../../../src/plan/actions.ts'
 import { type FakeMarathon, fakeMarathon, withServices } from '../../../../utils/fake-apps.ts'
-import { fakeWorld } from '../../../../utils/fake-world.ts'
+import { fakeContext } from '../../../../utils/fake-world.ts'
 import { backupWith, contextOf } from '../../restore/restore-backup.ts'
 
 const inBackup = {
@@ -19,13 +19,13 @@ const inBackup = {
 }
 
 let marathon: FakeMarathon
-let world: World
+let ctx: ClusterContext
 let source: BackupSource
 
 async function setUp(apps: Parameters<typeof fakeMarathon>[0] = []) {
   const { store, source: pinned } = await backupWith({ 'marathon/groups.json': inBackup })
   marathon = fakeMarathon(apps)
-  world = withServices(fakeWorld({ store }).world, { 8080: marathon })
+  ctx = withServices(fakeContext({ store }).ctx, { 8080: marathon })
   source = pinned('marathon/groups.json')
 }
 beforeEach(() => setUp())
@@ -39,8 +39,8 @@ const action = (more: Partial<Extract<Action, { do: 'put-app' }>> = {}): Extract
   within: 1,
   ...more,
 })
-const look = (more = {}) => putApp.look(action(more), world, contextOf())
-const perform = (more = {}, context = contextOf()) => putApp.perform(action(more), world, context)
+const look = (more = {}) => putAppHandler.probe(action(more), ctx, contextOf())
+const perform = (more = {}, stepContext = contextOf()) => putAppHandler.perform(action(more), ctx, stepContext)
 
 describe('an app that is to be given back', () => {
   test('is absent while it is not there, and in place once it is', async () => {
@@ -115,8 +115,8 @@ describe('an app that is to be given back', () => {
   test('is let go of when the operator detaches', async () => {
     marathon.deploymentsLast = 1000
     const detach = new AbortController()
-    const context = contextOf(detach.signal)
-    const following = perform({ within: 60 }, { ...context, say: () => detach.abort() })
+    const stepContext = contextOf(detach.signal)
+    const following = perform({ within: 60 }, { ...stepContext, log: () => detach.abort() })
 
     await expect(following).rejects.toThrow(/abort/i)
   })
@@ -150,16 +150,18 @@ describe('an app that is to go', () => {
   test('is absent, removed, and in place', async () => {
     await setUp([{ id: '/x', cmd: 'x', version: 'v1' }])
 
-    expect(await removeApp.look(gone('v1'), world, contextOf())).toBe('absent')
-    expect(await removeApp.perform(gone('v1'), world, contextOf())).toBe('/x is deleted')
+    expect(await removeAppHandler.probe(gone('v1'), ctx, contextOf())).toBe('absent')
+    expect(await removeAppHandler.perform(gone('v1'), ctx, contextOf())).toBe('/x is deleted')
 
-    expect(await removeApp.look(gone('v1'), world, contextOf())).toBe('in-place')
+    expect(await removeAppHandler.probe(gone('v1'), ctx, contextOf())).toBe('in-place')
     expect(marathon.changes).toEqual(['DELETE /v2/apps/x?force=false'])
   })
 
   test('is a person’s matter where somebody changed it', async () => {
     await setUp([{ id: '/x', cmd: 'x', version: 'v2' }])
 
-    expect(await removeApp.look(gone('v1'), world, contextOf())).toEqual({ unclear: expect.stringContaining('/x') })
+    expect(await removeAppHandler.probe(gone('v1'), ctx, contextOf())).toEqual({
+      unclear: expect.stringContaining('/x'),
+    })
   })
 })

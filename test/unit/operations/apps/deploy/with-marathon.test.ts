@@ -4,18 +4,18 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import type { World } from '../../../../../src/cluster/context/world.ts'
-import { noDeployments } from '../../../../../src/cluster/gates/no-deployments.ts'
-import { planApply } from '../../../../../src/operations/apps/apply.ts'
-import { putGroup, removeGroup } from '../../../../../src/operations/apps/deploy/change-group.ts'
-import { putApp } from '../../../../../src/operations/apps/deploy/put-app.ts'
-import { removeApp } from '../../../../../src/operations/apps/deploy/remove-app.ts'
-import { scaleApp } from '../../../../../src/operations/apps/deploy/scale-app.ts'
-import { whenItFits } from '../../../../../src/operations/apps/deploy/when-it-fits.ts'
-import { planMarathon } from '../../../../../src/operations/restore/plan-marathon.ts'
+import type { ClusterContext } from '../../../../../src/cluster/context/world.ts'
+import { noDeploymentsCheck } from '../../../../../src/cluster/gates/no-deployments.ts'
+import { planAppsApply } from '../../../../../src/operations/apps/apply.ts'
+import { putGroupHandler, removeGroupHandler } from '../../../../../src/operations/apps/deploy/change-group.ts'
+import { putAppHandler } from '../../../../../src/operations/apps/deploy/put-app.ts'
+import { removeAppHandler } from '../../../../../src/operations/apps/deploy/remove-app.ts'
+import { scaleAppHandler } from '../../../../../src/operations/apps/deploy/scale-app.ts'
+import { retryOnDeploymentLimit } from '../../../../../src/operations/apps/deploy/when-it-fits.ts'
+import { planMarathonRestore } from '../../../../../src/operations/restore/plan-marathon.ts'
 import type { DcosPlan } from '../../../../../src/plan/dcos-plan.ts'
 import type { RestoreMode } from '../../../../../src/plan/types.ts'
-import { fakeWorld } from '../../../../utils/fake-world.ts'
+import { fakeContext } from '../../../../utils/fake-world.ts'
 import { scratch } from '../../../../utils/scratch.ts'
 import { exceptionsOf } from '../../../clients/marathon/exceptions.ts'
 import { SimulatedMarathon } from '../../../clients/marathon/in-process.ts'
@@ -25,30 +25,31 @@ import { backupWith, contextOf } from '../../restore/restore-backup.ts'
 const stepsOf = ({ stages }: DcosPlan) => stages.flatMap(({ parts }) => parts.filter(part => part.kind === 'step'))
 const titlesOf = (plan: DcosPlan) => stepsOf(plan).map(({ title }) => title)
 
-async function run(plan: DcosPlan, world: World, context = contextOf(), within = 30): Promise<void> {
+async function run(plan: DcosPlan, ctx: ClusterContext, stepContext = contextOf(), within = 30): Promise<void> {
   for (const { action } of stepsOf(plan)) {
-    if (action.do === 'put-app') await whenItFits(putApp).perform({ ...action, within }, world, context)
-    if (action.do === 'remove-app') await removeApp.perform(action, world, context)
-    if (action.do === 'put-group') await putGroup.perform(action, world, context)
-    if (action.do === 'remove-group') await removeGroup.perform(action, world, context)
+    if (action.do === 'put-app')
+      await retryOnDeploymentLimit(putAppHandler).perform({ ...action, within }, ctx, stepContext)
+    if (action.do === 'remove-app') await removeAppHandler.perform(action, ctx, stepContext)
+    if (action.do === 'put-group') await putGroupHandler.perform(action, ctx, stepContext)
+    if (action.do === 'remove-group') await removeGroupHandler.perform(action, ctx, stepContext)
   }
 }
 
 function cluster(marathon = new SimulatedMarathon()) {
-  const world = marathon.within(fakeWorld().world)
+  const ctx = marathon.within(fakeContext().ctx)
   const plan = async (definition: unknown) => {
     const file = join(scratch(), 'app.json')
     await writeFile(file, JSON.stringify(definition))
-    return planApply(world, [file], {})
+    return planAppsApply(ctx, [file], {})
   }
-  return { marathon, world, plan, apply: async (definition: unknown) => run(await plan(definition), world) }
+  return { marathon, ctx, plan, apply: async (definition: unknown) => run(await plan(definition), ctx) }
 }
 
 async function restoring(from: SimulatedMarathon, into: SimulatedMarathon, how: RestoreMode, group = '/') {
   const { store, manifest } = await backupWith({
     'marathon/groups.json': (await from.call('GET', '/v2/groups')).answer,
   })
-  const world = into.within(fakeWorld({ store }).world)
+  const ctx = into.within(fakeContext({ store }).ctx)
   const options = {
     only: { what: 'marathon', group },
     how,
@@ -58,7 +59,7 @@ async function restoring(from: SimulatedMarathon, into: SimulatedMarathon, how: 
     identity: undefined,
     accepted: [],
   } as const
-  return { world, plan: () => planMarathon(world, manifest, options) }
+  return { ctx, plan: () => planMarathonRestore(ctx, manifest, options) }
 }
 
 const app = (id: string, more: object = {}) => ({ id, cmd: 'serve', ...more })
@@ -66,10 +67,10 @@ const app = (id: string, more: object = {}) => ({ id, cmd: 'serve', ...more })
 test('everything that Marathon accepts is deployed, and then there is nothing to do', async () => {
   const failed: string[] = []
   for (const { name, sent } of accepted) {
-    const { world, plan } = cluster()
+    const { ctx, plan } = cluster()
     try {
       const first = await plan(sent)
-      await run(first, world, contextOf(), 0)
+      await run(first, ctx, contextOf(), 0)
       if (first.notes.some(note => note.startsWith('Expect')) || stepsOf(await plan(sent)).length > 0) failed.push(name)
     } catch {
       failed.push(name)
@@ -104,16 +105,16 @@ test('groups come before those that depend on them, also by a relative id and th
 })
 
 test('executorResources survive creating, updating and scaling', async () => {
-  const { marathon, world, apply } = cluster()
+  const { marathon, ctx, apply } = cluster()
   const kept = { executorResources: { cpus: 0.2, mem: 64, disk: 20 }, resourceLimits: { cpus: 2 } }
 
   await apply(app('/web', { ...kept, user: 'web', env: { A: '1' } }))
   await apply(app('/web', { ...kept, user: 'web' }))
   expect(marathon.changes).toEqual(['POST /v2/apps', 'PUT /v2/apps/web'])
   await apply(app('/web', kept))
-  await scaleApp.perform(
+  await scaleAppHandler.perform(
     { do: 'scale-app', kind: 'app', id: '/web', instances: 2, was: null, within: 5 },
-    world,
+    ctx,
     contextOf(),
   )
 
@@ -134,32 +135,32 @@ test('a plan says what Marathon will refuse, and never sends what breaks it', as
 })
 
 test('a stalled deployment says what it waits for, and is rolled back only by the step that started it', async () => {
-  const { marathon, world, plan } = cluster()
+  const { marathon, ctx, plan } = cluster()
   const large = app('/web', { cpus: 900 })
   const planned = await plan(large)
 
-  await expect(run(planned, world, contextOf(), 0)).rejects.toThrow(/waits for CPUs.*rolls it back/)
+  await expect(run(planned, ctx, contextOf(), 0)).rejects.toThrow(/waits for CPUs.*rolls it back/)
   await marathon.settle()
   await marathon.call('POST', '/v2/apps', large)
-  await expect(run(planned, world, contextOf(), 0)).rejects.toThrow('It continues')
+  await expect(run(planned, ctx, contextOf(), 0)).rejects.toThrow('It continues')
 
   expect(marathon.state.deployments).toHaveLength(1)
 })
 
 test('while 100 deployments wait, it names them, cancels none, and goes on when one has ended', async () => {
-  const { marathon, world, plan } = cluster()
+  const { marathon, ctx, plan } = cluster()
   const planned = await plan(app('/web'))
   for (let at = 0; at < 100; at++) await marathon.call('POST', '/v2/apps', app(`/full-${at}`, { mem: 900_000 }))
   const first = marathon.state.deployments[0]?.id ?? ''
 
-  await expect(run(planned, world, contextOf(), 0)).rejects.toThrow(
+  await expect(run(planned, ctx, contextOf(), 0)).rejects.toThrow(
     new RegExp(`100 deployments.*/full-0 waits for memory.*stop ${first}`),
   )
-  expect(await noDeployments({ ask: 'no-deployments' }, world, contextOf().signal)).toMatchObject({
+  expect(await noDeploymentsCheck({ ask: 'no-deployments' }, ctx, contextOf().signal)).toMatchObject({
     well: false,
     saw: expect.stringContaining('100 running: /full-0 waits for memory'),
   })
-  await run(planned, world, { ...contextOf(), say: () => void marathon.state.cancel(first) })
+  await run(planned, ctx, { ...contextOf(), log: () => void marathon.state.cancel(first) })
 
   expect(marathon.state.app('/web')).toBeDefined()
   expect(marathon.state.deployments).toHaveLength(99)
@@ -180,9 +181,9 @@ test.each([true, false])(
     await from.call('PATCH', '/v2/groups/later', { enforceRole: true })
     await from.call('POST', '/v2/apps', app('/later/new'))
     const into = new SimulatedMarathon({ ...new SimulatedMarathon().state.settings, newGroupsEnforceRole })
-    const { world, plan } = await restoring(from, into, 'merge')
+    const { ctx, plan } = await restoring(from, into, 'merge')
 
-    await run(await plan(), world)
+    await run(await plan(), ctx)
 
     const contents = ({ state }: SimulatedMarathon) =>
       new Set([...state.groups, ...state.apps.map(({ definition }) => definition)])
@@ -194,12 +195,12 @@ test.each([true, false])(
 test('a mirror deletes the groups that the backup lacks, but none outside, and none that got an app meanwhile', async () => {
   const { marathon, apply } = cluster()
   await apply(app('/shop/web'))
-  const { world, plan } = await restoring(marathon, marathon, 'mirror', '/shop')
+  const { ctx, plan } = await restoring(marathon, marathon, 'mirror', '/shop')
   await apply([app('/shop/a/deep/new'), app('/shop/b/new'), app('/other/new')])
   const planned = await plan()
   await apply(app('/shop/b/newer'))
 
-  await expect(run(planned, world)).rejects.toThrow('/shop/b is not empty: it has /shop/b/newer')
+  await expect(run(planned, ctx)).rejects.toThrow('/shop/b is not empty: it has /shop/b/newer')
 
   expect(marathon.state.groups.map(({ id }) => id).toSorted()).toEqual(['/other', '/shop', '/shop/b'])
 })

@@ -1,17 +1,17 @@
 // A cluster with a fake Marathon and a simulated Marathon-LB on its first agent, and the machine that runs a plan there until it is killed.
 import { setImmediate as turn } from 'node:timers/promises'
-import type { ServiceAnswer } from '../../../../../src/clients/http/service.ts'
+import type { ServiceResponse } from '../../../../../src/clients/http/service.ts'
 import type { HttpRequest } from '../../../../../src/clients/ssh/host.ts'
-import type { World } from '../../../../../src/cluster/context/world.ts'
-import { execute, resume } from '../../../../../src/engine/engine.ts'
+import type { ClusterContext } from '../../../../../src/cluster/context/world.ts'
+import { executePlan, executeResumedRun } from '../../../../../src/engine/engine.ts'
 import type { RunEvent, RunOutcome } from '../../../../../src/engine/events.ts'
-import type { Ports } from '../../../../../src/engine/ports.ts'
-import { fold, type RunState } from '../../../../../src/engine/state.ts'
+import type { EnginePorts } from '../../../../../src/engine/ports.ts'
+import { type RunState, replayRunEvents } from '../../../../../src/engine/state.ts'
 import type { Action } from '../../../../../src/plan/actions.ts'
 import type { Check } from '../../../../../src/plan/checks.ts'
 import type { DcosPlan } from '../../../../../src/plan/dcos-plan.ts'
-import { performers } from '../../../../../src/runs/actions.ts'
-import { checkers } from '../../../../../src/runs/checks.ts'
+import { actionHandlers } from '../../../../../src/runs/actions.ts'
+import { gateChecks } from '../../../../../src/runs/checks.ts'
 import {
   type Json,
   type JsonObject,
@@ -23,7 +23,7 @@ import {
 } from '../../../../lab/services/json.ts'
 import { type BalancedServer, balancedServers, haproxyStats } from '../../../../lab/services/marathon-lb.ts'
 import { fakeMarathon } from '../../../../utils/fake-apps.ts'
-import { fakeWorld } from '../../../../utils/fake-world.ts'
+import { fakeContext } from '../../../../utils/fake-world.ts'
 import { virtualClock } from '../../../engine/virtual-clock.ts'
 
 const balancer = { id: '/marathon-lb', instances: 1, labels: { DCOS_PACKAGE_NAME: 'marathon-lb' } }
@@ -41,7 +41,7 @@ export const web = (more: JsonObject = {}) => ({
 
 export class BalancedCluster {
   readonly marathon
-  readonly world: World
+  readonly ctx: ClusterContext
   /** Instances that were stopped while they got traffic. */
   readonly cutOff: string[] = []
   /** The fewest instances that got traffic at any time. */
@@ -55,10 +55,10 @@ export class BalancedCluster {
   constructor(apps: readonly (JsonObject & { readonly id: string })[] = [web()]) {
     this.marathon = fakeMarathon([balancer, ...apps])
     this.marathon.deploymentsLast = 0
-    const { world } = fakeWorld({ masters: 1 })
-    const { hosts } = world
-    this.world = {
-      ...world,
+    const { ctx } = fakeContext({ masters: 1 })
+    const { hosts } = ctx
+    this.ctx = {
+      ...ctx,
       hosts: {
         ...hosts,
         host: async name => {
@@ -86,7 +86,7 @@ export class BalancedCluster {
     return [...this.marathon.apps.values()].map(app => withTasks(parseJson(JSON.stringify(app))))
   }
 
-  async #answer(node: string, request: HttpRequest): Promise<ServiceAnswer | undefined> {
+  async #answer(node: string, request: HttpRequest): Promise<ServiceResponse | undefined> {
     if (request.port === 9090 && node === 'a1') return text(this.#balancer(request.path))
     if (request.port !== 8080) return undefined
     if ((request.method ?? 'GET') === 'GET') return this.#told(request)
@@ -100,7 +100,7 @@ export class BalancedCluster {
   }
 
   /** An app with its tasks; everything else as the fake has it. */
-  #told(request: HttpRequest): ServiceAnswer {
+  #told(request: HttpRequest): ServiceResponse {
     const answer = this.marathon.answer(request)
     const found = this.#apps().find(({ id }) => request.path === `/v2/apps${id}`)
     if (!found) return answer
@@ -113,8 +113,8 @@ export class BalancedCluster {
   }
 }
 
-const text = (body: string): ServiceAnswer => ({ status: 200, headers: {}, body: Buffer.from(body) })
-const json = (body: Json): ServiceAnswer => text(JSON.stringify(body))
+const text = (body: string): ServiceResponse => ({ status: 200, headers: {}, body: Buffer.from(body) })
+const json = (body: Json): ServiceResponse => text(JSON.stringify(body))
 
 /** A changed definition has other tasks; a scaled one keeps those that it had. */
 function withTasks(app: Json): JsonObject {
@@ -149,22 +149,22 @@ export class Machine {
   /** Runs the plan, or goes on with it. Killed at the point with this number, after which nothing of it happens. */
   async run(plan: DcosPlan, killedAt = Number.POSITIVE_INFINITY): Promise<RunOutcome | 'killed'> {
     return this.#until(killedAt, ports =>
-      this.disk.length > 0 ? resume(this.state, ports) : execute(plan, 'r1', ports),
+      this.disk.length > 0 ? executeResumedRun(this.state, ports) : executePlan(plan, 'r1', ports),
     )
   }
 
   /** What the journal folds to. */
   get state(): RunState {
-    const state = fold(this.disk)
+    const state = replayRunEvents(this.disk)
     if (!state) throw new Error('nothing was begun')
     return state
   }
 
   resume(killedAt = Number.POSITIVE_INFINITY): Promise<RunOutcome | 'killed'> {
-    return this.#until(killedAt, ports => resume(this.state, ports))
+    return this.#until(killedAt, ports => executeResumedRun(this.state, ports))
   }
 
-  async #until(killedAt: number, go: (ports: Ports<Action, Check, World>) => Promise<RunOutcome>) {
+  async #until(killedAt: number, go: (ports: EnginePorts<Action, Check, ClusterContext>) => Promise<RunOutcome>) {
     const killed = Promise.withResolvers<'killed'>()
     this.points = 0
     this.effects = []
@@ -183,13 +183,13 @@ export class Machine {
     return Promise.race([go(this.#ports(point)), killed.promise])
   }
 
-  #ports(point: () => Promise<void>): Ports<Action, Check, World> {
+  #ports(point: () => Promise<void>): EnginePorts<Action, Check, ClusterContext> {
     const never = new AbortController().signal
     return {
       by: { user: 'ann', host: 'control-1', pid: 7 },
-      world: this.cluster.world,
-      performers,
-      checkers,
+      ctx: this.cluster.ctx,
+      performers: actionHandlers,
+      checkers: gateChecks,
       clock: virtualClock(),
       choose: async () => ({ wait: 'there is nothing to choose' }),
       journal: {
@@ -201,7 +201,7 @@ export class Machine {
       hold: { token: 1, lost: never, assertHeld: async () => {} },
       interruption: { stop: never, detach: never },
       stepEnded: () => {},
-      tell: () => {},
+      emit: () => {},
       rendererFailed: error => {
         throw error
       },

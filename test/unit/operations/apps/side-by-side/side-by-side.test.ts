@@ -3,10 +3,10 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { beforeEach, describe, expect, test } from 'vitest'
-import { override } from '../../../../../src/engine/operator-decisions.ts'
-import { type ApplyFlags, planApply } from '../../../../../src/operations/apps/apply.ts'
-import { planRollback } from '../../../../../src/operations/apps/rollback.ts'
-import { runError } from '../../../../../src/runs/outcome.ts'
+import { createOverrideEvent } from '../../../../../src/engine/operator-decisions.ts'
+import { type AppsApplyFlags, planAppsApply } from '../../../../../src/operations/apps/apply.ts'
+import { planAppRollback } from '../../../../../src/operations/apps/rollback.ts'
+import { getRunError } from '../../../../../src/runs/outcome.ts'
 import type { JsonObject } from '../../../../lab/services/json.ts'
 import { scratch } from '../../../../utils/scratch.ts'
 import { BalancedCluster, Machine, web } from './balanced-cluster.ts'
@@ -19,8 +19,8 @@ async function deliver(more: JsonObject): Promise<void> {
   await writeFile(file, JSON.stringify(web(more)))
 }
 
-const planFor = (cluster: BalancedCluster, flags: ApplyFlags = { strategy: 'blue-green' }) =>
-  planApply(cluster.world, [file], flags)
+const planFor = (cluster: BalancedCluster, flags: AppsApplyFlags = { strategy: 'blue-green' }) =>
+  planAppsApply(cluster.ctx, [file], flags)
 
 const oldAlone = { '/shop/web': 'serve 1 x3' }
 const newAlone = { '/shop/web': 'serve 2 x3' }
@@ -66,12 +66,12 @@ test('killed after any effect, the way back leads to the old version alone, with
     const { cluster } = await killedAt(at)
     await expect(planFor(cluster)).rejects.toThrow('The last deployment of /shop/web is not finished')
 
-    expect(await new Machine(cluster).run(await planRollback(cluster.world, '/shop/web'))).toEqual({ run: 'finished' })
+    expect(await new Machine(cluster).run(await planAppRollback(cluster.ctx, '/shop/web'))).toEqual({ run: 'finished' })
 
     expect([cluster.running, cluster.fewest], `killed at ${at}`).toEqual([oldAlone, 3])
   }
   const { cluster } = await killedAt(effects.at(-1) ?? 0)
-  await expect(planRollback(cluster.world, '/shop/web')).rejects.toThrow('has no unfinished deployment')
+  await expect(planAppRollback(cluster.ctx, '/shop/web')).rejects.toThrow('has no unfinished deployment')
   expect(cluster.running).toEqual(newAlone)
 })
 
@@ -80,7 +80,7 @@ test('the way back cancels a deployment that was left alone', async () => {
   const { cluster } = await killedAt(effects[2] ?? 0)
   cluster.marathon.deployments.push({ id: 'stuck', of: '/shop/web', left: 3 })
 
-  await new Machine(cluster).run(await planRollback(cluster.world, '/shop/web'))
+  await new Machine(cluster).run(await planAppRollback(cluster.ctx, '/shop/web'))
 
   const [cancelled, returned] = cluster.marathon.changes.slice(3)
   expect([cancelled, returned]).toEqual(['DELETE /v2/deployments/stuck', 'PUT /v2/apps/shop/web'])
@@ -110,7 +110,7 @@ describe('a canary', () => {
     expect(cluster.running).toEqual({ ...oldAlone, '/shop/web-next': 'serve 2 x1' })
     const served = cluster.servers.filter(({ status }) => status === 'UP').map(({ app }) => app)
     expect(served.toSorted()).toEqual(['/shop/web', '/shop/web', '/shop/web-next'])
-    expect(runError({ run: 'r1', outcome, state })?.next).toEqual([
+    expect(getRunError({ run: 'r1', outcome, state })?.next).toEqual([
       `let the new version replace the old one:  dcosctl run resume --override ${part} --reason '…'`,
       "or return to the old one:  dcosctl run abandon --reason '…' && dcosctl apps rollback /shop/web",
     ])
@@ -119,7 +119,7 @@ describe('a canary', () => {
   test('replaces the old version once the operator agrees, who is not asked again after a crash', async () => {
     const agreed = async () => {
       const { machine } = await canary()
-      machine.disk.push(override(machine.state, part, 'ann', 'no errors in an hour'))
+      machine.disk.push(createOverrideEvent(machine.state, part, 'ann', 'no errors in an hour'))
       return machine
     }
     const [whole, killed] = [await agreed(), await agreed()]
@@ -135,7 +135,7 @@ describe('a canary', () => {
     const { cluster } = await canary()
     const before = cluster.marathon.apps.get('/shop/web')
 
-    await new Machine(cluster).run(await planRollback(cluster.world, '/shop/web'))
+    await new Machine(cluster).run(await planAppRollback(cluster.ctx, '/shop/web'))
 
     expect(cluster.running).toEqual(oldAlone)
     expect(cluster.marathon.apps.get('/shop/web')).toEqual(before)

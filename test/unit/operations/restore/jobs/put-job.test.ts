@@ -1,12 +1,12 @@
 // Jobs given back to a fake Metronome, cut off after each call and gone on with.
 import { beforeEach, describe, expect, test } from 'vitest'
 import { jobDigests } from '../../../../../src/clients/metronome/definition.ts'
-import { jobs } from '../../../../../src/clients/metronome/metronome.ts'
-import type { World } from '../../../../../src/cluster/context/world.ts'
-import { putJob, removeJob } from '../../../../../src/operations/restore/jobs/put-job.ts'
+import { metronomeJobsSchema } from '../../../../../src/clients/metronome/metronome.ts'
+import type { ClusterContext } from '../../../../../src/cluster/context/world.ts'
+import { putJobHandler, removeJobHandler } from '../../../../../src/operations/restore/jobs/put-job.ts'
 import type { BackupSource } from '../../../../../src/plan/actions.ts'
 import { type FakeMetronome, fakeMetronome, withServices } from '../../../../utils/fake-apps.ts'
-import { fakeWorld } from '../../../../utils/fake-world.ts'
+import { fakeContext } from '../../../../utils/fake-world.ts'
 import { backupWith, contextOf } from '../restore-backup.ts'
 
 const wanted = {
@@ -19,24 +19,24 @@ const before = {
   run: { cmd: 'old', cpus: 0.1, mem: 32 },
   schedules: [{ id: 'hourly', cron: '0 * * * *' }],
 }
-const was = jobs.parse([before]).flatMap(jobDigests)
+const was = metronomeJobsSchema.parse([before]).flatMap(jobDigests)
 
 let metronome: FakeMetronome
-let world: World
+let ctx: ClusterContext
 let source: BackupSource
 
 beforeEach(async () => {
   const { store, source: pinned } = await backupWith({ 'metronome/jobs.json': [wanted] })
   metronome = fakeMetronome()
-  world = withServices(fakeWorld({ store }).world, { 9000: metronome })
+  ctx = withServices(fakeContext({ store }).ctx, { 9000: metronome })
   source = pinned('metronome/jobs.json')
 })
 
 const has = ({ schedules, ...spec }: typeof wanted) =>
   metronome.jobs.set(spec.id, { spec, schedules: new Map(schedules.map(one => [one.id, one])) })
 const action = (known: readonly string[]) => ({ do: 'put-job', id: 'report', source, was: known }) as const
-const look = (known: readonly string[]) => putJob.look(action(known), world, contextOf())
-const perform = (known: readonly string[]) => putJob.perform(action(known), world, contextOf())
+const look = (known: readonly string[]) => putJobHandler.probe(action(known), ctx, contextOf())
+const perform = (known: readonly string[]) => putJobHandler.perform(action(known), ctx, contextOf())
 
 test('a job that is missing is created, then its schedule; after that it is in place', async () => {
   expect(await look([])).toBe('absent')
@@ -87,25 +87,25 @@ describe('a job that is to go', () => {
 
   test('is absent, removed, in place', async () => {
     has(before)
-    expect(await removeJob.look(gone, world, contextOf())).toBe('absent')
+    expect(await removeJobHandler.probe(gone, ctx, contextOf())).toBe('absent')
 
-    await removeJob.perform(gone, world, contextOf())
+    await removeJobHandler.perform(gone, ctx, contextOf())
 
-    expect(await removeJob.look(gone, world, contextOf())).toBe('in-place')
+    expect(await removeJobHandler.probe(gone, ctx, contextOf())).toBe('in-place')
   })
 
   test('stays while a run of it is under way: nobody’s run is ended for it', async () => {
     has(before)
     metronome.running.add('report')
 
-    await expect(removeJob.perform(gone, world, contextOf())).rejects.toThrow('409 There are active job runs.')
+    await expect(removeJobHandler.perform(gone, ctx, contextOf())).rejects.toThrow('409 There are active job runs.')
 
     expect(metronome.changes).toEqual(['DELETE /v1/jobs/report'])
   })
 })
 
 test('while no Metronome leads, a look says so', async () => {
-  world = withServices(world, { 9000: { answer: () => ({ status: 503, headers: {}, body: Buffer.from('') }) } })
+  ctx = withServices(ctx, { 9000: { answer: () => ({ status: 503, headers: {}, body: Buffer.from('') }) } })
 
   await expect(look([])).rejects.toThrow('no Metronome leads')
 })

@@ -4,22 +4,22 @@ import { createHash } from 'node:crypto'
 import { afterAll, beforeAll } from 'vitest'
 import { Secret } from '../../../../../src/base/secret.ts'
 import { type BatchClient, openBatchClient } from '../../../../../src/clients/zookeeper/batch/client.ts'
-import { op } from '../../../../../src/clients/zookeeper/batch/protocol.ts'
-import { createdOf, dataVersionOf } from '../../../../../src/clients/zookeeper/batch/stat.ts'
+import { opCodes } from '../../../../../src/clients/zookeeper/batch/protocol.ts'
+import { readCreatedChildCount, readDataVersion } from '../../../../../src/clients/zookeeper/batch/stat.ts'
 import type { BackedUpZnode } from '../../../../../src/clients/zookeeper/walk/read-znodes.ts'
 import { walkZnodes } from '../../../../../src/clients/zookeeper/walk/walk.ts'
 import type { Acl } from '../../../../../src/formats/zookeeper/acl.ts'
-import type { Fence } from '../../../../../src/operations/restore/subtree/apply.ts'
-import type { MergeRule } from '../../../../../src/operations/restore/subtree/compare.ts'
-import { type Restored, restore } from '../../../../../src/operations/restore/subtree/restore.ts'
-import { type Wanted, WantedCollector } from '../../../../../src/operations/restore/subtree/wanted.ts'
+import type { LockFence } from '../../../../../src/operations/restore/subtree/apply.ts'
+import type { SubtreeMergeRule } from '../../../../../src/operations/restore/subtree/compare.ts'
+import { reconcileSubtree, type SubtreeRestoreCounts } from '../../../../../src/operations/restore/subtree/restore.ts'
+import { type DesiredSubtree, DesiredSubtreeBuilder } from '../../../../../src/operations/restore/subtree/wanted.ts'
 import fc from '../../../../utils/fast-check.ts'
 import { type Ensemble, type EnsembleMember, startEnsemble } from '../../../clients/zookeeper/ensemble.ts'
 
 export const open: readonly Acl[] = [{ perms: 31, scheme: 'world', id: 'anyone' }]
-export const overwrite: MergeRule = { how: 'overwrite', removesUpTo: 0n }
+export const overwrite: SubtreeMergeRule = { how: 'overwrite', removesUpTo: 0n }
 /** Nothing is too young to go. */
-export const mirror: MergeRule = { how: 'mirror', removesUpTo: 1n << 62n }
+export const mirror: SubtreeMergeRule = { how: 'mirror', removesUpTo: 1n << 62n }
 export const user = new Secret('operator:secret')
 export const somebody = new Secret('somebody:else')
 
@@ -64,19 +64,19 @@ export const znode = (path: string, over: Partial<BackedUpZnode> = {}): BackedUp
   ...over,
 })
 
-export function wantedOf(znodes: readonly BackedUpZnode[], from: string, to = from): Wanted {
-  const wanted = new WantedCollector(from, to)
+export function wantedOf(znodes: readonly BackedUpZnode[], from: string, to = from): DesiredSubtree {
+  const wanted = new DesiredSubtreeBuilder(from, to)
   for (const each of znodes) wanted.add(each)
   return wanted.result()
 }
 
 export const restored = (
   pipe: BatchClient,
-  wanted: Wanted,
+  wanted: DesiredSubtree,
   rule = overwrite,
   hasCredentials = false,
-): Promise<Restored> =>
-  restore(pipe, wanted, rule, { fence: undefined, hasCredentials, hasContainers: true, say: () => {} })
+): Promise<SubtreeRestoreCounts> =>
+  reconcileSubtree(pipe, wanted, rule, { fence: undefined, hasCredentials, hasContainers: true, log: () => {} })
 
 export interface Held {
   readonly data: string | null
@@ -89,7 +89,7 @@ export async function held(pipe: BatchClient, from: string): Promise<Map<string,
   const all = new Map<string, Held>()
   await walkZnodes(pipe, from, {
     onZnode: ({ path, data, acl, stat }) =>
-      all.set(path, { data: data?.toString('base64') ?? null, acl, next: createdOf(stat) }),
+      all.set(path, { data: data?.toString('base64') ?? null, acl, next: readCreatedChildCount(stat) }),
   })
   return all
 }
@@ -100,16 +100,16 @@ export async function create(
   data: Buffer | null = Buffer.from('x'),
   flags = 0,
 ): Promise<string> {
-  const body = await pipe.call(op.create, 'create', to => {
+  const body = await pipe.call(opCodes.create, 'create', to => {
     to.string(path).buffer(data).int(1).int(31).string('world').string('anyone').int(flags)
   })
   return body.string().toString()
 }
 
 /** Raises the lock's token, as each run does before it restores: what an earlier one sent and arrives later is refused. */
-export async function nextFence(pipe: BatchClient, path: string): Promise<Fence> {
-  const body = await pipe.call(op.setData, 'set', to => to.string(path).buffer(null).int(-1))
-  return { path, version: dataVersionOf(body.bytes.subarray(body.at)) }
+export async function nextFence(pipe: BatchClient, path: string): Promise<LockFence> {
+  const body = await pipe.call(opCodes.setData, 'set', to => to.string(path).buffer(null).int(-1))
+  return { path, version: readDataVersion(body.bytes.subarray(body.at)) }
 }
 
 /** Random trees, with null and empty data, ACLs of all kinds and counters ahead of their children. */

@@ -7,21 +7,21 @@ import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { z } from 'zod'
-import { openSource } from '../../../../../src/backup/read/open-source.ts'
-import type { World } from '../../../../../src/cluster/context/world.ts'
-import { momentsOf } from '../../../../../src/formats/zookeeper/time-to-zxid.ts'
+import { openPinnedObject } from '../../../../../src/backup/read/open-source.ts'
+import type { ClusterContext } from '../../../../../src/cluster/context/world.ts'
+import { readTransactionTimeline } from '../../../../../src/formats/zookeeper/time-to-zxid.ts'
 import type { RestoreOptions } from '../../../../../src/operations/restore/options.ts'
-import { planSubtree } from '../../../../../src/operations/restore/subtree/plan-subtree.ts'
+import { planSubtreeRestore } from '../../../../../src/operations/restore/subtree/plan-subtree.ts'
 import { openDataFiles } from '../../../../../src/operations/restore/subtree/read-subtree.ts'
-import type { Subtree } from '../../../../../src/plan/actions.ts'
+import type { SubtreeRestore } from '../../../../../src/plan/actions.ts'
 import type { DcosPlan } from '../../../../../src/plan/dcos-plan.ts'
-import { performers } from '../../../../../src/runs/actions.ts'
-import { checkers } from '../../../../../src/runs/checks.ts'
-import { backupWriter } from '../../../../../src/store/backup-writer.ts'
-import { once } from '../../../../../src/store/bytes.ts'
-import { directoryStore } from '../../../../../src/store/directory.ts'
+import { actionHandlers } from '../../../../../src/runs/actions.ts'
+import { gateChecks } from '../../../../../src/runs/checks.ts'
+import { createBackupWriter } from '../../../../../src/store/backup-writer.ts'
+import { bytesToStream } from '../../../../../src/store/bytes.ts'
+import { createDirectoryStore } from '../../../../../src/store/directory.ts'
 import type { Manifest } from '../../../../../src/store/manifest.ts'
-import { fakeWorld } from '../../../../utils/fake-world.ts'
+import { fakeContext } from '../../../../utils/fake-world.ts'
 import { unless } from '../../../../utils/needs.ts'
 import { ownKey } from '../../../../utils/signing.ts'
 import { ensembleUnavailable } from '../../../clients/zookeeper/ensemble.ts'
@@ -48,14 +48,14 @@ const znodes34 = of34.znodes.map(line => znode.parse(JSON.parse(line)))
 describe(name, unless(why), () => {
   const server = realServer()
   const folder = mkdtempSync(join(tmpdir(), 'dcosctl-subtree-'))
-  const store = directoryStore(folder)
-  let world: World
+  const store = createDirectoryStore(folder)
+  let ctx: ClusterContext
   let manifest: Manifest
 
   beforeAll(async () => {
-    const fake = fakeWorld({ store })
-    world = {
-      ...fake.world,
+    const fake = fakeContext({ store })
+    ctx = {
+      ...fake.ctx,
       hosts: {
         host: async node => ({
           ...fake.node(node).host,
@@ -64,10 +64,10 @@ describe(name, unless(why), () => {
         close: async () => {},
       },
     }
-    const { cluster } = world.file
-    const writer = backupWriter({ store, cluster, encryption: 'none', backup, readBack: false, signedBy: ownKey })
+    const { cluster } = ctx.file
+    const writer = createBackupWriter({ store, cluster, encryption: 'none', backup, readBack: false, signedBy: ownKey })
     const tar = gunzipSync(readFileSync(fixture('3.4.14-stopped')))
-    await writer.object('zookeeper/files.tar', once(tar), () =>
+    await writer.object('zookeeper/files.tar', bytesToStream(tar), () =>
       contentOf('zookeeper-files', { exactAt: '0x200000ba9' }),
     )
     manifest = await writer.commit(circumstances)
@@ -78,7 +78,7 @@ describe(name, unless(why), () => {
   afterAll(() => rmSync(folder, { recursive: true }))
 
   const planned = (only: string, over: Partial<RestoreOptions> = {}): Promise<DcosPlan> =>
-    planSubtree(world, manifest, {
+    planSubtreeRestore(ctx, manifest, {
       only: { what: 'path', path: only },
       at: undefined,
       into: undefined,
@@ -89,7 +89,7 @@ describe(name, unless(why), () => {
       ...over,
     })
 
-  function subtreeOf({ stages }: DcosPlan): Subtree {
+  function subtreeOf({ stages }: DcosPlan): SubtreeRestore {
     for (const part of stages.flatMap(({ parts }) => parts))
       if (part.kind === 'step' && part.action.do === 'restore-subtree') return part.action
     throw new Error('the plan restores no subtree')
@@ -100,14 +100,14 @@ describe(name, unless(why), () => {
     attempt: 1,
     token,
     signal: new AbortController().signal,
-    say: () => {},
+    log: () => {},
   })
-  const look = (subtree: Subtree) =>
-    performers['restore-subtree'].look({ do: 'restore-subtree', ...subtree }, world, context())
-  const perform = (subtree: Subtree, token?: number) =>
-    performers['restore-subtree'].perform({ do: 'restore-subtree', ...subtree }, world, context(token))
-  const ask = (subtree: Subtree) =>
-    checkers['subtree-as-backup']({ ask: 'subtree-as-backup', ...subtree }, world, context().signal)
+  const look = (subtree: SubtreeRestore) =>
+    actionHandlers['restore-subtree'].probe({ do: 'restore-subtree', ...subtree }, ctx, context())
+  const perform = (subtree: SubtreeRestore, token?: number) =>
+    actionHandlers['restore-subtree'].perform({ do: 'restore-subtree', ...subtree }, ctx, context(token))
+  const ask = (subtree: SubtreeRestore) =>
+    gateChecks['subtree-as-backup']({ ask: 'subtree-as-backup', ...subtree }, ctx, context().signal)
 
   test('files of ZooKeeper 3.4: absent, then restored, then in place and well; data, ACLs and sequence numbers as they were', async () => {
     const subtree = subtreeOf(await planned('/', { into: '/from-3.4' }))
@@ -141,8 +141,8 @@ describe(name, unless(why), () => {
   test('at an earlier zxid, and at a time, which is that of the last transaction before it', async () => {
     const end = BigInt(of34.summary.zxid)
     const { source } = subtreeOf(await planned('/', { into: '/x' }))
-    const files = await openDataFiles(await openSource(world, source))
-    const { lastTime: to } = await momentsOf(files, { fuzzEnd: 0n, upTo: undefined, moment: undefined })
+    const files = await openDataFiles(await openPinnedObject(ctx, source))
+    const { lastTime: to } = await readTransactionTimeline(files, { fuzzEnd: 0n, upTo: undefined, moment: undefined })
     if (to === undefined) throw new Error('no transactions')
 
     const earlier = await planned('/', { into: '/x', at: { zxid: end - 3n } })

@@ -3,14 +3,22 @@
 
 import { describe, expect, test } from 'vitest'
 import { type BatchClient, openBatchClient } from '../../../../../src/clients/zookeeper/batch/client.ts'
-import { op } from '../../../../../src/clients/zookeeper/batch/protocol.ts'
-import { temporaryAcl } from '../../../../../src/clients/zookeeper/temporary-acl.ts'
-import { inspect } from '../../../../../src/formats/zookeeper/inspect.ts'
-import { openFiles } from '../../../../../src/formats/zookeeper/open-files.ts'
+import { opCodes } from '../../../../../src/clients/zookeeper/batch/protocol.ts'
+import { buildTemporaryAcl } from '../../../../../src/clients/zookeeper/temporary-acl.ts'
+import { inspectZookeeperFiles } from '../../../../../src/formats/zookeeper/inspect.ts'
+import { openFolderOrArchive } from '../../../../../src/formats/zookeeper/open-files.ts'
 import { CONTAINER_OWNER } from '../../../../../src/formats/zookeeper/tree.ts'
-import { apply, ChangedMeanwhile, FencedOff } from '../../../../../src/operations/restore/subtree/apply.ts'
-import { isNothing } from '../../../../../src/operations/restore/subtree/compare.ts'
-import { compare, restore, TooManyConflicts } from '../../../../../src/operations/restore/subtree/restore.ts'
+import {
+  applySubtreeDiff,
+  ConcurrentChangeError,
+  FencedOffError,
+} from '../../../../../src/operations/restore/subtree/apply.ts'
+import { isSubtreeDiffEmpty } from '../../../../../src/operations/restore/subtree/compare.ts'
+import {
+  compareSubtree,
+  reconcileSubtree,
+  TooManyConflictsError,
+} from '../../../../../src/operations/restore/subtree/restore.ts'
 import fc from '../../../../utils/fast-check.ts'
 import { unless } from '../../../../utils/needs.ts'
 import { ensembleUnavailable } from '../../../clients/zookeeper/ensemble.ts'
@@ -63,7 +71,7 @@ describe(name, unless(why), () => {
             ]),
           )
           expect(await held(pipe, top)).toEqual(expected)
-          expect(isNothing((await compare(pipe, wanted, overwrite)).difference)).toBe(true)
+          expect(isSubtreeDiffEmpty((await compareSubtree(pipe, wanted, overwrite)).difference)).toBe(true)
         },
       ),
       { numRuns: 15 },
@@ -133,7 +141,7 @@ describe(name, unless(why), () => {
   test('mirror leaves what was created after the plan, ephemerals of living sessions, and what they stand under', async () => {
     const pipe = await server.pipe()
     const { top, wanted } = await changedTree(pipe)
-    const { upTo } = await compare(pipe, wanted, mirror)
+    const { upTo } = await compareSubtree(pipe, wanted, mirror)
     await create(pipe, `${top}/extra/later`)
     await create(pipe, `${top}/lock`)
     await create(pipe, `${top}/lock/holder`, null, 1)
@@ -141,7 +149,7 @@ describe(name, unless(why), () => {
     const rule = { how: 'mirror', removesUpTo: upTo } as const
     await restored(pipe, wanted, rule)
 
-    const { difference } = await compare(pipe, wanted, rule)
+    const { difference } = await compareSubtree(pipe, wanted, rule)
     expect(difference.stays.later).toContain(`${top}/extra/later`)
     expect(difference.removes).toEqual([])
     expect([...(await held(pipe, top)).keys()].filter(path => /extra|lock/.test(path)).toSorted()).toEqual(
@@ -190,7 +198,7 @@ describe(name, unless(why), () => {
 
     await restored(pipe, wantedOf([znode(top, { lifetime: 'container' })], top))
 
-    const inspection = await inspect(await openFiles(server.member.dataDir))
+    const inspection = await inspectZookeeperFiles(await openFolderOrArchive(server.member.dataDir))
     if (inspection.claim === 'none') throw new Error(inspection.reason)
     expect((await znodesIn(inspection)).get(top)?.ephemeralOwner).toBe(CONTAINER_OWNER)
   })
@@ -206,9 +214,9 @@ describe(name, unless(why), () => {
 
     await restored(pipe, wanted)
 
-    const again = await compare(pipe, wanted, overwrite)
+    const again = await compareSubtree(pipe, wanted, overwrite)
     expect(again.difference.unseen).toEqual([top])
-    expect(isNothing(again.difference)).toBe(true)
+    expect(isSubtreeDiffEmpty(again.difference)).toBe(true)
     const other = await server.pipe(somebody)
     expect([...(await held(other, top))].map(([path, { acl, next }]) => [path, acl, next]).toSorted()).toEqual(
       paths.map(path => [path, theirs, 5]),
@@ -219,9 +227,9 @@ describe(name, unless(why), () => {
     const pipe = await server.pipe(user)
     const top = freshTop()
     await create(pipe, top, Buffer.from(top))
-    await pipe.call(op.setAcl, 'setAcl', to => {
+    await pipe.call(opCodes.setAcl, 'setAcl', to => {
       to.string(top).int(2)
-      for (const { perms, scheme, id } of temporaryAcl(true)) to.int(perms).string(scheme).string(id)
+      for (const { perms, scheme, id } of buildTemporaryAcl(true)) to.int(perms).string(scheme).string(id)
       to.int(-1)
     })
 
@@ -240,7 +248,7 @@ describe(name, unless(why), () => {
         ],
         top,
       )
-    const options = { hasCredentials: true, hasContainers: true, say: () => {} }
+    const options = { hasCredentials: true, hasContainers: true, log: () => {} }
     const token = freshTop()
     await create(pipe, token)
     const size = { parts: 4, bytes: 1000 }
@@ -255,13 +263,16 @@ describe(name, unless(why), () => {
       const wanted = shape(top)
       const line = await openBatchClient({ dial: [way], timeoutMs: 10_000, auth: user }).catch(() => undefined)
       const fence = await nextFence(pipe, token)
-      if (line) await restore(line, wanted, mirror, { ...options, fence, size }).catch(() => {})
+      if (line) await reconcileSubtree(line, wanted, mirror, { ...options, fence, size }).catch(() => {})
       isCut = way.isCut
       line?.drop('over')
 
-      await restore(pipe, wanted, mirror, { ...options, fence: await nextFence(pipe, token) })
+      await reconcileSubtree(pipe, wanted, mirror, { ...options, fence: await nextFence(pipe, token) })
 
-      expect(isNothing((await compare(pipe, wanted, mirror)).difference), `cut behind request ${requests}`).toBe(true)
+      expect(
+        isSubtreeDiffEmpty((await compareSubtree(pipe, wanted, mirror)).difference),
+        `cut behind request ${requests}`,
+      ).toBe(true)
       const all = await held(pipe, top)
       expect(all.size).toBe(wanted.znodes.size)
       for (const { path, acl, created } of wanted.znodes.values())
@@ -276,7 +287,7 @@ describe(name, unless(why), () => {
 
   test('cut off behind any request while what is above it was missing, too, every ACL is the right one in the end', async () => {
     const pipe = await server.pipe(user)
-    const options = { hasCredentials: true, hasContainers: true, say: () => {} }
+    const options = { hasCredentials: true, hasContainers: true, log: () => {} }
     const token = freshTop()
     await create(pipe, token)
     let isCut = true
@@ -291,11 +302,11 @@ describe(name, unless(why), () => {
       const line = await openBatchClient({ dial: [way], timeoutMs: 10_000, auth: user }).catch(() => undefined)
       const size = { parts: 1, bytes: 1000 }
       const fence = await nextFence(pipe, token)
-      if (line) await restore(line, wanted, overwrite, { ...options, fence, size }).catch(() => {})
+      if (line) await reconcileSubtree(line, wanted, overwrite, { ...options, fence, size }).catch(() => {})
       isCut = way.isCut
       line?.drop('over')
 
-      await restore(pipe, wanted, overwrite, { ...options, fence: await nextFence(pipe, token) })
+      await reconcileSubtree(pipe, wanted, overwrite, { ...options, fence: await nextFence(pipe, token) })
 
       const acls = [...(await held(pipe, top))].map(([path, { acl }]) => [path.slice(top.length), acl])
       expect(Object.fromEntries(acls), `cut behind request ${requests}`).toEqual({
@@ -318,7 +329,7 @@ describe(name, unless(why), () => {
         const value = Reflect.get(target, key, target)
         if (key !== 'ask') return typeof value === 'function' ? value.bind(target) : value
         return async (...args: Parameters<BatchClient['ask']>) => {
-          if (args[0] !== op.multi || isOvertaken) return target.ask(...args)
+          if (args[0] !== opCodes.multi || isOvertaken) return target.ask(...args)
           isOvertaken = true
           await create(writer, `${top}/gone`, Buffer.from('by somebody else'))
           target.ask(...args)
@@ -330,9 +341,9 @@ describe(name, unless(why), () => {
       fence: undefined,
       hasCredentials: false,
       hasContainers: true,
-      say: (text: string) => said.push(text),
+      log: (text: string) => said.push(text),
     }
-    await restore(overtaking, wanted, { how: 'merge', removesUpTo: 0n }, options)
+    await reconcileSubtree(overtaking, wanted, { how: 'merge', removesUpTo: 0n }, options)
 
     expect(said).toHaveLength(1)
     expect(said.join()).toContain(`${top}/gone was changed by somebody else`)
@@ -345,12 +356,16 @@ describe(name, unless(why), () => {
     const pipe = await server.pipe()
     const { top, wanted } = await changedTree(pipe)
     const [path, theirData] = [`${top}/${name}`, Buffer.from('by somebody else')]
-    const { difference } = await compare(pipe, wanted, mirror)
-    await pipe.call(op.setData, 'setData', to => to.string(path).buffer(theirData).int(-1))
+    const { difference } = await compareSubtree(pipe, wanted, mirror)
+    await pipe.call(opCodes.setData, 'setData', to => to.string(path).buffer(theirData).int(-1))
 
-    const applying = apply(pipe, difference, { fence: undefined, hasCredentials: false, hasContainers: true })
+    const applying = applySubtreeDiff(pipe, difference, {
+      fence: undefined,
+      hasCredentials: false,
+      hasContainers: true,
+    })
 
-    await expect(applying).rejects.toThrow(ChangedMeanwhile)
+    await expect(applying).rejects.toThrow(ConcurrentChangeError)
     expect((await held(pipe, top)).get(path)?.data).toBe(theirData.toString('base64'))
   })
 
@@ -367,17 +382,17 @@ describe(name, unless(why), () => {
         const value = Reflect.get(target, key, target)
         if (key !== 'ask') return typeof value === 'function' ? value.bind(target) : value
         return async (...args: Parameters<BatchClient['ask']>) => {
-          const next = args[0] === op.multi ? left.shift() : undefined
+          const next = args[0] === opCodes.multi ? left.shift() : undefined
           if (next) await create(writer, next)
           target.ask(...args)
         }
       },
     })
 
-    const options = { fence: undefined, hasCredentials: false, hasContainers: true, say: () => {} }
-    const end = restore(overtaken, wanted, { how: 'merge', removesUpTo: 0n }, options)
+    const options = { fence: undefined, hasCredentials: false, hasContainers: true, log: () => {} }
+    const end = reconcileSubtree(overtaken, wanted, { how: 'merge', removesUpTo: 0n }, options)
 
-    await expect(end).rejects.toThrow(TooManyConflicts)
+    await expect(end).rejects.toThrow(TooManyConflictsError)
     await expect(end).rejects.toThrow(/n4 was changed by somebody else.*5 tries/)
   })
 
@@ -388,8 +403,8 @@ describe(name, unless(why), () => {
     const before = await held(pipe, top)
 
     const fence = { path: `${top}-token`, version: 1 }
-    const options = { fence, hasCredentials: false, hasContainers: true, say: () => {} }
-    await expect(restore(pipe, wanted, overwrite, options)).rejects.toThrow(FencedOff)
+    const options = { fence, hasCredentials: false, hasContainers: true, log: () => {} }
+    await expect(reconcileSubtree(pipe, wanted, overwrite, options)).rejects.toThrow(FencedOffError)
 
     expect(await held(pipe, top)).toEqual(before)
   })

@@ -1,12 +1,12 @@
 // What a restore says at its end about the data: which one is in use, and what to do with the other.
 import { expect, test } from 'vitest'
-import { rebuildZookeeper } from '../../../../../runbooks/rebuild-zookeeper.ts'
-import { emptyReplicatedLogs } from '../../../../../runbooks/restore-replicated-log.ts'
-import { restoreZookeeper } from '../../../../../runbooks/restore-zookeeper.ts'
+import { buildZookeeperRebuildPlan } from '../../../../../runbooks/rebuild-zookeeper.ts'
+import { buildRebuildLogsPlan } from '../../../../../runbooks/restore-replicated-log.ts'
+import { buildRestoreZookeeperPlan } from '../../../../../runbooks/restore-zookeeper.ts'
 import type { RunEvent } from '../../../../../src/engine/events.ts'
-import { fold } from '../../../../../src/engine/state.ts'
-import { sayDataInPlace } from '../../../../../src/operations/restore/swap/outcome.ts'
-import { startedWith } from '../../../../../src/operations/restore/swap/places.ts'
+import { replayRunEvents } from '../../../../../src/engine/state.ts'
+import { describeSwapOutcome } from '../../../../../src/operations/restore/swap/outcome.ts'
+import { formatSwapStartResult } from '../../../../../src/operations/restore/swap/places.ts'
 import type { DcosPlan } from '../../../../../src/plan/dcos-plan.ts'
 
 const masters = ['m1', 'm2', 'm3']
@@ -21,18 +21,18 @@ const common = {
   patience: { cluster: patience, master: patience },
 }
 const source = { store: '/s', backup: 'b', object: 'zookeeper/files.tar.zst', sha256: 'ab'.repeat(32), identity: null }
-const zookeeper = restoreZookeeper({
+const zookeeper = buildRestoreZookeeperPlan({
   ...common,
   sample: [],
   lay: { do: 'lay-zookeeper-image', masters, source, at: '0x1', fuzzEnd: null, marks: 'none', room: 1 },
 })
-const oneLog = emptyReplicatedLogs({
+const oneLog = buildRebuildLogsPlan({
   ...common,
   masters: ['m2'],
   others: ['m1', 'm3'],
   lay: { do: 'lay-log-image', masters: ['m2'], source: null, room: 1 },
 })
-const oneServer = rebuildZookeeper({ ...common, node: 'm2', others: ['m1', 'm3'] })
+const oneServer = buildZookeeperRebuildPlan({ ...common, node: 'm2', others: ['m1', 'm3'] })
 
 /** Stopped, perhaps swapped, and started with this data. */
 function said(plan: DcosPlan, swap: 'cut off' | 'finished', data: 'new' | 'old'): string {
@@ -43,14 +43,14 @@ function said(plan: DcosPlan, swap: 'cut off' | 'finished', data: 'new' | 'old')
     { event: 'step-started', part },
     { event: 'step-finished', part, found: 'absent', evidence },
   ]
-  const state = fold([
+  const state = replayRunEvents([
     { event: 'run-started', run: 'r1', plan, by: { user: 'ann', host: 'control-1', pid: 7, token: 1 } },
     ...done(during.open.id),
     ...(swap === 'finished' ? done(inner.id) : [{ event: 'step-started', part: inner.id } as const]),
-    ...done(during.close.id, startedWith('dcos-exhibitor.service', masters, data)),
+    ...done(during.close.id, formatSwapStartResult('dcos-exhibitor.service', masters, data)),
   ])
   if (!state) throw new Error('a run that was started has a state')
-  return sayDataInPlace(state) ?? ''
+  return describeSwapOutcome(state) ?? ''
 }
 
 test('after a whole restore the restored data is in use, and the old is kept', () => {

@@ -3,20 +3,24 @@ import { execFileSync, spawn } from 'node:child_process'
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { userInfo } from 'node:os'
 import { join } from 'node:path'
-import { Unreachable } from '../../../../../src/clients/ssh/errors.ts'
-import type { Host, RunOptions, ScriptResult } from '../../../../../src/clients/ssh/host.ts'
-import type { World } from '../../../../../src/cluster/context/world.ts'
+import { NodeUnreachableError } from '../../../../../src/clients/ssh/errors.ts'
+import type { Host, RunScriptOptions, ScriptResult } from '../../../../../src/clients/ssh/host.ts'
+import type { ClusterContext } from '../../../../../src/cluster/context/world.ts'
 import type { StepContext } from '../../../../../src/engine/ports.ts'
-import { stateFolderOf, swapFolderOf, swapTargetOf } from '../../../../../src/operations/restore/swap/places.ts'
-import { fakeWorld } from '../../../../utils/fake-world.ts'
+import {
+  getSwapDataFolder,
+  getSwapStateFolder,
+  getSwapTarget,
+} from '../../../../../src/operations/restore/swap/places.ts'
+import { fakeContext } from '../../../../utils/fake-world.ts'
 import { scratch } from '../../../../utils/scratch.ts'
 
 export const masters = ['m1', 'm2', 'm3'] as const
 const run = '2026-11-20T020000Z-7f3a'
-const { root, folders } = swapTargetOf('replicated-log')
+const { root, folders } = getSwapTarget('replicated-log')
 
 export interface SwapMasters {
-  readonly world: World
+  readonly ctx: ClusterContext
   /** Nobody reaches it from now on. */
   cutOff(master: string): void
   /** Every script of a master that makes sure of what it wrote waits there, until let go. */
@@ -44,28 +48,30 @@ export function swapMasters(): SwapMasters {
   const cut = new Set<string>()
   const inMaster = (master: string, path: string) => join(machine, master, path)
   for (const master of masters) layOut(inMaster(master, ''))
-  const fake = fakeWorld()
+  const fake = fakeContext()
   const host = async (name: string): Promise<Host> => {
-    if (cut.has(name)) throw new Unreachable(name, { what: `${name} can't be reached` })
+    if (cut.has(name)) throw new NodeUnreachableError(name, { what: `${name} can't be reached` })
     return { ...fake.node(name).host, run: (script, options) => runIn(inMaster(name, ''), script, options) }
   }
   const isThere = (master: string, file: string) =>
-    [stateFolderOf, swapFolderOf].some(of => existsSync(inMaster(master, join(of('replicated-log', run), file))))
+    [getSwapStateFolder, getSwapDataFolder].some(of =>
+      existsSync(inMaster(master, join(of('replicated-log', run), file))),
+    )
   return {
-    world: { ...fake.world, hosts: { ...fake.world.hosts, host } },
+    ctx: { ...fake.ctx, hosts: { ...fake.ctx.hosts, host } },
     cutOff: master => void cut.add(master),
     holdWrites: master => writeFileSync(inMaster(master, 'hold'), ''),
     letGo: master => writeFileSync(inMaster(master, 'go'), ''),
     data: master => folders.map(({ at }) => readFileSync(inMaster(master, join(root, at, 'says')), 'utf8')),
     has: isThere,
     loseImage(master) {
-      for (const of of [stateFolderOf, swapFolderOf])
+      for (const of of [getSwapStateFolder, getSwapDataFolder])
         rmSync(inMaster(master, of('replicated-log', run)), { recursive: true })
     },
     leftByFirstRelease() {
       for (const master of masters) {
-        const beside = inMaster(master, swapFolderOf('replicated-log', run))
-        const folder = inMaster(master, stateFolderOf('replicated-log', run))
+        const beside = inMaster(master, getSwapDataFolder('replicated-log', run))
+        const folder = inMaster(master, getSwapStateFolder('replicated-log', run))
         for (const file of readdirSync(folder)) renameSync(join(folder, file), join(beside, file))
         for (const path of ['', 'new', 'old'].map(name => join(beside, name)).filter(existsSync))
           execFileSync('chown', ['root', path])
@@ -82,13 +88,13 @@ export const contextOf = (token: number, more: Partial<StepContext> = {}): StepC
   attempt: 1,
   token,
   signal: new AbortController().signal,
-  say: () => undefined,
+  log: () => undefined,
   ...more,
 })
 
 function layOut(master: string): void {
-  const beside = join(master, swapFolderOf('replicated-log', run))
-  const folder = join(master, stateFolderOf('replicated-log', run))
+  const beside = join(master, getSwapDataFolder('replicated-log', run))
+  const folder = join(master, getSwapStateFolder('replicated-log', run))
   mkdirSync(folder, { recursive: true })
   for (const { at, name } of folders) {
     for (const [place, says] of [
@@ -128,7 +134,7 @@ function program(master: string, name: string, body: string): void {
 }
 
 /** As on a machine whose root is `master`. */
-function runIn(master: string, script: string, { args = [], stdin }: RunOptions): Promise<ScriptResult> {
+function runIn(master: string, script: string, { args = [], stdin }: RunScriptOptions): Promise<ScriptResult> {
   const within = (text: string) => text.replaceAll(/\/(?=(?:var\/lib|etc\/systemd|proc\/net)\/)/g, `${master}/`)
   const child = spawn('sh', ['-c', within(script), 'sh', ...args.map(within)], {
     env: { PATH: `${join(master, 'bin')}:${process.env.PATH}` },

@@ -1,11 +1,15 @@
 // A swap that is cut off, and the close that starts what was stopped: the same data on every master, or none is started with other data than another.
 // @module-tag slow
 import { describe, expect, test } from 'vitest'
-import { onEachMaster, runOnMaster } from '../../../../../src/operations/restore/swap/masters.ts'
-import { markScript, prepareScript, swapScript } from '../../../../../src/operations/restore/swap/scripts.ts'
-import { startAfterSwap } from '../../../../../src/operations/restore/swap/start-after-swap.ts'
-import { stopForSwap } from '../../../../../src/operations/restore/swap/stop-for-swap.ts'
-import { swapData } from '../../../../../src/operations/restore/swap/swap-data.ts'
+import { runOnEachMaster, runSwapScript } from '../../../../../src/operations/restore/swap/masters.ts'
+import {
+  commitSwapScript,
+  prepareSwapCommitScript,
+  swapDataScript,
+} from '../../../../../src/operations/restore/swap/scripts.ts'
+import { startAfterSwapHandler } from '../../../../../src/operations/restore/swap/start-after-swap.ts'
+import { stopForSwapHandler } from '../../../../../src/operations/restore/swap/stop-for-swap.ts'
+import { swapDataHandler } from '../../../../../src/operations/restore/swap/swap-data.ts'
 import { until } from '../../../../lab/deadline.ts'
 import { contextOf, masters, type SwapMasters, swapMasters } from './swap-masters.ts'
 
@@ -17,16 +21,16 @@ const steps = {
   start: { do: 'start-after-swap', what, masters },
 } as const
 const [first, second] = [contextOf(1), contextOf(2)]
-const close = (context: typeof first) => ({
-  ...context,
+const close = (stepContext: typeof first) => ({
+  ...stepContext,
   mustEndFirst: ['swap/stop', 'swap/data'].map(part => ({ part, attempt: 1 })),
 })
 
-const stop = ({ world }: SwapMasters) => stopForSwap.perform(steps.stop, world, first)
-const swapped = ({ world }: SwapMasters, which: readonly string[] = masters) =>
-  onEachMaster(which, node => runOnMaster(world, node, what, first, swapScript, 'none'))
-const prepared = ({ world }: SwapMasters) =>
-  onEachMaster(masters, node => runOnMaster(world, node, what, first, prepareScript))
+const stop = ({ ctx }: SwapMasters) => stopForSwapHandler.perform(steps.stop, ctx, first)
+const swapped = ({ ctx }: SwapMasters, which: readonly string[] = masters) =>
+  runOnEachMaster(which, node => runSwapScript(ctx, node, what, first, swapDataScript, 'none'))
+const prepared = ({ ctx }: SwapMasters) =>
+  runOnEachMaster(masters, node => runSwapScript(ctx, node, what, first, prepareSwapCommitScript))
 async function readyForMarks(): Promise<SwapMasters> {
   const swap = swapMasters()
   await stop(swap)
@@ -34,21 +38,22 @@ async function readyForMarks(): Promise<SwapMasters> {
   await prepared(swap)
   return swap
 }
-const mark = ({ world }: SwapMasters, master: string, context = first) =>
-  runOnMaster(world, master, what, context, markScript, '30')
-const start = ({ world }: SwapMasters, context = second) => startAfterSwap.perform(steps.start, world, close(context))
+const mark = ({ ctx }: SwapMasters, master: string, stepContext = first) =>
+  runSwapScript(ctx, master, what, stepContext, commitSwapScript, '30')
+const start = ({ ctx }: SwapMasters, stepContext = second) =>
+  startAfterSwapHandler.perform(steps.start, ctx, close(stepContext))
 const dataOfAll = (swap: SwapMasters) => masters.map(master => swap.data(master).join())
 
 test('a swap that nothing cuts off leaves the new data everywhere, and keeps the old', async () => {
   const swap = swapMasters()
   await stop(swap)
 
-  await swapData.perform(steps.swap, swap.world, first)
+  await swapDataHandler.perform(steps.swap, swap.ctx, first)
   await start(swap)
 
   expect(dataOfAll(swap)).toEqual(['new,new', 'new,new', 'new,new'])
   for (const master of masters) expect(swap.has(master, 'old/replicated_log/says')).toBe(true)
-  expect(await startAfterSwap.look(steps.start, swap.world, close(second))).toBe('in-place')
+  expect(await startAfterSwapHandler.probe(steps.start, swap.ctx, close(second))).toBe('in-place')
 })
 
 test('without any mark all get their old data back', async () => {
@@ -64,7 +69,7 @@ test('an image that a master has lost is copied again before anything is stopped
   swap.loseImage('m2')
   const image = { do: 'lay-log-image', masters, source: null, room: 1 } as const
 
-  await stopForSwap.perform(steps.stop, swap.world, { ...first, finished: () => [image] })
+  await stopForSwapHandler.perform(steps.stop, swap.ctx, { ...first, finished: () => [image] })
 
   for (const master of masters) expect(swap.has(master, 'laid')).toBe(true)
 })
@@ -91,18 +96,18 @@ describe.runIf(process.getuid?.() === 0)('a restore that 0.1.0 began and did not
     await start(swap)
     expect(dataOfAll(swap)).toEqual([then, then, then])
 
-    await stopForSwap.perform(steps.stop, swap.world, second)
-    await swapData.perform(steps.swap, swap.world, second)
+    await stopForSwapHandler.perform(steps.stop, swap.ctx, second)
+    await swapDataHandler.perform(steps.swap, swap.ctx, second)
     await start(swap)
     expect(dataOfAll(swap)).toEqual(['new,new', 'new,new', 'new,new'])
   })
 
   test('is seen before anything is changed', async () => {
     const swap = await readyForMarks()
-    await onEachMaster(masters, master => mark(swap, master))
+    await runOnEachMaster(masters, master => mark(swap, master))
     swap.leftByFirstRelease()
 
-    expect(await swapData.look(steps.swap, swap.world, second)).toBe('in-place')
+    expect(await swapDataHandler.probe(steps.swap, swap.ctx, second)).toBe('in-place')
     expect(swap.has('m1', 'lock')).toBe(true)
   })
 })
@@ -147,8 +152,8 @@ test('while the one master that has its mark is away no other is started, though
 test('what was found to be old everywhere may be swapped, and go back, once more', async () => {
   const swap = await readyForMarks()
   await start(swap)
-  await stopForSwap.perform(steps.stop, swap.world, second)
-  await onEachMaster(masters, node => runOnMaster(swap.world, node, what, second, swapScript, 'none'))
+  await stopForSwapHandler.perform(steps.stop, swap.ctx, second)
+  await runOnEachMaster(masters, node => runSwapScript(swap.ctx, node, what, second, swapDataScript, 'none'))
   swap.cutOff('m1')
 
   await expect(start(swap)).rejects.toThrow(/m1.*can't be reached/)
