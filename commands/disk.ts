@@ -42,7 +42,7 @@ ${runExitCodesHelp}`
   async run() {
     const { argv, flags } = await this.parse(Disk)
     const { withCluster } = await import('../src/cluster/open.ts')
-    const { measureDisks } = await import('../src/operations/disk/survey-disks.ts')
+    const { measureDisks } = await import('../src/operations/disk/measure-disks.ts')
     return withCluster(flags, async ctx => {
       const surveyed = await measureDisks(ctx, { ...flags, names: argv.map(String) })
       if (!flags.prune) return this.#show(ctx.file.cluster, surveyed)
@@ -59,7 +59,7 @@ ${runExitCodesHelp}`
 
   async #show(
     cluster: { readonly name: string; readonly id: string },
-    surveyed: import('../src/operations/disk/survey-disks.ts').DiskMeasurements,
+    surveyed: import('../src/operations/disk/measure-disks.ts').DiskMeasurements,
   ) {
     const { buildDiskReport, incompleteDiskReportError } = await import('../src/operations/disk/report-disks.ts')
     const { formatDiskReport } = await import('../src/operations/disk/disk-text.ts')

@@ -33,7 +33,7 @@ export default class Status extends BaseCommand {
     const { getClusterStatus } = await import('../src/health/status.ts')
     const { formatStatusPage } = await import('../src/health/status-page.ts')
     const { toStatusJson } = await import('../src/health/json.ts')
-    const { requireDcos } = await import('../src/cli/kinds.ts')
+    const { requireDcos } = await import('../src/cli/cluster-kinds.ts')
     if (flags.watch) {
       const { watchStatus, parseWatchInterval } = await import('../src/health/watch.ts')
       const every = parseWatchInterval(process.stdout, flags.every ?? '5s')

@@ -1,12 +1,12 @@
 // Backs up what can be read from the masters' disks without a ZooKeeper quorum.
 
-import { formatFullList } from '../src/base/text/list-some.ts'
+import { formatFullList } from '../src/base/text/format-list.ts'
 import type { PlannedBackupObject } from '../src/plan/actions.ts'
+import { gate, nonEmptyStages, stage } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { isReadableMember, type MemberOnDisk, type ReadableMember } from '../src/plan/facts/member-on-disk.ts'
 import { compareNames } from '../src/plan/facts/ranks.ts'
 import type { AcceptedRisk, TimeLimit } from '../src/plan/types.ts'
-import { gate, nonEmptyStages, stage } from '../src/plan/words.ts'
 import { type BackupOptions, buildBackupSteps } from './backup.ts'
 
 export interface OfflineBackupFacts {

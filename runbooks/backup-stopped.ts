@@ -1,11 +1,11 @@
 // Takes a backup with one service at a time stopped on one master, like dcos-zk.
 
 import type { Action, PlannedBackupObject, StoppedService } from '../src/plan/actions.ts'
+import { gate, nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { FactsWithoutAgents } from '../src/plan/facts/facts.ts'
 import type { AcceptedRisk, DuringBlock, NodeName, PlanPart, TimeLimit } from '../src/plan/types.ts'
-import { gate, nonEmptyStages, omitFalse, stage, step } from '../src/plan/words.ts'
 import { type BackupOptions, buildBackupSteps, planBackupObjects } from './backup.ts'
 import {
   allServingGate,

@@ -2,6 +2,7 @@
 
 import type { Action, BackupMethod, PlannedBackupObject } from '../src/plan/actions.ts'
 import { type BackupPurpose, backupObjectKinds, type SourceService } from '../src/plan/backup-objects.ts'
+import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type {
@@ -20,7 +21,6 @@ import {
 import { compareNames, sortLeadersLast } from '../src/plan/facts/ranks.ts'
 import type { UnavailableMaster } from '../src/plan/facts/unavailable-master.ts'
 import type { NodeName, PlanPart, TimeLimit } from '../src/plan/types.ts'
-import { gate, nonEmptyStages, stage, step } from '../src/plan/words.ts'
 import { storeWritableGate, zookeeperQuorumGate } from './gates.ts'
 
 export interface BackupOptions {

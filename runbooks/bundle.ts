@@ -1,8 +1,8 @@
 // Prepares the install bundle before an upgrade, and serves it to new nodes afterwards.
 import type { Action, ActionOf } from '../src/plan/actions.ts'
+import { nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { Step } from '../src/plan/types.ts'
-import { nonEmptyStages, omitFalse, stage, step } from '../src/plan/words.ts'
 import { getReleaseNotes } from './release-notes.ts'
 
 export interface PrepareBundleOptions extends Pick<DcosPlan, 'cluster' | 'accepted'> {

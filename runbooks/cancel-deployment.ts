@@ -1,8 +1,8 @@
 // Rolls back or stops a stuck Marathon deployment.
-import { formatShortList } from '../src/base/text/list-some.ts'
+import { formatShortList } from '../src/base/text/format-list.ts'
 import type { ActionOf } from '../src/plan/actions.ts'
+import { nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import { nonEmptyStages, stage, step } from '../src/plan/words.ts'
 
 export function buildCancelDeploymentPlan(
   cluster: DcosPlan['cluster'],

@@ -1,8 +1,8 @@
 // Builds the plan that deletes a removed framework's volumes, reservations and znodes.
 
+import { nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { AcceptedRisk, NodeName, TimeLimit } from '../src/plan/types.ts'
-import { nonEmptyStages, stage, step } from '../src/plan/words.ts'
 import { type BackupContents, type BackupOptions, buildBackupSteps } from './backup.ts'
 import { oneMesosLeaderGate, zookeeperQuorumGate } from './gates.ts'
 

@@ -1,12 +1,12 @@
 // Deploys Marathon apps and pods one at a time, dependencies first.
 
-import { formatCount, formatShortList } from '../src/base/text/list-some.ts'
+import { formatCount, formatShortList } from '../src/base/text/format-list.ts'
 import type { ActionOf, DefinitionSource } from '../src/plan/actions.ts'
+import { gate, nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { sortByDependencies } from '../src/plan/facts/dependencies.ts'
 import type { AcceptedRisk, RestoreMode, TimeLimit } from '../src/plan/types.ts'
-import { gate, nonEmptyStages, omitFalse, stage, step } from '../src/plan/words.ts'
-import { type BlueGreenOptions, buildBlueGreenSteps } from './deploy-beside.ts'
+import { type BlueGreenOptions, buildBlueGreenSteps } from './deploy-blue-green.ts'
 import { noDeploymentsGate } from './gates.ts'
 
 /** An app or pod's desired definition, compared with the one in Marathon. */

@@ -1,12 +1,12 @@
 // Builds the plans that drain agents one at a time and activate them again.
 
 import type { Action } from '../src/plan/actions.ts'
+import { gate, lane, nonEmptyStages, rolling, stage, step } from '../src/plan/builders.ts'
 import type { AppBaseline, Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { AgentStatus } from '../src/plan/facts/agent-standing.ts'
 import { collapseNameRanges } from '../src/plan/ranges.ts'
 import type { Gate, NodeName, Step, TimeLimit } from '../src/plan/types.ts'
-import { gate, lane, nonEmptyStages, rolling, stage, step } from '../src/plan/words.ts'
 import { registryWritableGates } from './gates.ts'
 
 interface CommonOptions {

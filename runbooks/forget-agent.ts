@@ -1,9 +1,9 @@
 // Marks a lost agent gone in Mesos, so that it no longer counts as unreachable.
 
 import type { Action } from '../src/plan/actions.ts'
+import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { AcceptedRisk, TimeLimit } from '../src/plan/types.ts'
-import { gate, nonEmptyStages, stage, step } from '../src/plan/words.ts'
 import { registryWritableGates } from './gates.ts'
 
 export interface ForgetAgentOptions {

@@ -1,8 +1,8 @@
 // Builds the plan that deletes unused files from the nodes' disks.
 import { type DeletableItem, type DeletableKind, type DiskPruneLimits, deletableKinds } from '../src/plan/actions.ts'
+import { nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { NodeName } from '../src/plan/types.ts'
-import { nonEmptyStages, stage, step } from '../src/plan/words.ts'
 
 export interface FreeDiskOptions {
   readonly cluster: DcosPlan['cluster']

@@ -1,9 +1,9 @@
 // Gates that several runbooks use.
 
+import { gate } from '../src/plan/builders.ts'
 import type { Check, ClusterBaseline } from '../src/plan/checks.ts'
 import type { AgentFacts, ClusterFacts } from '../src/plan/facts/facts.ts'
 import type { Gate, NodeName, TimeLimit } from '../src/plan/types.ts'
-import { gate } from '../src/plan/words.ts'
 
 type CheckGate = Gate<Check>
 type Masters = readonly NodeName[]

@@ -1,11 +1,11 @@
 // Stages that work on one master at a time and on a few agents at a time, and check the cluster in between.
 
 import type { Action, NodeRole } from '../src/plan/actions.ts'
+import { gate, lane, rolling } from '../src/plan/builders.ts'
 import type { AppBaseline, Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { listAppsMissingTasks } from '../src/plan/facts/missing-tasks.ts'
 import type { Gate, NodeName, RollingPart, Step, TimeLimit } from '../src/plan/types.ts'
-import { gate, lane, rolling } from '../src/plan/words.ts'
 import {
   agentsRegisteredGate,
   allServingGate,

@@ -1,7 +1,7 @@
 // Deletes backups that no rule keeps, and leftovers of interrupted ones.
 import type { RetentionRules } from '../src/plan/actions.ts'
+import { nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import { nonEmptyStages, stage, step } from '../src/plan/words.ts'
 
 export interface PruneOptions {
   readonly cluster: { readonly name: string; readonly id: string }

@@ -1,9 +1,9 @@
 // Rebuilds ZooKeeper on one master or member, which starts empty and copies from the others.
 import type { Action } from '../src/plan/actions.ts'
+import { forbidOverride, gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { Gate, Step } from '../src/plan/types.ts'
-import { forbidOverride, gate, nonEmptyStages, stage, step } from '../src/plan/words.ts'
 import { registrarRecoveredGate } from './gates.ts'
 import { installZookeeperUnitStep } from './restore-ensemble.ts'
 import { buildStopSwapStart, type DataSwapOptions } from './restore-zookeeper.ts'

@@ -1,8 +1,8 @@
 // Rehearses an upgrade: runs its preparations on every node without stopping anything.
 import type { UpgradeScript } from '../src/plan/actions.ts'
+import { lane, nonEmptyStages, rolling, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { NodeName, TimeLimit } from '../src/plan/types.ts'
-import { lane, nonEmptyStages, rolling, stage, step } from '../src/plan/words.ts'
 import { attributesKeptGate, hostsReadyGate, storeWritableGate } from './gates.ts'
 import { clusterHealthyGates } from './node-by-node.ts'
 

@@ -1,10 +1,10 @@
 // Builds the plan that reinstalls DC/OS on one master or agent.
 
 import type { ActionOf, BackupSource } from '../src/plan/actions.ts'
+import { forbidOverride, gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { ClusterFacts } from '../src/plan/facts/facts.ts'
 import type { AcceptedRisk, NodeName } from '../src/plan/types.ts'
-import { forbidOverride, gate, nonEmptyStages, stage, step } from '../src/plan/words.ts'
 import { buildDrainAgentSteps, type DrainOptions } from './drain.ts'
 import {
   agentsRegisteredGate,

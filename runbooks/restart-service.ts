@@ -1,8 +1,8 @@
 // Restarts one hung service. The cluster need not be healthy, because the service is already unusable.
 import type { NodeService } from '../src/plan/actions.ts'
+import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { NodeName, TimeLimit } from '../src/plan/types.ts'
-import { gate, nonEmptyStages, stage, step } from '../src/plan/words.ts'
 
 export interface RestartServiceOptions {
   readonly cluster: DcosPlan['cluster']

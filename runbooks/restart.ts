@@ -1,12 +1,12 @@
 // Builds the plan that restarts DC/OS on nodes, with an upgrade's order, checks and limits.
 
 import type { NodeRole } from '../src/plan/actions.ts'
+import { nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { AgentFacts, ClusterFacts, MasterFacts } from '../src/plan/facts/facts.ts'
 import { compareNames, sortLeadersLast } from '../src/plan/facts/ranks.ts'
 import { collapseNameRanges } from '../src/plan/ranges.ts'
 import type { AcceptedRisk, NodeName } from '../src/plan/types.ts'
-import { nonEmptyStages, omitFalse, stage, step } from '../src/plan/words.ts'
 import { healthyAsBeforeGate, type RegisteredAgent } from './gates.ts'
 import {
   type AgentRolloutLimits,

@@ -1,8 +1,8 @@
 // Restores a whole ZooKeeper ensemble, on every member or on none. The members may differ from those in the backup.
 import type { Action } from '../src/plan/actions.ts'
+import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { NodeName, Step } from '../src/plan/types.ts'
-import { gate, nonEmptyStages, stage, step } from '../src/plan/words.ts'
 import { zookeeperQuorumGate } from './gates.ts'
 import {
   buildRestorePlanBase,

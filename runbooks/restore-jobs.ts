@@ -1,11 +1,11 @@
 // Restores Metronome jobs with their schedules, one at a time, dependencies first.
 
-import { formatShortList } from '../src/base/text/list-some.ts'
+import { formatShortList } from '../src/base/text/format-list.ts'
 import type { BackupSource } from '../src/plan/actions.ts'
+import { nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { sortByDependencies } from '../src/plan/facts/dependencies.ts'
 import type { AcceptedRisk, RestoreMode } from '../src/plan/types.ts'
-import { nonEmptyStages, omitFalse, stage, step } from '../src/plan/words.ts'
 
 /** A job in the backup, compared with the same job in Metronome. */
 export interface ComparedJob {

@@ -1,7 +1,7 @@
 // Restores Mesos' replicated logs on all masters, or rebuilds those of one master.
 import type { Action } from '../src/plan/actions.ts'
+import { forbidOverride, gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import { forbidOverride, gate, nonEmptyStages, stage, step } from '../src/plan/words.ts'
 import { mesosHealthyGates, oneMesosLeaderGate, registrarRecoveredGate, zookeeperQuorumGate } from './gates.ts'
 import { buildStopSwapStart, type DataSwapOptions } from './restore-zookeeper.ts'
 

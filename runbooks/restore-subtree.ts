@@ -1,9 +1,9 @@
 // Restores a subtree of ZooKeeper while it runs.
 
 import type { SubtreeRestore } from '../src/plan/actions.ts'
+import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { AcceptedRisk, NodeName, TimeLimit } from '../src/plan/types.ts'
-import { gate, nonEmptyStages, stage, step } from '../src/plan/words.ts'
 import { zookeeperQuorumGate } from './gates.ts'
 
 export interface SubtreeFacts {

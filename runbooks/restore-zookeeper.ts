@@ -1,10 +1,10 @@
 // Restores all of ZooKeeper, on every master or on none.
 
 import type { Action, ReplacedDataKind } from '../src/plan/actions.ts'
+import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { AcceptedRisk, Gate, TimeLimit } from '../src/plan/types.ts'
-import { gate, nonEmptyStages, stage, step } from '../src/plan/words.ts'
 import { allServingGate, mesosHealthyGates, zookeeperQuorumGate } from './gates.ts'
 
 export interface DataSwapOptions {

@@ -1,8 +1,9 @@
 // Rolls an app back to the version that ran before an unfinished blue-green or canary deployment.
+
+import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { TimeLimit } from '../src/plan/types.ts'
-import { gate, nonEmptyStages, stage, step } from '../src/plan/words.ts'
-import { buildTrafficCheck, getNextVersionAppId } from './deploy-beside.ts'
+import { buildTrafficCheck, getNextVersionAppId } from './deploy-blue-green.ts'
 
 export interface AppRollbackOptions {
   readonly cluster: { readonly name: string; readonly id: string }

@@ -1,7 +1,8 @@
 // Builds the notes that the operator reads before approving an upgrade or a restart.
 
-import { formatShortList } from '../src/base/text/list-some.ts'
+import { formatShortList } from '../src/base/text/format-list.ts'
 import type { UpgradeScript } from '../src/plan/actions.ts'
+import { omitFalse } from '../src/plan/builders.ts'
 import { describeDeactivatedAgents } from '../src/plan/facts/agent-standing.ts'
 import type { AgentFacts, ClusterFacts, MasterFacts } from '../src/plan/facts/facts.ts'
 import {
@@ -12,7 +13,6 @@ import {
 } from '../src/plan/facts/ranks.ts'
 import { formatCancelRebootCommand, formatScheduledReboot } from '../src/plan/facts/scheduled-reboot.ts'
 import { collapseNameRanges } from '../src/plan/ranges.ts'
-import { omitFalse } from '../src/plan/words.ts'
 import { getReleaseNotes } from './release-notes.ts'
 
 export const formatUpgradeTitle = ({ cluster, masters, agents }: ClusterFacts, { from, to }: UpgradeScript): string =>

@@ -1,10 +1,10 @@
 // Upgrades one package, such as Kafka: takes a backup, deploys the new scheduler, waits for its rollout.
 
 import type { PackageSource } from '../src/plan/actions.ts'
+import { gate, nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { FactsWithoutAgents } from '../src/plan/facts/facts.ts'
 import type { AcceptedRisk, TimeLimit } from '../src/plan/types.ts'
-import { gate, nonEmptyStages, omitFalse, stage, step } from '../src/plan/words.ts'
 import { buildBackupSteps } from './backup.ts'
 import { oneMesosLeaderGate, zookeeperQuorumGate } from './gates.ts'
 

@@ -1,12 +1,12 @@
 // Upgrades or reconfigures a cluster in place: masters first, leaders last, then agents with a canary.
 
 import type { Action, NodeRole, UpgradeScript } from '../src/plan/actions.ts'
+import { gate, nonEmptyStages, optionalStep, stage, step } from '../src/plan/builders.ts'
 import type { ClusterBaseline } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { ClusterFacts } from '../src/plan/facts/facts.ts'
 import { compareNames, sortLeadersLast } from '../src/plan/facts/ranks.ts'
 import type { AcceptedRisk, PartId, Step } from '../src/plan/types.ts'
-import { gate, nonEmptyStages, optionalStep, stage, step } from '../src/plan/words.ts'
 import { type BackupContents, type BackupOptions, buildBackupSteps } from './backup.ts'
 import { type BundleLocation, buildServeBundleSteps } from './bundle.ts'
 import { healthyAsBeforeGate, hostsReadyGate } from './gates.ts'

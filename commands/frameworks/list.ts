@@ -17,7 +17,7 @@ Mesos forgets removed frameworks when its leader changes. What they left behind 
   async run() {
     const { flags } = await this.parse(FrameworksList)
     const { withCluster } = await import('../../src/cluster/open.ts')
-    const { discoverFrameworks } = await import('../../src/operations/frameworks/survey-frameworks.ts')
+    const { discoverFrameworks } = await import('../../src/operations/frameworks/discover-frameworks.ts')
     const { formatFrameworkList } = await import('../../src/operations/frameworks/list-text.ts')
     const seen = await withCluster(flags, discoverFrameworks)
     this.printResult(formatFrameworkList(seen, this.hasColours()))

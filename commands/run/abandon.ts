@@ -28,7 +28,7 @@ export default class RunAbandon extends BaseCommand {
     const { withCluster } = await import('../../src/cluster/open.ts')
     const { abandonRun } = await import('../../src/runs/resume.ts')
     const { releaseLockOfLostRun } = await import('../../src/cluster/lock/acquire.ts')
-    const { pickRunToContinue } = await import('../../src/runs/run-to-end.ts')
+    const { pickRunToContinue } = await import('../../src/runs/pick-run.ts')
     const { requireLostRunName } = await import('../../src/runs/find-run.ts')
     const { findStepsOfLostRun } = await import('../../src/runs/aftermath.ts')
     const { formatLostRun, buildRunReport } = await import('../../src/runs/report.ts')

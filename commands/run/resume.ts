@@ -34,7 +34,7 @@ export default class RunResume extends BaseCommand {
     const { resumeRun } = await import('../../src/runs/resume.ts')
     const { offerRepairAndResume } = await import('../../src/runs/repair-if-agreed.ts')
     const { buildRunReport } = await import('../../src/runs/report.ts')
-    const { pickRunToContinue } = await import('../../src/runs/run-to-end.ts')
+    const { pickRunToContinue } = await import('../../src/runs/pick-run.ts')
     const { createGateOverride } = await import('../../src/runs/record-decision.ts')
     return withCluster(flags, async ctx => {
       const known = await loadRun(ctx.file.cluster.name, await pickRunToContinue(ctx, args.run))

@@ -66,7 +66,7 @@ ${runExitCodesHelp}`
     const { findUpgradeBlockers, describeUpgradeReadiness } = await import('../../src/runs/before-upgrade.ts')
     const { whoami } = await import('../../src/cli/whoami.ts')
     const { refuseWhileLocked } = await import('../../src/cluster/lock/session.ts')
-    const { withStaleLockRelease } = await import('../../src/runs/own-leftovers.ts')
+    const { withStaleLockRelease } = await import('../../src/runs/stale-locks.ts')
     const { assertValidRecipients } = await import('../../src/cluster/config/age-recipient.ts')
 
     const saved = args.planfile && (await readSavedPlan(args.planfile, 'upgrade', listExplicitFlags(flags, metadata)))

@@ -5,9 +5,9 @@ import { showDebugLog } from '../base/debug-log.ts'
 import { type DcosctlError, type ErrorCode, exitCodes } from '../base/errors.ts'
 import { exitDespitePendingCalls } from '../base/pending-calls.ts'
 import { writeStderr, writeStdout } from '../base/text/terminal.ts'
+import { setRunningCommand } from './cluster-kinds.ts'
 import { hasColours } from './colours.ts'
 import { type DisplayOptions, formatErrorText, getExitCode, toErrorJson } from './failure.ts'
-import { setRunningCommand } from './kinds.ts'
 
 /** A command's result as text and as JSON, with the error if it failed. */
 export interface CommandReport<Json> {

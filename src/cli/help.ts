@@ -1,6 +1,6 @@
 // Appends the supported kinds of clusters to the help of each command.
 import { type Command, Help } from '@oclif/core'
-import { describeSupportedKinds } from './kinds.ts'
+import { describeSupportedKinds } from './cluster-kinds.ts'
 
 export default class HelpWithClusterKinds extends Help {
   protected override formatCommand(command: Command.Loadable): string {

@@ -1,8 +1,8 @@
 // Opens the cluster for one command, and closes it afterwards.
 import type { ClusterFile } from './config/schema.ts'
+import type { ClusterContext } from './context/cluster-context.ts'
 import { createClusterContext } from './context/open.ts'
 import { type ConfigFlag, loadConfig } from './context/open-store.ts'
-import type { ClusterContext } from './context/world.ts'
 import { addLockHints } from './lock/advice.ts'
 import { explainOutageByActiveRun } from './lock/explain-outage.ts'
 

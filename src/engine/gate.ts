@@ -1,7 +1,7 @@
 // Polls checks until they have been healthy for long enough, or pauses the run.
 import { errorMessage, findErrorSuggestion, truncateMessage } from '../base/errors.ts'
+import { formatTimeLimit } from '../plan/format-time-limit.ts'
 import { fillGateIdInHint } from '../plan/override.ts'
-import { formatTimeLimit } from '../plan/say-time.ts'
 import type { ActionData, CheckData, CheckVerdict, Gate, PartId } from '../plan/types.ts'
 import { type PollCountdown, startPollCountdown } from './countdown.ts'
 import type { RunDriver } from './driver.ts'

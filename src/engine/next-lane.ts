@@ -1,6 +1,6 @@
 // Chooses the lane to start next, or waits until one can be chosen.
 import { errorMessage } from '../base/errors.ts'
-import { formatTimeLimit } from '../plan/say-time.ts'
+import { formatTimeLimit } from '../plan/format-time-limit.ts'
 import type { NodeName, RollingPart } from '../plan/types.ts'
 import type { ActiveLanes } from './active-lanes.ts'
 import { awaitUnlessAborted, sleepUnlessAborted, startPollCountdown } from './countdown.ts'

@@ -1,5 +1,5 @@
 // Runs a `rolling` part: canaries one at a time, a soak, then several lanes at once.
-import { formatTimeLimit } from '../plan/say-time.ts'
+import { formatTimeLimit } from '../plan/format-time-limit.ts'
 import type { NodeName, RollingPart } from '../plan/types.ts'
 import type { ActiveLanes } from './active-lanes.ts'
 import { sleepUnlessAborted } from './countdown.ts'

@@ -1,7 +1,7 @@
 // Parses YAML or JSON, and records the line of each value.
 
 import { Document, isMap, isScalar, LineCounter, parseAllDocuments, parseDocument, visit } from 'yaml'
-import { withUnicodeSpaceErrors } from './odd-spaces.ts'
+import { withUnicodeSpaceErrors } from './unicode-spaces.ts'
 import {
   checkYamlExpansionLimits,
   InvalidYamlError,

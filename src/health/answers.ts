@@ -1,12 +1,12 @@
 // Combines the answers of several nodes into one check result.
 
-import type { NodeProblem } from '../base/complaint.ts'
+import type { NodeProblem } from '../base/node-problem.ts'
 import { compareWorstFirst, type Severity } from '../base/severity.ts'
-import { formatShortList } from '../base/text/list-some.ts'
+import { formatShortList } from '../base/text/format-list.ts'
 import type { MesosMetrics } from '../clients/mesos/master-metrics.ts'
 import type { NodeName } from '../plan/types.ts'
+import type { PerNodeResult } from './cluster-observer.ts'
 import type { HealthFinding } from './health-check.ts'
-import type { PerNodeResult } from './observed.ts'
 
 interface FindingTexts {
   /** The text to report if no node has a problem. */

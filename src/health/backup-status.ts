@@ -3,7 +3,7 @@
 import { describeRestoreLimits } from '../backup/read/restorable-text.ts'
 import { textColumns, wrapText } from '../base/text/wrap.ts'
 import { formatAge } from '../cluster/config/duration.ts'
-import type { ClusterContext } from '../cluster/context/world.ts'
+import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { getBackupCatalog } from '../cluster/discovery/newest-backup.ts'
 import { findInstalledSchedules, getScheduleMetadata } from '../schedule/installed.ts'
 import { findScheduleProblems } from '../schedule/show.ts'

@@ -1,6 +1,6 @@
 // Diagnoses the failures that `dcosctl check` finds, and marks each failed check with its cause.
 
-import type { ClusterContext } from '../cluster/context/world.ts'
+import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { deploymentStuckRule } from './causes/apps.ts'
 import { unexplainedSymptomsRule } from './causes/diagnose.ts'
 import { fullDiskCauseIds } from './causes/hosts.ts'

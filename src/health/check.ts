@@ -4,17 +4,17 @@ import { errorMessage, findErrorSuggestion, OperationError, truncateMessage, usa
 import { maxParallelNodes } from '../base/parallel.ts'
 import type { Severity } from '../base/severity.ts'
 import type { ClusterFile } from '../cluster/config/schema.ts'
+import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
 import { isEnsemble } from '../cluster/context/kind.ts'
-import { type ClusterContext, listMasterNames } from '../cluster/context/world.ts'
 import { discoverAgents } from '../cluster/discovery/mesos-leader.ts'
 import { provesServiceDown } from '../cluster/discovery/outage.ts'
-import { enableAnswerReuse } from '../cluster/discovery/shared-answer.ts'
+import { enableAnswerReuse } from '../cluster/discovery/request-cache.ts'
 import { awaitUnlessAborted } from '../engine/countdown.ts'
 import type { CheckVerdict } from '../plan/types.ts'
 import { getHealthChecks } from './checks/index.ts'
+import { type ClusterObserver, createClusterObserver, type PastReadings } from './cluster-observer.ts'
 import type { HealthCategory, HealthCheck, HealthFinding } from './health-check.ts'
-import { type ClusterObserver, createClusterObserver, type PastReadings } from './observed.ts'
-import { runCheckWithRetries, type WaitBeforeRecheck } from './second-look.ts'
+import { runCheckWithRetries, type WaitBeforeRecheck } from './retry-check.ts'
 
 /** The result of one check, as `check --json` prints it. Scripts rely on the field names. */
 export interface CheckResult extends Omit<CheckVerdict, 'well' | 'remedy'> {

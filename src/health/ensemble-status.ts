@@ -5,12 +5,11 @@ import { withoutLineBreaks } from '../base/line-breaks.ts'
 import { wrapKeepingCommand } from '../base/text/wrap.ts'
 import { formatTable } from '../cli/table.ts'
 import type { ZookeeperServerState } from '../clients/zookeeper/session/four-letter.ts'
-import { type ClusterContext, listMasterNames } from '../cluster/context/world.ts'
+import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
 import { compareMemberCounts } from '../cluster/discovery/compare-members.ts'
-import { enableAnswerReuse } from '../cluster/discovery/shared-answer.ts'
+import { enableAnswerReuse } from '../cluster/discovery/request-cache.ts'
 import { fetchZookeeperState } from '../cluster/discovery/zookeeper-server.ts'
 import { formatHex } from '../formats/zookeeper/damage.ts'
-import { captureAnswer } from './ask-again.ts'
 import {
   type BackupStatus,
   formatLabeledParagraph,
@@ -19,13 +18,14 @@ import {
   getLocalScheduleStatus,
   type ScheduleStatus,
 } from './backup-status.ts'
+import { captureAnswer } from './cached-query.ts'
 import { backupShrunkRule, znodesLostRule } from './causes/apps.ts'
 import { toCauses } from './causes/diagnose.ts'
+import { formatCauseSection, listCauseSuggestions } from './causes/format-causes.ts'
 import { membersDisagreeRule } from './causes/members.ts'
-import { formatCauseSection, listCauseSuggestions } from './causes/say-causes.ts'
 import { type DiagnosedCause, getCurrentValue, type QueryResult } from './cluster-status.ts'
+import { formatQueryResult } from './format-status.ts'
 import { getLockSummary } from './status-parts.ts'
-import { formatQueryResult } from './status-words.ts'
 import { formatBackupParagraph, formatStoreStates, listStoreProblems } from './store-status.ts'
 import { getLargestTreeSize } from './znodes-lost.ts'
 

@@ -2,7 +2,7 @@
 import type { PrometheusMetric } from '../formats/prometheus.ts'
 import { findLeaderMetrics } from './answers.ts'
 import type { CheckHistory } from './check.ts'
-import type { ClusterObserver, PerNodeResult } from './observed.ts'
+import type { ClusterObserver, PerNodeResult } from './cluster-observer.ts'
 
 type Sample = readonly [value: number | undefined, labels: Readonly<Record<string, string>>]
 

@@ -2,7 +2,7 @@
 
 import type { Severity } from '../base/severity.ts'
 import type { CheckVerdict } from '../plan/types.ts'
-import type { ClusterObserver } from './observed.ts'
+import type { ClusterObserver } from './cluster-observer.ts'
 
 export type HealthCategory = 'nodes' | 'masters' | 'zookeeper' | 'mesos' | 'agents' | 'apps' | 'backups' | 'security'
 

@@ -1,7 +1,7 @@
 // Finds what runs left on nodes, for `status`: steps that still run, and outdated agents.
 import { mapParallel, maxParallelNodes } from '../base/parallel.ts'
 import { fetchMesosVersion } from '../clients/mesos/master.ts'
-import { type ClusterContext, listMasterNames } from '../cluster/context/world.ts'
+import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
 import type { NodeStatus } from '../cluster/dcos/node.ts'
 import { discoverAgents, getMesosLeaderClient } from '../cluster/discovery/mesos-leader.ts'
 import { fetchNodeStatus } from '../cluster/discovery/node.ts'

@@ -1,6 +1,7 @@
 // Takes readings of metrics and compares them over time. Services that didn't answer are left out.
+
+import type { ClusterObserver } from './cluster-observer.ts'
 import type { MetricsReading } from './history.ts'
-import type { ClusterObserver } from './observed.ts'
 
 /** Returns the value as a count, or 0 if the server sent anything else. */
 const parseCount = (output: number | string | undefined): number => {

@@ -1,12 +1,12 @@
 // Suggests rebuilding ZooKeeper if it is broken on a single master.
 
 import { ignoreMissing } from '../base/errors.ts'
-import { type ClusterContext, listMasterNames } from '../cluster/context/world.ts'
+import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
 import { fetchNodeStatus } from '../cluster/discovery/node.ts'
 import { provesServiceDown } from '../cluster/discovery/outage.ts'
 import { isWaitingForQuorum, suggestHostFix } from '../cluster/discovery/why-down.ts'
 import { fetchZookeeperState } from '../cluster/discovery/zookeeper-server.ts'
-import { findLockHolder } from '../cluster/lock/held.ts'
+import { findLockHolder } from '../cluster/lock/lock-holder.ts'
 import { findSoleMissingMember } from '../plan/facts/zookeeper-members.ts'
 import type { NodeName } from '../plan/types.ts'
 import type { CheckResult } from './check.ts'

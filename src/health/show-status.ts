@@ -1,7 +1,7 @@
 // Shows a partial `dcosctl status` page while answers are still pending.
 import { canRedraw, showTransientLines, writeStderr } from '../base/text/terminal.ts'
 import { hideWaitIndicator } from '../base/text/waiting.ts'
-import type { ClusterContext } from '../cluster/context/world.ts'
+import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import type { ClusterStatus } from './cluster-status.ts'
 import { startStatusQuery } from './status.ts'
 import { formatStatusPage } from './status-page.ts'

@@ -1,7 +1,7 @@
 // Finds data loss and backup failures that may have notified nobody, for plain `dcosctl check` to mention.
 import { findAndDescribeLostBackups } from '../backup/copy/lost.ts'
+import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { withStoreTimeLimit } from '../cluster/context/stores.ts'
-import type { ClusterContext } from '../cluster/context/world.ts'
 import { findNewestBackup } from '../cluster/discovery/newest-backup.ts'
 import { getLocalScheduleStatus } from './backup-status.ts'
 import type { DetectedCause } from './causes/cause.ts'

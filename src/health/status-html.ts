@@ -4,16 +4,16 @@ import { type Html, html, htmlDefinitionList, htmlList, htmlPage, htmlTable } fr
 import { describeLostLogs } from '../cluster/discovery/lost-logs.ts'
 import { formatScheduleStatus } from './backup-status.ts'
 import { formatUtcMinute } from './causes/cause.ts'
-import { formatCauses } from './causes/say-causes.ts'
+import { formatCauses } from './causes/format-causes.ts'
 import type { ClusterStatus } from './cluster-status.ts'
-import { formatCurrentCell as cell } from './status-page.ts'
 import {
   formatAgentsSummary,
   formatAppsSummary,
   formatMasterProblems,
   formatQueryResult,
   formatQuorumStatus,
-} from './status-words.ts'
+} from './format-status.ts'
+import { formatCurrentCell as cell } from './status-page.ts'
 import { formatBackupParagraph, formatStoreStates } from './store-status.ts'
 
 /** The page reloads itself, so that a wall display shows the latest file that cron wrote. */

@@ -5,7 +5,7 @@ import { textColumns, wrapKeepingCommand } from '../base/text/wrap.ts'
 import { formatTable } from '../cli/table.ts'
 import { describeLostLogs } from '../cluster/discovery/lost-logs.ts'
 import { formatLabeledParagraph, formatScheduleStatus } from './backup-status.ts'
-import { formatCauseSection } from './causes/say-causes.ts'
+import { formatCauseSection } from './causes/format-causes.ts'
 import type { ClusterStatus, QueryResult } from './cluster-status.ts'
 import {
   formatAgentsSummary,
@@ -15,7 +15,7 @@ import {
   formatQueryResult,
   formatQuorumStatus,
   type StatusParagraphs,
-} from './status-words.ts'
+} from './format-status.ts'
 import { formatBackupParagraph, formatStoreStates } from './store-status.ts'
 
 /** A group of lines on the status page that is shortened as a unit. */

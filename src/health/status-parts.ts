@@ -1,8 +1,8 @@
 // Queries the cluster-wide sections of `dcosctl status`, each independently.
 
-import { describeNodeProgress } from '../cli/progress/how-far.ts'
+import { describeNodeProgress } from '../cli/progress/node-progress.ts'
 import { fetchAppStatuses, fetchDeployments } from '../clients/marathon/marathon.ts'
-import { type ClusterContext, createServiceClient, listMasterNames } from '../cluster/context/world.ts'
+import { type ClusterContext, createServiceClient, listMasterNames } from '../cluster/context/cluster-context.ts'
 import { getFirstAnswer } from '../cluster/discovery/first-that-answers.ts'
 import { discoverAgents, fetchAgents } from '../cluster/discovery/mesos-leader.ts'
 import { findLastBackupBefore } from '../cluster/discovery/newest-backup.ts'
@@ -15,7 +15,12 @@ import {
   getWorkstationInfo,
   isDestructiveRestore,
 } from '../cluster/lock/advice.ts'
-import { describeLockHolder, describeLockPurpose, findLockHolder, type LockHolderInfo } from '../cluster/lock/held.ts'
+import {
+  describeLockHolder,
+  describeLockPurpose,
+  findLockHolder,
+  type LockHolderInfo,
+} from '../cluster/lock/lock-holder.ts'
 import { readLockWithoutWaiting } from '../cluster/lock/session.ts'
 import { getRunsFolder, type ListedRun, readRun } from '../engine/runs.ts'
 import { type AgentStatus, isAgentDeactivated } from '../plan/facts/agent-standing.ts'

@@ -5,7 +5,7 @@ import { formatAge } from '../cluster/config/duration.ts'
 import { mainStoreName } from '../cluster/config/schema.ts'
 import { type BackupStatus, formatBackupStatus } from './backup-status.ts'
 import { getCurrentValue, type QueryResult } from './cluster-status.ts'
-import { formatQueryResult } from './status-words.ts'
+import { formatQueryResult } from './format-status.ts'
 
 /** Returns the stores' problems, except an unreadable main store, which `getBackupStatus` already reports. */
 export const listStoreProblems = (

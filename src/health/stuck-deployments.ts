@@ -1,7 +1,7 @@
 // Finds stuck deployments, why they are stuck, and the last backup before them.
 import type { MarathonDeployment } from '../clients/marathon/marathon.ts'
 import { findWaitingDeployments } from '../clients/marathon/waiting-deployments.ts'
-import type { ClusterContext } from '../cluster/context/world.ts'
+import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../cluster/discovery/marathon.ts'
 import { findLastBackupBefore } from '../cluster/discovery/newest-backup.ts'
 

@@ -1,7 +1,7 @@
 // Detects that ZooKeeper has lost many znodes since a backup, for example by restarting empty.
 
 import type { ZookeeperServerState } from '../clients/zookeeper/session/four-letter.ts'
-import { type ClusterContext, listMasterNames } from '../cluster/context/world.ts'
+import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
 import { fetchZookeeperState } from '../cluster/discovery/zookeeper-server.ts'
 import { formatHex } from '../formats/zookeeper/damage.ts'
 import { exceedsShrinkLimit } from '../store/shrunk.ts'

@@ -1,7 +1,7 @@
 // Describes an action in the text of a plan.
 
 import type { Action, ActionOf, BackupSource } from './actions.ts'
-import { formatTimeLimit } from './say-time.ts'
+import { formatTimeLimit } from './format-time-limit.ts'
 
 export function describeAction(action: Action): readonly string[] {
   switch (action.do) {

@@ -6,8 +6,8 @@ import type { Check } from './checks.ts'
 import type { DcosPlan } from './dcos-plan.ts'
 import { describeAction } from './describe.ts'
 import { describePlanEstimate } from './estimate.ts'
+import { formatTimeLimit } from './format-time-limit.ts'
 import { collapseNameRanges } from './ranges.ts'
-import { formatTimeLimit } from './say-time.ts'
 import type { Gate, LanePart, PlanPart, RollingPart } from './types.ts'
 
 export function formatPlan(plan: DcosPlan): string {

@@ -2,7 +2,7 @@
 
 import { errorMessage, OperationError } from '../base/errors.ts'
 import { NoZookeeperServerError } from '../clients/zookeeper/session/errors.ts'
-import type { ClusterContext } from '../cluster/context/world.ts'
+import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { ClusterLockedError, LockNotHeldError } from '../cluster/lock/zookeeper/errors.ts'
 import { getRunsFolder, listRuns } from '../engine/runs.ts'
 import { markJournalAbandoned } from './close-journal.ts'

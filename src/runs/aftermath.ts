@@ -1,7 +1,7 @@
 // Finds the loose ends that a paused or ended run leaves for its operator.
 import { errorMessage } from '../base/errors.ts'
+import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
 import { getRunningStepHints } from '../cluster/context/step-advice.ts'
-import { type ClusterContext, listMasterNames } from '../cluster/context/world.ts'
 import { discoverAgents } from '../cluster/discovery/mesos-leader.ts'
 import { findRunningSteps, formatRunningStep, type RunningSteps } from '../cluster/discovery/running-steps.ts'
 import { updateWatchedAgents } from '../cluster/discovery/watched-agents.ts'

@@ -1,7 +1,7 @@
 // Chooses the next node of a rolling upgrade or restart.
 
-import { formatShortList } from '../base/text/list-some.ts'
-import { type ClusterContext, listMasterNames } from '../cluster/context/world.ts'
+import { formatShortList } from '../base/text/format-list.ts'
+import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
 import { findBusyNodes } from '../cluster/discovery/busy-nodes.ts'
 import { findLeadersByMaster } from '../cluster/discovery/leaders.ts'
 import { fetchAgents, getAgentName } from '../cluster/discovery/mesos-leader.ts'

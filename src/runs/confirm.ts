@@ -2,7 +2,7 @@
 
 import { refusedError } from '../base/errors.ts'
 import { writeStderr } from '../base/text/terminal.ts'
-import { promptUser } from '../cli/ask-person.ts'
+import { promptUser } from '../cli/prompt-user.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { formatPlan } from '../plan/text.ts'
 

@@ -1,5 +1,5 @@
 // Compares the settings that a run keeps in its plan with the cluster file as it is now.
-import { redactUrl } from '../base/without-credentials.ts'
+import { redactUrl } from '../base/redact-url.ts'
 import { formatDuration } from '../cluster/config/duration.ts'
 import type { ClusterFile } from '../cluster/config/schema.ts'
 import { durationToSeconds, getGateTimeouts } from '../cluster/config/time-limits.ts'

@@ -2,7 +2,7 @@
 import { errorMessage } from '../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../base/parallel.ts'
 import { fetchRegistry } from '../clients/mesos/registry.ts'
-import type { ClusterContext } from '../cluster/context/world.ts'
+import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import {
   discoverAgents,
   fetchAgents,
@@ -11,7 +11,7 @@ import {
   type NamedAgent,
 } from '../cluster/discovery/mesos-leader.ts'
 import { fetchNodeStatus } from '../cluster/discovery/node.ts'
-import { invalidateRequestCache } from '../cluster/discovery/shared-answer.ts'
+import { invalidateRequestCache } from '../cluster/discovery/request-cache.ts'
 import { findLostAgents, findUnreachableAgents, getLostAgentName } from '../cluster/discovery/unreachable-agents.ts'
 import type { MissedNode } from '../engine/events.ts'
 import type { MembershipProvider, MissingNode } from '../engine/ports.ts'

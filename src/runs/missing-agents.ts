@@ -1,7 +1,7 @@
 // Suggests what to do about agents that are missing, on hold, or new since the run was planned.
 import { DcosctlError } from '../base/errors.ts'
-import { formatShortList } from '../base/text/list-some.ts'
-import { redactUrl } from '../base/without-credentials.ts'
+import { redactUrl } from '../base/redact-url.ts'
+import { formatShortList } from '../base/text/format-list.ts'
 import { shellQuoteIfNeeded } from '../clients/ssh/quote.ts'
 import { buildRestartHint } from '../cluster/dcos/units.ts'
 import type { RunStop } from '../engine/events.ts'

@@ -1,8 +1,8 @@
 // Runs a command that makes a plan: shows it, or asks you and carries it out.
 
 import type { BaseCommand } from '../cli/base-command.ts'
+import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import type { ConfigFlag } from '../cluster/context/open-store.ts'
-import type { ClusterContext } from '../cluster/context/world.ts'
 import { noDeploymentsCheck } from '../cluster/gates/no-deployments.ts'
 import { withCluster } from '../cluster/open.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'

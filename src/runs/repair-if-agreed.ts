@@ -1,7 +1,7 @@
 // Offers to repair a node on which an upgrade was cut off, and then continues the run.
-import { promptUser } from '../cli/ask-person.ts'
+import { promptUser } from '../cli/prompt-user.ts'
 import { formatUserAtHost } from '../cli/whoami.ts'
-import type { ClusterContext } from '../cluster/context/world.ts'
+import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { findStep } from '../engine/plan-parts.ts'
 import type { RunResultWithDetails } from './aftermath.ts'
 import type { RunFlags } from './drive.ts'

@@ -1,5 +1,5 @@
 // Formats runs: as a table, in detail, and after they end.
-import { formatShortList } from '../base/text/list-some.ts'
+import { formatShortList } from '../base/text/format-list.ts'
 import { colourize } from '../base/text/terminal.ts'
 import { formatBulletPoints, textColumns, wrapText } from '../base/text/wrap.ts'
 import type { CommandReport } from '../cli/base-command.ts'

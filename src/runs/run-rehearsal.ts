@@ -1,6 +1,6 @@
 // Runs `dcosctl upgrade --rehearse`.
 import type { CommandReport } from '../cli/base-command.ts'
-import type { ClusterContext } from '../cluster/context/world.ts'
+import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { haltsWholeRun } from '../engine/keep-going.ts'
 import { type RehearsalResult, reportRehearsal } from '../operations/upgrade/rehearsal/report.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'

@@ -4,7 +4,7 @@ import { errorMessage, hasErrorCode, OperationError, refusedError, usageError } 
 import { readSmallFile } from '../base/files/small-file.ts'
 import { writeStderr } from '../base/text/terminal.ts'
 import { shellQuoteIfNeeded } from '../clients/ssh/quote.ts'
-import type { ClusterContext } from '../cluster/context/world.ts'
+import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { limitDeletions, listPlanDifferences } from '../plan/compare.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { parsePlan } from '../plan/dcos-plan.ts'

@@ -4,7 +4,7 @@ import { rm } from 'node:fs/promises'
 import { DcosctlError, errorMessage, refusedError } from '../base/errors.ts'
 import { writeStderr } from '../base/text/terminal.ts'
 import type { ZookeeperSession } from '../clients/zookeeper/session/session.ts'
-import type { ClusterContext } from '../cluster/context/world.ts'
+import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { describeClockSkew, getBackupTime } from '../cluster/discovery/backup-time.ts'
 import { type AcquiredLock, lockForChanges, lockForReading, lockOnDisks, noopLock } from '../cluster/lock/acquire.ts'
 import { type LockWithSession, lockZookeeperAndDisks } from '../cluster/lock/both.ts'
@@ -19,7 +19,7 @@ import { parsePlan } from '../plan/dcos-plan.ts'
 import { addRunResultDetails, type RunResultWithDetails } from './aftermath.ts'
 import { hasRunStarted, type RunFlags, runWithLock } from './drive.ts'
 import { listenForInterrupts } from './interruption.ts'
-import { withStaleLockRelease } from './own-leftovers.ts'
+import { withStaleLockRelease } from './stale-locks.ts'
 
 async function acquire(ctx: ClusterContext, plan: DcosPlan, run: string, folder: string): Promise<LockWithSession> {
   switch (plan.lock) {

@@ -3,7 +3,7 @@ import { emptyMachineAcceptance } from '../../runbooks/reinstall.ts'
 import { oldInstallDir } from '../cluster/dcos/install-script.ts'
 import type { RunState } from '../engine/state.ts'
 import { type Action, actionSchema } from '../plan/actions.ts'
-import { omitFalse } from '../plan/words.ts'
+import { omitFalse } from '../plan/builders.ts'
 
 export interface UnfinishedWork {
   readonly state: string

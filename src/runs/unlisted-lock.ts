@@ -2,9 +2,9 @@
 
 import { errorMessage } from '../base/errors.ts'
 import { formatBulletPoints, textColumns, wrapText } from '../base/text/wrap.ts'
-import type { ClusterContext } from '../cluster/context/world.ts'
+import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { buildLockHints, buildOtherClusterLockHints, getWorkstationInfo } from '../cluster/lock/advice.ts'
-import { describeLockHolder, findLockHolder, type LockHolderInfo } from '../cluster/lock/held.ts'
+import { describeLockHolder, findLockHolder, type LockHolderInfo } from '../cluster/lock/lock-holder.ts'
 import type { ListedRun } from '../engine/runs.ts'
 
 export interface UnlistedLock {

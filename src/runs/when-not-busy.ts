@@ -2,12 +2,12 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { DcosctlError, OperationError } from '../base/errors.ts'
 import { formatDuration } from '../cluster/config/duration.ts'
-import type { ClusterContext } from '../cluster/context/world.ts'
+import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { isTransientOutage } from '../cluster/discovery/outage.ts'
 import { findActiveRun } from '../cluster/lock/explain-outage.ts'
 import { refuseWhileBusy } from '../cluster/lock/session.ts'
 import { ClusterBusyError, ClusterLockedError } from '../cluster/lock/zookeeper/errors.ts'
-import { withStaleLockRelease } from './own-leftovers.ts'
+import { withStaleLockRelease } from './stale-locks.ts'
 
 /** The behaviour while another run is changing the cluster. */
 export type BusyPolicy =

@@ -10,7 +10,7 @@ import {
   quoteUnitSetting,
   type ScheduledCommand,
   ScheduleValueError,
-} from './line.ts'
+} from './command-line.ts'
 import { addManagedHeader, type ScheduleMetadata } from './managed-file.ts'
 import { cronToOnCalendar } from './on-calendar.ts'
 

@@ -8,9 +8,9 @@ import { getScheduleUnitName, type ScheduleFile } from './files.ts'
 import { findInstalledSchedules } from './installed.ts'
 import type { RenderedSchedule } from './make.ts'
 import { inspectManagedFile } from './managed-file.ts'
-import { enableTimer, type SystemdTimer, writeAndActivateSchedule } from './put-in-place.ts'
 import { dryRunScheduledCommand } from './rehearse.ts'
 import { isSystemdRunning, runSystemctl } from './systemctl.ts'
+import { enableTimer, type SystemdTimer, writeAndActivateSchedule } from './write-files.ts'
 
 export interface SchedulePromptOptions {
   readonly confirm: string | undefined

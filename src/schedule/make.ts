@@ -6,8 +6,8 @@ import { parseDurationFlag } from '../cluster/config/duration-flag.ts'
 import type { ClusterFile } from '../cluster/config/schema.ts'
 import { InvalidCronExpressionError, parseCron } from '../formats/cron-expression.ts'
 import type { UserAccount } from './account.ts'
+import { ScheduleValueError } from './command-line.ts'
 import { renderScheduleFiles, type Schedule, type ScheduleFile } from './files.ts'
-import { ScheduleValueError } from './line.ts'
 
 export interface ScheduleFlags {
   readonly cron?: string | undefined

@@ -3,8 +3,8 @@ import { spawn } from 'node:child_process'
 import { userInfo } from 'node:os'
 import { DcosctlError, exitCodes } from '../base/errors.ts'
 import type { UserAccount } from './account.ts'
+import { buildScheduledArgv, quoteShellCommand } from './command-line.ts'
 import type { Schedule } from './files.ts'
-import { buildScheduledArgv, quoteShellCommand } from './line.ts'
 
 const timeoutMs = 300_000
 

@@ -2,7 +2,7 @@
 import { rm } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { refusedError } from '../base/errors.ts'
-import { syncFolder } from '../base/files/whole-file.ts'
+import { syncFolder } from '../base/files/atomic-write.ts'
 import { confirmByTypingName } from '../runs/confirm.ts'
 import { getScheduleUnitName } from './files.ts'
 import type { SchedulePromptOptions } from './install.ts'

@@ -1,9 +1,10 @@
 // Decides whether a backup is good, what it can restore, and why not. All commands use this. Pure.
 
-import { formatShortList } from '../base/text/list-some.ts'
+import { formatShortList } from '../base/text/format-list.ts'
 import type { AbsentComponent } from '../plan/facts/facts.ts'
 import { getBackupGaps } from './gaps.ts'
 import type { Manifest } from './manifest.ts'
+import { parseFailedObjectNames } from './merge-verification.ts'
 import { type BackupDating, dateBackupByName } from './order.ts'
 import {
   checkRestorableIfIntact,
@@ -15,7 +16,6 @@ import {
 } from './restorable.ts'
 import { formatSignatureStatus, type SignatureStatus } from './signed.ts'
 import type { VerificationRecord } from './verified.ts'
-import { parseFailedObjectNames } from './verified-after.ts'
 import type { DamagedObject } from './verify-backup.ts'
 
 /** A backup with a readable manifest, and everything known about its integrity. */

@@ -1,6 +1,6 @@
 // Determines what the cluster had and a backup lacks. Pure.
 import { withoutLineBreaks } from '../base/line-breaks.ts'
-import { formatFullList } from '../base/text/list-some.ts'
+import { formatFullList } from '../base/text/format-list.ts'
 import type { AbsentComponent } from '../plan/facts/facts.ts'
 import { genconfServeLabel, noBootstrapHostReason, notInstalledReason } from '../plan/facts/omissions.ts'
 import type { Manifest } from './manifest.ts'

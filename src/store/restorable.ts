@@ -1,7 +1,7 @@
 // Determines what a backup could restore from its manifest alone. Commands use `assessment.ts`, which adds the other
 // evidence. Pure.
 import { z } from 'zod'
-import { formatShortList } from '../base/text/list-some.ts'
+import { formatShortList } from '../base/text/format-list.ts'
 import { type BackupObject, type BackupObjectOfKind, hasObjectKind, type Manifest } from './manifest.ts'
 
 /** The values of `restore --only`. */

@@ -1,7 +1,7 @@
 // Restoring znodes through ZooKeeper's API: how many a second, and how quickly gaps in sequence numbers are closed. Usage: api-restore.bench.ts [ZNODES]
 
 import { openBatchClient } from '../../src/clients/zookeeper/batch/client.ts'
-import { DesiredSubtreeBuilder } from '../../src/operations/restore/subtree/wanted.ts'
+import { DesiredSubtreeBuilder } from '../../src/operations/restore/subtree/desired-subtree.ts'
 import { benchTree, restoreAll } from './bench-tree.ts'
 import { dialPort } from './dial-port.ts'
 import { figure, target } from './report.ts'

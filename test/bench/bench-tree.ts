@@ -1,8 +1,8 @@
 // The tree that is walked and restored for measuring: groups of 100, data of 200 bytes, as a service's task state may look.
 
 import type { BatchClient } from '../../src/clients/zookeeper/batch/client.ts'
+import { type DesiredSubtree, DesiredSubtreeBuilder } from '../../src/operations/restore/subtree/desired-subtree.ts'
 import { reconcileSubtree } from '../../src/operations/restore/subtree/restore.ts'
-import { type DesiredSubtree, DesiredSubtreeBuilder } from '../../src/operations/restore/subtree/wanted.ts'
 
 export const top = '/bench'
 const perGroup = 100

@@ -4,7 +4,7 @@
 import { errorMessage } from '../../src/base/errors.ts'
 import { whoami } from '../../src/cli/whoami.ts'
 import { loadConfig } from '../../src/cluster/context/open-store.ts'
-import { acquireDiskLock } from '../../src/cluster/lock/disks/claim.ts'
+import { acquireDiskLock } from '../../src/cluster/lock/disks/disk-lock.ts'
 import { withCluster } from '../../src/cluster/open.ts'
 
 const [run = ''] = process.argv.slice(2)

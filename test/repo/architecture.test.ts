@@ -106,7 +106,7 @@ test('a module uses only the modules below it', () => {
   expect(upwards).toEqual([])
 })
 
-const pureText = ['src/base/text/list-some.ts', 'src/base/text/wrap.ts']
+const pureText = ['src/base/text/format-list.ts', 'src/base/text/wrap.ts']
 
 /** Modules that work without the rest: what each may import beside itself. */
 const apart: readonly (readonly [folder: string, may: readonly string[]])[] = [
@@ -172,7 +172,7 @@ const ownMistakes = [
   'src/store/backup-folder.ts',
   'src/store/compress.ts',
   'src/store/verified.ts',
-  'src/clients/zookeeper/session/line-client.ts',
+  'src/clients/zookeeper/session/socket-client.ts',
 ]
 
 test('what goes wrong outside is no internal error', () => {

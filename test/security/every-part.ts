@@ -1,8 +1,8 @@
 // One of every action and every check there is, for tests that must leave none out: a new one does not compile without a sample.
 import type { Action, BackupSource, SubtreeRestore } from '../../src/plan/actions.ts'
+import { gate, stage, step } from '../../src/plan/builders.ts'
 import type { Check } from '../../src/plan/checks.ts'
 import type { DcosPlan } from '../../src/plan/dcos-plan.ts'
-import { gate, stage, step } from '../../src/plan/words.ts'
 
 const sha256 = 'ab'.repeat(32)
 const source: BackupSource = {

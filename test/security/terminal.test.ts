@@ -8,9 +8,9 @@ import { formatErrorText } from '../../src/cli/failure.ts'
 import { createJsonRenderer } from '../../src/cli/progress/json-renderer.ts'
 import { createPlainRenderer } from '../../src/cli/progress/plain-renderer.ts'
 import { formatLabeledParagraph } from '../../src/health/backup-status.ts'
+import { formatAgentsSummary } from '../../src/health/format-status.ts'
 import { formatChecksAsJunit } from '../../src/health/machine-formats.ts'
 import { formatCheckTable } from '../../src/health/report.ts'
-import { formatAgentsSummary } from '../../src/health/status-words.ts'
 
 const hostile = {
   'a colour that hides what follows': '\u001b[8m',

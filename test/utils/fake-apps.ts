@@ -2,7 +2,7 @@
 
 import type { ServiceResponse } from '../../src/clients/http/service.ts'
 import type { HttpRequest } from '../../src/clients/ssh/host.ts'
-import type { ClusterContext } from '../../src/cluster/context/world.ts'
+import type { ClusterContext } from '../../src/cluster/context/cluster-context.ts'
 
 type Fields = Readonly<Record<string, unknown>>
 

@@ -1,6 +1,6 @@
 // A fake world for tests of checks and actions: a cluster of fake nodes that is well until a test says otherwise. Nothing in it is a real service.
 import { type ClusterFile, clusterFileSchema } from '../../src/cluster/config/schema.ts'
-import type { ClusterContext, ClusterNode } from '../../src/cluster/context/world.ts'
+import type { ClusterContext, ClusterNode } from '../../src/cluster/context/cluster-context.ts'
 import type { Store } from '../../src/store/store.ts'
 import type { JsonObject } from '../lab/services/json.ts'
 import { type FakeNode, fakeNode } from './fake-node.ts'

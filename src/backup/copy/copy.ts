@@ -5,6 +5,7 @@ import { createProgressLine } from '../../base/text/progress-line.ts'
 import { formatBulletPoints, wrapReportLine } from '../../base/text/wrap.ts'
 import type { CommandReport } from '../../cli/base-command.ts'
 import { mainStoreName } from '../../cluster/config/schema.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import {
   addStoreFlagToHints,
   getStoreName,
@@ -12,7 +13,6 @@ import {
   listStoreNames,
   switchStore,
 } from '../../cluster/context/stores.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import type { AssessedBackup, BackupListing } from '../../store/catalog.ts'
 import { copyBackup } from '../../store/copy-backup.ts'
@@ -32,7 +32,7 @@ import {
   recordWrittenBackup,
 } from './lost.ts'
 import { findMissingBackups, findMissingRestoreRecords } from './missing.ts'
-import { readWrittenBackups, updateWrittenBackups } from './written.ts'
+import { readWrittenBackups, updateWrittenBackups } from './written-backups.ts'
 
 export interface CopyResult {
   /** The name of the target store. */

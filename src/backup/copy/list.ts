@@ -2,16 +2,16 @@
 
 import { errorMessage } from '../../base/errors.ts'
 import { mapParallel } from '../../base/parallel.ts'
-import { formatShortList } from '../../base/text/list-some.ts'
+import { formatShortList } from '../../base/text/format-list.ts'
 import { formatBulletPoints, textColumns, wrapText } from '../../base/text/wrap.ts'
 import { mainStoreName } from '../../cluster/config/schema.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import {
   addOtherStoreHints,
   addStoreFlagToHints,
   listCopyStoreNames,
   switchStore,
 } from '../../cluster/context/stores.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
 import { assessBackup } from '../../store/assessment.ts'
 import { maxConcurrentStoreRequests } from '../../store/backups.ts'
 import type { BackupListing } from '../../store/catalog.ts'

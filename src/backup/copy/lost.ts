@@ -1,7 +1,8 @@
 // Detects that a store has lost the newest backup that this host wrote, for example because a share is not mounted.
 import { errorMessage } from '../../base/errors.ts'
 import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
-import type { ActionHandler } from '../../cluster/context/does.ts'
+import type { ActionHandler } from '../../cluster/context/action-handler.ts'
+import type { StoreContext } from '../../cluster/context/cluster-context.ts'
 import {
   addStoreFlagToHints,
   getStoreName,
@@ -11,7 +12,6 @@ import {
   switchStore,
   withStoreTimeLimit,
 } from '../../cluster/context/stores.ts'
-import type { StoreContext } from '../../cluster/context/world.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { getBackupFolder } from '../../store/backup-folder.ts'
 import { findNewestCatalogEntry } from '../../store/catalog.ts'
@@ -19,7 +19,7 @@ import { findDeletedBackupsHint } from '../../store/deleted-backups.ts'
 import { manifestFileName } from '../../store/manifest.ts'
 import { compareBackupsOldestFirst, dateBackupByName } from '../../store/order.ts'
 import { storeHasObject, wasBackupRemoved } from '../../store/removed.ts'
-import { findLegacyWrittenBackup, readWrittenBackups, updateWrittenBackups } from './written.ts'
+import { findLegacyWrittenBackup, readWrittenBackups, updateWrittenBackups } from './written-backups.ts'
 
 export interface LostBackup {
   readonly backup: string

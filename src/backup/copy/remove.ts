@@ -1,10 +1,10 @@
 // Makes `backup remove` leave a record in the store, also for a backup that the store has lost.
-import { buildRemoveBackupPlan } from '../../../runbooks/one-backup.ts'
+import { buildRemoveBackupPlan } from '../../../runbooks/named-backups.ts'
 import { errorMessage } from '../../base/errors.ts'
 import { whoami } from '../../cli/whoami.ts'
-import type { ActionHandler } from '../../cluster/context/does.ts'
+import type { ActionHandler } from '../../cluster/context/action-handler.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { openPlannedStore } from '../../cluster/context/planned-store.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
 import { recordBackupRemoval, wasBackupRemoved } from '../../store/removed.ts'
 import { planRemoveBackup } from '../prune/plan-remove.ts'
 import { findLostBackup } from './lost.ts'

@@ -1,8 +1,8 @@
 // Checks every store: whether it answers, its newest good backup, and which backups it lacks or has lost.
 import { errorMessage, findErrorSuggestion } from '../../base/errors.ts'
 import { mainStoreName } from '../../cluster/config/schema.ts'
+import type { StoreContext } from '../../cluster/context/cluster-context.ts'
 import { addStoreFlagToHints, listStoreNames, switchStore, withStoreTimeLimit } from '../../cluster/context/stores.ts'
-import type { StoreContext } from '../../cluster/context/world.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
 import { findNewestGoodBackup, type NewestGoodBackupResult } from '../../store/newest-good.ts'

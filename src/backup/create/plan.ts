@@ -3,11 +3,11 @@
 import { createProgressLine } from '../../base/text/progress-line.ts'
 import { whoami } from '../../cli/whoami.ts'
 import { formatDuration } from '../../cluster/config/duration.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
-import type { WaitingCallback } from '../../cluster/discovery/survey-when-healthy.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import type { WaitingCallback } from '../../cluster/discovery/discover-when-healthy.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { type BackupMethodFlags, planBackupByMethod } from './backup-method.ts'
 import { addSignatureNote } from './signature-notes.ts'
-import { type BackupMethodFlags, planBackupByMethod } from './ways.ts'
 
 export async function planBackup(ctx: ClusterContext, ways: BackupMethodFlags = {}): Promise<DcosPlan> {
   const store = await ctx.store()

@@ -1,6 +1,6 @@
 // Notifies the operator when the key that signs backups is new or unusable.
 
-import type { ClusterContext } from '../../cluster/context/world.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { formatSshPublicKey, sshKeyFingerprint } from '../../formats/ssh-key.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { parseSigner } from '../../store/signed.ts'

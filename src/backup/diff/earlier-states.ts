@@ -2,11 +2,11 @@
 // the damage.
 
 import { withScratchFolder } from '../../base/files/scratch-folder.ts'
-import { formatCount, formatShortList } from '../../base/text/list-some.ts'
+import { formatCount, formatShortList } from '../../base/text/format-list.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
 import { formatBulletPoints } from '../../base/text/wrap.ts'
 import { isWithinGroup } from '../../clients/marathon/ids.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { diffDataTrees } from '../../formats/zookeeper/diff-states.ts'
 import { subtreeMatcher } from '../inspect/subtree.ts'

@@ -4,7 +4,7 @@ import { expandTilde } from '../../clients/ssh/identities.ts'
 import { resolveSshRoute } from '../../clients/ssh/route.ts'
 import { createSshFileCache } from '../../clients/ssh/ssh-files.ts'
 import { getClusterFileText } from '../../cluster/config/load.ts'
-import { getSshTarget } from '../../cluster/context/world.ts'
+import { getSshTarget } from '../../cluster/context/cluster-context.ts'
 import { bytesToStream } from '../../store/bytes.ts'
 import type { ObjectSourceOpener } from './source.ts'
 

@@ -1,6 +1,6 @@
 // Parses a JSON object of a backup.
 
-import { maxResponseBytes } from '../../cluster/context/world.ts'
+import { maxResponseBytes } from '../../cluster/context/cluster-context.ts'
 import { readStreamToBuffer } from '../../store/bytes.ts'
 
 /**

@@ -1,6 +1,6 @@
 // Backs up the Mesos replicated logs of a master, a standby if possible.
 
-import { type ClusterContext, listMasterNames } from '../../cluster/context/world.ts'
+import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { findMesosMasterData } from '../../cluster/discovery/mesos-data.ts'
 import { buildLogCopyScript } from '../../formats/replicated-log/hot-copy.ts'
 import type { NodeName } from '../../plan/types.ts'

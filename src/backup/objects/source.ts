@@ -1,6 +1,6 @@
 // The interface that the source of every backup object implements.
 
-import type { ClusterContext } from '../../cluster/context/world.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { PlannedBackupObject } from '../../plan/actions.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ObjectContent } from '../../store/content.ts'

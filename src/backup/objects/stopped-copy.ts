@@ -1,7 +1,7 @@
 // Locates and reads the copies that `copy-stopped` leaves on nodes.
 
 import type { ServiceDataLocation } from '../../clients/ssh/other-user.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { defaultMesosMasterData, zookeeperDataLocation } from '../../cluster/dcos/service-data.ts'
 import { findMesosMasterData } from '../../cluster/discovery/mesos-data.ts'
 import { streamSavedLogsScript } from '../../formats/replicated-log/hot-copy.ts'

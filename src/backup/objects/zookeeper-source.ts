@@ -2,13 +2,13 @@
 
 import { writeStderr } from '../../base/text/terminal.ts'
 import { formatBulletPoints, textColumns, wrapText } from '../../base/text/wrap.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import {
   compareMemberCounts,
   compareMembersDeeply,
   type MemberComparisonResult,
 } from '../../cluster/discovery/compare-members.ts'
-import { isKnownDiverged } from '../../cluster/discovery/odd-members.ts'
+import { isKnownDiverged } from '../../cluster/discovery/diverged-members.ts'
 import type { PlannedBackupObject } from '../../plan/actions.ts'
 import {
   findDivergedMembers,

@@ -2,12 +2,12 @@
 
 import type { CopyConsistency } from '../../clients/zookeeper/walk/consistency.ts'
 import { copyZnodes } from '../../clients/zookeeper/walk/copy-znodes.ts'
-import { withBatchClient } from '../../cluster/discovery/zookeeper-pipe.ts'
+import { withBatchClient } from '../../cluster/discovery/zookeeper-batch-client.ts'
 import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { znodeKeyToPath } from '../../formats/zookeeper/print-tree.ts'
 import type { ObjectContentFields } from '../../store/content.ts'
-import { describeLargestZnode } from './shown-znode.ts'
+import { describeLargestZnode } from './largest-znode.ts'
 import type { ObjectSourceOpener } from './source.ts'
 import { chooseZookeeperSource } from './zookeeper-source.ts'
 

@@ -3,9 +3,9 @@ import type { RetentionRules } from '../../plan/actions.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
 import { compareBackupsOldestFirst } from '../../store/order.ts'
 import { daysKeptAfterRestore } from '../../store/restored.ts'
+import { findProtectedRestorePoints, type ProtectedRestorePoint } from './restore-points.ts'
 import { applyRetention, type RetentionDecision } from './retention.ts'
 import { findUpgradeRestorePoints } from './upgrades.ts'
-import { findProtectedRestorePoints, type ProtectedRestorePoint } from './ways-back.ts'
 
 export interface PruneRules extends RetentionRules {
   readonly shrinkLimit?: number | undefined

@@ -1,12 +1,12 @@
 // Describes what a store would lose if one of its backups were removed. Pure.
 
-import { formatFullList } from '../../base/text/list-some.ts'
+import { formatFullList } from '../../base/text/format-list.ts'
 import { mayRestore } from '../../store/assessment.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
 import { allRestoreKinds } from '../../store/restorable.ts'
 import { restoreTargetLabels } from '../read/restorable-text.ts'
+import { findProtectedRestorePoints } from './restore-points.ts'
 import { findUpgradeRestorePoints } from './upgrades.ts'
-import { findProtectedRestorePoints } from './ways-back.ts'
 
 /**
  * Returns warnings about removing the backup, or none if other backups can replace it.

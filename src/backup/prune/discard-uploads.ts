@@ -1,8 +1,8 @@
 // Cancels abandoned uploads, which are invisible but take space.
 
-import type { ActionHandler } from '../../cluster/context/does.ts'
+import type { ActionHandler } from '../../cluster/context/action-handler.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { openPlannedStore } from '../../cluster/context/planned-store.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import type { ClusterNameAndId } from '../../store/backups.ts'
 import { collectToArray } from '../../store/bytes.ts'

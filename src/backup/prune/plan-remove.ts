@@ -1,10 +1,10 @@
 // Plans `backup remove`.
-import { buildRemoveBackupPlan } from '../../../runbooks/one-backup.ts'
+import { buildRemoveBackupPlan } from '../../../runbooks/named-backups.ts'
 import { DcosctlError } from '../../base/errors.ts'
 import { wrapReportLine } from '../../base/text/wrap.ts'
 import { whoami } from '../../cli/whoami.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { addStoreFlagToHints, getStoreName } from '../../cluster/context/stores.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { manifestFileDigest } from '../../store/backup-folder.ts'

@@ -1,8 +1,8 @@
 // Repeats the retention decision right before a backup is deleted, and reads back the backups that the decision relies
 // on.
 import { errorMessage } from '../../base/errors.ts'
-import { formatShortList } from '../../base/text/list-some.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
+import { formatShortList } from '../../base/text/format-list.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import type { RetentionRules } from '../../plan/actions.ts'
 import { createDamageProblem, formatDamagedObject } from '../../store/assessment.ts'

@@ -1,14 +1,14 @@
 // Removes a backup: either one that the rules, applied again, don't keep, or one that the operator named.
 
 import { OperationError } from '../../base/errors.ts'
-import type { ActionHandler } from '../../cluster/context/does.ts'
+import type { ActionHandler } from '../../cluster/context/action-handler.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { backupReplacedError, openPlannedStore } from '../../cluster/context/planned-store.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
 import { deleteBackup, findObjectLockReason, getBackupFolder, manifestFileDigest } from '../../store/backup-folder.ts'
 import { readManifest } from '../../store/backups.ts'
 import { collectToArray } from '../../store/bytes.ts'
 import { findReasonToKeep } from './read-back.ts'
-import { removeBackupUnlessLocked } from './remove-unless-kept.ts'
+import { removeBackupUnlessLocked } from './remove-unless-locked.ts'
 
 async function probeBackupFolder(
   { backup, store: meant }: { readonly backup: string; readonly store: string },

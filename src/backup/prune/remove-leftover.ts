@@ -1,11 +1,11 @@
 // Removes incomplete backups, which have no manifest.
 
-import type { ActionHandler } from '../../cluster/context/does.ts'
+import type { ActionHandler } from '../../cluster/context/action-handler.ts'
 import { openPlannedStore } from '../../cluster/context/planned-store.ts'
 import { getBackupFolder } from '../../store/backup-folder.ts'
 import { readManifest } from '../../store/backups.ts'
 import { listBackupFolders } from '../../store/folders.ts'
-import { removeBackupUnlessLocked } from './remove-unless-kept.ts'
+import { removeBackupUnlessLocked } from './remove-unless-locked.ts'
 
 export const removeIncompleteBackupHandler: ActionHandler<'remove-leftover'> = {
   async probe({ backup, store: meant }, ctx) {

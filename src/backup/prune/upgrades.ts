@@ -5,7 +5,7 @@ import { lacksMasterFiles } from '../../store/gaps.ts'
 import { hasObjectKind } from '../../store/manifest.ts'
 import { compareBackupsOldestFirst } from '../../store/order.ts'
 import { getBackupDcosVersions } from '../../store/restorable.ts'
-import type { ProtectedRestorePoint } from './ways-back.ts'
+import type { ProtectedRestorePoint } from './restore-points.ts'
 
 const daysKeptAfterUpgrade = 30
 

@@ -1,7 +1,7 @@
 // Finds the backup that a command is about: the named one, or the newest.
 
 import { DcosctlError } from '../../base/errors.ts'
-import type { StoreContext } from '../../cluster/context/world.ts'
+import type { StoreContext } from '../../cluster/context/cluster-context.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { type ClusterNameAndId, readManifest } from '../../store/backups.ts'
 import { type AssessedBackup, type BackupCatalog, findNewestCatalogEntry } from '../../store/catalog.ts'

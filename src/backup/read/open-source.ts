@@ -2,8 +2,8 @@
 
 import { OperationError } from '../../base/errors.ts'
 import { loadDecrypter } from '../../cluster/config/identity-file.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { openPlannedStore } from '../../cluster/context/planned-store.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
 import type { BackupSource } from '../../plan/actions.ts'
 import { readManifest } from '../../store/backups.ts'
 import { type BackupObject, manifestDigest } from '../../store/manifest.ts'

@@ -1,6 +1,6 @@
 // Reads a JSON object of a backup once for all steps of a run.
 
-import type { ClusterContext } from '../../cluster/context/world.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { BackupSource } from '../../plan/actions.ts'
 import { parseJsonStream } from '../objects/parse-json.ts'
 import { openPinnedObject } from './open-source.ts'

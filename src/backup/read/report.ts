@@ -1,7 +1,7 @@
 // Shows backups: a table of all, or the details of one.
 
 import { formatBytes } from '../../base/text/bytes.ts'
-import { formatCount, formatFullList } from '../../base/text/list-some.ts'
+import { formatCount, formatFullList } from '../../base/text/format-list.ts'
 import { capitalize } from '../../base/text/one-line.ts'
 import { wrapReportLine } from '../../base/text/wrap.ts'
 import { formatTable } from '../../cli/table.ts'
@@ -11,9 +11,9 @@ import type { AssessedBackup, BackupListing } from '../../store/catalog.ts'
 import type { ObjectContent } from '../../store/content.ts'
 import { describeBackupGaps } from '../../store/gaps.ts'
 import type { Manifest } from '../../store/manifest.ts'
+import { getHighestVerifiedLevel, parseFailedObjectNames } from '../../store/merge-verification.ts'
 import { isAheadOfStoreClock } from '../../store/order.ts'
 import { formatSignatureStatus } from '../../store/signed.ts'
-import { getHighestVerifiedLevel, parseFailedObjectNames } from '../../store/verified-after.ts'
 import {
   describeIncompleteLogs,
   describeRestorability,

@@ -1,6 +1,6 @@
 // Describes what a backup can restore, as sentences and as a table cell.
 
-import { formatFullList, formatShortList } from '../../base/text/list-some.ts'
+import { formatFullList, formatShortList } from '../../base/text/format-list.ts'
 import { capitalize, toPrintableLine } from '../../base/text/one-line.ts'
 import type { BackupAssessment, BackupEvidence, RestoreVerdicts } from '../../store/assessment.ts'
 import type { Manifest } from '../../store/manifest.ts'

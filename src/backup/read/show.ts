@@ -1,6 +1,6 @@
 // Implements `backup show`.
 
-import type { ClusterContext } from '../../cluster/context/world.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { assessBackup } from '../../store/assessment.ts'
 import { loadAssessedBackup } from './find-backup.ts'
 import { backupAssessmentToJson, formatBackupDetails } from './report.ts'

@@ -1,7 +1,7 @@
 // Finds the DC/OS version that a backup was taken from.
 
 import { loadDecrypter } from '../../cluster/config/identity-file.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { readBackupObject } from '../../store/open-object.ts'
 import { getBackupDcosVersions } from '../../store/restorable.ts'

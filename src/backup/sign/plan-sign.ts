@@ -1,9 +1,9 @@
 // Plans `backup sign`.
-import { buildSignBackupPlan } from '../../../runbooks/one-backup.ts'
+import { buildSignBackupPlan } from '../../../runbooks/named-backups.ts'
 import { DcosctlError } from '../../base/errors.ts'
 import { createProgressLine } from '../../base/text/progress-line.ts'
 import { whoami } from '../../cli/whoami.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { manifestDigest } from '../../store/manifest.ts'
 import { checkBackupSignature } from '../../store/signed.ts'

@@ -1,9 +1,9 @@
 // Signs a backup, if it is still the one that you confirmed.
 
 import { OperationError } from '../../base/errors.ts'
-import type { ActionHandler } from '../../cluster/context/does.ts'
+import type { ActionHandler } from '../../cluster/context/action-handler.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { backupReplacedError, openPlannedStore } from '../../cluster/context/planned-store.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import { getBackupFolder } from '../../store/backup-folder.ts'
 import { readManifest } from '../../store/backups.ts'

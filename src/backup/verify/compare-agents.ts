@@ -1,5 +1,5 @@
 // Compares the registry in a replicated log with the one that the leading master reported.
-import { formatShortList } from '../../base/text/list-some.ts'
+import { formatShortList } from '../../base/text/format-list.ts'
 import { parseRegistry } from '../../clients/mesos/registry.ts'
 import type { LogCheckResult } from '../../formats/replicated-log/archive.ts'
 import {

@@ -1,6 +1,6 @@
 // Verifies a backup that prune or copy found damaged, so that the damage is recorded for every other command.
 
-import type { ClusterContext } from '../../cluster/context/world.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { Store } from '../../store/store.ts'
 
 /**

@@ -1,6 +1,6 @@
 // Writes an HTML file that all users of this host can read.
 import { errorMessage, usageError } from '../errors.ts'
-import { writeFileAtomically } from './whole-file.ts'
+import { writeFileAtomically } from './atomic-write.ts'
 
 /**
  * Requires the extension .html, so that a typo can't overwrite the cluster file.

@@ -1,6 +1,6 @@
 // Formats durations for people, roughly.
 import type { PartId } from '../../plan/types.ts'
-import type { ProgressTracker } from './watch.ts'
+import type { ProgressTracker } from './progress-tracker.ts'
 
 /** Formats as `12 s`, `3 min` or `2 h 5 min`. From two minutes on, seconds are dropped. */
 export function formatRoughDuration(seconds: number): string {

@@ -3,8 +3,8 @@ import { getPartOrThrow, type LaneState, type RollingState } from '../../engine/
 import type { Lane, LanePart, NodeName, PartId, RollingPart } from '../../plan/types.ts'
 import { formatPartTimer, formatRoughDuration } from './durations.ts'
 import { describeUnfinishedPart, getRunStop, isRunInProgress, type ScreenRow, type StatusMark } from './marks.ts'
+import type { ProgressTracker } from './progress-tracker.ts'
 import { withoutNodePrefix } from './titles.ts'
-import type { ProgressTracker } from './watch.ts'
 
 export function buildRollingRow(
   rolling: RollingPart,

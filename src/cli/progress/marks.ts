@@ -2,7 +2,7 @@
 import { isSettledOptionalStep } from '../../engine/resume-point.ts'
 import { getPartOrThrow, type RunState } from '../../engine/state.ts'
 import type { PartId, PlanPart, Stage } from '../../plan/types.ts'
-import type { ProgressTracker } from './watch.ts'
+import type { ProgressTracker } from './progress-tracker.ts'
 
 /** `stands` means that the part has started, but the run is no longer running. */
 export type StatusMark = 'not-begun' | 'under-way' | 'done' | 'stopped' | 'stands'

@@ -1,6 +1,7 @@
 // Computes the progress of a run from its journal.
+
+import { createProgressTracker } from './progress-tracker.ts'
 import type { JournaledEvent } from './run-history.ts'
-import { createProgressTracker } from './watch.ts'
 
 /** Returns text like `Agents: 4 of 12 done, about 40 min left`, or undefined unless the run is working on nodes now. */
 export function describeRunProgress(events: readonly JournaledEvent[], now: number): string | undefined {

@@ -13,8 +13,8 @@ import {
   type ScreenRow,
   type StatusMark,
 } from './marks.ts'
+import type { ProgressTracker } from './progress-tracker.ts'
 import { titleWithDetails } from './titles.ts'
-import type { ProgressTracker } from './watch.ts'
 
 export interface ScreenContent {
   readonly head: readonly string[]

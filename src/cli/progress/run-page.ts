@@ -2,9 +2,10 @@
 
 import { toPrintableLine } from '../../base/text/one-line.ts'
 import type { RunState } from '../../engine/state.ts'
+import { describeEvent } from './describe-event.ts'
 import { formatRoughDuration } from './durations.ts'
-import { describeNodeProgress } from './how-far.ts'
 import { type Html, html, htmlDefinitionList, htmlPage, htmlTable } from './html.ts'
+import { describeNodeProgress } from './node-progress.ts'
 import {
   buildRunHistory,
   createScaleWithoutPauses,
@@ -12,7 +13,6 @@ import {
   type RunHistory,
   type RunPause,
 } from './run-history.ts'
-import { describeEvent } from './sentence.ts'
 import { getPartLabels } from './titles.ts'
 
 /** Limits the log at the end of the page, so that a browser can handle it. */

@@ -4,10 +4,10 @@ import { errorMessage } from '../../base/errors.ts'
 import { escapeControls } from '../../base/text/terminal.ts'
 import type { TimedEvent } from '../../engine/events.ts'
 import { createPlainRenderer } from './plain-renderer.ts'
+import { createProgressTracker, type ProgressTracker } from './progress-tracker.ts'
 import type { RunRenderer } from './renderer.ts'
 import { buildScreenContent } from './rows.ts'
 import { ProgressScreen } from './screen.ts'
-import { createProgressTracker, type ProgressTracker } from './watch.ts'
 import { createSafeWriter } from './write-to.ts'
 
 /** The clock and the environment variables, which tests replace. */

@@ -12,8 +12,8 @@ import { startDeadline } from './deadline.ts'
 import { ForwardingRefusedError, formatScriptExit, TooMuchOutputError } from './errors.ts'
 import type { Host, HttpRequest, RunAs, RunScriptOptions, ScriptResult, StreamScriptOptions } from './host.ts'
 import { sendHttpOverTunnel } from './http-exchange.ts'
-import { runScriptOrThrow } from './output-of.ts'
 import type { TcpRelayPool } from './relays.ts'
+import { runScriptOrThrow } from './run-or-throw.ts'
 import { startRemoteScript } from './run-script.ts'
 
 const defaultMaxOutputBytes = 4 * 1024 * 1024

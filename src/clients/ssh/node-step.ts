@@ -12,7 +12,7 @@ import {
   StepBusyError,
 } from './errors.ts'
 import type { Host } from './host.ts'
-import { runScriptOrThrow } from './output-of.ts'
+import { runScriptOrThrow } from './run-or-throw.ts'
 import { getStepPaths, nodeBase, type StepName } from './step-name.ts'
 import {
   followStepScript,

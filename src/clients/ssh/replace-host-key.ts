@@ -1,7 +1,7 @@
 // Puts a host's new key into known_hosts, in place of its old ones.
 import { appendFile, readFile, realpath, stat } from 'node:fs/promises'
 import { OperationError } from '../../base/errors.ts'
-import { writeFileAtomically } from '../../base/files/whole-file.ts'
+import { writeFileAtomically } from '../../base/files/atomic-write.ts'
 import type { HostKeyToTrust } from './errors.ts'
 import { expandTilde } from './identities.ts'
 import { findKnownHostKeys, formatKnownHostsLine, knownHostsName, parseKnownHosts } from './known-hosts.ts'

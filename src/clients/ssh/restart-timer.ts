@@ -2,7 +2,7 @@
 import { NodeProtocolError } from './errors.ts'
 import type { Host } from './host.ts'
 import { rootFolderShellFunctions } from './other-user.ts'
-import { runScriptOrThrow } from './output-of.ts'
+import { runScriptOrThrow } from './run-or-throw.ts'
 import { getStepPaths, type StepName } from './step-name.ts'
 
 const requestTimeoutMs = 60_000

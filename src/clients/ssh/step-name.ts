@@ -1,6 +1,6 @@
 // Names the folder and the unit of a step on its node.
 import { OperationError } from '../../base/errors.ts'
-import { nodeDataDir } from '../../base/node-base.ts'
+import { nodeDataDir } from '../../base/node-data-dir.ts'
 
 export interface StepName {
   readonly run: string

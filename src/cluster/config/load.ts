@@ -8,7 +8,7 @@ import { DcosctlError, errorMessage, hasErrorCode, usageError } from '../../base
 import { readWithSizeLimit } from '../../base/files/small-file.ts'
 import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
 import { formatValuePath, parseYamlWithLocations, type ValuePath } from '../../formats/located-text.ts'
-import { withUnicodeSpaceErrors } from '../../formats/odd-spaces.ts'
+import { withUnicodeSpaceErrors } from '../../formats/unicode-spaces.ts'
 import {
   type CurrentUser,
   findExplicitConfigRisk,

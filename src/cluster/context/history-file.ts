@@ -3,8 +3,8 @@ import { mkdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { z } from 'zod'
 import { ignoreMissing } from '../../base/errors.ts'
+import { writeFileAtomically } from '../../base/files/atomic-write.ts'
 import { readSmallFile } from '../../base/files/small-file.ts'
-import { writeFileAtomically } from '../../base/files/whole-file.ts'
 import { getRunsFolder } from '../../engine/runs.ts'
 
 export type StateEnvironment = Parameters<typeof getRunsFolder>[0]

@@ -17,8 +17,8 @@ import { StepInDoubtError, StepStillRunningError } from '../../engine/errors.ts'
 import type { StepContext, StepProbeResult } from '../../engine/ports.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { durationToSeconds } from '../config/time-limits.ts'
+import { bootstrapHostName, type ClusterContext } from './cluster-context.ts'
 import { getRunningStepHints } from './step-advice.ts'
-import { bootstrapHostName, type ClusterContext } from './world.ts'
 
 /** The run pauses if the node is unreachable for this long. The script keeps running on the node. */
 const giveUpAfterMs = 5 * 60_000

@@ -20,9 +20,15 @@ import {
 } from '../dcos/node.ts'
 import { verifyMemberIdentity } from '../ensemble/identity.ts'
 import type { ZookeeperSetup } from '../ensemble/installation.ts'
+import {
+  bootstrapHostName,
+  type ClusterContext,
+  type ClusterNode,
+  getSshTarget,
+  type LoginStatus,
+} from './cluster-context.ts'
 import { getEnsembleMember } from './kind.ts'
 import { openAccountSigningKeys, openStore } from './open-store.ts'
-import { bootstrapHostName, type ClusterContext, type ClusterNode, getSshTarget, type LoginStatus } from './world.ts'
 
 /** Creates the context without connecting. Each node is connected when it is first needed. */
 export function createClusterContext(file: ClusterFile, environment: NodeJS.ProcessEnv): ClusterContext {

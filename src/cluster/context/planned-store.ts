@@ -2,8 +2,8 @@
 
 import { OperationError } from '../../base/errors.ts'
 import type { Store } from '../../store/store.ts'
+import type { ClusterContext } from './cluster-context.ts'
 import { listCopyStoreNames, switchStore } from './stores.ts'
-import type { ClusterContext } from './world.ts'
 
 export async function openPlannedStore(ctx: ClusterContext, plannedLocation: string): Promise<Store> {
   const store = await ctx.store()

@@ -2,8 +2,8 @@
 
 import type { Host } from '../../clients/ssh/host.ts'
 import type { NodeName } from '../../plan/types.ts'
+import type { ClusterContext } from './cluster-context.ts'
 import { createClusterContext } from './open.ts'
-import type { ClusterContext } from './world.ts'
 
 /** Runs `work` on a new connection, and then cuts it as if the network had failed. */
 export async function withSeparateLogin<T>(

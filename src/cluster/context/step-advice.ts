@@ -4,7 +4,7 @@ import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
 import { getStepPaths, type StepName } from '../../clients/ssh/step-name.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { buildSudoExecCommand } from '../dcos/units.ts'
-import { bootstrapHostName } from './world.ts'
+import { bootstrapHostName } from './cluster-context.ts'
 
 /** Returns two suggestions: how to watch the step until it ends, and how to stop it. */
 export function getRunningStepHints(step: StepName & { readonly node: NodeName }): readonly string[] {

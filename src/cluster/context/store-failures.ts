@@ -1,6 +1,6 @@
 // Distinguishes store failures from other failures, so that another store can be used instead.
 import { isObjectNotFoundError, type Store, StoreError } from '../../store/store.ts'
-import type { ClusterContext } from './world.ts'
+import type { ClusterContext } from './cluster-context.ts'
 
 export async function probeStore(ctx: ClusterContext): Promise<StoreError | undefined> {
   try {

@@ -7,8 +7,8 @@ import type { CommandReport } from '../../cli/base-command.ts'
 import { toErrorJson } from '../../cli/failure.ts'
 import { toOperatorError } from '../../cli/operator-error.ts'
 import { type ClusterFile, mainStoreName } from '../config/schema.ts'
+import type { ClusterContext, StoreContext } from './cluster-context.ts'
 import { openStore } from './open-store.ts'
-import type { ClusterContext, StoreContext } from './world.ts'
 
 export const listCopyStoreNames = ({ file }: Pick<ClusterContext, 'file'>): readonly string[] =>
   Object.keys(file.copies ?? {})

@@ -1,7 +1,7 @@
 // A script and its parser that find out on an agent's host why Mesos rejects the agent.
 import { agentSettingsFiles } from './agent-settings.ts'
+import { keyValueShellFunction, parseKeyValues } from './key-values.ts'
 import { mesosFolderShellFunction } from './mesos-folders.ts'
-import { keyValueShellFunction, parseKeyValues } from './said.ts'
 import { dcosUnits } from './units.ts'
 
 /**

@@ -1,5 +1,5 @@
 // Reads which attributes and resources an agent will have after its next start.
-import { keyValueShellFunction, parseKeyValues } from './said.ts'
+import { keyValueShellFunction, parseKeyValues } from './key-values.ts'
 import { dcosUnits } from './units.ts'
 
 /**

@@ -1,7 +1,7 @@
 // The operator's scripts that the installer copies from genconf to every node (dcos/dcos gen/calc.py, gen/dcos-config.yaml).
 import { posix } from 'node:path'
 import type { DcosSettings } from './config-yaml.ts'
-import { keyValueShellFunction } from './said.ts'
+import { keyValueShellFunction } from './key-values.ts'
 
 export interface DetectScript {
   /** The path at which the script is installed on nodes. */

@@ -2,8 +2,8 @@
 import { isIPv4 } from 'node:net'
 import { agentIdScript } from './agent-id.ts'
 import { exhibitorKeyStores, exhibitorTlsFolder } from './exhibitor.ts'
+import { keyValueShellFunction, parseKeyValues } from './key-values.ts'
 import { dcosVersionFile, masterConfigFiles } from './master-files.ts'
-import { keyValueShellFunction, parseKeyValues } from './said.ts'
 import { zookeeperDataLocation } from './service-data.ts'
 
 /** Files that operators add by hand, and that no installation provides. */

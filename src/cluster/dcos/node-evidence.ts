@@ -1,8 +1,8 @@
 // A quick script and its parser that find out why a node's services don't run.
 import { fullDisksShellFunction } from './full-disks.ts'
+import { parseCertificateBundle } from './host-facts.ts'
+import { keyValueShellFunction, parseKeyValues } from './key-values.ts'
 import { mesosFolderShellFunction } from './mesos-folders.ts'
-import { parseCertificateBundle } from './node-host.ts'
-import { keyValueShellFunction, parseKeyValues } from './said.ts'
 import { dcosDataDir, zookeeperDataLocation, zookeeperTransactionsDir } from './service-data.ts'
 import { dcosUnits } from './units.ts'
 

@@ -1,6 +1,6 @@
 // Detects a scheduled reboot or shutdown of a host. If there is none, the script starts no other program.
 import type { ScheduledReboot } from '../../plan/facts/scheduled-reboot.ts'
-import type { parseKeyValues } from './said.ts'
+import type { parseKeyValues } from './key-values.ts'
 
 /**
  * Needs the shell function `say`. systemd keeps its file until the shutdown is cancelled (219: shutdownd.c, 252:

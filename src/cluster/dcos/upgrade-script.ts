@@ -1,7 +1,7 @@
 // Fetches a node upgrade script and reads its versions (dcos/dcos dcos_installer/upgrade.py).
 import { createHash } from 'node:crypto'
 import { OperationError } from '../../base/errors.ts'
-import { redactUrl } from '../../base/without-credentials.ts'
+import { redactUrl } from '../../base/redact-url.ts'
 
 export interface UpgradeScriptVersions {
   readonly from: string

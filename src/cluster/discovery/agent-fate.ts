@@ -3,7 +3,7 @@
 import { errorMessage } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { fetchRegistry } from '../../clients/mesos/registry.ts'
-import type { ClusterContext } from '../context/world.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
 import { agentIdScript } from '../dcos/agent-id.ts'
 import { fetchAgents, getAgentName, getMesosLeaderClient } from './mesos-leader.ts'
 import type { AgentHost } from './unreachable-agents.ts'

@@ -7,7 +7,7 @@ import { readStreamToBuffer } from '../../store/bytes.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { readBackupObject } from '../../store/open-object.ts'
 import { loadDecrypter } from '../config/identity-file.ts'
-import { type ClusterContext, maxResponseBytes } from '../context/world.ts'
+import { type ClusterContext, maxResponseBytes } from '../context/cluster-context.ts'
 import { getBackupCatalog } from './newest-backup.ts'
 
 /** Host addresses by agent id. */

@@ -3,7 +3,7 @@
 import { maxClockSkewMs } from '../../store/order.ts'
 import { readStoreClock } from '../../store/store-clock.ts'
 import { formatAge } from '../config/duration.ts'
-import type { ClusterContext } from '../context/world.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
 import { findNewestBackup } from './newest-backup.ts'
 
 /** The offsets of other clocks from this host's clock. A positive offset means that the other clock is ahead. */

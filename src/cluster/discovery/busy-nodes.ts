@@ -1,9 +1,9 @@
 // Finds the running steps that matter before an agent goes down, without asking every agent each time.
 import type { NodeName } from '../../plan/types.ts'
-import { type ClusterContext, listMasterNames } from '../context/world.ts'
+import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
 import { listNodesWithOpenStep } from './node.ts'
 import { findRunningSteps, type StepOnNode } from './running-steps.ts'
-import { sampleAgents } from './some-agents.ts'
+import { sampleAgents } from './sample-agents.ts'
 import { readWatchedAgents, updateWatchedAgents } from './watched-agents.ts'
 
 /**

@@ -6,7 +6,7 @@ import { errorMessage, ignoreMissing } from '../../base/errors.ts'
 import { withTunnelErrors } from '../../clients/ssh/carriers.ts'
 import { NodeError, PortClosedError } from '../../clients/ssh/errors.ts'
 import type { NodeName } from '../../plan/types.ts'
-import type { ClusterContext } from '../context/world.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
 
 const port = 443
 const timeoutMs = 10_000

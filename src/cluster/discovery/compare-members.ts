@@ -1,18 +1,18 @@
 // Finds out whether ZooKeeper's members have the same data. Read-only.
 import { setTimeout as pause } from 'node:timers/promises'
 import { errorMessage } from '../../base/errors.ts'
-import { runScriptOrThrow } from '../../clients/ssh/output-of.ts'
+import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 import { isLeaderMode } from '../../clients/zookeeper/session/four-letter.ts'
 import { findSignsOfDivergence, readFileEdgesScript } from '../../formats/zookeeper/file-edges.ts'
 import { hasTreeDigest } from '../../formats/zookeeper/tree-digest.ts'
 import { compareZnodeCounts, type ZnodeCountRound, type ZnodeCountSample } from '../../plan/facts/compare-counts.ts'
 import { hasDisagreement, type MemberComparison, type UncomparedMember } from '../../plan/facts/member-comparison.ts'
 import type { NodeName } from '../../plan/types.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
 import { getZookeeperServer, listVoters } from '../context/kind.ts'
-import type { ClusterContext } from '../context/world.ts'
+import { rememberDivergedMembers } from './diverged-members.ts'
 import { prependDataFolderVariables } from './in-data-folders.ts'
 import type { TreeComparison } from './member-trees.ts'
-import { rememberDivergedMembers } from './odd-members.ts'
 import { fetchZookeeperCounters, fetchZookeeperState } from './zookeeper-server.ts'
 
 type HostsContext = Pick<ClusterContext, 'hosts' | 'file'>

@@ -2,12 +2,12 @@
 import { z } from 'zod'
 import { type DcosctlError, errorMessage, refusedError } from '../../base/errors.ts'
 import type { Secret } from '../../base/secret.ts'
-import { formatShortList } from '../../base/text/list-some.ts'
+import { formatShortList } from '../../base/text/format-list.ts'
 import { type HttpService, parseJsonResponse, tryParseJson } from '../../clients/http/service.ts'
 import { type AppDefinition, appDefinitionSchema } from '../../clients/marathon/groups.ts'
 import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
 import { versionSchema } from '../../plan/values.ts'
-import { type ClusterContext, createServiceClient, listMasterNames } from '../context/world.ts'
+import { type ClusterContext, createServiceClient, listMasterNames } from '../context/cluster-context.ts'
 import { getFirstAnswer } from './first-that-answers.ts'
 
 /**

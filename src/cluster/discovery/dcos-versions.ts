@@ -1,8 +1,8 @@
 // Finds out which versions of DC/OS the masters run, even while the cluster is down.
 
 import { setTimeout as pause } from 'node:timers/promises'
+import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
 import { isEnsemble } from '../context/kind.ts'
-import { type ClusterContext, listMasterNames } from '../context/world.ts'
 import { nodeStatusScript, parseNodeStatus } from '../dcos/node.ts'
 
 /** Listing backups must not wait long for a cluster that is down. */

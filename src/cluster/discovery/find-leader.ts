@@ -1,7 +1,7 @@
 // Asks all masters at once which one leads, without waiting for silent ones.
 import { errorMessage, OperationError } from '../../base/errors.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { type ClusterContext, listMasterNames } from '../context/world.ts'
+import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
 import { NoLeaderError, provesServiceDown } from './outage.ts'
 
 interface LeaderQuery<T> {

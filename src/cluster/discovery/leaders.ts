@@ -9,7 +9,7 @@ import {
 } from '../../clients/zookeeper/session/four-letter.ts'
 import type { ServiceWithLeader } from '../../plan/facts/facts.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { type ClusterContext, createServiceClient, listMasterNames } from '../context/world.ts'
+import { type ClusterContext, createServiceClient, listMasterNames } from '../context/cluster-context.ts'
 import { getFirstAnswer } from './first-that-answers.ts'
 import { getMasterHealth } from './master-health.ts'
 import { fetchZookeeperState } from './zookeeper-server.ts'

@@ -1,6 +1,6 @@
 // Finds masters whose replicated logs are empty and can't recover by themselves.
 import type { NodeName } from '../../plan/types.ts'
-import { type ClusterContext, listMasterNames } from '../context/world.ts'
+import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
 import { getMasterHealth } from './master-health.ts'
 
 /** Mesos fills an empty log only from a majority (apache/mesos src/log/recover.cpp). */

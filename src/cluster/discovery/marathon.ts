@@ -1,7 +1,7 @@
 // Finds the leading Marathon.
 
 import { fetchMarathonInfo, getLeaderHost } from '../../clients/marathon/marathon.ts'
-import { type ClusterContext, createServiceClient } from '../context/world.ts'
+import { type ClusterContext, createServiceClient } from '../context/cluster-context.ts'
 import { buildNodeLogsCommand } from '../dcos/units.ts'
 import { findLeader } from './find-leader.ts'
 

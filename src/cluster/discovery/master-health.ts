@@ -1,6 +1,6 @@
 // Reads a master's metrics.
 import { fetchMasterHealth } from '../../clients/mesos/master.ts'
-import { createCachedRequest } from './shared-answer.ts'
+import { createCachedRequest } from './request-cache.ts'
 
 /** Callers share one answer, because Mesos serves `/metrics/snapshot` only twice a second (libprocess, metrics.cpp). */
 export const getMasterHealth = createCachedRequest(fetchMasterHealth, 500)

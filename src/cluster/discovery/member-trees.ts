@@ -1,9 +1,9 @@
 // Reads the trees of ZooKeeper's members at one zxid from their files, and compares them.
 import { errorMessage } from '../../base/errors.ts'
-import { formatCount, formatFullList } from '../../base/text/list-some.ts'
+import { formatCount, formatFullList } from '../../base/text/format-list.ts'
 import { maxZxid } from '../../formats/zookeeper/choose-files.ts'
+import type { DataTree } from '../../formats/zookeeper/data-tree.ts'
 import { diffDataTrees, type ZnodeDifference } from '../../formats/zookeeper/diff-states.ts'
-import type { DataTree } from '../../formats/zookeeper/large-state.ts'
 import { type LoadTreeResult, loadTreeLikeServer } from '../../formats/zookeeper/loaded-tree.ts'
 import {
   isMajorityGroup,
@@ -13,8 +13,8 @@ import {
   type UncomparedMember,
 } from '../../plan/facts/member-comparison.ts'
 import type { NodeName } from '../../plan/types.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
 import { listVoters } from '../context/kind.ts'
-import type { ClusterContext } from '../context/world.ts'
 import { loadDataFilesInMemory, streamZookeeperHotCopy } from './zookeeper-copy.ts'
 import { fetchZookeeperState } from './zookeeper-server.ts'
 

@@ -3,7 +3,7 @@
 import { OperationError } from '../../base/errors.ts'
 import type { ServiceDataLocation } from '../../clients/ssh/other-user.ts'
 import type { NodeName } from '../../plan/types.ts'
-import type { ClusterContext } from '../context/world.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
 import { mesosFolderShellFunction } from '../dcos/mesos-folders.ts'
 import { defaultMesosMasterData } from '../dcos/service-data.ts'
 import { runAsRootOnNode } from './node.ts'

@@ -5,10 +5,10 @@ import { fetchRegisteredAgents, type MesosAgent } from '../../clients/mesos/agen
 import { isIpv4Address } from '../../plan/facts/node-name.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { sanitizeName } from '../../plan/values.ts'
-import { type ClusterContext, createServiceClient } from '../context/world.ts'
+import { type ClusterContext, createServiceClient } from '../context/cluster-context.ts'
 import { findLeader } from './find-leader.ts'
 import { getMasterHealth } from './master-health.ts'
-import { createCachedRequest } from './shared-answer.ts'
+import { createCachedRequest } from './request-cache.ts'
 
 /**
  * Returns the registered `agents`, active or not, and the number of `unreachable` ones.

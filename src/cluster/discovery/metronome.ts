@@ -1,7 +1,7 @@
 // Finds the leading Metronome. The other instances only forward requests to it.
 
 import { isMetronomeLeader } from '../../clients/metronome/metronome.ts'
-import { type ClusterContext, createServiceClient } from '../context/world.ts'
+import { type ClusterContext, createServiceClient } from '../context/cluster-context.ts'
 import { buildNodeLogsCommand } from '../dcos/units.ts'
 import { findLeader } from './find-leader.ts'
 

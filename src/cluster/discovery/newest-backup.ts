@@ -3,8 +3,8 @@ import { OperationError } from '../../base/errors.ts'
 import { withTimeLimit } from '../../base/time-limit.ts'
 import { type AssessedBackup, type BackupCatalog, type CatalogOptions, openCatalog } from '../../store/catalog.ts'
 import { findNewestGoodBackup, type NewestGoodBackupResult } from '../../store/newest-good.ts'
-import type { ClusterContext } from '../context/world.ts'
-import { isAnswerReuseEnabled } from './shared-answer.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
+import { isAnswerReuseEnabled } from './request-cache.ts'
 
 const listings = new WeakMap<ClusterContext['store'], Promise<BackupCatalog>>()
 

@@ -4,9 +4,9 @@ import { OperationError, refusedError } from '../../base/errors.ts'
 import { formatScriptFailureReason } from '../../clients/ssh/errors.ts'
 import type { RunScriptOptions } from '../../clients/ssh/host.ts'
 import type { NodeName } from '../../plan/types.ts'
-import type { ClusterContext } from '../context/world.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
 import { type NodeStatus, nodeStatusScript, parseNodeStatus } from '../dcos/node.ts'
-import { isAnswerReuseEnabled } from './shared-answer.ts'
+import { isAnswerReuseEnabled } from './request-cache.ts'
 
 const scriptTimeoutMs = 30_000
 const maxLoginAnswerAgeMs = 5000

@@ -1,12 +1,12 @@
 // Finds steps that still run on nodes, whichever run started them.
 import { errorMessage } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
-import { formatShortList } from '../../base/text/list-some.ts'
+import { formatShortList } from '../../base/text/format-list.ts'
 import { formatRoughDuration } from '../../cli/progress/durations.ts'
 import { findRunningStep } from '../../clients/ssh/node-step.ts'
 import type { RunningStep } from '../../clients/ssh/step-state.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
-import type { ClusterContext } from '../context/world.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
 
 export interface StepOnNode extends RunningStep {
   readonly node: NodeName

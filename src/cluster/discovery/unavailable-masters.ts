@@ -3,7 +3,7 @@
 import { errorMessage } from '../../base/errors.ts'
 import type { UnavailableMaster } from '../../plan/facts/unavailable-master.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { type ClusterContext, listMasterNames } from '../context/world.ts'
+import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
 import { getMasterHealth } from './master-health.ts'
 import { fetchNodeStatus, maxPlanStatusAgeMs } from './node.ts'
 import { isConnectionFailure, isTransientOutage } from './outage.ts'

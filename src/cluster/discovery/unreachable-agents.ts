@@ -8,7 +8,7 @@ import type { LostAgent } from '../../formats/replicated-log/registry.ts'
 import { isIpv4Address } from '../../plan/facts/node-name.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { sanitizeName } from '../../plan/values.ts'
-import type { ClusterContext } from '../context/world.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
 import { findAgentHostsInBackups, findAgentHostsInJournals } from './agent-hosts.ts'
 import { fetchAgents, getAgentName, getMesosLeaderClient } from './mesos-leader.ts'
 

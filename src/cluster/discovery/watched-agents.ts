@@ -4,8 +4,8 @@ import { z } from 'zod'
 import { errorMessage } from '../../base/errors.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { nodeNameSchema } from '../../plan/values.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
 import { HistoryFile } from '../context/history-file.ts'
-import type { ClusterContext } from '../context/world.ts'
 
 const watched = new HistoryFile(
   'watched-agents.jsonl',

@@ -6,8 +6,8 @@ import type { ZookeeperDataFiles } from '../../formats/zookeeper/data-files.ts'
 import { zookeeperCopyScript } from '../../formats/zookeeper/hot-copy.ts'
 import { openZookeeperArchive } from '../../formats/zookeeper/open-archive.ts'
 import type { NodeName } from '../../plan/types.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
 import { getZookeeperServer } from '../context/kind.ts'
-import type { ClusterContext } from '../context/world.ts'
 import { prependDataFolderVariables } from './in-data-folders.ts'
 
 const idleTimeoutMs = 60_000

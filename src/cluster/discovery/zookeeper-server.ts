@@ -15,8 +15,8 @@ import {
   type ZookeeperServerState,
 } from '../../clients/zookeeper/session/four-letter.ts'
 import type { NodeName } from '../../plan/types.ts'
+import { type ClusterContext, listMasterNames, serviceNotRunningError } from '../context/cluster-context.ts'
 import { getZookeeperServer } from '../context/kind.ts'
-import { type ClusterContext, listMasterNames, serviceNotRunningError } from '../context/world.ts'
 
 const timeoutMs = 10_000
 

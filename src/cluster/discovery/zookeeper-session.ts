@@ -6,9 +6,9 @@ import { NoZookeeperServerError } from '../../clients/zookeeper/session/errors.t
 import type { NodeName } from '../../plan/types.ts'
 import { readSecret } from '../config/secret-source.ts'
 import { durationToSeconds } from '../config/time-limits.ts'
+import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
 import { getZookeeperServer } from '../context/kind.ts'
-import { type ClusterContext, listMasterNames } from '../context/world.ts'
-import { isKnownDiverged } from './odd-members.ts'
+import { isKnownDiverged } from './diverged-members.ts'
 import { isConnectionFailure } from './outage.ts'
 
 /** @throws NodeError if none of them can be reached */

@@ -2,7 +2,7 @@
 import { DcosctlError } from '../../base/errors.ts'
 import type { Host } from '../../clients/ssh/host.ts'
 import { isLoopbackHost, isWildcardAddress, type ZooCfgServer } from '../../formats/zookeeper/zoo-cfg.ts'
-import { omitFalse } from '../../plan/words.ts'
+import { omitFalse } from '../../plan/builders.ts'
 import type { EnsembleMember } from '../config/schema.ts'
 import { inspectMember, type MemberHost, type ProbeUser, UnreadableSettingsError } from './installation.ts'
 

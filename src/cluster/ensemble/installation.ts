@@ -3,7 +3,7 @@ import { resolve } from 'node:path/posix'
 import { OperationError } from '../../base/errors.ts'
 import { formatOutputTail } from '../../clients/ssh/errors.ts'
 import type { Host } from '../../clients/ssh/host.ts'
-import { runScriptOrThrow } from '../../clients/ssh/output-of.ts'
+import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 import {
   isWildcardAddress,
   parseProperties,

@@ -3,8 +3,8 @@
 
 import type { Host } from '../../clients/ssh/host.ts'
 import { switchUserShellFunctions } from '../../clients/ssh/other-user.ts'
-import { runScriptOrThrow } from '../../clients/ssh/output-of.ts'
 import { shellQuote } from '../../clients/ssh/quote.ts'
+import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 import type { EnsembleMember } from '../config/schema.ts'
 import { getStandInUnitName, serverPidsShellFunction } from './processes.ts'
 

@@ -2,7 +2,7 @@
 
 import type { Host } from '../../clients/ssh/host.ts'
 import { rootFolderShellFunctions } from '../../clients/ssh/other-user.ts'
-import { runScriptOrThrow } from '../../clients/ssh/output-of.ts'
+import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 import type { EnsembleMember } from '../config/schema.ts'
 
 interface DataDisk {

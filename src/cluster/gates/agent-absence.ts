@@ -2,7 +2,7 @@
 
 import type { NodeName } from '../../plan/types.ts'
 import { durationToSeconds } from '../config/time-limits.ts'
-import type { ClusterContext } from '../context/world.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
 
 const since = new WeakMap<ClusterContext, Map<NodeName, number>>()
 

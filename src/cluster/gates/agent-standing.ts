@@ -1,5 +1,5 @@
 // Checks that an agent is drained, or active again, and says what its drain waits for.
-import { formatCount, formatShortList } from '../../base/text/list-some.ts'
+import { formatCount, formatShortList } from '../../base/text/format-list.ts'
 import { parseMarathonTaskId } from '../../clients/marathon/task-id.ts'
 import { fetchRegisteredAgents } from '../../clients/mesos/agents.ts'
 import { fetchMesosTasks, type MesosTask } from '../../clients/mesos/tasks.ts'

@@ -1,9 +1,9 @@
 // Checks that all known agents, except drained ones, are registered with the leading master and active.
 
-import { formatShortList } from '../../base/text/list-some.ts'
+import { formatShortList } from '../../base/text/format-list.ts'
 import { describeDeactivatedAgents, isAgentDeactivated } from '../../plan/facts/agent-standing.ts'
 import type { NodeName } from '../../plan/types.ts'
-import type { ClusterContext } from '../context/world.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
 import { buildRestartHint } from '../dcos/units.ts'
 import { fetchAgents, getAgentName } from '../discovery/mesos-leader.ts'
 import { findRefusedAgents } from '../discovery/refused-agents.ts'

@@ -1,7 +1,7 @@
 // Checks that every master serves, with one ZooKeeper leader and no configuration change under way.
 
 import type { NodeName } from '../../plan/types.ts'
-import { type ClusterContext, createServiceClient } from '../context/world.ts'
+import { type ClusterContext, createServiceClient } from '../context/cluster-context.ts'
 import {
   type ExhibitorServerStatus,
   exhibitorEndpoint,

@@ -1,11 +1,11 @@
 // Checks between two agents that no app got worse since the plan was made.
-import { formatShortList } from '../../base/text/list-some.ts'
+import { formatShortList } from '../../base/text/format-list.ts'
 import { fetchAppStatuses } from '../../clients/marathon/marathon.ts'
 import { describeDegradedApps } from '../../plan/facts/missing-tasks.ts'
+import { toAppBaselines } from '../discovery/discover.ts'
 import { findMarathonLeader } from '../discovery/marathon.ts'
 import { fetchAgents, getAgentName } from '../discovery/mesos-leader.ts'
-import { createCachedRequest } from '../discovery/shared-answer.ts'
-import { toAppBaselines } from '../discovery/survey.ts'
+import { createCachedRequest } from '../discovery/request-cache.ts'
 import type { GateCheck } from './checker.ts'
 
 /** Cached, because every agent in progress needs this list, which may be long. */

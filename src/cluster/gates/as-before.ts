@@ -1,5 +1,5 @@
 // Checks that nothing runs worse than when the plan was made.
-import { formatShortList } from '../../base/text/list-some.ts'
+import { formatShortList } from '../../base/text/format-list.ts'
 import { fetchAppStatuses } from '../../clients/marathon/marathon.ts'
 import { overrideCommandTemplate } from '../../plan/override.ts'
 import { findMarathonLeader } from '../discovery/marathon.ts'

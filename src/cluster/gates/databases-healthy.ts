@@ -1,10 +1,10 @@
 // Checks the overlay log, CockroachDB and etcd on masters, as far as the cluster has them.
 
 import { fetchMasterMetrics, getOverlayLogRecovered } from '../../clients/mesos/master-metrics.ts'
-import { createServiceClient } from '../context/world.ts'
+import { createServiceClient } from '../context/cluster-context.ts'
 import { diagnoseEtcdScript } from '../dcos/programs.ts'
 import { buildJournalctlCommand, buildSudoExecCommand, dcosUnits } from '../dcos/units.ts'
-import { fetchBasicHostFacts } from '../discovery/node-host.ts'
+import { fetchBasicHostFacts } from '../discovery/host-facts.ts'
 import type { GateCheck } from './checker.ts'
 import { checkEveryNode, formatAllOfCount } from './every-node.ts'
 

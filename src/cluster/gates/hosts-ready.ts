@@ -1,20 +1,20 @@
 // Checks the nodes' hosts before an upgrade. Warnings don't stop it, errors do.
 
-import type { NodeProblem } from '../../base/complaint.ts'
-import { formatShortList } from '../../base/text/list-some.ts'
+import type { NodeProblem } from '../../base/node-problem.ts'
+import { formatShortList } from '../../base/text/format-list.ts'
 import { fetchMasterMetrics, getOverlayLogRecovered } from '../../clients/mesos/master-metrics.ts'
 import { formatCancelRebootCommand, formatScheduledReboot } from '../../plan/facts/scheduled-reboot.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { type ClusterContext, createServiceClient } from '../context/world.ts'
+import { type ClusterContext, createServiceClient } from '../context/cluster-context.ts'
 import {
   findClockProblem,
   findDiskProblem,
   findIamProblem,
   findPackageProblem,
   freeDiskSpaceLimit,
-} from '../dcos/host-complaints.ts'
-import { fetchBasicHostFacts, findStepProblem } from '../discovery/node-host.ts'
-import { sampleAgents } from '../discovery/some-agents.ts'
+} from '../dcos/host-problems.ts'
+import { fetchBasicHostFacts, findStepProblem } from '../discovery/host-facts.ts'
+import { sampleAgents } from '../discovery/sample-agents.ts'
 import type { GateCheck } from './checker.ts'
 import { checkEveryNode, formatAllOfCount } from './every-node.ts'
 

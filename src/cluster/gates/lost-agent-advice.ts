@@ -1,8 +1,8 @@
 // Finds out whether an upgrade has left an unreachable agent down, so that restarting it would not help.
 import { OperationError } from '../../base/errors.ts'
 import { withTimeLimit } from '../../base/time-limit.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
 import { getRunningStepHints } from '../context/step-advice.ts'
-import type { ClusterContext } from '../context/world.ts'
 import { interruptedInstallHint } from '../dcos/interrupted-swap.ts'
 import { fetchNodeStatus } from '../discovery/node.ts'
 import { findRunningSteps } from '../discovery/running-steps.ts'

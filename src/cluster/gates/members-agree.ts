@@ -9,7 +9,7 @@ import {
 } from '../../plan/facts/member-comparison.ts'
 import { compareNames } from '../../plan/facts/ranks.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
-import type { ClusterContext } from '../context/world.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
 import { compareMembers, type MemberComparisonResult } from '../discovery/compare-members.ts'
 
 /**

@@ -1,10 +1,10 @@
 // Checks that Marathon deploys nothing: upgrades during a deployment have broken its migrations.
 
-import { formatShortList } from '../../base/text/list-some.ts'
+import { formatShortList } from '../../base/text/format-list.ts'
 import { fetchDeployments } from '../../clients/marathon/marathon.ts'
 import { findWaitingDeployments, formatWaitReasons } from '../../clients/marathon/waiting-deployments.ts'
 import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
-import { createServiceClient, listMasterNames } from '../context/world.ts'
+import { createServiceClient, listMasterNames } from '../context/cluster-context.ts'
 import { marathonLogsHint } from '../dcos/units.ts'
 import { getFirstAnswer } from '../discovery/first-that-answers.ts'
 import { provesServiceDown } from '../discovery/outage.ts'

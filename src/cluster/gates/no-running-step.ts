@@ -1,8 +1,8 @@
 // Checks that no step of any run still runs on a master or on another agent.
 
-import { listMasterNames } from '../context/world.ts'
+import { listMasterNames } from '../context/cluster-context.ts'
 import { checkNoRunningSteps } from '../discovery/running-steps.ts'
-import { sampleAgents } from '../discovery/some-agents.ts'
+import { sampleAgents } from '../discovery/sample-agents.ts'
 import { readWatchedAgents } from '../discovery/watched-agents.ts'
 import type { GateCheck } from './checker.ts'
 

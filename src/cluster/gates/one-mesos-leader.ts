@@ -1,7 +1,7 @@
 // Checks that all masters name the same Mesos leader, and that it has recovered.
 
 import { fetchReportedLeader, hasLostMajority } from '../../clients/mesos/master.ts'
-import { createServiceClient } from '../context/world.ts'
+import { createServiceClient } from '../context/cluster-context.ts'
 import { buildNodeLogsCommand } from '../dcos/units.ts'
 import { getMasterHealth } from '../discovery/master-health.ts'
 import type { GateCheck } from './checker.ts'

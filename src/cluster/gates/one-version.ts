@@ -1,10 +1,10 @@
 // Checks that all nodes run the same version of DC/OS.
-import { formatShortList } from '../../base/text/list-some.ts'
+import { formatShortList } from '../../base/text/format-list.ts'
 import type { Check } from '../../plan/checks.ts'
 import { compareNames } from '../../plan/facts/ranks.ts'
 import { collapseNameRanges } from '../../plan/ranges.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
-import type { ClusterContext } from '../context/world.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
 import { interruptedInstallHint } from '../dcos/interrupted-swap.ts'
 import { dcosVersionFile } from '../dcos/master-files.ts'
 import { fetchNodeStatus } from '../discovery/node.ts'

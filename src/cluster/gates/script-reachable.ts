@@ -1,5 +1,5 @@
 // Checks that every node can fetch the upgrade script, and gets the expected version.
-import { redactUrl } from '../../base/without-credentials.ts'
+import { redactUrl } from '../../base/redact-url.ts'
 import { fetchScriptDigest } from '../dcos/upgrade-script.ts'
 import type { GateCheck } from './checker.ts'
 import { checkEveryNode, formatAllOfCount } from './every-node.ts'

@@ -3,7 +3,7 @@ import { errorMessage } from '../../base/errors.ts'
 import { NodeTimeoutError, PortClosedError } from '../../clients/ssh/errors.ts'
 import type { NodeService } from '../../plan/actions.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { type ClusterContext, createServiceClient } from '../context/world.ts'
+import { type ClusterContext, createServiceClient } from '../context/cluster-context.ts'
 import { AwaitingQuorumError, fetchZookeeperState, ZookeeperDownError } from '../discovery/zookeeper-server.ts'
 import type { GateCheck } from './checker.ts'
 

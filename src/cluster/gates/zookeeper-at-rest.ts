@@ -2,9 +2,9 @@
 import { errorMessage } from '../../base/errors.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { isReadableMember } from '../../plan/facts/member-on-disk.ts'
-import { listMasterNames } from '../context/world.ts'
+import { listMasterNames } from '../context/cluster-context.ts'
 import { isTransientOutage } from '../discovery/outage.ts'
-import { probeQuorum, readMembersFromDisk } from '../discovery/zookeeper-at-rest.ts'
+import { probeQuorum, readMembersFromDisk } from '../discovery/zookeeper-on-disk.ts'
 import type { GateCheck } from './checker.ts'
 
 export const offlineBackupPossibleCheck: GateCheck<'zookeeper-at-rest'> = async ({ masters }, ctx) => {

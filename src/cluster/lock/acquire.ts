@@ -8,18 +8,18 @@ import type { ZookeeperSession } from '../../clients/zookeeper/session/session.t
 import { LockLostError } from '../../engine/errors.ts'
 import type { LockHandle } from '../../engine/ports.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import type { ClusterContext } from '../context/world.ts'
-import type { HeldLock } from './claim.ts'
-import { acquireDiskLock, refuseIfLockedOnDisks, releaseLostDiskLock } from './disks/claim.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
+import { acquireDiskLock, refuseIfLockedOnDisks, releaseLostDiskLock } from './disks/disk-lock.ts'
+import type { HeldLock } from './held-lock.ts'
 import { isProcessAlive } from './process-alive.ts'
 import { releaseLockWithNewSession } from './release.ts'
 import { buildLockOptions, getSessionExpiryWaitSeconds, openLockSession } from './session.ts'
-import { acquireZookeeperLock, adoptZookeeperLock, resumeZookeeperLock } from './zookeeper/claim.ts'
 import { LockNotHeldError } from './zookeeper/errors.ts'
 import type { LockRecord, ReadLockRecord } from './zookeeper/format.ts'
 import { listReadLocks } from './zookeeper/lock-state.ts'
-import { acquireReadLock } from './zookeeper/reading.ts'
+import { acquireReadLock } from './zookeeper/read-lock.ts'
 import { raiseFencingTokenTo } from './zookeeper/token.ts'
+import { acquireZookeeperLock, adoptZookeeperLock, resumeZookeeperLock } from './zookeeper/write-lock.ts'
 
 export interface AcquiredLock {
   readonly hold: LockHandle

@@ -1,6 +1,6 @@
 // Adds a note to an error if another run that is restarting masters may have caused it.
 import { DcosctlError, errorMessage } from '../../base/errors.ts'
-import type { ClusterContext } from '../context/world.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
 import { isTransientOutage } from '../discovery/outage.ts'
 import { refuseWhileBusy } from './session.ts'
 import { ClusterBusyError } from './zookeeper/errors.ts'

@@ -2,11 +2,11 @@
 import { ignoreMissing } from '../../base/errors.ts'
 import { pollUntil } from '../../base/poll.ts'
 import { LockLostError } from '../../engine/errors.ts'
-import type { ClusterContext } from '../context/world.ts'
-import { readDiskLocks } from './disks/look.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
+import { readDiskLocks } from './disks/disk-access.ts'
 import { buildLockOptions, getSessionExpiryWaitSeconds, isZookeeperDownError, openLockSession } from './session.ts'
-import { adoptZookeeperLock } from './zookeeper/claim.ts'
 import { ClusterLockedError, LockNotHeldError, LockUnconfirmedError } from './zookeeper/errors.ts'
+import { adoptZookeeperLock } from './zookeeper/write-lock.ts'
 
 /** The time that a newly started ZooKeeper gets to elect a leader. */
 const electionTimeoutSeconds = 60

@@ -1,7 +1,7 @@
 // Compares two states path by path, without holding either in memory.
 
 import { isIdenticalAcl } from './acl.ts'
-import type { DataTree } from './large-state.ts'
+import type { DataTree } from './data-tree.ts'
 import { findPossibleDifferences } from './possible-differences.ts'
 import { iterateZnodesByPath, type ZnodeWithPath } from './print-large.ts'
 import type { ReplayRules } from './replay.ts'

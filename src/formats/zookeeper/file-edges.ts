@@ -2,7 +2,7 @@
 import { adler32 } from './adler32.ts'
 import { isNextZxid, maxZxid, parseDataFileNames } from './choose-files.ts'
 import { DamagedFileError, formatHex } from './damage.ts'
-import { getDigestAfterTransaction, matchesLeaderDigest, type TreeDigestAtZxid } from './digest-trail.ts'
+import { getDigestAfterTransaction, matchesLeaderDigest, type TreeDigestAtZxid } from './digest-tracker.ts'
 import { dataFoldersScript, isSnapshotCompleteScript, listDataFilesScript, shellTemplate } from './hot-copy.ts'
 import { decodeTransaction, type Transaction } from './transaction.ts'
 import { isSupportedDigestVersion } from './tree-digest.ts'

@@ -3,7 +3,7 @@
 
 import { OPEN_ACL } from './acl.ts'
 import { AclIdTable } from './acl-ids.ts'
-import type { DataTree } from './large-state.ts'
+import type { DataTree } from './data-tree.ts'
 import type { ReplayRules } from './replay.ts'
 import { CONTAINER_OWNER, getClientVisibleOwner, type Znode } from './tree.ts'
 import { encodeSnapshot } from './write-snapshot.ts'

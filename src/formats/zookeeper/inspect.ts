@@ -11,8 +11,8 @@ import {
 } from './choose-files.ts'
 import { DamagedFileError, type DamageNote, formatHex } from './damage.ts'
 import type { BaseSnapshot, UnverifiedInspection, VerifiedInspection, ZookeeperDataFiles } from './data-files.ts'
+import { DataTree } from './data-tree.ts'
 import { followTransactionLogs, type LogChainResult } from './follow-logs.ts'
-import { DataTree } from './large-state.ts'
 import type { ReplayRules } from './replay.ts'
 
 export interface InspectOptions {

@@ -8,7 +8,7 @@ import { createGunzip, createZstdDecompress } from 'node:zlib'
 import { readTarEntries } from '../tar.ts'
 import type { ZookeeperDataFiles } from './data-files.ts'
 import { streamFileFromTar } from './open-archive.ts'
-import { DECOMPRESS_CHUNK_BYTES, readFileChunks } from './read-pieces.ts'
+import { DECOMPRESS_CHUNK_BYTES, readFileChunks } from './read-chunks.ts'
 
 const PIECE_BYTES = 64 * 1024
 

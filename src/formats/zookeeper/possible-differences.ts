@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto'
 import type { Acl } from './acl.ts'
 import { AclIdTable } from './acl-ids.ts'
-import type { DataTree } from './large-state.ts'
+import type { DataTree } from './data-tree.ts'
 import type { Znode } from './tree.ts'
 
 /**

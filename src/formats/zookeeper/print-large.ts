@@ -1,8 +1,8 @@
 // Prints a large state in order, holding one range of paths at a time.
 
-import { ZnodeRangeBuffer } from './held-range.ts'
-import type { DataTree } from './large-state.ts'
+import type { DataTree } from './data-tree.ts'
 import { formatZnodeJsonLine, znodeKeyToPath } from './print-tree.ts'
+import { ZnodeRangeBuffer } from './range-buffer.ts'
 import type { Znode } from './tree.ts'
 import type { ZnodeHandle } from './znode-table.ts'
 

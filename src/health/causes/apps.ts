@@ -1,5 +1,5 @@
 // Diagnosis rules for problems with Marathon apps, and for lost data.
-import { formatShortList } from '../../base/text/list-some.ts'
+import { formatShortList } from '../../base/text/format-list.ts'
 import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
 import { buildSudoExecCommand, dcosUnits } from '../../cluster/dcos/units.ts'
 import { getCurrentValue } from '../cluster-status.ts'

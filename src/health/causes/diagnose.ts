@@ -1,5 +1,5 @@
 // Turns evidence into causes and suggested commands, worst first. To add a cause, add a rule to its topic's file.
-import { formatShortList } from '../../base/text/list-some.ts'
+import { formatShortList } from '../../base/text/format-list.ts'
 import type { DiagnosedCause, QueryResult, Symptom } from '../cluster-status.ts'
 import { appCauseRules, dataLossRules } from './apps.ts'
 import type { CauseRule, ClusterEvidence, DetectedCause } from './cause.ts'

@@ -1,7 +1,7 @@
 // Diagnosis rules for host problems. No run causes these, so they also apply during a run.
 import { basename } from 'node:path/posix'
 import { formatBytes } from '../../base/text/bytes.ts'
-import { formatFullList, formatShortList } from '../../base/text/list-some.ts'
+import { formatFullList, formatShortList } from '../../base/text/format-list.ts'
 import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
 import { type FullDisk, logShowsUnsyncedClock } from '../../cluster/dcos/node-evidence.ts'
 import { buildSudoExecCommand } from '../../cluster/dcos/units.ts'

@@ -1,5 +1,5 @@
 // Diagnosis rules for what runs left behind: steps that still run, and outdated agents.
-import { formatShortList } from '../../base/text/list-some.ts'
+import { formatShortList } from '../../base/text/format-list.ts'
 import { getRunningStepHints } from '../../cluster/context/step-advice.ts'
 import { formatRunningStep, minSilentSeconds } from '../../cluster/discovery/running-steps.ts'
 import type { CauseRule } from './cause.ts'

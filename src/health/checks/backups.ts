@@ -1,6 +1,6 @@
 // Checks that a recent backup exists and contains everything needed for a restore.
 
-import { formatShortList } from '../../base/text/list-some.ts'
+import { formatShortList } from '../../base/text/format-list.ts'
 import { getRestoreVerdict } from '../../store/assessment.ts'
 import { getAllOmissions } from '../../store/gaps.ts'
 import { checkLogsRestorable, formatRepairLogsCommand, getIncompleteLogs } from '../../store/restorable.ts'

@@ -3,11 +3,11 @@
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { exhibitorEndpoint } from '../../cluster/dcos/exhibitor.ts'
 import { fetchNodeVersion } from '../../cluster/discovery/node.ts'
-import { sampleAgents } from '../../cluster/discovery/some-agents.ts'
+import { sampleAgents } from '../../cluster/discovery/sample-agents.ts'
 import { compareNodeVersions } from '../../cluster/gates/one-version.ts'
 import type { Check } from '../../plan/checks.ts'
+import type { ClusterObserver } from '../cluster-observer.ts'
 import type { HealthCheck, HealthFinding } from '../health-check.ts'
-import type { ClusterObserver } from '../observed.ts'
 
 type GateBackedCheck = Omit<HealthCheck, 'isBasic' | 'ask' | 'severity'> & {
   gate(cluster: ClusterObserver): Check

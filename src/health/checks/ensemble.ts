@@ -1,17 +1,17 @@
 // Health checks for a ZooKeeper ensemble. They only send `srvr`: since 3.5.3, servers refuse the other four-letter
 // commands by default.
-import { type NodeProblem, notMeasuredWarning } from '../../base/complaint.ts'
+import { type NodeProblem, notMeasuredWarning } from '../../base/node-problem.ts'
 import { pollUntil } from '../../base/poll.ts'
 import { formatBytes } from '../../base/text/bytes.ts'
-import { formatCount } from '../../base/text/list-some.ts'
+import { formatCount } from '../../base/text/format-list.ts'
 import { isObserver } from '../../cluster/context/kind.ts'
 import { fetchZookeeperMembers } from '../../cluster/discovery/zookeeper-members.ts'
 import { describeKnownReleaseBug } from '../../cluster/ensemble/releases.ts'
 import { findStopObstacle } from '../../cluster/ensemble/server.ts'
 import { findQuorumProblem, getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
 import { combineNodeAnswers, evaluateRespondingNodes, getAnswerValues } from '../answers.ts'
+import type { ClusterObserver, PerNodeResult } from '../cluster-observer.ts'
 import type { HealthCheck } from '../health-check.ts'
-import type { ClusterObserver, PerNodeResult } from '../observed.ts'
 
 const adminGuideUrl = 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.html'
 const checkDefaults = { category: 'zookeeper', severity: 'warning', isBasic: true, source: adminGuideUrl } as const

@@ -1,14 +1,14 @@
 // Health checks for the nodes' hosts: clock, memory, disks, and errors in the systemd journal.
 
-import { type NodeProblem, notMeasuredWarning } from '../../base/complaint.ts'
-import { findClockProblem, findDiskProblem, freeDiskSpaceLimit } from '../../cluster/dcos/host-complaints.ts'
-import type { HostFacts } from '../../cluster/dcos/node-host.ts'
+import { type NodeProblem, notMeasuredWarning } from '../../base/node-problem.ts'
+import type { HostFacts } from '../../cluster/dcos/host-facts.ts'
+import { findClockProblem, findDiskProblem, freeDiskSpaceLimit } from '../../cluster/dcos/host-problems.ts'
 import { dcosDataDir, zookeeperTransactionsDir } from '../../cluster/dcos/service-data.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { evaluateRespondingNodes } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'
-import { defineMasterHostCheck, defineNodeHostCheck, hostsAnswerHint } from '../on-hosts.ts'
+import { defineMasterHostCheck, defineNodeHostCheck, hostsAnswerHint } from '../host-checks.ts'
 
 const requirementsUrl = 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/production/system-requirements/'
 const bunChecksUrl = 'https://github.com/mesosphere/bun/blob/master/checks/search_checks.yaml'

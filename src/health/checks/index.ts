@@ -2,11 +2,12 @@
 
 import type { ClusterFile } from '../../cluster/config/schema.ts'
 import type { HealthCheck } from '../health-check.ts'
-import { hostsAnswerHealthCheck, stepsRunHealthCheck } from '../on-hosts.ts'
+import { hostsAnswerHealthCheck, stepsRunHealthCheck } from '../host-checks.ts'
 import { backupHealthChecks } from './backups.ts'
 import { basicHealthChecks } from './basic.ts'
 import { ensembleHealthChecks } from './ensemble.ts'
 import { hostHealthChecks, masterLatencyHealthCheck } from './hosts.ts'
+import { maintenanceHealthChecks } from './maintenance.ts'
 import { marathonHealthChecks } from './marathon.ts'
 import {
   frameworksConnectedHealthCheck,
@@ -20,7 +21,6 @@ import { sameDataHealthCheck, sameZnodesHealthCheck } from './same-data.ts'
 import { securityHealthChecks } from './security.ts'
 import { storeHealthChecks } from './stores.ts'
 import { trendHealthChecks } from './trends.ts'
-import { maintenanceHealthChecks } from './upkeep.ts'
 import { znodeSizeHealthCheck, zookeeperInSyncHealthCheck, zookeeperLoadHealthChecks } from './zookeeper-load.ts'
 
 export const healthChecks: readonly HealthCheck[] = [

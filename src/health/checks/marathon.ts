@@ -1,6 +1,6 @@
 // Health checks for Marathon's apps, deployments and launch queue.
 
-import { formatShortList } from '../../base/text/list-some.ts'
+import { formatShortList } from '../../base/text/format-list.ts'
 import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
 import { formatDuration } from '../../cluster/config/duration.ts'
 import { replacedVersionLabel } from '../../operations/apps/deploy/side-by-side.ts'

@@ -1,7 +1,7 @@
 // Health checks for the masters: their number, Mesos' quorum, restarts, frameworks and overlay logs.
 
-import { type NodeProblem, notMeasuredWarning } from '../../base/complaint.ts'
-import { formatCount, formatShortList } from '../../base/text/list-some.ts'
+import { type NodeProblem, notMeasuredWarning } from '../../base/node-problem.ts'
+import { formatCount, formatShortList } from '../../base/text/format-list.ts'
 import { getOverlayLogRecovered, type MesosMetrics } from '../../clients/mesos/master-metrics.ts'
 import { buildNodeLogsCommand, marathonLogsHint } from '../../cluster/dcos/units.ts'
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'

@@ -1,11 +1,11 @@
 // Health checks for agents, based on Mesos' data because logging in to thousands of them is too slow.
 
-import { notMeasuredWarning } from '../../base/complaint.ts'
-import { formatShortList } from '../../base/text/list-some.ts'
-import type { MesosAgentSummary, ResourceAmounts } from '../../clients/mesos/cluster-in-brief.ts'
+import { notMeasuredWarning } from '../../base/node-problem.ts'
+import { formatShortList } from '../../base/text/format-list.ts'
+import type { MesosAgentSummary, ResourceAmounts } from '../../clients/mesos/cluster-summary.ts'
 import { evaluateRespondingNodes, findLeaderMetrics } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'
-import { hostsAnswerHint } from '../on-hosts.ts'
+import { hostsAnswerHint } from '../host-checks.ts'
 
 const monitoringDocsUrl = 'https://mesos.apache.org/documentation/latest/monitoring/'
 

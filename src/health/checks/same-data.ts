@@ -1,5 +1,5 @@
 // Checks that all members of ZooKeeper have the same data.
-import { formatFullList } from '../../base/text/list-some.ts'
+import { formatFullList } from '../../base/text/format-list.ts'
 import {
   compareMembers,
   compareMembersDeeply,

@@ -1,10 +1,10 @@
 // Security checks: endpoints without a login, default passwords and expiring certificates. All are read-only.
 
-import { notMeasuredWarning } from '../../base/complaint.ts'
+import { notMeasuredWarning } from '../../base/node-problem.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
 import { evaluateRespondingNodes } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'
-import { defineMasterHostCheck, hostsAnswerHint } from '../on-hosts.ts'
+import { defineMasterHostCheck, hostsAnswerHint } from '../host-checks.ts'
 
 const enterpriseDocsUrl = 'https://docs.d2iq.com/mesosphere/dcos/2.2/security/ent/'
 const dayMs = 24 * 3600 * 1000

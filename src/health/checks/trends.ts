@@ -1,5 +1,5 @@
 // Health checks that compare current metrics with earlier readings recorded on this host.
-import { formatShortList } from '../../base/text/list-some.ts'
+import { formatShortList } from '../../base/text/format-list.ts'
 import { formatDuration } from '../../cluster/config/duration.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
 import type { HealthCheck } from '../health-check.ts'

@@ -1,6 +1,6 @@
 // Checks ZooKeeper's load: its metrics against their usual limits.
 
-import { notMeasuredWarning } from '../../base/complaint.ts'
+import { notMeasuredWarning } from '../../base/node-problem.ts'
 import type { MntrCounters } from '../../clients/zookeeper/session/four-letter.ts'
 import { buildNodeLogsCommand, dcosUnits } from '../../cluster/dcos/units.ts'
 import { evaluateRespondingNodes, getAnswerValues } from '../answers.ts'

@@ -10,7 +10,7 @@ import { fetchMesosVersion } from '../../clients/mesos/master.ts'
 import { fetchMasterMetrics } from '../../clients/mesos/master-metrics.ts'
 import { formatScriptFailureReason } from '../../clients/ssh/errors.ts'
 import type { MntrCounters } from '../../clients/zookeeper/session/four-letter.ts'
-import { type ClusterContext, createServiceClient, listMasterNames } from '../../cluster/context/world.ts'
+import { type ClusterContext, createServiceClient, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { checkRunnerScript } from '../../cluster/dcos/check-runner.ts'
 import { fetchExhibitorStatus } from '../../cluster/dcos/exhibitor.ts'
 import { dcosUnitPrefix, dcosUnits } from '../../cluster/dcos/units.ts'
@@ -22,7 +22,7 @@ import { runHealthChecks, selectHealthChecks } from '../check.ts'
 import { formatCheckTable } from '../report.ts'
 import { getClusterStatus } from '../status.ts'
 import { formatStatusPage } from '../status-page.ts'
-import { type RedactedText, redactSecrets } from './without-secrets.ts'
+import { type RedactedText, redactSecrets } from './redact-secrets.ts'
 
 export interface SupportFile extends RedactedText {
   readonly name: string

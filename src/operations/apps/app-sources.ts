@@ -16,11 +16,11 @@ import {
 import { fetchRootGroup } from '../../clients/marathon/groups.ts'
 import { type LiveMarathonState, readLiveMarathon } from '../../clients/marathon/live-settings.ts'
 import type { GroupSettings } from '../../clients/marathon/rules/settings.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { switchStore } from '../../cluster/context/stores.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import { sha256Hex } from '../../store/bytes.ts'
-import { parseAppsAndGroups, readBackedUpRootGroup } from './deploy/wanted.ts'
+import { parseAppsAndGroups, readBackedUpRootGroup } from './deploy/load-definition.ts'
 import { readDefinitionFiles } from './files.ts'
 
 interface AppInFile extends AppOrPod {

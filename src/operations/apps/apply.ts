@@ -1,19 +1,19 @@
 // Plans the deployment of app definitions from files.
 
 import { buildDeployAppsPlan, type ComparedApp, selectAppsToDeploy } from '../../../runbooks/deploy-apps.ts'
-import { type BlueGreenOptions, formatBlueGreenNote, getNextVersionAppId } from '../../../runbooks/deploy-beside.ts'
+import { type BlueGreenOptions, formatBlueGreenNote, getNextVersionAppId } from '../../../runbooks/deploy-blue-green.ts'
 import { refusedError, usageError } from '../../base/errors.ts'
 import { type AppOrPod, addAppDependencies } from '../../clients/marathon/apps-in-groups.ts'
 import { isWithinGroup } from '../../clients/marathon/ids.ts'
 import { withGroupSettings } from '../../clients/marathon/rules/settings.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { fetchLiveMarathon, readAppFiles } from './app-sources.ts'
-import { findBlueGreenObstacle, findMarathonLbApps } from './deploy/can-run-beside.ts'
+import { findBlueGreenObstacle, findMarathonLbApps } from './deploy/blue-green-requirements.ts'
 import { compareApps } from './deploy/compare.ts'
 import { planGroupChanges } from './deploy/compare-groups.ts'
-import { predictMarathonRejections } from './deploy/foresee-refusals.ts'
+import { predictMarathonRejections } from './deploy/predict-rejections.ts'
 import { getAppLabel, replacedVersionLabel } from './deploy/side-by-side.ts'
 
 export interface AppsApplyFlags {

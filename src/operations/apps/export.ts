@@ -3,12 +3,12 @@
 import { mkdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { usageError } from '../../base/errors.ts'
-import { resolvesOutsideFolder } from '../../base/files/leads-out.ts'
-import { writeFileAtomically } from '../../base/files/whole-file.ts'
+import { writeFileAtomically } from '../../base/files/atomic-write.ts'
+import { resolvesOutsideFolder } from '../../base/files/resolves-outside.ts'
 import { isWithinGroup } from '../../clients/marathon/ids.ts'
 import type { LiveMarathonState } from '../../clients/marathon/live-settings.ts'
 import { stripDefinitionDefaults } from '../../clients/marathon/without-defaults.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { fetchLiveMarathon } from './app-sources.ts'
 
 /**

@@ -2,7 +2,7 @@
 import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { errorMessage, usageError } from '../../base/errors.ts'
-import { resolvesOutsideFolder } from '../../base/files/leads-out.ts'
+import { resolvesOutsideFolder } from '../../base/files/resolves-outside.ts'
 import { readSmallFile } from '../../base/files/small-file.ts'
 import { parseJsonWithLocations } from '../../formats/located-json.ts'
 import { type LocatedDocument, type ParseProblem, parseYamlDocumentsWithLocations } from '../../formats/located-text.ts'

@@ -1,5 +1,5 @@
 // Plans the rollback of an unfinished blue-green or canary deployment.
-import { getNextVersionAppId } from '../../../runbooks/deploy-beside.ts'
+import { getNextVersionAppId } from '../../../runbooks/deploy-blue-green.ts'
 import { buildAppRollbackPlan } from '../../../runbooks/roll-back-app.ts'
 import { refusedError } from '../../base/errors.ts'
 import {
@@ -9,11 +9,11 @@ import {
 } from '../../clients/marathon/apps.ts'
 import { getInstanceCount } from '../../clients/marathon/definition.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { fetchLiveApps } from './app-sources.ts'
-import { findMarathonLbApps } from './deploy/can-run-beside.ts'
+import { findMarathonLbApps } from './deploy/blue-green-requirements.ts'
 import { getAppLabel, replacedVersionLabel } from './deploy/side-by-side.ts'
 
 /**

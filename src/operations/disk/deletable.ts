@@ -2,7 +2,7 @@
 
 import { switchUserShellFunctions } from '../../clients/ssh/other-user.ts'
 import { shellQuote } from '../../clients/ssh/quote.ts'
-import type { DiskUsagePaths } from '../../cluster/dcos/disk-places.ts'
+import type { DiskUsagePaths } from '../../cluster/dcos/disk-paths.ts'
 import { defaultMesosWorkDirs, mesosFolderShellFunction } from '../../cluster/dcos/mesos-folders.ts'
 import { zookeeperDataLocation } from '../../cluster/dcos/service-data.ts'
 import { pathsInUseScript, unusedPackagesScript, unusedSandboxesScript } from '../../cluster/dcos/unused-folders.ts'

@@ -2,7 +2,7 @@
 
 import { OperationError } from '../../base/errors.ts'
 import { shellQuote } from '../../clients/ssh/quote.ts'
-import { type DiskUsagePaths, diskUsagePaths } from '../../cluster/dcos/disk-places.ts'
+import { type DiskUsagePaths, diskUsagePaths } from '../../cluster/dcos/disk-paths.ts'
 import { zookeeperDataLocation } from '../../cluster/dcos/service-data.ts'
 import { trashFolderName } from '../../cluster/dcos/unused-folders.ts'
 import { buildFindDeletableScript } from './deletable.ts'

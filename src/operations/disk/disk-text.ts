@@ -1,7 +1,7 @@
 // Formats the table of `dcosctl disk`.
 
 import { formatBytes } from '../../base/text/bytes.ts'
-import { formatCount } from '../../base/text/list-some.ts'
+import { formatCount } from '../../base/text/format-list.ts'
 import { colourize } from '../../base/text/terminal.ts'
 import { textColumns, wrapText } from '../../base/text/wrap.ts'
 import { formatRoughDuration } from '../../cli/progress/durations.ts'

@@ -3,13 +3,13 @@
 import { errorMessage, OperationError } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { formatBytes } from '../../base/text/bytes.ts'
-import { formatCount, formatShortList } from '../../base/text/list-some.ts'
-import type { ActionHandler } from '../../cluster/context/does.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
+import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import type { ActionHandler } from '../../cluster/context/action-handler.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import { deleteFromDiskScript, parseRemainingItems } from './delete-script.ts'
-import { diskLimitsToArgs } from './survey-disks.ts'
+import { diskLimitsToArgs } from './measure-disks.ts'
 
 type NodeItems = ActionOf<'free-disk'>['nodes'][number]
 

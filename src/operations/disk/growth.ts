@@ -2,8 +2,8 @@
 // host.
 import { z } from 'zod'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { HistoryFile, type StateEnvironment } from '../../cluster/context/history-file.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
 import type { NodeName } from '../../plan/types.ts'
 
 const diskReadingSchema = z.object({

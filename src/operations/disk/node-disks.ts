@@ -1,7 +1,7 @@
 // The script that measures a node's disk usage and deletable items, and the parser for its output.
 
 import { OperationError } from '../../base/errors.ts'
-import { type DiskUsagePaths, diskUsagePaths } from '../../cluster/dcos/disk-places.ts'
+import { type DiskUsagePaths, diskUsagePaths } from '../../cluster/dcos/disk-paths.ts'
 import { trashFolderName } from '../../cluster/dcos/unused-folders.ts'
 import {
   type DeletableItem,

@@ -2,12 +2,12 @@
 
 import { buildFreeDiskPlan } from '../../../runbooks/free-disk.ts'
 import { refusedError } from '../../base/errors.ts'
-import { formatShortList } from '../../base/text/list-some.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
+import { formatShortList } from '../../base/text/format-list.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { omitFalse } from '../../plan/builders.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { omitFalse } from '../../plan/words.ts'
+import { type DiskMeasurements, getDiskLimits } from './measure-disks.ts'
 import { isKindOnMount, maxItemsPerKind, type NodeDisks } from './node-disks.ts'
-import { type DiskMeasurements, getDiskLimits } from './survey-disks.ts'
 
 /** Limits the plan's size, because the whole plan is held in memory and written to the journal. */
 const maxPlannedItems = 20_000

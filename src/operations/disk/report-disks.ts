@@ -1,9 +1,9 @@
 // Builds the result of `dcosctl disk`: the disks, when each will be full, and what could be deleted.
 
 import { DcosctlError } from '../../base/errors.ts'
-import { formatShortList } from '../../base/text/list-some.ts'
+import { formatShortList } from '../../base/text/format-list.ts'
 import { type DiskReading, estimateSecondsUntilFull } from './growth.ts'
-import type { DiskMeasurements } from './survey-disks.ts'
+import type { DiskMeasurements } from './measure-disks.ts'
 
 export type DiskReport = ReturnType<typeof buildDiskReport>
 export type ReportedDisk = DiskReport['disks'][number]

@@ -2,14 +2,14 @@
 
 import { OperationError } from '../../base/errors.ts'
 import type { BatchClient } from '../../clients/zookeeper/batch/client.ts'
-import type { ActionHandler } from '../../cluster/context/does.ts'
-import { withBatchClient } from '../../cluster/discovery/zookeeper-pipe.ts'
+import type { ActionHandler } from '../../cluster/context/action-handler.ts'
+import { withBatchClient } from '../../cluster/discovery/zookeeper-batch-client.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import type { SubtreeMergeRule } from '../restore/subtree/compare.ts'
+import type { DesiredSubtree } from '../restore/subtree/desired-subtree.ts'
 import { pathToByteString } from '../restore/subtree/read-subtree.ts'
 import { compareSubtree, reconcileSubtree } from '../restore/subtree/restore.ts'
 import { readLockFence } from '../restore/subtree/restore-subtree.ts'
-import type { DesiredSubtree } from '../restore/subtree/wanted.ts'
 import { assertFrameworkNotInUse } from './in-use.ts'
 
 const emptySubtree = ({ path }: ActionOf<'delete-service-znodes'>): DesiredSubtree => ({

@@ -2,10 +2,10 @@
 
 import { OperationError } from '../../base/errors.ts'
 import { fetchFrameworks, type MesosFramework } from '../../clients/mesos/frameworks.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { normalizeServiceName } from '../../cluster/dcos/service-name.ts'
 import { getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
-import { findFrameworksUsingRole } from './left-behind.ts'
+import { findFrameworksUsingRole } from './summarize-frameworks.ts'
 
 interface FrameworkResources {
   /** The framework's normalized name (its service key). */

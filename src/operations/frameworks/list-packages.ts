@@ -1,11 +1,11 @@
 // Lists installed packages, and the upgrades that each allows. Reads only.
 import { errorMessage, findErrorSuggestion, refusedError, usageError } from '../../base/errors.ts'
 import { mapParallel } from '../../base/parallel.ts'
-import { formatShortList } from '../../base/text/list-some.ts'
+import { formatShortList } from '../../base/text/format-list.ts'
 import { formatBulletPoints, textColumns, wrapText } from '../../base/text/wrap.ts'
 import { formatTable } from '../../cli/table.ts'
 import { fetchAppStatuses } from '../../clients/marathon/marathon.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import {
   createCosmosClient,
   fetchPackageRelease,

@@ -1,12 +1,12 @@
 // Formats the table of `frameworks list`.
 
 import { formatBytes } from '../../base/text/bytes.ts'
-import { formatCount, formatShortList } from '../../base/text/list-some.ts'
+import { formatCount, formatShortList } from '../../base/text/format-list.ts'
 import { textColumns, wrapText } from '../../base/text/wrap.ts'
 import { formatTable } from '../../cli/table.ts'
-import { omitFalse } from '../../plan/words.ts'
-import type { FrameworkSummary, ReservedOnAgent } from './left-behind.ts'
-import type { DiscoveredFrameworks } from './survey-frameworks.ts'
+import { omitFalse } from '../../plan/builders.ts'
+import type { DiscoveredFrameworks } from './discover-frameworks.ts'
+import type { FrameworkSummary, ReservedOnAgent } from './summarize-frameworks.ts'
 import type { ServiceZnodes } from './znodes.ts'
 
 export function formatFrameworkList(

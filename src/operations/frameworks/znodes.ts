@@ -2,9 +2,9 @@
 
 import { readCtime, readEphemeralOwner, readMtime } from '../../clients/zookeeper/batch/stat.ts'
 import { type WalkedZnode, walkZnodes } from '../../clients/zookeeper/walk/walk.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { serviceZnodePrefix } from '../../cluster/dcos/service-name.ts'
-import { withBatchClient } from '../../cluster/discovery/zookeeper-pipe.ts'
+import { withBatchClient } from '../../cluster/discovery/zookeeper-batch-client.ts'
 import { znodeKeyToPath } from '../../formats/zookeeper/print-tree.ts'
 
 export interface ServiceZnodes {

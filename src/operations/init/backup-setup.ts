@@ -3,7 +3,7 @@
 import { mkdir, rm, rmdir } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
 import { errorMessage, usageError } from '../../base/errors.ts'
-import { syncFolder } from '../../base/files/whole-file.ts'
+import { syncFolder } from '../../base/files/atomic-write.ts'
 import { Secret } from '../../base/secret.ts'
 import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
 import { findRecipientProblem } from '../../cluster/config/age-recipient.ts'

@@ -1,6 +1,6 @@
 // Asks whether to trust new host keys, as ssh does.
 import { DcosctlError } from '../../base/errors.ts'
-import { promptUser } from '../../cli/ask-person.ts'
+import { promptUser } from '../../cli/prompt-user.ts'
 import type { OfferedHostKey } from '../../clients/ssh/errors.ts'
 import { getSshKeyType, knownHostsName } from '../../clients/ssh/known-hosts.ts'
 import { sshKeyFingerprint } from '../../formats/ssh-key.ts'

@@ -9,7 +9,7 @@ import { fetchMesosClusterName, fetchReportedLeader } from '../../clients/mesos/
 import { SudoRefusedError } from '../../clients/ssh/errors.ts'
 import type { Host, RunAs } from '../../clients/ssh/host.ts'
 import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
-import { bootstrapHostName, createServiceClient } from '../../cluster/context/world.ts'
+import { bootstrapHostName, createServiceClient } from '../../cluster/context/cluster-context.ts'
 import { fetchExhibitorStatus } from '../../cluster/dcos/exhibitor.ts'
 import { clusterIdFile } from '../../cluster/dcos/master-files.ts'
 import {

@@ -3,7 +3,7 @@
 import { randomUUID } from 'node:crypto'
 import { resolve } from 'node:path'
 import { usageError } from '../../base/errors.ts'
-import { formatCount } from '../../base/text/list-some.ts'
+import { formatCount } from '../../base/text/format-list.ts'
 import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
 import { openAccountSigningKeys } from '../../cluster/context/open-store.ts'
 import { sshKeyFingerprint } from '../../formats/ssh-key.ts'

@@ -3,7 +3,7 @@
 import { refusedError } from '../../base/errors.ts'
 import { minDrainMesosVersion } from '../../clients/mesos/drain.ts'
 import { fetchMesosVersion, isOlderMesosVersion } from '../../clients/mesos/master.ts'
-import { type ClusterContext, createServiceClient, listMasterNames } from '../../cluster/context/world.ts'
+import { type ClusterContext, createServiceClient, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { buildRestartHint } from '../../cluster/dcos/units.ts'
 import { discoverAgents, findLeadingMaster } from '../../cluster/discovery/mesos-leader.ts'
 import { chooseNodes } from './choose-nodes.ts'

@@ -1,9 +1,9 @@
 // Resolves the nodes that the operator selects: by name, by address, or all masters or agents.
 
 import { refusedError, usageError } from '../../base/errors.ts'
-import { requireDcos } from '../../cli/kinds.ts'
+import { requireDcos } from '../../cli/cluster-kinds.ts'
+import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { getEnsembleMember, isEnsemble } from '../../cluster/context/kind.ts'
-import { type ClusterContext, listMasterNames } from '../../cluster/context/world.ts'
 import { discoverAgents, getAgentName } from '../../cluster/discovery/mesos-leader.ts'
 import { isIpv4Address } from '../../plan/facts/node-name.ts'
 import type { NodeName } from '../../plan/types.ts'

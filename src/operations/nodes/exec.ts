@@ -1,7 +1,7 @@
 // Runs one command on many nodes in parallel.
 import { errorMessage } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { NodeName } from '../../plan/types.ts'
 
 export interface NodeExecRequest {

@@ -1,7 +1,7 @@
 // Reads a unit's new entries from one node's systemd journal.
 import { z } from 'zod'
 import type { Host } from '../../clients/ssh/host.ts'
-import { runScriptOrThrow } from '../../clients/ssh/output-of.ts'
+import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 import { dcosUnitPrefix } from '../../cluster/dcos/units.ts'
 
 export interface JournalEntry {

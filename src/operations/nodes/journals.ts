@@ -1,7 +1,7 @@
 // Reads a unit's journal on many nodes, merged by time. Call it repeatedly to follow the journal.
 import { errorMessage } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { buildSinceFlag, type JournalBatch, type JournalEntry, maxJournalEntries, readNodeJournal } from './journal.ts'
 

@@ -2,7 +2,7 @@
 
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { fetchMachinesInMaintenance } from '../../clients/mesos/agents.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import {
   discoverAgents,
   getAgentName,

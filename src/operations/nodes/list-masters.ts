@@ -1,7 +1,7 @@
 // Lists each master's state, even if other masters are down.
 
 import { errorMessage } from '../../base/errors.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { findMarathonLeaderAddress, listLedServices } from '../../cluster/discovery/leaders.ts'
 import { getMasterHealth } from '../../cluster/discovery/master-health.ts'
 import { fetchNodeStatus } from '../../cluster/discovery/node.ts'

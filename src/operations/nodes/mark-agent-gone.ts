@@ -4,7 +4,7 @@ import { OperationError } from '../../base/errors.ts'
 import { isAwaitingReregistration } from '../../clients/mesos/agents.ts'
 import { markMesosAgentGone } from '../../clients/mesos/mark-gone.ts'
 import { fetchRegistry } from '../../clients/mesos/registry.ts'
-import type { ActionHandler } from '../../cluster/context/does.ts'
+import type { ActionHandler } from '../../cluster/context/action-handler.ts'
 import { assessLostAgent } from '../../cluster/discovery/agent-fate.ts'
 import { fetchAgents, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
 

@@ -5,15 +5,15 @@ import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { fetchMesosTasks } from '../../clients/mesos/tasks.ts'
 import { parseDurationFlag } from '../../cluster/config/duration-flag.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
-import { type ClusterContext, listMasterNames } from '../../cluster/context/world.ts'
+import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { buildRestartHint } from '../../cluster/dcos/units.ts'
+import { discoverMarathon } from '../../cluster/discovery/discover.ts'
 import { getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
 import { fetchNodeVersion } from '../../cluster/discovery/node.ts'
-import { discoverMarathon } from '../../cluster/discovery/survey.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { fetchLiveApps } from '../apps/app-sources.ts'
 import { selectDrainableAgents } from './choose-agents.ts'
-import { assessDrainImpact, formatDrainImpact } from './ending-tasks.ts'
+import { assessDrainImpact, formatDrainImpact } from './drain-impact.ts'
 
 export interface DrainFlags {
   readonly names: readonly string[]

@@ -9,7 +9,7 @@ import { minMarkGoneMesosVersion } from '../../clients/mesos/mark-gone.ts'
 import { fetchMesosVersion, isOlderMesosVersion } from '../../clients/mesos/master.ts'
 import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
-import { type ClusterContext, listMasterNames } from '../../cluster/context/world.ts'
+import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { assessLostAgent, type LostAgentVerdict } from '../../cluster/discovery/agent-fate.ts'
 import { fetchAgents, getAgentName, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
 import {

@@ -1,7 +1,7 @@
 // Restarts the DC/OS services of one node, as a step that outlives the connection.
 
 import { OperationError } from '../../base/errors.ts'
-import type { ActionHandler } from '../../cluster/context/does.ts'
+import type { ActionHandler } from '../../cluster/context/action-handler.ts'
 import {
   describeScriptFailure,
   formatLastOutput,

@@ -1,10 +1,10 @@
 // `node trust`: saves a node's new host key, but only if it matches the fingerprint that the operator supplies.
 import { refusedError } from '../../base/errors.ts'
-import { promptUser } from '../../cli/ask-person.ts'
+import { promptUser } from '../../cli/prompt-user.ts'
 import { HostKeyChangedError, showHostKeysCommand } from '../../clients/ssh/errors.ts'
 import { getSshKeyType } from '../../clients/ssh/known-hosts.ts'
 import { replaceHostKey } from '../../clients/ssh/replace-host-key.ts'
-import { bootstrapHostName, type ClusterContext } from '../../cluster/context/world.ts'
+import { bootstrapHostName, type ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { sshKeyFingerprint } from '../../formats/ssh-key.ts'
 import { chooseNodes } from './choose-nodes.ts'
 

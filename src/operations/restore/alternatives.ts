@@ -1,6 +1,7 @@
 // Finds alternatives to a backup that can't be restored: its copy in another store, or another backup.
 import { errorMessage } from '../../base/errors.ts'
 import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import {
   addStoreFlagToHints,
   getStoreName,
@@ -8,7 +9,6 @@ import {
   switchStore,
   withStoreTimeLimit,
 } from '../../cluster/context/stores.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
 import { fetchMasterVersions } from '../../cluster/discovery/dcos-versions.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import type { PlanOptions } from '../../plan/types.ts'

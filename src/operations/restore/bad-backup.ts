@@ -2,11 +2,11 @@
 
 import { DcosctlError, ignoreMissing } from '../../base/errors.ts'
 import { toOperatorError } from '../../cli/operator-error.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { addStoreFlagToHints } from '../../cluster/context/stores.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
+import { omitFalse } from '../../plan/builders.ts'
 import type { PlanOptions } from '../../plan/types.ts'
-import { omitFalse } from '../../plan/words.ts'
 import { formatDamagedObject, getRestoreVerdict } from '../../store/assessment.ts'
 import { findShrinkageSinceEarlierBackups, formatShrinkWarning } from '../../store/losses-before.ts'
 import type { Manifest } from '../../store/manifest.ts'

@@ -1,6 +1,6 @@
 // The options of `restore`, read from the command line.
 import { usageError } from '../../base/errors.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { AcceptedRisk, RestoreMode } from '../../plan/types.ts'
 import type { Manifest } from '../../store/manifest.ts'

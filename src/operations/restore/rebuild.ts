@@ -1,7 +1,7 @@
 // Plans `restore --node`: one master gets its data from the others, without a backup.
 import { refusedError } from '../../base/errors.ts'
+import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { getNodeNoun } from '../../cluster/context/kind.ts'
-import { type ClusterContext, listMasterNames } from '../../cluster/context/world.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { type RestoreOptions, type RestoreScope, rejectRestoreOptions } from './options.ts'
 import { planReplicatedLogRebuild } from './replicated-log/plan-replicated-log.ts'

@@ -2,11 +2,11 @@
 
 import { loadBackupManifest } from '../../backup/read/find-backup.ts'
 import { DcosctlError } from '../../base/errors.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { AcceptedRisk } from '../../plan/types.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { checkBackupSignature, formatSignatureStatus, type SignatureStatus } from '../../store/signed.ts'
-import { unhealthyMasterAcceptance } from './zookeeper/who-can-fill.ts'
+import { unhealthyMasterAcceptance } from './zookeeper/rebuild-sources.ts'
 
 interface Risk {
   /** The `--accept` value that accepts this risk. */

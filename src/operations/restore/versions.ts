@@ -2,7 +2,7 @@
 
 import { readBackupDcosVersions } from '../../backup/read/version-of-backup.ts'
 import { refusedError } from '../../base/errors.ts'
-import { type ClusterContext, listMasterNames } from '../../cluster/context/world.ts'
+import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { fetchNodeStatus } from '../../cluster/discovery/node.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { checkVersionCompatibility } from '../../store/restorable.ts'

@@ -1,5 +1,5 @@
 // Downloads the node upgrade script on a node, and compares it with the plan.
-import { redactUrl } from '../../base/without-credentials.ts'
+import { redactUrl } from '../../base/redact-url.ts'
 import { shellQuote } from '../../clients/ssh/quote.ts'
 import type { UpgradeScript } from '../../plan/actions.ts'
 

@@ -5,14 +5,14 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import { OperationError } from '../../base/errors.ts'
 import { nodeBase } from '../../clients/ssh/step-name.ts'
-import type { ActionHandler } from '../../cluster/context/does.ts'
+import type { ActionHandler } from '../../cluster/context/action-handler.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import {
   describeScriptFailure,
   formatLastOutput,
   probeNodeScript,
   runNodeScript,
 } from '../../cluster/context/node-script.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
 import { packageSwapShellFunctions, startDcosServicesCommand } from '../../cluster/dcos/interrupted-swap.ts'
 import type { NodeStatus } from '../../cluster/dcos/node.ts'
 import { beforeAgentUpgradeScript } from '../../cluster/dcos/upgrade-script.ts'

@@ -1,6 +1,6 @@
 // The status of an agent in Mesos, and whether an operator caused it.
 
-import { formatShortList } from '../../base/text/list-some.ts'
+import { formatShortList } from '../../base/text/format-list.ts'
 import type { NodeName } from '../types.ts'
 
 /**

@@ -2,7 +2,7 @@
 // `srvr` reads the zxid and the number at different moments, and a transaction changes the tree before
 // the zxid (apache/zookeeper DataTree.processTxn). So one difference proves nothing.
 
-import { formatCount, formatFullList } from '../../base/text/list-some.ts'
+import { formatCount, formatFullList } from '../../base/text/format-list.ts'
 import type { NodeName } from '../types.ts'
 import { isMajorityGroup, type MemberComparison, type MemberGroup, sortMemberGroups } from './member-comparison.ts'
 

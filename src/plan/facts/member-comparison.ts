@@ -1,6 +1,6 @@
 // The result of comparing ZooKeeper's members: whether they have the same data, and which agree with the majority.
 
-import { formatFullList } from '../../base/text/list-some.ts'
+import { formatFullList } from '../../base/text/format-list.ts'
 import type { NodeName } from '../types.ts'
 import { getQuorumSize } from './zookeeper-members.ts'
 

@@ -1,18 +1,18 @@
 // Runs a backup for cron or a user: waits for its turn, and sends notifications about the result.
 
 import { setTimeout as pause } from 'node:timers/promises'
+import type { BackupMethodFlags } from '../../backup/create/backup-method.ts'
 import { findMemberDisagreement, type MemberDisagreement } from '../../backup/create/disagreement.ts'
 import { planBackup } from '../../backup/create/plan.ts'
 import { ensureSigningKey } from '../../backup/create/signature-notes.ts'
-import type { BackupMethodFlags } from '../../backup/create/ways.ts'
 import { DcosctlError, errorMessage, findErrorSuggestion } from '../../base/errors.ts'
 import type { CommandReport } from '../../cli/base-command.ts'
 import { assertValidRecipients } from '../../cluster/config/age-recipient.ts'
 import { listConfigLocations, loadClusterFile } from '../../cluster/config/load.ts'
 import { type ClusterFile, mainStoreName } from '../../cluster/config/schema.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { ConfigFlag } from '../../cluster/context/open-store.ts'
 import { assertStoreExists, listCopyStoreNames, listStoreNames, switchStore } from '../../cluster/context/stores.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { withClusterFromFile } from '../../cluster/open.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
@@ -25,9 +25,9 @@ import { retryIfLockWasLost } from '../../runs/retry-lost-lock.ts'
 import { startRun } from '../../runs/start.ts'
 import { createBusyGuard, runWhenNotBusy } from '../../runs/when-not-busy.ts'
 import { backUpToFirstWorkingStore } from './fail-over.ts'
+import { type BackupNotifyOptions, type CompletedBackupOutcome, withBackupNotifications } from './notify-result.ts'
 import { getStartDelaySeconds, isQuietRun, parseBusyPolicy, type ScheduledBackupFlags } from './options.ts'
 import { assertCanRunUnattended } from './unattended.ts'
-import { type BackupNotifyOptions, type CompletedBackupOutcome, withBackupNotifications } from './watch.ts'
 
 interface BackupFlags extends BackupMethodFlags, ScheduledBackupFlags, RunFlags, ConfigFlag {
   readonly unattended: boolean

@@ -1,8 +1,8 @@
 // Takes the backup in the first store that works.
 import { errorMessage, findErrorSuggestion } from '../../base/errors.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { probeStore, trackStoreErrors } from '../../cluster/context/store-failures.ts'
 import { listStoreNames, switchStore } from '../../cluster/context/stores.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
 import type { RunResult } from '../../runs/drive.ts'
 
 interface FailedStore {

@@ -5,7 +5,7 @@ import { formatAge } from '../../cluster/config/duration.ts'
 import type { ClusterFile } from '../../cluster/config/schema.ts'
 import { withClusterFromFile } from '../../cluster/open.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
-import type { GoodBackup } from '../notify/night.ts'
+import type { GoodBackup } from '../notify/backup-notice.ts'
 
 type PassedOver = readonly { readonly backup: string; readonly why: string }[]
 

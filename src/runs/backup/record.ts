@@ -3,9 +3,9 @@ import { mkdir, readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { z } from 'zod'
 import { hasErrorCode } from '../../base/errors.ts'
-import { writeFileAtomically } from '../../base/files/whole-file.ts'
+import { writeFileAtomically } from '../../base/files/atomic-write.ts'
 import { getRunsFolder } from '../../engine/runs.ts'
-import { goodBackupSchema } from '../notify/night.ts'
+import { goodBackupSchema } from '../notify/backup-notice.ts'
 
 const lastBackupSchema = z.strictObject({
   format: z.literal('dcosctl-last-backup'),

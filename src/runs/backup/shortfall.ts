@@ -8,11 +8,11 @@ import {
   toFailedCopyResult,
 } from '../../backup/copy/copy.ts'
 import { findAndDescribeLostBackups, type StoreProblem } from '../../backup/copy/lost.ts'
-import { recordPendingCopy } from '../../backup/copy/written.ts'
+import { recordPendingCopy } from '../../backup/copy/written-backups.ts'
 import { DcosctlError } from '../../base/errors.ts'
 import { type ClusterFile, mainStoreName } from '../../cluster/config/schema.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { switchStore } from '../../cluster/context/stores.ts'
-import type { ClusterContext } from '../../cluster/context/world.ts'
 import { withClusterFromFile } from '../../cluster/open.ts'
 import type { BackupAssessment, BackupEvidence } from '../../store/assessment.ts'
 import { describeBackupGaps } from '../../store/gaps.ts'

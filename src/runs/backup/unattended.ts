@@ -6,7 +6,7 @@ import { resolveSshRoute } from '../../clients/ssh/route.ts'
 import { createSshFileCache } from '../../clients/ssh/ssh-files.ts'
 import type { ClusterFile, SecretSource } from '../../cluster/config/schema.ts'
 import { readSecret } from '../../cluster/config/secret-source.ts'
-import { getSshTarget } from '../../cluster/context/world.ts'
+import { getSshTarget } from '../../cluster/context/cluster-context.ts'
 import { getNotificationUrlSources, isSecretSource } from '../notify/notify.ts'
 
 /** @throws DcosctlError REFUSED that lists everything that would need user input */

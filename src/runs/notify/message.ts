@@ -6,7 +6,7 @@ import {
   getElapsedSeconds,
   getNotificationEvent,
   type NotificationEvent,
-} from './night.ts'
+} from './backup-notice.ts'
 
 export function buildWebhookMessage(notice: BackupStartedNotice | BackupEndedNotice) {
   const { cluster, host, started } = notice

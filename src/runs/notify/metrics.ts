@@ -7,7 +7,7 @@ import {
   type GoodBackup,
   getElapsedSeconds,
   type StoreMetrics,
-} from './night.ts'
+} from './backup-notice.ts'
 
 /** `lastSuccess` is the newest successful backup from this host, so that a failed backup does not hide it. */
 export function formatBackupMetrics(

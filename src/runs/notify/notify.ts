@@ -1,21 +1,21 @@
 // Notifies everyone listed in the cluster file about a backup.
 import { rm } from 'node:fs/promises'
 import { errorMessage } from '../../base/errors.ts'
-import { writeFileAtomically } from '../../base/files/whole-file.ts'
+import { writeFileAtomically } from '../../base/files/atomic-write.ts'
 import { Secret } from '../../base/secret.ts'
 import type { ClusterFile, SecretSource, UrlSource } from '../../cluster/config/schema.ts'
 import { readSecret } from '../../cluster/config/secret-source.ts'
-import { buildWebhookBody } from './chats.ts'
-import { type HttpNotification, type RetryPolicy, sendHttpNotification } from './http-notification.ts'
-import { buildTestMessage, buildWebhookMessage } from './message.ts'
-import { formatBackupMetrics } from './metrics.ts'
 import {
   type BackupEndedNotice,
   type BackupStartedNotice,
   type GoodBackup,
   getNotificationEvent,
   type NotificationEvent,
-} from './night.ts'
+} from './backup-notice.ts'
+import { buildWebhookBody } from './chats.ts'
+import { type HttpNotification, type RetryPolicy, sendHttpNotification } from './http-notification.ts'
+import { buildTestMessage, buildWebhookMessage } from './message.ts'
+import { formatBackupMetrics } from './metrics.ts'
 
 type Notify = ClusterFile['notify']
 

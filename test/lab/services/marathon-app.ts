@@ -2,9 +2,9 @@
 // The rules are dcosctl's own. test/unit/clients/marathon/simulated.test.ts compares the answers with recordings.
 import { isDeepStrictEqual } from 'node:util'
 import { DefinitionNode } from '../../../src/clients/marathon/located-value.ts'
+import { type DefinitionIssue, isRejectedByMarathon } from '../../../src/clients/marathon/rules/definition-issue.ts'
 import { type AppOrPodKind, interpretDefinition } from '../../../src/clients/marathon/rules/interpret.ts'
 import { getServicePorts } from '../../../src/clients/marathon/rules/networks.ts'
-import { type DefinitionIssue, isRejectedByMarathon } from '../../../src/clients/marathon/rules/objection.ts'
 import type { MarathonSettings } from '../../../src/clients/marathon/rules/settings.ts'
 import { type Answer, json } from './http.ts'
 import { type Json, type JsonObject, listAt, numberAt, objectAt, textAt } from './json.ts'

@@ -6,8 +6,8 @@ import {
   isWithinGroup,
   toAbsoluteAppId,
 } from '../../../src/clients/marathon/ids.ts'
+import type { DefinitionIssue } from '../../../src/clients/marathon/rules/definition-issue.ts'
 import { validateGroupDefinition } from '../../../src/clients/marathon/rules/group.ts'
-import type { DefinitionIssue } from '../../../src/clients/marathon/rules/objection.ts'
 import { type MarathonSettings, withGroupSettings } from '../../../src/clients/marathon/rules/settings.ts'
 import { isObject, type Json, listAt, textAt } from './json.ts'
 import { type App, accepted, notValid, refuseFor } from './marathon-app.ts'

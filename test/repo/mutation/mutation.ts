@@ -17,7 +17,9 @@ export interface Mutation {
 
 function toPattern(text: string): RegExp {
   const tokens = text.replaceAll(/,(?=\s*[)\]}])/g, '').match(/\w+|\S/g) ?? []
-  const escaped = tokens.map(token => (/\w/.test(token) ? token : `${/[)\]}]/.test(token) ? '(?:,\\s*)?' : ''}\\${token}`))
+  const escaped = tokens.map(token =>
+    /\w/.test(token) ? token : `${/[)\]}]/.test(token) ? '(?:,\\s*)?' : ''}\\${token}`,
+  )
   return new RegExp(escaped.join('\\s*'))
 }
 

@@ -5,7 +5,7 @@ import { Decrypter, generateIdentity, identityToRecipient } from 'age-encryption
 import { afterEach, expect, test, vi } from 'vitest'
 import { planBackup } from '../../../src/backup/create/plan.ts'
 import { takeBackupHandler } from '../../../src/backup/create/take-backup.ts'
-import { discoverCluster } from '../../../src/cluster/discovery/survey.ts'
+import { discoverCluster } from '../../../src/cluster/discovery/discover.ts'
 import { planSafetyBackup } from '../../../src/operations/frameworks/plan-cleanup.ts'
 import { takeSecondBackupHandler } from '../../../src/operations/upgrade/backups.ts'
 import { planUpgrade } from '../../../src/operations/upgrade/plan.ts'

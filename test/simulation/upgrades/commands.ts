@@ -1,6 +1,6 @@
 // Does what the files in commands/ do with a command line, without oclif and the terminal.
 import { parseArgs } from 'node:util'
-import type { ClusterContext } from '../../../src/cluster/context/world.ts'
+import type { ClusterContext } from '../../../src/cluster/context/cluster-context.ts'
 import { createHoldEvent, createReleaseEvent } from '../../../src/engine/operator-decisions.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../src/health/check.ts'
 import { runChecksWithDiagnosis } from '../../../src/health/check-causes.ts'

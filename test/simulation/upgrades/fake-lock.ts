@@ -1,8 +1,8 @@
 // Stands in for src/cluster/lock/ where runs start and resume, and in `status`. An unfinished run holds the lock, which needs ZooKeeper's quorum.
 import { refusedError } from '../../../src/base/errors.ts'
-import type { ClusterContext } from '../../../src/cluster/context/world.ts'
+import type { ClusterContext } from '../../../src/cluster/context/cluster-context.ts'
 import type { AcquiredLock } from '../../../src/cluster/lock/acquire.ts'
-import type { LockHolderInfo } from '../../../src/cluster/lock/held.ts'
+import type { LockHolderInfo } from '../../../src/cluster/lock/lock-holder.ts'
 import { findUnfinishedRun } from './journals.ts'
 import { sleep } from './virtual-time.ts'
 
@@ -11,7 +11,7 @@ export {
   lockZookeeperAndDisks as lockBoth,
   relockZookeeperAndDisks as lockBothAgain,
 } from '../../../src/cluster/lock/both.ts'
-export { describeLockHolder as sayLock, describeLockPurpose as sayWork } from '../../../src/cluster/lock/held.ts'
+export { describeLockHolder as sayLock, describeLockPurpose as sayWork } from '../../../src/cluster/lock/lock-holder.ts'
 export { readLockWithoutWaiting as readLockAtOnce } from '../../../src/cluster/lock/session.ts'
 
 export const lockService = { hasQuorum: (): boolean => true, lastToken: 0 }

@@ -1,9 +1,9 @@
 // A master whose disk was replaced counts as one that is down. A machine of another cluster does not.
 import { expect, test } from 'vitest'
-import { planBackupByMethod } from '../../../src/backup/create/ways.ts'
+import { planBackupByMethod } from '../../../src/backup/create/backup-method.ts'
 import type { Host } from '../../../src/clients/ssh/host.ts'
+import type { ClusterContext } from '../../../src/cluster/context/cluster-context.ts'
 import { verifyNodeIdentity } from '../../../src/cluster/context/open.ts'
-import type { ClusterContext } from '../../../src/cluster/context/world.ts'
 import { nodeStatusScript } from '../../../src/cluster/dcos/node.ts'
 import { provesServiceDown } from '../../../src/cluster/discovery/outage.ts'
 import { formatPlan } from '../../../src/plan/text.ts'

@@ -2,7 +2,7 @@
 // @module-tag slow
 
 import { expect, test } from 'vitest'
-import { planBackupByMethod } from '../../../src/backup/create/ways.ts'
+import { planBackupByMethod } from '../../../src/backup/create/backup-method.ts'
 import { SshConnectionLostError } from '../../../src/clients/ssh/errors.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'

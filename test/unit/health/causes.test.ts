@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { parseNodeEvidence, type UnitEvidence } from '../../../src/cluster/dcos/node-evidence.ts'
 import type { ClusterEvidence, InspectedNode } from '../../../src/health/causes/cause.ts'
 import { causeIds, diagnoseCluster } from '../../../src/health/causes/diagnose.ts'
-import { formatCauses, listCauseSuggestions } from '../../../src/health/causes/say-causes.ts'
+import { formatCauses, listCauseSuggestions } from '../../../src/health/causes/format-causes.ts'
 import type { AgentsSummary, AppsSummary, MasterStatusRow, QueryResult } from '../../../src/health/cluster-status.ts'
 import fc from '../../utils/fast-check.ts'
 

@@ -1,6 +1,6 @@
 // Each check of the production checklist passes on a healthy cluster, and fails on what it is for.
 import { describe, expect, test, vi } from 'vitest'
-import { type HostFacts, parseHostFacts } from '../../../src/cluster/dcos/node-host.ts'
+import { type HostFacts, parseHostFacts } from '../../../src/cluster/dcos/host-facts.ts'
 import { zookeeperTransactionsDir } from '../../../src/cluster/dcos/service-data.ts'
 import { healthChecks } from '../../../src/health/checks/index.ts'
 import type { MetricsReading } from '../../../src/health/history.ts'

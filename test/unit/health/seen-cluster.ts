@@ -1,11 +1,11 @@
 // A cluster as the health checks observe it: healthy until a test says otherwise. Nothing in it is a real service.
 
 import type { MarathonAppStatus } from '../../../src/clients/marathon/marathon.ts'
-import type { MesosAgentSummary } from '../../../src/clients/mesos/cluster-in-brief.ts'
+import type { MesosAgentSummary } from '../../../src/clients/mesos/cluster-summary.ts'
 import { parseMntr } from '../../../src/clients/zookeeper/session/four-letter.ts'
-import type { HostFacts } from '../../../src/cluster/dcos/node-host.ts'
+import type { HostFacts } from '../../../src/cluster/dcos/host-facts.ts'
 import { zookeeperTransactionsDir } from '../../../src/cluster/dcos/service-data.ts'
-import type { ClusterObserver } from '../../../src/health/observed.ts'
+import type { ClusterObserver } from '../../../src/health/cluster-observer.ts'
 import type { Manifest } from '../../../src/store/manifest.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
 import { contentOf } from '../store/content-of.ts'

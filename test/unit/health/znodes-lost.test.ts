@@ -1,6 +1,6 @@
 // A ZooKeeper that came back empty is reported by check and status, by the next backup, and by a restore of that one.
 import { expect, test, vi } from 'vitest'
-import type { ClusterContext } from '../../../src/cluster/context/world.ts'
+import type { ClusterContext } from '../../../src/cluster/context/cluster-context.ts'
 import { findNewestBackup } from '../../../src/cluster/discovery/newest-backup.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../src/health/check.ts'
 import { formatEnsembleStatus, getEnsembleStatus } from '../../../src/health/ensemble-status.ts'
@@ -20,7 +20,7 @@ import { backupAt } from '../store/history.ts'
 import { circumstances } from '../store/sample-backup.ts'
 
 // The fake servers open no session, in which the lock could be read.
-vi.mock(import('../../../src/cluster/lock/held.ts'), async original => ({
+vi.mock(import('../../../src/cluster/lock/lock-holder.ts'), async original => ({
   ...(await original()),
   findLockHolder: async () => undefined,
 }))

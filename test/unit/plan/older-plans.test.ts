@@ -1,9 +1,9 @@
 // Plans that were saved before they named their lock.
 import { describe, expect, test } from 'vitest'
+import { gate, lane, rolling, step } from '../../../src/plan/builders.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { parsePlan } from '../../../src/plan/dcos-plan.ts'
 import { omitAddedSteps } from '../../../src/plan/older-plans.ts'
-import { gate, lane, rolling, step } from '../../../src/plan/words.ts'
 import { everyPart } from '../../security/every-part.ts'
 
 const old = {

@@ -1,12 +1,12 @@
 // A plan as people read it: what golden plans of upgrades do not show.
 import { describe, expect, test } from 'vitest'
 import type { Action } from '../../../src/plan/actions.ts'
+import { gate, lane, rolling, stage, step } from '../../../src/plan/builders.ts'
 import type { Check } from '../../../src/plan/checks.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { describeAction } from '../../../src/plan/describe.ts'
 import { formatPlan } from '../../../src/plan/text.ts'
 import type { LanePart, PlanPart } from '../../../src/plan/types.ts'
-import { gate, lane, rolling, stage, step } from '../../../src/plan/words.ts'
 
 const patience = { within: 90, every: 5, steady: 0 }
 const script = { url: 'http://bootstrap/x.sh', sha256: 'ab'.repeat(32), from: '2.1.1', to: '2.2.1' }

@@ -2,7 +2,7 @@
 
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import type { LaneChoice } from '../../../src/engine/ports.ts'
-import { rolling } from '../../../src/plan/words.ts'
+import { rolling } from '../../../src/plan/builders.ts'
 import { gateChecks } from '../../../src/runs/checks.ts'
 import { chooseNextNode } from '../../../src/runs/choose-node.ts'
 import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'

@@ -5,8 +5,8 @@ import { expect, test } from 'vitest'
 import { notInstalled, unless } from '../../utils/needs.ts'
 
 const program = `
-import { confirm } from '${import.meta.dirname}/../../../src/runs/confirm.ts'
-await confirm('orchard', 'Upgrade orchard', undefined).then(
+import { confirmByTypingName } from '${import.meta.dirname}/../../../src/runs/confirm.ts'
+await confirmByTypingName('orchard', 'Upgrade orchard', undefined).then(
   () => console.log('confirmed'),
   error => console.log(error.message),
 )`

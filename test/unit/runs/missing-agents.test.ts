@@ -1,6 +1,6 @@
 // Agents that are down hold up a run, whether its plan knows them or not.
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { invalidateRequestCache } from '../../../src/cluster/discovery/shared-answer.ts'
+import { invalidateRequestCache } from '../../../src/cluster/discovery/request-cache.ts'
 import { createInitialRunState } from '../../../src/engine/state.ts'
 import { planNodeRestart } from '../../../src/operations/nodes/plan-restart.ts'
 import { planUpgrade } from '../../../src/operations/upgrade/plan.ts'

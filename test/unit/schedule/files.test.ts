@@ -3,13 +3,13 @@ import { execFileSync } from 'node:child_process'
 import { describe, expect, test } from 'vitest'
 import { parseCron } from '../../../src/formats/cron-expression.ts'
 import { computeStaggerSeconds } from '../../../src/runs/backup/stagger.ts'
+import { escapeCronCommand, quoteShellCommand } from '../../../src/schedule/command-line.ts'
 import {
   getCronFilePath,
   getScheduleUnitName,
   renderScheduleFiles,
   type Schedule,
 } from '../../../src/schedule/files.ts'
-import { escapeCronCommand, quoteShellCommand } from '../../../src/schedule/line.ts'
 import { classifyManagedFile } from '../../../src/schedule/managed-file.ts'
 import fc from '../../utils/fast-check.ts'
 

@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { openStore } from '../../../src/cluster/context/open-store.ts'
 import { switchStore } from '../../../src/cluster/context/stores.ts'
-import { assessBackupLocation } from '../../../src/health/backup-place.ts'
+import { assessBackupLocation } from '../../../src/health/backup-location.ts'
 import { collectToArray } from '../../../src/store/bytes.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
 

@@ -1,8 +1,8 @@
 // Finds definitions that Marathon rejects because they conflict with other apps, pods or groups.
 import { getAncestorGroupIds, getParentGroupId } from '../ids.ts'
 import { DefinitionNode } from '../located-value.ts'
+import type { DefinitionIssue } from './definition-issue.ts'
 import type { AppOrPodKind } from './interpret.ts'
-import type { DefinitionIssue } from './objection.ts'
 import { getVolumesOfType } from './volumes.ts'
 
 interface Member {

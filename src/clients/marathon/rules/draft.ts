@@ -1,7 +1,7 @@
 // A working copy of a definition, which Marathon's rules validate and rewrite.
 import { isObject, type Json, sortJsonKeys } from '../../../base/same-json.ts'
 import { DefinitionNode } from '../located-value.ts'
-import { type DefinitionIssue, formatFieldName } from './objection.ts'
+import { type DefinitionIssue, formatFieldName } from './definition-issue.ts'
 import type { MarathonSettings } from './settings.ts'
 import { DefinitionFieldReader, type FieldShapes, isNullOrEmpty } from './shape.ts'
 

@@ -1,8 +1,8 @@
 // Marathon's rules for a group's own fields, not for the apps and groups in it.
 import { getParentGroupId, isTopLevelId, toAbsoluteAppId } from '../ids.ts'
+import type { DefinitionIssue } from './definition-issue.ts'
 import { causesServerError, DefinitionDraft, type RuleContext, reportedAtRoot } from './draft.ts'
 import { appIdPattern, rejectReservedIdSuffix } from './names.ts'
-import type { DefinitionIssue } from './objection.ts'
 import { shape } from './shape.ts'
 
 const { amount, date, flag, list, set, status, text } = shape

@@ -1,8 +1,8 @@
 // Marathon's rules for ids and dependencies.
 import { toAbsoluteAppId } from '../ids.ts'
 import type { DefinitionNode } from '../located-value.ts'
+import type { DefinitionIssue } from './definition-issue.ts'
 import type { DefinitionDraft } from './draft.ts'
-import type { DefinitionIssue } from './objection.ts'
 import { shape, type TextPattern } from './shape.ts'
 
 const isPart = (part: string): boolean =>

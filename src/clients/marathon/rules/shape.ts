@@ -1,7 +1,7 @@
 // Describes the types, limits and defaults of fields, and reads values as Marathon does.
 import { isJson, isObject, type Json } from '../../../base/same-json.ts'
 import { DefinitionNode } from '../located-value.ts'
-import { type DefinitionIssue, formatFieldName } from './objection.ts'
+import { type DefinitionIssue, formatFieldName } from './definition-issue.ts'
 
 interface Options {
   readonly required?: true

@@ -17,7 +17,12 @@ import {
   zookeeperErrorCodes,
 } from '../session/errors.ts'
 import { FrameSplitter, isHandshakeResponse, ZookeeperProtocolError } from '../session/frames.ts'
-import { dialServer, formatConnectionLoss, logFailedAttempt, type ZookeeperEndpoint } from '../session/search.ts'
+import {
+  dialServer,
+  formatConnectionLoss,
+  logFailedAttempt,
+  type ZookeeperEndpoint,
+} from '../session/server-selection.ts'
 import { FrameWriter } from './frame-writer.ts'
 import { opCodes, reservedXids } from './protocol.ts'
 import { AdaptiveRequestWindow } from './window.ts'

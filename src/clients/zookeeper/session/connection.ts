@@ -15,9 +15,15 @@ import {
   zookeeperErrorCodes,
 } from './errors.ts'
 import { getLeaseExpiry, renewLeaseOnHandshake, renewLeaseOnResponse, type SessionLease } from './lease.ts'
-import { type SessionCredentials, ZookeeperSocketClient } from './line-client.ts'
 import { pingRequest, type SessionRequest } from './request.ts'
-import { dialServer, formatConnectionLoss, logFailedAttempt, ServerRotation, type ZookeeperEndpoint } from './search.ts'
+import {
+  dialServer,
+  formatConnectionLoss,
+  logFailedAttempt,
+  ServerRotation,
+  type ZookeeperEndpoint,
+} from './server-selection.ts'
+import { type SessionCredentials, ZookeeperSocketClient } from './socket-client.ts'
 
 export type SessionState =
   | { readonly is: 'connected'; readonly to: string }

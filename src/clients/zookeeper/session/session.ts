@@ -1,7 +1,6 @@
 // A ZooKeeper session: typed requests with time limits.
 import { SessionConnection, type SessionOptions, type SessionState } from './connection.ts'
 import { NoAuthError, SessionExpiredError, ZookeeperConnectionLostError } from './errors.ts'
-import type { SessionCredentials } from './line-client.ts'
 import type { RequestCallback, SessionRequest } from './request.ts'
 import {
   anyVersion,
@@ -14,6 +13,7 @@ import {
   toZnodeStat,
   type ZnodeStat,
 } from './requests.ts'
+import type { SessionCredentials } from './socket-client.ts'
 
 /**
  * Opens a session, or resumes one.

@@ -3,7 +3,7 @@
 import { DcosctlError } from '../../../base/errors.ts'
 import { getQuorumSize } from '../../../plan/facts/zookeeper-members.ts'
 import { ClusterLockedError } from '../zookeeper/errors.ts'
-import type { DiskLockSnapshot } from './look.ts'
+import type { DiskLockSnapshot } from './disk-access.ts'
 import { type DiskLockOnMaster, isDiskLockActive } from './majority.ts'
 
 const listMasters = (claims: readonly { readonly master: string }[]): string =>

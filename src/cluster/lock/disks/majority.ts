@@ -1,5 +1,5 @@
 // Decides who holds the lock, from the lock files on the masters' disks. Pure.
-import type { DiskLockSnapshot, FoundDiskLock, MasterDiskState } from './look.ts'
+import type { DiskLockSnapshot, FoundDiskLock, MasterDiskState } from './disk-access.ts'
 
 /** A lock that can't be resumed expires after this long without a refresh. Refreshes come every 15 s. */
 const deadAfterSeconds = 60

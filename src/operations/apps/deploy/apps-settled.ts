@@ -1,6 +1,6 @@
 // Checks that deployed apps and pods run.
 
-import { formatShortList } from '../../../base/text/list-some.ts'
+import { formatShortList } from '../../../base/text/format-list.ts'
 import { describeUnhealthyApps } from '../../../clients/marathon/unhealthy-apps.ts'
 import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'

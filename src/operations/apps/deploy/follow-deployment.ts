@@ -6,11 +6,11 @@ import { findDeploymentsAffecting } from '../../../clients/marathon/apps.ts'
 import { fetchDeployments } from '../../../clients/marathon/marathon.ts'
 import { describeDeploymentProgress } from '../../../clients/marathon/unhealthy-apps.ts'
 import { findWaitingDeployments } from '../../../clients/marathon/waiting-deployments.ts'
-import type { ClusterContext } from '../../../cluster/context/world.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
 import type { StepContext } from '../../../engine/ports.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
-import { formatTimeLimit } from '../../../plan/say-time.ts'
+import { formatTimeLimit } from '../../../plan/format-time-limit.ts'
 
 type OneApp = Pick<ActionOf<'put-app'>, 'kind' | 'id' | 'within'>
 

@@ -1,7 +1,7 @@
 // Checks that Marathon-LB sends traffic to one app, and no longer to the drained one.
 
 import { OperationError } from '../../../base/errors.ts'
-import { formatShortList } from '../../../base/text/list-some.ts'
+import { formatShortList } from '../../../base/text/format-list.ts'
 import type { HttpService } from '../../../clients/http/service.ts'
 import { fetchRunningTasks } from '../../../clients/marathon/apps.ts'
 import {
@@ -10,7 +10,7 @@ import {
   hasOldConnections,
   isHaproxyServerForTask,
 } from '../../../clients/marathon/load-balancer.ts'
-import { type ClusterContext, createServiceClient } from '../../../cluster/context/world.ts'
+import { type ClusterContext, createServiceClient } from '../../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
 import { discoverAgents } from '../../../cluster/discovery/mesos-leader.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'

@@ -15,15 +15,15 @@ import {
 } from '../../../clients/marathon/definition.ts'
 import type { AppDefinition } from '../../../clients/marathon/groups.ts'
 import { fetchSettingsForApp } from '../../../clients/marathon/live-settings.ts'
-import type { ActionHandler } from '../../../cluster/context/does.ts'
-import type { ClusterContext } from '../../../cluster/context/world.ts'
+import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
 import type { StepContext } from '../../../engine/ports.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import { DeploymentStalledError, waitForAppDeployments } from './follow-deployment.ts'
 import { formatPackage } from './from-package.ts'
+import { loadDesiredApp } from './load-definition.ts'
 import { withLaterStartLabel } from './side-by-side.ts'
-import { loadDesiredApp } from './wanted.ts'
 
 type PutApp = ActionOf<'put-app'>
 

@@ -2,7 +2,7 @@
 
 import { OperationError } from '../../../base/errors.ts'
 import { fetchCurrentDefinition, findDeploymentsAffecting, removeDefinition } from '../../../clients/marathon/apps.ts'
-import type { ActionHandler } from '../../../cluster/context/does.ts'
+import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
 import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
 import { waitForAppDeployments } from './follow-deployment.ts'
 import { formatChangedSincePlan, getDefinitionVersion } from './put-app.ts'

@@ -9,8 +9,8 @@ import {
   setAppVersion,
 } from '../../../clients/marathon/apps.ts'
 import { diffDefinitionFields } from '../../../clients/marathon/definition.ts'
-import type { ActionHandler } from '../../../cluster/context/does.ts'
-import type { ClusterContext } from '../../../cluster/context/world.ts'
+import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import { waitForAppDeployments } from './follow-deployment.ts'

@@ -7,7 +7,7 @@ import {
   setAppInstanceCount,
 } from '../../../clients/marathon/apps.ts'
 import { getInstanceCount } from '../../../clients/marathon/definition.ts'
-import type { ActionHandler } from '../../../cluster/context/does.ts'
+import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
 import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
 import { waitForAppDeployments } from './follow-deployment.ts'
 import { formatChangedSincePlan, getDefinitionVersion } from './put-app.ts'

@@ -4,14 +4,14 @@ import { OperationError } from '../../../base/errors.ts'
 import { fetchCurrentDefinition, findDeploymentsAffecting, putDefinition } from '../../../clients/marathon/apps.ts'
 import { diffDefinitionFields, normalizeDefinition } from '../../../clients/marathon/definition.ts'
 import { fetchSettingsForApp } from '../../../clients/marathon/live-settings.ts'
-import type { ActionHandler } from '../../../cluster/context/does.ts'
-import type { ClusterContext } from '../../../cluster/context/world.ts'
+import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import { waitForAppDeployments } from './follow-deployment.ts'
+import { loadDesiredApp } from './load-definition.ts'
 import { formatChangedSincePlan, getDefinitionVersion, rollBackAndThrow } from './put-app.ts'
 import { buildNextVersionDefinition, withLaterStartLabel } from './side-by-side.ts'
-import { loadDesiredApp } from './wanted.ts'
 
 export const startBesideHandler: ActionHandler<'start-beside'> = {
   async probe(action, ctx) {

@@ -2,11 +2,11 @@
 
 import { realpath, stat } from 'node:fs/promises'
 import { DcosctlError, usageError } from '../../../base/errors.ts'
-import { writeFileAtomically } from '../../../base/files/whole-file.ts'
+import { writeFileAtomically } from '../../../base/files/atomic-write.ts'
 import { isSeverityAtLeast, type Severity } from '../../../base/severity.ts'
 import { findClosestWord } from '../../../cli/did-you-mean.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import type { ConfigFlag } from '../../../cluster/context/open-store.ts'
-import type { ClusterContext } from '../../../cluster/context/world.ts'
 import { withCluster } from '../../../cluster/open.ts'
 import { noDefinitionsError } from '../app-sources.ts'
 import { applyLintFixes } from './fix.ts'

@@ -3,9 +3,9 @@ import { type AppOrPod, addAppDependencies } from '../../../clients/marathon/app
 import { getAncestorGroupIds } from '../../../clients/marathon/ids.ts'
 import type { DefinitionNode } from '../../../clients/marathon/located-value.ts'
 import { findDefinitionConflicts } from '../../../clients/marathon/rules/conflicts.ts'
+import type { DefinitionIssue } from '../../../clients/marathon/rules/definition-issue.ts'
 import { validateGroupDefinition } from '../../../clients/marathon/rules/group.ts'
 import { interpretDefinition } from '../../../clients/marathon/rules/interpret.ts'
-import type { DefinitionIssue } from '../../../clients/marathon/rules/objection.ts'
 import { defaultMarathonSettings, withGroupSettings } from '../../../clients/marathon/rules/settings.ts'
 import { getVolumesOfType } from '../../../clients/marathon/rules/volumes.ts'
 import {

@@ -2,7 +2,7 @@
 import { isAbsolute } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Severity } from '../../../base/severity.ts'
-import { formatCount } from '../../../base/text/list-some.ts'
+import { formatCount } from '../../../base/text/format-list.ts'
 import { colourize } from '../../../base/text/terminal.ts'
 import { formatTable } from '../../../cli/table.ts'
 import type { LintFinding } from './lint.ts'

@@ -3,11 +3,11 @@
 import { existsSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { usageError } from '../../../base/errors.ts'
-import { resolvesOutsideFolder } from '../../../base/files/leads-out.ts'
+import { resolvesOutsideFolder } from '../../../base/files/resolves-outside.ts'
 import type { AppOrPod } from '../../../clients/marathon/apps-in-groups.ts'
 import { toSubmittableDefinition } from '../../../clients/marathon/definition.ts'
 import { fetchAgentCapacities } from '../../../clients/mesos/agent-offers.ts'
-import type { ClusterContext } from '../../../cluster/context/world.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getMesosLeaderClient } from '../../../cluster/discovery/mesos-leader.ts'
 import { fetchLiveMarathon } from '../app-sources.ts'
 import {

@@ -3,14 +3,14 @@ import { OperationError } from '../../../base/errors.ts'
 import { rootFolderShellFunctions } from '../../../clients/ssh/other-user.ts'
 import { shellQuote } from '../../../clients/ssh/quote.ts'
 import { nodeBase } from '../../../clients/ssh/step-name.ts'
-import type { ActionHandler } from '../../../cluster/context/does.ts'
+import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import {
   describeScriptFailure,
   formatLastOutput,
   probeNodeScript,
   runNodeScript,
 } from '../../../cluster/context/node-script.ts'
-import type { ClusterContext } from '../../../cluster/context/world.ts'
 import { installDcosScript, oldInstallDir } from '../../../cluster/dcos/install-script.ts'
 import { fetchNodeStatus } from '../../../cluster/discovery/node.ts'
 import type { ActionOf } from '../../../plan/actions.ts'

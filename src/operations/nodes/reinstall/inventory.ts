@@ -1,6 +1,6 @@
 // Lists the parts of DC/OS that are installed on a node.
 
-import type { ClusterContext } from '../../../cluster/context/world.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { nodeInventoryScript, parseNodeInventory } from '../../../cluster/dcos/inventory.ts'
 import type { NodeStatus } from '../../../cluster/dcos/node.ts'
 import { fetchNodeStatus, runAsRootOnNode } from '../../../cluster/discovery/node.ts'

@@ -1,7 +1,7 @@
 // Refuses a dcos_install.sh that would give a node another configuration than the masters run.
 import { errorMessage, OperationError, refusedError } from '../../../base/errors.ts'
-import { formatFullList } from '../../../base/text/list-some.ts'
-import { type ClusterContext, listMasterNames } from '../../../cluster/context/world.ts'
+import { formatFullList } from '../../../base/text/format-list.ts'
+import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { hashInstallerPackages } from '../../../cluster/dcos/package-list.ts'
 import { fetchScriptViaNode } from '../../../cluster/dcos/upgrade-script.ts'
 import { fetchNodeStatus } from '../../../cluster/discovery/node.ts'

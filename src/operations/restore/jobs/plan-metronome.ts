@@ -5,7 +5,7 @@ import { diffJobs, getJobSchedules, jobDigests } from '../../../clients/metronom
 import { fetchAllJobs, type MetronomeJob } from '../../../clients/metronome/metronome.ts'
 import { findMetronomeLeader } from '../../../cluster/discovery/metronome.ts'
 import { type RestorePlanner, rejectRestoreOptions } from '../options.ts'
-import { readBackedUpJobs } from './wanted-job.ts'
+import { readBackedUpJobs } from './backed-up-jobs.ts'
 
 export const planMetronomeRestore: RestorePlanner = async (ctx, backup, options) => {
   rejectRestoreOptions(options, ['at', 'into', 'node'])

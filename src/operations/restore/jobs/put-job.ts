@@ -10,9 +10,9 @@ import {
   isSameJobSpec,
 } from '../../../clients/metronome/definition.ts'
 import { fetchJob, type MetronomeJob, sendJobChange } from '../../../clients/metronome/metronome.ts'
-import type { ActionHandler } from '../../../cluster/context/does.ts'
+import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
 import { findMetronomeLeader } from '../../../cluster/discovery/metronome.ts'
-import { readBackedUpJob } from './wanted-job.ts'
+import { readBackedUpJob } from './backed-up-jobs.ts'
 
 export const putJobHandler: ActionHandler<'put-job'> = {
   async probe({ id, source, was }, ctx) {

@@ -1,14 +1,14 @@
 // Describes what a restore of the replicated logs would change.
-import { formatShortList } from '../../../base/text/list-some.ts'
+import { formatShortList } from '../../../base/text/format-list.ts'
 import type { ReplicatedLogName } from '../../../formats/replicated-log/archive.ts'
 import { diffRegistries, registryWithoutAgents } from '../../../formats/replicated-log/compare-registries.ts'
-import type { LogRestoreImage } from '../../../formats/replicated-log/group-image.ts'
 import {
   type RegistrySummary,
   registryVariableName,
   summarizeRegistryVariable,
 } from '../../../formats/replicated-log/registry.ts'
-import { omitFalse } from '../../../plan/words.ts'
+import type { LogRestoreImage } from '../../../formats/replicated-log/restore-image.ts'
+import { omitFalse } from '../../../plan/builders.ts'
 
 export interface LogRestorePreviewInput {
   /** The time when the backup was started. */

@@ -5,7 +5,7 @@ import { opCodes, writeAcl } from '../../../clients/zookeeper/batch/protocol.ts'
 import type { Acl } from '../../../formats/zookeeper/acl.ts'
 import { OPEN_ACL } from '../../../formats/zookeeper/acl.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
-import type { DesiredZnode } from './wanted.ts'
+import type { DesiredZnode } from './desired-subtree.ts'
 
 /** Container znodes exist since apache/zookeeper 3.5.1. Version 3.4 closes the connection if you create one. */
 export function supportsContainerZnodes(version: string | undefined): boolean {

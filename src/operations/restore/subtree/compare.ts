@@ -19,7 +19,7 @@ import type { Acl } from '../../../formats/zookeeper/acl.ts'
 import { isSameZnodeData } from '../../../formats/zookeeper/diff-states.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import type { RestoreMode } from '../../../plan/types.ts'
-import type { DesiredSubtree, DesiredZnode } from './wanted.ts'
+import type { DesiredSubtree, DesiredZnode } from './desired-subtree.ts'
 
 export interface SubtreeMergeRule {
   /** `merge` only creates; `overwrite` also updates; `mirror` also removes. */

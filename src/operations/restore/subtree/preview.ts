@@ -1,14 +1,14 @@
 // Describes what the restore of a subtree would change.
 
-import { formatCount, formatShortList } from '../../../base/text/list-some.ts'
+import { formatCount, formatShortList } from '../../../base/text/format-list.ts'
 import { findLiveZnodeWarnings } from '../../../cluster/dcos/live-znodes.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
 import type { SubtreeRestore } from '../../../plan/actions.ts'
-import { omitFalse } from '../../../plan/words.ts'
+import { omitFalse } from '../../../plan/builders.ts'
 import { supportsContainerZnodes } from './changes.ts'
 import { getDiffEntryPath, isSubtreeDiffEmpty, type SubtreeDiff, type SubtreeDiffEntry } from './compare.ts'
-import type { DesiredSubtree } from './wanted.ts'
+import type { DesiredSubtree } from './desired-subtree.ts'
 
 export interface SubtreePreviewInput {
   readonly subtree: SubtreeRestore

@@ -4,7 +4,7 @@ import { type OpenedBackupObject, openPinnedObject } from '../../../backup/read/
 import { OperationError } from '../../../base/errors.ts'
 import type { BackedUpZnode } from '../../../clients/zookeeper/walk/read-znodes.ts'
 import { readZnodesCopy } from '../../../clients/zookeeper/walk/read-znodes.ts'
-import type { ClusterContext } from '../../../cluster/context/world.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import type { ZookeeperDataFiles } from '../../../formats/zookeeper/data-files.ts'
 import { inspectZookeeperFiles } from '../../../formats/zookeeper/inspect.ts'
@@ -14,7 +14,7 @@ import type { ReplayRules } from '../../../formats/zookeeper/replay.ts'
 import { CONTAINER_OWNER, getClientVisibleOwner, type Znode } from '../../../formats/zookeeper/tree.ts'
 import type { SubtreeRestore } from '../../../plan/actions.ts'
 import { bytesToStream, readStreamToBuffer } from '../../../store/bytes.ts'
-import { type DesiredSubtree, DesiredSubtreeBuilder } from './wanted.ts'
+import { type DesiredSubtree, DesiredSubtreeBuilder } from './desired-subtree.ts'
 
 interface SubtreeRead {
   readonly wanted: DesiredSubtree

@@ -14,7 +14,7 @@ import {
   type SubtreeDiff,
   type SubtreeMergeRule,
 } from './compare.ts'
-import type { DesiredSubtree, DesiredZnode } from './wanted.ts'
+import type { DesiredSubtree, DesiredZnode } from './desired-subtree.ts'
 
 export interface SubtreeComparison {
   readonly difference: SubtreeDiff

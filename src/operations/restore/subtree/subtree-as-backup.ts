@@ -1,7 +1,7 @@
 // Checks that a restored subtree matches the backup.
 
-import { formatShortList } from '../../../base/text/list-some.ts'
-import { withBatchClient } from '../../../cluster/discovery/zookeeper-pipe.ts'
+import { formatShortList } from '../../../base/text/format-list.ts'
+import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
 import { getDiffEntryPath, type SubtreeDiff, type SubtreeDiffEntry } from './compare.ts'

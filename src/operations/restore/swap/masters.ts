@@ -2,9 +2,9 @@
 
 import { errorMessage, OperationError } from '../../../base/errors.ts'
 import { FencedError, formatOutputTail, ScriptFailedError } from '../../../clients/ssh/errors.ts'
-import { runScriptOrThrow } from '../../../clients/ssh/output-of.ts'
 import { shellQuote } from '../../../clients/ssh/quote.ts'
-import type { ClusterContext } from '../../../cluster/context/world.ts'
+import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import type { StepContext } from '../../../engine/ports.ts'
 import type { ReplacedDataKind } from '../../../plan/actions.ts'
 import type { NodeName } from '../../../plan/types.ts'

@@ -2,7 +2,7 @@
 
 import { errorMessage } from '../../../base/errors.ts'
 import { formatScriptFailureReason } from '../../../clients/ssh/errors.ts'
-import { type ClusterContext, listMasterNames } from '../../../cluster/context/world.ts'
+import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { fetchNodeStatus } from '../../../cluster/discovery/node.ts'
 import { checkNoRunningSteps } from '../../../cluster/discovery/running-steps.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'

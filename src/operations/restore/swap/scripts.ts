@@ -8,7 +8,7 @@
 import { switchUserShellFunctions } from '../../../clients/ssh/other-user.ts'
 import { shellQuote } from '../../../clients/ssh/quote.ts'
 import { nodeBase } from '../../../clients/ssh/step-name.ts'
-import { migrateLegacyStateScript } from './first-release.ts'
+import { migrateLegacyStateScript } from './legacy-state.ts'
 import { moveDataFoldersScript, readHighestEpochScript } from './moves.ts'
 
 /**

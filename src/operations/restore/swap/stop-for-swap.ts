@@ -1,13 +1,13 @@
 // Stops the services whose data will be replaced, after arming timers that start them again.
 
 import { armRestartTimer } from '../../../clients/ssh/restart-timer.ts'
-import type { ActionHandler } from '../../../cluster/context/does.ts'
-import type { ClusterContext } from '../../../cluster/context/world.ts'
+import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import type { StepContext } from '../../../engine/ports.ts'
 import type { NodeName } from '../../../plan/types.ts'
-import { restageIncompleteImages } from './lay-again.ts'
 import { readSwapStates, runOnEachMaster, runSwapScript } from './masters.ts'
 import { getSwapUnitName } from './places.ts'
+import { restageIncompleteImages } from './restage-images.ts'
 import { stopForSwapScript } from './scripts.ts'
 
 export const stopForSwapHandler: ActionHandler<'stop-for-swap'> = {

@@ -1,6 +1,6 @@
 // Reads the current trees of ZooKeeper's members, to preview a restore.
 
-import { type ClusterContext, listMasterNames } from '../../../cluster/context/world.ts'
+import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { compareMembersDeeply } from '../../../cluster/discovery/compare-members.ts'
 import { compareMemberTrees, type MemberTreeGroup } from '../../../cluster/discovery/member-trees.ts'
 import { formatDisagreement, hasDisagreement, sortMembersByAgreement } from '../../../plan/facts/member-comparison.ts'

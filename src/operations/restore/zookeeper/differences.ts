@@ -1,7 +1,7 @@
 // Counts what a restore of the whole tree would create, update and delete.
 
+import type { DataTree } from '../../../formats/zookeeper/data-tree.ts'
 import { diffDataTrees } from '../../../formats/zookeeper/diff-states.ts'
-import type { DataTree } from '../../../formats/zookeeper/large-state.ts'
 
 /** A number of paths, with the first few as examples. */
 export interface CountedPaths {

@@ -2,9 +2,9 @@
 
 import { errorMessage } from '../../../base/errors.ts'
 import { PortClosedError } from '../../../clients/ssh/errors.ts'
-import type { ActionHandler } from '../../../cluster/context/does.ts'
+import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getEnsembleMember, getZookeeperServer } from '../../../cluster/context/kind.ts'
-import type { ClusterContext } from '../../../cluster/context/world.ts'
 import { inspectMemberHost } from '../../../cluster/discovery/ensemble.ts'
 import { isConnectionFailure } from '../../../cluster/discovery/outage.ts'
 import { fetchZookeeperState } from '../../../cluster/discovery/zookeeper-server.ts'

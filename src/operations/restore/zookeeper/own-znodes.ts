@@ -1,8 +1,8 @@
 // Puts the lock of the restoring run into the restored ZooKeeper data.
 
 import { OperationError } from '../../../base/errors.ts'
-import type { ClusterContext } from '../../../cluster/context/world.ts'
-import { readDiskLocks } from '../../../cluster/lock/disks/look.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import { readDiskLocks } from '../../../cluster/lock/disks/disk-access.ts'
 import { listValidDiskLocks } from '../../../cluster/lock/disks/majority.ts'
 import {
   encodeLockRecord,

@@ -5,6 +5,7 @@ import { refusedError } from '../../../base/errors.ts'
 import { pollUntil } from '../../../base/poll.ts'
 import { formatDuration } from '../../../cluster/config/duration.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
+import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import {
   getEnsembleMember,
   getNodeNoun,
@@ -12,7 +13,6 @@ import {
   isEnsemble,
   listVoters,
 } from '../../../cluster/context/kind.ts'
-import { type ClusterContext, listMasterNames } from '../../../cluster/context/world.ts'
 import { zookeeperDataLocation } from '../../../cluster/dcos/service-data.ts'
 import { compareMembers } from '../../../cluster/discovery/compare-members.ts'
 import { fetchNodeStatus } from '../../../cluster/discovery/node.ts'
@@ -20,16 +20,16 @@ import { fetchZookeeperMembers } from '../../../cluster/discovery/zookeeper-memb
 import { fetchZookeeperCounters } from '../../../cluster/discovery/zookeeper-server.ts'
 import { measureMemberDiskAndClock } from '../../../cluster/ensemble/upkeep.ts'
 import { findBlockingDisagreement } from '../../../cluster/gates/members-agree.ts'
+import { omitFalse } from '../../../plan/builders.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import { formatDisagreement, hasDisagreement, suggestDisagreementFix } from '../../../plan/facts/member-comparison.ts'
 import { compareNames } from '../../../plan/facts/ranks.ts'
 import { getQuorumSize, type ZookeeperMemberStatus } from '../../../plan/facts/zookeeper-members.ts'
 import type { NodeName } from '../../../plan/types.ts'
-import { omitFalse } from '../../../plan/words.ts'
 import type { RestoreOptions } from '../options.ts'
 import { readyForSwapCheck } from '../swap/ready-for-swap.ts'
 import { formatStandInUnitNote, membersReadyCheck } from './members-ready.ts'
-import { findRebuildSources, fullZookeeperRestoreCommand, unhealthyMasterAcceptance } from './who-can-fill.ts'
+import { findRebuildSources, fullZookeeperRestoreCommand, unhealthyMasterAcceptance } from './rebuild-sources.ts'
 
 /**
  * Returns the plan for `restore --only zookeeper --node`.

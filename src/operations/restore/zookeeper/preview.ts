@@ -1,10 +1,10 @@
 // Describes what a restore of all of ZooKeeper would change.
-import { formatFullList, formatShortList } from '../../../base/text/list-some.ts'
+import { formatFullList, formatShortList } from '../../../base/text/format-list.ts'
 import { formatRoughDuration } from '../../../cli/progress/durations.ts'
 import { formatDuration } from '../../../cluster/config/duration.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import type { ImageZnodeCounts, SupportedZnodeKinds } from '../../../formats/zookeeper/image.ts'
-import { omitFalse } from '../../../plan/words.ts'
+import { omitFalse } from '../../../plan/builders.ts'
 import type { CountedPaths, TreeRestoreChanges } from './differences.ts'
 import type { RestorePoint } from './state-at.ts'
 

@@ -1,7 +1,7 @@
 // Picks sample znodes, used to verify that ZooKeeper serves the restored data.
 
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
-import type { DataTree } from '../../../formats/zookeeper/large-state.ts'
+import type { DataTree } from '../../../formats/zookeeper/data-tree.ts'
 import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
 import { getClientVisibleOwner } from '../../../formats/zookeeper/tree.ts'
 

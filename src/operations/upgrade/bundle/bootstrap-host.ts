@@ -1,8 +1,8 @@
 // Runs scripts on the bootstrap host, and lists the bundles that were prepared there.
 import { posix } from 'node:path'
 import { usageError } from '../../../base/errors.ts'
-import { bootstrapHostName, type ClusterContext } from '../../../cluster/context/world.ts'
-import { parseKeyValues } from '../../../cluster/dcos/said.ts'
+import { bootstrapHostName, type ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import { parseKeyValues } from '../../../cluster/dcos/key-values.ts'
 import { runAsRootOnNode } from '../../../cluster/discovery/node.ts'
 import { hostPathSchema, runNameSchema, webUrlSchema } from '../../../plan/values.ts'
 import { listBundlesScript } from './scripts.ts'

@@ -2,7 +2,7 @@
 import { buildFinishUpgradePlan } from '../../../../runbooks/bundle.ts'
 import type { UpgradeOptions } from '../../../../runbooks/upgrade.ts'
 import { refusedError } from '../../../base/errors.ts'
-import { type ClusterContext, listMasterNames } from '../../../cluster/context/world.ts'
+import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { hashUpgradeScriptPackages } from '../../../cluster/dcos/upgrade-script.ts'
 import { fetchNodeStatus } from '../../../cluster/discovery/node.ts'
 import type { UpgradeScript } from '../../../plan/actions.ts'

@@ -3,8 +3,8 @@
 import { buildPrepareBundlePlan } from '../../../../runbooks/bundle.ts'
 import { errorMessage, OperationError, refusedError } from '../../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../../base/parallel.ts'
-import { formatShortList } from '../../../base/text/list-some.ts'
-import { type ClusterContext, listMasterNames } from '../../../cluster/context/world.ts'
+import { formatShortList } from '../../../base/text/format-list.ts'
+import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import {
   type DcosSettings,
   explainUnsafeSettingChange,
@@ -13,14 +13,14 @@ import {
   runningConfigFile,
   runningConfigScript,
 } from '../../../cluster/dcos/config-yaml.ts'
-import { freeDiskSpaceLimit } from '../../../cluster/dcos/host-complaints.ts'
-import { findHostUpgradeBlockers, findHostUpgradeWarnings } from '../../../cluster/dcos/host-fit.ts'
+import { findHostUpgradeBlockers, findHostUpgradeWarnings } from '../../../cluster/dcos/host-compatibility.ts'
+import { freeDiskSpaceLimit } from '../../../cluster/dcos/host-problems.ts'
+import { parseKeyValues } from '../../../cluster/dcos/key-values.ts'
 import { dcosVersionFile, parseDcosVariant } from '../../../cluster/dcos/master-files.ts'
-import { parseKeyValues } from '../../../cluster/dcos/said.ts'
+import { discoverClusterWithAgents } from '../../../cluster/discovery/discover.ts'
+import { fetchHostFacts } from '../../../cluster/discovery/host-facts.ts'
 import { runAsRootOnNode } from '../../../cluster/discovery/node.ts'
-import { fetchHostFacts } from '../../../cluster/discovery/node-host.ts'
-import { sampleAgents } from '../../../cluster/discovery/some-agents.ts'
-import { discoverClusterWithAgents } from '../../../cluster/discovery/survey.ts'
+import { sampleAgents } from '../../../cluster/discovery/sample-agents.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import { compareNames } from '../../../plan/facts/ranks.ts'
 import { webUrlSchema } from '../../../plan/values.ts'

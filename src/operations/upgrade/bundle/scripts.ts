@@ -5,8 +5,8 @@ import { rootFolderShellFunctions } from '../../../clients/ssh/other-user.ts'
 import { shellQuote } from '../../../clients/ssh/quote.ts'
 import { atomicWriteShellFunctions } from '../../../clients/ssh/step-scripts.ts'
 import { hashScriptShellFunction } from '../../../cluster/dcos/detect-scripts.ts'
+import { keyValueShellFunction } from '../../../cluster/dcos/key-values.ts'
 import { bootstrapCaProgram } from '../../../cluster/dcos/programs.ts'
-import { keyValueShellFunction } from '../../../cluster/dcos/said.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 
 /** The only served files without a version in their names. A new node starts by running the last one. */

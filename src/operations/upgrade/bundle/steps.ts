@@ -1,13 +1,13 @@
 // The steps on the bootstrap host: keep the old configuration, generate a bundle, serve it.
 import { OperationError, refusedError } from '../../../base/errors.ts'
-import type { ActionHandler } from '../../../cluster/context/does.ts'
+import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
+import { bootstrapHostName } from '../../../cluster/context/cluster-context.ts'
 import {
   describeScriptFailure,
   formatLastOutput,
   probeNodeScript,
   runNodeScript,
 } from '../../../cluster/context/node-script.ts'
-import { bootstrapHostName } from '../../../cluster/context/world.ts'
 import { runningConfigScript } from '../../../cluster/dcos/config-yaml.ts'
 import { fetchScriptViaNode, parseUpgradeScriptVersions } from '../../../cluster/dcos/upgrade-script.ts'
 import { runAsRootOnNode } from '../../../cluster/discovery/node.ts'

@@ -1,6 +1,6 @@
 // Lists all problems that a rehearsal has found.
 import { DcosctlError } from '../../../base/errors.ts'
-import { formatCount, formatShortList } from '../../../base/text/list-some.ts'
+import { formatCount, formatShortList } from '../../../base/text/format-list.ts'
 import { formatBulletPoints, textColumns, wrapText } from '../../../base/text/wrap.ts'
 import type { CommandReport } from '../../../cli/base-command.ts'
 import { visitParts } from '../../../engine/plan-parts.ts'

@@ -94,7 +94,7 @@ export const backupMutations: readonly Mutation[] = [
     name: 'backup/read-back',
     rule: 'Every object is read back before the manifest is written.',
     file: 'src/store/backup-writer.ts',
-    find: 'if (readBack) await readAgain(finalName, { bytes, sha256Hex })',
+    find: 'if (readBack) await readAgain(finalName, { bytes, sha256 })',
     replace: '',
     tests: ['test/unit/store/backup-writer.test.ts'],
   },

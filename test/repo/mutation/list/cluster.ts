@@ -49,7 +49,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'members/restart-gate',
     rule: 'No master goes down while the others disagree.',
-    file: 'src/cluster/gates/others-are-well.ts',
+    file: 'src/cluster/gates/other-masters-healthy.ts',
     find: "(await checkMembersAgree(ctx, node, others, 'restart')) ?? ",
     replace: '',
     tests: ['test/unit/clients/zookeeper/diverged-members.test.ts'],
@@ -58,7 +58,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'members/rebuild-gate',
     rule: 'No member is rebuilt from others that disagree.',
-    file: 'src/cluster/gates/others-can-fill.ts',
+    file: 'src/cluster/gates/others-can-resync.ts',
     find: "(await checkMembersAgree(ctx, node, others, 'rebuild')) ?? ",
     replace: '',
     tests: ['test/unit/clients/zookeeper/diverged-members.test.ts'],
@@ -84,7 +84,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'members/unknown',
     rule: "Servers that can't be asked don't count as down.",
-    file: 'src/cluster/discovery/zookeeper-at-rest.ts',
+    file: 'src/cluster/discovery/zookeeper-on-disk.ts',
     find: '!provesServiceDown(reason)',
     replace: 'false',
     tests: ['test/unit/backup/ways.test.ts'],
@@ -102,7 +102,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'masters/others-healthy',
     rule: 'No master goes down while another one is unhealthy.',
-    file: 'src/cluster/gates/others-are-well.ts',
+    file: 'src/cluster/gates/other-masters-healthy.ts',
     find: 'if (wrong.length === 0)',
     replace: 'if (true)',
     tests: ['test/unit/cluster/gates/masters.test.ts'],
@@ -111,7 +111,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'masters/quorum',
     rule: 'No master goes down if the rest would be no quorum.',
-    file: 'src/cluster/gates/others-are-well.ts',
+    file: 'src/cluster/gates/other-masters-healthy.ts',
     find: 'others.length < quorum',
     replace: 'false',
     tests: ['test/unit/cluster/gates/masters.test.ts'],
@@ -128,7 +128,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'masters/no-override',
     rule: "The gates before a master's data is dropped can't be overridden.",
-    file: 'src/plan/words.ts',
+    file: 'src/plan/builders.ts',
     find: '  noOverride: because,',
     replace: '',
     tests: ['test/unit/runbooks/rebuild-zookeeper.test.ts'],
@@ -137,7 +137,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'masters/running-step',
     rule: 'A master on which a step still runs counts as down.',
-    file: 'src/cluster/gates/others-are-well.ts',
+    file: 'src/cluster/gates/other-masters-healthy.ts',
     find: "checkNoRunningSteps(ctx, others, 'fail')",
     replace: 'undefined',
     tests: ['test/unit/runs/running-steps.test.ts'],
@@ -162,7 +162,7 @@ export const clusterMutations: readonly Mutation[] = [
     name: 'upgrade/marks-backup',
     rule: 'An upgrade marks its first backup, so that prune keeps it.',
     file: 'runbooks/upgrade.ts',
-    find: ", purpose: 'before-buildUpgradePlan'",
+    find: ", purpose: 'before-upgrade'",
     replace: '',
     tests: ['test/unit/operations/upgrade/plan.test.ts'],
   },
@@ -194,7 +194,7 @@ export const clusterMutations: readonly Mutation[] = [
     name: 'upgrade/repair',
     rule: 'An interrupted installation is repaired only after you agreed.',
     file: 'src/operations/upgrade/upgrade-node.ts',
-    find: 'before.formatInterruptedInstall && !stepContext.repairs',
+    find: 'before.brokenSwap && !stepContext.repairs',
     replace: 'false',
     tests: ['test/unit/operations/upgrade/upgrade-node.test.ts'],
   },

@@ -1,8 +1,8 @@
 // What the rows of a screen say of parts that are rarer than a step that works.
 import { expect, test } from 'vitest'
 import type { ScreenRow } from '../../../../src/cli/progress/marks.ts'
+import { createProgressTracker } from '../../../../src/cli/progress/progress-tracker.ts'
 import { buildScreenContent } from '../../../../src/cli/progress/rows.ts'
-import { createProgressTracker } from '../../../../src/cli/progress/watch.ts'
 import type { RunEvent, RunProgressEvent } from '../../../../src/engine/events.ts'
 import { note, plan, rolling, serves, stage, upgrade, whileStopped } from '../../engine/plans.ts'
 

@@ -1,6 +1,6 @@
 // The lab's simulated Marathon without a lab: no ZooKeeper, and tasks that start at once.
 import type { MarathonSettings } from '../../../../src/clients/marathon/rules/settings.ts'
-import type { ClusterContext } from '../../../../src/cluster/context/world.ts'
+import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
 import type { Answer } from '../../../lab/services/http.ts'
 import { type Json, parseJson } from '../../../lab/services/json.ts'
 import { answerAsLeader } from '../../../lab/services/marathon-api.ts'

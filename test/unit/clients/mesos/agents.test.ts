@@ -8,12 +8,12 @@ const answer = new URL('../../../fixtures/mesos/recorded/agent_away_after_failov
 test('an agent that has not come back since the leader changed is listed, inactive, under its id', async () => {
   const body = await readFile(answer)
   const registry = Buffer.from('{}')
-  const ask = async ({ path }: { readonly path: string }) => ({
+  const request = async ({ path }: { readonly path: string }) => ({
     status: 200,
     headers: {},
     body: path === '/slaves' ? body : registry,
   })
-  const leader = { says: 'Mesos on m3', ask }
+  const leader = { says: 'Mesos on m3', request }
 
   const agents = await fetchRegisteredAgents(leader)
 

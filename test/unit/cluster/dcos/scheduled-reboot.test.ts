@@ -2,8 +2,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { basicHostFactsScript, parseHostFacts } from '../../../../src/cluster/dcos/host-facts.ts'
 import { nodeStatusScript, parseNodeStatus } from '../../../../src/cluster/dcos/node.ts'
-import { basicHostFactsScript, parseHostFacts } from '../../../../src/cluster/dcos/node-host.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { localShell } from '../../clients/ssh/local-shell.ts'
 

@@ -3,7 +3,7 @@ import { Duplex } from 'node:stream'
 import { PortClosedError } from '../../../../src/clients/ssh/errors.ts'
 import type { Host, ScriptResult } from '../../../../src/clients/ssh/host.ts'
 import { ensembleFileSchema } from '../../../../src/cluster/config/schema.ts'
-import type { ClusterContext } from '../../../../src/cluster/context/world.ts'
+import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
 import { zookeeperProcessesScript } from '../../../../src/cluster/ensemble/processes.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 

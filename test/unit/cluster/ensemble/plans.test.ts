@@ -1,7 +1,7 @@
 // What backups and restores of an ensemble plan, and what they refuse.
 import { expect, test } from 'vitest'
-import { planBackupByMethod } from '../../../../src/backup/create/ways.ts'
-import { assertCommandSupportsKind, setRunningCommand } from '../../../../src/cli/kinds.ts'
+import { planBackupByMethod } from '../../../../src/backup/create/backup-method.ts'
+import { assertCommandSupportsKind, setRunningCommand } from '../../../../src/cli/cluster-kinds.ts'
 import { parseClusterFile } from '../../../../src/cluster/config/load.ts'
 import { getEnsembleMember } from '../../../../src/cluster/context/kind.ts'
 import { planRestore } from '../../../../src/operations/restore/plan-restore.ts'

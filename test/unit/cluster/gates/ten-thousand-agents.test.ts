@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { discoverAgents } from '../../../../src/cluster/discovery/mesos-leader.ts'
-import { rolling } from '../../../../src/plan/words.ts'
+import { rolling } from '../../../../src/plan/builders.ts'
 import { chooseNextNode } from '../../../../src/runs/choose-node.ts'
 import { countWork } from '../../../utils/count-work.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'

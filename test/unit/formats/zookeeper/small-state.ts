@@ -1,7 +1,7 @@
 // A state of a few znodes, told by their data.
 
+import type { DataTree } from '../../../../src/formats/zookeeper/data-tree.ts'
 import { inspectZookeeperFiles } from '../../../../src/formats/zookeeper/inspect.ts'
-import type { DataTree } from '../../../../src/formats/zookeeper/large-state.ts'
 import { writtenOver } from './run-hot-copy.ts'
 import { snapshotFile, type WrittenZnode } from './write-files.ts'
 

@@ -9,7 +9,7 @@ import { interpretDefinition } from '../../../../src/clients/marathon/rules/inte
 import { defaultMarathonSettings, type MarathonSettings } from '../../../../src/clients/marathon/rules/settings.ts'
 import { stripDefinitionDefaults } from '../../../../src/clients/marathon/without-defaults.ts'
 import { parseJsonWithLocations } from '../../../../src/formats/located-json.ts'
-import { parseAppsAndGroups } from '../../../../src/operations/apps/deploy/wanted.ts'
+import { parseAppsAndGroups } from '../../../../src/operations/apps/deploy/load-definition.ts'
 import { diffApps, isAppsDiffEmpty } from '../../../../src/operations/apps/diff.ts'
 import { lintFindingsError } from '../../../../src/operations/apps/lint/command.ts'
 import { noLintExceptions } from '../../../../src/operations/apps/lint/exceptions.ts'

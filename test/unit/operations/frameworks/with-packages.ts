@@ -1,6 +1,6 @@
 // A fake cluster with the lab's simulated Marathon, Cosmos and SDK scheduler, and an old Kafka.
 import type { HttpRequest } from '../../../../src/clients/ssh/host.ts'
-import type { ClusterContext } from '../../../../src/cluster/context/world.ts'
+import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
 import { SimulatedCosmos } from '../../../lab/services/cosmos-api.ts'
 import type { JsonObject } from '../../../lab/services/json.ts'
 import { answerPlans, type SdkPlan } from '../../../lab/services/sdk-plans.ts'

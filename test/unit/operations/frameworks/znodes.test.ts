@@ -2,9 +2,9 @@
 // The znodes of a removed framework, on a real ZooKeeper server behind fake nodes: listed, deleted, and left alone when it lives.
 import { beforeAll, describe, expect, test } from 'vitest'
 import type { BatchClient } from '../../../../src/clients/zookeeper/batch/client.ts'
-import type { ClusterContext } from '../../../../src/cluster/context/world.ts'
+import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
 import { deleteServiceZnodesHandler } from '../../../../src/operations/frameworks/delete-service-znodes.ts'
-import { discoverFrameworks } from '../../../../src/operations/frameworks/survey-frameworks.ts'
+import { discoverFrameworks } from '../../../../src/operations/frameworks/discover-frameworks.ts'
 import type { Action } from '../../../../src/plan/actions.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { unless } from '../../../utils/needs.ts'

@@ -7,7 +7,7 @@ import {
   assessDrainImpact,
   type DrainImpact,
   formatDrainImpact,
-} from '../../../../src/operations/nodes/ending-tasks.ts'
+} from '../../../../src/operations/nodes/drain-impact.ts'
 import { planNodeActivate, planNodeDrain } from '../../../../src/operations/nodes/plan-drain.ts'
 import { formatPlan } from '../../../../src/plan/text.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { openObjectSource } from '../../../../src/backup/objects/sources.ts'
-import type { ClusterContext } from '../../../../src/cluster/context/world.ts'
+import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 
 const recorded = readFileSync(

@@ -1,6 +1,6 @@
 // Lists of nodes are short enough to be read.
 import { expect, test } from 'vitest'
-import { formatShortList } from '../../../../src/base/text/list-some.ts'
+import { formatShortList } from '../../../../src/base/text/format-list.ts'
 
 test('up to five are named, more are counted', () => {
   expect(formatShortList([])).toBe('')

@@ -1,6 +1,6 @@
 // A fake cluster with a real ZooKeeper: enough to take the lock of a run, drive it and be killed meanwhile.
 import { connect } from 'node:net'
-import type { ClusterContext } from '../../../../src/cluster/context/world.ts'
+import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 

@@ -8,7 +8,7 @@ import {
   listResourceRequests,
   resourceNames,
   sumResourceRequests,
-} from '../fitting.ts'
+} from '../placement.ts'
 import { getUsableRoles } from '../roles.ts'
 import { type LintProblem, type LintRule, type LiveCluster, singleLintProblem } from '../rule.ts'
 import type { Workload } from '../workload.ts'

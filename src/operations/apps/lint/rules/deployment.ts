@@ -1,5 +1,5 @@
 // Rules about instances and deployments.
-import { findFittingAgents } from '../fitting.ts'
+import { findFittingAgents } from '../placement.ts'
 import { type LintRule, singleLintProblem } from '../rule.ts'
 import type { Workload } from '../workload.ts'
 

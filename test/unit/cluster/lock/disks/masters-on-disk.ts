@@ -8,7 +8,7 @@ import { onTestFinished } from 'vitest'
 import { NodeUnreachableError } from '../../../../../src/clients/ssh/errors.ts'
 import type { Host, RunScriptOptions } from '../../../../../src/clients/ssh/host.ts'
 import { clusterFileSchema } from '../../../../../src/cluster/config/schema.ts'
-import type { MastersContext } from '../../../../../src/cluster/lock/disks/look.ts'
+import type { MastersContext } from '../../../../../src/cluster/lock/disks/disk-access.ts'
 
 export interface MastersOnDisk {
   readonly ctx: MastersContext

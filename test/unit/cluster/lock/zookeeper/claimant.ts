@@ -2,7 +2,7 @@
 import { connect } from 'node:net'
 import { bootTimeClock } from '../../../../../src/clients/zookeeper/session/clock.ts'
 import { openZookeeperSession } from '../../../../../src/clients/zookeeper/session/session.ts'
-import { acquireZookeeperLock } from '../../../../../src/cluster/lock/zookeeper/claim.ts'
+import { acquireZookeeperLock } from '../../../../../src/cluster/lock/zookeeper/write-lock.ts'
 
 const [run = '', ...ports] = process.argv.slice(2)
 const dial = ports.map(port => ({

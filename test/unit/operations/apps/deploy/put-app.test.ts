@@ -1,7 +1,7 @@
 // Apps and pods given back to a fake Marathon: the answers of a look, what is sent, and what is said when it goes wrong.
 // @module-tag slow
 import { beforeEach, describe, expect, test } from 'vitest'
-import type { ClusterContext } from '../../../../../src/cluster/context/world.ts'
+import type { ClusterContext } from '../../../../../src/cluster/context/cluster-context.ts'
 import { putAppHandler } from '../../../../../src/operations/apps/deploy/put-app.ts'
 import { removeAppHandler } from '../../../../../src/operations/apps/deploy/remove-app.ts'
 import type { Action, BackupSource } from '../../../../../src/plan/actions.ts'

@@ -2,7 +2,7 @@
 import { setImmediate as turn } from 'node:timers/promises'
 import type { ServiceResponse } from '../../../../../src/clients/http/service.ts'
 import type { HttpRequest } from '../../../../../src/clients/ssh/host.ts'
-import type { ClusterContext } from '../../../../../src/cluster/context/world.ts'
+import type { ClusterContext } from '../../../../../src/cluster/context/cluster-context.ts'
 import { executePlan, executeResumedRun } from '../../../../../src/engine/engine.ts'
 import type { RunEvent, RunOutcome } from '../../../../../src/engine/events.ts'
 import type { EnginePorts } from '../../../../../src/engine/ports.ts'

@@ -2,7 +2,7 @@
 import { beforeEach, describe, expect, test } from 'vitest'
 import { jobDigests } from '../../../../../src/clients/metronome/definition.ts'
 import { metronomeJobsSchema } from '../../../../../src/clients/metronome/metronome.ts'
-import type { ClusterContext } from '../../../../../src/cluster/context/world.ts'
+import type { ClusterContext } from '../../../../../src/cluster/context/cluster-context.ts'
 import { putJobHandler, removeJobHandler } from '../../../../../src/operations/restore/jobs/put-job.ts'
 import type { BackupSource } from '../../../../../src/plan/actions.ts'
 import { type FakeMetronome, fakeMetronome, withServices } from '../../../../utils/fake-apps.ts'

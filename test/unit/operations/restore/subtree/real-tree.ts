@@ -11,8 +11,11 @@ import { walkZnodes } from '../../../../../src/clients/zookeeper/walk/walk.ts'
 import type { Acl } from '../../../../../src/formats/zookeeper/acl.ts'
 import type { LockFence } from '../../../../../src/operations/restore/subtree/apply.ts'
 import type { SubtreeMergeRule } from '../../../../../src/operations/restore/subtree/compare.ts'
+import {
+  type DesiredSubtree,
+  DesiredSubtreeBuilder,
+} from '../../../../../src/operations/restore/subtree/desired-subtree.ts'
 import { reconcileSubtree, type SubtreeRestoreCounts } from '../../../../../src/operations/restore/subtree/restore.ts'
-import { type DesiredSubtree, DesiredSubtreeBuilder } from '../../../../../src/operations/restore/subtree/wanted.ts'
 import fc from '../../../../utils/fast-check.ts'
 import { type Ensemble, type EnsembleMember, startEnsemble } from '../../../clients/zookeeper/ensemble.ts'
 

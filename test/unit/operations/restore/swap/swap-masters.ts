@@ -5,7 +5,7 @@ import { userInfo } from 'node:os'
 import { join } from 'node:path'
 import { NodeUnreachableError } from '../../../../../src/clients/ssh/errors.ts'
 import type { Host, RunScriptOptions, ScriptResult } from '../../../../../src/clients/ssh/host.ts'
-import type { ClusterContext } from '../../../../../src/cluster/context/world.ts'
+import type { ClusterContext } from '../../../../../src/cluster/context/cluster-context.ts'
 import type { StepContext } from '../../../../../src/engine/ports.ts'
 import {
   getSwapDataFolder,

@@ -1,0 +1,103 @@
+// Replaces an app without downtime, by running a second app behind Marathon-LB.
+import type { DefinitionSource } from '../src/plan/actions.ts'
+import { gate, step } from '../src/plan/builders.ts'
+import type { Check } from '../src/plan/checks.ts'
+import type { Gate, TimeLimit } from '../src/plan/types.ts'
+
+/** Returns the id of the temporary app that runs the new version until app `id` is updated. */
+export const getNextVersionAppId = (id: string): string => `${id}-next`
+
+export interface BlueGreenOptions {
+  /** The number of canary instances to run before the operator decides; undefined for no canary. */
+  readonly canary: number | undefined
+  /** The ids of the Marathon-LB apps. */
+  readonly balancers: readonly string[]
+}
+
+interface ReplacedApp {
+  readonly id: string
+  readonly version: string
+  readonly instancesNow: number
+  readonly instancesThen: number
+}
+
+/**
+ * Marathon can't rename an app. So the new version takes the traffic under another id, then replaces
+ * the old one under its own, and takes the traffic back.
+ */
+export function buildBlueGreenSteps(
+  { id, version, instancesNow, instancesThen: all }: ReplacedApp,
+  source: DefinitionSource,
+  { canary, balancers }: BlueGreenOptions,
+  patience: TimeLimit,
+) {
+  const next = getNextVersionAppId(id)
+  const part = (name: string) => `${id.slice(1)}/${name}`
+  const app = { kind: 'app', within: patience.within } as const
+  const settled = (name: string, of: string) =>
+    gate(part(name), `All instances of ${of} are healthy`, { ask: 'apps-settled', apps: [of], pods: [] }, patience)
+  const served = (name: string, to: string, instances: number, drained: string | null) =>
+    gate(part(name), formatTrafficTitle(to, drained), buildTrafficCheck(to, instances, drained, balancers), patience)
+  return [
+    step(part('start'), `Start the new version of ${id} beside the old one, as ${next}`, {
+      do: 'start-beside',
+      ...app,
+      id: next,
+      beside: id,
+      instances: canary ?? all,
+      source,
+      was: version,
+    }),
+    settled('started', next),
+    ...(canary === undefined
+      ? []
+      : [
+          served('canary', next, canary, null),
+          canaryDecisionGate(part('decision'), id, canary, instancesNow),
+          step(part('all'), `Start all ${all} instances of ${next}`, {
+            do: 'scale-app',
+            ...app,
+            id: next,
+            instances: all,
+            was: null,
+          }),
+          settled('all-started', next),
+        ]),
+    served('moved', next, all, id),
+    step(part('stop'), `Stop the old version of ${id}`, { do: 'scale-app', ...app, id, instances: 0, was: version }),
+    step(part('replace'), `Start the new version as ${id}`, {
+      do: 'put-app',
+      ...app,
+      id,
+      source,
+      was: version,
+      rollBack: true,
+      after: next,
+    }),
+    settled('replaced', id),
+    served('moved-back', id, all, next),
+    step(part('remove'), `Delete ${next}`, { do: 'remove-app', ...app, id: next, was: null }),
+  ]
+}
+
+const formatTrafficTitle = (to: string, drained: string | null): string =>
+  drained === null ? `Marathon-LB sends traffic to ${to}` : `Marathon-LB has moved all traffic from ${drained} to ${to}`
+
+export const buildTrafficCheck = (
+  app: string,
+  instances: number,
+  drained: string | null,
+  balancers: readonly string[],
+): Check => ({ ask: 'gets-traffic', app, instances, drained, balancers })
+
+/** Returns the gate that waits for the operator's decision. It is checked only once, without polling. */
+const canaryDecisionGate = (id: string, app: string, instances: number, of: number): Gate<Check> =>
+  gate(
+    id,
+    `Pause until you decide whether the new version of ${app} replaces the old one`,
+    { ask: 'operator-agrees', app, canary: getNextVersionAppId(app), instances, of },
+    { within: 0, every: 1, steady: 0 },
+  )
+
+export const formatBlueGreenNote = ({ id, instancesThen }: Pick<ReplacedApp, 'id' | 'instancesThen'>): string =>
+  `${id}: the new version first runs beside the old one as ${getNextVersionAppId(id)}, which is deleted at the end. Until then agents need room for ${instancesThen} more instances. Each instance starts twice.`

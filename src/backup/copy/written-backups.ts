@@ -1,0 +1,87 @@
+// Remembers on this host which backup it last wrote to each store.
+import { mkdir, readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { z } from 'zod'
+import { ignoreMissing } from '../../base/errors.ts'
+import { writeFileAtomically } from '../../base/files/atomic-write.ts'
+import type { StoreContext } from '../../cluster/context/cluster-context.ts'
+import { isBackupId } from '../../store/manifest.ts'
+
+const backupNameSchema = z.string().refine(isBackupId)
+
+const storeEntrySchema = z.object({
+  newest: backupNameSchema,
+  /** An earlier backup that the store had already lost when `newest` was written. */
+  lost: backupNameSchema.optional(),
+})
+
+// This record has its own file, because released versions reject a last-backup.json with extra fields.
+const writtenBackupsSchema = z.object({
+  format: z.literal('dcosctl-written-backups'),
+  version: z.literal(1),
+  clusterId: z.string(),
+  /** Keyed by `Store.where`, because store names can be swapped in the cluster file. */
+  stores: z.record(z.string(), storeEntrySchema),
+  /** Backups that were written to another store and still need to be copied to the main store. */
+  awaited: z.array(backupNameSchema),
+})
+type WrittenBackups = z.output<typeof writtenBackupsSchema>
+
+const fileName = 'written-backups.json'
+
+/**
+ * Reads the record of written backups. Returns an empty record if it is damaged or belongs to another cluster.
+ * @throws if the disk fails
+ */
+export async function readWrittenBackups(ctx: StoreContext): Promise<WrittenBackups> {
+  const clusterId = ctx.file.cluster.id
+  const seen = writtenBackupsSchema.safeParse(await readStateFile(ctx, fileName)).data
+  if (seen?.clusterId === clusterId) return seen
+  return { format: 'dcosctl-written-backups', version: 1, clusterId, stores: {}, awaited: [] }
+}
+
+export async function updateWrittenBackups(
+  ctx: StoreContext,
+  change: (before: WrittenBackups) => Partial<WrittenBackups>,
+): Promise<void> {
+  if (ctx.stateFolder === undefined) return
+  const before = await readWrittenBackups(ctx)
+  await mkdir(ctx.stateFolder, { recursive: true, mode: 0o700 })
+  const text = `${JSON.stringify({ ...before, ...change(before) }, undefined, 2)}\n`
+  await writeFileAtomically(join(ctx.stateFolder, fileName), text, 0o600)
+}
+
+const maxAwaited = 1000
+
+/**
+ * Records that the backup still needs to be copied to the main store. Never fails: without the record, the main store
+ * still receives all backups newer than its own.
+ */
+export const recordPendingCopy = (ctx: StoreContext, backup: string): Promise<void> =>
+  updateWrittenBackups(ctx, ({ awaited }) => ({ awaited: [...awaited, backup].slice(-maxAwaited) })).catch(() => {})
+
+const legacyRecordSchema = z.object({ clusterId: z.string(), lastSuccess: z.object({ backup: backupNameSchema }) })
+
+/**
+ * Returns the last backup of an older dcosctl version that kept no written-backups.json, if its journal shows that it
+ * went to this store.
+ */
+export async function findLegacyWrittenBackup(ctx: StoreContext, where: string): Promise<string | undefined> {
+  const last = legacyRecordSchema.safeParse(await readStateFile(ctx, 'last-backup.json')).data
+  if (last?.clusterId !== ctx.file.cluster.id || ctx.stateFolder === undefined) return undefined
+  const { readRun } = await import('../../engine/runs.ts')
+  const { backup } = last.lastSuccess
+  const listed = await readRun(join(ctx.stateFolder, 'runs'), backup)
+  const parts = 'state' in listed ? listed.state.plan.stages.flatMap(stage => stage.parts) : []
+  const wentThere = parts.some(part => part.kind === 'step' && 'store' in part.action && part.action.store === where)
+  return wentThere ? backup : undefined
+}
+
+async function readStateFile({ stateFolder }: StoreContext, name: string): Promise<unknown> {
+  const text = stateFolder === undefined ? undefined : await ignoreMissing(readFile(join(stateFolder, name), 'utf8'))
+  try {
+    return JSON.parse(text ?? 'null')
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,236 @@
+// Chooses the backup method: while everything runs, with one service stopped, or without a quorum.
+
+import {
+  type BackupOptions,
+  buildBackupPlan,
+  buildEnsembleBackupPlan,
+  type OnlineBackupOptions,
+} from '../../../runbooks/backup.ts'
+import { buildOfflineBackupPlan } from '../../../runbooks/backup-at-rest.ts'
+import { buildStoppedBackupPlan } from '../../../runbooks/backup-stopped.ts'
+import { type DcosctlError, errorMessage, findErrorSuggestion, refusedError } from '../../base/errors.ts'
+import { pollUntil } from '../../base/poll.ts'
+import { requireDcos } from '../../cli/cluster-kinds.ts'
+import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
+import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
+import { getNodeNoun, isEnsemble } from '../../cluster/context/kind.ts'
+import { compareMemberCounts } from '../../cluster/discovery/compare-members.ts'
+import { discoverCluster } from '../../cluster/discovery/discover.ts'
+import {
+  catchOutage,
+  discoverWhenHealthy,
+  type WaitingCallback,
+} from '../../cluster/discovery/discover-when-healthy.ts'
+import { discoverEnsembleFacts } from '../../cluster/discovery/ensemble.ts'
+import { isTransientOutage, NoLeaderError } from '../../cluster/discovery/outage.ts'
+import { excludeUnavailableMasters } from '../../cluster/discovery/unavailable-masters.ts'
+import { discoverWithoutLeaders, isLoginRequiredError } from '../../cluster/discovery/without-leaders.ts'
+import { probeQuorum, type QuorumStatus, readMembersFromDisk } from '../../cluster/discovery/zookeeper-on-disk.ts'
+import { loginToAnyMaster } from '../../cluster/discovery/zookeeper-session.ts'
+import { readDiskLocks } from '../../cluster/lock/disks/disk-access.ts'
+import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import type { MasterFacts } from '../../plan/facts/facts.ts'
+import { hasDisagreement, type MemberComparison } from '../../plan/facts/member-comparison.ts'
+import { isReadableMember } from '../../plan/facts/member-on-disk.ts'
+import type { UnavailableMaster } from '../../plan/facts/unavailable-master.ts'
+import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
+import type { AcceptedRisk, TimeLimit } from '../../plan/types.ts'
+
+export interface BackupMethodFlags {
+  readonly way?: string | undefined
+  /** The risks that the operator accepts: `no-majority-lock`, `single-master-outage`. */
+  readonly accept?: readonly string[] | undefined
+  readonly reason?: string | undefined
+  readonly quiet?: boolean | undefined
+}
+
+/** An election takes a few seconds, and a starting server up to twenty (initLimit). */
+const quorumTimeoutSeconds = 30
+
+/**
+ * Plans a backup with the method that the flags and the state of the cluster call for.
+ * @throws DcosctlError REFUSED if that method is not possible, or a risk must be accepted first
+ */
+export async function planBackupByMethod(
+  ctx: ClusterContext,
+  options: BackupOptions,
+  flags: BackupMethodFlags,
+  by: string,
+  waiting: WaitingCallback = () => {},
+): Promise<DcosPlan> {
+  if (flags.way === 'stopped') requireDcos(ctx.file, '--way stopped')
+  await loginToAnyMaster(ctx, listMasterNames(ctx)) // Don't wait for a quorum if SSH fails everywhere.
+  const patience = getGateTimeouts(ctx.file)
+  const timeoutSeconds = Math.min(quorumTimeoutSeconds, patience.cluster.within)
+  const quorum = await pollUntil(
+    timeoutSeconds,
+    () => probeQuorum(ctx),
+    seen => seen === 'serves',
+    (_, left) => waiting('a ZooKeeper quorum', left),
+  )
+  if (flags.way === 'stopped') {
+    if (quorum !== 'serves') throw quorumRequiredError('stopped', quorum)
+    const accepted = ctx.file.masters.length === 1 ? [acceptOutage(flags, by)] : []
+    const facts = await discoverWhenHealthy(ctx, patience.cluster.within, waiting)
+    const compared = await compareMemberCounts(ctx, listMasterNames(ctx))
+    if (!hasDisagreement(compared)) return buildStoppedBackupPlan(facts, { ...options, patience, accepted })
+    // Stop nothing: while a member of the majority is down, a member with different data could become the leader.
+    const plan = buildBackupPlan(facts, { ...options, way: 'files', compared }, patience.cluster)
+    return { ...plan, notes: [...plan.notes, 'No master is stopped while they disagree, in spite of --way stopped.'] }
+  }
+  const way = flags.way === 'api' ? 'api' : 'files'
+  if (quorum === 'serves') {
+    if (isEnsemble(ctx)) {
+      const facts = await discoverEnsembleFacts(ctx)
+      const compared = await compareAvailable(ctx, facts.unavailable)
+      return buildEnsembleBackupPlan(facts, { ...options, way, compared }, patience.cluster)
+    }
+    // If the leader just went down, the next one has to recover first.
+    const ask = () => catchOutage(planFromAvailableMasters(ctx, { ...options, way }, patience.cluster))
+    const seen = await pollUntil(
+      timeoutSeconds,
+      ask,
+      answer => 'got' in answer,
+      (_, left) => waiting('a Mesos leader and a Marathon leader', left),
+    )
+    // A hung master can use up the whole wait in one attempt, so try once more: the next attempt skips it.
+    const last = 'got' in seen ? seen : await ask()
+    return 'got' in last ? last.got : planWithoutLeaders(ctx, { ...options, way }, patience.cluster, last.trouble)
+  }
+  if (way === 'api') throw quorumRequiredError(way, quorum)
+  return planAtRest(ctx, options, flags, by, quorum)
+}
+
+async function planAtRest(
+  ctx: ClusterContext,
+  options: BackupOptions,
+  flags: BackupMethodFlags,
+  by: string,
+  quorum: NoQuorum,
+): Promise<DcosPlan> {
+  // A master that is down explains the missing answer. Any other error, such as a refusal, leaves the quorum unknown.
+  if (quorum !== 'none' && !quorum.unknown.every(isTransientOutage)) throw quorumUnknownError(quorum)
+  const members = await readMembersFromDisk(ctx)
+  if (!members.some(isReadableMember)) {
+    const why = members.map(member => (isReadableMember(member) ? '' : `${member.name}: ${member.why}`))
+    throw refusedError(
+      `ZooKeeper has no quorum, and its files can't be read on any ${getNodeNoun(ctx)}: ${why.join('; ')}.`,
+      `make sure that you can reach a ${getNodeNoun(ctx)} by SSH`,
+      'if the data is lost on all of them:  dcosctl restore latest --only zookeeper --plan',
+    )
+  }
+  const accepted = await acceptMissingLock(ctx, flags, by, quorum)
+  return buildOfflineBackupPlan(
+    { cluster: ctx.file.cluster, members, isEnsemble: isEnsemble(ctx) },
+    { ...options, accepted },
+    getGateTimeouts(ctx.file).cluster,
+  )
+}
+
+/** @throws NoLeaderError if no leader is among the reachable masters */
+async function planFromAvailableMasters(
+  ctx: ClusterContext,
+  options: OnlineBackupOptions,
+  patience: TimeLimit,
+): Promise<DcosPlan> {
+  const { ctx: serving, unavailable } = await excludeUnavailableMasters(ctx)
+  const look = 'find out more:  dcosctl check'
+  try {
+    const [facts, compared] = await Promise.all([discoverCluster(serving), compareAvailable(ctx, unavailable)])
+    if (!zookeeperMayLead(facts.masters, unavailable)) throw new NoLeaderError('No ZooKeeper server leads.', look)
+    return buildBackupPlan(facts, { ...options, unavailable, compared }, patience)
+  } catch (error) {
+    if (isLoginRequiredError(error)) return planWithoutLeaders(ctx, options, patience, error)
+    if (!(error instanceof NoLeaderError) || unavailable.length === 0) throw error
+    throw new NoLeaderError(
+      `${unavailable.map(({ why }) => why).join('; ')}. Of the other masters: ${error.message}`,
+      look,
+    )
+  }
+}
+
+const compareAvailable = (ctx: ClusterContext, unavailable: readonly UnavailableMaster[]): Promise<MemberComparison> =>
+  compareMemberCounts(
+    ctx,
+    listMasterNames(ctx).filter(name => !unavailable.some(other => other.name === name && !other.serves)),
+  )
+
+/** True if ZooKeeper may have a leader, possibly on an unreachable master. Followers are enough for a backup. */
+const zookeeperMayLead = (masters: readonly MasterFacts[], unavailable: readonly UnavailableMaster[]): boolean =>
+  masters.some(({ leads }) => leads.includes('zookeeper')) ||
+  unavailable.some(({ serves, isReached }) => serves || !isReached)
+
+/**
+ * Plans a backup of a cluster without a Mesos or Marathon leader.
+ * @throws `trouble` if ZooKeeper has no leader either
+ */
+async function planWithoutLeaders(
+  ctx: ClusterContext,
+  options: OnlineBackupOptions,
+  patience: TimeLimit,
+  trouble: unknown,
+): Promise<DcosPlan> {
+  const { facts, unavailable } = await discoverWithoutLeaders(ctx)
+  if (!zookeeperMayLead(facts.masters, unavailable)) throw trouble
+  return buildBackupPlan(
+    facts,
+    { ...options, unavailable, compared: await compareAvailable(ctx, unavailable) },
+    patience,
+  )
+}
+
+const quorumRequiredError = (way: string, quorum: NoQuorum): DcosctlError =>
+  quorum === 'none'
+    ? refusedError(
+        `--way ${way} needs a ZooKeeper quorum, and there is none.`,
+        'back up the files on the disks instead:  dcosctl backup',
+      )
+    : quorumUnknownError(quorum)
+
+type NoQuorum = Exclude<QuorumStatus, 'serves'>
+
+/**
+ * Refuses when the quorum is unknown: a healthy cluster that can't be queried must not get a backup of its disks alone,
+ * without apps.
+ */
+function quorumUnknownError({ unknown }: Exclude<NoQuorum, 'none'>): DcosctlError {
+  const why = [...new Set(unknown.map(errorMessage))].map(reason => reason.replace(/\.$/, ''))
+  return refusedError(
+    `dcosctl can't find out whether ZooKeeper has a quorum: ${why.join('; ')}.`,
+    ...new Set(unknown.flatMap(reason => findErrorSuggestion(reason) ?? [])),
+  )
+}
+
+function acceptOutage({ accept, reason }: BackupMethodFlags, by: string): AcceptedRisk {
+  const what = 'single-master-outage'
+  if (accept?.includes(what) && reason) return { what, by, reason }
+  throw refusedError(
+    'There is only one master: while its ZooKeeper is stopped, the cluster has none.',
+    'take a backup without stopping anything:  dcosctl backup',
+    `or accept the outage:  --accept ${what} --reason '…'`,
+  )
+}
+
+/**
+ * A lock on the disks needs a majority of the masters. With fewer, the operator must accept a backup without a lock.
+ * @throws DcosctlError REFUSED if the masters may still have a quorum
+ */
+async function acceptMissingLock(
+  ctx: ClusterContext,
+  { accept, reason }: BackupMethodFlags,
+  by: string,
+  quorum: NoQuorum,
+): Promise<readonly AcceptedRisk[]> {
+  const { masters, asked } = await readDiskLocks(ctx)
+  if (asked.length >= getQuorumSize(masters)) {
+    if (quorum !== 'none') throw quorumUnknownError(quorum)
+    return []
+  }
+  const what = 'no-majority-lock'
+  if (accept?.includes(what) && reason) return [{ what, by, reason }]
+  throw refusedError(
+    `No ZooKeeper server that answers has a quorum, and ${asked.length} of ${masters} ${getNodeNoun(ctx)}s can be reached. That is too few for a lock, so others could change the cluster during the backup.`,
+    `make sure that you can reach another ${getNodeNoun(ctx)} by SSH`,
+    `or take the backup without a lock:  dcosctl backup --accept ${what} --reason '…'`,
+  )
+}

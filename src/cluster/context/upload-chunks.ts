@@ -1,0 +1,76 @@
+// Uploads a file to several nodes at once, in chunks, so that retries stay cheap.
+import { setTimeout as wait } from 'node:timers/promises'
+import { NodeTimeoutError, NodeUnreachableError, SshConnectionLostError } from '../../clients/ssh/errors.ts'
+import type { Host, RunAs } from '../../clients/ssh/host.ts'
+import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
+import { createMeasuredStream, splitIntoChunks } from '../../store/bytes.ts'
+import type { SizeAndDigest } from '../../store/store.ts'
+
+export const uploadChunkBytes = 4 * 1024 * 1024
+const chunkTimeoutMs = 120_000
+const maxAttempts = 4
+const retryDelayMs = 2_000
+
+export interface RemoteFile {
+  /** Called before each chunk, so that a lost connection is reopened. */
+  readonly host: () => Promise<Host>
+  readonly as: RunAs
+  readonly path: string
+}
+
+/**
+ * Returns the size and checksum of the uploaded data.
+ * @throws NodeError if a chunk fails several times
+ */
+export async function uploadInChunks(
+  to: readonly RemoteFile[],
+  source: AsyncIterable<Uint8Array>,
+  signal?: AbortSignal | undefined,
+): Promise<SizeAndDigest> {
+  const { stream, soFar } = createMeasuredStream(source)
+  let at = 0
+  const send = async (piece: Buffer) => {
+    await Promise.all(to.map(file => uploadChunk(file, piece, at, signal)))
+    at += piece.length
+  }
+  for await (const piece of splitIntoChunks(stream, uploadChunkBytes)) await send(piece)
+  if (at === 0) await send(Buffer.alloc(0))
+  return soFar()
+}
+
+/**
+ * Appends stdin to the file `$1`. `$2` is its length so far (anything beyond is truncated), and `$3` its expected new
+ * length.
+ */
+const appendChunkScript = `
+set -eu
+umask 077
+touch "$1"
+truncate -s "$2" "$1"
+cat >>"$1"
+size=$(stat -c %s "$1")
+[ "$size" -eq "$3" ] || { echo "$1 has $size bytes, wanted $3" >&2; exit 1; }`
+
+async function uploadChunk(
+  { host: hostOf, as, path }: RemoteFile,
+  piece: Buffer,
+  at: number,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  for (let left = maxAttempts; ; left--) {
+    try {
+      const host = await hostOf()
+      const args = [path, String(at), String(at + piece.length)]
+      const options = { as, args, stdin: piece, timeoutMs: chunkTimeoutMs, ...(signal ? { signal } : {}) }
+      await runScriptOrThrow(host, `writing ${path}`, appendChunkScript, options)
+      return
+    } catch (error) {
+      const isTransient =
+        error instanceof SshConnectionLostError ||
+        error instanceof NodeUnreachableError ||
+        error instanceof NodeTimeoutError
+      if (!isTransient || left === 1) throw error
+      await wait(retryDelayMs, undefined, { signal })
+    }
+  }
+}

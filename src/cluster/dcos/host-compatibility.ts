@@ -1,0 +1,51 @@
+// Checks that a node's operating system, Docker and kernel suit a version of DC/OS. Source: mesosphere/dcos-docs-site,
+// version-policy, as it was for 1.13 to 2.1.
+
+import { omitFalse } from '../../plan/builders.ts'
+import { compareNames } from '../../plan/facts/ranks.ts'
+import type { HostFacts } from './host-facts.ts'
+import { listMissingHostRequirements } from './host-problems.ts'
+
+const isAtLeastVersion = (version: string, first: string): boolean => compareNames(version, first) >= 0
+
+/** Our own limit. An upgrade needs the space because the old packages stay beside the new ones. */
+const minFreeGb = 5
+
+/** Returns the problems that would make the upgrade of this node fail. */
+export function findHostUpgradeBlockers(
+  host: HostFacts,
+  wants: { readonly version: string; readonly ipv6: boolean; readonly room: boolean },
+): readonly string[] {
+  const isFull = host.disks.some(({ folder, freeKib }) => folder === '/opt/mesosphere' && freeKib < minFreeGb * 2 ** 20)
+  return omitFalse(
+    ...listMissingHostRequirements(host, wants.version),
+    wants.ipv6 && host.hasIpv6 === false && 'IPv6 is off in the kernel, but not in config.yaml (enable_ipv6)',
+    wants.room && isFull && `less than ${minFreeGb} GB free in /opt/mesosphere`,
+    host.dockerAnswers === false && 'Docker does not answer',
+  )
+}
+
+/**
+ * Returns warnings about a setup that may work, but that the makers of DC/OS did not test or that is known to cause
+ * trouble.
+ */
+export function findHostUpgradeWarnings(
+  { os = 'an unknown Linux', docker, kernel = '' }: HostFacts,
+  to: string,
+): readonly string[] {
+  const tested = [
+    'centos',
+    'rhel',
+    ...(isAtLeastVersion(to, '2.1') ? ['flatcar'] : ['ubuntu']),
+    ...(isAtLeastVersion(to, '2.0') ? [] : ['coreos', 'ol']),
+  ]
+  const isOtherDocker = docker !== undefined && isAtLeastVersion(to, '1.13') && !/^(18\.0[69]|19\.03)\./.test(docker)
+  // Red Hat's bug 1507149, RHSA-2019:3055.
+  const leaks = kernel.includes('.el7') && !isAtLeastVersion(kernel.replace(/\.el7.*/, ''), '3.10.0-1062.4.1')
+  return omitFalse(
+    !tested.includes(os) && `the support matrix of DC/OS does not list ${os} for this version`,
+    docker === undefined && 'Docker was not found',
+    isOtherDocker && `the support matrix of DC/OS lists Docker 18.06 to 19.03, not ${docker}`,
+    leaks && isAtLeastVersion(docker ?? '0', '17.06') && `kernel ${kernel} can leak memory with Docker 17.06 and newer`,
+  )
+}

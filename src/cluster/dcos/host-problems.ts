@@ -1,0 +1,59 @@
+// Finds problems with a node's host. Health checks and upgrades share these rules.
+import { type NodeProblem, notMeasuredWarning } from '../../base/node-problem.ts'
+import { compareNames } from '../../plan/facts/ranks.ts'
+import type { HostFacts } from './host-facts.ts'
+import { zookeeperTransactionsDir } from './service-data.ts'
+
+export const findClockProblem = ({ clock }: HostFacts): NodeProblem =>
+  clock ? (clock.isInSync ? undefined : clock.says) : notMeasuredWarning('if it is in sync')
+
+/** The minimum free disk space in percent. This limit is our own, not one from DC/OS. */
+export const freeDiskSpaceLimit = { id: 'disk-space', usual: 20 }
+
+const minZookeeperFreeKib = 2 * 1024 * 1024
+
+const isFullForZookeeper = ({ folder, freeKib }: HostFacts['disks'][number]): boolean =>
+  folder === zookeeperTransactionsDir && freeKib < minZookeeperFreeKib
+
+const gibibytes = (kib: number): string => `${(kib / 1024 / 1024).toFixed(1)} GB`
+
+/** Less than `limit` percent free is a warning. Less than half of that, or under 2 GB for ZooKeeper, is an error. */
+export function findDiskProblem({ disks }: HostFacts, limit: number): NodeProblem {
+  if (disks.length === 0) return notMeasuredWarning('how full its disks are')
+  const full = disks.filter(disk => disk.freeKib * 100 < disk.kib * limit || isFullForZookeeper(disk))
+  const isBad = full.some(disk => disk.freeKib * 200 < disk.kib * limit || isFullForZookeeper(disk))
+  const says = [...new Set(full.map(({ mount, freeKib }) => `${gibibytes(freeKib)} free on ${mount}`))].join(' and ')
+  if (full.length === 0) return undefined
+  return isBad ? says : { says, severity: 'warning' }
+}
+
+export const findPackageProblem = ({ brokenSwap }: HostFacts): NodeProblem =>
+  brokenSwap && `interrupted while packages were replaced (${brokenSwap})`
+
+export function findIamProblem({ iamRanges }: HostFacts): NodeProblem {
+  if (iamRanges === 'silent') return notMeasuredWarning('if copies are missing: the database does not answer')
+  return iamRanges ? `${iamRanges} ranges without enough copies` : undefined
+}
+
+export const minSystemdVersion = 218
+
+/**
+ * The first release of each series that executes nothing in /tmp (dcos/dcos, DCOS-53077). No release from 2.0 on does.
+ */
+const noexecTmpSince: Readonly<Record<string, string>> = { '1.11': '1.11.11', '1.12': '1.12.4', '1.13': '1.13.1' }
+
+function supportsNoexecTmp(version: string): boolean {
+  const line = version.split('.', 2).join('.')
+  return compareNames(version, noexecTmpSince[line] ?? '2.0') >= 0
+}
+
+/** `version` is the DC/OS version that will run on the host. */
+export function listMissingHostRequirements(host: HostFacts, version = host.version): readonly string[] {
+  const { hasIpset, systemd } = host
+  const noexec = host.noexec.filter(folder => folder !== '/tmp' || !supportsNoexecTmp(version ?? '1.10'))
+  return [
+    ...(noexec.length > 0 ? [`nothing can be executed in ${noexec.join(' and ')}`] : []),
+    ...(hasIpset ? [] : ['no ipset']),
+    ...(systemd !== undefined && systemd < minSystemdVersion ? [`systemd ${systemd}`] : []),
+  ]
+}

@@ -1,0 +1,113 @@
+// Finds out which components this cluster has to back up, and why the others are absent.
+
+import { refusedError } from '../../base/errors.ts'
+import { formatBytes } from '../../base/text/bytes.ts'
+import { formatScriptFailureReason } from '../../clients/ssh/errors.ts'
+import type {
+  AbsentComponent,
+  ClusterComponents,
+  OptionalComponent,
+  ServiceWithLeader,
+} from '../../plan/facts/facts.ts'
+import { genconfServeLabel, noBootstrapHostReason, notInstalledReason } from '../../plan/facts/omissions.ts'
+import { sortLeadersLast } from '../../plan/facts/ranks.ts'
+import type { NodeName } from '../../plan/types.ts'
+import { bootstrapHostName, type ClusterContext, createServiceClient } from '../context/cluster-context.ts'
+import {
+  inspectGenconfScript,
+  masterComponentsScript,
+  parseGenconfInfo,
+  parseMasterComponents,
+} from '../dcos/components.ts'
+import { dcosUnits } from '../dcos/units.ts'
+import { findMetronomeLeader } from './metronome.ts'
+
+const scriptTimeoutMs = 60_000
+
+/** A component that can't be queried now is assumed to exist. Its backup fails later and says why. */
+export async function discoverComponents(
+  ctx: ClusterContext,
+  leads: ReadonlyMap<NodeName, readonly ServiceWithLeader[]>,
+  whyNoBootstrap?: string,
+): Promise<ClusterComponents> {
+  const ranked = sortLeadersLast([...leads].map(([name, of]) => ({ name, leads: of })))
+  const standby = ranked[0]?.name ?? ''
+  const leader = ranked.find(({ leads: of }) => of.includes('mesos'))?.name ?? standby
+  const from: { [W in OptionalComponent]?: NodeName } = {}
+  const absent: AbsentComponent[] = []
+  const lacks = (what: string, why: string) => absent.push({ what, why })
+
+  const { metronome, iam, etcd } = parseMasterComponents(await runScriptAsRoot(ctx, leader, masterComponentsScript))
+  if (metronome) from.metronome = await findMetronomeNode(ctx, standby)
+  else lacks('Metronome jobs', `${notInstalledReason} (there is no ${dcosUnits.metronome}.service)`)
+  if (iam === true) from.iam = standby
+  else lacks('IAM database', iam)
+  // The documentation says to back up etcd on the leading Mesos master.
+  if (etcd === true) from.etcd = leader
+  else lacks('etcd', etcd)
+  if (await hasOverlay(ctx, leader)) from.overlay = leader
+  else lacks('overlay state', `${notInstalledReason} (the Mesos master answers 404 to /overlay-master/state)`)
+
+  const { bootstrap } = ctx.file
+  if (!bootstrap) lacks('bootstrap genconf', noBootstrapHostReason)
+  else if (whyNoBootstrap !== undefined) lacks('bootstrap genconf', whyNoBootstrap)
+  else {
+    const seen = parseGenconfInfo(
+      await runScriptAsRoot(ctx, bootstrapHostName, inspectGenconfScript, [bootstrap.genconf]),
+    )
+    if (!seen.isGenconf) throw missingGenconfError(bootstrap.genconf)
+    from.genconf = bootstrapHostName
+    if (!bootstrap.serve && seen.serveBytes > 0) {
+      const why = `${formatBytes(seen.serveBytes)} that can be generated again; \`serve: true\` in the cluster file includes it`
+      lacks(genconfServeLabel, why)
+    }
+  }
+  return { from, absent }
+}
+
+async function runScriptAsRoot(
+  ctx: ClusterContext,
+  node: NodeName,
+  script: string,
+  args: readonly string[] = [],
+): Promise<string> {
+  const host = await ctx.hosts.host(node)
+  const { stdout, ...ended } = await host.run(script, {
+    purpose: 'listing what it holds',
+    as: 'root',
+    args,
+    timeoutMs: scriptTimeoutMs,
+  })
+  if (ended.exit === 0) return stdout
+  throw refusedError(`Can't find out what ${node} has: ${formatScriptFailureReason(ended)}.`)
+}
+
+/**
+ * Falls back to `otherwise` if no Metronome leads now: every instance forwards requests, and there may be a leader by
+ * then.
+ */
+async function findMetronomeNode(ctx: ClusterContext, otherwise: NodeName): Promise<NodeName> {
+  try {
+    return (await findMetronomeLeader(ctx)).node
+  } catch {
+    return otherwise
+  }
+}
+
+async function hasOverlay(ctx: ClusterContext, leader: NodeName): Promise<boolean> {
+  try {
+    const { status } = await createServiceClient(ctx, leader, 'mesos').request({
+      path: '/overlay-master/state',
+      big: true,
+    })
+    return status !== 404
+  } catch {
+    return true
+  }
+}
+
+const missingGenconfError = (path: string) =>
+  refusedError(
+    `The cluster file says that genconf is at ${path} of the bootstrap host, and there is no config.yaml in it.`,
+    'correct bootstrap.genconf in the cluster file, or remove bootstrap from it',
+  )

@@ -1,0 +1,45 @@
+// Discovers the cluster's state, and waits for services that were just started.
+
+import { DcosctlError, errorMessage } from '../../base/errors.ts'
+import { pollUntil } from '../../base/poll.ts'
+import type { FactsWithoutAgents } from '../../plan/facts/facts.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
+import { discoverCluster } from './discover.ts'
+import { isTransientOutage } from './outage.ts'
+
+/** Called with a description of what we are waiting for, and the seconds until we give up. */
+export type WaitingCallback = (what: string, secondsLeft: number) => void
+
+/** Retries discovery until all masters are healthy, which they must be before one is stopped. */
+export async function discoverWhenHealthy(
+  ctx: ClusterContext,
+  timeoutSeconds: number,
+  waiting: WaitingCallback,
+): Promise<FactsWithoutAgents> {
+  const seen = await pollUntil(
+    timeoutSeconds,
+    () => catchOutage(discoverCluster(ctx)),
+    answer => 'got' in answer,
+    (_, left) => waiting('all masters to be healthy', left),
+  )
+  if ('got' in seen) return seen.got
+  throw new DcosctlError('REFUSED', {
+    what: `--way stopped needs all masters to be healthy, and they are not: ${errorMessage(seen.trouble).replace(/\.$/, '')}.`,
+    state: 'Nothing was changed.',
+    next: ['find out more:  dcosctl check', 'or take a backup without stopping anything:  dcosctl backup'],
+    cause: seen.trouble,
+  })
+}
+
+/**
+ * Returns the result, or the error if it is a transient outage.
+ * @throws any other error
+ */
+export async function catchOutage<T>(asked: Promise<T>): Promise<{ readonly got: T } | { readonly trouble: unknown }> {
+  try {
+    return { got: await asked }
+  } catch (error) {
+    if (isTransientOutage(error)) return { trouble: error }
+    throw error
+  }
+}

@@ -1,0 +1,82 @@
+// Collects the facts for a plan: versions, leaders, agents and apps. Read-only.
+
+import { withoutLineBreaks } from '../../base/line-breaks.ts'
+import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
+import { fetchAppStatuses, type MarathonAppStatus } from '../../clients/marathon/marathon.ts'
+import type { AppBaseline } from '../../plan/checks.ts'
+import type {
+  AgentFacts,
+  ClusterFacts,
+  FactsWithoutAgents,
+  MasterFacts,
+  ServiceWithLeader,
+} from '../../plan/facts/facts.ts'
+import { compareNames } from '../../plan/facts/ranks.ts'
+import type { NodeName } from '../../plan/types.ts'
+import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
+import { discoverComponents } from './components.ts'
+import { findLeadersByMaster } from './leaders.ts'
+import { findMarathonLeader } from './marathon.ts'
+import { discoverAgents } from './mesos-leader.ts'
+import { fetchNodeStatus, fetchNodeVersion, maxPlanStatusAgeMs } from './node.ts'
+import { NoLeaderError } from './outage.ts'
+
+/** @throws DcosctlError REFUSED if a master can't be asked, NoLeaderError if no master leads */
+export async function discoverCluster(ctx: ClusterContext): Promise<FactsWithoutAgents> {
+  const leads = await findLeadersByMaster(ctx)
+  if (![...leads.values()].some(what => what.includes('mesos'))) {
+    throw new NoLeaderError('No Mesos master leads with a recovered registry.', 'find out more:  dcosctl check')
+  }
+  const [masters, marathon, holds] = await Promise.all([
+    discoverMasters(ctx, leads),
+    discoverMarathon(ctx),
+    discoverComponents(ctx, leads),
+  ])
+  return { cluster: ctx.file.cluster, masters, marathon, holds }
+}
+
+/** Like `discoverCluster`, but also logs in to every agent to read its version. */
+export const discoverClusterWithAgents = async (ctx: ClusterContext): Promise<ClusterFacts> => ({
+  ...(await discoverCluster(ctx)),
+  agents: await discoverAgentFacts(ctx),
+})
+
+const discoverMasters = (
+  ctx: ClusterContext,
+  leads: ReadonlyMap<NodeName, readonly ServiceWithLeader[]>,
+): Promise<readonly MasterFacts[]> =>
+  Promise.all(
+    listMasterNames(ctx).map(async name => {
+      const { version, reboots } = await fetchNodeStatus(ctx, name, maxPlanStatusAgeMs)
+      return { name, version, leads: leads.get(name) ?? [], ...(reboots && { reboots }) }
+    }),
+  )
+
+async function discoverAgentFacts(ctx: ClusterContext): Promise<readonly AgentFacts[]> {
+  const named = await discoverAgents(ctx)
+  const facts = await mapParallel(named, maxParallelNodes, async ({ name, address, id, standing }) => {
+    const version = await fetchNodeVersion(ctx, name) // The check `one-version` reports agents whose version is unknown.
+    return { name, address, id, standing, version }
+  })
+  return facts.toSorted((a, b) => compareNames(a.name, b.name))
+}
+
+export async function discoverMarathon(ctx: ClusterContext): Promise<ClusterFacts['marathon']> {
+  const { marathon, info } = await findMarathonLeader(ctx)
+  const found = await fetchAppStatuses(marathon)
+  const packages = found.flatMap(({ labels = {} }) => {
+    const { DCOS_PACKAGE_NAME: name, DCOS_PACKAGE_VERSION: version } = labels
+    return name === undefined ? [] : [withoutLineBreaks(`${name} ${version ?? ''}`.trim())]
+  })
+  return { frameworkId: info.frameworkId, apps: toAppBaselines(found), packages: [...new Set(packages)].toSorted() }
+}
+
+export const toAppBaselines = (found: readonly MarathonAppStatus[]): readonly AppBaseline[] =>
+  found
+    .map(({ id, instances, tasksRunning: running, tasksUnhealthy: unhealthy }) => ({
+      id,
+      instances,
+      running,
+      unhealthy,
+    }))
+    .toSorted((a, b) => a.id.localeCompare(b.id))

@@ -1,0 +1,55 @@
+// Collects facts about a node's host over SSH.
+
+import { formatScriptFailureReason, ScriptFailedError } from '../../clients/ssh/errors.ts'
+import { probeNodeStepSupport } from '../../clients/ssh/node-step.ts'
+import type { NodeName } from '../../plan/types.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
+import { basicHostFactsScript, type HostFacts, hostFactsScript, parseHostFacts } from '../dcos/host-facts.ts'
+import { runAsRootOnNode } from './node.ts'
+
+/** Reading the journals alone may take 40 s. */
+const scriptTimeoutMs = 57_000
+
+/** @throws the same errors as `runAsRootOnNode` */
+export async function fetchHostFacts(ctx: Pick<ClusterContext, 'hosts' | 'file'>, name: NodeName): Promise<HostFacts> {
+  const { masters } = ctx.file
+  // Measure latency only between masters. An agent's distance from them does not matter.
+  const isMaster = masters.some(master => master.name === name)
+  const others = isMaster ? masters.flatMap(master => (master.name === name ? [] : [master.address])) : []
+  return parseHostFacts(
+    await runAsRootOnNode(ctx, name, hostFactsScript, {
+      purpose: 'inspecting the host',
+      args: others,
+      timeoutMs: scriptTimeoutMs,
+    }),
+  )
+}
+
+/**
+ * A quick version that reads only the clock, disks, packages and IAM database.
+ * @throws the same errors as `runAsRootOnNode`
+ */
+export const fetchBasicHostFacts = async (ctx: Pick<ClusterContext, 'hosts'>, name: NodeName): Promise<HostFacts> =>
+  parseHostFacts(
+    await runAsRootOnNode(ctx, name, basicHostFactsScript, {
+      purpose: 'inspecting the host',
+      timeoutMs: scriptTimeoutMs,
+    }),
+  )
+
+/**
+ * Returns why steps can't run on this node, or undefined if they can.
+ * @throws connection errors
+ */
+export async function findStepProblem(
+  { hosts }: Pick<ClusterContext, 'hosts'>,
+  name: NodeName,
+): Promise<string | undefined> {
+  try {
+    await probeNodeStepSupport(await hosts.host(name))
+    return undefined
+  } catch (error) {
+    if (error instanceof ScriptFailedError) return formatScriptFailureReason(error)
+    throw error
+  }
+}

@@ -1,0 +1,59 @@
+// Shares one response from Mesos or Marathon among callers that ask at about the same time.
+import type { HttpService } from '../../clients/http/service.ts'
+import type { NodeName } from '../../plan/types.ts'
+import { type ClusterContext, createServiceClient } from '../context/cluster-context.ts'
+
+interface CachedRequest<T> {
+  readonly askedAt: number
+  readonly answer: Promise<T>
+  answeredAt?: number
+}
+
+/** The time of the last invalidation, for each set of connections. */
+const invalidatedAt = new WeakMap<ClusterContext['hosts'], number>()
+
+/** Discards the answers to all earlier requests. Called after a step has changed the cluster. */
+export const invalidateRequestCache = ({ hosts }: Pick<ClusterContext, 'hosts'>): void =>
+  void invalidatedAt.set(hosts, performance.now())
+
+const reusingContexts = new WeakSet<ClusterContext['hosts']>()
+
+/**
+ * Lets the read-only commands `check` and `status` reuse more answers: an answer's age counts from its arrival, not
+ * from before the login, and a node's status from the login is not fetched again. Never call this on the context of a
+ * run.
+ */
+export const enableAnswerReuse = ({ hosts }: Pick<ClusterContext, 'hosts'>): void => void reusingContexts.add(hosts)
+
+export const isAnswerReuseEnabled = ({ hosts }: Pick<ClusterContext, 'hosts'>): boolean => reusingContexts.has(hosts)
+
+/**
+ * Wraps `ask` in a per-node cache. A request in flight is shared too, so that slow ones don't pile up on the master.
+ */
+export function createCachedRequest<T>(
+  ask: (service: HttpService) => Promise<T>,
+  maxAgeMs: number,
+  which: 'mesos' | 'marathon' = 'mesos',
+) {
+  const answers = new WeakMap<ClusterContext['hosts'], Map<NodeName, CachedRequest<T>>>()
+  return (ctx: Pick<ClusterContext, 'hosts'>, node: NodeName): Promise<T> => {
+    const known = answers.get(ctx.hosts) ?? new Map<NodeName, CachedRequest<T>>()
+    answers.set(ctx.hosts, known)
+    const last = known.get(node)
+    const now = performance.now()
+    const isValid = last && last.askedAt > (invalidatedAt.get(ctx.hosts) ?? Number.NEGATIVE_INFINITY)
+    if (isValid && getCacheAgeMs(last, now, isAnswerReuseEnabled(ctx)) < maxAgeMs) return last.answer
+    const answer = ask(createServiceClient(ctx, node, which))
+    const shared: CachedRequest<T> = { askedAt: now, answer }
+    known.set(node, shared)
+    const end = () => {
+      shared.answeredAt = performance.now()
+    }
+    // Don't cache a failure, so that the next caller asks again.
+    answer.then(end, () => known.get(node) === shared && known.delete(node))
+    return answer
+  }
+}
+
+const getCacheAgeMs = ({ askedAt, answeredAt }: CachedRequest<unknown>, now: number, sinceAnswer: boolean): number =>
+  answeredAt === undefined ? Number.NEGATIVE_INFINITY : now - (sinceAnswer ? answeredAt : askedAt)

@@ -1,0 +1,45 @@
+// Chooses the agents that checks log in to: all in a small cluster, a sample in a large one.
+
+import { formatCount } from '../../base/text/format-list.ts'
+import { isAgentDeactivated } from '../../plan/facts/agent-standing.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
+import { discoverAgents, getAgentName } from './mesos-leader.ts'
+
+/** In a cluster with more agents than this, checks log in to only a sample. */
+const maxSampledAgents = 50
+
+/**
+ * Samples agents from each Mesos version, since each version of DC/OS has its own. Returns none if no master leads,
+ * which another check reports.
+ * @returns the sample as `agents`; `rest`, a note about unchecked agents, if any; and the `drained` agents, which may
+ * be switched off
+ */
+export async function sampleAgents(ctx: ClusterContext) {
+  const found = await discoverAgents(ctx).catch(() => undefined)
+  if (!found) return { agents: [], drained: [], rest: 'agents not checked' }
+  const drained = found.filter(isAgentDeactivated).slice(0, maxSampledAgents)
+  const all = found.filter(agent => !isAgentDeactivated(agent))
+  if (all.length <= maxSampledAgents) return { agents: all, drained }
+  const kinds = Map.groupBy(
+    all.filter(({ standing }) => standing === 'active'),
+    ({ version }) => version,
+  )
+  const ofEach = Math.ceil(maxSampledAgents / Math.max(1, kinds.size))
+  const agents = [...kinds.values()].flatMap(those => those.slice(0, ofEach))
+  return { agents, drained, rest: `${formatCount(all.length - agents.length, 'more agent')} not checked` }
+}
+
+/**
+ * In a small cluster, starts logging in to the agents in the cluster file while the masters are still being asked for
+ * their list.
+ */
+export function beginAgentLogins(ctx: ClusterContext): void {
+  const agents = Object.keys(ctx.file.nodes).map(address => ({
+    address,
+    name: getAgentName(ctx, { address, id: address }),
+  }))
+  if (agents.length > maxSampledAgents) return
+  ctx.addAgents(agents)
+  // Ignore a failed login here: the check that needs the agent reports it.
+  for (const { name } of agents) ctx.hosts.host(name).catch(() => {})
+}

@@ -1,0 +1,33 @@
+// Opens a fast connection to ZooKeeper, for reading or writing many znodes.
+
+import { type BatchClient, openBatchClient } from '../../clients/zookeeper/batch/client.ts'
+import type { NodeName } from '../../plan/types.ts'
+import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
+import { buildZookeeperConnectionOptions } from './zookeeper-session.ts'
+
+interface BatchOptions {
+  /** The first server that answers is used. By default all masters are tried. */
+  readonly masters?: readonly NodeName[]
+  /** Aborting this signal drops the connection. */
+  readonly signal?: AbortSignal
+}
+
+/**
+ * Runs `work` with a batch client, and closes the client afterwards.
+ * @throws NodeError, NoZookeeperServerError, AuthFailedError
+ */
+export async function withBatchClient<T>(
+  ctx: ClusterContext,
+  work: (pipe: BatchClient) => Promise<T>,
+  { masters = listMasterNames(ctx), signal }: BatchOptions = {},
+): Promise<T> {
+  const pipe = await openBatchClient(await buildZookeeperConnectionOptions(ctx, masters))
+  const stop = () => pipe.drop('dcosctl was told to stop')
+  signal?.addEventListener('abort', stop)
+  try {
+    return await work(pipe)
+  } finally {
+    signal?.removeEventListener('abort', stop)
+    await pipe.close()
+  }
+}

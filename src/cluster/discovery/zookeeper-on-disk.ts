@@ -1,0 +1,122 @@
+// Reads the state of ZooKeeper from its files, for when there is no quorum.
+
+import { errorMessage, OperationError } from '../../base/errors.ts'
+import { formatScriptFailureReason } from '../../clients/ssh/errors.ts'
+import type { Host } from '../../clients/ssh/host.ts'
+import { maxZxid, parseDataFileNames } from '../../formats/zookeeper/choose-files.ts'
+import { describeMemberScript, printLogScript } from '../../formats/zookeeper/hot-copy.ts'
+import { findLastZxidInLog } from '../../formats/zookeeper/last-record.ts'
+import { compareForElection, isReadableMember, type MemberOnDisk } from '../../plan/facts/member-on-disk.ts'
+import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
+import type { ZookeeperServer } from '../../plan/facts/zookeeper-server.ts'
+import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
+import { getNodeNoun, getZookeeperServer, isObserver, listVoters } from '../context/kind.ts'
+import { prependDataFolderVariables } from './in-data-folders.ts'
+import { provesServiceDown } from './outage.ts'
+import { fetchZookeeperState, ZookeeperDownError } from './zookeeper-server.ts'
+
+const scriptTimeoutMs = 60_000
+const idleTimeoutMs = 60_000
+
+/**
+ * Returns each master's epoch and last zxid, sorted as in a leader election. Masters that can't be read come last, with
+ * the reason.
+ */
+export async function readMembersFromDisk(
+  ctx: Pick<ClusterContext, 'hosts' | 'file'>,
+): Promise<readonly MemberOnDisk[]> {
+  const members = await Promise.all(
+    listMasterNames(ctx).map(async (name): Promise<MemberOnDisk> => {
+      try {
+        return { name, ...(await readMemberFromDisk(await ctx.hosts.host(name), getZookeeperServer(ctx, name))) }
+      } catch (error) {
+        return { name, why: errorMessage(error) }
+      }
+    }),
+  )
+  return members.toSorted(compareForElection)
+}
+
+/** `unknown` holds the errors if enough servers to form a quorum can't be asked. */
+export type QuorumStatus = 'serves' | 'none' | { readonly unknown: readonly unknown[] }
+
+/** Finds out whether any server has a quorum. Returns as soon as one has, without waiting for silent masters. */
+export async function probeQuorum(ctx: Pick<ClusterContext, 'hosts' | 'file'>): Promise<QuorumStatus> {
+  const asked = listMasterNames(ctx).map(async name => {
+    const { mode } = await fetchZookeeperState(ctx, name)
+    if (mode === 'read-only') throw new ZookeeperDownError(name, { what: `ZooKeeper on ${name} is out of the quorum` })
+  })
+  try {
+    await Promise.any(asked)
+    return 'serves'
+  } catch (error) {
+    const reasons: readonly unknown[] = error instanceof AggregateError ? error.errors : [error]
+    const unknown = reasons.filter(reason => !provesServiceDown(reason))
+    return unknown.length < getQuorumSize(listVoters(ctx).length) ? 'none' : { unknown }
+  }
+}
+
+/** @throws Error if there is neither a snapshot nor a log */
+async function readMemberFromDisk(
+  host: Host,
+  server: ZookeeperServer,
+): Promise<{ readonly epoch: number; readonly lastZxid: bigint }> {
+  const { stdout, ...ended } = await host.run(prependDataFolderVariables(server, describeMemberScript), {
+    purpose: "listing ZooKeeper's files",
+    as: server,
+    args: [server.root],
+    timeoutMs: scriptTimeoutMs,
+  })
+  const lines = stdout.split('\n')
+  if (ended.exit !== 0 || !lines.includes('end'))
+    throw new OperationError(`ZooKeeper's files of ${host.name} can't be read: ${formatScriptFailureReason(ended)}`)
+  const answer = (word: string) =>
+    lines.flatMap(line => (line.startsWith(`${word} `) ? [line.slice(word.length + 1)] : []))
+  const { snapshots, logs } = parseDataFileNames([...answer('snapshot'), ...answer('log')])
+  const newest = snapshots.at(-1)
+  if (!newest && logs.length === 0) throw new OperationError(`${host.name} has no ZooKeeper data in ${server.root}`)
+  const logged = await findLastLoggedZxid(
+    host,
+    server,
+    logs.map(({ file }) => file),
+  )
+  const lastZxid = maxZxid(logged ?? 0n, newest?.zxid ?? 0n)
+  return { epoch: Number(answer('currentEpoch')[0] ?? lastZxid >> 32n), lastZxid }
+}
+
+/** Returns the last zxid in the logs. The newest log may be empty, and then the one before it is read. */
+async function findLastLoggedZxid(
+  host: Host,
+  server: ZookeeperServer,
+  logs: readonly string[],
+): Promise<bigint | undefined> {
+  for (const name of logs.toReversed()) {
+    const stdout = await host.stream(prependDataFolderVariables(server, printLogScript), {
+      purpose: "reading ZooKeeper's log",
+      as: server,
+      args: [server.root, name],
+      idleTimeoutMs,
+    })
+    const last = await findLastZxidInLog(stdout)
+    if (last !== undefined) return last
+  }
+  return undefined
+}
+
+/**
+ * Describes whether a transaction that no server has applied was committed, which it was if a majority of logs have it.
+ * Logs of a later epoch prove nothing, since a new leader may have undone it.
+ */
+export async function describeCommitStatusOnDisk(
+  ctx: Pick<ClusterContext, 'hosts' | 'file'>,
+  zxid: bigint,
+): Promise<string> {
+  const all = listVoters(ctx).length
+  const majority = getQuorumSize(all)
+  const members = (await readMembersFromDisk(ctx)).filter(({ name }) => !isObserver(ctx, name))
+  const holders = members.filter(
+    member => isReadableMember(member) && member.lastZxid >> 32n === zxid >> 32n && member.lastZxid >= zxid,
+  )
+  const where = `in the logs of ${holders.length} of ${all} ${getNodeNoun(ctx)}s`
+  return holders.length >= majority ? `yes, ${where}` : `not known: ${where}, and ${majority} make a majority`
+}

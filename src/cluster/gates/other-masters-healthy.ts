@@ -1,0 +1,82 @@
+// Checks that a master can go down: the others are healthy, agree, and remain a quorum.
+
+import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
+import type { CheckVerdict, NodeName } from '../../plan/types.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
+import { restoreAllLogsHint } from '../discovery/lost-logs.ts'
+import { checkNoRunningSteps } from '../discovery/running-steps.ts'
+import { allMastersServingCheck } from './all-serving.ts'
+import type { GateCheck } from './checker.ts'
+import { checkMembersAgree } from './members-agree.ts'
+import { registrarRecoveredCheck } from './registrar-recovered.ts'
+import { zookeeperQuorumCheck } from './zookeeper-quorum.ts'
+
+/**
+ * Before the step's first attempt, this also checks the master that will go down, and fails if it is already unhealthy.
+ * On a retry only the others count, since the retry may be what starts that master again.
+ */
+export const otherMastersHealthyCheck: GateCheck<'others-are-well'> = async (
+  { node, others },
+  ctx,
+  signal,
+  again = false,
+) => {
+  const wanted = 'all other masters healthy'
+  const quorum = getQuorumSize(others.length + 1)
+  if (others.length > 0 && others.length < quorum) {
+    return {
+      well: false,
+      saw: `without ${node}, only ${others.length} of ${others.length + 1} masters are left`,
+      wanted: `${quorum} masters, for a quorum`,
+    }
+  }
+  const [ofOthers, steps] = await Promise.all([
+    findProblemsOfOthers(node, others, ctx, signal),
+    checkNoRunningSteps(ctx, others, 'fail'),
+  ])
+  // Report a running step first: it may stop its master at any moment, or be the reason why that master is unhealthy.
+  if (steps && !steps.unknown) return steps
+  const all = [node, ...others]
+  const ofAll = again
+    ? []
+    : await Promise.all([
+        allMastersServingCheck({ ask: 'all-serving', masters: all }, ctx, signal),
+        zookeeperQuorumCheck({ ask: 'zookeeper-quorum', masters: all }, ctx, signal),
+      ])
+  const wrong = [...ofAll.filter(({ well }) => !well), ...ofOthers]
+  if (wrong.length === 0) {
+    const objection = (await checkMembersAgree(ctx, node, others, 'restart')) ?? steps
+    return objection ?? { well: true, saw: describeHealthy(others), wanted }
+  }
+  const saw = [...new Set(wrong.map(({ saw }) => saw))].join('; ')
+  if (wrong.some(({ remedy }) => remedy === restoreAllLogsHint))
+    return { well: false, saw, wanted, remedy: restoreAllLogsHint }
+  if (ofOthers.length > 0)
+    return { well: false, saw, wanted, remedy: `${node} was not changed; fix the others first:  dcosctl check` }
+  return {
+    well: false,
+    saw: `${node} itself is not healthy: ${saw}`,
+    wanted: `${node} and all other masters healthy`,
+    remedy: `${node} was not changed; see what is wrong with it:  dcosctl check`,
+  }
+}
+
+const describeHealthy = (others: readonly NodeName[]): string =>
+  others.length === 0
+    ? 'there is no other master'
+    : `${others.join(' and ')} ${others.length === 1 ? 'is' : 'are'} healthy`
+
+/** Checks only the others. The node itself may be their leader, or be down. */
+async function findProblemsOfOthers(
+  node: NodeName,
+  others: readonly NodeName[],
+  ctx: ClusterContext,
+  signal: AbortSignal,
+): Promise<readonly CheckVerdict[]> {
+  if (others.length === 0) return []
+  const verdicts = await Promise.all([
+    zookeeperQuorumCheck({ ask: 'zookeeper-quorum', masters: others, unreached: [node] }, ctx, signal),
+    registrarRecoveredCheck({ ask: 'registrar-recovered', masters: others }, ctx, signal),
+  ])
+  return verdicts.filter(({ well }) => !well)
+}

@@ -1,0 +1,135 @@
+// Reads or changes the lock files on all masters' disks at once.
+import { errorMessage } from '../../../base/errors.ts'
+import { NodeProtocolError } from '../../../clients/ssh/errors.ts'
+import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
+import { nodeBase } from '../../../clients/ssh/step-name.ts'
+import type { NodeName } from '../../../plan/types.ts'
+import { type ClusterContext, listMasterNames } from '../../context/cluster-context.ts'
+import { type DiskLockRecord, parseDiskLock } from './format.ts'
+import { changeDiskLockScript, readDiskLockScript, refreshDiskLockScript } from './scripts.ts'
+
+const timeoutMs = 30_000
+
+export type MastersContext = Pick<ClusterContext, 'hosts' | 'file'>
+
+/** The lock as found on one master's disk. */
+export interface FoundDiskLock {
+  readonly node: DiskLockRecord
+  readonly text: string
+  /** Seconds since the last refresh, by the clock of that master. */
+  readonly age: number
+}
+
+export interface MasterDiskState {
+  readonly master: NodeName
+  /** The highest fencing token that the node remembers. */
+  readonly token: number
+  /** Runs that have released the lock. */
+  readonly released: readonly string[]
+  readonly claim: FoundDiskLock | undefined
+}
+
+export interface DiskLockSnapshot {
+  readonly masters: number
+  readonly asked: readonly MasterDiskState[]
+  readonly unasked: readonly { readonly master: NodeName; readonly why: string }[]
+}
+
+/**
+ * Reads the lock on every master, without changing anything.
+ * @throws DcosctlError REFUSED if a lock can't be parsed
+ */
+export const readDiskLocks = (ctx: MastersContext): Promise<DiskLockSnapshot> =>
+  queryDisks(ctx, listMasterNames(ctx), async master => runLockScript(ctx, master, readDiskLockScript, []))
+
+/**
+ * Refreshes the lock with this text on every master that has it.
+ * @throws DcosctlError REFUSED
+ */
+export const refreshDiskLocks = (ctx: MastersContext, text: string): Promise<DiskLockSnapshot> =>
+  queryDisks(ctx, listMasterNames(ctx), async master => runLockScript(ctx, master, refreshDiskLockScript, [text]))
+
+export interface DiskLockChange {
+  readonly master: NodeName
+  /**
+   * The text of the lock that must be there now, or '' for none. If the disk holds anything else, it is not changed.
+   */
+  readonly from: string
+  readonly to: string
+  /** A fencing token for the node to remember. */
+  readonly token?: { readonly token: number; readonly run: string }
+  /** A run to record as released. Any leftover copies of its lock are then ignored. */
+  readonly released?: string
+}
+
+/**
+ * Applies the changes, and returns the locks that are on the disks afterwards, whoever owns them.
+ * @throws DcosctlError REFUSED
+ */
+export const changeDiskLocks = (ctx: MastersContext, changes: readonly DiskLockChange[]): Promise<DiskLockSnapshot> => {
+  const of = new Map(changes.map(change => [change.master, change]))
+  return queryDisks(ctx, [...of.keys()], async master => {
+    const { from = '', to = '', token, released = '' } = of.get(master) ?? {}
+    return runLockScript(ctx, master, changeDiskLockScript, [
+      from,
+      to,
+      token ? `${token.token} ${token.run}` : '',
+      released,
+    ])
+  })
+}
+
+async function queryDisks(
+  ctx: MastersContext,
+  names: readonly NodeName[],
+  askOne: (master: NodeName) => Promise<string>,
+): Promise<DiskLockSnapshot> {
+  const answers = await Promise.all(
+    names.map(async master => {
+      try {
+        return { master, said: await askOne(master) }
+      } catch (error) {
+        return { master, why: errorMessage(error) }
+      }
+    }),
+  )
+  return {
+    masters: listMasterNames(ctx).length,
+    asked: answers.flatMap(({ master, said: output }) =>
+      output === undefined ? [] : [parseDiskState(master, output)],
+    ),
+    unasked: answers.flatMap(({ master, why }) => (why === undefined ? [] : [{ master, why }])),
+  }
+}
+
+async function runLockScript(
+  { hosts }: MastersContext,
+  master: NodeName,
+  script: string,
+  args: readonly string[],
+): Promise<string> {
+  const host = await hosts.host(master)
+  const output = await runScriptOrThrow(host, 'asking for the claim', script, {
+    as: 'root',
+    args: [nodeBase, ...args],
+    timeoutMs,
+  })
+  if (output.endsWith('end=look\n')) return output
+  throw new NodeProtocolError(master, { what: `the answer of ${master} about the claim on its disk was cut short` })
+}
+
+function parseDiskState(master: NodeName, output: string): MasterDiskState {
+  const values = (key: string) =>
+    output.split('\n').flatMap(line => (line.startsWith(`${key}=`) ? [line.slice(key.length + 1)] : []))
+  const [text] = values('claim')
+  return {
+    master,
+    token: Number(values('token')[0]) || 0,
+    released: values('released'),
+    // Use the absolute age, since the clock may have been set back.
+    claim:
+      text === undefined
+        ? undefined
+        : { text, node: parseDiskLock(master, text), age: Math.abs(Number(values('age')[0])) },
+  }
+}

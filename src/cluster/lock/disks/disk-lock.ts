@@ -1,0 +1,254 @@
+// The lock on the masters' disks, for runs that stop ZooKeeper. It needs a majority. The lock is written as `taking`,
+// and becomes `running` once a majority has it. This separates a lock that never won, which is ignored, from one that
+// has since lost a disk, which still counts.
+import { setTimeout as pause } from 'node:timers/promises'
+import { LockLostError } from '../../../engine/errors.ts'
+import { getQuorumSize } from '../../../plan/facts/zookeeper-members.ts'
+import type { HeldLock } from '../held-lock.ts'
+import { isProcessAlive } from '../process-alive.ts'
+import { LockNotHeldError } from '../zookeeper/errors.ts'
+import {
+  changeDiskLocks,
+  type DiskLockChange,
+  type DiskLockSnapshot,
+  type MastersContext,
+  readDiskLocks,
+} from './disk-access.ts'
+import { LockRaceError, lockedOnDisksError, NoMajorityError } from './errors.ts'
+import { type DiskLockRecord, serializeDiskLock } from './format.ts'
+import { keepDiskLockAlive } from './keep-alive.ts'
+import {
+  filterDisksWithLock,
+  getHighestDiskToken,
+  isDiskLockActive,
+  listConfirmedDiskLocks,
+  listValidDiskLocks,
+} from './majority.ts'
+
+export interface DiskLockOptions {
+  readonly run: string
+  readonly who: DiskLockRecord['who']
+  /** The fencing token from ZooKeeper, if it could be read. The new token must be higher. */
+  readonly above?: number
+}
+
+export interface NewDiskLockOptions extends DiskLockOptions {
+  readonly kind: DiskLockRecord['kind']
+  readonly runbook: string
+  readonly cluster: string
+  readonly now: () => Date
+  /** `reachable` means that the operator has accepted fewer than a majority. Only for read-only runs. */
+  readonly enough?: 'majority' | 'reachable'
+}
+
+/** The number of attempts when runs race for the lock. Random pauses keep the racers from staying in step. */
+const maxAttempts = 8
+const maxBackoffMs = 600
+
+/**
+ * Takes the lock for a new run.
+ * @throws ClusterLockedError, LockRaceError if a race has no winner, NoMajorityError, or REFUSED if an existing lock
+ * can't be read
+ */
+export async function acquireDiskLock(ctx: MastersContext, taking: NewDiskLockOptions): Promise<HeldLock> {
+  const { run, kind, runbook, cluster, who, now, above = 0, enough = 'majority' } = taking
+  const since = now().toISOString()
+  for (let look = 1; ; look++) {
+    const disks = await readDiskLocks(ctx)
+    const needed = countRequiredDisks(disks, enough)
+    const others = listValidDiskLocks(disks).filter(({ node }) => node.run !== run)
+    if (others.some(({ node }) => node.state !== 'taking')) throw lockedOnDisksError(others)
+    if (look > maxAttempts) throw new LockRaceError(others, disks)
+    const highest = Math.max(getHighestDiskToken(disks), above)
+    // A read-only run does not lock out others, so it needs no new token.
+    const token = kind === 'changing' ? highest + 1 : Math.max(highest, 1)
+    const node = { format: 1, cluster, run, runbook, kind, who, since, state: 'taking', token } as const
+    const free = disks.asked.filter(({ master }) => !others.some(other => other.master === master))
+    const taken = free.length >= needed ? await writeLock(ctx, free, node, needed) : undefined
+    if (taken) return taken
+    await pause(Math.random() * maxBackoffMs)
+  }
+}
+
+/** @throws NoMajorityError */
+function countRequiredDisks(disks: DiskLockSnapshot, enough: NewDiskLockOptions['enough']): number {
+  if (enough === 'reachable' && disks.asked.length > 0) return disks.asked.length
+  const majority = getQuorumSize(disks.masters)
+  if (disks.asked.length < majority) throw new NoMajorityError(disks)
+  return majority
+}
+
+/** Writes the lock to these disks and confirms it. If too few accept it, removes it again and returns undefined. */
+async function writeLock(
+  ctx: MastersContext,
+  free: DiskLockSnapshot['asked'],
+  taking: DiskLockRecord,
+  needed: number,
+): Promise<HeldLock | undefined> {
+  const { run, token, kind } = taking
+  const [first, then] = [serializeDiskLock(taking), serializeDiskLock({ ...taking, state: 'running' })]
+  const laid = await changeDiskLocks(
+    ctx,
+    free.map(({ master, claim }) => ({ master, from: claim?.text ?? '', to: first })),
+  )
+  const mine = filterDisksWithLock(laid, first)
+  if (mine.length >= needed) {
+    const remembered = kind === 'changing' ? { token: { token, run } } : {}
+    const confirmed = await changeDiskLocks(
+      ctx,
+      mine.map(({ master }) => ({ master, from: first, to: then, ...remembered })),
+    )
+    if (filterDisksWithLock(confirmed, then).length >= needed)
+      return createHeldLock(ctx, { ...taking, state: 'running' }, needed)
+  }
+  await removeLocks(
+    ctx,
+    free.flatMap(({ master }) => [first, then].map(from => ({ master, from, to: '' }))),
+  )
+  return undefined
+}
+
+/** Removes one text per round, since a disk may hold either the `taking` or the `running` text. */
+async function removeLocks(ctx: MastersContext, changes: readonly DiskLockChange[]): Promise<void> {
+  const rounds = Map.groupBy(changes, ({ from }) => from)
+  for (const round of rounds.values()) await changeDiskLocks(ctx, round)
+}
+
+/**
+ * Takes the lock again for a run of this workstation, after a pause or a crash.
+ * @throws LockNotHeldError, NoMajorityError, or ClusterLockedError if another run, workstation or live process has it
+ */
+export const resumeDiskLock = (ctx: MastersContext, driving: DiskLockOptions): Promise<HeldLock> =>
+  takeOver(ctx, driving, claims => {
+    const { who } = driving
+    const elsewhere = claims.filter(({ node }) => node.who.host !== who.host)
+    if (elsewhere.length > 0) throw lockedOnDisksError(elsewhere, 'It was started on another host.')
+    const driven = claims.find(
+      claim => isDiskLockActive(claim) && claim.node.who.pid !== who.pid && isProcessAlive(claim.node.who.pid),
+    )
+    if (driven) throw lockedOnDisksError(claims, `Process ${driven.node.who.pid} on this host is still working on it.`)
+  })
+
+/** Takes over an inactive run of another workstation. @throws LockNotHeldError, NoMajorityError, ClusterLockedError */
+export const adoptDiskLock = (ctx: MastersContext, driving: DiskLockOptions): Promise<HeldLock> =>
+  takeOver(ctx, driving, assertNotActive)
+
+function assertNotActive(claims: ReturnType<typeof listValidDiskLocks>): void {
+  if (claims.some(isDiskLockActive)) throw lockedOnDisksError(claims, 'Its process was active a moment ago.')
+}
+
+async function takeOver(
+  ctx: MastersContext,
+  { run, who, above = 0 }: DiskLockOptions,
+  judge: (its: ReturnType<typeof listValidDiskLocks>) => void,
+): Promise<HeldLock> {
+  const disks = await readDiskLocks(ctx)
+  const claims = listValidDiskLocks(disks)
+  const others = claims.filter(({ node }) => node.run !== run)
+  if (others.length > 0) throw lockedOnDisksError(others)
+  const its = claims.filter(({ node }) => node.run === run)
+  judge(its)
+  const newest = its.toSorted((a, b) => b.node.token - a.node.token)[0]
+  if (!newest)
+    throw disks.unasked.length > 0 && disks.asked.length < getQuorumSize(disks.masters)
+      ? new NoMajorityError(disks)
+      : new LockNotHeldError(run)
+  const needed = countRequiredDisks(disks, 'majority')
+  const token = Math.max(getHighestDiskToken(disks), above) + 1
+  const node: DiskLockRecord = { ...newest.node, who, state: 'running', token }
+  const text = serializeDiskLock(node)
+  const changed = await changeDiskLocks(
+    ctx,
+    disks.asked.map(({ master, claim }) => ({ master, from: claim?.text ?? '', to: text, token: { token, run } })),
+  )
+  const ours = filterDisksWithLock(changed, text)
+  if (ours.length >= needed) return createHeldLock(ctx, node, needed)
+  // Someone else resumed the run at the same moment, so undo our change on the disks that we reached first.
+  const before = new Map(disks.asked.map(({ master, claim }) => [master, claim?.text ?? '']))
+  await changeDiskLocks(
+    ctx,
+    ours.map(({ master }) => ({ master, from: text, to: before.get(master) ?? '' })),
+  )
+  const winners = listValidDiskLocks(changed).filter(({ text: its }) => its !== text)
+  throw winners.length > 0 ? lockedOnDisksError(winners) : new NoMajorityError(changed)
+}
+
+/**
+ * Releases the lock of a run whose workstation or journal is lost. Returns whether there was one.
+ * @throws NoMajorityError, or Claimed while the run is active
+ */
+export async function releaseLostDiskLock(ctx: MastersContext, run: string): Promise<boolean> {
+  const disks = await readDiskLocks(ctx)
+  const its = disks.asked.filter(({ claim }) => claim?.node.run === run)
+  if (its.length === 0) return false
+  assertNotActive(listValidDiskLocks(disks).filter(({ node }) => node.run === run))
+  countRequiredDisks(disks, 'majority')
+  const changed = await changeDiskLocks(
+    ctx,
+    disks.asked
+      .filter(({ claim }) => claim === undefined || claim.node.run === run)
+      .map(({ master, claim }) => ({ master, from: claim?.text ?? '', to: '', released: run })),
+  )
+  const left = listValidDiskLocks(changed).filter(({ node }) => node.run === run)
+  if (left.length > 0) throw lockedOnDisksError(left, 'Its process was active a moment ago.')
+  return true
+}
+
+/**
+ * Returns the highest fencing token on the masters. A read-only run can pass `a paused run` to tolerate a paused lock.
+ * @throws ClusterLockedError if another run holds the lock
+ */
+export async function refuseIfLockedOnDisks(
+  ctx: MastersContext,
+  beside: 'nobody' | 'a paused run' = 'nobody',
+): Promise<{ readonly token: number }> {
+  const disks = await readDiskLocks(ctx)
+  const others = listConfirmedDiskLocks(disks).filter(({ node }) => beside === 'nobody' || node.state === 'running')
+  if (others.length > 0) throw lockedOnDisksError(others)
+  return { token: getHighestDiskToken(disks) }
+}
+
+function createHeldLock(ctx: MastersContext, first: DiskLockRecord, needed: number): HeldLock {
+  const { run, token } = first
+  let node = first
+  const { hold, stop } = keepDiskLockAlive({ ctx, run, token, text: serializeDiskLock(first), enough: needed })
+
+  const turn = async (to: string, released?: string): Promise<void> => {
+    if (hold.lost.aborted) throw hold.lost.reason
+    const from = serializeDiskLock(node)
+    const changed = await changeDiskLocks(
+      ctx,
+      ctx.file.masters.map(({ name: master }) => ({
+        master,
+        from,
+        to,
+        ...(released === undefined ? {} : { released }),
+      })),
+    )
+    const done = changed.asked.filter(({ claim }) => (claim?.text ?? '') === to).length
+    if (done >= needed) return
+    const why = changed.unasked.map(({ master, why }) => `${master}: ${why}`)
+    const other = listValidDiskLocks(changed).find(({ node }) => node.run !== run)
+    throw new LockLostError(
+      other
+        ? `run ${other.node.run} has it`
+        : `too few masters could be reached: ${why.join('; ') || 'it is no longer there'}`,
+      run,
+    )
+  }
+
+  return {
+    hold,
+    async leave() {
+      const next: DiskLockRecord = { ...node, state: 'paused' }
+      stop()
+      await turn(serializeDiskLock(next))
+      node = next
+    },
+    /** The release holds even if an unreachable master keeps a copy of the lock. */
+    async release() {
+      stop()
+      await turn('', run)
+    },
+  }
+}

@@ -1,0 +1,97 @@
+// Keeps the lock on the masters' disks: refreshes it, and checks it before each step.
+import { setTimeout as pause } from 'node:timers/promises'
+import { LockLostError } from '../../../engine/errors.ts'
+import type { LockHandle } from '../../../engine/ports.ts'
+import { changeDiskLocks, type DiskLockSnapshot, type MastersContext, refreshDiskLocks } from './disk-access.ts'
+import { filterDisksWithLock } from './majority.ts'
+
+const refreshIntervalMs = 15_000
+/** Keep trying to reach a majority for this long, since a master may be restarting. */
+const requestTimeoutMs = 60_000
+const pollIntervalMs = 1_000
+
+export interface DiskLockKeepAliveOptions {
+  readonly ctx: MastersContext
+  readonly run: string
+  readonly token: number
+  /** The serialized lock that should be on the disks. */
+  readonly text: string
+  /** The number of masters that must have the lock. */
+  readonly enough: number
+}
+
+/** Refreshes the lock periodically. Unlike a session, it does not expire while enough masters have it. */
+export function keepDiskLockAlive({ ctx, run, token, text, enough }: DiskLockKeepAliveOptions): {
+  readonly hold: LockHandle
+  stop(): void
+} {
+  const lost = new AbortController()
+  let refreshing = false
+
+  /**
+   * Returns true if the lock is still ours, or undefined if too few masters answered to know.
+   * @throws LockLostError if it is certainly lost
+   */
+  const isOurs = (disks: DiskLockSnapshot): true | undefined => {
+    if (lost.signal.aborted) throw lost.signal.reason
+    const ours = filterDisksWithLock(disks, text).length
+    if (ours >= enough) return true
+    const others = disks.asked.filter(({ claim }) => claim?.text !== text)
+    if (ours + disks.unasked.length >= enough) return undefined
+    const other = others.find(({ claim }) => claim !== undefined)?.claim?.node
+    const error = new LockLostError(
+      other
+        ? `run ${other.run} holds it on the masters' disks now, by ${other.who.user}@${other.who.host}`
+        : `it is gone from the disks of ${others.map(({ master }) => master).join(' and ')}`,
+      run,
+    )
+    stop()
+    lost.abort(error)
+    throw error
+  }
+
+  /** Copies the lock to masters that were down, so that it survives the loss of a minority. */
+  const copyToOthers = async ({ asked }: DiskLockSnapshot): Promise<void> => {
+    const bare = asked.filter(({ claim }) => claim === undefined)
+    if (bare.length > 0)
+      await changeDiskLocks(
+        ctx,
+        bare.map(({ master }) => ({ master, from: '', to: text })),
+      )
+  }
+
+  const ticker = setInterval(() => {
+    if (refreshing) return
+    refreshing = true
+    refreshDiskLocks(ctx, text)
+      .then(isOurs)
+      .catch(() => {}) // `hasTrustedOwner` has already aborted `lost` if the lock is gone
+      .finally(() => {
+        refreshing = false
+      })
+  }, refreshIntervalMs)
+  ticker.unref()
+  function stop(): void {
+    clearInterval(ticker)
+  }
+
+  return {
+    stop,
+    hold: {
+      token,
+      lost: lost.signal,
+      async assertHeld() {
+        const until = performance.now() + requestTimeoutMs
+        for (;;) {
+          const disks = await refreshDiskLocks(ctx, text)
+          if (isOurs(disks)) return copyToOthers(disks)
+          if (performance.now() > until) {
+            const why = disks.unasked.map(({ master, why }) => `${master}: ${why}`).join('; ')
+            throw new LockLostError(`a majority of the masters can't be reached to check it: ${why}`, run)
+          }
+          await pause(pollIntervalMs)
+        }
+      },
+    },
+  }
+}

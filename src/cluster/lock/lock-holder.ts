@@ -1,0 +1,86 @@
+// Finds out who holds the lock, in ZooKeeper and on the masters' disks. Read-only.
+
+import { whoami } from '../../cli/whoami.ts'
+import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
+import { readDiskLocks } from './disks/disk-access.ts'
+import { isDiskLockActive, listConfirmedDiskLocks } from './disks/majority.ts'
+import { isProcessAlive } from './process-alive.ts'
+import { readZookeeperLock } from './session.ts'
+import type { LockOwner, LockRecord } from './zookeeper/format.ts'
+
+export interface LockHolderInfo extends Pick<LockRecord, 'cluster' | 'run' | 'runbook' | 'who' | 'since' | 'restores'> {
+  readonly state: 'running' | 'paused' | 'taking'
+  /** The process that executes the run now, if there is one. */
+  readonly driver: LockOwner | undefined
+  readonly where: 'ZooKeeper' | "the masters' disks"
+}
+
+/**
+ * Returns the run that holds the lock, or undefined if there is none.
+ * @throws if neither ZooKeeper nor the disks answer
+ */
+export async function findLockHolder(
+  ctx: ClusterContext,
+  read = readZookeeperLock,
+): Promise<LockHolderInfo | undefined> {
+  const [inZookeeper, onDisks] = await Promise.allSettled([read(ctx), readDiskLocks(ctx)])
+  if (inZookeeper.status === 'fulfilled' && inZookeeper.value.claim) {
+    const { claim, holder } = inZookeeper.value
+    return { ...pickLockFields(claim.node), driver: dropIfDead(holder?.node.who), where: 'ZooKeeper' }
+  }
+  if (onDisks.status === 'rejected') throw onDisks.reason
+  const held = listConfirmedDiskLocks(onDisks.value)
+  const [newest] = held.toSorted((a, b) => b.node.token - a.node.token)
+  if (newest) {
+    const { node } = newest
+    const driven = held.some(claim => claim.node.run === node.run && isDiskLockActive(claim))
+    return { ...pickLockFields(node), driver: dropIfDead(driven ? node.who : undefined), where: "the masters' disks" }
+  }
+  if (inZookeeper.status === 'rejected') throw inZookeeper.reason
+  return undefined
+}
+
+/** The cluster treats a killed process as alive for up to a minute, so check the pid if it ran on this host. */
+const dropIfDead = (who: LockOwner | undefined): LockOwner | undefined =>
+  who && who.host === whoami().host && !isProcessAlive(who.pid) ? undefined : who
+
+const pickLockFields = <S extends string>({
+  cluster,
+  run,
+  runbook,
+  who,
+  since,
+  state,
+  restores,
+}: Omit<LockRecord, 'state'> & { state: S }) => ({
+  cluster,
+  run,
+  runbook,
+  who,
+  since,
+  state,
+  ...(restores && { restores }),
+})
+
+/** Returns text like `upgrade` or `restore of path:/shop from BACKUP with --how mirror`. */
+export function describeLockPurpose({ runbook, restores }: Pick<LockRecord, 'runbook' | 'restores'>): string {
+  if (!restores) return runbook === 'rehearse-upgrade' ? 'rehearsal' : runbook
+  const { only, backup, how } = restores
+  return `restore of ${shellQuoteIfNeeded(only)} from ${backup}${how === 'merge' ? '' : ` with --how ${how}`}`
+}
+
+export function describeLockHolder({
+  run,
+  runbook,
+  who,
+  since,
+  state,
+  driver,
+  where,
+  restores,
+}: LockHolderInfo): string {
+  const driven = driver ? `active on ${driver.host} (${driver.user})` : 'no process is working on it'
+  const says = `${runbook} ${run} is ${state}, ${driven}; started ${since} by ${who.user}@${who.host}${restores ? `; a ${describeLockPurpose({ runbook, restores })}` : ''}`
+  return where === 'ZooKeeper' ? says : `${says}; its lock is on the masters' disks`
+}

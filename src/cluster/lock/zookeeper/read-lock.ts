@@ -1,0 +1,63 @@
+// The lock for read-only runs, which may start while another run is paused. Readers and writers both write their lock
+// before they check for the other's, so if two start together, at least one notices.
+
+import { NodeExistsError } from '../../../clients/zookeeper/session/errors.ts'
+import { anyVersion } from '../../../clients/zookeeper/session/requests.ts'
+import type { LockHandle } from '../../../engine/ports.ts'
+import { assertNoActiveRun } from './busy.ts'
+import { AlreadyReadingError } from './errors.ts'
+import { encodeLockRecord, lockZnodePaths, parseReadLockRecord } from './format.ts'
+import { keepZookeeperLockAlive } from './keep-alive.ts'
+import { ignoreNoNode, readLockState } from './lock-state.ts'
+import { createLockZnodes, readFencingToken } from './token.ts'
+import type { ZookeeperLockOptions } from './write-lock.ts'
+
+interface ReadLock {
+  /** Uses the current token: a reader does not lock out others. */
+  readonly hold: LockHandle
+  end(): Promise<void>
+}
+
+/**
+ * @throws ClusterBusyError while a run changes the cluster, Claimed if that run's process has died,
+ * AlreadyReadingError if this run already has the lock
+ */
+export async function acquireReadLock(reading: ZookeeperLockOptions & { readonly runbook: string }): Promise<ReadLock> {
+  const { session, clock, run, runbook, who, now } = reading
+  const path = `${lockZnodePaths.reading}/${run}`
+  await createLockZnodes(session)
+  try {
+    await session.create(
+      path,
+      encodeLockRecord({ format: 1, run, runbook, who, since: now().toISOString() }),
+      'ephemeral',
+    )
+  } catch (thrown) {
+    if (!(thrown instanceof NodeExistsError)) throw thrown
+    const node = await ignoreNoNode(session.get(path))
+    if (node?.stat.ephemeralOwner !== session.id)
+      throw new AlreadyReadingError(run, node && parseReadLockRecord(node.data))
+  }
+  const remove = async () => void (await ignoreNoNode(session.delete(path, anyVersion)))
+  try {
+    await assertNoActiveRun(() => readLockState(session))
+    const { token } = await readFencingToken(session)
+    const { hold, stop } = keepZookeeperLockAlive({
+      session,
+      clock,
+      run,
+      token,
+      guard: [{ check: path, version: anyVersion }],
+    })
+    return {
+      hold,
+      async end() {
+        stop()
+        await remove()
+      },
+    }
+  } catch (thrown) {
+    await remove()
+    throw thrown
+  }
+}

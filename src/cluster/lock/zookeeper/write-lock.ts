@@ -1,0 +1,206 @@
+// The lock in ZooKeeper for runs that change the cluster. Only one racer can win, because a new driver (the process
+// that executes the run) raises the token counter in the same multi, at the version that it read. A process remains the
+// driver as long as the counter is unchanged.
+import { setTimeout as pause } from 'node:timers/promises'
+import type { SessionClock } from '../../../clients/zookeeper/session/clock.ts'
+import {
+  BadVersionError,
+  NodeExistsError,
+  NoNodeError,
+  ZookeeperConnectionLostError,
+} from '../../../clients/zookeeper/session/errors.ts'
+import { anyVersion, type MultiOp } from '../../../clients/zookeeper/session/requests.ts'
+import type { ZookeeperSession } from '../../../clients/zookeeper/session/session.ts'
+import { LockLostError } from '../../../engine/errors.ts'
+import type { HeldLock } from '../held-lock.ts'
+import { isProcessAlive } from '../process-alive.ts'
+import { ClusterLockedError, LockNotHeldError, LockUnconfirmedError } from './errors.ts'
+import { encodeLockRecord, type LockHolderRecord, type LockOwner, type LockRecord, lockZnodePaths } from './format.ts'
+import { keepZookeeperLockAlive } from './keep-alive.ts'
+import { type LockState, readLockState } from './lock-state.ts'
+import { createLockZnodes, incrementFencingToken, readFencingToken, type TokenCounter } from './token.ts'
+
+export interface ZookeeperLockOptions {
+  readonly session: ZookeeperSession
+  readonly clock: SessionClock
+  readonly run: string
+  readonly who: LockOwner
+  readonly now: () => Date
+}
+
+/**
+ * Takes the lock for a new run. Close the session after `leave` or `release`.
+ * @throws ClusterLockedError, or DcosctlError REFUSED if an existing lock can't be read
+ */
+export async function acquireZookeeperLock(
+  driving: ZookeeperLockOptions & Pick<LockRecord, 'runbook' | 'cluster' | 'restores'>,
+): Promise<HeldLock> {
+  await createLockZnodes(driving.session)
+  return becomeDriver(driving, ({ claim, holder }) => {
+    if (claim || holder) throw new ClusterLockedError(claim?.node, holder?.node)
+    const { run, runbook, cluster, restores, who, now } = driving
+    return { format: 1, cluster, run, runbook, restores, who, since: now().toISOString(), state: 'running', token: 0 }
+  })
+}
+
+/**
+ * Takes the lock again for a run of this workstation after a pause or a crash: at once if the old session is reused,
+ * otherwise once it has expired.
+ * @param oldSessionTimeoutMs how long to wait for the old session
+ * @throws LockNotHeldError, or ClusterLockedError if another run, workstation or process has it
+ */
+export async function resumeZookeeperLock(
+  driving: ZookeeperLockOptions & { readonly oldSessionTimeoutMs: number },
+): Promise<HeldLock> {
+  const { session, clock, run, who, oldSessionTimeoutMs } = driving
+  const until = clock.monotonic() + oldSessionTimeoutMs
+  await createLockZnodes(session)
+  return becomeDriver(driving, ({ claim, holder }) => {
+    if (!claim) throw new LockNotHeldError(run)
+    if (claim.node.run !== run) throw new ClusterLockedError(claim.node, holder?.node)
+    if (claim.node.who.host !== who.host) {
+      throw new ClusterLockedError(claim.node, holder?.node, 'It was started on another host.')
+    }
+    if (!holder) return claim.node
+    if (holder.stat.ephemeralOwner === session.id) {
+      const { pid } = holder.node.who
+      if (pid === who.pid || !isProcessAlive(pid)) return claim.node
+      // Detach instead of closing: the session belongs to a process that is still running.
+      session.detach()
+      throw new ClusterLockedError(claim.node, holder.node, `Process ${pid} on this host is still working on it.`)
+    }
+    if (clock.monotonic() >= until) throw new ClusterLockedError(claim.node, holder.node)
+    return 'wait'
+  })
+}
+
+/** Takes over an inactive run of another workstation. @throws LockNotHeldError, ClusterLockedError */
+export async function adoptZookeeperLock(driving: ZookeeperLockOptions): Promise<HeldLock> {
+  const { session, run } = driving
+  await createLockZnodes(session)
+  return becomeDriver(driving, ({ claim, holder }) => {
+    if (!claim) throw new LockNotHeldError(run)
+    if (claim.node.run !== run) throw new ClusterLockedError(claim.node, holder?.node)
+    if (holder && holder.stat.ephemeralOwner !== session.id) {
+      throw new ClusterLockedError(claim.node, holder.node, 'Its process was active a moment ago.')
+    }
+    return claim.node
+  })
+}
+
+/** The delay between attempts while an old session expires. */
+const retryIntervalMs = 100
+
+/** Makes this process the holder of the lock that `admit` returns. Retries if another process was faster. */
+async function becomeDriver(
+  driving: ZookeeperLockOptions,
+  admit: (seen: LockState) => LockRecord | 'wait',
+): Promise<HeldLock> {
+  const { session } = driving
+  for (;;) {
+    const counter = await readFencingToken(session)
+    const seen = await readLockState(session)
+    const admitted = admit(seen)
+    if (admitted === 'wait') {
+      await pause(retryIntervalMs)
+      continue
+    }
+    const node: LockRecord = { ...admitted, who: driving.who, state: 'running', token: counter.token + 1 }
+    try {
+      return createHeldLock(
+        driving,
+        node,
+        await incrementFencingToken(session, counter, buildDriverChanges(driving, node, seen)),
+      )
+    } catch (thrown) {
+      if (await isOurs(driving, node, thrown)) {
+        return createHeldLock(driving, node, { token: counter.token + 1, version: counter.version + 1 })
+      }
+    }
+  }
+}
+
+function ignoreConnectionLost(thrown: unknown): undefined {
+  if (!(thrown instanceof ZookeeperConnectionLostError)) throw thrown
+}
+
+function buildDriverChanges(
+  { run, who, now }: ZookeeperLockOptions,
+  node: LockRecord,
+  { claim, holder }: LockState,
+): readonly MultiOp[] {
+  const driver: LockHolderRecord = { format: 1, run, who, since: now().toISOString(), token: node.token }
+  return [
+    claim
+      ? { set: lockZnodePaths.claim, data: encodeLockRecord(node), version: claim.version }
+      : { create: lockZnodePaths.claim, data: encodeLockRecord(node), mode: 'persistent' },
+    ...(holder ? [{ remove: lockZnodePaths.holder, version: holder.stat.version }] : []),
+    { create: lockZnodePaths.holder, data: encodeLockRecord(driver), mode: 'ephemeral' },
+  ]
+}
+
+/** Returns true if the write succeeded despite the error, because only the reply was lost. False means try again. */
+async function isOurs({ session, run }: ZookeeperLockOptions, node: LockRecord, thrown: unknown): Promise<boolean> {
+  if (thrown instanceof BadVersionError || thrown instanceof NodeExistsError || thrown instanceof NoNodeError)
+    return false
+  if (!(thrown instanceof ZookeeperConnectionLostError && thrown.sent)) throw thrown
+  const { claim, holder } = await readLockState(session).catch((cause: unknown) => {
+    throw new LockUnconfirmedError(run, cause)
+  })
+  return claim?.node.token === node.token && holder?.stat.ephemeralOwner === session.id
+}
+
+function createHeldLock(
+  { session, clock, run }: ZookeeperLockOptions,
+  node: LockRecord,
+  { token, version }: TokenCounter,
+): HeldLock {
+  const stillDriver: MultiOp = { check: lockZnodePaths.token, version }
+  const guard: readonly MultiOp[] = [
+    stillDriver,
+    { check: lockZnodePaths.claim, version: anyVersion },
+    { check: lockZnodePaths.holder, version: anyVersion },
+  ]
+  const { hold, stop } = keepZookeeperLockAlive({ session, clock, run, token, guard })
+
+  /** Applies the changes only if we are still the driver. Safe to repeat after a lost connection. */
+  const asDriver = async (changes: readonly MultiOp[], isDone: (seen: LockState) => boolean): Promise<void> => {
+    for (;;) {
+      try {
+        return await session.multi([stillDriver, ...changes])
+      } catch (thrown) {
+        if (thrown instanceof ZookeeperConnectionLostError && !hold.lost.aborted) {
+          const seen = await readLockState(session).catch(ignoreConnectionLost)
+          if (seen && isDone(seen)) return
+          continue
+        }
+        if (hold.lost.aborted) throw hold.lost.reason
+        if (thrown instanceof BadVersionError) throw new LockLostError('another process has taken it', run, thrown)
+        if (thrown instanceof NoNodeError) throw new LockLostError('it was removed, or its session ended', run, thrown)
+        throw thrown
+      }
+    }
+  }
+  const write = (next: LockRecord): MultiOp => ({
+    set: lockZnodePaths.claim,
+    data: encodeLockRecord(next),
+    version: anyVersion,
+  })
+  const removeHolder: MultiOp = { remove: lockZnodePaths.holder, version: anyVersion }
+
+  return {
+    hold,
+    async leave() {
+      const next: LockRecord = { ...node, state: 'paused' }
+      await asDriver([write(next), removeHolder], ({ claim, holder }) => claim?.node.state === 'paused' && !holder)
+      stop()
+    },
+    async release() {
+      await asDriver(
+        [{ remove: lockZnodePaths.claim, version: anyVersion }, removeHolder],
+        ({ claim }) => claim === undefined || claim.node.token !== token,
+      )
+      stop()
+    },
+  }
+}

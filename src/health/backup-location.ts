@@ -1,0 +1,48 @@
+// Checks whether backups would survive the loss of the cluster, or an accidental deletion.
+
+import { statfs } from 'node:fs/promises'
+import { networkInterfaces } from 'node:os'
+import type { ClusterContext } from '../cluster/context/cluster-context.ts'
+import { getStoreSettings, listStoreNames, switchStore } from '../cluster/context/stores.ts'
+import type { CheckVerdict } from '../plan/types.ts'
+import { getHungMountGuard } from '../store/directory-timeout.ts'
+
+/** Magic numbers of remote file systems (linux/magic.h): NFS, SMB, CIFS, Ceph, AFS, and FUSE (usually remote). */
+const remoteFilesystemTypes: readonly number[] = [0x6969, 0xfe534d42, 0xff534d42, 0x00c36400, 0x5346414f, 0x65735546]
+
+type LocationAssessment = Pick<CheckVerdict, 'saw' | 'remedy'>
+
+/**
+ * Describes how safe the stores are, with a suggestion unless at least one is safe.
+ * @throws DcosctlError if there is no store; StoreError if one does not answer
+ */
+export async function assessBackupLocation(ctx: ClusterContext): Promise<LocationAssessment> {
+  const places = await Promise.all(listStoreNames(ctx).map(name => assessStore(switchStore(ctx, name))))
+  const saw = places.map(place => place.saw).join('; ')
+  const remedy = places.some(place => place.remedy === undefined) ? undefined : places[0]?.remedy
+  return remedy === undefined ? { saw } : { saw, remedy }
+}
+
+async function assessStore(ctx: ClusterContext): Promise<LocationAssessment> {
+  const store = await ctx.store()
+  const { nodes } = ctx.file
+  const place = getStoreSettings(ctx)
+  if (place && 's3' in place) {
+    const stays = await store.staysAfterRemoval()
+    if (stays?.isSuspended)
+      return { saw: `versioning of ${store.where} is suspended`, remedy: 'switch on versioning for the bucket' }
+    if (stays && place.s3.objectLock)
+      return { saw: `${store.where} keeps locked versions of what is deleted (Object Lock)` }
+    if (stays?.isCertain) return { saw: `${store.where} keeps versions of what is deleted` }
+    if (stays) return { saw: stays.says, remedy: 'allow s3:GetBucketVersioning to the key of dcosctl' }
+    return { saw: `${store.where} keeps no versions`, remedy: 'switch on versioning for the bucket' }
+  }
+  for await (const _ of store.list(`${ctx.file.cluster.name}/`)) break // Listing fails if the directory is gone.
+  const own = Object.values(networkInterfaces()).flatMap(all => (all ?? []).map(({ address }) => address))
+  const known = [...[...ctx.nodes.values()].map(({ address }) => address), ...Object.keys(nodes)]
+  const isNode = known.some(address => own.includes(address))
+  if (!isNode) return { saw: `${store.where} is on no node of the cluster` }
+  const { type } = await getHungMountGuard(store.where)(() => statfs(store.where))
+  if (remoteFilesystemTypes.includes(type)) return { saw: `${store.where} is on a share` }
+  return { saw: `${store.where} is on a node of the cluster`, remedy: 'keep backups in a bucket or on a share' }
+}

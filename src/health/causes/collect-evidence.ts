@@ -1,0 +1,74 @@
+// Collects evidence from the masters and from agents that look suspicious.
+import { mapParallel } from '../../base/parallel.ts'
+import { findAgentsOfFailedTasks } from '../../clients/marathon/failed-tasks.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { nodeEvidenceScript, parseNodeEvidence } from '../../cluster/dcos/node-evidence.ts'
+import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
+import { discoverAgents } from '../../cluster/discovery/mesos-leader.ts'
+import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
+import { diskHistoryFile } from '../../operations/disk/growth.ts'
+import { isAgentDeactivated } from '../../plan/facts/agent-standing.ts'
+import type { NodeName } from '../../plan/types.ts'
+import { captureAnswer } from '../cached-query.ts'
+import type { AgentsSummary, AppsSummary, QueryResult } from '../cluster-status.ts'
+import type { InspectedNode } from './cause.ts'
+
+export async function collectNodeEvidence(ctx: ClusterContext, node: NodeName): Promise<InspectedNode> {
+  await ctx.hosts.host(node)
+  const asked = Date.now() / 1000
+  const found = parseNodeEvidence(
+    await runAsRootOnNode(ctx, node, nodeEvidenceScript, {
+      purpose: 'looking for causes',
+      timeoutMs: 30_000,
+      maxBytes: 512 * 1024,
+    }),
+  )
+  return found.now === undefined ? found : { ...found, ahead: [found.now - Date.now() / 1000, found.now + 1 - asked] }
+}
+
+const maxNodes = 50
+
+/**
+ * Inspects suspicious agents first, then others up to the limit, because faults often come together. Inspects none if
+ * everything is healthy.
+ */
+export async function collectAgentEvidence(
+  ctx: ClusterContext,
+  agents: AgentsSummary | undefined,
+  apps: AppsSummary | undefined,
+): Promise<readonly (readonly [NodeName, QueryResult<InspectedNode>])[]> {
+  if (!agents) return []
+  const lost = agents.unreachable.flatMap(({ host, deactivated }) => ('node' in host && !deactivated ? [host] : []))
+  const suspects = [...agents.inactive, ...lost.map(({ node }) => node), ...(await findAgentsLowOnSpace(ctx))]
+  const hasAilingApps = (apps?.unhealthy.length ?? 0) > 0
+  if (suspects.length === 0 && !hasAilingApps) return []
+
+  ctx.addAgents(lost.map(({ node: name, address }) => ({ name, address })))
+  const listed = (await discoverAgents(ctx)).filter(agent => !isAgentDeactivated(agent))
+  const failedOn = new Set(
+    hasAilingApps
+      ? await findMarathonLeader(ctx)
+          .then(({ marathon }) => findAgentsOfFailedTasks(marathon))
+          .catch(() => [])
+      : [],
+  )
+  const others = [...listed.filter(({ id }) => failedOn.has(id)), ...listed].map(({ name }) => name)
+  const inUse = new Set([...others, ...lost.map(({ node }) => node)])
+  const chosen = [...new Set([...suspects, ...others])].filter(name => inUse.has(name) && ctx.nodes.has(name))
+  return mapParallel(chosen.slice(0, maxNodes - ctx.file.masters.length), maxNodes, async node => {
+    return [node, await captureAnswer(() => collectNodeEvidence(ctx, node))] as const
+  })
+}
+
+const lowSpaceBytes = 1024 ** 3
+
+/** Returns agents whose disk was full when this command logged in, or nearly full in the last recorded usage. */
+async function findAgentsLowOnSpace({ file, atLogin }: ClusterContext): Promise<readonly NodeName[]> {
+  const last = (await diskHistoryFile.read(process.env, file.cluster.name)).at(-1)
+  const recorded = Object.entries(last?.free ?? {}).flatMap(([disk, free]) => {
+    const [node = '', mount = ''] = disk.split(' ')
+    return free < lowSpaceBytes && /^\/($|var)/.test(mount) ? [node] : []
+  })
+  const full = [...(atLogin ?? [])].flatMap(([node, { status }]) => (status.hasFullDisk ? [node] : []))
+  return [...full, ...recorded].filter(node => !file.masters.some(({ name }) => name === node))
+}

@@ -1,0 +1,167 @@
+// Health checks for node maintenance: packages, requirements, updates, conflicting services, Docker and the IAM
+// database.
+
+import { notMeasuredWarning } from '../../base/node-problem.ts'
+import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import type { HostFacts } from '../../cluster/dcos/host-facts.ts'
+import {
+  findIamProblem,
+  findPackageProblem,
+  listMissingHostRequirements,
+  minSystemdVersion,
+} from '../../cluster/dcos/host-problems.ts'
+import { interruptedInstallHint } from '../../cluster/dcos/interrupted-swap.ts'
+import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
+import { getAnswerValues } from '../answers.ts'
+import type { HealthCheck } from '../health-check.ts'
+import { defineMasterHostCheck, defineNodeHostCheck } from '../host-checks.ts'
+
+const requirementsUrl = 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/production/system-requirements/'
+
+const upgradeDocsUrl = 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/production/upgrading/'
+
+/** Distribution ids as they appear in /etc/os-release. */
+const supportedDistributions = ['centos', 'rhel', 'ol', 'coreos', 'flatcar']
+
+const isDockerUnpinned = ({ docker, isDockerHeld }: HostFacts): boolean =>
+  docker !== undefined && isDockerHeld === false
+
+export const maintenanceHealthChecks: readonly HealthCheck[] = [
+  defineNodeHostCheck({
+    id: 'package-swap',
+    title: 'Nodes: DC/OS is completely installed',
+    category: 'nodes',
+    severity: 'error',
+    why: 'If an upgrade was interrupted while it replaced packages, the services of that node stay stopped, also after a reboot.',
+    source: 'https://github.com/dcos/dcos/tree/master/pkgpanda',
+    saw: 'every node has all its packages',
+    wanted: 'no interrupted installation',
+    remedy: interruptedInstallHint,
+    complaint: findPackageProblem,
+  }),
+  defineNodeHostCheck({
+    id: 'requirements',
+    title: 'Nodes: the system requirements are met',
+    category: 'nodes',
+    severity: 'warning',
+    why: `DC/OS runs programs from its own folders, and its oldest releases also from /tmp. It needs ipset and systemd ${minSystemdVersion} or newer. If one of these is missing, an upgrade fails half way.`,
+    source: requirementsUrl,
+    saw: `executable folders, ipset and systemd ${minSystemdVersion} on every node`,
+    wanted: 'all of these',
+    remedy: 'mount those folders without noexec, and install what is missing',
+    complaint(host) {
+      const missing = listMissingHostRequirements(host)
+      if (missing.length > 0) return missing.join(', ')
+      return host.systemd === undefined ? notMeasuredWarning('which systemd it has') : undefined
+    },
+  }),
+  defineNodeHostCheck({
+    id: 'ipv6',
+    title: 'Nodes: IPv6 is on if DC/OS uses it',
+    category: 'nodes',
+    severity: 'warning',
+    why: 'DC/OS uses IPv6 unless config.yaml has `enable_ipv6: false`. If IPv6 is off in the kernel of a node, the next upgrade of that node fails.',
+    source: upgradeDocsUrl,
+    saw: 'the kernels and config.yaml agree',
+    wanted: 'IPv6 on, or switched off in config.yaml too',
+    remedy: 'set enable_ipv6 to false in config.yaml before the next upgrade, or switch IPv6 on',
+    complaint({ lacksIpv6 }) {
+      if (lacksIpv6 === undefined) return notMeasuredWarning('if IPv6 is on')
+      return lacksIpv6 ? 'IPv6 is off, but DC/OS uses it' : undefined
+    },
+  }),
+  defineNodeHostCheck({
+    id: 'distribution',
+    title: 'Nodes: DC/OS supports their Linux distribution',
+    category: 'nodes',
+    severity: 'note',
+    why: 'On any other distribution, you are the first to try a new version.',
+    source: `${requirementsUrl} (RHEL, CentOS, Oracle Linux, CoreOS, Flatcar)`,
+    saw: 'supported on every node',
+    wanted: 'RHEL, CentOS, Oracle Linux, CoreOS or Flatcar',
+    remedy: 'try each upgrade on a test cluster with the same distribution first',
+    complaint({ os }) {
+      if (os === undefined) return "can't tell which distribution it runs"
+      return supportedDistributions.includes(os) ? undefined : os
+    },
+  }),
+  defineMasterHostCheck({
+    id: 'iam-replicated',
+    title: 'IAM database: no copies are missing',
+    category: 'masters',
+    severity: 'error',
+    why: 'If a master goes down while copies are missing, nobody can log in.',
+    source: upgradeDocsUrl,
+    saw: 'no copies are missing',
+    wanted: 'no unavailable and no underreplicated ranges',
+    remedy: `wait until CockroachDB has copied them; if it does not:  ${buildNodeLogsCommand('iamDatabase')}`,
+    complaint: findIamProblem,
+  }),
+  defineNodeHostCheck({
+    id: 'no-automatic-updates',
+    title: 'Nodes: automatic updates are off',
+    category: 'nodes',
+    severity: 'warning',
+    why: 'An automatic update that restarts Docker or the host can take down several nodes at once.',
+    source: requirementsUrl,
+    saw: 'no automatic updates',
+    wanted: 'updates only when you install them',
+    remedy: 'switch them off on all nodes',
+    complaint: ({ updates, systemd }) => {
+      if (updates.length > 0) return updates.join(' and ')
+      return systemd === undefined ? notMeasuredWarning('which services run') : undefined
+    },
+  }),
+  defineNodeHostCheck({
+    id: 'no-unwanted-services',
+    title: 'Nodes: firewalld, dnsmasq and nscd are off',
+    category: 'nodes',
+    severity: 'warning',
+    why: "They get in the way of DC/OS' own DNS and network.",
+    source: requirementsUrl,
+    saw: 'all are off',
+    wanted: 'none of them running',
+    remedy: 'switch it off on that node:  sudo systemctl disable --now SERVICE',
+    complaint: ({ unwanted, systemd }) => {
+      if (unwanted.length > 0) return `${unwanted.join(' and ')} running`
+      return systemd === undefined ? notMeasuredWarning('which services run') : undefined
+    },
+  }),
+  defineNodeHostCheck({
+    id: 'docker-answers',
+    title: 'Nodes: Docker answers',
+    category: 'nodes',
+    severity: 'warning',
+    why: 'While Docker hangs, an agent looks healthy and accepts tasks, but none of them starts.',
+    source: 'https://github.com/mesosphere/bun/blob/master/checks/search_checks.yaml',
+    saw: 'it answers on every node',
+    wanted: 'an answer to docker info within 10 s',
+    remedy: 'see why on that node:  journalctl -u docker',
+    complaint({ dockerAnswers }) {
+      if (dockerAnswers === undefined) return 'Docker is not installed'
+      return dockerAnswers ? undefined : 'Docker does not answer'
+    },
+  }),
+  {
+    id: 'one-docker',
+    title: 'Nodes: all run the same version of Docker, and keep it',
+    category: 'nodes',
+    severity: 'note',
+    why: 'Different versions usually mean that something updates Docker automatically. If its package is held, an update of the host leaves Docker as it is.',
+    source: requirementsUrl,
+    async ask({ nodeHosts }) {
+      const { hosts, rest } = await nodeHosts()
+      const wanted = 'the same version on all nodes, its package held'
+      const versions = [...Map.groupBy(getAnswerValues(hosts), ({ docker }) => docker ?? 'no Docker')]
+      const output = versions.map(([version, those]) => `${version} on ${formatCount(those.length, 'node')}`).toSorted()
+      const loose = hosts.flatMap(host => ('value' in host && isDockerUnpinned(host.value) ? [host.node] : []))
+      const notHeld = loose.length > 0 ? `not held on ${formatShortList(loose)}` : []
+      const saw = [formatShortList(output), notHeld, rest ?? []].flat().join('; ')
+      if (versions.length === 0) return { well: false, saw: 'no node answers', wanted, remedy: 'dcosctl check' }
+      if (versions.length > 1)
+        return { well: false, saw, wanted, remedy: 'install one version everywhere, and hold its package' }
+      if (loose.length === 0) return { well: true, saw, wanted }
+      return { well: false, saw, wanted, remedy: 'sudo apt-mark hold docker-ce, or sudo yum versionlock docker-ce' }
+    },
+  },
+]

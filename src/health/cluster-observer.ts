@@ -1,0 +1,154 @@
+// Fetches the data that health checks need, each item only once however many checks use it.
+
+import { getStoreStates } from '../backup/copy/store-states.ts'
+import { errorMessage } from '../base/errors.ts'
+import { mapParallel, maxParallelNodes } from '../base/parallel.ts'
+import { fetchAppStatuses, fetchDeployments } from '../clients/marathon/marathon.ts'
+import { fetchLaunchQueue } from '../clients/marathon/queue.ts'
+import { fetchClusterSummary, fetchSubscribedRoles } from '../clients/mesos/cluster-summary.ts'
+import { mesosMasterPort } from '../clients/mesos/master.ts'
+import { fetchMasterMetrics, fetchMesosFlags } from '../clients/mesos/master-metrics.ts'
+import { type ClusterContext, createServiceClient, listMasterNames } from '../cluster/context/cluster-context.ts'
+import { getEnsembleMember } from '../cluster/context/kind.ts'
+import { exhibitorEndpoint } from '../cluster/dcos/exhibitor.ts'
+import { readAdminRouterCertExpiry } from '../cluster/discovery/certificate.ts'
+import { inspectMemberHost } from '../cluster/discovery/ensemble.ts'
+import { fetchHostFacts, findStepProblem } from '../cluster/discovery/host-facts.ts'
+import { findMarathonLeader } from '../cluster/discovery/marathon.ts'
+import { getMesosLeaderClient } from '../cluster/discovery/mesos-leader.ts'
+import { getBackupCatalog } from '../cluster/discovery/newest-backup.ts'
+import { isOpenWithoutLogin } from '../cluster/discovery/open-port.ts'
+import { provesServiceDown } from '../cluster/discovery/outage.ts'
+import { sampleAgents } from '../cluster/discovery/sample-agents.ts'
+import { fetchZookeeperCounters, fetchZookeeperState } from '../cluster/discovery/zookeeper-server.ts'
+import { measureMemberDiskAndClock } from '../cluster/ensemble/upkeep.ts'
+import type { Check } from '../plan/checks.ts'
+import type { NodeName } from '../plan/types.ts'
+import { gateChecks } from '../runs/checks.ts'
+import type { AssessedBackup, BackupCatalog } from '../store/catalog.ts'
+import { findDeletedBackupsHint } from '../store/deleted-backups.ts'
+import { findEarlierBackups, findNewestGoodBackup } from '../store/newest-good.ts'
+import { assessBackupLocation } from './backup-location.ts'
+import { getLocalScheduleStatus } from './backup-status.ts'
+import type { MetricsReading } from './history.ts'
+
+/** The answer of one node, or why there is none. */
+export type PerNodeResult<T> = { readonly node: NodeName } & (
+  | { readonly value: T }
+  | { readonly trouble: string; readonly isDown?: boolean }
+)
+
+/** The earlier readings that `--since` compares with. */
+export interface PastReadings {
+  /** Readings that were recorded on this machine, oldest first. */
+  readonly past: readonly MetricsReading[]
+  /** The length in seconds of the recent period that is compared with the time before it. */
+  readonly period: number
+}
+
+export type ClusterObserver = ReturnType<typeof createClusterObserver>
+
+export function createClusterObserver(ctx: ClusterContext, signal: AbortSignal, { past, period }: PastReadings) {
+  const masters = listMasterNames(ctx)
+  const leader = memoize(() => getMesosLeaderClient(ctx))
+  const marathon = memoize(async () => (await findMarathonLeader(ctx)).marathon)
+  const onMasters = <T>(ask: (master: NodeName) => Promise<T>) => memoize(() => queryEach(masters, ask))
+  /** Each master's clock, memory, disks and journal. */
+  const masterHosts = onMasters(master => fetchHostFacts(ctx, master))
+  /** The sample of active agents to log in to; `rest` describes the agents that are skipped. */
+  const sample = memoize(async () => {
+    const { agents, drained: _, ...rest } = await sampleAgents(ctx)
+    return { active: agents.flatMap(({ name, standing }) => (standing === 'active' ? [name] : [])), ...rest }
+  })
+  const catalog = memoize(() => getBackupCatalog(ctx))
+  const ask = <A extends Check['ask']>(check: Extract<Check, { ask: A }>) => gateChecks[check.ask](check, ctx, signal)
+  return {
+    ctx,
+    masters,
+    /** The `srvr` output of each ZooKeeper server. */
+    servers: onMasters(master => fetchZookeeperState(ctx, master)),
+    /** Each member's settings, process, disks and clock. Only for ensembles. */
+    memberHosts: onMasters(async name => {
+      const [host, member] = [await ctx.hosts.host(name), getEnsembleMember(ctx, name)]
+      const [found, upkeep] = await Promise.all([inspectMemberHost(ctx, name), measureMemberDiskAndClock(host, member)])
+      return { member, ...found, ...upkeep }
+    }),
+    /** `mntr` of each master's ZooKeeper. */
+    zookeeper: onMasters(master => fetchZookeeperCounters(ctx, master)),
+    /** `/metrics/snapshot` of each master's Mesos. */
+    mesos: onMasters(master => fetchMasterMetrics(createServiceClient(ctx, master, 'mesos'))),
+    /** Flags of the leading Mesos master. */
+    mesosFlags: memoize(async () => fetchMesosFlags(await leader())),
+    /** A summary of the agents and frameworks, from the leading Mesos master. */
+    inBrief: memoize(async () => fetchClusterSummary(await leader())),
+    /** Roles that a framework is subscribed to. */
+    rolesInUse: memoize(async () => fetchSubscribedRoles(await leader())),
+    masterHosts,
+    /** Host data of the masters and the sampled agents; `rest` describes the agents that are skipped. */
+    nodeHosts: memoize(async () => {
+      const { active, ...rest } = await sample()
+      const hosts = await Promise.all([masterHosts(), queryEach(active, agent => fetchHostFacts(ctx, agent))])
+      return { hosts: hosts.flat(), ...rest }
+    }),
+    /** For each master and sampled agent, the reason why a step could not run there, if any. */
+    async stepProblems() {
+      const { active, ...rest } = await sample()
+      return { problems: await queryEach([...masters, ...active], node => findStepProblem(ctx, node)), ...rest }
+    },
+    /** The expiry date of Admin Router's certificate on each master, or why it has none. */
+    certificates: onMasters(master => readAdminRouterCertExpiry(ctx, master)),
+    apps: memoize(async () => fetchAppStatuses(await marathon())),
+    deployments: memoize(async () => fetchDeployments(await marathon())),
+    queued: memoize(async () => fetchLaunchQueue(await marathon())),
+    /** The newest backup, preferably a good one, followed by earlier ones to compare it with. */
+    newestBackups: memoize(async () => newestBackups(await catalog())),
+    /** Damaged backups that are newer than the newest good one. */
+    damagedBackups: async () =>
+      (await findNewestGoodBackup(await catalog())).passedOver.filter(({ kind }) => kind === 'damaged'),
+    backupPlace: () => assessBackupLocation(ctx),
+    stores: memoize(() => getStoreStates(ctx)),
+    deletedBackupsHint: () => ctx.store().then(findDeletedBackupsHint, () => undefined),
+    nightly: () => getLocalScheduleStatus(ctx.file.cluster.name),
+    /** Returns the masters where this host can reach the service without SSH or a login. */
+    async answeringAnybody(service: keyof typeof readOnlyEndpoints) {
+      const { port, path } = readOnlyEndpoints[service]
+      const open = await Promise.all(masters.map(master => isOpenWithoutLogin(ctx, master, port, path)))
+      return masters.filter((_, index) => open[index])
+    },
+    /** The time when the checks began, in epoch milliseconds. */
+    now: Date.now(),
+    past,
+    period,
+    /** Runs the same check as a gate of an upgrade. */
+    gate: (check: Check) => ask(check),
+  }
+}
+
+const queryEach = <T>(
+  nodes: readonly NodeName[],
+  ask: (node: NodeName) => Promise<T>,
+): Promise<readonly PerNodeResult<T>[]> =>
+  mapParallel(nodes, maxParallelNodes, async (node): Promise<PerNodeResult<T>> => {
+    try {
+      return { node, value: await ask(node) }
+    } catch (error) {
+      return { node, trouble: errorMessage(error), isDown: provesServiceDown(error) }
+    }
+  })
+
+/** Read-only endpoints, used to test whether a service is open to anybody. */
+const readOnlyEndpoints = {
+  mesos: { port: mesosMasterPort, path: '/version' },
+  exhibitor: { port: exhibitorEndpoint.ports[0], path: '/exhibitor/v1/config/get-state' },
+} as const
+
+async function newestBackups(catalog: BackupCatalog): Promise<readonly AssessedBackup[]> {
+  const { newest, passedOver } = await findNewestGoodBackup(catalog)
+  const last = newest ?? passedOver.find(({ assessed }) => assessed)?.assessed
+  return last ? [last, ...(await findEarlierBackups(catalog, last))] : []
+}
+
+function memoize<T>(ask: () => Promise<T>): () => Promise<T> {
+  let answer: Promise<T> | undefined
+  return () => (answer ??= ask())
+}

@@ -1,0 +1,124 @@
+// Formats the sections of `dcosctl status`, shared by the terminal and HTML pages.
+
+import { formatCount, formatShortList } from '../base/text/format-list.ts'
+import { formatRoughDuration } from '../cli/progress/durations.ts'
+import { isLeaderMode } from '../clients/zookeeper/session/four-letter.ts'
+import { describeUnreachableAgent } from '../cluster/discovery/unreachable-agents.ts'
+import { describeDeactivatedAgents } from '../plan/facts/agent-standing.ts'
+import { formatCauseSuffix } from './causes/format-causes.ts'
+import {
+  type AgentsSummary,
+  type AppsSummary,
+  type DiagnosedCause,
+  getCurrentValue,
+  type HealthChecksSummary,
+  type MasterStatusRow,
+  notRecoveredLabel,
+  type QueryResult,
+} from './cluster-status.ts'
+
+/** The text of a status section, one string per paragraph. */
+export type StatusParagraphs = readonly string[]
+
+/** Lists why masters could not be queried, each reason once per master. */
+export function formatMasterProblems(
+  masters: readonly MasterStatusRow[],
+  now: Date,
+  causes: readonly DiagnosedCause[],
+): StatusParagraphs {
+  return masters.flatMap(({ name, version: login, zookeeper, mesos, marathon }) => {
+    const newest = new Map<string, number | undefined>()
+    for (const [kind, answer] of Object.entries({ login, zookeeper, mesos, marathon })) {
+      if ('value' in answer) continue
+      const cause = causes.find(
+        ({ explains }) => !answer.isPending && explains.some(symptom => symptom === `${kind}:${name}`),
+      )
+      const trouble = answer.trouble + formatCauseSuffix(cause?.id)
+      newest.set(trouble, Math.max(newest.get(trouble) ?? 0, answer.last?.at.getTime() ?? 0) || undefined)
+    }
+    return [...newest].map(([trouble, at]) =>
+      at === undefined
+        ? `${name}: ${trouble}`
+        : `${name}: ${trouble} (last answer ${formatRoughDuration((now.getTime() - at) / 1000)} ago)`,
+    )
+  })
+}
+
+/**
+ * Reports how many masters participate. A quorum needs a majority and a leader; unreachable masters count as unknown.
+ */
+export function formatQuorumStatus(masters: readonly MasterStatusRow[]): StatusParagraphs {
+  const count = (answers: readonly QueryResult<string>[], takesPart: (output: string) => boolean) => {
+    const output = answers.flatMap(answer => getCurrentValue(answer) ?? []).filter(takesPart)
+    const unknown = answers.filter(answer => 'trouble' in answer && !answer.isDown).length
+    const hasQuorum = output.length > masters.length / 2 && output.some(isLeaderMode)
+    const mayHave = unknown > 0 && output.length + unknown > masters.length / 2
+    const lacking = output.length > masters.length / 2 ? ', NO LEADER' : ', NO QUORUM'
+    return `${output.length} of ${masters.length}${hasQuorum ? '' : mayHave ? `, ${unknown} unknown` : lacking}`
+  }
+  const zookeeper = count(
+    masters.map(master => master.zookeeper),
+    () => true,
+  )
+  const mesos = count(
+    masters.map(master => master.mesos),
+    output => !output.includes(notRecoveredLabel),
+  )
+  return [`ZooKeeper ${zookeeper}; Mesos ${mesos}`]
+}
+
+export function formatAgentsSummary({
+  active,
+  inactive,
+  deactivated,
+  unreachable,
+  refused = [],
+  mesos,
+  used,
+}: AgentsSummary): StatusParagraphs {
+  const away = inactive.length > 0 ? `, not active: ${formatShortList(inactive)}` : ''
+  const versions = Object.entries(mesos).map(([version, count]) => `${count} run Mesos ${version}`)
+  const mixed = versions.length > 1 ? formatShortList(versions) : ''
+  const output = [
+    `${active} active${away}`,
+    describeDeactivatedAgents(deactivated),
+    mixed,
+    formatShortList(unreachable.map(describeUnreachableAgent), '; '),
+    formatShortList(refused, '; '),
+  ]
+  return [output.filter(Boolean).join('; '), formatUsage(used)]
+}
+
+const percent = (share: number): string => `${Math.round(share * 100)}%`
+
+const formatUsage = ({ cpus, memory, disk }: AgentsSummary['used']): string =>
+  `In use: ${percent(cpus)} of the CPUs, ${percent(memory)} of the memory, ${percent(disk)} of the disks`
+
+export function formatAppsSummary({ all, pods, unhealthy, deploying }: AppsSummary): StatusParagraphs {
+  const both = pods > 0 ? `${all} and ${formatCount(pods, 'pod')}` : all
+  const health = unhealthy.length > 0 ? `${both}, unhealthy: ${formatShortList(unhealthy)}` : `${both}, all healthy`
+  const { deployments, apps } = deploying
+  if (deployments === 0) return [health]
+  return [`${health}; ${formatCount(deployments, 'deployment')} in progress: ${formatShortList(apps)}`]
+}
+
+export function formatChecksSummary({ at, all, failed }: HealthChecksSummary, now: Date): StatusParagraphs {
+  const ago = `${formatRoughDuration((now.getTime() - at.getTime()) / 1000)} ago`
+  if (failed.length === 0) return [`${all} passed ${ago}`]
+  const open = failed.filter(({ unknown }) => unknown).length
+  const answer = [failed.length > open ? `${failed.length - open} failed` : [], open > 0 ? `${open} got no answer` : []]
+  return [`Of ${all}, ${answer.flat().join(', ')} ${ago}`, ...failed.map(({ id, saw }) => `${id}: ${saw}`)]
+}
+
+/** What is known; else the reason why not, below what was known before and its age. */
+export function formatQueryResult<T>(
+  value: QueryResult<T>,
+  words: (value: T) => StatusParagraphs,
+  now: Date,
+): StatusParagraphs {
+  if ('value' in value) return words(value.value)
+  const { trouble, last } = value
+  if (!last) return [`? ${trouble}`]
+  const age = formatRoughDuration((now.getTime() - last.at.getTime()) / 1000)
+  return [...words(last.value), `This is ${age} old: ${trouble}`]
+}

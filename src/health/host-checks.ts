@@ -1,0 +1,86 @@
+// Helpers for health checks of hosts. An unreachable host fails one check, not all of them.
+import type { NodeProblem } from '../base/node-problem.ts'
+import type { HostFacts } from '../cluster/dcos/host-facts.ts'
+import { combineNodeAnswers, evaluateRespondingNodes } from './answers.ts'
+import type { ClusterObserver, PerNodeResult } from './cluster-observer.ts'
+import type { HealthCheck, HealthFinding } from './health-check.ts'
+
+interface HostCheck extends Omit<HealthCheck, 'ask'> {
+  /** The text to report if no host has a problem. */
+  readonly saw: string
+  readonly wanted: string
+  readonly remedy: string
+  complaint(host: HostFacts, limit: number, now: number): NodeProblem
+}
+
+type HostsQuery = (
+  cluster: ClusterObserver,
+) => Promise<{ readonly hosts: readonly PerNodeResult<HostFacts>[]; readonly rest?: string }>
+
+const defineHostCheck =
+  (hostsOf: HostsQuery) =>
+  ({ saw, wanted, remedy, complaint, ...check }: HostCheck): HealthCheck => ({
+    ...check,
+    remedy,
+    async ask(cluster, limit) {
+      const { hosts, rest } = await hostsOf(cluster)
+      const words = { saw, wanted, remedy }
+      return appendSkippedNote(
+        evaluateRespondingNodes(hosts, words, hostsAnswerHint, host => complaint(host, limit, cluster.now)),
+        rest,
+      )
+    },
+  })
+
+export const defineMasterHostCheck = defineHostCheck(async ({ masterHosts }) => ({ hosts: await masterHosts() }))
+
+/** Defines a check for masters and agents. In a large cluster, only a sample of the agents is checked. */
+export const defineNodeHostCheck = defineHostCheck(async ({ nodeHosts }) => nodeHosts())
+
+const appendSkippedNote = (finding: HealthFinding, rest: string | undefined): HealthFinding =>
+  rest === undefined ? finding : { ...finding, saw: `${finding.saw}; ${rest}` }
+
+export const hostsAnswerHint = 'see why:  dcosctl check hosts-answer'
+
+export const hostsAnswerHealthCheck: HealthCheck = {
+  id: 'hosts-answer',
+  title: 'Nodes: dcosctl can log in everywhere',
+  category: 'nodes',
+  severity: 'error',
+  why: "dcosctl can't check a node that it can't log in to. Backups and upgrades need the same login and sudo.",
+  source: 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/production/system-requirements/',
+  async ask({ nodeHosts }) {
+    const { hosts, rest } = await nodeHosts()
+    const remedy = 'log in as dcosctl does, on this host:  ssh NODE sudo true'
+    const words = {
+      saw: `${hosts.length} of ${hosts.length} can be reached`,
+      wanted: 'a login and sudo on every node',
+      remedy,
+    }
+    return appendSkippedNote(
+      combineNodeAnswers(hosts, words, () => undefined),
+      rest,
+    )
+  },
+}
+
+export const stepsRunHealthCheck: HealthCheck = {
+  id: 'steps-run',
+  title: 'Nodes: dcosctl can run steps everywhere',
+  category: 'nodes',
+  severity: 'error',
+  why: 'Upgrades, restarts and reinstallations run as transient systemd units. This check tries the part of that which only reads.',
+  source: 'https://www.freedesktop.org/software/systemd/man/latest/systemd-run.html',
+  async ask({ stepProblems }) {
+    const { problems, rest } = await stepProblems()
+    const words = {
+      saw: 'systemd answers, and all programs are there',
+      wanted: 'no error',
+      remedy: 'fix that on the node, then try a whole step:  dcosctl upgrade --rehearse',
+    }
+    return appendSkippedNote(
+      evaluateRespondingNodes(problems, words, hostsAnswerHint, problem => problem),
+      rest,
+    )
+  },
+}

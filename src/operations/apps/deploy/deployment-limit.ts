@@ -1,0 +1,53 @@
+// Delays a deployment while Marathon is at its limit of concurrent deployments.
+
+import { setTimeout as wait } from 'node:timers/promises'
+import { OperationError } from '../../../base/errors.ts'
+import type { HttpService } from '../../../clients/http/service.ts'
+import { TooManyDeploymentsError } from '../../../clients/marathon/begin-deployment.ts'
+import { fetchDeployments } from '../../../clients/marathon/marathon.ts'
+import { findWaitingDeployments, formatWaitReasons } from '../../../clients/marathon/waiting-deployments.ts'
+import { shellQuoteIfNeeded } from '../../../clients/ssh/quote.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
+import type { EngineActionHandler } from '../../../engine/ports.ts'
+
+const pollIntervalMs = 2_000
+
+/**
+ * Wraps a handler to retry while Marathon has too many deployments. It probes before each retry, because others may
+ * change the app meanwhile.
+ */
+export const retryOnDeploymentLimit = <A extends { readonly do: string; readonly within: number }>(
+  does: EngineActionHandler<A, ClusterContext>,
+): EngineActionHandler<A, ClusterContext> => ({
+  ...does,
+  async perform(action, ctx, stepContext) {
+    const begun = performance.now()
+    let last = ''
+    for (;;) {
+      try {
+        return await does.perform(action, ctx, stepContext)
+      } catch (error) {
+        if (!(error instanceof TooManyDeploymentsError)) throw error
+      }
+      const { state, advice } = await describeDeploymentLimit((await findMarathonLeader(ctx)).marathon)
+      if (performance.now() - begun > action.within * 1000) throw new OperationError(`${state}. ${advice}`)
+      if (state !== last) stepContext.log(state)
+      last = state
+      await wait(pollIntervalMs, undefined, { signal: stepContext.signal })
+      const found = await does.probe(action, ctx, stepContext)
+      if (typeof found === 'object') throw new OperationError(found.unclear)
+    }
+  },
+})
+
+async function describeDeploymentLimit(marathon: HttpService) {
+  const running = await fetchDeployments(marathon)
+  const waiting = await findWaitingDeployments(marathon, running)
+  const reasons = formatWaitReasons(waiting)
+  return {
+    state: `Marathon runs ${running.length} deployments and allows no more${reasons}`,
+    // Suggest --stop, because at its limit Marathon refuses rollbacks too.
+    advice: `Give them what they need, or stop one: \`dcosctl apps cancel --stop ${shellQuoteIfNeeded((waiting[0] ?? running[0])?.id ?? 'ID')}\``,
+  }
+}

@@ -1,0 +1,83 @@
+// Reads the definition of an app from a backup, a file or a package.
+
+import { readBackupJson } from '../../../backup/read/read-backup-json.ts'
+import { OperationError, usageError } from '../../../base/errors.ts'
+import { readSmallFile } from '../../../base/files/small-file.ts'
+import {
+  type AppOrPod,
+  type AppsAndGroups,
+  addAppDependencies,
+  listAppsAndPods,
+} from '../../../clients/marathon/apps-in-groups.ts'
+import { appDefinitionSchema, marathonGroupSchema } from '../../../clients/marathon/groups.ts'
+import { DefinitionNode } from '../../../clients/marathon/located-value.ts'
+import { shellQuoteIfNeeded } from '../../../clients/ssh/quote.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import type { BackupSource, DefinitionSource, PackageSource } from '../../../plan/actions.ts'
+import { appIdSchema } from '../../../plan/values.ts'
+import { sha256Hex } from '../../../store/bytes.ts'
+import { findAppDefinitions, findGroupDefinitions, readGroupSettings, toStandaloneDefinition } from '../definitions.ts'
+import { maxDefinitionFileBytes, parseDefinitions } from '../files.ts'
+import { renderPlannedPackage } from './from-package.ts'
+
+/**
+ * Loads a definition from its source. Plans never contain definitions, because they may hold secrets.
+ * @throws Error if the source was changed
+ */
+export async function loadDesiredApp(
+  ctx: ClusterContext,
+  source: DefinitionSource,
+  kind: AppOrPod['kind'],
+  id: string,
+): Promise<AppOrPod> {
+  if ('package' in source) return { kind, id, definition: await renderPlannedPackage(ctx, source, id), dependsOn: [] }
+  const all =
+    'file' in source ? await readAppsFromFile(source) : listAppsAndPods(await readBackedUpRootGroup(ctx, source))
+  const found = all.find(held => held.kind === kind && held.id === id)
+  if (found) return found
+  throw new OperationError(`${describeSource(source)} has no ${kind} ${id}`)
+}
+
+export const readBackedUpRootGroup = async (ctx: ClusterContext, source: BackupSource) =>
+  marathonGroupSchema.parse(await readBackupJson(ctx, source))
+
+const describeSource = (source: Exclude<DefinitionSource, PackageSource>): string =>
+  'file' in source ? source.file : `${source.object} of ${source.backup}`
+
+async function readAppsFromFile({ file, sha256: wanted }: Extract<DefinitionSource, { file: string }>) {
+  const text = await readSmallFile(file, maxDefinitionFileBytes)
+  if (sha256Hex(Buffer.from(text)) !== wanted)
+    throw new OperationError(`${file} was changed after the plan was made. Make a new plan`)
+  const located = parseDefinitions(file, text)
+  if ('mistakes' in located) throw new OperationError(`${file} is neither JSON nor YAML`)
+  return parseAppsAndGroups(located.value, file).apps
+}
+
+/**
+ * Returns a file's apps and groups in the same form as those read from Marathon.
+ * @throws DcosctlError USAGE for an id that Marathon would refuse
+ */
+export function parseAppsAndGroups(value: unknown, file: string): AppsAndGroups {
+  const [found, bodies] = [
+    findAppDefinitions(new DefinitionNode(value)),
+    findGroupDefinitions(new DefinitionNode(value)),
+  ]
+  const wrong = [...found, ...bodies].find(
+    ({ kind, id }) => !appIdSchema.safeParse(id).success || (id === '/' && kind !== 'group'),
+  )
+  const advice = `see all mistakes:  dcosctl apps lint ${shellQuoteIfNeeded(file)}`
+  if (wrong)
+    throw usageError(
+      `The id of ${wrong.kind === 'app' ? 'an' : 'a'} ${wrong.kind} in ${file} is ${JSON.stringify(wrong.top.at('id').value) ?? 'missing'}.`,
+      advice,
+    )
+  const groups = bodies.map(readGroupSettings)
+  const stray = groups.find(({ dependencies = [] }) => dependencies.some(id => !appIdSchema.safeParse(id).success))
+  if (stray) throw usageError(`A dependency of ${stray.id} in ${file} is no id.`)
+  const apps = found.map(each => {
+    const { data } = appDefinitionSchema.safeParse(toStandaloneDefinition(each))
+    if (!data) throw usageError(`${each.id} in ${file} has a value that JSON does not know.`, advice)
+    return { kind: each.kind, id: each.id, definition: data }
+  })
+  return { apps: addAppDependencies(apps, groups), groups }
+}

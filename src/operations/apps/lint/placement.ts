@@ -1,0 +1,90 @@
+// Finds the agents that could run an app if nothing else ran there.
+
+import type { DefinitionNode } from '../../../clients/marathon/located-value.ts'
+import type { AgentCapacity, AgentResourceAmounts } from '../../../clients/mesos/agent-offers.ts'
+import { createConstraintFilter, type PlainConstraint } from './constraints.ts'
+import { memoizeByAgents } from './memoize-by-agents.ts'
+import { getUsableRoles } from './roles.ts'
+import type { LiveCluster } from './rule.ts'
+import type { PlacementConstraint, Workload } from './workload.ts'
+
+export const resourceNames = ['cpus', 'mem', 'disk', 'gpus'] as const satisfies readonly (keyof AgentResourceAmounts)[]
+
+interface Candidate {
+  readonly agent: AgentCapacity
+  /** The agent's resources that the app may use, whether or not they are in use now. */
+  readonly room: AgentResourceAmounts
+}
+
+interface Requirements {
+  readonly constraints: readonly PlainConstraint[]
+  readonly roles: readonly string[]
+}
+
+const getRequirements = (
+  workload: Workload,
+  cluster: LiveCluster,
+  constraints = workload.constraints,
+): Requirements => ({
+  constraints: constraints.map(({ field, operator, value }) => ({ field, operator, value })),
+  roles: getUsableRoles(workload, cluster),
+})
+
+/** Returns the agents that satisfy the constraints, whatever their size. */
+export const findAllowedAgents = (
+  workload: Workload,
+  cluster: LiveCluster,
+  constraints?: readonly PlacementConstraint[],
+) => allowed(getRequirements(workload, cluster, constraints), cluster.agents)
+
+/** Returns the agents that satisfy the constraints and are large enough for one instance. */
+export const findFittingAgents = (workload: Workload, cluster: LiveCluster) =>
+  largeEnough({ ...getRequirements(workload, cluster), needs: sumResourceRequests(workload) }, cluster.agents)
+
+/** Cache limits. A candidate takes 8 bytes in each list, plus about 100 bytes once per set of roles. */
+const [maxCachedCandidates, maxCachedCapacities] = [3_000_000, 300_000]
+
+const largeEnough = memoizeByAgents(
+  maxCachedCandidates,
+  ({ needs, ...wanted }: Requirements & { readonly needs: AgentResourceAmounts }, agents) =>
+    allowed(wanted, agents).filter(({ room }) => hasRoom(room, needs)),
+)
+
+const allowed = memoizeByAgents(maxCachedCandidates, ({ constraints, roles }: Requirements, agents) => {
+  const tests = constraints.map(constraint => createConstraintFilter(constraint, agents))
+  return offering(roles, agents).filter(({ agent }) => tests.every(allows => allows(agent)))
+})
+
+const offering = memoizeByAgents(maxCachedCapacities, (roles: readonly string[], agents) =>
+  agents.map((agent): Candidate => ({ agent, room: sumResourcesForRoles(agent, roles) })),
+)
+
+/** Marathon combines the resources of several roles (mesosphere/marathon ResourceMatcher.consumeResources). */
+function sumResourcesForRoles({ resources }: AgentCapacity, roles: readonly string[]): AgentResourceAmounts {
+  const room = { cpus: 0, mem: 0, disk: 0, gpus: 0 }
+  for (const [role, size] of resources)
+    if (roles.includes(role)) for (const name of resourceNames) room[name] += size[name]
+  return room
+}
+
+/** Returns every request for this resource in the definition. One instance needs their sum. */
+export const listResourceRequests = (
+  { resources, persistentVolumes }: Workload,
+  name: keyof AgentResourceAmounts,
+): readonly DefinitionNode[] => [
+  ...resources.map(each => each.at(name)),
+  ...(name === 'disk' ? persistentVolumes.map(volume => volume.at('persistent', 'size')) : []),
+]
+
+export function sumResourceRequests(workload: Workload): AgentResourceAmounts {
+  const sum = (name: keyof AgentResourceAmounts) =>
+    listResourceRequests(workload, name).reduce((all, { number = 0 }) => all + number, 0)
+  return { cpus: sum('cpus'), mem: sum('mem'), disk: sum('disk'), gpus: sum('gpus') }
+}
+
+/** Compares with a tolerance, because Mesos counts in thousandths (apache/mesos src/common/values.cpp). */
+export const isEnoughResource = (room: number, need: number): boolean => need < room + 0.0005
+
+/** An agent that offers no CPU can run nothing, whatever the app needs. */
+const hasRoom = (room: AgentResourceAmounts, needs: AgentResourceAmounts): boolean =>
+  room.cpus > 0 && resourceNames.every(name => isEnoughResource(room[name], needs[name]))

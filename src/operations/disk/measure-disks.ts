@@ -1,0 +1,68 @@
+// Measures the nodes' disk usage and finds deletable items. Read-only.
+
+import { errorMessage } from '../../base/errors.ts'
+import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
+import { formatCount } from '../../base/text/format-list.ts'
+import { createProgressLine } from '../../base/text/progress-line.ts'
+import { durationToSeconds } from '../../cluster/config/time-limits.ts'
+import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
+import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
+import type { DiskPruneLimits } from '../../plan/actions.ts'
+import type { NodeName } from '../../plan/types.ts'
+import { chooseNodes, type NodeSelection } from '../nodes/choose-nodes.ts'
+import { measureDisksScript, type NodeDisks, parseNodeDisks } from './node-disks.ts'
+
+/** A node's disks, or in `error` the reason why they couldn't be measured. */
+type MeasuredNode = { readonly node: NodeName } & (NodeDisks | { readonly error: string })
+
+/** A large disk takes minutes to measure. */
+const timeoutMs = 15 * 60_000
+
+export function getDiskLimits({ file }: Pick<ClusterContext, 'file'>): DiskPruneLimits {
+  const { packagesAfter, containersAfter, journalAfter, zookeeperSnapshots: snapshots } = file.disk
+  return {
+    packages: durationToSeconds(packagesAfter),
+    containers: durationToSeconds(containersAfter),
+    journal: durationToSeconds(journalAfter),
+    snapshots,
+  }
+}
+
+/** Returns the limits as the first arguments of the disk scripts. */
+export const diskLimitsToArgs = ({ packages, containers, journal, snapshots }: DiskPruneLimits): readonly string[] =>
+  [packages, containers, journal, snapshots].map(String)
+
+export interface DiskMeasurements {
+  readonly nodes: readonly MeasuredNode[]
+  /** The reason why the agents couldn't be listed when all nodes were requested. A full disk may be the cause. */
+  readonly noAgents?: string
+}
+
+/** Measures the selected nodes, or all nodes if none are selected. */
+export async function measureDisks(ctx: ClusterContext, flags: NodeSelection): Promise<DiskMeasurements> {
+  if (flags.names.length > 0 || flags.masters || flags.agents)
+    return { nodes: await measureNodes(ctx, await chooseNodes(ctx, flags)) }
+  const all = await chooseNodes(ctx, { names: [], masters: true, agents: true }).catch(errorMessage)
+  if (typeof all !== 'string') return { nodes: await measureNodes(ctx, all) }
+  return { nodes: await measureNodes(ctx, listMasterNames(ctx)), noAgents: all }
+}
+
+async function measureNodes(ctx: ClusterContext, nodes: readonly NodeName[]): Promise<readonly MeasuredNode[]> {
+  const args = diskLimitsToArgs(getDiskLimits(ctx))
+  const line = createProgressLine(process.stderr)
+  let answered = 0
+  const emit = () => line.show(`Measuring disks: ${answered++} of ${formatCount(nodes.length, 'node')}`)
+  emit()
+  const surveyed = await mapParallel(nodes, maxParallelNodes, async (node): Promise<MeasuredNode> => {
+    const disks = await measureNode(ctx, node, args).catch((error: unknown) => ({ error: errorMessage(error) }))
+    emit()
+    return { node, ...disks }
+  })
+  line.close()
+  return surveyed
+}
+
+const measureNode = async (ctx: ClusterContext, node: NodeName, args: readonly string[]): Promise<NodeDisks> =>
+  parseNodeDisks(
+    await runAsRootOnNode(ctx, node, measureDisksScript, { purpose: 'measuring its disks', args, timeoutMs }),
+  )

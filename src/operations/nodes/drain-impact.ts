@@ -1,0 +1,93 @@
+// Works out which tasks end when agents are drained one at a time, and how many keep running.
+import { z } from 'zod'
+import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import type { AppOrPod } from '../../clients/marathon/apps-in-groups.ts'
+import { parseMarathonTaskId } from '../../clients/marathon/task-id.ts'
+import type { MesosTask } from '../../clients/mesos/tasks.ts'
+import { compareNames } from '../../plan/facts/ranks.ts'
+import type { NodeName } from '../../plan/types.ts'
+
+/** The effect of a drain on one app, one pod, or all tasks of another framework. */
+export interface DrainImpact {
+  readonly name: string
+  readonly kind: 'app' | 'pod' | 'framework'
+  readonly on: readonly { readonly node: NodeName; readonly count: number }[]
+  /** The number of instances in the whole cluster. */
+  readonly all: number
+  /** True if it has a persistent volume on the agent, so Marathon can't start it elsewhere. */
+  readonly isBound: boolean
+  /** The minimum number of instances that should always run; 0 if none is configured. */
+  readonly atLeast: number
+}
+
+export interface RunningWorkloads {
+  readonly tasks: readonly MesosTask[]
+  readonly apps: readonly AppOrPod[]
+  /** Marathon's framework id. */
+  readonly marathon: string | null
+}
+
+export function assessDrainImpact(
+  agents: readonly { readonly name: NodeName; readonly id: string }[],
+  { tasks, apps, marathon }: RunningWorkloads,
+): readonly DrainImpact[] {
+  const byName = Map.groupBy(
+    tasks.filter(({ hasEnded }) => !hasEnded),
+    ({ id, framework }) => (framework.id === marathon && parseMarathonTaskId(id)?.app) || framework.name,
+  )
+  return [...byName]
+    .flatMap(([name, those]): readonly DrainImpact[] => {
+      const app = apps.find(({ id }) => id === name)
+      const count = (some: readonly MesosTask[]) =>
+        new Set(some.map(({ id }) => parseMarathonTaskId(id)?.instance ?? id)).size
+      const on = agents
+        .map(({ name: node, id }) => ({ node, count: count(those.filter(({ agent }) => agent === id)) }))
+        .filter(each => each.count > 0)
+      if (on.length === 0) return []
+      return [{ name, kind: app?.kind ?? 'framework', on, all: count(those), ...readAvailabilityRules(app) }]
+    })
+    .toSorted((a, b) => rankRisk(b) - rankRisk(a) || compareNames(a.name, b.name))
+}
+
+const capacitySchema = z.object({ minimumHealthCapacity: z.number().default(1) }).optional()
+const volumesSchema = z.array(z.object({ persistent: z.unknown().optional() })).optional()
+const availabilitySchema = z.object({
+  instances: z.number().default(1),
+  upgradeStrategy: capacitySchema,
+  container: z.object({ volumes: volumesSchema }).nullish(),
+  // These fields are used by pods.
+  scaling: z.object({ instances: z.number().default(1) }).optional(),
+  scheduling: z.object({ upgrade: capacitySchema }).optional(),
+  volumes: volumesSchema,
+})
+
+function readAvailabilityRules(app: AppOrPod | undefined): Pick<DrainImpact, 'isBound' | 'atLeast'> {
+  const found = availabilitySchema.safeParse(app?.definition).data
+  const share = (found?.upgradeStrategy ?? found?.scheduling?.upgrade)?.minimumHealthCapacity ?? 1
+  const instances = found?.scaling?.instances ?? found?.instances ?? 1
+  return {
+    isBound: [...(found?.container?.volumes ?? []), ...(found?.volumes ?? [])].some(({ persistent }) => persistent),
+    // A capacity of 1 is Marathon's default and no drain can meet it, so treat it as unset.
+    atLeast: share < 1 ? Math.ceil(share * instances) : 0,
+  }
+}
+
+/** Returns how many instances keep running while the agent with most of them is drained. */
+const countRemaining = ({ on, all }: DrainImpact): number => all - Math.max(...on.map(({ count }) => count))
+
+const rankRisk = (details: DrainImpact): number =>
+  details.isBound ? 3 : countRemaining(details) === 0 ? 2 : countRemaining(details) < details.atLeast ? 1 : 0
+
+/** Formats a line such as `/shop/web: 1 of 3 instances; 2 keep running`. */
+export function formatDrainImpact(details: DrainImpact): string {
+  const { name, kind, on, all, isBound, atLeast } = details
+  const here = on.reduce((sum, { count }) => sum + count, 0)
+  const noun = kind === 'framework' ? 'task' : 'instance'
+  const nodes = formatShortList(on.map(({ node, count }) => `${count} on ${node}`))
+  const many = all === 1 ? `its only ${noun}` : `${here} of ${formatCount(all, noun)}`
+  const output = `${name}: ${many}${on.length > 1 ? ` (${nodes})` : ''}`
+  if (isBound) return `${output}. DOWN until you activate the agent: its data is there`
+  if (countRemaining(details) === 0) return `${output}. DOWN until ${all === 1 ? 'it runs' : 'they run'} elsewhere`
+  const stays = `${output}; ${countRemaining(details)} ${countRemaining(details) === 1 ? 'keeps' : 'keep'} running`
+  return countRemaining(details) < atLeast ? `${stays}, FEWER than the ${atLeast} it wants` : stays
+}

@@ -1,0 +1,76 @@
+// The ensemble-specific parts of a full ZooKeeper restore, into the backup's ensemble or a new one.
+import { buildRestoreEnsemblePlan } from '../../../../runbooks/restore-ensemble.ts'
+import { refusedError } from '../../../base/errors.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import { inspectMemberHost } from '../../../cluster/discovery/ensemble.ts'
+import { findOldestZookeeperVersion } from '../../../cluster/discovery/zookeeper-server.ts'
+import type { MemberHost } from '../../../cluster/ensemble/installation.ts'
+import { getJavaProperty } from '../../../cluster/ensemble/processes.ts'
+import { isWildcardAddress } from '../../../formats/zookeeper/zoo-cfg.ts'
+import { omitFalse } from '../../../plan/builders.ts'
+import type { ObjectContentOfKind } from '../../../store/content.ts'
+import type { Manifest } from '../../../store/manifest.ts'
+import { isBackupFromOtherMembers } from '../other-members.ts'
+import { supportsContainerZnodes } from '../subtree/changes.ts'
+import { formatStandInUnitNote } from './members-ready.ts'
+import type { ZookeeperRestoreTarget } from './target.ts'
+
+/**
+ * Returns the restore target for a standalone ensemble.
+ * @throws DcosctlError REFUSED if a member is another machine, or could not load the data; NodeError
+ */
+export async function createEnsembleRestoreTarget(
+  ctx: ClusterContext,
+  backup: Manifest,
+  { largestZnode }: ObjectContentOfKind<'zookeeper-files'>,
+): Promise<ZookeeperRestoreTarget> {
+  const { members = [] } = ctx.file
+  const hosts = await Promise.all(members.map(async ({ name }) => ({ name, ...(await inspectMemberHost(ctx, name)) })))
+  const tooSmall = hosts
+    .filter(host => largestZnode && largestZnode.bytes > maxLoadableBytes(host))
+    .map(({ name }) => name)
+  if (largestZnode && tooSmall.length > 0)
+    throw refusedError(
+      `ZooKeeper on ${tooSmall.join(', ')} could not load this backup: ${largestZnode.path} has ${largestZnode.bytes} bytes, more than jute.maxbuffer allows there.`,
+      `start every member with:  -Djute.maxbuffer=${2 * largestZnode.bytes}`,
+    )
+  const isSame = !isBackupFromOtherMembers(backup, ctx.file)
+  const config = buildConfigZnode(hosts)
+  // ZooKeeper 3.4 would delete containers, so a different ensemble only gets them if its version is known.
+  const version = await findOldestZookeeperVersion(ctx)
+  const keepsContainers = version === undefined ? isSame : supportsContainerZnodes(version)
+  const withoutUnit = members.filter(({ unit }) => unit === undefined).map(({ name }) => name)
+  const newMarks = hosts.every(supportsTtl) ? 'containers-and-ttl' : 'containers'
+  return {
+    marks: () => (keepsContainers ? newMarks : 'none'),
+    notes: omitFalse(
+      'All clients lose their sessions. Those that remember what they read, such as Kafka and Solr, should be stopped before, and started again afterwards.',
+      !isSame &&
+        'Members that are only in the backup are not touched. Stop them and their nightly backups, and point the clients to the new ones.',
+      withoutUnit.length > 0 && formatStandInUnitNote(withoutUnit),
+    ),
+    runbook: options => buildRestoreEnsemblePlan({ ...options, withoutUnit, lay: { ...options.lay, config } }),
+  }
+}
+
+/**
+ * Builds the config znode's lines as apache/zookeeper QuorumMaj.toString does. The version is the dynamic config file's
+ * suffix.
+ */
+function buildConfigZnode(hosts: readonly MemberHost[]): readonly string[] {
+  const named = hosts.flatMap(({ servers }) => servers.filter(({ host }) => !isWildcardAddress(host)))
+  const lines = new Map(named.toSorted((a, b) => a.id - b.id).map(({ id, written }) => [id, written]))
+  const version = /\.([0-9a-f]+)$/.exec(hosts[0]?.dynamicConfig ?? '')?.[1] ?? '0'
+  return lines.size === 0 ? [] : [...lines.values(), `version=${version}`]
+}
+
+const supportsTtl = ({ settings, process }: MemberHost): boolean =>
+  (settings.get('extendedTypesEnabled') ?? (process && getJavaProperty(process, 'zookeeper.extendedTypesEnabled'))) ===
+  'true'
+
+/**
+ * Returns the largest znode that a server can load (apache/zookeeper BinaryInputArchive.checkLength). Only a running
+ * process shows the limit.
+ */
+const maxLoadableBytes = ({ process }: MemberHost): number =>
+  process ? (Number(getJavaProperty(process, 'jute.maxbuffer')) || 0xfffff) + 1024 : Number.POSITIVE_INFINITY

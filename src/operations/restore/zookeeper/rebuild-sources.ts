@@ -1,0 +1,62 @@
+// Finds the masters that a rebuilt ZooKeeper server can copy its data from, or explains why there are none.
+
+import { refusedError } from '../../../base/errors.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import { buildZookeeperLogsCommand, getNodeNoun, listVoters } from '../../../cluster/context/kind.ts'
+import {
+  findQuorumProblemWithout,
+  getQuorumSize,
+  type ZookeeperMemberStatus,
+} from '../../../plan/facts/zookeeper-members.ts'
+import type { NodeName } from '../../../plan/types.ts'
+
+/** The command to suggest when a cluster has no quorum. */
+export const fullZookeeperRestoreCommand = 'dcosctl restore latest --only zookeeper'
+
+/** The `--accept` value that allows a rebuild while another member of a large ensemble is down too. */
+export const unhealthyMasterAcceptance = 'unhealthy-master'
+
+/**
+ * Returns the healthy other members.
+ * @throws DcosctlError REFUSED if a rebuild is not safe
+ */
+export function findRebuildSources(
+  ctx: Pick<ClusterContext, 'file'>,
+  node: NodeName,
+  members: readonly ZookeeperMemberStatus[],
+  isAccepted: boolean,
+): readonly NodeName[] {
+  const [word, voters] = [getNodeNoun(ctx), listVoters(ctx)]
+  const look = `see why it is down:  ${buildZookeeperLogsCommand(ctx)}`
+  const why = findQuorumProblemWithout(node, members)
+  const others = members.filter(({ name }) => name !== node)
+  const healthy = others.filter(({ stands }) => stands === 'leads' || stands === 'in-sync').map(({ name }) => name)
+  if (why === undefined) return healthy
+  const isDown = members.some(({ name, stands }) => name === node && stands === 'out')
+  if (!isDown) throw serverNeededError(node, others, why, look)
+  const hasLeader = others.some(({ stands }) => stands === 'leads')
+  const serving = others.filter(({ stands }) => stands !== 'out')
+  if (!hasLeader || serving.filter(({ name }) => voters.includes(name)).length < getQuorumSize(voters.length))
+    throw refusedError(
+      `ZooKeeper on ${node} can't be rebuilt, because the other ${word}s have no quorum: ${why}.`,
+      `start ZooKeeper on another ${word} first; ${look}`,
+      `if its data is lost there, too, restore a backup on all ${word}s:  ${fullZookeeperRestoreCommand}`,
+    )
+  if (serving.length > healthy.length)
+    throw refusedError(`ZooKeeper on ${node} can't be rebuilt yet: ${why}.`, 'wait until it has, then try again')
+  if (isAccepted) return healthy
+  throw refusedError(
+    `ZooKeeper is unhealthy on another ${word}, too: ${why}.`,
+    `start it there first; ${look}`,
+    `or rebuild ${node} all the same:  --accept ${unhealthyMasterAcceptance} --reason '…'`,
+  )
+}
+
+/** Refuses to stop a working server while another one is down: the operator may have named the wrong one. */
+function serverNeededError(node: NodeName, others: readonly ZookeeperMemberStatus[], why: string, look: string) {
+  const [down, ...more] = others.filter(({ stands }) => stands === 'out')
+  return refusedError(
+    `ZooKeeper on ${node} is needed now: ${why}.`,
+    down && more.length === 0 ? `did you mean this?  dcosctl restore --only zookeeper --node ${down.name}` : look,
+  )
+}

@@ -1,0 +1,54 @@
+// Releases stale locks of ended runs and of killed processes on this workstation, unless the operator has to decide.
+
+import { existsSync } from 'node:fs'
+import { whoami } from '../cli/whoami.ts'
+import type { ClusterContext } from '../cluster/context/cluster-context.ts'
+import { resumeDiskLock } from '../cluster/lock/disks/disk-lock.ts'
+import { isProcessAlive } from '../cluster/lock/process-alive.ts'
+import { isRunReleasedOnDisks, releaseLockWithNewSession } from '../cluster/lock/release.ts'
+import { ClusterBusyError, ClusterLockedError } from '../cluster/lock/zookeeper/errors.ts'
+import type { LockRecord } from '../cluster/lock/zookeeper/format.ts'
+import { getRunFolder, getRunsFolder, readRun } from '../engine/runs.ts'
+import { processDiedReason } from './abandon-crashed-backups.ts'
+import { abandonRun, releaseLockOfUnstartedRun } from './resume.ts'
+
+/**
+ * Runs `work`. If a stale lock blocks it, releases the lock and tries again.
+ * @throws the errors of `work`
+ */
+export async function withStaleLockRelease<T>(ctx: ClusterContext, work: () => Promise<T>): Promise<T> {
+  try {
+    return await work()
+  } catch (error) {
+    const refused = error instanceof ClusterBusyError || error instanceof ClusterLockedError ? error : undefined
+    const isDriven = refused instanceof ClusterBusyError || refused?.holder !== undefined
+    if (!refused?.claim || !(await releaseIfStale(ctx, refused.claim, isDriven))) throw error
+    return work()
+  }
+}
+
+/** Returns false if the process is alive, or if the operator has to decide what happens to the run. */
+async function releaseIfStale(ctx: ClusterContext, claim: LockRecord, isDriven: boolean): Promise<boolean> {
+  const { run, who } = claim
+  if (await isRunReleasedOnDisks(ctx, run)) return releaseLockWithNewSession(ctx, run)
+  const me = whoami()
+  // Check the pid only if the lock has an active process: after a reboot, another program may have that pid.
+  if (who.host !== me.host || (isDriven && isProcessAlive(who.pid))) return false
+  const runs = getRunsFolder(process.env, ctx.file.cluster.name)
+  if (!existsSync(getRunFolder(runs, run))) return false
+  const listed = await readRun(runs, run)
+  if ('unreadable' in listed) return false
+  try {
+    if ('neverBegan' in listed) await releaseLockOfUnstartedRun(ctx, listed.folder, run)
+    else {
+      const { plan, status } = listed.state
+      if (plan.onFailure === 'pause' && (status.is === 'running' || status.is === 'paused')) return false
+      if (plan.lock === 'reading-without-zookeeper') await (await resumeDiskLock(ctx, { run, who: me })).release()
+      else await abandonRun(ctx, run, processDiedReason, { quiet: true })
+    }
+    return true
+  } catch (error) {
+    if (error instanceof ClusterLockedError) return false
+    throw error
+  }
+}

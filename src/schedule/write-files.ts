@@ -1,0 +1,96 @@
+// Writes and activates the files of a schedule, or restores the previous ones.
+import { rm } from 'node:fs/promises'
+import { DcosctlError, errorMessage } from '../base/errors.ts'
+import { writeFileAtomically } from '../base/files/atomic-write.ts'
+import { toOperatorError } from '../cli/operator-error.ts'
+import type { ScheduleFile } from './files.ts'
+import { inspectManagedFile } from './managed-file.ts'
+
+/** The timer to activate. cron needs no equivalent, since it notices changed files by itself. */
+export interface SystemdTimer {
+  readonly unit: string
+  systemctl(...args: readonly string[]): Promise<void>
+}
+
+export async function enableTimer({ unit, systemctl }: SystemdTimer): Promise<void> {
+  await systemctl('daemon-reload')
+  await systemctl('enable', '--now', unit)
+}
+
+/** @throws DcosctlError whose `state` says which schedule is in place now */
+export async function writeAndActivateSchedule(
+  files: readonly ScheduleFile[],
+  timer: SystemdTimer | undefined,
+): Promise<void> {
+  const before = await Promise.all(files.map(async ({ path }) => ({ path, text: await readIfExists(path) })))
+  try {
+    for (const { path, text } of files) await writeFileAtomically(path, text, 0o644)
+    if (timer) await enableTimer(timer)
+  } catch (error) {
+    throw withState(error, await restorePrevious(before, timer))
+  }
+}
+
+interface PreviousFile {
+  readonly path: string
+  /** Undefined if there was no file. */
+  readonly text: string | undefined
+}
+
+async function readIfExists(path: string): Promise<string | undefined> {
+  const seen = await inspectManagedFile(path)
+  return seen.is === 'absent' ? undefined : seen.text
+}
+
+interface RollbackResult {
+  readonly state: string
+  readonly next: readonly string[]
+}
+
+/** Never throws: what could not be restored is part of the result. */
+async function restorePrevious(
+  before: readonly PreviousFile[],
+  timer: SystemdTimer | undefined,
+): Promise<RollbackResult> {
+  const isNew = before.every(({ text }) => text === undefined)
+  // `disable` needs the unit file to remove its links, if there are any.
+  if (isNew) await timer?.systemctl('disable', '--now', timer.unit).catch(() => undefined)
+  const troubles = (await Promise.all(before.map(restoreFile))).flatMap(trouble => trouble ?? [])
+  if (troubles.length > 0)
+    return {
+      state: `The previous files could not be put back: ${troubles.join('; ')}.`,
+      next: ['fix that, then:  dcosctl backup schedule'],
+    }
+  if (isNew) {
+    // Ignore a failure here, since the first error already says what is wrong.
+    await timer?.systemctl('daemon-reload').catch(() => undefined)
+    return { state: 'Nothing is scheduled: what was written was removed again.', next: [] }
+  }
+  if (!timer) return { state: 'The previous schedule is installed again.', next: [] }
+  try {
+    await enableTimer(timer)
+    return { state: 'The previous schedule is installed and active again.', next: [] }
+  } catch (error) {
+    return {
+      state: `The previous files are installed again, but systemd could not load them: ${errorMessage(error)}`,
+      next: [`load them:  systemctl daemon-reload && systemctl enable --now ${timer.unit}`],
+    }
+  }
+}
+
+/** Restores the file, and returns an error message if that fails. */
+async function restoreFile({ path, text }: PreviousFile): Promise<string | undefined> {
+  try {
+    await (text === undefined ? rm(path, { force: true }) : writeFileAtomically(path, text, 0o644))
+    return undefined
+  } catch (error) {
+    return `${path}: ${errorMessage(error)}`
+  }
+}
+
+function withState(thrown: unknown, { state, next }: RollbackResult): Error {
+  const error = toOperatorError(thrown)
+  if (!(error instanceof DcosctlError)) return error
+  const { code, message: what, next: first } = error
+  return new DcosctlError(code, { what, state, next: [...first, ...next], cause: error })
+}

@@ -1,0 +1,82 @@
+// Answers are shared by those who ask at about the same time, but never across a step that changed the cluster.
+import { expect, onTestFinished, test, vi } from 'vitest'
+import type { HttpService } from '../../../../src/clients/http/service.ts'
+import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
+import { fetchNodeStatus } from '../../../../src/cluster/discovery/node.ts'
+import {
+  createCachedRequest,
+  enableAnswerReuse,
+  invalidateRequestCache,
+} from '../../../../src/cluster/discovery/request-cache.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
+
+/** Each question is answered by its number, when the test says so. */
+function counted() {
+  const open: (() => void)[] = []
+  const ask = (_: HttpService) => {
+    const { promise, resolve } = Promise.withResolvers<number>()
+    const number = open.push(() => resolve(number))
+    return promise
+  }
+  return { ask: createCachedRequest(ask, 60_000), open }
+}
+
+test('who asks soon after another gets the same answer', async () => {
+  const { ctx } = fakeContext()
+  const { ask, open } = counted()
+  const both = [ask(ctx, 'm1'), ask(ctx, 'm1')]
+  open[0]?.()
+
+  expect(await Promise.all([...both, ask(ctx, 'm1')])).toEqual([1, 1, 1])
+})
+
+test('after a step everybody gets a new answer, also where an old question is still open', async () => {
+  const { ctx } = fakeContext()
+  const { ask, open } = counted()
+  const before = ask(ctx, 'm1')
+
+  invalidateRequestCache(ctx)
+  const after = [ask(ctx, 'm1'), ask(ctx, 'm1')]
+  for (const answer of open) answer()
+
+  expect(await before).toBe(1)
+  expect(await Promise.all(after)).toEqual([2, 2])
+})
+
+test('an old question that fails late does not take the new answer away', async () => {
+  const { ctx } = fakeContext()
+  let asked = 0
+  const { promise: old, reject } = Promise.withResolvers<number>()
+  const ask = createCachedRequest(() => (++asked === 1 ? old : Promise.resolve(asked)), 60_000)
+  const before = ask(ctx, 'm1')
+  invalidateRequestCache(ctx)
+  await ask(ctx, 'm1')
+
+  reject(new Error('too late'))
+  await expect(before).rejects.toThrow('too late')
+
+  expect(await ask(ctx, 'm1')).toBe(2)
+})
+
+test('only a look uses again what came late, and what a node said at the login', async () => {
+  const now = vi.spyOn(performance, 'now').mockReturnValue(0)
+  onTestFinished(() => now.mockRestore())
+  const askedTwice = async (prepare: (ctx: ClusterContext) => void) => {
+    const { ctx } = fakeContext()
+    const atLogin = new Map([
+      ['m1', { status: { ...(await fetchNodeStatus(ctx, 'm1')), version: 'at login' }, at: 60_000 }],
+    ])
+    const { ask, open } = counted()
+    prepare(ctx)
+    now.mockReturnValue(0)
+    const first = ask(ctx, 'm1')
+    now.mockReturnValue(61_000)
+    open[0]?.()
+    await first
+    void ask(ctx, 'm1')
+    return [open.length, (await fetchNodeStatus({ ...ctx, atLogin }, 'm1')).version]
+  }
+
+  expect(await askedTwice(enableAnswerReuse)).toEqual([1, 'at login'])
+  expect(await askedTwice(() => undefined)).toEqual([2, '2.1.1'])
+})
