@@ -21,12 +21,25 @@ export function findMissingBackups(
   const missing = from.assessed.filter(one => !one.problem && !present.has(one.backup) && !one.hasArchivedObjects)
   const names = new Set(missing.map(({ backup }) => backup))
   const afterwards = [...to.assessed.filter(({ backup }) => !names.has(backup)), ...missing]
-  const decisions = rules ? decideRetention(afterwards, rules, now).decisions : []
-  const expired = new Set(decisions.flatMap(({ backup, isKept }) => (isKept ? [] : backup)))
-  return missing
-    .filter(({ backup }) => !expired.has(backup))
+  return (rules ? keepAfterPruning(afterwards, rules, now) : afterwards)
+    .filter(({ backup }) => names.has(backup))
     .toSorted(compareBackupsOldestFirst)
     .toReversed()
+}
+
+/**
+ * Returns the backups that are left when pruning deletes nothing more. One round is not enough: the last backup before
+ * a loss is protected only while a backup that shows the loss exists.
+ */
+function keepAfterPruning(backups: readonly AssessedBackup[], rules: PruneRules, now: Date): readonly AssessedBackup[] {
+  const { decisions } = decideRetention(backups, rules, now)
+  const expired = new Set(decisions.flatMap(({ backup, isKept }) => (isKept ? [] : backup)))
+  if (expired.size === 0) return backups
+  return keepAfterPruning(
+    backups.filter(({ backup }) => !expired.has(backup)),
+    rules,
+    now,
+  )
 }
 
 /** Returns the backups in both stores that were used for a restore which `to` has no record of. */

@@ -273,6 +273,16 @@ async function expectHonestRestore(
     expectNoFalsePromise(model, name, suggested, [{ what: 'zookeeper', can: 'yes' }])
 }
 
+test('a backup from before a loss that was made good again is not copied and pruned in turn', async () => {
+  const night: Event = { is: 'night', way: 'files', lacks: [], noMajority: false, offMs: 0, wrongClock: 'host' }
+  const [changeApps, fillMain]: [Event, Event] = [{ is: 'lose-or-deploy-apps' }, { is: 'copy', store: 'offsite' }]
+  const model = startModel({ last: 1 })
+
+  for (const one of [night, changeApps, night, changeApps, night, fillMain, night, fillMain]) await play(model, one)
+
+  expect(backupsIn(model.stores.main)).toEqual(model.taken.slice(-1))
+})
+
 test('no prune loses a kind of data, no command promises what is known to be lost, and all agree', async () => {
   await fc.assert(
     fc.asyncProperty(history, async ({ keep, events, looksAt }) => {
