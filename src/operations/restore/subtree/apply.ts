@@ -35,7 +35,11 @@ export interface LockFence {
   readonly version: number
 }
 
+type AppliedChange = ZnodeChange | { readonly kind: 'acl' }
+
 export interface ApplySubtreeOptions {
+  /** Called for each change that the server has committed. */
+  readonly onApplied?: (change: AppliedChange) => void
   readonly fence: LockFence | undefined
   readonly hasCredentials: boolean
   /** False if a server doesn't support container znodes. They are then created as persistent ones. */
@@ -77,12 +81,13 @@ export async function applySubtreeDiff(
   difference: SubtreeDiff,
   options: ApplySubtreeOptions,
 ): Promise<void> {
-  const { fence, size = defaultMultiBatchLimits, signal, onProgress } = options
+  const { fence, size = defaultMultiBatchLimits, signal, onProgress, onApplied } = options
   const { acls } = difference
   const total = countChanges(difference)
   let done = 0
-  const progress = (more: number) => {
-    done += more
+  const progress = (changes: readonly AppliedChange[]) => {
+    for (const change of changes) onApplied?.(change)
+    done += changes.length
     onProgress?.(done, total)
   }
   const multis = new InFlightRequestLimiter(maxMultisInFlight)
@@ -91,7 +96,7 @@ export async function applySubtreeDiff(
     await multis.waitForCapacity(batch.bytes)
     multis.add(
       batch.bytes,
-      commit(pipe, batch.changes, fence).then(() => progress(batch.changes.length)),
+      commit(pipe, batch.changes, fence).then(() => progress(batch.changes)),
     )
   }
   await multis.drain()
@@ -108,7 +113,7 @@ export async function applySubtreeDiff(
     setting.add(
       0,
       set.then(
-        () => progress(1),
+        () => progress([{ kind: 'acl' }]),
         (refused: Error) => Promise.reject(wrapIfConflict(path, refused)),
       ),
     )

@@ -75,12 +75,18 @@ export async function reconcileSubtree(
   rule: SubtreeMergeRule,
   options: ApplySubtreeOptions & { readonly log: (text: string) => void },
 ): Promise<SubtreeRestoreCounts> {
-  const sum = { created: 0, set: 0, acls: 0, removed: 0, counted: 0 }
+  const applied = { create: 0, set: 0, acl: 0, remove: 0, check: 0 }
+  const counters = new Set<string>()
+  const onApplied: ApplySubtreeOptions['onApplied'] = change => {
+    if (change.kind === 'count') counters.add(change.parent)
+    else applied[change.kind] += 1
+  }
   for (let tries = 1; ; tries++) {
     const { difference } = await compareSubtree(pipe, wanted, rule)
-    if (isSubtreeDiffEmpty(difference)) return sum
+    if (isSubtreeDiffEmpty(difference)) break
     try {
-      await applySubtreeDiff(pipe, difference, options)
+      await applySubtreeDiff(pipe, difference, { ...options, onApplied })
+      break
     } catch (error) {
       if (!(error instanceof ConcurrentChangeError)) throw error
       if (tries === maxAttempts)
@@ -91,13 +97,13 @@ export async function reconcileSubtree(
           },
         )
       options.log(`compared again: ${errorMessage(error)}`)
-      continue
     }
-    sum.created += difference.creates.length
-    sum.set += difference.sets.length
-    sum.acls += difference.acls.length
-    sum.removed += difference.removes.length
-    sum.counted += difference.counters.length
-    return sum
+  }
+  return {
+    created: applied.create,
+    set: applied.set,
+    acls: applied.acl,
+    removed: applied.remove,
+    counted: counters.size,
   }
 }

@@ -369,6 +369,30 @@ describe(name, unless(why), () => {
     expect((await held(pipe, top)).get(path)?.data).toBe(theirData.toString('base64'))
   })
 
+  test('the counts include what was changed before a conflict', async () => {
+    const [pipe, writer, top] = [await server.pipe(), await server.pipe(), freshTop()]
+    const wanted = wantedOf([znode(top), ...['a', 'b', 'c'].map(name => znode(`${top}/${name}`))], top)
+    await create(pipe, top)
+    let overtaking: Promise<unknown> | undefined
+    const overtaken = new Proxy(pipe, {
+      get(target, key) {
+        const value = Reflect.get(target, key, target)
+        if (key !== 'ask') return typeof value === 'function' ? value.bind(target) : value
+        return async (...args: Parameters<BatchClient['ask']>) => {
+          if (args[0] === opCodes.multi) overtaking ??= create(writer, `${top}/c`)
+          await overtaking
+          target.ask(...args)
+        }
+      },
+    })
+    const size = { parts: 1, bytes: 100_000 }
+    const options = { fence: undefined, hasCredentials: false, hasContainers: true, size, log: () => {} }
+
+    const counts = await reconcileSubtree(overtaken, wanted, { how: 'merge', removesUpTo: 0n }, options)
+
+    expect(counts).toEqual({ created: 2, set: 0, acls: 0, removed: 0, counted: 0 })
+  })
+
   test('who writes faster than can be compared ends it after some tries, by name', async () => {
     const pipe = await server.pipe()
     const writer = await server.pipe()
