@@ -2,7 +2,7 @@
 import { ignoreMissing } from '../base/errors.ts'
 import { mapParallel } from '../base/parallel.ts'
 import { type ClusterNameAndId, maxConcurrentStoreRequests } from './backups.ts'
-import { collectToArray, measureStream } from './bytes.ts'
+import { measureStream } from './bytes.ts'
 import { getVerificationRecordKey } from './folders.ts'
 import { manifestFileName } from './manifest.ts'
 import { isObjectNotFoundError, type ObjectLockStatus, type Store, StoreError } from './store.ts'
@@ -27,7 +27,7 @@ export async function deleteBackupFolder(store: Store, folder: string, also: rea
   if (!/^[^/]+\/[^/]+\/$/.test(folder)) throw new Error(`${folder} is not the folder of one backup`)
   await store.delete([folder + manifestFileName])
   if (also.length > 0) await store.delete(also)
-  const listed = await collectToArray(store.list(folder))
+  const listed = await Array.fromAsync(store.list(folder))
   await store.delete(listed.map(({ key }) => key))
   for await (const { discard } of store.unfinished(folder)) await discard()
 }
@@ -41,7 +41,13 @@ export async function deleteIncompleteBackup(store: Store, folder: string): Prom
 /** @throws StoreError if there is a manifest in this folder */
 export async function assertBackupNotFinished(store: Store, folder: string): Promise<void> {
   const there = store.get(folder + manifestFileName, { from: 0, to: 1 })
-  if ((await ignoreMissing(there.then(collectToArray), isObjectNotFoundError)) === undefined) return
+  if (
+    (await ignoreMissing(
+      there.then(body => Array.fromAsync(body)),
+      isObjectNotFoundError,
+    )) === undefined
+  )
+    return
   throw new StoreError(
     'other',
     store.where,
@@ -66,7 +72,7 @@ export function describeObjectLocks(all: readonly ObjectLockStatus[]): string | 
  * outlives the backup. If this is interrupted, the next prune removes the rest.
  */
 export async function deleteBackup(store: Store, cluster: ClusterNameAndId, backup: string): Promise<void> {
-  const records = (await collectToArray(store.list(getVerificationRecordKey(cluster.name, backup)))).map(
+  const records = (await Array.fromAsync(store.list(getVerificationRecordKey(cluster.name, backup)))).map(
     ({ key }) => key,
   )
   await deleteBackupFolder(store, getBackupFolder(cluster, backup), records)

@@ -86,9 +86,3 @@ export async function readStreamToBuffer(source: AsyncIterable<unknown>, atMost:
 export async function* bytesToStream(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
   yield bytes
 }
-
-export async function collectToArray<T>(from: AsyncIterable<T>): Promise<T[]> {
-  const all: T[] = []
-  for await (const one of from) all.push(one)
-  return all
-}

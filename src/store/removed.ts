@@ -1,6 +1,6 @@
 // Records in a store that somebody removed a backup on purpose, so that no host misses it or copies it back.
 import { ignoreMissing } from '../base/errors.ts'
-import { bytesToStream, collectToArray } from './bytes.ts'
+import { bytesToStream } from './bytes.ts'
 import { isObjectArchivedError, isObjectNotFoundError, type Store, StoreError } from './store.ts'
 
 const removedKey = (cluster: string, backup: string): string => `${cluster}/removed/${backup}.json`
@@ -29,8 +29,10 @@ export const wasBackupRemoved = (store: Store, cluster: string, backup: string):
 export async function storeHasObject(store: Store, key: string): Promise<boolean> {
   try {
     return (
-      (await ignoreMissing(store.get(key, { from: 0, to: 1 }).then(collectToArray), isObjectNotFoundError)) !==
-      undefined
+      (await ignoreMissing(
+        store.get(key, { from: 0, to: 1 }).then(body => Array.fromAsync(body)),
+        isObjectNotFoundError,
+      )) !== undefined
     )
   } catch (error) {
     if (isObjectArchivedError(error)) return true

@@ -1,6 +1,6 @@
 // Asks a store for the time, by writing a small object.
 import { randomBytes } from 'node:crypto'
-import { bytesToStream, collectToArray } from './bytes.ts'
+import { bytesToStream } from './bytes.ts'
 import { type Store, StoreError } from './store.ts'
 
 /**
@@ -11,7 +11,7 @@ export async function readStoreClock(store: Store): Promise<Date | undefined> {
   const key = `dcosctl-check-${randomBytes(6).toString('hex')}`
   try {
     await store.put(key, bytesToStream(Buffer.from('clock\n')))
-    const [listed] = await collectToArray(store.list(key)).finally(() => store.delete([key]))
+    const [listed] = await Array.fromAsync(store.list(key)).finally(() => store.delete([key]))
     return listed?.modified
   } catch (error) {
     if (error instanceof StoreError) return undefined

@@ -2,7 +2,7 @@
 
 import { mapParallel } from '../base/parallel.ts'
 import { readManifest } from './backups.ts'
-import { collectToArray, createMeasuredStream, limitStreamSize } from './bytes.ts'
+import { createMeasuredStream, limitStreamSize } from './bytes.ts'
 import { decompressStream } from './compress.ts'
 import {
   type BackupObject,
@@ -121,7 +121,7 @@ async function checkUnlisted(store: Store, folder: string, manifest: Manifest): 
     checksumsFileName,
     ...manifest.objects.map(({ name }) => name),
   ])
-  for (const { key, bytes } of await collectToArray(store.list(folder))) {
+  for (const { key, bytes } of await Array.fromAsync(store.list(folder))) {
     const object = key.slice(folder.length)
     if (!named.has(object)) findings.push({ object, fault: 'surplus', saw: `${bytes} bytes`, wanted: 'nothing there' })
   }

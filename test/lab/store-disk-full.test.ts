@@ -5,7 +5,7 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { bytesToStream, collectToArray } from '../../src/store/bytes.ts'
+import { bytesToStream } from '../../src/store/bytes.ts'
 import { createDirectoryStore } from '../../src/store/directory.ts'
 import { keys } from '../unit/store/conformance.ts'
 import { unless } from '../utils/needs.ts'
@@ -36,8 +36,8 @@ describe('a disk of 4 MB', unless(labUnavailable({ s3: false })), () => {
     })
 
     expect(await keys(store, '')).toEqual(['cluster/old'])
-    expect(await collectToArray(store.unfinished(''))).toEqual([])
-    expect((await collectToArray(await store.get('cluster/old'))).map(String)).toEqual(['old'])
+    expect(await Array.fromAsync(store.unfinished(''))).toEqual([])
+    expect((await Array.fromAsync(await store.get('cluster/old'))).map(String)).toEqual(['old'])
     expect(await store.check()).toEqual([]) // the room is free again
   })
 })

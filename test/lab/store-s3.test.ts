@@ -6,7 +6,7 @@ import { join } from 'node:path'
 
 import { afterAll, describe, expect, test } from 'vitest'
 
-import { bytesToStream, collectToArray, readStreamToBuffer } from '../../src/store/bytes.ts'
+import { bytesToStream, readStreamToBuffer } from '../../src/store/bytes.ts'
 import { keepsThePromisesOfAStore, keys } from '../unit/store/conformance.ts'
 import { shortPatience } from '../unit/store/double-store.ts'
 import { faultyProxy } from '../unit/store/faulty-proxy.ts'
@@ -50,7 +50,7 @@ describe('S3', unless(unavailable), async () => {
       })
 
       expect(await keys(store, '')).toEqual([])
-      expect(await collectToArray(store.unfinished(''))).toEqual([])
+      expect(await Array.fromAsync(store.unfinished(''))).toEqual([])
       await proxy.stop()
     },
   )

@@ -15,7 +15,7 @@ import { planRestore } from '../../src/operations/restore/plan-restore.ts'
 import { createAgeEncrypter } from '../../src/store/age.ts'
 import { createBackupWriter } from '../../src/store/backup-writer.ts'
 import { readManifest } from '../../src/store/backups.ts'
-import { bytesToStream, collectToArray, readStreamToBuffer } from '../../src/store/bytes.ts'
+import { bytesToStream, readStreamToBuffer } from '../../src/store/bytes.ts'
 import { createDirectoryStore } from '../../src/store/directory.ts'
 import {
   type Manifest,
@@ -80,7 +80,7 @@ const manifestOf = async (store: Store, backup: string): Promise<Manifest> => {
 const read = async (store: Store, key: string) => readStreamToBuffer(await store.get(`orchard/${key}`), 1_000_000)
 const write = (store: Store, key: string, bytes: Buffer) => store.put(`orchard/${key}`, bytesToStream(bytes))
 const remove = async (store: Store, backup: string) =>
-  store.delete((await collectToArray(store.list(`orchard/${backup}/`))).map(({ key }) => key))
+  store.delete((await Array.fromAsync(store.list(`orchard/${backup}/`))).map(({ key }) => key))
 
 test('what we signed is verified and restored without a question', async () => {
   const { restore, verify } = await orchard()
@@ -157,7 +157,7 @@ test('what a manifest says is shown in its own lines, before anybody knows who w
 test('a backup under another name is not believed: neither as it is, nor with its manifest made to fit', async () => {
   const { store, restore } = await orchard()
   const later = backupAt('2026-11-25T02')
-  for (const { key } of await collectToArray(store.list(`orchard/${monday}/`)))
+  for (const { key } of await Array.fromAsync(store.list(`orchard/${monday}/`)))
     await store.put(key.replace(monday, later), await store.get(key))
 
   await expect(restore(later)).rejects.toThrow(`it is the manifest of ${monday}`)

@@ -5,7 +5,6 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { openPlannedStore } from '../../cluster/context/planned-store.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import type { ClusterNameAndId } from '../../store/backups.ts'
-import { collectToArray } from '../../store/bytes.ts'
 import type { BackupListing } from '../../store/catalog.ts'
 import type { Store } from '../../store/store.ts'
 
@@ -26,7 +25,7 @@ export async function findStrayUploads(
   { leftovers }: Pick<BackupListing, 'leftovers'>,
 ): Promise<readonly { readonly key: string; readonly since: Date }[]> {
   const folders = new Set(leftovers.map(({ backup }) => backup))
-  return (await collectToArray(store.unfinished(`${cluster.name}/`))).filter(
+  return (await Array.fromAsync(store.unfinished(`${cluster.name}/`))).filter(
     ({ key }) => !folders.has(key.split('/')[1] ?? ''),
   )
 }
@@ -34,6 +33,6 @@ export async function findStrayUploads(
 /** Returns the uploads that the plan names and that have not been written to since. */
 async function findStaleUploads({ keys, olderThan, store: meant }: ActionOf<'discard-uploads'>, ctx: ClusterContext) {
   const store = await openPlannedStore(ctx, meant)
-  const all = await collectToArray(store.unfinished(`${ctx.file.cluster.name}/`))
+  const all = await Array.fromAsync(store.unfinished(`${ctx.file.cluster.name}/`))
   return all.filter(({ key, since }) => keys.includes(key) && Date.now() - since.getTime() >= olderThan * 1000)
 }

@@ -6,7 +6,6 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { backupReplacedError, openPlannedStore } from '../../cluster/context/planned-store.ts'
 import { deleteBackup, findObjectLockReason, getBackupFolder, manifestFileDigest } from '../../store/backup-folder.ts'
 import { readManifest } from '../../store/backups.ts'
-import { collectToArray } from '../../store/bytes.ts'
 import { findReasonToKeep } from './read-back.ts'
 import { removeBackupUnlessLocked } from './remove-unless-locked.ts'
 
@@ -46,7 +45,7 @@ export const removeNamedBackupHandler: ActionHandler<'remove-named-backup'> = {
     const seen = await manifestFileDigest(store, cluster, backup)
     // If the manifest is gone, we removed it before we were interrupted.
     if (seen !== undefined && seen !== manifest) throw backupReplacedError(backup)
-    const keys = (await collectToArray(store.list(getBackupFolder(cluster, backup)))).map(({ key }) => key)
+    const keys = (await Array.fromAsync(store.list(getBackupFolder(cluster, backup)))).map(({ key }) => key)
     const kept = await findObjectLockReason(store, keys)
     if (kept !== undefined) throw new OperationError(`${backup} is ${kept}`)
     await deleteBackup(store, cluster, backup)

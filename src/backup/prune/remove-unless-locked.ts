@@ -2,7 +2,6 @@
 import { formatBytes } from '../../base/text/bytes.ts'
 import { deleteBackup, findObjectLockReason, getBackupFolder } from '../../store/backup-folder.ts'
 import type { ClusterNameAndId } from '../../store/backups.ts'
-import { collectToArray } from '../../store/bytes.ts'
 import type { Store } from '../../store/store.ts'
 
 /**
@@ -15,7 +14,7 @@ export async function removeBackupUnlessLocked(
   backup: string,
   bytes?: number,
 ): Promise<string> {
-  const listed = await collectToArray(store.list(getBackupFolder(cluster, backup)))
+  const listed = await Array.fromAsync(store.list(getBackupFolder(cluster, backup)))
   const keys = listed.map(({ key }) => key)
   const kept = await findObjectLockReason(store, keys)
   if (kept !== undefined) return kept

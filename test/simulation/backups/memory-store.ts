@@ -1,6 +1,5 @@
 // A simulated store in memory, with a clock of its own. Its bytes can be read and changed behind its back.
 import { createHash } from 'node:crypto'
-import { collectToArray } from '../../../src/store/bytes.ts'
 import { assertValidStoreKey, type Store, StoreError } from '../../../src/store/store.ts'
 
 export type MemoryStore = ReturnType<typeof memoryStore>
@@ -18,7 +17,7 @@ export function memoryStore(where: string) {
     where,
     async put(key, body) {
       reach(key)
-      const bytes = Buffer.concat(await collectToArray(body))
+      const bytes = Buffer.concat(await Array.fromAsync(body))
       write(key, bytes)
       return { bytes: bytes.length, sha256: createHash('sha256').update(bytes).digest('hex') }
     },

@@ -6,7 +6,7 @@ import { generateX25519Identity, identityToRecipient } from 'age-encryption'
 import { expect, onTestFinished, test } from 'vitest'
 import { Secret } from '../../../src/base/secret.ts'
 import { createAgeDecrypter, createAgeEncrypter } from '../../../src/store/age.ts'
-import { bytesToStream, collectToArray, measureStream } from '../../../src/store/bytes.ts'
+import { bytesToStream, measureStream } from '../../../src/store/bytes.ts'
 import { type ObjectDecoder, verifyBackup } from '../../../src/store/verify-backup.ts'
 import { notInstalled, unless } from '../../utils/needs.ts'
 import { backup, freshStore, someBytes, writeSample } from './sample-backup.ts'
@@ -76,7 +76,7 @@ test('a source that fails comes out as itself', async () => {
 test('a stream cut off at any chunk is refused', async () => {
   const identity = await generateX25519Identity()
   const encrypt = createAgeEncrypter([await identityToRecipient(identity)])
-  const whole = Buffer.concat(await collectToArray(encrypt(bytesToStream(someBytes(200_000)))))
+  const whole = Buffer.concat(await Array.fromAsync(encrypt(bytesToStream(someBytes(200_000)))))
   const decrypt = createAgeDecrypter(new Secret(identity))
 
   for (const length of [0, 10, 200, 65_536, 140_000, whole.length - 1]) {

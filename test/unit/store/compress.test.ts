@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { setTimeout } from 'node:timers/promises'
 import { zstdCompressSync, zstdDecompressSync } from 'node:zlib'
 import { expect, test } from 'vitest'
-import { bytesToStream, collectToArray } from '../../../src/store/bytes.ts'
+import { bytesToStream } from '../../../src/store/bytes.ts'
 import { compressionChunkBytes, compressStream, decompressStream } from '../../../src/store/compress.ts'
 import { until } from '../../lab/deadline.ts'
 
@@ -24,7 +24,7 @@ async function* cut(whole: Buffer, size: number) {
   }
 }
 
-const all = async (stream: AsyncIterable<Uint8Array>) => Buffer.concat(await collectToArray(stream))
+const all = async (stream: AsyncIterable<Uint8Array>) => Buffer.concat(await Array.fromAsync(stream))
 
 test.each([
   1,

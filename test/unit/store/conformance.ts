@@ -4,7 +4,7 @@ import { createHash, randomBytes } from 'node:crypto'
 import { once as event } from 'node:events'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, test } from 'vitest'
-import { bytesToStream, collectToArray, readStreamToBuffer } from '../../../src/store/bytes.ts'
+import { bytesToStream, readStreamToBuffer } from '../../../src/store/bytes.ts'
 import type { Store } from '../../../src/store/store.ts'
 import type { StoreAddress } from './open-store.ts'
 import { openStore } from './open-store.ts'
@@ -93,7 +93,7 @@ export function keepsThePromisesOfAStore(
         await expect(store.put('a/b/key', body())).rejects.toBe(failure)
 
         expect(await keys(store, '')).toEqual([])
-        expect(await collectToArray(store.unfinished(''))).toEqual([])
+        expect(await Array.fromAsync(store.unfinished(''))).toEqual([])
       },
     )
 
@@ -125,10 +125,10 @@ export function keepsThePromisesOfAStore(
 
         expect(await keys(store, '')).toEqual([])
         await expect(store.get('backup/endless')).rejects.toMatchObject({ trouble: 'not-found' })
-        const left = await collectToArray(store.unfinished('backup/'))
+        const left = await Array.fromAsync(store.unfinished('backup/'))
         expect(left.map(({ key }) => key.split('/')[0])).toEqual(listsUploads ? ['backup'] : [])
         for (const { discard } of left) await discard()
-        expect(await collectToArray(store.unfinished(''))).toEqual([])
+        expect(await Array.fromAsync(store.unfinished(''))).toEqual([])
       })
 
     test('an object that is not there says so at once', async () => {
@@ -232,7 +232,7 @@ export function keepsThePromisesOfAStore(
       const before = Date.now()
       await store.put('key', bytesToStream(Buffer.from('12345')))
 
-      const [listed] = await collectToArray(store.list('key'))
+      const [listed] = await Array.fromAsync(store.list('key'))
 
       expect(listed).toMatchObject({ key: 'key', bytes: 5 })
       expect(Math.abs((listed?.modified.getTime() ?? 0) - before)).toBeLessThan(60_000)
@@ -271,7 +271,7 @@ export function keepsThePromisesOfAStore(
         expect(answers.filter(answer => answer === 'created')).toHaveLength(1)
         expect(await read(store, 'lock')).toEqual(writers[answers.indexOf('created')])
         expect(await keys(store, '')).toEqual(['lock'])
-        expect(await collectToArray(store.unfinished(''))).toEqual([])
+        expect(await Array.fromAsync(store.unfinished(''))).toEqual([])
       })
 
     test('a removed key can be created again', async () => {
@@ -296,7 +296,7 @@ export function keepsThePromisesOfAStore(
 }
 
 export async function keys(store: Store, prefix: string): Promise<string[]> {
-  return (await collectToArray(store.list(prefix))).map(({ key }) => key)
+  return (await Array.fromAsync(store.list(prefix))).map(({ key }) => key)
 }
 
 async function read(store: Store, key: string): Promise<Buffer> {

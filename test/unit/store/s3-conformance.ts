@@ -10,7 +10,7 @@ import {
 } from '@aws-sdk/client-s3'
 import { afterAll, describe, expect, test } from 'vitest'
 import { deleteBackup } from '../../../src/store/backup-folder.ts'
-import { bytesToStream, collectToArray, measureStream } from '../../../src/store/bytes.ts'
+import { bytesToStream, measureStream } from '../../../src/store/bytes.ts'
 import { verifyBackup } from '../../../src/store/verify-backup.ts'
 import { keys } from './conformance.ts'
 import { shortPatience } from './double-store.ts'
@@ -185,7 +185,7 @@ export async function keepsThePromisesOfS3(
         await expect.poll(() => Date.now() - begun, { timeout: 5000 }).toBeGreaterThan(2200) // servers may tell whole seconds
         await client.send(new UploadPartCommand({ ...to, UploadId, PartNumber: 1, Body: 'x' }))
 
-        const [left] = await collectToArray(store.unfinished(''))
+        const [left] = await Array.fromAsync(store.unfinished(''))
 
         expect(left?.key).toBe('left')
         expect(Number(left?.since)).toBeGreaterThan(begun + 1000)

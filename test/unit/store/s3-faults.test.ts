@@ -3,7 +3,7 @@
 // @module-tag slow
 import { describe, expect, test } from 'vitest'
 import { deleteBackupFolder } from '../../../src/store/backup-folder.ts'
-import { bytesToStream, collectToArray, readStreamToBuffer } from '../../../src/store/bytes.ts'
+import { bytesToStream, readStreamToBuffer } from '../../../src/store/bytes.ts'
 import { readBackupObject } from '../../../src/store/open-object.ts'
 import type { Store } from '../../../src/store/store.ts'
 import { verifyBackup } from '../../../src/store/verify-backup.ts'
@@ -104,7 +104,7 @@ describe('trying again', () => {
     // Without the bound, this test would hang.
     double.inject({ fault: { name: 'slow-down', retryDelayMs: 3600 }, on: 'HeadObject', times: 1 })
 
-    const read = await timed(async () => collectToArray(await store.get('key')))
+    const read = await timed(async () => Array.fromAsync(await store.get('key')))
     const written = await timed(() => store.put('other', bytesToStream(Buffer.from('x'))))
 
     expect(read).toBeGreaterThan(950)
@@ -165,7 +165,7 @@ describe('an upload in parts', () => {
     expect(await store.put('large', bytesToStream(twoParts))).toMatchObject({ bytes: twoParts.length })
 
     expect(double.requests.filter(({ operation }) => operation === 'UploadPart')).toHaveLength(2)
-    expect(await collectToArray(store.unfinished(''))).toEqual([])
+    expect(await Array.fromAsync(store.unfinished(''))).toEqual([])
   })
 
   test('whose first answer was lost leaves one without parts, which can be found and removed', async () => {
@@ -174,10 +174,10 @@ describe('an upload in parts', () => {
 
     await store.put('large', bytesToStream(twoParts))
 
-    const left = await collectToArray(store.unfinished(''))
+    const left = await Array.fromAsync(store.unfinished(''))
     expect(left.map(({ key }) => key)).toEqual(['large'])
     for (const { discard } of left) await discard()
-    expect(await collectToArray(store.unfinished(''))).toEqual([])
+    expect(await Array.fromAsync(store.unfinished(''))).toEqual([])
     expect(await keys(store, '')).toEqual(['large'])
   })
 
@@ -190,7 +190,7 @@ describe('an upload in parts', () => {
 
       await expect(store.put('large', bytesToStream(twoParts))).rejects.toMatchObject({ trouble: 'other' })
 
-      expect(await collectToArray(store.unfinished(''))).toEqual([])
+      expect(await Array.fromAsync(store.unfinished(''))).toEqual([])
       expect(String(await readStreamToBuffer(await store.get('large'), 10))).toBe('before')
     },
   )
@@ -204,7 +204,7 @@ describe('an upload in parts', () => {
     await expect(store.put('never', bytesToStream(twoParts))).rejects.toMatchObject({ name: 'StoreError' })
 
     expect(await keys(store, '')).toEqual(['once'])
-    expect(await collectToArray(store.unfinished(''))).toEqual([])
+    expect(await Array.fromAsync(store.unfinished(''))).toEqual([])
   })
 
   test('that can’t be taken back fails with its own error, and stays to be found', async () => {
@@ -215,7 +215,7 @@ describe('an upload in parts', () => {
     await expect(store.put('large', bytesToStream(twoParts))).rejects.toMatchObject({ trouble: 'busy' })
 
     mend()
-    expect((await collectToArray(store.unfinished(''))).map(({ key }) => key)).toEqual(['large'])
+    expect((await Array.fromAsync(store.unfinished(''))).map(({ key }) => key)).toEqual(['large'])
   })
 })
 
@@ -237,7 +237,7 @@ describe('reading', () => {
     double.inject({ fault: { name: 'silent', in: 'headers' }, on: 'GetObject', from: 2 })
     double.inject({ fault: { name: 'silent', in: 'body' }, on: 'GetObject', times: 1 })
 
-    await expect(collectToArray(await store.get('key'))).rejects.toMatchObject({ trouble: 'unreachable' })
+    await expect(Array.fromAsync(await store.get('key'))).rejects.toMatchObject({ trouble: 'unreachable' })
   })
 
   test('of a body that trickles for longer than silence may last goes to its end', async () => {
@@ -259,7 +259,7 @@ describe('reading', () => {
     const body = await store.get('large')
     await store.put('large', bytesToStream(Buffer.concat([twoParts, twoParts])))
 
-    await expect(collectToArray(body)).rejects.toMatchObject({ message: expect.stringContaining('has been replaced') })
+    await expect(Array.fromAsync(body)).rejects.toMatchObject({ message: expect.stringContaining('has been replaced') })
   })
 })
 
@@ -302,7 +302,7 @@ describe('a server that lies', () => {
     const registry = manifest.objects.find(({ name }) => name.includes('registry'))
     if (registry === undefined) throw new Error('the sample has a registry')
     await expect(
-      collectToArray(readBackupObject({ store, cluster: 'prod', backup }, registry, undefined)),
+      Array.fromAsync(readBackupObject({ store, cluster: 'prod', backup }, registry, undefined)),
     ).rejects.toThrow()
   })
 

@@ -4,7 +4,7 @@ import { afterAll, expect, test } from 'vitest'
 import { planPrune } from '../../../src/backup/prune/plan.ts'
 import { formatBackupTable } from '../../../src/backup/read/report.ts'
 import { getBackupCatalog } from '../../../src/cluster/discovery/newest-backup.ts'
-import { bytesToStream, collectToArray } from '../../../src/store/bytes.ts'
+import { bytesToStream } from '../../../src/store/bytes.ts'
 import type { S3Options } from '../../../src/store/s3-options.ts'
 import { verifyBackup } from '../../../src/store/verify-backup.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
@@ -89,7 +89,7 @@ test.for([
   const store = await openStore(addressWith((await doubleStore()).double, { storageClass }))
 
   await expect(store.check()).rejects.toMatchObject({ trouble: 'unsupported', remedy: expect.stringContaining(advice) })
-  expect(await collectToArray(store.list(''))).toEqual([])
+  expect(await Array.fromAsync(store.list(''))).toEqual([])
 })
 
 test.for([
@@ -120,7 +120,7 @@ test('a list that the server does not continue is an error, not a short list', a
   const { store } = await doubleStore({ pageSize: 0 })
   await store.put('key', bytesToStream(Buffer.from('x')))
 
-  await expect(collectToArray(store.list(''))).rejects.toThrow('the list is incomplete')
+  await expect(Array.fromAsync(store.list(''))).rejects.toThrow('the list is incomplete')
 })
 
 test('examining backups lists once, and asks for nothing that is not there', async () => {

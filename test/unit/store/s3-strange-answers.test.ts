@@ -6,7 +6,6 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { openStore } from '../../../src/cluster/context/open-store.ts'
 import { switchStore } from '../../../src/cluster/context/stores.ts'
 import { assessBackupLocation } from '../../../src/health/backup-location.ts'
-import { collectToArray } from '../../../src/store/bytes.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
 
 async function mockServer(answer: (url: URL) => string, { status = 200, more = {}, hasCopy = false } = {}) {
@@ -36,7 +35,7 @@ test.for([
 ])('the answer %j is not an empty bucket', async body => {
   const { store } = await mockServer(() => body)
 
-  await expect(collectToArray(store.list('lab/'))).rejects.toMatchObject({
+  await expect(Array.fromAsync(store.list('lab/'))).rejects.toMatchObject({
     message: expect.stringContaining('not as S3 does'),
     remedy: expect.stringContaining('store.s3.endpoint'),
   })
@@ -45,7 +44,7 @@ test.for([
 test('a listing without objects is an empty bucket', async () => {
   const { store } = await mockServer(() => '<ListBucketResult><Name>backups</Name></ListBucketResult>')
 
-  expect(await collectToArray(store.list('lab/'))).toEqual([])
+  expect(await Array.fromAsync(store.list('lab/'))).toEqual([])
 })
 
 test.for(['', 'lab/a'])('a list of uploads that always goes on at %j ends', async marker => {
@@ -55,7 +54,7 @@ test.for(['', 'lab/a'])('a list of uploads that always goes on at %j ends', asyn
     return `<ListMultipartUploadsResult>${more}</ListMultipartUploadsResult>`
   })
 
-  await collectToArray(store.unfinished('lab/'))
+  await Array.fromAsync(store.unfinished('lab/'))
 
   expect(requests).toBeLessThanOrEqual(2)
 })
@@ -88,5 +87,5 @@ test.for([
   const { ctx } = await mockServer(() => `<Error><Code>${code}</Code></Error>`, { status, hasCopy: true })
   const store = await switchStore(ctx, 'offsite').store()
 
-  await expect(collectToArray(store.list('lab/'))).rejects.toMatchObject({ remedy: expect.stringContaining(key) })
+  await expect(Array.fromAsync(store.list('lab/'))).rejects.toMatchObject({ remedy: expect.stringContaining(key) })
 })

@@ -3,7 +3,6 @@ import { expect, test } from 'vitest'
 import { describeEarlierStates } from '../../../../src/backup/diff/earlier-states.ts'
 import { planPrune } from '../../../../src/backup/prune/plan.ts'
 import { deleteBackup } from '../../../../src/store/backup-folder.ts'
-import { collectToArray } from '../../../../src/store/bytes.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { recordRestore } from '../../../../src/store/restored.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
@@ -35,7 +34,7 @@ test('a backup that a restore has read is kept for 30 days, and its record goes 
   ])
   expect(await keptIn(31)).toMatchObject([{ backup: night(2) }])
   await deleteBackup(store, ctx.file.cluster, night(0))
-  expect(await collectToArray(store.list('orchard/verified/'))).toEqual([])
+  expect(await Array.fromAsync(store.list('orchard/verified/'))).toEqual([])
 })
 
 test('the last backup before a much smaller one is kept, also when that one is gone', async () => {

@@ -8,7 +8,7 @@ import type { ClusterContext } from '../../../../src/cluster/context/cluster-con
 import type { StepContext } from '../../../../src/engine/ports.ts'
 import type { Action } from '../../../../src/plan/actions.ts'
 import { actionHandlers } from '../../../../src/runs/actions.ts'
-import { bytesToStream, collectToArray } from '../../../../src/store/bytes.ts'
+import { bytesToStream } from '../../../../src/store/bytes.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import type { Store } from '../../../../src/store/store.ts'
 import {
@@ -374,7 +374,7 @@ describe('in a bucket', () => {
     if (step?.kind === 'step') expect(step.action).toMatchObject({ do: 'discard-uploads', keys: [dead] })
     if (step?.kind === 'step') expect(await carryOut(step.action, ctx)).toBe('1 cancelled')
 
-    expect((await collectToArray(bucket.unfinished(''))).map(({ key }) => key)).toEqual([`${dead}-slow`])
+    expect((await Array.fromAsync(bucket.unfinished(''))).map(({ key }) => key)).toEqual([`${dead}-slow`])
     expect(await left(bucket)).toHaveLength(4)
   })
 })

@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect } from 'vitest'
-import { collectToArray } from '../../../../src/store/bytes.ts'
 import { defaultS3Timeouts } from '../../../../src/store/s3-retry.ts'
 import type { Store } from '../../../../src/store/store.ts'
 import { verifyBackup } from '../../../../src/store/verify-backup.ts'
@@ -138,9 +137,9 @@ async function expectGood(store: Store, what: Work): Promise<void> {
   await expectWell(store, seen)
 
   await clear(store, broken)
-  const folders = new Set((await collectToArray(store.list(''))).map(({ key }) => key.split('/')[1]))
+  const folders = new Set((await Array.fromAsync(store.list(''))).map(({ key }) => key.split('/')[1]))
   expect([...folders]).toEqual(seen) // leftovers and nothing else went
-  expect(await collectToArray(store.unfinished(''))).toEqual([])
+  expect(await Array.fromAsync(store.unfinished(''))).toEqual([])
 
   await work(what, store, broken)
   await work('take', store, next)
