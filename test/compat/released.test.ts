@@ -30,7 +30,8 @@ test('this version is not released yet, or the museum has what it stored', () =>
 
 test('the changelog names every exception', () => {
   const changelog = readFileSync(join(root, 'CHANGELOG.md'), 'utf8')
-  const lines = changelog.match(/^- An exception: .*(\n {2}.*)*/gm) ?? []
+  const sections = changelog.split(/^#+ /m).filter(section => section.startsWith('Breaking changes\n'))
+  const lines = sections.flatMap(section => section.match(/^- .*(\n {2}.*)*/gm) ?? [])
 
   expect(exceptions.filter(({ word }) => !lines.some(line => line.includes(word)))).toEqual([])
   expect(lines).toHaveLength(exceptions.length)
