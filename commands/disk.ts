@@ -5,6 +5,7 @@ import { BaseCommand } from '../src/cli/base-command.ts'
 import { runExitCodesHelp, runFlags } from '../src/cli/run-flags.ts'
 
 export default class Disk extends BaseCommand {
+  static override needs = 'dcos' as const
   static override summary = "Show what fills the nodes' disks, and delete unused files."
   static override description =
     `Without names it looks at all nodes, the fullest disks first. Scheduled backups record the free space, which tells how soon a disk is full.

@@ -33,19 +33,19 @@ export default class Status extends BaseCommand {
     const { getClusterStatus } = await import('../src/health/status.ts')
     const { formatStatusPage } = await import('../src/health/status-page.ts')
     const { toStatusJson } = await import('../src/health/json.ts')
-    const { requireDcos } = await import('../src/cli/cluster-kinds.ts')
+    const { requireFeature } = await import('../src/cli/cluster-kinds.ts')
     if (flags.watch) {
       const { watchStatus, parseWatchInterval } = await import('../src/health/watch.ts')
       const every = parseWatchInterval(process.stdout, flags.every ?? '5s')
       return withCluster(flags, async ctx => {
-        requireDcos(ctx.file, '--watch')
+        requireFeature(ctx.file, 'dcos', '--watch')
         const last = await watchStatus(ctx, process.stdout, every)
         if (last) this.printResult(formatStatusPage(last, new Date()))
         return last && toStatusJson(last)
       })
     }
     return withCluster(flags, async ctx => {
-      if (flags.html !== undefined) requireDcos(ctx.file, '--html')
+      if (flags.html !== undefined) requireFeature(ctx.file, 'dcos', '--html')
       if (ctx.file.kind === 'zookeeper') {
         const { formatEnsembleStatus, getEnsembleStatus } = await import('../src/health/ensemble-status.ts')
         const status = await getEnsembleStatus(ctx)

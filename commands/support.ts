@@ -3,6 +3,7 @@ import { Flags } from '@oclif/core'
 import { BaseCommand } from '../src/cli/base-command.ts'
 
 export default class Support extends BaseCommand {
+  static override needs = 'dcos' as const
   static override summary = 'Collect versions, checks and logs in one archive for somebody who helps you.'
   static override description =
     `Nothing is changed or sent. What looks like a password, key or token is removed. You see the contents before the archive is written. With --recipient, only the person who helps you can open it. Without it, the archive is encrypted like your backups.`

@@ -4,46 +4,55 @@ import { formatFullList } from '../src/base/text/format-list.ts'
 import type { PlannedBackupObject } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, stage } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import {
+  allNeeding,
+  getKindFacts,
+  keepSupported,
+  type OfClusterKind,
+  type WithNeeds,
+} from '../src/plan/facts/cluster-kind.ts'
 import { isReadableMember, type MemberOnDisk, type ReadableMember } from '../src/plan/facts/member-on-disk.ts'
 import { compareNames } from '../src/plan/facts/ranks.ts'
 import type { AcceptedRisk, TimeLimit } from '../src/plan/types.ts'
 import { type BackupOptions, buildBackupSteps } from './backup.ts'
 
-export interface OfflineBackupFacts {
+export interface OfflineBackupFacts extends OfClusterKind {
   readonly cluster: { readonly name: string; readonly id: string }
   /** The members, starting with the one that would win an election. Unreadable ones come last. */
   readonly members: readonly MemberOnDisk[]
-  readonly isEnsemble?: boolean
 }
 
 const noLeaderReason = 'there is no leader to ask while ZooKeeper has no quorum'
 const notCopiedReason = 'not copied while ZooKeeper has no quorum'
 
-const skippedDcosComponents = [
+const skippedComponents = allNeeding('dcos', [
   { what: 'Mesos registry, state and flags', why: noLeaderReason },
   { what: 'Marathon groups and info', why: noLeaderReason },
   { what: 'Metronome jobs', why: noLeaderReason },
   { what: 'IAM database', why: notCopiedReason },
   { what: 'etcd', why: notCopiedReason },
   { what: 'bootstrap genconf', why: notCopiedReason },
-]
+])
 
 export function buildOfflineBackupPlan(
-  { cluster, members, isEnsemble }: OfflineBackupFacts,
+  facts: OfflineBackupFacts,
   options: BackupOptions & { readonly accepted: readonly AcceptedRisk[] },
   patience: TimeLimit,
 ): DcosPlan {
-  const [node, missing] = isEnsemble ? ['member', []] : ['master', skippedDcosComponents]
+  const { cluster, members } = facts
+  const node = getKindFacts(facts).nodeNoun
+  const missing = keepSupported(facts, skippedComponents)
   const readable = members.filter(isReadableMember)
   const [best, ...others] = readable
   const unreadable = members.flatMap(member => (isReadableMember(member) ? [] : [member]))
   const masters = members.map(({ name }) => name).toSorted(compareNames)
   const absent = [...missing, ...unreadable.map(({ name, why }) => ({ what: `files of ${name}`, why }))]
-  const objects = listOfflineObjects(readable).filter(({ what }) => !isEnsemble || what !== 'replicated-logs')
+  const objects = keepSupported(facts, listOfflineObjects(readable))
   const accepted = options.accepted.some(({ what }) => what === 'no-majority-lock')
-  const reportNotes = isEnsemble
-    ? []
-    : [`Not included: ${formatFullList(missing.map(({ what }) => what))}, because ZooKeeper has no quorum.`]
+  const reportNotes =
+    missing.length === 0
+      ? []
+      : [`Not included: ${formatFullList(missing.map(({ what }) => what))}, because ZooKeeper has no quorum.`]
   return {
     format: 1,
     runbook: 'backup',
@@ -83,13 +92,13 @@ function formatSourceChoice({ name, epoch, lastZxid }: ReadableMember, others: r
   return `${name} has the newest data: epoch ${epoch}, zxid 0x${lastZxid.toString(16)}${than}.`
 }
 
-function listOfflineObjects(readable: readonly ReadableMember[]): readonly PlannedBackupObject[] {
+function listOfflineObjects(readable: readonly ReadableMember[]): readonly WithNeeds<PlannedBackupObject>[] {
   const [best, ...others] = readable.map(({ name }) => name)
   if (best === undefined) return []
   const orElse = others.length > 0 ? { orElse: others } : {}
   return [
     { name: 'zookeeper/files.tar', what: 'zookeeper-files-at-rest', from: best, ...orElse },
-    { name: `replicated-log/${best}.tar`, what: 'replicated-logs', from: best, ...orElse },
+    { name: `replicated-log/${best}.tar`, what: 'replicated-logs', from: best, ...orElse, needs: 'mesos' },
     ...[best, ...others]
       .toSorted(compareNames)
       .map((name): PlannedBackupObject => ({ name: `nodes/${name}.tar`, what: 'node-files', from: name })),

@@ -5,6 +5,7 @@ import { BaseCommand } from '../../src/cli/base-command.ts'
 import { buildAcceptRiskFlags, planAndRunFlags } from '../../src/cli/run-flags.ts'
 
 export default class AgentForget extends BaseCommand {
+  static override needs = 'mesos' as const
   static override summary = 'Remove the old id of an agent that was reinstalled or no longer exists.'
   static override description =
     `An agent whose disk was wiped registers with a new id. Mesos keeps the old one as unreachable for two weeks, and \`dcosctl check\` and \`dcosctl upgrade\` fail because of it. This marks the old id gone, like \`dcos node decommission\`.

@@ -4,6 +4,7 @@ import { BaseCommand } from '../../src/cli/base-command.ts'
 import { planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
 
 export default class AppsApply extends BaseCommand {
+  static override needs = 'marathon' as const
   static override summary = 'Deploy app definitions from files.'
   static override description =
     `Shows what would change, asks, then deploys one app at a time, dependencies first. If a deployment doesn't end in time, Marathon rolls it back.

@@ -5,6 +5,7 @@ import { BaseCommand } from '../../src/cli/base-command.ts'
 import { planAndRunFlags } from '../../src/cli/run-flags.ts'
 
 export default class AppsCancel extends BaseCommand {
+  static override needs = 'marathon' as const
   static override summary = 'Roll back or stop a deployment that is stuck.'
   static override description =
     'Marathon returns all apps of that deployment to their definitions from before it, and dcosctl waits until they run.'

@@ -5,6 +5,7 @@ import { BaseCommand } from '../../src/cli/base-command.ts'
 const sourceDescription = 'a file or folder, the name of a backup, "latest", or "live"'
 
 export default class AppsDiff extends BaseCommand {
+  static override needs = 'marathon' as const
   static override summary = 'Compare app definitions: files, backups and the running cluster.'
   static override description =
     'Shows which apps and which of their fields differ, never the values: they may be secrets.'

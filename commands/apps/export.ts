@@ -3,6 +3,7 @@ import { Args, Flags } from '@oclif/core'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 
 export default class AppsExport extends BaseCommand {
+  static override needs = 'marathon' as const
   static override summary = 'Write every Marathon app and pod to a file of its own.'
   static override description =
     'Leaves out defaults and everything that Marathon changes by itself, so the same app always gives the same file. Files of deleted apps stay. Definitions can hold secrets: check them before you commit, with `dcosctl apps lint`.'

@@ -3,6 +3,7 @@ import { Args, Flags } from '@oclif/core'
 import { BaseCommand, formatExitCodeHelp } from '../../src/cli/base-command.ts'
 
 export default class AppsLint extends BaseCommand {
+  static override needs = 'marathon' as const
   static override summary = 'Find mistakes and risks in Marathon apps, pods and groups.'
   static override description =
     `Reads JSON or YAML files, or all apps of the running cluster. Values of environment variables are never shown.

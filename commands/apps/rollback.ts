@@ -4,6 +4,7 @@ import { BaseCommand } from '../../src/cli/base-command.ts'
 import { planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
 
 export default class AppsRollback extends BaseCommand {
+  static override needs = 'marathon' as const
   static override summary = 'Go back from an unfinished blue-green or canary deployment.'
   static override description =
     `Starts the old version again if it was stopped, and deletes the new one beside it. If the run of the deployment is paused, first end it with \`dcosctl run abandon\`.

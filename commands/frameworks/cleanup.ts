@@ -5,6 +5,7 @@ import { BaseCommand } from '../../src/cli/base-command.ts'
 import { planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
 
 export default class FrameworksCleanup extends BaseCommand {
+  static override needs = 'mesos' as const
   static override summary = 'Delete what a removed framework left behind.'
   static override description =
     `Destroys its persistent volumes, frees the resources that are reserved for it, and deletes its znodes under \`/dcos-service-*\`. A backup is taken first; it contains the znodes, but not the data on the volumes.

@@ -2,6 +2,7 @@
 import { BaseCommand } from '../../src/cli/base-command.ts'
 
 export default class FrameworksList extends BaseCommand {
+  static override needs = 'mesos' as const
   static override summary = 'List frameworks, and what removed ones left behind.'
   static override description =
     `Shows the resources and persistent volumes that are reserved on agents for each framework, and what it keeps in ZooKeeper under \`/dcos-service-*\`.

@@ -5,6 +5,7 @@ import { BaseCommand } from '../../src/cli/base-command.ts'
 import { buildAcceptRiskFlags, planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
 
 export default class FrameworksUpgrade extends BaseCommand {
+  static override needs = 'dcos' as const
   static override summary = 'List installed packages, or upgrade one.'
   static override description =
     `Without APP, it lists the packages, the versions that each allows next, and whether DC/OS needs a newer one.

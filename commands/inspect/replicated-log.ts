@@ -4,6 +4,7 @@ import { textArgument } from '../../src/cli/argument.ts'
 import { BaseCommand, formatExitCodeHelp } from '../../src/cli/base-command.ts'
 
 export default class InspectReplicatedLog extends BaseCommand {
+  static override needs = 'mesos' as const
   static override summary = 'Show what is in the replicated logs of a Mesos master.'
   static override description =
     `Shows the registry with its agents, and the overlay network's state. Works on copied files, a backup, or the folder of a live master, and changes nothing. (Never use Mesos' own \`mesos-log\` on a live log.)

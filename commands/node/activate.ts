@@ -4,6 +4,7 @@ import { BaseCommand } from '../../src/cli/base-command.ts'
 import { planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
 
 export default class NodeActivate extends BaseCommand {
+  static override needs = 'mesos' as const
   static override summary = 'Let tasks start again on agents that were drained or deactivated.'
   static override description =
     `Switch the machine on first: Mesos has to list the agent. While an agent is still draining, it can't be activated.

@@ -5,6 +5,7 @@ import { BaseCommand } from '../../src/cli/base-command.ts'
 import { planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
 
 export default class NodeDrain extends BaseCommand {
+  static override needs = 'mesos' as const
   static override summary = 'End all tasks on agents, and keep new ones away.'
   static override description =
     `First shows which tasks end, and how many instances of each app keep running. Then drains one agent at a time and waits until its apps run on others. The agents stay drained, also after a restart, until you activate them.

@@ -2,6 +2,7 @@
 import { BaseCommand, formatExitCodeHelp } from '../../src/cli/base-command.ts'
 
 export default class NodeList extends BaseCommand {
+  static override needs = 'mesos' as const
   static override summary = 'List masters and agents with their version, state, leaders and used resources.'
   static override description =
     `An agent is \`not active\` while Mesos still waits for it, and \`unreachable\` once Mesos has given up on it.

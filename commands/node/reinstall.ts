@@ -5,6 +5,7 @@ import { BaseCommand } from '../../src/cli/base-command.ts'
 import { buildAcceptRiskFlags, planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
 
 export default class NodeReinstall extends BaseCommand {
+  static override needs = 'dcos' as const
   static override summary = 'Install DC/OS again on a node with a new disk or broken packages.'
   static override description =
     `Installs the version that the masters run, from the bootstrap host. Nothing is deleted: the old programs are moved aside, and data below /var/lib stays in use.

@@ -5,6 +5,7 @@ import { BaseCommand } from '../../src/cli/base-command.ts'
 import { planFlag, runExitCodesHelp, runFlags } from '../../src/cli/run-flags.ts'
 
 export default class NodeRestart extends BaseCommand {
+  static override needs = 'dcos' as const
   static override summary = 'Restart DC/OS on masters or agents, a few at a time.'
   static override description =
     `Restarts the DC/OS services, not the machine. Masters go one at a time, leaders last. Of the agents, no more are down at once than \`upgrade.agents.atMost\` in the cluster file; their tasks keep running.

@@ -12,6 +12,7 @@ import {
 } from '../../src/cli/run-flags.ts'
 
 export default class Upgrade extends BaseCommand {
+  static override needs = 'dcos' as const
   static override summary = 'Upgrade DC/OS: masters one at a time, then the agents.'
   static override description =
     `Run it with --plan first to see every step. The upgrade takes a backup, checks each node before moving on, and pauses if anything is unhealthy. It then tells you why and what to do; \`dcosctl run resume\` continues it.

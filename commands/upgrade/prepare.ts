@@ -4,6 +4,7 @@ import { BaseCommand } from '../../src/cli/base-command.ts'
 import { buildAcceptRiskFlags, planAndRunFlags } from '../../src/cli/run-flags.ts'
 
 export default class UpgradePrepare extends BaseCommand {
+  static override needs = 'dcos' as const
   static override summary = 'Validate config.yaml and generate the install bundle.'
   static override description =
     `Checks the upgrade path, the nodes and your changes to config.yaml. Then it runs the installer of DC/OS on the bootstrap host of the cluster file, on a copy of genconf. No node is changed, and new nodes get the old version until \`dcosctl upgrade\` has finished.

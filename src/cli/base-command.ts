@@ -1,11 +1,12 @@
 // The base class of all commands: common flags, output and error reporting.
 
-import { Command, Flags } from '@oclif/core'
+import { Command, Flags, type Interfaces } from '@oclif/core'
 import { showDebugLog } from '../base/debug-log.ts'
 import { type DcosctlError, type ErrorCode, exitCodes } from '../base/errors.ts'
 import { exitDespitePendingCalls } from '../base/pending-calls.ts'
 import { writeStderr, writeStdout } from '../base/text/terminal.ts'
-import { setRunningCommand } from './cluster-kinds.ts'
+import type { ClusterFeature } from '../plan/facts/cluster-kind.ts'
+import { commandNeeds } from './cluster-kinds.ts'
 import { hasColours } from './colours.ts'
 import { type DisplayOptions, formatErrorText, getExitCode, toErrorJson } from './failure.ts'
 
@@ -28,8 +29,13 @@ function isVerbose(argv: readonly string[], { DCOSCTL_DEBUG: debug = '' }: NodeJ
   return own.includes('--verbose') || !['', '0', 'false'].includes(debug)
 }
 
+type ParsedValues = Record<string, unknown>
+
 export abstract class BaseCommand extends Command {
   static override enableJsonFlag = true
+
+  /** What the cluster must have. The help shows it, and `loadConfig` refuses any other cluster. */
+  static needs: ClusterFeature | undefined
 
   static override baseFlags = {
     config: Flags.string({
@@ -43,11 +49,20 @@ export abstract class BaseCommand extends Command {
 
   protected override async init(): Promise<void> {
     await super.init()
-    setRunningCommand(this.id)
     if (isVerbose(this.argv, process.env)) showDebugLog()
     // Replace Node's warning handler, which would print control characters unescaped.
     process.removeAllListeners('warning')
     process.on('warning', ({ name, message }) => writeStderr(`${name}: ${message}\n`))
+  }
+
+  protected override async parse<F extends ParsedValues, B extends ParsedValues, A extends ParsedValues>(
+    options?: Interfaces.Input<F, B, A>,
+    argv?: string[],
+  ): Promise<Interfaces.ParserOutput<F, B, A>> {
+    const parsed = await super.parse(options, argv)
+    const { id = '', needs } = this.ctor as typeof BaseCommand
+    Object.assign(parsed.flags, { [commandNeeds]: { command: `dcosctl ${id.replaceAll(':', ' ')}`, needs } })
+    return parsed
   }
 
   protected override async finally(): Promise<void> {

@@ -1,49 +1,29 @@
-// Records which commands support which kinds of clusters, for the help and to reject unsupported use.
+// Refuses commands and flags that need a feature that the cluster lacks.
 import { usageError } from '../base/errors.ts'
+import { type ClusterFeature, getKindFacts, listKindsWith, type OfClusterKind } from '../plan/facts/cluster-kind.ts'
 
-/** The commands and topics that also work on ZooKeeper ensembles. Every command works on DC/OS. */
-const ensembleCommands = [
-  'init',
-  'check',
-  'status',
-  'backup',
-  'restore',
-  'run',
-  'completion',
-  'inspect:zookeeper',
-  'node:exec',
-  'node:logs',
-  'node:trust',
-]
+/** The key under which a command's parsed flags carry its needs to wherever the cluster file is read, if at all. */
+export const commandNeeds = Symbol('commandNeeds')
 
-const supportsEnsembles = (id: string): boolean => ensembleCommands.some(name => `${id}:`.startsWith(`${name}:`))
-
-export const describeSupportedKinds = (id: string): string =>
-  supportsEnsembles(id) ? 'For DC/OS clusters and ZooKeeper ensembles.' : 'For DC/OS clusters.'
-
-interface KindOfFile {
-  readonly kind?: 'dcos' | 'zookeeper' | undefined
-  readonly cluster: { readonly name: string }
+export interface WithCommandNeeds {
+  readonly [commandNeeds]?: { readonly command: string; readonly needs: ClusterFeature | undefined }
 }
+
+export const formatKindsWith = (needs: ClusterFeature | undefined): string =>
+  listKindsWith(needs)
+    .map(({ plural }) => plural)
+    .join(' and ')
 
 /**
- * @param what the command or flag that needs DC/OS
+ * @param what the command or flag that needs the feature
  * @throws DcosctlError USAGE
  */
-export function requireDcos({ kind, cluster }: KindOfFile, what: string): void {
-  if (kind === 'zookeeper')
-    throw usageError(`${what} is for DC/OS clusters, and ${cluster.name} is a ZooKeeper ensemble.`)
-}
-
-/** The id of this process's only command, saved because the cluster file is read later, if at all. */
-let runningCommandId: string | undefined
-
-export function setRunningCommand(id: string | undefined): void {
-  runningCommandId = id
-}
-
-/** @throws DcosctlError USAGE */
-export function assertCommandSupportsKind(file: KindOfFile): void {
-  if (runningCommandId !== undefined && !supportsEnsembles(runningCommandId))
-    requireDcos(file, `dcosctl ${runningCommandId.replaceAll(':', ' ')}`)
+export function requireFeature(
+  file: OfClusterKind & { readonly cluster: { readonly name: string } },
+  needs: ClusterFeature | undefined,
+  what: string,
+): void {
+  const kind = getKindFacts(file)
+  if (listKindsWith(needs).includes(kind)) return
+  throw usageError(`${what} is for ${formatKindsWith(needs)}, and ${file.cluster.name} is ${kind.singular}.`)
 }

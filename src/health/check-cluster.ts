@@ -5,7 +5,7 @@ import { usageError } from '../base/errors.ts'
 import type { Severity } from '../base/severity.ts'
 import { formatBulletPoints } from '../base/text/wrap.ts'
 import type { CommandReport } from '../cli/base-command.ts'
-import { requireDcos } from '../cli/cluster-kinds.ts'
+import { requireFeature } from '../cli/cluster-kinds.ts'
 import { listConfigLocations, loadClusterFile } from '../cluster/config/load.ts'
 import type { ClusterFile } from '../cluster/config/schema.ts'
 import { isEnsemble } from '../cluster/context/kind.ts'
@@ -65,7 +65,7 @@ export async function checkCluster(flags: CheckFlags): Promise<CommandReport<Ret
   return withClusterFromFile(await loading, async opened => {
     const ctx = all ? opened : withoutLoginRetries(opened)
     const { cluster } = ctx.file
-    if (flags.record || flags.since !== undefined) requireDcos(ctx.file, 'A history of numbers')
+    if (flags.record || flags.since !== undefined) requireFeature(ctx.file, 'dcos', 'A history of numbers')
     const isDcos = !isEnsemble(ctx)
     const recorded = await loadCheckHistory(cluster.name, flags, process.env)
     const { history, gauges } =
@@ -122,7 +122,7 @@ export async function checkUpgradeReadiness(flags: CheckFlags): ReturnType<typeo
     )
   const before = await import('../runs/before-upgrade.ts')
   return withCluster(flags, ctx => {
-    requireDcos(ctx.file, '--before upgrade')
+    requireFeature(ctx.file, 'dcos', '--before upgrade')
     return before.checkBeforeUpgrade(ctx, flags.scriptUrl)
   })
 }

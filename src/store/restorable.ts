@@ -1,7 +1,15 @@
 // Determines what a backup could restore from its manifest alone. Commands use `assessment.ts`, which adds the other
 // evidence. Pure.
+
 import { z } from 'zod'
 import { formatShortList } from '../base/text/format-list.ts'
+import {
+  type ByClusterKind,
+  type ClusterFeature,
+  keepSupported,
+  type OfClusterKind,
+  selectByKind,
+} from '../plan/facts/cluster-kind.ts'
 import { type BackupObject, type BackupObjectOfKind, hasObjectKind, type Manifest } from './manifest.ts'
 
 /** The values of `restore --only`. */
@@ -23,7 +31,12 @@ const reads: { readonly [W in RestoreKind]: (object: BackupObject) => boolean } 
   marathon: ({ content }) => content.kind === 'marathon-groups',
   metronome: ({ content }) => content.kind === 'metronome-jobs',
 }
-export const ensembleRestoreKinds: readonly RestoreKind[] = ['zookeeper', 'path']
+/** What a cluster must have for each kind of restore, besides ZooKeeper. */
+export const restoreNeeds: { readonly [W in RestoreKind]?: ClusterFeature } = {
+  'replicated-log': 'mesos',
+  marathon: 'marathon',
+  metronome: 'dcos',
+}
 export const allRestoreKinds: readonly RestoreKind[] = ['zookeeper', 'replicated-log', 'path', 'marathon', 'metronome']
 
 /** The objects that a restore of this kind reads. */
@@ -56,8 +69,8 @@ export function checkRestorableIfIntact(
   if (getObjectsForRestore(backup, what).length === 0) return { can: 'absent' }
   if (what === 'marathon' || what === 'metronome') return { can: 'yes' }
   const data = what === 'replicated-log' ? checkLogsRestorable(backup) : restorableZookeeper(backup)
-  if (data.can === 'no' || what === 'path' || getEnsembleMembers(backup)) return data
-  const fits = checkVersionCompatibility(now, then)
+  if (data.can === 'no' || what === 'path') return data
+  const fits = getRestorabilityRules(backup).checkVersions(now, then)
   return fits.can === 'no' ? fits : { ...data, ...fits }
 }
 
@@ -115,5 +128,29 @@ export function checkVersionCompatibility(now: readonly string[], then: readonly
   return { can: 'no', why: `was taken from DC/OS ${taken}, but the masters run ${running}` }
 }
 
+/** Returns the kind of cluster that the backup was taken from. */
+export const getBackupOrigin = (backup: Manifest): OfClusterKind => ({
+  kind: getEnsembleMembers(backup) ? 'zookeeper' : 'dcos',
+})
+
 export const getRestoreKinds = (backup: Manifest): readonly RestoreKind[] =>
-  getEnsembleMembers(backup) ? ensembleRestoreKinds : allRestoreKinds
+  keepSupported(
+    getBackupOrigin(backup),
+    allRestoreKinds.map(what => ({ what, needs: restoreNeeds[what] })),
+  ).map(({ what }) => what)
+
+interface RestorabilityRules {
+  /** Checks whether a cluster with the versions `now` can run the data of the versions `then`. */
+  checkVersions(now: readonly string[], then: readonly string[]): RestoreVerdict
+  /** Returns the gaps that leave a part of the cluster without a backup. */
+  filterSeriousGaps<T>(gaps: readonly T[]): readonly T[]
+}
+
+const restorabilityRules: ByClusterKind<RestorabilityRules> = {
+  dcos: { checkVersions: checkVersionCompatibility, filterSeriousGaps: gaps => gaps },
+  // Only a member's settings can be missing, and no restore reads them.
+  zookeeper: { checkVersions: () => ({ can: 'yes' }), filterSeriousGaps: () => [] },
+}
+
+export const getRestorabilityRules = (backup: Manifest): RestorabilityRules =>
+  selectByKind(getBackupOrigin(backup), restorabilityRules)

@@ -10,7 +10,7 @@ import { buildOfflineBackupPlan } from '../../../runbooks/backup-at-rest.ts'
 import { buildStoppedBackupPlan } from '../../../runbooks/backup-stopped.ts'
 import { type DcosctlError, errorMessage, findErrorSuggestion, refusedError } from '../../base/errors.ts'
 import { pollUntil } from '../../base/poll.ts'
-import { requireDcos } from '../../cli/cluster-kinds.ts'
+import { requireFeature } from '../../cli/cluster-kinds.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { getNodeNoun, isEnsemble } from '../../cluster/context/kind.ts'
@@ -58,7 +58,7 @@ export async function planBackupByMethod(
   by: string,
   waiting: WaitingCallback = () => {},
 ): Promise<DcosPlan> {
-  if (flags.way === 'stopped') requireDcos(ctx.file, '--way stopped')
+  if (flags.way === 'stopped') requireFeature(ctx.file, 'dcos', '--way stopped')
   await loginToAnyMaster(ctx, listMasterNames(ctx)) // Don't wait for a quorum if SSH fails everywhere.
   const patience = getGateTimeouts(ctx.file)
   const timeoutSeconds = Math.min(quorumTimeoutSeconds, patience.cluster.within)
@@ -121,7 +121,7 @@ async function planAtRest(
   }
   const accepted = await acceptMissingLock(ctx, flags, by, quorum)
   return buildOfflineBackupPlan(
-    { cluster: ctx.file.cluster, members, isEnsemble: isEnsemble(ctx) },
+    { cluster: ctx.file.cluster, members, kind: ctx.file.kind },
     { ...options, accepted },
     getGateTimeouts(ctx.file).cluster,
   )

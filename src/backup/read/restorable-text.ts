@@ -2,15 +2,17 @@
 
 import { formatFullList, formatShortList } from '../../base/text/format-list.ts'
 import { capitalize, toPrintableLine } from '../../base/text/one-line.ts'
+import { selectByKind } from '../../plan/facts/cluster-kind.ts'
 import type { BackupAssessment, BackupEvidence, RestoreVerdicts } from '../../store/assessment.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import {
   checkLogsRestorable,
   formatRepairLogsCommand,
   getBackupDcosVersions,
-  getEnsembleMembers,
+  getBackupOrigin,
   getIncompleteLogs,
   getObjectsForRestore,
+  getRestorabilityRules,
   type RestoreKind,
   type RestoreVerdict,
 } from '../../store/restorable.ts'
@@ -63,7 +65,7 @@ export function describeRestorability({ restores, problem }: BackupAssessment): 
 export function formatRestoresColumn(backup: BackupAssessment & BackupEvidence): string {
   const { manifest, restores, damaged, gaps } = backup
   if (restores.every(({ can }) => can === 'no' || can === 'absent')) return 'nothing'
-  if (damaged.length > 0 || (gaps.length > 0 && !getEnsembleMembers(manifest))) return 'parts'
+  if (damaged.length > 0 || getRestorabilityRules(manifest).filterSeriousGaps(gaps).length > 0) return 'parts'
   // Ignore Metronome here, because not every DC/OS has it. If it is installed but not backed up, that is already a gap.
   const needed = restores.filter(({ what }) => what !== 'metronome')
   if (needed.some(({ can, but }) => can === 'no' || can === 'absent' || but !== undefined)) return 'parts'
@@ -91,8 +93,12 @@ export const describeReplicatedLogProblems = (backup: Pick<Manifest, 'objects'>)
 ]
 
 /** Returns the warnings that the operator should see about a new backup, even though it is complete. */
-export function describeBackupWarnings(backup: Manifest): readonly string[] {
-  if (!getEnsembleMembers(backup)) return describeReplicatedLogProblems(backup)
+export const describeBackupWarnings = (backup: Manifest): readonly string[] =>
+  selectByKind(getBackupOrigin(backup), { dcos: describeReplicatedLogProblems, zookeeper: describeMissingQuorum })(
+    backup,
+  )
+
+function describeMissingQuorum(backup: Pick<Manifest, 'objects' | 'backup'>): readonly string[] {
   const isAtRest = backup.objects.some(({ content }) => content.kind === 'zookeeper-files' && content.atRest === true)
   return isAtRest
     ? [`ZooKeeper had no quorum, so ${backup.backup} was read from its disks. See why:  dcosctl check`]

@@ -1,6 +1,7 @@
 // Rules for the cluster file that a schema can't express. All of them are checked.
 
 import { resolve } from 'node:path'
+import { type ByClusterKind, selectByKind } from '../../plan/facts/cluster-kind.ts'
 import { isIpv4Address } from '../../plan/facts/node-name.ts'
 import { isArchiveStorageClass } from '../../store/store.ts'
 import { findRecipientProblem } from './age-recipient.ts'
@@ -19,8 +20,8 @@ const maxMasters = 9
 
 const describeMasterCount = (masters: number): string => `names ${masters} masters; DC/OS has 1, 3, 5, 7 or 9`
 
-const numberOfMasters: Rule = ({ masters, members }) =>
-  members || (masters.length % 2 === 1 && masters.length <= maxMasters)
+const numberOfMasters: Rule = ({ masters }) =>
+  masters.length % 2 === 1 && masters.length <= maxMasters
     ? []
     : [{ path: ['masters'], says: describeMasterCount(masters.length) }]
 
@@ -34,8 +35,10 @@ export function checkMasterLimit(file: unknown): string | undefined {
  * A node may use its own address as its name. Any other address as a name is misleading, and a node with that address
  * may appear later.
  */
-const uniqueNamesAndAddresses: Rule = ({ masters, members, nodes, bootstrap }) => {
-  const list = members ? 'members' : 'masters'
+function uniqueNamesAndAddresses(
+  { masters, nodes, bootstrap }: ClusterFile,
+  list: 'masters' | 'members',
+): readonly BrokenRule[] {
   const broken: BrokenRule[] = []
   const seen = new Map<string, string>()
   const once = (value: string, path: readonly (string | number)[]) => {
@@ -111,9 +114,12 @@ const retentionKeepsSomething: Rule = ({ retention }) =>
     ? [{ path: ['retention', 'keep'], says: 'keeps nothing: name last, daily, weekly, monthly or yearly' }]
     : []
 
+const nodeRules: ByClusterKind<readonly Rule[]> = {
+  dcos: [numberOfMasters, file => uniqueNamesAndAddresses(file, 'masters')],
+  zookeeper: [file => uniqueNamesAndAddresses(file, 'members')],
+}
+
 const rules: readonly Rule[] = [
-  numberOfMasters,
-  uniqueNamesAndAddresses,
   storeHasEncryptionSetting,
   copiesAreElsewhere,
   storageClassIsReadable,
@@ -121,4 +127,5 @@ const rules: readonly Rule[] = [
   retentionKeepsSomething,
 ]
 
-export const findBrokenRules = (file: ClusterFile): readonly BrokenRule[] => rules.flatMap(rule => rule(file))
+export const findBrokenRules = (file: ClusterFile): readonly BrokenRule[] =>
+  [...selectByKind(file, nodeRules), ...rules].flatMap(rule => rule(file))

@@ -1,6 +1,8 @@
 // The schema of the cluster file, `dcosctl.yaml`. Types and the editors' schema derive from it.
+
 import { z } from 'zod'
 import { parseCron } from '../../formats/cron-expression.ts'
+import type { ClusterKindName } from '../../plan/facts/cluster-kind.ts'
 import { nodeNamePattern } from '../../plan/facts/node-name.ts'
 import { parseSigner } from '../../store/signed.ts'
 import { maxWaitSeconds, maxWaitText, parseDuration } from './duration.ts'
@@ -283,7 +285,7 @@ export const ensembleFileSchema = clusterFileSchema
 
 /** The cluster file of a DC/OS cluster or a ZooKeeper ensemble. An ensemble's `members` also appear as `masters`. */
 export type ClusterFile = Omit<z.output<typeof clusterFileSchema>, 'kind'> & {
-  kind?: 'dcos' | 'zookeeper' | undefined
+  kind?: ClusterKindName | undefined
   members?: readonly EnsembleMember[]
 }
 export type SecretSource = z.output<typeof secretSourceSchema>

@@ -5,25 +5,26 @@ import { join } from 'node:path'
 import { usageError } from '../../base/errors.ts'
 import { writeStderr } from '../../base/text/terminal.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
-import { assertCommandSupportsKind } from '../../cli/cluster-kinds.ts'
+import { commandNeeds, requireFeature, type WithCommandNeeds } from '../../cli/cluster-kinds.ts'
 import { getStateFolder } from '../../engine/runs.ts'
 import type { Store } from '../../store/store.ts'
 import { listConfigLocations, loadClusterFile } from '../config/load.ts'
 import type { ClusterFile } from '../config/schema.ts'
 import { openSigningKeys, type SigningKeys } from '../config/signing.ts'
 
-export interface ConfigFlag {
+export interface ConfigFlag extends WithCommandNeeds {
   readonly config?: string | undefined
 }
 
 /**
  * Loads the cluster file and prints its warnings to stderr.
- * @throws DcosctlError USAGE with all mistakes
+ * @throws DcosctlError USAGE with all mistakes, or if the cluster lacks what the command needs
  */
 export async function loadConfig(flags: ConfigFlag): Promise<ClusterFile> {
   const { file, warnings } = await loadClusterFile(listConfigLocations(flags.config, process.env, process.cwd()))
   for (const warning of warnings) writeStderr(`${warning}\n`)
-  assertCommandSupportsKind(file)
+  const running = flags[commandNeeds]
+  if (running) requireFeature(file, running.needs, running.command)
   return file
 }
 

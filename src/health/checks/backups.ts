@@ -1,6 +1,7 @@
 // Checks that a recent backup exists and contains everything needed for a restore.
 
 import { formatShortList } from '../../base/text/format-list.ts'
+import type { WithNeeds } from '../../plan/facts/cluster-kind.ts'
 import { getRestoreVerdict } from '../../store/assessment.ts'
 import { getAllOmissions } from '../../store/gaps.ts'
 import { checkLogsRestorable, formatRepairLogsCommand, getIncompleteLogs } from '../../store/restorable.ts'
@@ -28,7 +29,7 @@ const requiredParts = [
   ['Marathon apps', 'marathon'],
 ] as const
 
-export const backupHealthChecks: readonly HealthCheck[] = [
+export const backupHealthChecks: readonly WithNeeds<HealthCheck>[] = [
   {
     id: 'backup-fresh',
     title: 'Backups: the newest is recent and verified',
@@ -67,6 +68,7 @@ export const backupHealthChecks: readonly HealthCheck[] = [
   },
   {
     id: 'backup-complete',
+    needs: 'dcos',
     title: 'Backups: nothing is missing',
     category: 'backups',
     severity: 'warning',
@@ -95,6 +97,7 @@ export const backupHealthChecks: readonly HealthCheck[] = [
   },
   {
     id: 'replicated-logs-whole',
+    needs: 'mesos',
     title: 'Mesos: no replicated log has holes',
     category: 'mesos',
     severity: 'warning',

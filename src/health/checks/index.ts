@@ -1,6 +1,6 @@
 // Every health check, in the order in which they are shown.
 
-import type { ClusterFile } from '../../cluster/config/schema.ts'
+import { allNeeding, keepSupported, type OfClusterKind, type WithNeeds } from '../../plan/facts/cluster-kind.ts'
 import type { HealthCheck } from '../health-check.ts'
 import { hostsAnswerHealthCheck, stepsRunHealthCheck } from '../host-checks.ts'
 import { backupHealthChecks } from './backups.ts'
@@ -23,43 +23,37 @@ import { storeHealthChecks } from './stores.ts'
 import { trendHealthChecks } from './trends.ts'
 import { znodeSizeHealthCheck, zookeeperInSyncHealthCheck, zookeeperLoadHealthChecks } from './zookeeper-load.ts'
 
-export const healthChecks: readonly HealthCheck[] = [
-  ...basicHealthChecks,
+const allHealthChecks: readonly WithNeeds<HealthCheck>[] = [
+  ...allNeeding('plain-zookeeper', ensembleHealthChecks),
+  ...allNeeding('dcos', basicHealthChecks),
   sameDataHealthCheck,
   sameZnodesHealthCheck,
-  masterCountHealthCheck,
-  hostsAnswerHealthCheck,
-  stepsRunHealthCheck,
-  ...hostHealthChecks,
-  masterLatencyHealthCheck,
-  ...maintenanceHealthChecks,
-  zookeeperInSyncHealthCheck,
-  ...zookeeperLoadHealthChecks,
+  ...allNeeding('dcos', [
+    masterCountHealthCheck,
+    hostsAnswerHealthCheck,
+    stepsRunHealthCheck,
+    ...hostHealthChecks,
+    masterLatencyHealthCheck,
+    ...maintenanceHealthChecks,
+    zookeeperInSyncHealthCheck,
+    ...zookeeperLoadHealthChecks,
+  ]),
   znodeSizeHealthCheck,
-  mesosQuorumHealthCheck,
-  masterRestartsHealthCheck,
-  overlayRecoveredHealthCheck,
-  frameworksConnectedHealthCheck,
-  ...agentHealthChecks,
-  ...marathonHealthChecks,
+  ...allNeeding('mesos', [
+    mesosQuorumHealthCheck,
+    masterRestartsHealthCheck,
+    overlayRecoveredHealthCheck,
+    frameworksConnectedHealthCheck,
+    ...agentHealthChecks,
+  ]),
+  ...allNeeding('marathon', marathonHealthChecks),
   ...backupHealthChecks,
   ...storeHealthChecks,
-  ...securityHealthChecks,
-  ...trendHealthChecks,
+  ...allNeeding('dcos', [...securityHealthChecks, ...trendHealthChecks]),
 ]
 
-const commonBackupChecks = backupHealthChecks.filter(
-  ({ id }) => !['backup-complete', 'replicated-logs-whole'].includes(id),
-)
+export const getHealthChecks = (kind: OfClusterKind['kind']): readonly HealthCheck[] =>
+  keepSupported({ kind }, allHealthChecks)
 
-export const getHealthChecks = (kind: ClusterFile['kind']): readonly HealthCheck[] =>
-  kind === 'zookeeper'
-    ? [
-        ...ensembleHealthChecks,
-        sameDataHealthCheck,
-        sameZnodesHealthCheck,
-        znodeSizeHealthCheck,
-        ...commonBackupChecks,
-        ...storeHealthChecks,
-      ]
-    : healthChecks
+/** The checks of a DC/OS cluster. */
+export const healthChecks = getHealthChecks('dcos')

@@ -1,7 +1,7 @@
 // Resolves the nodes that the operator selects: by name, by address, or all masters or agents.
 
 import { refusedError, usageError } from '../../base/errors.ts'
-import { requireDcos } from '../../cli/cluster-kinds.ts'
+import { requireFeature } from '../../cli/cluster-kinds.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { getEnsembleMember, isEnsemble } from '../../cluster/context/kind.ts'
 import { discoverAgents, getAgentName } from '../../cluster/discovery/mesos-leader.ts'
@@ -22,7 +22,7 @@ export async function chooseNodes(
   ctx: ClusterContext,
   { names, masters, agents }: NodeSelection,
 ): Promise<readonly NodeName[]> {
-  if (agents) requireDcos(ctx.file, '--agents')
+  if (agents) requireFeature(ctx.file, 'mesos', '--agents')
   if (isEnsemble(ctx)) return chooseMembers(ctx, [...names, ...(masters ? listMasterNames(ctx) : [])])
   if (names.length === 0 && !masters && !agents)
     throw usageError('Name the nodes, or say --masters or --agents.', 'see all nodes:  dcosctl node list')

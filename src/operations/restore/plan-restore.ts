@@ -3,7 +3,7 @@
 import { resolve } from 'node:path'
 import { DcosctlError, usageError } from '../../base/errors.ts'
 import { writeStderr } from '../../base/text/terminal.ts'
-import { requireDcos } from '../../cli/cluster-kinds.ts'
+import { requireFeature } from '../../cli/cluster-kinds.ts'
 import { toOperatorError } from '../../cli/operator-error.ts'
 import { whoami } from '../../cli/whoami.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
@@ -11,7 +11,7 @@ import { isEnsemble } from '../../cluster/context/kind.ts'
 import { listCopyStoreNames, switchStore } from '../../cluster/context/stores.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { AcceptedRisk, PlanOptions, RestoreMode } from '../../plan/types.ts'
-import { ensembleRestoreKinds } from '../../store/restorable.ts'
+import { restoreNeeds } from '../../store/restorable.ts'
 import { checkBackupRestorable, explainRestoreFailure, withRestoreAlternatives } from './bad-backup.ts'
 import { planMetronomeRestore } from './jobs/plan-metronome.ts'
 import { parseAtFlag, parseOnlyFlag, type RestorePlanner, type RestoreScope } from './options.ts'
@@ -91,7 +91,7 @@ export async function planRestoreFromRequest(
 ): Promise<DcosPlan> {
   const ctx = switchStore(opened, from.store)
   const only = parseOnlyFlag(from.only)
-  if (!ensembleRestoreKinds.includes(only.what)) requireDcos(ctx.file, `--only ${only.what}`)
+  requireFeature(ctx.file, restoreNeeds[only.what], `--only ${only.what}`)
   const at = from.at === null ? undefined : parseAtFlag(from.at)
   const [into, node, identity] = [from.into ?? undefined, from.node ?? undefined, from.identity ?? undefined]
   const options = { only, at, into, how: from.how, node, identity, accepted: acceptable }

@@ -1,7 +1,6 @@
 // What backups and restores of an ensemble plan, and what they refuse.
 import { expect, test } from 'vitest'
 import { planBackupByMethod } from '../../../../src/backup/create/backup-method.ts'
-import { assertCommandSupportsKind, setRunningCommand } from '../../../../src/cli/cluster-kinds.ts'
 import { parseClusterFile } from '../../../../src/cluster/config/load.ts'
 import { getEnsembleMember } from '../../../../src/cluster/context/kind.ts'
 import { planRestore } from '../../../../src/operations/restore/plan-restore.ts'
@@ -23,13 +22,10 @@ test('a backup copies from a follower, and takes the settings of a stopped membe
   expect(text).not.toMatch(/master|Mesos|Marathon|not included/)
 })
 
-test('what only DC/OS has is refused in one sentence', async ({ onTestFinished }) => {
+test('what only DC/OS has is refused in one sentence', async () => {
   const { ctx } = fakeEnsemble()
   const sentence = (what: string) => `${what} is for DC/OS clusters, and solr is a ZooKeeper ensemble.`
-  setRunningCommand('node:restart')
-  onTestFinished(() => setRunningCommand(undefined))
 
-  expect(() => assertCommandSupportsKind(ctx.file)).toThrow(sentence('dcosctl node restart'))
   await expect(planBackupByMethod(ctx, options, { way: 'stopped' }, 'ops')).rejects.toThrow(sentence('--way stopped'))
   await expect(planRestore(ctx, 'latest', { only: 'marathon', how: 'merge' })).rejects.toThrow(
     sentence('--only marathon'),
