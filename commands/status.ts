@@ -30,12 +30,11 @@ export default class Status extends BaseCommand {
   async run() {
     const { flags } = await this.parse(Status)
     const { withCluster } = await import('../src/cluster/open.ts')
-    const { getClusterStatus } = await import('../src/health/status.ts')
-    const { formatStatusPage } = await import('../src/health/status-page.ts')
     const { toStatusJson } = await import('../src/health/json.ts')
     const { requireFeature } = await import('../src/cli/cluster-kinds.ts')
     if (flags.watch) {
       const { watchStatus, parseWatchInterval } = await import('../src/health/watch.ts')
+      const { formatStatusPage } = await import('../src/health/status-page.ts')
       const every = parseWatchInterval(process.stdout, flags.every ?? '5s')
       return withCluster(flags, async ctx => {
         requireFeature(ctx.file, 'dcos', '--watch')
@@ -45,23 +44,18 @@ export default class Status extends BaseCommand {
       })
     }
     return withCluster(flags, async ctx => {
-      if (flags.html !== undefined) requireFeature(ctx.file, 'dcos', '--html')
-      if (ctx.file.kind === 'zookeeper') {
-        const { formatEnsembleStatus, getEnsembleStatus } = await import('../src/health/ensemble-status.ts')
-        const status = await getEnsembleStatus(ctx)
-        this.printResult(formatEnsembleStatus(status, new Date()))
-        return status
-      }
-      const { getStatusWithProgress } = await import('../src/health/show-status.ts')
-      // Skip the progress display for JSON and HTML output, which scripts and cron use.
-      const isForPeople = flags.html === undefined && !this.jsonEnabled()
-      const status = await (isForPeople ? getStatusWithProgress : getClusterStatus)(ctx)
       if (flags.html === undefined) {
-        this.printResult(formatStatusPage(status, new Date()))
-        return toStatusJson(status)
+        const { getHealthStrategy } = await import('../src/health/strategy.ts')
+        // Skip the progress display for JSON, which scripts and cron use.
+        const { text, json } = await getHealthStrategy(ctx).getStatusPage(ctx, !this.jsonEnabled())
+        this.printResult(text)
+        return json
       }
+      requireFeature(ctx.file, 'dcos', '--html')
+      const { getClusterStatus } = await import('../src/health/status.ts')
       const { renderStatusHtml } = await import('../src/health/status-html.ts')
       const { writeHtmlFile } = await import('../src/base/files/html-file.ts')
+      const status = await getClusterStatus(ctx)
       await writeHtmlFile(flags.html, renderStatusHtml(status, new Date()))
       this.printResult(`Wrote the status of ${status.cluster.name} to ${flags.html}.`)
       return toStatusJson(status)

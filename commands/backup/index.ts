@@ -73,8 +73,8 @@ ${formatExitCodeHelp({
     this.#isQuiet = flags.quiet
     const { runBackupCommand } = await import('../../src/runs/backup/back-up.ts')
     const report = await runBackupCommand(flags, this.printNote, async ctx => {
-      const { recordMetrics } = await import('../../src/health/record-metrics.ts')
-      await recordMetrics(ctx, process.env)
+      const { getHealthStrategy } = await import('../../src/health/strategy.ts')
+      await getHealthStrategy(ctx).recordMetrics(ctx, process.env)
     })
     return this.report(report)
   }

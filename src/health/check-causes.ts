@@ -4,9 +4,8 @@ import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { deploymentStuckRule } from './causes/apps.ts'
 import { unexplainedSymptomsRule } from './causes/diagnose.ts'
 import { fullDiskCauseIds } from './causes/hosts.ts'
-import type { CheckResult } from './check.ts'
 import type { DiagnosedCause } from './cluster-status.ts'
-import type { HealthCheck } from './health-check.ts'
+import type { CheckResult, HealthCheck } from './health-check.ts'
 
 /** The kinds of symptoms that each basic check detects. */
 const symptomKindsByCheck: Readonly<Record<string, readonly string[]>> = {

@@ -8,7 +8,6 @@ import type { CommandReport } from '../cli/base-command.ts'
 import { requireFeature } from '../cli/cluster-kinds.ts'
 import { listConfigLocations, loadClusterFile } from '../cluster/config/load.ts'
 import type { ClusterFile } from '../cluster/config/schema.ts'
-import { isEnsemble } from '../cluster/context/kind.ts'
 import { type ConfigFlag, loadConfig } from '../cluster/context/open-store.ts'
 import { beginAgentLogins } from '../cluster/discovery/sample-agents.ts'
 import { withCluster, withClusterFromFile } from '../cluster/open.ts'
@@ -16,18 +15,15 @@ import { recordFreeSpace } from '../operations/disk/growth.ts'
 import type { checkBeforeUpgrade } from '../runs/before-upgrade.ts'
 import { formatCauseSection, listCauseSuggestions } from './causes/format-causes.ts'
 import { runHealthChecks, selectHealthChecks } from './check.ts'
-import { runChecksWithDiagnosis } from './check-causes.ts'
-import { withPrometheusGauges } from './gauges.ts'
 import type { HealthCheck } from './health-check.ts'
 import { toCheckJson } from './json.ts'
 import { loadCheckHistory } from './load-history.ts'
 import { formatChecksAsJunit, formatChecksAsPrometheus } from './machine-formats.ts'
 import { withoutLoginRetries } from './no-login-retries.ts'
-import { suggestZookeeperRebuild } from './rebuild-advice.ts'
-import { failedChecksError, formatCheckTable, formatFindingsPage, formatNonFatalAdvice } from './report.ts'
+import { failedChecksError, formatCheckTable, formatFindingsPage } from './report.ts'
 import { waitBeforeRecheck } from './retry-check.ts'
 import { findSilentFailures } from './silent-failures.ts'
-import { explainStrictModeFailures } from './strict-mode.ts'
+import { getHealthStrategy } from './strategy.ts'
 
 interface CheckFlags extends ConfigFlag {
   readonly name: string | undefined
@@ -66,29 +62,27 @@ export async function checkCluster(flags: CheckFlags): Promise<CommandReport<Ret
     const ctx = all ? opened : withoutLoginRetries(opened)
     const { cluster } = ctx.file
     if (flags.record || flags.since !== undefined) requireFeature(ctx.file, 'dcos', 'A history of numbers')
-    const isDcos = !isEnsemble(ctx)
+    const strategy = getHealthStrategy(ctx)
     const recorded = await loadCheckHistory(cluster.name, flags, process.env)
     const { history, gauges } =
-      isDcos && all && format === 'prometheus' ? withPrometheusGauges(recorded) : { history: recorded, gauges: [] }
+      all && format === 'prometheus' ? await strategy.withGauges(recorded) : { history: recorded, gauges: [] }
     const asked = history.past.length > 0 || !all ? chosen : chosen.filter(({ overTime }) => !overTime)
     const run = (checks: readonly HealthCheck[]) =>
       runHealthChecks(ctx, checks, history, all ? waitBeforeRecheck : undefined)
     if (name === undefined && hasBasics) beginAgentLogins(ctx)
-    const looksForCauses = isDcos && name === undefined && hasBasics && format === 'text'
+    const looksForCauses = name === undefined && hasBasics && format === 'text'
     const silentFailures = name === undefined && hasBasics && !all && format === 'text' ? findSilentFailures(ctx) : []
     const { checks, causes } = looksForCauses
-      ? await runChecksWithDiagnosis(ctx, asked, run)
+      ? await strategy.diagnose(ctx, asked, run)
       : { checks: await run(asked), causes: [] }
     if (flags.record) await recordFreeSpace(ctx, [...ctx.nodes.keys()], process.env)
 
-    const open = checks.filter(({ cause }) => isDcos && cause === undefined)
-    const [advice, reason] = await Promise.all([
-      suggestZookeeperRebuild(ctx, open),
-      explainStrictModeFailures(ctx, open),
-    ])
+    const unexplained = checks.filter(({ cause }) => cause === undefined)
+    const [advice, reason] = await strategy.explainFailures(ctx, unexplained)
     const error = failedChecksError(cluster.name, checks, failOn, advice, reason, causes)
     // If checks failed, wait only a second for the backup store.
     const silent = await (error ? Promise.race([silentFailures, pause(1000, [], { ref: false })]) : silentFailures)
+    const warnings = all || error ? [] : await strategy.formatWarnings(checks, failOn)
     const pages = {
       prometheus: () => formatChecksAsPrometheus(cluster, checks, gauges),
       junit: () => formatChecksAsJunit(cluster.name, checks, failOn),
@@ -96,7 +90,7 @@ export async function checkCluster(flags: CheckFlags): Promise<CommandReport<Ret
         [
           ...formatCauseSection([...causes, ...silent]),
           all ? formatFindingsPage(checks, failOn, colours) : formatCheckTable(checks, colours),
-          ...(isDcos || all || error ? [] : formatNonFatalAdvice(checks, failOn, '\nWhat to do:')),
+          ...warnings,
           ...(silent.length > 0
             ? ['', 'About backups, try this:', ...formatBulletPoints(listCauseSuggestions(silent))]
             : []),

@@ -2,44 +2,19 @@
 
 import { errorMessage, findErrorSuggestion, OperationError, truncateMessage, usageError } from '../base/errors.ts'
 import { maxParallelNodes } from '../base/parallel.ts'
-import type { Severity } from '../base/severity.ts'
 import type { ClusterFile } from '../cluster/config/schema.ts'
 import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
-import { isEnsemble } from '../cluster/context/kind.ts'
-import { discoverAgents } from '../cluster/discovery/mesos-leader.ts'
 import { provesServiceDown } from '../cluster/discovery/outage.ts'
 import { enableAnswerReuse } from '../cluster/discovery/request-cache.ts'
 import { awaitUnlessAborted } from '../engine/countdown.ts'
-import type { CheckVerdict } from '../plan/types.ts'
 import { getHealthChecks } from './checks/index.ts'
-import { type ClusterObserver, createClusterObserver, type PastReadings } from './cluster-observer.ts'
-import type { HealthCategory, HealthCheck, HealthFinding } from './health-check.ts'
+import { createClusterObserver } from './cluster-observer.ts'
+import type { CheckHistory, CheckResult, HealthCheck, HealthFinding } from './health-check.ts'
 import { runCheckWithRetries, type WaitBeforeRecheck } from './retry-check.ts'
-
-/** The result of one check, as `check --json` prints it. Scripts rely on the field names. */
-export interface CheckResult extends Omit<CheckVerdict, 'well' | 'remedy'> {
-  readonly id: string
-  readonly title: string
-  readonly category: HealthCategory
-  readonly severity: Severity
-  readonly healthy: boolean
-  /** The suggested fix; null if nothing is wrong or no fix is known. */
-  readonly remedy: string | null
-  /** The separate steps of `remedy`, if it has several. */
-  readonly next?: readonly string[]
-  /** The id of the cause that explains the failure. */
-  readonly cause?: string
-  readonly source: string
-  readonly seconds: number
-}
+import { getHealthStrategy } from './strategy.ts'
 
 /** Returns the timeout for one check: a minute, plus three seconds for each batch of nodes. */
 export const getCheckTimeoutMs = (nodes: number): number => 60_000 + Math.floor(nodes / maxParallelNodes) * 3_000
-
-export interface CheckHistory extends PastReadings {
-  /** Saves or prints the metrics that the checks collected. */
-  readonly keep?: (seen: ClusterObserver) => Promise<void>
-}
 
 /** Runs the given checks in parallel and returns their results in the same order. */
 export async function runHealthChecks(
@@ -49,10 +24,9 @@ export async function runHealthChecks(
   wait?: WaitBeforeRecheck,
 ): Promise<readonly CheckResult[]> {
   enableAnswerReuse(ctx)
-  // Without a leading master the agents can't be listed, so they are not checked.
-  const agents = isEnsemble(ctx) ? [] : await discoverAgents(ctx).catch(() => [])
+  const agents = await getHealthStrategy(ctx).countAgents(ctx)
   const requested = checks.map(({ onRequest }) => onRequest?.timeoutMs ?? 0)
-  const timeoutMs = Math.max(getCheckTimeoutMs(listMasterNames(ctx).length + agents.length), ...requested)
+  const timeoutMs = Math.max(getCheckTimeoutMs(listMasterNames(ctx).length + agents), ...requested)
   const look = () => {
     const signal = AbortSignal.timeout(timeoutMs)
     const observed = createClusterObserver(ctx, signal, past)

@@ -9,7 +9,7 @@ import { fetchClusterSummary, fetchSubscribedRoles } from '../clients/mesos/clus
 import { mesosMasterPort } from '../clients/mesos/master.ts'
 import { fetchMasterMetrics, fetchMesosFlags } from '../clients/mesos/master-metrics.ts'
 import { type ClusterContext, createServiceClient, listMasterNames } from '../cluster/context/cluster-context.ts'
-import { getEnsembleMember } from '../cluster/context/kind.ts'
+import { getEnsembleMember } from '../cluster/context/ensemble-kind.ts'
 import { exhibitorEndpoint } from '../cluster/dcos/exhibitor.ts'
 import { readAdminRouterCertExpiry } from '../cluster/discovery/certificate.ts'
 import { inspectMemberHost } from '../cluster/discovery/ensemble.ts'

@@ -1,10 +1,10 @@
-// The type of a health check. Add new ones to the list of their topic in `checks/`.
+// The types of a health check and its result. Add new checks to the list of their topic in `checks/`.
 
 import type { Severity } from '../base/severity.ts'
 import type { CheckVerdict } from '../plan/types.ts'
-import type { ClusterObserver } from './cluster-observer.ts'
+import type { ClusterObserver, PastReadings } from './cluster-observer.ts'
 
-export type HealthCategory = 'nodes' | 'masters' | 'zookeeper' | 'mesos' | 'agents' | 'apps' | 'backups' | 'security'
+type HealthCategory = 'nodes' | 'masters' | 'zookeeper' | 'mesos' | 'agents' | 'apps' | 'backups' | 'security'
 
 export interface HealthFinding extends CheckVerdict {
   /** Set if this finding is less severe than the check's own `severity`. */
@@ -42,4 +42,26 @@ export interface HealthCheck {
   readonly limit?: { readonly usual: number; readonly unit: string }
   /** Runs the check. It must never report something as healthy that it could not measure. */
   ask(cluster: ClusterObserver, limit: number): Promise<HealthFinding>
+}
+
+/** The result of one check, as `check --json` prints it. Scripts rely on the field names. */
+export interface CheckResult extends Omit<CheckVerdict, 'well' | 'remedy'> {
+  readonly id: string
+  readonly title: string
+  readonly category: HealthCategory
+  readonly severity: Severity
+  readonly healthy: boolean
+  /** The suggested fix; null if nothing is wrong or no fix is known. */
+  readonly remedy: string | null
+  /** The separate steps of `remedy`, if it has several. */
+  readonly next?: readonly string[]
+  /** The id of the cause that explains the failure. */
+  readonly cause?: string
+  readonly source: string
+  readonly seconds: number
+}
+
+export interface CheckHistory extends PastReadings {
+  /** Saves or prints the metrics that the checks collected. */
+  readonly keep?: (seen: ClusterObserver) => Promise<void>
 }

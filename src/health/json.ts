@@ -1,7 +1,8 @@
 // Builds the output of `check --json` and `status --json`, including the field names of 0.1.0 and 0.2.0. Programs read
 // it, so fields may be added but never renamed or removed.
-import type { CheckResult } from './check.ts'
+
 import { type ClusterStatus, type DiagnosedCause, getCurrentValue, type QueryResult } from './cluster-status.ts'
+import type { CheckResult } from './health-check.ts'
 
 export const toCheckJson = (
   cluster: ClusterStatus['cluster'],

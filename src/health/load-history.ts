@@ -3,8 +3,8 @@
 import { refusedError, usageError } from '../base/errors.ts'
 import { parseDuration } from '../cluster/config/duration.ts'
 import type { StateEnvironment } from '../cluster/context/history-file.ts'
-import type { CheckHistory } from './check.ts'
 import type { ClusterObserver } from './cluster-observer.ts'
+import type { CheckHistory } from './health-check.ts'
 import { checkHistoryFile } from './history.ts'
 import { takeMetricsReading } from './reading.ts'
 

@@ -2,7 +2,7 @@
 
 import { isSeverityAtLeast, type Severity } from '../base/severity.ts'
 import { formatPrometheusMetrics, type PrometheusMetric } from '../formats/prometheus.ts'
-import type { CheckResult } from './check.ts'
+import type { CheckResult } from './health-check.ts'
 
 export function formatChecksAsPrometheus(
   cluster: { readonly name: string; readonly id: string },

@@ -2,14 +2,15 @@
 
 import { ignoreMissing } from '../base/errors.ts'
 import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
+import { suggestHostFix } from '../cluster/context/host-faults.ts'
 import { fetchNodeStatus } from '../cluster/discovery/node.ts'
 import { provesServiceDown } from '../cluster/discovery/outage.ts'
-import { isWaitingForQuorum, suggestHostFix } from '../cluster/discovery/why-down.ts'
+import { isWaitingForQuorum } from '../cluster/discovery/why-down.ts'
 import { fetchZookeeperState } from '../cluster/discovery/zookeeper-server.ts'
 import { findLockHolder } from '../cluster/lock/lock-holder.ts'
 import { findSoleMissingMember } from '../plan/facts/zookeeper-members.ts'
 import type { NodeName } from '../plan/types.ts'
-import type { CheckResult } from './check.ts'
+import type { CheckResult } from './health-check.ts'
 
 /**
  * Returns the suggestion, or nothing if ZooKeeper runs, the other servers can't supply the data, or the host itself is

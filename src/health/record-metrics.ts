@@ -2,7 +2,6 @@
 
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import type { StateEnvironment } from '../cluster/context/history-file.ts'
-import { isEnsemble } from '../cluster/context/kind.ts'
 import { recordFreeSpace } from '../operations/disk/growth.ts'
 import { createClusterObserver } from './cluster-observer.ts'
 import { checkHistoryFile } from './history.ts'
@@ -16,7 +15,6 @@ const timeoutMs = 60_000
  * @throws if this host's disk fails
  */
 export async function recordMetrics(ctx: ClusterContext, environment: StateEnvironment): Promise<void> {
-  if (isEnsemble(ctx)) return
   const observed = createClusterObserver(ctx, AbortSignal.timeout(timeoutMs), { past: [], period: 0 })
   await checkHistoryFile.record(environment, ctx.file.cluster.name, await takeMetricsReading(observed))
   await recordFreeSpace(ctx, [...ctx.nodes.keys()], environment)

@@ -8,9 +8,8 @@ import { formatBulletPoints } from '../base/text/wrap.ts'
 import { formatTable } from '../cli/table.ts'
 import { formatCauseSuffix, listCauseSuggestions } from './causes/format-causes.ts'
 import { fullDiskCauseIds } from './causes/hosts.ts'
-import type { CheckResult } from './check.ts'
 import type { DiagnosedCause } from './cluster-status.ts'
-import type { HealthCheck } from './health-check.ts'
+import type { CheckResult, HealthCheck } from './health-check.ts'
 
 export function formatCheckTable(checks: readonly CheckResult[], colours: boolean): string {
   const rows = checks.flatMap(check => {

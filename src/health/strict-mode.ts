@@ -3,7 +3,7 @@
 import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
 import { detectStrictModeScript, strictModeUnsupportedMessage } from '../cluster/dcos/strict-mode.ts'
 import { getFirstAnswer } from '../cluster/discovery/first-that-answers.ts'
-import type { CheckResult } from './check.ts'
+import type { CheckResult } from './health-check.ts'
 
 /**
  * Returns the explanation, or undefined if strict mode isn't the reason or no master answers (the checks report that).

@@ -8,7 +8,7 @@ import { loadClusterFile } from '../../src/cluster/config/load.ts'
 import { discoverAgents, getAgentName } from '../../src/cluster/discovery/mesos-leader.ts'
 import { withClusterFromFile } from '../../src/cluster/open.ts'
 import { exportApps } from '../../src/operations/apps/export.ts'
-import { writeClusterFile } from '../../src/operations/init/cluster-file.ts'
+import { formatDcosFile, writeClusterFile } from '../../src/operations/init/cluster-file.ts'
 import { assignNodeNames } from '../../src/plan/facts/node-name.ts'
 import { fakeMarathon, withServices } from '../utils/fake-apps.ts'
 import { fakeContext } from '../utils/fake-world.ts'
@@ -48,15 +48,18 @@ test('init gives each node another name, whatever they call themselves, and the 
   const found = nodes.map(({ address }) => ({ name: names.get(address) ?? '', address }))
   await writeClusterFile(
     path,
-    {
-      clusterId: 'aa11bb22-0000-4000-8000-00000000cafe',
-      clusterName: 'orchard',
-      masters: found.slice(0, 3),
-      agents: found.slice(3),
-      access: { user: 'core', identities: [], knownHosts: [] },
-      jumpMaster: undefined,
-    },
-    { name: undefined, schema: '/opt/dcosctl/cluster-file.schema.json' },
+    formatDcosFile(
+      {
+        clusterId: 'aa11bb22-0000-4000-8000-00000000cafe',
+        clusterName: 'orchard',
+        masters: found.slice(0, 3),
+        agents: found.slice(3),
+        access: { user: 'core', identities: [], knownHosts: [] },
+        jumpMaster: undefined,
+      },
+      undefined,
+    ),
+    { schema: '/opt/dcosctl/cluster-file.schema.json' },
   )
   expect(await loadClusterFile([{ path, isFound: true }])).toMatchObject({
     file: { masters: [{ name: '10.0.0.1' }, { name: '10.0.0.2' }, { name: 'm3' }] },

@@ -12,6 +12,7 @@ import type {
   ScriptResult,
   StreamScriptOptions,
 } from '../../src/clients/ssh/host.ts'
+import { hostFaultsScript } from '../../src/cluster/context/host-faults.ts'
 import { agentIdScript } from '../../src/cluster/dcos/agent-id.ts'
 import { agentRefusalScript } from '../../src/cluster/dcos/agent-refusal.ts'
 import { agentSettingsScript } from '../../src/cluster/dcos/agent-settings.ts'
@@ -24,7 +25,6 @@ import { nodeStatusScript } from '../../src/cluster/dcos/node.ts'
 import { diagnoseEtcdScript } from '../../src/cluster/dcos/programs.ts'
 import { zookeeperTransactionsDir } from '../../src/cluster/dcos/service-data.ts'
 import { masterWorkDirScript } from '../../src/cluster/discovery/mesos-data.ts'
-import { hostFaultsScript } from '../../src/cluster/discovery/why-down.ts'
 import type { NodeRole } from '../../src/plan/actions.ts'
 import { type Json, objectAt, parseJson, textAt } from '../lab/services/json.ts'
 import { type DrainingCall, isDraining } from '../lab/services/mesos-draining.ts'

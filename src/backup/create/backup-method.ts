@@ -1,11 +1,6 @@
 // Chooses the backup method: while everything runs, with one service stopped, or without a quorum.
 
-import {
-  type BackupOptions,
-  buildBackupPlan,
-  buildEnsembleBackupPlan,
-  type OnlineBackupOptions,
-} from '../../../runbooks/backup.ts'
+import { type BackupOptions, buildBackupPlan } from '../../../runbooks/backup.ts'
 import { buildOfflineBackupPlan } from '../../../runbooks/backup-at-rest.ts'
 import { buildStoppedBackupPlan } from '../../../runbooks/backup-stopped.ts'
 import { type DcosctlError, errorMessage, findErrorSuggestion, refusedError } from '../../base/errors.ts'
@@ -13,28 +8,19 @@ import { pollUntil } from '../../base/poll.ts'
 import { requireFeature } from '../../cli/cluster-kinds.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
-import { getNodeNoun, isEnsemble } from '../../cluster/context/kind.ts'
+import { getNodeNoun } from '../../cluster/context/kind.ts'
 import { compareMemberCounts } from '../../cluster/discovery/compare-members.ts'
-import { discoverCluster } from '../../cluster/discovery/discover.ts'
-import {
-  catchOutage,
-  discoverWhenHealthy,
-  type WaitingCallback,
-} from '../../cluster/discovery/discover-when-healthy.ts'
-import { discoverEnsembleFacts } from '../../cluster/discovery/ensemble.ts'
-import { isTransientOutage, NoLeaderError } from '../../cluster/discovery/outage.ts'
-import { excludeUnavailableMasters } from '../../cluster/discovery/unavailable-masters.ts'
-import { discoverWithoutLeaders, isLoginRequiredError } from '../../cluster/discovery/without-leaders.ts'
+import { discoverWhenHealthy, type WaitingCallback } from '../../cluster/discovery/discover-when-healthy.ts'
+import { isTransientOutage } from '../../cluster/discovery/outage.ts'
 import { probeQuorum, type QuorumStatus, readMembersFromDisk } from '../../cluster/discovery/zookeeper-on-disk.ts'
 import { loginToAnyMaster } from '../../cluster/discovery/zookeeper-session.ts'
 import { readDiskLocks } from '../../cluster/lock/disks/disk-access.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import type { MasterFacts } from '../../plan/facts/facts.ts'
-import { hasDisagreement, type MemberComparison } from '../../plan/facts/member-comparison.ts'
+import { hasDisagreement } from '../../plan/facts/member-comparison.ts'
 import { isReadableMember } from '../../plan/facts/member-on-disk.ts'
-import type { UnavailableMaster } from '../../plan/facts/unavailable-master.ts'
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
-import type { AcceptedRisk, TimeLimit } from '../../plan/types.ts'
+import type { AcceptedRisk } from '../../plan/types.ts'
+import { getBackupStrategy } from './backup-strategy.ts'
 
 export interface BackupMethodFlags {
   readonly way?: string | undefined
@@ -79,24 +65,8 @@ export async function planBackupByMethod(
     return { ...plan, notes: [...plan.notes, 'No master is stopped while they disagree, in spite of --way stopped.'] }
   }
   const way = flags.way === 'api' ? 'api' : 'files'
-  if (quorum === 'serves') {
-    if (isEnsemble(ctx)) {
-      const facts = await discoverEnsembleFacts(ctx)
-      const compared = await compareAvailable(ctx, facts.unavailable)
-      return buildEnsembleBackupPlan(facts, { ...options, way, compared }, patience.cluster)
-    }
-    // If the leader just went down, the next one has to recover first.
-    const ask = () => catchOutage(planFromAvailableMasters(ctx, { ...options, way }, patience.cluster))
-    const seen = await pollUntil(
-      timeoutSeconds,
-      ask,
-      answer => 'got' in answer,
-      (_, left) => waiting('a Mesos leader and a Marathon leader', left),
-    )
-    // A hung master can use up the whole wait in one attempt, so try once more: the next attempt skips it.
-    const last = 'got' in seen ? seen : await ask()
-    return 'got' in last ? last.got : planWithoutLeaders(ctx, { ...options, way }, patience.cluster, last.trouble)
-  }
+  if (quorum === 'serves')
+    return getBackupStrategy(ctx).planOnline(ctx, { ...options, way }, patience.cluster, { timeoutSeconds, waiting })
   if (way === 'api') throw quorumRequiredError(way, quorum)
   return planAtRest(ctx, options, flags, by, quorum)
 }
@@ -124,58 +94,6 @@ async function planAtRest(
     { cluster: ctx.file.cluster, members, kind: ctx.file.kind },
     { ...options, accepted },
     getGateTimeouts(ctx.file).cluster,
-  )
-}
-
-/** @throws NoLeaderError if no leader is among the reachable masters */
-async function planFromAvailableMasters(
-  ctx: ClusterContext,
-  options: OnlineBackupOptions,
-  patience: TimeLimit,
-): Promise<DcosPlan> {
-  const { ctx: serving, unavailable } = await excludeUnavailableMasters(ctx)
-  const look = 'find out more:  dcosctl check'
-  try {
-    const [facts, compared] = await Promise.all([discoverCluster(serving), compareAvailable(ctx, unavailable)])
-    if (!zookeeperMayLead(facts.masters, unavailable)) throw new NoLeaderError('No ZooKeeper server leads.', look)
-    return buildBackupPlan(facts, { ...options, unavailable, compared }, patience)
-  } catch (error) {
-    if (isLoginRequiredError(error)) return planWithoutLeaders(ctx, options, patience, error)
-    if (!(error instanceof NoLeaderError) || unavailable.length === 0) throw error
-    throw new NoLeaderError(
-      `${unavailable.map(({ why }) => why).join('; ')}. Of the other masters: ${error.message}`,
-      look,
-    )
-  }
-}
-
-const compareAvailable = (ctx: ClusterContext, unavailable: readonly UnavailableMaster[]): Promise<MemberComparison> =>
-  compareMemberCounts(
-    ctx,
-    listMasterNames(ctx).filter(name => !unavailable.some(other => other.name === name && !other.serves)),
-  )
-
-/** True if ZooKeeper may have a leader, possibly on an unreachable master. Followers are enough for a backup. */
-const zookeeperMayLead = (masters: readonly MasterFacts[], unavailable: readonly UnavailableMaster[]): boolean =>
-  masters.some(({ leads }) => leads.includes('zookeeper')) ||
-  unavailable.some(({ serves, isReached }) => serves || !isReached)
-
-/**
- * Plans a backup of a cluster without a Mesos or Marathon leader.
- * @throws `trouble` if ZooKeeper has no leader either
- */
-async function planWithoutLeaders(
-  ctx: ClusterContext,
-  options: OnlineBackupOptions,
-  patience: TimeLimit,
-  trouble: unknown,
-): Promise<DcosPlan> {
-  const { facts, unavailable } = await discoverWithoutLeaders(ctx)
-  if (!zookeeperMayLead(facts.masters, unavailable)) throw trouble
-  return buildBackupPlan(
-    facts,
-    { ...options, unavailable, compared: await compareAvailable(ctx, unavailable) },
-    patience,
   )
 }
 

@@ -1,20 +1,16 @@
 // Opens the inputs of `backup diff`: backups, or the live cluster.
 
-import { planBackupObjects, planZookeeperObject } from '../../../runbooks/backup.ts'
 import { usageError } from '../../base/errors.ts'
 import { fetchMarathonInfo } from '../../clients/marathon/marathon.ts'
 import { fetchMesosVersion } from '../../clients/mesos/master.ts'
 import { loadDecrypter } from '../../cluster/config/identity-file.ts'
 import { type ClusterContext, createServiceClient } from '../../cluster/context/cluster-context.ts'
-import { isEnsemble } from '../../cluster/context/kind.ts'
-import { discoverCluster } from '../../cluster/discovery/discover.ts'
-import { discoverEnsembleFacts } from '../../cluster/discovery/ensemble.ts'
-import { withBatchClient } from '../../cluster/discovery/zookeeper-batch-client.ts'
 import type { PlannedBackupObject } from '../../plan/actions.ts'
 import { hasObjectKind, type Manifest } from '../../store/manifest.ts'
 import { readBackupObject } from '../../store/open-object.ts'
 import { checkBackupSignature, formatSignatureStatus } from '../../store/signed.ts'
 import type { Store } from '../../store/store.ts'
+import { getBackupStrategy } from '../create/backup-strategy.ts'
 import { openObjectSource } from '../objects/sources.ts'
 import { loadBackupManifest } from '../read/find-backup.ts'
 import { comparedObjectKinds, type DiffSource, type DiffSourceObject } from './opened-snapshot.ts'
@@ -66,7 +62,9 @@ function versionsIn({ objects }: Manifest): DiffSource['versions'] {
  * @throws DcosctlError REFUSED if the cluster can't be queried
  */
 export async function openLiveDiffSource(ctx: ClusterContext, signal: AbortSignal): Promise<DiffSource> {
-  const objects = (await liveObjects(ctx)).filter(({ what }) => comparedObjectKinds.includes(what))
+  const objects = (await getBackupStrategy(ctx).listLiveObjects(ctx)).filter(({ what }) =>
+    comparedObjectKinds.includes(what),
+  )
   const on = (what: string) => objects.find(object => object.what === what)?.from
   const mesos = on('mesos-registry')
   const marathon = on('marathon-groups')
@@ -79,15 +77,6 @@ export async function openLiveDiffSource(ctx: ClusterContext, signal: AbortSigna
     },
     objects: objects.map(object => liveObject(ctx, object, signal)),
   }
-}
-
-async function liveObjects(ctx: ClusterContext): Promise<readonly PlannedBackupObject[]> {
-  if (!isEnsemble(ctx)) return planBackupObjects(await discoverCluster(ctx), 'files')
-  const { from, orElse } = await discoverEnsembleFacts(ctx)
-  // Open a session to force a log entry. An idle ensemble has logged nothing since its election, so no copy would reach
-  // its zxid.
-  await withBatchClient(ctx, async () => {}, { masters: [from] })
-  return [planZookeeperObject('files', { from, orElse })]
 }
 
 /** A placeholder for the run id: a comparison is not a run, and keeps no copies on nodes. */

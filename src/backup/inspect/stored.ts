@@ -2,6 +2,8 @@
 
 import { writeStderr } from '../../base/text/terminal.ts'
 import { loadDecrypter } from '../../cluster/config/identity-file.ts'
+import type { ClusterKind } from '../../cluster/context/cluster-kind.ts'
+import { getClusterKind } from '../../cluster/context/kind.ts'
 import { loadConfig, openAccountSigningKeys, openStore } from '../../cluster/context/open-store.ts'
 import { switchStore } from '../../cluster/context/stores.ts'
 import type { ZookeeperDataFiles } from '../../formats/zookeeper/data-files.ts'
@@ -19,7 +21,7 @@ export interface StoreAccessFlags {
 
 export interface StoredZookeeperFiles {
   readonly backup: string
-  readonly isOfEnsemble: boolean
+  readonly clusterKind: ClusterKind
   readonly fuzzEnd: bigint
   open(): Promise<ZookeeperDataFiles>
 }
@@ -42,7 +44,7 @@ export async function openStoredZookeeperFiles(
   const decrypt = source.identity === null ? undefined : await loadDecrypter(source.identity)
   return {
     backup: place.backup,
-    isOfEnsemble: file.kind === 'zookeeper',
+    clusterKind: getClusterKind({ file }),
     fuzzEnd: BigInt(object.content.fuzzEnd),
     open: () => openZookeeperArchive(() => readBackupObject(place, object, decrypt)),
   }

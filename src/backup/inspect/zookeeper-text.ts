@@ -2,6 +2,7 @@
 
 import { formatBytes } from '../../base/text/bytes.ts'
 import { toPrintableLine } from '../../base/text/one-line.ts'
+import { describeForeignZnodes } from '../../cluster/dcos/znodes.ts'
 import { type DamageNote, formatHex } from '../../formats/zookeeper/damage.ts'
 import type { InspectedZookeeperState, ZookeeperInspection } from '../../formats/zookeeper/inspect.ts'
 import { alignColumns } from './columns.ts'
@@ -50,7 +51,7 @@ export function formatZnodeStats(
   path: string,
   inspection: InspectedZookeeperState,
   stats: ZnodeTreeStats,
-  isOfEnsemble = false,
+  describeForeign = describeForeignZnodes,
 ): string {
   const row = (sizes: ZnodeSizeStats, name: string) => {
     const { znodes, bytes, min, mean, p99, max, withoutAcl } = sizes
@@ -59,16 +60,12 @@ export function formatZnodeStats(
   const head = ['znodes', 'bytes', 'min', 'mean', 'p99', 'max', 'no ACL', 'subtree']
   const rows = [...stats.subtrees.map(each => row(each, each.path)), row(stats.whole, 'all')]
   const { znodes, withoutAcl } = stats.whole
-  const foreign =
-    stats.foreign.length === 0
-      ? 'Foreign top-level znodes: none.'
-      : `Foreign top-level znodes (not made by DC/OS): ${stats.foreign.map(toPrintableLine).join(', ')}`
   return [
     ...formatInspectionHeader(path, inspection),
     '',
     ...alignColumns([head, ...rows], 7),
     '',
     `Without ACL (world:anyone:cdrwa): ${withoutAcl} of ${znodes} znodes.`,
-    ...(isOfEnsemble ? [] : [foreign]),
+    ...describeForeign(stats.foreign),
   ].join('\n')
 }

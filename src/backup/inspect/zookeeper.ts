@@ -62,7 +62,7 @@ export async function inspectZookeeper(wanted: InspectFlags, out: Writable): Pro
     const stats = await computeZnodeStats(inspection.state.parentsFirst(), wanted.depth ?? 1, path)
     const missing = stats.whole.znodes === 0 ? noSuchZnodeError(files, path ?? '/', inspection) : undefined
     if (json) return { error: error ?? missing, json: { ...headJson(inspection), ...stats } }
-    await writeLines([formatZnodeStats(files, inspection, stats, stored?.isOfEnsemble)], out)
+    await writeLines([formatZnodeStats(files, inspection, stats, stored?.clusterKind.describeForeignZnodes)], out)
     return { error: error ?? missing }
   }
   const isThere = await (json ? writeJsonLines(inspection, path, out) : writePage(files, inspection, path, out))

@@ -4,19 +4,30 @@ import { expandTilde } from '../../clients/ssh/identities.ts'
 import { resolveSshRoute } from '../../clients/ssh/route.ts'
 import { createSshFileCache } from '../../clients/ssh/ssh-files.ts'
 import { getClusterFileText } from '../../cluster/config/load.ts'
+import type { ClusterFile } from '../../cluster/config/schema.ts'
 import { getSshTarget } from '../../cluster/context/cluster-context.ts'
 import { bytesToStream } from '../../store/bytes.ts'
+import type { ObjectContentOfKind } from '../../store/content.ts'
 import type { ObjectSourceOpener } from './source.ts'
 
-export const openClusterFileSource: ObjectSourceOpener = async ({ file }, { purpose }) => ({
-  plain: bytesToStream(Buffer.from(getClusterFileText(file))),
-  content: () => ({
-    kind: 'cluster-file',
-    ...(Array.isArray(file.encryption) && { recipients: file.encryption }),
-    ...(file.members && { members: file.members.map(({ name, address }) => ({ name, address })) }),
-    ...(purpose && { purpose }),
-  }),
-})
+const createFileSource =
+  (describe: (file: ClusterFile) => Pick<ObjectContentOfKind<'cluster-file'>, 'members'>): ObjectSourceOpener =>
+  async ({ file }, { purpose }) => ({
+    plain: bytesToStream(Buffer.from(getClusterFileText(file))),
+    content: () => ({
+      kind: 'cluster-file',
+      ...(Array.isArray(file.encryption) && { recipients: file.encryption }),
+      ...describe(file),
+      ...(purpose && { purpose }),
+    }),
+  })
+
+export const openClusterFileSource = createFileSource(() => ({}))
+
+/** The members in the manifest mark the backup as an ensemble's. */
+export const openEnsembleFileSource = createFileSource(({ members = [] }) => ({
+  members: members.map(({ name, address }) => ({ name, address })),
+}))
 
 /** Copies whole known_hosts files, so that agents, certificate authorities and revoked keys are included. */
 export const openKnownHostsSource: ObjectSourceOpener = async ({ file }) => {

@@ -1,6 +1,6 @@
 // Backs up the files needed to rebuild a member of an ensemble: settings, myid and systemd unit.
 import { dirname } from 'node:path/posix'
-import { getEnsembleMember } from '../../cluster/context/kind.ts'
+import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
 import { inspectMemberHost } from '../../cluster/discovery/ensemble.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
 import { readNodeFiles } from './node-files.ts'

@@ -4,15 +4,15 @@ import { OperationError } from '../../base/errors.ts'
 import { parseKnownHosts } from '../../clients/ssh/known-hosts.ts'
 import { readZnodesCopy } from '../../clients/zookeeper/walk/read-znodes.ts'
 import { parseClusterFile } from '../../cluster/config/load.ts'
-import { isEnsemble } from '../../cluster/context/kind.ts'
 import { decodeLogArchive } from '../../formats/replicated-log/archive.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { hasTreeDigest } from '../../formats/zookeeper/tree-digest.ts'
 import type { PlannedBackupObject } from '../../plan/actions.ts'
+import { type ByClusterKind, selectByKind } from '../../plan/facts/cluster-kind.ts'
 import { readStreamToBuffer } from '../../store/bytes.ts'
 import type { ObjectDecoder } from '../../store/verify-backup.ts'
 import { openGenconfSource, readGenconfArchive } from './bootstrap-genconf.ts'
-import { openClusterFileSource, openKnownHostsSource } from './control-files.ts'
+import { openClusterFileSource, openEnsembleFileSource, openKnownHostsSource } from './control-files.ts'
 import { describeReplicatedLogs } from './describe-logs.ts'
 import { openEtcdSource, readEtcdBackup } from './etcd.ts'
 import { openIamDatabaseSource, readSqlDump } from './iam-database.ts'
@@ -26,7 +26,7 @@ import { decodeAndCheckDigest, formatDecodeNote } from './zookeeper-digest.ts'
 import { openOfflineZookeeperSource, openStoppedZookeeperSource, openZookeeperFilesSource } from './zookeeper-files.ts'
 import { openZookeeperApiSource } from './zookeeper-znodes.ts'
 
-const sources: { readonly [W in PlannedBackupObject['what']]: ObjectSourceOpener } = {
+const sharedSources = {
   'zookeeper-files': openZookeeperFilesSource,
   'zookeeper-files-at-rest': openOfflineZookeeperSource,
   'zookeeper-files-stopped': openStoppedZookeeperSource,
@@ -36,14 +36,17 @@ const sources: { readonly [W in PlannedBackupObject['what']]: ObjectSourceOpener
   ...jsonApiSources,
   'iam-database': openIamDatabaseSource,
   etcd: openEtcdSource,
-  'node-files': (ctx, ...rest) => (isEnsemble(ctx) ? openMemberFilesSource : openNodeFilesSource)(ctx, ...rest),
   'bootstrap-genconf': openGenconfSource,
-  'cluster-file': openClusterFileSource,
   'known-hosts': openKnownHostsSource,
 }
 
+const sources: ByClusterKind<{ readonly [W in PlannedBackupObject['what']]: ObjectSourceOpener }> = {
+  dcos: { ...sharedSources, 'node-files': openNodeFilesSource, 'cluster-file': openClusterFileSource },
+  zookeeper: { ...sharedSources, 'node-files': openMemberFilesSource, 'cluster-file': openEnsembleFileSource },
+}
+
 export const openObjectSource: ObjectSourceOpener = (ctx, object, signal, run) =>
-  sources[object.what](ctx, object, signal, run)
+  selectByKind(ctx.file, sources)[object.what](ctx, object, signal, run)
 
 /** The size limit for text objects. The known hosts of ten thousand agents take 2 MB. */
 const maxTextBytes = 32 * 1024 * 1024

@@ -16,9 +16,8 @@ import { armRestartTimer, disarmRestartTimer } from '../../clients/ssh/restart-t
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 import { nodeBase } from '../../clients/ssh/step-name.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { getZookeeperServer, isEnsemble } from '../../cluster/context/kind.ts'
+import { getClusterKind, getZookeeperServer } from '../../cluster/context/kind.ts'
 import { uploadChunkBytes, uploadInChunks } from '../../cluster/context/upload-chunks.ts'
-import { inspectMemberHost } from '../../cluster/discovery/ensemble.ts'
 import type { UnpackedFiles } from '../../formats/zookeeper/unpack-files.ts'
 import type { DrillHost } from './drill.ts'
 import {
@@ -100,7 +99,7 @@ export async function prepareDrillOnMaster(
   progress: (bytes: number) => void,
 ): Promise<MasterDrillHost> {
   const host = await ctx.hosts.host(node)
-  const own = home === undefined && isEnsemble(ctx) ? await serverOfMember(ctx, node) : undefined
+  const own = home === undefined ? await serverOfMember(ctx, node) : undefined
   const found = own ?? (await findServerOn(host, home))
   await requireRoom(host, files)
   const user = own?.user ?? (await unprivilegedUser(host, getZookeeperServer(ctx, node)))
@@ -142,7 +141,7 @@ async function serverOfMember(
   ctx: ClusterContext,
   node: string,
 ): Promise<(ZookeeperInstall & { readonly user: string }) | undefined> {
-  const { process } = await inspectMemberHost(ctx, node)
+  const process = await getClusterKind(ctx).findZookeeperProcess(ctx, node)
   if (!process) return undefined
   const { command, folder, user } = process
   const [java = 'java'] = command

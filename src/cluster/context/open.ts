@@ -1,33 +1,18 @@
 // Creates the ClusterContext for a cluster file. Commands use `../open.ts` instead.
 
 import { dirname } from 'node:path'
-import { DcosctlError, refusedError } from '../../base/errors.ts'
+import { refusedError } from '../../base/errors.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
-import { EmptyMachineError, NodeTimeoutError, NodeUnreachableError } from '../../clients/ssh/errors.ts'
-import type { Host, HostPool } from '../../clients/ssh/host.ts'
+import type { HostPool } from '../../clients/ssh/host.ts'
 import { createHostPool, defaultKeepalive, type HostPoolOptions } from '../../clients/ssh/hosts.ts'
 import { getRunsFolder } from '../../engine/runs.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterFile } from '../config/schema.ts'
 import { readSecret } from '../config/secret-source.ts'
 import { durationToSeconds } from '../config/time-limits.ts'
-import {
-  describeHangingDetectIp,
-  findIdentityProblems,
-  type NodeStatus,
-  nodeStatusScript,
-  parseNodeStatus,
-} from '../dcos/node.ts'
-import { verifyMemberIdentity } from '../ensemble/identity.ts'
 import type { ZookeeperSetup } from '../ensemble/installation.ts'
-import {
-  bootstrapHostName,
-  type ClusterContext,
-  type ClusterNode,
-  getSshTarget,
-  type LoginStatus,
-} from './cluster-context.ts'
-import { getEnsembleMember } from './kind.ts'
+import { bootstrapHostName, type ClusterContext, type ClusterNode, type LoginStatus } from './cluster-context.ts'
+import { getClusterKind } from './kind.ts'
 import { openAccountSigningKeys, openStore } from './open-store.ts'
 
 /** Creates the context without connecting. Each node is connected when it is first needed. */
@@ -42,9 +27,10 @@ export function createClusterContext(file: ClusterFile, environment: NodeJS.Proc
     const fresh = found.filter(({ name }) => !nodes.has(name))
     for (const node of fresh) nodes.set(node.name, node)
     if (fresh.length === 0) return
-    const hosts = file.members
-      ? openMemberHosts(file, environment, setupAtLogin)
-      : openDcosHosts(file, fresh, environment, atLogin, mayBeEmpty)
+    const hosts = createHostPool({
+      ...getClusterKind({ file }).getLogins(file, fresh, { atLogin, setupAtLogin, mayBeEmpty }),
+      ...getLoginOptions(file, environment),
+    })
     for (const { name } of fresh) reached.set(name, hosts)
   }
   learn(file.masters.map(({ name, address }) => ({ name, address, role: 'master' })))
@@ -86,40 +72,6 @@ function refuseDuplicateName(name: NodeName, address: string, known: string): vo
   )
 }
 
-function openDcosHosts(
-  file: ClusterFile,
-  nodes: readonly ClusterNode[],
-  environment: NodeJS.ProcessEnv,
-  atLogin: Map<NodeName, LoginStatus>,
-  mayBeEmpty: ReadonlySet<NodeName>,
-): HostPool {
-  return createHostPool({
-    nodes: nodes.map(node => getSshTarget(file, node)),
-    ...getLoginOptions(file, environment),
-    async afterLogin(host) {
-      const node = nodes.find(({ name }) => name === host.name)
-      const status = node && (await verifyNodeIdentity(host, file, node, mayBeEmpty.has(node.name)))
-      if (status) atLogin.set(host.name, { status, at: performance.now() })
-    },
-  })
-}
-
-function openMemberHosts(
-  file: ClusterFile,
-  environment: NodeJS.ProcessEnv,
-  setups: Map<NodeName, ZookeeperSetup>,
-): HostPool {
-  const { members = [], ssh } = file
-  return createHostPool({
-    nodes: members.map(member => getSshTarget(file, member)),
-    ...getLoginOptions(file, environment),
-    async afterLogin(host) {
-      const member = getEnsembleMember({ file }, host.name)
-      setups.set(host.name, await verifyMemberIdentity(host, member, members, ssh.sudoPassword ? 'login' : 'root'))
-    },
-  })
-}
-
 function getLoginOptions(
   { ssh }: ClusterFile,
   environment: NodeJS.ProcessEnv,
@@ -143,44 +95,4 @@ function openBootstrapHosts(
     ...getLoginOptions(file, environment),
     afterLogin: async () => {},
   })
-}
-
-const scriptTimeoutMs = 30_000
-
-/** An empty master can't be used, so it counts as unreachable. Work that doesn't need it continues. */
-class EmptyMasterError extends NodeUnreachableError {}
-
-/**
- * Checks that this is the expected node, since addresses get reused. If sudo needs a password, the check runs as the
- * login user, so that a wrong machine never sees the password. Returns the node's status if it was read as root.
- * @throws DcosctlError REFUSED; NodeUnreachableError for an empty master, EmptyMachineError for an empty agent
- */
-export async function verifyNodeIdentity(
-  host: Host,
-  { cluster, ssh }: ClusterFile,
-  node: ClusterNode,
-  mayBeEmpty: boolean,
-): Promise<NodeStatus | undefined> {
-  const { stdout, exit } = await host.run(nodeStatusScript, {
-    purpose: 'identifying the node',
-    as: ssh.sudoPassword ? 'login' : 'root',
-    timeoutMs: scriptTimeoutMs,
-  })
-  const status = parseNodeStatus(stdout)
-  if (status.detectIpHangs) throw new NodeTimeoutError(node.name, describeHangingDetectIp(node.name))
-  const meant = { ...node, clusterId: cluster.id, mayBeEmpty }
-  const wrong = findIdentityProblems(status, meant)
-  if (wrong.length === 0) return exit === 0 && !ssh.sudoPassword ? status : undefined
-  const details = {
-    what: `The machine that answers as ${node.name} is not the one in the cluster file: ${wrong.join('; ')}.`,
-    state: 'Nothing was changed on it.',
-    next: ['compare the cluster file with the machine: masters, nodes, cluster.id'],
-  }
-  if (findIdentityProblems(status, { ...meant, mayBeEmpty: true }).length > 0)
-    throw new DcosctlError('REFUSED', details)
-  const reinstall = `if its disk was replaced:  dcosctl node reinstall ${node.name} --accept empty-machine --reason '…'`
-  const next = [reinstall, ...details.next]
-  if (node.role !== 'master') throw new EmptyMachineError(node.name, { ...details, next })
-  const what = `The machine that answers as ${node.name} is empty, or is not the one in the cluster file: ${wrong.join('; ')}`
-  throw new EmptyMasterError(node.name, { ...details, what, next })
 }

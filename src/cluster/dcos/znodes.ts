@@ -1,4 +1,5 @@
 // Knows the top-level znodes of a DC/OS cluster.
+import { toPrintableLine } from '../../base/text/one-line.ts'
 
 /**
  * Matches the znodes of ZooKeeper, DC/OS and dcosctl (dcos/dcos packages exhibitor, mesos, marathon, cosmos, cockroach,
@@ -9,3 +10,9 @@ const systemZnodePattern =
 
 /** Returns true if a top-level znode belongs to the cluster itself. */
 export const isClusterZnode = (path: string): boolean => systemZnodePattern.test(path)
+
+export const describeForeignZnodes = (paths: readonly string[]): readonly string[] => [
+  paths.length === 0
+    ? 'Foreign top-level znodes: none.'
+    : `Foreign top-level znodes (not made by DC/OS): ${paths.map(toPrintableLine).join(', ')}`,
+]

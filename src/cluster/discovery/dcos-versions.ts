@@ -1,8 +1,8 @@
 // Finds out which versions of DC/OS the masters run, even while the cluster is down.
 
 import { setTimeout as pause } from 'node:timers/promises'
-import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
-import { isEnsemble } from '../context/kind.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
+import { getClusterKind } from '../context/kind.ts'
 import { nodeStatusScript, parseNodeStatus } from '../dcos/node.ts'
 
 /** Listing backups must not wait long for a cluster that is down. */
@@ -10,15 +10,16 @@ const timeoutMs = 5_000
 
 /** Returns the DC/OS versions of the masters that answer in time. Avoids sudo, which might ask for a password. */
 export async function fetchMasterVersions(ctx: Pick<ClusterContext, 'file' | 'hosts'>): Promise<readonly string[]> {
-  if (isEnsemble(ctx)) return []
   const found = new Set<string>()
-  const asked = listMasterNames(ctx).map(async name => {
-    const host = await ctx.hosts.host(name)
-    const { version } = parseNodeStatus(
-      (await host.run(nodeStatusScript, { purpose: 'reading its version', as: 'login', timeoutMs })).stdout,
-    )
-    if (version !== undefined) found.add(version)
-  })
+  const asked = getClusterKind(ctx)
+    .listDcosMasters(ctx)
+    .map(async name => {
+      const host = await ctx.hosts.host(name)
+      const { version } = parseNodeStatus(
+        (await host.run(nodeStatusScript, { purpose: 'reading its version', as: 'login', timeoutMs })).stdout,
+      )
+      if (version !== undefined) found.add(version)
+    })
   await Promise.race([Promise.allSettled(asked), pause(timeoutMs, undefined, { ref: false })])
   return [...found].toSorted()
 }

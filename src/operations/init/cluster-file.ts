@@ -15,8 +15,13 @@ export interface BackupSettings {
   readonly encryption: 'none' | readonly string[]
 }
 
+interface ClusterFileParts {
+  readonly settings: string
+  /** Comments for the end of the file. */
+  readonly hints: readonly string[]
+}
+
 interface FileOptions {
-  readonly name: string | undefined
   /** The path of the JSON schema that editors use to complete and validate the file. */
   readonly schema: string
   readonly backups?: BackupSettings | undefined
@@ -37,17 +42,16 @@ export function assertNoClusterFile(path: string): void {
 /** @throws DcosctlError USAGE if it can't be written */
 export async function writeClusterFile(
   path: string,
-  found: DiscoveredCluster | (DiscoveredEnsemble & { readonly clusterId: string }),
-  { name, schema, backups }: FileOptions,
+  { settings, hints }: ClusterFileParts,
+  { schema, backups }: FileOptions,
 ): Promise<void> {
-  const isEnsemble = 'members' in found
   const text = [
     `# yaml-language-server: $schema=${schema}`,
     '# The cluster file of dcosctl. Every key is checked; dcosctl says what it does not know.',
-    isEnsemble ? ensembleFileText(found, found.clusterId, name) : clusterFileText(found, name),
+    settings,
     '# Where backups go, and for whom they are encrypted (age recipients, or the word none):',
     backups ? stringify({ store: backups.store, encryption: backups.encryption }, { lineWidth: 0 }) : storeHints,
-    ...(isEnsemble ? [] : [upgradeHints]),
+    ...hints,
   ].join('\n')
   const parsed = parseClusterFile(text)
   if ('findings' in parsed)
@@ -94,14 +98,20 @@ const upgradeHints = `# The node upgrade script that the bootstrap node generate
 #   agents: { atMost: 2, canaries: 1, soak: 5m }
 `
 
-const ensembleFileText = ({ members, access }: DiscoveredEnsemble, id: string, name = 'zookeeper'): string =>
-  stringify({ kind: 'zookeeper', cluster: { name, id }, members, ssh: toSshSettings(access) })
+export const formatEnsembleFile = (
+  { members, access }: DiscoveredEnsemble,
+  id: string,
+  name = 'zookeeper',
+): ClusterFileParts => ({
+  settings: stringify({ kind: 'zookeeper', cluster: { name, id }, members, ssh: toSshSettings(access) }),
+  hints: [],
+})
 
-function clusterFileText(
+export function formatDcosFile(
   { clusterId, clusterName, masters, agents, access, jumpMaster }: DiscoveredCluster,
   name: string | undefined,
-): string {
-  return stringify({
+): ClusterFileParts {
+  const settings = stringify({
     cluster: { name: name ?? sanitizeClusterName(clusterName), id: clusterId },
     masters: masters.map(({ name: its, address, host }) => ({
       name: its,
@@ -112,6 +122,7 @@ function clusterFileText(
     nodes: Object.fromEntries(agents.map(agent => [agent.address, { name: agent.name }])),
     ssh: toSshSettings(access),
   })
+  return { settings, hints: [upgradeHints] }
 }
 
 /** Returns Mesos' name for the cluster, with invalid characters replaced by dashes. */

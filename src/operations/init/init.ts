@@ -10,7 +10,7 @@ import { sshKeyFingerprint } from '../../formats/ssh-key.ts'
 import { nodeNamePattern } from '../../plan/facts/node-name.ts'
 import { type BackupSetupJson, backupSetupHint, reportBackupSetup } from './backup-report.ts'
 import { applyBackupSetup, type BackupSetupFlags, hasBackupSetupFlags, planBackupSetup } from './backup-setup.ts'
-import { assertNoClusterFile, writeClusterFile } from './cluster-file.ts'
+import { assertNoClusterFile, formatDcosFile, formatEnsembleFile, writeClusterFile } from './cluster-file.ts'
 import { type DiscoveredCluster, discoverFromHost } from './discover.ts'
 import type { DiscoveredEnsemble } from './ensemble.ts'
 import { type RecoveryOptions, recoverFromStore, takeOverFromStore } from './from-store.ts'
@@ -68,15 +68,11 @@ export async function initClusterFile(
     { ...parseLoginTarget(master, flags), expected, newKnownHosts: `${path}.known_hosts` },
     log,
   )
-  if (lost) {
-    if ('members' in found) return takeOver(lost, path, found)
-    throw usageError(`${master} is a DC/OS master, and only an ensemble can take over the id of another.`)
-  }
-  const cluster = 'members' in found ? { ...found, clusterId: randomUUID() } : found
+  const setup = 'members' in found ? setUpEnsemble(path, found) : setUpDcos(path, found, master)
+  if (lost) return setup.takeOver(lost)
+  const { parts, text, json } = setup.create(name)
   const schema = resolve(root, 'runbooks/cluster-file.schema.json')
-  const write = () => writeClusterFile(path, cluster, { name, schema, backups })
-  const { text, json } =
-    'members' in cluster ? createdEnsemble(path, cluster.clusterId, cluster) : createdCluster(path, cluster)
+  const write = () => writeClusterFile(path, parts, { schema, backups })
   if (!backups) {
     await write()
     return { text: [text, nextStepHint, backupSetupHint].join('\n'), json }
@@ -90,6 +86,21 @@ export async function initClusterFile(
     json: { ...json, backups: report.json },
   }
 }
+
+const setUpDcos = (path: string, found: DiscoveredCluster, master: string) => ({
+  create: (name: string | undefined) => ({ parts: formatDcosFile(found, name), ...createdCluster(path, found) }),
+  takeOver(): never {
+    throw usageError(`${master} is a DC/OS master, and only an ensemble can take over the id of another.`)
+  },
+})
+
+const setUpEnsemble = (path: string, found: DiscoveredEnsemble) => ({
+  create(name: string | undefined) {
+    const id = randomUUID()
+    return { parts: formatEnsembleFile(found, id, name), ...createdEnsemble(path, id, found) }
+  },
+  takeOver: (lost: RecoveryOptions) => takeOver(lost, path, found),
+})
 
 function createdCluster(path: string, { masters, agents, clusterId }: DiscoveredCluster) {
   const names = masters.map(node => node.name).join(', ')

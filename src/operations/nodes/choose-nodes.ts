@@ -1,9 +1,9 @@
 // Resolves the nodes that the operator selects: by name, by address, or all masters or agents.
 
-import { refusedError, usageError } from '../../base/errors.ts'
+import { refusedError } from '../../base/errors.ts'
 import { requireFeature } from '../../cli/cluster-kinds.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
-import { getEnsembleMember, isEnsemble } from '../../cluster/context/kind.ts'
+import { getClusterKind } from '../../cluster/context/kind.ts'
 import { discoverAgents, getAgentName } from '../../cluster/discovery/mesos-leader.ts'
 import { isIpv4Address } from '../../plan/facts/node-name.ts'
 import type { NodeName } from '../../plan/types.ts'
@@ -23,12 +23,13 @@ export async function chooseNodes(
   { names, masters, agents }: NodeSelection,
 ): Promise<readonly NodeName[]> {
   if (agents) requireFeature(ctx.file, 'mesos', '--agents')
-  if (isEnsemble(ctx)) return chooseMembers(ctx, [...names, ...(masters ? listMasterNames(ctx) : [])])
-  if (names.length === 0 && !masters && !agents)
-    throw usageError('Name the nodes, or say --masters or --agents.', 'see all nodes:  dcosctl node list')
+  const kind = getClusterKind(ctx)
+  if (names.length === 0 && !masters && !agents) throw kind.noNodesChosenError()
   // Masters, and agents of the cluster file, can be reached without a Mesos leader.
   const known = indexConfiguredNodes(ctx)
-  const found = agents || names.some(name => !known.has(name)) ? await discoverAgents(ctx) : []
+  const unknown = names.filter(name => !known.has(name))
+  for (const name of unknown) kind.assertDiscoverable(ctx, name)
+  const found = agents || unknown.length > 0 ? await discoverAgents(ctx) : []
   for (const { name, address } of found) known.set(name, name).set(address, name)
   const named = names.map(name => {
     const node = known.get(name)
@@ -42,12 +43,6 @@ export async function chooseNodes(
   })
   const all = [...named, ...(masters ? listMasterNames(ctx) : []), ...(agents ? found.map(({ name }) => name) : [])]
   return [...new Set(all)]
-}
-
-function chooseMembers(ctx: ClusterContext, names: readonly string[]): readonly NodeName[] {
-  if (names.length === 0) throw usageError('Name the members, or say --members.', 'see them:  dcosctl status')
-  const known = indexConfiguredNodes(ctx)
-  return [...new Set(names.map(name => getEnsembleMember(ctx, known.get(name) ?? name).name))]
 }
 
 /** Maps the name and the address of each node in the cluster file to its name. */

@@ -7,7 +7,6 @@ import { requireFeature } from '../../cli/cluster-kinds.ts'
 import { toOperatorError } from '../../cli/operator-error.ts'
 import { whoami } from '../../cli/whoami.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { isEnsemble } from '../../cluster/context/kind.ts'
 import { listCopyStoreNames, switchStore } from '../../cluster/context/stores.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { AcceptedRisk, PlanOptions, RestoreMode } from '../../plan/types.ts'
@@ -22,6 +21,7 @@ import { planReplicatedLogRestore } from './replicated-log/plan-replicated-log.t
 import { planSubtreeRestore } from './subtree/plan-subtree.ts'
 import { loadTrustedBackup, warnAboutUnknownRisks } from './trusted-backup.ts'
 import { planZookeeperRestore } from './zookeeper/plan-zookeeper.ts'
+import { getRestoreStrategy } from './zookeeper/strategy.ts'
 
 export const restorePlanners: { readonly [W in RestoreScope['what']]: RestorePlanner } = {
   zookeeper: planZookeeperRestore,
@@ -56,7 +56,7 @@ export async function planRestore(
     throw usageError(
       'Say what to restore with --only.',
       `see what the backup contains:  dcosctl backup show ${named ?? 'latest'}`,
-      `then, for example:  dcosctl restore ${named ?? 'latest'} --only ${isEnsemble(ctx) ? 'zookeeper' : 'path:/marathon'} --plan`,
+      `then, for example:  dcosctl restore ${named ?? 'latest'} --only ${getRestoreStrategy(ctx).exampleScope} --plan`,
     )
   }
   const { only, at = null, into = null, how, node = null, identity, accept = [], reason = '' } = flags

@@ -91,3 +91,16 @@ test.each([
   [['backup', 'lsit'], 'dcosctl backup list'],
   [['backup', '--plna'], '--plan'],
 ])('%j is refused by name', async (args, says) => expectUsage(args, [says]))
+
+test.each([
+  ['dcosctl node restart', ['node', 'restart', 'zk1', '--reason', 'test', '--plan']],
+  ['dcosctl apps lint', ['apps', 'lint', '--live']],
+  ['--html', ['status', '--html', 'status.html']],
+])('%s is refused for an ensemble in one sentence', async (what, args) => {
+  const member = { name: 'zk1', address: '127.0.0.1', runAs: 'zookeeper', config: '/etc/zoo.cfg', dataDir: '/data' }
+  const cluster = { name: 'solr', id: 'aa11bb22-0000-4000-8000-00000000cafe' }
+  const path = join(folder, 'ensemble.yaml')
+  await writeFile(path, JSON.stringify({ kind: 'zookeeper', cluster, members: [member], ssh: {} }), { mode: 0o600 })
+
+  await expectUsage([...args, '--config', path], [`${what} is for DC/OS clusters, and solr is a ZooKeeper ensemble.`])
+})

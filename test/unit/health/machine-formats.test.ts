@@ -1,7 +1,8 @@
 // What other programs read of `dcosctl check`: valid whatever nodes and apps call themselves.
 import { expect, test } from 'vitest'
-import { type CheckResult, runHealthChecks } from '../../../src/health/check.ts'
+import { runHealthChecks } from '../../../src/health/check.ts'
 import { withPrometheusGauges } from '../../../src/health/gauges.ts'
+import type { CheckResult } from '../../../src/health/health-check.ts'
 import { formatChecksAsJunit, formatChecksAsPrometheus } from '../../../src/health/machine-formats.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
 

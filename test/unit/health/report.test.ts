@@ -1,7 +1,8 @@
 // How the answers of the health checks are asked for and shown.
 import { stripVTControlCharacters } from 'node:util'
 import { describe, expect, test } from 'vitest'
-import { type CheckResult, runHealthChecks, selectHealthChecks } from '../../../src/health/check.ts'
+import { runHealthChecks, selectHealthChecks } from '../../../src/health/check.ts'
+import type { CheckResult } from '../../../src/health/health-check.ts'
 import {
   explainHealthCheck,
   failedChecksError,

@@ -1,14 +1,42 @@
-// The DC/OS-specific parts of a full ZooKeeper restore.
+// The DC/OS-specific parts of restoring and rebuilding ZooKeeper.
+
+import { buildZookeeperRebuildPlan } from '../../../../runbooks/rebuild-zookeeper.ts'
 import { buildRestoreZookeeperPlan } from '../../../../runbooks/restore-zookeeper.ts'
+import { refusedError } from '../../../base/errors.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import { zookeeperDataLocation, zookeeperIdFile } from '../../../cluster/dcos/service-data.ts'
+import { fetchNodeStatus } from '../../../cluster/discovery/node.ts'
+import { fetchZookeeperCounters } from '../../../cluster/discovery/zookeeper-server.ts'
+import type { NodeName } from '../../../plan/types.ts'
 import { supportsContainerZnodes } from '../subtree/changes.ts'
-import { formatRestoreVersionNote, type RestoreDcosVersions } from '../versions.ts'
-import type { ZookeeperRestoreTarget } from './target.ts'
+import { readyForSwapCheck } from '../swap/ready-for-swap.ts'
+import { formatRestoreVersionNote, type RestoreDcosVersions, requireMatchingDcosVersion } from '../versions.ts'
+import type { RestoreStrategy, ZookeeperRestoreTarget } from './target.ts'
+
+/** The size of a znode's record in a snapshot, not counting its path and data. */
+const znodeOverheadBytes = 100
+
+export const dcosRestores: RestoreStrategy = {
+  exampleScope: 'path:/marathon',
+  createTarget: async (ctx, backup, { serverVersion }, identity) =>
+    createDcosRestoreTarget(await requireMatchingDcosVersion(ctx, backup, identity), serverVersion),
+  async estimateSnapshotBytes(ctx, leader) {
+    const counters = await fetchZookeeperCounters(ctx, leader)
+    const counted = (name: string) => Number(counters.get(name) ?? 0)
+    return counted('zk_approximate_data_size') + counted('zk_znode_count') * znodeOverheadBytes
+  },
+  describeRestart: () => [],
+  planRebuild: async (ctx, options) =>
+    buildZookeeperRebuildPlan({ ...options, version: await checkSpaceAndGetVersion(ctx, options.node, options.room) }),
+  findRejoinProblem: async (ctx, node, others, leader) =>
+    (await findIdProblem(ctx, node, others)) ?? findMissingFollowers(ctx, leader, others),
+}
 
 /**
  * Returns the restore target for a DC/OS cluster.
  * @param taken the version of ZooKeeper that wrote the backup
  */
-export const createDcosRestoreTarget = (versions: RestoreDcosVersions, taken: string): ZookeeperRestoreTarget => ({
+const createDcosRestoreTarget = (versions: RestoreDcosVersions, taken: string): ZookeeperRestoreTarget => ({
   // TTL znodes need a setting that DC/OS never enables.
   marks: running => (supportsContainerZnodes(running ?? taken) ? 'containers' : 'none'),
   notes: [
@@ -18,3 +46,57 @@ export const createDcosRestoreTarget = (versions: RestoreDcosVersions, taken: st
   ],
   runbook: options => buildRestoreZookeeperPlan({ ...options, version: versions.now }),
 })
+
+/**
+ * Checks free space and returns the DC/OS version of this master only, because the others may already be upgraded.
+ * @throws DcosctlError REFUSED
+ */
+async function checkSpaceAndGetVersion(ctx: ClusterContext, node: NodeName, room: number): Promise<string> {
+  const { version } = await fetchNodeStatus(ctx, node)
+  if (version === undefined)
+    throw refusedError(
+      `${node} runs no version of DC/OS: an upgrade was cut off there.`,
+      'see:  dcosctl check one-version',
+    )
+  const asked = { ask: 'ready-for-swap', what: 'zookeeper', masters: [node], version, room } as const
+  const { well, saw } = await readyForSwapCheck(asked, ctx, AbortSignal.timeout(60_000))
+  if (well) return version
+  const { root } = zookeeperDataLocation
+  throw refusedError(
+    `ZooKeeper on ${node} can't be rebuilt: ${saw} (${room} KiB are needed).`,
+    `if its disk is full, delete the old files in ${root}/transactions/version-2 on ${node}: the other masters have this data`,
+  )
+}
+
+/** Returns a problem if too few followers receive new writes from the leader. */
+async function findMissingFollowers(
+  ctx: ClusterContext,
+  leader: string | undefined,
+  { length }: readonly string[],
+): Promise<string | undefined> {
+  const counters = leader === undefined ? undefined : await fetchZookeeperCounters(ctx, leader)
+  const synced = Number(counters?.get('zk_synced_followers') ?? length)
+  return synced >= length ? undefined : `${leader} has ${synced} synced followers, not ${length}`
+}
+
+async function findIdProblem(
+  ctx: ClusterContext,
+  node: string,
+  others: readonly string[],
+): Promise<string | undefined> {
+  const [id, ...taken] = await Promise.all([node, ...others].map(name => readServerId(ctx, name)))
+  if (!id) return `${node} has no id in ${zookeeperIdFile}`
+  const twin = others[taken.indexOf(id)]
+  return twin === undefined ? undefined : `${node} and ${twin} have the same id, ${id}`
+}
+
+async function readServerId({ hosts }: ClusterContext, node: string): Promise<string> {
+  const host = await hosts.host(node)
+  const options = {
+    purpose: "reading ZooKeeper's id",
+    as: zookeeperDataLocation,
+    args: [zookeeperIdFile],
+    timeoutMs: 15_000,
+  }
+  return (await host.run('head -c 20 "$1"', options)).stdout.trim()
+}

@@ -1,25 +1,53 @@
-// The ensemble-specific parts of a full ZooKeeper restore, into the backup's ensemble or a new one.
+// The ensemble-specific parts of restoring and rebuilding ZooKeeper.
+
+import { buildMemberRebuildPlan } from '../../../../runbooks/rebuild-zookeeper.ts'
 import { buildRestoreEnsemblePlan } from '../../../../runbooks/restore-ensemble.ts'
 import { refusedError } from '../../../base/errors.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
 import { inspectMemberHost } from '../../../cluster/discovery/ensemble.ts'
 import { findOldestZookeeperVersion } from '../../../cluster/discovery/zookeeper-server.ts'
 import type { MemberHost } from '../../../cluster/ensemble/installation.ts'
 import { getJavaProperty } from '../../../cluster/ensemble/processes.ts'
+import { measureMemberDiskAndClock } from '../../../cluster/ensemble/upkeep.ts'
 import { isWildcardAddress } from '../../../formats/zookeeper/zoo-cfg.ts'
 import { omitFalse } from '../../../plan/builders.ts'
+import type { NodeName } from '../../../plan/types.ts'
 import type { ObjectContentOfKind } from '../../../store/content.ts'
 import type { Manifest } from '../../../store/manifest.ts'
 import { isBackupFromOtherMembers } from '../other-members.ts'
 import { supportsContainerZnodes } from '../subtree/changes.ts'
-import { formatStandInUnitNote } from './members-ready.ts'
-import type { ZookeeperRestoreTarget } from './target.ts'
+import { formatStandInUnitNote, membersReadyCheck } from './members-ready.ts'
+import type { RestoreStrategy, ZookeeperRestoreTarget } from './target.ts'
+
+const hasNoUnit = (ctx: ClusterContext, node: NodeName): boolean => getEnsembleMember(ctx, node).unit === undefined
+
+export const ensembleRestores: RestoreStrategy = {
+  exampleScope: 'zookeeper',
+  createTarget: createEnsembleRestoreTarget,
+  // A member may refuse `mntr`, so use the size of its snapshot file.
+  estimateSnapshotBytes: async (ctx, leader) =>
+    (await measureMemberDiskAndClock(await ctx.hosts.host(leader), getEnsembleMember(ctx, leader))).snapshotBytes || 0,
+  describeRestart: (ctx, node) => omitFalse(hasNoUnit(ctx, node) && formatStandInUnitNote([node])),
+  async planRebuild(ctx, options) {
+    const { node, room } = options
+    const ready = await membersReadyCheck(
+      { ask: 'members-ready', members: [node], room },
+      ctx,
+      AbortSignal.timeout(60_000),
+    )
+    if (ready.well) return buildMemberRebuildPlan({ ...options, hasNoUnit: hasNoUnit(ctx, node) })
+    throw refusedError(`ZooKeeper on ${node} can't be rebuilt: ${ready.saw}.`, 'see more:  dcosctl check')
+  },
+  // The members' ids are verified at login, and they may refuse `mntr`.
+  findRejoinProblem: async () => undefined,
+}
 
 /**
- * Returns the restore target for a standalone ensemble.
+ * Returns the restore target for the backup's ensemble or a new one.
  * @throws DcosctlError REFUSED if a member is another machine, or could not load the data; NodeError
  */
-export async function createEnsembleRestoreTarget(
+async function createEnsembleRestoreTarget(
   ctx: ClusterContext,
   backup: Manifest,
   { largestZnode }: ObjectContentOfKind<'zookeeper-files'>,

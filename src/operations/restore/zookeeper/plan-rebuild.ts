@@ -1,24 +1,13 @@
 // Plans to rebuild ZooKeeper on one master or member from the others.
 
-import { buildMemberRebuildPlan, buildZookeeperRebuildPlan } from '../../../../runbooks/rebuild-zookeeper.ts'
 import { refusedError } from '../../../base/errors.ts'
 import { pollUntil } from '../../../base/poll.ts'
 import { formatDuration } from '../../../cluster/config/duration.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
-import {
-  getEnsembleMember,
-  getNodeNoun,
-  getZookeeperServer,
-  isEnsemble,
-  listVoters,
-} from '../../../cluster/context/kind.ts'
-import { zookeeperDataLocation } from '../../../cluster/dcos/service-data.ts'
+import { getNodeNoun, getZookeeperServer, listVoters } from '../../../cluster/context/kind.ts'
 import { compareMembers } from '../../../cluster/discovery/compare-members.ts'
-import { fetchNodeStatus } from '../../../cluster/discovery/node.ts'
 import { fetchZookeeperMembers } from '../../../cluster/discovery/zookeeper-members.ts'
-import { fetchZookeeperCounters } from '../../../cluster/discovery/zookeeper-server.ts'
-import { measureMemberDiskAndClock } from '../../../cluster/ensemble/upkeep.ts'
 import { findBlockingDisagreement } from '../../../cluster/gates/members-agree.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
@@ -27,9 +16,8 @@ import { compareNames } from '../../../plan/facts/ranks.ts'
 import { getQuorumSize, type ZookeeperMemberStatus } from '../../../plan/facts/zookeeper-members.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import type { RestoreOptions } from '../options.ts'
-import { readyForSwapCheck } from '../swap/ready-for-swap.ts'
-import { formatStandInUnitNote, membersReadyCheck } from './members-ready.ts'
 import { findRebuildSources, fullZookeeperRestoreCommand, unhealthyMasterAcceptance } from './rebuild-sources.ts'
+import { getRestoreStrategy } from './strategy.ts'
 
 /**
  * Returns the plan for `restore --only zookeeper --node`.
@@ -49,8 +37,8 @@ export async function planZookeeperRebuild(
   const room = await estimateRequiredKib(ctx, leader)
   const patience = getGateTimeouts(ctx.file)
   const word = getNodeNoun(ctx)
-  const hasNoUnit = isEnsemble(ctx) && getEnsembleMember(ctx, node).unit === undefined
-  const options = {
+  const strategy = getRestoreStrategy(ctx)
+  return strategy.planRebuild(ctx, {
     cluster: ctx.file.cluster,
     node,
     others,
@@ -62,20 +50,10 @@ export async function planZookeeperRebuild(
       difference !== undefined && `Now ${difference}. What only ${node} has is lost.`,
       `ZooKeeper keeps running on ${others.join(' and ')}.${leader === node ? ` ${node} leads now, so they elect a new leader first.` : ''} Until ${node} has caught up, no other ${word} may go down.`,
       `If dcosctl dies before the switch, ${node} starts again with its old data after ${formatDuration(patience.master.within)}.`,
-      hasNoUnit && formatStandInUnitNote([node]),
+      ...strategy.describeRestart(ctx, node),
       `The old data is kept on ${node}, in ${getZookeeperServer(ctx, node).root}/.dcosctl-restore-RUN/old. Delete it once the cluster is healthy. Never put it back.`,
     ),
-  }
-  if (!isEnsemble(ctx))
-    return buildZookeeperRebuildPlan({ ...options, version: await checkSpaceAndGetVersion(ctx, node, room) })
-  const ready = await membersReadyCheck(
-    { ask: 'members-ready', members: [node], room },
-    ctx,
-    AbortSignal.timeout(60_000),
-  )
-  if (!ready.well)
-    throw refusedError(`ZooKeeper on ${node} can't be rebuilt: ${ready.saw}.`, 'see more:  dcosctl check')
-  return buildMemberRebuildPlan({ ...options, hasNoUnit })
+  })
 }
 
 function assertQuorumWithout(ctx: ClusterContext, node: NodeName): void {
@@ -115,46 +93,12 @@ const waitForMembersInSync = (ctx: ClusterContext): Promise<readonly ZookeeperMe
 
 /** A transaction log takes 64 MiB from the start (apache/zookeeper FilePadding.java). */
 const emptyLogKib = 65_536
-/** The size of a znode's record in a snapshot, not counting its path and data. */
-const znodeOverheadBytes = 100
 
 /**
  * Returns the space for a log and two snapshots, rounded up to a power of two so that a saved plan still matches
  * tomorrow.
  */
 async function estimateRequiredKib(ctx: ClusterContext, leader: NodeName | undefined): Promise<number> {
-  const bytes = leader === undefined ? 0 : await estimateSnapshotBytes(ctx, leader)
+  const bytes = leader === undefined ? 0 : await getRestoreStrategy(ctx).estimateSnapshotBytes(ctx, leader)
   return 2 ** Math.ceil(Math.log2(emptyLogKib + (2 * bytes) / 1024))
-}
-
-async function estimateSnapshotBytes(ctx: ClusterContext, leader: NodeName): Promise<number> {
-  // A standalone ensemble may refuse `mntr`, so use the size of its snapshot file.
-  if (isEnsemble(ctx))
-    return (
-      (await measureMemberDiskAndClock(await ctx.hosts.host(leader), getEnsembleMember(ctx, leader))).snapshotBytes || 0
-    )
-  const counters = await fetchZookeeperCounters(ctx, leader)
-  const counted = (name: string) => Number(counters.get(name) ?? 0)
-  return counted('zk_approximate_data_size') + counted('zk_znode_count') * znodeOverheadBytes
-}
-
-/**
- * Checks free space and returns the DC/OS version of this master only, because the others may already be upgraded.
- * @throws DcosctlError REFUSED
- */
-async function checkSpaceAndGetVersion(ctx: ClusterContext, node: NodeName, room: number): Promise<string> {
-  const { version } = await fetchNodeStatus(ctx, node)
-  if (version === undefined)
-    throw refusedError(
-      `${node} runs no version of DC/OS: an upgrade was cut off there.`,
-      'see:  dcosctl check one-version',
-    )
-  const asked = { ask: 'ready-for-swap', what: 'zookeeper', masters: [node], version, room } as const
-  const { well, saw } = await readyForSwapCheck(asked, ctx, AbortSignal.timeout(60_000))
-  if (well) return version
-  const { root } = zookeeperDataLocation
-  throw refusedError(
-    `ZooKeeper on ${node} can't be rebuilt: ${saw} (${room} KiB are needed).`,
-    `if its disk is full, delete the old files in ${root}/transactions/version-2 on ${node}: the other masters have this data`,
-  )
 }

@@ -6,7 +6,7 @@ import { refusedError } from '../../../base/errors.ts'
 import { mapParallel } from '../../../base/parallel.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { listMasterNames } from '../../../cluster/context/cluster-context.ts'
-import { getNodeNoun, isEnsemble } from '../../../cluster/context/kind.ts'
+import { getNodeNoun } from '../../../cluster/context/kind.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import type { ZookeeperDataFiles } from '../../../formats/zookeeper/data-files.ts'
 import { measureRestoreImage } from '../../../formats/zookeeper/image.ts'
@@ -14,25 +14,18 @@ import { type InspectedZookeeperState, inspectZookeeperFiles } from '../../../fo
 import { openZookeeperArchive } from '../../../formats/zookeeper/open-archive.ts'
 import type { BackupSource } from '../../../plan/actions.ts'
 import { type RestorePlanner, rejectRestoreOptions } from '../options.ts'
-import { requireMatchingDcosVersion } from '../versions.ts'
 import { readCurrentTrees } from './current-tree.ts'
-import { createDcosRestoreTarget } from './dcos-target.ts'
 import { countTreeRestoreChanges } from './differences.ts'
-import { createEnsembleRestoreTarget } from './ensemble-target.ts'
 import { previewZookeeperRestore } from './preview.ts'
 import { pickZnodeSample } from './sample.ts'
 import { findRestorePoint, type RestorePoint } from './state-at.ts'
+import { getRestoreStrategy } from './strategy.ts'
 
 export const planZookeeperRestore: RestorePlanner = async (ctx, backup, options) => {
   rejectRestoreOptions(options, ['into', 'node'])
   const store = await ctx.store()
   const { source, object } = pinFirstObjectOfKind(store.where, backup, 'zookeeper-files', options)
-  const target = isEnsemble(ctx)
-    ? await createEnsembleRestoreTarget(ctx, backup, object.content)
-    : createDcosRestoreTarget(
-        await requireMatchingDcosVersion(ctx, backup, options.identity),
-        object.content.serverVersion,
-      )
+  const target = await getRestoreStrategy(ctx).createTarget(ctx, backup, object.content, options.identity)
   const { plain } = await openPinnedObject(ctx, source)
   const files = await openZookeeperArchive(plain)
   const at = await findRestorePoint(files, options.at, object.content)

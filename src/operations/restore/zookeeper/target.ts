@@ -1,7 +1,13 @@
-// The parts of a full ZooKeeper restore that depend on the kind of cluster.
+// The parts of restoring and rebuilding ZooKeeper that depend on the kind of cluster.
+
+import type { buildZookeeperRebuildPlan } from '../../../../runbooks/rebuild-zookeeper.ts'
 import type { RestoreZookeeperOptions } from '../../../../runbooks/restore-zookeeper.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import type { SupportedZnodeKinds } from '../../../formats/zookeeper/image.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
+import type { NodeName } from '../../../plan/types.ts'
+import type { ObjectContentOfKind } from '../../../store/content.ts'
+import type { Manifest } from '../../../store/manifest.ts'
 
 export interface ZookeeperRestoreTarget {
   /**
@@ -12,4 +18,31 @@ export interface ZookeeperRestoreTarget {
   /** Notes on how the restore affects the cluster and its clients. */
   readonly notes: readonly string[]
   runbook(options: Omit<RestoreZookeeperOptions, 'version'>): DcosPlan
+}
+
+export interface RestoreStrategy {
+  /** The value of `--only` that messages give as an example. */
+  readonly exampleScope: string
+  /** @throws DcosctlError REFUSED if the cluster can't take the whole backup */
+  createTarget(
+    ctx: ClusterContext,
+    backup: Manifest,
+    files: ObjectContentOfKind<'zookeeper-files'>,
+    identity: string | undefined,
+  ): Promise<ZookeeperRestoreTarget>
+  estimateSnapshotBytes(ctx: ClusterContext, leader: NodeName): Promise<number>
+  /** Returns notes on how the node's server is started again after a rebuild. */
+  describeRestart(ctx: ClusterContext, node: NodeName): readonly string[]
+  /** @throws DcosctlError REFUSED if the node is not ready */
+  planRebuild(
+    ctx: ClusterContext,
+    options: Omit<Parameters<typeof buildZookeeperRebuildPlan>[0], 'version'>,
+  ): Promise<DcosPlan>
+  /** Returns what is still wrong with a rebuilt server that is in the quorum. */
+  findRejoinProblem(
+    ctx: ClusterContext,
+    node: NodeName,
+    others: readonly NodeName[],
+    leader: NodeName | undefined,
+  ): Promise<string | undefined>
 }

@@ -3,7 +3,7 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import type { Host } from '../../../../src/clients/ssh/host.ts'
-import { verifyNodeIdentity } from '../../../../src/cluster/context/open.ts'
+import { verifyNodeIdentity } from '../../../../src/cluster/context/dcos-kind.ts'
 import { detectIpFile, detectIpTimeoutSeconds } from '../../../../src/cluster/dcos/node.ts'
 import { isTransientOutage } from '../../../../src/cluster/discovery/outage.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'

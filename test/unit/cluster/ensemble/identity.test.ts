@@ -1,7 +1,7 @@
 // The right machine has the myid, the members and the folders of the cluster file.
 
 import { describe, expect, test } from 'vitest'
-import { getEnsembleMember } from '../../../../src/cluster/context/kind.ts'
+import { getEnsembleMember } from '../../../../src/cluster/context/ensemble-kind.ts'
 import { verifyMemberIdentity } from '../../../../src/cluster/ensemble/identity.ts'
 import { parseProperties, parseZooCfgServers } from '../../../../src/formats/zookeeper/zoo-cfg.ts'
 import { matchesServerLine } from '../../../../src/operations/init/ensemble.ts'

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { planBackupByMethod } from '../../../../src/backup/create/backup-method.ts'
 import { parseClusterFile } from '../../../../src/cluster/config/load.ts'
-import { getEnsembleMember } from '../../../../src/cluster/context/kind.ts'
+import { getEnsembleMember } from '../../../../src/cluster/context/ensemble-kind.ts'
 import { planRestore } from '../../../../src/operations/restore/plan-restore.ts'
 import { membersReadyCheck } from '../../../../src/operations/restore/zookeeper/members-ready.ts'
 import { formatPlan } from '../../../../src/plan/text.ts'

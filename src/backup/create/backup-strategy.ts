@@ -1,0 +1,125 @@
+// Finds out what to copy from each kind of cluster while ZooKeeper has a quorum.
+
+import {
+  buildBackupPlan,
+  buildEnsembleBackupPlan,
+  type OnlineBackupOptions,
+  planBackupObjects,
+  planZookeeperObject,
+} from '../../../runbooks/backup.ts'
+import { pollUntil } from '../../base/poll.ts'
+import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
+import { compareMemberCounts } from '../../cluster/discovery/compare-members.ts'
+import { discoverCluster } from '../../cluster/discovery/discover.ts'
+import { catchOutage, type WaitingCallback } from '../../cluster/discovery/discover-when-healthy.ts'
+import { discoverEnsembleFacts } from '../../cluster/discovery/ensemble.ts'
+import { NoLeaderError } from '../../cluster/discovery/outage.ts'
+import { excludeUnavailableMasters } from '../../cluster/discovery/unavailable-masters.ts'
+import { discoverWithoutLeaders, isLoginRequiredError } from '../../cluster/discovery/without-leaders.ts'
+import { withBatchClient } from '../../cluster/discovery/zookeeper-batch-client.ts'
+import type { PlannedBackupObject } from '../../plan/actions.ts'
+import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { selectByKind } from '../../plan/facts/cluster-kind.ts'
+import type { MasterFacts } from '../../plan/facts/facts.ts'
+import type { MemberComparison } from '../../plan/facts/member-comparison.ts'
+import type { UnavailableMaster } from '../../plan/facts/unavailable-master.ts'
+import type { TimeLimit } from '../../plan/types.ts'
+
+interface BackupStrategy {
+  /** Plans a backup that stops nothing. `leaders` limits and shows the wait for leaders other than ZooKeeper's. */
+  planOnline(
+    ctx: ClusterContext,
+    options: OnlineBackupOptions,
+    patience: TimeLimit,
+    leaders: { readonly timeoutSeconds: number; readonly waiting: WaitingCallback },
+  ): Promise<DcosPlan>
+  /** Returns the objects that show the present state, for a comparison with a backup. */
+  listLiveObjects(ctx: ClusterContext): Promise<readonly PlannedBackupObject[]>
+}
+
+const dcosBackups: BackupStrategy = {
+  async planOnline(ctx, options, patience, { timeoutSeconds, waiting }) {
+    // If the leader just went down, the next one has to recover first.
+    const ask = () => catchOutage(planFromAvailableMasters(ctx, options, patience))
+    const seen = await pollUntil(
+      timeoutSeconds,
+      ask,
+      answer => 'got' in answer,
+      (_, left) => waiting('a Mesos leader and a Marathon leader', left),
+    )
+    // A hung master can use up the whole wait in one attempt, so try once more: the next attempt skips it.
+    const last = 'got' in seen ? seen : await ask()
+    return 'got' in last ? last.got : planWithoutLeaders(ctx, options, patience, last.trouble)
+  },
+  listLiveObjects: async ctx => planBackupObjects(await discoverCluster(ctx), 'files'),
+}
+
+const ensembleBackups: BackupStrategy = {
+  async planOnline(ctx, options, patience) {
+    const facts = await discoverEnsembleFacts(ctx)
+    const compared = await compareAvailable(ctx, facts.unavailable)
+    return buildEnsembleBackupPlan(facts, { ...options, compared }, patience)
+  },
+  async listLiveObjects(ctx) {
+    const { from, orElse } = await discoverEnsembleFacts(ctx)
+    // Open a session to force a log entry. An idle ensemble has logged nothing since its election, so no copy would
+    // reach its zxid.
+    await withBatchClient(ctx, async () => {}, { masters: [from] })
+    return [planZookeeperObject('files', { from, orElse })]
+  },
+}
+
+export const getBackupStrategy = ({ file }: ClusterContext): BackupStrategy =>
+  selectByKind(file, { dcos: dcosBackups, zookeeper: ensembleBackups })
+
+/** @throws NoLeaderError if no leader is among the reachable masters */
+async function planFromAvailableMasters(
+  ctx: ClusterContext,
+  options: OnlineBackupOptions,
+  patience: TimeLimit,
+): Promise<DcosPlan> {
+  const { ctx: serving, unavailable } = await excludeUnavailableMasters(ctx)
+  const look = 'find out more:  dcosctl check'
+  try {
+    const [facts, compared] = await Promise.all([discoverCluster(serving), compareAvailable(ctx, unavailable)])
+    if (!zookeeperMayLead(facts.masters, unavailable)) throw new NoLeaderError('No ZooKeeper server leads.', look)
+    return buildBackupPlan(facts, { ...options, unavailable, compared }, patience)
+  } catch (error) {
+    if (isLoginRequiredError(error)) return planWithoutLeaders(ctx, options, patience, error)
+    if (!(error instanceof NoLeaderError) || unavailable.length === 0) throw error
+    throw new NoLeaderError(
+      `${unavailable.map(({ why }) => why).join('; ')}. Of the other masters: ${error.message}`,
+      look,
+    )
+  }
+}
+
+const compareAvailable = (ctx: ClusterContext, unavailable: readonly UnavailableMaster[]): Promise<MemberComparison> =>
+  compareMemberCounts(
+    ctx,
+    listMasterNames(ctx).filter(name => !unavailable.some(other => other.name === name && !other.serves)),
+  )
+
+/** True if ZooKeeper may have a leader, possibly on an unreachable master. Followers are enough for a backup. */
+const zookeeperMayLead = (masters: readonly MasterFacts[], unavailable: readonly UnavailableMaster[]): boolean =>
+  masters.some(({ leads }) => leads.includes('zookeeper')) ||
+  unavailable.some(({ serves, isReached }) => serves || !isReached)
+
+/**
+ * Plans a backup of a cluster without a Mesos or Marathon leader.
+ * @throws `trouble` if ZooKeeper has no leader either
+ */
+async function planWithoutLeaders(
+  ctx: ClusterContext,
+  options: OnlineBackupOptions,
+  patience: TimeLimit,
+  trouble: unknown,
+): Promise<DcosPlan> {
+  const { facts, unavailable } = await discoverWithoutLeaders(ctx)
+  if (!zookeeperMayLead(facts.masters, unavailable)) throw trouble
+  return buildBackupPlan(
+    facts,
+    { ...options, unavailable, compared: await compareAvailable(ctx, unavailable) },
+    patience,
+  )
+}

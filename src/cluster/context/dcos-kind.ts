@@ -1,0 +1,93 @@
+// A DC/OS cluster: ZooKeeper runs on the masters, always in the same place.
+
+import { DcosctlError, usageError } from '../../base/errors.ts'
+import { EmptyMachineError, NodeTimeoutError, NodeUnreachableError } from '../../clients/ssh/errors.ts'
+import type { Host } from '../../clients/ssh/host.ts'
+import type { ClusterFile } from '../config/schema.ts'
+import {
+  describeHangingDetectIp,
+  findIdentityProblems,
+  type NodeStatus,
+  nodeStatusScript,
+  parseNodeStatus,
+} from '../dcos/node.ts'
+import { masterZookeeperServer } from '../dcos/service-data.ts'
+import { buildNodeLogsCommand, buildRestartHint } from '../dcos/units.ts'
+import { describeForeignZnodes } from '../dcos/znodes.ts'
+import { type ClusterNode, getSshTarget, listMasterNames } from './cluster-context.ts'
+import type { ClusterKind } from './cluster-kind.ts'
+import { suggestHostFix } from './host-faults.ts'
+
+export const dcosKind: ClusterKind = {
+  getLogins: (file, nodes, { atLogin, mayBeEmpty }) => ({
+    nodes: nodes.map(node => getSshTarget(file, node)),
+    async afterLogin(host) {
+      const node = nodes.find(({ name }) => name === host.name)
+      const status = node && (await verifyNodeIdentity(host, file, node, mayBeEmpty.has(node.name)))
+      if (status) atLogin.set(host.name, { status, at: performance.now() })
+    },
+  }),
+  getExpectedClusterId: ({ file }) => file.cluster.id,
+  listDcosMasters: listMasterNames,
+  // Any name may be an agent's.
+  assertDiscoverable: () => {},
+  noNodesChosenError: () =>
+    usageError('Name the nodes, or say --masters or --agents.', 'see all nodes:  dcosctl node list'),
+  getZookeeperServer: () => masterZookeeperServer,
+  isObserver: () => false,
+  findZookeeperProcess: async () => undefined,
+  buildZookeeperLogsCommand: (_, nodes) => buildNodeLogsCommand('zookeeper', ...nodes),
+  async suggestZookeeperFix(ctx, out, isWaiting) {
+    const servers = await Promise.all(
+      out.map(async node => {
+        const [advice, waits] = await Promise.all([suggestHostFix(ctx, node), isWaiting(node)])
+        return { node, advice, waits }
+      }),
+    )
+    const down = servers.find(({ waits }) => !waits)
+    if (down) return down.advice ?? buildRestartHint(down.node, 'zookeeper')
+    const look = `ZooKeeper runs; see why it can't agree on a leader (ports 2888 and 3888):  ${buildNodeLogsCommand('zookeeper', ...out)}`
+    return servers.find(({ advice }) => advice)?.advice ?? look
+  },
+  describeForeignZnodes,
+}
+
+const scriptTimeoutMs = 30_000
+
+/** An empty master can't be used, so it counts as unreachable. Work that doesn't need it continues. */
+class EmptyMasterError extends NodeUnreachableError {}
+
+/**
+ * Checks that this is the expected node, since addresses get reused. If sudo needs a password, the check runs as the
+ * login user, so that a wrong machine never sees the password. Returns the node's status if it was read as root.
+ * @throws DcosctlError REFUSED; NodeUnreachableError for an empty master, EmptyMachineError for an empty agent
+ */
+export async function verifyNodeIdentity(
+  host: Host,
+  { cluster, ssh }: ClusterFile,
+  node: ClusterNode,
+  mayBeEmpty: boolean,
+): Promise<NodeStatus | undefined> {
+  const { stdout, exit } = await host.run(nodeStatusScript, {
+    purpose: 'identifying the node',
+    as: ssh.sudoPassword ? 'login' : 'root',
+    timeoutMs: scriptTimeoutMs,
+  })
+  const status = parseNodeStatus(stdout)
+  if (status.detectIpHangs) throw new NodeTimeoutError(node.name, describeHangingDetectIp(node.name))
+  const meant = { ...node, clusterId: cluster.id, mayBeEmpty }
+  const wrong = findIdentityProblems(status, meant)
+  if (wrong.length === 0) return exit === 0 && !ssh.sudoPassword ? status : undefined
+  const details = {
+    what: `The machine that answers as ${node.name} is not the one in the cluster file: ${wrong.join('; ')}.`,
+    state: 'Nothing was changed on it.',
+    next: ['compare the cluster file with the machine: masters, nodes, cluster.id'],
+  }
+  if (findIdentityProblems(status, { ...meant, mayBeEmpty: true }).length > 0)
+    throw new DcosctlError('REFUSED', details)
+  const reinstall = `if its disk was replaced:  dcosctl node reinstall ${node.name} --accept empty-machine --reason '…'`
+  const next = [reinstall, ...details.next]
+  if (node.role !== 'master') throw new EmptyMachineError(node.name, { ...details, next })
+  const what = `The machine that answers as ${node.name} is empty, or is not the one in the cluster file: ${wrong.join('; ')}`
+  throw new EmptyMasterError(node.name, { ...details, what, next })
+}

@@ -1,0 +1,54 @@
+// A ZooKeeper ensemble without DC/OS: the cluster file says where each member's server is.
+
+import { refusedError, usageError } from '../../base/errors.ts'
+import type { NodeName } from '../../plan/types.ts'
+import type { EnsembleMember } from '../config/schema.ts'
+import { verifyMemberIdentity } from '../ensemble/identity.ts'
+import { inspectMember } from '../ensemble/installation.ts'
+import { getMemberZookeeperServer, suggestMemberFix } from '../ensemble/server.ts'
+import { getSshTarget, listMasterNames } from './cluster-context.ts'
+import type { ClusterKind, FileContext } from './cluster-kind.ts'
+
+/** @throws DcosctlError REFUSED */
+export function getEnsembleMember({ file }: FileContext, node: NodeName): EnsembleMember {
+  const member = file.members?.find(({ name }) => name === node)
+  if (member) return member
+  throw refusedError(`There is no member ${node} in ${file.cluster.name}.`)
+}
+
+export const ensembleKind: ClusterKind = {
+  getLogins(file, _, { setupAtLogin }) {
+    const { members = [], ssh } = file
+    return {
+      nodes: members.map(member => getSshTarget(file, member)),
+      async afterLogin(host) {
+        const member = getEnsembleMember({ file }, host.name)
+        setupAtLogin.set(
+          host.name,
+          await verifyMemberIdentity(host, member, members, ssh.sudoPassword ? 'login' : 'root'),
+        )
+      },
+    }
+  },
+  // dcosctl writes no id into an ensemble, and identifies the members at login.
+  getExpectedClusterId: () => undefined,
+  listDcosMasters: () => [],
+  assertDiscoverable: (ctx, name) => void getEnsembleMember(ctx, name),
+  noNodesChosenError: () => usageError('Name the members, or say --members.', 'see them:  dcosctl status'),
+  getZookeeperServer: (ctx, node) => getMemberZookeeperServer(getEnsembleMember(ctx, node)),
+  isObserver: (ctx, node) => getEnsembleMember(ctx, node).observer === true,
+  findZookeeperProcess: async (ctx, node) =>
+    (await inspectMember(await ctx.hosts.host(node), getEnsembleMember(ctx, node))).process,
+  buildZookeeperLogsCommand(ctx, nodes) {
+    const first = nodes[0] ?? listMasterNames(ctx).find(name => !ensembleKind.isObserver(ctx, name)) ?? ''
+    return `dcosctl node logs ${nodes.join(' ') || '--members'} --unit ${ensembleKind.getZookeeperServer(ctx, first).unit}`
+  },
+  async suggestZookeeperFix(ctx, out, isWaiting) {
+    const waiting = await Promise.all(out.map(isWaiting))
+    const down = out.find((_, index) => !waiting[index])
+    return down === undefined
+      ? 'ZooKeeper runs; make sure that the members reach each other on the ports of their server lines'
+      : suggestMemberFix(getEnsembleMember(ctx, down))
+  },
+  describeForeignZnodes: () => [],
+}

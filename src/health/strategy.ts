@@ -1,0 +1,75 @@
+// What `check` and `status` do differently for each kind of cluster. Each method loads its own code, so that neither
+// command pays for the other.
+
+import type { Severity } from '../base/severity.ts'
+import type { ClusterContext } from '../cluster/context/cluster-context.ts'
+import type { StateEnvironment } from '../cluster/context/history-file.ts'
+import { discoverAgents } from '../cluster/discovery/mesos-leader.ts'
+import { selectByKind } from '../plan/facts/cluster-kind.ts'
+import type { runChecksWithDiagnosis } from './check-causes.ts'
+import type { EnsembleStatus } from './ensemble-status.ts'
+import type { withPrometheusGauges } from './gauges.ts'
+import type { CheckHistory, CheckResult } from './health-check.ts'
+import type { toStatusJson } from './json.ts'
+
+interface HealthStrategy {
+  getStatusPage(
+    ctx: ClusterContext,
+    showsProgress: boolean,
+  ): Promise<{ readonly text: string; readonly json: ReturnType<typeof toStatusJson> | EnsembleStatus }>
+  /** Records the numbers that `check --since` and `disk` compare with. */
+  recordMetrics(ctx: ClusterContext, environment: StateEnvironment): Promise<void>
+  /** Returns how many agents the checks will ask. */
+  countAgents(ctx: ClusterContext): Promise<number>
+  /** Returns gauges for Prometheus, which are filled when the checks run with the returned history. */
+  withGauges(history: CheckHistory): Promise<ReturnType<typeof withPrometheusGauges>>
+  /** Runs the checks, and looks for the causes of failures. */
+  diagnose: typeof runChecksWithDiagnosis
+  /** Returns advice and a common reason for failures that no cause explains. */
+  explainFailures(
+    ctx: ClusterContext,
+    checks: readonly CheckResult[],
+  ): Promise<[advice: readonly string[], reason: string | undefined]>
+  /** Returns the lines below the table of a `check` that passed. */
+  formatWarnings(checks: readonly CheckResult[], failOn: Severity): Promise<readonly string[]>
+}
+
+const dcosHealth: HealthStrategy = {
+  async getStatusPage(ctx, showsProgress) {
+    const { getClusterStatus } = await import('./status.ts')
+    const { getStatusWithProgress } = await import('./show-status.ts')
+    const { formatStatusPage } = await import('./status-page.ts')
+    const { toStatusJson } = await import('./json.ts')
+    const status = await (showsProgress ? getStatusWithProgress : getClusterStatus)(ctx)
+    return { text: formatStatusPage(status, new Date()), json: toStatusJson(status) }
+  },
+  recordMetrics: async (ctx, environment) => (await import('./record-metrics.ts')).recordMetrics(ctx, environment),
+  // Without a leading master the agents can't be listed, so they are not checked.
+  countAgents: async ctx => (await discoverAgents(ctx).catch(() => [])).length,
+  withGauges: async history => (await import('./gauges.ts')).withPrometheusGauges(history),
+  diagnose: async (ctx, checks, run) => (await import('./check-causes.ts')).runChecksWithDiagnosis(ctx, checks, run),
+  async explainFailures(ctx, checks) {
+    const { suggestZookeeperRebuild } = await import('./rebuild-advice.ts')
+    const { explainStrictModeFailures } = await import('./strict-mode.ts')
+    return Promise.all([suggestZookeeperRebuild(ctx, checks), explainStrictModeFailures(ctx, checks)])
+  },
+  formatWarnings: async () => [],
+}
+
+const ensembleHealth: HealthStrategy = {
+  async getStatusPage(ctx) {
+    const { formatEnsembleStatus, getEnsembleStatus } = await import('./ensemble-status.ts')
+    const json = await getEnsembleStatus(ctx)
+    return { text: formatEnsembleStatus(json, new Date()), json }
+  },
+  recordMetrics: async () => {},
+  countAgents: async () => 0,
+  withGauges: async history => ({ history, gauges: [] }),
+  diagnose: async (_, checks, run) => ({ checks: await run(checks), causes: [] }),
+  explainFailures: async () => [[], undefined],
+  formatWarnings: async (checks, failOn) =>
+    (await import('./report.ts')).formatNonFatalAdvice(checks, failOn, '\nWhat to do:'),
+}
+
+export const getHealthStrategy = ({ file }: ClusterContext): HealthStrategy =>
+  selectByKind(file, { dcos: dcosHealth, zookeeper: ensembleHealth })

@@ -1,0 +1,68 @@
+// Shared code does not ask which kind of cluster it has. src/cluster/context/README.md says what to do instead.
+//
+// This searches the source's text, so it finds the usual ways to ask. It does not follow an answer into another name
+// or a fallback value, and it does not count declarations (`needs`, `requireFeature`) or what the operator
+// typed (`init --zookeeper`).
+import { globSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+
+const root = join(import.meta.dirname, '../..')
+
+const lines = globSync('{src,commands,runbooks}/**/*.ts', { cwd: root })
+  .toSorted()
+  .flatMap(path =>
+    readFileSync(join(root, path), 'utf8')
+      .split('\n')
+      .filter(text => !/^\s*(\/\/|\/?\*|import )/.test(text))
+      .map(text => ({ path, text })),
+  )
+
+/** The files that define the kinds, choose between them, and refuse or skip by them. */
+const implementations = [
+  'src/plan/facts/cluster-kind.ts',
+  'src/cli/cluster-kinds.ts',
+  'src/cluster/context/kind.ts',
+  'src/cluster/context/ensemble-kind.ts',
+]
+
+const waysToAsk = [
+  /\bis(Of)?(Ensemble|Dcos)( \?| &&| \|\||\(|\)|$)/,
+  /\b[fF]ile\??\.kind [!=]==/,
+  /([!=]==|case) ('dcos'|'member'|dcosKind|ensembleKind)/,
+  /(\bnodeNoun|getNodeNoun\(\w+\)) [!=]==/,
+  /(\b[fF]ile| content)\??\.members\b(?![.,])|'members' in /,
+  /getEnsembleMembers\(\w+\) (\?|&&|\|\|)|(!|\|\| |&& |if \()getEnsembleMembers\(/,
+  /getKindFacts\([\w.]+\)\.features|listKindsWith\(/,
+]
+
+const findLines = (...patterns: readonly RegExp[]): readonly string[] =>
+  lines.filter(({ text }) => patterns.some(pattern => pattern.test(text))).map(({ path }) => path)
+
+test('eight branches on the kind remain outside its implementations', () => {
+  expect(findLines(...waysToAsk).filter(path => !implementations.includes(path))).toEqual([
+    'src/backup/read/report.ts', // lists the members, if the manifest has some
+    'src/cluster/config/load.ts', // recognizes the kind of a cluster file
+    'src/operations/init/discover.ts', // recognizes the kind of a host
+    'src/operations/init/from-store.ts', // only an ensemble's backups can be taken over
+    'src/operations/init/init.ts', // chooses the file to write
+    'src/operations/restore/subtree/plan-subtree.ts', // no branch: it passes `isDcos` to the next one
+    'src/operations/restore/subtree/preview.ts', // warns about the znodes of DC/OS' services
+    'src/runs/aftermath.ts', // looks for the steps of a lost run on DC/OS only
+    'src/store/restorable.ts', // recognizes the kind of a backup
+  ])
+})
+
+test('each module has at most one table by kind', () => {
+  expect(findLines(/\bselectByKind\(/)).toEqual([
+    'src/backup/create/backup-strategy.ts',
+    'src/backup/objects/sources.ts',
+    'src/backup/read/restorable-text.ts',
+    'src/cluster/config/rules.ts',
+    'src/cluster/context/kind.ts',
+    'src/health/strategy.ts',
+    'src/operations/restore/zookeeper/strategy.ts',
+    'src/plan/facts/cluster-kind.ts',
+    'src/store/restorable.ts',
+  ])
+})
