@@ -1,4 +1,4 @@
-// One of every action and every check there is, for tests that must leave none out: a new one does not compile without a sample.
+// One of every action and every check there is, for tests that must leave none out: plan-file.test.ts fails if a new one has no sample.
 import type { Action, BackupSource, SubtreeRestore } from '../../src/plan/actions.ts'
 import { gate, stage, step } from '../../src/plan/builders.ts'
 import type { Check } from '../../src/plan/checks.ts'
@@ -206,6 +206,7 @@ const checks: { readonly [A in Check['ask']]: Extract<Check, { ask: A }> } = {
 }
 
 export const everyAction: readonly Action[] = Object.values(actions)
+export const everyCheck: readonly Check[] = Object.values(checks)
 
 const patience = { within: 60, every: 5, steady: 0 }
 
@@ -227,7 +228,7 @@ export const everyPart: DcosPlan = {
     stage(
       'gates',
       'Every check',
-      Object.values(checks).map(check => gate(check.ask, check.ask, check, patience)),
+      everyCheck.map(check => gate(check.ask, check.ask, check, patience)),
     ),
   ],
   madeFrom: {

@@ -9,6 +9,8 @@ import { shellQuote } from '../../src/clients/ssh/quote.ts'
 import { replayRunEvents } from '../../src/engine/state.ts'
 import { planUpgrade } from '../../src/operations/upgrade/plan.ts'
 import type { Action, BackupSource } from '../../src/plan/actions.ts'
+import { actionSchema } from '../../src/plan/actions.ts'
+import { checkSchema } from '../../src/plan/checks.ts'
 import { limitDeletions, listPlanDifferences } from '../../src/plan/compare.ts'
 import type { DcosPlan } from '../../src/plan/dcos-plan.ts'
 import { parsePlan } from '../../src/plan/dcos-plan.ts'
@@ -19,7 +21,7 @@ import { readSavedPlan, replanAndCompare } from '../../src/runs/saved-plan.ts'
 import { createDirectoryStore } from '../../src/store/directory.ts'
 import { fakeContext } from '../utils/fake-world.ts'
 import { scratch } from '../utils/scratch.ts'
-import { everyAction, everyPart } from './every-part.ts'
+import { everyAction, everyCheck, everyPart } from './every-part.ts'
 
 describe('an upgrade from a saved plan', () => {
   const scriptText = 'echo "ERROR: Expecting to upgrade DC/OS from 2.1.1 to 2.2.1. Version found on node: $found"\n'
@@ -240,4 +242,11 @@ describe('a journal', () => {
       message: expect.stringContaining('can be written by others'),
     })
   })
+})
+
+test('there is a sample of every action and every check', () => {
+  const [actions, checks] = [everyAction.map(action => action.do), everyCheck.map(({ ask }) => ask)]
+
+  expect(new Set(actions)).toEqual(new Set(actionSchema.options.flatMap(({ shape }) => [...shape.do.values])))
+  expect(new Set(checks)).toEqual(new Set(checkSchema.options.flatMap(({ shape }) => [...shape.ask.values])))
 })

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest'
 import type { SubtreeRestore } from '../../../../src/plan/actions.ts'
 import type { Check } from '../../../../src/plan/checks.ts'
+import { gateChecks } from '../../../../src/runs/checks.ts'
 import type { HttpFault } from '../../../utils/fake-node.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { verdictOf } from './verdict.ts'
@@ -64,6 +65,10 @@ const every: { readonly [K in Check['ask']]: Extract<Check, { ask: K }> } = {
 }
 const checks = Object.values(every)
 const ofNoNode: readonly Check['ask'][] = ['store-writable', 'backup-fresh', 'subtree-as-backup']
+
+test('there is a sample of every check', () => {
+  expect(checks.map(({ ask }) => ask).toSorted()).toEqual(Object.keys(gateChecks).toSorted())
+})
 
 const allNodes = (fake: FakeContext, change: (node: ReturnType<FakeContext['node']>) => void) => {
   for (const name of [...masters, 'a1', 'a2', 'a3']) change(fake.node(name))
