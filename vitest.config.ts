@@ -1,5 +1,6 @@
 // Two projects. `unit` needs little but Node, `lab` needs root (test/lab/README.md).
-// A file says `@module-tag slow` if it takes more than a second. CI leaves out those tagged `extended` or `endurance`.
+// A unit test file is tagged `slow` if it takes more than a second, and `heavy` instead if it takes more than six.
+// CI leaves out the files tagged `extended` or `endurance`.
 import { defineConfig } from 'vitest/config'
 import { hangLimitMs } from './test/utils/hang-limit.ts'
 
@@ -7,6 +8,7 @@ export default defineConfig({
   test: {
     tags: [
       { name: 'slow', description: 'Starts servers or other processes, or tries very many cases.' },
+      { name: 'heavy', description: 'Too slow for `bin/test`. Run by `bin/test --all` and by CI.' },
       { name: 'extended', description: 'Needs a lab of its own, or tries every case. Run by `npm run test:extended`.' },
       { name: 'endurance', description: 'Meant to take hours. Run by `npm run test:endurance`.' },
       { name: 'long', description: 'One test may take an hour.', timeout: 3_600_000 },
@@ -17,6 +19,7 @@ export default defineConfig({
           name: 'unit',
           include: ['test/**/*.test.ts'],
           exclude: ['test/lab/**', 'test/e2e/**', 'test/security/nodes.test.ts'],
+          setupFiles: 'test/utils/fresh-start.ts',
           // They catch what hangs, also where the machine has much else to do.
           testTimeout: 5 * hangLimitMs,
           hookTimeout: 5 * hangLimitMs,

@@ -1,4 +1,4 @@
-// @module-tag slow
+// @module-tag heavy
 // What released versions stored opens, and what they were told to do still works. Nothing here is ever regenerated.
 import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'

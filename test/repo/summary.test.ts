@@ -62,6 +62,15 @@ test('tests of the extended suite are not counted as skipped', () => {
   })
 })
 
+test('parts that were left out are named, with the command that runs them', () => {
+  const paths = [reportOf([one('a', 'passed')])]
+
+  expect(summaryOf(paths, { runsEverything: true, partsLeftOut: ['heavy', 'lab'] }).lines).toEqual([
+    'not run, and not counted below: the heavy and lab tests. Run them too with: bin/test --all',
+    '1 passed, 0 failed, 0 skipped',
+  ])
+})
+
 test('a file that does not load, a run that breaks, and a report that was never written are failures', () => {
   const paths = [
     reportOf([one('a', 'passed'), one('b', 'failed')], { file: 'failed', success: false }),

@@ -35,12 +35,14 @@ interface SummaryOptions {
   readonly withOptional?: boolean
   /** The reports are of the extended suite, so its tests were not left out on purpose. */
   readonly isExtended?: boolean
+  /** The parts of `bin/test` that were not asked for. */
+  readonly partsLeftOut?: readonly string[]
   /** Reports of runs in which vitest did not exit with 0. After an unhandled error, a report can still say `success`. */
   readonly failedRuns?: readonly string[]
 }
 
 export function summaryOf(paths: readonly string[], options: SummaryOptions): Summary {
-  const { runsEverything, withOptional, isExtended, failedRuns = [] } = options
+  const { runsEverything, withOptional, isExtended, partsLeftOut = [], failedRuns = [] } = options
   const missing = paths.filter(path => !existsSync(path)).map(path => `no report was written: ${path}`)
   const reports = paths
     .filter(path => existsSync(path))
@@ -69,6 +71,9 @@ export function summaryOf(paths: readonly string[], options: SummaryOptions): Su
       ...(all.length > tests.length
         ? [`${all.length - tests.length} more run with: npm run test:extended, test:endurance`]
         : []),
+      ...(partsLeftOut.length > 0
+        ? [`not run, and not counted below: the ${partsLeftOut.join(' and ')} tests. Run them too with: bin/test --all`]
+        : []),
       `${passed.length} passed, ${failures.length} failed, ${skipped.length} skipped`,
     ],
   }
@@ -86,10 +91,13 @@ function failuresIn({ success, testResults }: z.infer<typeof report>): readonly 
 if (import.meta.main) {
   const { values, positionals } = parseArgs({
     allowPositionals: true,
-    options: { 'with-optional': { type: 'boolean', default: false } },
+    options: {
+      'with-optional': { type: 'boolean', default: false },
+      'left-out': { type: 'string', multiple: true, default: [] },
+    },
   })
   const machine = { runsEverything: labUnavailable() === undefined, withOptional: values['with-optional'] }
-  const { lines, good } = summaryOf(positionals, machine)
+  const { lines, good } = summaryOf(positionals, { ...machine, partsLeftOut: values['left-out'] })
   console.log(lines.join('\n'))
   process.exitCode = good ? 0 : 1
 }

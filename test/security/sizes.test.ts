@@ -1,5 +1,5 @@
 // Nothing from outside decides how much memory or time is used: streams stay streams, and what is held has a limit.
-// @module-tag slow
+// @module-tag heavy
 
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'

@@ -14,7 +14,7 @@ test.each(mutations)('$name finds its guard, and names tests that CI runs', muta
   expect(applyMutation(source, mutation)).not.toBe(source)
   expect(mutation.tests).not.toEqual([])
   for (const text of mutation.tests.map(read)) {
-    expect(text.match(/(?<=@module-\w+ )(?!slow\b)\w+/g), 'tags that keep it out of CI').toBeNull()
+    expect(text.match(/(?<=@module-\w+ )(?!slow\b|heavy\b)\w+/g), 'tags that keep it out of CI').toBeNull()
     expect(text.includes(mutation.testTitle ?? ''), 'a test with that title').toBe(true)
   }
 })

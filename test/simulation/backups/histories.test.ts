@@ -1,6 +1,6 @@
 // Random histories of nights, upgrades, damage, wrong clocks, outages, copies and prunes, in two simulated stores.
 // More of them:  HISTORIES=20000 npx vitest run test/simulation/backups/histories.test.ts
-// @module-tag slow
+// @module-tag heavy
 // @module-tag long
 import { afterEach, expect, test, vi } from 'vitest'
 import { copyMissingBackups } from '../../../src/backup/copy/copy.ts'

@@ -1,5 +1,5 @@
 // The simulation replaces the clocks of its process, so it runs in one of its own.
-// @module-tag slow
+// @module-tag heavy
 import { execFile } from 'node:child_process'
 import { expect, test } from 'vitest'
 

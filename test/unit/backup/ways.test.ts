@@ -1,5 +1,5 @@
 // Which backup is planned where a part of the cluster is away: it is waited for, and then what can be had is taken.
-// @module-tag slow
+// @module-tag heavy
 
 import { expect, test } from 'vitest'
 import { planBackupByMethod } from '../../../src/backup/create/backup-method.ts'

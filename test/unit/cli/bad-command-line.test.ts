@@ -1,5 +1,5 @@
 // Wrong words, wrong files: exit 2, one clear ending, nothing touched; tried on the real command, which needs no cluster for it.
-// @module-tag slow
+// @module-tag heavy
 import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'

@@ -1,5 +1,5 @@
 // What the program does when stdout or stderr can't be written.
-// @module-tag slow
+// @module-tag heavy
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'

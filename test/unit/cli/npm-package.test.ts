@@ -1,5 +1,5 @@
 // The npm package, packed and installed as people do it, in a scratch folder and without a registry.
-// @module-tag slow
+// @module-tag heavy
 
 import { execFile } from 'node:child_process'
 import { readFileSync, statSync } from 'node:fs'

@@ -1,6 +1,6 @@
 // The power goes at every point of a run; whoever goes on finds everything done once, in order, and nothing left down.
 // Two cuts: a sample; all pairs of all scenarios are in power-cut-twice.test.ts.
-// @module-tag slow
+// @module-tag heavy
 import { describe, expect, test } from 'vitest'
 import { abandonAtEveryCut, everyCut, gatesInFront } from './power-cut.ts'
 import { during, everything, faultyAgents, faultyDuring, masters, stepsAndGates, window } from './scenarios.ts'

@@ -1,5 +1,5 @@
 // Lanes: one at a time by rank, canaries, soak, the window, the budget; and what a resume does with them.
-// @module-tag slow
+// @module-tag heavy
 
 import { expect, test } from 'vitest'
 import { executePlan, executeResumedRun } from '../../../src/engine/engine.ts'

@@ -1,6 +1,6 @@
 // What the S3 store does when the server or the line fails, on a double whose faults have names: it tries again within bounds, never hangs,
 // never takes a lie for the truth, leaves nothing half visible, and says in the operator's words what is wrong.
-// @module-tag slow
+// @module-tag heavy
 import { describe, expect, test } from 'vitest'
 import { deleteBackupFolder } from '../../../src/store/backup-folder.ts'
 import { bytesToStream, readStreamToBuffer } from '../../../src/store/bytes.ts'

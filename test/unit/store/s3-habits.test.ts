@@ -1,5 +1,5 @@
 // The S3 store on servers and buckets that differ from a plain one at Amazon.
-// @module-tag slow
+// @module-tag heavy
 import { afterAll, expect, test } from 'vitest'
 import { planPrune } from '../../../src/backup/prune/plan.ts'
 import { formatBackupTable } from '../../../src/backup/read/report.ts'

@@ -1,5 +1,5 @@
 // The S3 store on the double: the port's promises, and those that only S3 can keep.
-// @module-tag slow
+// @module-tag heavy
 import { afterAll } from 'vitest'
 import { startS3Double } from '../../utils/s3-double/s3-double.ts'
 import { keepsThePromisesOfAStore } from './conformance.ts'

@@ -1,5 +1,5 @@
 // What commands say about backups is true, fits into 80 columns, and leads to a backup that restores.
-// @module-tag slow
+// @module-tag heavy
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, test } from 'vitest'

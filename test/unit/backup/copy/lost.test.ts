@@ -1,5 +1,5 @@
 // A store that has lost the newest backup of this host is reported. A backup that was deleted on purpose is not.
-// @module-tag slow
+// @module-tag heavy
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'

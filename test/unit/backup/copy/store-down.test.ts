@@ -1,5 +1,5 @@
 // One store that fails costs no night.
-// @module-tag slow
+// @module-tag heavy
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'

@@ -1,5 +1,5 @@
 // `inspect zookeeper` as somebody at a prompt or a script uses it, on directories of real servers and on damaged ones.
-// @module-tag slow
+// @module-tag heavy
 
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'

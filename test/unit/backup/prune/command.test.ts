@@ -1,5 +1,5 @@
 // `dcosctl backup prune` as it is typed, for a cluster that does not answer: only the store is asked.
-// @module-tag slow
+// @module-tag heavy
 import { execFile } from 'node:child_process'
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,5 +1,5 @@
 // Pruning a real directory and a bucket of the S3 double: what goes, what never goes, and what is decided anew right before.
-// @module-tag slow
+// @module-tag heavy
 import { readdir, utimes, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { beforeEach, describe, expect, test } from 'vitest'

@@ -1,5 +1,5 @@
 // The commands as they are typed, on stores that 0.4.0 wrote. Its masters refuse connections.
-// @module-tag slow
+// @module-tag heavy
 import { execFileSync, spawnSync } from 'node:child_process'
 import { globSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

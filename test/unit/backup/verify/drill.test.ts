@@ -1,5 +1,5 @@
 // A scratch server on files of real servers: it serves what was decoded; and one on other files is told by the znodes that differ.
-// @module-tag slow
+// @module-tag heavy
 import { createReadStream } from 'node:fs'
 import { join } from 'node:path'
 import { createGunzip } from 'node:zlib'

@@ -1,5 +1,5 @@
 // `dcosctl backup sign` and `remove` as they are typed, for backups that nobody signed.
-// @module-tag slow
+// @module-tag heavy
 import { execFile } from 'node:child_process'
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,5 +1,5 @@
 // A script that fails names the program, and behaves as it does without that: under dash, and under bash as sh.
-// @module-tag slow
+// @module-tag heavy
 import { spawnSync } from 'node:child_process'
 import { globSync, readFileSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'

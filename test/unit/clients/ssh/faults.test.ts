@@ -1,5 +1,5 @@
 // What a caller sees when the line, the host or sudo misbehaves; against a fake SSH server whose faults have names.
-// @module-tag slow
+// @module-tag heavy
 
 import { chmod, mkdir, rm, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:net'

@@ -1,5 +1,5 @@
 // A transfer that moves is never cut, however long it takes. A line that stalls says nothing about a service.
-// @module-tag slow
+// @module-tag heavy
 import { once } from 'node:events'
 import { mkdir, stat } from 'node:fs/promises'
 import { createServer } from 'node:http'

@@ -1,5 +1,5 @@
 // A member with other data: what `check`, gates, backups and restores make of it. The lab has the real servers.
-// @module-tag slow
+// @module-tag heavy
 import { Readable } from 'node:stream'
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { planBackupByMethod } from '../../../../src/backup/create/backup-method.ts'

@@ -1,5 +1,5 @@
 // A file that can't be a cluster file is refused at once, and a large one of a real cluster is read.
-// @module-tag slow
+// @module-tag heavy
 
 import { expect, test } from 'vitest'
 import { parseClusterFile } from '../../../../src/cluster/config/load.ts'

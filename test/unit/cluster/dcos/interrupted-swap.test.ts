@@ -1,5 +1,5 @@
 // A package installation that was cut off is finished from every state that pkgpanda leaves, and may itself be killed at every command.
-// @module-tag slow
+// @module-tag heavy
 // The states: test/fixtures/dcos/pkgpanda-states.md.
 import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'

@@ -1,6 +1,6 @@
 // No failure of the way to a node reads as a fact about a service on it, or lets a gate pass.
 // The cluster is fake and healthy; the ways to it are real SSH connections.
-// @module-tag slow
+// @module-tag heavy
 import { mkdir, symlink } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'

@@ -1,5 +1,5 @@
 // The hot-copy script on real files: what it ships, what it leaves behind, and what is said of an archive that is not right.
-// @module-tag slow
+// @module-tag heavy
 
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'

@@ -1,5 +1,5 @@
 // A real server that is being written to is copied hot, ten times; each copy is the exact state at the zxid it names.
-// @module-tag slow
+// @module-tag heavy
 
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'

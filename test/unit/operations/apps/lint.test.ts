@@ -1,4 +1,4 @@
-// @module-tag slow
+// @module-tag heavy
 // Every rule of `apps lint` finds what it is for, and leaves a good definition alone.
 
 import { readFileSync } from 'node:fs'

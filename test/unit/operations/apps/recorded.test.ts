@@ -1,5 +1,5 @@
 // Diff, lint and export judge definitions as a real Marathon did.
-// @module-tag slow
+// @module-tag heavy
 import { expect, test } from 'vitest'
 import { isObject, type Json, sortJsonKeys } from '../../../../src/base/same-json.ts'
 import { flattenGroupTree } from '../../../../src/clients/marathon/apps-in-groups.ts'

@@ -1,5 +1,5 @@
 // The disk of a real folder that looks like a node: what is found there, what is deleted, and what never is.
-// @module-tag slow
+// @module-tag heavy
 
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'

@@ -1,4 +1,4 @@
-// @module-tag slow
+// @module-tag heavy
 // Preparing a bundle and serving it: the plans, and the scripts in a real shell.
 import { describe, expect, test } from 'vitest'
 import { hashUpgradeScriptPackages } from '../../../../src/cluster/dcos/upgrade-script.ts'

@@ -1,5 +1,5 @@
 // Around a backup that does not come to its end: everybody is told, the record keeps the last good one, the ending says how old it is.
-// @module-tag slow
+// @module-tag heavy
 
 import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'

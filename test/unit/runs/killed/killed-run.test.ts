@@ -1,5 +1,5 @@
 // kill -9 before and after every write of a run's journal: what it left locked is released by the next run of this workstation, or by hand.
-// @module-tag slow
+// @module-tag heavy
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'

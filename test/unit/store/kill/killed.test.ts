@@ -1,5 +1,5 @@
 // kill -9 in the middle of a backup and of its removal: a sample of the moments; killed-anywhere.test.ts has them all.
-// @module-tag slow
+// @module-tag heavy
 import { describe, expect, test } from 'vitest'
 import { bucket, directory } from './killed.ts'
 

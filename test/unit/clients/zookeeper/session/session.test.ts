@@ -1,5 +1,5 @@
 // A session against real ZooKeeper servers: requests and their refusals, servers that die or freeze, re-attaching.
-// @module-tag slow
+// @module-tag heavy
 
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { Secret } from '../../../../../src/base/secret.ts'

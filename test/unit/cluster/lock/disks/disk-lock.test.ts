@@ -1,5 +1,5 @@
 // The claim on the masters' disks: one of many wins, a majority decides, and what was cut off never blocks for ever.
-// @module-tag slow
+// @module-tag heavy
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { SshConnectionLostError } from '../../../../../src/clients/ssh/errors.ts'

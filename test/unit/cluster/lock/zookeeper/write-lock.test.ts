@@ -1,5 +1,5 @@
 // The claim on real ZooKeeper servers: who gets it, who is told what, and that nobody holds it together with somebody else.
-// @module-tag slow
+// @module-tag heavy
 
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'

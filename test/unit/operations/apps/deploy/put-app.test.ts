@@ -1,5 +1,5 @@
 // Apps and pods given back to a fake Marathon: the answers of a look, what is sent, and what is said when it goes wrong.
-// @module-tag slow
+// @module-tag heavy
 import { beforeEach, describe, expect, test } from 'vitest'
 import type { ClusterContext } from '../../../../../src/cluster/context/cluster-context.ts'
 import { putAppHandler } from '../../../../../src/operations/apps/deploy/put-app.ts'

@@ -1,5 +1,5 @@
 // Apply and restore, from plan to last step, against the simulated Marathon.
-// @module-tag slow
+// @module-tag heavy
 
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'

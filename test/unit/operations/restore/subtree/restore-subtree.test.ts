@@ -1,5 +1,5 @@
 // The restore of a subtree from a backup in a store: planned, carried out and asked about, against a real ZooKeeper server behind fake nodes.
-// @module-tag slow
+// @module-tag heavy
 
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,5 +1,5 @@
 // A swap that is cut off, and the close that starts what was stopped: the same data on every master, or none is started with other data than another.
-// @module-tag slow
+// @module-tag heavy
 import { describe, expect, test } from 'vitest'
 import { runOnEachMaster, runSwapScript } from '../../../../../src/operations/restore/swap/masters.ts'
 import {
