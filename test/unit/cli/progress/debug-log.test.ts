@@ -50,7 +50,7 @@ test('a failure is logged without the output that its message quotes', async () 
     { environment: {}, warn() {} },
   )
 
-  expect(lines.map(line => line.split(': failed: ')[1])).toEqual(['ScriptFailed\n', 'Error\n', 'ECONNREFUSED\n'])
+  expect(lines.map(line => line.split(': failed: ')[1])).toEqual(['ScriptFailedError\n', 'Error\n', 'ECONNREFUSED\n'])
   expect(lines.join('')).not.toMatch(/hidden|127\.0/)
 })
 
