@@ -1,6 +1,6 @@
 // Simulated: a fake world of ten thousand agents. What is decided from their list never compares each with each.
 
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { discoverAgents } from '../../../../src/cluster/discovery/mesos-leader.ts'
 import { rolling } from '../../../../src/plan/builders.ts'
 import { chooseNextNode } from '../../../../src/runs/choose-node.ts'
@@ -11,6 +11,9 @@ import { verdictOf } from './verdict.ts'
 const patience = { within: 60, every: 5, steady: 0 }
 
 test('with ten thousand simulated agents, half of them down, choosing and counting take a few steps for each', async () => {
+  // On a slow machine, the list of agents would leave the cache and be parsed again.
+  vi.useFakeTimers({ toFake: ['performance'] })
+  onTestFinished(() => void vi.useRealTimers())
   const fake = fakeContext({ agents: 10_000 })
   for (const agent of fake.agents.slice(5_000)) agent.active = false
   const names = (await discoverAgents(fake.ctx)).map(({ name }) => name)
