@@ -1,4 +1,3 @@
-// @module-tag extended
 // The commands that the README calls safe for production leave the cluster as it was.
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'

@@ -12,7 +12,16 @@ import { parseProfiles } from '../lab/host-profiles.ts'
 import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
 import { bestMesos, realMesosMissing } from '../lab/real-mesos/install.ts'
 import { unless } from '../utils/needs.ts'
-import { agentsOf, appsOf, mastersOf, onNode, swapTakes, taskProcessesOn, versionOn } from './lab-cluster.ts'
+import {
+  agentsOf,
+  appsOf,
+  executionsOfAll,
+  mastersOf,
+  onNode,
+  swapTakes,
+  taskProcessesOn,
+  versionOn,
+} from './lab-cluster.ts'
 import { clusterFileOf, expectSuccess, type Operator, operatorOf, type Typed, untilWell } from './operator.ts'
 
 describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()), () => {
@@ -62,7 +71,11 @@ describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()),
     expect(Object.keys(file.nodes)).toHaveLength(2)
   })
 
+  const znodeOn = (node: string) => `/opt/lab/bin/node /opt/lab/repo/test/e2e/znode.ts ${lab.node(node).address}:2181`
+
   test('a backup is taken, verified, and a real ZooKeeper starts from it', async () => {
+    await onNode(lab, 'm1', `${znodeOn('m1')} create /changed old && ${znodeOn('m1')} create /deleted old`)
+
     await dcosctl('backup')
 
     expect(await dcosctl('backup', 'verify', '--drill', '--identity', ageKey)).toContain('no difference')
@@ -80,9 +93,15 @@ describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()),
     await restore('marathon')
     expect(await apps()).toEqual(before)
 
+    const changes = ['set /changed new', 'delete /deleted', 'create /created new']
+    await onNode(lab, 'm1', changes.map(change => `${znodeOn('m1')} ${change}`).join(' && '))
     await restore('zookeeper')
     await untilWell(operator)
     expect(await apps()).toEqual(before)
+    for (const node of mastersOf(lab)) {
+      const script = `for path in /changed /deleted /created; do ${znodeOn(node)} get $path 2>&1 || true; done`
+      expect(await onNode(lab, node, script), node).toMatch(/^old\nold\n.*NO_NODE/)
+    }
   })
 
   test('the replicated logs are restored, and every task is kept', async () => {
@@ -153,20 +172,22 @@ describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()),
     expect([exec.exit, (await operator.dcosctl(follow, { through })).exit]).toEqual([203, 0])
   })
 
-  test('every node is upgraded: SIGHUP pauses the run, but not under nohup', async () => {
-    async function hangUp(typed: Typed) {
+  test('every node is upgraded once: SIGHUP pauses the run, but not under nohup, and SIGKILL loses nothing', async () => {
+    async function interrupt(typed: Typed, signal: NodeJS.Signals) {
       await until('a script runs', 120, () => typed.output.includes('script is running'))
-      typed.kill('SIGHUP')
+      typed.kill(signal)
       return typed.ended
     }
 
-    const paused = await hangUp(operator.start(['upgrade', ...yes]))
+    const paused = await interrupt(operator.start(['upgrade', ...yes]), 'SIGHUP')
     expect([paused.exit, paused.stderr]).toEqual([130, expect.stringContaining('is paused: dcosctl received SIGHUP')])
-    const resumed = await hangUp(operator.start(['run', 'resume'], { through: ['nohup'] }))
+    expect((await interrupt(operator.start(['run', 'resume']), 'SIGKILL')).exit).toBe(137)
+    const resumed = await interrupt(operator.start(['run', 'resume'], { through: ['nohup'] }), 'SIGHUP')
     expect(resumed.exit, resumed.stderr).toBe(0)
 
     const nodes = [...mastersOf(lab), ...agentsOf(lab)]
     expect(await Promise.all(nodes.map(node => versionOn(lab, node)))).toEqual(nodes.map(() => '2.2.1'))
+    expect(await executionsOfAll(lab, nodes)).toEqual(Object.fromEntries(nodes.map(node => [node, 1])))
     await dcosctl('check')
   })
 
