@@ -10,6 +10,7 @@ import { withClusterFromFile } from '../../src/cluster/open.ts'
 import { exportApps } from '../../src/operations/apps/export.ts'
 import { formatDcosFile, writeClusterFile } from '../../src/operations/init/cluster-file.ts'
 import { assignNodeNames } from '../../src/plan/facts/node-name.ts'
+import { appIdSchema } from '../../src/plan/values.ts'
 import { fakeMarathon, withServices } from '../utils/fake-apps.ts'
 import { fakeContext } from '../utils/fake-world.ts'
 import { scratch } from '../utils/scratch.ts'
@@ -87,6 +88,12 @@ test.each(['/../../.ssh/authorized_keys', '/shop/../../x', '/a\u0000b', '/$(rebo
     expect(existsSync(folder)).toBe(false)
   },
 )
+
+test('the id of an app leads out of no folder', () => {
+  const ids = ['/shop/v1.2', '/..', '/shop/../../x']
+
+  expect(ids.filter(id => appIdSchema.safeParse(id).success)).toEqual(['/shop/v1.2'])
+})
 
 test('a node may not be called by the address of another one, nor by one that nobody has without a warning', async () => {
   const { file } = fakeContext().ctx

@@ -20,6 +20,7 @@ import { loadClusterFile, parseClusterFile } from '../../src/cluster/config/load
 import { parseDefinitions } from '../../src/operations/apps/files.ts'
 import { noLintExceptions } from '../../src/operations/apps/lint/exceptions.ts'
 import { lintDefinitions } from '../../src/operations/apps/lint/lint.ts'
+import { matchWithTimeout } from '../../src/operations/apps/lint/matching.ts'
 import { compressStream } from '../../src/store/compress.ts'
 import { createDirectoryStore } from '../../src/store/directory.ts'
 import { readBackupObject } from '../../src/store/open-object.ts'
@@ -172,6 +173,15 @@ test.each<[what: string, apps: readonly object[]]>([
   expect(result.workloads).toBe(apps.length)
   expect(steps).toBeLessThan(1_000_000)
   expect(patterns.mock.calls.filter(([, options]) => options?.timeout !== hangLimitMs).length).toBeLessThanOrEqual(5)
+})
+
+test("an app's pattern is matched with a time limit", () => {
+  const runs = vi.spyOn(Script.prototype, 'runInContext')
+  onTestFinished(() => runs.mockRestore())
+
+  expect(matchWithTimeout(/^a/, ['a1', 'm1'], [])).toEqual(new Set(['a1']))
+
+  expect(runs.mock.calls.map(([, options]) => options?.timeout)).toEqual([expect.any(Number)])
 })
 
 test('a file of millions of comments is read like any other', () => {

@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { mutations } from '../repo/mutation/mutations.ts'
 
 const root = join(import.meta.dirname, '../..')
 const page = readFileSync(join(import.meta.dirname, 'README.md'), 'utf8')
@@ -18,8 +19,22 @@ test('every test here has its line', () => {
   expect(here.filter(name => !named.has(`test/security/${name}`))).toEqual([])
 })
 
-test('every line has a test', () => {
-  const lines = page.split('\n').filter(line => /^\| /.test(line) && !line.startsWith('| who |'))
+const lines = page.split('\n').filter(line => /^\| /.test(line) && !line.startsWith('| who |'))
 
-  expect(lines.filter(line => !/`test\/[^`]+` \|$/.test(line))).toEqual([])
+test('every line has a test', () => {
+  expect(lines.filter(line => !/`test\/[^`]+` \|[^|]+\|$/.test(line))).toEqual([])
+})
+
+test('every line names mutations that exist, and a test that kills one of them', () => {
+  const unproven = lines.filter(line => {
+    const names: readonly string[] =
+      line
+        .split('|')
+        .at(-2)
+        ?.match(/[\w/-]+/g) ?? []
+    const found = mutations.filter(({ name }) => names.includes(name))
+    return found.length < names.length || !found.some(({ tests }) => tests.some(path => line.includes(path)))
+  })
+
+  expect(unproven).toEqual([])
 })

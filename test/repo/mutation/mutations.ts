@@ -1,6 +1,8 @@
 // All mutations. The part of a name before its slash is its group.
 import { backupMutations } from './list/backups.ts'
 import { clusterMutations } from './list/cluster.ts'
+import { inputMutations } from './list/input.ts'
+import { nodeMutations } from './list/nodes.ts'
 import { pruneMutations } from './list/prune.ts'
 import { runMutations } from './list/runs.ts'
 import { trustMutations } from './list/trust.ts'
@@ -12,4 +14,6 @@ export const mutations: readonly Mutation[] = [
   ...clusterMutations,
   ...runMutations,
   ...trustMutations,
+  ...nodeMutations,
+  ...inputMutations,
 ]

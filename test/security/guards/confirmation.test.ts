@@ -4,8 +4,11 @@ import { Config } from '@oclif/core'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { BaseCommand } from '../../../src/cli/base-command.ts'
 import { NodeUnreachableError } from '../../../src/clients/ssh/errors.ts'
+import { withOtherMembersWarning } from '../../../src/operations/restore/other-members.ts'
 import type { PlanLock } from '../../../src/plan/types.ts'
+import { confirmPlan } from '../../../src/runs/confirm.ts'
 import { type PlanRunFlags, showOrRunPlan } from '../../../src/runs/plan-and-run.ts'
+import { manifestOf } from '../../unit/health/seen-cluster.ts'
 import { planFor } from '../../unit/runs/killed/world.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
 import { scratch } from '../../utils/scratch.ts'
@@ -46,6 +49,17 @@ test.each([
   await expect(start({ confirm })).rejects.toMatchObject({ code: 'REFUSED', message: expect.stringContaining(message) })
 
   expect(countJournals()).toBe(0)
+})
+
+test("a restore from other members needs more than the cluster's name", async () => {
+  const { ctx } = fakeContext()
+  const backup = manifestOf()
+  const members = [{ name: 'zk4', address: '192.0.2.4' }]
+  const file = { ...ctx.file, masters: members, members } as unknown as typeof ctx.file
+  const plan = withOtherMembersWarning(planFor(ctx, { lock: 'changing', onFailure: 'pause' }), backup, file)
+
+  await expect(confirmPlan(plan, 'orchard')).rejects.toThrow('The backup is from other members')
+  await expect(confirmPlan(plan, 'orchard@zk4')).resolves.toBeUndefined()
 })
 
 test('--plan starts no run and writes nothing, even with --confirm', async () => {

@@ -20,6 +20,14 @@ test.each([
   expect((await loadBackupManifest(worldOf(store), named)).backup).toBe(wanted)
 })
 
+test('one of another cluster with the same name is refused', async () => {
+  const store = freshStore()
+  await writeSample(store, { backup: older })
+  const { ctx } = fakeContext({ store, file: { cluster: { ...cluster, id: 'bb22cc33-0000-4000-8000-00000000cafe' } } })
+
+  await expect(loadBackupManifest(ctx, older)).rejects.toThrow('was taken from another cluster')
+})
+
 test('there is no latest one in an empty store', async () => {
   await expect(resolveBackupName(worldOf(freshStore()), 'latest')).rejects.toMatchObject({
     code: 'CHECK_FAILED',

@@ -65,6 +65,16 @@ test('until its manifest is there it is no backup, but a leftover with its age',
   expect(leftovers).toMatchObject([{ backup, lastWrite: expect.any(Date) }])
 })
 
+test.each(['SHA256SUMS', 'manifest.json.sig'])('without its %s, a backup gets no manifest', async name => {
+  const store = await ourStore()
+  const put: Store['put'] = (key, ...rest) =>
+    key.endsWith(name) ? Promise.reject(new Error('the disk is full')) : store.put(key, ...rest)
+
+  await expect(writeSample({ ...store, put })).rejects.toThrow('the disk is full')
+
+  expect(await keys(store, '')).not.toContain(`prod/${backup}/manifest.json`)
+})
+
 test('an object whose source fails is not there, and the others still are', async () => {
   const store = await ourStore()
   const writer = writerTo(store)

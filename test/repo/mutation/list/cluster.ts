@@ -224,4 +224,12 @@ export const clusterMutations: readonly Mutation[] = [
       "  await service.request({ path: '/exhibitorEndpoint/v1/cluster/restart/localhost' }).catch(() => {})\n  const answer = await service.request({ path })",
     tests: ['test/security/guards/only-reads.test.ts'],
   },
+  {
+    name: 'agents/limit',
+    rule: 'No more agents go down at once than you allow.',
+    file: 'src/runs/choose-node.ts',
+    find: 'underWay.length + others.length >= atMost',
+    replace: 'others.length >= atMost',
+    tests: ['test/unit/runs/choose-node.test.ts'],
+  },
 ]

@@ -1,7 +1,8 @@
 // The frame around a script's output: noise stays out, and bytes come through exactly however they are cut into chunks.
 
+import { execFileSync } from 'node:child_process'
 import { expect, test } from 'vitest'
-import { createScriptOutputParser } from '../../../../src/clients/ssh/framing.ts'
+import { buildScriptPayload, createScriptOutputParser } from '../../../../src/clients/ssh/framing.ts'
 import fc from '../../../utils/fast-check.ts'
 
 const token = 'abcd1234'
@@ -52,4 +53,11 @@ test('output that was cut off has no exit, so it can not be taken for whole', ()
       expect(through(all.subarray(0, all.length - missing), cut).exit).toBeUndefined()
     }),
   )
+})
+
+test('arguments reach a script as they are, and none is a command', () => {
+  const args = ['two words', '$(echo ran)', '; echo ran']
+  const [, ...lines] = String(buildScriptPayload(token, 'printf "%s\\n" "$@"', args)).split('\n')
+
+  expect(execFileSync('sh', { input: lines.join('\n'), encoding: 'utf8' })).toBe(`${args.join('\n')}\n`)
 })

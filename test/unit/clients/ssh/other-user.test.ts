@@ -1,6 +1,15 @@
 // Root among folders of others, for real on this machine: as whom a script runs, and where root refuses to work.
 import { spawnSync } from 'node:child_process'
-import { chmodSync, chownSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  chownSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { rootFolderShellFunctions, wrapScriptAsUser } from '../../../../src/clients/ssh/other-user.ts'
@@ -82,6 +91,12 @@ describe('root among folders of others', unless(why), () => {
     const { status } = run(`${rootFolderShellFunctions}rootsFolder "$1"`, { args: [join(theirs, 'dcosctl')] })
     expect(status).toBe(8)
     expect(existsSync(join(theirs, 'dcosctl'))).toBe(false)
+  })
+
+  test('only root can read its own folder', () => {
+    const folder = join(scratch(), 'dcosctl')
+    run(`umask 022\n${rootFolderShellFunctions}rootsFolder "$1"`, { args: [folder] })
+    expect(statSync(folder).mode & 0o777).toBe(0o700)
   })
 
   test('what only root can read stays unread behind a link of the service', () => {

@@ -1,10 +1,13 @@
 // A run that has ended leaves no lock, whatever became of its session. Real ZooKeeper, and the real scripts for the disks.
 // @module-tag slow
+import { chmodSync, statSync } from 'node:fs'
+import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest'
 import { bootTimeClock } from '../../../../src/clients/zookeeper/session/clock.ts'
 import { openZookeeperSession, type ZookeeperSession } from '../../../../src/clients/zookeeper/session/session.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
 import { readDiskLocks } from '../../../../src/cluster/lock/disks/disk-access.ts'
+import { openLockSession } from '../../../../src/cluster/lock/session.ts'
 import { encodeLockRecord, lockZnodePaths } from '../../../../src/cluster/lock/zookeeper/format.ts'
 import { readLockState } from '../../../../src/cluster/lock/zookeeper/lock-state.ts'
 import { acquireZookeeperLock } from '../../../../src/cluster/lock/zookeeper/write-lock.ts'
@@ -58,6 +61,29 @@ describe('a run that has finished', unless(ensembleUnavailable), () => {
   const start = (ctx: ClusterContext, lock: PlanLock) =>
     startRun(ctx, planFor(ctx, { lock, onFailure: 'pause' }), { quiet: true })
   const lockedBy = async () => (await readLockState(session)).claim?.node.run
+
+  test("never begins in another cluster's ZooKeeper", async () => {
+    const ctx = await openContext()
+    const other = { ...ctx, file: { ...ctx.file, cluster: { ...ctx.file.cluster, id: 'another-id' } } }
+
+    await expect(start(other, 'changing')).rejects.toThrow('This is the wrong cluster')
+  })
+
+  test("keeps its session's password where only you can read it", async () => {
+    const folder = scratch()
+
+    await (await openLockSession(await openContext(), folder)).close()
+
+    expect(statSync(join(folder, 'session.json')).mode & 0o777).toBe(0o600)
+  })
+
+  test('is not continued from a journal that others can write', async () => {
+    const ctx = await openContext()
+    const known = await loadRun('orchard', (await start(ctx, 'changing')).run)
+    chmodSync(known.folder, 0o777)
+
+    await expect(resumeRun(ctx, known, [], { quiet: true })).rejects.toThrow('can be written by others')
+  })
 
   /** In the last thing that a run does before it finishes. */
   const atItsEnd = (effect: () => Promise<unknown>) =>
