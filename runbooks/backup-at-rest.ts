@@ -18,7 +18,10 @@ import { type BackupOptions, buildBackupSteps } from './backup.ts'
 
 export interface OfflineBackupFacts extends OfClusterKind {
   readonly cluster: { readonly name: string; readonly id: string }
-  /** The members, starting with the one that would win an election. Unreadable ones come last. */
+  /**
+   * The ZooKeeper members, starting with the one that would win an election. Members whose files can't be read come
+   * last.
+   */
   readonly members: readonly MemberOnDisk[]
 }
 

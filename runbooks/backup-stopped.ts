@@ -1,4 +1,4 @@
-// Takes a backup with one service at a time stopped on one master, like dcos-zk.
+// Builds the backup plan that stops one service on one master at a time while its files are copied, like dcos-zk.
 
 import type { Action, PlannedBackupObject, StoppedService } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
@@ -68,8 +68,8 @@ export function buildStoppedBackupPlan(facts: FactsWithoutAgents, options: Stopp
 }
 
 /**
- * Switches the object to the copy made while its service was stopped. Only that master has the copy, so there is no
- * fallback source.
+ * Changes a planned backup object to use the files copied while its service was stopped. Only that master has the copy,
+ * so there is no fallback source.
  */
 function asStopped(object: PlannedBackupObject): PlannedBackupObject {
   const { name, from } = object

@@ -41,7 +41,7 @@ export interface OnlineBackupOptions extends BackupOptions {
 export interface BackupFacts extends Pick<ClusterFacts, 'cluster' | 'masters' | 'holds'> {
   /** Services that still have no leader after waiting. Data that only the leader has is left out. */
   readonly leaderless?: readonly LeaderService[]
-  /** The `leaderless` services that may have a leader, but require a login. */
+  /** The services listed in `leaderless` whose leader is unknown because they require a login. */
   readonly behindLogin?: readonly LeaderService[]
 }
 
@@ -132,7 +132,10 @@ export interface BackupContents {
   readonly absent: readonly AbsentComponent[]
 }
 
-/** Even if a master can't be a source, copy its own files if it is reachable. */
+/**
+ * Returns the objects to back up and the components that will be missing. A master that can't be a source still has its
+ * own files copied, if it is reachable.
+ */
 function planContents(
   facts: BackupFacts,
   way: OnlineBackupMethod,
@@ -172,7 +175,7 @@ function listMissingLeaderData(
   }))
 }
 
-/** Returns the cluster file and known_hosts, which record which machines the backup is for. */
+/** Returns the backup objects for the cluster file and known_hosts, which record which machines the backup is for. */
 const controlHostObjects = (purpose: BackupPurpose | undefined): readonly PlannedBackupObject[] => [
   { name: 'control/dcosctl.yaml', what: 'cluster-file', from: 'control-host', ...(purpose && { purpose }) },
   { name: 'control/known_hosts', what: 'known-hosts', from: 'control-host' },
@@ -237,8 +240,8 @@ function pickSourcesLeaderLast(ranked: readonly MasterFacts[], of: ServiceWithLe
 }
 
 /**
- * Returns the objects to back up. Files come from a follower and a standby; leaders are only asked for data that nobody
- * else has.
+ * Returns the objects to back up. Files come from a ZooKeeper follower and a standby Mesos master; leaders are only
+ * asked for data that nobody else has.
  */
 export function planBackupObjects(
   { masters, holds, leaderless = [] }: Omit<BackupFacts, 'cluster'>,

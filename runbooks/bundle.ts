@@ -14,7 +14,10 @@ export interface PrepareBundleOptions extends Pick<DcosPlan, 'cluster' | 'accept
   readonly doubts: readonly string[]
 }
 
-/** The installer leaves its folders with mode 0777 (dcos/dcos gen/util.py), and root must not write there. */
+/**
+ * Returns the step that makes the bootstrap host's served files read-only for other users. The installer leaves its
+ * folders with mode 0777 (dcos/dcos gen/util.py), and root must not write into such folders.
+ */
 const protectServedFiles = (genconf: string): Step<Action> =>
   step('protect', 'Make the served files read-only for other users', { do: 'protect-served-files', genconf })
 
@@ -66,7 +69,7 @@ export interface BundleLocation {
 }
 
 export const buildServeBundleSteps = ({ genconf, name }: BundleLocation): readonly Step<Action>[] => [
-  // Somebody may have run the installer by hand since the bundle was prepared.
+  // Make the served files read-only again: somebody may have run the installer by hand since the bundle was prepared.
   protectServedFiles(genconf),
   step('serve-bundle', 'Serve the new bundle to new nodes', { do: 'serve-bundle', genconf, bundle: name }),
 ]

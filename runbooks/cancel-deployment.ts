@@ -13,7 +13,8 @@ export function buildCancelDeploymentPlan(
   return {
     format: 1,
     runbook: 'cancel-deployment',
-    // Only lock out other short runs: an upgrade may be paused because of this deployment.
+    // Take only the reading lock, which keeps out other short runs: a paused upgrade may be waiting for this deployment
+    // to end.
     lock: 'reading',
     onFailure: 'end',
     cluster,

@@ -14,9 +14,9 @@ export interface ComparedApp {
   readonly kind: 'app' | 'pod'
   readonly id: string
   readonly dependsOn: readonly string[]
-  /** `missing`: wanted, but not there; `surplus`: there, but not wanted. */
+  /** The result of the comparison. `missing`: wanted, but not in Marathon; `surplus`: in Marathon, but not wanted. */
   readonly is: 'same' | 'missing' | 'differs' | 'surplus'
-  /** Names of the fields that differ. */
+  /** The names of the fields that differ between the desired definition and the one in Marathon. */
   readonly fields: readonly string[]
   /** The app's version in Marathon at the time of the comparison; null if it had none. */
   readonly version: string | null
@@ -48,13 +48,13 @@ export interface DeployAppsOptions {
   readonly sourceOf: (id: string) => DefinitionSource
   /** True if Marathon should roll back a deployment that takes too long. */
   readonly rollBack?: boolean
-  /** Settings, by app id, for apps whose new version first runs beside the old one. */
+  /** The blue-green settings, by app id, for apps whose new version first runs beside the old one. */
   readonly beside?: ReadonlyMap<string, BlueGreenOptions>
   readonly how: RestoreMode
   readonly accepted: readonly AcceptedRisk[]
   /** Timeouts for the gates. `agent.within` also limits each deployment. */
   readonly patience: { readonly cluster: TimeLimit; readonly agent: TimeLimit }
-  /** Extra notes from the planner, shown after the comparison. */
+  /** Extra notes for the operator, shown in the plan after the list of changes. */
   readonly remarks: readonly string[]
 }
 
@@ -178,7 +178,7 @@ const shouldRemove = ({ is }: ComparedApp, how: DeployAppsOptions['how']): boole
 const getIds = (apps: readonly ComparedApp[], kind: ComparedApp['kind']): readonly string[] =>
   apps.filter(app => app.kind === kind).map(({ id }) => id)
 
-/** Turns the app id `/shop/web` into the part id `shop/web`. The stage adds the slash back. */
+/** Turns the app id `/shop/web` into the step id `shop/web`. The slash comes back when the stage's id is prefixed. */
 const toPartId = (id: string): string => id.slice(1)
 
 function describeChanges(

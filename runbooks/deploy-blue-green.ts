@@ -22,8 +22,8 @@ interface ReplacedApp {
 }
 
 /**
- * Marathon can't rename an app. So the new version takes the traffic under another id, then replaces
- * the old one under its own, and takes the traffic back.
+ * Returns the steps and gates of a blue-green deployment. Marathon can't rename an app, so the new version takes the
+ * traffic under a temporary id, then replaces the old version under the app's own id, and takes the traffic back.
  */
 export function buildBlueGreenSteps(
   { id, version, instancesNow, instancesThen: all }: ReplacedApp,
@@ -90,7 +90,9 @@ export const buildTrafficCheck = (
   balancers: readonly string[],
 ): Check => ({ ask: 'gets-traffic', app, instances, drained, balancers })
 
-/** Returns the gate that waits for the operator's decision. It is checked only once, without polling. */
+/**
+ * Returns the gate that waits for the operator to accept the canary. The gate is checked only once, without polling.
+ */
 const canaryDecisionGate = (id: string, app: string, instances: number, of: number): Gate<Check> =>
   gate(
     id,

@@ -28,9 +28,9 @@ export interface DrainOptions extends CommonOptions {
   readonly frameworkId: string | null
   /** Descriptions of the tasks that will end, one line per app. */
   readonly ending: readonly string[]
-  /** True if at least one other agent accepts tasks. */
+  /** True if at least one agent that is not being drained accepts tasks. */
   readonly hasOthers: boolean
-  /** The grace period in seconds; null leaves each task its own. */
+  /** The longest time in seconds that a task gets to end by itself; null keeps each task's own grace period. */
   readonly grace: number | null
   readonly reason: string | null
 }
@@ -90,7 +90,8 @@ export function buildDrainAgentSteps(
     gate(
       'apps-elsewhere',
       'Its apps run elsewhere',
-      // Mesos forgets the host of an agent that is switched off; the journal remembers it.
+      // Store the agent's host in the check, and so in the journal: Mesos forgets the host of an agent that is switched
+      // off.
       { ask: 'as-before', baseline: { frameworkId, agents: [{ node, address, id }], apps } },
       patience.agent,
     ),

@@ -17,7 +17,10 @@ export interface ForgetAgentOptions {
   readonly patience: TimeLimit
 }
 
-/** Mesos' agent_reregister_timeout is ten minutes in DC/OS, and can't be less. */
+/**
+ * How long to wait for Mesos to give up on the agent. Mesos' agent_reregister_timeout is ten minutes in DC/OS, and
+ * can't be less.
+ */
 const reregisterWaitSeconds = 15 * 60
 
 export function buildForgetAgentPlan({
@@ -32,7 +35,7 @@ export function buildForgetAgentPlan({
   return {
     format: 1,
     runbook: 'forget-agent',
-    // Only lock out other short runs: an upgrade may be paused because of this agent.
+    // Take only the reading lock, which keeps out other short runs: an upgrade may be paused because of this agent.
     lock: 'reading',
     onFailure: 'end',
     cluster,

@@ -47,7 +47,7 @@ export const agentsRegisteredGate = (agents: readonly NodeName[] | 'all-known', 
     patience,
   )
 
-/** No master may go down while another one is unhealthy. */
+/** Returns the gate that checks all masters except `node`. No master may go down while another one is unhealthy. */
 export const otherMastersHealthyGate = (node: NodeName, masters: Masters, patience: TimeLimit): CheckGate =>
   gate(
     'others-are-well',

@@ -38,7 +38,7 @@ export interface NodeOperation {
   version(node: NodeName): string
   /** True if the step replaces /opt/mesosphere. */
   readonly reinstalls: boolean
-  /** The digest of the package ids to expect after a configuration change. */
+  /** The digest of the DC/OS package ids that the node must have after a configuration change. */
   readonly packages?: string
 }
 
@@ -77,7 +77,7 @@ export const buildMasterRollout = (
         registrarRecoveredGate(`${node} has recovered its registrar log`, [node], patience.master),
         nodeHealthyGate(node, 'master', work, patience.master),
         oneMesosLeaderGate(masters, patience.master),
-        // The agents have to re-register with each new leader.
+        // Wait for the agents, which have to re-register with each new Mesos leader.
         agentsRegisteredGate(agents, patience.master),
       ]),
     ),
@@ -99,7 +99,7 @@ export const buildAgentRollout = (
     agents.map(({ name: node, id }) =>
       lane(node, [
         attributesKeptGate(node, work.version(node), work.reinstalls, patience.cluster),
-        // After the soak, this gate shows whether the canaries made any app worse.
+        // After the soak time, this gate shows whether the canary agents made any app less healthy.
         gate(
           'apps-no-worse',
           'Apps are as healthy as before',

@@ -1,4 +1,4 @@
-// Deletes backups that no rule keeps, and leftovers of interrupted ones.
+// Builds the plan that deletes backups that no retention rule keeps, and the partial files of interrupted backups.
 import type { RetentionRules } from '../src/plan/actions.ts'
 import { nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
@@ -13,7 +13,7 @@ export interface PruneOptions {
   readonly leftovers: readonly { readonly backup: string; readonly what: string }[]
   /** The keys of unfinished uploads that don't belong to an incomplete backup. */
   readonly uploads: readonly string[]
-  /** The age in seconds after which leftovers are deleted. */
+  /** The age in seconds after which the partial files of an interrupted backup are deleted. */
   readonly leftoversAfter: number
   /** Notes that explain which backups are kept, and why. */
   readonly notes: readonly string[]

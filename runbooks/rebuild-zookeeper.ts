@@ -93,7 +93,8 @@ function buildRebuildPlan(options: CommonOptions, { runbook, word, gates, steps 
         ...steps,
       ]),
       stage('swap', `Stop ZooKeeper on ${node} and switch to the empty folder`, [
-        // Check again after the stop: the others must have everything the node wrote until then.
+        // Check the other servers again after ZooKeeper has stopped: they must have everything that this node wrote
+        // until then.
         { ...stopped, parts: [othersInSync('swap/others-can-fill'), ...stopped.parts] },
       ]),
       stage('after', `Check that ${node} has the data of the others`, [

@@ -18,7 +18,8 @@ export interface UpgradeRehearsalOptions {
 const singleAttempt: TimeLimit = { within: 0, every: 1, steady: 0 }
 
 /**
- * Each node needs a second login, and a jump host's sshd starts dropping logins at 10 concurrent ones (MaxStartups).
+ * The most nodes that are rehearsed at once. Each needs a second login, and a jump host's sshd starts dropping logins
+ * at 10 concurrent ones (MaxStartups).
  */
 const maxNodesAtOnce = 8
 

@@ -24,7 +24,10 @@ export interface ReinstallOptions {
   readonly cluster: DcosPlan['cluster']
   readonly masters: readonly NodeName[]
   readonly install: ActionOf<'install-node'>
-  /** SHA-256 of the ids of the script's packages. They contain the configuration. */
+  /**
+   * The SHA-256 of the package ids in the install script. It identifies the configuration, which is part of the
+   * packages.
+   */
   readonly packages: string
   /** Descriptions of what the node loses in the reinstallation, one line each. */
   readonly losses: readonly string[]
@@ -36,7 +39,10 @@ export interface ReinstallOptions {
 interface MasterDetails {
   /** The backup that has Exhibitor's TLS files, if the master lacks them. */
   readonly tls: BackupSource | undefined
-  /** Only the agents that work now. Others may be waiting for their own reinstallation. */
+  /**
+   * The agents to check afterwards: only those that work now, because others may be waiting for their own
+   * reinstallation.
+   */
   readonly agents: readonly RegisteredAgent[]
   readonly marathon: ClusterFacts['marathon']
 }
@@ -144,7 +150,8 @@ export function buildReinstallAgentPlan(
       drain?.agents.flatMap(agent => buildDrainAgentSteps(agent, drain)) ?? [],
     ),
     stage('install', 'Install DC/OS', [
-      // A resumed run continues after this step. The drain's gates can't pass once Mesos has lost the agent.
+      // Deactivate the agent so that a resumed run continues after this step, not at the drain's gates, which can't
+      // pass once Mesos has lost the agent.
       ...(drain?.agents ?? []).map(({ id }) =>
         step('deactivate', `Keep new tasks away from ${node}`, { do: 'deactivate-agent', node, id }),
       ),

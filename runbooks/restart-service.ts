@@ -25,7 +25,8 @@ export function buildRestartServicePlan({ cluster, node, service, reason, patien
   return {
     format: 1,
     runbook: 'restart-service',
-    // ZooKeeper may have no quorum, and an upgrade may be paused because of this service.
+    // Take only a reading lock that works without ZooKeeper: it may have no quorum, and an upgrade may be paused
+    // because of this service.
     lock: 'reading-without-zookeeper',
     onFailure: 'end',
     cluster,

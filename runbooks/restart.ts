@@ -28,7 +28,7 @@ export interface RestartNodesOptions {
   readonly allMasters: readonly NodeName[]
   readonly masters: readonly NodeToRestart<MasterFacts>[]
   readonly agents: readonly NodeToRestart<AgentFacts>[]
-  /** Every other agent that Mesos lists. */
+  /** The agents that Mesos lists and that are not being restarted. */
   readonly otherAgents: readonly RegisteredAgent[]
   readonly marathon: ClusterFacts['marathon']
   readonly reason: string

@@ -10,11 +10,11 @@ import type { AcceptedRisk, RestoreMode } from '../src/plan/types.ts'
 /** A job in the backup, compared with the same job in Metronome. */
 export interface ComparedJob {
   readonly id: string
-  /** `missing`: only the backup has it; `surplus`: only Metronome has it. */
+  /** The result of the comparison. `missing`: only the backup has the job; `surplus`: only Metronome has it. */
   readonly is: 'same' | 'missing' | 'differs' | 'surplus'
   /** Names of the fields and schedules that differ. */
   readonly fields: readonly string[]
-  /** Digests of the job's current parts in Metronome. */
+  /** The digests of the job's parts as Metronome has them when the plan is made. */
   readonly was: readonly string[]
   /** The ids of the job's enabled schedules in the backup. */
   readonly runsBy: readonly string[]

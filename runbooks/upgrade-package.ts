@@ -11,13 +11,13 @@ import { oneMesosLeaderGate, zookeeperQuorumGate } from './gates.ts'
 export interface PackageUpgradeOptions {
   readonly id: string
   readonly from: string
-  /** Marathon's version of the app. */
+  /** The app's version in Marathon when the plan is made. */
   readonly was: string | null
   readonly source: PackageSource
   readonly changes: readonly string[]
   /** Fields that were changed directly in Marathon instead of through options; undefined if unknown. */
   readonly lost: readonly string[] | undefined
-  /** Options that the new version does not have. */
+  /** The names of the stored package options that the new version does not have. */
   readonly ignored: readonly string[]
   readonly canGoBack: boolean
   readonly hasPlans: { readonly before: boolean; readonly after: boolean }

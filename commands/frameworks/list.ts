@@ -1,4 +1,4 @@
-// `dcosctl frameworks list`: lists frameworks and the leftovers of removed ones.
+// `dcosctl frameworks list`: lists frameworks, and the reservations, volumes and znodes that removed ones left behind.
 import { BaseCommand } from '../../src/cli/base-command.ts'
 
 export default class FrameworksList extends BaseCommand {

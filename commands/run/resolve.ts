@@ -1,4 +1,5 @@
-// `dcosctl run resolve`: records the operator's answer to whether an unclear step completed.
+// `dcosctl run resolve`: records whether a step completed, as the operator says, when dcosctl can't find that out
+// itself.
 import { Flags } from '@oclif/core'
 import { textArgument } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'

@@ -20,7 +20,10 @@ let file: Sink | undefined
 const beforeRun: string[] = []
 const screens: Sink[] = []
 
-/** @param startedAt a value of `performance.now()` */
+/**
+ * Writes one line to the debug log with the operation's duration and result. `startedAt` is a value of
+ * `performance.now()`.
+ */
 export function logOperation({ kind, node, purpose }: LoggedOperation, startedAt: number, result: string): void {
   const ms = performance.now() - startedAt
   const duration = ms < 10_000 ? `${Math.round(ms)}ms` : `${Math.round(ms / 1000)}s`
@@ -46,7 +49,10 @@ export async function runAndLogOperation<T>(
   return value
 }
 
-/** Messages may quote output, so only an error's `logText` is used, or else its name and code. */
+/**
+ * Describes an error for the debug log by its `logText`, or else by its code or name. The message is left out, because
+ * it may quote output.
+ */
 export function formatErrorForLog(error: unknown): string {
   if (!(error instanceof Error)) return 'failed'
   if ('logText' in error && typeof error.logText === 'string') return `failed: ${error.logText}`

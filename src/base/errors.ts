@@ -54,7 +54,7 @@ export class DcosctlError extends Error {
   readonly exitCode: number
   readonly state: string | undefined
   readonly next: readonly string[]
-  /** Read by oclif. */
+  /** The exit status, in the form that the oclif CLI framework reads. */
   readonly oclif: { readonly exit: number }
 
   constructor(code: ErrorCode, details: ErrorDetails) {
@@ -92,7 +92,7 @@ const maxMessageLength = 4000
 export const truncateMessage = (text: string): string =>
   text.length > maxMessageLength ? `${text.slice(0, maxMessageLength)}…` : text
 
-/** The message of anything thrown, with the messages of its causes, for a sentence that ends in "because …". */
+/** Returns the message of a thrown value, followed by the messages of its causes. The text fits after "because". */
 export function errorMessage(thrown: unknown): string {
   const messages: string[] = []
   for (

@@ -11,7 +11,10 @@ export async function trackPendingCall<T>(kind: keyof typeof pending, call: () =
   }
 }
 
-/** Call this at the end of a command. Does nothing if the process exits on its own. */
+/**
+ * Forces the process to exit, once its output is flushed, if a call to a store is still pending. Call this at the end
+ * of a command. Does nothing if the process exits on its own.
+ */
 export function exitDespitePendingCalls(): void {
   setInterval(() => {
     const isPrinted = process.stdout.writableLength + process.stderr.writableLength === 0
@@ -19,7 +22,10 @@ export function exitDespitePendingCalls(): void {
   }, 500).unref()
 }
 
-/** Node's own exit joins its threads, and so waits for a mount that hangs. execve(2) kills them. */
+/**
+ * Exits at once. The normal exit of Node.js joins its threads, and so waits for a mount that hangs; execve(2) kills the
+ * threads.
+ */
 function exitNow(): never {
   if (pending.file > 0)
     process.once('exit', () => process.execve?.('/bin/sh', ['sh', '-c', `exit ${Number(process.exitCode ?? 0)}`], {}))

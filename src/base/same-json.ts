@@ -4,7 +4,10 @@ import type { z } from 'zod'
 
 export type Json = z.core.util.JSONType
 
-/** Accepts the same values as `z.json()`, but a hundred times faster: a cluster has thousands of definitions. */
+/**
+ * Returns true for JSON values. Accepts the same values as `z.json()`, but a hundred times faster, which matters
+ * because a cluster has thousands of definitions.
+ */
 export function isJson(value: unknown): value is Json {
   if (value === null || typeof value === 'string' || typeof value === 'boolean') return true
   if (typeof value === 'number') return Number.isFinite(value)
@@ -29,7 +32,7 @@ const isEmpty = (value: Json | undefined): boolean =>
 export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
-/** A missing field equals its default, at any depth. */
+/** Returns true if two JSON values are equal. A missing field counts as equal to its default, at any depth. */
 export function isSameJson(a: Json | undefined, b: Json | undefined, defaults: JsonFieldDefaults, name = ''): boolean {
   if (isEmpty(a) && isEmpty(b)) return true
   const own = (Object.hasOwn(defaults, name) && defaults[name]) || []

@@ -1,5 +1,8 @@
 // The type of arguments on the command line that are plain text.
 import { Args } from '@oclif/core'
 
-/** By default oclif reads a missing argument from stdin, and would eat the input of a loop. */
+/**
+ * Defines a string argument that is never read from stdin. By default oclif reads a missing argument from stdin, and
+ * would consume the input of a shell loop.
+ */
 export const textArgument = Args.custom<string>({ ignoreStdin: true })

@@ -23,7 +23,9 @@ export const formatExitCodeHelp = (codes: Partial<Record<ErrorCode, string>>): s
     ...Object.entries(codes).map(([code, means]) => `${String(exitCodes[code as ErrorCode].exit).padEnd(3)}  ${means}`),
   ].join('\n')
 
-/** Ignores arguments after `--`, which belong to another program. */
+/**
+ * Returns true if `--verbose` or DCOSCTL_DEBUG is set. Ignores arguments after `--`, which belong to another program.
+ */
 function isVerbose(argv: readonly string[], { DCOSCTL_DEBUG: debug = '' }: NodeJS.ProcessEnv): boolean {
   const own = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv
   return own.includes('--verbose') || !['', '0', 'false'].includes(debug)
@@ -34,7 +36,9 @@ type ParsedValues = Record<string, unknown>
 export abstract class BaseCommand extends Command {
   static override enableJsonFlag = true
 
-  /** What the cluster must have. The help shows it, and `loadConfig` refuses any other cluster. */
+  /**
+   * The cluster feature that the command requires. The help shows it, and `loadConfig` refuses a cluster without it.
+   */
   static needs: ClusterFeature | undefined
 
   static override baseFlags = {
@@ -84,7 +88,10 @@ export abstract class BaseCommand extends Command {
     return hasColours(process.stdout, process.env)
   }
 
-  /** Wraps at the width of the terminal; output to a file or a pipe is not wrapped. */
+  /**
+   * Returns the colour and width settings for stderr. Text wraps at the width of the terminal; output to a file or a
+   * pipe is not wrapped.
+   */
   protected getDisplayOptions(): DisplayOptions {
     return {
       colours: hasColours(process.stderr, process.env),

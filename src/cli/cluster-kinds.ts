@@ -2,7 +2,10 @@
 import { usageError } from '../base/errors.ts'
 import { type ClusterFeature, getKindFacts, listKindsWith, type OfClusterKind } from '../plan/facts/cluster-kind.ts'
 
-/** The key under which a command's parsed flags carry its needs to wherever the cluster file is read, if at all. */
+/**
+ * The key under which parsed flags carry the command's name and the cluster feature that it requires. The feature is
+ * checked when the cluster file is read, if it is read at all.
+ */
 export const commandNeeds = Symbol('commandNeeds')
 
 export interface WithCommandNeeds {
@@ -15,6 +18,7 @@ export const formatKindsWith = (needs: ClusterFeature | undefined): string =>
     .join(' and ')
 
 /**
+ * Throws unless this kind of cluster has the feature.
  * @param what the command or flag that needs the feature
  * @throws DcosctlError USAGE
  */

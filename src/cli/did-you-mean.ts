@@ -11,7 +11,10 @@ export function findClosestWord(typed: string, known: readonly string[]): string
   return near.toSorted((a, b) => a.changes - b.changes)[0]?.word
 }
 
-/** Optimal string alignment distance. */
+/**
+ * Counts the insertions, deletions, substitutions and swaps that turn one word into the other (optimal string alignment
+ * distance).
+ */
 function editDistance(a: string, b: string): number {
   let before: readonly number[] = []
   let row: readonly number[] = Array.from({ length: b.length + 1 }, (_, index) => index)

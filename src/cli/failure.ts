@@ -40,7 +40,10 @@ export function toErrorJson(error: Error) {
   return { error: { code, was: getLegacyErrorCode(code), exit, what, ...(state === undefined ? {} : { state }), next } }
 }
 
-/** `width` is the terminal column at which prose wraps. Suggested commands are never wrapped. */
+/**
+ * Settings for printing an error. `width` is the terminal column at which prose wraps; suggested commands are never
+ * wrapped.
+ */
 export interface DisplayOptions {
   readonly colours: boolean
   readonly width?: number

@@ -17,7 +17,10 @@ import { StoreError } from '../store/store.ts'
 
 const unchanged = 'Nothing was changed.'
 
-/** File system errors have a code such as ENOSPC. Here they concern dcosctl's own files. */
+/**
+ * Returns true for a file system error, which has a code such as ENOSPC. Such an error concerns dcosctl's own files on
+ * this host.
+ */
 const isFileError = (error: Error): error is Error & { readonly code: string; readonly path?: string } =>
   'code' in error && typeof error.code === 'string' && /^E[A-Z]+$/.test(error.code) && 'syscall' in error
 

@@ -4,7 +4,7 @@ import { withoutLineBreaks } from '../base/line-breaks.ts'
 import { colourize } from '../base/text/terminal.ts'
 import { textColumns, wrapText } from '../base/text/wrap.ts'
 
-/** `fixed` holds the widths of all columns but the last, which gets the remaining space. */
+/** Formats a text table. `fixed` holds the widths of all columns but the last, which gets the remaining space. */
 export function formatTable(
   head: readonly string[],
   rows: readonly (readonly string[])[],

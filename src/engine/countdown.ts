@@ -16,7 +16,7 @@ export async function awaitUnlessAborted<T>(promise: Promise<T>, signal: AbortSi
   }
 }
 
-/** Returns early if the signal is aborted. */
+/** Sleeps for the given time, or until the signal is aborted. */
 export async function sleepUnlessAborted(clock: Clock, milliseconds: number, signal: AbortSignal): Promise<void> {
   if (signal.aborted) return
   try {
@@ -30,7 +30,10 @@ class NoAnswerError extends OperationError {
   override readonly name = 'NoAnswerError'
 }
 
-/** A backstop for checks that hang. Checks have shorter timeouts of their own. */
+/**
+ * The least time that one poll gets to answer. It is a backstop for checks that hang; they have shorter timeouts of
+ * their own.
+ */
 const answerTimeoutSeconds = 60
 
 const minPauseSeconds = 0.1
@@ -46,8 +49,8 @@ export interface PollCountdown {
 }
 
 /**
- * Uses monotonic time, and counts at most the planned length of each pause, so that a laptop's sleep does not use up
- * the time limit. Always allows enough polls to see a steady state.
+ * Starts the time limit of a polling loop. Uses monotonic time, and counts at most the planned length of each pause, so
+ * that a laptop's sleep does not use up the limit. Always allows enough polls to see a steady state.
  */
 export function startPollCountdown(
   { within, every, steady }: TimeLimit,
@@ -74,7 +77,7 @@ export function startPollCountdown(
       } finally {
         questions++
         used += clock.monotonic() - begun
-        late.catch(() => {}) // it lost the race
+        late.catch(() => {}) // The timeout lost the race, so ignore its rejection.
         over.abort()
       }
     },

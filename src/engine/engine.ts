@@ -105,7 +105,7 @@ async function pauseOrFail(drive: RunDriver, stop: RunStop): Promise<RunOutcome>
   return { run: 'failed', stop }
 }
 
-/** Tries to close every open `during`, and returns the first failure. */
+/** Runs the cleanup step of every `during` block that has left something stopped, and returns the first failure. */
 async function closeOpenDurings(drive: RunDriver): Promise<RunStop | undefined> {
   const durings: DuringBlock[] = []
   visitPlan(drive.state.plan, { during: during => durings.push(during) })

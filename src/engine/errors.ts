@@ -56,7 +56,7 @@ export class RunRefusedError extends DcosctlError {
 
 /** Thrown by an action handler that stops following a step. The step keeps running, and a resume finds it again. */
 export class StepStillRunningError extends OperationError {
-  override readonly name = 'RunRefusedError'
+  override readonly name = 'StepStillRunningError'
   /** Suggested commands for dealing with the step. */
   readonly advice: readonly string[]
 

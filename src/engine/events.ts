@@ -7,7 +7,10 @@ const text = z.string()
 const node = text
 const part = text
 
-/** Actions and checks keep all their fields, and are validated before they are carried out. */
+/**
+ * The schema of a journaled plan. Actions and checks keep all their fields, and are validated before they are carried
+ * out.
+ */
 const plan: z.ZodType<Plan> = createPlanSchema(z.looseObject({ do: text }), z.looseObject({ ask: text }))
 
 const driver = z.object({
@@ -55,7 +58,7 @@ export type MissedNode = Immutable<z.infer<typeof nodeBehind>>
 export const runEventSchema = z.discriminatedUnion('event', [
   z.object({ event: z.literal('run-started'), run: text, plan, by: driver }),
   z.object({ event: z.literal('run-resumed'), by: driver }),
-  /** Written to disk before the step changes anything. */
+  /** A step is about to start. This is written to disk before the step changes anything. */
   z.object({ event: z.literal('step-started'), part }),
   /**
    * Records the name of something that the step will create, if the plan could not know it. Written before that thing
@@ -65,7 +68,7 @@ export const runEventSchema = z.discriminatedUnion('event', [
   z.object({ event: z.literal('step-finished'), part, found: stepPresence, evidence: text }),
   z.object({ event: z.literal('step-failed'), part, error: text }),
   /**
-   * The `close` step of a `during` ran early (on resume, pause, abandon or error). The `during` starts again unless
+   * The cleanup step of a `during` block ran early (on resume, pause, abandon or error). The block starts again unless
    * nothing inside is left to do; its finished steps stay finished.
    */
   z.object({ event: z.literal('brought-back'), part, evidence: text }),
@@ -85,7 +88,10 @@ export const runEventSchema = z.discriminatedUnion('event', [
   /** An operator says whether a step in doubt is done, or has it repaired and tried again. */
   z.object({ event: z.literal('resolved'), part, as: z.enum(['done', 'not-done', 'repair']), by: text, reason: text }),
   z.object({ event: z.literal('run-paused'), stop }),
-  /** Occurs only with `onFailure: 'end'`: services are restarted, and the run does not wait for an operator. */
+  /**
+   * The run has failed for good, which occurs only with `onFailure: 'end'`: services are restarted, and the run does
+   * not wait for an operator.
+   */
   z.object({ event: z.literal('run-failed'), stop }),
   z.object({ event: z.literal('run-finished'), behind: z.array(nodeBehind).exactOptional() }),
   z.object({ event: z.literal('run-abandoned'), by: text, reason: text }),

@@ -9,8 +9,8 @@ export interface AppendableFile {
 }
 
 /**
- * After one failed write or fsync, all further appends fail with the same error, because the file's contents are then
- * unknown.
+ * Returns a journal that writes concurrent events with one fsync. After one failed write or fsync, all further appends
+ * fail with the same error, because the file's contents are then unknown.
  */
 export function createGroupCommitJournal(file: AppendableFile, lastSeq: number, clock: Pick<Clock, 'now'>): Journal {
   let seq = lastSeq
@@ -19,7 +19,7 @@ export function createGroupCommitJournal(file: AppendableFile, lastSeq: number, 
   let current: Promise<void> = Promise.resolve()
 
   async function commit(): Promise<void> {
-    await current // rejects for ever once a commit failed
+    await current // Wait for the previous commit. Once one has failed, this always rejects.
     const lines = queued
     queued = ''
     current = Promise.resolve(next)

@@ -12,7 +12,7 @@ export interface JournalRecord {
   readonly event: RunEvent
 }
 
-/** `readable` are the records before the damage. */
+/** A journal has a damaged line. `readable` holds the records before the damage. */
 export class DamagedJournalError extends DcosctlError {
   readonly readable: readonly JournalRecord[]
 
@@ -46,13 +46,18 @@ export function encodeJournalRecord(record: JournalRecord): string {
   return `${body.slice(0, -1)},"sum":"${sha256Hex(body)}"}\n`
 }
 
-/** `wholeBytes` is the length of the complete lines. An incomplete last line may follow them. */
+/**
+ * The records of a journal. `wholeBytes` is the length of the complete lines; an incomplete last line may follow them.
+ */
 export interface DecodedJournal {
   readonly records: readonly JournalRecord[]
   readonly wholeBytes: number
 }
 
-/** `where` names the journal in errors. Throws `DamagedJournalError` or `UnknownJournalFormatError`. */
+/**
+ * Parses a journal's bytes into records. `where` names the journal in errors. Throws `DamagedJournalError` or
+ * `UnknownJournalFormatError`.
+ */
 export function decodeJournal(bytes: Uint8Array, where: string): DecodedJournal {
   const records: JournalRecord[] = []
   let at = 0

@@ -50,8 +50,8 @@ export async function chooseNextLane(
 }
 
 /**
- * Asks the chooser again. This matters only for the order `as-listed`, the only one that counts the nodes that are
- * down.
+ * Returns true if the node may still start, by choosing the next lane again. This matters only for the order
+ * `as-listed`, the only one that counts the nodes that are down.
  */
 export async function isStillNodesTurn(
   drive: RunDriver,

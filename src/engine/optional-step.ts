@@ -6,7 +6,7 @@ import { haltsWholeRun } from './keep-going.ts'
 import { getPartOrThrow } from './state.ts'
 import { runStep } from './step.ts'
 
-/** Returns a stop only if the whole run has to halt. */
+/** Runs a step whose failure is only a warning. Returns a reason to stop only if the whole run has to halt. */
 export async function runOptionalStep(drive: RunDriver, step: Step): Promise<RunStop | undefined> {
   const stop = await runStep(drive, step)
   if (!stop || haltsWholeRun(stop)) return stop

@@ -8,7 +8,7 @@ type PlanVisitor = {
   rolling?(rolling: RollingPart): void
 }
 
-/** Visits inner parts too, in the order of the plan. */
+/** Calls the visitor for each part, including nested ones, in the order of the plan. */
 export function visitParts(parts: readonly PlanPart[], visit: PlanVisitor): void {
   for (const part of parts) {
     switch (part.kind) {
@@ -54,7 +54,7 @@ export function findStep(plan: Plan, id: PartId): Step | undefined {
   return found
 }
 
-/** Cached per plan, because every poll of every gate needs it. */
+/** Maps each gate to the step after it. Cached per plan, because every poll of every gate needs it. */
 const stepAfterGateCache = new WeakMap<Plan, ReadonlyMap<PartId, PartId>>()
 
 /** Returns the next step after a gate, unless a `during` or `rolling` comes between them. */

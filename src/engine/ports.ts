@@ -24,7 +24,7 @@ export interface StepContext {
   /** True if an operator agreed that this attempt may repair what the last one left. */
   readonly repairs?: boolean
   /**
-   * Set only for the `close` step of a `during`: the steps inside it that were started. They must end before the
+   * Set only for the cleanup step of a `during` block: the steps inside it that were started. They must end before the
    * service starts, or a late stop or copy would disturb it.
    */
   readonly mustEndFirst?: readonly { readonly part: PartId; readonly attempt: number }[]
@@ -38,8 +38,8 @@ export interface StepContext {
   /** Returns the last name that the given step recorded with `recordName`. */
   nameOf?(part: PartId): string | undefined
   /**
-   * Aborted when the lock is lost or the operator detaches, but never for the `close` step of a `during`. The handler
-   * should then stop following the step on the node and throw; that step finishes on its own.
+   * Aborted when the lock is lost or the operator detaches, but never for the cleanup step of a `during` block. The
+   * handler should then stop following the step on the node and throw; that step finishes on its own.
    */
   readonly signal: AbortSignal
   /** Shows a progress message to the operator. It is not journaled. */
@@ -114,7 +114,7 @@ export interface Journal {
 
 export interface Clock {
   now(): Date
-  /** Never runs backwards, and stands still while a laptop sleeps. */
+  /** Returns a time in milliseconds that never runs backwards, and stands still while a laptop sleeps. */
   monotonic(): number
   sleep(milliseconds: number, signal: AbortSignal): Promise<void>
 }
@@ -148,7 +148,9 @@ export interface EnginePorts<A extends ActionData = ActionData, C extends CheckD
   readonly checkers: GateCheckerMap<C, W>
   /** Chooses the next lane. Throwing counts as `wait`. */
   choose(rolling: RollingPart<A, C>, lanes: LaneOverview, ctx: W): Promise<LaneChoice>
-  /** If this is missing, the plan's nodes are assumed to be all the nodes. */
+  /**
+   * Detects nodes that have left or joined the cluster. Without it, the plan's nodes are assumed to be all the nodes.
+   */
   readonly membership?: MembershipProvider<A, C, W>
   readonly journal: Journal
   readonly clock: Clock

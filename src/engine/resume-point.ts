@@ -28,7 +28,10 @@ function isFinished(part: Exclude<PlanPart, Gate>, { state }: ResumeState): bool
 export const isSettledOptionalStep = (part: PlanPart, { steps }: RunState): boolean =>
   part.kind === 'step' && part.optional === true && ['finished', 'failed'].includes(getPartOrThrow(steps, part.id).is)
 
-/** Drops settled optional steps. They changed nothing, so the gates before them still guard what follows. */
+/**
+ * Drops optional steps that have finished or failed. They changed nothing, so the gates before them still guard what
+ * follows.
+ */
 const withoutSettled = <P extends PlanPart>(parts: readonly P[], { state }: ResumeState): readonly P[] =>
   parts.filter(part => !isSettledOptionalStep(part, state))
 

@@ -9,7 +9,10 @@ import { runLane } from './lane.ts'
 import { chooseNextLane } from './next-lane.ts'
 import { getPartOrThrow, type RollingState, type RunState } from './state.ts'
 
-/** Returns `undefined` if all lanes are done. Lanes that an earlier process started go first. */
+/**
+ * Runs a `rolling` part node by node, and returns why it stopped, or `undefined` if all lanes are done. Lanes that an
+ * earlier process started go first.
+ */
 export async function runRolling(drive: RunDriver, rolling: RollingPart): Promise<RunStop | undefined> {
   const state = getPartOrThrow(drive.state.rollings, rolling.id)
   const lanes = new Map(rolling.lanes.map(lane => [lane.node, lane]))
@@ -108,7 +111,9 @@ function buildLaneQueues(
   return { underWay, toRetry, waiting }
 }
 
-/** Nodes that needed no work don't count as canaries, since they prove nothing. */
+/**
+ * Returns true while too few canaries have finished. Nodes that needed no work don't count, since they prove nothing.
+ */
 function isCanaryPhase({ canaries, lanes }: RollingPart, { finished, skipped, dropped }: RollingState): boolean {
   return finished - skipped < canaries && finished + dropped < lanes.length
 }
@@ -127,7 +132,7 @@ async function soak(drive: RunDriver, { id: part, soak }: RollingPart): Promise<
   if (!drive.stopping.aborted) await drive.record({ event: 'soaked', rolling: part })
 }
 
-/** A failed canary ends the `rolling`, whatever the failure budget allows. */
+/** Returns true if more lanes have failed than the failure budget allows, or if a canary has failed. */
 function isOverBudget({ budget }: RollingPart, { stopped }: ActiveLanes): boolean {
   return stopped.length > budget.failures || stopped.some(({ canary }) => canary)
 }

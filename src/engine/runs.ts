@@ -6,7 +6,10 @@ import { errorMessage, hasErrorCode, ignoreMissing } from '../base/errors.ts'
 import { readJournal } from './journal-file.ts'
 import { type RunState, replayRunEvents } from './state.ts'
 
-/** Relative paths in XDG_STATE_HOME count as unset (XDG Base Directory Specification). */
+/**
+ * Returns the local folder that holds a cluster's runs. A relative path in XDG_STATE_HOME counts as unset (XDG Base
+ * Directory Specification).
+ */
 export function getRunsFolder(environment: { readonly XDG_STATE_HOME?: string | undefined }, cluster: string): string {
   return join(getStateFolder(environment), toSafeFolderName(cluster), 'runs')
 }

@@ -46,7 +46,8 @@ export function runPart(drive: RunDriver, part: LanePart | GateGroup): Promise<R
 }
 
 /**
- * Once something was stopped, the `close` step always runs, even after an error, a lost lock or an unwritable journal.
+ * Runs a `during` block. Once it has stopped something, its cleanup step always runs, even after an error, a lost lock
+ * or an unwritable journal.
  */
 async function runDuring(drive: RunDriver, during: DuringBlock): Promise<RunStop | undefined> {
   let stop: RunStop | undefined
@@ -61,7 +62,10 @@ async function runDuring(drive: RunDriver, during: DuringBlock): Promise<RunStop
   return leftDown ? { ...leftDown, reason: `${leftDown.reason}. Before that: ${stop.reason}` } : stop
 }
 
-/** Runs the `close` step early if the `during` is open. Returns a stop if that fails. */
+/**
+ * Runs the cleanup step of a `during` block early, if the block has left something stopped. Returns a reason to stop if
+ * that fails.
+ */
 export async function closeDuringIfOpen(drive: RunDriver, during: DuringBlock): Promise<RunStop | undefined> {
   if (getPartOrThrow(drive.state.durings, during.id) !== 'open') return undefined
   return runAndRecordClose(drive, during, 'before its turn')
@@ -93,15 +97,15 @@ async function runAndRecordClose(
 }
 
 /**
- * Probes first only if all inner steps have ended, since a running one could undo an "in place" result a moment later.
- * Otherwise performs the `close` step, which is the safe choice.
+ * Performs the cleanup step of a `during` block. Checks first whether it is already done only if all inner steps have
+ * ended, since a running one could undo that a moment later.
  */
 async function performClose(drive: RunDriver, { open, parts, close }: DuringBlock): Promise<string> {
   const begun = [open, ...parts].flatMap(({ kind, id }) => {
     const { is, attempt } = kind === 'step' ? getPartOrThrow(drive.state.steps, id) : { is: 'not-started', attempt: 0 }
     return is === 'not-started' ? [] : [{ part: id, attempt }]
   })
-  const { signal } = new AbortController() // never aborted, because the `close` step must always complete
+  const { signal } = new AbortController() // This signal is never aborted, because the cleanup step must always complete.
   const stepContext: StepContext = {
     ...createStepContext(drive, close.id, signal),
     mustEndFirst: begun,

@@ -28,7 +28,8 @@ interface GateState {
 }
 
 /**
- * `shut` means that nothing is down. `open` means that the `open` step has started and the `close` step is not done.
+ * The state of a `during` block: `shut` while nothing is down, and `open` from the start of its first step until its
+ * cleanup step is done.
  */
 type DuringState = 'shut' | 'open' | 'finished'
 
@@ -74,7 +75,7 @@ export interface RunState {
   readonly dropped: ReadonlyMap<NodeName, string>
 }
 
-/** Call `applyEvent` for each event in order; `state` is always current. */
+/** Keeps the state of a run up to date. Call `applyEvent` for each event in order. */
 export interface RunStateTracker {
   readonly state: RunState
   applyEvent(event: RunEvent): void

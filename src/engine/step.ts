@@ -15,8 +15,8 @@ import { getPartOrThrow } from './state.ts'
 const abortTimeoutMs = 10_000
 
 /**
- * Returns `undefined` if the step is done. Between the last check of the lock and `perform` nothing
- * is awaited, so that nothing can change meanwhile.
+ * Runs one step, and returns why it stopped, or `undefined` if it is done. Between the last check of the lock and
+ * `perform` nothing is awaited, so that nothing can change meanwhile.
  */
 export async function runStep(drive: RunDriver, step: Step): Promise<RunStop | undefined> {
   const { id: part } = step
@@ -102,8 +102,8 @@ export function performAction(drive: RunDriver, action: ActionData, stepContext:
 }
 
 /**
- * If the operator detaches or the lock is lost, the handler gets some time to stop. After that it is abandoned, and
- * this returns `undefined`.
+ * Waits for a step's handler. If the operator detaches or the lock is lost, the handler gets some time to stop; after
+ * that it is abandoned, and this returns `undefined`.
  */
 async function awaitUntilDetached<T>(
   { leaving, ports }: RunDriver,

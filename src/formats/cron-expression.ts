@@ -38,7 +38,10 @@ const kinds = {
   weekdays: { name: 'day of the week', from: 0, to: 7, names: weekdays },
 } as const satisfies Record<string, Kind>
 
-/** @throws InvalidCronExpressionError naming the field and what it may be */
+/**
+ * Parses a five-field cron expression.
+ * @throws InvalidCronExpressionError naming the field and what it may be
+ */
 export function parseCron(given: string): CronExpression {
   const text = given
     .trim()
@@ -53,7 +56,8 @@ export function parseCron(given: string): CronExpression {
     )
   const days = field(day, kinds.days)
   const read = field(weekday, kinds.weekdays)
-  // Vixie cron takes a field that begins with * for unrestricted; cronie and systemd do not.
+  // Reject a step in one day field if the other is restricted: Vixie cron takes a field that begins with * for
+  // unrestricted; cronie and systemd do not.
   if ((startsWide(day) && !days.every && !read.every) || (startsWide(weekday) && !read.every && !days.every))
     throw new InvalidCronExpressionError(
       `'${day}' with '${weekday}': cron daemons do not agree on a step beside another day; list the days instead`,

@@ -139,7 +139,7 @@ class Reader {
     return object
   }
 
-  /** A comma may stand before the closing bracket, as many editors allow. */
+  /** Reads the members of an object or array. A comma may stand before the closing bracket, as many editors allow. */
   #readMembers(end: string, readMember: () => void): void {
     this.#at++
     while (this.#next() !== end) {

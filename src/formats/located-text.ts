@@ -129,7 +129,7 @@ function locate(document: Document, value: unknown, lines: LineCounter): Located
 }
 
 /**
- * The parser's own check compares each key with every other, which takes minutes in a large file.
+ * Finds duplicate keys. The parser's own check compares each key with every other, which takes minutes in a large file.
  */
 function keysGivenTwice(document: Document): readonly { at: number; name: unknown }[] {
   const found: { at: number; name: unknown }[] = []

@@ -14,7 +14,7 @@ export const formatPrometheusMetrics = (metrics: readonly PrometheusMetric[]): s
     })
     .join('')
 
-/** Backslash, quote and line feed are escaped in label values. */
+/** Formats a sample's labels, escaping backslashes, quotes and line feeds in the values. */
 const labelsText = (labels: Readonly<Record<string, string>>): string =>
   `{${Object.entries(labels)
     .map(([name, value]) => `${name}="${value.replace(/[\\"\n]/g, found => (found === '\n' ? '\\n' : `\\${found}`))}"`)

@@ -11,7 +11,7 @@ export class SnappyDamageError extends Error {
   }
 }
 
-/** From this length on, `set` is faster than a loop. */
+/** The length above which a literal is copied with `set`, which is then faster than a loop. */
 const manyBytes = 32
 
 /**

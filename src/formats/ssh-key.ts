@@ -28,7 +28,10 @@ export function sshKeyFingerprint(publicKey: Uint8Array): string {
 export const formatSshPublicKey = (publicKey: Uint8Array): string =>
   `${keyType} ${Buffer.from(publicKey).toString('base64')}`
 
-/** @throws Error if these bytes are not an ed25519 key */
+/**
+ * Parses an ed25519 public key in SSH wire format.
+ * @throws Error if these bytes are not an ed25519 key
+ */
 export function parseEd25519PublicKey(publicKey: Buffer): KeyObject {
   const reader = createSshWireReader(publicKey)
   const type = reader.string().toString('latin1')
@@ -75,7 +78,7 @@ export function formatPrivateKeyFile({ privateKey, publicKey, comment }: Private
   return `${begin}\n${toWrappedBase64(whole)}\n${end}\n`
 }
 
-/** OpenSSH breaks Base64 after 70 characters. */
+/** Encodes bytes as Base64 with a line break after every 70 characters, as OpenSSH does. */
 export const toWrappedBase64 = (bytes: Buffer): string => bytes.toString('base64').replaceAll(/.{70}(?=.)/g, '$&\n')
 
 /** Parses an OpenSSH private key. @throws Error, whose message never contains any part of the key */

@@ -10,7 +10,10 @@ const signatureType = 'ssh-ed25519'
 /** The hash algorithms that ssh-keygen accepts. */
 const digests = ['sha512', 'sha256']
 
-/** The namespace says what a signature is for, so that it can't be used for anything else. */
+/**
+ * Builds the bytes that are signed. The namespace says what a signature is for, so that it can't be used for anything
+ * else.
+ */
 const signedBytes = (namespace: string, digest: string, message: Uint8Array): Buffer =>
   Buffer.concat([
     ...[magic, encodeSshString(namespace), encodeSshString(''), encodeSshString(digest)],

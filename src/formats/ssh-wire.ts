@@ -18,7 +18,7 @@ export interface SshWireReader {
   atEnd(): boolean
 }
 
-/** Methods throw RangeError if the bytes end early. */
+/** Creates a reader of SSH wire data. Its methods throw RangeError if the bytes end early. */
 export function createSshWireReader(bytes: Buffer): SshWireReader {
   let at = 0
   const take = (length: number) => {

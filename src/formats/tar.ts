@@ -8,7 +8,7 @@ const sizeBytes = 12
 const typeAt = 156
 
 /**
- * Read each entry to its end, or `resume` it, before you ask for the next one.
+ * Yields the entries of a tar stream. Read each entry to its end, or `resume` it, before you ask for the next one.
  * @throws what reading `tar` throws, and Error if it is damaged or cut off
  */
 export async function* readTarEntries(tar: AsyncIterable<unknown>) {

@@ -1,7 +1,7 @@
 // Validates YAML aliases and merge keys before they are expanded.
 import { isAlias, isCollection, isMap, isNode, isPair, isScalar, isSeq, type Node } from 'yaml'
 
-/** Deeper nesting would exhaust the stack of any code that walks the value. */
+/** The deepest nesting that is accepted. Deeper nesting would exhaust the stack of any code that walks the value. */
 export const maxNestingDepth = 200
 
 export const nestedTooDeeplyMessage = 'it is nested too deeply'

@@ -50,7 +50,10 @@ export function combineNodeAnswers<T>(
 const stripNodeName = ({ node, trouble }: { readonly node: string; readonly trouble: string }): string =>
   trouble.startsWith(`${node} `) ? trouble.slice(node.length + 1) : trouble
 
-/** Returns the worst severity. Undefined stands for the check's own severity, which is the upper limit. */
+/**
+ * Returns the worst of the severities. An undefined entry stands for the health check's own severity, which is the
+ * upper limit.
+ */
 function findWorstSeverity(severities: readonly (Severity | undefined)[]): Pick<HealthFinding, 'severity'> {
   const mild = severities.flatMap(severity => severity ?? [])
   const [worst] = mild.toSorted(compareWorstFirst)

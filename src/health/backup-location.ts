@@ -37,7 +37,7 @@ async function assessStore(ctx: ClusterContext): Promise<LocationAssessment> {
     if (stays) return { saw: stays.says, remedy: 'allow s3:GetBucketVersioning to the key of dcosctl' }
     return { saw: `${store.where} keeps no versions`, remedy: 'switch on versioning for the bucket' }
   }
-  for await (const _ of store.list(`${ctx.file.cluster.name}/`)) break // Listing fails if the directory is gone.
+  for await (const _ of store.list(`${ctx.file.cluster.name}/`)) break // Start a listing only to test the store: it fails if the directory is gone.
   const own = Object.values(networkInterfaces()).flatMap(all => (all ?? []).map(({ address }) => address))
   const known = [...[...ctx.nodes.values()].map(({ address }) => address), ...Object.keys(nodes)]
   const isNode = known.some(address => own.includes(address))

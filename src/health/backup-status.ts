@@ -14,7 +14,7 @@ import { findEarlierBackups, findNewestGoodBackup } from '../store/newest-good.t
 import { backupShrinkRule, findBackupShrinkage, getBackupCounts } from '../store/shrunk.ts'
 import { getBackedUpTreeSize } from './tree-size.ts'
 
-/** True if the backup can restore lost apps both through Marathon and as znodes (needed if all apps are gone). */
+/** The two ways to restore lost apps: through Marathon, and as znodes (needed if all apps are gone). */
 const appRestores = ['marathon', 'path'] as const
 type AppRestore = (typeof appRestores)[number]
 
@@ -24,9 +24,12 @@ export interface BackupStatus {
     readonly finished: string
     /** The host that took the backup. */
     readonly host: string
-    /** The parts of the backup that can't be restored into the current cluster, one sentence each. */
+    /** The parts of the newest backup that can't be restored into the current cluster, one sentence each. */
     readonly limits: readonly string[]
-    /** True if a new backup would not have these limits. False during an upgrade, when it would have more. */
+    /**
+     * True if a new backup could restore the parts listed in `limits`. False during an upgrade, when a new backup would
+     * have more such limits.
+     */
     readonly isOutdated: boolean
     readonly znodes?: number | undefined
     readonly zxid?: string | undefined
@@ -37,14 +40,14 @@ export interface BackupStatus {
   readonly apps: {
     readonly backup: string
     readonly count: number
-    /** The restores of apps that this backup would refuse, if there are any. */
+    /** The ways to restore apps (through Marathon, or as znodes) that this backup doesn't allow, if there are any. */
     readonly cannotRestore?: readonly AppRestore[]
   } | null
-  /** The number of apps in the good backup before that one. */
+  /** The number of apps in the good backup before the newest good one. */
   readonly appsBefore?: { readonly backup: string; readonly count: number } | null
   /** A hint about deleted backups, set if a versioned bucket has no good backup. */
   readonly deletedHint?: DeletedBackupsHint | undefined
-  /** Newer backups that don't count, and why. */
+  /** The backups that are newer than the newest good one, each with the reason why it doesn't count as good. */
   readonly passedOver: readonly {
     readonly backup: string
     readonly why: string

@@ -49,7 +49,8 @@ export function createCachedQuery<T, About extends unknown[] = []>(
     inFlight ??= ask(now, about)
     const answer = await awaitWithTimeout(inFlight, timeoutMs)
     if (answer && 'value' in answer) return answer
-    // Keep using the cached value for a while: a store that always takes ten seconds is not a failure.
+    // The query is still running, so keep using the cached value for a while: a store that always takes ten seconds is
+    // not a failure.
     if (!answer && last && failure === undefined && age < maxAgeMs + 3 * timeoutMs) return { value: last.value }
     return { ...(answer ?? failure ?? pending), ...(last ? { last } : {}) }
   }

@@ -90,7 +90,10 @@ export function createClusterObserver(ctx: ClusterContext, signal: AbortSignal, 
       const hosts = await Promise.all([masterHosts(), queryEach(active, agent => fetchHostFacts(ctx, agent))])
       return { hosts: hosts.flat(), ...rest }
     }),
-    /** For each master and sampled agent, the reason why a step could not run there, if any. */
+    /**
+     * Returns, for each master and sampled agent, the reason why dcosctl could not run a step there as a systemd unit,
+     * if any.
+     */
     async stepProblems() {
       const { active, ...rest } = await sample()
       return { problems: await queryEach([...masters, ...active], node => findStepProblem(ctx, node)), ...rest }
@@ -119,7 +122,7 @@ export function createClusterObserver(ctx: ClusterContext, signal: AbortSignal, 
     now: Date.now(),
     past,
     period,
-    /** Runs the same check as a gate of an upgrade. */
+    /** Evaluates a gate's check once, with the same code that an upgrade uses. */
     gate: (check: Check) => ask(check),
   }
 }

@@ -40,14 +40,14 @@ export interface MasterStatusRow {
   readonly leads: readonly ServiceWithLeader[]
   readonly zookeeper: QueryResult<string>
   readonly mesos: QueryResult<string>
-  /** `leader` or `standby`. */
+  /** The role of the master's Marathon: `leader` or `standby`. */
   readonly marathon: QueryResult<string>
 }
 
 export interface AgentsSummary {
   readonly active: number
   readonly inactive: readonly NodeName[]
-  /** The `inactive` agents that are active under another id. */
+  /** The `inactive` agents that Mesos also lists as active under another id. */
   readonly twice?: readonly NodeName[]
   /** Agents that an operator drained or deactivated. */
   readonly deactivated: readonly { readonly name: NodeName; readonly standing: AgentStatus }[]
@@ -55,7 +55,7 @@ export interface AgentsSummary {
   readonly unreachable: readonly UnreachableAgent[]
   /** The reasons why Mesos refuses running agents, one sentence each. */
   readonly refused?: readonly string[]
-  /** The same refusals, with a suggested fix for each. */
+  /** The running agents that Mesos refuses, each with the reason and a suggested fix. */
   readonly refusals?: readonly RefusedAgent[]
   /** The number of agents for each Mesos version. */
   readonly mesos: Readonly<Record<string, number>>
@@ -95,7 +95,7 @@ export interface DiagnosedCause {
 export interface ClusterQueryResults {
   readonly cluster: { readonly name: string; readonly id: string }
   readonly masters: readonly MasterStatusRow[]
-  /** Masters without a replicated log. Only set if too many lack it to recover on their own. */
+  /** The masters without a replicated log. Only set if so many lack one that Mesos can't recover by itself. */
   readonly lostLogs: readonly NodeName[]
   readonly agents: QueryResult<AgentsSummary>
   readonly apps: QueryResult<AppsSummary>
@@ -117,5 +117,8 @@ export interface ClusterStatus extends ClusterQueryResults {
   readonly next: readonly string[]
 }
 
-/** Appears in a master's `mesos` field in `status --json`. Scripts depend on it, so don't change it. */
+/**
+ * The text in a master's `mesos` field of `status --json` while its registrar log is not recovered. Scripts depend on
+ * it, so don't change it.
+ */
 export const notRecoveredLabel = 'not recovered'

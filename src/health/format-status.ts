@@ -45,7 +45,8 @@ export function formatMasterProblems(
 }
 
 /**
- * Reports how many masters participate. A quorum needs a majority and a leader; unreachable masters count as unknown.
+ * Reports how many masters take part in the ZooKeeper and Mesos quorums. A quorum needs a majority and a leader;
+ * unreachable masters count as unknown.
  */
 export function formatQuorumStatus(masters: readonly MasterStatusRow[]): StatusParagraphs {
   const count = (answers: readonly QueryResult<string>[], takesPart: (output: string) => boolean) => {
@@ -110,7 +111,10 @@ export function formatChecksSummary({ at, all, failed }: HealthChecksSummary, no
   return [`Of ${all}, ${answer.flat().join(', ')} ${ago}`, ...failed.map(({ id, saw }) => `${id}: ${saw}`)]
 }
 
-/** What is known; else the reason why not, below what was known before and its age. */
+/**
+ * Formats a query's value. If the query failed, shows the last known value, if any, followed by its age and the reason
+ * for the failure.
+ */
 export function formatQueryResult<T>(
   value: QueryResult<T>,
   words: (value: T) => StatusParagraphs,

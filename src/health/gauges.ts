@@ -6,7 +6,10 @@ import type { CheckHistory } from './health-check.ts'
 
 type Sample = readonly [value: number | undefined, labels: Readonly<Record<string, string>>]
 
-/** Wraps a history so that `gauges` is filled once the checks have run with it. */
+/**
+ * Returns an empty `gauges` list and a wrapped check history. Running the health checks with that history fills the
+ * list.
+ */
 export function withPrometheusGauges({ keep, ...past }: CheckHistory): {
   readonly gauges: PrometheusMetric[]
   readonly history: CheckHistory

@@ -9,7 +9,7 @@ type HealthCategory = 'nodes' | 'masters' | 'zookeeper' | 'mesos' | 'agents' | '
 export interface HealthFinding extends CheckVerdict {
   /** Set if this finding is less severe than the check's own `severity`. */
   readonly severity?: Severity
-  /** The separate steps of `remedy`, if it has several. */
+  /** The suggested fix (`remedy`) as a list of separate steps, if it has several. */
   readonly next?: readonly string[]
 }
 
@@ -32,7 +32,7 @@ export interface HealthCheck {
   readonly overTime?: true
   /** An explanation of why the check matters, written for a newcomer. */
   readonly why: string
-  /** The source of the recommendation or of the limit. */
+  /** The source of the check's recommendation or limit, usually a documentation URL. */
   readonly source: string
   /** The usual fix, if it doesn't depend on the finding. */
   readonly remedy?: string
@@ -53,7 +53,7 @@ export interface CheckResult extends Omit<CheckVerdict, 'well' | 'remedy'> {
   readonly healthy: boolean
   /** The suggested fix; null if nothing is wrong or no fix is known. */
   readonly remedy: string | null
-  /** The separate steps of `remedy`, if it has several. */
+  /** The suggested fix (`remedy`) as a list of separate steps, if it has several. */
   readonly next?: readonly string[]
   /** The id of the cause that explains the failure. */
   readonly cause?: string

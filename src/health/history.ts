@@ -18,7 +18,7 @@ const readingSchema = z.object({
       lost: countSchema,
       removed: countSchema,
       returned: countSchema,
-      // Older readings lack these.
+      // The counts of killed tasks and of disconnected or unreachable agents. Older readings lack them.
       killed: countSchema.optional(),
       away: countSchema.optional(),
     })
@@ -27,10 +27,13 @@ const readingSchema = z.object({
   zookeeper: z
     .object({ znodes: countSchema, bytes: countSchema, clients: countSchema, watches: countSchema })
     .optional(),
-  /** Service starts, keyed by `MASTER UNIT`. */
+  /** The last start and the restart count of each systemd service on the masters, keyed by `MASTER UNIT`. */
   starts: z.record(z.string(), z.object({ last: countSchema, restarts: countSchema.optional() })),
 })
 export type MetricsReading = z.output<typeof readingSchema>
 
-/** The history file. With five masters a line is 2 KB, so the size limit allows a thousand nights. */
+/**
+ * The file on this host that holds the metrics readings, one per line. With five masters a line is 2 KB, so the size
+ * limit allows a thousand nights.
+ */
 export const checkHistoryFile = new HistoryFile('history.jsonl', readingSchema, 2 * 1024 * 1024)

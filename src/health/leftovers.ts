@@ -46,8 +46,8 @@ export const findStepsOnMaster = async (ctx: ClusterContext, master: NodeName): 
 const maxAgents = 50
 
 /**
- * Queries only suspicious agents: those noted by a run on this host, and those whose Mesos version differs from the
- * leader's.
+ * Finds steps that still run on agents, and agents whose version or configuration differs from the masters'. Queries
+ * only suspicious agents: those noted by a run on this host, and those whose Mesos version differs from the leader's.
  */
 export async function findLeftoversOnAgents(ctx: ClusterContext, inRun: readonly NodeName[]): Promise<RunLeftovers> {
   const [listed, watched, mesos] = await Promise.all([

@@ -56,7 +56,10 @@ export function formatChecksAsJunit(cluster: string, checks: readonly CheckResul
 
 const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' }
 
-/** XML 1.0 forbids control characters, lone surrogates, U+FFFE and U+FFFF, even when escaped. */
+/**
+ * Escapes text for XML. Control characters, lone surrogates, U+FFFE and U+FFFF become spaces, because XML 1.0 forbids
+ * them even when escaped.
+ */
 const escapeXml = (text: string): string =>
   text
     .replaceAll(/[\p{Cc}\p{Cs}\uFFFE\uFFFF]/gu, ' ')

@@ -42,8 +42,8 @@ export async function takeMetricsReading(cluster: ClusterObserver): Promise<Metr
 }
 
 /**
- * Returns `since`, the period's readings ending with a new one, and `earlier`, those before. A comparison needs at
- * least two in `since`.
+ * Splits the metrics readings into `since`, those of the requested period plus a new one, and `earlier`, those before.
+ * A comparison needs at least two in `since`.
  */
 export async function splitReadingsByPeriod(cluster: ClusterObserver) {
   const { past, period, now } = cluster
@@ -56,8 +56,8 @@ export async function splitReadingsByPeriod(cluster: ClusterObserver) {
 }
 
 /**
- * Counts an event between the first and last reading; undefined if fewer than two have leader metrics. Events on a
- * leader that exited after its last reading are missed.
+ * Counts a task or agent event between the first and last reading, from the Mesos leader's counters; undefined if fewer
+ * than two readings have them. Events on a leader that exited after its last reading are missed.
  */
 export function countLeaderEvents(
   readings: readonly MetricsReading[],
@@ -84,8 +84,8 @@ export function countFailedTasks(readings: readonly MetricsReading[], isKilledCo
 }
 
 /**
- * Returns minimum restart counts by `MASTER UNIT`. Before systemd 235, several restarts between two readings count as
- * one.
+ * Returns how often, at least, each service restarted, keyed by `MASTER UNIT`. Before systemd 235, several restarts
+ * between two readings count as one.
  */
 export function countServiceRestarts(readings: readonly MetricsReading[]): ReadonlyMap<string, number> {
   const counts = new Map<string, number>()

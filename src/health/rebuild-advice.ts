@@ -13,8 +13,8 @@ import type { NodeName } from '../plan/types.ts'
 import type { CheckResult } from './health-check.ts'
 
 /**
- * Returns the suggestion, or nothing if ZooKeeper runs, the other servers can't supply the data, or the host itself is
- * at fault.
+ * Suggests rebuilding ZooKeeper on the one master where it is down. Returns nothing if ZooKeeper runs, the other
+ * servers can't supply the data, or the host itself is at fault.
  */
 export async function suggestZookeeperRebuild(
   ctx: ClusterContext,
@@ -35,6 +35,9 @@ export async function suggestZookeeperRebuild(
   return [formatRebuildHint(node, lock !== undefined)]
 }
 
-/** A run that holds the lock must end first: it may have stopped the server. */
+/**
+ * Returns the suggestion to rebuild ZooKeeper on `node`. A run that holds the lock must end first, because it may have
+ * stopped the server.
+ */
 const formatRebuildHint = (node: NodeName, isLocked: boolean): string =>
   `if ZooKeeper on ${node} reports damaged files, ${isLocked ? 'finish or abandon the current run, then ' : ''}rebuild it:  dcosctl restore --only zookeeper --node ${node}`

@@ -7,7 +7,10 @@ import { createClusterObserver } from './cluster-observer.ts'
 import { checkHistoryFile } from './history.ts'
 import { takeMetricsReading } from './reading.ts'
 
-/** This timeout is only passed to gate checks; the queries made here have shorter ones of their own. */
+/**
+ * The timeout that the health check data source requires. It only applies to gate checks; the queries made here have
+ * shorter ones of their own.
+ */
 const timeoutMs = 60_000
 
 /**

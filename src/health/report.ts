@@ -72,7 +72,7 @@ export function failedChecksError(
   const wrong = checks.filter(({ healthy, severity }) => !healthy && isSeverityAtLeast(severity, least))
   const full = causes.filter(({ id }) => fullDiskCauseIds.includes(id)).flatMap(({ nodes }) => nodes)
   if (wrong.length + full.length === 0) return undefined
-  // A check that timed out has no suggestion.
+  // Collect the suggested fixes. The set may be empty: a check that timed out has no suggestion.
   const remedies = new Set([
     ...listCauseSuggestions(causes),
     ...wrong.flatMap(check => (check.cause ? [] : getSuggestions(check))),

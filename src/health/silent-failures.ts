@@ -11,7 +11,10 @@ import type { DiagnosedCause } from './cluster-status.ts'
 import { getBackedUpTreeSize } from './tree-size.ts'
 import { describeZnodeLoss, readLiveTreeSize, znodesLostCauseId } from './znodes-lost.ts'
 
-/** Returns the problems as causes. They don't affect the exit code, because the cluster is healthy. */
+/**
+ * Finds lost znodes, lost backups and a broken backup schedule, and returns them as causes. They don't affect the exit
+ * code, because the cluster is healthy.
+ */
 export async function findSilentFailures(ctx: ClusterContext): Promise<readonly DiagnosedCause[]> {
   const [lostZnodes, losses, nightly] = await Promise.all([
     findZnodeLoss(ctx).catch(() => []),

@@ -16,7 +16,7 @@ import {
 import { formatCurrentCell as cell } from './status-page.ts'
 import { formatBackupParagraph, formatStoreStates } from './store-status.ts'
 
-/** The page reloads itself, so that a wall display shows the latest file that cron wrote. */
+/** How often the HTML page reloads itself, so that a wall display shows the latest file that cron wrote. */
 const reloadIntervalSeconds = 60
 
 export function renderStatusHtml(status: ClusterStatus, now: Date): string {
@@ -51,7 +51,10 @@ ${htmlDefinitionList([
   )
 }
 
-/** Renders the command after the colon and two spaces as code, so that it is easy to copy. */
+/**
+ * Renders a suggestion as HTML. Its command, which follows a colon and two spaces, is shown as code so that it is easy
+ * to copy.
+ */
 function renderAdvice(advice: string): Html {
   const [what = '', command] = advice.split(/(?<=:) {2}/)
   return command === undefined ? html`${what}` : html`${what} <code>${command}</code>`

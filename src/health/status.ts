@@ -37,7 +37,10 @@ import { readLiveTreeSize } from './znodes-lost.ts'
 export const getClusterStatus = (ctx: ClusterContext, now = new Date()): Promise<ClusterStatus> =>
   startStatusQuery(ctx, now).whole
 
-/** Starts every query once. `whole` waits for all answers; `soFar` returns those that have arrived. */
+/**
+ * Starts all queries of `dcosctl status`, each once. `whole` waits for all answers; `soFar` returns those that have
+ * arrived.
+ */
 export function startStatusQuery(
   ctx: ClusterContext,
   now = new Date(),
@@ -173,7 +176,7 @@ function createMasterQuery(
     version: asking(async () => (await fetchNodeStatus(ctx, name)).version ?? unknownVersion, shortMaxAgeMs),
     zookeeper: asking(async () => (await fetchZookeeperState(ctx, name)).mode),
     mesos: asking(() => getMasterHealth(ctx, name)),
-    // Unlike other requests, a Marathon instance doesn't forward this one to the leader.
+    // Ping this master's own Marathon: unlike other requests, a ping is not forwarded to the leader.
     marathon: asking(() => pingMarathon(createServiceClient(ctx, name, 'marathon'))),
   }
   return async (now: Date, marathonLeader: Promise<QueryResult<string>>): Promise<MasterStatusRow> => {

@@ -15,7 +15,10 @@ export const listStoreProblems = (
     problem && (name !== mainStoreName || problem.kind !== 'unreachable') ? problem : [],
   )
 
-/** Returns the paragraph "Backup". It begins with the backup that `latest` names, also if only another store has that. */
+/**
+ * Returns the "Backup" section of `dcosctl status`. It begins with the backup that `latest` names, even if only a store
+ * other than the main one has it.
+ */
 export function formatBackupParagraph(
   {
     backup,

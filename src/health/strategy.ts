@@ -1,5 +1,5 @@
-// What `check` and `status` do differently for each kind of cluster. Each method loads its own code, so that neither
-// command pays for the other.
+// Implements the parts of `check` and `status` that differ between DC/OS and a ZooKeeper ensemble. Each method imports
+// its code lazily, so that neither command loads the other's.
 
 import type { Severity } from '../base/severity.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
@@ -19,7 +19,7 @@ interface HealthStrategy {
   ): Promise<{ readonly text: string; readonly json: ReturnType<typeof toStatusJson> | EnsembleStatus }>
   /** Records the numbers that `check --since` and `disk` compare with. */
   recordMetrics(ctx: ClusterContext, environment: StateEnvironment): Promise<void>
-  /** Returns how many agents the checks will ask. */
+  /** Returns how many agents the health checks will query. */
   countAgents(ctx: ClusterContext): Promise<number>
   /** Returns gauges for Prometheus, which are filled when the checks run with the returned history. */
   withGauges(history: CheckHistory): Promise<ReturnType<typeof withPrometheusGauges>>

@@ -5,7 +5,7 @@ import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../cluster/discovery/marathon.ts'
 import { findLastBackupBefore } from '../cluster/discovery/newest-backup.ts'
 
-/** The id of the health check and its default limit in minutes, which is our own choice. */
+/** The id of the health check for stuck deployments, and its default limit in minutes, which is our own choice. */
 export const stuckDeploymentLimit = { id: 'deployments-end', usual: 15 }
 
 export interface StuckDeployment {

@@ -15,7 +15,10 @@ import { type ClusterStatus, getCurrentValue, type HealthChecksSummary } from '.
 import { createStatusPoller } from './status.ts'
 import { buildStatusBlocks, fitBlocksToHeight } from './status-page.ts'
 
-/** Checks to skip: `one-version` logs in to every agent, and the page shows deployments anyway. */
+/**
+ * The health checks that `status --watch` skips: `one-version` logs in to every agent, and the page shows deployments
+ * anyway.
+ */
 const excludedCheckIds = ['one-version', 'no-deployments']
 const watchedChecks = healthChecks.filter(({ id, isBasic }) => isBasic && !excludedCheckIds.includes(id))
 
@@ -64,7 +67,7 @@ export async function watchStatus(
   } finally {
     stream.off('resize', draw)
     screen.close()
-    off() // Lets a second Ctrl-C kill the process if connections don't close.
+    off() // Stop handling interrupts, so that a second Ctrl-C kills the process if connections don't close.
   }
 }
 

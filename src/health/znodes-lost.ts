@@ -11,7 +11,8 @@ import type { BackedUpTreeSize, ZnodeTreeSize } from './tree-size.ts'
 export const znodesLostCauseId = 'znodes-lost'
 
 /**
- * Returns the size on the server with the most znodes. Loss on a single server is reported as a disagreement instead.
+ * Returns the znode count and zxid of the server with the most znodes. A loss on a single server is reported as a
+ * disagreement instead.
  */
 export function getLargestTreeSize(servers: readonly ZookeeperServerState[]): ZnodeTreeSize {
   const [largest] = servers.toSorted((a, b) => (b.znodes ?? 0) - (a.znodes ?? 0))
@@ -24,12 +25,15 @@ export async function readLiveTreeSize(ctx: ClusterContext): Promise<ZnodeTreeSi
   return getLargestTreeSize(answers.flatMap(answer => (answer.status === 'fulfilled' ? [answer.value] : [])))
 }
 
-/** Our own thresholds. Znodes of tasks and sessions come and go, but not this many. */
+/**
+ * The share and the number of znodes that must both be gone to count as a loss. The thresholds are our own: znodes of
+ * tasks and sessions come and go, but not this many.
+ */
 const lossThreshold = { share: 0.3, least: 100 }
 
 /**
- * Describes a large loss of znodes. A small tree can't reach the threshold, so a lower zxid also counts: it only grows,
- * even across a restore.
+ * Describes a large loss of znodes since a backup. A small tree can't reach the threshold, so shrinking with a lower
+ * zxid also counts: the zxid normally only grows, even across a restore.
  */
 export function describeZnodeLoss(
   live: ZnodeTreeSize,

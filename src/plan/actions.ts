@@ -75,9 +75,9 @@ const backupObject = z.strictObject({
   name: objectNameSchema,
   what: z.enum([
     ...backupObjectKinds.map(({ kind }) => kind),
-    /** Read from a member's disk while there is no quorum. */
+    /** ZooKeeper's files, read from a member's disk while there is no quorum. */
     'zookeeper-files-at-rest',
-    /** Read from the copy that this run's `copy-stopped` left on the node. */
+    /** Files read from the copy that this run's `copy-stopped` step left on the node. */
     'zookeeper-files-stopped',
     'replicated-logs-stopped',
   ]),
@@ -144,7 +144,10 @@ const reservedByFramework = {
   roles: z.array(singleLineSchema).min(1),
 }
 
-/** Listed in the order of deletion, since an image can be deleted only after its containers. */
+/**
+ * The kinds of disk items that can be deleted, in the order of deletion: a Docker image can be deleted only after its
+ * containers.
+ */
 export const deletableKinds = ['containers', 'images', 'sandboxes', 'packages', 'journal', 'zookeeper'] as const
 export type DeletableKind = (typeof deletableKinds)[number]
 
@@ -265,7 +268,7 @@ export const actionSchema = z.discriminatedUnion('do', [
   z.strictObject({ do: z.literal('restore-exhibitor-tls'), node: nodeNameSchema, source: backupSource }),
   /** Ends the agent's tasks, giving each at most `grace` seconds. Null means no limit. */
   z.strictObject({ do: z.literal('drain-agent'), ...agent, grace: z.number().nullable() }),
-  /** The agent's tasks keep running, but no new ones start. */
+  /** Deactivates an agent: its tasks keep running, but no new ones start. */
   z.strictObject({ do: z.literal('deactivate-agent'), ...agent }),
   z.strictObject({ do: z.literal('activate-agent'), ...agent }),
   /**
@@ -282,7 +285,10 @@ export const actionSchema = z.discriminatedUnion('do', [
     /** Another app that takes the traffic until this one is ready. The previous step has stopped this one. */
     after: appIdSchema.exactOptional(),
   }),
-  /** `was` is null for an app that `start-beside` of the same run created. */
+  /**
+   * Removes an app. `was` is its Marathon version at planning time, or null for an app that `start-beside` of the same
+   * run created.
+   */
   z.strictObject({ do: z.literal('remove-app'), ...app, was: singleLineSchema.nullable() }),
   /**
    * Creates a Marathon group, or changes its settings. `within` is the number of seconds to wait for Marathon to accept
@@ -306,7 +312,7 @@ export const actionSchema = z.discriminatedUnion('do', [
     source: definitionSource,
     was: singleLineSchema,
   }),
-  /** `was` is the expected app version, as in `put-app`, or null if any version may be scaled. */
+  /** Scales an app. `was` is its expected Marathon version, or null if any version may be scaled. */
   z.strictObject({ do: z.literal('scale-app'), ...app, instances: count, was: singleLineSchema.nullable() }),
   /** Rolls an app back to a version that Marathon has stored. */
   z.strictObject({ do: z.literal('return-to-version'), ...app, version: appVersionSchema }),
@@ -317,7 +323,10 @@ export const actionSchema = z.discriminatedUnion('do', [
     changes: z.array(z.strictObject({ kind: app.kind, id: app.id })),
     within: app.within,
   }),
-  /** `was` holds the digests of the job and its schedules at planning time. It is empty if the job did not exist. */
+  /**
+   * Creates or updates a Metronome job. `was` holds the digests of the job and its schedules at planning time, and is
+   * empty if the job did not exist.
+   */
   z.strictObject({ do: z.literal('put-job'), id: appIdSchema, source: backupSource, was: lines }),
   z.strictObject({ do: z.literal('remove-job'), id: appIdSchema, was: lines }),
   /** Removes a backup, after checking again that the manifest is ours and that no rule keeps it. */
@@ -384,14 +393,17 @@ export const actionSchema = z.discriminatedUnion('do', [
     volumes: z.array(z.strictObject({ id: singleLineSchema, mib: z.number() })).min(1),
   }),
   z.strictObject({ do: z.literal('unreserve'), ...reservedByFramework }),
-  /** Znodes created after `upTo` are kept, because they were not shown when the plan was made. */
+  /**
+   * Deletes the znodes of a removed service. Those created after the zxid `upTo` are kept, because they were not shown
+   * when the plan was made.
+   */
   z.strictObject({
     do: z.literal('delete-service-znodes'),
     framework: singleLineSchema,
     path: znodePathSchema,
     upTo: zxidSchema,
   }),
-  /** Deletes only the listed items, and only those that are still unused. */
+  /** Frees disk space by deleting the listed items, but only those that are still unused. */
   z.strictObject({
     do: z.literal('free-disk'),
     kind: z.enum(deletableKinds),

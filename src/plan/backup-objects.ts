@@ -15,7 +15,9 @@ const noMajority = z.literal(true).exactOptional()
 /** The members whose data differed from the majority's. */
 const oddMembers = z.array(z.string()).exactOptional()
 
-/** `before-upgrade` marks a backup taken to roll back an upgrade or a configuration change. */
+/**
+ * The reason why a backup was taken. `before-upgrade` marks one for rolling back an upgrade or a configuration change.
+ */
 export const backupPurposeSchema = z.enum(['before-upgrade'])
 export type BackupPurpose = z.infer<typeof backupPurposeSchema>
 
@@ -31,8 +33,9 @@ interface ObjectLocation {
 }
 
 /**
+ * Defines a kind of backup object.
  * @param fields the manifest fields that dcosctl reads; an object may have more, for human readers
- * @param place omitted if the runbooks choose the nodes
+ * @param place the object's name and source service; omitted if the runbooks choose the nodes
  */
 const defineObjectKind = <K extends string, S extends z.ZodRawShape>(kind: K, fields: S, place?: ObjectLocation) => ({
   kind,
@@ -40,7 +43,10 @@ const defineObjectKind = <K extends string, S extends z.ZodRawShape>(kind: K, fi
   place,
 })
 
-/** A backup copies the kinds that have a `place` in this order. */
+/**
+ * Every kind of object that a backup can contain. Those that have a `place` (a fixed name and source service) are
+ * copied in this order.
+ */
 export const backupObjectKinds = [
   defineObjectKind('zookeeper-files', {
     from,
@@ -87,7 +93,7 @@ export const backupObjectKinds = [
   defineObjectKind('mesos-maintenance-schedule', { from }, { name: 'mesos/maintenance-schedule.json', of: 'mesos' }),
   defineObjectKind('mesos-maintenance-status', { from }, { name: 'mesos/maintenance-status.json', of: 'mesos' }),
   defineObjectKind('overlay-state', { from }, { name: 'mesos/overlay.json', of: 'overlay' }),
-  // `apps` is optional because 0.1.0 did not count them.
+  // Marathon's groups and apps. The count `apps` is optional because 0.1.0 did not record it.
   defineObjectKind(
     'marathon-groups',
     { from, apps: count.exactOptional() },
@@ -98,11 +104,11 @@ export const backupObjectKinds = [
   defineObjectKind('iam-database', { from }, { name: 'iam/iam.sql', of: 'iam', onAnyMaster: true }),
   defineObjectKind('etcd', { from }, { name: 'etcd/etcd.tar.gz', of: 'etcd', onAnyMaster: true }),
   defineObjectKind('bootstrap-genconf', { from }, { name: 'bootstrap/genconf.tar', of: 'genconf' }),
-  // Copied from the host that runs dcosctl.
+  // The cluster file, copied from the host that runs dcosctl.
   defineObjectKind('cluster-file', {
     /** The public keys that an encrypted backup was encrypted for. */
     recipients: z.array(z.string()).exactOptional(),
-    /** Set only for a ZooKeeper ensemble. */
+    /** The members of a ZooKeeper ensemble. Not set for DC/OS. */
     members: z.array(z.object({ name: nodeNameSchema, address: z.ipv4() })).exactOptional(),
     /**
      * A `BackupPurpose`, or a value from a later version. Missing in ordinary backups, and in all backups made by 0.4.

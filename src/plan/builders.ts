@@ -30,7 +30,7 @@ export const forbidOverride = (because: string, asked: Gate<Check>): Unnamed<Gat
   noOverride: because,
 })
 
-/** Ids are paths such as `masters/m2/upgrade`. */
+/** Prefixes a part's id, which makes a path such as `masters/m2/upgrade`. */
 const prefixId = <P extends LanePart<Action, Check>>(prefix: string, part: P): P => ({
   ...part,
   id: `${prefix}/${part.id}`,

@@ -53,7 +53,10 @@ export const checkSchema = z.discriminatedUnion('ask', [
   /** One master is elected, all others name it, and it has recovered its registry. */
   z.strictObject({ ask: z.literal('one-mesos-leader'), masters: names }),
   z.strictObject({ ask: z.literal('registrar-recovered'), masters: names }),
-  /** `unreached` lists masters that can't be asked. One of them may be the leader. */
+  /**
+   * The ZooKeeper servers follow one leader. `unreached` lists masters that can't be asked; one of them may be the
+   * leader.
+   */
   z.strictObject({ ask: z.literal('zookeeper-quorum'), masters: names, unreached: names.exactOptional() }),
   /** There is no quorum, but at least one of these masters' disks can be read. */
   z.strictObject({ ask: z.literal('zookeeper-at-rest'), masters: names }),
@@ -99,8 +102,8 @@ export const checkSchema = z.discriminatedUnion('ask', [
     packages: sha256Schema.exactOptional(),
   }),
   /**
-   * Checked before an agent goes down, because Mesos refuses an agent that returns with different attributes or
-   * resources.
+   * The agent will keep its attributes and resources. Checked before it goes down, because Mesos refuses an agent that
+   * returns with different ones.
    */
   z.strictObject({
     ask: z.literal('attributes-kept'),

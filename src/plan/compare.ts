@@ -77,7 +77,7 @@ function workDifferences(
   return [`${saved.id} is in the plan, and would be ${now?.id ?? 'nothing'} now`]
 }
 
-/** A saved gate must still be checked at the same place, and be at least as hard to override. */
+/** Reports a gate of the saved plan that is no longer checked at the same place, or has become easier to override. */
 function gateDifferences({ id, check, noOverride }: Gate<Check>, now: readonly Gate<Check>[]): readonly string[] {
   const same = now.filter(gate => gate.check.ask === check.ask)
   if (same.length === 0) return [`${id} is in the plan, and would not be asked there now`]
@@ -105,7 +105,9 @@ function rollingDifferences(saved: DcosRolling, now: DcosRolling): readonly stri
 /** These keys are not compared: `limitDeletions` handles `removesUpTo`, and `absent` is only descriptive. */
 const ignoredKeys: ReadonlySet<string> = new Set(['removesUpTo', 'absent'])
 
-/** Ignores keys that `saved` lacks, since its release did not know them. */
+/**
+ * Describes how two values differ, at any depth. Ignores keys that `saved` lacks, since its release did not know them.
+ */
 function differences(where: string, saved: unknown, now: unknown): readonly string[] {
   if (Array.isArray(saved) && Array.isArray(now)) return listDifferences(where, saved, now)
   if (isRecord(saved) && isRecord(now))
@@ -130,7 +132,10 @@ function objectDifferences(saved: unknown, now: unknown): readonly string[] {
   )
 }
 
-/** Replicated logs are named after the master that they are read from. */
+/**
+ * Returns a backup object's name and fields without the master that it is read from. Replicated logs are named after
+ * that master, so it is replaced in their names too.
+ */
 function withoutItsMaster(object: unknown): readonly [string, unknown] {
   if (!isRecord(object)) return [String(object), object]
   const { from: _from, orElse: _orElse, name, ...rest } = object

@@ -8,7 +8,10 @@ export type DcosPlan = Plan<Action, Check>
 
 const schema = createPlanSchema<Action, Check>(actionSchema, checkSchema)
 
-/** @throws Error that names the first difference from a plan of this version */
+/**
+ * Validates JSON as a plan.
+ * @throws Error that names the first difference from a plan of this version
+ */
 export function parsePlan(json: unknown): DcosPlan {
   const parsed = schema.safeParse(json)
   if (parsed.success) return parsed.data

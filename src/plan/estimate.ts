@@ -4,7 +4,10 @@ import type { Plan, RollingEstimate, RollingPart } from './types.ts'
 export const listRollingParts = ({ stages }: Pick<Plan, 'stages'>): readonly RollingPart[] =>
   stages.flatMap(({ parts }) => parts).filter(part => part.kind === 'rolling')
 
-/** Assumes that the canaries run one at a time, then the soak, then the other nodes in parallel. */
+/**
+ * Estimates the duration of a node-by-node part. Assumes that the canaries run one at a time, then the soak, then the
+ * other nodes in parallel.
+ */
 export function estimateRollingSeconds(
   { atMost, canaries, soak }: RollingPart,
   { nodes, each }: RollingEstimate,
@@ -14,7 +17,7 @@ export function estimateRollingSeconds(
   return (alone + Math.ceil(others / atMost)) * each + (alone > 0 && others > 0 ? soak : 0)
 }
 
-/** Rounds to minutes, or to five minutes from an hour on. */
+/** Formats a duration like `about 40 min`. Rounds to minutes, or to five minutes from an hour on. */
 export function formatApproximateDuration(seconds: number): string {
   const minutes = Math.max(1, Math.round(seconds / 60))
   if (minutes < 60) return `about ${minutes} min`

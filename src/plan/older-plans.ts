@@ -55,7 +55,10 @@ function flatten(part: DcosPart): readonly (Step<Action> | Gate<Check>)[] {
   return part.kind === 'during' ? [part.open, ...part.parts, part.close] : [part]
 }
 
-/** A stage or `rolling` that loses all its steps was added as a whole, so its gates are dropped too. */
+/**
+ * Returns true if a stage or `rolling` had steps and now has none. It was then added as a whole, so its gates are
+ * dropped too.
+ */
 function losesAllSteps(before: readonly DcosPart[], after: readonly DcosPart[]): boolean {
   const hasSteps = (parts: readonly DcosPart[]) => parts.flatMap(flatten).some(({ kind }) => kind === 'step')
   return hasSteps(before) && !hasSteps(after)

@@ -21,7 +21,7 @@ function findIncrementedPart(name: string, next: string): number | undefined {
   return String(Number(digits) + 1).padStart(digits.length, '0') === b[index] ? index : undefined
 }
 
-/** Keeps the order. Three or more consecutive names become a range. */
+/** Replaces three or more consecutive names with a range such as `a1 to a20`, and keeps the order. */
 export function collapseNameRanges(names: readonly string[]): readonly string[] {
   const runs: Run[] = []
   for (const name of names) {

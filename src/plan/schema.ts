@@ -18,7 +18,9 @@ import {
 } from './types.ts'
 import { nodeNameSchema, singleLineSchema } from './values.ts'
 
-/** Requires a schema for optional fields too, because a forgotten one would get lost in a journal. */
+/**
+ * A schema for every field of `T`. Optional fields need one too, because a forgotten one would get lost in a journal.
+ */
 type Fields<T> = { readonly [K in keyof T]-?: z.ZodType }
 
 const count = z.int().min(0)

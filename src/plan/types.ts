@@ -108,7 +108,10 @@ export interface Stage<A extends ActionData = ActionData, C extends CheckData = 
 export const acceptedRiskSchema = z.strictObject({ what: singleLineSchema, by: singleLineSchema, reason: z.string() })
 export type AcceptedRisk = Immutable<z.infer<typeof acceptedRiskSchema>>
 
-/** Only `mirror` removes what the backup or the files lack. `merge` leaves existing items unchanged. */
+/**
+ * The way a restore treats existing items. `merge` leaves them unchanged, and only `mirror` removes those that the
+ * backup or the files lack.
+ */
 export const restoreModeSchema = z.enum(['merge', 'overwrite', 'mirror'])
 export type RestoreMode = z.infer<typeof restoreModeSchema>
 
@@ -117,7 +120,7 @@ export const planOptionsSchema = z.discriminatedUnion('command', [
   z.strictObject({ command: z.literal('upgrade'), scriptUrl: webUrlSchema }),
   z.strictObject({
     command: z.literal('restore'),
-    /** Null if the restore reads no backup. */
+    /** The backup to restore from, or null if the restore reads none. */
     backup: objectNameSchema.nullable(),
     only: singleLineSchema,
     at: singleLineSchema.nullable(),
@@ -182,7 +185,7 @@ export interface Plan<A extends ActionData = ActionData, C extends CheckData = C
   readonly reportNotes?: readonly string[]
   readonly accepted: readonly AcceptedRisk[]
   readonly stages: readonly Stage<A, C>[]
-  /** Only in plans that can be saved and run later. */
+  /** The command-line options that produced the plan. Set only in plans that can be saved and run later. */
   readonly madeFrom?: PlanOptions
 }
 

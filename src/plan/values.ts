@@ -3,7 +3,7 @@ import { z } from 'zod'
 
 const patternSchema = (pattern: RegExp, what: string) => z.string().max(4096).regex(pattern, `is not ${what}`)
 
-/** At most as long as a host name (RFC 1035). */
+/** A node's name, at most as long as a host name (RFC 1035). */
 export const nodeNameSchema = patternSchema(/^[A-Za-z0-9][A-Za-z0-9._-]{0,252}$/, 'a node name')
 /**
  * Makes the name of a user, host or runbook safe. Keeps letters of any language, and replaces anything that could form
@@ -15,7 +15,10 @@ export const runNameSchema = patternSchema(/^[A-Za-z0-9][A-Za-z0-9._-]{0,252}$/,
 /** A key of `copies` in the cluster file. */
 export const storeNameSchema = patternSchema(/^[\w.-]+$/, 'the name of a store')
 export const sha256Schema = patternSchema(/^[0-9a-f]{64}$/, 'a SHA-256 digest')
-/** The digest of an object, and the transaction up to which it was replayed. */
+/**
+ * Identifies the data that a restore stages: the digest of a backup object, and the transaction up to which it was
+ * replayed.
+ */
 export const dataImageIdSchema = patternSchema(/^([0-9a-f]{64}(@0x[0-9a-f]{1,16})?|empty)$/, 'the digest of an image')
 /** An HTTP(S) URL without shell quoting characters. This is a second defence, since every use is quoted. */
 export const webUrlSchema = patternSchema(/^https?:\/\/[\w.~:/?#[\]@!$&()*+,;=%-]+$/, 'an http or https URL')
@@ -23,12 +26,13 @@ export const versionSchema = patternSchema(/^[0-9A-Za-z][\w.+-]*$/, 'a version')
 /** An app's version, which is the time when Marathon stored it: `2026-11-20T16:00:00.002Z`. */
 export const appVersionSchema = patternSchema(/^[\d.:TZ+-]+$/, 'a version of an app')
 /**
- * Marathon and Metronome accept no other characters. `..` is rejected because the id becomes part of a request path.
+ * The id of an app or job, in the characters that Marathon and Metronome accept. `..` is rejected because the id
+ * becomes part of a request path.
  */
 export const appIdSchema = patternSchema(/^(?!.*(^|\/)\.+(\/|$))[\w./-]+$/, 'the id of an app')
 /** The id of a Mesos agent or framework. */
 export const mesosIdSchema = patternSchema(/^[\w.-]+$/, 'an id of Mesos')
-/** A relative path without `..`, such as `nodes/m1.tar`. */
+/** The name of an object in a store: a relative path without `..`, such as `nodes/m1.tar`. */
 export const objectNameSchema = patternSchema(/^(?!\.)[\w.-]+(\/(?!\.)[\w.-]+)*$/, 'the name of an object')
 export const znodePathSchema = patternSchema(/^\/[^\p{Cc}]*$/u, 'the path of a znode')
 export const zxidSchema = patternSchema(/^0x[0-9a-f]{1,16}$/, 'a zxid')

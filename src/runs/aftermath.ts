@@ -47,7 +47,10 @@ function nodesWithUnfinishedStep({ plan, steps, dropped }: RunState): readonly N
   return [...nodes].filter(node => !dropped.has(node))
 }
 
-/** Asks every node, because without the journal nobody knows where the run was working. */
+/**
+ * Finds the steps that a run without a journal has left running. Asks every node, because nobody knows where the run
+ * was working.
+ */
 export async function findStepsOfLostRun(ctx: ClusterContext): Promise<RunningSteps> {
   if (ctx.file.members) return { steps: [], unknown: [] }
   const found = await discoverAgents(ctx).then(
@@ -61,7 +64,7 @@ export async function findStepsOfLostRun(ctx: ClusterContext): Promise<RunningSt
   return { steps, unknown: [...unknown, ...found.unknown] }
 }
 
-/** More would push the rest of the output off the screen. `--json` lists them all. */
+/** The most running steps to list; more would push the rest of the output off the screen. `--json` lists them all. */
 const maxShown = 3
 
 export function explainRunningSteps({ steps, unknown }: RunningSteps): {

@@ -19,7 +19,7 @@ export interface UpgradeBlocker {
   readonly remedy: string | null
 }
 
-/** The timeout is long because every node downloads the script. */
+/** The time limit for all checks before an upgrade. It is long because every node downloads the script. */
 const timeoutMs = 10 * 60_000
 
 type Question = readonly [id: string, title: string, answer: Promise<Omit<CheckVerdict, 'wanted'>>]
@@ -71,7 +71,7 @@ interface Readiness {
   readonly toAccept: readonly string[]
 }
 
-/** An upgrade that can't even be planned counts as not ready. */
+/** Reports whether an upgrade could start now. One that can't even be planned counts as not ready. */
 export async function checkBeforeUpgrade(
   ctx: ClusterContext,
   scriptUrl: string | undefined,

@@ -41,7 +41,10 @@ async function chooseMasterByRank(waiting: readonly NodeName[], ctx: ClusterCont
   return { start: next.name, because: `${describeLeaderRoles(next.leads)}${rest}` }
 }
 
-/** The last master needs no ranking. It may be unhealthy after a failed attempt, but its gates check that. */
+/**
+ * Chooses the only master that is left, without ranking. It may be unhealthy after a failed attempt, but its gates
+ * check that.
+ */
 async function chooseLast(node: NodeName, ctx: ClusterContext): Promise<LaneChoice> {
   const leads = await findLeadersByMaster(ctx).catch(() => undefined)
   const what = leads?.get(node)
@@ -49,8 +52,8 @@ async function chooseLast(node: NodeName, ctx: ClusterContext): Promise<LaneChoi
 }
 
 /**
- * The limit on agents that are down also counts those that are down for another reason, or running a step of any run.
- * Drained agents don't count, since no task depends on them.
+ * Chooses the next agent, or waits while too many are down. The limit also counts agents that are down for another
+ * reason, or running a step of any run. Drained agents don't count, since no task depends on them.
  */
 async function chooseAgentInOrder(
   { atMost, lanes }: RollingPart<Action, Check>,

@@ -5,7 +5,10 @@ import { openJournal } from '../engine/journal-file.ts'
 import type { RunState } from '../engine/state.ts'
 import { systemClock } from '../engine/system-clock.ts'
 
-/** Returns false, and writes nothing, if a process of this host may still be writing to it. */
+/**
+ * Records in a run's journal that it was abandoned. Returns false, and writes nothing, if a process of this host may
+ * still be writing to the journal.
+ */
 export async function markJournalAbandoned(
   folder: string,
   { drivers, status }: RunState,

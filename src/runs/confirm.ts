@@ -21,6 +21,7 @@ export async function confirmPlan(plan: DcosPlan, given: string | undefined): Pr
 }
 
 /**
+ * Requires the cluster's name as confirmation, from `--confirm` or typed at a prompt.
  * @param preview shown before the question
  * @param warning shown after the preview, and also if no question is asked
  * @throws DcosctlError REFUSED if the answer is wrong, or nobody is there to ask

@@ -76,7 +76,7 @@ export async function runWithLock(
     return { run: state.run, outcome, state }
   } finally {
     interruption.off()
-    // Close all of them, even if one fails.
+    // Close the renderer, the session and the journal, even if one of them fails.
     const given = await Promise.allSettled([renderer?.close(), session?.close(), journal.close()])
     closeDebugLog()
     showWaiting()

@@ -63,7 +63,7 @@ async function find(cluster: string, named: string | undefined) {
 const buildReleaseCommand = (run: string): string => `dcosctl run abandon ${run} --lost --reason …`
 
 /**
- * A lost run has no journal here, so the operator must name it.
+ * Returns the name given for `run abandon --lost`. A lost run has no journal here, so the operator must name it.
  * @throws DcosctlError USAGE
  */
 export function requireLostRunName(named: string | undefined): string {

@@ -13,7 +13,7 @@ import { findUpgradeScript } from './membership.ts'
 
 type Setting = readonly [key: string, inRun: string | number, inFile: string | number]
 
-/** Returns a sentence for each setting that differs. */
+/** Returns a sentence for each setting in which a run's plan and the current cluster file differ. */
 export function describeSettingsDrift(state: RunState, file: ClusterFile): readonly string[] {
   let plan: DcosPlan
   try {

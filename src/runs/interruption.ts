@@ -15,7 +15,10 @@ export interface InterruptListener extends InterruptSignals {
   off(): void
 }
 
-/** Call this before taking the lock, so that no signal kills the process while it holds the lock. */
+/**
+ * Starts handling Ctrl-C, SIGTERM and SIGHUP. Call this before taking the lock, so that no signal kills the process
+ * while it holds the lock.
+ */
 export function listenForInterrupts(): InterruptListener {
   const signals: readonly Signal[] = isSighupIgnored(process.env)
     ? ['SIGINT', 'SIGTERM']

@@ -10,7 +10,10 @@ const foldersAbove = 3
 
 const othersWriteMask = 0o022
 
-/** @throws DcosctlError REFUSED with the name of the file or folder */
+/**
+ * Checks that only this user or root can write a run's journal and the folders above it.
+ * @throws DcosctlError REFUSED with the name of the file or folder
+ */
 export async function assertJournalIsPrivate(runFolder: string): Promise<void> {
   const { uid } = getCurrentUser({})
   const paths = [getJournalPath(runFolder), runFolder]

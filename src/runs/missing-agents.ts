@@ -20,7 +20,10 @@ const forgetCommand = (id: string): string =>
 const laneOf = ({ rollings }: RunState, node: NodeName) =>
   [...rollings.values()].flatMap(({ lanes }) => lanes.get(node) ?? [])[0]
 
-/** `explainsPause` is true if the run waits only for these agents, so that general hints would not help. */
+/**
+ * Returns suggestions for agents that are missing or on hold. `explainsPause` is true if the run waits only for these
+ * agents, so that general hints would not help.
+ */
 export function buildMissingAgentHints(
   stop: RunStop,
   state: RunState,

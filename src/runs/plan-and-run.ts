@@ -30,7 +30,10 @@ export const planAndRun = (
 ): Promise<PlanJson | RunOutcomeJson> =>
   withCluster(flags, async ctx => showOrRunPlan(command, ctx, await makePlan(ctx), flags))
 
-/** `before` is called after the confirmation and before the run starts. */
+/**
+ * Prints the plan with `--plan`; otherwise asks for confirmation and runs it. `before` is called after the confirmation
+ * and before the run starts.
+ */
 export async function showOrRunPlan(
   command: BaseCommand,
   ctx: ClusterContext,

@@ -33,8 +33,9 @@ export function createStepResolution(
 }
 
 /**
- * @throws RunRefusedError by `decide`, or DcosctlError REFUSED if the run is active, since its process then
- * writes the journal
+ * Appends an operator's decision to the journal of a paused run.
+ * @throws RunRefusedError by `decide`, or DcosctlError REFUSED if the run is active, since its process then writes the
+ * journal
  */
 export async function recordDecision(
   { run, folder, state: seen }: LoadedRun,

@@ -9,7 +9,10 @@ import { loadRun } from './find-run.ts'
 import { createStepResolution } from './record-decision.ts'
 import { resumeRun } from './resume.ts'
 
-/** Without a terminal to ask on, the run stays paused, and its report says what to do. */
+/**
+ * Offers to repair a node whose upgrade was cut off, then resumes the run. Without a terminal to ask on, the run stays
+ * paused, and its report says what to do.
+ */
 export async function offerRepairAndResume(
   ctx: ClusterContext,
   result: RunResultWithDetails,

@@ -45,8 +45,8 @@ export const toRunRows = (runs: readonly ListedRun[]): readonly RunRow[] =>
   })
 
 /**
- * A journal says "running" forever if its process was killed. On the host where it ran, this returns "interrupted"
- * instead.
+ * Returns a run's status as one word. A journal says "running" forever if its process was killed; on the host where it
+ * ran, this returns "interrupted" instead.
  */
 export function getRunStatusLabel({ status, drivers }: RunState): string {
   const last = drivers.at(-1)
@@ -193,7 +193,7 @@ export function toRunJson({ run, state, startedAt, lastAt }: LoadedRun) {
   }
 }
 
-/** `progress` is a line that says how far the run is, if that is known. */
+/** Formats a run for `run show`. `progress` is a line that says how far the run is, if that is known. */
 export function formatRunDetails({ run, state, startedAt, lastAt }: LoadedRun, progress?: string): string {
   const took = (Date.parse(lastAt) - Date.parse(startedAt)) / 1000
   const last = state.drivers.at(-1)
@@ -216,7 +216,10 @@ export function formatRunDetails({ run, state, startedAt, lastAt }: LoadedRun, p
   return lines.join('\n')
 }
 
-/** Suggests no resume for a backup: backups are never continued, and the next one cleans up. */
+/**
+ * Returns commands for continuing a paused or interrupted run. A backup gets none: backups are never continued, and the
+ * next one cleans up.
+ */
 function listNextHints(state: RunState): readonly string[] {
   if (state.status.is === 'paused') return buildPausedRunHints(state.status.stop, state)
   return getRunStatusLabel(state) === 'interrupted' && state.plan.onFailure === 'pause'

@@ -82,7 +82,7 @@ export async function abandonRun(
     goOn: (state, ports) => executeAbandon(state, ports, formatUserAtHost(), why),
   }).catch(async (error: unknown) => {
     const { run, folder, state } = known
-    // Give up if a `during` is open: without the lock, the run can't restart what it has stopped.
+    // Give up if the run has left a service stopped: without the lock, it can't restart that service.
     if (!(error instanceof LockNotHeldError) || [...state.durings.values()].includes('open')) throw error
     if (!(await markJournalAbandoned(folder, state, reason))) throw error
     return addRunResultDetails(ctx, { run, outcome: { run: 'abandoned' }, state })

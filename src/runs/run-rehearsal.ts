@@ -8,7 +8,7 @@ import type { RunFlags } from './drive.ts'
 import { buildRunReport, type RunOutcomeJson } from './report.ts'
 import { startRun } from './start.ts'
 
-/** Asks for no confirmation because, like a backup, a rehearsal stops nothing. */
+/** Runs the rehearsal of an upgrade. Asks for no confirmation because, like a backup, it stops nothing. */
 export async function runRehearsal(
   ctx: ClusterContext,
   plan: DcosPlan,

@@ -18,7 +18,7 @@ import { type PlanRunFlags, showOrRunPlan } from './plan-and-run.ts'
 import { readSavedPlan, replanAndCompare } from './saved-plan.ts'
 import { withStaleLockRelease } from './stale-locks.ts'
 
-/** `given` holds the names of the flags that the user typed. */
+/** Plans a restore, then shows or runs it. `given` holds the names of the flags that the user typed. */
 export async function runRestore(
   command: BaseCommand,
   source: string | undefined,

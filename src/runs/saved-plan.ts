@@ -13,7 +13,7 @@ import { listPartNames, omitAddedSteps } from '../plan/older-plans.ts'
 import type { PlanOptions } from '../plan/types.ts'
 
 /**
- * Never overwrites a file, since it may belong to a change ticket.
+ * Saves a plan as JSON. Never overwrites a file, since it may belong to a change ticket.
  * @throws DcosctlError USAGE
  */
 export async function savePlan(path: string, plan: DcosPlan): Promise<void> {
@@ -36,7 +36,9 @@ export interface SavedPlan {
   readonly madeFrom: readonly PlanOptions[]
 }
 
-/** An upgrade of ten thousand agents makes up to 60 MB, with less than a million values. */
+/**
+ * The size limit of a plan file. An upgrade of ten thousand agents makes up to 60 MB, with less than a million values.
+ */
 const maxPlanBytes = 128 * 1024 * 1024
 const maxPlanValues = 2_500_000
 
@@ -51,7 +53,10 @@ function assertValueLimit(text: string): string {
   return text
 }
 
-/** @throws DcosctlError USAGE if the file is missing or not a plan */
+/**
+ * Reads and validates a plan file.
+ * @throws DcosctlError USAGE if the file is missing or not a plan
+ */
 export async function readPlanFile(path: string, command = 'upgrade'): Promise<DcosPlan> {
   try {
     return parsePlan(JSON.parse(assertValueLimit(await readSmallFile(path, maxPlanBytes))))
@@ -113,7 +118,10 @@ export async function readSavedPlan(
   return { path, plan, madeFrom: [madeFrom, ...others] }
 }
 
-/** @throws DcosctlError REFUSED with the differences if the new plan does something else */
+/**
+ * Makes the plan again from a saved plan's options, and returns the new one if it does the same.
+ * @throws DcosctlError REFUSED with the differences if it does something else
+ */
 export async function replanAndCompare(
   ctx: ClusterContext,
   { path, plan: saved, madeFrom }: SavedPlan,

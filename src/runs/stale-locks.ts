@@ -27,7 +27,10 @@ export async function withStaleLockRelease<T>(ctx: ClusterContext, work: () => P
   }
 }
 
-/** Returns false if the process is alive, or if the operator has to decide what happens to the run. */
+/**
+ * Releases the lock of a run that has ended or died. Returns false if its process is alive, or if the operator has to
+ * decide what happens to the run.
+ */
 async function releaseIfStale(ctx: ClusterContext, claim: LockRecord, isDriven: boolean): Promise<boolean> {
   const { run, who } = claim
   if (await isRunReleasedOnDisks(ctx, run)) return releaseLockWithNewSession(ctx, run)

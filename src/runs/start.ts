@@ -36,7 +36,10 @@ async function acquire(ctx: ClusterContext, plan: DcosPlan, run: string, folder:
   }
 }
 
-/** A plan that can't be read back could not be resumed. @throws DcosctlError REFUSED */
+/**
+ * Refuses a plan that could not be read back from the journal, because its run could not be resumed.
+ * @throws DcosctlError REFUSED
+ */
 function assertPlanParses(plan: DcosPlan): void {
   try {
     parsePlan(plan)
@@ -48,7 +51,10 @@ function assertPlanParses(plan: DcosPlan): void {
   }
 }
 
-/** Uses the corrected backup time if the run takes a backup, because the backup gets the run's name. */
+/**
+ * Returns the time for the run's name. It is corrected for a wrong clock if the run takes a backup, because the backup
+ * gets the run's name.
+ */
 async function getStartTime(ctx: ClusterContext, { stages }: DcosPlan): Promise<Date> {
   if (!stages.some(({ id }) => id === 'backup')) return new Date()
   const wrongClock = await describeClockSkew(ctx)
@@ -56,7 +62,10 @@ async function getStartTime(ctx: ClusterContext, { stages }: DcosPlan): Promise<
   return getBackupTime(ctx)
 }
 
-/** @throws ClusterLockedError, ClusterBusyError or DcosctlError, in which case nothing has changed */
+/**
+ * Creates a run's journal, takes its lock and executes the plan.
+ * @throws ClusterLockedError, ClusterBusyError or DcosctlError, in which case nothing has changed
+ */
 export async function startRun(ctx: ClusterContext, plan: DcosPlan, flags: RunFlags): Promise<RunResultWithDetails> {
   assertPlanParses(plan)
   const run = createRunName(await getStartTime(ctx, plan), randomBytes(2).toString('hex'))

@@ -27,7 +27,10 @@ function findStepByAction({ plan, steps }: RunState, what: Action['do']) {
   }
 }
 
-/** The old installation is never put back, since it is the reason for the reinstall. */
+/**
+ * Describes what an unfinished reinstall leaves behind, and how to finish it. The old installation is never put back,
+ * since it is the reason for the reinstall.
+ */
 function describeUnfinishedReinstall(state: RunState): readonly UnfinishedWork[] {
   const install = findStepByAction(state, 'install-node')
   if (install.action?.do !== 'install-node') return []

@@ -13,7 +13,10 @@ export interface UnlistedLock {
   readonly json: { readonly value: LockHolderInfo | null } | { readonly trouble: string }
 }
 
-/** Never throws: if the cluster does not answer, the list is shown without the lock. */
+/**
+ * Describes the run that holds the lock, unless the list of runs already shows it. Never throws: if the cluster does
+ * not answer, the list is shown without the lock.
+ */
 export async function describeUnlistedLock(ctx: ClusterContext, listed: readonly ListedRun[]): Promise<UnlistedLock> {
   try {
     const lock = await findLockHolder(ctx)

@@ -22,7 +22,7 @@ export interface WaitClock {
 }
 
 const realTime: WaitClock = { now: () => performance.now(), pause }
-/** The interval is long because each poll opens a ZooKeeper session. */
+/** The time between checks for an active run. It is long because each check opens a ZooKeeper session. */
 const pollIntervalMs = 30_000
 
 /**

@@ -62,10 +62,13 @@ export function quoteShellCommand(words: readonly string[]): string {
   return words.map(word => (/^[\w@+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'"'"'`)}'`)).join(' ')
 }
 
-/** MAX_COMMAND of vixie-cron, which silently cuts off longer lines. */
+/** The longest cron command: MAX_COMMAND of vixie-cron, which silently cuts off longer lines. */
 const maxCronCommandLength = 999
 
-/** crontab(5): an unescaped % ends the command. @throws ScheduleValueError if the line is too long */
+/**
+ * Escapes % in a cron command, since an unescaped one ends the command (crontab(5)).
+ * @throws ScheduleValueError if the line is too long
+ */
 export function escapeCronCommand(shell: string): string {
   const escaped = shell.replaceAll('%', '\\%')
   if (escaped.length <= maxCronCommandLength) return escaped

@@ -1,7 +1,7 @@
 // Checks that a cron daemon is running on this host.
 import { readdir, readFile } from 'node:fs/promises'
 
-/** Debian calls it cron, Red Hat crond. */
+/** The process names of the cron daemon: cron on Debian, crond on Red Hat. */
 const names = ['cron', 'crond']
 
 export async function isCronDaemonRunning(): Promise<boolean> {

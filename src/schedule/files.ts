@@ -28,7 +28,10 @@ export interface ScheduleFile {
   readonly text: string
 }
 
-/** cron.d ignores names with dots (run-parts(8)). Cluster names have no underscores. */
+/**
+ * Replaces the dots in a cluster name, because cron.d ignores file names with dots (run-parts(8)). Cluster names have
+ * no underscores, so the result stays unique.
+ */
 const slug = (cluster: string): string => cluster.replaceAll('.', '_')
 
 export const getCronFilePath = (cluster: string): string => `/etc/cron.d/dcosctl-${slug(cluster)}`
@@ -37,7 +40,10 @@ export const getServiceUnitPath = (cluster: string): string =>
   `/etc/systemd/system/${getScheduleUnitName(cluster)}.service`
 export const getTimerUnitPath = (cluster: string): string => `/etc/systemd/system/${getScheduleUnitName(cluster)}.timer`
 
-/** @throws ScheduleValueError for a path or value that cron or systemd can't represent */
+/**
+ * Returns the cron file, or the systemd service and timer, of a schedule.
+ * @throws ScheduleValueError for a path or value that cron or systemd can't represent
+ */
 export function renderScheduleFiles(schedule: Schedule): readonly ScheduleFile[] {
   const { cluster, system } = schedule.facts
   if (system === 'cron')
@@ -58,7 +64,7 @@ function crontab({ facts, expression, line, environment, mail }: Schedule): stri
   ].join('\n')
 }
 
-/** In a crontab, quotes preserve spaces and nothing is expanded (crontab(5)). */
+/** Quotes the value of a crontab variable. Quotes there preserve spaces, and nothing is expanded (crontab(5)). */
 function crontabValue(value: string): string {
   if (/["'\\\p{Cc}]/u.test(value)) throw new ScheduleValueError(`'${value}' can't be written in a crontab`)
   return /^[\w@+=:,./%-]*$/.test(value) ? value : `"${value}"`

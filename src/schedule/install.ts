@@ -18,7 +18,10 @@ export interface SchedulePromptOptions {
   readonly show: (text: string) => void
 }
 
-/** @throws DcosctlError REFUSED, in which case the previous schedule is untouched or has been restored */
+/**
+ * Shows the changes, tests the backup command, asks for confirmation and installs the schedule.
+ * @throws DcosctlError REFUSED, in which case the previous schedule is untouched or has been restored
+ */
 export async function installSchedule(
   made: RenderedSchedule,
   account: UserAccount,

@@ -30,7 +30,10 @@ export interface RenderedSchedule {
   readonly files: readonly ScheduleFile[]
 }
 
-/** @throws DcosctlError USAGE that says what is not possible */
+/**
+ * Builds a schedule and its files from the flags and the cluster file.
+ * @throws DcosctlError USAGE that says what is not possible
+ */
 export function buildSchedule(
   flags: ScheduleFlags,
   account: UserAccount,

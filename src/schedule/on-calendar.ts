@@ -4,8 +4,8 @@ import type { CronExpression, CronField } from '../formats/cron-expression.ts'
 const names = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat']
 
 /**
- * systemd fires when any line matches, and only once if several do. So cron's rule that either the day of the month or
- * the day of the week may match translates exactly.
+ * Translates a cron expression to systemd `OnCalendar` lines. systemd fires when any line matches, and only once if
+ * several do. So cron's rule that either the day of the month or the day of the week may match translates exactly.
  */
 export function cronToOnCalendar({ minutes, hours, days, months, weekdays }: CronExpression): readonly string[] {
   const time = `${list(hours)}:${list(minutes)}:00`

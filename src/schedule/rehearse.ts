@@ -8,7 +8,10 @@ import type { Schedule } from './files.ts'
 
 const timeoutMs = 300_000
 
-/** @throws DcosctlError REFUSED with the output of the command */
+/**
+ * Runs the schedule's backup command with `--plan`, the way cron would.
+ * @throws DcosctlError REFUSED with the output of the command
+ */
 export async function dryRunScheduledCommand({ line, environment }: Schedule, account: UserAccount): Promise<void> {
   const shell = `${quoteShellCommand(buildScheduledArgv(line))} --plan`
   const { exit, said: output } = await runShellAsAccount(account, shell, environment, timeoutMs)

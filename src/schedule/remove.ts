@@ -9,7 +9,10 @@ import type { SchedulePromptOptions } from './install.ts'
 import { findInstalledSchedules, type InstalledSchedule } from './installed.ts'
 import { isSystemdRunning, runSystemctl } from './systemctl.ts'
 
-/** Returns the removed paths. @throws DcosctlError REFUSED for files of others, and without root */
+/**
+ * Removes a cluster's schedule, and returns the removed paths.
+ * @throws DcosctlError REFUSED for files that dcosctl did not write, and without root
+ */
 export async function removeSchedule(cluster: string, asking: SchedulePromptOptions): Promise<readonly string[]> {
   const installed = await findInstalledSchedules(cluster)
   const all = installed.flatMap(({ files }) => files)

@@ -50,8 +50,8 @@ export interface ScheduleTiming {
 const graceMs = 5 * 60_000
 
 /**
- * Reports a problem only after two missed backups, since an upgrade may cause one to be skipped. Counts scheduled times
- * rather than hours, because `30 1 * * 1-5` skips weekends.
+ * Reports a newest good backup that is too old, but only after two missed backups, since an upgrade may cause one to be
+ * skipped. Counts scheduled times rather than hours, because `30 1 * * 1-5` skips weekends.
  * @param until now, or the start of a backup that is running
  */
 export function findBackupAgeProblem(

@@ -22,7 +22,11 @@ interface SetUp {
   readonly next: readonly string[]
 }
 
-/** @param root the folder of the running dcosctl. @throws DcosctlError USAGE, REFUSED */
+/**
+ * Installs a backup schedule, or only shows it with `--plan`.
+ * @param root the folder of the running dcosctl
+ * @throws DcosctlError USAGE, REFUSED
+ */
 export async function setUpSchedule(
   flags: SetUpFlags,
   root: string,

@@ -4,10 +4,13 @@ import { existsSync } from 'node:fs'
 import { promisify } from 'node:util'
 import { DcosctlError } from '../base/errors.ts'
 
-/** Uses the same test as sd_booted(3). */
+/** Returns true if this host was booted with systemd, by the same test as sd_booted(3). */
 export const isSystemdRunning = (): boolean => existsSync('/run/systemd/system')
 
-/** @throws DcosctlError REFUSED with the output of systemctl */
+/**
+ * Runs systemctl on this host.
+ * @throws DcosctlError REFUSED with the output of systemctl
+ */
 export async function runSystemctl(...args: readonly string[]): Promise<void> {
   try {
     await promisify(execFile)('systemctl', [...args], { timeout: 60_000 })

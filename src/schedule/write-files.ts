@@ -17,7 +17,10 @@ export async function enableTimer({ unit, systemctl }: SystemdTimer): Promise<vo
   await systemctl('enable', '--now', unit)
 }
 
-/** @throws DcosctlError whose `state` says which schedule is in place now */
+/**
+ * Writes the schedule's files and enables its timer. On failure, puts the previous files back.
+ * @throws DcosctlError whose `state` says which schedule is in place now
+ */
 export async function writeAndActivateSchedule(
   files: readonly ScheduleFile[],
   timer: SystemdTimer | undefined,
@@ -33,7 +36,7 @@ export async function writeAndActivateSchedule(
 
 interface PreviousFile {
   readonly path: string
-  /** Undefined if there was no file. */
+  /** The file's previous text, or undefined if there was no file. */
   readonly text: string | undefined
 }
 
@@ -47,7 +50,7 @@ interface RollbackResult {
   readonly next: readonly string[]
 }
 
-/** Never throws: what could not be restored is part of the result. */
+/** Puts the previous schedule back. Never throws: what could not be restored is part of the result. */
 async function restorePrevious(
   before: readonly PreviousFile[],
   timer: SystemdTimer | undefined,

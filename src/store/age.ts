@@ -5,7 +5,10 @@ import type { Secret } from '../base/secret.ts'
 import type { EncryptStream } from './backup-writer.ts'
 import { type DecryptStream, WrongIdentityError } from './open-object.ts'
 
-/** @throws Error for an invalid recipient */
+/**
+ * Returns a function that encrypts a stream for the age recipients.
+ * @throws Error for an invalid recipient
+ */
 export function createAgeEncrypter(recipients: readonly string[]): EncryptStream {
   return async function* encrypt(compressed) {
     const encrypter = new Encrypter()
@@ -25,6 +28,7 @@ export function isValidAgeIdentity(identity: Secret): boolean {
 }
 
 /**
+ * Creates a function that decrypts an age stream.
  * @param identities private keys, `AGE-SECRET-KEY-1…`
  * @returns a decoder; it throws WrongIdentityError, or another error for a damaged or truncated stream
  */
@@ -33,7 +37,7 @@ export function createAgeDecrypter(...identities: readonly Secret[]): DecryptStr
   for (const identity of identities) decrypter.addIdentity(identity.reveal())
   return async function* open(encrypted) {
     yield* await decrypter.decrypt(ReadableStream.from(encrypted)).catch((error: unknown) => {
-      // age-encryption 0.3 throws only plain Errors.
+      // Recognize a wrong key by the message, because age-encryption 0.3 throws only plain Errors.
       if (!(error instanceof Error) || !error.message.startsWith('no identity matched')) throw error
       throw new WrongIdentityError('it is encrypted for another key than the one of --identity', { cause: error })
     })

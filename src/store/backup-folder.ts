@@ -20,7 +20,7 @@ export async function manifestFileDigest(
 }
 
 /**
- * Removes the manifest first: without it, what is left no longer counts as a backup.
+ * Deletes a backup's folder. The manifest goes first: without it, what is left no longer counts as a backup.
  * @param also keys outside the folder, removed right after the manifest
  */
 export async function deleteBackupFolder(store: Store, folder: string, also: readonly string[] = []): Promise<void> {
@@ -38,7 +38,10 @@ export async function deleteIncompleteBackup(store: Store, folder: string): Prom
   await deleteBackupFolder(store, folder)
 }
 
-/** @throws StoreError if there is a manifest in this folder */
+/**
+ * Protects a finished backup from being written to or cleared away.
+ * @throws StoreError if there is a manifest in this folder
+ */
 export async function assertBackupNotFinished(store: Store, folder: string): Promise<void> {
   const there = store.get(folder + manifestFileName, { from: 0, to: 1 })
   if (
@@ -60,7 +63,10 @@ export async function findObjectLockReason(store: Store, keys: readonly string[]
   return describeObjectLocks(await mapParallel(keys, maxConcurrentStoreRequests, key => store.keptUntil(key)))
 }
 
-/** Locks that we are not allowed to see are ignored: in such a bucket, deleting only hides a version. */
+/**
+ * Describes the legal hold or the latest Object Lock date, or returns undefined if there is none. Locks that we are not
+ * allowed to see are ignored: in such a bucket, deleting only hides a version.
+ */
 export function describeObjectLocks(all: readonly ObjectLockStatus[]): string | undefined {
   if (all.includes('held')) return 'kept by a legal hold'
   const dates = all.flatMap(kept => (kept instanceof Date ? kept.getTime() : []))

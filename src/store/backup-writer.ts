@@ -136,7 +136,10 @@ export function createBackupWriter({
     if (readBack) await readAgain(name, stored)
   }
 
-  /** If the reply was lost, reads the manifest back to find out whether it was written. */
+  /**
+   * Writes the manifest unless one exists, and reads it back. That also shows whether it was written if the reply was
+   * lost.
+   */
   async function createManifest(bytes: Buffer) {
     const key = folder + manifestFileName
     ourManifest = bytes

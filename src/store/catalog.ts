@@ -71,7 +71,7 @@ export interface BackupCatalog {
   all(): Promise<BackupListing>
 }
 
-/** Manifests and valid signatures never change, so they are cached while a command runs. */
+/** A cache of backups' manifests and valid signatures. They never change, so they are kept while a command runs. */
 export interface BackupMetadataCache {
   readonly manifests: Map<string, Manifest>
   readonly signed: Map<string, SignatureStatus>
@@ -85,7 +85,10 @@ export interface CatalogOptions {
   readonly known?: BackupMetadataCache | undefined
 }
 
-/** @throws StoreError */
+/**
+ * Lists the store, and returns a catalog that reads and assesses the cluster's backups on demand.
+ * @throws StoreError
+ */
 export async function openCatalog(
   store: Store,
   cluster: ClusterNameAndId,

@@ -29,7 +29,10 @@ export function compressStream(plain: AsyncIterable<Uint8Array>): AsyncIterable<
   return through(stage, () => feed(plain, stage))
 }
 
-/** @throws while it is read, if the stream is damaged or truncated */
+/**
+ * Decompresses a zstd stream.
+ * @throws while it is read, if the stream is damaged or truncated
+ */
 export function decompressStream(stored: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
   const stage = createZstdDecompress({ chunkSize: 128 * 1024 })
   return through(stage, () => pipeline(Readable.from(stored, { objectMode: true, highWaterMark: 4 }), stage))
@@ -53,7 +56,10 @@ async function* through(stage: Transform, begin: () => Promise<void>): AsyncGene
   }
 }
 
-/** Alternates between two buffers: new ones would keep the garbage collector busy. */
+/**
+ * Feeds the compressor in fixed-size chunks. It alternates between two buffers, because new ones would keep the garbage
+ * collector busy.
+ */
 async function feed(plain: AsyncIterable<Uint8Array>, into: Transform): Promise<void> {
   let [next, other] = [Buffer.allocUnsafeSlow(compressionChunkBytes), Buffer.allocUnsafeSlow(compressionChunkBytes)]
   const inTurn = () => {
@@ -69,7 +75,10 @@ async function feed(plain: AsyncIterable<Uint8Array>, into: Transform): Promise<
   into.end()
 }
 
-/** Stops at the next chunk once the reader has gone, instead of filling a whole buffer first. */
+/**
+ * Passes chunks on until the compressor is destroyed, so that the source stops at the next chunk instead of filling a
+ * whole buffer first.
+ */
 async function* whileOpen(source: AsyncIterable<Uint8Array>, stage: Transform): AsyncGenerator<Uint8Array> {
   for await (const chunk of source) {
     if (stage.destroyed) throw endedBefore()

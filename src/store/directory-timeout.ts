@@ -2,13 +2,16 @@
 import { trackPendingCall } from '../base/pending-calls.ts'
 import { StoreError } from './store.ts'
 
-/** The same limit as for S3. It is counted in ticks, so that time in which the process was suspended does not count. */
+/**
+ * How many one-second ticks the directory may stay silent, the same limit as for S3. Counting ticks leaves out time in
+ * which the process was suspended.
+ */
 const maxSilentTicks = 140
 const tickMs = 1000
 
 /**
- * A hung call occupies one of Node's threads (4, or 8 through bin/dcosctl) forever. The journal, compression and the
- * other stores need the rest.
+ * The most file system calls at a time. A hung call occupies one of Node's threads (4, or 8 through bin/dcosctl)
+ * forever, and the journal, compression and the other stores need the rest.
  */
 const maxConcurrentCalls = 3
 

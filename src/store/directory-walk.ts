@@ -40,7 +40,10 @@ interface Entry {
   readonly isFolder: boolean
 }
 
-/** Folders sort by their name with a slash, as the keys below them do. */
+/**
+ * Returns a folder's files and subfolders in key order. Subfolders sort by their name with a slash, as the keys below
+ * them do.
+ */
 async function entriesOf(folder: string): Promise<readonly Entry[]> {
   const entries = await ignoreMissing(readdir(folder, { withFileTypes: true }))
   return (entries ?? [])
@@ -53,7 +56,7 @@ function sortKey({ name, isFolder }: Entry): Buffer {
   return Buffer.from(isFolder ? `${name}/` : name)
 }
 
-/** Returns undefined if somebody else has removed the file in the meantime. */
+/** Returns a file's size and modification time, or undefined if somebody else has removed it in the meantime. */
 async function factsOf(path: string): Promise<{ bytes: number; modified: Date } | undefined> {
   const facts = await ignoreMissing(lstat(path))
   return facts === undefined ? undefined : { bytes: facts.size, modified: facts.mtime }

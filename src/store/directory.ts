@@ -129,14 +129,18 @@ export function createDirectoryStore(
   return withStoreDebugLog(store)
 }
 
-// Without O_NONBLOCK, opening a named pipe would wait until somebody writes to it.
+// The flags for opening a file to read. Without O_NONBLOCK, opening a named pipe would wait until somebody writes to
+// it.
 const readFlags = constants.O_RDONLY | constants.O_NONBLOCK
 
 function lastPart(key: string): string {
   return key.slice(key.lastIndexOf('/') + 1)
 }
 
-/** Tries again if a concurrent `delete` removes the folder between mkdir and open. */
+/**
+ * Creates the temporary file for a write. Tries again if a concurrent `delete` removes the folder between mkdir and
+ * open.
+ */
 async function openUnfinished(root: string, path: string): Promise<{ file: FileHandle; path: string }> {
   const unfinished = join(dirname(path), unfinishedFilePrefix + randomBytes(8).toString('hex'))
   for (let tries = 1; ; tries++) {
@@ -158,7 +162,9 @@ async function makeFolders(root: string, folder: string): Promise<void> {
   }
 }
 
-/** Sync regularly, because one sync of gigabytes to a slow share would look like a hung mount. */
+/**
+ * A file is synced after this many bytes, because one sync of gigabytes to a slow share would look like a hung mount.
+ */
 const maxUnsyncedBytes = 32 * 1024 * 1024
 
 /**
@@ -225,8 +231,9 @@ async function remove(root: string, path: string): Promise<void> {
 }
 
 /**
- * Opens each folder from within its parent, so that a planted link can't make us remove
- * files elsewhere. @throws ELOOP for a link that belongs to neither us nor root
+ * Deletes a file below `root`. Opens each folder from within its parent, so that a planted link can't make us remove
+ * files elsewhere.
+ * @throws ELOOP for a link that belongs to neither us nor root
  */
 async function unlinkBelow(root: string, path: string): Promise<void> {
   const names = relative(root, dirname(path)).split('/')

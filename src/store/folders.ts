@@ -13,7 +13,10 @@ export interface BackupFolder {
   readonly hasRecord: boolean
   /** When the record of a restore was written. */
   readonly restored: Date | undefined
-  /** Lifecycle rules skip small objects, so the manifest of an archived backup may be readable. */
+  /**
+   * True if any object is in an archive storage class. The manifest may still be readable, because lifecycle rules skip
+   * small objects.
+   */
   readonly hasArchivedObjects: boolean
 }
 
@@ -26,7 +29,10 @@ export const isFinishedBackupFolder = (folder: BackupFolder): folder is Finished
 export const getVerificationRecordKey = (cluster: string, backup: string): string =>
   `${cluster}/verified/${backup}.json`
 
-/** This key extends the verification record's key, so that every dcosctl version deletes it with its backup. */
+/**
+ * Returns the key of the record that a restore has read the backup. It extends the verification record's key, so that
+ * every dcosctl version deletes it with its backup.
+ */
 export const getRestoreRecordKey = (cluster: string, backup: string): string =>
   `${getVerificationRecordKey(cluster, backup)}.restored`
 

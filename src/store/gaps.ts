@@ -6,8 +6,8 @@ import { genconfServeLabel, noBootstrapHostReason, notInstalledReason } from '..
 import type { Manifest } from './manifest.ts'
 
 /**
- * Backups through the API lack this, because clients see no owner on container and TTL znodes (apache/zookeeper
- * `EphemeralType.java`).
+ * The entry in the manifest's `absent` list for a backup through ZooKeeper's API. Clients see no owner on container and
+ * TTL znodes (apache/zookeeper `EphemeralType.java`).
  */
 export const znodeKindsOmission: AbsentComponent = {
   what: 'which znodes are containers or have a TTL',
@@ -15,8 +15,8 @@ export const znodeKindsOmission: AbsentComponent = {
 }
 
 /**
- * `not-needed`: the cluster has no such thing, or it can be generated. `not-asked-for`: the cluster file or `--way`
- * excluded it.
+ * Why a backup lacks something. `not-needed`: the cluster has no such thing, or it can be generated. `not-asked-for`:
+ * the cluster file or `--way` excluded it.
  */
 type OmissionKind = 'not-needed' | 'not-asked-for' | 'master-files' | 'failed'
 

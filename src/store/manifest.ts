@@ -7,7 +7,7 @@ import { sortJsonKeys } from '../base/same-json.ts'
 import { sha256Hex } from './bytes.ts'
 import { type ObjectContent, type ObjectContentOfKind, objectContentSchema } from './content.ts'
 
-/** A real manifest has 10 KB with three masters, and 15 KB with nine. */
+/** The size limit for a manifest. A real one has 10 KB with three masters, and 15 KB with nine. */
 export const maxManifestBytes = 1024 * 1024
 
 export const manifestFileName = 'manifest.json'
@@ -21,7 +21,7 @@ const digestSchema = z.string().regex(/^[0-9a-f]{64}$/, 'is not a SHA-256 in low
 const sizeSchema = z.int().min(0)
 const timestampSchema = z.iso.datetime()
 
-/** The time and a random suffix: `2026-11-20T020000Z-7f3a`. */
+/** The schema of a backup id, which is the time and a random suffix: `2026-11-20T020000Z-7f3a`. */
 const backupIdSchema = z.string().regex(/^\d{4}-\d{2}-\d{2}T\d{6}Z-[0-9a-f]{4}$/, 'is not a backup id')
 
 /** A path that `sha256sum -c`, S3 and every file system accept. */
@@ -31,10 +31,16 @@ export const storedObjectNameSchema = z
   .regex(/^[A-Za-z0-9_][A-Za-z0-9._@+=-]*(\/[A-Za-z0-9_][A-Za-z0-9._@+=-]*)*$/, 'is not a name of an object')
   .refine(name => !reservedNames.includes(name), 'is kept for the backup itself')
 
-/** This text is printed before the signature is checked, so it must not be able to fake lines of our output. */
+/**
+ * The schema of a one-line text. Such text is printed before the signature is checked, so it must not be able to fake
+ * lines of our output.
+ */
 const singleLineSchema = z.string().regex(/^[^\r\n]+$/, 'is not one line')
 
-/** `decoded`: its content was readable when written. `stored`: its bytes were read back as well. */
+/**
+ * How far an object was verified when it was written. `decoded`: its content was readable. `stored`: its bytes were
+ * read back as well.
+ */
 const levelSchema = z.enum(['decoded', 'stored'])
 
 const backupObjectSchema = z.strictObject({
@@ -107,7 +113,10 @@ export function serializeManifest(value: Manifest): Buffer {
 
 export const manifestDigest = (value: Manifest): string => sha256Hex(serializeManifest(value))
 
-/** @throws ManifestError if a single byte has changed */
+/**
+ * Parses a manifest and checks its own digest.
+ * @throws ManifestError if a single byte has changed
+ */
 export function parseManifest(bytes: Uint8Array): Manifest {
   const covered = bytes.subarray(0, bytes.byteLength - lastLines('0'.repeat(64)).length)
   const wanted = lastLines(sha256Hex(covered))

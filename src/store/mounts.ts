@@ -9,7 +9,10 @@ export interface Mounts {
   readonly present: readonly string[]
 }
 
-/** Hosts that don't run Linux lack these files: then nothing has to be mounted. */
+/**
+ * Reads this host's configured and actual mount points. Hosts that don't run Linux lack these files, so nothing has to
+ * be mounted there.
+ */
 export async function readLocalMounts(): Promise<Mounts> {
   const [fstab, mountinfo] = await Promise.all(
     ['/etc/fstab', '/proc/self/mountinfo'].map(file => ignoreMissing(readFile(file, 'utf8'))),
@@ -18,7 +21,7 @@ export async function readLocalMounts(): Promise<Mounts> {
   return parseMounts(fstab, mountinfo)
 }
 
-/** Formats: fstab(5); proc_pid_mountinfo(5), whose fifth field is the mount point. */
+/** Extracts the mount points from fstab(5) and from proc_pid_mountinfo(5), where they are the fifth field. */
 export function parseMounts(fstab: string, mountinfo: string): Mounts {
   const field = (text: string, at: number) =>
     text

@@ -16,7 +16,10 @@ export interface NewestGoodBackupResult {
   readonly passedOver: readonly SkippedBackup[]
 }
 
-/** A month of nightly backups. If none of them is usable, reading years of manifests would not help. */
+/**
+ * The most backups to look at: a month of nightly ones. If none of them is usable, reading years of manifests would not
+ * help.
+ */
 const maxLookedAt = 31
 
 /**

@@ -64,7 +64,10 @@ export function findDatingReferences<T extends Received>(byName: readonly T[], n
   return witnesses
 }
 
-/** This is more than any time zone mistake can cause. */
+/**
+ * If backup names jump further ahead of the store's clock than this, the names are wrong. No time zone mistake can
+ * cause that much.
+ */
 const maxLeapMs = 27 * 60 * 60 * 1000
 
 /**

@@ -5,7 +5,10 @@ import { isObjectArchivedError, isObjectNotFoundError, type Store, StoreError } 
 
 const removedKey = (cluster: string, backup: string): string => `${cluster}/removed/${backup}.json`
 
-/** @throws StoreError */
+/**
+ * Writes a record to the store that the backup was removed on purpose.
+ * @throws StoreError
+ */
 export async function recordBackupRemoval(store: Store, cluster: string, backup: string): Promise<void> {
   const record = { format: 'dcosctl-removed', version: 1, backup, at: new Date().toISOString() }
   await store.put(removedKey(cluster, backup), bytesToStream(Buffer.from(`${JSON.stringify(record, undefined, 2)}\n`)))
@@ -21,11 +24,17 @@ export async function clearRemovalRecord(store: Store, cluster: string, backup: 
     await ignoreMissing(store.delete([removedKey(cluster, backup)]), isDenied)
 }
 
-/** @throws StoreError */
+/**
+ * True if the store has a record that the backup was removed on purpose.
+ * @throws StoreError
+ */
 export const wasBackupRemoved = (store: Store, cluster: string, backup: string): Promise<boolean> =>
   storeHasObject(store, removedKey(cluster, backup))
 
-/** @throws StoreError */
+/**
+ * True if the store has an object with this key, even an archived one.
+ * @throws StoreError
+ */
 export async function storeHasObject(store: Store, key: string): Promise<boolean> {
   try {
     return (

@@ -57,6 +57,7 @@ export const getBackupDcosVersions = ({ objects }: Manifest): readonly string[] 
 ]
 
 /**
+ * Returns whether a backup could be used for this kind of restore, assuming that its objects are intact.
  * @param now versions that the masters run; empty if none answers
  * @param then versions that the backup was taken from, if more is known than its manifest says
  */
@@ -116,8 +117,8 @@ export const formatRepairLogsCommand = (master: string): string =>
   `dcosctl restore --only replicated-log --node ${master}`
 
 /**
- * Files of ZooKeeper and Mesos can be restored only into the DC/OS version that wrote them. `now` holds the running
- * versions, and `then` the backup's.
+ * Checks the backup's DC/OS versions (`then`) against the running ones (`now`). Files of ZooKeeper and Mesos can be
+ * restored only into the version that wrote them.
  */
 export function checkVersionCompatibility(now: readonly string[], then: readonly string[]): RestoreVerdict {
   const [taken, running] = [then.join(' and '), now.join(' and ')]
@@ -148,7 +149,7 @@ interface RestorabilityRules {
 
 const restorabilityRules: ByClusterKind<RestorabilityRules> = {
   dcos: { checkVersions: checkVersionCompatibility, filterSeriousGaps: gaps => gaps },
-  // Only a member's settings can be missing, and no restore reads them.
+  // In an ensemble's backup no gap is serious: only a member's settings can be missing, and no restore reads them.
   zookeeper: { checkVersions: () => ({ can: 'yes' }), filterSeriousGaps: () => [] },
 }
 

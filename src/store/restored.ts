@@ -6,7 +6,10 @@ import { isObjectArchivedError, isObjectNotFoundError, type Store } from './stor
 
 export const daysKeptAfterRestore = 30
 
-/** @throws StoreError */
+/**
+ * Records in the store that a restore has read this backup, so that prune keeps it for a while.
+ * @throws StoreError
+ */
 export const recordRestore = (store: Store, cluster: string, backup: string, only: string): Promise<void> =>
   write(store, cluster, backup, { only, at: new Date().toISOString() })
 

@@ -6,7 +6,10 @@ import { getS3ErrorInfo, isS3AccessDenied, isS3NotImplemented } from './s3-error
 import { formatS3Location, getObjectLockExpiry, type S3Options, type S3Sdk } from './s3-options.ts'
 import { type ObjectLockStatus, StoreError } from './store.ts'
 
-/** @param keys at most 1000 */
+/**
+ * Deletes objects in one batch, or one by one if the server lacks batch deletes.
+ * @param keys at most 1000
+ */
 export async function deleteS3Objects(
   sdk: S3Sdk,
   client: S3Client,
@@ -33,7 +36,8 @@ export async function deleteS3Objects(
 }
 
 /**
- * Google rejects batch deletes with status 400, under several error names (supabase/storage#898, s3tools/s3cmd#1222).
+ * True if the error means that the server lacks batch deletes. Google rejects them with status 400, under several error
+ * names (supabase/storage#898, s3tools/s3cmd#1222).
  */
 const isBatchDeleteUnsupported = (error: unknown): boolean =>
   isS3NotImplemented(error) || getS3ErrorInfo(error).status === 400
@@ -51,7 +55,7 @@ export async function getS3ObjectLock(
     error => getS3ErrorInfo(error).status === 404,
   )
   if (head?.ObjectLockLegalHoldStatus === 'ON') return 'held'
-  // Only versions can be locked.
+  // An object without a version id has no lock, because only versions can be locked.
   if (head?.ObjectLockRetainUntilDate || !head?.VersionId) return head?.ObjectLockRetainUntilDate
   try {
     // Without s3:GetObjectRetention, HeadObject silently omits the lock, whereas this request is denied.

@@ -25,7 +25,7 @@ const setting = ({ configKey = 'store' }: S3ErrorContext, name: string): string 
 export function s3Error(place: S3ErrorContext, what: string, error: unknown): StoreError {
   if (error instanceof StoreError) return error
   const { name, status, message } = getS3ErrorInfo(error)
-  // The SDK fails to parse most web pages.
+  // A plain Error with status 200 means that the SDK could not parse the answer, as happens with most web pages.
   if (error instanceof NotS3Error || (status === 200 && name === 'Error')) {
     const remedy = `correct ${setting(place, 'endpoint')}: it may lead to a console, or to a proxy's login page`
     return new StoreError('no-such-place', place.where, `${what}: the server answers, but not as S3 does`, { remedy })
@@ -49,7 +49,7 @@ export function getS3ErrorInfo(error: unknown): { name: string; status: number |
 
 export const isS3AccessDenied = (error: unknown): boolean => getS3ErrorInfo(error).status === 403
 
-/** Google sends the name NotImplemented with status 400. */
+/** True if the server does not implement the request. Google sends the name NotImplemented with status 400. */
 export function isS3NotImplemented(error: unknown): boolean {
   const { name, status } = getS3ErrorInfo(error)
   return name === 'NotImplemented' || status === 501 || status === 405

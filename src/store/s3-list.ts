@@ -9,7 +9,10 @@ interface Below {
   readonly Prefix: string
 }
 
-/** Older Ceph, Scality and DigitalOcean answer ListObjectsV2 as version 1: truncated, but without a token. */
+/**
+ * Lists the objects under a prefix. Falls back to ListObjects, because older Ceph, Scality and DigitalOcean answer
+ * ListObjectsV2 as version 1: truncated, but without a token.
+ */
 export async function* listS3Objects(sdk: S3Sdk, client: S3Client, below: Below): AsyncGenerator<_Object> {
   let ContinuationToken: string | undefined
   let Marker: string | undefined
@@ -37,7 +40,10 @@ export async function* listS3Objects(sdk: S3Sdk, client: S3Client, below: Below)
   }
 }
 
-/** The SDK reads an empty answer, or a web page, as a listing without any field. */
+/**
+ * Throws if the response is not an S3 listing. The SDK reads an empty answer, or a web page, as a listing without any
+ * field.
+ */
 function requireListing({ Name, IsTruncated, Contents }: ListObjectsOutput): void {
   if (Name === undefined && IsTruncated === undefined && Contents === undefined) throw new NotS3Error()
 }
@@ -45,8 +51,8 @@ function requireListing({ Name, IsTruncated, Contents }: ListObjectsOutput): voi
 const stuckListingError = (): Error => new OperationError('the list is incomplete, and the server does not continue it')
 
 /**
- * Yields nothing if the server denies or lacks this listing, so that read-only credentials are enough to list and
- * restore backups.
+ * Lists unfinished multipart uploads. Yields nothing if the server denies or lacks this listing, so that read-only
+ * credentials are enough to list and restore backups.
  */
 export async function* listMultipartUploads(
   sdk: S3Sdk,

@@ -37,7 +37,10 @@ export interface S3Options {
   readonly patience?: S3Timeouts | undefined
 }
 
-/** A put uses at most `partBytes` × `partsAtOnce` of memory; S3 takes 10,000 parts per object. */
+/**
+ * The part size and concurrency of uploads. A put uses at most `partBytes` × `partsAtOnce` of memory; S3 takes 10,000
+ * parts per object.
+ */
 export interface S3UploadLimits {
   /** The size of each part, at least 5 MiB. */
   readonly partBytes: number
@@ -105,8 +108,8 @@ function limitSilence({ config: { requestHandler } }: S3Client, patience: S3Time
 }
 
 /**
- * Deleting, and writing to a bucket with retention, need a checksum. MD5 is the only one that every
- * server knows (aws/aws-sdk-js-v3#6920), but hosts in FIPS mode can't compute it.
+ * True if requests carry an MD5 checksum. Deleting, and writing to a bucket with retention, need a checksum. MD5 is the
+ * only one that every server knows (aws/aws-sdk-js-v3#6920), but hosts in FIPS mode can't compute it.
  */
 const usesMd5 = ({ endpoint }: S3Options): boolean => endpoint !== undefined && getFips() === 0
 
@@ -131,7 +134,7 @@ export interface S3CreateParams {
 export function buildS3CreateParams(options: S3Options, now: Date): S3CreateParams {
   const { storageClass, serverSide, objectLock, endpoint } = options
   return {
-    // The SDK's type knows only Amazon's names.
+    // The cast is needed because the SDK's type knows only Amazon's storage classes.
     ...(storageClass === undefined ? {} : { StorageClass: storageClass as StorageClass }),
     ...(serverSide === undefined ? {} : { ServerSideEncryption: serverSide.kind }),
     ...(serverSide?.kind === 'aws:kms' && serverSide.keyId !== undefined ? { SSEKMSKeyId: serverSide.keyId } : {}),

@@ -11,7 +11,10 @@ type ErrorWrapper = <T>(work: () => Promise<T>) => Promise<T>
 /** The number of consecutive broken connections to tolerate without receiving a byte. */
 const maxDrops = 3
 
-/** Opens the object at once, so that a missing one fails here and not while it is read. */
+/**
+ * Returns an S3 object's bytes as a stream that resumes after a broken connection. The object is opened at once, so
+ * that a missing one fails here and not while it is read.
+ */
 export async function openResumableS3Body(
   range: ByteRange | undefined,
   open: Open,

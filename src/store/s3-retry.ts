@@ -14,7 +14,7 @@ export interface S3Timeouts {
   readonly idleTimeoutMs: number
   /**
    * The longest silence across all requests and retries. One more attempt may begin within it, and take twice
-   * `streamIdleTimeoutMs`.
+   * `idleTimeoutMs`.
    */
   readonly maxSilenceMs: number
   /** The time from the first byte of a request to the first byte of its response. Uploads have no such limit. */
@@ -43,8 +43,8 @@ export const defaultS3Timeouts: S3Timeouts = {
 }
 
 /**
- * The SDK decides what can be retried: throttling, network errors, 500, 502, 503 and 504.
- * Callers of requests that are not idempotent check afterwards what happened.
+ * Creates a retry strategy with exponential backoff. The SDK decides what can be retried: throttling, network errors,
+ * 500, 502, 503 and 504. Callers of requests that are not idempotent check afterwards what happened.
  */
 export function createS3RetryStrategy(patience: S3Timeouts): RetryStrategy {
   const {

@@ -18,13 +18,19 @@ interface Silence {
   readonly pending: Set<{ readonly startedAt: number; shorten(): void }>
 }
 
-/** Keyed by host and port, and shared because a backup opens its store several times. */
+/**
+ * The record of unanswered requests for each server, by host and port. It is shared because a backup opens its store
+ * several times.
+ */
 const silences = new Map<string, Silence>()
 
-/** Node detects a stalled write only at its second idle check. A request older than that must have made progress. */
+/**
+ * Returns the longest time that a request can stall before it times out: Node detects a stalled write only at its
+ * second idle check. An older request must have made progress.
+ */
 const longestStallMs = (idleMs: number): number => 2.1 * idleMs
 
-/** The SDK also names a connection reset TimeoutError, so those are excluded. */
+/** True if the error is a timeout. The SDK also names a connection reset TimeoutError, so those are excluded. */
 const isTimeout = (error: unknown): boolean =>
   hasErrorCode(error, 'ETIMEDOUT') ||
   (error instanceof Error && error.name === 'TimeoutError' && !hasErrorCode(error, 'ECONNRESET', 'EPIPE'))

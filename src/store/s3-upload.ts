@@ -64,7 +64,7 @@ async function complete({ sdk, client, to }: S3UploadOptions, UploadId: string, 
   }
 }
 
-/** Waits for all requests even after a failure, because only then is an abort final. */
+/** Uploads the parts concurrently. Waits for all requests even after a failure, because only then is an abort final. */
 async function sendParts(
   { sdk, client, to, creation, limits }: S3UploadOptions,
   UploadId: string,

@@ -32,10 +32,13 @@ const signedRecordSchema = recordSchema.extend({ signature: z.string().exactOpti
 
 export type CheckedVerificationRecord = VerificationRecord & { readonly signed: SignatureStatus }
 
-/** This is ample: the longest reason has 2000 characters. */
+/** The size limit for a verification record. It is ample: the longest reason has 2000 characters. */
 const maxRecordBytes = 16 * 1024
 
-/** @throws StoreError */
+/**
+ * Writes a backup's verification record to the store, signed if a key is given.
+ * @throws StoreError
+ */
 export async function writeVerificationRecord(
   store: Store,
   cluster: string,

@@ -15,7 +15,10 @@ import {
 import { type DecryptStream, WrongIdentityError } from './open-object.ts'
 import { isObjectNotFoundError, type Store, StoreError } from './store.ts'
 
-/** `contradicts` and `differs` come from comparing objects and from a trial restore. */
+/**
+ * The kind of damage to an object. `contradicts` comes from comparing objects with each other, and `differs` from a
+ * trial restore.
+ */
 type Fault = 'missing' | 'truncated' | 'flipped' | 'surplus' | 'not decodable' | 'contradicts' | 'differs'
 
 /** A damaged object. The manifest and SHA256SUMS count as objects. */
@@ -54,7 +57,10 @@ export interface VerifyOptions {
 
 const maxConcurrentReads = 4
 
-/** @throws StoreError if the store fails, WrongIdentityError if an intact object needs another key */
+/**
+ * Reads every object of a backup, and compares it with the manifest.
+ * @throws StoreError if the store fails, WrongIdentityError if an intact object needs another key
+ */
 export async function verifyBackup(
   store: Store,
   clusterName: string,

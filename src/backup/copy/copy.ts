@@ -59,7 +59,7 @@ export async function copyNewBackup(
   const results: CopyResult[] = []
   for (const to of targets.filter(name => name !== from)) {
     const copied = await copySequentially(ctx, from, to, [manifest])
-    // Ignore a failure to record the write: the copy is still good.
+    // Remember on this host that the target store has the backup. If that fails, the copy is still good.
     if (!hasFailed(copied)) await recordWrittenBackup(switchStore(ctx, to), manifest.backup).catch(() => undefined)
     results.push(...copied)
   }

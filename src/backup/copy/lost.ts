@@ -23,7 +23,10 @@ import { findLegacyWrittenBackup, readWrittenBackups, updateWrittenBackups } fro
 
 export interface LostBackup {
   readonly backup: string
-  /** True if the store is available again, and the backup was written while it was unavailable. */
+  /**
+   * True if the backup was written while the store was unavailable (for example, not mounted), and the store is now
+   * back.
+   */
   readonly isHidden: boolean
 }
 

@@ -10,7 +10,8 @@ import { planRemoveBackup } from '../prune/plan-remove.ts'
 import { findLostBackup } from './lost.ts'
 
 /**
- * A digest that matches no manifest, so the step refuses to delete the backup if the store comes back in the meantime.
+ * A manifest digest that matches no manifest. The plan to forget a lost backup uses it, so that nothing is deleted if
+ * the backup reappears in the meantime.
  */
 const placeholderDigest = '0'.repeat(64)
 

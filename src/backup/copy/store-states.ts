@@ -15,7 +15,7 @@ export interface StoreState {
   readonly name: string
   /** The store's newest good backup. Undefined if the store can't be read. */
   readonly newest?: { readonly backup: string; readonly finished: string } | null
-  /** Set on a store other than the main one if `latest` names its newest backup. */
+  /** True if this store is not the main one, and the backup name `latest` resolves to this store's newest backup. */
   readonly hasLatest?: true
   readonly problem: (StoreProblem & { readonly kind: 'unreachable' | 'lost' | 'behind' }) | null
 }
@@ -46,7 +46,8 @@ export async function inspectStores(ctx: StoreContext): Promise<StoresOverview> 
   const [main, ...copies] = await Promise.all([look(mainStoreName), ...listStoreNames(ctx).slice(1).map(look)])
   const best = copies.reduce((one, other) => (isNewer(newestIn(other), newestIn(one)) ? other : one), main)
   const states = await Promise.all([main, ...copies].map(one => toStoreState(switchStore(ctx, one.name), one, best)))
-  // Without a problem, what the main store lacks was removed from it on purpose.
+  // Another store provides `latest` only if the main store has a problem. Otherwise the newer backup was removed from
+  // the main store on purpose.
   const elsewhere = best !== main && states[0]?.problem ? best.name : undefined
   return {
     states: states.map(state => (state.name === elsewhere ? { ...state, hasLatest: true } : state)),

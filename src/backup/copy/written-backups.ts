@@ -15,12 +15,16 @@ const storeEntrySchema = z.object({
   lost: backupNameSchema.optional(),
 })
 
-// This record has its own file, because released versions reject a last-backup.json with extra fields.
+// The contents of written-backups.json. It is a separate file because released versions reject a last-backup.json with
+// extra fields.
 const writtenBackupsSchema = z.object({
   format: z.literal('dcosctl-written-backups'),
   version: z.literal(1),
   clusterId: z.string(),
-  /** Keyed by `Store.where`, because store names can be swapped in the cluster file. */
+  /**
+   * The newest backup written to each store. The key is the store's location (`Store.where`), because store names can
+   * be swapped in the cluster file.
+   */
   stores: z.record(z.string(), storeEntrySchema),
   /** Backups that were written to another store and still need to be copied to the main store. */
   awaited: z.array(backupNameSchema),

@@ -30,7 +30,10 @@ export interface BackupMethodFlags {
   readonly quiet?: boolean | undefined
 }
 
-/** An election takes a few seconds, and a starting server up to twenty (initLimit). */
+/**
+ * How long a backup waits for a ZooKeeper quorum. An election takes a few seconds, and a starting server up to twenty
+ * (initLimit).
+ */
 const quorumTimeoutSeconds = 30
 
 /**
@@ -60,7 +63,8 @@ export async function planBackupByMethod(
     const facts = await discoverWhenHealthy(ctx, patience.cluster.within, waiting)
     const compared = await compareMemberCounts(ctx, listMasterNames(ctx))
     if (!hasDisagreement(compared)) return buildStoppedBackupPlan(facts, { ...options, patience, accepted })
-    // Stop nothing: while a member of the majority is down, a member with different data could become the leader.
+    // The ZooKeeper members have different data, so stop none of them: while a member of the majority is down, a member
+    // with different data could become the leader.
     const plan = buildBackupPlan(facts, { ...options, way: 'files', compared }, patience.cluster)
     return { ...plan, notes: [...plan.notes, 'No master is stopped while they disagree, in spite of --way stopped.'] }
   }
@@ -108,8 +112,8 @@ const quorumRequiredError = (way: string, quorum: NoQuorum): DcosctlError =>
 type NoQuorum = Exclude<QuorumStatus, 'serves'>
 
 /**
- * Refuses when the quorum is unknown: a healthy cluster that can't be queried must not get a backup of its disks alone,
- * without apps.
+ * Returns the error that refuses a backup when the quorum is unknown. A healthy cluster that can't be queried must not
+ * get a backup of its disks alone, without apps.
  */
 function quorumUnknownError({ unknown }: Exclude<NoQuorum, 'none'>): DcosctlError {
   const why = [...new Set(unknown.map(errorMessage))].map(reason => reason.replace(/\.$/, ''))
@@ -130,7 +134,8 @@ function acceptOutage({ accept, reason }: BackupMethodFlags, by: string): Accept
 }
 
 /**
- * A lock on the disks needs a majority of the masters. With fewer, the operator must accept a backup without a lock.
+ * Returns the risk of a backup without a lock, which the operator must accept if no majority of the masters can be
+ * reached to hold a lock on their disks.
  * @throws DcosctlError REFUSED if the masters may still have a quorum
  */
 async function acceptMissingLock(

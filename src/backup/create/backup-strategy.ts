@@ -72,7 +72,10 @@ const ensembleBackups: BackupStrategy = {
 export const getBackupStrategy = ({ file }: ClusterContext): BackupStrategy =>
   selectByKind(file, { dcos: dcosBackups, zookeeper: ensembleBackups })
 
-/** @throws NoLeaderError if no leader is among the reachable masters */
+/**
+ * Plans an online backup from the masters that are available.
+ * @throws NoLeaderError if no leader is among the reachable masters
+ */
 async function planFromAvailableMasters(
   ctx: ClusterContext,
   options: OnlineBackupOptions,

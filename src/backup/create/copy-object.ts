@@ -16,7 +16,10 @@ import type { BackupObject } from '../../store/manifest.ts'
 import { StoreError } from '../../store/store.ts'
 import { openObjectSource } from '../objects/sources.ts'
 
-/** Files in use can be moved or deleted during the copy, so retry. Each extra source adds one attempt. */
+/**
+ * The number of attempts to copy an object from one source; each extra source adds one. Files in use can be moved or
+ * deleted during the copy.
+ */
 const maxAttempts = 3
 
 /** If a program hangs on one node, the next node is tried only within this time after the copy started. */
@@ -61,7 +64,7 @@ export async function copyBackupObject(
       at = (at + 1) % sources.length
       if (isOpen || !isTransientOutage(error)) failures += 1
       else unavailableSince ??= performance.now()
-      // Every source was tried since the last wait.
+      // True if the sources are unavailable and each has been tried since the last wait.
       const isRound = unavailableSince !== undefined && at === 0
       const isLate = isRound && performance.now() - (unavailableSince ?? 0) >= patience.within * 1000
       if (isLate || failures >= maxAttempts + sources.length - 1) return omitOrThrow(object, error, mayLack)

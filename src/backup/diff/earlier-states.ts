@@ -16,7 +16,7 @@ import { openBackupDiffSource } from './sources.ts'
 
 export type SearchScope = { readonly path: string } | { readonly group: string }
 
-/** No further backup is opened after this time. The result is only a hint, and a large ZooKeeper is slow to read. */
+/** The time limit for searching older backups. The result is only a hint, and a large ZooKeeper is slow to read. */
 const searchTimeoutMs = 15_000
 const maxBackupsSearched = 31
 const maxShown = 5

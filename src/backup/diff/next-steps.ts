@@ -5,7 +5,7 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { describeEarlierStates } from './earlier-states.ts'
 import type { ResourceChange } from './resources.ts'
 
-/** These services delete their own znodes all the time. */
+/** Matches the root znodes of services that delete their own znodes all the time. */
 const serviceRootPattern = /^\/(marathon|metronome|mesos|dcosctl|zookeeper)$/
 
 /**

@@ -104,7 +104,10 @@ export function extractReplicatedLogAgents(verdicts: readonly LogCheckResult[]):
   return [{ kind: 'Agents in the replicated log', items, shown: all }]
 }
 
-/** These flags identify the master itself, so they differ after a change of leader. */
+/**
+ * The Mesos flags that are left out of a comparison: they identify the master itself, so they differ after a change of
+ * leader.
+ */
 const flagsOfOneMaster = new Set(['advertise_ip', 'hostname', 'ip'])
 
 const secretFlags = /credential|secret|password|acls|key|auth/i
@@ -117,7 +120,8 @@ export function parseMesosFlagResources(body: unknown): readonly ResourceSet[] {
       .filter(([name]) => !flagsOfOneMaster.has(name))
       .map(([name, value]) => [name, secretFlags.test(name) ? { value } : value.replace(/\/\/[^/@]*@/, '//***@')]),
   )
-  // Secret flags are objects, whose fields are not shown.
+  // Show the values of plain flags only. Secret flags were wrapped in an object above, and fields of objects are
+  // hidden.
   return [{ kind: 'Mesos flags', items, shown: field => field === '' }]
 }
 

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { isObject } from '../../base/same-json.ts'
 
 export interface ResourceSet {
-  /** For example `Marathon apps`. */
+  /** The kind of resource, as shown to the operator, for example `Marathon apps`. */
   readonly kind: string
   readonly items: ReadonlyMap<string, unknown>
   /** Whether the values of a field may be shown, and not only its name. */
@@ -14,7 +14,7 @@ export interface ResourceSet {
 export interface FieldChange {
   /** The path of the field, such as `container.docker.image`. Empty for a value without fields. */
   readonly field: string
-  /** Absent if the values may be secret. */
+  /** The field's value before and after the change. Both are absent if the values may be secret. */
   readonly before?: string
   readonly after?: string
 }

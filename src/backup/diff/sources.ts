@@ -15,7 +15,10 @@ import { openObjectSource } from '../objects/sources.ts'
 import { loadBackupManifest } from '../read/find-backup.ts'
 import { comparedObjectKinds, type DiffSource, type DiffSourceObject } from './opened-snapshot.ts'
 
-/** @throws DcosctlError USAGE if an identity is missing; CHECK_FAILED for another cluster */
+/**
+ * Opens a stored backup as one side of `backup diff`.
+ * @throws DcosctlError USAGE if an identity is missing; CHECK_FAILED for another cluster
+ */
 export async function openBackupDiffSource(
   ctx: ClusterContext,
   store: Store,

@@ -13,7 +13,7 @@ export interface SubtreeChanges {
   readonly first: ZnodeDifference[]
 }
 
-/** These znodes change all the time, so they are counted separately. */
+/** The groups of znodes that change all the time, and so are counted separately from other differences. */
 const separateNames = ['ephemeral znodes', '/dcosctl', '/zookeeper'] as const
 type SeparateGroup = (typeof separateNames)[number]
 
@@ -22,7 +22,7 @@ export interface ZnodeSummaryOptions {
   readonly path: string | undefined
   /** How many differences to keep in each subtree. */
   readonly keep: number
-  /** Whether a change of `stat` alone counts. */
+  /** True if a znode counts as changed when only its metadata (`stat`) differs. */
   readonly stat: boolean
 }
 
@@ -73,7 +73,7 @@ function separateGroupOf({ path, ephemeral }: ZnodeDifference): SeparateGroup | 
   return ephemeral ? 'ephemeral znodes' : undefined
 }
 
-/** `/a/b/c` becomes `/a` or, below `/a`, `/a/b`. */
+/** Returns the subtree that a path is grouped under: `/a` for `/a/b/c`, or `/a/b` if `from` is `/a`. */
 function subtreeOf(path: string, from: string | undefined): string {
   const above = from === undefined || from === '/' ? '' : from.replace(/\/+$/, '')
   const end = path.indexOf('/', above.length + 1)

@@ -15,7 +15,7 @@ import { openForInspection } from './open.ts'
 
 const logNames = ['replicated_log', 'overlay_replicated_log'] as const satisfies readonly ReplicatedLogName[]
 
-/** Logs have tens of megabytes. Anything larger than this is something else. */
+/** The size limit for one replicated log. Real logs have tens of megabytes, so anything larger is not a log. */
 const maxLogBytes = 512 * 1024 * 1024
 
 type Files = ReadonlyMap<string, Uint8Array>
@@ -54,7 +54,10 @@ export async function checkReplicatedLogs(
 const checkFailedError = (what: string, next: string) =>
   new DcosctlError('CHECK_FAILED', { what, state: 'Nothing was changed.', next: [next] })
 
-/** Either file marks a LevelDB folder. A folder that lacks the other one is a damaged log. */
+/**
+ * True for a CURRENT or MANIFEST file, either of which marks a LevelDB folder. A folder with only one of them is a
+ * damaged log.
+ */
 const isLevelDbMarker = (name: string): boolean => /(^|\/)(CURRENT|MANIFEST-\d+)$/.test(name)
 
 const folderOf = (name: string): string => name.slice(0, Math.max(name.lastIndexOf('/'), 0))
@@ -75,7 +78,7 @@ async function filesIn(files: ZookeeperDataFiles, folder: string, path: string):
   return content
 }
 
-/** A renamed folder is recognized by its content. */
+/** Returns which replicated log a folder holds: by the folder's name or, if it was renamed, by its content. */
 function identifyLog(folder: string, content: Files): ReplicatedLogName {
   const named = logNames.find(name => name === folder)
   if (named) return named

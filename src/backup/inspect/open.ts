@@ -17,7 +17,7 @@ export class BrokenArchiveError extends OperationError {
   }
 }
 
-/** Operating system errors name a system call. Any other error means that the archive is damaged. */
+/** True for an operating system error, which names a system call. Any other error means that the archive is damaged. */
 const isSystemError = (error: unknown): boolean => error instanceof Error && 'syscall' in error
 
 /**

@@ -13,7 +13,10 @@ interface Inspected {
   readonly error: DcosctlError | undefined
 }
 
-/** @throws DcosctlError USAGE if `path` can't be inspected; CHECK_FAILED if no log can be read */
+/**
+ * Checks and describes the Mesos replicated logs in a folder or archive.
+ * @throws DcosctlError USAGE if `path` can't be inspected; CHECK_FAILED if no log can be read
+ */
 export async function inspectReplicatedLog(
   path: string,
   chosen: ReplicatedLogName | undefined,

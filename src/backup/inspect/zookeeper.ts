@@ -38,11 +38,17 @@ export interface InspectFlags extends StoreAccessFlags {
 interface InspectResult {
   /** The error that makes the exit code non-zero, if any. Whatever could be read is still printed. */
   readonly error: DcosctlError | undefined
-  /** Set only with `--stats --json`. All other output goes to `out`. */
+  /**
+   * The statistics to print as JSON, set only with `--stats --json`. All other output is written directly to the output
+   * stream.
+   */
   readonly json?: ReturnType<typeof headJson> & Partial<Awaited<ReturnType<typeof computeZnodeStats>>>
 }
 
-/** @throws DcosctlError USAGE; CHECK_FAILED if `--log` can't read an archive */
+/**
+ * Prints ZooKeeper's data or transactions from a folder, an archive or a stored backup.
+ * @throws DcosctlError USAGE; CHECK_FAILED if `--log` can't read an archive
+ */
 export async function inspectZookeeper(wanted: InspectFlags, out: Writable): Promise<InspectResult> {
   const { path, json } = wanted
   disableV8Pretenuring()
@@ -69,7 +75,10 @@ export async function inspectZookeeper(wanted: InspectFlags, out: Writable): Pro
   return { error: error ?? (isThere ? undefined : noSuchZnodeError(files, path ?? '/', inspection)) }
 }
 
-/** A local file or folder takes precedence over a stored backup with the same name. */
+/**
+ * Resolves the argument to local files or a stored backup. A local file or folder wins over a backup with the same
+ * name.
+ */
 async function resolveSource({
   files,
   ...access

@@ -20,7 +20,8 @@ tar -h -cf - "$@" || [ $? -eq 1 ]
 `
 
 /**
- * If another user owns the folder, its links may lead anywhere: read it as that user, not as root.
+ * Packs the genconf folder `$1`. If another user owns the folder, its links may lead anywhere, so it is read as that
+ * user, not as root.
  */
 const script = `${switchUserShellFunctions}
 theirs=$(foreign "$1")
@@ -46,7 +47,10 @@ export const openGenconfSource: ObjectSourceOpener = async (ctx, { from }, signa
   return { plain, content: () => ({ kind: 'bootstrap-genconf', from, path: genconf, serve, files: result() }) }
 }
 
-/** Returns the number of files. @throws Error if it is damaged, cut off, or has no config.yaml */
+/**
+ * Validates a tar archive of genconf, and returns its number of files.
+ * @throws Error if it is damaged, cut off, or has no config.yaml
+ */
 export async function readGenconfArchive(tar: AsyncIterable<unknown>): Promise<number> {
   let files = 0
   let config = false

@@ -24,7 +24,10 @@ const createFileSource =
 
 export const openClusterFileSource = createFileSource(() => ({}))
 
-/** The members in the manifest mark the backup as an ensemble's. */
+/**
+ * Backs up the cluster file of a ZooKeeper ensemble. It lists the members in the manifest, which marks the backup as an
+ * ensemble's.
+ */
 export const openEnsembleFileSource = createFileSource(({ members = [] }) => ({
   members: members.map(({ name, address }) => ({ name, address })),
 }))

@@ -26,9 +26,9 @@ import { exportIdleTimeoutMs, exportTimeoutSeconds, type ObjectSourceOpener } fr
 const unresolvedTimeoutSeconds = 10
 
 /**
- * dcos/dcos packages/etcd/extra/etcdctl/dcos_etcdctl.py writes a file that must not exist yet. It
- * is unlinked once open, so a lost connection leaves nothing on the node. The timer cleans up if
- * the script is killed before that. The program's temporary copy goes into the same folder.
+ * Exports etcd to a file and streams it to stdout. dcos/dcos packages/etcd/extra/etcdctl/dcos_etcdctl.py writes a file
+ * that must not exist yet. It is unlinked once open, so a lost connection leaves nothing on the node. A timer cleans up
+ * if the script is killed before that. The program's temporary copy goes into the same folder.
  */
 const script = `set -u
 umask 077
@@ -84,7 +84,7 @@ type EtcdBackup = Pick<ObjectContentOfKind<'etcd'>, 'snapshotBytes'>
  */
 export async function readEtcdBackup(archive: AsyncIterable<Uint8Array>): Promise<EtcdBackup> {
   let seen: EtcdBackup | undefined
-  const tar = pipeline(archive, createGunzip(), () => {}) // The reader of `tar` gets its errors.
+  const tar = pipeline(archive, createGunzip(), () => {}) // Errors are ignored in this callback, because the code that reads `tar` receives them.
   for await (const entry of readTarEntries(tar)) {
     if (entry.header.name !== snapshotName) entry.resume()
     else seen = await readSnapshot(entry)

@@ -7,8 +7,8 @@ import { decodeWhileCopying } from './decode-while-copying.ts'
 import { exportIdleTimeoutMs, exportTimeoutSeconds, type ObjectSourceOpener } from './source.ts'
 
 /**
- * The dump is buffered in memory, so that a slow connection does not count against the time limit. The appended dot
- * preserves its last line break.
+ * Dumps the IAM database to stdout. The dump is buffered in memory, so that a slow connection does not count against
+ * the time limit. The appended dot preserves its last line break.
  */
 const script = `${runLimitedShellFunctions}
 dump=$(runLimited ${exportTimeoutSeconds} ${iamBackupCommand} && echo .)

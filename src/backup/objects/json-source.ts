@@ -51,7 +51,8 @@ const leaders = {
 }
 
 /**
- * A master that stopped leading still answers with 200, but without agents (seen on Mesos 1.12).
+ * Throws if the Mesos master no longer leads. Such a master still answers with 200, but without agents (seen on Mesos
+ * 1.12).
  */
 async function assertStillLeader(master: HttpService): Promise<void> {
   if ((await fetchMasterHealth(master)).standing === 'leading') return

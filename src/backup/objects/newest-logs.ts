@@ -36,9 +36,9 @@ interface Copy {
 type Compared = { readonly behind: string[] } | { readonly notCompared: string }
 
 /**
- * Returns the first copy that has everything the leader had beforehand. If there is none, or no leader to ask, reads
- * the logs of all masters, takes the newest restorable copy, and reports what it lacks. Logs are tens of megabytes, so
- * the best copy is held in memory.
+ * Copies the replicated logs from the first master whose logs have everything that the Mesos leader had beforehand. If
+ * there is none, or no leader to ask, reads the logs of all masters, takes the newest restorable copy, and reports what
+ * it lacks. Logs are tens of megabytes, so the best copy is held in memory.
  * @throws the error of the first master
  */
 export async function copyNewestReplicatedLogs(

@@ -14,9 +14,9 @@ import { type ObjectSourceOpener, streamIdleTimeoutMs } from './source.ts'
 const maxForeignFileBytes = 64 * 1024 * 1024
 
 /**
- * Packs what `$@` names and all files in `$got`. A service may have chosen the names in `$got`, so
- * tar must not read them as options or escapes. They have no leading dot, so that `--exclude` does
- * not match them.
+ * Writes a tar of the paths in `$@` and of all files in the staging folder `$got`. A service may have chosen the names
+ * in `$got`, so tar must not read them as options or escapes. They have no leading dot, so that `--exclude` does not
+ * match them.
  */
 export const packNodeFilesScript = `
 find "$got" -type f -printf '%P\\0' >"$got.names"
@@ -25,9 +25,9 @@ tar -h -cf - "$@" || [ $? -eq 1 ]
 `
 
 /**
- * A user who can write to a folder could link to files there that only root can read. So the
- * folder is read as that user, and root packs the result. tar exits with 1 if a file changed while
- * it was read; these are small and written whole.
+ * Packs a master's configuration files. A user who can write to a folder could link to files there that only root can
+ * read, so such a folder is read as that user, and root packs the result. tar exits with 1 if a file changed while it
+ * was read; these files are small and written whole.
  */
 const script = `set -uf
 umask 077
@@ -97,13 +97,16 @@ interface NodeFilesSummary {
 /** The size limit for the cluster id file (a UUID) and the version file (a version and three other fields). */
 const maxFactFileBytes = 65_536
 
-/** @throws Error if the archive is damaged or cut off */
+/**
+ * Reads a tar of a node's files, and returns the number of files, the cluster id and the DC/OS version.
+ * @throws Error if the archive is damaged or cut off
+ */
 export async function readNodeFiles(tar: AsyncIterable<unknown>): Promise<NodeFilesSummary> {
   let files = 0
   const facts = new Map<string, string>()
   for await (const entry of readTarEntries(tar)) {
     const { name } = entry.header
-    // Hold only these two in memory: other files in these folders may have any size.
+    // Hold only the cluster id file and the version file in memory: other files in the archive may have any size.
     if (name === `./${clusterIdFile}` || name === `./${dcosVersionFile}`)
       facts.set(name, (await readStreamToBuffer(entry, maxFactFileBytes)).toString('utf8').trim())
     else for await (const _ of entry);

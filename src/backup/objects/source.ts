@@ -28,5 +28,8 @@ export const streamIdleTimeoutMs = 60_000
 /** The time limit, enforced on the node, for a DC/OS program that exports a database. */
 export const exportTimeoutSeconds = 60
 
-/** A database export sends nothing until it is complete, and the node's time limit must expire before ours. */
+/**
+ * How long to wait for data from a database export. It sends nothing until it is complete, and the node's time limit
+ * must expire before this one.
+ */
 export const exportIdleTimeoutMs = (exportTimeoutSeconds + 40) * 1000

@@ -51,10 +51,13 @@ export const openObjectSource: ObjectSourceOpener = (ctx, object, signal, run) =
 /** The size limit for text objects. The known hosts of ten thousand agents take 2 MB. */
 const maxTextBytes = 32 * 1024 * 1024
 
-/** The largest archive whose tree is rebuilt when its digest is in doubt. */
+/** The size limit for a ZooKeeper archive whose data tree is rebuilt in memory to check a doubtful digest. */
 const maxTreeBytes = 64 * 1024 * 1024
 
-/** @throws Error if the content differs from what the manifest says */
+/**
+ * Decodes a stored backup object to prove that it is valid.
+ * @throws Error if the content differs from what the manifest says
+ */
 export const decodeBackupObject: ObjectDecoder = async ({ name, content }, plain) => {
   switch (content.kind) {
     case 'zookeeper-files': {

@@ -10,7 +10,10 @@ import type { StoppedService } from '../../plan/actions.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { streamIdleTimeoutMs } from './source.ts'
 
-/** Hard links need the same disk, so copies stay beside the data. */
+/**
+ * The unit, data folder and display name of each service that a backup can stop. Copies stay beside the data, because
+ * hard links need the same disk.
+ */
 const stoppedServices: { readonly [S in StoppedService]: ServiceDataLocation & { readonly says: string } } = {
   zookeeper: { ...zookeeperDataLocation, says: 'ZooKeeper' },
   'mesos-master': { ...defaultMesosMasterData, says: 'the Mesos master' },

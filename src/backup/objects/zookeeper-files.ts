@@ -61,7 +61,7 @@ function requireFirstLog(
  */
 function askOnFirstByte<T>(copy: AsyncIterable<Uint8Array>, ask: () => Promise<T>) {
   const { promise: begun, resolve } = Promise.withResolvers<T>()
-  begun.catch(() => {}) // Callers that await the promise still get the error.
+  begun.catch(() => {}) // Avoids an unhandled rejection. Callers that await the promise still get the error.
   async function* bytes() {
     let asked = false
     for await (const piece of copy) {
@@ -122,7 +122,7 @@ interface Copying extends ChosenZookeeperSource, DecodeArchiveOptions {
   readonly copyAgain: () => Promise<AsyncIterable<Uint8Array>>
 }
 
-/** Keeping a small copy in memory costs less than fetching it twice. */
+/** A copy of ZooKeeper's files up to this size is kept in memory, which costs less than fetching it twice. */
 const smallCopyBytes = 16 * 1024 * 1024
 
 /** Decodes the copy while it is streamed. `ask` runs once the copy is known to be exact, and may reject it. */

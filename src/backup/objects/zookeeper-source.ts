@@ -69,7 +69,10 @@ export async function chooseZookeeperSource(
   return { from, marks: { ...(!isOfMajority && { noMajority: true }), ...(oddMembers.length > 0 && { oddMembers }) } }
 }
 
-/** Warns even in scheduled backups: the backup is good, but somebody has to repair the member. */
+/**
+ * Warns once that ZooKeeper's members disagree, even in scheduled backups: the backup is good, but somebody has to
+ * repair the member.
+ */
 function warnOnce(ctx: ClusterContext, compared: MemberComparisonResult): void {
   const { warnings } = getEarlierTries(ctx)
   const advice = suggestDisagreementFix(compared, compared.leader)

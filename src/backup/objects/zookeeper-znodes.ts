@@ -33,7 +33,10 @@ export const openZookeeperApiSource: ObjectSourceOpener = async (ctx, object, si
   }
 }
 
-/** The manifest shows this many changed znodes; the object's first line has all. */
+/**
+ * The most paths that the manifest lists of znodes that changed during the copy. The first line of the backup object
+ * lists all of them.
+ */
 const maxListedChanges = 20
 
 function consistencyFields(claim: CopyConsistency): { readonly claim: CopyConsistency['claim'] } & ObjectContentFields {

@@ -30,8 +30,8 @@ export function describeRemovalImpact(
       ...newest,
       `${last} no other good backup restores ${formatFullList(lost.map(what => restoreTargetLabels[what]))}.`,
     ]
-  // The newest backup is the best candidate for nearly every restore point, so warn about it only if it is the sole
-  // candidate.
+  // Find a protected restore point that depends on this backup. The newest backup is the best candidate for nearly
+  // every one, so it counts only if it is the sole candidate.
   const way = [...findUpgradeRestorePoints(assessed, now), ...findProtectedRestorePoints(good, shrinkLimit)].find(
     ({ candidates }) => candidates[0] === removed && (newest.length === 0 || candidates.length === 1),
   )

@@ -33,7 +33,10 @@ export interface PrunePlan {
   readonly inDoubt: ReadonlySet<string>
 }
 
-/** @throws DcosctlError USAGE if the cluster file has no `retention`; StoreError */
+/**
+ * Plans which backups the retention rules delete.
+ * @throws DcosctlError USAGE if the cluster file has no `retention`; StoreError
+ */
 export async function planPrune(ctx: ClusterContext, now: Date): Promise<PrunePlan> {
   const { cluster, retention } = ctx.file
   if (!retention) {

@@ -85,7 +85,10 @@ export async function findReasonToKeep(
   return byStore && `${byStore}, by the store's clock`
 }
 
-/** Compares the checksums of the stored bytes, which needs no key. */
+/**
+ * Reads a backup from the store to check that it is intact. It compares the checksums of the stored bytes, which needs
+ * no key.
+ */
 async function readBack(ctx: ClusterContext, store: Store, { backup, manifest }: AssessedBackup): Promise<ReadBack> {
   const { name } = ctx.file.cluster
   try {

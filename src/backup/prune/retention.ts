@@ -81,7 +81,7 @@ function dayIn(zone: string): (takenAt: Date) => string {
 
 const dayMs = 24 * 60 * 60 * 1000
 
-/** ISO 8601: weeks begin on Monday, and belong to the year that has their Thursday. */
+/** Returns the ISO 8601 week of a day. Weeks begin on Monday, and belong to the year that has their Thursday. */
 function weekOf(day: string): string {
   const at = new Date(`${day}T00:00:00Z`)
   const thursday = new Date(at.getTime() + (3 - ((at.getUTCDay() + 6) % 7)) * dayMs)

@@ -51,7 +51,10 @@ const versionsOf = ({ manifest }: AssessedBackup): string => getBackupDcosVersio
 const showsOneVersion = ({ manifest }: AssessedBackup): boolean =>
   getBackupDcosVersions(manifest).length === 1 && !lacksMasterFiles(manifest)
 
-/** Releases before 0.5 did not mark the backup of an upgrade, and not every upgrade is made with dcosctl. */
+/**
+ * Returns the last backup of each DC/OS version before the version changed. Releases before 0.5 did not mark the backup
+ * of an upgrade, and not every upgrade is made with dcosctl.
+ */
 function lastOfTheirVersion(signed: readonly AssessedBackup[]): readonly AssessedBackup[] {
   const found: AssessedBackup[] = []
   let last: AssessedBackup | undefined

@@ -15,7 +15,10 @@ export interface OpenedBackupObject {
   plain(): AsyncIterable<Uint8Array>
 }
 
-/** @throws Error if the store or backup changed since the plan; DcosctlError USAGE */
+/**
+ * Opens the backup object that a plan refers to, after checking that its digest is unchanged.
+ * @throws Error if the store or backup changed since the plan; DcosctlError USAGE
+ */
 export async function openPinnedObject(ctx: ClusterContext, source: BackupSource): Promise<OpenedBackupObject> {
   const store = await openPlannedStore(ctx, source.store)
   const { cluster } = ctx.file

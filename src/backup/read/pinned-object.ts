@@ -22,7 +22,7 @@ export interface PinnedObject<K extends ObjectContent['kind']> {
 }
 
 /**
- * Pins every object of the given kind.
+ * Returns a reference, with digest, to every object of the given kind, so that a plan later reads the same bytes.
  * @throws DcosctlError REFUSED if there is none, USAGE if an identity is missing
  */
 export function pinObjectsOfKind<K extends ObjectContent['kind']>(
@@ -80,7 +80,10 @@ function identityFrom(object: string, { identity }: IdentityOption): string | nu
   throw usageError(`${object} is encrypted. Pass the age identity file that decrypts it.`, 'with:  --identity FILE')
 }
 
-/** Pins the first object of the given kind. @throws the same errors as `pinObjectsOfKind` */
+/**
+ * Returns a reference, with digest, to the backup's first object of the given kind.
+ * @throws the same errors as `pinObjectsOfKind`
+ */
 export const pinFirstObjectOfKind = <K extends ObjectContent['kind']>(
   store: string,
   manifest: Manifest,

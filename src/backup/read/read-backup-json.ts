@@ -7,7 +7,10 @@ import { openPinnedObject } from './open-source.ts'
 
 const cache = new WeakMap<ClusterContext, Map<string, Promise<unknown>>>()
 
-/** @throws Error if it is not the backup that was planned */
+/**
+ * Reads and parses a JSON object of a backup, and caches the result.
+ * @throws Error if it is not the backup that was planned
+ */
 export function readBackupJson(ctx: ClusterContext, source: BackupSource): Promise<unknown> {
   const known = cache.get(ctx) ?? new Map<string, Promise<unknown>>()
   cache.set(ctx, known)

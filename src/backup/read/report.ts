@@ -131,7 +131,7 @@ export function formatBackupTable(
   return [head, ...lines.flatMap(wrapReportLine)].join('\n')
 }
 
-/** Older backups don't record the keys that they were encrypted for. */
+/** Returns "encrypted for" and the age recipients. Older backups don't record their recipients. */
 function formatRecipients({ objects }: Manifest): string {
   const keys = objects.flatMap(({ content }) => (content.kind === 'cluster-file' ? (content.recipients ?? []) : []))
   return keys.length > 0 ? `encrypted for ${keys.join(', ')}` : 'encrypted with age'

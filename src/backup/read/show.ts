@@ -6,7 +6,10 @@ import { loadAssessedBackup } from './find-backup.ts'
 import { backupAssessmentToJson, formatBackupDetails } from './report.ts'
 import { fetchMasterDcosVersions } from './versions-of-masters.ts'
 
-/** @throws DcosctlError CHECK_FAILED; StoreError */
+/**
+ * Returns the details of one backup, as text and JSON.
+ * @throws DcosctlError CHECK_FAILED; StoreError
+ */
 export async function showBackup(ctx: ClusterContext, named: string | undefined) {
   const [found, running] = await Promise.all([loadAssessedBackup(ctx, named), fetchMasterDcosVersions(ctx.file)])
   const assessed = assessBackup(found, { running })

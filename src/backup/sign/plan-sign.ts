@@ -15,7 +15,7 @@ import { backupDamageError, formatVerification } from '../verify/verify-text.ts'
 type Notify = (text: string) => void
 
 /**
- * Verifies the backup first, because a signature vouches for every byte.
+ * Plans to sign one backup. Verifies it first, because a signature vouches for every byte.
  * @returns undefined if it is already signed
  * @throws DcosctlError CHECK_FAILED if it differs from its manifest
  */

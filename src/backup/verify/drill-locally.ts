@@ -8,7 +8,10 @@ import { estimateScratchHeapMb } from './trial-restore/scratch-server.ts'
 
 const mebibyte = 1024 * 1024
 
-/** @throws DcosctlError REFUSED if java, ZooKeeper or memory is missing */
+/**
+ * Checks that this machine can run the scratch ZooKeeper of a trial restore, and returns a way to start it.
+ * @throws DcosctlError REFUSED if java, ZooKeeper or memory is missing
+ */
 export async function prepareLocalDrill(files: UnpackedFiles, home: string | undefined): Promise<DrillHost> {
   const refuse = (what: string) =>
     refusedError(

@@ -227,7 +227,7 @@ async function startOn(host: Host, order: Order): Promise<ScratchServer> {
       const [state, ...log] = (await runStep(host, endedScript, [unit, folder, user])).split('\n')
       return state === 'ended' ? log.join('\n') : undefined
     },
-    // `close` removes the folder.
+    // Stop only the unit. The folder is removed later, when the trial restore's host is closed.
     stop: async () => void (await runStep(host, 'systemctl stop "$1.service" 2>/dev/null; true', [unit])),
   }
 }

@@ -109,7 +109,10 @@ function assertMatchesManifest(what: string, claimed: unknown, found: unknown): 
   )
 }
 
-/** Compares the fields that both have: values, or numbers of entries. */
+/**
+ * Checks a stored JSON object against its description in the manifest. For each field in both, compares the value or
+ * the number of entries.
+ */
 function compareWithManifest(content: ObjectContentFields, body: unknown): void {
   if (typeof body !== 'object' || body === null) return
   for (const [field, value] of Object.entries(body)) {
@@ -120,5 +123,5 @@ function compareWithManifest(content: ObjectContentFields, body: unknown): void 
   }
 }
 
-/** Mesos calls agents slaves. */
+/** Maps field names in Mesos' JSON to those in the manifest: Mesos calls agents slaves. */
 const manifestNames: Readonly<Record<string, string>> = { slaves: 'agents' }

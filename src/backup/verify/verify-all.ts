@@ -2,7 +2,10 @@
 import type { BackupListing } from '../../store/catalog.ts'
 import type { VerificationLevel } from '../../store/verified.ts'
 
-/** Damaged backups come first, then those whose last verification at this level is oldest. */
+/**
+ * Returns backup names in the order to verify them: damaged backups first, then those whose last verification at this
+ * level is oldest.
+ */
 export function orderBackupsToVerify(
   { assessed, damaged, archived }: BackupListing,
   level: VerificationLevel,

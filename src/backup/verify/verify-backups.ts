@@ -201,7 +201,11 @@ function secondsOf(text: string): number {
   throw usageError(`--within ${text} is not a duration such as 90s, 30m or 2h.`)
 }
 
-/** @throws DcosctlError REFUSED while a run is active; Claimed if a run holds the lock but nobody is continuing it */
+/**
+ * Refuses a trial restore on a master while a run holds the cluster's lock.
+ * @throws DcosctlError REFUSED while a run is active; ClusterLockedError if a run holds the lock but nobody is
+ * continuing it
+ */
 async function refuseDuringRun(ctx: ClusterContext): Promise<void> {
   try {
     await refuseWhileBusy(ctx)

@@ -153,7 +153,10 @@ async function verifyDeep(
   return { ...opened, drilled, findings: differing, reached: reachedOf(differing, 'drilled') }
 }
 
-/** Adds the `behind` field, which manifests of this release record themselves, to an older manifest. */
+/**
+ * Adds to an older manifest what each replicated log lacks compared with the leader (`behind`). Newer manifests record
+ * that themselves.
+ */
 const withBehind = (manifest: Manifest, behind: OpenedBackup['behind']): Manifest => ({
   ...manifest,
   objects: manifest.objects.map(object => {

@@ -74,7 +74,8 @@ export function backupDamageError(where: string, all: readonly BackupVerificatio
 }
 
 /**
- * A trusted signature is required, because anyone who can write to the store can write a backup with matching digests.
+ * Returns the error for backups without a trusted signature. Anyone who can write to the store can write a backup with
+ * matching digests.
  */
 function trustError(where: string, all: readonly BackupVerificationResult[]): DcosctlError | undefined {
   const strange = all.flatMap(({ backup, signed }) => (!signed || signed.by === 'trusted' ? [] : [{ backup, signed }]))

@@ -16,7 +16,7 @@ export async function writeFileAtomically(path: string, content: string | Uint8A
     const file = await open(temporary, 'wx', mode)
     try {
       await file.writeFile(content)
-      await file.chmod(mode) // overrides the umask
+      await file.chmod(mode) // The umask may have removed bits from the mode, so set it again.
       await file.sync()
     } finally {
       await file.close()
@@ -40,8 +40,8 @@ export async function syncFolder(folder: string): Promise<void> {
 }
 
 /**
- * Ignores "not supported": SMB shares can't fsync a folder before Linux 4.17, and don't need to, because their folders
- * change synchronously (commit 6e70c267e68d).
+ * Flushes an open folder to disk, and ignores "not supported". SMB shares can't fsync a folder before Linux 4.17, and
+ * don't need to, because their folders change synchronously (commit 6e70c267e68d).
  */
 export const syncOpenFolder = (folder: FileHandle): Promise<void> =>
   folder.sync().catch((error: unknown) => {

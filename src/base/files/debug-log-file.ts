@@ -35,7 +35,7 @@ export function startDebugLogFile(folder: string, maxBytes = defaultMaxBytes): (
     try {
       if (pending) append(pending)
     } catch {
-      // Drop these lines. The next flush tries again with new ones.
+      // If the log can't be written, drop the pending lines. The next flush tries again with new ones.
     }
     pending = ''
   }

@@ -3,7 +3,7 @@ import { errorMessage, usageError } from '../errors.ts'
 import { writeFileAtomically } from './atomic-write.ts'
 
 /**
- * Requires the extension .html, so that a typo can't overwrite the cluster file.
+ * Writes an HTML page atomically. The path must end in .html, so that a typo can't overwrite the cluster file.
  * @throws DcosctlError USAGE
  */
 export async function writeHtmlFile(path: string, page: string): Promise<void> {

@@ -8,8 +8,8 @@ import { DcosctlError } from '../errors.ts'
 import { formatBytes } from '../text/bytes.ts'
 
 /**
- * Removes the folder when its stdin ends, which also happens if our process is killed. A server
- * that is killed at the same moment may still write for a while.
+ * A script that removes the scratch folder when its stdin ends, which also happens if dcosctl is killed. It retries,
+ * because a server that is killed at the same moment may still write for a while.
  */
 const cleanupScript = `trap '' INT TERM HUP
 cat >/dev/null

@@ -21,7 +21,10 @@ export async function readWithSizeLimit(file: FileHandle, maxBytes: number, deco
   return decode(Buffer.concat(chunks))
 }
 
-/** @throws like `open` and `readWithSizeLimit` */
+/**
+ * Reads a file as text.
+ * @throws OperationError if the file is larger than `maxBytes`, or the error of `open`
+ */
 export async function readSmallFile(path: string, maxBytes: number, decode?: Decode): Promise<string> {
   const file = await open(path, 'r')
   try {

@@ -1,4 +1,4 @@
-// Shows progress in one line, if there is a terminal.
+// Shows progress on a single terminal line that is redrawn in place. Shows nothing without a terminal.
 import { divertDebugLines } from '../debug-log.ts'
 import { toPrintableLine } from './one-line.ts'
 import { canRedraw } from './terminal.ts'

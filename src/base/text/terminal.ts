@@ -1,7 +1,10 @@
 // Writes to the terminal, and escapes control characters in untrusted text.
 import { randomInt } from 'node:crypto'
 
-/** Random parameters mark our own colour codes, so that untrusted text can't use colours or hide behind one. */
+/**
+ * Random parameters that dcosctl adds to its own ANSI colour codes. Codes without them are escaped, so untrusted text
+ * can't use colours or hide behind one.
+ */
 const ownColourMarker = Array.from({ length: 4 }, () => randomInt(1000, 9999)).join(';')
 
 const coloured = (on: number, off: number) => (text: string, colours: boolean) =>

@@ -9,13 +9,16 @@ interface Wait {
 const showDelayMs = 500
 const tickMs = 100
 
-/** Oldest first. */
+/** The operations that dcosctl is waiting for, oldest first. */
 const waits = new Set<Wait>()
 let busySince = 0
 let timer: NodeJS.Timeout | undefined
 let hiders = 0
 
-/** Shows "Waiting for WHAT WHERE" until `work` settles, for example with `the login to` and `m2`. */
+/**
+ * Shows a line such as "Waiting for the login to m2" until `work` resolves or rejects. There, `what` is `the login to`
+ * and `where` is `m2`.
+ */
 export function withWaitIndicator<T>(what: string, where: string, work: Promise<T>): Promise<T> {
   if (!canRedraw(process.stderr)) return work
   const wait = { what, where }

@@ -4,7 +4,7 @@ import { withoutLineBreaks } from '../line-breaks.ts'
 /** The default line width, which fits change tickets, mails and narrow terminals. */
 export const textColumns = 80
 
-/** Indents all lines but the first. A word longer than the line stays whole. */
+/** Wraps text into lines, and indents all but the first. A word longer than the line stays whole. */
 export function wrapText(text: string, columns: number, indent = ''): readonly string[] {
   const lines: string[] = []
   let line = ''

@@ -1,4 +1,4 @@
-// Builds the screen rows of a `rolling` part: totals, then a row per active or failed lane.
+// Builds the progress display of a node-by-node (`rolling`) part: totals, then a row per active or failed node.
 import { getPartOrThrow, type LaneState, type RollingState } from '../../engine/state.ts'
 import type { Lane, LanePart, NodeName, PartId, RollingPart } from '../../plan/types.ts'
 import { formatPartTimer, formatRoughDuration } from './durations.ts'
@@ -46,7 +46,7 @@ function formatLaneCounts(
   return output.join(', ')
 }
 
-/** Failed lanes come first: there are few, and they need attention. */
+/** Returns a row for each failed or active node. Failed nodes come first: there are few, and they need attention. */
 function laneRows(
   rolling: RollingPart,
   state: RollingState,

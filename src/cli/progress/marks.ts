@@ -4,7 +4,9 @@ import { getPartOrThrow, type RunState } from '../../engine/state.ts'
 import type { PartId, PlanPart, Stage } from '../../plan/types.ts'
 import type { ProgressTracker } from './progress-tracker.ts'
 
-/** `stands` means that the part has started, but the run is no longer running. */
+/**
+ * The status shown beside a part of a run. `stands` means that the part has started, but the run is no longer running.
+ */
 export type StatusMark = 'not-begun' | 'under-way' | 'done' | 'stopped' | 'stands'
 
 export interface ScreenRow {
@@ -19,7 +21,10 @@ export const isRunInProgress = ({ status }: RunState): boolean => status.is === 
 export const getRunStop = ({ status }: RunState) =>
   status.is === 'paused' || status.is === 'failed' ? status.stop : undefined
 
-/** Looks at the part alone. `getPartMarks` also considers which part of a sequence is the current one. */
+/**
+ * Returns the status mark of one part, regardless of its neighbours. `getPartMarks` also considers which part of a
+ * sequence is the current one.
+ */
 function getPartMark(part: PlanPart, watch: ProgressTracker): StatusMark {
   const { state } = watch
   const begun: StatusMark = isRunInProgress(state) ? 'under-way' : 'stands'

@@ -10,7 +10,9 @@ import type { RunRenderer, WriteText } from './renderer.ts'
 import { createTimeLeftEstimator } from './time-left.ts'
 import { getPartLabels, type PartLabel } from './titles.ts'
 
-/** Longer names push their line to the right. */
+/**
+ * The maximum width of the column with node and stage names. A longer name pushes the rest of its line to the right.
+ */
 const maxColumnWidth = 16
 
 export function createPlainRenderer(writeRaw: WriteText): RunRenderer {

@@ -22,10 +22,10 @@ export interface ProgressTracker {
   readonly since: ReadonlyMap<PartId, number>
   /** The latest status of each running part and each waiting `rolling`. */
   readonly sights: ReadonlyMap<PartId, PartStatus>
-  /** The part that each active lane last reported on, by `rolling` id and node. */
+  /** The step or gate that each active node last reported on, by the id of the `rolling` part and by node. */
   readonly at: ReadonlyMap<PartId, ReadonlyMap<NodeName, PartId>>
   readonly timeLeft: TimeLeftEstimator
-  /** Set once the operator asked the run to stop. */
+  /** The message to show once the operator has asked the run to stop. */
   readonly stopping: string | undefined
   handleEvent(event: TimedEvent): void
 }

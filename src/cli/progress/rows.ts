@@ -22,10 +22,13 @@ export interface ScreenContent {
   readonly foot: readonly string[]
 }
 
-/** The limit on lines for lanes, even on a very tall terminal. */
+/** The most lines that the nodes of a `rolling` part take on the screen, even on a very tall terminal. */
 const maxLaneLines = 20
 
-/** `height` is in lines, and `now` in milliseconds since the epoch. */
+/**
+ * Returns the header, rows and footer of the progress screen. `height` is in lines, and `now` in milliseconds since the
+ * epoch.
+ */
 export function buildScreenContent(watch: ProgressTracker, height: number, now: number): ScreenContent {
   const { state, begunAt } = watch
   const marks = getStageMarks(state.plan.stages, watch)
@@ -40,7 +43,7 @@ export function buildScreenContent(watch: ProgressTracker, height: number, now: 
     const mark = marks[index] ?? 'not-begun'
     return mark === 'done' || mark === 'not-begun' ? [] : parts
   })
-  const details = 3 // lines reserved for the running part's state, the reason a `rolling` waits, and a two-line footer
+  const details = 3 // Lines reserved for the running part's state, the reason why the next node waits, and a two-line footer.
   const others = head.length + foot.length + marks.length + shown.flat().length + details
   const lines = Math.min(maxLaneLines, Math.max(2, height - others - 1))
 

@@ -6,7 +6,7 @@ import { getPartLabels } from './titles.ts'
 export type JournaledEvent = RunEvent & { readonly at: string }
 type Started = Extract<JournaledEvent, { event: 'run-started' }>
 
-/** Times are milliseconds since 1970. */
+/** A span of time. Both ends are in milliseconds since the epoch. */
 interface Period {
   readonly from: number
   readonly to: number

@@ -15,11 +15,11 @@ import {
 } from './run-history.ts'
 import { getPartLabels } from './titles.ts'
 
-/** Limits the log at the end of the page, so that a browser can handle it. */
+/** The most events in the log at the end of the page, so that a browser can handle it. */
 const maxLogEvents = 5000
 
 /**
- * `status` is the run's state in one word.
+ * Returns the HTML report of a run. `status` is the run's state in one word.
  * @throws if the first event is not `run-started`
  */
 export function renderRunPage(events: readonly JournaledEvent[], state: RunState, status: string): string {

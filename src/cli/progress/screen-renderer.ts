@@ -22,8 +22,8 @@ const realEnvironment: ScreenEnvironment = { now: () => new Date(), environment:
 const unlimitedHeight = Number.POSITIVE_INFINITY
 
 /**
- * The renderer never throws. If drawing fails, it falls back to a line per event; if the terminal is gone, it stops
- * writing. The run continues either way, and its journal is complete.
+ * Creates the live progress display for a terminal. It never throws: if drawing fails, it falls back to a line per
+ * event; if the terminal is gone, it stops writing. The run continues either way, and its journal is complete.
  */
 export function createScreenRenderer(
   stream: NodeJS.WriteStream,

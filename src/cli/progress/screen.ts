@@ -38,7 +38,7 @@ class Terminal extends ProcessOutput {
 /** Clears the screen. Needed after a resize, when terminals disagree about where the last frame's lines are. */
 const emptyScreen = '\u001b[2J\u001b[H'
 
-/** Turns off our wrapping, because listr2 truncates the lines itself. */
+/** A width that turns off dcosctl's own line wrapping, because listr2 truncates the lines itself. */
 const unlimitedWidth = Number.POSITIVE_INFINITY
 
 export interface ProgressScreenOptions {
@@ -90,7 +90,7 @@ export class ProgressScreen extends DefaultRenderer {
     this.#debugLines = bufferDebugLines()
   }
 
-  /** Safe to call more than once. */
+  /** Stops drawing and prints the buffered debug lines. Safe to call more than once. */
   override end(): void {
     if (this.#isDrawn) super.end()
     this.#isDrawn = false
@@ -108,7 +108,10 @@ export class ProgressScreen extends DefaultRenderer {
     }
   }
 
-  /** Reaches into listr2's private log-update instance, because only that knows how many rows to erase. */
+  /**
+   * Prints text above the live display. Uses listr2's private log-update instance, because only that knows how many
+   * rows to erase.
+   */
   #printAbove(text: string): void {
     if (text === '') return
     const updater: { clear(): void } = Reflect.get(this, 'updater')

@@ -1,4 +1,5 @@
-// Estimates the time left in a `rolling` from its finished nodes, or from the plan until there are any.
+// Estimates the time left in a node-by-node (`rolling`) part from its finished nodes, or from the plan until there are
+// any.
 import type { TimedEvent } from '../../engine/events.ts'
 import { estimateRollingSeconds, formatApproximateDuration, listRollingParts } from '../../plan/estimate.ts'
 import type { NodeName, PartId, Plan, RollingPart } from '../../plan/types.ts'

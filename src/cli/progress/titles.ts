@@ -28,7 +28,7 @@ export function getPartLabels(plan: Plan): ReadonlyMap<PartId, PartLabel> {
   return titles
 }
 
-/** The node's name is shown beside the title, so it is removed at either end. */
+/** Removes the node's name from the start or end of a title, because the display shows the name beside it. */
 function stripNodeName(node: NodeName, title: string): string {
   if (title.startsWith(`${node} `)) return title.slice(node.length + 1)
   return title.endsWith(` ${node}`) ? title.slice(0, -node.length - 1) : title

@@ -64,8 +64,8 @@ export async function connectOutbound(destination: OutboundDestination, outbound
 }
 
 /**
- * Falls back to a direct connection, because corporate proxies often lead only to the internet, while internal servers
- * answer directly.
+ * Connects through the proxy, if any, and falls back to a direct connection. Corporate proxies often lead only to the
+ * internet, while internal servers answer directly.
  */
 async function connectTcp(destination: OutboundDestination, { environment, warn }: OutboundOptions): Promise<Socket> {
   const { host, port } = destination
@@ -130,5 +130,5 @@ async function ready(socket: Socket, event: 'connect' | 'secureConnect', timeout
 
 const timedOut = (): Error => Object.assign(new OperationError('no answer in time'), { code: 'ETIMEDOUT' })
 
-/** RFC 6066 does not allow IP addresses as the TLS server name (SNI). */
+/** Returns the TLS server name (SNI) for a host, or '' for an IP address, which RFC 6066 does not allow there. */
 const serverName = (host: string): string => (net.isIP(host) ? '' : host)

@@ -31,9 +31,8 @@ export async function fetchCurrentDefinition(
 }
 
 /**
- * Creates or replaces it, and returns the id of the deployment. Without `partialUpdate=false`
- * Marathon keeps fields that the definition leaves out (mesosphere/marathon AppsResource.replace,
- * since 1.5).
+ * Creates or replaces an app or pod, and returns the id of the deployment. Without `partialUpdate=false` Marathon keeps
+ * fields that the definition leaves out (mesosphere/marathon AppsResource.replace, since 1.5).
  * @throws UnexpectedResponseError with Marathon's reason, e.g. the deployment that holds the lock
  */
 export function putDefinition(
@@ -46,7 +45,8 @@ export function putDefinition(
   const path = pathOf(kind, wanted.id)
   if (kind === 'pod') return beginDeployment(marathon, current ? 'PUT' : 'POST', current ? path : folder.pod, wanted)
   if (wanted.executorResources) {
-    // `partialUpdate=false` drops them. A partial update that names every field does the same, and keeps them.
+    // `partialUpdate=false` drops `executorResources`. A partial update that names every field also replaces the app,
+    // and keeps them.
     const whole = { ...emptyFields, ...normalizeDefinition(kind, wanted, settings) }
     if (!current) return beginDeployment(marathon, 'POST', folder.app, whole)
     if (Object.keys(normalizeDefinition(kind, current, settings)).every(name => name in whole))

@@ -4,7 +4,7 @@ import { OperationError } from '../../base/errors.ts'
 import { rejectedRequestError } from '../http/refusal.ts'
 import { type HttpService, parseJsonResponse } from '../http/service.ts'
 
-/** Marathon refuses every change while `--max_running_deployments` (usually 100) are running. */
+/** Thrown when Marathon refuses a change because `--max_running_deployments` (usually 100) deployments are running. */
 export class TooManyDeploymentsError extends OperationError {
   override readonly name = 'TooManyDeploymentsError'
 }

@@ -23,7 +23,7 @@ export interface MarathonGroup {
   readonly id: string
   readonly apps: readonly AppDefinition[]
   /**
-   * `/v2/groups` returns a pod's status, with the definition as `spec` (mesosphere/marathon
+   * The group's pods. `/v2/groups` returns each pod's status, with the definition as `spec` (mesosphere/marathon
    * docs/docs/rest-api, GroupInfo).
    */
   readonly pods: readonly { readonly spec: AppDefinition }[]

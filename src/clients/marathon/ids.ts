@@ -10,7 +10,10 @@ export function toAbsoluteAppId(id: string, base = '/'): string {
   return `/${parts.join('/')}`
 }
 
-/** `/shop` contains itself, `/shop/web` and `/shop/eu/web`; `/` contains all. */
+/**
+ * True if the id is the group or lies below it: `/shop` contains itself, `/shop/web` and `/shop/eu/web`; `/` contains
+ * all.
+ */
 export const isWithinGroup = (id: string, group: string): boolean =>
   group === '/' || id === group || id.startsWith(`${group}/`)
 

@@ -43,7 +43,10 @@ export interface LiveMarathonState extends AppsAndGroups {
   readonly settings: MarathonSettings
 }
 
-/** @throws UnexpectedResponseError */
+/**
+ * Fetches Marathon's current apps, pods, groups and settings.
+ * @throws UnexpectedResponseError
+ */
 export async function readLiveMarathon(marathon: HttpService): Promise<LiveMarathonState> {
   const [root, flags] = await Promise.all([fetchRootGroup(marathon), flagsOf(marathon)])
   const contents = flattenGroupTree(root)

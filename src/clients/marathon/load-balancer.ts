@@ -5,7 +5,10 @@ import { type HttpService, UnexpectedResponseError } from '../http/service.ts'
 export const haproxyStatsPort = 9090
 
 export interface HaproxyServer {
-  /** The task's host, on some networks its address, and its port, such as `10_0_0_21_31005`. */
+  /**
+   * The server's name in HAProxy, made of the task's host, on some networks its address, and its port, such as
+   * `10_0_0_21_31005`.
+   */
   readonly name: string
   /** An `out` server gets no new connections. A `down` server should get some, but fails its health check. */
   readonly is: 'up' | 'out' | 'down'
@@ -22,7 +25,7 @@ const statsPath = '/haproxy?stats;csv'
 export async function fetchHaproxyServers(balancer: HttpService): Promise<readonly HaproxyServer[]> {
   const [head = '', ...rows] = (await textOf(balancer, statsPath)).split('\n')
   const names = head.replace(/^# /, '').split(',')
-  // Columns up to the status hold no quotes and no commas.
+  // Splitting the CSV at commas is safe: the columns up to the status hold no quotes and no commas.
   const reader = (name: string) => {
     const at = names.indexOf(name)
     if (at === -1) throw unexpected(balancer, statsPath, `no column ${name}`)

@@ -1,7 +1,8 @@
 // A value in an app definition, together with its path.
 import { isObject } from '../../base/same-json.ts'
 
-// Missing values and values of the wrong type read as undefined, so that no definition can make a rule throw.
+// A field name or list index in a definition. Missing values and values of the wrong type read as undefined, so that no
+// definition can make a rule throw.
 
 type Key = string | number
 

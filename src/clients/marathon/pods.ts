@@ -6,7 +6,7 @@ const path = '/v2/pods/::status'
 
 const podSchema = z.object({
   id: z.string(),
-  /** STABLE, DEGRADED or TERMINAL. */
+  /** The pod's status: STABLE, DEGRADED or TERMINAL. */
   status: z.string(),
   spec: z
     .object({

@@ -48,7 +48,10 @@ export async function describeDeploymentProgress(
 
 const appsPath = '/v2/apps?embed=apps.counts&embed=apps.deployments'
 
-/** A running task whose health is not known yet counts neither as healthy nor as unhealthy. */
+/**
+ * Describes why an app is not healthy, or returns an empty list. A running task whose health is not known yet counts
+ * neither as healthy nor as unhealthy.
+ */
 function describeAppProblems(found: z.output<typeof appSchema>): readonly string[] {
   const { id, instances, tasksStaged, tasksRunning, tasksHealthy, tasksUnhealthy } = found
   if (found.deployments.length > 0) return [`${id} is being deployed`]

@@ -7,7 +7,10 @@ import { tryParseJson } from '../http/service.ts'
 /** A limit on the length of a flag's value, far above that of any real agent. */
 const maxFlagChars = 16_384
 
-/** `equal`: nothing may change. `additive`, since Mesos 1.5: nothing may be removed or reduced. */
+/**
+ * An agent's `--reconfiguration_policy`. With `equal`, its attributes and resources may not change. With `additive`
+ * (since Mesos 1.5), nothing may be removed or reduced.
+ */
 export type ReconfigurationPolicy = 'equal' | 'additive'
 
 /**

@@ -84,12 +84,15 @@ export async function fetchRegisteredAgents(master: HttpService): Promise<readon
 /** True if the leader knows the agent only from the registry, and is waiting for it to register again. */
 export const isAwaitingReregistration = ({ used }: MesosAgent): boolean => used === null
 
-/** `slave(1)@10.0.0.5:5051` → `10.0.0.5`. */
+/** Returns the address in an agent's pid: `10.0.0.5` for `slave(1)@10.0.0.5:5051`. */
 const addressOfPid = (pid: string): string => /@([^@]+):\d+$/.exec(pid)?.[1] ?? pid
 
 type Listed = z.output<typeof agentsSchema>['slaves'][number]
 
-/** A drained agent is deactivated and not active, whether it runs or not (seen on Mesos 1.12). */
+/**
+ * Returns the agent's status. A drained agent is deactivated and not active, whether it runs or not (seen on Mesos
+ * 1.12).
+ */
 function standingOf({ active, deactivated, drain_info: drain }: Listed): AgentStatus {
   if (drain?.state === 'DRAINING') return 'draining'
   if (drain?.state === 'DRAINED') return 'drained'

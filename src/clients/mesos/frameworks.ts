@@ -33,7 +33,10 @@ export interface MesosFramework {
   readonly removedAt: string | null
 }
 
-/** @throws UnexpectedResponseError */
+/**
+ * Fetches the current and the removed frameworks from the leading master.
+ * @throws UnexpectedResponseError
+ */
 export async function fetchFrameworks(master: HttpService): Promise<readonly MesosFramework[]> {
   const { frameworks, completed_frameworks: removed } = await fetchLargeServiceJson(
     master,

@@ -11,7 +11,7 @@ import { fetchMasterMetrics } from './master-metrics.ts'
 
 export const mesosMasterPort = 5050
 
-/** An elected master that has not recovered its registry answers 200 with an empty cluster. */
+/** A Mesos master's role. An elected master that has not recovered its registry answers 200 with an empty cluster. */
 type LeadershipState = 'standby' | 'leading' | 'elected-not-recovered'
 
 export interface MasterHealth {
@@ -35,8 +35,8 @@ export const hasLostMajority = ({ logMembers }: Pick<MasterHealth, 'logMembers'>
   logMembers !== undefined && logMembers <= masters / 2
 
 /**
- * `registrar/registry_size_bytes` appears only once the elected master has read its registry (seen
- * on apache/mesos 1.12).
+ * Reads a master's role and health from its metrics. `registrar/registry_size_bytes` appears only once the elected
+ * master has read its registry (seen on apache/mesos 1.12).
  */
 export async function fetchMasterHealth(master: HttpService): Promise<MasterHealth> {
   const seen = await fetchMasterMetrics(master)
@@ -56,7 +56,7 @@ export async function fetchMasterHealth(master: HttpService): Promise<MasterHeal
   }
 }
 
-/** `MESOS_CLUSTER`, as the leading master reports it. */
+/** Fetches the cluster's name (`MESOS_CLUSTER`) from the leading master. */
 export async function fetchMesosClusterName(master: HttpService): Promise<string | undefined> {
   return (await fetchLargeServiceJson(master, '/state-summary', z.object({ cluster: z.string().optional() }))).cluster
 }

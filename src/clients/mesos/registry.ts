@@ -2,12 +2,18 @@
 import { mesosRegistrySchema, type RegistrySummary, toRegistrySummary } from '../../formats/replicated-log/registry.ts'
 import { fetchLargeServiceJson, type HttpService } from '../http/service.ts'
 
-/** A master that is not the leader answers this path with `{}`. */
+/** The URL path of the Mesos registry. A master that is not the leader answers it with `{}`. */
 const registryPath = '/registrar(1)/registry'
 
-/** @throws ZodError if it is not a registry */
+/**
+ * Summarizes the JSON of a Mesos registry.
+ * @throws ZodError if it is not a registry
+ */
 export const parseRegistry = (body: unknown): RegistrySummary => toRegistrySummary(mesosRegistrySchema.parse(body))
 
-/** @throws UnexpectedResponseError */
+/**
+ * Fetches and summarizes the leading master's registry.
+ * @throws UnexpectedResponseError
+ */
 export const fetchRegistry = async (master: HttpService): Promise<RegistrySummary> =>
   toRegistrySummary(await fetchLargeServiceJson(master, registryPath, mesosRegistrySchema))

@@ -41,7 +41,10 @@ export interface ClusterReservations {
   readonly awaited: number
 }
 
-/** @throws UnexpectedResponseError */
+/**
+ * Fetches the dynamic reservations of every agent from the leading master.
+ * @throws UnexpectedResponseError
+ */
 export async function fetchReservations(master: HttpService): Promise<ClusterReservations> {
   const { slaves, recovered_slaves: awaited } = await fetchLargeServiceJson(master, '/slaves', responseSchema)
   const agents = slaves.map(({ id, hostname, reserved_resources_full: byRole }) => ({
@@ -54,7 +57,10 @@ export async function fetchReservations(master: HttpService): Promise<ClusterRes
   return { agents, awaited: awaited.length }
 }
 
-/** The last reservation is the one that counts, and the only one that can be undone (apache/mesos `popReservation`). */
+/**
+ * True if the resource is reserved dynamically. Only its last reservation counts, and only that one can be undone
+ * (apache/mesos `popReservation`).
+ */
 const isDynamic = ({ reservation, reservations }: MesosResource): boolean =>
   reservations.length > 0 ? reservations.at(-1)?.type === 'DYNAMIC' : reservation !== undefined
 

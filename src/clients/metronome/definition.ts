@@ -53,7 +53,10 @@ export const isSameJobSpec = (a: MetronomeJob, b: MetronomeJob): boolean =>
 export const isSameJobSchedule = (a: Fields | undefined, b: Fields | undefined): boolean =>
   a !== undefined && b !== undefined && isSameJson(a, b, defaults)
 
-/** Returns names of fields and schedules, never values. Empty if nothing differs. */
+/**
+ * Returns the names of the fields and schedules that differ between two jobs, never their values. Empty if nothing
+ * differs.
+ */
 export function diffJobs(wanted: MetronomeJob, living: MetronomeJob): readonly string[] {
   const [a, b] = [getJobSpec(wanted), getJobSpec(living)]
   const runs = [a.run, b.run].map(run => (isObject(run) ? run : {}))

@@ -6,7 +6,7 @@ import { fetchLargeServiceJson, type HttpService, parseJsonResponse } from '../h
 /** The ports that Metronome may use on a master. Later releases of DC/OS use the second (dcos/dcos). */
 export const metronomePorts = [9000, 9090] as const
 
-/** Without `embed`, schedules are left out (dcos/metronome, JobInfo.Embed). */
+/** The URL path that lists all jobs. Without `embed`, schedules are left out (dcos/metronome, JobInfo.Embed). */
 export const metronomeJobsPath = '/v1/jobs?embed=schedules'
 
 const scheduleSchema = z.looseObject({ id: z.string() })
@@ -41,7 +41,10 @@ export async function fetchJob(metronome: HttpService, id: string): Promise<Metr
   return answer.status === 404 ? undefined : parseJsonResponse(metronome, path, answer, jobSchema)
 }
 
-/** @throws UnexpectedResponseError with Metronome's reason */
+/**
+ * Sends a request that changes a job or a schedule to Metronome.
+ * @throws UnexpectedResponseError with Metronome's reason
+ */
 export async function sendJobChange(
   metronome: HttpService,
   method: 'POST' | 'PUT' | 'DELETE',

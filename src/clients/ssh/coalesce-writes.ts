@@ -1,4 +1,5 @@
-// ssh2 writes each packet by itself, and a short script takes six. System calls are most of an upgrade's processor time.
+// Combines a socket's small writes. ssh2 writes each packet by itself, a short script takes six, and system calls are
+// most of an upgrade's processor time.
 import type { Socket } from 'node:net'
 
 /** Makes the socket send all that is written in one turn of the event loop, promises included, in one system call. */

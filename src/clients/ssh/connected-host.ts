@@ -18,7 +18,10 @@ import { startRemoteScript } from './run-script.ts'
 
 const defaultMaxOutputBytes = 4 * 1024 * 1024
 
-/** `put` is meant for small files such as scripts and settings, so a fixed time limit is enough. */
+/**
+ * The time limit for writing a file to a node. It can be fixed, because only small files such as scripts and settings
+ * are written this way.
+ */
 const putTimeoutMs = 60_000
 
 /**

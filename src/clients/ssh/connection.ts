@@ -17,12 +17,12 @@ import {
 import type { Heartbeat } from './heartbeat.ts'
 
 /**
- * sshd allows 10 sessions per connection by default (sshd_config(5), MaxSessions); two are left as
+ * The most sessions opened on one connection. sshd allows 10 by default (sshd_config(5), MaxSessions); two are left as
  * a reserve.
  */
 const maxSessions = 8
 
-/** sshd still counts a session for a moment after its channel closed. */
+/** The delay before retrying a refused session. sshd still counts a session for a moment after its channel closed. */
 const sessionRetryDelayMs = 50
 
 /**
@@ -169,8 +169,8 @@ export class SshConnection {
   }
 
   /**
-   * Makes the node open a TCP connection. @throws ForwardingRefusedError, PortClosedError, NodeTimeoutError,
-   * Unreachable, SshConnectionLostError
+   * Makes the node open a TCP connection.
+   * @throws ForwardingRefusedError, PortClosedError, NodeTimeoutError, NodeUnreachableError, SshConnectionLostError
    */
   async forward(address: string, port: number, limits: SshWaitOptions): Promise<Duplex> {
     const closed = () => {
@@ -194,7 +194,7 @@ export class SshConnection {
     }
   }
 
-  /** Destroys the socket: ending it properly could wait for minutes on a dead connection. */
+  /** Closes the connection by destroying the socket: ending it properly could wait for minutes on a dead connection. */
   close(why = 'dcosctl closed the connection'): void {
     this.#drop(why)
     this.#client.destroy()
@@ -268,8 +268,9 @@ export class SshConnection {
   }
 
   /**
-   * Reasons of RFC 4254, 5.1: 1 is administratively prohibited, 2 is connect failed. sshd sends 2 for every failed connect, with
-   * strerror's text in English (OpenSSH channels.c, channel_post_connecting).
+   * Converts a refused TCP forward to an error. In RFC 4254, 5.1, reason 1 is administratively prohibited and 2 is
+   * connect failed. sshd sends 2 for every failed connect, with strerror's text in English (OpenSSH channels.c,
+   * channel_post_connecting).
    */
   #refusal(error: Error, address: string, port: number): NodeError {
     const reason = 'reason' in error ? error.reason : undefined

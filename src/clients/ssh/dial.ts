@@ -40,7 +40,10 @@ export interface SshTarget {
   readonly knownHostsFile: string
 }
 
-/** AES-GCM is about twice as fast as CTR with a MAC. EL7's OpenSSH 7.4 has it. */
+/**
+ * The SSH ciphers in order of preference. AES-GCM is about twice as fast as CTR with a MAC, and EL7's OpenSSH 7.4 has
+ * it.
+ */
 const ciphers: NonNullable<Algorithms['cipher']> = [
   'aes128-gcm@openssh.com',
   'aes256-gcm@openssh.com',
@@ -63,7 +66,10 @@ function hostKeyAlgorithms(types: readonly string[]): ServerHostKeyAlgorithm[] {
   return hostKeyTypes.filter(type => types.includes(type)).flatMap(type => algorithmsByKeyType[type] ?? [])
 }
 
-/** @throws NodeUnreachableError, HostKeyUnknownError, HostKeyChangedError, LoginRefusedError */
+/**
+ * Connects to an SSH server, directly or through a jump host, and logs in.
+ * @throws NodeUnreachableError, HostKeyUnknownError, HostKeyChangedError, LoginRefusedError
+ */
 export async function dialSsh(
   target: SshTarget,
   keepalive: KeepaliveOptions,
@@ -80,7 +86,10 @@ export async function dialSsh(
   return connection
 }
 
-/** Always returns Unreachable: a closed or silent SSH port says nothing about the node's services. */
+/**
+ * Returns the error for a failed tunnel from a jump host. It is always NodeUnreachableError: a closed or silent SSH
+ * port says nothing about the node's services.
+ */
 function tunnelError(target: SshTarget, jump: string, error: unknown): NodeUnreachableError {
   const why =
     error instanceof PortClosedError
@@ -173,7 +182,10 @@ function logIn(
   return promise
 }
 
-/** Key files first: an agent with many other keys uses up sshd's MaxAuthTries (6). */
+/**
+ * Yields the ways to log in. Key files come first, because an agent with many other keys uses up sshd's MaxAuthTries
+ * (6).
+ */
 function* loginMethods(target: SshTarget, tried: string[]): Generator<AnyAuthMethod> {
   const username = target.user
   for (const { file, key, unusable } of target.identities) {

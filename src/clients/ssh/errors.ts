@@ -36,8 +36,8 @@ export class SshConnectionLostError extends LoggableError {}
 export class NodeTimeoutError extends LoggableError {}
 
 /**
- * Converts a timeout to Unreachable. Use it for waits before a request is sent, which must not look like a silent
- * service.
+ * Converts a NodeTimeoutError to a NodeUnreachableError. Use it for waits before a request is sent, which must not look
+ * like a silent service.
  */
 export const timeoutAsUnreachable = (error: unknown): unknown =>
   error instanceof NodeTimeoutError ? new NodeUnreachableError(error.node, { what: error.message }) : error

@@ -112,7 +112,7 @@ export function extractFailureReports(
   stderr: Buffer,
   token: string,
 ): { readonly rest: Buffer; readonly last?: FailedProgram } {
-  // Each script has a token of its own, and compiling an expression for it is slow.
+  // Look for the plain text first: each script has its own token, and compiling a regular expression for it is slow.
   if (!stderr.includes(`${token} failed `)) return { rest: stderr }
   let last: FailedProgram | undefined
   const report = new RegExp(`\\n${token} failed ([\\w.+-]{1,64}) (\\d{1,3})\\n`, 'g')

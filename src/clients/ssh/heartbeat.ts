@@ -7,11 +7,17 @@ export interface KeepaliveOptions {
   /** The time limit for TCP connect, handshake and login together. */
   readonly connectTimeoutMs: number
   readonly keepaliveIntervalMs: number
-  /** The connection drops after (this + 1) × keepaliveIntervalMs of silence. */
+  /**
+   * The number of unanswered keepalives that are tolerated. The connection drops after (keepaliveMisses + 1) ×
+   * keepaliveIntervalMs of silence.
+   */
   readonly keepaliveMisses: number
 }
 
-/** ssh2 has no public way to send keepalive@openssh.com; this is what its own timer does (lib/client.js). */
+/**
+ * The ssh2 internals needed to send keepalive@openssh.com, for which it has no public method. Its own timer uses the
+ * same ones (lib/client.js).
+ */
 interface PingingClient extends Client {
   readonly _protocol?: { ping(): void }
   readonly _callbacks?: (() => void)[]
@@ -22,7 +28,10 @@ interface PingingClient extends Client {
  */
 const lagShare = 0.4
 
-/** Counts silence from the last byte received, as OpenSSH does (clientloop.c, schedule_server_alive_check). */
+/**
+ * Pings an SSH connection and reports when the peer falls silent. Silence counts from the last byte received, as in
+ * OpenSSH (clientloop.c, schedule_server_alive_check).
+ */
 export class Heartbeat {
   readonly #client: PingingClient
   readonly #keepalive: KeepaliveOptions
@@ -87,8 +96,9 @@ export class Heartbeat {
   }
 
   /**
-   * All tunnels through a jump host share one connection, so a ping and its answer queue behind other nodes' data.
-   * Waiting for a round trip to the jump host lets them through first.
+   * Pings the peer, and returns true if nothing arrives. All tunnels through a jump host share one connection, so a
+   * ping and its answer queue behind other nodes' data. Waiting for a round trip to the jump host lets them through
+   * first.
    */
   async #staysSilent(): Promise<boolean> {
     const heardAt = this.#heardAt

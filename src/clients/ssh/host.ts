@@ -40,7 +40,7 @@ export interface RunScriptOptions {
 }
 
 export interface StreamScriptOptions {
-  /** A description for the debug log; see `RunScriptOptions`. */
+  /** A description of the script for the debug log. It must not contain secrets. */
   readonly purpose: string
   readonly as: RunAs
   readonly args?: readonly string[]

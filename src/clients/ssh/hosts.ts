@@ -28,7 +28,9 @@ export interface HostPoolOptions {
   readonly afterLogin: (host: Host) => Promise<void>
 }
 
-/** The default keepalive detects a frozen host after 15 s, which is three intervals. */
+/**
+ * The default login time limit and keepalive. The keepalive detects a frozen host after 15 s, which is three intervals.
+ */
 export const defaultKeepalive: KeepaliveOptions = {
   connectTimeoutMs: 20_000,
   keepaliveIntervalMs: 5_000,
@@ -40,7 +42,10 @@ export function createHostPool(options: HostPoolOptions): HostPool {
   return new SharedHosts(options)
 }
 
-/** OpenSSH 9.8 counts 5 s for each refused login, and blocks the address from 15 s on (PerSourcePenalties). */
+/**
+ * How long a refused login is remembered instead of retried. OpenSSH 9.8 counts 5 s for each refused login, and blocks
+ * the address from 15 s on (PerSourcePenalties).
+ */
 const rememberRefusalMs = 10_000
 
 interface PooledHost {

@@ -22,7 +22,7 @@ export function expandTilde(path: string): string {
   return path === '~' || path.startsWith('~/') ? join(homedir(), path.slice(1)) : path
 }
 
-/** Does not throw for an encrypted or missing key, since the agent may have it. */
+/** Reads an SSH key file. Does not throw for an encrypted or missing key, since the agent may have it. */
 export async function readSshIdentity(file: string): Promise<SshIdentity> {
   const path = expandTilde(file)
   const publicKey = await readPublicKey(`${path}.pub`)

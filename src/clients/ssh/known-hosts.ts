@@ -5,7 +5,7 @@ import { OperationError } from '../../base/errors.ts'
 
 export interface KnownHostKey {
   readonly marker: 'none' | 'revoked' | 'cert-authority'
-  /** Patterns separated by commas, or one hashed name. */
+  /** The entry's host field: patterns separated by commas, or one hashed name. */
   readonly hosts: string
   readonly type: string
   /** The public key in SSH wire format, base64. */
@@ -21,7 +21,7 @@ export type HostKeyVerdict =
   | { readonly is: 'revoked'; readonly by: KnownHostKey }
 
 /**
- * Skips broken lines like ssh: at worst, their host is unknown and refused.
+ * Parses a known_hosts file. Skips broken lines like ssh: at worst, their host is unknown and refused.
  * @throws Error for a broken `@revoked` line, since skipping it could let a stolen key pass
  */
 export function parseKnownHosts(text: string, file: string): readonly KnownHostKey[] {

@@ -31,7 +31,7 @@ import {
   type StepScriptOutput,
 } from './step-state.ts'
 
-/** The limit must allow for a start that waits 20 s for another one. */
+/** The time limit for one request about a step. Starting a step may wait 20 s for the lock that another start holds. */
 const requestTimeoutMs = 60_000
 
 /** How many times the node polls for new output, every 0.2 s, before it answers. */
@@ -44,7 +44,7 @@ const tailLines = 20
 const maxLineChars = 4096
 
 export interface NodeStepRequest extends StepName {
-  /** POSIX sh, run by root with HOME and PATH set and an empty stdin. */
+  /** The step's POSIX sh script, run by root with HOME and PATH set and an empty stdin. */
   readonly script: string
   /** The lock's fencing token, which increases with every new owner. */
   readonly token: number
@@ -76,7 +76,7 @@ export async function getNodeStepState(host: Host, name: StepName): Promise<Node
   return (await runStepScript(host, stepStateScript, [folder, unit], 'looking at a step')).step
 }
 
-/** Also returns another step that runs on the node while this one does not. Changes nothing. */
+/** Returns the state of a step on the node and, if it is not running, any other step that is. Changes nothing. */
 export async function lookAtStepAndOthers(
   host: Host,
   name: StepName,

@@ -26,7 +26,10 @@ const relayScript = [
   'kill 0',
 ].join('; ')
 
-/** Relays use their own SSH connections: with `MaxSessions 1`, a long-lived relay would block every script. */
+/**
+ * Opens TCP connections through bash on a node. The relays use their own SSH connections: with `MaxSessions 1`, a
+ * long-lived relay would block every script.
+ */
 export class TcpRelayPool {
   readonly #dial: () => Promise<SshConnection>
   #lines: readonly SshConnection[] = []
@@ -36,7 +39,11 @@ export class TcpRelayPool {
     this.#dial = dial
   }
 
-  /** @throws PortClosedError, ForwardingRefusedError, NodeUnreachableError, and any error from opening the SSH connection */
+  /**
+   * Opens a TCP connection from the node to `address:port` through a bash relay.
+   * @throws PortClosedError, ForwardingRefusedError, NodeUnreachableError, and any error from opening the SSH
+   * connection
+   */
   async connect(node: string, address: string, port: number, { timeoutMs }: SshWaitOptions): Promise<Duplex> {
     const began = performance.now()
     const left = () => ({ timeoutMs: Math.max(1, timeoutMs - (performance.now() - began)) })

@@ -7,8 +7,8 @@ import { expandTilde } from './identities.ts'
 import { findKnownHostKeys, formatKnownHostsLine, knownHostsName, parseKnownHosts } from './known-hosts.ts'
 
 /**
- * Removes the old keys first, so that an interruption leaves the host unknown. Other hosts on the same lines keep their
- * keys.
+ * Replaces a host's keys in known_hosts. Removes the old keys first, so that an interruption leaves the host unknown.
+ * Other hosts on the same lines keep their keys.
  * @throws OperationError
  */
 export async function replaceHostKey({ host, port, key, file, oldIn }: HostKeyToTrust): Promise<void> {

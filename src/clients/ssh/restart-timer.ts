@@ -48,8 +48,8 @@ else echo absent
 fi`
 
 /**
- * After `seconds` (without AccuracySec up to a minute later), root runs `script` on the node.
- * A reboot removes the timer, but also starts the services.
+ * Arms a systemd timer on the node: after `seconds` (without AccuracySec up to a minute later), root runs `script`. A
+ * reboot removes the timer, but also starts the services.
  * @throws ScriptFailedError if the timer is not armed
  */
 export async function armRestartTimer(

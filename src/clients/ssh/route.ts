@@ -37,7 +37,10 @@ export interface SshSettings {
 /** Jump hosts, nearest first, and then the node itself. */
 export type SshRoute = readonly SshTarget[]
 
-/** @throws SshNotSupportedError for settings that dcosctl can't follow, and files that can't be read */
+/**
+ * Returns the SSH settings of each hop to a node: its jump hosts, then the node itself.
+ * @throws SshNotSupportedError for settings that dcosctl can't follow, and files that can't be read
+ */
 export async function resolveSshRoute(node: NodeSshAddress, ssh: SshSettings, files: SshFileCache): Promise<SshRoute> {
   try {
     const config = await files.text(expandTilde(ssh.config))

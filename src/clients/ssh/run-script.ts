@@ -33,7 +33,7 @@ export interface ScriptRequest {
 
 export interface RunningScript {
   readonly stdout: Readable
-  /** Rejects with the reason why the script's output ended early. */
+  /** Resolves with the script's exit code and stderr, or rejects with the reason why its output ended early. */
   readonly ended: Promise<Omit<ScriptResult, 'stdout'>>
   cut(error: NodeError): void
   /** Registers a listener that is called with the number of further stdin bytes that have arrived. */

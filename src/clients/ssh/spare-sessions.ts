@@ -11,7 +11,7 @@ const openTimeoutMs = 5000
 
 const newToken = (): string => randomBytes(16).toString('hex')
 
-/** Spare sessions work only if sudo needs no password. */
+/** Returns the sudo mode of sessions that are opened in advance. They work only if sudo needs no password. */
 const sudoOfSpares = ({ user }: SshConnection): SudoMode => (user === 'root' ? 'none' : 'without-password')
 
 /** Opens sessions in advance for scripts that will run as root. Opens fewer if sshd allows no more. */

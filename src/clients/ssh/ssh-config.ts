@@ -37,7 +37,7 @@ const followed = /^(hostname|user|port|identityfile|identitiesonly|identityagent
  */
 type Applies = boolean | { readonly dependsOn: string }
 
-/** The same limit as in ssh (readconf.c, READCONF_MAX_DEPTH). */
+/** The deepest nesting of Include directives, the same as in ssh (readconf.c, READCONF_MAX_DEPTH). */
 const maxIncludeDepth = 16
 
 export class UnsupportedDirectiveError extends OperationError {

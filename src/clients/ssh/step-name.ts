@@ -38,7 +38,10 @@ export function unescapeUnitName(escaped: string): string {
   return name
 }
 
-/** @throws RangeError for an empty name, or one too long for a unit */
+/**
+ * Returns the folders and the systemd unit name of a step on its node.
+ * @throws RangeError for an empty name, or one too long for a unit
+ */
 export function getStepPaths({ run, part, base = nodeDataDir }: StepName): {
   readonly base: string
   readonly runFolder: string

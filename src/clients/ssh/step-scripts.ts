@@ -71,7 +71,10 @@ readToken() {
 /** The programs needed to start and follow a step, and by the steps of an upgrade. */
 const programs = 'systemd-run flock sync base64 mktemp curl sha256sum bash'
 
-/** Does everything that starting a step does before its first write. $1: base, $2: folder, $3: unit. */
+/**
+ * Checks that a step could be started, by doing everything that a start does before its first write. $1: base, $2:
+ * folder, $3: unit.
+ */
 export const probeStepSupportScript = `
 set -u
 base=$1 folder=$2 unit=$3
@@ -96,7 +99,10 @@ base=$1 unit=$2
 ${findOtherStepScript}
 otherAtWork`
 
-/** $1 folder, $2 unit, $3 base. With a base, it ends with `other=none` if certainly no other step is running. */
+/**
+ * Prints a step's state. $1: folder, $2: unit, $3: base. With a base, the output ends with `other=none` if certainly no
+ * other step is running.
+ */
 export const stepStateScript = `
 set -u
 folder=$1 unit=$2 base=\${3:-}

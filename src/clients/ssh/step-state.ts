@@ -109,7 +109,7 @@ function stateOf(answer: ReadonlyMap<string, string>): NodeStepState {
   const now = answer.get('InvocationID')
   if (now && invocation !== 'none' && now !== invocation)
     return lost('its unit was started a second time by somebody else')
-  // Negative if the node's clock was set back.
+  // The time since the step's last output. It is negative if the node's clock was set back.
   const silentSeconds = Number(answer.get('silent'))
   return { state: 'running', since: Number(since), outputBytes, ...(silentSeconds > 0 && { silentSeconds }) }
 }

@@ -2,7 +2,7 @@
 import type { ByteString } from '../../formats/zookeeper/jute.ts'
 import { dcosctlZnodePath, isAtOrBelow } from '../../formats/zookeeper/znode-path.ts'
 
-/** This subtree belongs to the server and is not restored, except for quotas. */
+/** ZooKeeper's own subtree. It belongs to the server and is not restored, except for quotas. */
 export const zookeeperSystemPath = '/zookeeper'
 const quotas = '/zookeeper/quota/'
 const quotaCounts = '/zookeeper_stats'

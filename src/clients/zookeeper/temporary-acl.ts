@@ -30,8 +30,8 @@ export const canAnyoneChangeChildren = (acl: readonly Acl[]): boolean =>
   )
 
 /**
- * Since 3.6, users who may not administer a znode see `user:x` instead of a digest
- * (FinalRequestProcessor.java).
+ * True if the ACL shows `user:x` instead of a digest. Since 3.6, servers do that for users who may not administer the
+ * znode (FinalRequestProcessor.java).
  */
 export const hasMaskedDigest = (acl: readonly Acl[]): boolean =>
   acl.some(({ scheme, id }) => scheme === 'digest' && id.endsWith(':x'))

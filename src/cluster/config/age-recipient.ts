@@ -23,8 +23,8 @@ export function findRecipientProblem(text: string): string | undefined {
 }
 
 /**
- * Called by commands that take a backup.
- * @throws DcosctlError USAGE if a recipient in the cluster file is invalid
+ * Validates the age recipients in the cluster file. Called by commands that take a backup.
+ * @throws DcosctlError USAGE if one is invalid
  */
 export function assertValidRecipients({ encryption }: Pick<ClusterFile, 'encryption'>): void {
   const mistakes = (Array.isArray(encryption) ? encryption : []).flatMap((recipient, index) => {

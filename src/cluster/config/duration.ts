@@ -2,7 +2,7 @@
 
 const units = { d: 86_400, h: 3600, m: 60, s: 1 } as const
 
-/** Node.js timers fire at once if they are set for more than 2^31 - 1 ms. */
+/** The longest wait that can be configured. Node.js timers fire at once if they are set for more than 2^31 - 1 ms. */
 export const maxWaitSeconds = 24 * units.d
 export const maxWaitText = '24d'
 

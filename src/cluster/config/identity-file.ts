@@ -7,7 +7,10 @@ import type { DecryptStream } from '../../store/open-object.ts'
 
 const maxFileBytes = 1024 * 1024
 
-/** @throws DcosctlError USAGE for a file that can't be read or holds no identity */
+/**
+ * Reads an age identity file, and returns a function that decrypts backups with its keys.
+ * @throws DcosctlError USAGE for a file that can't be read or holds no identity
+ */
 export async function loadDecrypter(path: string): Promise<DecryptStream> {
   const { createAgeDecrypter, isValidAgeIdentity } = await import('../../store/age.ts')
   const refuse = (why: string, ...next: readonly string[]) =>
@@ -17,7 +20,7 @@ export async function loadDecrypter(path: string): Promise<DecryptStream> {
   })
   const lines = text.split('\n').map(line => line.trim())
   const keys = lines.filter(line => line.startsWith('AGE-SECRET-KEY-')).map(line => new Secret(line))
-  // One damaged line must not keep the others from opening a backup.
+  // Skip invalid keys, so that one damaged line doesn't keep the others from decrypting a backup.
   const usable = keys.filter(isValidAgeIdentity)
   if (usable.length > 0) return createAgeDecrypter(...usable)
   if (keys.length > 0) throw refuse('its key has a typo or is incomplete')

@@ -107,7 +107,10 @@ const texts = new WeakMap<ClusterFile, string>()
 /** Returns the original text of the cluster file, including comments. */
 export const getClusterFileText = (file: ClusterFile): string => texts.get(file) ?? stringify(file)
 
-/** @throws DcosctlError USAGE if the file is missing, has mistakes, or may be somebody else's */
+/**
+ * Loads and validates the first cluster file that exists at these locations.
+ * @throws DcosctlError USAGE if the file is missing, has mistakes, or may be somebody else's
+ */
 export async function loadClusterFile(
   places: readonly ConfigLocation[],
   account: CurrentUser = getCurrentUser(process.env),
@@ -137,7 +140,7 @@ export async function loadClusterFile(
 
 const formatProblem = ({ line, path, says }: ConfigProblem): string => `line ${line}: ${path ? `${path} ` : ''}${says}`
 
-/** Ten thousand agents with names and addresses take 2 MB. */
+/** The size limit of a cluster file. Ten thousand agents with names and addresses take 2 MB. */
 const maxBytes = 16 * 1024 * 1024
 
 async function readIfExists({ path, isFound }: ConfigLocation, account: CurrentUser): Promise<string | undefined> {
@@ -163,7 +166,10 @@ async function readIfExists({ path, isFound }: ConfigLocation, account: CurrentU
   }
 }
 
-/** The path is quoted in the hints, because someone else may have put shell code in the folder's name. */
+/**
+ * Creates the error for a cluster file that can't be trusted. The path is quoted in the hints, because someone else may
+ * have put shell code in the folder's name.
+ */
 const unsafeFileError = (path: string, why: string, isFound: boolean, isOpen: boolean): DcosctlError =>
   usageError(
     `The cluster file ${path} is not used: ${why}. It can name commands that dcosctl runs as you.`,

@@ -10,12 +10,12 @@ import { type ClusterFile, mainStoreName } from './schema.ts'
 interface BrokenRule {
   readonly path: readonly (string | number)[]
   readonly says: string
-  /** True if the file is still used, because an earlier release accepted it. */
+  /** True if breaking the rule only gives a warning, because an earlier release accepted such files. */
   readonly isWarning?: true
 }
 type Rule = (file: ClusterFile) => readonly BrokenRule[]
 
-/** The DC/OS documentation goes up to 9: each master slows down every write. */
+/** The most masters in a cluster file. The DC/OS documentation goes up to 9: each master slows down every write. */
 const maxMasters = 9
 
 const describeMasterCount = (masters: number): string => `names ${masters} masters; DC/OS has 1, 3, 5, 7 or 9`
@@ -25,15 +25,18 @@ const numberOfMasters: Rule = ({ masters }) =>
     ? []
     : [{ path: ['masters'], says: describeMasterCount(masters.length) }]
 
-/** Checked before the schema, which would spend minutes on a hundred thousand masters. */
+/**
+ * Returns a message if the unvalidated file lists too many masters. Runs before the schema, which would spend minutes
+ * on a hundred thousand masters.
+ */
 export function checkMasterLimit(file: unknown): string | undefined {
   const masters = typeof file === 'object' && file !== null && 'masters' in file ? file.masters : undefined
   return Array.isArray(masters) && masters.length > maxMasters ? describeMasterCount(masters.length) : undefined
 }
 
 /**
- * A node may use its own address as its name. Any other address as a name is misleading, and a node with that address
- * may appear later.
+ * Reports node names and addresses that are used twice. A node may use its own address as its name. Any other address
+ * as a name gets a warning, because a node with that address may appear later.
  */
 function uniqueNamesAndAddresses(
   { masters, nodes, bootstrap }: ClusterFile,
@@ -97,8 +100,8 @@ const copiesAreElsewhere: Rule = file => {
 }
 
 /**
- * Applies only to Amazon S3, since other servers define their own storage classes. Only warns, so that older backups
- * stay accessible.
+ * Warns about an archive storage class, from which backups can't be read back. Applies only to Amazon S3, since other
+ * servers define their own classes. It is not an error, so that older backups stay accessible.
  */
 const storageClassIsReadable: Rule = file =>
   listStores(file)

@@ -15,7 +15,7 @@ const invalidDurationMessage = 'is not a duration such as 90s, 10m or 1h30m'
 
 const ageSchema = (byDefault: string) => z.string().refine(isDuration, invalidDurationMessage).default(byDefault)
 
-/** Durations over the maximum are clamped, not rejected, so that files written for 0.1.0 stay valid. */
+/** A duration to wait. One over the maximum is clamped, not rejected, so that files written for 0.1.0 stay valid. */
 const waitSchema = z
   .string()
   .refine(isDuration, invalidDurationMessage)
@@ -61,7 +61,7 @@ const timeoutsSchema = (within: string, every: string, steady: string) =>
     .strictObject({ within: durationSchema(within), every: durationSchema(every), steady: durationSchema(steady) })
     .default({ within, every, steady })
 
-/** The name of the `store` entry, used alongside the names under `copies`. */
+/** The name that refers to the cluster file's `store`, as opposed to the named stores under `copies`. */
 export const mainStoreName = 'main'
 
 const store = z.union([
@@ -84,7 +84,10 @@ const store = z.union([
   }),
 ])
 
-/** Only safe characters are allowed, because these paths end up in systemd units and shell word lists. */
+/**
+ * An absolute path on a node. Only safe characters are allowed, because these paths end up in systemd units and shell
+ * word lists.
+ */
 const nodePathSchema = z
   .string()
   .regex(
@@ -255,7 +258,10 @@ export const clusterFileSchema = z.strictObject({
     .prefault({}),
   thresholds: z
     .strictObject({
-      /** The default matches DC/OS: 20 pings of 15 s (dcos/dcos gen/, MESOS_MAX_SLAVE_PING_TIMEOUTS). */
+      /**
+       * The time after which Mesos marks a silent agent unreachable. The default matches DC/OS: 20 pings of 15 s
+       * (dcos/dcos gen/, MESOS_MAX_SLAVE_PING_TIMEOUTS).
+       */
       agentUnreachableAfter: durationSchema('5m'),
       agentAlarmAfter: durationSchema('4m'),
     })

@@ -8,7 +8,7 @@ import { Secret } from '../../base/secret.ts'
 import type { SecretSource } from './schema.ts'
 
 const commandTimeoutMs = 30_000
-/** Matches the limit that Node puts on the output of a command. */
+/** The size limit of a secret file. It matches the limit that Node.js puts on the output of a command. */
 const maxSecretBytes = 1024 * 1024
 
 /**

@@ -10,7 +10,10 @@ import { parseSigner, type TrustedSigner } from '../../store/signed.ts'
 type OwnKey =
   | { readonly is: 'usable'; readonly key: PrivateSshKey; readonly path: string }
   | { readonly is: 'missing'; readonly path: string }
-  /** An unusable key is never replaced: it may still be repaired, and other hosts would not trust a new one. */
+  /**
+   * The key file exists but can't be used. It is never replaced: it may still be repaired, and other hosts would not
+   * trust a new key.
+   */
   | { readonly is: 'unusable'; readonly path: string; readonly why: string }
 
 export interface SigningKeys {
@@ -22,6 +25,7 @@ export interface SigningKeys {
 }
 
 /**
+ * Gives access to the signing key at `path` and to the trusted public keys.
  * @param owner `user@host`, written into a new key
  * @param signers the `signers` lines of the cluster file, already validated
  */
@@ -65,7 +69,10 @@ async function readKey(path: string): Promise<OwnKey> {
   }
 }
 
-/** Never replaces a key: if two first backups run at once, both sign with the same one. */
+/**
+ * Generates a signing key and saves it. Never replaces a key, so if two first backups run at once, both sign with the
+ * same one.
+ */
 async function createKey(path: string, owner: string): Promise<void> {
   const folder = dirname(path)
   await mkdir(folder, { recursive: true, mode: 0o700 })

@@ -19,10 +19,12 @@ export function checkConfigSize(text: string): string | undefined {
   return `the file has ${size}. That is too much for a cluster file, which has at most ${maxEntries} entries`
 }
 
-/** An entry has up to five YAML tokens, and the parser needs about 600 bytes per token. */
+/**
+ * The limit on YAML tokens in a cluster file. An entry has up to five, and the parser needs about 600 bytes per token.
+ */
 const maxTokens = 5 * maxEntries
 
-/** Counts YAML tokens, because a single line without commas can hold millions of them. */
+/** Returns true if the text has too many YAML tokens. A single line without commas can hold millions of them. */
 function isTooDense(text: string): boolean {
   if (text.length <= maxTokens) return false
   let tokens = 0

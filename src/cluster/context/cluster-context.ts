@@ -38,7 +38,10 @@ export interface ClusterContext {
   readonly nodes: ReadonlyMap<NodeName, ClusterNode>
   /** Adds agents that were discovered. */
   addAgents(agents: readonly { readonly name: NodeName; readonly address: string }[]): void
-  /** @throws DcosctlError USAGE if the cluster file has no store */
+  /**
+   * Opens the backup store.
+   * @throws DcosctlError USAGE if the cluster file has no store
+   */
   store(): Promise<Store>
   /** Set if `store` opens one of the `copies` instead of the main store. */
   readonly copy?: { readonly name: string; openMain(): Promise<Store> } | undefined

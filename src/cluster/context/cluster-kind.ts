@@ -1,4 +1,5 @@
-// What shared code asks of a kind of cluster. `kind.ts` chooses the implementation.
+// The operations that differ between a DC/OS cluster and a plain ZooKeeper ensemble. `kind.ts` chooses the
+// implementation.
 
 import type { DcosctlError } from '../../base/errors.ts'
 import type { HostPoolOptions } from '../../clients/ssh/hosts.ts'
@@ -30,13 +31,18 @@ export interface ClusterKind {
   getExpectedClusterId(ctx: FileContext): string | undefined
   /** Returns the masters that can be asked for their version of DC/OS. */
   listDcosMasters(ctx: FileContext): readonly NodeName[]
-  /** @throws DcosctlError REFUSED if a name that is not in the cluster file can't be discovered either */
+  /**
+   * Checks that a node name that is not in the cluster file could still be discovered.
+   * @throws DcosctlError REFUSED
+   */
   assertDiscoverable(ctx: FileContext, name: string): void
   noNodesChosenError(): DcosctlError
   getZookeeperServer(ctx: FileContext, node: NodeName): ZookeeperServer
   /** Returns true if the node is a ZooKeeper observer, which has all the data but no vote. */
   isObserver(ctx: FileContext, node: NodeName): boolean
-  /** Returns the running server, if only its command line shows where ZooKeeper is installed. */
+  /**
+   * Returns the running ZooKeeper process, for clusters where only its command line shows where ZooKeeper is installed.
+   */
   findZookeeperProcess(ctx: HostsContext, node: NodeName): Promise<ZookeeperProcess | undefined>
   /** Returns the command that shows ZooKeeper's log on these nodes, or on all. */
   buildZookeeperLogsCommand(ctx: FileContext, nodes: readonly NodeName[]): string

@@ -29,7 +29,7 @@ export const dcosKind: ClusterKind = {
   }),
   getExpectedClusterId: ({ file }) => file.cluster.id,
   listDcosMasters: listMasterNames,
-  // Any name may be an agent's.
+  // Accept every name: it may belong to an agent that is not discovered yet.
   assertDiscoverable: () => {},
   noNodesChosenError: () =>
     usageError('Name the nodes, or say --masters or --agents.', 'see all nodes:  dcosctl node list'),
@@ -54,7 +54,10 @@ export const dcosKind: ClusterKind = {
 
 const scriptTimeoutMs = 30_000
 
-/** An empty master can't be used, so it counts as unreachable. Work that doesn't need it continues. */
+/**
+ * A master whose machine has no DC/OS role or cluster id. It can't be used, so it counts as unreachable, and work that
+ * doesn't need it continues.
+ */
 class EmptyMasterError extends NodeUnreachableError {}
 
 /**

@@ -9,7 +9,10 @@ import { getMemberZookeeperServer, suggestMemberFix } from '../ensemble/server.t
 import { getSshTarget, listMasterNames } from './cluster-context.ts'
 import type { ClusterKind, FileContext } from './cluster-kind.ts'
 
-/** @throws DcosctlError REFUSED */
+/**
+ * Returns the member's entry in the cluster file.
+ * @throws DcosctlError REFUSED if there is none
+ */
 export function getEnsembleMember({ file }: FileContext, node: NodeName): EnsembleMember {
   const member = file.members?.find(({ name }) => name === node)
   if (member) return member

@@ -11,7 +11,7 @@ export const isLikelyTlsPortError = (error: unknown): boolean =>
 
 /**
  * Returns Exhibitor's response, or undefined if the master has no client certificate.
- * @throws ProtocolError if the certificate is not accepted
+ * @throws NodeProtocolError if the certificate is not accepted
  */
 export async function queryExhibitorOverTls(
   host: Host,

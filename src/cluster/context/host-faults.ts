@@ -8,8 +8,8 @@ import { buildJournalctlCommand, buildSudoExecCommand } from '../dcos/units.ts'
 import type { HostsContext } from './cluster-kind.ts'
 
 /**
- * Looks for two causes: a disk with under 1 MB free, and a clock out of sync, which keeps the unit from starting
- * (dcos/dcos#3594).
+ * A script that looks for two reasons why ZooKeeper is down: a disk with under 1 MB free, and a clock out of sync,
+ * which keeps the unit from starting (dcos/dcos#3594).
  */
 export const hostFaultsScript = `${keyValueShellFunction}
 say full "$(df -Pk ${dcosDataDir} / | awk 'NR > 1 && $4 < 1024 { print $6; exit }')"

@@ -1,5 +1,5 @@
-// Chooses the implementation of `ClusterKind`, and has short forms of the questions that are asked most. Shared code
-// calls all nodes that run ZooKeeper `masters`; in an ensemble they are members.
+// Chooses the adapter for a DC/OS cluster or a ZooKeeper ensemble, and has shortcuts for its most used methods. Shared
+// code calls all nodes that run ZooKeeper `masters`; in an ensemble they are members.
 
 import { getKindFacts, selectByKind } from '../../plan/facts/cluster-kind.ts'
 import type { ZookeeperServer } from '../../plan/facts/zookeeper-server.ts'

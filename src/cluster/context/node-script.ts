@@ -23,7 +23,10 @@ import { getRunningStepHints } from './step-advice.ts'
 /** The run pauses if the node is unreachable for this long. The script keeps running on the node. */
 const giveUpAfterMs = 5 * 60_000
 
-/** Each attempt has its own record on the node, so that an earlier attempt's result is not mistaken for this one's. */
+/**
+ * Returns the name under which a node records this attempt of a step. Each attempt has its own, so that an earlier
+ * attempt's result is not mistaken for this one's.
+ */
 export const getNodeStepName = (
   { file }: ClusterContext,
   node: NodeName,

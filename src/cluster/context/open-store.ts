@@ -39,6 +39,7 @@ export const openAccountSigningKeys = (
   )
 
 /**
+ * Opens the directory or S3 store that the cluster file configures.
  * @param configKey the store's key in the cluster file
  * @throws DcosctlError USAGE if the cluster file has no store
  */

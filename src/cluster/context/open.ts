@@ -84,7 +84,10 @@ function getLoginOptions(
   }
 }
 
-/** The bootstrap host has no role or cluster id to check: only its host key identifies it. */
+/**
+ * Creates the SSH connection pool for the bootstrap host. It has no role or cluster id to check: only its host key
+ * identifies it.
+ */
 function openBootstrapHosts(
   file: ClusterFile,
   { host, port, user, jump }: NonNullable<ClusterFile['bootstrap']>,

@@ -35,7 +35,10 @@ export function switchStore<W extends StoreContext>(ctx: W, name: string = getSt
   return { ...ctx, copy: { name, openMain }, store }
 }
 
-/** @throws DcosctlError USAGE */
+/**
+ * Checks that the cluster file has a store with this name.
+ * @throws DcosctlError USAGE
+ */
 export function assertStoreExists(ctx: Pick<ClusterContext, 'file'>, name: string): void {
   if (listStoreNames(ctx).includes(name)) return
   throw usageError(`The cluster file has no store called ${name}.`, `use one of: ${listStoreNames(ctx).join(', ')}`)

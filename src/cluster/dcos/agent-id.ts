@@ -2,6 +2,9 @@
 
 import { mesosFolderShellFunction } from './mesos-folders.ts'
 
-/** `latest` links to a folder named after the id (apache/mesos src/slave/paths.hpp). */
+/**
+ * A script that prints the agent's Mesos id. The `latest` link in its work directory points to a folder named after the
+ * id (apache/mesos src/slave/paths.hpp).
+ */
 export const agentIdScript = `${mesosFolderShellFunction}
 latest=$(readlink "$(mesosFolder agent)/meta/slaves/latest") && basename "$latest" || true`

@@ -5,8 +5,9 @@ import { mesosFolderShellFunction } from './mesos-folders.ts'
 import { dcosUnits } from './units.ts'
 
 /**
- * systemd restarts a rejected agent every few seconds, forever. The message that it logs after a change of attributes
- * or resources depends on its reconfiguration policy (apache/mesos src/slave/compatibility.cpp).
+ * A script that prints the agent's id and whether it recently exited because its attributes or resources changed.
+ * systemd restarts such an agent every few seconds, forever. The logged message depends on its reconfiguration policy
+ * (apache/mesos src/slave/compatibility.cpp).
  */
 export const agentRefusalScript = `${keyValueShellFunction}
 ${mesosFolderShellFunction}

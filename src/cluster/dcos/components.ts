@@ -3,7 +3,10 @@ import { OperationError } from '../../base/errors.ts'
 import { notInstalledReason } from '../../plan/facts/omissions.ts'
 import { dcosUnits } from './units.ts'
 
-/** dcos/dcos links units below /etc/systemd/system; cockroach and etcd come as packages. */
+/**
+ * A script that reports whether a master has Metronome, and the data and backup programs of IAM and etcd. dcos/dcos
+ * links units below /etc/systemd/system; cockroach and etcd come as packages.
+ */
 export const masterComponentsScript = `
 has() { if "$@" >/dev/null 2>&1; then echo "$name=yes"; else echo "$name=no"; fi; }
 name=metronome has systemctl cat ${dcosUnits.metronome}.service
@@ -20,7 +23,10 @@ export interface MasterComponents {
   readonly etcd: true | string
 }
 
-/** @throws Error if the output is incomplete */
+/**
+ * Parses which of Metronome, IAM and etcd can be backed up on a master.
+ * @throws OperationError if the output is incomplete
+ */
 export function parseMasterComponents(output: string): MasterComponents {
   const has = (name: string): boolean => {
     const said = new RegExp(`^${name}=(yes|no)$`, 'm').exec(output)?.[1]

@@ -25,7 +25,10 @@ export function parseDcosSettings(text: string, name: string): DcosSettings {
   }
 }
 
-/** Nodes store lists, numbers and booleans as JSON strings (gen/__init__.py, stringify_configuration). */
+/**
+ * Parses a setting that is a JSON string, which is how nodes store lists, numbers and booleans (gen/__init__.py,
+ * stringify_configuration).
+ */
 function fromJson(value: unknown): unknown {
   try {
     return typeof value === 'string' ? JSON.parse(value) : value

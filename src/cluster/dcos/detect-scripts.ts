@@ -16,7 +16,10 @@ export interface DetectScript {
   readonly isOptional: boolean
 }
 
-/** Without its own file, `detect_ip_public` is a copy of `detect_ip`, and `detect_ip6` is that of DC/OS. */
+/**
+ * The scripts that detect a node's addresses and fault domain. If genconf has no file for them, `detect_ip_public` is a
+ * copy of `detect_ip`, and `detect_ip6` is DC/OS' default.
+ */
 const kinds = [
   { key: 'ip_detect', program: 'detect_ip', defaultSource: 'genconf/ip-detect', decides: 'the address' },
   { key: 'ip_detect_public', program: 'detect_ip_public', defaultSource: '', decides: 'the public address' },

@@ -11,7 +11,7 @@ export const diskUsagePaths = {
   logs: '/var/log',
   journal: '/var/log/journal',
   zookeeper: zookeeperDataLocation.root,
-  /** This folder is in memory, so it still works when the disk is full. Only root can create files there. */
+  /** A folder in memory, which is still writable when the disk is full. Only root can create files there. */
   run: '/run',
 } as const
 export type DiskUsagePaths = { readonly [K in keyof typeof diskUsagePaths]: string }

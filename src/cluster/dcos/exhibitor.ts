@@ -54,5 +54,5 @@ folder=${exhibitorTlsFolder}
 exec curl -q -sS -g --noproxy '*' --max-time "$3" -w '\\n%{http_code}' --cacert "$folder/root-cert.pem" \
   --cert "$folder/client-cert.pem" --key "$folder/client-key.pem" --resolve "localhost:${exhibitorEndpoint.ports[0]}:$1" "https://localhost:${exhibitorEndpoint.ports[0]}$2"`
 
-/** The exit code of the script above if the master has no client certificate. */
+/** The exit code of `exhibitorTlsRequestScript` if the master has no client certificate. */
 export const noCertificateExitCode = 90

@@ -8,7 +8,9 @@ import { listMissingHostRequirements } from './host-problems.ts'
 
 const isAtLeastVersion = (version: string, first: string): boolean => compareNames(version, first) >= 0
 
-/** Our own limit. An upgrade needs the space because the old packages stay beside the new ones. */
+/**
+ * The free space that an upgrade needs, because the old packages stay beside the new ones. The limit is dcosctl's own.
+ */
 const minFreeGb = 5
 
 /** Returns the problems that would make the upgrade of this node fail. */
@@ -40,7 +42,7 @@ export function findHostUpgradeWarnings(
     ...(isAtLeastVersion(to, '2.0') ? [] : ['coreos', 'ol']),
   ]
   const isOtherDocker = docker !== undefined && isAtLeastVersion(to, '1.13') && !/^(18\.0[69]|19\.03)\./.test(docker)
-  // Red Hat's bug 1507149, RHSA-2019:3055.
+  // These EL7 kernels can leak memory with Docker (Red Hat's bug 1507149, RHSA-2019:3055).
   const leaks = kernel.includes('.el7') && !isAtLeastVersion(kernel.replace(/\.el7.*/, ''), '3.10.0-1062.4.1')
   return omitFalse(
     !tested.includes(os) && `the support matrix of DC/OS does not list ${os} for this version`,

@@ -17,7 +17,10 @@ const isFullForZookeeper = ({ folder, freeKib }: HostFacts['disks'][number]): bo
 
 const gibibytes = (kib: number): string => `${(kib / 1024 / 1024).toFixed(1)} GB`
 
-/** Less than `limit` percent free is a warning. Less than half of that, or under 2 GB for ZooKeeper, is an error. */
+/**
+ * Reports disks that are low on space. Less than `limit` percent free is a warning. Less than half of that, or under 2
+ * GB for ZooKeeper, is an error.
+ */
 export function findDiskProblem({ disks }: HostFacts, limit: number): NodeProblem {
   if (disks.length === 0) return notMeasuredWarning('how full its disks are')
   const full = disks.filter(disk => disk.freeKib * 100 < disk.kib * limit || isFullForZookeeper(disk))
@@ -47,7 +50,10 @@ function supportsNoexecTmp(version: string): boolean {
   return compareNames(version, noexecTmpSince[line] ?? '2.0') >= 0
 }
 
-/** `version` is the DC/OS version that will run on the host. */
+/**
+ * Lists the requirements that the host fails: executable folders, ipset and a recent systemd. `version` is the DC/OS
+ * version that will run on it.
+ */
 export function listMissingHostRequirements(host: HostFacts, version = host.version): readonly string[] {
   const { hasIpset, systemd } = host
   const noexec = host.noexec.filter(folder => folder !== '/tmp' || !supportsNoexecTmp(version ?? '1.10'))

@@ -13,7 +13,8 @@ const operatorFiles = [
 ].map(path => `/${path}`)
 
 /**
- * Reads the bootstrap URL from the running configuration, because upgrades don't update `setup-flags/repository-url`.
+ * A script that prints a node's DC/OS commit, settings and data. It reads the bootstrap URL from the running
+ * configuration, because upgrades don't update `setup-flags/repository-url`.
  */
 export const nodeInventoryScript = `${keyValueShellFunction}
 exec 2>/dev/null

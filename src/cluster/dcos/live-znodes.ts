@@ -40,7 +40,7 @@ const liveZnodeTrees: readonly LiveZnodeTree[] = [
   },
 ]
 
-/** Schedulers of SDK services keep their state here (dcos-commons `CuratorUtils`). */
+/** Matches the top-level znodes in which schedulers of SDK services keep their state (dcos-commons `CuratorUtils`). */
 const serviceZnodePattern = /^\/dcos-service-([^/]+)/
 
 export interface LiveZnodeWarning {

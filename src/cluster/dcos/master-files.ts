@@ -3,7 +3,7 @@
 export const clusterIdFile = 'var/lib/dcos/cluster-id'
 export const dcosVersionFile = 'opt/mesosphere/etc/dcos-version.json'
 
-/** From dcos/dcos and the DC/OS documentation. */
+/** The configuration files to back up from a master. The list comes from dcos/dcos and the DC/OS documentation. */
 export const masterConfigFiles = [
   'etc/mesosphere',
   'opt/mesosphere/etc/user.config.yaml',

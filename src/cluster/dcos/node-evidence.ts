@@ -26,14 +26,15 @@ const causePatterns = [
   'FATAL|ERROR|Error|Exception|[Ff]ailed to',
 ]
 
-/** The trailing slashes make `find` follow a symlink to another disk. */
+/** ZooKeeper's data folders as arguments for `find`. The trailing slashes make it follow a symlink to another disk. */
 const zookeeperFolders = `${zookeeperDataLocation.root}/snapshot/ ${zookeeperTransactionsDir}/`
 
 const certificates = ['root', 'client'].map(name => `${dcosDataDir}/exhibitor-tls-artifacts/${name}-cert.pem`)
 
 /**
- * Read-only, and works with systemd 219 (EL7). Reads the logs only of services that don't listen on their port.
- * "Foreign" files are stray files beside ZooKeeper's data, and dumps and archives beside other services' data.
+ * A read-only script that reports a node's full disks, service states, error logs and certificates. Works with systemd
+ * 219 (EL7). Reads the logs only of services that don't listen on their port. "Foreign" files are stray files beside
+ * ZooKeeper's data, and dumps and archives beside other services' data.
  */
 export const nodeEvidenceScript = `
 ${keyValueShellFunction}
@@ -194,5 +195,8 @@ export const logShowsPermanentFault = (log = ''): boolean =>
 
 export const logShowsCorruption = (log = ''): boolean => new RegExp(corruptionPattern).test(log)
 
-/** ZooKeeper's unit does not start while the clock is not in sync (dcos/dcos#3594). */
+/**
+ * Returns true if the log says that the clock is not in sync, which keeps ZooKeeper's unit from starting
+ * (dcos/dcos#3594).
+ */
 export const logShowsUnsyncedClock = (log = ''): boolean => log.includes('Time is not synchronized')

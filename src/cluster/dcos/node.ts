@@ -20,8 +20,8 @@ export const detectBrokenInstallScript = `[ -e /opt/mesosphere/install_progress 
 export const detectIpFile = '/opt/mesosphere/bin/detect_ip'
 
 /**
- * detect_ip is the operator's script and often queries a metadata service. This limit is below the login script's
- * timeout.
+ * The time limit for detect_ip, the operator's script, which often queries a metadata service. It is below the login
+ * script's timeout.
  */
 export const detectIpTimeoutSeconds = 20
 
@@ -32,7 +32,10 @@ export const detectIpTimeoutSeconds = 20
 export const describeBadDetectIpOutput = (printed: string | undefined): string =>
   printed === undefined ? 'nothing' : `${JSON.stringify(printed.slice(0, 60))}, not an IPv4 address`
 
-/** dcos/dcos: upgrades replace `/opt/mesosphere` and keep `/var/lib/dcos`. */
+/**
+ * A script that prints a node's address, role, cluster id, version and running units. Upgrades replace
+ * `/opt/mesosphere` and keep `/var/lib/dcos` (dcos/dcos).
+ */
 export const nodeStatusScript = `
 ${keyValueShellFunction}
 # KILL goes to the whole process group: a child that is left would keep the output open.
@@ -72,19 +75,25 @@ export interface NodeStatus {
   readonly activeUnits: readonly string[]
   /** True if Mesos is not running on the node and systemd is not trying to start it. */
   readonly isStopped: boolean
-  /** Reported here, so that `check` needs no second script on healthy agents. */
+  /**
+   * Set if a disk of the node is full. It is part of the status, so that `check` needs no second script on healthy
+   * agents.
+   */
   readonly hasFullDisk?: true
   /** Set if the node's last step has no result: it is still running or was interrupted. Only root can see this. */
   readonly hasOpenStep?: true
   readonly reboots?: readonly ScheduledReboot[]
 }
 
-/** Templates for AWS and Azure add `aws`, `aws_master` and others, which DC/OS itself ignores (dcos/dcos dcos_installer/upgrade.py). */
+/**
+ * The DC/OS node roles. Templates for AWS and Azure add `aws`, `aws_master` and others, which DC/OS itself ignores
+ * (dcos/dcos dcos_installer/upgrade.py).
+ */
 const roleNames: readonly string[] = ['master', 'slave', 'slave_public']
 
 const versionFileSchema = z.object({ version: versionSchema })
 
-/** Ignores unknown lines. */
+/** Parses the output of `nodeStatusScript`, and ignores unknown lines. */
 export function parseNodeStatus(output: string): NodeStatus {
   const answer = parseKeyValues(output)
   const { value, words } = answer

@@ -4,7 +4,10 @@ import { OperationError } from '../../base/errors.ts'
 import { webUrlSchema } from '../../plan/values.ts'
 import { hashPackageIds } from './upgrade-script.ts'
 
-/** The script writes each flag with a here-document (dcos/dcos gen/build_deploy/bash.py, gen/cloud-config.yaml). */
+/**
+ * Returns the value that dcos_install.sh writes to a file in setup-flags. The script writes each with a here-document
+ * (dcos/dcos gen/build_deploy/bash.py, gen/cloud-config.yaml).
+ */
 function readSetupFlag(script: string, name: string): string | undefined {
   const lines = script.split('\n')
   const at = lines.findIndex(line => line.startsWith('cat <<') && line.endsWith(`/etc/mesosphere/setup-flags/${name}"`))

@@ -25,16 +25,22 @@ runLimited() {
 }
 `
 
-/** Writes the dump to stdout and its log to stderr (dcos/dcos packages/cockroach/extra/iam-database-backup.py). */
+/**
+ * The command that dumps the IAM database to stdout, and logs to stderr (dcos/dcos
+ * packages/cockroach/extra/iam-database-backup.py).
+ */
 export const iamBackupCommand = `${shell} iam-database-backup`
 
-/** Takes the name of a new file as its argument (dcos/dcos packages/etcd/extra/etcdctl/dcos_etcdctl.py). */
+/**
+ * The command that backs up etcd. It takes the name of a new file as its argument (dcos/dcos
+ * packages/etcd/extra/etcdctl/dcos_etcdctl.py).
+ */
 export const etcdBackupCommand = `${shell} dcos-etcdctl backup`
 
 /** `etcdBackupCommand` connects to this name, which dcos-net serves, and hangs forever if it can't. */
 export const etcdHostName = 'master.dcos.thisdcos.directory'
 
-/** Exits with 2 if the name does not resolve. */
+/** A command that looks up etcd's host name, and exits with 2 if it does not resolve. */
 export const resolveEtcdHostCommand = `${shell} getent ahosts ${etcdHostName}`
 
 /** Prints etcd's members as JSON, and fails unless this master's etcd is healthy. Prints `none` before DC/OS 2.1. */

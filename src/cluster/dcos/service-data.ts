@@ -29,7 +29,7 @@ export const masterZookeeperServer: ZookeeperServer = {
 /** The id of this ZooKeeper server (soabase/exhibitor StandardProcessOperations.java). */
 export const zookeeperIdFile = `${zookeeperDataLocation.root}/snapshot/myid`
 
-/** The default location. Use `findMesosMasterData` to find the real one on a node. */
+/** The Mesos master's unit and default work directory. Use `findMesosMasterData` to find the real one on a node. */
 export const defaultMesosMasterData = {
   unit: `${dcosUnits.mesosMaster}.service`,
   root: defaultMesosWorkDirs.master,

@@ -26,7 +26,8 @@ export const buildNodeLogsCommand = (unit: Unit, ...nodes: readonly string[]): s
   `dcosctl node logs ${nodes.join(' ') || '--masters'} --unit ${dcosUnits[unit]}`
 
 /**
- * The suggested command prints the log first, because a restart often helps but would bury the cause in new log lines.
+ * Returns a hint with a command that restarts a unit. The command prints the log first, because a restart often helps
+ * but would bury the cause in new log lines.
  */
 export const buildRestartHint = (node: string, unit: Unit): string =>
   `see why ${dcosUnits[unit]} is down on ${node}, and restart it:  ${buildSudoExecCommand([node], `'${buildJournalctlCommand(unit)} -n 20; systemctl restart --no-block ${dcosUnits[unit]}'`)}`

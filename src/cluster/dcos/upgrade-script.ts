@@ -76,7 +76,10 @@ async function fetchThrough(host: ScriptRunner, script: string, url: string): Pr
   return ran.stdout
 }
 
-/** DC/OS docs 1.10 to 2.2, in-place upgrade of agents: Docker must not load DC/OS' libltdl. */
+/**
+ * Removes DC/OS' libltdl before an agent is upgraded, because Docker must not load it (DC/OS docs 1.10 to 2.2, in-place
+ * upgrade of agents).
+ */
 export const beforeAgentUpgradeScript = 'rm -f /opt/mesosphere/lib/libltdl.so.7\n'
 
 /** The folder in which pkgpanda unpacks packages, one subfolder per id. */

@@ -17,6 +17,7 @@ export type LostAgentVerdict =
   | { readonly is: 'unclear'; readonly why: string }
 
 /**
+ * Finds out whether a lost agent id can still register again.
  * @param host the agent's host, or null if unknown, in which case all inactive agents in the cluster file are checked
  */
 export async function assessLostAgent(

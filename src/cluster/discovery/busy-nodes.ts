@@ -7,8 +7,8 @@ import { sampleAgents } from './sample-agents.ts'
 import { readWatchedAgents, updateWatchedAgents } from './watched-agents.ts'
 
 /**
- * Cached answers stay valid because this run holds the lock, so no other run can start a step. An idle node is not
- * asked again.
+ * Remembers which nodes are running a step. The answers stay valid because this run holds the lock, so no other run can
+ * start a step. An idle node is not asked again.
  */
 interface BusyNodeCache {
   /** The step that each node was running when it last answered. */
@@ -26,7 +26,8 @@ export interface BusyNodes {
 }
 
 /**
- * Asks the masters, a sample of agents, and agents known to have a step, until each has reported that it runs none.
+ * Returns the steps that are running on nodes. Asks the masters, a sample of agents, and agents known to have a step,
+ * until each has reported that it runs none.
  * @param agents `again` lists more agents to ask, since this run may have left a step there. `up` lists the agents that
  * are up; the others are asked once they are.
  */

@@ -27,10 +27,13 @@ export interface DeepMemberComparison extends MemberComparisonResult {
   readonly ofFiles: TreeComparison
 }
 
-/** Idle members need only one round. */
+/** How often the members' znode counts are sampled at most. Idle members need only one round. */
 const maxRounds = 10
 const maxRoundsIfSuspicious = 40
-/** Long enough for a server to finish the transaction that it was applying. */
+/**
+ * The pause before sampling counts that seem to differ again: long enough for a server to finish the transaction that
+ * it was applying.
+ */
 const suspiciousPauseMs = 50
 
 /** Compares the members' znode counts, using only `srvr`. Misses a write that left the count unchanged. */

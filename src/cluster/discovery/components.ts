@@ -24,7 +24,10 @@ import { findMetronomeLeader } from './metronome.ts'
 
 const scriptTimeoutMs = 60_000
 
-/** A component that can't be queried now is assumed to exist. Its backup fails later and says why. */
+/**
+ * Finds the optional components to back up, and the node to take each from. One that can't be queried now is assumed to
+ * exist: its backup fails later and says why.
+ */
 export async function discoverComponents(
   ctx: ClusterContext,
   leads: ReadonlyMap<NodeName, readonly ServiceWithLeader[]>,
@@ -83,8 +86,8 @@ async function runScriptAsRoot(
 }
 
 /**
- * Falls back to `otherwise` if no Metronome leads now: every instance forwards requests, and there may be a leader by
- * then.
+ * Returns the node of Metronome's leader, or `otherwise` if there is none now: every instance forwards requests, and
+ * there may be a leader by the time of the backup.
  */
 async function findMetronomeNode(ctx: ClusterContext, otherwise: NodeName): Promise<NodeName> {
   try {

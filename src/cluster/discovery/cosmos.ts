@@ -27,7 +27,7 @@ export const createCosmosClient = (ctx: ClusterContext): HttpService => ({
 const releaseSchema = z.object({
   name: z.string(),
   version: z.string(),
-  /** `*` stands for every version, also for newer ones. */
+  /** The versions that can be upgraded to this one. `*` stands for every version, also for newer ones. */
   upgradesFrom: z.array(z.string()).default([]),
   downgradesTo: z.array(z.string()).default([]),
   minDcosReleaseVersion: versionSchema.optional(),
@@ -79,7 +79,10 @@ export async function renderPackageApp(
   return (await call(cosmos, 'package/render', request, z.object({ marathonJson: appDefinitionSchema }))).marathonJson
 }
 
-/** @throws DcosctlError REFUSED with Cosmos' reason, UnexpectedResponseError */
+/**
+ * Posts a request to a Cosmos endpoint, and parses the response.
+ * @throws DcosctlError REFUSED with Cosmos' reason, UnexpectedResponseError
+ */
 async function call<T>(
   cosmos: HttpService,
   endpoint: string,
@@ -108,7 +111,10 @@ const mismatchSchema = z.object({
   missing: names,
   unwanted: names,
 })
-/** Drops warnings, which Cosmos' validator gives about keywords in the package's own schema. */
+/**
+ * The ways in which options violate a package's schema. Drops warnings, which Cosmos' validator gives about keywords in
+ * the schema itself.
+ */
 const mismatchesSchema = z
   .array(z.looseObject({ level: z.string().optional() }))
   .transform(entries =>
@@ -123,7 +129,10 @@ const failureSchema = z
   })
   .catch({ type: 'no reason', data: {} })
 
-/** Leaves out Cosmos' own messages, because they quote options and URLs with passwords. */
+/**
+ * Turns a Cosmos failure into an error for the operator. Leaves out Cosmos' own messages, because they quote options
+ * and URLs with passwords.
+ */
 function cosmosError({ type, data }: z.output<typeof failureSchema>, otherwise: string): DcosctlError {
   const broken = data.repository ?? data.packageRepository
   if (broken)

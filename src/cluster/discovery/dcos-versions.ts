@@ -5,7 +5,10 @@ import type { ClusterContext } from '../context/cluster-context.ts'
 import { getClusterKind } from '../context/kind.ts'
 import { nodeStatusScript, parseNodeStatus } from '../dcos/node.ts'
 
-/** Listing backups must not wait long for a cluster that is down. */
+/**
+ * The time to wait for the masters' versions. It is short, because listing backups must not wait long for a cluster
+ * that is down.
+ */
 const timeoutMs = 5_000
 
 /** Returns the DC/OS versions of the masters that answer in time. Avoids sudo, which might ask for a password. */

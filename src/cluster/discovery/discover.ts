@@ -21,7 +21,10 @@ import { discoverAgents } from './mesos-leader.ts'
 import { fetchNodeStatus, fetchNodeVersion, maxPlanStatusAgeMs } from './node.ts'
 import { NoLeaderError } from './outage.ts'
 
-/** @throws DcosctlError REFUSED if a master can't be asked, NoLeaderError if no master leads */
+/**
+ * Collects the facts about the masters, Marathon and the optional components, without contacting agents.
+ * @throws DcosctlError REFUSED if a master can't be asked, NoLeaderError if no master leads
+ */
 export async function discoverCluster(ctx: ClusterContext): Promise<FactsWithoutAgents> {
   const leads = await findLeadersByMaster(ctx)
   if (![...leads.values()].some(what => what.includes('mesos'))) {

@@ -9,8 +9,8 @@ export const isKnownDiverged = ({ hosts }: Pick<ClusterContext, 'hosts'>, name: 
   divergedMembers.get(hosts)?.has(name) === true
 
 /**
- * Without a majority, all members outside the best group count as diverged. A member stays diverged until it is seen
- * agreeing with a majority.
+ * Records which ZooKeeper members a comparison found to differ. Without a majority, all members outside the best group
+ * count. A member stays diverged until it is seen agreeing with a majority.
  */
 export function rememberDivergedMembers<C extends MemberComparison>(
   { hosts }: Pick<ClusterContext, 'hosts'>,

@@ -11,10 +11,16 @@ import { fetchZookeeperState } from './zookeeper-server.ts'
 export const inspectMemberHost = async (ctx: ClusterContext, node: NodeName): Promise<MemberHost> =>
   inspectMember(await ctx.hosts.host(node), getEnsembleMember(ctx, node))
 
-/** Backup sources, best first. The leader is the busiest, and an observer with syncEnabled=false writes no files. */
+/**
+ * The ZooKeeper modes to take a backup from, best first. The leader is the busiest, and an observer with
+ * syncEnabled=false writes no files.
+ */
 const preferredSourceModes = ['follower', 'leader', 'standalone', 'observer']
 
-/** @throws NoLeaderError if no member serves */
+/**
+ * Chooses the member to back up from, and lists the fallbacks and the unavailable members.
+ * @throws NoLeaderError if no member serves
+ */
 export async function discoverEnsembleFacts(ctx: ClusterContext): Promise<EnsembleFacts> {
   const answers = await Promise.all(
     listMasterNames(ctx).map(name =>

@@ -26,8 +26,8 @@ export async function addTimeEstimates(
 }
 
 /**
- * Takes a fraction of the timeout, which allows for the worst case. A restart is faster than an upgrade: it downloads
- * and unpacks nothing.
+ * Guesses the time per node as a fraction of its longest gate timeout, which allows for the worst case. A restart is
+ * faster than an upgrade: it downloads and unpacks nothing.
  */
 function guessSecondsPerNode({ lanes: [first] }: RollingPart, runbook: string): number {
   const limits = (first?.parts ?? []).map(part => (part.kind === 'gate' ? part.patience.within : 0))

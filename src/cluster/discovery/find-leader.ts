@@ -13,7 +13,10 @@ interface LeaderQuery<T> {
   readonly next: string
 }
 
-/** @throws NoLeaderError with the reasons of nodes that could not be asked */
+/**
+ * Asks all masters at once, and returns the answer of the one that leads the service.
+ * @throws NoLeaderError with the reasons of nodes that could not be asked
+ */
 export async function findLeader<T>(
   ctx: ClusterContext,
   { ask, leads: isLeader, who, how = '', next }: LeaderQuery<T>,

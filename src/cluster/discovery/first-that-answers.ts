@@ -6,7 +6,10 @@ import type { NodeName } from '../../plan/types.ts'
 /** The delay before the next node is asked too. A node that is down would take much longer to time out. */
 const headStartMs = 1000
 
-/** @throws AggregateError with every node's error if none answers */
+/**
+ * Asks the nodes with staggered starts, and returns the first successful answer.
+ * @throws AggregateError with every node's error if none answers
+ */
 export async function getFirstAnswer<T>(nodes: readonly NodeName[], ask: (node: NodeName) => Promise<T>): Promise<T> {
   const asked: Promise<T>[] = []
   for (const node of nodes) {

@@ -7,10 +7,13 @@ import type { ClusterContext } from '../context/cluster-context.ts'
 import { basicHostFactsScript, type HostFacts, hostFactsScript, parseHostFacts } from '../dcos/host-facts.ts'
 import { runAsRootOnNode } from './node.ts'
 
-/** Reading the journals alone may take 40 s. */
+/** The time limit for the script that collects host facts. Reading the systemd journals alone may take 40 s. */
 const scriptTimeoutMs = 57_000
 
-/** @throws the same errors as `runAsRootOnNode` */
+/**
+ * Collects all facts about a node's host over SSH.
+ * @throws the same errors as `runAsRootOnNode`
+ */
 export async function fetchHostFacts(ctx: Pick<ClusterContext, 'hosts' | 'file'>, name: NodeName): Promise<HostFacts> {
   const { masters } = ctx.file
   // Measure latency only between masters. An agent's distance from them does not matter.
@@ -26,7 +29,7 @@ export async function fetchHostFacts(ctx: Pick<ClusterContext, 'hosts' | 'file'>
 }
 
 /**
- * A quick version that reads only the clock, disks, packages and IAM database.
+ * Collects only the host facts that are quick to read: the clock, disks, packages and IAM database.
  * @throws the same errors as `runAsRootOnNode`
  */
 export const fetchBasicHostFacts = async (ctx: Pick<ClusterContext, 'hosts'>, name: NodeName): Promise<HostFacts> =>

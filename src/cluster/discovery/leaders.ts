@@ -14,7 +14,10 @@ import { getFirstAnswer } from './first-that-answers.ts'
 import { getMasterHealth } from './master-health.ts'
 import { fetchZookeeperState } from './zookeeper-server.ts'
 
-/** @throws if a master can't be asked: the order of masters depends on all of them */
+/**
+ * Returns the services that each master leads.
+ * @throws if a master can't be asked: the order of masters depends on all of them
+ */
 export async function findLeadersByMaster(
   ctx: ClusterContext,
 ): Promise<ReadonlyMap<NodeName, readonly ServiceWithLeader[]>> {
@@ -57,7 +60,10 @@ export function listLedServices(
 export const findMarathonLeaderAddress = (ctx: ClusterContext): Promise<string | undefined> =>
   fetchMarathonLeaderAddress(ctx).catch(() => undefined)
 
-/** @throws Error if no Marathon instance knows the leader */
+/**
+ * Returns the leader's address from the first Marathon instance that knows it.
+ * @throws Error if none does
+ */
 export const fetchMarathonLeaderAddress = (ctx: ClusterContext): Promise<string> =>
   getFirstAnswer(listMasterNames(ctx), async node => {
     const { leader } = await fetchMarathonInfo(createServiceClient(ctx, node, 'marathon'))

@@ -3,13 +3,22 @@ import type { NodeName } from '../../plan/types.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
 import { getMasterHealth } from './master-health.ts'
 
-/** Mesos fills an empty log only from a majority (apache/mesos src/log/recover.cpp). */
+/**
+ * Returns true if a majority of the masters has a complete replicated log, which Mesos needs to fill an empty one
+ * (apache/mesos src/log/recover.cpp).
+ */
 export const canFillEmptyLogs = (complete: number, masters: number): boolean => complete > masters / 2
 
-/** On Mesos 1.12, recovery took 0.2 s after a start with an intact log, and 0.8 s with an empty one. */
+/**
+ * The uptime after which a master whose log has not recovered counts as stuck. On Mesos 1.12, recovery took 0.2 s after
+ * a start with an intact log, and 0.8 s with an empty one.
+ */
 const recoveryTimeoutSeconds = 10
 
-/** Returns no masters if a majority has a complete log. An unreachable master is assumed to still have its log. */
+/**
+ * Returns the masters whose replicated log can't recover, or none if a majority has a complete log. An unreachable
+ * master is assumed to still have its log.
+ */
 export async function findMastersWithLostLogs(ctx: ClusterContext): Promise<readonly NodeName[]> {
   const masters = listMasterNames(ctx)
   const empty = await Promise.all(

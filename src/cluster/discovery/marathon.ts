@@ -5,7 +5,10 @@ import { type ClusterContext, createServiceClient } from '../context/cluster-con
 import { buildNodeLogsCommand } from '../dcos/units.ts'
 import { findLeader } from './find-leader.ts'
 
-/** @throws DcosctlError REFUSED if no instance leads */
+/**
+ * Returns the leading Marathon's node, HTTP client and info.
+ * @throws DcosctlError REFUSED if no instance leads
+ */
 export const findMarathonLeader = (ctx: ClusterContext) =>
   findLeader(ctx, {
     async ask(node) {

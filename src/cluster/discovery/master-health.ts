@@ -2,5 +2,8 @@
 import { fetchMasterHealth } from '../../clients/mesos/master.ts'
 import { createCachedRequest } from './request-cache.ts'
 
-/** Callers share one answer, because Mesos serves `/metrics/snapshot` only twice a second (libprocess, metrics.cpp). */
+/**
+ * Returns a Mesos master's health from its metrics. Callers share one answer, because Mesos serves `/metrics/snapshot`
+ * only twice a second (libprocess, metrics.cpp).
+ */
 export const getMasterHealth = createCachedRequest(fetchMasterHealth, 500)

@@ -112,8 +112,9 @@ async function isSameTree(one: DataTree, other: DataTree): Promise<boolean> {
 }
 
 /**
- * Skips /zookeeper, which each server keeps separately. ZooKeeper 3.4 may replay a parent's pzxid and cversion
- * differently on each member (ZOOKEEPER-3249), so only the stat's mzxid is compared.
+ * Yields the znodes that differ between two trees. Skips /zookeeper, which each server keeps separately. ZooKeeper 3.4
+ * may replay a parent's pzxid and cversion differently on each member (ZOOKEEPER-3249), so only the stat's mzxid is
+ * compared.
  */
 async function* listDifferences(one: DataTree, other: DataTree): AsyncGenerator<ZnodeDifference> {
   for await (const difference of diffDataTrees(one, other, key => !/^\/zookeeper(\/|$)/.test(key))) {

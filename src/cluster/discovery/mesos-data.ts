@@ -10,10 +10,13 @@ import { runAsRootOnNode } from './node.ts'
 
 export const masterWorkDirScript = `${mesosFolderShellFunction}\nmesosFolder master`
 
-/** Cached, since a restore needs the location at every step. */
+/** Caches each master's data location, since a restore needs it at every step. */
 const answers = new WeakMap<ClusterContext['hosts'], Map<NodeName, Promise<ServiceDataLocation>>>()
 
-/** @throws OperationError if the path has unusual characters, because it is used in scripts and units */
+/**
+ * Returns the unit and work directory of the Mesos master on a node.
+ * @throws OperationError if the path has unusual characters, because it is used in scripts and units
+ */
 export function findMesosMasterData(ctx: Pick<ClusterContext, 'hosts'>, node: NodeName): Promise<ServiceDataLocation> {
   const known = answers.get(ctx.hosts) ?? new Map<NodeName, Promise<ServiceDataLocation>>()
   answers.set(ctx.hosts, known)

@@ -23,10 +23,16 @@ export async function fetchAgents(ctx: ClusterContext) {
   return { agents, unreachable, used }
 }
 
-/** Shared between callers, because every lane of a rolling upgrade needs this list, which may be long. */
+/**
+ * Returns the agents that a master lists. The answer is cached, because a rolling upgrade needs this possibly long list
+ * for every node.
+ */
 const getRegisteredAgents = createCachedRequest(fetchRegisteredAgents, 2000)
 
-/** @throws DcosctlError REFUSED if no master leads with a recovered registry */
+/**
+ * Returns the name of the leading Mesos master.
+ * @throws DcosctlError REFUSED if no master leads with a recovered registry
+ */
 export async function findLeadingMaster(ctx: ClusterContext): Promise<NodeName> {
   const { name } = await findLeader(ctx, {
     ask: async name => ({ name, health: await getMasterHealth(ctx, name) }),
@@ -38,7 +44,10 @@ export async function findLeadingMaster(ctx: ClusterContext): Promise<NodeName> 
   return name
 }
 
-/** @throws as `findLeadingMaster` */
+/**
+ * Returns an HTTP client for the leading Mesos master.
+ * @throws as `findLeadingMaster`
+ */
 export const getMesosLeaderClient = async (ctx: ClusterContext): Promise<HttpService> =>
   createServiceClient(ctx, await findLeadingMaster(ctx), 'mesos')
 

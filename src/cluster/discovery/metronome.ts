@@ -5,7 +5,10 @@ import { type ClusterContext, createServiceClient } from '../context/cluster-con
 import { buildNodeLogsCommand } from '../dcos/units.ts'
 import { findLeader } from './find-leader.ts'
 
-/** @throws DcosctlError REFUSED if no instance leads */
+/**
+ * Returns the leading Metronome's node and HTTP client.
+ * @throws DcosctlError REFUSED if no instance leads
+ */
 export const findMetronomeLeader = (ctx: ClusterContext) =>
   findLeader(ctx, {
     async ask(node) {

@@ -29,6 +29,7 @@ export function getBackupCatalog(
 }
 
 /**
+ * Finds the newest good backup in the store.
  * @param fits selects which good backups to consider
  * @throws StoreError
  */

@@ -31,6 +31,7 @@ export async function runAsRootOnNode(
 }
 
 /**
+ * Returns a node's version, role, identity and running units.
  * @param maxAgeMs reuse the status from the login if it is younger than this
  * @throws DcosctlError REFUSED with the node's name if the script fails
  */

@@ -21,11 +21,16 @@ export interface RefusedAgent {
   readonly remedy: string
 }
 
-/** The number is limited because a login to a host that is off takes long, and gates poll every few seconds. */
+/**
+ * The most inactive agents to log in to. A login to a host that is off takes long, and gates poll every few seconds.
+ */
 const maxAgentsToAsk = 10
 const requestTimeoutMs = 10_000
 
-/** @param missing the agents that are not active. Hosts that can't be asked are left out of the result. */
+/**
+ * Returns the agents that Mesos refuses, each with the reason and a fix. Hosts that can't be asked are left out.
+ * @param missing the agents that are not active
+ */
 export async function findRefusedAgents(
   ctx: ClusterContext,
   missing: readonly NodeName[],

@@ -38,7 +38,7 @@ export const runningStepsHint = 'see how to wait for it or end it:  dcosctl stat
 /** A step is reported as silent only after this long without output. */
 export const minSilentSeconds = 60
 
-/** Uses whole minutes, so that a waiting gate does not journal a new text on every poll. */
+/** Formats a duration in whole minutes, so that a waiting gate does not journal a new text on every poll. */
 const formatMinutes = (seconds: number): string =>
   seconds < 60 ? 'less than a minute' : seconds < 120 ? '1 min' : formatRoughDuration(seconds)
 

@@ -23,7 +23,10 @@ export interface UnreachableAgent extends LostAgent {
   readonly newId: string | undefined
 }
 
-/** @throws DcosctlError REFUSED if no master leads with a recovered registry */
+/**
+ * Returns the agents that Mesos lists as unreachable, each with its host and new id if known.
+ * @throws DcosctlError REFUSED if no master leads with a recovered registry
+ */
 export async function findUnreachableAgents(
   ctx: ClusterContext,
   identity?: string,
@@ -67,7 +70,7 @@ interface HostLookup {
   readonly why?: string
 }
 
-/** Cached, since gates poll every few seconds and the store may be slow. */
+/** Caches the hosts found for unreachable agents, since gates poll every few seconds and the store may be slow. */
 const answers = new WeakMap<ClusterContext['hosts'], Map<string, Promise<HostLookup>>>()
 
 function lookUpHostsCached(
@@ -99,7 +102,7 @@ async function lookUpHosts(
   }
 }
 
-/** A store that does not answer must not block a health check. */
+/** The time limit for looking up agents' hosts in backups, so that a silent store can't block a health check. */
 const storeTimeoutMs = 20_000
 
 const storeTimeoutError = () => new OperationError(`the backups can't be read within ${storeTimeoutMs / 1000} s`)

@@ -13,11 +13,16 @@ const watched = new HistoryFile(
   1024 * 1024,
 )
 
-/** Returns the watched agents, which may include some that Mesos no longer lists. */
+/**
+ * Returns the agents on which a run has left a running step or an old version. Mesos may no longer list some of them.
+ */
 export const readWatchedAgents = async ({ file }: Pick<ClusterContext, 'file'>): Promise<readonly NodeName[]> =>
   (await watched.read(process.env, file.cluster.name)).at(-1)?.agents ?? []
 
-/** Adds and removes agents. The list is only a hint, so a failure is just a warning. */
+/**
+ * Updates the local list of agents on which a run has left a running step or an old version. The list is only a hint,
+ * so a failure is just a warning.
+ */
 export async function updateWatchedAgents(
   ctx: Pick<ClusterContext, 'file'>,
   { add, remove = [] }: { readonly add: readonly NodeName[]; readonly remove?: readonly NodeName[] },

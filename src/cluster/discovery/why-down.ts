@@ -6,7 +6,10 @@ import type { HostsContext } from '../context/cluster-kind.ts'
 import { getClusterKind } from '../context/kind.ts'
 import { AwaitingQuorumError, fetchZookeeperState } from './zookeeper-server.ts'
 
-/** A server that is waiting for a quorum answers at once, and we have already waited for a frozen one. */
+/**
+ * The time that a ZooKeeper server gets to say that it lacks a quorum. Such a server answers at once, and we have
+ * already waited for a frozen one.
+ */
 const answerTimeoutMs = 2000
 
 /** Returns true if the server is running and only lacks a quorum. */
@@ -19,6 +22,9 @@ export const isWaitingForQuorum = (ctx: HostsContext, node: NodeName): Promise<b
     pause(answerTimeoutMs, false, { ref: false }),
   ])
 
-/** Never suggests restarting a server that only lacks a quorum, like the third server when two of three are down. */
+/**
+ * Suggests a fix for ZooKeeper servers that are out of the quorum. Never suggests restarting one that only lacks a
+ * quorum, like the third server when two of three are down.
+ */
 export const suggestZookeeperFix = (ctx: HostsContext, out: readonly NodeName[]): Promise<string> =>
   getClusterKind(ctx).suggestZookeeperFix(ctx, out, node => isWaitingForQuorum(ctx, node))

@@ -21,7 +21,8 @@ export const isLoginRequiredError = (error: unknown): boolean =>
     : error instanceof UnexpectedResponseError && [401, 403].includes(error.status)
 
 /**
- * Uses only the masters with a working ZooKeeper.
+ * Collects the facts for a backup even if Mesos, Marathon or Metronome has no leader. Uses only the masters with a
+ * working ZooKeeper.
  * @throws DcosctlError REFUSED if one of them can't answer
  */
 export async function discoverWithoutLeaders(whole: ClusterContext) {

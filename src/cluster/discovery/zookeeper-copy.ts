@@ -37,7 +37,10 @@ export async function streamZookeeperHotCopy(
   )
 }
 
-/** @throws OperationError if the archive is larger than `maxBytes` */
+/**
+ * Reads a tar stream of ZooKeeper's data files into memory.
+ * @throws OperationError if the archive is larger than `maxBytes`
+ */
 export async function loadDataFilesInMemory(
   tar: AsyncIterable<Uint8Array>,
   maxBytes: number,

@@ -15,7 +15,8 @@ type ProbeResult =
   | { readonly why: string; readonly stands: 'out' | 'unknown' }
 
 /**
- * Reads the leader's zxid before asking the followers again, so that a follower that is in sync has reached it by then.
+ * Returns whether each ZooKeeper server leads, is in sync, is behind or is out of the quorum. Reads the leader's zxid
+ * before asking the followers again, so that one that is in sync has reached it by then.
  */
 export async function fetchZookeeperMembers(
   ctx: HostsContext,

@@ -37,7 +37,7 @@ export async function readMembersFromDisk(
   return members.toSorted(compareForElection)
 }
 
-/** `unknown` holds the errors if enough servers to form a quorum can't be asked. */
+/** Whether ZooKeeper has a quorum. `unknown` holds the errors if enough servers to form one can't be asked. */
 export type QuorumStatus = 'serves' | 'none' | { readonly unknown: readonly unknown[] }
 
 /** Finds out whether any server has a quorum. Returns as soon as one has, without waiting for silent masters. */
@@ -56,7 +56,10 @@ export async function probeQuorum(ctx: Pick<ClusterContext, 'hosts' | 'file'>): 
   }
 }
 
-/** @throws Error if there is neither a snapshot nor a log */
+/**
+ * Reads a ZooKeeper server's epoch and last zxid from its files.
+ * @throws Error if there is neither a snapshot nor a log
+ */
 async function readMemberFromDisk(
   host: Host,
   server: ZookeeperServer,

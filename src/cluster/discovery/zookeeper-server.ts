@@ -25,7 +25,10 @@ export class ZookeeperDownError extends NodeError {}
 
 export class AwaitingQuorumError extends ZookeeperDownError {}
 
-/** @throws ZookeeperDownError, and errors of the connection to the node */
+/**
+ * Returns a ZooKeeper server's answer to `srvr`, which includes its mode and zxid.
+ * @throws ZookeeperDownError, and errors of the connection to the node
+ */
 export const fetchZookeeperState = (
   ctx: Pick<ClusterContext, 'hosts' | 'file'>,
   node: NodeName,
@@ -36,7 +39,10 @@ export const fetchZookeeperState = (
     ({ mode }) => mode,
   )
 
-/** @throws the same errors as `fetchZookeeperState` */
+/**
+ * Returns a ZooKeeper server's answer to `mntr`.
+ * @throws the same errors as `fetchZookeeperState`
+ */
 export const fetchZookeeperCounters = (
   ctx: Pick<ClusterContext, 'hosts' | 'file'>,
   node: NodeName,
@@ -60,7 +66,7 @@ async function sendFourLetterWord<T>(
   }
 }
 
-/** Adds the node's name, which the ZooKeeper client does not know. */
+/** Converts an error of the ZooKeeper client into one that names the node, which the client does not know. */
 function toNodeError(node: NodeName, error: unknown): NodeError {
   if (error instanceof NodeError) return error
   if (error instanceof FourLetterWordRefusedError)

@@ -11,7 +11,10 @@ import { getZookeeperServer } from '../context/kind.ts'
 import { isKnownDiverged } from './diverged-members.ts'
 import { isConnectionFailure } from './outage.ts'
 
-/** @throws NodeError if none of them can be reached */
+/**
+ * Waits until the SSH login to one of these masters succeeds.
+ * @throws NodeError if none of them can be reached
+ */
 export async function loginToAnyMaster(ctx: ClusterContext, masters: readonly NodeName[]): Promise<void> {
   try {
     await Promise.any(masters.map(async name => ctx.hosts.host(name)))
@@ -20,7 +23,11 @@ export async function loginToAnyMaster(ctx: ClusterContext, masters: readonly No
   }
 }
 
-/** Logs in first: it can take longer than ZooKeeper's time-out. @throws NodeError if that fails */
+/**
+ * Returns the options for connecting to ZooKeeper through SSH. Logs in first, because that can take longer than
+ * ZooKeeper's time-out.
+ * @throws NodeError if the login fails
+ */
 export async function buildZookeeperConnectionOptions(ctx: ClusterContext, masters: readonly NodeName[]) {
   await loginToAnyMaster(ctx, masters)
   const { auth, sessionTimeout } = ctx.file.zookeeper
@@ -39,7 +46,10 @@ export async function buildZookeeperConnectionOptions(ctx: ClusterContext, maste
   }
 }
 
-/** @throws NodeError if no master can be reached */
+/**
+ * Returns the options for a ZooKeeper session through any master.
+ * @throws NodeError if no master can be reached
+ */
 export const buildZookeeperSessionOptions = async (ctx: ClusterContext): Promise<SessionOptions> => ({
   ...(await buildZookeeperConnectionOptions(ctx, listMasterNames(ctx))),
   clock: bootTimeClock,

@@ -36,7 +36,10 @@ function findMemberMismatches(
   )
 }
 
-/** @throws DcosctlError REFUSED */
+/**
+ * Checks that the machine's myid, members, address, folders and port match the cluster file, and returns its setup.
+ * @throws DcosctlError REFUSED
+ */
 export async function verifyMemberIdentity(
   host: Host,
   expected: EnsembleMember,

@@ -31,7 +31,7 @@ export interface ZookeeperSetup {
   readonly myid: number | undefined
   readonly dataDir: string
   readonly dataLogDir: string
-  /** Undefined if the server has only a TLS port. */
+  /** The plain client port, or undefined if the server has only a TLS port. */
   readonly clientPort: number | undefined
   /** Set if the server listens on one address only. */
   readonly clientHost: string | undefined
@@ -52,7 +52,7 @@ interface Source extends Pick<ZookeeperProcess, 'user' | 'config'> {
 }
 
 /**
- * Reads the files as the server's user, because that user chose the paths.
+ * Reads a ZooKeeper server's configuration and myid. Runs as the server's user, because that user chose the paths.
  * @throws UnreadableSettingsError
  */
 async function readInstallation(
@@ -96,13 +96,16 @@ async function readInstallation(
   }
 }
 
-/** @throws UnreadableSettingsError */
+/**
+ * Reads the configuration of a running ZooKeeper process.
+ * @throws UnreadableSettingsError
+ */
 export const readSetupOfProcess = (host: Host, as: ProbeUser, process: ZookeeperProcess): Promise<ZookeeperSetup> =>
   readInstallation(host, as, { ...process, resolvePath: (_, path) => resolve(process.folder, path) })
 
 export interface MemberHost extends ZookeeperSetup {
   readonly addresses: readonly string[]
-  /** Undefined while the server is stopped. */
+  /** The running ZooKeeper process, or undefined while the server is stopped. */
   readonly process: ZookeeperProcess | undefined
   /** Set if a different user runs the server, as after `sudo zkServer.sh start`. */
   readonly otherUser?: string | undefined

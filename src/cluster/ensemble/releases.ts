@@ -7,7 +7,7 @@ interface KnownBug {
   readonly ranges: readonly (readonly [from: string, fixed: string])[]
 }
 
-/** Sorted by severity, worst first. */
+/** ZooKeeper's known data-loss bugs, worst first. */
 const knownBugs: readonly KnownBug[] = [
   { issue: 4925, says: 'loses committed data if a stale follower comes to lead', ranges: [['3.9.3', '3.9.4']] },
   {

@@ -9,11 +9,15 @@ import type { EnsembleMember } from '../config/schema.ts'
 import { getStandInUnitName, serverPidsShellFunction } from './processes.ts'
 
 /**
- * Only the server's user writes, reads and runs this file, because the command and its variables may hold passwords.
+ * Returns the path of the script that starts a member's server. Only the server's user writes, reads and runs it,
+ * because the command and its variables may hold passwords.
  */
 export const getMemberStartScriptPath = ({ dataDir }: EnsembleMember): string => `${dataDir}/.dcosctl-start`
 
-/** Needs `$config` and `$dataDir`. Updates the pid file, which zkServer.sh uses to find its server. */
+/**
+ * The first part of the start script: if the server already runs, waits for it to end. Otherwise updates the pid file,
+ * which zkServer.sh uses to find its server. Needs `$config` and `$dataDir`.
+ */
 const waitOrStartScript = `${serverPidsShellFunction}
 for pid in $(servers); do
   (cd /proc/$pid/cwd && [ "$(tr '\\0' '\\n' </proc/$pid/cmdline | tail -n 1)" -ef "$config" ]) 2>/dev/null || continue
@@ -24,8 +28,8 @@ done
 [ ! -e "$dataDir/zookeeper_server.pid" ] || printf %s $$ >"$dataDir/zookeeper_server.pid"`
 
 /**
- * Arguments: `$1` unit, `$2` user, `$3` dataDir, `$4` start file, `$5` the start file's first part, `$6` pid
- * (optional), `$7` start command (optional).
+ * Writes the start script and the systemd unit for a server that has none. Arguments: `$1` unit, `$2` user, `$3`
+ * dataDir, `$4` start file, `$5` the start file's first part, `$6` pid (optional), `$7` start command (optional).
  */
 const installUnitScript = `${switchUserShellFunctions}
 set -eu

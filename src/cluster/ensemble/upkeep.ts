@@ -24,7 +24,10 @@ export interface MemberDiskAndClock {
   readonly ahead: { readonly least: number; readonly most: number }
 }
 
-/** Arguments: the server's user, its dataDir and its dataLogDir. */
+/**
+ * Prints a member's time, free disk space, snapshots and folder problems. Arguments: the server's user, its dataDir and
+ * its dataLogDir.
+ */
 const diskAndClockScript = `${rootFolderShellFunctions}
 user=$1
 shift
@@ -41,7 +44,10 @@ done
   sed 's,/\\.$,,; s,.*,bad root runs ZooKeeper and others can write to &; give it and the data to root alone,'
 ! grep -rqsE '^[^#]*(zkCleanup|PurgeTxnLog)' /etc/cron* /var/spool/cron || echo cron`
 
-/** @throws NodeError */
+/**
+ * Measures a member's disks, snapshots and clock offset.
+ * @throws NodeError
+ */
 export async function measureMemberDiskAndClock(
   host: Host,
   { runAs, dataDir, dataLogDir = dataDir }: EnsembleMember,

@@ -29,7 +29,10 @@ export function listAgentsAbsentTooLong(ctx: ClusterContext): readonly NodeName[
   return [...getAbsences(ctx).keys()].filter(node => secondsUnavailable(ctx, node) >= limit)
 }
 
-/** Uses whole minutes, so that a waiting gate does not print a new text on every poll. */
+/**
+ * Describes how long an agent has been unavailable. Uses whole minutes, so that a waiting gate does not print a new
+ * text on every poll.
+ */
 export function describeAgentAbsence(ctx: ClusterContext, node: NodeName): string {
   const limit = Math.round(durationToSeconds(ctx.file.thresholds.agentUnreachableAfter) / 60)
   const away = secondsUnavailable(ctx, node)

@@ -4,8 +4,8 @@ import { fetchAgents } from '../discovery/mesos-leader.ts'
 import type { GateCheck } from './checker.ts'
 
 /**
- * If an agent is marked gone while Mesos still waits for it, no framework learns that its tasks have ended, so none
- * replaces them (MESOS-9739).
+ * Passes once Mesos no longer waits for the agent to register again. If it is marked gone before that, no framework
+ * learns that its tasks have ended, so none replaces them (MESOS-9739).
  */
 export const agentNotAwaitedCheck: GateCheck<'agent-not-awaited'> = async ({ id }, ctx) => {
   const wanted = 'unreachable, ten minutes after the change of leader'

@@ -23,7 +23,10 @@ export const agentDrainStateCheck: GateCheck<'agent-standing'> = async ({ node, 
   return { well: false, saw, wanted, remedy: isDown ? buildRestartHint(node, 'agent') : leave }
 }
 
-/** A drain ends when every framework has acknowledged that its tasks have ended (seen on Mesos 1.12). */
+/**
+ * Describes what an agent's drain still waits for. A drain ends when every framework has acknowledged that its tasks
+ * have ended (seen on Mesos 1.12).
+ */
 function describeRemainingDrain(
   node: NodeName,
   tasks: readonly MesosTask[],
@@ -44,7 +47,8 @@ function describeRemainingDrain(
       remedy: `start the scheduler of ${schedulers} again`,
     }
   }
-  // This happens after a framework is removed: Mesos then ends the drain only when the agent registers again.
+  // No task is left, which happens after a framework is removed: Mesos then ends the drain only when the agent
+  // registers again.
   return {
     saw: `no task is left on ${node}, but Mesos still calls it draining`,
     remedy: `restart its agent:  dcosctl node exec ${node} --sudo -- systemctl restart '${dcosUnits.agent}*'`,

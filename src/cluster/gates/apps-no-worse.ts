@@ -8,7 +8,9 @@ import { fetchAgents, getAgentName } from '../discovery/mesos-leader.ts'
 import { createCachedRequest } from '../discovery/request-cache.ts'
 import type { GateCheck } from './checker.ts'
 
-/** Cached, because every agent in progress needs this list, which may be long. */
+/**
+ * Returns Marathon's apps. The answer is cached, because every agent in progress needs this list, which may be long.
+ */
 const getCachedApps = createCachedRequest(fetchAppStatuses, 2000, 'marathon')
 
 export const appsNoWorseCheck: GateCheck<'apps-no-worse'> = async ({ node, baseline }, ctx) => {

@@ -26,7 +26,10 @@ async function checkNewestBackup(ctx: ClusterContext, atMostSeconds: number): Pr
   return checkBackupAge(found ?? none, atMostSeconds, new Date())
 }
 
-/** After a long pause, a run accepts a backup taken in the meantime, but never one from before its own. */
+/**
+ * Checks the age of the run's own backup. After a long pause, a backup taken in the meantime counts too, but never one
+ * from before the run's own.
+ */
 async function checkOwnBackup(ctx: ClusterContext, backup: string, atMostSeconds: number): Promise<CheckVerdict> {
   const now = await getBackupTime(ctx)
   const catalog = await getBackupCatalog(ctx, { now })
@@ -61,7 +64,10 @@ async function findOwnBackup(
 const isUnsignedForLackOfKey = ({ problem, manifest }: AssessedBackup, hasKey: boolean): boolean =>
   !hasKey && problem?.kind === 'untrusted' && manifest.levels.stored
 
-/** @param found the backup, or the reason why there is none */
+/**
+ * Returns a passing verdict if the backup is recent enough.
+ * @param found the backup, or the reason why there is none
+ */
 function checkBackupAge(found: AssessedBackup | string, atMostSeconds: number, now: Date): CheckVerdict {
   const wanted = `a verified backup at most ${formatDuration(atMostSeconds)} old`
   const remedy = 'take a backup:  dcosctl backup'

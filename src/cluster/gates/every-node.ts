@@ -9,7 +9,10 @@ import { provesServiceDown } from '../discovery/outage.ts'
 /** A short description of the problem, or undefined if the node is healthy. */
 type Problem = string | undefined
 
-/** A node that can't be asked counts as unhealthy, with the reason. */
+/**
+ * Runs a check on all nodes in parallel, and returns one verdict. A node that can't be asked counts as unhealthy, with
+ * the reason.
+ */
 export async function checkEveryNode(
   nodes: readonly NodeName[],
   words: { readonly well: string; readonly wanted: string; readonly remedy?: (first: NodeName) => string },

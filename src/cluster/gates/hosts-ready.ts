@@ -80,7 +80,7 @@ async function findHostProblems(
   return [...reboots, ...steps, ...complaints]
 }
 
-/** Without a recovered overlay log, returning agents get no overlay network. */
+/** Reports a master whose overlay log has not recovered, since returning agents would then get no overlay network. */
 const findOverlayProblem = async (ctx: ClusterContext, master: NodeName): Promise<NodeProblem> =>
   getOverlayLogRecovered(await fetchMasterMetrics(createServiceClient(ctx, master, 'mesos'))) === 0
     ? 'not recovered'

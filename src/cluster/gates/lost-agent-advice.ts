@@ -8,7 +8,9 @@ import { fetchNodeStatus } from '../discovery/node.ts'
 import { findRunningSteps } from '../discovery/running-steps.ts'
 import type { AgentHost, UnreachableAgent } from '../discovery/unreachable-agents.ts'
 
-/** The number is limited because a login to a host that is off takes long, and gates poll every few seconds. */
+/**
+ * The most unreachable agents to log in to. A login to a host that is off takes long, and gates poll every few seconds.
+ */
 const maxAsked = 10
 const timeoutMs = 10_000
 

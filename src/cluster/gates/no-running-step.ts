@@ -6,7 +6,10 @@ import { sampleAgents } from '../discovery/sample-agents.ts'
 import { readWatchedAgents } from '../discovery/watched-agents.ts'
 import type { GateCheck } from './checker.ts'
 
-/** An unreachable agent does not fail the check, since it may be the next one to be reinstalled. */
+/**
+ * Checks that no step is running on a master or another agent. An unreachable agent does not fail the check, since it
+ * may be the next one to be reinstalled.
+ */
 export const noRunningStepCheck: GateCheck<'no-running-step'> = async ({ except }, ctx) => {
   const [{ agents }, watched] = await Promise.all([sampleAgents(ctx), readWatchedAgents(ctx)])
   const active = agents.flatMap(({ name, standing }) => (standing === 'active' ? [name] : []))

@@ -12,8 +12,8 @@ import { registrarRecoveredCheck } from './registrar-recovered.ts'
 import { zookeeperQuorumCheck } from './zookeeper-quorum.ts'
 
 /**
- * Before the step's first attempt, this also checks the master that will go down, and fails if it is already unhealthy.
- * On a retry only the others count, since the retry may be what starts that master again.
+ * Checks that a master can safely go down. Before the step's first attempt, that master must be healthy too. On a retry
+ * only the others count, since the retry may be what starts that master again.
  */
 export const otherMastersHealthyCheck: GateCheck<'others-are-well'> = async (
   { node, others },
@@ -66,7 +66,10 @@ const describeHealthy = (others: readonly NodeName[]): string =>
     ? 'there is no other master'
     : `${others.join(' and ')} ${others.length === 1 ? 'is' : 'are'} healthy`
 
-/** Checks only the others. The node itself may be their leader, or be down. */
+/**
+ * Returns the failing ZooKeeper and registrar verdicts of the other masters. `node` is not checked: it may be their
+ * leader, or be down.
+ */
 async function findProblemsOfOthers(
   node: NodeName,
   others: readonly NodeName[],

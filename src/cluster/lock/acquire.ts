@@ -23,7 +23,7 @@ import { acquireZookeeperLock, adoptZookeeperLock, resumeZookeeperLock } from '.
 
 export interface AcquiredLock {
   readonly hold: LockHandle
-  /** Pass `waits` if the run is only paused, so that it keeps the lock. */
+  /** Releases the lock. Pass `waits` if the run is only paused, so that it keeps the lock. */
   release(how: 'ended' | 'waits'): Promise<void>
 }
 
@@ -33,7 +33,10 @@ export const noopLock: AcquiredLock = {
   release: async () => {},
 }
 
-/** @throws ClusterLockedError, or DcosctlError LOCKED while a read-only run is active */
+/**
+ * Takes the exclusive lock in ZooKeeper for a run that changes the cluster.
+ * @throws ClusterLockedError, or DcosctlError LOCKED while a read-only run is active
+ */
 export async function lockForChanges(
   ctx: ClusterContext,
   session: ZookeeperSession,
@@ -51,7 +54,7 @@ export async function lockForChanges(
   })
   const [[reader]] = await Promise.all([listLiveReaders(ctx, session), refuseIfLockedOnDisks(ctx)]).catch(
     async error => {
-      await claim.release() // Otherwise the cluster would stay locked by a run that never began.
+      await claim.release() // Release the lock, or the cluster would stay locked by a run that never began.
       throw error
     },
   )
@@ -78,7 +81,10 @@ function listLiveReaders(ctx: ClusterContext, session: ZookeeperSession): Promis
   )
 }
 
-/** If our previous process died, waits until its session has expired. */
+/**
+ * Takes the ZooKeeper lock again for a resumed run. If the run's previous process died, waits until its session has
+ * expired.
+ */
 export async function resumeLock(ctx: ClusterContext, session: ZookeeperSession, run: string): Promise<AcquiredLock> {
   const oldSessionTimeoutMs = getSessionExpiryWaitSeconds(ctx) * 1000
   return toAcquiredLock(

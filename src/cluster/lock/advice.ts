@@ -106,7 +106,10 @@ export function getWorkstationInfo(cluster: string, run: string): WorkstationInf
   return { user, host, hasJournal: file !== undefined && file.size > 0, journal, isAlive: isProcessAlive }
 }
 
-/** Ensembles on the same hosts share the lock on their disks, but not their journals. */
+/**
+ * Returns suggestions for a lock that belongs to another cluster file. Ensembles on the same hosts share the lock on
+ * their disks, but not their journals.
+ */
 export const buildOtherClusterLockHints = ({
   cluster,
   run,

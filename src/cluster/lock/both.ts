@@ -16,12 +16,17 @@ import { isZookeeperDownError, openLockSession, reopenLockSession } from './sess
 import { LockNotHeldError } from './zookeeper/errors.ts'
 
 export interface LockWithSession {
-  /** Undefined if the run has no session or ZooKeeper was down. Close it when the run has ended. */
+  /**
+   * The run's ZooKeeper session, or undefined if it has none or ZooKeeper was down. Close it when the run has ended.
+   */
   readonly session?: ZookeeperSession | undefined
   readonly lock: AcquiredLock
 }
 
-/** @throws ClusterLockedError or DcosctlError, in which case no lock is held */
+/**
+ * Takes the lock on the masters' disks, and the one in ZooKeeper if that answers.
+ * @throws ClusterLockedError or DcosctlError, in which case no lock is held
+ */
 export async function lockZookeeperAndDisks(
   ctx: ClusterContext,
   plan: DcosPlan,
@@ -42,8 +47,8 @@ export async function lockZookeeperAndDisks(
 }
 
 /**
- * `resume` is for a run of this workstation, `adopt` for one from another. `adopt` opens a new session, since the old
- * process may still be alive.
+ * The functions that take a run's locks again: `resume` for a run of this workstation, `adopt` for one from another.
+ * `adopt` opens a new session, since the old process may still be alive.
  */
 export const relockMethods = {
   resume: { open: reopenLockSession, take: resumeLock, takeOnDisks: resumeDiskLock },
@@ -102,7 +107,8 @@ function combineLocks(
         if (lost.aborted && how === 'waits') return
         if (lost.aborted) throw lost.reason
         if (how === 'waits') {
-          // While ZooKeeper is down this fails, which is fine: a resume expects that.
+          // Mark the ZooKeeper lock as paused. This fails while ZooKeeper is down, which is fine: a resume expects
+          // that.
           if (first && !first.hold.lost.aborted) await first.release('waits').catch(() => {})
           return disks.leave()
         }
@@ -116,7 +122,10 @@ function combineLocks(
   }
 }
 
-/** A failure is only a warning, because the next run on any host sees on the disks that this run has ended. */
+/**
+ * Releases the run's lock in ZooKeeper. A failure is only a warning, because the next run on any host sees on the disks
+ * that this run has ended.
+ */
 async function releaseInZookeeper(ctx: ClusterContext, run: string, { session, first }: ZookeeperLock): Promise<void> {
   try {
     if (first) return await first.release('ended')

@@ -8,6 +8,9 @@ export interface HeldLock {
    * @throws LockLostError
    */
   leave(): Promise<void>
-  /** @throws LockLostError */
+  /**
+   * Removes the lock for good.
+   * @throws LockLostError
+   */
   release(): Promise<void>
 }

@@ -41,7 +41,10 @@ export async function findLockHolder(
   return undefined
 }
 
-/** The cluster treats a killed process as alive for up to a minute, so check the pid if it ran on this host. */
+/**
+ * Returns the lock's owner, or undefined if its process ran on this host and is dead. The cluster treats a killed
+ * process as alive for up to a minute.
+ */
 const dropIfDead = (who: LockOwner | undefined): LockOwner | undefined =>
   who && who.host === whoami().host && !isProcessAlive(who.pid) ? undefined : who
 

@@ -33,6 +33,9 @@ async function tryToRelease(ctx: ClusterContext, run: string): Promise<boolean> 
   }
 }
 
-/** A run with both locks releases the one on the disks first, so every host can tell that it has ended. */
+/**
+ * Returns true if a master's disk records that the run has released its lock. A run with both locks releases the one on
+ * the disks first, so every host can tell that it has ended.
+ */
 export const isRunReleasedOnDisks = async (ctx: ClusterContext, run: string): Promise<boolean> =>
   (await readDiskLocks(ctx)).asked.some(({ released }) => released.includes(run))

@@ -32,6 +32,7 @@ import { ClusterBusyError, ClusterLockedError } from './zookeeper/errors.ts'
 import { type LockState, peekLockState } from './zookeeper/lock-state.ts'
 
 /**
+ * Opens a ZooKeeper session for a lock, and verifies the cluster's id.
  * @param folder where to save the session's credentials for a resume
  * @throws DcosctlError REFUSED if ZooKeeper has a different /cluster-id; NoZookeeperServerError if no server answers
  */
@@ -73,15 +74,18 @@ export const getSessionExpiryWaitSeconds = ({ file }: ClusterContext): number =>
   durationToSeconds(file.zookeeper.sessionTimeout) * 1.5
 
 /**
- * A missing /cluster-id counts as down, because a ZooKeeper that lost its data has none. The masters' own ids were
- * checked at login.
+ * Returns true if the error means that ZooKeeper is down. A missing /cluster-id counts, because a ZooKeeper that lost
+ * its data has none. The masters' own ids were checked at login.
  */
 export const isZookeeperDownError = (error: unknown): boolean =>
   [NoZookeeperServerError, ZookeeperConnectionLostError, SessionExpiredError, NoClusterIdError].some(
     kind => error instanceof kind,
   )
 
-/** Read-only. @throws ClusterBusyError while a run changes the cluster, Claimed if its process has died */
+/**
+ * Refuses while a run is changing the cluster; a paused run is fine. Read-only.
+ * @throws ClusterBusyError while a run changes the cluster, ClusterLockedError if its process has died
+ */
 export async function refuseWhileBusy(ctx: ClusterContext): Promise<void> {
   const driven = listConfirmedDiskLocks(await readDiskLocks(ctx)).find(
     claim => claim.node.kind === 'changing' && isDiskLockActive(claim),
@@ -97,8 +101,8 @@ function ignoreDown(error: unknown): undefined {
 }
 
 /**
- * Call this before discovery, which would fail while another run has a master down, and before asking the operator to
- * confirm a plan. Read-only. While ZooKeeper is down, only the disks are checked.
+ * Refuses if another run holds the lock. Call this before discovery, which would fail while that run has a master down,
+ * and before asking the operator to confirm a plan. Read-only. While ZooKeeper is down, only the disks are checked.
  * @throws ClusterLockedError if a run that changes the cluster is active or paused
  */
 export async function refuseWhileLocked(ctx: ClusterContext): Promise<void> {
@@ -158,13 +162,19 @@ async function verifySessionCluster(
 const credentialsSchema = z.strictObject({ id: z.string(), password: z.string(), lastZxid: z.string() })
 const getSessionFile = (folder: string): string => join(folder, 'session.json')
 
-/** The file is private, because anybody with the session's password could act as this run. */
+/**
+ * Saves the ZooKeeper session's credentials for a resume. The file is private, because anybody with the session's
+ * password could act as this run.
+ */
 async function saveCredentials(folder: string, { credentials }: ZookeeperSession): Promise<void> {
   await writeFile(getSessionFile(folder), JSON.stringify(credentials), { mode: 0o600 })
   await chmod(getSessionFile(folder), 0o600)
 }
 
-/** Without usable credentials, a resume waits until the old session has expired. */
+/**
+ * Returns the saved credentials of the run's ZooKeeper session. If there are no usable ones, a resume waits until the
+ * old session has expired.
+ */
 async function readSavedCredentials(folder: string): Promise<ZookeeperSession['credentials'] | undefined> {
   try {
     return credentialsSchema.parse(JSON.parse(await readFile(getSessionFile(folder), 'utf8')))

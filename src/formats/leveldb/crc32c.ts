@@ -14,7 +14,7 @@ function crc32c(bytes: Uint8Array): number {
   return (crc ^ 0xffffffff) >>> 0
 }
 
-/** The mask keeps checksums strong for data that contains checksums itself. */
+/** Returns the CRC-32C with LevelDB's mask, which keeps checksums strong for data that contains checksums itself. */
 export function maskedCrc32c(bytes: Uint8Array): number {
   const crc = crc32c(bytes)
   return (((crc >>> 15) | (crc << 17)) + 0xa282ead8) >>> 0

@@ -7,7 +7,7 @@ import { type LevelDbManifest, readLevelDbManifest } from './manifest.ts'
 import { readLevelDbTable } from './table.ts'
 import { readWriteBatch } from './write-batch.ts'
 
-/** File name → content. */
+/** The files of a LevelDB directory: each file's content by its name. */
 export type LevelDbFiles = ReadonlyMap<string, Uint8Array>
 
 export interface LevelDbValue {
@@ -23,7 +23,8 @@ export interface LevelDbContents {
 }
 
 /**
- * Takes the value with the highest sequence number of each key, unless that is a deletion.
+ * Reads a LevelDB's current keys and values. For each key the write with the highest sequence number wins, and may be a
+ * deletion.
  * @throws LogDamageError if a live file or a write is missing, or a checksum fails
  */
 export function readLevelDb(files: LevelDbFiles): LevelDbContents {
@@ -79,8 +80,8 @@ function* tableEntries(files: LevelDbFiles, manifest: LevelDbManifest): Generato
 }
 
 /**
- * Sequence numbers rise by one per write, across logs too, so missing writes show (google/leveldb
- * db/db_impl.cc, Write and LogAndApply).
+ * Reads the live write-ahead logs, and checks that no write is missing: sequence numbers rise by one per write, across
+ * logs too (google/leveldb db/db_impl.cc, Write and LogAndApply).
  */
 function readLogs(
   files: LevelDbFiles,
@@ -102,7 +103,8 @@ function readLogs(
         throw new LogDamageError(record.place, 'the log before this one is live and holds no writes: they are missing')
       }
       const wanted = end?.next ?? lastSequence + 1n
-      // The manifest may be younger than the first log.
+      // The first write may have a lower sequence number than expected, because the manifest may be younger than the
+      // first log.
       if (end === undefined ? batch.sequence > wanted : batch.sequence !== wanted) {
         const problem = `writes are missing: sequence number ${batch.sequence} follows, ${wanted} should`
         throw new LogDamageError(record.place, problem)

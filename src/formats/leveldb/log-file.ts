@@ -24,8 +24,8 @@ export interface LevelDbLog {
 }
 
 /**
- * A last record that runs past the end of the file is a torn tail. Anything else that does not fit
- * is damage.
+ * Reads the records of a LevelDB log file. A last record that runs past the end of the file is reported as an
+ * unfinished write (`tornTail`). Anything else that does not fit is damage.
  * @throws LogDamageError
  */
 export function readLevelDbLog(file: string, bytes: Uint8Array): LevelDbLog {
@@ -74,7 +74,7 @@ function readFragment(file: string, bytes: Uint8Array, at: number, room: number)
   const length = (bytes[at + 4] ?? 0) + (bytes[at + 5] ?? 0) * 256
   const kind = bytes[at + 6] ?? 0
   if (kind === 0 && length === 0) {
-    // Blocks that were allocated and never written; LevelDB skips them.
+    // Zeros up to the end of the file are blocks that were allocated and never written; LevelDB skips them.
     if (bytes.subarray(at).every(byte => byte === 0)) return 'torn'
     throw new LogDamageError({ file, offset: at }, 'zeros where a record should be, and more records after them')
   }

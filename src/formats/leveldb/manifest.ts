@@ -24,7 +24,10 @@ export interface LevelDbManifest {
   readonly tornTail: FilePosition | undefined
 }
 
-/** @throws LogDamageError */
+/**
+ * Reads a LevelDB manifest, and returns the live tables and logs that it lists.
+ * @throws LogDamageError
+ */
 export function readLevelDbManifest(file: string, bytes: Uint8Array): LevelDbManifest {
   const { records, tornTail } = readLevelDbLog(file, bytes)
   const tables = new Map<number, TableFile>()

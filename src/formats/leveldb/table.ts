@@ -10,7 +10,9 @@ import type { TableFile } from './manifest.ts'
 const magic = 0xdb4775248b80fb57n
 const footerSize = 48
 const trailerSize = 5
-/** Blocks have about 4 KB, but one value may be a whole registry. */
+/**
+ * The size limit for a decompressed block. Blocks usually have about 4 KB, but one value may be a whole Mesos registry.
+ */
 const maxBlockBytes = 256 * 1024 * 1024
 
 /**
@@ -88,7 +90,10 @@ function decompressed(block: Uint8Array, kind: number, place: FilePosition): Uin
   }
 }
 
-/** Each key omits the prefix that it shares with the previous key. Restart points are needed only for searches. */
+/**
+ * Yields the keys and values of a block. Each stored key omits the prefix that it shares with the previous key. Restart
+ * points are ignored, because only searches need them.
+ */
 function* blockEntries({ data, place }: Block): Generator<Item> {
   if (data.length < 4) throw new LogDamageError(place, 'a block is too short')
   const entriesEnd = data.length - 4 - 4 * readUint32LE(data, data.length - 4)

@@ -12,7 +12,10 @@ export interface WriteBatch {
   readonly entries: readonly LevelDbEntry[]
 }
 
-/** @throws LogDamageError */
+/**
+ * Decodes one record of a write-ahead log as a batch of puts and deletions.
+ * @throws LogDamageError
+ */
 export function readWriteBatch({ data, place }: LevelDbRecord): WriteBatch {
   if (data.length < headerSize) throw new LogDamageError(place, 'too short for a write batch')
   const first = readUint64LE(data, 0)

@@ -20,7 +20,10 @@ export function buildLevelDbFiles(values: ReadonlyMap<string, Uint8Array>): Read
   ])
 }
 
-/** Tags: comparator 1, log number 2, next file 3, last sequence 4, previous log 9. */
+/**
+ * Builds the only record of the manifest. Its tags are: comparator 1, log number 2, next file 3, last sequence 4,
+ * previous log 9.
+ */
 function versionEdit(): Buffer {
   const fields = [
     varint(1),

@@ -16,7 +16,7 @@ export type ReplicatedLogName = keyof typeof variables
 
 export const getLogVariableName = (log: ReplicatedLogName): string => variables[log]
 
-/** The logs are decoded in memory. Real ones have tens of megabytes. */
+/** The size limit for an archive of replicated logs, which is decoded in memory. Real logs have tens of megabytes. */
 export const maxLogArchiveBytes = 512 * 1024 * 1024
 
 export type LogCheckResult =
@@ -24,10 +24,10 @@ export type LogCheckResult =
       readonly log: ReplicatedLogName
       readonly sound: true
       readonly replica: Replica
-      /** The replica from which a restore starts the masters; see `settleTrailingWrites`. */
+      /** The replica with its last unfinished writes marked as learned. A restore starts the masters from this one. */
       readonly settled: Replica
       readonly description: ReplicaDescription
-      /** Reasons not to restore the log even though it is intact; see `concerns`. */
+      /** Reasons not to restore the log even though it is intact, such as missing positions. */
       readonly concerns: readonly string[]
     }
   | {

@@ -20,7 +20,10 @@ export interface ReplicaDescription {
   readonly variables: { readonly [name: string]: VariableDescription }
 }
 
-/** @throws LogDamageError if a known variable can't be decoded */
+/**
+ * Summarizes a replica: its status, its positions and its variables.
+ * @throws LogDamageError if a known variable can't be decoded
+ */
 export function describeReplica(replica: Replica): ReplicaDescription {
   const { status, begin, end, holes, unlearned, variables } = replica
   return {

@@ -8,8 +8,9 @@
 //   five tries, the last copy is sent, and the decoder sees whether a table is missing.
 
 /**
- * The variables `root` and `within` must be set before this script. If `keep` names a folder on the same disk, the copy
- * is left there.
+ * Copies the replicated logs in the folder `$root` of a running master, and prints them as a tar within `$within`
+ * seconds. Both variables must be set before this script. If `$keep` names a folder on the same disk, the copy is left
+ * there instead.
  */
 export const logHotCopyScript = `
 set -u

@@ -12,7 +12,10 @@ export interface OverlaySummary {
   }[]
 }
 
-/** @throws LogDamageError if a required field is missing */
+/**
+ * Decodes the overlay networks and the agents' subnets from the replicated log's variable.
+ * @throws LogDamageError if a required field is missing
+ */
 export function summarizeOverlay(variable: LogVariable): OverlaySummary {
   const state = decodeVariableMessage(variable, overlayVariableName)
   const overlays = state.message(1, 'network')?.messages(3, 'overlays') ?? []

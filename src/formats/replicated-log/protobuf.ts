@@ -14,14 +14,17 @@ export class ProtobufMessage {
   readonly place: FilePosition
   readonly #fields: readonly WireField[]
 
-  /** @throws LogDamageError if the bytes are not a sequence of fields */
+  /**
+   * Splits the bytes into fields.
+   * @throws LogDamageError if the bytes are not a sequence of fields
+   */
   constructor(bytes: Uint8Array, name: string, place: FilePosition) {
     this.name = name
     this.place = place
     this.#fields = readFields(bytes, name, place)
   }
 
-  /** proto2 takes the last value of a repeated field. */
+  /** Returns a varint field. If it occurs several times, the last value wins, as in proto2. */
   varint(number: number): bigint | undefined {
     return this.#all(number)
       .map(field => (field.kind === 'varint' ? field.value : this.#wrongKind(field, 'a varint')))
@@ -44,7 +47,7 @@ export class ProtobufMessage {
     return bytes && Buffer.from(bytes).toString('utf8')
   }
 
-  /** proto2 merges repeated messages of an optional field. */
+  /** Returns a nested message. If the field occurs several times, the parts are merged, as in proto2. */
   message(number: number, name: string): ProtobufMessage | undefined {
     const parts = this.#allBytes(number)
     return parts.length === 0

@@ -6,7 +6,10 @@ import type { LevelDbValue } from '../leveldb/directory.ts'
 import { type FilePosition, LogDamageError } from './damage.ts'
 import { ProtobufMessage } from './protobuf.ts'
 
-/** Only `VOTING` replicas take part in consensus. The others are new or catching up. */
+/**
+ * The status of a replica of the replicated log. Only `VOTING` replicas take part in consensus; the others are new or
+ * catching up.
+ */
 export type ReplicaStatus = 'VOTING' | 'RECOVERING' | 'STARTING' | 'EMPTY'
 
 const statuses: readonly (ReplicaStatus | undefined)[] = [undefined, 'VOTING', 'RECOVERING', 'STARTING', 'EMPTY']

@@ -7,7 +7,7 @@ import { decodeVariableMessage, type LogVariable } from './replica.ts'
 export const registryVariableName = 'registry'
 
 const id = z.object({ value: z.string() })
-/** Values beyond 2^53 arrive as strings. */
+/** The schema of a time or duration in nanoseconds. Values beyond 2^53 arrive as strings. */
 const nanoseconds = z.object({ nanoseconds: z.union([z.number(), z.string()]).transform(BigInt) })
 const deactivated = z.boolean().default(false)
 const ifSo = (is: boolean): Deactivated => (is ? { deactivated: true } : {})
@@ -44,7 +44,7 @@ export const mesosRegistrySchema = z.object({
     .default([]),
   quota_configs: z.array(z.looseObject({ role: z.string(), guarantees: amounts, limits: amounts })).default([]),
   minimum_capabilities: z.array(z.object({ capability: z.string() })).default([]),
-  // A deleted schedule remains in the registry as an empty one.
+  // The maintenance schedules. A deleted schedule remains in the registry as an empty one.
   schedules: z.array(z.object({ windows: z.array(maintenanceWindow).default([]) })).default([]),
 })
 export type MesosRegistry = z.output<typeof mesosRegistrySchema>
@@ -83,11 +83,14 @@ export interface RegistrySummary {
   }[]
   /** The machines that have a maintenance window, by host name or address. */
   readonly machines: readonly { readonly machine: string; readonly mode: string }[]
-  /** A master that lacks any of these capabilities exits when it reads this registry. */
+  /** The capabilities that a master needs. A master that lacks any of them exits when it reads this registry. */
   readonly minimumCapabilities: readonly string[]
 }
 
-/** @throws LogDamageError if a required field is missing */
+/**
+ * Decodes and summarizes the Mesos registry that is stored in the replicated log.
+ * @throws LogDamageError if a required field is missing
+ */
 export const summarizeRegistryVariable = (variable: LogVariable): RegistrySummary =>
   toRegistrySummary(registryIn(variable))
 
@@ -169,7 +172,7 @@ function lostIn(agent: ProtobufMessage): z.output<typeof lost> {
 
 const amountIn = (scalar: ProtobufMessage) => ({ value: scalar.required(scalar.double(1), 'value') })
 
-/** Protobuf encodes a map as repeated messages of key and value. */
+/** Reads a map from resource names to amounts. Protobuf encodes a map as repeated messages of key and value. */
 const amountsIn = (message: ProtobufMessage, number: number, name: string) =>
   Object.fromEntries(
     message
@@ -219,7 +222,9 @@ const lostAgent = ({ id, timestamp, deactivated }: z.output<typeof lost>): LostA
 const amountsOf = (amounts: Readonly<Record<string, { readonly value: number }>> = {}): Quota['limits'] =>
   Object.fromEntries(Object.entries(amounts).map(([name, { value }]) => [name, value]))
 
-/** Before quota v2 (Mesos 1.9) a guarantee was also a limit (apache/mesos docs/quota.md). */
+/**
+ * Converts a quota from before quota v2 (Mesos 1.9), when a guarantee was also a limit (apache/mesos docs/quota.md).
+ */
 function oldQuota(role: string, guarantee: z.output<typeof resources> = []): Quota {
   const guarantees = Object.fromEntries(guarantee.map(({ name, scalar }) => [name, scalar?.value ?? 0]))
   return { role, guarantees, limits: guarantees }

@@ -15,7 +15,10 @@ export interface LogVariable {
   readonly position: number
 }
 
-/** @throws LogDamageError */
+/**
+ * Parses the value of a replicated log variable as a protobuf message.
+ * @throws LogDamageError
+ */
 export const decodeVariableMessage = ({ value, position }: LogVariable, name: string): ProtobufMessage =>
   new ProtobufMessage(value, name, { file: `${name} at position ${position}`, offset: 0 })
 

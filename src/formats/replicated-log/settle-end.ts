@@ -1,4 +1,4 @@
-// Settles unfinished writes at the end of a copied replicated log.
+// Marks unfinished writes at the end of a copied replicated log as learned.
 import { type LevelDbFiles, type LevelDbValue, readLevelDb } from '../leveldb/directory.ts'
 import { buildLevelDbFiles, encodeLengthPrefixed } from '../leveldb/write-directory.ts'
 import { ProtobufMessage } from './protobuf.ts'

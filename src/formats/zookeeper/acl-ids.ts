@@ -3,7 +3,7 @@
 import type { Acl } from './acl.ts'
 import { isOpenAcl, OPEN_ACL } from './acl.ts'
 
-/** world:anyone:cdrwa has this id in every snapshot and is in no table. */
+/** The id of the ACL world:anyone:cdrwa. It is the same in every snapshot, and is not listed in the ACL table. */
 export const OPEN_ACL_ID = -1
 
 /** Assigns the ids of a snapshot's ACL table, starting at 1. */

@@ -4,7 +4,7 @@ const BLOCK_BYTES = 1024 * 1024
 /** Addresses count in units of this many bytes, so that they fit into 32 bits. */
 const UNIT = 8
 const UNITS_PER_BLOCK = BLOCK_BYTES / UNIT
-/** A larger allocation gets its own block, which is freed with it. */
+/** The largest allocation that shares a block with others. A larger one gets its own block, which is freed with it. */
 const LARGEST_SHARED = BLOCK_BYTES / 8
 const MAX_BLOCKS = 2 ** 32 / UNITS_PER_BLOCK
 

@@ -47,7 +47,7 @@ export function recordChangedPaths(
   }
 }
 
-/** Creating or deleting a child also changes its parent's stat. */
+/** Records a created or deleted path as changed, and its parent too, whose stat changes with it. */
 export function recordPathAndParent({ paths }: ChangedPaths, { bytes, start, end }: ByteSpan): void {
   paths.add(hashPath(bytes, start, end))
   paths.add(hashPath(bytes, start, Math.max(findLastSlash(bytes, start, end), start)))

@@ -120,7 +120,7 @@ function* effects(transaction: Transaction, change: TxnBody, owned: OwnedPaths):
   }
 }
 
-/** Clients call the root "/"; the tree keeps it under the empty path. */
+/** Converts a path to its key in the tree. Clients call the root "/"; the tree keeps it under the empty path. */
 const keyOf = (path: ByteSpan): string => (path.length === 1 ? '' : path.latin1())
 
 /** Finds ephemerals that are older than the first log. */

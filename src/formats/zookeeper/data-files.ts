@@ -13,8 +13,8 @@ export interface ZookeeperDataFiles {
 
 export interface VerifiedInspection {
   /**
-   * Both values mean that this is the state at `zxid`. With `exact`, nothing later is known to be lost. With
-   * `up-to-damage`, later transactions are lost.
+   * How complete the state at `zxid` is. With `exact`, nothing later is known to be lost. With `up-to-damage`, later
+   * transactions are lost.
    */
   readonly claim: 'exact' | 'up-to-damage'
   readonly zxid: bigint
@@ -41,7 +41,7 @@ export interface BaseSnapshot {
   readonly znodes: number
   readonly latestSeen: bigint
   readonly fuzzEnd: bigint | undefined
-  /** Transactions after this time (ms) are later than the fuzz end. Undefined if unknown. */
+  /** The time (ms) after which no transaction can be partly in the snapshot. Undefined if unknown. */
   readonly settledAfter: number | undefined
   readonly since36: boolean
 }

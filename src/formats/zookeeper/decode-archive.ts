@@ -42,7 +42,10 @@ export interface DecodeArchiveOptions {
   readonly fuzzEnd: bigint | 'at rest'
 }
 
-/** @throws Error if the tar is not complete, or has no snapshot before its logs */
+/**
+ * Verifies a tar of a ZooKeeper snapshot and its logs while it is streamed, and reports the zxid that it reaches.
+ * @throws Error if the tar is not complete, or has no snapshot before its logs
+ */
 export async function decodeZookeeperArchive(
   archive: AsyncIterable<Uint8Array>,
   { fuzzEnd }: DecodeArchiveOptions,
@@ -126,7 +129,10 @@ export async function decodeZookeeperArchive(
   }
 }
 
-/** tar-stream goes to the next entry only when this one was read to its end. */
+/**
+ * Yields a tar entry's bytes, and reads the rest if the consumer stops early: tar-stream goes to the next entry only
+ * when this one was read to its end.
+ */
 async function* drainedAtTheEnd(entry: AsyncIterable<unknown>): AsyncGenerator<Uint8Array> {
   const pieces = entry[Symbol.asyncIterator]()
   let done = false

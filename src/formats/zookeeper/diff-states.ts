@@ -71,7 +71,7 @@ async function next(znodes: AsyncGenerator<ZnodeWithPath>): Promise<ZnodeWithPat
   return done ? undefined : value
 }
 
-/** Null and empty are different values. */
+/** True if two znodes have the same data. Null and empty data count as different. */
 export const isSameZnodeData = (one: Buffer | null, other: Buffer | null): boolean =>
   one === null || other === null ? one === other : one.equals(other)
 

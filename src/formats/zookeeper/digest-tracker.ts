@@ -29,8 +29,9 @@ export function matchesLeaderDigest(own: TreeDigestAtZxid, transaction: Transact
 }
 
 /**
- * `matches`: the snapshot and logs produce the tree that the last record describes. `none`: the logs have no digests.
- * For the other values only building the tree can tell, because later writes may have replaced what `differs`.
+ * The result of comparing tree digests. `matches`: the snapshot and logs produce the tree that the last record
+ * describes. `none`: the logs have no digests. For the other values only building the tree can tell, because later
+ * writes may have replaced what `differs`.
  */
 export type DigestVerdict = 'none' | 'matches' | 'differs' | 'unknown'
 

@@ -80,9 +80,12 @@ export function findSignsOfDivergence(output: string): string | undefined {
 }
 
 const SEAL_END = Buffer.from('000000012f', 'hex')
-/** The digest section holds zxid, version and digest, followed by a checksum and an end marker. */
+/**
+ * The size of the digest section at the end of a snapshot: zxid, version and digest, followed by a checksum and an end
+ * marker.
+ */
 const DIGEST_SECTION_BYTES = 33
-/** Since 3.9 the last zxid follows, with its own seal. */
+/** The size of the section that follows the digest since 3.9: the last zxid, with its own checksum and end marker. */
 const ZXID_SECTION_BYTES = 21
 
 function parseSnapshotEnd(bytes: Buffer = Buffer.alloc(0)): TreeDigestAtZxid | undefined {
@@ -96,9 +99,9 @@ function parseSnapshotEnd(bytes: Buffer = Buffer.alloc(0)): TreeDigestAtZxid | u
   return undefined
 }
 
-/** A record's frame consists of its checksum and its length. */
+/** The size of a log record's frame, which consists of its checksum and its length. */
 const FRAME_BYTES = 12
-/** A record has at least its TxnHeader. */
+/** The smallest size of a log record's body, which has at least its TxnHeader. */
 const SMALLEST_BODY = 32
 
 /** Returns the whole records in a piece of a log that may begin and end anywhere. */

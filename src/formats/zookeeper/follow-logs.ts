@@ -20,7 +20,7 @@ export interface LogChainResult {
    */
   readonly end: 'clean' | 'open' | 'broken'
   readonly since35: boolean
-  /** Whether a transaction after the base is younger than `settledAfter`. */
+  /** True if the logs reach a transaction that is too late to be partly in the snapshot, going by `settledAfter`. */
   readonly settled: boolean
   readonly notes: readonly DamageNote[]
 }

@@ -91,7 +91,7 @@ head -c "$(data_end "$logs/$2")" "$logs/$2"
  * the newest complete snapshot, the epochs and the logs they need, without myid.
  *
  * The copy is exact: the snapshot is complete before the logs are linked, and a server logs a
- * transaction before it applies it. `ask` proves this: the script prints `SNAPSHOT_LINKED` and
+ * transaction before it applies it. `ask` proves this: the script prints `SNAPSHOT_LINKED_MARKER` and
  * waits for a line. The zxid that the member reports meanwhile (`srvr`) must be in the logs.
  *
  * ZooKeeper 3.4 writes its first snapshot after 50,000 to 100,000 transactions. Until then all of them
@@ -261,7 +261,10 @@ fi
 tar -C "$stage" --no-recursion -cf - "$@" -C "$logStage" $ofLogs || [ $? -eq 1 ]
 `
 
-/** `sh -c SCRIPT kept FOLDER` prints the copy that `keep` left there as a tar. */
+/**
+ * `sh -c SCRIPT kept FOLDER` prints, as a tar, the copy of ZooKeeper's files that `zookeeperCopyScript` saved in
+ * FOLDER.
+ */
 export const streamSavedZookeeperScript = shellTemplate`set -eu
 tar -C "$1" --no-recursion -cf - -T "$1/names" || [ $? -eq 1 ]
 `

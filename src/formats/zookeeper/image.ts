@@ -25,7 +25,7 @@ export interface AddedZnode {
 export type SupportedZnodeKinds = 'none' | 'containers' | 'containers-and-ttl'
 
 export interface RestoreImageOptions {
-  /** The image's epoch. No zxid in the image is greater than this epoch with counter 0. */
+  /** The epoch of the restore snapshot. No zxid in the snapshot is greater than this epoch with counter 0. */
   readonly epoch: bigint
   readonly own: readonly AddedZnode[]
   /** The creation time of the added znodes, in ms. */
@@ -38,7 +38,7 @@ export interface RestoreImageOptions {
   readonly config?: Buffer
 }
 
-/** The numbers of znodes that are left out of the image, are kept, or may become persistent. */
+/** The numbers of znodes that a restore leaves out, keeps, or may make persistent. */
 export interface ImageZnodeCounts {
   readonly ephemerals: number
   readonly containers: number
@@ -50,7 +50,10 @@ const isOwn = (key: string): boolean => isAtOrBelow(key, dcosctlZnodePath)
 
 export const getImageFileName = (epoch: bigint): string => `snapshot.${(epoch << 32n).toString(16)}`
 
-/** Encodes the image as a snapshot. The state is read twice, first to collect the ACLs in use. */
+/**
+ * Encodes the snapshot from which a restore starts the members. The state is read twice, first to collect the ACLs in
+ * use.
+ */
 export async function* encodeRestoreImage(state: DataTree, options: RestoreImageOptions): AsyncGenerator<Buffer> {
   const acls = new AclIdTable()
   for await (const batch of imageZnodes(state, options)) {
@@ -59,7 +62,7 @@ export async function* encodeRestoreImage(state: DataTree, options: RestoreImage
   yield* encodeSnapshot(acls, imageZnodes(state, options))
 }
 
-/** Counts the image's znodes. `kib` is an upper bound for its size. */
+/** Counts the znodes that a restore keeps and leaves out. `kib` is an upper bound for the size of its snapshot. */
 export async function measureRestoreImage(state: DataTree): Promise<{ leftOut: ImageZnodeCounts; kib: number }> {
   const leftOut = { ephemerals: 0, containers: 0, ttl: 0, kept: 0 }
   let bytes = 64 * 1024 * 1024
@@ -80,7 +83,7 @@ export async function measureRestoreImage(state: DataTree): Promise<{ leftOut: I
 
 const isEphemeral = (owner: bigint, rules: ReplayRules): boolean => getClientVisibleOwner(owner, rules) !== 0n
 
-/** Parents come before their children. */
+/** Yields the znodes of the restore snapshot in batches, parents before their children. */
 async function* imageZnodes(
   state: DataTree,
   options: RestoreImageOptions,

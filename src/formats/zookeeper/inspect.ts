@@ -131,11 +131,14 @@ export async function inspectZookeeperFiles(
 interface CheckedSnapshot extends VerifiedSnapshot {
   /** The last transaction that may be partly in the snapshot, which ZooKeeper records since 3.6. */
   readonly recordedEnd: bigint | undefined
-  /** The time after which no transaction is partly in the snapshot; see `BaseSnapshot`. */
+  /** The time (ms) after which no transaction is partly in the snapshot. Undefined if unknown. */
   readonly settledAfter: number | undefined
 }
 
-/** @throws DamagedFileError */
+/**
+ * Verifies one snapshot file, and works out which transactions may be partly in it.
+ * @throws DamagedFileError
+ */
 export async function checkSnapshotFile(
   files: ZookeeperDataFiles,
   { file, zxid, compression }: SnapshotFileInfo,

@@ -54,7 +54,7 @@ export class JuteReader {
     return this.bytes[this.#pass(1, 'a boolean')] !== 0
   }
 
-  /** Null (length -1) and empty are different values. The result is a view, not a copy. */
+  /** Reads a byte array as a view, not a copy. Null (length -1) and empty are different values. */
   buffer(): Buffer | null {
     const start = this.#counted()
     return start === -1 ? null : this.bytes.subarray(start, this.at)
@@ -148,7 +148,10 @@ export function decodeZookeeperText(text: ByteString): string {
   return shown.toString('utf8')
 }
 
-/** A fast path: most strings are ASCII, and there may be millions. */
+/**
+ * True if the text is pure ASCII and needs no decoding. This is a fast path: most strings are, and there may be
+ * millions.
+ */
 function isAscii(text: ByteString): boolean {
   for (let at = 0; at < text.length; at++) if (text.charCodeAt(at) > 0x7f) return false
   return true

@@ -1,7 +1,7 @@
 // Lists the files that a ZooKeeper server no longer needs (POSIX sh, tools of EL7).
 import { isSnapshotCompleteScript, listDataFilesScript, shellTemplate } from './hot-copy.ts'
 
-/** A server falls back to an older snapshot if the newest one is damaged. */
+/** The fewest snapshots to keep. A server falls back to an older snapshot if the newest one is damaged. */
 const minSnapshotsKept = 3
 
 /**

@@ -23,7 +23,7 @@ export async function openFolderOrArchive(path: string): Promise<ZookeeperDataFi
   return openTar(path)
 }
 
-/** A local archive is read again for each file, without checksums: nobody else changes it. */
+/** Opens a local archive. It is read again for each file, without checksums, because nobody else changes it. */
 async function openTar(path: string): Promise<ZookeeperDataFiles> {
   const changed = new Map<string, number | undefined>()
   for await (const entry of readTarEntries(plainTar(path))) {

@@ -117,5 +117,5 @@ class Counterparts {
   }
 }
 
-/** Never returns 0, which marks a free slot. */
+/** Returns the first 8 bytes of a digest, but never 0, which marks a free slot. */
 const firstOf = (digest: Buffer): bigint => digest.readBigUInt64LE(0) || 1n

@@ -11,7 +11,7 @@ const HELD_BYTES = 16 * 1024 * 1024
 const HELD_BYTES_PER_ZNODE = 30
 const NOT_WANTED = 0xffff
 
-/** This many lines stay below 128 KB when joined. V8 collects longer strings late. */
+/** The number of lines per batch. This many stay below 128 KB when joined; V8 collects longer strings late. */
 const LINES_AT_ONCE = 128
 
 /** Yields batches of JSON lines, one line per znode, starting with `/`. */

@@ -4,7 +4,10 @@ import { open } from 'node:fs/promises'
 
 const PIECE_BYTES = 256 * 1024
 
-/** Larger than Node's default of 16 KiB, because each chunk of a decompressor is a job for another thread. */
+/**
+ * The chunk size for decompressors. It is larger than Node's default of 16 KiB, because each chunk is a job for another
+ * thread.
+ */
 export const DECOMPRESS_CHUNK_BYTES = 256 * 1024
 
 /** Streams a file. Each chunk is valid only until the next one is requested. */

@@ -2,8 +2,8 @@
 import type { Transaction } from './transaction.ts'
 
 /**
- * A server that joins while others write can log some proposals twice: FileTxnLog.append
- * (apache/zookeeper) warns "Current zxid … is <= …" and writes the record. Seen on 3.8.0.
+ * How many transactions are remembered. A server that joins while others write can log some proposals twice:
+ * FileTxnLog.append (apache/zookeeper) warns "Current zxid … is <= …" and writes the record. Seen on 3.8.0.
  */
 const remembered = 4096
 
@@ -42,7 +42,7 @@ export class RecentTransactions {
     )
   }
 
-  /** Unused slots never match, because no transaction has the zxid 0. */
+  /** Returns the slot that holds the zxid, or -1. Unused slots never match, because no transaction has the zxid 0. */
   #placeOf(zxid: bigint): number {
     return this.#zxids.indexOf(zxid)
   }

@@ -9,8 +9,9 @@ import { CONTAINER_OWNER, encodeTtlOwner, indexEphemeralOwner, removeZnode, type
 import type { ZnodeHandle } from './znode-table.ts'
 
 /**
- * The two rule sets differ only in the pzxid and cversion of parents that changed while the snapshot was written. 3.6
- * keeps the greater value, and 3.4 does not always (ZOOKEEPER-3249, ZOOKEEPER-3642).
+ * The ZooKeeper version whose rules are used to replay transactions. The two differ only in the pzxid and cversion of
+ * parents that changed while the snapshot was written. 3.6 keeps the greater value, and 3.4 does not always
+ * (ZOOKEEPER-3249, ZOOKEEPER-3642).
  */
 export type ReplayRules = '3.4' | '3.6'
 
@@ -111,7 +112,7 @@ function owner(lifetime: ZnodeLifetime, session: bigint): bigint {
   }
 }
 
-/** Clients call the root "/"; the tree keeps it under the empty path. */
+/** Finds a znode by its path. Clients call the root "/"; the tree keeps it under the empty path. */
 const find = ({ znodes }: ZnodeTree, { bytes, start, end, length }: ByteSpan): ZnodeHandle =>
   znodes.find(bytes, start, length === 1 ? start : end)
 

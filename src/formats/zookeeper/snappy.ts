@@ -10,7 +10,7 @@ const HEADER_BYTES = 16
 /** An upper limit for a block's size. snappy-java's default is 32 KiB. */
 const LARGEST_BLOCK = 64 * 1024 * 1024
 
-/** Throws `DamagedFileError` with the offset in the compressed file. */
+/** Decompresses a snappy-java stream. Throws `DamagedFileError` with the offset in the compressed file. */
 export async function* decompressSnappyStream(compressed: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   const window = new StreamWindow(compressed)
   try {

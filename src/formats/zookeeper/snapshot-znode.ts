@@ -74,7 +74,7 @@ export class SnapshotZnode {
     this.#dataEnd = dataEnd
   }
 
-  /** The root's path is empty. */
+  /** The offset at which the znode's path starts. The root's path is empty. */
   get pathStart(): number {
     return this.#start + 4
   }

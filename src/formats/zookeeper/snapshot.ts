@@ -12,7 +12,10 @@ import { isSupportedDigestVersion } from './tree-digest.ts'
 export const SNAPSHOT_MAGIC = 0x5a4b534e // The ASCII bytes "ZKSN".
 export const FORMAT_VERSION = 2
 export const FILE_HEADER_BYTES = 16
-/** jute.maxbuffer is 1 MiB, but operators raise it. Greater lengths count as damage. */
+/**
+ * The largest length of a path or of data; greater lengths count as damage. jute.maxbuffer is 1 MiB, but operators
+ * raise it.
+ */
 export const MAX_FIELD_BYTES = 64 * 1024 * 1024
 const ZNODES_AT_ONCE = 1024
 
@@ -37,7 +40,7 @@ export type SnapshotPart =
   | { readonly kind: 'sealed'; readonly seal: SnapshotTrailer }
 
 /**
- * Yields the parts in order. `sealed` comes last, and only if every checksum was right, so be ready
+ * Yields the parts of a snapshot in order. The last part, `sealed`, comes only if every checksum was right, so be ready
  * to drop the znodes before it. Throws `DamagedFileError`.
  */
 export async function* decodeSnapshot(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<SnapshotPart> {

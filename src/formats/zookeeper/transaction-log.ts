@@ -8,10 +8,10 @@ import { FILE_HEADER_BYTES, FORMAT_VERSION, MAX_FIELD_BYTES } from './snapshot.t
 import { decodeTransaction, type Transaction } from './transaction.ts'
 
 const LOG_MAGIC = 0x5a4b4c47 // The ASCII bytes "ZKLG".
-/** A record's frame consists of its checksum and its length. */
+/** The size of a record's frame, which consists of its checksum and its length. */
 const FRAME_BYTES = 12
 const END_OF_RECORD = 0x42
-/** A record has at least its TxnHeader. */
+/** The smallest size of a record's body, which has at least its TxnHeader. */
 const SMALLEST_BODY = 32
 const RECORDS_AT_ONCE = 512
 

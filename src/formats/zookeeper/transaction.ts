@@ -28,7 +28,7 @@ export type TxnBody =
   /** `paths`: the ephemerals that it deletes; null if the server did not list them (3.4, 3.5). */
   | { readonly kind: 'closeSession'; readonly paths: readonly ByteSpan[] | null }
   | { readonly kind: 'multi'; readonly changes: readonly TxnBody[] }
-  /** A failed request has a zxid too. */
+  /** A version check, or a failed request, which has a zxid too. */
   | { readonly kind: 'check' | 'error' }
 
 export interface Transaction {
@@ -152,8 +152,8 @@ function create(jute: JuteReader): TxnBody {
 }
 
 /**
- * 3.6 lists the deleted paths unless configured otherwise, and 3.4 does not. Only the record's length shows which it
- * is.
+ * Decodes a closeSession transaction. 3.6 lists the deleted paths unless configured otherwise, and 3.4 does not; only
+ * the record's length shows which it is.
  */
 function closeSession(jute: JuteReader): TxnBody {
   const start = jute.at

@@ -78,7 +78,10 @@ export function computeTreeDigest({ znodes }: ZnodeTree): TreeDigest {
   return digest
 }
 
-/** @throws DamagedFileError unless a server with these znodes would have this digest, in any locale */
+/**
+ * Checks the computed tree digest against the one that the server recorded.
+ * @throws DamagedFileError unless a server with these znodes would have this digest, in any locale
+ */
 export function assertTreeDigest(server: bigint, zxid: bigint, ...parts: readonly TreeDigest[]): void {
   const sums = parts.map(part => part.sums)
   const whole = [0, ...withoutUtf8.keys().map(at => at + 1)].map(at =>

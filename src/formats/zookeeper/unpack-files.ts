@@ -18,7 +18,10 @@ export interface UnpackedFiles extends ZookeeperDataFiles {
 /** dataDir and dataLogDir, below `folder`. */
 const spoolFolders = { snapshot: 'snapshot', log: 'transactions' } as const
 
-/** @throws Error if the archive is cut off or damaged, and what the file system throws */
+/**
+ * Unpacks the snapshots and logs of an archive into `folder`, in the layout that a server needs.
+ * @throws Error if the archive is cut off or damaged, and what the file system throws
+ */
 export async function unpackZookeeperFiles(archive: AsyncIterable<Uint8Array>, folder: string): Promise<UnpackedFiles> {
   for (const part of Object.values(spoolFolders))
     await mkdir(join(folder, part, 'version-2'), { recursive: true, mode: 0o700 })

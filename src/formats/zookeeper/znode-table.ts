@@ -319,7 +319,7 @@ export class ZnodeTable {
 
 type Modified = Pick<Znode, 'mzxid' | 'mtime' | 'version'>
 
-/** Below this, a loop is faster than Buffer's copying. */
+/** The size up to which a loop copies bytes faster than Buffer's `copy`. */
 const FEW_BYTES = 64
 
 function copy(from: Buffer, start: number, end: number, into: Buffer, at: number): void {

@@ -88,7 +88,10 @@ export const backupShrunkRule = {
   },
 } satisfies CauseRule
 
-/** Apps are also removed on purpose, so this is only reported until the next backup. */
+/**
+ * Reports that the cluster and the newest backup have fewer apps than the backup before. Apps are also removed on
+ * purpose, so this is only reported until the next backup.
+ */
 const appsLostEarlierRule: CauseRule = {
   id: 'apps-lost-earlier',
   find({ apps, backup }) {

@@ -21,7 +21,7 @@ export interface ClusterEvidence extends ClusterQueryResults {
   readonly nodes: ReadonlyMap<NodeName, QueryResult<InspectedNode>>
   /** A one-sentence description of the run that holds the lock, and suggested next steps. */
   readonly run: Pick<DiagnosedCause, 'says' | 'next'> | undefined
-  /** The name of that run, if a process is still executing it. */
+  /** The name of the run that holds the lock, if a process is still executing it. */
   readonly followed?: string | undefined
   readonly steps?: RunLeftovers['steps']
   readonly behind?: RunLeftovers['behind'] | undefined

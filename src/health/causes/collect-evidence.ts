@@ -29,8 +29,8 @@ export async function collectNodeEvidence(ctx: ClusterContext, node: NodeName): 
 const maxNodes = 50
 
 /**
- * Inspects suspicious agents first, then others up to the limit, because faults often come together. Inspects none if
- * everything is healthy.
+ * Collects evidence from suspicious agents first, then from others up to a limit, because faults often come together.
+ * Inspects no agent if everything is healthy.
  */
 export async function collectAgentEvidence(
   ctx: ClusterContext,

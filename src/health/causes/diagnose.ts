@@ -79,7 +79,10 @@ export function diagnoseCluster(evidence: ClusterEvidence): readonly DiagnosedCa
 export const toCauses = (id: string, found: readonly DetectedCause[]): readonly DiagnosedCause[] =>
   found.map(({ says, next, nodes = [] }) => ({ id, nodes, says: toSentence(says), next, explains: [] }))
 
-/** Adds a full stop. Only known first words are capitalized, so that node names keep their case. */
+/**
+ * Turns a message into a sentence with a full stop. Only known first words are capitalized, so that node names keep
+ * their case.
+ */
 const toSentence = (text: string): string =>
   text
     .replace(/^(the|no|none|nothing)\b/, word => word.charAt(0).toUpperCase() + word.slice(1))

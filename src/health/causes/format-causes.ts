@@ -2,7 +2,7 @@
 import { textColumns, wrapText } from '../../base/text/wrap.ts'
 import type { DiagnosedCause } from '../cluster-status.ts'
 
-/** Limits each kind of cause, so that fifty agents with one fault don't push the next cause off the screen. */
+/** The most causes shown of each kind, so that fifty agents with one fault don't push the next cause off the screen. */
 const maxShownPerKind = 3
 
 const groupByKind = (causes: readonly DiagnosedCause[]): readonly (readonly DiagnosedCause[])[] => [

@@ -1,4 +1,5 @@
-// Diagnosis rules for host problems. No run causes these, so they also apply during a run.
+// Diagnosis rules for host problems, such as full disks and wrong clocks. No run causes them, so the rules also apply
+// during a run.
 import { basename } from 'node:path/posix'
 import { formatBytes } from '../../base/text/bytes.ts'
 import { formatFullList, formatShortList } from '../../base/text/format-list.ts'
@@ -106,7 +107,10 @@ const frozen: CauseRule = {
       })),
 }
 
-/** Our own threshold. `check --all` also reports smaller offsets. */
+/**
+ * The clock offset from which a node is reported as a cause. The threshold is our own; `check --all` also reports
+ * smaller offsets.
+ */
 const maxClockOffsetSeconds = 10
 
 const clock: CauseRule = {

@@ -53,7 +53,10 @@ const stopped: UnitRule = ({ is, who, seconds, node, service }, { now }) =>
     next: [`start it:  ${buildSudoExecCommand([node], `systemctl start --no-block ${dcosUnits[service]}`)}`],
   }
 
-/** Suggests killing the process instead of stopping its unit, which may be Docker's or sshd's. */
+/**
+ * Reports a service that can't start because another process has its port. Suggests killing that process instead of
+ * stopping its unit, which may be Docker's or sshd's.
+ */
 const portTaken: UnitRule = ({ who, node, log, takenBy }) =>
   takenBy !== undefined &&
   logShowsPortInUse(log) && {
@@ -64,7 +67,10 @@ const portTaken: UnitRule = ({ who, node, log, takenBy }) =>
     ],
   }
 
-/** Also checks the log, because Exhibitor's unit keeps running while ZooKeeper crashes repeatedly. */
+/**
+ * Reports a service that fails each time it starts. Also checks the log, because Exhibitor's unit keeps running while
+ * ZooKeeper crashes repeatedly.
+ */
 const failing: UnitRule = unit =>
   (unit.is === 'restarting' || (unit.log !== undefined && !isStarting(unit))) && {
     says: `${unit.who} fails each time it starts${unit.log === undefined ? '' : `: "${unit.log}"`}.`,
@@ -73,7 +79,8 @@ const failing: UnitRule = unit =>
 
 /** True if the service started recently. Exhibitor polls every 30 s, and Marathon takes as long to start. */
 const isStarting = ({ seconds, service, log }: UnhealthyUnit): boolean =>
-  // Only ZooKeeper's log line is certain to come from the current start.
+  // A permanent fault in the log counts only for ZooKeeper: only its log line is certain to come from the current
+  // start.
   seconds !== undefined && seconds < 90 && !(service === 'zookeeper' && logShowsPermanentFault(log))
 
 const starting: UnitRule = (unit, evidence) =>
@@ -114,7 +121,10 @@ const zookeeperDamaged = ruleForUnits('zookeeper-damaged', ['zookeeper'], (unit,
   )
 })
 
-/** The suggested chown follows no symlinks, because ZooKeeper's user could have pointed them anywhere. */
+/**
+ * Reports ZooKeeper files that belong to the wrong user. The suggested chown follows no symlinks, because ZooKeeper's
+ * user could have pointed them anywhere.
+ */
 const wrongOwner = ruleForUnits(
   'wrong-owner',
   ['zookeeper'],
@@ -128,7 +138,10 @@ const wrongOwner = ruleForUnits(
     },
 )
 
-/** Suggests checking the node and the masters, because the blockage may be at either end. */
+/**
+ * Returns a command that shows the routes and firewall rules of the node and the masters, because the blockage may be
+ * at either end.
+ */
 const suggestNetworkCheck = ({ node }: UnhealthyUnit, { masters }: ClusterEvidence): string =>
   `look for a route or a firewall rule in the way:  ${buildSudoExecCommand([...new Set([node, ...masters.map(({ name }) => name)])], `'ip route; iptables -S | sed -nr "/DROP|REJECT/p"'`)}`
 

@@ -30,8 +30,8 @@ export function findSymptoms(evidence: ClusterEvidence): ReadonlyMap<Symptom, st
 }
 
 /**
- * Returns the symptoms that must follow from this one. Covers only inspected nodes whose services are running or
- * restarting.
+ * Returns the symptoms that are a necessary consequence of `symptom`. Covers only inspected nodes whose services are
+ * running or restarting.
  */
 export function findDependentSymptoms(symptom: Symptom, evidence: ClusterEvidence): readonly Symptom[] {
   const { masters } = evidence

@@ -1,4 +1,4 @@
-// The checks that every upgrade waits for.
+// The basic health checks, which `dcosctl check` runs by default and every upgrade waits for.
 
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { exhibitorEndpoint } from '../../cluster/dcos/exhibitor.ts'

@@ -44,7 +44,7 @@ const serverCheck = perMemberCheck(({ servers }) => servers())
 
 /** How long a follower may take to catch up. Under load it is always slightly behind. */
 const catchUpTimeoutSeconds = 3
-/** The size by which a transaction log grows at a time (preAllocSize). */
+/** The size by which a ZooKeeper transaction log grows at a time (preAllocSize). */
 const logPreallocBytes = 64 * 1024 * 1024
 const findLargeZnodesHint = 'see what is large:  dcosctl inspect zookeeper latest --stats'
 

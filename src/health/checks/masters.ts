@@ -44,7 +44,10 @@ export const mesosQuorumHealthCheck: HealthCheck = {
   },
 }
 
-/** Allows two starts, because an operator may restart a master twice. */
+/**
+ * The most starts of a Mesos master in 10 minutes that don't count as a crash loop. An operator may restart a master
+ * twice.
+ */
 const maxRecentStarts = 2
 
 export const masterRestartsHealthCheck: HealthCheck = {

@@ -30,7 +30,8 @@ export const agentHealthChecks: readonly HealthCheck[] = [
         return { well: false, saw: 'the leading master does not count them', wanted, remedy: 'dcosctl node list' }
       const saw = `${here} connected, ${off} disconnected, ${lost} unreachable`
       if (off + lost === 0) return { well: true, saw, wanted }
-      // Mesos also counts agents that were drained and switched off.
+      // Ask the `agents-registered` gate too, because Mesos' counters include agents that were drained and switched off
+      // on purpose.
       const registered = await gate({ ask: 'agents-registered', wanted: 'all-known' })
       if (registered.well) return { well: true, saw: registered.saw, wanted }
       const before = past.findLast(({ leader }) => leader?.away !== undefined)?.leader?.away ?? off + lost
@@ -123,7 +124,10 @@ export const agentHealthChecks: readonly HealthCheck[] = [
       return { well: false, saw, wanted, remedy: 'see for whom:  dcosctl frameworks list' }
     },
   },
-  /** By default an agent offers all of its host's memory except 1 GB (apache/mesos, containerizer.cpp). */
+  /**
+   * Checks that each agent keeps some memory for its host. By default an agent offers all of its host's memory except 1
+   * GB (apache/mesos, containerizer.cpp).
+   */
   {
     id: 'agent-headroom',
     title: 'Agents: some memory is left for the host',

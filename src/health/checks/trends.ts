@@ -21,9 +21,9 @@ interface TrendCheck extends Omit<HealthCheck, 'ask' | 'overTime'> {
   readonly wanted: string
   readonly remedy: string
   /**
-   * Decides whether things got worse.
-   * @param since at least two readings, ending with the current one
-   * @param earlier the readings before those
+   * Decides whether the metric got worse.
+   * @param since the readings of the period: at least two, ending with the current one
+   * @param earlier the readings before the period
    * @returns undefined if fewer than two readings have the needed metric
    */
   judge(since: readonly MetricsReading[], limit: number, earlier: readonly MetricsReading[]): TrendResult | undefined
@@ -45,7 +45,10 @@ const defineTrendCheck = ({ wanted, remedy, judge, ...check }: TrendCheck): Heal
   },
 })
 
-/** Returns an evaluator that fails if the event happened more often than the limit. */
+/**
+ * Returns a trend check's `judge` function, which fails if the Mesos leader counted the event more often than the
+ * limit.
+ */
 const limitEventCount =
   (what: Parameters<typeof countLeaderEvents>[1], says: (count: number) => string): TrendCheck['judge'] =>
   (since, limit) => {

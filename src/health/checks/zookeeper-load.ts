@@ -11,7 +11,7 @@ const adminGuideUrl = 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.h
 interface LoadCheck extends Omit<HealthCheck, 'ask' | 'category'> {
   readonly limit: NonNullable<HealthCheck['limit']>
   readonly of: (counters: MntrCounters) => number | undefined
-  /** The text that follows the limit in the "wanted" message. */
+  /** The words after the limit in the message that states the healthy value, as in "at most 50 ms on average". */
   readonly wanted: string
   readonly remedy: string
 }

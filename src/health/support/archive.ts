@@ -17,7 +17,7 @@ export function formatArchiveContents(files: readonly SupportFile[]): string {
   return formatTable(['file', 'size', ''], rows, [32, 9], false)
 }
 
-/** A safety limit; the collected files are far smaller. */
+/** The size limit for a support archive in memory. It is only a safeguard: the collected files are far smaller. */
 const maxArchiveBytes = 1024 * 1024 * 1024
 
 export async function packSupportArchive(

@@ -80,7 +80,7 @@ function clusterSources(ctx: ClusterContext): readonly Source[] {
         return `${formatCheckTable(checks, false)}\n`
       },
     },
-    // `notify` was left out above, because notification URLs are secrets too.
+    // Include the cluster file without its `notify` section, because notification URLs are secrets too.
     { name: 'cluster-file.json', read: async () => formatJson(file) },
   ]
 }

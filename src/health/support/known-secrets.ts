@@ -2,7 +2,7 @@
 import type { ClusterFile } from '../../cluster/config/schema.ts'
 import { readSecret } from '../../cluster/config/secret-source.ts'
 
-/** Shorter values would match ordinary text. */
+/** The length of the shortest secret that is redacted. Shorter values would match ordinary text. */
 const minSecretLength = 6
 
 /** Returns the forms that a value can take in a log: plain, JSON-escaped and URL-encoded. */

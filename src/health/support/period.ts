@@ -22,7 +22,10 @@ export function parseLogPeriod({ since, until }: PeriodFlags, now: Date): LogPer
   throw usageError('--since must be earlier than --until.')
 }
 
-/** A time zone is required, because the logs, the control host and the operator may each use a different one. */
+/**
+ * Matches an ISO 8601 time with a time zone. The zone is required, because the logs, the control host and the operator
+ * may each use a different one.
+ */
 const timeWithZonePattern = /^\d{4}-\d\d-\d\dT\d\d:\d\d(?::\d\d)?(?:Z|[+-]\d\d:\d\d)$/
 
 function parseTime(flag: string, text: string, now: Date): Date {

@@ -8,7 +8,10 @@ export interface RedactedText {
 
 interface Rule {
   readonly what: string
-  /** Capture group 1 is kept in front of `***`. Lengths are bounded because a log may be one long word. */
+  /**
+   * The pattern of the secret to replace with `***`. Capture group 1 is kept in front of it. Lengths are bounded
+   * because a log may be one long word.
+   */
   readonly pattern: RegExp
 }
 
@@ -31,7 +34,7 @@ const rules: readonly Rule[] = [
   { what: 'token', pattern: /(?<![\w-])eyJ[\w-]{8,4000}\.[\w-]{1,4000}\.[\w-]*/g },
   { what: 'token', pattern: /\b(?:gh[pousr]_\w{20,255}|xox[abeprs]-[\w-]{10,255})/g },
   { what: 'AWS key', pattern: /\b(?:AKIA|ASIA)[0-9A-Z]{16}\b/g },
-  // Marathon logs the command of each app that it deploys: `App(/web, cmd="…"…`
+  // Redacts app commands, which Marathon logs for each app that it deploys: `App(/web, cmd="…"…`
   { what: 'command of an app', pattern: /((?:, |\()(?:cmd|args)=")(?!\*{3})(?:[^\n]{1,8000}(?=")|[^"]{1,8000})/g },
   { what: 'signature in an address', pattern: /([?&][\w-]{0,40}sig(?:nature)?=)(?!\*{3})[^\s&"'\\]{1,8000}/gi },
   { what: 'login in an address', pattern: /(:\/\/)(?!\*{3}@)[^\s/"'\\]{1,500}(@)/g },

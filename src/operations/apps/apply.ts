@@ -82,7 +82,10 @@ export async function planAppsApply(
 const isReplaced = ({ is, fields, instancesNow }: ComparedApp): boolean =>
   is === 'differs' && instancesNow > 0 && fields.some(field => field !== 'instances' && field !== 'scaling')
 
-/** @throws DcosctlError REFUSED if an app still has a blue-green or canary deployment in progress */
+/**
+ * Refuses to deploy over an unfinished deployment.
+ * @throws DcosctlError REFUSED if an app still has a blue-green or canary deployment in progress
+ */
 function assertNoUnfinishedDeployment(concerned: readonly AppOrPod[], current: readonly AppOrPod[]): void {
   const unfinished = concerned.find(({ id }) =>
     current.some(

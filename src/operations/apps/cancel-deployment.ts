@@ -38,7 +38,10 @@ export async function planCancelDeployment(ctx: ClusterContext, named: string, o
 }
 
 export const cancelDeploymentHandler: ActionHandler<'cancel-deployment'> = {
-  /** This run is never resumed. If the deployment is gone, it ended some other way, and `perform` reports that. */
+  /**
+   * Always report the step as not done, because this run is never resumed. If the deployment is gone, it ended some
+   * other way, and `perform` reports that.
+   */
   probe: async () => 'absent',
 
   async perform({ deployment, how, changes, within }, ctx, stepContext) {

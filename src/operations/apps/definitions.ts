@@ -37,7 +37,7 @@ function find(top: DefinitionNode, group?: string, listedAs?: Found['kind']): re
   const id = name ? toAbsoluteAppId(name, group) : ''
   const kind = detectKind(top) ?? listedAs
   if (kind !== 'group') return kind ? [{ kind, id, top, group }] : []
-  // Without an id, this is only a list, like the response to GET /v2/apps, or another program's file.
+  // An object without an id is no group, but only a list, like the response to GET /v2/apps, or another program's file.
   const isList = !top.at('id').isThere && group === undefined
   const inner = lists.flatMap(([list, of]) =>
     top.at(list).items.flatMap(item => (isList ? find(item) : find(item, id || group, of))),
@@ -45,7 +45,10 @@ function find(top: DefinitionNode, group?: string, listedAs?: Found['kind']): re
   return isList ? inner : [{ kind, id, top, group }, ...inner]
 }
 
-/** Detects the kind from its fields. An id alone is not enough: Metronome jobs have ids too. */
+/**
+ * Detects from its fields whether a definition is an app, a pod or a group. An id alone is not enough: Metronome jobs
+ * have ids too.
+ */
 function detectKind(top: DefinitionNode): Found['kind'] | undefined {
   const has = (...names: readonly string[]) => names.some(name => top.at(name).isThere)
   if (lists.some(([list]) => Array.isArray(top.at(list).value))) return 'group'

@@ -70,7 +70,7 @@ function findFieldsWithNewPorts(before: AppOrPod, after: AppOrPod): readonly str
   return portsOf(after).flatMap(({ number, path }) => (known.has(number) ? [] : String(path[0])))
 }
 
-/** Fills in each app's default role. Group settings that this side lacks are taken from the other side. */
+/** Fills in each app's default role. Group settings that `side` lacks are taken from the other side of the diff. */
 function withResolvedRoles(side: Side, other: Side): readonly AppOrPod[] {
   const known = side.settings ?? other.settings
   const settings = withGroupSettings(known ?? defaultMarathonSettings, [...other.groups, ...side.groups])

@@ -26,7 +26,10 @@ export const buildAppExportFiles = (
       text: `${JSON.stringify(stripDefinitionDefaults(kind, definition, settings), null, 2)}\n`,
     }))
 
-/** @throws DcosctlError USAGE if a symlink would put the file outside the folder */
+/**
+ * Checks that an exported file stays inside the folder.
+ * @throws DcosctlError USAGE if a symlink would put the file outside the folder
+ */
 async function assertNoEscapingLinks(folder: string, path: string): Promise<void> {
   const parts = path.split('/')
   for (const length of parts.keys()) {

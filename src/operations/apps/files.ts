@@ -7,10 +7,10 @@ import { readSmallFile } from '../../base/files/small-file.ts'
 import { parseJsonWithLocations } from '../../formats/located-json.ts'
 import { type LocatedDocument, type ParseProblem, parseYamlDocumentsWithLocations } from '../../formats/located-text.ts'
 
-/** The size limit for one file, enough for all apps of a large cluster. */
+/** The size limit for one app definition file, enough for all apps of a large cluster. */
 export const maxDefinitionFileBytes = 64 * 1024 * 1024
 
-/** Parsing more YAML than this takes minutes. */
+/** The length limit for a YAML file. Parsing more than this takes minutes. */
 const maxYamlChars = 2 * 1024 * 1024
 
 export interface DefinitionFile extends LocatedDocument {
@@ -26,7 +26,7 @@ export interface UnparsableFile extends ParseProblem {
 export const lintExceptionsFileName = 'apps-lint.yaml'
 
 /**
- * Yields the files one at a time, because a folder may have thousands.
+ * Reads and yields the app definition files one at a time, because a folder may have thousands.
  * @throws DcosctlError USAGE if a file can't be read
  */
 export async function* iterateDefinitionFiles(
@@ -81,7 +81,7 @@ async function listFiles(path: string): Promise<readonly string[]> {
     .toSorted()
 }
 
-/** @throws DcosctlError USAGE if the file can't be read */
+/** Reads the text of an app definition file. @throws DcosctlError USAGE if the file can't be read */
 export const readDefinitionText = (path: string): Promise<string> =>
   readSmallFile(path, maxDefinitionFileBytes).catch(error => {
     throw usageError(`${path} can't be read: ${errorMessage(error)}.`)

@@ -37,7 +37,8 @@ export async function planAppRollback(ctx: ClusterContext, app: string): Promise
     app,
     version,
     instances: getInstanceCount('app', await fetchDefinitionAtVersion(marathon, app, version)),
-    // While the new version is still being deployed, Marathon only allows removing it.
+    // True if traffic can be moved back gradually. While the new version is still being deployed, Marathon only allows
+    // removing it.
     hasTraffic: getInstanceCount('app', beside) > 1 && underWay.length === 0 && balancers.length > 0,
     balancers,
     patience: getGateTimeouts(ctx.file).agent,

@@ -14,9 +14,10 @@ const formatAssignments = (places: DiskUsagePaths): string =>
     .join('\n')
 
 /**
- * Returns POSIX sh for the tools of EL7. `$1` to `$3` are the minimum ages in seconds of packages, containers and
- * journal files; `$4` is how many ZooKeeper snapshots to keep. One function per kind prints `IDENTITY TAB NAME` for
- * each unused item that is old enough. The identity changes whenever the item does.
+ * Returns shell functions (POSIX sh, for the tools of EL7) that list what may be deleted on a node. `$1` to `$3` are
+ * the minimum ages in seconds of packages, containers and journal files; `$4` is how many ZooKeeper snapshots to keep.
+ * One function per kind prints `IDENTITY TAB NAME` for each unused item that is old enough. The identity changes
+ * whenever the item does.
  */
 export const buildFindDeletableScript = (places: DiskUsagePaths): string => `${switchUserShellFunctions}
 set -u

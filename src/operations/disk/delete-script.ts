@@ -8,10 +8,10 @@ import { trashFolderName } from '../../cluster/dcos/unused-folders.ts'
 import { buildFindDeletableScript } from './deletable.ts'
 
 /**
- * Takes the arguments of `buildFindDeletableScript`, then a kind, and `look` or `delete`. Reads `IDENTITY TAB NAME` lines
- * from stdin, and prints the names that still exist. Folders are first moved to a root-only trash folder, so that
- * nobody can change a sandbox while root deletes it, no package is ever half deleted, and the rest is found again after
- * a kill.
+ * Returns the script that deletes planned items from a node. It takes the arguments of `buildFindDeletableScript`, then
+ * a kind, and `look` or `delete`. It reads `IDENTITY TAB NAME` lines from stdin, and prints the names that still exist.
+ * Folders are first moved to a root-only trash folder, so that nobody can change a sandbox while root deletes it, no
+ * package is ever half deleted, and the rest is found again after a kill.
  */
 export const buildDeleteFromDiskScript = (places: DiskUsagePaths): string => `${buildFindDeletableScript(places)}
 kind=$1 how=$2

@@ -21,7 +21,7 @@ export const freeDiskHandler: ActionHandler<'free-disk'> = {
     return left.every(names => names.length === 0) ? 'in-place' : 'absent'
   },
 
-  /** Continues if one node fails, because the others may be nearly full. */
+  /** Deletes the items on all nodes. Continues if one node fails, because the others may be nearly full. */
   async perform(action, ctx, { signal, log }) {
     let done = 0
     const results = await mapParallel(action.nodes, maxParallelNodes, async on => {

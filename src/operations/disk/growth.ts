@@ -23,7 +23,7 @@ const freeSpaceScript = `df -Pkl 2>/dev/null | awk '
   $1 ~ /^(tmpfs|devtmpfs|shm|overlay)$/ && $6 != "/" { next }
   NR > 1 { free = $4; for (field = 1; field <= 5; field++) sub(/^[^ ]+ +/, ""); print free, $0 }'`
 
-/** Limits each node's output, so that one node can't push the others' data out of the history file. */
+/** The most output accepted from one node, so that it can't push the other nodes' data out of the history file. */
 const maxOutputBytes = 64 * 1024
 
 /** Records the nodes' free space on this host. Nodes that don't answer are left out. */

@@ -15,7 +15,7 @@ import { measureDisksScript, type NodeDisks, parseNodeDisks } from './node-disks
 /** A node's disks, or in `error` the reason why they couldn't be measured. */
 type MeasuredNode = { readonly node: NodeName } & (NodeDisks | { readonly error: string })
 
-/** A large disk takes minutes to measure. */
+/** The timeout for measuring one node's disks. A large disk takes minutes. */
 const timeoutMs = 15 * 60_000
 
 export function getDiskLimits({ file }: Pick<ClusterContext, 'file'>): DiskPruneLimits {

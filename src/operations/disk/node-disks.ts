@@ -11,13 +11,16 @@ import {
 } from '../../plan/actions.ts'
 import { buildFindDeletableScript } from './deletable.ts'
 
-/** The most items of one kind that are listed at a time. The next run finds the rest. */
+/** The most deletable items of one kind that are listed per node. The next run finds the rest. */
 export const maxItemsPerKind = 1000
 
 /** The total time for measuring, even on a disk with millions of files. Anything not measured by then has no size. */
 const measureTimeoutSeconds = 480
 
-/** Returns the script, which spends at most two minutes per folder. For its arguments, see `buildFindDeletableScript`. */
+/**
+ * Returns the script that measures a node's disks and lists deletable items, spending at most two minutes per folder.
+ * It takes the arguments of `buildFindDeletableScript`.
+ */
 export const buildMeasureDisksScript = (
   places: DiskUsagePaths,
   timeoutSeconds = measureTimeoutSeconds,
@@ -141,7 +144,10 @@ export const isKindOnMount = ({ disks }: NodeDisks, kind: DeletableKind, mount: 
 /** Returns the size to sort by. A folder that couldn't be measured in time is probably the biggest. */
 const sortSize = ({ bytes }: MeasuredDisk['uses'][number]): number => bytes ?? Number.MAX_VALUE
 
-/** Adds one item. An item that the plan's schema rejects is skipped, and so never deleted. */
+/**
+ * Adds a deletable item from one line of the script's output. An item that the plan's schema rejects is skipped, and so
+ * never deleted.
+ */
 function addItem(deletable: Map<DeletableKind, DeletableItem[]>, fields: readonly string[]): void {
   const [named, identity = '', name = '', bytes = '', says = ''] = fields
   const kind = deletableKinds.find(each => each === named)

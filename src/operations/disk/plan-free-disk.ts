@@ -9,7 +9,7 @@ import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { type DiskMeasurements, getDiskLimits } from './measure-disks.ts'
 import { isKindOnMount, maxItemsPerKind, type NodeDisks } from './node-disks.ts'
 
-/** Limits the plan's size, because the whole plan is held in memory and written to the journal. */
+/** The most items to delete in one plan, because the whole plan is held in memory and written to the journal. */
 const maxPlannedItems = 20_000
 
 /**
@@ -79,7 +79,10 @@ function filterByMount<N extends NodeDisks>(mount: string, nodes: readonly N[]):
 
 type NodeDeletables = Pick<NodeDisks, 'deletable'>
 
-/** Keeps the biggest items up to the limit, plus all of ZooKeeper's: a snapshot must not outlive its logs. */
+/**
+ * Picks the biggest deletable items for the plan, up to its limit, plus all of ZooKeeper's files: a snapshot must not
+ * outlive its logs.
+ */
 function pickBiggestItems<N extends NodeDeletables>(
   nodes: readonly N[],
 ): { readonly planned: readonly N[]; readonly isAll: boolean } {

@@ -14,8 +14,8 @@ interface FrameworkResources {
 }
 
 /**
- * Returns why nothing may be freed, or undefined if Mesos knows no reason. An inactive or missing framework may still
- * come back.
+ * Returns why the framework's resources must not be freed, or undefined if Mesos knows no reason. An inactive or
+ * missing framework may still come back.
  */
 function findUsageReason(
   { framework, roles }: FrameworkResources,
@@ -34,7 +34,7 @@ function findUsageReason(
 }
 
 /**
- * Returns the leading Mesos master after checking the framework.
+ * Checks that the framework and its roles are unused, and returns a client for the leading Mesos master.
  * @throws Error if the framework has come back
  */
 export async function assertFrameworkNotInUse(ctx: ClusterContext, freed: FrameworkResources) {

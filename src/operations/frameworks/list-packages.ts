@@ -55,7 +55,10 @@ export async function fetchPackageUpgrades(
   return findPackageUpgrades(version, releases, allowed)
 }
 
-/** @throws DcosctlError REFUSED if another package installs and upgrades this one */
+/**
+ * Refuses a package that has a manager.
+ * @throws DcosctlError REFUSED if another package installs and upgrades this one
+ */
 export function assertNotManagedPackage(app: string, release: PackageRelease | undefined): void {
   const manager = release?.manager?.packageName
   if (manager) throw refusedError(`Only the package ${manager} can upgrade ${app}.`, 'use its own commands')

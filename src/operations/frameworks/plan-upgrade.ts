@@ -42,7 +42,7 @@ export interface PackageUpgradeFlags {
   readonly to?: string | undefined
   readonly options?: string | undefined
   readonly timeout?: string | undefined
-  /** For `--accept undocumented-path`. */
+  /** The operator's reason for `--accept undocumented-path`, which allows an upgrade that the package doesn't list. */
   readonly reason?: string | undefined
 }
 

@@ -26,11 +26,13 @@ export const plansCompleteCheck: GateCheck<'plans-complete'> = async ({ app }, c
   const wanted = 'its plans are complete'
   const { scheduler, command } = await findScheduler(ctx, app)
   const names = await fetchServiceJson(scheduler, '/v1/plans', z.array(z.string()))
-  // An `update` plan is served as `deploy`. Other plans, such as `backup-s3`, only run on request.
+  // Check only the `deploy` and `recovery` plans. An `update` plan is served as `deploy`; others, such as `backup-s3`,
+  // only run on request.
   for (const name of names.includes('recovery') ? ['deploy', 'recovery'] : ['deploy']) {
     const path = `/v1/plans/${name}`
     const answer = await scheduler.request({ path })
-    // These statuses still carry a plan: 202 is incomplete (503 in old versions), and 417 has errors.
+    // Treat these HTTP statuses as success, because they still carry a plan: 202 is incomplete (503 in old versions),
+    // and 417 has errors.
     const status = [202, 417, 503].includes(answer.status) ? 200 : answer.status
     const obstacle = findObstacle(parseJsonResponse(scheduler, path, { ...answer, status }, servicePlanSchema))
     if (obstacle)

@@ -32,7 +32,9 @@ export interface FrameworkSummary {
   readonly name: string
   /** The normalized name, which is the same for all spellings of the name. */
   readonly key: string
-  /** `unknown` means that Mesos doesn't list the framework, and can't say whether it was removed. */
+  /**
+   * The framework's state in Mesos. `unknown` means that Mesos doesn't list it, and can't say whether it was removed.
+   */
   readonly state: MesosFramework['is'] | 'unknown'
   readonly isConnected: boolean
   readonly removedAt: string | null

@@ -19,8 +19,8 @@ export const backupSetupHint = `For backups, add a store to the file, or delete 
 --store and one of --new-age-key, --encrypt-to and --no-encryption.`
 
 /**
- * Returns the report. Creates this account's signing key if needed, because its fingerprint must be kept with the age
- * key.
+ * Returns the text and JSON that `init` prints about the backup setup. Creates this account's signing key if needed,
+ * because its fingerprint must be kept with the age key.
  */
 export async function reportBackupSetup({
   store,

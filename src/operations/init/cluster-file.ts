@@ -39,7 +39,7 @@ export function assertNoClusterFile(path: string): void {
   )
 }
 
-/** @throws DcosctlError USAGE if it can't be written */
+/** Writes a new cluster file, with comments that explain it. @throws DcosctlError USAGE if it can't be written */
 export async function writeClusterFile(
   path: string,
   { settings, hints }: ClusterFileParts,

@@ -37,7 +37,7 @@ interface ControlFiles {
 
 const askClusterHint = 'ask the cluster instead:  dcosctl init --master HOST'
 
-/** Enough for the known hosts of ten thousand agents. */
+/** The size limit for a cluster file or known_hosts read from a backup. It is enough for ten thousand agents. */
 const maxFileBytes = 32 * 1024 * 1024
 
 /**

@@ -76,8 +76,8 @@ export async function discoverEnsemble(
 }
 
 /**
- * True if the server has this line's id and quorum port. A second ensemble on the same hosts has the same ids, and a
- * restore must never touch it.
+ * True if the ZooKeeper server has the id and quorum port of this zoo.cfg `server` line. A second ensemble on the same
+ * hosts has the same ids, and a restore must never touch it.
  */
 export const matchesServerLine = (
   { id, quorumPort }: ZooCfgServer,
@@ -108,7 +108,8 @@ async function findServer(
     )
   const own = found.servers.find(({ id }) => id === found.myid)?.host
   const names = [found.clientHost, own].filter(name => name !== undefined).filter(name => !isWildcardAddress(name))
-  // Behind NAT, the address that the other members use is not one of the host's own.
+  // Collect the member's possible addresses, and prefer one that the host has itself. Behind NAT, the address that the
+  // other members use is not one of the host's own.
   const candidates = [
     ...(await Promise.all(names.map(name => resolveOnHost(host, name)))),
     host.name,
@@ -161,7 +162,10 @@ async function resolveOnHost(host: Host, name: string): Promise<string> {
   throw refusedError(`${host.name} knows no IPv4 address of the member ${name}.`)
 }
 
-/** Prefers the name if it resolves to this address here, because known_hosts and ~/.ssh/config then use names too. */
+/**
+ * Returns the host name if it resolves to this address here, else the address. Names are preferred because known_hosts
+ * and ~/.ssh/config then use them too.
+ */
 const preferResolvableName = (name: string, address: string): Promise<string> =>
   lookup(name, { family: 4 }).then(
     found => (found.address === address ? name : address),

@@ -16,7 +16,7 @@ import { nothingWrittenError, readNewestControlFiles } from './control-files.ts'
 import type { DiscoveredEnsemble } from './ensemble.ts'
 
 export interface RecoveryOptions {
-  /** `s3://bucket/prefix`, or a directory. */
+  /** The store to recover from: `s3://bucket/prefix`, or a directory. */
   readonly from: string
   readonly endpoint: string | undefined
   readonly region: string | undefined
@@ -51,8 +51,9 @@ export async function recoverFromStore(lost: RecoveryOptions, path: string): Pro
 }
 
 /**
- * Writes the backup's cluster file with a new ensemble's members, which take over its id, name, stores and keys.
- * @throws the same errors as `recoverFromStore`
+ * Writes the cluster file from a backup, with its members replaced by those of a new ensemble, which takes over the old
+ * one's id, name, stores and keys.
+ * @throws the same errors as `recoverClusterFileFromStore`
  */
 export async function takeOverFromStore(
   lost: RecoveryOptions,

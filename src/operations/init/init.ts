@@ -175,7 +175,10 @@ const createdEnsemble = (path: string, clusterId: string, { members }: Discovere
   json: { path, kind: 'zookeeper' as const, clusterId, members },
 })
 
-/** Accepts `core@m1`, as for ssh, or a connection string such as `zk1:2181,zk2:2181/solr`. */
+/**
+ * Parses the host to log in to, and its SSH flags. Accepts `core@m1`, as for ssh, or a ZooKeeper connection string such
+ * as `zk1:2181,zk2:2181/solr`.
+ */
 function parseLoginTarget(master: string, { zookeeper, user, jump, identity, 'known-hosts': knownHosts }: InitFlags) {
   const at = master.lastIndexOf('@')
   const [, host = master.slice(at + 1), port] =

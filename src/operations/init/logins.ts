@@ -24,7 +24,10 @@ export class DiscoveryLogins implements HostPool {
   readonly #opened: HostPool[] = []
   #knowsWayToOthers = false
 
-  /** @param newKnownHosts the file for confirmed keys */
+  /**
+   * Creates the pool without logging in yet.
+   * @param newKnownHosts the known_hosts file that confirmed keys are saved to
+   */
   constructor(master: string, access: SshAccess, newKnownHosts: string, log: (text: string) => void) {
     this.access = access
     this.first = { name: master, host: master, address: master }
@@ -71,7 +74,10 @@ export class DiscoveryLogins implements HostPool {
     return { ...this.access, config: '~/.ssh/config', agent: process.env.SSH_AUTH_SOCK }
   }
 
-  /** An alias in ~/.ssh/config usually names one master only. The other nodes need its user, keys and jump host too. */
+  /**
+   * Copies the first host's user, keys and jump host from ~/.ssh/config for the other nodes, because an alias there
+   * usually names one master only.
+   */
   async #borrowSettings(address: string): Promise<void> {
     const alias = await loadSshHostSettings(this.first.host, this.#settings)
     const other = await loadSshHostSettings(address, this.#settings)

@@ -14,7 +14,7 @@ export function assertNoLeadingTilde(flag: string, path: string): void {
     throw usageError(`${flag} ${path} begins with a ~ that your shell did not expand.`, 'write the whole path')
 }
 
-/** @throws DcosctlError USAGE */
+/** Checks that a folder exists and is writable. @throws DcosctlError USAGE */
 export async function assertWritableFolder(folder: string): Promise<void> {
   const isFolder = await stat(folder)
     .then(async found => {

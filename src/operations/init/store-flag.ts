@@ -85,7 +85,8 @@ async function checkBucket(bucket: Bucket): Promise<void> {
   } catch (error) {
     if (!(error instanceof StoreError)) throw error
     const correct = 'check that the bucket exists, and correct --store, --region or --endpoint'
-    // The other suggestions refer to the cluster file, which doesn't exist yet.
+    // Pass on the store's suggested fix only for these two errors. The other fixes refer to the cluster file, which
+    // doesn't exist yet.
     const hasRemedy = error.trouble === 'denied' || error.trouble === 'unreachable'
     throw refusedError(`${errorMessage(error)}.`, ...(hasRemedy && error.remedy ? [error.remedy] : []), correct)
   }

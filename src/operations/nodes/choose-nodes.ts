@@ -25,7 +25,7 @@ export async function chooseNodes(
   if (agents) requireFeature(ctx.file, 'mesos', '--agents')
   const kind = getClusterKind(ctx)
   if (names.length === 0 && !masters && !agents) throw kind.noNodesChosenError()
-  // Masters, and agents of the cluster file, can be reached without a Mesos leader.
+  // Look in the cluster file first: its masters and agents can be reached without a Mesos leader.
   const known = indexConfiguredNodes(ctx)
   const unknown = names.filter(name => !known.has(name))
   for (const name of unknown) kind.assertDiscoverable(ctx, name)

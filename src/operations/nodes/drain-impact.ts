@@ -14,7 +14,7 @@ export interface DrainImpact {
   readonly on: readonly { readonly node: NodeName; readonly count: number }[]
   /** The number of instances in the whole cluster. */
   readonly all: number
-  /** True if it has a persistent volume on the agent, so Marathon can't start it elsewhere. */
+  /** True if the app or pod has a persistent volume on the agent, so Marathon can't start it elsewhere. */
   readonly isBound: boolean
   /** The minimum number of instances that should always run; 0 if none is configured. */
   readonly atLeast: number
@@ -55,7 +55,7 @@ const availabilitySchema = z.object({
   instances: z.number().default(1),
   upgradeStrategy: capacitySchema,
   container: z.object({ volumes: volumesSchema }).nullish(),
-  // These fields are used by pods.
+  // The equivalent fields of a pod: instance count, upgrade strategy and volumes.
   scaling: z.object({ instances: z.number().default(1) }).optional(),
   scheduling: z.object({ upgrade: capacitySchema }).optional(),
   volumes: volumesSchema,
@@ -67,7 +67,7 @@ function readAvailabilityRules(app: AppOrPod | undefined): Pick<DrainImpact, 'is
   const instances = found?.scaling?.instances ?? found?.instances ?? 1
   return {
     isBound: [...(found?.container?.volumes ?? []), ...(found?.volumes ?? [])].some(({ persistent }) => persistent),
-    // A capacity of 1 is Marathon's default and no drain can meet it, so treat it as unset.
+    // A `minimumHealthCapacity` of 1 is Marathon's default and no drain can meet it, so treat it as unset.
     atLeast: share < 1 ? Math.ceil(share * instances) : 0,
   }
 }

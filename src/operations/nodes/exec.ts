@@ -5,7 +5,7 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { NodeName } from '../../plan/types.ts'
 
 export interface NodeExecRequest {
-  /** A single element is a shell command line; several are a program and its arguments. */
+  /** The command to run. A single element is a shell command line; several are a program and its arguments. */
   readonly command: readonly string[]
   readonly as: 'login' | 'root'
   /** The time after which the node itself kills the command. */
@@ -18,7 +18,10 @@ export type NodeExecResult = { readonly node: NodeName } & (
   | { readonly error: string }
 )
 
-/** `$1` is the timeout in seconds, followed by the command. The node enforces it even if the connection is lost. */
+/**
+ * The script that runs a command with a timeout. `$1` is the timeout in seconds, followed by the command. The node
+ * enforces it even if the connection is lost.
+ */
 const execScript = `
 limit=$1
 shift
@@ -70,6 +73,7 @@ async function execOn(
 export const hasExecFailed = (executed: NodeExecResult): boolean => 'error' in executed || executed.exit !== 0
 
 /**
- * Returns 0, or 200 plus the number of failed nodes (at most 254). No other dcosctl error or signal uses these codes.
+ * Returns the exit code: 0, or 200 plus the number of failed nodes (at most 254). No other dcosctl error or signal uses
+ * these codes.
  */
 export const exitCodeForFailedNodes = (failed: number): number => (failed === 0 ? 0 : 200 + Math.min(failed, 54))

@@ -5,7 +5,7 @@ import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 import { dcosUnitPrefix } from '../../cluster/dcos/units.ts'
 
 export interface JournalEntry {
-  /** Microseconds since the epoch, by the node's clock. */
+  /** The entry's time in microseconds since the epoch, by the node's clock. */
   readonly time: number
   readonly text: string
 }
@@ -27,10 +27,10 @@ export interface JournalBatch {
 export const maxJournalEntries = 20_000
 
 /**
- * Takes the unit, the start position and the maximum number of entries. It queries the unit with and without the
- * prefix, which an operator may leave out. systemd before 236 has no `--output-fields` and prints all fields. With
- * `--since`, `-n` keeps the oldest entries, and in systemd 219 it doesn't work with `--reverse`, so `head` sets the
- * limit.
+ * The script that prints the node's time, then a unit's journal entries as JSON. It takes the unit, the start position
+ * and the maximum number of entries. It queries the unit with and without the `dcos-` prefix, which an operator may
+ * leave out. systemd before 236 has no `--output-fields` and prints all fields. With `--since`, `-n` keeps the oldest
+ * entries, and in systemd 219 it doesn't work with `--reverse`, so `head` sets the limit.
  */
 const readJournalScript = `
 date +%s%6N
@@ -59,7 +59,9 @@ const entrySchema = z.object({
 
 const afterCursorFlag = '--after-cursor='
 
-/** Continues from the node's time, which is needed until an entry provides a cursor. */
+/**
+ * Returns the `journalctl` argument that continues from the node's time. It is needed until an entry provides a cursor.
+ */
 const sinceClock = (microseconds: string): string => `--since=@${Math.floor(Number(microseconds) / 1e6)}`
 
 /** Returns the `journalctl` argument that starts this many seconds ago. */

@@ -53,9 +53,9 @@ export function createMergedJournalReader(
     },
 
     /**
-     * Emits new entries. If `more` is true, another call follows soon, so entries newer than the earliest node's answer
-     * are held back for one round to keep the order. Never longer, or one wrong clock would hide all other nodes'
-     * entries.
+     * Reads new entries from all nodes and passes them to the listener. If `more` is true, another call follows soon,
+     * so entries newer than the earliest node's answer are held back for one round to keep the order. Never longer, or
+     * one wrong clock would hide all other nodes' entries.
      */
     async read(more: boolean): Promise<void> {
       const answers = await mapParallel(nodes, maxParallelNodes, ask)
@@ -71,7 +71,7 @@ export function createMergedJournalReader(
   }
 }
 
-/** Limits one entry, because a node could return a hundred million line breaks. */
+/** The most lines shown of one journal entry, because a node could return a hundred million line breaks. */
 const maxLinesPerEntry = 1000
 
 /** Formats an entry as `2026-11-20T02:00:00.123Z m1 text`, with that prefix on each of its lines. */

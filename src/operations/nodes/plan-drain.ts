@@ -83,7 +83,7 @@ export async function planNodeActivate(ctx: ClusterContext, names: readonly stri
       `${draining.name} is still draining, and Mesos can't cancel that. Activate it when its tasks have ended.`,
       'see how far it is:  dcosctl node list',
     )
-  // Check over SSH, because Mesos takes minutes to notice that a machine is off.
+  // Find agents that don't answer over SSH, because Mesos takes minutes to notice that a machine is off.
   const silent = await mapParallel(chosen, maxParallelNodes, async ({ name }) =>
     (await fetchNodeVersion(ctx, name)) === undefined ? [name] : [],
   )

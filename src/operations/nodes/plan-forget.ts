@@ -98,7 +98,10 @@ function cannotForgetError(id: string, fate: LostAgentVerdict, lost: readonly Un
   )
 }
 
-/** @throws DcosctlError REFUSED unless the operator passed `--accept agent-may-return` with a reason */
+/**
+ * Returns the record that the operator accepted that the agent may come back.
+ * @throws DcosctlError REFUSED unless the operator passed `--accept agent-may-return` with a reason
+ */
 function requireAcceptance(agent: AgentToForget, why: string, { accept, reason }: ForgetAgentFlags): AcceptedRisk {
   if (accept?.includes(mayReturn) && reason) return { what: mayReturn, by: whoami().user, reason }
   const unknown = 'unknown' in agent.host ? ` (${agent.host.unknown})` : ''

@@ -72,10 +72,7 @@ export async function planNodeRestart(ctx: ClusterContext, flags: NodeRestartFla
   return addTimeEstimates(plan)
 }
 
-/**
- * A restart doesn't help an agent that Mesos rejects.
- * @throws DcosctlError REFUSED
- */
+/** Refuses to restart an agent that Mesos rejects, because a restart doesn't help it. @throws DcosctlError REFUSED */
 async function assertNoRejectedAgent(ctx: ClusterContext, inactive: readonly NodeName[]): Promise<void> {
   const [agent] = await findRefusedAgents(ctx, inactive)
   if (agent) throw refusedError(`${agent.why}.`, agent.remedy)
@@ -108,7 +105,10 @@ const withVersions = <N extends { readonly name: NodeName }>(ctx: ClusterContext
     )
   })
 
-/** @throws DcosctlError REFUSED */
+/**
+ * Returns the record that the operator accepted the outage of the only master.
+ * @throws DcosctlError REFUSED without `--accept single-master-outage`
+ */
 function requireOutageAcceptance(
   { accept, reason }: NodeRestartFlags & { readonly reason: string },
   by: string,

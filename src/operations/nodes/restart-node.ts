@@ -19,7 +19,10 @@ export const restartNodeHandler: ActionHandler<'restart-node'> = {
     return step.state === 'ended' && step.exit === 0 ? 'in-place' : 'absent'
   },
 
-  /** An interrupted restart counts as a failed attempt. The next one starts everything that it had stopped. */
+  /**
+   * Runs the restart script on the node. An interrupted restart counts as a failed attempt; the next attempt starts
+   * everything that it had stopped.
+   */
   async perform({ node, service }, ctx, stepContext) {
     const says = 'restart script'
     const ended = await runNodeScript(
@@ -41,8 +44,8 @@ const unitsByService: Readonly<Record<NodeService, string>> = {
 }
 
 /**
- * Restarts the unit only if it is running, because a restore may have stopped it on purpose. The first start may fail,
- * as explained below.
+ * Returns the script that restarts one service, but only if its unit is running, because a restore may have stopped it
+ * on purpose. The first start may fail, because DC/OS services wait for each other by failing.
  */
 const buildRestartServiceScript = (service: NodeService): string => `for unit in ${unitsByService[service]}; do
   case $(systemctl show -p ActiveState $unit) in *=active | *=activating) systemctl restart $unit; exit 0 ;; esac
@@ -51,11 +54,11 @@ echo 'it is stopped, and does not hang'
 exit 1`
 
 /**
- * `dcos.target.wants` links the services that a node runs (dcos/dcos). Permanent ones have `Restart=always`; those
- * started by timers don't. A single `systemctl restart` hands the job to systemd, which restarts whatever it stops even
- * if this script dies. That command fails, because the services wait for each other by failing (`ExecStartPre=ping
- * leader.mesos`) until systemd has retried often enough. So the script only checks that systemd keeps trying; the gates
- * check that all services end up running.
+ * The script that restarts all permanent DC/OS services of a node. `dcos.target.wants` links the services that a node
+ * runs (dcos/dcos). Permanent ones have `Restart=always`; those started by timers don't. A single `systemctl restart`
+ * hands the job to systemd, which restarts whatever it stops even if this script dies. That command fails, because the
+ * services wait for each other by failing (`ExecStartPre=ping leader.mesos`) until systemd has retried often enough. So
+ * the script only checks that systemd keeps trying; the gates check that all services end up running.
  */
 const restartScript = `set -eu
 units=''

@@ -44,7 +44,8 @@ interface StoreSearchResult {
 }
 
 /**
- * Returns suggestions, best first. It only names backups that it has seen in a store.
+ * Returns suggestions of other stores or backups to restore from, best first. Only names backups that were seen in a
+ * store.
  * @param damaged the name of the backup that turned out to be damaged
  */
 export async function findRestoreAlternatives(
@@ -108,7 +109,10 @@ async function searchStore(ctx: ClusterContext, search: Search, isOther: boolean
   }
 }
 
-/** Reads the copy's bytes, because a listing doesn't reveal corruption. */
+/**
+ * True if this store has an undamaged copy of the backup that failed. Reads the copy's bytes, because a listing doesn't
+ * reveal corruption.
+ */
 async function hasIntactCopy(
   ctx: ClusterContext,
   catalog: BackupCatalog,
@@ -120,7 +124,10 @@ async function hasIntactCopy(
   return (await findDamagedObjects(await ctx.store(), ctx.file.cluster.name, copy.manifest, needed)).length === 0
 }
 
-/** Leaves out `--at`, because another backup covers other states. */
+/**
+ * Returns the same `dcosctl restore` command for another backup. Leaves out `--at`, because that backup covers other
+ * states.
+ */
 function formatRestoreCommand({ only, into, how, identity }: RestoreRequest, backup: string): string {
   const flags = [
     `--only ${shellQuoteIfNeeded(only)}`,

@@ -20,8 +20,8 @@ import { parseOnlyFlag } from './options.ts'
 type RestoreRequest = Extract<PlanOptions, { command: 'restore' }>
 
 /**
- * Re-reads the backup's objects, and reports damage if there is any. Otherwise corruption shows up as an unrelated
- * error wherever the bytes are first used.
+ * Turns a restore error into a report of damage, if re-reading the backup's objects finds any. Without this, corruption
+ * shows up as an unrelated error wherever the bytes are first used.
  */
 export async function explainRestoreFailure(
   ctx: ClusterContext,
@@ -47,8 +47,9 @@ const damageError = ({ backup }: Manifest, damaged: readonly DamagedObject[], ca
   })
 
 /**
- * Returns warnings for the plan. A failed verification only warns: the object may have been repaired since, and the
- * restore checks every byte that it reads. A key that may not list the store can still restore.
+ * Checks that the store still has what the restore needs, and returns warnings for the plan. A failed verification only
+ * warns: the object may have been repaired since, and the restore checks every byte that it reads. A key that may not
+ * list the store can still restore.
  * @throws DcosctlError REFUSED if the store has lost what this restore needs
  */
 export async function checkBackupRestorable(
@@ -66,7 +67,8 @@ export async function checkBackupRestorable(
   // Refuse only if all needed objects are lost: one copy of the replicated logs is enough.
   if (lost.length > 0 && lost.length === needed.length)
     throw await withRestoreAlternatives(ctx, asked, damageError(backup, lost), backup.backup)
-  // A problem with another backup must not stop the restore of this one.
+  // Compare with earlier backups, ignoring store errors: a problem with another backup must not stop the restore of
+  // this one.
   const losses = await ignoreMissing(
     findShrinkageSinceEarlierBackups(catalog, entry, ctx.file.checks.limits),
     error => error instanceof StoreError,

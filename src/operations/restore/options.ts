@@ -17,7 +17,7 @@ export interface RestoreOptions {
   readonly only: RestoreScope
   /** The point to restore to, within the backup's logs: a zxid, or a time on the leader's clock. */
   readonly at: { readonly zxid: bigint } | { readonly time: Date } | undefined
-  /** Restores a subtree to this path instead of its original one. */
+  /** The znode path to restore a subtree to, instead of its original one. */
   readonly into: string | undefined
   readonly how: RestoreMode
   /** The master to rebuild from the other masters, after it lost its data. */
@@ -27,7 +27,7 @@ export interface RestoreOptions {
   readonly accepted: readonly AcceptedRisk[]
 }
 
-/** @throws DcosctlError USAGE for an unknown value */
+/** Parses `--only` into the part of a backup to restore. @throws DcosctlError USAGE for an unknown value */
 export function parseOnlyFlag(word: string): RestoreScope {
   if (word === 'zookeeper' || word === 'replicated-log' || word === 'metronome') return { what: word }
   if (word === 'marathon') return { what: 'marathon', group: '/' }

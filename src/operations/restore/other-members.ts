@@ -30,7 +30,8 @@ export function withOtherMembersWarning(plan: DcosPlan, backup: Manifest, file: 
         `restored into: ${formatMembers(file.masters)}`,
       ],
     },
-    // The name alone can't confirm the target: both ensembles have the same one, so that they share backups.
+    // Make the operator confirm with a member's name too: the old and the new ensemble have the same cluster name, so
+    // that they share backups.
     confirmWith: `${file.cluster.name}@${file.masters[0]?.name}`,
   }
 }

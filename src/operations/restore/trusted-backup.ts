@@ -85,6 +85,9 @@ const unencryptedRisk: Risk = {
 export const lacksRequiredEncryption = ({ encryption = 'none' }: ClusterContext['file'], manifest: Manifest): boolean =>
   encryption !== 'none' && isPlain(manifest)
 
-/** Look at the objects too, because a manifest's own claim may be forged. */
+/**
+ * True if the backup is not fully encrypted. Checks the objects' names too, because a manifest's own claim may be
+ * forged.
+ */
 const isPlain = ({ encryption, objects }: Manifest): boolean =>
   encryption === 'none' || objects.some(({ name }) => !name.endsWith('.age'))

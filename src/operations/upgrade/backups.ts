@@ -44,7 +44,7 @@ export const takeSecondBackupHandler: ActionHandler<'take-second-backup'> = {
       const seen = await findBackupInStores(places, earlier)
       const kept = seen.find(isCommitted)
       if (kept) return checkBackup(ctx, await kept.place.store(), earlier)
-      // Ignore failures: prune deletes these leftovers later.
+      // Delete what the earlier attempt wrote. Ignore failures, because prune deletes incomplete backups later.
       for (const { place } of seen.filter(({ found }) => found))
         await deleteIncompleteBackup(await place.store(), getBackupFolder(ctx.file.cluster, earlier)).catch(() => {})
     }
@@ -85,7 +85,10 @@ function listTargetStores(
 const contextsForStores = (ctx: ClusterContext, names: readonly string[]): readonly ClusterContext[] =>
   names.filter(name => listCopyStoreNames(ctx).includes(name)).map(name => switchStore(ctx, name))
 
-/** Each attempt uses a new name, so two stores never hold different backups with the same name. */
+/**
+ * Takes and verifies the backup in one store. Each attempt uses a new name, so two stores never hold different backups
+ * with the same name.
+ */
 async function takeBackupIn(
   ctx: ClusterContext,
   action: ActionOf<'take-second-backup'>,
@@ -100,7 +103,10 @@ async function takeBackupIn(
   return checkBackup(ctx, store, name)
 }
 
-/** Validates the name from the journal, because it becomes a path in the store. */
+/**
+ * Returns the backup name that a step recorded in the journal. The name is validated, because it becomes a path in the
+ * store.
+ */
 const getRecordedName = (stepContext: StepContext, part: PartId): string | undefined =>
   runNameSchema.optional().parse(stepContext.nameOf?.(part))
 
@@ -142,7 +148,7 @@ async function planFreshBackup(ctx: ClusterContext, { store, encryption }: Actio
 }
 
 /**
- * Returns a summary for the journal.
+ * Checks the named backup, and returns a summary for the journal.
  * @throws OperationError unless this specific backup is good and complete
  */
 async function checkBackup(ctx: ClusterContext, store: Store, name: string): Promise<string> {
@@ -156,7 +162,7 @@ async function checkBackup(ctx: ClusterContext, store: Store, name: string): Pro
 }
 
 export const copyRunBackupHandler: ActionHandler<'copy-backup'> = {
-  // It is safe to repeat, because copying skips stores that already have the backup.
+  // Always run the copy: it skips stores that already have the backup, so it is safe to repeat.
   probe: async () => 'absent',
 
   async perform({ to, takenBy }, ctx, stepContext) {
@@ -180,7 +186,9 @@ export const copyRunBackupHandler: ActionHandler<'copy-backup'> = {
   },
 }
 
-/** The main store failed a moment ago, so test it before copying. */
+/**
+ * Copies a backup from a fallback store to the main store. The main store failed a moment ago, so it is tested first.
+ */
 async function copyToMain(source: ClusterContext, manifest: Manifest): Promise<readonly CopyResult[]> {
   const error = await probeStore(switchStore(source, mainStoreName))
   return error
@@ -188,5 +196,8 @@ async function copyToMain(source: ClusterContext, manifest: Manifest): Promise<r
     : copyNewBackup(source, manifest, [mainStoreName])
 }
 
-/** This is not an error: the step that failed to take the backup has already warned. */
+/**
+ * The copy step's result if no backup was taken. That is not an error: the step that failed to take the backup has
+ * already warned.
+ */
 const noBackupMessage = 'there is no backup to copy'

@@ -76,8 +76,8 @@ async function findUnreachableIds(ctx: ClusterContext): Promise<ClusterBaseline[
 }
 
 /**
- * Plans `upgrade --rehearse`. It queries little, so that a broken node shows up in the rehearsal instead of failing the
- * planning.
+ * Plans `upgrade --rehearse`. Planning queries the nodes as little as possible, so that a broken node shows up in the
+ * rehearsal instead of failing the planning.
  * @throws DcosctlError USAGE or REFUSED
  */
 export async function planUpgradeRehearsal(ctx: ClusterContext, flags: UpgradeFlags): Promise<DcosPlan> {
@@ -148,7 +148,7 @@ async function readScript(
   )
 }
 
-/** Checks that the script fits the cluster. Returns the risks that you accepted. */
+/** Checks that the upgrade script fits the nodes' versions. Returns the risks that the operator accepted. */
 function checkScript(
   { masters, agents }: ClusterFacts,
   script: UpgradeScript,

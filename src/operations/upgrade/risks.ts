@@ -1,4 +1,4 @@
-// Risks of an upgrade that you have to accept by name.
+// Risks of an upgrade that the operator has to accept by name, with `--accept`.
 import { refusedError } from '../../base/errors.ts'
 import { classifyUpgradePath, findIntermediateReleases } from '../../cluster/dcos/upgrade-paths.ts'
 import type { AcceptedRisk } from '../../plan/types.ts'

@@ -74,7 +74,10 @@ const isInstalled = ({ version, packages }: NodeStatus, script: ActionOf<'upgrad
 const startStoppedServices = (ctx: ClusterContext, node: string): Promise<string> =>
   runAsRootOnNode(ctx, node, startDcosServicesCommand, { purpose: 'starting its services', timeoutMs: 60_000 })
 
-/** DC/OS completes an interrupted installation when the node boots, if nothing was moved yet. */
+/**
+ * How long to wait for a rebooted node to complete an interrupted installation. DC/OS does that at boot, if no package
+ * was moved yet.
+ */
 const setupTimeoutMs = 120_000
 const setupPollIntervalMs = 1_000
 

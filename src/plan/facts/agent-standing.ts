@@ -4,8 +4,8 @@ import { formatShortList } from '../../base/text/format-list.ts'
 import type { NodeName } from '../types.ts'
 
 /**
- * `not active` means that the agent is stopped or disconnected, and Mesos still waits for it. The last three are set by
- * an operator: the agent gets no new tasks, and Mesos doesn't say whether it is running.
+ * The status of an agent in Mesos. `not active` means stopped or disconnected, while Mesos still waits for it. The last
+ * three are set by an operator: the agent gets no new tasks, and Mesos doesn't say whether it is running.
  */
 export type AgentStatus = 'active' | 'not active' | 'draining' | 'drained' | 'deactivated'
 

@@ -2,7 +2,10 @@
 
 export type ClusterKindName = 'dcos' | 'zookeeper'
 
-/** What a command, a flag, a check or an object can need. `plain-zookeeper` is one that the operator installed. */
+/**
+ * A feature that a command, flag, check or backup object can require of a cluster. `plain-zookeeper` is a ZooKeeper
+ * that the operator installed.
+ */
 export type ClusterFeature = 'dcos' | 'mesos' | 'marathon' | 'plain-zookeeper'
 
 /** Anything that has a kind, such as a cluster file. The default is DC/OS. */

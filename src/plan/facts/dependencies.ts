@@ -3,15 +3,15 @@
 export interface ItemWithDependencies {
   readonly id: string
   /**
-   * Ids or id prefixes: `/shop` includes everything below it, and `/shop/` means only what is below it. Unknown ids are
-   * ignored.
+   * The ids or id prefixes that this item depends on: `/shop` includes everything below it, and `/shop/` means only
+   * what is below it. Unknown ids are ignored.
    */
   readonly dependsOn: readonly string[]
 }
 
 /**
- * Keeps the given order where it can. A cycle is broken where it is first met, since Marathon applies its own order.
- * `all` may add items that only link dependencies.
+ * Sorts items so that each follows its dependencies, and otherwise keeps their order. A cycle is broken where it is
+ * first met, since Marathon applies its own order. `all` may add items that only link dependencies.
  */
 export function sortByDependencies<T extends ItemWithDependencies>(things: readonly T[], all = things): readonly T[] {
   const done: T[] = []

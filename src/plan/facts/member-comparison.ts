@@ -25,7 +25,10 @@ export interface MemberComparison {
   readonly notCompared: readonly UncomparedMember[]
 }
 
-/** Sorts by the number of voters, then of znodes, descending: a damaged member usually lacks some znodes. */
+/**
+ * Sorts groups of agreeing members by their number of voters, then of znodes, descending: a damaged member usually
+ * lacks some znodes.
+ */
 export const sortMemberGroups = <G extends MemberGroup>(
   groups: readonly G[],
   voters: readonly NodeName[],
@@ -43,7 +46,7 @@ export const hasDisagreement = ({ groups }: MemberComparison): boolean => groups
 export const findDivergedMembers = ({ groups, hasMajority }: MemberComparison): readonly NodeName[] =>
   hasMajority ? groups.slice(1).flat() : []
 
-/** Members of the first group come first, those that differ from it last. */
+/** Sorts members so that those in the best group of agreeing members come first, and those that differ from it last. */
 export function sortMembersByAgreement(names: readonly NodeName[], { groups }: MemberComparison): readonly NodeName[] {
   if (groups.length < 2) return names
   const rank = (name: NodeName) => {
@@ -63,7 +66,10 @@ export const formatUncomparedMembers = ({ notCompared }: MemberComparison): stri
 
 export const treeComparisonCheckId = 'zookeeper-same-trees'
 
-/** @param leader if diverged, it is rebuilt first, because the other members copy their data from the leader */
+/**
+ * Suggests how to repair ZooKeeper members that have different data.
+ * @param leader if diverged, it is rebuilt first, because the other members copy their data from the leader
+ */
 export function suggestDisagreementFix(comparison: MemberComparison, leader?: NodeName): string {
   const odd = findDivergedMembers(comparison)
   const first = odd.find(name => name === leader) ?? odd[0]

@@ -1,7 +1,7 @@
 // Finds apps that lack more tasks than before.
 import type { AppBaseline } from '../checks.ts'
 
-/** Unhealthy tasks count as missing. */
+/** Counts the tasks that an app lacks. Unhealthy tasks count as missing. */
 const countMissingTasks = ({ instances, running, unhealthy }: AppBaseline): number =>
   Math.max(0, instances - running) + unhealthy
 

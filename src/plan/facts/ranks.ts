@@ -26,5 +26,5 @@ export const formatServiceNames = (leads: readonly ServiceWithLeader[]): string 
 export const describeLeaderRoles = (leads: readonly ServiceWithLeader[]): string =>
   `leads ${formatServiceNames(leads) || 'nothing'}`
 
-/** Sorts a2 before a10. */
+/** Compares names in natural order, so that a2 sorts before a10. */
 export const compareNames = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true })

@@ -3,7 +3,7 @@ import type { NodeName } from '../types.ts'
 
 export interface ZookeeperMemberStatus {
   readonly name: NodeName
-  /** `in-sync` means a follower that has everything the leader had a moment ago. */
+  /** The member's state in the quorum. `in-sync` means a follower that has everything the leader had a moment ago. */
   readonly stands: 'leads' | 'in-sync' | 'behind' | 'out' | 'unknown'
   /** The reason why the member is out of the quorum, or why its state is unknown. */
   readonly why?: string

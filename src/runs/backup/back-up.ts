@@ -97,7 +97,10 @@ async function planOnly(file: ClusterFile, flags: BackupFlags, environment: Node
   })
 }
 
-/** @throws the error of a backup that never began */
+/**
+ * Waits for its turn, takes the backup and sends the notifications.
+ * @throws the error of a backup that never began
+ */
 async function backUpAndNotify(watching: BackupNotifyOptions, flags: BackupFlags): Promise<CompletedBackupOutcome> {
   const { file, environment, warn } = watching
   const busy = parseBusyPolicy(flags)

@@ -21,13 +21,16 @@ export interface BackupStoreSelection {
 }
 
 export interface BackupRunResult extends RunResult {
-  /** If missing, the backup went to the main store, and all others should get a copy. */
+  /**
+   * The stores that were used, that failed, and that need a copy. If missing, the backup went to the main store, and
+   * all others should get a copy.
+   */
   readonly stores?: BackupStoreSelection
 }
 
 /**
- * Skips a store that fails its test or fails during the backup, for example because it is full. If all fail the test,
- * the run waits for the first one, as it would for a single store.
+ * Takes the backup in the first store that works. Skips a store that fails its test or fails during the backup, for
+ * example because it is full. If all fail the test, the run waits for the first one, as it would for a single store.
  * @param only use this store and no other
  */
 export async function backUpToFirstWorkingStore(

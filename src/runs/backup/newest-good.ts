@@ -15,7 +15,7 @@ export type NewestBackupLookup =
   | { readonly unknown: string }
 
 /**
- * Searches all stores.
+ * Returns the newest good backup of all stores, and the state of each store.
  * @param environment that of the account that takes the backups, whose key is trusted
  */
 export async function findNewestInAllStores(
@@ -53,7 +53,8 @@ export function describeNewestBackup(newest: NewestBackupLookup, lastHere: GoodB
 }
 
 /**
- * Mentions backups that don't count as good, because they may be all that is left, and the operator could sign them.
+ * Explains that a store has no good backup. Mentions backups that don't count as good, because they may be all that is
+ * left, and the operator could sign them.
  */
 export function explainNoGoodBackup({ where, passedOver }: Extract<NewestBackupLookup, { where: string }>): string {
   const [first] = passedOver

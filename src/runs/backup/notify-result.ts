@@ -38,8 +38,8 @@ export interface BackupNotifyOptions {
 }
 
 /**
- * `left` is the run's result, if it started. `ending` is the error, or undefined if a complete new backup is in every
- * store.
+ * The outcome of a backup. `left` is the run's result, if it started. `error` is undefined if a complete new backup is
+ * in every store.
  */
 export type BackupOutcome = CompletedBackupOutcome | { readonly left: undefined; readonly error: Error }
 
@@ -51,9 +51,9 @@ export interface CompletedBackupOutcome {
 }
 
 /**
- * Runs `work`, which calls `begin` once it is clear that the backup won't be skipped. Errors of `work` are returned,
- * not thrown.
- * @throws DcosctlError SKIPPED, see `checkPreviousBackupEnded`
+ * Runs a backup, records its result and sends the notifications. `work` calls `begin` once it is clear that the backup
+ * won't be skipped. Errors of `work` are returned, not thrown.
+ * @throws DcosctlError SKIPPED while the previous backup is running
  */
 export async function withBackupNotifications(
   watching: BackupNotifyOptions,
@@ -164,7 +164,10 @@ export async function withBackupNotifications(
   }
 }
 
-/** Queries the stores only if this backup's result does not already give their state. */
+/**
+ * Returns the newest good backup and each store's state. Queries the stores only if this backup's result does not
+ * already give them.
+ */
 async function inspectStores(
   { file, environment }: BackupNotifyOptions,
   taken: GoodBackup | undefined,
@@ -192,7 +195,10 @@ const warnRecordNotSaved = (warn: BackupNotifyOptions['warn'], error: unknown): 
   return undefined
 }
 
-/** Returns an empty result if the store does not answer, since the run has already reported that the backup exists. */
+/**
+ * Reads the new backup from the store, and finds what has shrunk since earlier ones. Returns an empty result if the
+ * store does not answer, since the run has already reported that the backup exists.
+ */
 async function assessNewBackup(
   { file, environment }: BackupNotifyOptions,
   run: string,

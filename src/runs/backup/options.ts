@@ -12,14 +12,20 @@ export interface ScheduledBackupFlags {
   readonly 'start-within'?: string | undefined
 }
 
-/** @throws DcosctlError USAGE */
+/**
+ * Parses `--wait-if-busy` and `--skip-if-busy`.
+ * @throws DcosctlError USAGE
+ */
 export function parseBusyPolicy(flags: ScheduledBackupFlags): BusyPolicy {
   const wait = flags['wait-if-busy']
   if (wait !== undefined) return { is: 'skip', timeoutSeconds: parseDurationFlag('wait-if-busy', wait) }
   return flags['skip-if-busy'] ? { is: 'skip', timeoutSeconds: 0 } : { is: 'refuse' }
 }
 
-/** @throws DcosctlError USAGE */
+/**
+ * Returns this host's start delay for `--start-within`, or 0 without that flag.
+ * @throws DcosctlError USAGE
+ */
 export function getStartDelaySeconds(flags: ScheduledBackupFlags, clusterId: string): number {
   const within = flags['start-within']
   return within === undefined
@@ -27,6 +33,6 @@ export function getStartDelaySeconds(flags: ScheduledBackupFlags, clusterId: str
     : computeStaggerSeconds(clusterId, hostname(), parseDurationFlag('start-within', within))
 }
 
-/** Without a terminal, as in cron, only failures are printed. */
+/** Returns true if only failures are printed: with `--quiet`, or by default without a terminal, as in cron. */
 export const isQuietRun = ({ quiet, progress }: RunFlags): boolean =>
   quiet || (progress === undefined && process.stderr.isTTY !== true)

@@ -22,7 +22,7 @@ interface Planned extends Pick<PrunePlan, 'decisions'> {
   readonly fates: PrunePlan['decisions']
 }
 
-/** `decisions` come from the plan. The run keeps more backups if one can't be read back. */
+/** The JSON result of a prune. `decisions` come from the plan; the run keeps more backups if one can't be read back. */
 type Pruned = RunOutcomeJson & Pick<PrunePlan, 'decisions'>
 
 export const pruneStores = (ctx: ClusterContext, flags: PruneFlags) =>

@@ -14,7 +14,7 @@ const lastBackupSchema = z.strictObject({
   started: z.iso.datetime(),
   /** `mark` distinguishes the process from a later one with the same pid. */
   process: z.strictObject({ pid: z.number(), mark: z.string() }).nullable(),
-  /** Null while the backup is running, or if it was killed. */
+  /** The backup's result. Null while it is running, or if it was killed. */
   ended: z
     .strictObject({
       at: z.iso.datetime(),

@@ -21,7 +21,7 @@ import { lacksZookeeperMajority } from '../../store/restorable.ts'
 import type { BackupStoreSelection } from './fail-over.ts'
 
 /**
- * Returns an error, or undefined if the backup is complete and in every store.
+ * Copies a new backup to the other stores. Returns an error, or undefined if the backup is complete and in every store.
  * @param backup undefined if the store has stopped answering
  */
 export async function copyAndReviewBackup(
@@ -86,7 +86,10 @@ async function copyToOtherStores(
   return { results: [...copied, ...caughtUp], losses: await findAndDescribeLostBackups(ctx, [used, ...working]) }
 }
 
-/** Warns about `&&` in cron, because the manual of 0.3 and older chained backup and prune that way. */
+/**
+ * Creates the error for a backup that is kept but lacks a part or a copy. It warns about `&&` in cron, because the
+ * manual of 0.3 and older chained backup and prune that way.
+ */
 const incompleteBackupError = (
   { retention }: ClusterFile,
   what: readonly string[],

@@ -5,7 +5,10 @@ import type { ClusterFile } from '../../cluster/config/schema.ts'
 import { defaultRetryPolicy } from '../notify/http-notification.ts'
 import { type NotificationDelivery, sendTestNotifications } from '../notify/notify.ts'
 
-/** @throws DcosctlError USAGE if the cluster file lists nobody */
+/**
+ * Sends a test to every notification target, and returns the deliveries.
+ * @throws DcosctlError USAGE if the cluster file lists nobody
+ */
 export async function testConfiguredNotifications(
   { notify, cluster }: ClusterFile,
   environment: NodeJS.ProcessEnv,

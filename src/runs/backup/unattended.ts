@@ -9,7 +9,10 @@ import { readSecret } from '../../cluster/config/secret-source.ts'
 import { getSshTarget } from '../../cluster/context/cluster-context.ts'
 import { getNotificationUrlSources, isSecretSource } from '../notify/notify.ts'
 
-/** @throws DcosctlError REFUSED that lists everything that would need user input */
+/**
+ * Checks that the SSH keys and secrets of a backup work without user input.
+ * @throws DcosctlError REFUSED that lists everything that would need it
+ */
 export async function assertCanRunUnattended(file: ClusterFile, environment: NodeJS.ProcessEnv): Promise<void> {
   const secrets = await Promise.all(secretsOf(file).map(([key, source]) => findSecretProblem(key, source, environment)))
   const found = [...(await findKeyProblems(file)), ...secrets.flatMap(trouble => trouble ?? [])]
@@ -25,7 +28,7 @@ interface Problem {
   readonly next: string
 }
 
-/** Every server on the way to a master needs a key without a passphrase. */
+/** Reports the masters and jump hosts for which there is no SSH key without a passphrase. */
 async function findKeyProblems(file: ClusterFile): Promise<readonly Problem[]> {
   const files = createSshFileCache()
   const ssh = { ...file.ssh, agent: undefined }

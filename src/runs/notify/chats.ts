@@ -1,6 +1,9 @@
 // Adapts a message for chat services that, unlike Slack and Mattermost, don't display its `text` field.
 
-/** Matches the path only, because Microsoft keeps moving Teams workflows to other hosts (polymind-inc/acmebot#869). */
+/**
+ * Matches the URL path of a Teams workflow. The host is ignored, because Microsoft keeps moving workflows to other
+ * hosts (polymind-inc/acmebot#869).
+ */
 const teamsWorkflow = /\/workflows\/[^/]+\/triggers\/[^/]+\/paths\/invoke\/?$/
 const discordHost = /(^|\.)discord(app)?\.com$/
 /** Discord refuses messages with more characters than this. */

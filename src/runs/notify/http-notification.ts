@@ -82,14 +82,17 @@ function requestStatus(
   })
 }
 
-/** A redirect is not followed, because it may lead to a login page that would answer 200. */
+/**
+ * Decides from an HTTP status whether a notification failed and should be retried. A redirect is not followed, because
+ * it may lead to a login page that would answer 200.
+ */
 function classifyStatus(status: number): { readonly trouble?: string; readonly again: boolean } {
   if (status >= 200 && status < 300) return { again: false }
   const trouble = `it answered ${status}${status < 400 ? ', a redirection, which is not followed' : ''}`
   return { trouble, again: status === 429 || status >= 500 }
 }
 
-/** Uses only the error code, because Node's messages contain parts of the URL. */
+/** Describes a failed request by its error code alone, because the messages of Node.js contain parts of the URL. */
 function describeFailure(error: unknown, timeoutMs: number): string {
   if (error instanceof OutboundConnectionError) return error.message
   if (!(error instanceof Error)) return 'it could not be reached'

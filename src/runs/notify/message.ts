@@ -43,8 +43,8 @@ export const buildTestMessage = (about: BackupStartedNotice) => ({
 const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;' }
 
 /**
- * The text may include output from a node. Unescaped, it could form links that hide their target, or notify everyone in
- * the channel (docs.slack.dev "Formatting message text", Markdown).
+ * Escapes a chat message, which may include output from a node. Unescaped, it could form links that hide their target,
+ * or notify everyone in the channel (docs.slack.dev "Formatting message text", Markdown).
  */
 const escapeForChat = (text: string): string =>
   text

@@ -9,7 +9,10 @@ import {
   type StoreMetrics,
 } from './backup-notice.ts'
 
-/** `lastSuccess` is the newest successful backup from this host, so that a failed backup does not hide it. */
+/**
+ * Returns a backup's metrics in Prometheus format. `lastSuccess` is the newest successful backup from this host, so
+ * that a failed backup does not hide it.
+ */
 export function formatBackupMetrics(
   notice: BackupStartedNotice | BackupEndedNotice,
   lastSuccess: GoodBackup | undefined,

@@ -40,7 +40,7 @@ interface CompareOptions {
 }
 
 const maxReportedDifferences = 20
-/** Enough requests at a time to keep the server busy, and a limit on the data that we hold. */
+/** The limits on concurrent reads: enough requests to keep the server busy, and a cap on the data held in memory. */
 const inFlightLimits = { requests: 256, bytes: 4 * 1024 * 1024 }
 /** The session timeout that we request. The server grants 60 s, and gets a third of this time for the handshake. */
 const sessionMs = 90_000
@@ -87,8 +87,8 @@ export async function compareScratchServer(
       )
     }
     await asked.drain()
-    // Our session is the only transaction after the state. Any other, such as an expired session,
-    // would show up as a difference.
+    // Opening our session must be the server's only new transaction. Any other, such as an expired session, would show
+    // up as a difference.
     if (client.zxid !== zxid + 1n)
       throw new OperationError(
         `the scratch ZooKeeper went on by itself to ${formatHex(client.zxid)}, from ${formatHex(zxid)}`,
@@ -140,7 +140,10 @@ function* differingFields(znode: Znode, served: Znode | undefined, rules: Replay
 const formatStatValue = (value: bigint | number): string =>
   typeof value === 'bigint' ? formatHex(value) : String(value)
 
-/** ACLs are compared as text, because Java serves each half of a character beyond the BMP as U+FFFD. */
+/**
+ * Formats an ACL for comparison. ACLs are compared as text, because Java serves each half of a character beyond the BMP
+ * as U+FFFD.
+ */
 const formatAcl = (acl: Znode['acl'] = []): string =>
   acl.map(({ perms, scheme, id }) => `${decodeZookeeperText(scheme)}:${decodeZookeeperText(id)}:${perms}`).join(', ') ||
   'none'
@@ -148,8 +151,8 @@ const formatAcl = (acl: Znode['acl'] = []): string =>
 const configPath = '/zookeeper/config'
 
 /**
- * A server writes these without a transaction: /zookeeper/config at its start (since 3.5), and the
- * counts of quotas (DataTree.addConfigNode, DataTree.setupQuota).
+ * Returns a label if the field is excluded from the comparison because a server writes it without a transaction:
+ * /zookeeper/config at its start (since 3.5), and the counts of quotas (DataTree.addConfigNode, DataTree.setupQuota).
  */
 function exclusionFor(key: string, field: string): string | undefined {
   if (key === configPath) return configPath

@@ -6,7 +6,7 @@ import { dcosJavaPath, dcosZookeeperHome } from '../../../cluster/dcos/programs.
 /** The usual ZooKeeper installation folders. The jar and its dependencies are in the folder itself or in its `lib`. */
 const homes = [dcosZookeeperHome, '/usr/share/zookeeper', '/opt/zookeeper'] as const
 
-/** Debian puts the jars of all packages into one folder. */
+/** The folder in which Debian keeps the jars of all packages. */
 const debian = '/usr/share/java'
 const debianJars = ['zookeeper', 'slf4j-simple', 'slf4j-api', 'servlet-api'] as const
 

@@ -40,8 +40,8 @@ export const scratchConfigFileName = 'zoo.cfg'
 export const scratchLogFileName = 'server.log'
 
 /**
- * Sessions of the backup must not expire while their ephemeral znodes are compared. A server looks
- * for expired ones once per tick (SessionTrackerImpl.roundToInterval); this tick takes 23 days.
+ * The scratch server's tickTime, 23 days. The backup's sessions must not expire while their ephemeral znodes are
+ * compared, and a server looks for expired sessions once per tick (SessionTrackerImpl.roundToInterval).
  */
 const tickMs = 2_000_000_000
 
@@ -61,8 +61,9 @@ export function buildScratchConfig({ folder, port }: ScratchServerOptions): stri
 }
 
 /**
- * Any user of the machine can connect, but only we have this password for reading everything. `ps` shows the digest,
- * which doesn't reveal the password (apache/zookeeper DigestAuthenticationProvider).
+ * A random superuser password that lets dcosctl read everything in the scratch ZooKeeper, to which any user of the
+ * machine can connect. `ps` shows the digest, which doesn't reveal the password (apache/zookeeper
+ * DigestAuthenticationProvider).
  */
 export const scratchSuperUserAuth = new Secret(`super:${randomBytes(24).toString('base64url')}`)
 const superDigest = `super:${createHash('sha1').update(scratchSuperUserAuth.reveal()).digest('base64')}`

@@ -9,7 +9,7 @@ interface Member {
   readonly kind: AppOrPodKind
   readonly id: string
   readonly definition: unknown
-  /** The ids that must be running first; see `AppOrPod`. */
+  /** The ids of the apps and groups that must be running first. Group ids end in a slash. */
   readonly dependsOn: readonly string[]
 }
 

@@ -17,7 +17,8 @@ const resources = {
   disk: amount({ default: 0 }),
   gpus: count({ default: 0 }),
 }
-// Marathon rounds the minimums in its specification down, so the minimum of 0.1 for `cpus` is not enforced.
+// The fields of `executorResources`. Marathon rounds the minimums in its specification down, so the minimum of 0.1 for
+// `cpus` is not enforced.
 const executorResourceFields = {
   cpus: amount({ default: 0.1 }),
   mem: amount({ min: 32, default: 32 }),

@@ -65,7 +65,9 @@ export const fieldShapesByKind: Readonly<Record<AppOrPodKind, FieldShapes>> = {
   },
 }
 
-/** The order matters: each rule sees the changes made by the earlier ones. */
+/**
+ * The validation rules for apps and for pods. The order matters: each rule sees the changes made by the earlier ones.
+ */
 const rules = {
   app: [
     resolveDefinitionId,

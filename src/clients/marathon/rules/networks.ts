@@ -109,7 +109,7 @@ export function validateAppNetworks(draft: DefinitionDraft): void {
   nameNetworks(draft)
 }
 
-/** `ports` is the old form of `portDefinitions`. */
+/** Converts the old field `ports` to `portDefinitions`. */
 function translatePorts(draft: DefinitionDraft): void {
   const [ports, definitions] = [draft.at('ports'), draft.at('portDefinitions')]
   if (!ports.isThere) return
@@ -142,7 +142,7 @@ const modes = new Map([
   ['USER', 'container'],
 ])
 
-/** `docker.network` and `ipAddress` are the old forms of `networks`. */
+/** Converts the old fields `docker.network` and `ipAddress` to `networks`. */
 function translateNetwork(draft: DefinitionDraft): void {
   const [networks, docker, address] = [
     draft.at('networks'),
@@ -223,7 +223,8 @@ function mappedPorts(draft: DefinitionDraft, given: DefinitionNode): void {
   draft.set(container.at('portMappings'), mappings)
   if (networksOf(draft, 'container/bridge').length > 0)
     for (const mapping of draft.at('container', 'portMappings').items) draft.fill(mapping.at('hostPort'), 0)
-  // Marathon 1.4 repeated the mappings' service ports here. Dropping such a copy loses nothing, so it needs no warning.
+  // Marathon 1.4 repeated the mappings' service ports in `portDefinitions`. Dropping such a copy loses nothing, so it
+  // needs no warning.
   const isCopy = definitions.items.every(
     (each, index) => each.at('port').value === given.at(index, 'servicePort').value,
   )

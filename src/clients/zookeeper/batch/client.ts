@@ -52,7 +52,10 @@ const nothing = new JuteReader(Buffer.alloc(0))
 /** Buffered requests are sent as soon as they reach this size. */
 const flushThresholdBytes = 64 * 1024
 
-/** @throws NoZookeeperServerError, AuthFailedError */
+/**
+ * Opens a session on the first server that answers, and returns a client that pipelines requests.
+ * @throws NoZookeeperServerError, AuthFailedError
+ */
 export async function openBatchClient({ dial: servers, timeoutMs, auth }: BatchClientOptions): Promise<BatchClient> {
   const failures: string[] = []
   for (const server of servers) {

@@ -59,7 +59,7 @@ export class FrameWriter {
     return this
   }
 
-  /** Null and empty are different values. */
+  /** Writes a byte array with its length. Null is written as length -1, which differs from an empty array. */
   buffer(value: Uint8Array | null): this {
     if (value === null) return this.int(-1)
     this.#room(4 + value.length)

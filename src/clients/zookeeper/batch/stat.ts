@@ -29,7 +29,10 @@ export const readCreatedChildCount = (stat: Buffer): number => (readCversion(sta
 
 const fingerprintBytes = 36
 
-/** A fingerprint is the part of a stat that changes with the znode's data, ACL or list of children. */
+/**
+ * Writes and compares fingerprints. A fingerprint is the part of a znode's stat that changes with its data, ACL or list
+ * of children.
+ */
 export const statFingerprints = {
   bytes: fingerprintBytes,
   write(stat: Buffer, into: Buffer, at: number): void {

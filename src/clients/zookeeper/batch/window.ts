@@ -1,8 +1,8 @@
 // Adapts the number of unanswered requests to the speed of the server.
 
 /**
- * A server stops reading from all clients at 1000 queued requests (ZooKeeperServer.java,
- * globalOutstandingLimit).
+ * The most unanswered requests at a time. A server stops reading from all clients at 1000 queued requests
+ * (ZooKeeperServer.java, globalOutstandingLimit).
  */
 const maxSize = 512
 const minSize = 64
@@ -18,7 +18,8 @@ export class AdaptiveRequestWindow {
   answered(took: number, now: number): void {
     if (took < this.#quickest) this.#quickest = took
     if (took > this.#quickest * 4 + maxQueueingMs) {
-      // Active requests were sent before the last halving, so halve only once per round.
+      // Halve the window at most once per round trip: the requests now being answered were sent before the last
+      // halving.
       if (now - this.#halvedAt < took) return
       this.#halvedAt = now
       this.size = Math.max(minSize, this.size >> 1)

@@ -6,5 +6,8 @@ export interface SessionClock {
   monotonic(): number
 }
 
-/** Uses /proc/uptime, which follows CLOCK_BOOTTIME. `performance.now()` would stand still during sleep. */
+/**
+ * A clock that keeps running during sleep, when `performance.now()` would stand still. It uses /proc/uptime, which
+ * follows CLOCK_BOOTTIME.
+ */
 export const bootTimeClock: SessionClock = { monotonic: () => uptime() * 1000 }

@@ -3,7 +3,7 @@ import { OperationError } from '../../../base/errors.ts'
 import { NoNodeError } from './errors.ts'
 import type { ZookeeperSession } from './session.ts'
 
-/** DC/OS' masters keep the same id in a file. */
+/** The znode that holds the cluster id. DC/OS' masters keep the same id in a file. */
 const path = '/cluster-id'
 
 const shape = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i
@@ -12,7 +12,10 @@ export class NoClusterIdError extends OperationError {
   override readonly name = 'NoClusterIdError'
 }
 
-/** @throws NoClusterIdError if the znode is missing or does not contain a UUID */
+/**
+ * Reads the DC/OS cluster id from ZooKeeper.
+ * @throws NoClusterIdError if the znode is missing or does not contain a UUID
+ */
 export async function readClusterId(session: ZookeeperSession): Promise<string> {
   let text: string
   try {

@@ -8,7 +8,7 @@ const maxResponseBytes = 1024 * 1024
 
 const modes = ['leader', 'follower', 'observer', 'standalone', 'read-only'] as const
 
-/** A standalone server also counts as the leader. */
+/** True if the server's mode is `leader` or `standalone`. */
 export const isLeaderMode = (mode: string | undefined): boolean => mode === 'leader' || mode === 'standalone'
 
 export interface ZookeeperServerState {
@@ -87,7 +87,10 @@ export const parseMntr = (text: string): MntrCounters =>
       .flatMap(row => (row.includes('\t') ? [[row.split('\t')[0] ?? '', row.split('\t')[1]?.trim() ?? '']] : [])),
   )
 
-/** @throws Error if the answer is not from ZooKeeper */
+/**
+ * Parses ZooKeeper's response to `srvr`.
+ * @throws Error if the answer is not from ZooKeeper
+ */
 export function parseSrvr(text: string): ZookeeperServerState {
   const field = (name: string) => new RegExp(`^${name}:(.*)$`, 'mi').exec(text)?.[1]?.trim()
   const strange = (what: string) =>
@@ -97,7 +100,7 @@ export function parseSrvr(text: string): ZookeeperServerState {
   const mode = modes.find(name => name === field('Mode'))
   if (mode === undefined) throw strange('mode')
   const znodes = Number(field('Node count'))
-  // Debian's 3.8.0 answers `3.8.0-${mvngit.commit.id}, built on …`.
+  // Keep only the numbers of the version: Debian's 3.8.0 answers `3.8.0-${mvngit.commit.id}, built on …`.
   return {
     mode,
     zxid: BigInt(zxid),

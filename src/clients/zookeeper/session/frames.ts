@@ -2,7 +2,8 @@
 import { OperationError } from '../../../base/errors.ts'
 
 /**
- * Servers limit requests to jute.maxbuffer (usually 1 MiB), but lists of children may be longer.
+ * The size limit for one response frame. Servers limit requests to jute.maxbuffer (usually 1 MiB), but lists of
+ * children may be longer.
  */
 export const maxFrameBytes = 64 * 1024 * 1024
 
@@ -53,8 +54,8 @@ export class FrameSplitter {
 }
 
 /**
- * ConnectResponse of apache/zookeeper `zookeeper.jute`: int protocolVersion = 0, int timeOut, long
- * sessionId, buffer passwd of 16 bytes, and since 3.4 boolean readOnly.
+ * True if the frame looks like a ConnectResponse of apache/zookeeper `zookeeper.jute`: int protocolVersion = 0, int
+ * timeOut, long sessionId, buffer passwd of 16 bytes, and since 3.4 boolean readOnly.
  */
 export function isHandshakeResponse(frame: Buffer): boolean {
   return (frame.length === 40 || frame.length === 41) && frame.readInt32BE(4) === 0 && frame.readInt32BE(20) === 16

@@ -105,7 +105,10 @@ export class ZookeeperSession {
     return this.#connection.listen(listener)
   }
 
-  /** @throws NoNodeError, NoAuthError */
+  /**
+   * Returns a znode's data and stat.
+   * @throws NoNodeError, NoAuthError
+   */
   get(path: string): Promise<{ readonly data: Buffer; readonly stat: ZnodeStat }> {
     return this.#read(`get ${path}`, (client, answer) =>
       client.getData(path, (error, data, stat) =>
@@ -134,7 +137,10 @@ export class ZookeeperSession {
     )
   }
 
-  /** @throws BadVersionError, NotEmptyError, NoNodeError, NoAuthError */
+  /**
+   * Deletes a znode if it has the given version.
+   * @throws BadVersionError, NotEmptyError, NoNodeError, NoAuthError
+   */
   delete(path: string, version: number): Promise<void> {
     return this.#change(`delete ${path}`, (client, answer) => client.remove(path, version, into(answer)))
   }
@@ -146,8 +152,8 @@ export class ZookeeperSession {
   }
 
   /**
-   * Later reads see everything that was committed before. node-zookeeper-client has no sync, so
-   * this commits a check, which is even stronger: a quorum confirms it.
+   * Makes later reads see everything that was committed before. node-zookeeper-client has no sync, so this commits a
+   * check, which is even stronger: a quorum confirms it.
    */
   async sync(): Promise<void> {
     try {

@@ -8,8 +8,8 @@ import { zookeeperErrorCodes } from './errors.ts'
 import { FrameSplitter, isHandshakeResponse, ZookeeperProtocolError } from './frames.ts'
 
 /**
- * Whoever has these can resume the session and own its ephemeral znodes. Keep them in a file with
- * mode 0600.
+ * The id and password of a ZooKeeper session. Whoever has them can resume the session and own its ephemeral znodes, so
+ * keep them in a file with mode 0600.
  */
 export interface SessionCredentials {
   /** The session id, as 16 hex digits. */

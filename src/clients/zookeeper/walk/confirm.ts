@@ -51,7 +51,10 @@ export interface ZnodeRecheckResult {
   readonly last: bigint
 }
 
-/** @throws ZookeeperConnectionLostError, ZooKeeperError */
+/**
+ * Checks every znode that was read again, and returns those that have changed or are gone.
+ * @throws ZookeeperConnectionLostError, ZooKeeperError
+ */
 export async function findChangedZnodes(client: BatchClient, seen: SeenZnodes): Promise<ZnodeRecheckResult> {
   await client.sync()
   const changed: ByteString[] = []

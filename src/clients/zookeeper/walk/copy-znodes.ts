@@ -37,7 +37,10 @@ export class UnreadableZnodesError extends OperationError {
 
 const maxRecheckPasses = 4
 
-/** @throws UnreadableZnodesError, ZookeeperConnectionLostError, ZooKeeperError */
+/**
+ * Reads all znodes through ZooKeeper's API, and reads again those that changed meanwhile.
+ * @throws UnreadableZnodesError, ZookeeperConnectionLostError, ZooKeeperError
+ */
 export async function copyZnodes(client: BatchClient, signal: AbortSignal): Promise<ZnodesCopy> {
   const lines = new CompressedLineBuffer()
   const seen = new SeenZnodes()

@@ -41,7 +41,10 @@ export class DamagedZnodesError extends OperationError {
 
 const raw = (text: string): ByteString => Buffer.from(text, 'utf8').toString('latin1')
 
-/** @throws DamagedZnodesError if a line is wrong or missing, or a znode has no parent */
+/**
+ * Parses the JSON lines of a backup made through ZooKeeper's API, and calls `onZnode` for each znode.
+ * @throws DamagedZnodesError if a line is wrong or missing, or a znode has no parent
+ */
 export async function readZnodesCopy(
   bytes: AsyncIterable<Uint8Array>,
   onZnode: (znode: BackedUpZnode) => void,
@@ -89,10 +92,13 @@ function parsed<T>(shape: z.ZodType<T>, text: string, number: number): T {
   throw new DamagedZnodesError(`line ${number}: ${z.prettifyError(result.error).replaceAll('\n', ' ')}`)
 }
 
-/** A server's longest response has 64 MiB, and base64 adds a third. */
+/** The size limit for one line. A server's longest response has 64 MiB, and base64 adds a third. */
 const maxLineBytes = 128 * 1024 * 1024
 
-/** @throws DamagedZnodesError if the last line is incomplete */
+/**
+ * Splits a byte stream into lines.
+ * @throws DamagedZnodesError if the last line is incomplete
+ */
 async function* linesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   let rest: Uint8Array[] = []
   let held = 0

@@ -13,7 +13,7 @@ import type { WalkedZnode } from './walk.ts'
 export const apiResponseToZnode = ({ data, acl, stat }: Omit<WalkedZnode, 'path'>): Znode => ({
   data,
   acl,
-  ...readPersistedStat(stat, 0), // Both stat layouts begin alike. Only the next two fields differ.
+  ...readPersistedStat(stat, 0), // The stat in the API and the stat in a snapshot begin alike. Only `pzxid` and `cversion` must be read differently.
   pzxid: readPzxid(stat),
   cversion: readCreatedChildCount(stat),
   children: readChildCount(stat),

@@ -70,7 +70,10 @@ export async function acquireDiskLock(ctx: MastersContext, taking: NewDiskLockOp
   }
 }
 
-/** @throws NoMajorityError */
+/**
+ * Returns how many masters' disks must hold the lock.
+ * @throws NoMajorityError if too few masters answer
+ */
 function countRequiredDisks(disks: DiskLockSnapshot, enough: NewDiskLockOptions['enough']): number {
   if (enough === 'reachable' && disks.asked.length > 0) return disks.asked.length
   const majority = getQuorumSize(disks.masters)
@@ -108,7 +111,10 @@ async function writeLock(
   return undefined
 }
 
-/** Removes one text per round, since a disk may hold either the `taking` or the `running` text. */
+/**
+ * Removes a lock from the disks, in one round per expected text, since a disk may hold it in the state `taking` or
+ * `running`.
+ */
 async function removeLocks(ctx: MastersContext, changes: readonly DiskLockChange[]): Promise<void> {
   const rounds = Map.groupBy(changes, ({ from }) => from)
   for (const round of rounds.values()) await changeDiskLocks(ctx, round)
@@ -175,7 +181,7 @@ async function takeOver(
 
 /**
  * Releases the lock of a run whose workstation or journal is lost. Returns whether there was one.
- * @throws NoMajorityError, or Claimed while the run is active
+ * @throws NoMajorityError, or ClusterLockedError while the run is active
  */
 export async function releaseLostDiskLock(ctx: MastersContext, run: string): Promise<boolean> {
   const disks = await readDiskLocks(ctx)
@@ -245,7 +251,7 @@ function createHeldLock(ctx: MastersContext, first: DiskLockRecord, needed: numb
       await turn(serializeDiskLock(next))
       node = next
     },
-    /** The release holds even if an unreachable master keeps a copy of the lock. */
+    /** Releases the lock. That takes effect even if an unreachable master keeps a copy of it. */
     async release() {
       stop()
       await turn('', run)

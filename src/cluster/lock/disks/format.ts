@@ -16,7 +16,10 @@ export type DiskLockRecord = Readonly<z.infer<typeof diskLockSchema>>
 /** Returns the lock as one line of JSON. Two locks are equal if their texts are. */
 export const serializeDiskLock = (node: DiskLockRecord): string => JSON.stringify(node)
 
-/** @throws DcosctlError REFUSED if this version of dcosctl can't read it */
+/**
+ * Parses the text of a master's claim.json.
+ * @throws DcosctlError REFUSED if this version of dcosctl can't read it
+ */
 export function parseDiskLock(master: string, text: string): DiskLockRecord {
   try {
     return diskLockSchema.parse(JSON.parse(text))

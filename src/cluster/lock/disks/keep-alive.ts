@@ -65,7 +65,7 @@ export function keepDiskLockAlive({ ctx, run, token, text, enough }: DiskLockKee
     refreshing = true
     refreshDiskLocks(ctx, text)
       .then(isOurs)
-      .catch(() => {}) // `hasTrustedOwner` has already aborted `lost` if the lock is gone
+      .catch(() => {}) // `isOurs` has already aborted `lost` if the lock is gone.
       .finally(() => {
         refreshing = false
       })

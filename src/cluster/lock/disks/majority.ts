@@ -9,7 +9,8 @@ export interface DiskLockOnMaster extends FoundDiskLock {
 }
 
 /**
- * Ignores the locks of runs that have ended, and of processes that died while taking the lock or holding a read lock.
+ * Returns the disk locks that count. Ignores those of runs that have ended, and of processes that died while taking the
+ * lock or holding a read lock.
  */
 export function listValidDiskLocks({ asked }: DiskLockSnapshot): readonly DiskLockOnMaster[] {
   const released = new Set(asked.flatMap(disk => disk.released))

@@ -3,7 +3,8 @@ import { ClusterBusyError, ClusterLockedError } from './errors.ts'
 import type { LockState } from './lock-state.ts'
 
 /**
- * Reads twice before concluding that a run has no process, because the lock and its holder are not read atomically.
+ * Throws if a run is changing the cluster. Reads twice before concluding that a run has no process, because the lock
+ * and its holder are not read atomically.
  * @throws ClusterBusyError while a run is active, ClusterLockedError if the lock says `running` but its process has
  * died
  */

@@ -5,10 +5,13 @@ import { DcosctlError } from '../../../base/errors.ts'
 import { restoreModeSchema } from '../../../plan/types.ts'
 import { objectNameSchema, runNameSchema, sanitizeName, singleLineSchema } from '../../../plan/values.ts'
 
-/** `/dcosctl` belongs to dcosctl: it is never restored. */
+/** The znodes of the cluster lock. `/dcosctl` belongs to dcosctl, and is never restored. */
 export const lockZnodePaths = {
   root: '/dcosctl',
-  /** A persistent counter that each new driver raises. It is never lowered or removed. */
+  /**
+   * The fencing token: a persistent counter that each process raises when it takes the lock. It is never lowered or
+   * removed.
+   */
   token: '/dcosctl/token',
   /** A persistent znode that names the run that holds the lock, from its start to its end. */
   claim: '/dcosctl/claim',
@@ -18,12 +21,12 @@ export const lockZnodePaths = {
   reading: '/dcosctl/reading',
 } as const
 
-/** Sanitizes names, because 0.1.0 wrote them unchanged, such as `Jane Doe`. */
+/** A name in a lock. It is sanitized on reading, because 0.1.0 wrote names unchanged, such as `Jane Doe`. */
 const name = z.string().transform(sanitizeName)
 
 /**
- * Any ZooKeeper client can write these znodes, and we put their values into suggested commands. So no value may contain
- * a command, and the pid must be positive: others address several processes (kill(1)).
+ * The fields of every lock znode. Any ZooKeeper client can write them, and we put their values into suggested commands.
+ * So no value may contain a command, and the pid must be positive: others address several processes (kill(1)).
  */
 const commonFields = {
   format: z.literal(1),
@@ -48,7 +51,10 @@ const restores = z
   .optional()
   .catch(undefined)
 
-/** `who` is the last process that executed the run. The run can be resumed only on that `host`. */
+/**
+ * The content of /dcosctl/claim. `who` is the last process that executed the run, which can be resumed only on that
+ * `host`.
+ */
 const claim = z.object({ ...lockRecordFields, state: z.enum(['running', 'paused']), restores })
 
 const holder = z.object({ ...commonFields, token })
@@ -64,16 +70,28 @@ export type ReadLockRecord = Readonly<z.infer<typeof reading>>
 export const encodeLockRecord = (node: LockRecord | LockHolderRecord | ReadLockRecord): Buffer =>
   Buffer.from(`${JSON.stringify(node)}\n`)
 
-/** @throws DcosctlError REFUSED if this version of dcosctl can't read it */
+/**
+ * Parses the content of /dcosctl/claim.
+ * @throws DcosctlError REFUSED if this version of dcosctl can't read it
+ */
 export const parseLockRecord = (bytes: Buffer): LockRecord => read(lockZnodePaths.claim, claim, bytes)
-/** @throws DcosctlError REFUSED */
+/**
+ * Parses the content of /dcosctl/holder.
+ * @throws DcosctlError REFUSED
+ */
 export const parseLockHolderRecord = (bytes: Buffer): LockHolderRecord => read(lockZnodePaths.holder, holder, bytes)
-/** @throws DcosctlError REFUSED */
+/**
+ * Parses the content of a znode below /dcosctl/reading.
+ * @throws DcosctlError REFUSED
+ */
 export const parseReadLockRecord = (bytes: Buffer): ReadLockRecord => read(lockZnodePaths.reading, reading, bytes)
 
 export const encodeTokenCounter = (token: number): Buffer => Buffer.from(`${token}\n`)
 
-/** @throws DcosctlError REFUSED */
+/**
+ * Parses the number in /dcosctl/token.
+ * @throws DcosctlError REFUSED
+ */
 export function parseTokenCounter(bytes: Buffer): number {
   const text = bytes.toString('utf8').trim()
   if (!/^\d{1,15}$/.test(text))

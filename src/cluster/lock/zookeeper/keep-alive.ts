@@ -29,7 +29,10 @@ const verifyIntervalFraction = 1 / 8
 /** The time between checks of the clock, as a fraction of the session timeout. */
 const tickIntervalFraction = 1 / 60
 
-/** Call this right after taking the lock, because it assumes that the lock was just verified. */
+/**
+ * Starts verifying the ZooKeeper lock periodically. Call this right after taking the lock, because it assumes that the
+ * lock was just verified.
+ */
 export function keepZookeeperLockAlive({ session, clock, run, token, guard }: LockKeepAliveOptions): {
   readonly hold: LockHandle
   stop(): void
@@ -49,7 +52,10 @@ export function keepZookeeperLockAlive({ session, clock, run, token, guard }: Lo
     if (clock.monotonic() >= session.aliveUntil) throw lose('no quorum has confirmed it for nearly a session time-out')
   }
 
-  /** @throws LockLostError, or ZookeeperConnectionLostError if it can be tried again */
+  /**
+   * Verifies with ZooKeeper that the lock is still ours.
+   * @throws LockLostError, or ZookeeperConnectionLostError if it can be tried again
+   */
   const prove = async (): Promise<void> => {
     throwIfLost()
     try {

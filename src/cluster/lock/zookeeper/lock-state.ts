@@ -19,7 +19,7 @@ export interface LockState {
 }
 
 /**
- * Syncs with the leader first, so the result is up to date.
+ * Returns who holds the lock in ZooKeeper. Syncs with the leader first, so the result is up to date.
  * @throws DcosctlError REFUSED if a znode can't be read
  */
 export async function readLockState(session: ZookeeperSession): Promise<LockState> {

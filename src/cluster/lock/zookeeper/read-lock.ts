@@ -13,13 +13,17 @@ import { createLockZnodes, readFencingToken } from './token.ts'
 import type { ZookeeperLockOptions } from './write-lock.ts'
 
 interface ReadLock {
-  /** Uses the current token: a reader does not lock out others. */
+  /**
+   * The handle that the engine uses. It has the current fencing token, not a new one, since a reader does not lock out
+   * others.
+   */
   readonly hold: LockHandle
   end(): Promise<void>
 }
 
 /**
- * @throws ClusterBusyError while a run changes the cluster, Claimed if that run's process has died,
+ * Takes a read lock in ZooKeeper.
+ * @throws ClusterBusyError while a run changes the cluster, ClusterLockedError if that run's process has died,
  * AlreadyReadingError if this run already has the lock
  */
 export async function acquireReadLock(reading: ZookeeperLockOptions & { readonly runbook: string }): Promise<ReadLock> {

@@ -26,7 +26,10 @@ export async function createLockZnodes(session: ZookeeperSession): Promise<void>
   }
 }
 
-/** @throws DcosctlError REFUSED if the znode contains no number */
+/**
+ * Returns the fencing token and the version of its znode.
+ * @throws DcosctlError REFUSED if the znode contains no number
+ */
 export async function readFencingToken(session: ZookeeperSession): Promise<TokenCounter> {
   const { data, stat } = await session.get(lockZnodePaths.token)
   return { token: parseTokenCounter(data), version: stat.version }

@@ -40,7 +40,8 @@ export const removeGroupHandler: ActionHandler<'remove-group'> = {
   async perform({ id }, ctx) {
     const { marathon } = await findMarathonLeader(ctx)
     const current = await fetchGroup(marathon, id, 'whole')
-    // Check again, even if the operator resolved the step: Marathon would delete the apps with their group.
+    // Check again that the group is empty, even if the operator resolved the step: Marathon would delete the apps with
+    // their group.
     const reason = current && describeIfNotEmpty(current)
     if (reason) throw new OperationError(reason)
     if (current) await deleteGroup(marathon, id)

@@ -25,7 +25,8 @@ export function planGroupChanges(
     const goal: GroupSettings = { ...stated.get(id), id, ...(hasRole ? {} : { enforceRole: undefined }) }
     const isNew = !current.has(id)
     const now = current.get(id) ?? { id, dependencies: [], enforceRole: hasRole && live.settings.newGroupsEnforceRole }
-    // Apps that predate a group's `enforceRole` keep their role, but can only be created with it while that is off.
+    // Turn `enforceRole` off while the apps are deployed, if one needs another role: apps that predate the setting keep
+    // their role, but can only be created with it while the setting is off.
     const opens = hasRole && withOtherRoles.has(id) && (isNew || goal.enforceRole !== undefined)
     const meanwhile = opens ? false : (goal.enforceRole ?? now.enforceRole)
     if (meanwhile !== now.enforceRole || (isNew && !needed.has(id)))

@@ -52,7 +52,8 @@ export async function renderPackage(
   const definition = await renderPackageApp(createCosmosClient(ctx), app.id, { name, version }, options)
   const source = {
     package: { name, version },
-    // Don't hash the whole app: the template is public, so that digest would let people guess passwords.
+    // Hash only the package definition, not the whole app: the template is public, so the app's digest would let people
+    // guess passwords.
     sha256: sha256Hex(Buffer.from(getAppLabel(definition, 'DCOS_PACKAGE_DEFINITION') ?? '')),
     options: file === undefined ? null : { file, sha256: sha256Hex(Buffer.from(options.reveal())) },
   }

@@ -60,7 +60,7 @@ async function readTraffic(balancer: HttpService, to: Tasks, from: Tasks) {
   return {
     says: balancer.says,
     hasOld,
-    /** A balancer only serves the app groups that it was started for. */
+    /** True if this Marathon-LB serves either app. Each one serves only the app groups that it was started for. */
     knows: of(to).length + old.length > 0,
     up: of(to).filter(own => own.every(({ is }) => is === 'up')).length,
     inUse: old.filter(({ is }) => is !== 'out').length,

@@ -11,7 +11,8 @@ import type { MarathonSettings } from '../../../clients/marathon/rules/settings.
 const maxShown = 10
 
 /**
- * Returns notes for the plan rather than errors, because Marathon decides.
+ * Returns plan notes about the definitions that Marathon will probably reject. They are not errors, because Marathon
+ * decides.
  * @throws DcosctlError REFUSED for a definition that Marathon would accept but that would break it
  */
 export function predictMarathonRejections(

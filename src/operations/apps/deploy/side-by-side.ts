@@ -19,7 +19,8 @@ export function getAppLabel({ labels }: AppDefinition, name: string): string | u
  * (mesosphere/marathon-lb `get_apps`).
  */
 export function withLaterStartLabel(wanted: AppDefinition, older: AppDefinition | undefined, now: Date): AppDefinition {
-  // The label has no time zone; otherwise Marathon-LB can't compare it with a missing date.
+  // Read the start time label as UTC. It is written without a time zone, because otherwise Marathon-LB can't compare it
+  // with a missing date.
   const before = Date.parse(`${(older && getAppLabel(older, startedAtLabel)) ?? ''}Z`)
   const date = new Date(Math.max(now.getTime(), Number.isNaN(before) ? 0 : before + 1000))
   return withLabels(wanted, { [startedAtLabel]: date.toISOString().slice(0, -1) })

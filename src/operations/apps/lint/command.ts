@@ -109,7 +109,7 @@ export function lintFindingsError(findings: readonly LintFinding[], least: Sever
   })
 }
 
-/** @throws DcosctlError USAGE if there is no such rule */
+/** Returns a lint rule's id, severity and explanation. @throws DcosctlError USAGE if there is no such rule */
 export function explainLintRule(id: string): LintRuleInfo {
   const found = allLintRules.find(rule => rule.id === id)
   if (found) return { id: found.id, severity: found.severity, why: found.why }

@@ -36,7 +36,10 @@ export function createConstraintFilter(
   }
 }
 
-/** False for `@` fields other than `@hostname`: Mesos doesn't list regions and zones among the attributes. */
+/**
+ * True if agents can be checked against this constraint field. False for `@` fields other than `@hostname`: Mesos
+ * doesn't list regions and zones among the attributes.
+ */
 const isKnownField = (field: string): boolean => !field.startsWith('@') || field === '@hostname'
 
 export const getAgentFieldValue = (agent: AgentCapacity, field: string): string | undefined =>

@@ -8,7 +8,7 @@ export interface LintFix {
   /** A new name for the field. */
   readonly name?: string
   readonly value?: unknown
-  /** Turns the value into a string exactly as it is written: "1.10", not "1.1". */
+  /** True if the fix quotes the value exactly as it is written, so that 1.10 becomes "1.10", not "1.1". */
   readonly quoted?: true
 }
 

@@ -38,7 +38,7 @@ export interface LintResult {
   readonly workloads: number
 }
 
-/** The JSON for more findings would exceed the maximum string length. */
+/** The most findings for one source. The JSON for more would exceed the maximum string length. */
 const maxFindings = 1_000_000
 
 export const reportUnparsableFile = ({ file, line, says }: UnparsableFile): LintResult => ({

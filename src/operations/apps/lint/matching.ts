@@ -13,7 +13,8 @@ interface MatchJob {
   found: Set<string>
 }
 
-// The match runs in its own VM context, because only that can be interrupted.
+// The input and output of the current regex match. The match runs in its own VM context, because only that can be
+// interrupted.
 const job: MatchJob = { pattern: /^/, names: [], found: new Set() }
 const context = createContext(job)
 const script = new Script('for (const name of names) if (pattern.test(name)) found.add(name)')

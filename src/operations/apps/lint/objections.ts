@@ -100,8 +100,8 @@ function undecidedFields(
 }
 
 /**
- * Locates the objections, dropping those caused by template placeholders or that only follow from a wrongly typed
- * value.
+ * Adds to each validation issue its place in the definition. Drops issues that are caused by template placeholders, or
+ * that only follow from a wrongly typed value.
  */
 function locateObjections(
   of: LocatedObjection['of'],

@@ -41,7 +41,10 @@ export const findAllowedAgents = (
 export const findFittingAgents = (workload: Workload, cluster: LiveCluster) =>
   largeEnough({ ...getRequirements(workload, cluster), needs: sumResourceRequests(workload) }, cluster.agents)
 
-/** Cache limits. A candidate takes 8 bytes in each list, plus about 100 bytes once per set of roles. */
+/**
+ * The size limits of the agent lookup caches. A candidate agent takes 8 bytes in each cached list, plus about 100 bytes
+ * once per set of roles.
+ */
 const [maxCachedCandidates, maxCachedCapacities] = [3_000_000, 300_000]
 
 const largeEnough = memoizeByAgents(
@@ -59,7 +62,10 @@ const offering = memoizeByAgents(maxCachedCapacities, (roles: readonly string[],
   agents.map((agent): Candidate => ({ agent, room: sumResourcesForRoles(agent, roles) })),
 )
 
-/** Marathon combines the resources of several roles (mesosphere/marathon ResourceMatcher.consumeResources). */
+/**
+ * Sums an agent's resources over the given roles, because Marathon combines those of several roles (mesosphere/marathon
+ * ResourceMatcher.consumeResources).
+ */
 function sumResourcesForRoles({ resources }: AgentCapacity, roles: readonly string[]): AgentResourceAmounts {
   const room = { cpus: 0, mem: 0, disk: 0, gpus: 0 }
   for (const [role, size] of resources)
@@ -82,9 +88,15 @@ export function sumResourceRequests(workload: Workload): AgentResourceAmounts {
   return { cpus: sum('cpus'), mem: sum('mem'), disk: sum('disk'), gpus: sum('gpus') }
 }
 
-/** Compares with a tolerance, because Mesos counts in thousandths (apache/mesos src/common/values.cpp). */
+/**
+ * True if the available amount of a resource covers the need. Compares with a tolerance, because Mesos counts in
+ * thousandths (apache/mesos src/common/values.cpp).
+ */
 export const isEnoughResource = (room: number, need: number): boolean => need < room + 0.0005
 
-/** An agent that offers no CPU can run nothing, whatever the app needs. */
+/**
+ * True if the agent's resources cover all of the app's needs. An agent that offers no CPU can run nothing, whatever the
+ * app needs.
+ */
 const hasRoom = (room: AgentResourceAmounts, needs: AgentResourceAmounts): boolean =>
   room.cpus > 0 && resourceNames.every(name => isEnoughResource(room[name], needs[name]))

@@ -14,7 +14,7 @@ export function getUsableRoles(workload: Workload, cluster: LiveCluster): readon
   const accepted = acceptedRoles.items.flatMap(({ text }) =>
     text === '*' || (text !== undefined && own?.includes(text) !== false) ? text : [],
   )
-  // `*` is the default in DC/OS (dcos/dcos packages/marathon/extra/marathon.sh).
+  // Fall back to the role `*`, the default in DC/OS (dcos/dcos packages/marathon/extra/marathon.sh).
   const usable = accepted.length > 0 ? accepted : ['*']
   // Persistent volumes are reserved for the app's own role, along with its other resources.
   return persistentVolumes.length > 0 ? [...new Set([...usable, ...(own ?? [])])] : usable

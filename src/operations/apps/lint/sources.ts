@@ -43,8 +43,8 @@ export async function* readLintSources(
 }
 
 /**
- * Looks up the exceptions of a folder and its parents, up to the `named` path. A file that somebody else put higher up
- * must not hide findings.
+ * Returns a function that looks up the lint exceptions of a folder and its parents, up to the path that the user named.
+ * A file that somebody else put higher up must not hide findings.
  */
 function createExceptionsLookup(named: string): (folder: string) => Promise<LintExceptions> {
   const known = new Map<string, LintExceptions>()
@@ -52,7 +52,7 @@ function createExceptionsLookup(named: string): (folder: string) => Promise<Lint
     const before = known.get(folder)
     if (before) return before
     const own = await readFolderExceptions(folder)
-    // The relative path is `..` if `named` is a file in this folder.
+    // Stop at the path that the user named. The relative path is `..` if `named` is a file in this folder.
     const isTop = ['', '..'].includes(relative(named, folder))
     const found = isTop ? own : mergeLintExceptions(own, await find(dirname(folder)))
     known.set(folder, found)

@@ -23,12 +23,12 @@ export interface Workload extends Omit<FoundDefinition, 'group'> {
   readonly role: DefinitionNode
   readonly acceptedRoles: DefinitionNode
   readonly persistentVolumes: readonly DefinitionNode[]
-  /** Objects with `cpus`, `mem` and so on. An instance needs the sum. */
+  /** The parts of the definition that request `cpus`, `mem` and so on. One instance needs their sum. */
   readonly resources: readonly DefinitionNode[]
   readonly containers: readonly WorkloadContainer[]
 }
 
-/** A placement constraint: `["hostname", "UNIQUE"]` in an app, `{formatFieldName, operator, value}` in a pod. */
+/** A placement constraint: `["hostname", "UNIQUE"]` in an app, `{fieldName, operator, value}` in a pod. */
 export interface PlacementConstraint {
   readonly at: DefinitionNode
   readonly field: string

@@ -42,7 +42,10 @@ export async function findTlsBackupSource(
 const tlsFileNames = [...exhibitorKeyStores, 'root-cert.pem', 'client-cert.pem', 'client-key.pem']
 const maxFileBytes = 1024 * 1024
 
-/** Extracts only the known file names, because an archive made on a node is not trusted. */
+/**
+ * Extracts Exhibitor's TLS files from a tar archive. Takes only the known file names, because an archive made on a node
+ * is not trusted.
+ */
 export async function extractTlsFiles(tar: AsyncIterable<unknown>): Promise<ReadonlyMap<string, Buffer>> {
   const files = new Map<string, Buffer>()
   for await (const entry of readTarEntries(tar)) {
@@ -55,7 +58,10 @@ export async function extractTlsFiles(tar: AsyncIterable<unknown>): Promise<Read
   return files
 }
 
-/** Files are staged here first, because DC/OS treats the real folder as complete as soon as it exists. */
+/**
+ * The folder where the TLS files are written first, because DC/OS treats the real folder as complete as soon as it
+ * exists.
+ */
 const stagingFolder = `${exhibitorTlsFolder}.new`
 
 export const restoreExhibitorTlsHandler: ActionHandler<'restore-exhibitor-tls'> = {

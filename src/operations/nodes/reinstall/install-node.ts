@@ -19,7 +19,8 @@ import { recheckConfiguration } from './same-configuration.ts'
 type Install = ActionOf<'install-node'>
 
 export const installNodeHandler: ActionHandler<'install-node'> = {
-  // Only this run's own installation counts, because broken packages may have the right version.
+  // Checks whether this run has installed DC/OS on the node. The version alone proves nothing, because broken packages
+  // may have the right one.
   async probe(action, ctx, stepContext) {
     const step = await probeNodeScript(ctx, action.node, stepContext)
     if (step.state === 'running') return 'under-way'
@@ -27,7 +28,7 @@ export const installNodeHandler: ActionHandler<'install-node'> = {
     return step.state === 'ended' && step.exit === 0 && (await isInstalled(ctx, action)) ? 'in-place' : 'absent'
   },
 
-  /** A retry is safe: it moves aside whatever the previous attempt left. */
+  /** Runs the install script on the node. A retry is safe: it moves aside whatever the previous attempt left. */
   async perform(action, ctx, stepContext) {
     const { node, version } = action
     const says = 'install script'

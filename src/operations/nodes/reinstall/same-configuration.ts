@@ -21,7 +21,10 @@ interface ServedScript {
   readonly via: NodeName
 }
 
-/** Half of the masters is enough: a reconfiguration may have stopped at the very master that is being reinstalled. */
+/**
+ * True if `count` is at least half of the masters. Half is enough, because a reconfiguration may have stopped at the
+ * very master that is being reinstalled.
+ */
 const isEnough = (count: number, masters: number): boolean => count * 2 >= masters
 
 /**

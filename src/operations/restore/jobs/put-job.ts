@@ -66,7 +66,10 @@ const jobPath = (id: string): string => `/v1/jobs/${encodeURIComponent(id)}`
 
 type Send = (method: 'POST' | 'PUT' | 'DELETE', schedule: string, body?: object) => Promise<void>
 
-/** Delete extra schedules first: Metronome allows only one per job (dcos/metronome JobScheduleController). */
+/**
+ * Makes a job's schedules match the backup. Deletes extra schedules first, because Metronome allows only one per job
+ * (dcos/metronome JobScheduleController).
+ */
 async function putSchedules(wanted: MetronomeJob, current: MetronomeJob | undefined, send: Send): Promise<void> {
   const before: ReturnType<typeof getJobSchedules> = current ? getJobSchedules(current) : new Map()
   const after = getJobSchedules(wanted)

@@ -20,7 +20,10 @@ import { type RestoreOptions, type RestorePlanner, rejectRestoreOptions } from '
 import { formatRestoreVersionNote, getMastersDcosVersion, requireMatchingDcosVersion } from '../versions.ts'
 import { previewLogRebuild, previewLogRestore } from './preview.ts'
 
-/** Extra free space to require. The logs take tens of megabytes at most. */
+/**
+ * The extra free disk space that each master must have for a restore. The replicated logs take tens of megabytes at
+ * most.
+ */
 const spareSpaceKib = 64 * 1024
 
 export const planReplicatedLogRestore: RestorePlanner = async (ctx, backup, options) => {
@@ -81,7 +84,7 @@ export async function planReplicatedLogRebuild(
 }
 
 /**
- * Mesos fills an empty log only if a majority of the masters have theirs.
+ * Checks that enough other masters have their replicated logs: Mesos fills an empty log only from a majority.
  * @throws DcosctlError REFUSED if emptying one more log would lose the registry
  */
 async function requireFullLogs(ctx: ClusterContext, node: string, others: readonly string[]): Promise<void> {

@@ -49,7 +49,7 @@ export interface ApplySubtreeOptions {
   readonly onProgress?: (done: number, of: number) => void
 }
 
-/** Somebody else changed the znode after it was compared. Compare again, then retry. */
+/** Thrown if another client changed a znode after it was compared. The caller should compare again, then retry. */
 export class ConcurrentChangeError extends OperationError {
   override readonly name = 'ConcurrentChangeError'
   constructor(path: ByteString, cause: Error) {
@@ -66,10 +66,13 @@ const conflictErrors = [NoNodeError, BadVersionError, NodeExistsError, NotEmptyE
 const wrapIfConflict = (path: ByteString, refused: Error): Error =>
   conflictErrors.some(Conflict => refused instanceof Conflict) ? new ConcurrentChangeError(path, refused) : refused
 
-/** Enough requests at a time to keep the server busy without flooding it. */
+/** The most multi requests in flight at a time: enough to keep the server busy without flooding it. */
 const maxMultisInFlight = { requests: 8, bytes: 4 * 1024 * 1024 }
 const maxAclsInFlight = { requests: 256, bytes: 4 * 1024 * 1024 }
-/** Servers close the connection on larger requests, unless their jute.maxbuffer was raised. */
+/**
+ * The size limit for one ZooKeeper request. Servers close the connection on larger ones, unless their jute.maxbuffer
+ * was raised.
+ */
 const maxRequestBytes = 0xfffff
 
 /**

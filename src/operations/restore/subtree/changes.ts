@@ -24,7 +24,10 @@ export type ZnodeChange =
 export const getZnodeChangePath = (change: ZnodeChange): ByteString =>
   change.kind === 'create' ? change.znode.path : change.kind === 'count' ? change.parent : change.path
 
-/** The name of the temporary child. Clients never see it: it is created and removed in one transaction. */
+/**
+ * The name of the temporary child znode that raises its parent's sequence number. Clients never see it: it is created
+ * and removed in one transaction.
+ */
 const tempChildName = 'dcosctl-counts'
 const containerFlag = 4
 
@@ -90,7 +93,10 @@ export interface MultiBatchLimits {
   readonly bytes: number
 }
 
-/** The byte limit is half of a server's limit for one request (jute.maxbuffer, 1 MiB). */
+/**
+ * The default limits for one multi request. The byte limit is half of a server's limit for one request (jute.maxbuffer,
+ * 1 MiB).
+ */
 export const defaultMultiBatchLimits: MultiBatchLimits = { parts: 500, bytes: 512 * 1024 }
 
 export interface ChangeBatch {

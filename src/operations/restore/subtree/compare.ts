@@ -22,9 +22,9 @@ import type { RestoreMode } from '../../../plan/types.ts'
 import type { DesiredSubtree, DesiredZnode } from './desired-subtree.ts'
 
 export interface SubtreeMergeRule {
-  /** `merge` only creates; `overwrite` also updates; `mirror` also removes. */
+  /** The restore mode. `merge` only creates znodes; `overwrite` also updates them; `mirror` also removes them. */
   readonly how: RestoreMode
-  /** `mirror` only removes znodes created up to this zxid, that is, before the plan was made. */
+  /** The last zxid before the plan was made. `mirror` only removes znodes that were created up to it. */
   readonly removesUpTo: bigint
 }
 
@@ -34,7 +34,10 @@ export interface SubtreeDiff {
   readonly sets: readonly { readonly znode: DesiredZnode; readonly version: number }[]
   /** ACLs to set, children first. */
   readonly acls: readonly { readonly path: ByteString; readonly acl: readonly Acl[]; readonly version: number }[]
-  /** Parents whose next sequential child would reuse a number. */
+  /**
+   * The parent znodes whose sequence counter must be raised, and by how much, so that their next sequential child
+   * doesn't reuse a number.
+   */
   readonly counters: readonly { readonly path: ByteString; readonly by: number }[]
   /** Znodes to remove, children first. */
   readonly removes: readonly { readonly path: ByteString; readonly version: number }[]
@@ -97,7 +100,7 @@ export class SubtreeComparer {
     this.#rule = rule
   }
 
-  /** True if the walk should read this path. */
+  /** True if the walk over the live tree should read this znode, because it can be restored. */
   static wants(path: ByteString): boolean {
     return isRestorablePath(path)
   }

@@ -17,7 +17,9 @@ export interface DesiredZnode {
 }
 
 export interface DesiredSubtree {
-  /** The subtree's root. Like all paths here, it has `--into` applied. */
+  /**
+   * The path of the subtree's root in the live cluster. Like all paths in this type, it already has `--into` applied.
+   */
   readonly top: ByteString
   readonly znodes: ReadonlyMap<ByteString, DesiredZnode>
   /** The ancestors of `top`, starting below the root. Missing ones are created. */

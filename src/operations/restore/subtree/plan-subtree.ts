@@ -55,8 +55,8 @@ export async function planSubtreeRestore(
       `see what it holds:  dcosctl backup show ${backup.backup}`,
     )
   }
-  // Compare every znode, because counts would miss a lost data change. Later connections then avoid a member that
-  // disagrees.
+  // Compare every znode across the ZooKeeper members, because counts would miss a lost data change. Later connections
+  // then avoid a member that disagrees.
   const [version, compared] = await Promise.all([
     findOldestZookeeperVersion(ctx),
     compareMembersDeeply(ctx, listMasterNames(ctx)),
@@ -87,7 +87,10 @@ export async function planSubtreeRestore(
 const formatDisagreementNote = (compared: MemberComparison): string =>
   `ZooKeeper's members disagree: ${formatDisagreement(compared)}. This plan compares with ${compared.hasMajority ? 'the majority' : 'one of them'}, and a restore by path does not make them agree.`
 
-/** Rejects the common mistakes among those that apache/zookeeper PathUtils.validatePath refuses. */
+/**
+ * Validates a znode path, and returns it without a trailing slash. Rejects the common mistakes among those that
+ * apache/zookeeper PathUtils.validatePath refuses.
+ */
 function validateZnodePath(flag: string, path: string): string {
   const trimmed = path.length > 1 ? path.replace(/\/$/, '') : path
   const names = trimmed.split('/').slice(1)

@@ -22,7 +22,10 @@ export interface SubtreePreviewInput {
   readonly version: string | undefined
 }
 
-/** Servers refuse larger requests, unless their jute.maxbuffer was raised. */
+/**
+ * The most data that one znode can be restored with. Servers refuse larger requests, unless their jute.maxbuffer was
+ * raised.
+ */
 const maxDataBytes = 0xfffff - 4096
 
 export function previewSubtreeRestore(planned: SubtreePreviewInput): readonly string[] {

@@ -59,7 +59,10 @@ async function fromZnodes({ plain }: OpenedBackupObject, wanted: DesiredSubtreeB
   return `${how}: it was copied through the API while it changed`
 }
 
-/** Smaller archives are fetched once; larger ones are read from the store at each pass. */
+/**
+ * The size up to which a backup's ZooKeeper archive is fetched once and kept in memory. Larger ones are read from the
+ * store at each pass.
+ */
 const maxCachedBytes = 64 * 1024 * 1024
 
 export async function openDataFiles({ object, plain }: OpenedBackupObject): Promise<ZookeeperDataFiles> {

@@ -47,8 +47,9 @@ export const restoreSubtreeHandler: ActionHandler<'restore-subtree'> = {
 }
 
 /**
- * Returns the fence with which each write checks that no other run has taken the lock.
- * @throws FencedOffError
+ * Returns the path and version of the lock's token znode, which each write checks to be sure that no other run has
+ * taken the lock.
+ * @throws WriteAfterLostLockError
  */
 export async function readLockFence(pipe: BatchClient, token: number): Promise<LockFence> {
   const body = await pipe.call(opCodes.getData, 'get', to => to.string(lockZnodePaths.token).boolean(false))

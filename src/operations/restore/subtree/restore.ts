@@ -38,7 +38,10 @@ export async function compareSubtree(
   return { difference: comparison.result(unreadable, above), upTo: bounds.last }
 }
 
-/** An ancestor only has to exist. If an interrupted restore created it, it may still need its real ACL. */
+/**
+ * Checks whether an ancestor of the subtree exists, which is all that is required. If an interrupted restore created
+ * it, it may still need its real ACL.
+ */
 async function inspectAncestor(pipe: BatchClient, znode: DesiredZnode): Promise<AncestorZnodeState> {
   const { path } = znode
   try {
@@ -55,7 +58,7 @@ async function inspectAncestor(pipe: BatchClient, znode: DesiredZnode): Promise<
   }
 }
 
-/** Another client changes the same znodes faster than we can compare them. */
+/** Thrown if another client keeps changing the same znodes faster than the restore can compare them. */
 export class TooManyConflictsError extends OperationError {
   override readonly name = 'TooManyConflictsError'
 }

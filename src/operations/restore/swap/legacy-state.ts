@@ -2,8 +2,9 @@
 // data. They mean the same today, so each master migrates them once.
 
 /**
- * Shell functions for scripts that take a swap's arguments. The service's user owns the parent of `$beside` and could
- * replace that folder, so they enter it first, then check its real path and owner.
+ * Shell functions that migrate the state files of a restore begun by 0.1.0, for scripts that take a swap's arguments.
+ * The service's user owns the parent of their folder `$beside` and could replace it, so the functions enter it first,
+ * then check its real path and owner.
  */
 export const migrateLegacyStateScript = `
 enterFirst() {

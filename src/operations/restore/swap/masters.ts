@@ -16,16 +16,19 @@ import {
   swapFencedMessage,
 } from './scripts.ts'
 
-/** Long enough for another script to finish first, and for systemd to kill a service after 90 s. */
+/**
+ * The timeout for a swap script: long enough for another script to finish first, and for systemd to kill a service
+ * after 90 s.
+ */
 const timeoutMs = 310_000
 
 export interface SwapState {
-  /** The description of the staged image; empty if there is no complete one. */
+  /** The description of the staged data (source, epoch and size); empty if staging is not complete. */
   readonly laid: string
   readonly mark: boolean
   /** True if this master has been prepared to commit since the last swap. */
   readonly ready: boolean
-  /** True if the guard is installed that checks the data before the unit starts. */
+  /** True if the guard unit is installed, which puts all old or all new data in place before the service starts. */
   readonly guard: boolean
   readonly active: boolean
 }
@@ -53,7 +56,8 @@ async function targetArgs(
 }
 
 /**
- * Runs a script of `scripts.ts` and returns its output. @throws NodeError with the script's message
+ * Runs one of the data swap scripts as root on a master, and returns its output.
+ * @throws NodeError with the script's message
  */
 export async function runSwapScript(
   ctx: ClusterContext,

@@ -3,9 +3,9 @@
 // goes from `new/NAME` into place, and the old data to `old/NAME`, which we never delete.
 
 /**
- * Run it as `sh -c MOVES dcosctl VERB ROOT FOLDER PLACES [MORE]`; each line of PLACES is `AT NAME [ROOT]`. A place with
- * its own root, such as on another disk, has a folder of the same name there. Interrupted renames can be completed in
- * both directions.
+ * The script that moves data folders between `new/`, `old/` and their real place. Run it as `sh -c SCRIPT dcosctl VERB
+ * ROOT FOLDER PLACES [MORE]`; each line of PLACES is `AT NAME [ROOT]`. A place with its own root, such as on another
+ * disk, has a folder of the same name there. Interrupted renames can be completed in both directions.
  */
 export const moveDataFoldersScript = `
 set -eu

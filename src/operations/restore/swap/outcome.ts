@@ -46,8 +46,8 @@ export function describeSwapOutcome(state: RunState): string | undefined {
 }
 
 /**
- * Trusts the start step's result first: an interrupted run may have switched to the new data although its swap step
- * never finished.
+ * True if the service ended up with the restored data. The result of the step that starts it counts first: an
+ * interrupted run may have switched to the new data although its swap step never finished.
  */
 function isRestored(
   { steps }: RunState,

@@ -73,7 +73,10 @@ export const getSwapStateFolder = (what: ReplacedDataKind, run: string): string 
 export const getSwapDataFolder = (what: ReplacedDataKind, run: string, { root } = swapTargets[what]): string =>
   `${root}/.dcosctl-restore-${escapeUnitName(run)}`
 
-/** These suffixes are stored in the journal, and record which data the service runs with. */
+/**
+ * The endings of the start step's result text. They are stored in the journal, and record which data the service runs
+ * with.
+ */
 const resultSuffixes = { new: 'with the new data', old: 'with the old data' } as const
 export const formatSwapStartResult = (
   unit: string,

@@ -1,4 +1,4 @@
-// Makes sure that the staged image is still complete on every master before any service is stopped.
+// Makes sure that the staged data is still complete on every master before any service is stopped.
 
 import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
@@ -11,7 +11,10 @@ import { stageZookeeperImageHandler } from '../zookeeper/stage-zookeeper-image.t
 
 type StageAction = ActionOf<'lay-zookeeper-image' | 'lay-empty-zookeeper' | 'lay-log-image'>
 
-/** Copies an image again if it is no longer complete. A run may be resumed days after it staged the image. */
+/**
+ * Copies the staged data to the masters again if it is no longer complete. A run may be resumed days after it staged
+ * the data.
+ */
 export async function restageIncompleteImages(ctx: ClusterContext, stepContext: StepContext): Promise<void> {
   const complete = async <D extends StageAction['do']>(action: ActionOf<D>, does: ActionHandler<D>) => {
     if ((await does.probe(action, ctx, stepContext)) === 'in-place') return

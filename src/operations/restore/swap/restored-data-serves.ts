@@ -15,7 +15,8 @@ import type { CheckVerdict } from '../../../plan/types.ts'
 type RestoredDataServes = Extract<Check, { ask: 'restored-data-serves' }>
 
 /**
- * Prints the epoch of the image that was swapped in. `$1` is the base folder, `$2` the image, `$3` the kind of data.
+ * The script that prints the ZooKeeper epoch of the restored data that was swapped in. `$1` is the base folder, `$2`
+ * the id of the staged data, `$3` the kind of data.
  */
 const restoredEpochScript = `
 for folder in "$1"/*/restore-"$3"; do

@@ -1,6 +1,6 @@
 // The scripts of a data swap, run as root on a master. They need only EL7's tools, and can be repeated after any
 // interruption. The state folder contains these files:
-// - laid: the staged image is complete; has its digest, epoch and source
+// - laid: the staged data is complete; has its digest, epoch and source
 // - prepared: the uptime (s) at which this master began to wait for its mark
 // - ready: this master was prepared once; while any master lacks it, none has a mark
 // - mark: commits the new data; until then, starting the unit puts the old data back
@@ -12,8 +12,9 @@ import { migrateLegacyStateScript } from './legacy-state.ts'
 import { moveDataFoldersScript, readHighestEpochScript } from './moves.ts'
 
 /**
- * Reads the common arguments and shifts them away: `$1` data root, `$2` folder next to the data, `$3` state folder,
- * `$4` unit, `$5` port, `$6` whether it waits, `$7` lines of `AT NAME [ROOT]`, `$8` the owner if the unit names none.
+ * The start of every swap script. It reads the common arguments and shifts them away: `$1` data root, `$2` folder next
+ * to the data, `$3` state folder, `$4` unit, `$5` port, `$6` whether a prepared master waits for the operator, `$7`
+ * lines of `AT NAME [ROOT]`, `$8` the owner if the unit names none.
  */
 const prologueScript = `${switchUserShellFunctions}
 set -eu
@@ -104,8 +105,8 @@ export const readSwapStateScript = `${prologueScript}${migrateLegacyStateScript}
 export const readSettledSwapStateScript = buildSwapScript(printStateScript)
 
 /**
- * Creates an empty staging folder; `$1` is the free KiB needed. Removes an earlier attempt's image, but never data that
- * was swapped out.
+ * Creates an empty staging folder; `$1` is the free KiB needed. Removes data that an earlier attempt staged, but never
+ * data that was swapped out.
  */
 export const prepareStagingFolderScript = buildSwapScript(`
 [ ! -f "$folder/mark" ] || fail "$folder has the mark of a swap that was done"
@@ -116,14 +117,17 @@ sync
 move makeRoom "$1"`)
 
 /**
- * Verifies the staged image and records it as complete. `$1` is the input of `sha256sum -c`, `$2` the text of `laid`.
+ * Verifies the staged data and records it as complete. `$1` is the input of `sha256sum -c`, `$2` the description to
+ * write to the state file `laid`.
  */
 export const verifyStagedImageScript = buildSwapScript(`
 move complete "$1"
 sync
 keep "$folder/laid" "$2"`)
 
-/** Stops the unit, after installing the guard that settles its data before each start. */
+/**
+ * Stops the service's unit, after installing a guard unit that puts all old or all new data in place before each start.
+ */
 export const stopForSwapScript = buildSwapScript(`
 [ -f "$folder/laid" ] || fail "$beside holds no whole image"
 [ ! -f "$folder/mark" ] || exit 0
@@ -147,7 +151,8 @@ stopUnit
 isStopped || fail "$unit was stopped, and somebody still listens on port $port"`)
 
 /**
- * Moves the new data into place. `$1` is the image's epoch, which must be higher than that of every file, or `none`.
+ * Moves the new data into place. `$1` is the new data's ZooKeeper epoch, which must be higher than that of every
+ * existing file, or `none`.
  */
 export const swapDataScript = buildSwapScript(`
 [ ! -f "$folder/mark" ] || exit 0
@@ -160,7 +165,7 @@ fi
 move goForward
 sync`)
 
-/** Prepares this master to commit. It then waits for its mark, but only for a limited time. */
+/** Prepares this master to commit the swap. The master then waits for its commit mark, but only for a limited time. */
 export const prepareSwapCommitScript = buildSwapScript(`
 [ ! -f "$folder/mark" ] || exit 0
 lockData
@@ -169,7 +174,10 @@ move areForward || fail "the new data is not in place"
 keep "$folder/ready" "$run"
 keep "$folder/prepared" "$(uptime)"`)
 
-/** Writes the mark and starts the unit on the new data. `$1` is the most seconds allowed since it was prepared. */
+/**
+ * Commits the swap on this master: writes the commit mark and starts the unit on the new data. `$1` is the most seconds
+ * allowed since the master was prepared.
+ */
 export const commitSwapScript = buildSwapScript(`
 if [ ! -f "$folder/mark" ]; then
   lockData
@@ -185,8 +193,8 @@ fi
 systemctl start --no-block "$unit"`)
 
 /**
- * Detects that this master has already synced the new data, with newer writes, from another master. Its epoch shows
- * that; the image must then not replace it.
+ * A shell function that detects whether this master has already synced the new data, with newer writes, from another
+ * master. Its epoch shows that; the staged data must then not replace it.
  */
 const hasJoinedScript = `
 hasJoined() {
@@ -198,7 +206,10 @@ hasJoined() {
 }
 `
 
-/** Starts the unit on the data named by `$1` (`new` or `old`), and removes the guard. */
+/**
+ * Starts the service's unit on the data named by `$1` (`new` or `old`), and removes the guard unit that ran before each
+ * start.
+ */
 export const finishSwapScript = buildSwapScript(`${hasJoinedScript}
 want=$1
 if [ -f "$folder/laid" ]; then

@@ -9,7 +9,7 @@ import { readSwapStates, runOnEachMaster, runSwapScript } from './masters.ts'
 import { getSwapDataFolder, resolveSwapTarget } from './places.ts'
 import { prepareStagingFolderScript, verifyStagedImageScript } from './scripts.ts'
 
-/** One file of the image to stage. `path` is relative to `new/`. */
+/** One file of the new data to copy to the masters. `path` is relative to the staging folder `new/`. */
 export interface ImageFile {
   readonly path: string
   readonly bytes: AsyncIterable<Uint8Array>
@@ -19,12 +19,12 @@ export interface ImageStagingRequest {
   readonly what: ReplacedDataKind
   readonly masters: readonly NodeName[]
   readonly room: number
-  /** Identifies the source of the image. It must be a single word. */
+  /** An id for the source of the staged data, such as a backup object's digest. It must be a single word. */
   readonly image: string
   readonly epoch: bigint | undefined
 }
 
-/** Returns `in-place` if every master has the same complete image. */
+/** Returns `in-place` if every master already has the same complete staged data. */
 export async function probeStagedImage(
   ctx: ClusterContext,
   { what, masters, image }: Pick<ImageStagingRequest, 'what' | 'masters' | 'image'>,

@@ -50,9 +50,10 @@ async function chooseData(
   const silent = asked.flatMap((one, at) =>
     one.status === 'rejected' ? [formatUnreachable(masters[at] ?? '', one.reason)] : [],
   )
-  // If the swap has begun, two steps are open: it and this one. Without a swap, no master has a mark.
+  // If the swap has begun, two steps are unfinished: the swap step and this start step. Without a swap, no master has a
+  // commit mark.
   const swapBegun = mustEndFirst.length > 1
-  // Marks are only written once every master is ready, so one that isn't proves that there are none.
+  // Commit marks are only written once every master is ready, so a master that isn't ready proves that there are none.
   if (silent.length === 0 || !swapBegun || states.some(({ ready }) => !ready)) return 'old'
   throw new OperationError(
     `it is not known which data is the right one: ${silent.join('; ')}, and no other master has the mark`,

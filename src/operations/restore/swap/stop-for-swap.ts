@@ -29,7 +29,10 @@ export const stopForSwapHandler: ActionHandler<'stop-for-swap'> = {
   },
 }
 
-/** There is one timer per node and run, whichever step arms it. */
+/**
+ * Returns the name of the timer that starts the unit again. There is one timer per node and run, whichever step arms
+ * it.
+ */
 export const getSwapTimerName = (unit: string, run: string) => ({ run, part: `start-${unit}` })
 
 /** Starts or resets the timer that starts the unit again. The unit checks its own data before it starts. */

@@ -12,7 +12,10 @@ import { getSwapUnitName } from './places.ts'
 import { commitSwapScript, prepareSwapCommitScript, swapDataScript } from './scripts.ts'
 import { armSwapRestartTimer } from './stop-for-swap.ts'
 
-/** Once one master has its commit mark, the others must get theirs. After this many failures the run pauses. */
+/**
+ * The most attempts to commit the swap before the run pauses. Once one master has its commit mark, the others must get
+ * theirs.
+ */
 const maxAttempts = 3
 
 /** The longest time between preparing a master and its commit mark. Its restart timer fires later. */

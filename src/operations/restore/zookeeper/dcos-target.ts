@@ -37,7 +37,8 @@ export const dcosRestores: RestoreStrategy = {
  * @param taken the version of ZooKeeper that wrote the backup
  */
 const createDcosRestoreTarget = (versions: RestoreDcosVersions, taken: string): ZookeeperRestoreTarget => ({
-  // TTL znodes need a setting that DC/OS never enables.
+  // Restore containers if the servers support them, but never TTL znodes: those need a setting that DC/OS never
+  // enables.
   marks: running => (supportsContainerZnodes(running ?? taken) ? 'containers' : 'none'),
   notes: [
     'All clients need a new session: Mesos masters, Marathon and others restart and elect new leaders. Tasks keep running.',

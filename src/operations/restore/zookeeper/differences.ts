@@ -35,7 +35,7 @@ export async function countTreeRestoreChanges(backup: DataTree, current: DataTre
     deleted: emptyCount(),
     instances: { onlyNow: emptyCount(), onlyThen: emptyCount() },
   }
-  // Pass the backup second: that argument is read in fewer passes, and the store may be remote.
+  // Pass the backup as the second tree: that one is read in fewer passes, and the store may be remote.
   for await (const { path, change, before, after } of diffDataTrees(current, backup, isRestored)) {
     const [isNow, isThen] = [before?.isEphemeral === false, after?.isEphemeral === false]
     if (isNow && isThen) {

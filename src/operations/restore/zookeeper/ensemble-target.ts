@@ -39,7 +39,8 @@ export const ensembleRestores: RestoreStrategy = {
     if (ready.well) return buildMemberRebuildPlan({ ...options, hasNoUnit: hasNoUnit(ctx, node) })
     throw refusedError(`ZooKeeper on ${node} can't be rebuilt: ${ready.saw}.`, 'see more:  dcosctl check')
   },
-  // The members' ids are verified at login, and they may refuse `mntr`.
+  // There is nothing more to check after a rebuild: the members' ids are verified at login, and members may refuse
+  // `mntr`.
   findRejoinProblem: async () => undefined,
 }
 

@@ -91,7 +91,7 @@ const waitForMembersInSync = (ctx: ClusterContext): Promise<readonly ZookeeperMe
     members => members.every(({ stands }) => stands !== 'behind'),
   )
 
-/** A transaction log takes 64 MiB from the start (apache/zookeeper FilePadding.java). */
+/** The size of a new transaction log, which takes 64 MiB from the start (apache/zookeeper FilePadding.java). */
 const emptyLogKib = 65_536
 
 /**

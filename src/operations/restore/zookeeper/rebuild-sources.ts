@@ -17,7 +17,7 @@ export const fullZookeeperRestoreCommand = 'dcosctl restore latest --only zookee
 export const unhealthyMasterAcceptance = 'unhealthy-master'
 
 /**
- * Returns the healthy other members.
+ * Returns the other ZooKeeper members that are healthy, from which the rebuilt one copies its data.
  * @throws DcosctlError REFUSED if a rebuild is not safe
  */
 export function findRebuildSources(

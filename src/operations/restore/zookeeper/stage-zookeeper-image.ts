@@ -19,9 +19,12 @@ import { readHighestEpochScript } from '../swap/moves.ts'
 import { type ImageFile, probeStagedImage, stageImage } from '../swap/stage-image.ts'
 import { buildLockZnodes } from './own-znodes.ts'
 
-/** A margin for leader elections that may still happen before the new data is in place. */
+/**
+ * The number of epochs to add to the highest known one, as a margin for leader elections that may still happen before
+ * the new data is in place.
+ */
 const spareEpochs = 256n
-/** A zxid is a signed 64-bit number; its upper half is the epoch. */
+/** The highest epoch that a server's files may have. A zxid is a signed 64-bit number whose upper half is the epoch. */
 const maxEpoch = 2n ** 31n - spareEpochs
 
 export const stageZookeeperImageHandler: ActionHandler<'lay-zookeeper-image'> = {
@@ -40,7 +43,10 @@ export const stageZookeeperImageHandler: ActionHandler<'lay-zookeeper-image'> = 
 const identifyImage = ({ masters, source, at }: ActionOf<'lay-zookeeper-image'>) =>
   ({ what: 'zookeeper', masters, image: `${source.sha256}@${at}` }) as const
 
-/** Returns the highest epoch in a master's files. Clients refuse a server with a lower one. */
+/**
+ * Returns the highest epoch in a master's ZooKeeper files. The restored data needs a higher one, because clients refuse
+ * a server with a lower epoch.
+ */
 async function readHighestEpoch(ctx: ClusterContext, node: NodeName): Promise<bigint> {
   const host = await ctx.hosts.host(node)
   const server = getZookeeperServer(ctx, node)

@@ -9,7 +9,7 @@ import type { RestoreOptions } from '../options.ts'
 
 export interface RestorePoint {
   readonly zxid: bigint
-  /** The time of its last transaction, in epoch milliseconds. */
+  /** The time of the last transaction at this restore point, in epoch milliseconds. */
   readonly time: number | undefined
   /**
    * The zxid that the server reported after its snapshot. Undefined for earlier states, which must be verified from the

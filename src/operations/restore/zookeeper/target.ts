@@ -23,7 +23,10 @@ export interface ZookeeperRestoreTarget {
 export interface RestoreStrategy {
   /** The value of `--only` that messages give as an example. */
   readonly exampleScope: string
-  /** @throws DcosctlError REFUSED if the cluster can't take the whole backup */
+  /**
+   * Checks the cluster against the backup, and returns the notes and plan builder for restoring it.
+   * @throws DcosctlError REFUSED if the cluster can't take the whole backup
+   */
   createTarget(
     ctx: ClusterContext,
     backup: Manifest,
@@ -33,7 +36,7 @@ export interface RestoreStrategy {
   estimateSnapshotBytes(ctx: ClusterContext, leader: NodeName): Promise<number>
   /** Returns notes on how the node's server is started again after a rebuild. */
   describeRestart(ctx: ClusterContext, node: NodeName): readonly string[]
-  /** @throws DcosctlError REFUSED if the node is not ready */
+  /** Returns the plan that rebuilds ZooKeeper on one node. @throws DcosctlError REFUSED if the node is not ready */
   planRebuild(
     ctx: ClusterContext,
     options: Omit<Parameters<typeof buildZookeeperRebuildPlan>[0], 'version'>,

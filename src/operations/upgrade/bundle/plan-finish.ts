@@ -34,7 +34,8 @@ export async function findBundleToServe(
 ): Promise<Pick<UpgradeOptions, 'bundle'>> {
   const bundle = (await listPreparedBundles(ctx)).find(each => scriptPath(each.url) === scriptPath(url))
   const hasWork = [...masters, ...agents].some(({ version }) => version === from)
-  // Rerunning the script of a finished upgrade must not replace a later configuration.
+  // Serve the bundle only if nodes still need the upgrade, or the masters run it: rerunning the script of a finished
+  // upgrade must not replace a later configuration.
   return bundle && (hasWork || (await getVersionIfInstalled(ctx, bundle))) ? { bundle } : {}
 }
 

@@ -9,7 +9,10 @@ import { keyValueShellFunction } from '../../../cluster/dcos/key-values.ts'
 import { bootstrapCaProgram } from '../../../cluster/dcos/programs.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 
-/** The only served files without a version in their names. A new node starts by running the last one. */
+/**
+ * The entry files of an install bundle: the only served files without a version in their names. A new node starts by
+ * running the last one.
+ */
 const entryFiles = 'bootstrap.latest cluster-package-list.latest cluster-package-info.json dcos_install.sh'
 
 /** The prologue of all scripts. `$1` is always the genconf folder. */
@@ -32,7 +35,10 @@ guarded() {
 refuseForeign() { refuseWritable "$(guarded '' "$genconf" "$serve" "$bundles")" "$@"; }
 `
 
-/** These functions take `find` options that limit the depth. They follow no symlinks, not even `serve` itself. */
+/**
+ * Shell functions that refuse served files which can't be made read-only for other users. They take `find` options that
+ * limit the depth, and follow no symlinks, not even `serve` itself.
+ */
 const servedFileFunctions = `
 otherOwner="! -uid 0 ! -uid $me ! -uid \${SUDO_UID:-0}"
 writable='! -type l -perm /022'
@@ -44,14 +50,14 @@ refuseUnprotectable() {
 }
 `
 
-/** Prints a path if `protectServedFilesScript` would have anything to change or to refuse. */
+/** Prints a path in genconf/serve that other users own or can write to, if there is one. */
 export const findUnprotectedFilesScript = `${prologueScript}${servedFileFunctions}
 find "$serve" \\( $otherOwner -o $writable \\) -print -quit
 `
 
 /**
- * Removes group and other write permission level by level, from the top. Once a folder is protected nobody can replace
- * its entries, so an entry can't change between its check and its chmod.
+ * Removes group and other write permission from genconf/serve, level by level from the top. Once a folder is protected
+ * nobody can replace its entries, so an entry can't change between its check and its chmod.
  */
 export const protectServedFilesScript = `${prologueScript}${servedFileFunctions}
 refuseWritable "$genconf"
@@ -181,7 +187,7 @@ for file in "$1"-bundles/*/url; do
   [ ! -f "$file" ] || say "$(basename "\${file%/url}")" "$(cat "$file")"
 done`
 
-/** Prints the served entry files that differ from those of bundle `$2`. */
+/** Prints the entry files in genconf/serve, such as dcos_install.sh, that differ from those of bundle `$2`. */
 export const listChangedEntryFilesScript = `${prologueScript}
 bundle=$bundles/$2
 [ -f "$bundle/new/dcos_install.sh" ] || refuse "there is no bundle in $bundle"

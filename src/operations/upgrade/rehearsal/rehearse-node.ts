@@ -57,7 +57,7 @@ async function runAcrossReconnect(
 
   const says = 'rehearsal script'
   const ended = await runNodeScript(ctx, { node, script, says }, { ...stepContext, log: () => {} })
-  // Each retry of curl prints the same line.
+  // Remove duplicate output lines, because each retry of curl prints the same one.
   const output = [...new Set(ended.tail)].join('; ')
   if (ended.state === 'ended' && ended.exit === 0) return output
   throw new OperationError(ended.state === 'ended' && output ? output : describeScriptFailure(says, ended))

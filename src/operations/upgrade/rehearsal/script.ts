@@ -10,9 +10,9 @@ export const reconnectedMarkerFile = 'reconnected'
 const unpackFactor = 5
 
 /**
- * Returns the script, which prints a line for each problem and then fails. Its space estimate follows pkgpanda, which
- * skips installed packages, downloads one at a time to /tmp, and unpacks it from there (dcos/dcos pkgpanda,
- * requests_fetcher).
+ * Returns the script that rehearses an upgrade on a node. It prints a line for each problem, and fails if there is any.
+ * Its space estimate follows pkgpanda, which skips installed packages, downloads one at a time to /tmp, and unpacks it
+ * from there (dcos/dcos pkgpanda, requests_fetcher).
  */
 export const buildRehearsalScript = (script: UpgradeScript, packages = packagesFolder): string => `set -uf
 folder=\${0%/*}

@@ -59,9 +59,9 @@ export const deploymentStopsEverythingRule: LintRule = {
 }
 
 /**
- * With a minimum capacity of 1, Marathon starts a new instance before it stops an old one, unless
- * the app has persistent volumes (mesosphere/marathon TaskReplaceActor.scala,
- * computeRestartStrategy).
+ * Reports an app whose deployment would wait forever for a spare agent. With a minimum capacity of 1, Marathon starts a
+ * new instance before it stops an old one, unless the app has persistent volumes (mesosphere/marathon
+ * TaskReplaceActor.scala, computeRestartStrategy).
  */
 export const deploymentCannotProceedRule: LintRule = {
   id: 'deployment-cannot-proceed',
@@ -73,7 +73,8 @@ export const deploymentCannotProceedRule: LintRule = {
     const keepsAll = Math.ceil(wanted * (upgradeStrategy.at('minimumHealthCapacity').number ?? 1)) >= wanted
     const alone = constraints.find(({ field, operator }) => field === 'hostname' && operator === 'UNIQUE')
     if (!cluster || !keepsAll || !alone || persistentVolumes.length > 0 || wanted === 0) return []
-    // If even fewer agents fit, `no-agent-fits` reports it.
+    // Report only if exactly as many agents fit as there are instances. If fewer fit, the rule `no-agent-fits` reports
+    // it.
     if (findFittingAgents(workload, cluster).length !== wanted) return []
     return singleLintProblem(
       alone.at,

@@ -8,7 +8,7 @@ interface Image {
   readonly moves: 'without-tag' | 'latest' | undefined
 }
 
-/** The first part is a registry if it has a dot or a port (distribution/reference). */
+/** Parses a Docker image reference. Its first part is a registry if it has a dot or a port (distribution/reference). */
 function parseImage(text: string): Image {
   const [tagged = '', digest] = text.split('@')
   const [first = '', ...rest] = tagged.split('/')

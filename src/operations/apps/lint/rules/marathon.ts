@@ -49,7 +49,7 @@ export const marathonValidationRules = {
   },
 } as const satisfies Record<string, LintRuleInfo>
 
-/** Returns the rule and problem for an objection, or undefined if it is not worth a finding. */
+/** Returns the lint rule and problem for a Marathon validation issue, or undefined if it is not worth a finding. */
 export function objectionToProblem(
   objection: LocatedObjection,
   cluster: LiveCluster | undefined,

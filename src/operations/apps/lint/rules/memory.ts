@@ -7,7 +7,10 @@ import type { WorkloadContainer } from '../workload.ts'
 /** The minimum memory that Mesos gives a container (apache/mesos src/slave/constants.hpp, MIN_MEMORY). */
 const minMemoryMb = 32
 
-/** Our own choice. A JVM takes about 100 MB without any application. */
+/**
+ * The least memory that a Java app should ask for. The limit is our own: a JVM takes about 100 MB without any
+ * application.
+ */
 const minJavaMemoryMb = 256
 
 const javaImage = /(^|[/-])(java|openjdk|jdk|jre|tomcat|jetty|kafka|cassandra|elasticsearch|zookeeper)\b/
@@ -26,8 +29,8 @@ export const tooLittleMemoryRule: LintRule = {
 }
 
 /**
- * Besides its heap, a JVM needs memory for classes, threads and buffers, and more for a larger heap. The formula is our
- * own.
+ * Returns the container memory that a JVM with this heap needs: classes, threads and buffers take extra, and more for a
+ * larger heap. The formula is our own.
  */
 const requiredMbForHeap = (heap: number): number => heap + Math.ceil(heap / 10) + 100
 
