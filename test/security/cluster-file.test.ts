@@ -1,7 +1,7 @@
 // Whose cluster file is used, and which machine gets to see the sudo password.
 import { chmod, chown, mkdir, stat, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { knownHostsName } from '../../src/clients/ssh/known-hosts.ts'
 import { type CurrentUser, getCurrentUser } from '../../src/cluster/config/file-trust.ts'
 import { listConfigLocations, loadClusterFile, parseClusterFile } from '../../src/cluster/config/load.ts'
@@ -57,8 +57,13 @@ test('root after sudo uses the file of whoever typed sudo; nobody else can claim
   const { uid } = await stat(path)
 
   expect(await found(path, { ...account, sudoUid: uid })).toMatchObject(used)
-  const isRoot = me.uid === 0
-  expect(getCurrentUser({ SUDO_UID: '1000' }).sudoUid).toBe(isRoot ? 1000 : undefined)
+  const geteuid = vi.spyOn(process as { geteuid(): number }, 'geteuid')
+  onTestFinished(() => geteuid.mockRestore())
+  const sudoUidAs = (own: number) => {
+    geteuid.mockReturnValue(own)
+    return getCurrentUser({ SUDO_UID: '1000' }).sudoUid
+  }
+  expect([sudoUidAs(0), sudoUidAs(4321)]).toEqual([1000, undefined])
 })
 
 test('a file that everybody can write is refused, even one that was named', async () => {

@@ -81,6 +81,16 @@ test('what people decided stands there with their reasons', () => {
     expect(page).toContain(text)
 })
 
+test('the page allows no script, should one get into it', () => {
+  const it = recorder(planOf(2))
+  it.start()
+
+  const [, policy] = /"Content-Security-Policy" content="([^"]*)"/.exec(pageOf(it.told, 'paused')) ?? []
+
+  expect(policy).toContain("default-src 'none'")
+  expect(policy).not.toContain('script-src')
+})
+
 test('text from nodes and people stays text', () => {
   const withText = (text: string) => {
     const it = recorder(planOf(2))
