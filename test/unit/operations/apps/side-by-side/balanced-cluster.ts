@@ -120,7 +120,8 @@ const json = (body: Json): ServiceResponse => text(JSON.stringify(body))
 function withTasks(app: Json): JsonObject {
   const { instances, version: _, ...rest } = objectAt({ app }, 'app')
   const name = textAt(rest, 'id')
-  const first = 31000 + (hash(JSON.stringify(rest)) % 1000) * 10
+  // The two versions must never get the same port, whatever their definitions are.
+  const first = (name.endsWith('-next') ? 41000 : 31000) + (hash(JSON.stringify(rest)) % 1000) * 10
   const tasks = Array.from({ length: Number(instances ?? 1) }, (_each, index) => ({
     id: `${name}.${first + index}`,
     host: '127.0.0.21',
