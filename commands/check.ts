@@ -1,6 +1,6 @@
 // `dcosctl check`: checks the health of the cluster.
 import { Flags } from '@oclif/core'
-import { textArgument } from '../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../src/cli/argument.ts'
 import { BaseCommand, formatExitCodeHelp } from '../src/cli/base-command.ts'
 import { listExplicitFlags } from '../src/cli/run-flags.ts'
 
@@ -24,7 +24,7 @@ ${formatExitCodeHelp({ CHECK_FAILED: 'at least one check failed' })}`
     },
   ]
   static override args = {
-    check: textArgument({ description: 'name of a single check to run (default: the basic ones)' }),
+    check: stringArgumentWithoutStdin({ description: 'name of a single check to run (default: the basic ones)' }),
   }
   static override flags = {
     all: Flags.boolean({ description: 'run every check' }),
@@ -61,7 +61,7 @@ ${formatExitCodeHelp({ CHECK_FAILED: 'at least one check failed' })}`
 
   async run() {
     const { args, flags, metadata } = await this.parse(Check)
-    const { checkUpgradeReadiness, checkCluster, readClusterKind } = await import('../src/health/check-cluster.ts')
+    const { checkUpgradeReadiness, runCheckCommand, readClusterKind } = await import('../src/health/check-cluster.ts')
     if (flags.explain !== undefined) {
       const { selectHealthChecks } = await import('../src/health/check.ts')
       const { explainHealthCheck } = await import('../src/health/report.ts')
@@ -70,7 +70,7 @@ ${formatExitCodeHelp({ CHECK_FAILED: 'at least one check failed' })}`
       return check
     }
     const failOn = listExplicitFlags(flags, metadata).includes('fail-on') ? flags['fail-on'] : undefined
-    const { text, json, error } = await (flags.before ? checkUpgradeReadiness : checkCluster)({
+    const { text, json, error } = await (flags.before ? checkUpgradeReadiness : runCheckCommand)({
       scriptUrl: flags['script-url'],
       ...flags,
       name: args.check,

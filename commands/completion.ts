@@ -16,11 +16,11 @@ export default class Completion extends BaseCommand {
   async run() {
     const { args } = await this.parse(Completion)
     const { buildCompletionScript } = await import('../src/cli/completion.ts')
-    const { healthChecks } = await import('../src/health/checks/index.ts')
+    const { dcosHealthChecks } = await import('../src/health/checks/index.ts')
     const script = buildCompletionScript(
       args.shell,
       this.config.commands.map(({ id, flags }) => ({ words: id.split(':'), flags: Object.keys(flags) })),
-      healthChecks.map(({ id }) => id),
+      dcosHealthChecks.map(({ id }) => id),
     )
     this.printResult(script)
     return { script }

@@ -1,8 +1,8 @@
 // `dcosctl disk`: shows the disk usage of the nodes, and deletes unused files.
 import { Flags } from '@oclif/core'
-import { textArgument } from '../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../src/cli/argument.ts'
 import { BaseCommand } from '../src/cli/base-command.ts'
-import { runExitCodesHelp, runFlags } from '../src/cli/run-flags.ts'
+import { runExitCodesHelp, progressAndConfirmFlags } from '../src/cli/run-flags.ts'
 
 export default class Disk extends BaseCommand {
   static override needs = 'dcos' as const
@@ -22,9 +22,9 @@ ${runExitCodesHelp}`
   ]
   static override usage = 'disk [NODE... | --masters | --agents] [--prune [--mount PATH] [--plan]]'
   static override strict = false
-  static override args = { node: textArgument({ description: 'name or address of a node; any number of them' }) }
+  static override args = { node: stringArgumentWithoutStdin({ description: 'name or address of a node; any number of them' }) }
   static override flags = {
-    ...runFlags,
+    ...progressAndConfirmFlags,
     masters: Flags.boolean({ description: 'only the masters' }),
     agents: Flags.boolean({ description: 'only the agents' }),
     prune: Flags.boolean({ description: 'delete unused files, packages, containers and images' }),
@@ -64,10 +64,10 @@ ${runExitCodesHelp}`
   ) {
     const { buildDiskReport, incompleteDiskReportError } = await import('../src/operations/disk/report-disks.ts')
     const { formatDiskReport } = await import('../src/operations/disk/disk-text.ts')
-    const { diskHistoryFile } = await import('../src/operations/disk/growth.ts')
+    const { freeSpaceHistoryFile } = await import('../src/operations/disk/growth.ts')
     const { toErrorJson } = await import('../src/cli/failure.ts')
     const now = new Date()
-    const past = await diskHistoryFile.read(process.env, cluster.name)
+    const past = await freeSpaceHistoryFile.read(process.env, cluster.name)
     const report = buildDiskReport(surveyed, past, now)
     this.printResult(formatDiskReport(report, this.hasColours()))
     const error = incompleteDiskReportError(report)

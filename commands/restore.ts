@@ -1,14 +1,14 @@
 // `dcosctl restore`: plans, shows or runs a restore from a backup.
 import { Flags } from '@oclif/core'
-import { textArgument } from '../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../src/cli/argument.ts'
 import { BaseCommand } from '../src/cli/base-command.ts'
 import {
   buildAcceptRiskFlags,
   buildStoreFlag,
   listExplicitFlags,
-  planFileFlags,
+  showOrSavePlanFlags,
   runExitCodesHelp,
-  runFlags,
+  progressAndConfirmFlags,
 } from '../src/cli/run-flags.ts'
 
 export default class Restore extends BaseCommand {
@@ -47,7 +47,7 @@ ${runExitCodesHelp}`
     { description: 'Run a saved plan:', command: '<%= config.bin %> restore plan.json' },
   ]
   static override args = {
-    backup: textArgument({
+    backup: stringArgumentWithoutStdin({
       description: 'name of a backup, "latest", or a plan file saved with --out; not needed with --node',
     }),
   }
@@ -57,9 +57,9 @@ ${runExitCodesHelp}`
     'restore PLANFILE [--confirm CLUSTER]',
   ]
   static override flags = {
-    ...runFlags,
+    ...progressAndConfirmFlags,
     only: Flags.string({ description: 'what to restore, see below', helpValue: 'WHAT' }),
-    ...planFileFlags,
+    ...showOrSavePlanFlags,
     at: Flags.string({
       description: 'restore the state at this zxid or time (default: the end of the backup)',
       helpValue: 'ZXID|TIME',

@@ -31,13 +31,13 @@ export default class Status extends BaseCommand {
     const { flags } = await this.parse(Status)
     const { withCluster } = await import('../src/cluster/open.ts')
     const { toStatusJson } = await import('../src/health/json.ts')
-    const { requireFeature } = await import('../src/cli/cluster-kinds.ts')
+    const { assertClusterHasFeature } = await import('../src/cli/cluster-kinds.ts')
     if (flags.watch) {
-      const { watchStatus, parseWatchInterval } = await import('../src/health/watch.ts')
+      const { watchStatus, parseWatchIntervalSeconds } = await import('../src/health/watch.ts')
       const { formatStatusPage } = await import('../src/health/status-page.ts')
-      const every = parseWatchInterval(process.stdout, flags.every ?? '5s')
+      const every = parseWatchIntervalSeconds(process.stdout, flags.every ?? '5s')
       return withCluster(flags, async ctx => {
-        requireFeature(ctx.file, 'dcos', '--watch')
+        assertClusterHasFeature(ctx.file, 'dcos', '--watch')
         const last = await watchStatus(ctx, process.stdout, every)
         if (last) this.printResult(formatStatusPage(last, new Date()))
         return last && toStatusJson(last)
@@ -45,13 +45,13 @@ export default class Status extends BaseCommand {
     }
     return withCluster(flags, async ctx => {
       if (flags.html === undefined) {
-        const { getHealthStrategy } = await import('../src/health/strategy.ts')
+        const { getHealthStrategyForClusterKind } = await import('../src/health/strategy.ts')
         // Skip the progress display for JSON, which scripts and cron use.
-        const { text, json } = await getHealthStrategy(ctx).getStatusPage(ctx, !this.jsonEnabled())
+        const { text, json } = await getHealthStrategyForClusterKind(ctx).getStatusPage(ctx, !this.jsonEnabled())
         this.printResult(text)
         return json
       }
-      requireFeature(ctx.file, 'dcos', '--html')
+      assertClusterHasFeature(ctx.file, 'dcos', '--html')
       const { getClusterStatus } = await import('../src/health/status.ts')
       const { renderStatusHtml } = await import('../src/health/status-html.ts')
       const { writeHtmlFile } = await import('../src/base/files/html-file.ts')

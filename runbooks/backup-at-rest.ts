@@ -5,30 +5,30 @@ import type { PlannedBackupObject } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, stage } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import {
-  allNeeding,
-  getKindFacts,
-  keepSupported,
-  type OfClusterKind,
-  type WithNeeds,
+  markAllAsRequiringFeature,
+  getClusterKindLabelsAndFeatures,
+  keepItemsSupportedByCluster,
+  type HasClusterKind,
+  type WithRequiredClusterFeature,
 } from '../src/plan/facts/cluster-kind.ts'
-import { isReadableMember, type MemberOnDisk, type ReadableMember } from '../src/plan/facts/member-on-disk.ts'
-import { compareNames } from '../src/plan/facts/ranks.ts'
-import type { AcceptedRisk, TimeLimit } from '../src/plan/types.ts'
-import { type BackupOptions, buildBackupSteps } from './backup.ts'
+import { hasReadableMemberDisk, type MemberZxidOnDisk, type MemberWithReadableDisk } from '../src/plan/facts/member-on-disk.ts'
+import { compareNamesNaturally } from '../src/plan/facts/ranks.ts'
+import type { AcceptedRisk, GateTiming } from '../src/plan/types.ts'
+import { type BackupPlanOptions, buildBackupSteps } from './backup.ts'
 
-export interface OfflineBackupFacts extends OfClusterKind {
+export interface NoQuorumBackupFacts extends HasClusterKind {
   readonly cluster: { readonly name: string; readonly id: string }
   /**
    * The ZooKeeper members, starting with the one that would win an election. Members whose files can't be read come
    * last.
    */
-  readonly members: readonly MemberOnDisk[]
+  readonly members: readonly MemberZxidOnDisk[]
 }
 
 const noLeaderReason = 'there is no leader to ask while ZooKeeper has no quorum'
 const notCopiedReason = 'not copied while ZooKeeper has no quorum'
 
-const skippedComponents = allNeeding('dcos', [
+const skippedComponents = markAllAsRequiringFeature('dcos', [
   { what: 'Mesos registry, state and flags', why: noLeaderReason },
   { what: 'Marathon groups and info', why: noLeaderReason },
   { what: 'Metronome jobs', why: noLeaderReason },
@@ -37,20 +37,20 @@ const skippedComponents = allNeeding('dcos', [
   { what: 'bootstrap genconf', why: notCopiedReason },
 ])
 
-export function buildOfflineBackupPlan(
-  facts: OfflineBackupFacts,
-  options: BackupOptions & { readonly accepted: readonly AcceptedRisk[] },
-  patience: TimeLimit,
+export function buildNoQuorumBackupPlan(
+  facts: NoQuorumBackupFacts,
+  options: BackupPlanOptions & { readonly accepted: readonly AcceptedRisk[] },
+  patience: GateTiming,
 ): DcosPlan {
   const { cluster, members } = facts
-  const node = getKindFacts(facts).nodeNoun
-  const missing = keepSupported(facts, skippedComponents)
-  const readable = members.filter(isReadableMember)
+  const node = getClusterKindLabelsAndFeatures(facts).nodeNoun
+  const missing = keepItemsSupportedByCluster(facts, skippedComponents)
+  const readable = members.filter(hasReadableMemberDisk)
   const [best, ...others] = readable
-  const unreadable = members.flatMap(member => (isReadableMember(member) ? [] : [member]))
-  const masters = members.map(({ name }) => name).toSorted(compareNames)
+  const unreadable = members.flatMap(member => (hasReadableMemberDisk(member) ? [] : [member]))
+  const masters = members.map(({ name }) => name).toSorted(compareNamesNaturally)
   const absent = [...missing, ...unreadable.map(({ name, why }) => ({ what: `files of ${name}`, why }))]
-  const objects = keepSupported(facts, listOfflineObjects(readable))
+  const objects = keepItemsSupportedByCluster(facts, listOfflineObjects(readable))
   const accepted = options.accepted.some(({ what }) => what === 'no-majority-lock')
   const reportNotes =
     missing.length === 0
@@ -89,13 +89,13 @@ export function buildOfflineBackupPlan(
   }
 }
 
-function formatSourceChoice({ name, epoch, lastZxid }: ReadableMember, others: readonly ReadableMember[]): string {
+function formatSourceChoice({ name, epoch, lastZxid }: MemberWithReadableDisk, others: readonly MemberWithReadableDisk[]): string {
   const behind = others.map(other => `${other.name}: epoch ${other.epoch}, zxid 0x${other.lastZxid.toString(16)}`)
   const than = behind.length > 0 ? ` (${behind.join('; ')})` : ''
   return `${name} has the newest data: epoch ${epoch}, zxid 0x${lastZxid.toString(16)}${than}.`
 }
 
-function listOfflineObjects(readable: readonly ReadableMember[]): readonly WithNeeds<PlannedBackupObject>[] {
+function listOfflineObjects(readable: readonly MemberWithReadableDisk[]): readonly WithRequiredClusterFeature<PlannedBackupObject>[] {
   const [best, ...others] = readable.map(({ name }) => name)
   if (best === undefined) return []
   const orElse = others.length > 0 ? { orElse: others } : {}
@@ -103,7 +103,7 @@ function listOfflineObjects(readable: readonly ReadableMember[]): readonly WithN
     { name: 'zookeeper/files.tar', what: 'zookeeper-files-at-rest', from: best, ...orElse },
     { name: `replicated-log/${best}.tar`, what: 'replicated-logs', from: best, ...orElse, needs: 'mesos' },
     ...[best, ...others]
-      .toSorted(compareNames)
+      .toSorted(compareNamesNaturally)
       .map((name): PlannedBackupObject => ({ name: `nodes/${name}.tar`, what: 'node-files', from: name })),
   ]
 }

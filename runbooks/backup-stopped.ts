@@ -1,26 +1,26 @@
 // Builds the backup plan that stops one service on one master at a time while its files are copied, like dcos-zk.
 
-import type { Action, PlannedBackupObject, StoppedService } from '../src/plan/actions.ts'
+import type { Action, PlannedBackupObject, ServiceStoppedForBackup } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { FactsWithoutAgents } from '../src/plan/facts/facts.ts'
-import type { AcceptedRisk, DuringBlock, NodeName, PlanPart, TimeLimit } from '../src/plan/types.ts'
-import { type BackupOptions, buildBackupSteps, planBackupObjects } from './backup.ts'
+import type { ClusterFactsWithoutAgents } from '../src/plan/facts/facts.ts'
+import type { AcceptedRisk, DuringBlock, NodeName, PlanPart, GateTiming } from '../src/plan/types.ts'
+import { type BackupPlanOptions, buildBackupSteps, planBackupObjects } from './backup.ts'
 import {
-  allServingGate,
+  exhibitorAllServingGate,
   oneMesosLeaderGate,
   otherMastersHealthyGate,
   registrarRecoveredGate,
   zookeeperQuorumGate,
 } from './gates.ts'
 
-export interface StoppedBackupOptions extends BackupOptions {
-  readonly patience: { readonly cluster: TimeLimit; readonly master: TimeLimit }
+export interface StopAndCopyBackupOptions extends BackupPlanOptions {
+  readonly patience: { readonly cluster: GateTiming; readonly master: GateTiming }
   readonly accepted: readonly AcceptedRisk[]
 }
 
-export function buildStoppedBackupPlan(facts: FactsWithoutAgents, options: StoppedBackupOptions): DcosPlan {
+export function buildStopAndCopyBackupPlan(facts: ClusterFactsWithoutAgents, options: StopAndCopyBackupOptions): DcosPlan {
   const { patience, accepted } = options
   const masters = facts.masters.map(({ name }) => name)
   const objects = planBackupObjects(facts, 'files').map(asStopped)
@@ -50,7 +50,7 @@ export function buildStoppedBackupPlan(facts: FactsWithoutAgents, options: Stopp
       ]),
       stage('zookeeper', `Stop ZooKeeper on ${follower} and copy its files`, [
         ...stopAndCopyParts('zookeeper', follower, masters, patience.cluster),
-        allServingGate(masters, patience.master),
+        exhibitorAllServingGate(masters, patience.master),
         zookeeperQuorumGate(masters, patience.master),
       ]),
       stage('mesos', `Stop the Mesos master on ${standby} and copy its replicated logs`, [
@@ -78,16 +78,16 @@ function asStopped(object: PlannedBackupObject): PlannedBackupObject {
   return object
 }
 
-const serviceNames: { readonly [S in StoppedService]: string } = {
+const serviceNames: { readonly [S in ServiceStoppedForBackup]: string } = {
   zookeeper: 'ZooKeeper',
   'mesos-master': 'the Mesos master',
 }
 
 function stopAndCopyParts(
-  service: StoppedService,
+  service: ServiceStoppedForBackup,
   node: NodeName,
   masters: readonly NodeName[],
-  patience: TimeLimit,
+  patience: GateTiming,
 ): readonly PlanPart<Action, Check>[] {
   const prefix = service === 'zookeeper' ? 'zookeeper' : 'mesos'
   const during: DuringBlock<Action, Check> = {

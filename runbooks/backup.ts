@@ -1,29 +1,29 @@
 // Takes a backup while the cluster runs.
 
 import type { Action, BackupMethod, PlannedBackupObject } from '../src/plan/actions.ts'
-import { type BackupPurpose, backupObjectKinds, type SourceService } from '../src/plan/backup-objects.ts'
+import { type BackupPurpose, backupObjectKinds, type BackupSourceService } from '../src/plan/backup-objects.ts'
 import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type {
-  AbsentComponent,
+  ComponentAbsentFromBackup,
   ClusterFacts,
-  EnsembleFacts,
+  EnsembleBackupSources,
   MasterFacts,
   ServiceWithLeader,
 } from '../src/plan/facts/facts.ts'
 import {
   formatDisagreement,
-  hasDisagreement,
+  hasDivergedMembers,
   type MemberComparison,
   sortMembersByAgreement,
 } from '../src/plan/facts/member-comparison.ts'
-import { compareNames, sortLeadersLast } from '../src/plan/facts/ranks.ts'
+import { compareNamesNaturally, sortLeadersLast } from '../src/plan/facts/ranks.ts'
 import type { UnavailableMaster } from '../src/plan/facts/unavailable-master.ts'
-import type { NodeName, PlanPart, TimeLimit } from '../src/plan/types.ts'
+import type { NodeName, PlanPart, GateTiming } from '../src/plan/types.ts'
 import { storeWritableGate, zookeeperQuorumGate } from './gates.ts'
 
-export interface BackupOptions {
+export interface BackupPlanOptions {
   /** The store's location for display: `s3://bucket/prefix` or a path. */
   readonly store: string
   readonly encryption: 'none' | readonly string[]
@@ -32,13 +32,13 @@ export interface BackupOptions {
   readonly purpose?: BackupPurpose
 }
 
-export interface OnlineBackupOptions extends BackupOptions {
+export interface OnlineBackupOptions extends BackupPlanOptions {
   readonly way: OnlineBackupMethod
   /** The result of comparing the data of ZooKeeper's members. */
   readonly compared?: MemberComparison
 }
 
-export interface BackupFacts extends Pick<ClusterFacts, 'cluster' | 'masters' | 'holds'> {
+export interface ClusterFactsForBackup extends Pick<ClusterFacts, 'cluster' | 'masters' | 'holds'> {
   /** Services that still have no leader after waiting. Data that only the leader has is left out. */
   readonly leaderless?: readonly LeaderService[]
   /** The services listed in `leaderless` whose leader is unknown because they require a login. */
@@ -50,10 +50,10 @@ type LeaderService = 'mesos' | 'marathon' | 'metronome'
 /** The backup methods that don't stop any service. */
 type OnlineBackupMethod = Exclude<BackupMethod, 'stopped'>
 
-export function buildBackupPlan(
-  facts: BackupFacts,
+export function buildOnlineBackupPlan(
+  facts: ClusterFactsForBackup,
   options: OnlineBackupOptions & { readonly unavailable?: readonly UnavailableMaster[] },
-  patience: TimeLimit,
+  patience: GateTiming,
 ): DcosPlan {
   const { way, unavailable = [] } = options
   const serving = [...facts.masters, ...unavailable.filter(({ serves }) => serves)].map(({ name }) => name)
@@ -68,15 +68,15 @@ export function buildBackupPlan(
 }
 
 export function buildEnsembleBackupPlan(
-  { cluster, from, orElse, unavailable }: EnsembleFacts,
+  { cluster, from, orElse, unavailable }: EnsembleBackupSources,
   options: OnlineBackupOptions,
-  patience: TimeLimit,
+  patience: GateTiming,
 ): DcosPlan {
   const serving = [from, ...orElse]
   const reached = [...serving, ...unavailable.filter(({ isReached }) => isReached).map(({ name }) => name)]
   const objects = [
-    planZookeeperObject(options.way, { from, orElse }),
-    ...reached.toSorted(compareNames).map(nodeFilesObject),
+    planZookeeperBackupObject(options.way, { from, orElse }),
+    ...reached.toSorted(compareNamesNaturally).map(nodeFilesObject),
   ]
   return buildOnlinePlan(
     { cluster, serving, unavailable, lacking: [] },
@@ -85,7 +85,7 @@ export function buildEnsembleBackupPlan(
   )
 }
 
-interface OnlineBackupTarget extends Pick<EnsembleFacts, 'cluster' | 'unavailable'> {
+interface OnlineBackupTarget extends Pick<EnsembleBackupSources, 'cluster' | 'unavailable'> {
   readonly serving: readonly NodeName[]
   /** Plan notes about the parts that the backup leaves out. */
   readonly lacking: readonly string[]
@@ -93,13 +93,13 @@ interface OnlineBackupTarget extends Pick<EnsembleFacts, 'cluster' | 'unavailabl
 
 function buildOnlinePlan(
   { cluster, serving, unavailable, lacking }: OnlineBackupTarget,
-  options: OnlineBackupOptions & BackupContents,
-  patience: TimeLimit,
+  options: OnlineBackupOptions & PlannedBackupContents,
+  patience: GateTiming,
 ): DcosPlan {
   const unreached = filterUnreachable(unavailable).map(({ name }) => name)
   const { compared } = options
   const objects = compared ? options.objects.map(object => preferMajoritySources(object, compared)) : options.objects
-  const disagreement = compared && hasDisagreement(compared) ? [formatSourceNote(compared)] : []
+  const disagreement = compared && hasDivergedMembers(compared) ? [formatSourceNote(compared)] : []
   const reportNotes = [...unavailable.map(({ name, why }) => `${name} is not used as a source: ${why}`), ...lacking]
   return {
     format: 1,
@@ -127,9 +127,9 @@ function preferMajoritySources(object: PlannedBackupObject, compared: MemberComp
 const formatSourceNote = (compared: MemberComparison): string =>
   `ZooKeeper's members disagree: ${formatDisagreement(compared)}. ${compared.hasMajority ? 'The data of the majority is copied' : 'The backup is taken all the same, and marked'}.`
 
-export interface BackupContents {
+export interface PlannedBackupContents {
   readonly objects: readonly PlannedBackupObject[]
-  readonly absent: readonly AbsentComponent[]
+  readonly absent: readonly ComponentAbsentFromBackup[]
 }
 
 /**
@@ -137,10 +137,10 @@ export interface BackupContents {
  * own files copied, if it is reachable.
  */
 function planContents(
-  facts: BackupFacts,
+  facts: ClusterFactsForBackup,
   way: OnlineBackupMethod,
   unavailable: readonly UnavailableMaster[],
-): BackupContents {
+): PlannedBackupContents {
   return {
     objects: [
       ...planBackupObjects(facts, way),
@@ -153,19 +153,19 @@ function planContents(
 const filterUnreachable = (unavailable: readonly UnavailableMaster[]) =>
   unavailable.filter(({ isReached }) => !isReached)
 
-const listUnreachableFiles = (unavailable: readonly UnavailableMaster[]): readonly AbsentComponent[] =>
+const listUnreachableFiles = (unavailable: readonly UnavailableMaster[]): readonly ComponentAbsentFromBackup[] =>
   filterUnreachable(unavailable).map(({ name, why }) => ({ what: `files of ${name}`, why }))
 
-const leaderOnlyData: { readonly [L in LeaderService]: AbsentComponent } = {
+const leaderOnlyData: { readonly [L in LeaderService]: ComponentAbsentFromBackup } = {
   mesos: { what: 'Mesos registry, state and flags', why: 'no Mesos master leads with a recovered registry' },
   marathon: { what: 'Marathon groups and info', why: 'no Marathon leads' },
   metronome: { what: 'Metronome jobs', why: 'no Metronome leads' },
 }
 
 function listMissingLeaderData(
-  { leaderless = [], behindLogin = [] }: BackupFacts,
+  { leaderless = [], behindLogin = [] }: ClusterFactsForBackup,
   unavailable: readonly UnavailableMaster[],
-): readonly AbsentComponent[] {
+): readonly ComponentAbsentFromBackup[] {
   const unreached = filterUnreachable(unavailable).map(({ name }) => name)
   const mayLead = `the leader may be ${unreached.join(' or ')}, which can't be reached`
   return leaderless.map(which => ({
@@ -194,8 +194,8 @@ export const buildBackupSteps = (
     absent,
     mayLack,
     purpose,
-  }: BackupOptions & BackupContents & { readonly way: BackupMethod },
-  patience: TimeLimit,
+  }: BackupPlanOptions & PlannedBackupContents & { readonly way: BackupMethod },
+  patience: GateTiming,
 ): readonly PlanPart<Action, Check>[] => [
   storeWritableGate(store, patience),
   step('take', `Back up to ${store}`, {
@@ -224,7 +224,7 @@ function describeMethod(way: OnlineBackupMethod): readonly string[] {
   ]
 }
 
-export const planZookeeperObject = (way: OnlineBackupMethod, from: Sources): PlannedBackupObject =>
+export const planZookeeperBackupObject = (way: OnlineBackupMethod, from: Sources): PlannedBackupObject =>
   way === 'files'
     ? { name: 'zookeeper/files.tar', what: 'zookeeper-files', ...from }
     : { name: 'zookeeper/znodes.jsonl', what: 'zookeeper-znodes', ...from }
@@ -244,7 +244,7 @@ function pickSourcesLeaderLast(ranked: readonly MasterFacts[], of: ServiceWithLe
  * asked for data that nobody else has.
  */
 export function planBackupObjects(
-  { masters, holds, leaderless = [] }: Omit<BackupFacts, 'cluster'>,
+  { masters, holds, leaderless = [] }: Omit<ClusterFactsForBackup, 'cluster'>,
   way: OnlineBackupMethod,
 ): readonly PlannedBackupObject[] {
   const ranked = sortLeadersLast(masters)
@@ -255,9 +255,9 @@ export function planBackupObjects(
     ? undefined
     : (masters.find(({ leads }) => leads.includes('marathon'))?.name ?? mesos)
   if (!follower || !standby) return []
-  const holders: { readonly [H in SourceService]?: NodeName | undefined } = { mesos, marathon, ...holds.from }
+  const holders: { readonly [H in BackupSourceService]?: NodeName | undefined } = { mesos, marathon, ...holds.from }
   return [
-    planZookeeperObject(way, follower),
+    planZookeeperBackupObject(way, follower),
     { name: `replicated-log/${standby.from}.tar`, what: 'replicated-logs', ...standby },
     ...backupObjectKinds.flatMap(({ kind: what, place }): readonly PlannedBackupObject[] => {
       const from = place && holders[place.of]

@@ -3,7 +3,7 @@ import type { Action, ActionOf } from '../src/plan/actions.ts'
 import { nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { Step } from '../src/plan/types.ts'
-import { getReleaseNotes } from './release-notes.ts'
+import { getReleaseNotesForUpgrade } from './release-notes.ts'
 
 export interface PrepareBundleOptions extends Pick<DcosPlan, 'cluster' | 'accepted'> {
   readonly bundle: Omit<ActionOf<'generate-bundle'>, 'do'>
@@ -45,7 +45,7 @@ export function buildPrepareBundlePlan({
       'No node is changed. New nodes get the old bundle until the upgrade is over.',
       changed.length > 0 && `config.yaml changes these settings: ${changed.join(', ')}.`,
       ...doubts,
-      ...getReleaseNotes(from, to),
+      ...getReleaseNotesForUpgrade(from, to),
     ),
     accepted,
     stages: nonEmptyStages(

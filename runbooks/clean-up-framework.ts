@@ -2,8 +2,8 @@
 
 import { nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { AcceptedRisk, NodeName, TimeLimit } from '../src/plan/types.ts'
-import { type BackupContents, type BackupOptions, buildBackupSteps } from './backup.ts'
+import type { AcceptedRisk, NodeName, GateTiming } from '../src/plan/types.ts'
+import { type PlannedBackupContents, type BackupPlanOptions, buildBackupSteps } from './backup.ts'
 import { oneMesosLeaderGate, zookeeperQuorumGate } from './gates.ts'
 
 export interface FrameworkToCleanUp {
@@ -19,7 +19,7 @@ export interface FrameworkToCleanUp {
   readonly znodes: {
     readonly path: string
     readonly upTo: string
-    readonly backup: BackupOptions & BackupContents & { readonly way: 'files' }
+    readonly backup: BackupPlanOptions & PlannedBackupContents & { readonly way: 'files' }
   } | null
 }
 
@@ -28,7 +28,7 @@ export interface FrameworkCleanupOptions {
   readonly masters: readonly NodeName[]
   readonly notes: readonly string[]
   readonly accepted: readonly AcceptedRisk[]
-  readonly patience: TimeLimit
+  readonly patience: GateTiming
 }
 
 export function buildFrameworkCleanupPlan(

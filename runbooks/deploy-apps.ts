@@ -1,11 +1,11 @@
 // Deploys Marathon apps and pods one at a time, dependencies first.
 
 import { formatCount, formatShortList } from '../src/base/text/format-list.ts'
-import type { ActionOf, DefinitionSource } from '../src/plan/actions.ts'
+import type { ActionOf, AppDefinitionSource } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { sortByDependencies } from '../src/plan/facts/dependencies.ts'
-import type { AcceptedRisk, RestoreMode, TimeLimit } from '../src/plan/types.ts'
+import type { AcceptedRisk, RestoreMode, GateTiming } from '../src/plan/types.ts'
 import { type BlueGreenOptions, buildBlueGreenSteps } from './deploy-blue-green.ts'
 import { noDeploymentsGate } from './gates.ts'
 
@@ -27,25 +27,25 @@ export interface ComparedApp {
   readonly needs: readonly string[]
 }
 
-export interface GroupChange extends Omit<ActionOf<'put-group'>, 'do' | 'within'> {
+export interface MarathonGroupChange extends Omit<ActionOf<'put-group'>, 'do' | 'within'> {
   readonly isNew: boolean
 }
 
 /** Group changes to apply before and after the apps. Marathon creates all other groups itself. */
-export interface GroupChanges {
-  readonly before: readonly GroupChange[]
-  readonly after: readonly GroupChange[]
+export interface GroupChangesAroundDeployment {
+  readonly before: readonly MarathonGroupChange[]
+  readonly after: readonly MarathonGroupChange[]
   readonly removed: readonly string[]
 }
 
 export interface DeployAppsOptions {
-  readonly groups?: GroupChanges
+  readonly groups?: GroupChangesAroundDeployment
   readonly cluster: { readonly name: string; readonly id: string }
   readonly runbook: string
   readonly title: string
   /** The source of the definitions, as shown in messages, such as `the backup`. */
   readonly origin: string
-  readonly sourceOf: (id: string) => DefinitionSource
+  readonly sourceOf: (id: string) => AppDefinitionSource
   /** True if Marathon should roll back a deployment that takes too long. */
   readonly rollBack?: boolean
   /** The blue-green settings, by app id, for apps whose new version first runs beside the old one. */
@@ -53,7 +53,7 @@ export interface DeployAppsOptions {
   readonly how: RestoreMode
   readonly accepted: readonly AcceptedRisk[]
   /** Timeouts for the gates. `agent.within` also limits each deployment. */
-  readonly patience: { readonly cluster: TimeLimit; readonly agent: TimeLimit }
+  readonly patience: { readonly cluster: GateTiming; readonly agent: GateTiming }
   /** Extra notes for the operator, shown in the plan after the list of changes. */
   readonly remarks: readonly string[]
 }
@@ -148,7 +148,7 @@ export function buildDeployAppsPlan(all: readonly ComparedApp[], options: Deploy
   }
 }
 
-function groupStep({ isNew, ...group }: GroupChange, timeoutSeconds: number) {
+function groupStep({ isNew, ...group }: MarathonGroupChange, timeoutSeconds: number) {
   const { id, enforceRole, dependencies } = group
   const settings = omitFalse(
     enforceRole !== undefined && `enforceRole ${enforceRole}`,

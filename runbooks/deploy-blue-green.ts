@@ -1,8 +1,8 @@
 // Replaces an app without downtime, by running a second app behind Marathon-LB.
-import type { DefinitionSource } from '../src/plan/actions.ts'
+import type { AppDefinitionSource } from '../src/plan/actions.ts'
 import { gate, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
-import type { Gate, TimeLimit } from '../src/plan/types.ts'
+import type { Gate, GateTiming } from '../src/plan/types.ts'
 
 /** Returns the id of the temporary app that runs the new version until app `id` is updated. */
 export const getNextVersionAppId = (id: string): string => `${id}-next`
@@ -27,9 +27,9 @@ interface ReplacedApp {
  */
 export function buildBlueGreenSteps(
   { id, version, instancesNow, instancesThen: all }: ReplacedApp,
-  source: DefinitionSource,
+  source: AppDefinitionSource,
   { canary, balancers }: BlueGreenOptions,
-  patience: TimeLimit,
+  patience: GateTiming,
 ) {
   const next = getNextVersionAppId(id)
   const part = (name: string) => `${id.slice(1)}/${name}`
@@ -37,7 +37,7 @@ export function buildBlueGreenSteps(
   const settled = (name: string, of: string) =>
     gate(part(name), `All instances of ${of} are healthy`, { ask: 'apps-settled', apps: [of], pods: [] }, patience)
   const served = (name: string, to: string, instances: number, drained: string | null) =>
-    gate(part(name), formatTrafficTitle(to, drained), buildTrafficCheck(to, instances, drained, balancers), patience)
+    gate(part(name), formatTrafficTitle(to, drained), buildMarathonLbTrafficCheck(to, instances, drained, balancers), patience)
   return [
     step(part('start'), `Start the new version of ${id} beside the old one, as ${next}`, {
       do: 'start-beside',
@@ -83,7 +83,7 @@ export function buildBlueGreenSteps(
 const formatTrafficTitle = (to: string, drained: string | null): string =>
   drained === null ? `Marathon-LB sends traffic to ${to}` : `Marathon-LB has moved all traffic from ${drained} to ${to}`
 
-export const buildTrafficCheck = (
+export const buildMarathonLbTrafficCheck = (
   app: string,
   instances: number,
   drained: string | null,
@@ -101,5 +101,5 @@ const canaryDecisionGate = (id: string, app: string, instances: number, of: numb
     { within: 0, every: 1, steady: 0 },
   )
 
-export const formatBlueGreenNote = ({ id, instancesThen }: Pick<ReplacedApp, 'id' | 'instancesThen'>): string =>
+export const formatBlueGreenPlanNote = ({ id, instancesThen }: Pick<ReplacedApp, 'id' | 'instancesThen'>): string =>
   `${id}: the new version first runs beside the old one as ${getNextVersionAppId(id)}, which is deleted at the end. Until then agents need room for ${instancesThen} more instances. Each instance starts twice.`

@@ -2,26 +2,26 @@
 
 import type { Action } from '../src/plan/actions.ts'
 import { gate, lane, nonEmptyStages, rolling, stage, step } from '../src/plan/builders.ts'
-import type { AppBaseline, Check } from '../src/plan/checks.ts'
+import type { AppTaskCountBaseline, Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { AgentStatus } from '../src/plan/facts/agent-standing.ts'
 import { collapseNameRanges } from '../src/plan/ranges.ts'
-import type { Gate, NodeName, Step, TimeLimit } from '../src/plan/types.ts'
-import { registryWritableGates } from './gates.ts'
+import type { Gate, NodeName, Step, GateTiming } from '../src/plan/types.ts'
+import { mesosRegistryWritableGates } from './gates.ts'
 
 interface CommonOptions {
   readonly cluster: DcosPlan['cluster']
   readonly masters: readonly NodeName[]
-  readonly patience: { readonly cluster: TimeLimit; readonly agent: TimeLimit }
+  readonly patience: { readonly cluster: GateTiming; readonly agent: GateTiming }
 }
 
-export interface DrainOptions extends CommonOptions {
+export interface DrainAgentsPlanOptions extends CommonOptions {
   readonly agents: readonly {
     readonly name: NodeName
     readonly address: string
     readonly id: string
     /** The apps that must run elsewhere before the next agent is drained. */
-    readonly apps: readonly AppBaseline[]
+    readonly apps: readonly AppTaskCountBaseline[]
     readonly pods: readonly string[]
   }[]
   /** Marathon's framework id. */
@@ -35,7 +35,7 @@ export interface DrainOptions extends CommonOptions {
   readonly reason: string | null
 }
 
-export function buildDrainPlan(options: DrainOptions): DcosPlan {
+export function buildDrainPlan(options: DrainAgentsPlanOptions): DcosPlan {
   const { cluster, masters, agents, ending, patience } = options
   const names = collapseNameRanges(agents.map(({ name }) => name)).join(', ')
   return {
@@ -51,7 +51,7 @@ export function buildDrainPlan(options: DrainOptions): DcosPlan {
     ],
     stages: nonEmptyStages(
       stage('preflight', 'Check Mesos and Marathon', [
-        ...registryWritableGates(masters, patience.cluster),
+        ...mesosRegistryWritableGates(masters, patience.cluster),
         gate(
           'marathon-answers',
           'Marathon answers, to start apps elsewhere',
@@ -80,8 +80,8 @@ export function buildDrainPlan(options: DrainOptions): DcosPlan {
 }
 
 export function buildDrainAgentSteps(
-  { name: node, address, id, apps, pods }: DrainOptions['agents'][number],
-  { frameworkId, grace, patience }: DrainOptions,
+  { name: node, address, id, apps, pods }: DrainAgentsPlanOptions['agents'][number],
+  { frameworkId, grace, patience }: DrainAgentsPlanOptions,
 ): readonly (Step<Action> | Gate<Check>)[] {
   const ended = { ...patience.agent, within: patience.agent.within + (grace ?? 0) }
   return [
@@ -120,7 +120,7 @@ export function buildActivateAgentsPlan(options: ActivateAgentsOptions): DcosPla
       'Tasks that run elsewhere stay there. New ones may start on these agents.',
     ],
     stages: nonEmptyStages(
-      stage('preflight', 'Check Mesos', registryWritableGates(masters, patience.cluster)),
+      stage('preflight', 'Check Mesos', mesosRegistryWritableGates(masters, patience.cluster)),
       stage(
         'activate',
         'Activate the agents',

@@ -3,8 +3,8 @@
 import type { Action } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { AcceptedRisk, TimeLimit } from '../src/plan/types.ts'
-import { registryWritableGates } from './gates.ts'
+import type { AcceptedRisk, GateTiming } from '../src/plan/types.ts'
+import { mesosRegistryWritableGates } from './gates.ts'
 
 export interface ForgetAgentOptions {
   readonly cluster: { readonly name: string; readonly id: string }
@@ -14,7 +14,7 @@ export interface ForgetAgentOptions {
   readonly isAwaited: boolean
   readonly notes: readonly string[]
   readonly accepted: readonly AcceptedRisk[]
-  readonly patience: TimeLimit
+  readonly patience: GateTiming
 }
 
 /**
@@ -44,7 +44,7 @@ export function buildForgetAgentPlan({
     accepted,
     stages: nonEmptyStages(
       stage('preflight', 'Check that Mesos can save the change', [
-        ...registryWritableGates(masters, patience),
+        ...mesosRegistryWritableGates(masters, patience),
         ...(isAwaited
           ? [
               gate(

@@ -1,5 +1,5 @@
 // Builds the plan that deletes unused files from the nodes' disks.
-import { type DeletableItem, type DeletableKind, type DiskPruneLimits, deletableKinds } from '../src/plan/actions.ts'
+import { type DeletableDiskItem, type DeletableDiskItemKind, type DiskPruneLimits, deletableDiskItemKinds } from '../src/plan/actions.ts'
 import { nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { NodeName } from '../src/plan/types.ts'
@@ -10,14 +10,14 @@ export interface FreeDiskOptions {
   readonly nodes: readonly {
     readonly node: NodeName
     readonly address: string
-    readonly deletable: ReadonlyMap<DeletableKind, readonly DeletableItem[]>
+    readonly deletable: ReadonlyMap<DeletableDiskItemKind, readonly DeletableDiskItem[]>
   }[]
   /** True if ZooKeeper may be down, for example because its disk is full. */
   readonly mayLackZookeeper?: boolean
   readonly notes: readonly string[]
 }
 
-const titles: Readonly<Record<DeletableKind, string>> = {
+const titles: Readonly<Record<DeletableDiskItemKind, string>> = {
   containers: 'Delete containers of finished tasks',
   images: 'Delete Docker images that no container uses',
   sandboxes: 'Delete sandboxes of finished tasks',
@@ -27,7 +27,7 @@ const titles: Readonly<Record<DeletableKind, string>> = {
 }
 
 export function buildFreeDiskPlan({ cluster, limits, nodes, notes, mayLackZookeeper }: FreeDiskOptions): DcosPlan {
-  const steps = deletableKinds.flatMap(kind => {
+  const steps = deletableDiskItemKinds.flatMap(kind => {
     const having = nodes.flatMap(({ node, address, deletable }) => {
       const items = deletable.get(kind) ?? []
       return items.length > 0 ? [{ node, address, items }] : []

@@ -3,15 +3,15 @@
 import { gate } from '../src/plan/builders.ts'
 import type { Check, ClusterBaseline } from '../src/plan/checks.ts'
 import type { AgentFacts, ClusterFacts } from '../src/plan/facts/facts.ts'
-import type { Gate, NodeName, TimeLimit } from '../src/plan/types.ts'
+import type { Gate, NodeName, GateTiming } from '../src/plan/types.ts'
 
 type CheckGate = Gate<Check>
 type Masters = readonly NodeName[]
 
-export const allServingGate = (masters: Masters, patience: TimeLimit): CheckGate =>
+export const exhibitorAllServingGate = (masters: Masters, patience: GateTiming): CheckGate =>
   gate('all-serving', 'Exhibitor: every master is serving', { ask: 'all-serving', masters }, patience)
 
-export const zookeeperQuorumGate = (masters: Masters, patience: TimeLimit, unreached: Masters = []): CheckGate =>
+export const zookeeperQuorumGate = (masters: Masters, patience: GateTiming, unreached: Masters = []): CheckGate =>
   gate(
     'zookeeper-quorum',
     'ZooKeeper: one leader, all others follow',
@@ -19,15 +19,15 @@ export const zookeeperQuorumGate = (masters: Masters, patience: TimeLimit, unrea
     patience,
   )
 
-export const oneMesosLeaderGate = (masters: Masters, patience: TimeLimit): CheckGate =>
+export const oneMesosLeaderGate = (masters: Masters, patience: GateTiming): CheckGate =>
   gate('one-mesos-leader', 'Mesos: one master leads', { ask: 'one-mesos-leader', masters }, patience)
 
 /** Checks that the masters have recovered their registrar logs. `title` should name those masters. */
-export const registrarRecoveredGate = (title: string, masters: Masters, patience: TimeLimit): CheckGate =>
+export const registrarRecoveredGate = (title: string, masters: Masters, patience: GateTiming): CheckGate =>
   gate('registrar-recovered', title, { ask: 'registrar-recovered', masters }, patience)
 
 /** Checks that Mesos can write to its registry, because a leader exits if a write fails. */
-export const registryWritableGates = (masters: Masters, patience: TimeLimit): readonly CheckGate[] => [
+export const mesosRegistryWritableGates = (masters: Masters, patience: GateTiming): readonly CheckGate[] => [
   oneMesosLeaderGate(masters, patience),
   registrarRecoveredGate('Mesos: registrar logs recovered', masters, patience),
 ]
@@ -36,10 +36,10 @@ export const registryWritableGates = (masters: Masters, patience: TimeLimit): re
 export const mesosHealthyGates = (
   masters: Masters,
   agents: readonly NodeName[] | 'all-known',
-  patience: TimeLimit,
-): readonly CheckGate[] => [...registryWritableGates(masters, patience), agentsRegisteredGate(agents, patience)]
+  patience: GateTiming,
+): readonly CheckGate[] => [...mesosRegistryWritableGates(masters, patience), agentsRegisteredGate(agents, patience)]
 
-export const agentsRegisteredGate = (agents: readonly NodeName[] | 'all-known', patience: TimeLimit): CheckGate =>
+export const agentsRegisteredGate = (agents: readonly NodeName[] | 'all-known', patience: GateTiming): CheckGate =>
   gate(
     'agents-registered',
     agents === 'all-known' ? 'Mesos: every agent is active' : 'Mesos: every other agent is active',
@@ -48,7 +48,7 @@ export const agentsRegisteredGate = (agents: readonly NodeName[] | 'all-known', 
   )
 
 /** Returns the gate that checks all masters except `node`. No master may go down while another one is unhealthy. */
-export const otherMastersHealthyGate = (node: NodeName, masters: Masters, patience: TimeLimit): CheckGate =>
+export const otherMastersHealthyGate = (node: NodeName, masters: Masters, patience: GateTiming): CheckGate =>
   gate(
     'others-are-well',
     'All other masters are healthy',
@@ -56,21 +56,21 @@ export const otherMastersHealthyGate = (node: NodeName, masters: Masters, patien
     patience,
   )
 
-export const noDeploymentsGate = (patience: TimeLimit): CheckGate =>
+export const noDeploymentsGate = (patience: GateTiming): CheckGate =>
   gate('no-deployments', 'Marathon: no deployment is running', { ask: 'no-deployments' }, patience)
 
-export type RegisteredAgent = Pick<AgentFacts, 'name' | 'address' | 'id'>
+export type AgentNameAddressAndId = Pick<AgentFacts, 'name' | 'address' | 'id'>
 
 interface BaselineExclusions {
-  readonly otherAgents?: readonly RegisteredAgent[]
+  readonly otherAgents?: readonly AgentNameAddressAndId[]
   readonly unreachable?: ClusterBaseline['unreachable']
 }
 
 /** Checks that agents and apps are as healthy as they were when the plan was made. */
 export const healthyAsBeforeGate = (
-  agents: readonly RegisteredAgent[],
+  agents: readonly AgentNameAddressAndId[],
   { frameworkId, apps }: ClusterFacts['marathon'],
-  patience: TimeLimit,
+  patience: GateTiming,
   { otherAgents = [], unreachable = [] }: BaselineExclusions = {},
 ): CheckGate => {
   const known = (list: typeof agents) => list.map(({ name, address, id }) => ({ node: name, address, id }))
@@ -84,21 +84,21 @@ export const healthyAsBeforeGate = (
   return gate('as-before', 'Agents and apps are as healthy as before', { ask: 'as-before', baseline }, patience)
 }
 
-export const hostsReadyGate = (masters: Masters, patience: TimeLimit): CheckGate =>
+export const clocksDisksAndDatabasesHealthyGate = (masters: Masters, patience: GateTiming): CheckGate =>
   gate('hosts-ready', 'Hosts: clocks, disks and databases are healthy', { ask: 'hosts-ready', masters }, patience)
 
-export const storeWritableGate = (store: string, patience: TimeLimit): CheckGate =>
+export const storeWritableGate = (store: string, patience: GateTiming): CheckGate =>
   gate('store-writable', `${store} is writable`, { ask: 'store-writable', store }, patience)
 
 /**
  * Checks that an agent will keep its attributes and resources. `version` is its DC/OS version afterwards; `reinstalls`
  * is true if /opt/mesosphere is replaced.
  */
-export const attributesKeptGate = (
+export const agentKeepsAttributesGate = (
   node: NodeName,
   version: string,
   reinstalls: boolean,
-  patience: TimeLimit,
+  patience: GateTiming,
 ): CheckGate =>
   gate(
     'attributes-kept',

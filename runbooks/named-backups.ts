@@ -1,6 +1,6 @@
 // Signs or removes backups that the operator names, and records the reason.
 
-import type { NamedBackup } from '../src/plan/actions.ts'
+import type { PinnedBackupReference } from '../src/plan/actions.ts'
 import { nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { AcceptedRisk } from '../src/plan/types.ts'
@@ -12,13 +12,13 @@ interface CommonOptions {
   readonly reason: string
 }
 
-export type NamedBackupOptions = CommonOptions & NamedBackup
-type Backup = Omit<NamedBackup, 'store'>
+export type SignOrRemoveBackupOptions = CommonOptions & PinnedBackupReference
+type Backup = Omit<PinnedBackupReference, 'store'>
 
-export const buildSignBackupPlan = (options: NamedBackupOptions): DcosPlan => buildSignBackupsPlan(options, [options])
-export const buildSignBackupsPlan = (options: CommonOptions, backups: readonly Backup[]): DcosPlan =>
+export const buildSignOneBackupPlan = (options: SignOrRemoveBackupOptions): DcosPlan => buildSignSeveralBackupsPlan(options, [options])
+export const buildSignSeveralBackupsPlan = (options: CommonOptions, backups: readonly Backup[]): DcosPlan =>
   buildPlan(options, backups, 'sign-backup', 'Sign')
-export const buildRemoveBackupPlan = (options: NamedBackupOptions): DcosPlan =>
+export const buildRemoveBackupPlan = (options: SignOrRemoveBackupOptions): DcosPlan =>
   buildPlan(options, [options], 'remove-named-backup', 'Remove')
 
 function buildPlan(

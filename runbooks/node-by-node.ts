@@ -2,14 +2,14 @@
 
 import type { Action, NodeRole } from '../src/plan/actions.ts'
 import { gate, lane, rolling } from '../src/plan/builders.ts'
-import type { AppBaseline, Check } from '../src/plan/checks.ts'
+import type { AppTaskCountBaseline, Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { listAppsMissingTasks } from '../src/plan/facts/missing-tasks.ts'
-import type { Gate, NodeName, RollingPart, Step, TimeLimit } from '../src/plan/types.ts'
+import type { Gate, NodeName, RollingPart, Step, GateTiming } from '../src/plan/types.ts'
 import {
   agentsRegisteredGate,
-  allServingGate,
-  attributesKeptGate,
+  exhibitorAllServingGate,
+  agentKeepsAttributesGate,
   mesosHealthyGates,
   noDeploymentsGate,
   oneMesosLeaderGate,
@@ -19,9 +19,9 @@ import {
 } from './gates.ts'
 
 export interface GateTimeouts {
-  readonly cluster: TimeLimit
-  readonly master: TimeLimit
-  readonly agent: TimeLimit
+  readonly cluster: GateTiming
+  readonly master: GateTiming
+  readonly agent: GateTiming
 }
 
 /** Limits for a rollout over agents: how many at once, canaries, soak time and allowed failures. */
@@ -33,7 +33,7 @@ export interface AgentRolloutLimits {
 }
 
 /** The step that takes a node down and starts it again, and the version expected afterwards. */
-export interface NodeOperation {
+export interface PerNodeRolloutOperation {
   step(node: NodeName): Step<Action>
   version(node: NodeName): string
   /** True if the step replaces /opt/mesosphere. */
@@ -43,15 +43,15 @@ export interface NodeOperation {
 }
 
 /** Returns the plan's lock mode. Stopping a single master also stops ZooKeeper, which holds the lock. */
-export const chooseLockMode = (masters: readonly unknown[]): DcosPlan['lock'] =>
+export const chooseLockModeByMasterCount = (masters: readonly unknown[]): DcosPlan['lock'] =>
   masters.length === 1 ? 'changing-without-zookeeper' : 'changing'
 
 export const clusterHealthyGates = (
   masters: readonly NodeName[],
   agents: readonly NodeName[] | 'all-known',
-  patience: TimeLimit,
+  patience: GateTiming,
 ): readonly Gate<Check>[] => [
-  allServingGate(masters, patience),
+  exhibitorAllServingGate(masters, patience),
   zookeeperQuorumGate(masters, patience),
   ...mesosHealthyGates(masters, agents, patience),
   noDeploymentsGate(patience),
@@ -62,7 +62,7 @@ export const buildMasterRollout = (
   masters: readonly NodeName[],
   nodes: readonly NodeName[],
   agents: readonly NodeName[] | 'all-known',
-  work: NodeOperation,
+  work: PerNodeRolloutOperation,
   patience: GateTimeouts,
 ): RollingPart<Action, Check> =>
   rolling(
@@ -73,7 +73,7 @@ export const buildMasterRollout = (
       lane(node, [
         otherMastersHealthyGate(node, masters, patience.cluster),
         work.step(node),
-        allServingGate(masters, patience.master),
+        exhibitorAllServingGate(masters, patience.master),
         registrarRecoveredGate(`${node} has recovered its registrar log`, [node], patience.master),
         nodeHealthyGate(node, 'master', work, patience.master),
         oneMesosLeaderGate(masters, patience.master),
@@ -86,8 +86,8 @@ export const buildMasterRollout = (
 export const buildAgentRollout = (
   agents: readonly { readonly name: NodeName; readonly id: string }[],
   /** The state of the apps before the run changes anything. */
-  apps: readonly AppBaseline[],
-  work: NodeOperation,
+  apps: readonly AppTaskCountBaseline[],
+  work: PerNodeRolloutOperation,
   { atMost, canaries, soak, failures }: AgentRolloutLimits,
   patience: GateTimeouts,
 ): RollingPart<Action, Check> => {
@@ -98,7 +98,7 @@ export const buildAgentRollout = (
     { order: 'as-listed', atMost, canaries, soak, budget: { failures }, patience: patience.cluster },
     agents.map(({ name: node, id }) =>
       lane(node, [
-        attributesKeptGate(node, work.version(node), work.reinstalls, patience.cluster),
+        agentKeepsAttributesGate(node, work.version(node), work.reinstalls, patience.cluster),
         // After the soak time, this gate shows whether the canary agents made any app less healthy.
         gate(
           'apps-no-worse',
@@ -126,8 +126,8 @@ export const buildAgentRollout = (
 export function nodeHealthyGate(
   node: NodeName,
   role: NodeRole,
-  { version, packages }: Pick<NodeOperation, 'version' | 'packages'>,
-  patience: TimeLimit,
+  { version, packages }: Pick<PerNodeRolloutOperation, 'version' | 'packages'>,
+  patience: GateTiming,
 ): Gate<Check> {
   const check = { node, role, version: version(node), ...(packages !== undefined && { packages }) }
   const title = `${node} runs ${check.version} and its checks pass`

@@ -3,7 +3,7 @@ import type { RetentionRules } from '../src/plan/actions.ts'
 import { nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 
-export interface PruneOptions {
+export interface PruneBackupsPlanOptions {
   readonly cluster: { readonly name: string; readonly id: string }
   /** The store's location for display: `s3://bucket/prefix` or a path. */
   readonly store: string
@@ -19,8 +19,8 @@ export interface PruneOptions {
   readonly notes: readonly string[]
 }
 
-export function buildPrunePlan(options: PruneOptions): DcosPlan {
-  const { cluster, store, rules, remove, leftovers, uploads, leftoversAfter: olderThan, notes } = options
+export function buildPruneBackupsPlan(options: PruneBackupsPlanOptions): DcosPlan {
+  const { cluster, store, rules, remove, leftovers, uploads, leftoversAfter: olderThanSeconds, notes } = options
   return {
     format: 1,
     runbook: 'prune',
@@ -44,7 +44,7 @@ export function buildPrunePlan(options: PruneOptions): DcosPlan {
             do: 'remove-leftover',
             store,
             backup,
-            olderThan,
+            olderThan: olderThanSeconds,
           }),
         ),
         ...(uploads.length === 0
@@ -54,7 +54,7 @@ export function buildPrunePlan(options: PruneOptions): DcosPlan {
                 do: 'discard-uploads',
                 store,
                 keys: uploads,
-                olderThan,
+                olderThan: olderThanSeconds,
               }),
             ]),
       ]),

@@ -6,15 +6,15 @@ import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { Gate, Step } from '../src/plan/types.ts'
 import { registrarRecoveredGate } from './gates.ts'
 import { installZookeeperUnitStep } from './restore-ensemble.ts'
-import { buildStopSwapStart, type DataSwapOptions } from './restore-zookeeper.ts'
+import { buildStopReplaceDataStartBlock, type ReplaceMasterDataOptions } from './restore-zookeeper.ts'
 
-export interface RebuildZookeeperOptions extends Omit<DataSwapOptions, 'masters'> {
+export interface RebuildZookeeperOptions extends Omit<ReplaceMasterDataOptions, 'masters'> {
   readonly node: string
   /** The masters that the rebuilt node copies its data from. */
   readonly others: readonly string[]
 }
 
-export function buildZookeeperRebuildPlan(options: RebuildZookeeperOptions): DcosPlan {
+export function buildMasterZookeeperRebuildPlan(options: RebuildZookeeperOptions): DcosPlan {
   const { node, others, version, room, patience } = options
   return buildRebuildPlan(options, {
     runbook: 'rebuild-zookeeper',
@@ -34,7 +34,7 @@ export function buildZookeeperRebuildPlan(options: RebuildZookeeperOptions): Dco
 
 type CommonOptions = Omit<RebuildZookeeperOptions, 'version'>
 
-export function buildMemberRebuildPlan(options: CommonOptions & { readonly hasNoUnit: boolean }): DcosPlan {
+export function buildEnsembleMemberRebuildPlan(options: CommonOptions & { readonly hasNoUnit: boolean }): DcosPlan {
   const { node, room, patience, hasNoUnit } = options
   return buildRebuildPlan(options, {
     runbook: 'rebuild-member',
@@ -73,7 +73,7 @@ function buildRebuildPlan(options: CommonOptions, { runbook, word, gates, steps 
         patience.cluster,
       ),
     )
-  const stopped = buildStopSwapStart('zookeeper', 'ZooKeeper', { masters, patience })
+  const stopped = buildStopReplaceDataStartBlock('zookeeper', 'ZooKeeper', { masters, patience })
   return {
     format: 1,
     runbook,

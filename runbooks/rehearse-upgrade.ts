@@ -1,21 +1,21 @@
 // Rehearses an upgrade: runs its preparations on every node without stopping anything.
-import type { UpgradeScript } from '../src/plan/actions.ts'
+import type { PinnedUpgradeScript } from '../src/plan/actions.ts'
 import { lane, nonEmptyStages, rolling, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { NodeName, TimeLimit } from '../src/plan/types.ts'
-import { attributesKeptGate, hostsReadyGate, storeWritableGate } from './gates.ts'
+import type { NodeName, GateTiming } from '../src/plan/types.ts'
+import { agentKeepsAttributesGate, clocksDisksAndDatabasesHealthyGate, storeWritableGate } from './gates.ts'
 import { clusterHealthyGates } from './node-by-node.ts'
 
 export interface UpgradeRehearsalOptions {
   readonly cluster: DcosPlan['cluster']
   readonly masters: readonly NodeName[]
   readonly agents: readonly NodeName[]
-  readonly script: UpgradeScript
+  readonly script: PinnedUpgradeScript
   readonly store: string
   readonly notes: readonly string[]
 }
 
-const singleAttempt: TimeLimit = { within: 0, every: 1, steady: 0 }
+const singleAttempt: GateTiming = { within: 0, every: 1, steady: 0 }
 
 /**
  * The most nodes that are rehearsed at once. Each needs a second login, and a jump host's sshd starts dropping logins
@@ -23,7 +23,7 @@ const singleAttempt: TimeLimit = { within: 0, every: 1, steady: 0 }
  */
 const maxNodesAtOnce = 8
 
-export function buildRehearsalPlan({
+export function buildUpgradeRehearsalPlan({
   cluster,
   masters,
   agents,
@@ -34,7 +34,7 @@ export function buildRehearsalPlan({
   const rehearse = (node: NodeName) => step('rehearse', `Rehearse ${node}`, { do: 'rehearse-node', node, script })
   const lanes = [
     ...masters.map(node => lane(node, [rehearse(node)])),
-    ...agents.map(node => lane(node, [rehearse(node), attributesKeptGate(node, script.to, true, singleAttempt)])),
+    ...agents.map(node => lane(node, [rehearse(node), agentKeepsAttributesGate(node, script.to, true, singleAttempt)])),
   ]
   const budget = { failures: lanes.length }
   return {
@@ -50,7 +50,7 @@ export function buildRehearsalPlan({
     stages: nonEmptyStages(
       stage('cluster', 'Check the cluster and the store', [
         ...clusterHealthyGates(masters, 'all-known', singleAttempt),
-        hostsReadyGate(masters, singleAttempt),
+        clocksDisksAndDatabasesHealthyGate(masters, singleAttempt),
         storeWritableGate(store, singleAttempt),
       ]),
       stage('nodes', 'Run a step on every node that stops and installs nothing', [

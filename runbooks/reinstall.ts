@@ -1,24 +1,24 @@
 // Builds the plan that reinstalls DC/OS on one master or agent.
 
-import type { ActionOf, BackupSource } from '../src/plan/actions.ts'
+import type { ActionOf, PinnedBackupObject } from '../src/plan/actions.ts'
 import { forbidOverride, gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { ClusterFacts } from '../src/plan/facts/facts.ts'
 import type { AcceptedRisk, NodeName } from '../src/plan/types.ts'
-import { buildDrainAgentSteps, type DrainOptions } from './drain.ts'
+import { buildDrainAgentSteps, type DrainAgentsPlanOptions } from './drain.ts'
 import {
   agentsRegisteredGate,
-  allServingGate,
+  exhibitorAllServingGate,
   healthyAsBeforeGate,
   oneMesosLeaderGate,
-  type RegisteredAgent,
+  type AgentNameAddressAndId,
   registrarRecoveredGate,
-  registryWritableGates,
+  mesosRegistryWritableGates,
 } from './gates.ts'
 import { type GateTimeouts, nodeHealthyGate } from './node-by-node.ts'
 
 /** The `--accept` value that allows a machine with no role and no cluster id. */
-export const emptyMachineAcceptance = 'empty-machine'
+export const emptyMachineAcceptFlagValue = 'empty-machine'
 
 export interface ReinstallOptions {
   readonly cluster: DcosPlan['cluster']
@@ -38,12 +38,12 @@ export interface ReinstallOptions {
 
 interface MasterDetails {
   /** The backup that has Exhibitor's TLS files, if the master lacks them. */
-  readonly tls: BackupSource | undefined
+  readonly tls: PinnedBackupObject | undefined
   /**
    * The agents to check afterwards: only those that work now, because others may be waiting for their own
    * reinstallation.
    */
-  readonly agents: readonly RegisteredAgent[]
+  readonly agents: readonly AgentNameAddressAndId[]
   readonly marathon: ClusterFacts['marathon']
 }
 
@@ -81,7 +81,7 @@ export function buildReinstallMasterPlan(
     stage('preflight', `Check that the other masters can do without ${node}`, othersAreHealthy),
     stage('install', 'Install DC/OS', [installStep(options)]),
     stage('after', `Check that ${node} is a full member again`, [
-      allServingGate(masters, patience.master),
+      exhibitorAllServingGate(masters, patience.master),
       gate(
         'member-is-filled',
         `ZooKeeper on ${node} is in sync`,
@@ -104,7 +104,7 @@ export function buildReinstallMasterPlan(
 
 interface AgentDetails {
   /** Drain options, if the agent still runs and Mesos can drain it. */
-  readonly drain: DrainOptions | undefined
+  readonly drain: DrainAgentsPlanOptions | undefined
   /** The agent's id, if it currently accepts tasks. */
   readonly activeAs: string | undefined
   /** Earlier agent ids of this host that are no longer on its disk. */
@@ -120,7 +120,7 @@ export function buildReinstallAgentPlan(
   return buildPlan(
     options,
     stage('preflight', `Check Mesos and ${node}`, [
-      ...registryWritableGates(masters, patience.cluster),
+      ...mesosRegistryWritableGates(masters, patience.cluster),
       ...(activeAs
         ? [
             gate(

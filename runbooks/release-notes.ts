@@ -1,5 +1,5 @@
 // Actions that the release notes of DC/OS 1.11 to 2.2 require from operators, by version.
-import { compareNames } from '../src/plan/facts/ranks.ts'
+import { compareNamesNaturally } from '../src/plan/facts/ranks.ts'
 
 /** The releases that a note applies to: from `first` up to, but not including, `before`. */
 type ReleaseRange = readonly [first: string, before?: string]
@@ -62,7 +62,7 @@ const notes: readonly { readonly releases: readonly ReleaseRange[]; readonly say
 ]
 
 /** Returns the release notes that apply to an upgrade from version `from` to version `to`. */
-export const getReleaseNotes = (from: string, to: string): readonly string[] =>
+export const getReleaseNotesForUpgrade = (from: string, to: string): readonly string[] =>
   notes
     .filter(({ releases }) =>
       releases.some(
@@ -71,4 +71,4 @@ export const getReleaseNotes = (from: string, to: string): readonly string[] =>
     )
     .map(({ says }) => says)
 
-const isOlder = (version: string, than: string): boolean => compareNames(version, than) < 0
+const isOlder = (version: string, than: string): boolean => compareNamesNaturally(version, than) < 0

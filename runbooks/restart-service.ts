@@ -2,14 +2,14 @@
 import type { NodeService } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { NodeName, TimeLimit } from '../src/plan/types.ts'
+import type { NodeName, GateTiming } from '../src/plan/types.ts'
 
 export interface RestartServiceOptions {
   readonly cluster: DcosPlan['cluster']
   readonly node: NodeName
   readonly service: NodeService
   readonly reason: string
-  readonly patience: TimeLimit
+  readonly patience: GateTiming
 }
 
 const serviceNames = {
@@ -19,7 +19,7 @@ const serviceNames = {
   agent: 'the Mesos agent',
 }
 
-export function buildRestartServicePlan({ cluster, node, service, reason, patience }: RestartServiceOptions): DcosPlan {
+export function buildRestartServiceOnNodePlan({ cluster, node, service, reason, patience }: RestartServiceOptions): DcosPlan {
   const title = `Restart ${serviceNames[service]} on ${node}`
   const asked = { ask: 'service-answers', node, service } as const
   return {

@@ -4,32 +4,32 @@ import type { NodeRole } from '../src/plan/actions.ts'
 import { nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { AgentFacts, ClusterFacts, MasterFacts } from '../src/plan/facts/facts.ts'
-import { compareNames, sortLeadersLast } from '../src/plan/facts/ranks.ts'
+import { compareNamesNaturally, sortLeadersLast } from '../src/plan/facts/ranks.ts'
 import { collapseNameRanges } from '../src/plan/ranges.ts'
 import type { AcceptedRisk, NodeName } from '../src/plan/types.ts'
-import { healthyAsBeforeGate, type RegisteredAgent } from './gates.ts'
+import { healthyAsBeforeGate, type AgentNameAddressAndId } from './gates.ts'
 import {
   type AgentRolloutLimits,
   buildAgentRollout,
   buildMasterRollout,
-  chooseLockMode,
+  chooseLockModeByMasterCount,
   clusterHealthyGates,
   type GateTimeouts,
-  type NodeOperation,
+  type PerNodeRolloutOperation,
 } from './node-by-node.ts'
 import { buildDeactivatedAgentNotes, buildMasterOrderNotes } from './upgrade-notes.ts'
 
 /** A node that is to be restarted, with the version that it runs. */
 type NodeToRestart<N> = N & { readonly version: string }
 
-export interface RestartNodesOptions {
+export interface RollingDcosRestartOptions {
   readonly cluster: ClusterFacts['cluster']
   /** All masters of the cluster. */
   readonly allMasters: readonly NodeName[]
   readonly masters: readonly NodeToRestart<MasterFacts>[]
   readonly agents: readonly NodeToRestart<AgentFacts>[]
   /** The agents that Mesos lists and that are not being restarted. */
-  readonly otherAgents: readonly RegisteredAgent[]
+  readonly otherAgents: readonly AgentNameAddressAndId[]
   readonly marathon: ClusterFacts['marathon']
   readonly reason: string
   readonly limits: AgentRolloutLimits
@@ -37,13 +37,13 @@ export interface RestartNodesOptions {
   readonly accepted: readonly AcceptedRisk[]
 }
 
-export function buildRestartNodesPlan(options: RestartNodesOptions): DcosPlan {
+export function buildRollingDcosRestartPlan(options: RollingDcosRestartOptions): DcosPlan {
   const { cluster, allMasters, otherAgents, marathon, patience } = options
   const masters = sortLeadersLast(options.masters)
-  const agents = options.agents.toSorted((a, b) => compareNames(a.name, b.name))
+  const agents = options.agents.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
   const versions = new Map([...masters, ...agents].map(({ name, version }) => [name, version]))
-  const names = [...versions.keys()].toSorted(compareNames)
-  const work = (role: NodeRole): NodeOperation => ({
+  const names = [...versions.keys()].toSorted(compareNamesNaturally)
+  const work = (role: NodeRole): PerNodeRolloutOperation => ({
     step: node => step('restart', `Restart ${node}`, { do: 'restart-node', node, role }),
     version: node => versions.get(node) ?? '',
     reinstalls: false,
@@ -55,7 +55,7 @@ export function buildRestartNodesPlan(options: RestartNodesOptions): DcosPlan {
   return {
     format: 1,
     runbook: 'restart-nodes',
-    lock: masters.length > 0 ? chooseLockMode(allMasters) : 'changing',
+    lock: masters.length > 0 ? chooseLockModeByMasterCount(allMasters) : 'changing',
     onFailure: 'pause',
     cluster,
     title:

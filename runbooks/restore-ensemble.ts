@@ -5,8 +5,8 @@ import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { NodeName, Step } from '../src/plan/types.ts'
 import { zookeeperQuorumGate } from './gates.ts'
 import {
-  buildRestorePlanBase,
-  buildStopSwapStart,
+  buildCommonZookeeperRestoreFields,
+  buildStopReplaceDataStartBlock,
   type RestoreZookeeperOptions,
   restoredDataServedGate,
 } from './restore-zookeeper.ts'
@@ -21,7 +21,7 @@ export const installZookeeperUnitStep = (node: NodeName): Step<Action> =>
 export function buildRestoreEnsemblePlan(options: RestoreEnsembleOptions): DcosPlan {
   const { masters: members, room, patience, lay, withoutUnit } = options
   return {
-    ...buildRestorePlanBase(options),
+    ...buildCommonZookeeperRestoreFields(options),
     runbook: 'restore-ensemble',
     stages: nonEmptyStages(
       stage('preflight', 'Check that every member is ready', [
@@ -37,7 +37,7 @@ export function buildRestoreEnsemblePlan(options: RestoreEnsembleOptions): DcosP
         ...withoutUnit.map(installZookeeperUnitStep),
       ]),
       stage('swap', 'Stop ZooKeeper and switch to the restored data', [
-        buildStopSwapStart('zookeeper', 'ZooKeeper', options),
+        buildStopReplaceDataStartBlock('zookeeper', 'ZooKeeper', options),
       ]),
       stage('after', 'Check the restored ensemble', [
         zookeeperQuorumGate(members, patience.master),

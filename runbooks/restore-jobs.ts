@@ -1,7 +1,7 @@
 // Restores Metronome jobs with their schedules, one at a time, dependencies first.
 
 import { formatShortList } from '../src/base/text/format-list.ts'
-import type { BackupSource } from '../src/plan/actions.ts'
+import type { PinnedBackupObject } from '../src/plan/actions.ts'
 import { nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { sortByDependencies } from '../src/plan/facts/dependencies.ts'
@@ -24,7 +24,7 @@ export interface ComparedJob {
 
 export interface RestoreJobsOptions {
   readonly cluster: { readonly name: string; readonly id: string }
-  readonly source: BackupSource
+  readonly source: PinnedBackupObject
   readonly how: RestoreMode
   readonly accepted: readonly AcceptedRisk[]
 }

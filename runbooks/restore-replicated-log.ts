@@ -3,15 +3,15 @@ import type { Action } from '../src/plan/actions.ts'
 import { forbidOverride, gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { mesosHealthyGates, oneMesosLeaderGate, registrarRecoveredGate, zookeeperQuorumGate } from './gates.ts'
-import { buildStopSwapStart, type DataSwapOptions } from './restore-zookeeper.ts'
+import { buildStopReplaceDataStartBlock, type ReplaceMasterDataOptions } from './restore-zookeeper.ts'
 
 type StageLogAction = Extract<Action, { do: 'lay-log-image' }>
 
-export interface RestoreLogsOptions extends DataSwapOptions {
+export interface RestoreReplicatedLogsOptions extends ReplaceMasterDataOptions {
   readonly lay: StageLogAction
 }
 
-export function buildRestoreLogsPlan(options: RestoreLogsOptions): DcosPlan {
+export function buildRestoreReplicatedLogsPlan(options: RestoreReplicatedLogsOptions): DcosPlan {
   const { cluster, masters, patience, lay } = options
   return {
     ...commonPlanFields(options),
@@ -26,7 +26,7 @@ export function buildRestoreLogsPlan(options: RestoreLogsOptions): DcosPlan {
         step('image', 'Copy the same logs to every master', lay),
       ]),
       stage('swap', 'Stop the Mesos masters and switch to the restored logs', [
-        buildStopSwapStart('replicated-log', 'the Mesos masters', options),
+        buildStopReplaceDataStartBlock('replicated-log', 'the Mesos masters', options),
       ]),
       stage('after', 'Check the restored cluster', [
         restoredGate(options),
@@ -37,7 +37,7 @@ export function buildRestoreLogsPlan(options: RestoreLogsOptions): DcosPlan {
 }
 
 /** Returns the plan that empties one master's replicated logs, so that it copies them from `others`. */
-export function buildRebuildLogsPlan(options: RestoreLogsOptions & { readonly others: readonly string[] }): DcosPlan {
+export function buildRebuildReplicatedLogsPlan(options: RestoreReplicatedLogsOptions & { readonly others: readonly string[] }): DcosPlan {
   const { cluster, masters, patience, lay, others } = options
   const [node = ''] = masters
   return {
@@ -54,7 +54,7 @@ export function buildRebuildLogsPlan(options: RestoreLogsOptions & { readonly ot
       ]),
       stage('lay', 'Prepare empty logs', [step('image', `Prepare empty logs on ${node}`, lay)]),
       stage('swap', `Stop the Mesos master on ${node} and switch to the empty logs`, [
-        buildStopSwapStart('replicated-log', 'the Mesos master', options),
+        buildStopReplaceDataStartBlock('replicated-log', 'the Mesos master', options),
       ]),
       stage('after', `Check that ${node} has caught up`, [
         registrarRecoveredGate(`${node} has recovered its registrar log`, masters, patience.master),
@@ -64,10 +64,10 @@ export function buildRebuildLogsPlan(options: RestoreLogsOptions & { readonly ot
   }
 }
 
-const commonPlanFields = ({ cluster, notes, accepted }: RestoreLogsOptions) =>
+const commonPlanFields = ({ cluster, notes, accepted }: RestoreReplicatedLogsOptions) =>
   ({ format: 1, lock: 'changing', onFailure: 'pause', cluster, notes, accepted }) as const
 
-const readyGate = ({ masters, version, room, patience }: RestoreLogsOptions) =>
+const readyGate = ({ masters, version, room, patience }: RestoreReplicatedLogsOptions) =>
   gate(
     'ready',
     `Reachable, on DC/OS ${version}, with enough disk space: ${masters.join(', ')}`,
@@ -75,7 +75,7 @@ const readyGate = ({ masters, version, room, patience }: RestoreLogsOptions) =>
     patience.cluster,
   )
 
-const restoredGate = ({ masters, lay, patience }: RestoreLogsOptions) =>
+const restoredGate = ({ masters, lay, patience }: RestoreReplicatedLogsOptions) =>
   gate(
     'restored',
     'Every master has the restored logs',

@@ -3,20 +3,20 @@
 import type { SubtreeRestore } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { AcceptedRisk, NodeName, TimeLimit } from '../src/plan/types.ts'
+import type { AcceptedRisk, NodeName, GateTiming } from '../src/plan/types.ts'
 import { zookeeperQuorumGate } from './gates.ts'
 
-export interface SubtreeFacts {
+export interface ClusterAndMasterNames {
   readonly cluster: DcosPlan['cluster']
   readonly masters: readonly NodeName[]
 }
 
 export function buildRestoreSubtreePlan(
-  { cluster, masters }: SubtreeFacts,
+  { cluster, masters }: ClusterAndMasterNames,
   subtree: SubtreeRestore,
   preview: readonly string[],
   accepted: readonly AcceptedRisk[],
-  patience: TimeLimit,
+  patience: GateTiming,
 ): DcosPlan {
   const { path, into, source } = subtree
   const what = into === path ? path : `${path} into ${into}`

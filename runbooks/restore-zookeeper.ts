@@ -1,13 +1,13 @@
 // Restores all of ZooKeeper, on every master or on none.
 
-import type { Action, ReplacedDataKind } from '../src/plan/actions.ts'
+import type { Action, RestoredDataKind } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { AcceptedRisk, Gate, TimeLimit } from '../src/plan/types.ts'
-import { allServingGate, mesosHealthyGates, zookeeperQuorumGate } from './gates.ts'
+import type { AcceptedRisk, Gate, GateTiming } from '../src/plan/types.ts'
+import { exhibitorAllServingGate, mesosHealthyGates, zookeeperQuorumGate } from './gates.ts'
 
-export interface DataSwapOptions {
+export interface ReplaceMasterDataOptions {
   readonly cluster: { readonly name: string; readonly id: string }
   readonly masters: readonly string[]
   /** DC/OS version that the masters must run. */
@@ -16,10 +16,10 @@ export interface DataSwapOptions {
   readonly room: number
   readonly notes: readonly string[]
   readonly accepted: readonly AcceptedRisk[]
-  readonly patience: { readonly cluster: TimeLimit; readonly master: TimeLimit }
+  readonly patience: { readonly cluster: GateTiming; readonly master: GateTiming }
 }
 
-export interface RestoreZookeeperOptions extends DataSwapOptions {
+export interface RestoreZookeeperOptions extends ReplaceMasterDataOptions {
   readonly lay: Extract<Action, { do: 'lay-zookeeper-image' }>
   readonly sample: readonly { readonly path: string; readonly czxid: string }[]
 }
@@ -27,7 +27,7 @@ export interface RestoreZookeeperOptions extends DataSwapOptions {
 export function buildRestoreZookeeperPlan(options: RestoreZookeeperOptions): DcosPlan {
   const { masters, version, room, patience, lay } = options
   return {
-    ...buildRestorePlanBase(options),
+    ...buildCommonZookeeperRestoreFields(options),
     runbook: 'restore-zookeeper',
     stages: nonEmptyStages(
       stage('preflight', 'Check that every master is ready', [
@@ -43,10 +43,10 @@ export function buildRestoreZookeeperPlan(options: RestoreZookeeperOptions): Dco
         step('image', 'Copy the same data to every master', lay),
       ]),
       stage('swap', 'Stop ZooKeeper and switch to the restored data', [
-        buildStopSwapStart('zookeeper', 'ZooKeeper', options),
+        buildStopReplaceDataStartBlock('zookeeper', 'ZooKeeper', options),
       ]),
       stage('after', 'Check the restored cluster', [
-        allServingGate(masters, patience.master),
+        exhibitorAllServingGate(masters, patience.master),
         zookeeperQuorumGate(masters, patience.master),
         restoredDataServedGate(options),
         // Mesos masters and agents reconnect once their old ZooKeeper sessions have expired.
@@ -59,7 +59,7 @@ export function buildRestoreZookeeperPlan(options: RestoreZookeeperOptions): Dco
 
 type CommonOptions = Omit<RestoreZookeeperOptions, 'version'>
 
-export const buildRestorePlanBase = ({
+export const buildCommonZookeeperRestoreFields = ({
   cluster,
   lay,
   notes,
@@ -83,12 +83,12 @@ export const restoredDataServedGate = ({ masters, lay, sample, patience }: Commo
   )
 
 /** Stops the service, swaps its data and starts it again. Either all masters get the new data or none does. */
-export const buildStopSwapStart = (
-  what: ReplacedDataKind,
+export const buildStopReplaceDataStartBlock = (
+  what: RestoredDataKind,
   serviceName: string,
-  { masters, patience }: Pick<DataSwapOptions, 'masters' | 'patience'>,
+  { masters, patience }: Pick<ReplaceMasterDataOptions, 'masters' | 'patience'>,
 ) => {
-  const backAfter = patience.master.within
+  const backAfterSeconds = patience.master.within
   return {
     kind: 'during' as const,
     id: 'swap/while-stopped',
@@ -97,9 +97,9 @@ export const buildStopSwapStart = (
       do: 'stop-for-swap',
       what,
       masters,
-      backAfter,
+      backAfter: backAfterSeconds,
     }),
-    parts: [step('swap/data', 'Switch to the new data', { do: 'swap-data', what, masters, backAfter })],
+    parts: [step('swap/data', 'Switch to the new data', { do: 'swap-data', what, masters, backAfter: backAfterSeconds })],
     close: step('swap/start', `Start ${serviceName}`, { do: 'start-after-swap', what, masters }),
   }
 }

@@ -2,8 +2,8 @@
 
 import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { TimeLimit } from '../src/plan/types.ts'
-import { buildTrafficCheck, getNextVersionAppId } from './deploy-blue-green.ts'
+import type { GateTiming } from '../src/plan/types.ts'
+import { buildMarathonLbTrafficCheck, getNextVersionAppId } from './deploy-blue-green.ts'
 
 export interface AppRollbackOptions {
   readonly cluster: { readonly name: string; readonly id: string }
@@ -14,7 +14,7 @@ export interface AppRollbackOptions {
   /** True if the new version may be serving all traffic, so it must not be removed all at once. */
   readonly hasTraffic: boolean
   readonly balancers: readonly string[]
-  readonly patience: TimeLimit
+  readonly patience: GateTiming
 }
 
 export function buildAppRollbackPlan(options: AppRollbackOptions): DcosPlan {
@@ -53,7 +53,7 @@ export function buildAppRollbackPlan(options: AppRollbackOptions): DcosPlan {
               gate(
                 'served',
                 `Marathon-LB sends traffic to ${id}`,
-                buildTrafficCheck(id, Math.max(1, instances - 1), null, balancers),
+                buildMarathonLbTrafficCheck(id, Math.max(1, instances - 1), null, balancers),
                 patience,
               ),
             ]

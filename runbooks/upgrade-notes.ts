@@ -1,7 +1,7 @@
 // Builds the notes that the operator reads before approving an upgrade or a restart.
 
 import { formatShortList } from '../src/base/text/format-list.ts'
-import type { UpgradeScript } from '../src/plan/actions.ts'
+import type { PinnedUpgradeScript } from '../src/plan/actions.ts'
 import { omitFalse } from '../src/plan/builders.ts'
 import { describeDeactivatedAgents } from '../src/plan/facts/agent-standing.ts'
 import type { AgentFacts, ClusterFacts, MasterFacts } from '../src/plan/facts/facts.ts'
@@ -13,16 +13,16 @@ import {
 } from '../src/plan/facts/ranks.ts'
 import { formatCancelRebootCommand, formatScheduledReboot } from '../src/plan/facts/scheduled-reboot.ts'
 import { collapseNameRanges } from '../src/plan/ranges.ts'
-import { getReleaseNotes } from './release-notes.ts'
+import { getReleaseNotesForUpgrade } from './release-notes.ts'
 
-export const formatUpgradeTitle = ({ cluster, masters, agents }: ClusterFacts, { from, to }: UpgradeScript): string =>
+export const formatUpgradeTitle = ({ cluster, masters, agents }: ClusterFacts, { from, to }: PinnedUpgradeScript): string =>
   [...masters, ...agents].every(({ version }) => version === to)
     ? `Check ${cluster.name}: all nodes run DC/OS ${to} already, nothing will be upgraded`
     : `Upgrade ${cluster.name} from DC/OS ${from} to ${to}`
 
 export function buildUpgradeNotes(
   { masters, agents, marathon }: ClusterFacts,
-  script: UpgradeScript,
+  script: PinnedUpgradeScript,
 ): readonly string[] {
   const already = [...masters, ...agents].filter(({ version }) => version === script.to).map(({ name }) => name)
   const areMastersDone = masters.every(({ version }) => version === script.to)
@@ -39,7 +39,7 @@ export function buildUpgradeNotes(
     'Files that you added under /opt/mesosphere are lost: the upgrade replaces the whole folder.',
     marathon.packages.length > 0 &&
       `Packages from the catalog are not upgraded: ${formatShortList(marathon.packages)}. Make sure that they support DC/OS ${script.to}; if not, upgrade them first.`,
-    ...getReleaseNotes(script.from, script.to),
+    ...getReleaseNotesForUpgrade(script.from, script.to),
   )
 }
 

@@ -1,10 +1,10 @@
 // Upgrades one package, such as Kafka: takes a backup, deploys the new scheduler, waits for its rollout.
 
-import type { PackageSource } from '../src/plan/actions.ts'
+import type { CosmosPackageSource } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { FactsWithoutAgents } from '../src/plan/facts/facts.ts'
-import type { AcceptedRisk, TimeLimit } from '../src/plan/types.ts'
+import type { ClusterFactsWithoutAgents } from '../src/plan/facts/facts.ts'
+import type { AcceptedRisk, GateTiming } from '../src/plan/types.ts'
 import { buildBackupSteps } from './backup.ts'
 import { oneMesosLeaderGate, zookeeperQuorumGate } from './gates.ts'
 
@@ -13,7 +13,7 @@ export interface PackageUpgradeOptions {
   readonly from: string
   /** The app's version in Marathon when the plan is made. */
   readonly was: string | null
-  readonly source: PackageSource
+  readonly source: CosmosPackageSource
   readonly changes: readonly string[]
   /** Fields that were changed directly in Marathon instead of through options; undefined if unknown. */
   readonly lost: readonly string[] | undefined
@@ -24,20 +24,20 @@ export interface PackageUpgradeOptions {
   readonly remarks: readonly string[]
   readonly accepted: readonly AcceptedRisk[]
   readonly backup: Parameters<typeof buildBackupSteps>[0]
-  readonly patience: { readonly cluster: TimeLimit; readonly agent: TimeLimit }
+  readonly patience: { readonly cluster: GateTiming; readonly agent: GateTiming }
   /** The timeout in seconds for the service's own deployment plan. */
   readonly timeout: number
 }
 
-export function buildPackageUpgradePlan(facts: FactsWithoutAgents, upgrade: PackageUpgradeOptions): DcosPlan {
+export function buildPackageUpgradePlan(facts: ClusterFactsWithoutAgents, upgrade: PackageUpgradeOptions): DcosPlan {
   const { id, from, was, source, hasPlans, patience, ignored } = upgrade
   const { name, version } = source.package
   const masters = facts.masters.map(master => master.name)
   const { frameworkId, apps } = facts.marathon
   const baseline = { frameworkId, agents: [], apps: apps.filter(app => app.id !== id) }
-  const healthy = (limit: TimeLimit) =>
+  const healthy = (limit: GateTiming) =>
     gate('healthy', `${id} is healthy`, { ask: 'apps-settled', apps: [id], pods: [] }, limit)
-  const plans = (limit: TimeLimit) =>
+  const plans = (limit: GateTiming) =>
     gate('plans', `${id} has deployed all its tasks`, { ask: 'plans-complete', app: id }, limit)
   return {
     format: 1,

@@ -1,29 +1,29 @@
 // Upgrades or reconfigures a cluster in place: masters first, leaders last, then agents with a canary.
 
-import type { Action, NodeRole, UpgradeScript } from '../src/plan/actions.ts'
+import type { Action, NodeRole, PinnedUpgradeScript } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, optionalStep, stage, step } from '../src/plan/builders.ts'
 import type { ClusterBaseline } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { ClusterFacts } from '../src/plan/facts/facts.ts'
-import { compareNames, sortLeadersLast } from '../src/plan/facts/ranks.ts'
+import { compareNamesNaturally, sortLeadersLast } from '../src/plan/facts/ranks.ts'
 import type { AcceptedRisk, PartId, Step } from '../src/plan/types.ts'
-import { type BackupContents, type BackupOptions, buildBackupSteps } from './backup.ts'
+import { type PlannedBackupContents, type BackupPlanOptions, buildBackupSteps } from './backup.ts'
 import { type BundleLocation, buildServeBundleSteps } from './bundle.ts'
-import { healthyAsBeforeGate, hostsReadyGate } from './gates.ts'
+import { healthyAsBeforeGate, clocksDisksAndDatabasesHealthyGate } from './gates.ts'
 import {
   type AgentRolloutLimits,
   buildAgentRollout,
   buildMasterRollout,
-  chooseLockMode,
+  chooseLockModeByMasterCount,
   clusterHealthyGates,
   type GateTimeouts,
-  type NodeOperation,
+  type PerNodeRolloutOperation,
 } from './node-by-node.ts'
 import { buildReconfigureNotes, buildUpgradeNotes, formatUpgradeTitle } from './upgrade-notes.ts'
 
 export interface UpgradeOptions {
-  readonly script: UpgradeScript
-  readonly backup: BackupOptions & BackupContents & { readonly way: 'files' }
+  readonly script: PinnedUpgradeScript
+  readonly backup: BackupPlanOptions & PlannedBackupContents & { readonly way: 'files' }
   /** The names of the other stores that backups are copied to. */
   readonly copies?: readonly string[]
   readonly agents: AgentRolloutLimits
@@ -38,11 +38,11 @@ export interface UpgradeOptions {
 export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): DcosPlan {
   const { script, patience } = options
   const masters = sortLeadersLast(facts.masters).map(({ name }) => name)
-  const agents = facts.agents.toSorted((a, b) => compareNames(a.name, b.name))
+  const agents = facts.agents.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
   const everyNode = [...masters, ...agents.map(({ name }) => name)]
   const isUpgrade = script.from !== script.to
   const verb = isUpgrade ? 'Upgrade' : 'Reconfigure'
-  const work = (role: NodeRole): NodeOperation => ({
+  const work = (role: NodeRole): PerNodeRolloutOperation => ({
     step: node => step('upgrade', `${verb} ${node}`, { do: 'upgrade-node', node, role, script }),
     version: () => script.to,
     reinstalls: true,
@@ -52,7 +52,7 @@ export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): 
   return {
     format: 1,
     runbook: isUpgrade ? 'upgrade' : 'reconfigure',
-    lock: chooseLockMode(masters),
+    lock: chooseLockModeByMasterCount(masters),
     onFailure: 'pause',
     cluster: facts.cluster,
     title: isUpgrade
@@ -63,7 +63,7 @@ export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): 
     stages: nonEmptyStages(
       stage('preflight', 'Check that the cluster is healthy', [
         ...clusterHealthyGates(masters, 'all-known', patience.cluster),
-        hostsReadyGate(masters, patience.cluster),
+        clocksDisksAndDatabasesHealthyGate(masters, patience.cluster),
         gate(
           'script-reachable',
           'Every node can download the upgrade script',

@@ -1,6 +1,6 @@
 // `dcosctl agent forget`: marks a replaced or reinstalled agent as gone in Mesos.
 import { Flags } from '@oclif/core'
-import { textArgument } from '../../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 import { buildAcceptRiskFlags, planAndRunFlags } from '../../src/cli/run-flags.ts'
 
@@ -18,7 +18,7 @@ It works beside a paused upgrade, which then goes on without that agent. It is r
     },
     '<%= config.bin %> agent forget 68f22737-S1',
   ]
-  static override args = { id: textArgument({ description: 'id of the agent in Mesos', required: true }) }
+  static override args = { id: stringArgumentWithoutStdin({ description: 'id of the agent in Mesos', required: true }) }
   static override flags = {
     ...planAndRunFlags,
     identity: Flags.string({

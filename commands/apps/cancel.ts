@@ -1,6 +1,6 @@
 // `dcosctl apps cancel`: ends a deployment that is stuck.
 import { Flags } from '@oclif/core'
-import { textArgument } from '../../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 import { planAndRunFlags } from '../../src/cli/run-flags.ts'
 
@@ -11,7 +11,7 @@ export default class AppsCancel extends BaseCommand {
     'Marathon returns all apps of that deployment to their definitions from before it, and dcosctl waits until they run.'
   static override examples = ['<%= config.bin %> apps cancel /shop/web']
   static override args = {
-    deployment: textArgument({ description: 'id of the deployment, or of an app that it changes', required: true }),
+    deployment: stringArgumentWithoutStdin({ description: 'id of the deployment, or of an app that it changes', required: true }),
   }
   static override flags = {
     ...planAndRunFlags,

@@ -1,5 +1,5 @@
 // `dcosctl apps rollback`: returns an app to the version before an unfinished deployment.
-import { textArgument } from '../../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 import { planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
 
@@ -11,7 +11,7 @@ export default class AppsRollback extends BaseCommand {
 
 ${runExitCodesHelp}`
   static override examples = ['<%= config.bin %> apps rollback /shop/web']
-  static override args = { id: textArgument({ description: 'id of the app', required: true }) }
+  static override args = { id: stringArgumentWithoutStdin({ description: 'id of the app', required: true }) }
   static override flags = planAndRunFlags
 
   async run() {

@@ -1,6 +1,6 @@
 // `dcosctl backup diff`: compares two backups, or a backup with the running cluster.
 import { Flags } from '@oclif/core'
-import { textArgument } from '../../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 import { buildStoreFlag } from '../../src/cli/run-flags.ts'
 
@@ -25,8 +25,8 @@ With --json, the first line describes both sides, and each further line is one d
     },
   ]
   static override args = {
-    before: textArgument({ description: 'name of a backup, or "latest"', required: true }),
-    after: textArgument({ description: 'name of a later backup, or "live" for the running cluster', default: 'live' }),
+    before: stringArgumentWithoutStdin({ description: 'name of a backup, or "latest"', required: true }),
+    after: stringArgumentWithoutStdin({ description: 'name of a later backup, or "live" for the running cluster', default: 'live' }),
   }
   static override flags = {
     path: Flags.string({ description: 'compare only this znode and those below it', helpValue: 'PATH' }),

@@ -1,7 +1,7 @@
 // `dcosctl backup`: takes a backup while the cluster runs.
 import { Flags } from '@oclif/core'
 import { BaseCommand, formatExitCodeHelp } from '../../src/cli/base-command.ts'
-import { buildAcceptRiskFlags, runFlags } from '../../src/cli/run-flags.ts'
+import { buildAcceptRiskFlags, progressAndConfirmFlags } from '../../src/cli/run-flags.ts'
 
 export default class Backup extends BaseCommand {
   static override summary = 'Back up ZooKeeper, the Mesos replicated logs and other cluster state.'
@@ -27,7 +27,7 @@ ${formatExitCodeHelp({
     },
   ]
   static override flags = {
-    progress: runFlags.progress,
+    progress: progressAndConfirmFlags.progress,
     plan: Flags.boolean({ description: 'show what would be copied, and exit', exclusive: ['progress'] }),
     quiet: Flags.boolean({
       description: 'print only failures (default without a terminal)',
@@ -73,8 +73,8 @@ ${formatExitCodeHelp({
     this.#isQuiet = flags.quiet
     const { runBackupCommand } = await import('../../src/runs/backup/back-up.ts')
     const report = await runBackupCommand(flags, this.printNote, async ctx => {
-      const { getHealthStrategy } = await import('../../src/health/strategy.ts')
-      await getHealthStrategy(ctx).recordMetrics(ctx, process.env)
+      const { getHealthStrategyForClusterKind } = await import('../../src/health/strategy.ts')
+      await getHealthStrategyForClusterKind(ctx).recordMetrics(ctx, process.env)
     })
     return this.report(report)
   }

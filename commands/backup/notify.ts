@@ -9,12 +9,12 @@ export default class BackupNotify extends BaseCommand {
   async run() {
     const { flags } = await this.parse(BackupNotify)
     const { loadConfig } = await import('../../src/cluster/context/open-store.ts')
-    const { notificationError, testConfiguredNotifications } = await import(
+    const { failedNotificationsError, testConfiguredNotifications } = await import(
       '../../src/runs/backup/test-notifications.ts'
     )
     const deliveries = await testConfiguredNotifications(await loadConfig(flags), process.env)
     this.printResult(deliveries.map(({ to, trouble }) => `${trouble ? 'FAILED' : 'sent  '}  ${to}`).join('\n'))
-    const failure = notificationError(deliveries)
+    const failure = failedNotificationsError(deliveries)
     if (failure) this.showFailure(failure)
     return { deliveries }
   }

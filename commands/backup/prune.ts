@@ -2,7 +2,7 @@
 
 import { Flags } from '@oclif/core'
 import { BaseCommand, formatExitCodeHelp } from '../../src/cli/base-command.ts'
-import { buildStoreFlag, runFlags } from '../../src/cli/run-flags.ts'
+import { buildStoreFlag, progressAndConfirmFlags } from '../../src/cli/run-flags.ts'
 
 export default class BackupPrune extends BaseCommand {
   static override summary = 'Delete the backups that your retention rules no longer keep.'
@@ -20,7 +20,7 @@ ${formatExitCodeHelp({ CHECK_FAILED: 'a backup failed its read-back; older ones 
     },
   ]
   static override flags = {
-    progress: runFlags.progress,
+    progress: progressAndConfirmFlags.progress,
     plan: Flags.boolean({ description: 'show which backups would be deleted, and exit', exclusive: ['progress'] }),
     quiet: Flags.boolean({
       description: 'print only failures (default without a terminal)',

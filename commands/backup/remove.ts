@@ -1,9 +1,9 @@
 // `dcosctl backup remove`: deletes one backup by name.
 
 import { Flags } from '@oclif/core'
-import { textArgument } from '../../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
-import { buildStoreFlag, runFlags } from '../../src/cli/run-flags.ts'
+import { buildStoreFlag, progressAndConfirmFlags } from '../../src/cli/run-flags.ts'
 
 export default class BackupRemove extends BaseCommand {
   static override summary = 'Delete one backup, after showing it to you.'
@@ -13,9 +13,9 @@ The store keeps a record of the removal, so that no host reports the backup as l
   static override examples = [
     "<%= config.bin %> backup remove 2027-11-20T020000Z-7f3a --reason 'the clock was wrong that night'",
   ]
-  static override args = { backup: textArgument({ description: 'name of the backup, or "latest"', required: true }) }
+  static override args = { backup: stringArgumentWithoutStdin({ description: 'name of the backup, or "latest"', required: true }) }
   static override flags = {
-    ...runFlags,
+    ...progressAndConfirmFlags,
     reason: Flags.string({ description: 'why you delete it; recorded in the journal', required: true }),
     ...buildStoreFlag('main'),
   }
@@ -23,14 +23,14 @@ The store keeps a record of the removal, so that no host reports the backup as l
   async run() {
     const { args, flags } = await this.parse(BackupRemove)
     const { withCluster } = await import('../../src/cluster/open.ts')
-    const { planBackupRemoval } = await import('../../src/backup/copy/remove.ts')
+    const { planRemoveOrForgetLostBackup } = await import('../../src/backup/copy/remove.ts')
     const { confirmByTypingName } = await import('../../src/runs/confirm.ts')
     const { startRun } = await import('../../src/runs/start.ts')
     const { buildRunReport } = await import('../../src/runs/report.ts')
-    const { switchStore } = await import('../../src/cluster/context/stores.ts')
+    const { getContextForStore } = await import('../../src/cluster/context/stores.ts')
     return withCluster(flags, async opened => {
-      const ctx = switchStore(opened, flags.store)
-      const { plan, preview, warning } = await planBackupRemoval(ctx, args.backup, flags.reason)
+      const ctx = getContextForStore(opened, flags.store)
+      const { plan, preview, warning } = await planRemoveOrForgetLostBackup(ctx, args.backup, flags.reason)
       await confirmByTypingName(plan.cluster.name, plan.title, flags.confirm, `${preview}\n`, warning)
       return this.report(buildRunReport(await startRun(ctx, plan, flags)))
     })

@@ -1,6 +1,6 @@
 // `dcosctl backup show`: shows the contents of a backup.
 
-import { textArgument } from '../../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 import { buildStoreFlag } from '../../src/cli/run-flags.ts'
 
@@ -10,18 +10,18 @@ export default class BackupShow extends BaseCommand {
     '<%= config.bin %> backup show',
     '<%= config.bin %> backup show 2026-11-20T020000Z-7f3a --json',
   ]
-  static override args = { backup: textArgument({ description: 'name of the backup (default: the newest)' }) }
+  static override args = { backup: stringArgumentWithoutStdin({ description: 'name of the backup (default: the newest)' }) }
   static override flags = buildStoreFlag('the one that has it')
 
   async run() {
     const { args, flags } = await this.parse(BackupShow)
     const { withCluster } = await import('../../src/cluster/open.ts')
-    const { switchStore } = await import('../../src/cluster/context/stores.ts')
+    const { getContextForStore } = await import('../../src/cluster/context/stores.ts')
     const { showBackup } = await import('../../src/backup/read/show.ts')
-    const { locateBackup } = await import('../../src/backup/read/locate-backup.ts')
+    const { findStoreThatHasBackup } = await import('../../src/backup/read/locate-backup.ts')
     return withCluster(flags, async ctx => {
-      const { backup, store } = await locateBackup(ctx, args.backup, flags.store)
-      return this.report(await showBackup(switchStore(ctx, store), backup))
+      const { backup, store } = await findStoreThatHasBackup(ctx, args.backup, flags.store)
+      return this.report(await showBackup(getContextForStore(ctx, store), backup))
     })
   }
 }

@@ -1,9 +1,9 @@
 // `dcosctl backup sign`: signs backups that have no trusted signature.
 
 import { Flags } from '@oclif/core'
-import { textArgument } from '../../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
-import { buildStoreFlag, runFlags } from '../../src/cli/run-flags.ts'
+import { buildStoreFlag, progressAndConfirmFlags } from '../../src/cli/run-flags.ts'
 
 export default class BackupSign extends BaseCommand {
   static override summary = 'Sign backups that you know are yours, after verifying them.'
@@ -18,14 +18,14 @@ With --all it opens every unsigned backup, and shows how it differs from the nex
       command: "<%= config.bin %> backup sign --all --reason 'taken with 0.1'",
     },
   ]
-  static override args = { backup: textArgument({ description: 'name of the backup, or "latest"' }) }
+  static override args = { backup: stringArgumentWithoutStdin({ description: 'name of the backup, or "latest"' }) }
   static override flags = {
-    progress: runFlags.progress,
+    progress: progressAndConfirmFlags.progress,
     reason: Flags.string({ description: 'how you know that it is yours; recorded in the journal', required: true }),
     identity: Flags.string({ description: 'age identity file to decrypt the backup', helpValue: 'FILE' }),
     all: Flags.boolean({ description: 'every backup without a signature' }),
     plan: Flags.boolean({ description: 'with --all: show them and exit', dependsOn: ['all'], exclusive: ['confirm'] }),
-    confirm: runFlags.confirm,
+    confirm: progressAndConfirmFlags.confirm,
     ...buildStoreFlag('main'),
   }
 
@@ -36,9 +36,9 @@ With --all it opens every unsigned backup, and shows how it differs from the nex
     const wanted = { reason: flags.reason, identity: flags.identity }
     if ((args.backup === undefined) !== Boolean(flags.all))
       throw usageError('Name one backup, or use --all.', 'see them all:  dcosctl backup list')
-    const { switchStore } = await import('../../src/cluster/context/stores.ts')
+    const { getContextForStore } = await import('../../src/cluster/context/stores.ts')
     return withCluster(flags, async opened => {
-      const ctx = switchStore(opened, flags.store)
+      const ctx = getContextForStore(opened, flags.store)
       if (args.backup === undefined) {
         const { planSignAllBackups } = await import('../../src/backup/sign/plan-sign-all.ts')
         const { ensureSigningKey } = await import('../../src/backup/create/signature-notes.ts')

@@ -1,7 +1,7 @@
 // `dcosctl backup verify`: checks that a backup is intact and can be restored.
 
 import { Flags } from '@oclif/core'
-import { textArgument } from '../../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand, formatExitCodeHelp } from '../../src/cli/base-command.ts'
 import { buildStoreFlag } from '../../src/cli/run-flags.ts'
 
@@ -35,7 +35,7 @@ ${formatExitCodeHelp({ CHECK_FAILED: 'the backup is damaged, or there is none' }
       command: '<%= config.bin %> backup verify --open --all --within 2h --identity /etc/dcosctl/age-key',
     },
   ]
-  static override args = { backup: textArgument({ description: 'name of the backup (default: the newest)' }) }
+  static override args = { backup: stringArgumentWithoutStdin({ description: 'name of the backup (default: the newest)' }) }
   static override flags = {
     level: Flags.option({
       options: ['stored', 'decoded'] as const,
@@ -66,17 +66,17 @@ ${formatExitCodeHelp({ CHECK_FAILED: 'the backup is damaged, or there is none' }
   async run() {
     const { args, flags } = await this.parse(BackupVerify)
     const { withCluster } = await import('../../src/cluster/open.ts')
-    const { verifyStores } = await import('../../src/backup/verify/verify-backups.ts')
-    const { locateBackup } = await import('../../src/backup/read/locate-backup.ts')
+    const { verifyBackupsInEveryStore } = await import('../../src/backup/verify/verify-backups.ts')
+    const { findStoreThatHasBackup } = await import('../../src/backup/read/locate-backup.ts')
     const { text, json, error } = await withCluster(flags, async ctx => {
-      const found = args.backup === undefined ? undefined : await locateBackup(ctx, args.backup, flags.store)
-      if (!found) return verifyStores(ctx, args.backup, flags)
-      const report = await verifyStores(ctx, found.backup, { ...flags, store: found.store })
+      const found = args.backup === undefined ? undefined : await findStoreThatHasBackup(ctx, args.backup, flags.store)
+      if (!found) return verifyBackupsInEveryStore(ctx, args.backup, flags)
+      const report = await verifyBackupsInEveryStore(ctx, found.backup, { ...flags, store: found.store })
       if (!found.isMainDown) return report
       // An unavailable main store is a failure, even if another store has the backup.
       this.printResult(report.text)
       if (report.error) this.showFailure(report.error)
-      return verifyStores(ctx, args.backup, { ...flags, store: 'main' })
+      return verifyBackupsInEveryStore(ctx, args.backup, { ...flags, store: 'main' })
     })
     this.printResult(text)
     if (error) this.showFailure(error)

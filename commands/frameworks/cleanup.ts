@@ -1,6 +1,6 @@
 // `dcosctl frameworks cleanup`: frees what a removed framework left behind.
 import { Flags } from '@oclif/core'
-import { textArgument } from '../../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 import { planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
 
@@ -20,7 +20,7 @@ ${runExitCodesHelp}`
     },
     "<%= config.bin %> frameworks cleanup kafka --reason 'replaced by kafka-2 in October'",
   ]
-  static override args = { name: textArgument({ description: 'name of the framework', required: true }) }
+  static override args = { name: stringArgumentWithoutStdin({ description: 'name of the framework', required: true }) }
   static override flags = {
     ...planAndRunFlags,
     reason: Flags.string({

@@ -1,6 +1,6 @@
 // `dcosctl frameworks upgrade`: lists packages, or upgrades one.
 import { Flags } from '@oclif/core'
-import { textArgument } from '../../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 import { buildAcceptRiskFlags, planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
 
@@ -20,7 +20,7 @@ ${runExitCodesHelp}`
     '<%= config.bin %> frameworks upgrade /kafka --plan',
     '<%= config.bin %> frameworks upgrade /kafka --to 2.9.0-2.4.0',
   ]
-  static override args = { app: textArgument({ description: "id of the package's app in Marathon" }) }
+  static override args = { app: stringArgumentWithoutStdin({ description: "id of the package's app in Marathon" }) }
   static override flags = {
     ...planAndRunFlags,
     dcos: Flags.string({ description: 'list what this DC/OS needs (default: the running one)', helpValue: 'VERSION' }),

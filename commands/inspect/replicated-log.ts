@@ -1,6 +1,6 @@
 // `dcosctl inspect replicated-log`: shows the contents of Mesos replicated logs, offline.
 import { Flags } from '@oclif/core'
-import { textArgument } from '../../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand, formatExitCodeHelp } from '../../src/cli/base-command.ts'
 
 export default class InspectReplicatedLog extends BaseCommand {
@@ -22,7 +22,7 @@ ${formatExitCodeHelp({ CHECK_FAILED: "the log is damaged or incomplete; don't re
     },
   ]
   static override args = {
-    log: textArgument({
+    log: stringArgumentWithoutStdin({
       description: 'a folder with one or both logs, or a .tar, .tar.gz or .tar.zst archive of it',
       required: true,
     }),

@@ -1,6 +1,6 @@
 // `dcosctl inspect zookeeper`: shows the contents of ZooKeeper's data files, offline.
 import { Flags } from '@oclif/core'
-import { textArgument } from '../../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand, formatExitCodeHelp } from '../../src/cli/base-command.ts'
 
 export default class InspectZookeeper extends BaseCommand {
@@ -27,7 +27,7 @@ ${formatExitCodeHelp({ CHECK_FAILED: "the data can't be verified, or transaction
     },
   ]
   static override args = {
-    files: textArgument({
+    files: stringArgumentWithoutStdin({
       description: 'a backup, "latest", a folder, or a .tar, .tar.gz or .tar.zst archive',
       required: true,
     }),

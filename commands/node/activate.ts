@@ -1,5 +1,5 @@
 // `dcosctl node activate`: lets tasks start again on agents that were drained.
-import { textArgument } from '../../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 import { planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
 
@@ -13,7 +13,7 @@ ${runExitCodesHelp}`
   static override examples = ['<%= config.bin %> node activate a1']
   static override strict = false
   static override args = {
-    node: textArgument({ description: 'name or address of an agent; any number of them', required: true }),
+    node: stringArgumentWithoutStdin({ description: 'name or address of an agent; any number of them', required: true }),
   }
   static override flags = planAndRunFlags
 

@@ -1,6 +1,6 @@
 // `dcosctl node drain`: ends all tasks on agents, so that their machines can be worked on.
 import { Flags } from '@oclif/core'
-import { textArgument } from '../../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 import { planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
 
@@ -22,7 +22,7 @@ ${runExitCodesHelp}`
   ]
   static override strict = false
   static override args = {
-    node: textArgument({ description: 'name or address of an agent; any number of them', required: true }),
+    node: stringArgumentWithoutStdin({ description: 'name or address of an agent; any number of them', required: true }),
   }
   static override flags = {
     ...planAndRunFlags,

@@ -1,6 +1,6 @@
 // `dcosctl node exec`: runs a command on many nodes in parallel.
 import { Flags } from '@oclif/core'
-import { textArgument } from '../../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 
 export default class NodeExec extends BaseCommand {
@@ -19,7 +19,7 @@ The exit code is 0 if the command succeeded everywhere, else 200 plus the number
   ]
   static override usage = 'node exec [NODE... | --masters | --agents] [--sudo] [--timeout TIME] -- COMMAND'
   static override strict = false
-  static override args = { node: textArgument({ description: 'name or address of a node; any number of them' }) }
+  static override args = { node: stringArgumentWithoutStdin({ description: 'name or address of a node; any number of them' }) }
   static override flags = {
     masters: Flags.boolean({ description: 'on all masters; in an ensemble: --members', aliases: ['members'] }),
     agents: Flags.boolean({ description: 'on all agents that Mesos lists' }),
@@ -38,7 +38,7 @@ The exit code is 0 if the command succeeded everywhere, else 200 plus the number
     const { usageError } = await import('../../src/base/errors.ts')
     const { parseDurationFlag } = await import('../../src/cluster/config/duration-flag.ts')
     const { withCluster } = await import('../../src/cluster/open.ts')
-    const { chooseNodes } = await import('../../src/operations/nodes/choose-nodes.ts')
+    const { resolveNodeSelection } = await import('../../src/operations/nodes/choose-nodes.ts')
     const { execOnNodes, exitCodeForFailedNodes, hasExecFailed } = await import('../../src/operations/nodes/exec.ts')
     const { prefixLinesWithNode, formatExecFailures } = await import('../../src/operations/nodes/exec-text.ts')
     const { writeStderr } = await import('../../src/base/text/terminal.ts')
@@ -48,7 +48,7 @@ The exit code is 0 if the command succeeded everywhere, else 200 plus the number
     const timeoutSeconds = Math.max(1, parseDurationFlag('timeout', flags.timeout))
     const order = { command, as: flags.sudo ? 'root' : 'login', timeoutSeconds } as const
     return withCluster(flags, async ctx => {
-      const nodes = await chooseNodes(ctx, { ...flags, names: argv.map(String) })
+      const nodes = await resolveNodeSelection(ctx, { ...flags, names: argv.map(String) })
       const results = await execOnNodes(ctx, nodes, order, executed => {
         if ('error' in executed || this.jsonEnabled()) return
         this.printResult(prefixLinesWithNode(executed.node, executed.stdout))

@@ -1,6 +1,6 @@
 // `dcosctl node logs`: prints a service's journal from many nodes, merged by time.
 import { Flags } from '@oclif/core'
-import { textArgument } from '../../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 
 export default class NodeLogs extends BaseCommand {
@@ -17,7 +17,7 @@ export default class NodeLogs extends BaseCommand {
   ]
   static override usage = 'node logs [NODE... | --masters | --agents] --unit UNIT [--since TIME] [--follow]'
   static override strict = false
-  static override args = { node: textArgument({ description: 'name or address of a node; any number of them' }) }
+  static override args = { node: stringArgumentWithoutStdin({ description: 'name or address of a node; any number of them' }) }
   static override flags = {
     masters: Flags.boolean({ description: 'from all masters; in an ensemble: --members', aliases: ['members'] }),
     agents: Flags.boolean({ description: 'from all agents that Mesos lists' }),
@@ -36,7 +36,7 @@ export default class NodeLogs extends BaseCommand {
     const { usageError } = await import('../../src/base/errors.ts')
     const { parseDurationFlag } = await import('../../src/cluster/config/duration-flag.ts')
     const { withCluster } = await import('../../src/cluster/open.ts')
-    const { chooseNodes } = await import('../../src/operations/nodes/choose-nodes.ts')
+    const { resolveNodeSelection } = await import('../../src/operations/nodes/choose-nodes.ts')
     const { exitCodeForFailedNodes } = await import('../../src/operations/nodes/exec.ts')
     const { formatJournalEntry, createMergedJournalReader } = await import('../../src/operations/nodes/journals.ts')
     const { watchForWriteFailure } = await import('../../src/cli/progress/write-to.ts')
@@ -44,8 +44,8 @@ export default class NodeLogs extends BaseCommand {
       throw usageError('--json needs an end, and --follow has none: pass only one of them.')
     const since = parseDurationFlag('since', flags.since)
     return withCluster(flags, async ctx => {
-      const nodes = await chooseNodes(ctx, { ...flags, names: argv.map(String) })
-      const entries: import('../../src/operations/nodes/journal.ts').JournalEntry[] = []
+      const nodes = await resolveNodeSelection(ctx, { ...flags, names: argv.map(String) })
+      const entries: import('../../src/operations/nodes/journal.ts').SystemdJournalEntry[] = []
       let found = 0
       const journals = createMergedJournalReader(
         ctx,

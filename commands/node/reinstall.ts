@@ -1,6 +1,6 @@
 // `dcosctl node reinstall`: installs DC/OS again on a node with a new disk or broken packages.
 import { Flags } from '@oclif/core'
-import { textArgument } from '../../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 import { buildAcceptRiskFlags, planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
 
@@ -19,7 +19,7 @@ ${runExitCodesHelp}`
     },
     "<%= config.bin %> node reinstall m2 --accept empty-machine --reason 'new disk'",
   ]
-  static override args = { node: textArgument({ description: 'name or address of the node', required: true }) }
+  static override args = { node: stringArgumentWithoutStdin({ description: 'name or address of the node', required: true }) }
   static override flags = {
     ...planAndRunFlags,
     accept: buildAcceptRiskFlags(['empty-machine']).accept,

@@ -1,8 +1,8 @@
 // `dcosctl node restart`: restarts DC/OS on nodes without taking the cluster down.
 import { Flags } from '@oclif/core'
-import { textArgument } from '../../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
-import { planFlag, runExitCodesHelp, runFlags } from '../../src/cli/run-flags.ts'
+import { showPlanOnlyFlag, runExitCodesHelp, progressAndConfirmFlags } from '../../src/cli/run-flags.ts'
 
 export default class NodeRestart extends BaseCommand {
   static override needs = 'dcos' as const
@@ -20,9 +20,9 @@ ${runExitCodesHelp}`
     "<%= config.bin %> node restart a1 a2 --reason 'more memory for Mesos'",
   ]
   static override strict = false
-  static override args = { node: textArgument({ description: 'name or address of a node; any number of them' }) }
+  static override args = { node: stringArgumentWithoutStdin({ description: 'name or address of a node; any number of them' }) }
   static override flags = {
-    ...runFlags,
+    ...progressAndConfirmFlags,
     masters: Flags.boolean({ description: 'all masters' }),
     agents: Flags.boolean({ description: 'all agents that Mesos lists' }),
     service: Flags.option({
@@ -32,7 +32,7 @@ ${runExitCodesHelp}`
     reason: Flags.string({
       description: 'why; recorded in the plan and the journal (required, except with --plan or --service)',
     }),
-    ...planFlag,
+    ...showPlanOnlyFlag,
     accept: Flags.string({
       description: 'accept that the cluster is down while its only master restarts',
       options: ['single-master-outage'],

@@ -1,6 +1,6 @@
 // `dcosctl node trust`: replaces the host key of a node that was reinstalled.
 import { Flags } from '@oclif/core'
-import { textArgument } from '../../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 
 export default class NodeTrust extends BaseCommand {
@@ -8,7 +8,7 @@ export default class NodeTrust extends BaseCommand {
   static override description =
     'Get the fingerprint from the console of the node, or from whoever installed it. Your known_hosts file is changed only if the machine that answers has that key.'
   static override examples = ['<%= config.bin %> node trust a2']
-  static override args = { node: textArgument({ description: 'name or address of the node', required: true }) }
+  static override args = { node: stringArgumentWithoutStdin({ description: 'name or address of the node', required: true }) }
   static override flags = {
     fingerprint: Flags.string({ description: 'of the new key (default: ask for it)', helpValue: 'SHA256:…' }),
   }

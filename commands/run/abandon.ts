@@ -1,6 +1,6 @@
 // `dcosctl run abandon`: restarts whatever a run had stopped, then ends the run permanently.
 import { Flags } from '@oclif/core'
-import { textArgument } from '../../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 
 export default class RunAbandon extends BaseCommand {
@@ -14,7 +14,7 @@ export default class RunAbandon extends BaseCommand {
       command: "<%= config.bin %> run abandon 2026-11-20T020000Z-7f3a --lost --reason 'stolen'",
     },
   ]
-  static override args = { run: textArgument({ description: 'name of the run (default: the latest unfinished one)' }) }
+  static override args = { run: stringArgumentWithoutStdin({ description: 'name of the run (default: the latest unfinished one)' }) }
   static override flags = {
     lost: Flags.boolean({
       description:
@@ -31,14 +31,14 @@ export default class RunAbandon extends BaseCommand {
     const { pickRunToContinue } = await import('../../src/runs/pick-run.ts')
     const { requireLostRunName } = await import('../../src/runs/find-run.ts')
     const { findStepsOfLostRun } = await import('../../src/runs/aftermath.ts')
-    const { formatLostRun, buildRunReport } = await import('../../src/runs/report.ts')
+    const { formatLostRunLockReleased, buildRunReport } = await import('../../src/runs/report.ts')
     return withCluster(flags, async ctx => {
       if (!flags.lost)
         return this.report(buildRunReport(await abandonRun(ctx, await pickRunToContinue(ctx, args.run), flags.reason)))
       const run = requireLostRunName(args.run)
       await releaseLockOfLostRun(ctx, run)
       const running = await findStepsOfLostRun(ctx)
-      this.printResult(formatLostRun(run, running))
+      this.printResult(formatLostRunLockReleased(run, running))
       return { run, status: 'released' as const, reason: flags.reason, running }
     })
   }

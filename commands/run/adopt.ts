@@ -1,8 +1,8 @@
 // `dcosctl run adopt`: continues a run that was started on another host.
 
-import { textArgument } from '../../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
-import { runFlags } from '../../src/cli/run-flags.ts'
+import { progressAndConfirmFlags } from '../../src/cli/run-flags.ts'
 
 export default class RunAdopt extends BaseCommand {
   static override summary = 'Take over a run that was started on another host.'
@@ -17,8 +17,8 @@ If the folder is lost, release the lock instead:  dcosctl run abandon RUN --lost
     },
     '<%= config.bin %> run adopt 2026-11-20T020000Z-7f3a',
   ]
-  static override args = { run: textArgument({ description: 'name of the run', required: true }) }
-  static override flags = runFlags
+  static override args = { run: stringArgumentWithoutStdin({ description: 'name of the run', required: true }) }
+  static override flags = progressAndConfirmFlags
 
   async run() {
     const { args, flags } = await this.parse(RunAdopt)

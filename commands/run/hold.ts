@@ -1,6 +1,6 @@
 // `dcosctl run hold`: keeps one node out of a paused upgrade until it is released.
 import { Flags } from '@oclif/core'
-import { textArgument } from '../../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 
 export default class RunHold extends BaseCommand {
@@ -9,8 +9,8 @@ export default class RunHold extends BaseCommand {
     'The upgrade continues with the other nodes and then pauses again until you release this one.'
   static override examples = ["<%= config.bin %> run hold a17 --reason 'its disk is being replaced'"]
   static override args = {
-    node: textArgument({ description: 'name of the node, as in the plan', required: true }),
-    run: textArgument({ description: 'name of the run (default: the latest unfinished one)' }),
+    node: stringArgumentWithoutStdin({ description: 'name of the node, as in the plan', required: true }),
+    run: stringArgumentWithoutStdin({ description: 'name of the run (default: the latest unfinished one)' }),
   }
   static override flags = {
     reason: Flags.string({ description: 'why; recorded in the journal', required: true }),
@@ -19,10 +19,10 @@ export default class RunHold extends BaseCommand {
   async run() {
     const { args, flags } = await this.parse(RunHold)
     const { loadRunFromFlags } = await import('../../src/runs/find-run.ts')
-    const { recordDecision } = await import('../../src/runs/record-decision.ts')
-    const { createHoldEvent } = await import('../../src/engine/operator-decisions.ts')
+    const { journalOperatorDecision } = await import('../../src/runs/record-decision.ts')
+    const { createHoldNodeEvent } = await import('../../src/engine/operator-decisions.ts')
     const known = await loadRunFromFlags(flags, args.run)
-    const event = await recordDecision(known, (state, by) => createHoldEvent(state, args.node, by, flags.reason))
+    const event = await journalOperatorDecision(known, (state, by) => createHoldNodeEvent(state, args.node, by, flags.reason))
     this.printResult(
       `${args.node} is on hold. Continue with the other nodes:  dcosctl run resume\nWhen it is ready:  dcosctl run release ${args.node}`,
     )

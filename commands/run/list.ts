@@ -9,14 +9,14 @@ export default class RunList extends BaseCommand {
   async run() {
     const { flags } = await this.parse(RunList)
     const { withCluster } = await import('../../src/cluster/open.ts')
-    const { describeUnlistedLock } = await import('../../src/runs/unlisted-lock.ts')
-    const { toRunRows, formatRunTable } = await import('../../src/runs/report.ts')
+    const { describeLockForRunList } = await import('../../src/runs/unlisted-lock.ts')
+    const { toRunTableRows, formatRunTable } = await import('../../src/runs/report.ts')
     const { listRuns, getRunsFolder } = await import('../../src/engine/runs.ts')
     return withCluster(flags, async ctx => {
       const { cluster } = ctx.file
       const listed = await listRuns(getRunsFolder(process.env, cluster.name))
-      const runs = toRunRows(listed)
-      const lock = await describeUnlistedLock(ctx, listed)
+      const runs = toRunTableRows(listed)
+      const lock = await describeLockForRunList(ctx, listed)
       const own =
         runs.length > 0
           ? formatRunTable(runs, this.hasColours())

@@ -1,23 +1,23 @@
 // `dcosctl run release`: ends a hold, so that the upgrade includes the node again.
 
-import { textArgument } from '../../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 
 export default class RunRelease extends BaseCommand {
   static override summary = 'Take a node off hold.'
   static override examples = ['<%= config.bin %> run release a17']
   static override args = {
-    node: textArgument({ description: 'name of the node, as in the plan', required: true }),
-    run: textArgument({ description: 'name of the run (default: the latest unfinished one)' }),
+    node: stringArgumentWithoutStdin({ description: 'name of the node, as in the plan', required: true }),
+    run: stringArgumentWithoutStdin({ description: 'name of the run (default: the latest unfinished one)' }),
   }
 
   async run() {
     const { args, flags } = await this.parse(RunRelease)
     const { loadRunFromFlags } = await import('../../src/runs/find-run.ts')
-    const { recordDecision } = await import('../../src/runs/record-decision.ts')
-    const { createReleaseEvent } = await import('../../src/engine/operator-decisions.ts')
+    const { journalOperatorDecision } = await import('../../src/runs/record-decision.ts')
+    const { createReleaseNodeHoldEvent } = await import('../../src/engine/operator-decisions.ts')
     const known = await loadRunFromFlags(flags, args.run)
-    const event = await recordDecision(known, (state, by) => createReleaseEvent(state, args.node, by))
+    const event = await journalOperatorDecision(known, (state, by) => createReleaseNodeHoldEvent(state, args.node, by))
     this.printResult(`${args.node} is no longer on hold. Continue with:  dcosctl run resume`)
     return { run: known.run, ...event }
   }

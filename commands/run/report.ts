@@ -1,6 +1,6 @@
 // `dcosctl run report`: writes an HTML report of a run.
 import { Flags } from '@oclif/core'
-import { textArgument } from '../../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 
 export default class RunReport extends BaseCommand {
@@ -8,7 +8,7 @@ export default class RunReport extends BaseCommand {
   static override description = 'The report is a single HTML file, for example for a change ticket or a post-mortem.'
   static override examples = ['<%= config.bin %> run report --html upgrade.html']
   static override args = {
-    run: textArgument({ description: 'name of the run (default: the latest upgrade or restore)' }),
+    run: stringArgumentWithoutStdin({ description: 'name of the run (default: the latest upgrade or restore)' }),
   }
   static override flags = {
     html: Flags.string({ description: 'write the report to this file', helpValue: 'FILE', required: true }),

@@ -1,7 +1,7 @@
 // `dcosctl run resolve`: records whether a step completed, as the operator says, when dcosctl can't find that out
 // itself.
 import { Flags } from '@oclif/core'
-import { textArgument } from '../../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 
 export default class RunResolve extends BaseCommand {
@@ -13,8 +13,8 @@ export default class RunResolve extends BaseCommand {
     "<%= config.bin %> run resolve masters/m2/upgrade --as repair --reason 'm2 lost its power'",
   ]
   static override args = {
-    part: textArgument({ description: 'id of the step, as shown when the run paused', required: true }),
-    run: textArgument({ description: 'name of the run (default: the latest unfinished one)' }),
+    part: stringArgumentWithoutStdin({ description: 'id of the step, as shown when the run paused', required: true }),
+    run: stringArgumentWithoutStdin({ description: 'name of the run (default: the latest unfinished one)' }),
   }
   static override flags = {
     as: Flags.option({
@@ -28,10 +28,10 @@ export default class RunResolve extends BaseCommand {
   async run() {
     const { args, flags } = await this.parse(RunResolve)
     const { loadRunFromFlags } = await import('../../src/runs/find-run.ts')
-    const { recordDecision, createStepResolution } = await import('../../src/runs/record-decision.ts')
+    const { journalOperatorDecision, createValidatedResolveStepEvent } = await import('../../src/runs/record-decision.ts')
     const known = await loadRunFromFlags(flags, args.run)
-    const event = await recordDecision(known, (state, by) =>
-      createStepResolution(state, args.part, flags.as, by, flags.reason),
+    const event = await journalOperatorDecision(known, (state, by) =>
+      createValidatedResolveStepEvent(state, args.part, flags.as, by, flags.reason),
     )
     const recorded = { done: 'is done', 'not-done': 'is not done', repair: 'will be repaired' }[flags.as]
     this.printResult(`Recorded: ${args.part} ${recorded}. Continue with:  dcosctl run resume`)

@@ -1,8 +1,8 @@
 // `dcosctl run resume`: continues a run where it stopped.
 import { Flags } from '@oclif/core'
-import { textArgument } from '../../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
-import { runFlags } from '../../src/cli/run-flags.ts'
+import { progressAndConfirmFlags } from '../../src/cli/run-flags.ts'
 
 export default class RunResume extends BaseCommand {
   static override summary = 'Continue a paused or interrupted run.'
@@ -16,9 +16,9 @@ export default class RunResume extends BaseCommand {
         "<%= config.bin %> run resume --override masters/m2/node-is-well --reason 'clock_sync is known, ticket 4711'",
     },
   ]
-  static override args = { run: textArgument({ description: 'name of the run (default: the latest unfinished one)' }) }
+  static override args = { run: stringArgumentWithoutStdin({ description: 'name of the run (default: the latest unfinished one)' }) }
   static override flags = {
-    progress: runFlags.progress,
+    progress: progressAndConfirmFlags.progress,
     override: Flags.string({
       description: 'let this gate pass once, although its check fails',
       helpValue: 'GATE',
@@ -35,11 +35,11 @@ export default class RunResume extends BaseCommand {
     const { offerRepairAndResume } = await import('../../src/runs/repair-if-agreed.ts')
     const { buildRunReport } = await import('../../src/runs/report.ts')
     const { pickRunToContinue } = await import('../../src/runs/pick-run.ts')
-    const { createGateOverride } = await import('../../src/runs/record-decision.ts')
+    const { createGateOverrideByCurrentUser } = await import('../../src/runs/record-decision.ts')
     return withCluster(flags, async ctx => {
       const known = await loadRun(ctx.file.cluster.name, await pickRunToContinue(ctx, args.run))
       const answer =
-        flags.override && flags.reason ? [createGateOverride(known.state, flags.override, flags.reason)] : []
+        flags.override && flags.reason ? [createGateOverrideByCurrentUser(known.state, flags.override, flags.reason)] : []
       return this.report(
         buildRunReport(await offerRepairAndResume(ctx, await resumeRun(ctx, known, answer, flags), flags)),
       )

@@ -1,14 +1,14 @@
 // `dcosctl upgrade`: plans, shows or runs a rolling upgrade in place.
 
 import { Flags } from '@oclif/core'
-import { textArgument } from '../../src/cli/argument.ts'
+import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 import {
   buildAcceptRiskFlags,
   listExplicitFlags,
-  planFileFlags,
+  showOrSavePlanFlags,
   runExitCodesHelp,
-  runFlags,
+  progressAndConfirmFlags,
 } from '../../src/cli/run-flags.ts'
 
 export default class Upgrade extends BaseCommand {
@@ -35,7 +35,7 @@ ${runExitCodesHelp}`
     },
   ]
   static override args = {
-    planfile: textArgument({ description: 'plan file saved with --out (default: make a new plan)' }),
+    planfile: stringArgumentWithoutStdin({ description: 'plan file saved with --out (default: make a new plan)' }),
   }
   static override usage = [
     'upgrade [--script-url URL] [--plan [--out FILE]]',
@@ -43,8 +43,8 @@ ${runExitCodesHelp}`
     'upgrade PLANFILE [--confirm CLUSTER]',
   ]
   static override flags = {
-    ...runFlags,
-    ...planFileFlags,
+    ...progressAndConfirmFlags,
+    ...showOrSavePlanFlags,
     rehearse: Flags.boolean({
       description: 'run a harmless step on every node, and list all problems (exit 3); stops nothing',
       exclusive: ['out', 'accept'],
@@ -61,25 +61,25 @@ ${runExitCodesHelp}`
     const { args, flags, metadata } = await this.parse(Upgrade)
     const { withCluster } = await import('../../src/cluster/open.ts')
     const { planUpgradeRehearsal, planUpgrade } = await import('../../src/operations/upgrade/plan.ts')
-    const { replanAndCompare, readSavedPlan } = await import('../../src/runs/saved-plan.ts')
+    const { replanAndCompare, readSavedPlanForCommand } = await import('../../src/runs/saved-plan.ts')
     const { showOrRunPlan } = await import('../../src/runs/plan-and-run.ts')
     const { ensureSigningKey } = await import('../../src/backup/create/signature-notes.ts')
     const { findUpgradeBlockers, describeUpgradeReadiness } = await import('../../src/runs/before-upgrade.ts')
     const { whoami } = await import('../../src/cli/whoami.ts')
-    const { refuseWhileLocked } = await import('../../src/cluster/lock/session.ts')
-    const { withStaleLockRelease } = await import('../../src/runs/stale-locks.ts')
+    const { refuseWhileRunIsActiveOrPaused } = await import('../../src/cluster/lock/session.ts')
+    const { retryAfterReleasingStaleLock } = await import('../../src/runs/stale-locks.ts')
     const { assertValidRecipients } = await import('../../src/cluster/config/age-recipient.ts')
 
-    const saved = args.planfile && (await readSavedPlan(args.planfile, 'upgrade', listExplicitFlags(flags, metadata)))
+    const saved = args.planfile && (await readSavedPlanForCommand(args.planfile, 'upgrade', listExplicitFlags(flags, metadata)))
     return withCluster(flags, async ctx => {
       assertValidRecipients(ctx.file)
-      if (!flags.plan) await withStaleLockRelease(ctx, () => refuseWhileLocked(ctx))
+      if (!flags.plan) await retryAfterReleasingStaleLock(ctx, () => refuseWhileRunIsActiveOrPaused(ctx))
       const options = { ...flags, scriptUrl: flags['script-url'] }
       if (flags.rehearse) {
         const plan = await planUpgradeRehearsal(ctx, options)
-        const { runRehearsal } = await import('../../src/runs/run-rehearsal.ts')
+        const { runUpgradeRehearsal } = await import('../../src/runs/run-rehearsal.ts')
         if (flags.plan) return showOrRunPlan(this, ctx, plan, flags)
-        const report = await runRehearsal(ctx, plan, flags)
+        const report = await runUpgradeRehearsal(ctx, plan, flags)
         if (report.error) this.printResult(report.text)
         return this.report(report)
       }

@@ -1,7 +1,7 @@
 // The debug log: a line for each login, script and request. Never pass it a payload, a secret or a URL.
-import { canRedraw, escapeControls, writeStderr } from './text/terminal.ts'
+import { canRedrawTerminal, escapeControlCharacters, writeStderr } from './text/terminal.ts'
 
-export interface LoggedOperation {
+export interface DebugLogOperation {
   readonly kind: 'login' | 'script' | 'http' | 'zk' | 'store' | 'run'
   /** The target of the operation: a node, the store or another service. */
   readonly node: string
@@ -24,11 +24,11 @@ const screens: Sink[] = []
  * Writes one line to the debug log with the operation's duration and result. `startedAt` is a value of
  * `performance.now()`.
  */
-export function logOperation({ kind, node, purpose }: LoggedOperation, startedAt: number, result: string): void {
+export function logOperation({ kind, node, purpose }: DebugLogOperation, startedAt: number, result: string): void {
   const ms = performance.now() - startedAt
   const duration = ms < 10_000 ? `${Math.round(ms)}ms` : `${Math.round(ms / 1000)}s`
   const text = `${node.padEnd(4)} ${kind.padEnd(6)} ${duration.padStart(6)} ${purpose}: ${result}`
-  const line = `${new Date().toISOString()} ${escapeControls(text.slice(0, maxLineLength)).replaceAll(/[\n\t]/g, ' ')}\n`
+  const line = `${new Date().toISOString()} ${escapeControlCharacters(text.slice(0, maxLineLength)).replaceAll(/[\n\t]/g, ' ')}\n`
   if (file) file(line)
   else keepNewest(beforeRun, line)
   if (isShown) show(line.slice('2026-01-01T'.length))
@@ -36,7 +36,7 @@ export function logOperation({ kind, node, purpose }: LoggedOperation, startedAt
 
 /** Runs `work`, then logs its duration and its result or error. */
 export async function runAndLogOperation<T>(
-  operation: LoggedOperation,
+  operation: DebugLogOperation,
   work: () => Promise<T>,
   formatResult: (value: T) => string = () => 'ok',
 ): Promise<T> {
@@ -81,7 +81,7 @@ const show: Sink = line => (screens.at(-1) ?? writeStderr)(line)
  * that undoes this.
  */
 export function divertDebugLines(print: Sink): () => void {
-  if (canRedraw(process.stderr)) screens.push(print)
+  if (canRedrawTerminal(process.stderr)) screens.push(print)
   return () => {
     if (screens.includes(print)) screens.splice(screens.indexOf(print), 1)
   }

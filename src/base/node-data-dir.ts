@@ -1,4 +1,4 @@
 // The directory in which dcosctl keeps its own files on a node.
 
 /** The directory for dcosctl's own files on a node. Only root can write there. */
-export const nodeDataDir = '/var/lib/dcosctl'
+export const dcosctlDataDirOnNode = '/var/lib/dcosctl'

@@ -10,7 +10,7 @@ interface DetailedProblem {
 }
 
 /** A description of the problem, or undefined if nothing is wrong. */
-export type NodeProblem = string | DetailedProblem | undefined
+export type NodeCheckProblem = string | DetailedProblem | undefined
 
 /** Returns a warning for a value that a node could not report, since the node may then be unhealthy. */
 export const notMeasuredWarning = (what: string): DetailedProblem => ({

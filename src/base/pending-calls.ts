@@ -2,7 +2,7 @@
 
 const pending = { file: 0, network: 0 }
 
-export async function trackPendingCall<T>(kind: keyof typeof pending, call: () => Promise<T>): Promise<T> {
+export async function trackPendingStoreCall<T>(kind: keyof typeof pending, call: () => Promise<T>): Promise<T> {
   pending[kind] += 1
   try {
     return await call()
@@ -15,7 +15,7 @@ export async function trackPendingCall<T>(kind: keyof typeof pending, call: () =
  * Forces the process to exit, once its output is flushed, if a call to a store is still pending. Call this at the end
  * of a command. Does nothing if the process exits on its own.
  */
-export function exitDespitePendingCalls(): void {
+export function exitEvenIfStoreCallsHang(): void {
   setInterval(() => {
     const isPrinted = process.stdout.writableLength + process.stderr.writableLength === 0
     if (isPrinted && pending.file + pending.network > 0) exitNow()

@@ -33,17 +33,17 @@ export const isObject = (value: unknown): value is Readonly<Record<string, unkno
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
 /** Returns true if two JSON values are equal. A missing field counts as equal to its default, at any depth. */
-export function isSameJson(a: Json | undefined, b: Json | undefined, defaults: JsonFieldDefaults, name = ''): boolean {
+export function isSameJsonIgnoringDefaults(a: Json | undefined, b: Json | undefined, defaults: JsonFieldDefaults, name = ''): boolean {
   if (isEmpty(a) && isEmpty(b)) return true
   const own = (Object.hasOwn(defaults, name) && defaults[name]) || []
   if (own === 'user-defined') return hashJson(a ?? null) === hashJson(b ?? null)
-  if (isEmpty(a) || isEmpty(b)) return own.some(value => isSameJson(value, isEmpty(a) ? b : a, {}))
+  if (isEmpty(a) || isEmpty(b)) return own.some(value => isSameJsonIgnoringDefaults(value, isEmpty(a) ? b : a, {}))
   if (Array.isArray(a) && Array.isArray(b))
-    return a.length === b.length && a.every((value, index) => isSameJson(value, b[index], defaults))
+    return a.length === b.length && a.every((value, index) => isSameJsonIgnoringDefaults(value, b[index], defaults))
   if (isObject(a) && isObject(b)) {
     const [inA, inB] = [new Map(Object.entries(a)), new Map(Object.entries(b))]
     return [...new Set([...inA.keys(), ...inB.keys()])].every(key =>
-      isSameJson(inA.get(key), inB.get(key), defaults, key),
+      isSameJsonIgnoringDefaults(inA.get(key), inB.get(key), defaults, key),
     )
   }
   return a === b

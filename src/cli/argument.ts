@@ -5,4 +5,4 @@ import { Args } from '@oclif/core'
  * Defines a string argument that is never read from stdin. By default oclif reads a missing argument from stdin, and
  * would consume the input of a shell loop.
  */
-export const textArgument = Args.custom<string>({ ignoreStdin: true })
+export const stringArgumentWithoutStdin = Args.custom<string>({ ignoreStdin: true })

@@ -3,12 +3,12 @@
 import { Command, Flags, type Interfaces } from '@oclif/core'
 import { showDebugLog } from '../base/debug-log.ts'
 import { type DcosctlError, type ErrorCode, exitCodes } from '../base/errors.ts'
-import { exitDespitePendingCalls } from '../base/pending-calls.ts'
+import { exitEvenIfStoreCallsHang } from '../base/pending-calls.ts'
 import { writeStderr, writeStdout } from '../base/text/terminal.ts'
 import type { ClusterFeature } from '../plan/facts/cluster-kind.ts'
-import { commandNeeds } from './cluster-kinds.ts'
-import { hasColours } from './colours.ts'
-import { type DisplayOptions, formatErrorText, getExitCode, toErrorJson } from './failure.ts'
+import { requiredClusterFeatureKey } from './cluster-kinds.ts'
+import { supportsColours } from './colours.ts'
+import { type ErrorDisplayOptions, formatErrorText, getExitCode, toErrorJson } from './failure.ts'
 
 /** A command's result as text and as JSON, with the error if it failed. */
 export interface CommandReport<Json> {
@@ -65,12 +65,12 @@ export abstract class BaseCommand extends Command {
   ): Promise<Interfaces.ParserOutput<F, B, A>> {
     const parsed = await super.parse(options, argv)
     const { id = '', needs } = this.ctor as typeof BaseCommand
-    Object.assign(parsed.flags, { [commandNeeds]: { command: `dcosctl ${id.replaceAll(':', ' ')}`, needs } })
+    Object.assign(parsed.flags, { [requiredClusterFeatureKey]: { command: `dcosctl ${id.replaceAll(':', ' ')}`, needs } })
     return parsed
   }
 
   protected override async finally(): Promise<void> {
-    exitDespitePendingCalls()
+    exitEvenIfStoreCallsHang()
   }
 
   override logJson(json: unknown): void {
@@ -85,16 +85,16 @@ export abstract class BaseCommand extends Command {
   readonly printNote = (text: string): void => writeStderr(`${text}\n`)
 
   hasColours(): boolean {
-    return hasColours(process.stdout, process.env)
+    return supportsColours(process.stdout, process.env)
   }
 
   /**
    * Returns the colour and width settings for stderr. Text wraps at the width of the terminal; output to a file or a
    * pipe is not wrapped.
    */
-  protected getDisplayOptions(): DisplayOptions {
+  protected getDisplayOptions(): ErrorDisplayOptions {
     return {
-      colours: hasColours(process.stderr, process.env),
+      colours: supportsColours(process.stderr, process.env),
       ...(process.stderr.isTTY ? { width: process.stderr.columns || 80 } : {}),
     }
   }
@@ -113,11 +113,11 @@ export abstract class BaseCommand extends Command {
   }
 
   protected override async catch(thrown: Error): Promise<void> {
-    const { toOperatorError } = await import('./operator-error.ts')
+    const { toUserFacingError } = await import('./operator-error.ts')
     const { toMistypedInputError } = await import('./did-you-mean.ts')
     const flags = Object.keys({ ...this.ctor.baseFlags, ...this.ctor.flags })
     const error =
-      toMistypedInputError(thrown, { id: this.ctor.id, flags, ids: this.config.commandIDs }) ?? toOperatorError(thrown)
+      toMistypedInputError(thrown, { id: this.ctor.id, flags, ids: this.config.commandIDs }) ?? toUserFacingError(thrown)
     process.exitCode = getExitCode(error)
     if (this.jsonEnabled()) this.logJson(toErrorJson(error))
     // A skipped backup needs no message: the exit code is enough.

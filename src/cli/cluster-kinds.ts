@@ -1,19 +1,19 @@
 // Refuses commands and flags that need a feature that the cluster lacks.
 import { usageError } from '../base/errors.ts'
-import { type ClusterFeature, getKindFacts, listKindsWith, type OfClusterKind } from '../plan/facts/cluster-kind.ts'
+import { type ClusterFeature, getClusterKindLabelsAndFeatures, listClusterKindsWithFeature, type HasClusterKind } from '../plan/facts/cluster-kind.ts'
 
 /**
  * The key under which parsed flags carry the command's name and the cluster feature that it requires. The feature is
  * checked when the cluster file is read, if it is read at all.
  */
-export const commandNeeds = Symbol('commandNeeds')
+export const requiredClusterFeatureKey = Symbol('requiredClusterFeatureKey')
 
-export interface WithCommandNeeds {
-  readonly [commandNeeds]?: { readonly command: string; readonly needs: ClusterFeature | undefined }
+export interface FlagsWithRequiredClusterFeature {
+  readonly [requiredClusterFeatureKey]?: { readonly command: string; readonly needs: ClusterFeature | undefined }
 }
 
-export const formatKindsWith = (needs: ClusterFeature | undefined): string =>
-  listKindsWith(needs)
+export const formatClusterKindsWithFeature = (needs: ClusterFeature | undefined): string =>
+  listClusterKindsWithFeature(needs)
     .map(({ plural }) => plural)
     .join(' and ')
 
@@ -22,12 +22,12 @@ export const formatKindsWith = (needs: ClusterFeature | undefined): string =>
  * @param what the command or flag that needs the feature
  * @throws DcosctlError USAGE
  */
-export function requireFeature(
-  file: OfClusterKind & { readonly cluster: { readonly name: string } },
+export function assertClusterHasFeature(
+  file: HasClusterKind & { readonly cluster: { readonly name: string } },
   needs: ClusterFeature | undefined,
   what: string,
 ): void {
-  const kind = getKindFacts(file)
-  if (listKindsWith(needs).includes(kind)) return
-  throw usageError(`${what} is for ${formatKindsWith(needs)}, and ${file.cluster.name} is ${kind.singular}.`)
+  const kind = getClusterKindLabelsAndFeatures(file)
+  if (listClusterKindsWithFeature(needs).includes(kind)) return
+  throw usageError(`${what} is for ${formatClusterKindsWithFeature(needs)}, and ${file.cluster.name} is ${kind.singular}.`)
 }

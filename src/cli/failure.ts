@@ -44,12 +44,12 @@ export function toErrorJson(error: Error) {
  * Settings for printing an error. `width` is the terminal column at which prose wraps; suggested commands are never
  * wrapped.
  */
-export interface DisplayOptions {
+export interface ErrorDisplayOptions {
   readonly colours: boolean
   readonly width?: number
 }
 
-export function formatErrorText(error: Error, { colours, width }: DisplayOptions): string {
+export function formatErrorText(error: Error, { colours, width }: ErrorDisplayOptions): string {
   const { code, exit, what, state, next } = describeFailure(error)
   const prose = (text: string) =>
     width === undefined

@@ -1,11 +1,11 @@
 // Appends the supported kinds of clusters to the help of each command.
 import { type Command, Help } from '@oclif/core'
 import type { ClusterFeature } from '../plan/facts/cluster-kind.ts'
-import { formatKindsWith } from './cluster-kinds.ts'
+import { formatClusterKindsWithFeature } from './cluster-kinds.ts'
 
 export default class HelpWithClusterKinds extends Help {
   protected override formatCommand(command: Command.Loadable): string {
-    const kinds = `For ${formatKindsWith(command.needs as ClusterFeature | undefined)}.`
+    const kinds = `For ${formatClusterKindsWithFeature(command.needs as ClusterFeature | undefined)}.`
     return `${super.formatCommand(command).replace(/^ {2}\$ .*(?:\n {4}.*)*/m, usage => this.#fit(usage))}\n\n${kinds}`
   }
 

@@ -11,7 +11,7 @@ import {
   SessionExpiredError,
   ZookeeperConnectionLostError,
 } from '../clients/zookeeper/session/errors.ts'
-import { NotServingError } from '../clients/zookeeper/session/four-letter.ts'
+import { ZookeeperNotServingError } from '../clients/zookeeper/session/four-letter.ts'
 import { WrongIdentityError } from '../store/open-object.ts'
 import { StoreError } from '../store/store.ts'
 
@@ -26,7 +26,7 @@ const isFileError = (error: Error): error is Error & { readonly code: string; re
 
 const runCheckHint = 'find out what is wrong:  dcosctl check'
 
-export function toOperatorError(thrown: unknown): Error {
+export function toUserFacingError(thrown: unknown): Error {
   const error = thrown instanceof Error ? thrown : new Error(String(thrown))
   const refusal = (what: string, ...next: readonly string[]) =>
     new DcosctlError('REFUSED', { what, state: unchanged, next, cause: error })
@@ -56,7 +56,7 @@ export function toOperatorError(thrown: unknown): Error {
       'put user:password of a digest user whom the ACL allows into a file, and add to the cluster file:  zookeeper: { auth: { file: PATH } }',
     )
   if (
-    [NoZookeeperServerError, ZookeeperConnectionLostError, SessionExpiredError, NotServingError].some(
+    [NoZookeeperServerError, ZookeeperConnectionLostError, SessionExpiredError, ZookeeperNotServingError].some(
       kind => error instanceof kind,
     )
   )
@@ -76,4 +76,4 @@ export function toOperatorError(thrown: unknown): Error {
 
 /** Returns true if the error converts to a DcosctlError. Used when several nodes failed at once. */
 const isKnownError = (error: unknown): boolean =>
-  error instanceof Error && toOperatorError(error) instanceof DcosctlError
+  error instanceof Error && toUserFacingError(error) instanceof DcosctlError

@@ -2,7 +2,7 @@
 
 import { createInterface } from 'node:readline/promises'
 import { bufferDebugLines } from '../base/debug-log.ts'
-import { escapeControls } from '../base/text/terminal.ts'
+import { escapeControlCharacters } from '../base/text/terminal.ts'
 import { hideWaitIndicator } from '../base/text/waiting.ts'
 
 /** Returns the trimmed answer, or undefined after Ctrl-C or Ctrl-D. */
@@ -11,7 +11,7 @@ export async function promptUser(question: string): Promise<string | undefined> 
   const debugLines = bufferDebugLines()
   const terminal = createInterface({ input: process.stdin, output: process.stderr })
   try {
-    return (await terminal.question(escapeControls(question))).trim()
+    return (await terminal.question(escapeControlCharacters(question))).trim()
   } catch (error) {
     if (error instanceof Error && error.name === 'AbortError') return undefined
     throw error

@@ -2,9 +2,9 @@
 import { Flags } from '@oclif/core'
 
 const progressKinds = ['tty', 'plain', 'jsonl'] as const
-export type ProgressKind = (typeof progressKinds)[number]
+export type ProgressOutputFormat = (typeof progressKinds)[number]
 
-export const runFlags = {
+export const progressAndConfirmFlags = {
   progress: Flags.option({
     options: progressKinds,
     description: 'how to show progress (default: tty on a terminal, plain elsewhere)',
@@ -15,7 +15,7 @@ export const runFlags = {
   }),
 }
 
-export const planFlag = {
+export const showPlanOnlyFlag = {
   plan: Flags.boolean({
     description: 'show the plan and exit, without changing anything',
     relationships: [{ type: 'none', flags: ['confirm', 'progress'] }],
@@ -23,11 +23,11 @@ export const planFlag = {
 }
 
 /** The flags of commands that build a plan and run it. */
-export const planAndRunFlags = { ...runFlags, ...planFlag }
+export const planAndRunFlags = { ...progressAndConfirmFlags, ...showPlanOnlyFlag }
 
 /** The flags of commands whose plan can be saved to a file. */
-export const planFileFlags = {
-  ...planFlag,
+export const showOrSavePlanFlags = {
+  ...showPlanOnlyFlag,
   out: Flags.string({
     description: 'save the plan to this file, to run it later',
     helpValue: 'FILE',

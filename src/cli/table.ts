@@ -2,7 +2,7 @@
 import { stripVTControlCharacters } from 'node:util'
 import { withoutLineBreaks } from '../base/line-breaks.ts'
 import { colourize } from '../base/text/terminal.ts'
-import { textColumns, wrapText } from '../base/text/wrap.ts'
+import { defaultWrapColumns, wrapText } from '../base/text/wrap.ts'
 
 /** Formats a text table. `fixed` holds the widths of all columns but the last, which gets the remaining space. */
 export function formatTable(
@@ -11,7 +11,7 @@ export function formatTable(
   fixed: readonly number[],
   colours: boolean,
 ): string {
-  const rest = textColumns - fixed.reduce((sum, each) => sum + each + 1, 0) - 1
+  const rest = defaultWrapColumns - fixed.reduce((sum, each) => sum + each + 1, 0) - 1
   return [head.map(each => colourize.bold(each, colours)), ...rows]
     .flatMap(cells => formatRowLines(cells, [...fixed, rest]))
     .join('\n')

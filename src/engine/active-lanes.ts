@@ -1,16 +1,16 @@
 // The state that a `rolling` shares with its lanes (one lane per node).
 import type { NodeName } from '../plan/types.ts'
-import type { RunStop } from './events.ts'
+import type { RunStopReason } from './events.ts'
 
 /** The lanes of a `rolling` that this process is running. */
 export interface ActiveLanes {
   readonly underWay: Set<NodeName>
   /** The lanes that failed, in the order of failure. */
-  readonly stopped: { readonly node: NodeName; readonly stop: RunStop; readonly canary: boolean }[]
+  readonly stopped: { readonly node: NodeName; readonly stop: RunStopReason; readonly canary: boolean }[]
   /** Lanes to choose again before any others. If `because` is missing, their start is already in the journal. */
   readonly toRetry: { readonly node: NodeName; readonly because?: string }[]
   /** The reason why no further lane may start. */
-  halted?: RunStop
+  halted?: RunStopReason
   /** An error from a lane, which is rethrown once all lanes have ended. */
   thrown?: { readonly error: unknown }
   /** Resolved when a lane ends, and then replaced. */

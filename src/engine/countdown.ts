@@ -1,6 +1,6 @@
 // Abortable waits, and polling within a time limit.
 import { OperationError } from '../base/errors.ts'
-import type { TimeLimit } from '../plan/types.ts'
+import type { GateTiming } from '../plan/types.ts'
 import type { Clock } from './ports.ts'
 
 /** Returns the promise's value as `got`, or undefined once the signal is aborted. A later result is ignored. */
@@ -53,12 +53,12 @@ export interface PollCountdown {
  * that a laptop's sleep does not use up the limit. Always allows enough polls to see a steady state.
  */
 export function startPollCountdown(
-  { within, every, steady }: TimeLimit,
+  { within, every, steady }: GateTiming,
   clock: Clock,
   stopping: AbortSignal,
 ): PollCountdown {
-  const pauseLength = Math.max(every, minPauseSeconds) * 1000
-  const leastQuestions = within === 0 ? 1 : Math.max(2, Math.ceil((steady * 1000) / pauseLength) + 1)
+  const pauseLengthMs = Math.max(every, minPauseSeconds) * 1000
+  const leastQuestions = within === 0 ? 1 : Math.max(2, Math.ceil((steady * 1000) / pauseLengthMs) + 1)
   let used = 0
   let questions = 0
   const left = (): number => Math.max(0, within * 1000 - used)
@@ -68,7 +68,7 @@ export function startPollCountdown(
       const begun = clock.monotonic()
       const over = new AbortController()
       const signal = AbortSignal.any([stopping, over.signal])
-      const limit = Math.max(left(), pauseLength, answerTimeoutSeconds * 1000)
+      const limit = Math.max(left(), pauseLengthMs, answerTimeoutSeconds * 1000)
       const late = sleepUnlessAborted(clock, limit, over.signal).then((): never => {
         throw new NoAnswerError(`no answer within ${limit / 1000} s`)
       })
@@ -81,10 +81,10 @@ export function startPollCountdown(
         over.abort()
       }
     },
-    async wait(atMost = pauseLength) {
+    async wait(atMost = pauseLengthMs) {
       const begun = clock.monotonic()
-      await sleepUnlessAborted(clock, Math.min(pauseLength, Math.max(atMost, minPauseSeconds * 1000)), stopping)
-      used += Math.min(pauseLength, clock.monotonic() - begun)
+      await sleepUnlessAborted(clock, Math.min(pauseLengthMs, Math.max(atMost, minPauseSeconds * 1000)), stopping)
+      used += Math.min(pauseLengthMs, clock.monotonic() - begun)
     },
     secondsLeft: () => Math.round(left() / 1000),
     isOver: () => left() === 0 && questions >= leastQuestions,

@@ -2,7 +2,7 @@
 import { errorMessage } from '../base/errors.ts'
 import type { ActionData, PartId } from '../plan/types.ts'
 import { JournalWriteError } from './errors.ts'
-import type { RunEvent, RunProgressEvent, RunStop } from './events.ts'
+import type { RunEvent, RunProgressEvent, RunStopReason } from './events.ts'
 import { visitPlan } from './plan-parts.ts'
 import type { EnginePorts, StepContext } from './ports.ts'
 import type { ResumeState } from './resume-point.ts'
@@ -19,7 +19,7 @@ export interface RunDriver extends ResumeState {
   tryToRecord(...events: readonly RunEvent[]): Promise<boolean>
   emit(progress: RunProgressEvent): void
   /** Returns the reason why nothing new may start at this part, if there is one. Throws `JournalWriteError`. */
-  halted(part: PartId): RunStop | undefined
+  halted(part: PartId): RunStopReason | undefined
   /** Aborted as soon as nothing new may start, so that waiting ends at once. */
   readonly stopping: AbortSignal
   /**
@@ -29,7 +29,7 @@ export interface RunDriver extends ResumeState {
   readonly performing: Set<PartId>
   readonly underWay: Set<PartId>
   /** Set within a lane, and called right before a step starts new work. Returns a reason if the step must not start. */
-  admit?(part: PartId): Promise<RunStop | undefined>
+  admit?(part: PartId): Promise<RunStopReason | undefined>
 }
 
 export function createRunDriver(from: RunState, ports: EnginePorts): RunDriver {
@@ -69,7 +69,7 @@ export function createRunDriver(from: RunState, ports: EnginePorts): RunDriver {
     }
   }
 
-  function halted(part: PartId): RunStop | undefined {
+  function halted(part: PartId): RunStopReason | undefined {
     broken.signal.throwIfAborted()
     if (hold.lost.aborted) return { part, why: 'claim-lost', reason: errorMessage(hold.lost.reason) }
     if (interruption.stop.aborted || interruption.detach.aborted)

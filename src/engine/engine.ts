@@ -3,16 +3,16 @@ import { errorMessage } from '../base/errors.ts'
 import type { DuringBlock, Plan, Step } from '../plan/types.ts'
 import { createRunDriver, type RunDriver } from './driver.ts'
 import { RunRefusedError } from './errors.ts'
-import type { MissedNode, RunOutcome, RunStop } from './events.ts'
-import { haltsWholeRun, runUntilStop } from './keep-going.ts'
-import { dropGoneNodes } from './membership.ts'
+import type { NodeMissedByRun, RunOutcome, RunStopReason } from './events.ts'
+import { haltsWholeRun, runPartsUntilOneStops } from './keep-going.ts'
+import { dropGoneNodesFromRun } from './membership.ts'
 import { findDuplicatePartIds, visitPlan } from './plan-parts.ts'
 import type { EnginePorts } from './ports.ts'
 import { findResumeStageIndex, listRemainingParts } from './resume-point.ts'
-import { runRolling } from './rolling.ts'
-import { closeDuringIfOpen, groupSteadyGates, runPart } from './sequence.ts'
+import { runRollingPart } from './rolling.ts'
+import { runPendingDuringCleanup, groupGatesThatMustStayHealthy, runPart } from './sequence.ts'
 import { createInitialRunState, getPartOrThrow, type RunState } from './state.ts'
-import { probeStep } from './step.ts'
+import { probeWhetherStepIsDone } from './step.ts'
 
 /**
  * Runs a plan from its start. `run-started` is on disk before anything else happens. Throws `RunRefusedError` for a
@@ -37,7 +37,7 @@ export async function executeResumedRun(state: RunState, ports: EnginePorts): Pr
   return withStopMessages(drive, async () => {
     const leftDown = await closeOpenDurings(drive)
     if (leftDown) return pauseOrFail(drive, leftDown)
-    await dropGoneNodes(drive)
+    await dropGoneNodesFromRun(drive)
     await findStepsInProgress(drive)
     return runRemainingParts(drive)
   })
@@ -47,7 +47,7 @@ export async function executeResumedRun(state: RunState, ports: EnginePorts): Pr
  * Restarts the services that the run had stopped, and ends the run for good. If a restart fails, the run stays paused.
  * Steps that are still running on nodes finish on their own.
  */
-export async function executeAbandon(
+export async function cleanUpAndAbandonRun(
   state: RunState,
   ports: EnginePorts,
   by: string,
@@ -67,9 +67,9 @@ function getDriverIdentity({ by, hold }: EnginePorts) {
 
 async function runRemainingParts(drive: RunDriver): Promise<RunOutcome> {
   const { plan } = drive.state
-  const stop = await runUntilStop(drive, plan.stages.slice(findResumeStageIndex(plan, drive)), stage =>
-    runUntilStop(drive, groupSteadyGates(listRemainingParts(stage.parts, drive)), part =>
-      part.kind === 'rolling' ? runRolling(drive, part) : runPart(drive, part),
+  const stop = await runPartsUntilOneStops(drive, plan.stages.slice(findResumeStageIndex(plan, drive)), stage =>
+    runPartsUntilOneStops(drive, groupGatesThatMustStayHealthy(listRemainingParts(stage.parts, drive)), part =>
+      part.kind === 'rolling' ? runRollingPart(drive, part) : runPart(drive, part),
     ),
   )
   if (stop) return pauseOrFail(drive, stop)
@@ -79,7 +79,7 @@ async function runRemainingParts(drive: RunDriver): Promise<RunOutcome> {
 /** Finishes the run, after asking the cluster about nodes that have joined since the plan was made. */
 async function finish(drive: RunDriver): Promise<RunOutcome> {
   const { ports, state } = drive
-  let behind: readonly MissedNode[]
+  let behind: readonly NodeMissedByRun[]
   try {
     behind = (await ports.membership?.findBehind(state.plan, ports.ctx)) ?? []
   } catch (error) {
@@ -94,9 +94,9 @@ async function finish(drive: RunDriver): Promise<RunOutcome> {
   return { run: 'finished' }
 }
 
-async function pauseOrFail(drive: RunDriver, stop: RunStop): Promise<RunOutcome> {
+async function pauseOrFail(drive: RunDriver, stop: RunStopReason): Promise<RunOutcome> {
   if (drive.state.plan.onFailure === 'pause') {
-    const absent = haltsWholeRun(stop) ? [] : (await dropGoneNodes(drive)).map(({ node, id }) => ({ node, id }))
+    const absent = haltsWholeRun(stop) ? [] : (await dropGoneNodesFromRun(drive)).map(({ node, id }) => ({ node, id }))
     const paused = { ...stop, ...(absent.length > 0 && { absent }) }
     await drive.record({ event: 'run-paused', stop: paused })
     return { run: 'paused', stop: paused }
@@ -106,10 +106,10 @@ async function pauseOrFail(drive: RunDriver, stop: RunStop): Promise<RunOutcome>
 }
 
 /** Runs the cleanup step of every `during` block that has left something stopped, and returns the first failure. */
-async function closeOpenDurings(drive: RunDriver): Promise<RunStop | undefined> {
+async function closeOpenDurings(drive: RunDriver): Promise<RunStopReason | undefined> {
   const durings: DuringBlock[] = []
   visitPlan(drive.state.plan, { during: during => durings.push(during) })
-  const leftDown = await Promise.all(durings.map(during => closeDuringIfOpen(drive, during)))
+  const leftDown = await Promise.all(durings.map(during => runPendingDuringCleanup(drive, during)))
   return leftDown.find(stop => stop !== undefined)
 }
 
@@ -127,7 +127,7 @@ async function findStepsInProgress(drive: RunDriver): Promise<void> {
   })
   await Promise.all(
     begunSteps.map(async step => {
-      const found = await probeStep(drive, step, drive.stopping)
+      const found = await probeWhetherStepIsDone(drive, step, drive.stopping)
       if (!found || !('look' in found) || found.look !== 'absent') drive.underWay.add(step.id)
     }),
   )

@@ -1,7 +1,7 @@
 // The events of a run. `RunEvent`s go to the journal, `RunProgressEvent` only to renderers.
 import { z } from 'zod'
 import { createPlanSchema } from '../plan/schema.ts'
-import { type CheckVerdict, type Immutable, type PartId, type Plan, verdictSchema } from '../plan/types.ts'
+import { type CheckVerdict, type Immutable, type PartId, type Plan, checkVerdictSchema } from '../plan/types.ts'
 
 const text = z.string()
 const node = text
@@ -23,11 +23,11 @@ const driver = z.object({
    */
   token: z.number(),
 })
-export type DriverIdentity = Immutable<z.infer<typeof driver>>
+export type RunProcessIdentity = Immutable<z.infer<typeof driver>>
 
 /** The result of the probe before a step. A step that this run had already started counts as absent. */
 const stepPresence = z.enum(['absent', 'in-place'])
-export type StepPresence = z.infer<typeof stepPresence>
+export type StepAbsentOrInPlace = z.infer<typeof stepPresence>
 
 const stop = z.object({
   /** The part at which the run stopped. */
@@ -44,7 +44,7 @@ const stop = z.object({
   /** Nodes that were missing from the cluster at that time, but not yet marked gone. */
   absent: z.array(z.object({ node, id: text })).exactOptional(),
 })
-export type RunStop = Immutable<z.infer<typeof stop>>
+export type RunStopReason = Immutable<z.infer<typeof stop>>
 
 /** A node that was not in the plan, and so lacks the change that the run made on all others. */
 const nodeBehind = z.object({
@@ -53,7 +53,7 @@ const nodeBehind = z.object({
   /** The node's id, if the cluster has lost contact with it. */
   lostId: text.exactOptional(),
 })
-export type MissedNode = Immutable<z.infer<typeof nodeBehind>>
+export type NodeMissedByRun = Immutable<z.infer<typeof nodeBehind>>
 
 export const runEventSchema = z.discriminatedUnion('event', [
   z.object({ event: z.literal('run-started'), run: text, plan, by: driver }),
@@ -72,9 +72,9 @@ export const runEventSchema = z.discriminatedUnion('event', [
    * nothing inside is left to do; its finished steps stay finished.
    */
   z.object({ event: z.literal('brought-back'), part, evidence: text }),
-  z.object({ event: z.literal('gate-unwell'), part, verdict: verdictSchema }),
+  z.object({ event: z.literal('gate-unwell'), part, verdict: checkVerdictSchema }),
   /** The gate was healthy for as long as required, or was overridden (then `verdict.well` is false). */
-  z.object({ event: z.literal('gate-passed'), part, verdict: verdictSchema }),
+  z.object({ event: z.literal('gate-passed'), part, verdict: checkVerdictSchema }),
   z.object({ event: z.literal('lane-started'), rolling: part, node, because: text }),
   z.object({ event: z.literal('lane-finished'), rolling: part, node }),
   z.object({ event: z.literal('lane-stopped'), rolling: part, node, stop }),
@@ -110,13 +110,13 @@ export type RunProgressEvent =
   | { readonly event: 'waiting'; readonly part: PartId; readonly text: string }
   | { readonly event: 'stopping'; readonly text: string }
 
-export type TimedEvent = (RunEvent | RunProgressEvent) & {
+export type TimestampedRunEvent = (RunEvent | RunProgressEvent) & {
   /** The time of the event, as ISO 8601 in UTC. */
   readonly at: string
 }
 
 export type RunOutcome =
   | { readonly run: 'finished' }
-  | { readonly run: 'paused'; readonly stop: RunStop }
-  | { readonly run: 'failed'; readonly stop: RunStop }
+  | { readonly run: 'paused'; readonly stop: RunStopReason }
+  | { readonly run: 'failed'; readonly stop: RunStopReason }
   | { readonly run: 'abandoned' }

@@ -5,7 +5,7 @@ import { fillGateIdInHint } from '../plan/override.ts'
 import type { ActionData, CheckData, CheckVerdict, Gate, PartId } from '../plan/types.ts'
 import { type PollCountdown, startPollCountdown } from './countdown.ts'
 import type { RunDriver } from './driver.ts'
-import type { RunStop } from './events.ts'
+import type { RunStopReason } from './events.ts'
 import { dropGoneNodesThrottled } from './membership.ts'
 import { findStepAfterGate } from './plan-parts.ts'
 import type { EnginePorts, GateChecker } from './ports.ts'
@@ -25,7 +25,7 @@ interface GatePoll {
  * Polls in rounds until all gates are steadily healthy at the same time, then returns undefined. A round ends at the
  * first unhealthy gate, and the wait counts against that gate's time limit. Journals each change in what a gate sees.
  */
-export async function waitForGates(drive: RunDriver, gates: readonly Gate[]): Promise<RunStop | undefined> {
+export async function waitForGates(drive: RunDriver, gates: readonly Gate[]): Promise<RunStopReason | undefined> {
   const { clock } = drive.ports
   const all = gates.map(
     (gate): GatePoll => ({ gate, countdown: startPollCountdown(gate.patience, clock, drive.stopping) }),
@@ -51,7 +51,7 @@ export async function waitForGates(drive: RunDriver, gates: readonly Gate[]): Pr
 const msUntilSteady = ({ gate, wellSince }: GatePoll, now: number): number =>
   wellSince === undefined ? Number.POSITIVE_INFINITY : gate.patience.steady * 1000 - (now - wellSince)
 
-async function pollOnce(drive: RunDriver, asking: GatePoll): Promise<RunStop | undefined> {
+async function pollOnce(drive: RunDriver, asking: GatePoll): Promise<RunStopReason | undefined> {
   const { gate, countdown } = asking
   const part = gate.id
   const verdict = drive.halted(part) ? undefined : await runCheck(drive, gate, countdown)
@@ -101,7 +101,7 @@ function wasStepStarted({ plan, steps }: RunState, gate: PartId): boolean {
   return step !== undefined && getPartOrThrow(steps, step).is !== 'not-started'
 }
 
-function toGateStop({ id, title, patience }: Gate<CheckData>, { saw, wanted, remedy }: CheckVerdict): RunStop {
+function toGateStop({ id, title, patience }: Gate<CheckData>, { saw, wanted, remedy }: CheckVerdict): RunStopReason {
   const waited = patience.within === 0 ? '' : ` within ${formatTimeLimit(patience.within)}`
   const reason = `the check "${title}" did not pass${waited}: ${saw} (expected: ${wanted})`
   return { part: id, why: 'gate', reason, ...(remedy === undefined ? {} : { remedy }) }

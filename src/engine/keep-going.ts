@@ -1,21 +1,21 @@
 // Decides whether a run goes on after a part has failed.
 import type { RunDriver } from './driver.ts'
-import type { RunStop } from './events.ts'
+import type { RunStopReason } from './events.ts'
 
 /**
  * Returns true if the stop halts the whole run, such as an interrupt or a lost lock, rather than being the failure of
  * one part.
  */
-export const haltsWholeRun = ({ why, stillRuns }: RunStop): boolean =>
+export const haltsWholeRun = ({ why, stillRuns }: RunStopReason): boolean =>
   why === 'interrupted' || why === 'claim-lost' || (why === 'step' && stillRuns !== undefined)
 
 /** Runs the parts until one stops. A plan with `keepGoing` tries them all. Returns the first stop, or a halt. */
-export async function runUntilStop<P>(
+export async function runPartsUntilOneStops<P>(
   drive: RunDriver,
   parts: Iterable<P>,
-  run: (part: P) => Promise<RunStop | undefined>,
-): Promise<RunStop | undefined> {
-  let first: RunStop | undefined
+  run: (part: P) => Promise<RunStopReason | undefined>,
+): Promise<RunStopReason | undefined> {
+  let first: RunStopReason | undefined
   for (const part of parts) {
     const stop = await run(part)
     if (stop && (haltsWholeRun(stop) || !drive.state.plan.keepGoing)) return stop

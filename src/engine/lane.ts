@@ -2,9 +2,9 @@
 import type { Lane, PartId, RollingPart } from '../plan/types.ts'
 import type { ActiveLanes } from './active-lanes.ts'
 import type { RunDriver } from './driver.ts'
-import type { RunStop } from './events.ts'
+import type { RunStopReason } from './events.ts'
 import { haltsWholeRun } from './keep-going.ts'
-import { dropGoneNodes, isNodeDropped } from './membership.ts'
+import { dropGoneNodesFromRun, isNodeDropped } from './membership.ts'
 import { isStillNodesTurn } from './next-lane.ts'
 import { runPartsInOrder } from './sequence.ts'
 
@@ -21,19 +21,19 @@ export async function runLane(
   canary: boolean,
 ): Promise<void> {
   const rolling = rules.id
-  const notItsTurn: RunStop = { part: rolling, why: 'gate', reason: `it is no longer the turn of ${node}` }
+  const notItsTurn: RunStopReason = { part: rolling, why: 'gate', reason: `it is no longer the turn of ${node}` }
   const first = parts.find(({ kind }) => kind === 'step')?.id
   // Confirm the node's turn before its first step, since gates or a pause may have taken hours since it was chosen.
-  const admit = async (part: PartId): Promise<RunStop | undefined> =>
+  const admit = async (part: PartId): Promise<RunStopReason | undefined> =>
     part !== first || (await isStillNodesTurn(drive, rules, node, activeLanes))
       ? undefined
       : (drive.halted(part) ?? notItsTurn)
-  const leaves = (part: PartId): RunStop | undefined =>
+  const leaves = (part: PartId): RunStopReason | undefined =>
     isNodeDropped(drive, node) ? { part, why: 'step', reason: `${node} has left the run` } : undefined
   try {
     if (because !== undefined) await drive.record({ event: 'lane-started', rolling, node, because })
     const stop = await runPartsInOrder({ ...drive, admit, halted: part => drive.halted(part) ?? leaves(part) }, parts)
-    if (stop && !haltsWholeRun(stop)) await dropGoneNodes(drive)
+    if (stop && !haltsWholeRun(stop)) await dropGoneNodesFromRun(drive)
     if (isNodeDropped(drive, node)) return
     if (!stop) await drive.record({ event: 'lane-finished', rolling, node })
     else if (stop === notItsTurn) activeLanes.toRetry.unshift({ node })

@@ -2,7 +2,7 @@
 import type { NodeName } from '../plan/types.ts'
 import { awaitUnlessAborted } from './countdown.ts'
 import type { RunDriver } from './driver.ts'
-import type { MissingNode } from './ports.ts'
+import type { PlannedNodeMissingFromCluster } from './ports.ts'
 
 /** The minimum time between checks for gone nodes. A waiting gate polls far more often. */
 const minIntervalMs = 15_000
@@ -10,7 +10,7 @@ const minIntervalMs = 15_000
 interface MembershipCheck {
   readonly atMs: number
   /** The check in progress, shared by all lanes that ask in the meantime. */
-  pending?: Promise<readonly MissingNode[]> | undefined
+  pending?: Promise<readonly PlannedNodeMissingFromCluster[]> | undefined
 }
 
 const lastChecks = new WeakMap<RunDriver['state'], MembershipCheck>()
@@ -19,7 +19,7 @@ const lastChecks = new WeakMap<RunDriver['state'], MembershipCheck>()
  * Journals the nodes that are gone for good, and returns those that are only absent. If the check fails, no node is
  * dropped.
  */
-export function dropGoneNodes(drive: RunDriver): Promise<readonly MissingNode[]> {
+export function dropGoneNodesFromRun(drive: RunDriver): Promise<readonly PlannedNodeMissingFromCluster[]> {
   const pending = lastChecks.get(drive.state)?.pending
   if (pending) return pending
   const look: MembershipCheck = { atMs: drive.ports.clock.monotonic() }
@@ -38,11 +38,11 @@ export async function dropGoneNodesThrottled(drive: RunDriver, isLastChance: boo
   const last = lastChecks.get(drive.state) ?? { atMs: now }
   lastChecks.set(drive.state, last)
   const before = drive.state.dropped.size
-  if (isLastChance || now - last.atMs >= minIntervalMs) await dropGoneNodes(drive)
+  if (isLastChance || now - last.atMs >= minIntervalMs) await dropGoneNodesFromRun(drive)
   return drive.state.dropped.size > before
 }
 
-async function findAndDrop({ ports, state, stopping, record }: RunDriver): Promise<readonly MissingNode[]> {
+async function findAndDrop({ ports, state, stopping, record }: RunDriver): Promise<readonly PlannedNodeMissingFromCluster[]> {
   if (!ports.membership) return []
   const answer = await awaitUnlessAborted(ports.membership.findMissing(state.plan, ports.ctx), stopping).catch(
     () => undefined,

@@ -5,10 +5,10 @@ import type { NodeName, RollingPart } from '../plan/types.ts'
 import type { ActiveLanes } from './active-lanes.ts'
 import { awaitUnlessAborted, sleepUnlessAborted, startPollCountdown } from './countdown.ts'
 import type { RunDriver } from './driver.ts'
-import type { RunStop } from './events.ts'
+import type { RunStopReason } from './events.ts'
 import { dropGoneNodesThrottled } from './membership.ts'
 import { visitPlan } from './plan-parts.ts'
-import type { LaneChoice, LaneOverview } from './ports.ts'
+import type { NextLaneChoice, LaneOverview } from './ports.ts'
 import type { RunState } from './state.ts'
 
 /** Returns the node to start, a stop, or `thinkAgain` if a lane has ended in the meantime or nothing new may start. */
@@ -17,7 +17,7 @@ export async function chooseNextLane(
   rolling: RollingPart,
   waiting: readonly NodeName[],
   activeLanes: ActiveLanes,
-): Promise<{ start: NodeName; because: string } | { stop: RunStop } | { thinkAgain: true }> {
+): Promise<{ start: NodeName; because: string } | { stop: RunStopReason } | { thinkAgain: true }> {
   const { ports, stopping } = drive
   const patience = startPollCountdown(rolling.patience, ports.clock, stopping)
   let lastSaid: string | undefined
@@ -72,7 +72,7 @@ const lanesOf = ({ underWay, stopped, toRetry }: ActiveLanes, waiting: readonly 
   stopped: [...stopped, ...toRetry].map(({ node }) => node),
 })
 
-async function choose({ ports, state }: RunDriver, rolling: RollingPart, lanes: LaneOverview): Promise<LaneChoice> {
+async function choose({ ports, state }: RunDriver, rolling: RollingPart, lanes: LaneOverview): Promise<NextLaneChoice> {
   const choice = await ports.choose(
     rolling,
     { ...lanes, dropped: state.dropped, hasVerified: ask => hasVerified(state, ask) },
@@ -94,7 +94,7 @@ function hasVerified({ plan, gates }: RunState, ask: string): boolean {
   return passed.length > 0 && !passed.includes(false)
 }
 
-function toWaitChoice(error: unknown): { got: LaneChoice } {
+function toWaitChoice(error: unknown): { got: NextLaneChoice } {
   return { got: { wait: `can't choose the next node: ${errorMessage(error)}` } }
 }
 

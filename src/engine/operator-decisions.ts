@@ -6,7 +6,7 @@ import { findGate } from './plan-parts.ts'
 import type { RunState } from './state.ts'
 
 /** Returns the event for `run resume --override GATE`, which lets the gate pass once. Throws `RunRefusedError`. */
-export function createOverrideEvent(state: RunState, gate: PartId, by: string, reason: string): RunEvent {
+export function createOverrideGateEvent(state: RunState, gate: PartId, by: string, reason: string): RunEvent {
   assertUnfinished(state)
   const asked = findGate(state.plan, gate)
   if (!asked) throw new RunRefusedError(`Run ${state.run} has no gate ${gate}.`, listOverrideHints(state))
@@ -17,7 +17,7 @@ export function createOverrideEvent(state: RunState, gate: PartId, by: string, r
 export type StepResolution = Extract<RunEvent, { event: 'resolved' }>['as']
 
 /** Returns the event for `run resolve PART --as done|not-done|repair`. Throws `RunRefusedError`. */
-export function createResolveEvent(
+export function createResolveStepEvent(
   state: RunState,
   step: PartId,
   as: StepResolution,
@@ -38,7 +38,7 @@ export function createResolveEvent(
  * Returns the event for `run hold NODE`, which keeps the node's lane from starting until it is released. Throws
  * `RunRefusedError`.
  */
-export function createHoldEvent(state: RunState, node: NodeName, by: string, reason: string): RunEvent {
+export function createHoldNodeEvent(state: RunState, node: NodeName, by: string, reason: string): RunEvent {
   assertUnfinished(state)
   const lane = [...state.rollings.values()].flatMap(({ lanes }) => lanes.get(node) ?? [])[0]
   if (!lane) throw new RunRefusedError(`${node} is not a node of run ${state.run}.`, ['dcosctl run show'])
@@ -52,7 +52,7 @@ export function createHoldEvent(state: RunState, node: NodeName, by: string, rea
 }
 
 /** Returns the event that ends a node's hold. Throws `RunRefusedError`. */
-export function createReleaseEvent(state: RunState, node: NodeName, by: string): RunEvent {
+export function createReleaseNodeHoldEvent(state: RunState, node: NodeName, by: string): RunEvent {
   assertUnfinished(state)
   if (!state.held.has(node)) throw new RunRefusedError(`${node} is not on hold in run ${state.run}.`)
   return { event: 'released', node, by }

@@ -1,13 +1,13 @@
 // Steps whose failure is only a warning. Each is tried until it has finished or failed once.
 import type { Step } from '../plan/types.ts'
 import type { RunDriver } from './driver.ts'
-import type { RunStop } from './events.ts'
+import type { RunStopReason } from './events.ts'
 import { haltsWholeRun } from './keep-going.ts'
 import { getPartOrThrow } from './state.ts'
 import { runStep } from './step.ts'
 
 /** Runs a step whose failure is only a warning. Returns a reason to stop only if the whole run has to halt. */
-export async function runOptionalStep(drive: RunDriver, step: Step): Promise<RunStop | undefined> {
+export async function runOptionalStep(drive: RunDriver, step: Step): Promise<RunStopReason | undefined> {
   const stop = await runStep(drive, step)
   if (!stop || haltsWholeRun(stop)) return stop
   if (getPartOrThrow(drive.state.steps, step.id).is !== 'failed')

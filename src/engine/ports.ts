@@ -1,6 +1,6 @@
 // The engine's dependencies: action handlers, gate checks, a journal, a clock and the lock.
 import type { ActionData, CheckData, CheckVerdict, NodeName, PartId, Plan, RollingPart } from '../plan/types.ts'
-import type { DriverIdentity, MissedNode, RunEvent, RunStop, TimedEvent } from './events.ts'
+import type { RunProcessIdentity, NodeMissedByRun, RunEvent, RunStopReason, TimestampedRunEvent } from './events.ts'
 
 /**
  * The state of a step's work before the step runs. `under-way` means that an earlier process started it, and `perform`
@@ -10,7 +10,7 @@ export type StepProbeResult =
   | 'absent'
   | 'in-place'
   | 'under-way'
-  | ({ readonly unclear: string } & Pick<RunStop, 'canRepair' | 'stillRuns'>)
+  | ({ readonly unclear: string } & Pick<RunStopReason, 'canRepair' | 'stillRuns'>)
 
 export interface StepContext {
   readonly run: string
@@ -76,7 +76,7 @@ export type GateCheckerMap<C extends CheckData, W> = {
   readonly [K in C['ask']]: GateChecker<Extract<C, { ask: K }>, W>
 }
 
-export type LaneChoice =
+export type NextLaneChoice =
   | { readonly start: NodeName; readonly because: string }
   | { readonly wait: string; readonly remedy?: string }
 
@@ -92,7 +92,7 @@ export interface LaneOverview {
   hasVerified?(ask: string): boolean
 }
 
-export interface MissingNode {
+export interface PlannedNodeMissingFromCluster {
   readonly node: NodeName
   /** The node's id in the cluster. */
   readonly id: string
@@ -101,10 +101,10 @@ export interface MissingNode {
 }
 
 /** Compares the plan's nodes with those that the cluster has now. The plan only says which nodes may be touched. */
-export interface MembershipProvider<A extends ActionData, C extends CheckData, W> {
-  findMissing(plan: Plan<A, C>, ctx: W): Promise<readonly MissingNode[]>
+export interface NodeMembershipProvider<A extends ActionData, C extends CheckData, W> {
+  findMissing(plan: Plan<A, C>, ctx: W): Promise<readonly PlannedNodeMissingFromCluster[]>
   /** Returns nodes that the run has missed. Called when all parts are done; throwing pauses the run. */
-  findBehind(plan: Plan<A, C>, ctx: W): Promise<readonly MissedNode[]>
+  findBehind(plan: Plan<A, C>, ctx: W): Promise<readonly NodeMissedByRun[]>
 }
 
 export interface Journal {
@@ -142,16 +142,16 @@ export interface InterruptSignals {
  * parameters.
  */
 export interface EnginePorts<A extends ActionData = ActionData, C extends CheckData = CheckData, W = unknown> {
-  readonly by: Omit<DriverIdentity, 'token'>
+  readonly by: Omit<RunProcessIdentity, 'token'>
   readonly ctx: W
   readonly performers: ActionHandlerMap<A, W>
   readonly checkers: GateCheckerMap<C, W>
   /** Chooses the next lane. Throwing counts as `wait`. */
-  choose(rolling: RollingPart<A, C>, lanes: LaneOverview, ctx: W): Promise<LaneChoice>
+  choose(rolling: RollingPart<A, C>, lanes: LaneOverview, ctx: W): Promise<NextLaneChoice>
   /**
    * Detects nodes that have left or joined the cluster. Without it, the plan's nodes are assumed to be all the nodes.
    */
-  readonly membership?: MembershipProvider<A, C, W>
+  readonly membership?: NodeMembershipProvider<A, C, W>
   readonly journal: Journal
   readonly clock: Clock
   readonly hold: LockHandle
@@ -159,7 +159,7 @@ export interface EnginePorts<A extends ActionData = ActionData, C extends CheckD
   /** Called after a step has changed the cluster or tried to, so that later gates don't use cached answers. */
   stepEnded(): void
   /** Passes an event to the renderers, which can't influence the run. */
-  emit(event: TimedEvent): void
+  emit(event: TimestampedRunEvent): void
   /** Called when a renderer throws. The run continues. */
   rendererFailed(error: unknown): void
 }

@@ -25,19 +25,19 @@ function isFinished(part: Exclude<PlanPart, Gate>, { state }: ResumeState): bool
 }
 
 /** Returns true for an optional step that has finished or failed, and so won't run again. */
-export const isSettledOptionalStep = (part: PlanPart, { steps }: RunState): boolean =>
+export const isOptionalStepFinishedOrFailed = (part: PlanPart, { steps }: RunState): boolean =>
   part.kind === 'step' && part.optional === true && ['finished', 'failed'].includes(getPartOrThrow(steps, part.id).is)
 
 /**
  * Drops optional steps that have finished or failed. They changed nothing, so the gates before them still guard what
  * follows.
  */
-const withoutSettled = <P extends PlanPart>(parts: readonly P[], { state }: ResumeState): readonly P[] =>
-  parts.filter(part => !isSettledOptionalStep(part, state))
+const withoutEndedOptionalSteps = <P extends PlanPart>(parts: readonly P[], { state }: ResumeState): readonly P[] =>
+  parts.filter(part => !isOptionalStepFinishedOrFailed(part, state))
 
 /** Returns the parts that are left to run, including the gates that must be checked again. */
 export function listRemainingParts<P extends PlanPart>(all: readonly P[], resumeState: ResumeState): readonly P[] {
-  const parts = withoutSettled(all, resumeState)
+  const parts = withoutEndedOptionalSteps(all, resumeState)
   const unfinished = parts.findIndex(part => part.kind !== 'gate' && !isFinished(part, resumeState))
   const next = unfinished === -1 ? parts.length : unfinished
   const goesOn = parts[next]
@@ -47,7 +47,7 @@ export function listRemainingParts<P extends PlanPart>(all: readonly P[], resume
 
 /** Returns the index of the first stage with work left, or with gates after the last finished step. */
 export function findResumeStageIndex(plan: Plan, resumeState: ResumeState): number {
-  const stages = plan.stages.map(stage => ({ ...stage, parts: withoutSettled(stage.parts, resumeState) }))
+  const stages = plan.stages.map(stage => ({ ...stage, parts: withoutEndedOptionalSteps(stage.parts, resumeState) }))
   const unfinished = stages.findIndex(({ parts }) =>
     parts.some(part => part.kind !== 'gate' && !isFinished(part, resumeState)),
   )

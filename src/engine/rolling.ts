@@ -4,7 +4,7 @@ import type { NodeName, RollingPart } from '../plan/types.ts'
 import type { ActiveLanes } from './active-lanes.ts'
 import { sleepUnlessAborted } from './countdown.ts'
 import type { RunDriver } from './driver.ts'
-import type { RunStop } from './events.ts'
+import type { RunStopReason } from './events.ts'
 import { runLane } from './lane.ts'
 import { chooseNextLane } from './next-lane.ts'
 import { getPartOrThrow, type RollingState, type RunState } from './state.ts'
@@ -13,12 +13,12 @@ import { getPartOrThrow, type RollingState, type RunState } from './state.ts'
  * Runs a `rolling` part node by node, and returns why it stopped, or `undefined` if all lanes are done. Lanes that an
  * earlier process started go first.
  */
-export async function runRolling(drive: RunDriver, rolling: RollingPart): Promise<RunStop | undefined> {
+export async function runRollingPart(drive: RunDriver, rolling: RollingPart): Promise<RunStopReason | undefined> {
   const state = getPartOrThrow(drive.state.rollings, rolling.id)
   const lanes = new Map(rolling.lanes.map(lane => [lane.node, lane]))
   const { underWay, toRetry, waiting } = buildLaneQueues(rolling, state, drive.state.held)
   const activeLanes: ActiveLanes = { underWay: new Set(), stopped: [], toRetry, laneEnded: Promise.withResolvers() }
-  let notChosen: RunStop | undefined
+  let notChosen: RunStopReason | undefined
 
   const start = (node: NodeName, because?: string): void => {
     const lane = getPartOrThrow(lanes, node)
@@ -137,7 +137,7 @@ function isOverBudget({ budget }: RollingPart, { stopped }: ActiveLanes): boolea
   return stopped.length > budget.failures || stopped.some(({ canary }) => canary)
 }
 
-function getFailureStop({ budget, lanes }: RollingPart, { stopped }: ActiveLanes): RunStop | undefined {
+function getFailureStop({ budget, lanes }: RollingPart, { stopped }: ActiveLanes): RunStopReason | undefined {
   const [first] = stopped
   if (!first) return undefined
   if (budget.failures === 0 || stopped.length <= budget.failures) return first.stop
@@ -146,7 +146,7 @@ function getFailureStop({ budget, lanes }: RollingPart, { stopped }: ActiveLanes
   return { ...first.stop, why: 'budget', reason }
 }
 
-function getHeldNodesStop({ id }: RollingPart, { rollings, held }: RunState): RunStop | undefined {
+function getHeldNodesStop({ id }: RollingPart, { rollings, held }: RunState): RunStopReason | undefined {
   const { lanes } = getPartOrThrow(rollings, id)
   const left = [...held].filter(([node]) => lanes.has(node) && lanes.get(node)?.is !== 'finished')
   if (left.length === 0) return undefined

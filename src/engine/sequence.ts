@@ -2,17 +2,17 @@
 import { errorMessage } from '../base/errors.ts'
 import type { DuringBlock, Gate, LanePart, PlanPart } from '../plan/types.ts'
 import { createStepContext, type RunDriver } from './driver.ts'
-import type { RunStop } from './events.ts'
+import type { RunStopReason } from './events.ts'
 import { waitForGates } from './gate.ts'
-import { runUntilStop } from './keep-going.ts'
+import { runPartsUntilOneStops } from './keep-going.ts'
 import { runOptionalStep } from './optional-step.ts'
 import type { StepContext } from './ports.ts'
 import { listRemainingParts } from './resume-point.ts'
 import { getPartOrThrow } from './state.ts'
-import { performAction, probeStep, runStep } from './step.ts'
+import { performAction, probeWhetherStepIsDone, runStep } from './step.ts'
 
-export async function runPartsInOrder(drive: RunDriver, parts: readonly LanePart[]): Promise<RunStop | undefined> {
-  return await runUntilStop(drive, groupSteadyGates(listRemainingParts(parts, drive)), part => runPart(drive, part))
+export async function runPartsInOrder(drive: RunDriver, parts: readonly LanePart[]): Promise<RunStopReason | undefined> {
+  return await runPartsUntilOneStops(drive, groupGatesThatMustStayHealthy(listRemainingParts(parts, drive)), part => runPart(drive, part))
 }
 
 interface GateGroup {
@@ -21,7 +21,7 @@ interface GateGroup {
 }
 
 /** Groups consecutive gates that must stay healthy for a while, so that their waits overlap. */
-export function groupSteadyGates<P extends PlanPart>(parts: readonly P[]): readonly (P | GateGroup)[] {
+export function groupGatesThatMustStayHealthy<P extends PlanPart>(parts: readonly P[]): readonly (P | GateGroup)[] {
   const grouped: (P | GateGroup)[] = []
   for (const part of parts) {
     const last = grouped.at(-1)
@@ -32,7 +32,7 @@ export function groupSteadyGates<P extends PlanPart>(parts: readonly P[]): reado
   return grouped
 }
 
-export function runPart(drive: RunDriver, part: LanePart | GateGroup): Promise<RunStop | undefined> {
+export function runPart(drive: RunDriver, part: LanePart | GateGroup): Promise<RunStopReason | undefined> {
   switch (part.kind) {
     case 'step':
       return part.optional ? runOptionalStep(drive, part) : runStep(drive, part)
@@ -49,16 +49,16 @@ export function runPart(drive: RunDriver, part: LanePart | GateGroup): Promise<R
  * Runs a `during` block. Once it has stopped something, its cleanup step always runs, even after an error, a lost lock
  * or an unwritable journal.
  */
-async function runDuring(drive: RunDriver, during: DuringBlock): Promise<RunStop | undefined> {
-  let stop: RunStop | undefined
+async function runDuring(drive: RunDriver, during: DuringBlock): Promise<RunStopReason | undefined> {
+  let stop: RunStopReason | undefined
   try {
     stop = (await runPartsInOrder(drive, [during.open])) ?? (await runPartsInOrder(drive, during.parts))
   } catch (error) {
-    await closeDuringIfOpen(drive, during)
+    await runPendingDuringCleanup(drive, during)
     throw error
   }
   if (!stop) return runAndRecordClose(drive, during, 'in its turn')
-  const leftDown = await closeDuringIfOpen(drive, during)
+  const leftDown = await runPendingDuringCleanup(drive, during)
   return leftDown ? { ...leftDown, reason: `${leftDown.reason}. Before that: ${stop.reason}` } : stop
 }
 
@@ -66,7 +66,7 @@ async function runDuring(drive: RunDriver, during: DuringBlock): Promise<RunStop
  * Runs the cleanup step of a `during` block early, if the block has left something stopped. Returns a reason to stop if
  * that fails.
  */
-export async function closeDuringIfOpen(drive: RunDriver, during: DuringBlock): Promise<RunStop | undefined> {
+export async function runPendingDuringCleanup(drive: RunDriver, during: DuringBlock): Promise<RunStopReason | undefined> {
   if (getPartOrThrow(drive.state.durings, during.id) !== 'open') return undefined
   return runAndRecordClose(drive, during, 'before its turn')
 }
@@ -75,7 +75,7 @@ async function runAndRecordClose(
   drive: RunDriver,
   during: DuringBlock,
   when: 'in its turn' | 'before its turn',
-): Promise<RunStop | undefined> {
+): Promise<RunStopReason | undefined> {
   const { id: part, title } = during.close
   if (getPartOrThrow(drive.state.steps, part).is !== 'started') await drive.tryToRecord({ event: 'step-started', part })
   let evidence: string
@@ -111,7 +111,7 @@ async function performClose(drive: RunDriver, { open, parts, close }: DuringBloc
     mustEndFirst: begun,
   }
   if (begun.every(({ part }) => getPartOrThrow(drive.state.steps, part).is === 'finished')) {
-    const found = await probeStep(drive, close, signal)
+    const found = await probeWhetherStepIsDone(drive, close, signal)
     if (found && 'look' in found && found.look === 'in-place') return 'was in place'
   }
   drive.performing.add(close.id)

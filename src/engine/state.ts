@@ -1,13 +1,13 @@
 // Computes the state of a run from its events.
 import { OperationError } from '../base/errors.ts'
 import type { CheckVerdict, DuringBlock, Lane, NodeName, PartId, Plan } from '../plan/types.ts'
-import type { DriverIdentity, MissedNode, RunEvent, RunStop, StepPresence } from './events.ts'
+import type { RunProcessIdentity, NodeMissedByRun, RunEvent, RunStopReason, StepAbsentOrInPlace } from './events.ts'
 import { visitParts, visitPlan } from './plan-parts.ts'
 
 type StepState = (
   | { readonly is: 'not-started' }
   | { readonly is: 'started' }
-  | { readonly is: 'finished'; readonly found: StepPresence; readonly evidence: string }
+  | { readonly is: 'finished'; readonly found: StepAbsentOrInPlace; readonly evidence: string }
   | { readonly is: 'failed'; readonly error: string }
   /** An operator has to say whether it is done (`run resolve`). */
   | { readonly is: 'in-doubt'; readonly reason: string }
@@ -37,7 +37,7 @@ export type LaneState =
   | { readonly is: 'waiting' }
   | { readonly is: 'under-way'; readonly because: string }
   | { readonly is: 'finished'; readonly because: string }
-  | { readonly is: 'stopped'; readonly because: string; readonly stop: RunStop }
+  | { readonly is: 'stopped'; readonly because: string; readonly stop: RunStopReason }
   /** The lane's node is gone for good. */
   | { readonly is: 'dropped'; readonly because: string }
 
@@ -54,8 +54,8 @@ export interface RollingState {
 
 type Status =
   | { readonly is: 'running' }
-  | { readonly is: 'paused' | 'failed'; readonly stop: RunStop }
-  | { readonly is: 'finished'; readonly behind?: readonly MissedNode[] }
+  | { readonly is: 'paused' | 'failed'; readonly stop: RunStopReason }
+  | { readonly is: 'finished'; readonly behind?: readonly NodeMissedByRun[] }
   | { readonly is: 'abandoned'; readonly by: string; readonly reason: string }
 
 export interface RunState {
@@ -63,7 +63,7 @@ export interface RunState {
   readonly plan: Plan
   readonly status: Status
   /** The processes that have executed this run, in order. */
-  readonly drivers: readonly DriverIdentity[]
+  readonly drivers: readonly RunProcessIdentity[]
   readonly steps: ReadonlyMap<PartId, StepState>
   /** The last name that each step recorded with `recordName`. */
   readonly names: ReadonlyMap<PartId, string>
@@ -165,7 +165,7 @@ export function createRunStateTracker(from: RunState): RunStateTracker {
     if (during?.open.id === part) durings.set(during.id, 'open')
   }
 
-  function stepEnded(part: PartId, found: StepPresence, evidence: string): void {
+  function stepEnded(part: PartId, found: StepAbsentOrInPlace, evidence: string): void {
     steps.set(part, { is: 'finished', found, evidence, attempt: attemptOf(part) })
     const during = duringByPartId.get(part)
     if (during) durings.set(during.id, during.close.id === part ? 'finished' : 'open')
@@ -186,7 +186,7 @@ export function createRunStateTracker(from: RunState): RunStateTracker {
     )
   }
 
-  function doubted({ part, why, reason }: RunStop): void {
+  function doubted({ part, why, reason }: RunStopReason): void {
     if (why === 'in-doubt') steps.set(part, { is: 'in-doubt', reason, attempt: attemptOf(part) })
   }
 

@@ -4,9 +4,9 @@ import type { ActionData, PartId, Step } from '../plan/types.ts'
 import { awaitUnlessAborted, sleepUnlessAborted } from './countdown.ts'
 import { createStepContext, type RunDriver } from './driver.ts'
 import { LockLostError, StepInDoubtError, StepStillRunningError } from './errors.ts'
-import type { RunStop } from './events.ts'
+import type { RunStopReason } from './events.ts'
 import { waitForGates } from './gate.ts'
-import { runUntilStop } from './keep-going.ts'
+import { runPartsUntilOneStops } from './keep-going.ts'
 import { listGatesBeforeStep } from './plan-parts.ts'
 import type { EngineActionHandler, EnginePorts, StepContext, StepProbeResult } from './ports.ts'
 import { getPartOrThrow } from './state.ts'
@@ -18,12 +18,12 @@ const abortTimeoutMs = 10_000
  * Runs one step, and returns why it stopped, or `undefined` if it is done. Between the last check of the lock and
  * `perform` nothing is awaited, so that nothing can change meanwhile.
  */
-export async function runStep(drive: RunDriver, step: Step): Promise<RunStop | undefined> {
+export async function runStep(drive: RunDriver, step: Step): Promise<RunStopReason | undefined> {
   const { id: part } = step
   const before = drive.halted(part)
   if (before) return before
 
-  const found = await probeStep(drive, step, drive.stopping)
+  const found = await probeWhetherStepIsDone(drive, step, drive.stopping)
   if (!found) return drive.halted(part)
   if ('failed' in found) {
     const reason = `${step.title}: can't tell whether it was done already: ${errorMessage(found.failed)}`
@@ -34,7 +34,7 @@ export async function runStep(drive: RunDriver, step: Step): Promise<RunStop | u
   if (found.look === 'absent' && drive.underWay.delete(part)) {
     // The resume assumed that this step was running and skipped its gates, so check them now.
     const gates = listGatesBeforeStep(drive.state.plan, part)
-    return (await runUntilStop(drive, gates, gate => waitForGates(drive, [gate]))) ?? runStep(drive, step)
+    return (await runPartsUntilOneStops(drive, gates, gate => waitForGates(drive, [gate]))) ?? runStep(drive, step)
   }
 
   const { is } = getPartOrThrow(drive.state.steps, part)
@@ -60,7 +60,7 @@ export async function runStep(drive: RunDriver, step: Step): Promise<RunStop | u
 }
 
 /** Checks whether the step is already done. Returns `undefined` if the signal was aborted in the meantime. */
-export async function probeStep(
+export async function probeWhetherStepIsDone(
   drive: RunDriver,
   { id, action }: Step,
   signal: AbortSignal,
@@ -74,7 +74,7 @@ export async function probeStep(
   }
 }
 
-async function performAndRecord(drive: RunDriver, { id: part, title, action }: Step): Promise<RunStop | undefined> {
+async function performAndRecord(drive: RunDriver, { id: part, title, action }: Step): Promise<RunStopReason | undefined> {
   drive.performing.add(part)
   try {
     const stepContext = createStepContext(drive, part, drive.leaving)
@@ -132,7 +132,7 @@ function toInDoubtStop(
   part: PartId,
   reason: string,
   { canRepair, stillRuns }: Partial<Pick<StepInDoubtError, 'canRepair' | 'stillRuns'>>,
-): RunStop {
+): RunStopReason {
   // Don't suggest `run resolve`: it can't help while that step is still running.
   if (stillRuns) return { part, why: 'in-doubt', reason, stillRuns }
   const answers = canRepair ? 'repair' : 'done|not-done'

@@ -1,6 +1,6 @@
 // Parses JSON with optional comments, and records the position of each value.
 
-import type { LocatedDocument, ParseProblem, ValuePath } from './located-text.ts'
+import type { DocumentWithSourcePositions, ParseProblem, ValuePath } from './located-text.ts'
 import { maxNestingDepth } from './yaml-limits.ts'
 
 type Range = readonly [from: number, to: number]
@@ -27,7 +27,7 @@ class NotJson extends Error {
 }
 
 /** Parses JSON much faster than the YAML parser, which takes minutes for a few megabytes. */
-export function parseJsonWithLocations(text: string): LocatedDocument | { readonly mistakes: readonly ParseProblem[] } {
+export function parseJsonWithLocations(text: string): DocumentWithSourcePositions | { readonly mistakes: readonly ParseProblem[] } {
   const reader = new Reader(text)
   try {
     return locate(text, reader.readAll(), reader.places)
@@ -185,7 +185,7 @@ interface Place {
   readonly value: Range
 }
 
-function locate(text: string, all: readonly [unknown], places: ReadonlyMap<unknown, Places>): LocatedDocument {
+function locate(text: string, all: readonly [unknown], places: ReadonlyMap<unknown, Places>): DocumentWithSourcePositions {
   const lineAt = lineCounter(text)
   const indexes = new Map<Places, ReadonlyMap<PropertyKey, number>>()
   const indexOf = (within: Places, key: PropertyKey): number => {

@@ -13,7 +13,7 @@ export type ValuePath = readonly PropertyKey[]
 
 type Range = readonly [from: number, to: number]
 
-export interface LocatedDocument {
+export interface DocumentWithSourcePositions {
   readonly value: unknown
   /** Returns the line of the key or, if it does not exist, of its nearest parent. */
   lineOf(path: ValuePath): number
@@ -27,7 +27,7 @@ export interface ParseProblem {
   readonly says: string
 }
 
-type Parsed = LocatedDocument | { readonly mistakes: readonly ParseProblem[] }
+type Parsed = DocumentWithSourcePositions | { readonly mistakes: readonly ParseProblem[] }
 
 const options = { prettyErrors: false, uniqueKeys: false }
 
@@ -107,7 +107,7 @@ function mistakesIn(document: Document, lines: LineCounter): readonly ParseProbl
   ]
 }
 
-function locate(document: Document, value: unknown, lines: LineCounter): LocatedDocument {
+function locate(document: Document, value: unknown, lines: LineCounter): DocumentWithSourcePositions {
   const nodeAt = (path: ValuePath): unknown => (path.length === 0 ? document.contents : document.getIn(path, true))
   const keyAt = (path: ValuePath): unknown => {
     const above = path.length === 0 ? undefined : nodeAt(path.slice(0, -1))

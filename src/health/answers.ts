@@ -1,6 +1,6 @@
 // Combines the answers of several nodes into one check result.
 
-import type { NodeProblem } from '../base/node-problem.ts'
+import type { NodeCheckProblem } from '../base/node-problem.ts'
 import { compareWorstFirst, type Severity } from '../base/severity.ts'
 import { formatShortList } from '../base/text/format-list.ts'
 import type { MesosMetrics } from '../clients/mesos/master-metrics.ts'
@@ -29,7 +29,7 @@ interface NodeTrouble {
 export function combineNodeAnswers<T>(
   answers: readonly PerNodeResult<T>[],
   { saw, wanted, remedy }: FindingTexts,
-  complaint: (value: T, node: NodeName) => NodeProblem,
+  complaint: (value: T, node: NodeName) => NodeCheckProblem,
 ): HealthFinding {
   const wrong = answers.flatMap((answer): readonly NodeTrouble[] => {
     if (!('value' in answer))
@@ -68,7 +68,7 @@ export function evaluateRespondingNodes<T>(
   answers: readonly PerNodeResult<T>[],
   { saw, wanted, remedy }: FindingTexts,
   next: string,
-  complaint: (value: T, node: NodeName) => NodeProblem,
+  complaint: (value: T, node: NodeName) => NodeCheckProblem,
 ): HealthFinding {
   const silent = answers.flatMap(answer => ('value' in answer ? [] : [answer]))
   const [first] = silent
@@ -90,9 +90,9 @@ export function evaluateRespondingNodes<T>(
   )
 }
 
-export const getAnswerValues = <T>(answers: readonly PerNodeResult<T>[]): readonly T[] =>
+export const getSuccessfulAnswerValues = <T>(answers: readonly PerNodeResult<T>[]): readonly T[] =>
   answers.flatMap(answer => ('value' in answer ? [answer.value] : []))
 
 /** Returns the metrics of the leading Mesos master. Those of the other masters are 0. */
-export const findLeaderMetrics = (answers: readonly PerNodeResult<MesosMetrics>[]): MesosMetrics | undefined =>
-  getAnswerValues(answers).find(metrics => metrics['master/elected'] === 1)
+export const findMesosLeaderMetrics = (answers: readonly PerNodeResult<MesosMetrics>[]): MesosMetrics | undefined =>
+  getSuccessfulAnswerValues(answers).find(metrics => metrics['master/elected'] === 1)

@@ -3,7 +3,7 @@
 import { statfs } from 'node:fs/promises'
 import { networkInterfaces } from 'node:os'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
-import { getStoreSettings, listStoreNames, switchStore } from '../cluster/context/stores.ts'
+import { getStoreSettings, listStoreNames, getContextForStore } from '../cluster/context/stores.ts'
 import type { CheckVerdict } from '../plan/types.ts'
 import { getHungMountGuard } from '../store/directory-timeout.ts'
 
@@ -16,8 +16,8 @@ type LocationAssessment = Pick<CheckVerdict, 'saw' | 'remedy'>
  * Describes how safe the stores are, with a suggestion unless at least one is safe.
  * @throws DcosctlError if there is no store; StoreError if one does not answer
  */
-export async function assessBackupLocation(ctx: ClusterContext): Promise<LocationAssessment> {
-  const places = await Promise.all(listStoreNames(ctx).map(name => assessStore(switchStore(ctx, name))))
+export async function assessBackupStoreSafety(ctx: ClusterContext): Promise<LocationAssessment> {
+  const places = await Promise.all(listStoreNames(ctx).map(name => assessStore(getContextForStore(ctx, name))))
   const saw = places.map(place => place.saw).join('; ')
   const remedy = places.some(place => place.remedy === undefined) ? undefined : places[0]?.remedy
   return remedy === undefined ? { saw } : { saw, remedy }

@@ -1,18 +1,18 @@
 // Collects and formats the backup and schedule sections of `dcosctl status`.
 
-import { describeRestoreLimits } from '../backup/read/restorable-text.ts'
-import { textColumns, wrapText } from '../base/text/wrap.ts'
+import { describeWhatCannotBeRestored } from '../backup/read/restorable-text.ts'
+import { defaultWrapColumns, wrapText } from '../base/text/wrap.ts'
 import { formatAge } from '../cluster/config/duration.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { getBackupCatalog } from '../cluster/discovery/newest-backup.ts'
 import { findInstalledSchedules, getScheduleMetadata } from '../schedule/installed.ts'
 import { findScheduleProblems } from '../schedule/show.ts'
-import { assessBackup, isFlawedButRestorable, mayRestore } from '../store/assessment.ts'
+import { assessBackup, isFlawedButRestorable, mayBeRestorable } from '../store/assessment.ts'
 import type { AssessedBackup } from '../store/catalog.ts'
-import { type DeletedBackupsHint, findDeletedBackupsHint } from '../store/deleted-backups.ts'
-import { findEarlierBackups, findNewestGoodBackup } from '../store/newest-good.ts'
-import { backupShrinkRule, findBackupShrinkage, getBackupCounts } from '../store/shrunk.ts'
-import { getBackedUpTreeSize } from './tree-size.ts'
+import { type VersionedBucketUndeleteHint, findVersionedBucketUndeleteHint } from '../store/deleted-backups.ts'
+import { findEarlierBackupsForShrinkCheck, findNewestGoodBackup } from '../store/newest-good.ts'
+import { backupShrinkCheckIdAndDefault, findBackupShrinkage, getBackupZnodeAndAppCounts } from '../store/shrunk.ts'
+import { getBackedUpZnodeTreeSize } from './tree-size.ts'
 
 /** The two ways to restore lost apps: through Marathon, and as znodes (needed if all apps are gone). */
 const appRestores = ['marathon', 'path'] as const
@@ -46,7 +46,7 @@ export interface BackupStatus {
   /** The number of apps in the good backup before the newest good one. */
   readonly appsBefore?: { readonly backup: string; readonly count: number } | null
   /** A hint about deleted backups, set if a versioned bucket has no good backup. */
-  readonly deletedHint?: DeletedBackupsHint | undefined
+  readonly deletedHint?: VersionedBucketUndeleteHint | undefined
   /** The backups that are newer than the newest good one, each with the reason why it doesn't count as good. */
   readonly passedOver: readonly {
     readonly backup: string
@@ -77,18 +77,18 @@ export async function getBackupStatus(
   const compared = newest ?? readable.toSorted((a, b) => findRefused(a).length - findRefused(b).length)[0]
   const apps = findAppCount(compared ? [compared] : [])
   if (!newest)
-    return { newest: null, apps, passedOver: others, deletedHint: await findDeletedBackupsHint(await ctx.store()) }
+    return { newest: null, apps, passedOver: others, deletedHint: await findVersionedBucketUndeleteHint(await ctx.store()) }
   const { manifest } = newest
-  const [running, earlier] = await Promise.all([versions, findEarlierBackups(catalog, newest)])
+  const [running, earlier] = await Promise.all([versions, findEarlierBackupsForShrinkCheck(catalog, newest)])
   const manifests = earlier.map(one => one.manifest)
-  const [loss] = findBackupShrinkage(manifest, manifests, ctx.file.checks.limits[backupShrinkRule.id])
+  const [loss] = findBackupShrinkage(manifest, manifests, ctx.file.checks.limits[backupShrinkCheckIdAndDefault.id])
   const { restores } = assessBackup(newest, { running })
-  const limits = describeRestoreLimits(
+  const limits = describeWhatCannotBeRestored(
     restores.filter(({ can, but }) => can === 'no' || (can === 'yes' && but !== undefined)),
   )
   const isOutdated = limits.length > 0 && running.length === 1
   return {
-    newest: { ...getBackedUpTreeSize(newest), host: manifest.host, limits, isOutdated },
+    newest: { ...getBackedUpZnodeTreeSize(newest), host: manifest.host, limits, isOutdated },
     shrunk: loss && { before: loss.before, says: loss.says },
     apps,
     appsBefore: findAppCount(earlier),
@@ -97,12 +97,12 @@ export async function getBackupStatus(
 }
 
 const findRefused = (backup: AssessedBackup): readonly AppRestore[] =>
-  appRestores.filter(what => !mayRestore(backup, what))
+  appRestores.filter(what => !mayBeRestorable(backup, what))
 
 /** Returns the app count of the first backup that contains Marathon's apps. */
 function findAppCount(backups: readonly AssessedBackup[]): BackupStatus['apps'] {
   for (const one of backups) {
-    const count = getBackupCounts(one.manifest).get('apps')
+    const count = getBackupZnodeAndAppCounts(one.manifest).get('apps')
     if (count === undefined) continue
     const cannotRestore = findRefused(one)
     return { backup: one.backup, count, ...(cannotRestore.length > 0 && { cannotRestore }) }
@@ -131,13 +131,13 @@ export function formatBackupStatus({ newest, passedOver, deletedHint }: BackupSt
 }
 
 /** The backup schedule on this host and its problems, or null if there is none. */
-export type ScheduleStatus = {
+export type BackupScheduleStatus = {
   readonly cron: string
   readonly problems: readonly string[]
   readonly next?: readonly string[]
 } | null
 
-export async function getLocalScheduleStatus(cluster: string): Promise<ScheduleStatus> {
+export async function getLocalScheduleStatus(cluster: string): Promise<BackupScheduleStatus> {
   const installed = await findInstalledSchedules(cluster)
   if (installed.length === 0) return null
   const problems = (await Promise.all(installed.map(each => findScheduleProblems(each, new Date())))).flat()
@@ -145,7 +145,7 @@ export async function getLocalScheduleStatus(cluster: string): Promise<ScheduleS
   return { cron, problems: problems.map(({ what }) => what), next: problems.map(({ next }) => next) }
 }
 
-export function formatScheduleStatus(nightly: ScheduleStatus): readonly string[] {
+export function formatScheduleStatus(nightly: BackupScheduleStatus): readonly string[] {
   if (!nightly) return ['none scheduled on this host']
   const { cron, problems } = nightly
   if (problems.length === 0) return [`scheduled on this host: ${cron}`]
@@ -154,4 +154,4 @@ export function formatScheduleStatus(nightly: ScheduleStatus): readonly string[]
 
 /** Formats a label with a wrapped, indented paragraph beside it. */
 export const formatLabeledParagraph = (name: string, lines: readonly string[]): readonly string[] =>
-  lines.flatMap((line, at) => wrapText((at === 0 ? name : '').padEnd(9) + line, textColumns, ' '.repeat(9)))
+  lines.flatMap((line, at) => wrapText((at === 0 ? name : '').padEnd(9) + line, defaultWrapColumns, ' '.repeat(9)))

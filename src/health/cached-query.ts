@@ -3,7 +3,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { errorMessage } from '../base/errors.ts'
 import {
-  EmptyMachineError,
+  MachineLacksRoleOrClusterIdError,
   HostKeyChangedError,
   HostKeyUnknownError,
   LoginRefusedError,
@@ -36,7 +36,7 @@ export function createCachedQuery<T, About extends unknown[] = []>(
   let inFlight: Promise<QueryResult<T>> | undefined
 
   const ask = async (now: Date, about: About): Promise<QueryResult<T>> => {
-    const answer = await captureAnswer(() => question(...about))
+    const answer = await captureQueryResultOrError(() => question(...about))
     inFlight = undefined
     failure = 'trouble' in answer ? answer : undefined
     if ('value' in answer) last = { value: answer.value, at: now }
@@ -64,7 +64,7 @@ export function createOneTimeQuery<T, About extends unknown[] = []>(
   return async (_now, ...about) => {
     if (answer) return answer
     answer = pending
-    answer = await captureAnswer(() => question(...about))
+    answer = await captureQueryResultOrError(() => question(...about))
     return answer
   }
 }
@@ -77,10 +77,10 @@ const loginErrors = [
   HostKeyUnknownError,
   LoginRefusedError,
   SudoRefusedError,
-  EmptyMachineError,
+  MachineLacksRoleOrClusterIdError,
 ]
 
-export async function captureAnswer<T>(question: () => Promise<T>): Promise<QueryResult<T>> {
+export async function captureQueryResultOrError<T>(question: () => Promise<T>): Promise<QueryResult<T>> {
   try {
     return { value: await question() }
   } catch (error) {

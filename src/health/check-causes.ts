@@ -5,7 +5,7 @@ import { deploymentStuckRule } from './causes/apps.ts'
 import { unexplainedSymptomsRule } from './causes/diagnose.ts'
 import { fullDiskCauseIds } from './causes/hosts.ts'
 import type { DiagnosedCause } from './cluster-status.ts'
-import type { CheckResult, HealthCheck } from './health-check.ts'
+import type { HealthCheckResult, HealthCheck } from './health-check.ts'
 
 /** The kinds of symptoms that each basic check detects. */
 const symptomKindsByCheck: Readonly<Record<string, readonly string[]>> = {
@@ -19,7 +19,7 @@ const symptomKindsByCheck: Readonly<Record<string, readonly string[]>> = {
 }
 
 interface ExplainedResults {
-  readonly checks: readonly CheckResult[]
+  readonly checks: readonly HealthCheckResult[]
   readonly causes: readonly DiagnosedCause[]
 }
 
@@ -27,11 +27,11 @@ interface ExplainedResults {
 export async function runChecksWithDiagnosis(
   ctx: ClusterContext,
   asked: readonly HealthCheck[],
-  run: (checks: readonly HealthCheck[]) => Promise<readonly CheckResult[]>,
+  run: (checks: readonly HealthCheck[]) => Promise<readonly HealthCheckResult[]>,
 ): Promise<ExplainedResults> {
   let search: Promise<readonly DiagnosedCause[]> | undefined
   const begin = () => {
-    search ??= import('./status.ts').then(({ findClusterCauses }) => findClusterCauses(ctx))
+    search ??= import('./status.ts').then(({ diagnoseClusterWithoutBackups }) => diagnoseClusterWithoutBackups(ctx))
   }
   const watched = (check: HealthCheck): HealthCheck => ({
     ...check,
@@ -51,7 +51,7 @@ export async function runChecksWithDiagnosis(
   return { causes, checks: checks.map(check => ({ ...check, ...findCause(check, causes) })) }
 }
 
-function findCause({ id, healthy }: CheckResult, causes: readonly DiagnosedCause[]): Pick<CheckResult, 'cause'> {
+function findCause({ id, healthy }: HealthCheckResult, causes: readonly DiagnosedCause[]): Pick<HealthCheckResult, 'cause'> {
   const stuck = id === 'no-deployments' ? causes.find(cause => cause.id === deploymentStuckRule.id) : undefined
   const found =
     stuck ??

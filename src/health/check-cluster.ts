@@ -5,25 +5,25 @@ import { usageError } from '../base/errors.ts'
 import type { Severity } from '../base/severity.ts'
 import { formatBulletPoints } from '../base/text/wrap.ts'
 import type { CommandReport } from '../cli/base-command.ts'
-import { requireFeature } from '../cli/cluster-kinds.ts'
+import { assertClusterHasFeature } from '../cli/cluster-kinds.ts'
 import { listConfigLocations, loadClusterFile } from '../cluster/config/load.ts'
 import type { ClusterFile } from '../cluster/config/schema.ts'
 import { type ConfigFlag, loadConfig } from '../cluster/context/open-store.ts'
-import { beginAgentLogins } from '../cluster/discovery/sample-agents.ts'
+import { startAgentLoginsInBackground } from '../cluster/discovery/sample-agents.ts'
 import { withCluster, withClusterFromFile } from '../cluster/open.ts'
 import { recordFreeSpace } from '../operations/disk/growth.ts'
-import type { checkBeforeUpgrade } from '../runs/before-upgrade.ts'
-import { formatCauseSection, listCauseSuggestions } from './causes/format-causes.ts'
+import type { reportWhetherUpgradeCanStart } from '../runs/before-upgrade.ts'
+import { formatCauseSection, listSuggestedCommandsForCauses } from './causes/format-causes.ts'
 import { runHealthChecks, selectHealthChecks } from './check.ts'
 import type { HealthCheck } from './health-check.ts'
-import { toCheckJson } from './json.ts'
+import { toCheckCommandJson } from './json.ts'
 import { loadCheckHistory } from './load-history.ts'
 import { formatChecksAsJunit, formatChecksAsPrometheus } from './machine-formats.ts'
 import { withoutLoginRetries } from './no-login-retries.ts'
-import { failedChecksError, formatCheckTable, formatFindingsPage } from './report.ts'
+import { failedChecksError, formatCheckTable, formatFailedChecksPage } from './report.ts'
 import { waitBeforeRecheck } from './retry-check.ts'
-import { findSilentFailures } from './silent-failures.ts'
-import { getHealthStrategy } from './strategy.ts'
+import { findUnnoticedLossAndBackupFailures } from './silent-failures.ts'
+import { getHealthStrategyForClusterKind } from './strategy.ts'
 
 interface CheckFlags extends ConfigFlag {
   readonly name: string | undefined
@@ -48,7 +48,7 @@ export const readClusterKind = ({ config }: ConfigFlag): Promise<ClusterFile['ki
  * Runs the selected health checks and returns the report.
  * @throws DcosctlError USAGE
  */
-export async function checkCluster(flags: CheckFlags): Promise<CommandReport<ReturnType<typeof toCheckJson>>> {
+export async function runCheckCommand(flags: CheckFlags): Promise<CommandReport<ReturnType<typeof toCheckCommandJson>>> {
   const { name, all, format, colours } = flags
   const loading = loadConfig(flags)
   // Report an unknown check name before a missing cluster file.
@@ -61,17 +61,17 @@ export async function checkCluster(flags: CheckFlags): Promise<CommandReport<Ret
   return withClusterFromFile(await loading, async opened => {
     const ctx = all ? opened : withoutLoginRetries(opened)
     const { cluster } = ctx.file
-    if (flags.record || flags.since !== undefined) requireFeature(ctx.file, 'dcos', 'A history of numbers')
-    const strategy = getHealthStrategy(ctx)
+    if (flags.record || flags.since !== undefined) assertClusterHasFeature(ctx.file, 'dcos', 'A history of numbers')
+    const strategy = getHealthStrategyForClusterKind(ctx)
     const recorded = await loadCheckHistory(cluster.name, flags, process.env)
     const { history, gauges } =
       all && format === 'prometheus' ? await strategy.withGauges(recorded) : { history: recorded, gauges: [] }
     const asked = history.past.length > 0 || !all ? chosen : chosen.filter(({ overTime }) => !overTime)
     const run = (checks: readonly HealthCheck[]) =>
       runHealthChecks(ctx, checks, history, all ? waitBeforeRecheck : undefined)
-    if (name === undefined && hasBasics) beginAgentLogins(ctx)
+    if (name === undefined && hasBasics) startAgentLoginsInBackground(ctx)
     const looksForCauses = name === undefined && hasBasics && format === 'text'
-    const silentFailures = name === undefined && hasBasics && !all && format === 'text' ? findSilentFailures(ctx) : []
+    const silentFailures = name === undefined && hasBasics && !all && format === 'text' ? findUnnoticedLossAndBackupFailures(ctx) : []
     const { checks, causes } = looksForCauses
       ? await strategy.diagnose(ctx, asked, run)
       : { checks: await run(asked), causes: [] }
@@ -89,16 +89,16 @@ export async function checkCluster(flags: CheckFlags): Promise<CommandReport<Ret
       text: () =>
         [
           ...formatCauseSection([...causes, ...silent]),
-          all ? formatFindingsPage(checks, failOn, colours) : formatCheckTable(checks, colours),
+          all ? formatFailedChecksPage(checks, failOn, colours) : formatCheckTable(checks, colours),
           ...warnings,
           ...(silent.length > 0
-            ? ['', 'About backups, try this:', ...formatBulletPoints(listCauseSuggestions(silent))]
+            ? ['', 'About backups, try this:', ...formatBulletPoints(listSuggestedCommandsForCauses(silent))]
             : []),
         ].join('\n'),
     }
     return {
       text: pages[format](),
-      json: toCheckJson(cluster, error === undefined, checks, [...causes, ...silent]),
+      json: toCheckCommandJson(cluster, error === undefined, checks, [...causes, ...silent]),
       error,
     }
   })
@@ -108,7 +108,7 @@ export async function checkCluster(flags: CheckFlags): Promise<CommandReport<Ret
  * Runs `dcosctl check --before upgrade`.
  * @throws DcosctlError USAGE
  */
-export async function checkUpgradeReadiness(flags: CheckFlags): ReturnType<typeof checkBeforeUpgrade> {
+export async function checkUpgradeReadiness(flags: CheckFlags): ReturnType<typeof reportWhetherUpgradeCanStart> {
   if (flags.name !== undefined || flags.format !== 'text')
     throw usageError(
       '--before takes no name of a check and no --format.',
@@ -116,7 +116,7 @@ export async function checkUpgradeReadiness(flags: CheckFlags): ReturnType<typeo
     )
   const before = await import('../runs/before-upgrade.ts')
   return withCluster(flags, ctx => {
-    requireFeature(ctx.file, 'dcos', '--before upgrade')
-    return before.checkBeforeUpgrade(ctx, flags.scriptUrl)
+    assertClusterHasFeature(ctx.file, 'dcos', '--before upgrade')
+    return before.reportWhetherUpgradeCanStart(ctx, flags.scriptUrl)
   })
 }

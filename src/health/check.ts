@@ -5,13 +5,13 @@ import { maxParallelNodes } from '../base/parallel.ts'
 import type { ClusterFile } from '../cluster/config/schema.ts'
 import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
 import { provesServiceDown } from '../cluster/discovery/outage.ts'
-import { enableAnswerReuse } from '../cluster/discovery/request-cache.ts'
+import { enableLongerResponseCaching } from '../cluster/discovery/request-cache.ts'
 import { awaitUnlessAborted } from '../engine/countdown.ts'
-import { getHealthChecks } from './checks/index.ts'
-import { createClusterObserver } from './cluster-observer.ts'
-import type { CheckHistory, CheckResult, HealthCheck, HealthFinding } from './health-check.ts'
+import { getHealthChecksForClusterKind } from './checks/index.ts'
+import { createHealthCheckDataSource } from './cluster-observer.ts'
+import type { CheckHistory, HealthCheckResult, HealthCheck, HealthFinding } from './health-check.ts'
 import { runCheckWithRetries, type WaitBeforeRecheck } from './retry-check.ts'
-import { getHealthStrategy } from './strategy.ts'
+import { getHealthStrategyForClusterKind } from './strategy.ts'
 
 /** Returns the timeout for one check: a minute, plus three seconds for each batch of nodes. */
 export const getCheckTimeoutMs = (nodes: number): number => 60_000 + Math.floor(nodes / maxParallelNodes) * 3_000
@@ -22,21 +22,21 @@ export async function runHealthChecks(
   checks: readonly HealthCheck[],
   { keep, ...past }: CheckHistory = { past: [], period: 0 },
   wait?: WaitBeforeRecheck,
-): Promise<readonly CheckResult[]> {
-  enableAnswerReuse(ctx)
-  const agents = await getHealthStrategy(ctx).countAgents(ctx)
+): Promise<readonly HealthCheckResult[]> {
+  enableLongerResponseCaching(ctx)
+  const agents = await getHealthStrategyForClusterKind(ctx).countAgents(ctx)
   const requested = checks.map(({ onRequest }) => onRequest?.timeoutMs ?? 0)
   const timeoutMs = Math.max(getCheckTimeoutMs(listMasterNames(ctx).length + agents), ...requested)
   const look = () => {
     const signal = AbortSignal.timeout(timeoutMs)
-    const observed = createClusterObserver(ctx, signal, past)
+    const observed = createHealthCheckDataSource(ctx, signal, past)
     return { observed, answer: (check: HealthCheck, limit: number) => awaitFinding(check.ask(observed, limit), signal) }
   }
   const first = look()
   const { limits } = ctx.file.checks
-  assertLimitsApply(Object.keys(limits), getHealthChecks(ctx.file.kind))
+  assertLimitsApply(Object.keys(limits), getHealthChecksForClusterKind(ctx.file.kind))
   const asked = await Promise.all(
-    checks.map(async (check): Promise<CheckResult> => {
+    checks.map(async (check): Promise<HealthCheckResult> => {
       const { id, title, category, severity, source } = check
       const began = performance.now()
       const limit = limits[id] ?? check.limit?.usual ?? 0
@@ -74,7 +74,7 @@ export function selectHealthChecks(
   overTime = false,
   kind?: ClusterFile['kind'],
 ): readonly HealthCheck[] {
-  const healthChecks = getHealthChecks(kind)
+  const healthChecks = getHealthChecksForClusterKind(kind)
   if (name === undefined && overTime && !all) return healthChecks.filter(check => check.overTime)
   if (name === undefined) return healthChecks.filter(({ isBasic, onRequest }) => (all ? !onRequest : isBasic))
   assertKnownChecks([name], healthChecks)

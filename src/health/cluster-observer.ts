@@ -1,6 +1,6 @@
 // Fetches the data that health checks need, each item only once however many checks use it.
 
-import { getStoreStates } from '../backup/copy/store-states.ts'
+import { getStoreHealthStatuses } from '../backup/copy/store-states.ts'
 import { errorMessage } from '../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../base/parallel.ts'
 import { fetchAppStatuses, fetchDeployments } from '../clients/marathon/marathon.ts'
@@ -8,27 +8,27 @@ import { fetchLaunchQueue } from '../clients/marathon/queue.ts'
 import { fetchClusterSummary, fetchSubscribedRoles } from '../clients/mesos/cluster-summary.ts'
 import { mesosMasterPort } from '../clients/mesos/master.ts'
 import { fetchMasterMetrics, fetchMesosFlags } from '../clients/mesos/master-metrics.ts'
-import { type ClusterContext, createServiceClient, listMasterNames } from '../cluster/context/cluster-context.ts'
+import { type ClusterContext, createNodeServiceHttpClient, listMasterNames } from '../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../cluster/context/ensemble-kind.ts'
 import { exhibitorEndpoint } from '../cluster/dcos/exhibitor.ts'
 import { readAdminRouterCertExpiry } from '../cluster/discovery/certificate.ts'
 import { inspectMemberHost } from '../cluster/discovery/ensemble.ts'
-import { fetchHostFacts, findStepProblem } from '../cluster/discovery/host-facts.ts'
+import { fetchHostFacts, findWhyNodeCannotRunSteps } from '../cluster/discovery/host-facts.ts'
 import { findMarathonLeader } from '../cluster/discovery/marathon.ts'
 import { getMesosLeaderClient } from '../cluster/discovery/mesos-leader.ts'
 import { getBackupCatalog } from '../cluster/discovery/newest-backup.ts'
-import { isOpenWithoutLogin } from '../cluster/discovery/open-port.ts'
+import { isPortOpenWithoutLogin } from '../cluster/discovery/open-port.ts'
 import { provesServiceDown } from '../cluster/discovery/outage.ts'
 import { sampleAgents } from '../cluster/discovery/sample-agents.ts'
-import { fetchZookeeperCounters, fetchZookeeperState } from '../cluster/discovery/zookeeper-server.ts'
+import { fetchZookeeperMntrCounters, fetchZookeeperState } from '../cluster/discovery/zookeeper-server.ts'
 import { measureMemberDiskAndClock } from '../cluster/ensemble/upkeep.ts'
 import type { Check } from '../plan/checks.ts'
 import type { NodeName } from '../plan/types.ts'
 import { gateChecks } from '../runs/checks.ts'
 import type { AssessedBackup, BackupCatalog } from '../store/catalog.ts'
-import { findDeletedBackupsHint } from '../store/deleted-backups.ts'
-import { findEarlierBackups, findNewestGoodBackup } from '../store/newest-good.ts'
-import { assessBackupLocation } from './backup-location.ts'
+import { findVersionedBucketUndeleteHint } from '../store/deleted-backups.ts'
+import { findEarlierBackupsForShrinkCheck, findNewestGoodBackup } from '../store/newest-good.ts'
+import { assessBackupStoreSafety } from './backup-location.ts'
 import { getLocalScheduleStatus } from './backup-status.ts'
 import type { MetricsReading } from './history.ts'
 
@@ -39,16 +39,16 @@ export type PerNodeResult<T> = { readonly node: NodeName } & (
 )
 
 /** The earlier readings that `--since` compares with. */
-export interface PastReadings {
+export interface PastMetricsReadings {
   /** Readings that were recorded on this machine, oldest first. */
   readonly past: readonly MetricsReading[]
   /** The length in seconds of the recent period that is compared with the time before it. */
   readonly period: number
 }
 
-export type ClusterObserver = ReturnType<typeof createClusterObserver>
+export type HealthCheckDataSource = ReturnType<typeof createHealthCheckDataSource>
 
-export function createClusterObserver(ctx: ClusterContext, signal: AbortSignal, { past, period }: PastReadings) {
+export function createHealthCheckDataSource(ctx: ClusterContext, signal: AbortSignal, { past, period }: PastMetricsReadings) {
   const masters = listMasterNames(ctx)
   const leader = memoize(() => getMesosLeaderClient(ctx))
   const marathon = memoize(async () => (await findMarathonLeader(ctx)).marathon)
@@ -74,9 +74,9 @@ export function createClusterObserver(ctx: ClusterContext, signal: AbortSignal, 
       return { member, ...found, ...upkeep }
     }),
     /** `mntr` of each master's ZooKeeper. */
-    zookeeper: onMasters(master => fetchZookeeperCounters(ctx, master)),
+    zookeeper: onMasters(master => fetchZookeeperMntrCounters(ctx, master)),
     /** `/metrics/snapshot` of each master's Mesos. */
-    mesos: onMasters(master => fetchMasterMetrics(createServiceClient(ctx, master, 'mesos'))),
+    mesos: onMasters(master => fetchMasterMetrics(createNodeServiceHttpClient(ctx, master, 'mesos'))),
     /** Flags of the leading Mesos master. */
     mesosFlags: memoize(async () => fetchMesosFlags(await leader())),
     /** A summary of the agents and frameworks, from the leading Mesos master. */
@@ -96,7 +96,7 @@ export function createClusterObserver(ctx: ClusterContext, signal: AbortSignal, 
      */
     async stepProblems() {
       const { active, ...rest } = await sample()
-      return { problems: await queryEach([...masters, ...active], node => findStepProblem(ctx, node)), ...rest }
+      return { problems: await queryEach([...masters, ...active], node => findWhyNodeCannotRunSteps(ctx, node)), ...rest }
     },
     /** The expiry date of Admin Router's certificate on each master, or why it has none. */
     certificates: onMasters(master => readAdminRouterCertExpiry(ctx, master)),
@@ -108,14 +108,14 @@ export function createClusterObserver(ctx: ClusterContext, signal: AbortSignal, 
     /** Damaged backups that are newer than the newest good one. */
     damagedBackups: async () =>
       (await findNewestGoodBackup(await catalog())).passedOver.filter(({ kind }) => kind === 'damaged'),
-    backupPlace: () => assessBackupLocation(ctx),
-    stores: memoize(() => getStoreStates(ctx)),
-    deletedBackupsHint: () => ctx.store().then(findDeletedBackupsHint, () => undefined),
+    backupPlace: () => assessBackupStoreSafety(ctx),
+    stores: memoize(() => getStoreHealthStatuses(ctx)),
+    deletedBackupsHint: () => ctx.store().then(findVersionedBucketUndeleteHint, () => undefined),
     nightly: () => getLocalScheduleStatus(ctx.file.cluster.name),
     /** Returns the masters where this host can reach the service without SSH or a login. */
     async answeringAnybody(service: keyof typeof readOnlyEndpoints) {
       const { port, path } = readOnlyEndpoints[service]
-      const open = await Promise.all(masters.map(master => isOpenWithoutLogin(ctx, master, port, path)))
+      const open = await Promise.all(masters.map(master => isPortOpenWithoutLogin(ctx, master, port, path)))
       return masters.filter((_, index) => open[index])
     },
     /** The time when the checks began, in epoch milliseconds. */
@@ -148,7 +148,7 @@ const readOnlyEndpoints = {
 async function newestBackups(catalog: BackupCatalog): Promise<readonly AssessedBackup[]> {
   const { newest, passedOver } = await findNewestGoodBackup(catalog)
   const last = newest ?? passedOver.find(({ assessed }) => assessed)?.assessed
-  return last ? [last, ...(await findEarlierBackups(catalog, last))] : []
+  return last ? [last, ...(await findEarlierBackupsForShrinkCheck(catalog, last))] : []
 }
 
 function memoize<T>(ask: () => Promise<T>): () => Promise<T> {

@@ -1,13 +1,13 @@
 // The types of the data that `dcosctl status` collects about a cluster.
 
-import type { StoreState } from '../backup/copy/store-states.ts'
+import type { StoreHealthStatus } from '../backup/copy/store-states.ts'
 import type { MasterHealth } from '../clients/mesos/master.ts'
 import type { RefusedAgent } from '../cluster/discovery/refused-agents.ts'
 import type { UnreachableAgent } from '../cluster/discovery/unreachable-agents.ts'
 import type { AgentStatus } from '../plan/facts/agent-standing.ts'
 import type { ServiceWithLeader } from '../plan/facts/facts.ts'
 import type { NodeName } from '../plan/types.ts'
-import type { BackupStatus, ScheduleStatus } from './backup-status.ts'
+import type { BackupStatus, BackupScheduleStatus } from './backup-status.ts'
 import type { StuckDeployment } from './stuck-deployments.ts'
 
 /** A query's value, or the reason it is unavailable together with the last known value. */
@@ -30,7 +30,7 @@ export type QueryResult<T> =
     }
 
 /** Returns the query's value, or undefined if the query failed or is pending. */
-export const getCurrentValue = <T>(answer: QueryResult<T>): T | undefined =>
+export const getQueryValueIfAnswered = <T>(answer: QueryResult<T>): T | undefined =>
   'value' in answer ? answer.value : undefined
 
 export interface MasterStatusRow {
@@ -103,9 +103,9 @@ export interface ClusterQueryResults {
   readonly lock: QueryResult<string | null>
   /** The status of the backups in the main store. */
   readonly backup: QueryResult<BackupStatus>
-  readonly stores?: QueryResult<readonly StoreState[]>
+  readonly stores?: QueryResult<readonly StoreHealthStatus[]>
   /** The backup schedule on this host, if there is one. */
-  readonly nightly: QueryResult<ScheduleStatus>
+  readonly nightly: QueryResult<BackupScheduleStatus>
 }
 
 export interface ClusterStatus extends ClusterQueryResults {
@@ -121,4 +121,4 @@ export interface ClusterStatus extends ClusterQueryResults {
  * The text in a master's `mesos` field of `status --json` while its registrar log is not recovered. Scripts depend on
  * it, so don't change it.
  */
-export const notRecoveredLabel = 'not recovered'
+export const registrarNotRecoveredLabel = 'not recovered'

@@ -1,13 +1,13 @@
 // Implements `dcosctl status` for a ZooKeeper ensemble. If one section fails, the others still appear.
 
-import { getStoreStates, type StoreState } from '../backup/copy/store-states.ts'
+import { getStoreHealthStatuses, type StoreHealthStatus } from '../backup/copy/store-states.ts'
 import { withoutLineBreaks } from '../base/line-breaks.ts'
-import { wrapKeepingCommand } from '../base/text/wrap.ts'
+import { wrapWithoutBreakingCommand } from '../base/text/wrap.ts'
 import { formatTable } from '../cli/table.ts'
 import type { ZookeeperServerState } from '../clients/zookeeper/session/four-letter.ts'
 import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
-import { compareMemberCounts } from '../cluster/discovery/compare-members.ts'
-import { enableAnswerReuse } from '../cluster/discovery/request-cache.ts'
+import { compareMemberZnodeCounts } from '../cluster/discovery/compare-members.ts'
+import { enableLongerResponseCaching } from '../cluster/discovery/request-cache.ts'
 import { fetchZookeeperState } from '../cluster/discovery/zookeeper-server.ts'
 import { formatHex } from '../formats/zookeeper/damage.ts'
 import {
@@ -16,18 +16,18 @@ import {
   formatScheduleStatus,
   getBackupStatus,
   getLocalScheduleStatus,
-  type ScheduleStatus,
+  type BackupScheduleStatus,
 } from './backup-status.ts'
-import { captureAnswer } from './cached-query.ts'
+import { captureQueryResultOrError } from './cached-query.ts'
 import { backupShrunkRule, znodesLostRule } from './causes/apps.ts'
-import { toCauses } from './causes/diagnose.ts'
-import { formatCauseSection, listCauseSuggestions } from './causes/format-causes.ts'
-import { membersDisagreeRule } from './causes/members.ts'
-import { type DiagnosedCause, getCurrentValue, type QueryResult } from './cluster-status.ts'
+import { toDiagnosedCauses } from './causes/diagnose.ts'
+import { formatCauseSection, listSuggestedCommandsForCauses } from './causes/format-causes.ts'
+import { zookeeperMembersDisagreeRule } from './causes/members.ts'
+import { type DiagnosedCause, getQueryValueIfAnswered, type QueryResult } from './cluster-status.ts'
 import { formatQueryResult } from './format-status.ts'
 import { getLockSummary } from './status-parts.ts'
-import { formatBackupParagraph, formatStoreStates, listStoreProblems } from './store-status.ts'
-import { getLargestTreeSize } from './znodes-lost.ts'
+import { formatStatusBackupSection, formatStoreStates, listStoreProblems } from './store-status.ts'
+import { getLargestZnodeTreeSize } from './znodes-lost.ts'
 
 interface MemberRow {
   readonly name: string
@@ -41,15 +41,15 @@ export interface EnsembleStatus {
   readonly members: readonly MemberRow[]
   readonly lock: QueryResult<string | null>
   readonly backup: QueryResult<BackupStatus>
-  readonly stores?: QueryResult<readonly StoreState[]>
-  readonly nightly: QueryResult<ScheduleStatus>
+  readonly stores?: QueryResult<readonly StoreHealthStatus[]>
+  readonly nightly: QueryResult<BackupScheduleStatus>
   /** The diagnosed causes. For an ensemble, only data loss is diagnosed. */
   readonly causes: readonly DiagnosedCause[]
   readonly next: readonly string[]
 }
 
 export async function getEnsembleStatus(ctx: ClusterContext): Promise<EnsembleStatus> {
-  enableAnswerReuse(ctx)
+  enableLongerResponseCaching(ctx)
   const { cluster, masters } = ctx.file
   const servers: ZookeeperServerState[] = []
   const serverOf = async (name: string) => {
@@ -60,28 +60,28 @@ export async function getEnsembleStatus(ctx: ClusterContext): Promise<EnsembleSt
   }
   const [members, compared, held, backup, stores, nightly] = await Promise.all([
     Promise.all(
-      masters.map(async ({ name, address }) => ({ name, address, server: await captureAnswer(() => serverOf(name)) })),
+      masters.map(async ({ name, address }) => ({ name, address, server: await captureQueryResultOrError(() => serverOf(name)) })),
     ),
-    captureAnswer(() => compareMemberCounts(ctx, listMasterNames(ctx))),
-    captureAnswer(() => getLockSummary(ctx)),
-    captureAnswer(() => getBackupStatus(ctx, Promise.resolve([]))),
-    captureAnswer(() => getStoreStates(ctx)),
-    captureAnswer(() => getLocalScheduleStatus(cluster.name)),
+    captureQueryResultOrError(() => compareMemberZnodeCounts(ctx, listMasterNames(ctx))),
+    captureQueryResultOrError(() => getLockSummary(ctx)),
+    captureQueryResultOrError(() => getBackupStatus(ctx, Promise.resolve([]))),
+    captureQueryResultOrError(() => getStoreHealthStatuses(ctx)),
+    captureQueryResultOrError(() => getLocalScheduleStatus(cluster.name)),
   ])
   const lock = 'value' in held ? { value: held.value?.says ?? null } : { trouble: held.trouble }
   const areServing = members.every(({ server }) => 'value' in server)
   const upkeep = [
     ...listStoreProblems(stores).flatMap(problem => problem.next),
-    ...(getCurrentValue(nightly)?.next ?? []),
+    ...(getQueryValueIfAnswered(nightly)?.next ?? []),
   ]
-  const evidence = { backup, compared: getCurrentValue(compared), ...getLargestTreeSize(servers) }
+  const evidence = { backup, compared: getQueryValueIfAnswered(compared), ...getLargestZnodeTreeSize(servers) }
   // Skip the diagnosis while a run holds the lock: a restore changes the tree on purpose.
-  const causes = getCurrentValue(held)
+  const causes = getQueryValueIfAnswered(held)
     ? []
-    : [membersDisagreeRule, znodesLostRule, backupShrunkRule].flatMap(({ id, find }) => toCauses(id, find(evidence)))
-  const next = getCurrentValue(held)?.run.next ?? [
+    : [zookeeperMembersDisagreeRule, znodesLostRule, backupShrunkRule].flatMap(({ id, find }) => toDiagnosedCauses(id, find(evidence)))
+  const next = getQueryValueIfAnswered(held)?.run.next ?? [
     ...(areServing ? [] : ['see what to do:  dcosctl check']),
-    ...listCauseSuggestions(causes),
+    ...listSuggestedCommandsForCauses(causes),
     ...(areServing ? upkeep : []),
   ]
   return { kind: 'zookeeper', cluster, members, lock, backup, stores, nightly, causes, next }
@@ -102,21 +102,21 @@ export function formatEnsembleStatus(
     ...formatCauseSection(causes),
     formatTable(['member', 'address', 'state', 'version', 'zxid'], rows, [16, 16, 11, 8], false),
     ...members.flatMap(({ server }) =>
-      'value' in server ? [] : wrapKeepingCommand(`  ${withoutLineBreaks(server.trouble)}`),
+      'value' in server ? [] : wrapWithoutBreakingCommand(`  ${withoutLineBreaks(server.trouble)}`),
     ),
     '',
     ...formatLabeledParagraph(
       'Run',
       formatQueryResult(lock, says => [says ?? 'none'], now),
     ),
-    ...formatLabeledParagraph('Backup', formatBackupParagraph({ backup, stores }, now)),
+    ...formatLabeledParagraph('Backup', formatStatusBackupSection({ backup, stores }, now)),
     ...formatLabeledParagraph('Stores', [
       ...formatStoreStates(stores, now),
       ...listStoreProblems(stores).map(({ says }) => says),
     ]),
     ...formatLabeledParagraph('Nightly', formatQueryResult(nightly, formatScheduleStatus, now)),
     ...(next.length > 0
-      ? ['', 'Try this:', ...next.flatMap(line => wrapKeepingCommand(`  * ${withoutLineBreaks(line)}`))]
+      ? ['', 'Try this:', ...next.flatMap(line => wrapWithoutBreakingCommand(`  * ${withoutLineBreaks(line)}`))]
       : []),
   ].join('\n')
 }

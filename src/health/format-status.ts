@@ -10,10 +10,10 @@ import {
   type AgentsSummary,
   type AppsSummary,
   type DiagnosedCause,
-  getCurrentValue,
+  getQueryValueIfAnswered,
   type HealthChecksSummary,
   type MasterStatusRow,
-  notRecoveredLabel,
+  registrarNotRecoveredLabel,
   type QueryResult,
 } from './cluster-status.ts'
 
@@ -21,7 +21,7 @@ import {
 export type StatusParagraphs = readonly string[]
 
 /** Lists why masters could not be queried, each reason once per master. */
-export function formatMasterProblems(
+export function formatMasterQueryFailures(
   masters: readonly MasterStatusRow[],
   now: Date,
   causes: readonly DiagnosedCause[],
@@ -50,7 +50,7 @@ export function formatMasterProblems(
  */
 export function formatQuorumStatus(masters: readonly MasterStatusRow[]): StatusParagraphs {
   const count = (answers: readonly QueryResult<string>[], takesPart: (output: string) => boolean) => {
-    const output = answers.flatMap(answer => getCurrentValue(answer) ?? []).filter(takesPart)
+    const output = answers.flatMap(answer => getQueryValueIfAnswered(answer) ?? []).filter(takesPart)
     const unknown = answers.filter(answer => 'trouble' in answer && !answer.isDown).length
     const hasQuorum = output.length > masters.length / 2 && output.some(isLeaderMode)
     const mayHave = unknown > 0 && output.length + unknown > masters.length / 2
@@ -63,7 +63,7 @@ export function formatQuorumStatus(masters: readonly MasterStatusRow[]): StatusP
   )
   const mesos = count(
     masters.map(master => master.mesos),
-    output => !output.includes(notRecoveredLabel),
+    output => !output.includes(registrarNotRecoveredLabel),
   )
   return [`ZooKeeper ${zookeeper}; Mesos ${mesos}`]
 }

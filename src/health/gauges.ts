@@ -1,7 +1,7 @@
 // Exports metrics that the health checks already collect as Prometheus gauges.
 import type { PrometheusMetric } from '../formats/prometheus.ts'
-import { findLeaderMetrics } from './answers.ts'
-import type { ClusterObserver, PerNodeResult } from './cluster-observer.ts'
+import { findMesosLeaderMetrics } from './answers.ts'
+import type { HealthCheckDataSource, PerNodeResult } from './cluster-observer.ts'
 import type { CheckHistory } from './health-check.ts'
 
 type Sample = readonly [value: number | undefined, labels: Readonly<Record<string, string>>]
@@ -10,12 +10,12 @@ type Sample = readonly [value: number | undefined, labels: Readonly<Record<strin
  * Returns an empty `gauges` list and a wrapped check history. Running the health checks with that history fills the
  * list.
  */
-export function withPrometheusGauges({ keep, ...past }: CheckHistory): {
+export function addPrometheusGaugeCollection({ keep, ...past }: CheckHistory): {
   readonly gauges: PrometheusMetric[]
   readonly history: CheckHistory
 } {
   const gauges: PrometheusMetric[] = []
-  const measured = async (seen: ClusterObserver) => {
+  const measured = async (seen: HealthCheckDataSource) => {
     gauges.push(...(await collectGauges(seen)))
     await keep?.(seen)
   }
@@ -28,9 +28,9 @@ async function collectGauges({
   mesos,
   zookeeper,
   masterHosts,
-}: ClusterObserver): Promise<readonly PrometheusMetric[]> {
+}: HealthCheckDataSource): Promise<readonly PrometheusMetric[]> {
   const [metrics, servers, hosts] = await Promise.all([mesos(), zookeeper(), masterHosts()])
-  const leader = findLeaderMetrics(metrics)
+  const leader = findMesosLeaderMetrics(metrics)
   const ofLeader = (name: string) => leader?.[`master/${name}`]
   const ofServers = (key: string, scale = 1): readonly Sample[] =>
     samplesPerMaster(servers, counters => [[parseScaled(counters.get(key), scale), {}]])

@@ -2,7 +2,7 @@
 
 import type { Severity } from '../base/severity.ts'
 import type { CheckVerdict } from '../plan/types.ts'
-import type { ClusterObserver, PastReadings } from './cluster-observer.ts'
+import type { HealthCheckDataSource, PastMetricsReadings } from './cluster-observer.ts'
 
 type HealthCategory = 'nodes' | 'masters' | 'zookeeper' | 'mesos' | 'agents' | 'apps' | 'backups' | 'security'
 
@@ -13,7 +13,7 @@ export interface HealthFinding extends CheckVerdict {
   readonly next?: readonly string[]
 }
 
-export const toRemedyFields = (next: readonly string[]): Pick<HealthFinding, 'remedy' | 'next'> => ({
+export const suggestionsToRemedyFields = (next: readonly string[]): Pick<HealthFinding, 'remedy' | 'next'> => ({
   remedy: next.join('; '),
   next,
 })
@@ -41,11 +41,11 @@ export interface HealthCheck {
   /** The default limit and its unit. `checks.limits` in the cluster file overrides it. */
   readonly limit?: { readonly usual: number; readonly unit: string }
   /** Runs the check. It must never report something as healthy that it could not measure. */
-  ask(cluster: ClusterObserver, limit: number): Promise<HealthFinding>
+  ask(cluster: HealthCheckDataSource, limit: number): Promise<HealthFinding>
 }
 
 /** The result of one check, as `check --json` prints it. Scripts rely on the field names. */
-export interface CheckResult extends Omit<CheckVerdict, 'well' | 'remedy'> {
+export interface HealthCheckResult extends Omit<CheckVerdict, 'well' | 'remedy'> {
   readonly id: string
   readonly title: string
   readonly category: HealthCategory
@@ -61,7 +61,7 @@ export interface CheckResult extends Omit<CheckVerdict, 'well' | 'remedy'> {
   readonly seconds: number
 }
 
-export interface CheckHistory extends PastReadings {
+export interface CheckHistory extends PastMetricsReadings {
   /** Saves or prints the metrics that the checks collected. */
-  readonly keep?: (seen: ClusterObserver) => Promise<void>
+  readonly keep?: (seen: HealthCheckDataSource) => Promise<void>
 }

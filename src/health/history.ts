@@ -1,6 +1,6 @@
 // The metrics history that nightly backups and `check --record` save on this host.
 import { z } from 'zod'
-import { HistoryFile } from '../cluster/context/history-file.ts'
+import { MeasurementHistoryFile } from '../cluster/context/history-file.ts'
 
 const countSchema = z.number().min(0)
 const readingSchema = z.object({
@@ -36,4 +36,4 @@ export type MetricsReading = z.output<typeof readingSchema>
  * The file on this host that holds the metrics readings, one per line. With five masters a line is 2 KB, so the size
  * limit allows a thousand nights.
  */
-export const checkHistoryFile = new HistoryFile('history.jsonl', readingSchema, 2 * 1024 * 1024)
+export const metricsHistoryFile = new MeasurementHistoryFile('history.jsonl', readingSchema, 2 * 1024 * 1024)

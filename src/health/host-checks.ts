@@ -1,8 +1,8 @@
 // Helpers for health checks of hosts. An unreachable host fails one check, not all of them.
-import type { NodeProblem } from '../base/node-problem.ts'
+import type { NodeCheckProblem } from '../base/node-problem.ts'
 import type { HostFacts } from '../cluster/dcos/host-facts.ts'
 import { combineNodeAnswers, evaluateRespondingNodes } from './answers.ts'
-import type { ClusterObserver, PerNodeResult } from './cluster-observer.ts'
+import type { HealthCheckDataSource, PerNodeResult } from './cluster-observer.ts'
 import type { HealthCheck, HealthFinding } from './health-check.ts'
 
 interface HostCheck extends Omit<HealthCheck, 'ask'> {
@@ -10,11 +10,11 @@ interface HostCheck extends Omit<HealthCheck, 'ask'> {
   readonly saw: string
   readonly wanted: string
   readonly remedy: string
-  complaint(host: HostFacts, limit: number, now: number): NodeProblem
+  complaint(host: HostFacts, limit: number, now: number): NodeCheckProblem
 }
 
 type HostsQuery = (
-  cluster: ClusterObserver,
+  cluster: HealthCheckDataSource,
 ) => Promise<{ readonly hosts: readonly PerNodeResult<HostFacts>[]; readonly rest?: string }>
 
 const defineHostCheck =
@@ -26,7 +26,7 @@ const defineHostCheck =
       const { hosts, rest } = await hostsOf(cluster)
       const words = { saw, wanted, remedy }
       return appendSkippedNote(
-        evaluateRespondingNodes(hosts, words, hostsAnswerHint, host => complaint(host, limit, cluster.now)),
+        evaluateRespondingNodes(hosts, words, runLoginCheckHint, host => complaint(host, limit, cluster.now)),
         rest,
       )
     },
@@ -35,14 +35,14 @@ const defineHostCheck =
 export const defineMasterHostCheck = defineHostCheck(async ({ masterHosts }) => ({ hosts: await masterHosts() }))
 
 /** Defines a check for masters and agents. In a large cluster, only a sample of the agents is checked. */
-export const defineNodeHostCheck = defineHostCheck(async ({ nodeHosts }) => nodeHosts())
+export const defineMasterAndAgentHostCheck = defineHostCheck(async ({ nodeHosts }) => nodeHosts())
 
 const appendSkippedNote = (finding: HealthFinding, rest: string | undefined): HealthFinding =>
   rest === undefined ? finding : { ...finding, saw: `${finding.saw}; ${rest}` }
 
-export const hostsAnswerHint = 'see why:  dcosctl check hosts-answer'
+export const runLoginCheckHint = 'see why:  dcosctl check hosts-answer'
 
-export const hostsAnswerHealthCheck: HealthCheck = {
+export const canLogInToNodesHealthCheck: HealthCheck = {
   id: 'hosts-answer',
   title: 'Nodes: dcosctl can log in everywhere',
   category: 'nodes',
@@ -64,7 +64,7 @@ export const hostsAnswerHealthCheck: HealthCheck = {
   },
 }
 
-export const stepsRunHealthCheck: HealthCheck = {
+export const canRunStepsOnNodesHealthCheck: HealthCheck = {
   id: 'steps-run',
   title: 'Nodes: dcosctl can run steps everywhere',
   category: 'nodes',
@@ -79,7 +79,7 @@ export const stepsRunHealthCheck: HealthCheck = {
       remedy: 'fix that on the node, then try a whole step:  dcosctl upgrade --rehearse',
     }
     return appendSkippedNote(
-      evaluateRespondingNodes(problems, words, hostsAnswerHint, problem => problem),
+      evaluateRespondingNodes(problems, words, runLoginCheckHint, problem => problem),
       rest,
     )
   },

@@ -1,13 +1,13 @@
 // Builds the output of `check --json` and `status --json`, including the field names of 0.1.0 and 0.2.0. Programs read
 // it, so fields may be added but never renamed or removed.
 
-import { type ClusterStatus, type DiagnosedCause, getCurrentValue, type QueryResult } from './cluster-status.ts'
-import type { CheckResult } from './health-check.ts'
+import { type ClusterStatus, type DiagnosedCause, getQueryValueIfAnswered, type QueryResult } from './cluster-status.ts'
+import type { HealthCheckResult } from './health-check.ts'
 
-export const toCheckJson = (
+export const toCheckCommandJson = (
   cluster: ClusterStatus['cluster'],
   healthy: boolean,
-  checks: readonly CheckResult[],
+  checks: readonly HealthCheckResult[],
   causes: readonly DiagnosedCause[] = [],
 ) => ({
   cluster,
@@ -19,7 +19,7 @@ export const toCheckJson = (
 
 export function toStatusJson(status: ClusterStatus) {
   const { masters, apps, lock, backup } = status
-  const newest = getCurrentValue(backup)?.newest
+  const newest = getQueryValueIfAnswered(backup)?.newest
   const ofNewest = { backup: newest?.backup, finished: newest?.finished }
   return {
     ...status,

@@ -5,12 +5,12 @@ import { type ClusterContext, listMasterNames } from '../cluster/context/cluster
 import type { NodeStatus } from '../cluster/dcos/node.ts'
 import { discoverAgents, getMesosLeaderClient } from '../cluster/discovery/mesos-leader.ts'
 import { fetchNodeStatus } from '../cluster/discovery/node.ts'
-import { findRunningSteps, type StepOnNode } from '../cluster/discovery/running-steps.ts'
-import { readWatchedAgents } from '../cluster/discovery/watched-agents.ts'
+import { findRunningSteps, type RunningStepWithNode } from '../cluster/discovery/running-steps.ts'
+import { readAgentsNeedingAttention } from '../cluster/discovery/watched-agents.ts'
 import type { NodeName } from '../plan/types.ts'
 
-export interface RunLeftovers {
-  readonly steps: readonly StepOnNode[]
+export interface RunningStepsAndOutdatedAgents {
+  readonly steps: readonly RunningStepWithNode[]
   /** Agents whose version or configuration differs from the one that all masters share. */
   readonly behind: readonly { readonly node: NodeName; readonly version: string; readonly ofMasters: string }[]
 }
@@ -31,7 +31,7 @@ const queryNodes = async (ctx: ClusterContext, nodes: readonly NodeName[]): Prom
     )
   ).flat()
 
-const findStepsOn = async (ctx: ClusterContext, nodes: readonly NodeWithStatus[]): Promise<readonly StepOnNode[]> =>
+const findStepsOn = async (ctx: ClusterContext, nodes: readonly NodeWithStatus[]): Promise<readonly RunningStepWithNode[]> =>
   (
     await findRunningSteps(
       ctx,
@@ -40,7 +40,7 @@ const findStepsOn = async (ctx: ClusterContext, nodes: readonly NodeWithStatus[]
   ).steps
 
 /** Finds running steps on one master. Each is queried separately, so that a hung master doesn't hide the others. */
-export const findStepsOnMaster = async (ctx: ClusterContext, master: NodeName): Promise<readonly StepOnNode[]> =>
+export const findRunningStepsOnMaster = async (ctx: ClusterContext, master: NodeName): Promise<readonly RunningStepWithNode[]> =>
   findStepsOn(ctx, await queryNodes(ctx, [master]))
 
 const maxAgents = 50
@@ -49,10 +49,10 @@ const maxAgents = 50
  * Finds steps that still run on agents, and agents whose version or configuration differs from the masters'. Queries
  * only suspicious agents: those noted by a run on this host, and those whose Mesos version differs from the leader's.
  */
-export async function findLeftoversOnAgents(ctx: ClusterContext, inRun: readonly NodeName[]): Promise<RunLeftovers> {
+export async function findRunningStepsAndOutdatedAgents(ctx: ClusterContext, inRun: readonly NodeName[]): Promise<RunningStepsAndOutdatedAgents> {
   const [listed, watched, mesos] = await Promise.all([
     discoverAgents(ctx),
-    readWatchedAgents(ctx),
+    readAgentsNeedingAttention(ctx),
     getMesosLeaderClient(ctx).then(fetchMesosVersion),
   ])
   const up = listed.filter(({ standing }) => standing !== 'not active')
@@ -67,7 +67,7 @@ export async function findLeftoversOnAgents(ctx: ClusterContext, inRun: readonly
 function findOutdatedAgents(
   agents: readonly NodeWithStatus[],
   masters: readonly NodeWithStatus[],
-): RunLeftovers['behind'] {
+): RunningStepsAndOutdatedAgents['behind'] {
   const model = masters[0]?.status
   const isSame = ({ status }: NodeWithStatus) =>
     status.version === model?.version && status.packages === model?.packages

@@ -2,10 +2,10 @@
 
 import { refusedError, usageError } from '../base/errors.ts'
 import { parseDuration } from '../cluster/config/duration.ts'
-import type { StateEnvironment } from '../cluster/context/history-file.ts'
-import type { ClusterObserver } from './cluster-observer.ts'
+import type { StateFolderEnvironment } from '../cluster/context/history-file.ts'
+import type { HealthCheckDataSource } from './cluster-observer.ts'
 import type { CheckHistory } from './health-check.ts'
-import { checkHistoryFile } from './history.ts'
+import { metricsHistoryFile } from './history.ts'
 import { takeMetricsReading } from './reading.ts'
 
 const defaultPeriod = '24h'
@@ -17,18 +17,18 @@ const defaultPeriod = '24h'
 export async function loadCheckHistory(
   cluster: string,
   { since, record }: { readonly since?: string | undefined; readonly record: boolean },
-  environment: StateEnvironment,
+  environment: StateFolderEnvironment,
 ): Promise<CheckHistory> {
-  const period = parseDuration(since ?? defaultPeriod)
-  if (!period) throw usageError(`${since} is not a duration such as 90m, 24h or 7d.`)
-  const past = await checkHistoryFile.read(environment, cluster)
+  const periodSeconds = parseDuration(since ?? defaultPeriod)
+  if (!periodSeconds) throw usageError(`${since} is not a duration such as 90m, 24h or 7d.`)
+  const past = await metricsHistoryFile.read(environment, cluster)
   if (since !== undefined && !record && past.length === 0)
     throw refusedError(
       `No numbers of ${cluster} were recorded on this host yet, so there is nothing to compare with.`,
       'nightly backups record them:  dcosctl backup schedule --help',
       'or record them now, and compare later:  dcosctl check --record',
     )
-  const keep = async (seen: ClusterObserver) =>
-    checkHistoryFile.record(environment, cluster, await takeMetricsReading(seen))
-  return { past, period, ...(record ? { keep } : {}) }
+  const keep = async (seen: HealthCheckDataSource) =>
+    metricsHistoryFile.record(environment, cluster, await takeMetricsReading(seen))
+  return { past, period: periodSeconds, ...(record ? { keep } : {}) }
 }

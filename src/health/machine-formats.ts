@@ -2,11 +2,11 @@
 
 import { isSeverityAtLeast, type Severity } from '../base/severity.ts'
 import { formatPrometheusMetrics, type PrometheusMetric } from '../formats/prometheus.ts'
-import type { CheckResult } from './health-check.ts'
+import type { HealthCheckResult } from './health-check.ts'
 
 export function formatChecksAsPrometheus(
   cluster: { readonly name: string; readonly id: string },
-  checks: readonly CheckResult[],
+  checks: readonly HealthCheckResult[],
   gauges: readonly PrometheusMetric[],
 ): string {
   const labels = { cluster: cluster.name, cluster_id: cluster.id }
@@ -32,8 +32,8 @@ export function formatChecksAsPrometheus(
 }
 
 /** Returns JUnit XML. Findings below severity `least` appear as skipped, so they don't fail a pipeline. */
-export function formatChecksAsJunit(cluster: string, checks: readonly CheckResult[], least: Severity): string {
-  const isFailure = ({ healthy, severity }: CheckResult) => !healthy && isSeverityAtLeast(severity, least)
+export function formatChecksAsJunit(cluster: string, checks: readonly HealthCheckResult[], least: Severity): string {
+  const isFailure = ({ healthy, severity }: HealthCheckResult) => !healthy && isSeverityAtLeast(severity, least)
   const cases = checks.map(check => {
     const { id, category, healthy, severity, unknown, saw, wanted, remedy, seconds } = check
     const head = `  <testcase classname="${escapeXml(`${cluster}.${category}`)}" name="${escapeXml(id)}" time="${seconds}"`

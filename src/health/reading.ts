@@ -1,6 +1,6 @@
 // Takes readings of metrics and compares them over time. Services that didn't answer are left out.
 
-import type { ClusterObserver } from './cluster-observer.ts'
+import type { HealthCheckDataSource } from './cluster-observer.ts'
 import type { MetricsReading } from './history.ts'
 
 /** Returns the value as a count, or 0 if the server sent anything else. */
@@ -9,7 +9,7 @@ const parseCount = (output: number | string | undefined): number => {
   return count >= 0 && count <= Number.MAX_SAFE_INTEGER ? count : 0
 }
 
-export async function takeMetricsReading(cluster: ClusterObserver): Promise<MetricsReading> {
+export async function takeMetricsReading(cluster: HealthCheckDataSource): Promise<MetricsReading> {
   const [mesos, zookeeper, hosts] = await Promise.all([cluster.mesos(), cluster.zookeeper(), cluster.masterHosts()])
   const leaders = mesos.flatMap(answer => {
     if (!('value' in answer) || answer.value['master/elected'] !== 1) return []
@@ -45,7 +45,7 @@ export async function takeMetricsReading(cluster: ClusterObserver): Promise<Metr
  * Splits the metrics readings into `since`, those of the requested period plus a new one, and `earlier`, those before.
  * A comparison needs at least two in `since`.
  */
-export async function splitReadingsByPeriod(cluster: ClusterObserver) {
+export async function splitReadingsByPeriod(cluster: HealthCheckDataSource) {
   const { past, period, now } = cluster
   // Start at the newest reading that is old enough: nightly readings are never exactly a day apart.
   const start = Math.max(
@@ -59,7 +59,7 @@ export async function splitReadingsByPeriod(cluster: ClusterObserver) {
  * Counts a task or agent event between the first and last reading, from the Mesos leader's counters; undefined if fewer
  * than two readings have them. Events on a leader that exited after its last reading are missed.
  */
-export function countLeaderEvents(
+export function countTaskOrAgentEvents(
   readings: readonly MetricsReading[],
   what: 'failed' | 'lost' | 'killed' | 'removed' | 'returned',
 ): number | undefined {
@@ -78,8 +78,8 @@ export function countLeaderEvents(
 
 /** Returns how many tasks failed, were lost or were killed between the first and last reading. */
 export function countFailedTasks(readings: readonly MetricsReading[], isKilledCounted: boolean): number | undefined {
-  const [failed, lost] = [countLeaderEvents(readings, 'failed'), countLeaderEvents(readings, 'lost')]
-  const killed = isKilledCounted ? countLeaderEvents(readings, 'killed') : 0
+  const [failed, lost] = [countTaskOrAgentEvents(readings, 'failed'), countTaskOrAgentEvents(readings, 'lost')]
+  const killed = isKilledCounted ? countTaskOrAgentEvents(readings, 'killed') : 0
   return failed === undefined || lost === undefined || killed === undefined ? undefined : failed + lost + killed
 }
 
@@ -103,5 +103,5 @@ export function countServiceRestarts(readings: readonly MetricsReading[]): Reado
 }
 
 /** Returns the minutes between the first and last reading. */
-export const getElapsedMinutes = (readings: readonly MetricsReading[]): number =>
+export const getMinutesBetweenReadings = (readings: readonly MetricsReading[]): number =>
   (Date.parse(readings.at(-1)?.at ?? '') - Date.parse(readings[0]?.at ?? '')) / 60_000 || 0

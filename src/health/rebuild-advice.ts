@@ -2,15 +2,15 @@
 
 import { ignoreMissing } from '../base/errors.ts'
 import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
-import { suggestHostFix } from '../cluster/context/host-faults.ts'
+import { suggestDiskOrClockFix } from '../cluster/context/host-faults.ts'
 import { fetchNodeStatus } from '../cluster/discovery/node.ts'
 import { provesServiceDown } from '../cluster/discovery/outage.ts'
 import { isWaitingForQuorum } from '../cluster/discovery/why-down.ts'
 import { fetchZookeeperState } from '../cluster/discovery/zookeeper-server.ts'
 import { findLockHolder } from '../cluster/lock/lock-holder.ts'
-import { findSoleMissingMember } from '../plan/facts/zookeeper-members.ts'
+import { findOnlyMemberOutOfQuorum } from '../plan/facts/zookeeper-members.ts'
 import type { NodeName } from '../plan/types.ts'
-import type { CheckResult } from './health-check.ts'
+import type { HealthCheckResult } from './health-check.ts'
 
 /**
  * Suggests rebuilding ZooKeeper on the one master where it is down. Returns nothing if ZooKeeper runs, the other
@@ -18,18 +18,18 @@ import type { CheckResult } from './health-check.ts'
  */
 export async function suggestZookeeperRebuild(
   ctx: ClusterContext,
-  checks: readonly CheckResult[],
+  checks: readonly HealthCheckResult[],
 ): Promise<readonly string[]> {
-  const isAbout = ({ id, healthy }: CheckResult) => !healthy && (id === 'zookeeper-quorum' || id === 'all-serving')
+  const isAbout = ({ id, healthy }: HealthCheckResult) => !healthy && (id === 'zookeeper-quorum' || id === 'all-serving')
   if (!checks.some(isAbout)) return []
   const asked = listMasterNames(ctx).map(async name => {
     const state = await ignoreMissing(fetchZookeeperState(ctx, name), provesServiceDown)
     return { name, mode: state?.mode }
   })
   // Suggest nothing if a server can't be queried, because it may be healthy.
-  const node = await Promise.all(asked).then(findSoleMissingMember, () => undefined)
+  const node = await Promise.all(asked).then(findOnlyMemberOutOfQuorum, () => undefined)
   const isReached = node !== undefined && (await fetchNodeStatus(ctx, node).catch(() => undefined))
-  if (!isReached || (await isWaitingForQuorum(ctx, node)) || (await suggestHostFix(ctx, node))) return []
+  if (!isReached || (await isWaitingForQuorum(ctx, node)) || (await suggestDiskOrClockFix(ctx, node))) return []
   // Ignore errors reading the lock: the restore checks it again.
   const lock = await findLockHolder(ctx).catch(() => undefined)
   return [formatRebuildHint(node, lock !== undefined)]

@@ -1,10 +1,10 @@
 // Records the metrics that `check --since` and `disk` compare with, after a nightly backup.
 
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
-import type { StateEnvironment } from '../cluster/context/history-file.ts'
+import type { StateFolderEnvironment } from '../cluster/context/history-file.ts'
 import { recordFreeSpace } from '../operations/disk/growth.ts'
-import { createClusterObserver } from './cluster-observer.ts'
-import { checkHistoryFile } from './history.ts'
+import { createHealthCheckDataSource } from './cluster-observer.ts'
+import { metricsHistoryFile } from './history.ts'
 import { takeMetricsReading } from './reading.ts'
 
 /**
@@ -17,8 +17,8 @@ const timeoutMs = 60_000
  * Records the current metrics, skipping services that don't answer.
  * @throws if this host's disk fails
  */
-export async function recordMetrics(ctx: ClusterContext, environment: StateEnvironment): Promise<void> {
-  const observed = createClusterObserver(ctx, AbortSignal.timeout(timeoutMs), { past: [], period: 0 })
-  await checkHistoryFile.record(environment, ctx.file.cluster.name, await takeMetricsReading(observed))
+export async function recordMetricsAndFreeSpace(ctx: ClusterContext, environment: StateFolderEnvironment): Promise<void> {
+  const observed = createHealthCheckDataSource(ctx, AbortSignal.timeout(timeoutMs), { past: [], period: 0 })
+  await metricsHistoryFile.record(environment, ctx.file.cluster.name, await takeMetricsReading(observed))
   await recordFreeSpace(ctx, [...ctx.nodes.keys()], environment)
 }

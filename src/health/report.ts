@@ -6,12 +6,12 @@ import { formatShortList } from '../base/text/format-list.ts'
 import { colourize } from '../base/text/terminal.ts'
 import { formatBulletPoints } from '../base/text/wrap.ts'
 import { formatTable } from '../cli/table.ts'
-import { formatCauseSuffix, listCauseSuggestions } from './causes/format-causes.ts'
+import { formatCauseSuffix, listSuggestedCommandsForCauses } from './causes/format-causes.ts'
 import { fullDiskCauseIds } from './causes/hosts.ts'
 import type { DiagnosedCause } from './cluster-status.ts'
-import type { CheckResult, HealthCheck } from './health-check.ts'
+import type { HealthCheckResult, HealthCheck } from './health-check.ts'
 
-export function formatCheckTable(checks: readonly CheckResult[], colours: boolean): string {
+export function formatCheckTable(checks: readonly HealthCheckResult[], colours: boolean): string {
   const rows = checks.flatMap(check => {
     const { id, healthy, saw, wanted, cause } = check
     if (healthy) return [[colourize.green('healthy', colours), id, saw]]
@@ -23,7 +23,7 @@ export function formatCheckTable(checks: readonly CheckResult[], colours: boolea
   return formatTable(['', 'check', 'seen'], rows, [9, 20], colours)
 }
 
-function formatState({ severity, unknown }: CheckResult, colours: boolean): string {
+function formatState({ severity, unknown }: HealthCheckResult, colours: boolean): string {
   if (severity !== 'error') return severity
   return colourize.red(unknown ? 'UNKNOWN' : 'FAILED', colours)
 }
@@ -32,7 +32,7 @@ function formatState({ severity, unknown }: CheckResult, colours: boolean): stri
  * Lists only the failed checks, worst first, merging identical findings. Suggestions follow, except for findings that
  * fail the command: those are in its error.
  */
-export function formatFindingsPage(checks: readonly CheckResult[], least: Severity, colours: boolean): string {
+export function formatFailedChecksPage(checks: readonly HealthCheckResult[], least: Severity, colours: boolean): string {
   const wrong = checks.filter(({ healthy }) => !healthy).toSorted((a, b) => compareWorstFirst(a.severity, b.severity))
   const found = [...Map.groupBy(wrong, ({ saw }) => saw).values()].flatMap(([first, ...others]) =>
     first
@@ -41,16 +41,16 @@ export function formatFindingsPage(checks: readonly CheckResult[], least: Severi
   )
   return [
     ...(found.length > 0 ? [formatCheckTable(found, colours), ''] : []),
-    ...formatNonFatalAdvice(found, least, 'What to do about the others:'),
+    ...formatAdviceForNonFatalFindings(found, least, 'What to do about the others:'),
     `${checks.length - wrong.length} of ${checks.length} checks passed. Why one matters:  dcosctl check --explain CHECK`,
   ].join('\n')
 }
 
-const getSuggestions = ({ remedy, next }: CheckResult): readonly string[] => (remedy ? (next ?? [remedy]) : [])
+const getSuggestions = ({ remedy, next }: HealthCheckResult): readonly string[] => (remedy ? (next ?? [remedy]) : [])
 
 /** Returns suggestions for findings that don't fail the command, or nothing if there are none. */
-export function formatNonFatalAdvice(
-  checks: readonly CheckResult[],
+export function formatAdviceForNonFatalFindings(
+  checks: readonly HealthCheckResult[],
   least: Severity,
   heading: string,
 ): readonly string[] {
@@ -63,7 +63,7 @@ export function formatNonFatalAdvice(
 /** Returns the command's error if a check failed at severity `least` or above, or a disk is full. */
 export function failedChecksError(
   cluster: string,
-  checks: readonly CheckResult[],
+  checks: readonly HealthCheckResult[],
   least: Severity,
   advice: readonly string[] = [],
   reason?: string,
@@ -74,7 +74,7 @@ export function failedChecksError(
   if (wrong.length + full.length === 0) return undefined
   // Collect the suggested fixes. The set may be empty: a check that timed out has no suggestion.
   const remedies = new Set([
-    ...listCauseSuggestions(causes),
+    ...listSuggestedCommandsForCauses(causes),
     ...wrong.flatMap(check => (check.cause ? [] : getSuggestions(check))),
   ])
   // Drop suggestions to run the checks that the user has just run.
@@ -92,8 +92,8 @@ export function failedChecksError(
 }
 
 /** Summarizes the failures. Checks that got no answer are counted separately from failed ones. */
-function summarizeFailures(cluster: string, wrong: readonly CheckResult[], all: number): readonly string[] {
-  const idsOf = (checks: readonly CheckResult[]) => checks.map(({ id }) => id).join(', ')
+function summarizeFailures(cluster: string, wrong: readonly HealthCheckResult[], all: number): readonly string[] {
+  const idsOf = (checks: readonly HealthCheckResult[]) => checks.map(({ id }) => id).join(', ')
   const [failed, open] = [wrong.filter(({ unknown }) => !unknown), wrong.filter(({ unknown }) => unknown)]
   return [
     failed.length > 0 ? `${failed.length} of ${all} checks failed on ${cluster}: ${idsOf(failed)}.` : [],

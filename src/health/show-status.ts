@@ -1,5 +1,5 @@
 // Shows a partial `dcosctl status` page while answers are still pending.
-import { canRedraw, showTransientLines, writeStderr } from '../base/text/terminal.ts'
+import { canRedrawTerminal, showTransientLines, writeStderr } from '../base/text/terminal.ts'
 import { hideWaitIndicator } from '../base/text/waiting.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import type { ClusterStatus } from './cluster-status.ts'
@@ -17,7 +17,7 @@ export async function getStatusWithProgress(ctx: ClusterContext): Promise<Cluste
   const { whole, soFar } = startStatusQuery(ctx)
   const page = async (): Promise<string> => formatStatusPage(await soFar(), new Date())
   const showWaiting = hideWaitIndicator()
-  const timer = canRedraw(process.stderr)
+  const timer = canRedrawTerminal(process.stderr)
     ? setInterval(async () => showTransientLines((await page()).split('\n')), redrawIntervalMs)
     : setTimeout(async () => writeStderr(`${await page()}\n\nWaiting for the rest …\n\n`), printDelayMs)
   try {

@@ -1,20 +1,20 @@
 // Renders the page of `dcosctl status --html`.
 
 import { type Html, html, htmlDefinitionList, htmlList, htmlPage, htmlTable } from '../cli/progress/html.ts'
-import { describeLostLogs } from '../cluster/discovery/lost-logs.ts'
+import { describeLostReplicatedLogs } from '../cluster/discovery/lost-logs.ts'
 import { formatScheduleStatus } from './backup-status.ts'
 import { formatUtcMinute } from './causes/cause.ts'
-import { formatCauses } from './causes/format-causes.ts'
+import { formatCauseSentences } from './causes/format-causes.ts'
 import type { ClusterStatus } from './cluster-status.ts'
 import {
   formatAgentsSummary,
   formatAppsSummary,
-  formatMasterProblems,
+  formatMasterQueryFailures,
   formatQueryResult,
   formatQuorumStatus,
 } from './format-status.ts'
-import { formatCurrentCell as cell } from './status-page.ts'
-import { formatBackupParagraph, formatStoreStates } from './store-status.ts'
+import { formatCellWithoutStaleValue as cell } from './status-page.ts'
+import { formatStatusBackupSection, formatStoreStates } from './store-status.ts'
 
 /** How often the HTML page reloads itself, so that a wall display shows the latest file that cron wrote. */
 const reloadIntervalSeconds = 60
@@ -25,11 +25,11 @@ export function renderStatusHtml(status: ClusterStatus, now: Date): string {
     ...[name, address, cell(version), cell(zookeeper), cell(mesos), cell(marathon)],
   ])
   const troubles = [
-    ...formatMasterProblems(masters, now, causes),
-    ...(lostLogs.length > 0 ? [describeLostLogs(lostLogs)] : []),
+    ...formatMasterQueryFailures(masters, now, causes),
+    ...(lostLogs.length > 0 ? [describeLostReplicatedLogs(lostLogs)] : []),
   ]
-  const wrong = formatCauses(causes).map(says => html`<p class="bad"><b>${says}</b></p>`)
-  const backups = formatBackupParagraph(status, now)
+  const wrong = formatCauseSentences(causes).map(says => html`<p class="bad"><b>${says}</b></p>`)
+  const backups = formatStatusBackupSection(status, now)
   return htmlPage(
     `${cluster.name}: status`,
     html`<h1>DC/OS cluster ${cluster.name}</h1>

@@ -2,8 +2,8 @@
 
 import { describeNodeProgress } from '../cli/progress/node-progress.ts'
 import { fetchAppStatuses, fetchDeployments } from '../clients/marathon/marathon.ts'
-import { type ClusterContext, createServiceClient, listMasterNames } from '../cluster/context/cluster-context.ts'
-import { getFirstAnswer } from '../cluster/discovery/first-that-answers.ts'
+import { type ClusterContext, createNodeServiceHttpClient, listMasterNames } from '../cluster/context/cluster-context.ts'
+import { queryNodesUntilOneAnswers } from '../cluster/discovery/first-that-answers.ts'
 import { discoverAgents, fetchAgents } from '../cluster/discovery/mesos-leader.ts'
 import { findLastBackupBefore } from '../cluster/discovery/newest-backup.ts'
 import { findRefusedAgents, listUnregisteredAgents } from '../cluster/discovery/refused-agents.ts'
@@ -21,10 +21,10 @@ import {
   findLockHolder,
   type LockHolderInfo,
 } from '../cluster/lock/lock-holder.ts'
-import { readLockWithoutWaiting } from '../cluster/lock/session.ts'
+import { readLockFromFirstServingMember } from '../cluster/lock/session.ts'
 import { getRunsFolder, type ListedRun, readRun } from '../engine/runs.ts'
 import { type AgentStatus, isAgentDeactivated } from '../plan/facts/agent-standing.ts'
-import { compareNames } from '../plan/facts/ranks.ts'
+import { compareNamesNaturally } from '../plan/facts/ranks.ts'
 import { describeSettingsDrift } from '../runs/frozen-settings.ts'
 import { describeLocalRunProgress } from '../runs/local-progress.ts'
 import { buildPausedRunHints } from '../runs/outcome.ts'
@@ -34,7 +34,7 @@ import { findStuckDeployments } from './stuck-deployments.ts'
 
 export async function getAgentsSummary(ctx: ClusterContext): Promise<AgentsSummary> {
   const agents = await discoverAgents(ctx)
-  const byName = agents.toSorted((a, b) => compareNames(a.name, b.name))
+  const byName = agents.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
   const of = (is: AgentStatus) => byName.flatMap(({ name, standing }) => (standing === is ? [name] : []))
   const seen = await fetchAgents(ctx)
   const unreachable = seen.unreachable > 0 ? await findUnreachableAgents(ctx) : []
@@ -61,8 +61,8 @@ export async function getAgentsSummary(ctx: ClusterContext): Promise<AgentsSumma
 }
 
 export async function getAppsSummary(ctx: ClusterContext): Promise<AppsSummary> {
-  const [found, underWay] = await getFirstAnswer(listMasterNames(ctx), node => {
-    const marathon = createServiceClient(ctx, node, 'marathon')
+  const [found, underWay] = await queryNodesUntilOneAnswers(listMasterNames(ctx), node => {
+    const marathon = createNodeServiceHttpClient(ctx, node, 'marathon')
     return Promise.all([fetchAppStatuses(marathon), fetchDeployments(marathon)])
   })
   const unhealthy = found.filter(app => app.tasksRunning < app.instances || app.tasksUnhealthy > 0)
@@ -81,7 +81,7 @@ export async function getAppsSummary(ctx: ClusterContext): Promise<AppsSummary> 
 
 /** Returns who holds the lock, plus the run's progress if it was started on this host. */
 export async function getLockSummary(ctx: ClusterContext) {
-  const lock = await findLockHolder(ctx, readLockWithoutWaiting)
+  const lock = await findLockHolder(ctx, readLockFromFirstServingMember)
   if (!lock) return undefined
   const listed = await readRun(getRunsFolder(process.env, ctx.file.cluster.name), lock.run)
   const progress = await describeLocalRunProgress(listed)

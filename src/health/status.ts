@@ -1,38 +1,38 @@
 // Collects what `dcosctl status` shows. If one part fails, the others still appear.
 
 import { hostname } from 'node:os'
-import { getStoreStates } from '../backup/copy/store-states.ts'
+import { getStoreHealthStatuses } from '../backup/copy/store-states.ts'
 import { OperationError } from '../base/errors.ts'
 import { pingMarathon } from '../clients/marathon/marathon.ts'
-import { hasLostMajority, type MasterHealth } from '../clients/mesos/master.ts'
-import { type ClusterContext, createServiceClient, listMasterNames } from '../cluster/context/cluster-context.ts'
-import { compareMemberCounts } from '../cluster/discovery/compare-members.ts'
-import { fetchMarathonLeaderAddress, listLedServices } from '../cluster/discovery/leaders.ts'
-import { findMastersWithLostLogs } from '../cluster/discovery/lost-logs.ts'
+import { hasLostReplicatedLogQuorum, type MasterHealth } from '../clients/mesos/master.ts'
+import { type ClusterContext, createNodeServiceHttpClient, listMasterNames } from '../cluster/context/cluster-context.ts'
+import { compareMemberZnodeCounts } from '../cluster/discovery/compare-members.ts'
+import { fetchMarathonLeaderAddress, listServicesLedByMaster } from '../cluster/discovery/leaders.ts'
+import { findMastersWithLostReplicatedLogs } from '../cluster/discovery/lost-logs.ts'
 import { getMasterHealth } from '../cluster/discovery/master-health.ts'
 import { fetchNodeStatus } from '../cluster/discovery/node.ts'
-import { enableAnswerReuse } from '../cluster/discovery/request-cache.ts'
+import { enableLongerResponseCaching } from '../cluster/discovery/request-cache.ts'
 import { fetchZookeeperState } from '../cluster/discovery/zookeeper-server.ts'
-import { getLastBackupPath, readLastBackup } from '../runs/backup/record.ts'
+import { getLastBackupRecordPath, readLastBackupRecord } from '../runs/backup/record.ts'
 import { getBackupStatus, getLocalScheduleStatus } from './backup-status.ts'
 import { type CachedQuery, createCachedQuery, createOneTimeQuery } from './cached-query.ts'
 import { collectAgentEvidence, collectNodeEvidence } from './causes/collect-evidence.ts'
 import { diagnoseCluster } from './causes/diagnose.ts'
-import { listCauseSuggestions } from './causes/format-causes.ts'
+import { listSuggestedCommandsForCauses } from './causes/format-causes.ts'
 import { backupCauseRules } from './causes/upkeep.ts'
 import {
   type AgentsSummary,
   type AppsSummary,
   type ClusterStatus,
   type DiagnosedCause,
-  getCurrentValue,
+  getQueryValueIfAnswered,
   type MasterStatusRow,
-  notRecoveredLabel,
+  registrarNotRecoveredLabel,
   type QueryResult,
 } from './cluster-status.ts'
-import { findLeftoversOnAgents, findStepsOnMaster } from './leftovers.ts'
+import { findRunningStepsAndOutdatedAgents, findRunningStepsOnMaster } from './leftovers.ts'
 import { getAgentsSummary, getAppsSummary, getLockSummary } from './status-parts.ts'
-import { readLiveTreeSize } from './znodes-lost.ts'
+import { readLiveZnodeTreeSize } from './znodes-lost.ts'
 
 export const getClusterStatus = (ctx: ClusterContext, now = new Date()): Promise<ClusterStatus> =>
   startStatusQuery(ctx, now).whole
@@ -52,7 +52,7 @@ export function startStatusQuery(
 }
 
 /** Diagnoses the cluster without reading the backup store. */
-export async function findClusterCauses(ctx: ClusterContext): Promise<readonly DiagnosedCause[]> {
+export async function diagnoseClusterWithoutBackups(ctx: ClusterContext): Promise<readonly DiagnosedCause[]> {
   const { causes } = await getClusterStatus({
     ...ctx,
     file: { ...ctx.file, store: undefined },
@@ -79,7 +79,7 @@ type QueryFactory = <T, About extends unknown[]>(
 ) => CachedQuery<T, About>
 
 function createStatusCollector(ctx: ClusterContext, asking: QueryFactory): (now: Date) => Promise<ClusterStatus> {
-  enableAnswerReuse(ctx)
+  enableLongerResponseCaching(ctx)
   const { cluster, schedule, masters } = ctx.file
   const here = { host: hostname(), cron: schedule.cron, hasStore: ctx.file.store !== undefined }
   const ask = {
@@ -88,26 +88,26 @@ function createStatusCollector(ctx: ClusterContext, asking: QueryFactory): (now:
     onMasters: masters.map(({ name }) => [name, asking(() => collectNodeEvidence(ctx, name), shortMaxAgeMs)] as const),
     onAgents: asking(
       async (agents: Promise<QueryResult<AgentsSummary>>, apps: Promise<QueryResult<AppsSummary>>) =>
-        collectAgentEvidence(ctx, getCurrentValue(await agents), getCurrentValue(await apps)),
+        collectAgentEvidence(ctx, getQueryValueIfAnswered(await agents), getQueryValueIfAnswered(await apps)),
       longMaxAgeMs,
     ),
-    steps: masters.map(({ name }) => asking(() => findStepsOnMaster(ctx, name), shortMaxAgeMs)),
+    steps: masters.map(({ name }) => asking(() => findRunningStepsOnMaster(ctx, name), shortMaxAgeMs)),
     leftovers: asking(
       async (lock: Promise<QueryResult<{ readonly agents: readonly string[] } | undefined>>) =>
-        findLeftoversOnAgents(ctx, getCurrentValue(await lock)?.agents ?? []),
+        findRunningStepsAndOutdatedAgents(ctx, getQueryValueIfAnswered(await lock)?.agents ?? []),
       longMaxAgeMs,
     ),
-    tree: asking(() => readLiveTreeSize(ctx), shortMaxAgeMs),
-    compared: asking(() => compareMemberCounts(ctx, listMasterNames(ctx))),
+    tree: asking(() => readLiveZnodeTreeSize(ctx), shortMaxAgeMs),
+    compared: asking(() => compareMemberZnodeCounts(ctx, listMasterNames(ctx))),
     lastTry: asking(
-      async () => (await readLastBackup(getLastBackupPath(process.env, cluster.name), cluster.id))?.ended,
+      async () => (await readLastBackupRecord(getLastBackupRecordPath(process.env, cluster.name), cluster.id))?.ended,
     ),
-    lostLogs: asking(() => findMastersWithLostLogs(ctx)),
+    lostLogs: asking(() => findMastersWithLostReplicatedLogs(ctx)),
     agents: asking(() => getAgentsSummary(ctx)),
     apps: asking(() => getAppsSummary(ctx)),
     lock: asking(() => getLockSummary(ctx), shortMaxAgeMs),
     backup: asking((versions: Promise<readonly string[]>) => getBackupStatus(ctx, versions), longMaxAgeMs),
-    stores: asking(() => getStoreStates(ctx), longMaxAgeMs),
+    stores: asking(() => getStoreHealthStatuses(ctx), longMaxAgeMs),
     nightly: asking(() => getLocalScheduleStatus(cluster.name), longMaxAgeMs),
   }
   return async now => {
@@ -115,16 +115,16 @@ function createStatusCollector(ctx: ClusterContext, asking: QueryFactory): (now:
     const marathonLeader = ask.marathonLeader(now)
     const rows = Promise.all(ask.masters.map(row => row(now, marathonLeader)))
     const versions = rows.then(all =>
-      [...new Set(all.flatMap(({ version }) => getCurrentValue(version) ?? []))].filter(isKnown).toSorted(),
+      [...new Set(all.flatMap(({ version }) => getQueryValueIfAnswered(version) ?? []))].filter(isKnown).toSorted(),
     )
     const [agents, apps] = [ask.agents(now), ask.apps(now)]
     const locked = ask.lock(now)
     const [leftovers, onSteps] = [ask.leftovers(now, locked), Promise.all(ask.steps.map(step => step(now)))]
     const [tree, compared, lastTry, lostLogs, lock, backup, stores, nightly, onAgents, ...onMasters] =
       await Promise.all([
-        ask.tree(now).then(getCurrentValue),
-        ask.compared(now).then(getCurrentValue),
-        ask.lastTry(now).then(getCurrentValue),
+        ask.tree(now).then(getQueryValueIfAnswered),
+        ask.compared(now).then(getQueryValueIfAnswered),
+        ask.lastTry(now).then(getQueryValueIfAnswered),
         ask.lostLogs(now),
         locked,
         ask.backup(now, versions),
@@ -136,7 +136,7 @@ function createStatusCollector(ctx: ClusterContext, asking: QueryFactory): (now:
     const answers = {
       cluster,
       masters: await rows,
-      lostLogs: getCurrentValue(lostLogs) ?? [],
+      lostLogs: getQueryValueIfAnswered(lostLogs) ?? [],
       agents: await agents,
       apps: await apps,
       backup,
@@ -144,10 +144,10 @@ function createStatusCollector(ctx: ClusterContext, asking: QueryFactory): (now:
       nightly,
       lock: mapResult(lock, held => held?.says ?? null),
     }
-    const nodes = new Map([...onMasters, ...(getCurrentValue(onAgents) ?? [])])
-    const { steps: onAgentsSteps = [], behind } = getCurrentValue(await leftovers) ?? {}
-    const steps = [...(await onSteps).flatMap(answer => getCurrentValue(answer) ?? []), ...onAgentsSteps]
-    const { run, followed } = getCurrentValue(lock) ?? {}
+    const nodes = new Map([...onMasters, ...(getQueryValueIfAnswered(onAgents) ?? [])])
+    const { steps: onAgentsSteps = [], behind } = getQueryValueIfAnswered(await leftovers) ?? {}
+    const steps = [...(await onSteps).flatMap(answer => getQueryValueIfAnswered(answer) ?? []), ...onAgentsSteps]
+    const { run, followed } = getQueryValueIfAnswered(lock) ?? {}
     const causes = diagnoseCluster({
       ...answers,
       nodes,
@@ -161,7 +161,7 @@ function createStatusCollector(ctx: ClusterContext, asking: QueryFactory): (now:
       here,
       now,
     })
-    return { ...answers, causes, next: listCauseSuggestions(causes) }
+    return { ...answers, causes, next: listSuggestedCommandsForCauses(causes) }
   }
 }
 
@@ -177,7 +177,7 @@ function createMasterQuery(
     zookeeper: asking(async () => (await fetchZookeeperState(ctx, name)).mode),
     mesos: asking(() => getMasterHealth(ctx, name)),
     // Ping this master's own Marathon: unlike other requests, a ping is not forwarded to the leader.
-    marathon: asking(() => pingMarathon(createServiceClient(ctx, name, 'marathon'))),
+    marathon: asking(() => pingMarathon(createNodeServiceHttpClient(ctx, name, 'marathon'))),
   }
   return async (now: Date, marathonLeader: Promise<QueryResult<string>>): Promise<MasterStatusRow> => {
     const [version, zookeeper, mesos, marathon, leader] = await Promise.all([
@@ -187,8 +187,8 @@ function createMasterQuery(
       ask.marathon(now),
       marathonLeader,
     ])
-    const leadsMarathon = getCurrentValue(leader) === address
-    const leads = listLedServices(getCurrentValue(zookeeper), getCurrentValue(mesos)?.standing, leadsMarathon)
+    const leadsMarathon = getQueryValueIfAnswered(leader) === address
+    const leads = listServicesLedByMaster(getQueryValueIfAnswered(zookeeper), getQueryValueIfAnswered(mesos)?.standing, leadsMarathon)
     const masters = listMasterNames(ctx).length
     return {
       name,
@@ -213,13 +213,13 @@ function mapResult<T, S>(answer: QueryResult<T>, say: (value: T) => S): QueryRes
 const standingLabels: { readonly [S in MasterHealth['standing']]: string } = {
   leading: 'leader',
   standby: 'standby',
-  'elected-not-recovered': notRecoveredLabel,
+  'elected-not-recovered': registrarNotRecoveredLabel,
 }
 
 function formatMesosHealth(health: MasterHealth, masters: number): string {
   const { standing, recovered } = health
-  if (standing === 'leading' && hasLostMajority(health, masters)) return 'leader, no quorum'
+  if (standing === 'leading' && hasLostReplicatedLogQuorum(health, masters)) return 'leader, no quorum'
   return recovered || standing === 'elected-not-recovered'
     ? standingLabels[standing]
-    : `${standingLabels[standing]}, ${notRecoveredLabel}`
+    : `${standingLabels[standing]}, ${registrarNotRecoveredLabel}`
 }

@@ -1,17 +1,17 @@
 // Formats the state of each backup store for `dcosctl status`.
 
-import type { StoreState } from '../backup/copy/store-states.ts'
+import type { StoreHealthStatus } from '../backup/copy/store-states.ts'
 import { formatAge } from '../cluster/config/duration.ts'
 import { mainStoreName } from '../cluster/config/schema.ts'
 import { type BackupStatus, formatBackupStatus } from './backup-status.ts'
-import { getCurrentValue, type QueryResult } from './cluster-status.ts'
+import { getQueryValueIfAnswered, type QueryResult } from './cluster-status.ts'
 import { formatQueryResult } from './format-status.ts'
 
 /** Returns the stores' problems, except an unreadable main store, which `getBackupStatus` already reports. */
 export const listStoreProblems = (
-  stores: QueryResult<readonly StoreState[]> | undefined,
-): readonly NonNullable<StoreState['problem']>[] =>
-  ((stores && getCurrentValue(stores)) ?? []).flatMap(({ name, problem }) =>
+  stores: QueryResult<readonly StoreHealthStatus[]> | undefined,
+): readonly NonNullable<StoreHealthStatus['problem']>[] =>
+  ((stores && getQueryValueIfAnswered(stores)) ?? []).flatMap(({ name, problem }) =>
     problem && (name !== mainStoreName || problem.kind !== 'unreachable') ? problem : [],
   )
 
@@ -19,15 +19,15 @@ export const listStoreProblems = (
  * Returns the "Backup" section of `dcosctl status`. It begins with the backup that `latest` names, even if only a store
  * other than the main one has it.
  */
-export function formatBackupParagraph(
+export function formatStatusBackupSection(
   {
     backup,
     stores,
-  }: { readonly backup: QueryResult<BackupStatus>; readonly stores?: QueryResult<readonly StoreState[]> | undefined },
+  }: { readonly backup: QueryResult<BackupStatus>; readonly stores?: QueryResult<readonly StoreHealthStatus[]> | undefined },
   now: Date,
 ): readonly string[] {
   const inMain = formatQueryResult(backup, backups => formatBackupStatus(backups, now), now)
-  const { name, newest } = (stores && getCurrentValue(stores))?.find(({ hasLatest }) => hasLatest) ?? {}
+  const { name, newest } = (stores && getQueryValueIfAnswered(stores))?.find(({ hasLatest }) => hasLatest) ?? {}
   if (!newest) return inMain
   const [first, ...rest] = inMain
   return [
@@ -39,10 +39,10 @@ export function formatBackupParagraph(
 
 /** Returns one line per store, or nothing for a single store that has lost no backup: `formatBackupStatus` covers that. */
 export function formatStoreStates(
-  stores: QueryResult<readonly StoreState[]> | undefined,
+  stores: QueryResult<readonly StoreHealthStatus[]> | undefined,
   now: Date,
 ): readonly string[] {
-  const states = (stores && getCurrentValue(stores)) ?? []
+  const states = (stores && getQueryValueIfAnswered(stores)) ?? []
   if (states.length === 1 && states[0]?.problem?.kind !== 'lost') return []
   return states.map(({ name, newest, problem }) => {
     const has = newest ? `${newest.backup}, ${formatAge(newest.finished, now)} old` : 'no good backup'

@@ -3,13 +3,13 @@
 
 import type { Severity } from '../base/severity.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
-import type { StateEnvironment } from '../cluster/context/history-file.ts'
+import type { StateFolderEnvironment } from '../cluster/context/history-file.ts'
 import { discoverAgents } from '../cluster/discovery/mesos-leader.ts'
-import { selectByKind } from '../plan/facts/cluster-kind.ts'
+import { selectByClusterKind } from '../plan/facts/cluster-kind.ts'
 import type { runChecksWithDiagnosis } from './check-causes.ts'
 import type { EnsembleStatus } from './ensemble-status.ts'
-import type { withPrometheusGauges } from './gauges.ts'
-import type { CheckHistory, CheckResult } from './health-check.ts'
+import type { addPrometheusGaugeCollection } from './gauges.ts'
+import type { CheckHistory, HealthCheckResult } from './health-check.ts'
 import type { toStatusJson } from './json.ts'
 
 interface HealthStrategy {
@@ -18,20 +18,20 @@ interface HealthStrategy {
     showsProgress: boolean,
   ): Promise<{ readonly text: string; readonly json: ReturnType<typeof toStatusJson> | EnsembleStatus }>
   /** Records the numbers that `check --since` and `disk` compare with. */
-  recordMetrics(ctx: ClusterContext, environment: StateEnvironment): Promise<void>
+  recordMetrics(ctx: ClusterContext, environment: StateFolderEnvironment): Promise<void>
   /** Returns how many agents the health checks will query. */
   countAgents(ctx: ClusterContext): Promise<number>
   /** Returns gauges for Prometheus, which are filled when the checks run with the returned history. */
-  withGauges(history: CheckHistory): Promise<ReturnType<typeof withPrometheusGauges>>
+  withGauges(history: CheckHistory): Promise<ReturnType<typeof addPrometheusGaugeCollection>>
   /** Runs the checks, and looks for the causes of failures. */
   diagnose: typeof runChecksWithDiagnosis
   /** Returns advice and a common reason for failures that no cause explains. */
   explainFailures(
     ctx: ClusterContext,
-    checks: readonly CheckResult[],
+    checks: readonly HealthCheckResult[],
   ): Promise<[advice: readonly string[], reason: string | undefined]>
   /** Returns the lines below the table of a `check` that passed. */
-  formatWarnings(checks: readonly CheckResult[], failOn: Severity): Promise<readonly string[]>
+  formatWarnings(checks: readonly HealthCheckResult[], failOn: Severity): Promise<readonly string[]>
 }
 
 const dcosHealth: HealthStrategy = {
@@ -43,10 +43,10 @@ const dcosHealth: HealthStrategy = {
     const status = await (showsProgress ? getStatusWithProgress : getClusterStatus)(ctx)
     return { text: formatStatusPage(status, new Date()), json: toStatusJson(status) }
   },
-  recordMetrics: async (ctx, environment) => (await import('./record-metrics.ts')).recordMetrics(ctx, environment),
+  recordMetrics: async (ctx, environment) => (await import('./record-metrics.ts')).recordMetricsAndFreeSpace(ctx, environment),
   // Without a leading master the agents can't be listed, so they are not checked.
   countAgents: async ctx => (await discoverAgents(ctx).catch(() => [])).length,
-  withGauges: async history => (await import('./gauges.ts')).withPrometheusGauges(history),
+  withGauges: async history => (await import('./gauges.ts')).addPrometheusGaugeCollection(history),
   diagnose: async (ctx, checks, run) => (await import('./check-causes.ts')).runChecksWithDiagnosis(ctx, checks, run),
   async explainFailures(ctx, checks) {
     const { suggestZookeeperRebuild } = await import('./rebuild-advice.ts')
@@ -68,8 +68,8 @@ const ensembleHealth: HealthStrategy = {
   diagnose: async (_, checks, run) => ({ checks: await run(checks), causes: [] }),
   explainFailures: async () => [[], undefined],
   formatWarnings: async (checks, failOn) =>
-    (await import('./report.ts')).formatNonFatalAdvice(checks, failOn, '\nWhat to do:'),
+    (await import('./report.ts')).formatAdviceForNonFatalFindings(checks, failOn, '\nWhat to do:'),
 }
 
-export const getHealthStrategy = ({ file }: ClusterContext): HealthStrategy =>
-  selectByKind(file, { dcos: dcosHealth, zookeeper: ensembleHealth })
+export const getHealthStrategyForClusterKind = ({ file }: ClusterContext): HealthStrategy =>
+  selectByClusterKind(file, { dcos: dcosHealth, zookeeper: ensembleHealth })

@@ -21,8 +21,8 @@ export async function findStuckDeployments(
   ctx: ClusterContext,
   running: readonly MarathonDeployment[],
 ): Promise<readonly StuckDeployment[]> {
-  const limit = (ctx.file.checks.limits[stuckDeploymentLimit.id] ?? stuckDeploymentLimit.usual) * 60_000
-  const old = running.filter(({ version }) => Date.now() - Date.parse(version ?? '') > limit)
+  const limitMs = (ctx.file.checks.limits[stuckDeploymentLimit.id] ?? stuckDeploymentLimit.usual) * 60_000
+  const old = running.filter(({ version }) => Date.now() - Date.parse(version ?? '') > limitMs)
   const [first] = old.flatMap(({ version }) => version ?? []).toSorted()
   if (first === undefined) return []
   const [waiting, lastGoodBackup] = await Promise.all([

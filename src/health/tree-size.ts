@@ -10,12 +10,12 @@ export interface ZnodeTreeSize {
   readonly zxid?: string | undefined
 }
 
-export interface BackedUpTreeSize extends ZnodeTreeSize {
+export interface BackedUpZnodeTreeSize extends ZnodeTreeSize {
   readonly backup: string
   readonly finished: string
 }
 
-export function getBackedUpTreeSize({ backup, finished, manifest }: AssessedBackup): BackedUpTreeSize {
+export function getBackedUpZnodeTreeSize({ backup, finished, manifest }: AssessedBackup): BackedUpZnodeTreeSize {
   const zxid = getBackupZxid(manifest)
   return {
     backup,

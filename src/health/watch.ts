@@ -1,8 +1,8 @@
 // `dcosctl status --watch`: refreshes and redraws the status page until the operator quits.
 import { setTimeout as pause } from 'node:timers/promises'
 import { usageError } from '../base/errors.ts'
-import { textColumns } from '../base/text/wrap.ts'
-import { openPageScreen } from '../cli/progress/page-screen.ts'
+import { defaultWrapColumns } from '../base/text/wrap.ts'
+import { openFullScreenDisplay } from '../cli/progress/page-screen.ts'
 import { watchForWriteFailure } from '../cli/progress/write-to.ts'
 import { parseDurationFlag } from '../cluster/config/duration-flag.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
@@ -10,8 +10,8 @@ import { awaitUnlessAborted } from '../engine/countdown.ts'
 import { type InterruptListener, listenForInterrupts } from '../runs/interruption.ts'
 import { type CachedQuery, createCachedQuery } from './cached-query.ts'
 import { runHealthChecks } from './check.ts'
-import { healthChecks } from './checks/index.ts'
-import { type ClusterStatus, getCurrentValue, type HealthChecksSummary } from './cluster-status.ts'
+import { dcosHealthChecks } from './checks/index.ts'
+import { type ClusterStatus, getQueryValueIfAnswered, type HealthChecksSummary } from './cluster-status.ts'
 import { createStatusPoller } from './status.ts'
 import { buildStatusBlocks, fitBlocksToHeight } from './status-page.ts'
 
@@ -20,7 +20,7 @@ import { buildStatusBlocks, fitBlocksToHeight } from './status-page.ts'
  * anyway.
  */
 const excludedCheckIds = ['one-version', 'no-deployments']
-const watchedChecks = healthChecks.filter(({ id, isBasic }) => isBasic && !excludedCheckIds.includes(id))
+const watchedChecks = dcosHealthChecks.filter(({ id, isBasic }) => isBasic && !excludedCheckIds.includes(id))
 
 /** Milliseconds between two rounds of checks. */
 const checksIntervalMs = 30_000
@@ -29,7 +29,7 @@ const checksIntervalMs = 30_000
  * Returns the refresh interval in seconds.
  * @throws DcosctlError USAGE
  */
-export function parseWatchInterval(stream: { readonly isTTY?: boolean }, text: string): number {
+export function parseWatchIntervalSeconds(stream: { readonly isTTY?: boolean }, text: string): number {
   if (!stream.isTTY) throw usageError('--watch needs a terminal.', 'print the page once:  dcosctl status')
   const intervalSeconds = parseDurationFlag('every', text)
   if (intervalSeconds < 1) throw usageError(`--every ${text} is too often.`, 'ask once a second at most:  --every 1s')
@@ -47,7 +47,7 @@ export async function watchStatus(
   const timeoutMs = intervalSeconds * 1000
   const ask = createStatusPoller(ctx, timeoutMs)
   const askChecks = createCachedQuery(() => summarizeChecks(ctx), { timeoutMs, maxAgeMs: checksIntervalMs })
-  const screen = openPageScreen(stream)
+  const screen = openFullScreenDisplay(stream)
   let last: ClusterStatus | undefined
 
   const draw = () =>
@@ -92,8 +92,8 @@ async function getStatusWithChecks(
   now: Date,
 ): Promise<ClusterStatus> {
   const [status, checks] = await Promise.all([ask(now), askChecks(now)])
-  const isIdle = getCurrentValue(status.lock) === null
-  const isWrong = (getCurrentValue(checks)?.failed.length ?? 0) > 0
+  const isIdle = getQueryValueIfAnswered(status.lock) === null
+  const isWrong = (getQueryValueIfAnswered(checks)?.failed.length ?? 0) > 0
   const next = status.next.length === 0 && isIdle && isWrong ? ['find out what is wrong:  dcosctl check'] : status.next
   return { ...status, checks, next }
 }
@@ -106,7 +106,7 @@ function formatWatchPage(
 ): readonly string[] {
   const time = `${now.toISOString().slice(11, 19)} UTC`
   const how = `every ${intervalSeconds} s, Ctrl-C to quit`
-  const head = [`${cluster}, ${time}`.padEnd(textColumns - how.length) + how, '']
+  const head = [`${cluster}, ${time}`.padEnd(defaultWrapColumns - how.length) + how, '']
   return [
     ...head,
     ...(status ? fitBlocksToHeight(buildStatusBlocks(status, now), rows - head.length) : ['Asking the cluster …']),

@@ -5,8 +5,8 @@ import { type ClusterContext, listMasterNames } from '../cluster/context/cluster
 import { fetchZookeeperState } from '../cluster/discovery/zookeeper-server.ts'
 import { formatHex } from '../formats/zookeeper/damage.ts'
 import { exceedsShrinkLimit } from '../store/shrunk.ts'
-import { type DetectedCause, formatUtcMinute } from './causes/cause.ts'
-import type { BackedUpTreeSize, ZnodeTreeSize } from './tree-size.ts'
+import { type CauseFoundByRule, formatUtcMinute } from './causes/cause.ts'
+import type { BackedUpZnodeTreeSize, ZnodeTreeSize } from './tree-size.ts'
 
 export const znodesLostCauseId = 'znodes-lost'
 
@@ -14,15 +14,15 @@ export const znodesLostCauseId = 'znodes-lost'
  * Returns the znode count and zxid of the server with the most znodes. A loss on a single server is reported as a
  * disagreement instead.
  */
-export function getLargestTreeSize(servers: readonly ZookeeperServerState[]): ZnodeTreeSize {
+export function getLargestZnodeTreeSize(servers: readonly ZookeeperServerState[]): ZnodeTreeSize {
   const [largest] = servers.toSorted((a, b) => (b.znodes ?? 0) - (a.znodes ?? 0))
   return largest ? { znodes: largest.znodes, zxid: formatHex(largest.zxid) } : {}
 }
 
 /** Returns the current size of the tree, ignoring servers that don't answer. */
-export async function readLiveTreeSize(ctx: ClusterContext): Promise<ZnodeTreeSize> {
+export async function readLiveZnodeTreeSize(ctx: ClusterContext): Promise<ZnodeTreeSize> {
   const answers = await Promise.allSettled(listMasterNames(ctx).map(name => fetchZookeeperState(ctx, name)))
-  return getLargestTreeSize(answers.flatMap(answer => (answer.status === 'fulfilled' ? [answer.value] : [])))
+  return getLargestZnodeTreeSize(answers.flatMap(answer => (answer.status === 'fulfilled' ? [answer.value] : [])))
 }
 
 /**
@@ -37,8 +37,8 @@ const lossThreshold = { share: 0.3, least: 100 }
  */
 export function describeZnodeLoss(
   live: ZnodeTreeSize,
-  then: BackedUpTreeSize | null | undefined,
-): readonly DetectedCause[] {
+  then: BackedUpZnodeTreeSize | null | undefined,
+): readonly CauseFoundByRule[] {
   if (live.znodes === undefined || then?.znodes === undefined) return []
   const hasLostMany = then.znodes - live.znodes >= Math.max(lossThreshold.least, then.znodes * lossThreshold.share)
   const isZxidLower = live.zxid !== undefined && then.zxid !== undefined && BigInt(live.zxid) < BigInt(then.zxid)

@@ -5,11 +5,11 @@ import { type Immutable, restoreModeSchema } from './types.ts'
 import {
   appIdSchema,
   appVersionSchema,
-  diskItemNameSchema,
-  hostPathSchema,
+  diskPathOrDockerIdSchema,
+  bootstrapHostPathSchema,
   mesosIdSchema,
   nodeNameSchema,
-  objectNameSchema,
+  storeObjectNameSchema,
   runNameSchema,
   sha256Schema,
   singleLineSchema,
@@ -24,10 +24,10 @@ const names = z.array(nodeNameSchema)
 const lines = z.array(singleLineSchema)
 const count = z.int().min(0)
 
-export const roleSchema = z.enum(['master', 'agent'])
+export const nodeRoleSchema = z.enum(['master', 'agent'])
 export const nodeServiceSchema = z.enum(['zookeeper', 'mesos', 'marathon', 'agent'])
 export type NodeService = z.output<typeof nodeServiceSchema>
-export type NodeRole = z.infer<typeof roleSchema>
+export type NodeRole = z.infer<typeof nodeRoleSchema>
 
 /** The upgrade script, pinned when the plan is made. Nodes refuse a script with a different digest. */
 export const upgradeScriptSchema = z.strictObject({
@@ -38,22 +38,22 @@ export const upgradeScriptSchema = z.strictObject({
   /** The hash of the packages of a new configuration, since the version file doesn't show whether a node has it. */
   packages: sha256Schema.exactOptional(),
 })
-export type UpgradeScript = Immutable<z.infer<typeof upgradeScriptSchema>>
+export type PinnedUpgradeScript = Immutable<z.infer<typeof upgradeScriptSchema>>
 
 /** An object of a backup that a restore reads, pinned by the digest of its stored bytes. */
 const backupSource = z.strictObject({
   /** The store's location, shown to the operator and compared with the cluster file's store. */
   store: singleLineSchema,
-  backup: objectNameSchema,
+  backup: storeObjectNameSchema,
   /** The object's full name in the backup, such as `zookeeper/files.tar.zst.age`. */
-  object: objectNameSchema,
+  object: storeObjectNameSchema,
   sha256: sha256Schema,
   /** The digest of the backup's manifest. Missing in runs of older versions. */
   manifest: sha256Schema.exactOptional(),
   /** Path of the age identity on the workstation; null if the object is not encrypted. */
   identity: singleLineSchema.startsWith('/').nullable(),
 })
-export type BackupSource = Immutable<z.infer<typeof backupSource>>
+export type PinnedBackupObject = Immutable<z.infer<typeof backupSource>>
 
 /** An operator's file of app definitions, pinned when the plan was made. */
 const definitionFile = z.strictObject({ file: singleLineSchema.startsWith('/'), sha256: sha256Schema })
@@ -66,13 +66,13 @@ const packageSource = z.strictObject({
   sha256: sha256Schema,
   options: definitionFile.nullable(),
 })
-export type PackageSource = Immutable<z.infer<typeof packageSource>>
+export type CosmosPackageSource = Immutable<z.infer<typeof packageSource>>
 const definitionSource = z.union([backupSource, definitionFile, packageSource])
-export type DefinitionSource = Immutable<z.infer<typeof definitionSource>>
+export type AppDefinitionSource = Immutable<z.infer<typeof definitionSource>>
 
 const backupObject = z.strictObject({
   /** The object's name in the backup, without the extensions that compression and encryption add. */
-  name: objectNameSchema,
+  name: storeObjectNameSchema,
   what: z.enum([
     ...backupObjectKinds.map(({ kind }) => kind),
     /** ZooKeeper's files, read from a member's disk while there is no quorum. */
@@ -95,7 +95,7 @@ export type BackupMethod = z.infer<typeof way>
 
 /** The services that `--way stopped` stops on a master. */
 const service = z.enum(['zookeeper', 'mesos-master'])
-export type StoppedService = z.infer<typeof service>
+export type ServiceStoppedForBackup = z.infer<typeof service>
 
 /** The rules that decide which backups to keep. */
 const retention = z.strictObject({
@@ -129,13 +129,13 @@ export type SubtreeRestore = Immutable<z.infer<typeof subtreeRestoreSchema>>
  * The data that a restore replaces while the service is stopped on every master. `replicated-log` means both logs of
  * Mesos.
  */
-export const replacedDataSchema = z.enum(['zookeeper', 'replicated-log'])
-export type ReplacedDataKind = z.infer<typeof replacedDataSchema>
+export const restoredDataKindSchema = z.enum(['zookeeper', 'replicated-log'])
+export type RestoredDataKind = z.infer<typeof restoredDataKindSchema>
 
 /** A backup that the operator named, pinned by its manifest. */
-const namedBackup = { store: singleLineSchema, backup: objectNameSchema, manifest: sha256Schema }
+const namedBackup = { store: singleLineSchema, backup: storeObjectNameSchema, manifest: sha256Schema }
 const namedBackupData = z.strictObject(namedBackup)
-export type NamedBackup = Immutable<z.infer<typeof namedBackupData>>
+export type PinnedBackupReference = Immutable<z.infer<typeof namedBackupData>>
 
 /** The reservations of a removed framework on one agent. */
 const reservedByFramework = {
@@ -148,19 +148,19 @@ const reservedByFramework = {
  * The kinds of disk items that can be deleted, in the order of deletion: a Docker image can be deleted only after its
  * containers.
  */
-export const deletableKinds = ['containers', 'images', 'sandboxes', 'packages', 'journal', 'zookeeper'] as const
-export type DeletableKind = (typeof deletableKinds)[number]
+export const deletableDiskItemKinds = ['containers', 'images', 'sandboxes', 'packages', 'journal', 'zookeeper'] as const
+export type DeletableDiskItemKind = (typeof deletableDiskItemKinds)[number]
 
 /** An item on a node's disk that can be deleted. */
-export const deletableItemSchema = z.strictObject({
-  name: diskItemNameSchema,
+export const deletableDiskItemSchema = z.strictObject({
+  name: diskPathOrDockerIdSchema,
   /** A fingerprint of the item. If it has changed since planning, the item is not deleted. */
-  identity: diskItemNameSchema,
+  identity: diskPathOrDockerIdSchema,
   bytes: count,
   /** A display name, if it differs from `name`. */
   says: singleLineSchema.exactOptional(),
 })
-export type DeletableItem = Immutable<z.infer<typeof deletableItemSchema>>
+export type DeletableDiskItem = Immutable<z.infer<typeof deletableDiskItemSchema>>
 
 /** The minimum ages for deletion in seconds, and the number of ZooKeeper snapshots to keep. */
 const diskLimits = z.strictObject({ packages: count, containers: count, journal: count, snapshots: count })
@@ -173,7 +173,7 @@ const app = {
   /** The deployment's timeout in seconds. */
   within: z.number(),
 }
-const swap = { what: replacedDataSchema, masters: names }
+const swap = { what: restoredDataKindSchema, masters: names }
 /** Seconds until a master starts a stopped service by itself. */
 const backAfter = z.int().min(2)
 /** The free space required, in KiB. */
@@ -203,7 +203,7 @@ export const actionSchema = z.discriminatedUnion('do', [
   z.strictObject({
     do: z.literal('copy-backup'),
     to: z.array(storeNameSchema),
-    takenBy: objectNameSchema.exactOptional(),
+    takenBy: storeObjectNameSchema.exactOptional(),
   }),
   /**
    * Stops the service, copies its files on the node's disk and starts it again. A timer on the node
@@ -212,36 +212,36 @@ export const actionSchema = z.discriminatedUnion('do', [
   z.strictObject({ do: z.literal('copy-stopped'), node: nodeNameSchema, service }),
   z.strictObject({ do: z.literal('start-again'), node: nodeNameSchema, service }),
   /** Removes the write permission of group and others from genconf/serve and all below it. */
-  z.strictObject({ do: z.literal('protect-served-files'), genconf: hostPathSchema }),
+  z.strictObject({ do: z.literal('protect-served-files'), genconf: bootstrapHostPathSchema }),
   /** Copies the configuration that this master runs to genconf. */
   z.strictObject({
     do: z.literal('keep-config'),
     master: nodeNameSchema,
-    genconf: hostPathSchema,
-    name: objectNameSchema,
+    genconf: bootstrapHostPathSchema,
+    name: storeObjectNameSchema,
   }),
   /** Generates an upgrade bundle, which gets the name of the run. `master` then tries to download its script. */
   z.strictObject({
     do: z.literal('generate-bundle'),
     master: nodeNameSchema,
-    genconf: hostPathSchema,
-    installer: hostPathSchema,
+    genconf: bootstrapHostPathSchema,
+    installer: bootstrapHostPathSchema,
     installerSha256: sha256Schema,
     configSha256: sha256Schema,
     /** The detect scripts, such as ip-detect, with their digests at the time of planning. */
     scripts: z
-      .array(z.strictObject({ file: hostPathSchema, sha256: sha256Schema }))
+      .array(z.strictObject({ file: bootstrapHostPathSchema, sha256: sha256Schema }))
       .readonly()
       .exactOptional(),
     from: versionSchema,
     to: versionSchema,
   }),
-  z.strictObject({ do: z.literal('serve-bundle'), genconf: hostPathSchema, bundle: runNameSchema }),
+  z.strictObject({ do: z.literal('serve-bundle'), genconf: bootstrapHostPathSchema, bundle: runNameSchema }),
   z.strictObject({ do: z.literal('restore-subtree'), ...subtreeRestoreFields }),
   z.strictObject({
     do: z.literal('upgrade-node'),
     node: nodeNameSchema,
-    role: roleSchema,
+    role: nodeRoleSchema,
     script: upgradeScriptSchema,
   }),
   /** Downloads the script and checks that its packages are served, in a step on the node. Installs nothing. */
@@ -250,7 +250,7 @@ export const actionSchema = z.discriminatedUnion('do', [
   z.strictObject({
     do: z.literal('restart-node'),
     node: nodeNameSchema,
-    role: roleSchema,
+    role: nodeRoleSchema,
     service: nodeServiceSchema.exactOptional(),
   }),
   /** Moves the old DC/OS aside, and runs this dcos_install.sh. */
@@ -406,10 +406,10 @@ export const actionSchema = z.discriminatedUnion('do', [
   /** Frees disk space by deleting the listed items, but only those that are still unused. */
   z.strictObject({
     do: z.literal('free-disk'),
-    kind: z.enum(deletableKinds),
+    kind: z.enum(deletableDiskItemKinds),
     limits: diskLimits,
     nodes: z
-      .array(z.strictObject({ node: nodeNameSchema, address: z.ipv4(), items: z.array(deletableItemSchema).min(1) }))
+      .array(z.strictObject({ node: nodeNameSchema, address: z.ipv4(), items: z.array(deletableDiskItemSchema).min(1) }))
       .min(1),
   }),
 ])

@@ -22,12 +22,12 @@ export const backupPurposeSchema = z.enum(['before-upgrade'])
 export type BackupPurpose = z.infer<typeof backupPurposeSchema>
 
 /** The service that an object is read from: at its leader, or on the node where discovery found it. */
-export type SourceService = 'mesos' | 'marathon' | 'metronome' | 'overlay' | 'iam' | 'etcd' | 'genconf'
+export type BackupSourceService = 'mesos' | 'marathon' | 'metronome' | 'overlay' | 'iam' | 'etcd' | 'genconf'
 
 interface ObjectLocation {
   /** The object's name in the backup. */
   readonly name: string
-  readonly of: SourceService
+  readonly of: BackupSourceService
   /** Set if every master has a complete copy. */
   readonly onAnyMaster?: true
 }

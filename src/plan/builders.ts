@@ -2,7 +2,7 @@
 
 import type { Action } from './actions.ts'
 import type { Check } from './checks.ts'
-import type { Gate, Lane, LanePart, NodeName, PlanPart, RollingPart, Stage, Step, TimeLimit } from './types.ts'
+import type { Gate, Lane, LanePart, NodeName, PlanPart, RollingPart, Stage, Step, GateTiming } from './types.ts'
 
 /** A part whose id does not yet have the prefix of its stage or lane. */
 type Unnamed<P extends { readonly id: string }> = P
@@ -16,7 +16,7 @@ export const step = (id: string, title: string, action: Action): Unnamed<Step<Ac
 
 export const optionalStep = (work: Step<Action>): Unnamed<Step<Action>> => ({ ...work, optional: true })
 
-export const gate = (id: string, title: string, check: Check, patience: TimeLimit): Unnamed<Gate<Check>> => ({
+export const gate = (id: string, title: string, check: Check, patience: GateTiming): Unnamed<Gate<Check>> => ({
   kind: 'gate',
   id,
   title,

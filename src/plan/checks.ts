@@ -2,15 +2,15 @@
 import { z } from 'zod'
 import {
   nodeServiceSchema,
-  replacedDataSchema,
-  roleSchema,
+  restoredDataKindSchema,
+  nodeRoleSchema,
   subtreeRestoreFields,
   upgradeScriptSchema,
 } from './actions.ts'
 import type { Immutable } from './types.ts'
 import {
   appIdSchema,
-  dataImageIdSchema,
+  stagedDataDigestSchema,
   mesosIdSchema,
   nodeNameSchema,
   sha256Schema,
@@ -28,7 +28,7 @@ const appBaseline = z.strictObject({
   running: z.number(),
   unhealthy: z.number(),
 })
-export type AppBaseline = Immutable<z.infer<typeof appBaseline>>
+export type AppTaskCountBaseline = Immutable<z.infer<typeof appBaseline>>
 
 const knownAgents = z.array(z.strictObject({ node: nodeNameSchema, address: z.ipv4(), id: mesosIdSchema }))
 
@@ -96,7 +96,7 @@ export const checkSchema = z.discriminatedUnion('ask', [
   z.strictObject({
     ask: z.literal('node-is-well'),
     node: nodeNameSchema,
-    role: roleSchema,
+    role: nodeRoleSchema,
     version: versionSchema,
     /** The expected hash of the active packages, from the upgrade script. */
     packages: sha256Schema.exactOptional(),
@@ -146,15 +146,15 @@ export const checkSchema = z.discriminatedUnion('ask', [
    */
   z.strictObject({
     ask: z.literal('restored-data-serves'),
-    what: replacedDataSchema,
+    what: restoredDataKindSchema,
     masters: names,
-    image: dataImageIdSchema,
+    image: stagedDataDigestSchema,
     sample: z.array(z.strictObject({ path: znodePathSchema, czxid: zxidSchema })),
   }),
   /** Every master can be reached, runs this version of DC/OS, and has `room` KiB free. */
   z.strictObject({
     ask: z.literal('ready-for-swap'),
-    what: replacedDataSchema,
+    what: restoredDataKindSchema,
     masters: names,
     version: versionSchema,
     room: z.int().min(0),

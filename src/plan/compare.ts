@@ -102,7 +102,7 @@ function rollingDifferences(saved: DcosRolling, now: DcosRolling): readonly stri
   ]
 }
 
-/** These keys are not compared: `limitDeletions` handles `removesUpTo`, and `absent` is only descriptive. */
+/** These keys are not compared: `limitZnodeDeletionsToSavedPlan` handles `removesUpTo`, and `absent` is only descriptive. */
 const ignoredKeys: ReadonlySet<string> = new Set(['removesUpTo', 'absent'])
 
 /**
@@ -177,7 +177,7 @@ const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
 /** Caps deletions at the saved plan's limit, because nobody has reviewed znodes created since then. */
-export function limitDeletions(saved: DcosPlan, now: DcosPlan): DcosPlan {
+export function limitZnodeDeletionsToSavedPlan(saved: DcosPlan, now: DcosPlan): DcosPlan {
   const limits = new Map<string, string>()
   for (const part of saved.stages.flatMap(({ parts }) => parts)) {
     const limit = limitOf(part)

@@ -1,6 +1,6 @@
 // Describes an action in the text of a plan.
 
-import type { Action, ActionOf, BackupSource } from './actions.ts'
+import type { Action, ActionOf, PinnedBackupObject } from './actions.ts'
 import { formatTimeLimit } from './format-time-limit.ts'
 
 export function describeAction(action: Action): readonly string[] {
@@ -107,7 +107,7 @@ function describeItems({ node, items }: ActionOf<'free-disk'>['nodes'][number]):
 
 const onlyOne = ([first, ...others]: readonly string[]): string | undefined => (others.length === 0 ? first : undefined)
 
-const describeSource = ({ store, backup, object, sha256 }: BackupSource): readonly string[] => [
+const describeSource = ({ store, backup, object, sha256 }: PinnedBackupObject): readonly string[] => [
   `${object} of ${backup} in ${store}`,
   `sha256 ${sha256}`,
 ]

@@ -1,5 +1,5 @@
 // Estimates how long a node-by-node plan will take, and explains the estimate.
-import type { Plan, RollingEstimate, RollingPart } from './types.ts'
+import type { Plan, RollingTimeEstimate, RollingPart } from './types.ts'
 
 export const listRollingParts = ({ stages }: Pick<Plan, 'stages'>): readonly RollingPart[] =>
   stages.flatMap(({ parts }) => parts).filter(part => part.kind === 'rolling')
@@ -10,7 +10,7 @@ export const listRollingParts = ({ stages }: Pick<Plan, 'stages'>): readonly Rol
  */
 export function estimateRollingSeconds(
   { atMost, canaries, soak }: RollingPart,
-  { nodes, each }: RollingEstimate,
+  { nodes, each }: RollingTimeEstimate,
 ): number {
   const alone = Math.min(canaries, nodes)
   const others = nodes - alone

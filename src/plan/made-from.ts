@@ -2,12 +2,12 @@
 // returned.
 import type { Action } from './actions.ts'
 import type { DcosPlan } from './dcos-plan.ts'
-import type { PlanOptions, PlanPart } from './types.ts'
+import type { PlanCommandLineOptions, PlanPart } from './types.ts'
 
-type Restore = Extract<PlanOptions, { command: 'restore' }>
+type Restore = Extract<PlanCommandLineOptions, { command: 'restore' }>
 
 /** Returns the candidate options, or none if the plan does nothing or was made by another command. */
-export function inferPlanOptions({ madeFrom, stages }: DcosPlan): readonly PlanOptions[] {
+export function inferPlanCommandLineOptions({ madeFrom, stages }: DcosPlan): readonly PlanCommandLineOptions[] {
   if (madeFrom) return [madeFrom]
   const actions = stages.flatMap(({ parts }) => parts.flatMap(actionsIn))
   for (const action of actions) {
@@ -26,7 +26,7 @@ function actionsIn(part: PlanPart<Action>): readonly Action[] {
 
 const modes = ['merge', 'overwrite', 'mirror'] as const
 
-function optionsFor(action: Action, all: readonly Action[]): readonly PlanOptions[] {
+function optionsFor(action: Action, all: readonly Action[]): readonly PlanCommandLineOptions[] {
   switch (action.do) {
     case 'upgrade-node':
       return [{ command: 'upgrade', scriptUrl: action.script.url }]

@@ -2,7 +2,7 @@
 import { z } from 'zod'
 import type { Action } from './actions.ts'
 import type { Check } from './checks.ts'
-import type { Gate, LanePart, Plan, PlanLock, PlanPart, Step } from './types.ts'
+import type { Gate, LanePart, Plan, RequiredLockKind, PlanPart, Step } from './types.ts'
 
 // Redeclared to avoid an import cycle: dcos-plan.ts needs this file to read a plan.
 type DcosPlan = Plan<Action, Check>
@@ -23,8 +23,8 @@ const additions: readonly (readonly PartName[])[] = [
 ]
 
 /** Returns the new plan without the added features that the saved plan lacks, because nobody approved them. */
-export function omitAddedSteps(saved: DcosPlan, now: DcosPlan, rows = additions): DcosPlan {
-  const approved = listPartNames(saved)
+export function omitStepsNewerThanSavedPlan(saved: DcosPlan, now: DcosPlan, rows = additions): DcosPlan {
+  const approved = listActionAndCheckNames(saved)
   const omitted = new Set(rows.filter(row => !row.some(name => approved.has(name))).flat())
   const isKept = (part: Step<Action> | Gate<Check>) => !omitted.has(getName(part))
   const inLane = (part: LanePart<Action, Check>): readonly LanePart<Action, Check>[] => {
@@ -45,7 +45,7 @@ export function omitAddedSteps(saved: DcosPlan, now: DcosPlan, rows = additions)
 }
 
 /** Returns the actions and checks that occur anywhere in the plan. */
-export const listPartNames = ({ stages }: DcosPlan): ReadonlySet<PartName> =>
+export const listActionAndCheckNames = ({ stages }: DcosPlan): ReadonlySet<PartName> =>
   new Set(stages.flatMap(({ parts }) => parts.flatMap(flatten)).map(getName))
 
 const getName = (part: Step<Action> | Gate<Check>): PartName => (part.kind === 'step' ? part.action.do : part.check.ask)
@@ -69,7 +69,7 @@ const olderPlan = z.looseObject({ kind: z.enum(['changing', 'reading']), runbook
 /**
  * Adds the `lock` field to a plan from an older version. Other input is returned unchanged, for the schema to validate.
  */
-export function addMissingPlanLock(json: unknown): unknown {
+export function addLockFieldToOldPlan(json: unknown): unknown {
   const parsed = olderPlan.safeParse(json)
   if (!parsed.success || 'lock' in parsed.data) return json
   const { kind, ...plan } = parsed.data
@@ -77,7 +77,7 @@ export function addMissingPlanLock(json: unknown): unknown {
   return { ...plan, lock: isAtRest ? 'reading-without-zookeeper' : lockOfRunbook(plan.runbook, kind) }
 }
 
-function lockOfRunbook(runbook: string, otherwise: 'changing' | 'reading'): PlanLock {
+function lockOfRunbook(runbook: string, otherwise: 'changing' | 'reading'): RequiredLockKind {
   switch (runbook) {
     case 'restore-zookeeper':
       return 'changing-without-zookeeper'

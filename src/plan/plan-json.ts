@@ -1,9 +1,9 @@
 // A plan as `--json` prints it.
 import type { DcosPlan } from './dcos-plan.ts'
-import type { Plan, PlanLock } from './types.ts'
+import type { Plan, RequiredLockKind } from './types.ts'
 
 /** Maps each lock to the `kind` field of 0.1.0 and 0.2.0, which had only these two values. */
-const kinds: { readonly [L in PlanLock]: 'changing' | 'reading' } = {
+const kinds: { readonly [L in RequiredLockKind]: 'changing' | 'reading' } = {
   changing: 'changing',
   'changing-without-zookeeper': 'changing',
   reading: 'reading',

@@ -1,6 +1,6 @@
 // Validates the structure of a plan, for any set of actions and checks.
 import { z } from 'zod'
-import { addMissingPlanLock } from './older-plans.ts'
+import { addLockFieldToOldPlan } from './older-plans.ts'
 import {
   type ActionData,
   acceptedRiskSchema,
@@ -9,9 +9,9 @@ import {
   type Gate,
   type Lane,
   type Plan,
-  timeLimitSchema as patience,
-  planLockSchema,
-  planOptionsSchema,
+  gateTimingSchema as patience,
+  requiredLockKindSchema,
+  planCommandLineOptionsSchema,
   type RollingPart,
   type Stage,
   type Step,
@@ -74,7 +74,7 @@ export function createPlanSchema<A extends ActionData, C extends CheckData>(
   const plan = z.strictObject({
     format: z.literal(1),
     runbook: singleLineSchema,
-    lock: planLockSchema,
+    lock: requiredLockKindSchema,
     onFailure: z.enum(['pause', 'end']),
     keepGoing: z.literal(true).exactOptional(),
     cluster: z.strictObject({ name: nodeNameSchema, id: singleLineSchema }),
@@ -88,7 +88,7 @@ export function createPlanSchema<A extends ActionData, C extends CheckData>(
     reportNotes: z.array(z.string()).exactOptional(),
     accepted: z.array(acceptedRiskSchema),
     stages: z.array(stage),
-    madeFrom: planOptionsSchema.exactOptional(),
+    madeFrom: planCommandLineOptionsSchema.exactOptional(),
   } satisfies Fields<Plan<A, C>>)
-  return z.preprocess(addMissingPlanLock, plan)
+  return z.preprocess(addLockFieldToOldPlan, plan)
 }

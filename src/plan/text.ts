@@ -1,6 +1,6 @@
 // Prints a plan in at most 80 columns, fit for a change ticket.
 
-import { textColumns, wrapText } from '../base/text/wrap.ts'
+import { defaultWrapColumns, wrapText } from '../base/text/wrap.ts'
 import type { Action } from './actions.ts'
 import type { Check } from './checks.ts'
 import type { DcosPlan } from './dcos-plan.ts'
@@ -37,9 +37,9 @@ function partLines(part: PlanPart<Action, Check>): readonly string[] {
   if (part.kind !== 'rolling') return lanePartLines(part, '   ')
   const [first, ...others] = part.lanes
   if (!first) return []
-  const lines = [...wrapText(`   ${describeRolling(part)}`, textColumns, '   ')]
+  const lines = [...wrapText(`   ${describeRolling(part)}`, defaultWrapColumns, '   ')]
   lines.push(
-    ...wrapText(`   ${collapseNameRanges(part.lanes.map(({ node }) => node)).join(', ')}`, textColumns, '   '),
+    ...wrapText(`   ${collapseNameRanges(part.lanes.map(({ node }) => node)).join(', ')}`, defaultWrapColumns, '   '),
     `   ${others.length > 0 ? `Steps for each node, here for ${first.node}` : `Steps for ${first.node}`}:`,
   )
   for (const inner of first.parts) lines.push(...lanePartLines(inner, '     '))
@@ -61,16 +61,16 @@ function describeRolling(part: RollingPart): string {
 function lanePartLines(part: LanePart<Action, Check>, indent: string): readonly string[] {
   switch (part.kind) {
     case 'gate':
-      return wrapText(`${indent}? ${part.title}${describeGateLimits(part)}`, textColumns, `${indent}  `)
+      return wrapText(`${indent}? ${part.title}${describeGateLimits(part)}`, defaultWrapColumns, `${indent}  `)
     case 'step':
       return [
         ...wrapText(
           `${indent}> ${part.title}${part.optional ? ' (a failure is only a warning)' : ''}`,
-          textColumns,
+          defaultWrapColumns,
           `${indent}  `,
         ),
         ...describeAction(part.action).flatMap(line =>
-          wrapText(`${indent}    ${line}`, textColumns, `${indent}      `),
+          wrapText(`${indent}    ${line}`, defaultWrapColumns, `${indent}      `),
         ),
       ]
     case 'during':
@@ -86,4 +86,4 @@ function describeGateLimits({ patience, noOverride }: Gate): string {
   return output.length === 0 ? '' : ` (${output.join('; ')})`
 }
 
-const bullet = (text: string): readonly string[] => wrapText(`   - ${text}`, textColumns, '     ')
+const bullet = (text: string): readonly string[] => wrapText(`   - ${text}`, defaultWrapColumns, '     ')

@@ -1,6 +1,6 @@
 // The types of a plan: plain data, printed, journaled whole, and executed exactly.
 import { z } from 'zod'
-import { nodeNameSchema, objectNameSchema, singleLineSchema, webUrlSchema, znodePathSchema } from './values.ts'
+import { nodeNameSchema, storeObjectNameSchema, singleLineSchema, webUrlSchema, znodePathSchema } from './values.ts'
 
 /** Makes a type deeply read-only. The plan is shared by everything that observes a run, so nothing may change it. */
 export type Immutable<T> = T extends object ? { readonly [K in keyof T]: Immutable<T[K]> } : T
@@ -24,8 +24,8 @@ export interface CheckData {
 /**
  * A gate's timing in seconds: poll every `every` for at most `within`, until the check has been healthy for `steady`.
  */
-export const timeLimitSchema = z.strictObject({ within: z.number(), every: z.number(), steady: z.number() })
-export type TimeLimit = Immutable<z.infer<typeof timeLimitSchema>>
+export const gateTimingSchema = z.strictObject({ within: z.number(), every: z.number(), steady: z.number() })
+export type GateTiming = Immutable<z.infer<typeof gateTimingSchema>>
 
 export interface Step<A extends ActionData = ActionData> {
   readonly kind: 'step'
@@ -42,7 +42,7 @@ export interface Gate<C extends CheckData = CheckData> {
   readonly id: PartId
   readonly title: string
   readonly check: C
-  readonly patience: TimeLimit
+  readonly patience: GateTiming
   /** If set, the gate can't be overridden, and this is the reason: it guards the last copy of something. */
   readonly noOverride?: string
 }
@@ -88,7 +88,7 @@ export interface RollingPart<A extends ActionData = ActionData, C extends CheckD
    */
   readonly budget: { readonly failures: number }
   /** The time limit for choosing the next node while no lane is running. */
-  readonly patience: TimeLimit
+  readonly patience: GateTiming
   readonly lanes: readonly Lane<A, C>[]
 }
 
@@ -116,12 +116,12 @@ export const restoreModeSchema = z.enum(['merge', 'overwrite', 'mirror'])
 export type RestoreMode = z.infer<typeof restoreModeSchema>
 
 /** The command-line options that produced a plan, so that it can be made again. */
-export const planOptionsSchema = z.discriminatedUnion('command', [
+export const planCommandLineOptionsSchema = z.discriminatedUnion('command', [
   z.strictObject({ command: z.literal('upgrade'), scriptUrl: webUrlSchema }),
   z.strictObject({
     command: z.literal('restore'),
     /** The backup to restore from, or null if the restore reads none. */
-    backup: objectNameSchema.nullable(),
+    backup: storeObjectNameSchema.nullable(),
     only: singleLineSchema,
     at: singleLineSchema.nullable(),
     into: znodePathSchema.nullable(),
@@ -132,13 +132,13 @@ export const planOptionsSchema = z.discriminatedUnion('command', [
     store: singleLineSchema.exactOptional(),
   }),
 ])
-export type PlanOptions = Immutable<z.infer<typeof planOptionsSchema>>
+export type PlanCommandLineOptions = Immutable<z.infer<typeof planCommandLineOptionsSchema>>
 
 /**
  * The lock that a plan needs. `changing` runs exclude each other, and `reading` runs may start while another is paused.
  * The `without-zookeeper` variants hold while ZooKeeper is down.
  */
-export const planLockSchema = z.enum([
+export const requiredLockKindSchema = z.enum([
   'changing',
   'changing-without-zookeeper',
   'reading',
@@ -146,13 +146,13 @@ export const planLockSchema = z.enum([
   /** No lock, for plans that change only the store. Each step checks again that it is still allowed. */
   'none',
 ])
-export type PlanLock = z.infer<typeof planLockSchema>
+export type RequiredLockKind = z.infer<typeof requiredLockKindSchema>
 
 /**
  * The number of nodes with work in a `rolling`, and the seconds for each: measured in the earlier `run`, or else
  * guessed.
  */
-export interface RollingEstimate {
+export interface RollingTimeEstimate {
   readonly of: PartId
   readonly nodes: number
   readonly each: number
@@ -163,7 +163,7 @@ export interface Plan<A extends ActionData = ActionData, C extends CheckData = C
   /** The version of the plan format. Readers refuse versions that they don't know. */
   readonly format: 1
   readonly runbook: string
-  readonly lock: PlanLock
+  readonly lock: RequiredLockKind
   /** After a failure, `pause` waits for the operator, and `end` cleans up and ends the run. */
   readonly onFailure: 'pause' | 'end'
   /**
@@ -178,7 +178,7 @@ export interface Plan<A extends ActionData = ActionData, C extends CheckData = C
   /** The key facts for deciding whether to run the plan, shown before the stages. */
   readonly summary?: { readonly title: string; readonly lines: readonly string[] }
   /** Time estimates, for display only. */
-  readonly estimates?: readonly RollingEstimate[]
+  readonly estimates?: readonly RollingTimeEstimate[]
   /** Notes for the operator, such as expected fail-overs, the point of no return, and what will be lost. */
   readonly notes: readonly string[]
   /** The notes that the final report repeats, such as data that a backup leaves out. */
@@ -186,18 +186,18 @@ export interface Plan<A extends ActionData = ActionData, C extends CheckData = C
   readonly accepted: readonly AcceptedRisk[]
   readonly stages: readonly Stage<A, C>[]
   /** The command-line options that produced the plan. Set only in plans that can be saved and run later. */
-  readonly madeFrom?: PlanOptions
+  readonly madeFrom?: PlanCommandLineOptions
 }
 
-export const verdictSchema = z.object({
+export const checkVerdictSchema = z.object({
   well: z.boolean(),
   saw: z.string(),
   wanted: z.string(),
   /** Set if the check could not find out. `well` is then false, although there may be no problem. */
   unknown: z.literal(true).exactOptional(),
-  /** A suggested fix, which may contain `overrideCommandTemplate`. */
+  /** A suggested fix, which may contain `gateOverrideCommandTemplate`. */
   remedy: z.string().exactOptional(),
   /** Apps that existed when the plan was made, and have been deleted since. */
   deleted: z.array(z.string()).exactOptional(),
 })
-export type CheckVerdict = Immutable<z.infer<typeof verdictSchema>>
+export type CheckVerdict = Immutable<z.infer<typeof checkVerdictSchema>>

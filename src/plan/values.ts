@@ -19,7 +19,7 @@ export const sha256Schema = patternSchema(/^[0-9a-f]{64}$/, 'a SHA-256 digest')
  * Identifies the data that a restore stages: the digest of a backup object, and the transaction up to which it was
  * replayed.
  */
-export const dataImageIdSchema = patternSchema(/^([0-9a-f]{64}(@0x[0-9a-f]{1,16})?|empty)$/, 'the digest of an image')
+export const stagedDataDigestSchema = patternSchema(/^([0-9a-f]{64}(@0x[0-9a-f]{1,16})?|empty)$/, 'the digest of an image')
 /** An HTTP(S) URL without shell quoting characters. This is a second defence, since every use is quoted. */
 export const webUrlSchema = patternSchema(/^https?:\/\/[\w.~:/?#[\]@!$&()*+,;=%-]+$/, 'an http or https URL')
 export const versionSchema = patternSchema(/^[0-9A-Za-z][\w.+-]*$/, 'a version')
@@ -33,12 +33,12 @@ export const appIdSchema = patternSchema(/^(?!.*(^|\/)\.+(\/|$))[\w./-]+$/, 'the
 /** The id of a Mesos agent or framework. */
 export const mesosIdSchema = patternSchema(/^[\w.-]+$/, 'an id of Mesos')
 /** The name of an object in a store: a relative path without `..`, such as `nodes/m1.tar`. */
-export const objectNameSchema = patternSchema(/^(?!\.)[\w.-]+(\/(?!\.)[\w.-]+)*$/, 'the name of an object')
+export const storeObjectNameSchema = patternSchema(/^(?!\.)[\w.-]+(\/(?!\.)[\w.-]+)*$/, 'the name of an object')
 export const znodePathSchema = patternSchema(/^\/[^\p{Cc}]*$/u, 'the path of a znode')
 export const zxidSchema = patternSchema(/^0x[0-9a-f]{1,16}$/, 'a zxid')
 /** An absolute path on the bootstrap host. */
-export const hostPathSchema = patternSchema(/^(?!.*\/\.\.(\/|$))\/[\w@.+=,/-]+$/, 'an absolute path')
+export const bootstrapHostPathSchema = patternSchema(/^(?!.*\/\.\.(\/|$))\/[\w@.+=,/-]+$/, 'an absolute path')
 /** A path below a known folder, or a Docker id. */
-export const diskItemNameSchema = patternSchema(/^[\w@.+:~=,%/-]+$/, 'the name of something on a disk')
+export const diskPathOrDockerIdSchema = patternSchema(/^[\w@.+:~=,%/-]+$/, 'the name of something on a disk')
 /** Text without control characters, for display or for names that no shell reads. */
 export const singleLineSchema = patternSchema(/^[^\p{Cc}]*$/u, 'one line of text')

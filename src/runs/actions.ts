@@ -1,11 +1,11 @@
 // The handler of each action, by name. A missing one is a compile error.
 
-import { withWrittenBackupRecord } from '../backup/copy/lost.ts'
-import { withRemovalRecord } from '../backup/copy/remove.ts'
+import { withRecordingOfWrittenBackup } from '../backup/copy/lost.ts'
+import { withRecordingOfBackupRemoval } from '../backup/copy/remove.ts'
 import { takeBackupHandler } from '../backup/create/take-backup.ts'
-import { copyStoppedHandler, restartServiceHandler } from '../backup/objects/copy-stopped.ts'
-import { discardUploadsHandler } from '../backup/prune/discard-uploads.ts'
-import { removeBackupHandler, removeNamedBackupHandler } from '../backup/prune/remove-backup.ts'
+import { stopCopyAndRestartServiceHandler, startServiceAfterCopyHandler } from '../backup/objects/copy-stopped.ts'
+import { abortStaleUploadsHandler } from '../backup/prune/discard-uploads.ts'
+import { removeExpiredBackupHandler, removeNamedBackupHandler } from '../backup/prune/remove-backup.ts'
 import { removeIncompleteBackupHandler } from '../backup/prune/remove-leftover.ts'
 import { signBackupHandler } from '../backup/sign/sign-backup.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
@@ -15,82 +15,82 @@ import { putGroupHandler, removeGroupHandler } from '../operations/apps/deploy/c
 import { retryOnDeploymentLimit } from '../operations/apps/deploy/deployment-limit.ts'
 import { putAppHandler } from '../operations/apps/deploy/put-app.ts'
 import { removeAppHandler } from '../operations/apps/deploy/remove-app.ts'
-import { returnToVersionHandler } from '../operations/apps/deploy/return-to-version.ts'
+import { rollBackAppVersionHandler } from '../operations/apps/deploy/return-to-version.ts'
 import { scaleAppHandler } from '../operations/apps/deploy/scale-app.ts'
-import { startBesideHandler } from '../operations/apps/deploy/start-beside.ts'
+import { startNewVersionBesideOldHandler } from '../operations/apps/deploy/start-beside.ts'
 import { freeDiskHandler } from '../operations/disk/free-disk.ts'
 import { deleteServiceZnodesHandler } from '../operations/frameworks/delete-service-znodes.ts'
-import { destroyVolumesHandler, unreserveHandler } from '../operations/frameworks/free-agent.ts'
-import { withStuckPlanDetails } from '../operations/frameworks/plans-complete.ts'
+import { destroyVolumesHandler, unreserveResourcesHandler } from '../operations/frameworks/free-agent.ts'
+import { addSdkPlanStateToStallErrors } from '../operations/frameworks/plans-complete.ts'
 import { activateAgentHandler, deactivateAgentHandler, drainAgentHandler } from '../operations/nodes/drain-agent.ts'
 import { markAgentGoneHandler } from '../operations/nodes/mark-agent-gone.ts'
 import { restoreExhibitorTlsHandler } from '../operations/nodes/reinstall/exhibitor-tls.ts'
 import { installNodeHandler } from '../operations/nodes/reinstall/install-node.ts'
-import { restartNodeHandler } from '../operations/nodes/restart-node.ts'
+import { restartNodeServicesHandler } from '../operations/nodes/restart-node.ts'
 import { putJobHandler, removeJobHandler } from '../operations/restore/jobs/put-job.ts'
-import { stageLogImageHandler } from '../operations/restore/replicated-log/stage-log-image.ts'
+import { stageReplicatedLogsHandler } from '../operations/restore/replicated-log/stage-log-image.ts'
 import { restoreSubtreeHandler } from '../operations/restore/subtree/restore-subtree.ts'
-import { startAfterSwapHandler } from '../operations/restore/swap/start-after-swap.ts'
-import { stopForSwapHandler } from '../operations/restore/swap/stop-for-swap.ts'
+import { startServiceAfterSwapHandler } from '../operations/restore/swap/start-after-swap.ts'
+import { stopServiceForSwapHandler } from '../operations/restore/swap/stop-for-swap.ts'
 import { swapDataHandler } from '../operations/restore/swap/swap-data.ts'
 import { installZookeeperUnitHandler } from '../operations/restore/zookeeper/members-ready.ts'
 import { stageEmptyZookeeperHandler } from '../operations/restore/zookeeper/stage-empty-zookeeper.ts'
-import { stageZookeeperImageHandler } from '../operations/restore/zookeeper/stage-zookeeper-image.ts'
-import { copyRunBackupHandler, takeSecondBackupHandler } from '../operations/upgrade/backups.ts'
+import { stageRestoredZookeeperDataHandler } from '../operations/restore/zookeeper/stage-zookeeper-image.ts'
+import { copyUpgradeBackupToStoresHandler, backUpAfterMastersUpgradedHandler } from '../operations/upgrade/backups.ts'
 import {
   generateBundleHandler,
-  keepConfigHandler,
-  protectServedFilesHandler,
-  serveBundleHandler,
+  saveRunningConfigHandler,
+  removeOthersWritePermissionHandler,
+  serveBundleToNewNodesHandler,
 } from '../operations/upgrade/bundle/steps.ts'
 import { rehearseNodeHandler } from '../operations/upgrade/rehearsal/rehearse-node.ts'
 import { upgradeNodeHandler } from '../operations/upgrade/upgrade-node.ts'
 import type { Action } from '../plan/actions.ts'
 
 export const actionHandlers: ActionHandlerMap<Action, ClusterContext> = {
-  'take-backup': withWrittenBackupRecord(takeBackupHandler),
-  'take-second-backup': takeSecondBackupHandler,
-  'copy-backup': copyRunBackupHandler,
-  'copy-stopped': copyStoppedHandler,
-  'start-again': restartServiceHandler,
-  'protect-served-files': protectServedFilesHandler,
-  'keep-config': keepConfigHandler,
+  'take-backup': withRecordingOfWrittenBackup(takeBackupHandler),
+  'take-second-backup': backUpAfterMastersUpgradedHandler,
+  'copy-backup': copyUpgradeBackupToStoresHandler,
+  'copy-stopped': stopCopyAndRestartServiceHandler,
+  'start-again': startServiceAfterCopyHandler,
+  'protect-served-files': removeOthersWritePermissionHandler,
+  'keep-config': saveRunningConfigHandler,
   'generate-bundle': generateBundleHandler,
-  'serve-bundle': serveBundleHandler,
+  'serve-bundle': serveBundleToNewNodesHandler,
   'restore-subtree': restoreSubtreeHandler,
   'upgrade-node': upgradeNodeHandler,
   'rehearse-node': rehearseNodeHandler,
-  'restart-node': restartNodeHandler,
+  'restart-node': restartNodeServicesHandler,
   'install-node': installNodeHandler,
   'restore-exhibitor-tls': restoreExhibitorTlsHandler,
   'drain-agent': drainAgentHandler,
   'deactivate-agent': deactivateAgentHandler,
   'activate-agent': activateAgentHandler,
-  'put-app': withStuckPlanDetails(retryOnDeploymentLimit(putAppHandler)),
+  'put-app': addSdkPlanStateToStallErrors(retryOnDeploymentLimit(putAppHandler)),
   'put-group': retryOnDeploymentLimit(putGroupHandler),
   'remove-group': retryOnDeploymentLimit(removeGroupHandler),
   'remove-app': retryOnDeploymentLimit(removeAppHandler),
-  'start-beside': retryOnDeploymentLimit(startBesideHandler),
+  'start-beside': retryOnDeploymentLimit(startNewVersionBesideOldHandler),
   'scale-app': retryOnDeploymentLimit(scaleAppHandler),
   'cancel-deployment': cancelDeploymentHandler,
-  'return-to-version': retryOnDeploymentLimit(returnToVersionHandler),
+  'return-to-version': retryOnDeploymentLimit(rollBackAppVersionHandler),
   'put-job': putJobHandler,
   'remove-job': removeJobHandler,
-  'remove-backup': removeBackupHandler,
+  'remove-backup': removeExpiredBackupHandler,
   'remove-leftover': removeIncompleteBackupHandler,
   'sign-backup': signBackupHandler,
-  'remove-named-backup': withRemovalRecord(removeNamedBackupHandler),
-  'discard-uploads': discardUploadsHandler,
-  'lay-zookeeper-image': stageZookeeperImageHandler,
-  'lay-log-image': stageLogImageHandler,
+  'remove-named-backup': withRecordingOfBackupRemoval(removeNamedBackupHandler),
+  'discard-uploads': abortStaleUploadsHandler,
+  'lay-zookeeper-image': stageRestoredZookeeperDataHandler,
+  'lay-log-image': stageReplicatedLogsHandler,
   'lay-empty-zookeeper': stageEmptyZookeeperHandler,
   'give-zookeeper-unit': installZookeeperUnitHandler,
-  'stop-for-swap': stopForSwapHandler,
+  'stop-for-swap': stopServiceForSwapHandler,
   'swap-data': swapDataHandler,
-  'start-after-swap': startAfterSwapHandler,
+  'start-after-swap': startServiceAfterSwapHandler,
   'mark-agent-gone': markAgentGoneHandler,
   'destroy-volumes': destroyVolumesHandler,
-  unreserve: unreserveHandler,
+  unreserve: unreserveResourcesHandler,
   'delete-service-znodes': deleteServiceZnodesHandler,
   'free-disk': freeDiskHandler,
 }

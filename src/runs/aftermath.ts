@@ -3,8 +3,8 @@ import { errorMessage } from '../base/errors.ts'
 import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
 import { getRunningStepHints } from '../cluster/context/step-advice.ts'
 import { discoverAgents } from '../cluster/discovery/mesos-leader.ts'
-import { findRunningSteps, formatRunningStep, type RunningSteps } from '../cluster/discovery/running-steps.ts'
-import { updateWatchedAgents } from '../cluster/discovery/watched-agents.ts'
+import { findRunningSteps, formatRunningStep, type RunningStepSearchResult } from '../cluster/discovery/running-steps.ts'
+import { updateAgentsNeedingAttention } from '../cluster/discovery/watched-agents.ts'
 import { visitPlan } from '../engine/plan-parts.ts'
 import type { RunState } from '../engine/state.ts'
 import type { NodeName } from '../plan/types.ts'
@@ -15,22 +15,22 @@ interface Aftermath {
   /** For a paused run: a sentence for each setting in which its plan and the cluster file differ. */
   readonly frozen?: readonly string[]
   /** For an abandoned run: the steps that are still running on nodes. */
-  readonly running?: RunningSteps
+  readonly running?: RunningStepSearchResult
 }
 
 export type RunResultWithDetails = RunResult & Aftermath
 
-export async function addRunResultDetails(ctx: ClusterContext, result: RunResult): Promise<RunResultWithDetails> {
+export async function addSettingsDriftAndRunningSteps(ctx: ClusterContext, result: RunResult): Promise<RunResultWithDetails> {
   const { state, outcome } = result
   const isAgent = (node: NodeName) => ctx.nodes.get(node)?.role === 'agent'
   if (state.status.is === 'finished') {
     const done = [...state.rollings.values()].flatMap(({ lanes }) => [...lanes.keys()])
     const add = (state.status.behind ?? []).map(({ node }) => node)
-    if (state.plan.madeFrom?.command === 'upgrade') await updateWatchedAgents(ctx, { add, remove: done })
+    if (state.plan.madeFrom?.command === 'upgrade') await updateAgentsNeedingAttention(ctx, { add, remove: done })
     return result
   }
   const unfinished = nodesWithUnfinishedStep(state).filter(node => ctx.nodes.has(node))
-  if (unfinished.some(isAgent)) await updateWatchedAgents(ctx, { add: unfinished.filter(isAgent) })
+  if (unfinished.some(isAgent)) await updateAgentsNeedingAttention(ctx, { add: unfinished.filter(isAgent) })
   if (outcome.run === 'paused') return { ...result, frozen: describeSettingsDrift(state, ctx.file) }
   if (outcome.run !== 'abandoned' || unfinished.length === 0) return result
   return { ...result, running: await findRunningSteps(ctx, unfinished) }
@@ -51,14 +51,14 @@ function nodesWithUnfinishedStep({ plan, steps, dropped }: RunState): readonly N
  * Finds the steps that a run without a journal has left running. Asks every node, because nobody knows where the run
  * was working.
  */
-export async function findStepsOfLostRun(ctx: ClusterContext): Promise<RunningSteps> {
+export async function findStepsOfLostRun(ctx: ClusterContext): Promise<RunningStepSearchResult> {
   if (ctx.file.members) return { steps: [], unknown: [] }
   const found = await discoverAgents(ctx).then(
     agents => ({ agents: agents.map(({ name }) => name), unknown: [] }),
     (error: unknown) => ({ agents: [], unknown: [{ node: 'the agents', reason: errorMessage(error) }] }),
   )
   const { steps, unknown } = await findRunningSteps(ctx, [...listMasterNames(ctx), ...found.agents])
-  await updateWatchedAgents(ctx, {
+  await updateAgentsNeedingAttention(ctx, {
     add: steps.flatMap(({ node }) => (listMasterNames(ctx).includes(node) ? [] : [node])),
   })
   return { steps, unknown: [...unknown, ...found.unknown] }
@@ -67,7 +67,7 @@ export async function findStepsOfLostRun(ctx: ClusterContext): Promise<RunningSt
 /** The most running steps to list; more would push the rest of the output off the screen. `--json` lists them all. */
 const maxShown = 3
 
-export function explainRunningSteps({ steps, unknown }: RunningSteps): {
+export function explainRunningSteps({ steps, unknown }: RunningStepSearchResult): {
   readonly state: readonly string[]
   readonly next: readonly string[]
 } {

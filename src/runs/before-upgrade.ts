@@ -5,7 +5,7 @@ import type { CommandReport } from '../cli/base-command.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { findNewestBackup } from '../cluster/discovery/newest-backup.ts'
 import { describeLockHolder, findLockHolder } from '../cluster/lock/lock-holder.ts'
-import { readLockWithoutWaiting } from '../cluster/lock/session.ts'
+import { readLockFromFirstServingMember } from '../cluster/lock/session.ts'
 import { planUpgrade } from '../operations/upgrade/plan.ts'
 import type { Check } from '../plan/checks.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
@@ -37,7 +37,7 @@ export async function findUpgradeBlockers(plan: DcosPlan, ctx: ClusterContext): 
     [
       'lock',
       'No other run holds the lock',
-      findLockHolder(ctx, readLockWithoutWaiting).then(held => ({
+      findLockHolder(ctx, readLockFromFirstServingMember).then(held => ({
         well: !held,
         saw: held ? describeLockHolder(held) : '',
       })),
@@ -72,7 +72,7 @@ interface Readiness {
 }
 
 /** Reports whether an upgrade could start now. One that can't even be planned counts as not ready. */
-export async function checkBeforeUpgrade(
+export async function reportWhetherUpgradeCanStart(
   ctx: ClusterContext,
   scriptUrl: string | undefined,
 ): Promise<CommandReport<Readiness>> {

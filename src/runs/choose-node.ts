@@ -2,13 +2,13 @@
 
 import { formatShortList } from '../base/text/format-list.ts'
 import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
-import { findBusyNodes } from '../cluster/discovery/busy-nodes.ts'
+import { findNodesRunningSteps } from '../cluster/discovery/busy-nodes.ts'
 import { findLeadersByMaster } from '../cluster/discovery/leaders.ts'
 import { fetchAgents, getAgentName } from '../cluster/discovery/mesos-leader.ts'
 import { formatRunningStep, runningStepsHint } from '../cluster/discovery/running-steps.ts'
-import { findLostAgents } from '../cluster/discovery/unreachable-agents.ts'
-import { clearAgentAbsence, listAgentsAbsentTooLong } from '../cluster/gates/agent-absence.ts'
-import type { EnginePorts, LaneChoice, LaneOverview } from '../engine/ports.ts'
+import { findUndrainedUnreachableAgents } from '../cluster/discovery/unreachable-agents.ts'
+import { resetAgentUnreachableTimer, listAgentsAbsentTooLong } from '../cluster/gates/agent-absence.ts'
+import type { EnginePorts, NextLaneChoice, LaneOverview } from '../engine/ports.ts'
 import type { Action } from '../plan/actions.ts'
 import type { Check } from '../plan/checks.ts'
 import { describeLeaderRoles, sortLeadersLast } from '../plan/facts/ranks.ts'
@@ -25,7 +25,7 @@ export const chooseNextNode: EnginePorts<Action, Check, ClusterContext>['choose'
   }
 }
 
-async function chooseMasterByRank(waiting: readonly NodeName[], ctx: ClusterContext): Promise<LaneChoice> {
+async function chooseMasterByRank(waiting: readonly NodeName[], ctx: ClusterContext): Promise<NextLaneChoice> {
   const [only, ...others] = waiting
   if (only && others.length === 0) return chooseLast(only, ctx)
   const leads = await findLeadersByMaster(ctx)
@@ -45,7 +45,7 @@ async function chooseMasterByRank(waiting: readonly NodeName[], ctx: ClusterCont
  * Chooses the only master that is left, without ranking. It may be unhealthy after a failed attempt, but its gates
  * check that.
  */
-async function chooseLast(node: NodeName, ctx: ClusterContext): Promise<LaneChoice> {
+async function chooseLast(node: NodeName, ctx: ClusterContext): Promise<NextLaneChoice> {
   const leads = await findLeadersByMaster(ctx).catch(() => undefined)
   const what = leads?.get(node)
   return { start: node, because: what ? `${describeLeaderRoles(what)}; the last master` : 'the last master' }
@@ -59,16 +59,16 @@ async function chooseAgentInOrder(
   { atMost, lanes }: RollingPart<Action, Check>,
   { waiting, underWay, stopped = [], dropped, hasVerified }: LaneOverview,
   ctx: ClusterContext,
-): Promise<LaneChoice> {
+): Promise<NextLaneChoice> {
   const { agents: listed, unreachable } = await fetchAgents(ctx)
   const agents = listed.map(agent => ({ ...agent, name: getAgentName(ctx, agent) }))
   // Count lost agents only if the run has verified that there were none. Mesos keeps old ids for weeks, and there is no
   // override here as there is at a gate.
-  const lost = unreachable > 0 && hasVerified?.('agents-registered') ? await findLostAgents(ctx) : []
+  const lost = unreachable > 0 && hasVerified?.('agents-registered') ? await findUndrainedUnreachableAgents(ctx) : []
   const up = new Set(agents.flatMap(({ name, standing }) => (standing === 'not active' ? [] : [name])))
   // Clear agents that are back. No gate does that for a node whose lane has stopped.
-  for (const node of up) clearAgentAbsence(ctx, node)
-  const found = await findBusyNodes(ctx, { again: stopped, up })
+  for (const node of up) resetAgentUnreachableTimer(ctx, node)
+  const found = await findNodesRunningSteps(ctx, { again: stopped, up })
   const counts = (node: NodeName) => !underWay.includes(node) && !dropped?.has(node)
   const steps = found.steps.filter(({ node }) => counts(node))
   const unknown = found.unknown.filter(counts)

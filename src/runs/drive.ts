@@ -7,7 +7,7 @@ import { startDebugLogFile } from '../base/files/debug-log-file.ts'
 import { hideWaitIndicator } from '../base/text/waiting.ts'
 import { dcosctlVersion } from '../base/version.ts'
 import type { RunRenderer } from '../cli/progress/renderer.ts'
-import type { ProgressKind } from '../cli/run-flags.ts'
+import type { ProgressOutputFormat } from '../cli/run-flags.ts'
 import { whoami } from '../cli/whoami.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { invalidateRequestCache } from '../cluster/discovery/request-cache.ts'
@@ -23,11 +23,11 @@ import { actionHandlers } from './actions.ts'
 import { gateChecks } from './checks.ts'
 import { chooseNextNode } from './choose-node.ts'
 import type { InterruptListener } from './interruption.ts'
-import { mesosMembership } from './membership.ts'
+import { mesosAgentMembershipProvider } from './membership.ts'
 import { createRenderer } from './renderers.ts'
 
-export interface RunFlags {
-  readonly progress?: ProgressKind | undefined
+export interface RunDisplayFlags {
+  readonly progress?: ProgressOutputFormat | undefined
   readonly quiet?: boolean | undefined
 }
 
@@ -40,12 +40,12 @@ export interface RunResult {
   readonly onlyReleased?: true
 }
 
-export async function runWithLock(
+export async function executeRunAndReleaseLock(
   ctx: ClusterContext,
   journal: JournalFile,
   session: { close(): Promise<unknown> } | undefined,
   taken: AcquiredLock,
-  flags: RunFlags,
+  flags: RunDisplayFlags,
   interruption: InterruptListener,
   work: (ports: EnginePorts<Action, Check, ClusterContext>) => Promise<RunOutcome>,
 ): Promise<RunResult> {
@@ -108,7 +108,7 @@ function createEnginePorts(
     performers: actionHandlers,
     checkers: gateChecks,
     choose: chooseNextNode,
-    membership: mesosMembership,
+    membership: mesosAgentMembershipProvider,
     journal,
     clock: systemClock,
     hold,

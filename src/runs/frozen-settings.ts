@@ -4,12 +4,12 @@ import { formatDuration } from '../cluster/config/duration.ts'
 import type { ClusterFile } from '../cluster/config/schema.ts'
 import { durationToSeconds, getGateTimeouts } from '../cluster/config/time-limits.ts'
 import { visitPlan } from '../engine/plan-parts.ts'
-import { isSettledOptionalStep } from '../engine/resume-point.ts'
+import { isOptionalStepFinishedOrFailed } from '../engine/resume-point.ts'
 import type { RunState } from '../engine/state.ts'
 import { type DcosPlan, parsePlan } from '../plan/dcos-plan.ts'
 import { listRollingParts } from '../plan/estimate.ts'
 import type { CheckData } from '../plan/types.ts'
-import { findUpgradeScript } from './membership.ts'
+import { findUpgradeScriptInPlan } from './membership.ts'
 
 type Setting = readonly [key: string, inRun: string | number, inFile: string | number]
 
@@ -34,7 +34,7 @@ export function describeSettingsDrift(state: RunState, file: ClusterFile): reado
 }
 
 function scriptSettings(plan: DcosPlan, { upgrade }: ClusterFile): readonly Setting[] {
-  const script = findUpgradeScript(plan)
+  const script = findUpgradeScriptInPlan(plan)
   return script && upgrade.scriptUrl !== undefined ? [['upgrade.scriptUrl', script.url, upgrade.scriptUrl]] : []
 }
 
@@ -45,7 +45,7 @@ function agentSettings(plan: DcosPlan, { upgrade: { agents } }: ClusterFile): re
     ['upgrade.agents.atMost', rolling.atMost, agents.atMost],
     ['upgrade.agents.canaries', rolling.canaries, agents.canaries],
     // A restart has no soak.
-    ...(findUpgradeScript(plan)
+    ...(findUpgradeScriptInPlan(plan)
       ? [['upgrade.agents.soak', formatDuration(rolling.soak), formatDuration(durationToSeconds(agents.soak))] as const]
       : []),
     ['upgrade.agents.failures', rolling.budget.failures, agents.failures],
@@ -85,7 +85,7 @@ function backupSettings(plan: DcosPlan, state: RunState, { encryption = 'none' }
     .flatMap(({ parts }) => parts)
     .flatMap((part): readonly Setting[] => {
       if (part.kind !== 'step' || !('encryption' in part.action)) return []
-      if (state.steps.get(part.id)?.is === 'finished' || isSettledOptionalStep(part, state)) return []
+      if (state.steps.get(part.id)?.is === 'finished' || isOptionalStepFinishedOrFailed(part, state)) return []
       return [['encryption', [part.action.encryption].flat().join(', '), [encryption].flat().join(', ')]]
     })
     .slice(0, 1)

@@ -1,6 +1,6 @@
 // Finds the run to report on, and renders its HTML page.
 
-import { renderRunPage } from '../cli/progress/run-page.ts'
+import { renderRunReportHtml } from '../cli/progress/run-page.ts'
 import { readJournal } from '../engine/journal-file.ts'
 import { getRunsFolder, listRuns } from '../engine/runs.ts'
 import { type LoadedRun, loadRun } from './find-run.ts'
@@ -19,7 +19,7 @@ export async function findRunToReport(cluster: string, named: string | undefined
 
 export async function buildRunHtmlReport({ folder, state }: LoadedRun): Promise<string> {
   const records = await readJournal(folder)
-  return renderRunPage(
+  return renderRunReportHtml(
     records.map(({ at, event }) => ({ ...event, at })),
     state,
     getRunStatusLabel(state),

@@ -12,15 +12,15 @@ import {
 } from '../cluster/discovery/mesos-leader.ts'
 import { fetchNodeStatus } from '../cluster/discovery/node.ts'
 import { invalidateRequestCache } from '../cluster/discovery/request-cache.ts'
-import { findLostAgents, findUnreachableAgents, getLostAgentName } from '../cluster/discovery/unreachable-agents.ts'
-import type { MissedNode } from '../engine/events.ts'
-import type { MembershipProvider, MissingNode } from '../engine/ports.ts'
-import type { Action, UpgradeScript } from '../plan/actions.ts'
+import { findUndrainedUnreachableAgents, findUnreachableAgents, getLostAgentName } from '../cluster/discovery/unreachable-agents.ts'
+import type { NodeMissedByRun } from '../engine/events.ts'
+import type { NodeMembershipProvider, PlannedNodeMissingFromCluster } from '../engine/ports.ts'
+import type { Action, PinnedUpgradeScript } from '../plan/actions.ts'
 import type { Check, ClusterBaseline } from '../plan/checks.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { listRollingParts } from '../plan/estimate.ts'
 
-export const mesosMembership: MembershipProvider<Action, Check, ClusterContext> = {
+export const mesosAgentMembershipProvider: NodeMembershipProvider<Action, Check, ClusterContext> = {
   async findMissing(plan, ctx) {
     const planned = plannedAgents(plan)
     if (!planned) return []
@@ -33,13 +33,13 @@ export const mesosMembership: MembershipProvider<Action, Check, ClusterContext> 
     const plannedIds = new Set(planned.map(({ id }) => id))
     const others = [
       ...agents.filter(({ id }) => !up.has(id)).map(agent => ({ node: getAgentName(ctx, agent), id: agent.id })),
-      ...(unreachable > 0 ? await findLostAgents(ctx) : []),
+      ...(unreachable > 0 ? await findUndrainedUnreachableAgents(ctx) : []),
     ].filter(({ id }) => !plannedIds.has(id))
-    return [...missing, ...others].map(({ node, id }): MissingNode => ({ node, id, isGone: goneIds.has(id) }))
+    return [...missing, ...others].map(({ node, id }): PlannedNodeMissingFromCluster => ({ node, id, isGone: goneIds.has(id) }))
   },
 
   async findBehind(plan, ctx) {
-    const script = findUpgradeScript(plan)
+    const script = findUpgradeScriptInPlan(plan)
     if (!script) return []
     invalidateRequestCache(ctx)
     const planned = new Set(plannedAgents(plan)?.map(({ id }) => id))
@@ -56,7 +56,7 @@ async function findLostNewcomers(
   plan: DcosPlan,
   ctx: ClusterContext,
   asked: ReadonlySet<string>,
-): Promise<readonly MissedNode[]> {
+): Promise<readonly NodeMissedByRun[]> {
   if ((await fetchAgents(ctx)).unreachable === 0) return []
   const lostBefore = new Map(
     listBaselines(plan).flatMap(({ unreachable = [] }) => unreachable.map(({ id, since }) => [id, since])),
@@ -86,7 +86,7 @@ export const listAgentsInPlan = (plan: DcosPlan): ClusterBaseline['agents'] =>
   listBaselines(plan).flatMap(({ agents, otherAgents = [] }) => [...agents, ...otherAgents])
 
 /** Returns the script of a plan that upgrades or reconfigures nodes. */
-export function findUpgradeScript({ stages }: DcosPlan): UpgradeScript | undefined {
+export function findUpgradeScriptInPlan({ stages }: DcosPlan): PinnedUpgradeScript | undefined {
   const steps = stages
     .flatMap(({ parts }) => parts)
     .flatMap(part => (part.kind === 'rolling' ? (part.lanes[0]?.parts ?? []) : []))
@@ -98,8 +98,8 @@ export function findUpgradeScript({ stages }: DcosPlan): UpgradeScript | undefin
 async function compareWithScript(
   ctx: ClusterContext,
   { name: node }: NamedAgent,
-  script: UpgradeScript,
-): Promise<readonly MissedNode[]> {
+  script: PinnedUpgradeScript,
+): Promise<readonly NodeMissedByRun[]> {
   try {
     const { version = 'an unknown version', packages } = await fetchNodeStatus(ctx, node)
     if (version !== script.to) return [{ node, saw: `runs ${version}` }]

@@ -3,8 +3,8 @@ import { DcosctlError } from '../base/errors.ts'
 import { redactUrl } from '../base/redact-url.ts'
 import { formatShortList } from '../base/text/format-list.ts'
 import { shellQuoteIfNeeded } from '../clients/ssh/quote.ts'
-import { buildRestartHint } from '../cluster/dcos/units.ts'
-import type { RunStop } from '../engine/events.ts'
+import { buildRestartUnitHint } from '../cluster/dcos/units.ts'
+import type { RunStopReason } from '../engine/events.ts'
 import { findGate } from '../engine/plan-parts.ts'
 import type { RunState } from '../engine/state.ts'
 import { listRollingParts } from '../plan/estimate.ts'
@@ -25,7 +25,7 @@ const laneOf = ({ rollings }: RunState, node: NodeName) =>
  * agents, so that general hints would not help.
  */
 export function buildMissingAgentHints(
-  stop: RunStop,
+  stop: RunStopReason,
   state: RunState,
 ): { readonly next: readonly string[]; readonly explainsPause: boolean } {
   const absent = (stop.absent ?? []).filter(({ node, id }) => state.dropped.get(node) !== id)
@@ -54,12 +54,12 @@ export function buildMissingAgentHints(
   const waitsAtRolling = atRolling !== undefined && stop.remedy === undefined && absent.length + held.length > 0
   const explainsPause = Boolean(isSilent) || waitsAtRolling
   const first = inLane ?? absent[0]
-  const bringBack = explainsPause && first ? [buildRestartHint(first.node, 'agent')] : []
+  const bringBack = explainsPause && first ? [buildRestartUnitHint(first.node, 'agent')] : []
   return { next: [...bringBack, ...aboutAbsent, ...aboutHeld], explainsPause }
 }
 
 /** Returns an error if nodes joined during the run. The run never touches them, because its plan did not show them. */
-export function missedNodesError(state: RunState): DcosctlError | undefined {
+export function nodesJoinedDuringRunError(state: RunState): DcosctlError | undefined {
   const { run, plan, status } = state
   const behind = status.is === 'finished' ? (status.behind ?? []) : []
   if (behind.length === 0) return undefined

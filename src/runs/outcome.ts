@@ -2,22 +2,22 @@
 
 import { DcosctlError, type ErrorCode } from '../base/errors.ts'
 import { formatShortList } from '../base/text/format-list.ts'
-import type { RunOutcome, RunStop } from '../engine/events.ts'
+import type { RunOutcome, RunStopReason } from '../engine/events.ts'
 import { findGate } from '../engine/plan-parts.ts'
 import type { RunState } from '../engine/state.ts'
 import { describeSwapOutcome } from '../operations/restore/swap/outcome.ts'
 import { isAbandonHint } from '../plan/abandon-advice.ts'
-import { compareNames } from '../plan/facts/ranks.ts'
+import { compareNamesNaturally } from '../plan/facts/ranks.ts'
 import { formatAcceptFlags } from '../plan/format-accepted.ts'
-import { buildOverrideCommand, hintOffersOverride } from '../plan/override.ts'
+import { buildGateOverrideCommand, hintOffersOverride } from '../plan/override.ts'
 import { collapseNameRanges } from '../plan/ranges.ts'
 import type { PartId, Plan } from '../plan/types.ts'
 import type { RunResultWithDetails } from './aftermath.ts'
-import { buildMissingAgentHints, missedNodesError } from './missing-agents.ts'
+import { buildMissingAgentHints, nodesJoinedDuringRunError } from './missing-agents.ts'
 import { listUnfinishedWork } from './unfinished-work.ts'
 import { collectRunWarnings } from './upgrade-backups.ts'
 
-const codes: { readonly [W in RunStop['why']]: ErrorCode } = {
+const codes: { readonly [W in RunStopReason['why']]: ErrorCode } = {
   gate: 'PAUSED_GATE',
   step: 'PAUSED_STEP',
   'in-doubt': 'PAUSED_DOUBT',
@@ -30,13 +30,13 @@ const codes: { readonly [W in RunStop['why']]: ErrorCode } = {
 export function getRunError({ run, outcome, state, frozen = [] }: RunResultWithDetails): DcosctlError | undefined {
   switch (outcome.run) {
     case 'finished':
-      return missedNodesError(state)
+      return nodesJoinedDuringRunError(state)
     case 'abandoned':
       return undefined
     case 'paused':
       return pausedError(run, outcome.stop, state, frozen)
     case 'failed':
-      return isBackupTaken(state) ? stoppedAfterBackupError(run, outcome.stop) : failedError(outcome, state)
+      return hasRunTakenBackup(state) ? runStoppedAfterBackupError(run, outcome.stop) : failedError(outcome, state)
   }
 }
 
@@ -44,13 +44,13 @@ export function getRunError({ run, outcome, state, frozen = [] }: RunResultWithD
  * Returns true if the `take-backup` step has finished. That step writes the manifest last, so the backup is then
  * complete.
  */
-export const isBackupTaken = ({ plan, steps }: RunState): boolean =>
+export const hasRunTakenBackup = ({ plan, steps }: RunState): boolean =>
   plan.stages
     .flatMap(({ parts }) => parts)
     .some(part => part.kind === 'step' && part.action.do === 'take-backup' && steps.get(part.id)?.is === 'finished')
 
 /** Creates the error for a run that stopped after its backup was complete. */
-export function stoppedAfterBackupError(run: string, { why, reason }: RunStop): DcosctlError {
+export function runStoppedAfterBackupError(run: string, { why, reason }: RunStopReason): DcosctlError {
   return new DcosctlError(why === 'interrupted' ? 'INTERRUPTED' : 'FAILED', {
     what: `Backup ${run} is complete, but then: ${reason}.`.replace(/\.\.$/, '.'),
     state: 'The new backup is in the store. Only its last check is missing.',
@@ -58,7 +58,7 @@ export function stoppedAfterBackupError(run: string, { why, reason }: RunStop): 
   })
 }
 
-const pausedError = (run: string, stop: RunStop, state: RunState, frozen: readonly string[]): DcosctlError =>
+const pausedError = (run: string, stop: RunStopReason, state: RunState, frozen: readonly string[]): DcosctlError =>
   new DcosctlError(codes[stop.why], {
     what: `Run ${run} is paused: ${stop.reason}.`.replace(/\.\.$/, '.'),
     state: [
@@ -74,7 +74,7 @@ const pausedError = (run: string, stop: RunStop, state: RunState, frozen: readon
  * Returns suggested commands for a paused run, on the workstation that has its journal.
  * @param hasFrozenSettings true if the plan's settings and the cluster file differ
  */
-export function buildPausedRunHints(stop: RunStop, state: RunState, hasFrozenSettings = false): readonly string[] {
+export function buildPausedRunHints(stop: RunStopReason, state: RunState, hasFrozenSettings = false): readonly string[] {
   const resume = isAbandonHint(stop.remedy)
     ? 'or keep this run, and continue once the check passes:  dcosctl run resume'
     : 'then continue:  dcosctl run resume'
@@ -92,16 +92,16 @@ export function buildPausedRunHints(stop: RunStop, state: RunState, hasFrozenSet
   if (aboutAgents.explainsPause) return [...aboutAgents.next, resume, abandon]
   if (findGate(state.plan, stop.part)?.check.ask === 'operator-agrees')
     return [
-      `let the new version replace the old one:  ${buildOverrideCommand(stop.part)}`,
+      `let the new version replace the old one:  ${buildGateOverrideCommand(stop.part)}`,
       ...(stop.remedy === undefined ? [] : [stop.remedy]),
     ]
-  const next: { readonly [W in RunStop['why']]: readonly string[] } = {
+  const next: { readonly [W in RunStopReason['why']]: readonly string[] } = {
     gate: [
       'find out more:  dcosctl check',
       resume,
       // Offer an override only at a real gate. If no node can go next, the run stops at the `rolling` instead.
       ...(canOverride(state, stop.part) && !hintOffersOverride(stop.remedy)
-        ? [`or continue although the check fails:  ${buildOverrideCommand(stop.part)}`]
+        ? [`or continue although the check fails:  ${buildGateOverrideCommand(stop.part)}`]
         : []),
     ],
     step: [...(stop.remedy === undefined ? ['find out more:  dcosctl check'] : []), resume],
@@ -217,7 +217,7 @@ interface FailureTexts {
 }
 
 const formatNodes = (nodes: readonly string[]): string =>
-  formatShortList(collapseNameRanges(nodes.toSorted(compareNames)))
+  formatShortList(collapseNameRanges(nodes.toSorted(compareNamesNaturally)))
 
 /** Describes the state of the nodes, in one sentence for each `rolling` that has started. */
 function describeNodeStates(state: RunState): string {

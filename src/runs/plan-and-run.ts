@@ -9,13 +9,13 @@ import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { type PlanJson, toPlanJson } from '../plan/plan-json.ts'
 import { formatPlan } from '../plan/text.ts'
 import { confirmPlan } from './confirm.ts'
-import type { RunFlags } from './drive.ts'
+import type { RunDisplayFlags } from './drive.ts'
 import { offerRepairAndResume } from './repair-if-agreed.ts'
 import { buildRunReport, type RunOutcomeJson } from './report.ts'
 import { savePlan } from './saved-plan.ts'
 import { startRun } from './start.ts'
 
-export interface PlanRunFlags extends RunFlags {
+export interface PlanRunFlags extends RunDisplayFlags {
   readonly plan: boolean
   /** The file to save the plan to. */
   readonly out?: string | undefined

@@ -4,27 +4,27 @@ import { refusedError } from '../base/errors.ts'
 import { formatUserAtHost } from '../cli/whoami.ts'
 import type { RunEvent } from '../engine/events.ts'
 import { openJournal } from '../engine/journal-file.ts'
-import { createOverrideEvent, createResolveEvent, type StepResolution } from '../engine/operator-decisions.ts'
+import { createOverrideGateEvent, createResolveStepEvent, type StepResolution } from '../engine/operator-decisions.ts'
 import { findStep } from '../engine/plan-parts.ts'
 import { type RunState, replayRunEvents } from '../engine/state.ts'
 import { systemClock } from '../engine/system-clock.ts'
 import type { LoadedRun } from './find-run.ts'
 
-export const createGateOverride = (state: RunState, gate: string, reason: string): RunEvent =>
-  createOverrideEvent(state, gate, formatUserAtHost(), reason)
+export const createGateOverrideByCurrentUser = (state: RunState, gate: string, reason: string): RunEvent =>
+  createOverrideGateEvent(state, gate, formatUserAtHost(), reason)
 
 /**
  * Returns the event for `run resolve`.
  * @throws RunRefusedError; DcosctlError REFUSED for a step that can't repair anything
  */
-export function createStepResolution(
+export function createValidatedResolveStepEvent(
   state: RunState,
   part: string,
   as: StepResolution,
   by: string,
   reason: string,
 ): RunEvent {
-  const event = createResolveEvent(state, part, as, by, reason)
+  const event = createResolveStepEvent(state, part, as, by, reason)
   if (as !== 'repair' || findStep(state.plan, part)?.action.do === 'upgrade-node') return event
   throw refusedError(
     `${part} has nothing that dcosctl can repair.`,
@@ -37,7 +37,7 @@ export function createStepResolution(
  * @throws RunRefusedError by `decide`, or DcosctlError REFUSED if the run is active, since its process then writes the
  * journal
  */
-export async function recordDecision(
+export async function journalOperatorDecision(
   { run, folder, state: seen }: LoadedRun,
   decide: (state: RunState, by: string) => RunEvent,
 ): Promise<RunEvent> {

@@ -4,9 +4,9 @@ import { formatUserAtHost } from '../cli/whoami.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { findStep } from '../engine/plan-parts.ts'
 import type { RunResultWithDetails } from './aftermath.ts'
-import type { RunFlags } from './drive.ts'
+import type { RunDisplayFlags } from './drive.ts'
 import { loadRun } from './find-run.ts'
-import { createStepResolution } from './record-decision.ts'
+import { createValidatedResolveStepEvent } from './record-decision.ts'
 import { resumeRun } from './resume.ts'
 
 /**
@@ -16,7 +16,7 @@ import { resumeRun } from './resume.ts'
 export async function offerRepairAndResume(
   ctx: ClusterContext,
   result: RunResultWithDetails,
-  flags: RunFlags,
+  flags: RunDisplayFlags,
 ): Promise<RunResultWithDetails> {
   const { run, outcome } = result
   const canAsk = process.stdin.isTTY && process.stderr.isTTY
@@ -27,6 +27,6 @@ export async function offerRepairAndResume(
   const typed = await promptUser(`Run ${run} is paused: ${reason}.\nType \`yes\` to repair ${node} and continue: `)
   if (typed !== 'yes') return result
   const known = await loadRun(ctx.file.cluster.name, run)
-  const decision = createStepResolution(known.state, part, 'repair', formatUserAtHost(), 'agreed when dcosctl asked')
+  const decision = createValidatedResolveStepEvent(known.state, part, 'repair', formatUserAtHost(), 'agreed when dcosctl asked')
   return offerRepairAndResume(ctx, await resumeRun(ctx, known, [decision], flags), flags)
 }

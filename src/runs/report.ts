@@ -1,14 +1,14 @@
 // Formats runs: as a table, in detail, and after they end.
 import { formatShortList } from '../base/text/format-list.ts'
 import { colourize } from '../base/text/terminal.ts'
-import { formatBulletPoints, textColumns, wrapText } from '../base/text/wrap.ts'
+import { formatBulletPoints, defaultWrapColumns, wrapText } from '../base/text/wrap.ts'
 import type { CommandReport } from '../cli/base-command.ts'
 import { formatTable } from '../cli/table.ts'
 import { whoami } from '../cli/whoami.ts'
 import { formatDuration } from '../cluster/config/duration.ts'
-import type { RunningSteps } from '../cluster/discovery/running-steps.ts'
+import type { RunningStepSearchResult } from '../cluster/discovery/running-steps.ts'
 import { isProcessAlive } from '../cluster/lock/process-alive.ts'
-import type { MissedNode, RunStop } from '../engine/events.ts'
+import type { NodeMissedByRun, RunStopReason } from '../engine/events.ts'
 import type { ListedRun } from '../engine/runs.ts'
 import type { RunState } from '../engine/state.ts'
 import { describeSwapOutcome } from '../operations/restore/swap/outcome.ts'
@@ -17,9 +17,9 @@ import type { LanePart, NodeName, PlanPart } from '../plan/types.ts'
 import { explainRunningSteps, type RunResultWithDetails } from './aftermath.ts'
 import type { RunResult } from './drive.ts'
 import type { LoadedRun } from './find-run.ts'
-import { buildPausedRunHints, getRunError, isBackupTaken } from './outcome.ts'
+import { buildPausedRunHints, getRunError, hasRunTakenBackup } from './outcome.ts'
 import { listUnfinishedWork } from './unfinished-work.ts'
-import { collectRunWarnings, findSecondBackup, type RunWarning, takeNewBackupHint } from './upgrade-backups.ts'
+import { collectRunWarnings, findBackupAfterMasterUpgrade, type FailedOptionalStep, takeNewBackupHint } from './upgrade-backups.ts'
 
 interface RunRow {
   readonly run: string
@@ -28,13 +28,13 @@ interface RunRow {
   readonly lastAt: string | undefined
 }
 
-export const toRunRows = (runs: readonly ListedRun[]): readonly RunRow[] =>
+export const toRunTableRows = (runs: readonly ListedRun[]): readonly RunRow[] =>
   runs.map(listed => {
     if ('neverBegan' in listed) return { run: listed.run, status: 'not started', title: '', lastAt: undefined }
     if ('unreadable' in listed)
       return { run: listed.run, status: 'unreadable', title: listed.because, lastAt: undefined }
     const { status, plan } = listed.state
-    const taken = status.is === 'failed' && isBackupTaken(listed.state) ? ' The backup is complete, but' : ''
+    const taken = status.is === 'failed' && hasRunTakenBackup(listed.state) ? ' The backup is complete, but' : ''
     const why = status.is === 'paused' || status.is === 'failed' ? `${taken} ${status.stop.reason}` : ''
     return {
       run: listed.run,
@@ -73,7 +73,7 @@ export function formatRunTable(runs: readonly RunRow[], colours: boolean): strin
  */
 function listFollowUpHints(run: string, state: RunState): readonly string[] {
   const deleted = [...state.gates.values()].flatMap(({ verdict }) => verdict?.deleted ?? [])
-  const backup = isBackupTaken(state) ? run : 'latest'
+  const backup = hasRunTakenBackup(state) ? run : 'latest'
   const isUpgrade = state.plan.runbook === 'upgrade'
   return [
     ...(state.dropped.size > 0
@@ -82,7 +82,7 @@ function listFollowUpHints(run: string, state: RunState): readonly string[] {
         ]
       : []),
     ...(deleted.length > 0 ? [`restore ${formatShortList(deleted)}:  dcosctl restore ${backup} --only marathon`] : []),
-    ...(isUpgrade && findSecondBackup(state) === undefined ? [takeNewBackupHint] : []),
+    ...(isUpgrade && findBackupAfterMasterUpgrade(state) === undefined ? [takeNewBackupHint] : []),
     ...(isUpgrade ? ['see which packages to upgrade:  dcosctl frameworks upgrade'] : []),
   ]
 }
@@ -90,17 +90,17 @@ function listFollowUpHints(run: string, state: RunState): readonly string[] {
 export interface RunOutcomeJson {
   readonly run: string
   readonly status: RunResult['outcome']['run']
-  readonly stop?: RunStop
+  readonly stop?: RunStopReason
   /** Agents that joined during the run, and so lack the change that it made on all others. */
-  readonly behind?: readonly MissedNode[]
+  readonly behind?: readonly NodeMissedByRun[]
   /** Agents of the plan that have ceased to exist. */
   readonly dropped?: readonly NodeName[]
   /** Steps that are still running after the run was abandoned, and nodes that could not be asked. */
-  readonly running?: RunningSteps
+  readonly running?: RunningStepSearchResult
   /** The backup that an upgrade took once all masters ran the new version. */
   readonly secondBackup?: string
   /** Steps that have failed without stopping the run. */
-  readonly warnings?: readonly RunWarning[]
+  readonly warnings?: readonly FailedOptionalStep[]
 }
 
 /** Returns the output for a run that has ended or paused, with an error if it did not succeed. */
@@ -110,7 +110,7 @@ export function buildRunReport(result: RunResultWithDetails): CommandReport<RunO
   if (result.onlyReleased) {
     const text = `Run ${run} had already ${ended[outcome.run]}, but still held the lock on the cluster. The lock is released now.`
     return {
-      text: wrapText(text, textColumns).join('\n'),
+      text: wrapText(text, defaultWrapColumns).join('\n'),
       json: { run, status: outcome.run, ...behind },
       error: behind ? getRunError(result) : undefined,
     }
@@ -120,7 +120,7 @@ export function buildRunReport(result: RunResultWithDetails): CommandReport<RunO
   const unfinished = outcome.run === 'abandoned' ? listUnfinishedWork(state) : []
   const steps = explainRunningSteps(running ?? { steps: [], unknown: [] })
   const dropped = [...state.dropped.keys()]
-  const secondBackup = findSecondBackup(state)
+  const secondBackup = findBackupAfterMasterUpgrade(state)
   const warned = collectRunWarnings(state)
   const prose = [
     `${state.plan.title}: ${outcome.run}. Run ${run}.`,
@@ -140,7 +140,7 @@ export function buildRunReport(result: RunResultWithDetails): CommandReport<RunO
     outcome.run === 'finished' ? listFollowUpHints(run, state) : [...steps.next, ...unfinished.map(work => work.next)]
   const allNext = [...new Set([...warned.next, ...next])]
   const advice = allNext.length > 0 ? ['Try this:', ...formatBulletPoints(allNext)] : []
-  const text = error ? '' : [...prose.flatMap(line => wrapText(line, textColumns)), ...advice].join('\n')
+  const text = error ? '' : [...prose.flatMap(line => wrapText(line, defaultWrapColumns)), ...advice].join('\n')
   const stop = 'stop' in outcome ? { stop: outcome.stop } : {}
   return {
     text,
@@ -159,12 +159,12 @@ export function buildRunReport(result: RunResultWithDetails): CommandReport<RunO
 }
 
 /** Formats the result of releasing the lock of a run whose journal is lost. */
-export function formatLostRun(run: string, running: RunningSteps): string {
+export function formatLostRunLockReleased(run: string, running: RunningStepSearchResult): string {
   const { state, next } = explainRunningSteps(running)
   return [
     `The lock of run ${run} is released. Check the cluster:  dcosctl check`,
     'See what the run has changed:  dcosctl backup diff latest',
-    ...state.flatMap(line => wrapText(line, textColumns)),
+    ...state.flatMap(line => wrapText(line, defaultWrapColumns)),
     ...(next.length > 0 ? ['Try this:', ...formatBulletPoints(next)] : []),
   ].join('\n')
 }

@@ -1,15 +1,15 @@
 // Continues a run: resumes, adopts or abandons it.
 
-import { emptyMachineAcceptance } from '../../runbooks/reinstall.ts'
+import { emptyMachineAcceptFlagValue } from '../../runbooks/reinstall.ts'
 import { errorMessage, refusedError } from '../base/errors.ts'
 import { formatUserAtHost } from '../cli/whoami.ts'
 import { shellQuoteIfNeeded } from '../clients/ssh/quote.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
-import { type LockWithSession, type RelockMode, relockMethods, relockZookeeperAndDisks } from '../cluster/lock/both.ts'
+import { type LockWithZookeeperSession, type ResumeOrAdopt, resumeAndAdoptLockFunctions, relockZookeeperAndDisks } from '../cluster/lock/both.ts'
 import { readDiskLocks } from '../cluster/lock/disks/disk-access.ts'
 import { listConfirmedDiskLocks } from '../cluster/lock/disks/majority.ts'
 import { LockNotHeldError } from '../cluster/lock/zookeeper/errors.ts'
-import { executeAbandon, executeResumedRun } from '../engine/engine.ts'
+import { cleanUpAndAbandonRun, executeResumedRun } from '../engine/engine.ts'
 import type { RunEvent, RunOutcome } from '../engine/events.ts'
 import { type JournalFile, openJournal, readJournal, salvageJournal } from '../engine/journal-file.ts'
 import type { EnginePorts } from '../engine/ports.ts'
@@ -17,18 +17,18 @@ import { type RunState, replayRunEvents } from '../engine/state.ts'
 import { systemClock } from '../engine/system-clock.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { parsePlan } from '../plan/dcos-plan.ts'
-import type { PlanLock } from '../plan/types.ts'
+import type { RequiredLockKind } from '../plan/types.ts'
 import { runNameSchema } from '../plan/values.ts'
-import { addRunResultDetails, type RunResultWithDetails } from './aftermath.ts'
+import { addSettingsDriftAndRunningSteps, type RunResultWithDetails } from './aftermath.ts'
 import { markJournalAbandoned } from './close-journal.ts'
-import { type RunFlags, runWithLock } from './drive.ts'
+import { type RunDisplayFlags, executeRunAndReleaseLock } from './drive.ts'
 import { type LoadedRun, loadRunAllowingDamage } from './find-run.ts'
 import { listenForInterrupts } from './interruption.ts'
 import { assertJournalIsPrivate } from './journal-owner.ts'
 import { listAgentsInPlan } from './membership.ts'
 
 interface ContinueMode {
-  readonly how: RelockMode
+  readonly how: ResumeOrAdopt
   /** The operator's decisions, to journal before the run continues. */
   readonly decisions: readonly RunEvent[]
   journal(folder: string): Promise<JournalFile>
@@ -50,7 +50,7 @@ export async function resumeRun(
   ctx: ClusterContext,
   known: LoadedRun,
   decisions: readonly RunEvent[],
-  flags: RunFlags,
+  flags: RunDisplayFlags,
 ): Promise<RunResultWithDetails> {
   return continueRun(ctx, known, flags, { ...resumeMode, decisions })
 }
@@ -59,7 +59,7 @@ export async function resumeRun(
  * Takes over a run whose folder was copied from another workstation.
  * @throws the same errors as `resumeRun`
  */
-export async function adoptRun(ctx: ClusterContext, known: LoadedRun, flags: RunFlags): Promise<RunResultWithDetails> {
+export async function adoptRun(ctx: ClusterContext, known: LoadedRun, flags: RunDisplayFlags): Promise<RunResultWithDetails> {
   return continueRun(ctx, known, flags, { ...resumeMode, how: 'adopt' })
 }
 
@@ -68,7 +68,7 @@ export async function abandonRun(
   ctx: ClusterContext,
   named: string | undefined,
   reason: string,
-  flags: RunFlags = {},
+  flags: RunDisplayFlags = {},
 ): Promise<RunResultWithDetails> {
   const known = await loadRunAllowingDamage(ctx.file.cluster.name, named)
   let why = reason
@@ -79,20 +79,20 @@ export async function abandonRun(
       if (kept !== undefined) why = `${reason} (its journal was damaged, and is kept as it was in ${kept})`
       return journal
     },
-    goOn: (state, ports) => executeAbandon(state, ports, formatUserAtHost(), why),
+    goOn: (state, ports) => cleanUpAndAbandonRun(state, ports, formatUserAtHost(), why),
   }).catch(async (error: unknown) => {
     const { run, folder, state } = known
     // Give up if the run has left a service stopped: without the lock, it can't restart that service.
     if (!(error instanceof LockNotHeldError) || [...state.durings.values()].includes('open')) throw error
     if (!(await markJournalAbandoned(folder, state, reason))) throw error
-    return addRunResultDetails(ctx, { run, outcome: { run: 'abandoned' }, state })
+    return addSettingsDriftAndRunningSteps(ctx, { run, outcome: { run: 'abandoned' }, state })
   })
 }
 
 async function continueRun(
   ctx: ClusterContext,
   { run, folder, state: known }: LoadedRun,
-  flags: RunFlags,
+  flags: RunDisplayFlags,
   { how, decisions, journal: open, goOn }: ContinueMode,
 ): Promise<RunResultWithDetails> {
   await assertJournalIsPrivate(folder)
@@ -100,7 +100,7 @@ async function continueRun(
   const { plan } = state
   addPlanNodesToContext(ctx, plan)
   const interruption = listenForInterrupts()
-  let both: LockWithSession
+  let both: LockWithZookeeperSession
   try {
     both = await lockAgain(ctx, plan.lock, folder, run, how, getFinalOutcome(state) !== undefined)
   } catch (error) {
@@ -142,9 +142,9 @@ async function continueRun(
     }
     return { run, outcome, state: now, onlyReleased: true }
   }
-  return addRunResultDetails(
+  return addSettingsDriftAndRunningSteps(
     ctx,
-    await runWithLock(ctx, journal, session, taken, flags, interruption, ports => goOn(now, ports)),
+    await executeRunAndReleaseLock(ctx, journal, session, taken, flags, interruption, ports => goOn(now, ports)),
   )
 }
 
@@ -179,14 +179,14 @@ export async function releaseLockOfUnstartedRun(ctx: ClusterContext, folder: str
 
 async function lockAgain(
   ctx: ClusterContext,
-  lock: PlanLock,
+  lock: RequiredLockKind,
   folder: string,
   run: string,
-  how: RelockMode,
+  how: ResumeOrAdopt,
   hasEnded: boolean,
-): Promise<LockWithSession> {
+): Promise<LockWithZookeeperSession> {
   if (lock === 'changing-without-zookeeper') return relockZookeeperAndDisks(ctx, folder, run, how, hasEnded)
-  const { open, take } = relockMethods[how]
+  const { open, take } = resumeAndAdoptLockFunctions[how]
   const session = await open(ctx, folder)
   try {
     return { session, lock: await take(ctx, session, run) }
@@ -222,7 +222,7 @@ function addPlanNodesToContext(ctx: ClusterContext, plan: DcosPlan): void {
     if (part.kind === 'step' && part.action.do === 'install-node') {
       const { node: name, address, role } = part.action
       if (role !== 'master') ctx.addAgents([{ name, address }])
-      if (plan.accepted.some(({ what }) => what === emptyMachineAcceptance)) ctx.mayBeEmpty?.add(name)
+      if (plan.accepted.some(({ what }) => what === emptyMachineAcceptFlagValue)) ctx.mayBeEmpty?.add(name)
     }
   }
   const agents = listAgentsInPlan(plan)

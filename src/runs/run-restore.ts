@@ -1,22 +1,22 @@
 // Runs `dcosctl restore`, from a backup or from a saved plan.
 
-import { describeEarlierStates } from '../backup/diff/earlier-states.ts'
-import { locateBackup } from '../backup/read/locate-backup.ts'
+import { describeLastBackupsBeforeChange } from '../backup/diff/earlier-states.ts'
+import { findStoreThatHasBackup } from '../backup/read/locate-backup.ts'
 import { DcosctlError, errorMessage } from '../base/errors.ts'
 import type { BaseCommand } from '../cli/base-command.ts'
 import { mainStoreName } from '../cluster/config/schema.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import type { ConfigFlag } from '../cluster/context/open-store.ts'
-import { listStoreNames, switchStore, withStoreTimeLimit } from '../cluster/context/stores.ts'
+import { listStoreNames, getContextForStore, withStoreTimeLimit } from '../cluster/context/stores.ts'
 import { isTransientOutage } from '../cluster/discovery/outage.ts'
-import { refuseWhileLocked } from '../cluster/lock/session.ts'
+import { refuseWhileRunIsActiveOrPaused } from '../cluster/lock/session.ts'
 import { withCluster } from '../cluster/open.ts'
 import { parseOnlyFlag } from '../operations/restore/options.ts'
 import { planRestore, type RestoreFlags } from '../operations/restore/plan-restore.ts'
-import { daysKeptAfterRestore, recordRestore } from '../store/restored.ts'
+import { daysKeptAfterRestore, recordBackupUsedForRestore } from '../store/restored.ts'
 import { type PlanRunFlags, showOrRunPlan } from './plan-and-run.ts'
-import { readSavedPlan, replanAndCompare } from './saved-plan.ts'
-import { withStaleLockRelease } from './stale-locks.ts'
+import { readSavedPlanForCommand, replanAndCompare } from './saved-plan.ts'
+import { retryAfterReleasingStaleLock } from './stale-locks.ts'
 
 /** Plans a restore, then shows or runs it. `given` holds the names of the flags that the user typed. */
 export async function runRestore(
@@ -25,9 +25,9 @@ export async function runRestore(
   flags: RestoreFlags & PlanRunFlags & ConfigFlag,
   given: readonly string[],
 ): ReturnType<typeof showOrRunPlan> {
-  const saved = source?.endsWith('.json') && (await readSavedPlan(source, 'restore', given))
+  const saved = source?.endsWith('.json') && (await readSavedPlanForCommand(source, 'restore', given))
   return withCluster(flags, async ctx => {
-    const found = saved || source === undefined ? undefined : await locateBackup(ctx, source, flags.store)
+    const found = saved || source === undefined ? undefined : await findStoreThatHasBackup(ctx, source, flags.store)
     const [named, asked] = [found?.backup, { ...flags, store: found?.store ?? flags.store }]
     const hint = () =>
       saved || command.jsonEnabled() ? undefined : printEarlierStates(ctx, named, asked, command.printNote)
@@ -35,7 +35,7 @@ export async function runRestore(
       if (error instanceof DcosctlError && error.code === 'REFUSED' && !isTransientOutage(error)) await hint()
       throw error
     })
-    if (!flags.plan) await withStaleLockRelease(ctx, () => refuseWhileLocked(ctx))
+    if (!flags.plan) await retryAfterReleasingStaleLock(ctx, () => refuseWhileRunIsActiveOrPaused(ctx))
     const hasWork = plan.stages.some(({ parts }) => parts.some(({ kind }) => kind !== 'gate'))
     if (!hasWork) await hint()
     const from = plan.madeFrom
@@ -45,7 +45,7 @@ export async function runRestore(
     const note = `The store gets a record of this restore, so that prune keeps the backup for ${daysKeptAfterRestore} days.`
     // Failing to write the record is only a warning, because a restore must work with read-only credentials.
     const recordIn = async (name: string) =>
-      recordRestore(await switchStore(ctx, name).store(), plan.cluster.name, backup, only)
+      recordBackupUsedForRestore(await getContextForStore(ctx, name).store(), plan.cluster.name, backup, only)
     const record = async () => {
       await recordIn(store ?? mainStoreName).catch(error =>
         command.printNote(
@@ -72,6 +72,6 @@ async function printEarlierStates(
 ): Promise<void> {
   const only = flags.only === undefined ? undefined : parseOnlyFlag(flags.only)
   if (backup === undefined || (only?.what !== 'path' && only?.what !== 'marathon')) return
-  const text = await describeEarlierStates(switchStore(ctx, flags.store), backup, only, flags.identity)
+  const text = await describeLastBackupsBeforeChange(getContextForStore(ctx, flags.store), backup, only, flags.identity)
   if (text !== '') emit(`${text}\n`)
 }

@@ -5,12 +5,12 @@ import { readSmallFile } from '../base/files/small-file.ts'
 import { writeStderr } from '../base/text/terminal.ts'
 import { shellQuoteIfNeeded } from '../clients/ssh/quote.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
-import { limitDeletions, listPlanDifferences } from '../plan/compare.ts'
+import { limitZnodeDeletionsToSavedPlan, listPlanDifferences } from '../plan/compare.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { parsePlan } from '../plan/dcos-plan.ts'
-import { inferPlanOptions } from '../plan/made-from.ts'
-import { listPartNames, omitAddedSteps } from '../plan/older-plans.ts'
-import type { PlanOptions } from '../plan/types.ts'
+import { inferPlanCommandLineOptions } from '../plan/made-from.ts'
+import { listActionAndCheckNames, omitStepsNewerThanSavedPlan } from '../plan/older-plans.ts'
+import type { PlanCommandLineOptions } from '../plan/types.ts'
 
 /**
  * Saves a plan as JSON. Never overwrites a file, since it may belong to a change ticket.
@@ -33,7 +33,7 @@ export interface SavedPlan {
    * The options that may have produced the plan: several if it doesn't record them, and none if it does nothing. The
    * first that gives the same plan is used.
    */
-  readonly madeFrom: readonly PlanOptions[]
+  readonly madeFrom: readonly PlanCommandLineOptions[]
 }
 
 /**
@@ -89,13 +89,13 @@ const flagsAllowedWithPlanFile: ReadonlySet<string> = new Set([
  * Reads a saved plan without contacting the cluster. `given` holds the names of the flags that the user typed.
  * @throws DcosctlError USAGE for the plan of another command, and for flags that would change it
  */
-export async function readSavedPlan(
+export async function readSavedPlanForCommand(
   path: string,
-  command: PlanOptions['command'],
+  command: PlanCommandLineOptions['command'],
   given: readonly string[],
 ): Promise<SavedPlan> {
   const plan = await readPlanFile(path, command)
-  const [madeFrom, ...others] = inferPlanOptions(plan)
+  const [madeFrom, ...others] = inferPlanCommandLineOptions(plan)
   // 0.1.0 also saved restores that had nothing to do, and ran them.
   const doesNothing = plan.stages.every(({ parts }) => parts.every(({ kind }) => kind === 'gate'))
   if (!madeFrom && doesNothing && command === 'restore') return { path, plan, madeFrom: [] }
@@ -137,9 +137,9 @@ export async function replanAndCompare(
   if (madeFrom.length === 0) return { ...saved, lock: 'none', stages: [] }
   let differences: readonly string[] = []
   for (const options of madeFrom) {
-    const now = omitAddedSteps(saved, await planFrom(ctx, options, saved))
+    const now = omitStepsNewerThanSavedPlan(saved, await planFrom(ctx, options, saved))
     const found = listPlanDifferences(saved, now)
-    if (found.length === 0) return limitDeletions(saved, now)
+    if (found.length === 0) return limitZnodeDeletionsToSavedPlan(saved, now)
     if (differences.length === 0 || found.length < differences.length) differences = found
   }
   const shown = differences.slice(0, maxShownDifferences).map(difference => `\n  ${difference}`)
@@ -152,7 +152,7 @@ export async function replanAndCompare(
 
 const maxShownDifferences = 10
 
-async function planFrom(ctx: ClusterContext, from: PlanOptions, saved: DcosPlan): Promise<DcosPlan> {
+async function planFrom(ctx: ClusterContext, from: PlanCommandLineOptions, saved: DcosPlan): Promise<DcosPlan> {
   const { accepted } = saved
   if (from.command === 'restore') {
     const { planRestoreFromRequest } = await import('../operations/restore/plan-restore.ts')
@@ -161,6 +161,6 @@ async function planFrom(ctx: ClusterContext, from: PlanOptions, saved: DcosPlan)
   const { planUpgrade } = await import('../operations/upgrade/plan.ts')
   const { whoami } = await import('../cli/whoami.ts')
   // A plan of a release before 0.4, or of another cluster file, does not touch the bootstrap host.
-  const withoutBundle = !listPartNames(saved).has('serve-bundle')
+  const withoutBundle = !listActionAndCheckNames(saved).has('serve-bundle')
   return planUpgrade(ctx, { scriptUrl: from.scriptUrl, accepted, withoutBundle }, whoami().user)
 }

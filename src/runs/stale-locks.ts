@@ -5,7 +5,7 @@ import { whoami } from '../cli/whoami.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { resumeDiskLock } from '../cluster/lock/disks/disk-lock.ts'
 import { isProcessAlive } from '../cluster/lock/process-alive.ts'
-import { isRunReleasedOnDisks, releaseLockWithNewSession } from '../cluster/lock/release.ts'
+import { hasRunReleasedDiskLock, releaseLockWithNewSession } from '../cluster/lock/release.ts'
 import { ClusterBusyError, ClusterLockedError } from '../cluster/lock/zookeeper/errors.ts'
 import type { LockRecord } from '../cluster/lock/zookeeper/format.ts'
 import { getRunFolder, getRunsFolder, readRun } from '../engine/runs.ts'
@@ -16,7 +16,7 @@ import { abandonRun, releaseLockOfUnstartedRun } from './resume.ts'
  * Runs `work`. If a stale lock blocks it, releases the lock and tries again.
  * @throws the errors of `work`
  */
-export async function withStaleLockRelease<T>(ctx: ClusterContext, work: () => Promise<T>): Promise<T> {
+export async function retryAfterReleasingStaleLock<T>(ctx: ClusterContext, work: () => Promise<T>): Promise<T> {
   try {
     return await work()
   } catch (error) {
@@ -33,7 +33,7 @@ export async function withStaleLockRelease<T>(ctx: ClusterContext, work: () => P
  */
 async function releaseIfStale(ctx: ClusterContext, claim: LockRecord, isDriven: boolean): Promise<boolean> {
   const { run, who } = claim
-  if (await isRunReleasedOnDisks(ctx, run)) return releaseLockWithNewSession(ctx, run)
+  if (await hasRunReleasedDiskLock(ctx, run)) return releaseLockWithNewSession(ctx, run)
   const me = whoami()
   // Check the pid only if the lock has an active process: after a reboot, another program may have that pid.
   if (who.host !== me.host || (isDriven && isProcessAlive(who.pid))) return false

@@ -5,9 +5,9 @@ import { DcosctlError, errorMessage, refusedError } from '../base/errors.ts'
 import { writeStderr } from '../base/text/terminal.ts'
 import type { ZookeeperSession } from '../clients/zookeeper/session/session.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
-import { describeClockSkew, getBackupTime } from '../cluster/discovery/backup-time.ts'
-import { type AcquiredLock, lockForChanges, lockForReading, lockOnDisks, noopLock } from '../cluster/lock/acquire.ts'
-import { type LockWithSession, lockZookeeperAndDisks } from '../cluster/lock/both.ts'
+import { describeClockSkew, getSkewCorrectedBackupTime } from '../cluster/discovery/backup-time.ts'
+import { type AcquiredLock, lockForChanges, lockForReading, takeReadLockOnMasterDisks, noopLock } from '../cluster/lock/acquire.ts'
+import { type LockWithZookeeperSession, lockZookeeperAndDisks } from '../cluster/lock/both.ts'
 import { openLockSession } from '../cluster/lock/session.ts'
 import { executePlan } from '../engine/engine.ts'
 import { JournalWriteError } from '../engine/errors.ts'
@@ -16,12 +16,12 @@ import { createRunName, getRunFolder, getRunsFolder } from '../engine/runs.ts'
 import { systemClock } from '../engine/system-clock.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { parsePlan } from '../plan/dcos-plan.ts'
-import { addRunResultDetails, type RunResultWithDetails } from './aftermath.ts'
-import { hasRunStarted, type RunFlags, runWithLock } from './drive.ts'
+import { addSettingsDriftAndRunningSteps, type RunResultWithDetails } from './aftermath.ts'
+import { hasRunStarted, type RunDisplayFlags, executeRunAndReleaseLock } from './drive.ts'
 import { listenForInterrupts } from './interruption.ts'
-import { withStaleLockRelease } from './stale-locks.ts'
+import { retryAfterReleasingStaleLock } from './stale-locks.ts'
 
-async function acquire(ctx: ClusterContext, plan: DcosPlan, run: string, folder: string): Promise<LockWithSession> {
+async function acquire(ctx: ClusterContext, plan: DcosPlan, run: string, folder: string): Promise<LockWithZookeeperSession> {
   switch (plan.lock) {
     case 'changing':
       return lockInZookeeper(ctx, folder, session => lockForChanges(ctx, session, plan, run))
@@ -30,7 +30,7 @@ async function acquire(ctx: ClusterContext, plan: DcosPlan, run: string, folder:
     case 'reading':
       return lockInZookeeper(ctx, folder, session => lockForReading(ctx, session, plan, run))
     case 'reading-without-zookeeper':
-      return { lock: await lockOnDisks(ctx, plan, run) }
+      return { lock: await takeReadLockOnMasterDisks(ctx, plan, run) }
     case 'none':
       return { lock: noopLock }
   }
@@ -59,22 +59,22 @@ async function getStartTime(ctx: ClusterContext, { stages }: DcosPlan): Promise<
   if (!stages.some(({ id }) => id === 'backup')) return new Date()
   const wrongClock = await describeClockSkew(ctx)
   if (wrongClock !== undefined) writeStderr(`Warning: ${wrongClock}\n`)
-  return getBackupTime(ctx)
+  return getSkewCorrectedBackupTime(ctx)
 }
 
 /**
  * Creates a run's journal, takes its lock and executes the plan.
  * @throws ClusterLockedError, ClusterBusyError or DcosctlError, in which case nothing has changed
  */
-export async function startRun(ctx: ClusterContext, plan: DcosPlan, flags: RunFlags): Promise<RunResultWithDetails> {
+export async function startRun(ctx: ClusterContext, plan: DcosPlan, flags: RunDisplayFlags): Promise<RunResultWithDetails> {
   assertPlanParses(plan)
   const run = createRunName(await getStartTime(ctx, plan), randomBytes(2).toString('hex'))
   const folder = getRunFolder(getRunsFolder(process.env, ctx.file.cluster.name), run)
   const journal = await createJournal(folder, systemClock)
   const interruption = listenForInterrupts()
-  let both: LockWithSession
+  let both: LockWithZookeeperSession
   try {
-    both = await withStaleLockRelease(ctx, () => acquire(ctx, plan, run, folder))
+    both = await retryAfterReleasingStaleLock(ctx, () => acquire(ctx, plan, run, folder))
   } catch (error) {
     interruption.off()
     await journal.close()
@@ -82,10 +82,10 @@ export async function startRun(ctx: ClusterContext, plan: DcosPlan, flags: RunFl
     throw error
   }
   try {
-    const result = await runWithLock(ctx, journal, both.session, both.lock, flags, interruption, ports =>
+    const result = await executeRunAndReleaseLock(ctx, journal, both.session, both.lock, flags, interruption, ports =>
       executePlan(plan, run, ports),
     )
-    return await addRunResultDetails(ctx, result)
+    return await addSettingsDriftAndRunningSteps(ctx, result)
   } catch (error) {
     if (!(error instanceof JournalWriteError)) throw error
     const begun = await hasRunStarted(journal)
@@ -98,7 +98,7 @@ async function lockInZookeeper(
   ctx: ClusterContext,
   folder: string,
   take: (session: ZookeeperSession) => Promise<AcquiredLock>,
-): Promise<LockWithSession> {
+): Promise<LockWithZookeeperSession> {
   const session = await openLockSession(ctx, folder)
   try {
     return { session, lock: await take(session) }

@@ -1,5 +1,5 @@
 // Says what an unfinished reinstallation or upgrade leaves behind, and how to go on without its run.
-import { emptyMachineAcceptance } from '../../runbooks/reinstall.ts'
+import { emptyMachineAcceptFlagValue } from '../../runbooks/reinstall.ts'
 import { oldInstallDir } from '../cluster/dcos/install-script.ts'
 import type { RunState } from '../engine/state.ts'
 import { type Action, actionSchema } from '../plan/actions.ts'
@@ -35,11 +35,11 @@ function describeUnfinishedReinstall(state: RunState): readonly UnfinishedWork[]
   const install = findStepByAction(state, 'install-node')
   if (install.action?.do !== 'install-node') return []
   const { node, role } = install.action
-  const wasEmpty = state.plan.accepted.some(({ what }) => what === emptyMachineAcceptance)
+  const wasEmpty = state.plan.accepted.some(({ what }) => what === emptyMachineAcceptFlagValue)
   const again = omitFalse(
     `dcosctl node reinstall ${node}`,
     wasEmpty && role !== 'master' && `--agent ${role === 'slave' ? 'private' : 'public'}`,
-    wasEmpty && `--accept ${emptyMachineAcceptance} --reason '…'`,
+    wasEmpty && `--accept ${emptyMachineAcceptFlagValue} --reason '…'`,
   )
   const down = {
     state: `The installation has not finished: expect DC/OS on ${node} to be down. Any old programs that it moved are in ${oldInstallDir}/${state.run}.* there.`,

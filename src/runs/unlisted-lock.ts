@@ -1,13 +1,13 @@
 // Reports the run that holds the lock, if the local list of runs does not include it.
 
 import { errorMessage } from '../base/errors.ts'
-import { formatBulletPoints, textColumns, wrapText } from '../base/text/wrap.ts'
+import { formatBulletPoints, defaultWrapColumns, wrapText } from '../base/text/wrap.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { buildLockHints, buildOtherClusterLockHints, getWorkstationInfo } from '../cluster/lock/advice.ts'
 import { describeLockHolder, findLockHolder, type LockHolderInfo } from '../cluster/lock/lock-holder.ts'
 import type { ListedRun } from '../engine/runs.ts'
 
-export interface UnlistedLock {
+export interface LockNoteForRunList {
   /** Lines to print below the list. */
   readonly text: readonly string[]
   readonly json: { readonly value: LockHolderInfo | null } | { readonly trouble: string }
@@ -17,7 +17,7 @@ export interface UnlistedLock {
  * Describes the run that holds the lock, unless the list of runs already shows it. Never throws: if the cluster does
  * not answer, the list is shown without the lock.
  */
-export async function describeUnlistedLock(ctx: ClusterContext, listed: readonly ListedRun[]): Promise<UnlistedLock> {
+export async function describeLockForRunList(ctx: ClusterContext, listed: readonly ListedRun[]): Promise<LockNoteForRunList> {
   try {
     const lock = await findLockHolder(ctx)
     if (!lock) return { text: [], json: { value: null } }
@@ -27,11 +27,11 @@ export async function describeUnlistedLock(ctx: ClusterContext, listed: readonly
         ? buildLockHints(lock, lock.driver, getWorkstationInfo(name, lock.run))
         : buildOtherClusterLockHints(lock),
     )
-    const text = ['', ...wrapText(`Lock on ${name}: ${describeLockHolder(lock)}.`, textColumns), ...advice]
+    const text = ['', ...wrapText(`Lock on ${name}: ${describeLockHolder(lock)}.`, defaultWrapColumns), ...advice]
     return { text: isShown(lock, listed) ? [] : text, json: { value: lock } }
   } catch (error) {
     const trouble = errorMessage(error)
-    return { text: ['', ...wrapText(`Can't find out who holds the lock: ${trouble}`, textColumns)], json: { trouble } }
+    return { text: ['', ...wrapText(`Can't find out who holds the lock: ${trouble}`, defaultWrapColumns)], json: { trouble } }
   }
 }
 

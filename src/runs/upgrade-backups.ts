@@ -2,7 +2,7 @@
 import type { RunState } from '../engine/state.ts'
 import type { PartId } from '../plan/types.ts'
 
-export interface RunWarning {
+export interface FailedOptionalStep {
   readonly part: PartId
   readonly error: string
 }
@@ -10,7 +10,7 @@ export interface RunWarning {
 const stepsOf = ({ plan }: RunState) => plan.stages.flatMap(({ parts }) => parts).filter(part => part.kind === 'step')
 
 /** Returns the name of the second backup, if it was taken and passed its check. */
-export function findSecondBackup(state: RunState): string | undefined {
+export function findBackupAfterMasterUpgrade(state: RunState): string | undefined {
   const step = stepsOf(state).find(({ action }) => action.do === 'take-second-backup')
   return step && state.steps.get(step.id)?.is === 'finished' ? state.names.get(step.id) : undefined
 }
@@ -19,7 +19,7 @@ export const takeNewBackupHint = "take a new backup; older ones can't restore ev
 
 /** Returns a warning for each optional step that failed. `text` and `next` are the messages and hints to print. */
 export function collectRunWarnings(state: RunState): {
-  readonly warnings: readonly RunWarning[]
+  readonly warnings: readonly FailedOptionalStep[]
   readonly text: readonly string[]
   readonly next: readonly string[]
 } {

@@ -5,9 +5,9 @@ import { formatDuration } from '../cluster/config/duration.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { isTransientOutage } from '../cluster/discovery/outage.ts'
 import { findActiveRun } from '../cluster/lock/explain-outage.ts'
-import { refuseWhileBusy } from '../cluster/lock/session.ts'
+import { refuseWhileRunIsActive } from '../cluster/lock/session.ts'
 import { ClusterBusyError, ClusterLockedError } from '../cluster/lock/zookeeper/errors.ts'
-import { withStaleLockRelease } from './stale-locks.ts'
+import { retryAfterReleasingStaleLock } from './stale-locks.ts'
 
 /** The behaviour while another run is changing the cluster. */
 export type BusyPolicy =
@@ -77,10 +77,10 @@ async function catchError(question: () => Promise<void>): Promise<unknown> {
   }
 }
 
-export const createBusyGuard = (ctx: ClusterContext) => (): Promise<void> =>
-  withStaleLockRelease(ctx, () => refuseWhileBusy(ctx))
+export const createNoActiveRunAssertion = (ctx: ClusterContext) => (): Promise<void> =>
+  retryAfterReleasingStaleLock(ctx, () => refuseWhileRunIsActive(ctx))
 
-function skippedError(busy: ClusterBusyError, waited: number): DcosctlError {
-  const state = `No backup was taken${waited > 0 ? ` after waiting for ${formatDuration(waited)}` : ''}.`
+function skippedError(busy: ClusterBusyError, waitedSeconds: number): DcosctlError {
+  const state = `No backup was taken${waitedSeconds > 0 ? ` after waiting for ${formatDuration(waitedSeconds)}` : ''}.`
   return new DcosctlError('SKIPPED', { what: busy.message, state, cause: busy })
 }

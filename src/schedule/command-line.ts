@@ -45,19 +45,19 @@ export const buildScheduledArgv = (line: ScheduledCommand): readonly string[] =>
   }),
 ]
 
-export class ScheduleValueError extends OperationError {
-  override readonly name = 'ScheduleValueError'
+export class UnwritableScheduleValueError extends OperationError {
+  override readonly name = 'UnwritableScheduleValueError'
 }
 
 /**
  * Quotes the words for a POSIX shell.
- * @throws ScheduleValueError for characters that a crontab can't contain
+ * @throws UnwritableScheduleValueError for characters that a crontab can't contain
  */
 export function quoteShellCommand(words: readonly string[]): string {
   for (const word of words) {
     // Cron daemons treat backslashes differently (do_command.c of vixie-cron and of cronie).
     if (/[\\\p{Cc}]/u.test(word))
-      throw new ScheduleValueError(`'${word}' has a backslash or a control character, which not every cron accepts`)
+      throw new UnwritableScheduleValueError(`'${word}' has a backslash or a control character, which not every cron accepts`)
   }
   return words.map(word => (/^[\w@+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'"'"'`)}'`)).join(' ')
 }
@@ -67,27 +67,27 @@ const maxCronCommandLength = 999
 
 /**
  * Escapes % in a cron command, since an unescaped one ends the command (crontab(5)).
- * @throws ScheduleValueError if the line is too long
+ * @throws UnwritableScheduleValueError if the line is too long
  */
 export function escapeCronCommand(shell: string): string {
   const escaped = shell.replaceAll('%', '\\%')
   if (escaped.length <= maxCronCommandLength) return escaped
-  throw new ScheduleValueError(
+  throw new UnwritableScheduleValueError(
     `the line has ${escaped.length} characters; cron takes ${maxCronCommandLength}: use shorter paths`,
   )
 }
 
 /** Escapes specifiers, variables and quotes as described in systemd.service(5), "Command lines". */
-export const quoteUnitCommand = (words: readonly string[]): string =>
-  words.map(word => quoteUnitSetting(word.replaceAll('$', '$$$$'))).join(' ')
+export const quoteSystemdExecCommand = (words: readonly string[]): string =>
+  words.map(word => quoteSystemdSettingValue(word.replaceAll('$', '$$$$'))).join(' ')
 
 /**
  * Quotes a value for `Environment=` like a command word, except that $ is literal (systemd.exec(5)).
- * @throws ScheduleValueError
+ * @throws UnwritableScheduleValueError
  */
-export function quoteUnitSetting(word: string): string {
+export function quoteSystemdSettingValue(word: string): string {
   if (/\p{Cc}/u.test(word))
-    throw new ScheduleValueError(`'${word}' has a control character, which a systemd unit can't contain`)
+    throw new UnwritableScheduleValueError(`'${word}' has a control character, which a systemd unit can't contain`)
   const escaped = word.replaceAll('%', '%%')
   return /^[\w@+=:,./%$-]+$/.test(escaped) ? escaped : `"${escaped.replace(/["\\]/g, found => `\\${found}`)}"`
 }

@@ -6,12 +6,12 @@ import {
   buildScheduledArgv,
   escapeCronCommand,
   quoteShellCommand,
-  quoteUnitCommand,
-  quoteUnitSetting,
+  quoteSystemdExecCommand,
+  quoteSystemdSettingValue,
   type ScheduledCommand,
-  ScheduleValueError,
+  UnwritableScheduleValueError,
 } from './command-line.ts'
-import { addManagedHeader, type ScheduleMetadata } from './managed-file.ts'
+import { addChecksumAndMetadataHeader, type ScheduleMetadata } from './managed-file.ts'
 import { cronToOnCalendar } from './on-calendar.ts'
 
 export interface Schedule {
@@ -42,15 +42,15 @@ export const getTimerUnitPath = (cluster: string): string => `/etc/systemd/syste
 
 /**
  * Returns the cron file, or the systemd service and timer, of a schedule.
- * @throws ScheduleValueError for a path or value that cron or systemd can't represent
+ * @throws UnwritableScheduleValueError for a path or value that cron or systemd can't represent
  */
 export function renderScheduleFiles(schedule: Schedule): readonly ScheduleFile[] {
   const { cluster, system } = schedule.facts
   if (system === 'cron')
-    return [{ path: getCronFilePath(cluster), text: addManagedHeader(schedule.facts, crontab(schedule)) }]
+    return [{ path: getCronFilePath(cluster), text: addChecksumAndMetadataHeader(schedule.facts, crontab(schedule)) }]
   return [
-    { path: getServiceUnitPath(cluster), text: addManagedHeader(schedule.facts, service(schedule)) },
-    { path: getTimerUnitPath(cluster), text: addManagedHeader(schedule.facts, timer(schedule)) },
+    { path: getServiceUnitPath(cluster), text: addChecksumAndMetadataHeader(schedule.facts, service(schedule)) },
+    { path: getTimerUnitPath(cluster), text: addChecksumAndMetadataHeader(schedule.facts, timer(schedule)) },
   ]
 }
 
@@ -66,7 +66,7 @@ function crontab({ facts, expression, line, environment, mail }: Schedule): stri
 
 /** Quotes the value of a crontab variable. Quotes there preserve spaces, and nothing is expanded (crontab(5)). */
 function crontabValue(value: string): string {
-  if (/["'\\\p{Cc}]/u.test(value)) throw new ScheduleValueError(`'${value}' can't be written in a crontab`)
+  if (/["'\\\p{Cc}]/u.test(value)) throw new UnwritableScheduleValueError(`'${value}' can't be written in a crontab`)
   return /^[\w@+=:,./%-]*$/.test(value) ? value : `"${value}"`
 }
 
@@ -80,9 +80,9 @@ After=network-online.target
 Type=oneshot
 User=${facts.user}
 ${Object.entries(environment)
-  .map(([name, value]) => `Environment=${quoteUnitSetting(`${name}=${value}`)}\n`)
+  .map(([name, value]) => `Environment=${quoteSystemdSettingValue(`${name}=${value}`)}\n`)
   .join('')}WorkingDirectory=${facts.home.replaceAll('%', '%%')}
-ExecStart=${quoteUnitCommand(buildScheduledArgv(line))}
+ExecStart=${quoteSystemdExecCommand(buildScheduledArgv(line))}
 # 5: skipped, because an upgrade or restore is running.
 SuccessExitStatus=5
 # A backup that hangs must fail: the timer does not start another one next to it.

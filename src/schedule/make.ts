@@ -6,7 +6,7 @@ import { parseDurationFlag } from '../cluster/config/duration-flag.ts'
 import type { ClusterFile } from '../cluster/config/schema.ts'
 import { InvalidCronExpressionError, parseCron } from '../formats/cron-expression.ts'
 import type { UserAccount } from './account.ts'
-import { ScheduleValueError } from './command-line.ts'
+import { UnwritableScheduleValueError } from './command-line.ts'
 import { renderScheduleFiles, type Schedule, type ScheduleFile } from './files.ts'
 
 export interface ScheduleFlags {
@@ -84,7 +84,7 @@ export function buildSchedule(
     }
     return { schedule, files: renderScheduleFiles(schedule) }
   } catch (error) {
-    if (error instanceof InvalidCronExpressionError || error instanceof ScheduleValueError)
+    if (error instanceof InvalidCronExpressionError || error instanceof UnwritableScheduleValueError)
       throw usageError(`${error.message}.`)
     throw error
   }
@@ -93,7 +93,7 @@ export function buildSchedule(
 function validateMailAddress(address: string | undefined): string | undefined {
   if (address === undefined || /^[^\s@,'"\\]+(@[^\s@,'"\\]+)?(,[^\s@,'"\\]+(@[^\s@,'"\\]+)?)*$/.test(address))
     return address
-  throw new ScheduleValueError(`'${address}' is not an address or a list of them`)
+  throw new UnwritableScheduleValueError(`'${address}' is not an address or a list of them`)
 }
 
 /** Returns cron's default PATH, with Node's folder in front if dcosctl does not bundle its own Node. */
@@ -127,7 +127,7 @@ function pickInheritedVariables(environment: NodeJS.ProcessEnv): Readonly<Record
   for (const [name, value] of found) {
     const url = URL.parse(value)
     if (url?.username || url?.password || (/_proxy$/i.test(name) && value.includes('@')))
-      throw new ScheduleValueError(`${name} holds a user or password, and everybody can read the installed file`)
+      throw new UnwritableScheduleValueError(`${name} holds a user or password, and everybody can read the installed file`)
   }
   return Object.fromEntries(found)
 }

@@ -28,7 +28,7 @@ export type ManagedFileState =
   | { readonly is: 'as-written' | 'edited'; readonly text: string; readonly facts: ScheduleMetadata | undefined }
 
 /** Prepends a checksum and the metadata. `body` must be in a format in which # begins a comment. */
-export function addManagedHeader(about: ScheduleMetadata, body: string): string {
+export function addChecksumAndMetadataHeader(about: ScheduleMetadata, body: string): string {
   const rest = `# ${JSON.stringify(about)}\n${body}`
   return `${marker}${digest(rest)}\n${rest}`
 }

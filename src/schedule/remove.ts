@@ -2,7 +2,7 @@
 import { rm } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { refusedError } from '../base/errors.ts'
-import { syncFolder } from '../base/files/atomic-write.ts'
+import { fsyncFolder } from '../base/files/atomic-write.ts'
 import { confirmByTypingName } from '../runs/confirm.ts'
 import { getScheduleUnitName } from './files.ts'
 import type { SchedulePromptOptions } from './install.ts'
@@ -42,7 +42,7 @@ async function removeOne(cluster: string, { system, files }: InstalledSchedule):
   // Remove the timer before its service, so that no timer is left without a service.
   for (const path of paths.toReversed()) {
     await rm(path, { force: true })
-    await syncFolder(dirname(path))
+    await fsyncFolder(dirname(path))
   }
   if (system === 'systemd' && isSystemdRunning()) await runSystemctl('daemon-reload')
   return paths

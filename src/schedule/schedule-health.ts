@@ -82,7 +82,7 @@ export function findBackupAgeProblem(
 /**
  * Detects a backup that never started. Every backup writes a record when it starts, even one that fails or is skipped.
  */
-export function findMissedStart(
+export function findMissedScheduledBackup(
   { ended }: LastBackupRecord,
   scheduled: ScheduleTiming,
   now: Date,

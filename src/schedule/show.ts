@@ -5,14 +5,14 @@ import { stat } from 'node:fs/promises'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { DcosctlError, errorMessage } from '../base/errors.ts'
-import { textColumns, wrapText } from '../base/text/wrap.ts'
+import { defaultWrapColumns, wrapText } from '../base/text/wrap.ts'
 import { shellQuoteIfNeeded } from '../clients/ssh/quote.ts'
 import { formatAge, formatDuration } from '../cluster/config/duration.ts'
 import type { ClusterFile } from '../cluster/config/schema.ts'
 import { getNextCronRuns } from '../formats/cron-expression.ts'
-import { explainNoGoodBackup, findNewestInAllStores, type NewestBackupLookup } from '../runs/backup/newest-good.ts'
+import { explainNoGoodBackup, findNewestGoodBackupInAllStores, type NewestBackupLookup } from '../runs/backup/newest-good.ts'
 import { getPreviousBackupState, type PreviousBackupState } from '../runs/backup/previous-backup.ts'
-import { getLastBackupPath, type LastBackupRecord, readLastBackup } from '../runs/backup/record.ts'
+import { getLastBackupRecordPath, type LastBackupRecord, readLastBackupRecord } from '../runs/backup/record.ts'
 import { computeStaggerSeconds } from '../runs/backup/stagger.ts'
 import { isCronDaemonRunning } from './cron-daemon.ts'
 import { getScheduleUnitName } from './files.ts'
@@ -21,10 +21,10 @@ import type { ScheduleMetadata } from './managed-file.ts'
 import {
   findBackupAgeProblem,
   findLastBackupProblem,
-  findMissedStart,
+  findMissedScheduledBackup,
   type ScheduleProblem,
 } from './schedule-health.ts'
-import { findStartFailure } from './start-failure.ts'
+import { findWhyScheduledBackupCannotStart } from './start-failure.ts'
 import { isUnitActive } from './systemctl.ts'
 
 export interface ScheduleReport {
@@ -59,8 +59,8 @@ export async function buildScheduleReport(
   const facts = scheduled && getScheduleMetadata(scheduled)
   const environment = facts ? getStateEnvironment(facts) : process.env
   const [seen, { newest, states }, ofFiles, since] = await Promise.all([
-    lookUpLastBackup(getLastBackupPath(environment, name), id, now),
-    findNewestInAllStores(file, { ...process.env, ...environment }),
+    lookUpLastBackup(getLastBackupRecordPath(environment, name), id, now),
+    findNewestGoodBackupInAllStores(file, { ...process.env, ...environment }),
     Promise.all(installed.map(each => findScheduleProblems(each, now))),
     scheduled && getLastWriteTime(scheduled),
   ])
@@ -102,11 +102,11 @@ type LastBackupLookup =
 
 async function lookUpLastBackup(path: string, id: string, now: Date): Promise<LastBackupLookup> {
   try {
-    const record = await readLastBackup(path, id)
+    const record = await readLastBackupRecord(path, id)
     if (!record) return null
     const stands = await getPreviousBackupState(record, now)
     if (stands.is !== 'killed') return { record, stands }
-    const again = await readLastBackup(path, id)
+    const again = await readLastBackupRecord(path, id)
     if (again?.started === record.started && !again.ended) return { record, stands }
     return lookUpLastBackup(path, id, now) // The backup ended between the two reads, so start over.
   } catch (error) {
@@ -145,7 +145,7 @@ async function findSetupProblems(installed: InstalledSchedule): Promise<readonly
   const timer = `${getScheduleUnitName(facts.cluster)}.timer`
   if (installed.system === 'systemd' && !(await isUnitActive(timer)))
     problems.push({ what: `${timer} is not active`, next: `start it:  sudo systemctl enable --now ${timer}` })
-  const notStarted = gone.length > 0 ? undefined : await findStartFailure(installed, facts)
+  const notStarted = gone.length > 0 ? undefined : await findWhyScheduledBackupCannotStart(installed, facts)
   return notStarted ? [...problems, notStarted] : problems
 }
 
@@ -157,10 +157,10 @@ export async function findScheduleProblems(
   const [problems, facts] = [await findSetupProblems(installed), getScheduleMetadata(installed)]
   // Skip the check if TZ is set: it hides the host's time zone, which the schedule follows.
   if (problems.length > 0 || !facts || process.env.TZ !== undefined) return problems
-  const last = await readLastBackup(getLastBackupPath(getStateEnvironment(facts), facts.cluster), facts.id).catch(
+  const last = await readLastBackupRecord(getLastBackupRecordPath(getStateEnvironment(facts), facts.cluster), facts.id).catch(
     () => undefined,
   )
-  const missed = last && findMissedStart(last, { facts, since: await getLastWriteTime(installed) }, now)
+  const missed = last && findMissedScheduledBackup(last, { facts, since: await getLastWriteTime(installed) }, now)
   return missed ? [missed] : []
 }
 
@@ -184,7 +184,7 @@ export function formatScheduleReport(
 }
 
 const labelled = (label: string, text: string): string =>
-  wrapText(label.padEnd(10) + text, textColumns, ' '.repeat(10)).join('\n')
+  wrapText(label.padEnd(10) + text, defaultWrapColumns, ' '.repeat(10)).join('\n')
 
 const fileStateLabels: Readonly<Record<string, string>> = {
   'as-written': 'installed',

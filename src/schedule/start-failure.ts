@@ -10,7 +10,7 @@ import { runShellAsAccount } from './rehearse.ts'
 import type { ScheduleProblem } from './schedule-health.ts'
 import { readUnitLastRun } from './systemctl.ts'
 
-export async function findStartFailure(
+export async function findWhyScheduledBackupCannotStart(
   installed: InstalledSchedule,
   facts: ScheduleMetadata,
 ): Promise<ScheduleProblem | undefined> {

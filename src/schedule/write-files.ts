@@ -2,7 +2,7 @@
 import { rm } from 'node:fs/promises'
 import { DcosctlError, errorMessage } from '../base/errors.ts'
 import { writeFileAtomically } from '../base/files/atomic-write.ts'
-import { toOperatorError } from '../cli/operator-error.ts'
+import { toUserFacingError } from '../cli/operator-error.ts'
 import type { ScheduleFile } from './files.ts'
 import { inspectManagedFile } from './managed-file.ts'
 
@@ -92,7 +92,7 @@ async function restoreFile({ path, text }: PreviousFile): Promise<string | undef
 }
 
 function withState(thrown: unknown, { state, next }: RollbackResult): Error {
-  const error = toOperatorError(thrown)
+  const error = toUserFacingError(thrown)
   if (!(error instanceof DcosctlError)) return error
   const { code, message: what, next: first } = error
   return new DcosctlError(code, { what, state, next: [...first, ...next], cause: error })

@@ -1,16 +1,16 @@
 // Decides whether a backup is good, what it can restore, and why not. All commands use this. Pure.
 
 import { formatShortList } from '../base/text/format-list.ts'
-import type { AbsentComponent } from '../plan/facts/facts.ts'
-import { getBackupGaps } from './gaps.ts'
+import type { ComponentAbsentFromBackup } from '../plan/facts/facts.ts'
+import { getComponentsThatFailedToCopy } from './gaps.ts'
 import type { Manifest } from './manifest.ts'
 import { parseFailedObjectNames } from './merge-verification.ts'
-import { type BackupDating, dateBackupByName } from './order.ts'
+import { type BackupDateWithClockVerdict, dateBackupByName } from './order.ts'
 import {
   checkRestorableIfIntact,
   getBackupDcosVersions,
   getObjectsForRestore,
-  getRestoreKinds,
+  getRestoreKindsForBackup,
   type RestoreKind,
   type RestoreVerdict,
 } from './restorable.ts'
@@ -19,7 +19,7 @@ import type { VerificationRecord } from './verified.ts'
 import type { DamagedObject } from './verify-backup.ts'
 
 /** A backup with a readable manifest, and everything known about its integrity. */
-export interface BackupEvidence {
+export interface ManifestWithIntegrityInfo {
   readonly manifest: Manifest
   readonly signed: SignatureStatus
   /** The results of verifications, if a trusted key signed them. */
@@ -28,10 +28,10 @@ export interface BackupEvidence {
   readonly sizes?: ReadonlyMap<string, number>
   /** When the store received its manifest, by the store's own clock. */
   readonly written?: Date
-  readonly dating?: BackupDating
+  readonly dating?: BackupDateWithClockVerdict
 }
 
-export interface KnownDcosVersions {
+export interface RunningAndBackupDcosVersions {
   /** The DC/OS versions on the masters. Empty if no master answered, or none was asked. */
   readonly running?: readonly string[]
   /** The versions that the backup was taken from, if more is known than its manifest says. */
@@ -48,23 +48,23 @@ export interface BackupProblem {
 
 export type RestoreVerdicts = readonly (RestoreVerdict & { readonly what: RestoreKind })[]
 
-export interface BackupAssessment extends BackupDating {
+export interface BackupAssessment extends BackupDateWithClockVerdict {
   /** The backup's problem, or undefined if the backup is good. */
   readonly problem: BackupProblem | undefined
   /** Objects that the listing shows to be missing, or of another size. */
   readonly lost: readonly DamagedObject[]
   /** The names of the objects in `lost`, and of those that failed a verification. */
   readonly damaged: readonly string[]
-  readonly gaps: readonly AbsentComponent[]
+  readonly gaps: readonly ComponentAbsentFromBackup[]
   readonly restores: RestoreVerdicts
   /** The time at which the backup was completed, by the most reliable clock known. ISO 8601. */
   readonly finished: string
 }
 
 /** Assesses a backup. To assess it again once the masters' versions are known, pass the result back in. */
-export function assessBackup<E extends BackupEvidence>(
+export function assessBackup<E extends ManifestWithIntegrityInfo>(
   evidence: E,
-  versions: KnownDcosVersions = {},
+  versions: RunningAndBackupDcosVersions = {},
 ): E & BackupAssessment {
   const { manifest, signed, verification, written, dating = dateBackupByName(manifest.backup) } = evidence
   const { running = [], taken = getBackupDcosVersions(manifest) } = versions
@@ -85,8 +85,8 @@ export function assessBackup<E extends BackupEvidence>(
     problem: findProblem(evidence, lost),
     lost,
     damaged,
-    gaps: getBackupGaps(manifest),
-    restores: getRestoreKinds(manifest).map(what => ({ what, ...restorable(what) })),
+    gaps: getComponentsThatFailedToCopy(manifest),
+    restores: getRestoreKindsForBackup(manifest).map(what => ({ what, ...restorable(what) })),
     finished: evidence.dating?.misdated && written ? written.toISOString() : manifest.finished,
   }
 }
@@ -97,17 +97,17 @@ export const getRestoreVerdict = (
 ): RestoreVerdict => restores.find(one => one.what === what) ?? { can: 'absent' }
 
 /** True if the backup can restore this, or if that depends on versions that are not known. */
-export const mayRestore = (assessment: Pick<BackupAssessment, 'restores'>, what: RestoreKind): boolean =>
+export const mayBeRestorable = (assessment: Pick<BackupAssessment, 'restores'>, what: RestoreKind): boolean =>
   ['yes', 'depends'].includes(getRestoreVerdict(assessment, what).can)
 
 /**
  * True if the backup is not good but restores like a good one, for example if its name is wrong or only SHA256SUMS is
  * lost.
  */
-export const isFlawedButRestorable = ({ problem, signed, damaged }: BackupAssessment & BackupEvidence): boolean =>
+export const isFlawedButRestorable = ({ problem, signed, damaged }: BackupAssessment & ManifestWithIntegrityInfo): boolean =>
   problem !== undefined && signed.by === 'trusted' && damaged.length === 0
 
-function lostObjects({ manifest, sizes }: BackupEvidence): readonly DamagedObject[] {
+function lostObjects({ manifest, sizes }: ManifestWithIntegrityInfo): readonly DamagedObject[] {
   return manifest.objects.flatMap(({ name: object, bytes }): readonly DamagedObject[] => {
     const listed = sizes ? sizes.get(object) : bytes
     if (listed === bytes) return []
@@ -117,7 +117,7 @@ function lostObjects({ manifest, sizes }: BackupEvidence): readonly DamagedObjec
   })
 }
 
-function findProblem(evidence: BackupEvidence, lost: readonly DamagedObject[]): BackupProblem | undefined {
+function findProblem(evidence: ManifestWithIntegrityInfo, lost: readonly DamagedObject[]): BackupProblem | undefined {
   const { manifest, signed, verification, written, dating } = evidence
   if (signed.by === 'bad-signature')
     return { kind: 'damaged', brief: 'badly signed', why: formatSignatureStatus(signed) }

@@ -10,7 +10,7 @@ import { isObjectNotFoundError, type ObjectLockStatus, type Store, StoreError } 
 export const getBackupFolder = (cluster: ClusterNameAndId, backup: string): string => `${cluster.name}/${backup}/`
 
 /** SHA-256 of the manifest, damaged or not; undefined if there is none. @throws StoreError */
-export async function manifestFileDigest(
+export async function hashStoredManifestFile(
   store: Store,
   cluster: ClusterNameAndId,
   backup: string,
@@ -34,7 +34,7 @@ export async function deleteBackupFolder(store: Store, folder: string, also: rea
 
 /** Removes what a killed backup left. @throws StoreError if there is a manifest */
 export async function deleteIncompleteBackup(store: Store, folder: string): Promise<void> {
-  await assertBackupNotFinished(store, folder)
+  await assertFolderHasNoManifest(store, folder)
   await deleteBackupFolder(store, folder)
 }
 
@@ -42,7 +42,7 @@ export async function deleteIncompleteBackup(store: Store, folder: string): Prom
  * Protects a finished backup from being written to or cleared away.
  * @throws StoreError if there is a manifest in this folder
  */
-export async function assertBackupNotFinished(store: Store, folder: string): Promise<void> {
+export async function assertFolderHasNoManifest(store: Store, folder: string): Promise<void> {
   const there = store.get(folder + manifestFileName, { from: 0, to: 1 })
   if (
     (await ignoreMissing(

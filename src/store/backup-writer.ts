@@ -1,7 +1,7 @@
 // Writes a backup: objects first, the manifest last. Without the manifest there is no backup.
 import { ignoreMissing, OperationError } from '../base/errors.ts'
 import type { PrivateSshKey } from '../formats/ssh-key.ts'
-import { assertBackupNotFinished, deleteBackupFolder, getBackupFolder } from './backup-folder.ts'
+import { assertFolderHasNoManifest, deleteBackupFolder, getBackupFolder } from './backup-folder.ts'
 import { bytesToStream, createMeasuredStream, measureStream, readStreamToBuffer, sha256Hex } from './bytes.ts'
 import { compressStream } from './compress.ts'
 import type { ObjectContent } from './content.ts'
@@ -74,7 +74,7 @@ export function createBackupWriter({
     async object(name, plain, content) {
       const finalName = storedObjectNameSchema.parse(`${name}.zst${encryption === 'none' ? '' : '.age'}`)
       if (committed || objects.has(finalName)) throw new OperationError(`${finalName} is in the backup already`)
-      unused ??= assertBackupNotFinished(store, folder)
+      unused ??= assertFolderHasNoManifest(store, folder)
       await unused
       const { stream, soFar } = createMeasuredStream(plain)
       const squeezed = compressStream(stream)
@@ -112,7 +112,7 @@ export function createBackupWriter({
       }
       // Throws for an invalid manifest, before anything is written.
       const bytes = serializeManifest(manifest)
-      await assertBackupNotFinished(store, folder)
+      await assertFolderHasNoManifest(store, folder)
       await readAgainAfterPut(checksumsFileName, sums)
       if (signedBy !== 'nobody')
         await readAgainAfterPut(signatureFileName, Buffer.from(createBackupSignature(bytes, signedBy)))
@@ -125,7 +125,7 @@ export function createBackupWriter({
       if (committed) throw new OperationError(`${folder} is a finished backup and is not discarded`)
       // Despite an error the manifest may have been written. Never remove somebody else's.
       if (!ourManifest || !(await manifestThere(folder + manifestFileName, ourManifest.length))?.equals(ourManifest)) {
-        await assertBackupNotFinished(store, folder)
+        await assertFolderHasNoManifest(store, folder)
       }
       await deleteBackupFolder(store, folder)
     },

@@ -1,6 +1,6 @@
 // The backups in a store, assessed and sorted. The store is listed once, and everything else is read on demand.
 import { mapParallel } from '../base/parallel.ts'
-import { assessBackup, type BackupAssessment, type BackupEvidence } from './assessment.ts'
+import { assessBackup, type BackupAssessment, type ManifestWithIntegrityInfo } from './assessment.ts'
 import { type ClusterNameAndId, maxConcurrentStoreRequests, readManifest } from './backups.ts'
 import { type BackupFolder, type FinishedBackupFolder, isFinishedBackupFolder, listBackupFolders } from './folders.ts'
 import { type Manifest, manifestFileName, maxManifestBytes, signatureFileName } from './manifest.ts'
@@ -9,14 +9,14 @@ import {
   type DatedBackup,
   dateBackupByName,
   determineBackupDate,
-  findDatingReferences,
+  pairMisdatedBackupsWithReferences,
   findFutureDatedBackups,
-  getLatestPossibleDate,
+  getLatestPossibleBackupDate,
 } from './order.ts'
 import { readLastRestoreTime } from './restored.ts'
 import { checkBackupSignature, type SignatureStatus, type TrustedSigner } from './signed.ts'
 import { isObjectArchivedError, type Store } from './store.ts'
-import { type CheckedVerificationRecord, readVerificationRecord } from './verified.ts'
+import { type VerificationRecordWithSignature, readVerificationRecord } from './verified.ts'
 
 /**
  * The total size of the manifests held in memory: enough for nearly 10,000 real ones. Anyone with write access could
@@ -25,11 +25,11 @@ import { type CheckedVerificationRecord, readVerificationRecord } from './verifi
 const maxManifestBytesInAll = 128 * maxManifestBytes
 
 interface StoredEvidence
-  extends BackupEvidence,
+  extends ManifestWithIntegrityInfo,
     Pick<FinishedBackupFolder, 'backup' | 'written' | 'hasArchivedObjects'> {
   readonly written: Date
   /** The verification record, whoever signed it. */
-  readonly verified: CheckedVerificationRecord | undefined
+  readonly verified: VerificationRecordWithSignature | undefined
   /** The time at which a restore last read this backup. */
   readonly restored: Date | undefined
 }
@@ -46,7 +46,7 @@ type Unreadable =
 
 type CatalogEntry = ({ readonly is: 'whole' } & AssessedBackup) | (Unreadable & DatedBackup)
 
-export type OwnCatalogEntry = Exclude<CatalogEntry, { readonly is: 'foreign' }>
+export type CatalogEntryOfThisCluster = Exclude<CatalogEntry, { readonly is: 'foreign' }>
 
 /** All backups in a store, grouped by state. Each list is sorted oldest first. */
 export interface BackupListing {
@@ -67,7 +67,7 @@ export interface BackupCatalog {
   /** Returns a backup by name, or undefined if the store has no manifest for it. */
   get(backup: string): Promise<CatalogEntry | undefined>
   /** Yields this cluster's backups, newest first. Each backup is read only when it is reached. */
-  newestFirst(): AsyncGenerator<OwnCatalogEntry>
+  newestFirst(): AsyncGenerator<CatalogEntryOfThisCluster>
   all(): Promise<BackupListing>
 }
 
@@ -100,7 +100,7 @@ export async function openCatalog(
   const leftovers = folders
     .filter(folder => !isFinishedBackupFolder(folder))
     .map(({ backup, lastWrite, bytes }) => ({ backup, lastWrite, bytes }))
-  const witnesses = findDatingReferences(finished, now)
+  const witnesses = pairMisdatedBackupsWithReferences(finished, now)
   const inFuture = findFutureDatedBackups(finished, now)
   const fitting = smallestFirst(finished)
   const reads = new Map<string, Promise<Read>>()
@@ -135,7 +135,7 @@ export async function openCatalog(
 
     async *newestFirst() {
       const unread = finished
-        .map(folder => ({ folder, ...getLatestPossibleDate(folder, witnesses.get(folder.backup)) }))
+        .map(folder => ({ folder, ...getLatestPossibleBackupDate(folder, witnesses.get(folder.backup)) }))
         .sort(compareBackupsOldestFirst)
       const waiting: CatalogEntry[] = []
       while (unread.length + waiting.length > 0) {
@@ -168,7 +168,7 @@ export async function openCatalog(
 export async function findNewestCatalogEntry(
   catalog: BackupCatalog,
   except?: string,
-): Promise<OwnCatalogEntry | undefined> {
+): Promise<CatalogEntryOfThisCluster | undefined> {
   for await (const entry of catalog.newestFirst()) if (entry.backup !== except) return entry
   return undefined
 }

@@ -1,7 +1,7 @@
 // Hints that a versioned bucket may still hold the backups that it no longer lists.
 import type { Store } from './store.ts'
 
-export interface DeletedBackupsHint {
+export interface VersionedBucketUndeleteHint {
   readonly says: string
   readonly next: string
 }
@@ -9,7 +9,7 @@ export interface DeletedBackupsHint {
 /**
  * Returns the hint for a store that lacks backups. Undefined if the store keeps no old versions, or does not answer.
  */
-export async function findDeletedBackupsHint(store: Store): Promise<DeletedBackupsHint | undefined> {
+export async function findVersionedBucketUndeleteHint(store: Store): Promise<VersionedBucketUndeleteHint | undefined> {
   if (!(await store.staysAfterRemoval().catch(() => undefined))) return undefined
   return {
     says: 'Deleted backups may still be in the bucket, as old versions.',

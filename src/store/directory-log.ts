@@ -1,10 +1,10 @@
 // Logs every request to a directory store in the debug log.
 import { basename } from 'node:path'
-import { formatErrorForLog, type LoggedOperation, logOperation, runAndLogOperation } from '../base/debug-log.ts'
+import { formatErrorForLog, type DebugLogOperation, logOperation, runAndLogOperation } from '../base/debug-log.ts'
 import type { Store } from './store.ts'
 
 export function withStoreDebugLog(store: Store): Store {
-  const request = (purpose: string): LoggedOperation => ({ kind: 'store', node: basename(store.where), purpose })
+  const request = (purpose: string): DebugLogOperation => ({ kind: 'store', node: basename(store.where), purpose })
 
   async function* listing<T>(purpose: string, items: AsyncIterable<T>): AsyncGenerator<T> {
     const startedAt = performance.now()

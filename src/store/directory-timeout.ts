@@ -1,5 +1,5 @@
 // Times out all of this process's calls to a directory whose mount hangs.
-import { trackPendingCall } from '../base/pending-calls.ts'
+import { trackPendingStoreCall } from '../base/pending-calls.ts'
 import { StoreError } from './store.ts'
 
 /**
@@ -69,7 +69,7 @@ export function createHungMountGuard(where: string, everyMs = tickMs): HungMount
         running += 1
         timer ??= setInterval(tick, everyMs).unref()
         try {
-          const result = await trackPendingCall('file', call)
+          const result = await trackPendingStoreCall('file', call)
           if (!unanswered.has(giveUp)) abandoned.push(result)
           resolve(result)
         } catch (error) {

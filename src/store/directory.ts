@@ -5,13 +5,13 @@ import { constants } from 'node:fs'
 import { type FileHandle, link, lstat, mkdir, open, rename, rm, rmdir, stat, unlink } from 'node:fs/promises'
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import { hasErrorCode } from '../base/errors.ts'
-import { syncFolder, syncOpenFolder } from '../base/files/atomic-write.ts'
+import { fsyncFolder, fsyncFolderHandle } from '../base/files/atomic-write.ts'
 import { bytesToStream, createMeasuredStream, readStreamToBuffer } from './bytes.ts'
 import { directoryStoreError } from './directory-errors.ts'
 import { withStoreDebugLog } from './directory-log.ts'
 import { getHungMountGuard, type HungMountGuard } from './directory-timeout.ts'
 import { walkStoreDirectory } from './directory-walk.ts'
-import { findMissingMount, type Mounts, readLocalMounts } from './mounts.ts'
+import { findMissingMount, type FstabAndActualMountPoints, readLocalMounts } from './mounts.ts'
 import {
   assertValidStoreKey,
   type ByteRange,
@@ -24,7 +24,7 @@ import {
 /** Creates a store in `root`, which must exist: an unmounted share must not look like an empty store. */
 export function createDirectoryStore(
   root: string,
-  mounts: () => Promise<Mounts> = readLocalMounts,
+  mounts: () => Promise<FstabAndActualMountPoints> = readLocalMounts,
   guard: HungMountGuard = getHungMountGuard(resolve(root)),
 ): Store {
   const where = resolve(root)
@@ -61,7 +61,7 @@ export function createDirectoryStore(
         const stored = await write(unfinished.file, body, work => withStoreErrors(`can't write ${key}`, work))
         await withStoreErrors(`can't finish ${key}`, async () => {
           await rename(unfinished.path, path)
-          await syncFolder(dirname(path))
+          await fsyncFolder(dirname(path))
         })
         return stored
       } catch (error) {
@@ -158,7 +158,7 @@ async function makeFolders(root: string, folder: string): Promise<void> {
   const first = await mkdir(folder, { recursive: true, mode: 0o700 })
   if (first === undefined) return
   for (let made = folder; made.length >= first.length && made !== root; made = dirname(made)) {
-    await syncFolder(dirname(made))
+    await fsyncFolder(dirname(made))
   }
 }
 
@@ -196,7 +196,7 @@ async function claimName(unfinished: string, path: string): Promise<'created' | 
     if (hasErrorCode(error, 'EEXIST')) return 'exists'
     throw error
   }
-  await syncFolder(dirname(path))
+  await fsyncFolder(dirname(path))
   return 'created'
 }
 
@@ -248,7 +248,7 @@ async function unlinkBelow(root: string, path: string): Promise<void> {
       folder = next
     }
     await unlink(`/proc/self/fd/${folder.fd}/${basename(path)}`)
-    await syncOpenFolder(folder)
+    await fsyncFolderHandle(folder)
   } finally {
     await folder.close()
   }

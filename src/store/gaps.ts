@@ -1,15 +1,15 @@
 // Determines what the cluster had and a backup lacks. Pure.
 import { withoutLineBreaks } from '../base/line-breaks.ts'
 import { formatFullList } from '../base/text/format-list.ts'
-import type { AbsentComponent } from '../plan/facts/facts.ts'
-import { genconfServeLabel, noBootstrapHostReason, notInstalledReason } from '../plan/facts/omissions.ts'
+import type { ComponentAbsentFromBackup } from '../plan/facts/facts.ts'
+import { genconfServeLabel, noBootstrapHostReason, componentNotInstalledReason } from '../plan/facts/omissions.ts'
 import type { Manifest } from './manifest.ts'
 
 /**
  * The entry in the manifest's `absent` list for a backup through ZooKeeper's API. Clients see no owner on container and
  * TTL znodes (apache/zookeeper `EphemeralType.java`).
  */
-export const znodeKindsOmission: AbsentComponent = {
+export const apiBackupLacksContainerAndTtlNote: ComponentAbsentFromBackup = {
   what: 'which znodes are containers or have a TTL',
   why: "ZooKeeper's API shows them like persistent ones",
 }
@@ -24,29 +24,29 @@ type OmissionKind = 'not-needed' | 'not-asked-for' | 'master-files' | 'failed'
  * Classifies an omission by its wording, which nothing else reads. The wording is part of the format, because released
  * versions reject a manifest with a new field.
  */
-function kindOf({ what, why }: AbsentComponent): OmissionKind {
-  if (why.startsWith(notInstalledReason) || what === genconfServeLabel) return 'not-needed'
-  if (why === noBootstrapHostReason || what === znodeKindsOmission.what) return 'not-asked-for'
+function kindOf({ what, why }: ComponentAbsentFromBackup): OmissionKind {
+  if (why.startsWith(componentNotInstalledReason) || what === genconfServeLabel) return 'not-needed'
+  if (why === noBootstrapHostReason || what === apiBackupLacksContainerAndTtlNote.what) return 'not-asked-for'
   return what.startsWith('files of ') ? 'master-files' : 'failed'
 }
 
 type WithAbsent = Pick<Manifest, 'absent'>
 
-const omitted = ({ absent }: WithAbsent, ...kinds: readonly OmissionKind[]): readonly AbsentComponent[] =>
+const omitted = ({ absent }: WithAbsent, ...kinds: readonly OmissionKind[]): readonly ComponentAbsentFromBackup[] =>
   absent.filter(one => kinds.includes(kindOf(one)))
 
 /** Returns the objects that should have been copied but were not. */
-export const getBackupGaps = (manifest: WithAbsent): readonly AbsentComponent[] =>
+export const getComponentsThatFailedToCopy = (manifest: WithAbsent): readonly ComponentAbsentFromBackup[] =>
   omitted(manifest, 'failed', 'master-files')
 
 /** Returns the gaps, plus the objects that were left out because nobody asked for them. */
-export const getAllOmissions = (manifest: WithAbsent): readonly AbsentComponent[] =>
+export const getFailedAndExcludedComponents = (manifest: WithAbsent): readonly ComponentAbsentFromBackup[] =>
   omitted(manifest, 'failed', 'master-files', 'not-asked-for')
 
 export const lacksMasterFiles = (manifest: WithAbsent): boolean => omitted(manifest, 'master-files').length > 0
 
 /** Returns one sentence for each reason why objects are missing. */
 export const describeBackupGaps = (manifest: Pick<Manifest, 'backup' | 'absent'>): readonly string[] =>
-  [...Map.groupBy(getBackupGaps(manifest), ({ why }) => why.replace(/\.$/, ''))].map(([why, gaps]) =>
+  [...Map.groupBy(getComponentsThatFailedToCopy(manifest), ({ why }) => why.replace(/\.$/, ''))].map(([why, gaps]) =>
     withoutLineBreaks(`${manifest.backup} lacks ${formatFullList(gaps.map(({ what }) => what))}: ${why}.`),
   )

@@ -1,7 +1,7 @@
 // Compares a backup in a store with those before it.
 import type { AssessedBackup, BackupCatalog } from './catalog.ts'
-import { findEarlierBackups } from './newest-good.ts'
-import { type BackupShrinkage, backupShrinkRule, findBackupShrinkage } from './shrunk.ts'
+import { findEarlierBackupsForShrinkCheck } from './newest-good.ts'
+import { type BackupShrinkage, backupShrinkCheckIdAndDefault, findBackupShrinkage } from './shrunk.ts'
 
 /**
  * Finds counts that dropped sharply since earlier backups.
@@ -13,8 +13,8 @@ export async function findShrinkageSinceEarlierBackups(
   backup: AssessedBackup,
   limits: Readonly<Record<string, number>>,
 ): Promise<readonly BackupShrinkage[]> {
-  const earlier = (await findEarlierBackups(catalog, backup)).map(({ manifest }) => manifest)
-  return findBackupShrinkage(backup.manifest, earlier, limits[backupShrinkRule.id])
+  const earlier = (await findEarlierBackupsForShrinkCheck(catalog, backup)).map(({ manifest }) => manifest)
+  return findBackupShrinkage(backup.manifest, earlier, limits[backupShrinkCheckIdAndDefault.id])
 }
 
 export const formatShrinkWarning = (backup: string, { before, says }: BackupShrinkage): string =>

@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises'
 import { ignoreMissing } from '../base/errors.ts'
 
-export interface Mounts {
+export interface FstabAndActualMountPoints {
   /** Mount points of `/etc/fstab`. */
   readonly wanted: readonly string[]
   /** Mount points of `/proc/self/mountinfo`, those of automounters included. */
@@ -13,7 +13,7 @@ export interface Mounts {
  * Reads this host's configured and actual mount points. Hosts that don't run Linux lack these files, so nothing has to
  * be mounted there.
  */
-export async function readLocalMounts(): Promise<Mounts> {
+export async function readLocalMounts(): Promise<FstabAndActualMountPoints> {
   const [fstab, mountinfo] = await Promise.all(
     ['/etc/fstab', '/proc/self/mountinfo'].map(file => ignoreMissing(readFile(file, 'utf8'))),
   )
@@ -22,7 +22,7 @@ export async function readLocalMounts(): Promise<Mounts> {
 }
 
 /** Extracts the mount points from fstab(5) and from proc_pid_mountinfo(5), where they are the fifth field. */
-export function parseMounts(fstab: string, mountinfo: string): Mounts {
+export function parseMounts(fstab: string, mountinfo: string): FstabAndActualMountPoints {
   const field = (text: string, at: number) =>
     text
       .split('\n')
@@ -34,7 +34,7 @@ export function parseMounts(fstab: string, mountinfo: string): Mounts {
 }
 
 /** The mount point at or above this path that should be mounted but is not; undefined if none. */
-export function findMissingMount(path: string, { wanted, present }: Mounts): string | undefined {
+export function findMissingMount(path: string, { wanted, present }: FstabAndActualMountPoints): string | undefined {
   const isAbove = (place: string) => place === '/' || path === place || path.startsWith(`${place}/`)
   const longest = (places: readonly string[]) =>
     places.filter(isAbove).reduce((one, other) => (other.length > one.length ? other : one), '/')

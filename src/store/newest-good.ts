@@ -1,8 +1,8 @@
 // Finds the newest good backup, and says why newer ones were skipped.
 import { type BackupProblem, createDamageProblem } from './assessment.ts'
-import type { AssessedBackup, BackupCatalog, OwnCatalogEntry } from './catalog.ts'
+import type { AssessedBackup, BackupCatalog, CatalogEntryOfThisCluster } from './catalog.ts'
 import { compareBackupsOldestFirst } from './order.ts'
-import { getBackupCounts } from './shrunk.ts'
+import { getBackupZnodeAndAppCounts } from './shrunk.ts'
 
 interface SkippedBackup extends BackupProblem {
   readonly backup: string
@@ -34,7 +34,7 @@ export async function findNewestGoodBackup(
   const passedOver: SkippedBackup[] = []
   let lookedAt = 0
   for await (const entry of catalog.newestFirst()) {
-    const problem = getBackupProblem(entry)
+    const problem = getReasonBackupIsNotGood(entry)
     if (entry.is === 'whole' && !problem && fits(entry)) return { newest: entry, passedOver }
     if (problem) passedOver.push({ backup: entry.backup, ...problem, ...(entry.is === 'whole' && { assessed: entry }) })
     if (++lookedAt >= maxLookedAt) break
@@ -42,7 +42,7 @@ export async function findNewestGoodBackup(
   return { newest: undefined, passedOver }
 }
 
-export function getBackupProblem(entry: OwnCatalogEntry): BackupProblem | undefined {
+export function getReasonBackupIsNotGood(entry: CatalogEntryOfThisCluster): BackupProblem | undefined {
   if (entry.is === 'damaged') return createDamageProblem(`its manifest is damaged: ${entry.why}`)
   return entry.is === 'archived' ? { kind: 'archived', brief: 'archived', why: 'it is archived' } : entry.problem
 }
@@ -52,18 +52,18 @@ export function getBackupProblem(entry: OwnCatalogEntry): BackupProblem | undefi
  * needs. If `after` has a problem itself, backups with the same kind of problem count too.
  * @throws StoreError
  */
-export async function findEarlierBackups(
+export async function findEarlierBackupsForShrinkCheck(
   catalog: BackupCatalog,
   after: AssessedBackup,
 ): Promise<readonly AssessedBackup[]> {
-  const wanted = new Set(getBackupCounts(after.manifest).keys())
+  const wanted = new Set(getBackupZnodeAndAppCounts(after.manifest).keys())
   const earlier: AssessedBackup[] = []
   let lookedAt = 0
   for await (const entry of catalog.newestFirst()) {
     if (compareBackupsOldestFirst(entry, after) >= 0) continue
     if (entry.is === 'whole' && (!entry.problem || entry.problem.kind === after.problem?.kind)) {
       earlier.push(entry)
-      for (const figure of getBackupCounts(entry.manifest).keys()) wanted.delete(figure)
+      for (const figure of getBackupZnodeAndAppCounts(entry.manifest).keys()) wanted.delete(figure)
     }
     if ((earlier.length > 0 && wanted.size === 0) || ++lookedAt >= maxLookedAt) break
   }

@@ -2,7 +2,7 @@
 // more sources are used: the time at which the store received it, and ZooKeeper's zxid, which only grows, even across a
 // restore. Neither is enough alone: a copy arrives late, and a wiped ZooKeeper counts from 0.
 import { type Manifest, parseBackupIdTime } from './manifest.ts'
-import { hasShrunk } from './shrunk.ts'
+import { hasBackupShrunkSharply } from './shrunk.ts'
 
 /** The tolerated difference between the clocks of two machines. */
 export const maxClockSkewMs = 15 * 60 * 1000
@@ -13,7 +13,7 @@ export interface DatedBackup {
   readonly takenAt: Date
 }
 
-export interface BackupDating extends DatedBackup {
+export interface BackupDateWithClockVerdict extends DatedBackup {
   /** Set if the time in the backup's name is wrong, and says in which direction. */
   readonly misdated?: 'too-early' | 'too-late'
 }
@@ -39,7 +39,7 @@ export const isAheadOfStoreClock = (one: Received): boolean => isAfter(nameMs(on
  * For each backup whose name conflicts with the store's timestamps, returns the backup to compare it with.
  * @param byName the backups, sorted by name
  */
-export function findDatingReferences<T extends Received>(byName: readonly T[], now: Date): ReadonlyMap<string, T> {
+export function pairMisdatedBackupsWithReferences<T extends Received>(byName: readonly T[], now: Date): ReadonlyMap<string, T> {
   const witnesses = new Map<string, T>()
   // A backup may be dated too late if one with an earlier name arrived after it, whatever the store's clock says. If
   // only this host doubts the name, compare it with the last earlier backup on which the clocks agree.
@@ -92,7 +92,7 @@ export function findFutureDatedBackups(byName: readonly Received[], now: Date): 
  * Returns an upper bound for a backup's date without reading its manifest, so that the newest backups are found without
  * reading all.
  */
-export const getLatestPossibleDate = (one: Received, witness: Received | undefined): DatedBackup => ({
+export const getLatestPossibleBackupDate = (one: Received, witness: Received | undefined): DatedBackup => ({
   backup: one.backup,
   takenAt: witness && witness.backup > one.backup ? afterBoth(one, witness) : parseBackupIdTime(one.backup),
 })
@@ -102,17 +102,17 @@ const afterBoth = (one: Received, witness: Received): Date =>
 
 /**
  * Decides when a backup was really taken.
- * @param witness the backup from `findDatingReferences`, if a trusted key has signed it
+ * @param witness the backup from `pairMisdatedBackupsWithReferences`, if a trusted key has signed it
  * @param isInFuture the result of `findFutureDatedBackups` for this backup
  */
-export function determineBackupDate(one: Readable, witness: Readable | undefined, isInFuture: boolean): BackupDating {
-  const byName: BackupDating = { ...dateBackupByName(one.backup), ...(isInFuture && { misdated: 'too-late' }) }
+export function determineBackupDate(one: Readable, witness: Readable | undefined, isInFuture: boolean): BackupDateWithClockVerdict {
+  const byName: BackupDateWithClockVerdict = { ...dateBackupByName(one.backup), ...(isInFuture && { misdated: 'too-late' }) }
   if (!witness) return byName
   const [own, other] = [getBackupZxid(one.manifest), getBackupZxid(witness.manifest)]
   const isNewerState = own !== undefined && other !== undefined && own > other
   const isOlderState = own !== undefined && other !== undefined && own < other
   if (witness.backup > one.backup) {
-    if (!isNewerState || hasShrunk(one.manifest, witness.manifest)) return byName
+    if (!isNewerState || hasBackupShrunkSharply(one.manifest, witness.manifest)) return byName
     // The clock may have been right: an upgrade that pauses before its backup takes it later than its name says.
     const isClockWrong = isAfter(one.written.getTime(), new Date(one.manifest.finished))
     return { ...byName, takenAt: afterBoth(one, witness), ...(isClockWrong && { misdated: 'too-early' }) }

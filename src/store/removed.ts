@@ -20,7 +20,7 @@ export async function recordBackupRemoval(store: Store, cluster: string, backup:
  */
 export async function clearRemovalRecord(store: Store, cluster: string, backup: string): Promise<void> {
   const isDenied = (error: unknown) => error instanceof StoreError && error.trouble === 'denied'
-  if (await wasBackupRemoved(store, cluster, backup))
+  if (await wasBackupRemovedOnPurpose(store, cluster, backup))
     await ignoreMissing(store.delete([removedKey(cluster, backup)]), isDenied)
 }
 
@@ -28,7 +28,7 @@ export async function clearRemovalRecord(store: Store, cluster: string, backup: 
  * True if the store has a record that the backup was removed on purpose.
  * @throws StoreError
  */
-export const wasBackupRemoved = (store: Store, cluster: string, backup: string): Promise<boolean> =>
+export const wasBackupRemovedOnPurpose = (store: Store, cluster: string, backup: string): Promise<boolean> =>
   storeHasObject(store, removedKey(cluster, backup))
 
 /**

@@ -4,11 +4,11 @@
 import { z } from 'zod'
 import { formatShortList } from '../base/text/format-list.ts'
 import {
-  type ByClusterKind,
+  type RecordByClusterKind,
   type ClusterFeature,
-  keepSupported,
-  type OfClusterKind,
-  selectByKind,
+  keepItemsSupportedByCluster,
+  type HasClusterKind,
+  selectByClusterKind,
 } from '../plan/facts/cluster-kind.ts'
 import { type BackupObject, type BackupObjectOfKind, hasObjectKind, type Manifest } from './manifest.ts'
 
@@ -32,7 +32,7 @@ const reads: { readonly [W in RestoreKind]: (object: BackupObject) => boolean } 
   metronome: ({ content }) => content.kind === 'metronome-jobs',
 }
 /** What a cluster must have for each kind of restore, besides ZooKeeper. */
-export const restoreNeeds: { readonly [W in RestoreKind]?: ClusterFeature } = {
+export const clusterFeatureByRestoreKind: { readonly [W in RestoreKind]?: ClusterFeature } = {
   'replicated-log': 'mesos',
   marathon: 'marathon',
   metronome: 'dcos',
@@ -69,7 +69,7 @@ export function checkRestorableIfIntact(
 ): RestoreVerdict {
   if (getObjectsForRestore(backup, what).length === 0) return { can: 'absent' }
   if (what === 'marathon' || what === 'metronome') return { can: 'yes' }
-  const data = what === 'replicated-log' ? checkLogsRestorable(backup) : restorableZookeeper(backup)
+  const data = what === 'replicated-log' ? checkReplicatedLogsRestorable(backup) : restorableZookeeper(backup)
   if (data.can === 'no' || what === 'path') return data
   const fits = getRestorabilityRules(backup).checkVersions(now, then)
   return fits.can === 'no' ? fits : { ...data, ...fits }
@@ -88,7 +88,7 @@ const restorableZookeeper = (backup: Manifest): RestoreVerdict =>
  * Checks whether the backup's replicated logs are complete, and as new as the leader's registry was. Older releases did
  * not compare them.
  */
-export function checkLogsRestorable({ objects }: Pick<Manifest, 'objects'>): RestoreVerdict {
+export function checkReplicatedLogsRestorable({ objects }: Pick<Manifest, 'objects'>): RestoreVerdict {
   const copies = objects.filter(object => hasObjectKind(object, 'replicated-logs')).map(({ content }) => content)
   const best = copies.find(copy => concernsOf(copy).length === 0)
   if (best === undefined) {
@@ -110,7 +110,7 @@ const concernsOf = ({ logs }: BackupObjectOfKind<'replicated-logs'>['content']):
   )
 
 /** Returns the masters whose logs had holes when the backup was taken. Such masters still vote. */
-export const getIncompleteLogs = ({ objects }: Pick<Manifest, 'objects'>) =>
+export const getMastersWithIncompleteLogs = ({ objects }: Pick<Manifest, 'objects'>) =>
   objects.flatMap(object => (hasObjectKind(object, 'replicated-logs') ? (object.content.incomplete ?? []) : []))
 
 export const formatRepairLogsCommand = (master: string): string =>
@@ -120,7 +120,7 @@ export const formatRepairLogsCommand = (master: string): string =>
  * Checks the backup's DC/OS versions (`then`) against the running ones (`now`). Files of ZooKeeper and Mesos can be
  * restored only into the version that wrote them.
  */
-export function checkVersionCompatibility(now: readonly string[], then: readonly string[]): RestoreVerdict {
+export function checkDcosVersionAllowsRestore(now: readonly string[], then: readonly string[]): RestoreVerdict {
   const [taken, running] = [then.join(' and '), now.join(' and ')]
   if (then.length > 1) return { can: 'no', why: `was taken in the middle of an upgrade, from DC/OS ${taken}` }
   if (taken === '') return { can: 'depends', why: 'the same version of DC/OS, which the backup does not name' }
@@ -130,14 +130,14 @@ export function checkVersionCompatibility(now: readonly string[], then: readonly
 }
 
 /** Returns the kind of cluster that the backup was taken from. */
-export const getBackupOrigin = (backup: Manifest): OfClusterKind => ({
+export const getClusterKindOfBackup = (backup: Manifest): HasClusterKind => ({
   kind: getEnsembleMembers(backup) ? 'zookeeper' : 'dcos',
 })
 
-export const getRestoreKinds = (backup: Manifest): readonly RestoreKind[] =>
-  keepSupported(
-    getBackupOrigin(backup),
-    allRestoreKinds.map(what => ({ what, needs: restoreNeeds[what] })),
+export const getRestoreKindsForBackup = (backup: Manifest): readonly RestoreKind[] =>
+  keepItemsSupportedByCluster(
+    getClusterKindOfBackup(backup),
+    allRestoreKinds.map(what => ({ what, needs: clusterFeatureByRestoreKind[what] })),
   ).map(({ what }) => what)
 
 interface RestorabilityRules {
@@ -147,11 +147,11 @@ interface RestorabilityRules {
   filterSeriousGaps<T>(gaps: readonly T[]): readonly T[]
 }
 
-const restorabilityRules: ByClusterKind<RestorabilityRules> = {
-  dcos: { checkVersions: checkVersionCompatibility, filterSeriousGaps: gaps => gaps },
+const restorabilityRules: RecordByClusterKind<RestorabilityRules> = {
+  dcos: { checkVersions: checkDcosVersionAllowsRestore, filterSeriousGaps: gaps => gaps },
   // In an ensemble's backup no gap is serious: only a member's settings can be missing, and no restore reads them.
   zookeeper: { checkVersions: () => ({ can: 'yes' }), filterSeriousGaps: () => [] },
 }
 
 export const getRestorabilityRules = (backup: Manifest): RestorabilityRules =>
-  selectByKind(getBackupOrigin(backup), restorabilityRules)
+  selectByClusterKind(getClusterKindOfBackup(backup), restorabilityRules)

@@ -10,7 +10,7 @@ export const daysKeptAfterRestore = 30
  * Records in the store that a restore has read this backup, so that prune keeps it for a while.
  * @throws StoreError
  */
-export const recordRestore = (store: Store, cluster: string, backup: string, only: string): Promise<void> =>
+export const recordBackupUsedForRestore = (store: Store, cluster: string, backup: string, only: string): Promise<void> =>
   write(store, cluster, backup, { only, at: new Date().toISOString() })
 
 /**

@@ -3,11 +3,11 @@
 import { createHash, getFips } from 'node:crypto'
 import type { S3Client, StorageClass } from '@aws-sdk/client-s3'
 import type { Secret } from '../base/secret.ts'
-import { createOutboundAgent, type OutboundOptions } from '../clients/http/outbound.ts'
+import { createProxyAwareHttpAgent, type ProxyEnvironmentOptions } from '../clients/http/outbound.ts'
 import { logS3Requests } from './s3-log.ts'
 import { createS3RetryStrategy, defaultS3Timeouts, type S3Timeouts } from './s3-retry.ts'
 import type * as sdk from './s3-sdk.ts'
-import { sendUnlessSilent } from './s3-silence.ts'
+import { sendUnlessServerStoppedAnswering } from './s3-silence.ts'
 
 export type S3Sdk = typeof sdk
 
@@ -55,7 +55,7 @@ export function formatS3Location({ bucket, prefix, endpoint }: S3Options): strin
   return `s3://${[bucket, prefix].filter(part => part !== '').join('/')}${endpoint === undefined ? '' : ` at ${endpoint}`}`
 }
 
-export function createS3Client(sdk: S3Sdk, options: S3Options, outbound: OutboundOptions): S3Client {
+export function createS3Client(sdk: S3Sdk, options: S3Options, outbound: ProxyEnvironmentOptions): S3Client {
   const { endpoint, credentials, profile, patience = defaultS3Timeouts } = options
   const client = new sdk.S3Client({
     region: options.region,
@@ -76,8 +76,8 @@ export function createS3Client(sdk: S3Sdk, options: S3Options, outbound: Outboun
         }),
     retryStrategy: createS3RetryStrategy(patience),
     requestHandler: {
-      httpAgent: createOutboundAgent('http:', outbound),
-      httpsAgent: createOutboundAgent('https:', outbound),
+      httpAgent: createProxyAwareHttpAgent('http:', outbound),
+      httpsAgent: createProxyAwareHttpAgent('https:', outbound),
       connectionTimeout: patience.connectTimeoutMs,
       socketTimeout: patience.idleTimeoutMs,
       requestTimeout: patience.answerTimeoutMs,
@@ -101,7 +101,7 @@ export function createS3Client(sdk: S3Sdk, options: S3Options, outbound: Outboun
 function limitSilence({ config: { requestHandler } }: S3Client, patience: S3Timeouts): void {
   const handle = requestHandler.handle.bind(requestHandler)
   requestHandler.handle = (request: { hostname: string; port?: number; method: string }, options?: object) =>
-    sendUnlessSilent(`${request.hostname}:${request.port}`, patience, abortSignal =>
+    sendUnlessServerStoppedAnswering(`${request.hostname}:${request.port}`, patience, abortSignal =>
       // An upload may take any time, as long as data keeps flowing.
       handle(request, { ...options, abortSignal, ...(request.method === 'PUT' && { requestTimeout: 0 }) }),
     )

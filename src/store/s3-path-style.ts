@@ -1,14 +1,14 @@
 // Finds out whether the bucket goes into the host name or into the path.
 import { isIP } from 'node:net'
 import { hasErrorCode } from '../base/errors.ts'
-import { connectOutbound, type OutboundOptions } from '../clients/http/outbound.ts'
+import { connectViaProxyOrDirectly, type ProxyEnvironmentOptions } from '../clients/http/outbound.ts'
 import { urlToDestination } from '../clients/http/proxy-variables.ts'
 import type { S3Options } from './s3-options.ts'
 
 /** True if the bucket must go into the path. The host name is preferred, because some servers reject the path style. */
 export async function usesPathStyle(
   { pathStyle, endpoint, bucket }: S3Options,
-  outbound: OutboundOptions,
+  outbound: ProxyEnvironmentOptions,
 ): Promise<boolean> {
   const url = URL.parse(endpoint ?? '')
   if (pathStyle !== undefined || !url) return pathStyle ?? false
@@ -17,7 +17,7 @@ export async function usesPathStyle(
   if (isIP(server.host) || (server.isTls ? /[^a-z\d-]/ : /[^a-z\d.-]/).test(bucket)) return true
   const whyUnusable = async (host: string) => {
     const quiet = { ...outbound, warn() {} }
-    return connectOutbound({ ...server, host }, quiet).then(socket => void socket.destroy(), faultOfName)
+    return connectViaProxyOrDirectly({ ...server, host }, quiet).then(socket => void socket.destroy(), faultOfName)
   }
   const named = `${bucket}.${server.host}`
   const why = await whyUnusable(named)

@@ -1,7 +1,7 @@
 // Gives up on an S3 server that has gone silent, for all requests of this process at once.
 
 import { hasErrorCode, OperationError } from '../base/errors.ts'
-import { trackPendingCall } from '../base/pending-calls.ts'
+import { trackPendingStoreCall } from '../base/pending-calls.ts'
 import type { S3Timeouts } from './s3-retry.ts'
 
 type Limits = Pick<S3Timeouts, 'idleTimeoutMs' | 'maxSilenceMs'>
@@ -40,7 +40,7 @@ const isTimeout = (error: unknown): boolean =>
  * `maxSilenceMs`. For that long again, each request gets a thirtieth of that time and no retry, which is enough to
  * clean up. Any response resets this.
  */
-export async function sendUnlessSilent<T>(
+export async function sendUnlessServerStoppedAnswering<T>(
   server: string,
   limits: Limits,
   send: (signal: AbortSignal) => Promise<T>,
@@ -61,7 +61,7 @@ export async function sendUnlessSilent<T>(
   silence.pending.add(request)
   if (isGivenUp()) request.shorten()
   try {
-    const answer = await trackPendingCall('network', () => send(cut.signal))
+    const answer = await trackPendingStoreCall('network', () => send(cut.signal))
     silence.first = undefined
     silence.givenUpAt = undefined
     return answer

@@ -1,7 +1,7 @@
 // A store in an S3 bucket, at Amazon or any compatible server.
 
 import { randomBytes } from 'node:crypto'
-import { defaultOutboundOptions, type OutboundOptions } from '../clients/http/outbound.ts'
+import { defaultProxyEnvironmentOptions, type ProxyEnvironmentOptions } from '../clients/http/outbound.ts'
 import { createMeasuredStream, readStreamToBuffer } from './bytes.ts'
 import { deleteS3Objects, getS3ObjectLock } from './s3-delete.ts'
 import { isS3AccessDenied, isS3NotImplemented, type S3ErrorContext, s3Error } from './s3-errors.ts'
@@ -26,7 +26,7 @@ import { assertValidStoreKey, isArchiveStorageClass, isObjectArchivedError, type
 export async function createS3Store(
   options: S3Options,
   now: () => Date,
-  outbound: OutboundOptions = defaultOutboundOptions,
+  outbound: ProxyEnvironmentOptions = defaultProxyEnvironmentOptions,
 ): Promise<Store> {
   const sdk = await import('./s3-sdk.ts')
   const client = createS3Client(sdk, { ...options, pathStyle: await usesPathStyle(options, outbound) }, outbound)

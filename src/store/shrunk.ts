@@ -2,12 +2,12 @@
 import type { Manifest } from './manifest.ts'
 
 /** The id of the check, and its default limit in percent, which is our own choice. */
-export const backupShrinkRule = { id: 'backup-shrunk', usual: 50 }
+export const backupShrinkCheckIdAndDefault = { id: 'backup-shrunk', usual: 50 }
 
 export type BackupCountKind = 'znodes' | 'apps'
 
 /** Returns the numbers of znodes and apps in a backup, as far as its manifest records them. */
-export const getBackupCounts = ({ objects }: Manifest, bySnapshot = false): ReadonlyMap<BackupCountKind, number> =>
+export const getBackupZnodeAndAppCounts = ({ objects }: Manifest, bySnapshot = false): ReadonlyMap<BackupCountKind, number> =>
   new Map(
     objects.flatMap(({ content }): readonly (readonly [BackupCountKind, number])[] => {
       if (content.kind === 'zookeeper-files')
@@ -17,9 +17,9 @@ export const getBackupCounts = ({ objects }: Manifest, bySnapshot = false): Read
     }),
   )
 
-export const getBackupZnodeCount = (manifest: Manifest): number | undefined => getBackupCounts(manifest).get('znodes')
+export const getBackupZnodeCount = (manifest: Manifest): number | undefined => getBackupZnodeAndAppCounts(manifest).get('znodes')
 
-export const exceedsShrinkLimit = (now: number, had: number, limit = backupShrinkRule.usual): boolean =>
+export const exceedsShrinkLimit = (now: number, had: number, limit = backupShrinkCheckIdAndDefault.usual): boolean =>
   (had - now) * 100 > had * limit
 
 export interface BackupShrinkage {
@@ -38,18 +38,18 @@ export interface BackupShrinkage {
 export function findBackupShrinkage(
   after: Manifest,
   earlier: readonly Manifest[],
-  limit = backupShrinkRule.usual,
+  limit = backupShrinkCheckIdAndDefault.usual,
 ): readonly BackupShrinkage[] {
   // Without a quorum no server counts the znodes, so only the snapshots can be compared.
   const bySnapshot = after.objects.some(
     ({ content }) => content.kind === 'zookeeper-files' && content.atRest === true && content.znodes === undefined,
   )
-  return [...getBackupCounts(after)].flatMap(([figure, now]) => {
-    const before = earlier.find(one => getBackupCounts(one).has(figure))
-    const had = (before && getBackupCounts(before, bySnapshot).get(figure)) ?? 0
+  return [...getBackupZnodeAndAppCounts(after)].flatMap(([figure, now]) => {
+    const before = earlier.find(one => getBackupZnodeAndAppCounts(one).has(figure))
+    const had = (before && getBackupZnodeAndAppCounts(before, bySnapshot).get(figure)) ?? 0
     if (!before || !exceedsShrinkLimit(now, had, limit)) return []
     return { figure, before: before.backup, says: `${now} ${figure}, ${had} in ${before.backup}` }
   })
 }
 
-export const hasShrunk = (before: Manifest, after: Manifest): boolean => findBackupShrinkage(after, [before]).length > 0
+export const hasBackupShrunkSharply = (before: Manifest, after: Manifest): boolean => findBackupShrinkage(after, [before]).length > 0

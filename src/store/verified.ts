@@ -30,7 +30,7 @@ export type VerificationRecord = z.output<typeof recordSchema>
 /** The record is signed, because it decides what may be removed. To check it by hand: `jq 'del(.signature)'`. */
 const signedRecordSchema = recordSchema.extend({ signature: z.string().exactOptional() })
 
-export type CheckedVerificationRecord = VerificationRecord & { readonly signed: SignatureStatus }
+export type VerificationRecordWithSignature = VerificationRecord & { readonly signed: SignatureStatus }
 
 /** The size limit for a verification record. It is ample: the longest reason has 2000 characters. */
 const maxRecordBytes = 16 * 1024
@@ -62,7 +62,7 @@ export async function readVerificationRecord(
   cluster: ClusterNameAndId,
   backup: string,
   trusted: readonly TrustedSigner[],
-): Promise<CheckedVerificationRecord | undefined> {
+): Promise<VerificationRecordWithSignature | undefined> {
   try {
     const bytes = await readStreamToBuffer(
       await store.get(getVerificationRecordKey(cluster.name, backup)),

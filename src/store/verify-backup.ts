@@ -61,7 +61,7 @@ const maxConcurrentReads = 4
  * Reads every object of a backup, and compares it with the manifest.
  * @throws StoreError if the store fails, WrongIdentityError if an intact object needs another key
  */
-export async function verifyBackup(
+export async function verifyBackupAgainstManifest(
   store: Store,
   clusterName: string,
   backup: string,

@@ -2,7 +2,7 @@
 // What is left out is constant: the plan, the claim, the questions to the living server.
 
 import { decodeWhileCopying } from '../../src/backup/objects/decode-while-copying.ts'
-import { createHostPool, defaultKeepalive } from '../../src/clients/ssh/hosts.ts'
+import { createHostPool, defaultLoginTimeoutAndKeepalive } from '../../src/clients/ssh/hosts.ts'
 import { decodeZookeeperArchive } from '../../src/formats/zookeeper/decode-archive.ts'
 import { zookeeperCopyScript } from '../../src/formats/zookeeper/hot-copy.ts'
 import { createBackupWriter } from '../../src/store/backup-writer.ts'
@@ -14,7 +14,7 @@ const { node, ssh, s3 } = readSettings(file)
 const hosts = createHostPool({
   nodes: [{ name: node.name, host: node.address, address: node.address }],
   ssh: { user: ssh.user, identities: [ssh.identityFile], knownHosts: [ssh.knownHostsFile], config: '/dev/null' },
-  pulse: defaultKeepalive,
+  pulse: defaultLoginTimeoutAndKeepalive,
   afterLogin: async () => {},
 })
 const writer = createBackupWriter({

@@ -2,7 +2,7 @@
 // Prints what it took without starting up.
 import { checkSnapshot } from '../../src/formats/zookeeper/check-snapshot.ts'
 import { parseDataFileNames } from '../../src/formats/zookeeper/choose-files.ts'
-import { inspectZookeeperFiles } from '../../src/formats/zookeeper/inspect.ts'
+import { rebuildAndVerifyZookeeperTree } from '../../src/formats/zookeeper/inspect.ts'
 import { openFolderOrArchive } from '../../src/formats/zookeeper/open-files.ts'
 
 const [what = '', root = ''] = process.argv.slice(2)
@@ -17,7 +17,7 @@ if (what === 'check') {
   count = (await checkSnapshot(open(snapshot.file))).seal.znodes
 } else {
   const asked = what === 'inspect' ? names : [snapshot.file]
-  const inspection = await inspectZookeeperFiles({ names: asked, open }, { fuzzEnd: snapshot.zxid })
+  const inspection = await rebuildAndVerifyZookeeperTree({ names: asked, open }, { fuzzEnd: snapshot.zxid })
   if (inspection.claim === 'none') throw new Error(inspection.reason)
   count = what === 'inspect' ? inspection.transactions : inspection.state.totals.znodes
   at = `0x${inspection.zxid.toString(16)}`

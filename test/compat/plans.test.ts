@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { listPlanDifferences } from '../../src/plan/compare.ts'
 import { type DcosPlan, parsePlan } from '../../src/plan/dcos-plan.ts'
-import { inferPlanOptions } from '../../src/plan/made-from.ts'
+import { inferPlanCommandLineOptions } from '../../src/plan/made-from.ts'
 import { hostOf, json, releasedSites } from './museum.ts'
 import type { Site } from './sites.ts'
 
@@ -50,7 +50,7 @@ describe.each(releasedSites)('a saved plan of %s, %s', (release, site) => {
     const plans = plansOf(release, site)
 
     expect(plans.map(([name]) => name)).toEqual(expect.arrayContaining([...savedPlans[site]]))
-    for (const [name, plan] of plans) expect(inferPlanOptions(plan)[0]?.command, name).toBe(/^[a-z]+/.exec(name)?.[0])
+    for (const [name, plan] of plans) expect(inferPlanCommandLineOptions(plan)[0]?.command, name).toBe(/^[a-z]+/.exec(name)?.[0])
   })
 
   test('is refused if any value of any action is another', () => {

@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { z } from 'zod'
-import { decodeBackupObject } from '../../src/backup/objects/sources.ts'
+import { decodeAndValidateBackupObject } from '../../src/backup/objects/sources.ts'
 import { createDirectoryStore } from '../../src/store/directory.ts'
 import { parseManifest } from '../../src/store/manifest.ts'
-import { verifyBackup } from '../../src/store/verify-backup.ts'
+import { verifyBackupAgainstManifest } from '../../src/store/verify-backup.ts'
 import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
 import { unless } from '../utils/needs.ts'
 import { expectNoStackTrace } from './ending.ts'
@@ -157,13 +157,13 @@ describe(name, unless(why), () => {
       const step = Math.max(1, Math.floor(whole.length / 12))
       for (let position = 0; position < whole.length; position += step) {
         await flip(file, position, 1 << (position % 8))
-        const level = position % (5 * step) === 0 ? { decode: decodeBackupObject } : 'stored'
-        const { findings } = await verifyBackup(store, 'lab', backup, { level })
+        const level = position % (5 * step) === 0 ? { decode: decodeAndValidateBackupObject } : 'stored'
+        const { findings } = await verifyBackupAgainstManifest(store, 'lab', backup, { level })
         expect(findings, `${object} at byte ${position}`).toMatchObject([{ object, fault: 'flipped' }])
         await writeFile(file, whole)
       }
     }
-    expect((await verifyBackup(store, 'lab', backup, { level: { decode: decodeBackupObject } })).findings).toEqual([])
+    expect((await verifyBackupAgainstManifest(store, 'lab', backup, { level: { decode: decodeAndValidateBackupObject } })).findings).toEqual([])
   })
 
   test('any flipped byte of the manifest is named', async () => {
@@ -173,7 +173,7 @@ describe(name, unless(why), () => {
     const whole = await readFile(file)
     for (let position = 0; position < whole.length; position += 7) {
       await flip(file, position, 1 << (position % 8))
-      const { findings } = await verifyBackup(store, 'lab', backup, { level: 'stored' })
+      const { findings } = await verifyBackupAgainstManifest(store, 'lab', backup, { level: 'stored' })
       expect(findings, `at byte ${position}`).toMatchObject([{ object: 'manifest.json', fault: 'flipped' }])
       await writeFile(file, whole)
     }

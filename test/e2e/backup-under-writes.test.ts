@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { generateIdentity, identityToRecipient } from 'age-encryption'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { z } from 'zod'
-import { inspectZookeeperFiles } from '../../src/formats/zookeeper/inspect.ts'
+import { rebuildAndVerifyZookeeperTree } from '../../src/formats/zookeeper/inspect.ts'
 import { openFolderOrArchive } from '../../src/formats/zookeeper/open-files.ts'
 import { type Manifest, parseManifest } from '../../src/store/manifest.ts'
 import { must } from '../lab/command.ts'
@@ -266,7 +266,7 @@ describe('backups under 500 writes a second', unless(why), () => {
 
   async function inspected(kind: Kind) {
     const { fuzzEnd } = zookeeperContent.parse(contentOf(kind, 'zookeeper/'))
-    const found = await inspectZookeeperFiles(await openFolderOrArchive(objectOf(kind, 'zookeeper/')), {
+    const found = await rebuildAndVerifyZookeeperTree(await openFolderOrArchive(objectOf(kind, 'zookeeper/')), {
       fuzzEnd: BigInt(fuzzEnd),
     })
     if (found.claim !== 'exact') throw new Error(`the archive is not exact: ${JSON.stringify(found.notes)}`)

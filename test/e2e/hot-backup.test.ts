@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { z } from 'zod'
-import { inspectZookeeperFiles } from '../../src/formats/zookeeper/inspect.ts'
+import { rebuildAndVerifyZookeeperTree } from '../../src/formats/zookeeper/inspect.ts'
 import { openFolderOrArchive } from '../../src/formats/zookeeper/open-files.ts'
 import { parseManifest } from '../../src/store/manifest.ts'
 import { must } from '../lab/command.ts'
@@ -81,7 +81,7 @@ describe(title, unless(why), () => {
     const claim = content.parse(object?.content)
     const archive = join(store, backup, object?.name ?? '')
 
-    const found = await inspectZookeeperFiles(await openFolderOrArchive(archive), { fuzzEnd: BigInt(claim.fuzzEnd) })
+    const found = await rebuildAndVerifyZookeeperTree(await openFolderOrArchive(archive), { fuzzEnd: BigInt(claim.fuzzEnd) })
     if (found.claim !== 'exact') throw new Error(`not exact: ${JSON.stringify(found)}`)
     const unpacked = `/var/lib/scratch/n${n}`
     await must(

@@ -133,7 +133,7 @@ describe('node steps in the lab', unless(why), () => {
     )
 
     await expect(startNodeStep(await m1(), second)).rejects.toMatchObject({
-      name: 'StepBusyError',
+      name: 'AnotherStepRunningError',
       atWork: { ...first, unit: 'dcosctl-r1-masters_2fm1_2fleft-behind', since: expect.any(Number) },
     })
     expect(await getNodeStepState(await m1(), second)).toEqual({ state: 'absent' })

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { z } from 'zod'
-import { inspectZookeeperFiles } from '../../src/formats/zookeeper/inspect.ts'
+import { rebuildAndVerifyZookeeperTree } from '../../src/formats/zookeeper/inspect.ts'
 import { openFolderOrArchive } from '../../src/formats/zookeeper/open-files.ts'
 import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
 import { fenced, page } from '../repo/manual/pages.ts'
@@ -98,7 +98,7 @@ describe('restore by hand', unless(why), () => {
   }
 
   async function znodesOfBackup(): Promise<readonly Znode[]> {
-    const found = await inspectZookeeperFiles(await openFolderOrArchive(join(folder, 'zookeeper/files.tar.zst')))
+    const found = await rebuildAndVerifyZookeeperTree(await openFolderOrArchive(join(folder, 'zookeeper/files.tar.zst')))
     if (found.claim === 'none') throw new Error(found.reason)
     return byPath((await znodeLines(found)).map(line => znodeLine.parse(JSON.parse(line))))
   }

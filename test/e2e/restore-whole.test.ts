@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { inspectZookeeperFiles } from '../../src/formats/zookeeper/inspect.ts'
+import { rebuildAndVerifyZookeeperTree } from '../../src/formats/zookeeper/inspect.ts'
 import { openFolderOrArchive } from '../../src/formats/zookeeper/open-files.ts'
 import { formatZnodeJsonLine } from '../../src/formats/zookeeper/print-tree.ts'
 import type { Znode } from '../../src/formats/zookeeper/tree.ts'
@@ -66,7 +66,7 @@ describe('whole restores', unless(why), () => {
     const files = await openFolderOrArchive(
       join(root, 'store', lab.description.clusterName, name, 'zookeeper/files.tar.zst'),
     )
-    const found = await inspectZookeeperFiles(files)
+    const found = await rebuildAndVerifyZookeeperTree(files)
     if (found.claim === 'none') throw new Error(found.reason)
     return znodesIn(found)
   }

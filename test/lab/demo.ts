@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { parseArgs } from 'node:util'
-import { textColumns, wrapText } from '../../src/base/text/wrap.ts'
+import { defaultWrapColumns, wrapText } from '../../src/base/text/wrap.ts'
 import { ensembleIntroduction, tellEnsembleStory } from './demo-ensemble.ts'
 import { tellStory } from './demo-story.ts'
 import { endCommand, log } from './demo-terminal.ts'
@@ -65,7 +65,7 @@ async function demo({ light, zookeeper, keep, dir }: Options): Promise<number> {
       hosts: story.hosts,
       s3: false,
       version: installed,
-      log: line => console.log(wrapText(`  ${line}`, textColumns, '    ').join('\n')),
+      log: line => console.log(wrapText(`  ${line}`, defaultWrapColumns, '    ').join('\n')),
     })
     await story.tell(lab)
     if (!keep) await lab.down()

@@ -1,7 +1,7 @@
 // Shared code does not ask which kind of cluster it has. src/cluster/context/README.md says what to do instead.
 //
 // This searches the source's text, so it finds the usual ways to ask. It does not follow an answer into another name
-// or a fallback value, and it does not count declarations (`needs`, `requireFeature`) or what the operator
+// or a fallback value, and it does not count declarations (`needs`, `assertClusterHasFeature`) or what the operator
 // typed (`init --zookeeper`).
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -30,10 +30,10 @@ const waysToAsk = [
   /\bis(Of)?(Ensemble|Dcos)( \?| &&| \|\||\(|\)|$)/,
   /\b[fF]ile\??\.kind [!=]==/,
   /([!=]==|case) ('dcos'|'member'|dcosKind|ensembleKind)/,
-  /(\bnodeNoun|getNodeNoun\(\w+\)) [!=]==/,
+  /(\bnodeNoun|getMasterOrMemberNoun\(\w+\)) [!=]==/,
   /(\b[fF]ile| content)\??\.members\b(?![.,])|'members' in /,
   /getEnsembleMembers\(\w+\) (\?|&&|\|\|)|(!|\|\| |&& |if \()getEnsembleMembers\(/,
-  /getKindFacts\([\w.]+\)\.features|listKindsWith\(/,
+  /getClusterKindLabelsAndFeatures\([\w.]+\)\.features|listClusterKindsWithFeature\(/,
 ]
 
 const findLines = (...patterns: readonly RegExp[]): readonly string[] =>

@@ -2,7 +2,7 @@
 import { chmod, chown, mkdir, stat, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { knownHostsName } from '../../src/clients/ssh/known-hosts.ts'
+import { formatKnownHostsName } from '../../src/clients/ssh/known-hosts.ts'
 import { type CurrentUser, getCurrentUser } from '../../src/cluster/config/file-trust.ts'
 import { listConfigLocations, loadClusterFile, parseClusterFile } from '../../src/cluster/config/load.ts'
 import { withClusterFromFile } from '../../src/cluster/open.ts'
@@ -100,7 +100,7 @@ test('a machine that is not the one we mean never sees the sudo password', async
   const [hostKey, userKey] = [await makeKey(folder, 'host_key'), await makeKey(folder, 'user_key')]
   const server = await fakeServer({ hostKey, accepts: userKey })
   onTestFinished(() => server.close())
-  await writeFile(join(folder, 'known_hosts'), `${knownHostsName('127.0.0.1', server.port)} ${hostKey.public}\n`)
+  await writeFile(join(folder, 'known_hosts'), `${formatKnownHostsName('127.0.0.1', server.port)} ${hostKey.public}\n`)
   const asked = join(folder, 'password-was-read')
   const parsed = parseClusterFile(`
 cluster: { name: orchard, id: 0b767f2a-77c7-4076-9e05-c6ad8e28c8a0 }

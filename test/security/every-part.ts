@@ -1,11 +1,11 @@
 // One of every action and every check there is, for tests that must leave none out: plan-file.test.ts fails if a new one has no sample.
-import type { Action, BackupSource, SubtreeRestore } from '../../src/plan/actions.ts'
+import type { Action, PinnedBackupObject, SubtreeRestore } from '../../src/plan/actions.ts'
 import { gate, stage, step } from '../../src/plan/builders.ts'
 import type { Check } from '../../src/plan/checks.ts'
 import type { DcosPlan } from '../../src/plan/dcos-plan.ts'
 
 const sha256 = 'ab'.repeat(32)
-const source: BackupSource = {
+const source: PinnedBackupObject = {
   store: 's3://backups',
   backup: '2026-11-20T020000Z-7f3a',
   object: 'zookeeper/files.tar.zst.age',

@@ -8,7 +8,7 @@ import { loadClusterFile } from '../../src/cluster/config/load.ts'
 import { discoverAgents, getAgentName } from '../../src/cluster/discovery/mesos-leader.ts'
 import { withClusterFromFile } from '../../src/cluster/open.ts'
 import { exportApps } from '../../src/operations/apps/export.ts'
-import { formatDcosFile, writeClusterFile } from '../../src/operations/init/cluster-file.ts'
+import { formatDcosClusterFile, writeClusterFile } from '../../src/operations/init/cluster-file.ts'
 import { assignNodeNames } from '../../src/plan/facts/node-name.ts'
 import { appIdSchema } from '../../src/plan/values.ts'
 import { fakeMarathon, withServices } from '../utils/fake-apps.ts'
@@ -49,7 +49,7 @@ test('init gives each node another name, whatever they call themselves, and the 
   const found = nodes.map(({ address }) => ({ name: names.get(address) ?? '', address }))
   await writeClusterFile(
     path,
-    formatDcosFile(
+    formatDcosClusterFile(
       {
         clusterId: 'aa11bb22-0000-4000-8000-00000000cafe',
         clusterName: 'orchard',

@@ -8,16 +8,16 @@ import type { Host } from '../../src/clients/ssh/host.ts'
 import { shellQuote } from '../../src/clients/ssh/quote.ts'
 import { replayRunEvents } from '../../src/engine/state.ts'
 import { planUpgrade } from '../../src/operations/upgrade/plan.ts'
-import type { Action, BackupSource } from '../../src/plan/actions.ts'
+import type { Action, PinnedBackupObject } from '../../src/plan/actions.ts'
 import { actionSchema } from '../../src/plan/actions.ts'
 import { checkSchema } from '../../src/plan/checks.ts'
-import { limitDeletions, listPlanDifferences } from '../../src/plan/compare.ts'
+import { limitZnodeDeletionsToSavedPlan, listPlanDifferences } from '../../src/plan/compare.ts'
 import type { DcosPlan } from '../../src/plan/dcos-plan.ts'
 import { parsePlan } from '../../src/plan/dcos-plan.ts'
 import { actionHandlers } from '../../src/runs/actions.ts'
 import { assertJournalIsPrivate } from '../../src/runs/journal-owner.ts'
 import { resumeRun } from '../../src/runs/resume.ts'
-import { readSavedPlan, replanAndCompare } from '../../src/runs/saved-plan.ts'
+import { readSavedPlanForCommand, replanAndCompare } from '../../src/runs/saved-plan.ts'
 import { createDirectoryStore } from '../../src/store/directory.ts'
 import { fakeContext } from '../utils/fake-world.ts'
 import { scratch } from '../utils/scratch.ts'
@@ -33,7 +33,7 @@ describe('an upgrade from a saved plan', () => {
     const path = join(scratch(), 'plan.json')
     const text = JSON.stringify(plan)
     await writeFile(path, change(text))
-    return { fake, plan, path, wasChanged: change(text) !== text, read: () => readSavedPlan(path, 'upgrade', []) }
+    return { fake, plan, path, wasChanged: change(text) !== text, read: () => readSavedPlanForCommand(path, 'upgrade', []) }
   }
 
   test('runs the plan that is made now, from the masters that lead now', async () => {
@@ -85,13 +85,13 @@ describe('an upgrade from a saved plan', () => {
     const empty = await saved(text => JSON.stringify({ ...JSON.parse(text), madeFrom: undefined, stages: [] }))
 
     await expect(empty.read()).rejects.toThrow('does not say which options it was made from')
-    await expect(readSavedPlan(path, 'restore', [])).rejects.toThrow('is a plan of dcosctl upgrade')
-    await expect(readSavedPlan(path, 'upgrade', ['confirm', 'accept'])).rejects.toThrow("--accept can't be used")
+    await expect(readSavedPlanForCommand(path, 'restore', [])).rejects.toThrow('is a plan of dcosctl upgrade')
+    await expect(readSavedPlanForCommand(path, 'upgrade', ['confirm', 'accept'])).rejects.toThrow("--accept can't be used")
   })
 })
 
 test('a mirror deletes no znode that was created after the plan was shown, whichever plan has the higher limit', () => {
-  const source: BackupSource = {
+  const source: PinnedBackupObject = {
     store: 's',
     backup: 'b',
     object: 'zookeeper/files.tar',
@@ -110,8 +110,8 @@ test('a mirror deletes no znode that was created after the plan was shown, which
   const [shown, now] = [plan('0x9f', 'Deleted: 1.'), plan('0x100', 'Deleted: 2.')]
 
   expect(listPlanDifferences(shown, now)).toEqual([])
-  expect(limitsOf(limitDeletions(shown, now))).toEqual(['0x9f', '0x9f'])
-  expect(limitsOf(limitDeletions(now, shown))).toEqual(['0x9f', '0x9f'])
+  expect(limitsOf(limitZnodeDeletionsToSavedPlan(shown, now))).toEqual(['0x9f', '0x9f'])
+  expect(limitsOf(limitZnodeDeletionsToSavedPlan(now, shown))).toEqual(['0x9f', '0x9f'])
 })
 
 describe('a hostile string', () => {

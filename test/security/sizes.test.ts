@@ -7,20 +7,20 @@ import { Readable } from 'node:stream'
 import { Script } from 'node:vm'
 import { pack } from 'tar-stream'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { readNodeFiles } from '../../src/backup/objects/node-files.ts'
-import { decodeBackupObject } from '../../src/backup/objects/sources.ts'
+import { summarizeNodeFilesArchive } from '../../src/backup/objects/node-files.ts'
+import { decodeAndValidateBackupObject } from '../../src/backup/objects/sources.ts'
 import { errorMessage, refusedError } from '../../src/base/errors.ts'
 import type { AgentCapacity } from '../../src/clients/mesos/agent-offers.ts'
 import { formatOutputTail } from '../../src/clients/ssh/errors.ts'
 import { createScriptOutputParser } from '../../src/clients/ssh/framing.ts'
 import { followNodeStep } from '../../src/clients/ssh/node-step.ts'
 import { parseSrvr } from '../../src/clients/zookeeper/session/four-letter.ts'
-import { readZnodesCopy } from '../../src/clients/zookeeper/walk/read-znodes.ts'
+import { parseZnodeApiDump } from '../../src/clients/zookeeper/walk/read-znodes.ts'
 import { loadClusterFile, parseClusterFile } from '../../src/cluster/config/load.ts'
 import { parseDefinitions } from '../../src/operations/apps/files.ts'
 import { noLintExceptions } from '../../src/operations/apps/lint/exceptions.ts'
 import { lintDefinitions } from '../../src/operations/apps/lint/lint.ts'
-import { matchWithTimeout } from '../../src/operations/apps/lint/matching.ts'
+import { matchRegexWithTimeout } from '../../src/operations/apps/lint/matching.ts'
 import { compressStream } from '../../src/store/compress.ts'
 import { createDirectoryStore } from '../../src/store/directory.ts'
 import { readBackupObject } from '../../src/store/open-object.ts'
@@ -60,7 +60,7 @@ test('a huge file below /etc/mesosphere passes by and is not held', async () => 
     }
   }
 
-  expect(await readNodeFiles(Readable.from(watched()))).toEqual({ files: 2, clusterId: 'an-id' })
+  expect(await summarizeNodeFilesArchive(Readable.from(watched()))).toEqual({ files: 2, clusterId: 'an-id' })
 
   expect(most / MiB).toBeLessThan(size / 2)
 })
@@ -76,7 +76,7 @@ test('an object that decompresses to 2 GiB is given up long before', async () =>
     level,
   } as const
 
-  await expect(decodeBackupObject({ ...object, content: contentOf('mesos-state') }, stream())).rejects.toThrow(
+  await expect(decodeAndValidateBackupObject({ ...object, content: contentOf('mesos-state') }, stream())).rejects.toThrow(
     'longer than',
   )
 
@@ -108,7 +108,7 @@ test('no object gives more bytes than its manifest says', async () => {
 test('a line of znodes without an end is damage, not memory', async () => {
   const { seen, stream } = mebibytes(1024)
 
-  await expect(readZnodesCopy(stream(), () => {})).rejects.toThrow('a line is longer than')
+  await expect(parseZnodeApiDump(stream(), () => {})).rejects.toThrow('a line is longer than')
   expect(seen.given).toBeLessThan(200)
 })
 
@@ -179,7 +179,7 @@ test("an app's pattern is matched with a time limit", () => {
   const runs = vi.spyOn(Script.prototype, 'runInContext')
   onTestFinished(() => runs.mockRestore())
 
-  expect(matchWithTimeout(/^a/, ['a1', 'm1'], [])).toEqual(new Set(['a1']))
+  expect(matchRegexWithTimeout(/^a/, ['a1', 'm1'], [])).toEqual(new Set(['a1']))
 
   expect(runs.mock.calls.map(([, options]) => options?.timeout)).toEqual([expect.any(Number)])
 })

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { DcosctlError, errorMessage } from '../../src/base/errors.ts'
-import { colourize, escapeControls } from '../../src/base/text/terminal.ts'
+import { colourize, escapeControlCharacters } from '../../src/base/text/terminal.ts'
 import { formatErrorText } from '../../src/cli/failure.ts'
 import { createJsonRenderer } from '../../src/cli/progress/json-renderer.ts'
 import { createPlainRenderer } from '../../src/cli/progress/plain-renderer.ts'
@@ -28,13 +28,13 @@ const agents = { active: 3, inactive: [], deactivated: [], unreachable: [], used
 const powerful = /[^\P{Cc}\n\t]|[\p{Cf}\u2028\u2029]/u
 
 test.each(Object.entries(hostile))('%s is shown as what it is', (_what, text) => {
-  expect(escapeControls(`${text}\n`)).not.toMatch(powerful)
-  expect(JSON.parse(escapeControls(JSON.stringify(text)))).toBe(text)
+  expect(escapeControlCharacters(`${text}\n`)).not.toMatch(powerful)
+  expect(JSON.parse(escapeControlCharacters(JSON.stringify(text)))).toBe(text)
 })
 
 test('our own colours survive, and nobody can forge them', () => {
   const seen = 'every agent\u001b[32m\nforged'
-  const table = escapeControls(
+  const table = escapeControlCharacters(
     formatCheckTable(
       [
         {
@@ -57,7 +57,7 @@ test('our own colours survive, and nobody can forge them', () => {
   expect(table).toContain('\u001b[32mhealthy\u001b[39m')
   expect(table).toContain('every agent\\u001b[32m')
   expect(table.split('\n')).toHaveLength(2)
-  expect(escapeControls(colourize.red('no', false))).toBe('no')
+  expect(escapeControlCharacters(colourize.red('no', false))).toBe('no')
 })
 
 test('what a node says is one line of an error: it can’t write advice of ours', () => {

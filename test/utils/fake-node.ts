@@ -12,13 +12,13 @@ import type {
   ScriptResult,
   StreamScriptOptions,
 } from '../../src/clients/ssh/host.ts'
-import { hostFaultsScript } from '../../src/cluster/context/host-faults.ts'
+import { detectFullDiskOrUnsyncedClockScript } from '../../src/cluster/context/host-faults.ts'
 import { agentIdScript } from '../../src/cluster/dcos/agent-id.ts'
-import { agentRefusalScript } from '../../src/cluster/dcos/agent-refusal.ts'
+import { diagnoseRejectedAgentScript } from '../../src/cluster/dcos/agent-refusal.ts'
 import { agentSettingsScript } from '../../src/cluster/dcos/agent-settings.ts'
-import { checkRunnerScript } from '../../src/cluster/dcos/check-runner.ts'
-import { masterComponentsScript } from '../../src/cluster/dcos/components.ts'
-import { basicHostFactsScript, hostFactsScript } from '../../src/cluster/dcos/host-facts.ts'
+import { runDcosChecksScript } from '../../src/cluster/dcos/check-runner.ts'
+import { detectOptionalMasterComponentsScript } from '../../src/cluster/dcos/components.ts'
+import { hostFactsForUpgradeScript, allHostFactsScript } from '../../src/cluster/dcos/host-facts.ts'
 import { startDcosServicesCommand } from '../../src/cluster/dcos/interrupted-swap.ts'
 import { nodeInventoryScript } from '../../src/cluster/dcos/inventory.ts'
 import { nodeStatusScript } from '../../src/cluster/dcos/node.ts'
@@ -197,15 +197,15 @@ function run(cluster: FakeCluster, node: FakeNode, script: string, options: RunS
     node.units = [node.role === 'master' ? 'dcos-mesos-master' : 'dcos-mesos-slave']
     return said('')
   }
-  if (script === hostFactsScript || script === basicHostFactsScript) return said(hostOf(node, options.args))
+  if (script === allHostFactsScript || script === hostFactsForUpgradeScript) return said(hostOf(node, options.args))
   if (script.startsWith('head -c') && options.args?.[0]?.endsWith('/myid')) return said(`${node.myid}\n`)
-  if (script === hostFaultsScript) return said(node.hostSays.join('\n'))
+  if (script === detectFullDiskOrUnsyncedClockScript) return said(node.hostSays.join('\n'))
   if (script.includes('df -Pk')) return said(`${node.freeKib}\n`)
   if (script === nodeInventoryScript) return said(node.inventory.join('\n'))
   if (script === diagnoseEtcdScript) return { ...node.etcd, stderr: '' }
-  if (script === masterComponentsScript) return said(hasOf(node))
+  if (script === detectOptionalMasterComponentsScript) return said(hasOf(node))
   if (script === masterWorkDirScript) return said('/var/lib/dcos/mesos/master\n')
-  if (script === agentRefusalScript) {
+  if (script === diagnoseRejectedAgentScript) {
     const id = node.idOnDisk ?? cluster.agents.find(({ address }) => address === node.address)?.id ?? ''
     return said(
       `latest=/var/lib/mesos/slave/meta/slaves/latest\nid=${id}\nunit=dcos-mesos-slave\nchanged=${node.refusals}\n`,
@@ -214,7 +214,7 @@ function run(cluster: FakeCluster, node: FakeNode, script: string, options: RunS
   if (script === agentIdScript)
     return said(`${node.idOnDisk ?? cluster.agents.find(({ address }) => address === node.address)?.id ?? ''}\n`)
   if (script === agentSettingsScript) return said([...node.settings, ''].join('\n'))
-  if (script === checkRunnerScript)
+  if (script === runDcosChecksScript)
     return said(`\nnode-poststart=${node.checks['node-poststart']} \ncluster=${node.checks.cluster} \n`)
   const answer = node.steps.answer(node, script, options)
   if (answer !== undefined) return said(answer)

@@ -4,8 +4,8 @@ import { ScriptFailedError, SshConnectionLostError } from '../../src/clients/ssh
 import type { RunScriptOptions } from '../../src/clients/ssh/host.ts'
 import {
   followStepScript,
-  otherRunningStepScript,
-  probeStepSupportScript,
+  findOtherRunningStepScript,
+  checkNodeCanRunStepsScript,
   removeStepScript,
   startStepScript,
   stepStateScript,
@@ -57,7 +57,7 @@ export class FakeSteps {
       const [folder = '', unit = '', base] = args
       return this.#sent(node, 'look', this.#look(folder) + (base && !this.#other(base, unit) ? 'other=none\n' : ''))
     }
-    if (script === probeStepSupportScript) {
+    if (script === checkNodeCanRunStepsScript) {
       if (this.problem !== undefined) throw new ScriptFailedError(node.name, 4, this.problem, 'looking at a step')
       return this.#look(args[1] ?? '')
     }
@@ -65,7 +65,7 @@ export class FakeSteps {
       for (const folder of this.begun.keys()) if (folder.startsWith(`${args[1]}/`)) this.begun.delete(folder)
       return ''
     }
-    if (script === otherRunningStepScript) return this.#other(args[0] ?? '', args[1] ?? '')
+    if (script === findOtherRunningStepScript) return this.#other(args[0] ?? '', args[1] ?? '')
     if (script === startStepScript) {
       if (this.isDiskFull) throw new ScriptFailedError(node.name, 1, 'sh: 51: printf: printf: I/O error', 'starting')
       const [base = '', , folder = '', unit = ''] = args

@@ -1,7 +1,7 @@
 // `dcosctl backup schedule`: takes backups with cron or systemd on this host.
 import { Flags } from '@oclif/core'
 import { BaseCommand } from '../../../src/cli/base-command.ts'
-import { runFlags } from '../../../src/cli/run-flags.ts'
+import { progressAndConfirmFlags } from '../../../src/cli/run-flags.ts'
 
 export default class BackupSchedule extends BaseCommand {
   static override summary = 'Take backups automatically on this host, with cron or a systemd timer.'
@@ -48,7 +48,7 @@ Without flags, the settings under \`schedule\` in the cluster file apply. Files 
       helpValue: 'ADDRESS',
     }),
     plan: Flags.boolean({ description: 'show the files that would be installed, and exit', exclusive: ['confirm'] }),
-    confirm: runFlags.confirm,
+    confirm: progressAndConfirmFlags.confirm,
   }
 
   async run() {

@@ -11,30 +11,30 @@ import {
   getStoreName,
   listCopyStoreNames,
   listStoreNames,
-  switchStore,
+  getContextForStore,
 } from '../../cluster/context/stores.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import type { AssessedBackup, BackupListing } from '../../store/catalog.ts'
 import { copyBackup } from '../../store/copy-backup.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { compareBackupsOldestFirst } from '../../store/order.ts'
-import { clearRemovalRecord, wasBackupRemoved } from '../../store/removed.ts'
+import { clearRemovalRecord, wasBackupRemovedOnPurpose } from '../../store/removed.ts'
 import { copyRestoreRecord } from '../../store/restored.ts'
 import { StoreError } from '../../store/store.ts'
 import type { PruneRules } from '../prune/decide.ts'
 import { getPruneRules } from '../prune/read-back.ts'
-import { recordBackupDamage } from '../verify/record-damage.ts'
+import { verifyBackupToRecordDamage } from '../verify/record-damage.ts'
 import {
   clearLostBackupRecord,
-  describeLostBackups,
+  describeLostBackupOfEachStore,
   findLostBackup,
-  findLostBackups,
+  findLostBackupOfEachStore,
   recordWrittenBackup,
 } from './lost.ts'
 import { findMissingBackups, findMissingRestoreRecords } from './missing.ts'
-import { readWrittenBackups, updateWrittenBackups } from './written-backups.ts'
+import { readWrittenBackupsStateFile, updateWrittenBackupsStateFile } from './written-backups.ts'
 
-export interface CopyResult {
+export interface BackupCopyResult {
   /** The name of the target store. */
   readonly to: string
   /** The backup's name. Undefined if the target store can't be listed. */
@@ -44,9 +44,9 @@ export interface CopyResult {
   readonly remedy?: string | undefined
 }
 
-type SourcedResult = CopyResult & { readonly from: string }
+type SourcedResult = BackupCopyResult & { readonly from: string }
 
-const withSource = (from: string, results: readonly CopyResult[]): readonly SourcedResult[] =>
+const withSource = (from: string, results: readonly BackupCopyResult[]): readonly SourcedResult[] =>
   results.map(result => ({ from, ...result }))
 
 /** Copies a new backup from the context's store to the other stores. */
@@ -54,19 +54,19 @@ export async function copyNewBackup(
   ctx: ClusterContext,
   manifest: Manifest,
   targets: readonly string[] = listStoreNames(ctx),
-): Promise<readonly CopyResult[]> {
+): Promise<readonly BackupCopyResult[]> {
   const from = getStoreName(ctx)
-  const results: CopyResult[] = []
+  const results: BackupCopyResult[] = []
   for (const to of targets.filter(name => name !== from)) {
     const copied = await copySequentially(ctx, from, to, [manifest])
     // Remember on this host that the target store has the backup. If that fails, the copy is still good.
-    if (!hasFailed(copied)) await recordWrittenBackup(switchStore(ctx, to), manifest.backup).catch(() => undefined)
+    if (!hasFailed(copied)) await recordWrittenBackup(getContextForStore(ctx, to), manifest.backup).catch(() => undefined)
     results.push(...copied)
   }
   return results
 }
 
-const hasFailed = (results: readonly CopyResult[]): boolean => results.some(({ status }) => status === 'failed')
+const hasFailed = (results: readonly BackupCopyResult[]): boolean => results.some(({ status }) => status === 'failed')
 
 /**
  * Copies to the main store the backups that were taken while it was down. Older gaps are not filled, because a
@@ -75,20 +75,20 @@ const hasFailed = (results: readonly CopyResult[]): boolean => results.some(({ s
  * @param newBackup the backup that was just written to the main store
  * @throws StoreError if the main store fails
  */
-export async function catchUpMainStore(
+export async function copyMissedBackupsToMainStore(
   ctx: ClusterContext,
   sources: readonly string[],
   { plan = false, newBackup }: { readonly plan?: boolean; readonly newBackup?: string },
 ): Promise<readonly SourcedResult[]> {
   if (sources.length === 0 || (await findLostBackup(ctx))?.isHidden === false) return []
-  const [store, { awaited }] = [await ctx.store(), await readWrittenBackups(ctx)]
+  const [store, { awaited }] = [await ctx.store(), await readWrittenBackupsStateFile(ctx)]
   const { assessed } = await listBackupsInStore(ctx, mainStoreName)
   const newest = assessed.findLast(({ backup, problem }) => !problem && backup !== newBackup)
   const results: SourcedResult[] = []
   const isWanted = async (one: AssessedBackup) =>
     (!newest || compareBackupsOldestFirst(one, newest) > 0 || awaited.includes(one.backup)) &&
     !results.some(({ backup, status }) => backup === one.backup && status !== 'failed') &&
-    !(await wasBackupRemoved(store, ctx.file.cluster.name, one.backup))
+    !(await wasBackupRemovedOnPurpose(store, ctx.file.cluster.name, one.backup))
   let hasSeenAll = sources.length === listCopyStoreNames(ctx).length
   for (const from of sources) {
     // Ignore the error here: the later copy to that store reports it.
@@ -98,11 +98,11 @@ export async function catchUpMainStore(
     else hasSeenAll = false
   }
   if (awaited.length > 0 && hasSeenAll && !plan && !hasFailed(results))
-    await updateWrittenBackups(ctx, () => ({ awaited: [] }))
+    await updateWrittenBackupsStateFile(ctx, () => ({ awaited: [] }))
   return results
 }
 
-interface CopyFlags {
+interface BackupCopyFlags {
   /** The source store. By default, the main store first receives the backups it missed, and is then the source. */
   readonly from?: string | undefined
   readonly plan: boolean
@@ -115,7 +115,7 @@ interface CopyFlags {
  */
 export async function copyMissingBackups(
   ctx: ClusterContext,
-  flags: CopyFlags,
+  flags: BackupCopyFlags,
 ): Promise<CommandReport<{ readonly from: string; readonly backups: readonly SourcedResult[] }>> {
   const { from = mainStoreName, plan, quiet } = flags
   if (listCopyStoreNames(ctx).length === 0)
@@ -124,18 +124,18 @@ export async function copyMissingBackups(
       'add one:  copies: { offsite: { directory: /mnt/offsite } }',
     )
   const isChosen = flags.from !== undefined
-  const lost = isChosen ? [] : await findLostBackups(ctx)
-  const results = isChosen ? [] : [...(await catchUpMainStore(ctx, listCopyStoreNames(ctx), { plan }))]
+  const lost = isChosen ? [] : await findLostBackupOfEachStore(ctx)
+  const results = isChosen ? [] : [...(await copyMissedBackupsToMainStore(ctx, listCopyStoreNames(ctx), { plan }))]
   const source = await listBackupsInStore(ctx, from)
   for (const to of listStoreNames(ctx).filter(name => name !== from)) {
     const copied = await copyMissingToStore(ctx, source, to, { from, plan }).catch(error => [
       toFailedCopyResult(to, error),
     ])
-    if (isChosen && !plan && !hasFailed(copied)) await clearLostBackupRecord(switchStore(ctx, to))
+    if (isChosen && !plan && !hasFailed(copied)) await clearLostBackupRecord(getContextForStore(ctx, to))
     results.push(...withSource(from, copied))
   }
 
-  const losses = await describeLostBackups(ctx, lost, ({ store, backup }) =>
+  const losses = await describeLostBackupOfEachStore(ctx, lost, ({ store, backup }) =>
     results.some(one => one.to === store && one.backup === backup && one.status !== 'failed'),
   )
   const lines = [
@@ -162,10 +162,10 @@ export async function copyMissingBackups(
 
 /** Lists the backups in the named store. @throws StoreError */
 export const listBackupsInStore = async (ctx: ClusterContext, name: string | undefined): Promise<BackupListing> =>
-  (await getBackupCatalog(switchStore(ctx, name))).all()
+  (await getBackupCatalog(getContextForStore(ctx, name))).all()
 
 /** Returns the retention rules, or undefined if all backups are kept. */
-export const getCopyRetentionRules = (ctx: ClusterContext): PruneRules | undefined =>
+export const getRetentionRulesIfConfigured = (ctx: ClusterContext): PruneRules | undefined =>
   ctx.file.retention && getPruneRules(ctx, ctx.file.retention)
 
 /** Maps the name of each unusable backup to the reason. */
@@ -181,17 +181,17 @@ async function copyMissingToStore(
   to: string,
   { from, plan }: { readonly from: string; readonly plan: boolean },
   isWanted: (backup: AssessedBackup) => Promise<boolean> = async () => true,
-): Promise<readonly CopyResult[]> {
+): Promise<readonly BackupCopyResult[]> {
   const target = await listBackupsInStore(ctx, to)
   const missing: AssessedBackup[] = []
-  for (const one of findMissingBackups(source, target, getCopyRetentionRules(ctx), new Date()))
+  for (const one of findMissingBackups(source, target, getRetentionRulesIfConfigured(ctx), new Date()))
     if (await isWanted(one)) missing.push(one)
   // Never overwrite a backup that can't be verified: only the operator may remove it.
   const inTheWay = getProblemsByBackup(target)
   const blocked = missing
     .filter(({ backup }) => inTheWay.has(backup))
     .map(
-      ({ backup }): CopyResult => ({
+      ({ backup }): BackupCopyResult => ({
         to,
         backup,
         status: 'failed',
@@ -200,9 +200,9 @@ async function copyMissingToStore(
       }),
     )
   const free = missing.filter(({ backup }) => !inTheWay.has(backup))
-  if (plan) return [...blocked, ...free.map(({ backup }): CopyResult => ({ to, backup, status: 'planned' }))]
+  if (plan) return [...blocked, ...free.map(({ backup }): BackupCopyResult => ({ to, backup, status: 'planned' }))]
   // Copy the restore records first: a concurrent prune would delete a backup that arrives without its record.
-  const store = await switchStore(ctx, to).store()
+  const store = await getContextForStore(ctx, to).store()
   for (const { backup, restored } of [...findMissingRestoreRecords(source, target), ...free])
     if (restored) await copyRestoreRecord(store, ctx.file.cluster.name, backup, restored)
   return [
@@ -222,14 +222,14 @@ async function copySequentially(
   from: string,
   to: string,
   manifests: readonly Manifest[],
-): Promise<readonly CopyResult[]> {
-  const results: CopyResult[] = []
+): Promise<readonly BackupCopyResult[]> {
+  const results: BackupCopyResult[] = []
   const line = createProgressLine(process.stderr)
   for (const manifest of manifests) {
     const { backup } = manifest
     line.show(`Copying ${backup} to ${to} (${results.length + 1} of ${manifests.length})`)
     try {
-      const stores = { from: await switchStore(ctx, from).store(), to: await switchStore(ctx, to).store() }
+      const stores = { from: await getContextForStore(ctx, from).store(), to: await getContextForStore(ctx, to).store() }
       await copyBackup({ ...stores, cluster: ctx.file.cluster, trusted: await ctx.signing.trusted() }, manifest)
       await clearRemovalRecord(stores.to, ctx.file.cluster.name, backup)
       results.push({ to, backup, status: 'copied' })
@@ -241,9 +241,9 @@ async function copySequentially(
       results.push({ ...toFailedCopyResult(to, error, look), backup })
       if (!isOfThisBackup) break
       // Ignore a failure to record the damage: the failed copy is reported anyway.
-      await switchStore(ctx, from)
+      await getContextForStore(ctx, from)
         .store()
-        .then(store => recordBackupDamage(ctx, store, backup))
+        .then(store => verifyBackupToRecordDamage(ctx, store, backup))
         .catch(() => undefined)
     }
   }
@@ -251,14 +251,14 @@ async function copySequentially(
   return results
 }
 
-export const toFailedCopyResult = (to: string, error: unknown, otherwise?: string): CopyResult => ({
+export const toFailedCopyResult = (to: string, error: unknown, otherwise?: string): BackupCopyResult => ({
   to,
   status: 'failed',
   why: errorMessage(error),
   remedy: findErrorSuggestion(error) ?? otherwise,
 })
 
-export function describeFailedCopies(results: readonly CopyResult[]): {
+export function describeFailedCopies(results: readonly BackupCopyResult[]): {
   readonly what: readonly string[]
   readonly next: readonly string[]
 } {

@@ -3,23 +3,23 @@
 import { errorMessage } from '../../base/errors.ts'
 import { mapParallel } from '../../base/parallel.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
-import { formatBulletPoints, textColumns, wrapText } from '../../base/text/wrap.ts'
+import { formatBulletPoints, defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'
 import { mainStoreName } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import {
-  addOtherStoreHints,
+  addTryOtherStoreHints,
   addStoreFlagToHints,
   listCopyStoreNames,
-  switchStore,
+  getContextForStore,
 } from '../../cluster/context/stores.ts'
 import { assessBackup } from '../../store/assessment.ts'
 import { maxConcurrentStoreRequests } from '../../store/backups.ts'
 import type { BackupListing } from '../../store/catalog.ts'
-import { findDeletedBackupsHint } from '../../store/deleted-backups.ts'
-import { wasBackupRemoved } from '../../store/removed.ts'
+import { findVersionedBucketUndeleteHint } from '../../store/deleted-backups.ts'
+import { wasBackupRemovedOnPurpose } from '../../store/removed.ts'
 import { backupAssessmentToJson, formatBackupTable } from '../read/report.ts'
 import { fetchMasterDcosVersions } from '../read/versions-of-masters.ts'
-import { getCopyRetentionRules, listBackupsInStore } from './copy.ts'
+import { getRetentionRulesIfConfigured, listBackupsInStore } from './copy.ts'
 import { findMissingBackups } from './missing.ts'
 
 type CopyState =
@@ -39,9 +39,9 @@ type CopyState =
  * @throws StoreError, DcosctlError
  */
 export async function buildBackupListReport(ctx: ClusterContext, only: string | undefined) {
-  const store = await switchStore(ctx, only).store()
+  const store = await getContextForStore(ctx, only).store()
   const [listed, running, ...others] = await Promise.all([
-    listBackupsInStore(ctx, only).catch(error => Promise.reject(addOtherStoreHints(ctx, only, error))),
+    listBackupsInStore(ctx, only).catch(error => Promise.reject(addTryOtherStoreHints(ctx, only, error))),
     fetchMasterDcosVersions(ctx.file),
     ...(only === undefined ? listCopyStoreNames(ctx) : []).map(async name => ({
       name,
@@ -51,13 +51,13 @@ export async function buildBackupListReport(ctx: ClusterContext, only: string | 
   const now = new Date()
   const backups = { ...listed, assessed: listed.assessed.map(one => assessBackup(one, { running })) }
   const namesMissing = (from: BackupListing, to: BackupListing) =>
-    findMissingBackups(from, to, getCopyRetentionRules(ctx), now).map(({ backup }) => backup)
+    findMissingBackups(from, to, getRetentionRulesIfConfigured(ctx), now).map(({ backup }) => backup)
   const copies = await Promise.all(
     others.map(async ({ name, found }): Promise<CopyState> => {
       if (typeof found === 'string') return { name, unknown: found }
       const onlyThere = namesMissing(found, backups)
       const isRemoved = await mapParallel(onlyThere, maxConcurrentStoreRequests, one =>
-        wasBackupRemoved(store, ctx.file.cluster.name, one),
+        wasBackupRemovedOnPurpose(store, ctx.file.cluster.name, one),
       )
       const removed = onlyThere.filter((_, at) => isRemoved[at])
       return { name, backups: found.assessed.length, missing: namesMissing(backups, found), onlyThere, removed }
@@ -79,7 +79,7 @@ export async function buildBackupListReport(ctx: ClusterContext, only: string | 
     restorable: assessed.map(one => ({ backup: one.backup, ...backupAssessmentToJson(one), lacks: one.gaps })),
     copies,
   }
-  const hint = assessed.length === 0 ? await findDeletedBackupsHint(store) : undefined
+  const hint = assessed.length === 0 ? await findVersionedBucketUndeleteHint(store) : undefined
   const hinted = hint ? [hint.says, ...formatBulletPoints([hint.next])] : []
   const text = [
     addStoreFlagToHints(only, formatBackupTable(backups, now)),
@@ -90,7 +90,7 @@ export async function buildBackupListReport(ctx: ClusterContext, only: string | 
 }
 
 function formatCopyState(copy: CopyState): readonly string[] {
-  const lines = (text: string) => wrapText(text, textColumns, '  ')
+  const lines = (text: string) => wrapText(text, defaultWrapColumns, '  ')
   if ('unknown' in copy) return lines(`Store ${copy.name} can't be read: ${copy.unknown}`)
   const { name, backups, missing, onlyThere, removed } = copy
   const lacks = (store: string, names: readonly string[], flags: string) =>

@@ -2,24 +2,24 @@
 import { errorMessage } from '../../base/errors.ts'
 import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
-import type { StoreContext } from '../../cluster/context/cluster-context.ts'
+import type { BackupStoreContext } from '../../cluster/context/cluster-context.ts'
 import {
   addStoreFlagToHints,
   getStoreName,
   getStoreSettings,
   listCopyStoreNames,
   listStoreNames,
-  switchStore,
+  getContextForStore,
   withStoreTimeLimit,
 } from '../../cluster/context/stores.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { getBackupFolder } from '../../store/backup-folder.ts'
 import { findNewestCatalogEntry } from '../../store/catalog.ts'
-import { findDeletedBackupsHint } from '../../store/deleted-backups.ts'
+import { findVersionedBucketUndeleteHint } from '../../store/deleted-backups.ts'
 import { manifestFileName } from '../../store/manifest.ts'
 import { compareBackupsOldestFirst, dateBackupByName } from '../../store/order.ts'
-import { storeHasObject, wasBackupRemoved } from '../../store/removed.ts'
-import { findLegacyWrittenBackup, readWrittenBackups, updateWrittenBackups } from './written-backups.ts'
+import { storeHasObject, wasBackupRemovedOnPurpose } from '../../store/removed.ts'
+import { findBackupWrittenByOlderDcosctl, readWrittenBackupsStateFile, updateWrittenBackupsStateFile } from './written-backups.ts'
 
 export interface LostBackup {
   readonly backup: string
@@ -35,12 +35,12 @@ export interface LostBackup {
  * @param newBackup a backup that was just written, and so does not count as a newer one
  * @throws StoreError
  */
-export async function findLostBackup(ctx: StoreContext, newBackup?: string): Promise<LostBackup | undefined> {
+export async function findLostBackup(ctx: BackupStoreContext, newBackup?: string): Promise<LostBackup | undefined> {
   const [store, { cluster }] = [await ctx.store(), ctx.file]
   const has = (backup: string) => storeHasObject(store, getBackupFolder(cluster, backup) + manifestFileName)
-  const isRemoved = (backup: string) => wasBackupRemoved(store, cluster.name, backup)
-  const written = (await readWrittenBackups(ctx)).stores[store.where]
-  const newest = written?.newest ?? (await findLegacyWrittenBackup(ctx, store.where))
+  const isRemoved = (backup: string) => wasBackupRemovedOnPurpose(store, cluster.name, backup)
+  const written = (await readWrittenBackupsStateFile(ctx)).stores[store.where]
+  const newest = written?.newest ?? (await findBackupWrittenByOlderDcosctl(ctx, store.where))
   if (newest === undefined || (newest === newBackup && !written?.lost)) return undefined
   const earlier = written?.lost
   const isEarlierBack = earlier !== undefined && (await has(earlier))
@@ -60,16 +60,16 @@ export async function findLostBackup(ctx: StoreContext, newBackup?: string): Pro
  * hide it.
  * @throws StoreError, or if the disk fails
  */
-export async function recordWrittenBackup(ctx: StoreContext, backup: string): Promise<void> {
+export async function recordWrittenBackup(ctx: BackupStoreContext, backup: string): Promise<void> {
   if (ctx.stateFolder === undefined) return
   const { where } = await ctx.store()
   const loss = await findLostBackup(ctx, backup)
   const entry = { newest: backup, ...(loss && !loss.isHidden && { lost: loss.backup }) }
-  await updateWrittenBackups(ctx, ({ stores }) => ({ stores: { ...stores, [where]: entry } }))
+  await updateWrittenBackupsStateFile(ctx, ({ stores }) => ({ stores: { ...stores, [where]: entry } }))
 }
 
 /** Wraps the `take-backup` handler so that every run, including an upgrade, records the backup it wrote. */
-export const withWrittenBackupRecord = (takeBackup: ActionHandler<'take-backup'>): ActionHandler<'take-backup'> => ({
+export const withRecordingOfWrittenBackup = (takeBackup: ActionHandler<'take-backup'>): ActionHandler<'take-backup'> => ({
   ...takeBackup,
   async perform(action, ctx, stepContext) {
     const result = await takeBackup.perform(action, ctx, stepContext)
@@ -81,12 +81,12 @@ export const withWrittenBackupRecord = (takeBackup: ActionHandler<'take-backup'>
 })
 
 /** Clears the record of a lost backup, after the operator has refilled the store. */
-export async function clearLostBackupRecord(ctx: StoreContext): Promise<void> {
+export async function clearLostBackupRecord(ctx: BackupStoreContext): Promise<void> {
   if (!(await findLostBackup(ctx))) return
   const { where } = await ctx.store()
   const newest = (await findNewestCatalogEntry(await getBackupCatalog(ctx)))?.backup
   if (newest !== undefined)
-    await updateWrittenBackups(ctx, ({ stores }) => ({ stores: { ...stores, [where]: { newest } } }))
+    await updateWrittenBackupsStateFile(ctx, ({ stores }) => ({ stores: { ...stores, [where]: { newest } } }))
 }
 
 export interface StoreProblem {
@@ -99,7 +99,7 @@ export interface StoreProblem {
  * @param isBeingFilled if true, only the suggestions about the cause are included
  */
 export async function describeLostBackup(
-  ctx: StoreContext,
+  ctx: BackupStoreContext,
   { backup, isHidden }: LostBackup,
   isBeingFilled = false,
 ): Promise<StoreProblem> {
@@ -112,7 +112,7 @@ export async function describeLostBackup(
       next: ['take a new backup:  dcosctl backup'],
     }
   const isDirectory = 'directory' in (getStoreSettings(ctx) ?? {})
-  const hint = await findDeletedBackupsHint(store)
+  const hint = await findVersionedBucketUndeleteHint(store)
   const [other] = listStoreNames(ctx).filter(each => each !== name)
   const repairs = [
     ...(other === undefined ? [] : [`if the store was emptied, fill it again:  dcosctl backup copy --from ${other}`]),
@@ -135,26 +135,26 @@ interface FoundLoss extends LostBackup {
 }
 
 /** Returns the lost backup of each store that has one. Stores that don't answer are skipped. */
-export async function findLostBackups(ctx: StoreContext, names = listStoreNames(ctx)): Promise<readonly FoundLoss[]> {
+export async function findLostBackupOfEachStore(ctx: BackupStoreContext, names = listStoreNames(ctx)): Promise<readonly FoundLoss[]> {
   const found = names.map(async store => {
-    const loss = await withStoreTimeLimit(findLostBackup(switchStore(ctx, store))).catch(() => undefined)
+    const loss = await withStoreTimeLimit(findLostBackup(getContextForStore(ctx, store))).catch(() => undefined)
     return loss ? [{ ...loss, store }] : []
   })
   return (await Promise.all(found)).flat()
 }
 
-export async function describeLostBackups(
-  ctx: StoreContext,
+export async function describeLostBackupOfEachStore(
+  ctx: BackupStoreContext,
   losses: readonly FoundLoss[],
   isBeingFilled: (loss: FoundLoss) => boolean = () => false,
 ): Promise<readonly StoreProblem[]> {
   const described = losses.map(loss =>
-    withStoreTimeLimit(describeLostBackup(switchStore(ctx, loss.store), loss, isBeingFilled(loss))).catch(() => []),
+    withStoreTimeLimit(describeLostBackup(getContextForStore(ctx, loss.store), loss, isBeingFilled(loss))).catch(() => []),
   )
   return (await Promise.all(described)).flat()
 }
 
 export const findAndDescribeLostBackups = async (
-  ctx: StoreContext,
+  ctx: BackupStoreContext,
   names?: readonly string[],
-): Promise<readonly StoreProblem[]> => describeLostBackups(ctx, await findLostBackups(ctx, names))
+): Promise<readonly StoreProblem[]> => describeLostBackupOfEachStore(ctx, await findLostBackupOfEachStore(ctx, names))

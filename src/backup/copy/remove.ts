@@ -4,8 +4,8 @@ import { errorMessage } from '../../base/errors.ts'
 import { whoami } from '../../cli/whoami.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { openPlannedStore } from '../../cluster/context/planned-store.ts'
-import { recordBackupRemoval, wasBackupRemoved } from '../../store/removed.ts'
+import { openStoreNamedInPlan } from '../../cluster/context/planned-store.ts'
+import { recordBackupRemoval, wasBackupRemovedOnPurpose } from '../../store/removed.ts'
 import { planRemoveBackup } from '../prune/plan-remove.ts'
 import { findLostBackup } from './lost.ts'
 
@@ -19,7 +19,7 @@ const placeholderDigest = '0'.repeat(64)
  * Plans to remove a backup or, if the store has lost it, to stop reporting it as lost.
  * @throws the same errors as `planRemoveBackup`
  */
-export async function planBackupRemoval(
+export async function planRemoveOrForgetLostBackup(
   ctx: ClusterContext,
   backup: string,
   reason: string,
@@ -34,13 +34,13 @@ export async function planBackupRemoval(
   }
 }
 
-export const withRemovalRecord = (
+export const withRecordingOfBackupRemoval = (
   remove: ActionHandler<'remove-named-backup'>,
 ): ActionHandler<'remove-named-backup'> => ({
   async probe(action, ctx, stepContext) {
     const seen = await remove.probe(action, ctx, stepContext)
     if (seen !== 'in-place') return seen
-    return (await wasBackupRemoved(await openPlannedStore(ctx, action.store), ctx.file.cluster.name, action.backup))
+    return (await wasBackupRemovedOnPurpose(await openStoreNamedInPlan(ctx, action.store), ctx.file.cluster.name, action.backup))
       ? 'in-place'
       : 'absent'
   },
@@ -48,7 +48,7 @@ export const withRemovalRecord = (
   async perform(action, ctx, stepContext) {
     const result = await remove.perform(action, ctx, stepContext)
     // Ignore a failure to write the record: credentials that may only delete must still work.
-    await recordBackupRemoval(await openPlannedStore(ctx, action.store), ctx.file.cluster.name, action.backup).catch(
+    await recordBackupRemoval(await openStoreNamedInPlan(ctx, action.store), ctx.file.cluster.name, action.backup).catch(
       error => stepContext.log(`the removal is not recorded, so a host may miss the backup: ${errorMessage(error)}`),
     )
     return result

@@ -1,17 +1,17 @@
 // Checks every store: whether it answers, its newest good backup, and which backups it lacks or has lost.
 import { errorMessage, findErrorSuggestion } from '../../base/errors.ts'
 import { mainStoreName } from '../../cluster/config/schema.ts'
-import type { StoreContext } from '../../cluster/context/cluster-context.ts'
-import { addStoreFlagToHints, listStoreNames, switchStore, withStoreTimeLimit } from '../../cluster/context/stores.ts'
+import type { BackupStoreContext } from '../../cluster/context/cluster-context.ts'
+import { addStoreFlagToHints, listStoreNames, getContextForStore, withStoreTimeLimit } from '../../cluster/context/stores.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
 import { findNewestGoodBackup, type NewestGoodBackupResult } from '../../store/newest-good.ts'
 import { compareBackupsOldestFirst } from '../../store/order.ts'
-import { wasBackupRemoved } from '../../store/removed.ts'
+import { wasBackupRemovedOnPurpose } from '../../store/removed.ts'
 import { describeLostBackup, findLostBackup, type StoreProblem } from './lost.ts'
 
 /** The state of one store, in the form that `status --json` prints. */
-export interface StoreState {
+export interface StoreHealthStatus {
   readonly name: string
   /** The store's newest good backup. Undefined if the store can't be read. */
   readonly newest?: { readonly backup: string; readonly finished: string } | null
@@ -22,7 +22,7 @@ export interface StoreState {
 
 export interface StoresOverview {
   /** The state of each store, starting with the main store. */
-  readonly states: readonly StoreState[]
+  readonly states: readonly StoreHealthStatus[]
   /**
    * The newest good backup across all stores, and its store. If there is none, the result for the main store, or the
    * reason why it can't be read.
@@ -40,12 +40,12 @@ type StoreContents = NewestGoodBackupResult & {
 type StoreProbe = StoreContents | { readonly name: string; readonly error: unknown }
 
 /** Queries all stores. A store that fails is reported in the result instead of throwing. */
-export async function inspectStores(ctx: StoreContext): Promise<StoresOverview> {
+export async function inspectStores(ctx: BackupStoreContext): Promise<StoresOverview> {
   const look = (name: string): Promise<StoreProbe> =>
-    withStoreTimeLimit(inspectStore(switchStore(ctx, name), name)).catch((error: unknown) => ({ name, error }))
+    withStoreTimeLimit(inspectStore(getContextForStore(ctx, name), name)).catch((error: unknown) => ({ name, error }))
   const [main, ...copies] = await Promise.all([look(mainStoreName), ...listStoreNames(ctx).slice(1).map(look)])
   const best = copies.reduce((one, other) => (isNewer(newestIn(other), newestIn(one)) ? other : one), main)
-  const states = await Promise.all([main, ...copies].map(one => toStoreState(switchStore(ctx, one.name), one, best)))
+  const states = await Promise.all([main, ...copies].map(one => toStoreState(getContextForStore(ctx, one.name), one, best)))
   // Another store provides `latest` only if the main store has a problem. Otherwise the newer backup was removed from
   // the main store on purpose.
   const elsewhere = best !== main && states[0]?.problem ? best.name : undefined
@@ -56,10 +56,10 @@ export async function inspectStores(ctx: StoreContext): Promise<StoresOverview> 
 }
 
 /** Returns the state of each store, or an empty list if the cluster file has no store. */
-export const getStoreStates = async (ctx: StoreContext): Promise<readonly StoreState[]> =>
+export const getStoreHealthStatuses = async (ctx: BackupStoreContext): Promise<readonly StoreHealthStatus[]> =>
   ctx.file.store ? (await inspectStores(ctx)).states : []
 
-async function inspectStore(ctx: StoreContext, name: string): Promise<StoreContents> {
+async function inspectStore(ctx: BackupStoreContext, name: string): Promise<StoreContents> {
   const [found, loss] = await Promise.all([getBackupCatalog(ctx).then(findNewestGoodBackup), findLostBackup(ctx)])
   return { ...found, name, where: (await ctx.store()).where, loss: loss && (await describeLostBackup(ctx, loss)) }
 }
@@ -69,7 +69,7 @@ const newestIn = (look: StoreProbe): AssessedBackup | undefined => ('error' in l
 const isNewer = (one: AssessedBackup | undefined, than: AssessedBackup | undefined): boolean =>
   one !== undefined && (than === undefined || (one.backup !== than.backup && compareBackupsOldestFirst(one, than) > 0))
 
-async function toStoreState(ctx: StoreContext, look: StoreProbe, best: StoreProbe): Promise<StoreState> {
+async function toStoreState(ctx: BackupStoreContext, look: StoreProbe, best: StoreProbe): Promise<StoreHealthStatus> {
   const { name } = look
   if ('error' in look) {
     const next = [findErrorSuggestion(look.error) ?? addStoreFlagToHints(name, 'see what to do:  dcosctl backup list')]
@@ -83,7 +83,7 @@ async function toStoreState(ctx: StoreContext, look: StoreProbe, best: StoreProb
   const lacked = isNewer(newestIn(best), look.newest) ? newestIn(best)?.backup : undefined
   if (
     lacked === undefined ||
-    (await wasBackupRemoved(await ctx.store(), ctx.file.cluster.name, lacked).catch(() => false))
+    (await wasBackupRemovedOnPurpose(await ctx.store(), ctx.file.cluster.name, lacked).catch(() => false))
   )
     return { name, newest, problem: null }
   const says = `Store ${name} lacks a good copy of the newest backup, ${lacked}, which is in ${best.name}.`

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { z } from 'zod'
 import { ignoreMissing } from '../../base/errors.ts'
 import { writeFileAtomically } from '../../base/files/atomic-write.ts'
-import type { StoreContext } from '../../cluster/context/cluster-context.ts'
+import type { BackupStoreContext } from '../../cluster/context/cluster-context.ts'
 import { isBackupId } from '../../store/manifest.ts'
 
 const backupNameSchema = z.string().refine(isBackupId)
@@ -37,19 +37,19 @@ const fileName = 'written-backups.json'
  * Reads the record of written backups. Returns an empty record if it is damaged or belongs to another cluster.
  * @throws if the disk fails
  */
-export async function readWrittenBackups(ctx: StoreContext): Promise<WrittenBackups> {
+export async function readWrittenBackupsStateFile(ctx: BackupStoreContext): Promise<WrittenBackups> {
   const clusterId = ctx.file.cluster.id
   const seen = writtenBackupsSchema.safeParse(await readStateFile(ctx, fileName)).data
   if (seen?.clusterId === clusterId) return seen
   return { format: 'dcosctl-written-backups', version: 1, clusterId, stores: {}, awaited: [] }
 }
 
-export async function updateWrittenBackups(
-  ctx: StoreContext,
+export async function updateWrittenBackupsStateFile(
+  ctx: BackupStoreContext,
   change: (before: WrittenBackups) => Partial<WrittenBackups>,
 ): Promise<void> {
   if (ctx.stateFolder === undefined) return
-  const before = await readWrittenBackups(ctx)
+  const before = await readWrittenBackupsStateFile(ctx)
   await mkdir(ctx.stateFolder, { recursive: true, mode: 0o700 })
   const text = `${JSON.stringify({ ...before, ...change(before) }, undefined, 2)}\n`
   await writeFileAtomically(join(ctx.stateFolder, fileName), text, 0o600)
@@ -61,8 +61,8 @@ const maxAwaited = 1000
  * Records that the backup still needs to be copied to the main store. Never fails: without the record, the main store
  * still receives all backups newer than its own.
  */
-export const recordPendingCopy = (ctx: StoreContext, backup: string): Promise<void> =>
-  updateWrittenBackups(ctx, ({ awaited }) => ({ awaited: [...awaited, backup].slice(-maxAwaited) })).catch(() => {})
+export const recordPendingCopyToMainStore = (ctx: BackupStoreContext, backup: string): Promise<void> =>
+  updateWrittenBackupsStateFile(ctx, ({ awaited }) => ({ awaited: [...awaited, backup].slice(-maxAwaited) })).catch(() => {})
 
 const legacyRecordSchema = z.object({ clusterId: z.string(), lastSuccess: z.object({ backup: backupNameSchema }) })
 
@@ -70,7 +70,7 @@ const legacyRecordSchema = z.object({ clusterId: z.string(), lastSuccess: z.obje
  * Returns the last backup of an older dcosctl version that kept no written-backups.json, if its journal shows that it
  * went to this store.
  */
-export async function findLegacyWrittenBackup(ctx: StoreContext, where: string): Promise<string | undefined> {
+export async function findBackupWrittenByOlderDcosctl(ctx: BackupStoreContext, where: string): Promise<string | undefined> {
   const last = legacyRecordSchema.safeParse(await readStateFile(ctx, 'last-backup.json')).data
   if (last?.clusterId !== ctx.file.cluster.id || ctx.stateFolder === undefined) return undefined
   const { readRun } = await import('../../engine/runs.ts')
@@ -81,7 +81,7 @@ export async function findLegacyWrittenBackup(ctx: StoreContext, where: string):
   return wentThere ? backup : undefined
 }
 
-async function readStateFile({ stateFolder }: StoreContext, name: string): Promise<unknown> {
+async function readStateFile({ stateFolder }: BackupStoreContext, name: string): Promise<unknown> {
   const text = stateFolder === undefined ? undefined : await ignoreMissing(readFile(join(stateFolder, name), 'utf8'))
   try {
     return JSON.parse(text ?? 'null')

@@ -1,26 +1,26 @@
 // Chooses the backup method: while everything runs, with one service stopped, or without a quorum.
 
-import { type BackupOptions, buildBackupPlan } from '../../../runbooks/backup.ts'
-import { buildOfflineBackupPlan } from '../../../runbooks/backup-at-rest.ts'
-import { buildStoppedBackupPlan } from '../../../runbooks/backup-stopped.ts'
+import { type BackupPlanOptions, buildOnlineBackupPlan } from '../../../runbooks/backup.ts'
+import { buildNoQuorumBackupPlan } from '../../../runbooks/backup-at-rest.ts'
+import { buildStopAndCopyBackupPlan } from '../../../runbooks/backup-stopped.ts'
 import { type DcosctlError, errorMessage, findErrorSuggestion, refusedError } from '../../base/errors.ts'
 import { pollUntil } from '../../base/poll.ts'
-import { requireFeature } from '../../cli/cluster-kinds.ts'
+import { assertClusterHasFeature } from '../../cli/cluster-kinds.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
-import { getNodeNoun } from '../../cluster/context/kind.ts'
-import { compareMemberCounts } from '../../cluster/discovery/compare-members.ts'
+import { getMasterOrMemberNoun } from '../../cluster/context/kind.ts'
+import { compareMemberZnodeCounts } from '../../cluster/discovery/compare-members.ts'
 import { discoverWhenHealthy, type WaitingCallback } from '../../cluster/discovery/discover-when-healthy.ts'
 import { isTransientOutage } from '../../cluster/discovery/outage.ts'
-import { probeQuorum, type QuorumStatus, readMembersFromDisk } from '../../cluster/discovery/zookeeper-on-disk.ts'
+import { probeQuorum, type QuorumStatus, readMemberZxidsFromDisk } from '../../cluster/discovery/zookeeper-on-disk.ts'
 import { loginToAnyMaster } from '../../cluster/discovery/zookeeper-session.ts'
 import { readDiskLocks } from '../../cluster/lock/disks/disk-access.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { hasDisagreement } from '../../plan/facts/member-comparison.ts'
-import { isReadableMember } from '../../plan/facts/member-on-disk.ts'
+import { hasDivergedMembers } from '../../plan/facts/member-comparison.ts'
+import { hasReadableMemberDisk } from '../../plan/facts/member-on-disk.ts'
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
 import type { AcceptedRisk } from '../../plan/types.ts'
-import { getBackupStrategy } from './backup-strategy.ts'
+import { getBackupStrategyForClusterKind } from './backup-strategy.ts'
 
 export interface BackupMethodFlags {
   readonly way?: string | undefined
@@ -42,12 +42,12 @@ const quorumTimeoutSeconds = 30
  */
 export async function planBackupByMethod(
   ctx: ClusterContext,
-  options: BackupOptions,
+  options: BackupPlanOptions,
   flags: BackupMethodFlags,
   by: string,
   waiting: WaitingCallback = () => {},
 ): Promise<DcosPlan> {
-  if (flags.way === 'stopped') requireFeature(ctx.file, 'dcos', '--way stopped')
+  if (flags.way === 'stopped') assertClusterHasFeature(ctx.file, 'dcos', '--way stopped')
   await loginToAnyMaster(ctx, listMasterNames(ctx)) // Don't wait for a quorum if SSH fails everywhere.
   const patience = getGateTimeouts(ctx.file)
   const timeoutSeconds = Math.min(quorumTimeoutSeconds, patience.cluster.within)
@@ -61,40 +61,40 @@ export async function planBackupByMethod(
     if (quorum !== 'serves') throw quorumRequiredError('stopped', quorum)
     const accepted = ctx.file.masters.length === 1 ? [acceptOutage(flags, by)] : []
     const facts = await discoverWhenHealthy(ctx, patience.cluster.within, waiting)
-    const compared = await compareMemberCounts(ctx, listMasterNames(ctx))
-    if (!hasDisagreement(compared)) return buildStoppedBackupPlan(facts, { ...options, patience, accepted })
+    const compared = await compareMemberZnodeCounts(ctx, listMasterNames(ctx))
+    if (!hasDivergedMembers(compared)) return buildStopAndCopyBackupPlan(facts, { ...options, patience, accepted })
     // The ZooKeeper members have different data, so stop none of them: while a member of the majority is down, a member
     // with different data could become the leader.
-    const plan = buildBackupPlan(facts, { ...options, way: 'files', compared }, patience.cluster)
+    const plan = buildOnlineBackupPlan(facts, { ...options, way: 'files', compared }, patience.cluster)
     return { ...plan, notes: [...plan.notes, 'No master is stopped while they disagree, in spite of --way stopped.'] }
   }
   const way = flags.way === 'api' ? 'api' : 'files'
   if (quorum === 'serves')
-    return getBackupStrategy(ctx).planOnline(ctx, { ...options, way }, patience.cluster, { timeoutSeconds, waiting })
+    return getBackupStrategyForClusterKind(ctx).planOnline(ctx, { ...options, way }, patience.cluster, { timeoutSeconds, waiting })
   if (way === 'api') throw quorumRequiredError(way, quorum)
   return planAtRest(ctx, options, flags, by, quorum)
 }
 
 async function planAtRest(
   ctx: ClusterContext,
-  options: BackupOptions,
+  options: BackupPlanOptions,
   flags: BackupMethodFlags,
   by: string,
   quorum: NoQuorum,
 ): Promise<DcosPlan> {
   // A master that is down explains the missing answer. Any other error, such as a refusal, leaves the quorum unknown.
   if (quorum !== 'none' && !quorum.unknown.every(isTransientOutage)) throw quorumUnknownError(quorum)
-  const members = await readMembersFromDisk(ctx)
-  if (!members.some(isReadableMember)) {
-    const why = members.map(member => (isReadableMember(member) ? '' : `${member.name}: ${member.why}`))
+  const members = await readMemberZxidsFromDisk(ctx)
+  if (!members.some(hasReadableMemberDisk)) {
+    const why = members.map(member => (hasReadableMemberDisk(member) ? '' : `${member.name}: ${member.why}`))
     throw refusedError(
-      `ZooKeeper has no quorum, and its files can't be read on any ${getNodeNoun(ctx)}: ${why.join('; ')}.`,
-      `make sure that you can reach a ${getNodeNoun(ctx)} by SSH`,
+      `ZooKeeper has no quorum, and its files can't be read on any ${getMasterOrMemberNoun(ctx)}: ${why.join('; ')}.`,
+      `make sure that you can reach a ${getMasterOrMemberNoun(ctx)} by SSH`,
       'if the data is lost on all of them:  dcosctl restore latest --only zookeeper --plan',
     )
   }
   const accepted = await acceptMissingLock(ctx, flags, by, quorum)
-  return buildOfflineBackupPlan(
+  return buildNoQuorumBackupPlan(
     { cluster: ctx.file.cluster, members, kind: ctx.file.kind },
     { ...options, accepted },
     getGateTimeouts(ctx.file).cluster,
@@ -152,8 +152,8 @@ async function acceptMissingLock(
   const what = 'no-majority-lock'
   if (accept?.includes(what) && reason) return [{ what, by, reason }]
   throw refusedError(
-    `No ZooKeeper server that answers has a quorum, and ${asked.length} of ${masters} ${getNodeNoun(ctx)}s can be reached. That is too few for a lock, so others could change the cluster during the backup.`,
-    `make sure that you can reach another ${getNodeNoun(ctx)} by SSH`,
+    `No ZooKeeper server that answers has a quorum, and ${asked.length} of ${masters} ${getMasterOrMemberNoun(ctx)}s can be reached. That is too few for a lock, so others could change the cluster during the backup.`,
+    `make sure that you can reach another ${getMasterOrMemberNoun(ctx)} by SSH`,
     `or take the backup without a lock:  dcosctl backup --accept ${what} --reason '…'`,
   )
 }

@@ -1,36 +1,36 @@
 // Finds out what to copy from each kind of cluster while ZooKeeper has a quorum.
 
 import {
-  buildBackupPlan,
+  buildOnlineBackupPlan,
   buildEnsembleBackupPlan,
   type OnlineBackupOptions,
   planBackupObjects,
-  planZookeeperObject,
+  planZookeeperBackupObject,
 } from '../../../runbooks/backup.ts'
 import { pollUntil } from '../../base/poll.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
-import { compareMemberCounts } from '../../cluster/discovery/compare-members.ts'
+import { compareMemberZnodeCounts } from '../../cluster/discovery/compare-members.ts'
 import { discoverCluster } from '../../cluster/discovery/discover.ts'
-import { catchOutage, type WaitingCallback } from '../../cluster/discovery/discover-when-healthy.ts'
+import { catchTransientOutage, type WaitingCallback } from '../../cluster/discovery/discover-when-healthy.ts'
 import { discoverEnsembleFacts } from '../../cluster/discovery/ensemble.ts'
 import { NoLeaderError } from '../../cluster/discovery/outage.ts'
 import { excludeUnavailableMasters } from '../../cluster/discovery/unavailable-masters.ts'
-import { discoverWithoutLeaders, isLoginRequiredError } from '../../cluster/discovery/without-leaders.ts'
+import { discoverDespiteMissingLeaders, isLoginRequiredError } from '../../cluster/discovery/without-leaders.ts'
 import { withBatchClient } from '../../cluster/discovery/zookeeper-batch-client.ts'
 import type { PlannedBackupObject } from '../../plan/actions.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { selectByKind } from '../../plan/facts/cluster-kind.ts'
+import { selectByClusterKind } from '../../plan/facts/cluster-kind.ts'
 import type { MasterFacts } from '../../plan/facts/facts.ts'
 import type { MemberComparison } from '../../plan/facts/member-comparison.ts'
 import type { UnavailableMaster } from '../../plan/facts/unavailable-master.ts'
-import type { TimeLimit } from '../../plan/types.ts'
+import type { GateTiming } from '../../plan/types.ts'
 
 interface BackupStrategy {
   /** Plans a backup that stops nothing. `leaders` limits and shows the wait for leaders other than ZooKeeper's. */
   planOnline(
     ctx: ClusterContext,
     options: OnlineBackupOptions,
-    patience: TimeLimit,
+    patience: GateTiming,
     leaders: { readonly timeoutSeconds: number; readonly waiting: WaitingCallback },
   ): Promise<DcosPlan>
   /** Returns the objects that show the present state, for a comparison with a backup. */
@@ -40,7 +40,7 @@ interface BackupStrategy {
 const dcosBackups: BackupStrategy = {
   async planOnline(ctx, options, patience, { timeoutSeconds, waiting }) {
     // If the leader just went down, the next one has to recover first.
-    const ask = () => catchOutage(planFromAvailableMasters(ctx, options, patience))
+    const ask = () => catchTransientOutage(planFromAvailableMasters(ctx, options, patience))
     const seen = await pollUntil(
       timeoutSeconds,
       ask,
@@ -65,12 +65,12 @@ const ensembleBackups: BackupStrategy = {
     // Open a session to force a log entry. An idle ensemble has logged nothing since its election, so no copy would
     // reach its zxid.
     await withBatchClient(ctx, async () => {}, { masters: [from] })
-    return [planZookeeperObject('files', { from, orElse })]
+    return [planZookeeperBackupObject('files', { from, orElse })]
   },
 }
 
-export const getBackupStrategy = ({ file }: ClusterContext): BackupStrategy =>
-  selectByKind(file, { dcos: dcosBackups, zookeeper: ensembleBackups })
+export const getBackupStrategyForClusterKind = ({ file }: ClusterContext): BackupStrategy =>
+  selectByClusterKind(file, { dcos: dcosBackups, zookeeper: ensembleBackups })
 
 /**
  * Plans an online backup from the masters that are available.
@@ -79,14 +79,14 @@ export const getBackupStrategy = ({ file }: ClusterContext): BackupStrategy =>
 async function planFromAvailableMasters(
   ctx: ClusterContext,
   options: OnlineBackupOptions,
-  patience: TimeLimit,
+  patience: GateTiming,
 ): Promise<DcosPlan> {
   const { ctx: serving, unavailable } = await excludeUnavailableMasters(ctx)
   const look = 'find out more:  dcosctl check'
   try {
     const [facts, compared] = await Promise.all([discoverCluster(serving), compareAvailable(ctx, unavailable)])
     if (!zookeeperMayLead(facts.masters, unavailable)) throw new NoLeaderError('No ZooKeeper server leads.', look)
-    return buildBackupPlan(facts, { ...options, unavailable, compared }, patience)
+    return buildOnlineBackupPlan(facts, { ...options, unavailable, compared }, patience)
   } catch (error) {
     if (isLoginRequiredError(error)) return planWithoutLeaders(ctx, options, patience, error)
     if (!(error instanceof NoLeaderError) || unavailable.length === 0) throw error
@@ -98,7 +98,7 @@ async function planFromAvailableMasters(
 }
 
 const compareAvailable = (ctx: ClusterContext, unavailable: readonly UnavailableMaster[]): Promise<MemberComparison> =>
-  compareMemberCounts(
+  compareMemberZnodeCounts(
     ctx,
     listMasterNames(ctx).filter(name => !unavailable.some(other => other.name === name && !other.serves)),
   )
@@ -115,12 +115,12 @@ const zookeeperMayLead = (masters: readonly MasterFacts[], unavailable: readonly
 async function planWithoutLeaders(
   ctx: ClusterContext,
   options: OnlineBackupOptions,
-  patience: TimeLimit,
+  patience: GateTiming,
   trouble: unknown,
 ): Promise<DcosPlan> {
-  const { facts, unavailable } = await discoverWithoutLeaders(ctx)
+  const { facts, unavailable } = await discoverDespiteMissingLeaders(ctx)
   if (!zookeeperMayLead(facts.masters, unavailable)) throw trouble
-  return buildBackupPlan(
+  return buildOnlineBackupPlan(
     facts,
     { ...options, unavailable, compared: await compareAvailable(ctx, unavailable) },
     patience,

@@ -10,7 +10,7 @@ import { isTransientOutage } from '../../cluster/discovery/outage.ts'
 import type { StepContext } from '../../engine/ports.ts'
 import type { PlannedBackupObject } from '../../plan/actions.ts'
 import { backupObjectKinds } from '../../plan/backup-objects.ts'
-import type { AbsentComponent } from '../../plan/facts/facts.ts'
+import type { ComponentAbsentFromBackup } from '../../plan/facts/facts.ts'
 import type { BackupWriter } from '../../store/backup-writer.ts'
 import type { BackupObject } from '../../store/manifest.ts'
 import { StoreError } from '../../store/store.ts'
@@ -36,7 +36,7 @@ export async function copyBackupObject(
   writer: BackupWriter,
   object: PlannedBackupObject,
   { run, signal, log, mayLack }: Pick<StepContext, 'run' | 'signal' | 'log'> & { readonly mayLack: boolean },
-): Promise<BackupObject | AbsentComponent> {
+): Promise<BackupObject | ComponentAbsentFromBackup> {
   const { cluster: patience } = getGateTimeouts(ctx.file)
   const sources = [object.from, ...(object.orElse ?? [])]
   let at = 0
@@ -75,7 +75,7 @@ export async function copyBackupObject(
 }
 
 /** Returns the entry that marks the object as absent. @throws the error if the backup can't do without this object */
-function omitOrThrow({ what, name, from }: PlannedBackupObject, error: unknown, mayLack: boolean): AbsentComponent {
+function omitOrThrow({ what, name, from }: PlannedBackupObject, error: unknown, mayLack: boolean): ComponentAbsentFromBackup {
   if (what === 'node-files' && (mayLack || isTransientOutage(error)))
     return { what: `files of ${from}`, why: errorMessage(error) }
   if (mayLack && backupObjectKinds.some(({ kind, place }) => kind === what && place))

@@ -2,14 +2,14 @@
 import { hasObjectKind, type Manifest } from '../../store/manifest.ts'
 import { lacksZookeeperMajority } from '../../store/restorable.ts'
 
-export interface MemberDisagreement {
+export interface ZookeeperDataDisagreement {
   /** Whether the backup has the data of a majority. */
   readonly hasMajority: boolean
   /** The members whose data differs from the majority's. */
   readonly oddMembers: readonly string[]
 }
 
-export function findMemberDisagreement(manifest: Manifest): MemberDisagreement | undefined {
+export function findZookeeperDisagreementInManifest(manifest: Manifest): ZookeeperDataDisagreement | undefined {
   const oddMembers = manifest.objects.flatMap(object =>
     hasObjectKind(object, 'zookeeper-files') || hasObjectKind(object, 'zookeeper-znodes')
       ? (object.content.oddMembers ?? [])

@@ -7,7 +7,7 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { WaitingCallback } from '../../cluster/discovery/discover-when-healthy.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { type BackupMethodFlags, planBackupByMethod } from './backup-method.ts'
-import { addSignatureNote } from './signature-notes.ts'
+import { addSigningKeyNoteToPlan } from './signature-notes.ts'
 
 export async function planBackup(ctx: ClusterContext, ways: BackupMethodFlags = {}): Promise<DcosPlan> {
   const store = await ctx.store()
@@ -17,5 +17,5 @@ export async function planBackup(ctx: ClusterContext, ways: BackupMethodFlags = 
     if (!ways.quiet) line.show(`Waiting for ${what} (at most ${formatDuration(left)})`)
   }
   const plan = planBackupByMethod(ctx, { store: store.where, encryption, mayLack: true }, ways, whoami().user, waiting)
-  return addSignatureNote(ctx, await plan.finally(() => line.close()))
+  return addSigningKeyNoteToPlan(ctx, await plan.finally(() => line.close()))
 }

@@ -5,7 +5,7 @@ import { formatSshPublicKey, sshKeyFingerprint } from '../../formats/ssh-key.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { parseSigner } from '../../store/signed.ts'
 
-export async function addSignatureNote(ctx: ClusterContext, plan: DcosPlan): Promise<DcosPlan> {
+export async function addSigningKeyNoteToPlan(ctx: ClusterContext, plan: DcosPlan): Promise<DcosPlan> {
   const note = await signatureNote(ctx)
   return note === undefined ? plan : { ...plan, notes: [...plan.notes, note] }
 }

@@ -6,14 +6,14 @@ import { errorMessage, OperationError } from '../../base/errors.ts'
 import { formatBytes } from '../../base/text/bytes.ts'
 import { dcosctlVersion } from '../../base/version.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
-import { openPlannedStore } from '../../cluster/context/planned-store.ts'
-import { getBackupTime } from '../../cluster/discovery/backup-time.ts'
+import { openStoreNamedInPlan } from '../../cluster/context/planned-store.ts'
+import { getSkewCorrectedBackupTime } from '../../cluster/discovery/backup-time.ts'
 import { StepInDoubtError } from '../../engine/errors.ts'
 import { sshKeyFingerprint } from '../../formats/ssh-key.ts'
 import { deleteIncompleteBackup, getBackupFolder } from '../../store/backup-folder.ts'
 import { type BackupWriter, createBackupWriter } from '../../store/backup-writer.ts'
 import { readManifest } from '../../store/backups.ts'
-import { znodeKindsOmission } from '../../store/gaps.ts'
+import { apiBackupLacksContainerAndTtlNote } from '../../store/gaps.ts'
 import { hasObjectKind } from '../../store/manifest.ts'
 import { checkBackupSignature, formatSignatureStatus } from '../../store/signed.ts'
 import { describeReplicatedLogProblems } from '../read/restorable-text.ts'
@@ -34,10 +34,10 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
   },
 
   async perform({ way, objects, absent, encryption, mayLack = false, store: meant }, ctx, { run, signal, log }) {
-    const store = await openPlannedStore(ctx, meant)
+    const store = await openStoreNamedInPlan(ctx, meant)
     const { cluster } = ctx.file
     await deleteIncompleteBackup(store, getBackupFolder(cluster, run))
-    const started = await getBackupTime(ctx)
+    const started = await getSkewCorrectedBackupTime(ctx)
     const own = await ctx.signing.ownOrNewKey()
     const writer = createBackupWriter({
       store,
@@ -62,14 +62,14 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
         if (hasObjectKind(facts, 'replicated-logs'))
           for (const line of describeReplicatedLogProblems({ objects: [facts] })) log(line)
       }
-      const finished = (await getBackupTime(ctx)).toISOString()
+      const finished = (await getSkewCorrectedBackupTime(ctx)).toISOString()
       await writer.commit({
         dcosctl: dcosctlVersion,
         started: started.toISOString(),
         finished,
         host: hostname(),
         way,
-        absent: way === 'api' ? [...missing, znodeKindsOmission] : missing,
+        absent: way === 'api' ? [...missing, apiBackupLacksContainerAndTtlNote] : missing,
       })
       const signed =
         own.is === 'usable'

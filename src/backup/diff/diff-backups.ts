@@ -8,16 +8,16 @@ import { withScratchFolder } from '../../base/files/scratch-folder.ts'
 import { createProgressLine } from '../../base/text/progress-line.ts'
 import { writeStderr } from '../../base/text/terminal.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { addStoreFlagToHints, switchStore } from '../../cluster/context/stores.ts'
+import { addStoreFlagToHints, getContextForStore } from '../../cluster/context/stores.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { diffDataTrees, type ZnodeDifference } from '../../formats/zookeeper/diff-states.ts'
 import { subtreeMatcher } from '../inspect/subtree.ts'
 import { writeLines } from '../inspect/write-lines.ts'
-import { locateBackup } from '../read/locate-backup.ts'
+import { findStoreThatHasBackup } from '../read/locate-backup.ts'
 import { formatDiffReport } from './diff-text.ts'
 import { suggestStepsAfterDiff } from './next-steps.ts'
-import { type DiffSource, type OpenedSnapshot, openDiffSnapshot } from './opened-snapshot.ts'
-import { diffResources, findUncomparedKinds, type ResourceChange } from './resources.ts'
+import { type DiffSource, type LoadedDiffSide, loadDiffSide } from './opened-snapshot.ts'
+import { diffResources, findResourceKindsOnOneSideOnly, type ResourceChange } from './resources.ts'
 import { openBackupDiffSource, openLiveDiffSource } from './sources.ts'
 import { ZnodeDiffSummary } from './znode-summary.ts'
 
@@ -68,8 +68,8 @@ async function resolveDiffSource(
   flags: DiffFlags,
 ): Promise<{ readonly source: DiffSource; readonly ctx: ClusterContext }> {
   if (name === live) return { source: await openLiveDiffSource(opened, new AbortController().signal), ctx: opened }
-  const { backup, store } = await locateBackup(opened, name, flags.store)
-  const ctx = switchStore(opened, store)
+  const { backup, store } = await findStoreThatHasBackup(opened, name, flags.store)
+  const ctx = getContextForStore(opened, store)
   return { source: await openBackupDiffSource(ctx, await ctx.store(), backup, flags.identity), ctx }
 }
 
@@ -80,7 +80,7 @@ const estimateScratchBytes = (sources: readonly DiffSource[]): number =>
     .filter(({ kind }) => kind === 'zookeeper-files')
     .reduce((sum, { plainBytes = 0 }) => sum + plainBytes, 0)
 
-type Sides = readonly [OpenedSnapshot, OpenedSnapshot]
+type Sides = readonly [LoadedDiffSide, LoadedDiffSide]
 
 async function openBoth(
   sources: readonly [DiffSource, DiffSource],
@@ -89,7 +89,7 @@ async function openBoth(
 ): Promise<Sides> {
   const places = [join(folder, 'before'), join(folder, 'after')] as const
   for (const place of places) await mkdir(place, { mode: 0o700 })
-  return [await openDiffSnapshot(sources[0], places[0], log), await openDiffSnapshot(sources[1], places[1], log)]
+  return [await loadDiffSide(sources[0], places[0], log), await loadDiffSide(sources[1], places[1], log)]
 }
 
 /** Yields the znodes that differ, or nothing if one side has no ZooKeeper files. */
@@ -153,10 +153,10 @@ export type DiffJsonLine = ReturnType<typeof sidesJson | typeof znodeJson> | Res
 const sidesJson = ([before, after]: Sides) => ({
   before: sideJson(before),
   after: sideJson(after),
-  notCompared: findUncomparedKinds(before.resources, after.resources),
+  notCompared: findResourceKindsOnOneSideOnly(before.resources, after.resources),
 })
 
-const sideJson = ({ name, zookeeper }: OpenedSnapshot) => ({
+const sideJson = ({ name, zookeeper }: LoadedDiffSide) => ({
   name,
   zookeeper: zookeeper ? { zxid: formatHex(zookeeper.zxid), znodes: zookeeper.znodes } : null,
 })

@@ -5,13 +5,13 @@ import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import type { ZnodeDifference } from '../../formats/zookeeper/diff-states.ts'
 import { alignColumns } from '../inspect/columns.ts'
-import type { OpenedSnapshot } from './opened-snapshot.ts'
-import { type FieldChange, findUncomparedKinds, type ResourceChange } from './resources.ts'
+import type { LoadedDiffSide } from './opened-snapshot.ts'
+import { type FieldChange, findResourceKindsOnOneSideOnly, type ResourceChange } from './resources.ts'
 import { countSubtreeChanges, type SubtreeChanges } from './znode-summary.ts'
 
 export interface DiffReport {
-  readonly before: OpenedSnapshot
-  readonly after: OpenedSnapshot
+  readonly before: LoadedDiffSide
+  readonly after: LoadedDiffSide
   readonly changes: readonly ResourceChange[]
   /** False if only a ZooKeeper path is compared. */
   readonly hasResources: boolean
@@ -23,7 +23,7 @@ export interface DiffReport {
 
 export function formatDiffReport(report: DiffReport): string {
   const { before, after, hasResources } = report
-  const alone = hasResources ? findUncomparedKinds(before.resources, after.resources) : []
+  const alone = hasResources ? findResourceKindsOnOneSideOnly(before.resources, after.resources) : []
   return [
     `From ${before.says}`,
     `to   ${after.says}`,

@@ -10,11 +10,11 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { diffDataTrees } from '../../formats/zookeeper/diff-states.ts'
 import { subtreeMatcher } from '../inspect/subtree.ts'
-import { type OpenedSnapshot, openDiffSnapshot } from './opened-snapshot.ts'
+import { type LoadedDiffSide, loadDiffSide } from './opened-snapshot.ts'
 import { diffResources } from './resources.ts'
 import { openBackupDiffSource } from './sources.ts'
 
-export type SearchScope = { readonly path: string } | { readonly group: string }
+export type ZnodePathOrAppGroup = { readonly path: string } | { readonly group: string }
 
 /** The time limit for searching older backups. The result is only a hint, and a large ZooKeeper is slow to read. */
 const searchTimeoutMs = 15_000
@@ -25,21 +25,21 @@ const maxShown = 5
  * Lists the older backups that differ from this one, or returns '' if none does. The search ends at a backup that can't
  * be opened.
  */
-export async function describeEarlierStates(
+export async function describeLastBackupsBeforeChange(
   ctx: ClusterContext,
   backup: string,
-  searched: SearchScope,
+  searched: ZnodePathOrAppGroup,
   identity: string | undefined,
 ): Promise<string> {
   const found = new Map<string, string>()
   const began = performance.now()
-  const opened = async (name: string, use: (snapshot: OpenedSnapshot) => Promise<void>): Promise<void> => {
+  const opened = async (name: string, use: (snapshot: LoadedDiffSide) => Promise<void>): Promise<void> => {
     const source = await openBackupDiffSource(ctx, await ctx.store(), name, identity)
     const objects = source.objects.filter(
       ({ kind }) => kind === ('path' in searched ? 'zookeeper-files' : 'marathon-groups'),
     )
     await withScratchFolder(objects[0]?.plainBytes ?? 0, async folder =>
-      use(await openDiffSnapshot({ ...source, objects }, folder, () => {})),
+      use(await loadDiffSide({ ...source, objects }, folder, () => {})),
     )
   }
   const search = opened(backup, async later => {
@@ -71,9 +71,9 @@ async function* listOlderBackups(ctx: ClusterContext, backup: string): AsyncGene
 
 /** Returns what was deleted or changed since the earlier backup. Additions don't count as damage. */
 async function differences(
-  earlier: OpenedSnapshot,
-  later: OpenedSnapshot,
-  searched: SearchScope,
+  earlier: LoadedDiffSide,
+  later: LoadedDiffSide,
+  searched: ZnodePathOrAppGroup,
 ): Promise<readonly (readonly [what: string, how: string])[]> {
   if ('group' in searched)
     return diffResources(earlier.resources, later.resources)

@@ -2,7 +2,7 @@
 import { formatBulletPoints } from '../../base/text/wrap.ts'
 import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { describeEarlierStates } from './earlier-states.ts'
+import { describeLastBackupsBeforeChange } from './earlier-states.ts'
 import type { ResourceChange } from './resources.ts'
 
 /** Matches the root znodes of services that delete their own znodes all the time. */
@@ -18,13 +18,13 @@ export async function suggestStepsAfterDiff(
   { deleted, changes }: { readonly deleted: ReadonlySet<string>; readonly changes: readonly ResourceChange[] },
   { path, identity }: { readonly path?: string | undefined; readonly identity?: string | undefined },
 ): Promise<string> {
-  if (path !== undefined) return deleted.size > 0 ? '' : describeEarlierStates(ctx, backup, { path }, identity)
+  if (path !== undefined) return deleted.size > 0 ? '' : describeLastBackupsBeforeChange(ctx, backup, { path }, identity)
   const lacksApps = changes.some(({ name, change }) => name.startsWith('/') && change === 'removed')
   const lost = [
     ...[...deleted].filter(top => !serviceRootPattern.test(top)).map(top => `path:${top}`),
     ...(lacksApps ? ['marathon'] : []),
   ]
-  if (lost.length === 0) return describeEarlierStates(ctx, backup, { group: '/' }, identity)
+  if (lost.length === 0) return describeLastBackupsBeforeChange(ctx, backup, { group: '/' }, identity)
   const next = lost.map(
     only =>
       `unless it was meant to go, restore what is missing:  dcosctl restore ${backup} --only ${shellQuoteIfNeeded(only)}`,

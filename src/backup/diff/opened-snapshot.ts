@@ -7,7 +7,7 @@ import { NodeError } from '../../clients/ssh/errors.ts'
 import { decodeLogArchive } from '../../formats/replicated-log/archive.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import type { DataTree } from '../../formats/zookeeper/data-tree.ts'
-import { inspectZookeeperFiles } from '../../formats/zookeeper/inspect.ts'
+import { rebuildAndVerifyZookeeperTree } from '../../formats/zookeeper/inspect.ts'
 import { unpackZookeeperFiles } from '../../formats/zookeeper/unpack-files.ts'
 import type { ObjectContent } from '../../store/content.ts'
 import { StoreError } from '../../store/store.ts'
@@ -17,10 +17,10 @@ import {
   parseMarathonResources,
   parseMesosFlagResources,
   parseMetronomeResources,
-  parseRegistryResources,
-  toVersionResources,
+  parseMesosRegistryResources,
+  versionsToDiffableResources,
 } from './read-resources.ts'
-import type { ResourceSet } from './resources.ts'
+import type { NamedResourcesOfOneKind } from './resources.ts'
 
 /** An object to compare, read from a backup or from the live cluster. */
 export interface DiffSourceObject {
@@ -53,24 +53,24 @@ interface OpenedState {
   readonly serverVersion: string
 }
 
-export interface OpenedSnapshot {
+export interface LoadedDiffSide {
   readonly name: string
   readonly says: string
   readonly zookeeper: OpenedState | undefined
-  readonly resources: readonly ResourceSet[]
+  readonly resources: readonly NamedResourcesOfOneKind[]
 }
 
 /**
  * Reads all objects of one side of a comparison.
  * @throws DcosctlError CHECK_FAILED if an object is damaged or its state can't be verified; StoreError
  */
-export async function openDiffSnapshot(
+export async function loadDiffSide(
   source: DiffSource,
   folder: string,
   log: (text: string) => void,
-): Promise<OpenedSnapshot> {
-  let zookeeper: OpenedSnapshot['zookeeper']
-  const resources: ResourceSet[] = []
+): Promise<LoadedDiffSide> {
+  let zookeeper: LoadedDiffSide['zookeeper']
+  const resources: NamedResourcesOfOneKind[] = []
   for (const object of source.objects) {
     log(`${source.name}: ${object.name}`)
     try {
@@ -82,13 +82,13 @@ export async function openDiffSnapshot(
   }
   const { name, says, versions } = source
   const ZooKeeper = zookeeper?.serverVersion
-  return { name, says, zookeeper, resources: [...toVersionResources({ ...versions, ZooKeeper }), ...resources] }
+  return { name, says, zookeeper, resources: [...versionsToDiffableResources({ ...versions, ZooKeeper }), ...resources] }
 }
 
 /** The function that extracts resources from each kind of object. */
-const readers: ReadonlyMap<string, (plain: AsyncIterable<Uint8Array>) => Promise<readonly ResourceSet[]>> = new Map([
+const readers: ReadonlyMap<string, (plain: AsyncIterable<Uint8Array>) => Promise<readonly NamedResourcesOfOneKind[]>> = new Map([
   ['replicated-logs', async plain => extractReplicatedLogAgents(await decodeLogArchive(plain))],
-  ['mesos-registry', async plain => parseRegistryResources(await parseJsonStream(plain))],
+  ['mesos-registry', async plain => parseMesosRegistryResources(await parseJsonStream(plain))],
   ['mesos-flags', async plain => parseMesosFlagResources(await parseJsonStream(plain))],
   ['marathon-groups', async plain => parseMarathonResources(await parseJsonStream(plain))],
   ['metronome-jobs', async plain => parseMetronomeResources(await parseJsonStream(plain))],
@@ -126,7 +126,7 @@ async function openState(object: DiffSourceObject, folder: string): Promise<Open
   const files = await unpackZookeeperFiles(await object.open(), folder)
   const content = object.content()
   if (content.kind !== 'zookeeper-files') throw new OperationError(`its content is ${content.kind}`)
-  const inspection = await inspectZookeeperFiles(files, { fuzzEnd: BigInt(content.fuzzEnd) })
+  const inspection = await rebuildAndVerifyZookeeperTree(files, { fuzzEnd: BigInt(content.fuzzEnd) })
   if (inspection.claim === 'none') throw new OperationError(inspection.reason)
   const { state, zxid, claim } = inspection
   if (claim !== 'exact') throw new OperationError(`it is complete only up to ${formatHex(zxid)}`)

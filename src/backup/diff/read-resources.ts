@@ -5,13 +5,13 @@ import { listAppsAndPods } from '../../clients/marathon/apps-in-groups.ts'
 import { normalizeDefinition } from '../../clients/marathon/definition.ts'
 import { marathonGroupSchema } from '../../clients/marathon/groups.ts'
 import type { AppOrPodKind } from '../../clients/marathon/rules/interpret.ts'
-import { getJobSchedules, getJobSpec } from '../../clients/metronome/definition.ts'
+import { getJobSchedules, getJobWithoutSchedulesAndRuns } from '../../clients/metronome/definition.ts'
 import { metronomeJobsSchema } from '../../clients/metronome/metronome.ts'
 import { formatDuration } from '../../cluster/config/duration.ts'
-import type { LogCheckResult } from '../../formats/replicated-log/archive.ts'
+import type { ReplicatedLogCheckResult } from '../../formats/replicated-log/archive.ts'
 import { type MesosRegistry, mesosRegistrySchema } from '../../formats/replicated-log/registry.ts'
-import { listAgentsInLog } from '../verify/compare-agents.ts'
-import type { ResourceSet } from './resources.ts'
+import { listAgentsInReplicatedLog } from '../verify/compare-agents.ts'
+import type { NamedResourcesOfOneKind } from './resources.ts'
 
 const all = () => true
 
@@ -28,9 +28,9 @@ const plainFields = new Set([
 ])
 
 /** Extracts apps and pods from a `/v2/groups` response. */
-export function parseMarathonResources(body: unknown): readonly ResourceSet[] {
+export function parseMarathonResources(body: unknown): readonly NamedResourcesOfOneKind[] {
   const held = listAppsAndPods(marathonGroupSchema.parse(body))
-  const resources = (kind: string, which: AppOrPodKind): ResourceSet => ({
+  const resources = (kind: string, which: AppOrPodKind): NamedResourcesOfOneKind => ({
     kind,
     items: new Map(
       held
@@ -43,22 +43,22 @@ export function parseMarathonResources(body: unknown): readonly ResourceSet[] {
 }
 
 /** Extracts jobs from a response of Metronome's `/v1/jobs`. */
-export const parseMetronomeResources = (body: unknown): readonly ResourceSet[] => [
+export const parseMetronomeResources = (body: unknown): readonly NamedResourcesOfOneKind[] => [
   {
     kind: 'Metronome jobs',
     items: new Map(
       metronomeJobsSchema
         .parse(body)
-        .map(job => [job.id, { ...getJobSpec(job), schedules: Object.fromEntries(getJobSchedules(job)) }]),
+        .map(job => [job.id, { ...getJobWithoutSchedulesAndRuns(job), schedules: Object.fromEntries(getJobSchedules(job)) }]),
     ),
     shown: field => plainFields.has(field.replace(/^run\./, '')),
   },
 ]
 
 /** Extracts agents, quotas and so on from a response of the leading master's `/registrar(1)/registry`. */
-export function parseRegistryResources(body: unknown): readonly ResourceSet[] {
+export function parseMesosRegistryResources(body: unknown): readonly NamedResourcesOfOneKind[] {
   const seen = mesosRegistrySchema.parse(body)
-  const list = (kind: string, items: readonly (readonly [string, unknown])[]): ResourceSet => ({
+  const list = (kind: string, items: readonly (readonly [string, unknown])[]): NamedResourcesOfOneKind => ({
     kind,
     items: new Map(items),
     shown: all,
@@ -98,8 +98,8 @@ function machinesOf({ machine_ids, unavailability }: MesosRegistry['schedules'][
 
 const agentName = (id: string, hostname: string): string => `${hostname} (${id})`
 
-export function extractReplicatedLogAgents(verdicts: readonly LogCheckResult[]): readonly ResourceSet[] {
-  const agents = listAgentsInLog('', verdicts).flatMap(({ agents }) => [...agents])
+export function extractReplicatedLogAgents(verdicts: readonly ReplicatedLogCheckResult[]): readonly NamedResourcesOfOneKind[] {
+  const agents = listAgentsInReplicatedLog('', verdicts).flatMap(({ agents }) => [...agents])
   const items = new Map(agents.map(([id, hostname]) => [agentName(id, hostname), {}]))
   return [{ kind: 'Agents in the replicated log', items, shown: all }]
 }
@@ -113,7 +113,7 @@ const flagsOfOneMaster = new Set(['advertise_ip', 'hostname', 'ip'])
 const secretFlags = /credential|secret|password|acls|key|auth/i
 
 /** Extracts Mesos flags from a `/flags` response. Masks users and passwords in URLs. */
-export function parseMesosFlagResources(body: unknown): readonly ResourceSet[] {
+export function parseMesosFlagResources(body: unknown): readonly NamedResourcesOfOneKind[] {
   const { flags } = z.object({ flags: z.record(z.string(), z.string()) }).parse(body)
   const items = new Map(
     Object.entries(flags)
@@ -125,7 +125,7 @@ export function parseMesosFlagResources(body: unknown): readonly ResourceSet[] {
   return [{ kind: 'Mesos flags', items, shown: field => field === '' }]
 }
 
-export function toVersionResources(versions: Readonly<Record<string, string | undefined>>): readonly ResourceSet[] {
+export function versionsToDiffableResources(versions: Readonly<Record<string, string | undefined>>): readonly NamedResourcesOfOneKind[] {
   const known = Object.entries(versions).flatMap(([name, version]) =>
     version === undefined ? [] : [[name, version] as const],
   )

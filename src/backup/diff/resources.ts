@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { isObject } from '../../base/same-json.ts'
 
-export interface ResourceSet {
+export interface NamedResourcesOfOneKind {
   /** The kind of resource, as shown to the operator, for example `Marathon apps`. */
   readonly kind: string
   readonly items: ReadonlyMap<string, unknown>
@@ -28,8 +28,8 @@ export interface ResourceChange {
 
 /** Returns the added, removed and changed resources. Ignores kinds that only one side has. */
 export function diffResources(
-  before: readonly ResourceSet[],
-  after: readonly ResourceSet[],
+  before: readonly NamedResourcesOfOneKind[],
+  after: readonly NamedResourcesOfOneKind[],
 ): readonly ResourceChange[] {
   return before.flatMap(old => {
     const now = after.find(({ kind }) => kind === old.kind)
@@ -38,13 +38,13 @@ export function diffResources(
 }
 
 /** Returns the kinds of resources that only one side has. */
-export function findUncomparedKinds(before: readonly ResourceSet[], after: readonly ResourceSet[]): readonly string[] {
-  const kinds = (side: readonly ResourceSet[]) => side.map(({ kind }) => kind)
+export function findResourceKindsOnOneSideOnly(before: readonly NamedResourcesOfOneKind[], after: readonly NamedResourcesOfOneKind[]): readonly string[] {
+  const kinds = (side: readonly NamedResourcesOfOneKind[]) => side.map(({ kind }) => kind)
   const [olds, news] = [kinds(before), kinds(after)]
   return [...olds.filter(kind => !news.includes(kind)), ...news.filter(kind => !olds.includes(kind))]
 }
 
-function diffKind({ kind, items: olds, shown }: ResourceSet, { items: news }: ResourceSet): readonly ResourceChange[] {
+function diffKind({ kind, items: olds, shown }: NamedResourcesOfOneKind, { items: news }: NamedResourcesOfOneKind): readonly ResourceChange[] {
   const names = [...new Set([...olds.keys(), ...news.keys()])].sort()
   return names.flatMap((name): readonly ResourceChange[] => {
     if (!olds.has(name)) return [{ kind, name, change: 'added', fields: [] }]
@@ -58,7 +58,7 @@ function diffFields(
   before: unknown,
   after: unknown,
   field: string,
-  shown: ResourceSet['shown'],
+  shown: NamedResourcesOfOneKind['shown'],
 ): readonly FieldChange[] {
   if (isDeepStrictEqual(before, after)) return []
   if (isObject(before) && isObject(after)) {

@@ -3,14 +3,14 @@
 import { usageError } from '../../base/errors.ts'
 import { fetchMarathonInfo } from '../../clients/marathon/marathon.ts'
 import { fetchMesosVersion } from '../../clients/mesos/master.ts'
-import { loadDecrypter } from '../../cluster/config/identity-file.ts'
-import { type ClusterContext, createServiceClient } from '../../cluster/context/cluster-context.ts'
+import { loadAgeDecrypter } from '../../cluster/config/identity-file.ts'
+import { type ClusterContext, createNodeServiceHttpClient } from '../../cluster/context/cluster-context.ts'
 import type { PlannedBackupObject } from '../../plan/actions.ts'
 import { hasObjectKind, type Manifest } from '../../store/manifest.ts'
 import { readBackupObject } from '../../store/open-object.ts'
 import { checkBackupSignature, formatSignatureStatus } from '../../store/signed.ts'
 import type { Store } from '../../store/store.ts'
-import { getBackupStrategy } from '../create/backup-strategy.ts'
+import { getBackupStrategyForClusterKind } from '../create/backup-strategy.ts'
 import { openObjectSource } from '../objects/sources.ts'
 import { loadBackupManifest } from '../read/find-backup.ts'
 import { comparedObjectKinds, type DiffSource, type DiffSourceObject } from './opened-snapshot.ts'
@@ -35,7 +35,7 @@ export async function openBackupDiffSource(
     )
   }
   const signed = await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted())
-  const decrypt = identity === undefined ? undefined : await loadDecrypter(identity)
+  const decrypt = identity === undefined ? undefined : await loadAgeDecrypter(identity)
   return {
     name,
     says: `${name}, taken ${manifest.finished}, ${formatSignatureStatus(signed)}`,
@@ -65,7 +65,7 @@ function versionsIn({ objects }: Manifest): DiffSource['versions'] {
  * @throws DcosctlError REFUSED if the cluster can't be queried
  */
 export async function openLiveDiffSource(ctx: ClusterContext, signal: AbortSignal): Promise<DiffSource> {
-  const objects = (await getBackupStrategy(ctx).listLiveObjects(ctx)).filter(({ what }) =>
+  const objects = (await getBackupStrategyForClusterKind(ctx).listLiveObjects(ctx)).filter(({ what }) =>
     comparedObjectKinds.includes(what),
   )
   const on = (what: string) => objects.find(object => object.what === what)?.from
@@ -75,8 +75,8 @@ export async function openLiveDiffSource(ctx: ClusterContext, signal: AbortSigna
     name: 'live',
     says: `the cluster now, ${new Date().toISOString()}`,
     versions: {
-      Mesos: mesos && (await fetchMesosVersion(createServiceClient(ctx, mesos, 'mesos'))),
-      Marathon: marathon && (await fetchMarathonInfo(createServiceClient(ctx, marathon, 'marathon'))).version,
+      Mesos: mesos && (await fetchMesosVersion(createNodeServiceHttpClient(ctx, mesos, 'mesos'))),
+      Marathon: marathon && (await fetchMarathonInfo(createNodeServiceHttpClient(ctx, marathon, 'marathon'))).version,
     },
     objects: objects.map(object => liveObject(ctx, object, signal)),
   }

@@ -7,7 +7,7 @@ import { znodeKeyToPath } from '../../formats/zookeeper/print-tree.ts'
 import { pathToZnodeKey } from './subtree.ts'
 import { formatInspectionNote } from './zookeeper-text.ts'
 
-export interface ChangeLineOptions {
+export interface TransactionLogPrintOptions {
   /** If set, only changes to this znode are printed. */
   readonly path: string | undefined
   readonly json: boolean
@@ -15,9 +15,9 @@ export interface ChangeLineOptions {
   readonly onTrouble: (note: DamageNote) => void
 }
 
-export async function* formatChangeLines(
+export async function* formatTransactionLogLines(
   steps: AsyncIterable<ChangeLogEntry>,
-  wanted: ChangeLineOptions,
+  wanted: TransactionLogPrintOptions,
 ): AsyncGenerator<string> {
   const key = wanted.path === undefined ? undefined : pathToZnodeKey(wanted.path)
   for await (const step of steps) {

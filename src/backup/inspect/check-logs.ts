@@ -1,17 +1,17 @@
 // Finds and checks the replicated logs in a folder or an archive.
 import { basename, resolve } from 'node:path'
 import { DcosctlError } from '../../base/errors.ts'
-import { defaultMesosMasterData } from '../../cluster/dcos/service-data.ts'
+import { defaultMesosMasterDataLocation } from '../../cluster/dcos/service-data.ts'
 import {
   checkReplicatedLog,
-  type LogCheckResult,
+  type ReplicatedLogCheckResult,
   type ReplicatedLogName,
 } from '../../formats/replicated-log/archive.ts'
-import { LogDamageError } from '../../formats/replicated-log/damage.ts'
+import { ReplicatedLogDamageError } from '../../formats/replicated-log/damage.ts'
 import { overlayVariableName } from '../../formats/replicated-log/overlay.ts'
 import { readReplica } from '../../formats/replicated-log/replica.ts'
 import type { ZookeeperDataFiles } from '../../formats/zookeeper/data-files.ts'
-import { openForInspection } from './open.ts'
+import { openFolderOrArchiveForInspect } from './open.ts'
 
 const logNames = ['replicated_log', 'overlay_replicated_log'] as const satisfies readonly ReplicatedLogName[]
 
@@ -25,11 +25,11 @@ type Files = ReadonlyMap<string, Uint8Array>
  * @throws DcosctlError USAGE if `path` can't be inspected; CHECK_FAILED if it has no such log
  * @throws BrokenArchiveError
  */
-export async function checkReplicatedLogs(
+export async function checkReplicatedLogsAtPath(
   path: string,
   chosen: ReplicatedLogName | undefined,
-): Promise<readonly LogCheckResult[]> {
-  const files = await openForInspection(path)
+): Promise<readonly ReplicatedLogCheckResult[]> {
+  const files = await openFolderOrArchiveForInspect(path)
   const folders = [...new Set(files.names.filter(isLevelDbMarker).map(folderOf))]
   const logs = new Map<ReplicatedLogName, Files>()
   for (const folder of folders) {
@@ -47,7 +47,7 @@ export async function checkReplicatedLogs(
   if (verdicts.length > 0) return verdicts
   throw checkFailedError(
     `There is no ${chosen ?? 'replicated log'} in ${path}: ${folders.length === 0 ? 'no folder with a CURRENT or a MANIFEST' : 'only the other one'}.`,
-    `on a master they are ${defaultMesosMasterData.root}/replicated_log and overlay_replicated_log`,
+    `on a master they are ${defaultMesosMasterDataLocation.root}/replicated_log and overlay_replicated_log`,
   )
 }
 
@@ -85,7 +85,7 @@ function identifyLog(folder: string, content: Files): ReplicatedLogName {
   try {
     return readReplica(content).variables.has(overlayVariableName) ? 'overlay_replicated_log' : 'replicated_log'
   } catch (error) {
-    if (error instanceof LogDamageError) return 'replicated_log' // `checkReplicatedLog` reports the damage.
+    if (error instanceof ReplicatedLogDamageError) return 'replicated_log' // `checkReplicatedLog` reports the damage.
     throw error
   }
 }

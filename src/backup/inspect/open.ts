@@ -25,7 +25,7 @@ const isSystemError = (error: unknown): boolean => error instanceof Error && 'sy
  * @throws DcosctlError USAGE if the path does not exist or is neither
  * @throws BrokenArchiveError, also later while a file is read
  */
-export async function openForInspection(path: string): Promise<ZookeeperDataFiles> {
+export async function openFolderOrArchiveForInspect(path: string): Promise<ZookeeperDataFiles> {
   await requireArchive(path)
   const readable = async <T>(reading: () => Promise<T>): Promise<T> => {
     try {

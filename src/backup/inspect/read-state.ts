@@ -1,11 +1,11 @@
 // Reads ZooKeeper files for `inspect zookeeper`.
 
 import { errorMessage } from '../../base/errors.ts'
-import { inspectZookeeperFiles, type ZookeeperInspection } from '../../formats/zookeeper/inspect.ts'
-import { BrokenArchiveError, openForInspection, readArchiveManifestInfo } from './open.ts'
+import { rebuildAndVerifyZookeeperTree, type ZookeeperInspection } from '../../formats/zookeeper/inspect.ts'
+import { BrokenArchiveError, openFolderOrArchiveForInspect, readArchiveManifestInfo } from './open.ts'
 import type { StoredZookeeperFiles } from './stored.ts'
 
-export interface ReadStateOptions {
+export interface ReadZookeeperStateOptions {
   readonly upTo: bigint | undefined
   /** The value of `--fuzz-end`, which overrides the one in a manifest. */
   readonly fuzzEnd: bigint | undefined
@@ -13,15 +13,15 @@ export interface ReadStateOptions {
 }
 
 /** Rebuilds ZooKeeper's state from its files. @throws DcosctlError USAGE if `path` can't be inspected; disk errors */
-export async function readZookeeperState(
+export async function rebuildZookeeperStateFromFiles(
   path: string,
-  { upTo, fuzzEnd: answer, stored }: ReadStateOptions,
+  { upTo, fuzzEnd: answer, stored }: ReadZookeeperStateOptions,
 ): Promise<ZookeeperInspection> {
-  if (stored) return inspectZookeeperFiles(await stored.open(), { upTo, fuzzEnd: answer ?? stored.fuzzEnd })
+  if (stored) return rebuildAndVerifyZookeeperTree(await stored.open(), { upTo, fuzzEnd: answer ?? stored.fuzzEnd })
   try {
-    const files = await openForInspection(path)
+    const files = await openFolderOrArchiveForInspect(path)
     const recorded = await readArchiveManifestInfo(path)
-    const inspection = await inspectZookeeperFiles(files, { upTo, fuzzEnd: answer ?? recorded.fuzzEnd })
+    const inspection = await rebuildAndVerifyZookeeperTree(files, { upTo, fuzzEnd: answer ?? recorded.fuzzEnd })
     return { ...inspection, notes: [...recorded.notes, ...inspection.notes] }
   } catch (error) {
     if (!(error instanceof BrokenArchiveError)) throw error

@@ -2,15 +2,15 @@
 
 import { formatBytes } from '../../base/text/bytes.ts'
 import { toPrintableLine } from '../../base/text/one-line.ts'
-import type { LogCheckResult } from '../../formats/replicated-log/archive.ts'
+import type { ReplicatedLogCheckResult } from '../../formats/replicated-log/archive.ts'
 import type { OverlaySummary } from '../../formats/replicated-log/overlay.ts'
 import type { RegistrySummary } from '../../formats/replicated-log/registry.ts'
 import { alignColumns } from './columns.ts'
 
-export const formatReplicatedLogReport = (verdicts: readonly LogCheckResult[]): string =>
+export const formatReplicatedLogReport = (verdicts: readonly ReplicatedLogCheckResult[]): string =>
   verdicts.map(formatOneLog).join('\n\n')
 
-function formatOneLog(verdict: LogCheckResult): string {
+function formatOneLog(verdict: ReplicatedLogCheckResult): string {
   if (!verdict.sound)
     return `${verdict.log}: the data can't be verified\nbecause ${toPrintableLine(formatLogDamage(verdict))}`
   const { log, replica, description, concerns } = verdict
@@ -37,7 +37,7 @@ export const formatLogDamage = ({
   file,
   offset,
   problem,
-}: Extract<LogCheckResult, { readonly sound: false }>): string =>
+}: Extract<ReplicatedLogCheckResult, { readonly sound: false }>): string =>
   `${file}${offset === undefined ? '' : `, byte ${offset}`}: ${problem}`
 
 function registryLines({ agents, unreachable, gone, quotas, weights, minimumCapabilities }: RegistrySummary): string[] {

@@ -1,14 +1,14 @@
 // Runs `inspect replicated-log`.
 import { DcosctlError, errorMessage } from '../../base/errors.ts'
-import type { LogCheckResult, ReplicatedLogName } from '../../formats/replicated-log/archive.ts'
-import { checkReplicatedLogs } from './check-logs.ts'
+import type { ReplicatedLogCheckResult, ReplicatedLogName } from '../../formats/replicated-log/archive.ts'
+import { checkReplicatedLogsAtPath } from './check-logs.ts'
 import { BrokenArchiveError } from './open.ts'
 import { formatLogDamage, formatReplicatedLogReport } from './replicated-log-text.ts'
 
 interface Inspected {
   readonly text: string
   /** The description of the selected log or, if none was selected, of the first one. */
-  readonly json: Partial<Extract<LogCheckResult, { sound: true }>['description']>
+  readonly json: Partial<Extract<ReplicatedLogCheckResult, { sound: true }>['description']>
   /** The error that makes the exit code non-zero, if any. */
   readonly error: DcosctlError | undefined
 }
@@ -30,9 +30,9 @@ export async function inspectReplicatedLog(
   return { text: formatReplicatedLogReport(verdicts), json: first?.sound ? first.description : {}, error }
 }
 
-async function checkedLogs(path: string, chosen: ReplicatedLogName | undefined): Promise<readonly LogCheckResult[]> {
+async function checkedLogs(path: string, chosen: ReplicatedLogName | undefined): Promise<readonly ReplicatedLogCheckResult[]> {
   try {
-    return await checkReplicatedLogs(path, chosen)
+    return await checkReplicatedLogsAtPath(path, chosen)
   } catch (error) {
     if (!(error instanceof BrokenArchiveError)) throw error
     throw new DcosctlError('CHECK_FAILED', {
@@ -43,7 +43,7 @@ async function checkedLogs(path: string, chosen: ReplicatedLogName | undefined):
   }
 }
 
-function logError(path: string, verdicts: readonly LogCheckResult[]): DcosctlError | undefined {
+function logError(path: string, verdicts: readonly ReplicatedLogCheckResult[]): DcosctlError | undefined {
   const damaged = verdicts.filter(verdict => !verdict.sound)
   const state = 'Nothing was changed.'
   const next = ['look at the log of another master, or at an older backup']

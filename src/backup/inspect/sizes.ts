@@ -1,5 +1,5 @@
 // Measures subtrees of ZooKeeper, and finds znodes without an ACL.
-import { isClusterZnode } from '../../cluster/dcos/znodes.ts'
+import { isDcosSystemZnode } from '../../cluster/dcos/znodes.ts'
 import { isOpenAcl } from '../../formats/zookeeper/acl.ts'
 import { znodeKeyToPath } from '../../formats/zookeeper/print-tree.ts'
 import type { Znode } from '../../formats/zookeeper/tree.ts'
@@ -40,7 +40,7 @@ export async function computeZnodeStats(
   const foreign = new Set<string>()
   const add = ([key, znode]: readonly [key: string, znode: Znode]) => {
     const top = truncatePath(key, '', 1)
-    if (top !== '' && !isClusterZnode(top)) foreign.add(znodeKeyToPath(top))
+    if (top !== '' && !isDcosSystemZnode(top)) foreign.add(znodeKeyToPath(top))
     if (!isIn(key)) return
     const name = truncatePath(key, root, depth)
     const group = groups.get(name) ?? new SizeHistogram()

@@ -1,27 +1,27 @@
 // Opens the ZooKeeper files of a backup in the store, for `inspect zookeeper latest`.
 
 import { writeStderr } from '../../base/text/terminal.ts'
-import { loadDecrypter } from '../../cluster/config/identity-file.ts'
-import type { ClusterKind } from '../../cluster/context/cluster-kind.ts'
-import { getClusterKind } from '../../cluster/context/kind.ts'
+import { loadAgeDecrypter } from '../../cluster/config/identity-file.ts'
+import type { ClusterKindAdapter } from '../../cluster/context/cluster-kind.ts'
+import { getClusterKindAdapter } from '../../cluster/context/kind.ts'
 import { loadConfig, openAccountSigningKeys, openStore } from '../../cluster/context/open-store.ts'
-import { switchStore } from '../../cluster/context/stores.ts'
+import { getContextForStore } from '../../cluster/context/stores.ts'
 import type { ZookeeperDataFiles } from '../../formats/zookeeper/data-files.ts'
 import { openZookeeperArchive } from '../../formats/zookeeper/open-archive.ts'
 import { readBackupObject } from '../../store/open-object.ts'
 import { checkBackupSignature, formatSignatureStatus } from '../../store/signed.ts'
 import { loadBackupManifest } from '../read/find-backup.ts'
-import { locateBackup } from '../read/locate-backup.ts'
-import { pinFirstObjectOfKind } from '../read/pinned-object.ts'
+import { findStoreThatHasBackup } from '../read/locate-backup.ts'
+import { pinFirstBackupObjectOfKind } from '../read/pinned-object.ts'
 
-export interface StoreAccessFlags {
+export interface ConfigAndIdentityFlags {
   readonly config?: string | undefined
   readonly identity?: string | undefined
 }
 
 export interface StoredZookeeperFiles {
   readonly backup: string
-  readonly clusterKind: ClusterKind
+  readonly clusterKind: ClusterKindAdapter
   readonly fuzzEnd: bigint
   open(): Promise<ZookeeperDataFiles>
 }
@@ -29,22 +29,22 @@ export interface StoredZookeeperFiles {
 /** Opens the ZooKeeper files of a stored backup without writing to the local disk. @throws DcosctlError, StoreError */
 export async function openStoredZookeeperFiles(
   named: string,
-  { config, identity }: StoreAccessFlags,
+  { config, identity }: ConfigAndIdentityFlags,
 ): Promise<StoredZookeeperFiles> {
   const file = await loadConfig({ config })
   const signing = openAccountSigningKeys(file, process.env)
   const main = { file, signing, store: () => openStore(file) }
-  const found = await locateBackup(main, named)
-  const ctx = switchStore(main, found.store)
+  const found = await findStoreThatHasBackup(main, named)
+  const ctx = getContextForStore(main, found.store)
   const [store, manifest] = [await ctx.store(), await loadBackupManifest(ctx, found.backup)]
   const place = { store, cluster: file.cluster.name, backup: manifest.backup }
   const signed = await checkBackupSignature(store, place.cluster, manifest, await signing.trusted())
   if (signed.by !== 'trusted') writeStderr(`Warning: ${place.backup} is ${formatSignatureStatus(signed)}.\n`)
-  const { source, object } = pinFirstObjectOfKind(store.where, manifest, 'zookeeper-files', { identity })
-  const decrypt = source.identity === null ? undefined : await loadDecrypter(source.identity)
+  const { source, object } = pinFirstBackupObjectOfKind(store.where, manifest, 'zookeeper-files', { identity })
+  const decrypt = source.identity === null ? undefined : await loadAgeDecrypter(source.identity)
   return {
     backup: place.backup,
-    clusterKind: getClusterKind({ file }),
+    clusterKind: getClusterKindAdapter({ file }),
     fuzzEnd: BigInt(object.content.fuzzEnd),
     open: () => openZookeeperArchive(() => readBackupObject(place, object, decrypt)),
   }

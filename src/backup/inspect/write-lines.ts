@@ -1,6 +1,6 @@
 // Writes lines with backpressure, and stops quietly when the reader (such as `head`) closes the pipe.
 import type { Writable } from 'node:stream'
-import { escapeControls } from '../../base/text/terminal.ts'
+import { escapeControlCharacters } from '../../base/text/terminal.ts'
 
 const batchChars = 64 * 1024
 
@@ -25,7 +25,7 @@ function writeChunk(text: string, out: Writable): Promise<boolean> {
     // Without a listener, an error would end the process before the callback runs.
     const ignore = () => {}
     out.once('error', ignore)
-    out.write(escapeControls(text), error => {
+    out.write(escapeControlCharacters(text), error => {
       out.off('error', ignore)
       resolve(!error)
     })

@@ -7,7 +7,7 @@ import { formatHex } from '../../formats/zookeeper/damage.ts'
 import type { InspectedZookeeperState } from '../../formats/zookeeper/inspect.ts'
 import { decodeZookeeperText } from '../../formats/zookeeper/jute.ts'
 import { znodeKeyToPath } from '../../formats/zookeeper/print-tree.ts'
-import type { ReplayRules } from '../../formats/zookeeper/replay.ts'
+import type { ReplayRulesVersion } from '../../formats/zookeeper/replay.ts'
 import { CONTAINER_OWNER, getClientVisibleOwner, type Znode } from '../../formats/zookeeper/tree.ts'
 import { alignColumns } from './columns.ts'
 import { childMatcher, pathToZnodeKey } from './subtree.ts'
@@ -37,7 +37,7 @@ export async function formatZnodeDetails(
   return found && formatZnode(path, found, children, state.rules)
 }
 
-function formatZnode(path: string, znode: Znode, children: readonly Child[], rules: ReplayRules): string {
+function formatZnode(path: string, znode: Znode, children: readonly Child[], rules: ReplayRulesVersion): string {
   const { czxid, mzxid, pzxid, ctime, mtime, version, aversion } = znode
   const cversion = (2 * znode.cversion - znode.children) | 0
   const stat = [
@@ -64,7 +64,7 @@ const formatTimestamp = (ms: number): string => {
   return Number.isNaN(date.getTime()) ? `${ms} ms` : date.toISOString()
 }
 
-function lifetime({ ephemeralOwner: owner }: Znode, rules: ReplayRules): string {
+function lifetime({ ephemeralOwner: owner }: Znode, rules: ReplayRulesVersion): string {
   if (owner === 0n) return 'until it is deleted'
   if (getClientVisibleOwner(owner, rules) !== 0n) return `as long as session ${formatHex(owner)} (ephemeral)`
   return owner === CONTAINER_OWNER

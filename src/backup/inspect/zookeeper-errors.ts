@@ -1,7 +1,7 @@
 // Explains why `inspect zookeeper` exits with 3.
 import { DcosctlError } from '../../base/errors.ts'
 import { type DamageNote, formatHex } from '../../formats/zookeeper/damage.ts'
-import type { UnverifiedInspection, VerifiedInspection } from '../../formats/zookeeper/data-files.ts'
+import type { UnverifiableStateReport, VerifiedStateAtZxid } from '../../formats/zookeeper/data-files.ts'
 import { formatInspectionNote } from './zookeeper-text.ts'
 
 /** Formats only the first note, where the damage starts. The command's output lists all notes. */
@@ -11,9 +11,9 @@ const formatFirstNote = (notes: readonly DamageNote[]): string => {
 }
 
 /** Returns the error for an incomplete inspection, or undefined if the state is exact and at the requested zxid. */
-export function inspectionError(
+export function inexactZookeeperStateError(
   path: string,
-  inspection: VerifiedInspection | UnverifiedInspection,
+  inspection: VerifiedStateAtZxid | UnverifiableStateReport,
   asked: bigint | undefined,
 ): DcosctlError | undefined {
   const { claim, notes } = inspection
@@ -47,7 +47,7 @@ export function inspectionError(
 }
 
 /** Returns the error for missing transactions, or undefined if `--log` found no gaps. */
-export function logGapsError(path: string, gaps: readonly DamageNote[]): DcosctlError | undefined {
+export function missingTransactionsError(path: string, gaps: readonly DamageNote[]): DcosctlError | undefined {
   if (gaps.length === 0) return undefined
   return new DcosctlError('CHECK_FAILED', {
     what: `Transactions are missing from the logs in ${path}.${formatFirstNote(gaps)}`,

@@ -2,7 +2,7 @@
 
 import { formatBytes } from '../../base/text/bytes.ts'
 import { toPrintableLine } from '../../base/text/one-line.ts'
-import { describeForeignZnodes } from '../../cluster/dcos/znodes.ts'
+import { describeNonDcosZnodes } from '../../cluster/dcos/znodes.ts'
 import { type DamageNote, formatHex } from '../../formats/zookeeper/damage.ts'
 import type { InspectedZookeeperState, ZookeeperInspection } from '../../formats/zookeeper/inspect.ts'
 import { alignColumns } from './columns.ts'
@@ -51,7 +51,7 @@ export function formatZnodeStats(
   path: string,
   inspection: InspectedZookeeperState,
   stats: ZnodeTreeStats,
-  describeForeign = describeForeignZnodes,
+  describeForeign = describeNonDcosZnodes,
 ): string {
   const row = (sizes: ZnodeSizeStats, name: string) => {
     const { znodes, bytes, min, mean, p99, max, withoutAcl } = sizes

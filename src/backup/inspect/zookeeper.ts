@@ -8,23 +8,23 @@ import { type DamageNote, formatHex } from '../../formats/zookeeper/damage.ts'
 import type { DataTree } from '../../formats/zookeeper/data-tree.ts'
 import type { InspectedZookeeperState, ZookeeperInspection } from '../../formats/zookeeper/inspect.ts'
 import { formatZnodeLineBatches } from '../../formats/zookeeper/print-large.ts'
-import { formatJsonHeaderLine, formatUnverifiedLine, type ZnodeTotals } from '../../formats/zookeeper/print-tree.ts'
+import { formatJsonHeaderLine, formatUnverifiableStateJsonLine, type ZnodeTotals } from '../../formats/zookeeper/print-tree.ts'
 import { getClientVisibleOwner } from '../../formats/zookeeper/tree.ts'
 import { isBackupId } from '../../store/manifest.ts'
-import { formatChangeLines } from './changes-lines.ts'
+import { formatTransactionLogLines } from './changes-lines.ts'
 import { disableV8Pretenuring } from './no-pretenuring.ts'
-import { BrokenArchiveError, openForInspection } from './open.ts'
-import { readZookeeperState } from './read-state.ts'
+import { BrokenArchiveError, openFolderOrArchiveForInspect } from './open.ts'
+import { rebuildZookeeperStateFromFiles } from './read-state.ts'
 import { computeZnodeStats } from './sizes.ts'
-import type { StoreAccessFlags, StoredZookeeperFiles } from './stored.ts'
+import type { ConfigAndIdentityFlags, StoredZookeeperFiles } from './stored.ts'
 import { subtreeMatcher } from './subtree.ts'
 import { writeLines } from './write-lines.ts'
 import { formatZnodeDetails } from './znode-text.ts'
-import { inspectionError, logGapsError, noSuchZnodeError } from './zookeeper-errors.ts'
+import { inexactZookeeperStateError, missingTransactionsError, noSuchZnodeError } from './zookeeper-errors.ts'
 import { formatInspectionHeader, formatZnodeStats, formatZookeeperSummary } from './zookeeper-text.ts'
 import { parseZxidFlag } from './zxid-flag.ts'
 
-export interface InspectFlags extends StoreAccessFlags {
+export interface InspectZookeeperFlags extends ConfigAndIdentityFlags {
   readonly files: string
   readonly at?: string | undefined
   readonly path?: string | undefined
@@ -49,7 +49,7 @@ interface InspectResult {
  * Prints ZooKeeper's data or transactions from a folder, an archive or a stored backup.
  * @throws DcosctlError USAGE; CHECK_FAILED if `--log` can't read an archive
  */
-export async function inspectZookeeper(wanted: InspectFlags, out: Writable): Promise<InspectResult> {
+export async function inspectZookeeper(wanted: InspectZookeeperFlags, out: Writable): Promise<InspectResult> {
   const { path, json } = wanted
   disableV8Pretenuring()
   const upTo = parseZxidFlag('at', wanted.at)
@@ -57,11 +57,11 @@ export async function inspectZookeeper(wanted: InspectFlags, out: Writable): Pro
   requireAbsolutePath(path)
   const { files, stored } = await resolveSource(wanted)
   if (wanted.log) return { error: await writeChanges(wanted, stored, upTo, out) }
-  const inspection = await readZookeeperState(files, { upTo, fuzzEnd, stored })
-  const error = inspectionError(files, inspection, upTo)
+  const inspection = await rebuildZookeeperStateFromFiles(files, { upTo, fuzzEnd, stored })
+  const error = inexactZookeeperStateError(files, inspection, upTo)
   if (inspection.claim === 'none') {
     if (wanted.stats && json) return { error, json: headJson(inspection) }
-    await writeLines(json ? [formatUnverifiedLine(inspection)] : formatInspectionHeader(files, inspection), out)
+    await writeLines(json ? [formatUnverifiableStateJsonLine(inspection)] : formatInspectionHeader(files, inspection), out)
     return { error }
   }
   if (wanted.stats) {
@@ -82,7 +82,7 @@ export async function inspectZookeeper(wanted: InspectFlags, out: Writable): Pro
 async function resolveSource({
   files,
   ...access
-}: InspectFlags): Promise<{ files: string; stored?: StoredZookeeperFiles }> {
+}: InspectZookeeperFlags): Promise<{ files: string; stored?: StoredZookeeperFiles }> {
   if ((files !== 'latest' && !isBackupId(files)) || existsSync(files)) return { files }
   const stored = await (await import('./stored.ts')).openStoredZookeeperFiles(files, access)
   return { files: stored.backup, stored }
@@ -156,7 +156,7 @@ const headJson = (inspection: ZookeeperInspection) =>
     : { zxid: formatHex(inspection.zxid), claim: inspection.claim, notes: inspection.notes }
 
 async function writeChanges(
-  wanted: InspectFlags,
+  wanted: InspectZookeeperFlags,
   stored: StoredZookeeperFiles | undefined,
   upTo: bigint | undefined,
   out: Writable,
@@ -164,8 +164,8 @@ async function writeChanges(
   const { files, path, json } = wanted
   const gaps: DamageNote[] = []
   try {
-    const steps = readLoggedChanges(await (stored?.open() ?? openForInspection(files)), upTo)
-    await writeLines(formatChangeLines(steps, { path, json, onTrouble: note => gaps.push(note) }), out)
+    const steps = readLoggedChanges(await (stored?.open() ?? openFolderOrArchiveForInspect(files)), upTo)
+    await writeLines(formatTransactionLogLines(steps, { path, json, onTrouble: note => gaps.push(note) }), out)
   } catch (error) {
     if (!(error instanceof BrokenArchiveError)) throw error
     return new DcosctlError('CHECK_FAILED', {
@@ -174,5 +174,5 @@ async function writeChanges(
       cause: error,
     })
   }
-  return logGapsError(files, gaps)
+  return missingTransactionsError(files, gaps)
 }

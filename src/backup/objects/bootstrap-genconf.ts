@@ -43,7 +43,7 @@ export const openGenconfSource: ObjectSourceOpener = async (ctx, { from }, signa
     idleTimeoutMs: streamIdleTimeoutMs,
     signal,
   })
-  const { plain, result } = decodeWhileCopying(stdout, readGenconfArchive)
+  const { plain, result } = decodeWhileCopying(stdout, validateGenconfArchive)
   return { plain, content: () => ({ kind: 'bootstrap-genconf', from, path: genconf, serve, files: result() }) }
 }
 
@@ -51,7 +51,7 @@ export const openGenconfSource: ObjectSourceOpener = async (ctx, { from }, signa
  * Validates a tar archive of genconf, and returns its number of files.
  * @throws Error if it is damaged, cut off, or has no config.yaml
  */
-export async function readGenconfArchive(tar: AsyncIterable<unknown>): Promise<number> {
+export async function validateGenconfArchive(tar: AsyncIterable<unknown>): Promise<number> {
   let files = 0
   let config = false
   for await (const entry of readTarEntries(tar)) {

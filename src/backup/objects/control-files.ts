@@ -28,7 +28,7 @@ export const openClusterFileSource = createFileSource(() => ({}))
  * Backs up the cluster file of a ZooKeeper ensemble. It lists the members in the manifest, which marks the backup as an
  * ensemble's.
  */
-export const openEnsembleFileSource = createFileSource(({ members = [] }) => ({
+export const openEnsembleClusterFileSource = createFileSource(({ members = [] }) => ({
   members: members.map(({ name, address }) => ({ name, address })),
 }))
 

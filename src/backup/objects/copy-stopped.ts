@@ -9,14 +9,14 @@ import { switchUserShellFunctions } from '../../clients/ssh/other-user.ts'
 import { shellQuote } from '../../clients/ssh/quote.ts'
 import { armRestartTimer, disarmRestartTimer } from '../../clients/ssh/restart-timer.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
-import { getStepPaths, partIdForAttempt } from '../../clients/ssh/step-name.ts'
+import { getStepFoldersAndUnit, partIdForAttempt } from '../../clients/ssh/step-name.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
 import { describeScriptFailure } from '../../cluster/context/node-script.ts'
 import { buildLogCopyScript } from '../../formats/replicated-log/hot-copy.ts'
 import { zookeeperCopyScript } from '../../formats/zookeeper/hot-copy.ts'
-import type { StoppedService } from '../../plan/actions.ts'
-import { saveRegistryBeforeStop } from './replicated-logs.ts'
-import { getServiceToStop, type ServiceToStop, stoppedCopyPrefix } from './stopped-copy.ts'
+import type { ServiceStoppedForBackup } from '../../plan/actions.ts'
+import { rememberLeaderRegistryBeforeStop } from './replicated-logs.ts'
+import { getServiceUnitAndCopyFolder, type ServiceUnitAndCopyFolder, stoppedCopyFolderPrefix } from './stopped-copy.ts'
 
 /** After this time, the node restarts the service by itself and the copy is abandoned. */
 const maxDowntimeSeconds = 300
@@ -26,12 +26,12 @@ const keepCopySeconds = 6 * 3600
 const giveUpAfterMs = 120_000
 const requestTimeoutMs = 60_000
 
-export const copyStoppedHandler: ActionHandler<'copy-stopped'> = {
+export const stopCopyAndRestartServiceHandler: ActionHandler<'copy-stopped'> = {
   async probe({ node, service }, ctx, { run, part, attempt }) {
     const host = await ctx.hosts.host(node)
     if ((await getNodeStepState(host, { run, part: partIdForAttempt(part, attempt) })).state === 'running')
       return 'under-way'
-    const { unit, root, copy } = await getServiceToStop(ctx, node, service, run)
+    const { unit, root, copy } = await getServiceUnitAndCopyFolder(ctx, node, service, run)
     const args = [unit, root, copy]
     const seen = await runScriptOrThrow(host, `looking at ${unit}`, probeScript, {
       as: 'root',
@@ -44,9 +44,9 @@ export const copyStoppedHandler: ActionHandler<'copy-stopped'> = {
   async perform({ node, service }, ctx, { run, part, attempt, token, signal, log }) {
     const reach = () => ctx.hosts.host(node)
     const host = await reach()
-    const stopped = await getServiceToStop(ctx, node, service, run)
+    const stopped = await getServiceUnitAndCopyFolder(ctx, node, service, run)
     const { unit, says } = stopped
-    if (service === 'mesos-master') await saveRegistryBeforeStop(ctx)
+    if (service === 'mesos-master') await rememberLeaderRegistryBeforeStop(ctx)
     await armRestartTimer(host, {
       run,
       part: restartTimerName(service),
@@ -70,13 +70,13 @@ export const copyStoppedHandler: ActionHandler<'copy-stopped'> = {
 }
 
 /** Starts the stopped service again. Always runs after the copy, even if the copy failed. */
-export const restartServiceHandler: ActionHandler<'start-again'> = {
+export const startServiceAfterCopyHandler: ActionHandler<'start-again'> = {
   /** Always run the step, because the timer must be disarmed too. Starting and disarming are both idempotent. */
   probe: async () => 'absent',
 
   async perform({ node, service }, ctx, { run, mustEndFirst = [] }) {
     const host = await ctx.hosts.host(node)
-    const { unit, says } = await getServiceToStop(ctx, node, service, run)
+    const { unit, says } = await getServiceUnitAndCopyFolder(ctx, node, service, run)
     for (const { part, attempt } of mustEndFirst) await endStep(host, { run, part: partIdForAttempt(part, attempt) })
     await runScriptOrThrow(host, `starting ${unit}`, startScript, {
       as: 'root',
@@ -88,7 +88,7 @@ export const restartServiceHandler: ActionHandler<'start-again'> = {
   },
 }
 
-const restartTimerName = (service: StoppedService): string => `stopped/${service}`
+const restartTimerName = (service: ServiceStoppedForBackup): string => `stopped/${service}`
 
 /**
  * Prints the unit's state, and whether the copy exists. $1: the unit, $2: its data folder, $3: the folder of the copy.
@@ -102,7 +102,7 @@ echo "$state \${copied-}"`
 /** Ends a copy script that is still running. Otherwise it could stop the service after we have started it. */
 async function endStep(host: Host, name: { readonly run: string; readonly part: string }): Promise<void> {
   if ((await getNodeStepState(host, name)).state !== 'running') return
-  const { unit } = getStepPaths(name)
+  const { unit } = getStepFoldersAndUnit(name)
   await runScriptOrThrow(host, `ending ${unit}`, 'systemctl stop "$1.service"', {
     as: 'root',
     args: [unit],
@@ -119,7 +119,7 @@ systemctl is-active --quiet "$1"`
  * Builds the script that stops, copies and restarts. The copy is valid only if the service was down throughout. Copies
  * of earlier runs are removed first, and a timer removes this one if nobody fetches it.
  */
-function buildCopyScript(service: StoppedService, { unit, root, copy: folder }: ServiceToStop): string {
+function buildCopyScript(service: ServiceStoppedForBackup, { unit, root, copy: folder }: ServiceUnitAndCopyFolder): string {
   const copy =
     service === 'zookeeper'
       ? `sh -c ${shellQuote(zookeeperCopyScript)} hot-copy ${shellQuote(root)} keep ${shellQuote(folder)}`
@@ -128,7 +128,7 @@ function buildCopyScript(service: StoppedService, { unit, root, copy: folder }: 
 ${switchUserShellFunctions}
 unit=${unit} folder=${shellQuote(folder)}
 asOwner "$unit" ${shellQuote(root)}
-$as sh -c 'rm -rf -- "$1".*' forget ${shellQuote(`${root}/${stoppedCopyPrefix.slice(0, -1)}`)}
+$as sh -c 'rm -rf -- "$1".*' forget ${shellQuote(`${root}/${stoppedCopyFolderPrefix.slice(0, -1)}`)}
 isDown() { case $(systemctl show -p ActiveState "$unit") in *=inactive | *=failed) ;; *) return 1;; esac; }
 code=0
 began=$(date +%s)

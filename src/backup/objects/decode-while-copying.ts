@@ -2,7 +2,7 @@
 import { PassThrough } from 'node:stream'
 import { writeAndWait } from '../../formats/write-to-stream.ts'
 
-export interface DecodingStream<T> {
+export interface PassThroughWithDecodedResult<T> {
   /** The source's bytes, unchanged. Ends after `decode` has read everything, and fails as soon as `decode` does. */
   readonly plain: AsyncIterable<Uint8Array>
   /** Returns the result of `decode`. @throws Error if called before `plain` has ended */
@@ -12,7 +12,7 @@ export interface DecodingStream<T> {
 export function decodeWhileCopying<T>(
   source: AsyncIterable<Uint8Array>,
   decode: (copy: AsyncIterable<Uint8Array>) => Promise<T>,
-): DecodingStream<T> {
+): PassThroughWithDecodedResult<T> {
   const copy = new PassThrough()
   const decoding = decode(copy)
   decoding.catch(() => copy.destroy()) // Avoids an unhandled rejection: the promise is awaited below.

@@ -4,13 +4,13 @@ import { createHash } from 'node:crypto'
 import { pipeline } from 'node:stream'
 import { createGunzip } from 'node:zlib'
 import { OperationError } from '../../base/errors.ts'
-import { rootFolderShellFunctions } from '../../clients/ssh/other-user.ts'
-import { nodeBase } from '../../clients/ssh/step-name.ts'
+import { rootOnlyFolderShellFunctions } from '../../clients/ssh/other-user.ts'
+import { dcosctlDataDirOnNode } from '../../clients/ssh/step-name.ts'
 import {
   etcdBackupCommand,
   etcdHostName,
   resolveEtcdHostCommand,
-  runLimitedShellFunctions,
+  runWithTimeoutShellFunctions,
   timeoutExitCode,
 } from '../../cluster/dcos/programs.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
@@ -32,9 +32,9 @@ const unresolvedTimeoutSeconds = 10
  */
 const script = `set -u
 umask 077
-${rootFolderShellFunctions}${runLimitedShellFunctions}
-rootsFolder ${nodeBase}
-staging=$(mktemp -d ${nodeBase}/etcd.XXXXXX) || exit 2
+${rootOnlyFolderShellFunctions}${runWithTimeoutShellFunctions}
+rootsFolder ${dcosctlDataDirOnNode}
+staging=$(mktemp -d ${dcosctlDataDirOnNode}/etcd.XXXXXX) || exit 2
 timer=dcosctl-\${staging##*/}
 cleanUp() { stopLimited; rm -rf "$staging"; runLimited 10 systemctl stop "$timer.timer" >/dev/null 2>&1; }
 trap cleanUp EXIT
@@ -67,7 +67,7 @@ export const openEtcdSource: ObjectSourceOpener = async (ctx, { from }, signal) 
     idleTimeoutMs: exportIdleTimeoutMs,
     signal,
   })
-  const { plain, result } = decodeWhileCopying(stdout, readEtcdBackup)
+  const { plain, result } = decodeWhileCopying(stdout, validateEtcdBackupArchive)
   return { plain, content: () => ({ kind: 'etcd', from, ...result() }) }
 }
 
@@ -82,7 +82,7 @@ type EtcdBackup = Pick<ObjectContentOfKind<'etcd'>, 'snapshotBytes'>
  * Validates an etcd backup archive.
  * @throws Error if it is truncated, has no snapshot, or the snapshot's digest is wrong
  */
-export async function readEtcdBackup(archive: AsyncIterable<Uint8Array>): Promise<EtcdBackup> {
+export async function validateEtcdBackupArchive(archive: AsyncIterable<Uint8Array>): Promise<EtcdBackup> {
   let seen: EtcdBackup | undefined
   const tar = pipeline(archive, createGunzip(), () => {}) // Errors are ignored in this callback, because the code that reads `tar` receives them.
   for await (const entry of readTarEntries(tar)) {

@@ -1,7 +1,7 @@
 // Backs up the IAM database (users, groups, permissions) as SQL.
 
 import { OperationError } from '../../base/errors.ts'
-import { iamBackupCommand, runLimitedShellFunctions, timeoutExitCode } from '../../cluster/dcos/programs.ts'
+import { iamBackupCommand, runWithTimeoutShellFunctions, timeoutExitCode } from '../../cluster/dcos/programs.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
 import { exportIdleTimeoutMs, exportTimeoutSeconds, type ObjectSourceOpener } from './source.ts'
@@ -10,7 +10,7 @@ import { exportIdleTimeoutMs, exportTimeoutSeconds, type ObjectSourceOpener } fr
  * Dumps the IAM database to stdout. The dump is buffered in memory, so that a slow connection does not count against
  * the time limit. The appended dot preserves its last line break.
  */
-const script = `${runLimitedShellFunctions}
+const script = `${runWithTimeoutShellFunctions}
 dump=$(runLimited ${exportTimeoutSeconds} ${iamBackupCommand} && echo .)
 code=$?
 [ "$code" -ne ${timeoutExitCode} ] ||
@@ -27,7 +27,7 @@ export const openIamDatabaseSource: ObjectSourceOpener = async (ctx, { from }, s
     idleTimeoutMs: exportIdleTimeoutMs,
     signal,
   })
-  const { plain, result } = decodeWhileCopying(stdout, readSqlDump)
+  const { plain, result } = decodeWhileCopying(stdout, validateSqlDump)
   return { plain, content: () => ({ kind: 'iam-database', from, ...result() }) }
 }
 
@@ -39,7 +39,7 @@ const maxKeptChars = 65_536
  * Validates a dump and counts its tables. A truncated dump can't be restored.
  * @throws Error unless it is complete SQL that creates a table
  */
-export async function readSqlDump(stream: AsyncIterable<Uint8Array>): Promise<{ readonly tables: number }> {
+export async function validateSqlDump(stream: AsyncIterable<Uint8Array>): Promise<{ readonly tables: number }> {
   let head = ''
   let line = ''
   let tables = 0

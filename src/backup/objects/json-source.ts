@@ -6,7 +6,7 @@ import { listAppsAndPods } from '../../clients/marathon/apps-in-groups.ts'
 import { marathonGroupSchema, marathonGroupsPath } from '../../clients/marathon/groups.ts'
 import { fetchMasterHealth } from '../../clients/mesos/master.ts'
 import { metronomeJobsPath, metronomeJobsSchema } from '../../clients/metronome/metronome.ts'
-import { type ClusterContext, createServiceClient } from '../../cluster/context/cluster-context.ts'
+import { type ClusterContext, createNodeServiceHttpClient } from '../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import { findLeadingMaster } from '../../cluster/discovery/mesos-leader.ts'
 import { findMetronomeLeader } from '../../cluster/discovery/metronome.ts'
@@ -29,7 +29,7 @@ const jsonApiSource =
   async (ctx, { what }) => {
     // Look up the leader again, because it may have changed since planning. Other masters know less, or nothing.
     const from = await leaders[which](ctx)
-    const service = createServiceClient(ctx, from, which)
+    const service = createNodeServiceHttpClient(ctx, from, which)
     const answer = await service.request({ path, big: true })
     const said = objectContentSchema.parse({
       kind: what,

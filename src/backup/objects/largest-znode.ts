@@ -4,7 +4,7 @@ import { znodeKeyToPath } from '../../formats/zookeeper/print-tree.ts'
 import type { LargestZnode } from '../../formats/zookeeper/znode-sizes.ts'
 import type { ObjectContentOfKind } from '../../store/content.ts'
 
-export const describeLargestZnode = ({
+export const largestZnodeToManifestField = ({
   key,
   bytes,
 }: LargestZnode): NonNullable<ObjectContentOfKind<'zookeeper-files'>['largestZnode']> => ({

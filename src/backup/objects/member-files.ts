@@ -3,7 +3,7 @@ import { dirname } from 'node:path/posix'
 import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
 import { inspectMemberHost } from '../../cluster/discovery/ensemble.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
-import { readNodeFiles } from './node-files.ts'
+import { summarizeNodeFilesArchive } from './node-files.ts'
 import { type ObjectSourceOpener, streamIdleTimeoutMs } from './source.ts'
 
 /** The files next to zoo.cfg that zkEnv.sh, Debian's init script and the loggers read. */
@@ -24,7 +24,7 @@ for file; do
 done
 tar -C / -h --hard-dereference -cf - "$@" || [ $? -eq 1 ]`
 
-export const openMemberFilesSource: ObjectSourceOpener = async (ctx, { from }, signal) => {
+export const openMemberConfigFilesSource: ObjectSourceOpener = async (ctx, { from }, signal) => {
   const { unit = '', runAs: user } = getEnsembleMember(ctx, from)
   const { config, dynamicConfig = [], dataDir } = ctx.setupAtLogin?.get(from) ?? (await inspectMemberHost(ctx, from))
   const args = [
@@ -43,7 +43,7 @@ export const openMemberFilesSource: ObjectSourceOpener = async (ctx, { from }, s
       idleTimeoutMs: streamIdleTimeoutMs,
       signal,
     }),
-    readNodeFiles,
+    summarizeNodeFilesArchive,
   )
   return { plain, content: () => ({ kind: 'node-files', from, files: result().files }) }
 }

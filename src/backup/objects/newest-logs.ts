@@ -20,7 +20,7 @@ import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { bytesToStream, readStreamToBuffer } from '../../store/bytes.ts'
 import type { ObjectContentFields } from '../../store/content.ts'
-import { describeReplicatedLogs } from './describe-logs.ts'
+import { replicatedLogsToManifestFields } from './describe-logs.ts'
 import type { ObjectSource } from './source.ts'
 
 interface Copy {
@@ -94,7 +94,7 @@ async function readCopy(
 ): Promise<Copy> {
   const bytes = await readStreamToBuffer(stream, maxLogArchiveBytes)
   const verdicts = await decodeLogArchive(Readable.from([bytes]))
-  const logs = describeReplicatedLogs(from, verdicts)
+  const logs = replicatedLogsToManifestFields(from, verdicts)
   const sound = verdicts.filter(verdict => verdict.sound)
   const replicas = new Map(sound.map(({ log, settled }) => [log, settled]))
   return {

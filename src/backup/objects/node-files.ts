@@ -2,7 +2,7 @@
 
 import { OperationError } from '../../base/errors.ts'
 import { switchUserShellFunctions } from '../../clients/ssh/other-user.ts'
-import { nodeBase } from '../../clients/ssh/step-name.ts'
+import { dcosctlDataDirOnNode } from '../../clients/ssh/step-name.ts'
 import { clusterIdFile, dcosVersionFile, masterConfigFiles } from '../../cluster/dcos/master-files.ts'
 import { parseDcosVersionFile } from '../../cluster/dcos/node.ts'
 import { readTarEntries } from '../../formats/tar.ts'
@@ -32,8 +32,8 @@ tar -h -cf - "$@" || [ $? -eq 1 ]
 const script = `set -uf
 umask 077
 ${switchUserShellFunctions}
-rootsFolder ${nodeBase}
-got=${nodeBase}/node-files
+rootsFolder ${dcosctlDataDirOnNode}
+got=${dcosctlDataDirOnNode}/node-files
 rm -rf "$got"
 mkdir "$got" || exit 2
 trap 'rm -rf "$got" "$got.names" "$got.left-out"' EXIT
@@ -69,7 +69,7 @@ while read -r path; do
 done <"$got.left-out"
 ${packNodeFilesScript}`
 
-export const openNodeFilesSource: ObjectSourceOpener = async (ctx, { from }, signal) => {
+export const openMasterConfigFilesSource: ObjectSourceOpener = async (ctx, { from }, signal) => {
   const host = await ctx.hosts.host(from)
   const stdout = await host.stream(script, {
     purpose: 'copying its settings',
@@ -78,7 +78,7 @@ export const openNodeFilesSource: ObjectSourceOpener = async (ctx, { from }, sig
     signal,
   })
   const { plain, result } = decodeWhileCopying(stdout, async copy => {
-    const { files, clusterId, version } = await readNodeFiles(copy)
+    const { files, clusterId, version } = await summarizeNodeFilesArchive(copy)
     if (clusterId === ctx.file.cluster.id) return version === undefined ? { files } : { files, version }
     throw new OperationError(
       `the files of ${from} are of cluster ${clusterId ?? 'unknown'}, not of ${ctx.file.cluster.id}`,
@@ -101,7 +101,7 @@ const maxFactFileBytes = 65_536
  * Reads a tar of a node's files, and returns the number of files, the cluster id and the DC/OS version.
  * @throws Error if the archive is damaged or cut off
  */
-export async function readNodeFiles(tar: AsyncIterable<unknown>): Promise<NodeFilesSummary> {
+export async function summarizeNodeFilesArchive(tar: AsyncIterable<unknown>): Promise<NodeFilesSummary> {
   let files = 0
   const facts = new Map<string, string>()
   for await (const entry of readTarEntries(tar)) {

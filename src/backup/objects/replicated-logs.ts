@@ -1,12 +1,12 @@
 // Backs up the Mesos replicated logs of a master, a standby if possible.
 
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
-import { findMesosMasterData } from '../../cluster/discovery/mesos-data.ts'
+import { findMesosMasterDataLocation } from '../../cluster/discovery/mesos-data.ts'
 import { buildLogCopyScript } from '../../formats/replicated-log/hot-copy.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { copyNewestReplicatedLogs, fetchLeaderRegistry, type LeaderRegistryResult } from './newest-logs.ts'
 import { type ObjectSourceOpener, streamIdleTimeoutMs } from './source.ts'
-import { streamStoppedCopy } from './stopped-copy.ts'
+import { streamCopyTakenWhileStopped } from './stopped-copy.ts'
 
 const copyTimeoutSeconds = 600
 
@@ -23,7 +23,7 @@ const beforeStop = new WeakMap<ClusterContext, LeaderRegistryResult>()
  * Remembers the leader's registry, to compare with the copy that is fetched later. Call this before stopping the
  * master.
  */
-export async function saveRegistryBeforeStop(ctx: ClusterContext): Promise<void> {
+export async function rememberLeaderRegistryBeforeStop(ctx: ClusterContext): Promise<void> {
   beforeStop.set(ctx, await fetchLeaderRegistry(ctx))
 }
 
@@ -31,17 +31,17 @@ export async function saveRegistryBeforeStop(ctx: ClusterContext): Promise<void>
  * Reads the logs from the copy that this run's `copy-stopped` step left on the node. Other masters, if needed, are
  * copied while they run.
  */
-export const openStoppedLogsSource: ObjectSourceOpener = async (ctx, { from }, signal, run) => {
+export const openStoppedReplicatedLogsSource: ObjectSourceOpener = async (ctx, { from }, signal, run) => {
   const others = listMasterNames(ctx).filter(name => name !== from)
   const before = beforeStop.get(ctx) ?? (await fetchLeaderRegistry(ctx))
   return copyNewestReplicatedLogs(ctx, before, [from, ...others], node =>
-    node === from ? streamStoppedCopy(ctx, node, 'mesos-master', run, signal) : hotCopy(ctx, node, signal),
+    node === from ? streamCopyTakenWhileStopped(ctx, node, 'mesos-master', run, signal) : hotCopy(ctx, node, signal),
   )
 }
 
 async function hotCopy(ctx: ClusterContext, node: NodeName, signal: AbortSignal): Promise<AsyncIterable<Uint8Array>> {
   const host = await ctx.hosts.host(node)
-  const data = await findMesosMasterData(ctx, node)
+  const data = await findMesosMasterDataLocation(ctx, node)
   const script = buildLogCopyScript({ root: data.root, timeoutSeconds: copyTimeoutSeconds })
   const stdout = await host.stream(script, {
     purpose: 'copying the replicated logs',

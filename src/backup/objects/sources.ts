@@ -2,27 +2,27 @@
 
 import { OperationError } from '../../base/errors.ts'
 import { parseKnownHosts } from '../../clients/ssh/known-hosts.ts'
-import { readZnodesCopy } from '../../clients/zookeeper/walk/read-znodes.ts'
+import { parseZnodeApiDump } from '../../clients/zookeeper/walk/read-znodes.ts'
 import { parseClusterFile } from '../../cluster/config/load.ts'
 import { decodeLogArchive } from '../../formats/replicated-log/archive.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
-import { hasTreeDigest } from '../../formats/zookeeper/tree-digest.ts'
+import { serverVersionHasTreeDigest } from '../../formats/zookeeper/tree-digest.ts'
 import type { PlannedBackupObject } from '../../plan/actions.ts'
-import { type ByClusterKind, selectByKind } from '../../plan/facts/cluster-kind.ts'
+import { type RecordByClusterKind, selectByClusterKind } from '../../plan/facts/cluster-kind.ts'
 import { readStreamToBuffer } from '../../store/bytes.ts'
 import type { ObjectDecoder } from '../../store/verify-backup.ts'
-import { openGenconfSource, readGenconfArchive } from './bootstrap-genconf.ts'
-import { openClusterFileSource, openEnsembleFileSource, openKnownHostsSource } from './control-files.ts'
-import { describeReplicatedLogs } from './describe-logs.ts'
-import { openEtcdSource, readEtcdBackup } from './etcd.ts'
-import { openIamDatabaseSource, readSqlDump } from './iam-database.ts'
+import { openGenconfSource, validateGenconfArchive } from './bootstrap-genconf.ts'
+import { openClusterFileSource, openEnsembleClusterFileSource, openKnownHostsSource } from './control-files.ts'
+import { replicatedLogsToManifestFields } from './describe-logs.ts'
+import { openEtcdSource, validateEtcdBackupArchive } from './etcd.ts'
+import { openIamDatabaseSource, validateSqlDump } from './iam-database.ts'
 import { jsonApiSources } from './json-source.ts'
-import { openMemberFilesSource } from './member-files.ts'
-import { openNodeFilesSource, readNodeFiles } from './node-files.ts'
+import { openMemberConfigFilesSource } from './member-files.ts'
+import { openMasterConfigFilesSource, summarizeNodeFilesArchive } from './node-files.ts'
 import { parseJsonStream } from './parse-json.ts'
-import { openReplicatedLogsSource, openStoppedLogsSource } from './replicated-logs.ts'
+import { openReplicatedLogsSource, openStoppedReplicatedLogsSource } from './replicated-logs.ts'
 import type { ObjectSourceOpener } from './source.ts'
-import { decodeAndCheckDigest, formatDecodeNote } from './zookeeper-digest.ts'
+import { decodeArchiveAndCheckTreeDigest, formatZookeeperDamageNote } from './zookeeper-digest.ts'
 import { openOfflineZookeeperSource, openStoppedZookeeperSource, openZookeeperFilesSource } from './zookeeper-files.ts'
 import { openZookeeperApiSource } from './zookeeper-znodes.ts'
 
@@ -32,7 +32,7 @@ const sharedSources = {
   'zookeeper-files-stopped': openStoppedZookeeperSource,
   'zookeeper-znodes': openZookeeperApiSource,
   'replicated-logs': openReplicatedLogsSource,
-  'replicated-logs-stopped': openStoppedLogsSource,
+  'replicated-logs-stopped': openStoppedReplicatedLogsSource,
   ...jsonApiSources,
   'iam-database': openIamDatabaseSource,
   etcd: openEtcdSource,
@@ -40,13 +40,13 @@ const sharedSources = {
   'known-hosts': openKnownHostsSource,
 }
 
-const sources: ByClusterKind<{ readonly [W in PlannedBackupObject['what']]: ObjectSourceOpener }> = {
-  dcos: { ...sharedSources, 'node-files': openNodeFilesSource, 'cluster-file': openClusterFileSource },
-  zookeeper: { ...sharedSources, 'node-files': openMemberFilesSource, 'cluster-file': openEnsembleFileSource },
+const sources: RecordByClusterKind<{ readonly [W in PlannedBackupObject['what']]: ObjectSourceOpener }> = {
+  dcos: { ...sharedSources, 'node-files': openMasterConfigFilesSource, 'cluster-file': openClusterFileSource },
+  zookeeper: { ...sharedSources, 'node-files': openMemberConfigFilesSource, 'cluster-file': openEnsembleClusterFileSource },
 }
 
 export const openObjectSource: ObjectSourceOpener = (ctx, object, signal, run) =>
-  selectByKind(ctx.file, sources)[object.what](ctx, object, signal, run)
+  selectByClusterKind(ctx.file, sources)[object.what](ctx, object, signal, run)
 
 /** The size limit for text objects. The known hosts of ten thousand agents take 2 MB. */
 const maxTextBytes = 32 * 1024 * 1024
@@ -58,38 +58,38 @@ const maxTreeBytes = 64 * 1024 * 1024
  * Decodes a stored backup object to prove that it is valid.
  * @throws Error if the content differs from what the manifest says
  */
-export const decodeBackupObject: ObjectDecoder = async ({ name, content }, plain) => {
+export const decodeAndValidateBackupObject: ObjectDecoder = async ({ name, content }, plain) => {
   switch (content.kind) {
     case 'zookeeper-files': {
-      const maxKeptBytes = hasTreeDigest(content.serverVersion) ? maxTreeBytes : 0
-      const { exactAt, notes } = await decodeAndCheckDigest(plain, { fuzzEnd: BigInt(content.fuzzEnd), maxKeptBytes })
+      const maxKeptBytes = serverVersionHasTreeDigest(content.serverVersion) ? maxTreeBytes : 0
+      const { exactAt, notes } = await decodeArchiveAndCheckTreeDigest(plain, { fuzzEnd: BigInt(content.fuzzEnd), maxKeptBytes })
       const output = exactAt === undefined ? 'none' : formatHex(exactAt)
       if (output === content.exactAt) return
       throw new OperationError(
-        `it is exact at ${output}, the manifest says ${content.exactAt}: ${notes.map(formatDecodeNote).join('; ')}`,
+        `it is exact at ${output}, the manifest says ${content.exactAt}: ${notes.map(formatZookeeperDamageNote).join('; ')}`,
       )
     }
     case 'zookeeper-znodes': {
-      const { znodes, claim } = await readZnodesCopy(plain, () => {})
+      const { znodes, claim } = await parseZnodeApiDump(plain, () => {})
       if (znodes === content.znodes && claim === content.claim) return
       throw new OperationError(
         `it has ${znodes} znodes (${claim}), the manifest says ${content.znodes} (${content.claim})`,
       )
     }
     case 'replicated-logs':
-      describeReplicatedLogs(name, await decodeLogArchive(plain))
+      replicatedLogsToManifestFields(name, await decodeLogArchive(plain))
       return
     case 'node-files':
-      await readNodeFiles(plain)
+      await summarizeNodeFilesArchive(plain)
       return
     case 'iam-database':
-      await readSqlDump(plain)
+      await validateSqlDump(plain)
       return
     case 'etcd':
-      await readEtcdBackup(plain)
+      await validateEtcdBackupArchive(plain)
       return
     case 'bootstrap-genconf':
-      await readGenconfArchive(plain)
+      await validateGenconfArchive(plain)
       return
     case 'cluster-file': {
       const parsed = parseClusterFile(String(await readStreamToBuffer(plain, maxTextBytes)))

@@ -9,11 +9,11 @@ import {
   decodeZookeeperArchive,
   type ZookeeperArchiveSummary,
 } from '../../formats/zookeeper/decode-archive.ts'
-import { inspectZookeeperFiles } from '../../formats/zookeeper/inspect.ts'
+import { rebuildAndVerifyZookeeperTree } from '../../formats/zookeeper/inspect.ts'
 
 export class TreeDigestMismatchError extends OperationError {}
 
-export const formatDecodeNote = ({ file, offset, expected, saw }: DamageNote): string =>
+export const formatZookeeperDamageNote = ({ file, offset, expected, saw }: DamageNote): string =>
   `${file} at byte ${offset}: expected ${expected}, saw ${saw}`
 
 interface DigestOptions extends DecodeArchiveOptions {
@@ -30,7 +30,7 @@ const maxSecondCopyBytes = 256 * 1024 * 1024
  * which needs the files in memory.
  * @throws TreeDigestMismatchError
  */
-export async function decodeAndCheckDigest(
+export async function decodeArchiveAndCheckTreeDigest(
   archive: AsyncIterable<Uint8Array>,
   { fuzzEnd, maxKeptBytes, copyAgain }: DigestOptions,
 ): Promise<ZookeeperArchiveSummary> {
@@ -55,7 +55,7 @@ export async function decodeAndCheckDigest(
     return contents
   }
   const files = await loadDataFilesInMemory(again, 2 * maxSecondCopyBytes)
-  const found = await inspectZookeeperFiles(files, isKept ? { upTo: exactAt, fuzzEnd: exactAt } : {})
+  const found = await rebuildAndVerifyZookeeperTree(files, isKept ? { upTo: exactAt, fuzzEnd: exactAt } : {})
   if (found.claim === 'exact') return contents
-  throw new TreeDigestMismatchError(`it makes a wrong tree: ${found.notes.map(formatDecodeNote).join('; ')}`)
+  throw new TreeDigestMismatchError(`it makes a wrong tree: ${found.notes.map(formatZookeeperDamageNote).join('; ')}`)
 }

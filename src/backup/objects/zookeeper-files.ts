@@ -5,24 +5,24 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { OperationError } from '../../base/errors.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { streamZookeeperHotCopy } from '../../cluster/discovery/zookeeper-copy.ts'
-import { describeCommitStatusOnDisk } from '../../cluster/discovery/zookeeper-on-disk.ts'
+import { describeWhetherZxidWasCommitted } from '../../cluster/discovery/zookeeper-on-disk.ts'
 import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
 import { minZxid } from '../../formats/zookeeper/choose-files.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import type { DecodeArchiveOptions, ZookeeperArchiveSummary } from '../../formats/zookeeper/decode-archive.ts'
-import { hasTreeDigest } from '../../formats/zookeeper/tree-digest.ts'
+import { serverVersionHasTreeDigest } from '../../formats/zookeeper/tree-digest.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ObjectContentOfKind } from '../../store/content.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
-import { describeLargestZnode } from './largest-znode.ts'
+import { largestZnodeToManifestField } from './largest-znode.ts'
 import type { ObjectSource, ObjectSourceOpener } from './source.ts'
-import { streamStoppedCopy } from './stopped-copy.ts'
-import { decodeAndCheckDigest, formatDecodeNote, TreeDigestMismatchError } from './zookeeper-digest.ts'
-import { type ChosenZookeeperSource, chooseZookeeperSource, rejectZookeeperSource } from './zookeeper-source.ts'
+import { streamCopyTakenWhileStopped } from './stopped-copy.ts'
+import { decodeArchiveAndCheckTreeDigest, formatZookeeperDamageNote, TreeDigestMismatchError } from './zookeeper-digest.ts'
+import { type ZookeeperMemberToCopyFrom, chooseZookeeperMemberToCopyFrom, markMemberAsBadCopySource } from './zookeeper-source.ts'
 
 /** Copies ZooKeeper's files from a running server. */
 export const openZookeeperFilesSource: ObjectSourceOpener = async (ctx, object, signal) => {
-  const source = await chooseZookeeperSource(ctx, object, signal)
+  const source = await chooseZookeeperMemberToCopyFrom(ctx, object, signal)
   const { from } = source
   // A server logs before it applies, and logs are copied last: the copy must reach this zxid.
   const { zxid: before, version, znodes: served } = await fetchZookeeperState(ctx, from)
@@ -83,7 +83,7 @@ export const openOfflineZookeeperSource: ObjectSourceOpener = async (ctx, { from
     serverVersion: 'unknown',
     fuzzEnd: formatHex(exactAt),
     atRest: true,
-    committed: await describeCommitStatusOnDisk(ctx, exactAt),
+    committed: await describeWhetherZxidWasCommitted(ctx, exactAt),
   }))
 }
 
@@ -92,8 +92,8 @@ export const openOfflineZookeeperSource: ObjectSourceOpener = async (ctx, { from
  * change was committed.
  */
 export const openStoppedZookeeperSource: ObjectSourceOpener = async (ctx, { from }, signal, run) => {
-  const source = await chooseZookeeperSource(ctx, { from }, signal, listMasterNames(ctx))
-  const copyAgain = () => streamStoppedCopy(ctx, from, 'zookeeper', run, signal)
+  const source = await chooseZookeeperMemberToCopyFrom(ctx, { from }, signal, listMasterNames(ctx))
+  const copyAgain = () => streamCopyTakenWhileStopped(ctx, from, 'zookeeper', run, signal)
   return decodeCopy(ctx, await copyAgain(), { ...source, fuzzEnd: 'at rest', copyAgain }, async exactAt => {
     const { zxid, version, znodes } = await fetchZookeeperState(ctx, from)
     // A single server starts a new epoch by itself and never rolls back a transaction.
@@ -105,7 +105,7 @@ export const openStoppedZookeeperSource: ObjectSourceOpener = async (ctx, { from
       fuzzEnd: formatHex(exactAt),
       atRest: true,
       ...(znodes !== undefined && { znodes }),
-      committed: known ? 'yes' : await describeCommitStatusOnDisk(ctx, exactAt),
+      committed: known ? 'yes' : await describeWhetherZxidWasCommitted(ctx, exactAt),
     }
   })
 }
@@ -117,7 +117,7 @@ type ServerFacts = Pick<
   readonly atRest?: true
 }
 
-interface Copying extends ChosenZookeeperSource, DecodeArchiveOptions {
+interface Copying extends ZookeeperMemberToCopyFrom, DecodeArchiveOptions {
   readonly version?: string | undefined
   readonly copyAgain: () => Promise<AsyncIterable<Uint8Array>>
 }
@@ -132,17 +132,17 @@ function decodeCopy(
   { from, marks, fuzzEnd, version, copyAgain }: Copying,
   ask: (exactAt: bigint, copy: ZookeeperArchiveSummary) => Promise<ServerFacts>,
 ): ObjectSource {
-  const maxKeptBytes = hasTreeDigest(version) === false ? 0 : smallCopyBytes
+  const maxKeptBytes = serverVersionHasTreeDigest(version) === false ? 0 : smallCopyBytes
   const { plain, result } = decodeWhileCopying(stdout, async copy => {
-    const of = await decodeAndCheckDigest(copy, { fuzzEnd, maxKeptBytes, copyAgain }).catch((error: unknown) => {
+    const of = await decodeArchiveAndCheckTreeDigest(copy, { fuzzEnd, maxKeptBytes, copyAgain }).catch((error: unknown) => {
       if (!(error instanceof TreeDigestMismatchError)) throw error
-      rejectZookeeperSource(ctx, from)
+      markMemberAsBadCopySource(ctx, from)
       throw new OperationError(`the copy of ZooKeeper's files of ${from} could not be restored: ${error.message}`)
     })
     const { exactAt, notes } = of
     if (exactAt === undefined) {
-      rejectZookeeperSource(ctx, from)
-      throw new OperationError(`ZooKeeper's files of ${from} are not exact: ${notes.map(formatDecodeNote).join('; ')}`)
+      markMemberAsBadCopySource(ctx, from)
+      throw new OperationError(`ZooKeeper's files of ${from} are not exact: ${notes.map(formatZookeeperDamageNote).join('; ')}`)
     }
     return {
       kind: 'zookeeper-files' as const,
@@ -153,8 +153,8 @@ function decodeCopy(
       ...(of.znodesInLogs !== undefined && { fuzzEnd: formatHex(0n), znodes: of.znodesInLogs }),
       znodesInSnapshot: of.znodesInSnapshot,
       transactions: of.records,
-      notes: notes.map(formatDecodeNote),
-      largestZnode: describeLargestZnode(of.largest),
+      notes: notes.map(formatZookeeperDamageNote),
+      largestZnode: largestZnodeToManifestField(of.largest),
       ...marks,
     }
   })

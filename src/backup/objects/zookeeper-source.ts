@@ -1,11 +1,11 @@
 // Chooses the member that ZooKeeper is copied from: one with the data of the majority.
 
 import { writeStderr } from '../../base/text/terminal.ts'
-import { formatBulletPoints, textColumns, wrapText } from '../../base/text/wrap.ts'
+import { formatBulletPoints, defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import {
-  compareMemberCounts,
-  compareMembersDeeply,
+  compareMemberZnodeCounts,
+  compareMembersZnodeByZnode,
   type MemberComparisonResult,
 } from '../../cluster/discovery/compare-members.ts'
 import { isKnownDiverged } from '../../cluster/discovery/diverged-members.ts'
@@ -13,13 +13,13 @@ import type { PlannedBackupObject } from '../../plan/actions.ts'
 import {
   findDivergedMembers,
   formatDisagreement,
-  hasDisagreement,
+  hasDivergedMembers,
   sortMembersByAgreement,
   suggestDisagreementFix,
 } from '../../plan/facts/member-comparison.ts'
 import type { NodeName } from '../../plan/types.ts'
 
-export interface ChosenZookeeperSource {
+export interface ZookeeperMemberToCopyFrom {
   readonly from: NodeName
   /** Fields to add to the object's content in the manifest. */
   readonly marks: { readonly noMajority?: true; readonly oddMembers?: NodeName[] }
@@ -43,26 +43,26 @@ function getEarlierTries({ hosts }: ClusterContext): EarlierTries {
  * Marks a member as a bad source. The next attempt prefers other members, and first finds out which ones have the right
  * tree.
  */
-export const rejectZookeeperSource = (ctx: ClusterContext, name: NodeName): void =>
+export const markMemberAsBadCopySource = (ctx: ClusterContext, name: NodeName): void =>
   void getEarlierTries(ctx).rejected.add(name)
 
 /**
  * Chooses the member to copy from. The members are compared again, because the plan may be days old.
  * @param witnesses the members to compare
  */
-export async function chooseZookeeperSource(
+export async function chooseZookeeperMemberToCopyFrom(
   ctx: ClusterContext,
   { from: planned, orElse = [] }: Pick<PlannedBackupObject, 'from' | 'orElse'>,
   signal: AbortSignal,
   witnesses: readonly NodeName[] = [planned, ...orElse],
-): Promise<ChosenZookeeperSource> {
+): Promise<ZookeeperMemberToCopyFrom> {
   if (witnesses.length < 2) return { from: planned, marks: {} }
   const { rejected } = getEarlierTries(ctx)
   // Use the order of the cluster file, so that every attempt produces the same message.
   const names = ctx.file.masters.flatMap(({ name }) => (witnesses.includes(name) ? [name] : []))
-  const compared = await (rejected.size > 0 ? compareMembersDeeply : compareMemberCounts)(ctx, names, signal)
+  const compared = await (rejected.size > 0 ? compareMembersZnodeByZnode : compareMemberZnodeCounts)(ctx, names, signal)
   const from = sortMembersByAgreement([planned, ...orElse], compared).find(name => !rejected.has(name)) ?? planned
-  if (!hasDisagreement(compared)) return { from, marks: isKnownDiverged(ctx, from) ? { noMajority: true } : {} }
+  if (!hasDivergedMembers(compared)) return { from, marks: isKnownDiverged(ctx, from) ? { noMajority: true } : {} }
   warnOnce(ctx, compared)
   const isOfMajority = compared.hasMajority && compared.groups[0]?.includes(from)
   const oddMembers = [...findDivergedMembers(compared)]
@@ -78,6 +78,6 @@ function warnOnce(ctx: ClusterContext, compared: MemberComparisonResult): void {
   const advice = suggestDisagreementFix(compared, compared.leader)
   if (warnings.has(advice)) return
   warnings.add(advice)
-  const warning = wrapText(`Warning: ZooKeeper's members disagree: ${formatDisagreement(compared)}.`, textColumns)
+  const warning = wrapText(`Warning: ZooKeeper's members disagree: ${formatDisagreement(compared)}.`, defaultWrapColumns)
   writeStderr(`${[...warning, ...formatBulletPoints([advice])].join('\n')}\n`)
 }

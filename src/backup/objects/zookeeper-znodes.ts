@@ -1,20 +1,20 @@
 // Backs up ZooKeeper through its API, if its files can't be read.
 
 import type { CopyConsistency } from '../../clients/zookeeper/walk/consistency.ts'
-import { copyZnodes } from '../../clients/zookeeper/walk/copy-znodes.ts'
+import { dumpAllZnodesThroughApi } from '../../clients/zookeeper/walk/copy-znodes.ts'
 import { withBatchClient } from '../../cluster/discovery/zookeeper-batch-client.ts'
 import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { znodeKeyToPath } from '../../formats/zookeeper/print-tree.ts'
 import type { ObjectContentFields } from '../../store/content.ts'
-import { describeLargestZnode } from './largest-znode.ts'
+import { largestZnodeToManifestField } from './largest-znode.ts'
 import type { ObjectSourceOpener } from './source.ts'
-import { chooseZookeeperSource } from './zookeeper-source.ts'
+import { chooseZookeeperMemberToCopyFrom } from './zookeeper-source.ts'
 
 export const openZookeeperApiSource: ObjectSourceOpener = async (ctx, object, signal) => {
-  const { from, marks } = await chooseZookeeperSource(ctx, object, signal)
+  const { from, marks } = await chooseZookeeperMemberToCopyFrom(ctx, object, signal)
   const { version } = await fetchZookeeperState(ctx, from)
-  const copy = await withBatchClient(ctx, pipe => copyZnodes(pipe, signal), { masters: [from], signal })
+  const copy = await withBatchClient(ctx, pipe => dumpAllZnodesThroughApi(pipe, signal), { masters: [from], signal })
   const { claim, znodes, dataBytes, ephemerals, largest } = copy
   return {
     from,
@@ -26,7 +26,7 @@ export const openZookeeperApiSource: ObjectSourceOpener = async (ctx, object, si
       znodes,
       dataBytes,
       ephemerals,
-      largestZnode: describeLargestZnode(largest),
+      largestZnode: largestZnodeToManifestField(largest),
       ...consistencyFields(claim),
       ...marks,
     }),

@@ -1,7 +1,7 @@
 // Describes what a store would lose if one of its backups were removed. Pure.
 
 import { formatFullList } from '../../base/text/format-list.ts'
-import { mayRestore } from '../../store/assessment.ts'
+import { mayBeRestorable } from '../../store/assessment.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
 import { allRestoreKinds } from '../../store/restorable.ts'
 import { restoreTargetLabels } from '../read/restorable-text.ts'
@@ -24,7 +24,7 @@ export function describeRemovalImpact(
   if (!problem && others.length === 0) return [`${backup} is the ONLY good backup in this store.`]
   const newest = good.at(-1) === removed ? [`${backup} is the NEWEST good backup in this store.`] : []
   const last = `${newest.length > 0 ? 'It' : backup} is the LAST WAY BACK in this store:`
-  const lost = allRestoreKinds.filter(what => mayRestore(removed, what) && !others.some(one => mayRestore(one, what)))
+  const lost = allRestoreKinds.filter(what => mayBeRestorable(removed, what) && !others.some(one => mayBeRestorable(one, what)))
   if (lost.length > 0)
     return [
       ...newest,

@@ -2,13 +2,13 @@
 
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { openPlannedStore } from '../../cluster/context/planned-store.ts'
+import { openStoreNamedInPlan } from '../../cluster/context/planned-store.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import type { ClusterNameAndId } from '../../store/backups.ts'
 import type { BackupListing } from '../../store/catalog.ts'
 import type { Store } from '../../store/store.ts'
 
-export const discardUploadsHandler: ActionHandler<'discard-uploads'> = {
+export const abortStaleUploadsHandler: ActionHandler<'discard-uploads'> = {
   probe: async (action, ctx) => ((await findStaleUploads(action, ctx)).length > 0 ? 'absent' : 'in-place'),
 
   async perform(action, ctx) {
@@ -19,7 +19,7 @@ export const discardUploadsHandler: ActionHandler<'discard-uploads'> = {
 }
 
 /** Returns the unfinished uploads that are not part of an incomplete backup: retried parts, or verification records. */
-export async function findStrayUploads(
+export async function findUploadsOutsideIncompleteBackups(
   store: Store,
   cluster: ClusterNameAndId,
   { leftovers }: Pick<BackupListing, 'leftovers'>,
@@ -32,7 +32,7 @@ export async function findStrayUploads(
 
 /** Returns the uploads that the plan names and that have not been written to since. */
 async function findStaleUploads({ keys, olderThan, store: meant }: ActionOf<'discard-uploads'>, ctx: ClusterContext) {
-  const store = await openPlannedStore(ctx, meant)
+  const store = await openStoreNamedInPlan(ctx, meant)
   const all = await Array.fromAsync(store.unfinished(`${ctx.file.cluster.name}/`))
   return all.filter(({ key, since }) => keys.includes(key) && Date.now() - since.getTime() >= olderThan * 1000)
 }

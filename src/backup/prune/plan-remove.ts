@@ -7,9 +7,9 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { addStoreFlagToHints, getStoreName } from '../../cluster/context/stores.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { manifestFileDigest } from '../../store/backup-folder.ts'
+import { hashStoredManifestFile } from '../../store/backup-folder.ts'
 import { readManifest } from '../../store/backups.ts'
-import { backupShrinkRule } from '../../store/shrunk.ts'
+import { backupShrinkCheckIdAndDefault } from '../../store/shrunk.ts'
 import { resolveBackupName } from '../read/find-backup.ts'
 import { formatBackupDetails } from '../read/report.ts'
 import { describeRemovalImpact } from './describe-removal.ts'
@@ -46,7 +46,7 @@ export async function planRemoveBackup(
   const { assessed } = await (await getBackupCatalog(ctx)).all()
   const entry = assessed.find(one => one.backup === backup)
   const losses = entry
-    ? describeRemovalImpact(entry, assessed, ctx.file.checks.limits[backupShrinkRule.id], new Date())
+    ? describeRemovalImpact(entry, assessed, ctx.file.checks.limits[backupShrinkCheckIdAndDefault.id], new Date())
     : []
   const lines =
     losses.length > 0
@@ -64,7 +64,7 @@ export async function planRemoveBackup(
 
 async function digestOf(ctx: ClusterContext, backup: string): Promise<string> {
   const store = await ctx.store()
-  const digest = await manifestFileDigest(store, ctx.file.cluster, backup)
+  const digest = await hashStoredManifestFile(store, ctx.file.cluster, backup)
   if (digest !== undefined) return digest
   throw new DcosctlError('CHECK_FAILED', {
     what: `There is no backup ${backup} in ${store.where}.`,

@@ -1,6 +1,6 @@
 // Plans a prune, and shows which backups are kept or removed and why.
 
-import { buildPrunePlan } from '../../../runbooks/prune.ts'
+import { buildPruneBackupsPlan } from '../../../runbooks/prune.ts'
 import { DcosctlError } from '../../base/errors.ts'
 import { mapParallel } from '../../base/parallel.ts'
 import { formatBytes } from '../../base/text/bytes.ts'
@@ -20,7 +20,7 @@ import { manifestFileName } from '../../store/manifest.ts'
 import { compareBackupsOldestFirst } from '../../store/order.ts'
 import type { Store } from '../../store/store.ts'
 import { decideRetention, type PruneRules } from './decide.ts'
-import { findStrayUploads } from './discard-uploads.ts'
+import { findUploadsOutsideIncompleteBackups } from './discard-uploads.ts'
 import { getPruneRules } from './read-back.ts'
 import type { RetentionDecision } from './retention.ts'
 
@@ -59,9 +59,9 @@ export async function planPrune(ctx: ClusterContext, now: Date): Promise<PrunePl
   const keptByStoreTime = keptAtLastWrite(backups, rules, now)
   const inDoubt = remove.map(({ backup }) => backup).filter(backup => keptByStoreTime.has(backup))
   const old = backups.leftovers.filter(({ lastWrite }) => isOld(lastWrite))
-  const uploads = (await findStrayUploads(store, cluster, backups)).filter(({ since }) => isOld(since))
+  const uploads = (await findUploadsOutsideIncompleteBackups(store, cluster, backups)).filter(({ since }) => isOld(since))
   const stays = await store.staysAfterRemoval()
-  const plan = buildPrunePlan({
+  const plan = buildPruneBackupsPlan({
     cluster,
     store: store.where,
     rules: { keep, zone },

@@ -8,11 +8,11 @@ import type { RetentionRules } from '../../plan/actions.ts'
 import { createDamageProblem, formatDamagedObject } from '../../store/assessment.ts'
 import { readManifest } from '../../store/backups.ts'
 import { type AssessedBackup, type BackupMetadataCache, createBackupMetadataCache } from '../../store/catalog.ts'
-import { backupShrinkRule } from '../../store/shrunk.ts'
+import { backupShrinkCheckIdAndDefault } from '../../store/shrunk.ts'
 import { type Store, StoreError } from '../../store/store.ts'
 import { readStoreClock } from '../../store/store-clock.ts'
 import { findDamagedObjects } from '../../store/verify-backup.ts'
-import { recordBackupDamage } from '../verify/record-damage.ts'
+import { verifyBackupToRecordDamage } from '../verify/record-damage.ts'
 import { decideRetention, type PruneRules } from './decide.ts'
 
 type ReadBack = { readonly is: 'intact' } | { readonly is: 'damaged' | 'unreadable' | 'gone'; readonly why: string }
@@ -35,14 +35,14 @@ function getCache(ctx: ClusterContext): PruneCache {
 export const getPruneRules = ({ file }: Pick<ClusterContext, 'file'>, rules: RetentionRules): PruneRules => ({
   keep: rules.keep,
   zone: rules.zone,
-  shrinkLimit: file.checks.limits[backupShrinkRule.id],
+  shrinkLimit: file.checks.limits[backupShrinkCheckIdAndDefault.id],
 })
 
 /**
  * Returns the reason to keep the backup, or undefined if it may be deleted.
  * @throws StoreError if the store does not answer
  */
-export async function findReasonToKeep(
+export async function recheckReasonToKeepBackup(
   ctx: ClusterContext,
   store: Store,
   { backup, rules }: { readonly backup: string; readonly rules: RetentionRules },
@@ -95,7 +95,7 @@ async function readBack(ctx: ClusterContext, store: Store, { backup, manifest }:
     const damaged = await findDamagedObjects(store, name, manifest, manifest.objects)
     if (damaged.length === 0) return { is: 'intact' }
     if (!('manifest' in (await readManifest(store, name, backup)))) return { is: 'gone', why: 'it is gone' }
-    await recordBackupDamage(ctx, store, backup)
+    await verifyBackupToRecordDamage(ctx, store, backup)
     return { is: 'damaged', why: formatShortList(damaged.map(formatDamagedObject)) }
   } catch (error) {
     if (!(error instanceof StoreError) || ['unreachable', 'busy', 'no-such-place'].includes(error.trouble)) throw error
@@ -104,7 +104,7 @@ async function readBack(ctx: ClusterContext, store: Store, { backup, manifest }:
 }
 
 /** The backups that this prune has found damaged, or could not read. */
-export const getFailedReadBacks = (
+export const getBackupsThatFailedReadBack = (
   ctx: ClusterContext,
 ): readonly { readonly backup: string; readonly says: string }[] =>
   [...getCache(ctx).readBacks].flatMap(([backup, result]) => {

@@ -1,7 +1,7 @@
 // Removes incomplete backups, which have no manifest.
 
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
-import { openPlannedStore } from '../../cluster/context/planned-store.ts'
+import { openStoreNamedInPlan } from '../../cluster/context/planned-store.ts'
 import { getBackupFolder } from '../../store/backup-folder.ts'
 import { readManifest } from '../../store/backups.ts'
 import { listBackupFolders } from '../../store/folders.ts'
@@ -9,7 +9,7 @@ import { removeBackupUnlessLocked } from './remove-unless-locked.ts'
 
 export const removeIncompleteBackupHandler: ActionHandler<'remove-leftover'> = {
   async probe({ backup, store: meant }, ctx) {
-    const store = await openPlannedStore(ctx, meant)
+    const store = await openStoreNamedInPlan(ctx, meant)
     const folder = getBackupFolder(ctx.file.cluster, backup)
     for await (const _ of store.list(folder)) return 'absent'
     for await (const _ of store.unfinished(folder)) return 'absent'
@@ -17,7 +17,7 @@ export const removeIncompleteBackupHandler: ActionHandler<'remove-leftover'> = {
   },
 
   async perform({ backup, store: meant, olderThan }, ctx) {
-    const store = await openPlannedStore(ctx, meant)
+    const store = await openStoreNamedInPlan(ctx, meant)
     const { cluster } = ctx.file
     // Ask for the manifest itself, because listings may lag behind.
     const seen = await readManifest(store, cluster.name, backup)

@@ -1,11 +1,11 @@
 // Finds the restore points that must survive a prune, whatever the retention rules say. Pure.
 
-import { getRestoreVerdict, mayRestore } from '../../store/assessment.ts'
+import { getRestoreVerdict, mayBeRestorable } from '../../store/assessment.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
 import { type BackupObject, hasObjectKind } from '../../store/manifest.ts'
 import { getBackupZxid } from '../../store/order.ts'
 import { allRestoreKinds } from '../../store/restorable.ts'
-import { type BackupCountKind, findBackupShrinkage, getBackupCounts } from '../../store/shrunk.ts'
+import { type BackupCountKind, findBackupShrinkage, getBackupZnodeAndAppCounts } from '../../store/shrunk.ts'
 import { restoreTargetLabels } from '../read/restorable-text.ts'
 
 export interface ProtectedRestorePoint {
@@ -33,7 +33,7 @@ export function findProtectedRestorePoints(
 
 const forEachRestore = (newestFirst: readonly AssessedBackup[]): readonly ProtectedRestorePoint[] =>
   allRestoreKinds.flatMap(what => {
-    const able = newestFirst.filter(one => mayRestore(one, what))
+    const able = newestFirst.filter(one => mayBeRestorable(one, what))
     const because = `newest that restores ${restoreTargetLabels[what]}`
     return [
       { because, candidates: able },
@@ -67,7 +67,7 @@ function beforeLosses(
 ): readonly ProtectedRestorePoint[] {
   const having: Record<BackupCountKind, AssessedBackup[]> = { znodes: [], apps: [] }
   return good.flatMap(after => {
-    const figures = [...getBackupCounts(after.manifest).keys()]
+    const figures = [...getBackupZnodeAndAppCounts(after.manifest).keys()]
     const ways = figures.flatMap(figure => {
       const last = having[figure].slice(-1).map(({ manifest }) => manifest)
       const isLoss = findBackupShrinkage(after.manifest, last, shrinkLimit).some(loss => loss.figure === figure)

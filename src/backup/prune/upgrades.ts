@@ -1,5 +1,5 @@
 // Finds the backups taken before upgrades, and how long they must be kept. Pure.
-import { mayRestore } from '../../store/assessment.ts'
+import { mayBeRestorable } from '../../store/assessment.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
 import { lacksMasterFiles } from '../../store/gaps.ts'
 import { hasObjectKind } from '../../store/manifest.ts'
@@ -36,7 +36,7 @@ export function findUpgradeRestorePoints(
         !one.problem &&
         compareBackupsOldestFirst(one, before) <= 0 &&
         versionsOf(one) === versionsOf(before) &&
-        mayRestore(one, 'zookeeper'),
+        mayBeRestorable(one, 'zookeeper'),
     )
     const because = `the way back from an upgrade: kept until ${end}`
     return { because, candidates: candidates.toReversed(), settledBy: settled?.backup }

@@ -1,11 +1,11 @@
 // Finds the backup that a command is about: the named one, or the newest.
 
 import { DcosctlError } from '../../base/errors.ts'
-import type { StoreContext } from '../../cluster/context/cluster-context.ts'
+import type { BackupStoreContext } from '../../cluster/context/cluster-context.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { type ClusterNameAndId, readManifest } from '../../store/backups.ts'
 import { type AssessedBackup, type BackupCatalog, findNewestCatalogEntry } from '../../store/catalog.ts'
-import { type DeletedBackupsHint, findDeletedBackupsHint } from '../../store/deleted-backups.ts'
+import { type VersionedBucketUndeleteHint, findVersionedBucketUndeleteHint } from '../../store/deleted-backups.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import type { Store } from '../../store/store.ts'
 
@@ -14,7 +14,7 @@ import type { Store } from '../../store/store.ts'
  * @throws DcosctlError CHECK_FAILED if there is none
  */
 export async function resolveBackupName(
-  ctx: StoreContext,
+  ctx: BackupStoreContext,
   named: string | undefined,
   listed?: BackupCatalog,
 ): Promise<string> {
@@ -22,10 +22,10 @@ export async function resolveBackupName(
   const newest = await findNewestCatalogEntry(listed ?? (await getBackupCatalog(ctx)))
   if (newest) return newest.backup
   const store = await ctx.store()
-  throw noBackupError(store, ctx.file.cluster, await findDeletedBackupsHint(store))
+  throw noBackupError(store, ctx.file.cluster, await findVersionedBucketUndeleteHint(store))
 }
 
-export const noBackupError = (store: Store, cluster: ClusterNameAndId, hint?: DeletedBackupsHint): DcosctlError =>
+export const noBackupError = (store: Store, cluster: ClusterNameAndId, hint?: VersionedBucketUndeleteHint): DcosctlError =>
   new DcosctlError('CHECK_FAILED', {
     what: `There is no backup of ${cluster.name} in ${store.where}.${hint ? ` ${hint.says}` : ''}`,
     state: 'Nothing was changed.',
@@ -36,7 +36,7 @@ export const noBackupError = (store: Store, cluster: ClusterNameAndId, hint?: De
  * Returns a backup's manifest. If a name is given, the store is not listed.
  * @throws DcosctlError CHECK_FAILED if the backup is missing, damaged or from another cluster
  */
-export async function loadBackupManifest(ctx: StoreContext, named: string | undefined): Promise<Manifest> {
+export async function loadBackupManifest(ctx: BackupStoreContext, named: string | undefined): Promise<Manifest> {
   const [store, { cluster }] = [await ctx.store(), ctx.file]
   const backup = await resolveBackupName(ctx, named)
   const seen = await readManifest(store, cluster.name, backup)
@@ -44,7 +44,7 @@ export async function loadBackupManifest(ctx: StoreContext, named: string | unde
     throw unusableBackupError(
       store,
       `${backup}: ${seen.problem}.`,
-      seen.missing ? await findDeletedBackupsHint(store) : undefined,
+      seen.missing ? await findVersionedBucketUndeleteHint(store) : undefined,
     )
   if (seen.manifest.cluster.id !== cluster.id)
     throw unusableBackupError(store, `${backup} was taken from another cluster (${seen.manifest.cluster.id}).`)
@@ -52,7 +52,7 @@ export async function loadBackupManifest(ctx: StoreContext, named: string | unde
 }
 
 /** Returns a backup with everything that the store records about it. @throws the same errors as `loadBackupManifest` */
-export async function loadAssessedBackup(ctx: StoreContext, named: string | undefined): Promise<AssessedBackup> {
+export async function loadAssessedBackup(ctx: BackupStoreContext, named: string | undefined): Promise<AssessedBackup> {
   const catalog = await getBackupCatalog(ctx)
   const backup = await resolveBackupName(ctx, named, catalog)
   const entry = await catalog.get(backup)
@@ -61,7 +61,7 @@ export async function loadAssessedBackup(ctx: StoreContext, named: string | unde
   throw unusableBackupError(await ctx.store(), `${backup}: the store does not list its manifest.`)
 }
 
-const unusableBackupError = (store: Store, what: string, hint?: DeletedBackupsHint): DcosctlError =>
+const unusableBackupError = (store: Store, what: string, hint?: VersionedBucketUndeleteHint): DcosctlError =>
   new DcosctlError('CHECK_FAILED', {
     what: hint ? `${what} ${hint.says}` : what,
     state: `Nothing was changed in ${store.where}.`,

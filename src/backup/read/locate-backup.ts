@@ -3,17 +3,17 @@ import { errorMessage } from '../../base/errors.ts'
 import { writeStderr } from '../../base/text/terminal.ts'
 import { wrapReportLine } from '../../base/text/wrap.ts'
 import { mainStoreName } from '../../cluster/config/schema.ts'
-import type { StoreContext } from '../../cluster/context/cluster-context.ts'
-import { listCopyStoreNames, switchStore, withStoreTimeLimit } from '../../cluster/context/stores.ts'
+import type { BackupStoreContext } from '../../cluster/context/cluster-context.ts'
+import { listCopyStoreNames, getContextForStore, withStoreTimeLimit } from '../../cluster/context/stores.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { getBackupFolder } from '../../store/backup-folder.ts'
 import { findNewestCatalogEntry } from '../../store/catalog.ts'
 import { isBackupId, manifestFileName } from '../../store/manifest.ts'
 import { findNewestGoodBackup } from '../../store/newest-good.ts'
 import { compareBackupsOldestFirst, type DatedBackup } from '../../store/order.ts'
-import { storeHasObject, wasBackupRemoved } from '../../store/removed.ts'
+import { storeHasObject, wasBackupRemovedOnPurpose } from '../../store/removed.ts'
 
-export interface BackupLocation {
+export interface BackupNameAndStore {
   /** The name as given, or the name that `latest` resolved to. */
   readonly backup: string
   /** The store to read from. Undefined means the main store, when no store was named. */
@@ -26,7 +26,7 @@ export interface BackupLocation {
  * Chooses the main store, unless it lacks the backup or another store has a newer good one. Prints a note on stderr if
  * it chooses another store. A backup that was deliberately removed from the main store is not taken from elsewhere.
  */
-export async function locateBackup(ctx: StoreContext, backup = 'latest', store?: string): Promise<BackupLocation> {
+export async function findStoreThatHasBackup(ctx: BackupStoreContext, backup = 'latest', store?: string): Promise<BackupNameAndStore> {
   if (store !== undefined || listCopyStoreNames(ctx).length === 0) return { backup, store }
   const found = backup === 'latest' ? await findLatest(ctx) : await findNamed(ctx, backup)
   if (!found) return { backup, store }
@@ -43,11 +43,11 @@ interface Elsewhere {
   readonly mainError: unknown
 }
 
-async function findLatest(ctx: StoreContext): Promise<Elsewhere | undefined> {
+async function findLatest(ctx: BackupStoreContext): Promise<Elsewhere | undefined> {
   const [main, ...copies] = await Promise.all([
     attempt(getBackupCatalog(ctx).then(async catalog => ({ catalog, newest: await findNewestCatalogEntry(catalog) }))),
     ...listCopyStoreNames(ctx).map(async store => {
-      const { value, error } = await attempt(getBackupCatalog(switchStore(ctx, store)).then(findNewestGoodBackup))
+      const { value, error } = await attempt(getBackupCatalog(getContextForStore(ctx, store)).then(findNewestGoodBackup))
       if (!value)
         printNote(`Warning: store ${store} may have a newer backup, but can't be read: ${errorMessage(error)}.`)
       return value?.newest ? [{ store, backup: value.newest.backup, takenAt: value.newest.takenAt }] : []
@@ -63,10 +63,10 @@ async function findLatest(ctx: StoreContext): Promise<Elsewhere | undefined> {
   return undefined
 }
 
-async function findNamed(ctx: StoreContext, backup: string): Promise<Elsewhere | undefined> {
+async function findNamed(ctx: BackupStoreContext, backup: string): Promise<Elsewhere | undefined> {
   if (!isBackupId(backup)) return undefined
   const key = getBackupFolder(ctx.file.cluster, backup) + manifestFileName
-  const isIn = async (name: string) => storeHasObject(await switchStore(ctx, name).store(), key)
+  const isIn = async (name: string) => storeHasObject(await getContextForStore(ctx, name).store(), key)
   const main = await attempt(isIn(mainStoreName).then(is => is || isRemovedFromMain(ctx, backup)))
   if (main.value) return undefined
   for (const store of listCopyStoreNames(ctx))
@@ -74,8 +74,8 @@ async function findNamed(ctx: StoreContext, backup: string): Promise<Elsewhere |
   return undefined
 }
 
-const isRemovedFromMain = async (ctx: StoreContext, backup: string): Promise<boolean> =>
-  wasBackupRemoved(await ctx.store(), ctx.file.cluster.name, backup)
+const isRemovedFromMain = async (ctx: BackupStoreContext, backup: string): Promise<boolean> =>
+  wasBackupRemovedOnPurpose(await ctx.store(), ctx.file.cluster.name, backup)
 
 const attempt = <T>(look: Promise<T>): Promise<{ readonly value?: T; readonly error?: unknown }> =>
   withStoreTimeLimit(look).then(

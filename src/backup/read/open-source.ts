@@ -1,10 +1,10 @@
 // Opens an object of a backup that a plan has pinned.
 
 import { OperationError } from '../../base/errors.ts'
-import { loadDecrypter } from '../../cluster/config/identity-file.ts'
+import { loadAgeDecrypter } from '../../cluster/config/identity-file.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { openPlannedStore } from '../../cluster/context/planned-store.ts'
-import type { BackupSource } from '../../plan/actions.ts'
+import { openStoreNamedInPlan } from '../../cluster/context/planned-store.ts'
+import type { PinnedBackupObject } from '../../plan/actions.ts'
 import { readManifest } from '../../store/backups.ts'
 import { type BackupObject, manifestDigest } from '../../store/manifest.ts'
 import { readBackupObject } from '../../store/open-object.ts'
@@ -19,8 +19,8 @@ export interface OpenedBackupObject {
  * Opens the backup object that a plan refers to, after checking that its digest is unchanged.
  * @throws Error if the store or backup changed since the plan; DcosctlError USAGE
  */
-export async function openPinnedObject(ctx: ClusterContext, source: BackupSource): Promise<OpenedBackupObject> {
-  const store = await openPlannedStore(ctx, source.store)
+export async function openBackupObjectPinnedByDigest(ctx: ClusterContext, source: PinnedBackupObject): Promise<OpenedBackupObject> {
+  const store = await openStoreNamedInPlan(ctx, source.store)
   const { cluster } = ctx.file
   const seen = await readManifest(store, cluster.name, source.backup)
   if (!('manifest' in seen))
@@ -32,7 +32,7 @@ export async function openPinnedObject(ctx: ClusterContext, source: BackupSource
     throw new OperationError(
       `${source.backup} no longer has the ${source.object} of the plan (SHA-256 ${source.sha256})`,
     )
-  const decrypt = source.identity === null ? undefined : await loadDecrypter(source.identity)
+  const decrypt = source.identity === null ? undefined : await loadAgeDecrypter(source.identity)
   return {
     object,
     plain: () => readBackupObject({ store, cluster: cluster.name, backup: source.backup }, object, decrypt),

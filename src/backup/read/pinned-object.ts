@@ -1,7 +1,7 @@
 // Pins objects of a backup by digest, so that later runs read the same bytes.
 import { resolve } from 'node:path'
 import { refusedError, usageError } from '../../base/errors.ts'
-import type { BackupSource } from '../../plan/actions.ts'
+import type { PinnedBackupObject } from '../../plan/actions.ts'
 import type { ObjectContent } from '../../store/content.ts'
 import {
   type BackupObject,
@@ -16,8 +16,8 @@ interface IdentityOption {
   readonly identity: string | undefined
 }
 
-export interface PinnedObject<K extends ObjectContent['kind']> {
-  readonly source: BackupSource
+export interface DigestPinnedBackupObject<K extends ObjectContent['kind']> {
+  readonly source: PinnedBackupObject
   readonly object: BackupObjectOfKind<K>
 }
 
@@ -25,16 +25,16 @@ export interface PinnedObject<K extends ObjectContent['kind']> {
  * Returns a reference, with digest, to every object of the given kind, so that a plan later reads the same bytes.
  * @throws DcosctlError REFUSED if there is none, USAGE if an identity is missing
  */
-export function pinObjectsOfKind<K extends ObjectContent['kind']>(
+export function pinBackupObjectsOfKind<K extends ObjectContent['kind']>(
   store: string,
   manifest: Manifest,
   kind: K,
   options: IdentityOption,
-): readonly [PinnedObject<K>, ...PinnedObject<K>[]] {
+): readonly [DigestPinnedBackupObject<K>, ...DigestPinnedBackupObject<K>[]] {
   const { backup, objects } = manifest
   const found = objects
     .filter(object => hasObjectKind(object, kind))
-    .map((object): PinnedObject<K> => ({ source: sourceOf(store, manifest, object, options), object }))
+    .map((object): DigestPinnedBackupObject<K> => ({ source: sourceOf(store, manifest, object, options), object }))
   const [first, ...others] = found
   if (first) return [first, ...others]
   throw refusedError(`${backup} contains no ${kind}.`, `see what it contains:  dcosctl backup show ${backup}`)
@@ -42,14 +42,14 @@ export function pinObjectsOfKind<K extends ObjectContent['kind']>(
 
 /**
  * Pins one object. `name` has no compression or encryption suffix, e.g. `marathon/groups.json`.
- * @throws the same errors as `pinObjectsOfKind`
+ * @throws the same errors as `pinBackupObjectsOfKind`
  */
-export function pinObjectByName(
+export function pinBackupObjectByName(
   store: string,
   manifest: Manifest,
   name: string,
   options: IdentityOption,
-): BackupSource {
+): PinnedBackupObject {
   const { backup, objects, absent } = manifest
   const object = objects.find(each => each.name === `${name}.zst` || each.name === `${name}.zst.age`)
   if (object) return sourceOf(store, manifest, object, options)
@@ -61,7 +61,7 @@ export function pinObjectByName(
   )
 }
 
-const sourceOf = (store: string, manifest: Manifest, object: BackupObject, options: IdentityOption): BackupSource => ({
+const sourceOf = (store: string, manifest: Manifest, object: BackupObject, options: IdentityOption): PinnedBackupObject => ({
   store,
   backup: manifest.backup,
   object: object.name,
@@ -82,11 +82,11 @@ function identityFrom(object: string, { identity }: IdentityOption): string | nu
 
 /**
  * Returns a reference, with digest, to the backup's first object of the given kind.
- * @throws the same errors as `pinObjectsOfKind`
+ * @throws the same errors as `pinBackupObjectsOfKind`
  */
-export const pinFirstObjectOfKind = <K extends ObjectContent['kind']>(
+export const pinFirstBackupObjectOfKind = <K extends ObjectContent['kind']>(
   store: string,
   manifest: Manifest,
   kind: K,
   options: IdentityOption,
-): PinnedObject<K> => pinObjectsOfKind(store, manifest, kind, options)[0]
+): DigestPinnedBackupObject<K> => pinBackupObjectsOfKind(store, manifest, kind, options)[0]

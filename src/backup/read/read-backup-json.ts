@@ -1,9 +1,9 @@
 // Reads a JSON object of a backup once for all steps of a run.
 
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import type { BackupSource } from '../../plan/actions.ts'
+import type { PinnedBackupObject } from '../../plan/actions.ts'
 import { parseJsonStream } from '../objects/parse-json.ts'
-import { openPinnedObject } from './open-source.ts'
+import { openBackupObjectPinnedByDigest } from './open-source.ts'
 
 const cache = new WeakMap<ClusterContext, Map<string, Promise<unknown>>>()
 
@@ -11,7 +11,7 @@ const cache = new WeakMap<ClusterContext, Map<string, Promise<unknown>>>()
  * Reads and parses a JSON object of a backup, and caches the result.
  * @throws Error if it is not the backup that was planned
  */
-export function readBackupJson(ctx: ClusterContext, source: BackupSource): Promise<unknown> {
+export function readBackupJson(ctx: ClusterContext, source: PinnedBackupObject): Promise<unknown> {
   const known = cache.get(ctx) ?? new Map<string, Promise<unknown>>()
   cache.set(ctx, known)
   const before = known.get(source.sha256)
@@ -22,7 +22,7 @@ export function readBackupJson(ctx: ClusterContext, source: BackupSource): Promi
   return parsed
 }
 
-async function parse(ctx: ClusterContext, source: BackupSource): Promise<unknown> {
-  const { plain } = await openPinnedObject(ctx, source)
+async function parse(ctx: ClusterContext, source: PinnedBackupObject): Promise<unknown> {
+  const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
   return parseJsonStream(plain())
 }

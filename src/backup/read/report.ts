@@ -15,7 +15,7 @@ import { getHighestVerifiedLevel, parseFailedObjectNames } from '../../store/mer
 import { isAheadOfStoreClock } from '../../store/order.ts'
 import { formatSignatureStatus } from '../../store/signed.ts'
 import {
-  describeIncompleteLogs,
+  describeIncompleteReplicatedLogs,
   describeRestorability,
   explainRestoresColumn,
   formatRestoresColumn,
@@ -168,7 +168,7 @@ export function formatBackupDetails(assessed: AssessedBackup): string {
     ...verifiedLines(assessed),
     ...formatProblems(assessed),
     ...describeRestorability(assessed),
-    ...describeIncompleteLogs(manifest),
+    ...describeIncompleteReplicatedLogs(manifest),
   ]
   return [
     ...lines.flatMap(wrapReportLine),

@@ -2,15 +2,15 @@
 
 import { formatFullList, formatShortList } from '../../base/text/format-list.ts'
 import { capitalize, toPrintableLine } from '../../base/text/one-line.ts'
-import { selectByKind } from '../../plan/facts/cluster-kind.ts'
-import type { BackupAssessment, BackupEvidence, RestoreVerdicts } from '../../store/assessment.ts'
+import { selectByClusterKind } from '../../plan/facts/cluster-kind.ts'
+import type { BackupAssessment, ManifestWithIntegrityInfo, RestoreVerdicts } from '../../store/assessment.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import {
-  checkLogsRestorable,
+  checkReplicatedLogsRestorable,
   formatRepairLogsCommand,
   getBackupDcosVersions,
-  getBackupOrigin,
-  getIncompleteLogs,
+  getClusterKindOfBackup,
+  getMastersWithIncompleteLogs,
   getObjectsForRestore,
   getRestorabilityRules,
   type RestoreKind,
@@ -26,7 +26,7 @@ export const restoreTargetLabels: { readonly [W in RestoreKind]: string } = {
 }
 
 /** Returns one sentence for each reason why something can't be restored, or only under a condition. */
-export function describeRestoreLimits(all: RestoreVerdicts): readonly string[] {
+export function describeWhatCannotBeRestored(all: RestoreVerdicts): readonly string[] {
   const limits = all.flatMap(one => limitsOf(one).map(limit => ({ limit, name: restoreTargetLabels[one.what] })))
   return [...Map.groupBy(limits, ({ limit }) => limit)].map(
     ([limit, those]) => `${capitalize(formatFullList(those.map(({ name }) => name)))} ${toPrintableLine(limit)}.`,
@@ -52,7 +52,7 @@ function limitOf(verdict: RestoreVerdict): readonly [string] | undefined {
 }
 
 export function describeRestorability({ restores, problem }: BackupAssessment): readonly string[] {
-  const limits = describeRestoreLimits(restores)
+  const limits = describeWhatCannotBeRestored(restores)
   if (problem?.kind === 'damaged' || restores.every(({ can }) => can === 'no' || can === 'absent')) return limits
   return limits.length === 0
     ? ['Everything in it can be restored now.']
@@ -62,7 +62,7 @@ export function describeRestorability({ restores, problem }: BackupAssessment): 
 /**
  * Returns `all`, `parts`, `nothing` or, if no master answers, the DC/OS version that the backup can be restored into.
  */
-export function formatRestoresColumn(backup: BackupAssessment & BackupEvidence): string {
+export function formatRestoresColumn(backup: BackupAssessment & ManifestWithIntegrityInfo): string {
   const { manifest, restores, damaged, gaps } = backup
   if (restores.every(({ can }) => can === 'no' || can === 'absent')) return 'nothing'
   if (damaged.length > 0 || getRestorabilityRules(manifest).filterSeriousGaps(gaps).length > 0) return 'parts'
@@ -73,14 +73,14 @@ export function formatRestoresColumn(backup: BackupAssessment & BackupEvidence):
 }
 
 /** Returns a line for each reason why the "restores" column is not `all`. Gaps are reported separately. */
-export function explainRestoresColumn(backup: BackupAssessment & BackupEvidence): readonly string[] {
+export function explainRestoresColumn(backup: BackupAssessment & ManifestWithIntegrityInfo): readonly string[] {
   const { manifest, restores, damaged } = backup
   const cell = formatRestoresColumn(backup)
   if (cell === 'all') return []
   const needed = restores.flatMap(({ what }) => getObjectsForRestore(manifest, what).map(({ name }) => name))
   const others = damaged.filter(name => !needed.includes(name))
   const beside = `${formatShortList(others)} ${others.length === 1 ? 'is' : 'are'} damaged, which does not stop a restore.`
-  return [...describeRestoreLimits(restores), ...(cell === 'parts' && others.length > 0 ? [beside] : [])]
+  return [...describeWhatCannotBeRestored(restores), ...(cell === 'parts' && others.length > 0 ? [beside] : [])]
 }
 
 /**
@@ -88,13 +88,13 @@ export function explainRestoresColumn(backup: BackupAssessment & BackupEvidence)
  * empty.
  */
 export const describeReplicatedLogProblems = (backup: Pick<Manifest, 'objects'>): readonly string[] => [
-  ...describeRestoreLimits([{ what: 'replicated-log', ...checkLogsRestorable(backup) }]),
-  ...describeIncompleteLogs(backup),
+  ...describeWhatCannotBeRestored([{ what: 'replicated-log', ...checkReplicatedLogsRestorable(backup) }]),
+  ...describeIncompleteReplicatedLogs(backup),
 ]
 
 /** Returns the warnings that the operator should see about a new backup, even though it is complete. */
 export const describeBackupWarnings = (backup: Manifest): readonly string[] =>
-  selectByKind(getBackupOrigin(backup), { dcos: describeReplicatedLogProblems, zookeeper: describeMissingQuorum })(
+  selectByClusterKind(getClusterKindOfBackup(backup), { dcos: describeReplicatedLogProblems, zookeeper: describeMissingQuorum })(
     backup,
   )
 
@@ -105,8 +105,8 @@ function describeMissingQuorum(backup: Pick<Manifest, 'objects' | 'backup'>): re
     : []
 }
 
-export const describeIncompleteLogs = (backup: Pick<Manifest, 'objects'>): readonly string[] =>
-  getIncompleteLogs(backup).map(
+export const describeIncompleteReplicatedLogs = (backup: Pick<Manifest, 'objects'>): readonly string[] =>
+  getMastersWithIncompleteLogs(backup).map(
     ({ from, why }) =>
       `The logs of ${from} are incomplete (${toPrintableLine(why)}). Repair them:  ${formatRepairLogsCommand(from)}`,
   )

@@ -1,12 +1,12 @@
 // Finds the DC/OS version that a backup was taken from.
 
-import { loadDecrypter } from '../../cluster/config/identity-file.ts'
+import { loadAgeDecrypter } from '../../cluster/config/identity-file.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { readBackupObject } from '../../store/open-object.ts'
 import { getBackupDcosVersions } from '../../store/restorable.ts'
 import { findDamagedObjects } from '../../store/verify-backup.ts'
-import { readNodeFiles } from '../objects/node-files.ts'
+import { summarizeNodeFilesArchive } from '../objects/node-files.ts'
 
 /**
  * Returns the DC/OS versions in the manifest or, if it is too old to have them, in a master's files. Empty if those
@@ -22,10 +22,10 @@ export async function readBackupDcosVersions(
   if (known.length > 0 || !object) return known
   const isEncrypted = object.name.endsWith('.age')
   if (isEncrypted && identity === undefined) return []
-  const decrypt = isEncrypted && identity !== undefined ? await loadDecrypter(identity) : undefined
+  const decrypt = isEncrypted && identity !== undefined ? await loadAgeDecrypter(identity) : undefined
   const place = { store: await ctx.store(), cluster: ctx.file.cluster.name, backup: manifest.backup }
   try {
-    const { version } = await readNodeFiles(readBackupObject(place, object, decrypt))
+    const { version } = await summarizeNodeFilesArchive(readBackupObject(place, object, decrypt))
     return version === undefined ? [] : [version]
   } catch (error) {
     // If only these files are damaged, the rest can still be restored: the version is just unknown.

@@ -2,7 +2,7 @@
 
 import { mkdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { buildSignBackupsPlan } from '../../../runbooks/named-backups.ts'
+import { buildSignSeveralBackupsPlan } from '../../../runbooks/named-backups.ts'
 import { errorMessage } from '../../base/errors.ts'
 import { withScratchFolder } from '../../base/files/scratch-folder.ts'
 import { createProgressLine } from '../../base/text/progress-line.ts'
@@ -14,14 +14,14 @@ import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { type Manifest, manifestDigest } from '../../store/manifest.ts'
 import type { Store } from '../../store/store.ts'
 import { formatResourceChanges } from '../diff/diff-text.ts'
-import { type OpenedSnapshot, openDiffSnapshot } from '../diff/opened-snapshot.ts'
+import { type LoadedDiffSide, loadDiffSide } from '../diff/opened-snapshot.ts'
 import { diffResources } from '../diff/resources.ts'
 import { openBackupDiffSource, openLiveDiffSource } from '../diff/sources.ts'
 import { subtreeMatcher } from '../inspect/subtree.ts'
 import { verifyAndRecordBackup } from '../verify/verify-one.ts'
 import { formatVerification } from '../verify/verify-text.ts'
 
-export interface SignAllOptions {
+export interface SignAllBackupsOptions {
   readonly reason: string
   readonly identity: string | undefined
 }
@@ -33,7 +33,7 @@ export interface SignAllOptions {
  */
 export async function planSignAllBackups(
   ctx: ClusterContext,
-  { reason, identity }: SignAllOptions,
+  { reason, identity }: SignAllBackupsOptions,
   notify: (text: string) => void,
 ): Promise<DcosPlan | undefined> {
   const store = await ctx.store()
@@ -57,7 +57,7 @@ export async function planSignAllBackups(
   }).finally(() => line.close())
   if (good.length === 0) return undefined
   const backups = good.map(manifest => ({ backup: manifest.backup, manifest: manifestDigest(manifest) }))
-  return buildSignBackupsPlan({ store: store.where, cluster, by: whoami().user, reason }, backups)
+  return buildSignSeveralBackupsPlan({ store: store.where, cluster, by: whoami().user, reason }, backups)
 }
 
 /** The znode under which open DC/OS stores the users who may log in (dcos/dcos packages/dcos-oauth). */
@@ -74,14 +74,14 @@ function comparer(
   folder: string,
   log: (text: string) => void,
 ): (backup: string, next: string | undefined) => Promise<readonly string[]> {
-  const opened = new Map<string, Promise<OpenedSnapshot>>()
+  const opened = new Map<string, Promise<LoadedDiffSide>>()
   const open = async (name: string | undefined) => {
     const source = name
       ? await openBackupDiffSource(ctx, store, name, identity)
       : await openLiveDiffSource(ctx, new AbortController().signal)
     const place = join(folder, source.name)
     await mkdir(place, { mode: 0o700 })
-    return openDiffSnapshot(source, place, log)
+    return loadDiffSide(source, place, log)
   }
   return async (backup, next) => {
     const meant = next ?? 'the cluster as it is now'
@@ -101,7 +101,7 @@ function comparer(
 }
 
 /** Lists the differences. `+` marks what exists only in the unsigned backup. */
-async function differences(other: OpenedSnapshot, own: OpenedSnapshot): Promise<readonly string[]> {
+async function differences(other: LoadedDiffSide, own: LoadedDiffSide): Promise<readonly string[]> {
   const changes = diffResources(other.resources, own.resources).filter(({ kind }) => kind !== 'Versions')
   const lines = changes.length === 0 ? [] : [...formatResourceChanges(changes, Number.POSITIVE_INFINITY)]
   if (!other.zookeeper || !own.zookeeper) return lines

@@ -1,5 +1,5 @@
 // Plans `backup sign`.
-import { buildSignBackupPlan } from '../../../runbooks/named-backups.ts'
+import { buildSignOneBackupPlan } from '../../../runbooks/named-backups.ts'
 import { DcosctlError } from '../../base/errors.ts'
 import { createProgressLine } from '../../base/text/progress-line.ts'
 import { whoami } from '../../cli/whoami.ts'
@@ -45,5 +45,5 @@ export async function planSignBackup(
       state: 'Nothing was signed.',
     })
   }
-  return buildSignBackupPlan({ store: store.where, cluster, backup, manifest: digest, by: whoami().user, reason })
+  return buildSignOneBackupPlan({ store: store.where, cluster, backup, manifest: digest, by: whoami().user, reason })
 }

@@ -3,7 +3,7 @@
 import { OperationError } from '../../base/errors.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { backupReplacedError, openPlannedStore } from '../../cluster/context/planned-store.ts'
+import { backupReplacedSincePlanningError, openStoreNamedInPlan } from '../../cluster/context/planned-store.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import { getBackupFolder } from '../../store/backup-folder.ts'
 import { readManifest } from '../../store/backups.ts'
@@ -34,9 +34,9 @@ async function loadConfirmedManifest(
   { store: meant, backup, manifest: wanted }: ActionOf<'sign-backup'>,
   ctx: ClusterContext,
 ) {
-  const store = await openPlannedStore(ctx, meant)
+  const store = await openStoreNamedInPlan(ctx, meant)
   const seen = await readManifest(store, ctx.file.cluster.name, backup)
   if (!('manifest' in seen)) throw new OperationError(`${backup}: ${seen.problem}`)
-  if (manifestDigest(seen.manifest) !== wanted) throw backupReplacedError(backup)
+  if (manifestDigest(seen.manifest) !== wanted) throw backupReplacedSincePlanningError(backup)
   return { store, manifest: seen.manifest }
 }

@@ -1,7 +1,7 @@
 // Compares the registry in a replicated log with the one that the leading master reported.
 import { formatShortList } from '../../base/text/format-list.ts'
 import { parseRegistry } from '../../clients/mesos/registry.ts'
-import type { LogCheckResult } from '../../formats/replicated-log/archive.ts'
+import type { ReplicatedLogCheckResult } from '../../formats/replicated-log/archive.ts'
 import {
   diffRegistries,
   formatRegistryDiff,
@@ -21,7 +21,7 @@ export interface RegistryAgentList {
   readonly agents: ReadonlyMap<string, string>
 }
 
-export function listAgentsInLog(object: string, verdicts: readonly LogCheckResult[]): RegistryAgentList[] {
+export function listAgentsInReplicatedLog(object: string, verdicts: readonly ReplicatedLogCheckResult[]): RegistryAgentList[] {
   return verdicts.flatMap(verdict => {
     const variable = verdict.sound ? verdict.settled.variables.get(registryVariableName) : undefined
     return variable ? agentsOf(object, summarizeRegistryVariable(variable)) : []
@@ -42,14 +42,14 @@ const agentsOf = (object: string, registry: RegistrySummary): RegistryAgentList 
  * Describes what the log lacks compared with the leader, apart from agents, which come and go. Needed for backups by
  * releases that did not compare the two while copying the log.
  */
-export const describeOutdatedSettings = (log: RegistryAgentList, leader: RegistryAgentList): string[] =>
+export const describeStaleRegistrySettingsInLog = (log: RegistryAgentList, leader: RegistryAgentList): string[] =>
   formatRegistryDiff(diffRegistries(registryWithoutAgents(log.registry), registryWithoutAgents(leader.registry)))
 
 /**
  * Compares the agents in two copies. Some may come and go in between, but copies with no agent in common are an error:
  * one is stale or from another cluster.
  */
-export function compareAgents(
+export function compareAgentsInLogAndRegistry(
   log: RegistryAgentList,
   registry: RegistryAgentList,
 ): { remark?: string; finding?: DamagedObject } {

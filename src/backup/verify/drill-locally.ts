@@ -2,7 +2,7 @@
 import { errorMessage, refusedError } from '../../base/errors.ts'
 import { formatBytes } from '../../base/text/bytes.ts'
 import type { UnpackedFiles } from '../../formats/zookeeper/unpack-files.ts'
-import type { DrillHost } from './drill.ts'
+import type { TrialRestoreHost } from './drill.ts'
 import { findLocalZookeeperInstall, startLocalScratchServer } from './trial-restore/local-server.ts'
 import { estimateScratchHeapMb } from './trial-restore/scratch-server.ts'
 
@@ -12,7 +12,7 @@ const mebibyte = 1024 * 1024
  * Checks that this machine can run the scratch ZooKeeper of a trial restore, and returns a way to start it.
  * @throws DcosctlError REFUSED if java, ZooKeeper or memory is missing
  */
-export async function prepareLocalDrill(files: UnpackedFiles, home: string | undefined): Promise<DrillHost> {
+export async function prepareLocalTrialRestore(files: UnpackedFiles, home: string | undefined): Promise<TrialRestoreHost> {
   const refuse = (what: string) =>
     refusedError(
       `No scratch ZooKeeper can be started on this host: ${what}.`,

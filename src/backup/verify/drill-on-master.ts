@@ -14,12 +14,12 @@ import { switchUserShellFunctions } from '../../clients/ssh/other-user.ts'
 import { shellQuote } from '../../clients/ssh/quote.ts'
 import { armRestartTimer, disarmRestartTimer } from '../../clients/ssh/restart-timer.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
-import { nodeBase } from '../../clients/ssh/step-name.ts'
+import { dcosctlDataDirOnNode } from '../../clients/ssh/step-name.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { getClusterKind, getZookeeperServer } from '../../cluster/context/kind.ts'
+import { getClusterKindAdapter, getZookeeperServerSettings } from '../../cluster/context/kind.ts'
 import { uploadChunkBytes, uploadInChunks } from '../../cluster/context/upload-chunks.ts'
 import type { UnpackedFiles } from '../../formats/zookeeper/unpack-files.ts'
-import type { DrillHost } from './drill.ts'
+import type { TrialRestoreHost } from './drill.ts'
 import {
   findZookeeperInstallScript,
   parseZookeeperInstall,
@@ -82,7 +82,7 @@ systemctl reset-failed "$1.service" 2>/dev/null
 asUser "$3"
 $as rm -rf -- "$2"`
 
-export interface MasterDrillHost extends DrillHost {
+export interface TrialRestoreHostOnMaster extends TrialRestoreHost {
   /** Stops the server and removes its files. */
   close(): Promise<void>
 }
@@ -91,18 +91,18 @@ export interface MasterDrillHost extends DrillHost {
  * Uploads the files to the master for a trial restore.
  * @throws DcosctlError REFUSED if memory, disk space or ZooKeeper is missing
  */
-export async function prepareDrillOnMaster(
+export async function prepareTrialRestoreOnMaster(
   ctx: ClusterContext,
   node: string,
   files: UnpackedFiles,
   home: string | undefined,
   progress: (bytes: number) => void,
-): Promise<MasterDrillHost> {
+): Promise<TrialRestoreHostOnMaster> {
   const host = await ctx.hosts.host(node)
   const own = home === undefined ? await serverOfMember(ctx, node) : undefined
   const found = own ?? (await findServerOn(host, home))
-  await requireRoom(host, files)
-  const user = own?.user ?? (await unprivilegedUser(host, getZookeeperServer(ctx, node)))
+  await assertEnoughDiskAndMemory(host, files)
+  const user = own?.user ?? (await unprivilegedUser(host, getZookeeperServerSettings(ctx, node)))
   const id = randomBytes(4).toString('hex')
   const name = { run: `verify-${id}`, part: 'drill' }
   const unit = `dcosctl-drill-${id}`
@@ -114,7 +114,7 @@ export async function prepareDrillOnMaster(
   const close = async () => {
     await stop()
     await disarmRestartTimer(host, name)
-    await runStep(host, `rm -rf -- "${nodeBase}/$1"`, [name.run])
+    await runStep(host, `rm -rf -- "${dcosctlDataDirOnNode}/$1"`, [name.run])
   }
   try {
     const script = `set -- ${[unit, folder, user].map(shellQuote).join(' ')}\n${stopScript}`
@@ -141,7 +141,7 @@ async function serverOfMember(
   ctx: ClusterContext,
   node: string,
 ): Promise<(ZookeeperInstall & { readonly user: string }) | undefined> {
-  const process = await getClusterKind(ctx).findZookeeperProcess(ctx, node)
+  const process = await getClusterKindAdapter(ctx).findZookeeperProcess(ctx, node)
   if (!process) return undefined
   const { command, folder, user } = process
   const [java = 'java'] = command
@@ -171,7 +171,7 @@ async function findServerOn(host: Host, home: string | undefined): Promise<Zooke
   })
 }
 
-async function requireRoom(host: Host, files: UnpackedFiles): Promise<void> {
+async function assertEnoughDiskAndMemory(host: Host, files: UnpackedFiles): Promise<void> {
   const [disk = '', memory = ''] = (await runStep(host, freeResourcesScript, [])).split('\n')
   const refuse = (what: string) =>
     new DcosctlError('REFUSED', {

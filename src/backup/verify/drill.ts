@@ -2,9 +2,9 @@
 
 import { OperationError } from '../../base/errors.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
-import { inspectZookeeperFiles } from '../../formats/zookeeper/inspect.ts'
+import { rebuildAndVerifyZookeeperTree } from '../../formats/zookeeper/inspect.ts'
 import type { ReplayedZookeeperFiles } from './open-zookeeper.ts'
-import { compareScratchServer, type ScratchServerComparison } from './trial-restore/compare-server.ts'
+import { compareScratchZookeeperWithBackup, type ScratchServerComparison } from './trial-restore/compare-server.ts'
 import {
   estimateScratchHeapMb,
   pickScratchPort,
@@ -12,17 +12,17 @@ import {
   type ScratchServer,
   ScratchServerExitedError,
   type ScratchServerOptions,
-  waitUntilServing,
+  waitUntilScratchServerServes,
 } from './trial-restore/scratch-server.ts'
 
 /** The host where a trial restore runs: this machine or a master. */
-export interface DrillHost {
+export interface TrialRestoreHost {
   /** A phrase for messages, such as `on this host` or `on m3`. */
   readonly says: string
   start(order: Omit<ScratchServerOptions, 'folder'>): Promise<ScratchServer>
 }
 
-export interface DrillResult extends ScratchServerComparison {
+export interface TrialRestoreResult extends ScratchServerComparison {
   readonly place: string
   readonly version: string
   readonly zxid: bigint
@@ -36,11 +36,11 @@ const maxPortAttempts = 3
  * Runs a trial restore and compares every znode. `progress` receives the number compared so far.
  * @throws Error if no server can be started
  */
-export async function runRestoreDrill(
+export async function runTrialRestore(
   opened: ReplayedZookeeperFiles,
-  place: DrillHost,
+  place: TrialRestoreHost,
   progress: (done: number) => void,
-): Promise<DrillResult> {
+): Promise<TrialRestoreResult> {
   const nothing = {
     place: place.says,
     version: 'unknown',
@@ -69,21 +69,21 @@ export async function runRestoreDrill(
     // Replay with the rules of the running version: the pzxid of parents after a fuzzy snapshot depends on it.
     const rules = version.startsWith('3.4.') ? '3.4' : '3.6'
     const { files, fuzzEnd } = opened
-    const inspection = await inspectZookeeperFiles(files, { rules, fuzzEnd, upTo: opened.zxid })
+    const inspection = await rebuildAndVerifyZookeeperTree(files, { rules, fuzzEnd, upTo: opened.zxid })
     if (inspection.claim !== 'exact')
       throw new OperationError(`the files of the backup changed while they were looked at`)
-    const compared = await compareScratchServer(await server.dial(), { state: inspection.state, zxid, progress })
+    const compared = await compareScratchZookeeperWithBackup(await server.dial(), { state: inspection.state, zxid, progress })
     return { ...compared, place: place.says, version, zxid }
   } finally {
     await server.stop()
   }
 }
 
-async function servingOn(place: DrillHost, { files }: ReplayedZookeeperFiles): Promise<RunningScratchServer> {
+async function servingOn(place: TrialRestoreHost, { files }: ReplayedZookeeperFiles): Promise<RunningScratchServer> {
   for (let tries = maxPortAttempts; ; tries--) {
     const server = await place.start({ port: pickScratchPort(), heapMb: estimateScratchHeapMb(files.snapshotBytes) })
     try {
-      return await waitUntilServing(server, files.bytes)
+      return await waitUntilScratchServerServes(server, files.bytes)
     } catch (error) {
       await server.stop()
       if (!(error instanceof ScratchServerExitedError && error.portWasTaken && tries > 1)) throw error

@@ -5,20 +5,20 @@ import { OperationError } from '../../base/errors.ts'
 import { decodeLogArchive } from '../../formats/replicated-log/archive.ts'
 import type { ObjectContentFields } from '../../store/content.ts'
 import type { DamagedObject, ObjectDecoder } from '../../store/verify-backup.ts'
-import { describeReplicatedLogs } from '../objects/describe-logs.ts'
-import { readNodeFiles } from '../objects/node-files.ts'
+import { replicatedLogsToManifestFields } from '../objects/describe-logs.ts'
+import { summarizeNodeFilesArchive } from '../objects/node-files.ts'
 import { parseJsonStream } from '../objects/parse-json.ts'
-import { decodeBackupObject } from '../objects/sources.ts'
+import { decodeAndValidateBackupObject } from '../objects/sources.ts'
 import {
-  compareAgents,
-  describeOutdatedSettings,
-  listAgentsInLog,
+  compareAgentsInLogAndRegistry,
+  describeStaleRegistrySettingsInLog,
+  listAgentsInReplicatedLog,
   listAgentsInRegistry,
   type RegistryAgentList,
 } from './compare-agents.ts'
 import { type ReplayedZookeeperFiles, replayZookeeperBackup } from './open-zookeeper.ts'
 
-export interface OpenedBackup {
+export interface DeepVerificationFindings {
   readonly zookeeper: (ReplayedZookeeperFiles & { readonly object: string }) | undefined
   /** Sentences about what is unusual but not wrong. */
   readonly remarks: readonly string[]
@@ -31,10 +31,10 @@ export interface OpenedBackup {
   readonly behind: ReadonlyMap<string, string[]>
 }
 
-export interface BackupOpener {
+export interface BackupContentVerifier {
   readonly decode: ObjectDecoder
   /** Returns the findings. Call this after every object has been decoded. */
-  result(): OpenedBackup
+  result(): DeepVerificationFindings
 }
 
 /**
@@ -42,8 +42,8 @@ export interface BackupOpener {
  * @param folder an empty, private folder for ZooKeeper's files, which the caller removes
  * @param clusterId undefined for an ensemble, whose data holds no cluster id
  */
-export function createBackupOpener(folder: string, clusterId: string | undefined): BackupOpener {
-  let zookeeper: OpenedBackup['zookeeper']
+export function createBackupContentVerifier(folder: string, clusterId: string | undefined): BackupContentVerifier {
+  let zookeeper: DeepVerificationFindings['zookeeper']
   const inLogs: RegistryAgentList[] = []
   let inRegistry: RegistryAgentList | undefined
   const compared = new Set<string>()
@@ -58,13 +58,13 @@ export function createBackupOpener(folder: string, clusterId: string | undefined
       }
       case 'replicated-logs': {
         const verdicts = await decodeLogArchive(plain)
-        assertMatchesManifest('logs', content.logs, describeReplicatedLogs(name, verdicts))
-        inLogs.push(...listAgentsInLog(name, verdicts))
+        assertMatchesManifest('logs', content.logs, replicatedLogsToManifestFields(name, verdicts))
+        inLogs.push(...listAgentsInReplicatedLog(name, verdicts))
         if (content.behind !== undefined || content.notCompared !== undefined) compared.add(name)
         return
       }
       case 'node-files': {
-        const { files, clusterId: seen, version } = await readNodeFiles(plain)
+        const { files, clusterId: seen, version } = await summarizeNodeFilesArchive(plain)
         assertMatchesManifest('files', content.files, files)
         assertMatchesManifest('cluster-id', clusterId ?? null, seen)
         if (content.version !== undefined) assertMatchesManifest('version', content.version, version)
@@ -80,7 +80,7 @@ export function createBackupOpener(folder: string, clusterId: string | undefined
         compareWithManifest(content, await parseJsonStream(plain))
         return
       default:
-        return decodeBackupObject(object, plain)
+        return decodeAndValidateBackupObject(object, plain)
     }
   }
 
@@ -88,13 +88,13 @@ export function createBackupOpener(folder: string, clusterId: string | undefined
     decode,
     result() {
       const leader = inRegistry
-      const agents = leader ? inLogs.map(log => compareAgents(log, leader)) : []
+      const agents = leader ? inLogs.map(log => compareAgentsInLogAndRegistry(log, leader)) : []
       const unsaid = leader ? inLogs.filter(({ object }) => !compared.has(object)) : []
       return {
         zookeeper,
         remarks: agents.flatMap(({ remark }) => remark ?? []),
         findings: agents.flatMap(({ finding }) => finding ?? []),
-        behind: new Map(leader ? unsaid.map(log => [log.object, describeOutdatedSettings(log, leader)]) : []),
+        behind: new Map(leader ? unsaid.map(log => [log.object, describeStaleRegistrySettingsInLog(log, leader)]) : []),
       }
     },
   }

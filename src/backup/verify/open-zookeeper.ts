@@ -5,10 +5,10 @@ import { checkSnapshot, decompressSnapshot } from '../../formats/zookeeper/check
 import { parseDataFileNames } from '../../formats/zookeeper/choose-files.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import type { DataTree } from '../../formats/zookeeper/data-tree.ts'
-import { inspectZookeeperFiles } from '../../formats/zookeeper/inspect.ts'
+import { rebuildAndVerifyZookeeperTree } from '../../formats/zookeeper/inspect.ts'
 import { type UnpackedFiles, unpackZookeeperFiles } from '../../formats/zookeeper/unpack-files.ts'
 import type { ObjectContentOfKind } from '../../store/content.ts'
-import { formatDecodeNote } from '../objects/zookeeper-digest.ts'
+import { formatZookeeperDamageNote } from '../objects/zookeeper-digest.ts'
 
 export interface ReplayedZookeeperFiles {
   readonly files: UnpackedFiles
@@ -33,11 +33,11 @@ export async function replayZookeeperBackup(
 ): Promise<ReplayedZookeeperFiles> {
   const files = await unpackZookeeperFiles(plain, folder)
   const fuzzEnd = BigInt(content.fuzzEnd)
-  const inspection = await inspectZookeeperFiles(files, { fuzzEnd })
+  const inspection = await rebuildAndVerifyZookeeperTree(files, { fuzzEnd })
   if (inspection.claim !== 'exact') {
     const why =
       inspection.claim === 'none' ? inspection.reason : `it is complete only up to ${formatHex(inspection.zxid)}`
-    throw new OperationError([why, ...inspection.notes.map(formatDecodeNote)].join('; '))
+    throw new OperationError([why, ...inspection.notes.map(formatZookeeperDamageNote)].join('; '))
   }
   const { zxid, transactions, base, state } = inspection
   const found: Readonly<Record<string, unknown>> = {

@@ -8,7 +8,7 @@ import type { Store } from '../../store/store.ts'
  * trusts an unsigned record.
  * @throws StoreError
  */
-export async function recordBackupDamage(ctx: ClusterContext, store: Store, backup: string): Promise<void> {
+export async function verifyBackupToRecordDamage(ctx: ClusterContext, store: Store, backup: string): Promise<void> {
   if ((await ctx.signing.ownOrNewKey()).is !== 'usable') return
   const { verifyAndRecordBackup } = await import('./verify-one.ts')
   const asked = { identity: undefined, drillOn: undefined, zookeeperHome: undefined, record: true }

@@ -6,10 +6,10 @@ import { writeStderr } from '../../base/text/terminal.ts'
 import { wrapReportLine } from '../../base/text/wrap.ts'
 import { parseDuration } from '../../cluster/config/duration.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
-import { getNodeNoun } from '../../cluster/context/kind.ts'
+import { getMasterOrMemberNoun } from '../../cluster/context/kind.ts'
 import { runInEveryStore } from '../../cluster/context/stores.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
-import { refuseWhileBusy } from '../../cluster/lock/session.ts'
+import { refuseWhileRunIsActive } from '../../cluster/lock/session.ts'
 import { ClusterBusyError } from '../../cluster/lock/zookeeper/errors.ts'
 import { assessBackup } from '../../store/assessment.ts'
 import { getBackupFolder } from '../../store/backup-folder.ts'
@@ -23,15 +23,15 @@ import { describeRestorability } from '../read/restorable-text.ts'
 import { readBackupDcosVersions } from '../read/version-of-backup.ts'
 import { fetchMasterDcosVersions } from '../read/versions-of-masters.ts'
 import { orderBackupsToVerify } from './verify-all.ts'
-import { type VerifyRequest, verifyAndRecordBackup } from './verify-one.ts'
+import { type VerifyBackupRequest, verifyAndRecordBackup } from './verify-one.ts'
 import {
   type AssessedVerificationResult,
   formatVerification,
-  verificationError,
+  damagedOrUntrustedBackupsError,
   verificationToJson,
 } from './verify-text.ts'
 
-interface VerifyFlags extends Omit<VerifyRequest, 'level' | 'identity'> {
+interface VerifyFlags extends Omit<VerifyBackupRequest, 'level' | 'identity'> {
   readonly level: 'stored' | 'decoded'
   readonly open: boolean
   readonly drill: boolean
@@ -58,7 +58,7 @@ interface TypedFlags extends Omit<VerifyFlags, 'drillOn' | 'zookeeperHome' | 're
   readonly store?: string | undefined
 }
 
-export function verifyStores(ctx: ClusterContext, named: string | undefined, typed: TypedFlags) {
+export function verifyBackupsInEveryStore(ctx: ClusterContext, named: string | undefined, typed: TypedFlags) {
   const flags = {
     ...typed,
     drillOn: typed['drill-on'],
@@ -98,7 +98,7 @@ export async function verifyBackups(
   named: string | undefined,
   flags: VerifyFlags,
 ): Promise<Answer> {
-  const asked: VerifyRequest = { ...flags, level: levelIn(flags), identity: flags.identity }
+  const asked: VerifyBackupRequest = { ...flags, level: levelIn(flags), identity: flags.identity }
   refuseConflictingFlags(ctx, named, flags, asked.level)
   if (asked.drillOn !== undefined) await refuseDuringRun(ctx)
   const store = await ctx.store()
@@ -162,7 +162,7 @@ export async function verifyBackups(
     flags.all || !only
       ? { store: store.where, backups: done.map(verificationToJson), left, archived }
       : { store: store.where, ...verificationToJson(only) }
-  return { text: texts.join('\n'), json, error: verificationError(store.where, done) }
+  return { text: texts.join('\n'), json, error: damagedOrUntrustedBackupsError(store.where, done) }
 }
 
 const allArchivedError = (where: string): DcosctlError =>
@@ -190,7 +190,7 @@ function refuseConflictingFlags(
     throw usageError('--zookeeper-home needs --drill or --drill-on.')
   if (drillOn !== undefined && !listMasterNames(ctx).includes(drillOn))
     throw usageError(
-      `There is no ${getNodeNoun(ctx)} ${drillOn} in ${ctx.file.cluster.name}.`,
+      `There is no ${getMasterOrMemberNoun(ctx)} ${drillOn} in ${ctx.file.cluster.name}.`,
       `one of: ${listMasterNames(ctx).join(', ')}`,
     )
 }
@@ -208,7 +208,7 @@ function secondsOf(text: string): number {
  */
 async function refuseDuringRun(ctx: ClusterContext): Promise<void> {
   try {
-    await refuseWhileBusy(ctx)
+    await refuseWhileRunIsActive(ctx)
   } catch (error) {
     if (!(error instanceof ClusterBusyError)) throw error
     throw new DcosctlError('REFUSED', {

@@ -2,7 +2,7 @@
 
 import { errorMessage, usageError } from '../../base/errors.ts'
 import { withScratchFolder } from '../../base/files/scratch-folder.ts'
-import { loadDecrypter } from '../../cluster/config/identity-file.ts'
+import { loadAgeDecrypter } from '../../cluster/config/identity-file.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getExpectedClusterId } from '../../cluster/context/kind.ts'
 import { readManifest } from '../../store/backups.ts'
@@ -18,15 +18,15 @@ import {
   verificationLevels,
   writeVerificationRecord,
 } from '../../store/verified.ts'
-import { type DamagedObject, type IntegrityCheckResult, verifyBackup } from '../../store/verify-backup.ts'
-import { decodeBackupObject } from '../objects/sources.ts'
-import { type DrillResult, runRestoreDrill } from './drill.ts'
-import { prepareLocalDrill } from './drill-locally.ts'
-import { prepareDrillOnMaster } from './drill-on-master.ts'
-import { createBackupOpener, type OpenedBackup } from './open-backup.ts'
+import { type DamagedObject, type IntegrityCheckResult, verifyBackupAgainstManifest } from '../../store/verify-backup.ts'
+import { decodeAndValidateBackupObject } from '../objects/sources.ts'
+import { type TrialRestoreResult, runTrialRestore } from './drill.ts'
+import { prepareLocalTrialRestore } from './drill-locally.ts'
+import { prepareTrialRestoreOnMaster } from './drill-on-master.ts'
+import { createBackupContentVerifier, type DeepVerificationFindings } from './open-backup.ts'
 import { estimateScratchDiskBytes } from './trial-restore/scratch-server.ts'
 
-export interface VerifyRequest {
+export interface VerifyBackupRequest {
   readonly level: VerificationLevel
   readonly identity: string | undefined
   /** The master to run the drill on. Undefined means this machine. */
@@ -40,11 +40,11 @@ export interface BackupVerificationResult extends IntegrityCheckResult {
   readonly reached: VerificationLevel | undefined
   /** The reason why verification stopped below the requested level although nothing is wrong. */
   readonly short: string | undefined
-  readonly zookeeper: OpenedBackup['zookeeper']
+  readonly zookeeper: DeepVerificationFindings['zookeeper']
   readonly remarks: readonly string[]
   /** The signature's status. Undefined if the manifest can't be read. */
   readonly signed: SignatureStatus | undefined
-  readonly drilled: DrillResult | undefined
+  readonly drilled: TrialRestoreResult | undefined
   /** The reason why the result could not be saved in the store. */
   readonly unrecorded: string | undefined
   /** This result merged with earlier ones, whether or not it was saved. */
@@ -61,7 +61,7 @@ export async function verifyAndRecordBackup(
   ctx: ClusterContext,
   store: Store,
   backup: string,
-  asked: VerifyRequest,
+  asked: VerifyBackupRequest,
   log: ProgressCallback,
 ): Promise<BackupVerificationResult> {
   const { cluster } = ctx.file
@@ -75,7 +75,7 @@ export async function verifyAndRecordBackup(
       'with the file that age-keygen wrote:  --identity FILE',
     )
   }
-  const decrypt = isEncrypted && asked.identity !== undefined ? await loadDecrypter(asked.identity) : undefined
+  const decrypt = isEncrypted && asked.identity !== undefined ? await loadAgeDecrypter(asked.identity) : undefined
   const found =
     deep && manifest
       ? await withScratchFolder(estimateScratchBytes(manifest), folder =>
@@ -91,7 +91,7 @@ export async function verifyAndRecordBackup(
 type Found = Omit<BackupVerificationResult, 'unrecorded' | 'signed' | 'verification'>
 
 interface VerifyOptions {
-  readonly asked: VerifyRequest
+  readonly asked: VerifyBackupRequest
   readonly decrypt: DecryptStream | undefined
   readonly log: ProgressCallback
 }
@@ -105,8 +105,8 @@ async function verifyFlat(
 ): Promise<Found> {
   const closed = isEncrypted && decrypt === undefined && asked.level === 'decoded'
   const level = closed ? 'stored' : asked.level
-  const verification = await verifyBackup(store, cluster, backup, {
-    level: level === 'stored' ? level : { decode: decodeBackupObject, ...(decrypt ? { decrypt } : {}) },
+  const verification = await verifyBackupAgainstManifest(store, cluster, backup, {
+    level: level === 'stored' ? level : { decode: decodeAndValidateBackupObject, ...(decrypt ? { decrypt } : {}) },
     progress: percent(log),
   })
   return {
@@ -127,8 +127,8 @@ async function verifyDeep(
   { asked, decrypt, log }: VerifyOptions,
 ): Promise<Found> {
   const { cluster } = ctx.file
-  const { decode, result } = createBackupOpener(folder, getExpectedClusterId(ctx))
-  const verification = await verifyBackup(store, cluster.name, backup, {
+  const { decode, result } = createBackupContentVerifier(folder, getExpectedClusterId(ctx))
+  const verification = await verifyBackupAgainstManifest(store, cluster.name, backup, {
     level: { decode, ...(decrypt ? { decrypt } : {}) },
     progress: percent(log),
   })
@@ -157,7 +157,7 @@ async function verifyDeep(
  * Adds to an older manifest what each replicated log lacks compared with the leader (`behind`). Newer manifests record
  * that themselves.
  */
-const withBehind = (manifest: Manifest, behind: OpenedBackup['behind']): Manifest => ({
+const withBehind = (manifest: Manifest, behind: DeepVerificationFindings['behind']): Manifest => ({
   ...manifest,
   objects: manifest.objects.map(object => {
     const found = behind.get(object.name)
@@ -169,28 +169,28 @@ const withBehind = (manifest: Manifest, behind: OpenedBackup['behind']): Manifes
 
 async function runDrill(
   ctx: ClusterContext,
-  zookeeper: NonNullable<OpenedBackup['zookeeper']>,
-  asked: VerifyRequest,
+  zookeeper: NonNullable<DeepVerificationFindings['zookeeper']>,
+  asked: VerifyBackupRequest,
   log: ProgressCallback,
-): Promise<DrillResult> {
+): Promise<TrialRestoreResult> {
   const compared = (done: number) => log(`compared ${done} of ${zookeeper.znodes} znodes`)
   if (asked.drillOn === undefined) {
     log('starting a scratch ZooKeeper')
-    return runRestoreDrill(zookeeper, await prepareLocalDrill(zookeeper.files, asked.zookeeperHome), compared)
+    return runTrialRestore(zookeeper, await prepareLocalTrialRestore(zookeeper.files, asked.zookeeperHome), compared)
   }
   let sent = 0
-  const place = await prepareDrillOnMaster(ctx, asked.drillOn, zookeeper.files, asked.zookeeperHome, bytes => {
+  const place = await prepareTrialRestoreOnMaster(ctx, asked.drillOn, zookeeper.files, asked.zookeeperHome, bytes => {
     sent += bytes
     log(`${Math.floor((100 * sent) / Math.max(1, zookeeper.files.bytes))} %  to ${asked.drillOn}`)
   })
   try {
-    return await runRestoreDrill(zookeeper, place, compared)
+    return await runTrialRestore(zookeeper, place, compared)
   } finally {
     await place.close()
   }
 }
 
-function differencesIn(object: string, { problem, differences }: DrillResult): readonly DamagedObject[] {
+function differencesIn(object: string, { problem, differences }: TrialRestoreResult): readonly DamagedObject[] {
   if (problem !== undefined)
     return [{ object, fault: 'differs', saw: problem, wanted: 'a server with the state of the backup' }]
   return differences.map(({ path, saw, wanted }) => ({ object, fault: 'differs', saw: `${path}: ${saw}`, wanted }))

@@ -55,7 +55,7 @@ function findingsTable({ findings, drilled }: BackupVerificationResult): string 
 }
 
 /** Returns the error for damaged or untrusted backups, or undefined if all are intact and trusted. */
-export const verificationError = (where: string, all: readonly BackupVerificationResult[]): DcosctlError | undefined =>
+export const damagedOrUntrustedBackupsError = (where: string, all: readonly BackupVerificationResult[]): DcosctlError | undefined =>
   backupDamageError(where, all) ?? trustError(where, all)
 
 export function backupDamageError(where: string, all: readonly BackupVerificationResult[]): DcosctlError | undefined {

@@ -26,14 +26,14 @@ export async function writeFileAtomically(path: string, content: string | Uint8A
     await rm(temporary, { force: true })
     throw error
   }
-  await syncFolder(folder)
+  await fsyncFolder(folder)
 }
 
 /** Makes renames and removals in this folder durable. */
-export async function syncFolder(folder: string): Promise<void> {
+export async function fsyncFolder(folder: string): Promise<void> {
   const handle = await open(folder, 'r')
   try {
-    await syncOpenFolder(handle)
+    await fsyncFolderHandle(handle)
   } finally {
     await handle.close()
   }
@@ -43,7 +43,7 @@ export async function syncFolder(folder: string): Promise<void> {
  * Flushes an open folder to disk, and ignores "not supported". SMB shares can't fsync a folder before Linux 4.17, and
  * don't need to, because their folders change synchronously (commit 6e70c267e68d).
  */
-export const syncOpenFolder = (folder: FileHandle): Promise<void> =>
+export const fsyncFolderHandle = (folder: FileHandle): Promise<void> =>
   folder.sync().catch((error: unknown) => {
     if (!hasErrorCode(error, 'EINVAL', 'ENOTSUP')) throw error
   })

@@ -1,8 +1,8 @@
 // Shows progress on a single terminal line that is redrawn in place. Shows nothing without a terminal.
 import { divertDebugLines } from '../debug-log.ts'
 import { toPrintableLine } from './one-line.ts'
-import { canRedraw } from './terminal.ts'
-import { hideWaitIndicator, isTerminalInUse } from './waiting.ts'
+import { canRedrawTerminal } from './terminal.ts'
+import { hideWaitIndicator, isPromptOrProgressShown } from './waiting.ts'
 
 export interface ProgressLine {
   show(text: string): void
@@ -11,7 +11,7 @@ export interface ProgressLine {
 
 export function createProgressLine(stream: NodeJS.WriteStream): ProgressLine {
   // Stay silent during a run, or the line would be drawn over the run's progress screen.
-  if (!canRedraw(stream) || isTerminalInUse()) return { show: () => undefined, close: () => undefined }
+  if (!canRedrawTerminal(stream) || isPromptOrProgressShown()) return { show: () => undefined, close: () => undefined }
   const clear = '\r\u001b[K'
   let showWaiting: (() => void) | undefined
   let endDiversion: (() => void) | undefined

@@ -10,14 +10,14 @@ const ownColourMarker = Array.from({ length: 4 }, () => randomInt(1000, 9999)).j
 const coloured = (on: number, off: number) => (text: string, colours: boolean) =>
   colours ? `\u001b[${on};${ownColourMarker}m${text}\u001b[${off};${ownColourMarker}m` : text
 
-/** Functions that colour text. `escapeControls` lets only these colours through. */
+/** Functions that colour text. `escapeControlCharacters` lets only these colours through. */
 export const colourize = { bold: coloured(1, 22), green: coloured(32, 39), red: coloured(31, 39) } as const
 
 /** Matches a control, invisible or text-reversing character, and any colour code that follows it. */
 const controlSequencePattern = /[\p{Cc}\p{Cf}\u2028\u2029](?:\[([\d;]*)m)?/gu
 
 /** Escapes control characters as in JSON. Line breaks and tabs stay. */
-export const escapeControls = (text: string): string =>
+export const escapeControlCharacters = (text: string): string =>
   text.replaceAll(controlSequencePattern, (found: string, colour: string | undefined) => {
     if (colour?.endsWith(`;${ownColourMarker}`)) return `\u001b[${colour.slice(0, -ownColourMarker.length - 1)}m`
     const rest = colour === undefined ? '' : `[${colour}m`
@@ -33,7 +33,7 @@ const escapeCharacter = (character: string): string =>
     .join('')
 
 /** Returns true if the stream is a terminal that can erase and redraw lines. */
-export const canRedraw = (stream: { readonly isTTY?: boolean }): boolean =>
+export const canRedrawTerminal = (stream: { readonly isTTY?: boolean }): boolean =>
   stream.isTTY === true && process.env.TERM !== 'dumb'
 
 let transientOutput = { text: '', rows: 0 }
@@ -44,10 +44,10 @@ let transientOutput = { text: '', rows: 0 }
  */
 export function showTransientLines(lines: readonly string[]): void {
   const { stderr } = process
-  if (!canRedraw(stderr)) return
+  if (!canRedrawTerminal(stderr)) return
   const fitting: string[] = []
   let rows = 0
-  for (const line of lines.map(each => escapeControls(each).replaceAll(/[\n\t]/g, ' '))) {
+  for (const line of lines.map(each => escapeControlCharacters(each).replaceAll(/[\n\t]/g, ' '))) {
     const needs = Math.max(1, Math.ceil(line.length / (stderr.columns || 80)))
     if (rows + needs >= (stderr.rows || 24)) break
     fitting.push(line)
@@ -62,10 +62,10 @@ export function showTransientLines(lines: readonly string[]): void {
 
 export function writeStdout(text: string): void {
   showTransientLines([])
-  process.stdout.write(escapeControls(text))
+  process.stdout.write(escapeControlCharacters(text))
 }
 
 export function writeStderr(text: string): void {
   showTransientLines([])
-  process.stderr.write(escapeControls(text))
+  process.stderr.write(escapeControlCharacters(text))
 }

@@ -1,5 +1,5 @@
 // Shows on a terminal what dcosctl is waiting for, and on which nodes, after half a second.
-import { canRedraw, showTransientLines } from './terminal.ts'
+import { canRedrawTerminal, showTransientLines } from './terminal.ts'
 
 interface Wait {
   readonly what: string
@@ -20,7 +20,7 @@ let hiders = 0
  * and `where` is `m2`.
  */
 export function withWaitIndicator<T>(what: string, where: string, work: Promise<T>): Promise<T> {
-  if (!canRedraw(process.stderr)) return work
+  if (!canRedrawTerminal(process.stderr)) return work
   const wait = { what, where }
   waits.add(wait)
   if (!timer) {
@@ -43,7 +43,7 @@ export function hideWaitIndicator(): () => void {
   }
 }
 
-export const isTerminalInUse = (): boolean => hiders > 0
+export const isPromptOrProgressShown = (): boolean => hiders > 0
 
 /** Draws the indicator. Consecutive short waits count as one long wait. */
 function draw(): void {

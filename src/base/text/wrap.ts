@@ -2,7 +2,7 @@
 import { withoutLineBreaks } from '../line-breaks.ts'
 
 /** The default line width, which fits change tickets, mails and narrow terminals. */
-export const textColumns = 80
+export const defaultWrapColumns = 80
 
 /** Wraps text into lines, and indents all but the first. A word longer than the line stays whole. */
 export function wrapText(text: string, columns: number, indent = ''): readonly string[] {
@@ -20,7 +20,7 @@ export function wrapText(text: string, columns: number, indent = ''): readonly s
 }
 
 /** Wraps a long line. A command after `:  ` gets its own line, so that it can be copied. */
-export function wrapKeepingCommand(line: string, columns = textColumns): readonly string[] {
+export function wrapWithoutBreakingCommand(line: string, columns = defaultWrapColumns): readonly string[] {
   if (line.length <= columns) return [line]
   const command = line.indexOf(':  ') + 1
   if (command === 0) return wrapText(line, columns, '    ')
@@ -30,9 +30,9 @@ export function wrapKeepingCommand(line: string, columns = textColumns): readonl
 /** Wraps an unindented line of a report. */
 export function wrapReportLine(text: string): readonly string[] {
   const line = withoutLineBreaks(text)
-  return line.includes(':  ') ? wrapKeepingCommand(line) : wrapText(line, textColumns, '  ')
+  return line.includes(':  ') ? wrapWithoutBreakingCommand(line) : wrapText(line, defaultWrapColumns, '  ')
 }
 
 /** Formats suggestions as the bullet list that follows `Try this:`. */
-export const formatBulletPoints = (advice: readonly string[], columns = textColumns): readonly string[] =>
-  advice.flatMap(each => wrapKeepingCommand(`  * ${withoutLineBreaks(each)}`, columns))
+export const formatBulletPoints = (advice: readonly string[], columns = defaultWrapColumns): readonly string[] =>
+  advice.flatMap(each => wrapWithoutBreakingCommand(`  * ${withoutLineBreaks(each)}`, columns))

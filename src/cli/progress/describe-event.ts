@@ -1,9 +1,9 @@
 // Describes an event in one line.
-import type { TimedEvent } from '../../engine/events.ts'
+import type { TimestampedRunEvent } from '../../engine/events.ts'
 import type { PartId } from '../../plan/types.ts'
-import { type PartLabel, titleWithDetails, withoutNodePrefix } from './titles.ts'
+import { type PlanPartLabel, appendDetailsToTitle, withoutNodePrefix } from './titles.ts'
 
-export interface EventDescription {
+export interface RunEventDescription {
   /** The node or stage that the event belongs to, or `run`. */
   readonly where: string
   readonly text: string
@@ -12,9 +12,9 @@ export interface EventDescription {
 const runLabel = 'run'
 
 /** Returns one line about the event, or undefined for events that only the live display shows. */
-export function describeEvent(event: TimedEvent, titles: ReadonlyMap<PartId, PartLabel>): EventDescription | undefined {
-  const run = (text: string): EventDescription => ({ where: runLabel, text })
-  const at = (part: PartId, say: (title: string) => string): EventDescription => {
+export function describeRunEvent(event: TimestampedRunEvent, titles: ReadonlyMap<PartId, PlanPartLabel>): RunEventDescription | undefined {
+  const run = (text: string): RunEventDescription => ({ where: runLabel, text })
+  const at = (part: PartId, say: (title: string) => string): RunEventDescription => {
     const { title, stage, lane } = titles.get(part) ?? { title: part, stage: runLabel }
     return { where: lane?.node ?? stage, text: say(title) }
   }
@@ -33,7 +33,7 @@ export function describeEvent(event: TimedEvent, titles: ReadonlyMap<PartId, Par
     case 'step-named':
       return at(event.part, () => `    its name is ${event.name}`)
     case 'step-finished':
-      return at(event.part, title => `+ ${titleWithDetails(title, bare(event.part, event.evidence))}`)
+      return at(event.part, title => `+ ${appendDetailsToTitle(title, bare(event.part, event.evidence))}`)
     case 'step-failed':
       return at(event.part, title => `! ${title} failed: ${event.error}`)
     case 'brought-back':
@@ -46,7 +46,7 @@ export function describeEvent(event: TimedEvent, titles: ReadonlyMap<PartId, Par
       const { well, saw } = event.verdict
       if (!well)
         return at(event.part, title => `! ${title}: continued by your override, although ${bare(event.part, saw)}`)
-      return at(event.part, title => `+ ${titleWithDetails(title, bare(event.part, saw))}`)
+      return at(event.part, title => `+ ${appendDetailsToTitle(title, bare(event.part, saw))}`)
     }
     case 'lane-started':
       return { where: event.node, text: `= starting: ${event.because}` }

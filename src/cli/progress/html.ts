@@ -1,5 +1,5 @@
 // Builds HTML, and escapes all untrusted text in it.
-import { escapeControls } from '../../base/text/terminal.ts'
+import { escapeControlCharacters } from '../../base/text/terminal.ts'
 
 /** Markup that is already escaped. Only the `html` template tag creates it. */
 class Html {
@@ -24,7 +24,7 @@ const entities: Readonly<Record<string, string>> = {
 const toEscapedHtml = (value: Value): string => {
   if (value instanceof Html) return value.text
   if (typeof value === 'string' || typeof value === 'number')
-    return escapeControls(String(value)).replaceAll(/[&<>"']/g, character => entities[character] ?? character)
+    return escapeControlCharacters(String(value)).replaceAll(/[&<>"']/g, character => entities[character] ?? character)
   return value.map(({ text }) => text).join('\n')
 }
 

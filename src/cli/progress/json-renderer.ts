@@ -1,10 +1,10 @@
 // Prints each event as a line of JSON, for programs that watch a run.
 
-import { escapeControls } from '../../base/text/terminal.ts'
+import { escapeControlCharacters } from '../../base/text/terminal.ts'
 import type { RunRenderer, WriteText } from './renderer.ts'
 
 export const createJsonRenderer = (write: WriteText): RunRenderer => ({
-  emit: event => write(escapeControls(`${JSON.stringify(event)}\n`)),
+  emit: event => write(escapeControlCharacters(`${JSON.stringify(event)}\n`)),
   replay: () => undefined,
   close: async () => undefined,
 })

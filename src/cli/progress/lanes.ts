@@ -2,11 +2,11 @@
 import { getPartOrThrow, type LaneState, type RollingState } from '../../engine/state.ts'
 import type { Lane, LanePart, NodeName, PartId, RollingPart } from '../../plan/types.ts'
 import { formatPartTimer, formatRoughDuration } from './durations.ts'
-import { describeUnfinishedPart, getRunStop, isRunInProgress, type ScreenRow, type StatusMark } from './marks.ts'
+import { describeUnfinishedPart, getPauseOrFailureReason, isRunInProgress, type ScreenRow, type StatusMark } from './marks.ts'
 import type { ProgressTracker } from './progress-tracker.ts'
 import { withoutNodePrefix } from './titles.ts'
 
-export function buildRollingRow(
+export function buildRollingProgressRow(
   rolling: RollingPart,
   mark: StatusMark,
   watch: ProgressTracker,
@@ -20,7 +20,7 @@ export function buildRollingRow(
   const waits = watch.sights.get(rolling.id)
   if (waits && isRunInProgress(watch.state))
     text.push(`${waits.text} (${formatRoughDuration((now - waits.at) / 1000)})`)
-  const stop = getRunStop(watch.state)
+  const stop = getPauseOrFailureReason(watch.state)
   if (stop?.part === rolling.id && stop.why === 'gate') text.push(stop.reason)
   return { mark, lines: text, rows: laneRows(rolling, state, watch, lines, now) }
 }

@@ -1,5 +1,5 @@
 // Chooses the status mark that the screen shows for each part of a run.
-import { isSettledOptionalStep } from '../../engine/resume-point.ts'
+import { isOptionalStepFinishedOrFailed } from '../../engine/resume-point.ts'
 import { getPartOrThrow, type RunState } from '../../engine/state.ts'
 import type { PartId, PlanPart, Stage } from '../../plan/types.ts'
 import type { ProgressTracker } from './progress-tracker.ts'
@@ -18,17 +18,17 @@ export interface ScreenRow {
 
 export const isRunInProgress = ({ status }: RunState): boolean => status.is === 'running'
 
-export const getRunStop = ({ status }: RunState) =>
+export const getPauseOrFailureReason = ({ status }: RunState) =>
   status.is === 'paused' || status.is === 'failed' ? status.stop : undefined
 
 /**
- * Returns the status mark of one part, regardless of its neighbours. `getPartMarks` also considers which part of a
+ * Returns the status mark of one part, regardless of its neighbours. `getPartStatusMarks` also considers which part of a
  * sequence is the current one.
  */
 function getPartMark(part: PlanPart, watch: ProgressTracker): StatusMark {
   const { state } = watch
   const begun: StatusMark = isRunInProgress(state) ? 'under-way' : 'stands'
-  const stop = getRunStop(state)
+  const stop = getPauseOrFailureReason(state)
   const stoodHere = stop?.part === part.id
   switch (part.kind) {
     case 'step': {
@@ -45,7 +45,7 @@ function getPartMark(part: PlanPart, watch: ProgressTracker): StatusMark {
     }
     case 'during': {
       if (getPartOrThrow(state.durings, part.id) === 'finished') return 'done'
-      return combineMarks(getPartMarks([part.open, ...part.parts, part.close], watch, false), begun)
+      return combineMarks(getPartStatusMarks([part.open, ...part.parts, part.close], watch, false), begun)
     }
     case 'rolling': {
       const { finished, dropped, lanes } = getPartOrThrow(state.rollings, part.id)
@@ -58,19 +58,19 @@ function getPartMark(part: PlanPart, watch: ProgressTracker): StatusMark {
 }
 
 const isOver = (part: PlanPart, watch: ProgressTracker): boolean =>
-  isSettledOptionalStep(part, watch.state) || getPartMark(part, watch) === 'done'
+  isOptionalStepFinishedOrFailed(part, watch.state) || getPartMark(part, watch) === 'done'
 
 /** Returns the marks of a sequence of parts. If `turn` is true, the first unfinished part is marked as running. */
-export function getPartMarks(parts: readonly PlanPart[], watch: ProgressTracker, turn: boolean): readonly StatusMark[] {
+export function getPartStatusMarks(parts: readonly PlanPart[], watch: ProgressTracker, turn: boolean): readonly StatusMark[] {
   const marks = parts.map(part => getPartMark(part, watch))
   const current = turn && isRunInProgress(watch.state) ? parts.findIndex(part => !isOver(part, watch)) : -1
   return marks.map((mark, index) => (index === current ? 'under-way' : mark))
 }
 
-export function getStageMarks(stages: readonly Stage[], watch: ProgressTracker): readonly StatusMark[] {
+export function getStageStatusMarks(stages: readonly Stage[], watch: ProgressTracker): readonly StatusMark[] {
   const running = isRunInProgress(watch.state)
   const marks = stages.map(({ parts }) =>
-    combineMarks(getPartMarks(parts, watch, false), running ? 'under-way' : 'stands'),
+    combineMarks(getPartStatusMarks(parts, watch, false), running ? 'under-way' : 'stands'),
   )
   const current = running ? stages.findIndex(({ parts }) => !parts.every(part => isOver(part, watch))) : -1
   return marks.map((mark, index) => (index === current ? 'under-way' : mark))

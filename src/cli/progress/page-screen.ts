@@ -1,10 +1,10 @@
 // Shows a full-screen page. Rewrites only the lines that changed, to avoid flicker.
 import { bufferDebugLines } from '../../base/debug-log.ts'
-import { escapeControls } from '../../base/text/terminal.ts'
+import { escapeControlCharacters } from '../../base/text/terminal.ts'
 import { hideWaitIndicator } from '../../base/text/waiting.ts'
-import { createSafeWriter } from './write-to.ts'
+import { createWriterIgnoringStreamErrors } from './write-to.ts'
 
-export interface PageScreen {
+export interface FullScreenDisplay {
   draw(lines: readonly string[]): void
   /** Restores the terminal to its previous state. */
   close(): void
@@ -15,8 +15,8 @@ const enter = '\u001b[?1049h\u001b[?25l\u001b[?7l'
 const leave = '\u001b[?7h\u001b[?25h\u001b[?1049l'
 const empty = '\u001b[H\u001b[2J'
 
-export function openPageScreen(stream: NodeJS.WriteStream): PageScreen {
-  const write = createSafeWriter(stream)
+export function openFullScreenDisplay(stream: NodeJS.WriteStream): FullScreenDisplay {
+  const write = createWriterIgnoringStreamErrors(stream)
   const restoreTerminal = () => write(leave)
   let shown: readonly string[] = []
   let size = ''
@@ -32,7 +32,7 @@ export function openPageScreen(stream: NodeJS.WriteStream): PageScreen {
       if (isResized) shown = []
       const next = lines
         .slice(0, stream.rows)
-        .map(line => cut(escapeControls(line).replaceAll(/[\n\t]/g, ' '), stream.columns))
+        .map(line => cut(escapeControlCharacters(line).replaceAll(/[\n\t]/g, ' '), stream.columns))
       const changed = Array.from({ length: Math.max(next.length, shown.length) }, (_, row) =>
         next[row] === shown[row] ? '' : `\u001b[${row + 1}H\u001b[K${next[row] ?? ''}`,
       )

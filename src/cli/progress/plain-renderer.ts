@@ -2,13 +2,13 @@
 // `>` started, `+` done or healthy, `?` not healthy yet, `=` about a node, `!` needs attention.
 
 import { toPrintableLine } from '../../base/text/one-line.ts'
-import { escapeControls } from '../../base/text/terminal.ts'
-import type { TimedEvent } from '../../engine/events.ts'
+import { escapeControlCharacters } from '../../base/text/terminal.ts'
+import type { TimestampedRunEvent } from '../../engine/events.ts'
 import type { PartId, RollingPart } from '../../plan/types.ts'
-import { describeEvent } from './describe-event.ts'
+import { describeRunEvent } from './describe-event.ts'
 import type { RunRenderer, WriteText } from './renderer.ts'
 import { createTimeLeftEstimator } from './time-left.ts'
-import { getPartLabels, type PartLabel } from './titles.ts'
+import { getPartLabels, type PlanPartLabel } from './titles.ts'
 
 /**
  * The maximum width of the column with node and stage names. A longer name pushes the rest of its line to the right.
@@ -16,14 +16,14 @@ import { getPartLabels, type PartLabel } from './titles.ts'
 const maxColumnWidth = 16
 
 export function createPlainRenderer(writeRaw: WriteText): RunRenderer {
-  const write = (text: string) => writeRaw(escapeControls(text))
-  let titles: ReadonlyMap<PartId, PartLabel> = new Map()
+  const write = (text: string) => writeRaw(escapeControlCharacters(text))
+  let titles: ReadonlyMap<PartId, PlanPartLabel> = new Map()
   let rollings: ReadonlyMap<PartId, RollingPart> = new Map()
   const left = createTimeLeftEstimator()
   let column = 0
   let day: string | undefined
 
-  const learn = (event: TimedEvent): void => {
+  const learn = (event: TimestampedRunEvent): void => {
     left.handleEvent(event)
     if (event.event !== 'run-started') return
     titles = getPartLabels(event.plan)
@@ -37,7 +37,7 @@ export function createPlainRenderer(writeRaw: WriteText): RunRenderer {
     replay: events => events.forEach(learn),
     emit(event) {
       learn(event)
-      const answer = describeEvent(event, titles)
+      const answer = describeRunEvent(event, titles)
       if (!answer) return
       const today = event.at.slice(0, 10)
       if (today !== day) write(`${today}, times are UTC\n`)

@@ -1,9 +1,9 @@
 // Tracks a run's events to provide the state that its screen shows.
-import type { TimedEvent } from '../../engine/events.ts'
+import type { TimestampedRunEvent } from '../../engine/events.ts'
 import { createInitialRunState, createRunStateTracker, type RunState } from '../../engine/state.ts'
 import type { NodeName, PartId } from '../../plan/types.ts'
 import { createTimeLeftEstimator, type TimeLeftEstimator } from './time-left.ts'
-import { getPartLabels, type PartLabel } from './titles.ts'
+import { getPartLabels, type PlanPartLabel } from './titles.ts'
 
 /** The latest status text of a part. */
 interface PartStatus {
@@ -16,7 +16,7 @@ interface PartStatus {
 
 export interface ProgressTracker {
   readonly state: RunState
-  readonly titles: ReadonlyMap<PartId, PartLabel>
+  readonly titles: ReadonlyMap<PartId, PlanPartLabel>
   /** The start of the run, in milliseconds since the epoch. */
   readonly begunAt: number
   readonly since: ReadonlyMap<PartId, number>
@@ -27,10 +27,10 @@ export interface ProgressTracker {
   readonly timeLeft: TimeLeftEstimator
   /** The message to show once the operator has asked the run to stop. */
   readonly stopping: string | undefined
-  handleEvent(event: TimedEvent): void
+  handleEvent(event: TimestampedRunEvent): void
 }
 
-export function createProgressTracker(first: Extract<TimedEvent, { event: 'run-started' }>): ProgressTracker {
+export function createProgressTracker(first: Extract<TimestampedRunEvent, { event: 'run-started' }>): ProgressTracker {
   const { state, applyEvent: hear } = createRunStateTracker(createInitialRunState(first))
   const titles = getPartLabels(first.plan)
   const since = new Map<PartId, number>()

@@ -1,10 +1,10 @@
 // The interface for displaying the events of a run.
-import type { TimedEvent } from '../../engine/events.ts'
+import type { TimestampedRunEvent } from '../../engine/events.ts'
 
 export interface RunRenderer {
-  emit(event: TimedEvent): void
+  emit(event: TimestampedRunEvent): void
   /** Called once, before `emit`, with the events from before this process took over the run. */
-  replay(events: readonly TimedEvent[]): void
+  replay(events: readonly TimestampedRunEvent[]): void
   /** Releases the terminal. Nothing is shown afterwards. */
   close(): Promise<void>
 }

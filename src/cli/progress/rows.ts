@@ -1,22 +1,22 @@
 // Makes the rows of a run's screen. `screen.ts` draws them.
-import type { RunStop } from '../../engine/events.ts'
+import type { RunStopReason } from '../../engine/events.ts'
 import { getPartOrThrow } from '../../engine/state.ts'
 import type { LanePart, PartId, PlanPart } from '../../plan/types.ts'
 import { formatPartTimer, formatRoughDuration } from './durations.ts'
-import { buildRollingRow } from './lanes.ts'
+import { buildRollingProgressRow } from './lanes.ts'
 import {
   describeUnfinishedPart,
-  getPartMarks,
-  getRunStop,
-  getStageMarks,
+  getPartStatusMarks,
+  getPauseOrFailureReason,
+  getStageStatusMarks,
   isRunInProgress,
   type ScreenRow,
   type StatusMark,
 } from './marks.ts'
 import type { ProgressTracker } from './progress-tracker.ts'
-import { titleWithDetails } from './titles.ts'
+import { appendDetailsToTitle } from './titles.ts'
 
-export interface ScreenContent {
+export interface ProgressScreenContent {
   readonly head: readonly string[]
   readonly rows: readonly ScreenRow[]
   readonly foot: readonly string[]
@@ -29,9 +29,9 @@ const maxLaneLines = 20
  * Returns the header, rows and footer of the progress screen. `height` is in lines, and `now` in milliseconds since the
  * epoch.
  */
-export function buildScreenContent(watch: ProgressTracker, height: number, now: number): ScreenContent {
+export function buildProgressScreenContent(watch: ProgressTracker, height: number, now: number): ProgressScreenContent {
   const { state, begunAt } = watch
-  const marks = getStageMarks(state.plan.stages, watch)
+  const marks = getStageStatusMarks(state.plan.stages, watch)
   const lasted = formatRoughDuration((now - begunAt) / 1000)
   const head = [
     state.plan.title,
@@ -68,14 +68,14 @@ interface RowLayout {
 }
 
 function partRows(parts: readonly PlanPart[], watch: ProgressTracker, room: RowLayout): readonly ScreenRow[] {
-  const marks = getPartMarks(parts, watch, room.turn)
+  const marks = getPartStatusMarks(parts, watch, room.turn)
   return parts.map((part, index) => partRow(part, marks[index] ?? 'not-begun', watch, room))
 }
 
 function partRow(part: PlanPart, mark: StatusMark, watch: ProgressTracker, room: RowLayout): ScreenRow {
   switch (part.kind) {
     case 'rolling':
-      return buildRollingRow(part, mark, watch, room)
+      return buildRollingProgressRow(part, mark, watch, room)
     case 'during':
       return duringRow(part, mark, watch, room)
     case 'step':
@@ -103,7 +103,7 @@ function stepLines(
   now: number,
 ): readonly string[] {
   const step = getPartOrThrow(watch.state.steps, id)
-  if (step.is === 'finished') return [titleWithDetails(title, step.evidence)]
+  if (step.is === 'finished') return [appendDetailsToTitle(title, step.evidence)]
   if (mark === 'stopped' && step.is === 'failed') return [`${title} failed`, step.error]
   if (mark === 'stopped' && step.is === 'in-doubt') return [title, step.reason]
   return linesUnderWay(id, title, mark, watch, now)
@@ -117,8 +117,8 @@ function gateLines(
   now: number,
 ): readonly string[] {
   const gate = getPartOrThrow(watch.state.gates, id)
-  if (mark === 'done' && gate.verdict) return [titleWithDetails(title, gate.verdict.saw)]
-  const stop = getRunStop(watch.state)
+  if (mark === 'done' && gate.verdict) return [appendDetailsToTitle(title, gate.verdict.saw)]
+  const stop = getPauseOrFailureReason(watch.state)
   if (mark === 'stopped' && stop?.part === id) return [title, ...formatVerdictLines(gate.verdict)]
   return linesUnderWay(id, title, mark, watch, now)
 }
@@ -145,7 +145,7 @@ const getStatusLines = (id: PartId, { sights }: ProgressTracker): readonly strin
 }
 
 /** Returns true if the part's own row already shows why the run stopped. */
-const isReasonShownInRow = ({ why }: RunStop): boolean => why === 'gate' || why === 'step' || why === 'in-doubt'
+const isReasonShownInRow = ({ why }: RunStopReason): boolean => why === 'gate' || why === 'step' || why === 'in-doubt'
 
 /** Returns the footer, which says that the run is stopping or how it ended. */
 function buildFooter({ state, stopping }: ProgressTracker, lasted: string): readonly string[] {

@@ -1,5 +1,5 @@
 // Derives a run's timeline from its journal: the work on each node, the pauses and the operator's decisions. Pure.
-import type { RunEvent, RunStop } from '../../engine/events.ts'
+import type { RunEvent, RunStopReason } from '../../engine/events.ts'
 import type { PartId } from '../../plan/types.ts'
 import { getPartLabels } from './titles.ts'
 
@@ -19,7 +19,7 @@ interface Span extends Period {
 
 export interface RunPause extends Period {
   /** The reason for the pause, or undefined if the process died without recording one. */
-  readonly stop: RunStop | undefined
+  readonly stop: RunStopReason | undefined
   /** The user who resumed or abandoned the run, or undefined while it is still paused. */
   readonly endedBy: string | undefined
 }
@@ -33,7 +33,7 @@ interface SlowCheck {
   readonly ending: 'passed' | 'overridden' | 'not passed'
 }
 
-export interface RunHistory {
+export interface RunTimeline {
   /** The time spans of each node, in order of start. Work that belongs to no node is listed under its stage. */
   readonly tracks: ReadonlyMap<string, readonly Span[]>
   readonly pauses: readonly RunPause[]
@@ -42,7 +42,7 @@ export interface RunHistory {
   readonly passedAtOnce: number
 }
 
-export function buildRunHistory(first: Started, events: readonly JournaledEvent[]): RunHistory {
+export function buildRunTimeline(first: Started, events: readonly JournaledEvent[]): RunTimeline {
   const titles = getPartLabels(first.plan)
   const stages = new Map(first.plan.stages.map(({ id, title }) => [id, title]))
   const tracks = new Map<string, Span[]>()
@@ -51,7 +51,7 @@ export function buildRunHistory(first: Started, events: readonly JournaledEvent[
   const steps = new Map<PartId, number>()
   const gates = new Map<PartId, { readonly since: number; readonly saw: string }>()
   let passedAtOnce = 0
-  let stopped: { readonly stop: RunStop; readonly at: number } | undefined
+  let stopped: { readonly stop: RunStopReason; readonly at: number } | undefined
   let before = Date.parse(first.at)
 
   const named = (part: PartId) => {
@@ -135,7 +135,7 @@ export function buildRunHistory(first: Started, events: readonly JournaledEvent[
 }
 
 /** Returns a scale that maps a time to a position from 0 to 1, leaving out the pauses. */
-export function createScaleWithoutPauses({ from, to }: Period, pauses: readonly Period[]) {
+export function createTimeScaleWithoutPauses({ from, to }: Period, pauses: readonly Period[]) {
   const worked = (at: number): number =>
     at - from - pauses.reduce((sum, pause) => sum + Math.max(0, Math.min(at, pause.to) - pause.from), 0)
   const whole = Math.max(1, worked(to))

@@ -2,15 +2,15 @@
 
 import { toPrintableLine } from '../../base/text/one-line.ts'
 import type { RunState } from '../../engine/state.ts'
-import { describeEvent } from './describe-event.ts'
+import { describeRunEvent } from './describe-event.ts'
 import { formatRoughDuration } from './durations.ts'
 import { type Html, html, htmlDefinitionList, htmlPage, htmlTable } from './html.ts'
 import { describeNodeProgress } from './node-progress.ts'
 import {
-  buildRunHistory,
-  createScaleWithoutPauses,
+  buildRunTimeline,
+  createTimeScaleWithoutPauses,
   type JournaledEvent,
-  type RunHistory,
+  type RunTimeline,
   type RunPause,
 } from './run-history.ts'
 import { getPartLabels } from './titles.ts'
@@ -22,14 +22,14 @@ const maxLogEvents = 5000
  * Returns the HTML report of a run. `status` is the run's state in one word.
  * @throws if the first event is not `run-started`
  */
-export function renderRunPage(events: readonly JournaledEvent[], state: RunState, status: string): string {
+export function renderRunReportHtml(events: readonly JournaledEvent[], state: RunState, status: string): string {
   const [first] = events
   if (first?.event !== 'run-started') throw new Error('a journal begins with run-started')
   const { plan, drivers } = state
   const from = Date.parse(first.at)
   const to = Date.parse(events.at(-1)?.at ?? first.at)
-  const history = buildRunHistory(first, events)
-  const { seconds } = createScaleWithoutPauses({ from, to }, history.pauses)
+  const history = buildRunTimeline(first, events)
+  const { seconds } = createTimeScaleWithoutPauses({ from, to }, history.pauses)
   const people = [...new Set(drivers.map(({ user, host }) => `${user} on ${host}`))]
   return htmlPage(
     `${plan.title} (${status})`,
@@ -74,11 +74,11 @@ const notStarted = ({ rollings }: RunState): readonly string[] =>
   )
 
 function timeline(
-  { tracks, pauses }: RunHistory,
+  { tracks, pauses }: RunTimeline,
   period: { readonly from: number; readonly to: number },
   waiting: readonly string[],
 ): Html {
-  const { place, seconds } = createScaleWithoutPauses(period, pauses)
+  const { place, seconds } = createTimeScaleWithoutPauses(period, pauses)
   const percent = (share: number): string => `${(share * 100).toFixed(2)}%`
   // Only numbers that we computed go into the style attribute.
   const mark = (is: string, from: number, to: number, title: string): Html =>
@@ -148,7 +148,7 @@ function decisionTable(events: readonly JournaledEvent[], { plan }: RunState): H
   return orNone(rows, htmlTable(['when', 'who', 'what', 'reason'], rows))
 }
 
-function checkTable({ checks, passedAtOnce }: RunHistory): Html {
+function checkTable({ checks, passedAtOnce }: RunTimeline): Html {
   const rows = checks.map(({ where, title, saw, took, ending }) => [
     where,
     title,
@@ -165,7 +165,7 @@ ${htmlTable(['where', 'check', 'last seen', 'waited', 'ending'], rows)}`
 function log(events: readonly JournaledEvent[], { run, plan }: RunState): Html {
   const titles = getPartLabels(plan)
   const lines = events.slice(-maxLogEvents).flatMap(event => {
-    const answer = describeEvent(event, titles)
+    const answer = describeRunEvent(event, titles)
     return answer
       ? [`${event.at.slice(0, 19).replace('T', ' ')} ${answer.where.padEnd(16)} ${toPrintableLine(answer.text)}`]
       : []

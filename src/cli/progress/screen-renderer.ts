@@ -1,14 +1,14 @@
 // Shows a run as a live display that is redrawn in place.
 
 import { errorMessage } from '../../base/errors.ts'
-import { escapeControls } from '../../base/text/terminal.ts'
-import type { TimedEvent } from '../../engine/events.ts'
+import { escapeControlCharacters } from '../../base/text/terminal.ts'
+import type { TimestampedRunEvent } from '../../engine/events.ts'
 import { createPlainRenderer } from './plain-renderer.ts'
 import { createProgressTracker, type ProgressTracker } from './progress-tracker.ts'
 import type { RunRenderer } from './renderer.ts'
-import { buildScreenContent } from './rows.ts'
+import { buildProgressScreenContent } from './rows.ts'
 import { ProgressScreen } from './screen.ts'
-import { createSafeWriter } from './write-to.ts'
+import { createWriterIgnoringStreamErrors } from './write-to.ts'
 
 /** The clock and the environment variables, which tests replace. */
 export interface ScreenEnvironment {
@@ -29,11 +29,11 @@ export function createScreenRenderer(
   stream: NodeJS.WriteStream,
   { now, environment }: ScreenEnvironment = realEnvironment,
 ): RunRenderer {
-  let first: Extract<TimedEvent, { event: 'run-started' }> | undefined
+  let first: Extract<TimestampedRunEvent, { event: 'run-started' }> | undefined
   let watching: ProgressTracker | undefined
   let drawing: Promise<void> | undefined
   let state: 'drawn' | 'lines' | 'gone' | 'closed' = 'drawn'
-  const write = createSafeWriter(stream)
+  const write = createWriterIgnoringStreamErrors(stream)
   const lines = createPlainRenderer(write)
 
   const screen = (last: boolean): ProgressScreen =>
@@ -43,7 +43,7 @@ export function createScreenRenderer(
         colours: stream.hasColors(16, environment),
         getContent: () =>
           watching
-            ? buildScreenContent(watching, last ? unlimitedHeight : stream.rows, now().getTime())
+            ? buildProgressScreenContent(watching, last ? unlimitedHeight : stream.rows, now().getTime())
             : { head: [], rows: [], foot: [] },
         onError: drawLines,
       },
@@ -62,11 +62,11 @@ export function createScreenRenderer(
     if (state !== 'drawn') return
     state = 'lines'
     live.end()
-    write(escapeControls(`The progress display failed; continuing with plain lines. ${errorMessage(error)}\n`))
+    write(escapeControlCharacters(`The progress display failed; continuing with plain lines. ${errorMessage(error)}\n`))
     if (first) lines.replay([first])
   }
 
-  function hear(event: TimedEvent): void {
+  function hear(event: TimestampedRunEvent): void {
     if (event.event === 'run-started') {
       first = event
       watching = createProgressTracker(event)

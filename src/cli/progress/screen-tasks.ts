@@ -13,7 +13,7 @@ const taskStateByMark: { readonly [M in StatusMark]: ListrTaskState } = {
 }
 
 /** Updates the tasks to match the rows. `columns` is the line width, which shrinks by two per nesting level. */
-export function syncTasksWithRows(
+export function updateListrTasksFromRows(
   tasks: ListrDefaultRendererTask[],
   rows: readonly ScreenRow[],
   columns: number,
@@ -25,7 +25,7 @@ export function syncTasksWithRows(
     task.title = lines.flatMap(line => wrapText(toPrintableLine(line), columns)).join('\n')
     task.state = taskStateByMark[mark]
     task.subtasks ??= []
-    syncTasksWithRows(task.subtasks, inner, columns - 2)
+    updateListrTasksFromRows(task.subtasks, inner, columns - 2)
   })
 }
 

@@ -13,9 +13,9 @@ import {
 import { bufferDebugLines } from '../../base/debug-log.ts'
 import { toPrintableLine } from '../../base/text/one-line.ts'
 import { wrapText } from '../../base/text/wrap.ts'
-import type { ScreenContent } from './rows.ts'
+import type { ProgressScreenContent } from './rows.ts'
 import { createIconColours, screenIcons } from './screen-style.ts'
-import { syncTasksWithRows } from './screen-tasks.ts'
+import { updateListrTasksFromRows } from './screen-tasks.ts'
 
 const frameIntervalMs = 200
 
@@ -44,7 +44,7 @@ const unlimitedWidth = Number.POSITIVE_INFINITY
 export interface ProgressScreenOptions {
   readonly colours: boolean
   /** Called before each frame. */
-  getContent(): ScreenContent
+  getContent(): ProgressScreenContent
   /** Called when drawing fails. Drawing is not tried again. */
   onError(error: unknown): void
 }
@@ -120,8 +120,8 @@ export class ProgressScreen extends DefaultRenderer {
   }
 
   override create(options?: Parameters<DefaultRenderer['create']>[0]): string {
-    const { head, rows, foot }: ScreenContent = this.#options.getContent()
-    syncTasksWithRows(this.#tasks, rows, this.#isLast ? this.#stream.columns - 6 : unlimitedWidth)
+    const { head, rows, foot }: ProgressScreenContent = this.#options.getContent()
+    updateListrTasksFromRows(this.#tasks, rows, this.#isLast ? this.#stream.columns - 6 : unlimitedWidth)
     const line = (text: string): string[] => this.format(toPrintableLine(text), '', 0)
     const whole = (text: string): string[] => wrapText(toPrintableLine(text), this.#stream.columns - 2).flatMap(line)
     return [...head.flatMap(line), super.create(options), ...foot.flatMap(whole)].join('\n')

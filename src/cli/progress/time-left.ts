@@ -1,6 +1,6 @@
 // Estimates the time left in a node-by-node (`rolling`) part from its finished nodes, or from the plan until there are
 // any.
-import type { TimedEvent } from '../../engine/events.ts'
+import type { TimestampedRunEvent } from '../../engine/events.ts'
 import { estimateRollingSeconds, formatApproximateDuration, listRollingParts } from '../../plan/estimate.ts'
 import type { NodeName, PartId, Plan, RollingPart } from '../../plan/types.ts'
 import { getPartLabels } from './titles.ts'
@@ -20,7 +20,7 @@ interface RollingTimes {
 }
 
 export interface TimeLeftEstimator {
-  handleEvent(event: TimedEvent): void
+  handleEvent(event: TimestampedRunEvent): void
   /** Returns text like `2 of 12 done, about 40 min left`. */
   formatProgress(rolling: RollingPart, now: number): string
   /** Returns text like `about 40 min left`, or undefined if there is no estimate yet or no node is left. */

@@ -1,7 +1,7 @@
 // Looks up the titles of a plan's parts.
 import type { LanePart, NodeName, PartId, Plan } from '../../plan/types.ts'
 
-export interface PartLabel {
+export interface PlanPartLabel {
   /** The part's title. In a lane it omits the node's name, which is shown beside it. */
   readonly title: string
   readonly stage: string
@@ -9,9 +9,9 @@ export interface PartLabel {
 }
 
 /** Returns the title and location of every part by id, including nested parts. */
-export function getPartLabels(plan: Plan): ReadonlyMap<PartId, PartLabel> {
-  const titles = new Map<PartId, PartLabel>()
-  const add = (part: LanePart, stage: string, lane?: PartLabel['lane']) => {
+export function getPartLabels(plan: Plan): ReadonlyMap<PartId, PlanPartLabel> {
+  const titles = new Map<PartId, PlanPartLabel>()
+  const add = (part: LanePart, stage: string, lane?: PlanPartLabel['lane']) => {
     const inner = part.kind === 'during' ? [part.open, ...part.parts, part.close] : []
     for (const { id, title } of [part, ...inner])
       titles.set(id, lane ? { title: stripNodeName(lane.node, title), stage, lane } : { title, stage })
@@ -39,7 +39,7 @@ export const withoutNodePrefix = (node: NodeName, text: string): string =>
   text.startsWith(`${node}: `) ? text.slice(node.length + 2) : text
 
 /** Appends the observed details to the title, except those that the title already contains. */
-export function titleWithDetails(title: string, saw: string): string {
+export function appendDetailsToTitle(title: string, saw: string): string {
   if (saw.toLowerCase().startsWith(title.toLowerCase())) return saw
   const isNews = (clause: string) => !clause.includes(' ') || !title.toLowerCase().includes(clause.toLowerCase())
   const news = saw.split(', ').filter(isNews)

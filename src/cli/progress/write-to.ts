@@ -5,7 +5,7 @@ import type { WriteText } from './renderer.ts'
  * Returns a write function that does nothing once the stream has failed. An unhandled `error` from a closed terminal or
  * pipe would kill the process in the middle of a run.
  */
-export function createSafeWriter(stream: NodeJS.WritableStream): WriteText {
+export function createWriterIgnoringStreamErrors(stream: NodeJS.WritableStream): WriteText {
   let isGone = false
   stream.on('error', () => {
     isGone = true

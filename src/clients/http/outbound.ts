@@ -11,13 +11,13 @@ import { errorMessage, OperationError } from '../../base/errors.ts'
 import { warnOnce } from '../../base/text/warn-once.ts'
 import { findProxy, type OutboundDestination, urlToDestination } from './proxy-variables.ts'
 
-export interface OutboundOptions {
+export interface ProxyEnvironmentOptions {
   readonly environment: NodeJS.ProcessEnv
   /** Reports a setting that should be corrected even though the connection works. */
   readonly warn: (line: string) => void
 }
 
-export const defaultOutboundOptions: OutboundOptions = { environment: process.env, warn: warnOnce }
+export const defaultProxyEnvironmentOptions: ProxyEnvironmentOptions = { environment: process.env, warn: warnOnce }
 
 /** Thrown if both the proxy and a direct connection fail. The message omits the destination, which may be secret. */
 export class OutboundConnectionError extends OperationError {
@@ -36,14 +36,14 @@ const attemptTimeoutMs = 4500
 const connectTimeoutMs = 10_000
 
 /** Creates a keep-alive agent for `http.request` or `https.request`. */
-export function createOutboundAgent(protocol: string, outbound: OutboundOptions): http.Agent {
+export function createProxyAwareHttpAgent(protocol: string, outbound: ProxyEnvironmentOptions): http.Agent {
   const isTls = protocol === 'https:'
   const agent: http.Agent = new (isTls ? https : http).Agent({ keepAlive: true })
   const direct = agent.createConnection.bind(agent)
   agent.createConnection = (options, done) => {
     const destination = { host: options.host ?? '', port: Number(options.port), isTls }
     if (findProxy(destination, outbound.environment) === undefined) return direct(options, done)
-    connectOutbound(destination, outbound).then(
+    connectViaProxyOrDirectly(destination, outbound).then(
       socket => done?.(null, socket),
       error => done?.(error, new net.Socket()),
     )
@@ -56,7 +56,7 @@ export function createOutboundAgent(protocol: string, outbound: OutboundOptions)
  * Connects to the destination and, for TLS, verifies its certificate.
  * @throws OutboundConnectionError, or a Node error with its code
  */
-export async function connectOutbound(destination: OutboundDestination, outbound: OutboundOptions): Promise<Socket> {
+export async function connectViaProxyOrDirectly(destination: OutboundDestination, outbound: ProxyEnvironmentOptions): Promise<Socket> {
   const { host, isTls } = destination
   const socket = await connectTcp(destination, outbound)
   if (!isTls) return socket
@@ -67,7 +67,7 @@ export async function connectOutbound(destination: OutboundDestination, outbound
  * Connects through the proxy, if any, and falls back to a direct connection. Corporate proxies often lead only to the
  * internet, while internal servers answer directly.
  */
-async function connectTcp(destination: OutboundDestination, { environment, warn }: OutboundOptions): Promise<Socket> {
+async function connectTcp(destination: OutboundDestination, { environment, warn }: ProxyEnvironmentOptions): Promise<Socket> {
   const { host, port } = destination
   const direct = (timeoutMs: number) => ready(net.connect({ host, port, noDelay: true }), 'connect', timeoutMs)
   const proxy = findProxy(destination, environment)

@@ -1,7 +1,7 @@
 // Lists the apps, pods and groups in a group.
 import type { AppDefinition, MarathonGroup } from './groups.ts'
 import { getAncestorGroupIds, getParentGroupId, toAbsoluteAppId } from './ids.ts'
-import { DefinitionNode } from './located-value.ts'
+import { DefinitionValueWithPath } from './located-value.ts'
 import type { AppOrPodKind } from './rules/interpret.ts'
 import type { GroupSettings } from './rules/settings.ts'
 
@@ -40,7 +40,7 @@ export function flattenGroupTree(root: MarathonGroup): AppsAndGroups {
     ...apps.map(app => member('app', app)),
     ...pods.map(({ spec }) => member('pod', spec)),
   ])
-  return { apps: addAppDependencies(byId(members), groups), groups }
+  return { apps: addOwnAndInheritedDependencies(byId(members), groups), groups }
 }
 
 export const listAppsAndPods = (root: MarathonGroup): readonly AppOrPod[] => flattenGroupTree(root).apps
@@ -54,19 +54,19 @@ const byId = <T extends { readonly id: string }>(all: readonly T[]): readonly T[
  * Adds to each app its own dependencies and those of its parent groups. If two groups have the same id, the later one
  * wins.
  */
-export function addAppDependencies<T extends { readonly id: string; readonly definition: unknown }>(
+export function addOwnAndInheritedDependencies<T extends { readonly id: string; readonly definition: unknown }>(
   apps: readonly T[],
   groups: readonly GroupSettings[],
 ): readonly (T & Pick<AppOrPod, 'dependsOn'>)[] {
   const ofGroup = new Map(groups.flatMap(({ id, dependencies }) => (dependencies ? [[id, dependencies] as const] : [])))
   return apps.map(app => {
     const inherited = getAncestorGroupIds(app.id).flatMap(group => ofGroup.get(group) ?? [])
-    const own = getDeclaredDependencies(new DefinitionNode(app.definition), getParentGroupId(app.id))
+    const own = getDeclaredDependencies(new DefinitionValueWithPath(app.definition), getParentGroupId(app.id))
     return { ...app, dependsOn: [...inherited.map(id => `${id}/`), ...own] }
   })
 }
 
-export const getDeclaredDependencies = (top: DefinitionNode, base: string | undefined): readonly string[] =>
+export const getDeclaredDependencies = (top: DefinitionValueWithPath, base: string | undefined): readonly string[] =>
   top.at('dependencies').items.flatMap(({ text }) => (text === undefined ? [] : toAbsoluteAppId(text, base)))
 
 /** Returns the names of the settings that both groups specify with different values. */

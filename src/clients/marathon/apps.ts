@@ -35,7 +35,7 @@ export async function fetchCurrentDefinition(
  * fields that the definition leaves out (mesosphere/marathon AppsResource.replace, since 1.5).
  * @throws UnexpectedResponseError with Marathon's reason, e.g. the deployment that holds the lock
  */
-export function putDefinition(
+export function createOrReplaceAppOrPod(
   marathon: HttpService,
   kind: AppOrPodKind,
   wanted: AppDefinition,
@@ -70,7 +70,7 @@ const emptyFields = {
 /**
  * Changes the number of instances, and returns the deployment id. `executorResources` and `resourceLimits` are sent
  * too, because Marathon would drop them otherwise (AppConversion.scala).
- * @throws UnexpectedResponseError like `putDefinition`
+ * @throws UnexpectedResponseError like `createOrReplaceAppOrPod`
  */
 export const setAppInstanceCount = (
   marathon: HttpService,
@@ -79,8 +79,8 @@ export const setAppInstanceCount = (
 ): Promise<string> =>
   beginDeployment(marathon, 'PUT', pathOf('app', id), { instances, executorResources, resourceLimits })
 
-/** Switches an app to a stored version, and returns the deployment id. @throws UnexpectedResponseError like `putDefinition` */
-export const setAppVersion = (marathon: HttpService, id: string, version: string): Promise<string> =>
+/** Switches an app to a stored version, and returns the deployment id. @throws UnexpectedResponseError like `createOrReplaceAppOrPod` */
+export const switchAppToStoredVersion = (marathon: HttpService, id: string, version: string): Promise<string> =>
   beginDeployment(marathon, 'PUT', pathOf('app', id), { version })
 
 /** Returns a stored version of an app. Marathon keeps the last 50 (`--zk_max_versions`). @throws UnexpectedResponseError */
@@ -129,9 +129,9 @@ export async function fetchRunningTasks(marathon: HttpService, id: string): Prom
 /**
  * Deletes an app or pod. Without `force=false`, Marathon would cancel the deployments that lock the app
  * (AppsResource.delete).
- * @throws UnexpectedResponseError like `putDefinition`
+ * @throws UnexpectedResponseError like `createOrReplaceAppOrPod`
  */
-export const removeDefinition = (marathon: HttpService, kind: AppOrPodKind, id: string): Promise<string> =>
+export const deleteAppOrPod = (marathon: HttpService, kind: AppOrPodKind, id: string): Promise<string> =>
   beginDeployment(marathon, 'DELETE', `${pathOf(kind, id)}?force=false`)
 
 /**
@@ -146,7 +146,7 @@ export async function rollBackDeployment(marathon: HttpService, id: string): Pro
 }
 
 /** Cancels a deployment without rolling anything back. @throws UnexpectedResponseError */
-export async function stopDeployment(marathon: HttpService, id: string): Promise<void> {
+export async function cancelDeploymentWithoutRollback(marathon: HttpService, id: string): Promise<void> {
   const path = `/v2/deployments/${encodeURIComponent(id)}?force=true`
   const answer = await marathon.request({ method: 'DELETE', path })
   if (answer.status !== 202 && answer.status !== 404) throw rejectedRequestError(marathon, path, answer)

@@ -2,13 +2,13 @@
 import { isObject } from '../../base/same-json.ts'
 import type { AppDefinition } from './groups.ts'
 import { toAbsoluteAppId } from './ids.ts'
-import { DefinitionNode } from './located-value.ts'
+import { DefinitionValueWithPath } from './located-value.ts'
 import { toCanonicalJson } from './rules/draft.ts'
-import { type AppOrPodKind, fieldShapesByKind, interpretDefinition } from './rules/interpret.ts'
+import { type AppOrPodKind, fieldShapesByKind, validateAndNormalizeDefinition } from './rules/interpret.ts'
 import { getServicePorts } from './rules/networks.ts'
 import { getAllowedRoles } from './rules/roles.ts'
 import { defaultMarathonSettings, type MarathonSettings } from './rules/settings.ts'
-import { isNullOrEmpty, isStatusField } from './rules/shape.ts'
+import { isNullOrEmpty, isFieldWrittenByMarathon } from './rules/shape.ts'
 import { hasPersistentVolumes } from './rules/volumes.ts'
 
 /** Strips the fields that Marathon adds, and the old fields that a PUT would reject. */
@@ -17,9 +17,9 @@ export function toSubmittableDefinition(definition: AppDefinition): AppDefinitio
     // Marathon 1.4 returns `uris` and `ports` next to the fields that replace them.
     if (name === 'uris') return !isNullOrEmpty(definition.fetch)
     if (name === 'ports') return !isNullOrEmpty(definition.portDefinitions)
-    if (name === 'residency') return !hasPersistentVolumes(new DefinitionNode(definition))
+    if (name === 'residency') return !hasPersistentVolumes(new DefinitionValueWithPath(definition))
     const of = fieldShapesByKind.app[name]
-    return of !== undefined && isStatusField(of)
+    return of !== undefined && isFieldWrittenByMarathon(of)
   }
   const own = Object.entries(definition).filter(([name, value]) => value !== null && !isLeftOut(name))
   return { ...Object.fromEntries(own), id: toAbsoluteAppId(definition.id) }
@@ -31,7 +31,7 @@ export function normalizeDefinition(
   definition: AppDefinition,
   settings?: MarathonSettings,
 ): AppDefinition {
-  const { shown } = interpretDefinition(kind, definition, {
+  const { shown } = validateAndNormalizeDefinition(kind, definition, {
     settings: settings ?? defaultMarathonSettings,
     lasting: true,
   })
@@ -43,11 +43,11 @@ export function normalizeDefinition(
  * The label from which Marathon-LB learns which of two versions is newer. Only deployments write it, so comparisons
  * ignore it (mesosphere/marathon-lb Longhelp.md).
  */
-export const startedAtLabel = 'HAPROXY_DEPLOYMENT_STARTED_AT'
+export const haproxyDeploymentStartedAtLabel = 'HAPROXY_DEPLOYMENT_STARTED_AT'
 
-export function withoutStartedAtLabel(definition: AppDefinition): AppDefinition {
+export function withoutHaproxyStartedAtLabel(definition: AppDefinition): AppDefinition {
   if (!isObject(definition.labels)) return definition
-  const { [startedAtLabel]: _, ...labels } = definition.labels
+  const { [haproxyDeploymentStartedAtLabel]: _, ...labels } = definition.labels
   return { ...definition, labels }
 }
 
@@ -62,8 +62,8 @@ export function diffDefinitionFields(
   settings?: MarathonSettings,
 ): readonly string[] {
   const [a, b] = [
-    normalizeDefinition(kind, withoutStartedAtLabel(one), settings),
-    normalizeDefinition(kind, withoutStartedAtLabel(other), settings),
+    normalizeDefinition(kind, withoutHaproxyStartedAtLabel(one), settings),
+    normalizeDefinition(kind, withoutHaproxyStartedAtLabel(other), settings),
   ]
   keepServicePorts(a, b, settings ?? defaultMarathonSettings)
   keepServicePorts(b, a, settings ?? defaultMarathonSettings)
@@ -88,7 +88,7 @@ function keepServicePorts(
     number >= from && number < below && !asked.has(number) ? number : [],
   )
   for (const { path } of own.filter(({ number }) => number === 0))
-    Reflect.set(Object(new DefinitionNode(app).at(...path.slice(0, -1)).value), path.at(-1) ?? '', free.shift() ?? 0)
+    Reflect.set(Object(new DefinitionValueWithPath(app).at(...path.slice(0, -1)).value), path.at(-1) ?? '', free.shift() ?? 0)
 }
 
 export function getInstanceCount(kind: AppOrPodKind, definition: AppDefinition): number {
@@ -103,7 +103,7 @@ export function listAppPrerequisites(
   settings: MarathonSettings,
   isNew: boolean,
 ): readonly string[] {
-  const top = new DefinitionNode(definition)
+  const top = new DefinitionValueWithPath(definition)
   const needs: string[] = []
   const sources = top.at('secrets').fields.flatMap(([, secret]) => secret.at('source').text ?? [])
   if (sources.length > 0) needs.push(`the secret ${sources.join(', ')} in the secret store`)

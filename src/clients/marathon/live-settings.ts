@@ -4,7 +4,7 @@ import { fetchServiceJson, type HttpService } from '../http/service.ts'
 import { type AppsAndGroups, flattenGroupTree } from './apps-in-groups.ts'
 import { fetchGroup, fetchRootGroup } from './groups.ts'
 import { getAncestorGroupIds } from './ids.ts'
-import { defaultMarathonSettings, type MarathonSettings, withGroupSettings } from './rules/settings.ts'
+import { defaultMarathonSettings, type MarathonSettings, withEnforceRoleOfGroups } from './rules/settings.ts'
 
 const infoSchema = z.object({
   version: z.string(),
@@ -39,7 +39,7 @@ async function flagsOf(marathon: HttpService): Promise<MarathonSettings> {
   }
 }
 
-export interface LiveMarathonState extends AppsAndGroups {
+export interface MarathonAppsGroupsAndSettings extends AppsAndGroups {
   readonly settings: MarathonSettings
 }
 
@@ -47,15 +47,15 @@ export interface LiveMarathonState extends AppsAndGroups {
  * Fetches Marathon's current apps, pods, groups and settings.
  * @throws UnexpectedResponseError
  */
-export async function readLiveMarathon(marathon: HttpService): Promise<LiveMarathonState> {
+export async function fetchAppsGroupsAndSettings(marathon: HttpService): Promise<MarathonAppsGroupsAndSettings> {
   const [root, flags] = await Promise.all([fetchRootGroup(marathon), flagsOf(marathon)])
   const contents = flattenGroupTree(root)
-  return { ...contents, settings: withGroupSettings(flags, contents.groups) }
+  return { ...contents, settings: withEnforceRoleOfGroups(flags, contents.groups) }
 }
 
 /** Fetches only the settings needed to interpret one app or pod. @throws UnexpectedResponseError */
-export async function fetchSettingsForApp(marathon: HttpService, id: string): Promise<MarathonSettings> {
+export async function fetchMarathonSettingsForApp(marathon: HttpService, id: string): Promise<MarathonSettings> {
   const [top] = getAncestorGroupIds(id)
   const [flags, group] = await Promise.all([flagsOf(marathon), top && fetchGroup(marathon, top, 'without apps')])
-  return withGroupSettings(flags, group ? [group] : [])
+  return withEnforceRoleOfGroups(flags, group ? [group] : [])
 }

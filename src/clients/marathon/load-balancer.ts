@@ -54,7 +54,7 @@ const processesPath = '/_haproxy_getpids'
  * "Zero-downtime Deployments").
  * @throws UnexpectedResponseError
  */
-export async function hasOldConnections(balancer: HttpService): Promise<boolean> {
+export async function hasOldHaproxyProcess(balancer: HttpService): Promise<boolean> {
   const text = (await textOf(balancer, processesPath)).trim()
   if (!/^\d+( \d+)*$/.test(text)) throw unexpected(balancer, processesPath, 'something else than process ids')
   // Two processes are normal: one serves, and one starts it (since Marathon-LB 1.12; zdd.py check_haproxy_reloading).

@@ -6,7 +6,7 @@ import { isObject } from '../../base/same-json.ts'
 
 type Key = string | number
 
-export class DefinitionNode {
+export class DefinitionValueWithPath {
   readonly value: unknown
   readonly path: readonly Key[]
 
@@ -15,9 +15,9 @@ export class DefinitionNode {
     this.path = path
   }
 
-  at(...keys: readonly Key[]): DefinitionNode {
-    return keys.reduce<DefinitionNode>(
-      (spot, key) => new DefinitionNode(childOf(spot.value, key), [...spot.path, key]),
+  at(...keys: readonly Key[]): DefinitionValueWithPath {
+    return keys.reduce<DefinitionValueWithPath>(
+      (spot, key) => new DefinitionValueWithPath(childOf(spot.value, key), [...spot.path, key]),
       this,
     )
   }
@@ -31,10 +31,10 @@ export class DefinitionNode {
   get number(): number | undefined {
     return typeof this.value === 'number' ? this.value : undefined
   }
-  get items(): readonly DefinitionNode[] {
+  get items(): readonly DefinitionValueWithPath[] {
     return Array.isArray(this.value) ? this.value.map((_, index) => this.at(index)) : []
   }
-  get fields(): readonly (readonly [name: string, value: DefinitionNode])[] {
+  get fields(): readonly (readonly [name: string, value: DefinitionValueWithPath])[] {
     return isObject(this.value) ? Object.keys(this.value).map(name => [name, this.at(name)]) : []
   }
 }

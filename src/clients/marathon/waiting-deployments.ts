@@ -38,7 +38,7 @@ export async function findWaitingDeployments(
 }
 
 /** Formats the reasons as a sentence suffix that starts with a colon. Empty if no deployment is waiting. */
-export function formatWaitReasons(waiting: readonly { readonly reason: string }[]): string {
+export function formatDeploymentWaitReasons(waiting: readonly { readonly reason: string }[]): string {
   const reasons = waiting.map(({ reason }) => reason)
   return reasons.length > 0 ? `: ${formatShortList(reasons, '; ')}` : ''
 }

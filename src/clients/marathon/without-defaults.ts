@@ -1,6 +1,6 @@
 // Removes default values from a definition, so that it is easy to read in a file.
 import { isObject, type Json } from '../../base/same-json.ts'
-import { normalizeDefinition, toSubmittableDefinition, withoutStartedAtLabel } from './definition.ts'
+import { normalizeDefinition, toSubmittableDefinition, withoutHaproxyStartedAtLabel } from './definition.ts'
 import type { AppDefinition } from './groups.ts'
 import { toCanonicalJson } from './rules/draft.ts'
 import { type AppOrPodKind, fieldShapesByKind } from './rules/interpret.ts'
@@ -9,8 +9,8 @@ import {
   type FieldShape,
   type FieldShapes,
   getFieldDefault,
-  isTreatedAsAbsent,
-  resolveFieldShape,
+  isEmptyValueTreatedAsAbsent,
+  pickFieldShapeForValue,
 } from './rules/shape.ts'
 
 /** Fields that are kept even at their default value, because readers look for them. */
@@ -23,7 +23,7 @@ export function stripDefinitionDefaults(
   definition: AppDefinition,
   settings: MarathonSettings,
 ): AppDefinition {
-  const full = withoutStartedAtLabel(toSubmittableDefinition(definition))
+  const full = withoutHaproxyStartedAtLabel(toSubmittableDefinition(definition))
   // The default of `upgradeStrategy` depends on the volumes.
   const { upgradeStrategy, ...rest } = full
   const isUsual =
@@ -34,7 +34,7 @@ export function stripDefinitionDefaults(
 function shortFields(shapes: FieldShapes, fields: Readonly<Record<string, Json>>, minor: number): Record<string, Json> {
   const kept = Object.entries(fields).flatMap(([name, given]) => {
     const of = Object.hasOwn(shapes, name) ? shapes[name] : undefined
-    if (!of || given === null || isTreatedAsAbsent(of, given) || name === 'ignoreHttp1xx') return []
+    if (!of || given === null || isEmptyValueTreatedAsAbsent(of, given) || name === 'ignoreHttp1xx') return []
     const value = short(of, given, minor)
     return !alwaysShown.test(name) && toCanonicalJson(value) === toCanonicalJson(getFieldDefault(of, minor))
       ? []
@@ -44,7 +44,7 @@ function shortFields(shapes: FieldShapes, fields: Readonly<Record<string, Json>>
 }
 
 function short(given: FieldShape, value: Json, minor: number): Json {
-  const of = resolveFieldShape(given, value)
+  const of = pickFieldShapeForValue(given, value)
   if (of.type === 'list' && Array.isArray(value)) return value.map(item => short(of.of, item, minor))
   return of.type === 'object' && isObject(value) ? shortFields(of.fields, value, minor) : value
 }

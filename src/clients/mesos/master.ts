@@ -31,7 +31,7 @@ export interface MasterHealth {
  * True if too few masters take part in the log. Such a leader looks healthy, but exits within seconds (seen on Mesos
  * 1.12).
  */
-export const hasLostMajority = ({ logMembers }: Pick<MasterHealth, 'logMembers'>, masters: number): boolean =>
+export const hasLostReplicatedLogQuorum = ({ logMembers }: Pick<MasterHealth, 'logMembers'>, masters: number): boolean =>
   logMembers !== undefined && logMembers <= masters / 2
 
 /**

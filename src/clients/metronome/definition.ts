@@ -1,12 +1,12 @@
 // Compares jobs and schedules, ignoring the fields that Metronome adds. Source: dcos/metronome
 // api/v1/models/package.scala.
-import { hashJson, isObject, isSameJson, type Json, type JsonFieldDefaults } from '../../base/same-json.ts'
+import { hashJson, isObject, isSameJsonIgnoringDefaults, type Json, type JsonFieldDefaults } from '../../base/same-json.ts'
 import type { MetronomeJob } from './metronome.ts'
 
 type Fields = Readonly<Record<string, Json>>
 
 /** Returns the job without its past runs and its schedules, which have their own endpoint. */
-export function getJobSpec(job: MetronomeJob): Fields {
+export function getJobWithoutSchedulesAndRuns(job: MetronomeJob): Fields {
   const { schedules: _, history, historySummary, activeRuns, ...spec } = asJson(job)
   return spec
 }
@@ -48,22 +48,22 @@ const defaults: JsonFieldDefaults = {
 }
 
 export const isSameJobSpec = (a: MetronomeJob, b: MetronomeJob): boolean =>
-  isSameJson(getJobSpec(a), getJobSpec(b), defaults)
+  isSameJsonIgnoringDefaults(getJobWithoutSchedulesAndRuns(a), getJobWithoutSchedulesAndRuns(b), defaults)
 
 export const isSameJobSchedule = (a: Fields | undefined, b: Fields | undefined): boolean =>
-  a !== undefined && b !== undefined && isSameJson(a, b, defaults)
+  a !== undefined && b !== undefined && isSameJsonIgnoringDefaults(a, b, defaults)
 
 /**
  * Returns the names of the fields and schedules that differ between two jobs, never their values. Empty if nothing
  * differs.
  */
 export function diffJobs(wanted: MetronomeJob, living: MetronomeJob): readonly string[] {
-  const [a, b] = [getJobSpec(wanted), getJobSpec(living)]
+  const [a, b] = [getJobWithoutSchedulesAndRuns(wanted), getJobWithoutSchedulesAndRuns(living)]
   const runs = [a.run, b.run].map(run => (isObject(run) ? run : {}))
   const [runA = {}, runB = {}] = runs
   const differing = (one: Fields, other: Fields) =>
     [...new Set([...Object.keys(one), ...Object.keys(other)])].filter(
-      name => !isSameJson(one[name], other[name], defaults, name),
+      name => !isSameJsonIgnoringDefaults(one[name], other[name], defaults, name),
     )
   const outside = differing(a, b).filter(name => name !== 'run')
   const [had, has] = [getJobSchedules(wanted), getJobSchedules(living)]
@@ -79,8 +79,8 @@ export function diffJobs(wanted: MetronomeJob, living: MetronomeJob): readonly s
 /**
  * Digests of a job and its schedules, so that a plan can recognize them without containing them.
  */
-export const jobDigests = (job: MetronomeJob): readonly string[] => [
-  hashJson(getJobSpec(job)),
+export const hashJobAndSchedules = (job: MetronomeJob): readonly string[] => [
+  hashJson(getJobWithoutSchedulesAndRuns(job)),
   ...[...getJobSchedules(job).values()].map(hashJson),
 ]
 
@@ -88,13 +88,13 @@ export const jobDigests = (job: MetronomeJob): readonly string[] => [
  * True if every part of the job is either unchanged or already restored, as before a restore or after an interrupted
  * one.
  */
-export function isPartlyRestored(
+export function isEachJobPartOldOrRestored(
   living: MetronomeJob,
   wanted: MetronomeJob | undefined,
   was: readonly string[],
 ): boolean {
   const isKnown = (piece: Fields) => was.includes(hashJson(piece))
-  const spec = isKnown(getJobSpec(living)) || (wanted !== undefined && isSameJobSpec(living, wanted))
+  const spec = isKnown(getJobWithoutSchedulesAndRuns(living)) || (wanted !== undefined && isSameJobSpec(living, wanted))
   const wantedSchedules = wanted ? getJobSchedules(wanted) : new Map<string, Fields>()
   return (
     spec &&

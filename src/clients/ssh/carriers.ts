@@ -4,7 +4,7 @@ import type { SshConnection } from './connection.ts'
 
 const carriers = new WeakMap<Duplex, SshConnection>()
 
-export function registerTunnel(ssh: SshConnection, connection: Duplex): Duplex {
+export function rememberTunnelSshConnection(ssh: SshConnection, connection: Duplex): Duplex {
   carriers.set(connection, ssh)
   return connection
 }
@@ -16,7 +16,7 @@ export const getTunnelSshConnection = (connection: Duplex): SshConnection | unde
  * looks like a service that hangs up or stays silent.
  * @throws SshConnectionLostError or NodeUnreachableError in that case, otherwise whatever `conversation` throws
  */
-export async function withTunnelErrors<T>(connection: Duplex, conversation: Promise<T>): Promise<T> {
+export async function withSshFailureDetection<T>(connection: Duplex, conversation: Promise<T>): Promise<T> {
   const began = performance.now()
   try {
     return await conversation

@@ -6,9 +6,9 @@ import { formatErrorForLog, logOperation, runAndLogOperation } from '../../base/
 import type { Secret } from '../../base/secret.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
 import type { ServiceResponse } from '../http/service.ts'
-import { getTunnelSshConnection, registerTunnel } from './carriers.ts'
+import { getTunnelSshConnection, rememberTunnelSshConnection } from './carriers.ts'
 import type { SshConnection } from './connection.ts'
-import { startDeadline } from './deadline.ts'
+import { startExtendableDeadline } from './deadline.ts'
 import { ForwardingRefusedError, formatScriptExit, TooMuchOutputError } from './errors.ts'
 import type { Host, HttpRequest, RunAs, RunScriptOptions, ScriptResult, StreamScriptOptions } from './host.ts'
 import { sendHttpOverTunnel } from './http-exchange.ts'
@@ -106,7 +106,7 @@ export class ConnectedHost implements Host {
     const address = loopback ? '127.0.0.1' : this.address
     if (this.#forwards || !this.#relays) {
       try {
-        return registerTunnel(this.#line, await this.#line.forward(address, port, { timeoutMs }))
+        return rememberTunnelSshConnection(this.#line, await this.#line.forward(address, port, { timeoutMs }))
       } catch (error) {
         if (!(error instanceof ForwardingRefusedError) || !this.#relays) throw error
         this.#forwards = false
@@ -157,7 +157,7 @@ export class ConnectedHost implements Host {
       idleTimeoutMs: undefined,
     }
     const { stdout, ended, cut, onSent } = await startRemoteScript(this.#line, invocation, { timeoutMs, signal })
-    const deadline = startDeadline(this.#line, timeoutMs, trouble =>
+    const deadline = startExtendableDeadline(this.#line, timeoutMs, trouble =>
       cut(trouble ?? this.#line.timeoutError('a script', timeoutMs)),
     )
     onSent(deadline.moved)

@@ -3,10 +3,10 @@
 import type { Duplex } from 'node:stream'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Client, ClientChannel } from 'ssh2'
-import { startDeadline } from './deadline.ts'
+import { startExtendableDeadline } from './deadline.ts'
 import {
   ForwardingRefusedError,
-  NodeAbortedError,
+  NodeOperationCancelledError,
   type NodeError,
   NodeProtocolError,
   NodeTimeoutError,
@@ -215,7 +215,7 @@ export class SshConnection {
       settled = true
       reject(error)
     }
-    const deadline = startDeadline(this, timeoutMs, trouble => fail(trouble ?? this.timeoutError(what, timeoutMs)))
+    const deadline = startExtendableDeadline(this, timeoutMs, trouble => fail(trouble ?? this.timeoutError(what, timeoutMs)))
     const calledOff = () => fail(this.abortError(what))
     signal?.addEventListener('abort', calledOff, { once: true })
     const forget = this.onDrop(fail)
@@ -245,8 +245,8 @@ export class SshConnection {
     })
   }
 
-  abortError(what: string): NodeAbortedError {
-    return new NodeAbortedError(this.node, { what: `${what} on ${this.node} was cancelled` })
+  abortError(what: string): NodeOperationCancelledError {
+    return new NodeOperationCancelledError(this.node, { what: `${what} on ${this.node} was cancelled` })
   }
 
   async #session(limits: SshWaitOptions): Promise<() => void> {

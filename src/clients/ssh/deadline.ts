@@ -1,7 +1,7 @@
 // A time limit for work on a node, which is extended while the connection is slow or stalled.
 import type { NodeError } from './errors.ts'
 
-export interface NodeDeadline {
+export interface ExtendableDeadline {
   /** Counts bytes that were sent or received. */
   moved(bytes: number): void
   clear(): void
@@ -16,7 +16,7 @@ interface ProbedConnection {
  * The time limit restarts after this many bytes. With a lower threshold, a peer could keep us waiting with one byte at
  * a time.
  */
-export const minProgressBytes = 32 * 1024
+export const minBytesToExtendDeadline = 32 * 1024
 
 /** The maximum number of restarts for a lagging connection while no data moves. */
 const maxExtensions = 2
@@ -25,11 +25,11 @@ const maxExtensions = 2
  * Starts the timer. `expire` receives the connection's error if the connection is to blame, and nothing if the node
  * itself took too long.
  */
-export function startDeadline(
+export function startExtendableDeadline(
   connection: ProbedConnection,
   timeoutMs: number,
   expire: (trouble?: NodeError) => void,
-): NodeDeadline {
+): ExtendableDeadline {
   let startedAt = performance.now()
   let bytesMoved = 0
   let extensions = 0
@@ -48,7 +48,7 @@ export function startDeadline(
   return {
     moved(bytes) {
       bytesMoved += bytes
-      if (bytesMoved < minProgressBytes || isCleared) return
+      if (bytesMoved < minBytesToExtendDeadline || isCleared) return
       bytesMoved = 0
       extensions = 0
       restart()

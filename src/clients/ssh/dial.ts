@@ -17,9 +17,9 @@ import {
   PortClosedError,
   showHostKeysCommand,
 } from './errors.ts'
-import { Heartbeat, type KeepaliveOptions } from './heartbeat.ts'
+import { Heartbeat, type LoginTimeoutAndKeepalive } from './heartbeat.ts'
 import { expandTilde, FilteredSshAgent, type SshIdentity } from './identities.ts'
-import { getSshKeyType, type KnownHostKey, knownHostsName, verifyHostKey } from './known-hosts.ts'
+import { getSshKeyType, type KnownHostKey, formatKnownHostsName, verifyHostKey } from './known-hosts.ts'
 import { shellQuote, shellQuoteIfNeeded } from './quote.ts'
 
 /** The settings for one SSH server, from the cluster file and ~/.ssh/config. */
@@ -72,7 +72,7 @@ function hostKeyAlgorithms(types: readonly string[]): ServerHostKeyAlgorithm[] {
  */
 export async function dialSsh(
   target: SshTarget,
-  keepalive: KeepaliveOptions,
+  keepalive: LoginTimeoutAndKeepalive,
   jump?: SshConnection,
 ): Promise<SshConnection> {
   const { host, port } = target
@@ -108,7 +108,7 @@ function tunnelError(target: SshTarget, jump: string, error: unknown): NodeUnrea
 
 function logIn(
   target: SshTarget,
-  keepalive: KeepaliveOptions,
+  keepalive: LoginTimeoutAndKeepalive,
   socket: Duplex,
   jump: SshConnection | undefined,
 ): Promise<SshConnection> {
@@ -226,7 +226,7 @@ function acceptKey({ name, user, identities }: SshTarget): readonly string[] {
 
 function trustKey({ name, host, port, knownHostsFile }: SshTarget, key: Buffer): readonly string[] {
   const wire = key.toString('base64')
-  const line = shellQuote(`${knownHostsName(host, port)} ${getSshKeyType(wire)} ${wire}`)
+  const line = shellQuote(`${formatKnownHostsName(host, port)} ${getSshKeyType(wire)} ${wire}`)
   return [
     `on ${name}, compare that with its own keys:  ${showHostKeysCommand}`,
     `then, if it is one of them, trust it:  echo ${line} >>${shellQuoteIfNeeded(expandTilde(knownHostsFile))}`,
@@ -247,7 +247,7 @@ function loginRefused(target: SshTarget, tried: readonly string[]): LoginRefused
 function keyRefusal(target: SshTarget, key: Buffer): NodeError | undefined {
   const shown = `${getSshKeyType(key.toString('base64'))} ${sshKeyFingerprint(key)}`
   const verdict = verifyHostKey(target.known, key)
-  const name = knownHostsName(target.host, target.port)
+  const name = formatKnownHostsName(target.host, target.port)
   switch (verdict.is) {
     case 'known':
       return undefined
@@ -290,7 +290,7 @@ function hostKeyChangedError(target: SshTarget, how: string, key?: Buffer): Host
     ...new Set(target.known.filter(({ marker }) => marker === 'none').map(({ where }) => where.replace(/:\d+$/, ''))),
   ]
   const [file = target.knownHostsFile] = oldIn
-  const byHand = `ssh-keygen -R ${shellQuote(knownHostsName(host, port))} -f ${shellQuoteIfNeeded(expandTilde(file))}`
+  const byHand = `ssh-keygen -R ${shellQuote(formatKnownHostsName(host, port))} -f ${shellQuoteIfNeeded(expandTilde(file))}`
   const details = {
     what: `the host key of ${where(target)} changed: ${how}`,
     state: 'It may be another machine, a reinstalled one, or an attack. Nothing was run on it.',

@@ -39,10 +39,10 @@ export class NodeTimeoutError extends LoggableError {}
  * Converts a NodeTimeoutError to a NodeUnreachableError. Use it for waits before a request is sent, which must not look
  * like a silent service.
  */
-export const timeoutAsUnreachable = (error: unknown): unknown =>
+export const convertTimeoutToUnreachableError = (error: unknown): unknown =>
   error instanceof NodeTimeoutError ? new NodeUnreachableError(error.node, { what: error.message }) : error
 
-export class NodeAbortedError extends NodeError {}
+export class NodeOperationCancelledError extends NodeError {}
 
 export interface OfferedHostKey {
   readonly host: string
@@ -79,7 +79,7 @@ export interface HostKeyToTrust extends OfferedHostKey {
 export const showHostKeysCommand = 'cat /etc/ssh/ssh_host_*_key.pub | ssh-keygen -lf -'
 
 /** The machine has the node's host key and address, but no role or no cluster id. */
-export class EmptyMachineError extends NodeError {}
+export class MachineLacksRoleOrClusterIdError extends NodeError {}
 
 export class LoginRefusedError extends LoggableError {}
 
@@ -118,13 +118,13 @@ export class ScriptFailedError extends NodeError {
 export class NodeProtocolError extends NodeError {}
 
 /** The cluster file or ~/.ssh/config requires something that dcosctl can't do. */
-export class SshNotSupportedError extends NodeError {}
+export class UnsupportedSshSettingError extends NodeError {}
 
 /** A newer dcosctl process has taken over this node: its fencing token is higher than ours. */
-export class FencedError extends NodeError {}
+export class StaleFencingTokenError extends NodeError {}
 
 /** The node runs another step. Only one runs at a time. */
-export class StepBusyError extends NodeError {
+export class AnotherStepRunningError extends NodeError {
   readonly atWork: RunningStep
   constructor(node: string, atWork: RunningStep, wanted: string) {
     super(node, {

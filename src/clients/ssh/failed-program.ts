@@ -31,7 +31,7 @@ const maxInstrumented = 64
  * Returns the script with `{ PROGRAM … || dcosctl_failed PROGRAM $?; }` wherever a failure can end it. Its output, exit
  * code and line numbers are unchanged. A script that can't be parsed is returned as it is.
  */
-export function addFailureReporting(script: string, token: string): string {
+export function instrumentScriptToNameFailedProgram(script: string, token: string): string {
   const text = instrumented.get(script) ?? instrument(script)
   if (instrumented.size >= maxInstrumented) instrumented.clear()
   instrumented.set(script, text)
@@ -108,7 +108,7 @@ function getProgramName(words: readonly ShellWord[]): string | undefined {
 }
 
 /** Removes the failure reports from stderr, and returns the last one. An incomplete report is left in place. */
-export function extractFailureReports(
+export function extractFailedProgramFromStderr(
   stderr: Buffer,
   token: string,
 ): { readonly rest: Buffer; readonly last?: FailedProgram } {

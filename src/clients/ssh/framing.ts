@@ -32,7 +32,7 @@ export const hasSudoPromptedTwice = (stderr: string): boolean => stderr.split(su
  * Builds the SSH command that starts the script runner on the node, with or without sudo. LC_ALL=C keeps sudo's errors
  * in English, so that we can recognize them.
  */
-export function buildBootstrapCommand(token: string, sudo: SudoMode): string {
+export function buildRemoteScriptRunnerCommand(token: string, sudo: SudoMode): string {
   const shell = `/bin/sh -c ${shellQuote(bootstrapScript)} dcosctl ${token}`
   switch (sudo) {
     case 'none':

@@ -3,7 +3,7 @@
 import type { Duplex } from 'node:stream'
 import type { Client } from 'ssh2'
 
-export interface KeepaliveOptions {
+export interface LoginTimeoutAndKeepalive {
   /** The time limit for TCP connect, handshake and login together. */
   readonly connectTimeoutMs: number
   readonly keepaliveIntervalMs: number
@@ -34,7 +34,7 @@ const lagShare = 0.4
  */
 export class Heartbeat {
   readonly #client: PingingClient
-  readonly #keepalive: KeepaliveOptions
+  readonly #keepalive: LoginTimeoutAndKeepalive
   readonly #carrier: Heartbeat | undefined
   readonly #unanswered = new Set<() => void>()
   #timer: NodeJS.Timeout | undefined
@@ -43,7 +43,7 @@ export class Heartbeat {
   #laggedAt = Number.NEGATIVE_INFINITY
 
   /** @param carrier the jump host's heartbeat, if `socket` is a tunnel */
-  constructor(client: Client, socket: Duplex, keepalive: KeepaliveOptions, carrier: Heartbeat | undefined) {
+  constructor(client: Client, socket: Duplex, keepalive: LoginTimeoutAndKeepalive, carrier: Heartbeat | undefined) {
     this.#client = client
     this.#keepalive = keepalive
     this.#carrier = carrier

@@ -81,7 +81,7 @@ export interface Host {
    */
   stream(script: string, options: StreamScriptOptions): Promise<Readable>
   /**
-   * Opens a TCP connection from the node to `address:port`. Wrap its use in `withTunnelErrors`.
+   * Opens a TCP connection from the node to `address:port`. Wrap its use in `withSshFailureDetection`.
    * @throws PortClosedError; ForwardingRefusedError if sshd does not forward and there is no bash
    */
   connect(

@@ -5,18 +5,18 @@ import type { Secret } from '../../base/secret.ts'
 import { ConnectedHost } from './connected-host.ts'
 import type { SshConnection } from './connection.ts'
 import { dialSsh, type SshTarget } from './dial.ts'
-import { LoginRefusedError, SshNotSupportedError, timeoutAsUnreachable } from './errors.ts'
-import type { KeepaliveOptions } from './heartbeat.ts'
+import { LoginRefusedError, UnsupportedSshSettingError, convertTimeoutToUnreachableError } from './errors.ts'
+import type { LoginTimeoutAndKeepalive } from './heartbeat.ts'
 import type { Host, HostPool } from './host.ts'
 import { TcpRelayPool } from './relays.ts'
 import { type NodeSshAddress, resolveSshRoute, type SshSettings } from './route.ts'
-import { openSpareSessions } from './spare-sessions.ts'
+import { openSshSessionsInAdvance } from './spare-sessions.ts'
 import { createSshFileCache } from './ssh-files.ts'
 
 export interface HostPoolOptions {
   readonly nodes: readonly NodeSshAddress[]
   readonly ssh: SshSettings
-  readonly pulse: KeepaliveOptions
+  readonly pulse: LoginTimeoutAndKeepalive
   /** A connection with no open channel is closed after this time, a minute by default. */
   readonly closeIdleAfterMs?: number
   /** Returns the sudo password. It is read only after `afterLogin`, so that it is never sent to the wrong machine. */
@@ -31,7 +31,7 @@ export interface HostPoolOptions {
 /**
  * The default login time limit and keepalive. The keepalive detects a frozen host after 15 s, which is three intervals.
  */
-export const defaultKeepalive: KeepaliveOptions = {
+export const defaultLoginTimeoutAndKeepalive: LoginTimeoutAndKeepalive = {
   connectTimeoutMs: 20_000,
   keepaliveIntervalMs: 5_000,
   keepaliveMisses: 2,
@@ -71,7 +71,7 @@ class SharedHosts implements HostPool {
 
   async host(name: string, rootScripts = 0): Promise<Host> {
     const node = this.#nodes.get(name)
-    if (!node) throw new SshNotSupportedError(name, { what: `there is no node ${name} in the inventory` })
+    if (!node) throw new UnsupportedSshSettingError(name, { what: `there is no node ${name} in the inventory` })
     const { host, line: connection } = await this.#shared(
       this.#reached,
       name,
@@ -104,12 +104,12 @@ class SharedHosts implements HostPool {
       const identified = this.#options.afterLogin(
         new ConnectedHost(node.name, node.address, connection, undefined, undefined),
       )
-      if (!this.#options.sudoPassword) openSpareSessions(connection, rootScripts)
+      if (!this.#options.sudoPassword) openSshSessionsInAdvance(connection, rootScripts)
       await identified
       return { line: connection, password: await this.#options.sudoPassword?.() }
     } catch (error) {
       connection.close()
-      throw timeoutAsUnreachable(error)
+      throw convertTimeoutToUnreachableError(error)
     }
   }
 
@@ -167,7 +167,7 @@ class SharedHosts implements HostPool {
     make: () => Promise<T>,
     lineOf: (value: T) => SshConnection,
   ): Promise<T> {
-    if (this.#closed) throw new SshNotSupportedError(key, { what: 'the connections to the nodes were closed' })
+    if (this.#closed) throw new UnsupportedSshSettingError(key, { what: 'the connections to the nodes were closed' })
     const there = kept.get(key)
     if (there) {
       const value = await there

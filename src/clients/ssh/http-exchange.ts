@@ -5,7 +5,7 @@ import type { Duplex } from 'node:stream'
 import { OperationError } from '../../base/errors.ts'
 import type { ServiceResponse } from '../http/service.ts'
 import type { SshConnection } from './connection.ts'
-import { startDeadline } from './deadline.ts'
+import { startExtendableDeadline } from './deadline.ts'
 import { NodeProtocolError, NodeTimeoutError, SshConnectionLostError, TooMuchOutputError } from './errors.ts'
 import type { HttpRequest } from './host.ts'
 
@@ -31,7 +31,7 @@ export function sendHttpOverTunnel(
   const what = describe(where, asked)
   const late = () =>
     new NodeTimeoutError(where.node, { what: `${what} was not answered within ${asked.timeoutMs / 1000} s` })
-  const deadline = startDeadline(line, asked.timeoutMs, trouble => reject(trouble ?? late()))
+  const deadline = startExtendableDeadline(line, asked.timeoutMs, trouble => reject(trouble ?? late()))
   // Fail if SSH drops. Otherwise a response without a length would look complete.
   const forget = line.onDrop(reject)
   const broken = (error: Error) => {

@@ -39,7 +39,7 @@ export function parseKnownHosts(text: string, file: string): readonly KnownHostK
 }
 
 export function findKnownHostKeys(known: readonly KnownHostKey[], host: string, port: number): readonly KnownHostKey[] {
-  const name = knownHostsName(host, port)
+  const name = formatKnownHostsName(host, port)
   return known.filter(({ hosts }) => (hosts.startsWith('|') ? hashedMatch(hosts, name) : patternsMatch(hosts, name)))
 }
 
@@ -57,7 +57,7 @@ export function verifyHostKey(about: readonly KnownHostKey[], shown: Buffer): Ho
  * Returns the host's name as known_hosts writes it, without the port if that is 22. Hashed lines contain the hash of
  * this name.
  */
-export function knownHostsName(host: string, port: number): string {
+export function formatKnownHostsName(host: string, port: number): string {
   return port === 22 ? host.toLowerCase() : `[${host.toLowerCase()}]:${port}`
 }
 
@@ -68,7 +68,7 @@ export function knownHostsName(host: string, port: number): string {
 export function formatKnownHostsLine(host: string, port: number, key: Buffer): string {
   if (!/^[\w.:-]+$/.test(host)) throw new OperationError(`${JSON.stringify(host)} is not the name of a host`)
   const base64 = key.toString('base64')
-  return `${knownHostsName(host, port)} ${getSshKeyType(base64)} ${base64}\n`
+  return `${formatKnownHostsName(host, port)} ${getSshKeyType(base64)} ${base64}\n`
 }
 
 /** Returns the type stored in the key itself (RFC 4253, 6.6), or '' if it is not a key. */

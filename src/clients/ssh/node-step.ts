@@ -3,25 +3,25 @@ import { StringDecoder } from 'node:string_decoder'
 import { setTimeout as wait } from 'node:timers/promises'
 import { errorMessage } from '../../base/errors.ts'
 import {
-  FencedError,
+  StaleFencingTokenError,
   LoginRefusedError,
   NodeProtocolError,
   NodeTimeoutError,
   NodeUnreachableError,
   SshConnectionLostError,
-  StepBusyError,
+  AnotherStepRunningError,
 } from './errors.ts'
 import type { Host } from './host.ts'
 import { runScriptOrThrow } from './run-or-throw.ts'
-import { getStepPaths, nodeBase, type StepName } from './step-name.ts'
+import { getStepFoldersAndUnit, dcosctlDataDirOnNode, type StepName } from './step-name.ts'
 import {
   followStepScript,
-  otherRunningStepScript,
-  probeStepSupportScript,
+  findOtherRunningStepScript,
+  checkNodeCanRunStepsScript,
   removeStepScript,
   startStepScript,
   stepStateScript,
-  stepUnitScript,
+  stepSystemdWrapperScript,
 } from './step-scripts.ts'
 import {
   type NodeStepState,
@@ -72,16 +72,16 @@ export type EndedStep = Exclude<NodeStepState, { state: 'running' }> & { readonl
 
 /** Returns the state of a step on the node. Changes nothing. */
 export async function getNodeStepState(host: Host, name: StepName): Promise<NodeStepState> {
-  const { folder, unit } = getStepPaths(name)
+  const { folder, unit } = getStepFoldersAndUnit(name)
   return (await runStepScript(host, stepStateScript, [folder, unit], 'looking at a step')).step
 }
 
 /** Returns the state of a step on the node and, if it is not running, any other step that is. Changes nothing. */
-export async function lookAtStepAndOthers(
+export async function getStepStateAndOtherRunningStep(
   host: Host,
   name: StepName,
 ): Promise<{ readonly step: NodeStepState; readonly other?: RunningStep | undefined }> {
-  const { base, folder, unit } = getStepPaths(name)
+  const { base, folder, unit } = getStepFoldersAndUnit(name)
   const { step, rest } = await runStepScript(host, stepStateScript, [folder, unit, base], 'looking at a step')
   if (step.state === 'running' || rest === 'other=none\n') return { step }
   return { step, other: await findOtherRunningStep(host, name) }
@@ -91,14 +91,14 @@ export async function lookAtStepAndOthers(
  * Checks, without changing anything, that steps can be started and followed on the node.
  * @throws ScriptFailedError or NodeProtocolError, saying what would fail
  */
-export async function probeNodeStepSupport(host: Host, place: Pick<StepName, 'base'> = {}): Promise<void> {
-  const { base, folder, unit } = getStepPaths({ ...place, run: 'probe', part: 'probe' })
-  await runStepScript(host, probeStepSupportScript, [base, folder, unit], 'looking at a step')
+export async function assertNodeCanRunSteps(host: Host, place: Pick<StepName, 'base'> = {}): Promise<void> {
+  const { base, folder, unit } = getStepFoldersAndUnit({ ...place, run: 'probe', part: 'probe' })
+  await runStepScript(host, checkNodeCanRunStepsScript, [base, folder, unit], 'looking at a step')
 }
 
 /** Removes the unit of a run's only step, and all that the run has left on the node. */
 export async function removeNodeStep(host: Host, name: StepName): Promise<void> {
-  const { base, runFolder, unit } = getStepPaths(name)
+  const { base, runFolder, unit } = getStepFoldersAndUnit(name)
   await runScriptOrThrow(host, `removing ${name.part}`, removeStepScript, {
     as: 'root',
     args: [base, runFolder, unit],
@@ -108,27 +108,27 @@ export async function removeNodeStep(host: Host, name: StepName): Promise<void> 
 
 /** Finds a step other than this one that is running on the node, from any run. Changes nothing. */
 async function findOtherRunningStep(host: Host, name: StepName): Promise<RunningStep | undefined> {
-  const { base, unit } = getStepPaths(name)
-  return await runAndParse(host, otherRunningStepScript, [base, unit], 'asking for a step at work', parseRunningStep)
+  const { base, unit } = getStepFoldersAndUnit(name)
+  return await runAndParse(host, findOtherRunningStepScript, [base, unit], 'asking for a step at work', parseRunningStep)
 }
 
 /** Finds the step that is running on the node, from any run. Changes nothing. */
 export const findRunningStep = (host: Host): Promise<RunningStep | undefined> =>
-  runAndParse(host, otherRunningStepScript, [nodeBase, ''], 'asking for a step at work', parseRunningStep)
+  runAndParse(host, findOtherRunningStepScript, [dcosctlDataDirOnNode, ''], 'asking for a step at work', parseRunningStep)
 
 /**
  * Starts a step, or finds it if it was already started.
- * @throws FencedError if a process with a higher fencing token has used this node
- * @throws StepBusyError if another step is running there; nothing was started
+ * @throws StaleFencingTokenError if a process with a higher fencing token has used this node
+ * @throws AnotherStepRunningError if another step is running there; nothing was started
  */
 export async function startNodeStep(
   host: Host,
   order: NodeStepRequest,
 ): Promise<{ readonly start: 'begun' | 'found'; readonly step: NodeStepState }> {
-  const { base, runFolder, folder, unit } = getStepPaths(order)
+  const { base, runFolder, folder, unit } = getStepFoldersAndUnit(order)
   if (!Number.isSafeInteger(order.token) || order.token < 0) throw new RangeError(`${order.token} is no fencing token`)
   const script = Buffer.from(`${order.script}\n`)
-  const args = [base, runFolder, folder, unit, String(order.token), order.run, String(script.length), stepUnitScript]
+  const args = [base, runFolder, folder, unit, String(order.token), order.run, String(script.length), stepSystemdWrapperScript]
   const { fenced, busy, start, step } = await runStepScript(
     host,
     startStepScript,
@@ -138,7 +138,7 @@ export async function startNodeStep(
   )
   if (fenced !== undefined) {
     const [token, run] = fenced.split(' ')
-    throw new FencedError(host.name, {
+    throw new StaleFencingTokenError(host.name, {
       what: `${host.name} obeys run ${run}, whose token ${token} is higher than our ${order.token}`,
       state: `${order.part} was not started.`,
       next: [
@@ -147,7 +147,7 @@ export async function startNodeStep(
       ],
     })
   }
-  if (busy) throw new StepBusyError(host.name, busy, order.part)
+  if (busy) throw new AnotherStepRunningError(host.name, busy, order.part)
   if (start === undefined)
     throw new NodeProtocolError(host.name, { what: `${host.name} did not say whether it started ${order.part}` })
   return { start, step }
@@ -163,7 +163,7 @@ export async function followNodeStep(
   name: StepName,
   following: FollowStepOptions,
 ): Promise<EndedStep> {
-  const { folder, unit } = getStepPaths(name)
+  const { folder, unit } = getStepFoldersAndUnit(name)
   const { signal, giveUpAfterMs, retryDelayMs = 1_000 } = following
   const lines = createLineSplitter(following.log)
   let offset = 0

@@ -19,7 +19,7 @@ export interface ServiceDataLocation {
  * Shell functions that keep root out of folders that others can write to. They need POSIX sh with EL7's findutils and
  * coreutils.
  */
-export const rootFolderShellFunctions = `
+export const rootOnlyFolderShellFunctions = `
 refuse() { echo "$*" >&2; exit 8; }
 me=$(id -u)
 
@@ -55,7 +55,7 @@ rootsFolder() {
  * that runs the command as that user. They use chroot(1) because it is in every coreutils, and needs no login shell,
  * PAM or sudo.
  */
-export const switchUserShellFunctions = `${rootFolderShellFunctions}
+export const switchUserShellFunctions = `${rootOnlyFolderShellFunctions}
 asUser() {
   as=''
   uid=$(id -u -- "$1") || refuse "there is no user $1 here"

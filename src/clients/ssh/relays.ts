@@ -2,14 +2,14 @@
 import { randomBytes } from 'node:crypto'
 import type { Duplex } from 'node:stream'
 import type { ClientChannel } from 'ssh2'
-import { registerTunnel } from './carriers.ts'
+import { rememberTunnelSshConnection } from './carriers.ts'
 import type { SshConnection, SshWaitOptions } from './connection.ts'
 import {
   ForwardingRefusedError,
   formatOutputTail,
   NodeUnreachableError,
   nothingListensError,
-  timeoutAsUnreachable,
+  convertTimeoutToUnreachableError,
 } from './errors.ts'
 import { createScriptOutputParser } from './framing.ts'
 import { shellQuote } from './quote.ts'
@@ -51,21 +51,21 @@ export class TcpRelayPool {
     const command = `exec env LC_ALL=C bash --norc -c ${shellQuote(relayScript)} dcosctl ${token} ${shellQuote(address)} ${port}`
     const { line: connection, channel } = await this.#inTurn(() => this.#session(command, left())).catch(
       (error: unknown) => {
-        throw timeoutAsUnreachable(error)
+        throw convertTimeoutToUnreachableError(error)
       },
     )
     const ready = waitUntilConnected(channel, token, output => refusal(node, address, port, output))
     ready.catch(() => {}) // Avoids an unhandled rejection: `wait` never awaits this promise if the connection is already lost.
     try {
       const what = `connecting to ${address}:${port}`
-      return registerTunnel(
+      return rememberTunnelSshConnection(
         connection,
         await connection.wait<Duplex>(what, left(), (resolve, reject) => ready.then(resolve, reject)),
       )
     } catch (error) {
       channel.destroy()
       // A login shell that hangs looks the same as a port that does not answer.
-      throw timeoutAsUnreachable(error)
+      throw convertTimeoutToUnreachableError(error)
     }
   }
 

@@ -4,7 +4,7 @@ import { OperationError } from '../../base/errors.ts'
 import { writeFileAtomically } from '../../base/files/atomic-write.ts'
 import type { HostKeyToTrust } from './errors.ts'
 import { expandTilde } from './identities.ts'
-import { findKnownHostKeys, formatKnownHostsLine, knownHostsName, parseKnownHosts } from './known-hosts.ts'
+import { findKnownHostKeys, formatKnownHostsLine, formatKnownHostsName, parseKnownHosts } from './known-hosts.ts'
 
 /**
  * Replaces a host's keys in known_hosts. Removes the old keys first, so that an interruption leaves the host unknown.
@@ -12,7 +12,7 @@ import { findKnownHostKeys, formatKnownHostsLine, knownHostsName, parseKnownHost
  * @throws OperationError
  */
 export async function replaceHostKey({ host, port, key, file, oldIn }: HostKeyToTrust): Promise<void> {
-  const [name, fresh] = [knownHostsName(host, port), formatKnownHostsLine(host, port, key)]
+  const [name, fresh] = [formatKnownHostsName(host, port), formatKnownHostsLine(host, port, key)]
   const without = (line: string, path: string): readonly string[] => {
     const [old] = findKnownHostKeys(parseKnownHosts(line, path), host, port)
     if (old?.marker !== 'none') return [line]

@@ -1,9 +1,9 @@
 // A timer on the node that starts stopped services again, should dcosctl fail to.
 import { NodeProtocolError } from './errors.ts'
 import type { Host } from './host.ts'
-import { rootFolderShellFunctions } from './other-user.ts'
+import { rootOnlyFolderShellFunctions } from './other-user.ts'
 import { runScriptOrThrow } from './run-or-throw.ts'
-import { getStepPaths, type StepName } from './step-name.ts'
+import { getStepFoldersAndUnit, type StepName } from './step-name.ts'
 
 const requestTimeoutMs = 60_000
 
@@ -15,7 +15,7 @@ const armScript = `
 set -eu
 umask 077
 folder=$1 unit=$2 seconds=$3 bytes=$4
-${rootFolderShellFunctions}
+${rootOnlyFolderShellFunctions}
 rootsFolder "$5"
 mkdir -p "$folder"
 cat >"$folder/script.new"
@@ -84,5 +84,5 @@ export async function disarmRestartTimer(host: Host, name: StepName): Promise<'d
 }
 
 function timerPlaces(name: StepName) {
-  return getStepPaths({ ...name, part: `${name.part}/bring-back` })
+  return getStepFoldersAndUnit({ ...name, part: `${name.part}/bring-back` })
 }

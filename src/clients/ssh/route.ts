@@ -2,7 +2,7 @@
 import { userInfo } from 'node:os'
 import { dirname, isAbsolute, resolve } from 'node:path'
 import type { SshTarget } from './dial.ts'
-import { SshNotSupportedError } from './errors.ts'
+import { UnsupportedSshSettingError } from './errors.ts'
 import { defaultIdentityFiles, expandTilde, type SshIdentity } from './identities.ts'
 import { findKnownHostKeys } from './known-hosts.ts'
 import { parseJumpHost, resolveSshHostSettings, type SshHostSettings, UnsupportedDirectiveError } from './ssh-config.ts'
@@ -39,7 +39,7 @@ export type SshRoute = readonly SshTarget[]
 
 /**
  * Returns the SSH settings of each hop to a node: its jump hosts, then the node itself.
- * @throws SshNotSupportedError for settings that dcosctl can't follow, and files that can't be read
+ * @throws UnsupportedSshSettingError for settings that dcosctl can't follow, and files that can't be read
  */
 export async function resolveSshRoute(node: NodeSshAddress, ssh: SshSettings, files: SshFileCache): Promise<SshRoute> {
   try {
@@ -51,7 +51,7 @@ export async function resolveSshRoute(node: NodeSshAddress, ssh: SshSettings, fi
       const { host, user, port } = parseJumpHost(jump)
       const through = read(config, ssh, files, host, user)
       if (through.proxyJump?.length && way.length === 0)
-        throw new SshNotSupportedError(node.name, {
+        throw new UnsupportedSshSettingError(node.name, {
           what: `the jump host ${host} of ${node.name} has a ProxyJump of its own`,
           next: [
             through.proxyJump.some(next => parseJumpHost(next).host === host)
@@ -119,7 +119,7 @@ function resolveAgentSocket(setting: string, usual: string | undefined): string 
   return setting.startsWith('$') ? process.env[setting.slice(1)] : expandTilde(setting)
 }
 
-/** Returns the settings that ~/.ssh/config has for a host. @throws SshNotSupportedError */
+/** Returns the settings that ~/.ssh/config has for a host. @throws UnsupportedSshSettingError */
 export async function loadSshHostSettings(host: string, ssh: SshSettings): Promise<SshHostSettings> {
   const files = createSshFileCache()
   try {
@@ -131,12 +131,12 @@ export async function loadSshHostSettings(host: string, ssh: SshSettings): Promi
   }
 }
 
-function notSupported(node: string, error: unknown): SshNotSupportedError {
+function notSupported(node: string, error: unknown): UnsupportedSshSettingError {
   if (error instanceof UnsupportedDirectiveError)
-    return new SshNotSupportedError(node, { what: error.message, next: [error.instead] })
-  if (error instanceof SshNotSupportedError) return error
+    return new UnsupportedSshSettingError(node, { what: error.message, next: [error.instead] })
+  if (error instanceof UnsupportedSshSettingError) return error
   const what = `can't find a way to reach ${node}: ${error instanceof Error ? error.message : String(error)}`
-  return new SshNotSupportedError(node, { what, cause: error })
+  return new UnsupportedSshSettingError(node, { what, cause: error })
 }
 
 const defaultKnownHosts: readonly string[] = ['~/.ssh/known_hosts', '~/.ssh/known_hosts2']

@@ -3,9 +3,9 @@
 import { Readable } from 'node:stream'
 import type { Secret } from '../../base/secret.ts'
 import type { SshConnection, SshWaitOptions } from './connection.ts'
-import { minProgressBytes, type NodeDeadline, startDeadline } from './deadline.ts'
+import { minBytesToExtendDeadline, type ExtendableDeadline, startExtendableDeadline } from './deadline.ts'
 import { formatOutputTail, type NodeError, NodeProtocolError, ScriptFailedError } from './errors.ts'
-import { addFailureReporting, extractFailureReports, type FailedProgram } from './failed-program.ts'
+import { instrumentScriptToNameFailedProgram, extractFailedProgramFromStderr, type FailedProgram } from './failed-program.ts'
 import { buildScriptPayload, createScriptOutputParser, hasSudoPromptedTwice, type SudoMode } from './framing.ts'
 import type { RunAs, ScriptResult } from './host.ts'
 import { wrapScriptAsUser } from './other-user.ts'
@@ -62,7 +62,7 @@ export async function startRemoteScript(
   let stderr: Buffer = Buffer.alloc(0)
   let lastFailed: FailedProgram | undefined
   let over = false
-  let idle: NodeDeadline | undefined
+  let idle: ExtendableDeadline | undefined
   let sent = (_bytes: number): void => {}
   const ready = Promise.withResolvers<void>()
   const ended = Promise.withResolvers<Omit<ScriptResult, 'stdout'>>()
@@ -86,8 +86,8 @@ export async function startRemoteScript(
     if (request.idleTimeoutMs === undefined || over) return
     const late = (trouble?: NodeError) =>
       finish(trouble ?? connection.timeoutError('the next output', request.idleTimeoutMs ?? 0))
-    if (idle) idle.moved(minProgressBytes)
-    else idle = startDeadline(connection, request.idleTimeoutMs, late)
+    if (idle) idle.moved(minBytesToExtendDeadline)
+    else idle = startExtendableDeadline(connection, request.idleTimeoutMs, late)
   }
   const restIdle = () => {
     idle?.clear()
@@ -124,7 +124,7 @@ export async function startRemoteScript(
     const begun = out.begun
     const bytes = out.take(chunk)
     if (!begun && out.begun) {
-      const reporting = addFailureReporting(request.script, token)
+      const reporting = instrumentScriptToNameFailedProgram(request.script, token)
       const script = typeof request.as === 'string' ? reporting : wrapScriptAsUser(request.as, reporting)
       channel.write(buildScriptPayload(token, script, request.args))
       void sendThrottledStdin(connection, channel, request.stdin ?? new Uint8Array(), bytes => sent(bytes))
@@ -139,7 +139,7 @@ export async function startRemoteScript(
   })
   channel.stderr.on('data', (chunk: Buffer) => {
     if (!err.begun) noise = Buffer.concat([noise, chunk]).subarray(-maxStderrBytes)
-    const { rest, last } = extractFailureReports(Buffer.concat([stderr, err.take(chunk)]), token)
+    const { rest, last } = extractFailedProgramFromStderr(Buffer.concat([stderr, err.take(chunk)]), token)
     stderr = rest.subarray(-maxStderrBytes)
     lastFailed = last ?? lastFailed
     // Close stdin, or sudo would wait for another password.

@@ -2,7 +2,7 @@
 // megabytes.
 import type { Writable } from 'node:stream'
 import type { SshConnection } from './connection.ts'
-import { minProgressBytes } from './deadline.ts'
+import { minBytesToExtendDeadline } from './deadline.ts'
 
 /** The slice size is adjusted until sending one slice takes about this long. */
 const sliceMs = 1000
@@ -19,7 +19,7 @@ export async function sendThrottledStdin(
   onSent: (bytes: number) => void,
 ): Promise<void> {
   let rest = input
-  while (rest.length > minProgressBytes && channel.writable) {
+  while (rest.length > minBytesToExtendDeadline && channel.writable) {
     const sliceBytes = sliceBytesOf.get(connection) ?? firstSliceBytes
     const slice = rest.subarray(0, sliceBytes)
     const began = performance.now()
@@ -28,7 +28,7 @@ export async function sendThrottledStdin(
     const fitting = Math.round((slice.length * sliceMs) / (performance.now() - began))
     // A short last slice measures the latency, not the rate.
     if (slice.length === sliceBytes || fitting > sliceBytes || performance.now() - began > sliceMs)
-      sliceBytesOf.set(connection, Math.max(minProgressBytes, Math.min(fitting, sliceBytes * 4, maxSliceBytes)))
+      sliceBytesOf.set(connection, Math.max(minBytesToExtendDeadline, Math.min(fitting, sliceBytes * 4, maxSliceBytes)))
     onSent(slice.length)
     rest = rest.subarray(slice.length)
   }

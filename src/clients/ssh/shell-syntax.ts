@@ -42,7 +42,7 @@ export interface AndOrList {
 
 export type ShellBlock = readonly AndOrList[]
 
-export interface ShellScript {
+export interface ParsedShellScript {
   readonly block: ShellBlock
   readonly functions: ReadonlySet<string>
 }
@@ -52,7 +52,7 @@ class UnknownSyntaxError extends Error {}
 /**
  * Parses a script. Returns undefined for unsupported syntax: here-documents, backticks, and anything that is not POSIX.
  */
-export function parseShell(text: string): ShellScript | undefined {
+export function parseShell(text: string): ParsedShellScript | undefined {
   try {
     return new Parser(text).script()
   } catch (error) {
@@ -78,7 +78,7 @@ class Parser {
     this.#text = text
   }
 
-  script(): ShellScript {
+  script(): ParsedShellScript {
     const block = this.#block()
     this.#expect(/$/y)
     return { block, functions: this.#functions }

@@ -2,7 +2,7 @@
 // A spare session runs nothing: it waits for a script, and ends with its connection.
 import { randomBytes } from 'node:crypto'
 import type { SshConnection, SshWaitOptions } from './connection.ts'
-import { buildBootstrapCommand, type SudoMode } from './framing.ts'
+import { buildRemoteScriptRunnerCommand, type SudoMode } from './framing.ts'
 
 type Session = Awaited<ReturnType<SshConnection['exec']>> & { readonly token: string }
 
@@ -15,11 +15,11 @@ const newToken = (): string => randomBytes(16).toString('hex')
 const sudoOfSpares = ({ user }: SshConnection): SudoMode => (user === 'root' ? 'none' : 'without-password')
 
 /** Opens sessions in advance for scripts that will run as root. Opens fewer if sshd allows no more. */
-export function openSpareSessions(connection: SshConnection, count: number): void {
+export function openSshSessionsInAdvance(connection: SshConnection, count: number): void {
   const waiting = spares.get(connection) ?? new Set()
   spares.set(connection, waiting)
   const open = async (token: string) => {
-    const opened = await connection.execIfFree(buildBootstrapCommand(token, sudoOfSpares(connection)), {
+    const opened = await connection.execIfFree(buildRemoteScriptRunnerCommand(token, sudoOfSpares(connection)), {
       timeoutMs: openTimeoutMs,
     })
     if (!opened) return
@@ -45,5 +45,5 @@ export async function acquireSshSession(
   const [spare] = waiting ?? []
   if (spare && waiting?.delete(spare)) return spare
   const token = newToken()
-  return { ...(await connection.exec(buildBootstrapCommand(token, sudo), limits)), token }
+  return { ...(await connection.exec(buildRemoteScriptRunnerCommand(token, sudo), limits)), token }
 }

@@ -1,16 +1,16 @@
 // Names the folder and the unit of a step on its node.
 import { OperationError } from '../../base/errors.ts'
-import { nodeDataDir } from '../../base/node-data-dir.ts'
+import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
 
 export interface StepName {
   readonly run: string
   /** The plan's part id, for example `masters/m2/upgrade`. */
   readonly part: string
-  /** The base folder on the node, `nodeDataDir` by default. */
+  /** The base folder on the node, `dcosctlDataDirOnNode` by default. */
   readonly base?: string
 }
 
-export { nodeDataDir as nodeBase }
+export { dcosctlDataDirOnNode }
 
 /** systemd's limit for unit names (systemd.unit(5)). */
 const maxUnitNameLength = 255
@@ -42,7 +42,7 @@ export function unescapeUnitName(escaped: string): string {
  * Returns the folders and the systemd unit name of a step on its node.
  * @throws RangeError for an empty name, or one too long for a unit
  */
-export function getStepPaths({ run, part, base = nodeDataDir }: StepName): {
+export function getStepFoldersAndUnit({ run, part, base = dcosctlDataDirOnNode }: StepName): {
   readonly base: string
   readonly runFolder: string
   readonly folder: string

@@ -1,5 +1,5 @@
 // Shell scripts for steps on nodes (POSIX sh, coreutils 8.22, systemd 219 of EL7).
-import { rootFolderShellFunctions } from './other-user.ts'
+import { rootOnlyFolderShellFunctions } from './other-user.ts'
 
 /**
  * Defines `keep NAME TEXT`, which writes a file atomically. Before coreutils 8.24, `sync FILE` warns and syncs
@@ -75,10 +75,10 @@ const programs = 'systemd-run flock sync base64 mktemp curl sha256sum bash'
  * Checks that a step could be started, by doing everything that a start does before its first write. $1: base, $2:
  * folder, $3: unit.
  */
-export const probeStepSupportScript = `
+export const checkNodeCanRunStepsScript = `
 set -u
 base=$1 folder=$2 unit=$3
-${rootFolderShellFunctions}
+${rootOnlyFolderShellFunctions}
 ${printStateScript}
 ${findOtherStepScript}
 ${readTokenScript}
@@ -93,7 +93,7 @@ otherAtWork >/dev/null || exit
 look`
 
 /** Prints the other step that is running, if there is one. $1: base, $2: unit. */
-export const otherRunningStepScript = `
+export const findOtherRunningStepScript = `
 set -eu
 base=$1 unit=$2
 ${findOtherStepScript}
@@ -115,7 +115,7 @@ if [ -n "$base" ] && busy=$(otherAtWork 2>/dev/null) && [ -z "$busy" ]; then ech
  * The wrapper that systemd runs. It writes `started` before the step's script and `exit` after it. $1: folder, $2:
  * token. INVOCATION_ID exists since systemd 232.
  */
-export const stepUnitScript = `
+export const stepSystemdWrapperScript = `
 folder=$1 token=$2
 HOME=/root PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 export HOME PATH
@@ -138,7 +138,7 @@ export const startStepScript = `
 set -eu
 umask 077
 base=$1 runFolder=$2 folder=$3 unit=$4 token=$5 run=$6 bytes=$7 unitScript=$8
-${rootFolderShellFunctions}
+${rootOnlyFolderShellFunctions}
 ${atomicWriteShellFunctions}
 ${printStateScript}
 ${findOtherStepScript}
@@ -197,7 +197,7 @@ look || exit
 export const removeStepScript = `
 set -eu
 base=$1 runFolder=$2 unit=$3
-${rootFolderShellFunctions}
+${rootOnlyFolderShellFunctions}
 ${showUnitScript}
 rootsFolder "$base"
 showUnit "$unit"

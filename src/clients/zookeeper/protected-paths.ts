@@ -11,12 +11,12 @@ const quotaCounts = '/zookeeper_stats'
  * Mesos' replicated logs register their members here with ephemeral znodes (mesos `zookeeper/group.cpp`). A restored
  * one would count towards the quorum but never answer.
  */
-export const logMembershipPaths: readonly ByteString[] = ['/mesos/log_replicas', '/mesos/overlay_log_replicas']
+export const mesosLogReplicaZnodePaths: readonly ByteString[] = ['/mesos/log_replicas', '/mesos/overlay_log_replicas']
 
 export function isRestorablePath(path: ByteString): boolean {
   if (isAtOrBelow(path, dcosctlZnodePath)) return false
   if (isAtOrBelow(path, zookeeperSystemPath)) return path.startsWith(quotas)
-  return !logMembershipPaths.some(top => path !== top && isAtOrBelow(path, top))
+  return !mesosLogReplicaZnodePaths.some(top => path !== top && isAtOrBelow(path, top))
 }
 
 /** True for quota counters, which servers write without transactions (DataTree.java, updateQuotaForPath). */

@@ -12,12 +12,12 @@ const mark: Acl = { perms: 1, scheme: 'digest', id: 'dcosctl:restoring' }
  * Returns the temporary ACL. A session with credentials keeps others out in the meantime ('auth' stands for its own
  * users).
  */
-export const buildTemporaryAcl = (hasCredentials: boolean): readonly Acl[] => [
+export const buildAclForUnfinishedRestore = (hasCredentials: boolean): readonly Acl[] => [
   hasCredentials ? { perms: 31, scheme: 'auth', id: '' } : { perms: 31, scheme: 'world', id: 'anyone' },
   mark,
 ]
 
-export const isTemporaryAcl = (acl: readonly Acl[]): boolean =>
+export const isAclOfUnfinishedRestore = (acl: readonly Acl[]): boolean =>
   acl.some(({ scheme, id }) => scheme === mark.scheme && id === mark.id)
 
 /** The permission bits for CREATE and DELETE. */
@@ -33,7 +33,7 @@ export const canAnyoneChangeChildren = (acl: readonly Acl[]): boolean =>
  * True if the ACL shows `user:x` instead of a digest. Since 3.6, servers do that for users who may not administer the
  * znode (FinalRequestProcessor.java).
  */
-export const hasMaskedDigest = (acl: readonly Acl[]): boolean =>
+export const hasMaskedAclPasswordDigest = (acl: readonly Acl[]): boolean =>
   acl.some(({ scheme, id }) => scheme === 'digest' && id.endsWith(':x'))
 
 const text = ({ perms, scheme, id }: Acl): string => `${perms} ${scheme} ${id}`

@@ -4,7 +4,7 @@ const units = { d: 86_400, h: 3600, m: 60, s: 1 } as const
 
 /** The longest wait that can be configured. Node.js timers fire at once if they are set for more than 2^31 - 1 ms. */
 export const maxWaitSeconds = 24 * units.d
-export const maxWaitText = '24d'
+export const maxWaitDurationText = '24d'
 
 /** Returns the duration in seconds, or undefined if the text is not a duration. */
 export function parseDuration(text: string): number | undefined {

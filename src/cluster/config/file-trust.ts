@@ -26,15 +26,15 @@ export const hasTrustedOwner = ({ uid }: Pick<FileFacts, 'uid'>, account: Curren
   uid === 0 || uid === account.uid || uid === account.sudoUid
 
 /** Returns why a cluster file found in the current folder can't be trusted, or undefined if it can. */
-export function findImplicitConfigRisk(file: FileFacts, account: CurrentUser): string | undefined {
+export function findWhyAutoFoundConfigIsUntrusted(file: FileFacts, account: CurrentUser): string | undefined {
   if (!hasTrustedOwner(file, account)) return `it belongs to user ${file.uid}, not to you`
   if (account.uid === 0 && file.mode & groupWriteBit) return 'its group can write it, and you are root'
-  return findExplicitConfigRisk(file)
+  return findWhyNamedConfigIsUntrusted(file)
 }
 
 /**
  * Returns why a cluster file that the operator named can't be trusted. Any owner is fine, since the operator chose the
  * file.
  */
-export const findExplicitConfigRisk = ({ mode }: Pick<FileFacts, 'mode'>): string | undefined =>
+export const findWhyNamedConfigIsUntrusted = ({ mode }: Pick<FileFacts, 'mode'>): string | undefined =>
   mode & worldWriteBit ? 'everybody can write it' : undefined

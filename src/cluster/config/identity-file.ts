@@ -11,7 +11,7 @@ const maxFileBytes = 1024 * 1024
  * Reads an age identity file, and returns a function that decrypts backups with its keys.
  * @throws DcosctlError USAGE for a file that can't be read or holds no identity
  */
-export async function loadDecrypter(path: string): Promise<DecryptStream> {
+export async function loadAgeDecrypter(path: string): Promise<DecryptStream> {
   const { createAgeDecrypter, isValidAgeIdentity } = await import('../../store/age.ts')
   const refuse = (why: string, ...next: readonly string[]) =>
     usageError(`${path} can't be used as an age identity: ${why}.`, ...next)

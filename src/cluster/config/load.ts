@@ -11,14 +11,14 @@ import { formatValuePath, parseYamlWithLocations, type ValuePath } from '../../f
 import { withUnicodeSpaceErrors } from '../../formats/unicode-spaces.ts'
 import {
   type CurrentUser,
-  findExplicitConfigRisk,
-  findImplicitConfigRisk,
+  findWhyNamedConfigIsUntrusted,
+  findWhyAutoFoundConfigIsUntrusted,
   getCurrentUser,
   hasTrustedOwner,
 } from './file-trust.ts'
-import { checkMasterLimit, findBrokenRules } from './rules.ts'
+import { findTooManyMastersProblem, findClusterFileRuleViolations } from './rules.ts'
 import { type ClusterFile, clusterFileSchema, ensembleFileSchema } from './schema.ts'
-import { checkConfigSize, truncateProblemList } from './size-limits.ts'
+import { findConfigTooLargeProblem, truncateProblemList } from './size-limits.ts'
 
 export interface ConfigProblem {
   readonly line: number
@@ -32,7 +32,7 @@ type ParseResult =
 
 /** Returns the parsed file with defaults filled in, or all of its errors. Pure. */
 export function parseClusterFile(text: string): ParseResult {
-  const tooLarge = checkConfigSize(text)
+  const tooLarge = findConfigTooLargeProblem(text)
   if (tooLarge !== undefined) return { findings: [{ line: 1, path: '', says: tooLarge }] }
   const located = parseYamlWithLocations(text)
   if ('mistakes' in located) {
@@ -44,7 +44,7 @@ export function parseClusterFile(text: string): ParseResult {
     path: formatValuePath(path),
     says,
   })
-  const tooMany = checkMasterLimit(located.value)
+  const tooMany = findTooManyMastersProblem(located.value)
   if (tooMany !== undefined) return { findings: [at(['masters'], tooMany)] }
   const parsed = (isEnsembleFile(located.value) ? ensembleFileSchema : clusterFileSchema).safeParse(located.value)
   const placed = (found: readonly { readonly path: ValuePath; readonly says: string }[]) =>
@@ -53,7 +53,7 @@ export function parseClusterFile(text: string): ParseResult {
     const mistakes = withUnicodeSpaceErrors(text, placed(parsed.error.issues.flatMap(issueToProblems)))
     return { findings: mistakes.map(mistake => ({ path: '', ...mistake })) }
   }
-  const broken = findBrokenRules(parsed.data)
+  const broken = findClusterFileRuleViolations(parsed.data)
   const wrong = broken.filter(({ isWarning }) => !isWarning)
   if (wrong.length > 0) return { findings: placed(wrong) }
   return { file: parsed.data, warnings: placed([...broken, ...findClampedDurations(located.value, parsed.data)]) }
@@ -151,9 +151,9 @@ async function readIfExists({ path, isFound }: ConfigLocation, account: CurrentU
       const opened = await file.stat()
       const link = isFound ? await lstat(path) : opened
       const why = isFound
-        ? (findImplicitConfigRisk(opened, account) ??
+        ? (findWhyAutoFoundConfigIsUntrusted(opened, account) ??
           (hasTrustedOwner(link, account) ? undefined : 'it is a link made by somebody else'))
-        : findExplicitConfigRisk(opened)
+        : findWhyNamedConfigIsUntrusted(opened)
       if (why !== undefined) throw unsafeFileError(path, why, isFound, (opened.mode & 0o022) !== 0)
       return await readWithSizeLimit(file, maxBytes)
     } finally {

@@ -1,7 +1,7 @@
 // Rules for the cluster file that a schema can't express. All of them are checked.
 
 import { resolve } from 'node:path'
-import { type ByClusterKind, selectByKind } from '../../plan/facts/cluster-kind.ts'
+import { type RecordByClusterKind, selectByClusterKind } from '../../plan/facts/cluster-kind.ts'
 import { isIpv4Address } from '../../plan/facts/node-name.ts'
 import { isArchiveStorageClass } from '../../store/store.ts'
 import { findRecipientProblem } from './age-recipient.ts'
@@ -29,7 +29,7 @@ const numberOfMasters: Rule = ({ masters }) =>
  * Returns a message if the unvalidated file lists too many masters. Runs before the schema, which would spend minutes
  * on a hundred thousand masters.
  */
-export function checkMasterLimit(file: unknown): string | undefined {
+export function findTooManyMastersProblem(file: unknown): string | undefined {
   const masters = typeof file === 'object' && file !== null && 'masters' in file ? file.masters : undefined
   return Array.isArray(masters) && masters.length > maxMasters ? describeMasterCount(masters.length) : undefined
 }
@@ -117,7 +117,7 @@ const retentionKeepsSomething: Rule = ({ retention }) =>
     ? [{ path: ['retention', 'keep'], says: 'keeps nothing: name last, daily, weekly, monthly or yearly' }]
     : []
 
-const nodeRules: ByClusterKind<readonly Rule[]> = {
+const nodeRules: RecordByClusterKind<readonly Rule[]> = {
   dcos: [numberOfMasters, file => uniqueNamesAndAddresses(file, 'masters')],
   zookeeper: [file => uniqueNamesAndAddresses(file, 'members')],
 }
@@ -130,5 +130,5 @@ const rules: readonly Rule[] = [
   retentionKeepsSomething,
 ]
 
-export const findBrokenRules = (file: ClusterFile): readonly BrokenRule[] =>
-  [...selectByKind(file, nodeRules), ...rules].flatMap(rule => rule(file))
+export const findClusterFileRuleViolations = (file: ClusterFile): readonly BrokenRule[] =>
+  [...selectByClusterKind(file, nodeRules), ...rules].flatMap(rule => rule(file))

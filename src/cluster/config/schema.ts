@@ -5,7 +5,7 @@ import { parseCron } from '../../formats/cron-expression.ts'
 import type { ClusterKindName } from '../../plan/facts/cluster-kind.ts'
 import { nodeNamePattern } from '../../plan/facts/node-name.ts'
 import { parseSigner } from '../../store/signed.ts'
-import { maxWaitSeconds, maxWaitText, parseDuration } from './duration.ts'
+import { maxWaitSeconds, maxWaitDurationText, parseDuration } from './duration.ts'
 
 // Each schema is used only a few times, so compiling it would cost more time than it saves.
 z.config({ jitless: true })
@@ -19,7 +19,7 @@ const ageSchema = (byDefault: string) => z.string().refine(isDuration, invalidDu
 const waitSchema = z
   .string()
   .refine(isDuration, invalidDurationMessage)
-  .overwrite(text => ((parseDuration(text) ?? 0) > maxWaitSeconds ? maxWaitText : text))
+  .overwrite(text => ((parseDuration(text) ?? 0) > maxWaitSeconds ? maxWaitDurationText : text))
 
 const durationSchema = (byDefault: string) => waitSchema.default(byDefault)
 
@@ -96,7 +96,7 @@ const nodePathSchema = z
   )
 
 /** An ensemble member, as `init` discovered it from the running process. Every login checks it against the machine. */
-export const memberSchema = z.strictObject({
+export const ensembleMemberSchema = z.strictObject({
   name,
   address: z.ipv4(),
   ...connectionFields,
@@ -115,7 +115,7 @@ export const memberSchema = z.strictObject({
   clientPort: port.default(2181),
   loopback: z.boolean().optional(),
 })
-export type EnsembleMember = z.output<typeof memberSchema>
+export type EnsembleMember = z.output<typeof ensembleMemberSchema>
 
 export const clusterFileSchema = z.strictObject({
   kind: z.literal('dcos', 'must be dcos or zookeeper').optional(),
@@ -281,7 +281,7 @@ export const ensembleFileSchema = clusterFileSchema
   .omit(dcosOnlyKeys)
   .extend({
     kind: z.literal('zookeeper', 'must be zookeeper in a file with members'),
-    members: z.array(memberSchema).min(1).max(255),
+    members: z.array(ensembleMemberSchema).min(1).max(255),
   })
   .transform(file => ({
     ...clusterFileSchema.pick(dcosOnlyKeys).omit({ masters: true }).parse({}),
@@ -295,4 +295,4 @@ export type ClusterFile = Omit<z.output<typeof clusterFileSchema>, 'kind'> & {
   members?: readonly EnsembleMember[]
 }
 export type SecretSource = z.output<typeof secretSourceSchema>
-export type UrlSource = z.output<typeof address>
+export type UrlOrSecretSource = z.output<typeof address>

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { link, lstat, mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { errorMessage, hasErrorCode } from '../../base/errors.ts'
-import { syncFolder } from '../../base/files/atomic-write.ts'
+import { fsyncFolder } from '../../base/files/atomic-write.ts'
 import { formatPrivateKeyFile, generateSshKey, type PrivateSshKey, parsePrivateKeyFile } from '../../formats/ssh-key.ts'
 import { parseSigner, type TrustedSigner } from '../../store/signed.ts'
 
@@ -85,5 +85,5 @@ async function createKey(path: string, owner: string): Promise<void> {
   } finally {
     await rm(temporary, { force: true })
   }
-  await syncFolder(folder)
+  await fsyncFolder(folder)
 }

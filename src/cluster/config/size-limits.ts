@@ -7,7 +7,7 @@ import { Lexer } from 'yaml'
 const maxEntries = 100_000
 
 /** Returns why the file is too large to parse, or undefined if it is not. */
-export function checkConfigSize(text: string): string | undefined {
+export function findConfigTooLargeProblem(text: string): string | undefined {
   let entries = 0
   for (const mark of ['\n', ','])
     for (let at = text.indexOf(mark); at !== -1; at = text.indexOf(mark, at + 1)) entries++

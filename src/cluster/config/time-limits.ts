@@ -1,5 +1,5 @@
 // Converts the durations of the cluster file to the seconds that plans contain.
-import type { TimeLimit } from '../../plan/types.ts'
+import type { GateTiming } from '../../plan/types.ts'
 import { parseDuration } from './duration.ts'
 import type { ClusterFile } from './schema.ts'
 
@@ -11,8 +11,8 @@ export function durationToSeconds(duration: string): number {
 
 export function getGateTimeouts({
   patience,
-}: ClusterFile): Readonly<Record<'cluster' | 'master' | 'agent', TimeLimit>> {
-  const numbers = ({ within, every, steady }: ClusterFile['patience']['cluster']): TimeLimit => ({
+}: ClusterFile): Readonly<Record<'cluster' | 'master' | 'agent', GateTiming>> {
+  const numbers = ({ within, every, steady }: ClusterFile['patience']['cluster']): GateTiming => ({
     within: durationToSeconds(within),
     every: durationToSeconds(every),
     steady: durationToSeconds(steady),

@@ -26,7 +26,7 @@ export interface ClusterNode {
   readonly role: NodeRole
 }
 
-export interface LoginStatus {
+export interface NodeStatusAtLogin {
   readonly status: NodeStatus
   readonly at: number
 }
@@ -49,7 +49,7 @@ export interface ClusterContext {
   readonly stateFolder?: string
   readonly signing: SigningKeys
   /** The status that each node reported to root at the last login, and when (`performance.now()`). */
-  readonly atLogin?: ReadonlyMap<NodeName, LoginStatus>
+  readonly atLogin?: ReadonlyMap<NodeName, NodeStatusAtLogin>
   /** The ZooKeeper setup that each ensemble member reported at the last login. */
   readonly setupAtLogin?: ReadonlyMap<NodeName, ZookeeperSetup>
   /** Nodes that the operator has accepted for a reinstall although they have no role and cluster id. */
@@ -60,7 +60,7 @@ export interface ClusterContext {
 }
 
 /** The part of the context that is needed to read backups. */
-export type StoreContext = Pick<ClusterContext, 'file' | 'signing' | 'store' | 'copy' | 'stateFolder'>
+export type BackupStoreContext = Pick<ClusterContext, 'file' | 'signing' | 'store' | 'copy' | 'stateFolder'>
 
 /** Returns the SSH connection settings for a node, from the cluster file. */
 export function getSshTarget(
@@ -107,7 +107,7 @@ export const serviceNotRunningError = (says: string, node: NodeName, ...ports: r
  * Returns an HTTP client for a service on a node. It tunnels through SSH to that node, so that no proxy or cache can
  * answer instead.
  */
-export function createServiceClient(
+export function createNodeServiceHttpClient(
   { hosts }: Pick<ClusterContext, 'hosts'>,
   node: NodeName,
   which: keyof typeof services | ServiceEndpoint,

@@ -1,7 +1,7 @@
 // A DC/OS cluster: ZooKeeper runs on the masters, always in the same place.
 
 import { DcosctlError, usageError } from '../../base/errors.ts'
-import { EmptyMachineError, NodeTimeoutError, NodeUnreachableError } from '../../clients/ssh/errors.ts'
+import { MachineLacksRoleOrClusterIdError, NodeTimeoutError, NodeUnreachableError } from '../../clients/ssh/errors.ts'
 import type { Host } from '../../clients/ssh/host.ts'
 import type { ClusterFile } from '../config/schema.ts'
 import {
@@ -11,14 +11,14 @@ import {
   nodeStatusScript,
   parseNodeStatus,
 } from '../dcos/node.ts'
-import { masterZookeeperServer } from '../dcos/service-data.ts'
-import { buildNodeLogsCommand, buildRestartHint } from '../dcos/units.ts'
-import { describeForeignZnodes } from '../dcos/znodes.ts'
+import { dcosZookeeperServerSettings } from '../dcos/service-data.ts'
+import { buildNodeLogsCommand, buildRestartUnitHint } from '../dcos/units.ts'
+import { describeNonDcosZnodes } from '../dcos/znodes.ts'
 import { type ClusterNode, getSshTarget, listMasterNames } from './cluster-context.ts'
-import type { ClusterKind } from './cluster-kind.ts'
-import { suggestHostFix } from './host-faults.ts'
+import type { ClusterKindAdapter } from './cluster-kind.ts'
+import { suggestDiskOrClockFix } from './host-faults.ts'
 
-export const dcosKind: ClusterKind = {
+export const dcosClusterAdapter: ClusterKindAdapter = {
   getLogins: (file, nodes, { atLogin, mayBeEmpty }) => ({
     nodes: nodes.map(node => getSshTarget(file, node)),
     async afterLogin(host) {
@@ -33,23 +33,23 @@ export const dcosKind: ClusterKind = {
   assertDiscoverable: () => {},
   noNodesChosenError: () =>
     usageError('Name the nodes, or say --masters or --agents.', 'see all nodes:  dcosctl node list'),
-  getZookeeperServer: () => masterZookeeperServer,
+  getZookeeperServer: () => dcosZookeeperServerSettings,
   isObserver: () => false,
   findZookeeperProcess: async () => undefined,
   buildZookeeperLogsCommand: (_, nodes) => buildNodeLogsCommand('zookeeper', ...nodes),
   async suggestZookeeperFix(ctx, out, isWaiting) {
     const servers = await Promise.all(
       out.map(async node => {
-        const [advice, waits] = await Promise.all([suggestHostFix(ctx, node), isWaiting(node)])
+        const [advice, waits] = await Promise.all([suggestDiskOrClockFix(ctx, node), isWaiting(node)])
         return { node, advice, waits }
       }),
     )
     const down = servers.find(({ waits }) => !waits)
-    if (down) return down.advice ?? buildRestartHint(down.node, 'zookeeper')
+    if (down) return down.advice ?? buildRestartUnitHint(down.node, 'zookeeper')
     const look = `ZooKeeper runs; see why it can't agree on a leader (ports 2888 and 3888):  ${buildNodeLogsCommand('zookeeper', ...out)}`
     return servers.find(({ advice }) => advice)?.advice ?? look
   },
-  describeForeignZnodes,
+  describeForeignZnodes: describeNonDcosZnodes,
 }
 
 const scriptTimeoutMs = 30_000
@@ -63,7 +63,7 @@ class EmptyMasterError extends NodeUnreachableError {}
 /**
  * Checks that this is the expected node, since addresses get reused. If sudo needs a password, the check runs as the
  * login user, so that a wrong machine never sees the password. Returns the node's status if it was read as root.
- * @throws DcosctlError REFUSED; NodeUnreachableError for an empty master, EmptyMachineError for an empty agent
+ * @throws DcosctlError REFUSED; NodeUnreachableError for an empty master, MachineLacksRoleOrClusterIdError for an empty agent
  */
 export async function verifyNodeIdentity(
   host: Host,
@@ -90,7 +90,7 @@ export async function verifyNodeIdentity(
     throw new DcosctlError('REFUSED', details)
   const reinstall = `if its disk was replaced:  dcosctl node reinstall ${node.name} --accept empty-machine --reason '…'`
   const next = [reinstall, ...details.next]
-  if (node.role !== 'master') throw new EmptyMachineError(node.name, { ...details, next })
+  if (node.role !== 'master') throw new MachineLacksRoleOrClusterIdError(node.name, { ...details, next })
   const what = `The machine that answers as ${node.name} is empty, or is not the one in the cluster file: ${wrong.join('; ')}`
   throw new EmptyMasterError(node.name, { ...details, what, next })
 }

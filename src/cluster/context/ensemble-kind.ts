@@ -5,21 +5,21 @@ import type { NodeName } from '../../plan/types.ts'
 import type { EnsembleMember } from '../config/schema.ts'
 import { verifyMemberIdentity } from '../ensemble/identity.ts'
 import { inspectMember } from '../ensemble/installation.ts'
-import { getMemberZookeeperServer, suggestMemberFix } from '../ensemble/server.ts'
+import { getMemberServerSettings, suggestMemberFix } from '../ensemble/server.ts'
 import { getSshTarget, listMasterNames } from './cluster-context.ts'
-import type { ClusterKind, FileContext } from './cluster-kind.ts'
+import type { ClusterKindAdapter, ContextWithClusterFile } from './cluster-kind.ts'
 
 /**
  * Returns the member's entry in the cluster file.
  * @throws DcosctlError REFUSED if there is none
  */
-export function getEnsembleMember({ file }: FileContext, node: NodeName): EnsembleMember {
+export function getEnsembleMember({ file }: ContextWithClusterFile, node: NodeName): EnsembleMember {
   const member = file.members?.find(({ name }) => name === node)
   if (member) return member
   throw refusedError(`There is no member ${node} in ${file.cluster.name}.`)
 }
 
-export const ensembleKind: ClusterKind = {
+export const zookeeperEnsembleAdapter: ClusterKindAdapter = {
   getLogins(file, _, { setupAtLogin }) {
     const { members = [], ssh } = file
     return {
@@ -38,13 +38,13 @@ export const ensembleKind: ClusterKind = {
   listDcosMasters: () => [],
   assertDiscoverable: (ctx, name) => void getEnsembleMember(ctx, name),
   noNodesChosenError: () => usageError('Name the members, or say --members.', 'see them:  dcosctl status'),
-  getZookeeperServer: (ctx, node) => getMemberZookeeperServer(getEnsembleMember(ctx, node)),
+  getZookeeperServer: (ctx, node) => getMemberServerSettings(getEnsembleMember(ctx, node)),
   isObserver: (ctx, node) => getEnsembleMember(ctx, node).observer === true,
   findZookeeperProcess: async (ctx, node) =>
     (await inspectMember(await ctx.hosts.host(node), getEnsembleMember(ctx, node))).process,
   buildZookeeperLogsCommand(ctx, nodes) {
-    const first = nodes[0] ?? listMasterNames(ctx).find(name => !ensembleKind.isObserver(ctx, name)) ?? ''
-    return `dcosctl node logs ${nodes.join(' ') || '--members'} --unit ${ensembleKind.getZookeeperServer(ctx, first).unit}`
+    const first = nodes[0] ?? listMasterNames(ctx).find(name => !zookeeperEnsembleAdapter.isObserver(ctx, name)) ?? ''
+    return `dcosctl node logs ${nodes.join(' ') || '--members'} --unit ${zookeeperEnsembleAdapter.getZookeeperServer(ctx, first).unit}`
   },
   async suggestZookeeperFix(ctx, out, isWaiting) {
     const waiting = await Promise.all(out.map(isWaiting))

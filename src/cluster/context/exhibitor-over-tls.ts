@@ -3,7 +3,7 @@
 import type { ServiceResponse } from '../../clients/http/service.ts'
 import { formatScriptFailureReason, NodeProtocolError, SshConnectionLostError } from '../../clients/ssh/errors.ts'
 import type { Host } from '../../clients/ssh/host.ts'
-import { exhibitorTlsRequestScript, noCertificateExitCode } from '../dcos/exhibitor.ts'
+import { exhibitorTlsRequestScript, noClientCertificateExitCode } from '../dcos/exhibitor.ts'
 
 /** Returns true for the errors that plain HTTP gets from a TLS port. */
 export const isLikelyTlsPortError = (error: unknown): boolean =>
@@ -25,7 +25,7 @@ export async function queryExhibitorOverTls(
     args,
     timeoutMs: timeoutMs + 5_000,
   })
-  if (ran.exit === noCertificateExitCode) return undefined
+  if (ran.exit === noClientCertificateExitCode) return undefined
   if (ran.exit !== 0)
     throw new NodeProtocolError(host.name, {
       what: `Exhibitor on ${host.name} does not answer over TLS with the certificate that lies there: ${formatScriptFailureReason(ran)}`,

@@ -7,9 +7,9 @@ import { writeFileAtomically } from '../../base/files/atomic-write.ts'
 import { readSmallFile } from '../../base/files/small-file.ts'
 import { getRunsFolder } from '../../engine/runs.ts'
 
-export type StateEnvironment = Parameters<typeof getRunsFolder>[0]
+export type StateFolderEnvironment = Parameters<typeof getRunsFolder>[0]
 
-export class HistoryFile<T extends { /** The time of the sample, in ISO 8601. */ readonly at: string }> {
+export class MeasurementHistoryFile<T extends { /** The time of the sample, in ISO 8601. */ readonly at: string }> {
   readonly #name: string
   readonly #format: z.ZodType<T>
   readonly #largest: number
@@ -22,7 +22,7 @@ export class HistoryFile<T extends { /** The time of the sample, in ISO 8601. */
   }
 
   /** Returns the samples, oldest first, skipping unreadable lines. The list is empty if nothing was ever recorded. */
-  async read(environment: StateEnvironment, cluster: string): Promise<readonly T[]> {
+  async read(environment: StateFolderEnvironment, cluster: string): Promise<readonly T[]> {
     const lines = await this.#lines(this.#path(environment, cluster))
     return lines.flatMap(line => this.#parse(line)).toSorted((a, b) => a.at.localeCompare(b.at))
   }
@@ -31,7 +31,7 @@ export class HistoryFile<T extends { /** The time of the sample, in ISO 8601. */
    * Appends a sample, and drops the oldest ones once the file is full.
    * @throws ZodError if the sample does not match the schema
    */
-  async record(environment: StateEnvironment, cluster: string, now: T): Promise<void> {
+  async record(environment: StateFolderEnvironment, cluster: string, now: T): Promise<void> {
     const path = this.#path(environment, cluster)
     const lines = [...(await this.#lines(path)), JSON.stringify(this.#format.parse(now))]
     let size = lines.reduce((sum, line) => sum + Buffer.byteLength(line) + 1, 0)
@@ -44,7 +44,7 @@ export class HistoryFile<T extends { /** The time of the sample, in ISO 8601. */
     await writeFileAtomically(path, `${lines.slice(first).join('\n')}\n`, 0o600)
   }
 
-  #path(environment: StateEnvironment, cluster: string): string {
+  #path(environment: StateFolderEnvironment, cluster: string): string {
     return join(dirname(getRunsFolder(environment, cluster)), this.#name)
   }
 

@@ -1,30 +1,30 @@
 // Chooses the adapter for a DC/OS cluster or a ZooKeeper ensemble, and has shortcuts for its most used methods. Shared
 // code calls all nodes that run ZooKeeper `masters`; in an ensemble they are members.
 
-import { getKindFacts, selectByKind } from '../../plan/facts/cluster-kind.ts'
-import type { ZookeeperServer } from '../../plan/facts/zookeeper-server.ts'
+import { getClusterKindLabelsAndFeatures, selectByClusterKind } from '../../plan/facts/cluster-kind.ts'
+import type { ZookeeperServerSettings } from '../../plan/facts/zookeeper-server.ts'
 import type { NodeName } from '../../plan/types.ts'
-import type { ClusterKind, FileContext } from './cluster-kind.ts'
-import { dcosKind } from './dcos-kind.ts'
-import { ensembleKind } from './ensemble-kind.ts'
+import type { ClusterKindAdapter, ContextWithClusterFile } from './cluster-kind.ts'
+import { dcosClusterAdapter } from './dcos-kind.ts'
+import { zookeeperEnsembleAdapter } from './ensemble-kind.ts'
 
-export const getClusterKind = ({ file }: FileContext): ClusterKind =>
-  selectByKind(file, { dcos: dcosKind, zookeeper: ensembleKind })
+export const getClusterKindAdapter = ({ file }: ContextWithClusterFile): ClusterKindAdapter =>
+  selectByClusterKind(file, { dcos: dcosClusterAdapter, zookeeper: zookeeperEnsembleAdapter })
 
-export const isEnsemble = ({ file }: FileContext): boolean => file.kind === 'zookeeper'
+export const isEnsemble = ({ file }: ContextWithClusterFile): boolean => file.kind === 'zookeeper'
 
-export const getNodeNoun = ({ file }: FileContext): 'master' | 'member' => getKindFacts(file).nodeNoun
+export const getMasterOrMemberNoun = ({ file }: ContextWithClusterFile): 'master' | 'member' => getClusterKindLabelsAndFeatures(file).nodeNoun
 
-export const getZookeeperServer = (ctx: FileContext, node: NodeName): ZookeeperServer =>
-  getClusterKind(ctx).getZookeeperServer(ctx, node)
+export const getZookeeperServerSettings = (ctx: ContextWithClusterFile, node: NodeName): ZookeeperServerSettings =>
+  getClusterKindAdapter(ctx).getZookeeperServer(ctx, node)
 
-export const isObserver = (ctx: FileContext, node: NodeName): boolean => getClusterKind(ctx).isObserver(ctx, node)
+export const isObserver = (ctx: ContextWithClusterFile, node: NodeName): boolean => getClusterKindAdapter(ctx).isObserver(ctx, node)
 
-export const listVoters = (ctx: FileContext): readonly NodeName[] =>
+export const listZookeeperVoters = (ctx: ContextWithClusterFile): readonly NodeName[] =>
   ctx.file.masters.map(({ name }) => name).filter(name => !isObserver(ctx, name))
 
-export const buildZookeeperLogsCommand = (ctx: FileContext, ...nodes: readonly NodeName[]): string =>
-  getClusterKind(ctx).buildZookeeperLogsCommand(ctx, nodes)
+export const buildZookeeperLogsCommand = (ctx: ContextWithClusterFile, ...nodes: readonly NodeName[]): string =>
+  getClusterKindAdapter(ctx).buildZookeeperLogsCommand(ctx, nodes)
 
-export const getExpectedClusterId = (ctx: FileContext): string | undefined =>
-  getClusterKind(ctx).getExpectedClusterId(ctx)
+export const getExpectedClusterId = (ctx: ContextWithClusterFile): string | undefined =>
+  getClusterKindAdapter(ctx).getExpectedClusterId(ctx)

@@ -2,16 +2,16 @@
 
 import { errorMessage } from '../../base/errors.ts'
 import { formatRoughDuration } from '../../cli/progress/durations.ts'
-import { describeRunningStep, FencedError, ScriptFailedError, StepBusyError } from '../../clients/ssh/errors.ts'
+import { describeRunningStep, StaleFencingTokenError, ScriptFailedError, AnotherStepRunningError } from '../../clients/ssh/errors.ts'
 import type { Host } from '../../clients/ssh/host.ts'
 import {
   type EndedStep,
   followNodeStep,
   getNodeStepState,
-  lookAtStepAndOthers,
+  getStepStateAndOtherRunningStep,
   startNodeStep,
 } from '../../clients/ssh/node-step.ts'
-import { escapeUnitName, nodeBase, partIdForAttempt, type StepName } from '../../clients/ssh/step-name.ts'
+import { escapeUnitName, dcosctlDataDirOnNode, partIdForAttempt, type StepName } from '../../clients/ssh/step-name.ts'
 import type { NodeStepState, RunningStep } from '../../clients/ssh/step-state.ts'
 import { StepInDoubtError, StepStillRunningError } from '../../engine/errors.ts'
 import type { StepContext, StepProbeResult } from '../../engine/ports.ts'
@@ -36,21 +36,21 @@ export const getNodeStepName = (
   part: partIdForAttempt(part, attempt),
   // Several clusters may share a bootstrap host, and each has its own sequence of fencing tokens.
   ...(file.bootstrap &&
-    node === bootstrapHostName && { base: `${nodeBase}/cluster-${escapeUnitName(file.cluster.id)}` }),
+    node === bootstrapHostName && { base: `${dcosctlDataDirOnNode}/cluster-${escapeUnitName(file.cluster.id)}` }),
 })
 
 /**
  * Returns the state of this attempt on the node. `unclear` means that another script is running there, so ours can't
  * start.
  */
-export async function probeNodeScript(
+export async function probeNodeScriptState(
   ctx: ClusterContext,
   node: NodeName,
   stepContext: StepContext,
 ): Promise<NodeStepState | ({ readonly state: 'unclear' } & Exclude<StepProbeResult, string>)> {
   const host = await ctx.hosts.host(node)
   const name = getNodeStepName(ctx, node, stepContext)
-  const { step, other } = await lookAtStepAndOthers(host, name)
+  const { step, other } = await getStepStateAndOtherRunningStep(host, name)
   return other ? { state: 'unclear', ...describeConflictingStep(node, name, other) } : step
 }
 
@@ -66,10 +66,10 @@ interface NodeScript {
  * @throws StepInDoubtError if the script may still be running, so that no new attempt starts; also if the script of
  * another attempt or run is running on the node
  * @throws StepStillRunningError if the script has been silent for too long
- * @throws FencedError
+ * @throws StaleFencingTokenError
  * @throws ScriptFailedError if the node could not start it, for example because its disk is full
  */
-export async function runNodeScript(
+export async function runOrReattachNodeScript(
   ctx: ClusterContext,
   { node, script, says }: NodeScript,
   stepContext: StepContext,
@@ -91,8 +91,8 @@ export async function runNodeScript(
     const silent = watchSilence(ctx, node, says, name, log)
     return await followNodeStep(reach, name, { log, signal, unreachable, silent, giveUpAfterMs })
   } catch (error) {
-    if (error instanceof FencedError || error instanceof StepStillRunningError || signal.aborted) throw error
-    if (error instanceof StepBusyError) {
+    if (error instanceof StaleFencingTokenError || error instanceof StepStillRunningError || signal.aborted) throw error
+    if (error instanceof AnotherStepRunningError) {
       const { unclear, stillRuns } = describeConflictingStep(node, name, error.atWork)
       throw new StepInDoubtError(unclear, { stillRuns, cause: error })
     }
@@ -141,5 +141,5 @@ export function describeScriptFailure(says: string, ended: EndedStep): string {
   return `the ${says} ${how}`
 }
 
-export const formatLastOutput = ({ tail }: EndedStep): string =>
+export const formatLastScriptOutput = ({ tail }: EndedStep): string =>
   tail.length > 0 ? ` Its last output: ${tail.slice(-3).join(' / ')}` : ''

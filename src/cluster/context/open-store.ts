@@ -5,14 +5,14 @@ import { join } from 'node:path'
 import { usageError } from '../../base/errors.ts'
 import { writeStderr } from '../../base/text/terminal.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
-import { commandNeeds, requireFeature, type WithCommandNeeds } from '../../cli/cluster-kinds.ts'
+import { requiredClusterFeatureKey, assertClusterHasFeature, type FlagsWithRequiredClusterFeature } from '../../cli/cluster-kinds.ts'
 import { getStateFolder } from '../../engine/runs.ts'
 import type { Store } from '../../store/store.ts'
 import { listConfigLocations, loadClusterFile } from '../config/load.ts'
 import type { ClusterFile } from '../config/schema.ts'
 import { openSigningKeys, type SigningKeys } from '../config/signing.ts'
 
-export interface ConfigFlag extends WithCommandNeeds {
+export interface ConfigFlag extends FlagsWithRequiredClusterFeature {
   readonly config?: string | undefined
 }
 
@@ -23,8 +23,8 @@ export interface ConfigFlag extends WithCommandNeeds {
 export async function loadConfig(flags: ConfigFlag): Promise<ClusterFile> {
   const { file, warnings } = await loadClusterFile(listConfigLocations(flags.config, process.env, process.cwd()))
   for (const warning of warnings) writeStderr(`${warning}\n`)
-  const running = flags[commandNeeds]
-  if (running) requireFeature(file, running.needs, running.command)
+  const running = flags[requiredClusterFeatureKey]
+  if (running) assertClusterHasFeature(file, running.needs, running.command)
   return file
 }
 

@@ -4,22 +4,22 @@ import { dirname } from 'node:path'
 import { refusedError } from '../../base/errors.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
 import type { HostPool } from '../../clients/ssh/host.ts'
-import { createHostPool, defaultKeepalive, type HostPoolOptions } from '../../clients/ssh/hosts.ts'
+import { createHostPool, defaultLoginTimeoutAndKeepalive, type HostPoolOptions } from '../../clients/ssh/hosts.ts'
 import { getRunsFolder } from '../../engine/runs.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterFile } from '../config/schema.ts'
 import { readSecret } from '../config/secret-source.ts'
 import { durationToSeconds } from '../config/time-limits.ts'
 import type { ZookeeperSetup } from '../ensemble/installation.ts'
-import { bootstrapHostName, type ClusterContext, type ClusterNode, type LoginStatus } from './cluster-context.ts'
-import { getClusterKind } from './kind.ts'
+import { bootstrapHostName, type ClusterContext, type ClusterNode, type NodeStatusAtLogin } from './cluster-context.ts'
+import { getClusterKindAdapter } from './kind.ts'
 import { openAccountSigningKeys, openStore } from './open-store.ts'
 
 /** Creates the context without connecting. Each node is connected when it is first needed. */
 export function createClusterContext(file: ClusterFile, environment: NodeJS.ProcessEnv): ClusterContext {
   const nodes = new Map<NodeName, ClusterNode>()
   const reached = new Map<NodeName, HostPool>()
-  const atLogin = new Map<NodeName, LoginStatus>()
+  const atLogin = new Map<NodeName, NodeStatusAtLogin>()
   const setupAtLogin = new Map<NodeName, ZookeeperSetup>()
   const mayBeEmpty = new Set<NodeName>()
   const learn = (found: readonly ClusterNode[]) => {
@@ -28,7 +28,7 @@ export function createClusterContext(file: ClusterFile, environment: NodeJS.Proc
     for (const node of fresh) nodes.set(node.name, node)
     if (fresh.length === 0) return
     const hosts = createHostPool({
-      ...getClusterKind({ file }).getLogins(file, fresh, { atLogin, setupAtLogin, mayBeEmpty }),
+      ...getClusterKindAdapter({ file }).getLogins(file, fresh, { atLogin, setupAtLogin, mayBeEmpty }),
       ...getLoginOptions(file, environment),
     })
     for (const { name } of fresh) reached.set(name, hosts)
@@ -79,7 +79,7 @@ function getLoginOptions(
   const sudo = ssh.sudoPassword
   return {
     ssh: { ...ssh, agent: environment.SSH_AUTH_SOCK },
-    pulse: { ...defaultKeepalive, connectTimeoutMs: durationToSeconds(ssh.connectWithin) * 1000 },
+    pulse: { ...defaultLoginTimeoutAndKeepalive, connectTimeoutMs: durationToSeconds(ssh.connectWithin) * 1000 },
     ...(sudo ? { sudoPassword: () => readSecret('The sudo password', sudo, environment) } : {}),
   }
 }

@@ -3,17 +3,17 @@
 import { OperationError } from '../../base/errors.ts'
 import type { Store } from '../../store/store.ts'
 import type { ClusterContext } from './cluster-context.ts'
-import { listCopyStoreNames, switchStore } from './stores.ts'
+import { listCopyStoreNames, getContextForStore } from './stores.ts'
 
-export async function openPlannedStore(ctx: ClusterContext, plannedLocation: string): Promise<Store> {
+export async function openStoreNamedInPlan(ctx: ClusterContext, plannedLocation: string): Promise<Store> {
   const store = await ctx.store()
   if (store.where === plannedLocation) return store
   for (const name of listCopyStoreNames(ctx)) {
-    const copy = await switchStore(ctx, name).store()
+    const copy = await getContextForStore(ctx, name).store()
     if (copy.where === plannedLocation) return copy
   }
   throw new OperationError(`the plan says ${plannedLocation}, the cluster file now says ${store.where}`)
 }
 
-export const backupReplacedError = (backup: string): Error =>
+export const backupReplacedSincePlanningError = (backup: string): Error =>
   new OperationError(`${backup} is not the one that was shown: it was replaced`)

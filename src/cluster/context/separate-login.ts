@@ -6,7 +6,7 @@ import type { ClusterContext } from './cluster-context.ts'
 import { createClusterContext } from './open.ts'
 
 /** Runs `work` on a new connection, and then cuts it as if the network had failed. */
-export async function withSeparateLogin<T>(
+export async function withSeparateSshConnection<T>(
   ctx: ClusterContext,
   name: NodeName,
   work: (host: Host) => Promise<T>,

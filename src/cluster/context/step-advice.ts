@@ -1,7 +1,7 @@
 // Suggests commands for a step that is still running on a node. dcosctl itself never kills a vendor's script.
 
 import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
-import { getStepPaths, type StepName } from '../../clients/ssh/step-name.ts'
+import { getStepFoldersAndUnit, type StepName } from '../../clients/ssh/step-name.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { buildSudoExecCommand } from '../dcos/units.ts'
 import { bootstrapHostName } from './cluster-context.ts'
@@ -9,7 +9,7 @@ import { bootstrapHostName } from './cluster-context.ts'
 /** Returns two suggestions: how to watch the step until it ends, and how to stop it. */
 export function getRunningStepHints(step: StepName & { readonly node: NodeName }): readonly string[] {
   const { node } = step
-  const { folder, unit } = getStepPaths(step)
+  const { folder, unit } = getStepFoldersAndUnit(step)
   const onNode = (command: string) =>
     node === bootstrapHostName ? `sudo ${command}` : buildSudoExecCommand([node], command)
   const where = node === bootstrapHostName ? ', on the bootstrap host' : ''

@@ -1,13 +1,13 @@
 // The stores of a cluster: the main one, and those under `copies`.
 
 import { DcosctlError, OperationError, usageError } from '../../base/errors.ts'
-import { trackPendingCall } from '../../base/pending-calls.ts'
+import { trackPendingStoreCall } from '../../base/pending-calls.ts'
 import { withTimeLimit } from '../../base/time-limit.ts'
 import type { CommandReport } from '../../cli/base-command.ts'
 import { toErrorJson } from '../../cli/failure.ts'
-import { toOperatorError } from '../../cli/operator-error.ts'
+import { toUserFacingError } from '../../cli/operator-error.ts'
 import { type ClusterFile, mainStoreName } from '../config/schema.ts'
-import type { ClusterContext, StoreContext } from './cluster-context.ts'
+import type { ClusterContext, BackupStoreContext } from './cluster-context.ts'
 import { openStore } from './open-store.ts'
 
 export const listCopyStoreNames = ({ file }: Pick<ClusterContext, 'file'>): readonly string[] =>
@@ -26,7 +26,7 @@ export const getStoreSettings = ({ file, copy }: Pick<ClusterContext, 'file' | '
  * Returns a context for the same cluster that uses the named store (by default, the current one).
  * @throws DcosctlError USAGE
  */
-export function switchStore<W extends StoreContext>(ctx: W, name: string = getStoreName(ctx)): W {
+export function getContextForStore<W extends BackupStoreContext>(ctx: W, name: string = getStoreName(ctx)): W {
   if (name === getStoreName(ctx)) return ctx
   const openMain = ctx.copy?.openMain ?? ctx.store
   if (name === mainStoreName) return { ...ctx, copy: undefined, store: openMain }
@@ -50,7 +50,7 @@ const storeTimeoutMs = 30_000
 export const withStoreTimeLimit = <T>(look: Promise<T>, timeoutMs = storeTimeoutMs): Promise<T> =>
   withTimeLimit(
     timeoutMs,
-    trackPendingCall('network', () => look),
+    trackPendingStoreCall('network', () => look),
     () => new OperationError(`no answer within ${timeoutMs / 1000} s`),
   )
 
@@ -67,12 +67,12 @@ export async function runInEveryStore<Json extends object>(
   work: (ctx: ClusterContext) => Promise<CommandReport<Json>>,
   { isChanging = false }: { readonly isChanging?: boolean } = {},
 ): Promise<CommandReport<WithCopies<Json>>> {
-  if (listCopyStoreNames(ctx).length === 0) return work(switchStore(ctx, only))
-  const first = await attempt(switchStore(ctx, only), only ?? mainStoreName, work)
+  if (listCopyStoreNames(ctx).length === 0) return work(getContextForStore(ctx, only))
+  const first = await attempt(getContextForStore(ctx, only), only ?? mainStoreName, work)
   const all = [first]
   for (const name of only === undefined ? listCopyStoreNames(ctx) : []) {
     if (all.some(({ error }) => error?.code === 'USAGE' || error?.code === 'INTERRUPTED')) break
-    all.push(await attempt(switchStore(ctx, name), name, work))
+    all.push(await attempt(getContextForStore(ctx, name), name, work))
   }
   const ending = combineStoreErrors(all, isChanging)
   if (!first.report) throw ending
@@ -99,7 +99,7 @@ async function attempt<Json>(
     const report = await work(ctx)
     return { name, report, json: report.json, error: report.error }
   } catch (error) {
-    const ending = toOperatorError(error)
+    const ending = toUserFacingError(error)
     if (!(ending instanceof DcosctlError)) throw error
     return { name, json: toErrorJson(ending), error: ending }
   }
@@ -133,9 +133,9 @@ export const addStoreFlagToHints = (store: string | undefined, text: string): st
       )
 
 /** Adds suggestions to try the other stores to the error for a backup that one store can't provide. */
-export function addOtherStoreHints(ctx: ClusterContext, used: string | undefined, error: unknown): unknown {
+export function addTryOtherStoreHints(ctx: ClusterContext, used: string | undefined, error: unknown): unknown {
   const others = listStoreNames(ctx).filter(name => name !== (used ?? mainStoreName))
-  const ending = toOperatorError(error)
+  const ending = toUserFacingError(error)
   if (others.length === 0 || !(ending instanceof DcosctlError)) return error
   const { code, message, state, next, cause } = ending
   return new DcosctlError(code, {

@@ -1,7 +1,7 @@
 // A script and its parser that find out on an agent's host why Mesos rejects the agent.
 import { agentSettingsFiles } from './agent-settings.ts'
-import { keyValueShellFunction, parseKeyValues } from './key-values.ts'
-import { mesosFolderShellFunction } from './mesos-folders.ts'
+import { printKeyValueShellFunction, parseKeyValues } from './key-values.ts'
+import { mesosWorkDirShellFunction } from './mesos-folders.ts'
 import { dcosUnits } from './units.ts'
 
 /**
@@ -9,8 +9,8 @@ import { dcosUnits } from './units.ts'
  * systemd restarts such an agent every few seconds, forever. The logged message depends on its reconfiguration policy
  * (apache/mesos src/slave/compatibility.cpp).
  */
-export const agentRefusalScript = `${keyValueShellFunction}
-${mesosFolderShellFunction}
+export const diagnoseRejectedAgentScript = `${printKeyValueShellFunction}
+${mesosWorkDirShellFunction}
 latest=$(mesosFolder agent)/meta/slaves/latest
 say latest "$latest"
 say id "$(basename "$(readlink "$latest")")"
@@ -18,7 +18,7 @@ say changed "$(timeout 10 journalctl --quiet --no-pager --output=cat --since='2 
   grep -c -e 'Incompatible agent info detected' -e 'Configuration change not permitted')"
 `
 
-export interface AgentOnDisk {
+export interface RejectedAgentDiagnosis {
   readonly id: string | undefined
   /** True if the agent exited because its attributes or resources were changed. */
   readonly isChanged: boolean
@@ -26,7 +26,7 @@ export interface AgentOnDisk {
   readonly latest: string
 }
 
-export function parseAgentOnDisk(output: string): AgentOnDisk {
+export function parseRejectedAgentDiagnosis(output: string): RejectedAgentDiagnosis {
   const { value } = parseKeyValues(output)
   return {
     id: value('id'),
@@ -35,4 +35,4 @@ export function parseAgentOnDisk(output: string): AgentOnDisk {
   }
 }
 
-export const editAttributesCommand = `sudo vi ${agentSettingsFiles.attributes}`
+export const editAgentAttributesCommand = `sudo vi ${agentSettingsFiles.attributes}`

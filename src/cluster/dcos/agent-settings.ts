@@ -1,5 +1,5 @@
 // Reads which attributes and resources an agent will have after its next start.
-import { keyValueShellFunction, parseKeyValues } from './key-values.ts'
+import { printKeyValueShellFunction, parseKeyValues } from './key-values.ts'
 import { dcosUnits } from './units.ts'
 
 /**
@@ -7,7 +7,7 @@ import { dcosUnits } from './units.ts'
  * the property `EnvironmentFile`.
  */
 export const agentSettingsScript = `
-${keyValueShellFunction}
+${printKeyValueShellFunction}
 for unit in ${dcosUnits.agent} ${dcosUnits.publicAgent}; do
   say environment "$(systemctl show -p Environment $unit 2>/dev/null | sed -n 's/^Environment=//p')"
 done
@@ -33,7 +33,7 @@ export const agentSettingsFiles = {
  * environment files.
  * @param reinstalls whether /opt/mesosphere is replaced before the start
  */
-export function predictAgentSettings(output: string, reinstalls: boolean): ReadonlyMap<string, string> | undefined {
+export function predictAgentSettingsAfterRestart(output: string, reinstalls: boolean): ReadonlyMap<string, string> | undefined {
   const { said: answer } = parseKeyValues(output)
   const settings = new Map<string, string>()
   let file: string | undefined

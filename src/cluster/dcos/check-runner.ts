@@ -10,7 +10,7 @@ if [ -f /opt/mesosphere/bin/dcos-check-runner ]; then runner=dcos-check-runner
 elif [ -f /opt/mesosphere/etc/dcos-diagnostics-runner-config.json ]; then runner=dcos-diagnostics; fi`
 
 /** Runs the node and cluster checks, and prints one line of JSON for each kind. */
-export const checkRunnerScript = `
+export const runDcosChecksScript = `
 ${findCheckRunnerScript}
 echo "runner=$runner"
 [ "$runner" = none ] || for kind in node-poststart cluster; do
@@ -21,7 +21,7 @@ done
 `
 
 /** Returns true if the node has DC/OS' own check runner. */
-export const hasDcosChecks = (output: string): boolean => !/^runner=none$/m.test(output)
+export const hasDcosCheckRunner = (output: string): boolean => !/^runner=none$/m.test(output)
 
 const runnerOutputSchema = z.object({
   error: z.string().optional(),
@@ -39,7 +39,7 @@ const runnerOutputSchema = z.object({
  * still print an `error`.
  */
 export function parseFailedDcosChecks(output: string): readonly string[] {
-  if (!hasDcosChecks(output)) return []
+  if (!hasDcosCheckRunner(output)) return []
   const wrong: string[] = []
   for (const kind of ['node-poststart', 'cluster'] as const) {
     const line = output.split('\n').find(text => text.startsWith(`${kind}=`))

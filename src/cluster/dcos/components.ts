@@ -1,13 +1,13 @@
 // Finds out which optional components a master and the bootstrap host have.
 import { OperationError } from '../../base/errors.ts'
-import { notInstalledReason } from '../../plan/facts/omissions.ts'
+import { componentNotInstalledReason } from '../../plan/facts/omissions.ts'
 import { dcosUnits } from './units.ts'
 
 /**
  * A script that reports whether a master has Metronome, and the data and backup programs of IAM and etcd. dcos/dcos
  * links units below /etc/systemd/system; cockroach and etcd come as packages.
  */
-export const masterComponentsScript = `
+export const detectOptionalMasterComponentsScript = `
 has() { if "$@" >/dev/null 2>&1; then echo "$name=yes"; else echo "$name=no"; fi; }
 name=metronome has systemctl cat ${dcosUnits.metronome}.service
 name=iam-program has test -x /opt/mesosphere/bin/iam-database-backup
@@ -16,7 +16,7 @@ name=etcd-program has test -x /opt/mesosphere/bin/dcos-etcdctl
 name=etcd-data has test -d /var/lib/dcos/etcd
 `
 
-export interface MasterComponents {
+export interface OptionalMasterComponents {
   readonly metronome: boolean
   /** True if the IAM database can be backed up, or else the reason why not. */
   readonly iam: true | string
@@ -27,7 +27,7 @@ export interface MasterComponents {
  * Parses which of Metronome, IAM and etcd can be backed up on a master.
  * @throws OperationError if the output is incomplete
  */
-export function parseMasterComponents(output: string): MasterComponents {
+export function parseMasterComponents(output: string): OptionalMasterComponents {
   const has = (name: string): boolean => {
     const said = new RegExp(`^${name}=(yes|no)$`, 'm').exec(output)?.[1]
     if (said === undefined) throw new OperationError(`the script that looks what a master has did not say ${name}`)
@@ -37,7 +37,7 @@ export function parseMasterComponents(output: string): MasterComponents {
     if (has(`${what}-program`)) return true
     return has(`${what}-data`)
       ? `its data is on the masters, but there is no ${program} to copy it`
-      : `${notInstalledReason} (there is no ${program})`
+      : `${componentNotInstalledReason} (there is no ${program})`
   }
   return {
     metronome: has('metronome'),

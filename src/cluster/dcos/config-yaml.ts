@@ -5,8 +5,8 @@ import { z } from 'zod'
 import { refusedError } from '../../base/errors.ts'
 
 /** The cluster's config.yaml on a node, with the secrets hidden (dcos/dcos gen/dcos-config.yaml). */
-export const runningConfigFile = '/opt/mesosphere/etc/user.config.yaml'
-export const runningConfigScript = `cat /opt/mesosphere/etc/user.config.full.yaml 2>/dev/null || cat ${runningConfigFile}`
+export const installedConfigYamlPath = '/opt/mesosphere/etc/user.config.yaml'
+export const readInstalledConfigYamlScript = `cat /opt/mesosphere/etc/user.config.full.yaml 2>/dev/null || cat ${installedConfigYamlPath}`
 
 export type DcosSettings = ReadonlyMap<string, unknown>
 

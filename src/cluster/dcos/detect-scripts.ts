@@ -1,9 +1,9 @@
 // The operator's scripts that the installer copies from genconf to every node (dcos/dcos gen/calc.py, gen/dcos-config.yaml).
 import { posix } from 'node:path'
 import type { DcosSettings } from './config-yaml.ts'
-import { keyValueShellFunction } from './key-values.ts'
+import { printKeyValueShellFunction } from './key-values.ts'
 
-export interface DetectScript {
+export interface GenconfDetectScript {
   /** The path at which the script is installed on nodes. */
   readonly program: string
   /** The script's path in config.yaml, such as `genconf/ip-detect`. */
@@ -36,7 +36,7 @@ const kinds = [
  * Returns the detect scripts that come from a file. The others are inline in config.yaml and are compared as part of
  * it.
  */
-export const listDetectScripts = (settings: DcosSettings): readonly DetectScript[] =>
+export const listDetectScripts = (settings: DcosSettings): readonly GenconfDetectScript[] =>
   kinds.flatMap(({ key, program, defaultSource, decides }) => {
     const source = String(settings.get(`${key}_filename`) ?? defaultSource)
     if (source === '' || settings.has(`${key}_contents`)) return []
@@ -59,7 +59,7 @@ export const listDetectScripts = (settings: DcosSettings): readonly DetectScript
 export const hashScriptShellFunction = `hashScript() { [ ! -f "$1" ] || sed 's/\\r$//' "$1" | sha256sum | cut -d ' ' -f 1; }`
 
 /** Prints `N=DIGEST` for argument N, counted from 0. The digest is empty if there is no such file. */
-export const printScriptHashesScript = `${keyValueShellFunction}
+export const printScriptHashesScript = `${printKeyValueShellFunction}
 ${hashScriptShellFunction}
 at=0
 for file; do say "$at" "$(hashScript "$file")"; at=$((at + 1)); done`

@@ -55,4 +55,4 @@ exec curl -q -sS -g --noproxy '*' --max-time "$3" -w '\\n%{http_code}' --cacert 
   --cert "$folder/client-cert.pem" --key "$folder/client-key.pem" --resolve "localhost:${exhibitorEndpoint.ports[0]}:$1" "https://localhost:${exhibitorEndpoint.ports[0]}$2"`
 
 /** The exit code of `exhibitorTlsRequestScript` if the master has no client certificate. */
-export const noCertificateExitCode = 90
+export const noClientCertificateExitCode = 90

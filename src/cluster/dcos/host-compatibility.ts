@@ -2,11 +2,11 @@
 // version-policy, as it was for 1.13 to 2.1.
 
 import { omitFalse } from '../../plan/builders.ts'
-import { compareNames } from '../../plan/facts/ranks.ts'
+import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import type { HostFacts } from './host-facts.ts'
 import { listMissingHostRequirements } from './host-problems.ts'
 
-const isAtLeastVersion = (version: string, first: string): boolean => compareNames(version, first) >= 0
+const isAtLeastVersion = (version: string, first: string): boolean => compareNamesNaturally(version, first) >= 0
 
 /**
  * The free space that an upgrade needs, because the old packages stay beside the new ones. The limit is dcosctl's own.

@@ -2,11 +2,11 @@
 import { X509Certificate } from 'node:crypto'
 import type { ScheduledReboot } from '../../plan/facts/scheduled-reboot.ts'
 import { findCheckRunnerScript, parseDcosCheckResult } from './check-runner.ts'
-import { keyValueShellFunction, parseKeyValues } from './key-values.ts'
+import { printKeyValueShellFunction, parseKeyValues } from './key-values.ts'
 import { dcosVersionFile } from './master-files.ts'
-import { mesosFolderShellFunction } from './mesos-folders.ts'
-import { detectBrokenInstallScript, parseDcosVersionFile } from './node.ts'
-import { parseScheduledReboots, scheduledRebootScript } from './scheduled-reboot.ts'
+import { mesosWorkDirShellFunction } from './mesos-folders.ts'
+import { detectInterruptedInstallScript, parseDcosVersionFile } from './node.ts'
+import { parseScheduledReboots, detectScheduledRebootScript } from './scheduled-reboot.ts'
 import { zookeeperTransactionsDir } from './service-data.ts'
 import { dcosUnits } from './units.ts'
 
@@ -29,11 +29,11 @@ const kernelLogPatterns = [
 ]
 
 /** Collects only the facts that an upgrade needs. It reads no journals, so it takes a second. */
-export const basicHostFactsScript = `
-${keyValueShellFunction}
-${detectBrokenInstallScript}
-${scheduledRebootScript}
-${mesosFolderShellFunction}
+export const hostFactsForUpgradeScript = `
+${printKeyValueShellFunction}
+${detectInterruptedInstallScript}
+${detectScheduledRebootScript}
+${mesosWorkDirShellFunction}
 for folder in / /var/lib/dcos ${zookeeperTransactionsDir} /opt/mesosphere /var/log /var/lib/mesos /var/lib/docker \
   $([ ! -e /etc/mesosphere/roles/master ] && mesosFolder agent || mesosFolder master); do
   [ -d "$folder" ] && say "disk $folder" "$(timeout 5 df -Pk "$folder" 2>/dev/null | awk 'NR == 2 { print $2, $4, $6 }')"
@@ -55,7 +55,7 @@ const unitStarted = 'MESSAGE_ID=39f53479d3a045ac8e11786248231fbf'
  * Collects all host facts. The arguments are the addresses of the other masters. Reads each journal backwards for at
  * most 20 s, and prints only public certificates. Works with systemd 219 (EL7).
  */
-export const hostFactsScript = `${basicHostFactsScript}
+export const allHostFactsScript = `${hostFactsForUpgradeScript}
 # How often each of these texts (a|b) occurs in the last 24 hours, then how journalctl ended.
 count() { texts=$1; shift
   { timeout 20 nice journalctl --quiet --no-pager --output=cat --reverse --since='24 hours ago' "$@" 2>/dev/null; echo "ended $?"; } |

@@ -1,10 +1,10 @@
 // Finds problems with a node's host. Health checks and upgrades share these rules.
-import { type NodeProblem, notMeasuredWarning } from '../../base/node-problem.ts'
-import { compareNames } from '../../plan/facts/ranks.ts'
+import { type NodeCheckProblem, notMeasuredWarning } from '../../base/node-problem.ts'
+import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import type { HostFacts } from './host-facts.ts'
 import { zookeeperTransactionsDir } from './service-data.ts'
 
-export const findClockProblem = ({ clock }: HostFacts): NodeProblem =>
+export const findClockSyncProblem = ({ clock }: HostFacts): NodeCheckProblem =>
   clock ? (clock.isInSync ? undefined : clock.says) : notMeasuredWarning('if it is in sync')
 
 /** The minimum free disk space in percent. This limit is our own, not one from DC/OS. */
@@ -21,7 +21,7 @@ const gibibytes = (kib: number): string => `${(kib / 1024 / 1024).toFixed(1)} GB
  * Reports disks that are low on space. Less than `limit` percent free is a warning. Less than half of that, or under 2
  * GB for ZooKeeper, is an error.
  */
-export function findDiskProblem({ disks }: HostFacts, limit: number): NodeProblem {
+export function findLowDiskSpaceProblem({ disks }: HostFacts, limit: number): NodeCheckProblem {
   if (disks.length === 0) return notMeasuredWarning('how full its disks are')
   const full = disks.filter(disk => disk.freeKib * 100 < disk.kib * limit || isFullForZookeeper(disk))
   const isBad = full.some(disk => disk.freeKib * 200 < disk.kib * limit || isFullForZookeeper(disk))
@@ -30,10 +30,10 @@ export function findDiskProblem({ disks }: HostFacts, limit: number): NodeProble
   return isBad ? says : { says, severity: 'warning' }
 }
 
-export const findPackageProblem = ({ brokenSwap }: HostFacts): NodeProblem =>
+export const findInterruptedPackageSwap = ({ brokenSwap }: HostFacts): NodeCheckProblem =>
   brokenSwap && `interrupted while packages were replaced (${brokenSwap})`
 
-export function findIamProblem({ iamRanges }: HostFacts): NodeProblem {
+export function findIamReplicationProblem({ iamRanges }: HostFacts): NodeCheckProblem {
   if (iamRanges === 'silent') return notMeasuredWarning('if copies are missing: the database does not answer')
   return iamRanges ? `${iamRanges} ranges without enough copies` : undefined
 }
@@ -47,7 +47,7 @@ const noexecTmpSince: Readonly<Record<string, string>> = { '1.11': '1.11.11', '1
 
 function supportsNoexecTmp(version: string): boolean {
   const line = version.split('.', 2).join('.')
-  return compareNames(version, noexecTmpSince[line] ?? '2.0') >= 0
+  return compareNamesNaturally(version, noexecTmpSince[line] ?? '2.0') >= 0
 }
 
 /**

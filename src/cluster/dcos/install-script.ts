@@ -6,7 +6,7 @@ export const dcosInstallDir = '/opt/mesosphere'
 export const oldInstallDir = `${dcosInstallDir}.old`
 
 /**
- * A script that moves the old DC/OS aside and runs dcos_install.sh, as root. Needs `rootFolderShellFunctions`, a
+ * A script that moves the old DC/OS aside and runs dcos_install.sh, as root. Needs `rootOnlyFolderShellFunctions`, a
  * private `$folder`, `$kept`, and the fields of `install-node` as variables. For what the installer refuses and
  * overwrites, see dcos/dcos gen/build_deploy/bash.py and gen/cloud-config.yaml. The role files stay, so that the
  * machine is still recognized if this is interrupted.

@@ -17,7 +17,7 @@ export const interruptedInstallHint =
  * moved nothing yet, so pkgpanda can start over. `finishSwap` makes the remaining moves. It rechecks each path, so it
  * can be interrupted and run again, and it moves nothing unless every path exists in its old or new place.
  */
-export const packageSwapShellFunctions = `
+export const packageSwapRecoveryShellFunctions = `
 dcos=/opt/mesosphere
 systemd=/etc/systemd/system
 isTorn() { [ -e "$dcos/install_progress" ] || [ ! -e "$dcos/active" ]; }

@@ -2,7 +2,7 @@
 import { isIPv4 } from 'node:net'
 import { agentIdScript } from './agent-id.ts'
 import { exhibitorKeyStores, exhibitorTlsFolder } from './exhibitor.ts'
-import { keyValueShellFunction, parseKeyValues } from './key-values.ts'
+import { printKeyValueShellFunction, parseKeyValues } from './key-values.ts'
 import { dcosVersionFile, masterConfigFiles } from './master-files.ts'
 import { zookeeperDataLocation } from './service-data.ts'
 
@@ -16,7 +16,7 @@ const operatorFiles = [
  * A script that prints a node's DC/OS commit, settings and data. It reads the bootstrap URL from the running
  * configuration, because upgrades don't update `setup-flags/repository-url`.
  */
-export const nodeInventoryScript = `${keyValueShellFunction}
+export const nodeInventoryScript = `${printKeyValueShellFunction}
 exec 2>/dev/null
 say commit "$(grep '"dcos-image-commit"' /${dcosVersionFile} | cut -d '"' -f 4)"
 say bootstrap "$(grep '^ *"bootstrap_url":' /opt/mesosphere/etc/expanded.config.json | cut -d '"' -f 4)"

@@ -4,7 +4,7 @@
  * Defines the shell function `say NAME TEXT`, which prints `NAME=TEXT` on one line. It starts a process only if TEXT
  * has several lines.
  */
-export const keyValueShellFunction = `say() {
+export const printKeyValueShellFunction = `say() {
   case $2 in *[[:cntrl:]]*) set -- "$1" "$(printf '%s' "$2" | tr '\\n' ' ')" ;; esac
   printf '%s=%s\\n' "$1" "$2"
 }`

@@ -43,7 +43,7 @@ const liveZnodeTrees: readonly LiveZnodeTree[] = [
 /** Matches the top-level znodes in which schedulers of SDK services keep their state (dcos-commons `CuratorUtils`). */
 const serviceZnodePattern = /^\/dcos-service-([^/]+)/
 
-export interface LiveZnodeWarning {
+export interface ZnodeInUseWarning {
   readonly path: ByteString
   readonly whose: string
   /** The service that the operator should stop before the restore. */
@@ -51,8 +51,8 @@ export interface LiveZnodeWarning {
 }
 
 /** Returns a warning for each running service that writes at, above or below this path. */
-export function findLiveZnodeWarnings(target: ByteString, below: Iterable<ByteString>): readonly LiveZnodeWarning[] {
-  const found: LiveZnodeWarning[] = liveZnodeTrees
+export function findZnodeInUseWarnings(target: ByteString, below: Iterable<ByteString>): readonly ZnodeInUseWarning[] {
+  const found: ZnodeInUseWarning[] = liveZnodeTrees
     .filter(({ top }) => isAtOrBelow(target, top) || isAtOrBelow(top, target))
     .map(({ top, whose, first }) => ({ path: top, whose, first }))
   const services = new Set<string>()

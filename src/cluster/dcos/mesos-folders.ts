@@ -8,7 +8,7 @@ export const defaultMesosWorkDirs = { master: '/var/lib/dcos/mesos/master', agen
  * environment files in order, and the last value wins (dcos/dcos packages/mesos/extra). An interrupted upgrade may have
  * left only etc.old.
  */
-export const mesosFolderShellFunction = `
+export const mesosWorkDirShellFunction = `
 mesosFolder() {
   case $1 in
     master)

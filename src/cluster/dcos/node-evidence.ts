@@ -1,13 +1,13 @@
 // A quick script and its parser that find out why a node's services don't run.
 import { fullDisksShellFunction } from './full-disks.ts'
 import { parseCertificateBundle } from './host-facts.ts'
-import { keyValueShellFunction, parseKeyValues } from './key-values.ts'
-import { mesosFolderShellFunction } from './mesos-folders.ts'
+import { printKeyValueShellFunction, parseKeyValues } from './key-values.ts'
+import { mesosWorkDirShellFunction } from './mesos-folders.ts'
 import { dcosDataDir, zookeeperDataLocation, zookeeperTransactionsDir } from './service-data.ts'
 import { dcosUnits } from './units.ts'
 
 const services = ['zookeeper', 'mesosMaster', 'marathon', 'agent', 'publicAgent'] as const
-export type WatchedService = (typeof services)[number]
+export type DiagnosedServiceName = (typeof services)[number]
 
 const corruptionPattern =
   'Unable to load database|CRC check failed|Unreasonable length|Not able to find valid snapshots|Corruption:'
@@ -36,9 +36,9 @@ const certificates = ['root', 'client'].map(name => `${dcosDataDir}/exhibitor-tl
  * 219 (EL7). Reads the logs only of services that don't listen on their port. "Foreign" files are stray files beside
  * ZooKeeper's data, and dumps and archives beside other services' data.
  */
-export const nodeEvidenceScript = `
-${keyValueShellFunction}
-${mesosFolderShellFunction}
+export const diagnoseNodeServicesScript = `
+${printKeyValueShellFunction}
+${mesosWorkDirShellFunction}
 ${fullDisksShellFunction}
 export LC_ALL=C
 echo "now=$(date +%s)"
@@ -99,8 +99,8 @@ export interface FullDisk {
   readonly foreign: readonly { readonly path: string; readonly bytes: number; readonly owner: string }[]
 }
 
-export interface UnitEvidence {
-  readonly service: WatchedService
+export interface SystemdUnitDiagnostics {
+  readonly service: DiagnosedServiceName
   /** `restarting` means that the service exited or failed to start, and systemd is retrying. */
   readonly is: 'running' | 'frozen' | 'restarting' | 'stopped'
   /** The time since the service started or stopped. */
@@ -113,19 +113,19 @@ export interface UnitEvidence {
   readonly owners?: { readonly found: string; readonly wanted: string } | undefined
 }
 
-export interface NodeEvidence {
+export interface NodeDiagnostics {
   /** The node's clock, in seconds since the epoch. */
   readonly now: number | undefined
   readonly full: readonly FullDisk[]
   /** Free bytes in /root, if ZooKeeper's disk is full. */
   readonly room: number
-  readonly units: readonly UnitEvidence[]
+  readonly units: readonly SystemdUnitDiagnostics[]
   /** The expiry time of the longest-lived certificate in each file, in ISO 8601. */
   readonly certificates: readonly { readonly path: string; readonly until: string }[]
 }
 
 /** Parses the script's output, and leaves out whatever the node could not report. */
-export function parseNodeEvidence(output: string): NodeEvidence {
+export function parseNodeDiagnostics(output: string): NodeDiagnostics {
   const { said: lines, value } = parseKeyValues(output)
   const namesBelow = (key: string) =>
     lines.flatMap(([name]) => (name.startsWith(`${key} /`) ? [name.slice(key.length + 1)] : []))
@@ -157,9 +157,9 @@ const parsePositive = (text = ''): number | undefined => (/^\d{1,15}(\.\d+)?$/.t
 const minUptimeSeconds = 30
 
 function parseUnitEvidence(
-  service: WatchedService,
+  service: DiagnosedServiceName,
   value: (name: string) => string | undefined,
-): UnitEvidence | undefined {
+): SystemdUnitDiagnostics | undefined {
   const unit = dcosUnits[service]
   const property = (name: string) => new RegExp(`\\b${name}=(\\S*)`).exec(value(`unit ${unit}`) ?? '')?.[1]
   const since = (name: string): number | undefined => {
@@ -185,7 +185,7 @@ function parseUnitEvidence(
   }
 }
 
-export const logShowsNoAccess = (log = ''): boolean => new RegExp(noAccessPattern).test(log)
+export const logShowsPermissionDenied = (log = ''): boolean => new RegExp(noAccessPattern).test(log)
 
 export const logShowsPortInUse = (log = ''): boolean => new RegExp(portInUsePattern).test(log)
 

@@ -1,20 +1,20 @@
 // One script that reads a node's version, role, identity and units, and its parser.
 import { isIPv4 } from 'node:net'
 import { z } from 'zod'
-import { listAddressesCommand } from '../../base/addresses-command.ts'
+import { listIpAddressesCommand } from '../../base/addresses-command.ts'
 import type { ErrorDetails } from '../../base/errors.ts'
-import { nodeDataDir } from '../../base/node-data-dir.ts'
+import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
 import type { ScheduledReboot } from '../../plan/facts/scheduled-reboot.ts'
 import { versionSchema } from '../../plan/values.ts'
 import { fullDisksShellFunction } from './full-disks.ts'
-import { keyValueShellFunction, parseKeyValues } from './key-values.ts'
+import { printKeyValueShellFunction, parseKeyValues } from './key-values.ts'
 import { clusterIdFile, dcosVersionFile } from './master-files.ts'
-import { parseScheduledReboots, scheduledRebootScript } from './scheduled-reboot.ts'
+import { parseScheduledReboots, detectScheduledRebootScript } from './scheduled-reboot.ts'
 import { dcosUnits } from './units.ts'
-import { activePackagesScript } from './upgrade-script.ts'
+import { hashActivePackagesScript } from './upgrade-script.ts'
 
 /** Detects the traces that an interrupted package swap leaves (dcos/dcos pkgpanda). Needs the shell function `say`. */
-export const detectBrokenInstallScript = `[ -e /opt/mesosphere/install_progress ] && say swap install_progress
+export const detectInterruptedInstallScript = `[ -e /opt/mesosphere/install_progress ] && say swap install_progress
 [ -e /opt/mesosphere/active ] || say swap 'active is missing'`
 
 export const detectIpFile = '/opt/mesosphere/bin/detect_ip'
@@ -37,16 +37,16 @@ export const describeBadDetectIpOutput = (printed: string | undefined): string =
  * `/opt/mesosphere` and keep `/var/lib/dcos` (dcos/dcos).
  */
 export const nodeStatusScript = `
-${keyValueShellFunction}
+${printKeyValueShellFunction}
 # KILL goes to the whole process group: a child that is left would keep the output open.
 { detected=$(timeout -s KILL ${detectIpTimeoutSeconds} ${detectIpFile} </dev/null); } 2>/dev/null
 if [ $? -eq 137 ]; then say detect_ip_hangs yes; else say detect_ip "$detected"; fi
-say addresses "$(${listAddressesCommand})"
+say addresses "$(${listIpAddressesCommand})"
 say roles "$(ls /etc/mesosphere/roles 2>/dev/null)"
 say cluster_id "$(cat /${clusterIdFile} 2>/dev/null)"
 say version "$(cat /${dcosVersionFile} 2>/dev/null)"
-say packages "$(${activePackagesScript})"
-${detectBrokenInstallScript}
+say packages "$(${hashActivePackagesScript})"
+${detectInterruptedInstallScript}
 set -- ${dcosUnits.mesosMaster} ${dcosUnits.agent} ${dcosUnits.publicAgent}
 for state in $(systemctl is-active "$@" 2>/dev/null); do
   case $state in active) active="$active $1" ;; activating) starting="$starting $1" ;; esac
@@ -54,8 +54,8 @@ for state in $(systemctl is-active "$@" 2>/dev/null); do
 done
 say units "$active"
 say starting "$starting"
-{ read -r unit place <${nodeDataDir}/last && [ -d "${nodeDataDir}/$place" ] && [ ! -f "${nodeDataDir}/$place/exit" ] && echo step=open; } 2>/dev/null
-${scheduledRebootScript}
+{ read -r unit place <${dcosctlDataDirOnNode}/last && [ -d "${dcosctlDataDirOnNode}/$place" ] && [ ! -f "${dcosctlDataDirOnNode}/$place/exit" ] && echo step=open; } 2>/dev/null
+${detectScheduledRebootScript}
 ${fullDisksShellFunction}
 echo full=$(fullDisks)
 `
@@ -133,7 +133,7 @@ export function parseDcosVersionFile(text: string | undefined): string | undefin
   }
 }
 
-export interface ExpectedNode {
+export interface ExpectedNodeIdentity {
   readonly name: string
   readonly address: string
   readonly role: 'master' | 'agent'
@@ -146,7 +146,7 @@ export interface ExpectedNode {
  * Returns how the machine differs from the expected node, if at all. If an interrupted upgrade removed detect_ip, the
  * node's own addresses are used. An agent may lack a cluster id, but must not have a different one.
  */
-export function findIdentityProblems(node: NodeStatus, expected: ExpectedNode): readonly string[] {
+export function findIdentityProblems(node: NodeStatus, expected: ExpectedNodeIdentity): readonly string[] {
   const wrong: string[] = []
   const isAddress =
     node.detectIp === undefined ? node.addresses.includes(expected.address) : node.detectIp === expected.address

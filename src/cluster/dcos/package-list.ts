@@ -19,7 +19,7 @@ function readSetupFlag(script: string, name: string): string | undefined {
  * is the script's URL.
  * @throws OperationError if the script names no list or the list can't be read; also any error from `download`
  */
-export async function hashInstallerPackages(
+export async function hashInstallerPackageIds(
   script: string,
   url: string,
   download: (url: string) => Promise<string>,

@@ -10,7 +10,7 @@ export const timeoutExitCode = 124
  * processes. timeout(1) puts them all into one process group, but stops waiting once its own child has exited, so the
  * group is killed afterwards.
  */
-export const runLimitedShellFunctions = `
+export const runWithTimeoutShellFunctions = `
 limited=''
 stopLimited() { [ -z "$limited" ] || kill -s KILL -- "-$limited" 2>/dev/null; limited=''; }
 runLimited() {
@@ -45,7 +45,7 @@ export const resolveEtcdHostCommand = `${shell} getent ahosts ${etcdHostName}`
 
 /** Prints etcd's members as JSON, and fails unless this master's etcd is healthy. Prints `none` before DC/OS 2.1. */
 export const diagnoseEtcdScript = `[ -e /opt/mesosphere/bin/dcos-etcdctl ] || exec echo none
-${runLimitedShellFunctions}
+${runWithTimeoutShellFunctions}
 runLimited 50 ${shell} dcos-etcdctl diagnostic 2>&1 && exit
 [ "$code" -ne ${timeoutExitCode} ] || echo 'dcos-etcdctl did not answer within 50 s'
 exit "$code"`

@@ -8,7 +8,7 @@ import type { parseKeyValues } from './key-values.ts'
  * marker once an update is installed (update_attempter.cc). locksmithd then reboots the host, unless it is switched
  * off, in which case it exits at startup.
  */
-export const scheduledRebootScript = `if [ -r /run/systemd/shutdown/scheduled ]; then
+export const detectScheduledRebootScript = `if [ -r /run/systemd/shutdown/scheduled ]; then
   while IFS== read -r field text; do
     case $field in USEC | MODE | DRY_RUN) say "shutdown $field" "$text" ;; esac
   done </run/systemd/shutdown/scheduled

@@ -1,5 +1,5 @@
 // The data folders and systemd units of ZooKeeper and the Mesos masters.
-import type { ZookeeperServer } from '../../plan/facts/zookeeper-server.ts'
+import type { ZookeeperServerSettings } from '../../plan/facts/zookeeper-server.ts'
 import { defaultMesosWorkDirs } from './mesos-folders.ts'
 import { dcosUnits } from './units.ts'
 
@@ -18,7 +18,7 @@ export const zookeeperDataLocation = {
 /** The folder of the transaction log. ZooKeeper stops if it is full. Operators may mount a separate disk here. */
 export const zookeeperTransactionsDir = `${zookeeperDataLocation.root}/transactions`
 
-export const masterZookeeperServer: ZookeeperServer = {
+export const dcosZookeeperServerSettings: ZookeeperServerSettings = {
   ...zookeeperDataLocation,
   port: 2181,
   dataDir: `${zookeeperDataLocation.root}/snapshot`,
@@ -29,8 +29,8 @@ export const masterZookeeperServer: ZookeeperServer = {
 /** The id of this ZooKeeper server (soabase/exhibitor StandardProcessOperations.java). */
 export const zookeeperIdFile = `${zookeeperDataLocation.root}/snapshot/myid`
 
-/** The Mesos master's unit and default work directory. Use `findMesosMasterData` to find the real one on a node. */
-export const defaultMesosMasterData = {
+/** The Mesos master's unit and default work directory. Use `findMesosMasterDataLocation` to find the real one on a node. */
+export const defaultMesosMasterDataLocation = {
   unit: `${dcosUnits.mesosMaster}.service`,
   root: defaultMesosWorkDirs.master,
 } as const

@@ -29,7 +29,7 @@ export const buildNodeLogsCommand = (unit: Unit, ...nodes: readonly string[]): s
  * Returns a hint with a command that restarts a unit. The command prints the log first, because a restart often helps
  * but would bury the cause in new log lines.
  */
-export const buildRestartHint = (node: string, unit: Unit): string =>
+export const buildRestartUnitHint = (node: string, unit: Unit): string =>
   `see why ${dcosUnits[unit]} is down on ${node}, and restart it:  ${buildSudoExecCommand([node], `'${buildJournalctlCommand(unit)} -n 20; systemctl restart --no-block ${dcosUnits[unit]}'`)}`
 
 export const marathonLogsHint = `see why Marathon does not start:  ${buildNodeLogsCommand('marathon')}`

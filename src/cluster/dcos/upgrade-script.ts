@@ -16,20 +16,20 @@ export function parseUpgradeScriptVersions(text: string): UpgradeScriptVersions 
 }
 
 /**
- * Returns the hash of the packages that the script activates, comparable to the output of `activePackagesScript`, or
+ * Returns the hash of the packages that the script activates, comparable to the output of `hashActivePackagesScript`, or
  * undefined if it names none.
  */
-export function hashUpgradeScriptPackages(text: string): string | undefined {
+export function hashUpgradeScriptPackageIds(text: string): string | undefined {
   const [, words] = /^pkgpanda activate (.+)$/m.exec(text) ?? []
   const ids = words?.split(/\s+/).filter(word => /^[\w.+-]+--[\w.+-]+$/.test(word)) ?? []
   return ids.length > 0 ? hashPackageIds(ids) : undefined
 }
 
 /** Prints the SHA-256 of the active package ids, sorted and one per line (dcos/dcos pkgpanda). */
-export const activePackagesScript =
+export const hashActivePackagesScript =
   "readlink /opt/mesosphere/active/* 2>/dev/null | sed 's,.*/,,' | LC_ALL=C sort | sha256sum | cut -d ' ' -f 1"
 
-/** Returns what `activePackagesScript` prints on a node with exactly these packages. */
+/** Returns what `hashActivePackagesScript` prints on a node with exactly these packages. */
 export const hashPackageIds = (ids: readonly string[]): string =>
   createHash('sha256')
     .update(`${ids.toSorted().join('\n')}\n`)
@@ -80,7 +80,7 @@ async function fetchThrough(host: ScriptRunner, script: string, url: string): Pr
  * Removes DC/OS' libltdl before an agent is upgraded, because Docker must not load it (DC/OS docs 1.10 to 2.2, in-place
  * upgrade of agents).
  */
-export const beforeAgentUpgradeScript = 'rm -f /opt/mesosphere/lib/libltdl.so.7\n'
+export const removeLibltdlBeforeAgentUpgradeScript = 'rm -f /opt/mesosphere/lib/libltdl.so.7\n'
 
 /** The folder in which pkgpanda unpacks packages, one subfolder per id. */
 export const packagesFolder = '/opt/mesosphere/packages'

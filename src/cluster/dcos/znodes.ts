@@ -9,9 +9,9 @@ const systemZnodePattern =
   /^\/(zookeeper|mesos|marathon|metronome|cosmos|cluster-id|dcos|cockroach|etcd|dcosctl|dcos-service-.+)$/
 
 /** Returns true if a top-level znode belongs to the cluster itself. */
-export const isClusterZnode = (path: string): boolean => systemZnodePattern.test(path)
+export const isDcosSystemZnode = (path: string): boolean => systemZnodePattern.test(path)
 
-export const describeForeignZnodes = (paths: readonly string[]): readonly string[] => [
+export const describeNonDcosZnodes = (paths: readonly string[]): readonly string[] => [
   paths.length === 0
     ? 'Foreign top-level znodes: none.'
     : `Foreign top-level znodes (not made by DC/OS): ${paths.map(toPrintableLine).join(', ')}`,

@@ -20,7 +20,7 @@ export type LostAgentVerdict =
  * Finds out whether a lost agent id can still register again.
  * @param host the agent's host, or null if unknown, in which case all inactive agents in the cluster file are checked
  */
-export async function assessLostAgent(
+export async function assessWhetherLostAgentCanReturn(
   ctx: ClusterContext,
   id: string,
   host: AgentHost | null,

@@ -2,11 +2,11 @@
 import { z } from 'zod'
 import { parseRegistry } from '../../clients/mesos/registry.ts'
 import { getRunsFolder, listRuns } from '../../engine/runs.ts'
-import type { LostAgent } from '../../formats/replicated-log/registry.ts'
+import type { UnreachableOrGoneAgent } from '../../formats/replicated-log/registry.ts'
 import { readStreamToBuffer } from '../../store/bytes.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { readBackupObject } from '../../store/open-object.ts'
-import { loadDecrypter } from '../config/identity-file.ts'
+import { loadAgeDecrypter } from '../config/identity-file.ts'
 import { type ClusterContext, maxResponseBytes } from '../context/cluster-context.ts'
 import { getBackupCatalog } from './newest-backup.ts'
 
@@ -38,7 +38,7 @@ export async function findAgentHostsInJournals({ file }: ClusterContext): Promis
  */
 export async function findAgentHostsInBackups(
   ctx: ClusterContext,
-  agents: readonly LostAgent[],
+  agents: readonly UnreachableOrGoneAgent[],
   identity: string | undefined,
 ): Promise<AddressesById> {
   const hosts = new Map<string, string>()
@@ -59,7 +59,7 @@ async function agentsInBackup(ctx: ClusterContext, manifest: Manifest, identity:
   const object = manifest.objects.find(({ content }) => content.kind === 'mesos-registry')
   if (!object || (object.name.endsWith('.age') && identity === undefined)) return []
   const place = { store: await ctx.store(), cluster: ctx.file.cluster.name, backup: manifest.backup }
-  const decrypt = identity === undefined ? undefined : await loadDecrypter(identity)
+  const decrypt = identity === undefined ? undefined : await loadAgeDecrypter(identity)
   const body = await readStreamToBuffer(readBackupObject(place, object, decrypt), maxResponseBytes)
   return parseRegistry(JSON.parse(body.toString('utf8'))).agents
 }

@@ -43,7 +43,7 @@ function getClockOffsetMs(ctx: ClusterContext): Promise<number> {
   return offset
 }
 
-export const getBackupTime = async (ctx: ClusterContext): Promise<Date> =>
+export const getSkewCorrectedBackupTime = async (ctx: ClusterContext): Promise<Date> =>
   new Date((await getClockOffsetMs(ctx)) + Date.now())
 
 /** Returns a warning that this host's clock is wrong, or undefined if that clock is used. */

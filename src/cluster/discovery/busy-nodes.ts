@@ -1,10 +1,10 @@
 // Finds the running steps that matter before an agent goes down, without asking every agent each time.
 import type { NodeName } from '../../plan/types.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
-import { listNodesWithOpenStep } from './node.ts'
-import { findRunningSteps, type StepOnNode } from './running-steps.ts'
+import { listNodesWithUnfinishedStep } from './node.ts'
+import { findRunningSteps, type RunningStepWithNode } from './running-steps.ts'
 import { sampleAgents } from './sample-agents.ts'
-import { readWatchedAgents, updateWatchedAgents } from './watched-agents.ts'
+import { readAgentsNeedingAttention, updateAgentsNeedingAttention } from './watched-agents.ts'
 
 /**
  * Remembers which nodes are running a step. The answers stay valid because this run holds the lock, so no other run can
@@ -12,15 +12,15 @@ import { readWatchedAgents, updateWatchedAgents } from './watched-agents.ts'
  */
 interface BusyNodeCache {
   /** The step that each node was running when it last answered. */
-  readonly steps: Map<NodeName, StepOnNode>
+  readonly steps: Map<NodeName, RunningStepWithNode>
   /** Nodes that have not answered yet. The value is true if a run is known to have left something there. */
   readonly unanswered: Map<NodeName, boolean>
 }
 
 const caches = new WeakMap<ClusterContext['hosts'], BusyNodeCache>()
 
-export interface BusyNodes {
-  readonly steps: readonly StepOnNode[]
+export interface NodesRunningSteps {
+  readonly steps: readonly RunningStepWithNode[]
   /** Agents that may still be running a step, but can't be reached. */
   readonly unknown: readonly NodeName[]
 }
@@ -31,10 +31,10 @@ export interface BusyNodes {
  * @param agents `again` lists more agents to ask, since this run may have left a step there. `up` lists the agents that
  * are up; the others are asked once they are.
  */
-export async function findBusyNodes(
+export async function findNodesRunningSteps(
   ctx: ClusterContext,
   agents: { readonly again: readonly NodeName[]; readonly up: ReadonlySet<NodeName> },
-): Promise<BusyNodes> {
+): Promise<NodesRunningSteps> {
   const masters = listMasterNames(ctx)
   const memory = caches.get(ctx.hosts) ?? { steps: new Map(), unanswered: await listNodesToAsk(ctx) }
   caches.set(ctx.hosts, memory)
@@ -51,15 +51,15 @@ export async function findBusyNodes(
   }
   for (const step of steps) known.set(step.node, step)
   const add = steps.flatMap(({ node }) => (masters.includes(node) || open.includes(node) ? [] : [node]))
-  if (add.length > 0) await updateWatchedAgents(ctx, { add })
+  if (add.length > 0) await updateAgentsNeedingAttention(ctx, { add })
   return { steps: [...known.values()], unknown: asked.filter(node => unanswered.get(node) && !known.has(node)) }
 }
 
 async function listNodesToAsk(ctx: ClusterContext): Promise<BusyNodeCache['unanswered']> {
-  const [{ agents }, watched] = await Promise.all([sampleAgents(ctx), readWatchedAgents(ctx)])
+  const [{ agents }, watched] = await Promise.all([sampleAgents(ctx), readAgentsNeedingAttention(ctx)])
   const masters = listMasterNames(ctx)
   return new Map([
     ...[...agents.map(({ name }) => name), ...masters].map(node => [node, false] as const),
-    ...[...watched, ...listNodesWithOpenStep(ctx)].map(node => [node, !masters.includes(node)] as const),
+    ...[...watched, ...listNodesWithUnfinishedStep(ctx)].map(node => [node, !masters.includes(node)] as const),
   ])
 }

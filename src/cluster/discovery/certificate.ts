@@ -3,7 +3,7 @@
 import { once } from 'node:events'
 import { connect } from 'node:tls'
 import { errorMessage, ignoreMissing } from '../../base/errors.ts'
-import { withTunnelErrors } from '../../clients/ssh/carriers.ts'
+import { withSshFailureDetection } from '../../clients/ssh/carriers.ts'
 import { NodeError, PortClosedError } from '../../clients/ssh/errors.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
@@ -25,7 +25,7 @@ export async function readAdminRouterCertExpiry(
   if (!socket) return `nothing listens on port ${port}`
   const secured = connect({ socket, rejectUnauthorized: false })
   try {
-    await withTunnelErrors(socket, once(secured, 'secureConnect', { signal: AbortSignal.timeout(timeoutMs) }))
+    await withSshFailureDetection(socket, once(secured, 'secureConnect', { signal: AbortSignal.timeout(timeoutMs) }))
     const { valid_to: until } = secured.getPeerCertificate()
     return new Date(until)
   } catch (error) {

@@ -3,17 +3,17 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { errorMessage } from '../../base/errors.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 import { isLeaderMode } from '../../clients/zookeeper/session/four-letter.ts'
-import { findSignsOfDivergence, readFileEdgesScript } from '../../formats/zookeeper/file-edges.ts'
-import { hasTreeDigest } from '../../formats/zookeeper/tree-digest.ts'
+import { findSignsOfDivergenceFromLeader, printDataFileHeadsAndTailsScript } from '../../formats/zookeeper/file-edges.ts'
+import { serverVersionHasTreeDigest } from '../../formats/zookeeper/tree-digest.ts'
 import { compareZnodeCounts, type ZnodeCountRound, type ZnodeCountSample } from '../../plan/facts/compare-counts.ts'
-import { hasDisagreement, type MemberComparison, type UncomparedMember } from '../../plan/facts/member-comparison.ts'
+import { hasDivergedMembers, type MemberComparison, type UncomparedMember } from '../../plan/facts/member-comparison.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { getZookeeperServer, listVoters } from '../context/kind.ts'
+import { getZookeeperServerSettings, listZookeeperVoters } from '../context/kind.ts'
 import { rememberDivergedMembers } from './diverged-members.ts'
 import { prependDataFolderVariables } from './in-data-folders.ts'
 import type { TreeComparison } from './member-trees.ts'
-import { fetchZookeeperCounters, fetchZookeeperState } from './zookeeper-server.ts'
+import { fetchZookeeperMntrCounters, fetchZookeeperState } from './zookeeper-server.ts'
 
 type HostsContext = Pick<ClusterContext, 'hosts' | 'file'>
 
@@ -23,7 +23,7 @@ export interface MemberComparisonResult extends MemberComparison {
   readonly serving: readonly Pick<ZnodeCountSample, 'name' | 'version'>[]
 }
 
-export interface DeepMemberComparison extends MemberComparisonResult {
+export interface ZnodeByZnodeComparison extends MemberComparisonResult {
   readonly ofFiles: TreeComparison
 }
 
@@ -37,7 +37,7 @@ const maxRoundsIfSuspicious = 40
 const suspiciousPauseMs = 50
 
 /** Compares the members' znode counts, using only `srvr`. Misses a write that left the count unchanged. */
-export async function compareMemberCounts(
+export async function compareMemberZnodeCounts(
   ctx: HostsContext,
   names: readonly NodeName[],
 ): Promise<MemberComparisonResult> {
@@ -50,7 +50,7 @@ export async function compareMemberCounts(
     asked = round.map(({ name }) => name)
     rounds.push(round)
     const ofServing = rounds.map(samples => samples.filter(({ name }) => asked.includes(name)))
-    const { isSuspicious, ...comparison } = compareZnodeCounts(ofServing, listVoters(ctx))
+    const { isSuspicious, ...comparison } = compareZnodeCounts(ofServing, listZookeeperVoters(ctx))
     if (comparison.notCompared.length === 0 || rounds.length >= (isSuspicious ? maxRoundsIfSuspicious : maxRounds)) {
       const notCompared = [...silent, ...comparison.notCompared]
       const leader = round.find(({ isLeader }) => isLeader)?.name
@@ -78,10 +78,10 @@ const copyTimeoutMs = 30_000
  * Compares the znode counts and, from ZooKeeper 3.6 on, the tree digests. A digest mismatch doesn't say who is right
  * and stays in the files after a repair, so it only triggers a comparison of the trees.
  */
-export async function compareMembers(ctx: HostsContext, names: readonly NodeName[]): Promise<MemberComparisonResult> {
-  const counts = await compareMemberCounts(ctx, names)
-  if (hasDisagreement(counts) || counts.serving.length < 2) return counts
-  const withDigest = counts.serving.filter(({ version }) => hasTreeDigest(version))
+export async function compareMemberCountsAndDigests(ctx: HostsContext, names: readonly NodeName[]): Promise<MemberComparisonResult> {
+  const counts = await compareMemberZnodeCounts(ctx, names)
+  if (hasDivergedMembers(counts) || counts.serving.length < 2) return counts
+  const withDigest = counts.serving.filter(({ version }) => serverVersionHasTreeDigest(version))
   const doubts = (await Promise.all(withDigest.map(({ name }) => findDigestDoubt(ctx, name)))).flat()
   if (doubts.length === 0) return counts
   const trees = await addTreeComparison(ctx, counts, AbortSignal.timeout(copyTimeoutMs))
@@ -93,11 +93,11 @@ export async function compareMembers(ctx: HostsContext, names: readonly NodeName
 }
 
 /** Copies the files of every member, and compares each znode. */
-export const compareMembersDeeply = async (
+export const compareMembersZnodeByZnode = async (
   ctx: HostsContext,
   names: readonly NodeName[],
   signal?: AbortSignal,
-): Promise<DeepMemberComparison> => addTreeComparison(ctx, await compareMemberCounts(ctx, names), signal)
+): Promise<ZnodeByZnodeComparison> => addTreeComparison(ctx, await compareMemberZnodeCounts(ctx, names), signal)
 
 /**
  * Adds a comparison of the members' files. A difference in the counts stands even if the files don't show it, because
@@ -107,11 +107,11 @@ async function addTreeComparison(
   ctx: HostsContext,
   counts: MemberComparisonResult,
   signal?: AbortSignal,
-): Promise<DeepMemberComparison> {
+): Promise<ZnodeByZnodeComparison> {
   const { compareMemberTrees } = await import('./member-trees.ts')
   const names = counts.serving.map(({ name }) => name)
   const ofFiles = await compareMemberTrees(ctx, names, signal)
-  if (hasDisagreement(counts) && (!hasDisagreement(ofFiles) || ofFiles.notCompared.length > 0))
+  if (hasDivergedMembers(counts) && (!hasDivergedMembers(ofFiles) || ofFiles.notCompared.length > 0))
     return { ...counts, ofFiles }
   const silent = counts.notCompared.filter(({ name }) => !names.includes(name))
   return rememberDivergedMembers(ctx, {
@@ -128,14 +128,14 @@ async function addTreeComparison(
  */
 async function findDigestDoubt(ctx: HostsContext, name: NodeName): Promise<readonly UncomparedMember[]> {
   const inCounters = async () =>
-    Number((await fetchZookeeperCounters(ctx, name)).get('zk_digest_mismatches_count')) > 0
+    Number((await fetchZookeeperMntrCounters(ctx, name)).get('zk_digest_mismatches_count')) > 0
       ? 'it reports digest mismatches'
       : undefined
   const inFiles = async () => {
-    const server = getZookeeperServer(ctx, name)
-    const script = prependDataFolderVariables(server, readFileEdgesScript)
+    const server = getZookeeperServerSettings(ctx, name)
+    const script = prependDataFolderVariables(server, printDataFileHeadsAndTailsScript)
     const options = { as: server, args: [server.root], timeoutMs: 15_000 }
-    return findSignsOfDivergence(
+    return findSignsOfDivergenceFromLeader(
       await runScriptOrThrow(await ctx.hosts.host(name), 'reading its tree digest', script, options),
     )
   }

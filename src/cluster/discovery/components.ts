@@ -4,18 +4,18 @@ import { refusedError } from '../../base/errors.ts'
 import { formatBytes } from '../../base/text/bytes.ts'
 import { formatScriptFailureReason } from '../../clients/ssh/errors.ts'
 import type {
-  AbsentComponent,
-  ClusterComponents,
+  ComponentAbsentFromBackup,
+  OptionalComponentSources,
   OptionalComponent,
   ServiceWithLeader,
 } from '../../plan/facts/facts.ts'
-import { genconfServeLabel, noBootstrapHostReason, notInstalledReason } from '../../plan/facts/omissions.ts'
+import { genconfServeLabel, noBootstrapHostReason, componentNotInstalledReason } from '../../plan/facts/omissions.ts'
 import { sortLeadersLast } from '../../plan/facts/ranks.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { bootstrapHostName, type ClusterContext, createServiceClient } from '../context/cluster-context.ts'
+import { bootstrapHostName, type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
 import {
   inspectGenconfScript,
-  masterComponentsScript,
+  detectOptionalMasterComponentsScript,
   parseGenconfInfo,
   parseMasterComponents,
 } from '../dcos/components.ts'
@@ -28,28 +28,28 @@ const scriptTimeoutMs = 60_000
  * Finds the optional components to back up, and the node to take each from. One that can't be queried now is assumed to
  * exist: its backup fails later and says why.
  */
-export async function discoverComponents(
+export async function discoverComponentsToBackUp(
   ctx: ClusterContext,
   leads: ReadonlyMap<NodeName, readonly ServiceWithLeader[]>,
   whyNoBootstrap?: string,
-): Promise<ClusterComponents> {
+): Promise<OptionalComponentSources> {
   const ranked = sortLeadersLast([...leads].map(([name, of]) => ({ name, leads: of })))
   const standby = ranked[0]?.name ?? ''
   const leader = ranked.find(({ leads: of }) => of.includes('mesos'))?.name ?? standby
   const from: { [W in OptionalComponent]?: NodeName } = {}
-  const absent: AbsentComponent[] = []
+  const absent: ComponentAbsentFromBackup[] = []
   const lacks = (what: string, why: string) => absent.push({ what, why })
 
-  const { metronome, iam, etcd } = parseMasterComponents(await runScriptAsRoot(ctx, leader, masterComponentsScript))
+  const { metronome, iam, etcd } = parseMasterComponents(await runScriptAsRoot(ctx, leader, detectOptionalMasterComponentsScript))
   if (metronome) from.metronome = await findMetronomeNode(ctx, standby)
-  else lacks('Metronome jobs', `${notInstalledReason} (there is no ${dcosUnits.metronome}.service)`)
+  else lacks('Metronome jobs', `${componentNotInstalledReason} (there is no ${dcosUnits.metronome}.service)`)
   if (iam === true) from.iam = standby
   else lacks('IAM database', iam)
   // The documentation says to back up etcd on the leading Mesos master.
   if (etcd === true) from.etcd = leader
   else lacks('etcd', etcd)
   if (await hasOverlay(ctx, leader)) from.overlay = leader
-  else lacks('overlay state', `${notInstalledReason} (the Mesos master answers 404 to /overlay-master/state)`)
+  else lacks('overlay state', `${componentNotInstalledReason} (the Mesos master answers 404 to /overlay-master/state)`)
 
   const { bootstrap } = ctx.file
   if (!bootstrap) lacks('bootstrap genconf', noBootstrapHostReason)
@@ -99,7 +99,7 @@ async function findMetronomeNode(ctx: ClusterContext, otherwise: NodeName): Prom
 
 async function hasOverlay(ctx: ClusterContext, leader: NodeName): Promise<boolean> {
   try {
-    const { status } = await createServiceClient(ctx, leader, 'mesos').request({
+    const { status } = await createNodeServiceHttpClient(ctx, leader, 'mesos').request({
       path: '/overlay-master/state',
       big: true,
     })

@@ -7,8 +7,8 @@ import { type HttpService, parseJsonResponse, tryParseJson } from '../../clients
 import { type AppDefinition, appDefinitionSchema } from '../../clients/marathon/groups.ts'
 import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
 import { versionSchema } from '../../plan/values.ts'
-import { type ClusterContext, createServiceClient, listMasterNames } from '../context/cluster-context.ts'
-import { getFirstAnswer } from './first-that-answers.ts'
+import { type ClusterContext, createNodeServiceHttpClient, listMasterNames } from '../context/cluster-context.ts'
+import { queryNodesUntilOneAnswers } from './first-that-answers.ts'
 
 /**
  * Returns a client for whichever master's Cosmos answers first. Use it only for reads, since several may get the same
@@ -17,7 +17,7 @@ import { getFirstAnswer } from './first-that-answers.ts'
 export const createCosmosClient = (ctx: ClusterContext): HttpService => ({
   says: 'Cosmos',
   request: request =>
-    getFirstAnswer(listMasterNames(ctx), node => createServiceClient(ctx, node, 'cosmos').request(request)).catch(
+    queryNodesUntilOneAnswers(listMasterNames(ctx), node => createNodeServiceHttpClient(ctx, node, 'cosmos').request(request)).catch(
       error => {
         throw refusedError(`Cosmos can't be asked: ${errorMessage(error)}.`, 'see what is wrong:  dcosctl check')
       },

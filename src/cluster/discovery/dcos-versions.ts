@@ -2,7 +2,7 @@
 
 import { setTimeout as pause } from 'node:timers/promises'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { getClusterKind } from '../context/kind.ts'
+import { getClusterKindAdapter } from '../context/kind.ts'
 import { nodeStatusScript, parseNodeStatus } from '../dcos/node.ts'
 
 /**
@@ -12,9 +12,9 @@ import { nodeStatusScript, parseNodeStatus } from '../dcos/node.ts'
 const timeoutMs = 5_000
 
 /** Returns the DC/OS versions of the masters that answer in time. Avoids sudo, which might ask for a password. */
-export async function fetchMasterVersions(ctx: Pick<ClusterContext, 'file' | 'hosts'>): Promise<readonly string[]> {
+export async function fetchDcosVersionsOfMasters(ctx: Pick<ClusterContext, 'file' | 'hosts'>): Promise<readonly string[]> {
   const found = new Set<string>()
-  const asked = getClusterKind(ctx)
+  const asked = getClusterKindAdapter(ctx)
     .listDcosMasters(ctx)
     .map(async name => {
       const host = await ctx.hosts.host(name)

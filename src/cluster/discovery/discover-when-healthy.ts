@@ -2,7 +2,7 @@
 
 import { DcosctlError, errorMessage } from '../../base/errors.ts'
 import { pollUntil } from '../../base/poll.ts'
-import type { FactsWithoutAgents } from '../../plan/facts/facts.ts'
+import type { ClusterFactsWithoutAgents } from '../../plan/facts/facts.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { discoverCluster } from './discover.ts'
 import { isTransientOutage } from './outage.ts'
@@ -15,10 +15,10 @@ export async function discoverWhenHealthy(
   ctx: ClusterContext,
   timeoutSeconds: number,
   waiting: WaitingCallback,
-): Promise<FactsWithoutAgents> {
+): Promise<ClusterFactsWithoutAgents> {
   const seen = await pollUntil(
     timeoutSeconds,
-    () => catchOutage(discoverCluster(ctx)),
+    () => catchTransientOutage(discoverCluster(ctx)),
     answer => 'got' in answer,
     (_, left) => waiting('all masters to be healthy', left),
   )
@@ -35,7 +35,7 @@ export async function discoverWhenHealthy(
  * Returns the result, or the error if it is a transient outage.
  * @throws any other error
  */
-export async function catchOutage<T>(asked: Promise<T>): Promise<{ readonly got: T } | { readonly trouble: unknown }> {
+export async function catchTransientOutage<T>(asked: Promise<T>): Promise<{ readonly got: T } | { readonly trouble: unknown }> {
   try {
     return { got: await asked }
   } catch (error) {

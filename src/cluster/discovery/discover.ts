@@ -3,29 +3,29 @@
 import { withoutLineBreaks } from '../../base/line-breaks.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { fetchAppStatuses, type MarathonAppStatus } from '../../clients/marathon/marathon.ts'
-import type { AppBaseline } from '../../plan/checks.ts'
+import type { AppTaskCountBaseline } from '../../plan/checks.ts'
 import type {
   AgentFacts,
   ClusterFacts,
-  FactsWithoutAgents,
+  ClusterFactsWithoutAgents,
   MasterFacts,
   ServiceWithLeader,
 } from '../../plan/facts/facts.ts'
-import { compareNames } from '../../plan/facts/ranks.ts'
+import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
-import { discoverComponents } from './components.ts'
+import { discoverComponentsToBackUp } from './components.ts'
 import { findLeadersByMaster } from './leaders.ts'
 import { findMarathonLeader } from './marathon.ts'
 import { discoverAgents } from './mesos-leader.ts'
-import { fetchNodeStatus, fetchNodeVersion, maxPlanStatusAgeMs } from './node.ts'
+import { fetchNodeStatus, fetchNodeVersion, maxNodeStatusAgeForPlanningMs } from './node.ts'
 import { NoLeaderError } from './outage.ts'
 
 /**
  * Collects the facts about the masters, Marathon and the optional components, without contacting agents.
  * @throws DcosctlError REFUSED if a master can't be asked, NoLeaderError if no master leads
  */
-export async function discoverCluster(ctx: ClusterContext): Promise<FactsWithoutAgents> {
+export async function discoverCluster(ctx: ClusterContext): Promise<ClusterFactsWithoutAgents> {
   const leads = await findLeadersByMaster(ctx)
   if (![...leads.values()].some(what => what.includes('mesos'))) {
     throw new NoLeaderError('No Mesos master leads with a recovered registry.', 'find out more:  dcosctl check')
@@ -33,7 +33,7 @@ export async function discoverCluster(ctx: ClusterContext): Promise<FactsWithout
   const [masters, marathon, holds] = await Promise.all([
     discoverMasters(ctx, leads),
     discoverMarathon(ctx),
-    discoverComponents(ctx, leads),
+    discoverComponentsToBackUp(ctx, leads),
   ])
   return { cluster: ctx.file.cluster, masters, marathon, holds }
 }
@@ -50,7 +50,7 @@ const discoverMasters = (
 ): Promise<readonly MasterFacts[]> =>
   Promise.all(
     listMasterNames(ctx).map(async name => {
-      const { version, reboots } = await fetchNodeStatus(ctx, name, maxPlanStatusAgeMs)
+      const { version, reboots } = await fetchNodeStatus(ctx, name, maxNodeStatusAgeForPlanningMs)
       return { name, version, leads: leads.get(name) ?? [], ...(reboots && { reboots }) }
     }),
   )
@@ -61,7 +61,7 @@ async function discoverAgentFacts(ctx: ClusterContext): Promise<readonly AgentFa
     const version = await fetchNodeVersion(ctx, name) // The check `one-version` reports agents whose version is unknown.
     return { name, address, id, standing, version }
   })
-  return facts.toSorted((a, b) => compareNames(a.name, b.name))
+  return facts.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
 }
 
 export async function discoverMarathon(ctx: ClusterContext): Promise<ClusterFacts['marathon']> {
@@ -74,7 +74,7 @@ export async function discoverMarathon(ctx: ClusterContext): Promise<ClusterFact
   return { frameworkId: info.frameworkId, apps: toAppBaselines(found), packages: [...new Set(packages)].toSorted() }
 }
 
-export const toAppBaselines = (found: readonly MarathonAppStatus[]): readonly AppBaseline[] =>
+export const toAppBaselines = (found: readonly MarathonAppStatus[]): readonly AppTaskCountBaseline[] =>
   found
     .map(({ id, instances, tasksRunning: running, tasksUnhealthy: unhealthy }) => ({
       id,

@@ -1,14 +1,14 @@
 // Collects the facts that a plan needs from the members of an ensemble. Read-only.
 import { errorMessage } from '../../base/errors.ts'
-import type { EnsembleFacts } from '../../plan/facts/facts.ts'
+import type { EnsembleBackupSources } from '../../plan/facts/facts.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
 import { getEnsembleMember } from '../context/ensemble-kind.ts'
-import { inspectMember, type MemberHost } from '../ensemble/installation.ts'
+import { inspectMember, type InspectedMemberHost } from '../ensemble/installation.ts'
 import { NoLeaderError, provesServiceDown } from './outage.ts'
 import { fetchZookeeperState } from './zookeeper-server.ts'
 
-export const inspectMemberHost = async (ctx: ClusterContext, node: NodeName): Promise<MemberHost> =>
+export const inspectMemberHost = async (ctx: ClusterContext, node: NodeName): Promise<InspectedMemberHost> =>
   inspectMember(await ctx.hosts.host(node), getEnsembleMember(ctx, node))
 
 /**
@@ -21,7 +21,7 @@ const preferredSourceModes = ['follower', 'leader', 'standalone', 'observer']
  * Chooses the member to back up from, and lists the fallbacks and the unavailable members.
  * @throws NoLeaderError if no member serves
  */
-export async function discoverEnsembleFacts(ctx: ClusterContext): Promise<EnsembleFacts> {
+export async function discoverEnsembleFacts(ctx: ClusterContext): Promise<EnsembleBackupSources> {
   const answers = await Promise.all(
     listMasterNames(ctx).map(name =>
       fetchZookeeperState(ctx, name).then(

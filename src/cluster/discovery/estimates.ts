@@ -6,7 +6,7 @@ import { readJournal } from '../../engine/journal-file.ts'
 import { getRunsFolder } from '../../engine/runs.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { listRollingParts } from '../../plan/estimate.ts'
-import type { NodeName, PartId, RollingEstimate, RollingPart } from '../../plan/types.ts'
+import type { NodeName, PartId, RollingTimeEstimate, RollingPart } from '../../plan/types.ts'
 
 /** Returns the plan with time estimates. `onlyChecked` lists the nodes whose work is already done. */
 export async function addTimeEstimates(
@@ -16,7 +16,7 @@ export async function addTimeEstimates(
 ): Promise<DcosPlan> {
   const measured = await readMeasuredTimes(folder, plan)
   const estimates = listRollingParts(plan).map(
-    (rolling): RollingEstimate => ({
+    (rolling): RollingTimeEstimate => ({
       of: rolling.id,
       nodes: rolling.lanes.filter(({ node }) => !onlyChecked.has(node)).length,
       ...(measured.get(rolling.id) ?? { each: guessSecondsPerNode(rolling, plan.runbook) }),
@@ -34,7 +34,7 @@ function guessSecondsPerNode({ lanes: [first] }: RollingPart, runbook: string): 
   return Math.round(Math.max(0, ...limits) / (runbook === 'upgrade' ? 3 : 8))
 }
 
-type Measured = Pick<RollingEstimate, 'each' | 'run'>
+type Measured = Pick<RollingTimeEstimate, 'each' | 'run'>
 
 /**
  * Returns the time per node from the newest run of the same kind that finished such a node. Unreadable journals are

@@ -1,10 +1,10 @@
 // Collects facts about a node's host over SSH.
 
 import { formatScriptFailureReason, ScriptFailedError } from '../../clients/ssh/errors.ts'
-import { probeNodeStepSupport } from '../../clients/ssh/node-step.ts'
+import { assertNodeCanRunSteps } from '../../clients/ssh/node-step.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { basicHostFactsScript, type HostFacts, hostFactsScript, parseHostFacts } from '../dcos/host-facts.ts'
+import { hostFactsForUpgradeScript, type HostFacts, allHostFactsScript, parseHostFacts } from '../dcos/host-facts.ts'
 import { runAsRootOnNode } from './node.ts'
 
 /** The time limit for the script that collects host facts. Reading the systemd journals alone may take 40 s. */
@@ -20,7 +20,7 @@ export async function fetchHostFacts(ctx: Pick<ClusterContext, 'hosts' | 'file'>
   const isMaster = masters.some(master => master.name === name)
   const others = isMaster ? masters.flatMap(master => (master.name === name ? [] : [master.address])) : []
   return parseHostFacts(
-    await runAsRootOnNode(ctx, name, hostFactsScript, {
+    await runAsRootOnNode(ctx, name, allHostFactsScript, {
       purpose: 'inspecting the host',
       args: others,
       timeoutMs: scriptTimeoutMs,
@@ -34,7 +34,7 @@ export async function fetchHostFacts(ctx: Pick<ClusterContext, 'hosts' | 'file'>
  */
 export const fetchBasicHostFacts = async (ctx: Pick<ClusterContext, 'hosts'>, name: NodeName): Promise<HostFacts> =>
   parseHostFacts(
-    await runAsRootOnNode(ctx, name, basicHostFactsScript, {
+    await runAsRootOnNode(ctx, name, hostFactsForUpgradeScript, {
       purpose: 'inspecting the host',
       timeoutMs: scriptTimeoutMs,
     }),
@@ -44,12 +44,12 @@ export const fetchBasicHostFacts = async (ctx: Pick<ClusterContext, 'hosts'>, na
  * Returns why steps can't run on this node, or undefined if they can.
  * @throws connection errors
  */
-export async function findStepProblem(
+export async function findWhyNodeCannotRunSteps(
   { hosts }: Pick<ClusterContext, 'hosts'>,
   name: NodeName,
 ): Promise<string | undefined> {
   try {
-    await probeNodeStepSupport(await hosts.host(name))
+    await assertNodeCanRunSteps(await hosts.host(name))
     return undefined
   } catch (error) {
     if (error instanceof ScriptFailedError) return formatScriptFailureReason(error)

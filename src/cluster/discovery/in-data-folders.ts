@@ -1,7 +1,7 @@
 // Passes a ZooKeeper server's data folders to a script from `formats/zookeeper/hot-copy.ts`.
 
 import { shellQuote } from '../../clients/ssh/quote.ts'
-import type { ZookeeperServer } from '../../plan/facts/zookeeper-server.ts'
+import type { ZookeeperServerSettings } from '../../plan/facts/zookeeper-server.ts'
 
-export const prependDataFolderVariables = ({ dataDir, dataLogDir, logRoot }: ZookeeperServer, script: string): string =>
+export const prependDataFolderVariables = ({ dataDir, dataLogDir, logRoot }: ZookeeperServerSettings, script: string): string =>
   `dataDir=${shellQuote(dataDir)} dataLogDir=${shellQuote(dataLogDir)} logRoot=${shellQuote(logRoot)}\n${script}`

@@ -9,8 +9,8 @@ import {
 } from '../../clients/zookeeper/session/four-letter.ts'
 import type { ServiceWithLeader } from '../../plan/facts/facts.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { type ClusterContext, createServiceClient, listMasterNames } from '../context/cluster-context.ts'
-import { getFirstAnswer } from './first-that-answers.ts'
+import { type ClusterContext, createNodeServiceHttpClient, listMasterNames } from '../context/cluster-context.ts'
+import { queryNodesUntilOneAnswers } from './first-that-answers.ts'
 import { getMasterHealth } from './master-health.ts'
 import { fetchZookeeperState } from './zookeeper-server.ts'
 
@@ -22,7 +22,7 @@ export async function findLeadersByMaster(
   ctx: ClusterContext,
 ): Promise<ReadonlyMap<NodeName, readonly ServiceWithLeader[]>> {
   const names = listMasterNames(ctx)
-  const marathonLeader = findMarathonLeaderAddress(ctx)
+  const marathonLeader = tryFetchMarathonLeaderAddress(ctx)
   const rows = await Promise.all(
     names.map(async (name): Promise<readonly [NodeName, readonly ServiceWithLeader[]]> => {
       const [zookeeper, mesos, marathonAt] = await Promise.all([
@@ -31,7 +31,7 @@ export async function findLeadersByMaster(
         marathonLeader,
       ])
       const marathonIsHere = marathonAt === ctx.nodes.get(name)?.address
-      return [name, listLedServices(zookeeper.mode, mesos.standing, marathonIsHere)]
+      return [name, listServicesLedByMaster(zookeeper.mode, mesos.standing, marathonIsHere)]
     }),
   )
   return new Map(rows)
@@ -41,7 +41,7 @@ export async function findLeadersByMaster(
  * Returns the services that a master leads. An undefined argument means that the master could not be asked, and counts
  * as not leading.
  */
-export function listLedServices(
+export function listServicesLedByMaster(
   zookeeper: ZookeeperServerState['mode'] | undefined,
   mesos: MasterHealth['standing'] | undefined,
   marathonIsHere: boolean,
@@ -57,7 +57,7 @@ export function listLedServices(
  * Returns the leader's address from the first Marathon instance that knows it, or undefined if none does, as during a
  * restart.
  */
-export const findMarathonLeaderAddress = (ctx: ClusterContext): Promise<string | undefined> =>
+export const tryFetchMarathonLeaderAddress = (ctx: ClusterContext): Promise<string | undefined> =>
   fetchMarathonLeaderAddress(ctx).catch(() => undefined)
 
 /**
@@ -65,8 +65,8 @@ export const findMarathonLeaderAddress = (ctx: ClusterContext): Promise<string |
  * @throws Error if none does
  */
 export const fetchMarathonLeaderAddress = (ctx: ClusterContext): Promise<string> =>
-  getFirstAnswer(listMasterNames(ctx), async node => {
-    const { leader } = await fetchMarathonInfo(createServiceClient(ctx, node, 'marathon'))
+  queryNodesUntilOneAnswers(listMasterNames(ctx), async node => {
+    const { leader } = await fetchMarathonInfo(createNodeServiceHttpClient(ctx, node, 'marathon'))
     const address = getLeaderHost(leader)
     if (address === undefined) throw new OperationError(`Marathon on ${node} knows no leader`)
     return address

@@ -7,7 +7,7 @@ import { getMasterHealth } from './master-health.ts'
  * Returns true if a majority of the masters has a complete replicated log, which Mesos needs to fill an empty one
  * (apache/mesos src/log/recover.cpp).
  */
-export const canFillEmptyLogs = (complete: number, masters: number): boolean => complete > masters / 2
+export const canRecoverEmptyReplicatedLogs = (complete: number, masters: number): boolean => complete > masters / 2
 
 /**
  * The uptime after which a master whose log has not recovered counts as stuck. On Mesos 1.12, recovery took 0.2 s after
@@ -19,7 +19,7 @@ const recoveryTimeoutSeconds = 10
  * Returns the masters whose replicated log can't recover, or none if a majority has a complete log. An unreachable
  * master is assumed to still have its log.
  */
-export async function findMastersWithLostLogs(ctx: ClusterContext): Promise<readonly NodeName[]> {
+export async function findMastersWithLostReplicatedLogs(ctx: ClusterContext): Promise<readonly NodeName[]> {
   const masters = listMasterNames(ctx)
   const empty = await Promise.all(
     masters.map(async name => {
@@ -28,11 +28,11 @@ export async function findMastersWithLostLogs(ctx: ClusterContext): Promise<read
     }),
   )
   const lost = empty.flat()
-  return canFillEmptyLogs(masters.length - lost.length, masters.length) ? [] : lost
+  return canRecoverEmptyReplicatedLogs(masters.length - lost.length, masters.length) ? [] : lost
 }
 
-export const describeLostLogs = (lost: readonly NodeName[]): string =>
+export const describeLostReplicatedLogs = (lost: readonly NodeName[]): string =>
   `${lost.join(' and ')} ${lost.length === 1 ? 'has' : 'have'} no replicated log to recover from`
 
 const restoreCommand = 'dcosctl restore latest --only replicated-log'
-export const restoreAllLogsHint = `restore the logs of all masters:  ${restoreCommand}`
+export const restoreReplicatedLogsHint = `restore the logs of all masters:  ${restoreCommand}`

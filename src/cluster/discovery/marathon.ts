@@ -1,7 +1,7 @@
 // Finds the leading Marathon.
 
 import { fetchMarathonInfo, getLeaderHost } from '../../clients/marathon/marathon.ts'
-import { type ClusterContext, createServiceClient } from '../context/cluster-context.ts'
+import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
 import { buildNodeLogsCommand } from '../dcos/units.ts'
 import { findLeader } from './find-leader.ts'
 
@@ -12,7 +12,7 @@ import { findLeader } from './find-leader.ts'
 export const findMarathonLeader = (ctx: ClusterContext) =>
   findLeader(ctx, {
     async ask(node) {
-      const marathon = createServiceClient(ctx, node, 'marathon')
+      const marathon = createNodeServiceHttpClient(ctx, node, 'marathon')
       return { node, marathon, info: await fetchMarathonInfo(marathon) }
     },
     // Compare addresses, because standbys proxy requests to the leader and so give the same answer (mesosphere/marathon

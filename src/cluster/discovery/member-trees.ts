@@ -8,26 +8,26 @@ import { type LoadTreeResult, loadTreeLikeServer } from '../../formats/zookeeper
 import {
   isMajorityGroup,
   type MemberComparison,
-  type MemberGroup,
+  type MembersWithSameData,
   sortMemberGroups,
   type UncomparedMember,
 } from '../../plan/facts/member-comparison.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { listVoters } from '../context/kind.ts'
+import { listZookeeperVoters } from '../context/kind.ts'
 import { loadDataFilesInMemory, streamZookeeperHotCopy } from './zookeeper-copy.ts'
 import { fetchZookeeperState } from './zookeeper-server.ts'
 
 type HostsContext = Pick<ClusterContext, 'hosts' | 'file'>
 
-export interface MemberTreeGroup extends MemberGroup {
+export interface MembersWithSameTree extends MembersWithSameData {
   readonly state: DataTree
   readonly serverVersion: string | undefined
 }
 
 export interface TreeComparison extends MemberComparison {
   /** The tree of each group, in the order of `groups`. */
-  readonly trees: readonly MemberTreeGroup[]
+  readonly trees: readonly MembersWithSameTree[]
 }
 
 /** The size limit for all members' files together. */
@@ -80,7 +80,7 @@ async function compareOnce(ctx: HostsContext, names: readonly NodeName[], signal
     }),
   )
   const unread = copies.flatMap(copy => ('why' in copy ? [copy] : []))
-  const found: (MemberTreeGroup & { readonly members: NodeName[] })[] = []
+  const found: (MembersWithSameTree & { readonly members: NodeName[] })[] = []
   for (const copy of copies) {
     if ('why' in copy) continue
     const { name, state, version } = copy
@@ -88,7 +88,7 @@ async function compareOnce(ctx: HostsContext, names: readonly NodeName[], signal
     if (same) same.members.push(name)
     else found.push({ members: [name], znodes: state.totals.znodes, state, serverVersion: version })
   }
-  const voters = listVoters(ctx)
+  const voters = listZookeeperVoters(ctx)
   const trees = sortMemberGroups(found, voters)
   const [first, ...others] = trees
   const comparison: TreeComparison = {
@@ -101,7 +101,7 @@ async function compareOnce(ctx: HostsContext, names: readonly NodeName[], signal
   return { comparison, zxid, isRace: unread.some(({ isRace }) => isRace) }
 }
 
-async function findSame<G extends MemberTreeGroup>(groups: readonly G[], state: DataTree): Promise<G | undefined> {
+async function findSame<G extends MembersWithSameTree>(groups: readonly G[], state: DataTree): Promise<G | undefined> {
   for (const group of groups) if (await isSameTree(group.state, state)) return group
   return undefined
 }
@@ -123,7 +123,7 @@ async function* listDifferences(one: DataTree, other: DataTree): AsyncGenerator<
   }
 }
 
-async function formatDifferences(odd: MemberTreeGroup, first: MemberTreeGroup): Promise<string> {
+async function formatDifferences(odd: MembersWithSameTree, first: MembersWithSameTree): Promise<string> {
   const kinds = new Map<string, { count: number; readonly example: string }>()
   for await (const { change, path } of listDifferences(first.state, odd.state)) {
     const kind = change === 'deleted' ? 'missing' : change === 'created' ? 'extra' : 'changed'

@@ -4,11 +4,11 @@ import { OperationError } from '../../base/errors.ts'
 import type { ServiceDataLocation } from '../../clients/ssh/other-user.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { mesosFolderShellFunction } from '../dcos/mesos-folders.ts'
-import { defaultMesosMasterData } from '../dcos/service-data.ts'
+import { mesosWorkDirShellFunction } from '../dcos/mesos-folders.ts'
+import { defaultMesosMasterDataLocation } from '../dcos/service-data.ts'
 import { runAsRootOnNode } from './node.ts'
 
-export const masterWorkDirScript = `${mesosFolderShellFunction}\nmesosFolder master`
+export const masterWorkDirScript = `${mesosWorkDirShellFunction}\nmesosFolder master`
 
 /** Caches each master's data location, since a restore needs it at every step. */
 const answers = new WeakMap<ClusterContext['hosts'], Map<NodeName, Promise<ServiceDataLocation>>>()
@@ -17,7 +17,7 @@ const answers = new WeakMap<ClusterContext['hosts'], Map<NodeName, Promise<Servi
  * Returns the unit and work directory of the Mesos master on a node.
  * @throws OperationError if the path has unusual characters, because it is used in scripts and units
  */
-export function findMesosMasterData(ctx: Pick<ClusterContext, 'hosts'>, node: NodeName): Promise<ServiceDataLocation> {
+export function findMesosMasterDataLocation(ctx: Pick<ClusterContext, 'hosts'>, node: NodeName): Promise<ServiceDataLocation> {
   const known = answers.get(ctx.hosts) ?? new Map<NodeName, Promise<ServiceDataLocation>>()
   answers.set(ctx.hosts, known)
   const answer = known.get(node) ?? ask(ctx, node)
@@ -30,6 +30,6 @@ async function ask(ctx: Pick<ClusterContext, 'hosts'>, node: NodeName): Promise<
   const root = (
     await runAsRootOnNode(ctx, node, masterWorkDirScript, { purpose: "finding Mesos' data", timeoutMs: 15_000 })
   ).trim()
-  if (/^(\/[\w.+@-]+)+$/.test(root) && !root.split('/').includes('..')) return { ...defaultMesosMasterData, root }
+  if (/^(\/[\w.+@-]+)+$/.test(root) && !root.split('/').includes('..')) return { ...defaultMesosMasterDataLocation, root }
   throw new OperationError(`the work directory of Mesos on ${node} has a name that dcosctl can't use: ${root}`)
 }

@@ -5,7 +5,7 @@ import { fetchRegisteredAgents, type MesosAgent } from '../../clients/mesos/agen
 import { isIpv4Address } from '../../plan/facts/node-name.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { sanitizeName } from '../../plan/values.ts'
-import { type ClusterContext, createServiceClient } from '../context/cluster-context.ts'
+import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
 import { findLeader } from './find-leader.ts'
 import { getMasterHealth } from './master-health.ts'
 import { createCachedRequest } from './request-cache.ts'
@@ -49,7 +49,7 @@ export async function findLeadingMaster(ctx: ClusterContext): Promise<NodeName> 
  * @throws as `findLeadingMaster`
  */
 export const getMesosLeaderClient = async (ctx: ClusterContext): Promise<HttpService> =>
-  createServiceClient(ctx, await findLeadingMaster(ctx), 'mesos')
+  createNodeServiceHttpClient(ctx, await findLeadingMaster(ctx), 'mesos')
 
 export interface NamedAgent extends MesosAgent {
   readonly name: NodeName

@@ -1,7 +1,7 @@
 // Finds the leading Metronome. The other instances only forward requests to it.
 
 import { isMetronomeLeader } from '../../clients/metronome/metronome.ts'
-import { type ClusterContext, createServiceClient } from '../context/cluster-context.ts'
+import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
 import { buildNodeLogsCommand } from '../dcos/units.ts'
 import { findLeader } from './find-leader.ts'
 
@@ -12,7 +12,7 @@ import { findLeader } from './find-leader.ts'
 export const findMetronomeLeader = (ctx: ClusterContext) =>
   findLeader(ctx, {
     async ask(node) {
-      const metronome = createServiceClient(ctx, node, 'metronome')
+      const metronome = createNodeServiceHttpClient(ctx, node, 'metronome')
       return { node, metronome, leads: await isMetronomeLeader(metronome) }
     },
     leads: ({ leads }) => leads,

@@ -4,7 +4,7 @@ import { withTimeLimit } from '../../base/time-limit.ts'
 import { type AssessedBackup, type BackupCatalog, type CatalogOptions, openCatalog } from '../../store/catalog.ts'
 import { findNewestGoodBackup, type NewestGoodBackupResult } from '../../store/newest-good.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { isAnswerReuseEnabled } from './request-cache.ts'
+import { isLongerResponseCachingEnabled } from './request-cache.ts'
 
 const listings = new WeakMap<ClusterContext['store'], Promise<BackupCatalog>>()
 
@@ -22,7 +22,7 @@ export function getBackupCatalog(
   options?: Omit<CatalogOptions, 'trusted'>,
 ): Promise<BackupCatalog> {
   const open = async () => openCatalog(await store(), file.cluster, { ...options, trusted: await signing.trusted() })
-  if (options || !hosts || !isAnswerReuseEnabled({ hosts })) return open()
+  if (options || !hosts || !isLongerResponseCachingEnabled({ hosts })) return open()
   const listing = listings.get(store) ?? open().finally(() => listings.delete(store))
   listings.set(store, listing)
   return listing

@@ -6,13 +6,13 @@ import type { RunScriptOptions } from '../../clients/ssh/host.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { type NodeStatus, nodeStatusScript, parseNodeStatus } from '../dcos/node.ts'
-import { isAnswerReuseEnabled } from './request-cache.ts'
+import { isLongerResponseCachingEnabled } from './request-cache.ts'
 
 const scriptTimeoutMs = 30_000
 const maxLoginAnswerAgeMs = 5000
 
 /** A node status from a login this recent is fresh enough for planning. */
-export const maxPlanStatusAgeMs = 1000
+export const maxNodeStatusAgeForPlanningMs = 1000
 
 /**
  * Runs a script as root on the node and returns its stdout.
@@ -38,7 +38,7 @@ export async function runAsRootOnNode(
 export async function fetchNodeStatus(
   ctx: Pick<ClusterContext, 'hosts' | 'atLogin'>,
   name: NodeName,
-  maxAgeMs = isAnswerReuseEnabled(ctx) ? maxLoginAnswerAgeMs : 0,
+  maxAgeMs = isLongerResponseCachingEnabled(ctx) ? maxLoginAnswerAgeMs : 0,
 ): Promise<NodeStatus> {
   const host = await ctx.hosts.host(name)
   const known = ctx.atLogin?.get(name)
@@ -53,7 +53,7 @@ export async function fetchNodeStatus(
 const openSteps = new WeakMap<ClusterContext['hosts'], ReadonlySet<NodeName>>()
 
 /** Returns the nodes that have reported an unfinished step to `fetchNodeStatus` at any time. */
-export const listNodesWithOpenStep = ({ hosts }: Pick<ClusterContext, 'hosts'>): readonly NodeName[] => [
+export const listNodesWithUnfinishedStep = ({ hosts }: Pick<ClusterContext, 'hosts'>): readonly NodeName[] => [
   ...(openSteps.get(hosts) ?? []),
 ]
 

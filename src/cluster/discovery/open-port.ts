@@ -8,7 +8,7 @@ import type { ClusterContext } from '../context/cluster-context.ts'
 const timeoutMs = 3_000
 
 /** Sends a harmless GET, and returns true on status 200. Also returns false if a firewall drops the request. */
-export async function isOpenWithoutLogin(
+export async function isPortOpenWithoutLogin(
   { nodes }: Pick<ClusterContext, 'nodes'>,
   master: NodeName,
   port: number,

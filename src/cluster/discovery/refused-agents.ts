@@ -9,7 +9,7 @@ import { isIpv4Address } from '../../plan/facts/node-name.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { sanitizeName } from '../../plan/values.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { agentRefusalScript, editAttributesCommand, parseAgentOnDisk } from '../dcos/agent-refusal.ts'
+import { diagnoseRejectedAgentScript, editAgentAttributesCommand, parseRejectedAgentDiagnosis } from '../dcos/agent-refusal.ts'
 import { buildSudoExecCommand } from '../dcos/units.ts'
 import { getMesosLeaderClient } from './mesos-leader.ts'
 import { runAsRootOnNode } from './node.ts'
@@ -44,10 +44,10 @@ export async function findRefusedAgents(
   const asked = known.slice(0, maxAgentsToAsk).map(({ name }) => name)
   const { gone } = await fetchRegistry(await getMesosLeaderClient(ctx))
   const found = await mapParallel(asked, maxParallelNodes, async node => {
-    const answer = runAsRootOnNode(ctx, node, agentRefusalScript, {
+    const answer = runAsRootOnNode(ctx, node, diagnoseRejectedAgentScript, {
       purpose: 'asking why the agent is refused',
       timeoutMs: requestTimeoutMs,
-    }).then(parseAgentOnDisk)
+    }).then(parseRejectedAgentDiagnosis)
     const late = () => new OperationError(`${node} did not answer`)
     return { node, disk: await withTimeLimit(requestTimeoutMs, answer, late).catch(() => undefined) }
   })
@@ -65,7 +65,7 @@ export async function findRefusedAgents(
     }
     if (!disk?.isChanged) return []
     const why = `${node} does not start: its attributes or resources were changed`
-    return [{ node, why, remedy: `on ${node}, set them as they were:  ${editAttributesCommand}` }]
+    return [{ node, why, remedy: `on ${node}, set them as they were:  ${editAgentAttributesCommand}` }]
   })
 }
 

@@ -1,7 +1,7 @@
 // Shares one response from Mesos or Marathon among callers that ask at about the same time.
 import type { HttpService } from '../../clients/http/service.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { type ClusterContext, createServiceClient } from '../context/cluster-context.ts'
+import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
 
 interface CachedRequest<T> {
   readonly askedAt: number
@@ -23,9 +23,9 @@ const reusingContexts = new WeakSet<ClusterContext['hosts']>()
  * from before the login, and a node's status from the login is not fetched again. Never call this on the context of a
  * run.
  */
-export const enableAnswerReuse = ({ hosts }: Pick<ClusterContext, 'hosts'>): void => void reusingContexts.add(hosts)
+export const enableLongerResponseCaching = ({ hosts }: Pick<ClusterContext, 'hosts'>): void => void reusingContexts.add(hosts)
 
-export const isAnswerReuseEnabled = ({ hosts }: Pick<ClusterContext, 'hosts'>): boolean => reusingContexts.has(hosts)
+export const isLongerResponseCachingEnabled = ({ hosts }: Pick<ClusterContext, 'hosts'>): boolean => reusingContexts.has(hosts)
 
 /**
  * Wraps `ask` in a per-node cache. A request in flight is shared too, so that slow ones don't pile up on the master.
@@ -42,8 +42,8 @@ export function createCachedRequest<T>(
     const last = known.get(node)
     const now = performance.now()
     const isValid = last && last.askedAt > (invalidatedAt.get(ctx.hosts) ?? Number.NEGATIVE_INFINITY)
-    if (isValid && getCacheAgeMs(last, now, isAnswerReuseEnabled(ctx)) < maxAgeMs) return last.answer
-    const answer = ask(createServiceClient(ctx, node, which))
+    if (isValid && getCacheAgeMs(last, now, isLongerResponseCachingEnabled(ctx)) < maxAgeMs) return last.answer
+    const answer = ask(createNodeServiceHttpClient(ctx, node, which))
     const shared: CachedRequest<T> = { askedAt: now, answer }
     known.set(node, shared)
     const end = () => {

@@ -8,12 +8,12 @@ import type { RunningStep } from '../../clients/ssh/step-state.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 
-export interface StepOnNode extends RunningStep {
+export interface RunningStepWithNode extends RunningStep {
   readonly node: NodeName
 }
 
-export interface RunningSteps {
-  readonly steps: readonly StepOnNode[]
+export interface RunningStepSearchResult {
+  readonly steps: readonly RunningStepWithNode[]
   /** Nodes that could not be asked. */
   readonly unknown: readonly { readonly node: NodeName; readonly reason: string }[]
 }
@@ -21,7 +21,7 @@ export interface RunningSteps {
 export async function findRunningSteps(
   { hosts }: Pick<ClusterContext, 'hosts'>,
   nodes: readonly NodeName[],
-): Promise<RunningSteps> {
+): Promise<RunningStepSearchResult> {
   const answers = await mapParallel(nodes, maxParallelNodes, async node => {
     try {
       const step = await findRunningStep(await hosts.host(node))
@@ -36,16 +36,16 @@ export async function findRunningSteps(
 export const runningStepsHint = 'see how to wait for it or end it:  dcosctl status'
 
 /** A step is reported as silent only after this long without output. */
-export const minSilentSeconds = 60
+export const reportStepSilenceAfterSeconds = 60
 
 /** Formats a duration in whole minutes, so that a waiting gate does not journal a new text on every poll. */
 const formatMinutes = (seconds: number): string =>
   seconds < 60 ? 'less than a minute' : seconds < 120 ? '1 min' : formatRoughDuration(seconds)
 
-export function formatRunningStep({ node, run, part, ageSeconds, silentSeconds = 0 }: StepOnNode): string {
+export function formatRunningStep({ node, run, part, ageSeconds, silentSeconds = 0 }: RunningStepWithNode): string {
   const age = ageSeconds === undefined ? '' : ` after ${formatMinutes(ageSeconds)}`
   const silence =
-    silentSeconds < minSilentSeconds ? '' : `, and has printed nothing for ${formatMinutes(silentSeconds)}`
+    silentSeconds < reportStepSilenceAfterSeconds ? '' : `, and has printed nothing for ${formatMinutes(silentSeconds)}`
   return `${part} of run ${run} still runs on ${node}${age}${silence}`
 }
 

@@ -33,7 +33,7 @@ export async function sampleAgents(ctx: ClusterContext) {
  * In a small cluster, starts logging in to the agents in the cluster file while the masters are still being asked for
  * their list.
  */
-export function beginAgentLogins(ctx: ClusterContext): void {
+export function startAgentLoginsInBackground(ctx: ClusterContext): void {
   const agents = Object.keys(ctx.file.nodes).map(address => ({
     address,
     name: getAgentName(ctx, { address, id: address }),

@@ -5,7 +5,7 @@ import type { UnavailableMaster } from '../../plan/facts/unavailable-master.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
 import { getMasterHealth } from './master-health.ts'
-import { fetchNodeStatus, maxPlanStatusAgeMs } from './node.ts'
+import { fetchNodeStatus, maxNodeStatusAgeForPlanningMs } from './node.ts'
 import { isConnectionFailure, isTransientOutage } from './outage.ts'
 import { fetchZookeeperState } from './zookeeper-server.ts'
 
@@ -27,7 +27,7 @@ async function findMasterOutage(
   name: NodeName,
   needs: 'both' | 'zookeeper',
 ): Promise<UnavailableMaster | undefined> {
-  const unreached = await describeOutage(fetchNodeStatus(ctx, name, maxPlanStatusAgeMs))
+  const unreached = await describeOutage(fetchNodeStatus(ctx, name, maxNodeStatusAgeForPlanningMs))
   if (unreached) return { name, why: unreached, isReached: false, serves: false }
   const state = fetchZookeeperState(ctx, name)
   const [zookeeper, mesos, isCutOff] = await Promise.all([

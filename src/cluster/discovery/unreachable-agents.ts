@@ -4,7 +4,7 @@ import { errorMessage, OperationError } from '../../base/errors.ts'
 import { withTimeLimit } from '../../base/time-limit.ts'
 import { fetchRegistry } from '../../clients/mesos/registry.ts'
 import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
-import type { LostAgent } from '../../formats/replicated-log/registry.ts'
+import type { UnreachableOrGoneAgent } from '../../formats/replicated-log/registry.ts'
 import { isIpv4Address } from '../../plan/facts/node-name.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { sanitizeName } from '../../plan/values.ts'
@@ -17,7 +17,7 @@ export interface AgentHost {
   readonly address: string
 }
 
-export interface UnreachableAgent extends LostAgent {
+export interface UnreachableAgent extends UnreachableOrGoneAgent {
   readonly host: AgentHost | { readonly unknown: string }
   /** The id under which the host is registered now, if its disk was wiped or replaced. */
   readonly newId: string | undefined
@@ -57,7 +57,7 @@ export const getLostAgentName = ({ id, host }: UnreachableAgent): NodeName =>
   'node' in host ? host.node : sanitizeName(id)
 
 /** Returns the unreachable agents that nobody has drained. */
-export const findLostAgents = async (
+export const findUndrainedUnreachableAgents = async (
   ctx: ClusterContext,
 ): Promise<readonly { readonly node: NodeName; readonly id: string }[]> =>
   (await findUnreachableAgents(ctx))
@@ -75,7 +75,7 @@ const answers = new WeakMap<ClusterContext['hosts'], Map<string, Promise<HostLoo
 
 function lookUpHostsCached(
   ctx: ClusterContext,
-  lost: readonly LostAgent[],
+  lost: readonly UnreachableOrGoneAgent[],
   identity: string | undefined,
 ): Promise<HostLookup> {
   const asked = answers.get(ctx.hosts) ?? new Map<string, Promise<HostLookup>>()
@@ -88,7 +88,7 @@ function lookUpHostsCached(
 
 async function lookUpHosts(
   ctx: ClusterContext,
-  lost: readonly LostAgent[],
+  lost: readonly UnreachableOrGoneAgent[],
   identity: string | undefined,
 ): Promise<HostLookup> {
   const known = await findAgentHostsInJournals(ctx)

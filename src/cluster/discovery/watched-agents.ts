@@ -5,9 +5,9 @@ import { errorMessage } from '../../base/errors.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { nodeNameSchema } from '../../plan/values.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { HistoryFile } from '../context/history-file.ts'
+import { MeasurementHistoryFile } from '../context/history-file.ts'
 
-const watched = new HistoryFile(
+const watched = new MeasurementHistoryFile(
   'watched-agents.jsonl',
   z.object({ at: z.string(), agents: z.array(nodeNameSchema) }),
   1024 * 1024,
@@ -16,19 +16,19 @@ const watched = new HistoryFile(
 /**
  * Returns the agents on which a run has left a running step or an old version. Mesos may no longer list some of them.
  */
-export const readWatchedAgents = async ({ file }: Pick<ClusterContext, 'file'>): Promise<readonly NodeName[]> =>
+export const readAgentsNeedingAttention = async ({ file }: Pick<ClusterContext, 'file'>): Promise<readonly NodeName[]> =>
   (await watched.read(process.env, file.cluster.name)).at(-1)?.agents ?? []
 
 /**
  * Updates the local list of agents on which a run has left a running step or an old version. The list is only a hint,
  * so a failure is just a warning.
  */
-export async function updateWatchedAgents(
+export async function updateAgentsNeedingAttention(
   ctx: Pick<ClusterContext, 'file'>,
   { add, remove = [] }: { readonly add: readonly NodeName[]; readonly remove?: readonly NodeName[] },
 ): Promise<void> {
   try {
-    const before = await readWatchedAgents(ctx)
+    const before = await readAgentsNeedingAttention(ctx)
     const removed = new Set(remove)
     const agents = [...new Set([...before.filter(name => !removed.has(name)), ...add])]
     if (agents.join() === before.join()) return

@@ -2,11 +2,11 @@
 
 import { errorMessage, ignoreMissing } from '../../base/errors.ts'
 import { UnexpectedResponseError } from '../../clients/http/service.ts'
-import type { ClusterComponents, MasterFacts, ServiceWithLeader } from '../../plan/facts/facts.ts'
+import type { OptionalComponentSources, MasterFacts, ServiceWithLeader } from '../../plan/facts/facts.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { bootstrapHostName, type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
-import { discoverComponents } from './components.ts'
-import { listLedServices } from './leaders.ts'
+import { discoverComponentsToBackUp } from './components.ts'
+import { listServicesLedByMaster } from './leaders.ts'
 import { findMarathonLeader } from './marathon.ts'
 import { getMasterHealth } from './master-health.ts'
 import { findMetronomeLeader } from './metronome.ts'
@@ -25,7 +25,7 @@ export const isLoginRequiredError = (error: unknown): boolean =>
  * working ZooKeeper.
  * @throws DcosctlError REFUSED if one of them can't answer
  */
-export async function discoverWithoutLeaders(whole: ClusterContext) {
+export async function discoverDespiteMissingLeaders(whole: ClusterContext) {
   const { ctx, unavailable } = await excludeUnavailableMasters(whole, 'zookeeper')
   const behindLogin: ('marathon' | 'metronome')[] = []
   const isUnavailable = (service: (typeof behindLogin)[number]) => (error: unknown) => {
@@ -37,7 +37,7 @@ export async function discoverWithoutLeaders(whole: ClusterContext) {
     listMasterNames(ctx).map(async (name): Promise<MasterFacts> => {
       const [{ version }, { mode }] = await Promise.all([fetchNodeStatus(ctx, name), fetchZookeeperState(ctx, name)])
       const health = await ignoreMissing(getMasterHealth(ctx, name), isTransientOutage)
-      return { name, version, leads: listLedServices(mode, health?.standing, marathon?.node === name) }
+      return { name, version, leads: listServicesLedByMaster(mode, health?.standing, marathon?.node === name) }
     }),
   )
   const leads = (what: ServiceWithLeader) => masters.some(master => master.leads.includes(what))
@@ -67,10 +67,10 @@ async function discoverAvailableComponents(
 ) {
   const whyNoBootstrap =
     ctx.file.bootstrap && (await ctx.hosts.host(bootstrapHostName).then(() => undefined, errorMessage))
-  const { from, absent } = await discoverComponents(ctx, ranks, whyNoBootstrap)
+  const { from, absent } = await discoverComponentsToBackUp(ctx, ranks, whyNoBootstrap)
   const { overlay, metronome, ...others } = from
   const leader = metronome && (await ignoreMissing(findMetronomeLeader(ctx), isUnavailable))
-  const holds: ClusterComponents = {
+  const holds: OptionalComponentSources = {
     from: {
       ...others,
       ...(overlay !== undefined && mesosLeads ? { overlay } : {}),

@@ -7,7 +7,7 @@ import { zookeeperCopyScript } from '../../formats/zookeeper/hot-copy.ts'
 import { openZookeeperArchive } from '../../formats/zookeeper/open-archive.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { getZookeeperServer } from '../context/kind.ts'
+import { getZookeeperServerSettings } from '../context/kind.ts'
 import { prependDataFolderVariables } from './in-data-folders.ts'
 
 const idleTimeoutMs = 60_000
@@ -23,7 +23,7 @@ export async function streamZookeeperHotCopy(
   anyEpoch = false,
 ): Promise<AsyncIterable<Uint8Array>> {
   const host = await ctx.hosts.host(from)
-  const server = getZookeeperServer(ctx, from)
+  const server = getZookeeperServerSettings(ctx, from)
   const options = {
     purpose: "copying ZooKeeper's files",
     as: server,

@@ -4,13 +4,13 @@ import { errorMessage, OperationError } from '../../base/errors.ts'
 import { formatScriptFailureReason } from '../../clients/ssh/errors.ts'
 import type { Host } from '../../clients/ssh/host.ts'
 import { maxZxid, parseDataFileNames } from '../../formats/zookeeper/choose-files.ts'
-import { describeMemberScript, printLogScript } from '../../formats/zookeeper/hot-copy.ts'
+import { listEpochsAndDataFilesScript, printLogWithoutPaddingScript } from '../../formats/zookeeper/hot-copy.ts'
 import { findLastZxidInLog } from '../../formats/zookeeper/last-record.ts'
-import { compareForElection, isReadableMember, type MemberOnDisk } from '../../plan/facts/member-on-disk.ts'
+import { compareForElection, hasReadableMemberDisk, type MemberZxidOnDisk } from '../../plan/facts/member-on-disk.ts'
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
-import type { ZookeeperServer } from '../../plan/facts/zookeeper-server.ts'
+import type { ZookeeperServerSettings } from '../../plan/facts/zookeeper-server.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
-import { getNodeNoun, getZookeeperServer, isObserver, listVoters } from '../context/kind.ts'
+import { getMasterOrMemberNoun, getZookeeperServerSettings, isObserver, listZookeeperVoters } from '../context/kind.ts'
 import { prependDataFolderVariables } from './in-data-folders.ts'
 import { provesServiceDown } from './outage.ts'
 import { fetchZookeeperState, ZookeeperDownError } from './zookeeper-server.ts'
@@ -22,13 +22,13 @@ const idleTimeoutMs = 60_000
  * Returns each master's epoch and last zxid, sorted as in a leader election. Masters that can't be read come last, with
  * the reason.
  */
-export async function readMembersFromDisk(
+export async function readMemberZxidsFromDisk(
   ctx: Pick<ClusterContext, 'hosts' | 'file'>,
-): Promise<readonly MemberOnDisk[]> {
+): Promise<readonly MemberZxidOnDisk[]> {
   const members = await Promise.all(
-    listMasterNames(ctx).map(async (name): Promise<MemberOnDisk> => {
+    listMasterNames(ctx).map(async (name): Promise<MemberZxidOnDisk> => {
       try {
-        return { name, ...(await readMemberFromDisk(await ctx.hosts.host(name), getZookeeperServer(ctx, name))) }
+        return { name, ...(await readMemberFromDisk(await ctx.hosts.host(name), getZookeeperServerSettings(ctx, name))) }
       } catch (error) {
         return { name, why: errorMessage(error) }
       }
@@ -52,7 +52,7 @@ export async function probeQuorum(ctx: Pick<ClusterContext, 'hosts' | 'file'>): 
   } catch (error) {
     const reasons: readonly unknown[] = error instanceof AggregateError ? error.errors : [error]
     const unknown = reasons.filter(reason => !provesServiceDown(reason))
-    return unknown.length < getQuorumSize(listVoters(ctx).length) ? 'none' : { unknown }
+    return unknown.length < getQuorumSize(listZookeeperVoters(ctx).length) ? 'none' : { unknown }
   }
 }
 
@@ -62,9 +62,9 @@ export async function probeQuorum(ctx: Pick<ClusterContext, 'hosts' | 'file'>): 
  */
 async function readMemberFromDisk(
   host: Host,
-  server: ZookeeperServer,
+  server: ZookeeperServerSettings,
 ): Promise<{ readonly epoch: number; readonly lastZxid: bigint }> {
-  const { stdout, ...ended } = await host.run(prependDataFolderVariables(server, describeMemberScript), {
+  const { stdout, ...ended } = await host.run(prependDataFolderVariables(server, listEpochsAndDataFilesScript), {
     purpose: "listing ZooKeeper's files",
     as: server,
     args: [server.root],
@@ -90,11 +90,11 @@ async function readMemberFromDisk(
 /** Returns the last zxid in the logs. The newest log may be empty, and then the one before it is read. */
 async function findLastLoggedZxid(
   host: Host,
-  server: ZookeeperServer,
+  server: ZookeeperServerSettings,
   logs: readonly string[],
 ): Promise<bigint | undefined> {
   for (const name of logs.toReversed()) {
-    const stdout = await host.stream(prependDataFolderVariables(server, printLogScript), {
+    const stdout = await host.stream(prependDataFolderVariables(server, printLogWithoutPaddingScript), {
       purpose: "reading ZooKeeper's log",
       as: server,
       args: [server.root, name],
@@ -110,16 +110,16 @@ async function findLastLoggedZxid(
  * Describes whether a transaction that no server has applied was committed, which it was if a majority of logs have it.
  * Logs of a later epoch prove nothing, since a new leader may have undone it.
  */
-export async function describeCommitStatusOnDisk(
+export async function describeWhetherZxidWasCommitted(
   ctx: Pick<ClusterContext, 'hosts' | 'file'>,
   zxid: bigint,
 ): Promise<string> {
-  const all = listVoters(ctx).length
+  const all = listZookeeperVoters(ctx).length
   const majority = getQuorumSize(all)
-  const members = (await readMembersFromDisk(ctx)).filter(({ name }) => !isObserver(ctx, name))
+  const members = (await readMemberZxidsFromDisk(ctx)).filter(({ name }) => !isObserver(ctx, name))
   const holders = members.filter(
-    member => isReadableMember(member) && member.lastZxid >> 32n === zxid >> 32n && member.lastZxid >= zxid,
+    member => hasReadableMemberDisk(member) && member.lastZxid >> 32n === zxid >> 32n && member.lastZxid >= zxid,
   )
-  const where = `in the logs of ${holders.length} of ${all} ${getNodeNoun(ctx)}s`
+  const where = `in the logs of ${holders.length} of ${all} ${getMasterOrMemberNoun(ctx)}s`
   return holders.length >= majority ? `yes, ${where}` : `not known: ${where}, and ${majority} make a majority`
 }

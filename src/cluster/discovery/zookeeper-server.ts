@@ -4,19 +4,19 @@ import type { Duplex } from 'node:stream'
 import { runAndLogOperation } from '../../base/debug-log.ts'
 import { errorMessage } from '../../base/errors.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
-import { withTunnelErrors } from '../../clients/ssh/carriers.ts'
+import { withSshFailureDetection } from '../../clients/ssh/carriers.ts'
 import { NodeError, PortClosedError } from '../../clients/ssh/errors.ts'
 import {
   FourLetterWordRefusedError,
   type MntrCounters,
-  NotServingError,
+  ZookeeperNotServingError,
   sendMntrCommand,
   sendSrvrCommand,
   type ZookeeperServerState,
 } from '../../clients/zookeeper/session/four-letter.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { type ClusterContext, listMasterNames, serviceNotRunningError } from '../context/cluster-context.ts'
-import { getZookeeperServer } from '../context/kind.ts'
+import { getZookeeperServerSettings } from '../context/kind.ts'
 
 const timeoutMs = 10_000
 
@@ -43,7 +43,7 @@ export const fetchZookeeperState = (
  * Returns a ZooKeeper server's answer to `mntr`.
  * @throws the same errors as `fetchZookeeperState`
  */
-export const fetchZookeeperCounters = (
+export const fetchZookeeperMntrCounters = (
   ctx: Pick<ClusterContext, 'hosts' | 'file'>,
   node: NodeName,
 ): Promise<MntrCounters> =>
@@ -55,12 +55,12 @@ async function sendFourLetterWord<T>(
   ask: (line: Duplex, milliseconds: number) => Promise<T>,
 ): Promise<T> {
   const host = await ctx.hosts.host(node)
-  const { port, loopback = false } = getZookeeperServer(ctx, node)
+  const { port, loopback = false } = getZookeeperServerSettings(ctx, node)
   const line = await host.connect(port, { timeoutMs, loopback }).catch((error: unknown) => {
     throw error instanceof PortClosedError ? serviceNotRunningError('ZooKeeper', node, port) : error
   })
   try {
-    return await withWaitIndicator('ZooKeeper on', node, withTunnelErrors(line, ask(line, timeoutMs)))
+    return await withWaitIndicator('ZooKeeper on', node, withSshFailureDetection(line, ask(line, timeoutMs)))
   } catch (error) {
     throw toNodeError(node, error)
   }
@@ -75,10 +75,10 @@ function toNodeError(node: NodeName, error: unknown): NodeError {
       next: [`add srvr to 4lw.commands.whitelist in the ZooKeeper configuration of ${node}`],
     })
   const how =
-    error instanceof NotServingError
+    error instanceof ZookeeperNotServingError
       ? 'has no quorum'
       : `does not answer: ${errorMessage(error).replace(/^(srvr|mntr): /, '')}`
-  return new (error instanceof NotServingError ? AwaitingQuorumError : ZookeeperDownError)(node, {
+  return new (error instanceof ZookeeperNotServingError ? AwaitingQuorumError : ZookeeperDownError)(node, {
     what: `ZooKeeper on ${node} ${how}`,
     next: ['see why:  dcosctl check zookeeper-quorum'],
   })

@@ -7,7 +7,7 @@ import type { NodeName } from '../../plan/types.ts'
 import { readSecret } from '../config/secret-source.ts'
 import { durationToSeconds } from '../config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
-import { getZookeeperServer } from '../context/kind.ts'
+import { getZookeeperServerSettings } from '../context/kind.ts'
 import { isKnownDiverged } from './diverged-members.ts'
 import { isConnectionFailure } from './outage.ts'
 
@@ -37,7 +37,7 @@ export async function buildZookeeperConnectionOptions(ctx: ClusterContext, maste
     dial: inOrder.map(name => ({
       name,
       async connect(timeoutMs: number) {
-        const { port, loopback = false } = getZookeeperServer(ctx, name)
+        const { port, loopback = false } = getZookeeperServerSettings(ctx, name)
         return (await ctx.hosts.host(name)).connect(port, { timeoutMs, loopback })
       },
     })),
@@ -62,7 +62,7 @@ const portTimeoutMs = 5000
  * @throws the connection error instead, if the tunnel to a running master fails and the masters that we can't ask could
  * form a quorum
  */
-export async function openSessionUnlessCutOff<T>(
+export async function openSessionOrReportTunnelFailure<T>(
   ctx: ClusterContext,
   open: (options: SessionOptions) => Promise<T>,
 ): Promise<T> {
@@ -87,7 +87,7 @@ async function probeZookeeperPort(
   // The session has just tried every master, so don't wait again for a login that has not succeeded.
   const host = await Promise.race([ctx.hosts.host(name).catch(() => undefined), pause(1000, undefined, { ref: false })])
   if (!host) return 'no-login'
-  const { port, loopback = false } = getZookeeperServer(ctx, name)
+  const { port, loopback = false } = getZookeeperServerSettings(ctx, name)
   try {
     const line = await host.connect(port, { timeoutMs: portTimeoutMs, loopback })
     line.on('error', () => {}).destroy()

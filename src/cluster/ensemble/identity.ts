@@ -4,11 +4,11 @@ import type { Host } from '../../clients/ssh/host.ts'
 import { isLoopbackHost, isWildcardAddress, type ZooCfgServer } from '../../formats/zookeeper/zoo-cfg.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { EnsembleMember } from '../config/schema.ts'
-import { inspectMember, type MemberHost, type ProbeUser, UnreadableSettingsError } from './installation.ts'
+import { inspectMember, type InspectedMemberHost, type InspectionUser, UnreadableZookeeperSettingsError } from './installation.ts'
 
 /** Returns how the machine differs from the expected member, or nothing if it matches. */
 function findMemberMismatches(
-  found: MemberHost,
+  found: InspectedMemberHost,
   expected: EnsembleMember,
   all: readonly EnsembleMember[],
 ): readonly string[] {
@@ -44,13 +44,13 @@ export async function verifyMemberIdentity(
   host: Host,
   expected: EnsembleMember,
   all: readonly EnsembleMember[],
-  as: ProbeUser,
-): Promise<MemberHost> {
+  as: InspectionUser,
+): Promise<InspectedMemberHost> {
   const refuse = (what: string, ...next: readonly (string | false)[]) =>
     new DcosctlError('REFUSED', { what, state: 'Nothing was changed on it.', next: omitFalse(...next) })
   const compare = `if the ensemble has changed, copy \`members\` from a new file; with your SSH flags:  dcosctl init --zookeeper ${expected.host ?? expected.address} --config new.yaml`
   const found = await inspectMember(host, expected, as).catch((error: unknown) => {
-    if (!(error instanceof UnreadableSettingsError)) throw error
+    if (!(error instanceof UnreadableZookeeperSettingsError)) throw error
     throw refuse(
       `The machine that answers as ${expected.name} can't be identified: ${error.message}.`,
       as === 'login' && 'let the login user read zoo.cfg and myid: the sudo password is sent only to the right machine',

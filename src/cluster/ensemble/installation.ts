@@ -13,14 +13,14 @@ import {
 } from '../../formats/zookeeper/zoo-cfg.ts'
 import type { EnsembleMember } from '../config/schema.ts'
 import {
-  type HostProcesses,
+  type ZookeeperProcessesOnHost,
   parseZookeeperProcesses,
   type ZookeeperProcess,
   zookeeperProcessesScript,
 } from './processes.ts'
 
 /** The user to run the probes as. It is `login` while the sudo password must not be sent yet. */
-export type ProbeUser = 'root' | 'login'
+export type InspectionUser = 'root' | 'login'
 
 export interface ZookeeperSetup {
   readonly config: string
@@ -37,11 +37,11 @@ export interface ZookeeperSetup {
   readonly clientHost: string | undefined
 }
 
-export class UnreadableSettingsError extends OperationError {}
+export class UnreadableZookeeperSettingsError extends OperationError {}
 
 const timeoutMs = 30_000
 
-export const listZookeeperProcesses = async (host: Host, as: ProbeUser): Promise<HostProcesses> =>
+export const listZookeeperProcesses = async (host: Host, as: InspectionUser): Promise<ZookeeperProcessesOnHost> =>
   parseZookeeperProcesses(
     await runScriptOrThrow(host, 'looking for ZooKeeper', zookeeperProcessesScript, { as, timeoutMs }),
   )
@@ -53,11 +53,11 @@ interface Source extends Pick<ZookeeperProcess, 'user' | 'config'> {
 
 /**
  * Reads a ZooKeeper server's configuration and myid. Runs as the server's user, because that user chose the paths.
- * @throws UnreadableSettingsError
+ * @throws UnreadableZookeeperSettingsError
  */
 async function readInstallation(
   host: Host,
-  as: ProbeUser,
+  as: InspectionUser,
   { user, config, resolvePath: place }: Source,
 ): Promise<ZookeeperSetup> {
   const read = async (path: string): Promise<string> => {
@@ -69,18 +69,18 @@ async function readInstallation(
     }
     const { exit, stdout, stderr } = await host.run('exec timeout 10 head -c 1048576 <"$1"', options)
     if (exit === 0) return stdout
-    throw new UnreadableSettingsError(`${path} can't be read (${formatOutputTail(stderr).replace(/^.*: /s, '')})`)
+    throw new UnreadableZookeeperSettingsError(`${path} can't be read (${formatOutputTail(stderr).replace(/^.*: /s, '')})`)
   }
   const settings = parseProperties(await read(config))
   const [dataDir, dataLogDir, dynamicConfig] = (['dataDir', 'dataLogDir', 'dynamicConfigFile'] as const).map(key => {
     const path = settings.get(key)
     return path ? place(key, path) : undefined
   })
-  if (dataDir === undefined) throw new UnreadableSettingsError(`${config} names no dataDir`)
+  if (dataDir === undefined) throw new UnreadableZookeeperSettingsError(`${config} names no dataDir`)
   const listed = parseZooCfgServers(dynamicConfig === undefined ? settings : parseProperties(await read(dynamicConfig)))
   const isStandalone = listed.length <= 1 && settings.get('standaloneEnabled') !== 'false'
   const myid = isStandalone ? undefined : Number.parseInt(await read(`${dataDir}/myid`), 10)
-  if (Number.isNaN(myid)) throw new UnreadableSettingsError(`${dataDir}/myid holds no number`)
+  if (Number.isNaN(myid)) throw new UnreadableZookeeperSettingsError(`${dataDir}/myid holds no number`)
   const own = listed.find(({ id }) => isStandalone || id === myid)
   const clientHost = own?.clientHost ?? settings.get('clientPortAddress')
   return {
@@ -98,12 +98,12 @@ async function readInstallation(
 
 /**
  * Reads the configuration of a running ZooKeeper process.
- * @throws UnreadableSettingsError
+ * @throws UnreadableZookeeperSettingsError
  */
-export const readSetupOfProcess = (host: Host, as: ProbeUser, process: ZookeeperProcess): Promise<ZookeeperSetup> =>
+export const readSetupOfProcess = (host: Host, as: InspectionUser, process: ZookeeperProcess): Promise<ZookeeperSetup> =>
   readInstallation(host, as, { ...process, resolvePath: (_, path) => resolve(process.folder, path) })
 
-export interface MemberHost extends ZookeeperSetup {
+export interface InspectedMemberHost extends ZookeeperSetup {
   readonly addresses: readonly string[]
   /** The running ZooKeeper process, or undefined while the server is stopped. */
   readonly process: ZookeeperProcess | undefined
@@ -114,9 +114,9 @@ export interface MemberHost extends ZookeeperSetup {
 /**
  * Finds the member's settings through its running process, since an upgrade may have moved them. If it is stopped, uses
  * the paths in the cluster file.
- * @throws UnreadableSettingsError
+ * @throws UnreadableZookeeperSettingsError
  */
-export async function inspectMember(host: Host, member: EnsembleMember, as: ProbeUser = 'root'): Promise<MemberHost> {
+export async function inspectMember(host: Host, member: EnsembleMember, as: InspectionUser = 'root'): Promise<InspectedMemberHost> {
   const { addresses, processes } = await listZookeeperProcesses(host, as)
   const { runAs: user, config, dataDir, dataLogDir = dataDir } = member
   const known = { dataDir, dataLogDir, dynamicConfigFile: undefined }
@@ -136,5 +136,5 @@ export async function inspectMember(host: Host, member: EnsembleMember, as: Prob
 }
 
 function ignoreUnreadable(error: unknown): undefined {
-  if (!(error instanceof UnreadableSettingsError)) throw error
+  if (!(error instanceof UnreadableZookeeperSettingsError)) throw error
 }

@@ -1,7 +1,7 @@
 // Finds the ZooKeeper servers that run on a host, and what has started each.
 
 import { resolve } from 'node:path/posix'
-import { listAddressesCommand } from '../../base/addresses-command.ts'
+import { listIpAddressesCommand } from '../../base/addresses-command.ts'
 
 /** Returns the name of the systemd unit that dcosctl creates for a server that has none. */
 export const getStandInUnitName = (port: number): string => `dcosctl-zookeeper-${port}.service`
@@ -10,7 +10,7 @@ export const getStandInUnitName = (port: number): string => `dcosctl-zookeeper-$
  * Defines the shell function `servers`, which prints the pids of ZooKeeper servers. It skips shells that only mention
  * the class, and processes in containers.
  */
-export const serverPidsShellFunction = `
+export const zookeeperPidsShellFunction = `
 servers() {
   for file in $(grep -lszxE 'org\\.apache\\.zookeeper\\.server\\.(quorum\\.QuorumPeerMain|ZooKeeperServerMain)' /proc/[0-9]*/cmdline); do
     process=\${file%/*}
@@ -24,9 +24,9 @@ servers() {
  * Prints the host's addresses, then a line per server. Each field is base64, because any user can start a process that
  * looks like a server.
  */
-export const zookeeperProcessesScript = `${serverPidsShellFunction}
+export const zookeeperProcessesScript = `${zookeeperPidsShellFunction}
 field() { printf ' %s' "$(head -c 262144 | base64 -w 0)"; }
-echo $(${listAddressesCommand})
+echo $(${listIpAddressesCommand})
 for pid in $(servers | head -n 10); do
   parent=$(awk '/^PPid:/ { print $2 }' /proc/$pid/status)
   unit=$(sed -n 's,^\\(0:\\|.*name=systemd\\):.*/\\([A-Za-z0-9][A-Za-z0-9_.@-]*\\.service\\)$,\\2,p' /proc/$pid/cgroup | head -n 1)
@@ -53,12 +53,12 @@ export interface ZookeeperProcess {
   readonly supervisor: string | undefined
 }
 
-export interface HostProcesses {
+export interface ZookeeperProcessesOnHost {
   readonly addresses: readonly string[]
   readonly processes: readonly ZookeeperProcess[]
 }
 
-export function parseZookeeperProcesses(output: string): HostProcesses {
+export function parseZookeeperProcesses(output: string): ZookeeperProcessesOnHost {
   const [addresses = '', ...lines] = output.split('\n')
   return { addresses: addresses.split(' ').filter(Boolean), processes: lines.flatMap(parseProcess) }
 }

@@ -44,7 +44,7 @@ const goodReleases: readonly string[] = ['3.4.14', '3.5.10', '3.6.4', '3.8.6', '
 const isOlder = (a: string, b: string): boolean => a.localeCompare(b, 'en', { numeric: true }) < 0
 
 /** Describes a known data-loss bug of this version, or returns undefined if there is none. */
-export function describeKnownReleaseBug(version: string): string | undefined {
+export function describeKnownDataLossBug(version: string): string | undefined {
   const fault = knownBugs.find(({ ranges }) =>
     ranges.some(([from, fixed]) => !isOlder(version, from) && isOlder(version, fixed)),
   )

@@ -1,9 +1,9 @@
 // Describes how a member's server is stopped and started, and where its data is. Pure.
-import type { ZookeeperServer } from '../../plan/facts/zookeeper-server.ts'
+import type { ZookeeperServerSettings } from '../../plan/facts/zookeeper-server.ts'
 import type { EnsembleMember } from '../config/schema.ts'
 import { getStandInUnitName, type ZookeeperProcess } from './processes.ts'
 
-export function getMemberZookeeperServer(member: EnsembleMember): ZookeeperServer {
+export function getMemberServerSettings(member: EnsembleMember): ZookeeperServerSettings {
   const {
     clientPort: port,
     unit = getStandInUnitName(port),
@@ -16,7 +16,7 @@ export function getMemberZookeeperServer(member: EnsembleMember): ZookeeperServe
 }
 
 /** Returns why a restore can't stop this process the way the cluster file says, or undefined if it can. */
-export function findStopObstacle({ unit }: EnsembleMember, process: ZookeeperProcess): string | undefined {
+export function findWhyZookeeperCannotBeStopped({ unit }: EnsembleMember, process: ZookeeperProcess): string | undefined {
   if (process.supervisor !== undefined) return `${process.supervisor} runs ZooKeeper, and would start it again at once`
   if (process.unit === unit) return undefined
   return `ZooKeeper runs in ${process.unit ?? 'no unit'}, and the cluster file names ${unit ?? 'none'}`

@@ -6,7 +6,7 @@ import { switchUserShellFunctions } from '../../clients/ssh/other-user.ts'
 import { shellQuote } from '../../clients/ssh/quote.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 import type { EnsembleMember } from '../config/schema.ts'
-import { getStandInUnitName, serverPidsShellFunction } from './processes.ts'
+import { getStandInUnitName, zookeeperPidsShellFunction } from './processes.ts'
 
 /**
  * Returns the path of the script that starts a member's server. Only the server's user writes, reads and runs it,
@@ -18,7 +18,7 @@ export const getMemberStartScriptPath = ({ dataDir }: EnsembleMember): string =>
  * The first part of the start script: if the server already runs, waits for it to end. Otherwise updates the pid file,
  * which zkServer.sh uses to find its server. Needs `$config` and `$dataDir`.
  */
-const waitOrStartScript = `${serverPidsShellFunction}
+const waitOrStartScript = `${zookeeperPidsShellFunction}
 for pid in $(servers); do
   (cd /proc/$pid/cwd && [ "$(tr '\\0' '\\n' </proc/$pid/cmdline | tail -n 1)" -ef "$config" ]) 2>/dev/null || continue
   trap 'kill $pid' TERM
@@ -64,7 +64,7 @@ systemctl daemon-reload
  * Installs the unit without stopping the server. Safe to repeat.
  * @throws ScriptFailedError
  */
-export async function installStandInUnit(
+export async function installUnitForHandStartedServer(
   host: Host,
   member: EnsembleMember,
   config: string,

@@ -1,7 +1,7 @@
 // Measures the disks and the clock of a member, and how many old files it keeps.
 
 import type { Host } from '../../clients/ssh/host.ts'
-import { rootFolderShellFunctions } from '../../clients/ssh/other-user.ts'
+import { rootOnlyFolderShellFunctions } from '../../clients/ssh/other-user.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 import type { EnsembleMember } from '../config/schema.ts'
 
@@ -28,7 +28,7 @@ export interface MemberDiskAndClock {
  * Prints a member's time, free disk space, snapshots and folder problems. Arguments: the server's user, its dataDir and
  * its dataLogDir.
  */
-const diskAndClockScript = `${rootFolderShellFunctions}
+const diskAndClockScript = `${rootOnlyFolderShellFunctions}
 user=$1
 shift
 echo "time $(date +%s%3N)"

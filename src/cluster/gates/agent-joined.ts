@@ -4,7 +4,7 @@ import { fetchAgents, getAgentName } from '../discovery/mesos-leader.ts'
 import { runAsRootOnNode } from '../discovery/node.ts'
 import type { GateCheck } from './checker.ts'
 
-export const agentJoinedCheck: GateCheck<'agent-joined'> = async ({ node }, ctx) => {
+export const reinstalledAgentJoinedCheck: GateCheck<'agent-joined'> = async ({ node }, ctx) => {
   const wanted = 'registered with the id on its disk'
   const id = (
     await runAsRootOnNode(ctx, node, agentIdScript, { purpose: "reading the agent's id", timeoutMs: 15_000 })

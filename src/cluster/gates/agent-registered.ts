@@ -1,9 +1,9 @@
 // Checks that an agent is registered again and has kept its id; a drained one stays drained.
 
-import { overrideCommandTemplate } from '../../plan/override.ts'
-import { buildRestartHint } from '../dcos/units.ts'
+import { gateOverrideCommandTemplate } from '../../plan/override.ts'
+import { buildRestartUnitHint } from '../dcos/units.ts'
 import { fetchAgents, getAgentName } from '../discovery/mesos-leader.ts'
-import { clearAgentAbsence, describeAgentAbsence } from './agent-absence.ts'
+import { resetAgentUnreachableTimer, describeAgentAbsence } from './agent-absence.ts'
 import type { GateCheck } from './checker.ts'
 
 export const agentRegisteredCheck: GateCheck<'agent-registered'> = async ({ node, id }, ctx) => {
@@ -15,16 +15,16 @@ export const agentRegisteredCheck: GateCheck<'agent-registered'> = async ({ node
       well: false,
       saw: `${node} is ${found ? 'registered but not active' : 'not registered'} (${describeAgentAbsence(ctx, node)})`,
       wanted,
-      remedy: buildRestartHint(node, 'agent'),
+      remedy: buildRestartUnitHint(node, 'agent'),
     }
   }
-  clearAgentAbsence(ctx, node)
+  resetAgentUnreachableTimer(ctx, node)
   // Mesos doesn't say whether a drained agent is running. The node's own checks cover that.
   if (found.id === id) return { well: true, saw: `${found.standing}, ${id}`, wanted }
   return {
     well: false,
     saw: `${node} is ${found.standing}, but with the new id ${found.id}: its tasks are lost`,
     wanted,
-    remedy: `to accept that:  ${overrideCommandTemplate}`,
+    remedy: `to accept that:  ${gateOverrideCommandTemplate}`,
   }
 }

@@ -4,7 +4,7 @@ import { formatShortList } from '../../base/text/format-list.ts'
 import { describeDeactivatedAgents, isAgentDeactivated } from '../../plan/facts/agent-standing.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { buildRestartHint } from '../dcos/units.ts'
+import { buildRestartUnitHint } from '../dcos/units.ts'
 import { fetchAgents, getAgentName } from '../discovery/mesos-leader.ts'
 import { findRefusedAgents } from '../discovery/refused-agents.ts'
 import {
@@ -59,7 +59,7 @@ export const allAgentsRegisteredCheck: GateCheck<'agents-registered'> = async (
   const [first] = [...missing, ...lost.flatMap(agent => getNodeName(agent) ?? [])]
   const isOnlyInFile = asked === 'all-known' && unreachable === 0 && !named.some(({ name }) => name === first)
   const ifRetired = isOnlyInFile ? `if ${first} is retired, remove it from \`nodes\` in the cluster file; else ` : ''
-  const check = first === undefined ? undefined : `${ifRetired}${buildRestartHint(first, 'agent')}`
+  const check = first === undefined ? undefined : `${ifRetired}${buildRestartUnitHint(first, 'agent')}`
   const remedy = refused[0]?.remedy ?? leftDown ?? (others.length > 0 ? check : (suggestForgettingAgent(lost) ?? check))
   const none = unreachable > 0 ? `${wanted}, none unreachable` : wanted
   return { well: false, saw: output.join('; '), wanted: none, ...(remedy && { remedy }) }

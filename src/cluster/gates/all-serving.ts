@@ -1,7 +1,7 @@
 // Checks that every master serves, with one ZooKeeper leader and no configuration change under way.
 
 import type { NodeName } from '../../plan/types.ts'
-import { type ClusterContext, createServiceClient } from '../context/cluster-context.ts'
+import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
 import {
   type ExhibitorServerStatus,
   exhibitorEndpoint,
@@ -9,15 +9,15 @@ import {
   fetchExhibitorStatus,
   isExhibitorRollInProgress,
 } from '../dcos/exhibitor.ts'
-import { getFirstAnswer } from '../discovery/first-that-answers.ts'
+import { queryNodesUntilOneAnswers } from '../discovery/first-that-answers.ts'
 import { suggestZookeeperFix } from '../discovery/why-down.ts'
 import { fetchZookeeperState } from '../discovery/zookeeper-server.ts'
 import type { GateCheck } from './checker.ts'
 
-export const allMastersServingCheck: GateCheck<'all-serving'> = async ({ masters }, ctx) => {
+export const exhibitorAllServingCheck: GateCheck<'all-serving'> = async ({ masters }, ctx) => {
   const wanted = `${masters.length} of ${masters.length} serving, one leader`
-  const [rows, rolling] = await getFirstAnswer(masters, async node => {
-    const service = createServiceClient(ctx, node, 'exhibitor')
+  const [rows, rolling] = await queryNodesUntilOneAnswers(masters, async node => {
+    const service = createNodeServiceHttpClient(ctx, node, 'exhibitor')
     // Ask in sequence, so that the same failure gives the same message each time.
     const status = await fetchExhibitorStatus(service)
     return [status, await isExhibitorRollInProgress(service)] as const

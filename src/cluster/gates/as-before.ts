@@ -1,14 +1,14 @@
 // Checks that nothing runs worse than when the plan was made.
 import { formatShortList } from '../../base/text/format-list.ts'
 import { fetchAppStatuses } from '../../clients/marathon/marathon.ts'
-import { overrideCommandTemplate } from '../../plan/override.ts'
+import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import { findMarathonLeader } from '../discovery/marathon.ts'
 import { fetchAgents, getAgentName } from '../discovery/mesos-leader.ts'
 import type { GateCheck } from './checker.ts'
 
-const continueWithoutDeletedHint = `go on without what was deleted, and restore it afterwards:  ${overrideCommandTemplate}`
+const continueWithoutDeletedHint = `go on without what was deleted, and restore it afterwards:  ${gateOverrideCommandTemplate}`
 
-export const matchesBaselineCheck: GateCheck<'as-before'> = async ({ baseline }, ctx, _signal, _again, excused) => {
+export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async ({ baseline }, ctx, _signal, _again, excused) => {
   const wanted = 'the same agents, apps as healthy as before, the same Marathon framework'
   const [{ agents }, { marathon, info }] = await Promise.all([fetchAgents(ctx), findMarathonLeader(ctx)])
   const now = await fetchAppStatuses(marathon)

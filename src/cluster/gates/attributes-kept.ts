@@ -4,8 +4,8 @@ import { ignoreMissing } from '../../base/errors.ts'
 import { findIncompatibleAgentChanges } from '../../clients/mesos/agent-changes.ts'
 import { fetchMesosFlags } from '../../clients/mesos/master-metrics.ts'
 import { PortClosedError } from '../../clients/ssh/errors.ts'
-import { createServiceClient } from '../context/cluster-context.ts'
-import { agentSettingsFiles, agentSettingsScript, predictAgentSettings } from '../dcos/agent-settings.ts'
+import { createNodeServiceHttpClient } from '../context/cluster-context.ts'
+import { agentSettingsFiles, agentSettingsScript, predictAgentSettingsAfterRestart } from '../dcos/agent-settings.ts'
 import { runAsRootOnNode } from '../discovery/node.ts'
 import type { GateCheck } from './checker.ts'
 
@@ -14,7 +14,7 @@ const scriptTimeoutMs = 30_000
 export const agentAttributesKeptCheck: GateCheck<'attributes-kept'> = async ({ node, version, reinstalls }, ctx) => {
   const wanted = 'the attributes and resources that it has now'
   const flags = await ignoreMissing(
-    fetchMesosFlags(createServiceClient(ctx, node, 'agent')),
+    fetchMesosFlags(createNodeServiceHttpClient(ctx, node, 'agent')),
     error => error instanceof PortClosedError,
   )
   // Pass if the agent is already down, since the following steps may start it again.
@@ -23,7 +23,7 @@ export const agentAttributesKeptCheck: GateCheck<'attributes-kept'> = async ({ n
     purpose: "reading the agent's settings",
     timeoutMs: scriptTimeoutMs,
   })
-  const settings = predictAgentSettings(output, reinstalls)
+  const settings = predictAgentSettingsAfterRestart(output, reinstalls)
   if (!settings) return { well: false, saw: `systemd on ${node} does not say which files its agent reads`, wanted }
 
   // MESOS_RECONFIGURATION_POLICY=additive came with DC/OS 1.11 (dcos/dcos gen/dcos-config.yaml).

@@ -2,11 +2,11 @@
 
 import type { CheckVerdict } from '../../plan/types.ts'
 import type { AssessedBackup, BackupCatalog } from '../../store/catalog.ts'
-import { findNewestGoodBackup, getBackupProblem } from '../../store/newest-good.ts'
+import { findNewestGoodBackup, getReasonBackupIsNotGood } from '../../store/newest-good.ts'
 import { compareBackupsOldestFirst, dateBackupByName } from '../../store/order.ts'
 import { formatDuration } from '../config/duration.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { getBackupTime } from '../discovery/backup-time.ts'
+import { getSkewCorrectedBackupTime } from '../discovery/backup-time.ts'
 import { getBackupCatalog } from '../discovery/newest-backup.ts'
 import type { GateCheck } from './checker.ts'
 
@@ -31,7 +31,7 @@ async function checkNewestBackup(ctx: ClusterContext, atMostSeconds: number): Pr
  * from before the run's own.
  */
 async function checkOwnBackup(ctx: ClusterContext, backup: string, atMostSeconds: number): Promise<CheckVerdict> {
-  const now = await getBackupTime(ctx)
+  const now = await getSkewCorrectedBackupTime(ctx)
   const catalog = await getBackupCatalog(ctx, { now })
   const own = await findOwnBackup(catalog, backup, (await ctx.signing.ownKey()).is === 'usable')
   const verdict = checkBackupAge(own, atMostSeconds, now)
@@ -53,7 +53,7 @@ async function findOwnBackup(
 ): Promise<AssessedBackup | string> {
   const entry = await catalog.get(backup)
   if (!entry || entry.is === 'foreign') return `${backup} is not in the store`
-  const problem = getBackupProblem(entry)
+  const problem = getReasonBackupIsNotGood(entry)
   if (entry.is === 'whole' && problem?.kind === 'dated-in-future')
     return { ...entry, finished: entry.manifest.finished }
   if (entry.is === 'whole' && (!problem || isUnsignedForLackOfKey(entry, hasKey))) return entry

@@ -1,25 +1,25 @@
 // Checks the overlay log, CockroachDB and etcd on masters, as far as the cluster has them.
 
-import { fetchMasterMetrics, getOverlayLogRecovered } from '../../clients/mesos/master-metrics.ts'
-import { createServiceClient } from '../context/cluster-context.ts'
+import { fetchMasterMetrics, getOverlayLogRecoveredMetric } from '../../clients/mesos/master-metrics.ts'
+import { createNodeServiceHttpClient } from '../context/cluster-context.ts'
 import { diagnoseEtcdScript } from '../dcos/programs.ts'
 import { buildJournalctlCommand, buildSudoExecCommand, dcosUnits } from '../dcos/units.ts'
 import { fetchBasicHostFacts } from '../discovery/host-facts.ts'
 import type { GateCheck } from './checker.ts'
-import { checkEveryNode, formatAllOfCount } from './every-node.ts'
+import { checkEveryNode, formatNOfNNodes } from './every-node.ts'
 
 export const databasesHealthyCheck: GateCheck<'databases-healthy'> = ({ masters }, ctx) => {
   const members = ctx.file.masters.filter(({ name }) => masters.includes(name))
   // Require all replicas only if all masters are checked, since those of an excluded master may be missing.
   const wantsAllCopies = members.length === ctx.file.masters.length
   const words = {
-    well: `on ${formatAllOfCount(masters, 'master')}`,
+    well: `on ${formatNOfNNodes(masters, 'master')}`,
     wanted: 'overlay log recovered, CockroachDB and etcd healthy',
     remedy: (node: string) =>
       `see why:  ${buildSudoExecCommand([node], `${buildJournalctlCommand('iamDatabase')} -u ${dcosUnits.etcd} -n 30`)}`,
   }
   return checkEveryNode(masters, words, async node => {
-    if (getOverlayLogRecovered(await fetchMasterMetrics(createServiceClient(ctx, node, 'mesos'))) === 0)
+    if (getOverlayLogRecoveredMetric(await fetchMasterMetrics(createNodeServiceHttpClient(ctx, node, 'mesos'))) === 0)
       return 'has not recovered its overlay log'
     const { iamRanges } = await fetchBasicHostFacts(ctx, node)
     if (iamRanges === 'silent') return 'gets no answer from CockroachDB'

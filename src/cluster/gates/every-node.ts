@@ -40,5 +40,5 @@ export async function checkEveryNode(
 }
 
 /** Returns text like `3 of 3 masters`. */
-export const formatAllOfCount = (nodes: readonly NodeName[], noun: string): string =>
+export const formatNOfNNodes = (nodes: readonly NodeName[], noun: string): string =>
   `${nodes.length} of ${formatCount(nodes.length, noun)}`

@@ -1,31 +1,31 @@
 // Checks the nodes' hosts before an upgrade. Warnings don't stop it, errors do.
 
-import type { NodeProblem } from '../../base/node-problem.ts'
+import type { NodeCheckProblem } from '../../base/node-problem.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
-import { fetchMasterMetrics, getOverlayLogRecovered } from '../../clients/mesos/master-metrics.ts'
+import { fetchMasterMetrics, getOverlayLogRecoveredMetric } from '../../clients/mesos/master-metrics.ts'
 import { formatCancelRebootCommand, formatScheduledReboot } from '../../plan/facts/scheduled-reboot.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { type ClusterContext, createServiceClient } from '../context/cluster-context.ts'
+import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
 import {
-  findClockProblem,
-  findDiskProblem,
-  findIamProblem,
-  findPackageProblem,
+  findClockSyncProblem,
+  findLowDiskSpaceProblem,
+  findIamReplicationProblem,
+  findInterruptedPackageSwap,
   freeDiskSpaceLimit,
 } from '../dcos/host-problems.ts'
-import { fetchBasicHostFacts, findStepProblem } from '../discovery/host-facts.ts'
+import { fetchBasicHostFacts, findWhyNodeCannotRunSteps } from '../discovery/host-facts.ts'
 import { sampleAgents } from '../discovery/sample-agents.ts'
 import type { GateCheck } from './checker.ts'
-import { checkEveryNode, formatAllOfCount } from './every-node.ts'
+import { checkEveryNode, formatNOfNNodes } from './every-node.ts'
 
-export const hostsReadyCheck: GateCheck<'hosts-ready'> = async ({ masters }, ctx) => {
+export const hostsReadyForUpgradeCheck: GateCheck<'hosts-ready'> = async ({ masters }, ctx) => {
   const { agents, rest } = await sampleAgents(ctx)
   const active = agents.flatMap(({ name, standing }) => (standing === 'active' ? [name] : []))
   const nodes = [...masters, ...active]
   const warnings: string[] = []
   const remedies = new Map<NodeName, string | undefined>()
   const words = {
-    well: `on ${formatAllOfCount(nodes, 'node')}`,
+    well: `on ${formatNOfNNodes(nodes, 'node')}`,
     wanted:
       'hosts that can run steps, clocks in sync, free disk space, complete installations, no scheduled reboot of a master, and databases with all their copies',
     remedy: (first: NodeName) => remedies.get(first) ?? 'see what to do about it:  dcosctl check --all',
@@ -56,13 +56,13 @@ async function findHostProblems(
   node: NodeName,
   isMaster: boolean,
 ): Promise<readonly HostProblem[]> {
-  const [host, stepProblem] = await Promise.all([fetchBasicHostFacts(ctx, node), findStepProblem(ctx, node)])
+  const [host, stepProblem] = await Promise.all([fetchBasicHostFacts(ctx, node), findWhyNodeCannotRunSteps(ctx, node)])
   const limit = ctx.file.checks.limits[freeDiskSpaceLimit.id] ?? freeDiskSpaceLimit.usual
-  const found: readonly (readonly [what: string, complaint: NodeProblem])[] = [
-    ['clock', findClockProblem(host)],
-    ['disks', findDiskProblem(host, limit)],
-    ['packages', findPackageProblem(host)],
-    ['IAM database', findIamProblem(host)],
+  const found: readonly (readonly [what: string, complaint: NodeCheckProblem])[] = [
+    ['clock', findClockSyncProblem(host)],
+    ['disks', findLowDiskSpaceProblem(host, limit)],
+    ['packages', findInterruptedPackageSwap(host)],
+    ['IAM database', findIamReplicationProblem(host)],
     ['overlay log', isMaster ? await findOverlayProblem(ctx, node) : undefined],
   ]
   const complaints = found.flatMap(([what, complaint]) => {
@@ -81,7 +81,7 @@ async function findHostProblems(
 }
 
 /** Reports a master whose overlay log has not recovered, since returning agents would then get no overlay network. */
-const findOverlayProblem = async (ctx: ClusterContext, master: NodeName): Promise<NodeProblem> =>
-  getOverlayLogRecovered(await fetchMasterMetrics(createServiceClient(ctx, master, 'mesos'))) === 0
+const findOverlayProblem = async (ctx: ClusterContext, master: NodeName): Promise<NodeCheckProblem> =>
+  getOverlayLogRecoveredMetric(await fetchMasterMetrics(createNodeServiceHttpClient(ctx, master, 'mesos'))) === 0
     ? 'not recovered'
     : undefined

@@ -4,42 +4,42 @@ import { prefixWithAbandonHint } from '../../plan/abandon-advice.ts'
 import {
   findDivergedMembers,
   formatDisagreement,
-  hasDisagreement,
+  hasDivergedMembers,
   suggestDisagreementFix,
 } from '../../plan/facts/member-comparison.ts'
-import { compareNames } from '../../plan/facts/ranks.ts'
+import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { compareMembers, type MemberComparisonResult } from '../discovery/compare-members.ts'
+import { compareMemberCountsAndDigests, type MemberComparisonResult } from '../discovery/compare-members.ts'
 
 /**
  * Returns a disagreement among the other members, which blocks taking `node` down because any of them may lead next.
  * Members that can't be compared don't block, and a member that is already down may always be repaired.
  * @param purpose a diverged member may be rebuilt while another one is diverged too, unless it would copy from that one
  */
-export async function findBlockingDisagreement(
+export async function findDataMismatchBlockingRestart(
   ctx: ClusterContext,
   node: NodeName,
   others: readonly NodeName[],
   purpose: 'restart' | 'rebuild',
 ): Promise<MemberComparisonResult | undefined> {
   // Compare the others first, and ask `node` only if they disagree: it may be switched off.
-  const ofOthers = others.length < 2 ? undefined : await compareMembers(ctx, others)
-  if (!ofOthers || !hasDisagreement(ofOthers)) return undefined
-  const all = await compareMembers(ctx, [...others, node].toSorted(compareNames))
+  const ofOthers = others.length < 2 ? undefined : await compareMemberCountsAndDigests(ctx, others)
+  if (!ofOthers || !hasDivergedMembers(ofOthers)) return undefined
+  const all = await compareMemberCountsAndDigests(ctx, [...others, node].toSorted(compareNamesNaturally))
   if (!all.serving.some(({ name }) => name === node)) return undefined
-  if (!hasDisagreement(all)) return ofOthers
+  if (!hasDivergedMembers(all)) return ofOthers
   const odd = findDivergedMembers(all)
   const isRepair =
     purpose === 'rebuild' && odd.includes(node) && !odd.some(name => name !== node && name === all.leader)
   return isRepair ? undefined : all
 }
 
-/** Returns a failing gate verdict if `findBlockingDisagreement` finds a disagreement. */
-export async function checkMembersAgree(
-  ...asked: Parameters<typeof findBlockingDisagreement>
+/** Returns a failing gate verdict if `findDataMismatchBlockingRestart` finds a disagreement. */
+export async function checkMembersHaveSameData(
+  ...asked: Parameters<typeof findDataMismatchBlockingRestart>
 ): Promise<CheckVerdict | undefined> {
-  const found = await findBlockingDisagreement(...asked)
+  const found = await findDataMismatchBlockingRestart(...asked)
   return (
     found && {
       well: false,

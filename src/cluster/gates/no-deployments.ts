@@ -2,18 +2,18 @@
 
 import { formatShortList } from '../../base/text/format-list.ts'
 import { fetchDeployments } from '../../clients/marathon/marathon.ts'
-import { findWaitingDeployments, formatWaitReasons } from '../../clients/marathon/waiting-deployments.ts'
+import { findWaitingDeployments, formatDeploymentWaitReasons } from '../../clients/marathon/waiting-deployments.ts'
 import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
-import { createServiceClient, listMasterNames } from '../context/cluster-context.ts'
+import { createNodeServiceHttpClient, listMasterNames } from '../context/cluster-context.ts'
 import { marathonLogsHint } from '../dcos/units.ts'
-import { getFirstAnswer } from '../discovery/first-that-answers.ts'
+import { queryNodesUntilOneAnswers } from '../discovery/first-that-answers.ts'
 import { provesServiceDown } from '../discovery/outage.ts'
 import type { GateCheck } from './checker.ts'
 
 export const noDeploymentsCheck: GateCheck<'no-deployments'> = async (_check, ctx) => {
   const wanted = 'no deployment'
-  const { found, marathon } = await getFirstAnswer(listMasterNames(ctx), async node => {
-    const marathon = createServiceClient(ctx, node, 'marathon')
+  const { found, marathon } = await queryNodesUntilOneAnswers(listMasterNames(ctx), async node => {
+    const marathon = createNodeServiceHttpClient(ctx, node, 'marathon')
     return { marathon, found: await fetchDeployments(marathon) }
   }).catch((error: unknown) => {
     throw error instanceof Error && provesServiceDown(error)
@@ -22,7 +22,7 @@ export const noDeploymentsCheck: GateCheck<'no-deployments'> = async (_check, ct
   })
   if (found.length === 0) return { well: true, saw: 'none', wanted }
   const waiting = await findWaitingDeployments(marathon, found)
-  const reasons = formatWaitReasons(waiting)
+  const reasons = formatDeploymentWaitReasons(waiting)
   const apps = [...new Set(found.flatMap(({ affectedApps, affectedPods }) => [...affectedApps, ...affectedPods]))]
   return {
     well: false,

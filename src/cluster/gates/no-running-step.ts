@@ -3,7 +3,7 @@
 import { listMasterNames } from '../context/cluster-context.ts'
 import { checkNoRunningSteps } from '../discovery/running-steps.ts'
 import { sampleAgents } from '../discovery/sample-agents.ts'
-import { readWatchedAgents } from '../discovery/watched-agents.ts'
+import { readAgentsNeedingAttention } from '../discovery/watched-agents.ts'
 import type { GateCheck } from './checker.ts'
 
 /**
@@ -11,7 +11,7 @@ import type { GateCheck } from './checker.ts'
  * may be the next one to be reinstalled.
  */
 export const noRunningStepCheck: GateCheck<'no-running-step'> = async ({ except }, ctx) => {
-  const [{ agents }, watched] = await Promise.all([sampleAgents(ctx), readWatchedAgents(ctx)])
+  const [{ agents }, watched] = await Promise.all([sampleAgents(ctx), readAgentsNeedingAttention(ctx)])
   const active = agents.flatMap(({ name, standing }) => (standing === 'active' ? [name] : []))
   const others = [...new Set([...active, ...watched])].filter(name => name !== except && ctx.nodes.has(name))
   const [onMasters, onAgents] = await Promise.all([

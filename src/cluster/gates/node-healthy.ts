@@ -1,6 +1,6 @@
 // Checks a node after its upgrade: version, packages, Mesos, and DC/OS' own checks.
-import { checkRunnerScript, hasDcosChecks, parseFailedDcosChecks } from '../dcos/check-runner.ts'
-import { buildRestartHint, buildSudoExecCommand, dcosUnits } from '../dcos/units.ts'
+import { runDcosChecksScript, hasDcosCheckRunner, parseFailedDcosChecks } from '../dcos/check-runner.ts'
+import { buildRestartUnitHint, buildSudoExecCommand, dcosUnits } from '../dcos/units.ts'
 import { fetchNodeStatus } from '../discovery/node.ts'
 import type { GateCheck } from './checker.ts'
 
@@ -19,18 +19,18 @@ export const nodeHealthyCheck: GateCheck<'node-is-well'> = async ({ node, role, 
   if (isDown) wrong.push(`${dcosUnits[unit]} is not running`)
   if (wrong.length === 0) {
     const host = await hosts.host(node)
-    const ran = await host.run(checkRunnerScript, {
+    const ran = await host.run(runDcosChecksScript, {
       purpose: "running DC/OS' checks",
       as: 'root',
       timeoutMs: checksTimeoutMs,
     })
     wrong.push(...parseFailedDcosChecks(ran.stdout))
-    if (!hasDcosChecks(ran.stdout)) passed = 'this release has no checks of its own'
+    if (!hasDcosCheckRunner(ran.stdout)) passed = 'this release has no checks of its own'
   }
   // The script of an abandoned upgrade may have changed the version since the plan was made. Waiting won't fix that.
   const hasOtherVersion = answer.version !== undefined && answer.version !== version && !answer.brokenSwap
   const remedy = isDown
-    ? buildRestartHint(node, unit)
+    ? buildRestartUnitHint(node, unit)
     : hasOtherVersion
       ? `the plan no longer fits ${node}; end this run, and start a new one:  dcosctl run abandon --reason '…'`
       : `look for the reason:  ${buildSudoExecCommand([node], 'journalctl -n 30 -b -p warning')}`

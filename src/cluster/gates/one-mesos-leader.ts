@@ -1,7 +1,7 @@
 // Checks that all masters name the same Mesos leader, and that it has recovered.
 
-import { fetchReportedLeader, hasLostMajority } from '../../clients/mesos/master.ts'
-import { createServiceClient } from '../context/cluster-context.ts'
+import { fetchReportedLeader, hasLostReplicatedLogQuorum } from '../../clients/mesos/master.ts'
+import { createNodeServiceHttpClient } from '../context/cluster-context.ts'
 import { buildNodeLogsCommand } from '../dcos/units.ts'
 import { getMasterHealth } from '../discovery/master-health.ts'
 import type { GateCheck } from './checker.ts'
@@ -10,7 +10,7 @@ export const oneMesosLeaderCheck: GateCheck<'one-mesos-leader'> = async ({ maste
   const wanted = 'one leader, recovered and known to every master'
   const rows = await Promise.all(
     masters.map(async name => {
-      const mesos = createServiceClient(ctx, name, 'mesos')
+      const mesos = createNodeServiceHttpClient(ctx, name, 'mesos')
       const [{ standing, logMembers }, names] = await Promise.all([
         getMasterHealth(ctx, name),
         fetchReportedLeader(mesos),
@@ -29,7 +29,7 @@ export const oneMesosLeaderCheck: GateCheck<'one-mesos-leader'> = async ({ maste
   if (!leader || leaders.length > 1) {
     return { well: false, saw: leader ? `${leaders.length} leaders` : 'no master is leading', wanted, remedy }
   }
-  if (hasLostMajority(leader, masters.length)) {
+  if (hasLostReplicatedLogQuorum(leader, masters.length)) {
     const saw = `${leader.name} leads, but reaches only ${leader.logMembers} of ${masters.length} replicated logs: it will stop soon`
     return { well: false, saw, wanted, remedy: 'check the other masters:  dcosctl status' }
   }

@@ -1,7 +1,7 @@
 // Checks that all nodes run the same version of DC/OS.
 import { formatShortList } from '../../base/text/format-list.ts'
 import type { Check } from '../../plan/checks.ts'
-import { compareNames } from '../../plan/facts/ranks.ts'
+import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import { collapseNameRanges } from '../../plan/ranges.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
@@ -9,7 +9,7 @@ import { interruptedInstallHint } from '../dcos/interrupted-swap.ts'
 import { dcosVersionFile } from '../dcos/master-files.ts'
 import { fetchNodeStatus } from '../discovery/node.ts'
 import type { GateCheck } from './checker.ts'
-import { checkEveryNode, formatAllOfCount } from './every-node.ts'
+import { checkEveryNode, formatNOfNNodes } from './every-node.ts'
 
 export const sameVersionCheck: GateCheck<'one-version'> = async (check, ctx, _signal, _again, excused) => {
   const nodes = check.nodes.filter(node => !excused?.dropped.has(node))
@@ -49,12 +49,12 @@ export async function compareNodeVersions(
   if (versions.length === 1 && (version === undefined || versions[0] === version)) {
     const saw =
       version === undefined
-        ? `${versions[0]} on ${formatAllOfCount(nodes, 'node')}`
-        : `on ${formatAllOfCount(nodes, 'node')}`
+        ? `${versions[0]} on ${formatNOfNNodes(nodes, 'node')}`
+        : `on ${formatNOfNNodes(nodes, 'node')}`
     return { verdict: { well: true, saw, wanted }, versions: 1 }
   }
   const output = [...found].map(
-    ([what, where]) => `${what} on ${formatShortList(collapseNameRanges(where.toSorted(compareNames)))}`,
+    ([what, where]) => `${what} on ${formatShortList(collapseNameRanges(where.toSorted(compareNamesNaturally)))}`,
   )
   const remedy =
     version === undefined

@@ -3,11 +3,11 @@
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { restoreAllLogsHint } from '../discovery/lost-logs.ts'
+import { restoreReplicatedLogsHint } from '../discovery/lost-logs.ts'
 import { checkNoRunningSteps } from '../discovery/running-steps.ts'
-import { allMastersServingCheck } from './all-serving.ts'
+import { exhibitorAllServingCheck } from './all-serving.ts'
 import type { GateCheck } from './checker.ts'
-import { checkMembersAgree } from './members-agree.ts'
+import { checkMembersHaveSameData } from './members-agree.ts'
 import { registrarRecoveredCheck } from './registrar-recovered.ts'
 import { zookeeperQuorumCheck } from './zookeeper-quorum.ts'
 
@@ -40,17 +40,17 @@ export const otherMastersHealthyCheck: GateCheck<'others-are-well'> = async (
   const ofAll = again
     ? []
     : await Promise.all([
-        allMastersServingCheck({ ask: 'all-serving', masters: all }, ctx, signal),
+        exhibitorAllServingCheck({ ask: 'all-serving', masters: all }, ctx, signal),
         zookeeperQuorumCheck({ ask: 'zookeeper-quorum', masters: all }, ctx, signal),
       ])
   const wrong = [...ofAll.filter(({ well }) => !well), ...ofOthers]
   if (wrong.length === 0) {
-    const objection = (await checkMembersAgree(ctx, node, others, 'restart')) ?? steps
+    const objection = (await checkMembersHaveSameData(ctx, node, others, 'restart')) ?? steps
     return objection ?? { well: true, saw: describeHealthy(others), wanted }
   }
   const saw = [...new Set(wrong.map(({ saw }) => saw))].join('; ')
-  if (wrong.some(({ remedy }) => remedy === restoreAllLogsHint))
-    return { well: false, saw, wanted, remedy: restoreAllLogsHint }
+  if (wrong.some(({ remedy }) => remedy === restoreReplicatedLogsHint))
+    return { well: false, saw, wanted, remedy: restoreReplicatedLogsHint }
   if (ofOthers.length > 0)
     return { well: false, saw, wanted, remedy: `${node} was not changed; fix the others first:  dcosctl check` }
   return {

@@ -5,9 +5,9 @@ import { buildZookeeperLogsCommand } from '../context/kind.ts'
 import { checkNoRunningSteps } from '../discovery/running-steps.ts'
 import { fetchZookeeperMembers } from '../discovery/zookeeper-members.ts'
 import type { GateCheck } from './checker.ts'
-import { checkMembersAgree } from './members-agree.ts'
+import { checkMembersHaveSameData } from './members-agree.ts'
 
-export const othersCanResyncCheck: GateCheck<'others-can-fill'> = async ({ node, others }, ctx) => {
+export const otherMembersInSyncCheck: GateCheck<'others-can-fill'> = async ({ node, others }, ctx) => {
   const wanted = `${others.join(' and ')} in sync`
   const [members, steps] = await Promise.all([
     fetchZookeeperMembers(ctx, [...others, node]),
@@ -16,6 +16,6 @@ export const othersCanResyncCheck: GateCheck<'others-can-fill'> = async ({ node,
   if (steps) return steps
   const trouble = findQuorumProblemWithout(node, members)
   if (trouble === undefined)
-    return (await checkMembersAgree(ctx, node, others, 'rebuild')) ?? { well: true, saw: wanted, wanted }
+    return (await checkMembersHaveSameData(ctx, node, others, 'rebuild')) ?? { well: true, saw: wanted, wanted }
   return { well: false, saw: trouble, wanted, remedy: `see why:  ${buildZookeeperLogsCommand(ctx, ...others)}` }
 }

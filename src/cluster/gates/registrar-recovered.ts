@@ -1,21 +1,21 @@
 // Checks that the registry's log has recovered (VOTING) on each master.
 import { buildJournalctlCommand, buildSudoExecCommand } from '../dcos/units.ts'
-import { describeLostLogs, findMastersWithLostLogs, restoreAllLogsHint } from '../discovery/lost-logs.ts'
+import { describeLostReplicatedLogs, findMastersWithLostReplicatedLogs, restoreReplicatedLogsHint } from '../discovery/lost-logs.ts'
 import { getMasterHealth } from '../discovery/master-health.ts'
 import type { GateCheck } from './checker.ts'
-import { checkEveryNode, formatAllOfCount } from './every-node.ts'
+import { checkEveryNode, formatNOfNNodes } from './every-node.ts'
 
 export const registrarRecoveredCheck: GateCheck<'registrar-recovered'> = async ({ masters }, ctx) => {
   const wanted = 'registrar/log/recovered = 1 on every master'
-  const lost = await findMastersWithLostLogs(ctx)
+  const lost = await findMastersWithLostReplicatedLogs(ctx)
   if (lost.some(name => masters.includes(name))) {
-    const saw = `${describeLostLogs(lost)} (registrar/log/recovered = 0)`
-    return { well: false, saw, wanted, remedy: restoreAllLogsHint }
+    const saw = `${describeLostReplicatedLogs(lost)} (registrar/log/recovered = 0)`
+    return { well: false, saw, wanted, remedy: restoreReplicatedLogsHint }
   }
   return checkEveryNode(
     masters,
     {
-      well: `recovered on ${formatAllOfCount(masters, 'master')}`,
+      well: `recovered on ${formatNOfNNodes(masters, 'master')}`,
       wanted,
       remedy: node =>
         `see why, and don't restart other masters:  ${buildSudoExecCommand([node], `${buildJournalctlCommand('mesosMaster')} -n 20`)}`,

@@ -2,9 +2,9 @@
 import { redactUrl } from '../../base/redact-url.ts'
 import { fetchScriptDigest } from '../dcos/upgrade-script.ts'
 import type { GateCheck } from './checker.ts'
-import { checkEveryNode, formatAllOfCount } from './every-node.ts'
+import { checkEveryNode, formatNOfNNodes } from './every-node.ts'
 
-export const scriptReachableCheck: GateCheck<'script-reachable'> = (
+export const upgradeScriptReachableCheck: GateCheck<'script-reachable'> = (
   { nodes: planned, script },
   ctx,
   _signal,
@@ -15,7 +15,7 @@ export const scriptReachableCheck: GateCheck<'script-reachable'> = (
   return checkEveryNode(
     nodes,
     {
-      well: `on ${formatAllOfCount(nodes, 'node')}`,
+      well: `on ${formatNOfNNodes(nodes, 'node')}`,
       wanted: `the script with sha256 ${script.sha256.slice(0, 12)}…`,
       remedy: () => `check the bootstrap server:  curl -fsI ${redactUrl(script.url)}`,
     },

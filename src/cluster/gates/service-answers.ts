@@ -3,7 +3,7 @@ import { errorMessage } from '../../base/errors.ts'
 import { NodeTimeoutError, PortClosedError } from '../../clients/ssh/errors.ts'
 import type { NodeService } from '../../plan/actions.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { type ClusterContext, createServiceClient } from '../context/cluster-context.ts'
+import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
 import { AwaitingQuorumError, fetchZookeeperState, ZookeeperDownError } from '../discovery/zookeeper-server.ts'
 import type { GateCheck } from './checker.ts'
 
@@ -24,7 +24,7 @@ async function explainNoAnswer(ctx: ClusterContext, node: NodeName, service: Nod
   try {
     if (service === 'zookeeper') await fetchZookeeperState(ctx, node)
     else
-      await createServiceClient(ctx, node, service).request({
+      await createNodeServiceHttpClient(ctx, node, service).request({
         path: service === 'marathon' ? '/ping' : '/metrics/snapshot',
       })
     return undefined

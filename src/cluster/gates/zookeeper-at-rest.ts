@@ -1,10 +1,10 @@
 // Checks that ZooKeeper has no quorum, and that a member's files are readable.
 import { errorMessage } from '../../base/errors.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
-import { isReadableMember } from '../../plan/facts/member-on-disk.ts'
+import { hasReadableMemberDisk } from '../../plan/facts/member-on-disk.ts'
 import { listMasterNames } from '../context/cluster-context.ts'
 import { isTransientOutage } from '../discovery/outage.ts'
-import { probeQuorum, readMembersFromDisk } from '../discovery/zookeeper-on-disk.ts'
+import { probeQuorum, readMemberZxidsFromDisk } from '../discovery/zookeeper-on-disk.ts'
 import type { GateCheck } from './checker.ts'
 
 export const offlineBackupPossibleCheck: GateCheck<'zookeeper-at-rest'> = async ({ masters }, ctx) => {
@@ -21,8 +21,8 @@ export const offlineBackupPossibleCheck: GateCheck<'zookeeper-at-rest'> = async 
     const saw = `ZooKeeper can't be asked: ${[...new Set(quorum.unknown.map(errorMessage))].join('; ')}`
     return { well: false, unknown: true, saw, wanted, remedy: 'make a master reachable by SSH' }
   }
-  const members = (await readMembersFromDisk(ctx)).filter(({ name }) => masters.includes(name))
-  const [best] = members.filter(isReadableMember)
+  const members = (await readMemberZxidsFromDisk(ctx)).filter(({ name }) => masters.includes(name))
+  const [best] = members.filter(hasReadableMemberDisk)
   if (best)
     return {
       well: true,

@@ -9,7 +9,7 @@ import { LockLostError } from '../../engine/errors.ts'
 import type { LockHandle } from '../../engine/ports.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { acquireDiskLock, refuseIfLockedOnDisks, releaseLostDiskLock } from './disks/disk-lock.ts'
+import { acquireDiskLock, refuseIfLockedOnDisks, releaseDiskLockOfLostRun } from './disks/disk-lock.ts'
 import type { HeldLock } from './held-lock.ts'
 import { isProcessAlive } from './process-alive.ts'
 import { releaseLockWithNewSession } from './release.ts'
@@ -85,7 +85,7 @@ function listLiveReaders(ctx: ClusterContext, session: ZookeeperSession): Promis
  * Takes the ZooKeeper lock again for a resumed run. If the run's previous process died, waits until its session has
  * expired.
  */
-export async function resumeLock(ctx: ClusterContext, session: ZookeeperSession, run: string): Promise<AcquiredLock> {
+export async function relockForResumedRun(ctx: ClusterContext, session: ZookeeperSession, run: string): Promise<AcquiredLock> {
   const oldSessionTimeoutMs = getSessionExpiryWaitSeconds(ctx) * 1000
   return toAcquiredLock(
     ctx,
@@ -95,7 +95,7 @@ export async function resumeLock(ctx: ClusterContext, session: ZookeeperSession,
   )
 }
 
-export const adoptLock = async (ctx: ClusterContext, session: ZookeeperSession, run: string): Promise<AcquiredLock> =>
+export const takeOverLockFromOtherHost = async (ctx: ClusterContext, session: ZookeeperSession, run: string): Promise<AcquiredLock> =>
   toAcquiredLock(ctx, session, await adoptZookeeperLock(buildLockOptions(session, run)), run)
 
 function toAcquiredLock(ctx: ClusterContext, session: ZookeeperSession, claim: HeldLock, run: string): AcquiredLock {
@@ -152,7 +152,7 @@ export const buildDiskLockOptions = ({ runbook, cluster }: DcosPlan, run: string
  * Takes a read lock on a majority of the masters' disks, or on the reachable ones if the operator accepted that risk in
  * the plan.
  */
-export async function lockOnDisks(ctx: ClusterContext, plan: DcosPlan, run: string): Promise<AcquiredLock> {
+export async function takeReadLockOnMasterDisks(ctx: ClusterContext, plan: DcosPlan, run: string): Promise<AcquiredLock> {
   const enough = plan.accepted.some(({ what }) => what === 'no-majority-lock') ? 'reachable' : 'majority'
   const { hold, release } = await acquireDiskLock(ctx, { ...buildDiskLockOptions(plan, run), kind: 'reading', enough })
   return {
@@ -172,7 +172,7 @@ export async function lockOnDisks(ctx: ClusterContext, plan: DcosPlan, run: stri
  * @throws LockNotHeldError, or ClusterLockedError while the run is still active
  */
 export async function releaseLockOfLostRun(ctx: ClusterContext, run: string): Promise<void> {
-  const onDisks = await releaseLostDiskLock(ctx, run)
+  const onDisks = await releaseDiskLockOfLostRun(ctx, run)
   const session = await openLockSession(ctx, undefined).catch(error => {
     if (!onDisks) throw error
     process.emitWarning(`Can't check ZooKeeper for a lock of the run: ${errorMessage(error)}`)

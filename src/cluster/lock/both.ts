@@ -8,14 +8,14 @@ import { SessionExpiredError, ZookeeperConnectionLostError } from '../../clients
 import type { ZookeeperSession } from '../../clients/zookeeper/session/session.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { type AcquiredLock, adoptLock, buildDiskLockOptions, lockForChanges, resumeLock } from './acquire.ts'
+import { type AcquiredLock, takeOverLockFromOtherHost, buildDiskLockOptions, lockForChanges, relockForResumedRun } from './acquire.ts'
 import { acquireDiskLock, adoptDiskLock, resumeDiskLock } from './disks/disk-lock.ts'
 import type { HeldLock } from './held-lock.ts'
 import { releaseLockWithNewSession } from './release.ts'
 import { isZookeeperDownError, openLockSession, reopenLockSession } from './session.ts'
 import { LockNotHeldError } from './zookeeper/errors.ts'
 
-export interface LockWithSession {
+export interface LockWithZookeeperSession {
   /**
    * The run's ZooKeeper session, or undefined if it has none or ZooKeeper was down. Close it when the run has ended.
    */
@@ -32,7 +32,7 @@ export async function lockZookeeperAndDisks(
   plan: DcosPlan,
   run: string,
   folder: string,
-): Promise<LockWithSession> {
+): Promise<LockWithZookeeperSession> {
   const session = await ignoreMissing(openLockSession(ctx, folder), isZookeeperDownError)
   let first: AcquiredLock | undefined
   try {
@@ -50,11 +50,11 @@ export async function lockZookeeperAndDisks(
  * The functions that take a run's locks again: `resume` for a run of this workstation, `adopt` for one from another.
  * `adopt` opens a new session, since the old process may still be alive.
  */
-export const relockMethods = {
-  resume: { open: reopenLockSession, take: resumeLock, takeOnDisks: resumeDiskLock },
-  adopt: { open: openLockSession, take: adoptLock, takeOnDisks: adoptDiskLock },
+export const resumeAndAdoptLockFunctions = {
+  resume: { open: reopenLockSession, take: relockForResumedRun, takeOnDisks: resumeDiskLock },
+  adopt: { open: openLockSession, take: takeOverLockFromOtherHost, takeOnDisks: adoptDiskLock },
 }
-export type RelockMode = keyof typeof relockMethods
+export type ResumeOrAdopt = keyof typeof resumeAndAdoptLockFunctions
 
 /**
  * Takes both locks again for a resume. A run that `hasEnded` may have only one of them left.
@@ -64,10 +64,10 @@ export async function relockZookeeperAndDisks(
   ctx: ClusterContext,
   folder: string,
   run: string,
-  how: RelockMode,
+  how: ResumeOrAdopt,
   hasEnded: boolean,
-): Promise<LockWithSession> {
-  const { open, take, takeOnDisks } = relockMethods[how]
+): Promise<LockWithZookeeperSession> {
+  const { open, take, takeOnDisks } = resumeAndAdoptLockFunctions[how]
   const session = await ignoreMissing(open(ctx, folder), isZookeeperDownError)
   try {
     const first = session && (await ignoreMissing(take(ctx, session, run), isLockAbsent))
@@ -96,7 +96,7 @@ function combineLocks(
   run: string,
   { session, first }: ZookeeperLock,
   disks: HeldLock,
-): LockWithSession {
+): LockWithZookeeperSession {
   return {
     session,
     lock: {

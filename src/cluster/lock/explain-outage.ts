@@ -2,7 +2,7 @@
 import { DcosctlError, errorMessage } from '../../base/errors.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { isTransientOutage } from '../discovery/outage.ts'
-import { refuseWhileBusy } from './session.ts'
+import { refuseWhileRunIsActive } from './session.ts'
 import { ClusterBusyError } from './zookeeper/errors.ts'
 
 type RefuseWhileBusy = () => Promise<void>
@@ -24,7 +24,7 @@ const isFromOutage = (error: unknown): boolean =>
 export async function explainOutageByActiveRun(
   ctx: ClusterContext,
   error: unknown,
-  assertIdle: RefuseWhileBusy = () => refuseWhileBusy(ctx),
+  assertIdle: RefuseWhileBusy = () => refuseWhileRunIsActive(ctx),
 ): Promise<unknown> {
   if (!isFromOutage(error)) return error
   const busy = await findActiveRun(assertIdle)

@@ -37,5 +37,5 @@ async function tryToRelease(ctx: ClusterContext, run: string): Promise<boolean> 
  * Returns true if a master's disk records that the run has released its lock. A run with both locks releases the one on
  * the disks first, so every host can tell that it has ended.
  */
-export const isRunReleasedOnDisks = async (ctx: ClusterContext, run: string): Promise<boolean> =>
+export const hasRunReleasedDiskLock = async (ctx: ClusterContext, run: string): Promise<boolean> =>
   (await readDiskLocks(ctx)).asked.some(({ released }) => released.includes(run))

@@ -23,13 +23,13 @@ import type { ClusterContext } from '../context/cluster-context.ts'
 import { getExpectedClusterId } from '../context/kind.ts'
 import { provesServiceDown } from '../discovery/outage.ts'
 import { fetchZookeeperState } from '../discovery/zookeeper-server.ts'
-import { openSessionUnlessCutOff } from '../discovery/zookeeper-session.ts'
+import { openSessionOrReportTunnelFailure } from '../discovery/zookeeper-session.ts'
 import { readDiskLocks } from './disks/disk-access.ts'
 import { refuseIfLockedOnDisks } from './disks/disk-lock.ts'
 import { isDiskLockActive, listConfirmedDiskLocks } from './disks/majority.ts'
 import { assertNoActiveRun } from './zookeeper/busy.ts'
 import { ClusterBusyError, ClusterLockedError } from './zookeeper/errors.ts'
-import { type LockState, peekLockState } from './zookeeper/lock-state.ts'
+import { type LockState, readLockStateWithoutSync } from './zookeeper/lock-state.ts'
 
 /**
  * Opens a ZooKeeper session for a lock, and verifies the cluster's id.
@@ -49,7 +49,7 @@ export async function openLockSession(ctx: ClusterContext, folder: string | unde
 /** Continues the session of a run on this workstation, if it is still alive. */
 export async function reopenLockSession(ctx: ClusterContext, folder: string): Promise<ZookeeperSession> {
   const kept = await readSavedCredentials(folder)
-  const session = await openSessionUnlessCutOff(ctx, options =>
+  const session = await openSessionOrReportTunnelFailure(ctx, options =>
     kept ? resumeOrOpenSession({ ...options, resume: kept }) : openZookeeperSession(options),
   )
   try {
@@ -86,13 +86,13 @@ export const isZookeeperDownError = (error: unknown): boolean =>
  * Refuses while a run is changing the cluster; a paused run is fine. Read-only.
  * @throws ClusterBusyError while a run changes the cluster, ClusterLockedError if its process has died
  */
-export async function refuseWhileBusy(ctx: ClusterContext): Promise<void> {
+export async function refuseWhileRunIsActive(ctx: ClusterContext): Promise<void> {
   const driven = listConfirmedDiskLocks(await readDiskLocks(ctx)).find(
     claim => claim.node.kind === 'changing' && isDiskLockActive(claim),
   )
   if (driven) throw new ClusterBusyError({ ...driven.node, state: 'running' })
   // Ignore a ZooKeeper without a quorum: backups then read the disks, whose lock was checked above.
-  await withSession(ctx, session => assertNoActiveRun(() => peekLockState(session))).catch(ignoreDown)
+  await withSession(ctx, session => assertNoActiveRun(() => readLockStateWithoutSync(session))).catch(ignoreDown)
 }
 
 function ignoreDown(error: unknown): undefined {
@@ -105,21 +105,21 @@ function ignoreDown(error: unknown): undefined {
  * and before asking the operator to confirm a plan. Read-only. While ZooKeeper is down, only the disks are checked.
  * @throws ClusterLockedError if a run that changes the cluster is active or paused
  */
-export async function refuseWhileLocked(ctx: ClusterContext): Promise<void> {
+export async function refuseWhileRunIsActiveOrPaused(ctx: ClusterContext): Promise<void> {
   await refuseIfLockedOnDisks(ctx)
   const { claim, holder } = (await readZookeeperLock(ctx).catch(ignoreDown)) ?? {}
   if (claim || holder) throw new ClusterLockedError(claim?.node, holder?.node)
 }
 
 /** Returns the state of the lock in ZooKeeper. */
-export const readZookeeperLock = (ctx: ClusterContext): Promise<LockState> => withSession(ctx, peekLockState)
+export const readZookeeperLock = (ctx: ClusterContext): Promise<LockState> => withSession(ctx, readLockStateWithoutSync)
 
 /**
  * Reads the lock from the first server that reports that it is serving, without waiting for an election or a frozen
  * server.
  * @throws OperationError if no server is serving
  */
-export async function readLockWithoutWaiting(ctx: ClusterContext): Promise<LockState> {
+export async function readLockFromFirstServingMember(ctx: ClusterContext): Promise<LockState> {
   const { masters } = ctx.file
   const serving = await Promise.any(
     masters.map(master => fetchZookeeperState(ctx, master.name).then(() => [master])),
@@ -131,7 +131,7 @@ export async function readLockWithoutWaiting(ctx: ClusterContext): Promise<LockS
 }
 
 const newSession = async (ctx: ClusterContext): Promise<ZookeeperSession> =>
-  withWaitIndicator('a session in', 'ZooKeeper', openSessionUnlessCutOff(ctx, openZookeeperSession))
+  withWaitIndicator('a session in', 'ZooKeeper', openSessionOrReportTunnelFailure(ctx, openZookeeperSession))
 
 async function withSession<T>(ctx: ClusterContext, question: (session: ZookeeperSession) => Promise<T>): Promise<T> {
   const session = await newSession(ctx)

@@ -1,6 +1,6 @@
 // Reads the live keys and values of a LevelDB directory, without LevelDB.
 import { decodeLatin1 } from '../replicated-log/cursor.ts'
-import { type FilePosition, LogDamageError } from '../replicated-log/damage.ts'
+import { type FilePosition, ReplicatedLogDamageError } from '../replicated-log/damage.ts'
 import type { LevelDbEntry } from './entry.ts'
 import { readLevelDbLog } from './log-file.ts'
 import { type LevelDbManifest, readLevelDbManifest } from './manifest.ts'
@@ -25,7 +25,7 @@ export interface LevelDbContents {
 /**
  * Reads a LevelDB's current keys and values. For each key the write with the highest sequence number wins, and may be a
  * deletion.
- * @throws LogDamageError if a live file or a write is missing, or a checksum fails
+ * @throws ReplicatedLogDamageError if a live file or a write is missing, or a checksum fails
  */
 export function readLevelDb(files: LevelDbFiles): LevelDbContents {
   const manifest = currentManifest(files)
@@ -34,7 +34,7 @@ export function readLevelDb(files: LevelDbFiles): LevelDbContents {
     const before = newest.get(entry.key)
     if (!before || entry.sequence > before.sequence) newest.set(entry.key, entry)
     else if (entry.sequence === before.sequence && !same(entry, before)) {
-      throw new LogDamageError(
+      throw new ReplicatedLogDamageError(
         entry.place,
         `contradicts ${before.place.file}: two values with sequence number ${entry.sequence}`,
       )
@@ -55,11 +55,11 @@ export function readLevelDb(files: LevelDbFiles): LevelDbContents {
 
 function currentManifest(files: LevelDbFiles): LevelDbManifest {
   const current = files.get('CURRENT')
-  if (!current) throw new LogDamageError({ file: 'CURRENT' }, 'is missing; without it no LevelDB can be opened')
+  if (!current) throw new ReplicatedLogDamageError({ file: 'CURRENT' }, 'is missing; without it no LevelDB can be opened')
   const name = /^(MANIFEST-\d+)\n$/.exec(decodeLatin1(current))?.[1]
-  if (name === undefined) throw new LogDamageError({ file: 'CURRENT', offset: 0 }, 'does not name a manifest')
+  if (name === undefined) throw new ReplicatedLogDamageError({ file: 'CURRENT', offset: 0 }, 'does not name a manifest')
   const bytes = files.get(name)
-  if (!bytes) throw new LogDamageError({ file: name }, 'is missing, and CURRENT names it')
+  if (!bytes) throw new ReplicatedLogDamageError({ file: name }, 'is missing, and CURRENT names it')
   return readLevelDbManifest(name, bytes)
 }
 
@@ -69,11 +69,11 @@ function* tableEntries(files: LevelDbFiles, manifest: LevelDbManifest): Generato
     const file = [`${stem}.ldb`, `${stem}.sst`].find(name => files.has(name))
     const bytes = file === undefined ? undefined : files.get(file)
     if (file === undefined || !bytes) {
-      throw new LogDamageError({ file: `${stem}.ldb` }, `is missing, and ${manifest.file} says it is live`)
+      throw new ReplicatedLogDamageError({ file: `${stem}.ldb` }, `is missing, and ${manifest.file} says it is live`)
     }
     for (const entry of readLevelDbTable(file, bytes, table)) {
       if (entry.sequence > manifest.lastSequence)
-        throw new LogDamageError(entry.place, `is newer than ${manifest.file}`)
+        throw new ReplicatedLogDamageError(entry.place, `is newer than ${manifest.file}`)
       yield entry
     }
   }
@@ -100,14 +100,14 @@ function readLogs(
       if (end === undefined && index > 0) {
         // LevelDB starts a new log when the previous one is full. Compacting an empty database also does, briefly; in
         // that case, copy again.
-        throw new LogDamageError(record.place, 'the log before this one is live and holds no writes: they are missing')
+        throw new ReplicatedLogDamageError(record.place, 'the log before this one is live and holds no writes: they are missing')
       }
       const wanted = end?.next ?? lastSequence + 1n
       // The first write may have a lower sequence number than expected, because the manifest may be younger than the
       // first log.
       if (end === undefined ? batch.sequence > wanted : batch.sequence !== wanted) {
         const problem = `writes are missing: sequence number ${batch.sequence} follows, ${wanted} should`
-        throw new LogDamageError(record.place, problem)
+        throw new ReplicatedLogDamageError(record.place, problem)
       }
       end = { next: batch.sequence + BigInt(batch.entries.length), place: record.place }
       for (const entry of batch.entries) entries.push(entry)
@@ -115,7 +115,7 @@ function readLogs(
   }
   if (end && end.next <= lastSequence) {
     const problem = `the last write has sequence number ${end.next - 1n}, but ${manifest.file} knew ${lastSequence} already`
-    throw new LogDamageError(end.place, problem)
+    throw new ReplicatedLogDamageError(end.place, problem)
   }
   return { entries, tornTails }
 }
@@ -128,7 +128,7 @@ function liveLogs(files: LevelDbFiles, { file, logNumber, previousLog }: LevelDb
   // database.
   for (const wanted of [previousLog, logNumber]) {
     if (wanted !== 0 && !numbered.some(log => log.number === wanted)) {
-      throw new LogDamageError(
+      throw new ReplicatedLogDamageError(
         { file: `${String(wanted).padStart(6, '0')}.log` },
         `is missing, and ${file} says it is live`,
       )

@@ -1,7 +1,7 @@
 // Reads LevelDB's log format, used by manifests and write-ahead logs (google/leveldb
 // doc/log_format.md).
 import { readUint32LE } from '../replicated-log/cursor.ts'
-import { type FilePosition, LogDamageError } from '../replicated-log/damage.ts'
+import { type FilePosition, ReplicatedLogDamageError } from '../replicated-log/damage.ts'
 import { maskedCrc32c } from './crc32c.ts'
 
 export const logBlockBytes = 32_768
@@ -26,7 +26,7 @@ export interface LevelDbLog {
 /**
  * Reads the records of a LevelDB log file. A last record that runs past the end of the file is reported as an
  * unfinished write (`tornTail`). Anything else that does not fit is damage.
- * @throws LogDamageError
+ * @throws ReplicatedLogDamageError
  */
 export function readLevelDbLog(file: string, bytes: Uint8Array): LevelDbLog {
   const records: LevelDbRecord[] = []
@@ -49,13 +49,13 @@ export function readLevelDbLog(file: string, bytes: Uint8Array): LevelDbLog {
     if (kind === full || kind === first) {
       // Early versions of LevelDB wrote an empty FIRST before a FULL or FIRST (db/log_reader.cc).
       if (parts?.some(part => part.length > 0)) {
-        throw new LogDamageError({ file, offset: start }, 'a record has a beginning and no end')
+        throw new ReplicatedLogDamageError({ file, offset: start }, 'a record has a beginning and no end')
       }
       start = at
       parts = kind === first ? [data] : undefined
       if (kind === full) records.push({ data, place: { file, offset: at } })
     } else {
-      if (!parts) throw new LogDamageError({ file, offset: at }, 'a record has no beginning')
+      if (!parts) throw new ReplicatedLogDamageError({ file, offset: at }, 'a record has no beginning')
       parts.push(data)
       if (kind === last) {
         records.push({ data: Buffer.concat(parts), place: { file, offset: start } })
@@ -76,25 +76,25 @@ function readFragment(file: string, bytes: Uint8Array, at: number, room: number)
   if (kind === 0 && length === 0) {
     // Zeros up to the end of the file are blocks that were allocated and never written; LevelDB skips them.
     if (bytes.subarray(at).every(byte => byte === 0)) return 'torn'
-    throw new LogDamageError({ file, offset: at }, 'zeros where a record should be, and more records after them')
+    throw new ReplicatedLogDamageError({ file, offset: at }, 'zeros where a record should be, and more records after them')
   }
   if (logHeaderBytes + length > room) {
-    throw new LogDamageError({ file, offset: at }, `a record of ${length} bytes does not fit into its block`)
+    throw new ReplicatedLogDamageError({ file, offset: at }, `a record of ${length} bytes does not fit into its block`)
   }
   if (logHeaderBytes + length > left) {
     const next = wholeRecordAfter(bytes, at)
     if (next === undefined) return 'torn'
-    throw new LogDamageError(
+    throw new ReplicatedLogDamageError(
       { file, offset: at },
       `a record claims to run past the end of the file, but a whole one starts at byte ${next}`,
     )
   }
   const end = at + logHeaderBytes + length
   if (readUint32LE(bytes, at) !== maskedCrc32c(bytes.subarray(at + 6, end))) {
-    throw new LogDamageError({ file, offset: at }, 'the checksum of a record does not match')
+    throw new ReplicatedLogDamageError({ file, offset: at }, 'the checksum of a record does not match')
   }
   if (kind < full || kind > last)
-    throw new LogDamageError({ file, offset: at }, `a record is of the unknown type ${kind}`)
+    throw new ReplicatedLogDamageError({ file, offset: at }, `a record is of the unknown type ${kind}`)
   return { kind, data: bytes.subarray(at + logHeaderBytes, end) }
 }
 

@@ -1,12 +1,12 @@
 // Reads a LevelDB manifest, which lists the live files (google/leveldb db/version_edit.cc).
 import { ByteCursor, decodeLatin1 } from '../replicated-log/cursor.ts'
-import { type FilePosition, LogDamageError } from '../replicated-log/damage.ts'
+import { type FilePosition, ReplicatedLogDamageError } from '../replicated-log/damage.ts'
 import { type LevelDbRecord, readLevelDbLog } from './log-file.ts'
 
 /** LevelDB's default comparator. Mesos sets none of its own (apache/mesos src/log/leveldb.cpp). */
 export const levelDbComparatorName = 'leveldb.BytewiseComparator'
 
-export interface TableFile {
+export interface ManifestTableEntry {
   readonly number: number
   readonly size: number
   readonly smallest: Uint8Array
@@ -15,7 +15,7 @@ export interface TableFile {
 
 export interface LevelDbManifest {
   readonly file: string
-  readonly tables: readonly TableFile[]
+  readonly tables: readonly ManifestTableEntry[]
   /** Write-ahead logs from this number on are live. */
   readonly logNumber: number
   /** The number of one older log that is still live, or 0 if there is none. */
@@ -26,11 +26,11 @@ export interface LevelDbManifest {
 
 /**
  * Reads a LevelDB manifest, and returns the live tables and logs that it lists.
- * @throws LogDamageError
+ * @throws ReplicatedLogDamageError
  */
 export function readLevelDbManifest(file: string, bytes: Uint8Array): LevelDbManifest {
   const { records, tornTail } = readLevelDbLog(file, bytes)
-  const tables = new Map<number, TableFile>()
+  const tables = new Map<number, ManifestTableEntry>()
   let logNumber: number | undefined
   let lastSequence: bigint | undefined
   let previousLog = 0
@@ -38,7 +38,7 @@ export function readLevelDbManifest(file: string, bytes: Uint8Array): LevelDbMan
   for (const record of records) {
     const edit = readEdit(record)
     for (const gone of edit.deleted) {
-      if (!tables.delete(gone)) throw new LogDamageError(record.place, `deletes table ${gone}, which was not live`)
+      if (!tables.delete(gone)) throw new ReplicatedLogDamageError(record.place, `deletes table ${gone}, which was not live`)
     }
     for (const table of edit.added) tables.set(table.number, table)
     logNumber = edit.logNumber ?? logNumber
@@ -47,7 +47,7 @@ export function readLevelDbManifest(file: string, bytes: Uint8Array): LevelDbMan
   }
 
   if (logNumber === undefined || lastSequence === undefined) {
-    throw new LogDamageError(
+    throw new ReplicatedLogDamageError(
       { file, offset: 0 },
       'names no write-ahead log or no sequence number: its beginning is missing',
     )
@@ -60,7 +60,7 @@ interface Edit {
   previousLog?: number
   lastSequence?: bigint
   readonly deleted: number[]
-  readonly added: TableFile[]
+  readonly added: ManifestTableEntry[]
 }
 
 function readEdit({ data, place }: LevelDbRecord): Edit {
@@ -72,7 +72,7 @@ function readEdit({ data, place }: LevelDbRecord): Edit {
       case 1: {
         const name = decodeLatin1(cursor.prefixed())
         if (name !== levelDbComparatorName)
-          throw new LogDamageError(place, `keys are ordered by ${name}, not by ${levelDbComparatorName}`)
+          throw new ReplicatedLogDamageError(place, `keys are ordered by ${name}, not by ${levelDbComparatorName}`)
         break
       }
       case 2:
@@ -105,7 +105,7 @@ function readEdit({ data, place }: LevelDbRecord): Edit {
         edit.previousLog = cursor.count()
         break
       default:
-        throw new LogDamageError(place, `has the unknown tag ${tag}`)
+        throw new ReplicatedLogDamageError(place, `has the unknown tag ${tag}`)
     }
   }
   return edit

@@ -1,11 +1,11 @@
 // Reads a LevelDB table (google/leveldb doc/table_format.md).
 import { zstdDecompressSync } from 'node:zlib'
 import { ByteCursor, decodeLatin1, readUint32LE, readUint64LE } from '../replicated-log/cursor.ts'
-import { type FilePosition, LogDamageError } from '../replicated-log/damage.ts'
+import { type FilePosition, ReplicatedLogDamageError } from '../replicated-log/damage.ts'
 import { decodeSnappy } from '../snappy.ts'
 import { maskedCrc32c } from './crc32c.ts'
 import type { LevelDbEntry } from './entry.ts'
-import type { TableFile } from './manifest.ts'
+import type { ManifestTableEntry } from './manifest.ts'
 
 const magic = 0xdb4775248b80fb57n
 const footerSize = 48
@@ -17,16 +17,16 @@ const maxBlockBytes = 256 * 1024 * 1024
 
 /**
  * Returns a table's entries in key order, including deletions and overwritten values.
- * @throws LogDamageError if the file is damaged or is not the one that the manifest describes
+ * @throws ReplicatedLogDamageError if the file is damaged or is not the one that the manifest describes
  */
-export function readLevelDbTable(file: string, bytes: Uint8Array, expected: TableFile): LevelDbEntry[] {
+export function readLevelDbTable(file: string, bytes: Uint8Array, expected: ManifestTableEntry): LevelDbEntry[] {
   if (bytes.length !== expected.size) {
-    throw new LogDamageError({ file }, `has ${bytes.length} bytes, its manifest says ${expected.size}`)
+    throw new ReplicatedLogDamageError({ file }, `has ${bytes.length} bytes, its manifest says ${expected.size}`)
   }
   const footerAt = bytes.length - footerSize
   const footerPlace = { file, offset: Math.max(0, footerAt) }
   if (footerAt < 0 || readUint64LE(bytes, footerAt + 40) !== magic)
-    throw new LogDamageError(footerPlace, 'no table ends here')
+    throw new ReplicatedLogDamageError(footerPlace, 'no table ends here')
 
   const footer = new ByteCursor(bytes.subarray(footerAt, footerAt + 40), footerPlace)
   readBlock(file, bytes, handle(footer)) // The metaindex is not needed, but it must be intact.
@@ -36,12 +36,12 @@ export function readLevelDbTable(file: string, bytes: Uint8Array, expected: Tabl
     for (const item of blockEntries(block)) {
       const entry = toEntry(item)
       const before = entries.at(-1)
-      if (before && !ascends(before, entry)) throw new LogDamageError(entry.place, 'keys are out of order')
+      if (before && !ascends(before, entry)) throw new ReplicatedLogDamageError(entry.place, 'keys are out of order')
       entries.push(entry)
     }
     const ending = entries.at(-1)
     if (ending && ending.key > userKey(bound, place))
-      throw new LogDamageError(place, 'the index ends a block before its last key')
+      throw new ReplicatedLogDamageError(place, 'the index ends a block before its last key')
   }
   checkRange(file, entries, expected)
   return entries
@@ -71,22 +71,22 @@ function readBlock(file: string, bytes: Uint8Array, { offset, size }: Handle): B
   const place = { file, offset }
   const end = offset + size + trailerSize
   if (end > bytes.length - footerSize)
-    throw new LogDamageError(place, `a block of ${size} bytes runs into the end of the table`)
+    throw new ReplicatedLogDamageError(place, `a block of ${size} bytes runs into the end of the table`)
   if (readUint32LE(bytes, offset + size + 1) !== maskedCrc32c(bytes.subarray(offset, offset + size + 1))) {
-    throw new LogDamageError(place, 'the checksum of a block does not match')
+    throw new ReplicatedLogDamageError(place, 'the checksum of a block does not match')
   }
   return { data: decompressed(bytes.subarray(offset, offset + size), bytes[offset + size] ?? 0, place), place }
 }
 
 function decompressed(block: Uint8Array, kind: number, place: FilePosition): Uint8Array {
   if (kind === 0) return block
-  if (kind > 2) throw new LogDamageError(place, `a block is compressed in the unknown way ${kind}`)
+  if (kind > 2) throw new ReplicatedLogDamageError(place, `a block is compressed in the unknown way ${kind}`)
   try {
     return kind === 1
       ? decodeSnappy(block, maxBlockBytes)
       : zstdDecompressSync(block, { maxOutputLength: maxBlockBytes })
   } catch (cause) {
-    throw new LogDamageError(place, `a block does not decompress: ${cause instanceof Error ? cause.message : cause}`)
+    throw new ReplicatedLogDamageError(place, `a block does not decompress: ${cause instanceof Error ? cause.message : cause}`)
   }
 }
 
@@ -95,16 +95,16 @@ function decompressed(block: Uint8Array, kind: number, place: FilePosition): Uin
  * points are ignored, because only searches need them.
  */
 function* blockEntries({ data, place }: Block): Generator<Item> {
-  if (data.length < 4) throw new LogDamageError(place, 'a block is too short')
+  if (data.length < 4) throw new ReplicatedLogDamageError(place, 'a block is too short')
   const entriesEnd = data.length - 4 - 4 * readUint32LE(data, data.length - 4)
-  if (entriesEnd < 0) throw new LogDamageError(place, 'a block announces more restart points than it can hold')
+  if (entriesEnd < 0) throw new ReplicatedLogDamageError(place, 'a block announces more restart points than it can hold')
   const cursor = new ByteCursor(data.subarray(0, entriesEnd), place)
   let key: Uint8Array = new Uint8Array(0)
   while (!cursor.done) {
     const shared = cursor.count()
     const tail = cursor.count()
     const length = cursor.count()
-    if (shared > key.length) throw new LogDamageError(place, 'a key shares more than the key before it has')
+    if (shared > key.length) throw new ReplicatedLogDamageError(place, 'a key shares more than the key before it has')
     key = Buffer.concat([key.subarray(0, shared), cursor.take(tail)])
     yield { key, value: cursor.take(length), place }
   }
@@ -114,12 +114,12 @@ function toEntry({ key, value, place }: Item): LevelDbEntry {
   const plain = userKey(key, place)
   const trailer = readUint64LE(key, key.length - 8)
   const kind = trailer & 0xffn
-  if (kind > 1n) throw new LogDamageError(place, `a write is of the unknown kind ${kind}`)
+  if (kind > 1n) throw new ReplicatedLogDamageError(place, `a write is of the unknown kind ${kind}`)
   return { key: plain, sequence: trailer >> 8n, value: kind === 1n ? value : undefined, place }
 }
 
 function userKey(internal: Uint8Array, place: FilePosition): string {
-  if (internal.length < 8) throw new LogDamageError(place, 'a key is too short to hold its sequence number')
+  if (internal.length < 8) throw new ReplicatedLogDamageError(place, 'a key is too short to hold its sequence number')
   return decodeLatin1(internal.subarray(0, -8))
 }
 
@@ -127,12 +127,12 @@ function ascends(before: LevelDbEntry, after: LevelDbEntry): boolean {
   return before.key < after.key || (before.key === after.key && before.sequence > after.sequence)
 }
 
-function checkRange(file: string, entries: readonly LevelDbEntry[], { smallest, largest }: TableFile): void {
+function checkRange(file: string, entries: readonly LevelDbEntry[], { smallest, largest }: ManifestTableEntry): void {
   const low = entries[0]
   const high = entries.at(-1)
-  if (!low || !high) throw new LogDamageError({ file }, 'holds no entries')
+  if (!low || !high) throw new ReplicatedLogDamageError({ file }, 'holds no entries')
   const place = { file, offset: 0 }
   if (low.key !== userKey(smallest, place) || high.key !== userKey(largest, place)) {
-    throw new LogDamageError({ file }, 'does not begin and end with the keys its manifest says')
+    throw new ReplicatedLogDamageError({ file }, 'does not begin and end with the keys its manifest says')
   }
 }

@@ -1,6 +1,6 @@
 // Reads the write batches of a write-ahead log (google/leveldb db/write_batch.cc).
 import { ByteCursor, decodeLatin1, readUint32LE, readUint64LE } from '../replicated-log/cursor.ts'
-import { LogDamageError } from '../replicated-log/damage.ts'
+import { ReplicatedLogDamageError } from '../replicated-log/damage.ts'
 import type { LevelDbEntry } from './entry.ts'
 import type { LevelDbRecord } from './log-file.ts'
 
@@ -14,21 +14,21 @@ export interface WriteBatch {
 
 /**
  * Decodes one record of a write-ahead log as a batch of puts and deletions.
- * @throws LogDamageError
+ * @throws ReplicatedLogDamageError
  */
 export function readWriteBatch({ data, place }: LevelDbRecord): WriteBatch {
-  if (data.length < headerSize) throw new LogDamageError(place, 'too short for a write batch')
+  if (data.length < headerSize) throw new ReplicatedLogDamageError(place, 'too short for a write batch')
   const first = readUint64LE(data, 0)
   const count = readUint32LE(data, 8)
   const cursor = new ByteCursor(data.subarray(headerSize), place)
   const entries: LevelDbEntry[] = []
   while (!cursor.done) {
     const kind = cursor.byte()
-    if (kind > 1) throw new LogDamageError(place, `a write is of the unknown kind ${kind}`)
+    if (kind > 1) throw new ReplicatedLogDamageError(place, `a write is of the unknown kind ${kind}`)
     const key = decodeLatin1(cursor.prefixed())
     const value = kind === 1 ? cursor.prefixed() : undefined
     entries.push({ key, value, sequence: first + BigInt(entries.length), place })
   }
-  if (entries.length !== count) throw new LogDamageError(place, `announces ${count} writes and holds ${entries.length}`)
+  if (entries.length !== count) throw new ReplicatedLogDamageError(place, `announces ${count} writes and holds ${entries.length}`)
   return { sequence: first, entries }
 }

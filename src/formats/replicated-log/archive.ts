@@ -2,12 +2,12 @@
 import { buffer } from 'node:stream/consumers'
 import type { LevelDbFiles } from '../leveldb/directory.ts'
 import { readTarEntries } from '../tar.ts'
-import { LogDamageError } from './damage.ts'
-import { describeReplica, findRestoreConcerns, type ReplicaDescription } from './description.ts'
+import { ReplicatedLogDamageError } from './damage.ts'
+import { describeReplica, findReasonsNotToRestoreReplica, type ReplicaDescription } from './description.ts'
 import { overlayVariableName } from './overlay.ts'
 import { registryVariableName } from './registry.ts'
 import { type Replica, readReplica } from './replica.ts'
-import { settleTrailingWrites } from './settle-end.ts'
+import { markTrailingWritesLearned } from './settle-end.ts'
 
 /** The variable that each log of a master holds. */
 const variables = { replicated_log: registryVariableName, overlay_replicated_log: overlayVariableName } as const
@@ -19,7 +19,7 @@ export const getLogVariableName = (log: ReplicatedLogName): string => variables[
 /** The size limit for an archive of replicated logs, which is decoded in memory. Real logs have tens of megabytes. */
 export const maxLogArchiveBytes = 512 * 1024 * 1024
 
-export type LogCheckResult =
+export type ReplicatedLogCheckResult =
   | {
       readonly log: ReplicatedLogName
       readonly sound: true
@@ -41,31 +41,31 @@ export type LogCheckResult =
 
 /**
  * Decodes `./replicated_log/…` and `./overlay_replicated_log/…` completely.
- * @throws LogDamageError for anything else, or more than `limit` bytes; Error if it is cut off or empty
+ * @throws ReplicatedLogDamageError for anything else, or more than `limit` bytes; Error if it is cut off or empty
  */
 export async function decodeLogArchive(
   tar: AsyncIterable<unknown>,
   limit: number = maxLogArchiveBytes,
-): Promise<LogCheckResult[]> {
+): Promise<ReplicatedLogCheckResult[]> {
   const logs = await readLogArchiveFiles(tar, limit)
   return [...logs].map(([log, files]) => checkReplicatedLog(log, files))
 }
 
 /** Decodes one log directory. */
-export function checkReplicatedLog(log: ReplicatedLogName, files: LevelDbFiles): LogCheckResult {
+export function checkReplicatedLog(log: ReplicatedLogName, files: LevelDbFiles): ReplicatedLogCheckResult {
   try {
     const replica = readReplica(files)
-    const settled = readReplica(settleTrailingWrites(files).files)
+    const settled = readReplica(markTrailingWritesLearned(files).files)
     return {
       log,
       sound: true,
       replica,
       settled,
       description: describeReplica(replica),
-      concerns: findRestoreConcerns(settled, variables[log]),
+      concerns: findReasonsNotToRestoreReplica(settled, variables[log]),
     }
   } catch (error) {
-    if (!(error instanceof LogDamageError)) throw error
+    if (!(error instanceof ReplicatedLogDamageError)) throw error
     return { log, sound: false, file: error.file, offset: error.offset, problem: error.problem }
   }
 }
@@ -82,14 +82,14 @@ export async function readLogArchiveFiles(
     const [, folder = '', file = ''] = /^(?:\.\/)?([^/]+)\/?([^/]*)$/.exec(path) ?? []
     const plain = type === 'file' && file !== ''
     if (!isLog(folder) || (!plain && !(type === 'directory' && file === ''))) {
-      throw new LogDamageError({ file: path }, `does not belong into an archive of replicated logs (${type})`)
+      throw new ReplicatedLogDamageError({ file: path }, `does not belong into an archive of replicated logs (${type})`)
     }
     total += size
     if (total > limit)
-      throw new LogDamageError({ file: path }, `takes the archive beyond ${limit} bytes, the most that is decoded`)
+      throw new ReplicatedLogDamageError({ file: path }, `takes the archive beyond ${limit} bytes, the most that is decoded`)
     const files = logs.get(folder) ?? new Map<string, Uint8Array>()
     logs.set(folder, files)
-    if (files.has(file)) throw new LogDamageError({ file: path }, 'is twice in the archive')
+    if (files.has(file)) throw new ReplicatedLogDamageError({ file: path }, 'is twice in the archive')
     const content = await buffer(entry)
     if (plain) files.set(file, content)
   }

@@ -1,7 +1,7 @@
 // Reads little-endian numbers and varints from bytes.
-import { type FilePosition, LogDamageError } from './damage.ts'
+import { type FilePosition, ReplicatedLogDamageError } from './damage.ts'
 
-/** A sequential reader. It throws LogDamageError at `place` if the bytes are malformed or run out. */
+/** A sequential reader. It throws ReplicatedLogDamageError at `place` if the bytes are malformed or run out. */
 export class ByteCursor {
   readonly #bytes: Uint8Array
   readonly #place: FilePosition
@@ -18,7 +18,7 @@ export class ByteCursor {
 
   byte(): number {
     const byte = this.#bytes[this.#at]
-    if (byte === undefined) throw new LogDamageError(this.#place, 'ends too early')
+    if (byte === undefined) throw new ReplicatedLogDamageError(this.#place, 'ends too early')
     this.#at++
     return byte
   }
@@ -26,7 +26,7 @@ export class ByteCursor {
   take(length: number): Uint8Array {
     const end = this.#at + length
     if (end > this.#bytes.length) {
-      throw new LogDamageError(this.#place, `${length} bytes announced, ${this.#bytes.length - this.#at} left`)
+      throw new ReplicatedLogDamageError(this.#place, `${length} bytes announced, ${this.#bytes.length - this.#at} left`)
     }
     const taken = this.#bytes.subarray(this.#at, end)
     this.#at = end
@@ -41,14 +41,14 @@ export class ByteCursor {
       value |= BigInt(byte & 0x7f) << shift
       if (byte < 0x80) return BigInt.asUintN(64, value)
     }
-    throw new LogDamageError(this.#place, 'a varint does not end')
+    throw new ReplicatedLogDamageError(this.#place, 'a varint does not end')
   }
 
   /** Reads a varint that is a length, an offset or a file number. A value beyond 2^53 can only be damage. */
   count(): number {
     const value = this.varint()
     if (value > BigInt(Number.MAX_SAFE_INTEGER))
-      throw new LogDamageError(this.#place, `${value} is too large to be a size`)
+      throw new ReplicatedLogDamageError(this.#place, `${value} is too large to be a size`)
     return Number(value)
   }
 

@@ -7,7 +7,7 @@ export interface FilePosition {
 }
 
 /** Bytes are missing, changed or contradict each other. No value of this log may be used. */
-export class LogDamageError extends Error {
+export class ReplicatedLogDamageError extends Error {
   readonly file: string
   readonly offset: number | undefined
   readonly problem: string
@@ -15,7 +15,7 @@ export class LogDamageError extends Error {
   /** `place` without an offset means the whole file. */
   constructor(place: { readonly file: string; readonly offset?: number }, problem: string) {
     super(`${place.file}${place.offset === undefined ? '' : `, byte ${place.offset}`}: ${problem}`)
-    this.name = 'LogDamageError'
+    this.name = 'ReplicatedLogDamageError'
     this.file = place.file
     this.offset = place.offset
     this.problem = problem

@@ -22,7 +22,7 @@ export interface ReplicaDescription {
 
 /**
  * Summarizes a replica: its status, its positions and its variables.
- * @throws LogDamageError if a known variable can't be decoded
+ * @throws ReplicatedLogDamageError if a known variable can't be decoded
  */
 export function describeReplica(replica: Replica): ReplicaDescription {
   const { status, begin, end, holes, unlearned, variables } = replica
@@ -48,8 +48,8 @@ function describeVariable(name: string, variable: LogVariable): VariableDescript
   }
 }
 
-/** Returns the reasons not to restore an intact replica, or an empty list. Call `settleTrailingWrites` first. */
-export function findRestoreConcerns(replica: Replica, variable: string): string[] {
+/** Returns the reasons not to restore an intact replica, or an empty list. Call `markTrailingWritesLearned` first. */
+export function findReasonsNotToRestoreReplica(replica: Replica, variable: string): string[] {
   const { status, holes, unlearned, variables } = replica
   const found: string[] = []
   if (status !== 'VOTING')

@@ -12,7 +12,7 @@
  * seconds. Both variables must be set before this script. If `$keep` names a folder on the same disk, the copy is left
  * there instead.
  */
-export const logHotCopyScript = `
+export const replicatedLogHotCopyScriptBody = `
 set -u
 umask 077
 PATH=/usr/sbin:/usr/bin:/sbin:/bin

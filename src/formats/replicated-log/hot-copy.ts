@@ -1,5 +1,5 @@
 // Makes the script that copies replicated logs on a running master.
-import { logHotCopyScript } from './hot-copy-text.ts'
+import { replicatedLogHotCopyScriptBody } from './hot-copy-text.ts'
 
 export interface LogCopyOptions {
   /** The absolute path of the folder that contains `replicated_log` and `overlay_replicated_log`. */
@@ -23,7 +23,7 @@ export function buildLogCopyScript({ root, timeoutSeconds, keep }: LogCopyOption
   if (!Number.isInteger(timeoutSeconds) || timeoutSeconds < 1)
     throw new RangeError(`${timeoutSeconds} is no number of seconds to wait`)
   const kept = keep === undefined ? '' : `keep=${quoted(keep)}\n`
-  return `root=${quoted(root)}\nwithin=${timeoutSeconds}\n${kept}${logHotCopyScript}`
+  return `root=${quoted(root)}\nwithin=${timeoutSeconds}\n${kept}${replicatedLogHotCopyScriptBody}`
 }
 
 /** `sh -c SCRIPT kept FOLDER` prints the copy that `keep` left there as a tar stream. */

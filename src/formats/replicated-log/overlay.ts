@@ -14,7 +14,7 @@ export interface OverlaySummary {
 
 /**
  * Decodes the overlay networks and the agents' subnets from the replicated log's variable.
- * @throws LogDamageError if a required field is missing
+ * @throws ReplicatedLogDamageError if a required field is missing
  */
 export function summarizeOverlay(variable: LogVariable): OverlaySummary {
   const state = decodeVariableMessage(variable, overlayVariableName)

@@ -1,6 +1,6 @@
 // Reads protocol buffers without a schema (protobuf.dev/programming-guides/encoding).
 import { ByteCursor } from './cursor.ts'
-import { type FilePosition, LogDamageError } from './damage.ts'
+import { type FilePosition, ReplicatedLogDamageError } from './damage.ts'
 
 /** One field as it was encoded. `bits` are little-endian. */
 type WireField =
@@ -16,7 +16,7 @@ export class ProtobufMessage {
 
   /**
    * Splits the bytes into fields.
-   * @throws LogDamageError if the bytes are not a sequence of fields
+   * @throws ReplicatedLogDamageError if the bytes are not a sequence of fields
    */
   constructor(bytes: Uint8Array, name: string, place: FilePosition) {
     this.name = name
@@ -63,7 +63,7 @@ export class ProtobufMessage {
 
   required<T>(value: T | undefined, field: string): T {
     if (value === undefined)
-      throw new LogDamageError(this.place, `${this.name}: the required field ${field} is missing`)
+      throw new ReplicatedLogDamageError(this.place, `${this.name}: the required field ${field} is missing`)
     return value
   }
 
@@ -84,7 +84,7 @@ export class ProtobufMessage {
   }
 
   #wrongKind(field: WireField, wanted: string): never {
-    throw new LogDamageError(
+    throw new ReplicatedLogDamageError(
       this.place,
       `${this.name}: field ${field.number} is a ${field.kind}, ${wanted} was expected`,
     )
@@ -97,7 +97,7 @@ function readFields(bytes: Uint8Array, name: string, place: FilePosition): WireF
   while (!cursor.done) {
     const tag = cursor.count()
     const number = Math.floor(tag / 8)
-    if (number === 0) throw new LogDamageError(place, `${name}: a field has the number 0`)
+    if (number === 0) throw new ReplicatedLogDamageError(place, `${name}: a field has the number 0`)
     fields.push(readField(number, tag % 8, cursor, name, place))
   }
   return fields
@@ -114,6 +114,6 @@ function readField(number: number, type: number, cursor: ByteCursor, name: strin
     case 5:
       return { number, kind: 'fixed32', bits: cursor.take(4) }
     default:
-      throw new LogDamageError(place, `${name}: field ${number} has the unknown wire type ${type}`)
+      throw new ReplicatedLogDamageError(place, `${name}: field ${number} has the unknown wire type ${type}`)
   }
 }

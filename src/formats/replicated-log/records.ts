@@ -3,7 +3,7 @@
 // (keys).
 
 import type { LevelDbValue } from '../leveldb/directory.ts'
-import { type FilePosition, LogDamageError } from './damage.ts'
+import { type FilePosition, ReplicatedLogDamageError } from './damage.ts'
 import { ProtobufMessage } from './protobuf.ts'
 
 /**
@@ -27,7 +27,7 @@ type ActionPayload =
   | { readonly type: 'APPEND'; readonly bytes: Uint8Array }
   | { readonly type: 'TRUNCATE'; readonly to: number }
 
-export interface LogAction {
+export interface PaxosActionRecord {
   readonly kind: 'action'
   readonly position: number
   /** True if a quorum is known to have chosen this action. */
@@ -51,8 +51,8 @@ function keyOf(position: number): string {
   return shown.length <= 10 ? shown.padStart(10, '0') : `A${shown.padStart(20, '0')}`
 }
 
-/** Decodes one record. @throws LogDamageError if it breaks a rule that every Mesos master follows */
-export function readReplicaRecord(key: string, { value, place }: LevelDbValue): ReplicaMetadata | LogAction {
+/** Decodes one record. @throws ReplicatedLogDamageError if it breaks a rule that every Mesos master follows */
+export function readReplicaRecord(key: string, { value, place }: LevelDbValue): ReplicaMetadata | PaxosActionRecord {
   const record = new ProtobufMessage(value, `record ${JSON.stringify(key)}`, place)
   const type = record.required(record.varint(1), 'type')
   switch (type) {
@@ -71,18 +71,18 @@ export function readReplicaRecord(key: string, { value, place }: LevelDbValue): 
       expectKey(key, metadataKey, place)
       return readMetadata(record.requiredMessage(4, 'metadata'))
     default:
-      throw new LogDamageError(place, `${record.name} is of the unknown type ${type}`)
+      throw new ReplicatedLogDamageError(place, `${record.name} is of the unknown type ${type}`)
   }
 }
 
 function readMetadata(message: ProtobufMessage): ReplicaMetadata {
   const number = message.required(message.varint(1), 'status')
   const status = statuses[Number(number)]
-  if (!status) throw new LogDamageError(message.place, `${message.name} has the unknown status ${number}`)
+  if (!status) throw new ReplicatedLogDamageError(message.place, `${message.name} has the unknown status ${number}`)
   return { kind: 'metadata', status, promised: message.required(message.varint(2), 'promised') }
 }
 
-function readAction(message: ProtobufMessage): LogAction {
+function readAction(message: ProtobufMessage): PaxosActionRecord {
   const promised = message.required(message.varint(2), 'promised')
   const performed = message.varint(3)
   const deed = readActionPayload(message)
@@ -95,7 +95,7 @@ function readAction(message: ProtobufMessage): LogAction {
         : performed !== undefined && performed > promised
           ? `was performed for proposal ${performed}, above the promised ${promised}`
           : undefined
-  if (broken) throw new LogDamageError(message.place, `${message.name} ${broken}`)
+  if (broken) throw new ReplicatedLogDamageError(message.place, `${message.name} ${broken}`)
   return { kind: 'action', position: readPosition(message, 1, 'position'), learned, deed, place: message.place }
 }
 
@@ -116,27 +116,27 @@ function readActionPayload(message: ProtobufMessage): ActionPayload | undefined 
         to: readPosition(message.requiredMessage(8, 'truncate'), 1, 'to'),
       }
     default:
-      throw new LogDamageError(message.place, `${message.name} is of the unknown type ${type}`)
+      throw new ReplicatedLogDamageError(message.place, `${message.name} is of the unknown type ${type}`)
   }
 }
 
 function readPosition(message: ProtobufMessage, number: number, field: string): number {
   const position = message.required(message.varint(number), field)
   if (position >= BigInt(Number.MAX_SAFE_INTEGER)) {
-    throw new LogDamageError(message.place, `${message.name}: ${field} ${position} cannot be a position`)
+    throw new ReplicatedLogDamageError(message.place, `${message.name}: ${field} ${position} cannot be a position`)
   }
   return Number(position)
 }
 
 function expectKey(key: string, wanted: string, place: FilePosition): void {
   if (key !== wanted)
-    throw new LogDamageError(place, `stands under the key ${JSON.stringify(key)}, ${wanted} was expected`)
+    throw new ReplicatedLogDamageError(place, `stands under the key ${JSON.stringify(key)}, ${wanted} was expected`)
 }
 
 /**
  * Reads what an append does to a variable. Refuses DIFFs, which masters never write (apache/mesos
  * src/master/main.cpp: 0 diffs between snapshots).
- * @throws LogDamageError
+ * @throws ReplicatedLogDamageError
  */
 export function readVariableOperation(bytes: Uint8Array, name: string, place: FilePosition): VariableOperation {
   const message = new ProtobufMessage(bytes, name, place)
@@ -157,15 +157,15 @@ export function readVariableOperation(bytes: Uint8Array, name: string, place: Fi
       return { type: 'EXPUNGE', name: expunge.requiredText(1, 'name') }
     }
     case 3n:
-      throw new LogDamageError(place, `${name} is a DIFF, which dcosctl does not read (Mesos masters never write one)`)
+      throw new ReplicatedLogDamageError(place, `${name} is a DIFF, which dcosctl does not read (Mesos masters never write one)`)
     default:
-      throw new LogDamageError(place, `${name} is of the unknown type ${type}`)
+      throw new ReplicatedLogDamageError(place, `${name} is of the unknown type ${type}`)
   }
 }
 
 function uuidText(bytes: Uint8Array, entry: ProtobufMessage): string {
   if (bytes.length !== 16)
-    throw new LogDamageError(entry.place, `${entry.name}: the uuid has ${bytes.length} bytes, not 16`)
+    throw new ReplicatedLogDamageError(entry.place, `${entry.name}: the uuid has ${bytes.length} bytes, not 16`)
   return Buffer.from(bytes)
     .toString('hex')
     .replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')

@@ -56,7 +56,7 @@ interface Deactivated {
 }
 
 /** An agent that is unreachable or gone. `since` is an RFC 3339 time. */
-export interface LostAgent extends Deactivated {
+export interface UnreachableOrGoneAgent extends Deactivated {
   readonly id: string
   readonly since: string
 }
@@ -71,8 +71,8 @@ interface Quota {
 export interface RegistrySummary {
   readonly agents: readonly (Deactivated & { readonly id: string; readonly hostname: string })[]
   /** The unreachable agents, without host names. Mesos keeps them for two weeks (`registry_max_agent_age`). */
-  readonly unreachable: readonly LostAgent[]
-  readonly gone: readonly LostAgent[]
+  readonly unreachable: readonly UnreachableOrGoneAgent[]
+  readonly gone: readonly UnreachableOrGoneAgent[]
   readonly quotas: readonly Quota[]
   readonly weights: readonly { readonly role: string; readonly weight: number }[]
   /** The maintenance windows. `for` is the duration in seconds; a window without it never ends. */
@@ -89,7 +89,7 @@ export interface RegistrySummary {
 
 /**
  * Decodes and summarizes the Mesos registry that is stored in the replicated log.
- * @throws LogDamageError if a required field is missing
+ * @throws ReplicatedLogDamageError if a required field is missing
  */
 export const summarizeRegistryVariable = (variable: LogVariable): RegistrySummary =>
   toRegistrySummary(registryIn(variable))
@@ -213,7 +213,7 @@ const shownWindow = ({ machine_ids, unavailability: { start, duration } }: Maint
 const formatNanoseconds = (time: z.output<typeof nanoseconds>): string =>
   new Date(Number(time.nanoseconds / 1_000_000n)).toISOString()
 
-const lostAgent = ({ id, timestamp, deactivated }: z.output<typeof lost>): LostAgent => ({
+const lostAgent = ({ id, timestamp, deactivated }: z.output<typeof lost>): UnreachableOrGoneAgent => ({
   id: id.value,
   since: formatNanoseconds(timestamp),
   ...ifSo(deactivated),

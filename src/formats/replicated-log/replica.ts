@@ -1,9 +1,9 @@
 // Reads the Paxos state and the variables of one replica.
 
 import { type LevelDbContents, type LevelDbFiles, readLevelDb } from '../leveldb/directory.ts'
-import { type FilePosition, LogDamageError } from './damage.ts'
+import { type FilePosition, ReplicatedLogDamageError } from './damage.ts'
 import { ProtobufMessage } from './protobuf.ts'
-import { type LogAction, type ReplicaStatus, readReplicaRecord, readVariableOperation } from './records.ts'
+import { type PaxosActionRecord, type ReplicaStatus, readReplicaRecord, readVariableOperation } from './records.ts'
 
 /** A replica that lacks more positions than this is reported as damaged instead of listing them. */
 const maxHoles = 100_000
@@ -17,7 +17,7 @@ export interface LogVariable {
 
 /**
  * Parses the value of a replicated log variable as a protobuf message.
- * @throws LogDamageError
+ * @throws ReplicatedLogDamageError
  */
 export const decodeVariableMessage = ({ value, position }: LogVariable, name: string): ProtobufMessage =>
   new ProtobufMessage(value, name, { file: `${name} at position ${position}`, offset: 0 })
@@ -35,7 +35,7 @@ export interface Replica {
   readonly tornTails: readonly FilePosition[]
 }
 
-/** Reads a replica, and checks every checksum, record and learned append. @throws LogDamageError */
+/** Reads a replica, and checks every checksum, record and learned append. @throws ReplicatedLogDamageError */
 export function readReplica(files: LevelDbFiles): Replica {
   return replicaOf(readLevelDb(files))
 }
@@ -44,7 +44,7 @@ function replicaOf({ values, tornTails }: LevelDbContents): Replica {
   const records = [...values].map(([key, live]) => readReplicaRecord(key, live))
   const metadata = records.find(record => record.kind === 'metadata')
   if (!metadata)
-    throw new LogDamageError({ file: 'CURRENT' }, 'leads to a database without the metadata record of a replicated log')
+    throw new ReplicatedLogDamageError({ file: 'CURRENT' }, 'leads to a database without the metadata record of a replicated log')
   const actions = records.filter(record => record.kind === 'action')
 
   const begin = actions.reduce((highest, action) => Math.max(highest, truncatesTo(action)), 0)
@@ -63,18 +63,18 @@ function replicaOf({ values, tornTails }: LevelDbContents): Replica {
 /**
  * The first position that remains after this action (apache/mesos src/log/leveldb.cpp, restore).
  */
-function truncatesTo({ learned, position, deed }: LogAction): number {
+function truncatesTo({ learned, position, deed }: PaxosActionRecord): number {
   if (!learned) return 0
   if (deed?.type === 'TRUNCATE') return deed.to
   return deed?.type === 'NOP' && deed.tombstone ? position + 1 : 0
 }
 
-function holesIn(actions: readonly LogAction[], begin: number, end: number): number[] {
+function holesIn(actions: readonly PaxosActionRecord[], begin: number, end: number): number[] {
   const holes: number[] = []
   let next = begin
   const reach = (position: number, place: { readonly file: string; readonly offset?: number }) => {
     if (holes.length + position - next > maxHoles) {
-      throw new LogDamageError(place, `more than ${maxHoles} positions are unknown before position ${position}`)
+      throw new ReplicatedLogDamageError(place, `more than ${maxHoles} positions are unknown before position ${position}`)
     }
     for (; next < position; next++) holes.push(next)
   }
@@ -87,7 +87,7 @@ function holesIn(actions: readonly LogAction[], begin: number, end: number): num
   return holes
 }
 
-function fold(learned: readonly LogAction[]): Map<string, LogVariable> {
+function fold(learned: readonly PaxosActionRecord[]): Map<string, LogVariable> {
   const variables = new Map<string, LogVariable>()
   for (const { position, deed, place } of learned) {
     if (deed?.type !== 'APPEND') continue

@@ -22,7 +22,7 @@ function learned({ value, place }: LevelDbValue): Buffer {
  * Marks the last writes as learned, because they may have been acknowledged before this replica learned of it. Keeping
  * them is safe: every master gets this copy, so no other value can be chosen.
  */
-export function settleTrailingWrites(files: LevelDbFiles): {
+export function markTrailingWritesLearned(files: LevelDbFiles): {
   readonly files: LevelDbFiles
   readonly settled: readonly number[]
 } {

@@ -10,7 +10,7 @@ const NOTHING = Buffer.alloc(0)
  * Holds the bytes that have arrived but were not consumed yet. Views into `bytes` stay valid until `fill` waits for
  * more, so a source chunk needs to be valid only until the next one is requested.
  */
-export class StreamWindow {
+export class BufferedStreamReader {
   /** The buffered bytes. Those from `at` on have not been consumed yet. */
   bytes: Buffer = NOTHING
   view = viewOf(NOTHING)

@@ -34,7 +34,7 @@ export function parseDataFileNames(files: readonly string[]): { snapshots: Snaps
 }
 
 /** Returns the log that holds the record after `base`, and all later ones. Logs do not start where snapshots do. */
-export function selectLogsAfter(logs: readonly LogFileInfo[], base: bigint): readonly LogFileInfo[] {
+export function selectTransactionLogsAfterZxid(logs: readonly LogFileInfo[], base: bigint): readonly LogFileInfo[] {
   const first = logs.findLastIndex(log => log.zxid <= base + 1n)
   return logs.slice(Math.max(first, 0))
 }

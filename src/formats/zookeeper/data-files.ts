@@ -11,7 +11,7 @@ export interface ZookeeperDataFiles {
   changedAt?(name: string): number | undefined
 }
 
-export interface VerifiedInspection {
+export interface VerifiedStateAtZxid {
   /**
    * How complete the state at `zxid` is. With `exact`, nothing later is known to be lost. With `up-to-damage`, later
    * transactions are lost.
@@ -25,7 +25,7 @@ export interface VerifiedInspection {
   readonly notes: readonly DamageNote[]
 }
 
-export interface UnverifiedInspection {
+export interface UnverifiableStateReport {
   readonly claim: 'none'
   readonly reason: string
   readonly notes: readonly DamageNote[]

@@ -6,18 +6,18 @@ import { decompressSnapshot } from './check-snapshot.ts'
 import type { LogFileInfo } from './choose-files.ts'
 import { DamagedFileError } from './damage.ts'
 import type { BaseSnapshot, ZookeeperDataFiles } from './data-files.ts'
-import { followTransactionLogs } from './follow-logs.ts'
+import { readTransactionLogsUntilGap } from './follow-logs.ts'
 import { AncestorTracker } from './lineage.ts'
 import { hashPath } from './path-hash.ts'
 import { computeTreeTotals, type ZnodeTotals } from './print-tree.ts'
 import { findPathsWithQuota, isQuotaPath, QuotaUsage } from './quota.ts'
-import { applyTransaction, type ReplayRules } from './replay.ts'
+import { applyTransaction, type ReplayRulesVersion } from './replay.ts'
 import { decodeSnapshot } from './snapshot.ts'
 import type { SnapshotZnode } from './snapshot-znode.ts'
 import type { Transaction } from './transaction.ts'
 import {
   createEmptyTree,
-  createNewServerTree,
+  createInitialZookeeperTree,
   getParentKey,
   indexEphemeralOwner,
   type Znode,
@@ -42,7 +42,7 @@ export interface ZnodeBatch {
 export class DataTree {
   /** The znodes that the logs change. */
   readonly tree: ZnodeTree
-  readonly rules: ReplayRules
+  readonly rules: ReplayRulesVersion
   readonly #files: ZookeeperDataFiles
   readonly #base: BaseSnapshot
   readonly #untouched: UnchangedZnodeStats
@@ -51,8 +51,8 @@ export class DataTree {
   /** For each snapshot index, the znode's number of children. */
   readonly #children: Uint32Array
 
-  constructor(files: ZookeeperDataFiles, base: BaseSnapshot, rules: ReplayRules) {
-    this.tree = base.snapshot ? createEmptyTree() : createNewServerTree(rules)
+  constructor(files: ZookeeperDataFiles, base: BaseSnapshot, rules: ReplayRulesVersion) {
+    this.tree = base.snapshot ? createEmptyTree() : createInitialZookeeperTree(rules)
     this.#files = files
     this.#base = base
     this.rules = rules
@@ -128,7 +128,7 @@ export class DataTree {
   async build(touched: ChangedPaths, logs: readonly LogFileInfo[], last: bigint): Promise<void> {
     let digest: Transaction['digest'] = null
     await this.buildUnproven(touched, apply =>
-      followTransactionLogs({
+      readTransactionLogsUntilGap({
         base: this.#base.zxid,
         logs,
         open: this.#files.open,

@@ -8,7 +8,7 @@ import { DigestTracker, type DigestVerdict, getEmptyTreeDigest } from './digest-
 import { LogChainReader } from './follow-logs.ts'
 import { estimateSnapshotEndTime } from './inspect.ts'
 import { applyTransaction } from './replay.ts'
-import { createNewServerTree, type ZnodeTree } from './tree.ts'
+import { createInitialZookeeperTree, type ZnodeTree } from './tree.ts'
 import { type LargestZnode, LargestZnodeTracker } from './znode-sizes.ts'
 
 export interface ZookeeperArchiveSummary {
@@ -71,7 +71,7 @@ export async function decodeZookeeperArchive(
         const recorded = seal.digestZxid ?? 0n
         snapshot = { ...snapshot, znodes: seal.znodes, sizes, latest: maxZxid(recorded, latestSeen) }
         const settledAfter = estimateSnapshotEndTime(entry.header.mtime?.getTime(), whole)
-        const tree = named.zxid === 0n && snapshot.latest === 0n ? createNewServerTree('3.4') : undefined
+        const tree = named.zxid === 0n && snapshot.latest === 0n ? createInitialZookeeperTree('3.4') : undefined
         young = tree
         const own = seal.treeDigest === undefined ? undefined : { zxid: recorded, tree: seal.treeDigest }
         trail = new DigestTracker(own ?? (latestSeen === 0n ? getEmptyTreeDigest(named.zxid) : undefined))

@@ -2,9 +2,9 @@
 
 import { isIdenticalAcl } from './acl.ts'
 import type { DataTree } from './data-tree.ts'
-import { findPossibleDifferences } from './possible-differences.ts'
+import { findZnodesWithDifferentHashes } from './possible-differences.ts'
 import { iterateZnodesByPath, type ZnodeWithPath } from './print-large.ts'
-import type { ReplayRules } from './replay.ts'
+import type { ReplayRulesVersion } from './replay.ts'
 import { getClientVisibleOwner, type Znode } from './tree.ts'
 
 const smallDiffBytes = 16 * 1024 * 1024
@@ -34,7 +34,7 @@ export async function* diffDataTrees(
   after: DataTree,
   wanted: (key: string) => boolean = () => true,
 ): AsyncGenerator<ZnodeDifference> {
-  const { has, bytes } = await findPossibleDifferences(before, after, wanted)
+  const { has, bytes } = await findZnodesWithDifferentHashes(before, after, wanted)
   // A small set of differences is loaded at once, and a large one in ranges.
   const held = bytes < smallDiffBytes ? Number.POSITIVE_INFINITY : rangeBytes
   const olds = iterateZnodesByPath(before, has, held)
@@ -99,7 +99,7 @@ export const znodeStatFields = [
 const sameStat = (before: Znode, after: Znode): boolean =>
   znodeStatFields.every(field => before[field] === after[field])
 
-const short = (znode: Znode | undefined, rules: ReplayRules): ZnodeSummaryFields | undefined =>
+const short = (znode: Znode | undefined, rules: ReplayRulesVersion): ZnodeSummaryFields | undefined =>
   znode && {
     isEphemeral: getClientVisibleOwner(znode.ephemeralOwner, rules) !== 0n,
     bytes: znode.data?.length ?? null,

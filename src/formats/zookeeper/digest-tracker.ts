@@ -3,7 +3,7 @@
 // of the leader (apache/zookeeper DataTree.serializeZxidDigest, PrepRequestProcessor.setTxnDigest).
 import { isNextZxid } from './choose-files.ts'
 import type { Transaction } from './transaction.ts'
-import { createNewServerTree } from './tree.ts'
+import { createInitialZookeeperTree } from './tree.ts'
 import { computeTreeDigest, isSupportedDigestVersion } from './tree-digest.ts'
 
 export interface TreeDigestAtZxid {
@@ -13,7 +13,7 @@ export interface TreeDigestAtZxid {
 
 export const getEmptyTreeDigest = (zxid: bigint): TreeDigestAtZxid => ({
   zxid,
-  tree: computeTreeDigest(createNewServerTree('3.6')).sums[0] ?? 0n,
+  tree: computeTreeDigest(createInitialZookeeperTree('3.6')).sums[0] ?? 0n,
 })
 
 export const getDigestAfterTransaction = ({ zxid, digest }: Transaction): TreeDigestAtZxid | undefined =>

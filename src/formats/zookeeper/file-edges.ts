@@ -3,7 +3,7 @@ import { adler32 } from './adler32.ts'
 import { isNextZxid, maxZxid, parseDataFileNames } from './choose-files.ts'
 import { DamagedFileError, formatHex } from './damage.ts'
 import { getDigestAfterTransaction, matchesLeaderDigest, type TreeDigestAtZxid } from './digest-tracker.ts'
-import { dataFoldersScript, isSnapshotCompleteScript, listDataFilesScript, shellTemplate } from './hot-copy.ts'
+import { setDataFolderVariablesScript, isSnapshotCompleteScript, listDataFilesScript, shellTemplate } from './hot-copy.ts'
 import { decodeTransaction, type Transaction } from './transaction.ts'
 import { isSupportedDigestVersion } from './tree-digest.ts'
 
@@ -13,10 +13,10 @@ const EDGE_BYTES = 16_384
  * `sh -c SCRIPT edges ROOT` prints lines of `NAME BASE64`. They hold the end of the newest snapshot, and the beginning
  * of the log with its zxid and of every later log. For all logs but the newest, they also hold the last records.
  */
-export const readFileEdgesScript = shellTemplate`set -eu
+export const printDataFileHeadsAndTailsScript = shellTemplate`set -eu
 LC_ALL=C
 export LC_ALL
-${dataFoldersScript}${listDataFilesScript}${isSnapshotCompleteScript}
+${setDataFolderVariablesScript}${listDataFilesScript}${isSnapshotCompleteScript}
 # Bisects between records and padding, which can be 64 MiB long.
 last_records() {
   low=0 high=$(stat -c %s "$1")
@@ -50,7 +50,7 @@ done
  * Returns a sign that the member's tree differs from its leader's, if there is one. That is no proof: compare the trees
  * to be sure.
  */
-export function findSignsOfDivergence(output: string): string | undefined {
+export function findSignsOfDivergenceFromLeader(output: string): string | undefined {
   const edges = new Map(
     output.split('\n').map(line => {
       const [name = '', ...pieces] = line.split(' ')

@@ -7,7 +7,7 @@ import { RecentTransactions } from './recent-transactions.ts'
 import type { Transaction } from './transaction.ts'
 import { decodeTransactionLog, type LogEnd, type LogRecord } from './transaction-log.ts'
 
-export interface LogChainResult {
+export interface TransactionLogContinuity {
   /** The last transaction reached without a gap, or the zxid of the base. */
   readonly last: bigint
   /** The first transaction after the base snapshot. */
@@ -25,7 +25,7 @@ export interface LogChainResult {
   readonly notes: readonly DamageNote[]
 }
 
-export interface FollowLogsOptions {
+export interface ReadLogsUntilGapOptions {
   readonly base: bigint
   readonly logs: readonly LogFileInfo[]
   readonly open: (file: string) => AsyncIterable<Uint8Array>
@@ -37,8 +37,8 @@ export interface FollowLogsOptions {
   readonly onRecord?: (transaction: Transaction) => void
 }
 
-/** Reads the logs that `selectLogsAfter` returned, and stops at the first gap. */
-export async function followTransactionLogs(following: FollowLogsOptions): Promise<LogChainResult> {
+/** Reads the logs that `selectTransactionLogsAfterZxid` returned, and stops at the first gap. */
+export async function readTransactionLogsUntilGap(following: ReadLogsUntilGapOptions): Promise<TransactionLogContinuity> {
   const chain = new LogChainReader(following)
   for (const log of following.logs) {
     if (chain.broken || chain.finished) break
@@ -53,7 +53,7 @@ export class LogChainReader {
   readonly #upTo: bigint | undefined
   readonly #settledAfter: number
   readonly #onTransaction: ((transaction: Transaction) => void) | undefined
-  readonly #onRecord: FollowLogsOptions['onRecord']
+  readonly #onRecord: ReadLogsUntilGapOptions['onRecord']
   readonly #notes: DamageNote[] = []
   readonly #recent = new RecentTransactions()
   #last: bigint
@@ -66,7 +66,7 @@ export class LogChainReader {
   broken = false
   finished = false
 
-  constructor({ base, upTo, settledAfter, onTransaction, onRecord }: Omit<FollowLogsOptions, 'logs' | 'open'>) {
+  constructor({ base, upTo, settledAfter, onTransaction, onRecord }: Omit<ReadLogsUntilGapOptions, 'logs' | 'open'>) {
     this.#base = base
     this.#last = base
     this.#upTo = upTo
@@ -102,7 +102,7 @@ export class LogChainReader {
     }
   }
 
-  result(): LogChainResult {
+  result(): TransactionLogContinuity {
     const reachesBase = this.#seen !== undefined && this.#seen >= this.#base
     const nothingEver = this.#base === 0n && this.#end === undefined
     const clean = nothingEver || (this.#end === 'padding' && reachesBase)

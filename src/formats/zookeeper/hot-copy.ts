@@ -15,7 +15,7 @@ export const SNAPSHOT_LINKED_MARKER = 'dcosctl-hot-copy: linked'
  * Sets the data folders from ROOT (`$1`). Unless `dataDir` and `dataLogDir` are set, the layout below ROOT is that of a
  * backup.
  */
-export const dataFoldersScript = shellTemplate`root=$1
+export const setDataFolderVariablesScript = shellTemplate`root=$1
 snapshots=$\{dataDir:-$root/snapshot}/version-2
 logs=$\{dataLogDir:-$root/transactions}/version-2
 logRoot=$\{logRoot:-$root}
@@ -66,10 +66,10 @@ data_end() {
  * `sh -c SCRIPT member ROOT` describes a stopped member: its epochs, its newest snapshot, and its
  * logs, oldest first.
  */
-export const describeMemberScript = shellTemplate`set -eu
+export const listEpochsAndDataFilesScript = shellTemplate`set -eu
 LC_ALL=C
 export LC_ALL
-${dataFoldersScript}${listDataFilesScript}
+${setDataFolderVariablesScript}${listDataFilesScript}
 for name in acceptedEpoch currentEpoch; do
   [ ! -e "$snapshots/$name" ] || echo "$name $(cat "$snapshots/$name")"
 done
@@ -79,10 +79,10 @@ echo end
 `
 
 /** `sh -c SCRIPT log ROOT NAME` prints that log without most of its padding. */
-export const printLogScript = shellTemplate`set -eu
+export const printLogWithoutPaddingScript = shellTemplate`set -eu
 LC_ALL=C
 export LC_ALL
-${dataFoldersScript}${findDataEndScript}
+${setDataFolderVariablesScript}${findDataEndScript}
 head -c "$(data_end "$logs/$2")" "$logs/$2"
 `
 
@@ -97,7 +97,7 @@ head -c "$(data_end "$logs/$2")" "$logs/$2"
  * ZooKeeper 3.4 writes its first snapshot after 50,000 to 100,000 transactions. Until then all of them
  * are in its logs, and the copy begins with the empty `snapshot.0` of a new server.
  *
- * `keep`, without a `logRoot`, leaves the copy in FOLDER on the same disk, for `streamSavedZookeeperScript`. Logs are real copies
+ * `keep`, without a `logRoot`, leaves the copy in FOLDER on the same disk, for `streamSavedZookeeperCopyScript`. Logs are real copies
  * there, because servers may change their last log in place (FileTxnLog.java truncate, append).
  *
  * Exit 3: neither a complete snapshot nor all logs, or files kept changing; try another member.
@@ -106,7 +106,7 @@ export const zookeeperCopyScript = shellTemplate`set -eu
 umask 077
 LC_ALL=C
 export LC_ALL
-${dataFoldersScript}ask=$\{2-}
+${setDataFolderVariablesScript}ask=$\{2-}
 keep=$\{3-}
 
 say() { echo "dcosctl-hot-copy: $*" >&2; }
@@ -265,6 +265,6 @@ tar -C "$stage" --no-recursion -cf - "$@" -C "$logStage" $ofLogs || [ $? -eq 1 ]
  * `sh -c SCRIPT kept FOLDER` prints, as a tar, the copy of ZooKeeper's files that `zookeeperCopyScript` saved in
  * FOLDER.
  */
-export const streamSavedZookeeperScript = shellTemplate`set -eu
+export const streamSavedZookeeperCopyScript = shellTemplate`set -eu
 tar -C "$1" --no-recursion -cf - -T "$1/names" || [ $? -eq 1 ]
 `

@@ -4,13 +4,13 @@
 import { OPEN_ACL } from './acl.ts'
 import { AclIdTable } from './acl-ids.ts'
 import type { DataTree } from './data-tree.ts'
-import type { ReplayRules } from './replay.ts'
+import type { ReplayRulesVersion } from './replay.ts'
 import { CONTAINER_OWNER, getClientVisibleOwner, type Znode } from './tree.ts'
 import { encodeSnapshot } from './write-snapshot.ts'
 import { dcosctlZnodePath, isAtOrBelow } from './znode-path.ts'
 
 /** A znode that is added to those in the backup. */
-export interface AddedZnode {
+export interface ZnodeAddedByRestore {
   readonly path: string
   readonly data: Buffer
   /** Number of children that are added with it. */
@@ -24,10 +24,10 @@ export interface AddedZnode {
  */
 export type SupportedZnodeKinds = 'none' | 'containers' | 'containers-and-ttl'
 
-export interface RestoreImageOptions {
+export interface RestoreSnapshotOptions {
   /** The epoch of the restore snapshot. No zxid in the snapshot is greater than this epoch with counter 0. */
   readonly epoch: bigint
-  readonly own: readonly AddedZnode[]
+  readonly own: readonly ZnodeAddedByRestore[]
   /** The creation time of the added znodes, in ms. */
   readonly now: number
   readonly marks: SupportedZnodeKinds
@@ -39,7 +39,7 @@ export interface RestoreImageOptions {
 }
 
 /** The numbers of znodes that a restore leaves out, keeps, or may make persistent. */
-export interface ImageZnodeCounts {
+export interface RestoreSnapshotZnodeCounts {
   readonly ephemerals: number
   readonly containers: number
   readonly ttl: number
@@ -48,22 +48,22 @@ export interface ImageZnodeCounts {
 
 const isOwn = (key: string): boolean => isAtOrBelow(key, dcosctlZnodePath)
 
-export const getImageFileName = (epoch: bigint): string => `snapshot.${(epoch << 32n).toString(16)}`
+export const getRestoreSnapshotFileName = (epoch: bigint): string => `snapshot.${(epoch << 32n).toString(16)}`
 
 /**
  * Encodes the snapshot from which a restore starts the members. The state is read twice, first to collect the ACLs in
  * use.
  */
-export async function* encodeRestoreImage(state: DataTree, options: RestoreImageOptions): AsyncGenerator<Buffer> {
+export async function* encodeRestoreSnapshot(state: DataTree, options: RestoreSnapshotOptions): AsyncGenerator<Buffer> {
   const acls = new AclIdTable()
-  for await (const batch of imageZnodes(state, options)) {
+  for await (const batch of restoreSnapshotZnodes(state, options)) {
     for (const [, { acl }] of batch) if (acl) acls.idOfShared(acl)
   }
-  yield* encodeSnapshot(acls, imageZnodes(state, options))
+  yield* encodeSnapshot(acls, restoreSnapshotZnodes(state, options))
 }
 
 /** Counts the znodes that a restore keeps and leaves out. `kib` is an upper bound for the size of its snapshot. */
-export async function measureRestoreImage(state: DataTree): Promise<{ leftOut: ImageZnodeCounts; kib: number }> {
+export async function measureRestoreSnapshot(state: DataTree): Promise<{ leftOut: RestoreSnapshotZnodeCounts; kib: number }> {
   const leftOut = { ephemerals: 0, containers: 0, ttl: 0, kept: 0 }
   let bytes = 64 * 1024 * 1024
   for await (const batch of state.parentsFirst()) {
@@ -81,12 +81,12 @@ export async function measureRestoreImage(state: DataTree): Promise<{ leftOut: I
   return { leftOut, kib: Math.ceil(bytes / 1024) }
 }
 
-const isEphemeral = (owner: bigint, rules: ReplayRules): boolean => getClientVisibleOwner(owner, rules) !== 0n
+const isEphemeral = (owner: bigint, rules: ReplayRulesVersion): boolean => getClientVisibleOwner(owner, rules) !== 0n
 
 /** Yields the znodes of the restore snapshot in batches, parents before their children. */
-async function* imageZnodes(
+async function* restoreSnapshotZnodes(
   state: DataTree,
-  options: RestoreImageOptions,
+  options: RestoreSnapshotOptions,
 ): AsyncGenerator<readonly (readonly [string, Znode])[]> {
   for await (const batch of state.parentsFirst()) yield kept(batch, state.rules, options)
   yield options.own.map(one => [one.path, ownZnode(one, options)] as const)
@@ -94,8 +94,8 @@ async function* imageZnodes(
 
 function kept(
   batch: readonly (readonly [string, Znode])[],
-  rules: ReplayRules,
-  { marks, config }: RestoreImageOptions,
+  rules: ReplayRulesVersion,
+  { marks, config }: RestoreSnapshotOptions,
 ): readonly (readonly [string, Znode])[] {
   return batch
     .filter(([key, { ephemeralOwner }]) => !isOwn(key) && !isEphemeral(ephemeralOwner, rules))
@@ -110,7 +110,7 @@ function kept(
 const knows = (marks: SupportedZnodeKinds, owner: bigint): boolean =>
   marks === 'containers-and-ttl' || (marks === 'containers' && owner === CONTAINER_OWNER)
 
-function ownZnode({ data, children }: AddedZnode, { epoch, now }: RestoreImageOptions): Znode {
+function ownZnode({ data, children }: ZnodeAddedByRestore, { epoch, now }: RestoreSnapshotOptions): Znode {
   const zxid = epoch << 32n
   return {
     data,

@@ -7,15 +7,15 @@ import {
   maxZxid,
   parseDataFileNames,
   type SnapshotFileInfo,
-  selectLogsAfter,
+  selectTransactionLogsAfterZxid,
 } from './choose-files.ts'
 import { DamagedFileError, type DamageNote, formatHex } from './damage.ts'
-import type { BaseSnapshot, UnverifiedInspection, VerifiedInspection, ZookeeperDataFiles } from './data-files.ts'
+import type { BaseSnapshot, UnverifiableStateReport, VerifiedStateAtZxid, ZookeeperDataFiles } from './data-files.ts'
 import { DataTree } from './data-tree.ts'
-import { followTransactionLogs, type LogChainResult } from './follow-logs.ts'
-import type { ReplayRules } from './replay.ts'
+import { readTransactionLogsUntilGap, type TransactionLogContinuity } from './follow-logs.ts'
+import type { ReplayRulesVersion } from './replay.ts'
 
-export interface InspectOptions {
+export interface RebuildTreeOptions {
   /** The zxid to stop at. Defaults to the last transaction. */
   readonly upTo?: bigint | undefined
   /**
@@ -24,14 +24,14 @@ export interface InspectOptions {
    */
   readonly fuzzEnd?: bigint | undefined
   /** The replay rules. Defaults to those of the version that wrote the files. */
-  readonly rules?: ReplayRules
+  readonly rules?: ReplayRulesVersion
 }
 
-export interface InspectedZookeeperState extends VerifiedInspection {
+export interface InspectedZookeeperState extends VerifiedStateAtZxid {
   readonly state: DataTree
 }
 
-export type ZookeeperInspection = InspectedZookeeperState | UnverifiedInspection
+export type ZookeeperInspection = InspectedZookeeperState | UnverifiableStateReport
 
 /**
  * The largest clock difference between the member that wrote a snapshot and the leader. DC/OS does not start ZooKeeper
@@ -53,12 +53,12 @@ export function estimateSnapshotEndTime(
 }
 
 /** Builds the state from the newest snapshot that gives a verifiable one. Throws only if the files can't be read. */
-export async function inspectZookeeperFiles(
+export async function rebuildAndVerifyZookeeperTree(
   files: ZookeeperDataFiles,
-  options: InspectOptions = {},
+  options: RebuildTreeOptions = {},
 ): Promise<ZookeeperInspection> {
   const { snapshots, logs } = parseDataFileNames(files.names)
-  const refused = (reason: string, notes: readonly DamageNote[]): UnverifiedInspection => ({
+  const refused = (reason: string, notes: readonly DamageNote[]): UnverifiableStateReport => ({
     claim: 'none',
     reason,
     notes,
@@ -76,12 +76,12 @@ export async function inspectZookeeperFiles(
       noted = noted.add(key)
     }
   }
-  for await (const base of listBaseSnapshots(files, snapshots, logs, options, note)) {
+  for await (const base of iterateIntactSnapshotsNewestFirst(files, snapshots, logs, options, note)) {
     const upTo = options.upTo
     if (upTo !== undefined && base.zxid > upTo) continue
-    const needed = selectLogsAfter(logs, base.zxid)
+    const needed = selectTransactionLogsAfterZxid(logs, base.zxid)
     const touched = createChangedPaths()
-    const chain = await followTransactionLogs({
+    const chain = await readTransactionLogsUntilGap({
       base: base.zxid,
       logs: needed,
       open: files.open,
@@ -154,11 +154,11 @@ export async function checkSnapshotFile(
 }
 
 /** Yields the snapshots to build on, newest first. Damaged ones are reported to `note` and skipped. */
-export async function* listBaseSnapshots(
+export async function* iterateIntactSnapshotsNewestFirst(
   files: ZookeeperDataFiles,
   snapshots: readonly SnapshotFileInfo[],
   logs: readonly LogFileInfo[],
-  options: InspectOptions,
+  options: RebuildTreeOptions,
   note: (notes: readonly DamageNote[]) => void,
 ): AsyncGenerator<BaseSnapshot, undefined> {
   let newest = true
@@ -195,7 +195,7 @@ export async function* listBaseSnapshots(
 }
 
 /** Returns the reason why the tree might not be the state at the end of the logs, if there is one. */
-function findReasonForDoubt(base: BaseSnapshot, chain: LogChainResult): DamageNote | undefined {
+function findReasonForDoubt(base: BaseSnapshot, chain: TransactionLogContinuity): DamageNote | undefined {
   const file = base.snapshot?.file ?? 'the logs'
   const reached = `logs up to ${formatHex(chain.last)}`
   if (!base.snapshot && chain.records === 0)

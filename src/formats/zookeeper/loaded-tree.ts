@@ -1,11 +1,11 @@
 // Builds the tree that a server would load from its files, even if it is wrong. Unlike `inspect`, a server skips lost
 // transactions (apache/zookeeper FileTxnSnapLog.restore).
 import { createChangedPaths, recordChangedPaths } from './changed-paths.ts'
-import { maxZxid, parseDataFileNames, selectLogsAfter } from './choose-files.ts'
+import { maxZxid, parseDataFileNames, selectTransactionLogsAfterZxid } from './choose-files.ts'
 import { DamagedFileError, formatHex } from './damage.ts'
 import type { BaseSnapshot, ZookeeperDataFiles } from './data-files.ts'
 import { DataTree } from './data-tree.ts'
-import { listBaseSnapshots } from './inspect.ts'
+import { iterateIntactSnapshotsNewestFirst } from './inspect.ts'
 import type { Transaction } from './transaction.ts'
 import { decodeTransactionLog } from './transaction-log.ts'
 
@@ -18,7 +18,7 @@ export type LoadTreeResult = { readonly state: DataTree } | { readonly why: stri
 /** Builds the tree up to `zxid`, which the server must have applied before its files were copied. */
 export async function loadTreeLikeServer(files: ZookeeperDataFiles, zxid: bigint): Promise<LoadTreeResult> {
   const { snapshots, logs } = parseDataFileNames(files.names)
-  const { value: base } = await listBaseSnapshots(files, snapshots, logs, {}, () => {}).next()
+  const { value: base } = await iterateIntactSnapshotsNewestFirst(files, snapshots, logs, {}, () => {}).next()
   if (!base) return { why: 'its snapshot is damaged', isRace: false }
   if (maxZxid(base.zxid, maxZxid(base.latestSeen, base.fuzzEnd ?? 0n)) > zxid)
     return { why: `its snapshot is newer than ${formatHex(zxid)}`, isRace: true }
@@ -49,7 +49,7 @@ async function replayLogs(
   apply: (transaction: Transaction) => void,
 ): Promise<bigint> {
   let last = base.zxid
-  for (const { file } of selectLogsAfter(parseDataFileNames(files.names).logs, base.zxid)) {
+  for (const { file } of selectTransactionLogsAfterZxid(parseDataFileNames(files.names).logs, base.zxid)) {
     for await (const part of decodeTransactionLog(files.open(file))) {
       for (const { transaction } of part.kind === 'records' ? part.records : []) {
         if (transaction.zxid > upTo) return last

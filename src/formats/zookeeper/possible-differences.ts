@@ -9,17 +9,17 @@ import type { Znode } from './tree.ts'
  * The znodes whose digests differ. Two different znodes with the same 128-bit digest would be missed: with a million
  * znodes per side, that is a chance of 1 in 10^26.
  */
-export interface PossibleDifferences {
+export interface ZnodesWithDifferentHashes {
   readonly has: (key: string) => boolean
   /** The total size of these znodes' data and paths. */
   readonly bytes: number
 }
 
-export async function findPossibleDifferences(
+export async function findZnodesWithDifferentHashes(
   before: DataTree,
   after: DataTree,
   wanted: (key: string) => boolean,
-): Promise<PossibleDifferences> {
+): Promise<ZnodesWithDifferentHashes> {
   const keys = new Set<string>()
   let bytes = 0
   const suspect = (key: string, { data }: Znode) => {

@@ -1,13 +1,13 @@
 // Formats a tree as lines of JSON.
 
 import { formatHex } from './damage.ts'
-import type { UnverifiedInspection, VerifiedInspection } from './data-files.ts'
+import type { UnverifiableStateReport, VerifiedStateAtZxid } from './data-files.ts'
 import { type ByteString, decodeZookeeperText } from './jute.ts'
-import type { ReplayRules } from './replay.ts'
+import type { ReplayRulesVersion } from './replay.ts'
 import { getClientVisibleOwner, type Znode, type ZnodeTree } from './tree.ts'
 
 /** Formats the only output line for files whose state can't be verified. */
-export const formatUnverifiedLine = ({ claim, reason, notes }: UnverifiedInspection): string =>
+export const formatUnverifiableStateJsonLine = ({ claim, reason, notes }: UnverifiableStateReport): string =>
   JSON.stringify({ zxid: null, znodes: 0, claim, reason, notes })
 
 export interface ZnodeTotals {
@@ -16,7 +16,7 @@ export interface ZnodeTotals {
   readonly ephemerals: number
 }
 
-export function computeTreeTotals({ znodes }: ZnodeTree, rules: ReplayRules): ZnodeTotals {
+export function computeTreeTotals({ znodes }: ZnodeTree, rules: ReplayRulesVersion): ZnodeTotals {
   let dataBytes = 0
   let ephemerals = 0
   for (const handle of znodes.handles()) {
@@ -27,7 +27,7 @@ export function computeTreeTotals({ znodes }: ZnodeTree, rules: ReplayRules): Zn
 }
 
 export function formatJsonHeaderLine(
-  proven: VerifiedInspection,
+  proven: VerifiedStateAtZxid,
   totals: ZnodeTotals,
   sessions: ZnodeTree['sessions'],
 ): string {
@@ -60,7 +60,7 @@ function jsonLine(value: unknown): string {
 }
 
 /** Formats a znode as a JSON line. `path` must come from `znodeKeyToPath`. */
-export function formatZnodeJsonLine(path: string, znode: Znode, rules: ReplayRules): string {
+export function formatZnodeJsonLine(path: string, znode: Znode, rules: ReplayRulesVersion): string {
   return jsonLine({
     path,
     dataBase64: znode.data?.toString('base64') ?? null,

@@ -13,13 +13,13 @@ import type { ZnodeHandle } from './znode-table.ts'
  * parents that changed while the snapshot was written. 3.6 keeps the greater value, and 3.4 does not always
  * (ZOOKEEPER-3249, ZOOKEEPER-3642).
  */
-export type ReplayRules = '3.4' | '3.6'
+export type ReplayRulesVersion = '3.4' | '3.6'
 
 /** Applies a transaction to the tree. Its data is copied, so the transaction's buffer may be reused. */
 export function applyTransaction(
   tree: ZnodeTree,
   transaction: Transaction,
-  rules: ReplayRules,
+  rules: ReplayRulesVersion,
   change: TxnBody = transaction.change,
 ): void {
   switch (change.kind) {
@@ -65,7 +65,7 @@ export function applyTransaction(
 
 type Create = Extract<TxnBody, { kind: 'create' }>
 
-function create(tree: ZnodeTree, { zxid, time, session }: Transaction, change: Create, rules: ReplayRules): void {
+function create(tree: ZnodeTree, { zxid, time, session }: Transaction, change: Create, rules: ReplayRulesVersion): void {
   const { path, data } = change
   const { znodes } = tree
   const parent = parentOf(tree, path)
@@ -88,7 +88,7 @@ function create(tree: ZnodeTree, { zxid, time, session }: Transaction, change: C
   indexEphemeralOwner(tree, handle)
 }
 
-function removeAt(tree: ZnodeTree, path: ByteSpan, zxid: bigint, rules: ReplayRules): void {
+function removeAt(tree: ZnodeTree, path: ByteSpan, zxid: bigint, rules: ReplayRulesVersion): void {
   const { znodes } = tree
   const handle = path.length === 0 ? 0 : znodes.find(path.bytes, path.start, path.end)
   const parent = parentOf(tree, path)

@@ -2,7 +2,7 @@
 // A 16-byte header, then blocks after their length (xerial/snappy-java SnappyOutputStream).
 
 import { decodeSnappy, SnappyDamageError } from '../snappy.ts'
-import { StreamWindow } from './byte-window.ts'
+import { BufferedStreamReader } from './byte-window.ts'
 import { DamagedFileError } from './damage.ts'
 
 const MAGIC = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00])
@@ -12,7 +12,7 @@ const LARGEST_BLOCK = 64 * 1024 * 1024
 
 /** Decompresses a snappy-java stream. Throws `DamagedFileError` with the offset in the compressed file. */
 export async function* decompressSnappyStream(compressed: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-  const window = new StreamWindow(compressed)
+  const window = new BufferedStreamReader(compressed)
   try {
     if (!(await window.fill(HEADER_BYTES)) || !window.bytes.subarray(window.at, window.at + 8).equals(MAGIC)) {
       throw new DamagedFileError(0, 'the header of a snappy-java stream', window.bytes.subarray(0, 8).toString('hex'))

@@ -3,7 +3,7 @@
 
 import type { Acl } from './acl.ts'
 import { readInt32BE } from './big-endian.ts'
-import { StreamWindow } from './byte-window.ts'
+import { BufferedStreamReader } from './byte-window.ts'
 import { DamagedFileError, formatHex } from './damage.ts'
 import { type ByteString, JuteReader } from './jute.ts'
 import { PERSISTED_STAT_BYTES, SnapshotZnode } from './snapshot-znode.ts'
@@ -44,7 +44,7 @@ export type SnapshotPart =
  * to drop the znodes before it. Throws `DamagedFileError`.
  */
 export async function* decodeSnapshot(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<SnapshotPart> {
-  const window = new StreamWindow(bytes)
+  const window = new BufferedStreamReader(bytes)
   try {
     await header(window)
     yield { kind: 'sessions', sessions: await sessions(window) }
@@ -62,7 +62,7 @@ export async function* decodeSnapshot(bytes: AsyncIterable<Uint8Array>): AsyncGe
   }
 }
 
-async function header(window: StreamWindow): Promise<void> {
+async function header(window: BufferedStreamReader): Promise<void> {
   await want(window, FILE_HEADER_BYTES, 'the header of a snapshot')
   const magic = window.bytes.readInt32BE(window.at)
   if (magic !== SNAPSHOT_MAGIC) throw new DamagedFileError(0, 'ZKSN, the mark of a snapshot', formatHex(magic >>> 0))
@@ -71,7 +71,7 @@ async function header(window: StreamWindow): Promise<void> {
   window.take(FILE_HEADER_BYTES)
 }
 
-async function sessions(window: StreamWindow): Promise<Session[]> {
+async function sessions(window: BufferedStreamReader): Promise<Session[]> {
   const found: Session[] = []
   for (let left = await count(window, 'a count of sessions'); left > 0; left--) {
     const jute = await reader(window, 12, 'a session')
@@ -81,7 +81,7 @@ async function sessions(window: StreamWindow): Promise<Session[]> {
   return found
 }
 
-async function aclTable(window: StreamWindow): Promise<Map<bigint, Acl[]>> {
+async function aclTable(window: BufferedStreamReader): Promise<Map<bigint, Acl[]>> {
   const table = new Map<bigint, Acl[]>()
   for (let left = await count(window, 'a count of ACLs'); left > 0; left--) {
     const id = (await reader(window, 8, 'the id of an ACL')).long()
@@ -98,7 +98,7 @@ async function aclTable(window: StreamWindow): Promise<Map<bigint, Acl[]>> {
 }
 
 /** Reads a batch of znodes, and returns it early rather than wait for more bytes. */
-async function someZnodes(window: StreamWindow): Promise<{ znodes: SnapshotZnode[]; ended: boolean }> {
+async function someZnodes(window: BufferedStreamReader): Promise<{ znodes: SnapshotZnode[]; ended: boolean }> {
   const znodes: SnapshotZnode[] = []
   while (znodes.length < ZNODES_AT_ONCE) {
     if (window.available < 4) {
@@ -141,7 +141,7 @@ async function someZnodes(window: StreamWindow): Promise<{ znodes: SnapshotZnode
   return { znodes, ended: false }
 }
 
-async function seals(window: StreamWindow, znodes: number): Promise<SnapshotTrailer> {
+async function seals(window: BufferedStreamReader, znodes: number): Promise<SnapshotTrailer> {
   await seal(window, 'the first seal')
   let digest: Omit<SnapshotTrailer, 'znodes'> = { digestZxid: null }
   // The remaining length shows what follows: a digest has 33 bytes (version 2), the last zxid 21, and both 54.
@@ -160,7 +160,7 @@ async function seals(window: StreamWindow, znodes: number): Promise<SnapshotTrai
   return { znodes, ...digest }
 }
 
-async function digestSection(window: StreamWindow): Promise<Omit<SnapshotTrailer, 'znodes'>> {
+async function digestSection(window: BufferedStreamReader): Promise<Omit<SnapshotTrailer, 'znodes'>> {
   const jute = await reader(window, 12, 'a digest')
   const digestZxid = jute.unsignedLong()
   const version = jute.int()
@@ -175,7 +175,7 @@ async function digestSection(window: StreamWindow): Promise<Omit<SnapshotTrailer
 }
 
 /** Verifies a seal: the Adler-32 of all preceding bytes as a long, followed by the string "/". */
-async function seal(window: StreamWindow, what: string): Promise<void> {
+async function seal(window: BufferedStreamReader, what: string): Promise<void> {
   const wanted = BigInt(window.checksum())
   const offset = window.position
   const jute = await reader(window, 13, what)
@@ -187,7 +187,7 @@ async function seal(window: StreamWindow, what: string): Promise<void> {
   window.take(13)
 }
 
-async function count(window: StreamWindow, what: string): Promise<number> {
+async function count(window: BufferedStreamReader, what: string): Promise<number> {
   const jute = await reader(window, 4, what)
   const value = jute.int()
   if (value < -1) throw new DamagedFileError(window.position, what, String(value))
@@ -195,7 +195,7 @@ async function count(window: StreamWindow, what: string): Promise<number> {
   return value
 }
 
-async function string(window: StreamWindow, what: string): Promise<ByteString> {
+async function string(window: BufferedStreamReader, what: string): Promise<ByteString> {
   const length = (await reader(window, 4, what)).int()
   checkLength(window.position, length, 0, `the length of ${what}`)
   await want(window, 4 + length, what)
@@ -204,12 +204,12 @@ async function string(window: StreamWindow, what: string): Promise<ByteString> {
   return text
 }
 
-async function reader(window: StreamWindow, bytes: number, what: string): Promise<JuteReader> {
+async function reader(window: BufferedStreamReader, bytes: number, what: string): Promise<JuteReader> {
   await want(window, bytes, what)
   return new JuteReader(window.bytes, window.at)
 }
 
-async function want(window: StreamWindow, bytes: number, what: string): Promise<void> {
+async function want(window: BufferedStreamReader, bytes: number, what: string): Promise<void> {
   if (window.available >= bytes || (await window.fill(bytes))) return
   throw new DamagedFileError(window.position, what, `the end of the file after ${window.available} bytes of it`)
 }

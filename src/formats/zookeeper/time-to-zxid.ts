@@ -1,9 +1,9 @@
 // Finds the transaction for a time, and the time of a transaction.
 // Times are those of the leaders' clocks, which may step back.
 
-import { maxZxid, parseDataFileNames, selectLogsAfter } from './choose-files.ts'
+import { maxZxid, parseDataFileNames, selectTransactionLogsAfterZxid } from './choose-files.ts'
 import type { ZookeeperDataFiles } from './data-files.ts'
-import { followTransactionLogs } from './follow-logs.ts'
+import { readTransactionLogsUntilGap } from './follow-logs.ts'
 import { checkSnapshotFile } from './inspect.ts'
 
 export interface TransactionTimeline {
@@ -57,7 +57,7 @@ export async function readTransactionTimeline(
     if (!isPast) strict = zxid
     if (time <= moment) loose = zxid
   }
-  await followTransactionLogs({ base, logs: selectLogsAfter(logs, base), open: files.open, onTransaction })
+  await readTransactionLogsUntilGap({ base, logs: selectTransactionLogsAfterZxid(logs, base), open: files.open, onTransaction })
   return {
     earliest: earliest?.zxid ?? fuzzEnd,
     earliestTime: earliest?.time,

@@ -2,7 +2,7 @@
 // preallocated with zeros (apache/zookeeper FileTxnLog.java).
 
 import { adler32FromView } from './adler32.ts'
-import { StreamWindow } from './byte-window.ts'
+import { BufferedStreamReader } from './byte-window.ts'
 import { DamagedFileError, formatHex } from './damage.ts'
 import { FILE_HEADER_BYTES, FORMAT_VERSION, MAX_FIELD_BYTES } from './snapshot.ts'
 import { decodeTransaction, type Transaction } from './transaction.ts'
@@ -45,7 +45,7 @@ export type LogPart =
 
 /** Yields records in batches, then how the log ends. Every record was verified. */
 export async function* decodeTransactionLog(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<LogPart> {
-  const window = new StreamWindow(bytes)
+  const window = new BufferedStreamReader(bytes)
   try {
     const badHeader = await headerTrouble(window)
     if (badHeader) {
@@ -70,7 +70,7 @@ export async function* decodeTransactionLog(bytes: AsyncIterable<Uint8Array>): A
   }
 }
 
-async function headerTrouble(window: StreamWindow): Promise<DamagedFileError | undefined> {
+async function headerTrouble(window: BufferedStreamReader): Promise<DamagedFileError | undefined> {
   if (!(await window.fill(FILE_HEADER_BYTES))) {
     return new DamagedFileError(0, 'the 16-byte header of a transaction log', `a file of ${window.available} bytes`)
   }
@@ -88,7 +88,7 @@ interface SomeRecords {
 }
 
 /** Reads a batch of records. It stops before the first bad one, and leaves the window there. */
-async function someRecords(window: StreamWindow): Promise<SomeRecords> {
+async function someRecords(window: BufferedStreamReader): Promise<SomeRecords> {
   const records: LogRecord[] = []
   while (records.length < RECORDS_AT_ONCE) {
     if (window.available < FRAME_BYTES) {
@@ -122,7 +122,7 @@ async function someRecords(window: StreamWindow): Promise<SomeRecords> {
   return { records }
 }
 
-function wholeRecord({ bytes, view, at, position: offset }: StreamWindow, length: number): Transaction {
+function wholeRecord({ bytes, view, at, position: offset }: BufferedStreamReader, length: number): Transaction {
   const start = at + FRAME_BYTES
   const end = start + length
   const mark = bytes[end]
@@ -145,7 +145,7 @@ function wholeRecord({ bytes, view, at, position: offset }: StreamWindow, length
  * damaged.
  */
 async function endAt(
-  window: StreamWindow,
+  window: BufferedStreamReader,
   trouble: DamagedFileError,
   otherwise: 'torn' | 'no-header',
 ): Promise<LogEnd> {
@@ -161,7 +161,7 @@ async function endAt(
 }
 
 /** Searches for the next record with a right checksum. */
-async function nextWholeRecord(window: StreamWindow): Promise<{ offset: number; zxid: bigint } | undefined> {
+async function nextWholeRecord(window: BufferedStreamReader): Promise<{ offset: number; zxid: bigint } | undefined> {
   const least = FRAME_BYTES + SMALLEST_BODY + 2
   while (window.available >= least || (await window.fill(least))) {
     window.take(1)
@@ -180,7 +180,7 @@ async function nextWholeRecord(window: StreamWindow): Promise<{ offset: number; 
   return undefined
 }
 
-async function zerosOrHole(window: StreamWindow): Promise<LogEnd> {
+async function zerosOrHole(window: BufferedStreamReader): Promise<LogEnd> {
   const offset = window.position
   let zeros = 0
   while (await window.fill(1)) {

@@ -11,7 +11,7 @@ const DIGEST_VERSION = 2
 export const isSupportedDigestVersion = (version: number): boolean => version === DIGEST_VERSION
 
 /** True if this server version keeps a tree digest (3.6 and later). Undefined if the version is unknown. */
-export const hasTreeDigest = (serverVersion: string | undefined): boolean | undefined =>
+export const serverVersionHasTreeDigest = (serverVersion: string | undefined): boolean | undefined =>
   serverVersion === undefined ? undefined : !/^3\.[0-5]\./.test(serverVersion)
 
 const NOT_COVERED = Buffer.from('/zookeeper/')

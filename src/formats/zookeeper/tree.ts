@@ -29,7 +29,7 @@ export const createEmptyTree = (): ZnodeTree => ({
 })
 
 /** The tree of a new server (DataTree's constructor). /zookeeper/config came with 3.5. */
-export function createNewServerTree(rules: '3.4' | '3.6'): ZnodeTree {
+export function createInitialZookeeperTree(rules: '3.4' | '3.6'): ZnodeTree {
   const tree = createEmptyTree()
   const { znodes } = tree
   const add = (path: string, children: number): ZnodeHandle => {

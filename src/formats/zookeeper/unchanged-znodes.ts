@@ -3,7 +3,7 @@
 import type { Acl } from './acl.ts'
 import { OPEN_ACL } from './acl.ts'
 import { type ZnodeTotals, znodeKeyToPath } from './print-tree.ts'
-import type { ReplayRules } from './replay.ts'
+import type { ReplayRulesVersion } from './replay.ts'
 import type { SnapshotZnode } from './snapshot-znode.ts'
 import { getClientVisibleOwner, type Znode } from './tree.ts'
 import { TreeDigest } from './tree-digest.ts'
@@ -24,7 +24,7 @@ export const snapshotZnodeToZnode = (found: SnapshotZnode, children: number, acl
 })
 
 export class UnchangedZnodeStats {
-  readonly #rules: ReplayRules
+  readonly #rules: ReplayRulesVersion
   readonly #samples: string[] = []
   #znodes = 0
   #dataBytes = 0
@@ -36,7 +36,7 @@ export class UnchangedZnodeStats {
   /** The key of the first znode whose ACL is missing from the snapshot's table. */
   withoutAcl: string | undefined
 
-  constructor(rules: ReplayRules) {
+  constructor(rules: ReplayRulesVersion) {
     this.#rules = rules
   }
 

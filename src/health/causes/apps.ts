@@ -2,14 +2,14 @@
 import { formatShortList } from '../../base/text/format-list.ts'
 import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
 import { buildSudoExecCommand, dcosUnits } from '../../cluster/dcos/units.ts'
-import { getCurrentValue } from '../cluster-status.ts'
+import { getQueryValueIfAnswered } from '../cluster-status.ts'
 import { describeZnodeLoss, znodesLostCauseId } from '../znodes-lost.ts'
-import { type CauseRule, type ClusterEvidence, type DetectedCause, formatUtcMinute } from './cause.ts'
+import { type DiagnosisRule, type ClusterEvidence, type CauseFoundByRule, formatUtcMinute } from './cause.ts'
 
-const appsLostRule: CauseRule = {
+const appsLostRule: DiagnosisRule = {
   id: 'apps-lost',
   find({ masters, apps, backup }) {
-    const [now, then] = [getCurrentValue(apps)?.all, getCurrentValue(backup)?.apps]
+    const [now, then] = [getQueryValueIfAnswered(apps)?.all, getQueryValueIfAnswered(backup)?.apps]
     if (!then || now === undefined || now >= then.count) return []
     const says = `Marathon has ${now} of the ${then.count} apps that it had in backup ${then.backup}.`
     const restore = `dcosctl restore ${then.backup} --only`
@@ -31,13 +31,13 @@ const appsLostRule: CauseRule = {
   },
 }
 
-const appsUnhealthyRule: CauseRule = {
+const appsUnhealthyRule: DiagnosisRule = {
   id: 'apps-unhealthy',
   find({ apps, backup }) {
-    const { unhealthy = [], deploying } = getCurrentValue(apps) ?? {}
+    const { unhealthy = [], deploying } = getQueryValueIfAnswered(apps) ?? {}
     const ids = unhealthy.filter(id => !deploying?.apps.includes(id))
     if (ids.length === 0) return []
-    const newest = getCurrentValue(backup)?.newest?.backup
+    const newest = getQueryValueIfAnswered(backup)?.newest?.backup
     const next = [
       'see what they lack:  dcosctl check apps-healthy',
       ...(newest ? [`see what was changed, and when:  dcosctl backup diff ${newest}`] : []),
@@ -46,11 +46,11 @@ const appsUnhealthyRule: CauseRule = {
   },
 }
 
-export const deploymentStuckRule: CauseRule = {
+export const deploymentStuckRule: DiagnosisRule = {
   id: 'deployment-stuck',
   find: ({ apps }) =>
-    (getCurrentValue(apps)?.stuck ?? []).map(({ id, since, apps: ids, why, lastGoodBackup: good }) => {
-      const unhealthy = ids.filter(app => getCurrentValue(apps)?.unhealthy.includes(app))
+    (getQueryValueIfAnswered(apps)?.stuck ?? []).map(({ id, since, apps: ids, why, lastGoodBackup: good }) => {
+      const unhealthy = ids.filter(app => getQueryValueIfAnswered(apps)?.unhealthy.includes(app))
       const reason =
         why ?? (unhealthy.length > 0 && `instances of ${formatShortList(unhealthy)} are missing or unhealthy`)
       return {
@@ -66,14 +66,14 @@ export const deploymentStuckRule: CauseRule = {
 
 export const znodesLostRule = {
   id: znodesLostCauseId,
-  find: ({ backup, znodes, zxid }: Pick<ClusterEvidence, 'backup' | 'znodes' | 'zxid'>): readonly DetectedCause[] =>
-    describeZnodeLoss({ znodes, zxid }, getCurrentValue(backup)?.newest),
-} satisfies CauseRule
+  find: ({ backup, znodes, zxid }: Pick<ClusterEvidence, 'backup' | 'znodes' | 'zxid'>): readonly CauseFoundByRule[] =>
+    describeZnodeLoss({ znodes, zxid }, getQueryValueIfAnswered(backup)?.newest),
+} satisfies DiagnosisRule
 
 export const backupShrunkRule = {
   id: 'backup-shrunk',
-  find({ backup }: Pick<ClusterEvidence, 'backup'>): readonly DetectedCause[] {
-    const { shrunk } = getCurrentValue(backup) ?? {}
+  find({ backup }: Pick<ClusterEvidence, 'backup'>): readonly CauseFoundByRule[] {
+    const { shrunk } = getQueryValueIfAnswered(backup) ?? {}
     if (!shrunk) return []
     const says = `The newest backup may hold damage: it has ${shrunk.says}, the last one without it.`
     return [
@@ -86,17 +86,17 @@ export const backupShrunkRule = {
       },
     ]
   },
-} satisfies CauseRule
+} satisfies DiagnosisRule
 
 /**
  * Reports that the cluster and the newest backup have fewer apps than the backup before. Apps are also removed on
  * purpose, so this is only reported until the next backup.
  */
-const appsLostEarlierRule: CauseRule = {
+const appsLostEarlierRule: DiagnosisRule = {
   id: 'apps-lost-earlier',
   find({ apps, backup }) {
-    const now = getCurrentValue(apps)?.all
-    const { apps: newest, appsBefore: before, shrunk } = getCurrentValue(backup) ?? {}
+    const now = getQueryValueIfAnswered(apps)?.all
+    const { apps: newest, appsBefore: before, shrunk } = getQueryValueIfAnswered(backup) ?? {}
     if (shrunk || !newest || !before || now === undefined || now < newest.count || now >= before.count) return []
     return [
       {
@@ -110,6 +110,6 @@ const appsLostEarlierRule: CauseRule = {
   },
 }
 
-export const dataLossRules: readonly CauseRule[] = [appsLostRule, znodesLostRule, backupShrunkRule]
+export const dataLossRules: readonly DiagnosisRule[] = [appsLostRule, znodesLostRule, backupShrunkRule]
 
-export const appCauseRules: readonly CauseRule[] = [deploymentStuckRule, appsUnhealthyRule, appsLostEarlierRule]
+export const appCauseRules: readonly DiagnosisRule[] = [deploymentStuckRule, appsUnhealthyRule, appsLostEarlierRule]

@@ -1,30 +1,30 @@
 // Types and helpers for diagnosis rules: the evidence they receive and the causes they return.
 
-import type { NodeEvidence, UnitEvidence } from '../../cluster/dcos/node-evidence.ts'
+import type { NodeDiagnostics, SystemdUnitDiagnostics } from '../../cluster/dcos/node-evidence.ts'
 import type { MemberComparisonResult } from '../../cluster/discovery/compare-members.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { LastBackupRecord } from '../../runs/backup/record.ts'
 import {
   type ClusterQueryResults,
   type DiagnosedCause,
-  getCurrentValue,
+  getQueryValueIfAnswered,
   type QueryResult,
   type Symptom,
 } from '../cluster-status.ts'
-import type { RunLeftovers } from '../leftovers.ts'
+import type { RunningStepsAndOutdatedAgents } from '../leftovers.ts'
 
 /** Evidence from one node. `ahead` is the minimum and maximum number of seconds that its clock is ahead of ours. */
-export type InspectedNode = NodeEvidence & { readonly ahead?: readonly [number, number] }
+export type NodeEvidenceWithClockOffset = NodeDiagnostics & { readonly ahead?: readonly [number, number] }
 
 export interface ClusterEvidence extends ClusterQueryResults {
   /** Evidence from the masters, and from the agents that were inspected. */
-  readonly nodes: ReadonlyMap<NodeName, QueryResult<InspectedNode>>
+  readonly nodes: ReadonlyMap<NodeName, QueryResult<NodeEvidenceWithClockOffset>>
   /** A one-sentence description of the run that holds the lock, and suggested next steps. */
   readonly run: Pick<DiagnosedCause, 'says' | 'next'> | undefined
   /** The name of the run that holds the lock, if a process is still executing it. */
   readonly followed?: string | undefined
-  readonly steps?: RunLeftovers['steps']
-  readonly behind?: RunLeftovers['behind'] | undefined
+  readonly steps?: RunningStepsAndOutdatedAgents['steps']
+  readonly behind?: RunningStepsAndOutdatedAgents['behind'] | undefined
   readonly here: {
     readonly host: string
     /** The schedule of backups in the cluster file. */
@@ -41,17 +41,17 @@ export interface ClusterEvidence extends ClusterQueryResults {
   readonly now: Date
 }
 
-export type DetectedCause = Pick<DiagnosedCause, 'says' | 'next'> & Partial<Pick<DiagnosedCause, 'nodes' | 'explains'>>
+export type CauseFoundByRule = Pick<DiagnosedCause, 'says' | 'next'> & Partial<Pick<DiagnosedCause, 'nodes' | 'explains'>>
 
-export interface CauseRule {
+export interface DiagnosisRule {
   readonly id: string
   /** Returns the causes that this rule detects. `open` holds the symptoms that no earlier rule has explained. */
-  find(evidence: ClusterEvidence, open: ReadonlySet<Symptom>): readonly DetectedCause[]
+  find(evidence: ClusterEvidence, open: ReadonlySet<Symptom>): readonly CauseFoundByRule[]
 }
 
 export const listInspectedNodes = ({
   nodes,
-}: ClusterEvidence): readonly (InspectedNode & { readonly node: NodeName })[] =>
+}: ClusterEvidence): readonly (NodeEvidenceWithClockOffset & { readonly node: NodeName })[] =>
   [...nodes].flatMap(([node, answer]) => ('value' in answer ? [{ ...answer.value, node }] : []))
 
 const services = {
@@ -62,7 +62,7 @@ const services = {
   publicAgent: ['agent', 'The Mesos agent'],
 } as const
 
-export interface UnhealthyUnit extends UnitEvidence {
+export interface UnhealthyUnit extends SystemdUnitDiagnostics {
   readonly node: NodeName
   readonly symptom: Symptom
   /** The service and node for messages, such as `ZooKeeper on m2`. */
@@ -80,8 +80,8 @@ export const findUnhealthyUnits = (evidence: ClusterEvidence, open: ReadonlySet<
   )
 
 /** True if a majority of ZooKeeper's servers is known to be serving. */
-export const isZookeeperServing = ({ masters }: ClusterQueryResults): boolean =>
-  masters.filter(({ zookeeper }) => getCurrentValue(zookeeper) !== undefined).length > masters.length / 2
+export const isZookeeperMajorityServing = ({ masters }: ClusterQueryResults): boolean =>
+  masters.filter(({ zookeeper }) => getQueryValueIfAnswered(zookeeper) !== undefined).length > masters.length / 2
 
 /** Formats a time like `2026-11-20 02:10 UTC`. */
 export const formatUtcMinute = (at: string | number): string =>
@@ -89,5 +89,5 @@ export const formatUtcMinute = (at: string | number): string =>
     ? 'an unknown time'
     : `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`
 
-export const formatRestartCommand = (node: NodeName, service: UnitEvidence['service']): string =>
+export const formatRestartServiceCommand = (node: NodeName, service: SystemdUnitDiagnostics['service']): string =>
   `dcosctl node restart ${node} --service ${services[service][0]}`

@@ -2,22 +2,22 @@
 import { mapParallel } from '../../base/parallel.ts'
 import { findAgentsOfFailedTasks } from '../../clients/marathon/failed-tasks.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { nodeEvidenceScript, parseNodeEvidence } from '../../cluster/dcos/node-evidence.ts'
+import { diagnoseNodeServicesScript, parseNodeDiagnostics } from '../../cluster/dcos/node-evidence.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import { discoverAgents } from '../../cluster/discovery/mesos-leader.ts'
 import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
-import { diskHistoryFile } from '../../operations/disk/growth.ts'
+import { freeSpaceHistoryFile } from '../../operations/disk/growth.ts'
 import { isAgentDeactivated } from '../../plan/facts/agent-standing.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { captureAnswer } from '../cached-query.ts'
+import { captureQueryResultOrError } from '../cached-query.ts'
 import type { AgentsSummary, AppsSummary, QueryResult } from '../cluster-status.ts'
-import type { InspectedNode } from './cause.ts'
+import type { NodeEvidenceWithClockOffset } from './cause.ts'
 
-export async function collectNodeEvidence(ctx: ClusterContext, node: NodeName): Promise<InspectedNode> {
+export async function collectNodeEvidence(ctx: ClusterContext, node: NodeName): Promise<NodeEvidenceWithClockOffset> {
   await ctx.hosts.host(node)
   const asked = Date.now() / 1000
-  const found = parseNodeEvidence(
-    await runAsRootOnNode(ctx, node, nodeEvidenceScript, {
+  const found = parseNodeDiagnostics(
+    await runAsRootOnNode(ctx, node, diagnoseNodeServicesScript, {
       purpose: 'looking for causes',
       timeoutMs: 30_000,
       maxBytes: 512 * 1024,
@@ -36,7 +36,7 @@ export async function collectAgentEvidence(
   ctx: ClusterContext,
   agents: AgentsSummary | undefined,
   apps: AppsSummary | undefined,
-): Promise<readonly (readonly [NodeName, QueryResult<InspectedNode>])[]> {
+): Promise<readonly (readonly [NodeName, QueryResult<NodeEvidenceWithClockOffset>])[]> {
   if (!agents) return []
   const lost = agents.unreachable.flatMap(({ host, deactivated }) => ('node' in host && !deactivated ? [host] : []))
   const suspects = [...agents.inactive, ...lost.map(({ node }) => node), ...(await findAgentsLowOnSpace(ctx))]
@@ -56,7 +56,7 @@ export async function collectAgentEvidence(
   const inUse = new Set([...others, ...lost.map(({ node }) => node)])
   const chosen = [...new Set([...suspects, ...others])].filter(name => inUse.has(name) && ctx.nodes.has(name))
   return mapParallel(chosen.slice(0, maxNodes - ctx.file.masters.length), maxNodes, async node => {
-    return [node, await captureAnswer(() => collectNodeEvidence(ctx, node))] as const
+    return [node, await captureQueryResultOrError(() => collectNodeEvidence(ctx, node))] as const
   })
 }
 
@@ -64,7 +64,7 @@ const lowSpaceBytes = 1024 ** 3
 
 /** Returns agents whose disk was full when this command logged in, or nearly full in the last recorded usage. */
 async function findAgentsLowOnSpace({ file, atLogin }: ClusterContext): Promise<readonly NodeName[]> {
-  const last = (await diskHistoryFile.read(process.env, file.cluster.name)).at(-1)
+  const last = (await freeSpaceHistoryFile.read(process.env, file.cluster.name)).at(-1)
   const recorded = Object.entries(last?.free ?? {}).flatMap(([disk, free]) => {
     const [node = '', mount = ''] = disk.split(' ')
     return free < lowSpaceBytes && /^\/($|var)/.test(mount) ? [node] : []

@@ -2,19 +2,19 @@
 import { formatShortList } from '../../base/text/format-list.ts'
 import type { DiagnosedCause, QueryResult, Symptom } from '../cluster-status.ts'
 import { appCauseRules, dataLossRules } from './apps.ts'
-import type { CauseRule, ClusterEvidence, DetectedCause } from './cause.ts'
+import type { DiagnosisRule, ClusterEvidence, CauseFoundByRule } from './cause.ts'
 import { hostCauseRules } from './hosts.ts'
-import { outdatedAgentsRule, stepRunningRule } from './leftovers.ts'
-import { membersDisagreeRule } from './members.ts'
+import { outdatedAgentsRule, stepStillRunningRule } from './leftovers.ts'
+import { zookeeperMembersDisagreeRule } from './members.ts'
 import { serviceCauseRules } from './services.ts'
 import { findDependentSymptoms, findSymptoms } from './symptoms.ts'
-import { backupCauseRules, backupLostRule, halfUpgradedRule } from './upkeep.ts'
+import { backupCauseRules, backupLostRule, mixedMasterVersionsRule } from './upkeep.ts'
 
 const isPending = (answer: QueryResult<unknown>): boolean => 'trouble' in answer && answer.isPending === true
 
-const activeRunRule: CauseRule = { id: 'run', find: evidence => (evidence.run ? [evidence.run] : []) }
+const activeRunRule: DiagnosisRule = { id: 'run', find: evidence => (evidence.run ? [evidence.run] : []) }
 
-const noAnswerYetRule: CauseRule = {
+const noAnswerYetRule: DiagnosisRule = {
   id: 'no-answer-yet',
   find({ masters, agents, apps, lock, backup }) {
     const nodes = masters.flatMap(({ name, version, zookeeper, mesos, marathon }) =>
@@ -28,7 +28,7 @@ const noAnswerYetRule: CauseRule = {
   },
 }
 
-export const unexplainedSymptomsRule: CauseRule = {
+export const unexplainedSymptomsRule: DiagnosisRule = {
   id: 'unexplained',
   find(evidence, open) {
     const troubles = new Set(
@@ -39,29 +39,29 @@ export const unexplainedSymptomsRule: CauseRule = {
 }
 
 const rulesWithoutRun = [
-  stepRunningRule,
+  stepStillRunningRule,
   ...hostCauseRules,
   ...serviceCauseRules,
-  membersDisagreeRule,
+  zookeeperMembersDisagreeRule,
   noAnswerYetRule,
   unexplainedSymptomsRule,
-  halfUpgradedRule,
+  mixedMasterVersionsRule,
   outdatedAgentsRule,
   ...dataLossRules,
   ...appCauseRules,
 ]
 
 /** The rules used while a run is active. A run stops services on purpose, so don't suggest starting them. */
-const rulesDuringRun = [activeRunRule, stepRunningRule, ...hostCauseRules, noAnswerYetRule]
+const rulesDuringRun = [activeRunRule, stepStillRunningRule, ...hostCauseRules, noAnswerYetRule]
 
-export const causeIds: ReadonlySet<string> = new Set(
+export const allDiagnosisRuleIds: ReadonlySet<string> = new Set(
   [...rulesDuringRun, ...rulesWithoutRun, ...backupCauseRules].map(({ id }) => id),
 )
 
 export function diagnoseCluster(evidence: ClusterEvidence): readonly DiagnosedCause[] {
   const open = new Set(findSymptoms(evidence).keys())
   const hasNoSymptoms = open.size === 0
-  const applyRule = ({ id, find }: CauseRule): readonly DiagnosedCause[] =>
+  const applyRule = ({ id, find }: DiagnosisRule): readonly DiagnosedCause[] =>
     find(evidence, open).map(({ says, next, nodes = [], explains = [] }) => {
       const own = explains.filter(symptom => open.has(symptom))
       const all = new Set<Symptom>([...own, ...own.flatMap(symptom => findDependentSymptoms(symptom, evidence))])
@@ -71,12 +71,12 @@ export function diagnoseCluster(evidence: ClusterEvidence): readonly DiagnosedCa
   const causes = rulesWithoutRun.flatMap(applyRule)
   // Don't suggest a backup of a damaged cluster: it would become the newest one and contain the damage.
   const mayBackUp =
-    hasNoSymptoms && !causes.some(({ id }) => [halfUpgradedRule, ...dataLossRules].some(row => row.id === id))
+    hasNoSymptoms && !causes.some(({ id }) => [mixedMasterVersionsRule, ...dataLossRules].some(row => row.id === id))
   return mayBackUp ? [...causes, ...backupCauseRules.flatMap(applyRule)] : [...causes, ...applyRule(backupLostRule)]
 }
 
 /** Converts findings made outside `diagnoseCluster` into causes that explain no symptom. */
-export const toCauses = (id: string, found: readonly DetectedCause[]): readonly DiagnosedCause[] =>
+export const toDiagnosedCauses = (id: string, found: readonly CauseFoundByRule[]): readonly DiagnosedCause[] =>
   found.map(({ says, next, nodes = [] }) => ({ id, nodes, says: toSentence(says), next, explains: [] }))
 
 /**

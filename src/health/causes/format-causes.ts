@@ -1,5 +1,5 @@
 // Formats causes for people: one sentence each, plus suggested commands.
-import { textColumns, wrapText } from '../../base/text/wrap.ts'
+import { defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'
 import type { DiagnosedCause } from '../cluster-status.ts'
 
 /** The most causes shown of each kind, so that fifty agents with one fault don't push the next cause off the screen. */
@@ -9,7 +9,7 @@ const groupByKind = (causes: readonly DiagnosedCause[]): readonly (readonly Diag
   ...Map.groupBy(causes, ({ id }) => id).values(),
 ]
 
-export const formatCauses = (causes: readonly DiagnosedCause[]): readonly string[] =>
+export const formatCauseSentences = (causes: readonly DiagnosedCause[]): readonly string[] =>
   groupByKind(causes).flatMap(alike => [
     ...alike.slice(0, maxShownPerKind).map(({ says }) => says),
     ...(alike.length > maxShownPerKind
@@ -18,7 +18,7 @@ export const formatCauses = (causes: readonly DiagnosedCause[]): readonly string
   ])
 
 /** Returns the suggested commands. After a fix on a node, it adds the suggestion to run `dcosctl status` again. */
-export function listCauseSuggestions(causes: readonly DiagnosedCause[]): readonly string[] {
+export function listSuggestedCommandsForCauses(causes: readonly DiagnosedCause[]): readonly string[] {
   const next = [
     ...new Set(groupByKind(causes).flatMap(alike => alike.slice(0, maxShownPerKind).flatMap(cause => cause.next))),
   ]
@@ -29,7 +29,7 @@ export function listCauseSuggestions(causes: readonly DiagnosedCause[]): readonl
 
 /** Returns the causes as wrapped lines for the top of a page, followed by an empty line. */
 export const formatCauseSection = (causes: readonly DiagnosedCause[]): readonly string[] =>
-  causes.length === 0 ? [] : [...formatCauses(causes).flatMap(says => wrapText(says, textColumns, '  ')), '']
+  causes.length === 0 ? [] : [...formatCauseSentences(causes).flatMap(says => wrapText(says, defaultWrapColumns, '  ')), '']
 
 /** Returns the ` (cause: ID)` suffix that is printed after a symptom. */
 export const formatCauseSuffix = (id: string | undefined): string => (id === undefined ? '' : ` (cause: ${id})`)

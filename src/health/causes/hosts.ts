@@ -8,16 +8,16 @@ import { type FullDisk, logShowsUnsyncedClock } from '../../cluster/dcos/node-ev
 import { buildSudoExecCommand } from '../../cluster/dcos/units.ts'
 import type { Symptom } from '../cluster-status.ts'
 import {
-  type CauseRule,
-  type DetectedCause,
+  type DiagnosisRule,
+  type CauseFoundByRule,
   findUnhealthyUnits,
-  formatRestartCommand,
+  formatRestartServiceCommand,
   formatUtcMinute,
-  isZookeeperServing,
+  isZookeeperMajorityServing,
   listInspectedNodes,
 } from './cause.ts'
 
-const zookeeperDiskFull: CauseRule = {
+const zookeeperDiskFull: DiagnosisRule = {
   id: 'zookeeper-disk-full',
   find(evidence) {
     const full = listInspectedNodes(evidence).flatMap(({ node, room, full }) =>
@@ -62,7 +62,7 @@ function suggestFreeingSpace({
 const suggestDiskPrune = (node: string, mount: string): string =>
   `free space there; it shows first what it would delete:  dcosctl disk ${node} --prune --mount ${shellQuoteIfNeeded(mount)}`
 
-const diskFull: CauseRule = {
+const diskFull: DiagnosisRule = {
   id: 'disk-full',
   find: (evidence, open) =>
     listInspectedNodes(evidence).flatMap(({ node, full }) =>
@@ -82,17 +82,17 @@ const diskFull: CauseRule = {
 /**
  * Reports masters that refuse the login. That explains their missing answers; the state of their services is unknown.
  */
-const noLogin: CauseRule = {
+const noLogin: DiagnosisRule = {
   id: 'no-login',
   find: ({ nodes }) =>
-    [...nodes].flatMap(([node, answer]): DetectedCause[] => {
+    [...nodes].flatMap(([node, answer]): CauseFoundByRule[] => {
       if ('value' in answer || !answer.noLogin) return []
       const explains = (['login', 'zookeeper', 'mesos', 'marathon'] as const).map((kind): Symptom => `${kind}:${node}`)
       return [{ nodes: [node], says: answer.trouble, next: answer.noLogin, explains }]
     }),
 }
 
-const frozen: CauseRule = {
+const frozen: DiagnosisRule = {
   id: 'frozen',
   find: (evidence, open) =>
     findUnhealthyUnits(evidence, open)
@@ -100,9 +100,9 @@ const frozen: CauseRule = {
       .map(({ node, who, service, symptom }) => ({
         nodes: [node],
         says: `${who} is frozen: its process was stopped by a signal.${
-          service === 'zookeeper' && isZookeeperServing(evidence) ? ' The cluster works with the others.' : ''
+          service === 'zookeeper' && isZookeeperMajorityServing(evidence) ? ' The cluster works with the others.' : ''
         }`,
-        next: [`restart it:  ${formatRestartCommand(node, service)}`],
+        next: [`restart it:  ${formatRestartServiceCommand(node, service)}`],
         explains: [symptom],
       })),
 }
@@ -113,7 +113,7 @@ const frozen: CauseRule = {
  */
 const maxClockOffsetSeconds = 10
 
-const clock: CauseRule = {
+const clock: DiagnosisRule = {
   id: 'clock',
   find(evidence) {
     const nodes = listInspectedNodes(evidence)
@@ -125,7 +125,7 @@ const clock: CauseRule = {
       masterOffsets.length % 2 === 1
         ? masterOffsets.toSorted(([a], [b]) => a - b)[masterOffsets.length >> 1]
         : undefined
-    return nodes.flatMap(({ node, ahead, units }): DetectedCause[] => {
+    return nodes.flatMap(({ node, ahead, units }): CauseFoundByRule[] => {
       const off = ahead && median ? Math.max(ahead[0] - median[1], median[0] - ahead[1]) : 0
       const stops = units.some(({ service, log }) => service === 'zookeeper' && logShowsUnsyncedClock(log))
       if (!stops && off < maxClockOffsetSeconds) return []
@@ -138,7 +138,7 @@ const clock: CauseRule = {
   },
 }
 
-const certificate: CauseRule = {
+const certificate: DiagnosisRule = {
   id: 'certificate-expired',
   find: evidence =>
     listInspectedNodes(evidence).flatMap(({ node, certificates }) =>
@@ -156,4 +156,4 @@ const certificate: CauseRule = {
 
 export const fullDiskCauseIds: readonly string[] = [zookeeperDiskFull.id, diskFull.id]
 
-export const hostCauseRules: readonly CauseRule[] = [zookeeperDiskFull, frozen, noLogin, diskFull, clock, certificate]
+export const hostCauseRules: readonly DiagnosisRule[] = [zookeeperDiskFull, frozen, noLogin, diskFull, clock, certificate]

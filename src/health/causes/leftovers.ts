@@ -1,15 +1,15 @@
 // Diagnosis rules for what runs left behind: steps that still run, and outdated agents.
 import { formatShortList } from '../../base/text/format-list.ts'
 import { getRunningStepHints } from '../../cluster/context/step-advice.ts'
-import { formatRunningStep, minSilentSeconds } from '../../cluster/discovery/running-steps.ts'
-import type { CauseRule } from './cause.ts'
+import { formatRunningStep, reportStepSilenceAfterSeconds } from '../../cluster/discovery/running-steps.ts'
+import type { DiagnosisRule } from './cause.ts'
 
-export const stepRunningRule: CauseRule = {
+export const stepStillRunningRule: DiagnosisRule = {
   id: 'step-running',
   find: ({ steps = [], followed }) =>
     steps
       // Skip steps that their run is still monitoring, unless they have stopped producing output.
-      .filter(({ run, silentSeconds = 0 }) => run !== followed || silentSeconds >= minSilentSeconds)
+      .filter(({ run, silentSeconds = 0 }) => run !== followed || silentSeconds >= reportStepSilenceAfterSeconds)
       .map(step => ({
         nodes: [step.node],
         says: `The step ${formatRunningStep(step)}`,
@@ -19,7 +19,7 @@ export const stepRunningRule: CauseRule = {
       })),
 }
 
-export const outdatedAgentsRule: CauseRule = {
+export const outdatedAgentsRule: DiagnosisRule = {
   id: 'agents-behind',
   find: ({ behind = [] }) =>
     [...Map.groupBy(behind, ({ version }) => version)].map(([version, agents]) => {

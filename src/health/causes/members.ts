@@ -2,15 +2,15 @@
 import {
   findDivergedMembers,
   formatDisagreement,
-  hasDisagreement,
+  hasDivergedMembers,
   suggestDisagreementFix,
 } from '../../plan/facts/member-comparison.ts'
-import type { CauseRule, ClusterEvidence, DetectedCause } from './cause.ts'
+import type { DiagnosisRule, ClusterEvidence, CauseFoundByRule } from './cause.ts'
 
-export const membersDisagreeRule = {
+export const zookeeperMembersDisagreeRule = {
   id: 'members-disagree',
-  find({ compared }: Pick<ClusterEvidence, 'compared'>): readonly DetectedCause[] {
-    if (!compared || !hasDisagreement(compared)) return []
+  find({ compared }: Pick<ClusterEvidence, 'compared'>): readonly CauseFoundByRule[] {
+    if (!compared || !hasDivergedMembers(compared)) return []
     return [
       {
         nodes: findDivergedMembers(compared),
@@ -19,4 +19,4 @@ export const membersDisagreeRule = {
       },
     ]
   },
-} satisfies CauseRule
+} satisfies DiagnosisRule

@@ -4,31 +4,31 @@ import { formatRoughDuration } from '../../cli/progress/durations.ts'
 import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
 import {
   logShowsCorruption,
-  logShowsNoAccess,
+  logShowsPermissionDenied,
   logShowsPermanentFault,
   logShowsPortInUse,
-  type WatchedService,
+  type DiagnosedServiceName,
 } from '../../cluster/dcos/node-evidence.ts'
 import { zookeeperDataLocation } from '../../cluster/dcos/service-data.ts'
 import { buildNodeLogsCommand, buildSudoExecCommand, dcosUnits } from '../../cluster/dcos/units.ts'
-import { describeLostLogs, restoreAllLogsHint } from '../../cluster/discovery/lost-logs.ts'
+import { describeLostReplicatedLogs, restoreReplicatedLogsHint } from '../../cluster/discovery/lost-logs.ts'
 import { describeUnreachableAgent, suggestForgettingAgent } from '../../cluster/discovery/unreachable-agents.ts'
-import { findSoleMissingMember } from '../../plan/facts/zookeeper-members.ts'
+import { findOnlyMemberOutOfQuorum } from '../../plan/facts/zookeeper-members.ts'
 import { formatRepairLogsCommand } from '../../store/restorable.ts'
-import { getCurrentValue, type Symptom } from '../cluster-status.ts'
+import { getQueryValueIfAnswered, type Symptom } from '../cluster-status.ts'
 import {
-  type CauseRule,
+  type DiagnosisRule,
   type ClusterEvidence,
-  type DetectedCause,
+  type CauseFoundByRule,
   findUnhealthyUnits,
-  formatRestartCommand,
+  formatRestartServiceCommand,
   formatUtcMinute,
   type UnhealthyUnit,
 } from './cause.ts'
 
-type UnitRule = (unit: UnhealthyUnit, evidence: ClusterEvidence) => DetectedCause | false
+type UnitRule = (unit: UnhealthyUnit, evidence: ClusterEvidence) => CauseFoundByRule | false
 
-const ruleForUnits = (id: string, services: readonly WatchedService[], find: UnitRule): CauseRule => ({
+const ruleForUnits = (id: string, services: readonly DiagnosedServiceName[], find: UnitRule): DiagnosisRule => ({
   id,
   find: (evidence, open) =>
     findUnhealthyUnits(evidence, open).flatMap(unit => {
@@ -95,18 +95,18 @@ const hung: UnitRule = (unit, evidence) =>
     says: `${unit.who} runs, but does not answer.`,
     next: [
       suggestReadingLog(unit),
-      `then, if it is not just busy, restart it:  ${formatRestartCommand(unit.node, unit.service)}`,
+      `then, if it is not just busy, restart it:  ${formatRestartServiceCommand(unit.node, unit.service)}`,
     ],
   }
 
-const commonUnitRules = (...services: readonly WatchedService[]): readonly CauseRule[] =>
+const commonUnitRules = (...services: readonly DiagnosedServiceName[]): readonly DiagnosisRule[] =>
   Object.entries({ stopped, 'port-taken': portTaken, failing, starting, hung }).map(([id, find]) =>
     ruleForUnits(id, services, find),
   )
 
 const zookeeperDamaged = ruleForUnits('zookeeper-damaged', ['zookeeper'], (unit, { masters }) => {
   const othersServe =
-    findSoleMissingMember(masters.map(({ name, zookeeper }) => ({ name, mode: getCurrentValue(zookeeper) }))) ===
+    findOnlyMemberOutOfQuorum(masters.map(({ name, zookeeper }) => ({ name, mode: getQueryValueIfAnswered(zookeeper) }))) ===
     unit.node
   return (
     unit.is !== 'stopped' &&
@@ -130,7 +130,7 @@ const wrongOwner = ruleForUnits(
   ['zookeeper'],
   ({ who, node, log, owners }) =>
     owners !== undefined &&
-    logShowsNoAccess(log) && {
+    logShowsPermissionDenied(log) && {
       says: `${who} can't use its files: some belong to ${owners.found}, not to ${owners.wanted}.`,
       next: [
         `give them back; it then starts by itself:  ${buildSudoExecCommand([node], `chown -RP -- ${shellQuoteIfNeeded(`${owners.wanted}:`)} ${zookeeperDataLocation.root}`)}`,
@@ -160,7 +160,7 @@ const agentCutOff = ruleForUnits('agent-cut-off', ['agent', 'publicAgent'], (uni
   next: [
     suggestNetworkCheck(unit, evidence),
     suggestReadingLog(unit),
-    `or, if it hangs, restart it:  ${formatRestartCommand(unit.node, unit.service)}`,
+    `or, if it hangs, restart it:  ${formatRestartServiceCommand(unit.node, unit.service)}`,
   ],
 }))
 
@@ -173,14 +173,14 @@ const logDamaged = ruleForUnits(
     logShowsCorruption(log) &&
     masters.length > 1 &&
     masters.every(
-      ({ name, mesos }) => name === node || ['leader', 'standby'].includes(getCurrentValue(mesos) ?? ''),
+      ({ name, mesos }) => name === node || ['leader', 'standby'].includes(getQueryValueIfAnswered(mesos) ?? ''),
     ) && {
       says: `${who} can't read its replicated log: "${log}".`,
       next: [`rebuild it from the other masters:  ${formatRepairLogsCommand(node)}`],
     },
 )
 
-const logsLost: CauseRule = {
+const logsLost: DiagnosisRule = {
   id: 'replicated-logs-lost',
   find: ({ lostLogs, masters }) =>
     lostLogs.length === 0
@@ -188,17 +188,17 @@ const logsLost: CauseRule = {
       : [
           {
             nodes: lostLogs,
-            says: `Mesos has no majority: ${describeLostLogs(lostLogs)}.`,
-            next: [restoreAllLogsHint],
+            says: `Mesos has no majority: ${describeLostReplicatedLogs(lostLogs)}.`,
+            next: [restoreReplicatedLogsHint],
             explains: masters.map(({ name }): Symptom => `mesos:${name}`),
           },
         ],
 }
 
-const agentRefused: CauseRule = {
+const agentRefused: DiagnosisRule = {
   id: 'agent-refused',
   find: ({ agents }) =>
-    (getCurrentValue(agents)?.refusals ?? []).map(({ node, why, remedy }) => ({
+    (getQueryValueIfAnswered(agents)?.refusals ?? []).map(({ node, why, remedy }) => ({
       nodes: [node],
       says: why,
       next: [remedy],
@@ -206,10 +206,10 @@ const agentRefused: CauseRule = {
     })),
 }
 
-const agentReplaced: CauseRule = {
+const agentReplaced: DiagnosisRule = {
   id: 'agent-replaced',
   find: ({ agents }) =>
-    (getCurrentValue(agents)?.unreachable ?? []).flatMap((lost): DetectedCause[] => {
+    (getQueryValueIfAnswered(agents)?.unreachable ?? []).flatMap((lost): CauseFoundByRule[] => {
       const advice = lost.deactivated ? undefined : suggestForgettingAgent([lost])
       const nodes = 'node' in lost.host ? [lost.host.node] : []
       return advice
@@ -218,10 +218,10 @@ const agentReplaced: CauseRule = {
     }),
 }
 
-const agentTwice: CauseRule = {
+const agentTwice: DiagnosisRule = {
   id: 'agent-twice',
   find: ({ agents }) =>
-    (getCurrentValue(agents)?.twice ?? []).map(node => ({
+    (getQueryValueIfAnswered(agents)?.twice ?? []).map(node => ({
       nodes: [node],
       says: `${node} has a new id in Mesos, which still waits for its old one.`,
       next: ['wait some minutes until Mesos gives that up, then look again:  dcosctl status'],
@@ -229,7 +229,7 @@ const agentTwice: CauseRule = {
     })),
 }
 
-export const serviceCauseRules: readonly CauseRule[] = [
+export const serviceCauseRules: readonly DiagnosisRule[] = [
   wrongOwner,
   zookeeperDamaged,
   ...commonUnitRules('zookeeper'),

@@ -1,6 +1,6 @@
 // Lists the cluster's symptoms, whatever their cause, and works out which follow from others.
-import { getCurrentValue, notRecoveredLabel, type QueryResult, type Symptom } from '../cluster-status.ts'
-import { type ClusterEvidence, isZookeeperServing, listInspectedNodes } from './cause.ts'
+import { getQueryValueIfAnswered, registrarNotRecoveredLabel, type QueryResult, type Symptom } from '../cluster-status.ts'
+import { type ClusterEvidence, isZookeeperMajorityServing, listInspectedNodes } from './cause.ts'
 
 /** Maps each symptom to its description, or to undefined while the answer is still pending. */
 export function findSymptoms(evidence: ClusterEvidence): ReadonlyMap<Symptom, string | undefined> {
@@ -14,12 +14,12 @@ export function findSymptoms(evidence: ClusterEvidence): ReadonlyMap<Symptom, st
     note(`zookeeper:${name}`, zookeeper)
     note(`mesos:${name}`, mesos)
     note(`marathon:${name}`, marathon)
-    if (getCurrentValue(mesos)?.includes(notRecoveredLabel))
+    if (getQueryValueIfAnswered(mesos)?.includes(registrarNotRecoveredLabel))
       found.set(`mesos:${name}`, `${name} has not recovered its registrar log`)
   }
   note('agents', agents)
   note('apps', apps)
-  const { inactive = [], unreachable = [], refusals = [] } = getCurrentValue(agents) ?? {}
+  const { inactive = [], unreachable = [], refusals = [] } = getQueryValueIfAnswered(agents) ?? {}
   const unavailable = unreachable.flatMap(({ deactivated, host, id }) =>
     deactivated ? [] : ['node' in host ? host.node : id],
   )
@@ -43,9 +43,9 @@ export function findDependentSymptoms(symptom: Symptom, evidence: ClusterEvidenc
         : [],
     )
   const hasLeader = (service: 'mesos' | 'marathon') =>
-    masters.some(master => getCurrentValue(master[service]) === 'leader')
+    masters.some(master => getQueryValueIfAnswered(master[service]) === 'leader')
   if (kind === 'zookeeper') {
-    const isOut = !isZookeeperServing(evidence)
+    const isOut = !isZookeeperMajorityServing(evidence)
     const isMeant = (other: string) => isOut || other === node
     const lacksOthers = (other: string) =>
       masters.some(({ name, zookeeper }) => name === other && 'trouble' in zookeeper && zookeeper.lacksQuorum)

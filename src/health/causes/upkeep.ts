@@ -2,22 +2,22 @@
 
 import { storeSetupHints } from '../../cluster/context/open-store.ts'
 import { getPreviousCronRuns } from '../../formats/cron-expression.ts'
-import type { ScheduleStatus } from '../backup-status.ts'
-import { getCurrentValue } from '../cluster-status.ts'
+import type { BackupScheduleStatus } from '../backup-status.ts'
+import { getQueryValueIfAnswered } from '../cluster-status.ts'
 import { listStoreProblems } from '../store-status.ts'
-import { type CauseRule, type ClusterEvidence, type DetectedCause, formatUtcMinute } from './cause.ts'
+import { type DiagnosisRule, type ClusterEvidence, type CauseFoundByRule, formatUtcMinute } from './cause.ts'
 
-export const halfUpgradedRule: CauseRule = {
+export const mixedMasterVersionsRule: DiagnosisRule = {
   id: 'half-upgraded',
   find({ masters }) {
-    const versions = new Set(masters.flatMap(({ version }) => getCurrentValue(version) ?? []))
+    const versions = new Set(masters.flatMap(({ version }) => getQueryValueIfAnswered(version) ?? []))
     versions.delete('unknown')
     const says = `The masters run different versions: ${[...versions].toSorted().join(' and ')}.`
     return versions.size > 1 ? [{ says, next: ['finish the upgrade:  dcosctl upgrade'] }] : []
   },
 }
 
-const storeUnusable: CauseRule = {
+const storeUnusable: DiagnosisRule = {
   id: 'store-unusable',
   find({ backup, here }) {
     if ('value' in backup || backup.isPending) return []
@@ -33,7 +33,7 @@ const storeUnusable: CauseRule = {
   },
 }
 
-const ruleForStores = (id: string, kinds: readonly string[]): CauseRule => ({
+const ruleForStores = (id: string, kinds: readonly string[]): DiagnosisRule => ({
   id,
   find: ({ stores }) => listStoreProblems(stores).filter(({ kind }) => kinds.includes(kind)),
 })
@@ -41,7 +41,7 @@ const ruleForStores = (id: string, kinds: readonly string[]): CauseRule => ({
 export const backupLostRule = ruleForStores('backup-lost', ['lost'])
 const copyMissing = ruleForStores('copy-missing', ['unreachable', 'behind'])
 
-const backupFailed: CauseRule = {
+const backupFailed: DiagnosisRule = {
   id: 'backup-failed',
   find({ lastTry, backup, stores }) {
     if (lastTry?.code === 'CHECK_FAILED' && listStoreProblems(stores).length > 0) return []
@@ -56,7 +56,7 @@ const twoDaysMs = 2 * 24 * 3600 * 1000
 
 /** Returns when the second-to-last backup was due. An upgrade may skip one backup, but two missed are a problem. */
 function getSecondLastDueTime({ here, nightly, now }: ClusterEvidence): number {
-  const installed = getCurrentValue(nightly)
+  const installed = getQueryValueIfAnswered(nightly)
   const cron = installed?.problems.length === 0 ? installed.cron : here.cron
   const due = cron === undefined ? undefined : getPreviousCronRuns({ text: cron }, 2, now).at(-1)
   return due?.getTime() ?? now.getTime() - twoDaysMs
@@ -64,13 +64,13 @@ function getSecondLastDueTime({ here, nightly, now }: ClusterEvidence): number {
 
 /** True if the main store has lost backups or lacks those of another store. A new backup doesn't fix that. */
 const hasMainStoreProblem = ({ stores }: ClusterEvidence): boolean =>
-  Boolean(stores && getCurrentValue(stores)?.[0]?.problem)
+  Boolean(stores && getQueryValueIfAnswered(stores)?.[0]?.problem)
 
-const backupMissing: CauseRule = {
+const backupMissing: DiagnosisRule = {
   id: 'backup-missing',
   find(evidence) {
     const { backup, nightly, here } = evidence
-    const { newest, deletedHint } = getCurrentValue(backup) ?? {}
+    const { newest, deletedHint } = getQueryValueIfAnswered(backup) ?? {}
     if (newest === undefined || hasMainStoreProblem(evidence)) return []
     if (newest && Date.parse(newest.finished) >= getSecondLastDueTime(evidence)) {
       const says = "The newest backup can't restore everything."
@@ -80,7 +80,7 @@ const backupMissing: CauseRule = {
     const next = [
       ...(deletedHint ? [deletedHint.next] : []),
       'take a backup:  dcosctl backup',
-      there === '' && getCurrentValue(nightly) === null
+      there === '' && getQueryValueIfAnswered(nightly) === null
         ? `then take one every night:  sudo dcosctl backup schedule --cron '${here.cron ?? '0 2 * * *'}'`
         : `then ${there}see why none was taken at night:  dcosctl backup schedule show`,
     ]
@@ -90,10 +90,10 @@ const backupMissing: CauseRule = {
   },
 }
 
-const backupUnusable: CauseRule = {
+const backupUnusable: DiagnosisRule = {
   id: 'backup-unusable',
   find: evidence =>
-    (getCurrentValue(evidence.backup)?.passedOver ?? []).slice(0, 1).map(({ backup, why, isRestorable }) => ({
+    (getQueryValueIfAnswered(evidence.backup)?.passedOver ?? []).slice(0, 1).map(({ backup, why, isRestorable }) => ({
       says: `Backup ${backup} ${isRestorable ? 'can be restored, but does not count as good' : 'is not usable'}: ${why}.`,
       next: [
         `see why newer backups are not ${isRestorable ? 'good' : 'usable'}:  dcosctl backup list`,
@@ -102,23 +102,23 @@ const backupUnusable: CauseRule = {
     })),
 }
 
-export const describeScheduleProblem = (nightly: ScheduleStatus | undefined): readonly DetectedCause[] =>
+export const describeBackupScheduleProblem = (nightly: BackupScheduleStatus | undefined): readonly CauseFoundByRule[] =>
   (nightly?.problems ?? []).slice(0, 1).map(problem => ({
     says: `Backups are scheduled on this host, but ${problem}`,
     next: ['see what is wrong with the schedule:  dcosctl backup schedule show'],
   }))
 
-export const scheduleBrokenRule: CauseRule = {
+export const backupScheduleBrokenRule: DiagnosisRule = {
   id: 'schedule-broken',
-  find: ({ nightly }) => describeScheduleProblem(getCurrentValue(nightly)),
+  find: ({ nightly }) => describeBackupScheduleProblem(getQueryValueIfAnswered(nightly)),
 }
 
-export const backupCauseRules: readonly CauseRule[] = [
+export const backupCauseRules: readonly DiagnosisRule[] = [
   storeUnusable,
   backupLostRule,
   copyMissing,
   backupFailed,
   backupMissing,
   backupUnusable,
-  scheduleBrokenRule,
+  backupScheduleBrokenRule,
 ]

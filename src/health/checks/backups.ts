@@ -1,15 +1,15 @@
 // Checks that a recent backup exists and contains everything needed for a restore.
 
 import { formatShortList } from '../../base/text/format-list.ts'
-import type { WithNeeds } from '../../plan/facts/cluster-kind.ts'
+import type { WithRequiredClusterFeature } from '../../plan/facts/cluster-kind.ts'
 import { getRestoreVerdict } from '../../store/assessment.ts'
-import { getAllOmissions } from '../../store/gaps.ts'
-import { checkLogsRestorable, formatRepairLogsCommand, getIncompleteLogs } from '../../store/restorable.ts'
-import { backupShrinkRule, findBackupShrinkage } from '../../store/shrunk.ts'
-import { getAnswerValues } from '../answers.ts'
-import { type HealthCheck, type HealthFinding, toRemedyFields } from '../health-check.ts'
-import { getBackedUpTreeSize } from '../tree-size.ts'
-import { describeZnodeLoss, getLargestTreeSize, znodesLostCauseId } from '../znodes-lost.ts'
+import { getFailedAndExcludedComponents } from '../../store/gaps.ts'
+import { checkReplicatedLogsRestorable, formatRepairLogsCommand, getMastersWithIncompleteLogs } from '../../store/restorable.ts'
+import { backupShrinkCheckIdAndDefault, findBackupShrinkage } from '../../store/shrunk.ts'
+import { getSuccessfulAnswerValues } from '../answers.ts'
+import { type HealthCheck, type HealthFinding, suggestionsToRemedyFields } from '../health-check.ts'
+import { getBackedUpZnodeTreeSize } from '../tree-size.ts'
+import { describeZnodeLoss, getLargestZnodeTreeSize, znodesLostCauseId } from '../znodes-lost.ts'
 
 const documentation = 'https://docs.d2iq.com/mesosphere/dcos/2.2/administering-clusters/backup-and-restore/'
 
@@ -29,7 +29,7 @@ const requiredParts = [
   ['Marathon apps', 'marathon'],
 ] as const
 
-export const backupHealthChecks: readonly WithNeeds<HealthCheck>[] = [
+export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck>[] = [
   {
     id: 'backup-fresh',
     title: 'Backups: the newest is recent and verified',
@@ -45,7 +45,7 @@ export const backupHealthChecks: readonly WithNeeds<HealthCheck>[] = [
       return {
         ...verdict,
         saw: `${verdict.saw}. ${hint.says}`,
-        ...toRemedyFields([hint.next, `else ${verdict.remedy}`]),
+        ...suggestionsToRemedyFields([hint.next, `else ${verdict.remedy}`]),
       }
     },
   },
@@ -78,12 +78,12 @@ export const backupHealthChecks: readonly WithNeeds<HealthCheck>[] = [
       const wanted = 'everything that the cluster has, and genconf, in the newest backup'
       const [newest] = await newestBackups()
       if (!newest) return noBackupFinding(wanted)
-      const logs = checkLogsRestorable(newest.manifest)
+      const logs = checkReplicatedLogsRestorable(newest.manifest)
       const missing = [
         ...requiredParts.flatMap(([name, what]) => (getRestoreVerdict(newest, what).can === 'absent' ? [name] : [])),
         ...(logs.can === 'no' || logs.but !== undefined ? ['a current registry of Mesos'] : []),
         ...(getRestoreVerdict(newest, 'path').but === undefined ? [] : ['ZooKeeper data that a majority had']),
-        ...getAllOmissions(newest.manifest).map(({ what }) => what),
+        ...getFailedAndExcludedComponents(newest.manifest).map(({ what }) => what),
         ...newest.damaged,
       ]
       if (missing.length === 0) return { well: true, saw: `${newest.backup} has everything`, wanted }
@@ -107,7 +107,7 @@ export const backupHealthChecks: readonly WithNeeds<HealthCheck>[] = [
       const wanted = 'none in the logs that the newest backup has read'
       const [newest] = await newestBackups()
       if (!newest) return noBackupFinding(wanted)
-      const [first, ...others] = getIncompleteLogs(newest.manifest)
+      const [first, ...others] = getMastersWithIncompleteLogs(newest.manifest)
       if (!first) return { well: true, saw: 'none was seen', wanted }
       const saw = [first, ...others].map(({ from, why }) => `${from}: ${why}`).join('; ')
       return {
@@ -119,13 +119,13 @@ export const backupHealthChecks: readonly WithNeeds<HealthCheck>[] = [
     },
   },
   {
-    id: backupShrinkRule.id,
+    id: backupShrinkCheckIdAndDefault.id,
     title: 'Backups: the newest is not much smaller than the last one',
     category: 'backups',
     severity: 'warning',
     why: 'If half of the znodes or apps are gone since the backup before, they may have been deleted by mistake. The last backup that has them is not pruned.',
     source: `${documentation} (our own limit)`,
-    limit: { usual: backupShrinkRule.usual, unit: '% less' },
+    limit: { usual: backupShrinkCheckIdAndDefault.usual, unit: '% less' },
     async ask({ newestBackups }, limit) {
       const [newest, ...earlier] = await newestBackups()
       const [before] = earlier
@@ -154,13 +154,13 @@ export const backupHealthChecks: readonly WithNeeds<HealthCheck>[] = [
       const wanted = 'about as many znodes as in the newest backup, or more'
       const [[newest], answers] = await Promise.all([newestBackups(), servers()])
       if (!newest) return noBackupFinding(wanted)
-      const [live, then] = [getLargestTreeSize(getAnswerValues(answers)), getBackedUpTreeSize(newest)]
+      const [live, then] = [getLargestZnodeTreeSize(getSuccessfulAnswerValues(answers)), getBackedUpZnodeTreeSize(newest)]
       if (live.znodes === undefined || then.znodes === undefined) {
         const why = then.znodes === undefined ? `${then.backup} has no znodes` : 'no server says how many znodes it has'
         return { well: false, unknown: true, severity: 'note', saw: `can't tell: ${why}`, wanted }
       }
       const [loss] = describeZnodeLoss(live, then)
-      if (loss) return { well: false, saw: loss.says, wanted, ...toRemedyFields(loss.next) }
+      if (loss) return { well: false, saw: loss.says, wanted, ...suggestionsToRemedyFields(loss.next) }
       return { well: true, saw: `${live.znodes} znodes, ${then.znodes} in ${then.backup}`, wanted }
     },
   },

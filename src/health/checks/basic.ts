@@ -6,11 +6,11 @@ import { fetchNodeVersion } from '../../cluster/discovery/node.ts'
 import { sampleAgents } from '../../cluster/discovery/sample-agents.ts'
 import { compareNodeVersions } from '../../cluster/gates/one-version.ts'
 import type { Check } from '../../plan/checks.ts'
-import type { ClusterObserver } from '../cluster-observer.ts'
+import type { HealthCheckDataSource } from '../cluster-observer.ts'
 import type { HealthCheck, HealthFinding } from '../health-check.ts'
 
 type GateBackedCheck = Omit<HealthCheck, 'isBasic' | 'ask' | 'severity'> & {
-  gate(cluster: ClusterObserver): Check
+  gate(cluster: HealthCheckDataSource): Check
 }
 
 const defineBasicCheck = ({ gate, ...check }: GateBackedCheck): HealthCheck => ({
@@ -22,7 +22,7 @@ const defineBasicCheck = ({ gate, ...check }: GateBackedCheck): HealthCheck => (
 
 const upgradeDocsUrl = 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/production/upgrading/'
 
-async function checkOneVersion({ ctx, masters }: ClusterObserver): Promise<HealthFinding> {
+async function checkOneVersion({ ctx, masters }: HealthCheckDataSource): Promise<HealthFinding> {
   const { agents, drained, rest } = await sampleAgents(ctx)
   // Drained agents are under maintenance and may be switched off, so compare only those that answer.
   const asked = await mapParallel(drained, maxParallelNodes, async ({ name }) =>

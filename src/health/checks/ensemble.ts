@@ -1,16 +1,16 @@
 // Health checks for a ZooKeeper ensemble. They only send `srvr`: since 3.5.3, servers refuse the other four-letter
 // commands by default.
-import { type NodeProblem, notMeasuredWarning } from '../../base/node-problem.ts'
+import { type NodeCheckProblem, notMeasuredWarning } from '../../base/node-problem.ts'
 import { pollUntil } from '../../base/poll.ts'
 import { formatBytes } from '../../base/text/bytes.ts'
 import { formatCount } from '../../base/text/format-list.ts'
 import { isObserver } from '../../cluster/context/kind.ts'
 import { fetchZookeeperMembers } from '../../cluster/discovery/zookeeper-members.ts'
-import { describeKnownReleaseBug } from '../../cluster/ensemble/releases.ts'
-import { findStopObstacle } from '../../cluster/ensemble/server.ts'
+import { describeKnownDataLossBug } from '../../cluster/ensemble/releases.ts'
+import { findWhyZookeeperCannotBeStopped } from '../../cluster/ensemble/server.ts'
 import { findQuorumProblem, getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
-import { combineNodeAnswers, evaluateRespondingNodes, getAnswerValues } from '../answers.ts'
-import type { ClusterObserver, PerNodeResult } from '../cluster-observer.ts'
+import { combineNodeAnswers, evaluateRespondingNodes, getSuccessfulAnswerValues } from '../answers.ts'
+import type { HealthCheckDataSource, PerNodeResult } from '../cluster-observer.ts'
 import type { HealthCheck } from '../health-check.ts'
 
 const adminGuideUrl = 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.html'
@@ -23,17 +23,17 @@ interface PerMemberCheck<T>
   readonly remedy: string
   /** Returns the text to report if no member has a problem. */
   saw(all: readonly T[]): string
-  complaint(one: T, limit: number, all: readonly T[]): NodeProblem
+  complaint(one: T, limit: number, all: readonly T[]): NodeCheckProblem
 }
 
 const perMemberCheck =
-  <T>(answersOf: (cluster: ClusterObserver) => Promise<readonly PerNodeResult<T>[]>) =>
+  <T>(answersOf: (cluster: HealthCheckDataSource) => Promise<readonly PerNodeResult<T>[]>) =>
   ({ saw, wanted, complaint, ...check }: PerMemberCheck<T>): HealthCheck => ({
     ...checkDefaults,
     ...check,
     async ask(cluster, limit) {
       const answers = await answersOf(cluster)
-      const all = getAnswerValues(answers)
+      const all = getSuccessfulAnswerValues(answers)
       const words = { saw: all.length > 0 ? saw(all) : '', wanted, remedy: check.remedy }
       return evaluateRespondingNodes(answers, words, 'see why:  dcosctl check', one => complaint(one, limit, all))
     },
@@ -181,7 +181,7 @@ export const ensembleHealthChecks: readonly HealthCheck[] = [
     remedy: 'start it through a systemd unit, and name that in the cluster file',
     complaint: ({ member, process, otherUser }) =>
       process
-        ? findStopObstacle(member, process)
+        ? findWhyZookeeperCannotBeStopped(member, process)
         : otherUser && `ZooKeeper runs as ${otherUser}, not as ${member.runAs}`,
   }),
   hostCheck({
@@ -229,6 +229,6 @@ export const ensembleHealthChecks: readonly HealthCheck[] = [
     wanted: 'a release with the fix',
     remedy: 'take a backup, then upgrade one member at a time, the leader last',
     complaint: ({ version }) =>
-      version === undefined ? notMeasuredWarning('its version') : describeKnownReleaseBug(version),
+      version === undefined ? notMeasuredWarning('its version') : describeKnownDataLossBug(version),
   }),
 ]

@@ -1,14 +1,14 @@
 // Health checks for the nodes' hosts: clock, memory, disks, and errors in the systemd journal.
 
-import { type NodeProblem, notMeasuredWarning } from '../../base/node-problem.ts'
+import { type NodeCheckProblem, notMeasuredWarning } from '../../base/node-problem.ts'
 import type { HostFacts } from '../../cluster/dcos/host-facts.ts'
-import { findClockProblem, findDiskProblem, freeDiskSpaceLimit } from '../../cluster/dcos/host-problems.ts'
+import { findClockSyncProblem, findLowDiskSpaceProblem, freeDiskSpaceLimit } from '../../cluster/dcos/host-problems.ts'
 import { dcosDataDir, zookeeperTransactionsDir } from '../../cluster/dcos/service-data.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { evaluateRespondingNodes } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'
-import { defineMasterHostCheck, defineNodeHostCheck, hostsAnswerHint } from '../host-checks.ts'
+import { defineMasterHostCheck, defineMasterAndAgentHostCheck, runLoginCheckHint } from '../host-checks.ts'
 
 const requirementsUrl = 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/production/system-requirements/'
 const bunChecksUrl = 'https://github.com/mesosphere/bun/blob/master/checks/search_checks.yaml'
@@ -18,13 +18,13 @@ const zookeeperAdminUrl = 'https://zookeeper.apache.org/doc/current/zookeeperAdm
  * Reports a problem if the journal has more than `atMost` matching entries.
  * @param found undefined if the journal could not be read to its end
  */
-const checkJournalCount = (found: number | undefined, atMost: number, says: (found: number) => string): NodeProblem => {
+const checkJournalCount = (found: number | undefined, atMost: number, says: (found: number) => string): NodeCheckProblem => {
   if (found === undefined) return notMeasuredWarning('what is in its journal')
   return found > atMost ? `${says(found)} in 24 hours` : undefined
 }
 
 export const hostHealthChecks: readonly HealthCheck[] = [
-  defineNodeHostCheck({
+  defineMasterAndAgentHostCheck({
     id: 'clock-in-sync',
     title: 'Nodes: clocks are in sync',
     category: 'nodes',
@@ -34,7 +34,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     saw: 'in sync on every node',
     wanted: 'a clock that NTP keeps in sync',
     remedy: 'see why on that node:  timedatectl',
-    complaint: findClockProblem,
+    complaint: findClockSyncProblem,
   }),
   defineMasterHostCheck({
     id: 'no-swapping',
@@ -51,7 +51,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
       return swappedKib > 0 ? `${Math.ceil(swappedKib / 1024)} MB swapped out` : undefined
     },
   }),
-  defineNodeHostCheck({
+  defineMasterAndAgentHostCheck({
     id: freeDiskSpaceLimit.id,
     title: 'Nodes: the disks have free space',
     category: 'nodes',
@@ -62,7 +62,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     saw: 'enough on every file system',
     wanted: 'more free space for DC/OS, its packages, logs and containers',
     remedy: 'see what fills it:  dcosctl disk',
-    complaint: findDiskProblem,
+    complaint: findLowDiskSpaceProblem,
   }),
   defineMasterHostCheck({
     id: 'zookeeper-own-disk',
@@ -105,7 +105,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     remedy: 'find the large znode:  dcosctl inspect zookeeper FILE --stats',
     complaint: ({ tooLarge }) => checkJournalCount(tooLarge, 0, found => `${found} refused`),
   }),
-  defineNodeHostCheck({
+  defineMasterAndAgentHostCheck({
     id: 'out-of-memory',
     title: 'Nodes: no process was killed for lack of memory',
     category: 'nodes',
@@ -117,7 +117,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     remedy: "see what was killed, on that node:  journalctl -k | grep -A 30 'invoked oom-killer'",
     complaint: ({ outOfMemory }) => checkJournalCount(outOfMemory, 0, found => `${found} killed`),
   }),
-  defineNodeHostCheck({
+  defineMasterAndAgentHostCheck({
     id: 'kernel-healthy',
     title: 'Nodes: the kernel reports no problems',
     category: 'nodes',
@@ -146,7 +146,7 @@ export const masterLatencyHealthCheck: HealthCheck = {
   async ask({ masterHosts, ctx }, limit) {
     const answers = await masterHosts()
     const there = answers.flatMap(answer => ('value' in answer ? [answer.node] : []))
-    const complaint = ({ trips }: HostFacts, node: NodeName): NodeProblem => {
+    const complaint = ({ trips }: HostFacts, node: NodeName): NodeCheckProblem => {
       const ways = there
         .filter(other => other !== node)
         .map(other => ({ other, ms: trips[ctx.nodes.get(other)?.address ?? other] }))
@@ -162,6 +162,6 @@ export const masterLatencyHealthCheck: HealthCheck = {
       wanted: `at most ${limit} ms between any two masters`,
       remedy: 'look for a slow connection, a firewall or an overloaded host between them',
     }
-    return evaluateRespondingNodes(answers, words, hostsAnswerHint, complaint)
+    return evaluateRespondingNodes(answers, words, runLoginCheckHint, complaint)
   },
 }

@@ -1,8 +1,8 @@
 // Every health check, in the order in which they are shown.
 
-import { allNeeding, keepSupported, type OfClusterKind, type WithNeeds } from '../../plan/facts/cluster-kind.ts'
+import { markAllAsRequiringFeature, keepItemsSupportedByCluster, type HasClusterKind, type WithRequiredClusterFeature } from '../../plan/facts/cluster-kind.ts'
 import type { HealthCheck } from '../health-check.ts'
-import { hostsAnswerHealthCheck, stepsRunHealthCheck } from '../host-checks.ts'
+import { canLogInToNodesHealthCheck, canRunStepsOnNodesHealthCheck } from '../host-checks.ts'
 import { backupHealthChecks } from './backups.ts'
 import { basicHealthChecks } from './basic.ts'
 import { ensembleHealthChecks } from './ensemble.ts'
@@ -14,24 +14,24 @@ import {
   masterCountHealthCheck,
   masterRestartsHealthCheck,
   mesosQuorumHealthCheck,
-  overlayRecoveredHealthCheck,
+  overlayLogRecoveredHealthCheck,
 } from './masters.ts'
 import { agentHealthChecks } from './mesos-agents.ts'
-import { sameDataHealthCheck, sameZnodesHealthCheck } from './same-data.ts'
+import { membersHaveSameDataHealthCheck, compareEveryZnodeHealthCheck } from './same-data.ts'
 import { securityHealthChecks } from './security.ts'
-import { storeHealthChecks } from './stores.ts'
+import { backupStoreHealthChecks } from './stores.ts'
 import { trendHealthChecks } from './trends.ts'
 import { znodeSizeHealthCheck, zookeeperInSyncHealthCheck, zookeeperLoadHealthChecks } from './zookeeper-load.ts'
 
-const allHealthChecks: readonly WithNeeds<HealthCheck>[] = [
-  ...allNeeding('plain-zookeeper', ensembleHealthChecks),
-  ...allNeeding('dcos', basicHealthChecks),
-  sameDataHealthCheck,
-  sameZnodesHealthCheck,
-  ...allNeeding('dcos', [
+const allHealthChecks: readonly WithRequiredClusterFeature<HealthCheck>[] = [
+  ...markAllAsRequiringFeature('plain-zookeeper', ensembleHealthChecks),
+  ...markAllAsRequiringFeature('dcos', basicHealthChecks),
+  membersHaveSameDataHealthCheck,
+  compareEveryZnodeHealthCheck,
+  ...markAllAsRequiringFeature('dcos', [
     masterCountHealthCheck,
-    hostsAnswerHealthCheck,
-    stepsRunHealthCheck,
+    canLogInToNodesHealthCheck,
+    canRunStepsOnNodesHealthCheck,
     ...hostHealthChecks,
     masterLatencyHealthCheck,
     ...maintenanceHealthChecks,
@@ -39,21 +39,21 @@ const allHealthChecks: readonly WithNeeds<HealthCheck>[] = [
     ...zookeeperLoadHealthChecks,
   ]),
   znodeSizeHealthCheck,
-  ...allNeeding('mesos', [
+  ...markAllAsRequiringFeature('mesos', [
     mesosQuorumHealthCheck,
     masterRestartsHealthCheck,
-    overlayRecoveredHealthCheck,
+    overlayLogRecoveredHealthCheck,
     frameworksConnectedHealthCheck,
     ...agentHealthChecks,
   ]),
-  ...allNeeding('marathon', marathonHealthChecks),
+  ...markAllAsRequiringFeature('marathon', marathonHealthChecks),
   ...backupHealthChecks,
-  ...storeHealthChecks,
-  ...allNeeding('dcos', [...securityHealthChecks, ...trendHealthChecks]),
+  ...backupStoreHealthChecks,
+  ...markAllAsRequiringFeature('dcos', [...securityHealthChecks, ...trendHealthChecks]),
 ]
 
-export const getHealthChecks = (kind: OfClusterKind['kind']): readonly HealthCheck[] =>
-  keepSupported({ kind }, allHealthChecks)
+export const getHealthChecksForClusterKind = (kind: HasClusterKind['kind']): readonly HealthCheck[] =>
+  keepItemsSupportedByCluster({ kind }, allHealthChecks)
 
 /** The checks of a DC/OS cluster. */
-export const healthChecks = getHealthChecks('dcos')
+export const dcosHealthChecks = getHealthChecksForClusterKind('dcos')

@@ -5,16 +5,16 @@ import { notMeasuredWarning } from '../../base/node-problem.ts'
 import { formatCount, formatShortList } from '../../base/text/format-list.ts'
 import type { HostFacts } from '../../cluster/dcos/host-facts.ts'
 import {
-  findIamProblem,
-  findPackageProblem,
+  findIamReplicationProblem,
+  findInterruptedPackageSwap,
   listMissingHostRequirements,
   minSystemdVersion,
 } from '../../cluster/dcos/host-problems.ts'
 import { interruptedInstallHint } from '../../cluster/dcos/interrupted-swap.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
-import { getAnswerValues } from '../answers.ts'
+import { getSuccessfulAnswerValues } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'
-import { defineMasterHostCheck, defineNodeHostCheck } from '../host-checks.ts'
+import { defineMasterHostCheck, defineMasterAndAgentHostCheck } from '../host-checks.ts'
 
 const requirementsUrl = 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/production/system-requirements/'
 
@@ -27,7 +27,7 @@ const isDockerUnpinned = ({ docker, isDockerHeld }: HostFacts): boolean =>
   docker !== undefined && isDockerHeld === false
 
 export const maintenanceHealthChecks: readonly HealthCheck[] = [
-  defineNodeHostCheck({
+  defineMasterAndAgentHostCheck({
     id: 'package-swap',
     title: 'Nodes: DC/OS is completely installed',
     category: 'nodes',
@@ -37,9 +37,9 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     saw: 'every node has all its packages',
     wanted: 'no interrupted installation',
     remedy: interruptedInstallHint,
-    complaint: findPackageProblem,
+    complaint: findInterruptedPackageSwap,
   }),
-  defineNodeHostCheck({
+  defineMasterAndAgentHostCheck({
     id: 'requirements',
     title: 'Nodes: the system requirements are met',
     category: 'nodes',
@@ -55,7 +55,7 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
       return host.systemd === undefined ? notMeasuredWarning('which systemd it has') : undefined
     },
   }),
-  defineNodeHostCheck({
+  defineMasterAndAgentHostCheck({
     id: 'ipv6',
     title: 'Nodes: IPv6 is on if DC/OS uses it',
     category: 'nodes',
@@ -70,7 +70,7 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
       return lacksIpv6 ? 'IPv6 is off, but DC/OS uses it' : undefined
     },
   }),
-  defineNodeHostCheck({
+  defineMasterAndAgentHostCheck({
     id: 'distribution',
     title: 'Nodes: DC/OS supports their Linux distribution',
     category: 'nodes',
@@ -95,9 +95,9 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     saw: 'no copies are missing',
     wanted: 'no unavailable and no underreplicated ranges',
     remedy: `wait until CockroachDB has copied them; if it does not:  ${buildNodeLogsCommand('iamDatabase')}`,
-    complaint: findIamProblem,
+    complaint: findIamReplicationProblem,
   }),
-  defineNodeHostCheck({
+  defineMasterAndAgentHostCheck({
     id: 'no-automatic-updates',
     title: 'Nodes: automatic updates are off',
     category: 'nodes',
@@ -112,7 +112,7 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
       return systemd === undefined ? notMeasuredWarning('which services run') : undefined
     },
   }),
-  defineNodeHostCheck({
+  defineMasterAndAgentHostCheck({
     id: 'no-unwanted-services',
     title: 'Nodes: firewalld, dnsmasq and nscd are off',
     category: 'nodes',
@@ -127,7 +127,7 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
       return systemd === undefined ? notMeasuredWarning('which services run') : undefined
     },
   }),
-  defineNodeHostCheck({
+  defineMasterAndAgentHostCheck({
     id: 'docker-answers',
     title: 'Nodes: Docker answers',
     category: 'nodes',
@@ -152,7 +152,7 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     async ask({ nodeHosts }) {
       const { hosts, rest } = await nodeHosts()
       const wanted = 'the same version on all nodes, its package held'
-      const versions = [...Map.groupBy(getAnswerValues(hosts), ({ docker }) => docker ?? 'no Docker')]
+      const versions = [...Map.groupBy(getSuccessfulAnswerValues(hosts), ({ docker }) => docker ?? 'no Docker')]
       const output = versions.map(([version, those]) => `${version} on ${formatCount(those.length, 'node')}`).toSorted()
       const loose = hosts.flatMap(host => ('value' in host && isDockerUnpinned(host.value) ? [host.node] : []))
       const notHeld = loose.length > 0 ? `not held on ${formatShortList(loose)}` : []

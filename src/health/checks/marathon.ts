@@ -3,7 +3,7 @@
 import { formatShortList } from '../../base/text/format-list.ts'
 import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
 import { formatDuration } from '../../cluster/config/duration.ts'
-import { replacedVersionLabel } from '../../operations/apps/deploy/side-by-side.ts'
+import { blueGreenReplacedVersionLabel } from '../../operations/apps/deploy/side-by-side.ts'
 import { isUnpinnedImage } from '../../operations/apps/lint/rules/images.ts'
 import type { HealthCheck } from '../health-check.ts'
 import { stuckDeploymentLimit } from '../stuck-deployments.ts'
@@ -64,7 +64,7 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
     source: 'https://github.com/mesosphere/marathon-lb#zero-downtime-deployments',
     async ask({ apps }) {
       const left = (await apps()).flatMap(({ id, labels }) =>
-        labels?.[replacedVersionLabel] === undefined ? [] : [id],
+        labels?.[blueGreenReplacedVersionLabel] === undefined ? [] : [id],
       )
       const wanted = 'no app runs beside its old version'
       const [first] = left

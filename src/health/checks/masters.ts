@@ -1,12 +1,12 @@
 // Health checks for the masters: their number, Mesos' quorum, restarts, frameworks and overlay logs.
 
-import { type NodeProblem, notMeasuredWarning } from '../../base/node-problem.ts'
+import { type NodeCheckProblem, notMeasuredWarning } from '../../base/node-problem.ts'
 import { formatCount, formatShortList } from '../../base/text/format-list.ts'
-import { getOverlayLogRecovered, type MesosMetrics } from '../../clients/mesos/master-metrics.ts'
+import { getOverlayLogRecoveredMetric, type MesosMetrics } from '../../clients/mesos/master-metrics.ts'
 import { buildNodeLogsCommand, marathonLogsHint } from '../../cluster/dcos/units.ts'
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { evaluateRespondingNodes, getAnswerValues } from '../answers.ts'
+import { evaluateRespondingNodes, getSuccessfulAnswerValues } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'
 
 export const masterCountHealthCheck: HealthCheck = {
@@ -63,7 +63,7 @@ export const masterRestartsHealthCheck: HealthCheck = {
     const words = { saw: `all run for more than ${limit} s`, wanted: `running for at least ${limit} s`, remedy }
     const [answers, hosts] = await Promise.all([mesos(), masterHosts()])
     const starts = new Map(hosts.map(host => [host.node, 'value' in host ? host.value.mesosStarts : undefined]))
-    const complaint = (metrics: MesosMetrics, node: NodeName): NodeProblem => {
+    const complaint = (metrics: MesosMetrics, node: NodeName): NodeCheckProblem => {
       const often = starts.get(node) ?? 0
       if (often > maxRecentStarts) return `started ${often} times in 10 minutes`
       const seconds = metrics['master/uptime_secs']
@@ -92,7 +92,7 @@ export const frameworksConnectedHealthCheck: HealthCheck = {
   },
 }
 
-export const overlayRecoveredHealthCheck: HealthCheck = {
+export const overlayLogRecoveredHealthCheck: HealthCheck = {
   id: 'overlay-recovered',
   title: 'Mesos: overlay logs recovered',
   category: 'mesos',
@@ -104,11 +104,11 @@ export const overlayRecoveredHealthCheck: HealthCheck = {
     const answers = await mesos()
     const wanted = 'recovered on every master'
     // Without the overlay module no master has the metric. With it, every master must have it.
-    const hasOverlay = getAnswerValues(answers).some(metrics => getOverlayLogRecovered(metrics) !== undefined)
+    const hasOverlay = getSuccessfulAnswerValues(answers).some(metrics => getOverlayLogRecoveredMetric(metrics) !== undefined)
     const words = { saw: hasOverlay ? wanted : 'this cluster has no overlay network', wanted, remedy }
     return evaluateRespondingNodes(answers, words, 'dcosctl check one-mesos-leader', metrics => {
-      if (!hasOverlay || getOverlayLogRecovered(metrics) === 1) return undefined
-      return getOverlayLogRecovered(metrics) === 0 ? 'not recovered' : notMeasuredWarning('if it has recovered')
+      if (!hasOverlay || getOverlayLogRecoveredMetric(metrics) === 1) return undefined
+      return getOverlayLogRecoveredMetric(metrics) === 0 ? 'not recovered' : notMeasuredWarning('if it has recovered')
     })
   },
 }

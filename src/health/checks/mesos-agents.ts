@@ -3,9 +3,9 @@
 import { notMeasuredWarning } from '../../base/node-problem.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
 import type { MesosAgentSummary, ResourceAmounts } from '../../clients/mesos/cluster-summary.ts'
-import { evaluateRespondingNodes, findLeaderMetrics } from '../answers.ts'
+import { evaluateRespondingNodes, findMesosLeaderMetrics } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'
-import { hostsAnswerHint } from '../host-checks.ts'
+import { runLoginCheckHint } from '../host-checks.ts'
 
 const monitoringDocsUrl = 'https://mesos.apache.org/documentation/latest/monitoring/'
 
@@ -23,7 +23,7 @@ export const agentHealthChecks: readonly HealthCheck[] = [
     limit: { usual: 5, unit: '% of the agents' },
     async ask({ mesos, gate, past }, limit) {
       const wanted = 'no agent disconnected or unreachable'
-      const leader = findLeaderMetrics(await mesos())
+      const leader = findMesosLeaderMetrics(await mesos())
       if (!leader) return { well: false, saw: 'no master leads', wanted, remedy: 'dcosctl check one-mesos-leader' }
       const [here, off, lost] = ['connected', 'disconnected', 'unreachable'].map(is => leader[`master/slaves_${is}`])
       if (here === undefined || off === undefined || lost === undefined)
@@ -148,7 +148,7 @@ export const agentHealthChecks: readonly HealthCheck[] = [
       if (ofAgents.length === 0) return { well: agents.length === 0, saw: 'no agent was checked', wanted }
       const remedy = 'offer less memory in MESOS_RESOURCES of that agent'
       const words = { saw: ['enough on all of them', rest ?? []].flat().join('; '), wanted, remedy }
-      return evaluateRespondingNodes(ofAgents, words, hostsAnswerHint, ({ mem, kib }) => {
+      return evaluateRespondingNodes(ofAgents, words, runLoginCheckHint, ({ mem, kib }) => {
         if (kib === undefined) return notMeasuredWarning('how much memory it has')
         const left = Math.round(kib / 1024 - mem)
         return left < limit ? `${left} MB left` : undefined

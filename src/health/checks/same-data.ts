@@ -1,14 +1,14 @@
 // Checks that all members of ZooKeeper have the same data.
 import { formatFullList } from '../../base/text/format-list.ts'
 import {
-  compareMembers,
-  compareMembersDeeply,
+  compareMemberCountsAndDigests,
+  compareMembersZnodeByZnode,
   type MemberComparisonResult,
 } from '../../cluster/discovery/compare-members.ts'
 import {
   formatDisagreement,
   formatUncomparedMembers,
-  hasDisagreement,
+  hasDivergedMembers,
   suggestDisagreementFix,
   treeComparisonCheckId,
 } from '../../plan/facts/member-comparison.ts'
@@ -22,14 +22,14 @@ const checkDefaults = {
 
 const wanted = 'the same data on all members'
 
-export const sameDataHealthCheck: HealthCheck = {
+export const membersHaveSameDataHealthCheck: HealthCheck = {
   ...checkDefaults,
   id: 'zookeeper-same-data',
   title: 'ZooKeeper: all members have the same data',
   isBasic: true,
   why: `A member that has lost transactions serves other data, and passes it on if it comes to lead. This compares the numbers of znodes at the same zxid and, since ZooKeeper 3.6, the tree digests. ${treeComparisonCheckId} compares every znode.`,
   async ask({ ctx, masters }) {
-    const compared = await compareMembers(ctx, masters)
+    const compared = await compareMemberCountsAndDigests(ctx, masters)
     const finding = toFinding(compared, 'no difference between')
     if (!finding.unknown) return finding
     const [agreeing = []] = compared.groups
@@ -44,17 +44,17 @@ export const sameDataHealthCheck: HealthCheck = {
   },
 }
 
-export const sameZnodesHealthCheck: HealthCheck = {
+export const compareEveryZnodeHealthCheck: HealthCheck = {
   ...checkDefaults,
   id: treeComparisonCheckId,
   title: 'ZooKeeper: all members have the same znodes',
   onRequest: { timeoutMs: 3_600_000 },
   why: "Numbers of znodes don't show a lost change of data or of an ACL. This copies the files of every member, and compares each znode at one zxid. It runs only if you name it.",
-  ask: async ({ ctx, masters }) => toFinding(await compareMembersDeeply(ctx, masters), 'every znode is the same on'),
+  ask: async ({ ctx, masters }) => toFinding(await compareMembersZnodeByZnode(ctx, masters), 'every znode is the same on'),
 }
 
 function toFinding(compared: MemberComparisonResult, agreement: string): HealthFinding {
-  if (hasDisagreement(compared))
+  if (hasDivergedMembers(compared))
     return {
       well: false,
       saw: formatDisagreement(compared),

@@ -4,7 +4,7 @@ import { notMeasuredWarning } from '../../base/node-problem.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
 import { evaluateRespondingNodes } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'
-import { defineMasterHostCheck, hostsAnswerHint } from '../host-checks.ts'
+import { defineMasterHostCheck, runLoginCheckHint } from '../host-checks.ts'
 
 const enterpriseDocsUrl = 'https://docs.d2iq.com/mesosphere/dcos/2.2/security/ent/'
 const dayMs = 24 * 3600 * 1000
@@ -112,7 +112,7 @@ export const securityHealthChecks: readonly HealthCheck[] = [
         ? `see why:  ${buildNodeLogsCommand('adminRouter')}`
         : 'install a new certificate for Admin Router on the masters'
       const words = { saw: `valid for more than ${limit} days`, wanted: `valid for at least ${limit} days`, remedy }
-      return evaluateRespondingNodes(all, words, hostsAnswerHint, found => {
+      return evaluateRespondingNodes(all, words, runLoginCheckHint, found => {
         if (typeof found === 'string') return found
         return found.getTime() - now < limit * dayMs ? formatExpiry(found, now) : undefined
       })

@@ -1,11 +1,11 @@
 // Checks that backups reach every store, stay there, and are still being taken.
-import type { StoreState } from '../../backup/copy/store-states.ts'
-import { type HealthCheck, type HealthFinding, toRemedyFields } from '../health-check.ts'
+import type { StoreHealthStatus } from '../../backup/copy/store-states.ts'
+import { type HealthCheck, type HealthFinding, suggestionsToRemedyFields } from '../health-check.ts'
 
 const source = 'https://docs.d2iq.com/mesosphere/dcos/2.2/administering-clusters/backup-and-restore/ (our advice)'
 
 function findStoreProblem(
-  states: readonly StoreState[],
+  states: readonly StoreHealthStatus[],
   kinds: readonly string[],
   wanted: string,
 ): HealthFinding | undefined {
@@ -18,11 +18,11 @@ function findStoreProblem(
     ...unknown,
     saw: problems.map(({ says }) => says).join(' '),
     wanted,
-    ...toRemedyFields(first.next),
+    ...suggestionsToRemedyFields(first.next),
   }
 }
 
-export const storeHealthChecks: readonly HealthCheck[] = [
+export const backupStoreHealthChecks: readonly HealthCheck[] = [
   {
     id: 'backup-present',
     title: 'Backups: no store has lost one',

@@ -6,9 +6,9 @@ import type { HealthCheck } from '../health-check.ts'
 import type { MetricsReading } from '../history.ts'
 import {
   countFailedTasks,
-  countLeaderEvents,
+  countTaskOrAgentEvents,
   countServiceRestarts,
-  getElapsedMinutes,
+  getMinutesBetweenReadings,
   splitReadingsByPeriod,
 } from '../reading.ts'
 
@@ -40,7 +40,7 @@ const defineTrendCheck = ({ wanted, remedy, judge, ...check }: TrendCheck): Heal
       const how = 'nightly backups record the numbers; to record them now:  dcosctl check --record'
       return { well: false, saw: 'nothing to compare with', wanted, remedy: how, severity: 'note' }
     }
-    const saw = `${judged.saw} in ${formatDuration(Math.round(getElapsedMinutes(since)) * 60)}`
+    const saw = `${judged.saw} in ${formatDuration(Math.round(getMinutesBetweenReadings(since)) * 60)}`
     return judged.isWorse ? { well: false, saw, wanted, remedy } : { well: true, saw, wanted }
   },
 })
@@ -50,9 +50,9 @@ const defineTrendCheck = ({ wanted, remedy, judge, ...check }: TrendCheck): Heal
  * limit.
  */
 const limitEventCount =
-  (what: Parameters<typeof countLeaderEvents>[1], says: (count: number) => string): TrendCheck['judge'] =>
+  (what: Parameters<typeof countTaskOrAgentEvents>[1], says: (count: number) => string): TrendCheck['judge'] =>
   (since, limit) => {
-    const count = countLeaderEvents(since, what)
+    const count = countTaskOrAgentEvents(since, what)
     return count === undefined ? undefined : { saw: says(count), isWorse: count > limit }
   }
 
@@ -67,7 +67,7 @@ function measureTaskFailures(since: readonly MetricsReading[], earlier: readonly
   const isKilledCounted = [...before, ...since].every(({ leader }) => !leader || leader.killed !== undefined)
   const aMinute = (readings: readonly MetricsReading[]) => {
     const ended = countFailedTasks(readings, isKilledCounted)
-    return ended === undefined ? [] : [ended / Math.max(1, getElapsedMinutes(readings))]
+    return ended === undefined ? [] : [ended / Math.max(1, getMinutesBetweenReadings(readings))]
   }
   const rates = before.slice(1).flatMap((reading, at) => aMinute([before[at] ?? reading, reading]))
   const usual = rates.toSorted((a, b) => a - b)[Math.floor(rates.length / 2)] ?? 0
@@ -158,7 +158,7 @@ export const trendHealthChecks: readonly HealthCheck[] = [
       const [first, last] = getFirstAndLast(since, 'znodes')
       if (first === undefined || last === undefined) return undefined
       const more = last - first
-      const days = Math.max(1, getElapsedMinutes(since) / 60 / 24)
+      const days = Math.max(1, getMinutesBetweenReadings(since) / 60 / 24)
       const isWorse = more >= 1000 && more * 100 > first * limit * days
       return { saw: `${Math.abs(more).toLocaleString('en')} znodes ${more < 0 ? 'fewer' : 'more'}`, isWorse }
     },

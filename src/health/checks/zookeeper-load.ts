@@ -3,7 +3,7 @@
 import { notMeasuredWarning } from '../../base/node-problem.ts'
 import type { MntrCounters } from '../../clients/zookeeper/session/four-letter.ts'
 import { buildNodeLogsCommand, dcosUnits } from '../../cluster/dcos/units.ts'
-import { evaluateRespondingNodes, getAnswerValues } from '../answers.ts'
+import { evaluateRespondingNodes, getSuccessfulAnswerValues } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'
 
 const adminGuideUrl = 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.html#sc_zkCommands'
@@ -23,7 +23,7 @@ const defineLoadCheck = ({ of, wanted, ...check }: LoadCheck): HealthCheck => ({
   async ask(cluster, limit) {
     const answers = await cluster.zookeeper()
     const saying = (value: number) => `${Math.ceil(value).toLocaleString('en')} ${check.limit.unit}`
-    const highest = Math.max(0, ...getAnswerValues(answers).flatMap(state => of(state) ?? []))
+    const highest = Math.max(0, ...getSuccessfulAnswerValues(answers).flatMap(state => of(state) ?? []))
     const words = {
       saw: `at most ${saying(highest)}`,
       wanted: `at most ${saying(limit)} ${wanted}`.trim(),
@@ -173,7 +173,7 @@ export const zookeeperInSyncHealthCheck: HealthCheck = {
   source: adminGuideUrl,
   looks: { times: 3, apart: 10 },
   async ask({ masters, zookeeper }) {
-    const leader = getAnswerValues(await zookeeper()).find(counters => counters.get('zk_server_state') === 'leader')
+    const leader = getSuccessfulAnswerValues(await zookeeper()).find(counters => counters.get('zk_server_state') === 'leader')
     const others = masters.length - 1
     const wanted = `${others} followers in sync, no pending syncs`
     if (others === 0) return { well: true, saw: 'there is one server', wanted }

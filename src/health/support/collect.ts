@@ -10,11 +10,11 @@ import { fetchMesosVersion } from '../../clients/mesos/master.ts'
 import { fetchMasterMetrics } from '../../clients/mesos/master-metrics.ts'
 import { formatScriptFailureReason } from '../../clients/ssh/errors.ts'
 import type { MntrCounters } from '../../clients/zookeeper/session/four-letter.ts'
-import { type ClusterContext, createServiceClient, listMasterNames } from '../../cluster/context/cluster-context.ts'
-import { checkRunnerScript } from '../../cluster/dcos/check-runner.ts'
+import { type ClusterContext, createNodeServiceHttpClient, listMasterNames } from '../../cluster/context/cluster-context.ts'
+import { runDcosChecksScript } from '../../cluster/dcos/check-runner.ts'
 import { fetchExhibitorStatus } from '../../cluster/dcos/exhibitor.ts'
 import { dcosUnitPrefix, dcosUnits } from '../../cluster/dcos/units.ts'
-import { fetchZookeeperCounters } from '../../cluster/discovery/zookeeper-server.ts'
+import { fetchZookeeperMntrCounters } from '../../cluster/discovery/zookeeper-server.ts'
 import { getJournalPath } from '../../engine/journal-file.ts'
 import { getRunsFolder, listRuns } from '../../engine/runs.ts'
 import type { NodeName } from '../../plan/types.ts'
@@ -89,10 +89,10 @@ async function describeVersions(ctx: ClusterContext): Promise<string> {
   const ask = async (name: string, question: Promise<string | undefined>): Promise<string> =>
     `${name}: ${await question.catch(errorMessage)}`
   const masters = listMasterNames(ctx).flatMap(node => [
-    ask(`Mesos on ${node}`, fetchMesosVersion(createServiceClient(ctx, node, 'mesos'))),
+    ask(`Mesos on ${node}`, fetchMesosVersion(createNodeServiceHttpClient(ctx, node, 'mesos'))),
     ask(
       `Marathon on ${node}`,
-      fetchMarathonInfo(createServiceClient(ctx, node, 'marathon')).then(info => info.version),
+      fetchMarathonInfo(createNodeServiceHttpClient(ctx, node, 'marathon')).then(info => info.version),
     ),
   ])
   const here = [`dcosctl: ${dcosctlVersion}`, `Node.js: ${process.version}`, `control host: ${type()} ${release()}`]
@@ -140,15 +140,15 @@ const masterSources =
     }))
     return [
       { name: `${node}/host.txt`, read: () => run(hostScript) },
-      { name: `${node}/checks.txt`, read: () => run(checkRunnerScript) },
+      { name: `${node}/checks.txt`, read: () => run(runDcosChecksScript) },
       {
         name: `${node}/exhibitor.json`,
-        read: async () => formatJson(await fetchExhibitorStatus(createServiceClient(ctx, node, 'exhibitor'))),
+        read: async () => formatJson(await fetchExhibitorStatus(createNodeServiceHttpClient(ctx, node, 'exhibitor'))),
       },
-      { name: `${node}/zookeeper.txt`, read: async () => formatCounters(await fetchZookeeperCounters(ctx, node)) },
+      { name: `${node}/zookeeper.txt`, read: async () => formatCounters(await fetchZookeeperMntrCounters(ctx, node)) },
       {
         name: `${node}/mesos.json`,
-        read: async () => formatJson(await fetchMasterMetrics(createServiceClient(ctx, node, 'mesos'))),
+        read: async () => formatJson(await fetchMasterMetrics(createNodeServiceHttpClient(ctx, node, 'mesos'))),
       },
       ...logs,
       { name: `${node}/kernel.log`, read: () => run(logScript, '-k', '--quiet', ...times) },

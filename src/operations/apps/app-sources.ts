@@ -4,8 +4,8 @@ import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { loadBackupManifest } from '../../backup/read/find-backup.ts'
-import { locateBackup } from '../../backup/read/locate-backup.ts'
-import { pinObjectByName } from '../../backup/read/pinned-object.ts'
+import { findStoreThatHasBackup } from '../../backup/read/locate-backup.ts'
+import { pinBackupObjectByName } from '../../backup/read/pinned-object.ts'
 import { type DcosctlError, usageError } from '../../base/errors.ts'
 import {
   type AppOrPod,
@@ -14,10 +14,10 @@ import {
   listAppsAndPods,
 } from '../../clients/marathon/apps-in-groups.ts'
 import { fetchRootGroup } from '../../clients/marathon/groups.ts'
-import { type LiveMarathonState, readLiveMarathon } from '../../clients/marathon/live-settings.ts'
+import { type MarathonAppsGroupsAndSettings, fetchAppsGroupsAndSettings } from '../../clients/marathon/live-settings.ts'
 import type { GroupSettings } from '../../clients/marathon/rules/settings.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { switchStore } from '../../cluster/context/stores.ts'
+import { getContextForStore } from '../../cluster/context/stores.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import { sha256Hex } from '../../store/bytes.ts'
 import { parseAppsAndGroups, readBackedUpRootGroup } from './deploy/load-definition.ts'
@@ -50,19 +50,19 @@ export async function readAppFiles(paths: readonly string[]): Promise<AppsAndGro
     }
     for (const group of contents.groups) groups.set(group.id, { ...groups.get(group.id), ...group })
   }
-  if (apps.size + groups.size === 0) throw noDefinitionsError(paths)
+  if (apps.size + groups.size === 0) throw noAppDefinitionsError(paths)
   return { apps: [...apps.values()], groups: [...groups.values()] }
 }
 
-export const noDefinitionsError = (paths: readonly string[]): DcosctlError =>
+export const noAppDefinitionsError = (paths: readonly string[]): DcosctlError =>
   usageError(
     `There is no app, pod or group in ${paths.join(', ')}.`,
     'an app needs "cmd", "args" or "container"',
     'a pod needs "containers", and a group "apps" or "groups"',
   )
 
-export const fetchLiveMarathon = async (ctx: ClusterContext): Promise<LiveMarathonState> =>
-  readLiveMarathon((await findMarathonLeader(ctx)).marathon)
+export const fetchLiveMarathonState = async (ctx: ClusterContext): Promise<MarathonAppsGroupsAndSettings> =>
+  fetchAppsGroupsAndSettings((await findMarathonLeader(ctx)).marathon)
 
 export async function fetchLiveApps(ctx: ClusterContext): Promise<readonly AppOrPod[]> {
   const { marathon } = await findMarathonLeader(ctx)
@@ -79,13 +79,13 @@ export async function loadAppsFromSource(
   ctx: ClusterContext,
   name: string,
   identity: string | undefined,
-): Promise<AppsAndGroups | LiveMarathonState> {
-  if (name === 'live') return fetchLiveMarathon(ctx)
+): Promise<AppsAndGroups | MarathonAppsGroupsAndSettings> {
+  if (name === 'live') return fetchLiveMarathonState(ctx)
   if (isAppFilePath(name)) return readAppFiles([name])
-  const found = await locateBackup(ctx, name)
-  const there = switchStore(ctx, found.store)
+  const found = await findStoreThatHasBackup(ctx, name)
+  const there = getContextForStore(ctx, found.store)
   const [store, backup] = [await there.store(), await loadBackupManifest(there, found.backup)]
   return flattenGroupTree(
-    await readBackedUpRootGroup(ctx, pinObjectByName(store.where, backup, 'marathon/groups.json', { identity })),
+    await readBackedUpRootGroup(ctx, pinBackupObjectByName(store.where, backup, 'marathon/groups.json', { identity })),
   )
 }

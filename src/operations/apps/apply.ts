@@ -1,20 +1,20 @@
 // Plans the deployment of app definitions from files.
 
 import { buildDeployAppsPlan, type ComparedApp, selectAppsToDeploy } from '../../../runbooks/deploy-apps.ts'
-import { type BlueGreenOptions, formatBlueGreenNote, getNextVersionAppId } from '../../../runbooks/deploy-blue-green.ts'
+import { type BlueGreenOptions, formatBlueGreenPlanNote, getNextVersionAppId } from '../../../runbooks/deploy-blue-green.ts'
 import { refusedError, usageError } from '../../base/errors.ts'
-import { type AppOrPod, addAppDependencies } from '../../clients/marathon/apps-in-groups.ts'
+import { type AppOrPod, addOwnAndInheritedDependencies } from '../../clients/marathon/apps-in-groups.ts'
 import { isWithinGroup } from '../../clients/marathon/ids.ts'
-import { withGroupSettings } from '../../clients/marathon/rules/settings.ts'
+import { withEnforceRoleOfGroups } from '../../clients/marathon/rules/settings.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { fetchLiveMarathon, readAppFiles } from './app-sources.ts'
+import { fetchLiveMarathonState, readAppFiles } from './app-sources.ts'
 import { findBlueGreenObstacle, findMarathonLbApps } from './deploy/blue-green-requirements.ts'
 import { compareApps } from './deploy/compare.ts'
 import { planGroupChanges } from './deploy/compare-groups.ts'
 import { predictMarathonRejections } from './deploy/predict-rejections.ts'
-import { getAppLabel, replacedVersionLabel } from './deploy/side-by-side.ts'
+import { getAppLabel, blueGreenReplacedVersionLabel } from './deploy/side-by-side.ts'
 
 export interface AppsApplyFlags {
   /** Apps in this group are deleted if no file has them. */
@@ -39,10 +39,10 @@ export async function planAppsApply(
   const contents = await readAppFiles(paths)
   if (contents.apps.length === 0 && prune !== undefined)
     throw usageError(`There is no app or pod in ${paths.join(', ')}, so --prune would delete everything in ${prune}.`)
-  const live = await fetchLiveMarathon(ctx)
-  const [wanted, current] = [addAppDependencies(contents.apps, [...live.groups, ...contents.groups]), live.apps]
+  const live = await fetchLiveMarathonState(ctx)
+  const [wanted, current] = [addOwnAndInheritedDependencies(contents.apps, [...live.groups, ...contents.groups]), live.apps]
   const groups = planGroupChanges(contents, live, 'overwrite')
-  const settings = withGroupSettings(live.settings, groups.before)
+  const settings = withEnforceRoleOfGroups(live.settings, groups.before)
   const files = new Map(wanted.map(({ id, file, sha256 }) => [id, { file, sha256 }]))
   const concerned = current.filter(({ id }) => files.has(id) || (prune !== undefined && isWithinGroup(id, prune)))
   assertNoUnfinishedDeployment(concerned, current)
@@ -69,7 +69,7 @@ export async function planAppsApply(
     patience: getGateTimeouts(ctx.file),
     remarks: [
       ...refusals,
-      ...replaced.map(formatBlueGreenNote),
+      ...replaced.map(formatBlueGreenPlanNote),
       "If a deployment doesn't end in time, Marathon rolls it back.",
     ],
   })
@@ -90,7 +90,7 @@ function assertNoUnfinishedDeployment(concerned: readonly AppOrPod[], current: r
   const unfinished = concerned.find(({ id }) =>
     current.some(
       ({ id: other, definition }) =>
-        other === getNextVersionAppId(id) && getAppLabel(definition, replacedVersionLabel) !== undefined,
+        other === getNextVersionAppId(id) && getAppLabel(definition, blueGreenReplacedVersionLabel) !== undefined,
     ),
   )
   if (!unfinished) return

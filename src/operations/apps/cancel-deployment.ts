@@ -1,7 +1,7 @@
 // Plans `apps cancel`, and implements its only step.
 import { buildCancelDeploymentPlan } from '../../../runbooks/cancel-deployment.ts'
 import { OperationError, refusedError } from '../../base/errors.ts'
-import { rollBackDeployment, stopDeployment } from '../../clients/marathon/apps.ts'
+import { rollBackDeployment, cancelDeploymentWithoutRollback } from '../../clients/marathon/apps.ts'
 import { fetchDeployments, type MarathonDeployment } from '../../clients/marathon/marathon.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
@@ -48,7 +48,7 @@ export const cancelDeploymentHandler: ActionHandler<'cancel-deployment'> = {
     if (!(await findDeployment(ctx, deployment)))
       throw new OperationError('it has ended meanwhile, and nothing was undone')
     const { marathon } = await findMarathonLeader(ctx)
-    await (how === 'stop' ? stopDeployment : rollBackDeployment)(marathon, deployment)
+    await (how === 'stop' ? cancelDeploymentWithoutRollback : rollBackDeployment)(marathon, deployment)
     for (const change of changes)
       await waitForAppDeployments(ctx, { ...change, within }, stepContext).catch((error: unknown) => {
         throw error instanceof DeploymentStalledError ? new OperationError(error.saw) : error

@@ -2,25 +2,25 @@
 import { isObject } from '../../base/same-json.ts'
 import { getDeclaredDependencies } from '../../clients/marathon/apps-in-groups.ts'
 import { toAbsoluteAppId } from '../../clients/marathon/ids.ts'
-import type { DefinitionNode } from '../../clients/marathon/located-value.ts'
+import type { DefinitionValueWithPath } from '../../clients/marathon/located-value.ts'
 import type { AppOrPodKind } from '../../clients/marathon/rules/interpret.ts'
 import type { GroupSettings } from '../../clients/marathon/rules/settings.ts'
 
-export interface FoundDefinition<K = AppOrPodKind> {
+export interface AppPodOrGroupDefinition<K = AppOrPodKind> {
   readonly kind: K
   /** The absolute id, or empty if the definition has none. */
   readonly id: string
-  readonly top: DefinitionNode
+  readonly top: DefinitionValueWithPath
   /** The id of the group that contains this definition. */
   readonly group: string | undefined
 }
 
-type Found = FoundDefinition | FoundDefinition<'group'>
+type Found = AppPodOrGroupDefinition | AppPodOrGroupDefinition<'group'>
 
-export const findAppDefinitions = (spot: DefinitionNode): readonly FoundDefinition[] =>
+export const findAppDefinitions = (spot: DefinitionValueWithPath): readonly AppPodOrGroupDefinition[] =>
   find(spot).filter(each => each.kind !== 'group')
 
-export const findGroupDefinitions = (spot: DefinitionNode): readonly FoundDefinition<'group'>[] =>
+export const findGroupDefinitions = (spot: DefinitionValueWithPath): readonly AppPodOrGroupDefinition<'group'>[] =>
   find(spot).filter(each => each.kind === 'group')
 
 const lists = [
@@ -29,7 +29,7 @@ const lists = [
   ['groups', 'group'],
 ] as const
 
-function find(top: DefinitionNode, group?: string, listedAs?: Found['kind']): readonly Found[] {
+function find(top: DefinitionValueWithPath, group?: string, listedAs?: Found['kind']): readonly Found[] {
   if (Array.isArray(top.value)) return top.items.flatMap(item => find(item, group))
   // GET /v2/apps/ID wraps an app in `app`, and a group's list wraps a pod in `spec`.
   for (const wrapper of ['app', 'spec']) if (top.at(wrapper, 'id').isThere) return find(top.at(wrapper), group)
@@ -49,7 +49,7 @@ function find(top: DefinitionNode, group?: string, listedAs?: Found['kind']): re
  * Detects from its fields whether a definition is an app, a pod or a group. An id alone is not enough: Metronome jobs
  * have ids too.
  */
-function detectKind(top: DefinitionNode): Found['kind'] | undefined {
+function detectKind(top: DefinitionValueWithPath): Found['kind'] | undefined {
   const has = (...names: readonly string[]) => names.some(name => top.at(name).isThere)
   if (lists.some(([list]) => Array.isArray(top.at(list).value))) return 'group'
   if (top.at('containers').items.length > 0) return 'pod'
@@ -61,14 +61,14 @@ function detectKind(top: DefinitionNode): Found['kind'] | undefined {
 }
 
 /** Returns the definition with an absolute id and dependencies, so that it is valid outside its group. */
-export function toStandaloneDefinition({ id, top, group }: FoundDefinition): Readonly<Record<string, unknown>> {
+export function toDefinitionWithAbsoluteIds({ id, top, group }: AppPodOrGroupDefinition): Readonly<Record<string, unknown>> {
   const dependencies = top
     .at('dependencies')
     .items.map(({ text, value }) => (text === undefined ? value : toAbsoluteAppId(text, group)))
   return { ...(isObject(top.value) ? top.value : {}), id, ...(dependencies.length > 0 ? { dependencies } : {}) }
 }
 
-export function readGroupSettings({ id, top }: FoundDefinition<'group'>): GroupSettings {
+export function readGroupSettings({ id, top }: AppPodOrGroupDefinition<'group'>): GroupSettings {
   const { value } = top.at('enforceRole')
   return {
     id,

@@ -11,7 +11,7 @@ import { getAllowedRoles } from '../../clients/marathon/rules/roles.ts'
 import {
   defaultMarathonSettings,
   type MarathonSettings,
-  withGroupSettings,
+  withEnforceRoleOfGroups,
 } from '../../clients/marathon/rules/settings.ts'
 import type { ConfigFlag } from '../../cluster/context/open-store.ts'
 import { withCluster } from '../../cluster/open.ts'
@@ -73,7 +73,7 @@ function findFieldsWithNewPorts(before: AppOrPod, after: AppOrPod): readonly str
 /** Fills in each app's default role. Group settings that `side` lacks are taken from the other side of the diff. */
 function withResolvedRoles(side: Side, other: Side): readonly AppOrPod[] {
   const known = side.settings ?? other.settings
-  const settings = withGroupSettings(known ?? defaultMarathonSettings, [...other.groups, ...side.groups])
+  const settings = withEnforceRoleOfGroups(known ?? defaultMarathonSettings, [...other.groups, ...side.groups])
   const answers = new Set(other.apps.filter(mayBeApiResponse).map(({ id }) => id))
   return side.apps.map(app => {
     const isKnown =

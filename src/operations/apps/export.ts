@@ -6,17 +6,17 @@ import { usageError } from '../../base/errors.ts'
 import { writeFileAtomically } from '../../base/files/atomic-write.ts'
 import { resolvesOutsideFolder } from '../../base/files/resolves-outside.ts'
 import { isWithinGroup } from '../../clients/marathon/ids.ts'
-import type { LiveMarathonState } from '../../clients/marathon/live-settings.ts'
+import type { MarathonAppsGroupsAndSettings } from '../../clients/marathon/live-settings.ts'
 import { stripDefinitionDefaults } from '../../clients/marathon/without-defaults.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { fetchLiveMarathon } from './app-sources.ts'
+import { fetchLiveMarathonState } from './app-sources.ts'
 
 /**
  * Returns one file per app, with a relative path such as `shop/web.json`. The same definition always gives the same
  * bytes.
  */
 export const buildAppExportFiles = (
-  { apps, settings }: LiveMarathonState,
+  { apps, settings }: MarathonAppsGroupsAndSettings,
   group: string,
 ): readonly { path: string; text: string }[] =>
   apps
@@ -44,7 +44,7 @@ async function assertNoEscapingLinks(folder: string, path: string): Promise<void
  * @throws DcosctlError USAGE if the group has no app
  */
 export async function exportApps(ctx: ClusterContext, folder: string, group: string): Promise<readonly string[]> {
-  const files = buildAppExportFiles(await fetchLiveMarathon(ctx), group)
+  const files = buildAppExportFiles(await fetchLiveMarathonState(ctx), group)
   if (files.length === 0)
     throw usageError(`Marathon has no app and no pod in ${group}.`, 'see all apps:  dcos marathon app list')
   for (const { path, text } of files) {

@@ -14,7 +14,7 @@ import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { fetchLiveApps } from './app-sources.ts'
 import { findMarathonLbApps } from './deploy/blue-green-requirements.ts'
-import { getAppLabel, replacedVersionLabel } from './deploy/side-by-side.ts'
+import { getAppLabel, blueGreenReplacedVersionLabel } from './deploy/side-by-side.ts'
 
 /**
  * Returns the plan for `apps rollback`, without changing anything.
@@ -23,7 +23,7 @@ import { getAppLabel, replacedVersionLabel } from './deploy/side-by-side.ts'
 export async function planAppRollback(ctx: ClusterContext, app: string): Promise<DcosPlan> {
   const { marathon } = await findMarathonLeader(ctx)
   const beside = await fetchCurrentDefinition(marathon, 'app', getNextVersionAppId(app))
-  const version = beside && getAppLabel(beside, replacedVersionLabel)
+  const version = beside && getAppLabel(beside, blueGreenReplacedVersionLabel)
   if (!beside || version === undefined)
     throw refusedError(
       `${app} has no unfinished deployment.`,

@@ -3,7 +3,7 @@
 import { switchUserShellFunctions } from '../../clients/ssh/other-user.ts'
 import { shellQuote } from '../../clients/ssh/quote.ts'
 import type { DiskUsagePaths } from '../../cluster/dcos/disk-paths.ts'
-import { defaultMesosWorkDirs, mesosFolderShellFunction } from '../../cluster/dcos/mesos-folders.ts'
+import { defaultMesosWorkDirs, mesosWorkDirShellFunction } from '../../cluster/dcos/mesos-folders.ts'
 import { zookeeperDataLocation } from '../../cluster/dcos/service-data.ts'
 import { pathsInUseScript, unusedPackagesScript, unusedSandboxesScript } from '../../cluster/dcos/unused-folders.ts'
 import { listObsoleteFilesScript } from '../../formats/zookeeper/old-files.ts'
@@ -25,7 +25,7 @@ umask 077
 LC_ALL=C
 export LC_ALL
 ${formatAssignments(places)}
-${mesosFolderShellFunction}
+${mesosWorkDirShellFunction}
 [ "$agent" != ${defaultMesosWorkDirs.agent} ] || agent=$(mesosFolder agent)
 packages_after=$1 containers_after=$2 journal_after=$3 snapshots=$4
 shift 4

@@ -111,7 +111,7 @@ export const deleteFromDiskScript = buildDeleteFromDiskScript(diskUsagePaths)
  * Returns the names that the delete script reports as still present.
  * @throws Error if the output is incomplete
  */
-export function parseRemainingItems(output: string): readonly string[] {
+export function parseItemsNotDeleted(output: string): readonly string[] {
   const lines = output.split('\n').filter(line => line !== '')
   if (lines.at(-1) !== 'end') throw new OperationError('the script that deletes from its disks did not finish')
   return lines.slice(0, -1)

@@ -3,7 +3,7 @@
 import { formatBytes } from '../../base/text/bytes.ts'
 import { formatCount } from '../../base/text/format-list.ts'
 import { colourize } from '../../base/text/terminal.ts'
-import { textColumns, wrapText } from '../../base/text/wrap.ts'
+import { defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'
 import { formatRoughDuration } from '../../cli/progress/durations.ts'
 import { formatTable } from '../../cli/table.ts'
 import type { DiskReport, ReportedDisk } from './report-disks.ts'
@@ -49,7 +49,7 @@ export function formatDiskReport({ disks, deletable, hasHistory }: DiskReport, c
   return [
     formatTable(head, rows, [15, 12, 4, 9, 7], colours),
     '',
-    ...notes.flatMap(note => wrapText(note, textColumns)),
+    ...notes.flatMap(note => wrapText(note, defaultWrapColumns)),
   ].join('\n')
 }
 

@@ -8,8 +8,8 @@ import type { ActionHandler } from '../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
 import type { ActionOf } from '../../plan/actions.ts'
-import { deleteFromDiskScript, parseRemainingItems } from './delete-script.ts'
-import { diskLimitsToArgs } from './measure-disks.ts'
+import { deleteFromDiskScript, parseItemsNotDeleted } from './delete-script.ts'
+import { pruneLimitsToScriptArgs } from './measure-disks.ts'
 
 type NodeItems = ActionOf<'free-disk'>['nodes'][number]
 
@@ -71,9 +71,9 @@ async function runDeleteScript(
 ): Promise<readonly string[]> {
   const left = await runAsRootOnNode(ctx, node, deleteFromDiskScript, {
     purpose: 'deleting unused files',
-    args: [...diskLimitsToArgs(limits), kind, how],
+    args: [...pruneLimitsToScriptArgs(limits), kind, how],
     stdin: Buffer.from(items.map(({ identity, name }) => `${identity}\t${name}\n`).join('')),
     timeoutMs: timeoutsMs[how],
   })
-  return parseRemainingItems(left)
+  return parseItemsNotDeleted(left)
 }

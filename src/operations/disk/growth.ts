@@ -3,7 +3,7 @@
 import { z } from 'zod'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { HistoryFile, type StateEnvironment } from '../../cluster/context/history-file.ts'
+import { MeasurementHistoryFile, type StateFolderEnvironment } from '../../cluster/context/history-file.ts'
 import type { NodeName } from '../../plan/types.ts'
 
 const diskReadingSchema = z.object({
@@ -11,10 +11,10 @@ const diskReadingSchema = z.object({
   /** Free bytes, by `NODE MOUNT`. */
   free: z.record(z.string(), z.number().min(0)),
 })
-export type DiskReading = z.output<typeof diskReadingSchema>
+export type FreeSpaceReading = z.output<typeof diskReadingSchema>
 
 /** The history of free space. Each reading takes about 60 bytes per disk. */
-export const diskHistoryFile = new HistoryFile('disks.jsonl', diskReadingSchema, 32 * 1024 * 1024)
+export const freeSpaceHistoryFile = new MeasurementHistoryFile('disks.jsonl', diskReadingSchema, 32 * 1024 * 1024)
 
 const diskKey = (node: string, mount: string): string => `${node} ${mount}`
 
@@ -30,12 +30,12 @@ const maxOutputBytes = 64 * 1024
 export async function recordFreeSpace(
   ctx: Pick<ClusterContext, 'file' | 'hosts'>,
   nodes: readonly NodeName[],
-  environment: StateEnvironment,
+  environment: StateFolderEnvironment,
   now = new Date(),
 ): Promise<void> {
   const free = await mapParallel(nodes, maxParallelNodes, node => measureFreeSpace(ctx, node).catch(() => []))
   const reading = { at: now.toISOString(), free: Object.fromEntries(free.flat()) }
-  await diskHistoryFile.record(environment, ctx.file.cluster.name, reading)
+  await freeSpaceHistoryFile.record(environment, ctx.file.cluster.name, reading)
 }
 
 async function measureFreeSpace(
@@ -63,7 +63,7 @@ const windowsSeconds = [24 * hourSeconds, 7 * 24 * hourSeconds] as const
  * isn't filling up; undefined without a reading older than an hour.
  */
 export function estimateSecondsUntilFull(
-  past: readonly DiskReading[],
+  past: readonly FreeSpaceReading[],
   { node, mount, free }: { readonly node: string; readonly mount: string; readonly free: number },
   now: Date,
 ): number | null | undefined {

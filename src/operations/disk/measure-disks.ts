@@ -9,16 +9,16 @@ import { type ClusterContext, listMasterNames } from '../../cluster/context/clus
 import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
 import type { DiskPruneLimits } from '../../plan/actions.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { chooseNodes, type NodeSelection } from '../nodes/choose-nodes.ts'
-import { measureDisksScript, type NodeDisks, parseNodeDisks } from './node-disks.ts'
+import { resolveNodeSelection, type NodeSelection } from '../nodes/choose-nodes.ts'
+import { measureDisksScript, type NodeDisksAndDeletableItems, parseNodeDisks } from './node-disks.ts'
 
 /** A node's disks, or in `error` the reason why they couldn't be measured. */
-type MeasuredNode = { readonly node: NodeName } & (NodeDisks | { readonly error: string })
+type MeasuredNode = { readonly node: NodeName } & (NodeDisksAndDeletableItems | { readonly error: string })
 
 /** The timeout for measuring one node's disks. A large disk takes minutes. */
 const timeoutMs = 15 * 60_000
 
-export function getDiskLimits({ file }: Pick<ClusterContext, 'file'>): DiskPruneLimits {
+export function getDiskPruneLimits({ file }: Pick<ClusterContext, 'file'>): DiskPruneLimits {
   const { packagesAfter, containersAfter, journalAfter, zookeeperSnapshots: snapshots } = file.disk
   return {
     packages: durationToSeconds(packagesAfter),
@@ -29,7 +29,7 @@ export function getDiskLimits({ file }: Pick<ClusterContext, 'file'>): DiskPrune
 }
 
 /** Returns the limits as the first arguments of the disk scripts. */
-export const diskLimitsToArgs = ({ packages, containers, journal, snapshots }: DiskPruneLimits): readonly string[] =>
+export const pruneLimitsToScriptArgs = ({ packages, containers, journal, snapshots }: DiskPruneLimits): readonly string[] =>
   [packages, containers, journal, snapshots].map(String)
 
 export interface DiskMeasurements {
@@ -41,14 +41,14 @@ export interface DiskMeasurements {
 /** Measures the selected nodes, or all nodes if none are selected. */
 export async function measureDisks(ctx: ClusterContext, flags: NodeSelection): Promise<DiskMeasurements> {
   if (flags.names.length > 0 || flags.masters || flags.agents)
-    return { nodes: await measureNodes(ctx, await chooseNodes(ctx, flags)) }
-  const all = await chooseNodes(ctx, { names: [], masters: true, agents: true }).catch(errorMessage)
+    return { nodes: await measureNodes(ctx, await resolveNodeSelection(ctx, flags)) }
+  const all = await resolveNodeSelection(ctx, { names: [], masters: true, agents: true }).catch(errorMessage)
   if (typeof all !== 'string') return { nodes: await measureNodes(ctx, all) }
   return { nodes: await measureNodes(ctx, listMasterNames(ctx)), noAgents: all }
 }
 
 async function measureNodes(ctx: ClusterContext, nodes: readonly NodeName[]): Promise<readonly MeasuredNode[]> {
-  const args = diskLimitsToArgs(getDiskLimits(ctx))
+  const args = pruneLimitsToScriptArgs(getDiskPruneLimits(ctx))
   const line = createProgressLine(process.stderr)
   let answered = 0
   const emit = () => line.show(`Measuring disks: ${answered++} of ${formatCount(nodes.length, 'node')}`)
@@ -62,7 +62,7 @@ async function measureNodes(ctx: ClusterContext, nodes: readonly NodeName[]): Pr
   return surveyed
 }
 
-const measureNode = async (ctx: ClusterContext, node: NodeName, args: readonly string[]): Promise<NodeDisks> =>
+const measureNode = async (ctx: ClusterContext, node: NodeName, args: readonly string[]): Promise<NodeDisksAndDeletableItems> =>
   parseNodeDisks(
     await runAsRootOnNode(ctx, node, measureDisksScript, { purpose: 'measuring its disks', args, timeoutMs }),
   )

@@ -4,15 +4,15 @@ import { OperationError } from '../../base/errors.ts'
 import { type DiskUsagePaths, diskUsagePaths } from '../../cluster/dcos/disk-paths.ts'
 import { trashFolderName } from '../../cluster/dcos/unused-folders.ts'
 import {
-  type DeletableItem,
-  type DeletableKind,
-  deletableKinds,
-  deletableItemSchema as deletableSchema,
+  type DeletableDiskItem,
+  type DeletableDiskItemKind,
+  deletableDiskItemKinds,
+  deletableDiskItemSchema as deletableSchema,
 } from '../../plan/actions.ts'
 import { buildFindDeletableScript } from './deletable.ts'
 
 /** The most deletable items of one kind that are listed per node. The next run finds the rest. */
-export const maxItemsPerKind = 1000
+export const maxDeletableItemsPerKind = 1000
 
 /** The total time for measuring, even on a disk with millions of files. Anything not measured by then has no size. */
 const measureTimeoutSeconds = 480
@@ -67,8 +67,8 @@ measure() {
     zookeeper) bytes "$zookeeper/$2" ;;
   esac
 }
-for kind in ${deletableKinds.join(' ')}; do
-  "$kind" | head -n ${maxItemsPerKind} | while IFS=$tab read -r identity name; do
+for kind in ${deletableDiskItemKinds.join(' ')}; do
+  "$kind" | head -n ${maxDeletableItemsPerKind} | while IFS=$tab read -r identity name; do
     printf 'item\\t%s\\t%s\\t%s\\t%s\\n' "$kind" "$identity" "$name" "$(measure "$kind" "$name" </dev/null)"
   done
 done
@@ -86,9 +86,9 @@ interface MeasuredDisk {
   readonly uses: readonly { readonly what: string; readonly bytes: number | null }[]
 }
 
-export interface NodeDisks {
+export interface NodeDisksAndDeletableItems {
   readonly disks: readonly MeasuredDisk[]
-  readonly deletable: ReadonlyMap<DeletableKind, readonly DeletableItem[]>
+  readonly deletable: ReadonlyMap<DeletableDiskItemKind, readonly DeletableDiskItem[]>
 }
 
 /** A limit on the disks parsed per node, higher than the script can report. */
@@ -100,12 +100,12 @@ const isCount = (text: string): boolean => /^\d{1,15}$/.test(text)
  * Parses the script's output, ignoring invalid lines.
  * @throws Error if the output is incomplete
  */
-export function parseNodeDisks(output: string): NodeDisks {
+export function parseNodeDisks(output: string): NodeDisksAndDeletableItems {
   const lines = output.split('\n').map(line => line.split('\t'))
   if (!lines.some(([kind]) => kind === 'end'))
     throw new OperationError('the script that looks at its disks did not finish')
   const disks = new Map<string, MeasuredDisk & { readonly uses: { what: string; bytes: number | null }[] }>()
-  const deletable = new Map<DeletableKind, DeletableItem[]>()
+  const deletable = new Map<DeletableDiskItemKind, DeletableDiskItem[]>()
   for (const [kind, ...fields] of lines) {
     if (kind === 'item') addItem(deletable, fields)
     if (kind !== 'disk' && kind !== 'use' && kind !== 'docker') continue
@@ -129,7 +129,7 @@ function addUse(uses: { what: string; bytes: number | null }[], what: string, by
 }
 
 /** The script's labels for the folders that contain each kind of item. */
-const labelsByKind: Readonly<Record<DeletableKind, readonly string[]>> = {
+const labelsByKind: Readonly<Record<DeletableDiskItemKind, readonly string[]>> = {
   containers: ['container logs', 'Docker containers'],
   images: ['container logs', 'Docker images'],
   sandboxes: ['sandboxes'],
@@ -138,7 +138,7 @@ const labelsByKind: Readonly<Record<DeletableKind, readonly string[]>> = {
   zookeeper: ['ZooKeeper'],
 }
 
-export const isKindOnMount = ({ disks }: NodeDisks, kind: DeletableKind, mount: string): boolean =>
+export const isDeletableKindOnMount = ({ disks }: NodeDisksAndDeletableItems, kind: DeletableDiskItemKind, mount: string): boolean =>
   disks.some(disk => disk.mount === mount && disk.uses.some(({ what }) => labelsByKind[kind].includes(what)))
 
 /** Returns the size to sort by. A folder that couldn't be measured in time is probably the biggest. */
@@ -148,9 +148,9 @@ const sortSize = ({ bytes }: MeasuredDisk['uses'][number]): number => bytes ?? N
  * Adds a deletable item from one line of the script's output. An item that the plan's schema rejects is skipped, and so
  * never deleted.
  */
-function addItem(deletable: Map<DeletableKind, DeletableItem[]>, fields: readonly string[]): void {
+function addItem(deletable: Map<DeletableDiskItemKind, DeletableDiskItem[]>, fields: readonly string[]): void {
   const [named, identity = '', name = '', bytes = '', says = ''] = fields
-  const kind = deletableKinds.find(each => each === named)
+  const kind = deletableDiskItemKinds.find(each => each === named)
   if (!kind || name === '') return
   const items = deletable.get(kind) ?? []
   const more = says.trim() === '' ? {} : { says: says.trim() }

@@ -6,8 +6,8 @@ import { formatShortList } from '../../base/text/format-list.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { type DiskMeasurements, getDiskLimits } from './measure-disks.ts'
-import { isKindOnMount, maxItemsPerKind, type NodeDisks } from './node-disks.ts'
+import { type DiskMeasurements, getDiskPruneLimits } from './measure-disks.ts'
+import { isDeletableKindOnMount, maxDeletableItemsPerKind, type NodeDisksAndDeletableItems } from './node-disks.ts'
 
 /** The most items to delete in one plan, because the whole plan is held in memory and written to the journal. */
 const maxPlannedItems = 20_000
@@ -40,7 +40,7 @@ export function planFreeDisk(
   const { disk } = ctx.file
   return buildFreeDiskPlan({
     cluster: ctx.file.cluster,
-    limits: getDiskLimits(ctx),
+    limits: getDiskPruneLimits(ctx),
     nodes: planned,
     mayLackZookeeper: mount !== undefined && has('zookeeper'),
     notes: omitFalse(
@@ -53,7 +53,7 @@ export function planFreeDisk(
       has('journal') && `The journal of the last ${disk.journalAfter} is kept.`,
       has('zookeeper') &&
         `The newest ${disk.zookeeperSnapshots} snapshots of ZooKeeper and the logs that they need are kept.`,
-      (!isAll || found.some(([, items]) => items.length >= maxItemsPerKind)) &&
+      (!isAll || found.some(([, items]) => items.length >= maxDeletableItemsPerKind)) &&
         'There is more than one run can delete. Run it again for the rest.',
       silent.length > 0 && `Not included, because they can't be reached: ${formatShortList(silent)}.`,
     ),
@@ -64,7 +64,7 @@ export function planFreeDisk(
  * Keeps only the items on one mount point.
  * @throws DcosctlError REFUSED if no node has such a disk
  */
-function filterByMount<N extends NodeDisks>(mount: string, nodes: readonly N[]): readonly N[] {
+function filterByMount<N extends NodeDisksAndDeletableItems>(mount: string, nodes: readonly N[]): readonly N[] {
   const mounts = new Set(nodes.flatMap(({ disks }) => disks.map(disk => disk.mount)))
   if (!mounts.has(mount))
     throw refusedError(
@@ -73,11 +73,11 @@ function filterByMount<N extends NodeDisks>(mount: string, nodes: readonly N[]):
     )
   return nodes.map(node => ({
     ...node,
-    deletable: new Map([...node.deletable].filter(([kind]) => isKindOnMount(node, kind, mount))),
+    deletable: new Map([...node.deletable].filter(([kind]) => isDeletableKindOnMount(node, kind, mount))),
   }))
 }
 
-type NodeDeletables = Pick<NodeDisks, 'deletable'>
+type NodeDeletables = Pick<NodeDisksAndDeletableItems, 'deletable'>
 
 /**
  * Picks the biggest deletable items for the plan, up to its limit, plus all of ZooKeeper's files: a snapshot must not

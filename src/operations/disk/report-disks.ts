@@ -2,13 +2,13 @@
 
 import { DcosctlError } from '../../base/errors.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
-import { type DiskReading, estimateSecondsUntilFull } from './growth.ts'
+import { type FreeSpaceReading, estimateSecondsUntilFull } from './growth.ts'
 import type { DiskMeasurements } from './measure-disks.ts'
 
 export type DiskReport = ReturnType<typeof buildDiskReport>
 export type ReportedDisk = DiskReport['disks'][number]
 
-export function buildDiskReport({ nodes, noAgents }: DiskMeasurements, past: readonly DiskReading[], now: Date) {
+export function buildDiskReport({ nodes, noAgents }: DiskMeasurements, past: readonly FreeSpaceReading[], now: Date) {
   const answered = nodes.filter(each => 'disks' in each)
   const disks = answered.flatMap(({ node, disks: measured }) =>
     measured.map(disk => ({ node, ...disk, fullIn: estimateSecondsUntilFull(past, { node, ...disk }, now) })),

@@ -5,11 +5,11 @@ import type { BatchClient } from '../../clients/zookeeper/batch/client.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
 import { withBatchClient } from '../../cluster/discovery/zookeeper-batch-client.ts'
 import type { ActionOf } from '../../plan/actions.ts'
-import type { SubtreeMergeRule } from '../restore/subtree/compare.ts'
+import type { SubtreeRestoreModeAndCutoff } from '../restore/subtree/compare.ts'
 import type { DesiredSubtree } from '../restore/subtree/desired-subtree.ts'
 import { pathToByteString } from '../restore/subtree/read-subtree.ts'
 import { compareSubtree, reconcileSubtree } from '../restore/subtree/restore.ts'
-import { readLockFence } from '../restore/subtree/restore-subtree.ts'
+import { readLockFenceZnode } from '../restore/subtree/restore-subtree.ts'
 import { assertFrameworkNotInUse } from './in-use.ts'
 
 const emptySubtree = ({ path }: ActionOf<'delete-service-znodes'>): DesiredSubtree => ({
@@ -21,7 +21,7 @@ const emptySubtree = ({ path }: ActionOf<'delete-service-znodes'>): DesiredSubtr
   members: 0,
 })
 
-const mirrorRule = ({ upTo }: ActionOf<'delete-service-znodes'>): SubtreeMergeRule => ({
+const mirrorRule = ({ upTo }: ActionOf<'delete-service-znodes'>): SubtreeRestoreModeAndCutoff => ({
   how: 'mirror',
   removesUpTo: BigInt(upTo),
 })
@@ -39,7 +39,7 @@ export const deleteServiceZnodesHandler: ActionHandler<'delete-service-znodes'> 
     const remove = async (pipe: BatchClient) => {
       const { why } = await countRemaining(pipe, action)
       if (why !== undefined) throw new OperationError(`${why}. None was deleted`)
-      const options = { fence: await readLockFence(pipe, token), hasCredentials, hasContainers: false, signal, log }
+      const options = { fence: await readLockFenceZnode(pipe, token), hasCredentials, hasContainers: false, signal, log }
       const { removed } = await reconcileSubtree(pipe, emptySubtree(action), mirrorRule(action), options)
       const left = await countRemaining(pipe, action)
       if (left.znodes > 0) throw new OperationError(`${left.znodes} znodes are still in ${action.path}`)

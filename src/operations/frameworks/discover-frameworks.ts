@@ -1,7 +1,7 @@
 // Asks Mesos and ZooKeeper for all frameworks and what they left behind. Reads only.
 import { fetchFrameworks } from '../../clients/mesos/frameworks.ts'
 import { fetchReservations } from '../../clients/mesos/reservations.ts'
-import { type ClusterContext, createServiceClient } from '../../cluster/context/cluster-context.ts'
+import { type ClusterContext, createNodeServiceHttpClient } from '../../cluster/context/cluster-context.ts'
 import { getMasterHealth } from '../../cluster/discovery/master-health.ts'
 import { findLeadingMaster } from '../../cluster/discovery/mesos-leader.ts'
 import { type FrameworkSummary, summarizeFrameworks } from './summarize-frameworks.ts'
@@ -20,7 +20,7 @@ export interface DiscoveredFrameworks {
  */
 export async function discoverFrameworks(ctx: ClusterContext): Promise<DiscoveredFrameworks> {
   const leader = await findLeadingMaster(ctx)
-  const mesos = createServiceClient(ctx, leader, 'mesos')
+  const mesos = createNodeServiceHttpClient(ctx, leader, 'mesos')
   const [frameworks, reservations, { unreachable }, znodes] = await Promise.all([
     fetchFrameworks(mesos),
     fetchReservations(mesos),

@@ -22,7 +22,7 @@ export const destroyVolumesHandler: ActionHandler<'destroy-volumes'> = {
   },
 }
 
-export const unreserveHandler: ActionHandler<'unreserve'> = {
+export const unreserveResourcesHandler: ActionHandler<'unreserve'> = {
   probe: (action, ctx) => look(ctx, action, () => true),
   async perform(action, ctx) {
     await free(ctx, action, () => true, unreserveResources)

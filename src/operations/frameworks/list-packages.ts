@@ -2,7 +2,7 @@
 import { errorMessage, findErrorSuggestion, refusedError, usageError } from '../../base/errors.ts'
 import { mapParallel } from '../../base/parallel.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
-import { formatBulletPoints, textColumns, wrapText } from '../../base/text/wrap.ts'
+import { formatBulletPoints, defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'
 import { formatTable } from '../../cli/table.ts'
 import { fetchAppStatuses } from '../../clients/marathon/marathon.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
@@ -13,13 +13,13 @@ import {
   fetchPackageVersions,
   type PackageRelease,
 } from '../../cluster/discovery/cosmos.ts'
-import { fetchMasterVersions } from '../../cluster/discovery/dcos-versions.ts'
+import { fetchDcosVersionsOfMasters } from '../../cluster/discovery/dcos-versions.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import {
   findPackageUpgrades,
-  getUpgradeRequirement,
-  type PackageUpgrades,
-  type UpgradeRequirement,
+  getPackageUpgradeNeedForDcos,
+  type PackageUpgradeCandidates,
+  type PackageUpgradeNeedForDcos,
 } from './package-versions.ts'
 
 export interface InstalledPackage {
@@ -36,7 +36,7 @@ interface UnknownUpgrades {
 
 export interface PackageList {
   readonly dcos: string | null
-  readonly packages: readonly (InstalledPackage & UpgradeRequirement & (PackageUpgrades | UnknownUpgrades))[]
+  readonly packages: readonly (InstalledPackage & PackageUpgradeNeedForDcos & (PackageUpgradeCandidates | UnknownUpgrades))[]
 }
 
 export const maxConcurrentCosmosRequests = 4
@@ -44,11 +44,11 @@ export const maxConcurrentCosmosRequests = 4
 export async function fetchPackageUpgrades(
   ctx: ClusterContext,
   { app, name, version }: InstalledPackage,
-): Promise<PackageUpgrades> {
+): Promise<PackageUpgradeCandidates> {
   const cosmos = createCosmosClient(ctx)
   const direct = fetchPackageUpgradeTargets(cosmos, app).catch(async (error: unknown) => {
     // Cosmos forwards this request to a managed package's manager, which requires a login.
-    assertNotManagedPackage(app, await fetchPackageRelease(cosmos, name, version).catch(() => undefined))
+    assertNotManagedByOtherPackage(app, await fetchPackageRelease(cosmos, name, version).catch(() => undefined))
     throw error
   })
   const [allowed, releases] = await Promise.all([direct, fetchPackageVersions(cosmos, name)])
@@ -59,7 +59,7 @@ export async function fetchPackageUpgrades(
  * Refuses a package that has a manager.
  * @throws DcosctlError REFUSED if another package installs and upgrades this one
  */
-export function assertNotManagedPackage(app: string, release: PackageRelease | undefined): void {
+export function assertNotManagedByOtherPackage(app: string, release: PackageRelease | undefined): void {
   const manager = release?.manager?.packageName
   if (manager) throw refusedError(`Only the package ${manager} can upgrade ${app}.`, 'use its own commands')
 }
@@ -68,7 +68,7 @@ export function assertNotManagedPackage(app: string, release: PackageRelease | u
 export async function listInstalledPackages(ctx: ClusterContext, forDcos?: string): Promise<PackageList> {
   if (forDcos !== undefined && !/^\d+\.\d+(\.\d+)?$/.test(forDcos))
     throw usageError(`--dcos ${forDcos} is not a version such as 2.2.1.`)
-  const dcos = forDcos ?? (await fetchMasterVersions(ctx)).at(-1) ?? null
+  const dcos = forDcos ?? (await fetchDcosVersionsOfMasters(ctx)).at(-1) ?? null
   const installed = (await fetchAppStatuses((await findMarathonLeader(ctx)).marathon)).flatMap(
     ({ id: app, labels = {} }) => {
       const { DCOS_PACKAGE_NAME: name, DCOS_PACKAGE_VERSION: version } = labels
@@ -82,7 +82,7 @@ export async function listInstalledPackages(ctx: ClusterContext, forDcos?: strin
   })
   const packages = await mapParallel(installed, maxConcurrentCosmosRequests, async each => ({
     ...each,
-    ...getUpgradeRequirement(each.name, each.version, dcos),
+    ...getPackageUpgradeNeedForDcos(each.name, each.version, dcos),
     ...(await fetchPackageUpgrades(ctx, each).catch(unknown)),
   }))
   return { dcos, packages: packages.toSorted((a, b) => a.app.localeCompare(b.app)) }
@@ -98,7 +98,7 @@ export function formatPackageList({ dcos, packages }: PackageList, colours: bool
   ])
   const failed = packages.filter(each => each.upgradesTo === null)
   const problems = [...Map.groupBy(failed, ({ problem }) => problem)].flatMap(([problem, all]) =>
-    wrapText(`${formatShortList(all.map(({ app }) => app))}: ${problem}`, textColumns),
+    wrapText(`${formatShortList(all.map(({ app }) => app))}: ${problem}`, defaultWrapColumns),
   )
   const next = new Set(failed.flatMap(({ remedy }) => remedy ?? []))
   if (packages.some(each => each.upgradesTo && each.newer.length > 0))
@@ -108,7 +108,7 @@ export function formatPackageList({ dcos, packages }: PackageList, colours: bool
   return [formatTable(head, rows, [17, 23, 24], colours), '', ...problems, ...advice].join('\n').trimEnd()
 }
 
-function formatUpgrades({ upgradesTo: direct, newer: [newest], unclear }: PackageUpgrades): string {
+function formatUpgrades({ upgradesTo: direct, newer: [newest], unclear }: PackageUpgradeCandidates): string {
   if (newest === undefined) return unclear.length > 0 ? 'nothing clearly newer' : 'nothing newer'
   return direct.includes(newest)
     ? formatShortList(direct)

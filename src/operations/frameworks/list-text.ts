@@ -2,25 +2,25 @@
 
 import { formatBytes } from '../../base/text/bytes.ts'
 import { formatCount, formatShortList } from '../../base/text/format-list.ts'
-import { textColumns, wrapText } from '../../base/text/wrap.ts'
+import { defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'
 import { formatTable } from '../../cli/table.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { DiscoveredFrameworks } from './discover-frameworks.ts'
 import type { FrameworkSummary, ReservedOnAgent } from './summarize-frameworks.ts'
-import type { ServiceZnodes } from './znodes.ts'
+import type { ServiceZnodeSummary } from './znodes.ts'
 
 export function formatFrameworkList(
   { frameworks, agentsAway, znodes }: DiscoveredFrameworks,
   colours: boolean,
 ): string {
-  const shown = frameworks.filter(each => each.state !== 'removed' || hasLeftovers(each))
+  const shown = frameworks.filter(each => each.state !== 'removed' || hasReservationsOrZnodes(each))
   const clean = frameworks.length - shown.length
   const rows = shown.map(each => [
     each.name,
     each.state,
     String(each.tasks),
     formatReserved(each.reservations),
-    each.znodes ? formatServiceZnodes(each.znodes) : '-',
+    each.znodes ? formatServiceZnodeSummary(each.znodes) : '-',
   ])
   const below = omitFalse(
     clean > 0 && `Not shown: ${formatCount(clean, 'removed framework')} that left nothing behind.`,
@@ -29,28 +29,28 @@ export function formatFrameworkList(
       `Not included, because zookeeper.auth in the cluster file gives no access: ${formatShortList(znodes.unreadable)}.`,
     shown.some(({ state }) => state === 'unknown') &&
       'unknown: Mesos does not know the framework. It was removed, or its scheduler is down and may come back.',
-    shown.some(each => each.state !== 'registered' && hasLeftovers(each)) &&
+    shown.some(each => each.state !== 'registered' && hasReservationsOrZnodes(each)) &&
       'Free what a removed framework left behind:  dcosctl frameworks cleanup NAME',
   )
   const lines =
     rows.length > 0
       ? formatTable(['framework', 'state', 'tasks', 'reserved', 'in ZooKeeper'], rows, [20, 10, 5, 19], colours)
       : 'There are no frameworks.'
-  return [lines, ...(below.length > 0 ? [''] : []), ...below.flatMap(note => wrapText(note, textColumns))].join('\n')
+  return [lines, ...(below.length > 0 ? [''] : []), ...below.flatMap(note => wrapText(note, defaultWrapColumns))].join('\n')
 }
 
-export const hasLeftovers = ({ reservations, znodes }: FrameworkSummary): boolean =>
+export const hasReservationsOrZnodes = ({ reservations, znodes }: FrameworkSummary): boolean =>
   reservations.length > 0 || znodes !== null
 
 function formatReserved(reservations: readonly ReservedOnAgent[]): string {
   if (reservations.length === 0) return '-'
   const volumes = reservations.flatMap(each => each.volumes)
   const agents = `on ${formatCount(reservations.length, 'agent')}`
-  return volumes.length === 0 ? agents : `${agents}, ${formatVolumes(volumes)}`
+  return volumes.length === 0 ? agents : `${agents}, ${formatVolumeCountAndSize(volumes)}`
 }
 
-export const formatVolumes = (volumes: readonly { readonly mib: number }[]): string =>
+export const formatVolumeCountAndSize = (volumes: readonly { readonly mib: number }[]): string =>
   `${formatCount(volumes.length, 'volume')} (${formatBytes(volumes.reduce((sum, { mib }) => sum + mib, 0) * 1024 * 1024)})`
 
-export const formatServiceZnodes = ({ znodes, bytes, changed }: ServiceZnodes): string =>
+export const formatServiceZnodeSummary = ({ znodes, bytes, changed }: ServiceZnodeSummary): string =>
   `${formatCount(znodes, 'znode')}, ${formatBytes(bytes)}, last changed ${changed.slice(0, 10)}`

@@ -1,19 +1,19 @@
 // Compares package versions, finds upgrade paths, and knows which versions DC/OS requires.
 
 import type { PackageRelease } from '../../cluster/discovery/cosmos.ts'
-import { compareNames } from '../../plan/facts/ranks.ts'
+import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 
 const prereleasePattern = /-(alpha|beta|rc).*/i
 
 const compareVersions = (a: string, b: string): number =>
-  compareNames(a.replace(prereleasePattern, ''), b.replace(prereleasePattern, '')) ||
+  compareNamesNaturally(a.replace(prereleasePattern, ''), b.replace(prereleasePattern, '')) ||
   Number(prereleasePattern.test(b)) - Number(prereleasePattern.test(a)) ||
-  compareNames(a, b)
+  compareNamesNaturally(a, b)
 
 export const isOlderVersion = (version: string, other: string): boolean => compareVersions(version, other) < 0
 
 /** The versions that a package could be upgraded to. Each list has the highest version first. */
-export interface PackageUpgrades {
+export interface PackageUpgradeCandidates {
   /** The versions in `newer` that the package allows upgrading to in one step. */
   readonly upgradesTo: readonly string[]
   readonly newer: readonly string[]
@@ -31,7 +31,7 @@ export function findPackageUpgrades(
   installed: string,
   releases: ReadonlyMap<string, number>,
   direct: readonly string[],
-): PackageUpgrades {
+): PackageUpgradeCandidates {
   const own = releases.get(installed)
   // A duplicate release number means several repositories, each with its own numbering.
   const hasOrder = own !== undefined && new Set(releases.values()).size === releases.size
@@ -47,7 +47,7 @@ export function findPackageUpgrades(
   }
 }
 
-export const isVersionAllowed = (versions: readonly string[], version: string): boolean =>
+export const isVersionListedOrWildcard = (versions: readonly string[], version: string): boolean =>
   versions.includes('*') || versions.includes(version)
 
 /** Returns the shortest series of upgrades that ends at `to`; empty if there is none. */
@@ -60,7 +60,7 @@ export function findUpgradePath(
   // Breadth-first search: the loop also visits the entries that it adds.
   for (const [reached, way] of paths)
     for (const { version, upgradesFrom } of releases)
-      if (!paths.has(version) && isOlderVersion(reached, version) && isVersionAllowed(upgradesFrom, reached))
+      if (!paths.has(version) && isOlderVersion(reached, version) && isVersionListedOrWildcard(upgradesFrom, reached))
         paths.set(version, [...way, version])
   return paths.get(to) ?? []
 }
@@ -85,7 +85,7 @@ const oldestTested = new Map([
   ['spark-history', '2.11'],
 ])
 
-export type UpgradeRequirement =
+export type PackageUpgradeNeedForDcos =
   | { readonly needsUpgrade: 'yes'; readonly atLeast: string }
   | { readonly needsUpgrade: 'no' | 'unknown' }
 
@@ -93,7 +93,7 @@ export type UpgradeRequirement =
  * Returns whether a DC/OS version needs a newer package. Cosmos can't tell: packages name only their oldest supported
  * DC/OS.
  */
-export function getUpgradeRequirement(name: string, version: string, dcos: string | null): UpgradeRequirement {
+export function getPackageUpgradeNeedForDcos(name: string, version: string, dcos: string | null): PackageUpgradeNeedForDcos {
   const [atLeast, number] = [oldestTested.get(name), /^v?(\d.*)/.exec(version)?.[1]]
   if (!atLeast || !number || !dcos || !isOlderVersion(dcos, '2.3')) return { needsUpgrade: 'unknown' }
   if (!isOlderVersion(number, atLeast)) return { needsUpgrade: 'no' }

@@ -2,7 +2,7 @@
 
 import { planBackupObjects } from '../../../runbooks/backup.ts'
 import { buildFrameworkCleanupPlan, type FrameworkToCleanUp } from '../../../runbooks/clean-up-framework.ts'
-import { addSignatureNote } from '../../backup/create/signature-notes.ts'
+import { addSigningKeyNoteToPlan } from '../../backup/create/signature-notes.ts'
 import { refusedError } from '../../base/errors.ts'
 import { formatCount } from '../../base/text/format-list.ts'
 import { whoami } from '../../cli/whoami.ts'
@@ -18,9 +18,9 @@ import { getAgentName } from '../../cluster/discovery/mesos-leader.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import type { FactsWithoutAgents } from '../../plan/facts/facts.ts'
+import type { ClusterFactsWithoutAgents } from '../../plan/facts/facts.ts'
 import { type DiscoveredFrameworks, discoverFrameworks } from './discover-frameworks.ts'
-import { formatServiceZnodes, formatVolumes, hasLeftovers } from './list-text.ts'
+import { formatServiceZnodeSummary, formatVolumeCountAndSize, hasReservationsOrZnodes } from './list-text.ts'
 import type { FrameworkSummary } from './summarize-frameworks.ts'
 
 /**
@@ -43,7 +43,7 @@ export async function planFrameworkCleanup(
     accepted: reason === undefined ? [] : [{ what: 'framework-removed', by: whoami().user, reason }],
     patience: getGateTimeouts(ctx.file).cluster,
   })
-  return framework.znodes ? addSignatureNote(ctx, plan) : plan
+  return framework.znodes ? addSigningKeyNoteToPlan(ctx, plan) : plan
 }
 
 const listHint = 'see all frameworks:  dcosctl frameworks list'
@@ -75,7 +75,7 @@ export function findRemovableFramework({ frameworks, znodes }: DiscoveredFramewo
   const hidden = znodes.unreadable.find(path => path.startsWith(`${serviceZnodePrefix}${found.key}`))
   if (hidden)
     throw refusedError(`${hidden} can't be read.`, 'set zookeeper.auth in the cluster file to a user that may')
-  if (!hasLeftovers(found)) throw refusedError(`${found.name} left nothing behind.`, listHint)
+  if (!hasReservationsOrZnodes(found)) throw refusedError(`${found.name} left nothing behind.`, listHint)
   return found
 }
 
@@ -110,14 +110,14 @@ async function buildCleanupTarget(
     znodes: znodes && {
       path: znodes.path,
       upTo: formatHex(seen.znodes.upTo),
-      backup: await planSafetyBackup(ctx, await discoverCluster(ctx)),
+      backup: await planBackupBeforeFrameworkChange(ctx, await discoverCluster(ctx)),
     },
   }
 }
 
 type Backup = NonNullable<FrameworkToCleanUp['znodes']>['backup']
 
-export async function planSafetyBackup(ctx: ClusterContext, facts: FactsWithoutAgents): Promise<Backup> {
+export async function planBackupBeforeFrameworkChange(ctx: ClusterContext, facts: ClusterFactsWithoutAgents): Promise<Backup> {
   assertValidRecipients(ctx.file)
   const store = await ctx.store()
   return {
@@ -135,10 +135,10 @@ function buildNotes(
 ): readonly string[] {
   const volumes = reservations.flatMap(each => each.volumes)
   return omitFalse(
-    volumes.length > 0 && `The data on ${formatVolumes(volumes)} is deleted for good. No backup contains it.`,
+    volumes.length > 0 && `The data on ${formatVolumeCountAndSize(volumes)} is deleted for good. No backup contains it.`,
     ...(znodes
       ? [
-          `The backup that is taken first contains its znodes (${formatServiceZnodes(znodes)}).`,
+          `The backup that is taken first contains its znodes (${formatServiceZnodeSummary(znodes)}).`,
           `To get them back:  dcosctl restore BACKUP --only ${shellQuoteIfNeeded(`path:${znodes.path}`)}`,
         ]
       : []),

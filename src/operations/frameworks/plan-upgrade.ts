@@ -2,7 +2,7 @@
 import { resolve } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { buildPackageUpgradePlan } from '../../../runbooks/upgrade-package.ts'
-import { addSignatureNote } from '../../backup/create/signature-notes.ts'
+import { addSigningKeyNoteToPlan } from '../../backup/create/signature-notes.ts'
 import { refusedError } from '../../base/errors.ts'
 import { withoutLineBreaks } from '../../base/line-breaks.ts'
 import { mapParallel } from '../../base/parallel.ts'
@@ -22,20 +22,20 @@ import { normalizeServiceName } from '../../cluster/dcos/service-name.ts'
 import { createCosmosClient, fetchPackageRelease, type PackageRelease } from '../../cluster/discovery/cosmos.ts'
 import { discoverCluster } from '../../cluster/discovery/discover.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { fetchLiveMarathon } from '../apps/app-sources.ts'
-import { formatPackage, renderPackage } from '../apps/deploy/from-package.ts'
+import { fetchLiveMarathonState } from '../apps/app-sources.ts'
+import { formatPackageNameAndVersion, renderAppFromPackage } from '../apps/deploy/from-package.ts'
 import { predictMarathonRejections } from '../apps/deploy/predict-rejections.ts'
 import { getDefinitionVersion } from '../apps/deploy/put-app.ts'
 import { getAppLabel } from '../apps/deploy/side-by-side.ts'
 import { findIgnoredOptions } from './ignored-options.ts'
 import {
-  assertNotManagedPackage,
+  assertNotManagedByOtherPackage,
   fetchPackageUpgrades,
   type InstalledPackage,
   maxConcurrentCosmosRequests,
 } from './list-packages.ts'
-import { findUpgradePath, isOlderVersion, isVersionAllowed } from './package-versions.ts'
-import { planSafetyBackup } from './plan-cleanup.ts'
+import { findUpgradePath, isOlderVersion, isVersionListedOrWildcard } from './package-versions.ts'
+import { planBackupBeforeFrameworkChange } from './plan-cleanup.ts'
 import { hasSdkPlans } from './plans-complete.ts'
 
 export interface PackageUpgradeFlags {
@@ -62,22 +62,22 @@ export async function planPackageUpgrade(
     parseDurationFlag('timeout', flags.timeout ?? '1h'),
     flags.reason?.trim(),
   ]
-  const [facts, { apps, settings }] = await Promise.all([discoverCluster(ctx), fetchLiveMarathon(ctx)])
+  const [facts, { apps, settings }] = await Promise.all([discoverCluster(ctx), fetchLiveMarathonState(ctx)])
   const current = apps.find(each => each.id === id)?.definition
   if (!current) throw refusedError(`Marathon has no app ${id}.`, listHint)
   const [name, version] = [getAppLabel(current, 'DCOS_PACKAGE_NAME'), getAppLabel(current, 'DCOS_PACKAGE_VERSION')]
   if (!name || !version) throw refusedError(`${id} was not installed from a package.`, listHint)
 
   const target = await chooseRelease(ctx, { app: id, name, version }, flags.to, Boolean(reason))
-  assertNotManagedPackage(id, target)
+  assertNotManagedByOtherPackage(id, target)
   const needed = target.minDcosReleaseVersion
   if (needed && facts.masters.some(master => !master.version || isOlderVersion(master.version, needed)))
     throw refusedError(
-      `${formatPackage(target)} needs DC/OS ${needed} or newer.`,
+      `${formatPackageNameAndVersion(target)} needs DC/OS ${needed} or newer.`,
       'upgrade DC/OS first:  dcosctl upgrade --plan',
     )
 
-  const { definition, source, options } = await renderPackage(
+  const { definition, source, options } = await renderAppFromPackage(
     ctx,
     current,
     target,
@@ -85,7 +85,7 @@ export async function planPackageUpgrade(
   )
   assertSameFrameworkName(current, definition)
   const changes = describeDifferences(current, definition, settings)
-  const asInstalled = await renderPackage(ctx, current, { name, version }).catch(() => undefined)
+  const asInstalled = await renderAppFromPackage(ctx, current, { name, version }).catch(() => undefined)
   const byHand = asInstalled && describeDifferences(current, asInstalled.definition, settings)
   const plan = buildPackageUpgradePlan(facts, {
     id,
@@ -95,15 +95,15 @@ export async function planPackageUpgrade(
     changes: [...changes.values()],
     lost: byHand && [...byHand.keys()].filter(field => changes.has(field)),
     ignored: findIgnoredOptions(tryParseJson(options.reveal()), target.config),
-    canGoBack: isVersionAllowed(target.downgradesTo, version),
+    canGoBack: isVersionListedOrWildcard(target.downgradesTo, version),
     hasPlans: { before: hasSdkPlans(current), after: hasSdkPlans(definition) },
     remarks: predictMarathonRejections([{ kind: 'app', id, definition, dependsOn: [] }], apps, settings),
     accepted: reason ? [{ what: 'undocumented-path', by: whoami().user, reason }] : [],
-    backup: await planSafetyBackup(ctx, facts),
+    backup: await planBackupBeforeFrameworkChange(ctx, facts),
     patience: getGateTimeouts(ctx.file),
     timeout,
   })
-  return addSignatureNote(ctx, plan)
+  return addSigningKeyNoteToPlan(ctx, plan)
 }
 
 async function chooseRelease(

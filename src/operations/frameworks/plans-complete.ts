@@ -7,7 +7,7 @@ import { fetchCurrentDefinition, fetchRunningTasks } from '../../clients/maratho
 import type { AppDefinition } from '../../clients/marathon/groups.ts'
 import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
-import { type ClusterContext, createServiceClient } from '../../cluster/context/cluster-context.ts'
+import { type ClusterContext, createNodeServiceHttpClient } from '../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import { discoverAgents } from '../../cluster/discovery/mesos-leader.ts'
 import type { GateCheck } from '../../cluster/gates/checker.ts'
@@ -22,7 +22,7 @@ const servicePlanSchema = z.object({
   phases: z.array(z.object({ steps: z.array(z.object({ name: z.string(), status: z.string() })) })),
 })
 
-export const plansCompleteCheck: GateCheck<'plans-complete'> = async ({ app }, ctx) => {
+export const sdkPlansCompleteCheck: GateCheck<'plans-complete'> = async ({ app }, ctx) => {
   const wanted = 'its plans are complete'
   const { scheduler, command } = await findScheduler(ctx, app)
   const names = await fetchServiceJson(scheduler, '/v1/plans', z.array(z.string()))
@@ -75,7 +75,7 @@ async function findScheduler(ctx: ClusterContext, id: string): Promise<{ schedul
   if (!port) throw new OperationError(`the scheduler of ${id} has no port on ${agent.name}`)
   const word = (label: string) => shellQuoteIfNeeded(getAppLabel(app, label) ?? id)
   return {
-    scheduler: createServiceClient(ctx, agent.name, { ports: [port], says: `The scheduler of ${id}` }),
+    scheduler: createNodeServiceHttpClient(ctx, agent.name, { ports: [port], says: `The scheduler of ${id}` }),
     command: `dcos ${word('DCOS_PACKAGE_NAME')} --name=${word('DCOS_SERVICE_NAME')}`,
   }
 }
@@ -84,12 +84,12 @@ async function findScheduler(ctx: ClusterContext, id: string): Promise<{ schedul
  * Adds the SDK plan's state to a stalled deployment's error. Plan errors fail the scheduler's health check, so Marathon
  * waits without knowing why.
  */
-export const withStuckPlanDetails = (does: ActionHandler<'put-app'>): ActionHandler<'put-app'> => ({
+export const addSdkPlanStateToStallErrors = (does: ActionHandler<'put-app'>): ActionHandler<'put-app'> => ({
   ...does,
   perform: (action, ctx, stepContext) =>
     does.perform(action, ctx, stepContext).catch(async error => {
       if (!(error instanceof DeploymentStalledError && 'package' in action.source)) throw error
-      const verdict = await plansCompleteCheck(
+      const verdict = await sdkPlansCompleteCheck(
         { ask: 'plans-complete', app: action.id },
         ctx,
         stepContext.signal,

@@ -7,7 +7,7 @@ import {
   type ReservedResource,
 } from '../../clients/mesos/reservations.ts'
 import { getServiceNameFromRole, normalizeServiceName } from '../../cluster/dcos/service-name.ts'
-import type { ServiceZnodes } from './znodes.ts'
+import type { ServiceZnodeSummary } from './znodes.ts'
 
 interface Volume {
   readonly id: string
@@ -42,7 +42,7 @@ export interface FrameworkSummary {
   readonly reservations: readonly ReservedOnAgent[]
   /** Other frameworks that use the same role. If there are any, the reservations' owner is unclear. */
   readonly sharedBy: readonly string[]
-  readonly znodes: ServiceZnodes | null
+  readonly znodes: ServiceZnodeSummary | null
 }
 
 const stateOrder = ['registered', 'inactive', 'removed'] as const
@@ -51,7 +51,7 @@ const stateOrder = ['registered', 'inactive', 'removed'] as const
 export function summarizeFrameworks(
   frameworks: readonly MesosFramework[],
   { agents }: ClusterReservations,
-  znodes: ReadonlyMap<string, ServiceZnodes>,
+  znodes: ReadonlyMap<string, ServiceZnodeSummary>,
 ): readonly FrameworkSummary[] {
   const known = Map.groupBy(frameworks, ({ name }) => normalizeServiceName(name))
   const reserved = Map.groupBy(

@@ -7,7 +7,7 @@ import { serviceZnodePrefix } from '../../cluster/dcos/service-name.ts'
 import { withBatchClient } from '../../cluster/discovery/zookeeper-batch-client.ts'
 import { znodeKeyToPath } from '../../formats/zookeeper/print-tree.ts'
 
-export interface ServiceZnodes {
+export interface ServiceZnodeSummary {
   readonly path: string
   readonly znodes: number
   readonly bytes: number
@@ -21,7 +21,7 @@ export interface ServiceZnodes {
 
 export interface ServiceZnodeScan {
   /** Each service's znodes, keyed by the name after `/dcos-service-`. */
-  readonly services: ReadonlyMap<string, ServiceZnodes>
+  readonly services: ReadonlyMap<string, ServiceZnodeSummary>
   /** Paths that the cluster file's ZooKeeper user may not read. */
   readonly unreadable: readonly string[]
   /** The zxid of the last transaction that the scan saw. */
@@ -29,7 +29,7 @@ export interface ServiceZnodeScan {
 }
 
 export async function scanServiceZnodes(ctx: ClusterContext): Promise<ServiceZnodeScan> {
-  const services = new Map<string, ServiceZnodes>()
+  const services = new Map<string, ServiceZnodeSummary>()
   const { unreadable, bounds } = await withBatchClient(ctx, pipe =>
     walkZnodes(pipe, '/', {
       wanted: path => path.startsWith(serviceZnodePrefix),
@@ -39,7 +39,7 @@ export async function scanServiceZnodes(ctx: ClusterContext): Promise<ServiceZno
   return { services, unreadable: unreadable.map(znodeKeyToPath), upTo: bounds.last }
 }
 
-function add(services: Map<string, ServiceZnodes>, { path, data, stat }: WalkedZnode): void {
+function add(services: Map<string, ServiceZnodeSummary>, { path, data, stat }: WalkedZnode): void {
   if (path === '/') return
   const top = znodeKeyToPath(path.split('/', 2).join('/'))
   const key = top.slice(serviceZnodePrefix.length)

@@ -3,11 +3,11 @@
 import { mkdir, rm, rmdir } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
 import { errorMessage, usageError } from '../../base/errors.ts'
-import { syncFolder } from '../../base/files/atomic-write.ts'
+import { fsyncFolder } from '../../base/files/atomic-write.ts'
 import { Secret } from '../../base/secret.ts'
 import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
 import { findRecipientProblem } from '../../cluster/config/age-recipient.ts'
-import { type BackupSettings, writeFileExclusive } from './cluster-file.ts'
+import { type StoreAndEncryptionSettings, writeNewPrivateFile } from './cluster-file.ts'
 import {
   assertNoLeadingTilde,
   assertPathCreatable,
@@ -32,7 +32,7 @@ interface NewAgeKey {
   readonly identity: Secret
 }
 
-export interface BackupSetup extends BackupSettings {
+export interface BackupSetup extends StoreAndEncryptionSettings {
   readonly newKey: NewAgeKey | undefined
 }
 
@@ -132,12 +132,12 @@ export async function applyBackupSetup({ store, newKey }: BackupSetup, writeFile
     if (newKey) {
       const { path, recipient, identity } = newKey
       // Write the key in the format of age-keygen.
-      await writeFileExclusive(
+      await writeNewPrivateFile(
         path,
         `# created: ${new Date().toISOString()}\n# public key: ${recipient}\n${identity.reveal()}\n`,
       )
       undo.push(() => rm(path))
-      await syncFolder(dirname(path))
+      await fsyncFolder(dirname(path))
     }
     await writeFile()
   } catch (error) {

@@ -7,10 +7,10 @@ import { errorMessage, usageError } from '../../base/errors.ts'
 import { parseClusterFile } from '../../cluster/config/load.ts'
 import type { DiscoveredCluster } from './discover.ts'
 import type { DiscoveredEnsemble } from './ensemble.ts'
-import type { SshAccess } from './logins.ts'
+import type { DiscoveredSshSettings } from './logins.ts'
 import type { StoreSetting } from './store-flag.ts'
 
-export interface BackupSettings {
+export interface StoreAndEncryptionSettings {
   readonly store: StoreSetting
   readonly encryption: 'none' | readonly string[]
 }
@@ -24,7 +24,7 @@ interface ClusterFileParts {
 interface FileOptions {
   /** The path of the JSON schema that editors use to complete and validate the file. */
   readonly schema: string
-  readonly backups?: BackupSettings | undefined
+  readonly backups?: StoreAndEncryptionSettings | undefined
 }
 
 /**
@@ -56,14 +56,14 @@ export async function writeClusterFile(
   const parsed = parseClusterFile(text)
   if ('findings' in parsed)
     throw new Error(`the cluster file that was made has findings: ${JSON.stringify(parsed.findings)}`)
-  await writeFileExclusive(path, text)
+  await writeNewPrivateFile(path, text)
 }
 
 /**
  * Creates a private file. It never overwrites one, and never leaves a partial one.
  * @throws DcosctlError USAGE
  */
-export async function writeFileExclusive(path: string, text: string): Promise<void> {
+export async function writeNewPrivateFile(path: string, text: string): Promise<void> {
   try {
     const file = await open(path, 'wx', 0o600)
     try {
@@ -80,7 +80,7 @@ export async function writeFileExclusive(path: string, text: string): Promise<vo
   }
 }
 
-export const toSshSettings = (access: SshAccess): Partial<SshAccess> => ({
+export const toClusterFileSshSection = (access: DiscoveredSshSettings): Partial<DiscoveredSshSettings> => ({
   ...(access.user ? { user: access.user } : {}),
   ...(access.jump ? { jump: access.jump } : {}),
   ...(access.identities.length > 0 ? { identities: [...access.identities] } : {}),
@@ -98,16 +98,16 @@ const upgradeHints = `# The node upgrade script that the bootstrap node generate
 #   agents: { atMost: 2, canaries: 1, soak: 5m }
 `
 
-export const formatEnsembleFile = (
+export const formatEnsembleClusterFile = (
   { members, access }: DiscoveredEnsemble,
   id: string,
   name = 'zookeeper',
 ): ClusterFileParts => ({
-  settings: stringify({ kind: 'zookeeper', cluster: { name, id }, members, ssh: toSshSettings(access) }),
+  settings: stringify({ kind: 'zookeeper', cluster: { name, id }, members, ssh: toClusterFileSshSection(access) }),
   hints: [],
 })
 
-export function formatDcosFile(
+export function formatDcosClusterFile(
   { clusterId, clusterName, masters, agents, access, jumpMaster }: DiscoveredCluster,
   name: string | undefined,
 ): ClusterFileParts {
@@ -120,7 +120,7 @@ export function formatDcosFile(
       ...(address === jumpMaster && { jump: 'none' }),
     })),
     nodes: Object.fromEntries(agents.map(agent => [agent.address, { name: agent.name }])),
-    ssh: toSshSettings(access),
+    ssh: toClusterFileSshSection(access),
   })
   return { settings, hints: [upgradeHints] }
 }

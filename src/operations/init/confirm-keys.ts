@@ -2,9 +2,9 @@
 import { DcosctlError } from '../../base/errors.ts'
 import { promptUser } from '../../cli/prompt-user.ts'
 import type { OfferedHostKey } from '../../clients/ssh/errors.ts'
-import { getSshKeyType, knownHostsName } from '../../clients/ssh/known-hosts.ts'
+import { getSshKeyType, formatKnownHostsName } from '../../clients/ssh/known-hosts.ts'
 import { sshKeyFingerprint } from '../../formats/ssh-key.ts'
-import { compareNames } from '../../plan/facts/ranks.ts'
+import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 
 /**
  * Prompts for the host keys. Typing a fingerprint confirms that key; `yes` confirms all.
@@ -13,8 +13,8 @@ import { compareNames } from '../../plan/facts/ranks.ts'
 export async function confirmHostKeys(keys: readonly OfferedHostKey[], log: (text: string) => void): Promise<void> {
   const state = 'No cluster file was written.'
   log('These hosts are not in your known_hosts files yet:')
-  for (const { host, port, key } of keys.toSorted((a, b) => compareNames(a.host, b.host)))
-    log(`  ${knownHostsName(host, port)}  ${getSshKeyType(key.toString('base64'))}  ${sshKeyFingerprint(key)}`)
+  for (const { host, port, key } of keys.toSorted((a, b) => compareNamesNaturally(a.host, b.host)))
+    log(`  ${formatKnownHostsName(host, port)}  ${getSshKeyType(key.toString('base64'))}  ${sshKeyFingerprint(key)}`)
   if (!process.stdin.isTTY) {
     throw new DcosctlError('REFUSED', {
       what: 'New host keys need your confirmation, and there is no terminal to ask on.',

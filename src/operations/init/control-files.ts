@@ -1,6 +1,6 @@
 // Reads the cluster file and known_hosts from a signer's newest backup in which both are intact.
 import { DcosctlError } from '../../base/errors.ts'
-import { loadDecrypter } from '../../cluster/config/identity-file.ts'
+import { loadAgeDecrypter } from '../../cluster/config/identity-file.ts'
 import { formatDamagedObject } from '../../store/assessment.ts'
 import { readManifest } from '../../store/backups.ts'
 import { readStreamToBuffer } from '../../store/bytes.ts'
@@ -44,7 +44,7 @@ const maxFileBytes = 32 * 1024 * 1024
  * Returns the cluster file and known_hosts of the newest usable backup.
  * @throws DcosctlError, StoreError
  */
-export async function readNewestControlFiles(store: Store, name: string, access: Access): Promise<ControlFiles> {
+export async function readBackedUpClusterFileAndHosts(store: Store, name: string, access: Access): Promise<ControlFiles> {
   const { cluster, key } = await findSigned(store, name, access.signer)
   const catalog = await openCatalog(store, cluster, { trusted: [parseSigner(key)] })
   const skipped: string[] = []
@@ -101,7 +101,7 @@ async function readText(
       `${backup} is encrypted.`,
       'name the file that age-keygen wrote:  --age-identity FILE',
     )
-  const decrypt = isEncrypted && identity !== undefined ? await loadDecrypter(identity) : undefined
+  const decrypt = isEncrypted && identity !== undefined ? await loadAgeDecrypter(identity) : undefined
   const plain = readBackupObject({ store, cluster: manifest.cluster.name, backup }, object, decrypt)
   return (await readStreamToBuffer(plain, maxFileBytes)).toString()
 }

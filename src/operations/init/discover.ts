@@ -3,13 +3,13 @@
 import { isIPv4 } from 'node:net'
 import { DcosctlError, errorMessage } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
-import { toOperatorError } from '../../cli/operator-error.ts'
+import { toUserFacingError } from '../../cli/operator-error.ts'
 import { fetchRegisteredAgents } from '../../clients/mesos/agents.ts'
 import { fetchMesosClusterName, fetchReportedLeader } from '../../clients/mesos/master.ts'
 import { SudoRefusedError } from '../../clients/ssh/errors.ts'
 import type { Host, RunAs } from '../../clients/ssh/host.ts'
 import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
-import { bootstrapHostName, createServiceClient } from '../../cluster/context/cluster-context.ts'
+import { bootstrapHostName, createNodeServiceHttpClient } from '../../cluster/context/cluster-context.ts'
 import { fetchExhibitorStatus } from '../../cluster/dcos/exhibitor.ts'
 import { clusterIdFile } from '../../cluster/dcos/master-files.ts'
 import {
@@ -20,13 +20,13 @@ import {
   parseNodeStatus,
 } from '../../cluster/dcos/node.ts'
 import { detectStrictModeScript, strictModeUnsupportedMessage } from '../../cluster/dcos/strict-mode.ts'
-import { listZookeeperProcesses, type ProbeUser } from '../../cluster/ensemble/installation.ts'
+import { listZookeeperProcesses, type InspectionUser } from '../../cluster/ensemble/installation.ts'
 import { assignNodeNames, isIpv4Address } from '../../plan/facts/node-name.ts'
-import { compareNames } from '../../plan/facts/ranks.ts'
+import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import { type DiscoveredEnsemble, discoverEnsemble } from './ensemble.ts'
-import { DiscoveryLogins, type SshAccess, throwFirstLoginFailure } from './logins.ts'
+import { DiscoverySshHostPool, type DiscoveredSshSettings, throwFirstLoginFailure } from './logins.ts'
 
-export interface DiscoveryOptions extends SshAccess {
+export interface DiscoveryOptions extends DiscoveredSshSettings {
   /** The host to ask first. */
   readonly master: string
   /** The kind of cluster that the operator expects. What actually runs on the host takes precedence. */
@@ -54,7 +54,7 @@ export interface DiscoveredCluster {
   readonly clusterName: string | undefined
   readonly masters: readonly FoundNode[]
   readonly agents: readonly FoundNode[]
-  readonly access: SshAccess
+  readonly access: DiscoveredSshSettings
   /** The address of the master through which the other nodes are reached. */
   readonly jumpMaster: string | undefined
 }
@@ -65,11 +65,11 @@ const timeoutMs = 30_000
  * Discovers the cluster or ensemble that a host belongs to.
  * @throws DcosctlError REFUSED if the host is neither a DC/OS master nor runs ZooKeeper, or a node can't be reached
  */
-export async function discoverFromHost(
+export async function discoverClusterFromHost(
   input: DiscoveryOptions,
   log: (text: string) => void,
 ): Promise<DiscoveredCluster | DiscoveredEnsemble> {
-  const logins = new DiscoveryLogins(input.master, input, input.newKnownHosts, log)
+  const logins = new DiscoverySshHostPool(input.master, input, input.newKnownHosts, log)
   try {
     log(`Asking ${input.master} …`)
     const host = await logins.reachFirst()
@@ -83,7 +83,7 @@ export async function discoverFromHost(
         : roles.length === 0 && (await listZookeeperProcesses(host, as)).processes.length > 0
     return await (isEnsemble ? discoverEnsemble(logins, as, input.clientPort, log) : discoverDcos(logins, as, log))
   } catch (error) {
-    throw dropUnusableHints(toOperatorError(error), input)
+    throw dropUnusableHints(toUserFacingError(error), input)
   } finally {
     await logins.close()
   }
@@ -100,7 +100,7 @@ function dropUnusableHints(error: Error, { master, expected }: DiscoveryOptions)
 }
 
 async function discoverDcos(
-  hosts: DiscoveryLogins,
+  hosts: DiscoverySshHostPool,
   as: RunAs,
   log: (text: string) => void,
 ): Promise<DiscoveredCluster> {
@@ -110,7 +110,7 @@ async function discoverDcos(
   if ((await host.run(detectStrictModeScript, { purpose: 'checking for strict mode', as, timeoutMs })).exit === 0)
     throw refusedError(strictModeUnsupportedMessage)
   if (detectIp !== first) await hosts.reachFirst(detectIp)
-  const rows = await fetchExhibitorStatus(createServiceClient({ hosts }, first, 'exhibitor'))
+  const rows = await fetchExhibitorStatus(createNodeServiceHttpClient({ hosts }, first, 'exhibitor'))
   const addresses = [...new Set([...rows.map(({ hostname }) => hostname), detectIp])]
   log(`Masters: ${addresses.join(', ')}.`)
 
@@ -125,8 +125,8 @@ async function discoverDcos(
       throw wrongAddressError(master.name, `${its.detectIp}, but the other masters know it as ${address}`)
     return { hostname: await readHostName(master), address, ...(master.name === address ? {} : { host: master.name }) }
   })
-  const leader = await fetchReportedLeader(createServiceClient({ hosts }, first, 'mesos'))
-  const mesos = createServiceClient(
+  const leader = await fetchReportedLeader(createNodeServiceHttpClient({ hosts }, first, 'mesos'))
+  const mesos = createNodeServiceHttpClient(
     { hosts },
     nameOf(addresses.find(address => address === leader) ?? detectIp),
     'mesos',
@@ -142,7 +142,7 @@ async function discoverDcos(
   const named = (nodes: readonly SeenNode[]): readonly FoundNode[] =>
     nodes
       .map(({ hostname, ...node }) => ({ name: names.get(node.address) ?? hostname, ...node }))
-      .toSorted((a, b) => compareNames(a.name, b.name))
+      .toSorted((a, b) => compareNamesNaturally(a.name, b.name))
   const jumpMaster = hosts.first.jump === 'none' ? detectIp : undefined
   return {
     clusterId,
@@ -156,7 +156,7 @@ async function discoverDcos(
 
 /** Logs in to the agents to read their names. Unreachable ones are left out; dcosctl finds them later through Mesos. */
 async function discoverAgents(
-  hosts: DiscoveryLogins,
+  hosts: DiscoverySshHostPool,
   listed: readonly string[],
   log: (text: string) => void,
 ): Promise<SeenNode[]> {
@@ -175,7 +175,7 @@ async function discoverAgents(
 }
 
 /** Returns `root` if sudo works without a password, else `login`. Only the cluster file can supply a password. */
-async function chooseRunAs(host: Host, log: (text: string) => void): Promise<ProbeUser> {
+async function chooseRunAs(host: Host, log: (text: string) => void): Promise<InspectionUser> {
   try {
     await host.run('true', { purpose: 'trying sudo', as: 'root', timeoutMs })
     return 'root'

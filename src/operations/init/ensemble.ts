@@ -3,22 +3,22 @@ import { lookup } from 'node:dns/promises'
 import { isIPv4 } from 'node:net'
 import { DcosctlError } from '../../base/errors.ts'
 import type { Host } from '../../clients/ssh/host.ts'
-import { type EnsembleMember, memberSchema } from '../../cluster/config/schema.ts'
+import { type EnsembleMember, ensembleMemberSchema } from '../../cluster/config/schema.ts'
 import {
   listZookeeperProcesses,
-  type ProbeUser,
+  type InspectionUser,
   readSetupOfProcess,
-  UnreadableSettingsError,
+  UnreadableZookeeperSettingsError,
   type ZookeeperSetup,
 } from '../../cluster/ensemble/installation.ts'
 import type { ZookeeperProcess } from '../../cluster/ensemble/processes.ts'
 import { isLoopbackHost, isWildcardAddress, type ZooCfgServer } from '../../formats/zookeeper/zoo-cfg.ts'
 import { assignNodeNames } from '../../plan/facts/node-name.ts'
-import { type DiscoveryLogins, type SshAccess, throwFirstLoginFailure } from './logins.ts'
+import { type DiscoverySshHostPool, type DiscoveredSshSettings, throwFirstLoginFailure } from './logins.ts'
 
 export interface DiscoveredEnsemble {
   readonly members: readonly EnsembleMember[]
-  readonly access: SshAccess
+  readonly access: DiscoveredSshSettings
 }
 
 interface RunningServer extends ZookeeperSetup {
@@ -39,8 +39,8 @@ const refusedError = (what: string, ...next: readonly string[]): DcosctlError =>
  * @throws DcosctlError REFUSED
  */
 export async function discoverEnsemble(
-  logins: DiscoveryLogins,
-  as: ProbeUser,
+  logins: DiscoverySshHostPool,
+  as: InspectionUser,
   port: number | undefined,
   log: (text: string) => void,
 ): Promise<DiscoveredEnsemble> {
@@ -61,7 +61,7 @@ export async function discoverEnsemble(
   logins.first = { ...logins.first, address: first.address }
   throwFirstLoginFailure(await logins.reachOthers(dials))
   const rest = others.map(async (line, at) =>
-    findServer(await logins.host(dials[at] ?? ''), as, found => matchesServerLine(line, found), first.clientPort),
+    findServer(await logins.host(dials[at] ?? ''), as, found => matchesZooCfgServerLine(line, found), first.clientPort),
   )
   const all = [first, ...(await Promise.all(rest))].toSorted((a, b) => (a.myid ?? 0) - (b.myid ?? 0))
   const idsOf = ({ servers }: RunningServer) => servers.map(({ id }) => id).join(', ')
@@ -79,7 +79,7 @@ export async function discoverEnsemble(
  * True if the ZooKeeper server has the id and quorum port of this zoo.cfg `server` line. A second ensemble on the same
  * hosts has the same ids, and a restore must never touch it.
  */
-export const matchesServerLine = (
+export const matchesZooCfgServerLine = (
   { id, quorumPort }: ZooCfgServer,
   { myid, servers }: Pick<ZookeeperSetup, 'myid' | 'servers'>,
 ): boolean => myid === id && servers.some(own => own.id === id && own.quorumPort === quorumPort)
@@ -90,7 +90,7 @@ export const matchesServerLine = (
  */
 async function findServer(
   host: Host,
-  as: ProbeUser,
+  as: InspectionUser,
   fits: (found: ZookeeperSetup) => boolean,
   defaultPort?: number,
 ): Promise<RunningServer> {
@@ -130,7 +130,7 @@ function noServerError(
 ): unknown {
   const failure: unknown = looked.find(one => one.status === 'rejected')?.reason
   if (fitting === 0 && failure)
-    return failure instanceof UnreadableSettingsError
+    return failure instanceof UnreadableZookeeperSettingsError
       ? refusedError(`ZooKeeper runs on ${name}, but ${failure.message}.`)
       : failure
   if (looked.length === 0)
@@ -178,7 +178,7 @@ function toMember(server: RunningServer, all: readonly RunningServer[], jump: st
   const knownAs = [...new Set(lines.map(line => line.host))].filter(
     name => name !== address && !isWildcardAddress(name) && !isLoopbackHost(name),
   )
-  const member = memberSchema.safeParse({
+  const member = ensembleMemberSchema.safeParse({
     name: assignNodeNames(all, []).get(address),
     address,
     ...(host.name !== address && { host: host.name }),

@@ -11,11 +11,11 @@ import { openStore } from '../../cluster/context/open-store.ts'
 import { isBackupId, manifestFileName } from '../../store/manifest.ts'
 import { parseSigner } from '../../store/signed.ts'
 import type { Store } from '../../store/store.ts'
-import { toSshSettings, writeFileExclusive } from './cluster-file.ts'
-import { nothingWrittenError, readNewestControlFiles } from './control-files.ts'
+import { toClusterFileSshSection, writeNewPrivateFile } from './cluster-file.ts'
+import { nothingWrittenError, readBackedUpClusterFileAndHosts } from './control-files.ts'
 import type { DiscoveredEnsemble } from './ensemble.ts'
 
-export interface RecoveryOptions {
+export interface InitFromStoreOptions {
   /** The store to recover from: `s3://bucket/prefix`, or a directory. */
   readonly from: string
   readonly endpoint: string | undefined
@@ -27,7 +27,7 @@ export interface RecoveryOptions {
   readonly name: string | undefined
 }
 
-export interface RecoveredFiles {
+export interface RecoveredClusterFileAndHosts {
   readonly path: string
   readonly knownHosts: string
   readonly backup: string
@@ -40,10 +40,10 @@ export interface RecoveredFiles {
  * Writes the recovered cluster file to `path`, and the known hosts next to it.
  * @throws DcosctlError, StoreError; then nothing was written
  */
-export async function recoverFromStore(lost: RecoveryOptions, path: string): Promise<RecoveredFiles> {
+export async function recoverClusterFileFromStore(lost: InitFromStoreOptions, path: string): Promise<RecoveredClusterFileAndHosts> {
   const { text, hosts, knownHosts, backup, file, notes } = await loadControlFiles(lost, path)
-  await writeFileExclusive(knownHosts, hosts)
-  await writeFileExclusive(path, text).catch(async (error: unknown) => {
+  await writeNewPrivateFile(knownHosts, hosts)
+  await writeNewPrivateFile(path, text).catch(async (error: unknown) => {
     await rm(knownHosts, { force: true })
     throw error
   })
@@ -55,11 +55,11 @@ export async function recoverFromStore(lost: RecoveryOptions, path: string): Pro
  * one's id, name, stores and keys.
  * @throws the same errors as `recoverClusterFileFromStore`
  */
-export async function takeOverFromStore(
-  lost: RecoveryOptions,
+export async function writeClusterFileForReplacementEnsemble(
+  lost: InitFromStoreOptions,
   path: string,
   { members, access }: DiscoveredEnsemble,
-): Promise<Pick<RecoveredFiles, 'backup' | 'notes'> & { readonly file: ClusterFile }> {
+): Promise<Pick<RecoveredClusterFileAndHosts, 'backup' | 'notes'> & { readonly file: ClusterFile }> {
   const { text, backup, file, notes } = await loadControlFiles(lost, path)
   if (!file.members)
     throw nothingWrittenError(
@@ -68,12 +68,12 @@ export async function takeOverFromStore(
     )
   const document = parseDocument(text)
   document.set('members', document.createNode(members))
-  document.set('ssh', document.createNode(toSshSettings(access)))
-  await writeFileExclusive(path, document.toString({ lineWidth: 0 }))
+  document.set('ssh', document.createNode(toClusterFileSshSection(access)))
+  await writeNewPrivateFile(path, document.toString({ lineWidth: 0 }))
   return { backup, file, notes }
 }
 
-async function loadControlFiles(lost: RecoveryOptions, path: string) {
+async function loadControlFiles(lost: InitFromStoreOptions, path: string) {
   if (!/^SHA256:[A-Za-z0-9+/]{43}$/.test(lost.signer))
     throw nothingWrittenError(
       'USAGE',
@@ -82,7 +82,7 @@ async function loadControlFiles(lost: RecoveryOptions, path: string) {
     )
   const store = await openSourceStore(lost)
   const cluster = await findClusterName(store, lost.name)
-  const { manifest, key, clusterFile, hosts, skipped } = await readNewestControlFiles(store, cluster, lost)
+  const { manifest, key, clusterFile, hosts, skipped } = await readBackedUpClusterFileAndHosts(store, cluster, lost)
   const knownHosts = `${path}.known_hosts`
   const text = withNewAccess(clusterFile, knownHosts, `${manifest.host} ${key}`)
   const parsed = parseClusterFile(text)
@@ -105,7 +105,7 @@ async function warnIfOtherMainStore(file: ClusterFile, used: Store): Promise<rea
   ]
 }
 
-async function openSourceStore({ from, endpoint, region = 'us-east-1' }: RecoveryOptions): Promise<Store> {
+async function openSourceStore({ from, endpoint, region = 'us-east-1' }: InitFromStoreOptions): Promise<Store> {
   const [, bucket, prefix = ''] = /^s3:\/\/([^/]+)(?:\/(.*?))?\/?$/.exec(from) ?? []
   if (bucket === undefined) {
     const { createDirectoryStore } = await import('../../store/directory.ts')

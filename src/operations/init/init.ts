@@ -10,10 +10,10 @@ import { sshKeyFingerprint } from '../../formats/ssh-key.ts'
 import { nodeNamePattern } from '../../plan/facts/node-name.ts'
 import { type BackupSetupJson, backupSetupHint, reportBackupSetup } from './backup-report.ts'
 import { applyBackupSetup, type BackupSetupFlags, hasBackupSetupFlags, planBackupSetup } from './backup-setup.ts'
-import { assertNoClusterFile, formatDcosFile, formatEnsembleFile, writeClusterFile } from './cluster-file.ts'
-import { type DiscoveredCluster, discoverFromHost } from './discover.ts'
+import { assertNoClusterFile, formatDcosClusterFile, formatEnsembleClusterFile, writeClusterFile } from './cluster-file.ts'
+import { type DiscoveredCluster, discoverClusterFromHost } from './discover.ts'
 import type { DiscoveredEnsemble } from './ensemble.ts'
-import { type RecoveryOptions, recoverFromStore, takeOverFromStore } from './from-store.ts'
+import { type InitFromStoreOptions, recoverClusterFileFromStore, writeClusterFileForReplacementEnsemble } from './from-store.ts'
 
 type MasterFlag = 'master' | 'zookeeper' | 'user' | 'jump' | 'known-hosts'
 type StoreFlag = 'from' | 'signer' | 'endpoint' | 'region' | 'age-identity'
@@ -26,7 +26,7 @@ interface InitResult {
   /** The part of the text that the operator must also see with `--json`. */
   readonly notice?: string
   readonly json:
-    | Awaited<ReturnType<typeof recoverFromStore>>
+    | Awaited<ReturnType<typeof recoverClusterFileFromStore>>
     | ({ readonly path: string; readonly backups?: BackupSetupJson } & Pick<
         DiscoveredCluster,
         'clusterId' | 'masters' | 'agents'
@@ -64,7 +64,7 @@ export async function initClusterFile(
   if (master === undefined) return onNewControlHost(lost, flags, path)
   const backups = await planBackupSetup(flags, path)
   const expected = zookeeper === undefined ? 'dcos' : 'zookeeper'
-  const found = await discoverFromHost(
+  const found = await discoverClusterFromHost(
     { ...parseLoginTarget(master, flags), expected, newKnownHosts: `${path}.known_hosts` },
     log,
   )
@@ -88,7 +88,7 @@ export async function initClusterFile(
 }
 
 const setUpDcos = (path: string, found: DiscoveredCluster, master: string) => ({
-  create: (name: string | undefined) => ({ parts: formatDcosFile(found, name), ...createdCluster(path, found) }),
+  create: (name: string | undefined) => ({ parts: formatDcosClusterFile(found, name), ...createdCluster(path, found) }),
   takeOver(): never {
     throw usageError(`${master} is a DC/OS master, and only an ensemble can take over the id of another.`)
   },
@@ -97,9 +97,9 @@ const setUpDcos = (path: string, found: DiscoveredCluster, master: string) => ({
 const setUpEnsemble = (path: string, found: DiscoveredEnsemble) => ({
   create(name: string | undefined) {
     const id = randomUUID()
-    return { parts: formatEnsembleFile(found, id, name), ...createdEnsemble(path, id, found) }
+    return { parts: formatEnsembleClusterFile(found, id, name), ...createdEnsemble(path, id, found) }
   },
-  takeOver: (lost: RecoveryOptions) => takeOver(lost, path, found),
+  takeOver: (lost: InitFromStoreOptions) => takeOver(lost, path, found),
 })
 
 function createdCluster(path: string, { masters, agents, clusterId }: DiscoveredCluster) {
@@ -127,7 +127,7 @@ async function parseRecoveryFlags({
   name,
   store: newStore,
   'age-identity': identity,
-}: InitFlags): Promise<RecoveryOptions | undefined> {
+}: InitFlags): Promise<InitFromStoreOptions | undefined> {
   if (from === undefined) {
     const bucketFlag = newStore === undefined ? (endpoint ?? region) : undefined
     if ((signer ?? bucketFlag ?? identity) !== undefined) throw missingSourceError()
@@ -144,12 +144,12 @@ async function parseRecoveryFlags({
 }
 
 async function onNewControlHost(
-  lost: RecoveryOptions | undefined,
+  lost: InitFromStoreOptions | undefined,
   flags: InitFlags,
   path: string,
 ): Promise<InitResult> {
   if (!lost || (flags.user ?? flags.jump ?? flags['known-hosts']) !== undefined) throw missingSourceError()
-  const json = await recoverFromStore({ ...lost, identity: lost.identity ?? flags.identity }, path)
+  const json = await recoverClusterFileFromStore({ ...lost, identity: lost.identity ?? flags.identity }, path)
   const lines = [
     `Created ${path} and ${json.knownHosts} from backup ${json.backup} of ${json.cluster}.`,
     ...json.notes,
@@ -159,8 +159,8 @@ async function onNewControlHost(
   return { text: lines.join('\n'), json }
 }
 
-async function takeOver(lost: RecoveryOptions, path: string, found: DiscoveredEnsemble): Promise<InitResult> {
-  const { backup, file, notes } = await takeOverFromStore(lost, path, found)
+async function takeOver(lost: InitFromStoreOptions, path: string, found: DiscoveredEnsemble): Promise<InitResult> {
+  const { backup, file, notes } = await writeClusterFileForReplacementEnsemble(lost, path, found)
   const lines = [
     `They take over the id and the backups of ${file.cluster.name} (${file.masters.map(({ name }) => name).join(', ')}).`,
     ...notes,

@@ -3,19 +3,19 @@ import { appendFile } from 'node:fs/promises'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { HostKeyUnknownError, NodeUnreachableError } from '../../clients/ssh/errors.ts'
 import type { Host, HostPool } from '../../clients/ssh/host.ts'
-import { createHostPool, defaultKeepalive } from '../../clients/ssh/hosts.ts'
+import { createHostPool, defaultLoginTimeoutAndKeepalive } from '../../clients/ssh/hosts.ts'
 import { formatKnownHostsLine } from '../../clients/ssh/known-hosts.ts'
 import { loadSshHostSettings, type NodeSshAddress, type SshSettings } from '../../clients/ssh/route.ts'
 import { confirmHostKeys } from './confirm-keys.ts'
 
 /** The settings for the `ssh:` section of the cluster file. */
-export type SshAccess = Pick<SshSettings, 'user' | 'identities' | 'knownHosts' | 'jump'>
+export type DiscoveredSshSettings = Pick<SshSettings, 'user' | 'identities' | 'knownHosts' | 'jump'>
 
 /** The login error of each node that failed. */
 type Failures = ReadonlyMap<string, unknown>
 
-export class DiscoveryLogins implements HostPool {
-  access: SshAccess
+export class DiscoverySshHostPool implements HostPool {
+  access: DiscoveredSshSettings
   /** The node that discovery starts from. Its name is the host that the operator typed. */
   first: NodeSshAddress
   readonly #newKnownHosts: string
@@ -28,7 +28,7 @@ export class DiscoveryLogins implements HostPool {
    * Creates the pool without logging in yet.
    * @param newKnownHosts the known_hosts file that confirmed keys are saved to
    */
-  constructor(master: string, access: SshAccess, newKnownHosts: string, log: (text: string) => void) {
+  constructor(master: string, access: DiscoveredSshSettings, newKnownHosts: string, log: (text: string) => void) {
     this.access = access
     this.first = { name: master, host: master, address: master }
     this.#newKnownHosts = newKnownHosts
@@ -114,7 +114,7 @@ export class DiscoveryLogins implements HostPool {
    * @throws DcosctlError REFUSED
    */
   async #login(nodes: readonly NodeSshAddress[]): Promise<Failures> {
-    const hosts = createHostPool({ nodes, ssh: this.#settings, pulse: defaultKeepalive, afterLogin: async () => {} })
+    const hosts = createHostPool({ nodes, ssh: this.#settings, pulse: defaultLoginTimeoutAndKeepalive, afterLogin: async () => {} })
     this.#opened.push(hosts)
     const failures = new Map<string, unknown>()
     await mapParallel(nodes, maxParallelNodes, async ({ name }) => {

@@ -3,17 +3,17 @@
 import { refusedError } from '../../base/errors.ts'
 import { minDrainMesosVersion } from '../../clients/mesos/drain.ts'
 import { fetchMesosVersion, isOlderMesosVersion } from '../../clients/mesos/master.ts'
-import { type ClusterContext, createServiceClient, listMasterNames } from '../../cluster/context/cluster-context.ts'
-import { buildRestartHint } from '../../cluster/dcos/units.ts'
+import { type ClusterContext, createNodeServiceHttpClient, listMasterNames } from '../../cluster/context/cluster-context.ts'
+import { buildRestartUnitHint } from '../../cluster/dcos/units.ts'
 import { discoverAgents, findLeadingMaster } from '../../cluster/discovery/mesos-leader.ts'
-import { chooseNodes } from './choose-nodes.ts'
+import { resolveNodeSelection } from './choose-nodes.ts'
 
 /**
  * Returns the named agents, and all others.
  * @throws DcosctlError USAGE, or REFUSED for a master, an agent that Mesos does not list, or a Mesos that is too old
  */
 export async function selectDrainableAgents(ctx: ClusterContext, names: readonly string[]) {
-  const nodes = await chooseNodes(ctx, { names })
+  const nodes = await resolveNodeSelection(ctx, { names })
   const masters = listMasterNames(ctx)
   const master = nodes.find(name => masters.includes(name))
   if (master !== undefined)
@@ -24,10 +24,10 @@ export async function selectDrainableAgents(ctx: ClusterContext, names: readonly
   const listed = await discoverAgents(ctx)
   const missing = nodes.find(name => !listed.some(agent => agent.name === name))
   if (missing !== undefined)
-    throw refusedError(`${missing} is not registered with Mesos.`, buildRestartHint(missing, 'agent'))
+    throw refusedError(`${missing} is not registered with Mesos.`, buildRestartUnitHint(missing, 'agent'))
   const chosen = listed.filter(({ name }) => nodes.includes(name))
   const leader = await findLeadingMaster(ctx)
-  const version = await fetchMesosVersion(createServiceClient(ctx, leader, 'mesos'))
+  const version = await fetchMesosVersion(createNodeServiceHttpClient(ctx, leader, 'mesos'))
   const old = [{ name: leader, version }, ...chosen].find(each =>
     isOlderMesosVersion(each.version ?? minDrainMesosVersion, minDrainMesosVersion),
   )

@@ -1,9 +1,9 @@
 // Resolves the nodes that the operator selects: by name, by address, or all masters or agents.
 
 import { refusedError } from '../../base/errors.ts'
-import { requireFeature } from '../../cli/cluster-kinds.ts'
+import { assertClusterHasFeature } from '../../cli/cluster-kinds.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
-import { getClusterKind } from '../../cluster/context/kind.ts'
+import { getClusterKindAdapter } from '../../cluster/context/kind.ts'
 import { discoverAgents, getAgentName } from '../../cluster/discovery/mesos-leader.ts'
 import { isIpv4Address } from '../../plan/facts/node-name.ts'
 import type { NodeName } from '../../plan/types.ts'
@@ -18,12 +18,12 @@ export interface NodeSelection {
  * Returns the selected nodes' names, and makes the nodes reachable through the context.
  * @throws DcosctlError USAGE if none is selected, REFUSED if one doesn't exist
  */
-export async function chooseNodes(
+export async function resolveNodeSelection(
   ctx: ClusterContext,
   { names, masters, agents }: NodeSelection,
 ): Promise<readonly NodeName[]> {
-  if (agents) requireFeature(ctx.file, 'mesos', '--agents')
-  const kind = getClusterKind(ctx)
+  if (agents) assertClusterHasFeature(ctx.file, 'mesos', '--agents')
+  const kind = getClusterKindAdapter(ctx)
   if (names.length === 0 && !masters && !agents) throw kind.noNodesChosenError()
   // Look in the cluster file first: its masters and agents can be reached without a Mesos leader.
   const known = indexConfiguredNodes(ctx)

@@ -4,7 +4,7 @@ import { formatCount, formatShortList } from '../../base/text/format-list.ts'
 import type { AppOrPod } from '../../clients/marathon/apps-in-groups.ts'
 import { parseMarathonTaskId } from '../../clients/marathon/task-id.ts'
 import type { MesosTask } from '../../clients/mesos/tasks.ts'
-import { compareNames } from '../../plan/facts/ranks.ts'
+import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import type { NodeName } from '../../plan/types.ts'
 
 /** The effect of a drain on one app, one pod, or all tasks of another framework. */
@@ -20,7 +20,7 @@ export interface DrainImpact {
   readonly atLeast: number
 }
 
-export interface RunningWorkloads {
+export interface RunningTasksAndApps {
   readonly tasks: readonly MesosTask[]
   readonly apps: readonly AppOrPod[]
   /** Marathon's framework id. */
@@ -29,7 +29,7 @@ export interface RunningWorkloads {
 
 export function assessDrainImpact(
   agents: readonly { readonly name: NodeName; readonly id: string }[],
-  { tasks, apps, marathon }: RunningWorkloads,
+  { tasks, apps, marathon }: RunningTasksAndApps,
 ): readonly DrainImpact[] {
   const byName = Map.groupBy(
     tasks.filter(({ hasEnded }) => !hasEnded),
@@ -46,7 +46,7 @@ export function assessDrainImpact(
       if (on.length === 0) return []
       return [{ name, kind: app?.kind ?? 'framework', on, all: count(those), ...readAvailabilityRules(app) }]
     })
-    .toSorted((a, b) => rankRisk(b) - rankRisk(a) || compareNames(a.name, b.name))
+    .toSorted((a, b) => rankRisk(b) - rankRisk(a) || compareNamesNaturally(a.name, b.name))
 }
 
 const capacitySchema = z.object({ minimumHealthCapacity: z.number().default(1) }).optional()

@@ -4,14 +4,14 @@ import type { Host } from '../../clients/ssh/host.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 import { dcosUnitPrefix } from '../../cluster/dcos/units.ts'
 
-export interface JournalEntry {
+export interface SystemdJournalEntry {
   /** The entry's time in microseconds since the epoch, by the node's clock. */
   readonly time: number
   readonly text: string
 }
 
-export interface JournalBatch {
-  readonly entries: readonly JournalEntry[]
+export interface SystemdJournalBatch {
+  readonly entries: readonly SystemdJournalEntry[]
   /** The node's time just before reading. The batch has every entry up to that time. */
   readonly upTo: number
   /** The `journalctl` argument that continues after the last entry. */
@@ -24,7 +24,7 @@ export interface JournalBatch {
 }
 
 /** The most entries to read from one node at a time. */
-export const maxJournalEntries = 20_000
+export const maxJournalEntriesPerRead = 20_000
 
 /**
  * The script that prints the node's time, then a unit's journal entries as JSON. It takes the unit, the start position
@@ -65,22 +65,22 @@ const afterCursorFlag = '--after-cursor='
 const sinceClock = (microseconds: string): string => `--since=@${Math.floor(Number(microseconds) / 1e6)}`
 
 /** Returns the `journalctl` argument that starts this many seconds ago. */
-export const buildSinceFlag = (seconds: number): string => `--since=-${Math.ceil(seconds)}s`
+export const buildJournalctlSinceFlag = (seconds: number): string => `--since=-${Math.ceil(seconds)}s`
 
 /**
  * Reads a unit's entries, starting at the `journalctl` argument `from`.
  * @throws NodeError
  */
-export async function readNodeJournal(host: Host, unit: string, from: string): Promise<JournalBatch> {
-  const options = { args: [unit, from, String(maxJournalEntries)], timeoutMs: readTimeoutMs, maxBytes }
+export async function readNodeJournal(host: Host, unit: string, from: string): Promise<SystemdJournalBatch> {
+  const options = { args: [unit, from, String(maxJournalEntriesPerRead)], timeoutMs: readTimeoutMs, maxBytes }
   const read = await runScriptOrThrow(host, 'reading the journal', readJournalScript, { as: 'root', ...options })
-  const [clock = '', ...lines] = read.trimEnd().split('\n', maxJournalEntries + 1)
+  const [clock = '', ...lines] = read.trimEnd().split('\n', maxJournalEntriesPerRead + 1)
   const found = lines.filter(line => line.startsWith('{')).map(line => entrySchema.parse(JSON.parse(line)))
   const last = found.at(-1)
   return {
     entries: found.map(({ __REALTIME_TIMESTAMP: time, MESSAGE: text }) => ({ time, text })),
     upTo: timestampSchema.parse(clock),
     next: last ? `${afterCursorFlag}${last.__CURSOR}` : from.startsWith(afterCursorFlag) ? from : sinceClock(clock),
-    cut: found.length === maxJournalEntries && !from.startsWith(afterCursorFlag),
+    cut: found.length === maxJournalEntriesPerRead && !from.startsWith(afterCursorFlag),
   }
 }

@@ -3,26 +3,26 @@ import { errorMessage } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { buildSinceFlag, type JournalBatch, type JournalEntry, maxJournalEntries, readNodeJournal } from './journal.ts'
+import { buildJournalctlSinceFlag, type SystemdJournalBatch, type SystemdJournalEntry, maxJournalEntriesPerRead, readNodeJournal } from './journal.ts'
 
-export interface NodeJournalEntry extends JournalEntry {
+export interface NodeJournalEntry extends SystemdJournalEntry {
   readonly node: NodeName
 }
 
-export interface JournalListener {
+export interface MergedJournalListener {
   entries(found: readonly NodeJournalEntry[]): void
   /** Receives notices for the user, such as an unreadable node or dropped entries. */
   note(text: string): void
 }
 
-type Answer = { readonly node: NodeName } & (JournalBatch | { readonly error: string })
+type Answer = { readonly node: NodeName } & (SystemdJournalBatch | { readonly error: string })
 
 export function createMergedJournalReader(
   { hosts }: Pick<ClusterContext, 'hosts'>,
   { nodes, unit, since }: { readonly nodes: readonly NodeName[]; readonly unit: string; readonly since: number },
-  listener: JournalListener,
+  listener: MergedJournalListener,
 ) {
-  const from = new Map(nodes.map(node => [node, buildSinceFlag(since)]))
+  const from = new Map(nodes.map(node => [node, buildJournalctlSinceFlag(since)]))
   const silent = new Set<NodeName>()
   let held: readonly NodeJournalEntry[] = []
 
@@ -43,7 +43,7 @@ export function createMergedJournalReader(
       return
     }
     if (silent.delete(node)) listener.note(`The journal of ${node} can be read again.`)
-    if (answer.cut) listener.note(`${node} has more entries; only the newest ${maxJournalEntries} are shown.`)
+    if (answer.cut) listener.note(`${node} has more entries; only the newest ${maxJournalEntriesPerRead} are shown.`)
   }
 
   return {

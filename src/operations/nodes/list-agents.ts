@@ -11,7 +11,7 @@ import {
 } from '../../cluster/discovery/mesos-leader.ts'
 import { fetchNodeVersion } from '../../cluster/discovery/node.ts'
 import { findUnreachableAgents } from '../../cluster/discovery/unreachable-agents.ts'
-import { compareNames } from '../../plan/facts/ranks.ts'
+import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ListedNode } from './listed-node.ts'
 
@@ -39,7 +39,7 @@ export async function listAgents(ctx: ClusterContext): Promise<readonly ListedNo
     )
   for (const [address, { name }] of Object.entries(ctx.file.nodes))
     if (name !== undefined) add(describeMissingAgent(name, address, 'not registered'))
-  return [...names.values()].toSorted((a, b) => compareNames(a.name, b.name))
+  return [...names.values()].toSorted((a, b) => compareNamesNaturally(a.name, b.name))
 }
 
 async function describeRegisteredAgent(

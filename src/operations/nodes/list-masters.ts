@@ -2,7 +2,7 @@
 
 import { errorMessage } from '../../base/errors.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { findMarathonLeaderAddress, listLedServices } from '../../cluster/discovery/leaders.ts'
+import { tryFetchMarathonLeaderAddress, listServicesLedByMaster } from '../../cluster/discovery/leaders.ts'
 import { getMasterHealth } from '../../cluster/discovery/master-health.ts'
 import { fetchNodeStatus } from '../../cluster/discovery/node.ts'
 import { isConnectionFailure } from '../../cluster/discovery/outage.ts'
@@ -11,7 +11,7 @@ import type { NodeName } from '../../plan/types.ts'
 import type { ListedNode } from './listed-node.ts'
 
 export async function listMasters(ctx: ClusterContext): Promise<readonly ListedNode[]> {
-  const marathonAt = findMarathonLeaderAddress(ctx)
+  const marathonAt = tryFetchMarathonLeaderAddress(ctx)
   return Promise.all(ctx.file.masters.map(master => listMaster(ctx, master, marathonAt)))
 }
 
@@ -27,7 +27,7 @@ async function listMaster(
   ])
   const mode = zookeeper.status === 'fulfilled' ? zookeeper.value.mode : undefined
   const health = mesos.status === 'fulfilled' ? mesos.value : undefined
-  const leads = listLedServices(mode, health?.standing, (await marathonAt) === address)
+  const leads = listServicesLedByMaster(mode, health?.standing, (await marathonAt) === address)
   const master = { name, address, role: 'master', leads, used: null } as const
   if (node.status === 'rejected')
     return { ...master, version: null, state: 'unreachable', reason: errorMessage(node.reason) }

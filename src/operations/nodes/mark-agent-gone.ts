@@ -5,16 +5,16 @@ import { isAwaitingReregistration } from '../../clients/mesos/agents.ts'
 import { markMesosAgentGone } from '../../clients/mesos/mark-gone.ts'
 import { fetchRegistry } from '../../clients/mesos/registry.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
-import { assessLostAgent } from '../../cluster/discovery/agent-fate.ts'
+import { assessWhetherLostAgentCanReturn } from '../../cluster/discovery/agent-fate.ts'
 import { fetchAgents, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
 
 export const markAgentGoneHandler: ActionHandler<'mark-agent-gone'> = {
   async probe({ id, host }, ctx) {
-    return (await assessLostAgent(ctx, id, host)).is === 'marked-gone' ? 'in-place' : 'absent'
+    return (await assessWhetherLostAgentCanReturn(ctx, id, host)).is === 'marked-gone' ? 'in-place' : 'absent'
   },
 
   async perform({ id, host, mayReturn }, ctx) {
-    const fate = await assessLostAgent(ctx, id, host)
+    const fate = await assessWhetherLostAgentCanReturn(ctx, id, host)
     if (fate.is === 'alive' || (fate.is === 'unclear' && !mayReturn))
       throw new OperationError(`${id} was not marked gone: ${fate.why}`)
     if (fate.is === 'unknown-to-mesos') return `Mesos no longer knows ${id}`

@@ -1,12 +1,12 @@
 // Plans `node drain` and `node activate`. Changes nothing.
-import { buildActivateAgentsPlan, buildDrainPlan, type DrainOptions } from '../../../runbooks/drain.ts'
+import { buildActivateAgentsPlan, buildDrainPlan, type DrainAgentsPlanOptions } from '../../../runbooks/drain.ts'
 import { refusedError } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { fetchMesosTasks } from '../../clients/mesos/tasks.ts'
 import { parseDurationFlag } from '../../cluster/config/duration-flag.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
-import { buildRestartHint } from '../../cluster/dcos/units.ts'
+import { buildRestartUnitHint } from '../../cluster/dcos/units.ts'
 import { discoverMarathon } from '../../cluster/discovery/discover.ts'
 import { getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
 import { fetchNodeVersion } from '../../cluster/discovery/node.ts'
@@ -35,14 +35,14 @@ export const planNodeDrain = async (ctx: ClusterContext, flags: DrainFlags): Pro
 export async function discoverDrainOptions(
   ctx: ClusterContext,
   { names, grace, reason }: DrainFlags,
-): Promise<DrainOptions> {
-  const seconds = grace === undefined ? null : parseDurationFlag('grace', grace)
+): Promise<DrainAgentsPlanOptions> {
+  const graceSeconds = grace === undefined ? null : parseDurationFlag('grace', grace)
   const { chosen, others } = await selectDrainableAgents(ctx, names)
   const inactive = chosen.find(({ standing }) => standing === 'not active')
   if (inactive)
     throw refusedError(
       `${inactive.name} is not active, so Mesos can't end its tasks.`,
-      buildRestartHint(inactive.name, 'agent'),
+      buildRestartUnitHint(inactive.name, 'agent'),
     )
   const [tasks, { frameworkId, apps: baseline }, apps] = await Promise.all([
     fetchMesosTasks(await getMesosLeaderClient(ctx)),
@@ -65,7 +65,7 @@ export async function discoverDrainOptions(
     frameworkId,
     ending: details.map(formatDrainImpact),
     hasOthers: others.some(({ standing }) => standing === 'active'),
-    grace: seconds,
+    grace: graceSeconds,
     reason: reason ?? null,
     patience: getGateTimeouts(ctx.file),
   }

@@ -10,7 +10,7 @@ import { fetchMesosVersion, isOlderMesosVersion } from '../../clients/mesos/mast
 import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
-import { assessLostAgent, type LostAgentVerdict } from '../../cluster/discovery/agent-fate.ts'
+import { assessWhetherLostAgentCanReturn, type LostAgentVerdict } from '../../cluster/discovery/agent-fate.ts'
 import { fetchAgents, getAgentName, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
 import {
   describeUnreachableAgent,
@@ -38,7 +38,7 @@ export async function planForgetAgent(ctx: ClusterContext, id: string, flags: Fo
   const lost = await findUnreachableAgents(ctx, flags.identity && resolve(flags.identity))
   const agent = await findAgent(ctx, id, lost)
   const host = agent && 'node' in agent.host ? agent.host : null
-  const fate = await assessLostAgent(ctx, id, host)
+  const fate = await assessWhetherLostAgentCanReturn(ctx, id, host)
   if (!agent || fate.is === 'alive' || fate.is === 'marked-gone') throw cannotForgetError(id, fate, lost)
   const version = await fetchMesosVersion(await getMesosLeaderClient(ctx))
   if (isOlderMesosVersion(version, minMarkGoneMesosVersion))

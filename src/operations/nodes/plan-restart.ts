@@ -1,5 +1,5 @@
 // Plans `node restart`: selects and orders the nodes, and refuses unsafe restarts.
-import { buildRestartNodesPlan } from '../../../runbooks/restart.ts'
+import { buildRollingDcosRestartPlan } from '../../../runbooks/restart.ts'
 import { refusedError, usageError } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
@@ -15,8 +15,8 @@ import { findRefusedAgents } from '../../cluster/discovery/refused-agents.ts'
 import type { NodeService } from '../../plan/actions.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { AcceptedRisk, NodeName } from '../../plan/types.ts'
-import { chooseNodes, type NodeSelection } from './choose-nodes.ts'
-import { planRestartService } from './plan-restart-service.ts'
+import { resolveNodeSelection, type NodeSelection } from './choose-nodes.ts'
+import { planRestartServiceOnNode } from './plan-restart-service.ts'
 
 export interface NodeRestartFlags extends NodeSelection {
   readonly reason: string | undefined
@@ -32,10 +32,10 @@ const outage = 'single-master-outage'
  * @throws DcosctlError USAGE or REFUSED
  */
 export async function planNodeRestart(ctx: ClusterContext, flags: NodeRestartFlags, by: string): Promise<DcosPlan> {
-  if (flags.service) return planRestartService(ctx, flags, flags.service, flags.reason)
+  if (flags.service) return planRestartServiceOnNode(ctx, flags, flags.service, flags.reason)
   const reason = flags.reason ?? (flags.plan ? 'not given yet' : undefined)
   if (reason === undefined) throw usageError('A restart needs a reason, for the journal.', "say why:  --reason '…'")
-  const chosen = new Set(await chooseNodes(ctx, flags))
+  const chosen = new Set(await resolveNodeSelection(ctx, flags))
   const { file } = ctx
   const allMasters = listMasterNames(ctx)
   const masters = allMasters.filter(name => chosen.has(name))
@@ -54,7 +54,7 @@ export async function planNodeRestart(ctx: ClusterContext, flags: NodeRestartFla
     ),
   )
   assertAllRegistered(chosen, [...masters, ...agents.map(({ name }) => name)])
-  const plan = buildRestartNodesPlan({
+  const plan = buildRollingDcosRestartPlan({
     cluster: file.cluster,
     allMasters,
     masters: await withVersions(

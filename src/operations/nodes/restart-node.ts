@@ -4,16 +4,16 @@ import { OperationError } from '../../base/errors.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
 import {
   describeScriptFailure,
-  formatLastOutput,
-  probeNodeScript,
-  runNodeScript,
+  formatLastScriptOutput,
+  probeNodeScriptState,
+  runOrReattachNodeScript,
 } from '../../cluster/context/node-script.ts'
 import { dcosUnits } from '../../cluster/dcos/units.ts'
 import type { NodeService } from '../../plan/actions.ts'
 
-export const restartNodeHandler: ActionHandler<'restart-node'> = {
+export const restartNodeServicesHandler: ActionHandler<'restart-node'> = {
   async probe({ node }, ctx, stepContext) {
-    const step = await probeNodeScript(ctx, node, stepContext)
+    const step = await probeNodeScriptState(ctx, node, stepContext)
     if (step.state === 'running') return 'under-way'
     if (step.state === 'unclear') return step
     return step.state === 'ended' && step.exit === 0 ? 'in-place' : 'absent'
@@ -25,14 +25,14 @@ export const restartNodeHandler: ActionHandler<'restart-node'> = {
    */
   async perform({ node, service }, ctx, stepContext) {
     const says = 'restart script'
-    const ended = await runNodeScript(
+    const ended = await runOrReattachNodeScript(
       ctx,
       { node, script: service ? buildRestartServiceScript(service) : restartScript, says },
       stepContext,
     )
     if (ended.state === 'ended' && ended.exit === 0)
       return service ? 'systemd has restarted it' : `the DC/OS services of ${node} were restarted`
-    throw new OperationError(`${describeScriptFailure(says, ended)}.${formatLastOutput(ended)}`)
+    throw new OperationError(`${describeScriptFailure(says, ended)}.${formatLastScriptOutput(ended)}`)
   },
 }
 

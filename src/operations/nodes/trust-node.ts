@@ -6,7 +6,7 @@ import { getSshKeyType } from '../../clients/ssh/known-hosts.ts'
 import { replaceHostKey } from '../../clients/ssh/replace-host-key.ts'
 import { bootstrapHostName, type ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { sshKeyFingerprint } from '../../formats/ssh-key.ts'
-import { chooseNodes } from './choose-nodes.ts'
+import { resolveNodeSelection } from './choose-nodes.ts'
 
 export interface TrustNodeResult {
   readonly node: string
@@ -23,7 +23,7 @@ export async function trustNodeHostKey(
   name: string,
   given: string | undefined,
 ): Promise<TrustNodeResult> {
-  const [node = name] = name === bootstrapHostName ? [] : await chooseNodes(ctx, { names: [name] })
+  const [node = name] = name === bootstrapHostName ? [] : await resolveNodeSelection(ctx, { names: [name] })
   const offered = await ctx.hosts.host(node).then(
     () => undefined,
     (error: unknown) => {

@@ -6,13 +6,13 @@ import {
   addStoreFlagToHints,
   getStoreName,
   listStoreNames,
-  switchStore,
+  getContextForStore,
   withStoreTimeLimit,
 } from '../../cluster/context/stores.ts'
-import { fetchMasterVersions } from '../../cluster/discovery/dcos-versions.ts'
+import { fetchDcosVersionsOfMasters } from '../../cluster/discovery/dcos-versions.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
-import type { PlanOptions } from '../../plan/types.ts'
-import { assessBackup, mayRestore } from '../../store/assessment.ts'
+import type { PlanCommandLineOptions } from '../../plan/types.ts'
+import { assessBackup, mayBeRestorable } from '../../store/assessment.ts'
 import type { AssessedBackup, BackupCatalog } from '../../store/catalog.ts'
 import { findNewestGoodBackup } from '../../store/newest-good.ts'
 import { compareBackupsOldestFirst } from '../../store/order.ts'
@@ -21,7 +21,7 @@ import { findDamagedObjects } from '../../store/verify-backup.ts'
 import { parseOnlyFlag } from './options.ts'
 import { lacksRequiredEncryption } from './trusted-backup.ts'
 
-type RestoreRequest = Extract<PlanOptions, { command: 'restore' }>
+type RestoreRequest = Extract<PlanCommandLineOptions, { command: 'restore' }>
 
 interface Search {
   readonly what: RestoreKind
@@ -54,16 +54,16 @@ export async function findRestoreAlternatives(
   damaged?: string,
 ): Promise<readonly string[]> {
   const { what } = parseOnlyFlag(asked.only)
-  const running = await fetchMasterVersions(ctx)
+  const running = await fetchDcosVersionsOfMasters(ctx)
   const fits = (one: AssessedBackup) =>
     one.signed.by === 'trusted' &&
     !lacksRequiredEncryption(ctx.file, one.manifest) &&
-    mayRestore(assessBackup(one, { running }), what)
+    mayBeRestorable(assessBackup(one, { running }), what)
   const search = { what, failed: damaged ?? asked.backup ?? undefined, fits }
   const used = getStoreName(ctx)
   const found = await Promise.all(
     [used, ...listStoreNames(ctx).filter(name => name !== used)].map(store =>
-      searchStore(switchStore(ctx, store), search, store !== used).catch(
+      searchStore(getContextForStore(ctx, store), search, store !== used).catch(
         (error: unknown): StoreSearchResult => ({
           store,
           hasCopy: false,

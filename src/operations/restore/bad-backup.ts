@@ -1,12 +1,12 @@
 // Explains why a backup can't be restored, and suggests one that can.
 
 import { DcosctlError, ignoreMissing } from '../../base/errors.ts'
-import { toOperatorError } from '../../cli/operator-error.ts'
+import { toUserFacingError } from '../../cli/operator-error.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { addStoreFlagToHints } from '../../cluster/context/stores.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { omitFalse } from '../../plan/builders.ts'
-import type { PlanOptions } from '../../plan/types.ts'
+import type { PlanCommandLineOptions } from '../../plan/types.ts'
 import { formatDamagedObject, getRestoreVerdict } from '../../store/assessment.ts'
 import { findShrinkageSinceEarlierBackups, formatShrinkWarning } from '../../store/losses-before.ts'
 import type { Manifest } from '../../store/manifest.ts'
@@ -17,7 +17,7 @@ import { type DamagedObject, findDamagedObjects } from '../../store/verify-backu
 import { findRestoreAlternatives } from './alternatives.ts'
 import { parseOnlyFlag } from './options.ts'
 
-type RestoreRequest = Extract<PlanOptions, { command: 'restore' }>
+type RestoreRequest = Extract<PlanCommandLineOptions, { command: 'restore' }>
 
 /**
  * Turns a restore error into a report of damage, if re-reading the backup's objects finds any. Without this, corruption
@@ -88,7 +88,7 @@ function mayBeDamage(error: unknown): boolean {
   if (error instanceof WrongIdentityError) return true
   if (error instanceof StoreError) return error.trouble === 'not-found' || error.trouble === 'damaged'
   if (error instanceof DcosctlError) return error.cause !== undefined
-  return !(error instanceof Error && toOperatorError(error) instanceof DcosctlError)
+  return !(error instanceof Error && toUserFacingError(error) instanceof DcosctlError)
 }
 
 /**

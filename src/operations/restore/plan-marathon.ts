@@ -1,32 +1,32 @@
 // Plans the restore of Marathon apps and pods.
 
 import { buildDeployAppsPlan, selectAppsToDeploy } from '../../../runbooks/deploy-apps.ts'
-import { pinObjectByName } from '../../backup/read/pinned-object.ts'
+import { pinBackupObjectByName } from '../../backup/read/pinned-object.ts'
 import { refusedError } from '../../base/errors.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
 import { type AppOrPod, type AppsAndGroups, flattenGroupTree } from '../../clients/marathon/apps-in-groups.ts'
 import { isWithinGroup } from '../../clients/marathon/ids.ts'
-import { withGroupSettings } from '../../clients/marathon/rules/settings.ts'
+import { withEnforceRoleOfGroups } from '../../clients/marathon/rules/settings.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
-import { fetchLiveMarathon } from '../apps/app-sources.ts'
+import { fetchLiveMarathonState } from '../apps/app-sources.ts'
 import { compareApps } from '../apps/deploy/compare.ts'
 import { planGroupChanges } from '../apps/deploy/compare-groups.ts'
 import { readBackedUpRootGroup } from '../apps/deploy/load-definition.ts'
 import { predictMarathonRejections } from '../apps/deploy/predict-rejections.ts'
-import { type RestorePlanner, rejectRestoreOptions } from './options.ts'
+import { type RestorePlanner, rejectInapplicableRestoreOptions } from './options.ts'
 
 export const planMarathonRestore: RestorePlanner = async (ctx, backup, options) => {
-  rejectRestoreOptions(options, ['at', 'into', 'node'])
+  rejectInapplicableRestoreOptions(options, ['at', 'into', 'node'])
   const group = options.only.what === 'marathon' ? options.only.group : '/'
   const { where: store } = await ctx.store()
-  const source = pinObjectByName(store, backup, 'marathon/groups.json', options)
+  const source = pinBackupObjectByName(store, backup, 'marathon/groups.json', options)
   const then = flattenGroupTree(await readBackedUpRootGroup(ctx, source))
-  const now = await fetchLiveMarathon(ctx)
+  const now = await fetchLiveMarathonState(ctx)
   const wanted = appsInGroup(then, group)
   if (wanted.length === 0) throw emptyGroupError(backup.backup, then, group)
   const { cluster } = ctx.file
   const groups = planGroupChanges({ ...then, apps: wanted }, now, options.how, group)
-  const settings = withGroupSettings(now.settings, groups.before)
+  const settings = withEnforceRoleOfGroups(now.settings, groups.before)
   const compared = compareApps(wanted, appsInGroup(now, group), settings)
   return buildDeployAppsPlan(compared, {
     cluster,

@@ -3,25 +3,25 @@
 import { resolve } from 'node:path'
 import { DcosctlError, usageError } from '../../base/errors.ts'
 import { writeStderr } from '../../base/text/terminal.ts'
-import { requireFeature } from '../../cli/cluster-kinds.ts'
-import { toOperatorError } from '../../cli/operator-error.ts'
+import { assertClusterHasFeature } from '../../cli/cluster-kinds.ts'
+import { toUserFacingError } from '../../cli/operator-error.ts'
 import { whoami } from '../../cli/whoami.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { listCopyStoreNames, switchStore } from '../../cluster/context/stores.ts'
+import { listCopyStoreNames, getContextForStore } from '../../cluster/context/stores.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import type { AcceptedRisk, PlanOptions, RestoreMode } from '../../plan/types.ts'
-import { restoreNeeds } from '../../store/restorable.ts'
+import type { AcceptedRisk, PlanCommandLineOptions, RestoreMode } from '../../plan/types.ts'
+import { clusterFeatureByRestoreKind } from '../../store/restorable.ts'
 import { checkBackupRestorable, explainRestoreFailure, withRestoreAlternatives } from './bad-backup.ts'
 import { planMetronomeRestore } from './jobs/plan-metronome.ts'
 import { parseAtFlag, parseOnlyFlag, type RestorePlanner, type RestoreScope } from './options.ts'
 import { withOtherMembersWarning } from './other-members.ts'
 import { planMarathonRestore } from './plan-marathon.ts'
-import { planNodeRebuild } from './rebuild.ts'
+import { planRebuildFromOtherMasters } from './rebuild.ts'
 import { planReplicatedLogRestore } from './replicated-log/plan-replicated-log.ts'
 import { planSubtreeRestore } from './subtree/plan-subtree.ts'
-import { loadTrustedBackup, warnAboutUnknownRisks } from './trusted-backup.ts'
+import { loadTrustedBackup, formatUnknownAcceptValueWarning } from './trusted-backup.ts'
 import { planZookeeperRestore } from './zookeeper/plan-zookeeper.ts'
-import { getRestoreStrategy } from './zookeeper/strategy.ts'
+import { getRestoreStrategyForClusterKind } from './zookeeper/strategy.ts'
 
 export const restorePlanners: { readonly [W in RestoreScope['what']]: RestorePlanner } = {
   zookeeper: planZookeeperRestore,
@@ -56,11 +56,11 @@ export async function planRestore(
     throw usageError(
       'Say what to restore with --only.',
       `see what the backup contains:  dcosctl backup show ${named ?? 'latest'}`,
-      `then, for example:  dcosctl restore ${named ?? 'latest'} --only ${getRestoreStrategy(ctx).exampleScope} --plan`,
+      `then, for example:  dcosctl restore ${named ?? 'latest'} --only ${getRestoreStrategyForClusterKind(ctx).exampleScope} --plan`,
     )
   }
   const { only, at = null, into = null, how, node = null, identity, accept = [], reason = '' } = flags
-  const unknown = warnAboutUnknownRisks(accept)
+  const unknown = formatUnknownAcceptValueWarning(accept)
   if (unknown !== undefined) writeStderr(`${unknown}\n`)
   const { user } = whoami()
   return planRestoreFromRequest(
@@ -86,16 +86,16 @@ export async function planRestore(
  */
 export async function planRestoreFromRequest(
   opened: ClusterContext,
-  from: Extract<PlanOptions, { command: 'restore' }>,
+  from: Extract<PlanCommandLineOptions, { command: 'restore' }>,
   acceptable: readonly AcceptedRisk[],
 ): Promise<DcosPlan> {
-  const ctx = switchStore(opened, from.store)
+  const ctx = getContextForStore(opened, from.store)
   const only = parseOnlyFlag(from.only)
-  requireFeature(ctx.file, restoreNeeds[only.what], `--only ${only.what}`)
+  assertClusterHasFeature(ctx.file, clusterFeatureByRestoreKind[only.what], `--only ${only.what}`)
   const at = from.at === null ? undefined : parseAtFlag(from.at)
   const [into, node, identity] = [from.into ?? undefined, from.node ?? undefined, from.identity ?? undefined]
   const options = { only, at, into, how: from.how, node, identity, accepted: acceptable }
-  const rebuilt = await planNodeRebuild(ctx, from.backup, options)
+  const rebuilt = await planRebuildFromOtherMasters(ctx, from.backup, options)
   if (rebuilt) return { ...rebuilt, madeFrom: { ...from, backup: null } }
   if (from.backup === null) {
     throw usageError(
@@ -106,7 +106,7 @@ export async function planRestoreFromRequest(
   }
   const { manifest: backup, accepted } = await loadTrustedBackup(ctx, from.backup, acceptable).catch(
     async (error: unknown) => {
-      const ending = listCopyStoreNames(ctx).length > 0 ? toOperatorError(error) : error
+      const ending = listCopyStoreNames(ctx).length > 0 ? toUserFacingError(error) : error
       throw ending instanceof DcosctlError ? await withRestoreAlternatives(ctx, from, ending) : error
     },
   )

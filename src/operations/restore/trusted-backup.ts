@@ -6,7 +6,7 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { AcceptedRisk } from '../../plan/types.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { checkBackupSignature, formatSignatureStatus, type SignatureStatus } from '../../store/signed.ts'
-import { unhealthyMasterAcceptance } from './zookeeper/rebuild-sources.ts'
+import { unhealthyMasterAcceptFlagValue } from './zookeeper/rebuild-sources.ts'
 
 interface Risk {
   /** The `--accept` value that accepts this risk. */
@@ -19,13 +19,13 @@ const acceptableRisks = [
   'unknown-signer',
   'bad-signature',
   'plain-backup',
-  unhealthyMasterAcceptance,
+  unhealthyMasterAcceptFlagValue,
 ]
 
 /**
  * Returns a warning about unknown `--accept` values, or undefined. They have no effect; 0.1.0 accepted them silently.
  */
-export function warnAboutUnknownRisks(accept: readonly string[]): string | undefined {
+export function formatUnknownAcceptValueWarning(accept: readonly string[]): string | undefined {
   const unknown = accept.filter(name => !acceptableRisks.includes(name))
   if (unknown.length === 0) return undefined
   return `There is no risk called ${unknown.join(' or ')}: this --accept has no effect. Risks are ${acceptableRisks.join(', ')}.`

@@ -5,9 +5,9 @@ import { refusedError } from '../../base/errors.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { fetchNodeStatus } from '../../cluster/discovery/node.ts'
 import type { Manifest } from '../../store/manifest.ts'
-import { checkVersionCompatibility } from '../../store/restorable.ts'
+import { checkDcosVersionAllowsRestore } from '../../store/restorable.ts'
 
-export interface RestoreDcosVersions {
+export interface CurrentAndBackupDcosVersions {
   readonly now: string
   /** The DC/OS version that the backup was taken from; undefined if it doesn't say. */
   readonly taken: string | undefined
@@ -21,9 +21,9 @@ export async function requireMatchingDcosVersion(
   ctx: ClusterContext,
   backup: Manifest,
   identity: string | undefined,
-): Promise<RestoreDcosVersions> {
+): Promise<CurrentAndBackupDcosVersions> {
   const [now, taken] = await Promise.all([getMastersDcosVersion(ctx), readBackupDcosVersions(ctx, backup, identity)])
-  const verdict = checkVersionCompatibility([now], taken)
+  const verdict = checkDcosVersionAllowsRestore([now], taken)
   if (verdict.can !== 'no') return { now, taken: taken[0] }
   throw refusedError(
     `${backup.backup} ${verdict.why}. Both versions must be the same.`,
@@ -49,7 +49,7 @@ export async function getMastersDcosVersion(ctx: ClusterContext): Promise<string
   )
 }
 
-export const formatRestoreVersionNote = ({ now, taken }: RestoreDcosVersions): string =>
+export const formatRestoreVersionNote = ({ now, taken }: CurrentAndBackupDcosVersions): string =>
   taken === undefined
     ? `The backup doesn't say which version of DC/OS it was taken from. Restore it only if that was ${now}.`
     : `The backup was taken from DC/OS ${now}, the version that the masters run.`

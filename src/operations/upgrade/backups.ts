@@ -1,8 +1,8 @@
 // The steps that an upgrade adds to its first backup: a second one, and copies of both.
 import { randomBytes } from 'node:crypto'
-import { type CopyResult, copyNewBackup, describeFailedCopies, toFailedCopyResult } from '../../backup/copy/copy.ts'
-import { withWrittenBackupRecord } from '../../backup/copy/lost.ts'
-import { recordPendingCopy } from '../../backup/copy/written-backups.ts'
+import { type BackupCopyResult, copyNewBackup, describeFailedCopies, toFailedCopyResult } from '../../backup/copy/copy.ts'
+import { withRecordingOfWrittenBackup } from '../../backup/copy/lost.ts'
+import { recordPendingCopyToMainStore } from '../../backup/copy/written-backups.ts'
 import { planBackupByMethod } from '../../backup/create/backup-method.ts'
 import { takeBackupHandler } from '../../backup/create/take-backup.ts'
 import { errorMessage, OperationError } from '../../base/errors.ts'
@@ -10,10 +10,10 @@ import { whoami } from '../../cli/whoami.ts'
 import { mainStoreName } from '../../cluster/config/schema.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { openPlannedStore } from '../../cluster/context/planned-store.ts'
+import { openStoreNamedInPlan } from '../../cluster/context/planned-store.ts'
 import { probeStore, trackStoreErrors } from '../../cluster/context/store-failures.ts'
-import { getStoreName, listCopyStoreNames, switchStore } from '../../cluster/context/stores.ts'
-import { getBackupTime } from '../../cluster/discovery/backup-time.ts'
+import { getStoreName, listCopyStoreNames, getContextForStore } from '../../cluster/context/stores.ts'
+import { getSkewCorrectedBackupTime } from '../../cluster/discovery/backup-time.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { StepInDoubtError } from '../../engine/errors.ts'
 import type { StepContext } from '../../engine/ports.ts'
@@ -25,10 +25,10 @@ import { deleteIncompleteBackup, getBackupFolder } from '../../store/backup-fold
 import { readManifest } from '../../store/backups.ts'
 import { describeBackupGaps } from '../../store/gaps.ts'
 import type { Manifest } from '../../store/manifest.ts'
-import { getBackupProblem } from '../../store/newest-good.ts'
+import { getReasonBackupIsNotGood } from '../../store/newest-good.ts'
 import { type Store, StoreError } from '../../store/store.ts'
 
-export const takeSecondBackupHandler: ActionHandler<'take-second-backup'> = {
+export const backUpAfterMastersUpgradedHandler: ActionHandler<'take-second-backup'> = {
   // A backup that already exists still has to be verified, so it is never `in-place`.
   async probe(action, ctx, stepContext) {
     const name = getRecordedName(stepContext, stepContext.part)
@@ -78,12 +78,12 @@ function listTargetStores(
   const copies = (stepContext.planned?.() ?? [])
     .filter(isCopy)
     .flatMap(({ takenBy, to }) => (takenBy === stepContext.part ? to : []))
-  return [{ ...ctx, store: () => openPlannedStore(ctx, store) }, ...contextsForStores(ctx, copies)]
+  return [{ ...ctx, store: () => openStoreNamedInPlan(ctx, store) }, ...contextsForStores(ctx, copies)]
 }
 
 /** Returns a context for each named store, skipping those that are no longer in the cluster file. */
 const contextsForStores = (ctx: ClusterContext, names: readonly string[]): readonly ClusterContext[] =>
-  names.filter(name => listCopyStoreNames(ctx).includes(name)).map(name => switchStore(ctx, name))
+  names.filter(name => listCopyStoreNames(ctx).includes(name)).map(name => getContextForStore(ctx, name))
 
 /**
  * Takes and verifies the backup in one store. Each attempt uses a new name, so two stores never hold different backups
@@ -96,10 +96,10 @@ async function takeBackupIn(
 ): Promise<string> {
   const store = await ctx.store()
   const planned = await planFreshBackup(ctx, { ...action, store: store.where })
-  const name = createRunName(await getBackupTime(ctx), randomBytes(2).toString('hex'))
+  const name = createRunName(await getSkewCorrectedBackupTime(ctx), randomBytes(2).toString('hex'))
   await stepContext.recordName?.(name)
-  if (ctx.copy) await recordPendingCopy(ctx, name)
-  await withWrittenBackupRecord(takeBackupHandler).perform(planned, ctx, { ...stepContext, run: name })
+  if (ctx.copy) await recordPendingCopyToMainStore(ctx, name)
+  await withRecordingOfWrittenBackup(takeBackupHandler).perform(planned, ctx, { ...stepContext, run: name })
   return checkBackup(ctx, store, name)
 }
 
@@ -152,16 +152,16 @@ async function planFreshBackup(ctx: ClusterContext, { store, encryption }: Actio
  * @throws OperationError unless this specific backup is good and complete
  */
 async function checkBackup(ctx: ClusterContext, store: Store, name: string): Promise<string> {
-  const catalog = await getBackupCatalog({ ...ctx, store: async () => store }, { now: await getBackupTime(ctx) })
+  const catalog = await getBackupCatalog({ ...ctx, store: async () => store }, { now: await getSkewCorrectedBackupTime(ctx) })
   const entry = await catalog.get(name)
   if (!entry || entry.is === 'foreign') throw new OperationError(`${name} is not in the store`)
-  const problem = getBackupProblem(entry)
+  const problem = getReasonBackupIsNotGood(entry)
   if (problem || entry.is !== 'whole') throw new OperationError(`${name}: ${problem?.why}`)
   if (entry.gaps.length > 0) throw new OperationError(describeBackupGaps(entry.manifest).join(' '))
   return `backup ${name}: ${entry.manifest.objects.length} objects, read back and verified`
 }
 
-export const copyRunBackupHandler: ActionHandler<'copy-backup'> = {
+export const copyUpgradeBackupToStoresHandler: ActionHandler<'copy-backup'> = {
   // Always run the copy: it skips stores that already have the backup, so it is safe to repeat.
   probe: async () => 'absent',
 
@@ -189,8 +189,8 @@ export const copyRunBackupHandler: ActionHandler<'copy-backup'> = {
 /**
  * Copies a backup from a fallback store to the main store. The main store failed a moment ago, so it is tested first.
  */
-async function copyToMain(source: ClusterContext, manifest: Manifest): Promise<readonly CopyResult[]> {
-  const error = await probeStore(switchStore(source, mainStoreName))
+async function copyToMain(source: ClusterContext, manifest: Manifest): Promise<readonly BackupCopyResult[]> {
+  const error = await probeStore(getContextForStore(source, mainStoreName))
   return error
     ? [{ ...toFailedCopyResult(mainStoreName, error), backup: manifest.backup }]
     : copyNewBackup(source, manifest, [mainStoreName])

@@ -1,9 +1,9 @@
 // Plans an upgrade.
 
 import { planBackupObjects } from '../../../runbooks/backup.ts'
-import { buildRehearsalPlan } from '../../../runbooks/rehearse-upgrade.ts'
+import { buildUpgradeRehearsalPlan } from '../../../runbooks/rehearse-upgrade.ts'
 import { buildUpgradePlan } from '../../../runbooks/upgrade.ts'
-import { addSignatureNote } from '../../backup/create/signature-notes.ts'
+import { addSigningKeyNoteToPlan } from '../../backup/create/signature-notes.ts'
 import { DcosctlError, errorMessage, refusedError, usageError } from '../../base/errors.ts'
 import { redactUrl } from '../../base/redact-url.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
@@ -13,25 +13,25 @@ import { type ClusterContext, listMasterNames } from '../../cluster/context/clus
 import { listCopyStoreNames } from '../../cluster/context/stores.ts'
 import {
   fetchScriptViaNode,
-  hashUpgradeScriptPackages,
+  hashUpgradeScriptPackageIds,
   parseUpgradeScriptVersions,
 } from '../../cluster/dcos/upgrade-script.ts'
 import { discoverClusterWithAgents } from '../../cluster/discovery/discover.ts'
 import { addTimeEstimates } from '../../cluster/discovery/estimates.ts'
-import { getFirstAnswer } from '../../cluster/discovery/first-that-answers.ts'
+import { queryNodesUntilOneAnswers } from '../../cluster/discovery/first-that-answers.ts'
 import { discoverAgents, fetchAgents, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
-import type { UpgradeScript } from '../../plan/actions.ts'
+import type { PinnedUpgradeScript } from '../../plan/actions.ts'
 import type { ClusterBaseline } from '../../plan/checks.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { ClusterFacts } from '../../plan/facts/facts.ts'
-import { compareNames } from '../../plan/facts/ranks.ts'
+import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import type { AcceptedRisk } from '../../plan/types.ts'
 import { webUrlSchema } from '../../plan/values.ts'
 import { sha256Hex } from '../../store/bytes.ts'
 import { findBundleToServe } from './bundle/plan-finish.ts'
-import { checkUpgradePath, createRiskAcceptor, type RiskFlags } from './risks.ts'
+import { checkUpgradePath, createRiskAcceptanceChecker, type AcceptRiskFlagValues } from './risks.ts'
 
-export interface UpgradeFlags extends RiskFlags {
+export interface UpgradeFlags extends AcceptRiskFlagValues {
   readonly to?: string | undefined
   readonly scriptUrl?: string | undefined
   /** Skips the final step that serves the new bundle, so the bootstrap host is not touched. */
@@ -67,7 +67,7 @@ export async function planUpgrade(ctx: ClusterContext, flags: UpgradeFlags, by: 
   })
   const done = [...facts.masters, ...facts.agents].filter(({ version }) => version !== script.from)
   const estimated = await addTimeEstimates(plan, new Set(done.map(({ name }) => name)))
-  return addSignatureNote(ctx, { ...estimated, madeFrom: { command: 'upgrade', scriptUrl: url } })
+  return addSigningKeyNoteToPlan(ctx, { ...estimated, madeFrom: { command: 'upgrade', scriptUrl: url } })
 }
 
 async function findUnreachableIds(ctx: ClusterContext): Promise<ClusterBaseline['unreachable']> {
@@ -87,7 +87,7 @@ export async function planUpgradeRehearsal(ctx: ClusterContext, flags: UpgradeFl
   const [agents, store, script] = await Promise.all([
     discoverAgents(ctx),
     ctx.store(),
-    getFirstAnswer(masters, node => readScript(ctx, node, url, flags.to)).catch((error: unknown) => {
+    queryNodesUntilOneAnswers(masters, node => readScript(ctx, node, url, flags.to)).catch((error: unknown) => {
       throw error instanceof AggregateError ? error.errors[0] : error
     }),
   ])
@@ -96,8 +96,8 @@ export async function planUpgradeRehearsal(ctx: ClusterContext, flags: UpgradeFl
     notes.push(`${why} The upgrade will need --accept ${what}.`)
     return { what, by: '', reason: '' }
   })
-  const names = agents.map(({ name }) => name).toSorted(compareNames)
-  return buildRehearsalPlan({ cluster: ctx.file.cluster, masters, agents: names, script, store: store.where, notes })
+  const names = agents.map(({ name }) => name).toSorted(compareNamesNaturally)
+  return buildUpgradeRehearsalPlan({ cluster: ctx.file.cluster, masters, agents: names, script, store: store.where, notes })
 }
 
 function getScriptUrl({ file }: ClusterContext, flags: UpgradeFlags): string {
@@ -118,7 +118,7 @@ async function readScript(
   node: string,
   url: string,
   to: string | undefined,
-): Promise<UpgradeScript> {
+): Promise<PinnedUpgradeScript> {
   let text: string
   try {
     text = await fetchScriptViaNode(await ctx.hosts.host(node), url)
@@ -140,7 +140,7 @@ async function readScript(
   if (to !== undefined && to !== versions.to) throw refusedError(`The script upgrades to ${versions.to}, not to ${to}.`)
   const script = { url, sha256: sha256Hex(text), ...versions }
   if (versions.from !== versions.to) return script
-  const packages = hashUpgradeScriptPackages(text)
+  const packages = hashUpgradeScriptPackageIds(text)
   if (packages !== undefined) return { ...script, packages }
   throw refusedError(
     `${url} installs a new configuration of ${versions.to}, but names no packages: nobody could tell which nodes have it.`,
@@ -151,7 +151,7 @@ async function readScript(
 /** Checks that the upgrade script fits the nodes' versions. Returns the risks that the operator accepted. */
 function checkScript(
   { masters, agents }: ClusterFacts,
-  script: UpgradeScript,
+  script: PinnedUpgradeScript,
   flags: UpgradeFlags,
   by: string,
 ): readonly AcceptedRisk[] {
@@ -165,7 +165,7 @@ function checkScript(
       'generate a script for the version that is running now',
     )
   }
-  const accept = createRiskAcceptor(flags, by)
+  const accept = createRiskAcceptanceChecker(flags, by)
   const outage =
     'There is only one master: while it is upgraded, the cluster has no ZooKeeper, no Mesos leader and no Marathon.'
   return [

@@ -3,7 +3,7 @@ import { refusedError } from '../../base/errors.ts'
 import { classifyUpgradePath, findIntermediateReleases } from '../../cluster/dcos/upgrade-paths.ts'
 import type { AcceptedRisk } from '../../plan/types.ts'
 
-export interface RiskFlags {
+export interface AcceptRiskFlagValues {
   readonly accept?: readonly string[] | undefined
   readonly reason?: string | undefined
   /** Risks that were already accepted in a saved plan, with their reasons. */
@@ -14,10 +14,10 @@ export interface RiskFlags {
  * Returns the operator's acceptance of the risk `what`.
  * @throws DcosctlError REFUSED with `refusal` and the alternatives in `instead`, if it was not accepted
  */
-export type RiskAcceptor = (what: string, refusal: string, ...instead: readonly string[]) => AcceptedRisk
+export type RiskAcceptanceChecker = (what: string, refusal: string, ...instead: readonly string[]) => AcceptedRisk
 
-export const createRiskAcceptor =
-  (flags: RiskFlags, by: string): RiskAcceptor =>
+export const createRiskAcceptanceChecker =
+  (flags: AcceptRiskFlagValues, by: string): RiskAcceptanceChecker =>
   (what, refusal, ...instead) => {
     const before = flags.accepted?.find(acceptance => acceptance.what === what)
     if (before) return before
@@ -30,7 +30,7 @@ export const createRiskAcceptor =
  * Checks that the upgrade path is documented, or that the operator accepted the risk.
  * @throws DcosctlError REFUSED
  */
-export function checkUpgradePath(from: string, to: string, accept: RiskAcceptor): readonly AcceptedRisk[] {
+export function checkUpgradePath(from: string, to: string, accept: RiskAcceptanceChecker): readonly AcceptedRisk[] {
   const path = classifyUpgradePath(from, to)
   if (path.path === 'documented') return []
   if (path.path === 'refused') throw refusedError(`${from} to ${to}: ${path.why}.`)

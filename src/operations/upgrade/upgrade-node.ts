@@ -4,18 +4,18 @@
 
 import { setTimeout as wait } from 'node:timers/promises'
 import { OperationError } from '../../base/errors.ts'
-import { nodeBase } from '../../clients/ssh/step-name.ts'
+import { dcosctlDataDirOnNode } from '../../clients/ssh/step-name.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import {
   describeScriptFailure,
-  formatLastOutput,
-  probeNodeScript,
-  runNodeScript,
+  formatLastScriptOutput,
+  probeNodeScriptState,
+  runOrReattachNodeScript,
 } from '../../cluster/context/node-script.ts'
-import { packageSwapShellFunctions, startDcosServicesCommand } from '../../cluster/dcos/interrupted-swap.ts'
+import { packageSwapRecoveryShellFunctions, startDcosServicesCommand } from '../../cluster/dcos/interrupted-swap.ts'
 import type { NodeStatus } from '../../cluster/dcos/node.ts'
-import { beforeAgentUpgradeScript } from '../../cluster/dcos/upgrade-script.ts'
+import { removeLibltdlBeforeAgentUpgradeScript } from '../../cluster/dcos/upgrade-script.ts'
 import { fetchNodeStatus, runAsRootOnNode } from '../../cluster/discovery/node.ts'
 import { StepInDoubtError } from '../../engine/errors.ts'
 import type { StepContext } from '../../engine/ports.ts'
@@ -24,7 +24,7 @@ import { buildUpgradeDownloadScript, downloadedScriptPath } from './download-scr
 
 export const upgradeNodeHandler: ActionHandler<'upgrade-node'> = {
   async probe({ node, script }, ctx, stepContext) {
-    const step = await probeNodeScript(ctx, node, stepContext)
+    const step = await probeNodeScriptState(ctx, node, stepContext)
     if (step.state === 'running') return 'under-way'
     if (step.state === 'unclear') return step
     const answer = await fetchNodeStatus(ctx, node)
@@ -39,7 +39,7 @@ export const upgradeNodeHandler: ActionHandler<'upgrade-node'> = {
 
   async perform(action, ctx, stepContext) {
     const { node, role, script } = action
-    if ((await probeNodeScript(ctx, node, stepContext)).state !== 'running') {
+    if ((await probeNodeScriptState(ctx, node, stepContext)).state !== 'running') {
       const before = await fetchNodeStatus(ctx, node)
       if (before.brokenSwap && !stepContext.repairs)
         throw new StepInDoubtError(formatInterruptedInstall(node, before.brokenSwap), { canRepair: true })
@@ -50,11 +50,11 @@ export const upgradeNodeHandler: ActionHandler<'upgrade-node'> = {
     }
     const says = 'upgrade script'
     const text = stepContext.repairs ? buildRepairScript(role, script) : buildUpgradeScript(role, script)
-    const ended = await runNodeScript(ctx, { node, script: text, says }, stepContext)
+    const ended = await runOrReattachNodeScript(ctx, { node, script: text, says }, stepContext)
     const wasCutOff = ended.state === 'lost'
     const answer = await (wasCutOff ? waitForBootRecovery(ctx, node, stepContext) : fetchNodeStatus(ctx, node))
     if (answer.brokenSwap) {
-      const why = stepContext.repairs ? `. The repair did not succeed.${formatLastOutput(ended)}` : ''
+      const why = stepContext.repairs ? `. The repair did not succeed.${formatLastScriptOutput(ended)}` : ''
       throw new StepInDoubtError(formatInterruptedInstall(node, answer.brokenSwap) + why, { canRepair: true })
     }
     if (wasCutOff && isInstalled(answer, script) && answer.isStopped) await startStoppedServices(ctx, node)
@@ -63,7 +63,7 @@ export const upgradeNodeHandler: ActionHandler<'upgrade-node'> = {
     if (ended.state === 'ended' && ended.exit === 0 && isThere) return runs
     if (wasCutOff && isThere) return `${runs}; its script was interrupted: ${ended.why}`
     const lacks = answer.version === script.to && !isThere ? ' without the new configuration' : ''
-    throw new OperationError(`${describeScriptFailure(says, ended)}, and ${runs}${lacks}.${formatLastOutput(ended)}`)
+    throw new OperationError(`${describeScriptFailure(says, ended)}, and ${runs}${lacks}.${formatLastScriptOutput(ended)}`)
   },
 }
 
@@ -111,7 +111,7 @@ type Script = ActionOf<'upgrade-node'>['script']
  * (pkgpanda starts over) without its checks, which would fail while the services are stopped. Otherwise it finishes the
  * remaining moves.
  */
-const buildRepairScript = (role: NodeRole, script: Script): string => `${packageSwapShellFunctions}
+const buildRepairScript = (role: NodeRole, script: Script): string => `${packageSwapRecoveryShellFunctions}
 if isTorn && ! isUnmoved; then
   finishSwap && ${startDcosServicesCommand}
   exit
@@ -122,8 +122,8 @@ ${buildUpgradeScript(role, script, '--skip-checks')}`
 function buildUpgradeScript(role: NodeRole, script: Script, flags = ''): string {
   return `set -eu
 umask 022
-folder=$(mktemp -d ${nodeBase}/script.XXXXXX)
+folder=$(mktemp -d ${dcosctlDataDirOnNode}/script.XXXXXX)
 trap 'rm -rf "$folder"' EXIT${buildUpgradeDownloadScript(script)}
-${role === 'agent' ? beforeAgentUpgradeScript : ''}bash ${downloadedScriptPath} ${flags}
+${role === 'agent' ? removeLibltdlBeforeAgentUpgradeScript : ''}bash ${downloadedScriptPath} ${flags}
 `
 }

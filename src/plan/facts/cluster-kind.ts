@@ -9,13 +9,13 @@ export type ClusterKindName = 'dcos' | 'zookeeper'
 export type ClusterFeature = 'dcos' | 'mesos' | 'marathon' | 'plain-zookeeper'
 
 /** Anything that has a kind, such as a cluster file. The default is DC/OS. */
-export interface OfClusterKind {
+export interface HasClusterKind {
   readonly kind?: ClusterKindName | undefined
 }
 
-export type ByClusterKind<T> = { readonly [K in ClusterKindName]: T }
+export type RecordByClusterKind<T> = { readonly [K in ClusterKindName]: T }
 
-export const selectByKind = <T>({ kind = 'dcos' }: OfClusterKind, table: ByClusterKind<T>): T => table[kind]
+export const selectByClusterKind = <T>({ kind = 'dcos' }: HasClusterKind, table: RecordByClusterKind<T>): T => table[kind]
 
 interface ClusterKindFacts {
   readonly singular: string
@@ -25,7 +25,7 @@ interface ClusterKindFacts {
   readonly features: readonly ClusterFeature[]
 }
 
-const clusterKinds: ByClusterKind<ClusterKindFacts> = {
+const clusterKinds: RecordByClusterKind<ClusterKindFacts> = {
   dcos: {
     singular: 'a DC/OS cluster',
     plural: 'DC/OS clusters',
@@ -40,17 +40,17 @@ const clusterKinds: ByClusterKind<ClusterKindFacts> = {
   },
 }
 
-export const getKindFacts = (cluster: OfClusterKind): ClusterKindFacts => selectByKind(cluster, clusterKinds)
+export const getClusterKindLabelsAndFeatures = (cluster: HasClusterKind): ClusterKindFacts => selectByClusterKind(cluster, clusterKinds)
 
 /** Returns the kinds that have the feature, or all if none is needed. */
-export const listKindsWith = (feature: ClusterFeature | undefined): readonly ClusterKindFacts[] =>
+export const listClusterKindsWithFeature = (feature: ClusterFeature | undefined): readonly ClusterKindFacts[] =>
   Object.values(clusterKinds).filter(({ features }) => feature === undefined || features.includes(feature))
 
-export type WithNeeds<T> = T & { readonly needs?: ClusterFeature | undefined }
+export type WithRequiredClusterFeature<T> = T & { readonly needs?: ClusterFeature | undefined }
 
-export const allNeeding = <T>(needs: ClusterFeature, items: readonly T[]): readonly WithNeeds<T>[] =>
+export const markAllAsRequiringFeature = <T>(needs: ClusterFeature, items: readonly T[]): readonly WithRequiredClusterFeature<T>[] =>
   items.map(item => ({ ...item, needs }))
 
 /** Skips the items that need a feature that the cluster lacks. Removes `needs`, which belongs in no plan or JSON. */
-export const keepSupported = <T>(cluster: OfClusterKind, items: readonly WithNeeds<T>[]): readonly T[] =>
-  items.flatMap(({ needs, ...item }) => (listKindsWith(needs).includes(getKindFacts(cluster)) ? [item as T] : []))
+export const keepItemsSupportedByCluster = <T>(cluster: HasClusterKind, items: readonly WithRequiredClusterFeature<T>[]): readonly T[] =>
+  items.flatMap(({ needs, ...item }) => (listClusterKindsWithFeature(needs).includes(getClusterKindLabelsAndFeatures(cluster)) ? [item as T] : []))

@@ -4,7 +4,7 @@
 
 import { formatCount, formatFullList } from '../../base/text/format-list.ts'
 import type { NodeName } from '../types.ts'
-import { isMajorityGroup, type MemberComparison, type MemberGroup, sortMemberGroups } from './member-comparison.ts'
+import { isMajorityGroup, type MemberComparison, type MembersWithSameData, sortMemberGroups } from './member-comparison.ts'
 
 export interface ZnodeCountSample {
   readonly name: NodeName
@@ -44,9 +44,9 @@ export function compareZnodeCounts(
     sets.map(members => ({ members, znodes: Math.max(...members.map(name => latest.get(name)?.znodes ?? 0)) })),
     voters,
   )
-  const between = (a: MemberGroup, b: MemberGroup) =>
+  const between = (a: MembersWithSameData, b: MembersWithSameData) =>
     a === b ? [] : a.members.flatMap(one => b.members.map(other => gaps(one, other)))
-  const confirmedGap = (a: MemberGroup, b: MemberGroup) =>
+  const confirmedGap = (a: MembersWithSameData, b: MembersWithSameData) =>
     between(a, b)
       .find(({ length }) => length >= minSightings)
       ?.at(-1)
@@ -85,7 +85,7 @@ function listGaps(rounds: readonly ZnodeCountRound[], a: NodeName, b: NodeName):
   })
 }
 
-function formatGap({ members }: MemberGroup, other: MemberGroup, gap: number): string {
+function formatGap({ members }: MembersWithSameData, other: MembersWithSameData, gap: number): string {
   const amount = `${formatCount(Math.abs(gap), 'znode')} ${gap < 0 ? 'fewer' : 'more'}`
   return `${formatFullList(members)} ${members.length === 1 ? 'has' : 'have'} ${amount} than ${formatFullList(other.members)} at the same zxid`
 }

@@ -1,7 +1,7 @@
 // The facts that discovery collects about a cluster. Runbooks get only these and their options.
 
-import type { SourceService } from '../backup-objects.ts'
-import type { AppBaseline } from '../checks.ts'
+import type { BackupSourceService } from '../backup-objects.ts'
+import type { AppTaskCountBaseline } from '../checks.ts'
 import type { NodeName } from '../types.ts'
 import type { AgentStatus } from './agent-standing.ts'
 import type { ScheduledReboot } from './scheduled-reboot.ts'
@@ -28,21 +28,21 @@ export interface AgentFacts extends NodeFacts {
 }
 
 /** Parts of DC/OS that a cluster may lack. */
-export type OptionalComponent = Exclude<SourceService, 'mesos' | 'marathon'>
+export type OptionalComponent = Exclude<BackupSourceService, 'mesos' | 'marathon'>
 
 /** A component that a backup does not contain, and the reason. */
-export interface AbsentComponent {
+export interface ComponentAbsentFromBackup {
   readonly what: string
   readonly why: string
 }
 
-export interface ClusterComponents {
+export interface OptionalComponentSources {
   /** The node to read each component from. Components that this cluster lacks have no entry. */
   readonly from: { readonly [W in OptionalComponent]?: NodeName }
-  readonly absent: readonly AbsentComponent[]
+  readonly absent: readonly ComponentAbsentFromBackup[]
 }
 
-export type FactsWithoutAgents = Omit<ClusterFacts, 'agents'>
+export type ClusterFactsWithoutAgents = Omit<ClusterFacts, 'agents'>
 
 export interface ClusterFacts {
   readonly cluster: { readonly name: string; readonly id: string }
@@ -52,14 +52,14 @@ export interface ClusterFacts {
   readonly agents: readonly AgentFacts[]
   readonly marathon: {
     readonly frameworkId: string | null
-    readonly apps: readonly AppBaseline[]
+    readonly apps: readonly AppTaskCountBaseline[]
     /** The packages installed from the DC/OS catalog, such as `kafka 2.10.0-5.0.0`. */
     readonly packages: readonly string[]
   }
-  readonly holds: ClusterComponents
+  readonly holds: OptionalComponentSources
 }
 
-export interface EnsembleFacts extends Pick<ClusterFacts, 'cluster'> {
+export interface EnsembleBackupSources extends Pick<ClusterFacts, 'cluster'> {
   /** The best member to back up from. `orElse` lists the other serving members, best first. */
   readonly from: NodeName
   readonly orElse: readonly NodeName[]

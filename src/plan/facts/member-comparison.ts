@@ -4,7 +4,7 @@ import { formatFullList } from '../../base/text/format-list.ts'
 import type { NodeName } from '../types.ts'
 import { getQuorumSize } from './zookeeper-members.ts'
 
-export interface MemberGroup {
+export interface MembersWithSameData {
   /** Members that have the same data. */
   readonly members: readonly NodeName[]
   readonly znodes: number
@@ -29,18 +29,18 @@ export interface MemberComparison {
  * Sorts groups of agreeing members by their number of voters, then of znodes, descending: a damaged member usually
  * lacks some znodes.
  */
-export const sortMemberGroups = <G extends MemberGroup>(
+export const sortMemberGroups = <G extends MembersWithSameData>(
   groups: readonly G[],
   voters: readonly NodeName[],
 ): readonly G[] => groups.toSorted((a, b) => countVotes(b, voters) - countVotes(a, voters) || b.znodes - a.znodes)
 
-export const isMajorityGroup = (group: MemberGroup | undefined, voters: readonly NodeName[]): boolean =>
+export const isMajorityGroup = (group: MembersWithSameData | undefined, voters: readonly NodeName[]): boolean =>
   group !== undefined && countVotes(group, voters) >= getQuorumSize(voters.length)
 
-const countVotes = ({ members }: MemberGroup, voters: readonly NodeName[]): number =>
+const countVotes = ({ members }: MembersWithSameData, voters: readonly NodeName[]): number =>
   members.filter(name => voters.includes(name)).length
 
-export const hasDisagreement = ({ groups }: MemberComparison): boolean => groups.length > 1
+export const hasDivergedMembers = ({ groups }: MemberComparison): boolean => groups.length > 1
 
 /** Returns the members that differ from the majority, or none if there is no majority. */
 export const findDivergedMembers = ({ groups, hasMajority }: MemberComparison): readonly NodeName[] =>

@@ -1,8 +1,8 @@
 // The state of each ZooKeeper member as read from its disk while there is no quorum.
 import type { NodeName } from '../types.ts'
-import { compareNames } from './ranks.ts'
+import { compareNamesNaturally } from './ranks.ts'
 
-export type MemberOnDisk =
+export type MemberZxidOnDisk =
   | {
       readonly name: NodeName
       /** The last epoch that the member took part in (currentEpoch). */
@@ -12,18 +12,18 @@ export type MemberOnDisk =
     }
   | { readonly name: NodeName; readonly why: string }
 
-export type ReadableMember = Extract<MemberOnDisk, { epoch: number }>
+export type MemberWithReadableDisk = Extract<MemberZxidOnDisk, { epoch: number }>
 
-export const isReadableMember = (member: MemberOnDisk): member is ReadableMember => 'lastZxid' in member
+export const hasReadableMemberDisk = (member: MemberZxidOnDisk): member is MemberWithReadableDisk => 'lastZxid' in member
 
 /**
  * Sorts like a ZooKeeper election (FastLeaderElection.totalOrderPredicate): by epoch, then by zxid. The order of ties
  * doesn't matter here, so they go by name.
  */
-export function compareForElection(a: MemberOnDisk, b: MemberOnDisk): number {
-  if (!isReadableMember(a) || !isReadableMember(b))
-    return Number(isReadableMember(b)) - Number(isReadableMember(a)) || compareNames(a.name, b.name)
-  return b.epoch - a.epoch || compareZxids(b.lastZxid, a.lastZxid) || compareNames(a.name, b.name)
+export function compareForElection(a: MemberZxidOnDisk, b: MemberZxidOnDisk): number {
+  if (!hasReadableMemberDisk(a) || !hasReadableMemberDisk(b))
+    return Number(hasReadableMemberDisk(b)) - Number(hasReadableMemberDisk(a)) || compareNamesNaturally(a.name, b.name)
+  return b.epoch - a.epoch || compareZxids(b.lastZxid, a.lastZxid) || compareNamesNaturally(a.name, b.name)
 }
 
 function compareZxids(a: bigint, b: bigint): number {

@@ -1,8 +1,8 @@
 // Finds apps that lack more tasks than before.
-import type { AppBaseline } from '../checks.ts'
+import type { AppTaskCountBaseline } from '../checks.ts'
 
 /** Counts the tasks that an app lacks. Unhealthy tasks count as missing. */
-const countMissingTasks = ({ instances, running, unhealthy }: AppBaseline): number =>
+const countMissingTasks = ({ instances, running, unhealthy }: AppTaskCountBaseline): number =>
   Math.max(0, instances - running) + unhealthy
 
 interface Missing {
@@ -10,11 +10,11 @@ interface Missing {
   readonly tasks: number
 }
 
-export const listAppsMissingTasks = (apps: readonly AppBaseline[]): readonly Missing[] =>
+export const listAppsMissingTasks = (apps: readonly AppTaskCountBaseline[]): readonly Missing[] =>
   apps.map(app => ({ id: app.id, tasks: countMissingTasks(app) })).filter(({ tasks }) => tasks > 0)
 
 /** Returns a line like `/web lacks 2 of 3` for each app that lacks more tasks than before, worst first. */
-export function describeDegradedApps(apps: readonly AppBaseline[], before: readonly Missing[]): readonly string[] {
+export function describeDegradedApps(apps: readonly AppTaskCountBaseline[], before: readonly Missing[]): readonly string[] {
   const known = new Map(before.map(({ id, tasks }) => [id, tasks]))
   return apps
     .filter(app => countMissingTasks(app) > (known.get(app.id) ?? 0))

@@ -14,7 +14,7 @@ export interface MasterWithLeaderRoles {
 }
 
 export const sortLeadersLast = <M extends MasterWithLeaderRoles>(masters: readonly M[]): readonly M[] =>
-  masters.toSorted((a, b) => rank(a.leads) - rank(b.leads) || compareNames(a.name, b.name))
+  masters.toSorted((a, b) => rank(a.leads) - rank(b.leads) || compareNamesNaturally(a.name, b.name))
 
 const names = { zookeeper: 'ZooKeeper', marathon: 'Marathon', mesos: 'Mesos' } as const
 
@@ -27,4 +27,4 @@ export const describeLeaderRoles = (leads: readonly ServiceWithLeader[]): string
   `leads ${formatServiceNames(leads) || 'nothing'}`
 
 /** Compares names in natural order, so that a2 sorts before a10. */
-export const compareNames = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true })
+export const compareNamesNaturally = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true })

@@ -41,7 +41,7 @@ function describeProblem({ name, stands, why }: ZookeeperMemberStatus): readonly
 }
 
 /** Returns the one member that is out of the quorum, if all others are healthy and can resync it. */
-export function findSoleMissingMember(
+export function findOnlyMemberOutOfQuorum(
   members: readonly { readonly name: NodeName; readonly mode: string | undefined }[],
 ): NodeName | undefined {
   const [out, ...more] = members.filter(({ mode }) => mode !== 'leader' && mode !== 'follower')

@@ -1,6 +1,6 @@
 // The unit, port and data folders of one ZooKeeper server. Each kind of cluster provides its own values.
 
-export interface ZookeeperServer {
+export interface ZookeeperServerSettings {
   readonly unit: string
   /** The user that runs the server, if not the unit's `User=`: init scripts switch the user themselves. */
   readonly owner?: string

@@ -2,7 +2,7 @@
 
 import { setTimeout as pause } from 'node:timers/promises'
 import type { BackupMethodFlags } from '../../backup/create/backup-method.ts'
-import { findMemberDisagreement, type MemberDisagreement } from '../../backup/create/disagreement.ts'
+import { findZookeeperDisagreementInManifest, type ZookeeperDataDisagreement } from '../../backup/create/disagreement.ts'
 import { planBackup } from '../../backup/create/plan.ts'
 import { ensureSigningKey } from '../../backup/create/signature-notes.ts'
 import { DcosctlError, errorMessage, findErrorSuggestion } from '../../base/errors.ts'
@@ -12,24 +12,24 @@ import { listConfigLocations, loadClusterFile } from '../../cluster/config/load.
 import { type ClusterFile, mainStoreName } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { ConfigFlag } from '../../cluster/context/open-store.ts'
-import { assertStoreExists, listCopyStoreNames, listStoreNames, switchStore } from '../../cluster/context/stores.ts'
+import { assertStoreExists, listCopyStoreNames, listStoreNames, getContextForStore } from '../../cluster/context/stores.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { withClusterFromFile } from '../../cluster/open.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { toPlanJson } from '../../plan/plan-json.ts'
 import { formatPlan } from '../../plan/text.ts'
 import { abandonCrashedBackups } from '../../runs/abandon-crashed-backups.ts'
-import type { RunFlags } from '../../runs/drive.ts'
+import type { RunDisplayFlags } from '../../runs/drive.ts'
 import { buildRunReport, type RunOutcomeJson } from '../../runs/report.ts'
 import { retryIfLockWasLost } from '../../runs/retry-lost-lock.ts'
 import { startRun } from '../../runs/start.ts'
-import { createBusyGuard, runWhenNotBusy } from '../../runs/when-not-busy.ts'
+import { createNoActiveRunAssertion, runWhenNotBusy } from '../../runs/when-not-busy.ts'
 import { backUpToFirstWorkingStore } from './fail-over.ts'
 import { type BackupNotifyOptions, type CompletedBackupOutcome, withBackupNotifications } from './notify-result.ts'
 import { getStartDelaySeconds, isQuietRun, parseBusyPolicy, type ScheduledBackupFlags } from './options.ts'
 import { assertCanRunUnattended } from './unattended.ts'
 
-interface BackupFlags extends BackupMethodFlags, ScheduledBackupFlags, RunFlags, ConfigFlag {
+interface BackupFlags extends BackupMethodFlags, ScheduledBackupFlags, RunDisplayFlags, ConfigFlag {
   readonly unattended: boolean
   readonly plan: boolean
   readonly store?: string | undefined
@@ -38,7 +38,7 @@ interface BackupFlags extends BackupMethodFlags, ScheduledBackupFlags, RunFlags,
 interface BackupJson extends RunOutcomeJson {
   readonly store: string
   /** Set only if ZooKeeper's members had different data. */
-  readonly disagreement?: MemberDisagreement
+  readonly disagreement?: ZookeeperDataDisagreement
 }
 
 /**
@@ -70,7 +70,7 @@ export async function runBackupCommand(
   const { text, json } = buildRunReport(result)
   const { used = mainStoreName, others = [] } = result.stores ?? {}
   const copied = others.map(name => `Copied to ${name}.`)
-  const disagreement = own && findMemberDisagreement(own.manifest)
+  const disagreement = own && findZookeeperDisagreementInManifest(own.manifest)
   return {
     text: quiet ? '' : [text, ...copied].join('\n'),
     json: { ...json, store: used, ...(disagreement && { disagreement }) },
@@ -86,10 +86,10 @@ async function planOnly(file: ClusterFile, flags: BackupFlags, environment: Node
   assertValidRecipients(file)
   if (flags.unattended) await assertCanRunUnattended(file, environment)
   return withClusterFromFile(file, async ctx => {
-    const plan = await planBackup(switchStore(ctx, flags.store), flags)
+    const plan = await planBackup(getContextForStore(ctx, flags.store), flags)
     if (flags.store !== undefined) return plan
     if (flags.unattended)
-      for (const name of listStoreNames(ctx)) await (await getBackupCatalog(switchStore(ctx, name))).all()
+      for (const name of listStoreNames(ctx)) await (await getBackupCatalog(getContextForStore(ctx, name))).all()
     return {
       ...plan,
       notes: [...plan.notes, ...listCopyStoreNames(ctx).map(name => `Afterwards it is copied to ${name}.`)],
@@ -110,7 +110,7 @@ async function backUpAndNotify(watching: BackupNotifyOptions, flags: BackupFlags
     if (flags.unattended) await assertCanRunUnattended(file, environment)
     return withClusterFromFile(file, async ctx => {
       const hasOneStore = flags.store !== undefined || listCopyStoreNames(ctx).length === 0
-      if (!flags.unattended && hasOneStore) await requireCredentials(switchStore(ctx, flags.store))
+      if (!flags.unattended && hasOneStore) await requireCredentials(getContextForStore(ctx, flags.store))
       await abandonCrashedBackups(ctx)
       const takeIn = async (one: ClusterContext) => {
         const plan = await planBackup(one, flags)
@@ -121,7 +121,7 @@ async function backUpAndNotify(watching: BackupNotifyOptions, flags: BackupFlags
         begin()
         return backUpToFirstWorkingStore(ctx, flags.store, takeIn)
       }
-      return retryIfLockWasLost(() => runWhenNotBusy(busy, createBusyGuard(ctx), take))
+      return retryIfLockWasLost(() => runWhenNotBusy(busy, createNoActiveRunAssertion(ctx), take))
     })
   })
   if (!watched.left) throw watched.error

@@ -2,7 +2,7 @@
 import { errorMessage, findErrorSuggestion } from '../../base/errors.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { probeStore, trackStoreErrors } from '../../cluster/context/store-failures.ts'
-import { listStoreNames, switchStore } from '../../cluster/context/stores.ts'
+import { listStoreNames, getContextForStore } from '../../cluster/context/stores.ts'
 import type { RunResult } from '../../runs/drive.ts'
 
 interface FailedStore {
@@ -11,7 +11,7 @@ interface FailedStore {
   readonly remedy: string | undefined
 }
 
-export interface BackupStoreSelection {
+export interface StoreFailoverResult {
   /** The store that this run wrote to. */
   readonly used: string
   /** Other stores that were tried and failed. */
@@ -25,7 +25,7 @@ export interface BackupRunResult extends RunResult {
    * The stores that were used, that failed, and that need a copy. If missing, the backup went to the main store, and
    * all others should get a copy.
    */
-  readonly stores?: BackupStoreSelection
+  readonly stores?: StoreFailoverResult
 }
 
 /**
@@ -40,14 +40,14 @@ export async function backUpToFirstWorkingStore(
 ): Promise<BackupRunResult> {
   const names = only === undefined ? listStoreNames(ctx) : [only]
   const failed: FailedStore[] = []
-  const choice = (used: string): BackupStoreSelection => ({
+  const choice = (used: string): StoreFailoverResult => ({
     used,
     failed: failed.filter(({ name }) => name !== used),
     others: names.filter(name => name !== used && !failed.some(one => one.name === name)),
   })
   let last: { readonly result: RunResult; readonly name: string } | undefined
   for (const name of names.length > 1 ? names : []) {
-    const { watched, failure } = trackStoreErrors(switchStore(ctx, name))
+    const { watched, failure } = trackStoreErrors(getContextForStore(ctx, name))
     let error = await probeStore(watched)
     if (!error) {
       const result = await take(watched)
@@ -59,7 +59,7 @@ export async function backUpToFirstWorkingStore(
   }
   if (last) return { ...last.result, stores: choice(last.name) }
   const [first = ''] = names
-  const result = await take(switchStore(ctx, first))
+  const result = await take(getContextForStore(ctx, first))
   // If the first store has recovered, the others may have too.
   if (result.outcome.run === 'finished') failed.length = 0
   return { ...result, stores: choice(first) }

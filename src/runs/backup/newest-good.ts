@@ -1,16 +1,16 @@
 // Finds the newest good backup, to report it after a backup has failed.
 
-import { inspectStores, type StoreState } from '../../backup/copy/store-states.ts'
+import { inspectStores, type StoreHealthStatus } from '../../backup/copy/store-states.ts'
 import { formatAge } from '../../cluster/config/duration.ts'
 import type { ClusterFile } from '../../cluster/config/schema.ts'
 import { withClusterFromFile } from '../../cluster/open.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
-import type { GoodBackup } from '../notify/backup-notice.ts'
+import type { GoodBackupSummary } from '../notify/backup-notice.ts'
 
 type PassedOver = readonly { readonly backup: string; readonly why: string }[]
 
 export type NewestBackupLookup =
-  | { readonly good: GoodBackup | null; readonly where: string; readonly passedOver: PassedOver }
+  | { readonly good: GoodBackupSummary | null; readonly where: string; readonly passedOver: PassedOver }
   /** The reason why the store could not be read. */
   | { readonly unknown: string }
 
@@ -18,21 +18,21 @@ export type NewestBackupLookup =
  * Returns the newest good backup of all stores, and the state of each store.
  * @param environment that of the account that takes the backups, whose key is trusted
  */
-export async function findNewestInAllStores(
+export async function findNewestGoodBackupInAllStores(
   file: ClusterFile,
   environment: NodeJS.ProcessEnv,
-): Promise<{ readonly newest: NewestBackupLookup; readonly states: readonly StoreState[] }> {
+): Promise<{ readonly newest: NewestBackupLookup; readonly states: readonly StoreHealthStatus[] }> {
   const { best, states } = await withClusterFromFile(file, inspectStores, environment)
   if ('unknown' in best) return { newest: best, states }
   const passedOver = best.passedOver.map(({ backup, why }) => ({ backup, why }))
-  return { newest: { good: best.newest ? toGoodBackup(best.newest) : null, where: best.where, passedOver }, states }
+  return { newest: { good: best.newest ? toGoodBackupSummary(best.newest) : null, where: best.where, passedOver }, states }
 }
 
-export const toGoodBackup = ({
+export const toGoodBackupSummary = ({
   backup,
   finished,
   manifest: { started, objects, levels },
-}: AssessedBackup): GoodBackup => ({
+}: AssessedBackup): GoodBackupSummary => ({
   backup,
   started,
   finished,
@@ -42,8 +42,8 @@ export const toGoodBackup = ({
 })
 
 /** Returns a sentence about the newest good backup, for the message about a failed one. Pure. */
-export function describeNewestBackup(newest: NewestBackupLookup, lastHere: GoodBackup | undefined, now: Date): string {
-  const age = ({ finished }: GoodBackup) => formatAge(finished, now)
+export function describeNewestBackup(newest: NewestBackupLookup, lastHere: GoodBackupSummary | undefined, now: Date): string {
+  const age = ({ finished }: GoodBackupSummary) => formatAge(finished, now)
   if ('unknown' in newest) {
     const here = lastHere ? `; the last backup from this host is ${lastHere.backup}, ${age(lastHere)} old` : ''
     return `The age of the newest good backup is unknown (${newest.unknown})${here}.`

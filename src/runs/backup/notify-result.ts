@@ -5,25 +5,25 @@ import { describeBackupWarnings } from '../../backup/read/restorable-text.ts'
 import { DcosctlError, errorMessage, exitCodes, getLegacyErrorCode } from '../../base/errors.ts'
 import { formatBytes } from '../../base/text/bytes.ts'
 import { formatErrorText } from '../../cli/failure.ts'
-import { toOperatorError } from '../../cli/operator-error.ts'
+import { toUserFacingError } from '../../cli/operator-error.ts'
 import { type ClusterFile, mainStoreName } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { listCopyStoreNames, listStoreNames, switchStore } from '../../cluster/context/stores.ts'
+import { listCopyStoreNames, listStoreNames, getContextForStore } from '../../cluster/context/stores.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { withClusterFromFile } from '../../cluster/open.ts'
 import type { RunResult } from '../../runs/drive.ts'
-import { getRunError, stoppedAfterBackupError } from '../../runs/outcome.ts'
+import { getRunError, runStoppedAfterBackupError } from '../../runs/outcome.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
 import { findShrinkageSinceEarlierBackups, formatShrinkWarning } from '../../store/losses-before.ts'
 import type { BackupShrinkage } from '../../store/shrunk.ts'
-import type { BackupEndedNotice, BackupStartedNotice, GoodBackup } from '../notify/backup-notice.ts'
+import type { BackupEndedNotice, BackupStartedNotice, GoodBackupSummary } from '../notify/backup-notice.ts'
 import { defaultRetryPolicy } from '../notify/http-notification.ts'
 import { sendNotifications } from '../notify/notify.ts'
 import type { BackupRunResult } from './fail-over.ts'
-import { describeNewestBackup, findNewestInAllStores, type NewestBackupLookup, toGoodBackup } from './newest-good.ts'
+import { describeNewestBackup, findNewestGoodBackupInAllStores, type NewestBackupLookup, toGoodBackupSummary } from './newest-good.ts'
 import { checkPreviousBackupEnded, getProcessFingerprint } from './previous-backup.ts'
-import { getLastBackupPath, type LastBackupRecord, readLastBackup, writeLastBackup } from './record.ts'
-import { copyAndReviewBackup, describeFailedStores } from './shortfall.ts'
+import { getLastBackupRecordPath, type LastBackupRecord, readLastBackupRecord, writeLastBackupRecord } from './record.ts'
+import { copyBackupAndReportGaps, describeFailedStores } from './shortfall.ts'
 import { buildStoreMetrics, readCachedStoreMetrics } from './store-metrics.ts'
 
 export interface BackupNotifyOptions {
@@ -63,8 +63,8 @@ export async function withBackupNotifications(
   const started = new Date().toISOString()
   const { pid } = process
   const mark = await getProcessFingerprint(pid)
-  const path = getLastBackupPath(environment, file.cluster.name)
-  const before = await readLastBackup(path, file.cluster.id).catch(error => warnRecordNotSaved(warn, error))
+  const path = getLastBackupRecordPath(environment, file.cluster.name)
+  const before = await readLastBackupRecord(path, file.cluster.id).catch(error => warnRecordNotSaved(warn, error))
   const hangs = watching.skipBeside ? await checkPreviousBackupEnded(before, new Date(started)) : undefined
   const lastSuccess = before?.lastSuccess ?? undefined
   const previous = before?.ended && { started: before.started, ended: before.ended.at, exit: before.ended.exit }
@@ -77,15 +77,15 @@ export async function withBackupNotifications(
     ...(previous ? { previous } : {}),
   }
   const post = { environment, patience: defaultRetryPolicy }
-  const send = async (night: BackupStartedNotice | BackupEndedNotice, success: GoodBackup | undefined) => {
+  const send = async (night: BackupStartedNotice | BackupEndedNotice, success: GoodBackupSummary | undefined) => {
     for (const { to, trouble } of await sendNotifications(file.notify, night, success, post))
       if (trouble !== undefined) warn(`${to} could not be notified: ${trouble}.`)
   }
-  const remember = async (ended: LastBackupRecord['ended'], success: GoodBackup | undefined) => {
+  const remember = async (ended: LastBackupRecord['ended'], success: GoodBackupSummary | undefined) => {
     // Keep the record of the hanging backup, or the next scheduled run would start another one.
     if (hangs) return
     const record = { clusterId: file.cluster.id, started, process: mark ? { pid, mark } : null, ended }
-    await writeLastBackup(path, {
+    await writeLastBackupRecord(path, {
       format: 'dcosctl-last-backup',
       version: 1,
       ...record,
@@ -102,12 +102,12 @@ export async function withBackupNotifications(
     const stores = left?.stores ?? { used: mainStoreName, failed: [], others: listCopyStoreNames({ file }) }
     const { own, losses = [] } = left && !thrown ? await assessNewBackup(watching, left.run, stores.used) : {}
     // Accept an unsigned backup: without a usable key it can't be signed, and the run has warned about that.
-    const taken = own && (!own.problem || own.problem.kind === 'untrusted') ? toGoodBackup(own) : undefined
+    const taken = own && (!own.problem || own.problem.kind === 'untrusted') ? toGoodBackupSummary(own) : undefined
     const flaws = own
       ? [...describeBackupWarnings(own.manifest), ...losses.map(loss => formatShrinkWarning(own.backup, loss))]
       : []
     for (const flaw of flaws) warn(flaw)
-    const shortfall = left && !thrown ? await copyAndReviewBackup(file, environment, own, stores) : undefined
+    const shortfall = left && !thrown ? await copyBackupAndReportGaps(file, environment, own, stores) : undefined
     const isEverywhere = !shortfall && stores.others.length === listCopyStoreNames({ file }).length
     const seen = await inspectStores(watching, taken, isEverywhere)
     const { newest } = seen
@@ -146,7 +146,7 @@ export async function withBackupNotifications(
   await remember(null, lastSuccess)
   const uncaught = (error: unknown) => {
     process.off('uncaughtException', uncaught)
-    const ending = toOperatorError(error)
+    const ending = toUserFacingError(error)
     warn(formatErrorText(ending, { colours: false }).trimEnd())
     void end({ left: undefined, error: ending }).finally(() => process.exit(exitCodes.BUG.exit))
   }
@@ -157,7 +157,7 @@ export async function withBackupNotifications(
   } catch (error) {
     return await end({
       left: undefined,
-      error: toOperatorError(error),
+      error: toUserFacingError(error),
     })
   } finally {
     process.off('uncaughtException', uncaught)
@@ -170,16 +170,16 @@ export async function withBackupNotifications(
  */
 async function inspectStores(
   { file, environment }: BackupNotifyOptions,
-  taken: GoodBackup | undefined,
+  taken: GoodBackupSummary | undefined,
   isEverywhere: boolean,
-): ReturnType<typeof findNewestInAllStores> {
-  if (!taken) return findNewestInAllStores(file, environment)
+): ReturnType<typeof findNewestGoodBackupInAllStores> {
+  if (!taken) return findNewestGoodBackupInAllStores(file, environment)
   const newest: NewestBackupLookup = { good: taken, where: '', passedOver: [] }
   if (isEverywhere)
     return { newest, states: listStoreNames({ file }).map(name => ({ name, newest: taken, problem: null })) }
   return {
     newest,
-    states: file.notify.textfile === undefined ? [] : (await findNewestInAllStores(file, environment)).states,
+    states: file.notify.textfile === undefined ? [] : (await findNewestGoodBackupInAllStores(file, environment)).states,
   }
 }
 
@@ -188,7 +188,7 @@ async function inspectStores(
  * unknown to the journal.
  */
 const adjustErrorForStoredBackup = ({ run, outcome }: RunResult, error: DcosctlError): DcosctlError =>
-  outcome.run === 'failed' ? stoppedAfterBackupError(run, outcome.stop) : error
+  outcome.run === 'failed' ? runStoppedAfterBackupError(run, outcome.stop) : error
 
 const warnRecordNotSaved = (warn: BackupNotifyOptions['warn'], error: unknown): undefined => {
   warn(`The result of this backup can't be saved on this host: ${errorMessage(error)}.`)
@@ -205,7 +205,7 @@ async function assessNewBackup(
   store: string,
 ): Promise<{ readonly own?: AssessedBackup; readonly losses?: readonly BackupShrinkage[] }> {
   const assess = async (ctx: ClusterContext) => {
-    const catalog = await getBackupCatalog(switchStore(ctx, store))
+    const catalog = await getBackupCatalog(getContextForStore(ctx, store))
     const own = await catalog.get(run)
     if (own?.is !== 'whole') return {}
     return { own, losses: await findShrinkageSinceEarlierBackups(catalog, own, file.checks.limits).catch(() => []) }
@@ -228,7 +228,7 @@ function addContextToError(
 function buildEndNotification(
   begun: BackupStartedNotice,
   ending: Error | undefined,
-  newest: GoodBackup | null | undefined,
+  newest: GoodBackupSummary | null | undefined,
   flaws: readonly string[],
 ): BackupEndedNotice {
   const over = { ...begun, ended: new Date().toISOString(), newest }

@@ -2,7 +2,7 @@
 
 import { hostname } from 'node:os'
 import { parseDurationFlag } from '../../cluster/config/duration-flag.ts'
-import type { RunFlags } from '../../runs/drive.ts'
+import type { RunDisplayFlags } from '../../runs/drive.ts'
 import type { BusyPolicy } from '../../runs/when-not-busy.ts'
 import { computeStaggerSeconds } from './stagger.ts'
 
@@ -34,5 +34,5 @@ export function getStartDelaySeconds(flags: ScheduledBackupFlags, clusterId: str
 }
 
 /** Returns true if only failures are printed: with `--quiet`, or by default without a terminal, as in cron. */
-export const isQuietRun = ({ quiet, progress }: RunFlags): boolean =>
+export const isQuietRun = ({ quiet, progress }: RunDisplayFlags): boolean =>
   quiet || (progress === undefined && process.stderr.isTTY !== true)

@@ -1,17 +1,17 @@
 // Implements `backup prune`: applies the same rules to every store, each in its own run.
 
 import { formatPruneTable, type PrunePlan, planPrune } from '../../backup/prune/plan.ts'
-import { getFailedReadBacks } from '../../backup/prune/read-back.ts'
+import { getBackupsThatFailedReadBack } from '../../backup/prune/read-back.ts'
 import { DcosctlError } from '../../base/errors.ts'
 import type { CommandReport } from '../../cli/base-command.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { runInEveryStore } from '../../cluster/context/stores.ts'
 import { toPlanJson } from '../../plan/plan-json.ts'
-import type { RunFlags } from '../../runs/drive.ts'
+import type { RunDisplayFlags } from '../../runs/drive.ts'
 import type { RunOutcomeJson } from '../../runs/report.ts'
 import { isQuietRun } from './options.ts'
 
-interface PruneFlags extends RunFlags {
+interface PruneFlags extends RunDisplayFlags {
   readonly plan: boolean
   readonly store?: string | undefined
 }
@@ -45,7 +45,7 @@ async function pruneStore(ctx: ClusterContext, flags: PruneFlags): Promise<Comma
 }
 
 function readBackError(ctx: ClusterContext): DcosctlError | undefined {
-  const failed = getFailedReadBacks(ctx)
+  const failed = getBackupsThatFailedReadBack(ctx)
   if (failed.length === 0) return undefined
   return new DcosctlError('CHECK_FAILED', {
     what: failed.map(({ backup, says }) => `Backup ${backup} ${says}.`),

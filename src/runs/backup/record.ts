@@ -5,7 +5,7 @@ import { z } from 'zod'
 import { hasErrorCode } from '../../base/errors.ts'
 import { writeFileAtomically } from '../../base/files/atomic-write.ts'
 import { getRunsFolder } from '../../engine/runs.ts'
-import { goodBackupSchema } from '../notify/backup-notice.ts'
+import { goodBackupSummarySchema } from '../notify/backup-notice.ts'
 
 const lastBackupSchema = z.strictObject({
   format: z.literal('dcosctl-last-backup'),
@@ -26,11 +26,11 @@ const lastBackupSchema = z.strictObject({
     })
     .nullable(),
   /** The newest backup that this host took. */
-  lastSuccess: goodBackupSchema.nullable(),
+  lastSuccess: goodBackupSummarySchema.nullable(),
 })
 export type LastBackupRecord = z.output<typeof lastBackupSchema>
 
-export const getLastBackupPath = (
+export const getLastBackupRecordPath = (
   environment: { readonly XDG_STATE_HOME?: string | undefined },
   cluster: string,
 ): string => join(dirname(getRunsFolder(environment, cluster)), 'last-backup.json')
@@ -39,7 +39,7 @@ export const getLastBackupPath = (
  * Returns the record, or undefined if there is no valid one for this cluster.
  * @throws if the disk fails
  */
-export async function readLastBackup(path: string, clusterId: string): Promise<LastBackupRecord | undefined> {
+export async function readLastBackupRecord(path: string, clusterId: string): Promise<LastBackupRecord | undefined> {
   try {
     const seen = lastBackupSchema.safeParse(JSON.parse(await readFile(path, 'utf8')))
     return seen.success && seen.data.clusterId === clusterId ? seen.data : undefined
@@ -49,7 +49,7 @@ export async function readLastBackup(path: string, clusterId: string): Promise<L
   }
 }
 
-export async function writeLastBackup(path: string, last: LastBackupRecord): Promise<void> {
+export async function writeLastBackupRecord(path: string, last: LastBackupRecord): Promise<void> {
   await mkdir(dirname(path), { recursive: true, mode: 0o700 })
   await writeFileAtomically(path, `${JSON.stringify(lastBackupSchema.parse(last), undefined, 2)}\n`, 0o600)
 }

@@ -1,34 +1,34 @@
 // Copies a new backup to the other stores, and reports what it lacks and which stores lack it.
 
 import {
-  type CopyResult,
-  catchUpMainStore,
+  type BackupCopyResult,
+  copyMissedBackupsToMainStore,
   copyNewBackup,
   describeFailedCopies,
   toFailedCopyResult,
 } from '../../backup/copy/copy.ts'
 import { findAndDescribeLostBackups, type StoreProblem } from '../../backup/copy/lost.ts'
-import { recordPendingCopy } from '../../backup/copy/written-backups.ts'
+import { recordPendingCopyToMainStore } from '../../backup/copy/written-backups.ts'
 import { DcosctlError } from '../../base/errors.ts'
 import { type ClusterFile, mainStoreName } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { switchStore } from '../../cluster/context/stores.ts'
+import { getContextForStore } from '../../cluster/context/stores.ts'
 import { withClusterFromFile } from '../../cluster/open.ts'
-import type { BackupAssessment, BackupEvidence } from '../../store/assessment.ts'
+import type { BackupAssessment, ManifestWithIntegrityInfo } from '../../store/assessment.ts'
 import { describeBackupGaps } from '../../store/gaps.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { lacksZookeeperMajority } from '../../store/restorable.ts'
-import type { BackupStoreSelection } from './fail-over.ts'
+import type { StoreFailoverResult } from './fail-over.ts'
 
 /**
  * Copies a new backup to the other stores. Returns an error, or undefined if the backup is complete and in every store.
  * @param backup undefined if the store has stopped answering
  */
-export async function copyAndReviewBackup(
+export async function copyBackupAndReportGaps(
   file: ClusterFile,
   environment: NodeJS.ProcessEnv,
-  backup: (BackupAssessment & BackupEvidence) | undefined,
-  stores: BackupStoreSelection,
+  backup: (BackupAssessment & ManifestWithIntegrityInfo) | undefined,
+  stores: StoreFailoverResult,
 ): Promise<DcosctlError | undefined> {
   if (!backup) {
     const what =
@@ -65,21 +65,21 @@ export async function copyAndReviewBackup(
   ])
 }
 
-export const describeFailedStores = ({ failed }: BackupStoreSelection): readonly string[] =>
+export const describeFailedStores = ({ failed }: StoreFailoverResult): readonly string[] =>
   failed.map(({ name, why }) => `Store ${name} can't be used: ${why}.`)
 
 async function copyToOtherStores(
   ctx: ClusterContext,
   manifest: Manifest,
-  { used, others }: BackupStoreSelection,
-): Promise<{ readonly results: readonly CopyResult[]; readonly losses: readonly StoreProblem[] }> {
+  { used, others }: StoreFailoverResult,
+): Promise<{ readonly results: readonly BackupCopyResult[]; readonly losses: readonly StoreProblem[] }> {
   const { backup } = manifest
-  if (used !== mainStoreName) await recordPendingCopy(ctx, backup)
-  const copied = await copyNewBackup(switchStore(ctx, used), manifest, others)
+  if (used !== mainStoreName) await recordPendingCopyToMainStore(ctx, backup)
+  const copied = await copyNewBackup(getContextForStore(ctx, used), manifest, others)
   const working = copied.flatMap(({ to, status }) => (status === 'copied' ? to : []))
   const caughtUp =
     used === mainStoreName
-      ? await catchUpMainStore(ctx, working, { newBackup: backup }).catch(error => [
+      ? await copyMissedBackupsToMainStore(ctx, working, { newBackup: backup }).catch(error => [
           toFailedCopyResult(mainStoreName, error),
         ])
       : []

@@ -1,10 +1,10 @@
 // Computes the metrics of each store.
 
-import type { StoreState } from '../../backup/copy/store-states.ts'
-import { readWrittenBackups } from '../../backup/copy/written-backups.ts'
+import type { StoreHealthStatus } from '../../backup/copy/store-states.ts'
+import { readWrittenBackupsStateFile } from '../../backup/copy/written-backups.ts'
 import type { ClusterFile } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { listStoreNames, switchStore } from '../../cluster/context/stores.ts'
+import { listStoreNames, getContextForStore } from '../../cluster/context/stores.ts'
 import { withClusterFromFile } from '../../cluster/open.ts'
 import { parseBackupIdTime } from '../../store/manifest.ts'
 import type { StoreMetrics } from '../notify/backup-notice.ts'
@@ -15,7 +15,7 @@ export function readCachedStoreMetrics(
   environment: NodeJS.ProcessEnv,
 ): Promise<readonly StoreMetrics[]> {
   const remember = async (ctx: ClusterContext, name: string): Promise<StoreMetrics> => {
-    const written = (await readWrittenBackups(ctx)).stores[(await switchStore(ctx, name).store()).where]
+    const written = (await readWrittenBackupsStateFile(ctx)).stores[(await getContextForStore(ctx, name).store()).where]
     return {
       name,
       newestAt: written && parseBackupIdTime(written.newest).toISOString(),
@@ -28,7 +28,7 @@ export function readCachedStoreMetrics(
 }
 
 export const buildStoreMetrics = (
-  states: readonly StoreState[],
+  states: readonly StoreHealthStatus[],
   remembered: readonly StoreMetrics[],
 ): readonly StoreMetrics[] =>
   states.map(({ name, newest, problem }) => {

@@ -3,7 +3,7 @@ import { hostname } from 'node:os'
 import { DcosctlError, usageError } from '../../base/errors.ts'
 import type { ClusterFile } from '../../cluster/config/schema.ts'
 import { defaultRetryPolicy } from '../notify/http-notification.ts'
-import { type NotificationDelivery, sendTestNotifications } from '../notify/notify.ts'
+import { type NotificationDeliveryResult, sendTestNotifications } from '../notify/notify.ts'
 
 /**
  * Sends a test to every notification target, and returns the deliveries.
@@ -12,7 +12,7 @@ import { type NotificationDelivery, sendTestNotifications } from '../notify/noti
 export async function testConfiguredNotifications(
   { notify, cluster }: ClusterFile,
   environment: NodeJS.ProcessEnv,
-): Promise<readonly NotificationDelivery[]> {
+): Promise<readonly NotificationDeliveryResult[]> {
   const about = { cluster, host: hostname(), started: new Date().toISOString() }
   const deliveries = await sendTestNotifications(notify, about, { environment, patience: defaultRetryPolicy })
   if (deliveries.length > 0) return deliveries
@@ -20,7 +20,7 @@ export async function testConfiguredNotifications(
 }
 
 /** Returns an error that lists the failed deliveries, or undefined if all succeeded. */
-export function notificationError(deliveries: readonly NotificationDelivery[]): DcosctlError | undefined {
+export function failedNotificationsError(deliveries: readonly NotificationDeliveryResult[]): DcosctlError | undefined {
   const failed = deliveries.filter(({ trouble }) => trouble !== undefined)
   if (failed.length === 0) return undefined
   return new DcosctlError('CHECK_FAILED', {

@@ -5,7 +5,7 @@ import type { ErrorCode } from '../../base/errors.ts'
 export type NotificationEvent = 'start' | 'success' | 'failure' | 'skipped'
 
 /** A summary of a complete backup, so that it can be reported without reading the store again. */
-export const goodBackupSchema = z.strictObject({
+export const goodBackupSummarySchema = z.strictObject({
   backup: z.string(),
   started: z.iso.datetime(),
   finished: z.iso.datetime(),
@@ -13,7 +13,7 @@ export const goodBackupSchema = z.strictObject({
   objects: z.number(),
   level: z.enum(['decoded', 'stored']),
 })
-export type GoodBackup = Readonly<z.output<typeof goodBackupSchema>>
+export type GoodBackupSummary = Readonly<z.output<typeof goodBackupSummarySchema>>
 
 /** The fields of a finished backup that metrics need. */
 interface FinishedBackup {
@@ -47,7 +47,7 @@ export interface BackupEndedNotice extends BackupStartedNotice, FinishedBackup {
   readonly state?: string
   readonly next: readonly string[]
   /** The newest good backup, this one included. Null if there is none, undefined if unknown. */
-  readonly newest: GoodBackup | null | undefined
+  readonly newest: GoodBackupSummary | null | undefined
 }
 
 export function getNotificationEvent(notice: BackupStartedNotice | BackupEndedNotice): NotificationEvent {

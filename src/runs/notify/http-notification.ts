@@ -7,10 +7,10 @@ import { runAndLogOperation } from '../../base/debug-log.ts'
 import type { Secret } from '../../base/secret.ts'
 import {
   basicAuthHeader,
-  createOutboundAgent,
-  defaultOutboundOptions,
+  createProxyAwareHttpAgent,
+  defaultProxyEnvironmentOptions,
   OutboundConnectionError,
-  type OutboundOptions,
+  type ProxyEnvironmentOptions,
 } from '../../clients/http/outbound.ts'
 
 export interface HttpNotification {
@@ -32,7 +32,7 @@ export const defaultRetryPolicy: RetryPolicy = { timeoutMs: 10_000, pauses: [1_0
 export async function sendHttpNotification(
   notification: HttpNotification,
   { timeoutMs, pauses }: RetryPolicy,
-  outbound: OutboundOptions = defaultOutboundOptions,
+  outbound: ProxyEnvironmentOptions = defaultProxyEnvironmentOptions,
 ): Promise<string | undefined> {
   const url = URL.parse(notification.url.reveal())
   if (!url || !/^https?:$/.test(url.protocol)) return 'its address is not an http or https URL'
@@ -58,7 +58,7 @@ function requestStatus(
   url: URL,
   { method, json }: HttpNotification,
   timeoutMs: number,
-  outbound: OutboundOptions,
+  outbound: ProxyEnvironmentOptions,
 ): Promise<number> {
   const authorization = basicAuthHeader(url)
   const headers = {
@@ -70,7 +70,7 @@ function requestStatus(
   const options = {
     method,
     headers,
-    agent: createOutboundAgent(url.protocol, outbound),
+    agent: createProxyAwareHttpAgent(url.protocol, outbound),
     signal: AbortSignal.timeout(timeoutMs),
   }
   const request = url.protocol === 'https:' ? httpsRequest : httpRequest

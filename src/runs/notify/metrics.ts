@@ -4,7 +4,7 @@ import { formatPrometheusMetrics } from '../../formats/prometheus.ts'
 import {
   type BackupEndedNotice,
   type BackupStartedNotice,
-  type GoodBackup,
+  type GoodBackupSummary,
   getElapsedSeconds,
   type StoreMetrics,
 } from './backup-notice.ts'
@@ -15,7 +15,7 @@ import {
  */
 export function formatBackupMetrics(
   notice: BackupStartedNotice | BackupEndedNotice,
-  lastSuccess: GoodBackup | undefined,
+  lastSuccess: GoodBackupSummary | undefined,
 ): string {
   const { cluster } = notice
   const over = 'code' in notice ? notice : notice.previous
@@ -94,7 +94,7 @@ const storeMetrics: readonly (readonly [
 ]
 
 const skipped = exitCodes.SKIPPED.exit
-const getDurationSeconds = ({ started, finished }: GoodBackup): number =>
+const getDurationSeconds = ({ started, finished }: GoodBackupSummary): number =>
   getElapsedSeconds({ started, ended: finished })
 const toEpochSeconds = (moment: string | undefined): number | undefined =>
   moment === undefined ? undefined : Date.parse(moment) / 1000

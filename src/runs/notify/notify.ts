@@ -3,12 +3,12 @@ import { rm } from 'node:fs/promises'
 import { errorMessage } from '../../base/errors.ts'
 import { writeFileAtomically } from '../../base/files/atomic-write.ts'
 import { Secret } from '../../base/secret.ts'
-import type { ClusterFile, SecretSource, UrlSource } from '../../cluster/config/schema.ts'
+import type { ClusterFile, SecretSource, UrlOrSecretSource } from '../../cluster/config/schema.ts'
 import { readSecret } from '../../cluster/config/secret-source.ts'
 import {
   type BackupEndedNotice,
   type BackupStartedNotice,
-  type GoodBackup,
+  type GoodBackupSummary,
   getNotificationEvent,
   type NotificationEvent,
 } from './backup-notice.ts'
@@ -19,7 +19,7 @@ import { formatBackupMetrics } from './metrics.ts'
 
 type Notify = ClusterFile['notify']
 
-export interface NotificationDelivery {
+export interface NotificationDeliveryResult {
   readonly to: string
   /** The reason why the notification was not delivered, or undefined if it was. */
   readonly trouble: string | undefined
@@ -34,9 +34,9 @@ export interface NotificationOptions {
 export async function sendNotifications(
   notify: Notify,
   notice: BackupStartedNotice | BackupEndedNotice,
-  lastSuccess: GoodBackup | undefined,
+  lastSuccess: GoodBackupSummary | undefined,
   post: NotificationOptions,
-): Promise<readonly NotificationDelivery[]> {
+): Promise<readonly NotificationDeliveryResult[]> {
   const moment = getNotificationEvent(notice)
   const { webhook, ping, textfile } = notify
   return Promise.all([
@@ -51,7 +51,7 @@ export function sendTestNotifications(
   { webhook, ping, textfile }: Notify,
   about: BackupStartedNotice,
   post: NotificationOptions,
-): Promise<readonly NotificationDelivery[]> {
+): Promise<readonly NotificationDeliveryResult[]> {
   return Promise.all([
     ...(webhook ? [sendWebhook(webhook, buildTestMessage(about), post)] : []),
     ...(ping ? [sendPing(ping, 'start', post)] : []),
@@ -63,7 +63,7 @@ export function sendTestNotifications(
 export const getNotificationUrlSources = ({
   webhook,
   ping,
-}: Notify): Readonly<Record<string, UrlSource | undefined>> => ({
+}: Notify): Readonly<Record<string, UrlOrSecretSource | undefined>> => ({
   'notify.webhook.url': webhook?.url,
   'notify.ping.url': ping?.url,
   'notify.ping.start': ping?.start,
@@ -71,7 +71,7 @@ export const getNotificationUrlSources = ({
   'notify.ping.failure': ping?.failure,
 })
 
-export const isSecretSource = (source: UrlSource): source is SecretSource => typeof source !== 'string'
+export const isSecretSource = (source: UrlOrSecretSource): source is SecretSource => typeof source !== 'string'
 
 const sendWebhook = (
   { url }: NonNullable<Notify['webhook']>,
@@ -91,7 +91,7 @@ function sendPing(
   ping: NonNullable<Notify['ping']>,
   moment: Exclude<NotificationEvent, 'skipped'>,
   post: NotificationOptions,
-): Promise<NotificationDelivery> {
+): Promise<NotificationDeliveryResult> {
   const own = ping[moment]
   const key = own === undefined ? 'notify.ping.url' : `notify.ping.${moment}`
   return deliver(`the ping (${moment})`, key, own ?? ping.url, post, address => ({
@@ -110,10 +110,10 @@ function appendToPath(address: Secret, suffix: string): Secret {
 async function deliver(
   to: string,
   key: string,
-  source: UrlSource,
+  source: UrlOrSecretSource,
   { environment, patience }: NotificationOptions,
   request: (address: Secret) => HttpNotification,
-): Promise<NotificationDelivery> {
+): Promise<NotificationDeliveryResult> {
   try {
     const address = isSecretSource(source)
       ? await readSecret(`The address ${key}`, source, environment)
@@ -124,7 +124,7 @@ async function deliver(
   }
 }
 
-async function writeTextfile(path: string, text: string): Promise<NotificationDelivery> {
+async function writeTextfile(path: string, text: string): Promise<NotificationDeliveryResult> {
   const to = `the textfile ${path}`
   return writeFileAtomically(path, text, 0o644).then(
     () => ({ to, trouble: undefined }),
@@ -132,7 +132,7 @@ async function writeTextfile(path: string, text: string): Promise<NotificationDe
   )
 }
 
-async function testTextfile(path: string): Promise<NotificationDelivery> {
+async function testTextfile(path: string): Promise<NotificationDeliveryResult> {
   const beside = path.replace(/\.prom$/, '.test')
   const { trouble } = await writeTextfile(beside, '')
   if (trouble === undefined) await rm(beside, { force: true })

@@ -3,7 +3,7 @@
 import type { DiffJsonLine } from '../../../src/backup/diff/diff-backups.ts'
 import type { loggedChangeToJson } from '../../../src/backup/inspect/changes-lines.ts'
 import type { toErrorJson } from '../../../src/cli/failure.ts'
-import type { TimedEvent } from '../../../src/engine/events.ts'
+import type { TimestampedRunEvent } from '../../../src/engine/events.ts'
 import type { EnsembleStatus } from '../../../src/health/ensemble-status.ts'
 import type { LastBackupRecord } from '../../../src/runs/backup/record.ts'
 import type { buildTestMessage, buildWebhookMessage } from '../../../src/runs/notify/message.ts'
@@ -14,7 +14,7 @@ export interface OtherOutputs {
   readonly 'status (ensemble)': EnsembleStatus
   readonly 'backup diff': DiffJsonLine
   readonly 'inspect zookeeper --log': ReturnType<typeof loggedChangeToJson>
-  readonly '--progress jsonl': TimedEvent
+  readonly '--progress jsonl': TimestampedRunEvent
   readonly webhook: ReturnType<typeof buildWebhookMessage | typeof buildTestMessage>
   readonly 'last-backup.json': LastBackupRecord
 }

@@ -1,9 +1,9 @@
 // An app or pod of the simulated Marathon, and the answers with which it refuses one.
 // The rules are dcosctl's own. test/unit/clients/marathon/simulated.test.ts compares the answers with recordings.
 import { isDeepStrictEqual } from 'node:util'
-import { DefinitionNode } from '../../../src/clients/marathon/located-value.ts'
+import { DefinitionValueWithPath } from '../../../src/clients/marathon/located-value.ts'
 import { type DefinitionIssue, isRejectedByMarathon } from '../../../src/clients/marathon/rules/definition-issue.ts'
-import { type AppOrPodKind, interpretDefinition } from '../../../src/clients/marathon/rules/interpret.ts'
+import { type AppOrPodKind, validateAndNormalizeDefinition } from '../../../src/clients/marathon/rules/interpret.ts'
 import { getServicePorts } from '../../../src/clients/marathon/rules/networks.ts'
 import type { MarathonSettings } from '../../../src/clients/marathon/rules/settings.ts'
 import { type Answer, json } from './http.ts'
@@ -56,10 +56,10 @@ export function refuseFor(objections: readonly DefinitionIssue[], within: Defini
 export function accepted(
   kind: AppOrPodKind,
   body: Json,
-  around: Parameters<typeof interpretDefinition>[2],
+  around: Parameters<typeof validateAndNormalizeDefinition>[2],
   within: DefinitionIssue['path'] = [],
 ): App {
-  const { shown, objections } = interpretDefinition(kind, body, around)
+  const { shown, objections } = validateAndNormalizeDefinition(kind, body, around)
   refuseFor(
     objections.filter(({ is }) => is === 'malformed'),
     within,
@@ -80,7 +80,7 @@ export function withServicePorts(app: App, before: App | undefined, taken: Set<n
     while (taken.has(free)) free++
     const port = earlier.shift() ?? free
     taken.add(port)
-    Reflect.set(Object(new DefinitionNode(definition).at(...path.slice(0, -1)).value), path.at(-1) ?? '', port)
+    Reflect.set(Object(new DefinitionValueWithPath(definition).at(...path.slice(0, -1)).value), path.at(-1) ?? '', port)
   }
   return { ...app, definition }
 }
@@ -121,7 +121,7 @@ export function onlyScaled(before: App, after: App): boolean {
 /** From what is stored, also by an older lab. */
 export function appFrom(value: Json, settings: MarathonSettings): App {
   const [id, kind] = [textAt(value, 'id'), textAt(value, 'kind') === 'pod' ? 'pod' : 'app'] as const
-  const { shown } = interpretDefinition(
+  const { shown } = validateAndNormalizeDefinition(
     kind,
     { ...objectAt(value, 'definition'), id },
     { settings: { ...settings, newGroupsEnforceRole: false }, lasting: true },

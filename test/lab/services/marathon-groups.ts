@@ -8,7 +8,7 @@ import {
 } from '../../../src/clients/marathon/ids.ts'
 import type { DefinitionIssue } from '../../../src/clients/marathon/rules/definition-issue.ts'
 import { validateGroupDefinition } from '../../../src/clients/marathon/rules/group.ts'
-import { type MarathonSettings, withGroupSettings } from '../../../src/clients/marathon/rules/settings.ts'
+import { type MarathonSettings, withEnforceRoleOfGroups } from '../../../src/clients/marathon/rules/settings.ts'
 import { isObject, type Json, listAt, textAt } from './json.ts'
 import { type App, accepted, notValid, refuseFor } from './marathon-app.ts'
 import type { Tree } from './marathon-store.ts'
@@ -65,7 +65,7 @@ export function withGroupBody(
   const named = listAt(body, 'groups').map(child => toAbsoluteAppId(textAt(child, 'id'), id))
   for (const group of given.groups ? tree.groups : [])
     if (getParentGroupId(group.id) === id && !named.includes(group.id)) result = without(result, group.id)
-  const settings = withGroupSettings(flags, result.groups)
+  const settings = withEnforceRoleOfGroups(flags, result.groups)
   for (const [index, app] of listAt(body, 'apps').entries()) {
     const running = tree.apps.find(each => each.id === toAbsoluteAppId(textAt(app, 'id'), id))
     result = withApp(

@@ -4,13 +4,13 @@
 import { randomUUID } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
-import { addAppDependencies } from '../../../src/clients/marathon/apps-in-groups.ts'
+import { addOwnAndInheritedDependencies } from '../../../src/clients/marathon/apps-in-groups.ts'
 import { isWithinGroup } from '../../../src/clients/marathon/ids.ts'
 import { findDefinitionConflicts } from '../../../src/clients/marathon/rules/conflicts.ts'
 import {
   defaultMarathonSettings,
   type MarathonSettings,
-  withGroupSettings,
+  withEnforceRoleOfGroups,
 } from '../../../src/clients/marathon/rules/settings.ts'
 import type { FromFramework } from './lab-messages.ts'
 import {
@@ -80,7 +80,7 @@ export class MarathonState {
   }
 
   get settings(): MarathonSettings {
-    return withGroupSettings(this.#flags, this.groups)
+    return withEnforceRoleOfGroups(this.#flags, this.groups)
   }
 
   app(id: string): App | undefined {
@@ -105,7 +105,7 @@ export class MarathonState {
     { force, version = this.#nextVersion() }: { force: boolean; version?: string },
   ): Promise<Deployment> {
     const { groups } = withMissingGroups(wanted, this.#flags.newGroupsEnforceRole)
-    refuseFor(findDefinitionConflicts(addAppDependencies(wanted.apps, groups)))
+    refuseFor(findDefinitionConflicts(addOwnAndInheritedDependencies(wanted.apps, groups)))
     const taken = new Set([...this.apps, ...wanted.apps].flatMap(portNumbers))
     const apps = wanted.apps.map(app =>
       this.apps.includes(app) ? app : this.#versioned(withServicePorts(app, this.app(app.id), taken), version),

@@ -1,5 +1,5 @@
 // The steps that the simulated Marathon shows for a deployment (mesosphere/marathon DeploymentPlan.scala).
-import { addAppDependencies } from '../../../src/clients/marathon/apps-in-groups.ts'
+import { addOwnAndInheritedDependencies } from '../../../src/clients/marathon/apps-in-groups.ts'
 import { isWithinGroup } from '../../../src/clients/marathon/ids.ts'
 import type { JsonObject } from './json.ts'
 import { type App, instancesOf, onlyScaled } from './marathon-app.ts'
@@ -12,7 +12,7 @@ export function stepsBetween(from: Tree, to: Tree): readonly JsonObject[] {
     [kind]: id,
   })
   const find = ({ apps }: Tree, { id }: App) => apps.find(app => app.id === id)
-  const all = addAppDependencies(to.apps, to.groups)
+  const all = addOwnAndInheritedDependencies(to.apps, to.groups)
   const levelOf = ({ dependsOn }: (typeof all)[number]): number => {
     const needed = dependsOn.flatMap(other =>
       all.filter(

@@ -2,7 +2,7 @@
 
 import { crc32 } from 'node:zlib'
 import { getParentGroupId, isTopLevelId } from '../../../src/clients/marathon/ids.ts'
-import { interpretDefinition } from '../../../src/clients/marathon/rules/interpret.ts'
+import { validateAndNormalizeDefinition } from '../../../src/clients/marathon/rules/interpret.ts'
 import { defaultMarathonSettings, type MarathonSettings } from '../../../src/clients/marathon/rules/settings.ts'
 import { isObject, type Json, type JsonObject, listAt, textAt } from './json.ts'
 import { type App, instancesOf, Refused, refuseFor, whyItWaits } from './marathon-app.ts'
@@ -38,7 +38,7 @@ export const notFound = (what: string): Refused => new Refused(404, `${what} doe
 export function definitionView({ kind, definition, version, configVersion }: App): JsonObject {
   if (definition.check)
     refuseFor(
-      interpretDefinition(kind, definition, { settings: defaultMarathonSettings }).objections.filter(
+      validateAndNormalizeDefinition(kind, definition, { settings: defaultMarathonSettings }).objections.filter(
         ({ is }) => is === 'breaks',
       ),
     )

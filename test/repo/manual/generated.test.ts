@@ -1,8 +1,8 @@
 // Two pages of the manual are made from the checks and rules themselves; `npx vitest run test/repo/manual/generated.test.ts -u` writes them.
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { healthChecks } from '../../../src/health/checks/index.ts'
-import { definitionLintRules } from '../../../src/operations/apps/lint/rules/index.ts'
+import { dcosHealthChecks } from '../../../src/health/checks/index.ts'
+import { validationAndRiskLintRules } from '../../../src/operations/apps/lint/rules/index.ts'
 import { root } from './pages.ts'
 
 const inTable = (text: string): string => text.replaceAll('|', '\\|')
@@ -17,7 +17,7 @@ const checklist = [
   '',
   'dcosctl looks at the hosts over SSH: at all masters and, in a large cluster, at 50 of the agents. You can set your own limits in the',
   '[cluster file](cluster-file.md), under `checks.limits`.',
-  ...healthChecks.flatMap(({ id, title, severity, why, source, limit, isBasic, onRequest }) => [
+  ...dcosHealthChecks.flatMap(({ id, title, severity, why, source, limit, isBasic, onRequest }) => [
     '',
     `## ${title}`,
     '',
@@ -101,7 +101,7 @@ const lintRules = [
   '',
   '| rule | severity | why |',
   '|---|---|---|',
-  ...definitionLintRules.map(({ id, severity, why }) => `| \`${id}\` | ${severity} | ${inTable(why)} |`),
+  ...validationAndRiskLintRules.map(({ id, severity, why }) => `| \`${id}\` | ${severity} | ${inTable(why)} |`),
   '',
 ].join('\n')
 

@@ -13,7 +13,7 @@ function oneMasterLeft(): FakeContext {
   const fake = fakeContext({ file })
   for (const name of ['m2', 'm3']) fake.node(name).reachable = false
   vi.spyOn(onDisk, 'probeQuorum').mockResolvedValue('none')
-  vi.spyOn(onDisk, 'readMembersFromDisk').mockResolvedValue([{ name: 'm1', epoch: 1, lastZxid: 0x100000001n }])
+  vi.spyOn(onDisk, 'readMemberZxidsFromDisk').mockResolvedValue([{ name: 'm1', epoch: 1, lastZxid: 0x100000001n }])
   return fake
 }
 

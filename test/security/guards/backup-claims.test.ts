@@ -3,11 +3,11 @@ import { text } from 'node:stream/consumers'
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import { findLostBackup } from '../../../src/backup/copy/lost.ts'
 import { openZookeeperFilesSource } from '../../../src/backup/objects/zookeeper-files.ts'
-import { createBackupOpener } from '../../../src/backup/verify/open-backup.ts'
+import { createBackupContentVerifier } from '../../../src/backup/verify/open-backup.ts'
 import { getBackupCatalog } from '../../../src/cluster/discovery/newest-backup.ts'
 import { actionHandlers } from '../../../src/runs/actions.ts'
-import { copyAndReviewBackup } from '../../../src/runs/backup/shortfall.ts'
-import { mayRestore } from '../../../src/store/assessment.ts'
+import { copyBackupAndReportGaps } from '../../../src/runs/backup/shortfall.ts'
+import { mayBeRestorable } from '../../../src/store/assessment.ts'
 import { bytesToStream } from '../../../src/store/bytes.ts'
 import { nightlyStore } from '../../simulation/backups/nightly-store.ts'
 import { clusterWithFiles, recordings } from '../../unit/clients/zookeeper/member-files.ts'
@@ -53,7 +53,7 @@ describe('a verification', () => {
     const content = contentOf('mesos-state', { version: '1.11.0', agents: 2, ...claim })
     const sizes = { bytes: 1, sha256: '', plainBytes: bytes.length, plainSha256: '' }
     const object = { name: 'mesos/state.json.zst', level: 'stored', ...sizes, content } as const
-    return createBackupOpener(scratch(), undefined).decode(object, bytesToStream(bytes))
+    return createBackupContentVerifier(scratch(), undefined).decode(object, bytesToStream(bytes))
   }
 
   test('accepts an object that has what the manifest says', async () => {
@@ -75,7 +75,7 @@ test("a backup exits with 3 if ZooKeeper's members had no majority", async () =>
   const { assessed } = await (await getBackupCatalog(ctx)).all()
   const mainOnly = { used: 'main', others: [], failed: [] }
 
-  const endings = await Promise.all(assessed.map(backup => copyAndReviewBackup(ctx.file, {}, backup, mainOnly)))
+  const endings = await Promise.all(assessed.map(backup => copyBackupAndReportGaps(ctx.file, {}, backup, mainOnly)))
 
   expect(endings).toMatchObject([undefined, { exitCode: 3, message: expect.stringContaining('no majority') }])
 })
@@ -89,7 +89,7 @@ test('a backup does not restore what the listing shows to be missing or cut shor
   const { assessed } = await (await getBackupCatalog(ctx)).all()
 
   expect(assessed.map(({ problem }) => problem?.kind)).toEqual([undefined, 'damaged', 'damaged'])
-  expect(assessed.map(backup => mayRestore(backup, 'zookeeper'))).toEqual([true, false, false])
+  expect(assessed.map(backup => mayBeRestorable(backup, 'zookeeper'))).toEqual([true, false, false])
 })
 
 test('the backup of a run is missed once the store has lost it', async () => {

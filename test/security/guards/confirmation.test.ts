@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { BaseCommand } from '../../../src/cli/base-command.ts'
 import { NodeUnreachableError } from '../../../src/clients/ssh/errors.ts'
 import { withOtherMembersWarning } from '../../../src/operations/restore/other-members.ts'
-import type { PlanLock } from '../../../src/plan/types.ts'
+import type { RequiredLockKind } from '../../../src/plan/types.ts'
 import { confirmPlan } from '../../../src/runs/confirm.ts'
 import { type PlanRunFlags, showOrRunPlan } from '../../../src/runs/plan-and-run.ts'
 import { manifestOf } from '../../unit/health/seen-cluster.ts'
@@ -29,7 +29,7 @@ const countJournals = (): number =>
   readdirSync(stateHome, { recursive: true, encoding: 'utf8' }).filter(path => path.endsWith('journal.jsonl')).length
 
 /** No master answers, so no lock can be taken. */
-function start(flags: Partial<PlanRunFlags>, lock: PlanLock = 'none') {
+function start(flags: Partial<PlanRunFlags>, lock: RequiredLockKind = 'none') {
   const { ctx } = fakeContext({ agents: 0 })
   ctx.hosts.host = name => Promise.reject(new NodeUnreachableError(name, { what: `${name} can't be reached` }))
   const command = new SilentCommand([], new Config({ root: stateHome }))
@@ -68,7 +68,7 @@ test('--plan starts no run and writes nothing, even with --confirm', async () =>
   expect(readdirSync(stateHome)).toEqual([])
 })
 
-test.each<PlanLock>(['changing', 'changing-without-zookeeper'])('no run starts without its lock "%s"', async lock => {
+test.each<RequiredLockKind>(['changing', 'changing-without-zookeeper'])('no run starts without its lock "%s"', async lock => {
   await expect(start({ confirm: 'orchard' }, lock)).rejects.toThrow("m1 can't be reached")
 
   expect(countJournals()).toBe(0)

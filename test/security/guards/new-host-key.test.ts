@@ -5,7 +5,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { HostKeyUnknownError } from '../../../src/clients/ssh/errors.ts'
 import * as ssh from '../../../src/clients/ssh/hosts.ts'
 import { generateSshKey } from '../../../src/formats/ssh-key.ts'
-import { DiscoveryLogins } from '../../../src/operations/init/logins.ts'
+import { DiscoverySshHostPool } from '../../../src/operations/init/logins.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
 import { scratch } from '../../utils/scratch.ts'
 
@@ -20,7 +20,7 @@ test('without a terminal to ask on, no key is saved', async () => {
     async close() {},
   })
   onTestFinished(() => pool.mockRestore())
-  const logins = new DiscoveryLogins('m1', { user: 'core', identities: [], knownHosts: [] }, file, () => {})
+  const logins = new DiscoverySshHostPool('m1', { user: 'core', identities: [], knownHosts: [] }, file, () => {})
 
   await expect(logins.reachFirst()).rejects.toThrow('New host keys need your confirmation')
 

@@ -13,7 +13,7 @@ test('check --all writes nothing, and asks Exhibitor only for its status and con
   const hosts = [...masters, ...agents.map(({ name }) => name)].map(name => node(name).host)
   const https = hosts.map(host => vi.spyOn(host, 'http'))
   // These requests bypass SSH, so they would go to the real network.
-  const direct = vi.spyOn(fromHere, 'isOpenWithoutLogin').mockResolvedValue(false)
+  const direct = vi.spyOn(fromHere, 'isPortOpenWithoutLogin').mockResolvedValue(false)
   const writes = [
     ...hosts.map(host => vi.spyOn(host, 'put')),
     ...(['put', 'createExclusive', 'delete', 'check'] as const).map(method => vi.spyOn(store, method)),

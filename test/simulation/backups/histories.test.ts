@@ -9,10 +9,10 @@ import { showBackup } from '../../../src/backup/read/show.ts'
 import { verifyBackups } from '../../../src/backup/verify/verify-backups.ts'
 import type { DcosctlError } from '../../../src/base/errors.ts'
 import type { ClusterContext } from '../../../src/cluster/context/cluster-context.ts'
-import { switchStore } from '../../../src/cluster/context/stores.ts'
+import { getContextForStore } from '../../../src/cluster/context/stores.ts'
 import { getBackupStatus } from '../../../src/health/backup-status.ts'
 import { backupHealthChecks } from '../../../src/health/checks/backups.ts'
-import { createClusterObserver } from '../../../src/health/cluster-observer.ts'
+import { createHealthCheckDataSource } from '../../../src/health/cluster-observer.ts'
 import { checkBackupRestorable } from '../../../src/operations/restore/bad-backup.ts'
 import type { Manifest } from '../../../src/store/manifest.ts'
 import { StoreError } from '../../../src/store/store.ts'
@@ -24,7 +24,7 @@ import { heldBy, readTruth } from './oracle.ts'
 
 const opened = vi.hoisted(() => new Map<string, unknown>())
 vi.mock('../../../src/backup/read/versions-of-masters.ts', () => ({ fetchMasterDcosVersions: async () => [] }))
-vi.mock('../../../src/cluster/discovery/dcos-versions.ts', () => ({ fetchMasterVersions: async () => [] }))
+vi.mock('../../../src/cluster/discovery/dcos-versions.ts', () => ({ fetchDcosVersionsOfMasters: async () => [] }))
 vi.mock('../../../src/cluster/context/open-store.ts', async original => ({
   ...(await original<object>()),
   openStore: async ({ store }: { store: { directory: string } }) => opened.get(store.directory),
@@ -82,7 +82,7 @@ function startModel(keep: object) {
   const { ctx } = fakeContext({ store: stores.main, file: { ...file, encryption: 'none' }, agents: 0 })
   return {
     stores,
-    worldOf: (name: StoreName): ClusterContext => ({ ...switchStore(ctx, name) }),
+    worldOf: (name: StoreName): ClusterContext => ({ ...getContextForStore(ctx, name) }),
     cluster: ctx.file.cluster,
     /** Oldest first. */
     taken: [] as string[],
@@ -225,7 +225,7 @@ async function expectAgreement(model: Model, name: StoreName): Promise<void> {
   const { restorable, damaged, whole } = (await buildBackupListReport(ctx, undefined)).json
   const shown = (await showBackup(ctx, 'latest')).json
   const status = await getBackupStatus(ctx, Promise.resolve([]))
-  const seen = createClusterObserver(ctx, new AbortController().signal, { past: [], period: 0 })
+  const seen = createHealthCheckDataSource(ctx, new AbortController().signal, { past: [], period: 0 })
   const check = (id: string) => backupHealthChecks.find(one => one.id === id)?.ask(seen, 1e6)
 
   for (const { backup, restores } of restorable) expectNoFalsePromise(model, name, backup, restores)

@@ -2,8 +2,8 @@
 import { type DecodedJournal, decodeJournal as decode } from '../../../src/engine/journal.ts'
 
 export {
-  DamagedJournalError as DamagedJournal,
-  encodeJournalRecord as encodeRecord,
+  DamagedJournalError,
+  encodeJournalRecord,
 } from '../../../src/engine/journal.ts'
 
 /** By path. */

@@ -1,7 +1,7 @@
 // Does what the files in commands/ do with a command line, without oclif and the terminal.
 import { parseArgs } from 'node:util'
 import type { ClusterContext } from '../../../src/cluster/context/cluster-context.ts'
-import { createHoldEvent, createReleaseEvent } from '../../../src/engine/operator-decisions.ts'
+import { createHoldNodeEvent, createReleaseNodeHoldEvent } from '../../../src/engine/operator-decisions.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../src/health/check.ts'
 import { runChecksWithDiagnosis } from '../../../src/health/check-causes.ts'
 import { getClusterStatus } from '../../../src/health/status.ts'
@@ -10,7 +10,7 @@ import { planNodeRestart } from '../../../src/operations/nodes/plan-restart.ts'
 import { planUpgrade } from '../../../src/operations/upgrade/plan.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { loadRun } from '../../../src/runs/find-run.ts'
-import { createStepResolution, recordDecision } from '../../../src/runs/record-decision.ts'
+import { createValidatedResolveStepEvent, journalOperatorDecision } from '../../../src/runs/record-decision.ts'
 import { buildRunReport } from '../../../src/runs/report.ts'
 import { abandonRun, resumeRun } from '../../../src/runs/resume.ts'
 import { startRun } from '../../../src/runs/start.ts'
@@ -39,8 +39,8 @@ export async function dcosctl(ctx: ClusterContext, line: string): Promise<Answer
   const { reason = '' } = flags
   const start = async (plan: DcosPlan) => ({ report: buildRunReport(await startRun(ctx, plan, quiet)) })
   const latest = () => loadRun(ctx.file.cluster.name, undefined)
-  const decide = async (decision: Parameters<typeof recordDecision>[1]) => {
-    await recordDecision(await latest(), decision)
+  const decide = async (decision: Parameters<typeof journalOperatorDecision>[1]) => {
+    await journalOperatorDecision(await latest(), decision)
     return {}
   }
 
@@ -56,12 +56,12 @@ export async function dcosctl(ctx: ClusterContext, line: string): Promise<Answer
     case 'run abandon':
       return { report: buildRunReport(await abandonRun(ctx, undefined, reason, quiet)) }
     case 'run hold':
-      return decide((state, by) => createHoldEvent(state, target, by, reason))
+      return decide((state, by) => createHoldNodeEvent(state, target, by, reason))
     case 'run release':
-      return decide((state, by) => createReleaseEvent(state, target, by))
+      return decide((state, by) => createReleaseNodeHoldEvent(state, target, by))
     case 'run resolve': {
       const as = (['done', 'not-done', 'repair'] as const).find(answer => answer === flags.as)
-      if (as) return decide((state, by) => createStepResolution(state, target, as, by, reason))
+      if (as) return decide((state, by) => createValidatedResolveStepEvent(state, target, as, by, reason))
       break
     }
     case 'status':

@@ -6,13 +6,13 @@ import type { LockHolderInfo } from '../../../src/cluster/lock/lock-holder.ts'
 import { findUnfinishedRun } from './journals.ts'
 import { sleep } from './virtual-time.ts'
 
-export { lockOnDisks, noopLock as noLock } from '../../../src/cluster/lock/acquire.ts'
+export { takeReadLockOnMasterDisks, noopLock } from '../../../src/cluster/lock/acquire.ts'
 export {
-  lockZookeeperAndDisks as lockBoth,
-  relockZookeeperAndDisks as lockBothAgain,
+  lockZookeeperAndDisks,
+  relockZookeeperAndDisks,
 } from '../../../src/cluster/lock/both.ts'
-export { describeLockHolder as sayLock, describeLockPurpose as sayWork } from '../../../src/cluster/lock/lock-holder.ts'
-export { readLockWithoutWaiting as readLockAtOnce } from '../../../src/cluster/lock/session.ts'
+export { describeLockHolder, describeLockPurpose } from '../../../src/cluster/lock/lock-holder.ts'
+export { readLockFromFirstServingMember } from '../../../src/cluster/lock/session.ts'
 
 export const lockService = { hasQuorum: (): boolean => true, lastToken: 0 }
 
@@ -37,7 +37,7 @@ export async function lockForChanges({ file }: ClusterContext): Promise<Acquired
   return lockForReading()
 }
 
-export async function lockHeld({ file }: ClusterContext): Promise<LockHolderInfo | undefined> {
+export async function findLockHolder({ file }: ClusterContext): Promise<LockHolderInfo | undefined> {
   await askZookeeper()
   const holder = await findUnfinishedRun(file.cluster.name)
   const who = holder?.drivers[0]
@@ -47,4 +47,4 @@ export async function lockHeld({ file }: ClusterContext): Promise<LockHolderInfo
   return { ...claim, state: 'paused', driver: undefined, where: 'ZooKeeper' }
 }
 
-export const again = { resume: { open: openLockSession, take: lockForReading } }
+export const resumeAndAdoptLockFunctions = { resume: { open: openLockSession, take: lockForReading } }

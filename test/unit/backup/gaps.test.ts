@@ -2,8 +2,8 @@
 
 import { expect, test } from 'vitest'
 import { decideRetention } from '../../../src/backup/prune/decide.ts'
-import { copyAndReviewBackup } from '../../../src/runs/backup/shortfall.ts'
-import { getBackupGaps } from '../../../src/store/gaps.ts'
+import { copyBackupAndReportGaps } from '../../../src/runs/backup/shortfall.ts'
+import { getComponentsThatFailedToCopy } from '../../../src/store/gaps.ts'
 import type { Manifest } from '../../../src/store/manifest.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
 import fc from '../../utils/fast-check.ts'
@@ -34,7 +34,7 @@ test('what releases left out on purpose is no gap', () => {
     gap,
   ]
 
-  expect(getBackupGaps({ absent })).toEqual([gap])
+  expect(getComponentsThatFailedToCopy({ absent })).toEqual([gap])
 })
 
 test('a gap ends the backup with 3, and prints a cron line that still prunes', async () => {
@@ -44,8 +44,8 @@ test('a gap ends the backup with 3, and prints a cron line that still prunes', a
   ])
   const { file } = fakeContext({ file: { retention: rules } }).ctx
 
-  expect(await copyAndReviewBackup(file, {}, whole && assessed(whole), mainOnly)).toBeUndefined()
-  expect(await copyAndReviewBackup(file, {}, lacking && assessed(lacking), mainOnly)).toMatchObject({
+  expect(await copyBackupAndReportGaps(file, {}, whole && assessed(whole), mainOnly)).toBeUndefined()
+  expect(await copyBackupAndReportGaps(file, {}, lacking && assessed(lacking), mainOnly)).toMatchObject({
     exitCode: 3,
     message: 'Backup 2026-11-11T020000Z-7f3a lacks marathon-groups: it is down.',
     state: expect.stringContaining('nothing is pruned'),

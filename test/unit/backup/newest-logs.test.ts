@@ -5,7 +5,7 @@ import { buffer } from 'node:stream/consumers'
 import { pack } from 'tar-stream'
 import { beforeEach, expect, test } from 'vitest'
 import { takeBackupHandler } from '../../../src/backup/create/take-backup.ts'
-import { describeRestoreLimits } from '../../../src/backup/read/restorable-text.ts'
+import { describeWhatCannotBeRestored } from '../../../src/backup/read/restorable-text.ts'
 import { planRestore } from '../../../src/operations/restore/plan-restore.ts'
 import { createDirectoryStore } from '../../../src/store/directory.ts'
 import { hasObjectKind } from '../../../src/store/manifest.ts'
@@ -68,7 +68,7 @@ async function taken() {
   const [manifest] = (await listBackups(store, fake.ctx.file.cluster)).whole
   const object = manifest?.objects.find(each => hasObjectKind(each, 'replicated-logs'))
   if (!manifest || !object) throw new Error('there is no backup of the logs')
-  const limits = describeRestoreLimits(
+  const limits = describeWhatCannotBeRestored(
     assessed(manifest, { running: ['2.1.1'], taken: ['2.1.1'] }).restores.filter(
       ({ what }) => what === 'replicated-log',
     ),

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { formatBackupDetails, formatBackupTable } from '../../../src/backup/read/report.ts'
 import { readBackupDcosVersions } from '../../../src/backup/read/version-of-backup.ts'
-import { fetchMasterVersions } from '../../../src/cluster/discovery/dcos-versions.ts'
+import { fetchDcosVersionsOfMasters } from '../../../src/cluster/discovery/dcos-versions.ts'
 import { planRestore } from '../../../src/operations/restore/plan-restore.ts'
 import { createBackupWriter } from '../../../src/store/backup-writer.ts'
 import { bytesToStream } from '../../../src/store/bytes.ts'
@@ -52,7 +52,7 @@ const tooOld = 'was taken from DC/OS 2.1.1, but the masters run 2.2.1'
 
 test('after an upgrade an older backup restores parts, a newer one all, and a restore refuses with the same words', async () => {
   for (const name of fake.masters) fake.node(name).version = '2.2.1'
-  const running = await fetchMasterVersions(fake.ctx)
+  const running = await fetchDcosVersionsOfMasters(fake.ctx)
 
   const list = listed([older, newer], running)
 

@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest'
 import { OperationError } from '../../../src/base/errors.ts'
 import { formatErrorText } from '../../../src/cli/failure.ts'
-import { toOperatorError } from '../../../src/cli/operator-error.ts'
+import { toUserFacingError } from '../../../src/cli/operator-error.ts'
 
-const read = (thrown: unknown) => formatErrorText(toOperatorError(thrown), { colours: false })
+const read = (thrown: unknown) => formatErrorText(toUserFacingError(thrown), { colours: false })
 
 test('what went wrong outside is a refusal with its reason', () => {
   const thrown = new OperationError('srvr: the server closed the connection', {

@@ -1,6 +1,6 @@
 // Tables: what does not fit wraps within its column, and colours take no room.
 import { expect, test } from 'vitest'
-import { colourize, escapeControls } from '../../../src/base/text/terminal.ts'
+import { colourize, escapeControlCharacters } from '../../../src/base/text/terminal.ts'
 import { formatTable } from '../../../src/cli/table.ts'
 
 test('a long cell wraps within its column, and a word longer than that is broken, not lost', () => {
@@ -24,7 +24,7 @@ test('coloured cells end in their colour and keep the columns in line', () => {
     [colourize.red('FAILED', true), 'two'],
   ]
 
-  expect(escapeControls(formatTable(['', 'check'], rows, [9], true)).split('\n')).toEqual([
+  expect(escapeControlCharacters(formatTable(['', 'check'], rows, [9], true)).split('\n')).toEqual([
     '\u001b[1m\u001b[22m          \u001b[1mcheck\u001b[22m',
     '\u001b[32mhealthy\u001b[39m   one',
     '\u001b[31mFAILED\u001b[39m    two',

@@ -15,7 +15,7 @@ import { StepInDoubtError } from '../../../src/engine/errors.ts'
 import type {
   ActionHandlerMap,
   GateCheckerMap,
-  LaneChoice,
+  NextLaneChoice,
   StepContext,
   StepProbeResult,
 } from '../../../src/engine/ports.ts'
@@ -327,7 +327,7 @@ export async function choose(
   { order }: RollingPart<Toy, ToyCheck>,
   { waiting }: { readonly waiting: readonly NodeName[] },
   { leader }: FakeCluster,
-): Promise<LaneChoice> {
+): Promise<NextLaneChoice> {
   const [first] = waiting
   if (first === undefined) return { wait: 'nobody waits' }
   if (order === 'as-listed') return { start: first, because: 'as listed' }

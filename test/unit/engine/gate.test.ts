@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { executePlan, executeResumedRun } from '../../../src/engine/engine.ts'
-import { overrideCommandTemplate } from '../../../src/plan/override.ts'
+import { gateOverrideCommandTemplate } from '../../../src/plan/override.ts'
 import type { CheckVerdict } from '../../../src/plan/types.ts'
 import { FakeCluster } from './fake-cluster.ts'
 import { gate, note, plan, stage, upgradeOf } from './plans.ts'
@@ -82,7 +82,7 @@ test('a gate that stays unwell pauses the run when the time limit is over, sayin
 })
 
 test('a remedy can let the gate pass: it names it', async () => {
-  const { outcome } = await overAnswers({ within: 0 }, ['gone'], `go on:  ${overrideCommandTemplate}`)
+  const { outcome } = await overAnswers({ within: 0 }, ['gone'], `go on:  ${gateOverrideCommandTemplate}`)
 
   expect(outcome).toMatchObject({ stop: { remedy: "go on:  dcosctl run resume --override gate --reason '…'" } })
 })

@@ -1,8 +1,8 @@
 // A node that is gone for good leaves its run; one that is only absent never does.
 import { expect, test } from 'vitest'
 import { executePlan, executeResumedRun } from '../../../src/engine/engine.ts'
-import type { MissedNode } from '../../../src/engine/events.ts'
-import type { MissingNode } from '../../../src/engine/ports.ts'
+import type { NodeMissedByRun } from '../../../src/engine/events.ts'
+import type { PlannedNodeMissingFromCluster } from '../../../src/engine/ports.ts'
 import { FakeCluster } from './fake-cluster.ts'
 import { gate, note, plan, rolling, stage } from './plans.ts'
 import { type Disk, Workstation } from './workstation.ts'
@@ -13,7 +13,7 @@ const nodes = ['a1', 'a2', 'a3']
 function setUp() {
   const cluster = new FakeCluster(nodes)
   const disk: Disk = []
-  const facts = { missing: [] as MissingNode[], behind: async (): Promise<readonly MissedNode[]> => [] }
+  const facts = { missing: [] as PlannedNodeMissingFromCluster[], behind: async (): Promise<readonly NodeMissedByRun[]> => [] }
   const membership = { findMissing: async () => facts.missing, findBehind: () => facts.behind() }
   const lanes = nodes.map(node => ({
     node,

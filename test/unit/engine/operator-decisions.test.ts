@@ -1,10 +1,10 @@
 // What a person says to a paused run goes into its journal with a name and a reason, or is refused.
 import { describe, expect, test } from 'vitest'
 import {
-  createHoldEvent,
-  createOverrideEvent,
-  createReleaseEvent,
-  createResolveEvent,
+  createHoldNodeEvent,
+  createOverrideGateEvent,
+  createReleaseNodeHoldEvent,
+  createResolveStepEvent,
 } from '../../../src/engine/operator-decisions.ts'
 import { FakeCluster } from './fake-cluster.ts'
 import { plan, serves, stage, upgradeOf } from './plans.ts'
@@ -21,39 +21,39 @@ async function paused() {
 test('what fits is an event with a name and a reason', async () => {
   const state = await paused()
 
-  expect(createOverrideEvent(state, 'm3/serves', 'ann', 'seen')).toEqual({
+  expect(createOverrideGateEvent(state, 'm3/serves', 'ann', 'seen')).toEqual({
     event: 'overridden',
     part: 'm3/serves',
     by: 'ann',
     reason: 'seen',
   })
-  expect(createResolveEvent(state, 'm3/upgrade', 'done', 'ann', 'seen')).toMatchObject({
+  expect(createResolveStepEvent(state, 'm3/upgrade', 'done', 'ann', 'seen')).toMatchObject({
     event: 'resolved',
     as: 'done',
   })
-  expect(createHoldEvent(state, 'm1', 'ann', 'its disk')).toMatchObject({ event: 'held', node: 'm1' })
+  expect(createHoldNodeEvent(state, 'm1', 'ann', 'its disk')).toMatchObject({ event: 'held', node: 'm1' })
 })
 
 describe('refused is', () => {
   test('what the plan does not have', async () => {
     const state = await paused()
 
-    expect(() => createOverrideEvent(state, 'm3/upgrade', 'ann', 'seen')).toThrow(/has no gate/)
-    expect(() => createResolveEvent(state, 'm3/serves', 'done', 'ann', 'seen')).toThrow(/has no step/)
-    expect(() => createHoldEvent(state, 'm9', 'ann', 'seen')).toThrow(/is not a node of run/)
-    expect(() => createReleaseEvent(state, 'm1', 'ann')).toThrow(/is not on hold/)
+    expect(() => createOverrideGateEvent(state, 'm3/upgrade', 'ann', 'seen')).toThrow(/has no gate/)
+    expect(() => createResolveStepEvent(state, 'm3/serves', 'done', 'ann', 'seen')).toThrow(/has no step/)
+    expect(() => createHoldNodeEvent(state, 'm9', 'ann', 'seen')).toThrow(/is not a node of run/)
+    expect(() => createReleaseNodeHoldEvent(state, 'm1', 'ann')).toThrow(/is not on hold/)
   })
 
   test('holding back a node that is done or was started', async () => {
     const state = await paused()
-    expect(() => createHoldEvent(state, 'm2', 'ann', 'its disk')).toThrow(/is already done/)
+    expect(() => createHoldNodeEvent(state, 'm2', 'ann', 'its disk')).toThrow(/is already done/)
   })
 
   test('resolving what is finished or was never begun', async () => {
     const state = await paused()
 
-    expect(() => createResolveEvent(state, 'm2/upgrade', 'done', 'ann', 'seen')).toThrow(/is finished/)
-    expect(() => createResolveEvent(state, 'm1/upgrade', 'done', 'ann', 'seen')).toThrow(/has not started/)
+    expect(() => createResolveStepEvent(state, 'm2/upgrade', 'done', 'ann', 'seen')).toThrow(/is finished/)
+    expect(() => createResolveStepEvent(state, 'm1/upgrade', 'done', 'ann', 'seen')).toThrow(/has not started/)
   })
 
   test('overriding a gate that protects the last copy of something', async () => {
@@ -62,7 +62,7 @@ describe('refused is', () => {
     const workstation = new Workstation(cluster)
     await workstation.execute(plan(stage('only', { ...serves('m1'), noOverride: 'it has the last copy' })))
 
-    expect(() => createOverrideEvent(workstation.state, 'm1/serves', 'ann', 'seen')).toThrow(
+    expect(() => createOverrideGateEvent(workstation.state, 'm1/serves', 'ann', 'seen')).toThrow(
       "m1/serves can't be overridden: it has the last copy",
     )
   })
@@ -70,13 +70,13 @@ describe('refused is', () => {
   test('a word without a reason', async () => {
     const state = await paused()
 
-    expect(() => createOverrideEvent(state, 'm3/serves', 'ann', '  ')).toThrow(/Give a reason/)
+    expect(() => createOverrideGateEvent(state, 'm3/serves', 'ann', '  ')).toThrow(/Give a reason/)
   })
 
   test('a word to a run that is over', async () => {
     const workstation = new Workstation(new FakeCluster(['m1']))
     await workstation.execute(upgradeOf('m1'))
 
-    expect(() => createOverrideEvent(workstation.state, 'm1/serves', 'ann', 'seen')).toThrow(/is finished/)
+    expect(() => createOverrideGateEvent(workstation.state, 'm1/serves', 'ann', 'seen')).toThrow(/is finished/)
   })
 })

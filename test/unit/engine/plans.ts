@@ -8,7 +8,7 @@ import type {
   RollingPart,
   Stage,
   Step,
-  TimeLimit,
+  GateTiming,
 } from '../../../src/plan/types.ts'
 import type { Toy, ToyCheck } from './fake-cluster.ts'
 import type { ToyPlan } from './workstation.ts'
@@ -16,13 +16,13 @@ import type { ToyPlan } from './workstation.ts'
 type ToyPart = PlanPart<Toy, ToyCheck>
 type ToyLanePart = LanePart<Toy, ToyCheck>
 
-const patience: TimeLimit = { within: 300, every: 10, steady: 0 }
+const patience: GateTiming = { within: 300, every: 10, steady: 0 }
 
 export function step(id: string, action: Toy): Step<Toy> {
   return { kind: 'step', id, title: `${action.do} (${id})`, action }
 }
 
-export function gate(id: string, check: ToyCheck, change: Partial<TimeLimit> = {}): Gate<ToyCheck> {
+export function gate(id: string, check: ToyCheck, change: Partial<GateTiming> = {}): Gate<ToyCheck> {
   return { kind: 'gate', id, title: `${check.ask} (${id})`, check, patience: { ...patience, ...change } }
 }
 

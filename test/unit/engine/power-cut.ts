@@ -1,5 +1,5 @@
 // Takes the power from the workstation at chosen points of a run, goes on from what is on disk, and says what went wrong.
-import type { RunEvent, RunStop } from '../../../src/engine/events.ts'
+import type { RunEvent, RunStopReason } from '../../../src/engine/events.ts'
 import { createInitialRunState, createRunStateTracker, replayRunEvents } from '../../../src/engine/state.ts'
 import type { LanePart, PlanPart } from '../../../src/plan/types.ts'
 import { FakeCluster, type Fault, type Toy, type ToyCheck } from './fake-cluster.ts'
@@ -76,7 +76,7 @@ async function runWithCuts(scenario: Scenario, cut: Cut): Promise<{ wrong: strin
 const mostSessions = 12
 
 /** Mends what the run paused at, or answers what is in doubt there. */
-function mend(cluster: FakeCluster, stop: RunStop, disk: RunEvent[]): void {
+function mend(cluster: FakeCluster, stop: RunStopReason, disk: RunEvent[]): void {
   const [node = ''] = stop.part.split('/')
   if (cluster.nodes.has(node)) cluster.mend(node)
   const inDoubt = disk.at(-1)?.event === 'run-paused' && stop.why === 'in-doubt'

@@ -1,7 +1,7 @@
 // A lane that was chosen long ago does not take its node down unless it is still its turn.
 import { expect, test } from 'vitest'
 import { executePlan, executeResumedRun } from '../../../src/engine/engine.ts'
-import type { LaneChoice, LaneOverview } from '../../../src/engine/ports.ts'
+import type { NextLaneChoice, LaneOverview } from '../../../src/engine/ports.ts'
 import { FakeCluster } from './fake-cluster.ts'
 import { carefulLane, plan, rolling, stage } from './plans.ts'
 import { Workstation } from './workstation.ts'
@@ -9,7 +9,7 @@ import { Workstation } from './workstation.ts'
 test('a lane that loses its turn during its gates waits, also after a resume, and then goes on', async () => {
   const workstation = new Workstation(new FakeCluster(['a1', 'a2', 'a3']))
   let isFull = false
-  const choose = async (_rolling: unknown, { waiting }: LaneOverview): Promise<LaneChoice> =>
+  const choose = async (_rolling: unknown, { waiting }: LaneOverview): Promise<NextLaneChoice> =>
     isFull ? { wait: 'too many are down' } : { start: waiting[0] ?? '', because: 'next' }
   const ports = { ...workstation.ports, choose }
   workstation.at('ask others-serve a1', () => {

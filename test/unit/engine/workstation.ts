@@ -3,9 +3,9 @@
 // Each thing that can be told apart from outside is a point with a name: `write EVENT` before a record is on disk and `written EVENT`
 // after it (each record of an append by itself), `look`, `assert-held`, `before PART`, `begun PART`, `ended PART`, `ask CHECK`, `choose`.
 // At a point the power can go (`cutAt`), or the test can do something (`at`). A dead workstation's calls never return.
-import { executeAbandon, executePlan, executeResumedRun } from '../../../src/engine/engine.ts'
+import { cleanUpAndAbandonRun, executePlan, executeResumedRun } from '../../../src/engine/engine.ts'
 import { LockLostError } from '../../../src/engine/errors.ts'
-import type { RunEvent, RunOutcome, TimedEvent } from '../../../src/engine/events.ts'
+import type { RunEvent, RunOutcome, TimestampedRunEvent } from '../../../src/engine/events.ts'
 import type { ActionHandlerMap, EngineActionHandler, EnginePorts, GateCheckerMap } from '../../../src/engine/ports.ts'
 import { type RunState, replayRunEvents } from '../../../src/engine/state.ts'
 import type { Plan } from '../../../src/plan/types.ts'
@@ -15,7 +15,7 @@ export type ToyPlan = Plan<Toy, ToyCheck>
 export type Disk = RunEvent[]
 
 export class Workstation {
-  readonly told: TimedEvent[] = []
+  readonly told: TimestampedRunEvent[] = []
   readonly points: string[] = []
   readonly claim = new AbortController()
   readonly stop = new AbortController()
@@ -72,7 +72,7 @@ export class Workstation {
   }
 
   abandon(): Promise<RunOutcome> {
-    return executeAbandon(this.state, this.ports, 'operator', 'the window is over')
+    return cleanUpAndAbandonRun(this.state, this.ports, 'operator', 'the window is over')
   }
 
   /** What the journal on disk folds to. */

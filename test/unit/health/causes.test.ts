@@ -1,9 +1,9 @@
 // From what `dcosctl status` saw to what it says first, and suggests. Each row of the table has an example.
 import { expect, test } from 'vitest'
-import { parseNodeEvidence, type UnitEvidence } from '../../../src/cluster/dcos/node-evidence.ts'
-import type { ClusterEvidence, InspectedNode } from '../../../src/health/causes/cause.ts'
-import { causeIds, diagnoseCluster } from '../../../src/health/causes/diagnose.ts'
-import { formatCauses, listCauseSuggestions } from '../../../src/health/causes/format-causes.ts'
+import { parseNodeDiagnostics, type SystemdUnitDiagnostics } from '../../../src/cluster/dcos/node-evidence.ts'
+import type { ClusterEvidence, NodeEvidenceWithClockOffset } from '../../../src/health/causes/cause.ts'
+import { allDiagnosisRuleIds, diagnoseCluster } from '../../../src/health/causes/diagnose.ts'
+import { formatCauseSentences, listSuggestedCommandsForCauses } from '../../../src/health/causes/format-causes.ts'
 import type { AgentsSummary, AppsSummary, MasterStatusRow, QueryResult } from '../../../src/health/cluster-status.ts'
 import fc from '../../utils/fast-check.ts'
 
@@ -27,9 +27,9 @@ const masters = (changes: Record<string, Partial<MasterStatusRow>> = {}): Pick<C
     ...changes[name],
   })),
 })
-const host = (changes: Partial<InspectedNode> = {}, unit: Partial<UnitEvidence> = {}): QueryResult<InspectedNode> => {
+const host = (changes: Partial<NodeEvidenceWithClockOffset> = {}, unit: Partial<SystemdUnitDiagnostics> = {}): QueryResult<NodeEvidenceWithClockOffset> => {
   const units = (['zookeeper', 'mesosMaster', 'marathon', 'agent'] as const).map(
-    (service): UnitEvidence => ({
+    (service): SystemdUnitDiagnostics => ({
       service,
       is: 'running',
       seconds: 3600,
@@ -39,7 +39,7 @@ const host = (changes: Partial<InspectedNode> = {}, unit: Partial<UnitEvidence> 
   )
   return { value: { now: 1, ahead: [0, 1], room: 1e10, full: [], certificates: [], units, ...changes } }
 }
-const nodes = (changes: Record<string, QueryResult<InspectedNode>> = {}): Pick<ClusterEvidence, 'nodes'> => ({
+const nodes = (changes: Record<string, QueryResult<NodeEvidenceWithClockOffset>> = {}): Pick<ClusterEvidence, 'nodes'> => ({
   nodes: new Map([...names.map(name => [name, host()] as const), ...Object.entries(changes)]),
 })
 const agents = (changes: Partial<AgentsSummary> = {}): Pick<ClusterEvidence, 'agents'> => ({
@@ -58,7 +58,7 @@ const agents = (changes: Partial<AgentsSummary> = {}): Pick<ClusterEvidence, 'ag
 const apps = (changes: Partial<AppsSummary> = {}): Pick<ClusterEvidence, 'apps'> => ({
   apps: { value: { all: 2, pods: 0, unhealthy: [], deploying: { deployments: 0, apps: [] }, ...changes } },
 })
-const zookeeperOfM2 = (unit: Partial<UnitEvidence>, zookeeper: QueryResult<string> = down) => ({
+const zookeeperOfM2 = (unit: Partial<SystemdUnitDiagnostics>, zookeeper: QueryResult<string> = down) => ({
   ...masters({ m2: { zookeeper } }),
   ...nodes({ m2: host({}, { service: 'zookeeper', ...unit }) }),
 })
@@ -79,7 +79,7 @@ const healthy: ClusterEvidence = {
 }
 const causes = (changes: Partial<ClusterEvidence>) => diagnoseCluster({ ...healthy, ...changes })
 const ids = (changes: Partial<ClusterEvidence>) => causes(changes).map(({ id }) => id)
-const next = (changes: Partial<ClusterEvidence>) => listCauseSuggestions(causes(changes)).join('\n')
+const next = (changes: Partial<ClusterEvidence>) => listSuggestedCommandsForCauses(causes(changes)).join('\n')
 
 const foreign = [{ path: '/var/lib/dcos/old backup.tar', bytes: 2 ** 25, owner: 'root' }]
 const full = [{ mount: '/var/lib/dcos', hasZookeeper: true, foreign }]
@@ -283,7 +283,7 @@ test('a healthy cluster with a backup of last night has no cause', () => {
 })
 
 test('every row has an example', () => {
-  expect(new Set(Object.keys(examples))).toEqual(causeIds)
+  expect(new Set(Object.keys(examples))).toEqual(allDiagnosisRuleIds)
 })
 
 test.each(Object.entries(examples))('%s is the one cause of all its symptoms', (id, [evidence, says, suggests]) => {
@@ -297,7 +297,7 @@ test('the master that only waits for the others is left alone', () => {
 })
 
 test('what was not looked at, or has a fault of its own, is not explained away', () => {
-  const withM1 = (m1: QueryResult<InspectedNode>) => ({ ...noQuorum, nodes: new Map([...noQuorum.nodes, ['m1', m1]]) })
+  const withM1 = (m1: QueryResult<NodeEvidenceWithClockOffset>) => ({ ...noQuorum, nodes: new Map([...noQuorum.nodes, ['m1', m1]]) })
 
   expect(ids(withM1({ trouble: 'the script failed' }))).toContain('unexplained')
   expect(ids(withM1(host({}, { service: 'marathon', is: 'stopped' })))).toEqual(['zookeeper-disk-full', 'stopped'])
@@ -332,7 +332,7 @@ test("no process is ended and no owner changed unless the service's log complain
 
 test('nobody is told to end systemd, which holds the ports of socket units', () => {
   const holder = (line: string) =>
-    parseNodeEvidence(`unit dcos-exhibitor=ActiveState=active\ntaken dcos-exhibitor=${line}`).units[0]?.takenBy
+    parseNodeDiagnostics(`unit dcos-exhibitor=ActiveState=active\ntaken dcos-exhibitor=${line}`).units[0]?.takenBy
 
   expect(holder('2181 994 nc')).toEqual(takenBy)
   expect(holder('2181 1 systemd')).toBeUndefined()
@@ -385,7 +385,7 @@ test('a store is suggested if there is none, and a schedule if there is none', (
 test('many agents with one fault take four lines', () => {
   const refused = Array.from({ length: 40 }, (_, at) => [`a${at}`, { trouble: `a${at} refuses`, noLogin: [] }])
 
-  expect(formatCauses(causes(nodes(Object.fromEntries(refused)))).slice(3)).toEqual([
+  expect(formatCauseSentences(causes(nodes(Object.fromEntries(refused)))).slice(3)).toEqual([
     'And 37 more like that; --json lists them.',
   ])
 })
@@ -410,7 +410,7 @@ test('whatever a node answers, its silent ZooKeeper gets a cause and a next step
   )
   fc.assert(
     fc.property(fc.array(fc.tuple(name, text)), lines => {
-      const value = parseNodeEvidence(lines.map(line => line.join('=')).join('\n'))
+      const value = parseNodeDiagnostics(lines.map(line => line.join('=')).join('\n'))
       expect(next({ ...masters({ m2: { zookeeper: down } }), ...nodes({ m2: { value } }) })).toContain('dcosctl ')
     }),
   )

@@ -3,9 +3,9 @@ import { appendFile, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { runHealthChecks, selectHealthChecks } from '../../../src/health/check.ts'
-import { checkHistoryFile, type MetricsReading } from '../../../src/health/history.ts'
+import { metricsHistoryFile, type MetricsReading } from '../../../src/health/history.ts'
 import { loadCheckHistory } from '../../../src/health/load-history.ts'
-import { countLeaderEvents, countServiceRestarts } from '../../../src/health/reading.ts'
+import { countTaskOrAgentEvents, countServiceRestarts } from '../../../src/health/reading.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
 import { scratch } from '../../utils/scratch.ts'
 
@@ -54,13 +54,13 @@ test('without anything recorded --since says how to begin, and a wrong duration 
 test('the file stays below 2 MB and loses its oldest lines first; a line that was cut off does no harm', async () => {
   const environment = { XDG_STATE_HOME: scratch() }
   const path = join(environment.XDG_STATE_HOME, 'dcosctl', 'orchard', 'history.jsonl')
-  await checkHistoryFile.record(environment, 'orchard', reading(1))
+  await metricsHistoryFile.record(environment, 'orchard', reading(1))
   const long = JSON.stringify(reading(2, { starts: { [`m1 ${'x'.repeat(1_100_000)}`]: { last: 1 } } }))
   await appendFile(path, `${long}\n${long}\n{"at":"2026-`)
 
-  await checkHistoryFile.record(environment, 'orchard', reading(3))
+  await metricsHistoryFile.record(environment, 'orchard', reading(3))
 
-  expect((await checkHistoryFile.read(environment, 'orchard')).map(({ at: when }) => when)).toEqual([at(2), at(3)])
+  expect((await metricsHistoryFile.read(environment, 'orchard')).map(({ at: when }) => when)).toEqual([at(2), at(3)])
   expect((await readFile(path)).length).toBeLessThan(2 * 1024 * 1024)
 })
 
@@ -77,7 +77,7 @@ test('what one master says can keep nobody from reading the numbers of the other
 
   await runHealthChecks(fake.ctx, [], record)
 
-  const [kept] = await checkHistoryFile.read(environment, 'orchard')
+  const [kept] = await metricsHistoryFile.read(environment, 'orchard')
   expect(Object.keys(kept?.starts ?? {})).toEqual(['m1 dcos-marathon', 'm3 dcos-marathon'])
 })
 
@@ -89,10 +89,10 @@ test('failed tasks are added up across changes of the leader', () => {
     reading(4),
     reading(5, leader('m2', 100, 1)),
   ]
-  expect(countLeaderEvents(readings, 'failed')).toBe(5 + 2 + 1)
+  expect(countTaskOrAgentEvents(readings, 'failed')).toBe(5 + 2 + 1)
   // To a new leader all agents come back.
-  expect(countLeaderEvents(readings, 'returned')).toBe(5)
-  expect(countLeaderEvents([reading(1), reading(2, leader('m1', 1000, 10))], 'failed')).toBeUndefined()
+  expect(countTaskOrAgentEvents(readings, 'returned')).toBe(5)
+  expect(countTaskOrAgentEvents([reading(1), reading(2, leader('m1', 1000, 10))], 'failed')).toBeUndefined()
 })
 
 test('restarts are those that systemd counted, or one for each new start', () => {

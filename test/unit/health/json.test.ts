@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { toCheckJson, toStatusJson } from '../../../src/health/json.ts'
+import { toCheckCommandJson, toStatusJson } from '../../../src/health/json.ts'
 import { museum, releases } from '../../compat/museum.ts'
 import { lost } from '../../compat/shapes.ts'
 
@@ -14,7 +14,7 @@ test.each(releases)('nothing that %s printed about a paused upgrade is gone', re
   const input = ['1bc8f62', 'f30737d7'].includes(release) ? 'b3218cff' : release
   const { cluster, healthy, checks } = answer(input, 'check')
 
-  expect(lost(answer(release, 'check'), toCheckJson(cluster, healthy, checks))).toEqual([])
+  expect(lost(answer(release, 'check'), toCheckCommandJson(cluster, healthy, checks))).toEqual([])
   expect(lost(answer(release, 'status'), toStatusJson(answer(input, 'status')))).toEqual(
     // A number in 0.2.0, a list with the reasons since 0.3.0.
     release === 'f30737d7' ? ['.backup.value.passedOver was number, is array'] : [],
@@ -25,7 +25,7 @@ test('the old names have the old meaning', () => {
   const { cluster, healthy, checks } = answer('b3218cff', 'check')
   const status = answer('b3218cff', 'status')
 
-  expect(toCheckJson(cluster, healthy, checks)).toMatchObject({
+  expect(toCheckCommandJson(cluster, healthy, checks)).toMatchObject({
     well: false,
     checks: expect.arrayContaining([expect.objectContaining({ id: 'all-serving', well: true })]),
   })

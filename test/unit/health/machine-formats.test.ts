@@ -1,14 +1,14 @@
 // What other programs read of `dcosctl check`: valid whatever nodes and apps call themselves.
 import { expect, test } from 'vitest'
 import { runHealthChecks } from '../../../src/health/check.ts'
-import { withPrometheusGauges } from '../../../src/health/gauges.ts'
-import type { CheckResult } from '../../../src/health/health-check.ts'
+import { addPrometheusGaugeCollection } from '../../../src/health/gauges.ts'
+import type { HealthCheckResult } from '../../../src/health/health-check.ts'
 import { formatChecksAsJunit, formatChecksAsPrometheus } from '../../../src/health/machine-formats.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
 
 const hostile = `/a"b'<c>&\n\u0000\u001b[31m\ud800\uffff]]>\\é`
 
-const check = (id: string, more: Partial<CheckResult>): CheckResult => ({
+const check = (id: string, more: Partial<HealthCheckResult>): HealthCheckResult => ({
   id,
   title: '',
   category: 'apps',
@@ -44,7 +44,7 @@ test('JUnit: names are escaped, and what XML can not contain is left out; mild f
 test('Prometheus: what the checks measured, without what did not answer', async () => {
   const fake = fakeContext()
   fake.node('m3').zookeeper = 'closed'
-  const { gauges, history } = withPrometheusGauges({ past: [], period: 0 })
+  const { gauges, history } = addPrometheusGaugeCollection({ past: [], period: 0 })
 
   await runHealthChecks(fake.ctx, [], history)
 

@@ -2,7 +2,7 @@
 
 import { expect, test, vi } from 'vitest'
 import { NodeUnreachableError } from '../../../src/clients/ssh/errors.ts'
-import { beginAgentLogins } from '../../../src/cluster/discovery/sample-agents.ts'
+import { startAgentLoginsInBackground } from '../../../src/cluster/discovery/sample-agents.ts'
 import { withoutLoginRetries } from '../../../src/health/no-login-retries.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
 
@@ -26,7 +26,7 @@ test.each([
   const { ctx } = fakeContext({ agents })
   const dial = vi.spyOn(ctx.hosts, 'host')
 
-  beginAgentLogins(ctx)
+  startAgentLoginsInBackground(ctx)
 
   expect(dial).toHaveBeenCalledTimes(dialled)
 })

@@ -2,12 +2,12 @@
 import { stripVTControlCharacters } from 'node:util'
 import { describe, expect, test } from 'vitest'
 import { runHealthChecks, selectHealthChecks } from '../../../src/health/check.ts'
-import type { CheckResult } from '../../../src/health/health-check.ts'
+import type { HealthCheckResult } from '../../../src/health/health-check.ts'
 import {
   explainHealthCheck,
   failedChecksError,
   formatCheckTable,
-  formatFindingsPage,
+  formatFailedChecksPage,
 } from '../../../src/health/report.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
 
@@ -81,7 +81,7 @@ describe('asking', () => {
 })
 
 describe('showing', () => {
-  const long: CheckResult = {
+  const long: HealthCheckResult = {
     id: 'agents-registered',
     title: 'Mesos: every agent is active',
     seconds: 1,
@@ -108,7 +108,7 @@ describe('showing', () => {
   test('of the long list only findings are shown, the worst first, with what to do where the error does not say it', () => {
     const mild = { ...long, id: 'capacity', severity: 'warning' as const, saw: '95 % in use', remedy: 'add agents' }
     const bad = { ...long, saw: 'a1 not active' }
-    const page = formatFindingsPage([{ ...long, healthy: true }, mild, bad, { ...bad, id: 'capacity' }], 'error', false)
+    const page = formatFailedChecksPage([{ ...long, healthy: true }, mild, bad, { ...bad, id: 'capacity' }], 'error', false)
 
     expect(page.split('\n')).toEqual([
       '          check                seen',

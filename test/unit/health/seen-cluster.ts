@@ -5,7 +5,7 @@ import type { MesosAgentSummary } from '../../../src/clients/mesos/cluster-summa
 import { parseMntr } from '../../../src/clients/zookeeper/session/four-letter.ts'
 import type { HostFacts } from '../../../src/cluster/dcos/host-facts.ts'
 import { zookeeperTransactionsDir } from '../../../src/cluster/dcos/service-data.ts'
-import type { ClusterObserver } from '../../../src/health/cluster-observer.ts'
+import type { HealthCheckDataSource } from '../../../src/health/cluster-observer.ts'
 import type { Manifest } from '../../../src/store/manifest.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
 import { contentOf } from '../store/content-of.ts'
@@ -37,8 +37,8 @@ type Plain =
   | 'damagedBackups'
   | 'stores'
   | 'nightly'
-type Answers = { readonly [K in Plain]: Awaited<ReturnType<ClusterObserver[K]>> } & Pick<
-  ClusterObserver,
+type Answers = { readonly [K in Plain]: Awaited<ReturnType<HealthCheckDataSource[K]>> } & Pick<
+  HealthCheckDataSource,
   'masters' | 'past'
 >
 
@@ -183,7 +183,7 @@ export const healthy: Seen = {
   past: [],
 }
 
-export function observed(seen: Seen): ClusterObserver {
+export function observed(seen: Seen): HealthCheckDataSource {
   const { masters, mntr, metrics, flags, host, hostTrouble, agents, lostFrameworks, certificate, backup } = seen
   const text = Object.entries(mntr).map(([key, value]) => `${key}\t${value}\n`)
   const ofEach = <T>(value: T) => masters.map(node => ({ node, value }))

@@ -4,7 +4,7 @@ import type { ClusterContext } from '../../../src/cluster/context/cluster-contex
 import { findNewestBackup } from '../../../src/cluster/discovery/newest-backup.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../src/health/check.ts'
 import { formatEnsembleStatus, getEnsembleStatus } from '../../../src/health/ensemble-status.ts'
-import { findSilentFailures } from '../../../src/health/silent-failures.ts'
+import { findUnnoticedLossAndBackupFailures } from '../../../src/health/silent-failures.ts'
 import { getClusterStatus } from '../../../src/health/status.ts'
 import { describeZnodeLoss } from '../../../src/health/znodes-lost.ts'
 import { checkBackupRestorable } from '../../../src/operations/restore/bad-backup.ts'
@@ -63,7 +63,7 @@ test.each(kinds)('check, check --all and status of %s say the same', async (_, o
   const ctx = withStore(open())
   const checks = selectHealthChecks(undefined, true, false, ctx.file.kind).filter(({ id }) => id === 'znodes-lost')
   const look = async () => [
-    ...[...(await findSilentFailures(ctx)), ...(await status(ctx)).causes].flatMap(({ id, says }) =>
+    ...[...(await findUnnoticedLossAndBackupFailures(ctx)), ...(await status(ctx)).causes].flatMap(({ id, says }) =>
       id === 'znodes-lost' ? says : [],
     ),
     ...(await runHealthChecks(ctx, checks)).flatMap(({ healthy, saw }) => (healthy ? [] : saw)),
@@ -81,7 +81,7 @@ test.each(kinds)('check, check --all and status of %s say the same', async (_, o
 test.each(kinds)('%s needs no store', async (_, open, status) => {
   const ctx = open()
 
-  expect(await findSilentFailures(ctx)).toEqual([])
+  expect(await findUnnoticedLossAndBackupFailures(ctx)).toEqual([])
   expect((await status(ctx)).causes.map(({ id }) => id)).not.toContain('znodes-lost')
 })
 
@@ -91,7 +91,7 @@ test('one member that is empty is no loss of the ensemble', async () => {
   await take(ctx, 20, 500)
   fake.member(3).znodes = 500
 
-  expect(await findSilentFailures(ctx)).toEqual([])
+  expect(await findUnnoticedLossAndBackupFailures(ctx)).toEqual([])
 })
 
 test('after a backup of the empty ensemble, status and a restore name the last one with the znodes', async () => {

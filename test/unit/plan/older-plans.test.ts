@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { gate, lane, rolling, step } from '../../../src/plan/builders.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { parsePlan } from '../../../src/plan/dcos-plan.ts'
-import { omitAddedSteps } from '../../../src/plan/older-plans.ts'
+import { omitStepsNewerThanSavedPlan } from '../../../src/plan/older-plans.ts'
 import { everyPart } from '../../security/every-part.ts'
 
 const old = {
@@ -76,11 +76,11 @@ describe('steps that were added after a plan was saved', () => {
     ['as a whole rolling', [[old, inLane(added, otherGate)]], [[old]]],
     ['as a whole stage', [[otherGate], [added, otherGate], [old]], [[otherGate], [old]]],
   ])('are left out %s', (_where, now, saved) => {
-    expect(omitAddedSteps(planOf(saved), planOf(now), rows)).toEqual(planOf(saved))
-    expect(omitAddedSteps(planOf(now), planOf(now), rows)).toEqual(planOf(now))
+    expect(omitStepsNewerThanSavedPlan(planOf(saved), planOf(now), rows)).toEqual(planOf(saved))
+    expect(omitStepsNewerThanSavedPlan(planOf(now), planOf(now), rows)).toEqual(planOf(now))
   })
 
   test('do not hide that a plan lacks any other step', () => {
-    expect(omitAddedSteps(planOf([[otherGate]]), planOf([[old]]))).toEqual(planOf([[old]]))
+    expect(omitStepsNewerThanSavedPlan(planOf([[otherGate]]), planOf([[old]]))).toEqual(planOf([[old]]))
   })
 })

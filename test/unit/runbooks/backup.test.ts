@@ -1,11 +1,11 @@
 // The plans of a backup, by way and topology: one golden text each, and what must hold of them.
 import { describe, expect, test } from 'vitest'
-import { buildBackupPlan } from '../../../runbooks/backup.ts'
-import { buildOfflineBackupPlan } from '../../../runbooks/backup-at-rest.ts'
-import { buildStoppedBackupPlan } from '../../../runbooks/backup-stopped.ts'
+import { buildOnlineBackupPlan } from '../../../runbooks/backup.ts'
+import { buildNoQuorumBackupPlan } from '../../../runbooks/backup-at-rest.ts'
+import { buildStopAndCopyBackupPlan } from '../../../runbooks/backup-stopped.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { parsePlan } from '../../../src/plan/dcos-plan.ts'
-import type { MemberOnDisk } from '../../../src/plan/facts/member-on-disk.ts'
+import type { MemberZxidOnDisk } from '../../../src/plan/facts/member-on-disk.ts'
 import { formatPlan } from '../../../src/plan/text.ts'
 import { factsOf } from './facts.ts'
 
@@ -20,12 +20,12 @@ const one = factsOf({ masters: 1, agents: 0 })
 const outage = { what: 'single-master-outage', by: 'ana', reason: 'a lab' }
 const lonely = { what: 'no-majority-lock', by: 'ana', reason: 'm1 and m2 burnt down' }
 
-const atRest = (members: readonly MemberOnDisk[], accepted: readonly (typeof lonely)[] = []) =>
-  buildOfflineBackupPlan({ cluster: three.cluster, members }, { ...options, accepted }, patience.cluster)
+const atRest = (members: readonly MemberZxidOnDisk[], accepted: readonly (typeof lonely)[] = []) =>
+  buildNoQuorumBackupPlan({ cluster: three.cluster, members }, { ...options, accepted }, patience.cluster)
 
 const plans: { readonly [name: string]: DcosPlan } = {
-  'files, 3 masters': buildBackupPlan(three, { ...options, way: 'files' }, patience.cluster),
-  'files, 2 masters of 5 set aside': buildBackupPlan(
+  'files, 3 masters': buildOnlineBackupPlan(three, { ...options, way: 'files' }, patience.cluster),
+  'files, 2 masters of 5 set aside': buildOnlineBackupPlan(
     three,
     {
       ...options,
@@ -37,8 +37,8 @@ const plans: { readonly [name: string]: DcosPlan } = {
     },
     patience.cluster,
   ),
-  'stopped, 3 masters': buildStoppedBackupPlan(three, { ...options, patience, accepted: [] }),
-  'stopped, 1 master': buildStoppedBackupPlan(one, { ...options, patience, accepted: [outage] }),
+  'stopped, 3 masters': buildStopAndCopyBackupPlan(three, { ...options, patience, accepted: [] }),
+  'stopped, 1 master': buildStopAndCopyBackupPlan(one, { ...options, patience, accepted: [outage] }),
   'at rest, all readable': atRest([
     { name: 'm2', epoch: 4, lastZxid: 0x4_0000_0123n },
     { name: 'm1', epoch: 4, lastZxid: 0x4_0000_0120n },

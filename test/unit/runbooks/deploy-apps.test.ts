@@ -2,13 +2,13 @@
 import { describe, expect, test } from 'vitest'
 import { buildDeployAppsPlan, type ComparedApp } from '../../../runbooks/deploy-apps.ts'
 import { buildRestoreJobsPlan, type ComparedJob } from '../../../runbooks/restore-jobs.ts'
-import type { BackupSource } from '../../../src/plan/actions.ts'
+import type { PinnedBackupObject } from '../../../src/plan/actions.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { parsePlan } from '../../../src/plan/dcos-plan.ts'
 import { formatPlan } from '../../../src/plan/text.ts'
 
 const cluster = { name: 'orchard', id: 'aa11bb22-0000-4000-8000-00000000cafe' }
-const source: BackupSource = {
+const source: PinnedBackupObject = {
   store: '/backups',
   backup: '2026-11-20T020000Z-7f3a',
   object: 'marathon/groups.json.zst',

@@ -1,10 +1,10 @@
 // The plan that rebuilds ZooKeeper on one master, and the rules it must never break.
 import { expect, test } from 'vitest'
-import { buildZookeeperRebuildPlan } from '../../../runbooks/rebuild-zookeeper.ts'
+import { buildMasterZookeeperRebuildPlan } from '../../../runbooks/rebuild-zookeeper.ts'
 import { parsePlan } from '../../../src/plan/dcos-plan.ts'
 import { formatPlan } from '../../../src/plan/text.ts'
 
-const plan = buildZookeeperRebuildPlan({
+const plan = buildMasterZookeeperRebuildPlan({
   cluster: { name: 'orchard', id: 'aa11bb22-0000-4000-8000-00000000cafe' },
   node: 'm2',
   others: ['m1', 'm3'],

@@ -1,11 +1,11 @@
 // Which notes an upgrade gets: only those that are new between its two versions.
 import { expect, test } from 'vitest'
-import { getReleaseNotes } from '../../../runbooks/release-notes.ts'
+import { getReleaseNotesForUpgrade } from '../../../runbooks/release-notes.ts'
 
-const has = (from: string, to: string, word: string) => getReleaseNotes(from, to).some(says => says.includes(word))
+const has = (from: string, to: string, word: string) => getReleaseNotesForUpgrade(from, to).some(says => says.includes(word))
 
 test('an upgrade without known trouble has no notes', () => {
-  expect(getReleaseNotes('2.1.1', '2.2.1')).toEqual([])
+  expect(getReleaseNotesForUpgrade('2.1.1', '2.2.1')).toEqual([])
 })
 
 test('what came with a release is a note for everybody who comes from before it', () => {
@@ -25,5 +25,5 @@ test('a bug is a note only up to the release that fixes it, and numbers are comp
 })
 
 test('a patch release repeats nothing', () => {
-  expect(getReleaseNotes('1.13.5', '1.13.6')).toEqual([])
+  expect(getReleaseNotesForUpgrade('1.13.5', '1.13.6')).toEqual([])
 })

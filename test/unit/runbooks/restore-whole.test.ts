@@ -1,7 +1,7 @@
 // The plans of whole restores: one golden text each, and the rules they must never break.
 import { describe, expect, test } from 'vitest'
-import { buildRebuildLogsPlan, buildRestoreLogsPlan } from '../../../runbooks/restore-replicated-log.ts'
-import { buildRestoreZookeeperPlan, type DataSwapOptions } from '../../../runbooks/restore-zookeeper.ts'
+import { buildRebuildReplicatedLogsPlan, buildRestoreReplicatedLogsPlan } from '../../../runbooks/restore-replicated-log.ts'
+import { buildRestoreZookeeperPlan, type ReplaceMasterDataOptions } from '../../../runbooks/restore-zookeeper.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { parsePlan } from '../../../src/plan/dcos-plan.ts'
 import { formatPlan } from '../../../src/plan/text.ts'
@@ -20,7 +20,7 @@ const source = (object: string) => ({
   identity: null,
 })
 
-const usual = (count: number): DataSwapOptions => ({
+const usual = (count: number): ReplaceMasterDataOptions => ({
   cluster,
   masters: masters(count),
   version: '2.1.1',
@@ -49,7 +49,7 @@ const plans: { readonly [name: string]: DcosPlan } = {
   'restore zookeeper, 3 masters': zookeeper(3),
   'restore zookeeper, 1 master': zookeeper(1),
   'restore zookeeper, 5 masters': zookeeper(5),
-  'restore replicated-log, 3 masters': buildRestoreLogsPlan({
+  'restore replicated-log, 3 masters': buildRestoreReplicatedLogsPlan({
     ...usual(3),
     lay: {
       do: 'lay-log-image',
@@ -58,7 +58,7 @@ const plans: { readonly [name: string]: DcosPlan } = {
       room: 70_000,
     },
   }),
-  'restore replicated-log, one lost master': buildRebuildLogsPlan({
+  'restore replicated-log, one lost master': buildRebuildReplicatedLogsPlan({
     ...usual(3),
     masters: ['m2'],
     others: ['m1', 'm3'],

@@ -1,7 +1,7 @@
 // Which node goes next: masters by rank whoever leads what, agents while enough of them are up.
 
 import { afterEach, describe, expect, test, vi } from 'vitest'
-import type { LaneChoice } from '../../../src/engine/ports.ts'
+import type { NextLaneChoice } from '../../../src/engine/ports.ts'
 import { rolling } from '../../../src/plan/builders.ts'
 import { gateChecks } from '../../../src/runs/checks.ts'
 import { chooseNextNode } from '../../../src/runs/choose-node.ts'
@@ -21,7 +21,7 @@ const next = (
     readonly all?: readonly string[]
   },
   atMost = 1,
-): Promise<LaneChoice> =>
+): Promise<NextLaneChoice> =>
   chooseNextNode(
     rolling(
       'nodes',

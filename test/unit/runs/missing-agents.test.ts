@@ -5,8 +5,8 @@ import { createInitialRunState } from '../../../src/engine/state.ts'
 import { planNodeRestart } from '../../../src/operations/nodes/plan-restart.ts'
 import { planUpgrade } from '../../../src/operations/upgrade/plan.ts'
 import { chooseNextNode } from '../../../src/runs/choose-node.ts'
-import { mesosMembership } from '../../../src/runs/membership.ts'
-import { missedNodesError } from '../../../src/runs/missing-agents.ts'
+import { mesosAgentMembershipProvider } from '../../../src/runs/membership.ts'
+import { nodesJoinedDuringRunError } from '../../../src/runs/missing-agents.ts'
 import { buildPausedRunHints } from '../../../src/runs/outcome.ts'
 import { createDirectoryStore } from '../../../src/store/directory.ts'
 import { markGone } from '../../utils/fake-node.ts'
@@ -24,7 +24,7 @@ test('a pause offers to remove agents that are down and not in the plan, but not
   fake.lost.push({ id: 'S8', since }, { id: 'S9', since, deactivated: true })
   invalidateRequestCache(fake.ctx)
 
-  const absent = await mesosMembership.findMissing(plan, fake.ctx)
+  const absent = await mesosAgentMembershipProvider.findMissing(plan, fake.ctx)
 
   const by = { user: 'ann', host: 'control', pid: 1, token: 1 }
   const state = createInitialRunState({ event: 'run-started', run: 'r1', plan, by })
@@ -57,7 +57,7 @@ test('a restart of all agents, planned when Mesos listed none, names those that 
   fake.lost.push({ id: 'S8', since: '2026-11-20T02:11:00Z' })
   const plan = await planNodeRestart(fake.ctx, { names: [], agents: true, reason: 'test' }, 'ann')
 
-  expect(await mesosMembership.findMissing(plan, fake.ctx)).toEqual([{ node: 'S8', id: 'S8', isGone: false }])
+  expect(await mesosAgentMembershipProvider.findMissing(plan, fake.ctx)).toEqual([{ node: 'S8', id: 'S8', isGone: false }])
 })
 
 test('an agent that a partial restart only waits for leaves it once it is gone', async () => {
@@ -68,7 +68,7 @@ test('an agent that a partial restart only waits for leaves it once it is gone',
   markGone(fake, id)
   invalidateRequestCache(fake.ctx)
 
-  expect(await mesosMembership.findMissing(plan, fake.ctx)).toContainEqual({ node: 'a2', id, isGone: true })
+  expect(await mesosAgentMembershipProvider.findMissing(plan, fake.ctx)).toContainEqual({ node: 'a2', id, isGone: true })
 })
 
 test('a restart without a node says so in its title', async () => {
@@ -87,11 +87,11 @@ test('the end of an upgrade names a newcomer that is unreachable, but no id that
   // S8 came back, and was lost again.
   fake.lost.splice(1, 1, { id: 'S8', since: later }, { id: 'S9', since: later })
 
-  const behind = await mesosMembership.findBehind(plan, fake.ctx)
+  const behind = await mesosAgentMembershipProvider.findBehind(plan, fake.ctx)
 
   const by = { user: 'ann', host: 'control', pid: 1, token: 1 }
   const state = createInitialRunState({ event: 'run-started', run: 'r1', plan, by })
-  expect(missedNodesError({ ...state, status: { is: 'finished', behind } })).toMatchObject({
+  expect(nodesJoinedDuringRunError({ ...state, status: { is: 'finished', behind } })).toMatchObject({
     exitCode: 3,
     message: "Run r1 has finished, but 2 agents have joined meanwhile. S8, S9: is unreachable, and can't be checked.",
     next: [

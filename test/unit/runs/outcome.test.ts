@@ -1,10 +1,10 @@
 // How a run's end is told: the exit code of each reason, the state of the nodes, and what to type next.
 import { describe, expect, test } from 'vitest'
-import { buildBackupPlan } from '../../../runbooks/backup.ts'
-import { buildStoppedBackupPlan } from '../../../runbooks/backup-stopped.ts'
+import { buildOnlineBackupPlan } from '../../../runbooks/backup.ts'
+import { buildStopAndCopyBackupPlan } from '../../../runbooks/backup-stopped.ts'
 import { buildUpgradePlan } from '../../../runbooks/upgrade.ts'
 import type { DcosctlError } from '../../../src/base/errors.ts'
-import type { RunEvent, RunOutcome, RunStop } from '../../../src/engine/events.ts'
+import type { RunEvent, RunOutcome, RunStopReason } from '../../../src/engine/events.ts'
 import { createInitialRunState, replayRunEvents } from '../../../src/engine/state.ts'
 import { getRunError } from '../../../src/runs/outcome.ts'
 import { buildRunReport } from '../../../src/runs/report.ts'
@@ -28,7 +28,7 @@ function endingWith(outcome: RunOutcome, events: readonly RunEvent[] = []): Dcos
   return getRunError({ run, outcome, state })
 }
 
-function pausedFor(why: RunStop['why'], more: Partial<RunStop> = {}, events: readonly RunEvent[] = []): DcosctlError {
+function pausedFor(why: RunStopReason['why'], more: Partial<RunStopReason> = {}, events: readonly RunEvent[] = []): DcosctlError {
   const part = why === 'gate' ? gate : step
   const error = endingWith({ run: 'paused', stop: { part, why, reason: 'this came between', ...more } }, events)
   if (!error) throw new Error('a paused run has an ending')
@@ -38,7 +38,7 @@ function pausedFor(why: RunStop['why'], more: Partial<RunStop> = {}, events: rea
 const abandon = "or give up:  dcosctl run abandon --reason '…'"
 
 describe('a run that is paused', () => {
-  test.each<[RunStop['why'], number, readonly string[]]>([
+  test.each<[RunStopReason['why'], number, readonly string[]]>([
     [
       'gate',
       20,
@@ -110,7 +110,7 @@ describe('a run that is paused', () => {
 })
 
 describe('a run that has nobody to wait for', () => {
-  test.each<[RunStop['why'], number]>([
+  test.each<[RunStopReason['why'], number]>([
     ['gate', 4],
     ['step', 4],
     ['in-doubt', 4],
@@ -129,7 +129,7 @@ describe('a run that has nobody to wait for', () => {
 })
 
 describe('a backup that stops after its manifest was written', () => {
-  const plan = buildBackupPlan(
+  const plan = buildOnlineBackupPlan(
     facts,
     { store: '/backups', encryption: 'none', way: 'files' },
     optionsFor(facts).patience.cluster,
@@ -140,7 +140,7 @@ describe('a backup that stops after its manifest was written', () => {
     { event: 'step-finished', part: 'backup/take', found: 'absent', evidence: 'taken' },
   ]
 
-  test.each<[RunStop['why'], number, string]>([
+  test.each<[RunStopReason['why'], number, string]>([
     ['interrupted', 130, `Backup ${run} is complete, but then: dcosctl received SIGTERM.`],
     ['gate', 4, `Backup ${run} is complete, but then: the clock is wrong.`],
   ])('because of %s says that it is there', (why, exit, message) => {
@@ -209,12 +209,12 @@ describe('a backup that has failed is tried again in the same way', () => {
   const accepted = [{ what: 'single-master-outage', by: 'ann', reason: 'Sunday' }]
 
   test.each([
-    ['', buildBackupPlan(facts, { ...options, way: 'files' }, patience.cluster)],
-    [' --way api', buildBackupPlan(facts, { ...options, way: 'api' }, patience.cluster)],
-    [' --way stopped', buildStoppedBackupPlan(facts, { ...options, patience, accepted: [] })],
+    ['', buildOnlineBackupPlan(facts, { ...options, way: 'files' }, patience.cluster)],
+    [' --way api', buildOnlineBackupPlan(facts, { ...options, way: 'api' }, patience.cluster)],
+    [' --way stopped', buildStopAndCopyBackupPlan(facts, { ...options, patience, accepted: [] })],
     [
       " --way stopped --accept single-master-outage --reason '…'",
-      buildStoppedBackupPlan(factsOf({ masters: 1, agents: 0 }), { ...options, patience, accepted }),
+      buildStopAndCopyBackupPlan(factsOf({ masters: 1, agents: 0 }), { ...options, patience, accepted }),
     ],
   ])('dcosctl backup%s', (flags, plan) => {
     const stop = { part: 'backup/take', why: 'step', reason: 'the store is full' } as const

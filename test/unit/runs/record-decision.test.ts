@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { createJournal } from '../../../src/engine/journal-file.ts'
-import { createHoldEvent, createReleaseEvent } from '../../../src/engine/operator-decisions.ts'
+import { createHoldNodeEvent, createReleaseNodeHoldEvent } from '../../../src/engine/operator-decisions.ts'
 import { getRunFolder, getRunsFolder } from '../../../src/engine/runs.ts'
 import { loadRun } from '../../../src/runs/find-run.ts'
-import { recordDecision } from '../../../src/runs/record-decision.ts'
+import { journalOperatorDecision } from '../../../src/runs/record-decision.ts'
 import { FakeCluster } from '../engine/fake-cluster.ts'
 import { upgradeOf } from '../engine/plans.ts'
 import { type Disk, Workstation } from '../engine/workstation.ts'
@@ -40,11 +40,11 @@ test('a node on hold is left out until it is released', async () => {
   const known = () => loadRun('orchard', 'run-1')
 
   disk.push(
-    await recordDecision(await known(), (state, by) => createHoldEvent(state, 'm1', by, 'its disk is being replaced')),
+    await journalOperatorDecision(await known(), (state, by) => createHoldNodeEvent(state, 'm1', by, 'its disk is being replaced')),
   )
   expect((await known()).state.held.get('m1')).toMatchObject({ reason: 'its disk is being replaced' })
 
-  disk.push(await recordDecision(await known(), (state, by) => createReleaseEvent(state, 'm1', by)))
+  disk.push(await journalOperatorDecision(await known(), (state, by) => createReleaseNodeHoldEvent(state, 'm1', by)))
   expect((await known()).state.held.size).toBe(0)
 })
 
@@ -52,7 +52,7 @@ test('a run that is over takes no more decisions', async () => {
   await upgraded(new FakeCluster(['m1', 'm2', 'm3']))
 
   const known = await loadRun('orchard', 'run-1')
-  await expect(recordDecision(known, (state, by) => createHoldEvent(state, 'm1', by, 'why'))).rejects.toMatchObject({
+  await expect(journalOperatorDecision(known, (state, by) => createHoldNodeEvent(state, 'm1', by, 'why'))).rejects.toMatchObject({
     code: 'REFUSED',
     next: ['dcosctl run list'],
   })

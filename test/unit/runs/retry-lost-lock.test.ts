@@ -1,8 +1,8 @@
 // A backup whose lock was lost is taken again, once; one that failed for any other reason is not.
 import { expect, test } from 'vitest'
-import { buildBackupPlan } from '../../../runbooks/backup.ts'
+import { buildOnlineBackupPlan } from '../../../runbooks/backup.ts'
 import { buildUpgradePlan } from '../../../runbooks/upgrade.ts'
-import type { RunStop } from '../../../src/engine/events.ts'
+import type { RunStopReason } from '../../../src/engine/events.ts'
 import { replayRunEvents } from '../../../src/engine/state.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import type { RunResult } from '../../../src/runs/drive.ts'
@@ -11,10 +11,10 @@ import { factsOf, optionsFor } from '../runbooks/facts.ts'
 
 const facts = factsOf({ masters: 3, agents: 1 })
 const patience = { within: 30, every: 1, steady: 0 }
-const ofBackup = buildBackupPlan(facts, { store: '/backups', encryption: 'none', way: 'files' }, patience)
+const ofBackup = buildOnlineBackupPlan(facts, { store: '/backups', encryption: 'none', way: 'files' }, patience)
 const run = '2026-11-20T020000Z-7f3a'
 
-function left(plan: DcosPlan, why?: RunStop['why']): RunResult {
+function left(plan: DcosPlan, why?: RunStopReason['why']): RunResult {
   const state = replayRunEvents([
     { event: 'run-started', run, plan, by: { user: 'ann', host: 'desk', pid: 7, token: 1 } },
   ])

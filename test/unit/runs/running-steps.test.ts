@@ -1,16 +1,16 @@
 // A step that still runs counts, whichever run started it, and none is followed in silence for ever.
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { startNodeStep } from '../../../src/clients/ssh/node-step.ts'
-import { runNodeScript } from '../../../src/cluster/context/node-script.ts'
+import { runOrReattachNodeScript } from '../../../src/cluster/context/node-script.ts'
 import { fetchNodeStatus } from '../../../src/cluster/discovery/node.ts'
 import { invalidateRequestCache } from '../../../src/cluster/discovery/request-cache.ts'
-import { updateWatchedAgents } from '../../../src/cluster/discovery/watched-agents.ts'
+import { updateAgentsNeedingAttention } from '../../../src/cluster/discovery/watched-agents.ts'
 import { StepStillRunningError } from '../../../src/engine/errors.ts'
-import { findLeftoversOnAgents, findStepsOnMaster } from '../../../src/health/leftovers.ts'
+import { findRunningStepsAndOutdatedAgents, findRunningStepsOnMaster } from '../../../src/health/leftovers.ts'
 import { rolling } from '../../../src/plan/builders.ts'
 import type { Check } from '../../../src/plan/checks.ts'
 import { explainRunningSteps, findStepsOfLostRun } from '../../../src/runs/aftermath.ts'
-import { checkBeforeUpgrade } from '../../../src/runs/before-upgrade.ts'
+import { reportWhetherUpgradeCanStart } from '../../../src/runs/before-upgrade.ts'
 import { chooseNextNode } from '../../../src/runs/choose-node.ts'
 import { createDirectoryStore } from '../../../src/store/directory.ts'
 import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
@@ -113,7 +113,7 @@ describe('before an agent goes down', () => {
 
   test('and one that can not be asked, if a run has left a step there', async () => {
     const fake = fakeContext()
-    await updateWatchedAgents(fake.ctx, { add: ['a3'] })
+    await updateAgentsNeedingAttention(fake.ctx, { add: ['a3'] })
     for (const name of ['a2', 'a3']) fake.node(name).reachable = false
 
     expect(await next(fake, ['a1'])).toMatchObject({
@@ -146,7 +146,7 @@ test('check --before upgrade says no beside it', async () => {
   fake.node('m1').script = 'echo "Expecting to upgrade DC/OS from 2.1.1 to 2.2.1."'
   await hangOn(fake, 'm2')
 
-  const { json } = await checkBeforeUpgrade(fake.ctx, 'http://bootstrap.example/upgrade.sh')
+  const { json } = await reportWhetherUpgradeCanStart(fake.ctx, 'http://bootstrap.example/upgrade.sh')
 
   expect(json.obstacles).toContainEqual(expect.objectContaining({ says: expect.stringContaining('still runs on m2') }))
 })
@@ -171,8 +171,8 @@ test('the steps of a lost run are named, and status finds them afterwards', asyn
       ],
     }
   `)
-  expect(await findStepsOnMaster(fake.ctx, 'm1')).toMatchObject([{ run: 'old' }])
-  expect((await findLeftoversOnAgents(fake.ctx, [])).steps).toMatchObject([{ node: 'a77' }])
+  expect(await findRunningStepsOnMaster(fake.ctx, 'm1')).toMatchObject([{ run: 'old' }])
+  expect((await findRunningStepsAndOutdatedAgents(fake.ctx, [])).steps).toMatchObject([{ node: 'a77' }])
 })
 
 test('a silent step is reported each minute, and let go at the limit', async () => {
@@ -189,7 +189,7 @@ test('a silent step is reported each minute, and let go at the limit', async () 
   const said: string[] = []
   const context = { ...contextOf(), log: (text: string) => said.push(text) }
 
-  const error = await runNodeScript(fake.ctx, { node: 'm1', script: 'x', says: 'upgrade script' }, context).catch(
+  const error = await runOrReattachNodeScript(fake.ctx, { node: 'm1', script: 'x', says: 'upgrade script' }, context).catch(
     thrown => thrown,
   )
 

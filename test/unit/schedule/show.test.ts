@@ -5,9 +5,9 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { clusterFileSchema } from '../../../src/cluster/config/schema.ts'
 import { getProcessFingerprint } from '../../../src/runs/backup/previous-backup.ts'
-import { getLastBackupPath, type LastBackupRecord, writeLastBackup } from '../../../src/runs/backup/record.ts'
-import { addManagedHeader, inspectManagedFile } from '../../../src/schedule/managed-file.ts'
-import { findMissedStart } from '../../../src/schedule/schedule-health.ts'
+import { getLastBackupRecordPath, type LastBackupRecord, writeLastBackupRecord } from '../../../src/runs/backup/record.ts'
+import { addChecksumAndMetadataHeader, inspectManagedFile } from '../../../src/schedule/managed-file.ts'
+import { findMissedScheduledBackup } from '../../../src/schedule/schedule-health.ts'
 import { buildScheduleReport, formatScheduleReport, scheduleProblemsError } from '../../../src/schedule/show.ts'
 import { createDirectoryStore } from '../../../src/store/directory.ts'
 import { scratch } from '../../utils/scratch.ts'
@@ -37,7 +37,7 @@ async function host({ cron = '0 2 * * *', jitter = 600, written = at(20, 12) } =
     launcher: process.execPath,
     config,
   }
-  writeFileSync(path, addManagedHeader(facts, 'a line\n'))
+  writeFileSync(path, addChecksumAndMetadataHeader(facts, 'a line\n'))
   utimesSync(path, written, written)
   const file = clusterFileSchema.parse({
     cluster,
@@ -60,7 +60,7 @@ async function host({ cron = '0 2 * * *', jitter = 600, written = at(20, 12) } =
     problems: async (now: Date, store?: string) => (await report(now, store)).problems,
     good: (finished: Date) => takeBackupAt(createDirectoryStore(directory), cluster, '2026-11-20T02', { finished }),
     last: (of: Partial<LastBackupRecord>) =>
-      writeLastBackup(getLastBackupPath(state, cluster.name), { ...taken, ...of }),
+      writeLastBackupRecord(getLastBackupRecordPath(state, cluster.name), { ...taken, ...of }),
   }
 }
 
@@ -175,10 +175,10 @@ test('a start that was due and left no record is a problem after one night', () 
   const scheduled = { facts: { cron: '0 2 * * *', jitter: 600, system: 'cron' }, since: at(20, 12) } as const
   const last = { ...taken, ended: { at: at(23, 2, 9).toISOString(), exit: 0, code: 'DONE', what: 'taken' } }
 
-  expect(findMissedStart(last, scheduled, at(24, 2, 14))).toBeUndefined()
-  expect(findMissedStart({ ...last, ended: null }, scheduled, at(24, 2, 16))).toBeUndefined()
-  expect(findMissedStart(last, { ...scheduled, since: at(24, 2, 1) }, at(24, 12))).toBeUndefined()
-  expect(findMissedStart(last, scheduled, at(24, 2, 16))?.what).toBe(
+  expect(findMissedScheduledBackup(last, scheduled, at(24, 2, 14))).toBeUndefined()
+  expect(findMissedScheduledBackup({ ...last, ended: null }, scheduled, at(24, 2, 16))).toBeUndefined()
+  expect(findMissedScheduledBackup(last, { ...scheduled, since: at(24, 2, 1) }, at(24, 12))).toBeUndefined()
+  expect(findMissedScheduledBackup(last, scheduled, at(24, 2, 16))?.what).toBe(
     `the backup that was due ${at(24, 2).toISOString()} did not start`,
   )
 })

@@ -7,7 +7,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { parseCron } from '../../../src/formats/cron-expression.ts'
 import { parseScheduleEnvironment, renderScheduleFiles } from '../../../src/schedule/files.ts'
 import { classifyManagedFile } from '../../../src/schedule/managed-file.ts'
-import { findStartFailure } from '../../../src/schedule/start-failure.ts'
+import { findWhyScheduledBackupCannotStart } from '../../../src/schedule/start-failure.ts'
 import { scratch } from '../../utils/scratch.ts'
 
 const systems = ['cron', 'systemd'] as const
@@ -29,7 +29,7 @@ function host(system: 'cron' | 'systemd', unit = 'Result=success', journal = '')
   const line = { launcher, config, startWithin: undefined, waitIfBusy: undefined }
   const files = renderScheduleFiles({ facts, expression: parseCron(facts.cron), line, environment, mail: undefined })
   const installed = { system, files: files.map(({ path, text }) => ({ path, seen: classifyManagedFile(text) })) }
-  return { bin, launcher, config, files, environment, failure: () => findStartFailure(installed, facts) }
+  return { bin, launcher, config, files, environment, failure: () => findWhyScheduledBackupCannotStart(installed, facts) }
 }
 
 test.for(systems)('%s: the trial has the variables of the installed file', async system => {

@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { Secret } from '../../../src/base/secret.ts'
 import { createAgeDecrypter, createAgeEncrypter } from '../../../src/store/age.ts'
 import { bytesToStream, measureStream } from '../../../src/store/bytes.ts'
-import { type ObjectDecoder, verifyBackup } from '../../../src/store/verify-backup.ts'
+import { type ObjectDecoder, verifyBackupAgainstManifest } from '../../../src/store/verify-backup.ts'
 import { notInstalled, unless } from '../../utils/needs.ts'
 import { backup, freshStore, someBytes, writeSample } from './sample-backup.ts'
 
@@ -37,8 +37,8 @@ test('every object is encrypted, says so in its name, and the manifest says how'
 test('its bytes can be verified by anybody, its content by the holder of the identity only', async () => {
   const { store, identity } = await encrypted()
   const stranger = await generateX25519Identity()
-  const faults = async (level: Parameters<typeof verifyBackup>[3]['level']) =>
-    (await verifyBackup(store, 'prod', backup, { level })).findings.map(({ fault }) => fault)
+  const faults = async (level: Parameters<typeof verifyBackupAgainstManifest>[3]['level']) =>
+    (await verifyBackupAgainstManifest(store, 'prod', backup, { level })).findings.map(({ fault }) => fault)
 
   expect(await faults('stored')).toEqual([])
   expect(await faults({ decode: read, decrypt: createAgeDecrypter(new Secret(identity)) })).toEqual([])

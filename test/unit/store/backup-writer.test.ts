@@ -10,7 +10,7 @@ import { bytesToStream, readStreamToBuffer } from '../../../src/store/bytes.ts'
 import { openCatalog } from '../../../src/store/catalog.ts'
 import { parseManifest } from '../../../src/store/manifest.ts'
 import type { Store } from '../../../src/store/store.ts'
-import { verifyBackup } from '../../../src/store/verify-backup.ts'
+import { verifyBackupAgainstManifest } from '../../../src/store/verify-backup.ts'
 import { keys } from './conformance.ts'
 import { contentOf } from './content-of.ts'
 import { listBackups } from './list-backups.ts'
@@ -188,7 +188,7 @@ test('a finished backup is never written to, committed over, cleared away or dis
   await expect(late.discard()).rejects.toThrow(finished)
 
   expect((await listBackups(store, cluster)).whole).toEqual([manifest])
-  expect((await verifyBackup(store, 'prod', backup, { level: 'stored' })).findings).toEqual([])
+  expect((await verifyBackupAgainstManifest(store, 'prod', backup, { level: 'stored' })).findings).toEqual([])
 })
 
 test('of two writers that finish at the same moment, the second neither replaces the manifest nor discards the backup', async () => {

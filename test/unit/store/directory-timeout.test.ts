@@ -48,14 +48,14 @@ test('the process ends with its exit code, although a thread hangs in the kernel
   writeFileSync(
     script,
     `import { readFile } from 'node:fs/promises'
-import { exitDespitePendingCalls } from '${source}/base/pending-calls.ts'
+import { exitEvenIfStoreCallsHang } from '${source}/base/pending-calls.ts'
 import { bytesToStream } from '${source}/store/bytes.ts'
 import { createDirectoryStore } from '${source}/store/directory.ts'
 import { createHungMountGuard } from '${source}/store/directory-timeout.ts'
 const store = createDirectoryStore('${folder}', () => readFile('${pipe}'), createHungMountGuard('share', 1))
 await store.put('a', bytesToStream(Buffer.from('x'))).catch(error => console.log(error.message))
 process.exitCode = 4
-exitDespitePendingCalls()`,
+exitEvenIfStoreCallsHang()`,
   )
 
   const ended = spawnSync(process.execPath, [script], { encoding: 'utf8', timeout: hangLimitMs, killSignal: 'SIGKILL' })

@@ -11,7 +11,7 @@ import {
 import { afterAll, describe, expect, test } from 'vitest'
 import { deleteBackup } from '../../../src/store/backup-folder.ts'
 import { bytesToStream, measureStream } from '../../../src/store/bytes.ts'
-import { verifyBackup } from '../../../src/store/verify-backup.ts'
+import { verifyBackupAgainstManifest } from '../../../src/store/verify-backup.ts'
 import { keys } from './conformance.ts'
 import { shortPatience } from './double-store.ts'
 import { listBackups } from './list-backups.ts'
@@ -198,12 +198,12 @@ export async function keepsThePromisesOfS3(
       const level = {
         decode: async (_: unknown, plain: AsyncIterable<Uint8Array>) => void (await measureStream(plain)),
       }
-      expect(await verifyBackup(store, 'prod', backup, { level })).toMatchObject({ findings: [], objects: 3 })
+      expect(await verifyBackupAgainstManifest(store, 'prod', backup, { level })).toMatchObject({ findings: [], objects: 3 })
       expect((await listBackups(store, cluster)).whole).toEqual([manifest])
 
       await store.put(`prod/${backup}/mesos/registry.json.zst`, bytesToStream(Buffer.from('short')))
 
-      const { findings } = await verifyBackup(store, 'prod', backup, { level })
+      const { findings } = await verifyBackupAgainstManifest(store, 'prod', backup, { level })
       expect(findings).toMatchObject([{ object: 'mesos/registry.json.zst', fault: 'truncated' }])
       await deleteBackup(store, cluster, backup)
       expect(await keys(store, '')).toEqual([])

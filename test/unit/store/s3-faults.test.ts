@@ -6,7 +6,7 @@ import { deleteBackupFolder } from '../../../src/store/backup-folder.ts'
 import { bytesToStream, readStreamToBuffer } from '../../../src/store/bytes.ts'
 import { readBackupObject } from '../../../src/store/open-object.ts'
 import type { Store } from '../../../src/store/store.ts'
-import { verifyBackup } from '../../../src/store/verify-backup.ts'
+import { verifyBackupAgainstManifest } from '../../../src/store/verify-backup.ts'
 import type { Fault } from '../../utils/s3-double/faults.ts'
 import type { Operation } from '../../utils/s3-double/route.ts'
 import { keys } from './conformance.ts'
@@ -296,7 +296,7 @@ describe('a server that lies', () => {
     const { manifest } = await writeSample(store)
     double.inject({ fault, on: 'GetObject', key: 'registry' })
 
-    const { findings } = await verifyBackup(store, 'prod', backup, { level: 'stored' })
+    const { findings } = await verifyBackupAgainstManifest(store, 'prod', backup, { level: 'stored' })
 
     expect(findings).toMatchObject([{ object: 'mesos/registry.json.zst', fault: told }])
     const registry = manifest.objects.find(({ name }) => name.includes('registry'))
@@ -342,7 +342,7 @@ test('wherever the store is lost in the middle of a backup, the earlier one stay
     if (taken === undefined) lost++
     const store = await open()
     for (const { backup: visible } of (await listBackups(store, cluster)).whole)
-      expect((await verifyBackup(store, 'prod', visible, { level: 'stored' })).findings, `${from}`).toEqual([])
+      expect((await verifyBackupAgainstManifest(store, 'prod', visible, { level: 'stored' })).findings, `${from}`).toEqual([])
     await deleteBackupFolder(store, `prod/${id}/`)
   }
 

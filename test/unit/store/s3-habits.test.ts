@@ -6,7 +6,7 @@ import { formatBackupTable } from '../../../src/backup/read/report.ts'
 import { getBackupCatalog } from '../../../src/cluster/discovery/newest-backup.ts'
 import { bytesToStream } from '../../../src/store/bytes.ts'
 import type { S3Options } from '../../../src/store/s3-options.ts'
-import { verifyBackup } from '../../../src/store/verify-backup.ts'
+import { verifyBackupAgainstManifest } from '../../../src/store/verify-backup.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
 import type { Habit } from '../../utils/s3-double/habits.ts'
 import { type S3Double, type S3DoubleOptions, startS3Double } from '../../utils/s3-double/s3-double.ts'
@@ -69,7 +69,7 @@ test('a backup in Glacier is listed as archived and kept, and reading it says wh
     expect.stringMatching(/^Before anything is deleted/),
     `${oldest} is kept: it is archived`,
   ])
-  await expect(verifyBackup(store, 'orchard', oldest, { level: 'stored' })).rejects.toMatchObject({
+  await expect(verifyBackupAgainstManifest(store, 'orchard', oldest, { level: 'stored' })).rejects.toMatchObject({
     trouble: 'archived',
     remedy: expect.stringContaining('restore-object'),
   })
@@ -113,7 +113,7 @@ test('GetObject and ListBucket are enough to list and verify', async () => {
   double.habits.add('read only')
 
   expect((await examine()).assessed).toHaveLength(3)
-  expect(await verifyBackup(store, 'orchard', oldest, { level: 'stored' })).toMatchObject({ findings: [] })
+  expect(await verifyBackupAgainstManifest(store, 'orchard', oldest, { level: 'stored' })).toMatchObject({ findings: [] })
 })
 
 test('a list that the server does not continue is an error, not a short list', async () => {

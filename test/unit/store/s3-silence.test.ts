@@ -6,7 +6,7 @@ import { Secret } from '../../../src/base/secret.ts'
 import { bytesToStream } from '../../../src/store/bytes.ts'
 import { createS3Client } from '../../../src/store/s3-options.ts'
 import { defaultS3Timeouts } from '../../../src/store/s3-retry.ts'
-import { StoreSilentError, sendUnlessSilent } from '../../../src/store/s3-silence.ts'
+import { StoreSilentError, sendUnlessServerStoppedAnswering } from '../../../src/store/s3-silence.ts'
 import { addressOf, doubleStore, impatient, shortPatience } from './double-store.ts'
 
 describe('with the usual limits, on a fake clock', () => {
@@ -27,7 +27,7 @@ describe('with the usual limits, on a fake clock', () => {
   async function request(...attempts: readonly Attempt[]): Promise<'answered' | 'failed'> {
     for (let count = 0; count < defaultS3Timeouts.attempts; count++) {
       const [outcome, seconds] = attempts[count] ?? attempts.at(-1) ?? unanswered
-      const error = await sendUnlessSilent(server, defaultS3Timeouts, signal => {
+      const error = await sendUnlessServerStoppedAnswering(server, defaultS3Timeouts, signal => {
         const { promise, resolve, reject } = Promise.withResolvers<undefined>()
         const timeout = Object.assign(new Error('timed out'), { name: 'TimeoutError' })
         setTimeout(() => (outcome === 'answer' ? resolve(undefined) : reject(timeout)), seconds * 1000)

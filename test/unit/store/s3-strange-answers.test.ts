@@ -4,8 +4,8 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { openStore } from '../../../src/cluster/context/open-store.ts'
-import { switchStore } from '../../../src/cluster/context/stores.ts'
-import { assessBackupLocation } from '../../../src/health/backup-location.ts'
+import { getContextForStore } from '../../../src/cluster/context/stores.ts'
+import { assessBackupStoreSafety } from '../../../src/health/backup-location.ts'
 import { fakeContext } from '../../utils/fake-world.ts'
 
 async function mockServer(answer: (url: URL) => string, { status = 200, more = {}, hasCopy = false } = {}) {
@@ -66,7 +66,7 @@ const objectLock = { mode: 'COMPLIANCE', days: 30 }
 test.for([{}, { objectLock }])('suspended versioning is not safe, with %j', async more => {
   const { ctx } = await mockServer(versioning('Suspended'), { more })
 
-  expect(await assessBackupLocation(ctx)).toEqual({
+  expect(await assessBackupStoreSafety(ctx)).toEqual({
     saw: expect.stringContaining('is suspended'),
     remedy: 'switch on versioning for the bucket',
   })
@@ -75,7 +75,7 @@ test.for([{}, { objectLock }])('suspended versioning is not safe, with %j', asyn
 test('Object Lock keeps versions: it does not refuse to delete', async () => {
   const { ctx } = await mockServer(versioning('Enabled'), { more: { objectLock } })
 
-  expect(await assessBackupLocation(ctx)).toEqual({
+  expect(await assessBackupStoreSafety(ctx)).toEqual({
     saw: expect.stringContaining('keeps locked versions of what is deleted'),
   })
 })
@@ -85,7 +85,7 @@ test.for([
   [400, 'AuthorizationHeaderMalformed', 'copies.offsite.s3.region'],
 ] as const)('advice about %i %s of a second store names %s', async ([status, code, key]) => {
   const { ctx } = await mockServer(() => `<Error><Code>${code}</Code></Error>`, { status, hasCopy: true })
-  const store = await switchStore(ctx, 'offsite').store()
+  const store = await getContextForStore(ctx, 'offsite').store()
 
   await expect(Array.fromAsync(store.list('lab/'))).rejects.toMatchObject({ remedy: expect.stringContaining(key) })
 })

@@ -4,7 +4,7 @@ import { readFile, rm, truncate, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { readStreamToBuffer } from '../../../src/store/bytes.ts'
-import { type ObjectDecoder, verifyBackup } from '../../../src/store/verify-backup.ts'
+import { type ObjectDecoder, verifyBackupAgainstManifest } from '../../../src/store/verify-backup.ts'
 import { listBackups } from './list-backups.ts'
 import { backup, cluster, freshStore, writeSample } from './sample-backup.ts'
 
@@ -14,7 +14,7 @@ async function sample() {
   const { manifest } = await writeSample(store)
   const path = (name: string) => join(store.where, 'prod', backup, name)
   const verify = (level: 'stored' | { decode: ObjectDecoder } = 'stored') =>
-    verifyBackup(store, 'prod', backup, { level })
+    verifyBackupAgainstManifest(store, 'prod', backup, { level })
   const change = async (name: string, how: (bytes: Buffer) => Buffer) =>
     writeFile(path(name), how(await readFile(path(name))))
   return { store, manifest, path, verify, change }
@@ -149,14 +149,14 @@ test('a store that fails while it is read is an error, not a verdict about the b
       key.endsWith('manifest.json') ? store.get(key) : Promise.reject(new Error('unreachable')),
   }
 
-  await expect(verifyBackup(failing, 'prod', backup, { level: 'stored' })).rejects.toThrow('unreachable')
+  await expect(verifyBackupAgainstManifest(failing, 'prod', backup, { level: 'stored' })).rejects.toThrow('unreachable')
 })
 
 test('progress counts up to the whole', async () => {
   const { store, manifest } = await sample()
   const seen: number[] = []
 
-  await verifyBackup(store, 'prod', backup, { level: 'stored', progress: ({ bytes }) => seen.push(bytes) })
+  await verifyBackupAgainstManifest(store, 'prod', backup, { level: 'stored', progress: ({ bytes }) => seen.push(bytes) })
 
   expect(seen).toHaveLength(3)
   expect(seen.at(-1)).toBe(manifest.objects.reduce((sum, { bytes }) => sum + bytes, 0))

@@ -4,7 +4,7 @@ import { findMissingBackups } from '../../../src/backup/copy/missing.ts'
 import { formatPruneTable, planPrune } from '../../../src/backup/prune/plan.ts'
 import { resolveBackupName } from '../../../src/backup/read/find-backup.ts'
 import { formatBackupTable } from '../../../src/backup/read/report.ts'
-import { chooseClockOffsetMs, describeClockSkew, getBackupTime } from '../../../src/cluster/discovery/backup-time.ts'
+import { chooseClockOffsetMs, describeClockSkew, getSkewCorrectedBackupTime } from '../../../src/cluster/discovery/backup-time.ts'
 import { getBackupCatalog } from '../../../src/cluster/discovery/newest-backup.ts'
 import { freshBackupCheck } from '../../../src/cluster/gates/backup-fresh.ts'
 import { formatBackupStatus, getBackupStatus } from '../../../src/health/backup-status.ts'
@@ -221,7 +221,7 @@ describe('a new backup is dated by', () => {
     const host = async (name: string) => ({ run: async () => ({ stdout: `${(clocks[name] ?? 0) / 1000}\n` }) })
     const ctx = { ...plain, hosts: { host }, atLogin: new Map(Object.keys(clocks).map(name => [name, {}])) } as never
 
-    expect(await getBackupTime(ctx)).toEqual(new Date(trueMs))
+    expect(await getSkewCorrectedBackupTime(ctx)).toEqual(new Date(trueMs))
     expect(await describeClockSkew(ctx)).toContain("This host's clock is 30 d behind")
   })
 })

@@ -12,7 +12,7 @@ import type { DataTree } from '../../../formats/zookeeper/data-tree.ts'
 import { isSameZnodeData, znodeStatFields } from '../../../formats/zookeeper/diff-states.ts'
 import { type ByteString, decodeZookeeperText } from '../../../formats/zookeeper/jute.ts'
 import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
-import type { ReplayRules } from '../../../formats/zookeeper/replay.ts'
+import type { ReplayRulesVersion } from '../../../formats/zookeeper/replay.ts'
 import { getClientVisibleOwner, type Znode } from '../../../formats/zookeeper/tree.ts'
 import { scratchSuperUserAuth } from './scratch-server.ts'
 
@@ -50,7 +50,7 @@ const sessionMs = 90_000
  * doesn't have.
  * @throws Error if the server changed its state by itself, or the connection breaks
  */
-export async function compareScratchServer(
+export async function compareScratchZookeeperWithBackup(
   connection: Duplex,
   { state, zxid, progress }: CompareOptions,
 ): Promise<ScratchServerComparison> {
@@ -121,7 +121,7 @@ interface Field {
 }
 
 /** Yields the fields that differ. A missing znode counts as one field. */
-function* differingFields(znode: Znode, served: Znode | undefined, rules: ReplayRules): Generator<Field> {
+function* differingFields(znode: Znode, served: Znode | undefined, rules: ReplayRulesVersion): Generator<Field> {
   if (!served) {
     yield { field: 'znode', saw: 'nothing there', wanted: 'a znode' }
     return

@@ -1,10 +1,10 @@
 // Marathon's rules for health checks, checks and readiness checks.
-import type { DefinitionNode } from '../located-value.ts'
-import { causesServerError, type DefinitionDraft, pluckField, reportedAtRoot } from './draft.ts'
+import type { DefinitionValueWithPath } from '../located-value.ts'
+import { issueCausesHttp500, type DefinitionUnderValidation, pluckFieldFromEachItem, issueReportedAtDefinitionRoot } from './draft.ts'
 import { getAppPorts } from './networks.ts'
-import { type FieldShapes, shape } from './shape.ts'
+import { type FieldShapes, fieldShapeBuilders } from './shape.ts'
 
-const { count, either, flag, int, list, name, object, path, port, portName, requiredText, set, text, word } = shape
+const { count, either, flag, int, list, name, object, path, port, portName, requiredText, set, text, word } = fieldShapeBuilders
 
 export const commandFieldShape = either(
   command =>
@@ -24,7 +24,7 @@ const times = {
 const tolerance = { gracePeriodSeconds: count({ default: 300 }), maxConsecutiveFailures: count({ default: 3 }) }
 const target = { portIndex: port(), port: port() }
 
-export const appCheckFields: FieldShapes = {
+export const appHealthCheckFieldShapes: FieldShapes = {
   healthChecks: set(
     object({
       protocol: word(['HTTP', 'HTTPS', 'TCP', 'COMMAND', 'MESOS_TCP', 'MESOS_HTTP', 'MESOS_HTTPS'], {
@@ -61,7 +61,7 @@ export const appCheckFields: FieldShapes = {
 const endpoint = name({ required: true })
 const podCheck = { http: object({ endpoint, path: path(), scheme }), tcp: object({ endpoint }), exec, ...times }
 
-export const podCheckFields: FieldShapes = {
+export const podHealthCheckFieldShapes: FieldShapes = {
   healthCheck: object({ ...podCheck, ...tolerance }),
   check: object(podCheck),
 }
@@ -70,10 +70,10 @@ export const podCheckFields: FieldShapes = {
  * Returns the health checks that name no port or command. Marathon gives them `portIndex` 0, at the latest with the
  * next PUT or restart.
  */
-export const findHealthChecksWithoutPort = (app: Pick<DefinitionNode, 'at'>): readonly DefinitionNode[] =>
+export const findHealthChecksWithoutPort = (app: Pick<DefinitionValueWithPath, 'at'>): readonly DefinitionValueWithPath[] =>
   app.at('healthChecks').items.filter(check => !['command', 'port', 'portIndex'].some(name => check.at(name).isThere))
 
-export function validateAppChecks(draft: DefinitionDraft): void {
+export function validateAppChecks(draft: DefinitionUnderValidation): void {
   const { written } = draft
   const hasMappings =
     draft.at('container', 'portMappings').isThere &&
@@ -91,12 +91,12 @@ export function validateAppChecks(draft: DefinitionDraft): void {
   for (const check of checks.items) healthCheck(draft, check)
   const byMesos = checks.items.filter(check => check.at('protocol').text?.startsWith('MESOS'))
   if (new Set(byMesos.map(({ value }) => JSON.stringify(value))).size > 1)
-    draft.refuse(checks, 'AppDefinition can contain at most one Mesos health check', 'keep one of them', reportedAtRoot)
+    draft.refuse(checks, 'AppDefinition can contain at most one Mesos health check', 'keep one of them', issueReportedAtDefinitionRoot)
   if (draft.at('check').isThere) generalCheck(draft, draft.at('check'))
   readinessChecks(draft, draft.at('readinessChecks'))
 }
 
-function checkPort(draft: DefinitionDraft, check: DefinitionNode, subject: string, reportedAt = check.path): void {
+function checkPort(draft: DefinitionUnderValidation, check: DefinitionValueWithPath, subject: string, reportedAt = check.path): void {
   const [index, ports] = [check.at('portIndex').number, getAppPorts(draft).length]
   if (index === undefined ? check.at('port').isThere || ports === 1 : index < ports) return
   const advice =
@@ -112,7 +112,7 @@ function checkPort(draft: DefinitionDraft, check: DefinitionNode, subject: strin
   )
 }
 
-function healthCheck(draft: DefinitionDraft, check: DefinitionNode): void {
+function healthCheck(draft: DefinitionUnderValidation, check: DefinitionValueWithPath): void {
   const { text: protocol = '' } = check.at('protocol')
   const [hasCommand, where] = [check.at('command').isThere, `in a check by ${protocol}`]
   if (
@@ -125,20 +125,20 @@ function healthCheck(draft: DefinitionDraft, check: DefinitionNode): void {
       'remove "ipProtocol"',
     )
   if (hasCommand && (check.at('path').isThere || check.at('port').isThere))
-    draft.refuse(check, 'Invalid combination of HealthCheck parameters', 'remove "path" and "port"', causesServerError)
+    draft.refuse(check, 'Invalid combination of HealthCheck parameters', 'remove "path" and "port"', issueCausesHttp500)
   else if (hasCommand && protocol !== 'COMMAND')
     draft.refuse(
       check,
       `illegal protocol ${protocol} specified with command`,
       'write "protocol": "COMMAND"',
-      causesServerError,
+      issueCausesHttp500,
     )
   else if (!hasCommand && protocol === 'COMMAND')
     draft.refuse(
       check,
       'illegal protocol COMMAND for non-command health check',
       'add "command": {"value": …}',
-      causesServerError,
+      issueCausesHttp500,
     )
   else if (hasCommand) draft.ignore(check.at('portIndex'), where)
   else checkPort(draft, check, 'Health check port indices')
@@ -147,11 +147,11 @@ function healthCheck(draft: DefinitionDraft, check: DefinitionNode): void {
   draft.ignore(check.at('ignoreHttp1xx'), where, 'remove it', protocol.startsWith('HTTP') ? false : undefined)
 }
 
-const getCheckMethods = (check: DefinitionNode): readonly DefinitionNode[] =>
-  ['http', 'tcp', 'exec'].flatMap(way => pluckField([check], way))
+const getCheckMethods = (check: DefinitionValueWithPath): readonly DefinitionValueWithPath[] =>
+  ['http', 'tcp', 'exec'].flatMap(way => pluckFieldFromEachItem([check], way))
 const oneMethodAdvice = 'write exactly one of "http", "tcp" and "exec"'
 
-function generalCheck(draft: DefinitionDraft, check: DefinitionNode): void {
+function generalCheck(draft: DefinitionUnderValidation, check: DefinitionValueWithPath): void {
   const argv = check.at('exec', 'command', 'argv')
   const [way, ...more] = getCheckMethods(check)
   if (!way || more.length > 0)
@@ -159,7 +159,7 @@ function generalCheck(draft: DefinitionDraft, check: DefinitionNode): void {
       check,
       'illegal RAML Check: expected one of http, tcp or exec checks',
       oneMethodAdvice,
-      causesServerError,
+      issueCausesHttp500,
     )
   else if (!check.at('exec').isThere) checkPort(draft, way, 'check port index')
   if (draft.at('container', 'type').text === 'DOCKER')
@@ -167,7 +167,7 @@ function generalCheck(draft: DefinitionDraft, check: DefinitionNode): void {
       check,
       "AppDefinition must not use 'checks' if using docker",
       'use "healthChecks", or "type": "MESOS"',
-      reportedAtRoot,
+      issueReportedAtDefinitionRoot,
     )
   if (argv.isThere)
     draft.refuse(
@@ -181,7 +181,7 @@ function generalCheck(draft: DefinitionDraft, check: DefinitionNode): void {
     )
 }
 
-function checkTimeout(draft: DefinitionDraft, check: DefinitionNode): void {
+function checkTimeout(draft: DefinitionUnderValidation, check: DefinitionValueWithPath): void {
   const [timeout, interval] = [check.at('timeoutSeconds'), check.at('intervalSeconds').number ?? Infinity]
   if ((timeout.number ?? 0) >= interval)
     draft.refuse(
@@ -191,7 +191,7 @@ function checkTimeout(draft: DefinitionDraft, check: DefinitionNode): void {
     )
 }
 
-function readinessChecks(draft: DefinitionDraft, checks: DefinitionNode): void {
+function readinessChecks(draft: DefinitionUnderValidation, checks: DefinitionValueWithPath): void {
   const { items, path } = checks
   if (items.length > 1)
     draft.refuse(checks, `got ${items.length}, expected 1 or less`, 'keep one of them', {
@@ -209,7 +209,7 @@ function readinessChecks(draft: DefinitionDraft, checks: DefinitionNode): void {
   }
 }
 
-export function validatePodChecks(draft: DefinitionDraft): void {
+export function validatePodChecks(draft: DefinitionUnderValidation): void {
   for (const container of draft.at('containers').items) {
     draft.ignore(container.at('check'), 'in a pod', 'use "healthCheck"')
     const check = container.at('healthCheck')
@@ -217,7 +217,7 @@ export function validatePodChecks(draft: DefinitionDraft): void {
     checkTimeout(draft, check)
     if (getCheckMethods(check).length !== 1)
       draft.refuse(check, 'Only one of http, tcp, or command may be specified', oneMethodAdvice)
-    for (const at of pluckField(getCheckMethods(check), 'endpoint'))
+    for (const at of pluckFieldFromEachItem(getCheckMethods(check), 'endpoint'))
       if (!container.at('endpoints').items.some(each => each.at('name').text === at.text))
         draft.refuse(at, 'contained in the container endpoints', 'add it to "endpoints"', {
           message: `The container has no endpoint ${at.text}.`,

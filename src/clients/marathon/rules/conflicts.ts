@@ -1,6 +1,6 @@
 // Finds definitions that Marathon rejects because they conflict with other apps, pods or groups.
 import { getAncestorGroupIds, getParentGroupId } from '../ids.ts'
-import { DefinitionNode } from '../located-value.ts'
+import { DefinitionValueWithPath } from '../located-value.ts'
 import type { DefinitionIssue } from './definition-issue.ts'
 import type { AppOrPodKind } from './interpret.ts'
 import { getVolumesOfType } from './volumes.ts'
@@ -52,10 +52,10 @@ function* findIdConflicts(all: readonly Member[]): Iterable<DefinitionConflict> 
 }
 
 function* findVolumeConflicts(all: readonly Member[]): Iterable<DefinitionConflict> {
-  const isShared = (external: DefinitionNode) =>
+  const isShared = (external: DefinitionValueWithPath) =>
     external.at('shared').value === true || external.at('options', 'capability', 'accessMode').text?.startsWith('MULTI')
   const used = all.flatMap(({ id, definition }) =>
-    getVolumesOfType(new DefinitionNode(definition), 'external')
+    getVolumesOfType(new DefinitionValueWithPath(definition), 'external')
       .map(volume => ({ id, external: volume.at('external') }))
       .filter(({ external }) => !isShared(external)),
   )

@@ -1,15 +1,15 @@
 // Marathon's rules for placement constraints.
-import type { DefinitionNode } from '../located-value.ts'
-import { causesServerError, type DefinitionDraft } from './draft.ts'
-import { shape } from './shape.ts'
+import type { DefinitionValueWithPath } from '../located-value.ts'
+import { issueCausesHttp500, type DefinitionUnderValidation } from './draft.ts'
+import { fieldShapeBuilders } from './shape.ts'
 
-const { list, object, set, text, word } = shape
+const { list, object, set, text, word } = fieldShapeBuilders
 
 const operators = ['UNIQUE', 'CLUSTER', 'GROUP_BY', 'LIKE', 'MAX_PER', 'UNLIKE', 'IS']
 
-export const appConstraintsField = set(list(text()))
+export const appConstraintsFieldShape = set(list(text()))
 
-export const podConstraintsField = set(
+export const podConstraintsFieldShape = set(
   object(
     { fieldName: text({ required: true }), operator: word(operators, { required: true }), value: text() },
     { strict: true },
@@ -66,15 +66,15 @@ function mistakeIn(field: string | undefined, operator: string, value: string | 
 }
 
 function refuse(
-  draft: DefinitionDraft,
-  at: DefinitionNode,
+  draft: DefinitionUnderValidation,
+  at: DefinitionValueWithPath,
   [reason, advice, message]: Mistake,
   reportedAt = at.path,
 ): void {
   draft.refuse(at, reason, advice, { reportedAt, ...(message ? { message } : {}) })
 }
 
-export function validateAppConstraints(draft: DefinitionDraft): void {
+export function validateAppConstraints(draft: DefinitionUnderValidation): void {
   const { items, path } = draft.at('constraints')
   for (const at of items) {
     const parts = at.items.map(({ text }) => text)
@@ -87,13 +87,13 @@ export function validateAppConstraints(draft: DefinitionDraft): void {
     else if (operator !== written && Array.isArray(at.value)) {
       // The operator is the only keyword that Marathon treats as case-sensitive. The constraint's meaning is still
       // clear, so correct it.
-      draft.refuse(at, `illegal constraint specification ${parts.join(',')}`, `write "${operator}"`, causesServerError)
+      draft.refuse(at, `illegal constraint specification ${parts.join(',')}`, `write "${operator}"`, issueCausesHttp500)
       at.value[1] = operator
     }
   }
 }
 
-export function validatePodConstraints(draft: DefinitionDraft): void {
+export function validatePodConstraints(draft: DefinitionUnderValidation): void {
   for (const at of draft.at('scheduling', 'placement', 'constraints').items) {
     const mistake = mistakeIn(at.at('fieldName').text, at.at('operator').text ?? '', at.at('value').text)
     if (mistake) refuse(draft, at, mistake)

@@ -1,13 +1,13 @@
 // Marathon's rules for commands, images, downloads and resources.
-import type { DefinitionNode } from '../located-value.ts'
-import { commandFieldShape, podCheckFields } from './checks.ts'
-import { type DefinitionDraft, formatScalaDouble, pluckField, reportedAtRoot } from './draft.ts'
-import { endpointsField, portMappingsField } from './networks.ts'
-import { podEnvironmentField, validateSecretReference } from './secrets.ts'
-import { type FieldShapes, isNullOrEmpty, shape } from './shape.ts'
-import { appVolumesField, volumeMountsField } from './volumes.ts'
+import type { DefinitionValueWithPath } from '../located-value.ts'
+import { commandFieldShape, podHealthCheckFieldShapes } from './checks.ts'
+import { type DefinitionUnderValidation, formatScalaDouble, pluckFieldFromEachItem, issueReportedAtDefinitionRoot } from './draft.ts'
+import { podEndpointsFieldShape, portMappingsFieldShape } from './networks.ts'
+import { podEnvironmentFieldShape, validateSecretReference } from './secrets.ts'
+import { type FieldShapes, isNullOrEmpty, fieldShapeBuilders } from './shape.ts'
+import { appVolumesFieldShape, volumeMountsFieldShape } from './volumes.ts'
 
-const { amount, count, either, flag, int, labels, list, name, object, path, requiredText, text, word } = shape
+const { amount, count, either, flag, int, labels, list, name, object, path, requiredText, text, word } = fieldShapeBuilders
 const required = { required: true } as const
 const off = flag({ default: false })
 
@@ -38,7 +38,7 @@ const linuxInfo = object(
   { since: 8 },
 )
 
-export const appContainerFields: FieldShapes = {
+export const appContainerFieldShapes: FieldShapes = {
   cmd: text({ min: 1 }),
   args: list(text()),
   user: text(),
@@ -62,15 +62,15 @@ export const appContainerFields: FieldShapes = {
       pullConfig,
       credential: object({ principal: text(required), secret: text() }),
       network: word(['BRIDGE', 'HOST', 'NONE', 'USER']),
-      portMappings: portMappingsField,
+      portMappings: portMappingsFieldShape,
     }),
-    volumes: appVolumesField,
-    portMappings: portMappingsField,
+    volumes: appVolumesFieldShape,
+    portMappings: portMappingsFieldShape,
     linuxInfo,
   }),
 }
 
-export const podContainerFields: FieldShapes = {
+export const podContainerFieldShapes: FieldShapes = {
   user: text(),
   executorResources: object(executorResourceFields, { default: {} }),
   linuxInfo: { ...linuxInfo, since: 9 },
@@ -88,10 +88,10 @@ export const podContainerFields: FieldShapes = {
         forcePull: flag(),
         labels: labels(),
       }),
-      endpoints: endpointsField,
-      environment: podEnvironmentField,
-      volumeMounts: volumeMountsField,
-      ...podCheckFields,
+      endpoints: podEndpointsFieldShape,
+      environment: podEnvironmentFieldShape,
+      volumeMounts: volumeMountsFieldShape,
+      ...podHealthCheckFieldShapes,
       artifacts,
       labels: labels(),
       lifecycle: object({ killGracePeriodSeconds: amount() }),
@@ -105,7 +105,7 @@ export const podContainerFields: FieldShapes = {
 
 const unknownSecret = 'pullConfig.secret must refer to an existing secret'
 
-export function validateAppContainer(draft: DefinitionDraft): void {
+export function validateAppContainer(draft: DefinitionUnderValidation): void {
   const [cmd, args, container] = [draft.at('cmd'), draft.at('args'), draft.at('container')]
   const docker = container.at('docker')
   if (cmd.isThere ? args.isThere : !args.isThere && !docker.isThere)
@@ -114,14 +114,14 @@ export function validateAppContainer(draft: DefinitionDraft): void {
       "AppDefinition must either contain one of 'cmd' or 'args', and/or a 'container'.",
       cmd.isThere ? 'keep one of them' : 'add one of them',
       {
-        ...reportedAtRoot,
+        ...issueReportedAtDefinitionRoot,
         message: cmd.isThere
           ? 'Marathon refuses cmd and args together.'
           : 'There is nothing to run: no cmd, no args and no container with an image.',
       },
     )
   if (cmd.text?.length === 1)
-    draft.refuse(cmd, 'must not be an empty string', 'write at least two characters', reportedAtRoot)
+    draft.refuse(cmd, 'must not be an empty string', 'write at least two characters', issueReportedAtDefinitionRoot)
   if (docker.at('credential').isThere)
     draft.refuse(docker.at('credential'), 'must be empty', 'use "pullConfig" with a secret')
   if (container.at('type').text === 'DOCKER') dockerEngine(draft, container)
@@ -131,17 +131,17 @@ export function validateAppContainer(draft: DefinitionDraft): void {
   downloads(draft)
 }
 
-function dockerEngine(draft: DefinitionDraft, container: DefinitionNode): void {
+function dockerEngine(draft: DefinitionUnderValidation, container: DefinitionValueWithPath): void {
   const [docker, advice] = [container.at('docker'), 'write "type": "MESOS" in the container']
   if (!docker.isThere) draft.refuse(docker, 'not defined', `add "docker": {"image": …}, or ${advice}`)
   if (docker.at('pullConfig').isThere)
     draft.refuse(docker.at('pullConfig'), 'pullConfig is not supported with Docker containerizer', advice)
   if (draft.at('gpus').number)
-    draft.refuse(draft.at('gpus'), 'GPU resources only work with the Mesos containerizer', advice, reportedAtRoot)
+    draft.refuse(draft.at('gpus'), 'GPU resources only work with the Mesos containerizer', advice, issueReportedAtDefinitionRoot)
   draft.ignore(container.at('linuxInfo'), 'in a DOCKER container', advice)
 }
 
-function mesosEngine(draft: DefinitionDraft, container: DefinitionNode): void {
+function mesosEngine(draft: DefinitionUnderValidation, container: DefinitionValueWithPath): void {
   const [docker, advice] = [container.at('docker'), 'remove it, or write "type": "DOCKER" in the container']
   for (const at of [docker.at('network'), docker.at('portMappings')])
     if (at.isThere) draft.refuse(at, 'must be empty', 'use "networks" and "container.portMappings"')
@@ -151,7 +151,7 @@ function mesosEngine(draft: DefinitionDraft, container: DefinitionNode): void {
   draft.ignore(docker.at('privileged'), 'in a MESOS container', advice, false)
 }
 
-function checkLinuxInfo(draft: DefinitionDraft, info: DefinitionNode): void {
+function checkLinuxInfo(draft: DefinitionUnderValidation, info: DefinitionValueWithPath): void {
   const [seccomp, ipc] = [info.at('seccomp'), info.at('ipcInfo')]
   const hasProfile = seccomp.at('profileName').isThere
   if (seccomp.at('unconfined').value === hasProfile)
@@ -164,7 +164,7 @@ function checkLinuxInfo(draft: DefinitionDraft, info: DefinitionNode): void {
     draft.refuse(ipc, 'ipcInfo shmSize can NOT be set when mode is SHARE_PARENT', 'remove "shmSize"')
 }
 
-function checkLimits(draft: DefinitionDraft, limits: DefinitionNode, requests: DefinitionNode): void {
+function checkLimits(draft: DefinitionUnderValidation, limits: DefinitionValueWithPath, requests: DefinitionValueWithPath): void {
   for (const [name, at] of limits.fields) {
     const request = requests.at(name).number ?? 0
     const advice = `write "unlimited", or ${request} or more`
@@ -188,9 +188,9 @@ export const uriToFetchEntry = (uri: string): { readonly uri: string; readonly e
 /** Matches the strings that java.net.URI rejects. */
 const invalidUriPattern = /[\s{}<>"|\\^`]|%(?![\da-f]{2})|#.*#|^:|^\w+:\/\/[^/]*\/[^?#]*[[\]]/i
 
-function downloads(draft: DefinitionDraft): void {
+function downloads(draft: DefinitionUnderValidation): void {
   const [uris, fetch] = [draft.at('uris'), draft.at('fetch')]
-  for (const at of [...uris.items, ...pluckField(fetch.items, 'uri')])
+  for (const at of [...uris.items, ...pluckFieldFromEachItem(fetch.items, 'uri')])
     if (invalidUriPattern.test(at.text ?? ''))
       draft.refuse(at, 'URI has invalid syntax.', 'escape special characters, such as %20 for a space')
   if (!uris.isThere) return
@@ -202,10 +202,10 @@ function downloads(draft: DefinitionDraft): void {
   draft.set(uris, undefined)
 }
 
-export function validatePodContainers(draft: DefinitionDraft): void {
+export function validatePodContainers(draft: DefinitionUnderValidation): void {
   const { items: containers, path } = draft.at('containers')
   const seccomp = draft.at('linuxInfo', 'seccomp')
-  draft.refuseRepeated(pluckField(containers, 'name'), 'container names must be unique', path)
+  draft.refuseRepeated(pluckFieldFromEachItem(containers, 'name'), 'container names must be unique', path)
   if (draft.at('user').text === '') draft.refuse(draft.at('user'), 'must not be empty', 'remove it')
   if (seccomp.isThere)
     draft.refuse(seccomp, 'Seccomp configuration on executor level is not supported', 'move it into the containers')

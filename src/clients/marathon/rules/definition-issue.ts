@@ -1,5 +1,5 @@
 // Describes a part of a definition that Marathon rejects or changes.
-import type { DefinitionNode } from '../located-value.ts'
+import type { DefinitionValueWithPath } from '../located-value.ts'
 
 export interface DefinitionIssue {
   /**
@@ -8,14 +8,14 @@ export interface DefinitionIssue {
    * `changed`.
    */
   readonly is: 'malformed' | 'invalid' | 'fails' | 'breaks' | 'unknown' | 'changed'
-  readonly path: DefinitionNode['path']
+  readonly path: DefinitionValueWithPath['path']
   /** The message for the user. It never quotes environment values, commands or addresses, which may hold secrets. */
   readonly message: string
   readonly advice: string
   /** Marathon's own error text, which may quote any value. */
   readonly reason?: string
   /** The path that Marathon's response names, if it differs from the field to correct. */
-  readonly reportedAt?: DefinitionNode['path']
+  readonly reportedAt?: DefinitionValueWithPath['path']
   /** The cluster setting on which this issue depends. */
   readonly dependsOn?: string
   /** The first minor version of Marathon with this issue. Older versions accept the value. */

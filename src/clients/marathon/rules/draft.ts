@@ -1,17 +1,17 @@
 // A working copy of a definition, which Marathon's rules validate and rewrite.
 import { isObject, type Json, sortJsonKeys } from '../../../base/same-json.ts'
-import { DefinitionNode } from '../located-value.ts'
+import { DefinitionValueWithPath } from '../located-value.ts'
 import { type DefinitionIssue, formatFieldName } from './definition-issue.ts'
 import type { MarathonSettings } from './settings.ts'
 import { DefinitionFieldReader, type FieldShapes, isNullOrEmpty } from './shape.ts'
 
 /** Marks an issue that Marathon reports for the whole definition rather than for a field. */
-export const reportedAtRoot = { reportedAt: [] } as const
+export const issueReportedAtDefinitionRoot = { reportedAt: [] } as const
 
 /** Marks an issue that Marathon's validation misses, so that it answers with status 500. */
-export const causesServerError = { is: 'fails' } as const
+export const issueCausesHttp500 = { is: 'fails' } as const
 
-export interface RuleContext {
+export interface DefinitionValidationContext {
   readonly settings: MarathonSettings
   /** The id of the group in whose body the definition appears. */
   readonly group?: string | undefined
@@ -19,61 +19,61 @@ export interface RuleContext {
   readonly before?: unknown
 }
 
-export class DefinitionDraft {
+export class DefinitionUnderValidation {
   readonly fields: Record<string, Json>
   readonly objections: DefinitionIssue[]
-  readonly written: DefinitionNode
-  readonly before: DefinitionNode
+  readonly written: DefinitionValueWithPath
+  readonly before: DefinitionValueWithPath
   readonly settings: MarathonSettings
   readonly group: string | undefined
 
-  constructor(shapes: FieldShapes, written: unknown, { settings, group, before }: RuleContext) {
+  constructor(shapes: FieldShapes, written: unknown, { settings, group, before }: DefinitionValidationContext) {
     const reader = new DefinitionFieldReader(settings.minor)
-    this.written = new DefinitionNode(written)
+    this.written = new DefinitionValueWithPath(written)
     this.fields = reader.readFields(shapes, this.written)
     this.objections = reader.objections
-    this.before = new DefinitionNode(before)
+    this.before = new DefinitionValueWithPath(before)
     this.settings = settings
     this.group = group
   }
 
-  at(...keys: DefinitionNode['path']): DefinitionNode {
-    return new DefinitionNode(this.fields).at(...keys)
+  at(...keys: DefinitionValueWithPath['path']): DefinitionValueWithPath {
+    return new DefinitionValueWithPath(this.fields).at(...keys)
   }
 
   /** Sets a field. Passing undefined removes it. */
-  set({ path }: DefinitionNode, value: unknown): void {
+  set({ path }: DefinitionValueWithPath, value: unknown): void {
     const [parent, name = ''] = [this.at(...path.slice(0, -1)).value, path.at(-1)]
     if (!isObject(parent)) return
     if (value === undefined) Reflect.deleteProperty(parent, name)
     else Reflect.set(parent, name, value)
   }
 
-  fill(at: DefinitionNode, value: unknown): void {
+  fill(at: DefinitionValueWithPath, value: unknown): void {
     if (!at.isThere) this.set(at, value)
   }
 
   /** Replaces a field that Marathon ignores with `instead`, and warns if a different value was written. */
-  ignore(at: DefinitionNode, where: string, advice = 'remove it', instead?: Json): void {
+  ignore(at: DefinitionValueWithPath, where: string, advice = 'remove it', instead?: Json): void {
     const { value } = this.written.at(...at.path)
     if (!isNullOrEmpty(value) && value !== (instead ?? false))
       this.warn(at, `Marathon ignores ${formatFieldName(at.path)} ${where}.`, advice)
     this.set(at, instead)
   }
 
-  warn({ path }: DefinitionNode, message: string, advice: string): void {
+  warn({ path }: DefinitionValueWithPath, message: string, advice: string): void {
     this.objections.push({ is: 'changed', path, message, advice })
   }
 
   /** Records a rejection. `reason` uses Marathon's exact wording, so that a web search finds it. */
-  refuse({ path }: DefinitionNode, reason: string, advice: string, more: Partial<DefinitionIssue> = {}): void {
+  refuse({ path }: DefinitionValueWithPath, reason: string, advice: string, more: Partial<DefinitionIssue> = {}): void {
     const message = `Marathon refuses ${path.length === 0 ? 'it' : formatFieldName(path)}: ${reason.replace(/\.$/, '')}.`
     this.objections.push({ is: 'invalid', path, reason, message, advice, ...more })
   }
 
   /** Rejects duplicate values. 0 may be repeated, because it stands for any port. */
   refuseRepeated(
-    values: readonly DefinitionNode[],
+    values: readonly DefinitionValueWithPath[],
     reason: string,
     reportedAt: DefinitionIssue['path'],
     advice = 'change one of them',
@@ -85,7 +85,7 @@ export class DefinitionDraft {
     }
   }
 
-  needFeature(at: DefinitionNode, feature: string): void {
+  needFeature(at: DefinitionValueWithPath, feature: string): void {
     if (this.settings.features.includes(feature)) return
     this.refuse(
       at,
@@ -99,7 +99,7 @@ export class DefinitionDraft {
   }
 }
 
-export const pluckField = (items: readonly DefinitionNode[], ...keys: readonly string[]): readonly DefinitionNode[] =>
+export const pluckFieldFromEachItem = (items: readonly DefinitionValueWithPath[], ...keys: readonly string[]): readonly DefinitionValueWithPath[] =>
   items.map(item => item.at(...keys)).filter(({ isThere }) => isThere)
 
 /** Serializes a value with sorted keys, so that equal values give the same text. */

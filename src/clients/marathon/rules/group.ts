@@ -1,11 +1,11 @@
 // Marathon's rules for a group's own fields, not for the apps and groups in it.
 import { getParentGroupId, isTopLevelId, toAbsoluteAppId } from '../ids.ts'
 import type { DefinitionIssue } from './definition-issue.ts'
-import { causesServerError, DefinitionDraft, type RuleContext, reportedAtRoot } from './draft.ts'
+import { issueCausesHttp500, DefinitionUnderValidation, type DefinitionValidationContext, issueReportedAtDefinitionRoot } from './draft.ts'
 import { appIdPattern, rejectReservedIdSuffix } from './names.ts'
-import { shape } from './shape.ts'
+import { fieldShapeBuilders } from './shape.ts'
 
-const { amount, date, flag, list, set, status, text } = shape
+const { amount, date, flag, list, set, status, text } = fieldShapeBuilders
 
 const fields = {
   id: text({ min: 1, pattern: appIdPattern }),
@@ -18,14 +18,14 @@ const fields = {
   version: date(),
 }
 
-export function validateGroupDefinition(body: unknown, around: RuleContext): readonly DefinitionIssue[] {
-  const draft = new DefinitionDraft(fields, body, around)
+export function validateGroupDefinition(body: unknown, around: DefinitionValidationContext): readonly DefinitionIssue[] {
+  const draft = new DefinitionUnderValidation(fields, body, around)
   const { written, group } = draft
   const name = written.at('id')
   const id = toAbsoluteAppId(name.text ?? '', group)
   if (!name.isThere && group !== undefined)
-    draft.refuse(name, 'None.get', 'add "id"', { ...causesServerError, message: 'The group has no id.' })
-  rejectReservedIdSuffix(draft, name, reportedAtRoot)
+    draft.refuse(name, 'None.get', 'add "id"', { ...issueCausesHttp500, message: 'The group has no id.' })
+  rejectReservedIdSuffix(draft, name, issueReportedAtDefinitionRoot)
   if (name.text && group !== undefined && getParentGroupId(id) !== group)
     draft.warn(name, `Marathon lists ${id} twice, because it is no child of ${group}.`, 'write a group for each level')
   if (draft.at('enforceRole').value === true && !isTopLevelId(id))
@@ -49,7 +49,7 @@ export function validateGroupDefinition(body: unknown, around: RuleContext): rea
   return draft.objections
 }
 
-function checkApps(draft: DefinitionDraft, group: string): void {
+function checkApps(draft: DefinitionUnderValidation, group: string): void {
   const ids = new Set<string>()
   for (const app of draft.written.at('apps').items.toReversed()) {
     const at = app.at('id')

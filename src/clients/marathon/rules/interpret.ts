@@ -1,19 +1,19 @@
 // Predicts how Marathon validates and normalizes an app or a pod.
 import { isObject, type Json } from '../../../base/same-json.ts'
-import { appCheckFields, findHealthChecksWithoutPort, validateAppChecks, validatePodChecks } from './checks.ts'
+import { appHealthCheckFieldShapes, findHealthChecksWithoutPort, validateAppChecks, validatePodChecks } from './checks.ts'
 import { validateAppConstraints, validatePodConstraints } from './constraints.ts'
-import { appContainerFields, podContainerFields, validateAppContainer, validatePodContainers } from './containers.ts'
+import { appContainerFieldShapes, podContainerFieldShapes, validateAppContainer, validatePodContainers } from './containers.ts'
 import type { DefinitionIssue } from './definition-issue.ts'
-import { DefinitionDraft, type RuleContext, toCanonicalJson } from './draft.ts'
-import { idField, resolveAppDependencies, resolveDefinitionId, validatePodId } from './names.ts'
-import { appNetworkFields, networksField, validateAppNetworks, validatePodNetworks } from './networks.ts'
-import { roleField, validateRoles } from './roles.ts'
-import { appSchedulingFields, podSchedulingFields, validateAppScheduling, validatePodScheduling } from './scheduling.ts'
-import { appEnvironmentField, podEnvironmentField, secretsField, validateEnvAndSecrets } from './secrets.ts'
-import { type FieldShape, type FieldShapes, resolveFieldShape, shape } from './shape.ts'
+import { DefinitionUnderValidation, type DefinitionValidationContext, toCanonicalJson } from './draft.ts'
+import { idFieldShape, makeAppDependenciesAbsolute, makeDefinitionIdAbsolute, validatePodId } from './names.ts'
+import { appNetworkFieldShapes, networksFieldShape, validateAppNetworks, validatePodNetworks } from './networks.ts'
+import { roleFieldShape, validateRoles } from './roles.ts'
+import { appSchedulingFieldShapes, podSchedulingFieldShapes, validateAppScheduling, validatePodScheduling } from './scheduling.ts'
+import { appEnvironmentFieldShape, podEnvironmentFieldShape, secretsFieldShape, validateEnvAndSecrets } from './secrets.ts'
+import { type FieldShape, type FieldShapes, pickFieldShapeForValue, fieldShapeBuilders } from './shape.ts'
 import {
-  podVolumesField,
-  residencyField,
+  podVolumesFieldShape,
+  residencyFieldShape,
   validateAppVolumes,
   validatePodVolumes,
   validateReservationsUnchanged,
@@ -35,33 +35,33 @@ const status = [
 ]
 
 const common = {
-  id: idField,
-  role: roleField,
-  secrets: secretsField,
-  version: shape.date(),
-  ...Object.fromEntries(status.map(name => [name, shape.status()])),
+  id: idFieldShape,
+  role: roleFieldShape,
+  secrets: secretsFieldShape,
+  version: fieldShapeBuilders.date(),
+  ...Object.fromEntries(status.map(name => [name, fieldShapeBuilders.status()])),
 }
 
 export const fieldShapesByKind: Readonly<Record<AppOrPodKind, FieldShapes>> = {
   app: {
     ...common,
-    ...appContainerFields,
-    ...appNetworkFields,
-    ...appCheckFields,
-    ...appSchedulingFields,
-    env: appEnvironmentField,
-    labels: shape.labels({ default: {} }),
-    dependencies: shape.set(shape.text()),
-    residency: residencyField,
+    ...appContainerFieldShapes,
+    ...appNetworkFieldShapes,
+    ...appHealthCheckFieldShapes,
+    ...appSchedulingFieldShapes,
+    env: appEnvironmentFieldShape,
+    labels: fieldShapeBuilders.labels({ default: {} }),
+    dependencies: fieldShapeBuilders.set(fieldShapeBuilders.text()),
+    residency: residencyFieldShape,
   },
   pod: {
     ...common,
-    ...podContainerFields,
-    ...podSchedulingFields,
-    environment: podEnvironmentField,
-    labels: shape.labels(),
-    networks: networksField,
-    volumes: podVolumesField,
+    ...podContainerFieldShapes,
+    ...podSchedulingFieldShapes,
+    environment: podEnvironmentFieldShape,
+    labels: fieldShapeBuilders.labels(),
+    networks: networksFieldShape,
+    volumes: podVolumesFieldShape,
   },
 }
 
@@ -70,8 +70,8 @@ export const fieldShapesByKind: Readonly<Record<AppOrPodKind, FieldShapes>> = {
  */
 const rules = {
   app: [
-    resolveDefinitionId,
-    resolveAppDependencies,
+    makeDefinitionIdAbsolute,
+    makeAppDependenciesAbsolute,
     validateAppContainer,
     validateAppNetworks,
     validateAppChecks,
@@ -90,7 +90,7 @@ const rules = {
   ],
 }
 
-export interface InterpretedDefinition {
+export interface NormalizedDefinitionWithIssues {
   /**
    * The definition as Marathon returns it after a POST. Service ports that Marathon would choose are 0, and sets are
    * sorted.
@@ -103,12 +103,12 @@ export interface InterpretedDefinition {
  * Applies Marathon's rules to any value. With `lasting`, the result is what Marathon returns after it has been
  * restarted.
  */
-export function interpretDefinition(
+export function validateAndNormalizeDefinition(
   kind: AppOrPodKind,
   written: unknown,
-  around: RuleContext & { readonly lasting?: true },
-): InterpretedDefinition {
-  const draft = new DefinitionDraft(fieldShapesByKind[kind], written, around)
+  around: DefinitionValidationContext & { readonly lasting?: true },
+): NormalizedDefinitionWithIssues {
+  const draft = new DefinitionUnderValidation(fieldShapesByKind[kind], written, around)
   for (const rule of [...rules[kind], validateEnvAndSecrets, validateRoles]) rule(draft)
   if (around.lasting) {
     for (const check of findHealthChecksWithoutPort(draft)) draft.set(check.at('portIndex'), 0)
@@ -128,7 +128,7 @@ function sortSets(shapes: FieldShapes, fields: Record<string, Json>): void {
 }
 
 function sorted(given: FieldShape, value: Json): Json {
-  const of = resolveFieldShape(given, value)
+  const of = pickFieldShapeForValue(given, value)
   if (of.type === 'object' && isObject(value)) sortSets(of.fields, value)
   if (of.type !== 'list' || !Array.isArray(value)) return value
   const items = value.map(item => sorted(of.of, item))

@@ -1,25 +1,25 @@
 // Marathon's rules for ids and dependencies.
 import { toAbsoluteAppId } from '../ids.ts'
-import type { DefinitionNode } from '../located-value.ts'
+import type { DefinitionValueWithPath } from '../located-value.ts'
 import type { DefinitionIssue } from './definition-issue.ts'
-import type { DefinitionDraft } from './draft.ts'
-import { shape, type TextPattern } from './shape.ts'
+import type { DefinitionUnderValidation } from './draft.ts'
+import { fieldShapeBuilders, type TextValidatorWithAdvice } from './shape.ts'
 
 const isPart = (part: string): boolean =>
   part === '' || part === '..' || part.split('.').every(word => /^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/.test(word))
 
-export const appIdPattern: TextPattern = {
+export const appIdPattern: TextValidatorWithAdvice = {
   test: id => id.split('/').every(isPart),
   advice: 'use lower-case letters, digits and hyphens, with a letter or digit at both ends',
 }
 
-export const idField = shape.requiredText({ pattern: appIdPattern })
+export const idFieldShape = fieldShapeBuilders.requiredText({ pattern: appIdPattern })
 
 const reserved = ['restart', 'tasks', 'versions']
 
 export function rejectReservedIdSuffix(
-  draft: DefinitionDraft,
-  at: DefinitionNode,
+  draft: DefinitionUnderValidation,
+  at: DefinitionValueWithPath,
   more: Partial<DefinitionIssue> = {},
 ): void {
   const last =
@@ -31,7 +31,7 @@ export function rejectReservedIdSuffix(
   draft.refuse(at, reason, `for example "${last}-1"`, { message: `An id can't end in "${last}".`, since: 8, ...more })
 }
 
-export function resolveDefinitionId(draft: DefinitionDraft): void {
+export function makeDefinitionIdAbsolute(draft: DefinitionUnderValidation): void {
   const at = draft.at('id')
   if (!at.text) return
   const id = toAbsoluteAppId(at.text, draft.group)
@@ -40,11 +40,11 @@ export function resolveDefinitionId(draft: DefinitionDraft): void {
   draft.set(at, id)
 }
 
-export function validatePodId(draft: DefinitionDraft): void {
+export function validatePodId(draft: DefinitionUnderValidation): void {
   const at = draft.at('id')
   if (at.text && !at.text.startsWith('/') && draft.group === undefined)
     draft.refuse(at, 'Path needs to be absolute', `write "/${at.text}"`)
-  resolveDefinitionId(draft)
+  makeDefinitionIdAbsolute(draft)
 }
 
 const partRule = String.raw`'^(([a-z0-9]|[a-z0-9][a-z0-9\-]*[a-z0-9])\.)*([a-z0-9]|[a-z0-9][a-z0-9\-]*[a-z0-9])|(\.|\.\.)$'`
@@ -53,7 +53,7 @@ const partRule = String.raw`'^(([a-z0-9]|[a-z0-9][a-z0-9\-]*[a-z0-9])\.)*([a-z0-
  * Makes dependencies absolute. They are relative to the group in whose body the app appears, or else to the root, never
  * to the app itself.
  */
-export function resolveAppDependencies(draft: DefinitionDraft): void {
+export function makeAppDependenciesAbsolute(draft: DefinitionUnderValidation): void {
   const dependencies = draft.at('dependencies')
   const ids = dependencies.items.map(at => {
     if (at.text === undefined) return at.value

@@ -1,13 +1,13 @@
 // Marathon's rules for networks and ports.
-import { DefinitionNode } from '../located-value.ts'
-import { causesServerError, type DefinitionDraft, pluckField, reportedAtRoot } from './draft.ts'
-import { type FieldShapes, shape } from './shape.ts'
+import { DefinitionValueWithPath } from '../located-value.ts'
+import { issueCausesHttp500, type DefinitionUnderValidation, pluckFieldFromEachItem, issueReportedAtDefinitionRoot } from './draft.ts'
+import { type FieldShapes, fieldShapeBuilders } from './shape.ts'
 
-const { flag, int, labels, list, name, object, port, portName, set, text, word } = shape
+const { flag, int, labels, list, name, object, port, portName, set, text, word } = fieldShapeBuilders
 
 const protocol = word(['tcp', 'udp', 'udp,tcp'], { default: 'tcp' })
 
-export const networksField = list(
+export const networksFieldShape = list(
   object({
     mode: word(['container', 'container/bridge', 'host'], { default: 'container' }),
     name: name({
@@ -20,7 +20,7 @@ export const networksField = list(
   }),
 )
 
-export const portMappingsField = list(
+export const portMappingsFieldShape = list(
   object({
     containerPort: port({ default: 0 }),
     hostPort: port(),
@@ -40,8 +40,8 @@ const discoveryPort = object({
   labels: labels(),
 })
 
-export const appNetworkFields: FieldShapes = {
-  networks: networksField,
+export const appNetworkFieldShapes: FieldShapes = {
+  networks: networksFieldShape,
   portDefinitions: list(object({ port: port({ default: 0 }), name: portName(), protocol, labels: labels() }), {
     keepsEmpty: true,
   }),
@@ -55,7 +55,7 @@ export const appNetworkFields: FieldShapes = {
   }),
 }
 
-export const endpointsField = list(
+export const podEndpointsFieldShape = list(
   object({
     name: name({ required: true }),
     containerPort: port({ min: 1 }),
@@ -66,20 +66,20 @@ export const endpointsField = list(
   }),
 )
 
-const networksOf = (draft: DefinitionDraft, mode: string): readonly DefinitionNode[] =>
+const networksOf = (draft: DefinitionUnderValidation, mode: string): readonly DefinitionValueWithPath[] =>
   draft.at('networks').items.filter(network => network.at('mode').text === mode)
 
 /** Returns the port mappings or port definitions of a normalized app. */
-export const getAppPorts = (app: Pick<DefinitionNode, 'at'>): readonly DefinitionNode[] => [
+export const getAppPorts = (app: Pick<DefinitionValueWithPath, 'at'>): readonly DefinitionValueWithPath[] => [
   ...app.at('container', 'portMappings').items,
   ...app.at('portDefinitions').items,
 ]
 
 /** Returns an app's service ports. Marathon assigns a port to those that are 0. */
-export const getServicePorts = (app: unknown): readonly DefinitionNode[] =>
-  getAppPorts(new DefinitionNode(app)).map(each => each.at(each.path[0] === 'container' ? 'servicePort' : 'port'))
+export const getServicePorts = (app: unknown): readonly DefinitionValueWithPath[] =>
+  getAppPorts(new DefinitionValueWithPath(app)).map(each => each.at(each.path[0] === 'container' ? 'servicePort' : 'port'))
 
-export function validateAppNetworks(draft: DefinitionDraft): void {
+export function validateAppNetworks(draft: DefinitionUnderValidation): void {
   translatePorts(draft)
   translateNetwork(draft)
   draft.fill(draft.at('networks'), [{ mode: 'host' }])
@@ -89,7 +89,7 @@ export function validateAppNetworks(draft: DefinitionDraft): void {
       draft.at('networks'),
       'may only specify a single container network when using the Docker container engine',
       'keep one, or use "type": "MESOS"',
-      reportedAtRoot,
+      issueReportedAtDefinitionRoot,
     )
   const [mappings, old] = [draft.at('container', 'portMappings'), draft.at('container', 'docker', 'portMappings')]
   if (mappings.isThere && old.items.length > 0)
@@ -97,12 +97,12 @@ export function validateAppNetworks(draft: DefinitionDraft): void {
       old,
       'cannot specify both portMappings and docker.portMappings',
       'remove those in "docker"',
-      causesServerError,
+      issueCausesHttp500,
     )
   const given = mappings.isThere ? mappings : old
   const onHost = networksOf(draft, 'host').length > 0
   if (!onHost || given === old)
-    draft.refuseRepeated(pluckField(given.items, 'name'), 'Port names must be unique.', given.path)
+    draft.refuseRepeated(pluckFieldFromEachItem(given.items, 'name'), 'Port names must be unique.', given.path)
   if (onHost) hostPorts(draft, given)
   else mappedPorts(draft, given)
   draft.set(old, undefined)
@@ -110,7 +110,7 @@ export function validateAppNetworks(draft: DefinitionDraft): void {
 }
 
 /** Converts the old field `ports` to `portDefinitions`. */
-function translatePorts(draft: DefinitionDraft): void {
+function translatePorts(draft: DefinitionUnderValidation): void {
   const [ports, definitions] = [draft.at('ports'), draft.at('portDefinitions')]
   if (!ports.isThere) return
   const numbers = ports.items.map(({ value }) => value)
@@ -128,7 +128,7 @@ function translatePorts(draft: DefinitionDraft): void {
     definitions.isThere &&
     JSON.stringify(numbers) !== JSON.stringify(definitions.items.map(each => each.at('port').value))
   )
-    draft.refuse(ports, 'cannot specify both ports and port definitions', 'remove "ports"', reportedAtRoot)
+    draft.refuse(ports, 'cannot specify both ports and port definitions', 'remove "ports"', issueReportedAtDefinitionRoot)
   draft.fill(
     definitions,
     numbers.map(port => ({ port, protocol: 'tcp' })),
@@ -143,7 +143,7 @@ const modes = new Map([
 ])
 
 /** Converts the old fields `docker.network` and `ipAddress` to `networks`. */
-function translateNetwork(draft: DefinitionDraft): void {
+function translateNetwork(draft: DefinitionUnderValidation): void {
   const [networks, docker, address] = [
     draft.at('networks'),
     draft.at('container', 'docker', 'network'),
@@ -155,12 +155,12 @@ function translateNetwork(draft: DefinitionDraft): void {
       docker,
       'must not specify both container.docker.network and networks',
       'keep only "networks"',
-      reportedAtRoot,
+      issueReportedAtDefinitionRoot,
     )
   if (networks.isThere && address.isThere)
-    draft.refuse(address, 'must not specify both networks and ipAddress', 'keep only "networks"', reportedAtRoot)
+    draft.refuse(address, 'must not specify both networks and ipAddress', 'keep only "networks"', issueReportedAtDefinitionRoot)
   if (docker.text === 'NONE')
-    draft.refuse(docker, 'unsupported docker network type NONE', 'write "HOST", "BRIDGE" or "USER"', causesServerError)
+    draft.refuse(docker, 'unsupported docker network type NONE', 'write "HOST", "BRIDGE" or "USER"', issueCausesHttp500)
   const [name, labels] = [address.at('networkName').text, address.at('labels').value]
   const mode = modes.get(docker.text ?? '') ?? (name === draft.settings.bridgeName ? 'container/bridge' : 'container')
   draft.fill(networks, [
@@ -172,13 +172,13 @@ function translateNetwork(draft: DefinitionDraft): void {
 
 const anyMapping = () => ({ containerPort: 0, servicePort: 0, protocol: 'tcp', labels: {} })
 
-function translateAddress(draft: DefinitionDraft, address: DefinitionNode): void {
+function translateAddress(draft: DefinitionUnderValidation, address: DefinitionValueWithPath): void {
   if (draft.at('portDefinitions').items.length > 0)
     draft.refuse(
       address,
       'cannot specify both an IP address and port',
       'use "networks" and "container.portMappings"',
-      reportedAtRoot,
+      issueReportedAtDefinitionRoot,
     )
   draft.fill(draft.at('container'), { type: 'MESOS', volumes: [] })
   const [discovery, mappings] = [address.at('discovery'), draft.at('container', 'portMappings')]
@@ -194,19 +194,19 @@ function translateAddress(draft: DefinitionDraft, address: DefinitionNode): void
       discovery,
       'container.portMappings and ipAddress.discovery.ports must not both be set',
       advice,
-      causesServerError,
+      issueCausesHttp500,
     )
   if (ports.length > 0) draft.fill(mappings, ports)
   draft.ignore(address.at('groups'), 'of an IP address')
   draft.set(address, undefined)
 }
 
-function hostPorts(draft: DefinitionDraft, mappings: DefinitionNode): void {
+function hostPorts(draft: DefinitionUnderValidation, mappings: DefinitionValueWithPath): void {
   draft.ignore(mappings, "in the host's network", 'use a bridge or a container network, or write "portDefinitions"')
   const { items, path } = draft.written.at('portDefinitions')
-  draft.refuseRepeated(pluckField(items, 'name'), 'Port names must be unique.', path)
+  draft.refuseRepeated(pluckFieldFromEachItem(items, 'name'), 'Port names must be unique.', path)
   draft.refuseRepeated(
-    pluckField(items, 'port'),
+    pluckFieldFromEachItem(items, 'port'),
     'Ports must be unique.',
     path,
     'define it once; "udp,tcp" is both protocols',
@@ -214,7 +214,7 @@ function hostPorts(draft: DefinitionDraft, mappings: DefinitionNode): void {
   draft.fill(draft.at('portDefinitions'), [{ port: 0, name: 'default', protocol: 'tcp' }])
 }
 
-function mappedPorts(draft: DefinitionDraft, given: DefinitionNode): void {
+function mappedPorts(draft: DefinitionUnderValidation, given: DefinitionValueWithPath): void {
   for (const mapping of given.items) checkNetworkNames(draft, mapping)
   const [container, definitions] = [draft.at('container'), draft.at('portDefinitions')]
   const mappings = given.isThere ? given.items.map(({ value }) => value) : [{ ...anyMapping(), name: 'default' }]
@@ -235,12 +235,12 @@ function mappedPorts(draft: DefinitionDraft, given: DefinitionNode): void {
   draft.ignore(draft.at('requirePorts'), where, 'set "hostPort" in the port mappings', false)
 }
 
-function checkNetworks(draft: DefinitionDraft): void {
+function checkNetworks(draft: DefinitionUnderValidation): void {
   const networks = draft.at('networks')
   const containers = networksOf(draft, 'container')
   if (networksOf(draft, 'host').some(each => each.fields.length > 1))
     draft.refuse(networks, 'Host networks may not have names or labels', 'write only {"mode": "host"}')
-  if (pluckField(networksOf(draft, 'container/bridge'), 'name').length > 0)
+  if (pluckFieldFromEachItem(networksOf(draft, 'container/bridge'), 'name').length > 0)
     draft.refuse(networks, 'Bridge networks may not have names', 'remove "name"')
   if (new Set(containers.map(each => each.at('name').text ?? draft.settings.defaultNetwork)).size < containers.length)
     draft.refuse(networks, 'Duplicate networks are not allowed', 'name each network once')
@@ -252,7 +252,7 @@ function checkNetworks(draft: DefinitionDraft): void {
     )
 }
 
-function nameNetworks(draft: DefinitionDraft): void {
+function nameNetworks(draft: DefinitionUnderValidation): void {
   const { defaultNetwork } = draft.settings
   for (const network of networksOf(draft, 'container')) {
     if (!network.at('name').isThere && defaultNetwork === undefined)
@@ -265,8 +265,8 @@ function nameNetworks(draft: DefinitionDraft): void {
   }
 }
 
-function checkNetworkNames(draft: DefinitionDraft, port: DefinitionNode): void {
-  const known = pluckField(draft.at('networks').items, 'name').map(({ text }) => text)
+function checkNetworkNames(draft: DefinitionUnderValidation, port: DefinitionValueWithPath): void {
+  const known = pluckFieldFromEachItem(draft.at('networks').items, 'name').map(({ text }) => text)
   const names = port.at('networkNames').items
   for (const at of names)
     if (!known.includes(at.text)) draft.refuse(at, `is not one of (${known.join(',')})`, 'use a name from "networks"')
@@ -278,10 +278,10 @@ function checkNetworkNames(draft: DefinitionDraft, port: DefinitionNode): void {
     )
 }
 
-export const getPodEndpoints = (pod: Pick<DefinitionNode, 'at'>): readonly DefinitionNode[] =>
+export const getPodEndpoints = (pod: Pick<DefinitionValueWithPath, 'at'>): readonly DefinitionValueWithPath[] =>
   pod.at('containers').items.flatMap(container => container.at('endpoints').items)
 
-export function validatePodNetworks(draft: DefinitionDraft): void {
+export function validatePodNetworks(draft: DefinitionUnderValidation): void {
   checkNetworks(draft)
   const endpoints = getPodEndpoints(draft)
   const hasOwnAddress = networksOf(draft, 'container').length > 0
@@ -299,8 +299,8 @@ export function validatePodNetworks(draft: DefinitionDraft): void {
     )
     if (!hasOwnAddress) draft.fill(endpoint.at('hostPort'), 0)
   }
-  draft.refuseRepeated(pluckField(endpoints, 'name'), 'endpoint names must be unique across all containers', [])
+  draft.refuseRepeated(pluckFieldFromEachItem(endpoints, 'name'), 'endpoint names must be unique across all containers', [])
   for (const side of ['container', 'host'])
-    draft.refuseRepeated(pluckField(endpoints, `${side}Port`), `${side} ports must be unique across all containers`, [])
+    draft.refuseRepeated(pluckFieldFromEachItem(endpoints, `${side}Port`), `${side} ports must be unique across all containers`, [])
   nameNetworks(draft)
 }

@@ -1,11 +1,11 @@
 // Marathon's rules for the role of an app or pod, and for the resource roles that it accepts.
 import { getAncestorGroupIds } from '../ids.ts'
-import type { DefinitionDraft } from './draft.ts'
+import type { DefinitionUnderValidation } from './draft.ts'
 import { type MarathonSettings, supportsAppRoles } from './settings.ts'
-import { shape } from './shape.ts'
+import { fieldShapeBuilders } from './shape.ts'
 import { hasPersistentVolumes } from './volumes.ts'
 
-export const roleField = shape.text({ min: 1, since: 9 })
+export const roleFieldShape = fieldShapeBuilders.text({ min: 1, since: 9 })
 
 /** Returns the roles that an app with this id may have. The first is the default. */
 export function getAllowedRoles(id: string, settings: MarathonSettings): readonly [string, ...string[]] {
@@ -16,7 +16,7 @@ export function getAllowedRoles(id: string, settings: MarathonSettings): readonl
     : [settings.role, top.slice(1)]
 }
 
-export function validateRoles(draft: DefinitionDraft): void {
+export function validateRoles(draft: DefinitionUnderValidation): void {
   const [role, id] = [draft.at('role'), draft.at('id').text ?? '']
   const [top] = getAncestorGroupIds(id)
   const [usual, ...others] = getAllowedRoles(id, draft.settings)
@@ -38,7 +38,7 @@ export function validateRoles(draft: DefinitionDraft): void {
   draft.fill(role, usual)
 }
 
-function checkAccepted(draft: DefinitionDraft, own: string, setting: { readonly dependsOn?: string }): void {
+function checkAccepted(draft: DefinitionUnderValidation, own: string, setting: { readonly dependsOn?: string }): void {
   const kind = draft.at('containers').isThere ? 'pod' : 'app'
   const accepted = draft.at(...(kind === 'pod' ? ['scheduling', 'placement'] : []), 'acceptedResourceRoles')
   if (!accepted.isThere) return

@@ -1,11 +1,11 @@
 // Marathon's rules for how many instances run, and how they are replaced.
-import type { DefinitionNode } from '../located-value.ts'
-import { appConstraintsField, podConstraintsField } from './constraints.ts'
-import { type DefinitionDraft, formatScalaDouble, reportedAtRoot } from './draft.ts'
-import { type FieldShapes, shape } from './shape.ts'
+import type { DefinitionValueWithPath } from '../located-value.ts'
+import { appConstraintsFieldShape, podConstraintsFieldShape } from './constraints.ts'
+import { type DefinitionUnderValidation, formatScalaDouble, issueReportedAtDefinitionRoot } from './draft.ts'
+import { type FieldShapes, fieldShapeBuilders } from './shape.ts'
 import { getVolumesOfType, hasPersistentVolumes } from './volumes.ts'
 
-const { amount, count, either, int, long, object, set, text, word } = shape
+const { amount, count, either, int, long, object, set, text, word } = fieldShapeBuilders
 
 const killSelection = word(['YOUNGEST_FIRST', 'OLDEST_FIRST'], { default: 'YOUNGEST_FIRST' })
 const launchDelay = { default: 300, formerly: [8, 3600] } as const
@@ -15,9 +15,9 @@ const unreachableStrategy = either(strategy =>
     : text(),
 )
 
-export const appSchedulingFields: FieldShapes = {
+export const appSchedulingFieldShapes: FieldShapes = {
   instances: count({ default: 1 }),
-  constraints: appConstraintsField,
+  constraints: appConstraintsFieldShape,
   acceptedResourceRoles: set(text(), { keepsEmpty: true }),
   backoffFactor: amount({ min: 1, default: 1.15 }),
   backoffSeconds: count({ default: 1 }),
@@ -31,7 +31,7 @@ export const appSchedulingFields: FieldShapes = {
   unreachableStrategy,
 }
 
-export const podSchedulingFields: FieldShapes = {
+export const podSchedulingFieldShapes: FieldShapes = {
   scaling: object({ kind: text(), instances: int({ default: 1 }) }, { default: { kind: 'fixed' } }),
   scheduling: object(
     {
@@ -47,7 +47,7 @@ export const podSchedulingFields: FieldShapes = {
         minimumHealthCapacity: amount({ max: 1, default: 1 }),
         maximumOverCapacity: amount({ max: 1, default: 1 }),
       }),
-      placement: object({ constraints: podConstraintsField, acceptedResourceRoles: set(text()) }, { default: {} }),
+      placement: object({ constraints: podConstraintsFieldShape, acceptedResourceRoles: set(text()) }, { default: {} }),
       killSelection,
       unreachableStrategy,
     },
@@ -60,14 +60,14 @@ const defaultUpgradeStrategy = (hasVolumes: boolean) =>
     ? { minimumHealthCapacity: 0.5, maximumOverCapacity: 0 }
     : { minimumHealthCapacity: 1, maximumOverCapacity: 1 }
 
-function needZero(draft: DefinitionDraft, at: DefinitionNode, advice: string): void {
+function needZero(draft: DefinitionUnderValidation, at: DefinitionValueWithPath, advice: string): void {
   if (at.number)
     draft.refuse(at, `got ${formatScalaDouble(at.number)}, expected 0.0`, advice, { reportedAt: at.path.slice(-2) })
 }
 
 const sharedVolumeAdvice = "write 0: two instances can't share a volume"
 
-export function validateAppScheduling(draft: DefinitionDraft): void {
+export function validateAppScheduling(draft: DefinitionUnderValidation): void {
   const external = getVolumesOfType(draft, 'external')
   // Marathon validates an app that has `residency` as resident, even though it drops that field afterwards.
   const stays = hasPersistentVolumes(draft) || draft.written.at('residency').isThere
@@ -78,12 +78,12 @@ export function validateAppScheduling(draft: DefinitionDraft): void {
   checkLabels(draft)
 }
 
-function checkLabels(draft: DefinitionDraft): void {
+function checkLabels(draft: DefinitionUnderValidation): void {
   const label = (name: string) => draft.at('labels', name)
   const instances = draft.at('instances')
   if (label('MARATHON_SINGLE_INSTANCE_APP').text === 'true') {
     if ((instances.number ?? 1) > 1)
-      draft.refuse(instances, 'Single instance app may only have one instance', 'write 1', reportedAtRoot)
+      draft.refuse(instances, 'Single instance app may only have one instance', 'write 1', issueReportedAtDefinitionRoot)
     else
       for (const [, at] of draft.at('upgradeStrategy').fields)
         needZero(draft, at, 'set it to 0 in "upgradeStrategy", as MARATHON_SINGLE_INSTANCE_APP requires')
@@ -95,11 +95,11 @@ function checkLabels(draft: DefinitionDraft): void {
       version,
       `${needed.join(' and ')} must be defined when using DCOS_MIGRATION_API_VERSION`,
       'write "v1", and add both labels',
-      reportedAtRoot,
+      issueReportedAtDefinitionRoot,
     )
 }
 
-export function validatePodScheduling(draft: DefinitionDraft): void {
+export function validatePodScheduling(draft: DefinitionUnderValidation): void {
   const [scaling, upgrade] = [draft.at('scaling'), draft.at('scheduling', 'upgrade')]
   const instances = scaling.at('instances')
   if (scaling.at('kind').text !== 'fixed')
@@ -118,7 +118,7 @@ export function validatePodScheduling(draft: DefinitionDraft): void {
   )
 }
 
-function whenUnreachable(draft: DefinitionDraft, strategy: DefinitionNode, disabledFor: string | false): void {
+function whenUnreachable(draft: DefinitionUnderValidation, strategy: DefinitionValueWithPath, disabledFor: string | false): void {
   const [inactive, expunge] = [strategy.at('inactiveAfterSeconds'), strategy.at('expungeAfterSeconds').number ?? 0]
   if (strategy.text !== undefined) {
     if (strategy.text.toLowerCase() !== 'disabled')
@@ -129,7 +129,7 @@ function whenUnreachable(draft: DefinitionDraft, strategy: DefinitionNode, disab
       strategy,
       `unreachableStrategy must be disabled for ${disabledFor}`,
       'write "disabled"',
-      reportedAtRoot,
+      issueReportedAtDefinitionRoot,
     )
   else if ((inactive.number ?? 0) > expunge && !draft.at('containers').isThere)
     draft.refuse(

@@ -1,26 +1,26 @@
 // Marathon's rules for environment variables and secrets.
 import { isObject } from '../../../base/same-json.ts'
-import type { DefinitionNode } from '../located-value.ts'
-import type { DefinitionDraft } from './draft.ts'
-import { shape } from './shape.ts'
+import type { DefinitionValueWithPath } from '../located-value.ts'
+import type { DefinitionUnderValidation } from './draft.ts'
+import { fieldShapeBuilders } from './shape.ts'
 
-const { either, map, object, requiredText, text } = shape
+const { either, map, object, requiredText, text } = fieldShapeBuilders
 
 const variable = either(({ value }) =>
   isObject(value) ? object({ secret: text({ required: true }) }, { strict: true }) : text(),
 )
 
-export const appEnvironmentField = map(variable)
+export const appEnvironmentFieldShape = map(variable)
 
-export const podEnvironmentField = map(variable, {
+export const podEnvironmentFieldShape = map(variable, {
   pattern: { test: name => /^[a-zA-Z_]\w{0,253}$/.test(name), advice: 'name it with letters, digits and underscores' },
 })
 
-export const secretsField = map(object({ source: requiredText() }))
+export const secretsFieldShape = map(object({ source: requiredText() }))
 
 export function validateSecretReference(
-  draft: DefinitionDraft,
-  user: DefinitionNode,
+  draft: DefinitionUnderValidation,
+  user: DefinitionValueWithPath,
   reason: string,
   reportedAt = user.path,
 ): void {
@@ -29,7 +29,7 @@ export function validateSecretReference(
     draft.refuse(at, reason, 'define it: "secrets": {"NAME": {"source": …}}', { reportedAt })
 }
 
-export function validateEnvAndSecrets(draft: DefinitionDraft): void {
+export function validateEnvAndSecrets(draft: DefinitionUnderValidation): void {
   const secrets = draft.at('secrets')
   if (secrets.isThere) draft.needFeature(secrets, 'secrets')
   const ofContainers = draft.at('containers').items.map(each => each.at('environment'))

@@ -1,6 +1,6 @@
 // Describes the types, limits and defaults of fields, and reads values as Marathon does.
 import { isJson, isObject, type Json } from '../../../base/same-json.ts'
-import { DefinitionNode } from '../located-value.ts'
+import { DefinitionValueWithPath } from '../located-value.ts'
 import { type DefinitionIssue, formatFieldName } from './definition-issue.ts'
 
 interface Options {
@@ -13,7 +13,7 @@ interface Options {
   /** The minimum of a number, or the minimum length of a text or list. */
   readonly min?: number
   readonly max?: number
-  readonly pattern?: TextPattern
+  readonly pattern?: TextValidatorWithAdvice
   /** Keeps an empty list or map. By default, an empty one is treated as absent. */
   readonly keepsEmpty?: true
   /** True if the list's order and duplicates don't matter. */
@@ -22,7 +22,7 @@ interface Options {
   readonly strict?: true
 }
 
-export interface TextPattern {
+export interface TextValidatorWithAdvice {
   test(text: string): boolean
   readonly advice: string
 }
@@ -39,18 +39,18 @@ type Plain = Options &
 
 export type FieldShape =
   | Plain
-  | (Options & { readonly type: 'either'; readonly pick: (value: DefinitionNode) => Plain })
+  | (Options & { readonly type: 'either'; readonly pick: (value: DefinitionValueWithPath) => Plain })
 
 const simple =
   (type: 'text' | 'number' | 'int' | 'long' | 'flag' | 'date' | 'status', usual: Options = {}) =>
   (options: Options = {}): Plain => ({ type, ...usual, ...options })
 
-const namePattern: TextPattern = {
+const namePattern: TextValidatorWithAdvice = {
   test: text => /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/.test(text),
   advice: 'use lower-case letters, digits and hyphens, with a letter or digit at both ends',
 }
 
-export const shape = {
+export const fieldShapeBuilders = {
   text: simple('text'),
   requiredText: simple('text', { required: true, min: 1 }),
   name: simple('text', { min: 1, max: 63, pattern: namePattern }),
@@ -72,25 +72,25 @@ export const shape = {
   map: (of: FieldShape, options: Options = {}): Plain => ({ type: 'map', of, ...options }),
   labels: (options: Options = {}): Plain => ({ type: 'map', of: { type: 'text' }, ...options }),
   object: (fields: FieldShapes, options: Options = {}): Plain => ({ type: 'object', fields, ...options }),
-  either: (pick: (value: DefinitionNode) => Plain, options: Options = {}): FieldShape => ({
+  either: (pick: (value: DefinitionValueWithPath) => Plain, options: Options = {}): FieldShape => ({
     type: 'either',
     pick,
     ...options,
   }),
 }
 
-export const resolveFieldShape = (of: FieldShape, value: unknown): Plain =>
-  of.type === 'either' ? of.pick(new DefinitionNode(value)) : of
+export const pickFieldShapeForValue = (of: FieldShape, value: unknown): Plain =>
+  of.type === 'either' ? of.pick(new DefinitionValueWithPath(value)) : of
 
 export const getFieldDefault = (of: FieldShape, minor: number): Json | undefined =>
   of.formerly && minor < of.formerly[0] ? of.formerly[1] : of.default
 
-export const isStatusField = ({ type }: FieldShape): boolean => type === 'status' || type === 'date'
+export const isFieldWrittenByMarathon = ({ type }: FieldShape): boolean => type === 'status' || type === 'date'
 
 export const isNullOrEmpty = (value: unknown): boolean =>
   value === undefined || value === null || (typeof value === 'object' && Object.keys(value).length === 0)
 
-export const isTreatedAsAbsent = (of: FieldShape, value: unknown): boolean =>
+export const isEmptyValueTreatedAsAbsent = (of: FieldShape, value: unknown): boolean =>
   (of.type === 'list' || of.type === 'map') && !of.keepsEmpty && isNullOrEmpty(value)
 
 /** For each type: Marathon's name for it, our name for it, and the advice to give. */
@@ -117,8 +117,8 @@ export class DefinitionFieldReader {
     this.#minor = minor
   }
 
-  read(given: FieldShape, at: DefinitionNode): Json {
-    const of = resolveFieldShape(given, at.value)
+  read(given: FieldShape, at: DefinitionValueWithPath): Json {
+    const of = pickFieldShapeForValue(given, at.value)
     const { value } = at
     switch (of.type) {
       case 'status':
@@ -158,17 +158,17 @@ export class DefinitionFieldReader {
     }
   }
 
-  readFields(fields: FieldShapes, at: DefinitionNode, strict = false): Record<string, Json> {
+  readFields(fields: FieldShapes, at: DefinitionValueWithPath, strict = false): Record<string, Json> {
     const result: Record<string, Json> = {}
     const known: string[] = []
     for (const [name, of] of Object.entries(fields)) {
       if ((of.since ?? 0) > this.#minor) continue
       known.push(name)
       const inner = at.at(name)
-      const given = inner.isThere ? inner : new DefinitionNode(getFieldDefault(of, this.#minor), inner.path)
+      const given = inner.isThere ? inner : new DefinitionValueWithPath(getFieldDefault(of, this.#minor), inner.path)
       if (given.isThere) {
         const value = this.read(of, given)
-        if (!isStatusField(of) && (of.default !== undefined || !isTreatedAsAbsent(of, value))) result[name] = value
+        if (!isFieldWrittenByMarathon(of) && (of.default !== undefined || !isEmptyValueTreatedAsAbsent(of, value))) result[name] = value
       } else if (of.required) this.#missing(at, name, of, strict)
     }
     for (const [name, { path }] of at.fields) {
@@ -184,7 +184,7 @@ export class DefinitionFieldReader {
     return result
   }
 
-  #missing(within: DefinitionNode, name: string, of: FieldShape, strict: boolean): void {
+  #missing(within: DefinitionValueWithPath, name: string, of: FieldShape, strict: boolean): void {
     const json = JSON.stringify(within.value)
     const field = `"${name}": ${of.type === 'word' ? `"${of.words.join('" or "')}"` : '…'}`
     const [reason, advice] = isObject(within.value)
@@ -193,7 +193,7 @@ export class DefinitionFieldReader {
     this.#malformed(within.at(name), strict ? 'error.path.missing' : reason, 'is missing', advice)
   }
 
-  #number({ type, min = -Infinity, max = Infinity }: Plain, at: DefinitionNode): Json {
+  #number({ type, min = -Infinity, max = Infinity }: Plain, at: DefinitionValueWithPath): Json {
     const { number } = at
     if (number === undefined || !Number.isFinite(number)) return this.#wrongType(at, 'number')
     if (type === 'int' && (number | 0) !== number) return this.#wrongType(at, type)
@@ -203,23 +203,23 @@ export class DefinitionFieldReader {
     return number > max ? this.#malformed(at, 'error.max', 'is too large', less) : number
   }
 
-  #hasLength({ min = 0, max = Infinity }: Plain, at: DefinitionNode, length: number): boolean {
+  #hasLength({ min = 0, max = Infinity }: Plain, at: DefinitionValueWithPath, length: number): boolean {
     if (length < min) this.#malformed(at, 'error.minLength', 'is empty', 'fill it in')
     if (length > max) this.#malformed(at, 'error.maxLength', 'is too long', `use at most ${max} characters`)
     return length >= min && length <= max
   }
 
-  #match({ pattern }: Plain, at: DefinitionNode, text: string): void {
+  #match({ pattern }: Plain, at: DefinitionValueWithPath, text: string): void {
     if (pattern && !pattern.test(text))
       this.#malformed(at, 'error.pattern', 'has a form that Marathon refuses', pattern.advice)
   }
 
-  #wrongType(at: DefinitionNode, expected: keyof typeof types, code: string = types[expected][0]): Json {
+  #wrongType(at: DefinitionValueWithPath, expected: keyof typeof types, code: string = types[expected][0]): Json {
     const [, name, advice] = types[expected]
     return this.#malformed(at, `error.expected.${code}`, `is not ${name}`, advice, { expected })
   }
 
-  #malformed({ path, value }: DefinitionNode, reason: string, what: string, advice: string, more = {}): Json {
+  #malformed({ path, value }: DefinitionValueWithPath, reason: string, what: string, advice: string, more = {}): Json {
     this.objections.push({
       is: 'malformed',
       path,

@@ -1,13 +1,13 @@
 // Marathon's rules for volumes.
 import { isDeepStrictEqual } from 'node:util'
-import type { DefinitionNode } from '../located-value.ts'
+import type { DefinitionValueWithPath } from '../located-value.ts'
 import { isValidJavaRegex } from './constraints.ts'
-import { causesServerError, type DefinitionDraft, pluckField, reportedAtRoot } from './draft.ts'
+import { issueCausesHttp500, type DefinitionUnderValidation, pluckFieldFromEachItem, issueReportedAtDefinitionRoot } from './draft.ts'
 import { getPodEndpoints } from './networks.ts'
 import { validateSecretReference } from './secrets.ts'
-import { shape } from './shape.ts'
+import { fieldShapeBuilders } from './shape.ts'
 
-const { either, flag, labels, list, long, name, object, path, requiredText, set, text, word } = shape
+const { either, flag, labels, list, long, name, object, path, requiredText, set, text, word } = fieldShapeBuilders
 const required = { required: true } as const
 
 const persistent = object(
@@ -47,7 +47,7 @@ const csi = object({
   ),
 })
 
-export const appVolumesField = list(
+export const appVolumesFieldShape = list(
   either(volume => {
     const mounted = { containerPath: requiredText(), mode: word(['RW', 'RO'], required) }
     if (volume.at('persistent').isThere) return object({ ...mounted, persistent })
@@ -59,12 +59,12 @@ export const appVolumesField = list(
   { default: [] },
 )
 
-export const residencyField = object({
+export const residencyFieldShape = object({
   relaunchEscalationTimeoutSeconds: long(),
   taskLostBehavior: word(['WAIT_FOREVER', 'RELAUNCH_AFTER_TIMEOUT']),
 })
 
-export const podVolumesField = list(
+export const podVolumesFieldShape = list(
   either(volume => {
     if (volume.at('persistent').isThere) return object({ name: requiredText(), persistent })
     if (volume.at('secret').isThere) return object({ name: requiredText(), secret: requiredText() })
@@ -72,23 +72,23 @@ export const podVolumesField = list(
   }),
 )
 
-export const volumeMountsField = list(
+export const volumeMountsFieldShape = list(
   object({ name: name(required), mountPath: path(required), readOnly: flag({ default: false }) }),
 )
 
 /** Returns the persistent or external volumes of an app or a pod. */
 export const getVolumesOfType = (
-  top: Pick<DefinitionNode, 'at'>,
+  top: Pick<DefinitionValueWithPath, 'at'>,
   type: 'persistent' | 'external',
-): readonly DefinitionNode[] =>
+): readonly DefinitionValueWithPath[] =>
   [...top.at('container', 'volumes').items, ...top.at('volumes').items].filter(volume => volume.at(type).isThere)
 
-export const hasPersistentVolumes = (top: Pick<DefinitionNode, 'at'>): boolean =>
+export const hasPersistentVolumes = (top: Pick<DefinitionValueWithPath, 'at'>): boolean =>
   getVolumesOfType(top, 'persistent').length > 0
 
 const unknownSecret = 'volume.secret must refer to an existing secret'
 
-export function validateAppVolumes(draft: DefinitionDraft): void {
+export function validateAppVolumes(draft: DefinitionUnderValidation): void {
   const volumes = draft.at('container', 'volumes')
   for (const volume of volumes.items) validateSecretReference(draft, volume, unknownSecret)
   for (const volume of getVolumesOfType(draft, 'persistent')) {
@@ -114,23 +114,23 @@ export function validateAppVolumes(draft: DefinitionDraft): void {
         'write "dvdi", or since Marathon 1.11 "csi"',
       )
   }
-  draft.refuseRepeated(pluckField(volumes.items, 'external', 'name'), 'Volume names must be unique', volumes.path)
+  draft.refuseRepeated(pluckFieldFromEachItem(volumes.items, 'external', 'name'), 'Volume names must be unique', volumes.path)
   const residency = draft.at('residency')
   if (hasPersistentVolumes(draft))
     draft.set(residency, { relaunchEscalationTimeoutSeconds: 3600, taskLostBehavior: 'WAIT_FOREVER' })
   else draft.ignore(residency, 'without a persistent volume')
 }
 
-function checkMount(draft: DefinitionDraft, volume: DefinitionNode, mustWrite: boolean): void {
+function checkMount(draft: DefinitionUnderValidation, volume: DefinitionValueWithPath, mustWrite: boolean): void {
   const [path, mode] = [volume.at('containerPath'), volume.at('mode')]
   if (path.text === '.' || path.text === '..') draft.refuse(path, 'is one of (.,..)', 'write a name such as "data"')
   if (mustWrite && mode.text === 'RO') draft.refuse(mode, 'does not equal RW', 'write "RW"')
 }
 
-const fillType = (draft: DefinitionDraft, info: DefinitionNode): void =>
+const fillType = (draft: DefinitionUnderValidation, info: DefinitionValueWithPath): void =>
   draft.fill(info.at('type'), info.at('profileName').isThere ? 'mount' : 'root')
 
-function persistentVolume(draft: DefinitionDraft, info: DefinitionNode): void {
+function persistentVolume(draft: DefinitionUnderValidation, info: DefinitionValueWithPath): void {
   const [size, most, constraints] = [info.at('size'), info.at('maxSize'), info.at('constraints')]
   const type = info.at('type').text ?? 'root'
   if (size.number === 0) draft.refuse(size, 'got 0, expected more than 0', 'write its size in MB')
@@ -162,7 +162,7 @@ const rexrayOptions = new Map([
   ['dvdi/overwritefs', /^true$/i],
 ])
 
-function dvdiVolume(draft: DefinitionDraft, volume: DefinitionNode): void {
+function dvdiVolume(draft: DefinitionUnderValidation, volume: DefinitionValueWithPath): void {
   const [name, size, options] = [
     volume.at('external', 'name'),
     volume.at('external', 'size'),
@@ -193,7 +193,7 @@ function dvdiVolume(draft: DefinitionDraft, volume: DefinitionNode): void {
       draft.at('instances'),
       'Number of instances is limited to 1 when declaring DVDI volumes',
       'write 1',
-      reportedAtRoot,
+      issueReportedAtDefinitionRoot,
     )
 }
 
@@ -205,7 +205,7 @@ const accessModes = [
   'MULTI_NODE_MULTI_WRITER',
 ]
 
-function csiVolume(draft: DefinitionDraft, volume: DefinitionNode): void {
+function csiVolume(draft: DefinitionUnderValidation, volume: DefinitionValueWithPath): void {
   const capability = volume.at('external', 'options', 'capability')
   const [access, type, instances] = [capability.at('accessMode'), capability.at('accessType'), draft.at('instances')]
   const { text: mode = '' } = access
@@ -215,16 +215,16 @@ function csiVolume(draft: DefinitionDraft, volume: DefinitionNode): void {
       access,
       'CSI options.access.mode is invalid.',
       `use one of ${accessModes.join(', ')}`,
-      causesServerError,
+      issueCausesHttp500,
     )
   else if (type.text !== 'block' && type.text !== 'mount')
-    draft.refuse(type, 'is invalid', 'write "block" or "mount"', causesServerError)
+    draft.refuse(type, 'is invalid', 'write "block" or "mount"', issueCausesHttp500)
   else if (type.text === 'mount' && !capability.at('fsType').isThere)
     draft.refuse(
       capability,
       'fsType must be specified with mount access type CSI volumes.',
       'add "fsType"',
-      causesServerError,
+      issueCausesHttp500,
     )
   else if (writes && mode.endsWith('READER_ONLY'))
     draft.refuse(volume, 'CSI volume must be mounted readonly with a read-only access mode', 'write "mode": "RO"')
@@ -236,10 +236,10 @@ function csiVolume(draft: DefinitionDraft, volume: DefinitionNode): void {
     )
 }
 
-export function validatePodVolumes(draft: DefinitionDraft): void {
+export function validatePodVolumes(draft: DefinitionUnderValidation): void {
   const { items: volumes, path } = draft.at('volumes')
-  const names = pluckField(volumes, 'name')
-  const mounts = draft.at('containers').items.flatMap(each => pluckField(each.at('volumeMounts').items, 'name'))
+  const names = pluckFieldFromEachItem(volumes, 'name')
+  const mounts = draft.at('containers').items.flatMap(each => pluckFieldFromEachItem(each.at('volumeMounts').items, 'name'))
   draft.refuseRepeated(names, 'volume names must be unique', path)
   for (const mount of mounts)
     if (!names.some(({ text }) => text === mount.text))
@@ -257,11 +257,11 @@ export function validatePodVolumes(draft: DefinitionDraft): void {
 }
 
 /** Returns the resources that are reserved together with a persistent volume, keyed by the field that requests them. */
-function reservations(top: Pick<DefinitionNode, 'at'>): Readonly<Record<string, unknown>> {
+function reservations(top: Pick<DefinitionValueWithPath, 'at'>): Readonly<Record<string, unknown>> {
   const isPod = top.at('containers').isThere
-  const parts = isPod ? pluckField(top.at('containers').items, 'resources') : [top]
+  const parts = isPod ? pluckFieldFromEachItem(top.at('containers').items, 'resources') : [top]
   const sum = (name: string) => parts.reduce((total, part) => total + (part.at(name).number ?? 0), 0)
-  const ports = pluckField([...getPodEndpoints(top), ...top.at('container', 'portMappings').items], 'hostPort')
+  const ports = pluckFieldFromEachItem([...getPodEndpoints(top), ...top.at('container', 'portMappings').items], 'hostPort')
   return {
     ...Object.fromEntries(['cpus', 'mem', 'disk', 'gpus'].map(name => [name, sum(name)])),
     requirePorts: top.at('requirePorts').value,
@@ -269,11 +269,11 @@ function reservations(top: Pick<DefinitionNode, 'at'>): Readonly<Record<string, 
   }
 }
 
-export function validateReservationsUnchanged(draft: DefinitionDraft): void {
+export function validateReservationsUnchanged(draft: DefinitionUnderValidation): void {
   const { before } = draft
   if (!before.isThere || (!hasPersistentVolumes(before) && !hasPersistentVolumes(draft))) return
   const advice = 'keep it as it runs, or deploy it under a new id'
-  const volumes = (top: Pick<DefinitionNode, 'at'>) =>
+  const volumes = (top: Pick<DefinitionValueWithPath, 'at'>) =>
     new Set(getVolumesOfType(top, 'persistent').map(({ value }) => value))
   if (!isDeepStrictEqual(volumes(before), volumes(draft)))
     draft.refuse(

@@ -20,7 +20,7 @@ import { FrameSplitter, isHandshakeResponse, ZookeeperProtocolError } from '../s
 import {
   dialServer,
   formatConnectionLoss,
-  logFailedAttempt,
+  logFailedConnectionAttempt,
   type ZookeeperEndpoint,
 } from '../session/server-selection.ts'
 import { FrameWriter } from './frame-writer.ts'
@@ -68,7 +68,7 @@ export async function openBatchClient({ dial: servers, timeoutMs, auth }: BatchC
       return client
     } catch (thrown) {
       client?.drop(errorMessage(thrown))
-      logFailedAttempt(server, 'opening a batch', startedAt, thrown)
+      logFailedConnectionAttempt(server, 'opening a batch', startedAt, thrown)
       if (thrown instanceof AuthFailedError) throw thrown
       failures.push(`${server.name}: ${errorMessage(thrown)}`)
     }

@@ -4,7 +4,7 @@
 export const statBytes = 68
 
 /** True if the znode's data or list of children changed after this zxid. ACL changes don't count. */
-export function hasChangedAfter(stat: Buffer, zxid: bigint): boolean {
+export function hasZnodeChangedAfterZxid(stat: Buffer, zxid: bigint): boolean {
   return stat.readBigInt64BE(0) > zxid || stat.readBigInt64BE(8) > zxid || stat.readBigInt64BE(60) > zxid
 }
 
@@ -33,7 +33,7 @@ const fingerprintBytes = 36
  * Writes and compares fingerprints. A fingerprint is the part of a znode's stat that changes with its data, ACL or list
  * of children.
  */
-export const statFingerprints = {
+export const znodeStatFingerprintHelpers = {
   bytes: fingerprintBytes,
   write(stat: Buffer, into: Buffer, at: number): void {
     stat.copy(into, at, 0, 16)

@@ -19,7 +19,7 @@ import { pingRequest, type SessionRequest } from './request.ts'
 import {
   dialServer,
   formatConnectionLoss,
-  logFailedAttempt,
+  logFailedConnectionAttempt,
   ServerRotation,
   type ZookeeperEndpoint,
 } from './server-selection.ts'
@@ -137,8 +137,8 @@ export class SessionConnection {
    * Resolves once the session is open. @throws the reason why it ended, or NoZookeeperServerError after the time
    * limit
    */
-  async connected(milliseconds: number): Promise<void> {
-    await this.#until(() => this.#state.is === 'connected', milliseconds)
+  async connected(timeLimitMs: number): Promise<void> {
+    await this.#until(() => this.#state.is === 'connected', timeLimitMs)
     if (this.#end) throw this.#end
     if (this.#state.is !== 'connected')
       throw new NoZookeeperServerError(
@@ -147,11 +147,11 @@ export class SessionConnection {
   }
 
   /** Waits for a connection and sends the request. @throws ZookeeperConnectionLostError, which says whether the request was sent */
-  async ask<T>(request: SessionRequest<T>, milliseconds: number): Promise<T> {
+  async ask<T>(request: SessionRequest<T>, timeLimitMs: number): Promise<T> {
     const { what, commits } = request
-    const until = this.clock.monotonic() + milliseconds
+    const until = this.clock.monotonic() + timeLimitMs
     try {
-      await this.connected(milliseconds)
+      await this.connected(timeLimitMs)
     } catch (thrown) {
       if (!(thrown instanceof NoZookeeperServerError)) throw thrown
       throw new ZookeeperConnectionLostError(`${what}: not connected, nothing was sent`, false, thrown)
@@ -189,14 +189,14 @@ export class SessionConnection {
     return withTimeLimit(
       until - sentAt,
       promise,
-      () => new ZookeeperConnectionLostError(`${what}: no answer within ${milliseconds} ms`, true),
+      () => new ZookeeperConnectionLostError(`${what}: no answer within ${timeLimitMs} ms`, true),
     )
   }
 
   /** Closes the session and waits for the server to confirm. No requests are possible afterwards. */
-  async closeSession(milliseconds: number): Promise<void> {
-    const until = this.clock.monotonic() + milliseconds
-    await this.#until(() => this.#asked.size === 0 || this.#state.is !== 'connected', milliseconds)
+  async closeSession(timeLimitMs: number): Promise<void> {
+    const until = this.clock.monotonic() + timeLimitMs
+    await this.#until(() => this.#asked.size === 0 || this.#state.is !== 'connected', timeLimitMs)
     if (this.#state.is !== 'connected' || this.#asked.size > 0) return
     const before = this.#chunksHeard
     this.#isClosing = true
@@ -226,12 +226,12 @@ export class SessionConnection {
     for (const wake of this.#changed) wake()
   }
 
-  async #until(condition: () => boolean, milliseconds: number): Promise<void> {
+  async #until(condition: () => boolean, timeLimitMs: number): Promise<void> {
     if (condition() || this.#end) return
     const { promise, resolve } = Promise.withResolvers<void>()
     const wake = () => (condition() || this.#end) && resolve()
     this.#changed.add(wake)
-    const timer = setTimeout(resolve, Math.max(0, milliseconds))
+    const timer = setTimeout(resolve, Math.max(0, timeLimitMs))
     await promise
     clearTimeout(timer)
     this.#changed.delete(wake)
@@ -253,7 +253,7 @@ export class SessionConnection {
       }
       // Log only new reasons, because servers that are down are retried ten times a second.
       const isNews = this.#candidates.putLast(server, errorMessage(failure))
-      if (isNews && !this.#end) logFailedAttempt(server, 'opening a session', startedAt, failure)
+      if (isNews && !this.#end) logFailedConnectionAttempt(server, 'opening a session', startedAt, failure)
       if (this.#candidates.exhausted) await this.#until(() => false, reconnectDelayMs)
     }
     this.#searching = false
@@ -261,9 +261,9 @@ export class SessionConnection {
 
   /** Tries one server. Returns undefined once the session is open, otherwise the reason for the failure. */
   async #try(server: ZookeeperEndpoint): Promise<string | undefined> {
-    const milliseconds = this.#timeoutMs * handshakeFraction
-    const until = this.clock.monotonic() + milliseconds
-    const socket = await dialServer(server, milliseconds)
+    const timeLimitMs = this.#timeoutMs * handshakeFraction
+    const until = this.clock.monotonic() + timeLimitMs
+    const socket = await dialServer(server, timeLimitMs)
     if (this.#end) {
       socket.destroy()
       return 'closed here'
@@ -272,7 +272,7 @@ export class SessionConnection {
     const sentAt = this.clock.monotonic()
     this.#shaking = { server, sentAt, over: resolve }
     this.lines.attach(socket)
-    const late = () => new OperationError(`no answer to the handshake within ${Math.round(milliseconds)} ms`)
+    const late = () => new OperationError(`no answer to the handshake within ${Math.round(timeLimitMs)} ms`)
     try {
       return await withTimeLimit(until - sentAt, promise, late)
     } catch (thrown) {

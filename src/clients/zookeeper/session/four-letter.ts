@@ -25,29 +25,29 @@ export class FourLetterWordRefusedError extends OperationError {
   override readonly name = 'FourLetterWordRefusedError'
 }
 
-export class NotServingError extends OperationError {
-  override readonly name = 'NotServingError'
+export class ZookeeperNotServingError extends OperationError {
+  override readonly name = 'ZookeeperNotServingError'
 }
 
 /**
  * Sends `srvr` and parses the response.
- * @throws NotServingError, Error for an unexpected response, or the connection's error
+ * @throws ZookeeperNotServingError, Error for an unexpected response, or the connection's error
  */
-export const sendSrvrCommand = async (socket: Duplex, milliseconds: number): Promise<ZookeeperServerState> =>
-  parseSrvr(await sendFourLetterWord(socket, 'srvr', milliseconds))
+export const sendSrvrCommand = async (socket: Duplex, timeoutMs: number): Promise<ZookeeperServerState> =>
+  parseSrvr(await sendFourLetterWord(socket, 'srvr', timeoutMs))
 
 /** The values that `mntr` reports, keyed by ZooKeeper's names, such as `zk_avg_latency`. */
 export type MntrCounters = ReadonlyMap<string, string>
 
 /** Sends `mntr` and parses the response. @throws the same errors as `sendSrvrCommand` */
-export const sendMntrCommand = async (socket: Duplex, milliseconds: number): Promise<MntrCounters> =>
-  parseMntr(await sendFourLetterWord(socket, 'mntr', milliseconds))
+export const sendMntrCommand = async (socket: Duplex, timeoutMs: number): Promise<MntrCounters> =>
+  parseMntr(await sendFourLetterWord(socket, 'mntr', timeoutMs))
 
 /**
  * Sends the word, reads the response and destroys the connection. The writing side stays open until then, because some
  * servers close only after everything was read.
  */
-async function sendFourLetterWord(socket: Duplex, word: 'srvr' | 'mntr', milliseconds: number): Promise<string> {
+async function sendFourLetterWord(socket: Duplex, word: 'srvr' | 'mntr', timeoutMs: number): Promise<string> {
   const { promise, resolve, reject } = Promise.withResolvers<string>()
   const chunks: Buffer[] = []
   let length = 0
@@ -63,8 +63,8 @@ async function sendFourLetterWord(socket: Duplex, word: 'srvr' | 'mntr', millise
   socket.on('error', reject)
   socket.write(word)
   try {
-    const late = () => new OperationError(`${word}: no whole answer within ${milliseconds} ms (${length} bytes came)`)
-    return checkResponse(word, await withTimeLimit(milliseconds, promise, late))
+    const late = () => new OperationError(`${word}: no whole answer within ${timeoutMs} ms (${length} bytes came)`)
+    return checkResponse(word, await withTimeLimit(timeoutMs, promise, late))
   } finally {
     socket.destroy()
   }
@@ -72,7 +72,7 @@ async function sendFourLetterWord(socket: Duplex, word: 'srvr' | 'mntr', millise
 
 /** Throws for the error texts of apache/zookeeper `AbstractFourLetterCommand.ZK_NOT_SERVING` and `NopCommand`. */
 function checkResponse(word: string, text: string): string {
-  if (text.includes('not currently serving requests')) throw new NotServingError('ZooKeeper is up but has no quorum')
+  if (text.includes('not currently serving requests')) throw new ZookeeperNotServingError('ZooKeeper is up but has no quorum')
   if (text.includes('is not in the whitelist'))
     throw new FourLetterWordRefusedError(`the server does not answer ${word}: it is not in its whitelist`)
   if (text.trim() === '') throw new OperationError(`${word}: the server closed the connection without an answer`)

@@ -28,12 +28,12 @@ export function getMultiOpPath(change: MultiOp): string {
   return 'remove' in change ? change.remove : change.check
 }
 
-export const openAcl = ACL.OPEN_ACL_UNSAFE
+export const worldAnyoneAcl = ACL.OPEN_ACL_UNSAFE
 
 /** Converts a change to the library's format. The type numbers are from apache/zookeeper `ZooDefs.OpCode`. */
-export function toLibraryOp(change: MultiOp): Op {
+export function toNodeZookeeperClientOp(change: MultiOp): Op {
   if ('create' in change)
-    return { type: 1, path: change.create, data: change.data, acls: openAcl, mode: getCreateModeFlag(change.mode) }
+    return { type: 1, path: change.create, data: change.data, acls: worldAnyoneAcl, mode: getCreateModeFlag(change.mode) }
   if ('set' in change) return { type: 5, path: change.set, data: change.data, version: change.version }
   if ('remove' in change) return { type: 2, path: change.remove, version: change.version }
   return { type: 13, path: change.check, version: change.version }

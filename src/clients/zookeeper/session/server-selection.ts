@@ -53,9 +53,9 @@ export class ServerRotation {
 }
 
 /** Connects to a server within the time limit. A connection that arrives too late is destroyed. */
-export async function dialServer(server: ZookeeperEndpoint, milliseconds: number): Promise<Duplex> {
-  const late = () => new OperationError(`no connection within ${Math.round(milliseconds)} ms`)
-  return withTimeLimit(milliseconds, server.connect(milliseconds), late, line => {
+export async function dialServer(server: ZookeeperEndpoint, timeoutMs: number): Promise<Duplex> {
+  const late = () => new OperationError(`no connection within ${Math.round(timeoutMs)} ms`)
+  return withTimeLimit(timeoutMs, server.connect(timeoutMs), late, line => {
     line.on('error', () => {})
     line.destroy()
   })
@@ -65,7 +65,7 @@ export async function dialServer(server: ZookeeperEndpoint, milliseconds: number
  * Logs a failed attempt. The message of a `OperationError` is the client's own text about a connection or handshake, so it can
  * be logged.
  */
-export const logFailedAttempt = (
+export const logFailedConnectionAttempt = (
   { name }: ZookeeperEndpoint,
   purpose: string,
   startedAt: number,

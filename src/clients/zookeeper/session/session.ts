@@ -8,8 +8,8 @@ import {
   getCreateModeFlag,
   getMultiOpPath,
   type MultiOp,
-  openAcl,
-  toLibraryOp,
+  worldAnyoneAcl,
+  toNodeZookeeperClientOp,
   toZnodeStat,
   type ZnodeStat,
 } from './requests.ts'
@@ -57,7 +57,7 @@ const commit =
   (changes: readonly MultiOp[]): SessionRequest<void>['send'] =>
   (client, answer) => {
     const transaction = client.transaction()
-    transaction.ops.push(...changes.map(toLibraryOp))
+    transaction.ops.push(...changes.map(toNodeZookeeperClientOp))
     transaction.commit(error => (error ? answer.failed(error) : answer.done()))
   }
 
@@ -133,7 +133,7 @@ export class ZookeeperSession {
   /** Creates a znode that anybody may read and change. @throws NodeExistsError, NoNodeError (for the parent), NoAuthError */
   create(path: string, data: Buffer, mode: CreateMode): Promise<string> {
     return this.#change(`create ${path}`, (client, answer) =>
-      client.create(path, data, openAcl, getCreateModeFlag(mode), into(answer)),
+      client.create(path, data, worldAnyoneAcl, getCreateModeFlag(mode), into(answer)),
     )
   }
 

@@ -5,13 +5,13 @@
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import type { BatchClient } from '../batch/client.ts'
 import { opCodes } from '../batch/protocol.ts'
-import { statBytes, statFingerprints } from '../batch/stat.ts'
+import { statBytes, znodeStatFingerprintHelpers } from '../batch/stat.ts'
 import { toZookeeperError, ZookeeperConnectionLostError, zookeeperErrorCodes } from '../session/errors.ts'
 
 /** The znodes that were read, each as its path and a 36-byte fingerprint of its stat. */
-export class SeenZnodes {
+export class ZnodeStatFingerprints {
   readonly #places = new Map<ByteString, number>()
-  #prints = Buffer.alloc(statFingerprints.bytes * 1024)
+  #prints = Buffer.alloc(znodeStatFingerprintHelpers.bytes * 1024)
   #free = 0
 
   get paths(): IterableIterator<ByteString> {
@@ -25,13 +25,13 @@ export class SeenZnodes {
   add(path: ByteString, stat: Buffer): void {
     const place = this.#places.get(path) ?? this.#free++
     this.#places.set(path, place)
-    const at = place * statFingerprints.bytes
+    const at = place * znodeStatFingerprintHelpers.bytes
     if (at >= this.#prints.length) {
       const larger = Buffer.alloc(this.#prints.length * 2)
       this.#prints.copy(larger)
       this.#prints = larger
     }
-    statFingerprints.write(stat, this.#prints, at)
+    znodeStatFingerprintHelpers.write(stat, this.#prints, at)
   }
 
   remove(path: ByteString): void {
@@ -40,7 +40,7 @@ export class SeenZnodes {
 
   isUnchanged(path: ByteString, stat: Buffer): boolean {
     const place = this.#places.get(path)
-    return place !== undefined && statFingerprints.same(stat, this.#prints, place * statFingerprints.bytes)
+    return place !== undefined && znodeStatFingerprintHelpers.same(stat, this.#prints, place * znodeStatFingerprintHelpers.bytes)
   }
 }
 
@@ -55,7 +55,7 @@ export interface ZnodeRecheckResult {
  * Checks every znode that was read again, and returns those that have changed or are gone.
  * @throws ZookeeperConnectionLostError, ZooKeeperError
  */
-export async function findChangedZnodes(client: BatchClient, seen: SeenZnodes): Promise<ZnodeRecheckResult> {
+export async function findChangedZnodes(client: BatchClient, seen: ZnodeStatFingerprints): Promise<ZnodeRecheckResult> {
   await client.sync()
   const changed: ByteString[] = []
   const gone: ByteString[] = []

@@ -9,14 +9,14 @@ import type { LargestZnode } from '../../../formats/zookeeper/znode-sizes.ts'
 import type { BatchClient } from '../batch/client.ts'
 import { readEphemeralOwner } from '../batch/stat.ts'
 import { zookeeperSystemPath } from '../protected-paths.ts'
-import { hasMaskedDigest } from '../temporary-acl.ts'
+import { hasMaskedAclPasswordDigest } from '../temporary-acl.ts'
 import { CompressedLineBuffer } from './compressed-lines.ts'
-import { findChangedZnodes, SeenZnodes } from './confirm.ts'
+import { findChangedZnodes, ZnodeStatFingerprints } from './confirm.ts'
 import { type CopyConsistency, maxListedChangedZnodes } from './consistency.ts'
 import { type WalkedZnode, walkZnodes } from './walk.ts'
 import { formatApiZnodeLine } from './znode-line.ts'
 
-export interface ZnodesCopy {
+export interface ZnodeApiDump {
   readonly claim: CopyConsistency
   readonly znodes: number
   readonly dataBytes: number
@@ -41,14 +41,14 @@ const maxRecheckPasses = 4
  * Reads all znodes through ZooKeeper's API, and reads again those that changed meanwhile.
  * @throws UnreadableZnodesError, ZookeeperConnectionLostError, ZooKeeperError
  */
-export async function copyZnodes(client: BatchClient, signal: AbortSignal): Promise<ZnodesCopy> {
+export async function dumpAllZnodesThroughApi(client: BatchClient, signal: AbortSignal): Promise<ZnodeApiDump> {
   const lines = new CompressedLineBuffer()
-  const seen = new SeenZnodes()
+  const seen = new ZnodeStatFingerprints()
   const sizes = new Map<ByteString, { readonly data: number; readonly isEphemeral: boolean }>()
   const masked: ByteString[] = []
   const keep = (znode: WalkedZnode) => {
     const { path, data, acl, stat } = znode
-    if (hasMaskedDigest(acl)) masked.push(path)
+    if (hasMaskedAclPasswordDigest(acl)) masked.push(path)
     seen.add(path, stat)
     sizes.set(path, { data: data?.length ?? 0, isEphemeral: readEphemeralOwner(stat) !== 0n })
     lines.put(path, formatApiZnodeLine(znode))

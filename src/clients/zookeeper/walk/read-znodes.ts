@@ -1,4 +1,4 @@
-// Reads a copy made by `copyZnodes`, and verifies each line.
+// Reads a copy made by `dumpAllZnodesThroughApi`, and verifies each line.
 
 import { z } from 'zod'
 import { OperationError } from '../../../base/errors.ts'
@@ -33,23 +33,23 @@ const znodeLineSchema = z.object({
   persisted: z.object({ cversion: z.int() }),
 })
 
-export type ZnodesCopyHeader = z.output<typeof headerSchema>
+export type ZnodeApiDumpHeader = z.output<typeof headerSchema>
 
-export class DamagedZnodesError extends OperationError {
-  override readonly name = 'DamagedZnodesError'
+export class DamagedZnodeDumpError extends OperationError {
+  override readonly name = 'DamagedZnodeDumpError'
 }
 
 const raw = (text: string): ByteString => Buffer.from(text, 'utf8').toString('latin1')
 
 /**
  * Parses the JSON lines of a backup made through ZooKeeper's API, and calls `onZnode` for each znode.
- * @throws DamagedZnodesError if a line is wrong or missing, or a znode has no parent
+ * @throws DamagedZnodeDumpError if a line is wrong or missing, or a znode has no parent
  */
-export async function readZnodesCopy(
+export async function parseZnodeApiDump(
   bytes: AsyncIterable<Uint8Array>,
   onZnode: (znode: BackedUpZnode) => void,
-): Promise<ZnodesCopyHeader> {
-  let first: ZnodesCopyHeader | undefined
+): Promise<ZnodeApiDumpHeader> {
+  let first: ZnodeApiDumpHeader | undefined
   let number = 0
   const paths = new Set<ByteString>()
   for await (const text of linesOf(bytes)) {
@@ -60,7 +60,7 @@ export async function readZnodesCopy(
     }
     const { path, dataBase64, acl, stat, persisted } = parsed(znodeLineSchema, text, number)
     const key = raw(path)
-    if (paths.has(key)) throw new DamagedZnodesError(`line ${number}: ${path} for the second time`)
+    if (paths.has(key)) throw new DamagedZnodeDumpError(`line ${number}: ${path} for the second time`)
     paths.add(key)
     onZnode({
       path: key,
@@ -70,12 +70,12 @@ export async function readZnodesCopy(
       created: persisted.cversion,
     })
   }
-  if (!first) throw new DamagedZnodesError('it has no first line')
+  if (!first) throw new DamagedZnodeDumpError('it has no first line')
   if (paths.size !== first.znodes)
-    throw new DamagedZnodesError(`${paths.size} znodes, the first line says ${first.znodes}: it was cut off`)
+    throw new DamagedZnodeDumpError(`${paths.size} znodes, the first line says ${first.znodes}: it was cut off`)
   for (const path of paths) {
     const parent = path.slice(0, path.lastIndexOf('/')) || '/'
-    if (!paths.has(parent)) throw new DamagedZnodesError(`${path} without ${parent}`)
+    if (!paths.has(parent)) throw new DamagedZnodeDumpError(`${path} without ${parent}`)
   }
   return first
 }
@@ -85,11 +85,11 @@ function parsed<T>(shape: z.ZodType<T>, text: string, number: number): T {
   try {
     value = JSON.parse(text)
   } catch {
-    throw new DamagedZnodesError(`line ${number} is not JSON`)
+    throw new DamagedZnodeDumpError(`line ${number} is not JSON`)
   }
   const result = shape.safeParse(value)
   if (result.success) return result.data
-  throw new DamagedZnodesError(`line ${number}: ${z.prettifyError(result.error).replaceAll('\n', ' ')}`)
+  throw new DamagedZnodeDumpError(`line ${number}: ${z.prettifyError(result.error).replaceAll('\n', ' ')}`)
 }
 
 /** The size limit for one line. A server's longest response has 64 MiB, and base64 adds a third. */
@@ -97,7 +97,7 @@ const maxLineBytes = 128 * 1024 * 1024
 
 /**
  * Splits a byte stream into lines.
- * @throws DamagedZnodesError if the last line is incomplete
+ * @throws DamagedZnodeDumpError if the last line is incomplete
  */
 async function* linesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   let rest: Uint8Array[] = []
@@ -112,7 +112,7 @@ async function* linesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<string
     }
     if (from < piece.length) rest.push(piece.subarray(from))
     held += piece.length - from
-    if (held > maxLineBytes) throw new DamagedZnodesError(`a line is longer than ${maxLineBytes} bytes`)
+    if (held > maxLineBytes) throw new DamagedZnodeDumpError(`a line is longer than ${maxLineBytes} bytes`)
   }
-  if (rest.length > 0) throw new DamagedZnodesError('its last line has no end: it was cut off')
+  if (rest.length > 0) throw new DamagedZnodeDumpError('its last line has no end: it was cut off')
 }

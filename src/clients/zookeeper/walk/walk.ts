@@ -6,7 +6,7 @@ import type { Acl } from '../../../formats/zookeeper/acl.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import type { BatchClient, BatchReplyHandler } from '../batch/client.ts'
 import { opCodes, readAcl, readChildNames } from '../batch/protocol.ts'
-import { hasChangedAfter, readChildCount, readCzxid, statBytes } from '../batch/stat.ts'
+import { hasZnodeChangedAfterZxid, readChildCount, readCzxid, statBytes } from '../batch/stat.ts'
 import { toZookeeperError, ZookeeperConnectionLostError, zookeeperErrorCodes } from '../session/errors.ts'
 import { ConsistencyTracker } from './consistency.ts'
 
@@ -74,7 +74,7 @@ export async function walkZnodes(
       if (error !== 0) return refused('get', path, error)
       data = body.buffer()
       stat = body.bytes.subarray(body.at, body.at + statBytes)
-      if (hasChangedAfter(stat, bounds.first)) bounds.changed(path)
+      if (hasZnodeChangedAfterZxid(stat, bounds.first)) bounds.changed(path)
       if (readChildCount(stat) > 0) client.askPath(opCodes.getChildren2, path, children(path))
     })
     client.askPath(opCodes.getAcl, path, (error, body, zxid) => {
@@ -99,7 +99,7 @@ export async function walkZnodes(
       bounds.heard(zxid)
       if (error !== 0) return refused('children', path, error)
       const names = readChildNames(body)
-      if (hasChangedAfter(body.bytes.subarray(body.at, body.at + statBytes), bounds.first)) bounds.changed(path)
+      if (hasZnodeChangedAfterZxid(body.bytes.subarray(body.at, body.at + statBytes), bounds.first)) bounds.changed(path)
       for (const name of names) {
         const child = below(path, name)
         if (wanted === undefined || wanted(child)) waiting.push(child)

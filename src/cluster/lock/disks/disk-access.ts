@@ -2,7 +2,7 @@
 import { errorMessage } from '../../../base/errors.ts'
 import { NodeProtocolError } from '../../../clients/ssh/errors.ts'
 import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
-import { nodeBase } from '../../../clients/ssh/step-name.ts'
+import { dcosctlDataDirOnNode } from '../../../clients/ssh/step-name.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { type ClusterContext, listMasterNames } from '../../context/cluster-context.ts'
 import { type DiskLockRecord, parseDiskLock } from './format.ts'
@@ -10,28 +10,28 @@ import { changeDiskLockScript, readDiskLockScript, refreshDiskLockScript } from 
 
 const timeoutMs = 30_000
 
-export type MastersContext = Pick<ClusterContext, 'hosts' | 'file'>
+export type DiskLockContext = Pick<ClusterContext, 'hosts' | 'file'>
 
 /** The lock as found on one master's disk. */
-export interface FoundDiskLock {
+export interface DiskLockWithAge {
   readonly node: DiskLockRecord
   readonly text: string
   /** Seconds since the last refresh, by the clock of that master. */
   readonly age: number
 }
 
-export interface MasterDiskState {
+export interface MasterDiskLockState {
   readonly master: NodeName
   /** The highest fencing token that the node remembers. */
   readonly token: number
   /** Runs that have released the lock. */
   readonly released: readonly string[]
-  readonly claim: FoundDiskLock | undefined
+  readonly claim: DiskLockWithAge | undefined
 }
 
-export interface DiskLockSnapshot {
+export interface DiskLockStateOfAllMasters {
   readonly masters: number
-  readonly asked: readonly MasterDiskState[]
+  readonly asked: readonly MasterDiskLockState[]
   readonly unasked: readonly { readonly master: NodeName; readonly why: string }[]
 }
 
@@ -39,14 +39,14 @@ export interface DiskLockSnapshot {
  * Reads the lock on every master, without changing anything.
  * @throws DcosctlError REFUSED if a lock can't be parsed
  */
-export const readDiskLocks = (ctx: MastersContext): Promise<DiskLockSnapshot> =>
+export const readDiskLocks = (ctx: DiskLockContext): Promise<DiskLockStateOfAllMasters> =>
   queryDisks(ctx, listMasterNames(ctx), async master => runLockScript(ctx, master, readDiskLockScript, []))
 
 /**
  * Refreshes the lock with this text on every master that has it.
  * @throws DcosctlError REFUSED
  */
-export const refreshDiskLocks = (ctx: MastersContext, text: string): Promise<DiskLockSnapshot> =>
+export const refreshDiskLocks = (ctx: DiskLockContext, text: string): Promise<DiskLockStateOfAllMasters> =>
   queryDisks(ctx, listMasterNames(ctx), async master => runLockScript(ctx, master, refreshDiskLockScript, [text]))
 
 export interface DiskLockChange {
@@ -66,7 +66,7 @@ export interface DiskLockChange {
  * Applies the changes, and returns the locks that are on the disks afterwards, whoever owns them.
  * @throws DcosctlError REFUSED
  */
-export const changeDiskLocks = (ctx: MastersContext, changes: readonly DiskLockChange[]): Promise<DiskLockSnapshot> => {
+export const changeDiskLocks = (ctx: DiskLockContext, changes: readonly DiskLockChange[]): Promise<DiskLockStateOfAllMasters> => {
   const of = new Map(changes.map(change => [change.master, change]))
   return queryDisks(ctx, [...of.keys()], async master => {
     const { from = '', to = '', token, released = '' } = of.get(master) ?? {}
@@ -80,10 +80,10 @@ export const changeDiskLocks = (ctx: MastersContext, changes: readonly DiskLockC
 }
 
 async function queryDisks(
-  ctx: MastersContext,
+  ctx: DiskLockContext,
   names: readonly NodeName[],
   askOne: (master: NodeName) => Promise<string>,
-): Promise<DiskLockSnapshot> {
+): Promise<DiskLockStateOfAllMasters> {
   const answers = await Promise.all(
     names.map(async master => {
       try {
@@ -103,7 +103,7 @@ async function queryDisks(
 }
 
 async function runLockScript(
-  { hosts }: MastersContext,
+  { hosts }: DiskLockContext,
   master: NodeName,
   script: string,
   args: readonly string[],
@@ -111,14 +111,14 @@ async function runLockScript(
   const host = await hosts.host(master)
   const output = await runScriptOrThrow(host, 'asking for the claim', script, {
     as: 'root',
-    args: [nodeBase, ...args],
+    args: [dcosctlDataDirOnNode, ...args],
     timeoutMs,
   })
   if (output.endsWith('end=look\n')) return output
   throw new NodeProtocolError(master, { what: `the answer of ${master} about the claim on its disk was cut short` })
 }
 
-function parseDiskState(master: NodeName, output: string): MasterDiskState {
+function parseDiskState(master: NodeName, output: string): MasterDiskLockState {
   const values = (key: string) =>
     output.split('\n').flatMap(line => (line.startsWith(`${key}=`) ? [line.slice(key.length + 1)] : []))
   const [text] = values('claim')

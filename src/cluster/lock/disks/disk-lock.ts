@@ -10,8 +10,8 @@ import { LockNotHeldError } from '../zookeeper/errors.ts'
 import {
   changeDiskLocks,
   type DiskLockChange,
-  type DiskLockSnapshot,
-  type MastersContext,
+  type DiskLockStateOfAllMasters,
+  type DiskLockContext,
   readDiskLocks,
 } from './disk-access.ts'
 import { LockRaceError, lockedOnDisksError, NoMajorityError } from './errors.ts'
@@ -19,7 +19,7 @@ import { type DiskLockRecord, serializeDiskLock } from './format.ts'
 import { keepDiskLockAlive } from './keep-alive.ts'
 import {
   filterDisksWithLock,
-  getHighestDiskToken,
+  getHighestFencingTokenOnDisks,
   isDiskLockActive,
   listConfirmedDiskLocks,
   listValidDiskLocks,
@@ -50,7 +50,7 @@ const maxBackoffMs = 600
  * @throws ClusterLockedError, LockRaceError if a race has no winner, NoMajorityError, or REFUSED if an existing lock
  * can't be read
  */
-export async function acquireDiskLock(ctx: MastersContext, taking: NewDiskLockOptions): Promise<HeldLock> {
+export async function acquireDiskLock(ctx: DiskLockContext, taking: NewDiskLockOptions): Promise<HeldLock> {
   const { run, kind, runbook, cluster, who, now, above = 0, enough = 'majority' } = taking
   const since = now().toISOString()
   for (let look = 1; ; look++) {
@@ -59,7 +59,7 @@ export async function acquireDiskLock(ctx: MastersContext, taking: NewDiskLockOp
     const others = listValidDiskLocks(disks).filter(({ node }) => node.run !== run)
     if (others.some(({ node }) => node.state !== 'taking')) throw lockedOnDisksError(others)
     if (look > maxAttempts) throw new LockRaceError(others, disks)
-    const highest = Math.max(getHighestDiskToken(disks), above)
+    const highest = Math.max(getHighestFencingTokenOnDisks(disks), above)
     // A read-only run does not lock out others, so it needs no new token.
     const token = kind === 'changing' ? highest + 1 : Math.max(highest, 1)
     const node = { format: 1, cluster, run, runbook, kind, who, since, state: 'taking', token } as const
@@ -74,7 +74,7 @@ export async function acquireDiskLock(ctx: MastersContext, taking: NewDiskLockOp
  * Returns how many masters' disks must hold the lock.
  * @throws NoMajorityError if too few masters answer
  */
-function countRequiredDisks(disks: DiskLockSnapshot, enough: NewDiskLockOptions['enough']): number {
+function countRequiredDisks(disks: DiskLockStateOfAllMasters, enough: NewDiskLockOptions['enough']): number {
   if (enough === 'reachable' && disks.asked.length > 0) return disks.asked.length
   const majority = getQuorumSize(disks.masters)
   if (disks.asked.length < majority) throw new NoMajorityError(disks)
@@ -83,8 +83,8 @@ function countRequiredDisks(disks: DiskLockSnapshot, enough: NewDiskLockOptions[
 
 /** Writes the lock to these disks and confirms it. If too few accept it, removes it again and returns undefined. */
 async function writeLock(
-  ctx: MastersContext,
-  free: DiskLockSnapshot['asked'],
+  ctx: DiskLockContext,
+  free: DiskLockStateOfAllMasters['asked'],
   taking: DiskLockRecord,
   needed: number,
 ): Promise<HeldLock | undefined> {
@@ -115,7 +115,7 @@ async function writeLock(
  * Removes a lock from the disks, in one round per expected text, since a disk may hold it in the state `taking` or
  * `running`.
  */
-async function removeLocks(ctx: MastersContext, changes: readonly DiskLockChange[]): Promise<void> {
+async function removeLocks(ctx: DiskLockContext, changes: readonly DiskLockChange[]): Promise<void> {
   const rounds = Map.groupBy(changes, ({ from }) => from)
   for (const round of rounds.values()) await changeDiskLocks(ctx, round)
 }
@@ -124,7 +124,7 @@ async function removeLocks(ctx: MastersContext, changes: readonly DiskLockChange
  * Takes the lock again for a run of this workstation, after a pause or a crash.
  * @throws LockNotHeldError, NoMajorityError, or ClusterLockedError if another run, workstation or live process has it
  */
-export const resumeDiskLock = (ctx: MastersContext, driving: DiskLockOptions): Promise<HeldLock> =>
+export const resumeDiskLock = (ctx: DiskLockContext, driving: DiskLockOptions): Promise<HeldLock> =>
   takeOver(ctx, driving, claims => {
     const { who } = driving
     const elsewhere = claims.filter(({ node }) => node.who.host !== who.host)
@@ -136,7 +136,7 @@ export const resumeDiskLock = (ctx: MastersContext, driving: DiskLockOptions): P
   })
 
 /** Takes over an inactive run of another workstation. @throws LockNotHeldError, NoMajorityError, ClusterLockedError */
-export const adoptDiskLock = (ctx: MastersContext, driving: DiskLockOptions): Promise<HeldLock> =>
+export const adoptDiskLock = (ctx: DiskLockContext, driving: DiskLockOptions): Promise<HeldLock> =>
   takeOver(ctx, driving, assertNotActive)
 
 function assertNotActive(claims: ReturnType<typeof listValidDiskLocks>): void {
@@ -144,7 +144,7 @@ function assertNotActive(claims: ReturnType<typeof listValidDiskLocks>): void {
 }
 
 async function takeOver(
-  ctx: MastersContext,
+  ctx: DiskLockContext,
   { run, who, above = 0 }: DiskLockOptions,
   judge: (its: ReturnType<typeof listValidDiskLocks>) => void,
 ): Promise<HeldLock> {
@@ -160,7 +160,7 @@ async function takeOver(
       ? new NoMajorityError(disks)
       : new LockNotHeldError(run)
   const needed = countRequiredDisks(disks, 'majority')
-  const token = Math.max(getHighestDiskToken(disks), above) + 1
+  const token = Math.max(getHighestFencingTokenOnDisks(disks), above) + 1
   const node: DiskLockRecord = { ...newest.node, who, state: 'running', token }
   const text = serializeDiskLock(node)
   const changed = await changeDiskLocks(
@@ -183,7 +183,7 @@ async function takeOver(
  * Releases the lock of a run whose workstation or journal is lost. Returns whether there was one.
  * @throws NoMajorityError, or ClusterLockedError while the run is active
  */
-export async function releaseLostDiskLock(ctx: MastersContext, run: string): Promise<boolean> {
+export async function releaseDiskLockOfLostRun(ctx: DiskLockContext, run: string): Promise<boolean> {
   const disks = await readDiskLocks(ctx)
   const its = disks.asked.filter(({ claim }) => claim?.node.run === run)
   if (its.length === 0) return false
@@ -205,16 +205,16 @@ export async function releaseLostDiskLock(ctx: MastersContext, run: string): Pro
  * @throws ClusterLockedError if another run holds the lock
  */
 export async function refuseIfLockedOnDisks(
-  ctx: MastersContext,
+  ctx: DiskLockContext,
   beside: 'nobody' | 'a paused run' = 'nobody',
 ): Promise<{ readonly token: number }> {
   const disks = await readDiskLocks(ctx)
   const others = listConfirmedDiskLocks(disks).filter(({ node }) => beside === 'nobody' || node.state === 'running')
   if (others.length > 0) throw lockedOnDisksError(others)
-  return { token: getHighestDiskToken(disks) }
+  return { token: getHighestFencingTokenOnDisks(disks) }
 }
 
-function createHeldLock(ctx: MastersContext, first: DiskLockRecord, needed: number): HeldLock {
+function createHeldLock(ctx: DiskLockContext, first: DiskLockRecord, needed: number): HeldLock {
   const { run, token } = first
   let node = first
   const { hold, stop } = keepDiskLockAlive({ ctx, run, token, text: serializeDiskLock(first), enough: needed })

@@ -3,7 +3,7 @@
 import { DcosctlError } from '../../../base/errors.ts'
 import { getQuorumSize } from '../../../plan/facts/zookeeper-members.ts'
 import { ClusterLockedError } from '../zookeeper/errors.ts'
-import type { DiskLockSnapshot } from './disk-access.ts'
+import type { DiskLockStateOfAllMasters } from './disk-access.ts'
 import { type DiskLockOnMaster, isDiskLockActive } from './majority.ts'
 
 const listMasters = (claims: readonly { readonly master: string }[]): string =>
@@ -25,7 +25,7 @@ export function lockedOnDisksError(claims: readonly DiskLockOnMaster[], why?: st
 
 /** No run got a majority, because several started at once or one died while taking the lock. */
 export class LockRaceError extends DcosctlError {
-  constructor(claims: readonly DiskLockOnMaster[], { masters, asked }: DiskLockSnapshot) {
+  constructor(claims: readonly DiskLockOnMaster[], { masters, asked }: DiskLockStateOfAllMasters) {
     const [other] = claims
     const whose = other
       ? `run ${other.node.run} of ${other.node.who.user}@${other.node.who.host} is taking it, or was interrupted while doing so (on ${listMasters(claims)})`
@@ -46,7 +46,7 @@ export class LockRaceError extends DcosctlError {
 
 /** Too few masters answer to form a majority. */
 export class NoMajorityError extends DcosctlError {
-  constructor({ masters, asked, unasked }: DiskLockSnapshot) {
+  constructor({ masters, asked, unasked }: DiskLockStateOfAllMasters) {
     super('REFUSED', {
       what: `Only ${asked.length} of ${masters} masters can be reached, and the lock on their disks needs ${getQuorumSize(masters)}: ${unasked.map(({ master, why }) => `${master}: ${why}`).join('; ')}.`,
       state: 'Nothing was changed.',

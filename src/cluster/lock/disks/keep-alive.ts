@@ -2,7 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { LockLostError } from '../../../engine/errors.ts'
 import type { LockHandle } from '../../../engine/ports.ts'
-import { changeDiskLocks, type DiskLockSnapshot, type MastersContext, refreshDiskLocks } from './disk-access.ts'
+import { changeDiskLocks, type DiskLockStateOfAllMasters, type DiskLockContext, refreshDiskLocks } from './disk-access.ts'
 import { filterDisksWithLock } from './majority.ts'
 
 const refreshIntervalMs = 15_000
@@ -11,7 +11,7 @@ const requestTimeoutMs = 60_000
 const pollIntervalMs = 1_000
 
 export interface DiskLockKeepAliveOptions {
-  readonly ctx: MastersContext
+  readonly ctx: DiskLockContext
   readonly run: string
   readonly token: number
   /** The serialized lock that should be on the disks. */
@@ -32,7 +32,7 @@ export function keepDiskLockAlive({ ctx, run, token, text, enough }: DiskLockKee
    * Returns true if the lock is still ours, or undefined if too few masters answered to know.
    * @throws LockLostError if it is certainly lost
    */
-  const isOurs = (disks: DiskLockSnapshot): true | undefined => {
+  const isOurs = (disks: DiskLockStateOfAllMasters): true | undefined => {
     if (lost.signal.aborted) throw lost.signal.reason
     const ours = filterDisksWithLock(disks, text).length
     if (ours >= enough) return true
@@ -51,7 +51,7 @@ export function keepDiskLockAlive({ ctx, run, token, text, enough }: DiskLockKee
   }
 
   /** Copies the lock to masters that were down, so that it survives the loss of a minority. */
-  const copyToOthers = async ({ asked }: DiskLockSnapshot): Promise<void> => {
+  const copyToOthers = async ({ asked }: DiskLockStateOfAllMasters): Promise<void> => {
     const bare = asked.filter(({ claim }) => claim === undefined)
     if (bare.length > 0)
       await changeDiskLocks(

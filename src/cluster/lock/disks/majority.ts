@@ -1,10 +1,10 @@
 // Decides who holds the lock, from the lock files on the masters' disks. Pure.
-import type { DiskLockSnapshot, FoundDiskLock, MasterDiskState } from './disk-access.ts'
+import type { DiskLockStateOfAllMasters, DiskLockWithAge, MasterDiskLockState } from './disk-access.ts'
 
 /** A lock that can't be resumed expires after this long without a refresh. Refreshes come every 15 s. */
 const deadAfterSeconds = 60
 
-export interface DiskLockOnMaster extends FoundDiskLock {
+export interface DiskLockOnMaster extends DiskLockWithAge {
   readonly master: string
 }
 
@@ -12,26 +12,26 @@ export interface DiskLockOnMaster extends FoundDiskLock {
  * Returns the disk locks that count. Ignores those of runs that have ended, and of processes that died while taking the
  * lock or holding a read lock.
  */
-export function listValidDiskLocks({ asked }: DiskLockSnapshot): readonly DiskLockOnMaster[] {
+export function listValidDiskLocks({ asked }: DiskLockStateOfAllMasters): readonly DiskLockOnMaster[] {
   const released = new Set(asked.flatMap(disk => disk.released))
   return asked.flatMap(({ master, claim }) => (claim && !isDead(claim, released) ? [{ master, ...claim }] : []))
 }
 
-function isDead({ node, age }: FoundDiskLock, released: ReadonlySet<string>): boolean {
+function isDead({ node, age }: DiskLockWithAge, released: ReadonlySet<string>): boolean {
   if (released.has(node.run)) return true
   return age > deadAfterSeconds && (node.kind === 'reading' || node.state === 'taking')
 }
 
 /** Returns the locks that once had a majority. They still count after losing a disk. */
-export const listConfirmedDiskLocks = (disks: DiskLockSnapshot): readonly DiskLockOnMaster[] =>
+export const listConfirmedDiskLocks = (disks: DiskLockStateOfAllMasters): readonly DiskLockOnMaster[] =>
   listValidDiskLocks(disks).filter(({ node }) => node.state !== 'taking')
 
-export const isDiskLockActive = ({ node, age }: FoundDiskLock): boolean =>
+export const isDiskLockActive = ({ node, age }: DiskLockWithAge): boolean =>
   node.state === 'running' && age <= deadAfterSeconds
 
-export const getHighestDiskToken = ({ asked }: DiskLockSnapshot): number =>
+export const getHighestFencingTokenOnDisks = ({ asked }: DiskLockStateOfAllMasters): number =>
   Math.max(0, ...asked.flatMap(({ token, claim }) => [token, claim?.node.token ?? 0]))
 
 /** Returns the disks that hold a lock with exactly this text. */
-export const filterDisksWithLock = ({ asked }: DiskLockSnapshot, text: string): readonly MasterDiskState[] =>
+export const filterDisksWithLock = ({ asked }: DiskLockStateOfAllMasters, text: string): readonly MasterDiskLockState[] =>
   asked.filter(({ claim }) => claim?.text === text)

@@ -1,5 +1,5 @@
 // Shell scripts that read and change the lock on a master's disk.
-import { rootFolderShellFunctions } from '../../../clients/ssh/other-user.ts'
+import { rootOnlyFolderShellFunctions } from '../../../clients/ssh/other-user.ts'
 import { atomicWriteShellFunctions } from '../../../clients/ssh/step-scripts.ts'
 
 /**
@@ -52,7 +52,7 @@ export const changeDiskLockScript = `
 set -eu
 umask 077
 base=$1 expected=$2 next=$3 remember=$4 released=$5
-${rootFolderShellFunctions}
+${rootOnlyFolderShellFunctions}
 ${atomicWriteShellFunctions}
 ${printLockFunction}
 rootsFolder "$base"

@@ -73,9 +73,9 @@ export class ClusterBusyError extends DcosctlError {
 }
 
 /** This run already holds a read lock. */
-export class AlreadyReadingError extends DcosctlError {
+export class ReadLockAlreadyHeldError extends DcosctlError {
   constructor(run: string, by: ReadLockRecord | undefined) {
     super('LOCKED', { what: `Run ${run} is already active${by ? `, by ${formatProcess(by.who)}` : ''}.` })
-    this.name = 'AlreadyReadingError'
+    this.name = 'ReadLockAlreadyHeldError'
   }
 }

@@ -3,7 +3,7 @@
 import { z } from 'zod'
 import { DcosctlError } from '../../../base/errors.ts'
 import { restoreModeSchema } from '../../../plan/types.ts'
-import { objectNameSchema, runNameSchema, sanitizeName, singleLineSchema } from '../../../plan/values.ts'
+import { storeObjectNameSchema, runNameSchema, sanitizeName, singleLineSchema } from '../../../plan/values.ts'
 
 /** The znodes of the cluster lock. `/dcosctl` belongs to dcosctl, and is never restored. */
 export const lockZnodePaths = {
@@ -47,7 +47,7 @@ export const lockRecordFields = {
 
 /** Describes a restore to other operators. An invalid value is dropped instead of making the whole lock unreadable. */
 const restores = z
-  .object({ backup: objectNameSchema, only: singleLineSchema.max(1000), how: restoreModeSchema })
+  .object({ backup: storeObjectNameSchema, only: singleLineSchema.max(1000), how: restoreModeSchema })
   .optional()
   .catch(undefined)
 
@@ -86,13 +86,13 @@ export const parseLockHolderRecord = (bytes: Buffer): LockHolderRecord => read(l
  */
 export const parseReadLockRecord = (bytes: Buffer): ReadLockRecord => read(lockZnodePaths.reading, reading, bytes)
 
-export const encodeTokenCounter = (token: number): Buffer => Buffer.from(`${token}\n`)
+export const encodeFencingTokenCounter = (token: number): Buffer => Buffer.from(`${token}\n`)
 
 /**
  * Parses the number in /dcosctl/token.
  * @throws DcosctlError REFUSED
  */
-export function parseTokenCounter(bytes: Buffer): number {
+export function parseFencingTokenCounter(bytes: Buffer): number {
   const text = bytes.toString('utf8').trim()
   if (!/^\d{1,15}$/.test(text))
     throw unreadableZnodeError(lockZnodePaths.token, `holds ${JSON.stringify(text.slice(0, 40))}, wanted a number`)

@@ -24,11 +24,11 @@ export interface LockState {
  */
 export async function readLockState(session: ZookeeperSession): Promise<LockState> {
   await session.sync()
-  return peekLockState(session)
+  return readLockStateWithoutSync(session)
 }
 
 /** Reads the lock without waiting for a quorum, for `status`. The result may be slightly out of date. */
-export async function peekLockState(session: ZookeeperSession): Promise<LockState> {
+export async function readLockStateWithoutSync(session: ZookeeperSession): Promise<LockState> {
   const claim = await ignoreNoNode(session.get(lockZnodePaths.claim))
   const holder = await ignoreNoNode(session.get(lockZnodePaths.holder))
   return {

@@ -5,7 +5,7 @@ import { NodeExistsError } from '../../../clients/zookeeper/session/errors.ts'
 import { anyVersion } from '../../../clients/zookeeper/session/requests.ts'
 import type { LockHandle } from '../../../engine/ports.ts'
 import { assertNoActiveRun } from './busy.ts'
-import { AlreadyReadingError } from './errors.ts'
+import { ReadLockAlreadyHeldError } from './errors.ts'
 import { encodeLockRecord, lockZnodePaths, parseReadLockRecord } from './format.ts'
 import { keepZookeeperLockAlive } from './keep-alive.ts'
 import { ignoreNoNode, readLockState } from './lock-state.ts'
@@ -24,7 +24,7 @@ interface ReadLock {
 /**
  * Takes a read lock in ZooKeeper.
  * @throws ClusterBusyError while a run changes the cluster, ClusterLockedError if that run's process has died,
- * AlreadyReadingError if this run already has the lock
+ * ReadLockAlreadyHeldError if this run already has the lock
  */
 export async function acquireReadLock(reading: ZookeeperLockOptions & { readonly runbook: string }): Promise<ReadLock> {
   const { session, clock, run, runbook, who, now } = reading
@@ -40,7 +40,7 @@ export async function acquireReadLock(reading: ZookeeperLockOptions & { readonly
     if (!(thrown instanceof NodeExistsError)) throw thrown
     const node = await ignoreNoNode(session.get(path))
     if (node?.stat.ephemeralOwner !== session.id)
-      throw new AlreadyReadingError(run, node && parseReadLockRecord(node.data))
+      throw new ReadLockAlreadyHeldError(run, node && parseReadLockRecord(node.data))
   }
   const remove = async () => void (await ignoreNoNode(session.delete(path, anyVersion)))
   try {

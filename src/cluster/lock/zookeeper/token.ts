@@ -2,9 +2,9 @@
 import { BadVersionError, NodeExistsError } from '../../../clients/zookeeper/session/errors.ts'
 import type { MultiOp } from '../../../clients/zookeeper/session/requests.ts'
 import type { ZookeeperSession } from '../../../clients/zookeeper/session/session.ts'
-import { encodeTokenCounter, lockZnodePaths, parseTokenCounter } from './format.ts'
+import { encodeFencingTokenCounter, lockZnodePaths, parseFencingTokenCounter } from './format.ts'
 
-export interface TokenCounter {
+export interface FencingTokenCounter {
   readonly token: number
   /** The znode's version. If two processes raise the counter at once, it makes one of them fail. */
   readonly version: number
@@ -14,7 +14,7 @@ export interface TokenCounter {
 export async function createLockZnodes(session: ZookeeperSession): Promise<void> {
   for (const [path, data] of [
     [lockZnodePaths.root, Buffer.alloc(0)],
-    [lockZnodePaths.token, encodeTokenCounter(0)],
+    [lockZnodePaths.token, encodeFencingTokenCounter(0)],
     [lockZnodePaths.reading, Buffer.alloc(0)],
   ] as const) {
     if (await session.exists(path)) continue
@@ -30,19 +30,19 @@ export async function createLockZnodes(session: ZookeeperSession): Promise<void>
  * Returns the fencing token and the version of its znode.
  * @throws DcosctlError REFUSED if the znode contains no number
  */
-export async function readFencingToken(session: ZookeeperSession): Promise<TokenCounter> {
+export async function readFencingToken(session: ZookeeperSession): Promise<FencingTokenCounter> {
   const { data, stat } = await session.get(lockZnodePaths.token)
-  return { token: parseTokenCounter(data), version: stat.version }
+  return { token: parseFencingTokenCounter(data), version: stat.version }
 }
 
 /** Raises the counter together with `changes`. @throws BadVersionError if somebody else was faster */
 export async function incrementFencingToken(
   session: ZookeeperSession,
-  { token, version }: TokenCounter,
+  { token, version }: FencingTokenCounter,
   changes: readonly MultiOp[],
-): Promise<TokenCounter> {
+): Promise<FencingTokenCounter> {
   const raised = { token: token + 1, version: version + 1 }
-  await session.multi([{ set: lockZnodePaths.token, data: encodeTokenCounter(raised.token), version }, ...changes])
+  await session.multi([{ set: lockZnodePaths.token, data: encodeFencingTokenCounter(raised.token), version }, ...changes])
   return raised
 }
 
@@ -54,7 +54,7 @@ export async function raiseFencingTokenTo(session: ZookeeperSession, least: numb
     const { token, version } = await readFencingToken(session)
     if (token >= least) return
     try {
-      return await session.multi([{ set: lockZnodePaths.token, data: encodeTokenCounter(least), version }])
+      return await session.multi([{ set: lockZnodePaths.token, data: encodeFencingTokenCounter(least), version }])
     } catch (thrown) {
       if (!(thrown instanceof BadVersionError)) throw thrown
     }

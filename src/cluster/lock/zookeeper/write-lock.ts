@@ -18,7 +18,7 @@ import { ClusterLockedError, LockNotHeldError, LockUnconfirmedError } from './er
 import { encodeLockRecord, type LockHolderRecord, type LockOwner, type LockRecord, lockZnodePaths } from './format.ts'
 import { keepZookeeperLockAlive } from './keep-alive.ts'
 import { type LockState, readLockState } from './lock-state.ts'
-import { createLockZnodes, incrementFencingToken, readFencingToken, type TokenCounter } from './token.ts'
+import { createLockZnodes, incrementFencingToken, readFencingToken, type FencingTokenCounter } from './token.ts'
 
 export interface ZookeeperLockOptions {
   readonly session: ZookeeperSession
@@ -153,7 +153,7 @@ async function isOurs({ session, run }: ZookeeperLockOptions, node: LockRecord, 
 function createHeldLock(
   { session, clock, run }: ZookeeperLockOptions,
   node: LockRecord,
-  { token, version }: TokenCounter,
+  { token, version }: FencingTokenCounter,
 ): HeldLock {
   const stillDriver: MultiOp = { check: lockZnodePaths.token, version }
   const guard: readonly MultiOp[] = [

@@ -5,7 +5,7 @@ import { describeUnhealthyApps } from '../../../clients/marathon/unhealthy-apps.
 import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 
-export const appsSettledCheck: GateCheck<'apps-settled'> = async ({ apps, pods }, ctx) => {
+export const appsDeployedAndHealthyCheck: GateCheck<'apps-settled'> = async ({ apps, pods }, ctx) => {
   const { marathon } = await findMarathonLeader(ctx)
   const trouble = await describeUnhealthyApps(marathon, { apps, pods })
   const wanted = 'all instances healthy, no deployment running'

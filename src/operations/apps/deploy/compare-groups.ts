@@ -1,25 +1,25 @@
 // Decides how groups change before and after their apps are deployed.
-import type { GroupChange, GroupChanges } from '../../../../runbooks/deploy-apps.ts'
+import type { MarathonGroupChange, GroupChangesAroundDeployment } from '../../../../runbooks/deploy-apps.ts'
 import { type AppsAndGroups, diffGroupSettings } from '../../../clients/marathon/apps-in-groups.ts'
 import { getAncestorGroupIds, getParentGroupId, isTopLevelId, isWithinGroup } from '../../../clients/marathon/ids.ts'
-import type { LiveMarathonState } from '../../../clients/marathon/live-settings.ts'
+import type { MarathonAppsGroupsAndSettings } from '../../../clients/marathon/live-settings.ts'
 import { type GroupSettings, supportsAppRoles } from '../../../clients/marathon/rules/settings.ts'
 import type { RestoreMode } from '../../../plan/types.ts'
 
 /** Returns the group changes. Existing groups change only within `scope`, and never in merge mode. */
 export function planGroupChanges(
   wanted: AppsAndGroups,
-  live: LiveMarathonState,
+  live: MarathonAppsGroupsAndSettings,
   how: RestoreMode,
   scope = '/',
-): GroupChanges {
+): GroupChangesAroundDeployment {
   const current = new Map(live.groups.map(group => [group.id, group]))
   const needed = new Set(wanted.apps.flatMap(({ id }) => getAncestorGroupIds(id)))
   const stated = new Map(wanted.groups.filter(({ id }) => id !== '/').map(group => [group.id, group]))
   const mayChange = (id: string) =>
     current.has(id) ? how !== 'merge' && isWithinGroup(id, scope) : needed.has(id) || isWithinGroup(id, scope)
   const withOtherRoles = groupsWithOtherRoles(wanted, live)
-  const [before, after]: [GroupChange[], GroupChange[]] = [[], []]
+  const [before, after]: [MarathonGroupChange[], MarathonGroupChange[]] = [[], []]
   for (const id of [...new Set([...needed, ...stated.keys()])].filter(mayChange).toSorted()) {
     const hasRole = isTopLevelId(id) && supportsAppRoles(live.settings)
     const goal: GroupSettings = { ...stated.get(id), id, ...(hasRole ? {} : { enforceRole: undefined }) }
@@ -47,7 +47,7 @@ export function planGroupChanges(
 }
 
 /** Returns the top-level groups in which an app will get Marathon's own role. */
-function groupsWithOtherRoles({ apps }: AppsAndGroups, live: LiveMarathonState): ReadonlySet<string> {
+function groupsWithOtherRoles({ apps }: AppsAndGroups, live: MarathonAppsGroupsAndSettings): ReadonlySet<string> {
   const { role } = live.settings
   const haveIt = new Set(live.apps.filter(({ definition }) => definition.role === role).map(({ id }) => id))
   const getIt = apps.filter(({ id, definition }) => definition.role === role && !haveIt.has(id))

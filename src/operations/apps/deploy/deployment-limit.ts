@@ -5,7 +5,7 @@ import { OperationError } from '../../../base/errors.ts'
 import type { HttpService } from '../../../clients/http/service.ts'
 import { TooManyDeploymentsError } from '../../../clients/marathon/begin-deployment.ts'
 import { fetchDeployments } from '../../../clients/marathon/marathon.ts'
-import { findWaitingDeployments, formatWaitReasons } from '../../../clients/marathon/waiting-deployments.ts'
+import { findWaitingDeployments, formatDeploymentWaitReasons } from '../../../clients/marathon/waiting-deployments.ts'
 import { shellQuoteIfNeeded } from '../../../clients/ssh/quote.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
@@ -44,7 +44,7 @@ export const retryOnDeploymentLimit = <A extends { readonly do: string; readonly
 async function describeDeploymentLimit(marathon: HttpService) {
   const running = await fetchDeployments(marathon)
   const waiting = await findWaitingDeployments(marathon, running)
-  const reasons = formatWaitReasons(waiting)
+  const reasons = formatDeploymentWaitReasons(waiting)
   return {
     state: `Marathon runs ${running.length} deployments and allows no more${reasons}`,
     // Suggest --stop, because at its limit Marathon refuses rollbacks too.

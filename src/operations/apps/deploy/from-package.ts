@@ -10,7 +10,7 @@ import type { AppDefinition } from '../../../clients/marathon/groups.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { createCosmosClient, renderPackageApp } from '../../../cluster/discovery/cosmos.ts'
 import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
-import type { PackageSource } from '../../../plan/actions.ts'
+import type { CosmosPackageSource } from '../../../plan/actions.ts'
 import { sha256Hex } from '../../../store/bytes.ts'
 import { maxDefinitionFileBytes } from '../files.ts'
 import { getAppLabel } from './side-by-side.ts'
@@ -42,12 +42,12 @@ async function readOptionsFile(file: string): Promise<Secret> {
 }
 
 /** Renders the app for a package version. `file` is the absolute path of options that replace the stored ones. */
-export async function renderPackage(
+export async function renderAppFromPackage(
   ctx: ClusterContext,
   app: AppDefinition,
-  { name, version }: PackageSource['package'],
+  { name, version }: CosmosPackageSource['package'],
   file?: string,
-): Promise<{ readonly definition: AppDefinition; readonly source: PackageSource; readonly options: Secret }> {
+): Promise<{ readonly definition: AppDefinition; readonly source: CosmosPackageSource; readonly options: Secret }> {
   const options = file === undefined ? readStoredOptions(app) : await readOptionsFile(file)
   const definition = await renderPackageApp(createCosmosClient(ctx), app.id, { name, version }, options)
   const source = {
@@ -60,23 +60,23 @@ export async function renderPackage(
   return { definition, source, options }
 }
 
-export const formatPackage = ({ name, version }: PackageSource['package']): string => `${name} ${version}`
+export const formatPackageNameAndVersion = ({ name, version }: CosmosPackageSource['package']): string => `${name} ${version}`
 
 /**
  * Renders the package again for the run.
  * @throws OperationError if the package or the options file changed since the plan was made
  */
-export async function renderPlannedPackage(
+export async function renderAppFromPlannedPackage(
   ctx: ClusterContext,
-  planned: PackageSource,
+  planned: CosmosPackageSource,
   id: string,
 ): Promise<AppDefinition> {
   const app = await fetchCurrentDefinition((await findMarathonLeader(ctx)).marathon, 'app', id)
   if (!app) throw new OperationError(`${id} is not there any more`)
-  const { definition, source } = await renderPackage(ctx, app, planned.package, planned.options?.file)
+  const { definition, source } = await renderAppFromPackage(ctx, app, planned.package, planned.options?.file)
   const changed = 'was changed after the plan was made. Make a new plan'
   if (source.sha256 !== planned.sha256)
-    throw new OperationError(`the package ${formatPackage(planned.package)} ${changed}`)
+    throw new OperationError(`the package ${formatPackageNameAndVersion(planned.package)} ${changed}`)
   if (source.options?.sha256 !== planned.options?.sha256)
     throw new OperationError(`${planned.options?.file} ${changed}`)
   return definition

@@ -7,17 +7,17 @@ import { fetchRunningTasks } from '../../../clients/marathon/apps.ts'
 import {
   fetchHaproxyServers,
   type HaproxyServer,
-  hasOldConnections,
+  hasOldHaproxyProcess,
   isHaproxyServerForTask,
 } from '../../../clients/marathon/load-balancer.ts'
-import { type ClusterContext, createServiceClient } from '../../../cluster/context/cluster-context.ts'
+import { type ClusterContext, createNodeServiceHttpClient } from '../../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
 import { discoverAgents } from '../../../cluster/discovery/mesos-leader.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 
 type Tasks = Awaited<ReturnType<typeof fetchRunningTasks>>
 
-export const getsTrafficCheck: GateCheck<'gets-traffic'> = async ({ app, instances, drained, balancers }, ctx) => {
+export const appGetsMarathonLbTrafficCheck: GateCheck<'gets-traffic'> = async ({ app, instances, drained, balancers }, ctx) => {
   const { marathon } = await findMarathonLeader(ctx)
   const [to, from, ...running] = await Promise.all([
     fetchRunningTasks(marathon, app),
@@ -49,12 +49,12 @@ async function findBalancerServices(ctx: ClusterContext, tasks: Tasks): Promise<
   return tasks.map(({ agent, host }) => {
     const found = agents.find(({ id }) => id === agent)
     if (!found) throw new OperationError(`the agent of the Marathon-LB on ${host} is not registered`)
-    return createServiceClient(ctx, found.name, 'balancer')
+    return createNodeServiceHttpClient(ctx, found.name, 'balancer')
   })
 }
 
 async function readTraffic(balancer: HttpService, to: Tasks, from: Tasks) {
-  const [servers, hasOld] = await Promise.all([fetchHaproxyServers(balancer), hasOldConnections(balancer)])
+  const [servers, hasOld] = await Promise.all([fetchHaproxyServers(balancer), hasOldHaproxyProcess(balancer)])
   const of = (tasks: Tasks) => tasks.map(task => findTaskServers(servers, task)).filter(own => own.length > 0)
   const old = of(from).flat()
   return {

@@ -6,19 +6,19 @@ import { readSmallFile } from '../../../base/files/small-file.ts'
 import {
   type AppOrPod,
   type AppsAndGroups,
-  addAppDependencies,
+  addOwnAndInheritedDependencies,
   listAppsAndPods,
 } from '../../../clients/marathon/apps-in-groups.ts'
 import { appDefinitionSchema, marathonGroupSchema } from '../../../clients/marathon/groups.ts'
-import { DefinitionNode } from '../../../clients/marathon/located-value.ts'
+import { DefinitionValueWithPath } from '../../../clients/marathon/located-value.ts'
 import { shellQuoteIfNeeded } from '../../../clients/ssh/quote.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
-import type { BackupSource, DefinitionSource, PackageSource } from '../../../plan/actions.ts'
+import type { PinnedBackupObject, AppDefinitionSource, CosmosPackageSource } from '../../../plan/actions.ts'
 import { appIdSchema } from '../../../plan/values.ts'
 import { sha256Hex } from '../../../store/bytes.ts'
-import { findAppDefinitions, findGroupDefinitions, readGroupSettings, toStandaloneDefinition } from '../definitions.ts'
+import { findAppDefinitions, findGroupDefinitions, readGroupSettings, toDefinitionWithAbsoluteIds } from '../definitions.ts'
 import { maxDefinitionFileBytes, parseDefinitions } from '../files.ts'
-import { renderPlannedPackage } from './from-package.ts'
+import { renderAppFromPlannedPackage } from './from-package.ts'
 
 /**
  * Loads a definition from its source. Plans never contain definitions, because they may hold secrets.
@@ -26,11 +26,11 @@ import { renderPlannedPackage } from './from-package.ts'
  */
 export async function loadDesiredApp(
   ctx: ClusterContext,
-  source: DefinitionSource,
+  source: AppDefinitionSource,
   kind: AppOrPod['kind'],
   id: string,
 ): Promise<AppOrPod> {
-  if ('package' in source) return { kind, id, definition: await renderPlannedPackage(ctx, source, id), dependsOn: [] }
+  if ('package' in source) return { kind, id, definition: await renderAppFromPlannedPackage(ctx, source, id), dependsOn: [] }
   const all =
     'file' in source ? await readAppsFromFile(source) : listAppsAndPods(await readBackedUpRootGroup(ctx, source))
   const found = all.find(held => held.kind === kind && held.id === id)
@@ -38,13 +38,13 @@ export async function loadDesiredApp(
   throw new OperationError(`${describeSource(source)} has no ${kind} ${id}`)
 }
 
-export const readBackedUpRootGroup = async (ctx: ClusterContext, source: BackupSource) =>
+export const readBackedUpRootGroup = async (ctx: ClusterContext, source: PinnedBackupObject) =>
   marathonGroupSchema.parse(await readBackupJson(ctx, source))
 
-const describeSource = (source: Exclude<DefinitionSource, PackageSource>): string =>
+const describeSource = (source: Exclude<AppDefinitionSource, CosmosPackageSource>): string =>
   'file' in source ? source.file : `${source.object} of ${source.backup}`
 
-async function readAppsFromFile({ file, sha256: wanted }: Extract<DefinitionSource, { file: string }>) {
+async function readAppsFromFile({ file, sha256: wanted }: Extract<AppDefinitionSource, { file: string }>) {
   const text = await readSmallFile(file, maxDefinitionFileBytes)
   if (sha256Hex(Buffer.from(text)) !== wanted)
     throw new OperationError(`${file} was changed after the plan was made. Make a new plan`)
@@ -59,8 +59,8 @@ async function readAppsFromFile({ file, sha256: wanted }: Extract<DefinitionSour
  */
 export function parseAppsAndGroups(value: unknown, file: string): AppsAndGroups {
   const [found, bodies] = [
-    findAppDefinitions(new DefinitionNode(value)),
-    findGroupDefinitions(new DefinitionNode(value)),
+    findAppDefinitions(new DefinitionValueWithPath(value)),
+    findGroupDefinitions(new DefinitionValueWithPath(value)),
   ]
   const wrong = [...found, ...bodies].find(
     ({ kind, id }) => !appIdSchema.safeParse(id).success || (id === '/' && kind !== 'group'),
@@ -75,9 +75,9 @@ export function parseAppsAndGroups(value: unknown, file: string): AppsAndGroups 
   const stray = groups.find(({ dependencies = [] }) => dependencies.some(id => !appIdSchema.safeParse(id).success))
   if (stray) throw usageError(`A dependency of ${stray.id} in ${file} is no id.`)
   const apps = found.map(each => {
-    const { data } = appDefinitionSchema.safeParse(toStandaloneDefinition(each))
+    const { data } = appDefinitionSchema.safeParse(toDefinitionWithAbsoluteIds(each))
     if (!data) throw usageError(`${each.id} in ${file} has a value that JSON does not know.`, advice)
     return { kind: each.kind, id: each.id, definition: data }
   })
-  return { apps: addAppDependencies(apps, groups), groups }
+  return { apps: addOwnAndInheritedDependencies(apps, groups), groups }
 }

@@ -1,7 +1,7 @@
 // Pauses a run until the operator has decided about a canary.
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 
-export const operatorAgreesCheck: GateCheck<'operator-agrees'> = async ({ app, canary, instances, of }) => ({
+export const waitForCanaryApprovalCheck: GateCheck<'operator-agrees'> = async ({ app, canary, instances, of }) => ({
   well: false,
   saw: `${instances} of ${of} instances run the new version, as ${canary}`,
   wanted: 'your decision',

@@ -5,7 +5,7 @@ import type { AppOrPod } from '../../../clients/marathon/apps-in-groups.ts'
 import { toSubmittableDefinition } from '../../../clients/marathon/definition.ts'
 import { findDefinitionConflicts } from '../../../clients/marathon/rules/conflicts.ts'
 import { isRejectedByMarathon } from '../../../clients/marathon/rules/definition-issue.ts'
-import { interpretDefinition } from '../../../clients/marathon/rules/interpret.ts'
+import { validateAndNormalizeDefinition } from '../../../clients/marathon/rules/interpret.ts'
 import type { MarathonSettings } from '../../../clients/marathon/rules/settings.ts'
 
 const maxShown = 10
@@ -24,7 +24,7 @@ export function predictMarathonRejections(
   const ids = new Set(deployed.map(({ id }) => id))
   const refusals = [
     ...deployed.flatMap(({ kind, id, definition }) =>
-      interpretDefinition(kind, toSubmittableDefinition(definition), { settings, before: before.get(id) })
+      validateAndNormalizeDefinition(kind, toSubmittableDefinition(definition), { settings, before: before.get(id) })
         .objections.filter(each => isRejectedByMarathon(each) && (each.since ?? 0) <= settings.minor)
         .map(each => ({ ...each, id })),
     ),

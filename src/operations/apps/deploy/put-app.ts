@@ -5,7 +5,7 @@ import type { HttpService } from '../../../clients/http/service.ts'
 import {
   fetchCurrentDefinition,
   findDeploymentsAffecting,
-  putDefinition,
+  createOrReplaceAppOrPod,
   rollBackDeployment,
 } from '../../../clients/marathon/apps.ts'
 import {
@@ -14,16 +14,16 @@ import {
   toSubmittableDefinition,
 } from '../../../clients/marathon/definition.ts'
 import type { AppDefinition } from '../../../clients/marathon/groups.ts'
-import { fetchSettingsForApp } from '../../../clients/marathon/live-settings.ts'
+import { fetchMarathonSettingsForApp } from '../../../clients/marathon/live-settings.ts'
 import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
 import type { StepContext } from '../../../engine/ports.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import { DeploymentStalledError, waitForAppDeployments } from './follow-deployment.ts'
-import { formatPackage } from './from-package.ts'
+import { formatPackageNameAndVersion } from './from-package.ts'
 import { loadDesiredApp } from './load-definition.ts'
-import { withLaterStartLabel } from './side-by-side.ts'
+import { labelAsNewerForMarathonLb } from './side-by-side.ts'
 
 type PutApp = ActionOf<'put-app'>
 
@@ -35,7 +35,7 @@ export const putAppHandler: ActionHandler<'put-app'> = {
     if (isHalfDone(current, differs)) return underWay.length > 0 ? 'under-way' : 'absent'
     const isExpected =
       after === undefined ? getDefinitionVersion(current) === was : current && getInstanceCount(kind, current) === 0
-    return isExpected ? 'absent' : { unclear: formatChangedSincePlan(id, was, getDefinitionVersion(current)) }
+    return isExpected ? 'absent' : { unclear: formatAppChangedSincePlanMessage(id, was, getDefinitionVersion(current)) }
   },
 
   async perform(action, ctx, stepContext) {
@@ -60,7 +60,7 @@ async function deploy(action: PutApp, ctx: ClusterContext, stepContext: StepCont
   const { marathon, settings, wanted, current, differs } = await readState(action, ctx)
   const own =
     differs.length > 0
-      ? await putDefinition(
+      ? await createOrReplaceAppOrPod(
           marathon,
           action.kind,
           await buildDefinitionToSend(action, marathon, wanted),
@@ -70,7 +70,7 @@ async function deploy(action: PutApp, ctx: ClusterContext, stepContext: StepCont
       : undefined
   if (own) stepContext.log(`deployment ${own}`)
   await waitForAppDeployments(ctx, action, stepContext).catch(error =>
-    rollBackAndThrow(action.rollBack && own, ctx, error),
+    rollBackStalledDeploymentAndThrow(action.rollBack && own, ctx, error),
   )
   return readState(action, ctx)
 }
@@ -83,17 +83,17 @@ async function buildDefinitionToSend(
   const plain = toSubmittableDefinition(wanted)
   return after === undefined
     ? plain
-    : withLaterStartLabel(plain, await fetchCurrentDefinition(marathon, 'app', after), new Date())
+    : labelAsNewerForMarathonLb(plain, await fetchCurrentDefinition(marathon, 'app', after), new Date())
 }
 
 const describeSource = ({ source }: PutApp): string =>
-  'file' in source ? source.file : 'package' in source ? formatPackage(source.package) : 'the backup'
+  'file' in source ? source.file : 'package' in source ? formatPackageNameAndVersion(source.package) : 'the backup'
 
 /**
  * Rolls back a stalled deployment, but only the one this step started: any other may be somebody else's.
  * @throws Error that says what was done
  */
-export async function rollBackAndThrow(own: string | undefined, ctx: ClusterContext, error: unknown): Promise<never> {
+export async function rollBackStalledDeploymentAndThrow(own: string | undefined, ctx: ClusterContext, error: unknown): Promise<never> {
   if (!(error instanceof DeploymentStalledError) || own === undefined || !error.deployments.includes(own)) throw error
   const { marathon } = await findMarathonLeader(ctx)
   await rollBackDeployment(marathon, own)
@@ -106,7 +106,7 @@ async function readState({ kind, id, source }: PutApp, ctx: ClusterContext) {
     loadDesiredApp(ctx, source, kind, id),
     fetchCurrentDefinition(marathon, kind, id),
     findDeploymentsAffecting(marathon, kind, id),
-    fetchSettingsForApp(marathon, id),
+    fetchMarathonSettingsForApp(marathon, id),
   ])
   const differs = current ? diffDefinitionFields(kind, wanted, current, settings) : ['it is not there']
   return { marathon, settings, wanted, current, differs, underWay }
@@ -116,7 +116,7 @@ async function readState({ kind, id, source }: PutApp, ctx: ClusterContext) {
 export const getDefinitionVersion = (current: AppDefinition | undefined): string | null =>
   typeof current?.version === 'string' ? current.version : null
 
-export const formatChangedSincePlan = (id: string, was: string | null, now: string | null): string =>
+export const formatAppChangedSincePlanMessage = (id: string, was: string | null, now: string | null): string =>
   `${id} was changed after the plan was made: ${formatVersion(was)} then, ${formatVersion(now)} now. ` +
   'Make a new plan to see the difference'
 

@@ -1,12 +1,12 @@
 // Removes one app or pod with its tasks, and waits for the removal to end.
 
 import { OperationError } from '../../../base/errors.ts'
-import { fetchCurrentDefinition, findDeploymentsAffecting, removeDefinition } from '../../../clients/marathon/apps.ts'
+import { fetchCurrentDefinition, findDeploymentsAffecting, deleteAppOrPod } from '../../../clients/marathon/apps.ts'
 import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
 import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
 import { waitForAppDeployments } from './follow-deployment.ts'
-import { formatChangedSincePlan, getDefinitionVersion } from './put-app.ts'
-import { getAppLabel, replacedVersionLabel } from './side-by-side.ts'
+import { formatAppChangedSincePlanMessage, getDefinitionVersion } from './put-app.ts'
+import { getAppLabel, blueGreenReplacedVersionLabel } from './side-by-side.ts'
 
 export const removeAppHandler: ActionHandler<'remove-app'> = {
   async probe({ kind, id, was }, ctx) {
@@ -17,16 +17,16 @@ export const removeAppHandler: ActionHandler<'remove-app'> = {
     ]
     if (!current) return underWay.length > 0 ? 'under-way' : 'in-place'
     const isExpected =
-      was === null ? getAppLabel(current, replacedVersionLabel) !== undefined : getDefinitionVersion(current) === was
+      was === null ? getAppLabel(current, blueGreenReplacedVersionLabel) !== undefined : getDefinitionVersion(current) === was
     if (isExpected) return 'absent'
-    return { unclear: formatChangedSincePlan(id, was, getDefinitionVersion(current)) }
+    return { unclear: formatAppChangedSincePlanMessage(id, was, getDefinitionVersion(current)) }
   },
 
   async perform(action, ctx, stepContext) {
     const { kind, id } = action
     const { marathon } = await findMarathonLeader(ctx)
     if (await fetchCurrentDefinition(marathon, kind, id)) {
-      const deployment = await removeDefinition(marathon, kind, id)
+      const deployment = await deleteAppOrPod(marathon, kind, id)
       stepContext.log(`deployment ${deployment}`)
     }
     await waitForAppDeployments(ctx, action, stepContext)

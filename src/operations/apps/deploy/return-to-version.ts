@@ -6,7 +6,7 @@ import {
   fetchDefinitionAtVersion,
   findDeploymentsAffecting,
   rollBackDeployment,
-  setAppVersion,
+  switchAppToStoredVersion,
 } from '../../../clients/marathon/apps.ts'
 import { diffDefinitionFields } from '../../../clients/marathon/definition.ts'
 import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
@@ -16,7 +16,7 @@ import type { ActionOf } from '../../../plan/actions.ts'
 import { waitForAppDeployments } from './follow-deployment.ts'
 import { getDefinitionVersion } from './put-app.ts'
 
-export const returnToVersionHandler: ActionHandler<'return-to-version'> = {
+export const rollBackAppVersionHandler: ActionHandler<'return-to-version'> = {
   async probe(action, ctx) {
     const { isThere, underWay } = await readState(action, ctx)
     if (!isThere) return 'absent'
@@ -32,7 +32,7 @@ export const returnToVersionHandler: ActionHandler<'return-to-version'> = {
       await waitForAppDeployments(ctx, action, stepContext)
     }
     if (!(await readState(action, ctx)).isThere)
-      stepContext.log(`deployment ${await setAppVersion(marathon, id, version)}`)
+      stepContext.log(`deployment ${await switchAppToStoredVersion(marathon, id, version)}`)
     await waitForAppDeployments(ctx, action, stepContext)
     if (!(await readState(action, ctx)).isThere) throw new OperationError(`${id} did not return to version ${version}`)
     return `${id} is as in version ${version}`

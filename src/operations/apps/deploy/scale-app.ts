@@ -10,7 +10,7 @@ import { getInstanceCount } from '../../../clients/marathon/definition.ts'
 import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
 import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
 import { waitForAppDeployments } from './follow-deployment.ts'
-import { formatChangedSincePlan, getDefinitionVersion } from './put-app.ts'
+import { formatAppChangedSincePlanMessage, getDefinitionVersion } from './put-app.ts'
 
 export const scaleAppHandler: ActionHandler<'scale-app'> = {
   async probe({ id, instances, was }, ctx) {
@@ -22,7 +22,7 @@ export const scaleAppHandler: ActionHandler<'scale-app'> = {
     if (!current) return { unclear: `${id} is not there any more` }
     if (getInstanceCount('app', current) === instances) return underWay.length > 0 ? 'under-way' : 'in-place'
     if (was !== null && getDefinitionVersion(current) !== was)
-      return { unclear: formatChangedSincePlan(id, was, getDefinitionVersion(current)) }
+      return { unclear: formatAppChangedSincePlanMessage(id, was, getDefinitionVersion(current)) }
     return 'absent'
   },
 

@@ -1,12 +1,12 @@
 // Builds the definitions for two versions of an app that Marathon-LB serves side by side.
 
 import { isObject, type Json } from '../../../base/same-json.ts'
-import { normalizeDefinition, startedAtLabel } from '../../../clients/marathon/definition.ts'
+import { normalizeDefinition, haproxyDeploymentStartedAtLabel } from '../../../clients/marathon/definition.ts'
 import type { AppDefinition } from '../../../clients/marathon/groups.ts'
 import { getServicePorts } from '../../../clients/marathon/rules/networks.ts'
 
 /** The label on the temporary new-version app. Its value is the version of the old app that it replaces. */
-export const replacedVersionLabel = 'DCOSCTL_REPLACES'
+export const blueGreenReplacedVersionLabel = 'DCOSCTL_REPLACES'
 
 export function getAppLabel({ labels }: AppDefinition, name: string): string | undefined {
   const value = isObject(labels) ? labels[name] : undefined
@@ -18,15 +18,15 @@ export function getAppLabel({ labels }: AppDefinition, name: string): string | u
  * uses that app's ports and labels, and drains as many of its tasks as the other app has healthy ones
  * (mesosphere/marathon-lb `get_apps`).
  */
-export function withLaterStartLabel(wanted: AppDefinition, older: AppDefinition | undefined, now: Date): AppDefinition {
+export function labelAsNewerForMarathonLb(wanted: AppDefinition, older: AppDefinition | undefined, now: Date): AppDefinition {
   // Read the start time label as UTC. It is written without a time zone, because otherwise Marathon-LB can't compare it
   // with a missing date.
-  const before = Date.parse(`${(older && getAppLabel(older, startedAtLabel)) ?? ''}Z`)
+  const before = Date.parse(`${(older && getAppLabel(older, haproxyDeploymentStartedAtLabel)) ?? ''}Z`)
   const date = new Date(Math.max(now.getTime(), Number.isNaN(before) ? 0 : before + 1000))
-  return withLabels(wanted, { [startedAtLabel]: date.toISOString().slice(0, -1) })
+  return withLabels(wanted, { [haproxyDeploymentStartedAtLabel]: date.toISOString().slice(0, -1) })
 }
 
-export interface NextVersionApp {
+export interface TemporaryBlueGreenApp {
   readonly id: string
   readonly instances: number
   /** The version of the currently running app. */
@@ -37,10 +37,10 @@ export interface NextVersionApp {
  * Turns the new version (normalized as Marathon shows it) into a separate app. It gets its own service ports, but is
  * served on those of the running app.
  */
-export function buildNextVersionDefinition(
+export function buildTemporaryBlueGreenDefinition(
   wanted: AppDefinition,
   living: AppDefinition,
-  { id, instances, was }: NextVersionApp,
+  { id, instances, was }: TemporaryBlueGreenApp,
 ): AppDefinition {
   const { portDefinitions, container, ...rest } = wanted
   const served = getServicePorts(normalizeDefinition('app', living)).map(({ number: port }, index) => [
@@ -50,7 +50,7 @@ export function buildNextVersionDefinition(
   const labels = {
     ...Object.fromEntries(served),
     ...(isObject(rest.labels) ? rest.labels : {}),
-    [replacedVersionLabel]: was,
+    [blueGreenReplacedVersionLabel]: was,
   }
   return {
     ...rest,

@@ -1,24 +1,24 @@
 // Starts the new version of an app beside the old one, as an app of its own.
 
 import { OperationError } from '../../../base/errors.ts'
-import { fetchCurrentDefinition, findDeploymentsAffecting, putDefinition } from '../../../clients/marathon/apps.ts'
+import { fetchCurrentDefinition, findDeploymentsAffecting, createOrReplaceAppOrPod } from '../../../clients/marathon/apps.ts'
 import { diffDefinitionFields, normalizeDefinition } from '../../../clients/marathon/definition.ts'
-import { fetchSettingsForApp } from '../../../clients/marathon/live-settings.ts'
+import { fetchMarathonSettingsForApp } from '../../../clients/marathon/live-settings.ts'
 import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import { waitForAppDeployments } from './follow-deployment.ts'
 import { loadDesiredApp } from './load-definition.ts'
-import { formatChangedSincePlan, getDefinitionVersion, rollBackAndThrow } from './put-app.ts'
-import { buildNextVersionDefinition, withLaterStartLabel } from './side-by-side.ts'
+import { formatAppChangedSincePlanMessage, getDefinitionVersion, rollBackStalledDeploymentAndThrow } from './put-app.ts'
+import { buildTemporaryBlueGreenDefinition, labelAsNewerForMarathonLb } from './side-by-side.ts'
 
-export const startBesideHandler: ActionHandler<'start-beside'> = {
+export const startNewVersionBesideOldHandler: ActionHandler<'start-beside'> = {
   async probe(action, ctx) {
     const { id, beside, was } = action
     const { settings, old, current, wanted, underWay } = await readState(action, ctx)
     if (getDefinitionVersion(old) !== was)
-      return { unclear: formatChangedSincePlan(beside, was, getDefinitionVersion(old)) }
+      return { unclear: formatAppChangedSincePlanMessage(beside, was, getDefinitionVersion(old)) }
     if (!current) return underWay.length > 0 ? 'under-way' : 'absent'
     const differs = diffDefinitionFields('app', wanted, current, settings)
     if (differs.length > 0)
@@ -31,10 +31,10 @@ export const startBesideHandler: ActionHandler<'start-beside'> = {
     const { marathon, settings, old, current, wanted, underWay } = await readState(action, ctx)
     const own =
       !current && underWay.length === 0
-        ? await putDefinition(marathon, 'app', withLaterStartLabel(wanted, old, new Date()), undefined, settings)
+        ? await createOrReplaceAppOrPod(marathon, 'app', labelAsNewerForMarathonLb(wanted, old, new Date()), undefined, settings)
         : undefined
     if (own) stepContext.log(`deployment ${own}`)
-    await waitForAppDeployments(ctx, action, stepContext).catch(error => rollBackAndThrow(own, ctx, error))
+    await waitForAppDeployments(ctx, action, stepContext).catch(error => rollBackStalledDeploymentAndThrow(own, ctx, error))
     const { current: now } = await readState(action, ctx)
     if (!now) throw new OperationError(`${id} is not there: its deployment was rolled back`)
     return `${id} runs beside ${beside}`
@@ -48,7 +48,7 @@ async function readState({ id, beside, instances, was, source }: ActionOf<'start
     fetchCurrentDefinition(marathon, 'app', beside),
     fetchCurrentDefinition(marathon, 'app', id),
     findDeploymentsAffecting(marathon, 'app', id),
-    fetchSettingsForApp(marathon, id),
+    fetchMarathonSettingsForApp(marathon, id),
   ])
   if (!old) throw new OperationError(`${beside} is not there any more`)
   return {
@@ -57,6 +57,6 @@ async function readState({ id, beside, instances, was, source }: ActionOf<'start
     old,
     current,
     underWay,
-    wanted: buildNextVersionDefinition(normalizeDefinition('app', definition, settings), old, { id, instances, was }),
+    wanted: buildTemporaryBlueGreenDefinition(normalizeDefinition('app', definition, settings), old, { id, instances, was }),
   }
 }

@@ -8,14 +8,14 @@ import { findClosestWord } from '../../../cli/did-you-mean.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import type { ConfigFlag } from '../../../cluster/context/open-store.ts'
 import { withCluster } from '../../../cluster/open.ts'
-import { noDefinitionsError } from '../app-sources.ts'
+import { noAppDefinitionsError } from '../app-sources.ts'
 import { applyLintFixes } from './fix.ts'
 import { type LintFinding, type LintResult, lintDefinitions, reportUnparsableFile } from './lint.ts'
-import type { LintRuleInfo, LiveCluster } from './rule.ts'
+import type { LintRuleInfo, LiveMarathonAndAgents } from './rule.ts'
 import { allLintRules } from './rules/index.ts'
 import { marathonValidationRules } from './rules/marathon.ts'
 import {
-  fetchLiveCluster,
+  fetchLiveMarathonAndAgents,
   type LintSourceFile,
   readLintExceptions,
   readLintSources,
@@ -33,7 +33,7 @@ interface Options {
   /** The path of an extra exceptions file, used in addition to those next to the definitions. */
   readonly exceptions?: string | undefined
   readonly fix?: boolean
-  readonly cluster?: LiveCluster
+  readonly cluster?: LiveMarathonAndAgents
 }
 
 /**
@@ -57,7 +57,7 @@ export async function lintAppFiles(
   }
   const result = merge(results)
   if (result.workloads > 0 || result.findings.length > 0) return result
-  throw noDefinitionsError(paths)
+  throw noAppDefinitionsError(paths)
 }
 
 /**
@@ -87,7 +87,7 @@ export async function lintAgainstCluster(
   { exceptions }: Pick<Options, 'exceptions'> = {},
 ): Promise<Result> {
   const allowed = await readLintExceptions(exceptions)
-  const cluster = await fetchLiveCluster(ctx)
+  const cluster = await fetchLiveMarathonAndAgents(ctx)
   if (paths.length > 0) return lintAppFiles(paths, { exceptions, cluster })
   // Apps that already run together can't conflict, so lint each one alone.
   return merge(

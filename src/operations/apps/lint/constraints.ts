@@ -1,28 +1,28 @@
 // Decides which agents satisfy a constraint.
 import type { AgentCapacity } from '../../../clients/mesos/agent-offers.ts'
-import { hasPatternTimedOut, matchWithTimeout } from './matching.ts'
+import { hasPatternTimedOut, matchRegexWithTimeout } from './matching.ts'
 import { hasTemplatePlaceholder } from './rule.ts'
 import type { PlacementConstraint } from './workload.ts'
 
 /** A constraint without its location in the definition. */
-export type PlainConstraint = Omit<PlacementConstraint, 'at'>
+export type ConstraintWithoutLocation = Omit<PlacementConstraint, 'at'>
 
 /**
  * Returns a predicate that tells whether one instance may run on an agent. A regex that takes too long matches no
  * agent.
  */
 export function createConstraintFilter(
-  constraint: PlainConstraint,
+  constraint: ConstraintWithoutLocation,
   agents: readonly AgentCapacity[],
 ): (agent: AgentCapacity) => boolean {
   const { field, operator, value } = constraint
   if (!isKnownField(field) || [field, operator, value ?? ''].some(hasTemplatePlaceholder)) return () => true
-  const has = (agent: AgentCapacity) => getAgentFieldValue(agent, field)
+  const has = (agent: AgentCapacity) => getAgentHostnameOrAttribute(agent, field)
   switch (operator.toUpperCase()) {
     case 'LIKE':
     case 'UNLIKE': {
       const matches = findMatchingValues(constraint, agents)
-      const isPossible = !isConstraintTooSlow(constraint, agents)
+      const isPossible = !hasConstraintRegexTimedOut(constraint, agents)
       if (matches === undefined) return () => isPossible
       const like = operator.toUpperCase() === 'LIKE'
       return agent => matches.has(has(agent)) === like
@@ -42,17 +42,17 @@ export function createConstraintFilter(
  */
 const isKnownField = (field: string): boolean => !field.startsWith('@') || field === '@hostname'
 
-export const getAgentFieldValue = (agent: AgentCapacity, field: string): string | undefined =>
+export const getAgentHostnameOrAttribute = (agent: AgentCapacity, field: string): string | undefined =>
   ['hostname', '@hostname'].includes(field) ? agent.hostname : agent.attributes[field]
 
 /** Returns the agents' values that match the regex, or undefined if matching took too long. */
 function findMatchingValues(
-  { field, value }: PlainConstraint,
+  { field, value }: ConstraintWithoutLocation,
   agents: readonly AgentCapacity[],
 ): ReadonlySet<string | undefined> | undefined {
-  const names = agents.flatMap(agent => getAgentFieldValue(agent, field) ?? [])
+  const names = agents.flatMap(agent => getAgentHostnameOrAttribute(agent, field) ?? [])
   const pattern = compilePattern(value)
-  return pattern ? matchWithTimeout(pattern, names, agents) : new Set(names)
+  return pattern ? matchRegexWithTimeout(pattern, names, agents) : new Set(names)
 }
 
 const compilePattern = (value: string | undefined): RegExp | undefined => {
@@ -64,7 +64,7 @@ const compilePattern = (value: string | undefined): RegExp | undefined => {
   }
 }
 
-export function isConstraintTooSlow({ operator, value }: PlainConstraint, agents: readonly AgentCapacity[]): boolean {
+export function hasConstraintRegexTimedOut({ operator, value }: ConstraintWithoutLocation, agents: readonly AgentCapacity[]): boolean {
   const pattern = /LIKE$/i.test(operator) ? compilePattern(value) : undefined
   return pattern !== undefined && hasPatternTimedOut(pattern, agents)
 }

@@ -4,12 +4,12 @@ import { z } from 'zod'
 import { usageError } from '../../../base/errors.ts'
 import { isWithinGroup } from '../../../clients/marathon/ids.ts'
 import { parseYamlWithLocations } from '../../../formats/located-text.ts'
-import { definitionLintRules } from './rules/index.ts'
+import { validationAndRiskLintRules } from './rules/index.ts'
 
 const exceptionsSchema = z.strictObject({
   exceptions: z.array(
     z.strictObject({
-      rule: z.enum(definitionLintRules.map(({ id }) => id)),
+      rule: z.enum(validationAndRiskLintRules.map(({ id }) => id)),
       /** The id of an app, or of a group to cover everything in it. */
       app: z.string().startsWith('/'),
       reason: z.string().trim().min(1),

@@ -2,17 +2,17 @@
 
 import { usageError } from '../../../base/errors.ts'
 import type { Severity } from '../../../base/severity.ts'
-import { DefinitionNode } from '../../../clients/marathon/located-value.ts'
-import { formatValuePath, type LocatedDocument } from '../../../formats/located-text.ts'
+import { DefinitionValueWithPath } from '../../../clients/marathon/located-value.ts'
+import { formatValuePath, type DocumentWithSourcePositions } from '../../../formats/located-text.ts'
 import { findGroupDefinitions } from '../definitions.ts'
 import type { UnparsableFile } from '../files.ts'
 import type { LintExceptions } from './exceptions.ts'
 import type { LintFix } from './fix.ts'
-import { findMarathonObjections } from './objections.ts'
-import type { LintProblem, LintRuleInfo, LiveCluster } from './rule.ts'
-import { brokenFileRule, riskLintRules } from './rules/index.ts'
-import { objectionToProblem } from './rules/marathon.ts'
-import { findWorkloads } from './workload.ts'
+import { findMarathonValidationIssues } from './objections.ts'
+import type { LintProblem, LintRuleInfo, LiveMarathonAndAgents } from './rule.ts'
+import { unparsableFileRule, riskLintRules } from './rules/index.ts'
+import { validationIssueToLintProblem } from './rules/marathon.ts'
+import { findNormalizedAppsAndPods } from './workload.ts'
 
 /** One finding, as `--json` prints it. Scripts rely on the field names. */
 export interface LintFinding {
@@ -27,7 +27,7 @@ export interface LintFinding {
 }
 
 /** The input to lint: a file, or a definition from the running cluster. */
-export interface LintSource extends LocatedDocument {
+export interface LintSource extends DocumentWithSourcePositions {
   readonly file: string
 }
 
@@ -44,8 +44,8 @@ const maxFindings = 1_000_000
 export const reportUnparsableFile = ({ file, line, says }: UnparsableFile): LintResult => ({
   findings: [
     {
-      rule: brokenFileRule.id,
-      severity: brokenFileRule.severity,
+      rule: unparsableFileRule.id,
+      severity: unparsableFileRule.severity,
       app: '',
       file,
       line,
@@ -62,9 +62,9 @@ export const reportUnparsableFile = ({ file, line, says }: UnparsableFile): Lint
  * Checks one source against all rules.
  * @throws DcosctlError USAGE if there are too many findings
  */
-export function lintDefinitions(source: LintSource, exceptions: LintExceptions, cluster?: LiveCluster): LintResult {
-  const file = new DefinitionNode(source.value)
-  const workloads = findWorkloads(file)
+export function lintDefinitions(source: LintSource, exceptions: LintExceptions, cluster?: LiveMarathonAndAgents): LintResult {
+  const file = new DefinitionValueWithPath(source.value)
+  const workloads = findNormalizedAppsAndPods(file)
   const [findings, fixes]: [LintFinding[], LintFix[]] = [[], []]
   const add = (
     app: string,
@@ -86,8 +86,8 @@ export function lintDefinitions(source: LintSource, exceptions: LintExceptions, 
     if (findings.length > maxFindings)
       throw usageError(`${source.file} has more than a million findings.`, 'check fewer apps at a time')
   }
-  for (const objection of findMarathonObjections(file, cluster)) {
-    const found = objectionToProblem(objection, cluster)
+  for (const objection of findMarathonValidationIssues(file, cluster)) {
+    const found = validationIssueToLintProblem(objection, cluster)
     if (found) add(objection.of.id, ...found)
   }
   for (const workload of workloads)

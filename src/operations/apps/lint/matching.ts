@@ -27,7 +27,7 @@ export const hasPatternTimedOut = (pattern: RegExp, agents: Agents): boolean =>
   slowPatternsByAgents.get(agents)?.has(pattern.source) ?? false
 
 /** Returns the matching names, or undefined if this pattern timed out or too many others did. */
-export function matchWithTimeout(
+export function matchRegexWithTimeout(
   pattern: RegExp,
   names: readonly string[],
   agents: Agents,

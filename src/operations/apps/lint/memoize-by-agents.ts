@@ -4,7 +4,7 @@ import type { AgentCapacity } from '../../../clients/mesos/agent-offers.ts'
 type Agents = readonly AgentCapacity[]
 
 /** Memoizes `find`. The cache is cleared once its lists together exceed `maxItems` items. */
-export function memoizeByAgents<Question, Item>(
+export function memoizePerAgentList<Question, Item>(
   maxItems: number,
   find: (question: Question, agents: Agents) => readonly Item[],
 ) {

@@ -1,34 +1,34 @@
 // Collects the validation errors that Marathon would raise for one file.
-import { type AppOrPod, addAppDependencies } from '../../../clients/marathon/apps-in-groups.ts'
+import { type AppOrPod, addOwnAndInheritedDependencies } from '../../../clients/marathon/apps-in-groups.ts'
 import { getAncestorGroupIds } from '../../../clients/marathon/ids.ts'
-import type { DefinitionNode } from '../../../clients/marathon/located-value.ts'
+import type { DefinitionValueWithPath } from '../../../clients/marathon/located-value.ts'
 import { findDefinitionConflicts } from '../../../clients/marathon/rules/conflicts.ts'
 import type { DefinitionIssue } from '../../../clients/marathon/rules/definition-issue.ts'
 import { validateGroupDefinition } from '../../../clients/marathon/rules/group.ts'
-import { interpretDefinition } from '../../../clients/marathon/rules/interpret.ts'
-import { defaultMarathonSettings, withGroupSettings } from '../../../clients/marathon/rules/settings.ts'
+import { validateAndNormalizeDefinition } from '../../../clients/marathon/rules/interpret.ts'
+import { defaultMarathonSettings, withEnforceRoleOfGroups } from '../../../clients/marathon/rules/settings.ts'
 import { getVolumesOfType } from '../../../clients/marathon/rules/volumes.ts'
 import {
-  type FoundDefinition,
+  type AppPodOrGroupDefinition,
   findAppDefinitions,
   findGroupDefinitions,
   readGroupSettings,
-  toStandaloneDefinition,
+  toDefinitionWithAbsoluteIds,
 } from '../definitions.ts'
-import { hasTemplatePlaceholder, type LiveCluster } from './rule.ts'
+import { hasTemplatePlaceholder, type LiveMarathonAndAgents } from './rule.ts'
 
-export interface LocatedObjection extends DefinitionIssue {
-  readonly of: FoundDefinition | FoundDefinition<'group'>
-  readonly at: DefinitionNode
+export interface LocatedValidationIssue extends DefinitionIssue {
+  readonly of: AppPodOrGroupDefinition | AppPodOrGroupDefinition<'group'>
+  readonly at: DefinitionValueWithPath
 }
 
-export function* findMarathonObjections(
-  file: DefinitionNode,
-  cluster: LiveCluster | undefined,
-): Iterable<LocatedObjection> {
+export function* findMarathonValidationIssues(
+  file: DefinitionValueWithPath,
+  cluster: LiveMarathonAndAgents | undefined,
+): Iterable<LocatedValidationIssue> {
   const [found, bodies] = [findAppDefinitions(file), findGroupDefinitions(file)]
   const groups = bodies.map(readGroupSettings)
-  const settings = withGroupSettings(cluster?.settings ?? defaultMarathonSettings, groups)
+  const settings = withEnforceRoleOfGroups(cluster?.settings ?? defaultMarathonSettings, groups)
   // Skip group validation for a GET /v2/groups response: dcosctl only extracts its apps, and nobody sends it as is.
   const isAnswer = bodies.some(({ top }) => top.at('version').isThere && top.at('pods').isThere)
   if (!isAnswer)
@@ -36,8 +36,8 @@ export function* findMarathonObjections(
       yield* locateObjections(body, validateGroupDefinition(body.top.value, { settings, group: body.group }))
 
   const running = indexRunningApps(cluster)
-  const own = found.filter(({ id }) => id !== '').map(each => ({ ...each, definition: toStandaloneDefinition(each) }))
-  const members = addAppDependencies(own, [...(cluster?.groups ?? []), ...groups])
+  const own = found.filter(({ id }) => id !== '').map(each => ({ ...each, definition: toDefinitionWithAbsoluteIds(each) }))
+  const members = addOwnAndInheritedDependencies(own, [...(cluster?.groups ?? []), ...groups])
   const kinds = new Map(own.map(({ id, kind }) => [id, kind]))
   // Skip the conflict search when possible: most files can't conflict, and there may be thousands.
   const mayConflict = members.some(
@@ -50,7 +50,7 @@ export function* findMarathonObjections(
     const { id, top } = each
     const group = isAnswer ? undefined : each.group
     const kind = group !== undefined && top.path.at(-2) === 'apps' ? 'app' : each.kind
-    const { objections } = interpretDefinition(kind, top.value, {
+    const { objections } = validateAndNormalizeDefinition(kind, top.value, {
       settings,
       group,
       before: running.get(id)?.definition,
@@ -62,9 +62,9 @@ export function* findMarathonObjections(
   }
 }
 
-const indexes = new WeakMap<LiveCluster, ReadonlyMap<string, AppOrPod>>()
+const indexes = new WeakMap<LiveMarathonAndAgents, ReadonlyMap<string, AppOrPod>>()
 
-function indexRunningApps(cluster: LiveCluster | undefined): ReadonlyMap<string, AppOrPod> {
+function indexRunningApps(cluster: LiveMarathonAndAgents | undefined): ReadonlyMap<string, AppOrPod> {
   if (!cluster) return new Map()
   const index = indexes.get(cluster) ?? new Map(cluster.apps.map(app => [app.id, app]))
   indexes.set(cluster, index)
@@ -87,7 +87,7 @@ const fieldsByPlaceholder: readonly (readonly [place: RegExp, fields: readonly s
 ]
 
 function undecidedFields(
-  { top, group }: LocatedObjection['of'],
+  { top, group }: LocatedValidationIssue['of'],
   objections: readonly DefinitionIssue[],
 ): ReadonlySet<string> {
   const places = objections
@@ -104,16 +104,16 @@ function undecidedFields(
  * that only follow from a wrongly typed value.
  */
 function locateObjections(
-  of: LocatedObjection['of'],
+  of: LocatedValidationIssue['of'],
   objections: readonly DefinitionIssue[],
-): readonly LocatedObjection[] {
+): readonly LocatedValidationIssue[] {
   const fieldOf = ({ path }: DefinitionIssue) => path.slice(0, path[0] === 'containers' ? 3 : 2).join('/')
   const malformed = new Set(objections.filter(({ is }) => is === 'malformed').map(fieldOf))
   const undecided = undecidedFields(of, objections)
   const follows = (each: DefinitionIssue) =>
     !['malformed', 'unknown', 'breaks'].includes(each.is) &&
     (malformed.has(fieldOf(each)) || undecided.has(String(each.path[0] ?? '')))
-  const isFilledIn = ({ is, at, path }: LocatedObjection) => {
+  const isFilledIn = ({ is, at, path }: LocatedValidationIssue) => {
     const parts = path.includes('constraints') ? [...at.items, at.at('operator'), at.at('value')] : []
     const role = path.includes('acceptedResourceRoles') ? [of.top.at('role')] : []
     return (

@@ -1,12 +1,12 @@
 // Finds the agents that could run an app if nothing else ran there.
 
-import type { DefinitionNode } from '../../../clients/marathon/located-value.ts'
+import type { DefinitionValueWithPath } from '../../../clients/marathon/located-value.ts'
 import type { AgentCapacity, AgentResourceAmounts } from '../../../clients/mesos/agent-offers.ts'
-import { createConstraintFilter, type PlainConstraint } from './constraints.ts'
-import { memoizeByAgents } from './memoize-by-agents.ts'
-import { getUsableRoles } from './roles.ts'
-import type { LiveCluster } from './rule.ts'
-import type { PlacementConstraint, Workload } from './workload.ts'
+import { createConstraintFilter, type ConstraintWithoutLocation } from './constraints.ts'
+import { memoizePerAgentList } from './memoize-by-agents.ts'
+import { getUsableResourceRoles } from './roles.ts'
+import type { LiveMarathonAndAgents } from './rule.ts'
+import type { PlacementConstraint, NormalizedAppOrPod } from './workload.ts'
 
 export const resourceNames = ['cpus', 'mem', 'disk', 'gpus'] as const satisfies readonly (keyof AgentResourceAmounts)[]
 
@@ -17,28 +17,28 @@ interface Candidate {
 }
 
 interface Requirements {
-  readonly constraints: readonly PlainConstraint[]
+  readonly constraints: readonly ConstraintWithoutLocation[]
   readonly roles: readonly string[]
 }
 
 const getRequirements = (
-  workload: Workload,
-  cluster: LiveCluster,
+  workload: NormalizedAppOrPod,
+  cluster: LiveMarathonAndAgents,
   constraints = workload.constraints,
 ): Requirements => ({
   constraints: constraints.map(({ field, operator, value }) => ({ field, operator, value })),
-  roles: getUsableRoles(workload, cluster),
+  roles: getUsableResourceRoles(workload, cluster),
 })
 
 /** Returns the agents that satisfy the constraints, whatever their size. */
-export const findAllowedAgents = (
-  workload: Workload,
-  cluster: LiveCluster,
+export const findAgentsMatchingConstraints = (
+  workload: NormalizedAppOrPod,
+  cluster: LiveMarathonAndAgents,
   constraints?: readonly PlacementConstraint[],
 ) => allowed(getRequirements(workload, cluster, constraints), cluster.agents)
 
 /** Returns the agents that satisfy the constraints and are large enough for one instance. */
-export const findFittingAgents = (workload: Workload, cluster: LiveCluster) =>
+export const findAgentsThatFitOneInstance = (workload: NormalizedAppOrPod, cluster: LiveMarathonAndAgents) =>
   largeEnough({ ...getRequirements(workload, cluster), needs: sumResourceRequests(workload) }, cluster.agents)
 
 /**
@@ -47,18 +47,18 @@ export const findFittingAgents = (workload: Workload, cluster: LiveCluster) =>
  */
 const [maxCachedCandidates, maxCachedCapacities] = [3_000_000, 300_000]
 
-const largeEnough = memoizeByAgents(
+const largeEnough = memoizePerAgentList(
   maxCachedCandidates,
   ({ needs, ...wanted }: Requirements & { readonly needs: AgentResourceAmounts }, agents) =>
-    allowed(wanted, agents).filter(({ room }) => hasRoom(room, needs)),
+    allowed(wanted, agents).filter(({ room }) => hasEnoughResources(room, needs)),
 )
 
-const allowed = memoizeByAgents(maxCachedCandidates, ({ constraints, roles }: Requirements, agents) => {
+const allowed = memoizePerAgentList(maxCachedCandidates, ({ constraints, roles }: Requirements, agents) => {
   const tests = constraints.map(constraint => createConstraintFilter(constraint, agents))
   return offering(roles, agents).filter(({ agent }) => tests.every(allows => allows(agent)))
 })
 
-const offering = memoizeByAgents(maxCachedCapacities, (roles: readonly string[], agents) =>
+const offering = memoizePerAgentList(maxCachedCapacities, (roles: readonly string[], agents) =>
   agents.map((agent): Candidate => ({ agent, room: sumResourcesForRoles(agent, roles) })),
 )
 
@@ -75,14 +75,14 @@ function sumResourcesForRoles({ resources }: AgentCapacity, roles: readonly stri
 
 /** Returns every request for this resource in the definition. One instance needs their sum. */
 export const listResourceRequests = (
-  { resources, persistentVolumes }: Workload,
+  { resources, persistentVolumes }: NormalizedAppOrPod,
   name: keyof AgentResourceAmounts,
-): readonly DefinitionNode[] => [
+): readonly DefinitionValueWithPath[] => [
   ...resources.map(each => each.at(name)),
   ...(name === 'disk' ? persistentVolumes.map(volume => volume.at('persistent', 'size')) : []),
 ]
 
-export function sumResourceRequests(workload: Workload): AgentResourceAmounts {
+export function sumResourceRequests(workload: NormalizedAppOrPod): AgentResourceAmounts {
   const sum = (name: keyof AgentResourceAmounts) =>
     listResourceRequests(workload, name).reduce((all, { number = 0 }) => all + number, 0)
   return { cpus: sum('cpus'), mem: sum('mem'), disk: sum('disk'), gpus: sum('gpus') }
@@ -98,5 +98,5 @@ export const isEnoughResource = (room: number, need: number): boolean => need < 
  * True if the agent's resources cover all of the app's needs. An agent that offers no CPU can run nothing, whatever the
  * app needs.
  */
-const hasRoom = (room: AgentResourceAmounts, needs: AgentResourceAmounts): boolean =>
+const hasEnoughResources = (room: AgentResourceAmounts, needs: AgentResourceAmounts): boolean =>
   room.cpus > 0 && resourceNames.every(name => isEnoughResource(room[name], needs[name]))

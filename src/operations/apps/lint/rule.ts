@@ -1,14 +1,14 @@
 // Types and helpers for lint rules. To add a rule, write it in `rules/` and list it in `rules/index.ts`.
 
 import type { Severity } from '../../../base/severity.ts'
-import type { LiveMarathonState } from '../../../clients/marathon/live-settings.ts'
-import type { DefinitionNode } from '../../../clients/marathon/located-value.ts'
+import type { MarathonAppsGroupsAndSettings } from '../../../clients/marathon/live-settings.ts'
+import type { DefinitionValueWithPath } from '../../../clients/marathon/located-value.ts'
 import type { AgentCapacity } from '../../../clients/mesos/agent-offers.ts'
 import type { LintFix } from './fix.ts'
-import type { Workload } from './workload.ts'
+import type { NormalizedAppOrPod } from './workload.ts'
 
 export interface LintProblem {
-  readonly at: DefinitionNode
+  readonly at: DefinitionValueWithPath
   readonly message: string
   /** The suggested fix. It is printed after an arrow, so it has no full stop. */
   readonly suggestion: string
@@ -17,7 +17,7 @@ export interface LintProblem {
 }
 
 /** Wraps one problem in a list, for rules that find one at a time. */
-export const singleLintProblem = (at: DefinitionNode, message: string, suggestion: string): readonly LintProblem[] => [
+export const singleLintProblem = (at: DefinitionValueWithPath, message: string, suggestion: string): readonly LintProblem[] => [
   { at, message, suggestion },
 ]
 
@@ -30,18 +30,18 @@ export interface LintRuleInfo {
   readonly why: string
 }
 
-export interface LiveCluster extends LiveMarathonState {
+export interface LiveMarathonAndAgents extends MarathonAppsGroupsAndSettings {
   readonly agents: readonly AgentCapacity[]
 }
 
 export interface LintRule extends LintRuleInfo {
   /** Returns the problems in one workload. `cluster` is only set with `--live`. */
-  find(workload: Workload, cluster: LiveCluster | undefined): readonly LintProblem[]
+  find(workload: NormalizedAppOrPod, cluster: LiveMarathonAndAgents | undefined): readonly LintProblem[]
 }
 
 /** Builds a rule's `find` from a function that checks one container. */
-export const forEachContainer =
-  (find: (container: Workload['containers'][number]) => readonly LintProblem[]): LintRule['find'] =>
+export const lintEachContainer =
+  (find: (container: NormalizedAppOrPod['containers'][number]) => readonly LintProblem[]): LintRule['find'] =>
   ({ containers }) =>
     containers.flatMap(find)
 

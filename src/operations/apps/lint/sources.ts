@@ -9,7 +9,7 @@ import { toSubmittableDefinition } from '../../../clients/marathon/definition.ts
 import { fetchAgentCapacities } from '../../../clients/mesos/agent-offers.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getMesosLeaderClient } from '../../../cluster/discovery/mesos-leader.ts'
-import { fetchLiveMarathon } from '../app-sources.ts'
+import { fetchLiveMarathonState } from '../app-sources.ts'
 import {
   type DefinitionFile,
   iterateDefinitionFiles,
@@ -19,7 +19,7 @@ import {
 } from '../files.ts'
 import { type LintExceptions, mergeLintExceptions, noLintExceptions, parseLintExceptions } from './exceptions.ts'
 import type { LintSource } from './lint.ts'
-import type { LiveCluster } from './rule.ts'
+import type { LiveMarathonAndAgents } from './rule.ts'
 
 export interface LintSourceFile extends DefinitionFile {
   readonly exceptions: LintExceptions
@@ -75,9 +75,9 @@ async function readFolderExceptions(folder: string): Promise<LintExceptions> {
 export const readLintExceptions = async (path: string | undefined): Promise<LintExceptions> =>
   path === undefined ? noLintExceptions : parseLintExceptions(await readDefinitionText(path), path)
 
-export async function fetchLiveCluster(ctx: ClusterContext): Promise<LiveCluster> {
+export async function fetchLiveMarathonAndAgents(ctx: ClusterContext): Promise<LiveMarathonAndAgents> {
   const [marathon, agents] = await Promise.all([
-    fetchLiveMarathon(ctx),
+    fetchLiveMarathonState(ctx),
     getMesosLeaderClient(ctx).then(fetchAgentCapacities),
   ])
   return { ...marathon, agents }

@@ -1,50 +1,50 @@
 // Converts apps and pods to one form for the rules.
 
-import type { DefinitionNode } from '../../../clients/marathon/located-value.ts'
-import { type FoundDefinition, findAppDefinitions } from '../definitions.ts'
+import type { DefinitionValueWithPath } from '../../../clients/marathon/located-value.ts'
+import { type AppPodOrGroupDefinition, findAppDefinitions } from '../definitions.ts'
 
-export interface WorkloadContainer {
+export interface AppOrPodContainer {
   /** The container's definition. For an app, this is the whole app. */
-  readonly top: DefinitionNode
-  readonly image: DefinitionNode
+  readonly top: DefinitionValueWithPath
+  readonly image: DefinitionValueWithPath
   /** The memory limit in MB. */
-  readonly memory: DefinitionNode
+  readonly memory: DefinitionValueWithPath
   /** The shell command and the arguments. */
-  readonly commands: readonly DefinitionNode[]
-  readonly variables: readonly (readonly [name: string, value: DefinitionNode])[]
-  readonly artifacts: readonly DefinitionNode[]
-  readonly healthChecks: readonly DefinitionNode[]
+  readonly commands: readonly DefinitionValueWithPath[]
+  readonly variables: readonly (readonly [name: string, value: DefinitionValueWithPath])[]
+  readonly artifacts: readonly DefinitionValueWithPath[]
+  readonly healthChecks: readonly DefinitionValueWithPath[]
 }
 
-export interface Workload extends Omit<FoundDefinition, 'group'> {
-  readonly instances: DefinitionNode
-  readonly upgradeStrategy: DefinitionNode
+export interface NormalizedAppOrPod extends Omit<AppPodOrGroupDefinition, 'group'> {
+  readonly instances: DefinitionValueWithPath
+  readonly upgradeStrategy: DefinitionValueWithPath
   readonly constraints: readonly PlacementConstraint[]
-  readonly role: DefinitionNode
-  readonly acceptedRoles: DefinitionNode
-  readonly persistentVolumes: readonly DefinitionNode[]
+  readonly role: DefinitionValueWithPath
+  readonly acceptedRoles: DefinitionValueWithPath
+  readonly persistentVolumes: readonly DefinitionValueWithPath[]
   /** The parts of the definition that request `cpus`, `mem` and so on. One instance needs their sum. */
-  readonly resources: readonly DefinitionNode[]
-  readonly containers: readonly WorkloadContainer[]
+  readonly resources: readonly DefinitionValueWithPath[]
+  readonly containers: readonly AppOrPodContainer[]
 }
 
 /** A placement constraint: `["hostname", "UNIQUE"]` in an app, `{fieldName, operator, value}` in a pod. */
 export interface PlacementConstraint {
-  readonly at: DefinitionNode
+  readonly at: DefinitionValueWithPath
   readonly field: string
   readonly operator: string
   readonly value: string | undefined
 }
 
-export const findWorkloads = (spot: DefinitionNode): readonly Workload[] =>
+export const findNormalizedAppsAndPods = (spot: DefinitionValueWithPath): readonly NormalizedAppOrPod[] =>
   findAppDefinitions(spot).map(({ kind, id, top }) =>
     kind === 'app' ? appToWorkload(top, id) : podToWorkload(top, id),
   )
 
-const isPersistent = (volume: DefinitionNode): boolean => volume.at('persistent').isThere
+const isPersistent = (volume: DefinitionValueWithPath): boolean => volume.at('persistent').isThere
 
-function appToWorkload(top: DefinitionNode, id: string): Workload {
-  const container: WorkloadContainer = {
+function appToWorkload(top: DefinitionValueWithPath, id: string): NormalizedAppOrPod {
+  const container: AppOrPodContainer = {
     top,
     image: top.at('container', 'docker', 'image'),
     memory: top.at('mem'),
@@ -74,9 +74,9 @@ function appToWorkload(top: DefinitionNode, id: string): Workload {
   }
 }
 
-function podToWorkload(top: DefinitionNode, id: string): Workload {
+function podToWorkload(top: DefinitionValueWithPath, id: string): NormalizedAppOrPod {
   const containers = top.at('containers').items.map(
-    (each): WorkloadContainer => ({
+    (each): AppOrPodContainer => ({
       top: each,
       image: each.at('image', 'id'),
       memory: each.at('resources', 'mem'),

@@ -1,36 +1,36 @@
 // Restores a master's Exhibitor TLS files from a backup. Without them Exhibitor starts without TLS, and can't reach the
 // other masters (dcos/dcos bootstrap_exhibitor_tls.py).
-import { openPinnedObject } from '../../../backup/read/open-source.ts'
-import { pinObjectByName } from '../../../backup/read/pinned-object.ts'
+import { openBackupObjectPinnedByDigest } from '../../../backup/read/open-source.ts'
+import { pinBackupObjectByName } from '../../../backup/read/pinned-object.ts'
 import { refusedError } from '../../../base/errors.ts'
-import { rootFolderShellFunctions } from '../../../clients/ssh/other-user.ts'
+import { rootOnlyFolderShellFunctions } from '../../../clients/ssh/other-user.ts'
 import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { exhibitorKeyStores, exhibitorTlsFolder } from '../../../cluster/dcos/exhibitor.ts'
 import { findNewestBackup } from '../../../cluster/discovery/newest-backup.ts'
 import { runAsRootOnNode } from '../../../cluster/discovery/node.ts'
 import { readTarEntries } from '../../../formats/tar.ts'
-import type { BackupSource } from '../../../plan/actions.ts'
+import type { PinnedBackupObject } from '../../../plan/actions.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { readStreamToBuffer } from '../../../store/bytes.ts'
-import { getNodeInventory } from './inventory.ts'
+import { fetchNodeDcosInventory } from './inventory.ts'
 
 /**
  * Finds the TLS files in the newest signed backup that has this master's files.
  * @throws DcosctlError REFUSED, or USAGE without an identity
  */
-export async function findTlsBackupSource(
+export async function findExhibitorTlsFilesInBackup(
   ctx: ClusterContext,
   node: NodeName,
   identity: string | undefined,
-): Promise<BackupSource> {
+): Promise<PinnedBackupObject> {
   const store = await ctx.store()
   const archive = `nodes/${node}.tar`
   const { newest } = await findNewestBackup(ctx, ({ manifest }) =>
     manifest.objects.some(({ name }) => name.startsWith(archive)),
   )
-  const source = newest && pinObjectByName(store.where, newest.manifest, archive, { identity })
-  const files = source && (await extractTlsFiles((await openPinnedObject(ctx, source)).plain()))
+  const source = newest && pinBackupObjectByName(store.where, newest.manifest, archive, { identity })
+  const files = source && (await extractTlsFiles((await openBackupObjectPinnedByDigest(ctx, source)).plain()))
   if (source && exhibitorKeyStores.every(name => files?.has(name))) return source
   throw refusedError(
     `Exhibitor uses TLS on the other masters. ${node} lacks its files for that, and ${newest ? `so does backup ${newest.backup}` : 'no recent signed backup has them'}.`,
@@ -65,16 +65,16 @@ export async function extractTlsFiles(tar: AsyncIterable<unknown>): Promise<Read
 const stagingFolder = `${exhibitorTlsFolder}.new`
 
 export const restoreExhibitorTlsHandler: ActionHandler<'restore-exhibitor-tls'> = {
-  probe: async ({ node }, ctx) => ((await getNodeInventory(ctx, node)).hasTls ? 'in-place' : 'absent'),
+  probe: async ({ node }, ctx) => ((await fetchNodeDcosInventory(ctx, node)).hasTls ? 'in-place' : 'absent'),
 
   async perform({ node, source }, ctx) {
-    const files = await extractTlsFiles((await openPinnedObject(ctx, source)).plain())
+    const files = await extractTlsFiles((await openBackupObjectPinnedByDigest(ctx, source)).plain())
     const run = (script: string) =>
       runAsRootOnNode(ctx, node, `set -e; umask 022\n${script}`, {
         purpose: "installing Exhibitor's certificates",
         timeoutMs: 60_000,
       })
-    await run(`${rootFolderShellFunctions}rootsFolder ${stagingFolder}`)
+    await run(`${rootOnlyFolderShellFunctions}rootsFolder ${stagingFolder}`)
     const host = await ctx.hosts.host(node)
     // Write the files as root. Exhibitor's unit gives the key stores to its group, which may not exist yet.
     for (const [name, bytes] of files)

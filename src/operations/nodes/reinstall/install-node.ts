@@ -1,20 +1,20 @@
 // Moves the old DC/OS of a node aside, and runs the vendor's dcos_install.sh.
 import { OperationError } from '../../../base/errors.ts'
-import { rootFolderShellFunctions } from '../../../clients/ssh/other-user.ts'
+import { rootOnlyFolderShellFunctions } from '../../../clients/ssh/other-user.ts'
 import { shellQuote } from '../../../clients/ssh/quote.ts'
-import { nodeBase } from '../../../clients/ssh/step-name.ts'
+import { dcosctlDataDirOnNode } from '../../../clients/ssh/step-name.ts'
 import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import {
   describeScriptFailure,
-  formatLastOutput,
-  probeNodeScript,
-  runNodeScript,
+  formatLastScriptOutput,
+  probeNodeScriptState,
+  runOrReattachNodeScript,
 } from '../../../cluster/context/node-script.ts'
 import { installDcosScript, oldInstallDir } from '../../../cluster/dcos/install-script.ts'
 import { fetchNodeStatus } from '../../../cluster/discovery/node.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
-import { recheckConfiguration } from './same-configuration.ts'
+import { recheckInstallerMatchesMasters } from './same-configuration.ts'
 
 type Install = ActionOf<'install-node'>
 
@@ -22,7 +22,7 @@ export const installNodeHandler: ActionHandler<'install-node'> = {
   // Checks whether this run has installed DC/OS on the node. The version alone proves nothing, because broken packages
   // may have the right one.
   async probe(action, ctx, stepContext) {
-    const step = await probeNodeScript(ctx, action.node, stepContext)
+    const step = await probeNodeScriptState(ctx, action.node, stepContext)
     if (step.state === 'running') return 'under-way'
     if (step.state === 'unclear') return step
     return step.state === 'ended' && step.exit === 0 && (await isInstalled(ctx, action)) ? 'in-place' : 'absent'
@@ -32,15 +32,15 @@ export const installNodeHandler: ActionHandler<'install-node'> = {
   async perform(action, ctx, stepContext) {
     const { node, version } = action
     const says = 'install script'
-    const { state } = await probeNodeScript(ctx, node, stepContext)
-    if (state === 'absent' || state === 'claimed') await recheckConfiguration(ctx, action)
+    const { state } = await probeNodeScriptState(ctx, node, stepContext)
+    if (state === 'absent' || state === 'claimed') await recheckInstallerMatchesMasters(ctx, action)
     const script = buildInstallScript(action, `${oldInstallDir}/${stepContext.run}.${stepContext.attempt}`)
-    const ended = await runNodeScript(ctx, { node, script, says }, stepContext)
+    const ended = await runOrReattachNodeScript(ctx, { node, script, says }, stepContext)
     if (ended.state !== 'ended' || ended.exit !== 0)
-      throw new OperationError(`${describeScriptFailure(says, ended)}.${formatLastOutput(ended)}`)
+      throw new OperationError(`${describeScriptFailure(says, ended)}.${formatLastScriptOutput(ended)}`)
     if (await isInstalled(ctx, action)) return `${node} runs ${version}`
     throw new OperationError(
-      `${describeScriptFailure(says, ended)}, but ${node} does not have all of DC/OS ${version}.${formatLastOutput(ended)}`,
+      `${describeScriptFailure(says, ended)}, but ${node} does not have all of DC/OS ${version}.${formatLastScriptOutput(ended)}`,
     )
   },
 }
@@ -52,8 +52,8 @@ async function isInstalled(ctx: ClusterContext, { node, version }: Install): Pro
 
 export const buildInstallScript = ({ role, url, sha256, resolvers }: Install, kept: string): string => `set -eu
 umask 022
-${rootFolderShellFunctions}
+${rootOnlyFolderShellFunctions}
 kept=${shellQuote(kept)} role=${shellQuote(role)} url=${shellQuote(url)} sha256=${shellQuote(sha256)} resolvers=${shellQuote(resolvers.join(' '))}
-folder=$(mktemp -d ${nodeBase}/script.XXXXXX)
+folder=$(mktemp -d ${dcosctlDataDirOnNode}/script.XXXXXX)
 trap 'rm -rf "$folder"' EXIT
 ${installDcosScript}`

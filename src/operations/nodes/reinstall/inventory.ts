@@ -6,9 +6,9 @@ import type { NodeStatus } from '../../../cluster/dcos/node.ts'
 import { fetchNodeStatus, runAsRootOnNode } from '../../../cluster/discovery/node.ts'
 import type { NodeName } from '../../../plan/types.ts'
 
-export type NodeInventory = NodeStatus & ReturnType<typeof parseNodeInventory> & { readonly name: NodeName }
+export type NodeDcosInventory = NodeStatus & ReturnType<typeof parseNodeInventory> & { readonly name: NodeName }
 
-export const getNodeInventory = async (ctx: ClusterContext, name: NodeName): Promise<NodeInventory> => ({
+export const fetchNodeDcosInventory = async (ctx: ClusterContext, name: NodeName): Promise<NodeDcosInventory> => ({
   name,
   ...(await fetchNodeStatus(ctx, name)),
   ...parseNodeInventory(

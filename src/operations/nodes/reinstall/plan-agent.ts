@@ -14,11 +14,11 @@ import { omitFalse } from '../../../plan/builders.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import { sanitizeName } from '../../../plan/values.ts'
 import { discoverDrainOptions } from '../plan-drain.ts'
-import type { NodeInventory } from './inventory.ts'
+import type { NodeDcosInventory } from './inventory.ts'
 
 export async function planAgentReinstall(
   ctx: ClusterContext,
-  own: NodeInventory,
+  own: NodeDcosInventory,
   options: ReinstallOptions,
   identity: string | undefined,
 ): Promise<DcosPlan> {

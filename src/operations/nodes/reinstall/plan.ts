@@ -2,7 +2,7 @@
 
 import {
   buildReinstallMasterPlan,
-  emptyMachineAcceptance,
+  emptyMachineAcceptFlagValue,
   type ReinstallOptions,
 } from '../../../../runbooks/reinstall.ts'
 import { errorMessage, refusedError, usageError } from '../../../base/errors.ts'
@@ -21,11 +21,11 @@ import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { webUrlSchema } from '../../../plan/values.ts'
 import { sha256Hex } from '../../../store/bytes.ts'
-import { chooseNodes } from '../choose-nodes.ts'
-import { findTlsBackupSource } from './exhibitor-tls.ts'
-import { getNodeInventory, type NodeInventory } from './inventory.ts'
+import { resolveNodeSelection } from '../choose-nodes.ts'
+import { findExhibitorTlsFilesInBackup } from './exhibitor-tls.ts'
+import { fetchNodeDcosInventory, type NodeDcosInventory } from './inventory.ts'
 import { planAgentReinstall } from './plan-agent.ts'
-import { requireSameConfiguration } from './same-configuration.ts'
+import { requireInstallerMatchesMasters } from './same-configuration.ts'
 
 export interface ReinstallFlags {
   readonly 'script-url'?: string | undefined
@@ -48,17 +48,17 @@ export async function planNodeReinstall(
   by: string,
 ): Promise<DcosPlan> {
   const { accept, reason, identity } = flags
-  const [node = name] = await chooseNodes(ctx, { names: [name] })
+  const [node = name] = await resolveNodeSelection(ctx, { names: [name] })
   const accepted =
-    accept?.includes(emptyMachineAcceptance) && reason ? [{ what: emptyMachineAcceptance, by, reason }] : []
+    accept?.includes(emptyMachineAcceptFlagValue) && reason ? [{ what: emptyMachineAcceptFlagValue, by, reason }] : []
   if (accepted.length > 0) ctx.mayBeEmpty?.add(node)
   const masters = listMasterNames(ctx)
   const others = masters.filter(master => master !== node)
   const isMaster = masters.includes(node)
   if (isMaster) await assertOthersHealthy(ctx, node, others)
-  const own = await getNodeInventory(ctx, node)
+  const own = await fetchNodeDcosInventory(ctx, node)
   const role = determineRole(own, isMaster, flags.agent)
-  const peers = await Promise.all(others.map(master => getNodeInventory(ctx, master)))
+  const peers = await Promise.all(others.map(master => fetchNodeDcosInventory(ctx, master)))
   const { script, packages, differing } = await pinScript(ctx, peers, flags['script-url'])
   const options: ReinstallOptions = {
     cluster: ctx.file.cluster,
@@ -92,7 +92,7 @@ export async function planNodeReinstall(
   return buildReinstallMasterPlan(
     { ...options, losses },
     {
-      tls: needsTls ? await findTlsBackupSource(ctx, node, identity) : undefined,
+      tls: needsTls ? await findExhibitorTlsFilesInBackup(ctx, node, identity) : undefined,
       agents: (await discoverAgents(ctx)).filter(({ standing }) => standing === 'active'),
       marathon: await discoverMarathon(ctx),
     },
@@ -113,7 +113,7 @@ async function assertOthersHealthy(ctx: ClusterContext, node: NodeName, others: 
 }
 
 function determineRole(
-  { name, roles }: NodeInventory,
+  { name, roles }: NodeDcosInventory,
   isMaster: boolean,
   given: ReinstallFlags['agent'],
 ): ActionOf<'install-node'>['role'] {
@@ -131,7 +131,7 @@ function determineRole(
   return kind === 'public' ? 'slave_public' : 'slave'
 }
 
-async function pinScript(ctx: ClusterContext, masters: readonly NodeInventory[], given: string | undefined) {
+async function pinScript(ctx: ClusterContext, masters: readonly NodeDcosInventory[], given: string | undefined) {
   const [first] = masters
   if (!first?.version || !first.commit || masters.some(({ commit }) => commit !== first.commit)) {
     const versions = masters.map(
@@ -164,6 +164,6 @@ async function pinScript(ctx: ClusterContext, masters: readonly NodeInventory[],
       'if you have just upgraded the masters:  dcosctl upgrade finish',
       `or ${another}`,
     )
-  const compared = await requireSameConfiguration(ctx, { url, text, via: name }, masters)
+  const compared = await requireInstallerMatchesMasters(ctx, { url, text, via: name }, masters)
   return { script: { version, url, sha256: sha256Hex(text), resolvers }, ...compared }
 }

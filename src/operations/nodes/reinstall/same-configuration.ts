@@ -2,7 +2,7 @@
 import { errorMessage, OperationError, refusedError } from '../../../base/errors.ts'
 import { formatFullList } from '../../../base/text/format-list.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
-import { hashInstallerPackages } from '../../../cluster/dcos/package-list.ts'
+import { hashInstallerPackageIds } from '../../../cluster/dcos/package-list.ts'
 import { fetchScriptViaNode } from '../../../cluster/dcos/upgrade-script.ts'
 import { fetchNodeStatus } from '../../../cluster/discovery/node.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
@@ -31,14 +31,14 @@ const isEnough = (count: number, masters: number): boolean => count * 2 >= maste
  * Returns the SHA-256 of the script's packages, and the masters that run others.
  * @throws DcosctlError REFUSED unless at least half of `total` masters run exactly these packages
  */
-export async function requireSameConfiguration(
+export async function requireInstallerMatchesMasters(
   ctx: ClusterContext,
   { url, text, via }: ServedScript,
   masters: readonly MasterPackages[],
   total = masters.length,
 ): Promise<{ readonly packages: string; readonly differing: readonly NodeName[] }> {
   const host = await ctx.hosts.host(via)
-  const packages = await hashInstallerPackages(text, url, list => fetchScriptViaNode(host, list)).catch(
+  const packages = await hashInstallerPackageIds(text, url, list => fetchScriptViaNode(host, list)).catch(
     (error: unknown) => {
       if (!(error instanceof OperationError)) throw error
       throw refusedError(
@@ -60,7 +60,7 @@ export async function requireSameConfiguration(
  * Compares the configuration again just before the node's services stop, because a run may have been paused for days.
  * @throws DcosctlError REFUSED, or a master's connection error if too few masters answer
  */
-export async function recheckConfiguration(ctx: ClusterContext, action: ActionOf<'install-node'>): Promise<void> {
+export async function recheckInstallerMatchesMasters(ctx: ClusterContext, action: ActionOf<'install-node'>): Promise<void> {
   const { node, url } = action
   const others = listMasterNames(ctx).filter(name => name !== node)
   const asked = await Promise.allSettled(others.map(async name => ({ name, ...(await fetchNodeStatus(ctx, name)) })))
@@ -71,5 +71,5 @@ export async function recheckConfiguration(ctx: ClusterContext, action: ActionOf
   const text = await fetchScriptViaNode(await ctx.hosts.host(via), url)
   if (sha256Hex(text) !== action.sha256)
     throw refusedError(`${url} is not the script that the plan pinned.`, 'serve that script again')
-  await requireSameConfiguration(ctx, { url, text, via }, masters, others.length)
+  await requireInstallerMatchesMasters(ctx, { url, text, via }, masters, others.length)
 }

@@ -1,16 +1,16 @@
 // Plans the restore of Metronome jobs.
 import { buildRestoreJobsPlan, type ComparedJob } from '../../../../runbooks/restore-jobs.ts'
-import { pinObjectByName } from '../../../backup/read/pinned-object.ts'
-import { diffJobs, getJobSchedules, jobDigests } from '../../../clients/metronome/definition.ts'
+import { pinBackupObjectByName } from '../../../backup/read/pinned-object.ts'
+import { diffJobs, getJobSchedules, hashJobAndSchedules } from '../../../clients/metronome/definition.ts'
 import { fetchAllJobs, type MetronomeJob } from '../../../clients/metronome/metronome.ts'
 import { findMetronomeLeader } from '../../../cluster/discovery/metronome.ts'
-import { type RestorePlanner, rejectRestoreOptions } from '../options.ts'
+import { type RestorePlanner, rejectInapplicableRestoreOptions } from '../options.ts'
 import { readBackedUpJobs } from './backed-up-jobs.ts'
 
 export const planMetronomeRestore: RestorePlanner = async (ctx, backup, options) => {
-  rejectRestoreOptions(options, ['at', 'into', 'node'])
+  rejectInapplicableRestoreOptions(options, ['at', 'into', 'node'])
   const { where: store } = await ctx.store()
-  const source = pinObjectByName(store, backup, 'metronome/jobs.json', options)
+  const source = pinBackupObjectByName(store, backup, 'metronome/jobs.json', options)
   const then = await readBackedUpJobs(ctx, source)
   const { metronome } = await findMetronomeLeader(ctx)
   const now = await fetchAllJobs(metronome)
@@ -28,7 +28,7 @@ function compareJobs(then: readonly MetronomeJob[], now: readonly MetronomeJob[]
       id: job.id,
       is: 'surplus' as const,
       fields: [],
-      was: jobDigests(job),
+      was: hashJobAndSchedules(job),
       runsBy: [],
       dependsOn: getDependencyIds(job),
     })),
@@ -40,7 +40,7 @@ function compareJob(job: MetronomeJob, now: MetronomeJob | undefined): ComparedJ
   const planned = { id: job.id, runsBy: enabled, dependsOn: getDependencyIds(job) }
   if (!now) return { ...planned, is: 'missing', fields: [], was: [] }
   const fields = diffJobs(job, now)
-  return { ...planned, is: fields.length === 0 ? 'same' : 'differs', fields, was: jobDigests(now) }
+  return { ...planned, is: fields.length === 0 ? 'same' : 'differs', fields, was: hashJobAndSchedules(now) }
 }
 
 const getDependencyIds = ({ dependencies }: MetronomeJob): readonly string[] => dependencies?.map(({ id }) => id) ?? []

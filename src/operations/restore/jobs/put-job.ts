@@ -4,8 +4,8 @@ import { OperationError } from '../../../base/errors.ts'
 import {
   diffJobs,
   getJobSchedules,
-  getJobSpec,
-  isPartlyRestored,
+  getJobWithoutSchedulesAndRuns,
+  isEachJobPartOldOrRestored,
   isSameJobSchedule,
   isSameJobSpec,
 } from '../../../clients/metronome/definition.ts'
@@ -21,7 +21,7 @@ export const putJobHandler: ActionHandler<'put-job'> = {
     if (!current)
       return was.length === 0 ? 'absent' : { unclear: `${id} was there when the plan was made, and is gone` }
     if (diffJobs(wanted, current).length === 0) return 'in-place'
-    return isPartlyRestored(current, wanted, was) ? 'absent' : { unclear: formatJobChanged(id) }
+    return isEachJobPartOldOrRestored(current, wanted, was) ? 'absent' : { unclear: formatJobChanged(id) }
   },
 
   async perform({ id, source }, ctx, { signal }) {
@@ -29,8 +29,8 @@ export const putJobHandler: ActionHandler<'put-job'> = {
     const wanted = await readBackedUpJob(ctx, source, id)
     const current = await fetchJob(metronome, id)
     signal.throwIfAborted()
-    if (!current) await sendJobChange(metronome, 'POST', '/v1/jobs', getJobSpec(wanted))
-    else if (!isSameJobSpec(wanted, current)) await sendJobChange(metronome, 'PUT', jobPath(id), getJobSpec(wanted))
+    if (!current) await sendJobChange(metronome, 'POST', '/v1/jobs', getJobWithoutSchedulesAndRuns(wanted))
+    else if (!isSameJobSpec(wanted, current)) await sendJobChange(metronome, 'PUT', jobPath(id), getJobWithoutSchedulesAndRuns(wanted))
     await putSchedules(wanted, current, (method, schedule, body) => {
       signal.throwIfAborted()
       return sendJobChange(metronome, method, `${jobPath(id)}/schedules${schedule}`, body)
@@ -48,7 +48,7 @@ export const removeJobHandler: ActionHandler<'remove-job'> = {
     const { metronome } = await findMetronomeLeader(ctx)
     const current = await fetchJob(metronome, id)
     if (!current) return 'in-place'
-    return isPartlyRestored(current, undefined, was) ? 'absent' : { unclear: formatJobChanged(id) }
+    return isEachJobPartOldOrRestored(current, undefined, was) ? 'absent' : { unclear: formatJobChanged(id) }
   },
 
   async perform({ id }, ctx) {

@@ -1,22 +1,22 @@
 // Plans the restore of Mesos' replicated logs.
 import { Readable } from 'node:stream'
-import { buildRebuildLogsPlan, buildRestoreLogsPlan } from '../../../../runbooks/restore-replicated-log.ts'
-import { openPinnedObject } from '../../../backup/read/open-source.ts'
-import { pinObjectsOfKind } from '../../../backup/read/pinned-object.ts'
+import { buildRebuildReplicatedLogsPlan, buildRestoreReplicatedLogsPlan } from '../../../../runbooks/restore-replicated-log.ts'
+import { openBackupObjectPinnedByDigest } from '../../../backup/read/open-source.ts'
+import { pinBackupObjectsOfKind } from '../../../backup/read/pinned-object.ts'
 import { DcosctlError, errorMessage, OperationError, refusedError } from '../../../base/errors.ts'
 import { fetchRegistry } from '../../../clients/mesos/registry.ts'
 import { formatDuration } from '../../../cluster/config/duration.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
-import { canFillEmptyLogs, restoreAllLogsHint } from '../../../cluster/discovery/lost-logs.ts'
+import { canRecoverEmptyReplicatedLogs, restoreReplicatedLogsHint } from '../../../cluster/discovery/lost-logs.ts'
 import { getMasterHealth } from '../../../cluster/discovery/master-health.ts'
 import { getMesosLeaderClient } from '../../../cluster/discovery/mesos-leader.ts'
 import { type ReplicatedLogName, readLogArchiveFiles } from '../../../formats/replicated-log/archive.ts'
-import { buildLogRestoreImage, type LogRestoreImage } from '../../../formats/replicated-log/restore-image.ts'
-import type { BackupSource } from '../../../plan/actions.ts'
+import { prepareLogForRestore, type LogPreparedForRestore } from '../../../formats/replicated-log/restore-image.ts'
+import type { PinnedBackupObject } from '../../../plan/actions.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import type { Manifest } from '../../../store/manifest.ts'
-import { type RestoreOptions, type RestorePlanner, rejectRestoreOptions } from '../options.ts'
+import { type RestoreOptions, type RestorePlanner, rejectInapplicableRestoreOptions } from '../options.ts'
 import { formatRestoreVersionNote, getMastersDcosVersion, requireMatchingDcosVersion } from '../versions.ts'
 import { previewLogRebuild, previewLogRestore } from './preview.ts'
 
@@ -27,23 +27,23 @@ import { previewLogRebuild, previewLogRestore } from './preview.ts'
 const spareSpaceKib = 64 * 1024
 
 export const planReplicatedLogRestore: RestorePlanner = async (ctx, backup, options) => {
-  rejectRestoreOptions(options, ['at', 'into'])
+  rejectInapplicableRestoreOptions(options, ['at', 'into'])
   const { source, images, bytes } = await findBestCopy(ctx, backup, options)
   const versions = await requireMatchingDcosVersion(ctx, backup, options.identity)
   const masters = listMasterNames(ctx)
   const patience = getGateTimeouts(ctx.file)
-  const room = Math.ceil(bytes / 1024) + spareSpaceKib
+  const requiredFreeKib = Math.ceil(bytes / 1024) + spareSpaceKib
   const current = await getMesosLeaderClient(ctx)
     .then(fetchRegistry)
     .catch((error: unknown) => ({ why: errorMessage(error) }))
-  return buildRestoreLogsPlan({
+  return buildRestoreReplicatedLogsPlan({
     cluster: ctx.file.cluster,
     masters,
     version: versions.now,
-    room,
+    room: requiredFreeKib,
     accepted: options.accepted,
     patience,
-    lay: { do: 'lay-log-image', masters, source, room },
+    lay: { do: 'lay-log-image', masters, source, room: requiredFreeKib },
     notes: [
       ...previewLogRestore({ taken: backup.started, images, current }),
       formatRestoreVersionNote(versions),
@@ -70,7 +70,7 @@ export async function planReplicatedLogRebuild(
     )
   await requireFullLogs(ctx, node, others)
   const patience = getGateTimeouts(ctx.file)
-  return buildRebuildLogsPlan({
+  return buildRebuildReplicatedLogsPlan({
     cluster: ctx.file.cluster,
     masters: [node],
     others,
@@ -95,16 +95,16 @@ async function requireFullLogs(ctx: ClusterContext, node: string, others: readon
     })),
   )
   const without = states.filter(({ recovered }) => !recovered).map(({ name }) => name)
-  if (canFillEmptyLogs(others.length - without.length, others.length + 1)) return
+  if (canRecoverEmptyReplicatedLogs(others.length - without.length, others.length + 1)) return
   throw refusedError(
     `${without.join(' and ')} ${without.length === 1 ? 'has' : 'have'} no log to fill ${node} from.`,
-    restoreAllLogsHint,
+    restoreReplicatedLogsHint,
   )
 }
 
 interface Copy {
-  readonly source: BackupSource
-  readonly images: ReadonlyMap<ReplicatedLogName, LogRestoreImage>
+  readonly source: PinnedBackupObject
+  readonly images: ReadonlyMap<ReplicatedLogName, LogPreparedForRestore>
   readonly bytes: number
 }
 
@@ -116,12 +116,12 @@ async function findBestCopy(ctx: ClusterContext, backup: Manifest, options: Rest
   const store = await ctx.store()
   const copies: Copy[] = []
   const refused: { readonly object: string; readonly error: unknown }[] = []
-  for (const { source, object } of pinObjectsOfKind(store.where, backup, 'replicated-logs', options)) {
+  for (const { source, object } of pinBackupObjectsOfKind(store.where, backup, 'replicated-logs', options)) {
     try {
-      const { plain } = await openPinnedObject(ctx, source)
+      const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
       const logs = await readLogArchiveFiles(Readable.from(plain()))
       const images = new Map(
-        [...logs].map(([log, files]): [ReplicatedLogName, LogRestoreImage] => [log, buildLogRestoreImage(log, files)]),
+        [...logs].map(([log, files]): [ReplicatedLogName, LogPreparedForRestore] => [log, prepareLogForRestore(log, files)]),
       )
       if (!images.has('replicated_log')) throw new OperationError('it has no replicated_log')
       copies.push({ source, images, bytes: object.plainBytes })

@@ -7,13 +7,13 @@ import {
   registryVariableName,
   summarizeRegistryVariable,
 } from '../../../formats/replicated-log/registry.ts'
-import type { LogRestoreImage } from '../../../formats/replicated-log/restore-image.ts'
+import type { LogPreparedForRestore } from '../../../formats/replicated-log/restore-image.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 
 export interface LogRestorePreviewInput {
   /** The time when the backup was started. */
   readonly taken: string
-  readonly images: ReadonlyMap<ReplicatedLogName, LogRestoreImage>
+  readonly images: ReadonlyMap<ReplicatedLogName, LogPreparedForRestore>
   readonly current: RegistrySummary | { readonly why: string }
 }
 

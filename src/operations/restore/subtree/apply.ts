@@ -5,7 +5,7 @@
 import { OperationError } from '../../../base/errors.ts'
 import { InFlightRequestLimiter } from '../../../clients/zookeeper/batch/active-requests.ts'
 import type { BatchClient } from '../../../clients/zookeeper/batch/client.ts'
-import { findFirstFailedOp, opCodes, writeAcl } from '../../../clients/zookeeper/batch/protocol.ts'
+import { findFirstFailedOpInMulti, opCodes, writeAcl } from '../../../clients/zookeeper/batch/protocol.ts'
 import {
   BadVersionError,
   NodeExistsError,
@@ -15,7 +15,7 @@ import {
   ZookeeperConnectionLostError,
   zookeeperErrorCodes,
 } from '../../../clients/zookeeper/session/errors.ts'
-import { buildTemporaryAcl } from '../../../clients/zookeeper/temporary-acl.ts'
+import { buildAclForUnfinishedRestore } from '../../../clients/zookeeper/temporary-acl.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import {
   batchZnodeChanges,
@@ -23,14 +23,14 @@ import {
   defaultMultiBatchLimits,
   getZnodeChangePath,
   type MultiBatchLimits,
-  writeMultiEnd,
-  writeZnodeChange,
+  writeMultiRequestTerminator,
+  encodeZnodeChangeAsMultiOp,
   type ZnodeChange,
 } from './changes.ts'
 import type { SubtreeDiff } from './compare.ts'
 
 /** A znode whose version is raised by whoever takes the lock. Writes check it to detect a lost lock. */
-export interface LockFence {
+export interface LockFenceZnode {
   readonly path: ByteString
   readonly version: number
 }
@@ -40,7 +40,7 @@ type AppliedChange = ZnodeChange | { readonly kind: 'acl' }
 export interface ApplySubtreeOptions {
   /** Called for each change that the server has committed. */
   readonly onApplied?: (change: AppliedChange) => void
-  readonly fence: LockFence | undefined
+  readonly fence: LockFenceZnode | undefined
   readonly hasCredentials: boolean
   /** False if a server doesn't support container znodes. They are then created as persistent ones. */
   readonly hasContainers: boolean
@@ -50,21 +50,21 @@ export interface ApplySubtreeOptions {
 }
 
 /** Thrown if another client changed a znode after it was compared. The caller should compare again, then retry. */
-export class ConcurrentChangeError extends OperationError {
-  override readonly name = 'ConcurrentChangeError'
+export class ConcurrentZnodeChangeError extends OperationError {
+  override readonly name = 'ConcurrentZnodeChangeError'
   constructor(path: ByteString, cause: Error) {
     super(`${path} was changed by somebody else in the meantime`, { cause })
   }
 }
 
 /** Thrown when a write is rejected because this run has lost the lock. */
-export class FencedOffError extends OperationError {
-  override readonly name = 'FencedOffError'
+export class WriteAfterLostLockError extends OperationError {
+  override readonly name = 'WriteAfterLostLockError'
 }
 
 const conflictErrors = [NoNodeError, BadVersionError, NodeExistsError, NotEmptyError]
 const wrapIfConflict = (path: ByteString, refused: Error): Error =>
-  conflictErrors.some(Conflict => refused instanceof Conflict) ? new ConcurrentChangeError(path, refused) : refused
+  conflictErrors.some(Conflict => refused instanceof Conflict) ? new ConcurrentZnodeChangeError(path, refused) : refused
 
 /** The most multi requests in flight at a time: enough to keep the server busy without flooding it. */
 const maxMultisInFlight = { requests: 8, bytes: 4 * 1024 * 1024 }
@@ -77,7 +77,7 @@ const maxRequestBytes = 0xfffff
 
 /**
  * Makes all changes in the diff.
- * @throws ConcurrentChangeError, FencedOffError, ZookeeperConnectionLostError, or the ZooKeeperError of a rejected change
+ * @throws ConcurrentZnodeChangeError, WriteAfterLostLockError, ZookeeperConnectionLostError, or the ZooKeeperError of a rejected change
  */
 export async function applySubtreeDiff(
   pipe: BatchClient,
@@ -131,7 +131,7 @@ function* listChanges(
   { creates, sets, counters, removes }: SubtreeDiff,
   { hasCredentials, hasContainers }: ApplySubtreeOptions,
 ): Generator<ZnodeChange> {
-  const temporary = buildTemporaryAcl(hasCredentials)
+  const temporary = buildAclForUnfinishedRestore(hasCredentials)
   for (const { znode, temporarily } of creates) {
     const kind = hasContainers ? znode.kind : 'persistent'
     yield { kind: 'create', znode: { ...znode, kind }, acl: temporarily ? temporary : znode.acl }
@@ -141,7 +141,7 @@ function* listChanges(
   for (const { path, version } of removes) yield { kind: 'remove', path, version }
 }
 
-async function commit(pipe: BatchClient, changes: readonly ZnodeChange[], fence: LockFence | undefined): Promise<void> {
+async function commit(pipe: BatchClient, changes: readonly ZnodeChange[], fence: LockFenceZnode | undefined): Promise<void> {
   const [only] = changes
   const check: readonly ZnodeChange[] = fence ? [{ kind: 'check', ...fence }] : []
   const all = [...check, ...changes]
@@ -149,8 +149,8 @@ async function commit(pipe: BatchClient, changes: readonly ZnodeChange[], fence:
   const { promise, resolve, reject } = Promise.withResolvers<void>()
   const write = (to: Parameters<Parameters<BatchClient['ask']>[1]>[0]) => {
     const before = to.waiting
-    for (const change of all) writeZnodeChange(to, change)
-    writeMultiEnd(to)
+    for (const change of all) encodeZnodeChangeAsMultiOp(to, change)
+    writeMultiRequestTerminator(to)
     const bytes = to.waiting - before
     if (bytes > maxRequestBytes && only)
       largest = new OperationError(
@@ -166,7 +166,7 @@ async function commit(pipe: BatchClient, changes: readonly ZnodeChange[], fence:
       )
     }
     if (error !== 0) return reject(toZookeeperError(error, what, ''))
-    const refused = findFirstFailedOp(body)
+    const refused = findFirstFailedOpInMulti(body)
     if (!refused) return resolve()
     reject(toMultiError(all, refused, fence))
   })
@@ -176,7 +176,7 @@ async function commit(pipe: BatchClient, changes: readonly ZnodeChange[], fence:
 function toMultiError(
   all: readonly ZnodeChange[],
   { index, code: error }: { readonly index: number; readonly code: number },
-  fence: LockFence | undefined,
+  fence: LockFenceZnode | undefined,
 ): Error {
   let at = 0
   const change = all.find(each => {
@@ -187,6 +187,6 @@ function toMultiError(
   const path = getZnodeChangePath(change)
   const refused = toZookeeperError(error, `${change.kind} ${path}`, '')
   if (change.kind === 'check' && path === fence?.path)
-    return new FencedOffError('another run has the lock, so this one stopped writing', { cause: refused })
+    return new WriteAfterLostLockError('another run has the lock, so this one stopped writing', { cause: refused })
   return wrapIfConflict(path, refused)
 }

@@ -33,7 +33,7 @@ const containerFlag = 4
 
 export const countMultiOps = ({ kind }: ZnodeChange): number => (kind === 'count' ? 2 : 1)
 
-export function writeZnodeChange(to: FrameWriter, change: ZnodeChange): void {
+export function encodeZnodeChangeAsMultiOp(to: FrameWriter, change: ZnodeChange): void {
   switch (change.kind) {
     case 'create': {
       const { path, data, kind } = change.znode
@@ -70,7 +70,7 @@ export function writeZnodeChange(to: FrameWriter, change: ZnodeChange): void {
 
 /** Writes a MultiHeader: type, done, err. */
 const writeMultiHeader = (to: FrameWriter, type: number): void => void to.int(type).boolean(false).int(-1)
-export const writeMultiEnd = (to: FrameWriter): void => void to.int(-1).boolean(true).int(-1)
+export const writeMultiRequestTerminator = (to: FrameWriter): void => void to.int(-1).boolean(true).int(-1)
 
 function estimateBytes(change: ZnodeChange): number {
   const head = 40
@@ -99,7 +99,7 @@ export interface MultiBatchLimits {
  */
 export const defaultMultiBatchLimits: MultiBatchLimits = { parts: 500, bytes: 512 * 1024 }
 
-export interface ChangeBatch {
+export interface ZnodeChangeBatch {
   readonly changes: readonly ZnodeChange[]
   readonly bytes: number
 }
@@ -108,7 +108,7 @@ export interface ChangeBatch {
 export function* batchZnodeChanges(
   changes: Iterable<ZnodeChange>,
   { parts, bytes }: MultiBatchLimits,
-): Generator<ChangeBatch> {
+): Generator<ZnodeChangeBatch> {
   let batch: ZnodeChange[] = []
   let filled = 0
   let size = 0

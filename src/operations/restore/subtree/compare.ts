@@ -10,9 +10,9 @@ import {
 import { isQuotaStatsPath, isRestorablePath } from '../../../clients/zookeeper/protected-paths.ts'
 import {
   canAnyoneChangeChildren,
-  hasMaskedDigest,
+  hasMaskedAclPasswordDigest,
   isSameAcl,
-  isTemporaryAcl,
+  isAclOfUnfinishedRestore,
 } from '../../../clients/zookeeper/temporary-acl.ts'
 import type { WalkedZnode } from '../../../clients/zookeeper/walk/walk.ts'
 import type { Acl } from '../../../formats/zookeeper/acl.ts'
@@ -21,7 +21,7 @@ import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import type { RestoreMode } from '../../../plan/types.ts'
 import type { DesiredSubtree, DesiredZnode } from './desired-subtree.ts'
 
-export interface SubtreeMergeRule {
+export interface SubtreeRestoreModeAndCutoff {
   /** The restore mode. `merge` only creates znodes; `overwrite` also updates them; `mirror` also removes them. */
   readonly how: RestoreMode
   /** The last zxid before the plan was made. `mirror` only removes znodes that were created up to it. */
@@ -84,7 +84,7 @@ interface ExtraZnode {
 
 export class SubtreeComparer {
   readonly #wanted: DesiredSubtree
-  readonly #rule: SubtreeMergeRule
+  readonly #rule: SubtreeRestoreModeAndCutoff
   readonly #created = new Map<ByteString, number>()
   readonly #sets: { znode: DesiredZnode; version: number }[] = []
   readonly #acls: { path: ByteString; acl: readonly Acl[]; version: number }[] = []
@@ -95,7 +95,7 @@ export class SubtreeComparer {
   #differing = 0
   #current = 0
 
-  constructor(wanted: DesiredSubtree, rule: SubtreeMergeRule) {
+  constructor(wanted: DesiredSubtree, rule: SubtreeRestoreModeAndCutoff) {
     this.#wanted = wanted
     this.#rule = rule
   }
@@ -123,12 +123,12 @@ export class SubtreeComparer {
     }
     const isSet = isQuotaStatsPath(path) || isSameZnodeData(data, wanted.data)
     const isAcl = isSameAcl(acl, wanted.acl)
-    if (isTemporaryAcl(acl) && !isAcl) this.#acls.push({ path, acl: wanted.acl, version: readAclVersion(stat) })
-    else if (!isAcl && hasMaskedDigest(acl)) this.#unseen.push(path)
+    if (isAclOfUnfinishedRestore(acl) && !isAcl) this.#acls.push({ path, acl: wanted.acl, version: readAclVersion(stat) })
+    else if (!isAcl && hasMaskedAclPasswordDigest(acl)) this.#unseen.push(path)
     else if (!isAcl && this.#rule.how !== 'merge')
       this.#acls.push({ path, acl: wanted.acl, version: readAclVersion(stat) })
     if (!isSet && this.#rule.how !== 'merge') this.#sets.push({ znode: wanted, version: readDataVersion(stat) })
-    if (this.#rule.how === 'merge' && (!isSet || !(isAcl || isTemporaryAcl(acl)))) this.#differing++
+    if (this.#rule.how === 'merge' && (!isSet || !(isAcl || isAclOfUnfinishedRestore(acl)))) this.#differing++
   }
 
   /** Returns the diff. `unreadable` lists the paths that the walk could not read. */

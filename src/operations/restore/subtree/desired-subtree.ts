@@ -1,6 +1,6 @@
 // Collects the znodes of a backup's subtree that can be restored.
 
-import { isRestorablePath, logMembershipPaths } from '../../../clients/zookeeper/protected-paths.ts'
+import { isRestorablePath, mesosLogReplicaZnodePaths } from '../../../clients/zookeeper/protected-paths.ts'
 import type { BackedUpZnode } from '../../../clients/zookeeper/walk/read-znodes.ts'
 import type { Acl } from '../../../formats/zookeeper/acl.ts'
 import { OPEN_ACL } from '../../../formats/zookeeper/acl.ts'
@@ -60,7 +60,7 @@ export class DesiredSubtreeBuilder {
         this.#above.set(path, { path, data, acl, kind, created: 0 })
       return
     }
-    if (logMembershipPaths.some(top => path !== top && isAtOrBelow(path, top))) {
+    if (mesosLogReplicaZnodePaths.some(top => path !== top && isAtOrBelow(path, top))) {
       this.#members++
       return
     }

@@ -1,28 +1,28 @@
 // Plans the restore of a subtree of ZooKeeper.
 
 import { buildRestoreSubtreePlan } from '../../../../runbooks/restore-subtree.ts'
-import { openPinnedObject } from '../../../backup/read/open-source.ts'
-import { type PinnedObject, pinFirstObjectOfKind } from '../../../backup/read/pinned-object.ts'
+import { openBackupObjectPinnedByDigest } from '../../../backup/read/open-source.ts'
+import { type DigestPinnedBackupObject, pinFirstBackupObjectOfKind } from '../../../backup/read/pinned-object.ts'
 import { errorMessage, refusedError, usageError } from '../../../base/errors.ts'
-import { isRestorablePath, logMembershipPaths } from '../../../clients/zookeeper/protected-paths.ts'
+import { isRestorablePath, mesosLogReplicaZnodePaths } from '../../../clients/zookeeper/protected-paths.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { isEnsemble } from '../../../cluster/context/kind.ts'
-import { compareMembersDeeply } from '../../../cluster/discovery/compare-members.ts'
+import { compareMembersZnodeByZnode } from '../../../cluster/discovery/compare-members.ts'
 import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
 import { findOldestZookeeperVersion } from '../../../cluster/discovery/zookeeper-server.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import { isAtOrBelow } from '../../../formats/zookeeper/znode-path.ts'
-import type { BackupSource, SubtreeRestore } from '../../../plan/actions.ts'
+import type { PinnedBackupObject, SubtreeRestore } from '../../../plan/actions.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
-import { formatDisagreement, hasDisagreement, type MemberComparison } from '../../../plan/facts/member-comparison.ts'
+import { formatDisagreement, hasDivergedMembers, type MemberComparison } from '../../../plan/facts/member-comparison.ts'
 import type { BackupObjectOfKind, Manifest } from '../../../store/manifest.ts'
-import { type RestoreOptions, rejectRestoreOptions } from '../options.ts'
-import { findRestorePoint } from '../zookeeper/state-at.ts'
+import { type RestoreOptions, rejectInapplicableRestoreOptions } from '../options.ts'
+import { readRestorePointFromLogs } from '../zookeeper/state-at.ts'
 import { previewSubtreeRestore } from './preview.ts'
-import { NotInBackupError, openDataFiles, pathToByteString, readBackedUpSubtree } from './read-subtree.ts'
+import { StateNotInBackupError, openBackedUpZookeeperFiles, pathToByteString, readBackedUpSubtree } from './read-subtree.ts'
 import { compareSubtree } from './restore.ts'
-import { toMergeRule } from './restore-subtree.ts'
+import { toRestoreModeAndCutoff } from './restore-subtree.ts'
 
 /**
  * Returns the plan for `restore --only path:…`.
@@ -35,7 +35,7 @@ export async function planSubtreeRestore(
 ): Promise<DcosPlan> {
   const { only, into, how, accepted } = options
   if (only.what !== 'path') throw new TypeError(`asked to plan ${only.what}`)
-  rejectRestoreOptions(options, ['node'])
+  rejectInapplicableRestoreOptions(options, ['node'])
   const path = validateZnodePath('--only path:', only.path)
   const to = into === undefined ? path : validateZnodePath('--into ', into)
   refuseProtectedPaths(path, to)
@@ -43,7 +43,7 @@ export async function planSubtreeRestore(
   const unread = { source, at: null, path, into: to, how, removesUpTo: '0x0' } as const
   const at = await resolveTargetZxid(ctx, source, object, options)
   const { wanted, of } = await readBackedUpSubtree(ctx, { ...unread, at }).catch((error: unknown) => {
-    if (!(error instanceof NotInBackupError)) throw error
+    if (!(error instanceof StateNotInBackupError)) throw error
     throw refusedError(
       `${backup.backup} doesn't have this state: ${errorMessage(error)}.`,
       'look at another one:  dcosctl backup list',
@@ -59,9 +59,9 @@ export async function planSubtreeRestore(
   // then avoid a member that disagrees.
   const [version, compared] = await Promise.all([
     findOldestZookeeperVersion(ctx),
-    compareMembersDeeply(ctx, listMasterNames(ctx)),
+    compareMembersZnodeByZnode(ctx, listMasterNames(ctx)),
   ])
-  const everything = toMergeRule({ ...unread, removesUpTo: formatHex((1n << 63n) - 1n) })
+  const everything = toRestoreModeAndCutoff({ ...unread, removesUpTo: formatHex((1n << 63n) - 1n) })
   const { difference, upTo } = await withBatchClient(ctx, pipe => compareSubtree(pipe, wanted, everything))
   const subtree: SubtreeRestore = { ...unread, at, removesUpTo: formatHex(upTo) }
   const hasCredentials = ctx.file.zookeeper.auth !== undefined
@@ -78,7 +78,7 @@ export async function planSubtreeRestore(
   return buildRestoreSubtreePlan(
     { cluster: { name: cluster.name, id: cluster.id }, masters: listMasterNames(ctx) },
     subtree,
-    hasDisagreement(compared) ? [formatDisagreementNote(compared), ...preview] : preview,
+    hasDivergedMembers(compared) ? [formatDisagreementNote(compared), ...preview] : preview,
     accepted,
     getGateTimeouts(ctx.file).cluster,
   )
@@ -103,7 +103,7 @@ function validateZnodePath(flag: string, path: string): string {
 function refuseProtectedPaths(path: string, to: string): void {
   for (const each of new Set([path, to])) {
     const key = pathToByteString(each)
-    const member = logMembershipPaths.find(top => isAtOrBelow(key, top))
+    const member = mesosLogReplicaZnodePaths.find(top => isAtOrBelow(key, top))
     if (member !== undefined) {
       throw refusedError(
         `${each} lists the members of Mesos' replicated log. The masters write it themselves, so it can't be restored.`,
@@ -121,24 +121,24 @@ async function findZookeeperObject(
   ctx: ClusterContext,
   backup: Manifest,
   options: RestoreOptions,
-): Promise<PinnedObject<'zookeeper-files' | 'zookeeper-znodes'>> {
+): Promise<DigestPinnedBackupObject<'zookeeper-files' | 'zookeeper-znodes'>> {
   const { where } = await ctx.store()
   const kinds = ['zookeeper-files', 'zookeeper-znodes'] as const
   const kind = kinds.find(one => backup.objects.some(({ content }) => content.kind === one))
-  if (kind !== undefined) return pinFirstObjectOfKind(where, backup, kind, options)
+  if (kind !== undefined) return pinFirstBackupObjectOfKind(where, backup, kind, options)
   throw refusedError(`${backup.backup} contains no ZooKeeper data.`, 'look at another one:  dcosctl backup list')
 }
 
 /** Returns the zxid for `--at` in hex, or null for the end of the backup. */
 async function resolveTargetZxid(
   ctx: ClusterContext,
-  source: BackupSource,
+  source: PinnedBackupObject,
   { content }: BackupObjectOfKind<'zookeeper-files' | 'zookeeper-znodes'>,
   { at }: RestoreOptions,
 ): Promise<string | null> {
   if (at === undefined) return null
   if (content.kind === 'zookeeper-znodes')
     throw refusedError(`${source.backup} was taken through the API, so it has only one state. Leave out --at.`)
-  const { zxid } = await findRestorePoint(await openDataFiles(await openPinnedObject(ctx, source)), at, content)
+  const { zxid } = await readRestorePointFromLogs(await openBackedUpZookeeperFiles(await openBackupObjectPinnedByDigest(ctx, source)), at, content)
   return formatHex(zxid)
 }

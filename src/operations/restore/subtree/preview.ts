@@ -1,7 +1,7 @@
 // Describes what the restore of a subtree would change.
 
 import { formatCount, formatShortList } from '../../../base/text/format-list.ts'
-import { findLiveZnodeWarnings } from '../../../cluster/dcos/live-znodes.ts'
+import { findZnodeInUseWarnings } from '../../../cluster/dcos/live-znodes.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
 import type { SubtreeRestore } from '../../../plan/actions.ts'
@@ -82,7 +82,7 @@ function clientWarnings({ subtree, wanted, difference, isDcos }: SubtreePreviewI
   const { ephemerals } = difference.current
   const sessions = new Set(ephemerals.values())
   const warnings = isDcos
-    ? findLiveZnodeWarnings(Buffer.from(subtree.into).toString('latin1'), wanted.znodes.keys())
+    ? findZnodeInUseWarnings(Buffer.from(subtree.into).toString('latin1'), wanted.znodes.keys())
     : []
   return omitFalse(
     ...warnings.map(

@@ -1,16 +1,16 @@
 // Reads a subtree of ZooKeeper from a backup.
 
-import { type OpenedBackupObject, openPinnedObject } from '../../../backup/read/open-source.ts'
+import { type OpenedBackupObject, openBackupObjectPinnedByDigest } from '../../../backup/read/open-source.ts'
 import { OperationError } from '../../../base/errors.ts'
 import type { BackedUpZnode } from '../../../clients/zookeeper/walk/read-znodes.ts'
-import { readZnodesCopy } from '../../../clients/zookeeper/walk/read-znodes.ts'
+import { parseZnodeApiDump } from '../../../clients/zookeeper/walk/read-znodes.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import type { ZookeeperDataFiles } from '../../../formats/zookeeper/data-files.ts'
-import { inspectZookeeperFiles } from '../../../formats/zookeeper/inspect.ts'
+import { rebuildAndVerifyZookeeperTree } from '../../../formats/zookeeper/inspect.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { openZookeeperArchive } from '../../../formats/zookeeper/open-archive.ts'
-import type { ReplayRules } from '../../../formats/zookeeper/replay.ts'
+import type { ReplayRulesVersion } from '../../../formats/zookeeper/replay.ts'
 import { CONTAINER_OWNER, getClientVisibleOwner, type Znode } from '../../../formats/zookeeper/tree.ts'
 import type { SubtreeRestore } from '../../../plan/actions.ts'
 import { bytesToStream, readStreamToBuffer } from '../../../store/bytes.ts'
@@ -22,21 +22,21 @@ interface SubtreeRead {
   readonly of: string
 }
 
-export class NotInBackupError extends OperationError {
-  override readonly name = 'NotInBackupError'
+export class StateNotInBackupError extends OperationError {
+  override readonly name = 'StateNotInBackupError'
 }
 
 export const pathToByteString = (path: string): ByteString => Buffer.from(path, 'utf8').toString('latin1')
 
 /**
  * Reads the znodes to restore.
- * @throws NotInBackupError; StoreError if the backup is damaged; Error if it was replaced since the plan
+ * @throws StateNotInBackupError; StoreError if the backup is damaged; Error if it was replaced since the plan
  */
 export async function readBackedUpSubtree(
   ctx: ClusterContext,
   { source, at, path, into }: SubtreeRestore,
 ): Promise<SubtreeRead> {
-  const opened = await openPinnedObject(ctx, source)
+  const opened = await openBackupObjectPinnedByDigest(ctx, source)
   const wanted = new DesiredSubtreeBuilder(pathToByteString(path), pathToByteString(into))
   const { content } = opened.object
   const of =
@@ -51,7 +51,7 @@ export async function readBackedUpSubtree(
 }
 
 async function fromZnodes({ plain }: OpenedBackupObject, wanted: DesiredSubtreeBuilder): Promise<string> {
-  const { zxid, claim } = await readZnodesCopy(plain(), znode => {
+  const { zxid, claim } = await parseZnodeApiDump(plain(), znode => {
     if (wanted.wants(znode.path)) wanted.add(znode)
   })
   if (claim === 'exact') return `the state at ${zxid}, copied through the API`
@@ -65,7 +65,7 @@ async function fromZnodes({ plain }: OpenedBackupObject, wanted: DesiredSubtreeB
  */
 const maxCachedBytes = 64 * 1024 * 1024
 
-export async function openDataFiles({ object, plain }: OpenedBackupObject): Promise<ZookeeperDataFiles> {
+export async function openBackedUpZookeeperFiles({ object, plain }: OpenedBackupObject): Promise<ZookeeperDataFiles> {
   if (object.plainBytes > maxCachedBytes) return openZookeeperArchive(plain)
   const kept = await readStreamToBuffer(plain(), maxCachedBytes)
   return openZookeeperArchive(() => bytesToStream(kept))
@@ -77,14 +77,14 @@ async function fromFiles(
   wanted: DesiredSubtreeBuilder,
 ): Promise<string> {
   const { upTo } = range
-  const found = await inspectZookeeperFiles(await openDataFiles(opened), range)
+  const found = await rebuildAndVerifyZookeeperTree(await openBackedUpZookeeperFiles(opened), range)
   if (found.claim === 'none') {
     const [note] = found.notes
     const why = note ? `${found.reason} (${note.file}: expected ${note.expected}, saw ${note.saw})` : found.reason
-    throw new NotInBackupError(upTo === undefined ? why : `there is no state at ${formatHex(upTo)} in it: ${why}`)
+    throw new StateNotInBackupError(upTo === undefined ? why : `there is no state at ${formatHex(upTo)} in it: ${why}`)
   }
   if (found.claim !== 'exact' || (upTo !== undefined && found.zxid !== upTo))
-    throw new NotInBackupError(
+    throw new StateNotInBackupError(
       `its files reach only to ${formatHex(found.zxid)}${upTo === undefined ? '' : `, not to ${formatHex(upTo)}`}`,
     )
   for await (const [key, znode] of found.state.znodes()) {
@@ -97,7 +97,7 @@ async function fromFiles(
 function toBackedUpZnode(
   path: ByteString,
   { data, acl, ephemeralOwner, cversion }: Znode,
-  rules: ReplayRules,
+  rules: ReplayRulesVersion,
 ): BackedUpZnode {
   return {
     path,
@@ -108,7 +108,7 @@ function toBackedUpZnode(
   }
 }
 
-function getLifetime(owner: bigint, rules: ReplayRules): BackedUpZnode['lifetime'] {
+function getLifetime(owner: bigint, rules: ReplayRulesVersion): BackedUpZnode['lifetime'] {
   if (owner === 0n) return 'persistent'
   if (getClientVisibleOwner(owner, rules) !== 0n) return 'ephemeral'
   return owner === CONTAINER_OWNER ? 'container' : 'ttl'

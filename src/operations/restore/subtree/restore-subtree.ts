@@ -6,16 +6,16 @@ import { readDataVersion, statBytes } from '../../../clients/zookeeper/batch/sta
 import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
 import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
 import { findOldestZookeeperVersion } from '../../../cluster/discovery/zookeeper-server.ts'
-import { lockZnodePaths, parseTokenCounter } from '../../../cluster/lock/zookeeper/format.ts'
+import { lockZnodePaths, parseFencingTokenCounter } from '../../../cluster/lock/zookeeper/format.ts'
 import type { StepContext } from '../../../engine/ports.ts'
 import type { SubtreeRestore } from '../../../plan/actions.ts'
-import { FencedOffError, type LockFence } from './apply.ts'
+import { WriteAfterLostLockError, type LockFenceZnode } from './apply.ts'
 import { supportsContainerZnodes } from './changes.ts'
-import { isSubtreeDiffEmpty, type SubtreeMergeRule } from './compare.ts'
+import { isSubtreeDiffEmpty, type SubtreeRestoreModeAndCutoff } from './compare.ts'
 import { readBackedUpSubtree } from './read-subtree.ts'
 import { compareSubtree, reconcileSubtree } from './restore.ts'
 
-export const toMergeRule = ({ how, removesUpTo }: SubtreeRestore): SubtreeMergeRule => ({
+export const toRestoreModeAndCutoff = ({ how, removesUpTo }: SubtreeRestore): SubtreeRestoreModeAndCutoff => ({
   how,
   removesUpTo: BigInt(removesUpTo),
 })
@@ -23,7 +23,7 @@ export const toMergeRule = ({ how, removesUpTo }: SubtreeRestore): SubtreeMergeR
 export const restoreSubtreeHandler: ActionHandler<'restore-subtree'> = {
   async probe(action, ctx) {
     const { wanted } = await readBackedUpSubtree(ctx, action)
-    const { difference } = await withBatchClient(ctx, pipe => compareSubtree(pipe, wanted, toMergeRule(action)))
+    const { difference } = await withBatchClient(ctx, pipe => compareSubtree(pipe, wanted, toRestoreModeAndCutoff(action)))
     return isSubtreeDiffEmpty(difference) ? 'in-place' : 'absent'
   },
 
@@ -39,7 +39,7 @@ export const restoreSubtreeHandler: ActionHandler<'restore-subtree'> = {
     const { created, set, acls, removed, counted } = await withBatchClient(
       ctx,
       async pipe =>
-        reconcileSubtree(pipe, wanted, toMergeRule(action), { ...options, fence: await readLockFence(pipe, token) }),
+        reconcileSubtree(pipe, wanted, toRestoreModeAndCutoff(action), { ...options, fence: await readLockFenceZnode(pipe, token) }),
       { signal },
     )
     return `znodes: ${created} created, ${set} updated, ${removed} deleted; ${acls} ACLs and ${counted} sequence counters set`
@@ -51,10 +51,10 @@ export const restoreSubtreeHandler: ActionHandler<'restore-subtree'> = {
  * taken the lock.
  * @throws WriteAfterLostLockError
  */
-export async function readLockFence(pipe: BatchClient, token: number): Promise<LockFence> {
+export async function readLockFenceZnode(pipe: BatchClient, token: number): Promise<LockFenceZnode> {
   const body = await pipe.call(opCodes.getData, 'get', to => to.string(lockZnodePaths.token).boolean(false))
-  const seen = parseTokenCounter(body.buffer() ?? Buffer.alloc(0))
-  if (seen !== token) throw new FencedOffError(`another run has the lock (token ${seen}, ours is ${token})`)
+  const seen = parseFencingTokenCounter(body.buffer() ?? Buffer.alloc(0))
+  if (seen !== token) throw new WriteAfterLostLockError(`another run has the lock (token ${seen}, ours is ${token})`)
   return { path: lockZnodePaths.token, version: readDataVersion(body.bytes.subarray(body.at, body.at + statBytes)) }
 }
 

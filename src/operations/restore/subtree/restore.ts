@@ -4,15 +4,15 @@ import type { BatchClient } from '../../../clients/zookeeper/batch/client.ts'
 import { opCodes, readAcl } from '../../../clients/zookeeper/batch/protocol.ts'
 import { readAclVersion } from '../../../clients/zookeeper/batch/stat.ts'
 import { NoAuthError, NoNodeError } from '../../../clients/zookeeper/session/errors.ts'
-import { isTemporaryAcl } from '../../../clients/zookeeper/temporary-acl.ts'
+import { isAclOfUnfinishedRestore } from '../../../clients/zookeeper/temporary-acl.ts'
 import { walkZnodes } from '../../../clients/zookeeper/walk/walk.ts'
-import { type ApplySubtreeOptions, applySubtreeDiff, ConcurrentChangeError } from './apply.ts'
+import { type ApplySubtreeOptions, applySubtreeDiff, ConcurrentZnodeChangeError } from './apply.ts'
 import {
   type AncestorZnodeState,
   isSubtreeDiffEmpty,
   SubtreeComparer,
   type SubtreeDiff,
-  type SubtreeMergeRule,
+  type SubtreeRestoreModeAndCutoff,
 } from './compare.ts'
 import type { DesiredSubtree, DesiredZnode } from './desired-subtree.ts'
 
@@ -26,7 +26,7 @@ export interface SubtreeComparison {
 export async function compareSubtree(
   pipe: BatchClient,
   wanted: DesiredSubtree,
-  rule: SubtreeMergeRule,
+  rule: SubtreeRestoreModeAndCutoff,
 ): Promise<SubtreeComparison> {
   await pipe.sync()
   const above = await Promise.all(wanted.above.map(async znode => inspectAncestor(pipe, znode)))
@@ -49,7 +49,7 @@ async function inspectAncestor(pipe: BatchClient, znode: DesiredZnode): Promise<
     const acl = readAcl(body)
     return {
       znode,
-      is: isTemporaryAcl(acl) ? { waiting: readAclVersion(body.bytes.subarray(body.at, body.end)) } : 'there',
+      is: isAclOfUnfinishedRestore(acl) ? { waiting: readAclVersion(body.bytes.subarray(body.at, body.end)) } : 'there',
     }
   } catch (error) {
     if (error instanceof NoNodeError) return { znode, is: 'missing' }
@@ -70,12 +70,12 @@ export type SubtreeRestoreCounts = Readonly<Record<'created' | 'set' | 'acls' | 
 
 /**
  * Makes ZooKeeper match the wanted subtree, retrying after conflicts.
- * @throws TooManyConflictsError after several attempts; FencedOffError; ZookeeperConnectionLostError; ZooKeeperError
+ * @throws TooManyConflictsError after several attempts; WriteAfterLostLockError; ZookeeperConnectionLostError; ZooKeeperError
  */
 export async function reconcileSubtree(
   pipe: BatchClient,
   wanted: DesiredSubtree,
-  rule: SubtreeMergeRule,
+  rule: SubtreeRestoreModeAndCutoff,
   options: ApplySubtreeOptions & { readonly log: (text: string) => void },
 ): Promise<SubtreeRestoreCounts> {
   const applied = { create: 0, set: 0, acl: 0, remove: 0, check: 0 }
@@ -91,7 +91,7 @@ export async function reconcileSubtree(
       await applySubtreeDiff(pipe, difference, { ...options, onApplied })
       break
     } catch (error) {
-      if (!(error instanceof ConcurrentChangeError)) throw error
+      if (!(error instanceof ConcurrentZnodeChangeError)) throw error
       if (tries === maxAttempts)
         throw new TooManyConflictsError(
           `${errorMessage(error)}, in each of ${maxAttempts} tries. Stop the client that writes there`,

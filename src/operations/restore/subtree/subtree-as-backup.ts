@@ -7,11 +7,11 @@ import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
 import { getDiffEntryPath, type SubtreeDiff, type SubtreeDiffEntry } from './compare.ts'
 import { readBackedUpSubtree } from './read-subtree.ts'
 import { compareSubtree } from './restore.ts'
-import { toMergeRule } from './restore-subtree.ts'
+import { toRestoreModeAndCutoff } from './restore-subtree.ts'
 
 export const subtreeMatchesBackupCheck: GateCheck<'subtree-as-backup'> = async (check, ctx) => {
   const { wanted } = await readBackedUpSubtree(ctx, check)
-  const { difference } = await withBatchClient(ctx, pipe => compareSubtree(pipe, wanted, toMergeRule(check)))
+  const { difference } = await withBatchClient(ctx, pipe => compareSubtree(pipe, wanted, toRestoreModeAndCutoff(check)))
   const wantedText = `${check.into} as in the backup`
   const saw = describeDiff(difference)
   if (saw === undefined) {

@@ -6,7 +6,7 @@
  * The service's user owns the parent of their folder `$beside` and could replace it, so the functions enter it first,
  * then check its real path and owner.
  */
-export const migrateLegacyStateScript = `
+export const migrateLegacySwapStateScript = `
 enterFirst() {
   cd -P "$beside" 2>/dev/null || return 1
   [ "$(pwd -P)" = "$(readlink -f "$root")/\${beside##*/}" ] && [ "$(stat -c %u .)" = 0 ] && [ -f laid ] && return 0

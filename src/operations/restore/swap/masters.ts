@@ -1,19 +1,19 @@
 // Runs the scripts of a data swap on the masters.
 
 import { errorMessage, OperationError } from '../../../base/errors.ts'
-import { FencedError, formatOutputTail, ScriptFailedError } from '../../../clients/ssh/errors.ts'
+import { StaleFencingTokenError, formatOutputTail, ScriptFailedError } from '../../../clients/ssh/errors.ts'
 import { shellQuote } from '../../../clients/ssh/quote.ts'
 import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import type { StepContext } from '../../../engine/ports.ts'
-import type { ReplacedDataKind } from '../../../plan/actions.ts'
+import type { RestoredDataKind } from '../../../plan/actions.ts'
 import type { NodeName } from '../../../plan/types.ts'
-import { getSwapDataFolder, getSwapStateFolder, resolveSwapTarget } from './places.ts'
+import { getSwapDataFolder, getSwapStateFolder, resolveSwappedServiceAndFolders } from './places.ts'
 import {
-  readSettledSwapStateScript,
+  fenceAndReadSwapStateScript,
   readSwapStateScript,
-  settleBeforeStartScript,
-  swapFencedMessage,
+  ensureAllOldOrNewDataScript,
+  laterRunTookOverMessage,
 } from './scripts.ts'
 
 /**
@@ -22,7 +22,7 @@ import {
  */
 const timeoutMs = 310_000
 
-export interface SwapState {
+export interface MasterDataSwapState {
   /** The description of the staged data (source, epoch and size); empty if staging is not complete. */
   readonly laid: string
   readonly mark: boolean
@@ -37,10 +37,10 @@ export interface SwapState {
 async function targetArgs(
   ctx: ClusterContext,
   node: NodeName,
-  what: ReplacedDataKind,
+  what: RestoredDataKind,
   run: string,
 ): Promise<readonly string[]> {
-  const target = await resolveSwapTarget(ctx, node, what)
+  const target = await resolveSwappedServiceAndFolders(ctx, node, what)
   const { root, unit, port, waits, folders, owner = '' } = target
   const lines = folders.map(place => [place.at, place.name, place.root ?? []].flat().join(' ')).join('\n')
   return [
@@ -62,14 +62,14 @@ async function targetArgs(
 export async function runSwapScript(
   ctx: ClusterContext,
   node: NodeName,
-  what: ReplacedDataKind,
+  what: RestoredDataKind,
   { run, token }: Pick<StepContext, 'run' | 'token'>,
   script: string,
   ...more: readonly string[]
 ): Promise<string> {
   const host = await ctx.hosts.host(node)
   const target = await targetArgs(ctx, node, what, run)
-  const settle = `set -- ${target.map(shellQuote).join(' ')}\n${settleBeforeStartScript}`
+  const settle = `set -- ${target.map(shellQuote).join(' ')}\n${ensureAllOldOrNewDataScript}`
   const args = [...target, String(token), run, settle, ...more]
   const { exit, stdout, stderr, failedProgram } = await host.run(script, {
     purpose: 'restoring its data',
@@ -78,7 +78,7 @@ export async function runSwapScript(
     timeoutMs,
   })
   if (exit === 0) return stdout
-  if (stderr.includes(swapFencedMessage)) throw new FencedError(node, { what: `${node}: ${formatOutputTail(stderr)}` })
+  if (stderr.includes(laterRunTookOverMessage)) throw new StaleFencingTokenError(node, { what: `${node}: ${formatOutputTail(stderr)}` })
   throw new ScriptFailedError(node, exit, stderr, 'restoring its data', failedProgram)
 }
 
@@ -90,12 +90,12 @@ export async function runOnEachMaster(
   masters: readonly NodeName[],
   work: (node: NodeName) => Promise<unknown>,
 ): Promise<void> {
-  const failed = await collectMasterFailures(masters, work)
+  const failed = await runOnMastersAndCollectFailures(masters, work)
   if (failed.length > 0) throw new OperationError(failed.join('; '))
 }
 
 /** Runs `work` on all masters, and returns a message for each one that failed. */
-export async function collectMasterFailures(
+export async function runOnMastersAndCollectFailures(
   masters: readonly NodeName[],
   work: (node: NodeName) => Promise<unknown>,
 ): Promise<readonly string[]> {
@@ -107,9 +107,9 @@ export async function collectMasterFailures(
 async function readSwapState(
   ctx: ClusterContext,
   node: NodeName,
-  what: ReplacedDataKind,
+  what: RestoredDataKind,
   run: string,
-): Promise<SwapState> {
+): Promise<MasterDataSwapState> {
   const host = await ctx.hosts.host(node)
   const args = await targetArgs(ctx, node, what, run)
   return parseState(
@@ -122,14 +122,14 @@ async function readSwapState(
  * it.
  * @throws NodeError, also if a script does not end in time
  */
-export const readSettledSwapState = async (
+export const fenceAndReadSwapState = async (
   ctx: ClusterContext,
   node: NodeName,
-  what: ReplacedDataKind,
+  what: RestoredDataKind,
   stepContext: Pick<StepContext, 'run' | 'token'>,
-): Promise<SwapState> => parseState(await runSwapScript(ctx, node, what, stepContext, readSettledSwapStateScript))
+): Promise<MasterDataSwapState> => parseState(await runSwapScript(ctx, node, what, stepContext, fenceAndReadSwapStateScript))
 
-function parseState(stdout: string): SwapState {
+function parseState(stdout: string): MasterDataSwapState {
   const answer = new Map(stdout.split('\n').map(line => [line.replace(/=.*/, ''), line.replace(/^[^=]*=/, '')]))
   return {
     laid: answer.get('laid') ?? '',
@@ -143,6 +143,6 @@ function parseState(stdout: string): SwapState {
 export const readSwapStates = (
   ctx: ClusterContext,
   masters: readonly NodeName[],
-  what: ReplacedDataKind,
+  what: RestoredDataKind,
   run: string,
-): Promise<readonly SwapState[]> => Promise.all(masters.map(node => readSwapState(ctx, node, what, run)))
+): Promise<readonly MasterDataSwapState[]> => Promise.all(masters.map(node => readSwapState(ctx, node, what, run)))

@@ -2,9 +2,9 @@
 
 import { basename } from 'node:path/posix'
 import type { RunState } from '../../../engine/state.ts'
-import type { ReplacedDataKind } from '../../../plan/actions.ts'
+import type { RestoredDataKind } from '../../../plan/actions.ts'
 import type { DuringBlock } from '../../../plan/types.ts'
-import { getSwapDataFolder, getSwapTarget, wasStartedWithNewData, wasStartedWithOldData } from './places.ts'
+import { getSwapDataFolder, getDefaultSwappedServiceAndFolders, wasStartedWithNewData, wasStartedWithOldData } from './places.ts'
 
 /** Returns the explanation, or undefined if the run swaps no data. */
 export function describeSwapOutcome(state: RunState): string | undefined {
@@ -37,7 +37,7 @@ export function describeSwapOutcome(state: RunState): string | undefined {
       'Delete that folder once `dcosctl check` is healthy. Never put the old data back: writes that ZooKeeper has confirmed since could be lost.',
     ].join('\n')
   }
-  const { unit, folders, root } = getSwapTarget(what)
+  const { unit, folders, root } = getDefaultSwappedServiceAndFolders(what)
   const back = folders.map(({ at, name }) => `old/${name} to ${root}/${at}`).join(', ')
   return [
     `The restored data is in use. The old data is kept on each master, in ${kept}.`,
@@ -59,5 +59,5 @@ function isRestored(
   return wasStartedWithNewData(output) || (!wasStartedWithOldData(output) && steps.get(swap)?.is === 'finished')
 }
 
-const asReplacedData = (what: unknown): ReplacedDataKind | undefined =>
+const asReplacedData = (what: unknown): RestoredDataKind | undefined =>
   what === 'zookeeper' || what === 'replicated-log' ? what : undefined

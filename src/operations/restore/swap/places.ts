@@ -1,16 +1,16 @@
 // Describes what a swap replaces on a master, and which unit it stops.
 import { relative } from 'node:path/posix'
 import type { ServiceDataLocation } from '../../../clients/ssh/other-user.ts'
-import { escapeUnitName, nodeBase } from '../../../clients/ssh/step-name.ts'
+import { escapeUnitName, dcosctlDataDirOnNode } from '../../../clients/ssh/step-name.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
-import { getZookeeperServer } from '../../../cluster/context/kind.ts'
-import { defaultMesosMasterData, masterZookeeperServer } from '../../../cluster/dcos/service-data.ts'
-import { findMesosMasterData } from '../../../cluster/discovery/mesos-data.ts'
-import type { ReplacedDataKind } from '../../../plan/actions.ts'
-import type { ZookeeperServer } from '../../../plan/facts/zookeeper-server.ts'
+import { getZookeeperServerSettings } from '../../../cluster/context/kind.ts'
+import { defaultMesosMasterDataLocation, dcosZookeeperServerSettings } from '../../../cluster/dcos/service-data.ts'
+import { findMesosMasterDataLocation } from '../../../cluster/discovery/mesos-data.ts'
+import type { RestoredDataKind } from '../../../plan/actions.ts'
+import type { ZookeeperServerSettings } from '../../../plan/facts/zookeeper-server.ts'
 import type { NodeName } from '../../../plan/types.ts'
 
-export interface SwapTarget extends ServiceDataLocation {
+export interface SwappedServiceAndFolders extends ServiceDataLocation {
   /** The service's port. Nothing may listen on it while the unit is stopped. */
   readonly port: number
   /** The folders to swap: each one's path below the root (or its own root), and its name in `new/` and `old/`. */
@@ -23,7 +23,7 @@ export interface SwapTarget extends ServiceDataLocation {
   readonly waits: boolean
 }
 
-function zookeeperTarget(server: ZookeeperServer): SwapTarget {
+function zookeeperTarget(server: ZookeeperServerSettings): SwappedServiceAndFolders {
   const { root, logRoot, dataDir, dataLogDir } = server
   const snapshots = { at: relative(root, `${dataDir}/version-2`), name: 'snapshot' }
   const logs = {
@@ -34,10 +34,10 @@ function zookeeperTarget(server: ZookeeperServer): SwapTarget {
   return { ...server, folders: dataLogDir === dataDir ? [snapshots] : [snapshots, logs], waits: false }
 }
 
-const swapTargets: { readonly [R in ReplacedDataKind]: SwapTarget } = {
-  zookeeper: zookeeperTarget(masterZookeeperServer),
+const swapTargets: { readonly [R in RestoredDataKind]: SwappedServiceAndFolders } = {
+  zookeeper: zookeeperTarget(dcosZookeeperServerSettings),
   'replicated-log': {
-    ...defaultMesosMasterData,
+    ...defaultMesosMasterDataLocation,
     port: 5050,
     folders: [
       { at: 'replicated_log', name: 'replicated_log' },
@@ -47,30 +47,30 @@ const swapTargets: { readonly [R in ReplacedDataKind]: SwapTarget } = {
   },
 }
 
-export const getSwapTarget = (what: ReplacedDataKind): SwapTarget => swapTargets[what]
+export const getDefaultSwappedServiceAndFolders = (what: RestoredDataKind): SwappedServiceAndFolders => swapTargets[what]
 
 /** Returns the swap target with the actual paths on that master. */
-export const resolveSwapTarget = async (
+export const resolveSwappedServiceAndFolders = async (
   ctx: ClusterContext,
   node: NodeName,
-  what: ReplacedDataKind,
-): Promise<SwapTarget> =>
+  what: RestoredDataKind,
+): Promise<SwappedServiceAndFolders> =>
   what === 'zookeeper'
-    ? zookeeperTarget(getZookeeperServer(ctx, node))
-    : { ...swapTargets[what], ...(await findMesosMasterData(ctx, node)) }
+    ? zookeeperTarget(getZookeeperServerSettings(ctx, node))
+    : { ...swapTargets[what], ...(await findMesosMasterDataLocation(ctx, node)) }
 
 /** Returns the service's unit on a node. With several nodes, different names are joined with "or" for messages. */
-export const getSwapUnitName = (ctx: ClusterContext, what: ReplacedDataKind, ...nodes: readonly NodeName[]): string =>
-  [...new Set(nodes.map(node => (what === 'zookeeper' ? getZookeeperServer(ctx, node) : swapTargets[what]).unit))].join(
+export const getSwappedServiceUnitName = (ctx: ClusterContext, what: RestoredDataKind, ...nodes: readonly NodeName[]): string =>
+  [...new Set(nodes.map(node => (what === 'zookeeper' ? getZookeeperServerSettings(ctx, node) : swapTargets[what]).unit))].join(
     ' or ',
   )
 
 /** Returns the root-owned folder that holds the swap's state files. */
-export const getSwapStateFolder = (what: ReplacedDataKind, run: string): string =>
-  `${nodeBase}/${escapeUnitName(run)}/restore-${what}`
+export const getSwapStateFolder = (what: RestoredDataKind, run: string): string =>
+  `${dcosctlDataDirOnNode}/${escapeUnitName(run)}/restore-${what}`
 
 /** Returns the folder for the new and old data. It is on the data's file system, and owned by the service's user. */
-export const getSwapDataFolder = (what: ReplacedDataKind, run: string, { root } = swapTargets[what]): string =>
+export const getSwapDataFolder = (what: RestoredDataKind, run: string, { root } = swapTargets[what]): string =>
   `${root}/.dcosctl-restore-${escapeUnitName(run)}`
 
 /**

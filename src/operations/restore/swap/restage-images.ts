@@ -5,9 +5,9 @@ import type { ClusterContext } from '../../../cluster/context/cluster-context.ts
 import type { StepContext } from '../../../engine/ports.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import type { ActionData } from '../../../plan/types.ts'
-import { stageLogImageHandler } from '../replicated-log/stage-log-image.ts'
+import { stageReplicatedLogsHandler } from '../replicated-log/stage-log-image.ts'
 import { stageEmptyZookeeperHandler } from '../zookeeper/stage-empty-zookeeper.ts'
-import { stageZookeeperImageHandler } from '../zookeeper/stage-zookeeper-image.ts'
+import { stageRestoredZookeeperDataHandler } from '../zookeeper/stage-zookeeper-image.ts'
 
 type StageAction = ActionOf<'lay-zookeeper-image' | 'lay-empty-zookeeper' | 'lay-log-image'>
 
@@ -15,15 +15,15 @@ type StageAction = ActionOf<'lay-zookeeper-image' | 'lay-empty-zookeeper' | 'lay
  * Copies the staged data to the masters again if it is no longer complete. A run may be resumed days after it staged
  * the data.
  */
-export async function restageIncompleteImages(ctx: ClusterContext, stepContext: StepContext): Promise<void> {
+export async function restageIncompleteData(ctx: ClusterContext, stepContext: StepContext): Promise<void> {
   const complete = async <D extends StageAction['do']>(action: ActionOf<D>, does: ActionHandler<D>) => {
     if ((await does.probe(action, ctx, stepContext)) === 'in-place') return
     stepContext.log('the image is no longer complete on every master: copying it again')
     await does.perform(action, ctx, stepContext)
   }
   for (const action of (stepContext.finished?.() ?? []).filter(isStageAction)) {
-    if (action.do === 'lay-zookeeper-image') await complete(action, stageZookeeperImageHandler)
-    else if (action.do === 'lay-log-image') await complete(action, stageLogImageHandler)
+    if (action.do === 'lay-zookeeper-image') await complete(action, stageRestoredZookeeperDataHandler)
+    else if (action.do === 'lay-log-image') await complete(action, stageReplicatedLogsHandler)
     else await complete(action, stageEmptyZookeeperHandler)
   }
 }

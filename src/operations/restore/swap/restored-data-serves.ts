@@ -1,14 +1,14 @@
 // Checks that every master serves the restored data.
 
-import { nodeBase } from '../../../clients/ssh/step-name.ts'
+import { dcosctlDataDirOnNode } from '../../../clients/ssh/step-name.ts'
 import { NoAuthError, NoNodeError } from '../../../clients/zookeeper/session/errors.ts'
 import { openZookeeperSession } from '../../../clients/zookeeper/session/session.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
-import { getNodeNoun } from '../../../cluster/context/kind.ts'
+import { getMasterOrMemberNoun } from '../../../cluster/context/kind.ts'
 import { fetchZookeeperState } from '../../../cluster/discovery/zookeeper-server.ts'
 import { buildZookeeperSessionOptions } from '../../../cluster/discovery/zookeeper-session.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
-import type { ReplacedDataKind } from '../../../plan/actions.ts'
+import type { RestoredDataKind } from '../../../plan/actions.ts'
 import type { Check } from '../../../plan/checks.ts'
 import type { CheckVerdict } from '../../../plan/types.ts'
 
@@ -29,9 +29,9 @@ export const restoredDataServedCheck: GateCheck<'restored-data-serves'> = async 
   const { what, masters, image } = check
   const epochs = await Promise.all(masters.map(node => readRestoredEpoch(ctx, node, what, image)))
   const without = masters.filter((_, at) => epochs[at] === undefined)
-  const wanted = `the restored data on all ${masters.length} ${getNodeNoun(ctx)}s`
+  const wanted = `the restored data on all ${masters.length} ${getMasterOrMemberNoun(ctx)}s`
   if (without.length > 0) return { well: false, saw: `the restored data is missing on ${without.join(', ')}`, wanted }
-  if (what === 'replicated-log') return { well: true, saw: `on all ${masters.length} ${getNodeNoun(ctx)}s`, wanted }
+  if (what === 'replicated-log') return { well: true, saw: `on all ${masters.length} ${getMasterOrMemberNoun(ctx)}s`, wanted }
   const states = await Promise.all(masters.map(node => fetchZookeeperState(ctx, node)))
   const older = masters.filter((_, at) => (states[at]?.zxid ?? 0n) >> 32n < BigInt(epochs[at] ?? 0))
   if (older.length > 0)
@@ -42,14 +42,14 @@ export const restoredDataServedCheck: GateCheck<'restored-data-serves'> = async 
 async function readRestoredEpoch(
   ctx: ClusterContext,
   node: string,
-  what: ReplacedDataKind,
+  what: RestoredDataKind,
   image: string,
 ): Promise<string | undefined> {
   const host = await ctx.hosts.host(node)
   const { stdout } = await host.run(restoredEpochScript, {
     purpose: 'reading the restored epoch',
     as: 'root',
-    args: [nodeBase, image, what],
+    args: [dcosctlDataDirOnNode, image, what],
     timeoutMs: 15_000,
   })
   return stdout.trim().split('\n').at(-1) || undefined
@@ -77,7 +77,7 @@ async function compareSample({ sample, masters }: RestoredDataServes, ctx: Clust
     const count = (word: string) => seen.filter(one => one === word).length
     const well = count('another') === 0 && count('gone') * 2 <= sample.length
     const saw = `${count('same')} of ${sample.length} sampled znodes match the backup, ${count('gone')} deleted since`
-    const wanted = `the znodes of the backup, on ${masters.length} ${getNodeNoun(ctx)}s`
+    const wanted = `the znodes of the backup, on ${masters.length} ${getMasterOrMemberNoun(ctx)}s`
     return { well, saw: well ? saw : `${saw}, ${count('another')} different`, wanted }
   } finally {
     await session.close()

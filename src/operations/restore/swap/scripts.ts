@@ -7,8 +7,8 @@
 // - settle: the script that systemd runs before the unit
 import { switchUserShellFunctions } from '../../../clients/ssh/other-user.ts'
 import { shellQuote } from '../../../clients/ssh/quote.ts'
-import { nodeBase } from '../../../clients/ssh/step-name.ts'
-import { migrateLegacyStateScript } from './legacy-state.ts'
+import { dcosctlDataDirOnNode } from '../../../clients/ssh/step-name.ts'
+import { migrateLegacySwapStateScript } from './legacy-state.ts'
 import { moveDataFoldersScript, readHighestEpochScript } from './moves.ts'
 
 /**
@@ -42,7 +42,7 @@ unlockData() { exec 8>&-; }
  * Puts either all old or all new data in place. It runs before every start of the unit: by a timer, at boot, or by
  * hand.
  */
-export const settleBeforeStartScript = `${prologueScript}
+export const ensureAllOldOrNewDataScript = `${prologueScript}
 [ -f "$folder/laid" ] || exit 0
 lockData
 if [ -f "$folder/mark" ]; then move goForward
@@ -55,7 +55,7 @@ fi
 sync`
 
 /** The message that the scripts print if a later run has taken over. */
-export const swapFencedMessage = 'this master obeys run'
+export const laterRunTookOverMessage = 'this master obeys run'
 
 /**
  * Allows one script at a time, and refuses earlier runs, whose token is lower than the one this master knows. It reads
@@ -64,14 +64,14 @@ export const swapFencedMessage = 'this master obeys run'
 const exclusiveRunScript = `
 token=$1 run=$2 settle=$3
 shift 3
-base=${nodeBase}
+base=${dcosctlDataDirOnNode}
 rootsFolder "$base"
 exec 9>"$base/restore.lock"
 flock -w 150 9 || fail "another dcosctl has been working here for 150 s"
 seen='' by=''
 [ ! -e "$base/token" ] || read -r seen by <"$base/token" || :
 case $seen in '' | *[!0-9]*) seen=0;; esac
-[ "$seen" -le "$token" ] || fail "${swapFencedMessage} $by, whose token $seen is higher than our $token"
+[ "$seen" -le "$token" ] || fail "${laterRunTookOverMessage} $by, whose token $seen is higher than our $token"
 [ "$seen" = "$token" ] || keep "$base/token" "$token $run"
 uptime() { read -r seconds rest </proc/uptime; echo "\${seconds%.*}"; }
 # Units of clients such as Kafka require that of a plain ZooKeeper. They would stop with it, and never start again.
@@ -85,7 +85,7 @@ isStopped() {
 `
 
 const buildSwapScript = (body: string): string =>
-  `${prologueScript}${migrateLegacyStateScript}${exclusiveRunScript}takeOver\n${body}`
+  `${prologueScript}${migrateLegacySwapStateScript}${exclusiveRunScript}takeOver\n${body}`
 
 const guardUnit = `dcosctl-settle-\${unit%.service}.service`
 
@@ -99,10 +99,10 @@ there guard "/etc/systemd/system/$unit.d/dcosctl-restore.conf"
 echo "active=$(systemctl show -p ActiveState "$unit" | cut -d= -f2)"`
 
 /** Prints the swap's state without changing anything. */
-export const readSwapStateScript = `${prologueScript}${migrateLegacyStateScript}${printStateScript}`
+export const readSwapStateScript = `${prologueScript}${migrateLegacySwapStateScript}${printStateScript}`
 
 /** Prints the swap's state after earlier scripts have ended, and refuses earlier runs from then on. */
-export const readSettledSwapStateScript = buildSwapScript(printStateScript)
+export const fenceAndReadSwapStateScript = buildSwapScript(printStateScript)
 
 /**
  * Creates an empty staging folder; `$1` is the free KiB needed. Removes data that an earlier attempt staged, but never
@@ -120,7 +120,7 @@ move makeRoom "$1"`)
  * Verifies the staged data and records it as complete. `$1` is the input of `sha256sum -c`, `$2` the description to
  * write to the state file `laid`.
  */
-export const verifyStagedImageScript = buildSwapScript(`
+export const verifyStagedDataScript = buildSwapScript(`
 move complete "$1"
 sync
 keep "$folder/laid" "$2"`)
@@ -128,7 +128,7 @@ keep "$folder/laid" "$2"`)
 /**
  * Stops the service's unit, after installing a guard unit that puts all old or all new data in place before each start.
  */
-export const stopForSwapScript = buildSwapScript(`
+export const stopServiceForSwapScript = buildSwapScript(`
 [ -f "$folder/laid" ] || fail "$beside holds no whole image"
 [ ! -f "$folder/mark" ] || exit 0
 guard=${guardUnit}
@@ -210,7 +210,7 @@ hasJoined() {
  * Starts the service's unit on the data named by `$1` (`new` or `old`), and removes the guard unit that ran before each
  * start.
  */
-export const finishSwapScript = buildSwapScript(`${hasJoinedScript}
+export const startServiceAfterSwapScript = buildSwapScript(`${hasJoinedScript}
 want=$1
 if [ -f "$folder/laid" ]; then
   lockData

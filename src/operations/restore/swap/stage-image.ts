@@ -3,20 +3,20 @@
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { uploadInChunks } from '../../../cluster/context/upload-chunks.ts'
 import type { StepContext, StepProbeResult } from '../../../engine/ports.ts'
-import type { ReplacedDataKind } from '../../../plan/actions.ts'
+import type { RestoredDataKind } from '../../../plan/actions.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { readSwapStates, runOnEachMaster, runSwapScript } from './masters.ts'
-import { getSwapDataFolder, resolveSwapTarget } from './places.ts'
-import { prepareStagingFolderScript, verifyStagedImageScript } from './scripts.ts'
+import { getSwapDataFolder, resolveSwappedServiceAndFolders } from './places.ts'
+import { prepareStagingFolderScript, verifyStagedDataScript } from './scripts.ts'
 
 /** One file of the new data to copy to the masters. `path` is relative to the staging folder `new/`. */
-export interface ImageFile {
+export interface FileToStage {
   readonly path: string
   readonly bytes: AsyncIterable<Uint8Array>
 }
 
-export interface ImageStagingRequest {
-  readonly what: ReplacedDataKind
+export interface DataStagingRequest {
+  readonly what: RestoredDataKind
   readonly masters: readonly NodeName[]
   readonly room: number
   /** An id for the source of the staged data, such as a backup object's digest. It must be a single word. */
@@ -25,9 +25,9 @@ export interface ImageStagingRequest {
 }
 
 /** Returns `in-place` if every master already has the same complete staged data. */
-export async function probeStagedImage(
+export async function probeStagedDataOnMasters(
   ctx: ClusterContext,
-  { what, masters, image }: Pick<ImageStagingRequest, 'what' | 'masters' | 'image'>,
+  { what, masters, image }: Pick<DataStagingRequest, 'what' | 'masters' | 'image'>,
   { run }: Pick<StepContext, 'run'>,
 ): Promise<StepProbeResult> {
   const states = await readSwapStates(ctx, masters, what, run)
@@ -38,10 +38,10 @@ export async function probeStagedImage(
 }
 
 /** Copies the files to all masters and verifies them. Returns the number of bytes that each master received. */
-export async function stageImage(
+export async function stageDataOnMasters(
   ctx: ClusterContext,
-  { what, masters, room, image, epoch }: ImageStagingRequest,
-  files: AsyncIterable<ImageFile>,
+  { what, masters, room, image, epoch }: DataStagingRequest,
+  files: AsyncIterable<FileToStage>,
   stepContext: StepContext,
 ): Promise<number> {
   await runOnEachMaster(masters, node =>
@@ -50,7 +50,7 @@ export async function stageImage(
   const sums: string[] = []
   let bytes = 0
   const targets = await Promise.all(
-    masters.map(async node => ({ host: () => ctx.hosts.host(node), as: await resolveSwapTarget(ctx, node, what) })),
+    masters.map(async node => ({ host: () => ctx.hosts.host(node), as: await resolveSwappedServiceAndFolders(ctx, node, what) })),
   )
   for await (const file of files) {
     const to = targets.map(target => ({
@@ -63,7 +63,7 @@ export async function stageImage(
   }
   const laid = `image=${image} epoch=${epoch ?? 'none'} bytes=${bytes}`
   await runOnEachMaster(masters, node =>
-    runSwapScript(ctx, node, what, stepContext, verifyStagedImageScript, sums.join('\n'), laid),
+    runSwapScript(ctx, node, what, stepContext, verifyStagedDataScript, sums.join('\n'), laid),
   )
   return bytes
 }

@@ -7,12 +7,12 @@ import type { ClusterContext } from '../../../cluster/context/cluster-context.ts
 import type { StepContext } from '../../../engine/ports.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import type { NodeName } from '../../../plan/types.ts'
-import { readSettledSwapState, readSwapStates, runOnEachMaster, runSwapScript } from './masters.ts'
-import { formatSwapStartResult, getSwapUnitName } from './places.ts'
-import { finishSwapScript } from './scripts.ts'
-import { getSwapTimerName } from './stop-for-swap.ts'
+import { fenceAndReadSwapState, readSwapStates, runOnEachMaster, runSwapScript } from './masters.ts'
+import { formatSwapStartResult, getSwappedServiceUnitName } from './places.ts'
+import { startServiceAfterSwapScript } from './scripts.ts'
+import { getSwapRestartTimerName } from './stop-for-swap.ts'
 
-export const startAfterSwapHandler: ActionHandler<'start-after-swap'> = {
+export const startServiceAfterSwapHandler: ActionHandler<'start-after-swap'> = {
   async probe({ what, masters }, ctx, { run }) {
     const states = await readSwapStates(ctx, masters, what, run)
     const settled = states.every(({ active, guard }) => active && !guard)
@@ -23,13 +23,13 @@ export const startAfterSwapHandler: ActionHandler<'start-after-swap'> = {
     const { what, masters } = action
     const data = await chooseData(action, ctx, stepContext)
     await runOnEachMaster(masters, async node => {
-      await runSwapScript(ctx, node, what, stepContext, finishSwapScript, data)
+      await runSwapScript(ctx, node, what, stepContext, startServiceAfterSwapScript, data)
       await disarmRestartTimer(
         await ctx.hosts.host(node),
-        getSwapTimerName(getSwapUnitName(ctx, what, node), stepContext.run),
+        getSwapRestartTimerName(getSwappedServiceUnitName(ctx, what, node), stepContext.run),
       )
     })
-    return formatSwapStartResult(getSwapUnitName(ctx, what, ...masters), masters, data)
+    return formatSwapStartResult(getSwappedServiceUnitName(ctx, what, ...masters), masters, data)
   },
 }
 
@@ -44,7 +44,7 @@ async function chooseData(
   stepContext: StepContext,
 ): Promise<'new' | 'old'> {
   const { mustEndFirst = [] } = stepContext
-  const asked = await Promise.allSettled(masters.map(node => readSettledSwapState(ctx, node, what, stepContext)))
+  const asked = await Promise.allSettled(masters.map(node => fenceAndReadSwapState(ctx, node, what, stepContext)))
   const states = asked.flatMap(one => (one.status === 'fulfilled' ? [one.value] : []))
   if (states.some(({ mark }) => mark)) return 'new'
   const silent = asked.flatMap((one, at) =>

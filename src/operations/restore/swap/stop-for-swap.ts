@@ -6,11 +6,11 @@ import type { ClusterContext } from '../../../cluster/context/cluster-context.ts
 import type { StepContext } from '../../../engine/ports.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { readSwapStates, runOnEachMaster, runSwapScript } from './masters.ts'
-import { getSwapUnitName } from './places.ts'
-import { restageIncompleteImages } from './restage-images.ts'
-import { stopForSwapScript } from './scripts.ts'
+import { getSwappedServiceUnitName } from './places.ts'
+import { restageIncompleteData } from './restage-images.ts'
+import { stopServiceForSwapScript } from './scripts.ts'
 
-export const stopForSwapHandler: ActionHandler<'stop-for-swap'> = {
+export const stopServiceForSwapHandler: ActionHandler<'stop-for-swap'> = {
   /** Once every master has its commit mark, there is nothing left to stop. */
   async probe({ what, masters }, ctx, { run }) {
     const states = await readSwapStates(ctx, masters, what, run)
@@ -18,13 +18,13 @@ export const stopForSwapHandler: ActionHandler<'stop-for-swap'> = {
   },
 
   async perform({ what, masters, backAfter }, ctx, stepContext) {
-    const unit = getSwapUnitName(ctx, what, ...masters)
-    await restageIncompleteImages(ctx, stepContext)
+    const unit = getSwappedServiceUnitName(ctx, what, ...masters)
+    await restageIncompleteData(ctx, stepContext)
     await runOnEachMaster(masters, node =>
-      armSwapRestartTimer(ctx, node, getSwapUnitName(ctx, what, node), stepContext, backAfter),
+      armSwapRestartTimer(ctx, node, getSwappedServiceUnitName(ctx, what, node), stepContext, backAfter),
     )
     stepContext.log(`stopping ${unit} on ${masters.join(', ')}`)
-    await runOnEachMaster(masters, node => runSwapScript(ctx, node, what, stepContext, stopForSwapScript))
+    await runOnEachMaster(masters, node => runSwapScript(ctx, node, what, stepContext, stopServiceForSwapScript))
     return `${unit} is stopped on ${masters.join(', ')}`
   },
 }
@@ -33,7 +33,7 @@ export const stopForSwapHandler: ActionHandler<'stop-for-swap'> = {
  * Returns the name of the timer that starts the unit again. There is one timer per node and run, whichever step arms
  * it.
  */
-export const getSwapTimerName = (unit: string, run: string) => ({ run, part: `start-${unit}` })
+export const getSwapRestartTimerName = (unit: string, run: string) => ({ run, part: `start-${unit}` })
 
 /** Starts or resets the timer that starts the unit again. The unit checks its own data before it starts. */
 export async function armSwapRestartTimer(
@@ -44,7 +44,7 @@ export async function armSwapRestartTimer(
   seconds: number,
 ): Promise<void> {
   await armRestartTimer(await ctx.hosts.host(node), {
-    ...getSwapTimerName(unit, run),
+    ...getSwapRestartTimerName(unit, run),
     script: `systemctl start ${unit}`,
     seconds,
   })

@@ -7,8 +7,8 @@ import type { ClusterContext } from '../../../cluster/context/cluster-context.ts
 import type { StepContext } from '../../../engine/ports.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import type { NodeName } from '../../../plan/types.ts'
-import { collectMasterFailures, readSwapStates, runOnEachMaster, runSwapScript } from './masters.ts'
-import { getSwapUnitName } from './places.ts'
+import { runOnMastersAndCollectFailures, readSwapStates, runOnEachMaster, runSwapScript } from './masters.ts'
+import { getSwappedServiceUnitName } from './places.ts'
 import { commitSwapScript, prepareSwapCommitScript, swapDataScript } from './scripts.ts'
 import { armSwapRestartTimer } from './stop-for-swap.ts'
 
@@ -40,7 +40,7 @@ export const swapDataHandler: ActionHandler<'swap-data'> = {
         continue
       }
       stepContext.signal.throwIfAborted() // This is the last chance to abort before committing.
-      const failed = await collectMasterFailures(unmarked, node =>
+      const failed = await runOnMastersAndCollectFailures(unmarked, node =>
         runSwapScript(ctx, node, what, stepContext, commitSwapScript, String(getPreparedLimitSeconds(action))),
       )
       if (failed.length > 0 && left === 1) throw new OperationError(failed.join('; '))
@@ -64,7 +64,7 @@ async function swapAndPrepare(
   })
   stepContext.log(`switched on ${masters.join(', ')}`)
   await runOnEachMaster(masters, node =>
-    armSwapRestartTimer(ctx, node, getSwapUnitName(ctx, what, node), stepContext, backAfter),
+    armSwapRestartTimer(ctx, node, getSwappedServiceUnitName(ctx, what, node), stepContext, backAfter),
   )
   await runOnEachMaster(masters, node => runSwapScript(ctx, node, what, stepContext, prepareSwapCommitScript))
 }

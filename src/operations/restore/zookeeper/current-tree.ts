@@ -1,22 +1,22 @@
 // Reads the current trees of ZooKeeper's members, to preview a restore.
 
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
-import { compareMembersDeeply } from '../../../cluster/discovery/compare-members.ts'
-import { compareMemberTrees, type MemberTreeGroup } from '../../../cluster/discovery/member-trees.ts'
-import { formatDisagreement, hasDisagreement, sortMembersByAgreement } from '../../../plan/facts/member-comparison.ts'
+import { compareMembersZnodeByZnode } from '../../../cluster/discovery/compare-members.ts'
+import { compareMemberTrees, type MembersWithSameTree } from '../../../cluster/discovery/member-trees.ts'
+import { formatDisagreement, hasDivergedMembers, sortMembersByAgreement } from '../../../plan/facts/member-comparison.ts'
 import type { UnreadableMembers } from './preview.ts'
 
-export interface CurrentTrees {
+export interface CurrentMemberZnodeTrees {
   /** One tree for each group of members with the same data. */
-  readonly trees: readonly MemberTreeGroup[]
+  readonly trees: readonly MembersWithSameTree[]
   readonly disagreement: string | undefined
   readonly unread: UnreadableMembers | undefined
 }
 
 /** Reads the trees of all members, because any single one may be the one that has lost data. */
-export async function readCurrentTrees(ctx: ClusterContext): Promise<CurrentTrees> {
+export async function readCurrentMemberZnodeTrees(ctx: ClusterContext): Promise<CurrentMemberZnodeTrees> {
   const names = listMasterNames(ctx)
-  const compared = await compareMembersDeeply(ctx, names)
+  const compared = await compareMembersZnodeByZnode(ctx, names)
   const [best, ...others] = sortMembersByAgreement(
     compared.serving.map(({ name }) => name),
     compared,
@@ -28,7 +28,7 @@ export async function readCurrentTrees(ctx: ClusterContext): Promise<CurrentTree
   const reason = [...compared.ofFiles.notCompared, ...compared.notCompared].find(({ name }) => members.includes(name))
   return {
     trees,
-    disagreement: hasDisagreement(compared) ? formatDisagreement(compared) : undefined,
+    disagreement: hasDivergedMembers(compared) ? formatDisagreement(compared) : undefined,
     unread: reason && { members, why: reason.why },
   }
 }

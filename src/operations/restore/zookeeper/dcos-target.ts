@@ -1,33 +1,33 @@
 // The DC/OS-specific parts of restoring and rebuilding ZooKeeper.
 
-import { buildZookeeperRebuildPlan } from '../../../../runbooks/rebuild-zookeeper.ts'
+import { buildMasterZookeeperRebuildPlan } from '../../../../runbooks/rebuild-zookeeper.ts'
 import { buildRestoreZookeeperPlan } from '../../../../runbooks/restore-zookeeper.ts'
 import { refusedError } from '../../../base/errors.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { zookeeperDataLocation, zookeeperIdFile } from '../../../cluster/dcos/service-data.ts'
 import { fetchNodeStatus } from '../../../cluster/discovery/node.ts'
-import { fetchZookeeperCounters } from '../../../cluster/discovery/zookeeper-server.ts'
+import { fetchZookeeperMntrCounters } from '../../../cluster/discovery/zookeeper-server.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { supportsContainerZnodes } from '../subtree/changes.ts'
-import { readyForSwapCheck } from '../swap/ready-for-swap.ts'
-import { formatRestoreVersionNote, type RestoreDcosVersions, requireMatchingDcosVersion } from '../versions.ts'
-import type { RestoreStrategy, ZookeeperRestoreTarget } from './target.ts'
+import { mastersReadyForDataSwapCheck } from '../swap/ready-for-swap.ts'
+import { formatRestoreVersionNote, type CurrentAndBackupDcosVersions, requireMatchingDcosVersion } from '../versions.ts'
+import type { ClusterKindRestoreStrategy, RestoreNotesAndPlanBuilder } from './target.ts'
 
 /** The size of a znode's record in a snapshot, not counting its path and data. */
 const znodeOverheadBytes = 100
 
-export const dcosRestores: RestoreStrategy = {
+export const dcosZookeeperRestoreStrategy: ClusterKindRestoreStrategy = {
   exampleScope: 'path:/marathon',
   createTarget: async (ctx, backup, { serverVersion }, identity) =>
     createDcosRestoreTarget(await requireMatchingDcosVersion(ctx, backup, identity), serverVersion),
   async estimateSnapshotBytes(ctx, leader) {
-    const counters = await fetchZookeeperCounters(ctx, leader)
+    const counters = await fetchZookeeperMntrCounters(ctx, leader)
     const counted = (name: string) => Number(counters.get(name) ?? 0)
     return counted('zk_approximate_data_size') + counted('zk_znode_count') * znodeOverheadBytes
   },
   describeRestart: () => [],
   planRebuild: async (ctx, options) =>
-    buildZookeeperRebuildPlan({ ...options, version: await checkSpaceAndGetVersion(ctx, options.node, options.room) }),
+    buildMasterZookeeperRebuildPlan({ ...options, version: await checkSpaceAndGetVersion(ctx, options.node, options.room) }),
   findRejoinProblem: async (ctx, node, others, leader) =>
     (await findIdProblem(ctx, node, others)) ?? findMissingFollowers(ctx, leader, others),
 }
@@ -36,7 +36,7 @@ export const dcosRestores: RestoreStrategy = {
  * Returns the restore target for a DC/OS cluster.
  * @param taken the version of ZooKeeper that wrote the backup
  */
-const createDcosRestoreTarget = (versions: RestoreDcosVersions, taken: string): ZookeeperRestoreTarget => ({
+const createDcosRestoreTarget = (versions: CurrentAndBackupDcosVersions, taken: string): RestoreNotesAndPlanBuilder => ({
   // Restore containers if the servers support them, but never TTL znodes: those need a setting that DC/OS never
   // enables.
   marks: running => (supportsContainerZnodes(running ?? taken) ? 'containers' : 'none'),
@@ -60,7 +60,7 @@ async function checkSpaceAndGetVersion(ctx: ClusterContext, node: NodeName, room
       'see:  dcosctl check one-version',
     )
   const asked = { ask: 'ready-for-swap', what: 'zookeeper', masters: [node], version, room } as const
-  const { well, saw } = await readyForSwapCheck(asked, ctx, AbortSignal.timeout(60_000))
+  const { well, saw } = await mastersReadyForDataSwapCheck(asked, ctx, AbortSignal.timeout(60_000))
   if (well) return version
   const { root } = zookeeperDataLocation
   throw refusedError(
@@ -75,7 +75,7 @@ async function findMissingFollowers(
   leader: string | undefined,
   { length }: readonly string[],
 ): Promise<string | undefined> {
-  const counters = leader === undefined ? undefined : await fetchZookeeperCounters(ctx, leader)
+  const counters = leader === undefined ? undefined : await fetchZookeeperMntrCounters(ctx, leader)
   const synced = Number(counters?.get('zk_synced_followers') ?? length)
   return synced >= length ? undefined : `${leader} has ${synced} synced followers, not ${length}`
 }

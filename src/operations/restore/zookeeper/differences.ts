@@ -4,23 +4,23 @@ import type { DataTree } from '../../../formats/zookeeper/data-tree.ts'
 import { diffDataTrees } from '../../../formats/zookeeper/diff-states.ts'
 
 /** A number of paths, with the first few as examples. */
-export interface CountedPaths {
+export interface PathCountWithExamples {
   count: number
   readonly first: string[]
 }
 
 export interface TreeRestoreChanges {
-  readonly created: CountedPaths
-  readonly set: CountedPaths
-  readonly deleted: CountedPaths
+  readonly created: PathCountWithExamples
+  readonly set: PathCountWithExamples
+  readonly deleted: PathCountWithExamples
   /** Marathon instances that exist only now or only in the backup (mesosphere/marathon InstanceRepository). */
-  readonly instances: { readonly onlyNow: CountedPaths; readonly onlyThen: CountedPaths }
+  readonly instances: { readonly onlyNow: PathCountWithExamples; readonly onlyThen: PathCountWithExamples }
 }
 
-const emptyCount = (): CountedPaths => ({ count: 0, first: [] })
+const emptyCount = (): PathCountWithExamples => ({ count: 0, first: [] })
 const maxExamplePaths = 3
 
-function add(to: CountedPaths, path: string): void {
+function add(to: PathCountWithExamples, path: string): void {
   to.count++
   if (to.first.length < maxExamplePaths) to.first.push(path)
 }

@@ -1,13 +1,13 @@
 // The ensemble-specific parts of restoring and rebuilding ZooKeeper.
 
-import { buildMemberRebuildPlan } from '../../../../runbooks/rebuild-zookeeper.ts'
+import { buildEnsembleMemberRebuildPlan } from '../../../../runbooks/rebuild-zookeeper.ts'
 import { buildRestoreEnsemblePlan } from '../../../../runbooks/restore-ensemble.ts'
 import { refusedError } from '../../../base/errors.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
 import { inspectMemberHost } from '../../../cluster/discovery/ensemble.ts'
 import { findOldestZookeeperVersion } from '../../../cluster/discovery/zookeeper-server.ts'
-import type { MemberHost } from '../../../cluster/ensemble/installation.ts'
+import type { InspectedMemberHost } from '../../../cluster/ensemble/installation.ts'
 import { getJavaProperty } from '../../../cluster/ensemble/processes.ts'
 import { measureMemberDiskAndClock } from '../../../cluster/ensemble/upkeep.ts'
 import { isWildcardAddress } from '../../../formats/zookeeper/zoo-cfg.ts'
@@ -17,26 +17,26 @@ import type { ObjectContentOfKind } from '../../../store/content.ts'
 import type { Manifest } from '../../../store/manifest.ts'
 import { isBackupFromOtherMembers } from '../other-members.ts'
 import { supportsContainerZnodes } from '../subtree/changes.ts'
-import { formatStandInUnitNote, membersReadyCheck } from './members-ready.ts'
-import type { RestoreStrategy, ZookeeperRestoreTarget } from './target.ts'
+import { formatTemporarySystemdUnitNote, membersReadyForRestoreCheck } from './members-ready.ts'
+import type { ClusterKindRestoreStrategy, RestoreNotesAndPlanBuilder } from './target.ts'
 
 const hasNoUnit = (ctx: ClusterContext, node: NodeName): boolean => getEnsembleMember(ctx, node).unit === undefined
 
-export const ensembleRestores: RestoreStrategy = {
+export const ensembleRestoreStrategy: ClusterKindRestoreStrategy = {
   exampleScope: 'zookeeper',
   createTarget: createEnsembleRestoreTarget,
   // A member may refuse `mntr`, so use the size of its snapshot file.
   estimateSnapshotBytes: async (ctx, leader) =>
     (await measureMemberDiskAndClock(await ctx.hosts.host(leader), getEnsembleMember(ctx, leader))).snapshotBytes || 0,
-  describeRestart: (ctx, node) => omitFalse(hasNoUnit(ctx, node) && formatStandInUnitNote([node])),
+  describeRestart: (ctx, node) => omitFalse(hasNoUnit(ctx, node) && formatTemporarySystemdUnitNote([node])),
   async planRebuild(ctx, options) {
     const { node, room } = options
-    const ready = await membersReadyCheck(
+    const ready = await membersReadyForRestoreCheck(
       { ask: 'members-ready', members: [node], room },
       ctx,
       AbortSignal.timeout(60_000),
     )
-    if (ready.well) return buildMemberRebuildPlan({ ...options, hasNoUnit: hasNoUnit(ctx, node) })
+    if (ready.well) return buildEnsembleMemberRebuildPlan({ ...options, hasNoUnit: hasNoUnit(ctx, node) })
     throw refusedError(`ZooKeeper on ${node} can't be rebuilt: ${ready.saw}.`, 'see more:  dcosctl check')
   },
   // There is nothing more to check after a rebuild: the members' ids are verified at login, and members may refuse
@@ -52,7 +52,7 @@ async function createEnsembleRestoreTarget(
   ctx: ClusterContext,
   backup: Manifest,
   { largestZnode }: ObjectContentOfKind<'zookeeper-files'>,
-): Promise<ZookeeperRestoreTarget> {
+): Promise<RestoreNotesAndPlanBuilder> {
   const { members = [] } = ctx.file
   const hosts = await Promise.all(members.map(async ({ name }) => ({ name, ...(await inspectMemberHost(ctx, name)) })))
   const tooSmall = hosts
@@ -76,7 +76,7 @@ async function createEnsembleRestoreTarget(
       'All clients lose their sessions. Those that remember what they read, such as Kafka and Solr, should be stopped before, and started again afterwards.',
       !isSame &&
         'Members that are only in the backup are not touched. Stop them and their nightly backups, and point the clients to the new ones.',
-      withoutUnit.length > 0 && formatStandInUnitNote(withoutUnit),
+      withoutUnit.length > 0 && formatTemporarySystemdUnitNote(withoutUnit),
     ),
     runbook: options => buildRestoreEnsemblePlan({ ...options, withoutUnit, lay: { ...options.lay, config } }),
   }
@@ -86,14 +86,14 @@ async function createEnsembleRestoreTarget(
  * Builds the config znode's lines as apache/zookeeper QuorumMaj.toString does. The version is the dynamic config file's
  * suffix.
  */
-function buildConfigZnode(hosts: readonly MemberHost[]): readonly string[] {
+function buildConfigZnode(hosts: readonly InspectedMemberHost[]): readonly string[] {
   const named = hosts.flatMap(({ servers }) => servers.filter(({ host }) => !isWildcardAddress(host)))
   const lines = new Map(named.toSorted((a, b) => a.id - b.id).map(({ id, written }) => [id, written]))
   const version = /\.([0-9a-f]+)$/.exec(hosts[0]?.dynamicConfig ?? '')?.[1] ?? '0'
   return lines.size === 0 ? [] : [...lines.values(), `version=${version}`]
 }
 
-const supportsTtl = ({ settings, process }: MemberHost): boolean =>
+const supportsTtl = ({ settings, process }: InspectedMemberHost): boolean =>
   (settings.get('extendedTypesEnabled') ?? (process && getJavaProperty(process, 'zookeeper.extendedTypesEnabled'))) ===
   'true'
 
@@ -101,5 +101,5 @@ const supportsTtl = ({ settings, process }: MemberHost): boolean =>
  * Returns the largest znode that a server can load (apache/zookeeper BinaryInputArchive.checkLength). Only a running
  * process shows the limit.
  */
-const maxLoadableBytes = ({ process }: MemberHost): number =>
+const maxLoadableBytes = ({ process }: InspectedMemberHost): number =>
   process ? (Number(getJavaProperty(process, 'jute.maxbuffer')) || 0xfffff) + 1024 : Number.POSITIVE_INFINITY

@@ -2,19 +2,19 @@
 
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { buildZookeeperLogsCommand } from '../../../cluster/context/kind.ts'
-import { compareMemberCounts } from '../../../cluster/discovery/compare-members.ts'
+import { compareMemberZnodeCounts } from '../../../cluster/discovery/compare-members.ts'
 import { fetchZookeeperMembers } from '../../../cluster/discovery/zookeeper-members.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import { findDivergedMembers, formatDisagreement } from '../../../plan/facts/member-comparison.ts'
 import { findQuorumProblem } from '../../../plan/facts/zookeeper-members.ts'
-import { getRestoreStrategy } from './strategy.ts'
+import { getRestoreStrategyForClusterKind } from './strategy.ts'
 
-export const memberSyncedCheck: GateCheck<'member-is-filled'> = async ({ node, others }, ctx) => {
+export const rebuiltMemberSyncedCheck: GateCheck<'member-is-filled'> = async ({ node, others }, ctx) => {
   const members = await fetchZookeeperMembers(ctx, [node, ...others])
   const leader = members.find(({ stands }) => stands === 'leads')?.name
   const trouble =
     findQuorumProblem(members) ??
-    (await getRestoreStrategy(ctx).findRejoinProblem(ctx, node, others, leader)) ??
+    (await getRestoreStrategyForClusterKind(ctx).findRejoinProblem(ctx, node, others, leader)) ??
     (await findDataMismatch(ctx, node, others))
   const wanted = `${node} in the quorum, with the data of ${others.join(' and ')}`
   if (trouble === undefined) {
@@ -28,6 +28,6 @@ async function findDataMismatch(
   node: string,
   others: readonly string[],
 ): Promise<string | undefined> {
-  const compared = await compareMemberCounts(ctx, [node, ...others])
+  const compared = await compareMemberZnodeCounts(ctx, [node, ...others])
   return findDivergedMembers(compared).includes(node) ? formatDisagreement(compared) : undefined
 }

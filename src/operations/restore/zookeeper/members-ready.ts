@@ -5,17 +5,17 @@ import { PortClosedError } from '../../../clients/ssh/errors.ts'
 import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
-import { getZookeeperServer } from '../../../cluster/context/kind.ts'
+import { getZookeeperServerSettings } from '../../../cluster/context/kind.ts'
 import { inspectMemberHost } from '../../../cluster/discovery/ensemble.ts'
 import { isConnectionFailure } from '../../../cluster/discovery/outage.ts'
 import { fetchZookeeperState } from '../../../cluster/discovery/zookeeper-server.ts'
-import { findStopObstacle } from '../../../cluster/ensemble/server.ts'
-import { getMemberStartScriptPath, installStandInUnit } from '../../../cluster/ensemble/stand-in-unit.ts'
+import { findWhyZookeeperCannotBeStopped } from '../../../cluster/ensemble/server.ts'
+import { getMemberStartScriptPath, installUnitForHandStartedServer } from '../../../cluster/ensemble/stand-in-unit.ts'
 import { measureMemberDiskAndClock } from '../../../cluster/ensemble/upkeep.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import type { NodeName } from '../../../plan/types.ts'
 
-export const membersReadyCheck: GateCheck<'members-ready'> = async ({ members, room }, ctx) => {
+export const membersReadyForRestoreCheck: GateCheck<'members-ready'> = async ({ members, room }, ctx) => {
   const found = await Promise.all(members.map(node => findObstacle(ctx, node, room).catch(errorMessage)))
   const obstacles = found.flatMap((one, at) => (one === undefined ? [] : [`${members[at]}: ${one}`]))
   const wanted = `a way to stop and start ZooKeeper, and ${room} KiB free on each`
@@ -44,7 +44,7 @@ async function findObstacle(ctx: ClusterContext, node: NodeName, room: number): 
   const free = disks[0]?.freeKib ?? 0
   if (free < room) return `only ${free} KiB free in ${dataDir}`
   if (!(await passes('command -v systemd-run'))) return 'it has no systemd'
-  if (process) return findStopObstacle(member, process)
+  if (process) return findWhyZookeeperCannotBeStopped(member, process)
   const isClosed = await fetchZookeeperState(ctx, node).then(
     () => false,
     (error: unknown) => {
@@ -58,7 +58,7 @@ async function findObstacle(ctx: ClusterContext, node: NodeName, room: number): 
   return 'ZooKeeper is stopped and has no unit; add to this member in the cluster file:  start: /PATH/zkServer.sh start-foreground'
 }
 
-export const formatStandInUnitNote = (members: readonly NodeName[]): string =>
+export const formatTemporarySystemdUnitNote = (members: readonly NodeName[]): string =>
   `ZooKeeper on ${members.join(', ')} has no systemd unit. It runs in one of dcosctl afterwards, which does not start at boot. Don't start it by hand during the restore.`
 
 export const installZookeeperUnitHandler: ActionHandler<'give-zookeeper-unit'> = {
@@ -67,7 +67,7 @@ export const installZookeeperUnitHandler: ActionHandler<'give-zookeeper-unit'> =
 
   async perform({ node }, ctx) {
     const { config, process } = await inspectMemberHost(ctx, node)
-    await installStandInUnit(await ctx.hosts.host(node), getEnsembleMember(ctx, node), config, process?.pid)
-    return `${getZookeeperServer(ctx, node).unit} stops and starts it`
+    await installUnitForHandStartedServer(await ctx.hosts.host(node), getEnsembleMember(ctx, node), config, process?.pid)
+    return `${getZookeeperServerSettings(ctx, node).unit} stops and starts it`
   },
 }

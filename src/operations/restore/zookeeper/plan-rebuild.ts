@@ -5,19 +5,19 @@ import { pollUntil } from '../../../base/poll.ts'
 import { formatDuration } from '../../../cluster/config/duration.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
-import { getNodeNoun, getZookeeperServer, listVoters } from '../../../cluster/context/kind.ts'
-import { compareMembers } from '../../../cluster/discovery/compare-members.ts'
+import { getMasterOrMemberNoun, getZookeeperServerSettings, listZookeeperVoters } from '../../../cluster/context/kind.ts'
+import { compareMemberCountsAndDigests } from '../../../cluster/discovery/compare-members.ts'
 import { fetchZookeeperMembers } from '../../../cluster/discovery/zookeeper-members.ts'
-import { findBlockingDisagreement } from '../../../cluster/gates/members-agree.ts'
+import { findDataMismatchBlockingRestart } from '../../../cluster/gates/members-agree.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
-import { formatDisagreement, hasDisagreement, suggestDisagreementFix } from '../../../plan/facts/member-comparison.ts'
-import { compareNames } from '../../../plan/facts/ranks.ts'
+import { formatDisagreement, hasDivergedMembers, suggestDisagreementFix } from '../../../plan/facts/member-comparison.ts'
+import { compareNamesNaturally } from '../../../plan/facts/ranks.ts'
 import { getQuorumSize, type ZookeeperMemberStatus } from '../../../plan/facts/zookeeper-members.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import type { RestoreOptions } from '../options.ts'
-import { findRebuildSources, fullZookeeperRestoreCommand, unhealthyMasterAcceptance } from './rebuild-sources.ts'
-import { getRestoreStrategy } from './strategy.ts'
+import { findRebuildSources, fullZookeeperRestoreCommand, unhealthyMasterAcceptFlagValue } from './rebuild-sources.ts'
+import { getRestoreStrategyForClusterKind } from './strategy.ts'
 
 /**
  * Returns the plan for `restore --only zookeeper --node`.
@@ -30,19 +30,19 @@ export async function planZookeeperRebuild(
 ): Promise<DcosPlan> {
   assertQuorumWithout(ctx, node)
   const members = await waitForMembersInSync(ctx)
-  const isAccepted = accepted.some(({ what }) => what === unhealthyMasterAcceptance)
+  const isAccepted = accepted.some(({ what }) => what === unhealthyMasterAcceptFlagValue)
   const others = findRebuildSources(ctx, node, members, isAccepted)
   const difference = await describeDifference(ctx, node, others)
   const leader = members.find(({ stands }) => stands === 'leads')?.name
-  const room = await estimateRequiredKib(ctx, leader)
+  const requiredFreeKib = await estimateRequiredKib(ctx, leader)
   const patience = getGateTimeouts(ctx.file)
-  const word = getNodeNoun(ctx)
-  const strategy = getRestoreStrategy(ctx)
+  const word = getMasterOrMemberNoun(ctx)
+  const strategy = getRestoreStrategyForClusterKind(ctx)
   return strategy.planRebuild(ctx, {
     cluster: ctx.file.cluster,
     node,
     others,
-    room,
+    room: requiredFreeKib,
     accepted,
     patience,
     notes: omitFalse(
@@ -51,7 +51,7 @@ export async function planZookeeperRebuild(
       `ZooKeeper keeps running on ${others.join(' and ')}.${leader === node ? ` ${node} leads now, so they elect a new leader first.` : ''} Until ${node} has caught up, no other ${word} may go down.`,
       `If dcosctl dies before the switch, ${node} starts again with its old data after ${formatDuration(patience.master.within)}.`,
       ...strategy.describeRestart(ctx, node),
-      `The old data is kept on ${node}, in ${getZookeeperServer(ctx, node).root}/.dcosctl-restore-RUN/old. Delete it once the cluster is healthy. Never put it back.`,
+      `The old data is kept on ${node}, in ${getZookeeperServerSettings(ctx, node).root}/.dcosctl-restore-RUN/old. Delete it once the cluster is healthy. Never put it back.`,
     ),
   })
 }
@@ -59,8 +59,8 @@ export async function planZookeeperRebuild(
 function assertQuorumWithout(ctx: ClusterContext, node: NodeName): void {
   const restore = `restore a backup:  ${fullZookeeperRestoreCommand}`
   if (listMasterNames(ctx).length === 1)
-    throw refusedError(`${node} is the only ${getNodeNoun(ctx)}, so nobody has a copy of its data.`, restore)
-  const voters = listVoters(ctx)
+    throw refusedError(`${node} is the only ${getMasterOrMemberNoun(ctx)}, so nobody has a copy of its data.`, restore)
+  const voters = listZookeeperVoters(ctx)
   if (voters.filter(name => name !== node).length < getQuorumSize(voters.length))
     throw refusedError(`ZooKeeper on ${node} can't be rebuilt: without it, the others have no quorum.`, restore)
 }
@@ -71,14 +71,14 @@ async function describeDifference(
   node: NodeName,
   others: readonly NodeName[],
 ): Promise<string | undefined> {
-  const obstacle = await findBlockingDisagreement(ctx, node, others, 'rebuild')
+  const obstacle = await findDataMismatchBlockingRestart(ctx, node, others, 'rebuild')
   if (obstacle)
     throw refusedError(
       `ZooKeeper on ${node} can't be rebuilt while the others disagree: ${formatDisagreement(obstacle)}.`,
       suggestDisagreementFix(obstacle, obstacle.leader),
     )
-  const compared = await compareMembers(ctx, [...others, node].toSorted(compareNames))
-  return hasDisagreement(compared) ? formatDisagreement(compared) : undefined
+  const compared = await compareMemberCountsAndDigests(ctx, [...others, node].toSorted(compareNamesNaturally))
+  return hasDivergedMembers(compared) ? formatDisagreement(compared) : undefined
 }
 
 /** Seconds that a follower has to catch up before it counts as behind. */
@@ -99,6 +99,6 @@ const emptyLogKib = 65_536
  * tomorrow.
  */
 async function estimateRequiredKib(ctx: ClusterContext, leader: NodeName | undefined): Promise<number> {
-  const bytes = leader === undefined ? 0 : await getRestoreStrategy(ctx).estimateSnapshotBytes(ctx, leader)
+  const bytes = leader === undefined ? 0 : await getRestoreStrategyForClusterKind(ctx).estimateSnapshotBytes(ctx, leader)
   return 2 ** Math.ceil(Math.log2(emptyLogKib + (2 * bytes) / 1024))
 }

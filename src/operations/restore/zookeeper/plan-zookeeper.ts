@@ -1,38 +1,38 @@
 // Plans the restore of all of ZooKeeper.
 
-import { openPinnedObject } from '../../../backup/read/open-source.ts'
-import { pinFirstObjectOfKind } from '../../../backup/read/pinned-object.ts'
+import { openBackupObjectPinnedByDigest } from '../../../backup/read/open-source.ts'
+import { pinFirstBackupObjectOfKind } from '../../../backup/read/pinned-object.ts'
 import { refusedError } from '../../../base/errors.ts'
 import { mapParallel } from '../../../base/parallel.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { listMasterNames } from '../../../cluster/context/cluster-context.ts'
-import { getNodeNoun } from '../../../cluster/context/kind.ts'
+import { getMasterOrMemberNoun } from '../../../cluster/context/kind.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import type { ZookeeperDataFiles } from '../../../formats/zookeeper/data-files.ts'
-import { measureRestoreImage } from '../../../formats/zookeeper/image.ts'
-import { type InspectedZookeeperState, inspectZookeeperFiles } from '../../../formats/zookeeper/inspect.ts'
+import { measureRestoreSnapshot } from '../../../formats/zookeeper/image.ts'
+import { type InspectedZookeeperState, rebuildAndVerifyZookeeperTree } from '../../../formats/zookeeper/inspect.ts'
 import { openZookeeperArchive } from '../../../formats/zookeeper/open-archive.ts'
-import type { BackupSource } from '../../../plan/actions.ts'
-import { type RestorePlanner, rejectRestoreOptions } from '../options.ts'
-import { readCurrentTrees } from './current-tree.ts'
+import type { PinnedBackupObject } from '../../../plan/actions.ts'
+import { type RestorePlanner, rejectInapplicableRestoreOptions } from '../options.ts'
+import { readCurrentMemberZnodeTrees } from './current-tree.ts'
 import { countTreeRestoreChanges } from './differences.ts'
 import { previewZookeeperRestore } from './preview.ts'
 import { pickZnodeSample } from './sample.ts'
-import { findRestorePoint, type RestorePoint } from './state-at.ts'
-import { getRestoreStrategy } from './strategy.ts'
+import { readRestorePointFromLogs, type RestorePoint } from './state-at.ts'
+import { getRestoreStrategyForClusterKind } from './strategy.ts'
 
 export const planZookeeperRestore: RestorePlanner = async (ctx, backup, options) => {
-  rejectRestoreOptions(options, ['into', 'node'])
+  rejectInapplicableRestoreOptions(options, ['into', 'node'])
   const store = await ctx.store()
-  const { source, object } = pinFirstObjectOfKind(store.where, backup, 'zookeeper-files', options)
-  const target = await getRestoreStrategy(ctx).createTarget(ctx, backup, object.content, options.identity)
-  const { plain } = await openPinnedObject(ctx, source)
+  const { source, object } = pinFirstBackupObjectOfKind(store.where, backup, 'zookeeper-files', options)
+  const target = await getRestoreStrategyForClusterKind(ctx).createTarget(ctx, backup, object.content, options.identity)
+  const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
   const files = await openZookeeperArchive(plain)
-  const at = await findRestorePoint(files, options.at, object.content)
+  const at = await readRestorePointFromLogs(files, options.at, object.content)
   const proven = await readExactState(files, at, source)
   const masters = listMasterNames(ctx)
-  const { trees, ...ofMembers } = await readCurrentTrees(ctx)
-  const { leftOut, kib: room } = await measureRestoreImage(proven.state)
+  const { trees, ...ofMembers } = await readCurrentMemberZnodeTrees(ctx)
+  const { leftOut, kib: room } = await measureRestoreSnapshot(proven.state)
   const marks = target.marks(trees[0]?.serverVersion)
   const changes = await mapParallel(trees, 1, async ({ members, state }) => ({
     members,
@@ -59,7 +59,7 @@ export const planZookeeperRestore: RestorePlanner = async (ctx, backup, options)
       at,
       leftOut,
       marks,
-      node: getNodeNoun(ctx),
+      node: getMasterOrMemberNoun(ctx),
       consequences: target.notes,
       changes,
       ...ofMembers,
@@ -75,9 +75,9 @@ export const planZookeeperRestore: RestorePlanner = async (ctx, backup, options)
 async function readExactState(
   files: ZookeeperDataFiles,
   at: RestorePoint,
-  { backup, object }: BackupSource,
+  { backup, object }: PinnedBackupObject,
 ): Promise<InspectedZookeeperState> {
-  const found = await inspectZookeeperFiles(files, { upTo: at.zxid, fuzzEnd: at.fuzzEnd })
+  const found = await rebuildAndVerifyZookeeperTree(files, { upTo: at.zxid, fuzzEnd: at.fuzzEnd })
   if (found.claim === 'exact') return found
   const why = found.claim === 'none' ? found.reason : `it can be proven only up to ${formatHex(found.zxid)}`
   throw refusedError(`The state at ${formatHex(at.zxid)} can't be restored from ${object} of ${backup}: ${why}.`)

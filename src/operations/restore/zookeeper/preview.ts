@@ -3,9 +3,9 @@ import { formatFullList, formatShortList } from '../../../base/text/format-list.
 import { formatRoughDuration } from '../../../cli/progress/durations.ts'
 import { formatDuration } from '../../../cluster/config/duration.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
-import type { ImageZnodeCounts, SupportedZnodeKinds } from '../../../formats/zookeeper/image.ts'
+import type { RestoreSnapshotZnodeCounts, SupportedZnodeKinds } from '../../../formats/zookeeper/image.ts'
 import { omitFalse } from '../../../plan/builders.ts'
-import type { CountedPaths, TreeRestoreChanges } from './differences.ts'
+import type { PathCountWithExamples, TreeRestoreChanges } from './differences.ts'
 import type { RestorePoint } from './state-at.ts'
 
 export interface UnreadableMembers {
@@ -16,7 +16,7 @@ export interface UnreadableMembers {
 
 export interface ZookeeperRestorePreviewInput {
   readonly at: RestorePoint
-  readonly leftOut: ImageZnodeCounts
+  readonly leftOut: RestoreSnapshotZnodeCounts
   readonly marks: SupportedZnodeKinds
   /** The changes for each group of members with the same data. */
   readonly changes: readonly { readonly members: readonly string[]; readonly differences: TreeRestoreChanges }[]
@@ -74,7 +74,7 @@ function describeChanges({ created, set, deleted, instances }: TreeRestoreChange
   )
 }
 
-const formatCountedPaths = ({ count, first }: CountedPaths, done: string): string => {
+const formatCountedPaths = ({ count, first }: PathCountWithExamples, done: string): string => {
   if (count === 0) return `none ${done}`
   return `${count} ${done} (${formatShortList(first)}${count > first.length ? ', …' : ''})`
 }

@@ -2,7 +2,7 @@
 
 import { refusedError } from '../../../base/errors.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
-import { buildZookeeperLogsCommand, getNodeNoun, listVoters } from '../../../cluster/context/kind.ts'
+import { buildZookeeperLogsCommand, getMasterOrMemberNoun, listZookeeperVoters } from '../../../cluster/context/kind.ts'
 import {
   findQuorumProblemWithout,
   getQuorumSize,
@@ -14,7 +14,7 @@ import type { NodeName } from '../../../plan/types.ts'
 export const fullZookeeperRestoreCommand = 'dcosctl restore latest --only zookeeper'
 
 /** The `--accept` value that allows a rebuild while another member of a large ensemble is down too. */
-export const unhealthyMasterAcceptance = 'unhealthy-master'
+export const unhealthyMasterAcceptFlagValue = 'unhealthy-master'
 
 /**
  * Returns the other ZooKeeper members that are healthy, from which the rebuilt one copies its data.
@@ -26,7 +26,7 @@ export function findRebuildSources(
   members: readonly ZookeeperMemberStatus[],
   isAccepted: boolean,
 ): readonly NodeName[] {
-  const [word, voters] = [getNodeNoun(ctx), listVoters(ctx)]
+  const [word, voters] = [getMasterOrMemberNoun(ctx), listZookeeperVoters(ctx)]
   const look = `see why it is down:  ${buildZookeeperLogsCommand(ctx)}`
   const why = findQuorumProblemWithout(node, members)
   const others = members.filter(({ name }) => name !== node)
@@ -48,7 +48,7 @@ export function findRebuildSources(
   throw refusedError(
     `ZooKeeper is unhealthy on another ${word}, too: ${why}.`,
     `start it there first; ${look}`,
-    `or rebuild ${node} all the same:  --accept ${unhealthyMasterAcceptance} --reason '…'`,
+    `or rebuild ${node} all the same:  --accept ${unhealthyMasterAcceptFlagValue} --reason '…'`,
   )
 }
 

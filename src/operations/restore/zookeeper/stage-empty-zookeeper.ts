@@ -2,18 +2,18 @@
 
 import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
-import { type ImageFile, probeStagedImage, stageImage } from '../swap/stage-image.ts'
+import { type FileToStage, probeStagedDataOnMasters, stageDataOnMasters } from '../swap/stage-image.ts'
 
 const toStagingRequest = ({ node, room }: ActionOf<'lay-empty-zookeeper'>) =>
   ({ what: 'zookeeper', masters: [node], room, image: 'empty', epoch: undefined }) as const
 
 export const stageEmptyZookeeperHandler: ActionHandler<'lay-empty-zookeeper'> = {
-  probe: (action, ctx, stepContext) => probeStagedImage(ctx, toStagingRequest(action), stepContext),
+  probe: (action, ctx, stepContext) => probeStagedDataOnMasters(ctx, toStagingRequest(action), stepContext),
 
   async perform(action, ctx, stepContext) {
-    await stageImage(ctx, toStagingRequest(action), noFiles(), stepContext)
+    await stageDataOnMasters(ctx, toStagingRequest(action), noFiles(), stepContext)
     return `ready on ${action.node}`
   },
 }
 
-async function* noFiles(): AsyncGenerator<ImageFile> {}
+async function* noFiles(): AsyncGenerator<FileToStage> {}

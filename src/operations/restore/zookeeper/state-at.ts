@@ -20,9 +20,9 @@ export interface RestorePoint {
 
 /**
  * Reads the backup's logs to resolve `--at`.
- * @throws the same errors as `chooseRestorePoint`
+ * @throws the same errors as `chooseRestorePointInTimeline`
  */
-export async function findRestorePoint(
+export async function readRestorePointFromLogs(
   files: ZookeeperDataFiles,
   asked: RestoreOptions['at'],
   content: ObjectContentOfKind<'zookeeper-files'>,
@@ -32,14 +32,14 @@ export async function findRestorePoint(
     upTo: asked && 'zxid' in asked ? asked.zxid : undefined,
     moment: asked && 'time' in asked ? asked.time.getTime() : undefined,
   })
-  return chooseRestorePoint(asked, content, moments)
+  return chooseRestorePointInTimeline(asked, content, moments)
 }
 
 /**
  * Resolves `--at` against the backup's range of states.
  * @throws DcosctlError REFUSED naming the possible range, or both states if a clock was set back
  */
-export function chooseRestorePoint(
+export function chooseRestorePointInTimeline(
   asked: RestoreOptions['at'],
   { exactAt, fuzzEnd }: Pick<ObjectContentOfKind<'zookeeper-files'>, 'exactAt' | 'fuzzEnd'>,
   moments: TransactionTimeline,

@@ -1,6 +1,6 @@
 // The parts of restoring and rebuilding ZooKeeper that depend on the kind of cluster.
 
-import type { buildZookeeperRebuildPlan } from '../../../../runbooks/rebuild-zookeeper.ts'
+import type { buildMasterZookeeperRebuildPlan } from '../../../../runbooks/rebuild-zookeeper.ts'
 import type { RestoreZookeeperOptions } from '../../../../runbooks/restore-zookeeper.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import type { SupportedZnodeKinds } from '../../../formats/zookeeper/image.ts'
@@ -9,7 +9,7 @@ import type { NodeName } from '../../../plan/types.ts'
 import type { ObjectContentOfKind } from '../../../store/content.ts'
 import type { Manifest } from '../../../store/manifest.ts'
 
-export interface ZookeeperRestoreTarget {
+export interface RestoreNotesAndPlanBuilder {
   /**
    * Returns which special znode types (containers, TTL) the servers support.
    * @param running the servers' version, if one is serving
@@ -20,7 +20,7 @@ export interface ZookeeperRestoreTarget {
   runbook(options: Omit<RestoreZookeeperOptions, 'version'>): DcosPlan
 }
 
-export interface RestoreStrategy {
+export interface ClusterKindRestoreStrategy {
   /** The value of `--only` that messages give as an example. */
   readonly exampleScope: string
   /**
@@ -32,14 +32,14 @@ export interface RestoreStrategy {
     backup: Manifest,
     files: ObjectContentOfKind<'zookeeper-files'>,
     identity: string | undefined,
-  ): Promise<ZookeeperRestoreTarget>
+  ): Promise<RestoreNotesAndPlanBuilder>
   estimateSnapshotBytes(ctx: ClusterContext, leader: NodeName): Promise<number>
   /** Returns notes on how the node's server is started again after a rebuild. */
   describeRestart(ctx: ClusterContext, node: NodeName): readonly string[]
   /** Returns the plan that rebuilds ZooKeeper on one node. @throws DcosctlError REFUSED if the node is not ready */
   planRebuild(
     ctx: ClusterContext,
-    options: Omit<Parameters<typeof buildZookeeperRebuildPlan>[0], 'version'>,
+    options: Omit<Parameters<typeof buildMasterZookeeperRebuildPlan>[0], 'version'>,
   ): Promise<DcosPlan>
   /** Returns what is still wrong with a rebuilt server that is in the quorum. */
   findRejoinProblem(

@@ -4,7 +4,7 @@ import { usageError } from '../../../base/errors.ts'
 import { bootstrapHostName, type ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { parseKeyValues } from '../../../cluster/dcos/key-values.ts'
 import { runAsRootOnNode } from '../../../cluster/discovery/node.ts'
-import { hostPathSchema, runNameSchema, webUrlSchema } from '../../../plan/values.ts'
+import { bootstrapHostPathSchema, runNameSchema, webUrlSchema } from '../../../plan/values.ts'
 import { listBundlesScript } from './scripts.ts'
 
 export interface PreparedBundle {
@@ -43,7 +43,7 @@ export function getGenconfPath({ file }: ClusterContext): string {
  * @throws DcosctlError USAGE
  */
 export function validateBootstrapPath(path: string): string {
-  if (hostPathSchema.safeParse(path).success) return posix.resolve(path)
+  if (bootstrapHostPathSchema.safeParse(path).success) return posix.resolve(path)
   throw usageError(`${path} must be an absolute path on the bootstrap host, without spaces or special characters.`)
 }
 
@@ -52,7 +52,7 @@ export function validateBootstrapPath(path: string): string {
  * @throws the same errors as `runAsRootOnNode`
  */
 export async function listPreparedBundles(ctx: ClusterContext): Promise<readonly PreparedBundle[]> {
-  if (!hostPathSchema.safeParse(ctx.file.bootstrap?.genconf).success) return []
+  if (!bootstrapHostPathSchema.safeParse(ctx.file.bootstrap?.genconf).success) return []
   const genconf = getGenconfPath(ctx)
   return parseKeyValues(await runOnBootstrapHost(ctx, listBundlesScript, genconf))
     .said.filter(([name, url]) => runNameSchema.safeParse(name).success && webUrlSchema.safeParse(url).success)

@@ -7,7 +7,7 @@ import { parseKeyValues } from '../../../cluster/dcos/key-values.ts'
 import { runAsRootOnNode } from '../../../cluster/discovery/node.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import type { NodeName } from '../../../plan/types.ts'
-import { hostPathSchema } from '../../../plan/values.ts'
+import { bootstrapHostPathSchema } from '../../../plan/values.ts'
 
 interface ComparedScripts {
   /** Notes for the plan, one per changed or uncompared script. */
@@ -15,7 +15,7 @@ interface ComparedScripts {
   readonly pinned: NonNullable<ActionOf<'generate-bundle'>['scripts']>
 }
 
-export async function compareDetectScripts(
+export async function compareNodeDetectScriptsWithGenconf(
   ctx: ClusterContext,
   master: NodeName,
   genconf: string,
@@ -26,7 +26,7 @@ export async function compareDetectScripts(
     file: `${genconf}${script.source.slice('genconf'.length)}`,
   }))
   const scripts = all.filter(
-    ({ source, file }) => source.startsWith('genconf/') && hostPathSchema.safeParse(file).success,
+    ({ source, file }) => source.startsWith('genconf/') && bootstrapHostPathSchema.safeParse(file).success,
   )
   const hashOn = async (node: NodeName, args: readonly string[]) => {
     const options = { purpose: 'comparing ip-detect and its like', args, timeoutMs: 30_000 }

@@ -3,9 +3,9 @@ import { buildFinishUpgradePlan } from '../../../../runbooks/bundle.ts'
 import type { UpgradeOptions } from '../../../../runbooks/upgrade.ts'
 import { refusedError } from '../../../base/errors.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
-import { hashUpgradeScriptPackages } from '../../../cluster/dcos/upgrade-script.ts'
+import { hashUpgradeScriptPackageIds } from '../../../cluster/dcos/upgrade-script.ts'
 import { fetchNodeStatus } from '../../../cluster/discovery/node.ts'
-import type { UpgradeScript } from '../../../plan/actions.ts'
+import type { PinnedUpgradeScript } from '../../../plan/actions.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import type { ClusterFacts } from '../../../plan/facts/facts.ts'
 import { getGenconfPath, listPreparedBundles, type PreparedBundle, runOnBootstrapHost } from './bootstrap-host.ts'
@@ -30,7 +30,7 @@ export async function planUpgradeFinish(ctx: ClusterContext): Promise<DcosPlan> 
 export async function findBundleToServe(
   ctx: ClusterContext,
   { masters, agents }: ClusterFacts,
-  { url, from }: UpgradeScript,
+  { url, from }: PinnedUpgradeScript,
 ): Promise<Pick<UpgradeOptions, 'bundle'>> {
   const bundle = (await listPreparedBundles(ctx)).find(each => scriptPath(each.url) === scriptPath(url))
   const hasWork = [...masters, ...agents].some(({ version }) => version === from)
@@ -48,7 +48,7 @@ async function getVersionIfInstalled(
   { genconf, url }: PreparedBundle,
 ): Promise<string | undefined> {
   const script = await runOnBootstrapHost(ctx, '[ ! -e "$1" ] || cat "$1"', `${genconf}/serve/${scriptPath(url)}`)
-  const packages = hashUpgradeScriptPackages(script)
+  const packages = hashUpgradeScriptPackageIds(script)
   const masters = await Promise.all(listMasterNames(ctx).map(name => fetchNodeStatus(ctx, name)))
   return packages && masters.every(master => master.packages === packages) ? masters[0]?.version : undefined
 }

@@ -10,8 +10,8 @@ import {
   explainUnsafeSettingChange,
   listChangedSettings,
   parseDcosSettings,
-  runningConfigFile,
-  runningConfigScript,
+  installedConfigYamlPath,
+  readInstalledConfigYamlScript,
 } from '../../../cluster/dcos/config-yaml.ts'
 import { findHostUpgradeBlockers, findHostUpgradeWarnings } from '../../../cluster/dcos/host-compatibility.ts'
 import { freeDiskSpaceLimit } from '../../../cluster/dcos/host-problems.ts'
@@ -22,15 +22,15 @@ import { fetchHostFacts } from '../../../cluster/discovery/host-facts.ts'
 import { runAsRootOnNode } from '../../../cluster/discovery/node.ts'
 import { sampleAgents } from '../../../cluster/discovery/sample-agents.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
-import { compareNames } from '../../../plan/facts/ranks.ts'
+import { compareNamesNaturally } from '../../../plan/facts/ranks.ts'
 import { webUrlSchema } from '../../../plan/values.ts'
 import { sha256Hex } from '../../../store/bytes.ts'
-import { checkUpgradePath, createRiskAcceptor, type RiskAcceptor, type RiskFlags } from '../risks.ts'
+import { checkUpgradePath, createRiskAcceptanceChecker, type RiskAcceptanceChecker, type AcceptRiskFlagValues } from '../risks.ts'
 import { getGenconfPath, runOnBootstrapHost, validateBootstrapPath } from './bootstrap-host.ts'
-import { compareDetectScripts } from './compare-scripts.ts'
+import { compareNodeDetectScriptsWithGenconf } from './compare-scripts.ts'
 import { inspectBootstrapHostScript } from './scripts.ts'
 
-export interface UpgradePrepareFlags extends RiskFlags {
+export interface UpgradePrepareFlags extends AcceptRiskFlagValues {
   readonly to: string
   readonly installer: string
 }
@@ -46,7 +46,7 @@ export async function planUpgradePrepare(
 ): Promise<DcosPlan> {
   const { to } = flags
   const [genconf, installer] = [getGenconfPath(ctx), validateBootstrapPath(flags.installer)]
-  const accept = createRiskAcceptor(flags, by)
+  const accept = createRiskAcceptanceChecker(flags, by)
   const { cluster, masters, agents } = await discoverClusterWithAgents(ctx)
   const versions = [...masters, ...agents].flatMap(({ version }) => version ?? [])
   const [from = to, ...others] = new Set(versions.filter(version => version !== to))
@@ -65,17 +65,17 @@ export async function planUpgradePrepare(
   if (installed && variant && installed !== variant)
     throw refusedError(`${installer} installs ${variant} DC/OS, but ${cluster.name} runs ${installed} DC/OS.`)
 
-  const running = await askMaster(runningConfigScript)
+  const running = await askMaster(readInstalledConfigYamlScript)
   const settings = parseDcosSettings(config.toString(), `${genconf}/config.yaml`)
   if (!webUrlSchema.safeParse(settings.get('bootstrap_url')).success)
     throw refusedError(`bootstrap_url in ${genconf}/config.yaml must be an http or https URL: nodes download from it.`)
   const changed = listChangedSettings(parseDcosSettings(running, `The configuration on ${master.name}`), settings)
   const settingRisks = changed.flatMap(key => {
     const danger = explainUnsafeSettingChange(key)
-    const compare = `see what runs now:  dcosctl node exec ${master.name} -- cat ${runningConfigFile}`
+    const compare = `see what runs now:  dcosctl node exec ${master.name} -- cat ${installedConfigYamlPath}`
     return danger ? accept(`changed-${key}`, `config.yaml changes ${key}: ${danger}.`, compare) : []
   })
-  const scripts = await compareDetectScripts(ctx, master.name, genconf, settings)
+  const scripts = await compareNodeDetectScriptsWithGenconf(ctx, master.name, genconf, settings)
   const hosts = await checkHosts(ctx, to, settings, accept)
 
   return buildPrepareBundlePlan({
@@ -119,14 +119,14 @@ async function inspectBootstrapHost(ctx: ClusterContext, genconf: string, instal
   }
 }
 
-async function checkHosts(ctx: ClusterContext, to: string, settings: DcosSettings, accept: RiskAcceptor) {
+async function checkHosts(ctx: ClusterContext, to: string, settings: DcosSettings, accept: RiskAcceptanceChecker) {
   const { agents, rest } = await sampleAgents(ctx)
   const wants = {
     version: to,
-    ipv6: compareNames(to, '1.11') >= 0 && settings.get('enable_ipv6') !== false,
+    ipv6: compareNamesNaturally(to, '1.11') >= 0 && settings.get('enable_ipv6') !== false,
     room: ctx.file.checks.limits[freeDiskSpaceLimit.id] !== 0,
   }
-  const nodes = [...listMasterNames(ctx), ...agents.map(({ name }) => name).toSorted(compareNames)]
+  const nodes = [...listMasterNames(ctx), ...agents.map(({ name }) => name).toSorted(compareNamesNaturally)]
   const results = await mapParallel(nodes, maxParallelNodes, node =>
     fetchHostFacts(ctx, node).then(
       host => ({ node, obstacles: findHostUpgradeBlockers(host, wants), doubts: findHostUpgradeWarnings(host, to) }),

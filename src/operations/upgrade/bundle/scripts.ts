@@ -1,11 +1,11 @@
 // Shell scripts for the bootstrap host, based on dcos/dcos gen/build_deploy and dcos_installer. Next to genconf,
 // `genconf-bundles/RUN/` holds `url`, and the four entry files in `new/` and `old/`.
 
-import { rootFolderShellFunctions } from '../../../clients/ssh/other-user.ts'
+import { rootOnlyFolderShellFunctions } from '../../../clients/ssh/other-user.ts'
 import { shellQuote } from '../../../clients/ssh/quote.ts'
 import { atomicWriteShellFunctions } from '../../../clients/ssh/step-scripts.ts'
 import { hashScriptShellFunction } from '../../../cluster/dcos/detect-scripts.ts'
-import { keyValueShellFunction } from '../../../cluster/dcos/key-values.ts'
+import { printKeyValueShellFunction } from '../../../cluster/dcos/key-values.ts'
 import { bootstrapCaProgram } from '../../../cluster/dcos/programs.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 
@@ -18,7 +18,7 @@ const entryFiles = 'bootstrap.latest cluster-package-list.latest cluster-package
 /** The prologue of all scripts. `$1` is always the genconf folder. */
 const prologueScript = `genconf=$1 serve=$1/serve bundles=$1-bundles
 umask 022
-${rootFolderShellFunctions}${atomicWriteShellFunctions}
+${rootOnlyFolderShellFunctions}${atomicWriteShellFunctions}
 place() { mkdir -p "\${2%/*}"; cp "$1" "$2.part"; synced "$2.part"; mv -f "$2.part" "$2"; synced "\${2%/*}"; }
 digest() { sha256sum <"$1" | cut -d ' ' -f 1; }
 # refuseWritable LINES PATH...
@@ -51,7 +51,7 @@ refuseUnprotectable() {
 `
 
 /** Prints a path in genconf/serve that other users own or can write to, if there is one. */
-export const findUnprotectedFilesScript = `${prologueScript}${servedFileFunctions}
+export const findFilesWritableByOthersScript = `${prologueScript}${servedFileFunctions}
 find "$serve" \\( $otherOwner -o $writable \\) -print -quit
 `
 
@@ -59,7 +59,7 @@ find "$serve" \\( $otherOwner -o $writable \\) -print -quit
  * Removes group and other write permission from genconf/serve, level by level from the top. Once a folder is protected
  * nobody can replace its entries, so an entry can't change between its check and its chmod.
  */
-export const protectServedFilesScript = `${prologueScript}${servedFileFunctions}
+export const removeOthersWritePermissionScript = `${prologueScript}${servedFileFunctions}
 refuseWritable "$genconf"
 depth=0
 while :; do
@@ -76,7 +76,7 @@ done
  * Checks the bootstrap host and the installer `$2`. It never runs the installer: even `--version` would unpack it and
  * load it into Docker.
  */
-export const inspectBootstrapHostScript = `${prologueScript}${servedFileFunctions}${keyValueShellFunction}
+export const inspectBootstrapHostScript = `${prologueScript}${servedFileFunctions}${printKeyValueShellFunction}
 for file in "$2" "$genconf/config.yaml"; do [ -f "$file" ] || refuse "there is no file $file"; done
 [ -d "$serve" ] || refuse "there is no folder $serve"
 refuseUnprotectable
@@ -103,7 +103,7 @@ say config "$(base64 <"$genconf/config.yaml")"
  * Fails if other users can write to genconf or the installer `$2`. It is separate from `buildGenerateBundleScript`, because a
  * systemd unit doesn't know who used sudo.
  */
-export const rejectWritablePathsScript = `${prologueScript}refuseForeign "$2"`
+export const refusePathsWritableByOthersScript = `${prologueScript}refuseForeign "$2"`
 
 /**
  * Restarts the service that signs Exhibitor's certificates (Enterprise). Each installer call kills it, and restarts it
@@ -182,13 +182,13 @@ keep "$bundle/url" "$url"
 `
 
 /** Prints `NAME=URL` for each bundle. */
-export const listBundlesScript = `${keyValueShellFunction}
+export const listBundlesScript = `${printKeyValueShellFunction}
 for file in "$1"-bundles/*/url; do
   [ ! -f "$file" ] || say "$(basename "\${file%/url}")" "$(cat "$file")"
 done`
 
 /** Prints the entry files in genconf/serve, such as dcos_install.sh, that differ from those of bundle `$2`. */
-export const listChangedEntryFilesScript = `${prologueScript}
+export const listOutdatedServedFilesScript = `${prologueScript}
 bundle=$bundles/$2
 [ -f "$bundle/new/dcos_install.sh" ] || refuse "there is no bundle in $bundle"
 differing=$(for file in ${entryFiles}; do
@@ -200,7 +200,7 @@ echo $differing
 /**
  * Serves the entry files of bundle `$2`. Each is replaced atomically, so the script can be interrupted and run again.
  */
-export const replaceEntryFilesScript = `${listChangedEntryFilesScript}
+export const switchServedBundleScript = `${listOutdatedServedFilesScript}
 refuseForeign
 set -e
 exec 9<"$bundles"

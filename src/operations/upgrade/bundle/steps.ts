@@ -4,29 +4,29 @@ import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
 import { bootstrapHostName } from '../../../cluster/context/cluster-context.ts'
 import {
   describeScriptFailure,
-  formatLastOutput,
-  probeNodeScript,
-  runNodeScript,
+  formatLastScriptOutput,
+  probeNodeScriptState,
+  runOrReattachNodeScript,
 } from '../../../cluster/context/node-script.ts'
-import { runningConfigScript } from '../../../cluster/dcos/config-yaml.ts'
+import { readInstalledConfigYamlScript } from '../../../cluster/dcos/config-yaml.ts'
 import { fetchScriptViaNode, parseUpgradeScriptVersions } from '../../../cluster/dcos/upgrade-script.ts'
 import { runAsRootOnNode } from '../../../cluster/discovery/node.ts'
 import { listPreparedBundles, runOnBootstrapHost } from './bootstrap-host.ts'
 import {
   buildGenerateBundleScript,
-  findUnprotectedFilesScript,
-  listChangedEntryFilesScript,
-  protectServedFilesScript,
-  rejectWritablePathsScript,
-  replaceEntryFilesScript,
+  findFilesWritableByOthersScript,
+  listOutdatedServedFilesScript,
+  removeOthersWritePermissionScript,
+  refusePathsWritableByOthersScript,
+  switchServedBundleScript,
 } from './scripts.ts'
 
-export const protectServedFilesHandler: ActionHandler<'protect-served-files'> = {
+export const removeOthersWritePermissionHandler: ActionHandler<'protect-served-files'> = {
   probe: async ({ genconf }, ctx) =>
-    (await runOnBootstrapHost(ctx, findUnprotectedFilesScript, genconf)) ? 'absent' : 'in-place',
+    (await runOnBootstrapHost(ctx, findFilesWritableByOthersScript, genconf)) ? 'absent' : 'in-place',
 
   async perform({ genconf }, ctx) {
-    await runOnBootstrapHost(ctx, protectServedFilesScript, genconf)
+    await runOnBootstrapHost(ctx, removeOthersWritePermissionScript, genconf)
     return `other users can't write to ${genconf}/serve`
   },
 }
@@ -35,16 +35,16 @@ export const protectServedFilesHandler: ActionHandler<'protect-served-files'> = 
  * Saves the running configuration from a master, because config.yaml on the bootstrap host may already have been
  * edited.
  */
-export const keepConfigHandler: ActionHandler<'keep-config'> = {
+export const saveRunningConfigHandler: ActionHandler<'keep-config'> = {
   probe: async ({ genconf, name }, ctx) =>
     (await runOnBootstrapHost(ctx, '[ ! -e "$1" ] || echo there', `${genconf}/${name}`)) ? 'in-place' : 'absent',
 
   async perform({ master, genconf, name }, ctx) {
-    const text = await runAsRootOnNode(ctx, master, runningConfigScript, {
+    const text = await runAsRootOnNode(ctx, master, readInstalledConfigYamlScript, {
       purpose: 'reading its configuration',
       timeoutMs: 30_000,
     })
-    await runOnBootstrapHost(ctx, rejectWritablePathsScript, genconf, genconf)
+    await runOnBootstrapHost(ctx, refusePathsWritableByOthersScript, genconf, genconf)
     const host = await ctx.hosts.host(bootstrapHostName)
     await host.put(`${genconf}/${name}`, Buffer.from(text), { as: 'root', mode: 0o600 })
     return `${genconf}/${name}`
@@ -53,7 +53,7 @@ export const keepConfigHandler: ActionHandler<'keep-config'> = {
 
 export const generateBundleHandler: ActionHandler<'generate-bundle'> = {
   async probe(_action, ctx, stepContext) {
-    const { state } = await probeNodeScript(ctx, bootstrapHostName, stepContext)
+    const { state } = await probeNodeScriptState(ctx, bootstrapHostName, stepContext)
     if (state === 'unclear')
       throw refusedError('the installer of an earlier run is still running', 'wait a few minutes')
     return state === 'running' ? 'under-way' : 'absent'
@@ -61,15 +61,15 @@ export const generateBundleHandler: ActionHandler<'generate-bundle'> = {
 
   async perform(action, ctx, stepContext) {
     const { master, genconf, installer, from, to } = action
-    await runOnBootstrapHost(ctx, rejectWritablePathsScript, genconf, installer)
+    await runOnBootstrapHost(ctx, refusePathsWritableByOthersScript, genconf, installer)
     const script = buildGenerateBundleScript(action, stepContext.run)
-    const ended = await runNodeScript(ctx, { node: bootstrapHostName, script, says: 'installer' }, stepContext)
+    const ended = await runOrReattachNodeScript(ctx, { node: bootstrapHostName, script, says: 'installer' }, stepContext)
     const problems = ended.tail.flatMap(line => /^problem: (.*?)\.?$/.exec(line)?.[1] ?? [])
     if (problems.length > 0) throw refusedError(problems.join('; '), 'correct that on the bootstrap host')
     const url = (await listPreparedBundles(ctx)).find(({ name }) => name === stepContext.run)?.url
     if (!url)
       throw new OperationError(
-        `${describeScriptFailure('script', ended)}, and left no bundle.${formatLastOutput(ended)}`,
+        `${describeScriptFailure('script', ended)}, and left no bundle.${formatLastScriptOutput(ended)}`,
       )
 
     const advice = `Make sure that bootstrap_url in config.yaml leads to ${genconf}/serve`
@@ -82,10 +82,10 @@ export const generateBundleHandler: ActionHandler<'generate-bundle'> = {
   },
 }
 
-export const serveBundleHandler: ActionHandler<'serve-bundle'> = {
+export const serveBundleToNewNodesHandler: ActionHandler<'serve-bundle'> = {
   probe: async ({ genconf, bundle }, ctx) =>
-    (await runOnBootstrapHost(ctx, listChangedEntryFilesScript, genconf, bundle)).trim() ? 'absent' : 'in-place',
+    (await runOnBootstrapHost(ctx, listOutdatedServedFilesScript, genconf, bundle)).trim() ? 'absent' : 'in-place',
 
   perform: async ({ genconf, bundle }, ctx) =>
-    `exchanged ${(await runOnBootstrapHost(ctx, replaceEntryFilesScript, genconf, bundle)).trim()}`,
+    `exchanged ${(await runOnBootstrapHost(ctx, switchServedBundleScript, genconf, bundle)).trim()}`,
 }

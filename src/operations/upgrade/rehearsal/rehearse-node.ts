@@ -2,13 +2,13 @@
 import { errorMessage, OperationError } from '../../../base/errors.ts'
 import type { Host } from '../../../clients/ssh/host.ts'
 import { findRunningStep, getNodeStepState, removeNodeStep, startNodeStep } from '../../../clients/ssh/node-step.ts'
-import { getStepPaths } from '../../../clients/ssh/step-name.ts'
+import { getStepFoldersAndUnit } from '../../../clients/ssh/step-name.ts'
 import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
-import { describeScriptFailure, getNodeStepName, runNodeScript } from '../../../cluster/context/node-script.ts'
-import { withSeparateLogin } from '../../../cluster/context/separate-login.ts'
+import { describeScriptFailure, getNodeStepName, runOrReattachNodeScript } from '../../../cluster/context/node-script.ts'
+import { withSeparateSshConnection } from '../../../cluster/context/separate-login.ts'
 import { isRehearsalStep } from '../../../cluster/context/step-advice.ts'
-import { findStepProblem } from '../../../cluster/discovery/host-facts.ts'
+import { findWhyNodeCannotRunSteps } from '../../../cluster/discovery/host-facts.ts'
 import { fetchNodeStatus } from '../../../cluster/discovery/node.ts'
 import type { StepContext } from '../../../engine/ports.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
@@ -44,19 +44,19 @@ async function runAcrossReconnect(
   const { node } = action
   const name = getNodeStepName(ctx, node, stepContext)
   const script = buildRehearsalScript(action.script)
-  const problem = await findStepProblem(ctx, node)
+  const problem = await findWhyNodeCannotRunSteps(ctx, node)
   if (problem !== undefined) throw new OperationError(problem)
   await removeKilledRehearsal(await ctx.hosts.host(node))
-  await withSeparateLogin(ctx, node, host => startNodeStep(host, { ...name, script, token: stepContext.token }))
+  await withSeparateSshConnection(ctx, node, host => startNodeStep(host, { ...name, script, token: stepContext.token }))
 
   const host = await ctx.hosts.host(node)
   const { state } = await getNodeStepState(host, name)
   if (state !== 'running')
     throw new OperationError(`its step did not outlive the connection that started it (${state})`)
-  await host.put(`${getStepPaths(name).folder}/${reconnectedMarkerFile}`, new Uint8Array(), { as: 'root', mode: 0o600 })
+  await host.put(`${getStepFoldersAndUnit(name).folder}/${reconnectedMarkerFile}`, new Uint8Array(), { as: 'root', mode: 0o600 })
 
   const says = 'rehearsal script'
-  const ended = await runNodeScript(ctx, { node, script, says }, { ...stepContext, log: () => {} })
+  const ended = await runOrReattachNodeScript(ctx, { node, script, says }, { ...stepContext, log: () => {} })
   // Remove duplicate output lines, because each retry of curl prints the same one.
   const output = [...new Set(ended.tail)].join('; ')
   if (ended.state === 'ended' && ended.exit === 0) return output

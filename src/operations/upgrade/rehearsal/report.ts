@@ -1,7 +1,7 @@
 // Lists all problems that a rehearsal has found.
 import { DcosctlError } from '../../../base/errors.ts'
 import { formatCount, formatShortList } from '../../../base/text/format-list.ts'
-import { formatBulletPoints, textColumns, wrapText } from '../../../base/text/wrap.ts'
+import { formatBulletPoints, defaultWrapColumns, wrapText } from '../../../base/text/wrap.ts'
 import type { CommandReport } from '../../../cli/base-command.ts'
 import { visitParts } from '../../../engine/plan-parts.ts'
 import type { RunState } from '../../../engine/state.ts'
@@ -75,11 +75,11 @@ export interface RehearsalResult {
 export function reportRehearsal(state: RunState): CommandReport<RehearsalResult> {
   const { run, plan } = state
   const problems = findProblems(state)
-  const notes = plan.notes.flatMap(note => wrapText(note, textColumns))
+  const notes = plan.notes.flatMap(note => wrapText(note, defaultWrapColumns))
   if (state.status.is === 'finished') {
     const text = `The rehearsal found no problem on ${formatCount(state.steps.size, 'node')}. Run ${run}.`
     return {
-      text: [...wrapText(text, textColumns), ...notes].join('\n'),
+      text: [...wrapText(text, defaultWrapColumns), ...notes].join('\n'),
       json: { run, status: 'finished', problems },
       error: undefined,
     }

@@ -1,6 +1,6 @@
 // The script of a rehearsal: it tries everything that an upgrade needs on a node, without installing anything.
 import { packagesFolder } from '../../../cluster/dcos/upgrade-script.ts'
-import type { UpgradeScript } from '../../../plan/actions.ts'
+import type { PinnedUpgradeScript } from '../../../plan/actions.ts'
 import { buildUpgradeDownloadScript, downloadedScriptPath } from '../download-script.ts'
 
 /** A marker file in the step's folder. The step waits for it, which proves that the step outlives its connection. */
@@ -14,7 +14,7 @@ const unpackFactor = 5
  * Its space estimate follows pkgpanda, which skips installed packages, downloads one at a time to /tmp, and unpacks it
  * from there (dcos/dcos pkgpanda, requests_fetcher).
  */
-export const buildRehearsalScript = (script: UpgradeScript, packages = packagesFolder): string => `set -uf
+export const buildRehearsalScript = (script: PinnedUpgradeScript, packages = packagesFolder): string => `set -uf
 folder=\${0%/*}
 tries=300
 until [ -e "$folder/${reconnectedMarkerFile}" ]; do

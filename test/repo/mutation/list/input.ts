@@ -157,7 +157,7 @@ export const inputMutations: readonly Mutation[] = [
     name: 'input/stderr',
     rule: 'Control characters of others never reach stderr.',
     file: 'src/base/text/terminal.ts',
-    find: 'process.stderr.write(escapeControls(text))',
+    find: 'process.stderr.write(escapeControlCharacters(text))',
     replace: 'process.stderr.write(text)',
     tests: ['test/security/guards/terminal-output.test.ts'],
   },

@@ -113,7 +113,7 @@ export const trustMutations: readonly Mutation[] = [
     name: 'input/terminal',
     rule: 'Control characters of others never reach the terminal.',
     file: 'src/base/text/terminal.ts',
-    find: 'process.stdout.write(escapeControls(text))',
+    find: 'process.stdout.write(escapeControlCharacters(text))',
     replace: 'process.stdout.write(text)',
     tests: ['test/security/guards/terminal-output.test.ts'],
   },

@@ -6,12 +6,12 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { copyMissingBackups } from '../../../../src/backup/copy/copy.ts'
 import { buildBackupListReport } from '../../../../src/backup/copy/list.ts'
-import { verifyStores } from '../../../../src/backup/verify/verify-backups.ts'
-import { findBrokenRules } from '../../../../src/cluster/config/rules.ts'
+import { verifyBackupsInEveryStore } from '../../../../src/backup/verify/verify-backups.ts'
+import { findClusterFileRuleViolations } from '../../../../src/cluster/config/rules.ts'
 import { pruneStores } from '../../../../src/runs/backup/prune.ts'
 import { bytesToStream } from '../../../../src/store/bytes.ts'
 import { copyBackup } from '../../../../src/store/copy-backup.ts'
-import { recordBackupRemoval, wasBackupRemoved } from '../../../../src/store/removed.ts'
+import { recordBackupRemoval, wasBackupRemovedOnPurpose } from '../../../../src/store/removed.ts'
 import type { Store } from '../../../../src/store/store.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
@@ -75,7 +75,7 @@ test('verify finds a damaged copy, and advice leaves the good one alone', async 
   await copy()
   damage(offsite, third)
 
-  const { error } = await verifyStores(ctx, undefined, {
+  const { error } = await verifyBackupsInEveryStore(ctx, undefined, {
     level: 'stored',
     open: false,
     drill: false,
@@ -95,7 +95,7 @@ test('verify does not call a backup damaged that was never copied', async () => 
   const { ctx } = await twoStores()
   const flags = { level: 'stored', open: false, drill: false, all: false, 'no-record': true } as const
 
-  expect((await verifyStores(ctx, first, flags)).error).toMatchObject({
+  expect((await verifyBackupsInEveryStore(ctx, first, flags)).error).toMatchObject({
     exitCode: 3,
     message: `Store offsite: There is no copy of ${first}.`,
   })
@@ -136,7 +136,7 @@ test('a prune that deletes gives its decisions, too', async () => {
 
 test('a verification that 0.1 recorded is not said to be signed by a stranger', async () => {
   const { main, ctx } = await twoStores()
-  await verifyStores(ctx, third, { level: 'stored', open: false, drill: false, all: false, 'no-record': false })
+  await verifyBackupsInEveryStore(ctx, third, { level: 'stored', open: false, drill: false, all: false, 'no-record': false })
   const file = join(main.where, 'orchard/verified', `${third}.json`)
   writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, 'utf8')), signature: undefined }))
 
@@ -192,7 +192,7 @@ test.for([
 ] as const)('copies: %j %s', ([copies, says]) => {
   const { file } = fakeContext({ file: { store: { directory: '/srv/backups' }, encryption: 'none', copies } }).ctx
 
-  expect(findBrokenRules(file)).toMatchObject([{ says: expect.stringContaining(says) }])
+  expect(findClusterFileRuleViolations(file)).toMatchObject([{ says: expect.stringContaining(says) }])
 })
 
 test('a backup that was removed on purpose is no gap in the list, until it is copied back', async () => {
@@ -205,7 +205,7 @@ test('a backup that was removed on purpose is no gap in the list, until it is co
   expect(text).toContain(`Removed from main, but still in offsite: ${third}`)
   expect(text).not.toContain('fill the gap')
   await copy({ from: 'offsite' })
-  expect(await wasBackupRemoved(main, 'orchard', third)).toBe(false)
+  expect(await wasBackupRemovedOnPurpose(main, 'orchard', third)).toBe(false)
 })
 
 test('the advice for a damaged original names the store that has it intact', async () => {

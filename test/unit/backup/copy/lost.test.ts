@@ -3,7 +3,7 @@
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { buildBackupPlan } from '../../../../runbooks/backup.ts'
+import { buildOnlineBackupPlan } from '../../../../runbooks/backup.ts'
 import { copyMissingBackups } from '../../../../src/backup/copy/copy.ts'
 import { findAndDescribeLostBackups, findLostBackup } from '../../../../src/backup/copy/lost.ts'
 import { createJournal } from '../../../../src/engine/journal-file.ts'
@@ -90,7 +90,7 @@ test('the last backup of a released version is missed, but only in the store tha
   unmount(main)
   expect(await findLostBackup(ctx)).toBeUndefined()
   const options = { store: main, encryption: 'none', way: 'files' } as const
-  const plan = buildBackupPlan(factsOf({ masters: 1, agents: 0 }), options, { within: 1, every: 1, steady: 0 })
+  const plan = buildOnlineBackupPlan(factsOf({ masters: 1, agents: 0 }), options, { within: 1, every: 1, steady: 0 })
   const journal = await createJournal(join(state, 'runs', nameOn(20)), systemClock)
   await journal.append([
     { event: 'run-started', run: nameOn(20), plan, by: { user: 'a', host: 'b', pid: 1, token: 1 } },

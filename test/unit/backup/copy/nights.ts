@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { stringify } from 'yaml'
-import { buildBackupPlan } from '../../../../runbooks/backup.ts'
+import { buildOnlineBackupPlan } from '../../../../runbooks/backup.ts'
 import { listBackupsInStore } from '../../../../src/backup/copy/copy.ts'
 import { recordWrittenBackup } from '../../../../src/backup/copy/lost.ts'
 import { DcosctlError, errorMessage } from '../../../../src/base/errors.ts'
@@ -26,7 +26,7 @@ export const nameOn = (day: number): string => backupAt(`2026-11-${day}T02`)
 async function take(ctx: ClusterContext, day: number): Promise<RunResult> {
   const [run, store] = [nameOn(day), await ctx.store()]
   const options = { store: store.where, encryption: 'none', way: 'files' } as const
-  const plan = buildBackupPlan(factsOf({ masters: 1, agents: 0 }), options, { within: 1, every: 1, steady: 0 })
+  const plan = buildOnlineBackupPlan(factsOf({ masters: 1, agents: 0 }), options, { within: 1, every: 1, steady: 0 })
   const state = createInitialRunState({
     event: 'run-started',
     run,

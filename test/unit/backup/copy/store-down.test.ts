@@ -4,8 +4,8 @@ import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { copyMissingBackups } from '../../../../src/backup/copy/copy.ts'
-import { getStoreStates } from '../../../../src/backup/copy/store-states.ts'
-import { assessBackupLocation } from '../../../../src/health/backup-location.ts'
+import { getStoreHealthStatuses } from '../../../../src/backup/copy/store-states.ts'
+import { assessBackupStoreSafety } from '../../../../src/health/backup-location.ts'
 import { type Store, StoreError } from '../../../../src/store/store.ts'
 import { nameOn, site, takeAway } from './nights.ts'
 
@@ -28,12 +28,12 @@ test('the backup goes to the next store, exits with 3, and the next one fills th
   expect(metric('newest_good_timestamp_seconds', 'main')).toBe(secondsOn(20))
   expect(metric('newest_good_timestamp_seconds', 'offsite')).toBe(secondsOn(21))
   putBack()
-  expect(await getStoreStates(ctx)).toMatchObject([{ problem: { kind: 'behind' } }, { problem: null }])
+  expect(await getStoreHealthStatuses(ctx)).toMatchObject([{ problem: { kind: 'behind' } }, { problem: null }])
 
   expect(await night(22)).toMatchObject({ exit: 0 })
 
   expect(await names('main')).toEqual([20, 21, 22].map(nameOn))
-  expect(await getStoreStates(ctx)).toMatchObject([{ problem: null }, { problem: null }])
+  expect(await getStoreHealthStatuses(ctx)).toMatchObject([{ problem: null }, { problem: null }])
 })
 
 test('a main store that passes its test, and is full, costs no night either', async () => {
@@ -89,7 +89,7 @@ test('what a lifecycle rule or a person has removed from the main store does not
   for (const day of [20, 21, 22]) await night(day)
   rmSync(join(main, 'lab', nameOn(20)), { recursive: true })
   expect(type(`backup remove ${nameOn(22)} --reason test --confirm lab`)).toMatchObject({ status: 0 })
-  expect(await getStoreStates(ctx)).toMatchObject([{ problem: null }, { problem: null }])
+  expect(await getStoreHealthStatuses(ctx)).toMatchObject([{ problem: null }, { problem: null }])
   expect(JSON.parse(type('backup show latest --json').stdout)).toMatchObject({ backup: nameOn(21) })
 
   await night(23)
@@ -139,7 +139,7 @@ test('a second store that is gone is known to the metrics and the checks', async
 
   expect(metric('newest_good_timestamp_seconds', 'main')).toBe(secondsOn(21))
   expect(metric('newest_good_timestamp_seconds', 'offsite')).toBe(secondsOn(20))
-  await expect(assessBackupLocation(ctx)).rejects.toThrow(offsite)
+  await expect(assessBackupStoreSafety(ctx)).rejects.toThrow(offsite)
   expect(type('check backup-copied').stdout).toContain("Store offsite can't be read")
   expect(JSON.parse(type('status --json').stdout).stores.value).toMatchObject([
     { name: 'main', newest: { backup: nameOn(21) }, problem: null },

@@ -6,9 +6,9 @@ import {
   parseMarathonResources,
   parseMesosFlagResources,
   parseMetronomeResources,
-  parseRegistryResources,
+  parseMesosRegistryResources,
 } from '../../../../src/backup/diff/read-resources.ts'
-import { diffResources, findUncomparedKinds } from '../../../../src/backup/diff/resources.ts'
+import { diffResources, findResourceKindsOnOneSideOnly } from '../../../../src/backup/diff/resources.ts'
 
 const app = (id: string, more: object = {}) => ({
   id,
@@ -70,10 +70,10 @@ test('a maintenance schedule that was deleted is a difference', () => {
     machine_ids: hostnames.map(hostname => ({ hostname, ip: hostname })),
     unavailability: { start: { nanoseconds: 1797494435000000000 }, duration: { nanoseconds: 3600000000000 } },
   })
-  const before = parseRegistryResources({ schedules: [{ windows: [window('10.77.0.21'), window('10.77.0.22')] }] })
+  const before = parseMesosRegistryResources({ schedules: [{ windows: [window('10.77.0.21'), window('10.77.0.22')] }] })
 
   // As recorded: the registry keeps an empty schedule.
-  expect(diffResources(before, parseRegistryResources({ schedules: [{}] }))).toMatchObject([
+  expect(diffResources(before, parseMesosRegistryResources({ schedules: [{}] }))).toMatchObject([
     { kind: 'Machines under maintenance', name: '10.77.0.21', change: 'removed' },
     { kind: 'Machines under maintenance', name: '10.77.0.22', change: 'removed' },
   ])
@@ -94,9 +94,9 @@ test('of a real registry: agents, quotas, weights and minimum capabilities', () 
     weights: [{ info: { role: 'lab', weight: 9 } }],
     minimum_capabilities: [],
   }
-  const changes = diffResources(parseRegistryResources(recorded), parseRegistryResources(changed))
+  const changes = diffResources(parseMesosRegistryResources(recorded), parseMesosRegistryResources(changed))
 
-  expect(diffResources(parseRegistryResources(recorded), parseRegistryResources(recorded))).toEqual([])
+  expect(diffResources(parseMesosRegistryResources(recorded), parseMesosRegistryResources(recorded))).toEqual([])
   expect(changes.map(({ kind, change }) => `${change}: ${kind}`)).toEqual(
     expect.arrayContaining(['removed: Mesos agents', 'changed: Weights', 'removed: Minimum capabilities']),
   )
@@ -116,5 +116,5 @@ test('flags show their values, but for secrets; passwords in URLs are taken out'
 test('what only one side knows is no difference, and is named', () => {
   const jobs = parseMetronomeResources([{ id: 'nightly', run: {} }])
   expect(diffResources(jobs, [])).toEqual([])
-  expect(findUncomparedKinds(jobs, [])).toEqual(['Metronome jobs'])
+  expect(findResourceKindsOnOneSideOnly(jobs, [])).toEqual(['Metronome jobs'])
 })

@@ -10,7 +10,7 @@ import { Writable } from 'node:stream'
 import { gunzipSync, zstdCompressSync } from 'node:zlib'
 import { afterAll, expect, test } from 'vitest'
 import { z } from 'zod'
-import { type InspectFlags, inspectZookeeper } from '../../../../src/backup/inspect/zookeeper.ts'
+import { type InspectZookeeperFlags, inspectZookeeper } from '../../../../src/backup/inspect/zookeeper.ts'
 import { serializeManifest } from '../../../../src/store/manifest.ts'
 import {
   makeFolderWithBadLengthAndStrayLog,
@@ -38,7 +38,7 @@ function dcosctl(...args: readonly string[]) {
 }
 
 /** What the command does, without a process. */
-async function inspected(files: string, wanted: Partial<InspectFlags> = {}) {
+async function inspected(files: string, wanted: Partial<InspectZookeeperFlags> = {}) {
   let text = ''
   const out = new Writable({
     write(piece, _, done) {

@@ -6,10 +6,10 @@ import { buffer } from 'node:stream/consumers'
 import { gzipSync } from 'node:zlib'
 import { pack } from 'tar-stream'
 import { describe, expect, test } from 'vitest'
-import { readGenconfArchive } from '../../../../src/backup/objects/bootstrap-genconf.ts'
-import { readEtcdBackup } from '../../../../src/backup/objects/etcd.ts'
-import { readSqlDump } from '../../../../src/backup/objects/iam-database.ts'
-import { decodeBackupObject } from '../../../../src/backup/objects/sources.ts'
+import { validateGenconfArchive } from '../../../../src/backup/objects/bootstrap-genconf.ts'
+import { validateEtcdBackupArchive } from '../../../../src/backup/objects/etcd.ts'
+import { validateSqlDump } from '../../../../src/backup/objects/iam-database.ts'
+import { decodeAndValidateBackupObject } from '../../../../src/backup/objects/sources.ts'
 import fc from '../../../utils/fast-check.ts'
 import { contentOf } from '../../store/content-of.ts'
 
@@ -43,7 +43,7 @@ CREATE TABLE acls (
 
 ALTER TABLE acls ADD CONSTRAINT fk FOREIGN KEY (id) REFERENCES users (id);
 `
-  const read = (text: string, size?: number) => readSqlDump(streamed(Buffer.from(text), size))
+  const read = (text: string, size?: number) => validateSqlDump(streamed(Buffer.from(text), size))
 
   test('is counted by its tables, however it arrives', async () => {
     expect(await read(dump)).toEqual({ tables: 2 })
@@ -62,7 +62,7 @@ ALTER TABLE acls ADD CONSTRAINT fk FOREIGN KEY (id) REFERENCES users (id);
   })
 
   test('is refused where it is no text', async () => {
-    await expect(readSqlDump(streamed(Buffer.from([0x43, 0xff, 0xfe])))).rejects.toThrow()
+    await expect(validateSqlDump(streamed(Buffer.from([0x43, 0xff, 0xfe])))).rejects.toThrow()
   })
 })
 
@@ -72,7 +72,7 @@ describe('an archive of etcd', () => {
   const pages = Buffer.alloc(8192, 'page')
 
   test('is read to the digest that its snapshot carries', async () => {
-    expect(await readEtcdBackup(streamed(await archiveOf(snapshotOf(pages))))).toEqual({ snapshotBytes: 8192 })
+    expect(await validateEtcdBackupArchive(streamed(await archiveOf(snapshotOf(pages))))).toEqual({ snapshotBytes: 8192 })
   })
 
   test('with any one byte of its snapshot flipped is refused', async () => {
@@ -84,7 +84,7 @@ describe('an archive of etcd', () => {
         async (at, by) => {
           const damaged = Buffer.from(whole)
           damaged.writeUInt8((damaged.readUInt8(at) + by) % 256, at)
-          await expect(readEtcdBackup(streamed(await archiveOf(damaged), 65_536))).rejects.toThrow('digest')
+          await expect(validateEtcdBackupArchive(streamed(await archiveOf(damaged), 65_536))).rejects.toThrow('digest')
         },
       ),
       { numRuns: 30 },
@@ -95,15 +95,15 @@ describe('an archive of etcd', () => {
     const whole = await archiveOf(snapshotOf(pages))
     await fc.assert(
       fc.asyncProperty(fc.integer({ min: 0, max: whole.length - 1 }), async length => {
-        await expect(readEtcdBackup(streamed(whole.subarray(0, length)))).rejects.toThrow()
+        await expect(validateEtcdBackupArchive(streamed(whole.subarray(0, length)))).rejects.toThrow()
       }),
       { numRuns: 30 },
     )
   })
 
   test('without a snapshot, or with an empty one, is refused', async () => {
-    await expect(readEtcdBackup(streamed(await archiveOf(pages, 'other')))).rejects.toThrow('has no etcd_snapshot.db')
-    await expect(readEtcdBackup(streamed(await archiveOf(snapshotOf(Buffer.alloc(0)))))).rejects.toThrow('whole pages')
+    await expect(validateEtcdBackupArchive(streamed(await archiveOf(pages, 'other')))).rejects.toThrow('has no etcd_snapshot.db')
+    await expect(validateEtcdBackupArchive(streamed(await archiveOf(snapshotOf(Buffer.alloc(0)))))).rejects.toThrow('whole pages')
   })
 })
 
@@ -111,11 +111,11 @@ describe('an archive of genconf', () => {
   test('is counted by its files, and has a config.yaml', async () => {
     const whole = await tar({ './config.yaml': Buffer.from('a: b'), './ip-detect': Buffer.from('#!/bin/sh') })
 
-    expect(await readGenconfArchive(streamed(whole))).toBe(2)
-    await expect(readGenconfArchive(streamed(await tar({ './ip-detect': Buffer.from('') })))).rejects.toThrow(
+    expect(await validateGenconfArchive(streamed(whole))).toBe(2)
+    await expect(validateGenconfArchive(streamed(await tar({ './ip-detect': Buffer.from('') })))).rejects.toThrow(
       'config.yaml',
     )
-    await expect(readGenconfArchive(streamed(whole.subarray(0, 700)))).rejects.toThrow()
+    await expect(validateGenconfArchive(streamed(whole.subarray(0, 700)))).rejects.toThrow()
   })
 })
 
@@ -131,7 +131,7 @@ test('verify understands each by the same decoder', async () => {
   })
   const nothing = () => streamed(Buffer.from('nothing'))
 
-  await expect(decodeBackupObject(object('iam-database'), nothing())).rejects.toThrow('IAM')
-  await expect(decodeBackupObject(object('etcd'), nothing())).rejects.toThrow()
-  await expect(decodeBackupObject(object('bootstrap-genconf'), nothing())).rejects.toThrow()
+  await expect(decodeAndValidateBackupObject(object('iam-database'), nothing())).rejects.toThrow('IAM')
+  await expect(decodeAndValidateBackupObject(object('etcd'), nothing())).rejects.toThrow()
+  await expect(decodeAndValidateBackupObject(object('bootstrap-genconf'), nothing())).rejects.toThrow()
 })

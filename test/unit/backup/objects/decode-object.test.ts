@@ -5,8 +5,8 @@ import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { pack } from 'tar-stream'
 import { expect, test } from 'vitest'
-import { readNodeFiles } from '../../../../src/backup/objects/node-files.ts'
-import { decodeBackupObject } from '../../../../src/backup/objects/sources.ts'
+import { summarizeNodeFilesArchive } from '../../../../src/backup/objects/node-files.ts'
+import { decodeAndValidateBackupObject } from '../../../../src/backup/objects/sources.ts'
 import { bytesToStream } from '../../../../src/store/bytes.ts'
 import type { BackupObject } from '../../../../src/store/manifest.ts'
 import { contentOf } from '../../store/content-of.ts'
@@ -36,20 +36,20 @@ const clusterIdIn = async (text: string): Promise<Buffer> => {
 }
 
 test.for(kinds)('%s: a stream that fails at once, or later, ends in its own error', async kind => {
-  await expect(decodeBackupObject(object(kind), failing(Buffer.alloc(0)))).rejects.toThrow()
-  await expect(decodeBackupObject(object(kind), failing(await clusterIdIn('x')))).rejects.toThrow()
+  await expect(decodeAndValidateBackupObject(object(kind), failing(Buffer.alloc(0)))).rejects.toThrow()
+  await expect(decodeAndValidateBackupObject(object(kind), failing(await clusterIdIn('x')))).rejects.toThrow()
 })
 
 test.for(kinds)('%s: random bytes are no content', async kind => {
-  await expect(decodeBackupObject(object(kind), bytesToStream(randomBytes(5000)))).rejects.toThrow()
+  await expect(decodeAndValidateBackupObject(object(kind), bytesToStream(randomBytes(5000)))).rejects.toThrow()
 })
 
 test('files of a node tell how many they are and whose', async () => {
-  expect(await readNodeFiles(Readable.from([await clusterIdIn('0b76\n')]))).toEqual({ files: 2, clusterId: '0b76' })
+  expect(await summarizeNodeFilesArchive(Readable.from([await clusterIdIn('0b76\n')]))).toEqual({ files: 2, clusterId: '0b76' })
 })
 
 test('files of a node that were cut off are not taken for whole', async () => {
   const whole = await clusterIdIn('0b76\n')
 
-  await expect(readNodeFiles(Readable.from([whole.subarray(0, 600)]))).rejects.toThrow('was cut off')
+  await expect(summarizeNodeFilesArchive(Readable.from([whole.subarray(0, 600)]))).rejects.toThrow('was cut off')
 })

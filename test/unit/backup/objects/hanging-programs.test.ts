@@ -7,7 +7,7 @@ import { afterEach, describe, expect, test, vi } from 'vitest'
 import { copyBackupObject } from '../../../../src/backup/create/copy-object.ts'
 import { ScriptFailedError } from '../../../../src/clients/ssh/errors.ts'
 import type { Host } from '../../../../src/clients/ssh/host.ts'
-import { nodeBase } from '../../../../src/clients/ssh/step-name.ts'
+import { dcosctlDataDirOnNode } from '../../../../src/clients/ssh/step-name.ts'
 import { diagnoseEtcdScript } from '../../../../src/cluster/dcos/programs.ts'
 import { createBackupWriter } from '../../../../src/store/backup-writer.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
@@ -27,7 +27,7 @@ function masters(faults: Readonly<Record<string, string>>, onExport = () => {}) 
       .replaceAll('/opt/mesosphere/bin', `${top}/${name}/bin`)
       .replaceAll('/var/lib/lab/faults', `${top}/${name}`)
       .replaceAll('/etc/lab/address', '/dev/null')
-      .replaceAll(nodeBase, `${top}/${name}/base`)
+      .replaceAll(dcosctlDataDirOnNode, `${top}/${name}/base`)
   const program = (name: string, file: string, text: string) =>
     writeFileSync(join(top, name, 'bin', file), inside(name, text), { mode: 0o755 })
 

@@ -1,10 +1,10 @@
 // When newer backups hold the damage, the last one without it is named, and kept.
 import { expect, test } from 'vitest'
-import { describeEarlierStates } from '../../../../src/backup/diff/earlier-states.ts'
+import { describeLastBackupsBeforeChange } from '../../../../src/backup/diff/earlier-states.ts'
 import { planPrune } from '../../../../src/backup/prune/plan.ts'
 import { deleteBackup } from '../../../../src/store/backup-folder.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
-import { recordRestore } from '../../../../src/store/restored.ts'
+import { recordBackupUsedForRestore } from '../../../../src/store/restored.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { backupAt, takeBackupAt } from '../../store/history.ts'
@@ -26,7 +26,7 @@ async function nights(...states: readonly Record<string, string>[]) {
 
 test('a backup that a restore has read is kept for 30 days, and its record goes with it', async () => {
   const { store, ctx, keptIn } = await nights({}, {}, {})
-  await recordRestore(store, 'orchard', night(0), 'marathon')
+  await recordBackupUsedForRestore(store, 'orchard', night(0), 'marathon')
 
   expect(await keptIn(29)).toMatchObject([
     { backup: night(0), because: expect.stringContaining('a restore has read it') },
@@ -55,9 +55,9 @@ test('each app has its own last backup before a change', async () => {
     { web: '42', new: '1' },
   )
 
-  expect((await describeEarlierStates(ctx, 'latest', { group: '/' }, undefined)).split('\n').slice(1)).toEqual([
+  expect((await describeLastBackupsBeforeChange(ctx, 'latest', { group: '/' }, undefined)).split('\n').slice(1)).toEqual([
     `  * /db: ${night(2)} (deleted since)`,
     `  * /web: ${night(1)} (changed since: cmd)`,
   ])
-  expect(await describeEarlierStates(ctx, 'latest', { group: '/new' }, undefined)).toBe('')
+  expect(await describeLastBackupsBeforeChange(ctx, 'latest', { group: '/new' }, undefined)).toBe('')
 })

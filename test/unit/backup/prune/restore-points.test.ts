@@ -5,10 +5,10 @@ import { join } from 'node:path'
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import { findMissingBackups, findMissingRestoreRecords } from '../../../../src/backup/copy/missing.ts'
 import { planPrune } from '../../../../src/backup/prune/plan.ts'
-import { getFailedReadBacks } from '../../../../src/backup/prune/read-back.ts'
+import { getBackupsThatFailedReadBack } from '../../../../src/backup/prune/read-back.ts'
 import { openSigningKeys } from '../../../../src/cluster/config/signing.ts'
 import { getBackupCatalog } from '../../../../src/cluster/discovery/newest-backup.ts'
-import { copyRestoreRecord, recordRestore } from '../../../../src/store/restored.ts'
+import { copyRestoreRecord, recordBackupUsedForRestore } from '../../../../src/store/restored.ts'
 import { memoryStore } from '../../../simulation/backups/memory-store.ts'
 import { dayMs, type Night, nightlyStore } from '../../../simulation/backups/nightly-store.ts'
 import { ownSigner } from '../../../utils/signing.ts'
@@ -42,7 +42,7 @@ describe('the read-back', () => {
     store.flip(zookeeperOf(flipped))
 
     expect(await prune(ctx)).toEqual([intact, flipped])
-    expect(getFailedReadBacks(ctx)).toEqual([
+    expect(getBackupsThatFailedReadBack(ctx)).toEqual([
       { backup: flipped, says: 'is damaged: zookeeper/files.tar.zst was changed' },
     ])
     expect(await (await getBackupCatalog(ctx)).get(flipped)).toMatchObject({
@@ -133,7 +133,7 @@ test('the backup before a new configuration is kept, although the version stays'
 test('copy brings what prune keeps beyond the rules, and the record of a restore with its time', async () => {
   const { take, store, ctx } = nightlyStore({ last: 1 })
   const [read, , beforeLoss, newest] = [take(), take(), take(), take({ apps: 0 })]
-  await recordRestore(store, 'orchard', read, 'marathon')
+  await recordBackupUsedForRestore(store, 'orchard', read, 'marathon')
   const restored = new Date()
   const offsite = memoryStore('/offsite')
   const inOffsite = async () => (await getBackupCatalog({ ...ctx, store: async () => offsite })).all()

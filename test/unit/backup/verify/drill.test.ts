@@ -4,16 +4,16 @@ import { createReadStream } from 'node:fs'
 import { join } from 'node:path'
 import { createGunzip } from 'node:zlib'
 import { expect, onTestFinished, test } from 'vitest'
-import { runRestoreDrill } from '../../../../src/backup/verify/drill.ts'
-import { prepareLocalDrill } from '../../../../src/backup/verify/drill-locally.ts'
+import { runTrialRestore } from '../../../../src/backup/verify/drill.ts'
+import { prepareLocalTrialRestore } from '../../../../src/backup/verify/drill-locally.ts'
 import type { ReplayedZookeeperFiles } from '../../../../src/backup/verify/open-zookeeper.ts'
-import { compareScratchServer } from '../../../../src/backup/verify/trial-restore/compare-server.ts'
+import { compareScratchZookeeperWithBackup } from '../../../../src/backup/verify/trial-restore/compare-server.ts'
 import { findLocalZookeeperInstall } from '../../../../src/backup/verify/trial-restore/local-server.ts'
-import { pickScratchPort, waitUntilServing } from '../../../../src/backup/verify/trial-restore/scratch-server.ts'
+import { pickScratchPort, waitUntilScratchServerServes } from '../../../../src/backup/verify/trial-restore/scratch-server.ts'
 import { openBatchClient } from '../../../../src/clients/zookeeper/batch/client.ts'
 import { opCodes } from '../../../../src/clients/zookeeper/batch/protocol.ts'
 import { zookeeperErrorCodes } from '../../../../src/clients/zookeeper/session/errors.ts'
-import { inspectZookeeperFiles } from '../../../../src/formats/zookeeper/inspect.ts'
+import { rebuildAndVerifyZookeeperTree } from '../../../../src/formats/zookeeper/inspect.ts'
 import { unpackZookeeperFiles } from '../../../../src/formats/zookeeper/unpack-files.ts'
 import { unless } from '../../../utils/needs.ts'
 import { ensembleUnavailable } from '../../clients/zookeeper/ensemble.ts'
@@ -27,7 +27,7 @@ async function opened(name: string): Promise<ReplayedZookeeperFiles> {
     createReadStream(join(fixtures, `${name}.tar.gz`)).pipe(createGunzip()),
     scratch(),
   )
-  const found = await inspectZookeeperFiles(files)
+  const found = await rebuildAndVerifyZookeeperTree(files)
   if (found.claim !== 'exact') throw new Error(`${name} is not exact`)
   const { zxid, state, transactions } = found
   return { files, zxid, fuzzEnd: zxid, znodes: state.totals.znodes, transactions }
@@ -39,7 +39,7 @@ test.for(['3.4.14-stopped', '3.4.14-quirks', '3.8.0-stopped'])(
   async name => {
     const backup = await opened(name)
 
-    const drilled = await runRestoreDrill(backup, await prepareLocalDrill(backup.files, undefined), () => {})
+    const drilled = await runTrialRestore(backup, await prepareLocalTrialRestore(backup.files, undefined), () => {})
 
     expect(drilled).toMatchObject({ differences: [], differing: 0, version: expect.stringMatching(/^3\.\d+\.\d+$/) })
     expect(drilled.problem).toBeUndefined()
@@ -49,11 +49,11 @@ test.for(['3.4.14-stopped', '3.4.14-quirks', '3.8.0-stopped'])(
 
 test('a server that serves something else is told apart, znode by znode', unless(ensembleUnavailable), async () => {
   const backup = await opened('3.4.14-small')
-  const place = await prepareLocalDrill(backup.files, undefined)
+  const place = await prepareLocalTrialRestore(backup.files, undefined)
   const server = await place.start({ port: pickScratchPort(), heapMb: 128 })
   onTestFinished(() => server.stop())
-  const { zxid } = await waitUntilServing(server, backup.files.bytes)
-  const found = await inspectZookeeperFiles(backup.files, { rules: '3.6' })
+  const { zxid } = await waitUntilScratchServerServes(server, backup.files.bytes)
+  const found = await rebuildAndVerifyZookeeperTree(backup.files, { rules: '3.6' })
   if (found.claim !== 'exact') throw new Error('not exact')
   const { state } = found
   const [one, other, third] = [...heldIn(state.tree.znodes).keys()].filter(key => key.split('/').length > 3)
@@ -67,7 +67,7 @@ test('a server that serves something else is told apart, znode by znode', unless
   changed(third, { mzxid: 7n })
   put(state.tree.znodes, '/surplus', surplus)
 
-  const compared = await compareScratchServer(await server.dial(), { state, zxid })
+  const compared = await compareScratchZookeeperWithBackup(await server.dial(), { state, zxid })
 
   const told = compared.differences.map(({ path, saw }) => `${path}: ${saw.split(' ')[0]}`)
   expect(told.toSorted()).toEqual([`${one}: data`, `${other}: ACL`, `${third}: mzxid`, '/surplus: znode'].toSorted())
@@ -77,10 +77,10 @@ test('a server that serves something else is told apart, znode by znode', unless
 
 test('others on the machine read no more from it than from the ensemble', unless(ensembleUnavailable), async () => {
   const backup = await opened('3.4.14-quirks')
-  const place = await prepareLocalDrill(backup.files, undefined)
+  const place = await prepareLocalTrialRestore(backup.files, undefined)
   const server = await place.start({ port: pickScratchPort(), heapMb: 128 })
   onTestFinished(() => server.stop())
-  await waitUntilServing(server, backup.files.bytes)
+  await waitUntilScratchServerServes(server, backup.files.bytes)
   const pipe = await openBatchClient({ dial: [{ name: 'scratch', connect: () => server.dial() }], timeoutMs: 30_000 })
   onTestFinished(() => pipe.close())
 

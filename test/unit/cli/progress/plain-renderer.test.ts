@@ -1,12 +1,12 @@
 // The lines of a run, for logs.
 import { expect, test } from 'vitest'
 import { createPlainRenderer } from '../../../../src/cli/progress/plain-renderer.ts'
-import { titleWithDetails } from '../../../../src/cli/progress/titles.ts'
-import type { TimedEvent } from '../../../../src/engine/events.ts'
+import { appendDetailsToTitle } from '../../../../src/cli/progress/titles.ts'
+import type { TimestampedRunEvent } from '../../../../src/engine/events.ts'
 import { planOf, recordedRun, recorder } from './recorded-run.ts'
 
 /** What a renderer writes of these events, after it was told what had passed. */
-function linesOf(told: readonly TimedEvent[], past: readonly TimedEvent[] = []): string {
+function linesOf(told: readonly TimestampedRunEvent[], past: readonly TimestampedRunEvent[] = []): string {
   let text = ''
   const renderer = createPlainRenderer(written => {
     text += written
@@ -65,11 +65,11 @@ test('a failed step says why, and an override who let what pass', () => {
 })
 
 test('what a title says already is not said again', () => {
-  expect(titleWithDetails('s3://x is writable', 's3://x is writable')).toBe('s3://x is writable')
-  expect(titleWithDetails('The backup was read back and verified', 'b1, 10 objects')).toBe(
+  expect(appendDetailsToTitle('s3://x is writable', 's3://x is writable')).toBe('s3://x is writable')
+  expect(appendDetailsToTitle('The backup was read back and verified', 'b1, 10 objects')).toBe(
     'The backup was read back and verified (b1, 10 objects)',
   )
-  expect(titleWithDetails('a10 is back', 'a1')).toBe('a10 is back (a1)')
+  expect(appendDetailsToTitle('a10 is back', 'a1')).toBe('a10 is back (a1)')
 })
 
 test('a node beside a line is not named twice, unless the sentence is about it', () => {

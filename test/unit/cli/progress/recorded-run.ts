@@ -1,7 +1,7 @@
 // One run as renderers hear it: an upgrade of 3 masters and 4 agents, paused by an agent that does not come back, resumed, finished.
 // Made in the order in which the engine tells such a run; `follow` accepts each event.
 import { buildUpgradePlan } from '../../../../runbooks/upgrade.ts'
-import type { RunEvent, RunProgressEvent, RunStop, TimedEvent } from '../../../../src/engine/events.ts'
+import type { RunEvent, RunProgressEvent, RunStopReason, TimestampedRunEvent } from '../../../../src/engine/events.ts'
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
 import type { CheckVerdict, NodeName, PartId } from '../../../../src/plan/types.ts'
 import { factsOf, optionsFor } from '../../runbooks/facts.ts'
@@ -18,7 +18,7 @@ export function planOf(agents: number, atMost = 2): DcosPlan {
 
 /** What a run told so far, and words for going on with it. */
 export function recorder(plan: DcosPlan) {
-  const told: TimedEvent[] = []
+  const told: TimestampedRunEvent[] = []
   let clock = began
   const emit = (event: RunEvent | RunProgressEvent): void => {
     told.push({ ...event, at: new Date(clock).toISOString() })
@@ -26,7 +26,7 @@ export function recorder(plan: DcosPlan) {
   const by = (pid: number) => ({ user: 'ann', host: 'desk', pid, token: pid })
 
   const recording = {
-    told: told as readonly TimedEvent[],
+    told: told as readonly TimestampedRunEvent[],
     emit,
     pass: (seconds: number): void => {
       clock += seconds * 1000
@@ -172,8 +172,8 @@ export function agentsUntilPause(it: Recording): void {
 }
 
 /** It did not come back. */
-export function stopAgent(it: Recording, node: string): RunStop {
-  const stop: RunStop = {
+export function stopAgent(it: Recording, node: string): RunStopReason {
+  const stop: RunStopReason = {
     part: `agents/${node}/agent-registered`,
     why: 'gate',
     reason: `the check "${node} is back in Mesos with its old id" did not pass within 10 min: ${node} is not registered (expected: active in Mesos)`,
@@ -203,7 +203,7 @@ function resumeAndFinish(it: Recording): void {
 }
 
 /** The whole run; `pausedAt`: how many events the first process told. */
-export function recordedRun(): { readonly told: readonly TimedEvent[]; readonly pausedAt: number; readonly end: Date } {
+export function recordedRun(): { readonly told: readonly TimestampedRunEvent[]; readonly pausedAt: number; readonly end: Date } {
   const it = recorder(planOf(4))
   it.start()
   preflight(it)

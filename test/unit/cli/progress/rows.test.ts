@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import type { ScreenRow } from '../../../../src/cli/progress/marks.ts'
 import { createProgressTracker } from '../../../../src/cli/progress/progress-tracker.ts'
-import { buildScreenContent } from '../../../../src/cli/progress/rows.ts'
+import { buildProgressScreenContent } from '../../../../src/cli/progress/rows.ts'
 import type { RunEvent, RunProgressEvent } from '../../../../src/engine/events.ts'
 import { note, plan, rolling, serves, stage, upgrade, whileStopped } from '../../engine/plans.ts'
 
@@ -24,7 +24,7 @@ const toy = plan(
 function screenAfter(...events: readonly (RunEvent | RunProgressEvent)[]): readonly string[] {
   const watching = createProgressTracker({ event: 'run-started', run: 'r1', plan: toy, by, at })
   for (const event of events) watching.handleEvent({ ...event, at })
-  const { rows, foot } = buildScreenContent(watching, 40, Date.parse(at) + 30_000)
+  const { rows, foot } = buildProgressScreenContent(watching, 40, Date.parse(at) + 30_000)
   return [...rows.flatMap(row => linesOf(row, '')), ...foot]
 }
 
@@ -189,7 +189,7 @@ test('after an optional step has failed, the next stage is the one under way', (
 
   watching.handleEvent({ event: 'step-failed', part: 'note/first', error: 'no ink', at })
 
-  expect(buildScreenContent(watching, 40, Date.parse(at)).rows.map(({ mark }) => mark)).toEqual([
+  expect(buildProgressScreenContent(watching, 40, Date.parse(at)).rows.map(({ mark }) => mark)).toEqual([
     'stopped',
     'under-way',
   ])

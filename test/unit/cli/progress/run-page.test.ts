@@ -1,33 +1,33 @@
 // The report of a run for a browser, from its events alone.
 import { expect, test } from 'vitest'
 import {
-  buildRunHistory,
-  createScaleWithoutPauses,
+  buildRunTimeline,
+  createTimeScaleWithoutPauses,
   type JournaledEvent,
 } from '../../../../src/cli/progress/run-history.ts'
-import { renderRunPage } from '../../../../src/cli/progress/run-page.ts'
-import type { TimedEvent } from '../../../../src/engine/events.ts'
+import { renderRunReportHtml } from '../../../../src/cli/progress/run-page.ts'
+import type { TimestampedRunEvent } from '../../../../src/engine/events.ts'
 import { replayRunEvents } from '../../../../src/engine/state.ts'
 import { pauseAtA2, planOf, recordedRun, recorder, upgradeAgents } from './recorded-run.ts'
 
-const journaled = (told: readonly TimedEvent[]): readonly JournaledEvent[] =>
+const journaled = (told: readonly TimestampedRunEvent[]): readonly JournaledEvent[] =>
   told.flatMap(event => {
     const { event: name } = event
     return name === 'said' || name === 'gate-asked' || name === 'waiting' || name === 'stopping' ? [] : [event]
   })
 
-function pageOf(told: readonly TimedEvent[], status: string): string {
+function pageOf(told: readonly TimestampedRunEvent[], status: string): string {
   const events = journaled(told)
   const state = replayRunEvents(events)
   if (!state) throw new Error('there are no events')
-  return renderRunPage(events, state, status)
+  return renderRunReportHtml(events, state, status)
 }
 
-function historyIn(told: readonly TimedEvent[]) {
+function historyIn(told: readonly TimestampedRunEvent[]) {
   const events = journaled(told)
   const [first] = events
   if (first?.event !== 'run-started') throw new Error('the run has not started')
-  return buildRunHistory(first, events)
+  return buildRunTimeline(first, events)
 }
 
 test('a pause is told with its reason and who continued, and takes no room on the time line', () => {
@@ -37,7 +37,7 @@ test('a pause is told with its reason and who continued, and takes no room on th
   expect(pauses).toMatchObject([{ stop: { why: 'gate' }, endedBy: 'ann on desk' }])
   expect([...tracks.keys()]).toEqual(expect.arrayContaining(['m1', 'm2', 'm3', 'a1', 'a2', 'a3', 'a4']))
   const from = Date.parse(told[0]?.at ?? '')
-  const { seconds } = createScaleWithoutPauses({ from, to: end.getTime() }, pauses)
+  const { seconds } = createTimeScaleWithoutPauses({ from, to: end.getTime() }, pauses)
   expect(seconds).toBe((end.getTime() - from) / 1000 - 3 * 3600)
 })
 

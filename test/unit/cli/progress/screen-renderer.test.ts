@@ -3,7 +3,7 @@
 
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { createScreenRenderer } from '../../../../src/cli/progress/screen-renderer.ts'
-import type { TimedEvent } from '../../../../src/engine/events.ts'
+import type { TimestampedRunEvent } from '../../../../src/engine/events.ts'
 import { countWork } from '../../../utils/count-work.ts'
 import { hangLimitMs } from '../../../utils/hang-limit.ts'
 import { type FakeTerminal, fakeTerminal } from './fake-terminal.ts'
@@ -34,8 +34,8 @@ const upgradeOf4Agents = () => {
 function screenOf(
   terminal: FakeTerminal,
   now: () => Date,
-  told: readonly TimedEvent[],
-  past: readonly TimedEvent[] = [],
+  told: readonly TimestampedRunEvent[],
+  past: readonly TimestampedRunEvent[] = [],
 ) {
   const renderer = createScreenRenderer(terminal.stream, { now, environment: {} })
   renderer.replay(past)

@@ -1,7 +1,7 @@
 // Writing to somebody who leaves.
 import { Writable } from 'node:stream'
 import { expect, test } from 'vitest'
-import { createSafeWriter } from '../../../../src/cli/progress/write-to.ts'
+import { createWriterIgnoringStreamErrors } from '../../../../src/cli/progress/write-to.ts'
 
 test('a reader who leaves ends the writing, not the process', async () => {
   const tried: string[] = []
@@ -12,7 +12,7 @@ test('a reader who leaves ends the writing, not the process', async () => {
       done(tried.length === 2 ? new Error('write EPIPE') : null)
     },
   })
-  const write = createSafeWriter(pipe)
+  const write = createWriterIgnoringStreamErrors(pipe)
 
   write('read')
   write('not read')

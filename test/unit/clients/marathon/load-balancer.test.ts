@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import type { HttpService } from '../../../../src/clients/http/service.ts'
 import {
   fetchHaproxyServers,
-  hasOldConnections,
+  hasOldHaproxyProcess,
   isHaproxyServerForTask,
 } from '../../../../src/clients/marathon/load-balancer.ts'
 import { haproxyStats } from '../../../lab/services/marathon-lb.ts'
@@ -42,8 +42,8 @@ test('a task is found by its host and its port, and not by another’s that begi
 })
 
 test('one that serves has two processes; more still have connections', async () => {
-  expect(await hasOldConnections(answering('9784 9662'))).toBe(false)
-  expect(await hasOldConnections(answering('10314 9784 9662'))).toBe(true)
+  expect(await hasOldHaproxyProcess(answering('9784 9662'))).toBe(false)
+  expect(await hasOldHaproxyProcess(answering('10314 9784 9662'))).toBe(true)
 })
 
 test.each([
@@ -52,5 +52,5 @@ test.each([
   ['', 503, '503'],
 ])('another answer is refused, not read as if nothing were there: %#', async (text, status, why) => {
   await expect(fetchHaproxyServers(answering(text, status))).rejects.toThrow(why)
-  await expect(hasOldConnections(answering(text, status))).rejects.toThrow(/Marathon-LB on a1 answered/)
+  await expect(hasOldHaproxyProcess(answering(text, status))).rejects.toThrow(/Marathon-LB on a1 answered/)
 })

@@ -3,9 +3,9 @@ import { describe, expect, test } from 'vitest'
 import {
   diffJobs,
   getJobSchedules,
-  getJobSpec,
-  isPartlyRestored,
-  jobDigests,
+  getJobWithoutSchedulesAndRuns,
+  isEachJobPartOldOrRestored,
+  hashJobAndSchedules,
 } from '../../../../src/clients/metronome/definition.ts'
 import { type MetronomeJob, metronomeJobsSchema } from '../../../../src/clients/metronome/metronome.ts'
 
@@ -68,7 +68,7 @@ test.each<object>([{ PROXY: '' }, { constructor: '' }, { kind: 'docker' }])('the
 })
 
 test('it is sent without schedules and history; a schedule without its next run', () => {
-  expect(Object.keys(getJobSpec(job())).toSorted()).toEqual(['description', 'id', 'labels', 'run'])
+  expect(Object.keys(getJobWithoutSchedulesAndRuns(job())).toSorted()).toEqual(['description', 'id', 'labels', 'run'])
   expect(getJobSchedules(job()).get('nightly')).not.toHaveProperty('nextRunAt')
 })
 
@@ -94,7 +94,7 @@ describe('what differs', () => {
 
 describe('a restore that was cut off', () => {
   const before = job({ run: { cmd: 'old', cpus: 0.1, mem: 32 }, schedules: [{ id: 'old', cron: '0 0 * * *' }] })
-  const was = jobDigests(before)
+  const was = hashJobAndSchedules(before)
 
   test.each([
     ['not begun', before],
@@ -102,13 +102,13 @@ describe('a restore that was cut off', () => {
     ['with its old schedule gone', { ...job(), schedules: [] }],
     ['all but done', job()],
   ])('is on its way: %s', (_, living) => {
-    expect(isPartlyRestored(living, written, was)).toBe(true)
+    expect(isEachJobPartOldOrRestored(living, written, was)).toBe(true)
   })
 
   test.each([
     ['its command', job({ run: { cmd: 'somebody', cpus: 0.1, mem: 32 } })],
     ['a schedule', job({ schedules: [{ id: 'nightly', cron: '0 9 * * *' }] })],
   ])('is not what somebody made of %s', (_, living) => {
-    expect(isPartlyRestored(living, written, was)).toBe(false)
+    expect(isEachJobPartOldOrRestored(living, written, was)).toBe(false)
   })
 })

@@ -6,7 +6,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { formatScriptFailureReason } from '../../../../src/clients/ssh/errors.ts'
-import { addFailureReporting, extractFailureReports } from '../../../../src/clients/ssh/failed-program.ts'
+import { instrumentScriptToNameFailedProgram, extractFailedProgramFromStderr } from '../../../../src/clients/ssh/failed-program.ts'
 import type { Host, HostPool } from '../../../../src/clients/ssh/host.ts'
 import { runScriptOrThrow } from '../../../../src/clients/ssh/run-or-throw.ts'
 import { parseShell } from '../../../../src/clients/ssh/shell-syntax.ts'
@@ -44,13 +44,13 @@ const named: readonly (readonly [script: string, program: string | undefined])[]
 describe.each(['/bin/dash', '/bin/bash'])('%s as sh', shell => {
   const run = (script: string) => {
     const { status, stdout, stderr } = spawnSync(shell, ['-c', script], { argv0: 'sh' })
-    const { rest, last } = extractFailureReports(stderr, token)
+    const { rest, last } = extractFailedProgramFromStderr(stderr, token)
     return { seen: { status, stdout: String(stdout), stderr: String(rest) }, program: last?.name }
   }
   const needs = unless(notInstalled([shell]))
 
   test.each(named)('%j names %s', needs, (script, program) => {
-    expect(run(addFailureReporting(script, token))).toEqual({ seen: run(script).seen, program })
+    expect(run(instrumentScriptToNameFailedProgram(script, token))).toEqual({ seen: run(script).seen, program })
   })
 
   test('no script changes its output or its exit', needs, () => {
@@ -79,14 +79,14 @@ describe.each(['/bin/dash', '/bin/bash'])('%s as sh', shell => {
     fc.assert(
       fc.property(fc.constantFrom('', 'set -e; '), list, (start, rest) => {
         expect(parseShell(start + rest)).toBeDefined()
-        expect(run(addFailureReporting(start + rest, token)).seen).toEqual(run(start + rest).seen)
+        expect(run(instrumentScriptToNameFailedProgram(start + rest, token)).seen).toEqual(run(start + rest).seen)
       }),
       { numRuns: 150 },
     )
   })
 
   test('a script whose connection is gone still cleans up', needs, () => {
-    const script = addFailureReporting('grep -q x /dev/null || { echo cleaned >&3; exit 1; }', token)
+    const script = instrumentScriptToNameFailedProgram('grep -q x /dev/null || { echo cleaned >&3; exit 1; }', token)
     const untilClosed = 'while (echo >&2); do sleep 0.01; done'
 
     expect(run(`{ (${untilClosed}; ${script}) 2>&1 | :; } 3>&1`).seen.stdout).toBe('cleaned\n')
@@ -103,7 +103,7 @@ test("dcosctl's own scripts are understood, and stay valid", async () => {
 
   expect(scripts.length).toBeGreaterThan(30)
   expect(scripts.filter(([, script]) => !parseShell(script)).map(([name]) => name)).toEqual([])
-  expect(scripts.filter(([, script]) => !isValid(addFailureReporting(script, token))).map(([name]) => name)).toEqual([])
+  expect(scripts.filter(([, script]) => !isValid(instrumentScriptToNameFailedProgram(script, token))).map(([name]) => name)).toEqual([])
 })
 
 describe('on the real sshd', unless(whyNoSshd), () => {

@@ -11,7 +11,7 @@ import { Secret } from '../../../../src/base/secret.ts'
 import {
   HostKeyChangedError,
   LoginRefusedError,
-  NodeAbortedError,
+  NodeOperationCancelledError,
   NodeTimeoutError,
   NodeUnreachableError,
   SshConnectionLostError,
@@ -212,7 +212,7 @@ test('a script that takes too long, prints too much or is called off ends with a
   ).rejects.toBeInstanceOf(TooMuchOutputError)
   await expect(
     m1.run('sleep 30', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs, signal }),
-  ).rejects.toBeInstanceOf(NodeAbortedError)
+  ).rejects.toBeInstanceOf(NodeOperationCancelledError)
   stopClock()
   const stdout = await m1.stream('echo once; sleep 30', { purpose: 'a test', as: 'login', idleTimeoutMs: 2_000 })
   await new Promise(resolve => stdout.once('readable', resolve))

@@ -2,10 +2,10 @@
 import { PassThrough } from 'node:stream'
 import type { Client } from 'ssh2'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { minProgressBytes, startDeadline } from '../../../../src/clients/ssh/deadline.ts'
+import { minBytesToExtendDeadline, startExtendableDeadline } from '../../../../src/clients/ssh/deadline.ts'
 import { NodeUnreachableError } from '../../../../src/clients/ssh/errors.ts'
 import { Heartbeat } from '../../../../src/clients/ssh/heartbeat.ts'
-import { defaultKeepalive } from '../../../../src/clients/ssh/hosts.ts'
+import { defaultLoginTimeoutAndKeepalive } from '../../../../src/clients/ssh/hosts.ts'
 
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
@@ -17,7 +17,7 @@ function peer(answersAfter?: number, carrier?: Heartbeat) {
   const answer = () => [callbacks.shift()?.(), socket.emit('data')]
   const ping = () => answersAfter !== undefined && setTimeout(answer, answersAfter)
   const client = { _callbacks: callbacks, _protocol: { ping } } as unknown as Client
-  const heartbeat = new Heartbeat(client, socket, defaultKeepalive, carrier)
+  const heartbeat = new Heartbeat(client, socket, defaultLoginTimeoutAndKeepalive, carrier)
   const gaveUp = vi.fn()
   heartbeat.start(gaveUp)
   return { socket, heartbeat, gaveUp }
@@ -49,8 +49,8 @@ test("a ping may wait behind other nodes' data on the line to the jump host", as
 
 test('progress extends a time limit, single bytes do not', async () => {
   const expire = vi.fn()
-  const deadline = startDeadline({ troubleSince: async () => undefined }, 1000, expire)
-  for (const bytes of [minProgressBytes, minProgressBytes, 1]) {
+  const deadline = startExtendableDeadline({ troubleSince: async () => undefined }, 1000, expire)
+  for (const bytes of [minBytesToExtendDeadline, minBytesToExtendDeadline, 1]) {
     await vi.advanceTimersByTimeAsync(900)
     deadline.moved(bytes)
   }
@@ -63,7 +63,7 @@ test('progress extends a time limit, single bytes do not', async () => {
 test('a line that keeps lagging ends the wait, and takes the blame', async () => {
   const trouble = new NodeUnreachableError('m1', { what: 'it stalls' })
   const expire = vi.fn()
-  startDeadline({ troubleSince: async () => trouble }, 1000, expire)
+  startExtendableDeadline({ troubleSince: async () => trouble }, 1000, expire)
 
   await vi.advanceTimersByTimeAsync(3001)
 

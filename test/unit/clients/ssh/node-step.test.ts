@@ -4,16 +4,16 @@
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest'
-import { FencedError, ScriptFailedError, StepBusyError } from '../../../../src/clients/ssh/errors.ts'
+import { StaleFencingTokenError, ScriptFailedError, AnotherStepRunningError } from '../../../../src/clients/ssh/errors.ts'
 import type { Host, HostPool } from '../../../../src/clients/ssh/host.ts'
 import {
   followNodeStep,
   getNodeStepState,
-  lookAtStepAndOthers,
+  getStepStateAndOtherRunningStep,
   startNodeStep,
 } from '../../../../src/clients/ssh/node-step.ts'
 import { shellQuote } from '../../../../src/clients/ssh/quote.ts'
-import { getStepPaths } from '../../../../src/clients/ssh/step-name.ts'
+import { getStepFoldersAndUnit } from '../../../../src/clients/ssh/step-name.ts'
 import { hangLimitMs } from '../../../utils/hang-limit.ts'
 import { unless } from '../../../utils/needs.ts'
 import { makeKey, temporaryFolder } from './keys.ts'
@@ -21,8 +21,8 @@ import { reach } from './reach.ts'
 import { type RealSshd, realSshd, whyNoSshd } from './real-sshd.ts'
 import { simulatedSystemd } from './simulated-systemd.ts'
 
-const otherRunningStep = async (...args: Parameters<typeof lookAtStepAndOthers>) =>
-  (await lookAtStepAndOthers(...args)).other
+const otherRunningStep = async (...args: Parameters<typeof getStepStateAndOtherRunningStep>) =>
+  (await getStepStateAndOtherRunningStep(...args)).other
 
 describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
   let folder: Awaited<ReturnType<typeof temporaryFolder>>
@@ -60,7 +60,7 @@ describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
   const follow = async (said: string[] = []) =>
     followNodeStep(() => hosts.host('m1'), name(), { log: line => said.push(line), giveUpAfterMs: hangLimitMs })
   const runsOf = async () =>
-    (await readFile(systemd.runs, 'utf8')).split('\n').filter(unit => unit === `${getStepPaths(name()).unit}.service`)
+    (await readFile(systemd.runs, 'utf8')).split('\n').filter(unit => unit === `${getStepFoldersAndUnit(name()).unit}.service`)
       .length
 
   test('is absent, then runs, then its exit and output are there', async () => {
@@ -86,7 +86,7 @@ describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
   test('is not begun again after it ended, not even when its unit is forgotten', async () => {
     await startNodeStep(m1, order('echo once'))
     await follow()
-    await m1.run(`systemctl stop ${getStepPaths(name()).unit}.service`, {
+    await m1.run(`systemctl stop ${getStepFoldersAndUnit(name()).unit}.service`, {
       purpose: 'a test',
       as: 'root',
       timeoutMs: hangLimitMs,
@@ -100,7 +100,7 @@ describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
   })
 
   test('may be started where somebody died right after claiming it', async () => {
-    await mkdir(getStepPaths(name()).folder, { recursive: true })
+    await mkdir(getStepFoldersAndUnit(name()).folder, { recursive: true })
 
     expect(await getNodeStepState(m1, name())).toEqual({ state: 'claimed' })
     expect(await startNodeStep(m1, order('echo begun after all'))).toMatchObject({ start: 'begun' })
@@ -108,7 +108,7 @@ describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
   })
 
   test('is lost, and not begun again, when the node booted while it was at work', async () => {
-    const { folder: memory } = getStepPaths(name())
+    const { folder: memory } = getStepFoldersAndUnit(name())
     await mkdir(memory, { recursive: true })
     await writeFile(join(memory, 'started'), 'another-boot none 5 1\n')
 
@@ -121,7 +121,7 @@ describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
     await follow()
     const later = { ...order('echo late', 6), part: 'masters/m1/other' }
 
-    await expect(startNodeStep(m1, later)).rejects.toBeInstanceOf(FencedError)
+    await expect(startNodeStep(m1, later)).rejects.toBeInstanceOf(StaleFencingTokenError)
     expect(await getNodeStepState(m1, { ...name(), part: later.part })).toEqual({ state: 'absent' })
     expect(await startNodeStep(m1, { ...later, token: 8 })).toMatchObject({ start: 'begun' })
   })
@@ -161,7 +161,7 @@ describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
     const gateOf = () => join(folder.path, `gate-${round}`)
     const forWhile = (): string =>
       `while [ -d ${shellQuote(base)} ] && [ ! -e ${shellQuote(gateOf())} ]; do sleep 0.05; done`
-    const unitFile = () => join(systemd.units, `${getStepPaths(name()).unit}.service`)
+    const unitFile = () => join(systemd.units, `${getStepFoldersAndUnit(name()).unit}.service`)
     const startNext = () => startNodeStep(m1, { ...next(), script: 'true', token: 6 })
 
     afterEach(() => writeFile(gateOf(), ''))
@@ -176,7 +176,7 @@ describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
 
     test('none is begun, and it is said which is at work since when', async () => {
       await atWork()
-      const { unit } = getStepPaths(name())
+      const { unit } = getStepFoldersAndUnit(name())
       const said = {
         run: name().run,
         part: name().part,
@@ -189,7 +189,7 @@ describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
       expect(await otherRunningStep(m1, next())).toEqual(said)
       expect(await otherRunningStep(m1, name())).toBeUndefined()
       const refused = await startNext().catch((error: unknown) => error)
-      expect(refused).toBeInstanceOf(StepBusyError)
+      expect(refused).toBeInstanceOf(AnotherStepRunningError)
       expect(refused).toMatchObject({
         atWork: said,
         message: expect.stringMatching(
@@ -210,7 +210,7 @@ describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
       await writeFile(unitFile(), 'deactivating stop-sigterm\n')
 
       expect(await startNodeStep(m1, order('true'))).toMatchObject({ start: 'found' })
-      await expect(startNext()).rejects.toBeInstanceOf(StepBusyError)
+      await expect(startNext()).rejects.toBeInstanceOf(AnotherStepRunningError)
     })
 
     test('of many that start at once, each for a run of its own, one begins', async () => {
@@ -219,7 +219,7 @@ describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
       )
 
       const refusals = starts.flatMap(start => (start.status === 'rejected' ? [start.reason] : []))
-      expect(refusals).toEqual([expect.any(StepBusyError), expect.any(StepBusyError)])
+      expect(refusals).toEqual([expect.any(AnotherStepRunningError), expect.any(AnotherStepRunningError)])
     })
 
     test.each([

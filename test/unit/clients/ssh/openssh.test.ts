@@ -12,7 +12,7 @@ import {
   HostKeyUnknownError,
   PortClosedError,
   SshConnectionLostError,
-  SshNotSupportedError,
+  UnsupportedSshSettingError,
 } from '../../../../src/clients/ssh/errors.ts'
 import type { Host, HostPool } from '../../../../src/clients/ssh/host.ts'
 import { shellQuote } from '../../../../src/clients/ssh/quote.ts'
@@ -290,7 +290,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
 
     const a = await configured.host('a')
     expect((await a.run('echo here', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })).stdout).toBe('here\n')
-    await expect(configured.host('b')).rejects.toBeInstanceOf(SshNotSupportedError)
+    await expect(configured.host('b')).rejects.toBeInstanceOf(UnsupportedSshSettingError)
     await expect(configured.host('b')).rejects.toThrow(/proxycommand/i)
     await configured.close()
     await own.remove()

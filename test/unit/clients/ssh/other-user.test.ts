@@ -12,7 +12,7 @@ import {
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { rootFolderShellFunctions, wrapScriptAsUser } from '../../../../src/clients/ssh/other-user.ts'
+import { rootOnlyFolderShellFunctions, wrapScriptAsUser } from '../../../../src/clients/ssh/other-user.ts'
 import { unless } from '../../../utils/needs.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
@@ -28,7 +28,7 @@ function run(script: string, { owner = '', args = [] }: { owner?: string; args?:
 }
 
 /** What others than root can write to, of this folder and all above it. */
-const foreign = (folder: string) => run(`${rootFolderShellFunctions}foreign "$1"`, { args: [folder] }).stdout.trim()
+const foreign = (folder: string) => run(`${rootOnlyFolderShellFunctions}foreign "$1"`, { args: [folder] }).stdout.trim()
 
 describe('root among folders of others', unless(why), () => {
   const unit = 'x.service'
@@ -88,14 +88,14 @@ describe('root among folders of others', unless(why), () => {
   test('root makes no folder of its own in one of others', () => {
     const theirs = scratch()
     chownSync(theirs, nobody, 0)
-    const { status } = run(`${rootFolderShellFunctions}rootsFolder "$1"`, { args: [join(theirs, 'dcosctl')] })
+    const { status } = run(`${rootOnlyFolderShellFunctions}rootsFolder "$1"`, { args: [join(theirs, 'dcosctl')] })
     expect(status).toBe(8)
     expect(existsSync(join(theirs, 'dcosctl'))).toBe(false)
   })
 
   test('only root can read its own folder', () => {
     const folder = join(scratch(), 'dcosctl')
-    run(`umask 022\n${rootFolderShellFunctions}rootsFolder "$1"`, { args: [folder] })
+    run(`umask 022\n${rootOnlyFolderShellFunctions}rootsFolder "$1"`, { args: [folder] })
     expect(statSync(folder).mode & 0o777).toBe(0o700)
   })
 

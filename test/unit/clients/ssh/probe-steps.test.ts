@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { chmod } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { probeNodeStepSupport } from '../../../../src/clients/ssh/node-step.ts'
+import { assertNodeCanRunSteps } from '../../../../src/clients/ssh/node-step.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { localShell } from './local-shell.ts'
 
@@ -15,7 +15,7 @@ async function hostWith(systemctl = systemd219) {
   const base = join(folder, 'lib/dcosctl')
   mkdirSync(join(folder, 'lib'))
   const host = await localShell(join(folder, 'bin'), { systemctl, 'systemd-run': 'exit 9', curl: 'exit 9' })
-  return { lib: join(folder, 'lib'), base, probe: () => probeNodeStepSupport(host, { base }) }
+  return { lib: join(folder, 'lib'), base, probe: () => assertNodeCanRunSteps(host, { base }) }
 }
 
 test('systemd 219 passes, and nothing is written', async () => {

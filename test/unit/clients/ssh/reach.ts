@@ -3,15 +3,15 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Secret } from '../../../../src/base/secret.ts'
-import type { KeepaliveOptions } from '../../../../src/clients/ssh/heartbeat.ts'
+import type { LoginTimeoutAndKeepalive } from '../../../../src/clients/ssh/heartbeat.ts'
 import type { Host, HostPool } from '../../../../src/clients/ssh/host.ts'
 import { createHostPool } from '../../../../src/clients/ssh/hosts.ts'
-import { knownHostsName } from '../../../../src/clients/ssh/known-hosts.ts'
+import { formatKnownHostsName } from '../../../../src/clients/ssh/known-hosts.ts'
 import type { NodeSshAddress } from '../../../../src/clients/ssh/route.ts'
 import { hangLimitMs } from '../../../utils/hang-limit.ts'
 import type { KeyPair } from './keys.ts'
 
-const patientPulse: KeepaliveOptions = {
+const patientPulse: LoginTimeoutAndKeepalive = {
   connectTimeoutMs: hangLimitMs,
   keepaliveIntervalMs: hangLimitMs,
   keepaliveMisses: 2,
@@ -27,7 +27,7 @@ export interface Reach {
   readonly user: string
   readonly identities: readonly string[]
   readonly agent?: string
-  readonly pulse?: Partial<KeepaliveOptions>
+  readonly pulse?: Partial<LoginTimeoutAndKeepalive>
   readonly sudoPassword?: Secret
   readonly config?: string
   readonly closeIdleAfterMs?: number
@@ -37,7 +37,7 @@ export interface Reach {
 export async function reach(how: Reach): Promise<HostPool> {
   const { folder, sudoPassword } = how
   const knownHosts = join(folder, 'known_hosts')
-  const lines = how.nodes.map(({ port, key }) => `${knownHostsName('127.0.0.1', port)} ${key.public}\n`)
+  const lines = how.nodes.map(({ port, key }) => `${formatKnownHostsName('127.0.0.1', port)} ${key.public}\n`)
   await writeFile(knownHosts, lines.join(''))
   const config = join(folder, 'config')
   await writeFile(config, how.config ?? '')

@@ -2,7 +2,7 @@
 // @module-tag slow
 
 import { describe, expect, test } from 'vitest'
-import { escapeUnitName, getStepPaths, unescapeUnitName } from '../../../../src/clients/ssh/step-name.ts'
+import { escapeUnitName, getStepFoldersAndUnit, unescapeUnitName } from '../../../../src/clients/ssh/step-name.ts'
 import { parseRunningStep, parseStepScriptOutput } from '../../../../src/clients/ssh/step-state.ts'
 import fc from '../../../utils/fast-check.ts'
 
@@ -74,7 +74,7 @@ test('an answer that is cut short is an error, not an absent step', () => {
 describe('another step at work is', () => {
   test.each([1_700_000_000, undefined])('named by its run and part, since %s', since => {
     const [run, part] = ['2026-11-20T020000Z-7f3a', 'nodes/a1/upgrade']
-    const { unit, folder, base } = getStepPaths({ run, part })
+    const { unit, folder, base } = getStepFoldersAndUnit({ run, part })
     const printed = `busy=${unit} ${folder.slice(base.length + 1)} ${since ?? ''}\n`
 
     expect(parseRunningStep(printed)).toEqual({ run, part, unit, since })
@@ -103,8 +103,8 @@ test('any part id comes back from its escaped name, which is safe for a folder a
 })
 
 test('different parts never share a folder or a unit', () => {
-  const one = getStepPaths({ run: 'r', part: 'a/b' })
-  const two = getStepPaths({ run: 'r', part: 'a_2fb' })
+  const one = getStepFoldersAndUnit({ run: 'r', part: 'a/b' })
+  const two = getStepFoldersAndUnit({ run: 'r', part: 'a_2fb' })
 
   expect(one).toEqual({
     base: '/var/lib/dcosctl',
@@ -113,5 +113,5 @@ test('different parts never share a folder or a unit', () => {
     unit: 'dcosctl-r-a_2fb',
   })
   expect(two.folder).not.toBe(one.folder)
-  expect(() => getStepPaths({ run: 'r', part: 'x'.repeat(300) })).toThrow('too long')
+  expect(() => getStepFoldersAndUnit({ run: 'r', part: 'x'.repeat(300) })).toThrow('too long')
 })

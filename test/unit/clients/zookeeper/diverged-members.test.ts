@@ -4,19 +4,19 @@ import { Readable } from 'node:stream'
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { planBackupByMethod } from '../../../../src/backup/create/backup-method.ts'
 import { takeBackupHandler } from '../../../../src/backup/create/take-backup.ts'
-import { openDiffSnapshot } from '../../../../src/backup/diff/opened-snapshot.ts'
+import { loadDiffSide } from '../../../../src/backup/diff/opened-snapshot.ts'
 import { openLiveDiffSource } from '../../../../src/backup/diff/sources.ts'
-import { decodeBackupObject } from '../../../../src/backup/objects/sources.ts'
+import { decodeAndValidateBackupObject } from '../../../../src/backup/objects/sources.ts'
 import * as zookeeperPipe from '../../../../src/cluster/discovery/zookeeper-batch-client.ts'
 import { buildZookeeperSessionOptions } from '../../../../src/cluster/discovery/zookeeper-session.ts'
 import { createInitialRunState } from '../../../../src/engine/state.ts'
 import { decodeZookeeperArchive } from '../../../../src/formats/zookeeper/decode-archive.ts'
-import { findSignsOfDivergence } from '../../../../src/formats/zookeeper/file-edges.ts'
+import { findSignsOfDivergenceFromLeader } from '../../../../src/formats/zookeeper/file-edges.ts'
 import { loadTreeLikeServer } from '../../../../src/formats/zookeeper/loaded-tree.ts'
 import { openFolderOrArchive } from '../../../../src/formats/zookeeper/open-files.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../../src/health/check.ts'
 import { planRestore } from '../../../../src/operations/restore/plan-restore.ts'
-import { readCurrentTrees } from '../../../../src/operations/restore/zookeeper/current-tree.ts'
+import { readCurrentMemberZnodeTrees } from '../../../../src/operations/restore/zookeeper/current-tree.ts'
 import { countTreeRestoreChanges } from '../../../../src/operations/restore/zookeeper/differences.ts'
 import { previewZookeeperRestore } from '../../../../src/operations/restore/zookeeper/preview.ts'
 import { formatPlan } from '../../../../src/plan/text.ts'
@@ -71,12 +71,12 @@ describe('the files of a member', () => {
   })
 
   test('show at their edges what is wrong', () => {
-    expect(findSignsOfDivergence(edgesOf(filesOf38()))).toBeUndefined()
-    expect(findSignsOfDivergence(edgesOf(filesOf38('snapshot.7db', 'snapshot.68e')))).toBeUndefined()
-    expect(findSignsOfDivergence(edgesOf(filesOf38('snapshot.7db', 'snapshot.68e', 'log.68f')))).toContain(
+    expect(findSignsOfDivergenceFromLeader(edgesOf(filesOf38()))).toBeUndefined()
+    expect(findSignsOfDivergenceFromLeader(edgesOf(filesOf38('snapshot.7db', 'snapshot.68e')))).toBeUndefined()
+    expect(findSignsOfDivergenceFromLeader(edgesOf(filesOf38('snapshot.7db', 'snapshot.68e', 'log.68f')))).toContain(
       '0x68e and 0x7dc',
     )
-    expect(findSignsOfDivergence(edgesOf(filesWithOtherData()))).toContain('tree digest')
+    expect(findSignsOfDivergenceFromLeader(edgesOf(filesWithOtherData()))).toContain('tree digest')
   })
 
   test('prove their digest while they stream by, from the first transaction on', async () => {
@@ -263,7 +263,7 @@ describe('a backup', () => {
     const live = await openLiveDiffSource(fake.ctx, new AbortController().signal)
     const objects = live.objects.filter(({ kind }) => kind === 'zookeeper-files')
 
-    const { zookeeper } = await openDiffSnapshot({ ...live, objects }, scratch(), () => {})
+    const { zookeeper } = await loadDiffSide({ ...live, objects }, scratch(), () => {})
 
     expect([copied.at(0) === 'm1', copied.at(-1), zookeeper?.zxid]).toEqual([false, 'm1', recordings['3.4.14']])
   })
@@ -294,8 +294,8 @@ describe('a backup', () => {
     const object = await take(fake)
 
     expect(object.content).toMatchObject({ from: 'm3', oddMembers: ['m2'] })
-    await expect(decodeBackupObject(object, Readable.from([copyOf(filesOf38())]))).resolves.toBeUndefined()
-    await expect(decodeBackupObject(object, Readable.from([copyOf(filesWithOtherData())]))).rejects.toThrow('digest')
+    await expect(decodeAndValidateBackupObject(object, Readable.from([copyOf(filesOf38())]))).resolves.toBeUndefined()
+    await expect(decodeAndValidateBackupObject(object, Readable.from([copyOf(filesWithOtherData())]))).rejects.toThrow('digest')
   })
 
   test('fails if every copy has a wrong digest', async () => {
@@ -320,7 +320,7 @@ test('the preview of a backup of the odd member shows what the others would lose
   const backup = await loadTreeLikeServer(await openFolderOrArchive(withLostLog()), recordings['3.4.14'])
   if (!('state' in backup)) throw new Error(backup.why)
 
-  const { trees, ...ofMembers } = await readCurrentTrees(fake.ctx)
+  const { trees, ...ofMembers } = await readCurrentMemberZnodeTrees(fake.ctx)
   const changes = await Promise.all(
     trees.map(async ({ members, state }) => ({
       members,

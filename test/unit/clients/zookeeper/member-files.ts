@@ -4,7 +4,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { adler32 } from '../../../../src/formats/zookeeper/adler32.ts'
-import { readFileEdgesScript } from '../../../../src/formats/zookeeper/file-edges.ts'
+import { printDataFileHeadsAndTailsScript } from '../../../../src/formats/zookeeper/file-edges.ts'
 import { zookeeperCopyScript } from '../../../../src/formats/zookeeper/hot-copy.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
@@ -17,7 +17,7 @@ export const copyOf = (root: string): Buffer =>
   execFileSync('sh', ['-c', zookeeperCopyScript, 'hot-copy', root], { maxBuffer: 1 << 26 })
 
 export const edgesOf = (root: string): string =>
-  execFileSync('sh', ['-c', readFileEdgesScript, 'edges', root], { encoding: 'utf8' })
+  execFileSync('sh', ['-c', printDataFileHeadsAndTailsScript, 'edges', root], { encoding: 'utf8' })
 
 /** The files of a healthy 3.8.0, in the folders of DC/OS. */
 export function filesOf38(...without: readonly string[]): string {
@@ -59,7 +59,7 @@ export function clusterWithFiles(
     })
     const { run } = node.host
     node.host.run = async (script, options) =>
-      script.includes(readFileEdgesScript) ? { exit: 0, stdout: edgesOf(root), stderr: '' } : run(script, options)
+      script.includes(printDataFileHeadsAndTailsScript) ? { exit: 0, stdout: edgesOf(root), stderr: '' } : run(script, options)
   }
   return { fake, copied }
 }

@@ -7,7 +7,7 @@ import { bech32 } from '@scure/base'
 import { generateHybridIdentity, generateIdentity, identityToRecipient } from 'age-encryption'
 import { expect, test } from 'vitest'
 import { findRecipientProblem } from '../../../../src/cluster/config/age-recipient.ts'
-import { loadDecrypter } from '../../../../src/cluster/config/identity-file.ts'
+import { loadAgeDecrypter } from '../../../../src/cluster/config/identity-file.ts'
 import { parseClusterFile } from '../../../../src/cluster/config/load.ts'
 import { readSecret } from '../../../../src/cluster/config/secret-source.ts'
 import { createAgeEncrypter } from '../../../../src/store/age.ts'
@@ -34,7 +34,7 @@ test.each([
   ['after a damaged key', `${older.slice(0, -1)}\n${newer}`, 'utf8'],
   ['written by PowerShell', `\ufeff${newer}\r\n`, 'utf16le'],
 ] as const)('an identity %s opens a backup', async (_how, content, encoding) => {
-  const decrypt = await loadDecrypter(fileWith(content, encoding))
+  const decrypt = await loadAgeDecrypter(fileWith(content, encoding))
 
   expect(await text(decrypt(createAgeEncrypter([recipient])(Readable.from([Buffer.from('data')]))))).toBe('data')
 })
@@ -44,7 +44,7 @@ test.each([
   ['is encrypted itself', 'age-encryption.org/v1\n-> scrypt'],
   ['needs a plugin', 'AGE-PLUGIN-YUBIKEY-1QQQ'],
 ])('an identity that %s is named as such, and not shown', async (why, content) => {
-  const { message } = await loadDecrypter(fileWith(content)).catch(error => error)
+  const { message } = await loadAgeDecrypter(fileWith(content)).catch(error => error)
 
   expect(message).toContain(why)
   expect(message).not.toContain(content)

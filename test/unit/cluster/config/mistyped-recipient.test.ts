@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { expect, test } from 'vitest'
 import { stringify } from 'yaml'
-import { planSafetyBackup } from '../../../../src/operations/frameworks/plan-cleanup.ts'
+import { planBackupBeforeFrameworkChange } from '../../../../src/operations/frameworks/plan-cleanup.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { factsOf } from '../../runbooks/facts.ts'
@@ -30,7 +30,7 @@ test.for(['backup', 'backup --plan', 'backup schedule --cron @daily --plan', 'up
 test('so do the commands for frameworks', async () => {
   const { ctx } = fakeContext({ file: { encryption } })
 
-  await expect(planSafetyBackup(ctx, factsOf({ masters: 3, agents: 0 }))).rejects.toMatchObject({ code: 'USAGE' })
+  await expect(planBackupBeforeFrameworkChange(ctx, factsOf({ masters: 3, agents: 0 }))).rejects.toMatchObject({ code: 'USAGE' })
 })
 
 test('others warn', () => {

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { chmodSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { agentSettingsScript, predictAgentSettings } from '../../../../src/cluster/dcos/agent-settings.ts'
+import { agentSettingsScript, predictAgentSettingsAfterRestart } from '../../../../src/cluster/dcos/agent-settings.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
 /** `shows`: what systemctl puts before the name of a file. */
@@ -18,7 +18,7 @@ function settingsIn(shows: string, ...texts: readonly string[]) {
   chmodSync(join(folder, 'systemctl'), 0o755)
   const env = { ...process.env, PATH: `${folder}:${process.env.PATH}` }
   const output = execFileSync('/bin/sh', { input: agentSettingsScript, encoding: 'utf8', env })
-  return Object.fromEntries(predictAgentSettings(output, false) ?? [])
+  return Object.fromEntries(predictAgentSettingsAfterRestart(output, false) ?? [])
 }
 
 test.each(['EnvironmentFile=', 'EnvironmentFiles='])('the last file that sets something wins (%s)', shows => {
@@ -37,12 +37,12 @@ test.each(['EnvironmentFile=', 'EnvironmentFiles='])('the last file that sets so
 })
 
 test('a node without such an agent says nothing', () => {
-  expect(predictAgentSettings('', false)).toBeUndefined()
+  expect(predictAgentSettingsAfterRestart('', false)).toBeUndefined()
 })
 
 test('an upgrade replaces /opt/mesosphere, and with it the attributes that somebody added there', () => {
   const said = (attributes: string, reinstalls: boolean) =>
-    predictAgentSettings(
+    predictAgentSettingsAfterRestart(
       `file=/opt/mesosphere/etc/mesos-slave-common\nMESOS_ATTRIBUTES=${attributes}\n`,
       reinstalls,
     )?.get('MESOS_ATTRIBUTES')
@@ -54,6 +54,6 @@ test('an upgrade replaces /opt/mesosphere, and with it the attributes that someb
 
 test('settings of the unit itself count, unless a file has others', () => {
   const unit = 'environment=GLOG_v=1 "MESOS_ATTRIBUTES=rack:r 1" MESOS_RESOURCES=cpus:4\n'
-  const settings = predictAgentSettings(`${unit}file=/etc/more\nMESOS_RESOURCES=cpus:8\n`, false)
+  const settings = predictAgentSettingsAfterRestart(`${unit}file=/etc/more\nMESOS_RESOURCES=cpus:8\n`, false)
   expect(Object.fromEntries(settings ?? [])).toEqual({ MESOS_ATTRIBUTES: 'rack:r 1', MESOS_RESOURCES: 'cpus:8' })
 })

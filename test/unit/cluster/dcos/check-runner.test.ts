@@ -1,6 +1,6 @@
 // What the check runner's answers mean: only checks that ran and passed are well.
 import { describe, expect, test } from 'vitest'
-import { hasDcosChecks, parseFailedDcosChecks } from '../../../../src/cluster/dcos/check-runner.ts'
+import { hasDcosCheckRunner, parseFailedDcosChecks } from '../../../../src/cluster/dcos/check-runner.ts'
 
 const passed = JSON.stringify({
   status: 0,
@@ -29,8 +29,8 @@ test('each failed check is named with its status and its words', () => {
 
 test('a release without checks has none that failed', () => {
   expect(parseFailedDcosChecks('runner=none\n')).toEqual([])
-  expect(hasDcosChecks('runner=none\n')).toBe(false)
-  expect(hasDcosChecks(`runner=dcos-diagnostics\n${said(passed)}`)).toBe(true)
+  expect(hasDcosCheckRunner('runner=none\n')).toBe(false)
+  expect(hasDcosCheckRunner(`runner=dcos-diagnostics\n${said(passed)}`)).toBe(true)
 })
 
 describe('what is not a pass, though nothing failed', () => {

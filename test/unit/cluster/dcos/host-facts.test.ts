@@ -1,7 +1,7 @@
 // What a node's host says of itself, as the script prints it on real ones.
 import { execFileSync } from 'node:child_process'
 import { describe, expect, test } from 'vitest'
-import { hostFactsScript, parseHostFacts } from '../../../../src/cluster/dcos/host-facts.ts'
+import { allHostFactsScript, parseHostFacts } from '../../../../src/cluster/dcos/host-facts.ts'
 import { listMissingHostRequirements } from '../../../../src/cluster/dcos/host-problems.ts'
 
 /** A certificate made for this test; the script turns line breaks into spaces. */
@@ -112,7 +112,7 @@ test('what a host does not tell is not known, and not taken for healthy', () => 
 })
 
 test('the script runs in a plain POSIX shell and ends well on a machine without DC/OS', () => {
-  const { disks, starts } = parseHostFacts(execFileSync('/bin/sh', { input: hostFactsScript, encoding: 'utf8' }))
+  const { disks, starts } = parseHostFacts(execFileSync('/bin/sh', { input: allHostFactsScript, encoding: 'utf8' }))
   expect(disks.find(({ folder }) => folder === '/')?.kib).toBeGreaterThan(0)
   expect(starts).toEqual({})
 })

@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
 import { nodeInventoryScript, parseNodeInventory } from '../../../../src/cluster/dcos/inventory.ts'
-import { hashInstallerPackages } from '../../../../src/cluster/dcos/package-list.ts'
+import { hashInstallerPackageIds } from '../../../../src/cluster/dcos/package-list.ts'
 import { hashPackageIds } from '../../../../src/cluster/dcos/upgrade-script.ts'
 import { buildLabPackages, buildPackageList } from '../../../lab/services/genconf.ts'
 import { installScript } from '../../../lab/services/install-script.ts'
@@ -39,7 +39,7 @@ test("the lab's dcos_install.sh names its packages by the id of a served list", 
   const list = buildPackageList(packages)
   const download = async (url: string) => (url === `http://bootstrap${list.path}` ? list.content : '')
 
-  const found = await hashInstallerPackages(await installScript({ ...spec, packages }), 'http://mirror/x.sh', download)
+  const found = await hashInstallerPackageIds(await installScript({ ...spec, packages }), 'http://mirror/x.sh', download)
 
   expect(found).toBe(hashPackageIds(packages.map(({ id }) => id)))
   expect(buildPackageList(await buildLabPackages(spec, { cluster_name: 'other' })).id).not.toBe(list.id)

@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { basicHostFactsScript, parseHostFacts } from '../../../../src/cluster/dcos/host-facts.ts'
+import { hostFactsForUpgradeScript, parseHostFacts } from '../../../../src/cluster/dcos/host-facts.ts'
 import { nodeStatusScript, parseNodeStatus } from '../../../../src/cluster/dcos/node.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { localShell } from '../../clients/ssh/local-shell.ts'
@@ -15,7 +15,7 @@ const dueAt = '2026-12-25T21:00:00.123Z'
 
 describe.each([
   ['at a login', nodeStatusScript, (output: string) => parseNodeStatus(output).reboots ?? []],
-  ['before an upgrade', basicHostFactsScript, (output: string) => parseHostFacts(output).reboots],
+  ['before an upgrade', hostFactsForUpgradeScript, (output: string) => parseHostFacts(output).reboots],
 ])('%s', (_, script, parse) => {
   async function findReboots(files: Readonly<Record<string, string>>, activeUnit = 'none') {
     const run = scratch()

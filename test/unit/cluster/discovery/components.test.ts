@@ -4,7 +4,7 @@ import { planBackupObjects } from '../../../../runbooks/backup.ts'
 import type { Host } from '../../../../src/clients/ssh/host.ts'
 import { bootstrapHostName, type ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
 import { inspectGenconfScript } from '../../../../src/cluster/dcos/components.ts'
-import { discoverComponents } from '../../../../src/cluster/discovery/components.ts'
+import { discoverComponentsToBackUp } from '../../../../src/cluster/discovery/components.ts'
 import { discoverCluster } from '../../../../src/cluster/discovery/discover.ts'
 import { type FakeMetronome, fakeMetronome, withServices } from '../../../utils/fake-apps.ts'
 import { fakeContext, type Size } from '../../../utils/fake-world.ts'
@@ -20,7 +20,7 @@ function setUp(size: Size = {}, metronome?: FakeMetronome) {
 }
 
 test('a cluster that has nothing of it lacks each by name, with why', async () => {
-  const { from, absent } = await discoverComponents(setUp().ctx, leads)
+  const { from, absent } = await discoverComponentsToBackUp(setUp().ctx, leads)
 
   expect(from).toEqual({})
   expect(absent).toEqual([
@@ -36,7 +36,7 @@ test('what is there is read from the right master: the database from a standby, 
   const { fake, ctx } = setUp({}, fakeMetronome())
   fake.node('m1').holds = ['metronome', 'iam-program', 'etcd-program']
 
-  const { from } = await discoverComponents(ctx, leads)
+  const { from } = await discoverComponentsToBackUp(ctx, leads)
 
   expect(from).toEqual({ metronome: 'm1', iam: 'm2', etcd: 'm1' })
 })
@@ -45,7 +45,7 @@ test('data without the program that copies it is told apart from none', async ()
   const { fake, ctx } = setUp()
   fake.node('m1').holds = ['iam-data', 'etcd-data']
 
-  const { absent } = await discoverComponents(ctx, leads)
+  const { absent } = await discoverComponentsToBackUp(ctx, leads)
 
   expect(absent).toContainEqual({
     what: 'IAM database',
@@ -57,7 +57,7 @@ test('a Metronome that nobody leads now is there all the same: the copy asks aga
   const { fake, ctx } = setUp()
   fake.node('m1').holds = ['metronome']
 
-  expect((await discoverComponents(ctx, leads)).from.metronome).toBe('m2')
+  expect((await discoverComponentsToBackUp(ctx, leads)).from.metronome).toBe('m2')
 })
 
 test('a survey tells it, and a backup copies it', async () => {
@@ -93,7 +93,7 @@ describe('genconf', () => {
   test('is copied without what the installer made, whose size is said', async () => {
     const ctx = withBootstrap(setUp({ file }).ctx, 'genconf=yes\nserve=1288490188\n')
 
-    const { from, absent } = await discoverComponents(ctx, leads)
+    const { from, absent } = await discoverComponentsToBackUp(ctx, leads)
 
     expect(from.genconf).toBe('bootstrap')
     expect(absent).toContainEqual({
@@ -105,7 +105,7 @@ describe('genconf', () => {
   test('with serve: true nothing of it is left out', async () => {
     const { ctx } = setUp({ file: { bootstrap: { ...file.bootstrap, serve: true } } })
 
-    const { absent } = await discoverComponents(withBootstrap(ctx, 'genconf=yes\nserve=99\n'), leads)
+    const { absent } = await discoverComponentsToBackUp(withBootstrap(ctx, 'genconf=yes\nserve=99\n'), leads)
 
     expect(absent.map(({ what }) => what)).not.toContain('bootstrap genconf/serve')
   })
@@ -113,6 +113,6 @@ describe('genconf', () => {
   test('that is not where the cluster file says is refused', async () => {
     const ctx = withBootstrap(setUp({ file }).ctx, 'genconf=no\nserve=0\n')
 
-    await expect(discoverComponents(ctx, leads)).rejects.toThrow('genconf is at /srv/genconf of the bootstrap host')
+    await expect(discoverComponentsToBackUp(ctx, leads)).rejects.toThrow('genconf is at /srv/genconf of the bootstrap host')
   })
 })

@@ -3,7 +3,7 @@ import { afterEach, describe, expect, test, vi } from 'vitest'
 import type { HttpRequest } from '../../../../src/clients/ssh/host.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
 import { discoverCluster, discoverClusterWithAgents } from '../../../../src/cluster/discovery/discover.ts'
-import { getFirstAnswer } from '../../../../src/cluster/discovery/first-that-answers.ts'
+import { queryNodesUntilOneAnswers } from '../../../../src/cluster/discovery/first-that-answers.ts'
 import { findLeadersByMaster } from '../../../../src/cluster/discovery/leaders.ts'
 import { findMarathonLeader } from '../../../../src/cluster/discovery/marathon.ts'
 import { getMasterHealth } from '../../../../src/cluster/discovery/master-health.ts'
@@ -246,9 +246,9 @@ test('the first that answers speaks; when none does, all reasons are said, each 
     return name
   }
 
-  expect(await getFirstAnswer(['m1', 'm2', 'm3'], ask)).toBe('m2')
+  expect(await queryNodesUntilOneAnswers(['m1', 'm2', 'm3'], ask)).toBe('m2')
   expect(asked).toEqual(['m1', 'm2'])
-  await expect(getFirstAnswer(['m1', 'm3'], ask)).rejects.toThrow(/^none of m1, m3 answers: down$/)
+  await expect(queryNodesUntilOneAnswers(['m1', 'm3'], ask)).rejects.toThrow(/^none of m1, m3 answers: down$/)
 })
 
 describe('masters that are down', () => {

@@ -5,7 +5,7 @@ import type { ClusterContext } from '../../../../src/cluster/context/cluster-con
 import { fetchNodeStatus } from '../../../../src/cluster/discovery/node.ts'
 import {
   createCachedRequest,
-  enableAnswerReuse,
+  enableLongerResponseCaching,
   invalidateRequestCache,
 } from '../../../../src/cluster/discovery/request-cache.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
@@ -77,6 +77,6 @@ test('only a look uses again what came late, and what a node said at the login',
     return [open.length, (await fetchNodeStatus({ ...ctx, atLogin }, 'm1')).version]
   }
 
-  expect(await askedTwice(enableAnswerReuse)).toEqual([1, 'at login'])
+  expect(await askedTwice(enableLongerResponseCaching)).toEqual([1, 'at login'])
   expect(await askedTwice(() => undefined)).toEqual([2, '2.1.1'])
 })

@@ -1,6 +1,6 @@
 // What `check` finds in an ensemble.
 import { expect, test } from 'vitest'
-import { describeKnownReleaseBug } from '../../../../src/cluster/ensemble/releases.ts'
+import { describeKnownDataLossBug } from '../../../../src/cluster/ensemble/releases.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../../src/health/check.ts'
 import { type FakeEnsemble, type FakeMember, fakeEnsemble, usualProcess } from './fake-ensemble.ts'
 
@@ -55,6 +55,6 @@ test.each([
   ['3.8.0', '3.8.6'],
   ['3.9.2', '3.9.5'],
 ])('%s is sent to %s, against which nothing is known', (bad, good) => {
-  expect(describeKnownReleaseBug(bad)).toContain(`go to ${good}`)
-  expect(describeKnownReleaseBug(good)).toBeUndefined()
+  expect(describeKnownDataLossBug(bad)).toContain(`go to ${good}`)
+  expect(describeKnownDataLossBug(good)).toBeUndefined()
 })

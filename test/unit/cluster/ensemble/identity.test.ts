@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest'
 import { getEnsembleMember } from '../../../../src/cluster/context/ensemble-kind.ts'
 import { verifyMemberIdentity } from '../../../../src/cluster/ensemble/identity.ts'
 import { parseProperties, parseZooCfgServers } from '../../../../src/formats/zookeeper/zoo-cfg.ts'
-import { matchesServerLine } from '../../../../src/operations/init/ensemble.ts'
+import { matchesZooCfgServerLine } from '../../../../src/operations/init/ensemble.ts'
 import { type FakeMember, fakeEnsemble, usualProcess } from './fake-ensemble.ts'
 
 async function logIn(...changes: readonly ((zk2: FakeMember) => unknown)[]): Promise<void> {
@@ -69,7 +69,7 @@ test('the settings of the running server count, unless another user runs it', as
 test('init takes no server of another ensemble on the same host for a member that is down', () => {
   const lines = (value: string) => parseZooCfgServers(parseProperties(`server.2=${value}`))
   const fits = (own: string) =>
-    lines('zk2:2888:3888').some(line => matchesServerLine(line, { myid: 2, servers: lines(own) }))
+    lines('zk2:2888:3888').some(line => matchesZooCfgServerLine(line, { myid: 2, servers: lines(own) }))
 
   expect(['0.0.0.0:2888:3888', '[::]:2888:3888', 'zk2:2889:3889'].map(fits)).toEqual([true, true, false])
 })

@@ -4,7 +4,7 @@ import { planBackupByMethod } from '../../../../src/backup/create/backup-method.
 import { parseClusterFile } from '../../../../src/cluster/config/load.ts'
 import { getEnsembleMember } from '../../../../src/cluster/context/ensemble-kind.ts'
 import { planRestore } from '../../../../src/operations/restore/plan-restore.ts'
-import { membersReadyCheck } from '../../../../src/operations/restore/zookeeper/members-ready.ts'
+import { membersReadyForRestoreCheck } from '../../../../src/operations/restore/zookeeper/members-ready.ts'
 import { formatPlan } from '../../../../src/plan/text.ts'
 import { fenced, page } from '../../../repo/manual/pages.ts'
 import { fakeEnsemble, usualProcess } from './fake-ensemble.ts'
@@ -41,7 +41,7 @@ test('a restore names every member that it could not stop, or not start again', 
   member(5).process = undefined
   const members = ctx.file.masters.map(({ name }) => name)
 
-  const { well, saw } = await membersReadyCheck(
+  const { well, saw } = await membersReadyForRestoreCheck(
     { ask: 'members-ready', members, room: 100 },
     ctx,
     new AbortController().signal,
@@ -66,7 +66,7 @@ test.each([
   Object.assign(getEnsembleMember(ctx, 'zk1'), { unit: undefined, start })
 
   expect(
-    await membersReadyCheck({ ask: 'members-ready', members: ['zk1'], room: 1 }, ctx, new AbortController().signal),
+    await membersReadyForRestoreCheck({ ask: 'members-ready', members: ['zk1'], room: 1 }, ctx, new AbortController().signal),
   ).toMatchObject({ well })
 })
 

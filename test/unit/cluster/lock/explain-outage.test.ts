@@ -1,7 +1,7 @@
 // What a command says that failed while an upgrade restarts masters.
 import { expect, test } from 'vitest'
 import { DcosctlError } from '../../../../src/base/errors.ts'
-import { toOperatorError } from '../../../../src/cli/operator-error.ts'
+import { toUserFacingError } from '../../../../src/cli/operator-error.ts'
 import { PortClosedError } from '../../../../src/clients/ssh/errors.ts'
 import { discoverCluster } from '../../../../src/cluster/discovery/discover.ts'
 import { explainOutageByActiveRun } from '../../../../src/cluster/lock/explain-outage.ts'
@@ -48,13 +48,13 @@ test.each([
   const fake = fakeContext()
   fake.node('m2').zookeeper = how
 
-  const error = await discoverCluster(fake.ctx).catch(toOperatorError)
+  const error = await discoverCluster(fake.ctx).catch(toUserFacingError)
 
   expect(error).toMatchObject({ code: 'REFUSED', message: says, next: ['see why:  dcosctl check zookeeper-quorum'] })
 })
 
 test('an error of a node always comes with a next step', () => {
-  expect(toOperatorError(closed)).toMatchObject({
+  expect(toUserFacingError(closed)).toMatchObject({
     message: closed.message,
     next: ['see what is wrong:  dcosctl check'],
   })

@@ -11,13 +11,13 @@ import { openLockSession } from '../../../../src/cluster/lock/session.ts'
 import { encodeLockRecord, lockZnodePaths } from '../../../../src/cluster/lock/zookeeper/format.ts'
 import { readLockState } from '../../../../src/cluster/lock/zookeeper/lock-state.ts'
 import { acquireZookeeperLock } from '../../../../src/cluster/lock/zookeeper/write-lock.ts'
-import type { PlanLock } from '../../../../src/plan/types.ts'
+import type { RequiredLockKind } from '../../../../src/plan/types.ts'
 import { loadRun } from '../../../../src/runs/find-run.ts'
-import { mesosMembership } from '../../../../src/runs/membership.ts'
+import { mesosAgentMembershipProvider } from '../../../../src/runs/membership.ts'
 import { buildRunReport } from '../../../../src/runs/report.ts'
 import { resumeRun } from '../../../../src/runs/resume.ts'
 import { startRun } from '../../../../src/runs/start.ts'
-import { createBusyGuard } from '../../../../src/runs/when-not-busy.ts'
+import { createNoActiveRunAssertion } from '../../../../src/runs/when-not-busy.ts'
 import { unless } from '../../../utils/needs.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { type Ensemble, ensembleUnavailable, startEnsemble } from '../../clients/zookeeper/ensemble.ts'
@@ -58,7 +58,7 @@ describe('a run that has finished', unless(ensembleUnavailable), () => {
     return { ...ctx, hosts: { ...ctx.hosts, host: async () => host } }
   }
 
-  const start = (ctx: ClusterContext, lock: PlanLock) =>
+  const start = (ctx: ClusterContext, lock: RequiredLockKind) =>
     startRun(ctx, planFor(ctx, { lock, onFailure: 'pause' }), { quiet: true })
   const lockedBy = async () => (await readLockState(session)).claim?.node.run
 
@@ -87,7 +87,7 @@ describe('a run that has finished', unless(ensembleUnavailable), () => {
 
   /** In the last thing that a run does before it finishes. */
   const atItsEnd = (effect: () => Promise<unknown>) =>
-    vi.spyOn(mesosMembership, 'findBehind').mockImplementationOnce(() => effect().then(() => []))
+    vi.spyOn(mesosAgentMembershipProvider, 'findBehind').mockImplementationOnce(() => effect().then(() => []))
 
   /** As after a restore whose process died between its two locks. */
   async function leaveLockOf(ctx: ClusterContext, host: (own: string) => string): Promise<string> {
@@ -104,7 +104,7 @@ describe('a run that has finished', unless(ensembleUnavailable), () => {
     return run
   }
 
-  test.each<PlanLock>(['changing', 'changing-without-zookeeper'])(
+  test.each<RequiredLockKind>(['changing', 'changing-without-zookeeper'])(
     'releases the lock "%s" although it has not noticed yet that its session is over',
     async lock => {
       const ctx = await openContext()
@@ -145,7 +145,7 @@ describe('a run that has finished', unless(ensembleUnavailable), () => {
     await leaveLockOf(ctx, () => 'laptop-b')
     vi.stubEnv('XDG_STATE_HOME', scratch())
 
-    await createBusyGuard(ctx)()
+    await createNoActiveRunAssertion(ctx)()
 
     expect(await lockedBy()).toBeUndefined()
   })
@@ -159,7 +159,7 @@ describe('a run that has finished', unless(ensembleUnavailable), () => {
         { set: lockZnodePaths.claim, data: encodeLockRecord({ ...claim.node, run: 'r2' }), version: -1 },
       ])
 
-    await expect(createBusyGuard(ctx)()).rejects.toMatchObject({ code: 'LOCKED' })
+    await expect(createNoActiveRunAssertion(ctx)()).rejects.toMatchObject({ code: 'LOCKED' })
     expect(await lockedBy()).toBe('r2')
   })
 

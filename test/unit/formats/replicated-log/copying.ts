@@ -9,7 +9,7 @@ import { pipeline } from 'node:stream/promises'
 import { setTimeout as pause } from 'node:timers/promises'
 import { extract } from 'tar-stream'
 import { onTestFinished } from 'vitest'
-import type { LogCheckResult } from '../../../../src/formats/replicated-log/archive.ts'
+import type { ReplicatedLogCheckResult } from '../../../../src/formats/replicated-log/archive.ts'
 import { buildLogCopyScript } from '../../../../src/formats/replicated-log/hot-copy.ts'
 import { hangLimitMs } from '../../../utils/hang-limit.ts'
 import { temporaryFolder } from './folders.ts'
@@ -89,7 +89,7 @@ export async function quietMaster(...logs: readonly string[]): Promise<string> {
 
 export const stages = (root: string) => readdirSync(root).filter(name => name.startsWith(prefix))
 
-export const soundLog = (verdict: LogCheckResult | undefined) => {
+export const soundLog = (verdict: ReplicatedLogCheckResult | undefined) => {
   if (!verdict?.sound) throw new Error(`not sound: ${JSON.stringify(verdict)}`)
   return verdict
 }

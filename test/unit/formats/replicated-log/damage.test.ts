@@ -6,7 +6,7 @@ import { maskedCrc32c } from '../../../../src/formats/leveldb/crc32c.ts'
 import { type LevelDbContents, type LevelDbFiles, readLevelDb } from '../../../../src/formats/leveldb/directory.ts'
 import { readLevelDbLog } from '../../../../src/formats/leveldb/log-file.ts'
 import { readLevelDbManifest } from '../../../../src/formats/leveldb/manifest.ts'
-import { LogDamageError } from '../../../../src/formats/replicated-log/damage.ts'
+import { ReplicatedLogDamageError } from '../../../../src/formats/replicated-log/damage.ts'
 import fc from '../../../utils/fast-check.ts'
 import { recordedLog } from './fixtures.ts'
 import { filesOf, temporaryFolder } from './folders.ts'
@@ -46,12 +46,12 @@ async function writtenDatabase(directory: string, compression: boolean): Promise
 const essential = (files: LevelDbFiles) =>
   [...files.keys()].filter(name => /^(CURRENT|MANIFEST-|\d+\.(ldb|log)$)/.test(name))
 
-function outcome(files: LevelDbFiles): { refused: LogDamageError } | { shown: string; torn: boolean } {
+function outcome(files: LevelDbFiles): { refused: ReplicatedLogDamageError } | { shown: string; torn: boolean } {
   try {
     const level = readLevelDb(files)
     return { shown: shown(level), torn: level.tornTails.length > 0 }
   } catch (error) {
-    if (error instanceof LogDamageError) return { refused: error }
+    if (error instanceof ReplicatedLogDamageError) return { refused: error }
     throw error
   }
 }

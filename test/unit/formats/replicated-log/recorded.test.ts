@@ -1,8 +1,8 @@
 // What our reader makes of directories that real Mesos masters wrote, held against what Mesos' own classes made of them.
 import { describe, expect, test } from 'vitest'
 import { parseRegistry } from '../../../../src/clients/mesos/registry.ts'
-import { LogDamageError } from '../../../../src/formats/replicated-log/damage.ts'
-import { describeReplica, findRestoreConcerns } from '../../../../src/formats/replicated-log/description.ts'
+import { ReplicatedLogDamageError } from '../../../../src/formats/replicated-log/damage.ts'
+import { describeReplica, findReasonsNotToRestoreReplica } from '../../../../src/formats/replicated-log/description.ts'
 import { summarizeRegistryVariable } from '../../../../src/formats/replicated-log/registry.ts'
 import { type LogVariable, readReplica } from '../../../../src/formats/replicated-log/replica.ts'
 import { fixture, recordedLog } from './fixtures.ts'
@@ -19,7 +19,7 @@ describe('a log copied from a stopped standby', () => {
 
     expect(replica).toMatchObject({ status: 'VOTING', begin: 77, end: 78, holes: [], unlearned: [] })
     expect(replica.tornTails).toEqual([])
-    expect(findRestoreConcerns(replica, 'registry')).toEqual([])
+    expect(findReasonsNotToRestoreReplica(replica, 'registry')).toEqual([])
   })
 
   test('holds the registry that Mesos read from it, byte for byte', async () => {
@@ -76,7 +76,7 @@ describe('a log copied slowly from a leader under load', () => {
   test('is refused with the table that is missing, as LevelDB itself refuses it', async () => {
     const torn = await recordedLog('replicated_log_torn.tar.gz')
 
-    expect(() => readReplica(torn)).toThrow(LogDamageError)
+    expect(() => readReplica(torn)).toThrow(ReplicatedLogDamageError)
     expect(() => readReplica(torn)).toThrow('000686.ldb: is missing, and MANIFEST-000023 says it is live')
     expect(fixture('replicated_log_torn.inspection.txt').toString()).toContain('missing files; e.g.: a/000686.ldb')
   })

@@ -1,6 +1,6 @@
 // The rules of a replica: what counts as its state, and which records no Mesos master writes.
 import { expect, test } from 'vitest'
-import { describeReplica, findRestoreConcerns } from '../../../../src/formats/replicated-log/description.ts'
+import { describeReplica, findReasonsNotToRestoreReplica } from '../../../../src/formats/replicated-log/description.ts'
 import { type Replica, readReplica } from '../../../../src/formats/replicated-log/replica.ts'
 import { filesOf, temporaryFolder } from './folders.ts'
 import {
@@ -35,7 +35,7 @@ test('a log that was never written has one hole, at position 0, and is no backup
   const replica = await replicaOf({ '0000000000': metadata(4, 0) })
 
   expect(replica).toMatchObject({ status: 'EMPTY', begin: 0, end: 0, holes: [0], unlearned: [] })
-  expect(findRestoreConcerns(replica, 'registry')).toEqual([
+  expect(findReasonsNotToRestoreReplica(replica, 'registry')).toEqual([
     'its status is EMPTY, not VOTING: it has not caught up with the other masters',
     'it lacks position 0',
     'it holds no registry',
@@ -52,7 +52,7 @@ test('holes and unlearned positions are named, and what was not learned does not
 
   expect(replica).toMatchObject({ status: 'VOTING', begin: 3, end: 7, holes: [5, 6], unlearned: [7] })
   expect(describeReplica(replica).variables).toHaveProperty('registry.agents.length', 2)
-  expect(findRestoreConcerns(replica, 'registry')).toEqual([
+  expect(findReasonsNotToRestoreReplica(replica, 'registry')).toEqual([
     'it lacks positions 5, 6',
     'it does not know what was chosen at position 7',
   ])

@@ -7,7 +7,7 @@ import { parseRegistry } from '../../../../src/clients/mesos/registry.ts'
 import { readLevelDb } from '../../../../src/formats/leveldb/directory.ts'
 import { buildLevelDbFiles } from '../../../../src/formats/leveldb/write-directory.ts'
 import { summarizeRegistryVariable } from '../../../../src/formats/replicated-log/registry.ts'
-import { buildLogRestoreImage } from '../../../../src/formats/replicated-log/restore-image.ts'
+import { prepareLogForRestore } from '../../../../src/formats/replicated-log/restore-image.ts'
 import fc from '../../../utils/fast-check.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { fixture, recordedLog } from './fixtures.ts'
@@ -77,7 +77,7 @@ test('a write that was under way is kept, a mere promise is not, and all else st
     [key(6)]: record(2, bytes(3, number(1, 6), number(2, 6))),
   })
 
-  const { replica, settled } = buildLogRestoreImage('replicated_log', files)
+  const { replica, settled } = prepareLogForRestore('replicated_log', files)
 
   expect(settled).toEqual([5])
   expect(replica).toMatchObject({ status: 'VOTING', begin: 3, end: 5, holes: [], unlearned: [] })
@@ -85,7 +85,7 @@ test('a write that was under way is kept, a mere promise is not, and all else st
 })
 
 test('of a copy that a real master made during a write, the registry is the one that Mesos acknowledged', async () => {
-  const { replica } = buildLogRestoreImage('replicated_log', await recordedLog('replicated_log_unlearned_tail.tar.gz'))
+  const { replica } = prepareLogForRestore('replicated_log', await recordedLog('replicated_log_unlearned_tail.tar.gz'))
   const held = replica.variables.get('registry')
   if (!held) throw new Error('it holds no registry')
 
@@ -96,7 +96,7 @@ test('of a copy that a real master made during a write, the registry is the one 
 test('the overlay log of a cluster without overlay agents can be put under a group', async () => {
   const files = await recordedLog('overlay_replicated_log_without_value.tar.gz')
 
-  expect(buildLogRestoreImage('overlay_replicated_log', files).replica).toMatchObject({ status: 'VOTING', end: 0 })
+  expect(prepareLogForRestore('overlay_replicated_log', files).replica).toMatchObject({ status: 'VOTING', end: 0 })
 })
 
 test.each([
@@ -126,5 +126,5 @@ test.each([
 ])('a copy with %s is put under nobody', async (_what, pairs, said) => {
   const files = await copyOf(pairs)
 
-  expect(() => buildLogRestoreImage('replicated_log', files)).toThrow(said)
+  expect(() => prepareLogForRestore('replicated_log', files)).toThrow(said)
 })

@@ -8,9 +8,9 @@ import { expect, test } from 'vitest'
 import { prependDataFolderVariables } from '../../../../src/cluster/discovery/in-data-folders.ts'
 import { decodeZookeeperArchive } from '../../../../src/formats/zookeeper/decode-archive.ts'
 import {
-  describeMemberScript,
-  printLogScript,
-  streamSavedZookeeperScript,
+  listEpochsAndDataFilesScript,
+  printLogWithoutPaddingScript,
+  streamSavedZookeeperCopyScript,
   zookeeperCopyScript,
 } from '../../../../src/formats/zookeeper/hot-copy.ts'
 import { findLastZxidInLog } from '../../../../src/formats/zookeeper/last-record.ts'
@@ -24,7 +24,7 @@ const newestLog = (root: string): string => {
   const [newest = ''] = readdirSync(logsOf(root)).toSorted().toReversed()
   return newest
 }
-const logBytes = (root: string, name: string): Buffer => execFileSync('sh', ['-c', printLogScript, 'log', root, name])
+const logBytes = (root: string, name: string): Buffer => execFileSync('sh', ['-c', printLogWithoutPaddingScript, 'log', root, name])
 const atRest = async (archive: Buffer) => decodeZookeeperArchive(inPieces(archive), { fuzzEnd: 'at rest' })
 
 test('a log that ends in its padding makes the copy exact, though nobody said how far the snapshot reaches', async () => {
@@ -82,7 +82,7 @@ test('a member names its epochs, its snapshots and its logs, oldest first', () =
   const root = unpackedFixture('3.4.14-small')
   writeFileSync(join(root, 'snapshot/version-2/currentEpoch'), '2')
 
-  const said = execFileSync('sh', ['-c', describeMemberScript, 'member', root], { encoding: 'utf8' })
+  const said = execFileSync('sh', ['-c', listEpochsAndDataFilesScript, 'member', root], { encoding: 'utf8' })
 
   expect(said.split('\n')).toContain('currentEpoch 2')
   expect(said).toMatch(/^log log\.[0-9a-f]+$/m)
@@ -97,7 +97,7 @@ test('a copy that is kept is what would have been shipped, and stays as it is wh
   const log = join(logsOf(root), newestLog(root))
   truncateSync(log, 20)
 
-  const archive = execFileSync('sh', ['-c', streamSavedZookeeperScript, 'kept', folder])
+  const archive = execFileSync('sh', ['-c', streamSavedZookeeperCopyScript, 'kept', folder])
 
   expect(kept).toMatchObject({ status: 0, stdout: '' })
   expect(await atRest(archive)).toMatchObject({ exactAt: last })

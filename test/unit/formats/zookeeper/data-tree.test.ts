@@ -4,7 +4,7 @@
 import { expect, test } from 'vitest'
 import { z } from 'zod'
 import type { ZookeeperDataFiles } from '../../../../src/formats/zookeeper/data-files.ts'
-import { inspectZookeeperFiles } from '../../../../src/formats/zookeeper/inspect.ts'
+import { rebuildAndVerifyZookeeperTree } from '../../../../src/formats/zookeeper/inspect.ts'
 import { hashPath } from '../../../../src/formats/zookeeper/path-hash.ts'
 import { heldIn, znodeLines } from './printed.ts'
 import { writtenOver } from './run-hot-copy.ts'
@@ -39,7 +39,7 @@ async function expectWhole(
   written: readonly WrittenZnode[],
   heldBytes: number,
 ): Promise<void> {
-  const found = await inspectZookeeperFiles(files)
+  const found = await rebuildAndVerifyZookeeperTree(files)
   if (found.claim === 'none') throw new Error(found.reason)
   const lines = (await znodeLines(found, heldBytes)).map(text => line.parse(JSON.parse(text)))
   const wanted = written.map(({ path, data, cversion }) => {
@@ -69,7 +69,7 @@ test('a znode whose parent is missing, or comes later, is damage', async () => {
     ['/a', ''],
   ]) {
     const files = snapshotOf(paths.map(path => znode(path)))
-    expect((await inspectZookeeperFiles(files)).claim, paths.join()).toBe('none')
+    expect((await rebuildAndVerifyZookeeperTree(files)).claim, paths.join()).toBe('none')
   }
 })
 
@@ -94,7 +94,7 @@ test('a znode whose path has the hash of one that the logs change is held, too, 
   }
   const after = znodes.map(each => (each.path === changed ? { ...each, data: Buffer.from('new') } : each))
   await expectWhole(files, after, 100_000)
-  const large = await inspectZookeeperFiles(files)
+  const large = await rebuildAndVerifyZookeeperTree(files)
   if (large.claim === 'none') throw new Error(large.reason)
   const held = heldIn(large.state.tree.znodes)
   expect([...held.keys()].sort()).toEqual([changed, same].sort())

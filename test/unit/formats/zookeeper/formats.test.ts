@@ -7,8 +7,8 @@ import { gunzipSync, gzipSync, zstdCompressSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { adler32 } from '../../../../src/formats/zookeeper/adler32.ts'
 import { checkSnapshot, decompressSnapshot } from '../../../../src/formats/zookeeper/check-snapshot.ts'
-import { isNextZxid, parseDataFileNames, selectLogsAfter } from '../../../../src/formats/zookeeper/choose-files.ts'
-import { inspectZookeeperFiles } from '../../../../src/formats/zookeeper/inspect.ts'
+import { isNextZxid, parseDataFileNames, selectTransactionLogsAfterZxid } from '../../../../src/formats/zookeeper/choose-files.ts'
+import { rebuildAndVerifyZookeeperTree } from '../../../../src/formats/zookeeper/inspect.ts'
 import { decodeZookeeperText } from '../../../../src/formats/zookeeper/jute.ts'
 import { openFolderOrArchive } from '../../../../src/formats/zookeeper/open-files.ts'
 import { fixture, truth } from './fixtures.ts'
@@ -42,7 +42,7 @@ test('the logs needed are the last one named at most one above the snapshot, and
     { file: 'y/snapshot.8', zxid: 8n, compression: 'none' },
     { file: 'y/snapshot.10.gz', zxid: 16n, compression: 'gzip' },
   ])
-  const names = (base: bigint) => selectLogsAfter(logs, base).map(({ file }) => file)
+  const names = (base: bigint) => selectTransactionLogsAfterZxid(logs, base).map(({ file }) => file)
   expect(names(0n)).toEqual(['x/log.2', 'x/log.9', 'x/log.10'])
   expect(names(7n)).toEqual(['x/log.2', 'x/log.9', 'x/log.10'])
   expect(names(8n)).toEqual(['x/log.9', 'x/log.10'])
@@ -96,7 +96,7 @@ test('a folder, a .tar, a .tar.gz and a .tar.zst give the same lines', async () 
   writeFileSync(join(folder, 'x.tar.zst'), zstdCompressSync(tar))
   const wanted = truth('3.4.14-small.expected.jsonl.gz').znodes
   for (const path of [unpacked, join(folder, 'x.tar'), join(folder, 'x.tar.gz'), join(folder, 'x.tar.zst')]) {
-    const [, ...znodes] = await printed(await inspectZookeeperFiles(await openFolderOrArchive(path)))
+    const [, ...znodes] = await printed(await rebuildAndVerifyZookeeperTree(await openFolderOrArchive(path)))
     expect(znodes, path).toEqual(wanted)
   }
 })

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { describe, expect, test, vi } from 'vitest'
 import { decodeZookeeperArchive } from '../../../../src/formats/zookeeper/decode-archive.ts'
 import { STAGING_PREFIX } from '../../../../src/formats/zookeeper/hot-copy.ts'
-import { inspectZookeeperFiles } from '../../../../src/formats/zookeeper/inspect.ts'
+import { rebuildAndVerifyZookeeperTree } from '../../../../src/formats/zookeeper/inspect.ts'
 import { openFolderOrArchive } from '../../../../src/formats/zookeeper/open-files.ts'
 import { readTransactionTimeline } from '../../../../src/formats/zookeeper/time-to-zxid.ts'
 import { hangLimitMs } from '../../../utils/hang-limit.ts'
@@ -51,7 +51,7 @@ test.each(['3.4.14-hot-partial-snapshot', '3.4.14-hot', '3.4.14-stopped', '3.4.1
     })
     const file = join(scratch(), 'files.tar')
     writeFileSync(file, archive)
-    const [, ...znodes] = await printed(await inspectZookeeperFiles(await openFolderOrArchive(file), { fuzzEnd: zxid }))
+    const [, ...znodes] = await printed(await rebuildAndVerifyZookeeperTree(await openFolderOrArchive(file), { fuzzEnd: zxid }))
     expect(znodes).toEqual(wanted.znodes)
   },
 )
@@ -80,7 +80,7 @@ describe('a young server, whose transactions are all in its logs', () => {
       })
     const file = join(scratch(), 'files.tar')
     writeFileSync(file, archive)
-    const [, ...znodes] = await printed(await inspectZookeeperFiles(await openFolderOrArchive(file)))
+    const [, ...znodes] = await printed(await rebuildAndVerifyZookeeperTree(await openFolderOrArchive(file)))
     expect(znodes).toEqual(wanted.znodes)
   })
 
@@ -100,7 +100,7 @@ describe('a young server, whose transactions are all in its logs', () => {
     const moments = await readTransactionTimeline(files, { fuzzEnd: 0x20000028fn, upTo: undefined, moment: undefined })
 
     expect(moments).toMatchObject({ earliest: 0x100000001n, last: 0x20000028fn })
-    expect(await inspectZookeeperFiles(files, { upTo: 0x100000001n })).toMatchObject({
+    expect(await rebuildAndVerifyZookeeperTree(files, { upTo: 0x100000001n })).toMatchObject({
       claim: 'exact',
       transactions: 1,
     })

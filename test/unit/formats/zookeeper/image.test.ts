@@ -13,15 +13,15 @@ import { apiResponseToZnode } from '../../../../src/clients/zookeeper/walk/znode
 import { AclIdTable } from '../../../../src/formats/zookeeper/acl-ids.ts'
 import type { ZookeeperDataFiles } from '../../../../src/formats/zookeeper/data-files.ts'
 import {
-  encodeRestoreImage,
-  getImageFileName,
-  measureRestoreImage,
-  type RestoreImageOptions,
+  encodeRestoreSnapshot,
+  getRestoreSnapshotFileName,
+  measureRestoreSnapshot,
+  type RestoreSnapshotOptions,
 } from '../../../../src/formats/zookeeper/image.ts'
-import { type InspectedZookeeperState, inspectZookeeperFiles } from '../../../../src/formats/zookeeper/inspect.ts'
+import { type InspectedZookeeperState, rebuildAndVerifyZookeeperTree } from '../../../../src/formats/zookeeper/inspect.ts'
 import { openFolderOrArchive } from '../../../../src/formats/zookeeper/open-files.ts'
 import { formatZnodeJsonLine, znodeKeyToPath } from '../../../../src/formats/zookeeper/print-tree.ts'
-import type { ReplayRules } from '../../../../src/formats/zookeeper/replay.ts'
+import type { ReplayRulesVersion } from '../../../../src/formats/zookeeper/replay.ts'
 import { getClientVisibleOwner, type Znode } from '../../../../src/formats/zookeeper/tree.ts'
 import { encodeSnapshot } from '../../../../src/formats/zookeeper/write-snapshot.ts'
 import fc from '../../../utils/fast-check.ts'
@@ -34,7 +34,7 @@ import { znodesIn } from './printed.ts'
 import { startZookeeper } from './real-zookeeper.ts'
 
 const epoch = 0x20n
-const options: RestoreImageOptions = {
+const options: RestoreSnapshotOptions = {
   epoch,
   own: [
     { path: '/dcosctl', data: Buffer.alloc(0), children: 1 },
@@ -45,18 +45,18 @@ const options: RestoreImageOptions = {
 }
 
 const proven = async (files: ZookeeperDataFiles): Promise<InspectedZookeeperState> => {
-  const found = await inspectZookeeperFiles(files)
+  const found = await rebuildAndVerifyZookeeperTree(files)
   if (found.claim === 'none') throw new Error(found.reason)
   return found
 }
 
-const imageOf = async (files: ZookeeperDataFiles, more: Partial<RestoreImageOptions> = {}): Promise<Buffer> => {
+const imageOf = async (files: ZookeeperDataFiles, more: Partial<RestoreSnapshotOptions> = {}): Promise<Buffer> => {
   const { state } = await proven(files)
-  return buffer(encodeRestoreImage(state, { ...options, ...more }))
+  return buffer(encodeRestoreSnapshot(state, { ...options, ...more }))
 }
 
 const filesOf = (bytes: Buffer): ZookeeperDataFiles => ({
-  names: [getImageFileName(epoch)],
+  names: [getRestoreSnapshotFileName(epoch)],
   async *open() {
     yield bytes
   },
@@ -69,13 +69,13 @@ interface Tree {
 
 /** A snapshot without a digest is taken for one whose end is not known; the image's end is its name. */
 async function treeOf(bytes: Buffer): Promise<Tree> {
-  const found = await inspectZookeeperFiles(filesOf(bytes), { fuzzEnd: epoch << 32n, rules: '3.6' })
+  const found = await rebuildAndVerifyZookeeperTree(filesOf(bytes), { fuzzEnd: epoch << 32n, rules: '3.6' })
   if (found.claim === 'none') throw new Error(`${found.reason} ${JSON.stringify(found.notes)}`)
   return { znodes: await znodesIn(found), sessions: found.state.tree.sessions }
 }
 
 /** The znodes that an image keeps, each as a line, without what depends on how many ephemeral children are left out. */
-const kept = ({ znodes }: Tree, rules: ReplayRules): readonly string[] =>
+const kept = ({ znodes }: Tree, rules: ReplayRulesVersion): readonly string[] =>
   [...znodes]
     .filter(
       ([key, { ephemeralOwner }]) => getClientVisibleOwner(ephemeralOwner, rules) === 0n && !key.startsWith('/dcosctl'),
@@ -86,7 +86,7 @@ const kept = ({ znodes }: Tree, rules: ReplayRules): readonly string[] =>
 describe.each(wholeNames.filter(name => /stopped|quirks|pzxid|3.8.0-hot$/.test(name)))('%s', name => {
   test('its image holds every persistent znode with data, ACL and each field of its stat', async () => {
     const files = await openFolderOrArchive(fixture(name))
-    const truth = await inspectZookeeperFiles(files)
+    const truth = await rebuildAndVerifyZookeeperTree(files)
     if (truth.claim === 'none') throw new Error(truth.reason)
 
     const tree = await treeOf(await imageOf(files))
@@ -102,7 +102,7 @@ describe.each(wholeNames.filter(name => /stopped|quirks|pzxid|3.8.0-hot$/.test(n
 test('containers and TTL nodes become persistent for a server that does not know them, and are counted', async () => {
   const files = await openFolderOrArchive(fixture('3.8.0-stopped'))
   const { state } = await proven(files)
-  const { containers, ttl } = (await measureRestoreImage(state)).leftOut
+  const { containers, ttl } = (await measureRestoreSnapshot(state)).leftOut
 
   const tree = await treeOf(await imageOf(files, { marks: 'none' }))
 
@@ -157,7 +157,7 @@ test(
     const root = scratch()
     const image = await imageOf(await openFolderOrArchive(fixture('3.8.0-stopped')))
     mkdirSync(join(root, 'snapshot/version-2'), { recursive: true })
-    writeFileSync(join(root, 'snapshot/version-2', getImageFileName(epoch)), image)
+    writeFileSync(join(root, 'snapshot/version-2', getRestoreSnapshotFileName(epoch)), image)
     const { znodes } = await treeOf(image)
     // Some znodes may only be read by others.
     const server = await startZookeeper(root, ['-Dzookeeper.skipACL=yes', '-Dzookeeper.extendedTypesEnabled=true'])

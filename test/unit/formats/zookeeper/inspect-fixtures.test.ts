@@ -2,16 +2,16 @@
 // @module-tag slow
 
 import { expect, test } from 'vitest'
-import { type InspectOptions, inspectZookeeperFiles } from '../../../../src/formats/zookeeper/inspect.ts'
+import { type RebuildTreeOptions, rebuildAndVerifyZookeeperTree } from '../../../../src/formats/zookeeper/inspect.ts'
 import { openFolderOrArchive } from '../../../../src/formats/zookeeper/open-files.ts'
 import { makeFolderWithBadLengthAndStrayLog, makeHeaderlessFolder, undamagedTree } from './altered-fixtures.ts'
 import { damagedNames, fixture, truth, verdicts, wholeNames } from './fixtures.ts'
 import { printed } from './printed.ts'
 
-const look = (name: string, options?: InspectOptions) => lookAt(fixture(name), options)
+const look = (name: string, options?: RebuildTreeOptions) => lookAt(fixture(name), options)
 
-async function lookAt(path: string, options?: InspectOptions) {
-  const inspection = await inspectZookeeperFiles(await openFolderOrArchive(path), options)
+async function lookAt(path: string, options?: RebuildTreeOptions) {
+  const inspection = await rebuildAndVerifyZookeeperTree(await openFolderOrArchive(path), options)
   const [first = '', ...znodes] = await printed(inspection, 300_000)
   return { inspection, summary: JSON.parse(first), znodes }
 }

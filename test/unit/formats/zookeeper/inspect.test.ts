@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import type { ZookeeperDataFiles } from '../../../../src/formats/zookeeper/data-files.ts'
-import { inspectZookeeperFiles } from '../../../../src/formats/zookeeper/inspect.ts'
+import { rebuildAndVerifyZookeeperTree } from '../../../../src/formats/zookeeper/inspect.ts'
 import { type Command, fuzzySnapshot, Model } from './model.ts'
 import { printed } from './printed.ts'
 import { writtenOver } from './run-hot-copy.ts'
@@ -22,7 +22,7 @@ function oneSnapshot() {
     ['log.2', logFile(model.records.slice(1), 0)],
   ])
   const looked = (more: Partial<ZookeeperDataFiles>, fuzz?: bigint) =>
-    inspectZookeeperFiles(
+    rebuildAndVerifyZookeeperTree(
       { names: [...files.keys()], open: file => writtenOver(files.get(file) ?? Buffer.alloc(0)), ...more },
       { rules: '3.6', ...(fuzz === undefined ? {} : { fuzzEnd: fuzz }) },
     )

@@ -1,6 +1,6 @@
 // A server that joins while others write can log a transaction twice; that is no damage, and it is applied once.
 import { expect, test } from 'vitest'
-import { followTransactionLogs } from '../../../../src/formats/zookeeper/follow-logs.ts'
+import { readTransactionLogsUntilGap } from '../../../../src/formats/zookeeper/follow-logs.ts'
 import { type Command, Model } from './model.ts'
 import { writtenOver } from './run-hot-copy.ts'
 import { logFile, type WrittenRecord } from './write-files.ts'
@@ -15,7 +15,7 @@ function records(amount: number): readonly WrittenRecord[] {
 
 async function follow(written: readonly WrittenRecord[]) {
   const applied: bigint[] = []
-  const chain = await followTransactionLogs({
+  const chain = await readTransactionLogsUntilGap({
     base: 0n,
     logs: [{ file: 'log.1', zxid: 1n }],
     open: () => writtenOver(logFile(written, 4096)),

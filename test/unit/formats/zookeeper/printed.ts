@@ -3,7 +3,7 @@
 import { ByteSpan } from '../../../../src/formats/zookeeper/byte-range.ts'
 import type { InspectedZookeeperState, ZookeeperInspection } from '../../../../src/formats/zookeeper/inspect.ts'
 import { formatZnodeLineBatches } from '../../../../src/formats/zookeeper/print-large.ts'
-import { formatJsonHeaderLine, formatUnverifiedLine } from '../../../../src/formats/zookeeper/print-tree.ts'
+import { formatJsonHeaderLine, formatUnverifiableStateJsonLine } from '../../../../src/formats/zookeeper/print-tree.ts'
 import type { Znode, ZnodeTable } from '../../../../src/formats/zookeeper/znode-table.ts'
 
 /** By their keys. */
@@ -45,7 +45,7 @@ export async function znodeLines(
 
 /** The first line, and then those of the znodes. */
 export async function printed(inspection: ZookeeperInspection, heldBytes?: number): Promise<readonly string[]> {
-  if (inspection.claim === 'none') return [formatUnverifiedLine(inspection)]
+  if (inspection.claim === 'none') return [formatUnverifiableStateJsonLine(inspection)]
   const { state } = inspection
   return [
     formatJsonHeaderLine(inspection, state.totals, state.tree.sessions),

@@ -4,7 +4,7 @@
 import { expect, test } from 'vitest'
 import { DamagedFileError } from '../../../../src/formats/zookeeper/damage.ts'
 import type { ZookeeperDataFiles } from '../../../../src/formats/zookeeper/data-files.ts'
-import { type InspectedZookeeperState, inspectZookeeperFiles } from '../../../../src/formats/zookeeper/inspect.ts'
+import { type InspectedZookeeperState, rebuildAndVerifyZookeeperTree } from '../../../../src/formats/zookeeper/inspect.ts'
 import { decodeSnapshot } from '../../../../src/formats/zookeeper/snapshot.ts'
 import { decodeTransactionLog } from '../../../../src/formats/zookeeper/transaction-log.ts'
 import fc from '../../../utils/fast-check.ts'
@@ -85,7 +85,7 @@ test('random transactions over a fuzzy snapshot give the tree of the model', asy
   await fc.assert(
     fc.asyncProperty(plan, async chosen => {
       const { model, files } = write(chosen)
-      const inspection = await inspectZookeeperFiles(asDataFiles(files), { rules: '3.6' })
+      const inspection = await rebuildAndVerifyZookeeperTree(asDataFiles(files), { rules: '3.6' })
       expect(inspection).toMatchObject({ claim: 'exact', zxid: model.zxid })
       if (inspection.claim === 'none') return
       expect(await lines(inspection)).toBe(model.history.get(model.zxid))
@@ -99,7 +99,7 @@ test('a state in the midst of the logs is given as the model had it, or not at a
     fc.asyncProperty(plan, fc.integer({ min: 1, max: 80 }), async (chosen, at) => {
       const { model, fuzzies, files } = write(chosen)
       const upTo = BigInt(Math.min(at, Number(model.zxid)))
-      const inspection = await inspectZookeeperFiles(asDataFiles(files), { rules: '3.6', upTo })
+      const inspection = await rebuildAndVerifyZookeeperTree(asDataFiles(files), { rules: '3.6', upTo })
       if (fuzzies.length === 0 || chosen.withDigest) expect(inspection.claim).toBe('exact')
       if (inspection.claim === 'none') return
       expect(inspection.zxid).toBe(upTo)
@@ -127,7 +127,7 @@ test('cut and flipped files never crash it, and what is claimed is a state that 
         if (bit !== null && offset < changed.length) changed[offset] = (changed[offset] ?? 0) ^ (1 << bit)
         damaged.set(name, changed)
       }
-      const inspection = await inspectZookeeperFiles(asDataFiles(damaged), { rules: '3.6' })
+      const inspection = await rebuildAndVerifyZookeeperTree(asDataFiles(damaged), { rules: '3.6' })
       if (inspection.claim === 'none') {
         expect(inspection.reason).not.toBe('')
         expect(inspection.notes).not.toEqual([])

@@ -7,12 +7,12 @@ import { expect, test, vi } from 'vitest'
 import { openBatchClient } from '../../../../src/clients/zookeeper/batch/client.ts'
 import { parseDataFileNames } from '../../../../src/formats/zookeeper/choose-files.ts'
 import { decodeZookeeperArchive } from '../../../../src/formats/zookeeper/decode-archive.ts'
-import { followTransactionLogs } from '../../../../src/formats/zookeeper/follow-logs.ts'
-import { inspectZookeeperFiles } from '../../../../src/formats/zookeeper/inspect.ts'
+import { readTransactionLogsUntilGap } from '../../../../src/formats/zookeeper/follow-logs.ts'
+import { rebuildAndVerifyZookeeperTree } from '../../../../src/formats/zookeeper/inspect.ts'
 import { openFolderOrArchive } from '../../../../src/formats/zookeeper/open-files.ts'
 import { formatZnodeJsonLine } from '../../../../src/formats/zookeeper/print-tree.ts'
 import { applyTransaction } from '../../../../src/formats/zookeeper/replay.ts'
-import { createNewServerTree, type Znode } from '../../../../src/formats/zookeeper/tree.ts'
+import { createInitialZookeeperTree, type Znode } from '../../../../src/formats/zookeeper/tree.ts'
 import { hangLimitMs } from '../../../utils/hang-limit.ts'
 import { unless } from '../../../utils/needs.ts'
 import { dialLoopback, ensembleUnavailable } from '../../clients/zookeeper/ensemble.ts'
@@ -51,9 +51,9 @@ test('ten hot copies of a real ZooKeeper under writes are exact', unless(ensembl
 
   // The server's own logs, replayed from its first transaction on, are the truth beside each copy.
   const { names, open } = await openFolderOrArchive(root)
-  const tree = createNewServerTree('3.6')
+  const tree = createInitialZookeeperTree('3.6')
   const truth = new Map(copies.map(({ zxid }) => [zxid, '']))
-  await followTransactionLogs({
+  await readTransactionLogsUntilGap({
     base: 0n,
     logs: parseDataFileNames(names).logs,
     open,
@@ -65,7 +65,7 @@ test('ten hot copies of a real ZooKeeper under writes are exact', unless(ensembl
   for (const { archive, zxid, fuzzEnd } of copies) {
     const file = join(scratch(), 'files.tar')
     writeFileSync(file, archive)
-    const copied = await inspectZookeeperFiles(await openFolderOrArchive(file), { fuzzEnd })
+    const copied = await rebuildAndVerifyZookeeperTree(await openFolderOrArchive(file), { fuzzEnd })
     expect(copied).toMatchObject({ claim: 'exact', zxid, state: { rules: '3.6' } })
     if (copied.claim !== 'none') expect(lines(await znodesIn(copied))).toBe(truth.get(zxid))
   }
@@ -95,7 +95,7 @@ test.each(['US-ASCII', 'ISO-8859-1'])(
       await server.stop()
     }
 
-    const found = await inspectZookeeperFiles(await openFolderOrArchive(root))
+    const found = await rebuildAndVerifyZookeeperTree(await openFolderOrArchive(root))
     expect(found).toMatchObject({ claim: 'exact', notes: [] })
   },
 )

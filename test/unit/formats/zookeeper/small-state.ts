@@ -1,7 +1,7 @@
 // A state of a few znodes, told by their data.
 
 import type { DataTree } from '../../../../src/formats/zookeeper/data-tree.ts'
-import { inspectZookeeperFiles } from '../../../../src/formats/zookeeper/inspect.ts'
+import { rebuildAndVerifyZookeeperTree } from '../../../../src/formats/zookeeper/inspect.ts'
 import { writtenOver } from './run-hot-copy.ts'
 import { snapshotFile, type WrittenZnode } from './write-files.ts'
 
@@ -39,7 +39,7 @@ export async function stateOf(content: Content): Promise<DataTree> {
   const znodes = [...whole(content)].map(([path, data]) => znode(path, data))
   const acls = [[1n, [{ perms: 1, scheme: 'world', id: 'anyone' }]]] as const
   const file = snapshotFile({ sessions: [], acls, znodes, digest: { zxid: 5n, tree: 0n } })
-  const found = await inspectZookeeperFiles({ names: ['snapshot.5'], open: () => writtenOver(file) }, { rules: '3.4' })
+  const found = await rebuildAndVerifyZookeeperTree({ names: ['snapshot.5'], open: () => writtenOver(file) }, { rules: '3.4' })
   if (found.claim === 'none') throw new Error(found.reason)
   return found.state
 }

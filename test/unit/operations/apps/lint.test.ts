@@ -11,8 +11,8 @@ import { noLintExceptions, parseLintExceptions } from '../../../../src/operation
 import { applyLintFixes } from '../../../../src/operations/apps/lint/fix.ts'
 import { lintDefinitions } from '../../../../src/operations/apps/lint/lint.ts'
 import { toSarifReport } from '../../../../src/operations/apps/lint/report.ts'
-import type { LiveCluster } from '../../../../src/operations/apps/lint/rule.ts'
-import { definitionLintRules } from '../../../../src/operations/apps/lint/rules/index.ts'
+import type { LiveMarathonAndAgents } from '../../../../src/operations/apps/lint/rule.ts'
+import { validationAndRiskLintRules } from '../../../../src/operations/apps/lint/rules/index.ts'
 import { countWork } from '../../../utils/count-work.ts'
 import fc from '../../../utils/fast-check.ts'
 import { recordedSettings } from '../../clients/marathon/recordings.ts'
@@ -23,7 +23,7 @@ const agent = (last: number, attributes: AgentCapacity['attributes'], role = '*'
   attributes,
   resources: [[role, size]],
 })
-const clusterOf = (...agents: readonly AgentCapacity[]): LiveCluster => ({
+const clusterOf = (...agents: readonly AgentCapacity[]): LiveMarathonAndAgents => ({
   agents,
   apps: [],
   groups: [],
@@ -43,7 +43,7 @@ function located(text: string) {
   return { file: 'app.json', ...found }
 }
 
-const findingsOf = (definition: unknown, seen: LiveCluster | 'unknown' = cluster) =>
+const findingsOf = (definition: unknown, seen: LiveMarathonAndAgents | 'unknown' = cluster) =>
   lintDefinitions(located(JSON.stringify(definition)), noLintExceptions, seen === 'unknown' ? undefined : seen).findings
 
 const good = {
@@ -129,7 +129,7 @@ test('a good definition has no finding', () => {
 })
 
 test('every rule has an example', () => {
-  expect(Object.keys(examples).toSorted()).toEqual(definitionLintRules.map(({ id }) => id).toSorted())
+  expect(Object.keys(examples).toSorted()).toEqual(validationAndRiskLintRules.map(({ id }) => id).toSorted())
 })
 
 test.each(Object.entries(examples))(

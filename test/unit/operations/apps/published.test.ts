@@ -5,7 +5,7 @@ import { stringify } from 'yaml'
 import { parseDefinitions } from '../../../../src/operations/apps/files.ts'
 import { noLintExceptions } from '../../../../src/operations/apps/lint/exceptions.ts'
 import { lintDefinitions } from '../../../../src/operations/apps/lint/lint.ts'
-import { definitionLintRules } from '../../../../src/operations/apps/lint/rules/index.ts'
+import { validationAndRiskLintRules } from '../../../../src/operations/apps/lint/rules/index.ts'
 import { recordedSettings } from '../../clients/marathon/recordings.ts'
 import { shapes } from './published-shapes.ts'
 
@@ -68,7 +68,7 @@ test('on a cluster that can run them all, no agent is missed', () => {
 test('hardly any finding is wrong, and none of severity error', () => {
   const all = Object.values(shapes)
   const count = (lists: readonly (readonly string[])[], rule: string) => lists.flat().filter(id => id === rule).length
-  const figures = definitionLintRules.map(({ id, severity }) => {
+  const figures = validationAndRiskLintRules.map(({ id, severity }) => {
     const wrong = all.map(shape => shape.wrong ?? [])
     const right = all.map(shape => shape.right)
     return { id, severity, right: count(right, id), wrong: count(wrong, id) }

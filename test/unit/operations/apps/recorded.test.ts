@@ -5,7 +5,7 @@ import { isObject, type Json, sortJsonKeys } from '../../../../src/base/same-jso
 import { flattenGroupTree } from '../../../../src/clients/marathon/apps-in-groups.ts'
 import { diffDefinitionFields } from '../../../../src/clients/marathon/definition.ts'
 import { marathonGroupSchema } from '../../../../src/clients/marathon/groups.ts'
-import { interpretDefinition } from '../../../../src/clients/marathon/rules/interpret.ts'
+import { validateAndNormalizeDefinition } from '../../../../src/clients/marathon/rules/interpret.ts'
 import { defaultMarathonSettings, type MarathonSettings } from '../../../../src/clients/marathon/rules/settings.ts'
 import { stripDefinitionDefaults } from '../../../../src/clients/marathon/without-defaults.ts'
 import { parseJsonWithLocations } from '../../../../src/formats/located-json.ts'
@@ -176,7 +176,7 @@ test('any value in any place of a definition is judged, and left as it is', () =
       findingsOf(value, recordedSettings)
       expect(
         isObject(
-          interpretDefinition(kind === 'pod' ? kind : 'app', value, { settings: defaultMarathonSettings, before: sent })
+          validateAndNormalizeDefinition(kind === 'pod' ? kind : 'app', value, { settings: defaultMarathonSettings, before: sent })
             .shown,
         ),
       ).toBe(true)

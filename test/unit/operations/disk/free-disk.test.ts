@@ -10,7 +10,7 @@ import type { Host } from '../../../../src/clients/ssh/host.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
 import type { StepContext } from '../../../../src/engine/ports.ts'
 import { freeDiskHandler } from '../../../../src/operations/disk/free-disk.ts'
-import { diskHistoryFile, estimateSecondsUntilFull, recordFreeSpace } from '../../../../src/operations/disk/growth.ts'
+import { freeSpaceHistoryFile, estimateSecondsUntilFull, recordFreeSpace } from '../../../../src/operations/disk/growth.ts'
 import { measureDisks } from '../../../../src/operations/disk/measure-disks.ts'
 import { buildMeasureDisksScript, parseNodeDisks } from '../../../../src/operations/disk/node-disks.ts'
 import { planFreeDisk } from '../../../../src/operations/disk/plan-free-disk.ts'
@@ -247,7 +247,7 @@ test.each([
 
   await recordFreeSpace({ ...ctx, hosts: { ...ctx.hosts, host } }, ['a1', 'a2'], environment)
 
-  const [kept] = await diskHistoryFile.read(environment, ctx.file.cluster.name)
+  const [kept] = await freeSpaceHistoryFile.read(environment, ctx.file.cluster.name)
   expect(kept?.free).toEqual({ 'a1 /': 1024 ** 2 })
 })
 
@@ -258,7 +258,7 @@ test('the free space that is recorded tells how soon a disk is full', async () =
   const now = new Date()
   await recordFreeSpace(ctx, ['m1', 'a1'], environment, new Date(now.getTime() - 7_200_000))
 
-  const past = await diskHistoryFile.read(environment, ctx.file.cluster.name)
+  const past = await freeSpaceHistoryFile.read(environment, ctx.file.cluster.name)
   expect(estimateSecondsUntilFull(past, { node: 'a1', mount: '/', free: 1 }, now)).toBeGreaterThan(0)
   expect(estimateSecondsUntilFull(past, { node: 'm1', mount: '/', free: 1 }, now)).toBeUndefined()
 })

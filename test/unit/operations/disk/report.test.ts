@@ -1,7 +1,7 @@
 // How soon disks are full, and what is said of them.
 import { expect, test } from 'vitest'
 import { formatDiskReport } from '../../../../src/operations/disk/disk-text.ts'
-import { type DiskReading, diskHistoryFile, estimateSecondsUntilFull } from '../../../../src/operations/disk/growth.ts'
+import { type FreeSpaceReading, freeSpaceHistoryFile, estimateSecondsUntilFull } from '../../../../src/operations/disk/growth.ts'
 import { measureDisks } from '../../../../src/operations/disk/measure-disks.ts'
 import { parseNodeDisks } from '../../../../src/operations/disk/node-disks.ts'
 import { planFreeDisk } from '../../../../src/operations/disk/plan-free-disk.ts'
@@ -14,12 +14,12 @@ import { scratch } from '../../../utils/scratch.ts'
 const gib = 1024 ** 3
 const now = new Date('2026-11-20T03:00:00Z')
 const hours = (ago: number): string => new Date(now.getTime() - ago * 3_600_000).toISOString()
-const past = (...free: readonly (readonly [ago: number, gib: number])[]): readonly DiskReading[] =>
+const past = (...free: readonly (readonly [ago: number, gib: number])[]): readonly FreeSpaceReading[] =>
   free.map(([ago, left]) => ({ at: hours(ago), free: { 'a1 /var': left * gib } }))
-const full = (readings: readonly DiskReading[], left: number) =>
+const full = (readings: readonly FreeSpaceReading[], left: number) =>
   estimateSecondsUntilFull(readings, { node: 'a1', mount: '/var', free: left * gib }, now)
 
-test.each<[what: string, readings: readonly DiskReading[], left: number, hours: number | null | undefined]>([
+test.each<[what: string, readings: readonly FreeSpaceReading[], left: number, hours: number | null | undefined]>([
   ['grows steadily', past([48, 34], [24, 22]), 10, 20],
   ['began to grow fast yesterday', past([160, 31], [24, 30]), 6, 6],
   ['was cleaned up this night', past([24, 10], [10, 40]), 30, 30],
@@ -54,11 +54,11 @@ test('the manual shows what is printed: the fullest disk first, its biggest thin
   const first = formatDiskReport(buildDiskReport(surveyed, [], now), false)
   expect(first).toContain('Record the free space now, and again from time to time:  dcosctl check --record')
 
-  await diskHistoryFile.record(environment, 'orchard', {
+  await freeSpaceHistoryFile.record(environment, 'orchard', {
     at: hours(12),
     free: { 'a1 /var': 5 * gib, 'a1 /': 20 * gib },
   })
-  const report = buildDiskReport(surveyed, await diskHistoryFile.read(environment, 'orchard'), now)
+  const report = buildDiskReport(surveyed, await freeSpaceHistoryFile.read(environment, 'orchard'), now)
   const plan = planFreeDisk(ctx, surveyed)
 
   const { text } = page('runbooks/disk.md')

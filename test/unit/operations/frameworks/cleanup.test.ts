@@ -1,7 +1,7 @@
 // When what a framework left behind may be deleted, and that each step can be cut off and done again.
 import { describe, expect, test } from 'vitest'
 import type { StepContext } from '../../../../src/engine/ports.ts'
-import { destroyVolumesHandler, unreserveHandler } from '../../../../src/operations/frameworks/free-agent.ts'
+import { destroyVolumesHandler, unreserveResourcesHandler } from '../../../../src/operations/frameworks/free-agent.ts'
 import { findRemovableFramework } from '../../../../src/operations/frameworks/plan-cleanup.ts'
 import type { FrameworkSummary } from '../../../../src/operations/frameworks/summarize-frameworks.ts'
 import type { Action } from '../../../../src/plan/actions.ts'
@@ -85,14 +85,14 @@ describe('the steps on an agent', () => {
   test('free the volumes, then the rest, and touch nobody else', async () => {
     const fake = leftBehind()
     expect(await destroyVolumesHandler.probe(destroying, fake.ctx, stepContext)).toBe('absent')
-    await expect(unreserveHandler.perform(unreserving, fake.ctx, stepContext)).rejects.toThrow('persistent volume')
+    await expect(unreserveResourcesHandler.perform(unreserving, fake.ctx, stepContext)).rejects.toThrow('persistent volume')
 
     await destroyVolumesHandler.perform(destroying, fake.ctx, stepContext)
     expect(await destroyVolumesHandler.probe(destroying, fake.ctx, stepContext)).toBe('in-place')
-    expect(await unreserveHandler.probe(unreserving, fake.ctx, stepContext)).toBe('absent')
+    expect(await unreserveResourcesHandler.probe(unreserving, fake.ctx, stepContext)).toBe('absent')
 
-    await unreserveHandler.perform(unreserving, fake.ctx, stepContext)
-    expect(await unreserveHandler.probe(unreserving, fake.ctx, stepContext)).toBe('in-place')
+    await unreserveResourcesHandler.perform(unreserving, fake.ctx, stepContext)
+    expect(await unreserveResourcesHandler.probe(unreserving, fake.ctx, stepContext)).toBe('in-place')
     expect(fake.agent('a1').reserved).toEqual(others)
   })
 
@@ -100,7 +100,7 @@ describe('the steps on an agent', () => {
     const fake = leftBehind()
     for (const _time of ['once', 'twice']) {
       await destroyVolumesHandler.perform(destroying, fake.ctx, stepContext)
-      await unreserveHandler.perform(unreserving, fake.ctx, stepContext)
+      await unreserveResourcesHandler.perform(unreserving, fake.ctx, stepContext)
     }
     expect(fake.agent('a1').reserved).toEqual(others)
   })
@@ -111,7 +111,7 @@ describe('the steps on an agent', () => {
 
     await destroyVolumesHandler.perform(destroying, fake.ctx, stepContext)
 
-    await expect(unreserveHandler.perform(unreserving, fake.ctx, stepContext)).rejects.toThrow('persistent volume')
+    await expect(unreserveResourcesHandler.perform(unreserving, fake.ctx, stepContext)).rejects.toThrow('persistent volume')
     expect(JSON.stringify(fake.agent('a1').reserved)).toContain('volume-2')
   })
 
@@ -124,7 +124,7 @@ describe('the steps on an agent', () => {
     fake.frameworks.push({ id: 'F9', name: 'kafka', roles: ['kafka-role'], ...now })
 
     await expect(destroyVolumesHandler.perform(destroying, fake.ctx, stepContext)).rejects.toThrow(message)
-    await expect(unreserveHandler.perform(unreserving, fake.ctx, stepContext)).rejects.toThrow(message)
+    await expect(unreserveResourcesHandler.perform(unreserving, fake.ctx, stepContext)).rejects.toThrow(message)
     expect(fake.agent('a1').reserved).toBe(before)
   })
 
@@ -134,6 +134,6 @@ describe('the steps on an agent', () => {
 
     const doubt = { unclear: expect.stringContaining('68f22737-S0 is not registered') }
     expect(await destroyVolumesHandler.probe(destroying, fake.ctx, stepContext)).toEqual(doubt)
-    expect(await unreserveHandler.probe(unreserving, fake.ctx, stepContext)).toEqual(doubt)
+    expect(await unreserveResourcesHandler.probe(unreserving, fake.ctx, stepContext)).toEqual(doubt)
   })
 })

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import {
   findPackageUpgrades,
   findUpgradePath,
-  getUpgradeRequirement,
+  getPackageUpgradeNeedForDcos,
 } from '../../../../src/operations/frameworks/package-versions.ts'
 
 test('versions are ordered by their numbers, and a beta comes before its release', () => {
@@ -55,5 +55,5 @@ test.each([
   ['kafka', 'stub-universe', '2.2.1', 'unknown'],
   ['our-own', '1.0', '2.2.1', 'unknown'],
 ])('whether %s %s needs an upgrade for DC/OS %s: %s', (name, version, dcos, needsUpgrade) => {
-  expect(getUpgradeRequirement(name, version, dcos)).toMatchObject({ needsUpgrade })
+  expect(getPackageUpgradeNeedForDcos(name, version, dcos)).toMatchObject({ needsUpgrade })
 })

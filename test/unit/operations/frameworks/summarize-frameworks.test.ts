@@ -2,14 +2,14 @@
 import { describe, expect, test } from 'vitest'
 import { fetchFrameworks } from '../../../../src/clients/mesos/frameworks.ts'
 import { fetchReservations } from '../../../../src/clients/mesos/reservations.ts'
-import { createServiceClient } from '../../../../src/cluster/context/cluster-context.ts'
+import { createNodeServiceHttpClient } from '../../../../src/cluster/context/cluster-context.ts'
 import { formatFrameworkList } from '../../../../src/operations/frameworks/list-text.ts'
 import { summarizeFrameworks } from '../../../../src/operations/frameworks/summarize-frameworks.ts'
-import type { ServiceZnodes } from '../../../../src/operations/frameworks/znodes.ts'
+import type { ServiceZnodeSummary } from '../../../../src/operations/frameworks/znodes.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { reservedFor } from './reserved.ts'
 
-const znodesOf = (key: string, more: Partial<ServiceZnodes> = {}): readonly [string, ServiceZnodes] => [
+const znodesOf = (key: string, more: Partial<ServiceZnodeSummary> = {}): readonly [string, ServiceZnodeSummary] => [
   key,
   {
     path: `/dcos-service-${key}`,
@@ -22,8 +22,8 @@ const znodesOf = (key: string, more: Partial<ServiceZnodes> = {}): readonly [str
   },
 ]
 
-async function seen(fake: FakeContext, znodes: readonly (readonly [string, ServiceZnodes])[] = []) {
-  const mesos = createServiceClient(fake.ctx, 'm1', 'mesos')
+async function seen(fake: FakeContext, znodes: readonly (readonly [string, ServiceZnodeSummary])[] = []) {
+  const mesos = createNodeServiceHttpClient(fake.ctx, 'm1', 'mesos')
   return summarizeFrameworks(await fetchFrameworks(mesos), await fetchReservations(mesos), new Map(znodes))
 }
 

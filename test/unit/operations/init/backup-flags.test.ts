@@ -5,11 +5,11 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, sym
 import { join, relative } from 'node:path'
 import { generateIdentity, identityToRecipient } from 'age-encryption'
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
-import { loadDecrypter } from '../../../../src/cluster/config/identity-file.ts'
+import { loadAgeDecrypter } from '../../../../src/cluster/config/identity-file.ts'
 import { loadClusterFile } from '../../../../src/cluster/config/load.ts'
 import { openAccountSigningKeys, openStore } from '../../../../src/cluster/context/open-store.ts'
 import { sshKeyFingerprint } from '../../../../src/formats/ssh-key.ts'
-import { discoverFromHost } from '../../../../src/operations/init/discover.ts'
+import { discoverClusterFromHost } from '../../../../src/operations/init/discover.ts'
 import { initClusterFile } from '../../../../src/operations/init/init.ts'
 import { createAgeEncrypter } from '../../../../src/store/age.ts'
 import { bytesToStream, readStreamToBuffer } from '../../../../src/store/bytes.ts'
@@ -18,7 +18,7 @@ import { notInstalled, unless } from '../../../utils/needs.ts'
 import { startS3Double } from '../../../utils/s3-double/s3-double.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
-vi.mock('../../../../src/operations/init/discover.ts', () => ({ discoverFromHost: vi.fn() }))
+vi.mock('../../../../src/operations/init/discover.ts', () => ({ discoverClusterFromHost: vi.fn() }))
 vi.mock('../../../../src/store/mounts.ts', { spy: true })
 
 type Flags = Parameters<typeof initClusterFile>[0]
@@ -48,7 +48,7 @@ const withNewKey = () => ({ store: at('backups'), 'new-age-key': at('age.key') }
 beforeEach(() => {
   folder = scratch()
   vi.stubEnv('XDG_STATE_HOME', scratch())
-  vi.mocked(discoverFromHost).mockReset().mockResolvedValue(dcos)
+  vi.mocked(discoverClusterFromHost).mockReset().mockResolvedValue(dcos)
 })
 afterEach(() => void vi.unstubAllEnvs())
 
@@ -57,13 +57,13 @@ describe('a new key', () => {
     ['DC/OS', dcos, {}],
     ['an ensemble', ensemble, { master: undefined, zookeeper: 'zk1' }],
   ])('is private, and opens what the file of %s encrypts', async (_, found, flags) => {
-    vi.mocked(discoverFromHost).mockResolvedValue(found)
+    vi.mocked(discoverClusterFromHost).mockResolvedValue(found)
 
     await typeInit({ ...withNewKey(), ...flags })
 
     const { store, encryption = 'none' } = await written()
     const encrypted = createAgeEncrypter(encryption === 'none' ? [] : encryption)(bytesToStream(Buffer.from('znodes')))
-    expect(String(await readStreamToBuffer((await loadDecrypter(at('age.key')))(encrypted), 100))).toBe('znodes')
+    expect(String(await readStreamToBuffer((await loadAgeDecrypter(at('age.key')))(encrypted), 100))).toBe('znodes')
     expect(store).toEqual({ directory: at('backups') })
     expect(['age.key', 'backups'].map(name => statSync(at(name)).mode & 0o777)).toEqual([0o600, 0o700])
   })
@@ -124,7 +124,7 @@ async function expectRefused(flags: Partial<Flags>, words: string, code = 'USAGE
 
   expect(error).toMatchObject({ code, message: expect.stringContaining(words) })
   expect([error.message, ...error.next].join()).not.toMatch(/AGE-SECRET-KEY|hunter2/)
-  expect(discoverFromHost).not.toHaveBeenCalled()
+  expect(discoverClusterFromHost).not.toHaveBeenCalled()
   expect(files()).toEqual(before)
 }
 
@@ -206,7 +206,7 @@ describe('refused before any node is asked', () => {
 
 describe('after a failure, the same command works', () => {
   test('if a node did not answer', async () => {
-    vi.mocked(discoverFromHost).mockRejectedValueOnce(new Error('no answer'))
+    vi.mocked(discoverClusterFromHost).mockRejectedValueOnce(new Error('no answer'))
 
     await expect(typeInit(withNewKey())).rejects.toThrow('no answer')
 
@@ -215,7 +215,7 @@ describe('after a failure, the same command works', () => {
   })
 
   test.each(['dcosctl.yaml', 'age.key'])('if %s appeared meanwhile, which stays as it is', async name => {
-    vi.mocked(discoverFromHost).mockImplementationOnce(async () => {
+    vi.mocked(discoverClusterFromHost).mockImplementationOnce(async () => {
       writeFileSync(at(name), 'theirs')
       return dcos
     })

@@ -8,7 +8,7 @@ import { stringify } from 'yaml'
 import { openObjectSource } from '../../../../src/backup/objects/sources.ts'
 import { loadClusterFile } from '../../../../src/cluster/config/load.ts'
 import { formatSshPublicKey, type PrivateSshKey, sshKeyFingerprint } from '../../../../src/formats/ssh-key.ts'
-import { type RecoveryOptions, recoverFromStore } from '../../../../src/operations/init/from-store.ts'
+import { type InitFromStoreOptions, recoverClusterFileFromStore } from '../../../../src/operations/init/from-store.ts'
 import { createAgeEncrypter } from '../../../../src/store/age.ts'
 import { createBackupWriter } from '../../../../src/store/backup-writer.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
@@ -70,13 +70,13 @@ async function take(
 
 const [monday, tuesday, wednesday] = [backupAt('2026-11-23T02'), backupAt('2026-11-24T02'), backupAt('2026-11-25T02')]
 
-async function newHost(from: Pick<RecoveryOptions, 'from' | 'endpoint'>) {
+async function newHost(from: Pick<InitFromStoreOptions, 'from' | 'endpoint'>) {
   const folder = scratch()
   const identityFile = join(folder, 'age.key')
   writeFileSync(identityFile, identity)
   const config = join(folder, 'dcosctl.yaml')
   const lost = { ...from, region: undefined, identity: identityFile, name: undefined }
-  return { folder, config, init: (signer: string) => recoverFromStore({ ...lost, signer }, config) }
+  return { folder, config, init: (signer: string) => recoverClusterFileFromStore({ ...lost, signer }, config) }
 }
 
 test.each(['a directory', 'S3'])(

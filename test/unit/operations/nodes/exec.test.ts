@@ -1,7 +1,7 @@
 // Which nodes `dcosctl node exec` means, and what it makes of their answers.
 import { expect, test } from 'vitest'
 import type { Host, RunScriptOptions } from '../../../../src/clients/ssh/host.ts'
-import { chooseNodes } from '../../../../src/operations/nodes/choose-nodes.ts'
+import { resolveNodeSelection } from '../../../../src/operations/nodes/choose-nodes.ts'
 import { execOnNodes, exitCodeForFailedNodes, type NodeExecResult } from '../../../../src/operations/nodes/exec.ts'
 import { formatExecFailures, prefixLinesWithNode } from '../../../../src/operations/nodes/exec-text.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
@@ -9,24 +9,24 @@ import { fakeContext } from '../../../utils/fake-world.ts'
 test('nodes are named by name or address, each once', async () => {
   const { ctx } = fakeContext()
 
-  expect(await chooseNodes(ctx, { names: ['a2', 'm1', '127.0.0.22'] })).toEqual(['a2', 'm1'])
-  expect(await chooseNodes(ctx, { names: ['m3'], masters: true })).toEqual(['m3', 'm1', 'm2'])
-  expect(await chooseNodes(ctx, { names: [], agents: true })).toEqual(['a1', 'a2', 'a3'])
+  expect(await resolveNodeSelection(ctx, { names: ['a2', 'm1', '127.0.0.22'] })).toEqual(['a2', 'm1'])
+  expect(await resolveNodeSelection(ctx, { names: ['m3'], masters: true })).toEqual(['m3', 'm1', 'm2'])
+  expect(await resolveNodeSelection(ctx, { names: [], agents: true })).toEqual(['a1', 'a2', 'a3'])
 })
 
 test('masters and agents of the cluster file are found without a Mesos leader', async () => {
   const fake = fakeContext()
   for (const name of fake.masters) fake.node(name).faults.mesos = 'closed'
 
-  expect(await chooseNodes(fake.ctx, { names: ['m1', 'a1'] })).toEqual(['m1', 'a1'])
-  await expect(chooseNodes(fake.ctx, { names: [], agents: true })).rejects.toThrow('no Mesos master leads')
+  expect(await resolveNodeSelection(fake.ctx, { names: ['m1', 'a1'] })).toEqual(['m1', 'a1'])
+  await expect(resolveNodeSelection(fake.ctx, { names: [], agents: true })).rejects.toThrow('no Mesos master leads')
 })
 
 test('no node, and one that is not there, are refused', async () => {
   const { ctx } = fakeContext()
 
-  await expect(chooseNodes(ctx, { names: [] })).rejects.toMatchObject({ code: 'USAGE' })
-  await expect(chooseNodes(ctx, { names: ['a9'] })).rejects.toThrow('There is no node a9 in orchard.')
+  await expect(resolveNodeSelection(ctx, { names: [] })).rejects.toMatchObject({ code: 'USAGE' })
+  await expect(resolveNodeSelection(ctx, { names: ['a9'] })).rejects.toThrow('There is no node a9 in orchard.')
 })
 
 /** Hosts whose answer is the exit code in their name. */

@@ -1,7 +1,7 @@
 // The script that reads a journal, against a journalctl that orders and cuts as systemd 219 and 252 do.
 // @module-tag slow
 import { expect, test } from 'vitest'
-import { buildSinceFlag, maxJournalEntries, readNodeJournal } from '../../../../src/operations/nodes/journal.ts'
+import { buildJournalctlSinceFlag, maxJournalEntriesPerRead, readNodeJournal } from '../../../../src/operations/nodes/journal.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { localShell } from '../../clients/ssh/local-shell.ts'
 
@@ -22,20 +22,20 @@ const read = async (script: string, from: string) =>
   readNodeJournal(await localShell(scratch(), { journalctl: script }), 'mesos-master', from)
 
 test('of too many entries, the newest are kept, oldest first', async () => {
-  const { entries, cut, next } = await read(journalctl(maxJournalEntries + 5000), buildSinceFlag(600))
+  const { entries, cut, next } = await read(journalctl(maxJournalEntriesPerRead + 5000), buildJournalctlSinceFlag(600))
 
-  expect([entries[0]?.text, entries.length, cut]).toEqual(['5001', maxJournalEntries, true])
-  expect(next).toBe(`--after-cursor=${maxJournalEntries + 5000}`)
+  expect([entries[0]?.text, entries.length, cut]).toEqual(['5001', maxJournalEntriesPerRead, true])
+  expect(next).toBe(`--after-cursor=${maxJournalEntriesPerRead + 5000}`)
 })
 
 test('behind a cursor nothing is left out: the rest comes with the next read', async () => {
-  const { entries, cut, next } = await read(journalctl(maxJournalEntries + 5000), '--after-cursor=10')
+  const { entries, cut, next } = await read(journalctl(maxJournalEntriesPerRead + 5000), '--after-cursor=10')
 
-  expect([entries[0]?.text, cut, next]).toEqual(['11', false, `--after-cursor=${maxJournalEntries + 10}`])
+  expect([entries[0]?.text, cut, next]).toEqual(['11', false, `--after-cursor=${maxJournalEntriesPerRead + 10}`])
 })
 
 test('a journalctl that fails is an error, not an empty journal', async () => {
-  await expect(read('echo "No journal files were opened" >&2; exit 1', buildSinceFlag(600))).rejects.toThrow(
+  await expect(read('echo "No journal files were opened" >&2; exit 1', buildJournalctlSinceFlag(600))).rejects.toThrow(
     'No journal files were opened',
   )
 })

@@ -1,7 +1,7 @@
 // Reinstalling a node: what the plan says, what is refused, what the step finds, and what its gates see.
 import { pack } from 'tar-stream'
 import { describe, expect, test } from 'vitest'
-import { probeNodeScript } from '../../../../src/cluster/context/node-script.ts'
+import { probeNodeScriptState } from '../../../../src/cluster/context/node-script.ts'
 import { exhibitorTlsFolder } from '../../../../src/cluster/dcos/exhibitor.ts'
 import { invalidateRequestCache } from '../../../../src/cluster/discovery/request-cache.ts'
 import type { RunEvent } from '../../../../src/engine/events.ts'
@@ -194,7 +194,7 @@ describe('the step', () => {
 
     await expect(installNodeHandler.perform(action, fake.ctx, context)).rejects.toThrow(message)
 
-    expect(await probeNodeScript(fake.ctx, 'm2', context)).toEqual({ state: 'absent' })
+    expect(await probeNodeScriptState(fake.ctx, 'm2', context)).toEqual({ state: 'absent' })
   })
 
   test('finds its script again, whatever is served by then', async () => {

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { serviceAnswersCheck } from '../../../../src/cluster/gates/service-answers.ts'
 import type { StepContext } from '../../../../src/engine/ports.ts'
 import { planNodeRestart } from '../../../../src/operations/nodes/plan-restart.ts'
-import { restartNodeHandler } from '../../../../src/operations/nodes/restart-node.ts'
+import { restartNodeServicesHandler } from '../../../../src/operations/nodes/restart-node.ts'
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 
@@ -101,12 +101,12 @@ describe('the step', () => {
 
   test('restarts the node once, and a resume sees that', async () => {
     const { ctx, node } = fakeContext()
-    expect(await restartNodeHandler.probe(action, ctx, stepContext())).toBe('absent')
+    expect(await restartNodeServicesHandler.probe(action, ctx, stepContext())).toBe('absent')
 
-    expect(await restartNodeHandler.perform(action, ctx, stepContext())).toBe('the DC/OS services of m1 were restarted')
+    expect(await restartNodeServicesHandler.perform(action, ctx, stepContext())).toBe('the DC/OS services of m1 were restarted')
 
     expect(node('m1').steps.script).toContain('systemctl restart')
-    expect(await restartNodeHandler.probe(action, ctx, stepContext())).toBe('in-place')
+    expect(await restartNodeServicesHandler.probe(action, ctx, stepContext())).toBe('in-place')
   })
 
   test('is found at work by a resume, and not begun beside another one', async () => {
@@ -118,7 +118,7 @@ describe('the step', () => {
       output: '',
     })
 
-    expect(await restartNodeHandler.probe(action, ctx, stepContext({ run: 'r2' }))).toMatchObject({
+    expect(await restartNodeServicesHandler.probe(action, ctx, stepContext({ run: 'r2' }))).toMatchObject({
       unclear: expect.stringContaining('No second script was started'),
     })
   })
@@ -126,14 +126,14 @@ describe('the step', () => {
   test('that was cut off fails, and its next try starts the services again first', async () => {
     const { ctx, node } = fakeContext()
     node('m1').steps.becomes = { exit: 1, output: 'Job for dcos-exhibitor.service failed\n' }
-    await expect(restartNodeHandler.perform(action, ctx, stepContext())).rejects.toThrow(
+    await expect(restartNodeServicesHandler.perform(action, ctx, stepContext())).rejects.toThrow(
       'Job for dcos-exhibitor.service failed',
     )
 
     node('m1').steps.becomes = { exit: 0, output: '' }
     const again = stepContext({ attempt: 2 })
-    expect(await restartNodeHandler.probe(action, ctx, again)).toBe('absent')
-    await restartNodeHandler.perform(action, ctx, again)
+    expect(await restartNodeServicesHandler.probe(action, ctx, again)).toBe('absent')
+    await restartNodeServicesHandler.perform(action, ctx, again)
 
     expect(node('m1').steps.begun.size).toBe(2)
   })

@@ -9,7 +9,7 @@ import { generateX25519Identity, identityToRecipient } from 'age-encryption'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { verifyBackups } from '../../../../src/backup/verify/verify-backups.ts'
 import { DcosctlError } from '../../../../src/base/errors.ts'
-import { toOperatorError } from '../../../../src/cli/operator-error.ts'
+import { toUserFacingError } from '../../../../src/cli/operator-error.ts'
 import { planRestore } from '../../../../src/operations/restore/plan-restore.ts'
 import { createAgeEncrypter } from '../../../../src/store/age.ts'
 import { createBackupWriter, type EncryptStream } from '../../../../src/store/backup-writer.ts'
@@ -63,7 +63,7 @@ beforeAll(async () => {
 async function endingOf(only: string, backup = bad, identity?: string): Promise<DcosctlError> {
   const error = await planRestore(fake.ctx, backup, { only, how: 'merge', identity }).then(
     () => new Error('it was planned'),
-    (thrown: Error) => toOperatorError(thrown),
+    (thrown: Error) => toUserFacingError(thrown),
   )
   if (error instanceof DcosctlError) return error
   throw error
@@ -117,7 +117,7 @@ test('the wrong age key is told from damage, by a restore and by verify, which d
   const more = { drillOn: undefined, zookeeperHome: undefined, identity }
 
   const { code, message } = await endingOf('marathon', encrypted, identity)
-  const verified = await verifyBackups(fake.ctx, encrypted, { ...flags, ...more }).catch(toOperatorError)
+  const verified = await verifyBackups(fake.ctx, encrypted, { ...flags, ...more }).catch(toUserFacingError)
 
   expect({ code, message }).toMatchObject({ code: 'USAGE', message: expect.stringContaining('The backup is intact') })
   expect(verified).toMatchObject({ code: 'USAGE', message })

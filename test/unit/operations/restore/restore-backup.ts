@@ -1,7 +1,7 @@
 // A backup in a real directory that holds definitions to restore, its source as a plan pins it, and the context of a step.
 
 import type { StepContext } from '../../../../src/engine/ports.ts'
-import type { BackupSource } from '../../../../src/plan/actions.ts'
+import type { PinnedBackupObject } from '../../../../src/plan/actions.ts'
 import { createBackupWriter } from '../../../../src/store/backup-writer.ts'
 import { bytesToStream } from '../../../../src/store/bytes.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
@@ -17,7 +17,7 @@ const id = 'aa11bb22-0000-4000-8000-00000000cafe'
 
 export async function backupWith(
   objects: Readonly<Record<string, unknown>>,
-): Promise<{ readonly store: Store; readonly manifest: Manifest; source(name: string): BackupSource }> {
+): Promise<{ readonly store: Store; readonly manifest: Manifest; source(name: string): PinnedBackupObject }> {
   const store = createDirectoryStore(scratch())
   const cluster = { name: 'orchard', id }
   const writer = createBackupWriter({

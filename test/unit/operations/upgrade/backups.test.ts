@@ -15,7 +15,7 @@ import { systemClock } from '../../../../src/engine/system-clock.ts'
 import type { Action, ActionOf } from '../../../../src/plan/actions.ts'
 import type { Check } from '../../../../src/plan/checks.ts'
 import { listPlanDifferences } from '../../../../src/plan/compare.ts'
-import { listPartNames, omitAddedSteps } from '../../../../src/plan/older-plans.ts'
+import { listActionAndCheckNames, omitStepsNewerThanSavedPlan } from '../../../../src/plan/older-plans.ts'
 import { actionHandlers } from '../../../../src/runs/actions.ts'
 import { gateChecks } from '../../../../src/runs/checks.ts'
 import { chooseNextNode } from '../../../../src/runs/choose-node.ts'
@@ -233,8 +233,8 @@ test('it comes between masters and agents, but not for a new configuration, or a
   const saved = { ...now, stages: stages.filter(({ id }) => id !== 'backup-2') }
 
   expect(now.stages.map(({ id }) => id).slice(2, 5)).toEqual(['masters', 'backup-2', 'agents'])
-  expect(listPartNames(reconfigure).has('take-second-backup')).toBe(false)
-  expect(listPartNames(reconfigure).has('copy-backup')).toBe(true)
-  expect(omitAddedSteps(saved, now)).toEqual(saved)
-  expect(listPlanDifferences(saved, omitAddedSteps(saved, now))).toEqual([])
+  expect(listActionAndCheckNames(reconfigure).has('take-second-backup')).toBe(false)
+  expect(listActionAndCheckNames(reconfigure).has('copy-backup')).toBe(true)
+  expect(omitStepsNewerThanSavedPlan(saved, now)).toEqual(saved)
+  expect(listPlanDifferences(saved, omitStepsNewerThanSavedPlan(saved, now))).toEqual([])
 })

@@ -1,11 +1,11 @@
 // @module-tag heavy
 // Preparing a bundle and serving it: the plans, and the scripts in a real shell.
 import { describe, expect, test } from 'vitest'
-import { hashUpgradeScriptPackages } from '../../../../src/cluster/dcos/upgrade-script.ts'
+import { hashUpgradeScriptPackageIds } from '../../../../src/cluster/dcos/upgrade-script.ts'
 import { listPreparedBundles } from '../../../../src/operations/upgrade/bundle/bootstrap-host.ts'
 import { planUpgradeFinish } from '../../../../src/operations/upgrade/bundle/plan-finish.ts'
 import { planUpgradePrepare, type UpgradePrepareFlags } from '../../../../src/operations/upgrade/bundle/plan-prepare.ts'
-import { protectServedFilesHandler, serveBundleHandler } from '../../../../src/operations/upgrade/bundle/steps.ts'
+import { removeOthersWritePermissionHandler, serveBundleToNewNodesHandler } from '../../../../src/operations/upgrade/bundle/steps.ts'
 import { planUpgrade } from '../../../../src/operations/upgrade/plan.ts'
 import type { Action, ActionOf } from '../../../../src/plan/actions.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
@@ -132,7 +132,7 @@ describe('the plan', needs, () => {
 describe('the folders that the installer leaves with mode 0777', needs, () => {
   const asRoot = unless(process.getuid?.() === 0 ? undefined : 'needs root')
   const protection = ({ genconf }: FakeBootstrap) => ({ do: 'protect-served-files', genconf }) as const
-  const protect = (host: FakeBootstrap) => protectServedFilesHandler.perform(protection(host), host.ctx, context)
+  const protect = (host: FakeBootstrap) => removeOthersWritePermissionHandler.perform(protection(host), host.ctx, context)
   const writable = (host: FakeBootstrap) => host.sh('find genconf/serve ! -type l -perm /022').stdout
   const runInstaller = (host: FakeBootstrap) => host.sh('bash installer.sh')
   /** Runs `script` once, at the last moment at which others can write to that folder. */
@@ -149,25 +149,25 @@ describe('the folders that the installer leaves with mode 0777', needs, () => {
 
     const plan = await planned(host)
     expect(writable(host)).toBe(before)
-    expect(await protectServedFilesHandler.probe(protection(host), host.ctx, context)).toBe('absent')
+    expect(await removeOthersWritePermissionHandler.probe(protection(host), host.ctx, context)).toBe('absent')
     await carryOut(host, plan)
 
     expect(writable(host)).toBe('')
-    expect(await protectServedFilesHandler.probe(protection(host), host.ctx, context)).toBe('in-place')
+    expect(await removeOthersWritePermissionHandler.probe(protection(host), host.ctx, context)).toBe('in-place')
   })
 
   test('are closed again before the exchange, which still refuses them', async () => {
     const { host, script, exchange } = await prepared()
     for (const name of ['m1', 'm2', 'm3'])
-      Object.assign(host.node(name), { packages: hashUpgradeScriptPackages(script) })
+      Object.assign(host.node(name), { packages: hashUpgradeScriptPackageIds(script) })
     host.sh('bash installer.sh --generate-node-upgrade-script 2.1.1')
-    await expect(serveBundleHandler.perform(exchange, host.ctx, context)).rejects.toThrow(
+    await expect(serveBundleToNewNodesHandler.perform(exchange, host.ctx, context)).rejects.toThrow(
       /can write to .* chmod -R go-w/,
     )
 
     await carryOut(host, await planUpgradeFinish(host.ctx))
 
-    expect(await serveBundleHandler.probe(exchange, host.ctx, context)).toBe('in-place')
+    expect(await serveBundleToNewNodesHandler.probe(exchange, host.ctx, context)).toBe('in-place')
   })
 
   test('are still refused by the other steps of a plan without that step', async () => {
@@ -214,7 +214,7 @@ describe('the folders that the installer leaves with mode 0777', needs, () => {
 
     await expect(protect(host)).rejects.toThrow(`${theirs} belongs to neither root nor you`)
 
-    expect(await protectServedFilesHandler.probe(protection(host), host.ctx, context)).toBe('absent')
+    expect(await removeOthersWritePermissionHandler.probe(protection(host), host.ctx, context)).toBe('absent')
     await expect(planned(host)).rejects.toThrow(`${theirs} belongs to neither root nor you`)
   })
 })
@@ -303,12 +303,12 @@ describe('serving', needs, () => {
     host.program('mv', '/bin/mv "$@"; kill -9 $PPID')
 
     for (let moves = 1; moves <= 8; moves++) {
-      expect(await serveBundleHandler.probe(exchange, host.ctx, context)).toBe('absent')
-      await expect(serveBundleHandler.perform(exchange, host.ctx, context)).rejects.toThrow('exit 137')
+      expect(await serveBundleToNewNodesHandler.probe(exchange, host.ctx, context)).toBe('absent')
+      await expect(serveBundleToNewNodesHandler.perform(exchange, host.ctx, context)).rejects.toThrow('exit 137')
       expect(host.served()).toEqual(of('new').fill('old', Math.floor(moves / 2)))
     }
 
-    expect(await serveBundleHandler.probe(exchange, host.ctx, context)).toBe('in-place')
+    expect(await serveBundleToNewNodesHandler.probe(exchange, host.ctx, context)).toBe('in-place')
     expect(of('old')).toEqual(old)
   })
 
@@ -343,7 +343,7 @@ describe('serving', needs, () => {
 
   test('after the upgrade, only a bundle whose packages all masters run is served', async () => {
     const { host, scriptUrl, script, exchange } = await prepared()
-    const upgraded = { version: '2.2.1', packages: hashUpgradeScriptPackages(script) }
+    const upgraded = { version: '2.2.1', packages: hashUpgradeScriptPackageIds(script) }
     for (const name of ['m1', 'm2', 'a1']) Object.assign(host.node(name), upgraded)
     host.node('m3').version = '2.2.1'
     await expect(planUpgradeFinish(host.ctx)).rejects.toThrow('installed on all masters')

@@ -6,7 +6,7 @@ import { stringify } from 'yaml'
 import type { Host, ScriptResult } from '../../../../src/clients/ssh/host.ts'
 import { startStepScript } from '../../../../src/clients/ssh/step-scripts.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
-import { runningConfigScript } from '../../../../src/cluster/dcos/config-yaml.ts'
+import { readInstalledConfigYamlScript } from '../../../../src/cluster/dcos/config-yaml.ts'
 import { dcosVersionFile } from '../../../../src/cluster/dcos/master-files.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { repository } from '../../../lab/paths.ts'
@@ -90,7 +90,7 @@ export async function fakeBootstrap() {
   const master: Host = {
     ...m1.host,
     async run(script, options) {
-      if (script === runningConfigScript) return printed(userConfig(settings))
+      if (script === readInstalledConfigYamlScript) return printed(userConfig(settings))
       if (script === `cat /${dcosVersionFile}`) return printed('{"dcos-variant": "open"}')
       const installed = options.args?.map(path => path.replace('/opt/mesosphere/bin', 'm1'))
       if (installed?.[0]?.startsWith('m1/')) return sh(script, installed)

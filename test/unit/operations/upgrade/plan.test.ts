@@ -4,7 +4,7 @@ import { readdir } from 'node:fs/promises'
 import { expect, test } from 'vitest'
 import { openObjectSource } from '../../../../src/backup/objects/sources.ts'
 import { planUpgrade, type UpgradeFlags } from '../../../../src/operations/upgrade/plan.ts'
-import { checkBeforeUpgrade } from '../../../../src/runs/before-upgrade.ts'
+import { reportWhetherUpgradeCanStart } from '../../../../src/runs/before-upgrade.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
@@ -117,9 +117,9 @@ test('asked before an upgrade, the answer is no with the reason, also if there c
   fake.node('m1').script = scriptFor('2.1.1', '2.2.1')
   fake.node('m3').recovered = false
 
-  const unhealthy = await checkBeforeUpgrade(fake.ctx, url)
+  const unhealthy = await reportWhetherUpgradeCanStart(fake.ctx, url)
   fake.node('m2').zookeeper = 'closed'
-  const unplanned = await checkBeforeUpgrade(fake.ctx, url)
+  const unplanned = await reportWhetherUpgradeCanStart(fake.ctx, url)
 
   expect(unhealthy.json.obstacles.map(({ id }) => id)).toContain('registrar-recovered')
   expect(unplanned.text).toMatch(/^No, .*ZooKeeper is not running on m2/s)

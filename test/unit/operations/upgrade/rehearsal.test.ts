@@ -1,7 +1,7 @@
 // `upgrade --rehearse` with the real runbook, engine and actions, on a fake cluster.
 // @module-tag slow
 import { expect, test, vi } from 'vitest'
-import type { withSeparateLogin } from '../../../../src/cluster/context/separate-login.ts'
+import type { withSeparateSshConnection } from '../../../../src/cluster/context/separate-login.ts'
 import { executePlan } from '../../../../src/engine/engine.ts'
 import { replayRunEvents } from '../../../../src/engine/state.ts'
 import { systemClock } from '../../../../src/engine/system-clock.ts'
@@ -19,7 +19,7 @@ import { FakeCluster } from '../../engine/fake-cluster.ts'
 import { type Disk, Workstation } from '../../engine/workstation.ts'
 
 vi.mock('../../../../src/cluster/context/separate-login.ts', () => ({
-  withSeparateLogin: (async (ctx, node, work) => work(await ctx.hosts.host(node))) as typeof withSeparateLogin,
+  withSeparateSshConnection: (async (ctx, node, work) => work(await ctx.hosts.host(node))) as typeof withSeparateSshConnection,
 }))
 
 const nodes = ['m1', 'm2', 'm3', 'a1', 'a2', 'a3']

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { compareZnodeCounts, type ZnodeCountRound } from '../../../../src/plan/facts/compare-counts.ts'
-import { findDivergedMembers, hasDisagreement } from '../../../../src/plan/facts/member-comparison.ts'
+import { findDivergedMembers, hasDivergedMembers } from '../../../../src/plan/facts/member-comparison.ts'
 import fc from '../../../utils/fast-check.ts'
 
 const voters = ['m1', 'm2', 'm3']
@@ -48,11 +48,11 @@ test('a new leader that has written nothing is compared with its followers, unle
   const catchingUp = Array.from({ length: 10 }, (_, at) => round([99, elected], [at, zxid + BigInt(at)], [99, elected]))
 
   expect(findDivergedMembers(compareZnodeCounts(always(round([8, elected], [28], [28])), voters))).toEqual(['m1'])
-  expect(hasDisagreement(compareZnodeCounts(catchingUp, voters))).toBe(false)
+  expect(hasDivergedMembers(compareZnodeCounts(catchingUp, voters))).toBe(false)
 })
 
 test('a member of 3.4 may lack /zookeeper/config', () => {
-  expect(hasDisagreement(compareZnodeCounts(always(round([28], [29, zxid, '3.5.10'], [28])), voters))).toBe(false)
+  expect(hasDivergedMembers(compareZnodeCounts(always(round([28], [29, zxid, '3.5.10'], [28])), voters))).toBe(false)
 })
 
 test('observers and members that are down make no majority', () => {
@@ -71,7 +71,7 @@ test('members that lag behind each other in any way never disagree', () => {
   fc.assert(
     fc.property(history, positions, (counts, rounds) => {
       const seen = rounds.map(ats => round(...ats.map(at => [counts[at] ?? 0, zxid + BigInt(at)] as const)))
-      expect(hasDisagreement(compareZnodeCounts(seen, voters))).toBe(false)
+      expect(hasDivergedMembers(compareZnodeCounts(seen, voters))).toBe(false)
     }),
   )
 })

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import type { ServiceWithLeader } from '../../../../src/plan/facts/facts.ts'
-import { compareNames, describeLeaderRoles, sortLeadersLast } from '../../../../src/plan/facts/ranks.ts'
+import { compareNamesNaturally, describeLeaderRoles, sortLeadersLast } from '../../../../src/plan/facts/ranks.ts'
 import fc from '../../../utils/fast-check.ts'
 
 const what = fc.subarray<ServiceWithLeader>(['zookeeper', 'marathon', 'mesos'])
@@ -38,7 +38,7 @@ test('whatever the order of asking, the order of going is the same, and nobody i
 })
 
 test('names are compared as people count: a2 before a10', () => {
-  expect(['a10', 'a2', 'a1'].toSorted(compareNames)).toEqual(['a1', 'a2', 'a10'])
+  expect(['a10', 'a2', 'a1'].toSorted(compareNamesNaturally)).toEqual(['a1', 'a2', 'a10'])
 })
 
 test('what a master leads is said in words', () => {

@@ -1,7 +1,7 @@
 // What `dcosctl backup --json` says of the backup that it took.
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { buildBackupPlan as planBackup } from '../../../../runbooks/backup.ts'
+import { buildOnlineBackupPlan as planBackup } from '../../../../runbooks/backup.ts'
 import { createInitialRunState } from '../../../../src/engine/state.ts'
 import { runBackupCommand } from '../../../../src/runs/backup/back-up.ts'
 import { retryIfLockWasLost } from '../../../../src/runs/retry-lost-lock.ts'

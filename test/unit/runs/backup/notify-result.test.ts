@@ -8,14 +8,14 @@ import { createServer } from 'node:http'
 import { join, resolve } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { stringify } from 'yaml'
-import { buildBackupPlan } from '../../../../runbooks/backup.ts'
+import { buildOnlineBackupPlan } from '../../../../runbooks/backup.ts'
 import { DcosctlError } from '../../../../src/base/errors.ts'
 import { parseClusterFile } from '../../../../src/cluster/config/load.ts'
 import type { ClusterFile } from '../../../../src/cluster/config/schema.ts'
 import { createInitialRunState } from '../../../../src/engine/state.ts'
 import { withBackupNotifications } from '../../../../src/runs/backup/notify-result.ts'
 import { getProcessFingerprint } from '../../../../src/runs/backup/previous-backup.ts'
-import { getLastBackupPath, readLastBackup, writeLastBackup } from '../../../../src/runs/backup/record.ts'
+import { getLastBackupRecordPath, readLastBackupRecord, writeLastBackupRecord } from '../../../../src/runs/backup/record.ts'
 import { createBackupWriter } from '../../../../src/store/backup-writer.ts'
 import { bytesToStream as onceOnly } from '../../../../src/store/bytes.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
@@ -64,7 +64,7 @@ async function night(notify: (url: string) => object = () => ({})) {
     environment,
     heard,
     complaints,
-    record: getLastBackupPath(environment, cluster.name),
+    record: getLastBackupRecordPath(environment, cluster.name),
     metrics: () => readFileSync(join(folder, 'lab.prom'), 'utf8'),
     watching: {
       file: fileOf(text),
@@ -100,7 +100,7 @@ test('a cluster that can not be reached: told as a failure, although nothing beg
     ping: { url: `${url}/p/token` },
     webhook: { url: `${url}/hook` },
   }))
-  await writeLastBackup(record, remembered)
+  await writeLastBackupRecord(record, remembered)
 
   const { error } = await withBackupNotifications(watching, () => Promise.reject(unreachable()))
 
@@ -110,7 +110,7 @@ test('a cluster that can not be reached: told as a failure, although nothing beg
   ])
   expect(error).toMatchObject({ code: 'REFUSED', next: ['look'] })
   expect(metrics()).toMatch(/dcosctl_backup_last_exit_code\{.*\} 10\n/)
-  expect(await readLastBackup(record, cluster.id)).toMatchObject({
+  expect(await readLastBackupRecord(record, cluster.id)).toMatchObject({
     ended: { exit: 10, code: 'REFUSED' },
     lastSuccess: good,
   })
@@ -145,7 +145,7 @@ async function takenIn({ folder, environment }: Awaited<ReturnType<typeof night>
   await writer.commit({ ...circumstances, absent })
   const facts = factsOf({ masters: 1, agents: 0 })
   const options = { store: store.where, encryption: 'none', way: 'files' } as const
-  const plan = buildBackupPlan(facts, options, { within: 1, every: 1, steady: 0 })
+  const plan = buildOnlineBackupPlan(facts, options, { within: 1, every: 1, steady: 0 })
   const state = createInitialRunState({
     event: 'run-started',
     run,
@@ -162,7 +162,7 @@ test('a backup that lacks something is kept, and the webhook hears what it lacks
   await withBackupNotifications(tonight.watching, async () => ({ run, outcome: { run: 'finished' }, state }))
 
   expect(tonight.heard).toEqual([expect.stringMatching(/"failure".* is incomplete on .* lacks Metronome jobs/)])
-  expect(await readLastBackup(tonight.record, cluster.id)).toMatchObject({
+  expect(await readLastBackupRecord(tonight.record, cluster.id)).toMatchObject({
     ended: { exit: 3 },
     lastSuccess: { backup: run },
   })
@@ -181,12 +181,12 @@ test('a backup whose manifest was written before somebody left is told as there'
   }))
 
   expect(error?.message).toBe(`Backup ${run} is complete, but then: you stopped it.`)
-  expect(await readLastBackup(record, cluster.id)).toMatchObject({ lastSuccess: { backup: run } })
+  expect(await readLastBackupRecord(record, cluster.id)).toMatchObject({ lastSuccess: { backup: run } })
 })
 
 test('a store that can not be asked leaves what this host knows', async () => {
   const { watching, record } = await night()
-  await writeLastBackup(record, remembered)
+  await writeLastBackupRecord(record, remembered)
   const file = { ...watching.file, store: { directory: '/nowhere/at/all' } }
 
   const { error } = await withBackupNotifications({ ...watching, file }, () => Promise.reject(unreachable()))
@@ -256,17 +256,17 @@ await withBackupNotifications({ file, configPath: '/c', environment: process.env
 
   expect(stderr).toContain('Error: Internal error: a fault of ours\nCode: BUG (exit 1)')
   expect(status).toBe(1)
-  expect(await readLastBackup(record, cluster.id)).toMatchObject({ ended: { exit: 1, code: 'BUG' } })
+  expect(await readLastBackupRecord(record, cluster.id)).toMatchObject({ ended: { exit: 1, code: 'BUG' } })
 })
 
 test('a record that was damaged is none: the next backup writes it anew', async () => {
   const { watching, record } = await night()
-  await writeLastBackup(record, remembered)
+  await writeLastBackupRecord(record, remembered)
   writeFileSync(record, readFileSync(record, 'utf8').slice(0, 40))
 
   await withBackupNotifications(watching, () => Promise.reject(unreachable()))
 
-  expect(await readLastBackup(record, cluster.id)).toMatchObject({ ended: { exit: 10 }, lastSuccess: null })
+  expect(await readLastBackupRecord(record, cluster.id)).toMatchObject({ ended: { exit: 10 }, lastSuccess: null })
 })
 
 test('while the one before is at work on this host another one that is to skip does so, and touches nothing', async () => {
@@ -295,7 +295,7 @@ async function underWay(hours: number) {
 test('one that has hung for a day is told as a failure, each night, and none is begun beside it', async () => {
   const { watching, record, heard, metrics } = await night(url => ({ ping: { url: `${url}/p` } }))
   const hung = await underWay(25)
-  await writeLastBackup(record, hung)
+  await writeLastBackupRecord(record, hung)
 
   for (const _ of ['the first night', 'the second']) {
     const { error } = await withBackupNotifications({ ...watching, skipBeside: true }, () =>
@@ -311,12 +311,12 @@ test('one that has hung for a day is told as a failure, each night, and none is 
 
   expect(heard).toEqual(['GET /p/fail', 'GET /p/fail'])
   expect(metrics()).toMatch(/dcosctl_backup_last_failed\{.*\} 1\n/)
-  expect(await readLastBackup(record, cluster.id)).toEqual(hung)
+  expect(await readLastBackupRecord(record, cluster.id)).toEqual(hung)
 })
 
 test('one that is slow, but no day old, is still skipped beside', async () => {
   const { watching, record } = await night()
-  await writeLastBackup(record, await underWay(23))
+  await writeLastBackupRecord(record, await underWay(23))
 
   const another = withBackupNotifications({ ...watching, skipBeside: true }, () => Promise.reject(unreachable()))
 
@@ -326,7 +326,7 @@ test('one that is slow, but no day old, is still skipped beside', async () => {
 test('one that was killed is not waited for, although its number lives on as another process', async () => {
   const { watching, record } = await night()
   const another = { pid: process.pid, mark: 'another boot 1' }
-  await writeLastBackup(record, { ...remembered, process: another, ended: null })
+  await writeLastBackupRecord(record, { ...remembered, process: another, ended: null })
 
   const { error } = await withBackupNotifications({ ...watching, skipBeside: true }, () =>
     Promise.reject(unreachable()),

@@ -14,10 +14,10 @@ import { getRunsFolder, listRuns } from '../../../../src/engine/runs.ts'
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
 import { loadRun } from '../../../../src/runs/find-run.ts'
 import { pickRunToContinue } from '../../../../src/runs/pick-run.ts'
-import { buildRunReport, toRunRows } from '../../../../src/runs/report.ts'
+import { buildRunReport, toRunTableRows } from '../../../../src/runs/report.ts'
 import { abandonRun, resumeRun } from '../../../../src/runs/resume.ts'
 import { startRun } from '../../../../src/runs/start.ts'
-import { describeUnlistedLock } from '../../../../src/runs/unlisted-lock.ts'
+import { describeLockForRunList } from '../../../../src/runs/unlisted-lock.ts'
 import { unless } from '../../../utils/needs.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { type Ensemble, ensembleUnavailable, startEnsemble } from '../../clients/zookeeper/ensemble.ts'
@@ -135,7 +135,7 @@ test(
     await killed(started.after, upgrade)
     const ctx = worldAt(port)
     const listed = await listRuns(getRunsFolder(process.env, 'orchard'))
-    const own = await describeUnlistedLock(ctx, listed)
+    const own = await describeLockForRunList(ctx, listed)
     const held = await findLockHolder(ctx)
     await unlock()
     const who = { user: 'ben', host: 'laptop-b', pid: 7 }
@@ -150,10 +150,10 @@ test(
       now,
     })
 
-    const elsewhere = await describeUnlistedLock(ctx, listed)
+    const elsewhere = await describeLockForRunList(ctx, listed)
     await claim.release()
 
-    expect(toRunRows(listed)).toMatchObject([{ status: 'interrupted' }])
+    expect(toRunTableRows(listed)).toMatchObject([{ status: 'interrupted' }])
     expect(held?.driver).toBeUndefined() // although its session lives on for a while
     expect(own.text).toEqual([]) // The list shows it.
     expect(elsewhere.text.join(' ')).toContain(

@@ -1,13 +1,13 @@
 // The textfile of the node exporter: every line of the format, and no figure lost by a night that failed.
 
 import { expect, test } from 'vitest'
-import type { BackupEndedNotice, GoodBackup } from '../../../../src/runs/notify/backup-notice.ts'
+import type { BackupEndedNotice, GoodBackupSummary } from '../../../../src/runs/notify/backup-notice.ts'
 import { buildWebhookMessage } from '../../../../src/runs/notify/message.ts'
 import { formatBackupMetrics } from '../../../../src/runs/notify/metrics.ts'
 import fc from '../../../utils/fast-check.ts'
 
 const cluster = { name: 'lab', id: '0b767f2a-77c7-4076-9e05-c6ad8e28c8a0' }
-const good: GoodBackup = {
+const good: GoodBackupSummary = {
   backup: '2026-11-26T020000Z-7f3a',
   started: '2026-11-26T02:00:01.000Z',
   finished: '2026-11-26T02:00:31.500Z',

@@ -3,8 +3,8 @@ import { randomBytes } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { pack } from 'tar-stream'
 import { takeBackupHandler } from '../../../../src/backup/create/take-backup.ts'
-import { discardUploadsHandler, findStrayUploads } from '../../../../src/backup/prune/discard-uploads.ts'
-import { removeBackupHandler } from '../../../../src/backup/prune/remove-backup.ts'
+import { abortStaleUploadsHandler, findUploadsOutsideIncompleteBackups } from '../../../../src/backup/prune/discard-uploads.ts'
+import { removeExpiredBackupHandler } from '../../../../src/backup/prune/remove-backup.ts'
 import { removeIncompleteBackupHandler } from '../../../../src/backup/prune/remove-leftover.ts'
 import type { StepContext } from '../../../../src/engine/ports.ts'
 import type { Store } from '../../../../src/store/store.ts'
@@ -47,15 +47,15 @@ export async function work(what: Work, store: Store, run: string, { large = fals
     if ((await takeBackupHandler.probe(action, ctx, stepContext)) !== 'in-place')
       await takeBackupHandler.perform(action, ctx, stepContext)
   } else {
-    const action: Parameters<typeof removeBackupHandler.probe>[0] = {
+    const action: Parameters<typeof removeExpiredBackupHandler.probe>[0] = {
       do: 'remove-backup',
       store: store.where,
       backup: run,
       rules: { keep: { last: 1, daily: 0, weekly: 0, monthly: 0, yearly: 0 }, zone: 'UTC' },
       because: 'not among the last 1',
     }
-    if ((await removeBackupHandler.probe(action, ctx, stepContext)) !== 'in-place')
-      await removeBackupHandler.perform(action, ctx, stepContext)
+    if ((await removeExpiredBackupHandler.probe(action, ctx, stepContext)) !== 'in-place')
+      await removeExpiredBackupHandler.perform(action, ctx, stepContext)
   }
 }
 
@@ -65,9 +65,9 @@ export async function clear(store: Store, backup: string): Promise<void> {
   const context = { run: 'x', part: 'x', attempt: 1, token: 0, signal: new AbortController().signal, log: () => {} }
   const action = { do: 'remove-leftover', store: store.where, backup, olderThan: 0 } as const
   await removeIncompleteBackupHandler.perform(action, ctx, context)
-  const keys = (await findStrayUploads(store, cluster, await listBackups(store, cluster))).map(({ key }) => key)
+  const keys = (await findUploadsOutsideIncompleteBackups(store, cluster, await listBackups(store, cluster))).map(({ key }) => key)
   const uploads = { do: 'discard-uploads', store: store.where, keys, olderThan: 0 } as const
-  await discardUploadsHandler.perform(uploads, ctx, context)
+  await abortStaleUploadsHandler.perform(uploads, ctx, context)
 }
 
 /** Random, so that compression leaves enough for two parts of an upload. */

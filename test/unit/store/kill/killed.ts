@@ -7,7 +7,7 @@ import { promisify } from 'node:util'
 import { expect } from 'vitest'
 import { defaultS3Timeouts } from '../../../../src/store/s3-retry.ts'
 import type { Store } from '../../../../src/store/store.ts'
-import { verifyBackup } from '../../../../src/store/verify-backup.ts'
+import { verifyBackupAgainstManifest } from '../../../../src/store/verify-backup.ts'
 import { startS3Double } from '../../../utils/s3-double/s3-double.ts'
 import { addressOf } from '../double-store.ts'
 import { listBackups } from '../list-backups.ts'
@@ -150,5 +150,5 @@ async function expectGood(store: Store, what: Work): Promise<void> {
 
 async function expectWell(store: Store, backups: readonly string[]): Promise<void> {
   for (const backup of backups)
-    expect((await verifyBackup(store, cluster.name, backup, { level: 'stored' })).findings).toEqual([])
+    expect((await verifyBackupAgainstManifest(store, cluster.name, backup, { level: 'stored' })).findings).toEqual([])
 }

@@ -1,17 +1,17 @@
 // Finds apps that no agent of the cluster can run.
 import type { AgentResourceAmounts } from '../../../../clients/mesos/agent-offers.ts'
-import { countDistinctValuesNeeded, getAgentFieldValue, isConstraintTooSlow } from '../constraints.ts'
+import { countDistinctValuesNeeded, getAgentHostnameOrAttribute, hasConstraintRegexTimedOut } from '../constraints.ts'
 import {
-  findAllowedAgents,
-  findFittingAgents,
+  findAgentsMatchingConstraints,
+  findAgentsThatFitOneInstance,
   isEnoughResource,
   listResourceRequests,
   resourceNames,
   sumResourceRequests,
 } from '../placement.ts'
-import { getUsableRoles } from '../roles.ts'
-import { type LintProblem, type LintRule, type LiveCluster, singleLintProblem } from '../rule.ts'
-import type { Workload } from '../workload.ts'
+import { getUsableResourceRoles } from '../roles.ts'
+import { type LintProblem, type LintRule, type LiveMarathonAndAgents, singleLintProblem } from '../rule.ts'
+import type { NormalizedAppOrPod } from '../workload.ts'
 
 export const noAgentFitsRule: LintRule = {
   id: 'no-agent-fits',
@@ -19,19 +19,19 @@ export const noAgentFitsRule: LintRule = {
   why: 'The app waits for an agent that does not exist, and its deployment never ends.',
   find: (workload, cluster) => {
     if (!cluster || cluster.agents.length === 0 || workload.instances.number === 0) return []
-    if (findFittingAgents(workload, cluster).length > 0) return tooManyInstances(workload, cluster)
+    if (findAgentsThatFitOneInstance(workload, cluster).length > 0) return tooManyInstances(workload, cluster)
     const unsatisfied = unsatisfiedConstraints(workload, cluster)
     return unsatisfied.length > 0 ? unsatisfied : tooLittleRoom(workload, cluster)
   },
 }
 
-function unsatisfiedConstraints(workload: Workload, cluster: LiveCluster): readonly LintProblem[] {
+function unsatisfiedConstraints(workload: NormalizedAppOrPod, cluster: LiveMarathonAndAgents): readonly LintProblem[] {
   const { constraints } = workload
-  const impossible = constraints.filter(constraint => findAllowedAgents(workload, cluster, [constraint]).length === 0)
+  const impossible = constraints.filter(constraint => findAgentsMatchingConstraints(workload, cluster, [constraint]).length === 0)
   if (impossible.length > 0)
     return impossible.flatMap(constraint => {
       const { at, field, operator, value } = constraint
-      if (isConstraintTooSlow(constraint, cluster.agents))
+      if (hasConstraintRegexTimedOut(constraint, cluster.agents))
         return singleLintProblem(
           at,
           `It takes too long to match ${value} with the agents.`,
@@ -44,7 +44,7 @@ function unsatisfiedConstraints(workload: Workload, cluster: LiveCluster): reado
       )
     })
   const [first] = constraints
-  return first && findAllowedAgents(workload, cluster).length === 0
+  return first && findAgentsMatchingConstraints(workload, cluster).length === 0
     ? singleLintProblem(first.at, 'No agent satisfies all constraints together.', 'remove one of them')
     : []
 }
@@ -57,14 +57,14 @@ const units: Readonly<Record<keyof AgentResourceAmounts, string>> = {
 }
 
 /** Reports an app for which some agents satisfy the constraints, but none is large enough. */
-function tooLittleRoom(workload: Workload, cluster: LiveCluster): readonly LintProblem[] {
+function tooLittleRoom(workload: NormalizedAppOrPod, cluster: LiveMarathonAndAgents): readonly LintProblem[] {
   const { top, acceptedRoles, constraints } = workload
-  const places = findAllowedAgents(workload, cluster)
+  const places = findAgentsMatchingConstraints(workload, cluster)
   if (places.every(({ room }) => room.cpus === 0)) {
     const which = constraints.length > 0 ? 'agent that satisfies its constraints' : 'agent'
     return singleLintProblem(
       acceptedRoles.isThere ? acceptedRoles : top,
-      `No ${which} has resources of the role ${getUsableRoles(workload, cluster).join(' or ')}.`,
+      `No ${which} has resources of the role ${getUsableResourceRoles(workload, cluster).join(' or ')}.`,
       'compare "acceptedResourceRoles" with the roles of your agents',
     )
   }
@@ -86,7 +86,7 @@ function tooLittleRoom(workload: Workload, cluster: LiveCluster): readonly LintP
 }
 
 /** Checks constraints such as UNIQUE, which limit how many instances may share a value. */
-function tooManyInstances(workload: Workload, cluster: LiveCluster): readonly LintProblem[] {
+function tooManyInstances(workload: NormalizedAppOrPod, cluster: LiveMarathonAndAgents): readonly LintProblem[] {
   const wanted = workload.instances.number ?? 1
   const limits = workload.constraints
     .map(constraint => ({
@@ -96,9 +96,9 @@ function tooManyInstances(workload: Workload, cluster: LiveCluster): readonly Li
     }))
     .filter(({ needed }) => needed > 1)
   const isMet = ({ values, needed }: (typeof limits)[number]) => values.size >= needed
-  for (const { agent } of findFittingAgents(workload, cluster)) {
+  for (const { agent } of findAgentsThatFitOneInstance(workload, cluster)) {
     if (limits.every(isMet)) return []
-    for (const { constraint, values } of limits) values.add(getAgentFieldValue(agent, constraint.field))
+    for (const { constraint, values } of limits) values.add(getAgentHostnameOrAttribute(agent, constraint.field))
   }
   return limits
     .filter(limit => !isMet(limit))

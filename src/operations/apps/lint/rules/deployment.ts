@@ -1,10 +1,10 @@
 // Rules about instances and deployments.
-import { findFittingAgents } from '../placement.ts'
+import { findAgentsThatFitOneInstance } from '../placement.ts'
 import { type LintRule, singleLintProblem } from '../rule.ts'
-import type { Workload } from '../workload.ts'
+import type { NormalizedAppOrPod } from '../workload.ts'
 
 /** True if the app's volumes belong to one instance, or its label or upgrade strategy forbids a second. */
-const mustNotRunTwice = ({ top, upgradeStrategy }: Workload): boolean =>
+const mustNotRunTwice = ({ top, upgradeStrategy }: NormalizedAppOrPod): boolean =>
   top.at('labels', 'MARATHON_SINGLE_INSTANCE_APP').text === 'true' ||
   (upgradeStrategy.at('minimumHealthCapacity').number === 0 &&
     upgradeStrategy.at('maximumOverCapacity').number === 0) ||
@@ -24,7 +24,7 @@ export const singleInstanceRule: LintRule = {
 }
 
 /** True if the old instance may have to stop before a new one can be placed. */
-const isPlacementRestricted = ({ top, constraints }: Workload): boolean => {
+const isPlacementRestricted = ({ top, constraints }: NormalizedAppOrPod): boolean => {
   const container = top.at('container')
   const ports = [...container.at('portMappings').items, ...container.at('docker', 'portMappings').items]
   return (
@@ -35,7 +35,7 @@ const isPlacementRestricted = ({ top, constraints }: Workload): boolean => {
   )
 }
 
-export const deploymentStopsEverythingRule: LintRule = {
+export const deploymentStopsAllInstancesRule: LintRule = {
   id: 'deployment-stops-everything',
   severity: 'warning',
   why: 'With minimumHealthCapacity 0, Marathon kills all instances at once, before new ones are ready.',
@@ -63,7 +63,7 @@ export const deploymentStopsEverythingRule: LintRule = {
  * new instance before it stops an old one, unless the app has persistent volumes (mesosphere/marathon
  * TaskReplaceActor.scala, computeRestartStrategy).
  */
-export const deploymentCannotProceedRule: LintRule = {
+export const noSpareAgentForDeploymentRule: LintRule = {
   id: 'deployment-cannot-proceed',
   severity: 'error',
   why: 'Marathon starts a new instance before it stops an old one. If no agent can take it, the deployment waits forever.',
@@ -75,7 +75,7 @@ export const deploymentCannotProceedRule: LintRule = {
     if (!cluster || !keepsAll || !alone || persistentVolumes.length > 0 || wanted === 0) return []
     // Report only if exactly as many agents fit as there are instances. If fewer fit, the rule `no-agent-fits` reports
     // it.
-    if (findFittingAgents(workload, cluster).length !== wanted) return []
+    if (findAgentsThatFitOneInstance(workload, cluster).length !== wanted) return []
     return singleLintProblem(
       alone.at,
       `Each of ${wanted} instances needs an agent of its own, and only ${wanted} fit. None is left for a new version.`,

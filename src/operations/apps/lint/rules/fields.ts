@@ -14,7 +14,7 @@ export const relativeIdRule: LintRule = {
   },
 }
 
-export const deprecatedFieldRule: LintRule = {
+export const deprecatedUrisFieldRule: LintRule = {
   id: 'old-field',
   severity: 'note',
   why: 'Marathon accepts the field, but has shown "fetch" instead since version 1.5. Your file then looks different from what runs.',

@@ -1,7 +1,7 @@
 // Rules about health checks.
 
-import type { DefinitionNode } from '../../../../clients/marathon/located-value.ts'
-import { forEachContainer, type LintProblem, type LintRule, singleLintProblem } from '../rule.ts'
+import type { DefinitionValueWithPath } from '../../../../clients/marathon/located-value.ts'
+import { lintEachContainer, type LintProblem, type LintRule, singleLintProblem } from '../rule.ts'
 
 export const noHealthCheckRule: LintRule = {
   id: 'no-health-check',
@@ -21,7 +21,7 @@ export const noHealthCheckRule: LintRule = {
 /** Commands that always succeed. */
 const alwaysTrue = /^(true|:|exit 0|echo\b[^|&;]*|\/bin\/true)$/
 
-const getCheckCommand = (check: DefinitionNode): DefinitionNode => {
+const getCheckCommand = (check: DefinitionValueWithPath): DefinitionValueWithPath => {
   const ofPod = check.at('exec', 'command', 'shell')
   return ofPod.isThere ? ofPod : check.at('command', 'value')
 }
@@ -30,7 +30,7 @@ export const uselessHealthCheckRule: LintRule = {
   id: 'useless-health-check',
   severity: 'warning',
   why: 'A check that always succeeds, or whose failures have no effect, hides a broken app.',
-  find: forEachContainer(({ healthChecks }) =>
+  find: lintEachContainer(({ healthChecks }) =>
     healthChecks.flatMap((check): readonly LintProblem[] => {
       const command = getCheckCommand(check)
       if (alwaysTrue.test(command.text?.trim() ?? 'none'))
@@ -49,11 +49,11 @@ export const uselessHealthCheckRule: LintRule = {
 /** The minimum time between the end of the grace period and killing an instance. Our own choice. */
 const minGraceSeconds = 15
 
-export const impatientHealthCheckRule: LintRule = {
+export const healthCheckKillsTooSoonRule: LintRule = {
   id: 'impatient-health-check',
   severity: 'warning',
   why: 'A check that gives up quickly kills healthy instances when the network or the agent is slow for a moment, often all at once.',
-  find: forEachContainer(({ healthChecks }) =>
+  find: lintEachContainer(({ healthChecks }) =>
     healthChecks.flatMap(check => {
       const [interval = 60, failures = 3] = [
         check.at('intervalSeconds').number,

@@ -1,5 +1,5 @@
 // Rules about images and containerizers.
-import { forEachContainer, hasTemplatePlaceholder, type LintRule, singleLintProblem } from '../rule.ts'
+import { lintEachContainer, hasTemplatePlaceholder, type LintRule, singleLintProblem } from '../rule.ts'
 
 interface Image {
   readonly registry: string | undefined
@@ -27,7 +27,7 @@ const dockerHubHosts = ['docker.io', 'index.docker.io', 'registry-1.docker.io', 
 const isOnHub = ({ registry }: Image): boolean => registry === undefined || dockerHubHosts.includes(registry)
 
 const forEachImage = (judge: (image: Image, text: string) => readonly [string, string] | undefined): LintRule['find'] =>
-  forEachContainer(({ image }) => {
+  lintEachContainer(({ image }) => {
     if (!image.text || hasTemplatePlaceholder(image.text)) return []
     const judged = judge(parseImage(image.text), image.text)
     return judged ? [{ at: image, message: judged[0], suggestion: judged[1] }] : []
@@ -72,7 +72,7 @@ export const publicRegistryImageRule: LintRule = {
 /** Docker settings that the Mesos containerizer doesn't support (mesosphere/marathon docs/docs/native-docker.md). */
 const dockerOnlySettings = ['privileged', 'parameters']
 
-export const dockerContainerizerRule: LintRule = {
+export const needlessDockerContainerizerRule: LintRule = {
   id: 'docker-containerizer',
   severity: 'note',
   why: 'The Mesos containerizer runs Docker images as well, without the Docker daemon: one thing less that can hang or needs upgrades.',

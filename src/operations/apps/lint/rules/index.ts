@@ -2,16 +2,16 @@
 
 import type { LintRule, LintRuleInfo } from '../rule.ts'
 import { noAgentFitsRule } from './agents.ts'
-import { deploymentCannotProceedRule, deploymentStopsEverythingRule, singleInstanceRule } from './deployment.ts'
-import { deprecatedFieldRule, relativeIdRule } from './fields.ts'
-import { impatientHealthCheckRule, noHealthCheckRule, uselessHealthCheckRule } from './health.ts'
-import { dockerContainerizerRule, imageLatestRule, imageWithoutTagRule, publicRegistryImageRule } from './images.ts'
+import { noSpareAgentForDeploymentRule, deploymentStopsAllInstancesRule, singleInstanceRule } from './deployment.ts'
+import { deprecatedUrisFieldRule, relativeIdRule } from './fields.ts'
+import { healthCheckKillsTooSoonRule, noHealthCheckRule, uselessHealthCheckRule } from './health.ts'
+import { needlessDockerContainerizerRule, imageLatestRule, imageWithoutTagRule, publicRegistryImageRule } from './images.ts'
 import { marathonValidationRules } from './marathon.ts'
 import { tooLittleMemoryRule } from './memory.ts'
 import {
   credentialsInUrlRule,
-  downloadCanChangeRule,
-  downloadWithoutChecksumRule,
+  httpsDownloadWithoutChecksumRule,
+  plainDownloadWithoutChecksumRule,
   secretInEnvironmentRule,
   singleHostDownloadRule,
 } from './secrets.ts'
@@ -19,36 +19,36 @@ import {
 /** Rules about risks in definitions that Marathon would accept. */
 export const riskLintRules: readonly LintRule[] = [
   noAgentFitsRule,
-  deploymentCannotProceedRule,
-  deploymentStopsEverythingRule,
+  noSpareAgentForDeploymentRule,
+  deploymentStopsAllInstancesRule,
   singleInstanceRule,
   noHealthCheckRule,
   uselessHealthCheckRule,
-  impatientHealthCheckRule,
+  healthCheckKillsTooSoonRule,
   tooLittleMemoryRule,
   imageWithoutTagRule,
   imageLatestRule,
   publicRegistryImageRule,
-  dockerContainerizerRule,
+  needlessDockerContainerizerRule,
   secretInEnvironmentRule,
   credentialsInUrlRule,
-  downloadWithoutChecksumRule,
-  downloadCanChangeRule,
+  plainDownloadWithoutChecksumRule,
+  httpsDownloadWithoutChecksumRule,
   singleHostDownloadRule,
   relativeIdRule,
-  deprecatedFieldRule,
+  deprecatedUrisFieldRule,
 ]
 
-export const definitionLintRules: readonly LintRuleInfo[] = [
+export const validationAndRiskLintRules: readonly LintRuleInfo[] = [
   ...Object.values(marathonValidationRules),
   ...riskLintRules,
 ]
 
 /** The rule that `apps lint` reports for a file that it can't parse. */
-export const brokenFileRule = {
+export const unparsableFileRule = {
   id: 'broken-file',
   severity: 'error',
   why: "A file that is neither JSON nor YAML can't be deployed, and nothing in it was checked.",
 } as const satisfies LintRuleInfo
 
-export const allLintRules: readonly LintRuleInfo[] = [brokenFileRule, ...definitionLintRules]
+export const allLintRules: readonly LintRuleInfo[] = [unparsableFileRule, ...validationAndRiskLintRules]

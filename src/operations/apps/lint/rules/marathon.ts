@@ -2,8 +2,8 @@
 import { findClosestWord } from '../../../../cli/did-you-mean.ts'
 import { appIdPattern } from '../../../../clients/marathon/rules/names.ts'
 import { isNullOrEmpty } from '../../../../clients/marathon/rules/shape.ts'
-import type { LocatedObjection } from '../objections.ts'
-import type { LintProblem, LintRuleInfo, LiveCluster } from '../rule.ts'
+import type { LocatedValidationIssue } from '../objections.ts'
+import type { LintProblem, LintRuleInfo, LiveMarathonAndAgents } from '../rule.ts'
 
 export const marathonValidationRules = {
   id: {
@@ -50,9 +50,9 @@ export const marathonValidationRules = {
 } as const satisfies Record<string, LintRuleInfo>
 
 /** Returns the lint rule and problem for a Marathon validation issue, or undefined if it is not worth a finding. */
-export function objectionToProblem(
-  objection: LocatedObjection,
-  cluster: LiveCluster | undefined,
+export function validationIssueToLintProblem(
+  objection: LocatedValidationIssue,
+  cluster: LiveMarathonAndAgents | undefined,
 ): readonly [LintRuleInfo, LintProblem] | undefined {
   const { is, at, path, message, advice, dependsOn, since = 0 } = objection
   const problem = { at, message, suggestion: advice }
@@ -83,7 +83,7 @@ export function objectionToProblem(
 const commentFieldPattern = /^([_.#].*|x-.*|\$schema|\/\/.*|description|comments?|notes?)$/i
 
 /** True for comment fields, and for the empty `storeUrls` that old versions of Marathon return. */
-const isHarmlessField = ({ path, at }: LocatedObjection): boolean =>
+const isHarmlessField = ({ path, at }: LocatedValidationIssue): boolean =>
   commentFieldPattern.test(String(path.at(-1))) || (path[0] === 'storeUrls' && isNullOrEmpty(at.value))
 
 /** Fields that people often put at the top level by mistake, listed under their correct parent. */
@@ -96,7 +96,7 @@ const properParents = {
   group: {},
 }
 
-function suggestProperField({ of: { kind }, path, at, known = [] }: LocatedObjection): Partial<LintProblem> {
+function suggestProperField({ of: { kind }, path, at, known = [] }: LocatedValidationIssue): Partial<LintProblem> {
   const name = String(path.at(-1))
   const isVariable = at.at('secret').isThere || /^[A-Z][A-Z0-9_]+$/.test(name)
   const home = isVariable
@@ -109,7 +109,7 @@ function suggestProperField({ of: { kind }, path, at, known = [] }: LocatedObjec
   return meant === undefined ? {} : { suggestion: `did you mean ${meant}?` }
 }
 
-function suggestCorrection({ is, of, path, at, expected }: LocatedObjection): Partial<LintProblem> {
+function suggestCorrection({ is, of, path, at, expected }: LocatedValidationIssue): Partial<LintProblem> {
   const { text = '', value } = at
   if (expected === 'text' && (typeof value === 'number' || typeof value === 'boolean')) {
     const operator = path[0] === 'constraints' && path[2] === 2 && of.top.at(...path.slice(0, 2), 1).text

@@ -1,8 +1,8 @@
 // Rules about memory: Mesos kills containers that use too much.
 
-import type { DefinitionNode } from '../../../../clients/marathon/located-value.ts'
-import { forEachContainer, type LintRule } from '../rule.ts'
-import type { WorkloadContainer } from '../workload.ts'
+import type { DefinitionValueWithPath } from '../../../../clients/marathon/located-value.ts'
+import { lintEachContainer, type LintRule } from '../rule.ts'
+import type { AppOrPodContainer } from '../workload.ts'
 
 /** The minimum memory that Mesos gives a container (apache/mesos src/slave/constants.hpp, MIN_MEMORY). */
 const minMemoryMb = 32
@@ -19,7 +19,7 @@ export const tooLittleMemoryRule: LintRule = {
   id: 'too-little-memory',
   severity: 'warning',
   why: 'When a container uses more memory than it asked for, Mesos kills it. The app then fails under load, or never starts.',
-  find: forEachContainer(container => {
+  find: lintEachContainer(container => {
     const { memory, image } = container
     if (memory.number === undefined) return []
     const heap = findMaxHeap(container)
@@ -53,10 +53,10 @@ function describeShortage(memory: number, heap: number | undefined, java: boolea
   return undefined
 }
 
-const usesJava = ({ commands }: WorkloadContainer, image: DefinitionNode): boolean =>
+const usesJava = ({ commands }: AppOrPodContainer, image: DefinitionValueWithPath): boolean =>
   javaImage.test(image.text ?? '') || commands.some(({ text }) => /(^|[\s/])java\s/.test(text ?? ''))
 
-function findMaxHeap({ commands, variables }: WorkloadContainer): { readonly megabytes: number } | undefined {
+function findMaxHeap({ commands, variables }: AppOrPodContainer): { readonly megabytes: number } | undefined {
   const texts = [...commands, ...variables.map(([, value]) => value)].flatMap(({ text }) => text ?? [])
   for (const text of texts) {
     const [, size, unit = ''] = /-Xmx(\d+)([kmg]?)\b/i.exec(text) ?? []

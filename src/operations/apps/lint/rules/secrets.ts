@@ -1,8 +1,8 @@
 // Rules about secrets and downloads. Findings never contain values.
 
-import type { DefinitionNode } from '../../../../clients/marathon/located-value.ts'
-import { forEachContainer, type LintProblem, type LintRule, singleLintProblem } from '../rule.ts'
-import type { WorkloadContainer } from '../workload.ts'
+import type { DefinitionValueWithPath } from '../../../../clients/marathon/located-value.ts'
+import { lintEachContainer, type LintProblem, type LintRule, singleLintProblem } from '../rule.ts'
+import type { AppOrPodContainer } from '../workload.ts'
 
 const secretName = /(^|_)(SECRET|PASSWORD|PASSWD|PASS|PWD|TOKEN|CREDENTIALS?|API_?KEY|ACCESS_?KEY|PRIVATE_?KEY)(_|$)/i
 /** Suffixes of variables that hold no secret: `DB_PASSWORD_FILE` is a path, and `TOKEN_TTL` a duration. */
@@ -10,7 +10,7 @@ const nonSecretSuffix = /_(FILE|PATH|URL|URI|TTL|EXPIRY|TIMEOUT|LENGTH|ID|NAME|E
 const urlWithPassword = /:\/\/[^/\s:@]*:[^/\s:@]+@/
 const isFilledInLater = (text: string): boolean => /^(\$\{.*\}|\{\{.*\}\}|\$\w+|%\w+%)$/.test(text)
 
-const isSecret = (name: string, value: DefinitionNode): boolean => {
+const isSecret = (name: string, value: DefinitionValueWithPath): boolean => {
   const { text } = value
   if (!text || isFilledInLater(text)) return false
   if (urlWithPassword.test(text)) return true
@@ -21,7 +21,7 @@ export const secretInEnvironmentRule: LintRule = {
   id: 'secret-in-environment',
   severity: 'warning',
   why: 'Everybody who can see the app in Marathon or Mesos can read it, and it is in every backup of their state.',
-  find: forEachContainer(({ variables }) =>
+  find: lintEachContainer(({ variables }) =>
     variables.flatMap(([name, at]) =>
       isSecret(name, at)
         ? singleLintProblem(
@@ -39,9 +39,9 @@ export const secretInEnvironmentRule: LintRule = {
 const secretParameter = /[?&](access_?key|secret|password|token|sig|signature|x-amz-signature|api_?key)=[^&]+/i
 
 const artifactProblems = (
-  judge: (uri: string, container: WorkloadContainer) => Omit<LintProblem, 'at'> | undefined,
+  judge: (uri: string, container: AppOrPodContainer) => Omit<LintProblem, 'at'> | undefined,
 ): LintRule['find'] =>
-  forEachContainer(container =>
+  lintEachContainer(container =>
     container.artifacts.flatMap(at => {
       const judged = at.text === undefined ? undefined : judge(at.text, container)
       return judged ? [{ at, ...judged }] : []
@@ -62,10 +62,10 @@ export const credentialsInUrlRule: LintRule = {
   ),
 }
 
-const verifiesChecksums = ({ commands }: WorkloadContainer): boolean =>
+const verifiesChecksums = ({ commands }: AppOrPodContainer): boolean =>
   commands.some(({ text }) => /\b(sha\d*sum|shasum|b2sum|md5sum|gpgv?|cosign|openssl +dgst)\b/.test(text ?? ''))
 
-export const downloadWithoutChecksumRule: LintRule = {
+export const plainDownloadWithoutChecksumRule: LintRule = {
   id: 'download-without-checksum',
   severity: 'warning',
   why: 'Mesos compares no checksums. Over plain HTTP or FTP, anybody on the way can replace the file, and the app runs it.',
@@ -79,7 +79,7 @@ export const downloadWithoutChecksumRule: LintRule = {
   ),
 }
 
-export const downloadCanChangeRule: LintRule = {
+export const httpsDownloadWithoutChecksumRule: LintRule = {
   id: 'download-can-change',
   severity: 'note',
   why: 'Mesos compares no checksums. HTTPS proves which server a file comes from, but somebody can replace the file on that server. Instances that start later then run the new file.',

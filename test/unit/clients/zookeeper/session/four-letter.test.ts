@@ -4,7 +4,7 @@ import { connect, createServer, type Server } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { afterEach, expect, test } from 'vitest'
 import {
-  NotServingError,
+  ZookeeperNotServingError,
   parseSrvr,
   sendSrvrCommand,
 } from '../../../../../src/clients/zookeeper/session/four-letter.ts'
@@ -64,7 +64,7 @@ test('an answer is read to its end, in pieces', async () => {
 
 test('a server without a quorum is told from one that is down', async () => {
   const line = await lineTo((_, socket) => socket.end('This ZooKeeper instance is not currently serving requests\n'))
-  await expect(sendSrvrCommand(line, hangLimitMs)).rejects.toThrow(NotServingError)
+  await expect(sendSrvrCommand(line, hangLimitMs)).rejects.toThrow(ZookeeperNotServingError)
 })
 
 test('a server that may not answer is named as such', async () => {

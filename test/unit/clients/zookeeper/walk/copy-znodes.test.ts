@@ -3,11 +3,11 @@
 
 import { describe, expect, test } from 'vitest'
 import { opCodes } from '../../../../../src/clients/zookeeper/batch/protocol.ts'
-import { copyZnodes, UnreadableZnodesError } from '../../../../../src/clients/zookeeper/walk/copy-znodes.ts'
+import { dumpAllZnodesThroughApi, UnreadableZnodesError } from '../../../../../src/clients/zookeeper/walk/copy-znodes.ts'
 import type { BackedUpZnode } from '../../../../../src/clients/zookeeper/walk/read-znodes.ts'
-import { DamagedZnodesError, readZnodesCopy } from '../../../../../src/clients/zookeeper/walk/read-znodes.ts'
+import { DamagedZnodeDumpError, parseZnodeApiDump } from '../../../../../src/clients/zookeeper/walk/read-znodes.ts'
 import { walkZnodes } from '../../../../../src/clients/zookeeper/walk/walk.ts'
-import { inspectZookeeperFiles } from '../../../../../src/formats/zookeeper/inspect.ts'
+import { rebuildAndVerifyZookeeperTree } from '../../../../../src/formats/zookeeper/inspect.ts'
 import { openFolderOrArchive } from '../../../../../src/formats/zookeeper/open-files.ts'
 import { bytesToStream } from '../../../../../src/store/bytes.ts'
 import fc from '../../../../utils/fast-check.ts'
@@ -47,10 +47,10 @@ describe(name, unless(why), () => {
     const [znodes = []] = fc.sample(trees(`/quiet${tops++}`, [open, mine]), { numRuns: 1, seed: 7 })
     await restored(pipe, wantedOf(znodes, znodes[0]?.path ?? ''), overwrite, true)
 
-    const copy = await copyZnodes(pipe, never)
+    const copy = await dumpAllZnodesThroughApi(pipe, never)
 
     const lines = (await textOf(copy.bytes())).trimEnd().split('\n')
-    const files = await inspectZookeeperFiles(await openFolderOrArchive(server.member.dataDir))
+    const files = await rebuildAndVerifyZookeeperTree(await openFolderOrArchive(server.member.dataDir))
     const isOurs = (line: string) => line.startsWith('{"path":"/quiet')
     expect(copy.claim).toMatchObject({ claim: 'exact' })
     expect(lines.slice(1).filter(isOurs).toSorted()).toEqual((await printed(files)).filter(isOurs).toSorted())
@@ -64,7 +64,7 @@ describe(name, unless(why), () => {
     await create(pipe, '/dcosctl')
     await create(pipe, '/dcosctl/claim')
 
-    const text = await textOf((await copyZnodes(pipe, never)).bytes())
+    const text = await textOf((await dumpAllZnodesThroughApi(pipe, never)).bytes())
 
     expect(text).not.toContain('"path":"/dcosctl')
     expect(text.split('\n')[0]).toContain('"leftOut":["/dcosctl"]')
@@ -94,7 +94,7 @@ describe(name, unless(why), () => {
     set()
     await until('some writes', () => writes > 20)
 
-    const copy = await copyZnodes(pipe, never)
+    const copy = await dumpAllZnodesThroughApi(pipe, never)
     isOver = true
 
     expect(copy.claim).toMatchObject({ claim: 'except' })
@@ -102,7 +102,7 @@ describe(name, unless(why), () => {
     expect(copy.claim.changed.length).toBeGreaterThan(0)
     expect(copy.claim.changed.filter(path => !/\/busy\d+\/n[012]$/.test(path))).toEqual([])
     expect(copy.looks).toBeGreaterThan(1)
-    expect(await readZnodesCopy(copy.bytes(), () => {})).toMatchObject({ claim: 'except', znodes: copy.znodes })
+    expect(await parseZnodeApiDump(copy.bytes(), () => {})).toMatchObject({ claim: 'except', znodes: copy.znodes })
   })
 
   test('what came and went while it was read is in it as it was in the end', async () => {
@@ -135,10 +135,10 @@ describe(name, unless(why), () => {
       1,
     )
 
-    const copy = await copyZnodes(pipe, never).finally(() => clearInterval(busy))
+    const copy = await dumpAllZnodesThroughApi(pipe, never).finally(() => clearInterval(busy))
 
     const found = new Map<string, BackedUpZnode>()
-    await readZnodesCopy(copy.bytes(), znode => found.set(znode.path, znode))
+    await parseZnodeApiDump(copy.bytes(), znode => found.set(znode.path, znode))
     const data = (path: string) => found.get(`${top}/${path}`)?.data?.toString()
     expect([data('stays'), data('goes'), data('changes'), data('comes')]).toEqual([
       'before',
@@ -157,8 +157,8 @@ describe(name, unless(why), () => {
       to.string(top).int(1).int(31).string('digest').string(digestOf('operator:secret')).int(-1)
     })
 
-    await expect(copyZnodes(pipe, never)).rejects.toThrow(UnreadableZnodesError)
-    await expect(copyZnodes(pipe, never)).rejects.toThrow(/locked/)
+    await expect(dumpAllZnodesThroughApi(pipe, never)).rejects.toThrow(UnreadableZnodesError)
+    await expect(dumpAllZnodesThroughApi(pipe, never)).rejects.toThrow(/locked/)
   })
 
   test('a walk while nothing changes says exactly when; a session that opens in between is told from a change of znodes', async () => {
@@ -175,13 +175,13 @@ describe(name, unless(why), () => {
 
   test('a copy that was cut, or holds a znode twice or without its parent, is damaged', async () => {
     const pipe = await server.pipe(user)
-    const whole = await textOf((await copyZnodes(pipe, never)).bytes())
+    const whole = await textOf((await dumpAllZnodesThroughApi(pipe, never)).bytes())
     const lines = whole.split('\n')
-    const read = (text: string) => readZnodesCopy(bytesToStream(Buffer.from(text)), () => {})
+    const read = (text: string) => parseZnodeApiDump(bytesToStream(Buffer.from(text)), () => {})
 
     await expect(read(whole)).resolves.toMatchObject({ claim: expect.any(String) })
-    await expect(read(whole.slice(0, -20))).rejects.toThrow(DamagedZnodesError)
-    await expect(read(lines.toSpliced(3, 1).join('\n'))).rejects.toThrow(DamagedZnodesError)
+    await expect(read(whole.slice(0, -20))).rejects.toThrow(DamagedZnodeDumpError)
+    await expect(read(lines.toSpliced(3, 1).join('\n'))).rejects.toThrow(DamagedZnodeDumpError)
     await expect(read(lines.toSpliced(3, 1, lines[4] ?? '').join('\n'))).rejects.toThrow('for the second time')
     await expect(read('')).rejects.toThrow('no first line')
   })

@@ -8,7 +8,7 @@ import {
   adoptDiskLock,
   type NewDiskLockOptions,
   refuseIfLockedOnDisks,
-  releaseLostDiskLock,
+  releaseDiskLockOfLostRun,
   resumeDiskLock,
 } from '../../../../../src/cluster/lock/disks/disk-lock.ts'
 import { LockRaceError, NoMajorityError } from '../../../../../src/cluster/lock/disks/errors.ts'
@@ -167,7 +167,7 @@ describe('a taker that is killed', () => {
     masters.before = () => {}
 
     const refused = await acquireDiskLock(masters.ctx, run('r2')).catch(error => error)
-    const released = await releaseLostDiskLock(masters.ctx, 'r1')
+    const released = await releaseDiskLockOfLostRun(masters.ctx, 'r1')
 
     expect(refused).toBeInstanceOf(LockRaceError)
     expect(refused.message).toContain('run r1 of ana@laptop-a is taking it, or was interrupted while doing so')
@@ -329,13 +329,13 @@ describe('ending', () => {
     const masters = mastersOnDisk()
     await acquireDiskLock(masters.ctx, run('r1', other))
 
-    const early = await releaseLostDiskLock(masters.ctx, 'r1').catch(error => error)
+    const early = await releaseDiskLockOfLostRun(masters.ctx, 'r1').catch(error => error)
     for (const master of ['m1', 'm2', 'm3']) masters.silentFor(master, 61)
-    const late = await releaseLostDiskLock(masters.ctx, 'r1')
+    const late = await releaseDiskLockOfLostRun(masters.ctx, 'r1')
 
     expect(early).toBeInstanceOf(ClusterLockedError)
     expect(late).toBe(true)
-    expect(await releaseLostDiskLock(masters.ctx, 'r1')).toBe(false)
+    expect(await releaseDiskLockOfLostRun(masters.ctx, 'r1')).toBe(false)
     await expect(refuseIfLockedOnDisks(masters.ctx)).resolves.toEqual({ token: 1 })
   })
 

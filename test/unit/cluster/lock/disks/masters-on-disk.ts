@@ -8,10 +8,10 @@ import { onTestFinished } from 'vitest'
 import { NodeUnreachableError } from '../../../../../src/clients/ssh/errors.ts'
 import type { Host, RunScriptOptions } from '../../../../../src/clients/ssh/host.ts'
 import { clusterFileSchema } from '../../../../../src/cluster/config/schema.ts'
-import type { MastersContext } from '../../../../../src/cluster/lock/disks/disk-access.ts'
+import type { DiskLockContext } from '../../../../../src/cluster/lock/disks/disk-access.ts'
 
 export interface MastersOnDisk {
-  readonly ctx: MastersContext
+  readonly ctx: DiskLockContext
   /** Those that can't be reached. */
   readonly down: Set<string>
   /** What `/var/lib/dcosctl` of a master is here. */

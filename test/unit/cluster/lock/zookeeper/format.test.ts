@@ -2,11 +2,11 @@
 import { expect, test } from 'vitest'
 import {
   encodeLockRecord,
-  encodeTokenCounter,
+  encodeFencingTokenCounter,
   type LockRecord,
   parseLockHolderRecord,
   parseLockRecord,
-  parseTokenCounter,
+  parseFencingTokenCounter,
 } from '../../../../../src/cluster/lock/zookeeper/format.ts'
 
 const claim: LockRecord = {
@@ -47,7 +47,7 @@ test('what is no claim is refused with the reason', () => {
 })
 
 test('the counter is a plain number', () => {
-  expect(parseTokenCounter(encodeTokenCounter(41))).toBe(41)
+  expect(parseFencingTokenCounter(encodeFencingTokenCounter(41))).toBe(41)
   for (const text of ['', '-1', '1e9', '9'.repeat(16)])
-    expect(() => parseTokenCounter(Buffer.from(text))).toThrow(/wanted a number/)
+    expect(() => parseFencingTokenCounter(Buffer.from(text))).toThrow(/wanted a number/)
 })

@@ -17,13 +17,13 @@ import {
 } from '../../../../../src/clients/zookeeper/session/session.ts'
 import type { HeldLock } from '../../../../../src/cluster/lock/held-lock.ts'
 import {
-  AlreadyReadingError,
+  ReadLockAlreadyHeldError,
   ClusterBusyError,
   ClusterLockedError,
   LockNotHeldError,
 } from '../../../../../src/cluster/lock/zookeeper/errors.ts'
 import { lockZnodePaths } from '../../../../../src/cluster/lock/zookeeper/format.ts'
-import { listReadLocks, peekLockState, readLockState } from '../../../../../src/cluster/lock/zookeeper/lock-state.ts'
+import { listReadLocks, readLockStateWithoutSync, readLockState } from '../../../../../src/cluster/lock/zookeeper/lock-state.ts'
 import { acquireReadLock } from '../../../../../src/cluster/lock/zookeeper/read-lock.ts'
 import {
   acquireZookeeperLock,
@@ -158,7 +158,7 @@ real('a paused run is resumed on its workstation only, with a higher token', asy
 
   const again = await resume(await open(), 'r1')
   expect(again.hold.token).toBeGreaterThan(first.hold.token)
-  expect((await peekLockState(await open())).claim?.node.state).toBe('running')
+  expect((await readLockStateWithoutSync(await open())).claim?.node.state).toBe('running')
   await again.release()
   await expect(resume(await open(), 'r1')).rejects.toThrow(LockNotHeldError)
 })
@@ -172,7 +172,7 @@ real('adopting is refused while the driver is alive, and raises the token once i
   await first.leave()
   const adopted = await adopt(other, 'r1')
   expect(adopted.hold.token).toBeGreaterThan(first.hold.token)
-  expect((await peekLockState(other)).claim?.node).toMatchObject({
+  expect((await readLockStateWithoutSync(other)).claim?.node).toMatchObject({
     run: 'r1',
     who: ben,
     since: '2026-11-20T03:00:00.000Z',
@@ -366,7 +366,7 @@ real('who was replaced can neither change nor release the claim of the new drive
   await expect(first.release()).rejects.toThrow(LockLostError)
   await expect(first.leave()).rejects.toThrow(LockLostError)
   await second.hold.assertHeld()
-  expect((await peekLockState(await open())).claim?.node).toMatchObject({ state: 'running', who: ben })
+  expect((await readLockStateWithoutSync(await open())).claim?.node).toMatchObject({ state: 'running', who: ben })
 })
 
 real('a claim written by another version, or by nobody we know, is refused and left as it is', async () => {
@@ -396,7 +396,7 @@ real('a reading run is refused beside a run at work, goes beside a paused one, a
   const reading = await read(session, 'b1')
   await reading.hold.assertHeld()
   expect(await listReadLocks(changing)).toMatchObject([{ run: 'b1', runbook: 'backup', who: ben }])
-  await expect(read(await open(), 'b1')).rejects.toThrow(AlreadyReadingError)
+  await expect(read(await open(), 'b1')).rejects.toThrow(ReadLockAlreadyHeldError)
 
   const resumed = await resume(changing, 'r1') // not blocked by the reader, but sees it
   expect(await listReadLocks(changing)).toHaveLength(1)

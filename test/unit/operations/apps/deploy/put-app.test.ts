@@ -4,7 +4,7 @@ import { beforeEach, describe, expect, test } from 'vitest'
 import type { ClusterContext } from '../../../../../src/cluster/context/cluster-context.ts'
 import { putAppHandler } from '../../../../../src/operations/apps/deploy/put-app.ts'
 import { removeAppHandler } from '../../../../../src/operations/apps/deploy/remove-app.ts'
-import type { Action, BackupSource } from '../../../../../src/plan/actions.ts'
+import type { Action, PinnedBackupObject } from '../../../../../src/plan/actions.ts'
 import { type FakeMarathon, fakeMarathon, withServices } from '../../../../utils/fake-apps.ts'
 import { fakeContext } from '../../../../utils/fake-world.ts'
 import { backupWith, contextOf } from '../../restore/restore-backup.ts'
@@ -20,7 +20,7 @@ const inBackup = {
 
 let marathon: FakeMarathon
 let ctx: ClusterContext
-let source: BackupSource
+let source: PinnedBackupObject
 
 async function setUp(apps: Parameters<typeof fakeMarathon>[0] = []) {
   const { store, source: pinned } = await backupWith({ 'marathon/groups.json': inBackup })

@@ -3,7 +3,7 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { beforeEach, describe, expect, test } from 'vitest'
-import { createOverrideEvent } from '../../../../../src/engine/operator-decisions.ts'
+import { createOverrideGateEvent } from '../../../../../src/engine/operator-decisions.ts'
 import { type AppsApplyFlags, planAppsApply } from '../../../../../src/operations/apps/apply.ts'
 import { planAppRollback } from '../../../../../src/operations/apps/rollback.ts'
 import { getRunError } from '../../../../../src/runs/outcome.ts'
@@ -119,7 +119,7 @@ describe('a canary', () => {
   test('replaces the old version once the operator agrees, who is not asked again after a crash', async () => {
     const agreed = async () => {
       const { machine } = await canary()
-      machine.disk.push(createOverrideEvent(machine.state, part, 'ann', 'no errors in an hour'))
+      machine.disk.push(createOverrideGateEvent(machine.state, part, 'ann', 'no errors in an hour'))
       return machine
     }
     const [whole, killed] = [await agreed(), await agreed()]

@@ -1,10 +1,10 @@
 // Jobs given back to a fake Metronome, cut off after each call and gone on with.
 import { beforeEach, describe, expect, test } from 'vitest'
-import { jobDigests } from '../../../../../src/clients/metronome/definition.ts'
+import { hashJobAndSchedules } from '../../../../../src/clients/metronome/definition.ts'
 import { metronomeJobsSchema } from '../../../../../src/clients/metronome/metronome.ts'
 import type { ClusterContext } from '../../../../../src/cluster/context/cluster-context.ts'
 import { putJobHandler, removeJobHandler } from '../../../../../src/operations/restore/jobs/put-job.ts'
-import type { BackupSource } from '../../../../../src/plan/actions.ts'
+import type { PinnedBackupObject } from '../../../../../src/plan/actions.ts'
 import { type FakeMetronome, fakeMetronome, withServices } from '../../../../utils/fake-apps.ts'
 import { fakeContext } from '../../../../utils/fake-world.ts'
 import { backupWith, contextOf } from '../restore-backup.ts'
@@ -19,11 +19,11 @@ const before = {
   run: { cmd: 'old', cpus: 0.1, mem: 32 },
   schedules: [{ id: 'hourly', cron: '0 * * * *' }],
 }
-const was = metronomeJobsSchema.parse([before]).flatMap(jobDigests)
+const was = metronomeJobsSchema.parse([before]).flatMap(hashJobAndSchedules)
 
 let metronome: FakeMetronome
 let ctx: ClusterContext
-let source: BackupSource
+let source: PinnedBackupObject
 
 beforeEach(async () => {
   const { store, source: pinned } = await backupWith({ 'metronome/jobs.json': [wanted] })

@@ -1,7 +1,7 @@
 // A restore of one master's replicated logs never costs the last copy of Mesos' registry.
 import { describe, expect, test } from 'vitest'
 import type { RunEvent } from '../../../../../src/engine/events.ts'
-import { createOverrideEvent } from '../../../../../src/engine/operator-decisions.ts'
+import { createOverrideGateEvent } from '../../../../../src/engine/operator-decisions.ts'
 import { replayRunEvents } from '../../../../../src/engine/state.ts'
 import { planReplicatedLogRebuild } from '../../../../../src/operations/restore/replicated-log/plan-replicated-log.ts'
 import { getRunError } from '../../../../../src/runs/outcome.ts'
@@ -60,7 +60,7 @@ describe('where the others lose theirs after the plan was made', () => {
   test('an override is refused, with the reason', async () => {
     const { state } = await paused()
 
-    expect(() => createOverrideEvent(state, gate, 'ann', 'I know better')).toThrow(
+    expect(() => createOverrideGateEvent(state, gate, 'ann', 'I know better')).toThrow(
       /can't be overridden: .* registry would start empty/,
     )
   })

@@ -9,8 +9,8 @@ import { readCreatedChildCount, readDataVersion } from '../../../../../src/clien
 import type { BackedUpZnode } from '../../../../../src/clients/zookeeper/walk/read-znodes.ts'
 import { walkZnodes } from '../../../../../src/clients/zookeeper/walk/walk.ts'
 import type { Acl } from '../../../../../src/formats/zookeeper/acl.ts'
-import type { LockFence } from '../../../../../src/operations/restore/subtree/apply.ts'
-import type { SubtreeMergeRule } from '../../../../../src/operations/restore/subtree/compare.ts'
+import type { LockFenceZnode } from '../../../../../src/operations/restore/subtree/apply.ts'
+import type { SubtreeRestoreModeAndCutoff } from '../../../../../src/operations/restore/subtree/compare.ts'
 import {
   type DesiredSubtree,
   DesiredSubtreeBuilder,
@@ -20,9 +20,9 @@ import fc from '../../../../utils/fast-check.ts'
 import { type Ensemble, type EnsembleMember, startEnsemble } from '../../../clients/zookeeper/ensemble.ts'
 
 export const open: readonly Acl[] = [{ perms: 31, scheme: 'world', id: 'anyone' }]
-export const overwrite: SubtreeMergeRule = { how: 'overwrite', removesUpTo: 0n }
+export const overwrite: SubtreeRestoreModeAndCutoff = { how: 'overwrite', removesUpTo: 0n }
 /** Nothing is too young to go. */
-export const mirror: SubtreeMergeRule = { how: 'mirror', removesUpTo: 1n << 62n }
+export const mirror: SubtreeRestoreModeAndCutoff = { how: 'mirror', removesUpTo: 1n << 62n }
 export const user = new Secret('operator:secret')
 export const somebody = new Secret('somebody:else')
 
@@ -110,7 +110,7 @@ export async function create(
 }
 
 /** Raises the lock's token, as each run does before it restores: what an earlier one sent and arrives later is refused. */
-export async function nextFence(pipe: BatchClient, path: string): Promise<LockFence> {
+export async function nextFence(pipe: BatchClient, path: string): Promise<LockFenceZnode> {
   const body = await pipe.call(opCodes.setData, 'set', to => to.string(path).buffer(null).int(-1))
   return { path, version: readDataVersion(body.bytes.subarray(body.at)) }
 }

@@ -4,14 +4,14 @@
 import { describe, expect, test } from 'vitest'
 import { type BatchClient, openBatchClient } from '../../../../../src/clients/zookeeper/batch/client.ts'
 import { opCodes } from '../../../../../src/clients/zookeeper/batch/protocol.ts'
-import { buildTemporaryAcl } from '../../../../../src/clients/zookeeper/temporary-acl.ts'
-import { inspectZookeeperFiles } from '../../../../../src/formats/zookeeper/inspect.ts'
+import { buildAclForUnfinishedRestore } from '../../../../../src/clients/zookeeper/temporary-acl.ts'
+import { rebuildAndVerifyZookeeperTree } from '../../../../../src/formats/zookeeper/inspect.ts'
 import { openFolderOrArchive } from '../../../../../src/formats/zookeeper/open-files.ts'
 import { CONTAINER_OWNER } from '../../../../../src/formats/zookeeper/tree.ts'
 import {
   applySubtreeDiff,
-  ConcurrentChangeError,
-  FencedOffError,
+  ConcurrentZnodeChangeError,
+  WriteAfterLostLockError,
 } from '../../../../../src/operations/restore/subtree/apply.ts'
 import { isSubtreeDiffEmpty } from '../../../../../src/operations/restore/subtree/compare.ts'
 import {
@@ -198,7 +198,7 @@ describe(name, unless(why), () => {
 
     await restored(pipe, wantedOf([znode(top, { lifetime: 'container' })], top))
 
-    const inspection = await inspectZookeeperFiles(await openFolderOrArchive(server.member.dataDir))
+    const inspection = await rebuildAndVerifyZookeeperTree(await openFolderOrArchive(server.member.dataDir))
     if (inspection.claim === 'none') throw new Error(inspection.reason)
     expect((await znodesIn(inspection)).get(top)?.ephemeralOwner).toBe(CONTAINER_OWNER)
   })
@@ -229,7 +229,7 @@ describe(name, unless(why), () => {
     await create(pipe, top, Buffer.from(top))
     await pipe.call(opCodes.setAcl, 'setAcl', to => {
       to.string(top).int(2)
-      for (const { perms, scheme, id } of buildTemporaryAcl(true)) to.int(perms).string(scheme).string(id)
+      for (const { perms, scheme, id } of buildAclForUnfinishedRestore(true)) to.int(perms).string(scheme).string(id)
       to.int(-1)
     })
 
@@ -365,7 +365,7 @@ describe(name, unless(why), () => {
       hasContainers: true,
     })
 
-    await expect(applying).rejects.toThrow(ConcurrentChangeError)
+    await expect(applying).rejects.toThrow(ConcurrentZnodeChangeError)
     expect((await held(pipe, top)).get(path)?.data).toBe(theirData.toString('base64'))
   })
 
@@ -428,7 +428,7 @@ describe(name, unless(why), () => {
 
     const fence = { path: `${top}-token`, version: 1 }
     const options = { fence, hasCredentials: false, hasContainers: true, log: () => {} }
-    await expect(reconcileSubtree(pipe, wanted, overwrite, options)).rejects.toThrow(FencedOffError)
+    await expect(reconcileSubtree(pipe, wanted, overwrite, options)).rejects.toThrow(WriteAfterLostLockError)
 
     expect(await held(pipe, top)).toEqual(before)
   })

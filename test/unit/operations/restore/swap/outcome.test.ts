@@ -1,7 +1,7 @@
 // What a restore says at its end about the data: which one is in use, and what to do with the other.
 import { expect, test } from 'vitest'
-import { buildZookeeperRebuildPlan } from '../../../../../runbooks/rebuild-zookeeper.ts'
-import { buildRebuildLogsPlan } from '../../../../../runbooks/restore-replicated-log.ts'
+import { buildMasterZookeeperRebuildPlan } from '../../../../../runbooks/rebuild-zookeeper.ts'
+import { buildRebuildReplicatedLogsPlan } from '../../../../../runbooks/restore-replicated-log.ts'
 import { buildRestoreZookeeperPlan } from '../../../../../runbooks/restore-zookeeper.ts'
 import type { RunEvent } from '../../../../../src/engine/events.ts'
 import { replayRunEvents } from '../../../../../src/engine/state.ts'
@@ -26,13 +26,13 @@ const zookeeper = buildRestoreZookeeperPlan({
   sample: [],
   lay: { do: 'lay-zookeeper-image', masters, source, at: '0x1', fuzzEnd: null, marks: 'none', room: 1 },
 })
-const oneLog = buildRebuildLogsPlan({
+const oneLog = buildRebuildReplicatedLogsPlan({
   ...common,
   masters: ['m2'],
   others: ['m1', 'm3'],
   lay: { do: 'lay-log-image', masters: ['m2'], source: null, room: 1 },
 })
-const oneServer = buildZookeeperRebuildPlan({ ...common, node: 'm2', others: ['m1', 'm3'] })
+const oneServer = buildMasterZookeeperRebuildPlan({ ...common, node: 'm2', others: ['m1', 'm3'] })
 
 /** Stopped, perhaps swapped, and started with this data. */
 function said(plan: DcosPlan, swap: 'cut off' | 'finished', data: 'new' | 'old'): string {

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { settleBeforeStartScript } from '../../../../../src/operations/restore/swap/scripts.ts'
+import { ensureAllOldOrNewDataScript } from '../../../../../src/operations/restore/swap/scripts.ts'
 import { scratch } from '../../../../utils/scratch.ts'
 
 interface Swapping {
@@ -57,7 +57,7 @@ function settle({ root, beside, folder, logRoot }: Swapping, waits: 'yes' | 'no'
     `transactions/version-2 transactions${logRoot === root ? '' : ` ${logRoot}`}`,
   ]
   const args = [root, beside, folder, 'dcos-exhibitor.service', '2181', waits, places.join('\n'), '']
-  return spawnSync('sh', ['-c', settleBeforeStartScript, 'settle', ...args], { env }).status
+  return spawnSync('sh', ['-c', ensureAllOldOrNewDataScript, 'settle', ...args], { env }).status
 }
 
 const inPlace = ({ root, logRoot }: Swapping): readonly string[] =>

@@ -10,14 +10,14 @@ import type { StepContext } from '../../../../../src/engine/ports.ts'
 import {
   getSwapDataFolder,
   getSwapStateFolder,
-  getSwapTarget,
+  getDefaultSwappedServiceAndFolders,
 } from '../../../../../src/operations/restore/swap/places.ts'
 import { fakeContext } from '../../../../utils/fake-world.ts'
 import { scratch } from '../../../../utils/scratch.ts'
 
 export const masters = ['m1', 'm2', 'm3'] as const
 const run = '2026-11-20T020000Z-7f3a'
-const { root, folders } = getSwapTarget('replicated-log')
+const { root, folders } = getDefaultSwappedServiceAndFolders('replicated-log')
 
 export interface SwapMasters {
   readonly ctx: ClusterContext

@@ -1,7 +1,7 @@
 // Which state `--at` means, and the refusals that say what is to be had instead.
 import { describe, expect, test } from 'vitest'
 import type { TransactionTimeline } from '../../../../../src/formats/zookeeper/time-to-zxid.ts'
-import { chooseRestorePoint } from '../../../../../src/operations/restore/zookeeper/state-at.ts'
+import { chooseRestorePointInTimeline } from '../../../../../src/operations/restore/zookeeper/state-at.ts'
 
 const content = { kind: 'zookeeper-files', exactAt: '0x100000060', fuzzEnd: '0x100000050' }
 const moments: TransactionTimeline = {
@@ -15,7 +15,7 @@ const moments: TransactionTimeline = {
 
 describe('--at', () => {
   test('left out, it is the end that the backup was proven for', () => {
-    expect(chooseRestorePoint(undefined, content, moments)).toEqual({
+    expect(chooseRestorePointInTimeline(undefined, content, moments)).toEqual({
       zxid: 0x100000060n,
       time: moments.lastTime,
       fuzzEnd: 0x100000050n,
@@ -23,7 +23,7 @@ describe('--at', () => {
   })
 
   test('a zxid before what the server reported must be proven by the files themselves', () => {
-    expect(chooseRestorePoint({ zxid: 0x100000041n }, content, moments)).toMatchObject({
+    expect(chooseRestorePointInTimeline({ zxid: 0x100000041n }, content, moments)).toMatchObject({
       zxid: 0x100000040n,
       fuzzEnd: undefined,
     })
@@ -32,7 +32,7 @@ describe('--at', () => {
   test.each([0x10000001fn, 0x100000061n])('%i is not in the backup, and the range that is gets named', zxid => {
     const asked = { ...moments, asked: { zxid, time: undefined } }
 
-    expect(() => chooseRestorePoint({ zxid }, content, asked)).toThrow(
+    expect(() => chooseRestorePointInTimeline({ zxid }, content, asked)).toThrow(
       /states go from 0x100000020 \(2026-11-20T01:00:00.000Z\) to 0x100000060 \(2026-11-20T02:00:00.000Z\)/,
     )
   })
@@ -40,13 +40,13 @@ describe('--at', () => {
   test('a moment around which a clock stepped back is refused, with both states to choose from', () => {
     const stepped = { ...moments, before: [0x100000030n, 0x100000038n] as const }
 
-    expect(() => chooseRestorePoint({ time: new Date(Date.UTC(2026, 10, 20, 1, 10)) }, content, stepped)).toThrow(
+    expect(() => chooseRestorePointInTimeline({ time: new Date(Date.UTC(2026, 10, 20, 1, 10)) }, content, stepped)).toThrow(
       /may mean 0x100000030 or 0x100000038/,
     )
   })
 
   test('a moment long after the last change is not one of this backup', () => {
-    expect(() => chooseRestorePoint({ time: new Date(Date.UTC(2026, 10, 21)) }, content, moments)).toThrow(
+    expect(() => chooseRestorePointInTimeline({ time: new Date(Date.UTC(2026, 10, 21)) }, content, moments)).toThrow(
       /more than an hour after/,
     )
   })
