@@ -2,7 +2,7 @@
 import { Flags } from '@oclif/core'
 import { stringArgumentWithoutStdin } from '../src/cli/argument.ts'
 import { BaseCommand } from '../src/cli/base-command.ts'
-import { runExitCodesHelp, progressAndConfirmFlags } from '../src/cli/run-flags.ts'
+import { progressAndConfirmFlags, runExitCodesHelp } from '../src/cli/run-flags.ts'
 
 export default class Disk extends BaseCommand {
   static override needs = 'dcos' as const
@@ -22,7 +22,9 @@ ${runExitCodesHelp}`
   ]
   static override usage = 'disk [NODE... | --masters | --agents] [--prune [--mount PATH] [--plan]]'
   static override strict = false
-  static override args = { node: stringArgumentWithoutStdin({ description: 'name or address of a node; any number of them' }) }
+  static override args = {
+    node: stringArgumentWithoutStdin({ description: 'name or address of a node; any number of them' }),
+  }
   static override flags = {
     ...progressAndConfirmFlags,
     masters: Flags.boolean({ description: 'only the masters' }),

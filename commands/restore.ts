@@ -6,9 +6,9 @@ import {
   buildAcceptRiskFlags,
   buildStoreFlag,
   listExplicitFlags,
-  showOrSavePlanFlags,
-  runExitCodesHelp,
   progressAndConfirmFlags,
+  runExitCodesHelp,
+  showOrSavePlanFlags,
 } from '../src/cli/run-flags.ts'
 
 export default class Restore extends BaseCommand {

@@ -5,7 +5,7 @@ import { gate, nonEmptyStages, omitFalse, stage, step } from '../src/plan/builde
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { ClusterFactsWithoutAgents } from '../src/plan/facts/facts.ts'
-import type { AcceptedRisk, DuringBlock, NodeName, PlanPart, GateTiming } from '../src/plan/types.ts'
+import type { AcceptedRisk, DuringBlock, GateTiming, NodeName, PlanPart } from '../src/plan/types.ts'
 import { type BackupPlanOptions, buildBackupSteps, planBackupObjects } from './backup.ts'
 import {
   exhibitorAllServingGate,
@@ -20,7 +20,10 @@ export interface StopAndCopyBackupOptions extends BackupPlanOptions {
   readonly accepted: readonly AcceptedRisk[]
 }
 
-export function buildStopAndCopyBackupPlan(facts: ClusterFactsWithoutAgents, options: StopAndCopyBackupOptions): DcosPlan {
+export function buildStopAndCopyBackupPlan(
+  facts: ClusterFactsWithoutAgents,
+  options: StopAndCopyBackupOptions,
+): DcosPlan {
   const { patience, accepted } = options
   const masters = facts.masters.map(({ name }) => name)
   const objects = planBackupObjects(facts, 'files').map(asStopped)

@@ -1,13 +1,13 @@
 // Takes a backup while the cluster runs.
 
 import type { Action, BackupMethod, PlannedBackupObject } from '../src/plan/actions.ts'
-import { type BackupPurpose, backupObjectKinds, type BackupSourceService } from '../src/plan/backup-objects.ts'
+import { type BackupPurpose, type BackupSourceService, backupObjectKinds } from '../src/plan/backup-objects.ts'
 import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type {
-  ComponentAbsentFromBackup,
   ClusterFacts,
+  ComponentAbsentFromBackup,
   EnsembleBackupSources,
   MasterFacts,
   ServiceWithLeader,
@@ -20,7 +20,7 @@ import {
 } from '../src/plan/facts/member-comparison.ts'
 import { compareNamesNaturally, sortLeadersLast } from '../src/plan/facts/ranks.ts'
 import type { UnavailableMaster } from '../src/plan/facts/unavailable-master.ts'
-import type { NodeName, PlanPart, GateTiming } from '../src/plan/types.ts'
+import type { GateTiming, NodeName, PlanPart } from '../src/plan/types.ts'
 import { storeWritableGate, zookeeperQuorumGate } from './gates.ts'
 
 export interface BackupPlanOptions {

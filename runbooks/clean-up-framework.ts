@@ -2,8 +2,8 @@
 
 import { nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { AcceptedRisk, NodeName, GateTiming } from '../src/plan/types.ts'
-import { type PlannedBackupContents, type BackupPlanOptions, buildBackupSteps } from './backup.ts'
+import type { AcceptedRisk, GateTiming, NodeName } from '../src/plan/types.ts'
+import { type BackupPlanOptions, buildBackupSteps, type PlannedBackupContents } from './backup.ts'
 import { oneMesosLeaderGate, zookeeperQuorumGate } from './gates.ts'
 
 export interface FrameworkToCleanUp {

@@ -5,7 +5,7 @@ import type { ActionOf, AppDefinitionSource } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, omitFalse, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { sortByDependencies } from '../src/plan/facts/dependencies.ts'
-import type { AcceptedRisk, RestoreMode, GateTiming } from '../src/plan/types.ts'
+import type { AcceptedRisk, GateTiming, RestoreMode } from '../src/plan/types.ts'
 import { type BlueGreenOptions, buildBlueGreenSteps } from './deploy-blue-green.ts'
 import { noDeploymentsGate } from './gates.ts'
 

@@ -37,7 +37,12 @@ export function buildBlueGreenSteps(
   const settled = (name: string, of: string) =>
     gate(part(name), `All instances of ${of} are healthy`, { ask: 'apps-settled', apps: [of], pods: [] }, patience)
   const served = (name: string, to: string, instances: number, drained: string | null) =>
-    gate(part(name), formatTrafficTitle(to, drained), buildMarathonLbTrafficCheck(to, instances, drained, balancers), patience)
+    gate(
+      part(name),
+      formatTrafficTitle(to, drained),
+      buildMarathonLbTrafficCheck(to, instances, drained, balancers),
+      patience,
+    )
   return [
     step(part('start'), `Start the new version of ${id} beside the old one, as ${next}`, {
       do: 'start-beside',

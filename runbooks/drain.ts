@@ -4,9 +4,9 @@ import type { Action } from '../src/plan/actions.ts'
 import { gate, lane, nonEmptyStages, rolling, stage, step } from '../src/plan/builders.ts'
 import type { AppTaskCountBaseline, Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { AgentStatus } from '../src/plan/facts/agent-standing.ts'
+import type { AgentStatus } from '../src/plan/facts/agent-status.ts'
 import { collapseNameRanges } from '../src/plan/ranges.ts'
-import type { Gate, NodeName, Step, GateTiming } from '../src/plan/types.ts'
+import type { Gate, GateTiming, NodeName, Step } from '../src/plan/types.ts'
 import { mesosRegistryWritableGates } from './gates.ts'
 
 interface CommonOptions {

@@ -1,5 +1,10 @@
 // Builds the plan that deletes unused files from the nodes' disks.
-import { type DeletableDiskItem, type DeletableDiskItemKind, type DiskPruneLimits, deletableDiskItemKinds } from '../src/plan/actions.ts'
+import {
+  type DeletableDiskItem,
+  type DeletableDiskItemKind,
+  type DiskPruneLimits,
+  deletableDiskItemKinds,
+} from '../src/plan/actions.ts'
 import { nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { NodeName } from '../src/plan/types.ts'

@@ -3,7 +3,7 @@
 import { gate } from '../src/plan/builders.ts'
 import type { Check, ClusterBaseline } from '../src/plan/checks.ts'
 import type { AgentFacts, ClusterFacts } from '../src/plan/facts/facts.ts'
-import type { Gate, NodeName, GateTiming } from '../src/plan/types.ts'
+import type { Gate, GateTiming, NodeName } from '../src/plan/types.ts'
 
 type CheckGate = Gate<Check>
 type Masters = readonly NodeName[]

@@ -5,11 +5,11 @@ import { gate, lane, rolling } from '../src/plan/builders.ts'
 import type { AppTaskCountBaseline, Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { listAppsMissingTasks } from '../src/plan/facts/missing-tasks.ts'
-import type { Gate, NodeName, RollingPart, Step, GateTiming } from '../src/plan/types.ts'
+import type { Gate, GateTiming, NodeName, RollingPart, Step } from '../src/plan/types.ts'
 import {
+  agentKeepsAttributesGate,
   agentsRegisteredGate,
   exhibitorAllServingGate,
-  agentKeepsAttributesGate,
   mesosHealthyGates,
   noDeploymentsGate,
   oneMesosLeaderGate,

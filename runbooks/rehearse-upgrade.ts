@@ -2,7 +2,7 @@
 import type { PinnedUpgradeScript } from '../src/plan/actions.ts'
 import { lane, nonEmptyStages, rolling, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { NodeName, GateTiming } from '../src/plan/types.ts'
+import type { GateTiming, NodeName } from '../src/plan/types.ts'
 import { agentKeepsAttributesGate, clocksDisksAndDatabasesHealthyGate, storeWritableGate } from './gates.ts'
 import { clusterHealthyGates } from './node-by-node.ts'
 

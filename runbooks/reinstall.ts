@@ -7,13 +7,13 @@ import type { ClusterFacts } from '../src/plan/facts/facts.ts'
 import type { AcceptedRisk, NodeName } from '../src/plan/types.ts'
 import { buildDrainAgentSteps, type DrainAgentsPlanOptions } from './drain.ts'
 import {
+  type AgentNameAddressAndId,
   agentsRegisteredGate,
   exhibitorAllServingGate,
   healthyAsBeforeGate,
-  oneMesosLeaderGate,
-  type AgentNameAddressAndId,
-  registrarRecoveredGate,
   mesosRegistryWritableGates,
+  oneMesosLeaderGate,
+  registrarRecoveredGate,
 } from './gates.ts'
 import { type GateTimeouts, nodeHealthyGate } from './node-by-node.ts'
 

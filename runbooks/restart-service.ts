@@ -2,7 +2,7 @@
 import type { NodeService } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { NodeName, GateTiming } from '../src/plan/types.ts'
+import type { GateTiming, NodeName } from '../src/plan/types.ts'
 
 export interface RestartServiceOptions {
   readonly cluster: DcosPlan['cluster']
@@ -19,7 +19,13 @@ const serviceNames = {
   agent: 'the Mesos agent',
 }
 
-export function buildRestartServiceOnNodePlan({ cluster, node, service, reason, patience }: RestartServiceOptions): DcosPlan {
+export function buildRestartServiceOnNodePlan({
+  cluster,
+  node,
+  service,
+  reason,
+  patience,
+}: RestartServiceOptions): DcosPlan {
   const title = `Restart ${serviceNames[service]} on ${node}`
   const asked = { ask: 'service-answers', node, service } as const
   return {

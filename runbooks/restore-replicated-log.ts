@@ -37,7 +37,9 @@ export function buildRestoreReplicatedLogsPlan(options: RestoreReplicatedLogsOpt
 }
 
 /** Returns the plan that empties one master's replicated logs, so that it copies them from `others`. */
-export function buildRebuildReplicatedLogsPlan(options: RestoreReplicatedLogsOptions & { readonly others: readonly string[] }): DcosPlan {
+export function buildRebuildReplicatedLogsPlan(
+  options: RestoreReplicatedLogsOptions & { readonly others: readonly string[] },
+): DcosPlan {
   const { cluster, masters, patience, lay, others } = options
   const [node = ''] = masters
   return {

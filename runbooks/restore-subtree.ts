@@ -3,7 +3,7 @@
 import type { SubtreeRestore } from '../src/plan/actions.ts'
 import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { AcceptedRisk, NodeName, GateTiming } from '../src/plan/types.ts'
+import type { AcceptedRisk, GateTiming, NodeName } from '../src/plan/types.ts'
 import { zookeeperQuorumGate } from './gates.ts'
 
 export interface ClusterAndMasterNames {

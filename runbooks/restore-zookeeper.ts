@@ -99,7 +99,9 @@ export const buildStopReplaceDataStartBlock = (
       masters,
       backAfter: backAfterSeconds,
     }),
-    parts: [step('swap/data', 'Switch to the new data', { do: 'swap-data', what, masters, backAfter: backAfterSeconds })],
+    parts: [
+      step('swap/data', 'Switch to the new data', { do: 'swap-data', what, masters, backAfter: backAfterSeconds }),
+    ],
     close: step('swap/start', `Start ${serviceName}`, { do: 'start-after-swap', what, masters }),
   }
 }

@@ -3,7 +3,7 @@
 import { formatShortList } from '../src/base/text/format-list.ts'
 import type { PinnedUpgradeScript } from '../src/plan/actions.ts'
 import { omitFalse } from '../src/plan/builders.ts'
-import { describeDeactivatedAgents } from '../src/plan/facts/agent-standing.ts'
+import { describeDeactivatedAgents } from '../src/plan/facts/agent-status.ts'
 import type { AgentFacts, ClusterFacts, MasterFacts } from '../src/plan/facts/facts.ts'
 import {
   describeLeaderRoles,
@@ -15,7 +15,10 @@ import { formatCancelRebootCommand, formatScheduledReboot } from '../src/plan/fa
 import { collapseNameRanges } from '../src/plan/ranges.ts'
 import { getReleaseNotesForUpgrade } from './release-notes.ts'
 
-export const formatUpgradeTitle = ({ cluster, masters, agents }: ClusterFacts, { from, to }: PinnedUpgradeScript): string =>
+export const formatUpgradeTitle = (
+  { cluster, masters, agents }: ClusterFacts,
+  { from, to }: PinnedUpgradeScript,
+): string =>
   [...masters, ...agents].every(({ version }) => version === to)
     ? `Check ${cluster.name}: all nodes run DC/OS ${to} already, nothing will be upgraded`
     : `Upgrade ${cluster.name} from DC/OS ${from} to ${to}`

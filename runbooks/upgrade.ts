@@ -7,9 +7,9 @@ import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { ClusterFacts } from '../src/plan/facts/facts.ts'
 import { compareNamesNaturally, sortLeadersLast } from '../src/plan/facts/ranks.ts'
 import type { AcceptedRisk, PartId, Step } from '../src/plan/types.ts'
-import { type PlannedBackupContents, type BackupPlanOptions, buildBackupSteps } from './backup.ts'
-import { type BundleLocation, buildServeBundleSteps } from './bundle.ts'
-import { healthyAsBeforeGate, clocksDisksAndDatabasesHealthyGate } from './gates.ts'
+import { type BackupPlanOptions, buildBackupSteps, type PlannedBackupContents } from './backup.ts'
+import { clocksDisksAndDatabasesHealthyGate, healthyAsBeforeGate } from './gates.ts'
+import { type BundleLocation, buildServeBundleSteps } from './install-bundle.ts'
 import {
   type AgentRolloutLimits,
   buildAgentRollout,

@@ -11,7 +11,10 @@ export default class AppsCancel extends BaseCommand {
     'Marathon returns all apps of that deployment to their definitions from before it, and dcosctl waits until they run.'
   static override examples = ['<%= config.bin %> apps cancel /shop/web']
   static override args = {
-    deployment: stringArgumentWithoutStdin({ description: 'id of the deployment, or of an app that it changes', required: true }),
+    deployment: stringArgumentWithoutStdin({
+      description: 'id of the deployment, or of an app that it changes',
+      required: true,
+    }),
   }
   static override flags = {
     ...planAndRunFlags,

@@ -26,7 +26,10 @@ With --json, the first line describes both sides, and each further line is one d
   ]
   static override args = {
     before: stringArgumentWithoutStdin({ description: 'name of a backup, or "latest"', required: true }),
-    after: stringArgumentWithoutStdin({ description: 'name of a later backup, or "live" for the running cluster', default: 'live' }),
+    after: stringArgumentWithoutStdin({
+      description: 'name of a later backup, or "live" for the running cluster',
+      default: 'live',
+    }),
   }
   static override flags = {
     path: Flags.string({ description: 'compare only this znode and those below it', helpValue: 'PATH' }),

@@ -71,7 +71,7 @@ ${formatExitCodeHelp({
   async run() {
     const { flags } = await this.parse(Backup)
     this.#isQuiet = flags.quiet
-    const { runBackupCommand } = await import('../../src/runs/backup/back-up.ts')
+    const { runBackupCommand } = await import('../../src/runs/backup-command/back-up.ts')
     const report = await runBackupCommand(flags, this.printNote, async ctx => {
       const { getHealthStrategyForClusterKind } = await import('../../src/health/strategy.ts')
       await getHealthStrategyForClusterKind(ctx).recordMetrics(ctx, process.env)

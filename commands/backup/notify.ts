@@ -10,7 +10,7 @@ export default class BackupNotify extends BaseCommand {
     const { flags } = await this.parse(BackupNotify)
     const { loadConfig } = await import('../../src/cluster/context/open-store.ts')
     const { failedNotificationsError, testConfiguredNotifications } = await import(
-      '../../src/runs/backup/test-notifications.ts'
+      '../../src/runs/backup-command/test-notifications.ts'
     )
     const deliveries = await testConfiguredNotifications(await loadConfig(flags), process.env)
     this.printResult(deliveries.map(({ to, trouble }) => `${trouble ? 'FAILED' : 'sent  '}  ${to}`).join('\n'))

@@ -32,7 +32,7 @@ ${formatExitCodeHelp({ CHECK_FAILED: 'a backup failed its read-back; older ones 
   async run() {
     const { flags } = await this.parse(BackupPrune)
     const { withCluster } = await import('../../src/cluster/open.ts')
-    const { pruneStores } = await import('../../src/runs/backup/prune.ts')
+    const { pruneStores } = await import('../../src/runs/backup-command/prune.ts')
     const report = await withCluster(flags, ctx => pruneStores(ctx, flags))
     this.printResult(report.text)
     return this.report({ ...report, text: '' })

@@ -13,7 +13,9 @@ The store keeps a record of the removal, so that no host reports the backup as l
   static override examples = [
     "<%= config.bin %> backup remove 2027-11-20T020000Z-7f3a --reason 'the clock was wrong that night'",
   ]
-  static override args = { backup: stringArgumentWithoutStdin({ description: 'name of the backup, or "latest"', required: true }) }
+  static override args = {
+    backup: stringArgumentWithoutStdin({ description: 'name of the backup, or "latest"', required: true }),
+  }
   static override flags = {
     ...progressAndConfirmFlags,
     reason: Flags.string({ description: 'why you delete it; recorded in the journal', required: true }),

@@ -10,7 +10,9 @@ export default class BackupShow extends BaseCommand {
     '<%= config.bin %> backup show',
     '<%= config.bin %> backup show 2026-11-20T020000Z-7f3a --json',
   ]
-  static override args = { backup: stringArgumentWithoutStdin({ description: 'name of the backup (default: the newest)' }) }
+  static override args = {
+    backup: stringArgumentWithoutStdin({ description: 'name of the backup (default: the newest)' }),
+  }
   static override flags = buildStoreFlag('the one that has it')
 
   async run() {

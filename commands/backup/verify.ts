@@ -35,7 +35,9 @@ ${formatExitCodeHelp({ CHECK_FAILED: 'the backup is damaged, or there is none' }
       command: '<%= config.bin %> backup verify --open --all --within 2h --identity /etc/dcosctl/age-key',
     },
   ]
-  static override args = { backup: stringArgumentWithoutStdin({ description: 'name of the backup (default: the newest)' }) }
+  static override args = {
+    backup: stringArgumentWithoutStdin({ description: 'name of the backup (default: the newest)' }),
+  }
   static override flags = {
     level: Flags.option({
       options: ['stored', 'decoded'] as const,

@@ -13,7 +13,10 @@ ${runExitCodesHelp}`
   static override examples = ['<%= config.bin %> node activate a1']
   static override strict = false
   static override args = {
-    node: stringArgumentWithoutStdin({ description: 'name or address of an agent; any number of them', required: true }),
+    node: stringArgumentWithoutStdin({
+      description: 'name or address of an agent; any number of them',
+      required: true,
+    }),
   }
   static override flags = planAndRunFlags
 

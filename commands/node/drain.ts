@@ -22,7 +22,10 @@ ${runExitCodesHelp}`
   ]
   static override strict = false
   static override args = {
-    node: stringArgumentWithoutStdin({ description: 'name or address of an agent; any number of them', required: true }),
+    node: stringArgumentWithoutStdin({
+      description: 'name or address of an agent; any number of them',
+      required: true,
+    }),
   }
   static override flags = {
     ...planAndRunFlags,

@@ -19,7 +19,9 @@ The exit code is 0 if the command succeeded everywhere, else 200 plus the number
   ]
   static override usage = 'node exec [NODE... | --masters | --agents] [--sudo] [--timeout TIME] -- COMMAND'
   static override strict = false
-  static override args = { node: stringArgumentWithoutStdin({ description: 'name or address of a node; any number of them' }) }
+  static override args = {
+    node: stringArgumentWithoutStdin({ description: 'name or address of a node; any number of them' }),
+  }
   static override flags = {
     masters: Flags.boolean({ description: 'on all masters; in an ensemble: --members', aliases: ['members'] }),
     agents: Flags.boolean({ description: 'on all agents that Mesos lists' }),

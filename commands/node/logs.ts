@@ -17,7 +17,9 @@ export default class NodeLogs extends BaseCommand {
   ]
   static override usage = 'node logs [NODE... | --masters | --agents] --unit UNIT [--since TIME] [--follow]'
   static override strict = false
-  static override args = { node: stringArgumentWithoutStdin({ description: 'name or address of a node; any number of them' }) }
+  static override args = {
+    node: stringArgumentWithoutStdin({ description: 'name or address of a node; any number of them' }),
+  }
   static override flags = {
     masters: Flags.boolean({ description: 'from all masters; in an ensemble: --members', aliases: ['members'] }),
     agents: Flags.boolean({ description: 'from all agents that Mesos lists' }),
@@ -38,14 +40,16 @@ export default class NodeLogs extends BaseCommand {
     const { withCluster } = await import('../../src/cluster/open.ts')
     const { resolveNodeSelection } = await import('../../src/operations/nodes/choose-nodes.ts')
     const { exitCodeForFailedNodes } = await import('../../src/operations/nodes/exec.ts')
-    const { formatJournalEntry, createMergedJournalReader } = await import('../../src/operations/nodes/journals.ts')
-    const { watchForWriteFailure } = await import('../../src/cli/progress/write-to.ts')
+    const { formatJournalEntry, createMergedJournalReader } = await import(
+      '../../src/operations/nodes/merged-journal-reader.ts'
+    )
+    const { watchForWriteFailure } = await import('../../src/cli/progress/stream-failure.ts')
     if (flags.follow && flags.json)
       throw usageError('--json needs an end, and --follow has none: pass only one of them.')
     const since = parseDurationFlag('since', flags.since)
     return withCluster(flags, async ctx => {
       const nodes = await resolveNodeSelection(ctx, { ...flags, names: argv.map(String) })
-      const entries: import('../../src/operations/nodes/journal.ts').SystemdJournalEntry[] = []
+      const entries: import('../../src/operations/nodes/systemd-journal.ts').SystemdJournalEntry[] = []
       let found = 0
       const journals = createMergedJournalReader(
         ctx,

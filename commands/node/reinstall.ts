@@ -19,7 +19,9 @@ ${runExitCodesHelp}`
     },
     "<%= config.bin %> node reinstall m2 --accept empty-machine --reason 'new disk'",
   ]
-  static override args = { node: stringArgumentWithoutStdin({ description: 'name or address of the node', required: true }) }
+  static override args = {
+    node: stringArgumentWithoutStdin({ description: 'name or address of the node', required: true }),
+  }
   static override flags = {
     ...planAndRunFlags,
     accept: buildAcceptRiskFlags(['empty-machine']).accept,

@@ -2,7 +2,7 @@
 import { Flags } from '@oclif/core'
 import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
-import { showPlanOnlyFlag, runExitCodesHelp, progressAndConfirmFlags } from '../../src/cli/run-flags.ts'
+import { progressAndConfirmFlags, runExitCodesHelp, showPlanOnlyFlag } from '../../src/cli/run-flags.ts'
 
 export default class NodeRestart extends BaseCommand {
   static override needs = 'dcos' as const
@@ -20,7 +20,9 @@ ${runExitCodesHelp}`
     "<%= config.bin %> node restart a1 a2 --reason 'more memory for Mesos'",
   ]
   static override strict = false
-  static override args = { node: stringArgumentWithoutStdin({ description: 'name or address of a node; any number of them' }) }
+  static override args = {
+    node: stringArgumentWithoutStdin({ description: 'name or address of a node; any number of them' }),
+  }
   static override flags = {
     ...progressAndConfirmFlags,
     masters: Flags.boolean({ description: 'all masters' }),

@@ -8,7 +8,9 @@ export default class NodeTrust extends BaseCommand {
   static override description =
     'Get the fingerprint from the console of the node, or from whoever installed it. Your known_hosts file is changed only if the machine that answers has that key.'
   static override examples = ['<%= config.bin %> node trust a2']
-  static override args = { node: stringArgumentWithoutStdin({ description: 'name or address of the node', required: true }) }
+  static override args = {
+    node: stringArgumentWithoutStdin({ description: 'name or address of the node', required: true }),
+  }
   static override flags = {
     fingerprint: Flags.string({ description: 'of the new key (default: ask for it)', helpValue: 'SHA256:…' }),
   }

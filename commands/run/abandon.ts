@@ -14,7 +14,9 @@ export default class RunAbandon extends BaseCommand {
       command: "<%= config.bin %> run abandon 2026-11-20T020000Z-7f3a --lost --reason 'stolen'",
     },
   ]
-  static override args = { run: stringArgumentWithoutStdin({ description: 'name of the run (default: the latest unfinished one)' }) }
+  static override args = {
+    run: stringArgumentWithoutStdin({ description: 'name of the run (default: the latest unfinished one)' }),
+  }
   static override flags = {
     lost: Flags.boolean({
       description:

@@ -22,7 +22,9 @@ export default class RunHold extends BaseCommand {
     const { journalOperatorDecision } = await import('../../src/runs/record-decision.ts')
     const { createHoldNodeEvent } = await import('../../src/engine/operator-decisions.ts')
     const known = await loadRunFromFlags(flags, args.run)
-    const event = await journalOperatorDecision(known, (state, by) => createHoldNodeEvent(state, args.node, by, flags.reason))
+    const event = await journalOperatorDecision(known, (state, by) =>
+      createHoldNodeEvent(state, args.node, by, flags.reason),
+    )
     this.printResult(
       `${args.node} is on hold. Continue with the other nodes:  dcosctl run resume\nWhen it is ready:  dcosctl run release ${args.node}`,
     )

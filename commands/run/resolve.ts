@@ -28,7 +28,9 @@ export default class RunResolve extends BaseCommand {
   async run() {
     const { args, flags } = await this.parse(RunResolve)
     const { loadRunFromFlags } = await import('../../src/runs/find-run.ts')
-    const { journalOperatorDecision, createValidatedResolveStepEvent } = await import('../../src/runs/record-decision.ts')
+    const { journalOperatorDecision, createValidatedResolveStepEvent } = await import(
+      '../../src/runs/record-decision.ts'
+    )
     const known = await loadRunFromFlags(flags, args.run)
     const event = await journalOperatorDecision(known, (state, by) =>
       createValidatedResolveStepEvent(state, args.part, flags.as, by, flags.reason),

@@ -16,7 +16,9 @@ export default class RunResume extends BaseCommand {
         "<%= config.bin %> run resume --override masters/m2/node-is-well --reason 'clock_sync is known, ticket 4711'",
     },
   ]
-  static override args = { run: stringArgumentWithoutStdin({ description: 'name of the run (default: the latest unfinished one)' }) }
+  static override args = {
+    run: stringArgumentWithoutStdin({ description: 'name of the run (default: the latest unfinished one)' }),
+  }
   static override flags = {
     progress: progressAndConfirmFlags.progress,
     override: Flags.string({
@@ -39,7 +41,9 @@ export default class RunResume extends BaseCommand {
     return withCluster(flags, async ctx => {
       const known = await loadRun(ctx.file.cluster.name, await pickRunToContinue(ctx, args.run))
       const answer =
-        flags.override && flags.reason ? [createGateOverrideByCurrentUser(known.state, flags.override, flags.reason)] : []
+        flags.override && flags.reason
+          ? [createGateOverrideByCurrentUser(known.state, flags.override, flags.reason)]
+          : []
       return this.report(
         buildRunReport(await offerRepairAndResume(ctx, await resumeRun(ctx, known, answer, flags), flags)),
       )

@@ -6,9 +6,9 @@ import { BaseCommand } from '../../src/cli/base-command.ts'
 import {
   buildAcceptRiskFlags,
   listExplicitFlags,
-  showOrSavePlanFlags,
-  runExitCodesHelp,
   progressAndConfirmFlags,
+  runExitCodesHelp,
+  showOrSavePlanFlags,
 } from '../../src/cli/run-flags.ts'
 
 export default class Upgrade extends BaseCommand {
@@ -70,7 +70,8 @@ ${runExitCodesHelp}`
     const { retryAfterReleasingStaleLock } = await import('../../src/runs/stale-locks.ts')
     const { assertValidRecipients } = await import('../../src/cluster/config/age-recipient.ts')
 
-    const saved = args.planfile && (await readSavedPlanForCommand(args.planfile, 'upgrade', listExplicitFlags(flags, metadata)))
+    const saved =
+      args.planfile && (await readSavedPlanForCommand(args.planfile, 'upgrade', listExplicitFlags(flags, metadata)))
     return withCluster(flags, async ctx => {
       assertValidRecipients(ctx.file)
       if (!flags.plan) await retryAfterReleasingStaleLock(ctx, () => refuseWhileRunIsActiveOrPaused(ctx))

@@ -33,7 +33,12 @@ export const isObject = (value: unknown): value is Readonly<Record<string, unkno
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
 /** Returns true if two JSON values are equal. A missing field counts as equal to its default, at any depth. */
-export function isSameJsonIgnoringDefaults(a: Json | undefined, b: Json | undefined, defaults: JsonFieldDefaults, name = ''): boolean {
+export function isSameJsonIgnoringDefaults(
+  a: Json | undefined,
+  b: Json | undefined,
+  defaults: JsonFieldDefaults,
+  name = '',
+): boolean {
   if (isEmpty(a) && isEmpty(b)) return true
   const own = (Object.hasOwn(defaults, name) && defaults[name]) || []
   if (own === 'user-defined') return hashJson(a ?? null) === hashJson(b ?? null)

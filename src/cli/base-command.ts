@@ -65,7 +65,9 @@ export abstract class BaseCommand extends Command {
   ): Promise<Interfaces.ParserOutput<F, B, A>> {
     const parsed = await super.parse(options, argv)
     const { id = '', needs } = this.ctor as typeof BaseCommand
-    Object.assign(parsed.flags, { [requiredClusterFeatureKey]: { command: `dcosctl ${id.replaceAll(':', ' ')}`, needs } })
+    Object.assign(parsed.flags, {
+      [requiredClusterFeatureKey]: { command: `dcosctl ${id.replaceAll(':', ' ')}`, needs },
+    })
     return parsed
   }
 
@@ -117,7 +119,8 @@ export abstract class BaseCommand extends Command {
     const { toMistypedInputError } = await import('./did-you-mean.ts')
     const flags = Object.keys({ ...this.ctor.baseFlags, ...this.ctor.flags })
     const error =
-      toMistypedInputError(thrown, { id: this.ctor.id, flags, ids: this.config.commandIDs }) ?? toUserFacingError(thrown)
+      toMistypedInputError(thrown, { id: this.ctor.id, flags, ids: this.config.commandIDs }) ??
+      toUserFacingError(thrown)
     process.exitCode = getExitCode(error)
     if (this.jsonEnabled()) this.logJson(toErrorJson(error))
     // A skipped backup needs no message: the exit code is enough.

@@ -1,6 +1,11 @@
 // Refuses commands and flags that need a feature that the cluster lacks.
 import { usageError } from '../base/errors.ts'
-import { type ClusterFeature, getClusterKindLabelsAndFeatures, listClusterKindsWithFeature, type HasClusterKind } from '../plan/facts/cluster-kind.ts'
+import {
+  type ClusterFeature,
+  getClusterKindLabelsAndFeatures,
+  type HasClusterKind,
+  listClusterKindsWithFeature,
+} from '../plan/facts/cluster-kind.ts'
 
 /**
  * The key under which parsed flags carry the command's name and the cluster feature that it requires. The feature is
@@ -29,5 +34,7 @@ export function assertClusterHasFeature(
 ): void {
   const kind = getClusterKindLabelsAndFeatures(file)
   if (listClusterKindsWithFeature(needs).includes(kind)) return
-  throw usageError(`${what} is for ${formatClusterKindsWithFeature(needs)}, and ${file.cluster.name} is ${kind.singular}.`)
+  throw usageError(
+    `${what} is for ${formatClusterKindsWithFeature(needs)}, and ${file.cluster.name} is ${kind.singular}.`,
+  )
 }

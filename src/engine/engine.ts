@@ -10,7 +10,7 @@ import { findDuplicatePartIds, visitPlan } from './plan-parts.ts'
 import type { EnginePorts } from './ports.ts'
 import { findResumeStageIndex, listRemainingParts } from './resume-point.ts'
 import { runRollingPart } from './rolling.ts'
-import { runPendingDuringCleanup, groupGatesThatMustStayHealthy, runPart } from './sequence.ts'
+import { groupGatesThatMustStayHealthy, runPart, runPendingDuringCleanup } from './sequence.ts'
 import { createInitialRunState, getPartOrThrow, type RunState } from './state.ts'
 import { probeWhetherStepIsDone } from './step.ts'
 

@@ -1,7 +1,7 @@
 // The events of a run. `RunEvent`s go to the journal, `RunProgressEvent` only to renderers.
 import { z } from 'zod'
 import { createPlanSchema } from '../plan/schema.ts'
-import { type CheckVerdict, type Immutable, type PartId, type Plan, checkVerdictSchema } from '../plan/types.ts'
+import { type CheckVerdict, checkVerdictSchema, type Immutable, type PartId, type Plan } from '../plan/types.ts'
 
 const text = z.string()
 const node = text

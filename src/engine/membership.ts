@@ -42,7 +42,12 @@ export async function dropGoneNodesThrottled(drive: RunDriver, isLastChance: boo
   return drive.state.dropped.size > before
 }
 
-async function findAndDrop({ ports, state, stopping, record }: RunDriver): Promise<readonly PlannedNodeMissingFromCluster[]> {
+async function findAndDrop({
+  ports,
+  state,
+  stopping,
+  record,
+}: RunDriver): Promise<readonly PlannedNodeMissingFromCluster[]> {
   if (!ports.membership) return []
   const answer = await awaitUnlessAborted(ports.membership.findMissing(state.plan, ports.ctx), stopping).catch(
     () => undefined,

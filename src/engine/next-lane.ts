@@ -8,7 +8,7 @@ import type { RunDriver } from './driver.ts'
 import type { RunStopReason } from './events.ts'
 import { dropGoneNodesThrottled } from './membership.ts'
 import { visitPlan } from './plan-parts.ts'
-import type { NextLaneChoice, LaneOverview } from './ports.ts'
+import type { LaneOverview, NextLaneChoice } from './ports.ts'
 import type { RunState } from './state.ts'
 
 /** Returns the node to start, a stop, or `thinkAgain` if a lane has ended in the meantime or nothing new may start. */

@@ -1,6 +1,6 @@
 // The engine's dependencies: action handlers, gate checks, a journal, a clock and the lock.
 import type { ActionData, CheckData, CheckVerdict, NodeName, PartId, Plan, RollingPart } from '../plan/types.ts'
-import type { RunProcessIdentity, NodeMissedByRun, RunEvent, RunStopReason, TimestampedRunEvent } from './events.ts'
+import type { NodeMissedByRun, RunEvent, RunProcessIdentity, RunStopReason, TimestampedRunEvent } from './events.ts'
 
 /**
  * The state of a step's work before the step runs. `under-way` means that an earlier process started it, and `perform`

@@ -11,8 +11,13 @@ import { listRemainingParts } from './resume-point.ts'
 import { getPartOrThrow } from './state.ts'
 import { performAction, probeWhetherStepIsDone, runStep } from './step.ts'
 
-export async function runPartsInOrder(drive: RunDriver, parts: readonly LanePart[]): Promise<RunStopReason | undefined> {
-  return await runPartsUntilOneStops(drive, groupGatesThatMustStayHealthy(listRemainingParts(parts, drive)), part => runPart(drive, part))
+export async function runPartsInOrder(
+  drive: RunDriver,
+  parts: readonly LanePart[],
+): Promise<RunStopReason | undefined> {
+  return await runPartsUntilOneStops(drive, groupGatesThatMustStayHealthy(listRemainingParts(parts, drive)), part =>
+    runPart(drive, part),
+  )
 }
 
 interface GateGroup {
@@ -66,7 +71,10 @@ async function runDuring(drive: RunDriver, during: DuringBlock): Promise<RunStop
  * Runs the cleanup step of a `during` block early, if the block has left something stopped. Returns a reason to stop if
  * that fails.
  */
-export async function runPendingDuringCleanup(drive: RunDriver, during: DuringBlock): Promise<RunStopReason | undefined> {
+export async function runPendingDuringCleanup(
+  drive: RunDriver,
+  during: DuringBlock,
+): Promise<RunStopReason | undefined> {
   if (getPartOrThrow(drive.state.durings, during.id) !== 'open') return undefined
   return runAndRecordClose(drive, during, 'before its turn')
 }

@@ -1,7 +1,7 @@
 // Computes the state of a run from its events.
 import { OperationError } from '../base/errors.ts'
 import type { CheckVerdict, DuringBlock, Lane, NodeName, PartId, Plan } from '../plan/types.ts'
-import type { RunProcessIdentity, NodeMissedByRun, RunEvent, RunStopReason, StepAbsentOrInPlace } from './events.ts'
+import type { NodeMissedByRun, RunEvent, RunProcessIdentity, RunStopReason, StepAbsentOrInPlace } from './events.ts'
 import { visitParts, visitPlan } from './plan-parts.ts'
 
 type StepState = (

@@ -74,7 +74,10 @@ export async function probeWhetherStepIsDone(
   }
 }
 
-async function performAndRecord(drive: RunDriver, { id: part, title, action }: Step): Promise<RunStopReason | undefined> {
+async function performAndRecord(
+  drive: RunDriver,
+  { id: part, title, action }: Step,
+): Promise<RunStopReason | undefined> {
   drive.performing.add(part)
   try {
     const stepContext = createStepContext(drive, part, drive.leaving)

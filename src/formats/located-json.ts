@@ -27,7 +27,9 @@ class NotJson extends Error {
 }
 
 /** Parses JSON much faster than the YAML parser, which takes minutes for a few megabytes. */
-export function parseJsonWithLocations(text: string): DocumentWithSourcePositions | { readonly mistakes: readonly ParseProblem[] } {
+export function parseJsonWithLocations(
+  text: string,
+): DocumentWithSourcePositions | { readonly mistakes: readonly ParseProblem[] } {
   const reader = new Reader(text)
   try {
     return locate(text, reader.readAll(), reader.places)
@@ -185,7 +187,11 @@ interface Place {
   readonly value: Range
 }
 
-function locate(text: string, all: readonly [unknown], places: ReadonlyMap<unknown, Places>): DocumentWithSourcePositions {
+function locate(
+  text: string,
+  all: readonly [unknown],
+  places: ReadonlyMap<unknown, Places>,
+): DocumentWithSourcePositions {
   const lineAt = lineCounter(text)
   const indexes = new Map<Places, ReadonlyMap<PropertyKey, number>>()
   const indexOf = (within: Places, key: PropertyKey): number => {

@@ -5,8 +5,8 @@ import { compareWorstFirst, type Severity } from '../base/severity.ts'
 import { formatShortList } from '../base/text/format-list.ts'
 import type { MesosMetrics } from '../clients/mesos/master-metrics.ts'
 import type { NodeName } from '../plan/types.ts'
-import type { PerNodeResult } from './cluster-observer.ts'
 import type { HealthFinding } from './health-check.ts'
+import type { PerNodeResult } from './health-check-data.ts'
 
 interface FindingTexts {
   /** The text to report if no node has a problem. */

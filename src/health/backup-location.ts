@@ -3,7 +3,7 @@
 import { statfs } from 'node:fs/promises'
 import { networkInterfaces } from 'node:os'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
-import { getStoreSettings, listStoreNames, getContextForStore } from '../cluster/context/stores.ts'
+import { getContextForStore, getStoreSettings, listStoreNames } from '../cluster/context/stores.ts'
 import type { CheckVerdict } from '../plan/types.ts'
 import { getHungMountGuard } from '../store/directory-timeout.ts'
 

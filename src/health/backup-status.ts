@@ -9,7 +9,7 @@ import { findInstalledSchedules, getScheduleMetadata } from '../schedule/install
 import { findScheduleProblems } from '../schedule/show.ts'
 import { assessBackup, isFlawedButRestorable, mayBeRestorable } from '../store/assessment.ts'
 import type { AssessedBackup } from '../store/catalog.ts'
-import { type VersionedBucketUndeleteHint, findVersionedBucketUndeleteHint } from '../store/deleted-backups.ts'
+import { findVersionedBucketUndeleteHint, type VersionedBucketUndeleteHint } from '../store/deleted-backups.ts'
 import { findEarlierBackupsForShrinkCheck, findNewestGoodBackup } from '../store/newest-good.ts'
 import { backupShrinkCheckIdAndDefault, findBackupShrinkage, getBackupZnodeAndAppCounts } from '../store/shrunk.ts'
 import { getBackedUpZnodeTreeSize } from './tree-size.ts'
@@ -77,7 +77,12 @@ export async function getBackupStatus(
   const compared = newest ?? readable.toSorted((a, b) => findRefused(a).length - findRefused(b).length)[0]
   const apps = findAppCount(compared ? [compared] : [])
   if (!newest)
-    return { newest: null, apps, passedOver: others, deletedHint: await findVersionedBucketUndeleteHint(await ctx.store()) }
+    return {
+      newest: null,
+      apps,
+      passedOver: others,
+      deletedHint: await findVersionedBucketUndeleteHint(await ctx.store()),
+    }
   const { manifest } = newest
   const [running, earlier] = await Promise.all([versions, findEarlierBackupsForShrinkCheck(catalog, newest)])
   const manifests = earlier.map(one => one.manifest)

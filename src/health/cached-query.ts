@@ -3,10 +3,10 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { errorMessage } from '../base/errors.ts'
 import {
-  MachineLacksRoleOrClusterIdError,
   HostKeyChangedError,
   HostKeyUnknownError,
   LoginRefusedError,
+  MachineLacksRoleOrClusterIdError,
   NodeError,
   NodeTimeoutError,
   NodeUnreachableError,

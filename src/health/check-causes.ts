@@ -5,7 +5,7 @@ import { deploymentStuckRule } from './causes/apps.ts'
 import { unexplainedSymptomsRule } from './causes/diagnose.ts'
 import { fullDiskCauseIds } from './causes/hosts.ts'
 import type { DiagnosedCause } from './cluster-status.ts'
-import type { HealthCheckResult, HealthCheck } from './health-check.ts'
+import type { HealthCheck, HealthCheckResult } from './health-check.ts'
 
 /** The kinds of symptoms that each basic check detects. */
 const symptomKindsByCheck: Readonly<Record<string, readonly string[]>> = {
@@ -51,7 +51,10 @@ export async function runChecksWithDiagnosis(
   return { causes, checks: checks.map(check => ({ ...check, ...findCause(check, causes) })) }
 }
 
-function findCause({ id, healthy }: HealthCheckResult, causes: readonly DiagnosedCause[]): Pick<HealthCheckResult, 'cause'> {
+function findCause(
+  { id, healthy }: HealthCheckResult,
+  causes: readonly DiagnosedCause[],
+): Pick<HealthCheckResult, 'cause'> {
   const stuck = id === 'no-deployments' ? causes.find(cause => cause.id === deploymentStuckRule.id) : undefined
   const found =
     stuck ??

@@ -48,7 +48,9 @@ export const readClusterKind = ({ config }: ConfigFlag): Promise<ClusterFile['ki
  * Runs the selected health checks and returns the report.
  * @throws DcosctlError USAGE
  */
-export async function runCheckCommand(flags: CheckFlags): Promise<CommandReport<ReturnType<typeof toCheckCommandJson>>> {
+export async function runCheckCommand(
+  flags: CheckFlags,
+): Promise<CommandReport<ReturnType<typeof toCheckCommandJson>>> {
   const { name, all, format, colours } = flags
   const loading = loadConfig(flags)
   // Report an unknown check name before a missing cluster file.
@@ -71,7 +73,8 @@ export async function runCheckCommand(flags: CheckFlags): Promise<CommandReport<
       runHealthChecks(ctx, checks, history, all ? waitBeforeRecheck : undefined)
     if (name === undefined && hasBasics) startAgentLoginsInBackground(ctx)
     const looksForCauses = name === undefined && hasBasics && format === 'text'
-    const silentFailures = name === undefined && hasBasics && !all && format === 'text' ? findUnnoticedLossAndBackupFailures(ctx) : []
+    const silentFailures =
+      name === undefined && hasBasics && !all && format === 'text' ? findUnnoticedLossAndBackupFailures(ctx) : []
     const { checks, causes } = looksForCauses
       ? await strategy.diagnose(ctx, asked, run)
       : { checks: await run(asked), causes: [] }

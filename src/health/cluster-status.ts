@@ -4,10 +4,10 @@ import type { StoreHealthStatus } from '../backup/copy/store-states.ts'
 import type { MasterHealth } from '../clients/mesos/master.ts'
 import type { RefusedAgent } from '../cluster/discovery/refused-agents.ts'
 import type { UnreachableAgent } from '../cluster/discovery/unreachable-agents.ts'
-import type { AgentStatus } from '../plan/facts/agent-standing.ts'
+import type { AgentStatus } from '../plan/facts/agent-status.ts'
 import type { ServiceWithLeader } from '../plan/facts/facts.ts'
 import type { NodeName } from '../plan/types.ts'
-import type { BackupStatus, BackupScheduleStatus } from './backup-status.ts'
+import type { BackupScheduleStatus, BackupStatus } from './backup-status.ts'
 import type { StuckDeployment } from './stuck-deployments.ts'
 
 /** A query's value, or the reason it is unavailable together with the last known value. */

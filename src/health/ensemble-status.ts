@@ -11,12 +11,12 @@ import { enableLongerResponseCaching } from '../cluster/discovery/request-cache.
 import { fetchZookeeperState } from '../cluster/discovery/zookeeper-server.ts'
 import { formatHex } from '../formats/zookeeper/damage.ts'
 import {
+  type BackupScheduleStatus,
   type BackupStatus,
   formatLabeledParagraph,
   formatScheduleStatus,
   getBackupStatus,
   getLocalScheduleStatus,
-  type BackupScheduleStatus,
 } from './backup-status.ts'
 import { captureQueryResultOrError } from './cached-query.ts'
 import { backupShrunkRule, znodesLostRule } from './causes/apps.ts'
@@ -60,7 +60,11 @@ export async function getEnsembleStatus(ctx: ClusterContext): Promise<EnsembleSt
   }
   const [members, compared, held, backup, stores, nightly] = await Promise.all([
     Promise.all(
-      masters.map(async ({ name, address }) => ({ name, address, server: await captureQueryResultOrError(() => serverOf(name)) })),
+      masters.map(async ({ name, address }) => ({
+        name,
+        address,
+        server: await captureQueryResultOrError(() => serverOf(name)),
+      })),
     ),
     captureQueryResultOrError(() => compareMemberZnodeCounts(ctx, listMasterNames(ctx))),
     captureQueryResultOrError(() => getLockSummary(ctx)),
@@ -78,7 +82,9 @@ export async function getEnsembleStatus(ctx: ClusterContext): Promise<EnsembleSt
   // Skip the diagnosis while a run holds the lock: a restore changes the tree on purpose.
   const causes = getQueryValueIfAnswered(held)
     ? []
-    : [zookeeperMembersDisagreeRule, znodesLostRule, backupShrunkRule].flatMap(({ id, find }) => toDiagnosedCauses(id, find(evidence)))
+    : [zookeeperMembersDisagreeRule, znodesLostRule, backupShrunkRule].flatMap(({ id, find }) =>
+        toDiagnosedCauses(id, find(evidence)),
+      )
   const next = getQueryValueIfAnswered(held)?.run.next ?? [
     ...(areServing ? [] : ['see what to do:  dcosctl check']),
     ...listSuggestedCommandsForCauses(causes),

@@ -4,7 +4,7 @@ import { formatCount, formatShortList } from '../base/text/format-list.ts'
 import { formatRoughDuration } from '../cli/progress/durations.ts'
 import { isLeaderMode } from '../clients/zookeeper/session/four-letter.ts'
 import { describeUnreachableAgent } from '../cluster/discovery/unreachable-agents.ts'
-import { describeDeactivatedAgents } from '../plan/facts/agent-standing.ts'
+import { describeDeactivatedAgents } from '../plan/facts/agent-status.ts'
 import { formatCauseSuffix } from './causes/format-causes.ts'
 import {
   type AgentsSummary,
@@ -13,8 +13,8 @@ import {
   getQueryValueIfAnswered,
   type HealthChecksSummary,
   type MasterStatusRow,
-  registrarNotRecoveredLabel,
   type QueryResult,
+  registrarNotRecoveredLabel,
 } from './cluster-status.ts'
 
 /** The text of a status section, one string per paragraph. */

@@ -1,8 +1,8 @@
 // Exports metrics that the health checks already collect as Prometheus gauges.
 import type { PrometheusMetric } from '../formats/prometheus.ts'
 import { findMesosLeaderMetrics } from './answers.ts'
-import type { HealthCheckDataSource, PerNodeResult } from './cluster-observer.ts'
 import type { CheckHistory } from './health-check.ts'
+import type { HealthCheckDataSource, PerNodeResult } from './health-check-data.ts'
 
 type Sample = readonly [value: number | undefined, labels: Readonly<Record<string, string>>]
 

@@ -2,7 +2,7 @@
 
 import type { Severity } from '../base/severity.ts'
 import type { CheckVerdict } from '../plan/types.ts'
-import type { HealthCheckDataSource, PastMetricsReadings } from './cluster-observer.ts'
+import type { HealthCheckDataSource, PastMetricsReadings } from './health-check-data.ts'
 
 type HealthCategory = 'nodes' | 'masters' | 'zookeeper' | 'mesos' | 'agents' | 'apps' | 'backups' | 'security'
 

@@ -2,8 +2,8 @@
 import type { NodeCheckProblem } from '../base/node-problem.ts'
 import type { HostFacts } from '../cluster/dcos/host-facts.ts'
 import { combineNodeAnswers, evaluateRespondingNodes } from './answers.ts'
-import type { HealthCheckDataSource, PerNodeResult } from './cluster-observer.ts'
 import type { HealthCheck, HealthFinding } from './health-check.ts'
+import type { HealthCheckDataSource, PerNodeResult } from './health-check-data.ts'
 
 interface HostCheck extends Omit<HealthCheck, 'ask'> {
   /** The text to report if no host has a problem. */

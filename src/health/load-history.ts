@@ -3,10 +3,10 @@
 import { refusedError, usageError } from '../base/errors.ts'
 import { parseDuration } from '../cluster/config/duration.ts'
 import type { StateFolderEnvironment } from '../cluster/context/history-file.ts'
-import type { HealthCheckDataSource } from './cluster-observer.ts'
 import type { CheckHistory } from './health-check.ts'
+import type { HealthCheckDataSource } from './health-check-data.ts'
 import { metricsHistoryFile } from './history.ts'
-import { takeMetricsReading } from './reading.ts'
+import { takeMetricsReading } from './metrics-readings.ts'
 
 const defaultPeriod = '24h'
 

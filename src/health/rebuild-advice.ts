@@ -20,7 +20,8 @@ export async function suggestZookeeperRebuild(
   ctx: ClusterContext,
   checks: readonly HealthCheckResult[],
 ): Promise<readonly string[]> {
-  const isAbout = ({ id, healthy }: HealthCheckResult) => !healthy && (id === 'zookeeper-quorum' || id === 'all-serving')
+  const isAbout = ({ id, healthy }: HealthCheckResult) =>
+    !healthy && (id === 'zookeeper-quorum' || id === 'all-serving')
   if (!checks.some(isAbout)) return []
   const asked = listMasterNames(ctx).map(async name => {
     const state = await ignoreMissing(fetchZookeeperState(ctx, name), provesServiceDown)

@@ -3,9 +3,9 @@
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import type { StateFolderEnvironment } from '../cluster/context/history-file.ts'
 import { recordFreeSpace } from '../operations/disk/growth.ts'
-import { createHealthCheckDataSource } from './cluster-observer.ts'
+import { createHealthCheckDataSource } from './health-check-data.ts'
 import { metricsHistoryFile } from './history.ts'
-import { takeMetricsReading } from './reading.ts'
+import { takeMetricsReading } from './metrics-readings.ts'
 
 /**
  * The timeout that the health check data source requires. It only applies to gate checks; the queries made here have
@@ -17,7 +17,10 @@ const timeoutMs = 60_000
  * Records the current metrics, skipping services that don't answer.
  * @throws if this host's disk fails
  */
-export async function recordMetricsAndFreeSpace(ctx: ClusterContext, environment: StateFolderEnvironment): Promise<void> {
+export async function recordMetricsAndFreeSpace(
+  ctx: ClusterContext,
+  environment: StateFolderEnvironment,
+): Promise<void> {
   const observed = createHealthCheckDataSource(ctx, AbortSignal.timeout(timeoutMs), { past: [], period: 0 })
   await metricsHistoryFile.record(environment, ctx.file.cluster.name, await takeMetricsReading(observed))
   await recordFreeSpace(ctx, [...ctx.nodes.keys()], environment)

@@ -9,7 +9,7 @@ import { formatTable } from '../cli/table.ts'
 import { formatCauseSuffix, listSuggestedCommandsForCauses } from './causes/format-causes.ts'
 import { fullDiskCauseIds } from './causes/hosts.ts'
 import type { DiagnosedCause } from './cluster-status.ts'
-import type { HealthCheckResult, HealthCheck } from './health-check.ts'
+import type { HealthCheck, HealthCheckResult } from './health-check.ts'
 
 export function formatCheckTable(checks: readonly HealthCheckResult[], colours: boolean): string {
   const rows = checks.flatMap(check => {
@@ -32,7 +32,11 @@ function formatState({ severity, unknown }: HealthCheckResult, colours: boolean)
  * Lists only the failed checks, worst first, merging identical findings. Suggestions follow, except for findings that
  * fail the command: those are in its error.
  */
-export function formatFailedChecksPage(checks: readonly HealthCheckResult[], least: Severity, colours: boolean): string {
+export function formatFailedChecksPage(
+  checks: readonly HealthCheckResult[],
+  least: Severity,
+  colours: boolean,
+): string {
   const wrong = checks.filter(({ healthy }) => !healthy).toSorted((a, b) => compareWorstFirst(a.severity, b.severity))
   const found = [...Map.groupBy(wrong, ({ saw }) => saw).values()].flatMap(([first, ...others]) =>
     first

@@ -1,12 +1,16 @@
 // Finds data loss and backup failures that may have notified nobody, for plain `dcosctl check` to mention.
-import { findAndDescribeLostBackups } from '../backup/copy/lost.ts'
+import { findAndDescribeLostBackups } from '../backup/copy/lost-backups.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { withStoreTimeLimit } from '../cluster/context/stores.ts'
 import { findNewestBackup } from '../cluster/discovery/newest-backup.ts'
 import { getLocalScheduleStatus } from './backup-status.ts'
 import type { CauseFoundByRule } from './causes/cause.ts'
 import { toDiagnosedCauses } from './causes/diagnose.ts'
-import { backupLostRule, describeBackupScheduleProblem, backupScheduleBrokenRule } from './causes/upkeep.ts'
+import {
+  backupLostRule,
+  backupScheduleBrokenRule,
+  describeBackupScheduleProblem,
+} from './causes/upgrades-and-backups.ts'
 import type { DiagnosedCause } from './cluster-status.ts'
 import { getBackedUpZnodeTreeSize } from './tree-size.ts'
 import { describeZnodeLoss, readLiveZnodeTreeSize, znodesLostCauseId } from './znodes-lost.ts'

@@ -40,7 +40,14 @@ export function buildStatusBlocks(
 ): readonly StatusPageBlock[] {
   const { masters, lostLogs, agents, apps, lock, nightly, checks, causes, next } = status
   const rows = masters.map(({ name, address, version, zookeeper, mesos, marathon }) => [
-    ...[name, address, formatCell(version), formatCell(zookeeper), formatCell(mesos), formatCellWithoutStaleValue(marathon)],
+    ...[
+      name,
+      address,
+      formatCell(version),
+      formatCell(zookeeper),
+      formatCell(mesos),
+      formatCellWithoutStaleValue(marathon),
+    ],
   ])
   const head = ['master', 'address', 'DC/OS', 'ZooKeeper', 'Mesos', 'Marathon']
   const section = <T>(name: string, value: QueryResult<T>, words: (value: T) => StatusParagraphs): StatusPageBlock =>
@@ -53,7 +60,9 @@ export function buildStatusBlocks(
     shrinkableBlock(formatMasterQueryFailures(masters, now, causes).map(trouble => `  ${trouble}`)),
     fixedBlock(['']),
     shrinkableBlock(formatLabeledParagraph('Quorum', formatQuorumStatus(masters))),
-    ...(lostLogs.length > 0 ? [shrinkableBlock(formatLabeledParagraph('Mesos', [describeLostReplicatedLogs(lostLogs)]))] : []),
+    ...(lostLogs.length > 0
+      ? [shrinkableBlock(formatLabeledParagraph('Mesos', [describeLostReplicatedLogs(lostLogs)]))]
+      : []),
     section('Agents', agents, formatAgentsSummary),
     section('Apps', apps, formatAppsSummary),
     section('Run', lock, held => [held ?? 'none']),
@@ -95,4 +104,5 @@ export function fitBlocksToHeight(blocks: readonly StatusPageBlock[], height: nu
 
 const byLength = (a: StatusPageBlock, b: StatusPageBlock): number => b.lines.length - a.lines.length
 
-const addEllipsis = (line: string): string => (line.endsWith(' …') ? line : `${line.slice(0, defaultWrapColumns - 2)} …`)
+const addEllipsis = (line: string): string =>
+  line.endsWith(' …') ? line : `${line.slice(0, defaultWrapColumns - 2)} …`

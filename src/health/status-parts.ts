@@ -2,7 +2,11 @@
 
 import { describeNodeProgress } from '../cli/progress/node-progress.ts'
 import { fetchAppStatuses, fetchDeployments } from '../clients/marathon/marathon.ts'
-import { type ClusterContext, createNodeServiceHttpClient, listMasterNames } from '../cluster/context/cluster-context.ts'
+import {
+  type ClusterContext,
+  createNodeServiceHttpClient,
+  listMasterNames,
+} from '../cluster/context/cluster-context.ts'
 import { queryNodesUntilOneAnswers } from '../cluster/discovery/first-that-answers.ts'
 import { discoverAgents, fetchAgents } from '../cluster/discovery/mesos-leader.ts'
 import { findLastBackupBefore } from '../cluster/discovery/newest-backup.ts'
@@ -23,11 +27,11 @@ import {
 } from '../cluster/lock/lock-holder.ts'
 import { readLockFromFirstServingMember } from '../cluster/lock/session.ts'
 import { getRunsFolder, type ListedRun, readRun } from '../engine/runs.ts'
-import { type AgentStatus, isAgentDeactivated } from '../plan/facts/agent-standing.ts'
+import { type AgentStatus, isAgentDeactivated } from '../plan/facts/agent-status.ts'
 import { compareNamesNaturally } from '../plan/facts/ranks.ts'
-import { describeSettingsDrift } from '../runs/frozen-settings.ts'
 import { describeLocalRunProgress } from '../runs/local-progress.ts'
 import { buildPausedRunHints } from '../runs/outcome.ts'
+import { describeSettingsDrift } from '../runs/settings-drift.ts'
 import { formatUtcMinute } from './causes/cause.ts'
 import type { AgentsSummary, AppsSummary, DiagnosedCause } from './cluster-status.ts'
 import { findStuckDeployments } from './stuck-deployments.ts'

@@ -5,7 +5,11 @@ import { getStoreHealthStatuses } from '../backup/copy/store-states.ts'
 import { OperationError } from '../base/errors.ts'
 import { pingMarathon } from '../clients/marathon/marathon.ts'
 import { hasLostReplicatedLogQuorum, type MasterHealth } from '../clients/mesos/master.ts'
-import { type ClusterContext, createNodeServiceHttpClient, listMasterNames } from '../cluster/context/cluster-context.ts'
+import {
+  type ClusterContext,
+  createNodeServiceHttpClient,
+  listMasterNames,
+} from '../cluster/context/cluster-context.ts'
 import { compareMemberZnodeCounts } from '../cluster/discovery/compare-members.ts'
 import { fetchMarathonLeaderAddress, listServicesLedByMaster } from '../cluster/discovery/leaders.ts'
 import { findMastersWithLostReplicatedLogs } from '../cluster/discovery/lost-logs.ts'
@@ -13,13 +17,13 @@ import { getMasterHealth } from '../cluster/discovery/master-health.ts'
 import { fetchNodeStatus } from '../cluster/discovery/node.ts'
 import { enableLongerResponseCaching } from '../cluster/discovery/request-cache.ts'
 import { fetchZookeeperState } from '../cluster/discovery/zookeeper-server.ts'
-import { getLastBackupRecordPath, readLastBackupRecord } from '../runs/backup/record.ts'
+import { getLastBackupRecordPath, readLastBackupRecord } from '../runs/backup-command/record.ts'
 import { getBackupStatus, getLocalScheduleStatus } from './backup-status.ts'
 import { type CachedQuery, createCachedQuery, createOneTimeQuery } from './cached-query.ts'
 import { collectAgentEvidence, collectNodeEvidence } from './causes/collect-evidence.ts'
 import { diagnoseCluster } from './causes/diagnose.ts'
 import { listSuggestedCommandsForCauses } from './causes/format-causes.ts'
-import { backupCauseRules } from './causes/upkeep.ts'
+import { backupCauseRules } from './causes/upgrades-and-backups.ts'
 import {
   type AgentsSummary,
   type AppsSummary,
@@ -27,11 +31,11 @@ import {
   type DiagnosedCause,
   getQueryValueIfAnswered,
   type MasterStatusRow,
-  registrarNotRecoveredLabel,
   type QueryResult,
+  registrarNotRecoveredLabel,
 } from './cluster-status.ts'
-import { findRunningStepsAndOutdatedAgents, findRunningStepsOnMaster } from './leftovers.ts'
 import { getAgentsSummary, getAppsSummary, getLockSummary } from './status-parts.ts'
+import { findRunningStepsAndOutdatedAgents, findRunningStepsOnMaster } from './steps-and-outdated-agents.ts'
 import { readLiveZnodeTreeSize } from './znodes-lost.ts'
 
 export const getClusterStatus = (ctx: ClusterContext, now = new Date()): Promise<ClusterStatus> =>
@@ -188,7 +192,11 @@ function createMasterQuery(
       marathonLeader,
     ])
     const leadsMarathon = getQueryValueIfAnswered(leader) === address
-    const leads = listServicesLedByMaster(getQueryValueIfAnswered(zookeeper), getQueryValueIfAnswered(mesos)?.standing, leadsMarathon)
+    const leads = listServicesLedByMaster(
+      getQueryValueIfAnswered(zookeeper),
+      getQueryValueIfAnswered(mesos)?.standing,
+      leadsMarathon,
+    )
     const masters = listMasterNames(ctx).length
     return {
       name,

@@ -23,7 +23,10 @@ export function formatStatusBackupSection(
   {
     backup,
     stores,
-  }: { readonly backup: QueryResult<BackupStatus>; readonly stores?: QueryResult<readonly StoreHealthStatus[]> | undefined },
+  }: {
+    readonly backup: QueryResult<BackupStatus>
+    readonly stores?: QueryResult<readonly StoreHealthStatus[]> | undefined
+  },
   now: Date,
 ): readonly string[] {
   const inMain = formatQueryResult(backup, backups => formatBackupStatus(backups, now), now)

@@ -43,7 +43,8 @@ const dcosHealth: HealthStrategy = {
     const status = await (showsProgress ? getStatusWithProgress : getClusterStatus)(ctx)
     return { text: formatStatusPage(status, new Date()), json: toStatusJson(status) }
   },
-  recordMetrics: async (ctx, environment) => (await import('./record-metrics.ts')).recordMetricsAndFreeSpace(ctx, environment),
+  recordMetrics: async (ctx, environment) =>
+    (await import('./record-metrics.ts')).recordMetricsAndFreeSpace(ctx, environment),
   // Without a leading master the agents can't be listed, so they are not checked.
   countAgents: async ctx => (await discoverAgents(ctx).catch(() => [])).length,
   withGauges: async history => (await import('./gauges.ts')).addPrometheusGaugeCollection(history),

@@ -5,15 +5,15 @@ import { type Immutable, restoreModeSchema } from './types.ts'
 import {
   appIdSchema,
   appVersionSchema,
-  diskPathOrDockerIdSchema,
   bootstrapHostPathSchema,
+  diskPathOrDockerIdSchema,
   mesosIdSchema,
   nodeNameSchema,
-  storeObjectNameSchema,
   runNameSchema,
   sha256Schema,
   singleLineSchema,
   storeNameSchema,
+  storeObjectNameSchema,
   versionSchema,
   webUrlSchema,
   znodePathSchema,
@@ -409,7 +409,9 @@ export const actionSchema = z.discriminatedUnion('do', [
     kind: z.enum(deletableDiskItemKinds),
     limits: diskLimits,
     nodes: z
-      .array(z.strictObject({ node: nodeNameSchema, address: z.ipv4(), items: z.array(deletableDiskItemSchema).min(1) }))
+      .array(
+        z.strictObject({ node: nodeNameSchema, address: z.ipv4(), items: z.array(deletableDiskItemSchema).min(1) }),
+      )
       .min(1),
   }),
 ])

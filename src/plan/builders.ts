@@ -2,7 +2,7 @@
 
 import type { Action } from './actions.ts'
 import type { Check } from './checks.ts'
-import type { Gate, Lane, LanePart, NodeName, PlanPart, RollingPart, Stage, Step, GateTiming } from './types.ts'
+import type { Gate, GateTiming, Lane, LanePart, NodeName, PlanPart, RollingPart, Stage, Step } from './types.ts'
 
 /** A part whose id does not yet have the prefix of its stage or lane. */
 type Unnamed<P extends { readonly id: string }> = P

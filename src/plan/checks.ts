@@ -1,20 +1,20 @@
 // Schemas of all checks that a gate can run.
 import { z } from 'zod'
 import {
+  nodeRoleSchema,
   nodeServiceSchema,
   restoredDataKindSchema,
-  nodeRoleSchema,
   subtreeRestoreFields,
   upgradeScriptSchema,
 } from './actions.ts'
 import type { Immutable } from './types.ts'
 import {
   appIdSchema,
-  stagedDataDigestSchema,
   mesosIdSchema,
   nodeNameSchema,
   sha256Schema,
   singleLineSchema,
+  stagedDataDigestSchema,
   versionSchema,
   znodePathSchema,
   zxidSchema,

@@ -1,5 +1,5 @@
 // Estimates how long a node-by-node plan will take, and explains the estimate.
-import type { Plan, RollingTimeEstimate, RollingPart } from './types.ts'
+import type { Plan, RollingPart, RollingTimeEstimate } from './types.ts'
 
 export const listRollingParts = ({ stages }: Pick<Plan, 'stages'>): readonly RollingPart[] =>
   stages.flatMap(({ parts }) => parts).filter(part => part.kind === 'rolling')

@@ -2,7 +2,7 @@
 import { z } from 'zod'
 import type { Action } from './actions.ts'
 import type { Check } from './checks.ts'
-import type { Gate, LanePart, Plan, RequiredLockKind, PlanPart, Step } from './types.ts'
+import type { Gate, LanePart, Plan, PlanPart, RequiredLockKind, Step } from './types.ts'
 
 // Redeclared to avoid an import cycle: dcos-plan.ts needs this file to read a plan.
 type DcosPlan = Plan<Action, Check>

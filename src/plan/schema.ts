@@ -10,9 +10,9 @@ import {
   type Lane,
   type Plan,
   gateTimingSchema as patience,
-  requiredLockKindSchema,
   planCommandLineOptionsSchema,
   type RollingPart,
+  requiredLockKindSchema,
   type Stage,
   type Step,
 } from './types.ts'

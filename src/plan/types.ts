@@ -1,6 +1,6 @@
 // The types of a plan: plain data, printed, journaled whole, and executed exactly.
 import { z } from 'zod'
-import { nodeNameSchema, storeObjectNameSchema, singleLineSchema, webUrlSchema, znodePathSchema } from './values.ts'
+import { nodeNameSchema, singleLineSchema, storeObjectNameSchema, webUrlSchema, znodePathSchema } from './values.ts'
 
 /** Makes a type deeply read-only. The plan is shared by everything that observes a run, so nothing may change it. */
 export type Immutable<T> = T extends object ? { readonly [K in keyof T]: Immutable<T[K]> } : T

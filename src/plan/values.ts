@@ -19,7 +19,10 @@ export const sha256Schema = patternSchema(/^[0-9a-f]{64}$/, 'a SHA-256 digest')
  * Identifies the data that a restore stages: the digest of a backup object, and the transaction up to which it was
  * replayed.
  */
-export const stagedDataDigestSchema = patternSchema(/^([0-9a-f]{64}(@0x[0-9a-f]{1,16})?|empty)$/, 'the digest of an image')
+export const stagedDataDigestSchema = patternSchema(
+  /^([0-9a-f]{64}(@0x[0-9a-f]{1,16})?|empty)$/,
+  'the digest of an image',
+)
 /** An HTTP(S) URL without shell quoting characters. This is a second defence, since every use is quoted. */
 export const webUrlSchema = patternSchema(/^https?:\/\/[\w.~:/?#[\]@!$&()*+,;=%-]+$/, 'an http or https URL')
 export const versionSchema = patternSchema(/^[0-9A-Za-z][\w.+-]*$/, 'a version')

@@ -3,13 +3,17 @@ import { errorMessage } from '../base/errors.ts'
 import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
 import { getRunningStepHints } from '../cluster/context/step-advice.ts'
 import { discoverAgents } from '../cluster/discovery/mesos-leader.ts'
-import { findRunningSteps, formatRunningStep, type RunningStepSearchResult } from '../cluster/discovery/running-steps.ts'
+import {
+  findRunningSteps,
+  formatRunningStep,
+  type RunningStepSearchResult,
+} from '../cluster/discovery/running-steps.ts'
 import { updateAgentsNeedingAttention } from '../cluster/discovery/watched-agents.ts'
 import { visitPlan } from '../engine/plan-parts.ts'
 import type { RunState } from '../engine/state.ts'
 import type { NodeName } from '../plan/types.ts'
 import type { RunResult } from './drive.ts'
-import { describeSettingsDrift } from './frozen-settings.ts'
+import { describeSettingsDrift } from './settings-drift.ts'
 
 interface Aftermath {
   /** For a paused run: a sentence for each setting in which its plan and the cluster file differ. */
@@ -20,7 +24,10 @@ interface Aftermath {
 
 export type RunResultWithDetails = RunResult & Aftermath
 
-export async function addSettingsDriftAndRunningSteps(ctx: ClusterContext, result: RunResult): Promise<RunResultWithDetails> {
+export async function addSettingsDriftAndRunningSteps(
+  ctx: ClusterContext,
+  result: RunResult,
+): Promise<RunResultWithDetails> {
   const { state, outcome } = result
   const isAgent = (node: NodeName) => ctx.nodes.get(node)?.role === 'agent'
   if (state.status.is === 'finished') {

@@ -12,7 +12,11 @@ import {
 } from '../cluster/discovery/mesos-leader.ts'
 import { fetchNodeStatus } from '../cluster/discovery/node.ts'
 import { invalidateRequestCache } from '../cluster/discovery/request-cache.ts'
-import { findUndrainedUnreachableAgents, findUnreachableAgents, getLostAgentName } from '../cluster/discovery/unreachable-agents.ts'
+import {
+  findUndrainedUnreachableAgents,
+  findUnreachableAgents,
+  getLostAgentName,
+} from '../cluster/discovery/unreachable-agents.ts'
 import type { NodeMissedByRun } from '../engine/events.ts'
 import type { NodeMembershipProvider, PlannedNodeMissingFromCluster } from '../engine/ports.ts'
 import type { Action, PinnedUpgradeScript } from '../plan/actions.ts'
@@ -35,7 +39,9 @@ export const mesosAgentMembershipProvider: NodeMembershipProvider<Action, Check,
       ...agents.filter(({ id }) => !up.has(id)).map(agent => ({ node: getAgentName(ctx, agent), id: agent.id })),
       ...(unreachable > 0 ? await findUndrainedUnreachableAgents(ctx) : []),
     ].filter(({ id }) => !plannedIds.has(id))
-    return [...missing, ...others].map(({ node, id }): PlannedNodeMissingFromCluster => ({ node, id, isGone: goneIds.has(id) }))
+    return [...missing, ...others].map(
+      ({ node, id }): PlannedNodeMissingFromCluster => ({ node, id, isGone: goneIds.has(id) }),
+    )
   },
 
   async findBehind(plan, ctx) {

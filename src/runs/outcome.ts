@@ -74,7 +74,11 @@ const pausedError = (run: string, stop: RunStopReason, state: RunState, frozen: 
  * Returns suggested commands for a paused run, on the workstation that has its journal.
  * @param hasFrozenSettings true if the plan's settings and the cluster file differ
  */
-export function buildPausedRunHints(stop: RunStopReason, state: RunState, hasFrozenSettings = false): readonly string[] {
+export function buildPausedRunHints(
+  stop: RunStopReason,
+  state: RunState,
+  hasFrozenSettings = false,
+): readonly string[] {
   const resume = isAbandonHint(stop.remedy)
     ? 'or keep this run, and continue once the check passes:  dcosctl run resume'
     : 'then continue:  dcosctl run resume'

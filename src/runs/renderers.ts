@@ -4,7 +4,7 @@ import { canRedrawTerminal } from '../base/text/terminal.ts'
 import { createJsonRenderer } from '../cli/progress/json-renderer.ts'
 import { createPlainRenderer } from '../cli/progress/plain-renderer.ts'
 import type { RunRenderer } from '../cli/progress/renderer.ts'
-import { createWriterIgnoringStreamErrors } from '../cli/progress/write-to.ts'
+import { createWriterIgnoringStreamErrors } from '../cli/progress/stream-failure.ts'
 import type { ProgressOutputFormat } from '../cli/run-flags.ts'
 
 const silent: RunRenderer = { emit: () => undefined, replay: () => undefined, close: async () => undefined }

@@ -27,6 +27,12 @@ export async function offerRepairAndResume(
   const typed = await promptUser(`Run ${run} is paused: ${reason}.\nType \`yes\` to repair ${node} and continue: `)
   if (typed !== 'yes') return result
   const known = await loadRun(ctx.file.cluster.name, run)
-  const decision = createValidatedResolveStepEvent(known.state, part, 'repair', formatUserAtHost(), 'agreed when dcosctl asked')
+  const decision = createValidatedResolveStepEvent(
+    known.state,
+    part,
+    'repair',
+    formatUserAtHost(),
+    'agreed when dcosctl asked',
+  )
   return offerRepairAndResume(ctx, await resumeRun(ctx, known, [decision], flags), flags)
 }

@@ -1,7 +1,7 @@
 // Formats runs: as a table, in detail, and after they end.
 import { formatShortList } from '../base/text/format-list.ts'
 import { colourize } from '../base/text/terminal.ts'
-import { formatBulletPoints, defaultWrapColumns, wrapText } from '../base/text/wrap.ts'
+import { defaultWrapColumns, formatBulletPoints, wrapText } from '../base/text/wrap.ts'
 import type { CommandReport } from '../cli/base-command.ts'
 import { formatTable } from '../cli/table.ts'
 import { whoami } from '../cli/whoami.ts'
@@ -19,7 +19,12 @@ import type { RunResult } from './drive.ts'
 import type { LoadedRun } from './find-run.ts'
 import { buildPausedRunHints, getRunError, hasRunTakenBackup } from './outcome.ts'
 import { listUnfinishedWork } from './unfinished-work.ts'
-import { collectRunWarnings, findBackupAfterMasterUpgrade, type FailedOptionalStep, takeNewBackupHint } from './upgrade-backups.ts'
+import {
+  collectRunWarnings,
+  type FailedOptionalStep,
+  findBackupAfterMasterUpgrade,
+  takeNewBackupHint,
+} from './upgrade-backups.ts'
 
 interface RunRow {
   readonly run: string

@@ -5,10 +5,15 @@ import { errorMessage, refusedError } from '../base/errors.ts'
 import { formatUserAtHost } from '../cli/whoami.ts'
 import { shellQuoteIfNeeded } from '../clients/ssh/quote.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
-import { type LockWithZookeeperSession, type ResumeOrAdopt, resumeAndAdoptLockFunctions, relockZookeeperAndDisks } from '../cluster/lock/both.ts'
 import { readDiskLocks } from '../cluster/lock/disks/disk-access.ts'
 import { listConfirmedDiskLocks } from '../cluster/lock/disks/majority.ts'
 import { LockNotHeldError } from '../cluster/lock/zookeeper/errors.ts'
+import {
+  type LockWithZookeeperSession,
+  type ResumeOrAdopt,
+  relockZookeeperAndDisks,
+  resumeAndAdoptLockFunctions,
+} from '../cluster/lock/zookeeper-and-disks.ts'
 import { cleanUpAndAbandonRun, executeResumedRun } from '../engine/engine.ts'
 import type { RunEvent, RunOutcome } from '../engine/events.ts'
 import { type JournalFile, openJournal, readJournal, salvageJournal } from '../engine/journal-file.ts'
@@ -21,7 +26,7 @@ import type { RequiredLockKind } from '../plan/types.ts'
 import { runNameSchema } from '../plan/values.ts'
 import { addSettingsDriftAndRunningSteps, type RunResultWithDetails } from './aftermath.ts'
 import { markJournalAbandoned } from './close-journal.ts'
-import { type RunDisplayFlags, executeRunAndReleaseLock } from './drive.ts'
+import { executeRunAndReleaseLock, type RunDisplayFlags } from './drive.ts'
 import { type LoadedRun, loadRunAllowingDamage } from './find-run.ts'
 import { listenForInterrupts } from './interruption.ts'
 import { assertJournalIsPrivate } from './journal-owner.ts'
@@ -59,7 +64,11 @@ export async function resumeRun(
  * Takes over a run whose folder was copied from another workstation.
  * @throws the same errors as `resumeRun`
  */
-export async function adoptRun(ctx: ClusterContext, known: LoadedRun, flags: RunDisplayFlags): Promise<RunResultWithDetails> {
+export async function adoptRun(
+  ctx: ClusterContext,
+  known: LoadedRun,
+  flags: RunDisplayFlags,
+): Promise<RunResultWithDetails> {
   return continueRun(ctx, known, flags, { ...resumeMode, how: 'adopt' })
 }
 

@@ -6,9 +6,15 @@ import { writeStderr } from '../base/text/terminal.ts'
 import type { ZookeeperSession } from '../clients/zookeeper/session/session.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { describeClockSkew, getSkewCorrectedBackupTime } from '../cluster/discovery/backup-time.ts'
-import { type AcquiredLock, lockForChanges, lockForReading, takeReadLockOnMasterDisks, noopLock } from '../cluster/lock/acquire.ts'
-import { type LockWithZookeeperSession, lockZookeeperAndDisks } from '../cluster/lock/both.ts'
+import {
+  type AcquiredLock,
+  lockForChanges,
+  lockForReading,
+  noopLock,
+  takeReadLockOnMasterDisks,
+} from '../cluster/lock/acquire.ts'
 import { openLockSession } from '../cluster/lock/session.ts'
+import { type LockWithZookeeperSession, lockZookeeperAndDisks } from '../cluster/lock/zookeeper-and-disks.ts'
 import { executePlan } from '../engine/engine.ts'
 import { JournalWriteError } from '../engine/errors.ts'
 import { createJournal } from '../engine/journal-file.ts'
@@ -17,11 +23,16 @@ import { systemClock } from '../engine/system-clock.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { parsePlan } from '../plan/dcos-plan.ts'
 import { addSettingsDriftAndRunningSteps, type RunResultWithDetails } from './aftermath.ts'
-import { hasRunStarted, type RunDisplayFlags, executeRunAndReleaseLock } from './drive.ts'
+import { executeRunAndReleaseLock, hasRunStarted, type RunDisplayFlags } from './drive.ts'
 import { listenForInterrupts } from './interruption.ts'
 import { retryAfterReleasingStaleLock } from './stale-locks.ts'
 
-async function acquire(ctx: ClusterContext, plan: DcosPlan, run: string, folder: string): Promise<LockWithZookeeperSession> {
+async function acquire(
+  ctx: ClusterContext,
+  plan: DcosPlan,
+  run: string,
+  folder: string,
+): Promise<LockWithZookeeperSession> {
   switch (plan.lock) {
     case 'changing':
       return lockInZookeeper(ctx, folder, session => lockForChanges(ctx, session, plan, run))
@@ -66,7 +77,11 @@ async function getStartTime(ctx: ClusterContext, { stages }: DcosPlan): Promise<
  * Creates a run's journal, takes its lock and executes the plan.
  * @throws ClusterLockedError, ClusterBusyError or DcosctlError, in which case nothing has changed
  */
-export async function startRun(ctx: ClusterContext, plan: DcosPlan, flags: RunDisplayFlags): Promise<RunResultWithDetails> {
+export async function startRun(
+  ctx: ClusterContext,
+  plan: DcosPlan,
+  flags: RunDisplayFlags,
+): Promise<RunResultWithDetails> {
   assertPlanParses(plan)
   const run = createRunName(await getStartTime(ctx, plan), randomBytes(2).toString('hex'))
   const folder = getRunFolder(getRunsFolder(process.env, ctx.file.cluster.name), run)

@@ -1,7 +1,7 @@
 // Reports the run that holds the lock, if the local list of runs does not include it.
 
 import { errorMessage } from '../base/errors.ts'
-import { formatBulletPoints, defaultWrapColumns, wrapText } from '../base/text/wrap.ts'
+import { defaultWrapColumns, formatBulletPoints, wrapText } from '../base/text/wrap.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { buildLockHints, buildOtherClusterLockHints, getWorkstationInfo } from '../cluster/lock/advice.ts'
 import { describeLockHolder, findLockHolder, type LockHolderInfo } from '../cluster/lock/lock-holder.ts'
@@ -17,7 +17,10 @@ export interface LockNoteForRunList {
  * Describes the run that holds the lock, unless the list of runs already shows it. Never throws: if the cluster does
  * not answer, the list is shown without the lock.
  */
-export async function describeLockForRunList(ctx: ClusterContext, listed: readonly ListedRun[]): Promise<LockNoteForRunList> {
+export async function describeLockForRunList(
+  ctx: ClusterContext,
+  listed: readonly ListedRun[],
+): Promise<LockNoteForRunList> {
   try {
     const lock = await findLockHolder(ctx)
     if (!lock) return { text: [], json: { value: null } }
@@ -31,7 +34,10 @@ export async function describeLockForRunList(ctx: ClusterContext, listed: readon
     return { text: isShown(lock, listed) ? [] : text, json: { value: lock } }
   } catch (error) {
     const trouble = errorMessage(error)
-    return { text: ['', ...wrapText(`Can't find out who holds the lock: ${trouble}`, defaultWrapColumns)], json: { trouble } }
+    return {
+      text: ['', ...wrapText(`Can't find out who holds the lock: ${trouble}`, defaultWrapColumns)],
+      json: { trouble },
+    }
   }
 }
 

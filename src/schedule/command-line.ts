@@ -57,7 +57,9 @@ export function quoteShellCommand(words: readonly string[]): string {
   for (const word of words) {
     // Cron daemons treat backslashes differently (do_command.c of vixie-cron and of cronie).
     if (/[\\\p{Cc}]/u.test(word))
-      throw new UnwritableScheduleValueError(`'${word}' has a backslash or a control character, which not every cron accepts`)
+      throw new UnwritableScheduleValueError(
+        `'${word}' has a backslash or a control character, which not every cron accepts`,
+      )
   }
   return words.map(word => (/^[\w@+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'"'"'`)}'`)).join(' ')
 }

@@ -1,7 +1,7 @@
 // Writes a schedule as a crontab or as systemd units. Pure.
 
 import type { CronExpression } from '../formats/cron-expression.ts'
-import { hungBackupThresholdHours } from '../runs/backup/previous-backup.ts'
+import { hungBackupThresholdHours } from '../runs/backup-command/previous-backup.ts'
 import {
   buildScheduledArgv,
   escapeCronCommand,

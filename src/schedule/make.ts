@@ -127,7 +127,9 @@ function pickInheritedVariables(environment: NodeJS.ProcessEnv): Readonly<Record
   for (const [name, value] of found) {
     const url = URL.parse(value)
     if (url?.username || url?.password || (/_proxy$/i.test(name) && value.includes('@')))
-      throw new UnwritableScheduleValueError(`${name} holds a user or password, and everybody can read the installed file`)
+      throw new UnwritableScheduleValueError(
+        `${name} holds a user or password, and everybody can read the installed file`,
+      )
   }
   return Object.fromEntries(found)
 }

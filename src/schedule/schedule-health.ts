@@ -2,9 +2,9 @@
 
 import { formatAge } from '../cluster/config/duration.ts'
 import { getPreviousCronRuns } from '../formats/cron-expression.ts'
-import { explainNoGoodBackup, type NewestBackupLookup } from '../runs/backup/newest-good.ts'
-import type { PreviousBackupState } from '../runs/backup/previous-backup.ts'
-import type { LastBackupRecord } from '../runs/backup/record.ts'
+import { explainNoGoodBackup, type NewestBackupLookup } from '../runs/backup-command/newest-good.ts'
+import type { PreviousBackupState } from '../runs/backup-command/previous-backup.ts'
+import type { LastBackupRecord } from '../runs/backup-command/record.ts'
 import type { ScheduleMetadata } from './managed-file.ts'
 
 export interface ScheduleProblem {

@@ -10,10 +10,14 @@ import { shellQuoteIfNeeded } from '../clients/ssh/quote.ts'
 import { formatAge, formatDuration } from '../cluster/config/duration.ts'
 import type { ClusterFile } from '../cluster/config/schema.ts'
 import { getNextCronRuns } from '../formats/cron-expression.ts'
-import { explainNoGoodBackup, findNewestGoodBackupInAllStores, type NewestBackupLookup } from '../runs/backup/newest-good.ts'
-import { getPreviousBackupState, type PreviousBackupState } from '../runs/backup/previous-backup.ts'
-import { getLastBackupRecordPath, type LastBackupRecord, readLastBackupRecord } from '../runs/backup/record.ts'
-import { computeStaggerSeconds } from '../runs/backup/stagger.ts'
+import {
+  explainNoGoodBackup,
+  findNewestGoodBackupInAllStores,
+  type NewestBackupLookup,
+} from '../runs/backup-command/newest-good.ts'
+import { getPreviousBackupState, type PreviousBackupState } from '../runs/backup-command/previous-backup.ts'
+import { getLastBackupRecordPath, type LastBackupRecord, readLastBackupRecord } from '../runs/backup-command/record.ts'
+import { computeStaggerSeconds } from '../runs/backup-command/stagger.ts'
 import { isCronDaemonRunning } from './cron-daemon.ts'
 import { getScheduleUnitName } from './files.ts'
 import { findInstalledSchedules, getScheduleMetadata, type InstalledSchedule } from './installed.ts'
@@ -157,9 +161,10 @@ export async function findScheduleProblems(
   const [problems, facts] = [await findSetupProblems(installed), getScheduleMetadata(installed)]
   // Skip the check if TZ is set: it hides the host's time zone, which the schedule follows.
   if (problems.length > 0 || !facts || process.env.TZ !== undefined) return problems
-  const last = await readLastBackupRecord(getLastBackupRecordPath(getStateEnvironment(facts), facts.cluster), facts.id).catch(
-    () => undefined,
-  )
+  const last = await readLastBackupRecord(
+    getLastBackupRecordPath(getStateEnvironment(facts), facts.cluster),
+    facts.id,
+  ).catch(() => undefined)
   const missed = last && findMissedScheduledBackup(last, { facts, since: await getLastWriteTime(installed) }, now)
   return missed ? [missed] : []
 }

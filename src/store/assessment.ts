@@ -104,7 +104,11 @@ export const mayBeRestorable = (assessment: Pick<BackupAssessment, 'restores'>, 
  * True if the backup is not good but restores like a good one, for example if its name is wrong or only SHA256SUMS is
  * lost.
  */
-export const isFlawedButRestorable = ({ problem, signed, damaged }: BackupAssessment & ManifestWithIntegrityInfo): boolean =>
+export const isFlawedButRestorable = ({
+  problem,
+  signed,
+  damaged,
+}: BackupAssessment & ManifestWithIntegrityInfo): boolean =>
   problem !== undefined && signed.by === 'trusted' && damaged.length === 0
 
 function lostObjects({ manifest, sizes }: ManifestWithIntegrityInfo): readonly DamagedObject[] {

@@ -1,10 +1,10 @@
 // Removes the folder of a backup, and finds out how long the store protects it from deletion.
 import { ignoreMissing } from '../base/errors.ts'
 import { mapParallel } from '../base/parallel.ts'
-import { type ClusterNameAndId, maxConcurrentStoreRequests } from './backups.ts'
 import { measureStream } from './bytes.ts'
 import { getVerificationRecordKey } from './folders.ts'
 import { manifestFileName } from './manifest.ts'
+import { type ClusterNameAndId, maxConcurrentStoreRequests } from './read-manifest.ts'
 import { isObjectNotFoundError, type ObjectLockStatus, type Store, StoreError } from './store.ts'
 
 export const getBackupFolder = (cluster: ClusterNameAndId, backup: string): string => `${cluster.name}/${backup}/`

@@ -1,7 +1,6 @@
 // The backups in a store, assessed and sorted. The store is listed once, and everything else is read on demand.
 import { mapParallel } from '../base/parallel.ts'
 import { assessBackup, type BackupAssessment, type ManifestWithIntegrityInfo } from './assessment.ts'
-import { type ClusterNameAndId, maxConcurrentStoreRequests, readManifest } from './backups.ts'
 import { type BackupFolder, type FinishedBackupFolder, isFinishedBackupFolder, listBackupFolders } from './folders.ts'
 import { type Manifest, manifestFileName, maxManifestBytes, signatureFileName } from './manifest.ts'
 import {
@@ -9,14 +8,15 @@ import {
   type DatedBackup,
   dateBackupByName,
   determineBackupDate,
-  pairMisdatedBackupsWithReferences,
   findFutureDatedBackups,
   getLatestPossibleBackupDate,
+  pairMisdatedBackupsWithReferences,
 } from './order.ts'
+import { type ClusterNameAndId, maxConcurrentStoreRequests, readManifest } from './read-manifest.ts'
 import { readLastRestoreTime } from './restored.ts'
 import { checkBackupSignature, type SignatureStatus, type TrustedSigner } from './signed.ts'
 import { isObjectArchivedError, type Store } from './store.ts'
-import { type VerificationRecordWithSignature, readVerificationRecord } from './verified.ts'
+import { readVerificationRecord, type VerificationRecordWithSignature } from './verified.ts'
 
 /**
  * The total size of the manifests held in memory: enough for nearly 10,000 real ones. Anyone with write access could

@@ -1,6 +1,5 @@
 // Copies a backup to another store, byte for byte. That needs neither the cluster nor a key.
 import { getBackupFolder } from './backup-folder.ts'
-import { type ClusterNameAndId, readManifest } from './backups.ts'
 import { bytesToStream, createMeasuredStream, measureStream, readStreamToBuffer } from './bytes.ts'
 import {
   checksumsFileName,
@@ -11,6 +10,7 @@ import {
   serializeManifest,
   signatureFileName,
 } from './manifest.ts'
+import { type ClusterNameAndId, readManifest } from './read-manifest.ts'
 import { checkSignature, formatSignatureStatus, maxSignatureBytes, type TrustedSigner } from './signed.ts'
 import { type SizeAndDigest, type Store, StoreError } from './store.ts'
 

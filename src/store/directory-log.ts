@@ -1,6 +1,6 @@
 // Logs every request to a directory store in the debug log.
 import { basename } from 'node:path'
-import { formatErrorForLog, type DebugLogOperation, logOperation, runAndLogOperation } from '../base/debug-log.ts'
+import { type DebugLogOperation, formatErrorForLog, logOperation, runAndLogOperation } from '../base/debug-log.ts'
 import type { Store } from './store.ts'
 
 export function withStoreDebugLog(store: Store): Store {

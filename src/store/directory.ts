@@ -11,7 +11,7 @@ import { directoryStoreError } from './directory-errors.ts'
 import { withStoreDebugLog } from './directory-log.ts'
 import { getHungMountGuard, type HungMountGuard } from './directory-timeout.ts'
 import { walkStoreDirectory } from './directory-walk.ts'
-import { findMissingMount, type FstabAndActualMountPoints, readLocalMounts } from './mounts.ts'
+import { type FstabAndActualMountPoints, findMissingMount, readLocalMounts } from './mounts.ts'
 import {
   assertValidStoreKey,
   type ByteRange,

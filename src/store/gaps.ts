@@ -2,7 +2,7 @@
 import { withoutLineBreaks } from '../base/line-breaks.ts'
 import { formatFullList } from '../base/text/format-list.ts'
 import type { ComponentAbsentFromBackup } from '../plan/facts/facts.ts'
-import { genconfServeLabel, noBootstrapHostReason, componentNotInstalledReason } from '../plan/facts/omissions.ts'
+import { componentNotInstalledReason, genconfServeLabel, noBootstrapHostReason } from '../plan/facts/omissions.ts'
 import type { Manifest } from './manifest.ts'
 
 /**

@@ -39,7 +39,10 @@ export const isAheadOfStoreClock = (one: Received): boolean => isAfter(nameMs(on
  * For each backup whose name conflicts with the store's timestamps, returns the backup to compare it with.
  * @param byName the backups, sorted by name
  */
-export function pairMisdatedBackupsWithReferences<T extends Received>(byName: readonly T[], now: Date): ReadonlyMap<string, T> {
+export function pairMisdatedBackupsWithReferences<T extends Received>(
+  byName: readonly T[],
+  now: Date,
+): ReadonlyMap<string, T> {
   const witnesses = new Map<string, T>()
   // A backup may be dated too late if one with an earlier name arrived after it, whatever the store's clock says. If
   // only this host doubts the name, compare it with the last earlier backup on which the clocks agree.
@@ -105,8 +108,15 @@ const afterBoth = (one: Received, witness: Received): Date =>
  * @param witness the backup from `pairMisdatedBackupsWithReferences`, if a trusted key has signed it
  * @param isInFuture the result of `findFutureDatedBackups` for this backup
  */
-export function determineBackupDate(one: Readable, witness: Readable | undefined, isInFuture: boolean): BackupDateWithClockVerdict {
-  const byName: BackupDateWithClockVerdict = { ...dateBackupByName(one.backup), ...(isInFuture && { misdated: 'too-late' }) }
+export function determineBackupDate(
+  one: Readable,
+  witness: Readable | undefined,
+  isInFuture: boolean,
+): BackupDateWithClockVerdict {
+  const byName: BackupDateWithClockVerdict = {
+    ...dateBackupByName(one.backup),
+    ...(isInFuture && { misdated: 'too-late' }),
+  }
   if (!witness) return byName
   const [own, other] = [getBackupZxid(one.manifest), getBackupZxid(witness.manifest)]
   const isNewerState = own !== undefined && other !== undefined && own > other

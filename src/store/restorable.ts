@@ -4,10 +4,10 @@
 import { z } from 'zod'
 import { formatShortList } from '../base/text/format-list.ts'
 import {
-  type RecordByClusterKind,
   type ClusterFeature,
-  keepItemsSupportedByCluster,
   type HasClusterKind,
+  keepItemsSupportedByCluster,
+  type RecordByClusterKind,
   selectByClusterKind,
 } from '../plan/facts/cluster-kind.ts'
 import { type BackupObject, type BackupObjectOfKind, hasObjectKind, type Manifest } from './manifest.ts'

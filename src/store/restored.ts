@@ -10,8 +10,12 @@ export const daysKeptAfterRestore = 30
  * Records in the store that a restore has read this backup, so that prune keeps it for a while.
  * @throws StoreError
  */
-export const recordBackupUsedForRestore = (store: Store, cluster: string, backup: string, only: string): Promise<void> =>
-  write(store, cluster, backup, { only, at: new Date().toISOString() })
+export const recordBackupUsedForRestore = (
+  store: Store,
+  cluster: string,
+  backup: string,
+  only: string,
+): Promise<void> => write(store, cluster, backup, { only, at: new Date().toISOString() })
 
 /**
  * Copies a restore record with its original time. Otherwise each copy would keep the backup for another 30 days.

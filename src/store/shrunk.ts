@@ -7,7 +7,10 @@ export const backupShrinkCheckIdAndDefault = { id: 'backup-shrunk', usual: 50 }
 export type BackupCountKind = 'znodes' | 'apps'
 
 /** Returns the numbers of znodes and apps in a backup, as far as its manifest records them. */
-export const getBackupZnodeAndAppCounts = ({ objects }: Manifest, bySnapshot = false): ReadonlyMap<BackupCountKind, number> =>
+export const getBackupZnodeAndAppCounts = (
+  { objects }: Manifest,
+  bySnapshot = false,
+): ReadonlyMap<BackupCountKind, number> =>
   new Map(
     objects.flatMap(({ content }): readonly (readonly [BackupCountKind, number])[] => {
       if (content.kind === 'zookeeper-files')
@@ -17,7 +20,8 @@ export const getBackupZnodeAndAppCounts = ({ objects }: Manifest, bySnapshot = f
     }),
   )
 
-export const getBackupZnodeCount = (manifest: Manifest): number | undefined => getBackupZnodeAndAppCounts(manifest).get('znodes')
+export const getBackupZnodeCount = (manifest: Manifest): number | undefined =>
+  getBackupZnodeAndAppCounts(manifest).get('znodes')
 
 export const exceedsShrinkLimit = (now: number, had: number, limit = backupShrinkCheckIdAndDefault.usual): boolean =>
   (had - now) * 100 > had * limit
@@ -52,4 +56,5 @@ export function findBackupShrinkage(
   })
 }
 
-export const hasBackupShrunkSharply = (before: Manifest, after: Manifest): boolean => findBackupShrinkage(after, [before]).length > 0
+export const hasBackupShrunkSharply = (before: Manifest, after: Manifest): boolean =>
+  findBackupShrinkage(after, [before]).length > 0

@@ -1,10 +1,10 @@
 // Stores the results of `verify` in a file next to the backup, because the manifest never changes.
 import { z } from 'zod'
 import type { PrivateSshKey } from '../formats/ssh-key.ts'
-import type { ClusterNameAndId } from './backups.ts'
 import { bytesToStream, readStreamToBuffer } from './bytes.ts'
 import { getVerificationRecordKey } from './folders.ts'
 import { isBackupId } from './manifest.ts'
+import type { ClusterNameAndId } from './read-manifest.ts'
 import { checkSignature, createBackupSignature, type SignatureStatus, type TrustedSigner } from './signed.ts'
 import { isObjectArchivedError, isObjectNotFoundError, type Store } from './store.ts'
 

@@ -1,7 +1,6 @@
 // Verifies that a backup is unchanged, and names every object that is not.
 
 import { mapParallel } from '../base/parallel.ts'
-import { readManifest } from './backups.ts'
 import { createMeasuredStream, limitStreamSize } from './bytes.ts'
 import { decompressStream } from './compress.ts'
 import {
@@ -13,6 +12,7 @@ import {
   signatureFileName,
 } from './manifest.ts'
 import { type DecryptStream, WrongIdentityError } from './open-object.ts'
+import { readManifest } from './read-manifest.ts'
 import { isObjectNotFoundError, type Store, StoreError } from './store.ts'
 
 /**

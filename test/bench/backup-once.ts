@@ -2,7 +2,7 @@
 // What is left out is constant: the plan, the claim, the questions to the living server.
 
 import { decodeWhileCopying } from '../../src/backup/objects/decode-while-copying.ts'
-import { createHostPool, defaultLoginTimeoutAndKeepalive } from '../../src/clients/ssh/hosts.ts'
+import { createHostPool, defaultLoginTimeoutAndKeepalive } from '../../src/clients/ssh/host-pool.ts'
 import { decodeZookeeperArchive } from '../../src/formats/zookeeper/decode-archive.ts'
 import { zookeeperCopyScript } from '../../src/formats/zookeeper/hot-copy.ts'
 import { createBackupWriter } from '../../src/store/backup-writer.ts'

@@ -2,7 +2,7 @@
 
 import type { BatchClient } from '../../src/clients/zookeeper/batch/client.ts'
 import { type DesiredSubtree, DesiredSubtreeBuilder } from '../../src/operations/restore/subtree/desired-subtree.ts'
-import { reconcileSubtree } from '../../src/operations/restore/subtree/restore.ts'
+import { reconcileSubtree } from '../../src/operations/restore/subtree/reconcile-subtree.ts'
 
 export const top = '/bench'
 const perGroup = 100

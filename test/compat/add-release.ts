@@ -1,4 +1,4 @@
-// Adds a release to the museum: its own dcosctl works on labs, and what it stored and printed is kept.
+// Adds a release to `releases/`: its own dcosctl works on labs, and what it stored and printed is kept.
 //   node test/compat/add-release.ts COMMIT [SITE…]
 // Needs what the full lab needs (test/lab/README.md), age-keygen, jq and zstd. A site that is there is never made again.
 import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
@@ -31,14 +31,15 @@ if (commit === undefined || wanted.length < named.length)
   throw new Error(`Usage: node test/compat/add-release.ts COMMIT [${sites.join('|')}]…`)
 for (const site of wanted) await addSite(commit, site)
 
-/** A recording that fails leaves nothing in the museum. */
+/** A recording that fails leaves nothing in `releases/`. */
 async function addSite(commit: string, site: Site): Promise<void> {
-  const museum = join(import.meta.dirname, 'museum', commit)
+  const releasesFolder = join(import.meta.dirname, 'releases', commit)
   const archive = `${site}.tar.zst`
-  if (existsSync(join(museum, archive))) throw new Error(`${museum} has ${archive} already. It is never made again.`)
+  if (existsSync(join(releasesFolder, archive)))
+    throw new Error(`${releasesFolder} has ${archive} already. It is never made again.`)
   const { lab: options, logName, record } = recordings[site]
   const program = releasedDcosctl(commit)
-  const dir = mkdtempSync(join(tmpdir(), 'dcosctl-museum-'))
+  const dir = mkdtempSync(join(tmpdir(), 'dcosctl-release-'))
   const output = join(dir, 'output')
   mkdirSync(output)
   const lab = await labUp({ ...options, dir: join(dir, 'lab') })
@@ -48,7 +49,7 @@ async function addSite(commit: string, site: Site): Promise<void> {
     rmSync(join(host.home, '.cache'), { recursive: true, force: true })
     const owners = ['--sort=name', '--owner=0', '--group=0', '--numeric-owner']
     pack(['-C', host.folder, ...owners, 'home', 'cron.d'], join(output, archive))
-    cpSync(output, museum, { recursive: true })
+    cpSync(output, releasesFolder, { recursive: true })
   } finally {
     await lab.down()
     host.close()

@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest'
 import { listPlanDifferences } from '../../src/plan/compare.ts'
 import { type DcosPlan, parsePlan } from '../../src/plan/dcos-plan.ts'
 import { inferPlanCommandLineOptions } from '../../src/plan/made-from.ts'
-import { hostOf, json, releasedSites } from './museum.ts'
+import { hostOf, json, releasedSites } from './releases.ts'
 import type { Site } from './sites.ts'
 
 /** What is settled anew when the plan runs: the master that an object is read from, and words about what is missing. */
@@ -50,7 +50,8 @@ describe.each(releasedSites)('a saved plan of %s, %s', (release, site) => {
     const plans = plansOf(release, site)
 
     expect(plans.map(([name]) => name)).toEqual(expect.arrayContaining([...savedPlans[site]]))
-    for (const [name, plan] of plans) expect(inferPlanCommandLineOptions(plan)[0]?.command, name).toBe(/^[a-z]+/.exec(name)?.[0])
+    for (const [name, plan] of plans)
+      expect(inferPlanCommandLineOptions(plan)[0]?.command, name).toBe(/^[a-z]+/.exec(name)?.[0])
   })
 
   test('is refused if any value of any action is another', () => {

@@ -8,10 +8,19 @@ import { parse } from 'yaml'
 import { listConfigLocations, loadClusterFile } from '../../src/cluster/config/load.ts'
 import { decodeJournal } from '../../src/engine/journal.ts'
 import { exceptions, isException } from './exceptions.ts'
-import { findAnswerFolders, hostOf, json, museum, recordedOf, releasedSites, releases, root } from './museum.ts'
+import {
+  findAnswerFolders,
+  hostOf,
+  json,
+  recordedOf,
+  releasedSites,
+  releases,
+  releasesFolder,
+  root,
+} from './releases.ts'
 import { lost, otherValues } from './shapes.ts'
 
-/** The number of each release in the museum, as the changelog has it. */
+/** The number of each release in `releases/`, as the changelog has it. */
 const versions: Readonly<Record<string, string>> = {
   '1bc8f62': '0.1.0',
   f30737d7: '0.2.0',
@@ -21,7 +30,7 @@ const versions: Readonly<Record<string, string>> = {
 
 const foldersIn = (path: string): readonly string[] => readdirSync(path).filter(name => /^\d{4}-/.test(name))
 
-test('this version is not released yet, or the museum has what it stored', () => {
+test('this version is not released yet, or test/compat/releases has what it stored', () => {
   const { version } = json(join(root, 'package.json')) as { version: string }
   const unreleased = /^## (\S+) - unreleased$/m.exec(readFileSync(join(root, 'CHANGELOG.md'), 'utf8'))?.[1]
 
@@ -38,7 +47,7 @@ test('the changelog names every exception', () => {
 })
 
 describe.each(releases)('%s', release => {
-  const kept = (...path: readonly string[]) => join(museum, release, ...path)
+  const kept = (...path: readonly string[]) => join(releasesFolder, release, ...path)
 
   test('every command, argument and flag is still there', async () => {
     const { commands } = await Config.load(root)

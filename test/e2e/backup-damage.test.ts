@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { z } from 'zod'
-import { decodeAndValidateBackupObject } from '../../src/backup/objects/sources.ts'
+import { decodeAndValidateBackupObject } from '../../src/backup/objects/open-and-decode.ts'
 import { createDirectoryStore } from '../../src/store/directory.ts'
 import { parseManifest } from '../../src/store/manifest.ts'
 import { verifyBackupAgainstManifest } from '../../src/store/verify-backup.ts'
@@ -163,7 +163,10 @@ describe(name, unless(why), () => {
         await writeFile(file, whole)
       }
     }
-    expect((await verifyBackupAgainstManifest(store, 'lab', backup, { level: { decode: decodeAndValidateBackupObject } })).findings).toEqual([])
+    expect(
+      (await verifyBackupAgainstManifest(store, 'lab', backup, { level: { decode: decodeAndValidateBackupObject } }))
+        .findings,
+    ).toEqual([])
   })
 
   test('any flipped byte of the manifest is named', async () => {

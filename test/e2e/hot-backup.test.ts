@@ -81,7 +81,9 @@ describe(title, unless(why), () => {
     const claim = content.parse(object?.content)
     const archive = join(store, backup, object?.name ?? '')
 
-    const found = await rebuildAndVerifyZookeeperTree(await openFolderOrArchive(archive), { fuzzEnd: BigInt(claim.fuzzEnd) })
+    const found = await rebuildAndVerifyZookeeperTree(await openFolderOrArchive(archive), {
+      fuzzEnd: BigInt(claim.fuzzEnd),
+    })
     if (found.claim !== 'exact') throw new Error(`not exact: ${JSON.stringify(found)}`)
     const unpacked = `/var/lib/scratch/n${n}`
     await must(

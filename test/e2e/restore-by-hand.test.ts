@@ -98,7 +98,9 @@ describe('restore by hand', unless(why), () => {
   }
 
   async function znodesOfBackup(): Promise<readonly Znode[]> {
-    const found = await rebuildAndVerifyZookeeperTree(await openFolderOrArchive(join(folder, 'zookeeper/files.tar.zst')))
+    const found = await rebuildAndVerifyZookeeperTree(
+      await openFolderOrArchive(join(folder, 'zookeeper/files.tar.zst')),
+    )
     if (found.claim === 'none') throw new Error(found.reason)
     return byPath((await znodeLines(found)).map(line => znodeLine.parse(JSON.parse(line))))
   }

@@ -54,9 +54,9 @@ test('eight branches on the kind remain outside its implementations', () => {
 })
 
 test('each module has at most one table by kind', () => {
-  expect(findLines(/\bselectByKind\(/)).toEqual([
+  expect(findLines(/\bselectByClusterKind\(/)).toEqual([
     'src/backup/create/backup-strategy.ts',
-    'src/backup/objects/sources.ts',
+    'src/backup/objects/open-and-decode.ts',
     'src/backup/read/restorable-text.ts',
     'src/cluster/config/rules.ts',
     'src/cluster/context/kind.ts',

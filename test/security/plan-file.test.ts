@@ -33,7 +33,13 @@ describe('an upgrade from a saved plan', () => {
     const path = join(scratch(), 'plan.json')
     const text = JSON.stringify(plan)
     await writeFile(path, change(text))
-    return { fake, plan, path, wasChanged: change(text) !== text, read: () => readSavedPlanForCommand(path, 'upgrade', []) }
+    return {
+      fake,
+      plan,
+      path,
+      wasChanged: change(text) !== text,
+      read: () => readSavedPlanForCommand(path, 'upgrade', []),
+    }
   }
 
   test('runs the plan that is made now, from the masters that lead now', async () => {
@@ -86,7 +92,9 @@ describe('an upgrade from a saved plan', () => {
 
     await expect(empty.read()).rejects.toThrow('does not say which options it was made from')
     await expect(readSavedPlanForCommand(path, 'restore', [])).rejects.toThrow('is a plan of dcosctl upgrade')
-    await expect(readSavedPlanForCommand(path, 'upgrade', ['confirm', 'accept'])).rejects.toThrow("--accept can't be used")
+    await expect(readSavedPlanForCommand(path, 'upgrade', ['confirm', 'accept'])).rejects.toThrow(
+      "--accept can't be used",
+    )
   })
 })
 

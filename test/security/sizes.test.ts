@@ -8,7 +8,7 @@ import { Script } from 'node:vm'
 import { pack } from 'tar-stream'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { summarizeNodeFilesArchive } from '../../src/backup/objects/node-files.ts'
-import { decodeAndValidateBackupObject } from '../../src/backup/objects/sources.ts'
+import { decodeAndValidateBackupObject } from '../../src/backup/objects/open-and-decode.ts'
 import { errorMessage, refusedError } from '../../src/base/errors.ts'
 import type { AgentCapacity } from '../../src/clients/mesos/agent-offers.ts'
 import { formatOutputTail } from '../../src/clients/ssh/errors.ts'
@@ -76,9 +76,9 @@ test('an object that decompresses to 2 GiB is given up long before', async () =>
     level,
   } as const
 
-  await expect(decodeAndValidateBackupObject({ ...object, content: contentOf('mesos-state') }, stream())).rejects.toThrow(
-    'longer than',
-  )
+  await expect(
+    decodeAndValidateBackupObject({ ...object, content: contentOf('mesos-state') }, stream()),
+  ).rejects.toThrow('longer than')
 
   expect(seen.given).toBeLessThan(300)
 })

@@ -14,7 +14,6 @@ import { formatSshPublicKey, type PrivateSshKey, sshKeyFingerprint } from '../..
 import { planRestore } from '../../src/operations/restore/plan-restore.ts'
 import { createAgeEncrypter } from '../../src/store/age.ts'
 import { createBackupWriter } from '../../src/store/backup-writer.ts'
-import { readManifest } from '../../src/store/backups.ts'
 import { bytesToStream, readStreamToBuffer } from '../../src/store/bytes.ts'
 import { createDirectoryStore } from '../../src/store/directory.ts'
 import {
@@ -24,6 +23,7 @@ import {
   serializeManifest,
   signatureFileName,
 } from '../../src/store/manifest.ts'
+import { readManifest } from '../../src/store/read-manifest.ts'
 import type { Store } from '../../src/store/store.ts'
 import { type VerificationRecord, writeVerificationRecord } from '../../src/store/verified.ts'
 import { contentOf } from '../unit/store/content-of.ts'

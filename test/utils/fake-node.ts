@@ -18,7 +18,7 @@ import { diagnoseRejectedAgentScript } from '../../src/cluster/dcos/agent-refusa
 import { agentSettingsScript } from '../../src/cluster/dcos/agent-settings.ts'
 import { runDcosChecksScript } from '../../src/cluster/dcos/check-runner.ts'
 import { detectOptionalMasterComponentsScript } from '../../src/cluster/dcos/components.ts'
-import { hostFactsForUpgradeScript, allHostFactsScript } from '../../src/cluster/dcos/host-facts.ts'
+import { allHostFactsScript, hostFactsForUpgradeScript } from '../../src/cluster/dcos/host-facts.ts'
 import { startDcosServicesCommand } from '../../src/cluster/dcos/interrupted-swap.ts'
 import { nodeInventoryScript } from '../../src/cluster/dcos/inventory.ts'
 import { nodeStatusScript } from '../../src/cluster/dcos/node.ts'

@@ -3,9 +3,9 @@
 import { ScriptFailedError, SshConnectionLostError } from '../../src/clients/ssh/errors.ts'
 import type { RunScriptOptions } from '../../src/clients/ssh/host.ts'
 import {
-  followStepScript,
-  findOtherRunningStepScript,
   checkNodeCanRunStepsScript,
+  findOtherRunningStepScript,
+  followStepScript,
   removeStepScript,
   startStepScript,
   stepStateScript,

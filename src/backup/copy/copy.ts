@@ -8,10 +8,10 @@ import { mainStoreName } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import {
   addStoreFlagToHints,
+  getContextForStore,
   getStoreName,
   listCopyStoreNames,
   listStoreNames,
-  getContextForStore,
 } from '../../cluster/context/stores.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import type { AssessedBackup, BackupListing } from '../../store/catalog.ts'
@@ -30,7 +30,7 @@ import {
   findLostBackup,
   findLostBackupOfEachStore,
   recordWrittenBackup,
-} from './lost.ts'
+} from './lost-backups.ts'
 import { findMissingBackups, findMissingRestoreRecords } from './missing.ts'
 import { readWrittenBackupsStateFile, updateWrittenBackupsStateFile } from './written-backups.ts'
 
@@ -60,7 +60,8 @@ export async function copyNewBackup(
   for (const to of targets.filter(name => name !== from)) {
     const copied = await copySequentially(ctx, from, to, [manifest])
     // Remember on this host that the target store has the backup. If that fails, the copy is still good.
-    if (!hasFailed(copied)) await recordWrittenBackup(getContextForStore(ctx, to), manifest.backup).catch(() => undefined)
+    if (!hasFailed(copied))
+      await recordWrittenBackup(getContextForStore(ctx, to), manifest.backup).catch(() => undefined)
     results.push(...copied)
   }
   return results
@@ -229,7 +230,10 @@ async function copySequentially(
     const { backup } = manifest
     line.show(`Copying ${backup} to ${to} (${results.length + 1} of ${manifests.length})`)
     try {
-      const stores = { from: await getContextForStore(ctx, from).store(), to: await getContextForStore(ctx, to).store() }
+      const stores = {
+        from: await getContextForStore(ctx, from).store(),
+        to: await getContextForStore(ctx, to).store(),
+      }
       await copyBackup({ ...stores, cluster: ctx.file.cluster, trusted: await ctx.signing.trusted() }, manifest)
       await clearRemovalRecord(stores.to, ctx.file.cluster.name, backup)
       results.push({ to, backup, status: 'copied' })

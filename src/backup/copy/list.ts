@@ -3,19 +3,19 @@
 import { errorMessage } from '../../base/errors.ts'
 import { mapParallel } from '../../base/parallel.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
-import { formatBulletPoints, defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'
+import { defaultWrapColumns, formatBulletPoints, wrapText } from '../../base/text/wrap.ts'
 import { mainStoreName } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import {
-  addTryOtherStoreHints,
   addStoreFlagToHints,
-  listCopyStoreNames,
+  addTryOtherStoreHints,
   getContextForStore,
+  listCopyStoreNames,
 } from '../../cluster/context/stores.ts'
 import { assessBackup } from '../../store/assessment.ts'
-import { maxConcurrentStoreRequests } from '../../store/backups.ts'
 import type { BackupListing } from '../../store/catalog.ts'
 import { findVersionedBucketUndeleteHint } from '../../store/deleted-backups.ts'
+import { maxConcurrentStoreRequests } from '../../store/read-manifest.ts'
 import { wasBackupRemovedOnPurpose } from '../../store/removed.ts'
 import { backupAssessmentToJson, formatBackupTable } from '../read/report.ts'
 import { fetchMasterDcosVersions } from '../read/versions-of-masters.ts'

@@ -1,5 +1,5 @@
 // Makes `backup remove` leave a record in the store, also for a backup that the store has lost.
-import { buildRemoveBackupPlan } from '../../../runbooks/named-backups.ts'
+import { buildRemoveBackupPlan } from '../../../runbooks/sign-or-remove-backups.ts'
 import { errorMessage } from '../../base/errors.ts'
 import { whoami } from '../../cli/whoami.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
@@ -7,7 +7,7 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { openStoreNamedInPlan } from '../../cluster/context/planned-store.ts'
 import { recordBackupRemoval, wasBackupRemovedOnPurpose } from '../../store/removed.ts'
 import { planRemoveBackup } from '../prune/plan-remove.ts'
-import { findLostBackup } from './lost.ts'
+import { findLostBackup } from './lost-backups.ts'
 
 /**
  * A manifest digest that matches no manifest. The plan to forget a lost backup uses it, so that nothing is deleted if
@@ -40,7 +40,11 @@ export const withRecordingOfBackupRemoval = (
   async probe(action, ctx, stepContext) {
     const seen = await remove.probe(action, ctx, stepContext)
     if (seen !== 'in-place') return seen
-    return (await wasBackupRemovedOnPurpose(await openStoreNamedInPlan(ctx, action.store), ctx.file.cluster.name, action.backup))
+    return (await wasBackupRemovedOnPurpose(
+      await openStoreNamedInPlan(ctx, action.store),
+      ctx.file.cluster.name,
+      action.backup,
+    ))
       ? 'in-place'
       : 'absent'
   },
@@ -48,8 +52,12 @@ export const withRecordingOfBackupRemoval = (
   async perform(action, ctx, stepContext) {
     const result = await remove.perform(action, ctx, stepContext)
     // Ignore a failure to write the record: credentials that may only delete must still work.
-    await recordBackupRemoval(await openStoreNamedInPlan(ctx, action.store), ctx.file.cluster.name, action.backup).catch(
-      error => stepContext.log(`the removal is not recorded, so a host may miss the backup: ${errorMessage(error)}`),
+    await recordBackupRemoval(
+      await openStoreNamedInPlan(ctx, action.store),
+      ctx.file.cluster.name,
+      action.backup,
+    ).catch(error =>
+      stepContext.log(`the removal is not recorded, so a host may miss the backup: ${errorMessage(error)}`),
     )
     return result
   },

@@ -2,13 +2,18 @@
 import { errorMessage, findErrorSuggestion } from '../../base/errors.ts'
 import { mainStoreName } from '../../cluster/config/schema.ts'
 import type { BackupStoreContext } from '../../cluster/context/cluster-context.ts'
-import { addStoreFlagToHints, listStoreNames, getContextForStore, withStoreTimeLimit } from '../../cluster/context/stores.ts'
+import {
+  addStoreFlagToHints,
+  getContextForStore,
+  listStoreNames,
+  withStoreTimeLimit,
+} from '../../cluster/context/stores.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
 import { findNewestGoodBackup, type NewestGoodBackupResult } from '../../store/newest-good.ts'
 import { compareBackupsOldestFirst } from '../../store/order.ts'
 import { wasBackupRemovedOnPurpose } from '../../store/removed.ts'
-import { describeLostBackup, findLostBackup, type StoreProblem } from './lost.ts'
+import { describeLostBackup, findLostBackup, type StoreProblem } from './lost-backups.ts'
 
 /** The state of one store, in the form that `status --json` prints. */
 export interface StoreHealthStatus {
@@ -45,7 +50,9 @@ export async function inspectStores(ctx: BackupStoreContext): Promise<StoresOver
     withStoreTimeLimit(inspectStore(getContextForStore(ctx, name), name)).catch((error: unknown) => ({ name, error }))
   const [main, ...copies] = await Promise.all([look(mainStoreName), ...listStoreNames(ctx).slice(1).map(look)])
   const best = copies.reduce((one, other) => (isNewer(newestIn(other), newestIn(one)) ? other : one), main)
-  const states = await Promise.all([main, ...copies].map(one => toStoreState(getContextForStore(ctx, one.name), one, best)))
+  const states = await Promise.all(
+    [main, ...copies].map(one => toStoreState(getContextForStore(ctx, one.name), one, best)),
+  )
   // Another store provides `latest` only if the main store has a problem. Otherwise the newer backup was removed from
   // the main store on purpose.
   const elsewhere = best !== main && states[0]?.problem ? best.name : undefined

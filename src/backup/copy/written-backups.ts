@@ -62,7 +62,9 @@ const maxAwaited = 1000
  * still receives all backups newer than its own.
  */
 export const recordPendingCopyToMainStore = (ctx: BackupStoreContext, backup: string): Promise<void> =>
-  updateWrittenBackupsStateFile(ctx, ({ awaited }) => ({ awaited: [...awaited, backup].slice(-maxAwaited) })).catch(() => {})
+  updateWrittenBackupsStateFile(ctx, ({ awaited }) => ({ awaited: [...awaited, backup].slice(-maxAwaited) })).catch(
+    () => {},
+  )
 
 const legacyRecordSchema = z.object({ clusterId: z.string(), lastSuccess: z.object({ backup: backupNameSchema }) })
 
@@ -70,7 +72,10 @@ const legacyRecordSchema = z.object({ clusterId: z.string(), lastSuccess: z.obje
  * Returns the last backup of an older dcosctl version that kept no written-backups.json, if its journal shows that it
  * went to this store.
  */
-export async function findBackupWrittenByOlderDcosctl(ctx: BackupStoreContext, where: string): Promise<string | undefined> {
+export async function findBackupWrittenByOlderDcosctl(
+  ctx: BackupStoreContext,
+  where: string,
+): Promise<string | undefined> {
   const last = legacyRecordSchema.safeParse(await readStateFile(ctx, 'last-backup.json')).data
   if (last?.clusterId !== ctx.file.cluster.id || ctx.stateFolder === undefined) return undefined
   const { readRun } = await import('../../engine/runs.ts')

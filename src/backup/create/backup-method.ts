@@ -1,8 +1,8 @@
 // Chooses the backup method: while everything runs, with one service stopped, or without a quorum.
 
 import { type BackupPlanOptions, buildOnlineBackupPlan } from '../../../runbooks/backup.ts'
-import { buildNoQuorumBackupPlan } from '../../../runbooks/backup-at-rest.ts'
 import { buildStopAndCopyBackupPlan } from '../../../runbooks/backup-stopped.ts'
+import { buildNoQuorumBackupPlan } from '../../../runbooks/backup-without-quorum.ts'
 import { type DcosctlError, errorMessage, findErrorSuggestion, refusedError } from '../../base/errors.ts'
 import { pollUntil } from '../../base/poll.ts'
 import { assertClusterHasFeature } from '../../cli/cluster-kinds.ts'
@@ -70,7 +70,10 @@ export async function planBackupByMethod(
   }
   const way = flags.way === 'api' ? 'api' : 'files'
   if (quorum === 'serves')
-    return getBackupStrategyForClusterKind(ctx).planOnline(ctx, { ...options, way }, patience.cluster, { timeoutSeconds, waiting })
+    return getBackupStrategyForClusterKind(ctx).planOnline(ctx, { ...options, way }, patience.cluster, {
+      timeoutSeconds,
+      waiting,
+    })
   if (way === 'api') throw quorumRequiredError(way, quorum)
   return planAtRest(ctx, options, flags, by, quorum)
 }

@@ -1,8 +1,8 @@
 // Finds out what to copy from each kind of cluster while ZooKeeper has a quorum.
 
 import {
-  buildOnlineBackupPlan,
   buildEnsembleBackupPlan,
+  buildOnlineBackupPlan,
   type OnlineBackupOptions,
   planBackupObjects,
   planZookeeperBackupObject,

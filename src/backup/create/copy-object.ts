@@ -14,7 +14,7 @@ import type { ComponentAbsentFromBackup } from '../../plan/facts/facts.ts'
 import type { BackupWriter } from '../../store/backup-writer.ts'
 import type { BackupObject } from '../../store/manifest.ts'
 import { StoreError } from '../../store/store.ts'
-import { openObjectSource } from '../objects/sources.ts'
+import { openObjectSource } from '../objects/open-and-decode.ts'
 
 /**
  * The number of attempts to copy an object from one source; each extra source adds one. Files in use can be moved or
@@ -75,7 +75,11 @@ export async function copyBackupObject(
 }
 
 /** Returns the entry that marks the object as absent. @throws the error if the backup can't do without this object */
-function omitOrThrow({ what, name, from }: PlannedBackupObject, error: unknown, mayLack: boolean): ComponentAbsentFromBackup {
+function omitOrThrow(
+  { what, name, from }: PlannedBackupObject,
+  error: unknown,
+  mayLack: boolean,
+): ComponentAbsentFromBackup {
   if (what === 'node-files' && (mayLack || isTransientOutage(error)))
     return { what: `files of ${from}`, why: errorMessage(error) }
   if (mayLack && backupObjectKinds.some(({ kind, place }) => kind === what && place))

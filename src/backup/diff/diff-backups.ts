@@ -14,11 +14,11 @@ import { diffDataTrees, type ZnodeDifference } from '../../formats/zookeeper/dif
 import { subtreeMatcher } from '../inspect/subtree.ts'
 import { writeLines } from '../inspect/write-lines.ts'
 import { findStoreThatHasBackup } from '../read/locate-backup.ts'
+import { type DiffSource, type LoadedDiffSide, loadDiffSide } from './diff-side.ts'
 import { formatDiffReport } from './diff-text.ts'
 import { suggestStepsAfterDiff } from './next-steps.ts'
-import { type DiffSource, type LoadedDiffSide, loadDiffSide } from './opened-snapshot.ts'
+import { openBackupDiffSource, openLiveDiffSource } from './open-diff-source.ts'
 import { diffResources, findResourceKindsOnOneSideOnly, type ResourceChange } from './resources.ts'
-import { openBackupDiffSource, openLiveDiffSource } from './sources.ts'
 import { ZnodeDiffSummary } from './znode-summary.ts'
 
 export interface DiffFlags {

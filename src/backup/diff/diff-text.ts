@@ -5,7 +5,7 @@ import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import type { ZnodeDifference } from '../../formats/zookeeper/diff-states.ts'
 import { alignColumns } from '../inspect/columns.ts'
-import type { LoadedDiffSide } from './opened-snapshot.ts'
+import type { LoadedDiffSide } from './diff-side.ts'
 import { type FieldChange, findResourceKindsOnOneSideOnly, type ResourceChange } from './resources.ts'
 import { countSubtreeChanges, type SubtreeChanges } from './znode-summary.ts'
 

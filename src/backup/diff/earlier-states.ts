@@ -10,9 +10,9 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { diffDataTrees } from '../../formats/zookeeper/diff-states.ts'
 import { subtreeMatcher } from '../inspect/subtree.ts'
-import { type LoadedDiffSide, loadDiffSide } from './opened-snapshot.ts'
+import { type LoadedDiffSide, loadDiffSide } from './diff-side.ts'
+import { openBackupDiffSource } from './open-diff-source.ts'
 import { diffResources } from './resources.ts'
-import { openBackupDiffSource } from './sources.ts'
 
 export type ZnodePathOrAppGroup = { readonly path: string } | { readonly group: string }
 

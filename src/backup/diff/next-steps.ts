@@ -18,7 +18,8 @@ export async function suggestStepsAfterDiff(
   { deleted, changes }: { readonly deleted: ReadonlySet<string>; readonly changes: readonly ResourceChange[] },
   { path, identity }: { readonly path?: string | undefined; readonly identity?: string | undefined },
 ): Promise<string> {
-  if (path !== undefined) return deleted.size > 0 ? '' : describeLastBackupsBeforeChange(ctx, backup, { path }, identity)
+  if (path !== undefined)
+    return deleted.size > 0 ? '' : describeLastBackupsBeforeChange(ctx, backup, { path }, identity)
   const lacksApps = changes.some(({ name, change }) => name.startsWith('/') && change === 'removed')
   const lost = [
     ...[...deleted].filter(top => !serviceRootPattern.test(top)).map(top => `path:${top}`),

@@ -4,7 +4,7 @@ import { z } from 'zod'
 import { listAppsAndPods } from '../../clients/marathon/apps-in-groups.ts'
 import { normalizeDefinition } from '../../clients/marathon/definition.ts'
 import { marathonGroupSchema } from '../../clients/marathon/groups.ts'
-import type { AppOrPodKind } from '../../clients/marathon/rules/interpret.ts'
+import type { AppOrPodKind } from '../../clients/marathon/rules/validate-and-normalize.ts'
 import { getJobSchedules, getJobWithoutSchedulesAndRuns } from '../../clients/metronome/definition.ts'
 import { metronomeJobsSchema } from '../../clients/metronome/metronome.ts'
 import { formatDuration } from '../../cluster/config/duration.ts'
@@ -49,7 +49,10 @@ export const parseMetronomeResources = (body: unknown): readonly NamedResourcesO
     items: new Map(
       metronomeJobsSchema
         .parse(body)
-        .map(job => [job.id, { ...getJobWithoutSchedulesAndRuns(job), schedules: Object.fromEntries(getJobSchedules(job)) }]),
+        .map(job => [
+          job.id,
+          { ...getJobWithoutSchedulesAndRuns(job), schedules: Object.fromEntries(getJobSchedules(job)) },
+        ]),
     ),
     shown: field => plainFields.has(field.replace(/^run\./, '')),
   },
@@ -98,7 +101,9 @@ function machinesOf({ machine_ids, unavailability }: MesosRegistry['schedules'][
 
 const agentName = (id: string, hostname: string): string => `${hostname} (${id})`
 
-export function extractReplicatedLogAgents(verdicts: readonly ReplicatedLogCheckResult[]): readonly NamedResourcesOfOneKind[] {
+export function extractReplicatedLogAgents(
+  verdicts: readonly ReplicatedLogCheckResult[],
+): readonly NamedResourcesOfOneKind[] {
   const agents = listAgentsInReplicatedLog('', verdicts).flatMap(({ agents }) => [...agents])
   const items = new Map(agents.map(([id, hostname]) => [agentName(id, hostname), {}]))
   return [{ kind: 'Agents in the replicated log', items, shown: all }]
@@ -125,7 +130,9 @@ export function parseMesosFlagResources(body: unknown): readonly NamedResourcesO
   return [{ kind: 'Mesos flags', items, shown: field => field === '' }]
 }
 
-export function versionsToDiffableResources(versions: Readonly<Record<string, string | undefined>>): readonly NamedResourcesOfOneKind[] {
+export function versionsToDiffableResources(
+  versions: Readonly<Record<string, string | undefined>>,
+): readonly NamedResourcesOfOneKind[] {
   const known = Object.entries(versions).flatMap(([name, version]) =>
     version === undefined ? [] : [[name, version] as const],
   )

@@ -38,13 +38,19 @@ export function diffResources(
 }
 
 /** Returns the kinds of resources that only one side has. */
-export function findResourceKindsOnOneSideOnly(before: readonly NamedResourcesOfOneKind[], after: readonly NamedResourcesOfOneKind[]): readonly string[] {
+export function findResourceKindsOnOneSideOnly(
+  before: readonly NamedResourcesOfOneKind[],
+  after: readonly NamedResourcesOfOneKind[],
+): readonly string[] {
   const kinds = (side: readonly NamedResourcesOfOneKind[]) => side.map(({ kind }) => kind)
   const [olds, news] = [kinds(before), kinds(after)]
   return [...olds.filter(kind => !news.includes(kind)), ...news.filter(kind => !olds.includes(kind))]
 }
 
-function diffKind({ kind, items: olds, shown }: NamedResourcesOfOneKind, { items: news }: NamedResourcesOfOneKind): readonly ResourceChange[] {
+function diffKind(
+  { kind, items: olds, shown }: NamedResourcesOfOneKind,
+  { items: news }: NamedResourcesOfOneKind,
+): readonly ResourceChange[] {
   const names = [...new Set([...olds.keys(), ...news.keys()])].sort()
   return names.flatMap((name): readonly ResourceChange[] => {
     if (!olds.has(name)) return [{ kind, name, change: 'added', fields: [] }]

@@ -30,7 +30,10 @@ export async function inspectReplicatedLog(
   return { text: formatReplicatedLogReport(verdicts), json: first?.sound ? first.description : {}, error }
 }
 
-async function checkedLogs(path: string, chosen: ReplicatedLogName | undefined): Promise<readonly ReplicatedLogCheckResult[]> {
+async function checkedLogs(
+  path: string,
+  chosen: ReplicatedLogName | undefined,
+): Promise<readonly ReplicatedLogCheckResult[]> {
   try {
     return await checkReplicatedLogsAtPath(path, chosen)
   } catch (error) {

@@ -8,16 +8,20 @@ import { type DamageNote, formatHex } from '../../formats/zookeeper/damage.ts'
 import type { DataTree } from '../../formats/zookeeper/data-tree.ts'
 import type { InspectedZookeeperState, ZookeeperInspection } from '../../formats/zookeeper/inspect.ts'
 import { formatZnodeLineBatches } from '../../formats/zookeeper/print-large.ts'
-import { formatJsonHeaderLine, formatUnverifiableStateJsonLine, type ZnodeTotals } from '../../formats/zookeeper/print-tree.ts'
+import {
+  formatJsonHeaderLine,
+  formatUnverifiableStateJsonLine,
+  type ZnodeTotals,
+} from '../../formats/zookeeper/print-tree.ts'
 import { getClientVisibleOwner } from '../../formats/zookeeper/tree.ts'
 import { isBackupId } from '../../store/manifest.ts'
-import { formatTransactionLogLines } from './changes-lines.ts'
 import { disableV8Pretenuring } from './no-pretenuring.ts'
 import { BrokenArchiveError, openFolderOrArchiveForInspect } from './open.ts'
 import { rebuildZookeeperStateFromFiles } from './read-state.ts'
 import { computeZnodeStats } from './sizes.ts'
 import type { ConfigAndIdentityFlags, StoredZookeeperFiles } from './stored.ts'
 import { subtreeMatcher } from './subtree.ts'
+import { formatTransactionLogLines } from './transaction-lines.ts'
 import { writeLines } from './write-lines.ts'
 import { formatZnodeDetails } from './znode-text.ts'
 import { inexactZookeeperStateError, missingTransactionsError, noSuchZnodeError } from './zookeeper-errors.ts'
@@ -61,7 +65,10 @@ export async function inspectZookeeper(wanted: InspectZookeeperFlags, out: Writa
   const error = inexactZookeeperStateError(files, inspection, upTo)
   if (inspection.claim === 'none') {
     if (wanted.stats && json) return { error, json: headJson(inspection) }
-    await writeLines(json ? [formatUnverifiableStateJsonLine(inspection)] : formatInspectionHeader(files, inspection), out)
+    await writeLines(
+      json ? [formatUnverifiableStateJsonLine(inspection)] : formatInspectionHeader(files, inspection),
+      out,
+    )
     return { error }
   }
   if (wanted.stats) {

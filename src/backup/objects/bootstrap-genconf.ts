@@ -4,7 +4,7 @@ import { switchUserShellFunctions } from '../../clients/ssh/other-user.ts'
 import { shellQuote } from '../../clients/ssh/quote.ts'
 import { readTarEntries } from '../../formats/tar.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
-import { type ObjectSourceOpener, streamIdleTimeoutMs } from './source.ts'
+import { type ObjectSourceOpener, streamIdleTimeoutMs } from './object-source.ts'
 
 /**
  * Packs the folder `$1`, including ./serve if `$2` is `serve`. tar exits with 1 if a file changed while it was read.

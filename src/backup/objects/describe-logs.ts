@@ -4,7 +4,10 @@ import type { ReplicatedLogCheckResult } from '../../formats/replicated-log/arch
 import type { ObjectContentFields } from '../../store/content.ts'
 
 /** Returns the manifest fields for each log. @throws Error that names the log, file and byte if a log is damaged */
-export function replicatedLogsToManifestFields(from: string, verdicts: readonly ReplicatedLogCheckResult[]): ObjectContentFields {
+export function replicatedLogsToManifestFields(
+  from: string,
+  verdicts: readonly ReplicatedLogCheckResult[],
+): ObjectContentFields {
   return Object.fromEntries(
     verdicts.map(verdict => {
       if (verdict.sound) return [verdict.log, describe(verdict)]

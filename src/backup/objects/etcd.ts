@@ -17,7 +17,7 @@ import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
 import { readTarEntries } from '../../formats/tar.ts'
 import type { ObjectContentOfKind } from '../../store/content.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
-import { exportIdleTimeoutMs, exportTimeoutSeconds, type ObjectSourceOpener } from './source.ts'
+import { exportIdleTimeoutMs, exportTimeoutSeconds, type ObjectSourceOpener } from './object-source.ts'
 
 /**
  * If etcd's host name does not resolve, the export still gets this short time limit, because dcos-net may be

@@ -4,7 +4,7 @@ import { OperationError } from '../../base/errors.ts'
 import { iamBackupCommand, runWithTimeoutShellFunctions, timeoutExitCode } from '../../cluster/dcos/programs.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
-import { exportIdleTimeoutMs, exportTimeoutSeconds, type ObjectSourceOpener } from './source.ts'
+import { exportIdleTimeoutMs, exportTimeoutSeconds, type ObjectSourceOpener } from './object-source.ts'
 
 /**
  * Dumps the IAM database to stdout. The dump is buffered in memory, so that a slow connection does not count against

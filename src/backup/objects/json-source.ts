@@ -12,7 +12,7 @@ import { findLeadingMaster } from '../../cluster/discovery/mesos-leader.ts'
 import { findMetronomeLeader } from '../../cluster/discovery/metronome.ts'
 import { NoLeaderError } from '../../cluster/discovery/outage.ts'
 import { type ObjectContent, type ObjectContentFields, objectContentSchema } from '../../store/content.ts'
-import type { ObjectSourceOpener } from './source.ts'
+import type { ObjectSourceOpener } from './object-source.ts'
 
 /**
  * Returns a source that stores an API response byte for byte.

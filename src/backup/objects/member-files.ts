@@ -4,7 +4,7 @@ import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
 import { inspectMemberHost } from '../../cluster/discovery/ensemble.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
 import { summarizeNodeFilesArchive } from './node-files.ts'
-import { type ObjectSourceOpener, streamIdleTimeoutMs } from './source.ts'
+import { type ObjectSourceOpener, streamIdleTimeoutMs } from './object-source.ts'
 
 /** The files next to zoo.cfg that zkEnv.sh, Debian's init script and the loggers read. */
 const extraConfigFiles = ['java.env', 'zookeeper-env.sh', 'environment', 'log4j.properties', 'logback.xml']

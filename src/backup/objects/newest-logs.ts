@@ -21,7 +21,7 @@ import type { NodeName } from '../../plan/types.ts'
 import { bytesToStream, readStreamToBuffer } from '../../store/bytes.ts'
 import type { ObjectContentFields } from '../../store/content.ts'
 import { replicatedLogsToManifestFields } from './describe-logs.ts'
-import type { ObjectSource } from './source.ts'
+import type { ObjectSource } from './object-source.ts'
 
 interface Copy {
   readonly from: NodeName

@@ -8,7 +8,7 @@ import { parseDcosVersionFile } from '../../cluster/dcos/node.ts'
 import { readTarEntries } from '../../formats/tar.ts'
 import { readStreamToBuffer } from '../../store/bytes.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
-import { type ObjectSourceOpener, streamIdleTimeoutMs } from './source.ts'
+import { type ObjectSourceOpener, streamIdleTimeoutMs } from './object-source.ts'
 
 /** The size limit for a file that other users can write to, because root briefly keeps a copy on its own disk. */
 const maxForeignFileBytes = 64 * 1024 * 1024

@@ -5,8 +5,8 @@ import { findMesosMasterDataLocation } from '../../cluster/discovery/mesos-data.
 import { buildLogCopyScript } from '../../formats/replicated-log/hot-copy.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { copyNewestReplicatedLogs, fetchLeaderRegistry, type LeaderRegistryResult } from './newest-logs.ts'
-import { type ObjectSourceOpener, streamIdleTimeoutMs } from './source.ts'
-import { streamCopyTakenWhileStopped } from './stopped-copy.ts'
+import { type ObjectSourceOpener, streamIdleTimeoutMs } from './object-source.ts'
+import { streamCopyTakenWhileStopped } from './read-stopped-copy.ts'
 
 const copyTimeoutSeconds = 600
 

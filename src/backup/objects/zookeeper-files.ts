@@ -13,12 +13,20 @@ import type { DecodeArchiveOptions, ZookeeperArchiveSummary } from '../../format
 import { serverVersionHasTreeDigest } from '../../formats/zookeeper/tree-digest.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ObjectContentOfKind } from '../../store/content.ts'
+import {
+  chooseZookeeperMemberToCopyFrom,
+  markMemberAsBadCopySource,
+  type ZookeeperMemberToCopyFrom,
+} from './choose-zookeeper-member.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
 import { largestZnodeToManifestField } from './largest-znode.ts'
-import type { ObjectSource, ObjectSourceOpener } from './source.ts'
-import { streamCopyTakenWhileStopped } from './stopped-copy.ts'
-import { decodeArchiveAndCheckTreeDigest, formatZookeeperDamageNote, TreeDigestMismatchError } from './zookeeper-digest.ts'
-import { type ZookeeperMemberToCopyFrom, chooseZookeeperMemberToCopyFrom, markMemberAsBadCopySource } from './zookeeper-source.ts'
+import type { ObjectSource, ObjectSourceOpener } from './object-source.ts'
+import { streamCopyTakenWhileStopped } from './read-stopped-copy.ts'
+import {
+  decodeArchiveAndCheckTreeDigest,
+  formatZookeeperDamageNote,
+  TreeDigestMismatchError,
+} from './zookeeper-digest.ts'
 
 /** Copies ZooKeeper's files from a running server. */
 export const openZookeeperFilesSource: ObjectSourceOpener = async (ctx, object, signal) => {
@@ -134,15 +142,19 @@ function decodeCopy(
 ): ObjectSource {
   const maxKeptBytes = serverVersionHasTreeDigest(version) === false ? 0 : smallCopyBytes
   const { plain, result } = decodeWhileCopying(stdout, async copy => {
-    const of = await decodeArchiveAndCheckTreeDigest(copy, { fuzzEnd, maxKeptBytes, copyAgain }).catch((error: unknown) => {
-      if (!(error instanceof TreeDigestMismatchError)) throw error
-      markMemberAsBadCopySource(ctx, from)
-      throw new OperationError(`the copy of ZooKeeper's files of ${from} could not be restored: ${error.message}`)
-    })
+    const of = await decodeArchiveAndCheckTreeDigest(copy, { fuzzEnd, maxKeptBytes, copyAgain }).catch(
+      (error: unknown) => {
+        if (!(error instanceof TreeDigestMismatchError)) throw error
+        markMemberAsBadCopySource(ctx, from)
+        throw new OperationError(`the copy of ZooKeeper's files of ${from} could not be restored: ${error.message}`)
+      },
+    )
     const { exactAt, notes } = of
     if (exactAt === undefined) {
       markMemberAsBadCopySource(ctx, from)
-      throw new OperationError(`ZooKeeper's files of ${from} are not exact: ${notes.map(formatZookeeperDamageNote).join('; ')}`)
+      throw new OperationError(
+        `ZooKeeper's files of ${from} are not exact: ${notes.map(formatZookeeperDamageNote).join('; ')}`,
+      )
     }
     return {
       kind: 'zookeeper-files' as const,

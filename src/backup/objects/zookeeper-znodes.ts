@@ -7,9 +7,9 @@ import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { znodeKeyToPath } from '../../formats/zookeeper/print-tree.ts'
 import type { ObjectContentFields } from '../../store/content.ts'
+import { chooseZookeeperMemberToCopyFrom } from './choose-zookeeper-member.ts'
 import { largestZnodeToManifestField } from './largest-znode.ts'
-import type { ObjectSourceOpener } from './source.ts'
-import { chooseZookeeperMemberToCopyFrom } from './zookeeper-source.ts'
+import type { ObjectSourceOpener } from './object-source.ts'
 
 export const openZookeeperApiSource: ObjectSourceOpener = async (ctx, object, signal) => {
   const { from, marks } = await chooseZookeeperMemberToCopyFrom(ctx, object, signal)

@@ -24,7 +24,9 @@ export function describeRemovalImpact(
   if (!problem && others.length === 0) return [`${backup} is the ONLY good backup in this store.`]
   const newest = good.at(-1) === removed ? [`${backup} is the NEWEST good backup in this store.`] : []
   const last = `${newest.length > 0 ? 'It' : backup} is the LAST WAY BACK in this store:`
-  const lost = allRestoreKinds.filter(what => mayBeRestorable(removed, what) && !others.some(one => mayBeRestorable(one, what)))
+  const lost = allRestoreKinds.filter(
+    what => mayBeRestorable(removed, what) && !others.some(one => mayBeRestorable(one, what)),
+  )
   if (lost.length > 0)
     return [
       ...newest,

@@ -4,8 +4,8 @@ import type { ActionHandler } from '../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { openStoreNamedInPlan } from '../../cluster/context/planned-store.ts'
 import type { ActionOf } from '../../plan/actions.ts'
-import type { ClusterNameAndId } from '../../store/backups.ts'
 import type { BackupListing } from '../../store/catalog.ts'
+import type { ClusterNameAndId } from '../../store/read-manifest.ts'
 import type { Store } from '../../store/store.ts'
 
 export const abortStaleUploadsHandler: ActionHandler<'discard-uploads'> = {

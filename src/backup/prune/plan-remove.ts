@@ -1,5 +1,5 @@
 // Plans `backup remove`.
-import { buildRemoveBackupPlan } from '../../../runbooks/named-backups.ts'
+import { buildRemoveBackupPlan } from '../../../runbooks/sign-or-remove-backups.ts'
 import { DcosctlError } from '../../base/errors.ts'
 import { wrapReportLine } from '../../base/text/wrap.ts'
 import { whoami } from '../../cli/whoami.ts'
@@ -8,7 +8,7 @@ import { addStoreFlagToHints, getStoreName } from '../../cluster/context/stores.
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { hashStoredManifestFile } from '../../store/backup-folder.ts'
-import { readManifest } from '../../store/backups.ts'
+import { readManifest } from '../../store/read-manifest.ts'
 import { backupShrinkCheckIdAndDefault } from '../../store/shrunk.ts'
 import { resolveBackupName } from '../read/find-backup.ts'
 import { formatBackupDetails } from '../read/report.ts'

@@ -14,10 +14,10 @@ import { omitFalse } from '../../plan/builders.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { isFlawedButRestorable } from '../../store/assessment.ts'
 import { describeObjectLocks, getBackupFolder } from '../../store/backup-folder.ts'
-import { maxConcurrentStoreRequests } from '../../store/backups.ts'
 import type { BackupListing } from '../../store/catalog.ts'
 import { manifestFileName } from '../../store/manifest.ts'
 import { compareBackupsOldestFirst } from '../../store/order.ts'
+import { maxConcurrentStoreRequests } from '../../store/read-manifest.ts'
 import type { Store } from '../../store/store.ts'
 import { decideRetention, type PruneRules } from './decide.ts'
 import { findUploadsOutsideIncompleteBackups } from './discard-uploads.ts'
@@ -59,7 +59,9 @@ export async function planPrune(ctx: ClusterContext, now: Date): Promise<PrunePl
   const keptByStoreTime = keptAtLastWrite(backups, rules, now)
   const inDoubt = remove.map(({ backup }) => backup).filter(backup => keptByStoreTime.has(backup))
   const old = backups.leftovers.filter(({ lastWrite }) => isOld(lastWrite))
-  const uploads = (await findUploadsOutsideIncompleteBackups(store, cluster, backups)).filter(({ since }) => isOld(since))
+  const uploads = (await findUploadsOutsideIncompleteBackups(store, cluster, backups)).filter(({ since }) =>
+    isOld(since),
+  )
   const stays = await store.staysAfterRemoval()
   const plan = buildPruneBackupsPlan({
     cluster,

@@ -4,8 +4,13 @@ import { OperationError } from '../../base/errors.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { backupReplacedSincePlanningError, openStoreNamedInPlan } from '../../cluster/context/planned-store.ts'
-import { deleteBackup, findObjectLockReason, getBackupFolder, hashStoredManifestFile } from '../../store/backup-folder.ts'
-import { readManifest } from '../../store/backups.ts'
+import {
+  deleteBackup,
+  findObjectLockReason,
+  getBackupFolder,
+  hashStoredManifestFile,
+} from '../../store/backup-folder.ts'
+import { readManifest } from '../../store/read-manifest.ts'
 import { recheckReasonToKeepBackup } from './read-back.ts'
 import { removeBackupUnlessLocked } from './remove-unless-locked.ts'
 

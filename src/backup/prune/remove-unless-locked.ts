@@ -1,7 +1,7 @@
 // Removes the folder of a backup, unless the store itself protects it from deletion.
 import { formatBytes } from '../../base/text/bytes.ts'
 import { deleteBackup, findObjectLockReason, getBackupFolder } from '../../store/backup-folder.ts'
-import type { ClusterNameAndId } from '../../store/backups.ts'
+import type { ClusterNameAndId } from '../../store/read-manifest.ts'
 import type { Store } from '../../store/store.ts'
 
 /**

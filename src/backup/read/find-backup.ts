@@ -3,10 +3,10 @@
 import { DcosctlError } from '../../base/errors.ts'
 import type { BackupStoreContext } from '../../cluster/context/cluster-context.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
-import { type ClusterNameAndId, readManifest } from '../../store/backups.ts'
 import { type AssessedBackup, type BackupCatalog, findNewestCatalogEntry } from '../../store/catalog.ts'
-import { type VersionedBucketUndeleteHint, findVersionedBucketUndeleteHint } from '../../store/deleted-backups.ts'
+import { findVersionedBucketUndeleteHint, type VersionedBucketUndeleteHint } from '../../store/deleted-backups.ts'
 import type { Manifest } from '../../store/manifest.ts'
+import { type ClusterNameAndId, readManifest } from '../../store/read-manifest.ts'
 import type { Store } from '../../store/store.ts'
 
 /**
@@ -25,7 +25,11 @@ export async function resolveBackupName(
   throw noBackupError(store, ctx.file.cluster, await findVersionedBucketUndeleteHint(store))
 }
 
-export const noBackupError = (store: Store, cluster: ClusterNameAndId, hint?: VersionedBucketUndeleteHint): DcosctlError =>
+export const noBackupError = (
+  store: Store,
+  cluster: ClusterNameAndId,
+  hint?: VersionedBucketUndeleteHint,
+): DcosctlError =>
   new DcosctlError('CHECK_FAILED', {
     what: `There is no backup of ${cluster.name} in ${store.where}.${hint ? ` ${hint.says}` : ''}`,
     state: 'Nothing was changed.',

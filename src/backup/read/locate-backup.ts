@@ -4,7 +4,7 @@ import { writeStderr } from '../../base/text/terminal.ts'
 import { wrapReportLine } from '../../base/text/wrap.ts'
 import { mainStoreName } from '../../cluster/config/schema.ts'
 import type { BackupStoreContext } from '../../cluster/context/cluster-context.ts'
-import { listCopyStoreNames, getContextForStore, withStoreTimeLimit } from '../../cluster/context/stores.ts'
+import { getContextForStore, listCopyStoreNames, withStoreTimeLimit } from '../../cluster/context/stores.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { getBackupFolder } from '../../store/backup-folder.ts'
 import { findNewestCatalogEntry } from '../../store/catalog.ts'
@@ -26,7 +26,11 @@ export interface BackupNameAndStore {
  * Chooses the main store, unless it lacks the backup or another store has a newer good one. Prints a note on stderr if
  * it chooses another store. A backup that was deliberately removed from the main store is not taken from elsewhere.
  */
-export async function findStoreThatHasBackup(ctx: BackupStoreContext, backup = 'latest', store?: string): Promise<BackupNameAndStore> {
+export async function findStoreThatHasBackup(
+  ctx: BackupStoreContext,
+  backup = 'latest',
+  store?: string,
+): Promise<BackupNameAndStore> {
   if (store !== undefined || listCopyStoreNames(ctx).length === 0) return { backup, store }
   const found = backup === 'latest' ? await findLatest(ctx) : await findNamed(ctx, backup)
   if (!found) return { backup, store }
@@ -47,7 +51,9 @@ async function findLatest(ctx: BackupStoreContext): Promise<Elsewhere | undefine
   const [main, ...copies] = await Promise.all([
     attempt(getBackupCatalog(ctx).then(async catalog => ({ catalog, newest: await findNewestCatalogEntry(catalog) }))),
     ...listCopyStoreNames(ctx).map(async store => {
-      const { value, error } = await attempt(getBackupCatalog(getContextForStore(ctx, store)).then(findNewestGoodBackup))
+      const { value, error } = await attempt(
+        getBackupCatalog(getContextForStore(ctx, store)).then(findNewestGoodBackup),
+      )
       if (!value)
         printNote(`Warning: store ${store} may have a newer backup, but can't be read: ${errorMessage(error)}.`)
       return value?.newest ? [{ store, backup: value.newest.backup, takenAt: value.newest.takenAt }] : []

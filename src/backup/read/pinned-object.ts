@@ -61,7 +61,12 @@ export function pinBackupObjectByName(
   )
 }
 
-const sourceOf = (store: string, manifest: Manifest, object: BackupObject, options: IdentityOption): PinnedBackupObject => ({
+const sourceOf = (
+  store: string,
+  manifest: Manifest,
+  object: BackupObject,
+  options: IdentityOption,
+): PinnedBackupObject => ({
   store,
   backup: manifest.backup,
   object: object.name,

@@ -3,7 +3,7 @@
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { PinnedBackupObject } from '../../plan/actions.ts'
 import { parseJsonStream } from '../objects/parse-json.ts'
-import { openBackupObjectPinnedByDigest } from './open-source.ts'
+import { openBackupObjectPinnedByDigest } from './open-pinned-object.ts'
 
 const cache = new WeakMap<ClusterContext, Map<string, Promise<unknown>>>()
 

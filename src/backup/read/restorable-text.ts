@@ -94,9 +94,10 @@ export const describeReplicatedLogProblems = (backup: Pick<Manifest, 'objects'>)
 
 /** Returns the warnings that the operator should see about a new backup, even though it is complete. */
 export const describeBackupWarnings = (backup: Manifest): readonly string[] =>
-  selectByClusterKind(getClusterKindOfBackup(backup), { dcos: describeReplicatedLogProblems, zookeeper: describeMissingQuorum })(
-    backup,
-  )
+  selectByClusterKind(getClusterKindOfBackup(backup), {
+    dcos: describeReplicatedLogProblems,
+    zookeeper: describeMissingQuorum,
+  })(backup)
 
 function describeMissingQuorum(backup: Pick<Manifest, 'objects' | 'backup'>): readonly string[] {
   const isAtRest = backup.objects.some(({ content }) => content.kind === 'zookeeper-files' && content.atRest === true)

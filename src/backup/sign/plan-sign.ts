@@ -1,5 +1,5 @@
 // Plans `backup sign`.
-import { buildSignOneBackupPlan } from '../../../runbooks/named-backups.ts'
+import { buildSignOneBackupPlan } from '../../../runbooks/sign-or-remove-backups.ts'
 import { DcosctlError } from '../../base/errors.ts'
 import { createProgressLine } from '../../base/text/progress-line.ts'
 import { whoami } from '../../cli/whoami.ts'

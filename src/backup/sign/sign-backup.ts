@@ -6,9 +6,9 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { backupReplacedSincePlanningError, openStoreNamedInPlan } from '../../cluster/context/planned-store.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import { getBackupFolder } from '../../store/backup-folder.ts'
-import { readManifest } from '../../store/backups.ts'
 import { bytesToStream } from '../../store/bytes.ts'
 import { manifestDigest, serializeManifest, signatureFileName } from '../../store/manifest.ts'
+import { readManifest } from '../../store/read-manifest.ts'
 import { checkBackupSignature, createBackupSignature } from '../../store/signed.ts'
 
 export const signBackupHandler: ActionHandler<'sign-backup'> = {

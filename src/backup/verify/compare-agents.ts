@@ -21,7 +21,10 @@ export interface RegistryAgentList {
   readonly agents: ReadonlyMap<string, string>
 }
 
-export function listAgentsInReplicatedLog(object: string, verdicts: readonly ReplicatedLogCheckResult[]): RegistryAgentList[] {
+export function listAgentsInReplicatedLog(
+  object: string,
+  verdicts: readonly ReplicatedLogCheckResult[],
+): RegistryAgentList[] {
   return verdicts.flatMap(verdict => {
     const variable = verdict.sound ? verdict.settled.variables.get(registryVariableName) : undefined
     return variable ? agentsOf(object, summarizeRegistryVariable(variable)) : []

@@ -12,7 +12,10 @@ const mebibyte = 1024 * 1024
  * Checks that this machine can run the scratch ZooKeeper of a trial restore, and returns a way to start it.
  * @throws DcosctlError REFUSED if java, ZooKeeper or memory is missing
  */
-export async function prepareLocalTrialRestore(files: UnpackedFiles, home: string | undefined): Promise<TrialRestoreHost> {
+export async function prepareLocalTrialRestore(
+  files: UnpackedFiles,
+  home: string | undefined,
+): Promise<TrialRestoreHost> {
   const refuse = (what: string) =>
     refusedError(
       `No scratch ZooKeeper can be started on this host: ${what}.`,

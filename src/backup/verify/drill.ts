@@ -72,7 +72,11 @@ export async function runTrialRestore(
     const inspection = await rebuildAndVerifyZookeeperTree(files, { rules, fuzzEnd, upTo: opened.zxid })
     if (inspection.claim !== 'exact')
       throw new OperationError(`the files of the backup changed while they were looked at`)
-    const compared = await compareScratchZookeeperWithBackup(await server.dial(), { state: inspection.state, zxid, progress })
+    const compared = await compareScratchZookeeperWithBackup(await server.dial(), {
+      state: inspection.state,
+      zxid,
+      progress,
+    })
     return { ...compared, place: place.says, version, zxid }
   } finally {
     await server.stop()

@@ -26,8 +26,8 @@ import { orderBackupsToVerify } from './verify-all.ts'
 import { type VerifyBackupRequest, verifyAndRecordBackup } from './verify-one.ts'
 import {
   type AssessedVerificationResult,
-  formatVerification,
   damagedOrUntrustedBackupsError,
+  formatVerification,
   verificationToJson,
 } from './verify-text.ts'
 

@@ -5,10 +5,10 @@ import { withScratchFolder } from '../../base/files/scratch-folder.ts'
 import { loadAgeDecrypter } from '../../cluster/config/identity-file.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getExpectedClusterId } from '../../cluster/context/kind.ts'
-import { readManifest } from '../../store/backups.ts'
 import { hasObjectKind, type Manifest } from '../../store/manifest.ts'
 import { formatVerificationFindings, mergeVerificationResult } from '../../store/merge-verification.ts'
 import type { DecryptStream } from '../../store/open-object.ts'
+import { readManifest } from '../../store/read-manifest.ts'
 import { checkBackupSignature, type SignatureStatus } from '../../store/signed.ts'
 import { type Store, StoreError } from '../../store/store.ts'
 import {
@@ -18,12 +18,16 @@ import {
   verificationLevels,
   writeVerificationRecord,
 } from '../../store/verified.ts'
-import { type DamagedObject, type IntegrityCheckResult, verifyBackupAgainstManifest } from '../../store/verify-backup.ts'
-import { decodeAndValidateBackupObject } from '../objects/sources.ts'
-import { type TrialRestoreResult, runTrialRestore } from './drill.ts'
+import {
+  type DamagedObject,
+  type IntegrityCheckResult,
+  verifyBackupAgainstManifest,
+} from '../../store/verify-backup.ts'
+import { decodeAndValidateBackupObject } from '../objects/open-and-decode.ts'
+import { createBackupContentVerifier, type DeepVerificationFindings } from './deep-verifier.ts'
+import { runTrialRestore, type TrialRestoreResult } from './drill.ts'
 import { prepareLocalTrialRestore } from './drill-locally.ts'
 import { prepareTrialRestoreOnMaster } from './drill-on-master.ts'
-import { createBackupContentVerifier, type DeepVerificationFindings } from './open-backup.ts'
 import { estimateScratchDiskBytes } from './trial-restore/scratch-server.ts'
 
 export interface VerifyBackupRequest {

@@ -55,8 +55,10 @@ function findingsTable({ findings, drilled }: BackupVerificationResult): string 
 }
 
 /** Returns the error for damaged or untrusted backups, or undefined if all are intact and trusted. */
-export const damagedOrUntrustedBackupsError = (where: string, all: readonly BackupVerificationResult[]): DcosctlError | undefined =>
-  backupDamageError(where, all) ?? trustError(where, all)
+export const damagedOrUntrustedBackupsError = (
+  where: string,
+  all: readonly BackupVerificationResult[],
+): DcosctlError | undefined => backupDamageError(where, all) ?? trustError(where, all)
 
 export function backupDamageError(where: string, all: readonly BackupVerificationResult[]): DcosctlError | undefined {
   const bad = all.filter(({ findings }) => findings.length > 0)

@@ -1,7 +1,7 @@
 // Describes an event in one line.
 import type { TimestampedRunEvent } from '../../engine/events.ts'
 import type { PartId } from '../../plan/types.ts'
-import { type PlanPartLabel, appendDetailsToTitle, withoutNodePrefix } from './titles.ts'
+import { appendDetailsToTitle, type PlanPartLabel, withoutNodePrefix } from './titles.ts'
 
 export interface RunEventDescription {
   /** The node or stage that the event belongs to, or `run`. */
@@ -12,7 +12,10 @@ export interface RunEventDescription {
 const runLabel = 'run'
 
 /** Returns one line about the event, or undefined for events that only the live display shows. */
-export function describeRunEvent(event: TimestampedRunEvent, titles: ReadonlyMap<PartId, PlanPartLabel>): RunEventDescription | undefined {
+export function describeRunEvent(
+  event: TimestampedRunEvent,
+  titles: ReadonlyMap<PartId, PlanPartLabel>,
+): RunEventDescription | undefined {
   const run = (text: string): RunEventDescription => ({ where: runLabel, text })
   const at = (part: PartId, say: (title: string) => string): RunEventDescription => {
     const { title, stage, lane } = titles.get(part) ?? { title: part, stage: runLabel }

@@ -2,7 +2,13 @@
 import { getPartOrThrow, type LaneState, type RollingState } from '../../engine/state.ts'
 import type { Lane, LanePart, NodeName, PartId, RollingPart } from '../../plan/types.ts'
 import { formatPartTimer, formatRoughDuration } from './durations.ts'
-import { describeUnfinishedPart, getPauseOrFailureReason, isRunInProgress, type ScreenRow, type StatusMark } from './marks.ts'
+import {
+  describeUnfinishedPart,
+  getPauseOrFailureReason,
+  isRunInProgress,
+  type ScreenRow,
+  type StatusMark,
+} from './marks.ts'
 import type { ProgressTracker } from './progress-tracker.ts'
 import { withoutNodePrefix } from './titles.ts'
 

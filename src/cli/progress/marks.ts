@@ -61,7 +61,11 @@ const isOver = (part: PlanPart, watch: ProgressTracker): boolean =>
   isOptionalStepFinishedOrFailed(part, watch.state) || getPartMark(part, watch) === 'done'
 
 /** Returns the marks of a sequence of parts. If `turn` is true, the first unfinished part is marked as running. */
-export function getPartStatusMarks(parts: readonly PlanPart[], watch: ProgressTracker, turn: boolean): readonly StatusMark[] {
+export function getPartStatusMarks(
+  parts: readonly PlanPart[],
+  watch: ProgressTracker,
+  turn: boolean,
+): readonly StatusMark[] {
   const marks = parts.map(part => getPartMark(part, watch))
   const current = turn && isRunInProgress(watch.state) ? parts.findIndex(part => !isOver(part, watch)) : -1
   return marks.map((mark, index) => (index === current ? 'under-way' : mark))

@@ -10,8 +10,8 @@ import {
   buildRunTimeline,
   createTimeScaleWithoutPauses,
   type JournaledEvent,
-  type RunTimeline,
   type RunPause,
+  type RunTimeline,
 } from './run-history.ts'
 import { getPartLabels } from './titles.ts'
 

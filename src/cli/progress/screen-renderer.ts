@@ -8,7 +8,7 @@ import { createProgressTracker, type ProgressTracker } from './progress-tracker.
 import type { RunRenderer } from './renderer.ts'
 import { buildProgressScreenContent } from './rows.ts'
 import { ProgressScreen } from './screen.ts'
-import { createWriterIgnoringStreamErrors } from './write-to.ts'
+import { createWriterIgnoringStreamErrors } from './stream-failure.ts'
 
 /** The clock and the environment variables, which tests replace. */
 export interface ScreenEnvironment {

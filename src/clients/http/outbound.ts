@@ -56,7 +56,10 @@ export function createProxyAwareHttpAgent(protocol: string, outbound: ProxyEnvir
  * Connects to the destination and, for TLS, verifies its certificate.
  * @throws OutboundConnectionError, or a Node error with its code
  */
-export async function connectViaProxyOrDirectly(destination: OutboundDestination, outbound: ProxyEnvironmentOptions): Promise<Socket> {
+export async function connectViaProxyOrDirectly(
+  destination: OutboundDestination,
+  outbound: ProxyEnvironmentOptions,
+): Promise<Socket> {
   const { host, isTls } = destination
   const socket = await connectTcp(destination, outbound)
   if (!isTls) return socket
@@ -67,7 +70,10 @@ export async function connectViaProxyOrDirectly(destination: OutboundDestination
  * Connects through the proxy, if any, and falls back to a direct connection. Corporate proxies often lead only to the
  * internet, while internal servers answer directly.
  */
-async function connectTcp(destination: OutboundDestination, { environment, warn }: ProxyEnvironmentOptions): Promise<Socket> {
+async function connectTcp(
+  destination: OutboundDestination,
+  { environment, warn }: ProxyEnvironmentOptions,
+): Promise<Socket> {
   const { host, port } = destination
   const direct = (timeoutMs: number) => ready(net.connect({ host, port, noDelay: true }), 'connect', timeoutMs)
   const proxy = findProxy(destination, environment)

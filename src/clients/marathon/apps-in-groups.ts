@@ -1,9 +1,10 @@
 // Lists the apps, pods and groups in a group.
+
+import { DefinitionValueWithPath } from './definition-node.ts'
 import type { AppDefinition, MarathonGroup } from './groups.ts'
 import { getAncestorGroupIds, getParentGroupId, toAbsoluteAppId } from './ids.ts'
-import { DefinitionValueWithPath } from './located-value.ts'
-import type { AppOrPodKind } from './rules/interpret.ts'
 import type { GroupSettings } from './rules/settings.ts'
+import type { AppOrPodKind } from './rules/validate-and-normalize.ts'
 
 export interface AppOrPod {
   readonly kind: AppOrPodKind

@@ -7,8 +7,8 @@ import { beginDeployment } from './begin-deployment.ts'
 import { normalizeDefinition } from './definition.ts'
 import { type AppDefinition, appDefinitionSchema } from './groups.ts'
 import { fetchDeployments } from './marathon.ts'
-import type { AppOrPodKind } from './rules/interpret.ts'
 import type { MarathonSettings } from './rules/settings.ts'
+import type { AppOrPodKind } from './rules/validate-and-normalize.ts'
 
 const folder: { readonly [K in AppOrPodKind]: string } = { app: '/v2/apps', pod: '/v2/pods' }
 

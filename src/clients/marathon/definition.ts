@@ -1,14 +1,14 @@
 // Compares definitions of apps and pods the way Marathon interprets them.
 import { isObject } from '../../base/same-json.ts'
+import { DefinitionValueWithPath } from './definition-node.ts'
 import type { AppDefinition } from './groups.ts'
 import { toAbsoluteAppId } from './ids.ts'
-import { DefinitionValueWithPath } from './located-value.ts'
 import { toCanonicalJson } from './rules/draft.ts'
-import { type AppOrPodKind, fieldShapesByKind, validateAndNormalizeDefinition } from './rules/interpret.ts'
 import { getServicePorts } from './rules/networks.ts'
 import { getAllowedRoles } from './rules/roles.ts'
 import { defaultMarathonSettings, type MarathonSettings } from './rules/settings.ts'
-import { isNullOrEmpty, isFieldWrittenByMarathon } from './rules/shape.ts'
+import { isFieldWrittenByMarathon, isNullOrEmpty } from './rules/shape.ts'
+import { type AppOrPodKind, fieldShapesByKind, validateAndNormalizeDefinition } from './rules/validate-and-normalize.ts'
 import { hasPersistentVolumes } from './rules/volumes.ts'
 
 /** Strips the fields that Marathon adds, and the old fields that a PUT would reject. */
@@ -88,7 +88,11 @@ function keepServicePorts(
     number >= from && number < below && !asked.has(number) ? number : [],
   )
   for (const { path } of own.filter(({ number }) => number === 0))
-    Reflect.set(Object(new DefinitionValueWithPath(app).at(...path.slice(0, -1)).value), path.at(-1) ?? '', free.shift() ?? 0)
+    Reflect.set(
+      Object(new DefinitionValueWithPath(app).at(...path.slice(0, -1)).value),
+      path.at(-1) ?? '',
+      free.shift() ?? 0,
+    )
 }
 
 export function getInstanceCount(kind: AppOrPodKind, definition: AppDefinition): number {

@@ -3,7 +3,6 @@ import { isObject, type Json } from '../../base/same-json.ts'
 import { normalizeDefinition, toSubmittableDefinition, withoutHaproxyStartedAtLabel } from './definition.ts'
 import type { AppDefinition } from './groups.ts'
 import { toCanonicalJson } from './rules/draft.ts'
-import { type AppOrPodKind, fieldShapesByKind } from './rules/interpret.ts'
 import type { MarathonSettings } from './rules/settings.ts'
 import {
   type FieldShape,
@@ -12,6 +11,7 @@ import {
   isEmptyValueTreatedAsAbsent,
   pickFieldShapeForValue,
 } from './rules/shape.ts'
+import { type AppOrPodKind, fieldShapesByKind } from './rules/validate-and-normalize.ts'
 
 /** Fields that are kept even at their default value, because readers look for them. */
 const alwaysShown =

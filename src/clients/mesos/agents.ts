@@ -1,6 +1,6 @@
 // Reads the agents that the leading master lists: their addresses, states and utilization. Read-only.
 import { z } from 'zod'
-import type { AgentStatus } from '../../plan/facts/agent-standing.ts'
+import type { AgentStatus } from '../../plan/facts/agent-status.ts'
 import { fetchLargeServiceJson, fetchServiceJson, type HttpService } from '../http/service.ts'
 import { fetchRegistry } from './registry.ts'
 

@@ -31,8 +31,10 @@ export interface MasterHealth {
  * True if too few masters take part in the log. Such a leader looks healthy, but exits within seconds (seen on Mesos
  * 1.12).
  */
-export const hasLostReplicatedLogQuorum = ({ logMembers }: Pick<MasterHealth, 'logMembers'>, masters: number): boolean =>
-  logMembers !== undefined && logMembers <= masters / 2
+export const hasLostReplicatedLogQuorum = (
+  { logMembers }: Pick<MasterHealth, 'logMembers'>,
+  masters: number,
+): boolean => logMembers !== undefined && logMembers <= masters / 2
 
 /**
  * Reads a master's role and health from its metrics. `registrar/registry_size_bytes` appears only once the elected

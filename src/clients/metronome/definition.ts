@@ -1,6 +1,12 @@
 // Compares jobs and schedules, ignoring the fields that Metronome adds. Source: dcos/metronome
 // api/v1/models/package.scala.
-import { hashJson, isObject, isSameJsonIgnoringDefaults, type Json, type JsonFieldDefaults } from '../../base/same-json.ts'
+import {
+  hashJson,
+  isObject,
+  isSameJsonIgnoringDefaults,
+  type Json,
+  type JsonFieldDefaults,
+} from '../../base/same-json.ts'
 import type { MetronomeJob } from './metronome.ts'
 
 type Fields = Readonly<Record<string, Json>>

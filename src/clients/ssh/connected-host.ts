@@ -6,7 +6,6 @@ import { formatErrorForLog, logOperation, runAndLogOperation } from '../../base/
 import type { Secret } from '../../base/secret.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
 import type { ServiceResponse } from '../http/service.ts'
-import { getTunnelSshConnection, rememberTunnelSshConnection } from './carriers.ts'
 import type { SshConnection } from './connection.ts'
 import { startExtendableDeadline } from './deadline.ts'
 import { ForwardingRefusedError, formatScriptExit, TooMuchOutputError } from './errors.ts'
@@ -15,6 +14,7 @@ import { sendHttpOverTunnel } from './http-exchange.ts'
 import type { TcpRelayPool } from './relays.ts'
 import { runScriptOrThrow } from './run-or-throw.ts'
 import { startRemoteScript } from './run-script.ts'
+import { getTunnelSshConnection, rememberTunnelSshConnection } from './tunnels.ts'
 
 const defaultMaxOutputBytes = 4 * 1024 * 1024
 

@@ -6,8 +6,8 @@ import type { Client, ClientChannel } from 'ssh2'
 import { startExtendableDeadline } from './deadline.ts'
 import {
   ForwardingRefusedError,
-  NodeOperationCancelledError,
   type NodeError,
+  NodeOperationCancelledError,
   NodeProtocolError,
   NodeTimeoutError,
   NodeUnreachableError,
@@ -215,7 +215,9 @@ export class SshConnection {
       settled = true
       reject(error)
     }
-    const deadline = startExtendableDeadline(this, timeoutMs, trouble => fail(trouble ?? this.timeoutError(what, timeoutMs)))
+    const deadline = startExtendableDeadline(this, timeoutMs, trouble =>
+      fail(trouble ?? this.timeoutError(what, timeoutMs)),
+    )
     const calledOff = () => fail(this.abortError(what))
     signal?.addEventListener('abort', calledOff, { once: true })
     const forget = this.onDrop(fail)

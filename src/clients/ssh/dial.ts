@@ -19,7 +19,7 @@ import {
 } from './errors.ts'
 import { Heartbeat, type LoginTimeoutAndKeepalive } from './heartbeat.ts'
 import { expandTilde, FilteredSshAgent, type SshIdentity } from './identities.ts'
-import { getSshKeyType, type KnownHostKey, formatKnownHostsName, verifyHostKey } from './known-hosts.ts'
+import { formatKnownHostsName, getSshKeyType, type KnownHostKey, verifyHostKey } from './known-hosts.ts'
 import { shellQuote, shellQuoteIfNeeded } from './quote.ts'
 
 /** The settings for one SSH server, from the cluster file and ~/.ssh/config. */

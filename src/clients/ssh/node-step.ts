@@ -3,21 +3,21 @@ import { StringDecoder } from 'node:string_decoder'
 import { setTimeout as wait } from 'node:timers/promises'
 import { errorMessage } from '../../base/errors.ts'
 import {
-  StaleFencingTokenError,
+  AnotherStepRunningError,
   LoginRefusedError,
   NodeProtocolError,
   NodeTimeoutError,
   NodeUnreachableError,
   SshConnectionLostError,
-  AnotherStepRunningError,
+  StaleFencingTokenError,
 } from './errors.ts'
 import type { Host } from './host.ts'
 import { runScriptOrThrow } from './run-or-throw.ts'
-import { getStepFoldersAndUnit, dcosctlDataDirOnNode, type StepName } from './step-name.ts'
+import { dcosctlDataDirOnNode, getStepFoldersAndUnit, type StepName } from './step-name.ts'
 import {
-  followStepScript,
-  findOtherRunningStepScript,
   checkNodeCanRunStepsScript,
+  findOtherRunningStepScript,
+  followStepScript,
   removeStepScript,
   startStepScript,
   stepStateScript,
@@ -109,12 +109,24 @@ export async function removeNodeStep(host: Host, name: StepName): Promise<void> 
 /** Finds a step other than this one that is running on the node, from any run. Changes nothing. */
 async function findOtherRunningStep(host: Host, name: StepName): Promise<RunningStep | undefined> {
   const { base, unit } = getStepFoldersAndUnit(name)
-  return await runAndParse(host, findOtherRunningStepScript, [base, unit], 'asking for a step at work', parseRunningStep)
+  return await runAndParse(
+    host,
+    findOtherRunningStepScript,
+    [base, unit],
+    'asking for a step at work',
+    parseRunningStep,
+  )
 }
 
 /** Finds the step that is running on the node, from any run. Changes nothing. */
 export const findRunningStep = (host: Host): Promise<RunningStep | undefined> =>
-  runAndParse(host, findOtherRunningStepScript, [dcosctlDataDirOnNode, ''], 'asking for a step at work', parseRunningStep)
+  runAndParse(
+    host,
+    findOtherRunningStepScript,
+    [dcosctlDataDirOnNode, ''],
+    'asking for a step at work',
+    parseRunningStep,
+  )
 
 /**
  * Starts a step, or finds it if it was already started.
@@ -128,7 +140,16 @@ export async function startNodeStep(
   const { base, runFolder, folder, unit } = getStepFoldersAndUnit(order)
   if (!Number.isSafeInteger(order.token) || order.token < 0) throw new RangeError(`${order.token} is no fencing token`)
   const script = Buffer.from(`${order.script}\n`)
-  const args = [base, runFolder, folder, unit, String(order.token), order.run, String(script.length), stepSystemdWrapperScript]
+  const args = [
+    base,
+    runFolder,
+    folder,
+    unit,
+    String(order.token),
+    order.run,
+    String(script.length),
+    stepSystemdWrapperScript,
+  ]
   const { fenced, busy, start, step } = await runStepScript(
     host,
     startStepScript,

@@ -2,17 +2,17 @@
 import { randomBytes } from 'node:crypto'
 import type { Duplex } from 'node:stream'
 import type { ClientChannel } from 'ssh2'
-import { rememberTunnelSshConnection } from './carriers.ts'
 import type { SshConnection, SshWaitOptions } from './connection.ts'
 import {
+  convertTimeoutToUnreachableError,
   ForwardingRefusedError,
   formatOutputTail,
   NodeUnreachableError,
   nothingListensError,
-  convertTimeoutToUnreachableError,
 } from './errors.ts'
 import { createScriptOutputParser } from './framing.ts'
 import { shellQuote } from './quote.ts'
+import { rememberTunnelSshConnection } from './tunnels.ts'
 
 /**
  * Connects to address `$2`, port `$3`; `$1` is the token. When either side or the SSH connection closes, `kill 0` ends

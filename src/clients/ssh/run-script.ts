@@ -3,9 +3,13 @@
 import { Readable } from 'node:stream'
 import type { Secret } from '../../base/secret.ts'
 import type { SshConnection, SshWaitOptions } from './connection.ts'
-import { minBytesToExtendDeadline, type ExtendableDeadline, startExtendableDeadline } from './deadline.ts'
+import { type ExtendableDeadline, minBytesToExtendDeadline, startExtendableDeadline } from './deadline.ts'
 import { formatOutputTail, type NodeError, NodeProtocolError, ScriptFailedError } from './errors.ts'
-import { instrumentScriptToNameFailedProgram, extractFailedProgramFromStderr, type FailedProgram } from './failed-program.ts'
+import {
+  extractFailedProgramFromStderr,
+  type FailedProgram,
+  instrumentScriptToNameFailedProgram,
+} from './failed-program.ts'
 import { buildScriptPayload, createScriptOutputParser, hasSudoPromptedTwice, type SudoMode } from './framing.ts'
 import type { RunAs, ScriptResult } from './host.ts'
 import { wrapScriptAsUser } from './other-user.ts'

@@ -11,12 +11,12 @@ import { formatValuePath, parseYamlWithLocations, type ValuePath } from '../../f
 import { withUnicodeSpaceErrors } from '../../formats/unicode-spaces.ts'
 import {
   type CurrentUser,
-  findWhyNamedConfigIsUntrusted,
   findWhyAutoFoundConfigIsUntrusted,
+  findWhyNamedConfigIsUntrusted,
   getCurrentUser,
   hasTrustedOwner,
 } from './file-trust.ts'
-import { findTooManyMastersProblem, findClusterFileRuleViolations } from './rules.ts'
+import { findClusterFileRuleViolations, findTooManyMastersProblem } from './rules.ts'
 import { type ClusterFile, clusterFileSchema, ensembleFileSchema } from './schema.ts'
 import { findConfigTooLargeProblem, truncateProblemList } from './size-limits.ts'
 

@@ -5,7 +5,7 @@ import { parseCron } from '../../formats/cron-expression.ts'
 import type { ClusterKindName } from '../../plan/facts/cluster-kind.ts'
 import { nodeNamePattern } from '../../plan/facts/node-name.ts'
 import { parseSigner } from '../../store/signed.ts'
-import { maxWaitSeconds, maxWaitDurationText, parseDuration } from './duration.ts'
+import { maxWaitDurationText, maxWaitSeconds, parseDuration } from './duration.ts'
 
 // Each schema is used only a few times, so compiling it would cost more time than it saves.
 z.config({ jitless: true })

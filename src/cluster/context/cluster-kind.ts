@@ -2,7 +2,7 @@
 // implementation.
 
 import type { DcosctlError } from '../../base/errors.ts'
-import type { HostPoolOptions } from '../../clients/ssh/hosts.ts'
+import type { HostPoolOptions } from '../../clients/ssh/host-pool.ts'
 import type { ZookeeperServerSettings } from '../../plan/facts/zookeeper-server.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterFile } from '../config/schema.ts'

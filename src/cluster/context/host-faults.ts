@@ -2,7 +2,7 @@
 
 import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { printKeyValueShellFunction, parseKeyValues } from '../dcos/key-values.ts'
+import { parseKeyValues, printKeyValueShellFunction } from '../dcos/key-values.ts'
 import { dcosDataDir } from '../dcos/service-data.ts'
 import { buildJournalctlCommand, buildSudoExecCommand } from '../dcos/units.ts'
 import type { ContextWithSshHosts } from './cluster-kind.ts'
@@ -17,11 +17,20 @@ say clock "$(timeout 5 ${buildJournalctlCommand('zookeeper')} --quiet --no-pager
   tail -n 20 | grep -m 1 'Time is not synchronized')"`
 
 /** Returns a suggestion if the host itself is at fault, in which case neither a restart nor a rebuild helps. */
-export async function suggestDiskOrClockFix({ hosts }: ContextWithSshHosts, node: NodeName): Promise<string | undefined> {
+export async function suggestDiskOrClockFix(
+  { hosts }: ContextWithSshHosts,
+  node: NodeName,
+): Promise<string | undefined> {
   try {
     const host = await hosts.host(node)
     const { value } = parseKeyValues(
-      (await host.run(detectFullDiskOrUnsyncedClockScript, { purpose: 'looking for causes', as: 'root', timeoutMs: 10_000 })).stdout,
+      (
+        await host.run(detectFullDiskOrUnsyncedClockScript, {
+          purpose: 'looking for causes',
+          as: 'root',
+          timeoutMs: 10_000,
+        })
+      ).stdout,
     )
     const full = value('full')
     if (full?.startsWith('/'))

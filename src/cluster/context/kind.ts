@@ -13,12 +13,14 @@ export const getClusterKindAdapter = ({ file }: ContextWithClusterFile): Cluster
 
 export const isEnsemble = ({ file }: ContextWithClusterFile): boolean => file.kind === 'zookeeper'
 
-export const getMasterOrMemberNoun = ({ file }: ContextWithClusterFile): 'master' | 'member' => getClusterKindLabelsAndFeatures(file).nodeNoun
+export const getMasterOrMemberNoun = ({ file }: ContextWithClusterFile): 'master' | 'member' =>
+  getClusterKindLabelsAndFeatures(file).nodeNoun
 
 export const getZookeeperServerSettings = (ctx: ContextWithClusterFile, node: NodeName): ZookeeperServerSettings =>
   getClusterKindAdapter(ctx).getZookeeperServer(ctx, node)
 
-export const isObserver = (ctx: ContextWithClusterFile, node: NodeName): boolean => getClusterKindAdapter(ctx).isObserver(ctx, node)
+export const isObserver = (ctx: ContextWithClusterFile, node: NodeName): boolean =>
+  getClusterKindAdapter(ctx).isObserver(ctx, node)
 
 export const listZookeeperVoters = (ctx: ContextWithClusterFile): readonly NodeName[] =>
   ctx.file.masters.map(({ name }) => name).filter(name => !isObserver(ctx, name))

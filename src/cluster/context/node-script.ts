@@ -2,7 +2,12 @@
 
 import { errorMessage } from '../../base/errors.ts'
 import { formatRoughDuration } from '../../cli/progress/durations.ts'
-import { describeRunningStep, StaleFencingTokenError, ScriptFailedError, AnotherStepRunningError } from '../../clients/ssh/errors.ts'
+import {
+  AnotherStepRunningError,
+  describeRunningStep,
+  ScriptFailedError,
+  StaleFencingTokenError,
+} from '../../clients/ssh/errors.ts'
 import type { Host } from '../../clients/ssh/host.ts'
 import {
   type EndedStep,
@@ -11,7 +16,7 @@ import {
   getStepStateAndOtherRunningStep,
   startNodeStep,
 } from '../../clients/ssh/node-step.ts'
-import { escapeUnitName, dcosctlDataDirOnNode, partIdForAttempt, type StepName } from '../../clients/ssh/step-name.ts'
+import { dcosctlDataDirOnNode, escapeUnitName, partIdForAttempt, type StepName } from '../../clients/ssh/step-name.ts'
 import type { NodeStepState, RunningStep } from '../../clients/ssh/step-state.ts'
 import { StepInDoubtError, StepStillRunningError } from '../../engine/errors.ts'
 import type { StepContext, StepProbeResult } from '../../engine/ports.ts'

@@ -5,7 +5,11 @@ import { join } from 'node:path'
 import { usageError } from '../../base/errors.ts'
 import { writeStderr } from '../../base/text/terminal.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
-import { requiredClusterFeatureKey, assertClusterHasFeature, type FlagsWithRequiredClusterFeature } from '../../cli/cluster-kinds.ts'
+import {
+  assertClusterHasFeature,
+  type FlagsWithRequiredClusterFeature,
+  requiredClusterFeatureKey,
+} from '../../cli/cluster-kinds.ts'
 import { getStateFolder } from '../../engine/runs.ts'
 import type { Store } from '../../store/store.ts'
 import { listConfigLocations, loadClusterFile } from '../config/load.ts'

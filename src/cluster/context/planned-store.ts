@@ -3,7 +3,7 @@
 import { OperationError } from '../../base/errors.ts'
 import type { Store } from '../../store/store.ts'
 import type { ClusterContext } from './cluster-context.ts'
-import { listCopyStoreNames, getContextForStore } from './stores.ts'
+import { getContextForStore, listCopyStoreNames } from './stores.ts'
 
 export async function openStoreNamedInPlan(ctx: ClusterContext, plannedLocation: string): Promise<Store> {
   const store = await ctx.store()

@@ -7,7 +7,7 @@ import type { CommandReport } from '../../cli/base-command.ts'
 import { toErrorJson } from '../../cli/failure.ts'
 import { toUserFacingError } from '../../cli/operator-error.ts'
 import { type ClusterFile, mainStoreName } from '../config/schema.ts'
-import type { ClusterContext, BackupStoreContext } from './cluster-context.ts'
+import type { BackupStoreContext, ClusterContext } from './cluster-context.ts'
 import { openStore } from './open-store.ts'
 
 export const listCopyStoreNames = ({ file }: Pick<ClusterContext, 'file'>): readonly string[] =>

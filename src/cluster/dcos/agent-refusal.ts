@@ -1,6 +1,6 @@
 // A script and its parser that find out on an agent's host why Mesos rejects the agent.
 import { agentSettingsFiles } from './agent-settings.ts'
-import { printKeyValueShellFunction, parseKeyValues } from './key-values.ts'
+import { parseKeyValues, printKeyValueShellFunction } from './key-values.ts'
 import { mesosWorkDirShellFunction } from './mesos-folders.ts'
 import { dcosUnits } from './units.ts'
 

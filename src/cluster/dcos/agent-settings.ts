@@ -1,5 +1,5 @@
 // Reads which attributes and resources an agent will have after its next start.
-import { printKeyValueShellFunction, parseKeyValues } from './key-values.ts'
+import { parseKeyValues, printKeyValueShellFunction } from './key-values.ts'
 import { dcosUnits } from './units.ts'
 
 /**
@@ -33,7 +33,10 @@ export const agentSettingsFiles = {
  * environment files.
  * @param reinstalls whether /opt/mesosphere is replaced before the start
  */
-export function predictAgentSettingsAfterRestart(output: string, reinstalls: boolean): ReadonlyMap<string, string> | undefined {
+export function predictAgentSettingsAfterRestart(
+  output: string,
+  reinstalls: boolean,
+): ReadonlyMap<string, string> | undefined {
   const { said: answer } = parseKeyValues(output)
   const settings = new Map<string, string>()
   let file: string | undefined

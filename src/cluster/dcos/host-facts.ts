@@ -2,11 +2,11 @@
 import { X509Certificate } from 'node:crypto'
 import type { ScheduledReboot } from '../../plan/facts/scheduled-reboot.ts'
 import { findCheckRunnerScript, parseDcosCheckResult } from './check-runner.ts'
-import { printKeyValueShellFunction, parseKeyValues } from './key-values.ts'
+import { parseKeyValues, printKeyValueShellFunction } from './key-values.ts'
 import { dcosVersionFile } from './master-files.ts'
 import { mesosWorkDirShellFunction } from './mesos-folders.ts'
 import { detectInterruptedInstallScript, parseDcosVersionFile } from './node.ts'
-import { parseScheduledReboots, detectScheduledRebootScript } from './scheduled-reboot.ts'
+import { detectScheduledRebootScript, parseScheduledReboots } from './scheduled-reboot.ts'
 import { zookeeperTransactionsDir } from './service-data.ts'
 import { dcosUnits } from './units.ts'
 

@@ -2,7 +2,7 @@
 import { isIPv4 } from 'node:net'
 import { agentIdScript } from './agent-id.ts'
 import { exhibitorKeyStores, exhibitorTlsFolder } from './exhibitor.ts'
-import { printKeyValueShellFunction, parseKeyValues } from './key-values.ts'
+import { parseKeyValues, printKeyValueShellFunction } from './key-values.ts'
 import { dcosVersionFile, masterConfigFiles } from './master-files.ts'
 import { zookeeperDataLocation } from './service-data.ts'
 

@@ -3,8 +3,8 @@
 import { once } from 'node:events'
 import { connect } from 'node:tls'
 import { errorMessage, ignoreMissing } from '../../base/errors.ts'
-import { withSshFailureDetection } from '../../clients/ssh/carriers.ts'
 import { NodeError, PortClosedError } from '../../clients/ssh/errors.ts'
+import { withSshFailureDetection } from '../../clients/ssh/tunnels.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 

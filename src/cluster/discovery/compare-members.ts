@@ -3,7 +3,10 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { errorMessage } from '../../base/errors.ts'
 import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 import { isLeaderMode } from '../../clients/zookeeper/session/four-letter.ts'
-import { findSignsOfDivergenceFromLeader, printDataFileHeadsAndTailsScript } from '../../formats/zookeeper/file-edges.ts'
+import {
+  findSignsOfDivergenceFromLeader,
+  printDataFileHeadsAndTailsScript,
+} from '../../formats/zookeeper/file-edges.ts'
 import { serverVersionHasTreeDigest } from '../../formats/zookeeper/tree-digest.ts'
 import { compareZnodeCounts, type ZnodeCountRound, type ZnodeCountSample } from '../../plan/facts/compare-counts.ts'
 import { hasDivergedMembers, type MemberComparison, type UncomparedMember } from '../../plan/facts/member-comparison.ts'
@@ -78,7 +81,10 @@ const copyTimeoutMs = 30_000
  * Compares the znode counts and, from ZooKeeper 3.6 on, the tree digests. A digest mismatch doesn't say who is right
  * and stays in the files after a repair, so it only triggers a comparison of the trees.
  */
-export async function compareMemberCountsAndDigests(ctx: HostsContext, names: readonly NodeName[]): Promise<MemberComparisonResult> {
+export async function compareMemberCountsAndDigests(
+  ctx: HostsContext,
+  names: readonly NodeName[],
+): Promise<MemberComparisonResult> {
   const counts = await compareMemberZnodeCounts(ctx, names)
   if (hasDivergedMembers(counts) || counts.serving.length < 2) return counts
   const withDigest = counts.serving.filter(({ version }) => serverVersionHasTreeDigest(version))

@@ -5,17 +5,17 @@ import { formatBytes } from '../../base/text/bytes.ts'
 import { formatScriptFailureReason } from '../../clients/ssh/errors.ts'
 import type {
   ComponentAbsentFromBackup,
-  OptionalComponentSources,
   OptionalComponent,
+  OptionalComponentSources,
   ServiceWithLeader,
 } from '../../plan/facts/facts.ts'
-import { genconfServeLabel, noBootstrapHostReason, componentNotInstalledReason } from '../../plan/facts/omissions.ts'
+import { componentNotInstalledReason, genconfServeLabel, noBootstrapHostReason } from '../../plan/facts/omissions.ts'
 import { sortLeadersLast } from '../../plan/facts/ranks.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { bootstrapHostName, type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
 import {
-  inspectGenconfScript,
   detectOptionalMasterComponentsScript,
+  inspectGenconfScript,
   parseGenconfInfo,
   parseMasterComponents,
 } from '../dcos/components.ts'
@@ -40,7 +40,9 @@ export async function discoverComponentsToBackUp(
   const absent: ComponentAbsentFromBackup[] = []
   const lacks = (what: string, why: string) => absent.push({ what, why })
 
-  const { metronome, iam, etcd } = parseMasterComponents(await runScriptAsRoot(ctx, leader, detectOptionalMasterComponentsScript))
+  const { metronome, iam, etcd } = parseMasterComponents(
+    await runScriptAsRoot(ctx, leader, detectOptionalMasterComponentsScript),
+  )
   if (metronome) from.metronome = await findMetronomeNode(ctx, standby)
   else lacks('Metronome jobs', `${componentNotInstalledReason} (there is no ${dcosUnits.metronome}.service)`)
   if (iam === true) from.iam = standby

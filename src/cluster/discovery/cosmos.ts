@@ -17,11 +17,11 @@ import { queryNodesUntilOneAnswers } from './first-that-answers.ts'
 export const createCosmosClient = (ctx: ClusterContext): HttpService => ({
   says: 'Cosmos',
   request: request =>
-    queryNodesUntilOneAnswers(listMasterNames(ctx), node => createNodeServiceHttpClient(ctx, node, 'cosmos').request(request)).catch(
-      error => {
-        throw refusedError(`Cosmos can't be asked: ${errorMessage(error)}.`, 'see what is wrong:  dcosctl check')
-      },
-    ),
+    queryNodesUntilOneAnswers(listMasterNames(ctx), node =>
+      createNodeServiceHttpClient(ctx, node, 'cosmos').request(request),
+    ).catch(error => {
+      throw refusedError(`Cosmos can't be asked: ${errorMessage(error)}.`, 'see what is wrong:  dcosctl check')
+    }),
 })
 
 const releaseSchema = z.object({

@@ -12,7 +12,9 @@ import { nodeStatusScript, parseNodeStatus } from '../dcos/node.ts'
 const timeoutMs = 5_000
 
 /** Returns the DC/OS versions of the masters that answer in time. Avoids sudo, which might ask for a password. */
-export async function fetchDcosVersionsOfMasters(ctx: Pick<ClusterContext, 'file' | 'hosts'>): Promise<readonly string[]> {
+export async function fetchDcosVersionsOfMasters(
+  ctx: Pick<ClusterContext, 'file' | 'hosts'>,
+): Promise<readonly string[]> {
   const found = new Set<string>()
   const asked = getClusterKindAdapter(ctx)
     .listDcosMasters(ctx)

@@ -35,7 +35,9 @@ export async function discoverWhenHealthy(
  * Returns the result, or the error if it is a transient outage.
  * @throws any other error
  */
-export async function catchTransientOutage<T>(asked: Promise<T>): Promise<{ readonly got: T } | { readonly trouble: unknown }> {
+export async function catchTransientOutage<T>(
+  asked: Promise<T>,
+): Promise<{ readonly got: T } | { readonly trouble: unknown }> {
   try {
     return { got: await asked }
   } catch (error) {

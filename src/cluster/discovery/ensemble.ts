@@ -4,7 +4,7 @@ import type { EnsembleBackupSources } from '../../plan/facts/facts.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
 import { getEnsembleMember } from '../context/ensemble-kind.ts'
-import { inspectMember, type InspectedMemberHost } from '../ensemble/installation.ts'
+import { type InspectedMemberHost, inspectMember } from '../ensemble/installation.ts'
 import { NoLeaderError, provesServiceDown } from './outage.ts'
 import { fetchZookeeperState } from './zookeeper-server.ts'
 

@@ -6,7 +6,7 @@ import { readJournal } from '../../engine/journal-file.ts'
 import { getRunsFolder } from '../../engine/runs.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { listRollingParts } from '../../plan/estimate.ts'
-import type { NodeName, PartId, RollingTimeEstimate, RollingPart } from '../../plan/types.ts'
+import type { NodeName, PartId, RollingPart, RollingTimeEstimate } from '../../plan/types.ts'
 
 /** Returns the plan with time estimates. `onlyChecked` lists the nodes whose work is already done. */
 export async function addTimeEstimates(

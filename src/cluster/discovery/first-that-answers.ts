@@ -10,7 +10,10 @@ const headStartMs = 1000
  * Asks the nodes with staggered starts, and returns the first successful answer.
  * @throws AggregateError with every node's error if none answers
  */
-export async function queryNodesUntilOneAnswers<T>(nodes: readonly NodeName[], ask: (node: NodeName) => Promise<T>): Promise<T> {
+export async function queryNodesUntilOneAnswers<T>(
+  nodes: readonly NodeName[],
+  ask: (node: NodeName) => Promise<T>,
+): Promise<T> {
   const asked: Promise<T>[] = []
   for (const node of nodes) {
     asked.push(ask(node))

@@ -4,7 +4,7 @@ import { formatScriptFailureReason, ScriptFailedError } from '../../clients/ssh/
 import { assertNodeCanRunSteps } from '../../clients/ssh/node-step.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { hostFactsForUpgradeScript, type HostFacts, allHostFactsScript, parseHostFacts } from '../dcos/host-facts.ts'
+import { allHostFactsScript, type HostFacts, hostFactsForUpgradeScript, parseHostFacts } from '../dcos/host-facts.ts'
 import { runAsRootOnNode } from './node.ts'
 
 /** The time limit for the script that collects host facts. Reading the systemd journals alone may take 40 s. */

@@ -3,5 +3,8 @@
 import { shellQuote } from '../../clients/ssh/quote.ts'
 import type { ZookeeperServerSettings } from '../../plan/facts/zookeeper-server.ts'
 
-export const prependDataFolderVariables = ({ dataDir, dataLogDir, logRoot }: ZookeeperServerSettings, script: string): string =>
+export const prependDataFolderVariables = (
+  { dataDir, dataLogDir, logRoot }: ZookeeperServerSettings,
+  script: string,
+): string =>
   `dataDir=${shellQuote(dataDir)} dataLogDir=${shellQuote(dataLogDir)} logRoot=${shellQuote(logRoot)}\n${script}`

@@ -17,7 +17,10 @@ const answers = new WeakMap<ClusterContext['hosts'], Map<NodeName, Promise<Servi
  * Returns the unit and work directory of the Mesos master on a node.
  * @throws OperationError if the path has unusual characters, because it is used in scripts and units
  */
-export function findMesosMasterDataLocation(ctx: Pick<ClusterContext, 'hosts'>, node: NodeName): Promise<ServiceDataLocation> {
+export function findMesosMasterDataLocation(
+  ctx: Pick<ClusterContext, 'hosts'>,
+  node: NodeName,
+): Promise<ServiceDataLocation> {
   const known = answers.get(ctx.hosts) ?? new Map<NodeName, Promise<ServiceDataLocation>>()
   answers.set(ctx.hosts, known)
   const answer = known.get(node) ?? ask(ctx, node)
@@ -30,6 +33,7 @@ async function ask(ctx: Pick<ClusterContext, 'hosts'>, node: NodeName): Promise<
   const root = (
     await runAsRootOnNode(ctx, node, masterWorkDirScript, { purpose: "finding Mesos' data", timeoutMs: 15_000 })
   ).trim()
-  if (/^(\/[\w.+@-]+)+$/.test(root) && !root.split('/').includes('..')) return { ...defaultMesosMasterDataLocation, root }
+  if (/^(\/[\w.+@-]+)+$/.test(root) && !root.split('/').includes('..'))
+    return { ...defaultMesosMasterDataLocation, root }
   throw new OperationError(`the work directory of Mesos on ${node} has a name that dcosctl can't use: ${root}`)
 }

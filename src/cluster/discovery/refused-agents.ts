@@ -9,7 +9,11 @@ import { isIpv4Address } from '../../plan/facts/node-name.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { sanitizeName } from '../../plan/values.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { diagnoseRejectedAgentScript, editAgentAttributesCommand, parseRejectedAgentDiagnosis } from '../dcos/agent-refusal.ts'
+import {
+  diagnoseRejectedAgentScript,
+  editAgentAttributesCommand,
+  parseRejectedAgentDiagnosis,
+} from '../dcos/agent-refusal.ts'
 import { buildSudoExecCommand } from '../dcos/units.ts'
 import { getMesosLeaderClient } from './mesos-leader.ts'
 import { runAsRootOnNode } from './node.ts'

@@ -23,9 +23,11 @@ const reusingContexts = new WeakSet<ClusterContext['hosts']>()
  * from before the login, and a node's status from the login is not fetched again. Never call this on the context of a
  * run.
  */
-export const enableLongerResponseCaching = ({ hosts }: Pick<ClusterContext, 'hosts'>): void => void reusingContexts.add(hosts)
+export const enableLongerResponseCaching = ({ hosts }: Pick<ClusterContext, 'hosts'>): void =>
+  void reusingContexts.add(hosts)
 
-export const isLongerResponseCachingEnabled = ({ hosts }: Pick<ClusterContext, 'hosts'>): boolean => reusingContexts.has(hosts)
+export const isLongerResponseCachingEnabled = ({ hosts }: Pick<ClusterContext, 'hosts'>): boolean =>
+  reusingContexts.has(hosts)
 
 /**
  * Wraps `ask` in a per-node cache. A request in flight is shared too, so that slow ones don't pile up on the master.

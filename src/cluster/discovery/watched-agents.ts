@@ -16,7 +16,9 @@ const watched = new MeasurementHistoryFile(
 /**
  * Returns the agents on which a run has left a running step or an old version. Mesos may no longer list some of them.
  */
-export const readAgentsNeedingAttention = async ({ file }: Pick<ClusterContext, 'file'>): Promise<readonly NodeName[]> =>
+export const readAgentsNeedingAttention = async ({
+  file,
+}: Pick<ClusterContext, 'file'>): Promise<readonly NodeName[]> =>
   (await watched.read(process.env, file.cluster.name)).at(-1)?.agents ?? []
 
 /**

@@ -2,7 +2,7 @@
 
 import { errorMessage, ignoreMissing } from '../../base/errors.ts'
 import { UnexpectedResponseError } from '../../clients/http/service.ts'
-import type { OptionalComponentSources, MasterFacts, ServiceWithLeader } from '../../plan/facts/facts.ts'
+import type { MasterFacts, OptionalComponentSources, ServiceWithLeader } from '../../plan/facts/facts.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { bootstrapHostName, type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
 import { discoverComponentsToBackUp } from './components.ts'

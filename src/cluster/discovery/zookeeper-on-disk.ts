@@ -28,7 +28,10 @@ export async function readMemberZxidsFromDisk(
   const members = await Promise.all(
     listMasterNames(ctx).map(async (name): Promise<MemberZxidOnDisk> => {
       try {
-        return { name, ...(await readMemberFromDisk(await ctx.hosts.host(name), getZookeeperServerSettings(ctx, name))) }
+        return {
+          name,
+          ...(await readMemberFromDisk(await ctx.hosts.host(name), getZookeeperServerSettings(ctx, name))),
+        }
       } catch (error) {
         return { name, why: errorMessage(error) }
       }

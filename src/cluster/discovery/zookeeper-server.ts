@@ -4,14 +4,14 @@ import type { Duplex } from 'node:stream'
 import { runAndLogOperation } from '../../base/debug-log.ts'
 import { errorMessage } from '../../base/errors.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
-import { withSshFailureDetection } from '../../clients/ssh/carriers.ts'
 import { NodeError, PortClosedError } from '../../clients/ssh/errors.ts'
+import { withSshFailureDetection } from '../../clients/ssh/tunnels.ts'
 import {
   FourLetterWordRefusedError,
   type MntrCounters,
-  ZookeeperNotServingError,
   sendMntrCommand,
   sendSrvrCommand,
+  ZookeeperNotServingError,
   type ZookeeperServerState,
 } from '../../clients/zookeeper/session/four-letter.ts'
 import type { NodeName } from '../../plan/types.ts'

@@ -4,7 +4,12 @@ import type { Host } from '../../clients/ssh/host.ts'
 import { isLoopbackHost, isWildcardAddress, type ZooCfgServer } from '../../formats/zookeeper/zoo-cfg.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import type { EnsembleMember } from '../config/schema.ts'
-import { inspectMember, type InspectedMemberHost, type InspectionUser, UnreadableZookeeperSettingsError } from './installation.ts'
+import {
+  type InspectedMemberHost,
+  type InspectionUser,
+  inspectMember,
+  UnreadableZookeeperSettingsError,
+} from './installation.ts'
 
 /** Returns how the machine differs from the expected member, or nothing if it matches. */
 function findMemberMismatches(

@@ -13,9 +13,9 @@ import {
 } from '../../formats/zookeeper/zoo-cfg.ts'
 import type { EnsembleMember } from '../config/schema.ts'
 import {
-  type ZookeeperProcessesOnHost,
   parseZookeeperProcesses,
   type ZookeeperProcess,
+  type ZookeeperProcessesOnHost,
   zookeeperProcessesScript,
 } from './processes.ts'
 
@@ -69,7 +69,9 @@ async function readInstallation(
     }
     const { exit, stdout, stderr } = await host.run('exec timeout 10 head -c 1048576 <"$1"', options)
     if (exit === 0) return stdout
-    throw new UnreadableZookeeperSettingsError(`${path} can't be read (${formatOutputTail(stderr).replace(/^.*: /s, '')})`)
+    throw new UnreadableZookeeperSettingsError(
+      `${path} can't be read (${formatOutputTail(stderr).replace(/^.*: /s, '')})`,
+    )
   }
   const settings = parseProperties(await read(config))
   const [dataDir, dataLogDir, dynamicConfig] = (['dataDir', 'dataLogDir', 'dynamicConfigFile'] as const).map(key => {
@@ -100,7 +102,11 @@ async function readInstallation(
  * Reads the configuration of a running ZooKeeper process.
  * @throws UnreadableZookeeperSettingsError
  */
-export const readSetupOfProcess = (host: Host, as: InspectionUser, process: ZookeeperProcess): Promise<ZookeeperSetup> =>
+export const readSetupOfProcess = (
+  host: Host,
+  as: InspectionUser,
+  process: ZookeeperProcess,
+): Promise<ZookeeperSetup> =>
   readInstallation(host, as, { ...process, resolvePath: (_, path) => resolve(process.folder, path) })
 
 export interface InspectedMemberHost extends ZookeeperSetup {
@@ -116,7 +122,11 @@ export interface InspectedMemberHost extends ZookeeperSetup {
  * the paths in the cluster file.
  * @throws UnreadableZookeeperSettingsError
  */
-export async function inspectMember(host: Host, member: EnsembleMember, as: InspectionUser = 'root'): Promise<InspectedMemberHost> {
+export async function inspectMember(
+  host: Host,
+  member: EnsembleMember,
+  as: InspectionUser = 'root',
+): Promise<InspectedMemberHost> {
   const { addresses, processes } = await listZookeeperProcesses(host, as)
   const { runAs: user, config, dataDir, dataLogDir = dataDir } = member
   const known = { dataDir, dataLogDir, dynamicConfigFile: undefined }

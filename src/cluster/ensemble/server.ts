@@ -16,7 +16,10 @@ export function getMemberServerSettings(member: EnsembleMember): ZookeeperServer
 }
 
 /** Returns why a restore can't stop this process the way the cluster file says, or undefined if it can. */
-export function findWhyZookeeperCannotBeStopped({ unit }: EnsembleMember, process: ZookeeperProcess): string | undefined {
+export function findWhyZookeeperCannotBeStopped(
+  { unit }: EnsembleMember,
+  process: ZookeeperProcess,
+): string | undefined {
   if (process.supervisor !== undefined) return `${process.supervisor} runs ZooKeeper, and would start it again at once`
   if (process.unit === unit) return undefined
   return `ZooKeeper runs in ${process.unit ?? 'no unit'}, and the cluster file names ${unit ?? 'none'}`

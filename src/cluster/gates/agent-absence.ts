@@ -21,7 +21,8 @@ function secondsUnavailable(ctx: ClusterContext, node: NodeName): number {
   return (now - first) / 1000
 }
 
-export const resetAgentUnreachableTimer = (ctx: ClusterContext, node: NodeName): void => void getAbsences(ctx).delete(node)
+export const resetAgentUnreachableTimer = (ctx: ClusterContext, node: NodeName): void =>
+  void getAbsences(ctx).delete(node)
 
 /** Returns the agents that have been unreachable for too long. Until they are back, no other agent may go down. */
 export function listAgentsAbsentTooLong(ctx: ClusterContext): readonly NodeName[] {

@@ -3,7 +3,7 @@
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
 import { buildRestartUnitHint } from '../dcos/units.ts'
 import { fetchAgents, getAgentName } from '../discovery/mesos-leader.ts'
-import { resetAgentUnreachableTimer, describeAgentAbsence } from './agent-absence.ts'
+import { describeAgentAbsence, resetAgentUnreachableTimer } from './agent-absence.ts'
 import type { GateCheck } from './checker.ts'
 
 export const agentRegisteredCheck: GateCheck<'agent-registered'> = async ({ node, id }, ctx) => {

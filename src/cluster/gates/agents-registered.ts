@@ -1,7 +1,7 @@
 // Checks that all known agents, except drained ones, are registered with the leading master and active.
 
 import { formatShortList } from '../../base/text/format-list.ts'
-import { describeDeactivatedAgents, isAgentDeactivated } from '../../plan/facts/agent-standing.ts'
+import { describeDeactivatedAgents, isAgentDeactivated } from '../../plan/facts/agent-status.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { buildRestartUnitHint } from '../dcos/units.ts'

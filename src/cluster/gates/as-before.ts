@@ -8,7 +8,13 @@ import type { GateCheck } from './checker.ts'
 
 const continueWithoutDeletedHint = `go on without what was deleted, and restore it afterwards:  ${gateOverrideCommandTemplate}`
 
-export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async ({ baseline }, ctx, _signal, _again, excused) => {
+export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async (
+  { baseline },
+  ctx,
+  _signal,
+  _again,
+  excused,
+) => {
   const wanted = 'the same agents, apps as healthy as before, the same Marathon framework'
   const [{ agents }, { marathon, info }] = await Promise.all([fetchAgents(ctx), findMarathonLeader(ctx)])
   const now = await fetchAppStatuses(marathon)

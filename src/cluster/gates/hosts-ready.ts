@@ -8,9 +8,9 @@ import type { NodeName } from '../../plan/types.ts'
 import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
 import {
   findClockSyncProblem,
-  findLowDiskSpaceProblem,
   findIamReplicationProblem,
   findInterruptedPackageSwap,
+  findLowDiskSpaceProblem,
   freeDiskSpaceLimit,
 } from '../dcos/host-problems.ts'
 import { fetchBasicHostFacts, findWhyNodeCannotRunSteps } from '../discovery/host-facts.ts'

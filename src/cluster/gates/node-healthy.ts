@@ -1,5 +1,5 @@
 // Checks a node after its upgrade: version, packages, Mesos, and DC/OS' own checks.
-import { runDcosChecksScript, hasDcosCheckRunner, parseFailedDcosChecks } from '../dcos/check-runner.ts'
+import { hasDcosCheckRunner, parseFailedDcosChecks, runDcosChecksScript } from '../dcos/check-runner.ts'
 import { buildRestartUnitHint, buildSudoExecCommand, dcosUnits } from '../dcos/units.ts'
 import { fetchNodeStatus } from '../discovery/node.ts'
 import type { GateCheck } from './checker.ts'

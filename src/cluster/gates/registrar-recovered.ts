@@ -1,6 +1,10 @@
 // Checks that the registry's log has recovered (VOTING) on each master.
 import { buildJournalctlCommand, buildSudoExecCommand } from '../dcos/units.ts'
-import { describeLostReplicatedLogs, findMastersWithLostReplicatedLogs, restoreReplicatedLogsHint } from '../discovery/lost-logs.ts'
+import {
+  describeLostReplicatedLogs,
+  findMastersWithLostReplicatedLogs,
+  restoreReplicatedLogsHint,
+} from '../discovery/lost-logs.ts'
 import { getMasterHealth } from '../discovery/master-health.ts'
 import type { GateCheck } from './checker.ts'
 import { checkEveryNode, formatNOfNNodes } from './every-node.ts'

@@ -85,7 +85,11 @@ function listLiveReaders(ctx: ClusterContext, session: ZookeeperSession): Promis
  * Takes the ZooKeeper lock again for a resumed run. If the run's previous process died, waits until its session has
  * expired.
  */
-export async function relockForResumedRun(ctx: ClusterContext, session: ZookeeperSession, run: string): Promise<AcquiredLock> {
+export async function relockForResumedRun(
+  ctx: ClusterContext,
+  session: ZookeeperSession,
+  run: string,
+): Promise<AcquiredLock> {
   const oldSessionTimeoutMs = getSessionExpiryWaitSeconds(ctx) * 1000
   return toAcquiredLock(
     ctx,
@@ -95,8 +99,11 @@ export async function relockForResumedRun(ctx: ClusterContext, session: Zookeepe
   )
 }
 
-export const takeOverLockFromOtherHost = async (ctx: ClusterContext, session: ZookeeperSession, run: string): Promise<AcquiredLock> =>
-  toAcquiredLock(ctx, session, await adoptZookeeperLock(buildLockOptions(session, run)), run)
+export const takeOverLockFromOtherHost = async (
+  ctx: ClusterContext,
+  session: ZookeeperSession,
+  run: string,
+): Promise<AcquiredLock> => toAcquiredLock(ctx, session, await adoptZookeeperLock(buildLockOptions(session, run)), run)
 
 function toAcquiredLock(ctx: ClusterContext, session: ZookeeperSession, claim: HeldLock, run: string): AcquiredLock {
   const { lost } = claim.hold
@@ -152,7 +159,11 @@ export const buildDiskLockOptions = ({ runbook, cluster }: DcosPlan, run: string
  * Takes a read lock on a majority of the masters' disks, or on the reachable ones if the operator accepted that risk in
  * the plan.
  */
-export async function takeReadLockOnMasterDisks(ctx: ClusterContext, plan: DcosPlan, run: string): Promise<AcquiredLock> {
+export async function takeReadLockOnMasterDisks(
+  ctx: ClusterContext,
+  plan: DcosPlan,
+  run: string,
+): Promise<AcquiredLock> {
   const enough = plan.accepted.some(({ what }) => what === 'no-majority-lock') ? 'reachable' : 'majority'
   const { hold, release } = await acquireDiskLock(ctx, { ...buildDiskLockOptions(plan, run), kind: 'reading', enough })
   return {

@@ -55,7 +55,8 @@ export function readLevelDb(files: LevelDbFiles): LevelDbContents {
 
 function currentManifest(files: LevelDbFiles): LevelDbManifest {
   const current = files.get('CURRENT')
-  if (!current) throw new ReplicatedLogDamageError({ file: 'CURRENT' }, 'is missing; without it no LevelDB can be opened')
+  if (!current)
+    throw new ReplicatedLogDamageError({ file: 'CURRENT' }, 'is missing; without it no LevelDB can be opened')
   const name = /^(MANIFEST-\d+)\n$/.exec(decodeLatin1(current))?.[1]
   if (name === undefined) throw new ReplicatedLogDamageError({ file: 'CURRENT', offset: 0 }, 'does not name a manifest')
   const bytes = files.get(name)
@@ -100,7 +101,10 @@ function readLogs(
       if (end === undefined && index > 0) {
         // LevelDB starts a new log when the previous one is full. Compacting an empty database also does, briefly; in
         // that case, copy again.
-        throw new ReplicatedLogDamageError(record.place, 'the log before this one is live and holds no writes: they are missing')
+        throw new ReplicatedLogDamageError(
+          record.place,
+          'the log before this one is live and holds no writes: they are missing',
+        )
       }
       const wanted = end?.next ?? lastSequence + 1n
       // The first write may have a lower sequence number than expected, because the manifest may be younger than the

@@ -76,7 +76,10 @@ function readFragment(file: string, bytes: Uint8Array, at: number, room: number)
   if (kind === 0 && length === 0) {
     // Zeros up to the end of the file are blocks that were allocated and never written; LevelDB skips them.
     if (bytes.subarray(at).every(byte => byte === 0)) return 'torn'
-    throw new ReplicatedLogDamageError({ file, offset: at }, 'zeros where a record should be, and more records after them')
+    throw new ReplicatedLogDamageError(
+      { file, offset: at },
+      'zeros where a record should be, and more records after them',
+    )
   }
   if (logHeaderBytes + length > room) {
     throw new ReplicatedLogDamageError({ file, offset: at }, `a record of ${length} bytes does not fit into its block`)

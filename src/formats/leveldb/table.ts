@@ -86,7 +86,10 @@ function decompressed(block: Uint8Array, kind: number, place: FilePosition): Uin
       ? decodeSnappy(block, maxBlockBytes)
       : zstdDecompressSync(block, { maxOutputLength: maxBlockBytes })
   } catch (cause) {
-    throw new ReplicatedLogDamageError(place, `a block does not decompress: ${cause instanceof Error ? cause.message : cause}`)
+    throw new ReplicatedLogDamageError(
+      place,
+      `a block does not decompress: ${cause instanceof Error ? cause.message : cause}`,
+    )
   }
 }
 
@@ -97,7 +100,8 @@ function decompressed(block: Uint8Array, kind: number, place: FilePosition): Uin
 function* blockEntries({ data, place }: Block): Generator<Item> {
   if (data.length < 4) throw new ReplicatedLogDamageError(place, 'a block is too short')
   const entriesEnd = data.length - 4 - 4 * readUint32LE(data, data.length - 4)
-  if (entriesEnd < 0) throw new ReplicatedLogDamageError(place, 'a block announces more restart points than it can hold')
+  if (entriesEnd < 0)
+    throw new ReplicatedLogDamageError(place, 'a block announces more restart points than it can hold')
   const cursor = new ByteCursor(data.subarray(0, entriesEnd), place)
   let key: Uint8Array = new Uint8Array(0)
   while (!cursor.done) {

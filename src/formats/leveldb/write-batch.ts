@@ -29,6 +29,7 @@ export function readWriteBatch({ data, place }: LevelDbRecord): WriteBatch {
     const value = kind === 1 ? cursor.prefixed() : undefined
     entries.push({ key, value, sequence: first + BigInt(entries.length), place })
   }
-  if (entries.length !== count) throw new ReplicatedLogDamageError(place, `announces ${count} writes and holds ${entries.length}`)
+  if (entries.length !== count)
+    throw new ReplicatedLogDamageError(place, `announces ${count} writes and holds ${entries.length}`)
   return { sequence: first, entries }
 }

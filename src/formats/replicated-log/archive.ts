@@ -7,7 +7,7 @@ import { describeReplica, findReasonsNotToRestoreReplica, type ReplicaDescriptio
 import { overlayVariableName } from './overlay.ts'
 import { registryVariableName } from './registry.ts'
 import { type Replica, readReplica } from './replica.ts'
-import { markTrailingWritesLearned } from './settle-end.ts'
+import { markTrailingWritesLearned } from './trailing-writes.ts'
 
 /** The variable that each log of a master holds. */
 const variables = { replicated_log: registryVariableName, overlay_replicated_log: overlayVariableName } as const
@@ -86,7 +86,10 @@ export async function readLogArchiveFiles(
     }
     total += size
     if (total > limit)
-      throw new ReplicatedLogDamageError({ file: path }, `takes the archive beyond ${limit} bytes, the most that is decoded`)
+      throw new ReplicatedLogDamageError(
+        { file: path },
+        `takes the archive beyond ${limit} bytes, the most that is decoded`,
+      )
     const files = logs.get(folder) ?? new Map<string, Uint8Array>()
     logs.set(folder, files)
     if (files.has(file)) throw new ReplicatedLogDamageError({ file: path }, 'is twice in the archive')

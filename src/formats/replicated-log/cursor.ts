@@ -26,7 +26,10 @@ export class ByteCursor {
   take(length: number): Uint8Array {
     const end = this.#at + length
     if (end > this.#bytes.length) {
-      throw new ReplicatedLogDamageError(this.#place, `${length} bytes announced, ${this.#bytes.length - this.#at} left`)
+      throw new ReplicatedLogDamageError(
+        this.#place,
+        `${length} bytes announced, ${this.#bytes.length - this.#at} left`,
+      )
     }
     const taken = this.#bytes.subarray(this.#at, end)
     this.#at = end

@@ -1,5 +1,5 @@
 // Makes the script that copies replicated logs on a running master.
-import { replicatedLogHotCopyScriptBody } from './hot-copy-text.ts'
+import { replicatedLogHotCopyScriptBody } from './hot-copy-script.ts'
 
 export interface LogCopyOptions {
   /** The absolute path of the folder that contains `replicated_log` and `overlay_replicated_log`. */

@@ -157,7 +157,10 @@ export function readVariableOperation(bytes: Uint8Array, name: string, place: Fi
       return { type: 'EXPUNGE', name: expunge.requiredText(1, 'name') }
     }
     case 3n:
-      throw new ReplicatedLogDamageError(place, `${name} is a DIFF, which dcosctl does not read (Mesos masters never write one)`)
+      throw new ReplicatedLogDamageError(
+        place,
+        `${name} is a DIFF, which dcosctl does not read (Mesos masters never write one)`,
+      )
     default:
       throw new ReplicatedLogDamageError(place, `${name} is of the unknown type ${type}`)
   }

@@ -44,7 +44,10 @@ function replicaOf({ values, tornTails }: LevelDbContents): Replica {
   const records = [...values].map(([key, live]) => readReplicaRecord(key, live))
   const metadata = records.find(record => record.kind === 'metadata')
   if (!metadata)
-    throw new ReplicatedLogDamageError({ file: 'CURRENT' }, 'leads to a database without the metadata record of a replicated log')
+    throw new ReplicatedLogDamageError(
+      { file: 'CURRENT' },
+      'leads to a database without the metadata record of a replicated log',
+    )
   const actions = records.filter(record => record.kind === 'action')
 
   const begin = actions.reduce((highest, action) => Math.max(highest, truncatesTo(action)), 0)
@@ -74,7 +77,10 @@ function holesIn(actions: readonly PaxosActionRecord[], begin: number, end: numb
   let next = begin
   const reach = (position: number, place: { readonly file: string; readonly offset?: number }) => {
     if (holes.length + position - next > maxHoles) {
-      throw new ReplicatedLogDamageError(place, `more than ${maxHoles} positions are unknown before position ${position}`)
+      throw new ReplicatedLogDamageError(
+        place,
+        `more than ${maxHoles} positions are unknown before position ${position}`,
+      )
     }
     for (; next < position; next++) holes.push(next)
   }

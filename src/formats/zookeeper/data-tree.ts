@@ -1,13 +1,13 @@
 // A ZooKeeper tree in bounded memory. Only the znodes that the logs change are held; all others are read from the
 // snapshot whenever they are needed.
 
+import { AncestorTracker } from './ancestor-tracker.ts'
 import { type ChangedPaths, recordPathAndParent } from './changed-paths.ts'
 import { decompressSnapshot } from './check-snapshot.ts'
 import type { LogFileInfo } from './choose-files.ts'
 import { DamagedFileError } from './damage.ts'
 import type { BaseSnapshot, ZookeeperDataFiles } from './data-files.ts'
 import { readTransactionLogsUntilGap } from './follow-logs.ts'
-import { AncestorTracker } from './lineage.ts'
 import { hashPath } from './path-hash.ts'
 import { computeTreeTotals, type ZnodeTotals } from './print-tree.ts'
 import { findPathsWithQuota, isQuotaPath, QuotaUsage } from './quota.ts'

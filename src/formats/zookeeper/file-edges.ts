@@ -3,7 +3,12 @@ import { adler32 } from './adler32.ts'
 import { isNextZxid, maxZxid, parseDataFileNames } from './choose-files.ts'
 import { DamagedFileError, formatHex } from './damage.ts'
 import { getDigestAfterTransaction, matchesLeaderDigest, type TreeDigestAtZxid } from './digest-tracker.ts'
-import { setDataFolderVariablesScript, isSnapshotCompleteScript, listDataFilesScript, shellTemplate } from './hot-copy.ts'
+import {
+  isSnapshotCompleteScript,
+  listDataFilesScript,
+  setDataFolderVariablesScript,
+  shellTemplate,
+} from './hot-copy.ts'
 import { decodeTransaction, type Transaction } from './transaction.ts'
 import { isSupportedDigestVersion } from './tree-digest.ts'
 

@@ -38,7 +38,9 @@ export interface ReadLogsUntilGapOptions {
 }
 
 /** Reads the logs that `selectTransactionLogsAfterZxid` returned, and stops at the first gap. */
-export async function readTransactionLogsUntilGap(following: ReadLogsUntilGapOptions): Promise<TransactionLogContinuity> {
+export async function readTransactionLogsUntilGap(
+  following: ReadLogsUntilGapOptions,
+): Promise<TransactionLogContinuity> {
   const chain = new LogChainReader(following)
   for (const log of following.logs) {
     if (chain.broken || chain.finished) break

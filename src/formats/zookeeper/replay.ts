@@ -65,7 +65,12 @@ export function applyTransaction(
 
 type Create = Extract<TxnBody, { kind: 'create' }>
 
-function create(tree: ZnodeTree, { zxid, time, session }: Transaction, change: Create, rules: ReplayRulesVersion): void {
+function create(
+  tree: ZnodeTree,
+  { zxid, time, session }: Transaction,
+  change: Create,
+  rules: ReplayRulesVersion,
+): void {
   const { path, data } = change
   const { znodes } = tree
   const parent = parentOf(tree, path)

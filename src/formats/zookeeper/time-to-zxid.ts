@@ -57,7 +57,12 @@ export async function readTransactionTimeline(
     if (!isPast) strict = zxid
     if (time <= moment) loose = zxid
   }
-  await readTransactionLogsUntilGap({ base, logs: selectTransactionLogsAfterZxid(logs, base), open: files.open, onTransaction })
+  await readTransactionLogsUntilGap({
+    base,
+    logs: selectTransactionLogsAfterZxid(logs, base),
+    open: files.open,
+    onTransaction,
+  })
   return {
     earliest: earliest?.zxid ?? fuzzEnd,
     earliestTime: earliest?.time,

@@ -4,7 +4,7 @@ import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
 import { buildSudoExecCommand, dcosUnits } from '../../cluster/dcos/units.ts'
 import { getQueryValueIfAnswered } from '../cluster-status.ts'
 import { describeZnodeLoss, znodesLostCauseId } from '../znodes-lost.ts'
-import { type DiagnosisRule, type ClusterEvidence, type CauseFoundByRule, formatUtcMinute } from './cause.ts'
+import { type CauseFoundByRule, type ClusterEvidence, type DiagnosisRule, formatUtcMinute } from './cause.ts'
 
 const appsLostRule: DiagnosisRule = {
   id: 'apps-lost',

@@ -1,9 +1,9 @@
 // Types and helpers for diagnosis rules: the evidence they receive and the causes they return.
 
-import type { NodeDiagnostics, SystemdUnitDiagnostics } from '../../cluster/dcos/node-evidence.ts'
+import type { NodeDiagnostics, SystemdUnitDiagnostics } from '../../cluster/dcos/node-diagnostics.ts'
 import type { MemberComparisonResult } from '../../cluster/discovery/compare-members.ts'
 import type { NodeName } from '../../plan/types.ts'
-import type { LastBackupRecord } from '../../runs/backup/record.ts'
+import type { LastBackupRecord } from '../../runs/backup-command/record.ts'
 import {
   type ClusterQueryResults,
   type DiagnosedCause,
@@ -11,7 +11,7 @@ import {
   type QueryResult,
   type Symptom,
 } from '../cluster-status.ts'
-import type { RunningStepsAndOutdatedAgents } from '../leftovers.ts'
+import type { RunningStepsAndOutdatedAgents } from '../steps-and-outdated-agents.ts'
 
 /** Evidence from one node. `ahead` is the minimum and maximum number of seconds that its clock is ahead of ours. */
 export type NodeEvidenceWithClockOffset = NodeDiagnostics & { readonly ahead?: readonly [number, number] }
@@ -41,7 +41,8 @@ export interface ClusterEvidence extends ClusterQueryResults {
   readonly now: Date
 }
 
-export type CauseFoundByRule = Pick<DiagnosedCause, 'says' | 'next'> & Partial<Pick<DiagnosedCause, 'nodes' | 'explains'>>
+export type CauseFoundByRule = Pick<DiagnosedCause, 'says' | 'next'> &
+  Partial<Pick<DiagnosedCause, 'nodes' | 'explains'>>
 
 export interface DiagnosisRule {
   readonly id: string

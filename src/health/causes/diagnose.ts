@@ -2,13 +2,13 @@
 import { formatShortList } from '../../base/text/format-list.ts'
 import type { DiagnosedCause, QueryResult, Symptom } from '../cluster-status.ts'
 import { appCauseRules, dataLossRules } from './apps.ts'
-import type { DiagnosisRule, ClusterEvidence, CauseFoundByRule } from './cause.ts'
+import type { CauseFoundByRule, ClusterEvidence, DiagnosisRule } from './cause.ts'
 import { hostCauseRules } from './hosts.ts'
-import { outdatedAgentsRule, stepStillRunningRule } from './leftovers.ts'
 import { zookeeperMembersDisagreeRule } from './members.ts'
+import { outdatedAgentsRule, stepStillRunningRule } from './running-steps-and-outdated-agents.ts'
 import { serviceCauseRules } from './services.ts'
 import { findDependentSymptoms, findSymptoms } from './symptoms.ts'
-import { backupCauseRules, backupLostRule, mixedMasterVersionsRule } from './upkeep.ts'
+import { backupCauseRules, backupLostRule, mixedMasterVersionsRule } from './upgrades-and-backups.ts'
 
 const isPending = (answer: QueryResult<unknown>): boolean => 'trouble' in answer && answer.isPending === true
 

@@ -29,7 +29,9 @@ export function listSuggestedCommandsForCauses(causes: readonly DiagnosedCause[]
 
 /** Returns the causes as wrapped lines for the top of a page, followed by an empty line. */
 export const formatCauseSection = (causes: readonly DiagnosedCause[]): readonly string[] =>
-  causes.length === 0 ? [] : [...formatCauseSentences(causes).flatMap(says => wrapText(says, defaultWrapColumns, '  ')), '']
+  causes.length === 0
+    ? []
+    : [...formatCauseSentences(causes).flatMap(says => wrapText(says, defaultWrapColumns, '  ')), '']
 
 /** Returns the ` (cause: ID)` suffix that is printed after a symptom. */
 export const formatCauseSuffix = (id: string | undefined): string => (id === undefined ? '' : ` (cause: ${id})`)

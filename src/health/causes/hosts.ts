@@ -4,12 +4,12 @@ import { basename } from 'node:path/posix'
 import { formatBytes } from '../../base/text/bytes.ts'
 import { formatFullList, formatShortList } from '../../base/text/format-list.ts'
 import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
-import { type FullDisk, logShowsUnsyncedClock } from '../../cluster/dcos/node-evidence.ts'
+import { type FullDisk, logShowsUnsyncedClock } from '../../cluster/dcos/node-diagnostics.ts'
 import { buildSudoExecCommand } from '../../cluster/dcos/units.ts'
 import type { Symptom } from '../cluster-status.ts'
 import {
-  type DiagnosisRule,
   type CauseFoundByRule,
+  type DiagnosisRule,
   findUnhealthyUnits,
   formatRestartServiceCommand,
   formatUtcMinute,
@@ -156,4 +156,11 @@ const certificate: DiagnosisRule = {
 
 export const fullDiskCauseIds: readonly string[] = [zookeeperDiskFull.id, diskFull.id]
 
-export const hostCauseRules: readonly DiagnosisRule[] = [zookeeperDiskFull, frozen, noLogin, diskFull, clock, certificate]
+export const hostCauseRules: readonly DiagnosisRule[] = [
+  zookeeperDiskFull,
+  frozen,
+  noLogin,
+  diskFull,
+  clock,
+  certificate,
+]

@@ -5,7 +5,7 @@ import {
   hasDivergedMembers,
   suggestDisagreementFix,
 } from '../../plan/facts/member-comparison.ts'
-import type { DiagnosisRule, ClusterEvidence, CauseFoundByRule } from './cause.ts'
+import type { CauseFoundByRule, ClusterEvidence, DiagnosisRule } from './cause.ts'
 
 export const zookeeperMembersDisagreeRule = {
   id: 'members-disagree',

@@ -3,12 +3,12 @@
 import { formatRoughDuration } from '../../cli/progress/durations.ts'
 import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
 import {
-  logShowsCorruption,
-  logShowsPermissionDenied,
-  logShowsPermanentFault,
-  logShowsPortInUse,
   type DiagnosedServiceName,
-} from '../../cluster/dcos/node-evidence.ts'
+  logShowsCorruption,
+  logShowsPermanentFault,
+  logShowsPermissionDenied,
+  logShowsPortInUse,
+} from '../../cluster/dcos/node-diagnostics.ts'
 import { zookeeperDataLocation } from '../../cluster/dcos/service-data.ts'
 import { buildNodeLogsCommand, buildSudoExecCommand, dcosUnits } from '../../cluster/dcos/units.ts'
 import { describeLostReplicatedLogs, restoreReplicatedLogsHint } from '../../cluster/discovery/lost-logs.ts'
@@ -17,9 +17,9 @@ import { findOnlyMemberOutOfQuorum } from '../../plan/facts/zookeeper-members.ts
 import { formatRepairLogsCommand } from '../../store/restorable.ts'
 import { getQueryValueIfAnswered, type Symptom } from '../cluster-status.ts'
 import {
-  type DiagnosisRule,
-  type ClusterEvidence,
   type CauseFoundByRule,
+  type ClusterEvidence,
+  type DiagnosisRule,
   findUnhealthyUnits,
   formatRestartServiceCommand,
   formatUtcMinute,
@@ -106,8 +106,9 @@ const commonUnitRules = (...services: readonly DiagnosedServiceName[]): readonly
 
 const zookeeperDamaged = ruleForUnits('zookeeper-damaged', ['zookeeper'], (unit, { masters }) => {
   const othersServe =
-    findOnlyMemberOutOfQuorum(masters.map(({ name, zookeeper }) => ({ name, mode: getQueryValueIfAnswered(zookeeper) }))) ===
-    unit.node
+    findOnlyMemberOutOfQuorum(
+      masters.map(({ name, zookeeper }) => ({ name, mode: getQueryValueIfAnswered(zookeeper) })),
+    ) === unit.node
   return (
     unit.is !== 'stopped' &&
     logShowsCorruption(unit.log) && {

@@ -1,5 +1,10 @@
 // Lists the cluster's symptoms, whatever their cause, and works out which follow from others.
-import { getQueryValueIfAnswered, registrarNotRecoveredLabel, type QueryResult, type Symptom } from '../cluster-status.ts'
+import {
+  getQueryValueIfAnswered,
+  type QueryResult,
+  registrarNotRecoveredLabel,
+  type Symptom,
+} from '../cluster-status.ts'
 import { type ClusterEvidence, isZookeeperMajorityServing, listInspectedNodes } from './cause.ts'
 
 /** Maps each symptom to its description, or to undefined while the answer is still pending. */

@@ -4,7 +4,11 @@ import { formatShortList } from '../../base/text/format-list.ts'
 import type { WithRequiredClusterFeature } from '../../plan/facts/cluster-kind.ts'
 import { getRestoreVerdict } from '../../store/assessment.ts'
 import { getFailedAndExcludedComponents } from '../../store/gaps.ts'
-import { checkReplicatedLogsRestorable, formatRepairLogsCommand, getMastersWithIncompleteLogs } from '../../store/restorable.ts'
+import {
+  checkReplicatedLogsRestorable,
+  formatRepairLogsCommand,
+  getMastersWithIncompleteLogs,
+} from '../../store/restorable.ts'
 import { backupShrinkCheckIdAndDefault, findBackupShrinkage } from '../../store/shrunk.ts'
 import { getSuccessfulAnswerValues } from '../answers.ts'
 import { type HealthCheck, type HealthFinding, suggestionsToRemedyFields } from '../health-check.ts'
@@ -154,7 +158,10 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
       const wanted = 'about as many znodes as in the newest backup, or more'
       const [[newest], answers] = await Promise.all([newestBackups(), servers()])
       if (!newest) return noBackupFinding(wanted)
-      const [live, then] = [getLargestZnodeTreeSize(getSuccessfulAnswerValues(answers)), getBackedUpZnodeTreeSize(newest)]
+      const [live, then] = [
+        getLargestZnodeTreeSize(getSuccessfulAnswerValues(answers)),
+        getBackedUpZnodeTreeSize(newest),
+      ]
       if (live.znodes === undefined || then.znodes === undefined) {
         const why = then.znodes === undefined ? `${then.backup} has no znodes` : 'no server says how many znodes it has'
         return { well: false, unknown: true, severity: 'note', saw: `can't tell: ${why}`, wanted }

@@ -6,8 +6,8 @@ import { fetchNodeVersion } from '../../cluster/discovery/node.ts'
 import { sampleAgents } from '../../cluster/discovery/sample-agents.ts'
 import { compareNodeVersions } from '../../cluster/gates/one-version.ts'
 import type { Check } from '../../plan/checks.ts'
-import type { HealthCheckDataSource } from '../cluster-observer.ts'
 import type { HealthCheck, HealthFinding } from '../health-check.ts'
+import type { HealthCheckDataSource } from '../health-check-data.ts'
 
 type GateBackedCheck = Omit<HealthCheck, 'isBasic' | 'ask' | 'severity'> & {
   gate(cluster: HealthCheckDataSource): Check

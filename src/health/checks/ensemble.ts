@@ -10,8 +10,8 @@ import { describeKnownDataLossBug } from '../../cluster/ensemble/releases.ts'
 import { findWhyZookeeperCannotBeStopped } from '../../cluster/ensemble/server.ts'
 import { findQuorumProblem, getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
 import { combineNodeAnswers, evaluateRespondingNodes, getSuccessfulAnswerValues } from '../answers.ts'
-import type { HealthCheckDataSource, PerNodeResult } from '../cluster-observer.ts'
 import type { HealthCheck } from '../health-check.ts'
+import type { HealthCheckDataSource, PerNodeResult } from '../health-check-data.ts'
 
 const adminGuideUrl = 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.html'
 const checkDefaults = { category: 'zookeeper', severity: 'warning', isBasic: true, source: adminGuideUrl } as const

@@ -8,7 +8,7 @@ import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { evaluateRespondingNodes } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'
-import { defineMasterHostCheck, defineMasterAndAgentHostCheck, runLoginCheckHint } from '../host-checks.ts'
+import { defineMasterAndAgentHostCheck, defineMasterHostCheck, runLoginCheckHint } from '../host-checks.ts'
 
 const requirementsUrl = 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/production/system-requirements/'
 const bunChecksUrl = 'https://github.com/mesosphere/bun/blob/master/checks/search_checks.yaml'
@@ -18,7 +18,11 @@ const zookeeperAdminUrl = 'https://zookeeper.apache.org/doc/current/zookeeperAdm
  * Reports a problem if the journal has more than `atMost` matching entries.
  * @param found undefined if the journal could not be read to its end
  */
-const checkJournalCount = (found: number | undefined, atMost: number, says: (found: number) => string): NodeCheckProblem => {
+const checkJournalCount = (
+  found: number | undefined,
+  atMost: number,
+  says: (found: number) => string,
+): NodeCheckProblem => {
   if (found === undefined) return notMeasuredWarning('what is in its journal')
   return found > atMost ? `${says(found)} in 24 hours` : undefined
 }

@@ -1,6 +1,11 @@
 // Every health check, in the order in which they are shown.
 
-import { markAllAsRequiringFeature, keepItemsSupportedByCluster, type HasClusterKind, type WithRequiredClusterFeature } from '../../plan/facts/cluster-kind.ts'
+import {
+  type HasClusterKind,
+  keepItemsSupportedByCluster,
+  markAllAsRequiringFeature,
+  type WithRequiredClusterFeature,
+} from '../../plan/facts/cluster-kind.ts'
 import type { HealthCheck } from '../health-check.ts'
 import { canLogInToNodesHealthCheck, canRunStepsOnNodesHealthCheck } from '../host-checks.ts'
 import { backupHealthChecks } from './backups.ts'
@@ -17,7 +22,7 @@ import {
   overlayLogRecoveredHealthCheck,
 } from './masters.ts'
 import { agentHealthChecks } from './mesos-agents.ts'
-import { membersHaveSameDataHealthCheck, compareEveryZnodeHealthCheck } from './same-data.ts'
+import { compareEveryZnodeHealthCheck, membersHaveSameDataHealthCheck } from './same-data.ts'
 import { securityHealthChecks } from './security.ts'
 import { backupStoreHealthChecks } from './stores.ts'
 import { trendHealthChecks } from './trends.ts'

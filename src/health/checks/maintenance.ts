@@ -14,7 +14,7 @@ import { interruptedInstallHint } from '../../cluster/dcos/interrupted-swap.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
 import { getSuccessfulAnswerValues } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'
-import { defineMasterHostCheck, defineMasterAndAgentHostCheck } from '../host-checks.ts'
+import { defineMasterAndAgentHostCheck, defineMasterHostCheck } from '../host-checks.ts'
 
 const requirementsUrl = 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/production/system-requirements/'
 

@@ -104,7 +104,9 @@ export const overlayLogRecoveredHealthCheck: HealthCheck = {
     const answers = await mesos()
     const wanted = 'recovered on every master'
     // Without the overlay module no master has the metric. With it, every master must have it.
-    const hasOverlay = getSuccessfulAnswerValues(answers).some(metrics => getOverlayLogRecoveredMetric(metrics) !== undefined)
+    const hasOverlay = getSuccessfulAnswerValues(answers).some(
+      metrics => getOverlayLogRecoveredMetric(metrics) !== undefined,
+    )
     const words = { saw: hasOverlay ? wanted : 'this cluster has no overlay network', wanted, remedy }
     return evaluateRespondingNodes(answers, words, 'dcosctl check one-mesos-leader', metrics => {
       if (!hasOverlay || getOverlayLogRecoveredMetric(metrics) === 1) return undefined

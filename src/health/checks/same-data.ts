@@ -50,7 +50,8 @@ export const compareEveryZnodeHealthCheck: HealthCheck = {
   title: 'ZooKeeper: all members have the same znodes',
   onRequest: { timeoutMs: 3_600_000 },
   why: "Numbers of znodes don't show a lost change of data or of an ACL. This copies the files of every member, and compares each znode at one zxid. It runs only if you name it.",
-  ask: async ({ ctx, masters }) => toFinding(await compareMembersZnodeByZnode(ctx, masters), 'every znode is the same on'),
+  ask: async ({ ctx, masters }) =>
+    toFinding(await compareMembersZnodeByZnode(ctx, masters), 'every znode is the same on'),
 }
 
 function toFinding(compared: MemberComparisonResult, agreement: string): HealthFinding {

@@ -6,11 +6,11 @@ import type { HealthCheck } from '../health-check.ts'
 import type { MetricsReading } from '../history.ts'
 import {
   countFailedTasks,
-  countTaskOrAgentEvents,
   countServiceRestarts,
+  countTaskOrAgentEvents,
   getMinutesBetweenReadings,
   splitReadingsByPeriod,
-} from '../reading.ts'
+} from '../metrics-readings.ts'
 
 interface TrendResult {
   readonly saw: string

@@ -173,7 +173,9 @@ export const zookeeperInSyncHealthCheck: HealthCheck = {
   source: adminGuideUrl,
   looks: { times: 3, apart: 10 },
   async ask({ masters, zookeeper }) {
-    const leader = getSuccessfulAnswerValues(await zookeeper()).find(counters => counters.get('zk_server_state') === 'leader')
+    const leader = getSuccessfulAnswerValues(await zookeeper()).find(
+      counters => counters.get('zk_server_state') === 'leader',
+    )
     const others = masters.length - 1
     const wanted = `${others} followers in sync, no pending syncs`
     if (others === 0) return { well: true, saw: 'there is one server', wanted }

@@ -10,7 +10,11 @@ import { fetchMesosVersion } from '../../clients/mesos/master.ts'
 import { fetchMasterMetrics } from '../../clients/mesos/master-metrics.ts'
 import { formatScriptFailureReason } from '../../clients/ssh/errors.ts'
 import type { MntrCounters } from '../../clients/zookeeper/session/four-letter.ts'
-import { type ClusterContext, createNodeServiceHttpClient, listMasterNames } from '../../cluster/context/cluster-context.ts'
+import {
+  type ClusterContext,
+  createNodeServiceHttpClient,
+  listMasterNames,
+} from '../../cluster/context/cluster-context.ts'
 import { runDcosChecksScript } from '../../cluster/dcos/check-runner.ts'
 import { fetchExhibitorStatus } from '../../cluster/dcos/exhibitor.ts'
 import { dcosUnitPrefix, dcosUnits } from '../../cluster/dcos/units.ts'

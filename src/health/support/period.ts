@@ -30,7 +30,10 @@ const timeWithZonePattern = /^\d{4}-\d\d-\d\dT\d\d:\d\d(?::\d\d)?(?:Z|[+-]\d\d:\
 
 function parseTime(flag: string, text: string, now: Date): Date {
   const agoSeconds = parseDuration(text)
-  const time = agoSeconds === undefined ? Date.parse(timeWithZonePattern.test(text) ? text : '') : now.getTime() - agoSeconds * 1000
+  const time =
+    agoSeconds === undefined
+      ? Date.parse(timeWithZonePattern.test(text) ? text : '')
+      : now.getTime() - agoSeconds * 1000
   if (!Number.isNaN(new Date(time).getTime())) return new Date(time)
   throw usageError(`--${flag} ${text} is neither a time such as 2026-11-20T02:00Z nor a duration such as 2h.`)
 }

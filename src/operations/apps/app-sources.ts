@@ -14,7 +14,7 @@ import {
   listAppsAndPods,
 } from '../../clients/marathon/apps-in-groups.ts'
 import { fetchRootGroup } from '../../clients/marathon/groups.ts'
-import { type MarathonAppsGroupsAndSettings, fetchAppsGroupsAndSettings } from '../../clients/marathon/live-settings.ts'
+import { fetchAppsGroupsAndSettings, type MarathonAppsGroupsAndSettings } from '../../clients/marathon/live-settings.ts'
 import type { GroupSettings } from '../../clients/marathon/rules/settings.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getContextForStore } from '../../cluster/context/stores.ts'

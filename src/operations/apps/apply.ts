@@ -1,7 +1,11 @@
 // Plans the deployment of app definitions from files.
 
 import { buildDeployAppsPlan, type ComparedApp, selectAppsToDeploy } from '../../../runbooks/deploy-apps.ts'
-import { type BlueGreenOptions, formatBlueGreenPlanNote, getNextVersionAppId } from '../../../runbooks/deploy-blue-green.ts'
+import {
+  type BlueGreenOptions,
+  formatBlueGreenPlanNote,
+  getNextVersionAppId,
+} from '../../../runbooks/deploy-blue-green.ts'
 import { refusedError, usageError } from '../../base/errors.ts'
 import { type AppOrPod, addOwnAndInheritedDependencies } from '../../clients/marathon/apps-in-groups.ts'
 import { isWithinGroup } from '../../clients/marathon/ids.ts'
@@ -14,7 +18,7 @@ import { findBlueGreenObstacle, findMarathonLbApps } from './deploy/blue-green-r
 import { compareApps } from './deploy/compare.ts'
 import { planGroupChanges } from './deploy/compare-groups.ts'
 import { predictMarathonRejections } from './deploy/predict-rejections.ts'
-import { getAppLabel, blueGreenReplacedVersionLabel } from './deploy/side-by-side.ts'
+import { blueGreenReplacedVersionLabel, getAppLabel } from './deploy/side-by-side.ts'
 
 export interface AppsApplyFlags {
   /** Apps in this group are deleted if no file has them. */
@@ -40,7 +44,10 @@ export async function planAppsApply(
   if (contents.apps.length === 0 && prune !== undefined)
     throw usageError(`There is no app or pod in ${paths.join(', ')}, so --prune would delete everything in ${prune}.`)
   const live = await fetchLiveMarathonState(ctx)
-  const [wanted, current] = [addOwnAndInheritedDependencies(contents.apps, [...live.groups, ...contents.groups]), live.apps]
+  const [wanted, current] = [
+    addOwnAndInheritedDependencies(contents.apps, [...live.groups, ...contents.groups]),
+    live.apps,
+  ]
   const groups = planGroupChanges(contents, live, 'overwrite')
   const settings = withEnforceRoleOfGroups(live.settings, groups.before)
   const files = new Map(wanted.map(({ id, file, sha256 }) => [id, { file, sha256 }]))

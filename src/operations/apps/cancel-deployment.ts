@@ -1,7 +1,7 @@
 // Plans `apps cancel`, and implements its only step.
 import { buildCancelDeploymentPlan } from '../../../runbooks/cancel-deployment.ts'
 import { OperationError, refusedError } from '../../base/errors.ts'
-import { rollBackDeployment, cancelDeploymentWithoutRollback } from '../../clients/marathon/apps.ts'
+import { cancelDeploymentWithoutRollback, rollBackDeployment } from '../../clients/marathon/apps.ts'
 import { fetchDeployments, type MarathonDeployment } from '../../clients/marathon/marathon.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'

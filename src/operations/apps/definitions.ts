@@ -1,10 +1,10 @@
 // Finds apps, pods and groups in definition files, lists and Marathon API responses.
 import { isObject } from '../../base/same-json.ts'
 import { getDeclaredDependencies } from '../../clients/marathon/apps-in-groups.ts'
+import type { DefinitionValueWithPath } from '../../clients/marathon/definition-node.ts'
 import { toAbsoluteAppId } from '../../clients/marathon/ids.ts'
-import type { DefinitionValueWithPath } from '../../clients/marathon/located-value.ts'
-import type { AppOrPodKind } from '../../clients/marathon/rules/interpret.ts'
 import type { GroupSettings } from '../../clients/marathon/rules/settings.ts'
+import type { AppOrPodKind } from '../../clients/marathon/rules/validate-and-normalize.ts'
 
 export interface AppPodOrGroupDefinition<K = AppOrPodKind> {
   readonly kind: K
@@ -61,7 +61,11 @@ function detectKind(top: DefinitionValueWithPath): Found['kind'] | undefined {
 }
 
 /** Returns the definition with an absolute id and dependencies, so that it is valid outside its group. */
-export function toDefinitionWithAbsoluteIds({ id, top, group }: AppPodOrGroupDefinition): Readonly<Record<string, unknown>> {
+export function toDefinitionWithAbsoluteIds({
+  id,
+  top,
+  group,
+}: AppPodOrGroupDefinition): Readonly<Record<string, unknown>> {
   const dependencies = top
     .at('dependencies')
     .items.map(({ text, value }) => (text === undefined ? value : toAbsoluteAppId(text, group)))

@@ -5,7 +5,11 @@ import { errorMessage, usageError } from '../../base/errors.ts'
 import { resolvesOutsideFolder } from '../../base/files/resolves-outside.ts'
 import { readSmallFile } from '../../base/files/small-file.ts'
 import { parseJsonWithLocations } from '../../formats/located-json.ts'
-import { type DocumentWithSourcePositions, type ParseProblem, parseYamlDocumentsWithLocations } from '../../formats/located-text.ts'
+import {
+  type DocumentWithSourcePositions,
+  type ParseProblem,
+  parseYamlDocumentsWithLocations,
+} from '../../formats/located-text.ts'
 
 /** The size limit for one app definition file, enough for all apps of a large cluster. */
 export const maxDefinitionFileBytes = 64 * 1024 * 1024

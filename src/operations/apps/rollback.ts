@@ -14,7 +14,7 @@ import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { fetchLiveApps } from './app-sources.ts'
 import { findMarathonLbApps } from './deploy/blue-green-requirements.ts'
-import { getAppLabel, blueGreenReplacedVersionLabel } from './deploy/side-by-side.ts'
+import { blueGreenReplacedVersionLabel, getAppLabel } from './deploy/side-by-side.ts'
 
 /**
  * Returns the plan for `apps rollback`, without changing anything.

@@ -9,7 +9,7 @@ import { type ClusterContext, listMasterNames } from '../../cluster/context/clus
 import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
 import type { DiskPruneLimits } from '../../plan/actions.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { resolveNodeSelection, type NodeSelection } from '../nodes/choose-nodes.ts'
+import { type NodeSelection, resolveNodeSelection } from '../nodes/choose-nodes.ts'
 import { measureDisksScript, type NodeDisksAndDeletableItems, parseNodeDisks } from './node-disks.ts'
 
 /** A node's disks, or in `error` the reason why they couldn't be measured. */
@@ -29,8 +29,12 @@ export function getDiskPruneLimits({ file }: Pick<ClusterContext, 'file'>): Disk
 }
 
 /** Returns the limits as the first arguments of the disk scripts. */
-export const pruneLimitsToScriptArgs = ({ packages, containers, journal, snapshots }: DiskPruneLimits): readonly string[] =>
-  [packages, containers, journal, snapshots].map(String)
+export const pruneLimitsToScriptArgs = ({
+  packages,
+  containers,
+  journal,
+  snapshots,
+}: DiskPruneLimits): readonly string[] => [packages, containers, journal, snapshots].map(String)
 
 export interface DiskMeasurements {
   readonly nodes: readonly MeasuredNode[]
@@ -62,7 +66,11 @@ async function measureNodes(ctx: ClusterContext, nodes: readonly NodeName[]): Pr
   return surveyed
 }
 
-const measureNode = async (ctx: ClusterContext, node: NodeName, args: readonly string[]): Promise<NodeDisksAndDeletableItems> =>
+const measureNode = async (
+  ctx: ClusterContext,
+  node: NodeName,
+  args: readonly string[],
+): Promise<NodeDisksAndDeletableItems> =>
   parseNodeDisks(
     await runAsRootOnNode(ctx, node, measureDisksScript, { purpose: 'measuring its disks', args, timeoutMs }),
   )

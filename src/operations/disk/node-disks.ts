@@ -138,7 +138,11 @@ const labelsByKind: Readonly<Record<DeletableDiskItemKind, readonly string[]>> =
   zookeeper: ['ZooKeeper'],
 }
 
-export const isDeletableKindOnMount = ({ disks }: NodeDisksAndDeletableItems, kind: DeletableDiskItemKind, mount: string): boolean =>
+export const isDeletableKindOnMount = (
+  { disks }: NodeDisksAndDeletableItems,
+  kind: DeletableDiskItemKind,
+  mount: string,
+): boolean =>
   disks.some(disk => disk.mount === mount && disk.uses.some(({ what }) => labelsByKind[kind].includes(what)))
 
 /** Returns the size to sort by. A folder that couldn't be measured in time is probably the biggest. */

@@ -2,7 +2,7 @@
 
 import { DcosctlError } from '../../base/errors.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
-import { type FreeSpaceReading, estimateSecondsUntilFull } from './growth.ts'
+import { estimateSecondsUntilFull, type FreeSpaceReading } from './growth.ts'
 import type { DiskMeasurements } from './measure-disks.ts'
 
 export type DiskReport = ReturnType<typeof buildDiskReport>

@@ -8,7 +8,7 @@ import type { ActionOf } from '../../plan/actions.ts'
 import type { SubtreeRestoreModeAndCutoff } from '../restore/subtree/compare.ts'
 import type { DesiredSubtree } from '../restore/subtree/desired-subtree.ts'
 import { pathToByteString } from '../restore/subtree/read-subtree.ts'
-import { compareSubtree, reconcileSubtree } from '../restore/subtree/restore.ts'
+import { compareSubtree, reconcileSubtree } from '../restore/subtree/reconcile-subtree.ts'
 import { readLockFenceZnode } from '../restore/subtree/restore-subtree.ts'
 import { assertFrameworkNotInUse } from './in-use.ts'
 
@@ -39,7 +39,13 @@ export const deleteServiceZnodesHandler: ActionHandler<'delete-service-znodes'> 
     const remove = async (pipe: BatchClient) => {
       const { why } = await countRemaining(pipe, action)
       if (why !== undefined) throw new OperationError(`${why}. None was deleted`)
-      const options = { fence: await readLockFenceZnode(pipe, token), hasCredentials, hasContainers: false, signal, log }
+      const options = {
+        fence: await readLockFenceZnode(pipe, token),
+        hasCredentials,
+        hasContainers: false,
+        signal,
+        log,
+      }
       const { removed } = await reconcileSubtree(pipe, emptySubtree(action), mirrorRule(action), options)
       const left = await countRemaining(pipe, action)
       if (left.znodes > 0) throw new OperationError(`${left.znodes} znodes are still in ${action.path}`)

@@ -2,7 +2,7 @@
 import { errorMessage, findErrorSuggestion, refusedError, usageError } from '../../base/errors.ts'
 import { mapParallel } from '../../base/parallel.ts'
 import { formatShortList } from '../../base/text/format-list.ts'
-import { formatBulletPoints, defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'
+import { defaultWrapColumns, formatBulletPoints, wrapText } from '../../base/text/wrap.ts'
 import { formatTable } from '../../cli/table.ts'
 import { fetchAppStatuses } from '../../clients/marathon/marathon.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
@@ -36,7 +36,9 @@ interface UnknownUpgrades {
 
 export interface PackageList {
   readonly dcos: string | null
-  readonly packages: readonly (InstalledPackage & PackageUpgradeNeedForDcos & (PackageUpgradeCandidates | UnknownUpgrades))[]
+  readonly packages: readonly (InstalledPackage &
+    PackageUpgradeNeedForDcos &
+    (PackageUpgradeCandidates | UnknownUpgrades))[]
 }
 
 export const maxConcurrentCosmosRequests = 4

@@ -36,7 +36,9 @@ export function formatFrameworkList(
     rows.length > 0
       ? formatTable(['framework', 'state', 'tasks', 'reserved', 'in ZooKeeper'], rows, [20, 10, 5, 19], colours)
       : 'There are no frameworks.'
-  return [lines, ...(below.length > 0 ? [''] : []), ...below.flatMap(note => wrapText(note, defaultWrapColumns))].join('\n')
+  return [lines, ...(below.length > 0 ? [''] : []), ...below.flatMap(note => wrapText(note, defaultWrapColumns))].join(
+    '\n',
+  )
 }
 
 export const hasReservationsOrZnodes = ({ reservations, znodes }: FrameworkSummary): boolean =>

@@ -93,7 +93,11 @@ export type PackageUpgradeNeedForDcos =
  * Returns whether a DC/OS version needs a newer package. Cosmos can't tell: packages name only their oldest supported
  * DC/OS.
  */
-export function getPackageUpgradeNeedForDcos(name: string, version: string, dcos: string | null): PackageUpgradeNeedForDcos {
+export function getPackageUpgradeNeedForDcos(
+  name: string,
+  version: string,
+  dcos: string | null,
+): PackageUpgradeNeedForDcos {
   const [atLeast, number] = [oldestTested.get(name), /^v?(\d.*)/.exec(version)?.[1]]
   if (!atLeast || !number || !dcos || !isOlderVersion(dcos, '2.3')) return { needsUpgrade: 'unknown' }
   if (!isOlderVersion(number, atLeast)) return { needsUpgrade: 'no' }

@@ -117,7 +117,10 @@ async function buildCleanupTarget(
 
 type Backup = NonNullable<FrameworkToCleanUp['znodes']>['backup']
 
-export async function planBackupBeforeFrameworkChange(ctx: ClusterContext, facts: ClusterFactsWithoutAgents): Promise<Backup> {
+export async function planBackupBeforeFrameworkChange(
+  ctx: ClusterContext,
+  facts: ClusterFactsWithoutAgents,
+): Promise<Backup> {
   assertValidRecipients(ctx.file)
   const store = await ctx.store()
   return {
@@ -135,7 +138,8 @@ function buildNotes(
 ): readonly string[] {
   const volumes = reservations.flatMap(each => each.volumes)
   return omitFalse(
-    volumes.length > 0 && `The data on ${formatVolumeCountAndSize(volumes)} is deleted for good. No backup contains it.`,
+    volumes.length > 0 &&
+      `The data on ${formatVolumeCountAndSize(volumes)} is deleted for good. No backup contains it.`,
     ...(znodes
       ? [
           `The backup that is taken first contains its znodes (${formatServiceZnodeSummary(znodes)}).`,

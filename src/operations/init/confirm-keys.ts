@@ -2,7 +2,7 @@
 import { DcosctlError } from '../../base/errors.ts'
 import { promptUser } from '../../cli/prompt-user.ts'
 import type { OfferedHostKey } from '../../clients/ssh/errors.ts'
-import { getSshKeyType, formatKnownHostsName } from '../../clients/ssh/known-hosts.ts'
+import { formatKnownHostsName, getSshKeyType } from '../../clients/ssh/known-hosts.ts'
 import { sshKeyFingerprint } from '../../formats/ssh-key.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 

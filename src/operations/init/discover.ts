@@ -20,11 +20,11 @@ import {
   parseNodeStatus,
 } from '../../cluster/dcos/node.ts'
 import { detectStrictModeScript, strictModeUnsupportedMessage } from '../../cluster/dcos/strict-mode.ts'
-import { listZookeeperProcesses, type InspectionUser } from '../../cluster/ensemble/installation.ts'
+import { type InspectionUser, listZookeeperProcesses } from '../../cluster/ensemble/installation.ts'
 import { assignNodeNames, isIpv4Address } from '../../plan/facts/node-name.ts'
 import { compareNamesNaturally } from '../../plan/facts/ranks.ts'
 import { type DiscoveredEnsemble, discoverEnsemble } from './ensemble.ts'
-import { DiscoverySshHostPool, type DiscoveredSshSettings, throwFirstLoginFailure } from './logins.ts'
+import { type DiscoveredSshSettings, DiscoverySshHostPool, throwFirstLoginFailure } from './logins.ts'
 
 export interface DiscoveryOptions extends DiscoveredSshSettings {
   /** The host to ask first. */

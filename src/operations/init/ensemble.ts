@@ -5,8 +5,8 @@ import { DcosctlError } from '../../base/errors.ts'
 import type { Host } from '../../clients/ssh/host.ts'
 import { type EnsembleMember, ensembleMemberSchema } from '../../cluster/config/schema.ts'
 import {
-  listZookeeperProcesses,
   type InspectionUser,
+  listZookeeperProcesses,
   readSetupOfProcess,
   UnreadableZookeeperSettingsError,
   type ZookeeperSetup,
@@ -14,7 +14,7 @@ import {
 import type { ZookeeperProcess } from '../../cluster/ensemble/processes.ts'
 import { isLoopbackHost, isWildcardAddress, type ZooCfgServer } from '../../formats/zookeeper/zoo-cfg.ts'
 import { assignNodeNames } from '../../plan/facts/node-name.ts'
-import { type DiscoverySshHostPool, type DiscoveredSshSettings, throwFirstLoginFailure } from './logins.ts'
+import { type DiscoveredSshSettings, type DiscoverySshHostPool, throwFirstLoginFailure } from './logins.ts'
 
 export interface DiscoveredEnsemble {
   readonly members: readonly EnsembleMember[]

@@ -11,8 +11,8 @@ import { openStore } from '../../cluster/context/open-store.ts'
 import { isBackupId, manifestFileName } from '../../store/manifest.ts'
 import { parseSigner } from '../../store/signed.ts'
 import type { Store } from '../../store/store.ts'
+import { nothingWrittenError, readBackedUpClusterFileAndHosts } from './backed-up-cluster-file.ts'
 import { toClusterFileSshSection, writeNewPrivateFile } from './cluster-file.ts'
-import { nothingWrittenError, readBackedUpClusterFileAndHosts } from './control-files.ts'
 import type { DiscoveredEnsemble } from './ensemble.ts'
 
 export interface InitFromStoreOptions {
@@ -40,7 +40,10 @@ export interface RecoveredClusterFileAndHosts {
  * Writes the recovered cluster file to `path`, and the known hosts next to it.
  * @throws DcosctlError, StoreError; then nothing was written
  */
-export async function recoverClusterFileFromStore(lost: InitFromStoreOptions, path: string): Promise<RecoveredClusterFileAndHosts> {
+export async function recoverClusterFileFromStore(
+  lost: InitFromStoreOptions,
+  path: string,
+): Promise<RecoveredClusterFileAndHosts> {
   const { text, hosts, knownHosts, backup, file, notes } = await loadControlFiles(lost, path)
   await writeNewPrivateFile(knownHosts, hosts)
   await writeNewPrivateFile(path, text).catch(async (error: unknown) => {

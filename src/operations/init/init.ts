@@ -10,10 +10,19 @@ import { sshKeyFingerprint } from '../../formats/ssh-key.ts'
 import { nodeNamePattern } from '../../plan/facts/node-name.ts'
 import { type BackupSetupJson, backupSetupHint, reportBackupSetup } from './backup-report.ts'
 import { applyBackupSetup, type BackupSetupFlags, hasBackupSetupFlags, planBackupSetup } from './backup-setup.ts'
-import { assertNoClusterFile, formatDcosClusterFile, formatEnsembleClusterFile, writeClusterFile } from './cluster-file.ts'
+import {
+  assertNoClusterFile,
+  formatDcosClusterFile,
+  formatEnsembleClusterFile,
+  writeClusterFile,
+} from './cluster-file.ts'
 import { type DiscoveredCluster, discoverClusterFromHost } from './discover.ts'
 import type { DiscoveredEnsemble } from './ensemble.ts'
-import { type InitFromStoreOptions, recoverClusterFileFromStore, writeClusterFileForReplacementEnsemble } from './from-store.ts'
+import {
+  type InitFromStoreOptions,
+  recoverClusterFileFromStore,
+  writeClusterFileForReplacementEnsemble,
+} from './from-store.ts'
 
 type MasterFlag = 'master' | 'zookeeper' | 'user' | 'jump' | 'known-hosts'
 type StoreFlag = 'from' | 'signer' | 'endpoint' | 'region' | 'age-identity'

@@ -3,7 +3,7 @@ import { appendFile } from 'node:fs/promises'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { HostKeyUnknownError, NodeUnreachableError } from '../../clients/ssh/errors.ts'
 import type { Host, HostPool } from '../../clients/ssh/host.ts'
-import { createHostPool, defaultLoginTimeoutAndKeepalive } from '../../clients/ssh/hosts.ts'
+import { createHostPool, defaultLoginTimeoutAndKeepalive } from '../../clients/ssh/host-pool.ts'
 import { formatKnownHostsLine } from '../../clients/ssh/known-hosts.ts'
 import { loadSshHostSettings, type NodeSshAddress, type SshSettings } from '../../clients/ssh/route.ts'
 import { confirmHostKeys } from './confirm-keys.ts'
@@ -114,7 +114,12 @@ export class DiscoverySshHostPool implements HostPool {
    * @throws DcosctlError REFUSED
    */
   async #login(nodes: readonly NodeSshAddress[]): Promise<Failures> {
-    const hosts = createHostPool({ nodes, ssh: this.#settings, pulse: defaultLoginTimeoutAndKeepalive, afterLogin: async () => {} })
+    const hosts = createHostPool({
+      nodes,
+      ssh: this.#settings,
+      pulse: defaultLoginTimeoutAndKeepalive,
+      afterLogin: async () => {},
+    })
     this.#opened.push(hosts)
     const failures = new Map<string, unknown>()
     await mapParallel(nodes, maxParallelNodes, async ({ name }) => {

@@ -3,7 +3,11 @@
 import { refusedError } from '../../base/errors.ts'
 import { minDrainMesosVersion } from '../../clients/mesos/drain.ts'
 import { fetchMesosVersion, isOlderMesosVersion } from '../../clients/mesos/master.ts'
-import { type ClusterContext, createNodeServiceHttpClient, listMasterNames } from '../../cluster/context/cluster-context.ts'
+import {
+  type ClusterContext,
+  createNodeServiceHttpClient,
+  listMasterNames,
+} from '../../cluster/context/cluster-context.ts'
 import { buildRestartUnitHint } from '../../cluster/dcos/units.ts'
 import { discoverAgents, findLeadingMaster } from '../../cluster/discovery/mesos-leader.ts'
 import { resolveNodeSelection } from './choose-nodes.ts'

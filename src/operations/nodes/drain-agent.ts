@@ -8,7 +8,7 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
 import type { EngineActionHandler } from '../../engine/ports.ts'
 import type { ActionOf } from '../../plan/actions.ts'
-import type { AgentStatus } from '../../plan/facts/agent-standing.ts'
+import type { AgentStatus } from '../../plan/facts/agent-status.ts'
 
 type Change = ActionOf<'drain-agent' | 'deactivate-agent' | 'activate-agent'>
 

@@ -2,7 +2,7 @@
 
 import { errorMessage } from '../../base/errors.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { tryFetchMarathonLeaderAddress, listServicesLedByMaster } from '../../cluster/discovery/leaders.ts'
+import { listServicesLedByMaster, tryFetchMarathonLeaderAddress } from '../../cluster/discovery/leaders.ts'
 import { getMasterHealth } from '../../cluster/discovery/master-health.ts'
 import { fetchNodeStatus } from '../../cluster/discovery/node.ts'
 import { isConnectionFailure } from '../../cluster/discovery/outage.ts'

@@ -2,7 +2,7 @@
 
 import type { AgentUtilization } from '../../clients/mesos/agents.ts'
 import type { NodeRole } from '../../plan/actions.ts'
-import type { AgentStatus } from '../../plan/facts/agent-standing.ts'
+import type { AgentStatus } from '../../plan/facts/agent-status.ts'
 import type { ServiceWithLeader } from '../../plan/facts/facts.ts'
 import type { NodeName } from '../../plan/types.ts'
 

@@ -5,7 +5,7 @@ import { isAwaitingReregistration } from '../../clients/mesos/agents.ts'
 import { markMesosAgentGone } from '../../clients/mesos/mark-gone.ts'
 import { fetchRegistry } from '../../clients/mesos/registry.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
-import { assessWhetherLostAgentCanReturn } from '../../cluster/discovery/agent-fate.ts'
+import { assessWhetherLostAgentCanReturn } from '../../cluster/discovery/lost-agent.ts'
 import { fetchAgents, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
 
 export const markAgentGoneHandler: ActionHandler<'mark-agent-gone'> = {

@@ -10,7 +10,7 @@ import { fetchMesosVersion, isOlderMesosVersion } from '../../clients/mesos/mast
 import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
-import { assessWhetherLostAgentCanReturn, type LostAgentVerdict } from '../../cluster/discovery/agent-fate.ts'
+import { assessWhetherLostAgentCanReturn, type LostAgentVerdict } from '../../cluster/discovery/lost-agent.ts'
 import { fetchAgents, getAgentName, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
 import {
   describeUnreachableAgent,

@@ -7,7 +7,7 @@ import { describeLockHolder, findLockHolder } from '../../cluster/lock/lock-hold
 import { readLockFromFirstServingMember } from '../../cluster/lock/session.ts'
 import type { NodeService } from '../../plan/actions.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
-import { resolveNodeSelection, type NodeSelection } from './choose-nodes.ts'
+import { type NodeSelection, resolveNodeSelection } from './choose-nodes.ts'
 
 /**
  * Returns the plan that restarts one hung service on one node.

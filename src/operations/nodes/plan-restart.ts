@@ -1,5 +1,5 @@
 // Plans `node restart`: selects and orders the nodes, and refuses unsafe restarts.
-import { buildRollingDcosRestartPlan } from '../../../runbooks/restart.ts'
+import { buildRollingDcosRestartPlan } from '../../../runbooks/restart-nodes.ts'
 import { refusedError, usageError } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
@@ -15,7 +15,7 @@ import { findRefusedAgents } from '../../cluster/discovery/refused-agents.ts'
 import type { NodeService } from '../../plan/actions.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { AcceptedRisk, NodeName } from '../../plan/types.ts'
-import { resolveNodeSelection, type NodeSelection } from './choose-nodes.ts'
+import { type NodeSelection, resolveNodeSelection } from './choose-nodes.ts'
 import { planRestartServiceOnNode } from './plan-restart-service.ts'
 
 export interface NodeRestartFlags extends NodeSelection {

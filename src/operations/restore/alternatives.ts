@@ -4,9 +4,9 @@ import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import {
   addStoreFlagToHints,
+  getContextForStore,
   getStoreName,
   listStoreNames,
-  getContextForStore,
   withStoreTimeLimit,
 } from '../../cluster/context/stores.ts'
 import { fetchDcosVersionsOfMasters } from '../../cluster/discovery/dcos-versions.ts'

@@ -62,7 +62,10 @@ export function parseAtFlag(word: string): NonNullable<RestoreOptions['at']> {
 export type RestorePlanner = (ctx: ClusterContext, backup: Manifest, options: RestoreOptions) => Promise<DcosPlan>
 
 /** Refuses options that do not apply to this kind of restore. @throws DcosctlError USAGE */
-export function rejectInapplicableRestoreOptions(options: RestoreOptions, unfit: readonly ('at' | 'into' | 'node')[]): void {
+export function rejectInapplicableRestoreOptions(
+  options: RestoreOptions,
+  unfit: readonly ('at' | 'into' | 'node')[],
+): void {
   const given = unfit.filter(option => options[option] !== undefined).map(option => `--${option}`)
   if (given.length === 0) return
   throw usageError(

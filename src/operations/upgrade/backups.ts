@@ -1,7 +1,12 @@
 // The steps that an upgrade adds to its first backup: a second one, and copies of both.
 import { randomBytes } from 'node:crypto'
-import { type BackupCopyResult, copyNewBackup, describeFailedCopies, toFailedCopyResult } from '../../backup/copy/copy.ts'
-import { withRecordingOfWrittenBackup } from '../../backup/copy/lost.ts'
+import {
+  type BackupCopyResult,
+  copyNewBackup,
+  describeFailedCopies,
+  toFailedCopyResult,
+} from '../../backup/copy/copy.ts'
+import { withRecordingOfWrittenBackup } from '../../backup/copy/lost-backups.ts'
 import { recordPendingCopyToMainStore } from '../../backup/copy/written-backups.ts'
 import { planBackupByMethod } from '../../backup/create/backup-method.ts'
 import { takeBackupHandler } from '../../backup/create/take-backup.ts'
@@ -12,7 +17,7 @@ import type { ActionHandler } from '../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { openStoreNamedInPlan } from '../../cluster/context/planned-store.ts'
 import { probeStore, trackStoreErrors } from '../../cluster/context/store-failures.ts'
-import { getStoreName, listCopyStoreNames, getContextForStore } from '../../cluster/context/stores.ts'
+import { getContextForStore, getStoreName, listCopyStoreNames } from '../../cluster/context/stores.ts'
 import { getSkewCorrectedBackupTime } from '../../cluster/discovery/backup-time.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { StepInDoubtError } from '../../engine/errors.ts'
@@ -22,10 +27,10 @@ import type { ActionOf } from '../../plan/actions.ts'
 import type { ActionData, PartId } from '../../plan/types.ts'
 import { runNameSchema } from '../../plan/values.ts'
 import { deleteIncompleteBackup, getBackupFolder } from '../../store/backup-folder.ts'
-import { readManifest } from '../../store/backups.ts'
 import { describeBackupGaps } from '../../store/gaps.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { getReasonBackupIsNotGood } from '../../store/newest-good.ts'
+import { readManifest } from '../../store/read-manifest.ts'
 import { type Store, StoreError } from '../../store/store.ts'
 
 export const backUpAfterMastersUpgradedHandler: ActionHandler<'take-second-backup'> = {
@@ -152,7 +157,10 @@ async function planFreshBackup(ctx: ClusterContext, { store, encryption }: Actio
  * @throws OperationError unless this specific backup is good and complete
  */
 async function checkBackup(ctx: ClusterContext, store: Store, name: string): Promise<string> {
-  const catalog = await getBackupCatalog({ ...ctx, store: async () => store }, { now: await getSkewCorrectedBackupTime(ctx) })
+  const catalog = await getBackupCatalog(
+    { ...ctx, store: async () => store },
+    { now: await getSkewCorrectedBackupTime(ctx) },
+  )
   const entry = await catalog.get(name)
   if (!entry || entry.is === 'foreign') throw new OperationError(`${name} is not in the store`)
   const problem = getReasonBackupIsNotGood(entry)

@@ -29,7 +29,7 @@ import type { AcceptedRisk } from '../../plan/types.ts'
 import { webUrlSchema } from '../../plan/values.ts'
 import { sha256Hex } from '../../store/bytes.ts'
 import { findBundleToServe } from './bundle/plan-finish.ts'
-import { checkUpgradePath, createRiskAcceptanceChecker, type AcceptRiskFlagValues } from './risks.ts'
+import { type AcceptRiskFlagValues, checkUpgradePath, createRiskAcceptanceChecker } from './risks.ts'
 
 export interface UpgradeFlags extends AcceptRiskFlagValues {
   readonly to?: string | undefined
@@ -97,7 +97,14 @@ export async function planUpgradeRehearsal(ctx: ClusterContext, flags: UpgradeFl
     return { what, by: '', reason: '' }
   })
   const names = agents.map(({ name }) => name).toSorted(compareNamesNaturally)
-  return buildUpgradeRehearsalPlan({ cluster: ctx.file.cluster, masters, agents: names, script, store: store.where, notes })
+  return buildUpgradeRehearsalPlan({
+    cluster: ctx.file.cluster,
+    masters,
+    agents: names,
+    script,
+    store: store.where,
+    notes,
+  })
 }
 
 function getScriptUrl({ file }: ClusterContext, flags: UpgradeFlags): string {

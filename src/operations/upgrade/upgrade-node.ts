@@ -63,7 +63,9 @@ export const upgradeNodeHandler: ActionHandler<'upgrade-node'> = {
     if (ended.state === 'ended' && ended.exit === 0 && isThere) return runs
     if (wasCutOff && isThere) return `${runs}; its script was interrupted: ${ended.why}`
     const lacks = answer.version === script.to && !isThere ? ' without the new configuration' : ''
-    throw new OperationError(`${describeScriptFailure(says, ended)}, and ${runs}${lacks}.${formatLastScriptOutput(ended)}`)
+    throw new OperationError(
+      `${describeScriptFailure(says, ended)}, and ${runs}${lacks}.${formatLastScriptOutput(ended)}`,
+    )
   },
 }
 

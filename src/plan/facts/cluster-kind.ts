@@ -15,7 +15,8 @@ export interface HasClusterKind {
 
 export type RecordByClusterKind<T> = { readonly [K in ClusterKindName]: T }
 
-export const selectByClusterKind = <T>({ kind = 'dcos' }: HasClusterKind, table: RecordByClusterKind<T>): T => table[kind]
+export const selectByClusterKind = <T>({ kind = 'dcos' }: HasClusterKind, table: RecordByClusterKind<T>): T =>
+  table[kind]
 
 interface ClusterKindFacts {
   readonly singular: string
@@ -40,7 +41,8 @@ const clusterKinds: RecordByClusterKind<ClusterKindFacts> = {
   },
 }
 
-export const getClusterKindLabelsAndFeatures = (cluster: HasClusterKind): ClusterKindFacts => selectByClusterKind(cluster, clusterKinds)
+export const getClusterKindLabelsAndFeatures = (cluster: HasClusterKind): ClusterKindFacts =>
+  selectByClusterKind(cluster, clusterKinds)
 
 /** Returns the kinds that have the feature, or all if none is needed. */
 export const listClusterKindsWithFeature = (feature: ClusterFeature | undefined): readonly ClusterKindFacts[] =>
@@ -48,9 +50,16 @@ export const listClusterKindsWithFeature = (feature: ClusterFeature | undefined)
 
 export type WithRequiredClusterFeature<T> = T & { readonly needs?: ClusterFeature | undefined }
 
-export const markAllAsRequiringFeature = <T>(needs: ClusterFeature, items: readonly T[]): readonly WithRequiredClusterFeature<T>[] =>
-  items.map(item => ({ ...item, needs }))
+export const markAllAsRequiringFeature = <T>(
+  needs: ClusterFeature,
+  items: readonly T[],
+): readonly WithRequiredClusterFeature<T>[] => items.map(item => ({ ...item, needs }))
 
 /** Skips the items that need a feature that the cluster lacks. Removes `needs`, which belongs in no plan or JSON. */
-export const keepItemsSupportedByCluster = <T>(cluster: HasClusterKind, items: readonly WithRequiredClusterFeature<T>[]): readonly T[] =>
-  items.flatMap(({ needs, ...item }) => (listClusterKindsWithFeature(needs).includes(getClusterKindLabelsAndFeatures(cluster)) ? [item as T] : []))
+export const keepItemsSupportedByCluster = <T>(
+  cluster: HasClusterKind,
+  items: readonly WithRequiredClusterFeature<T>[],
+): readonly T[] =>
+  items.flatMap(({ needs, ...item }) =>
+    listClusterKindsWithFeature(needs).includes(getClusterKindLabelsAndFeatures(cluster)) ? [item as T] : [],
+  )

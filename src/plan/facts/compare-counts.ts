@@ -4,7 +4,12 @@
 
 import { formatCount, formatFullList } from '../../base/text/format-list.ts'
 import type { NodeName } from '../types.ts'
-import { isMajorityGroup, type MemberComparison, type MembersWithSameData, sortMemberGroups } from './member-comparison.ts'
+import {
+  isMajorityGroup,
+  type MemberComparison,
+  type MembersWithSameData,
+  sortMemberGroups,
+} from './member-comparison.ts'
 
 export interface ZnodeCountSample {
   readonly name: NodeName

@@ -3,7 +3,7 @@
 import type { BackupSourceService } from '../backup-objects.ts'
 import type { AppTaskCountBaseline } from '../checks.ts'
 import type { NodeName } from '../types.ts'
-import type { AgentStatus } from './agent-standing.ts'
+import type { AgentStatus } from './agent-status.ts'
 import type { ScheduledReboot } from './scheduled-reboot.ts'
 import type { UnavailableMaster } from './unavailable-master.ts'
 

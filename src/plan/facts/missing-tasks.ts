@@ -14,7 +14,10 @@ export const listAppsMissingTasks = (apps: readonly AppTaskCountBaseline[]): rea
   apps.map(app => ({ id: app.id, tasks: countMissingTasks(app) })).filter(({ tasks }) => tasks > 0)
 
 /** Returns a line like `/web lacks 2 of 3` for each app that lacks more tasks than before, worst first. */
-export function describeDegradedApps(apps: readonly AppTaskCountBaseline[], before: readonly Missing[]): readonly string[] {
+export function describeDegradedApps(
+  apps: readonly AppTaskCountBaseline[],
+  before: readonly Missing[],
+): readonly string[] {
   const known = new Map(before.map(({ id, tasks }) => [id, tasks]))
   return apps
     .filter(app => countMissingTasks(app) > (known.get(app.id) ?? 0))

@@ -1,11 +1,11 @@
 // JSON for programs that no command returns: it is printed line by line, sent, or written to a file.
 
 import type { DiffJsonLine } from '../../../src/backup/diff/diff-backups.ts'
-import type { loggedChangeToJson } from '../../../src/backup/inspect/changes-lines.ts'
+import type { loggedChangeToJson } from '../../../src/backup/inspect/transaction-lines.ts'
 import type { toErrorJson } from '../../../src/cli/failure.ts'
 import type { TimestampedRunEvent } from '../../../src/engine/events.ts'
 import type { EnsembleStatus } from '../../../src/health/ensemble-status.ts'
-import type { LastBackupRecord } from '../../../src/runs/backup/record.ts'
+import type { LastBackupRecord } from '../../../src/runs/backup-command/record.ts'
 import type { buildTestMessage, buildWebhookMessage } from '../../../src/runs/notify/message.ts'
 
 export interface OtherOutputs {

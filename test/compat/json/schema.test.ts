@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest'
 import { exitCodes, getLegacyErrorCode } from '../../../src/base/errors.ts'
 import { isException } from '../exceptions.ts'
-import { findAnswerFolders, type Recorded, recordedOf, releasedSites, root } from '../museum.ts'
+import { findAnswerFolders, type Recorded, recordedOf, releasedSites, root } from '../releases.ts'
 import { missingIn, readSchema, unknownTo } from './schema.ts'
 import { schemaOfCode } from './schema-of-code.ts'
 

@@ -14,7 +14,7 @@ export const loginFlags = [
 
 export interface Recorder {
   readonly host: ControlHost
-  /** Returns a path in what goes into the museum. */
+  /** Returns a path in what goes into `releases/`. */
   kept(...path: readonly string[]): string
   /** Runs a command, and logs its output and exit code. */
   type(...args: readonly string[]): Promise<void>

@@ -1,5 +1,5 @@
-// What is typed during a turmoil: all that only reads, and every backup that stops nothing. With the longest time that each may take.
-import type { Dice } from './dice.ts'
+// What is typed during a chaos run: all that only reads, and every backup that stops nothing. With the longest time that each may take.
+import type { Rng } from './rng.ts'
 
 /** A backup that is there, and files of it. */
 export interface Had {
@@ -41,7 +41,7 @@ export const linesFor = ({ first, zookeeper, replicatedLog }: Had): readonly str
 ]
 
 /** One of them, every other time with `--json`. */
-export function anyOf(lines: readonly string[], dice: Dice): readonly string[] {
-  const args = dice.oneOf(lines).split(' ')
-  return dice.below(2) === 0 ? args : [...args, '--json']
+export function anyOf(lines: readonly string[], rng: Rng): readonly string[] {
+  const args = rng.oneOf(lines).split(' ')
+  return rng.below(2) === 0 ? args : [...args, '--json']
 }

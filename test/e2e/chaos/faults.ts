@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { errorMessage } from '../../../src/base/errors.ts'
 import type { Lab } from '../../lab/lab.ts'
 import { mastersOf } from '../lab-cluster.ts'
-import type { Dice } from './dice.ts'
+import type { Rng } from './rng.ts'
 
 const faults = ['freeze', 'reboot', 'power-cut', 'cut', 'operator-cut', 'zookeeper-frozen', 'refuse-ssh'] as const
 
@@ -14,15 +14,15 @@ const lasts = [2, 6, 15, 25]
 const wholeFor = [1, 4, 10]
 
 /** Until the signal; then every master is whole again. */
-export async function breakMasters(lab: Lab, dice: Dice, log: Say, signal: AbortSignal): Promise<void> {
+export async function breakMasters(lab: Lab, rng: Rng, log: Say, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
-    const first = dice.oneOf(mastersOf(lab))
+    const first = rng.oneOf(mastersOf(lab))
     // Of three masters two make no quorum: now and then that happens as well.
     const others = mastersOf(lab).filter(node => node !== first)
-    const hit = dice.below(4) === 0 ? [first, dice.oneOf(others)] : [first]
-    const planned = hit.map(node => ({ node, fault: dice.oneOf(faults) }))
-    const seconds = dice.oneOf(lasts)
-    const whole = dice.oneOf(wholeFor)
+    const hit = rng.below(4) === 0 ? [first, rng.oneOf(others)] : [first]
+    const planned = hit.map(node => ({ node, fault: rng.oneOf(faults) }))
+    const seconds = rng.oneOf(lasts)
+    const whole = rng.oneOf(wholeFor)
     await Promise.all(planned.map(each => switched(lab, each, 'on', log)))
     await waited(seconds, signal)
     await Promise.all(planned.map(each => switched(lab, each, 'off', log)))

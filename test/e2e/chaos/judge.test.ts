@@ -1,4 +1,4 @@
-// That a turmoil can fail: each rule, broken by an ending that a command had or could have.
+// That a chaos run can fail: each rule, broken by an ending that a command had or could have.
 import { expect, test } from 'vitest'
 import { broken, type Told } from './judge.ts'
 

@@ -1,11 +1,14 @@
 // An app or pod of the simulated Marathon, and the answers with which it refuses one.
 // The rules are dcosctl's own. test/unit/clients/marathon/simulated.test.ts compares the answers with recordings.
 import { isDeepStrictEqual } from 'node:util'
-import { DefinitionValueWithPath } from '../../../src/clients/marathon/located-value.ts'
+import { DefinitionValueWithPath } from '../../../src/clients/marathon/definition-node.ts'
 import { type DefinitionIssue, isRejectedByMarathon } from '../../../src/clients/marathon/rules/definition-issue.ts'
-import { type AppOrPodKind, validateAndNormalizeDefinition } from '../../../src/clients/marathon/rules/interpret.ts'
 import { getServicePorts } from '../../../src/clients/marathon/rules/networks.ts'
 import type { MarathonSettings } from '../../../src/clients/marathon/rules/settings.ts'
+import {
+  type AppOrPodKind,
+  validateAndNormalizeDefinition,
+} from '../../../src/clients/marathon/rules/validate-and-normalize.ts'
 import { type Answer, json } from './http.ts'
 import { type Json, type JsonObject, listAt, numberAt, objectAt, textAt } from './json.ts'
 

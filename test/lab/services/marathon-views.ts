@@ -2,8 +2,8 @@
 
 import { crc32 } from 'node:zlib'
 import { getParentGroupId, isTopLevelId } from '../../../src/clients/marathon/ids.ts'
-import { validateAndNormalizeDefinition } from '../../../src/clients/marathon/rules/interpret.ts'
 import { defaultMarathonSettings, type MarathonSettings } from '../../../src/clients/marathon/rules/settings.ts'
+import { validateAndNormalizeDefinition } from '../../../src/clients/marathon/rules/validate-and-normalize.ts'
 import { isObject, type Json, type JsonObject, listAt, textAt } from './json.ts'
 import { type App, instancesOf, Refused, refuseFor, whyItWaits } from './marathon-app.ts'
 import type { Deployment, Group } from './marathon-store.ts'

@@ -1,7 +1,7 @@
 // The calls of the simulated Marathon that change something: what they refuse, and the deployment that they begin.
 // Source: mesosphere/marathon api/v2/{Apps,Pods,Groups,Deployments}Resource.scala.
 import { isWithinGroup, toAbsoluteAppId } from '../../../src/clients/marathon/ids.ts'
-import type { AppOrPodKind } from '../../../src/clients/marathon/rules/interpret.ts'
+import type { AppOrPodKind } from '../../../src/clients/marathon/rules/validate-and-normalize.ts'
 import { type Answer, json } from './http.ts'
 import { isObject, type Json, type JsonObject, textAt } from './json.ts'
 import { type App, accepted, notValid, Refused } from './marathon-app.ts'

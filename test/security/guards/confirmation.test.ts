@@ -68,8 +68,11 @@ test('--plan starts no run and writes nothing, even with --confirm', async () =>
   expect(readdirSync(stateHome)).toEqual([])
 })
 
-test.each<RequiredLockKind>(['changing', 'changing-without-zookeeper'])('no run starts without its lock "%s"', async lock => {
-  await expect(start({ confirm: 'orchard' }, lock)).rejects.toThrow("m1 can't be reached")
+test.each<RequiredLockKind>(['changing', 'changing-without-zookeeper'])(
+  'no run starts without its lock "%s"',
+  async lock => {
+    await expect(start({ confirm: 'orchard' }, lock)).rejects.toThrow("m1 can't be reached")
 
-  expect(countJournals()).toBe(0)
-})
+    expect(countJournals()).toBe(0)
+  },
+)

@@ -12,7 +12,7 @@ import type { ClusterContext } from '../../../src/cluster/context/cluster-contex
 import { getContextForStore } from '../../../src/cluster/context/stores.ts'
 import { getBackupStatus } from '../../../src/health/backup-status.ts'
 import { backupHealthChecks } from '../../../src/health/checks/backups.ts'
-import { createHealthCheckDataSource } from '../../../src/health/cluster-observer.ts'
+import { createHealthCheckDataSource } from '../../../src/health/health-check-data.ts'
 import { checkBackupRestorable } from '../../../src/operations/restore/bad-backup.ts'
 import type { Manifest } from '../../../src/store/manifest.ts'
 import { StoreError } from '../../../src/store/store.ts'

@@ -9,11 +9,11 @@ import { sleep } from './virtual-time.ts'
 export const emptyStore: Store = { ...createDirectoryStore('/backups'), check: async () => [], async *list() {} }
 
 export function installFakeBackup(): void {
-  const look = async () => 'absent'
+  const probe = async () => 'absent'
   Object.assign(actionHandlers, {
-    'take-backup': { look, perform: () => sleep(30_000, 'taken') },
+    'take-backup': { probe, perform: () => sleep(30_000, 'taken') },
     'take-second-backup': {
-      look,
+      probe,
       async perform() {
         await sleep(30_000)
         if (Math.floor(Date.now() / 1000) % 3 === 0) throw new OperationError('the store is full')

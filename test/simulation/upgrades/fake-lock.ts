@@ -6,13 +6,13 @@ import type { LockHolderInfo } from '../../../src/cluster/lock/lock-holder.ts'
 import { findUnfinishedRun } from './journals.ts'
 import { sleep } from './virtual-time.ts'
 
-export { takeReadLockOnMasterDisks, noopLock } from '../../../src/cluster/lock/acquire.ts'
+export { noopLock, takeReadLockOnMasterDisks } from '../../../src/cluster/lock/acquire.ts'
+export { describeLockHolder, describeLockPurpose } from '../../../src/cluster/lock/lock-holder.ts'
+export { readLockFromFirstServingMember } from '../../../src/cluster/lock/session.ts'
 export {
   lockZookeeperAndDisks,
   relockZookeeperAndDisks,
-} from '../../../src/cluster/lock/both.ts'
-export { describeLockHolder, describeLockPurpose } from '../../../src/cluster/lock/lock-holder.ts'
-export { readLockFromFirstServingMember } from '../../../src/cluster/lock/session.ts'
+} from '../../../src/cluster/lock/zookeeper-and-disks.ts'
 
 export const lockService = { hasQuorum: (): boolean => true, lastToken: 0 }
 

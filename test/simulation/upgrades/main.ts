@@ -10,7 +10,7 @@ if (first === undefined) throw new Error('usage: node test/simulation/upgrades/m
 const standIns = [
   {
     importer: /\/src\/(runs\/start|runs\/resume|health\/status-parts)\.ts$/,
-    module: /\/lock\/(acquire|both|held|session)\.ts$/,
+    module: /\/lock\/(acquire|zookeeper-and-disks|lock-holder|session)\.ts$/,
     file: 'fake-lock.ts',
   },
   { importer: /\/src\/engine\/journal-file\.ts$/, module: /\/journal\.ts$/, file: 'cached-journal.ts' },

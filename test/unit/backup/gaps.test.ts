@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { decideRetention } from '../../../src/backup/prune/decide.ts'
-import { copyBackupAndReportGaps } from '../../../src/runs/backup/shortfall.ts'
+import { copyBackupAndReportGaps } from '../../../src/runs/backup-command/shortfall.ts'
 import { getComponentsThatFailedToCopy } from '../../../src/store/gaps.ts'
 import type { Manifest } from '../../../src/store/manifest.ts'
 import { fakeContext } from '../../utils/fake-world.ts'

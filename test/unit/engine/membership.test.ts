@@ -13,7 +13,10 @@ const nodes = ['a1', 'a2', 'a3']
 function setUp() {
   const cluster = new FakeCluster(nodes)
   const disk: Disk = []
-  const facts = { missing: [] as PlannedNodeMissingFromCluster[], behind: async (): Promise<readonly NodeMissedByRun[]> => [] }
+  const facts = {
+    missing: [] as PlannedNodeMissingFromCluster[],
+    behind: async (): Promise<readonly NodeMissedByRun[]> => [],
+  }
   const membership = { findMissing: async () => facts.missing, findBehind: () => facts.behind() }
   const lanes = nodes.map(node => ({
     node,

@@ -1,6 +1,7 @@
 // Plans for tests of the engine, in few words.
 import type {
   Gate,
+  GateTiming,
   Lane,
   LanePart,
   NodeName,
@@ -8,7 +9,6 @@ import type {
   RollingPart,
   Stage,
   Step,
-  GateTiming,
 } from '../../../src/plan/types.ts'
 import type { Toy, ToyCheck } from './fake-cluster.ts'
 import type { ToyPlan } from './workstation.ts'

@@ -1,7 +1,7 @@
 // A lane that was chosen long ago does not take its node down unless it is still its turn.
 import { expect, test } from 'vitest'
 import { executePlan, executeResumedRun } from '../../../src/engine/engine.ts'
-import type { NextLaneChoice, LaneOverview } from '../../../src/engine/ports.ts'
+import type { LaneOverview, NextLaneChoice } from '../../../src/engine/ports.ts'
 import { FakeCluster } from './fake-cluster.ts'
 import { carefulLane, plan, rolling, stage } from './plans.ts'
 import { Workstation } from './workstation.ts'

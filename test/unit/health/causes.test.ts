@@ -1,6 +1,6 @@
 // From what `dcosctl status` saw to what it says first, and suggests. Each row of the table has an example.
 import { expect, test } from 'vitest'
-import { parseNodeDiagnostics, type SystemdUnitDiagnostics } from '../../../src/cluster/dcos/node-evidence.ts'
+import { parseNodeDiagnostics, type SystemdUnitDiagnostics } from '../../../src/cluster/dcos/node-diagnostics.ts'
 import type { ClusterEvidence, NodeEvidenceWithClockOffset } from '../../../src/health/causes/cause.ts'
 import { allDiagnosisRuleIds, diagnoseCluster } from '../../../src/health/causes/diagnose.ts'
 import { formatCauseSentences, listSuggestedCommandsForCauses } from '../../../src/health/causes/format-causes.ts'
@@ -27,7 +27,10 @@ const masters = (changes: Record<string, Partial<MasterStatusRow>> = {}): Pick<C
     ...changes[name],
   })),
 })
-const host = (changes: Partial<NodeEvidenceWithClockOffset> = {}, unit: Partial<SystemdUnitDiagnostics> = {}): QueryResult<NodeEvidenceWithClockOffset> => {
+const host = (
+  changes: Partial<NodeEvidenceWithClockOffset> = {},
+  unit: Partial<SystemdUnitDiagnostics> = {},
+): QueryResult<NodeEvidenceWithClockOffset> => {
   const units = (['zookeeper', 'mesosMaster', 'marathon', 'agent'] as const).map(
     (service): SystemdUnitDiagnostics => ({
       service,
@@ -39,7 +42,9 @@ const host = (changes: Partial<NodeEvidenceWithClockOffset> = {}, unit: Partial<
   )
   return { value: { now: 1, ahead: [0, 1], room: 1e10, full: [], certificates: [], units, ...changes } }
 }
-const nodes = (changes: Record<string, QueryResult<NodeEvidenceWithClockOffset>> = {}): Pick<ClusterEvidence, 'nodes'> => ({
+const nodes = (
+  changes: Record<string, QueryResult<NodeEvidenceWithClockOffset>> = {},
+): Pick<ClusterEvidence, 'nodes'> => ({
   nodes: new Map([...names.map(name => [name, host()] as const), ...Object.entries(changes)]),
 })
 const agents = (changes: Partial<AgentsSummary> = {}): Pick<ClusterEvidence, 'agents'> => ({
@@ -297,7 +302,10 @@ test('the master that only waits for the others is left alone', () => {
 })
 
 test('what was not looked at, or has a fault of its own, is not explained away', () => {
-  const withM1 = (m1: QueryResult<NodeEvidenceWithClockOffset>) => ({ ...noQuorum, nodes: new Map([...noQuorum.nodes, ['m1', m1]]) })
+  const withM1 = (m1: QueryResult<NodeEvidenceWithClockOffset>) => ({
+    ...noQuorum,
+    nodes: new Map([...noQuorum.nodes, ['m1', m1]]),
+  })
 
   expect(ids(withM1({ trouble: 'the script failed' }))).toContain('unexplained')
   expect(ids(withM1(host({}, { service: 'marathon', is: 'stopped' })))).toEqual(['zookeeper-disk-full', 'stopped'])

@@ -3,12 +3,12 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { toCheckCommandJson, toStatusJson } from '../../../src/health/json.ts'
-import { museum, releases } from '../../compat/museum.ts'
+import { releases, releasesFolder } from '../../compat/releases.ts'
 import { lost } from '../../compat/shapes.ts'
 
 /** What b3218cff and later releases printed is what the code still works with. */
 const answer = (release: string, name: string) =>
-  JSON.parse(readFileSync(join(museum, release, 'json-paused', `${name}.json`), 'utf8'))
+  JSON.parse(readFileSync(join(releasesFolder, release, 'json-paused', `${name}.json`), 'utf8'))
 
 test.each(releases)('nothing that %s printed about a paused upgrade is gone', release => {
   const input = ['1bc8f62', 'f30737d7'].includes(release) ? 'b3218cff' : release

@@ -108,7 +108,11 @@ describe('showing', () => {
   test('of the long list only findings are shown, the worst first, with what to do where the error does not say it', () => {
     const mild = { ...long, id: 'capacity', severity: 'warning' as const, saw: '95 % in use', remedy: 'add agents' }
     const bad = { ...long, saw: 'a1 not active' }
-    const page = formatFailedChecksPage([{ ...long, healthy: true }, mild, bad, { ...bad, id: 'capacity' }], 'error', false)
+    const page = formatFailedChecksPage(
+      [{ ...long, healthy: true }, mild, bad, { ...bad, id: 'capacity' }],
+      'error',
+      false,
+    )
 
     expect(page.split('\n')).toEqual([
       '          check                seen',

@@ -1,8 +1,8 @@
 // The plans of a backup, by way and topology: one golden text each, and what must hold of them.
 import { describe, expect, test } from 'vitest'
 import { buildOnlineBackupPlan } from '../../../runbooks/backup.ts'
-import { buildNoQuorumBackupPlan } from '../../../runbooks/backup-at-rest.ts'
 import { buildStopAndCopyBackupPlan } from '../../../runbooks/backup-stopped.ts'
+import { buildNoQuorumBackupPlan } from '../../../runbooks/backup-without-quorum.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { parsePlan } from '../../../src/plan/dcos-plan.ts'
 import type { MemberZxidOnDisk } from '../../../src/plan/facts/member-on-disk.ts'

@@ -2,7 +2,8 @@
 import { expect, test } from 'vitest'
 import { getReleaseNotesForUpgrade } from '../../../runbooks/release-notes.ts'
 
-const has = (from: string, to: string, word: string) => getReleaseNotesForUpgrade(from, to).some(says => says.includes(word))
+const has = (from: string, to: string, word: string) =>
+  getReleaseNotesForUpgrade(from, to).some(says => says.includes(word))
 
 test('an upgrade without known trouble has no notes', () => {
   expect(getReleaseNotesForUpgrade('2.1.1', '2.2.1')).toEqual([])

@@ -1,6 +1,9 @@
 // The plans of whole restores: one golden text each, and the rules they must never break.
 import { describe, expect, test } from 'vitest'
-import { buildRebuildReplicatedLogsPlan, buildRestoreReplicatedLogsPlan } from '../../../runbooks/restore-replicated-log.ts'
+import {
+  buildRebuildReplicatedLogsPlan,
+  buildRestoreReplicatedLogsPlan,
+} from '../../../runbooks/restore-replicated-log.ts'
 import { buildRestoreZookeeperPlan, type ReplaceMasterDataOptions } from '../../../runbooks/restore-zookeeper.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
 import { parsePlan } from '../../../src/plan/dcos-plan.ts'

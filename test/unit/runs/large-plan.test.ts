@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { listRollingParts } from '../../../src/plan/estimate.ts'
 import { readPlanFile } from '../../../src/runs/saved-plan.ts'
-import { hostOf } from '../../compat/museum.ts'
+import { hostOf } from '../../compat/releases.ts'
 import { scratch } from '../../utils/scratch.ts'
 
 test('an upgrade of 10,000 agents opens', async () => {

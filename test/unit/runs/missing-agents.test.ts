@@ -57,7 +57,9 @@ test('a restart of all agents, planned when Mesos listed none, names those that 
   fake.lost.push({ id: 'S8', since: '2026-11-20T02:11:00Z' })
   const plan = await planNodeRestart(fake.ctx, { names: [], agents: true, reason: 'test' }, 'ann')
 
-  expect(await mesosAgentMembershipProvider.findMissing(plan, fake.ctx)).toEqual([{ node: 'S8', id: 'S8', isGone: false }])
+  expect(await mesosAgentMembershipProvider.findMissing(plan, fake.ctx)).toEqual([
+    { node: 'S8', id: 'S8', isGone: false },
+  ])
 })
 
 test('an agent that a partial restart only waits for leaves it once it is gone', async () => {
@@ -68,7 +70,11 @@ test('an agent that a partial restart only waits for leaves it once it is gone',
   markGone(fake, id)
   invalidateRequestCache(fake.ctx)
 
-  expect(await mesosAgentMembershipProvider.findMissing(plan, fake.ctx)).toContainEqual({ node: 'a2', id, isGone: true })
+  expect(await mesosAgentMembershipProvider.findMissing(plan, fake.ctx)).toContainEqual({
+    node: 'a2',
+    id,
+    isGone: true,
+  })
 })
 
 test('a restart without a node says so in its title', async () => {

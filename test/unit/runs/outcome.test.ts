@@ -28,7 +28,11 @@ function endingWith(outcome: RunOutcome, events: readonly RunEvent[] = []): Dcos
   return getRunError({ run, outcome, state })
 }
 
-function pausedFor(why: RunStopReason['why'], more: Partial<RunStopReason> = {}, events: readonly RunEvent[] = []): DcosctlError {
+function pausedFor(
+  why: RunStopReason['why'],
+  more: Partial<RunStopReason> = {},
+  events: readonly RunEvent[] = [],
+): DcosctlError {
   const part = why === 'gate' ? gate : step
   const error = endingWith({ run: 'paused', stop: { part, why, reason: 'this came between', ...more } }, events)
   if (!error) throw new Error('a paused run has an ending')

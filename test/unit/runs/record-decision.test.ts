@@ -40,7 +40,9 @@ test('a node on hold is left out until it is released', async () => {
   const known = () => loadRun('orchard', 'run-1')
 
   disk.push(
-    await journalOperatorDecision(await known(), (state, by) => createHoldNodeEvent(state, 'm1', by, 'its disk is being replaced')),
+    await journalOperatorDecision(await known(), (state, by) =>
+      createHoldNodeEvent(state, 'm1', by, 'its disk is being replaced'),
+    ),
   )
   expect((await known()).state.held.get('m1')).toMatchObject({ reason: 'its disk is being replaced' })
 
@@ -52,7 +54,9 @@ test('a run that is over takes no more decisions', async () => {
   await upgraded(new FakeCluster(['m1', 'm2', 'm3']))
 
   const known = await loadRun('orchard', 'run-1')
-  await expect(journalOperatorDecision(known, (state, by) => createHoldNodeEvent(state, 'm1', by, 'why'))).rejects.toMatchObject({
+  await expect(
+    journalOperatorDecision(known, (state, by) => createHoldNodeEvent(state, 'm1', by, 'why')),
+  ).rejects.toMatchObject({
     code: 'REFUSED',
     next: ['dcosctl run list'],
   })

@@ -6,7 +6,10 @@ import { fetchNodeStatus } from '../../../src/cluster/discovery/node.ts'
 import { invalidateRequestCache } from '../../../src/cluster/discovery/request-cache.ts'
 import { updateAgentsNeedingAttention } from '../../../src/cluster/discovery/watched-agents.ts'
 import { StepStillRunningError } from '../../../src/engine/errors.ts'
-import { findRunningStepsAndOutdatedAgents, findRunningStepsOnMaster } from '../../../src/health/leftovers.ts'
+import {
+  findRunningStepsAndOutdatedAgents,
+  findRunningStepsOnMaster,
+} from '../../../src/health/steps-and-outdated-agents.ts'
 import { rolling } from '../../../src/plan/builders.ts'
 import type { Check } from '../../../src/plan/checks.ts'
 import { explainRunningSteps, findStepsOfLostRun } from '../../../src/runs/aftermath.ts'
@@ -189,9 +192,11 @@ test('a silent step is reported each minute, and let go at the limit', async () 
   const said: string[] = []
   const context = { ...contextOf(), log: (text: string) => said.push(text) }
 
-  const error = await runOrReattachNodeScript(fake.ctx, { node: 'm1', script: 'x', says: 'upgrade script' }, context).catch(
-    thrown => thrown,
-  )
+  const error = await runOrReattachNodeScript(
+    fake.ctx,
+    { node: 'm1', script: 'x', says: 'upgrade script' },
+    context,
+  ).catch(thrown => thrown)
 
   expect(error).toBeInstanceOf(StepStillRunningError)
   expect(error.message).toBe('the upgrade script on m1 has printed nothing for 3 min. dcosctl has not ended it')

@@ -4,8 +4,12 @@ import { mkdirSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { clusterFileSchema } from '../../../src/cluster/config/schema.ts'
-import { getProcessFingerprint } from '../../../src/runs/backup/previous-backup.ts'
-import { getLastBackupRecordPath, type LastBackupRecord, writeLastBackupRecord } from '../../../src/runs/backup/record.ts'
+import { getProcessFingerprint } from '../../../src/runs/backup-command/previous-backup.ts'
+import {
+  getLastBackupRecordPath,
+  type LastBackupRecord,
+  writeLastBackupRecord,
+} from '../../../src/runs/backup-command/record.ts'
 import { addChecksumAndMetadataHeader, inspectManagedFile } from '../../../src/schedule/managed-file.ts'
 import { findMissedScheduledBackup } from '../../../src/schedule/schedule-health.ts'
 import { buildScheduleReport, formatScheduleReport, scheduleProblemsError } from '../../../src/schedule/show.ts'

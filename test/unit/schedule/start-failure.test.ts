@@ -29,7 +29,14 @@ function host(system: 'cron' | 'systemd', unit = 'Result=success', journal = '')
   const line = { launcher, config, startWithin: undefined, waitIfBusy: undefined }
   const files = renderScheduleFiles({ facts, expression: parseCron(facts.cron), line, environment, mail: undefined })
   const installed = { system, files: files.map(({ path, text }) => ({ path, seen: classifyManagedFile(text) })) }
-  return { bin, launcher, config, files, environment, failure: () => findWhyScheduledBackupCannotStart(installed, facts) }
+  return {
+    bin,
+    launcher,
+    config,
+    files,
+    environment,
+    failure: () => findWhyScheduledBackupCannotStart(installed, facts),
+  }
 }
 
 test.for(systems)('%s: the trial has the variables of the installed file', async system => {

@@ -2,8 +2,8 @@
 
 import type { PrivateSshKey } from '../../../src/formats/ssh-key.ts'
 import { createBackupWriter } from '../../../src/store/backup-writer.ts'
-import type { ClusterNameAndId } from '../../../src/store/backups.ts'
 import { bytesToStream } from '../../../src/store/bytes.ts'
+import type { ClusterNameAndId } from '../../../src/store/read-manifest.ts'
 import type { Store } from '../../../src/store/store.ts'
 import { ownKey } from '../../utils/signing.ts'
 import { contentOf } from './content-of.ts'

@@ -1,8 +1,12 @@
 // What a store holds, for tests that only want the manifests.
-import { assessBackup, type BackupAssessment, type RunningAndBackupDcosVersions } from '../../../src/store/assessment.ts'
-import type { ClusterNameAndId } from '../../../src/store/backups.ts'
+import {
+  assessBackup,
+  type BackupAssessment,
+  type RunningAndBackupDcosVersions,
+} from '../../../src/store/assessment.ts'
 import { type AssessedBackup, openCatalog } from '../../../src/store/catalog.ts'
 import type { Manifest } from '../../../src/store/manifest.ts'
+import type { ClusterNameAndId } from '../../../src/store/read-manifest.ts'
 import type { Store } from '../../../src/store/store.ts'
 
 export async function listBackups(store: Store, cluster: ClusterNameAndId) {
@@ -13,7 +17,11 @@ export async function listBackups(store: Store, cluster: ClusterNameAndId) {
 type Changed = Partial<Omit<AssessedBackup, keyof BackupAssessment>>
 
 /** As the catalog gives it, if it is signed and the store has all of it. */
-export const assessed = (manifest: Manifest, versions: RunningAndBackupDcosVersions = {}, changed: Changed = {}): AssessedBackup =>
+export const assessed = (
+  manifest: Manifest,
+  versions: RunningAndBackupDcosVersions = {},
+  changed: Changed = {},
+): AssessedBackup =>
   assessBackup(
     {
       backup: manifest.backup,

@@ -198,7 +198,10 @@ export async function keepsThePromisesOfS3(
       const level = {
         decode: async (_: unknown, plain: AsyncIterable<Uint8Array>) => void (await measureStream(plain)),
       }
-      expect(await verifyBackupAgainstManifest(store, 'prod', backup, { level })).toMatchObject({ findings: [], objects: 3 })
+      expect(await verifyBackupAgainstManifest(store, 'prod', backup, { level })).toMatchObject({
+        findings: [],
+        objects: 3,
+      })
       expect((await listBackups(store, cluster)).whole).toEqual([manifest])
 
       await store.put(`prod/${backup}/mesos/registry.json.zst`, bytesToStream(Buffer.from('short')))

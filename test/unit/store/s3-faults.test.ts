@@ -342,7 +342,10 @@ test('wherever the store is lost in the middle of a backup, the earlier one stay
     if (taken === undefined) lost++
     const store = await open()
     for (const { backup: visible } of (await listBackups(store, cluster)).whole)
-      expect((await verifyBackupAgainstManifest(store, 'prod', visible, { level: 'stored' })).findings, `${from}`).toEqual([])
+      expect(
+        (await verifyBackupAgainstManifest(store, 'prod', visible, { level: 'stored' })).findings,
+        `${from}`,
+      ).toEqual([])
     await deleteBackupFolder(store, `prod/${id}/`)
   }
 

@@ -113,7 +113,9 @@ test('GetObject and ListBucket are enough to list and verify', async () => {
   double.habits.add('read only')
 
   expect((await examine()).assessed).toHaveLength(3)
-  expect(await verifyBackupAgainstManifest(store, 'orchard', oldest, { level: 'stored' })).toMatchObject({ findings: [] })
+  expect(await verifyBackupAgainstManifest(store, 'orchard', oldest, { level: 'stored' })).toMatchObject({
+    findings: [],
+  })
 })
 
 test('a list that the server does not continue is an error, not a short list', async () => {

@@ -156,7 +156,10 @@ test('progress counts up to the whole', async () => {
   const { store, manifest } = await sample()
   const seen: number[] = []
 
-  await verifyBackupAgainstManifest(store, 'prod', backup, { level: 'stored', progress: ({ bytes }) => seen.push(bytes) })
+  await verifyBackupAgainstManifest(store, 'prod', backup, {
+    level: 'stored',
+    progress: ({ bytes }) => seen.push(bytes),
+  })
 
   expect(seen).toHaveLength(3)
   expect(seen.at(-1)).toBe(manifest.objects.reduce((sum, { bytes }) => sum + bytes, 0))

@@ -4,7 +4,11 @@ import { findMissingBackups } from '../../../src/backup/copy/missing.ts'
 import { formatPruneTable, planPrune } from '../../../src/backup/prune/plan.ts'
 import { resolveBackupName } from '../../../src/backup/read/find-backup.ts'
 import { formatBackupTable } from '../../../src/backup/read/report.ts'
-import { chooseClockOffsetMs, describeClockSkew, getSkewCorrectedBackupTime } from '../../../src/cluster/discovery/backup-time.ts'
+import {
+  chooseClockOffsetMs,
+  describeClockSkew,
+  getSkewCorrectedBackupTime,
+} from '../../../src/cluster/discovery/backup-time.ts'
 import { getBackupCatalog } from '../../../src/cluster/discovery/newest-backup.ts'
 import { freshBackupCheck } from '../../../src/cluster/gates/backup-fresh.ts'
 import { formatBackupStatus, getBackupStatus } from '../../../src/health/backup-status.ts'

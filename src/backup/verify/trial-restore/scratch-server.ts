@@ -98,7 +98,10 @@ export const estimateScratchDiskBytes = (files: { readonly bytes: number; readon
 const startupTimeoutMs = (bytes: number): number => 60_000 + bytes / 2000
 
 /** Waits until the server answers `srvr`. @throws Error if it exits or is not ready in time */
-export async function waitUntilScratchServerServes(server: ScratchServer, bytes: number): Promise<RunningScratchServer> {
+export async function waitUntilScratchServerServes(
+  server: ScratchServer,
+  bytes: number,
+): Promise<RunningScratchServer> {
   const until = performance.now() + startupTimeoutMs(bytes)
   for (;;) {
     const answer = await srvrOf(server)

@@ -1,10 +1,16 @@
 // Marathon's rules for health checks, checks and readiness checks.
-import type { DefinitionValueWithPath } from '../located-value.ts'
-import { issueCausesHttp500, type DefinitionUnderValidation, pluckFieldFromEachItem, issueReportedAtDefinitionRoot } from './draft.ts'
+import type { DefinitionValueWithPath } from '../definition-node.ts'
+import {
+  type DefinitionUnderValidation,
+  issueCausesHttp500,
+  issueReportedAtDefinitionRoot,
+  pluckFieldFromEachItem,
+} from './draft.ts'
 import { getAppPorts } from './networks.ts'
 import { type FieldShapes, fieldShapeBuilders } from './shape.ts'
 
-const { count, either, flag, int, list, name, object, path, port, portName, requiredText, set, text, word } = fieldShapeBuilders
+const { count, either, flag, int, list, name, object, path, port, portName, requiredText, set, text, word } =
+  fieldShapeBuilders
 
 export const commandFieldShape = either(
   command =>
@@ -70,7 +76,9 @@ export const podHealthCheckFieldShapes: FieldShapes = {
  * Returns the health checks that name no port or command. Marathon gives them `portIndex` 0, at the latest with the
  * next PUT or restart.
  */
-export const findHealthChecksWithoutPort = (app: Pick<DefinitionValueWithPath, 'at'>): readonly DefinitionValueWithPath[] =>
+export const findHealthChecksWithoutPort = (
+  app: Pick<DefinitionValueWithPath, 'at'>,
+): readonly DefinitionValueWithPath[] =>
   app.at('healthChecks').items.filter(check => !['command', 'port', 'portIndex'].some(name => check.at(name).isThere))
 
 export function validateAppChecks(draft: DefinitionUnderValidation): void {
@@ -91,12 +99,22 @@ export function validateAppChecks(draft: DefinitionUnderValidation): void {
   for (const check of checks.items) healthCheck(draft, check)
   const byMesos = checks.items.filter(check => check.at('protocol').text?.startsWith('MESOS'))
   if (new Set(byMesos.map(({ value }) => JSON.stringify(value))).size > 1)
-    draft.refuse(checks, 'AppDefinition can contain at most one Mesos health check', 'keep one of them', issueReportedAtDefinitionRoot)
+    draft.refuse(
+      checks,
+      'AppDefinition can contain at most one Mesos health check',
+      'keep one of them',
+      issueReportedAtDefinitionRoot,
+    )
   if (draft.at('check').isThere) generalCheck(draft, draft.at('check'))
   readinessChecks(draft, draft.at('readinessChecks'))
 }
 
-function checkPort(draft: DefinitionUnderValidation, check: DefinitionValueWithPath, subject: string, reportedAt = check.path): void {
+function checkPort(
+  draft: DefinitionUnderValidation,
+  check: DefinitionValueWithPath,
+  subject: string,
+  reportedAt = check.path,
+): void {
   const [index, ports] = [check.at('portIndex').number, getAppPorts(draft).length]
   if (index === undefined ? check.at('port').isThere || ports === 1 : index < ports) return
   const advice =

@@ -1,8 +1,9 @@
 // Finds definitions that Marathon rejects because they conflict with other apps, pods or groups.
+
+import { DefinitionValueWithPath } from '../definition-node.ts'
 import { getAncestorGroupIds, getParentGroupId } from '../ids.ts'
-import { DefinitionValueWithPath } from '../located-value.ts'
 import type { DefinitionIssue } from './definition-issue.ts'
-import type { AppOrPodKind } from './interpret.ts'
+import type { AppOrPodKind } from './validate-and-normalize.ts'
 import { getVolumesOfType } from './volumes.ts'
 
 interface Member {

@@ -1,6 +1,6 @@
 // Marathon's rules for placement constraints.
-import type { DefinitionValueWithPath } from '../located-value.ts'
-import { issueCausesHttp500, type DefinitionUnderValidation } from './draft.ts'
+import type { DefinitionValueWithPath } from '../definition-node.ts'
+import { type DefinitionUnderValidation, issueCausesHttp500 } from './draft.ts'
 import { fieldShapeBuilders } from './shape.ts'
 
 const { list, object, set, text, word } = fieldShapeBuilders

@@ -1,13 +1,19 @@
 // Marathon's rules for commands, images, downloads and resources.
-import type { DefinitionValueWithPath } from '../located-value.ts'
+import type { DefinitionValueWithPath } from '../definition-node.ts'
 import { commandFieldShape, podHealthCheckFieldShapes } from './checks.ts'
-import { type DefinitionUnderValidation, formatScalaDouble, pluckFieldFromEachItem, issueReportedAtDefinitionRoot } from './draft.ts'
+import {
+  type DefinitionUnderValidation,
+  formatScalaDouble,
+  issueReportedAtDefinitionRoot,
+  pluckFieldFromEachItem,
+} from './draft.ts'
 import { podEndpointsFieldShape, portMappingsFieldShape } from './networks.ts'
 import { podEnvironmentFieldShape, validateSecretReference } from './secrets.ts'
-import { type FieldShapes, isNullOrEmpty, fieldShapeBuilders } from './shape.ts'
+import { type FieldShapes, fieldShapeBuilders, isNullOrEmpty } from './shape.ts'
 import { appVolumesFieldShape, volumeMountsFieldShape } from './volumes.ts'
 
-const { amount, count, either, flag, int, labels, list, name, object, path, requiredText, text, word } = fieldShapeBuilders
+const { amount, count, either, flag, int, labels, list, name, object, path, requiredText, text, word } =
+  fieldShapeBuilders
 const required = { required: true } as const
 const off = flag({ default: false })
 
@@ -137,7 +143,12 @@ function dockerEngine(draft: DefinitionUnderValidation, container: DefinitionVal
   if (docker.at('pullConfig').isThere)
     draft.refuse(docker.at('pullConfig'), 'pullConfig is not supported with Docker containerizer', advice)
   if (draft.at('gpus').number)
-    draft.refuse(draft.at('gpus'), 'GPU resources only work with the Mesos containerizer', advice, issueReportedAtDefinitionRoot)
+    draft.refuse(
+      draft.at('gpus'),
+      'GPU resources only work with the Mesos containerizer',
+      advice,
+      issueReportedAtDefinitionRoot,
+    )
   draft.ignore(container.at('linuxInfo'), 'in a DOCKER container', advice)
 }
 
@@ -164,7 +175,11 @@ function checkLinuxInfo(draft: DefinitionUnderValidation, info: DefinitionValueW
     draft.refuse(ipc, 'ipcInfo shmSize can NOT be set when mode is SHARE_PARENT', 'remove "shmSize"')
 }
 
-function checkLimits(draft: DefinitionUnderValidation, limits: DefinitionValueWithPath, requests: DefinitionValueWithPath): void {
+function checkLimits(
+  draft: DefinitionUnderValidation,
+  limits: DefinitionValueWithPath,
+  requests: DefinitionValueWithPath,
+): void {
   for (const [name, at] of limits.fields) {
     const request = requests.at(name).number ?? 0
     const advice = `write "unlimited", or ${request} or more`

@@ -1,5 +1,5 @@
 // Describes a part of a definition that Marathon rejects or changes.
-import type { DefinitionValueWithPath } from '../located-value.ts'
+import type { DefinitionValueWithPath } from '../definition-node.ts'
 
 export interface DefinitionIssue {
   /**

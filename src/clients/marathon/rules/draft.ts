@@ -1,6 +1,6 @@
 // A working copy of a definition, which Marathon's rules validate and rewrite.
 import { isObject, type Json, sortJsonKeys } from '../../../base/same-json.ts'
-import { DefinitionValueWithPath } from '../located-value.ts'
+import { DefinitionValueWithPath } from '../definition-node.ts'
 import { type DefinitionIssue, formatFieldName } from './definition-issue.ts'
 import type { MarathonSettings } from './settings.ts'
 import { DefinitionFieldReader, type FieldShapes, isNullOrEmpty } from './shape.ts'
@@ -99,8 +99,10 @@ export class DefinitionUnderValidation {
   }
 }
 
-export const pluckFieldFromEachItem = (items: readonly DefinitionValueWithPath[], ...keys: readonly string[]): readonly DefinitionValueWithPath[] =>
-  items.map(item => item.at(...keys)).filter(({ isThere }) => isThere)
+export const pluckFieldFromEachItem = (
+  items: readonly DefinitionValueWithPath[],
+  ...keys: readonly string[]
+): readonly DefinitionValueWithPath[] => items.map(item => item.at(...keys)).filter(({ isThere }) => isThere)
 
 /** Serializes a value with sorted keys, so that equal values give the same text. */
 export const toCanonicalJson = (value: Json | undefined): string => JSON.stringify(sortJsonKeys(value ?? null))

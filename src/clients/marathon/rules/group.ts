@@ -1,7 +1,12 @@
 // Marathon's rules for a group's own fields, not for the apps and groups in it.
 import { getParentGroupId, isTopLevelId, toAbsoluteAppId } from '../ids.ts'
 import type { DefinitionIssue } from './definition-issue.ts'
-import { issueCausesHttp500, DefinitionUnderValidation, type DefinitionValidationContext, issueReportedAtDefinitionRoot } from './draft.ts'
+import {
+  DefinitionUnderValidation,
+  type DefinitionValidationContext,
+  issueCausesHttp500,
+  issueReportedAtDefinitionRoot,
+} from './draft.ts'
 import { appIdPattern, rejectReservedIdSuffix } from './names.ts'
 import { fieldShapeBuilders } from './shape.ts'
 
@@ -18,7 +23,10 @@ const fields = {
   version: date(),
 }
 
-export function validateGroupDefinition(body: unknown, around: DefinitionValidationContext): readonly DefinitionIssue[] {
+export function validateGroupDefinition(
+  body: unknown,
+  around: DefinitionValidationContext,
+): readonly DefinitionIssue[] {
   const draft = new DefinitionUnderValidation(fields, body, around)
   const { written, group } = draft
   const name = written.at('id')

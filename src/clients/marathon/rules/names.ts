@@ -1,6 +1,7 @@
 // Marathon's rules for ids and dependencies.
+
+import type { DefinitionValueWithPath } from '../definition-node.ts'
 import { toAbsoluteAppId } from '../ids.ts'
-import type { DefinitionValueWithPath } from '../located-value.ts'
 import type { DefinitionIssue } from './definition-issue.ts'
 import type { DefinitionUnderValidation } from './draft.ts'
 import { fieldShapeBuilders, type TextValidatorWithAdvice } from './shape.ts'

@@ -1,6 +1,11 @@
 // Marathon's rules for networks and ports.
-import { DefinitionValueWithPath } from '../located-value.ts'
-import { issueCausesHttp500, type DefinitionUnderValidation, pluckFieldFromEachItem, issueReportedAtDefinitionRoot } from './draft.ts'
+import { DefinitionValueWithPath } from '../definition-node.ts'
+import {
+  type DefinitionUnderValidation,
+  issueCausesHttp500,
+  issueReportedAtDefinitionRoot,
+  pluckFieldFromEachItem,
+} from './draft.ts'
 import { type FieldShapes, fieldShapeBuilders } from './shape.ts'
 
 const { flag, int, labels, list, name, object, port, portName, set, text, word } = fieldShapeBuilders
@@ -77,7 +82,9 @@ export const getAppPorts = (app: Pick<DefinitionValueWithPath, 'at'>): readonly 
 
 /** Returns an app's service ports. Marathon assigns a port to those that are 0. */
 export const getServicePorts = (app: unknown): readonly DefinitionValueWithPath[] =>
-  getAppPorts(new DefinitionValueWithPath(app)).map(each => each.at(each.path[0] === 'container' ? 'servicePort' : 'port'))
+  getAppPorts(new DefinitionValueWithPath(app)).map(each =>
+    each.at(each.path[0] === 'container' ? 'servicePort' : 'port'),
+  )
 
 export function validateAppNetworks(draft: DefinitionUnderValidation): void {
   translatePorts(draft)
@@ -128,7 +135,12 @@ function translatePorts(draft: DefinitionUnderValidation): void {
     definitions.isThere &&
     JSON.stringify(numbers) !== JSON.stringify(definitions.items.map(each => each.at('port').value))
   )
-    draft.refuse(ports, 'cannot specify both ports and port definitions', 'remove "ports"', issueReportedAtDefinitionRoot)
+    draft.refuse(
+      ports,
+      'cannot specify both ports and port definitions',
+      'remove "ports"',
+      issueReportedAtDefinitionRoot,
+    )
   draft.fill(
     definitions,
     numbers.map(port => ({ port, protocol: 'tcp' })),
@@ -158,7 +170,12 @@ function translateNetwork(draft: DefinitionUnderValidation): void {
       issueReportedAtDefinitionRoot,
     )
   if (networks.isThere && address.isThere)
-    draft.refuse(address, 'must not specify both networks and ipAddress', 'keep only "networks"', issueReportedAtDefinitionRoot)
+    draft.refuse(
+      address,
+      'must not specify both networks and ipAddress',
+      'keep only "networks"',
+      issueReportedAtDefinitionRoot,
+    )
   if (docker.text === 'NONE')
     draft.refuse(docker, 'unsupported docker network type NONE', 'write "HOST", "BRIDGE" or "USER"', issueCausesHttp500)
   const [name, labels] = [address.at('networkName').text, address.at('labels').value]
@@ -299,8 +316,16 @@ export function validatePodNetworks(draft: DefinitionUnderValidation): void {
     )
     if (!hasOwnAddress) draft.fill(endpoint.at('hostPort'), 0)
   }
-  draft.refuseRepeated(pluckFieldFromEachItem(endpoints, 'name'), 'endpoint names must be unique across all containers', [])
+  draft.refuseRepeated(
+    pluckFieldFromEachItem(endpoints, 'name'),
+    'endpoint names must be unique across all containers',
+    [],
+  )
   for (const side of ['container', 'host'])
-    draft.refuseRepeated(pluckFieldFromEachItem(endpoints, `${side}Port`), `${side} ports must be unique across all containers`, [])
+    draft.refuseRepeated(
+      pluckFieldFromEachItem(endpoints, `${side}Port`),
+      `${side} ports must be unique across all containers`,
+      [],
+    )
   nameNetworks(draft)
 }

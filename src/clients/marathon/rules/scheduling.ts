@@ -1,5 +1,5 @@
 // Marathon's rules for how many instances run, and how they are replaced.
-import type { DefinitionValueWithPath } from '../located-value.ts'
+import type { DefinitionValueWithPath } from '../definition-node.ts'
 import { appConstraintsFieldShape, podConstraintsFieldShape } from './constraints.ts'
 import { type DefinitionUnderValidation, formatScalaDouble, issueReportedAtDefinitionRoot } from './draft.ts'
 import { type FieldShapes, fieldShapeBuilders } from './shape.ts'
@@ -83,7 +83,12 @@ function checkLabels(draft: DefinitionUnderValidation): void {
   const instances = draft.at('instances')
   if (label('MARATHON_SINGLE_INSTANCE_APP').text === 'true') {
     if ((instances.number ?? 1) > 1)
-      draft.refuse(instances, 'Single instance app may only have one instance', 'write 1', issueReportedAtDefinitionRoot)
+      draft.refuse(
+        instances,
+        'Single instance app may only have one instance',
+        'write 1',
+        issueReportedAtDefinitionRoot,
+      )
     else
       for (const [, at] of draft.at('upgradeStrategy').fields)
         needZero(draft, at, 'set it to 0 in "upgradeStrategy", as MARATHON_SINGLE_INSTANCE_APP requires')
@@ -118,7 +123,11 @@ export function validatePodScheduling(draft: DefinitionUnderValidation): void {
   )
 }
 
-function whenUnreachable(draft: DefinitionUnderValidation, strategy: DefinitionValueWithPath, disabledFor: string | false): void {
+function whenUnreachable(
+  draft: DefinitionUnderValidation,
+  strategy: DefinitionValueWithPath,
+  disabledFor: string | false,
+): void {
   const [inactive, expunge] = [strategy.at('inactiveAfterSeconds'), strategy.at('expungeAfterSeconds').number ?? 0]
   if (strategy.text !== undefined) {
     if (strategy.text.toLowerCase() !== 'disabled')

@@ -1,6 +1,6 @@
 // Marathon's rules for environment variables and secrets.
 import { isObject } from '../../../base/same-json.ts'
-import type { DefinitionValueWithPath } from '../located-value.ts'
+import type { DefinitionValueWithPath } from '../definition-node.ts'
 import type { DefinitionUnderValidation } from './draft.ts'
 import { fieldShapeBuilders } from './shape.ts'
 

@@ -36,7 +36,10 @@ export interface GroupSettings {
   readonly dependencies?: readonly string[] | undefined
 }
 
-export function withEnforceRoleOfGroups(settings: MarathonSettings, groups: readonly GroupSettings[]): MarathonSettings {
+export function withEnforceRoleOfGroups(
+  settings: MarathonSettings,
+  groups: readonly GroupSettings[],
+): MarathonSettings {
   const stated = groups.flatMap(({ id, enforceRole }) =>
     enforceRole === undefined ? [] : [[id, enforceRole] as const],
   )

@@ -1,6 +1,6 @@
 // Describes the types, limits and defaults of fields, and reads values as Marathon does.
 import { isJson, isObject, type Json } from '../../../base/same-json.ts'
-import { DefinitionValueWithPath } from '../located-value.ts'
+import { DefinitionValueWithPath } from '../definition-node.ts'
 import { type DefinitionIssue, formatFieldName } from './definition-issue.ts'
 
 interface Options {
@@ -168,7 +168,8 @@ export class DefinitionFieldReader {
       const given = inner.isThere ? inner : new DefinitionValueWithPath(getFieldDefault(of, this.#minor), inner.path)
       if (given.isThere) {
         const value = this.read(of, given)
-        if (!isFieldWrittenByMarathon(of) && (of.default !== undefined || !isEmptyValueTreatedAsAbsent(of, value))) result[name] = value
+        if (!isFieldWrittenByMarathon(of) && (of.default !== undefined || !isEmptyValueTreatedAsAbsent(of, value)))
+          result[name] = value
       } else if (of.required) this.#missing(at, name, of, strict)
     }
     for (const [name, { path }] of at.fields) {

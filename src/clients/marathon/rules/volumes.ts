@@ -1,8 +1,13 @@
 // Marathon's rules for volumes.
 import { isDeepStrictEqual } from 'node:util'
-import type { DefinitionValueWithPath } from '../located-value.ts'
+import type { DefinitionValueWithPath } from '../definition-node.ts'
 import { isValidJavaRegex } from './constraints.ts'
-import { issueCausesHttp500, type DefinitionUnderValidation, pluckFieldFromEachItem, issueReportedAtDefinitionRoot } from './draft.ts'
+import {
+  type DefinitionUnderValidation,
+  issueCausesHttp500,
+  issueReportedAtDefinitionRoot,
+  pluckFieldFromEachItem,
+} from './draft.ts'
 import { getPodEndpoints } from './networks.ts'
 import { validateSecretReference } from './secrets.ts'
 import { fieldShapeBuilders } from './shape.ts'
@@ -114,7 +119,11 @@ export function validateAppVolumes(draft: DefinitionUnderValidation): void {
         'write "dvdi", or since Marathon 1.11 "csi"',
       )
   }
-  draft.refuseRepeated(pluckFieldFromEachItem(volumes.items, 'external', 'name'), 'Volume names must be unique', volumes.path)
+  draft.refuseRepeated(
+    pluckFieldFromEachItem(volumes.items, 'external', 'name'),
+    'Volume names must be unique',
+    volumes.path,
+  )
   const residency = draft.at('residency')
   if (hasPersistentVolumes(draft))
     draft.set(residency, { relaunchEscalationTimeoutSeconds: 3600, taskLostBehavior: 'WAIT_FOREVER' })
@@ -239,7 +248,9 @@ function csiVolume(draft: DefinitionUnderValidation, volume: DefinitionValueWith
 export function validatePodVolumes(draft: DefinitionUnderValidation): void {
   const { items: volumes, path } = draft.at('volumes')
   const names = pluckFieldFromEachItem(volumes, 'name')
-  const mounts = draft.at('containers').items.flatMap(each => pluckFieldFromEachItem(each.at('volumeMounts').items, 'name'))
+  const mounts = draft
+    .at('containers')
+    .items.flatMap(each => pluckFieldFromEachItem(each.at('volumeMounts').items, 'name'))
   draft.refuseRepeated(names, 'volume names must be unique', path)
   for (const mount of mounts)
     if (!names.some(({ text }) => text === mount.text))
@@ -261,7 +272,10 @@ function reservations(top: Pick<DefinitionValueWithPath, 'at'>): Readonly<Record
   const isPod = top.at('containers').isThere
   const parts = isPod ? pluckFieldFromEachItem(top.at('containers').items, 'resources') : [top]
   const sum = (name: string) => parts.reduce((total, part) => total + (part.at(name).number ?? 0), 0)
-  const ports = pluckFieldFromEachItem([...getPodEndpoints(top), ...top.at('container', 'portMappings').items], 'hostPort')
+  const ports = pluckFieldFromEachItem(
+    [...getPodEndpoints(top), ...top.at('container', 'portMappings').items],
+    'hostPort',
+  )
   return {
     ...Object.fromEntries(['cpus', 'mem', 'disk', 'gpus'].map(name => [name, sum(name)])),
     requirePorts: top.at('requirePorts').value,

@@ -39,7 +39,9 @@ export const readChildNames = (from: JuteReader): readonly ByteString[] => from.
  * Returns the first failed operation in a MultiResponse, or undefined if none failed. The other operations have the
  * code 0 or -2.
  */
-export function findFirstFailedOpInMulti(from: JuteReader): { readonly index: number; readonly code: number } | undefined {
+export function findFirstFailedOpInMulti(
+  from: JuteReader,
+): { readonly index: number; readonly code: number } | undefined {
   for (let index = 0; ; index++) {
     const type = from.int()
     const done = from.boolean()

@@ -15,7 +15,7 @@ import {
   zookeeperErrorCodes,
 } from './errors.ts'
 import { getLeaseExpiry, renewLeaseOnHandshake, renewLeaseOnResponse, type SessionLease } from './lease.ts'
-import { pingRequest, type SessionRequest } from './request.ts'
+import { pingRequest, type SessionRequest } from './request-type.ts'
 import {
   dialServer,
   formatConnectionLoss,

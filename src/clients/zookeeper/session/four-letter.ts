@@ -72,7 +72,8 @@ async function sendFourLetterWord(socket: Duplex, word: 'srvr' | 'mntr', timeout
 
 /** Throws for the error texts of apache/zookeeper `AbstractFourLetterCommand.ZK_NOT_SERVING` and `NopCommand`. */
 function checkResponse(word: string, text: string): string {
-  if (text.includes('not currently serving requests')) throw new ZookeeperNotServingError('ZooKeeper is up but has no quorum')
+  if (text.includes('not currently serving requests'))
+    throw new ZookeeperNotServingError('ZooKeeper is up but has no quorum')
   if (text.includes('is not in the whitelist'))
     throw new FourLetterWordRefusedError(`the server does not answer ${word}: it is not in its whitelist`)
   if (text.trim() === '') throw new OperationError(`${word}: the server closed the connection without an answer`)

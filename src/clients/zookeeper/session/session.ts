@@ -1,18 +1,18 @@
 // A ZooKeeper session: typed requests with time limits.
 import { SessionConnection, type SessionOptions, type SessionState } from './connection.ts'
 import { NoAuthError, SessionExpiredError, ZookeeperConnectionLostError } from './errors.ts'
-import type { RequestCallback, SessionRequest } from './request.ts'
 import {
   anyVersion,
   type CreateMode,
   getCreateModeFlag,
   getMultiOpPath,
   type MultiOp,
-  worldAnyoneAcl,
   toNodeZookeeperClientOp,
   toZnodeStat,
+  worldAnyoneAcl,
   type ZnodeStat,
-} from './requests.ts'
+} from './library-conversions.ts'
+import type { RequestCallback, SessionRequest } from './request-type.ts'
 import type { SessionCredentials } from './socket-client.ts'
 
 /**

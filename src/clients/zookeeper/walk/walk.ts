@@ -99,7 +99,8 @@ export async function walkZnodes(
       bounds.heard(zxid)
       if (error !== 0) return refused('children', path, error)
       const names = readChildNames(body)
-      if (hasZnodeChangedAfterZxid(body.bytes.subarray(body.at, body.at + statBytes), bounds.first)) bounds.changed(path)
+      if (hasZnodeChangedAfterZxid(body.bytes.subarray(body.at, body.at + statBytes), bounds.first))
+        bounds.changed(path)
       for (const name of names) {
         const child = below(path, name)
         if (wanted === undefined || wanted(child)) waiting.push(child)

@@ -66,7 +66,10 @@ export interface DiskLockChange {
  * Applies the changes, and returns the locks that are on the disks afterwards, whoever owns them.
  * @throws DcosctlError REFUSED
  */
-export const changeDiskLocks = (ctx: DiskLockContext, changes: readonly DiskLockChange[]): Promise<DiskLockStateOfAllMasters> => {
+export const changeDiskLocks = (
+  ctx: DiskLockContext,
+  changes: readonly DiskLockChange[],
+): Promise<DiskLockStateOfAllMasters> => {
   const of = new Map(changes.map(change => [change.master, change]))
   return queryDisks(ctx, [...of.keys()], async master => {
     const { from = '', to = '', token, released = '' } = of.get(master) ?? {}

@@ -10,8 +10,8 @@ import { LockNotHeldError } from '../zookeeper/errors.ts'
 import {
   changeDiskLocks,
   type DiskLockChange,
-  type DiskLockStateOfAllMasters,
   type DiskLockContext,
+  type DiskLockStateOfAllMasters,
   readDiskLocks,
 } from './disk-access.ts'
 import { LockRaceError, lockedOnDisksError, NoMajorityError } from './errors.ts'

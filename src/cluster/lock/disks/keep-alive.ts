@@ -2,7 +2,12 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { LockLostError } from '../../../engine/errors.ts'
 import type { LockHandle } from '../../../engine/ports.ts'
-import { changeDiskLocks, type DiskLockStateOfAllMasters, type DiskLockContext, refreshDiskLocks } from './disk-access.ts'
+import {
+  changeDiskLocks,
+  type DiskLockContext,
+  type DiskLockStateOfAllMasters,
+  refreshDiskLocks,
+} from './disk-access.ts'
 import { filterDisksWithLock } from './majority.ts'
 
 const refreshIntervalMs = 15_000

@@ -33,5 +33,7 @@ export const getHighestFencingTokenOnDisks = ({ asked }: DiskLockStateOfAllMaste
   Math.max(0, ...asked.flatMap(({ token, claim }) => [token, claim?.node.token ?? 0]))
 
 /** Returns the disks that hold a lock with exactly this text. */
-export const filterDisksWithLock = ({ asked }: DiskLockStateOfAllMasters, text: string): readonly MasterDiskLockState[] =>
-  asked.filter(({ claim }) => claim?.text === text)
+export const filterDisksWithLock = (
+  { asked }: DiskLockStateOfAllMasters,
+  text: string,
+): readonly MasterDiskLockState[] => asked.filter(({ claim }) => claim?.text === text)

@@ -3,7 +3,7 @@
 import { z } from 'zod'
 import { DcosctlError } from '../../../base/errors.ts'
 import { restoreModeSchema } from '../../../plan/types.ts'
-import { storeObjectNameSchema, runNameSchema, sanitizeName, singleLineSchema } from '../../../plan/values.ts'
+import { runNameSchema, sanitizeName, singleLineSchema, storeObjectNameSchema } from '../../../plan/values.ts'
 
 /** The znodes of the cluster lock. `/dcosctl` belongs to dcosctl, and is never restored. */
 export const lockZnodePaths = {

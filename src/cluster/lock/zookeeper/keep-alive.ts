@@ -7,7 +7,7 @@ import {
   NoNodeError,
   ZookeeperConnectionLostError,
 } from '../../../clients/zookeeper/session/errors.ts'
-import type { MultiOp } from '../../../clients/zookeeper/session/requests.ts'
+import type { MultiOp } from '../../../clients/zookeeper/session/library-conversions.ts'
 import type { ZookeeperSession } from '../../../clients/zookeeper/session/session.ts'
 import { LockLostError } from '../../../engine/errors.ts'
 import type { LockHandle } from '../../../engine/ports.ts'

@@ -1,7 +1,7 @@
 // Reads who holds the lock, without changing anything.
 import { ignoreMissing } from '../../../base/errors.ts'
 import { NoNodeError } from '../../../clients/zookeeper/session/errors.ts'
-import type { ZnodeStat } from '../../../clients/zookeeper/session/requests.ts'
+import type { ZnodeStat } from '../../../clients/zookeeper/session/library-conversions.ts'
 import type { ZookeeperSession } from '../../../clients/zookeeper/session/session.ts'
 import {
   type LockHolderRecord,

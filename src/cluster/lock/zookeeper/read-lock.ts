@@ -2,7 +2,7 @@
 // before they check for the other's, so if two start together, at least one notices.
 
 import { NodeExistsError } from '../../../clients/zookeeper/session/errors.ts'
-import { anyVersion } from '../../../clients/zookeeper/session/requests.ts'
+import { anyVersion } from '../../../clients/zookeeper/session/library-conversions.ts'
 import type { LockHandle } from '../../../engine/ports.ts'
 import { assertNoActiveRun } from './busy.ts'
 import { ReadLockAlreadyHeldError } from './errors.ts'

@@ -1,6 +1,6 @@
 // The fencing token: a counter that lets nodes reject steps from a process that has lost the lock.
 import { BadVersionError, NodeExistsError } from '../../../clients/zookeeper/session/errors.ts'
-import type { MultiOp } from '../../../clients/zookeeper/session/requests.ts'
+import type { MultiOp } from '../../../clients/zookeeper/session/library-conversions.ts'
 import type { ZookeeperSession } from '../../../clients/zookeeper/session/session.ts'
 import { encodeFencingTokenCounter, lockZnodePaths, parseFencingTokenCounter } from './format.ts'
 
@@ -42,7 +42,10 @@ export async function incrementFencingToken(
   changes: readonly MultiOp[],
 ): Promise<FencingTokenCounter> {
   const raised = { token: token + 1, version: version + 1 }
-  await session.multi([{ set: lockZnodePaths.token, data: encodeFencingTokenCounter(raised.token), version }, ...changes])
+  await session.multi([
+    { set: lockZnodePaths.token, data: encodeFencingTokenCounter(raised.token), version },
+    ...changes,
+  ])
   return raised
 }
 

@@ -9,7 +9,7 @@ import {
   NoNodeError,
   ZookeeperConnectionLostError,
 } from '../../../clients/zookeeper/session/errors.ts'
-import { anyVersion, type MultiOp } from '../../../clients/zookeeper/session/requests.ts'
+import { anyVersion, type MultiOp } from '../../../clients/zookeeper/session/library-conversions.ts'
 import type { ZookeeperSession } from '../../../clients/zookeeper/session/session.ts'
 import { LockLostError } from '../../../engine/errors.ts'
 import type { HeldLock } from '../held-lock.ts'
@@ -18,7 +18,7 @@ import { ClusterLockedError, LockNotHeldError, LockUnconfirmedError } from './er
 import { encodeLockRecord, type LockHolderRecord, type LockOwner, type LockRecord, lockZnodePaths } from './format.ts'
 import { keepZookeeperLockAlive } from './keep-alive.ts'
 import { type LockState, readLockState } from './lock-state.ts'
-import { createLockZnodes, incrementFencingToken, readFencingToken, type FencingTokenCounter } from './token.ts'
+import { createLockZnodes, type FencingTokenCounter, incrementFencingToken, readFencingToken } from './token.ts'
 
 export interface ZookeeperLockOptions {
   readonly session: ZookeeperSession

@@ -1,5 +1,5 @@
 // Decides how groups change before and after their apps are deployed.
-import type { MarathonGroupChange, GroupChangesAroundDeployment } from '../../../../runbooks/deploy-apps.ts'
+import type { GroupChangesAroundDeployment, MarathonGroupChange } from '../../../../runbooks/deploy-apps.ts'
 import { type AppsAndGroups, diffGroupSettings } from '../../../clients/marathon/apps-in-groups.ts'
 import { getAncestorGroupIds, getParentGroupId, isTopLevelId, isWithinGroup } from '../../../clients/marathon/ids.ts'
 import type { MarathonAppsGroupsAndSettings } from '../../../clients/marathon/live-settings.ts'

@@ -60,7 +60,8 @@ export async function renderAppFromPackage(
   return { definition, source, options }
 }
 
-export const formatPackageNameAndVersion = ({ name, version }: CosmosPackageSource['package']): string => `${name} ${version}`
+export const formatPackageNameAndVersion = ({ name, version }: CosmosPackageSource['package']): string =>
+  `${name} ${version}`
 
 /**
  * Renders the package again for the run.

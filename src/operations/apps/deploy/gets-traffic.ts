@@ -17,7 +17,10 @@ import type { GateCheck } from '../../../cluster/gates/checker.ts'
 
 type Tasks = Awaited<ReturnType<typeof fetchRunningTasks>>
 
-export const appGetsMarathonLbTrafficCheck: GateCheck<'gets-traffic'> = async ({ app, instances, drained, balancers }, ctx) => {
+export const appGetsMarathonLbTrafficCheck: GateCheck<'gets-traffic'> = async (
+  { app, instances, drained, balancers },
+  ctx,
+) => {
   const { marathon } = await findMarathonLeader(ctx)
   const [to, from, ...running] = await Promise.all([
     fetchRunningTasks(marathon, app),

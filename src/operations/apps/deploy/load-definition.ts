@@ -9,14 +9,19 @@ import {
   addOwnAndInheritedDependencies,
   listAppsAndPods,
 } from '../../../clients/marathon/apps-in-groups.ts'
+import { DefinitionValueWithPath } from '../../../clients/marathon/definition-node.ts'
 import { appDefinitionSchema, marathonGroupSchema } from '../../../clients/marathon/groups.ts'
-import { DefinitionValueWithPath } from '../../../clients/marathon/located-value.ts'
 import { shellQuoteIfNeeded } from '../../../clients/ssh/quote.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
-import type { PinnedBackupObject, AppDefinitionSource, CosmosPackageSource } from '../../../plan/actions.ts'
+import type { AppDefinitionSource, CosmosPackageSource, PinnedBackupObject } from '../../../plan/actions.ts'
 import { appIdSchema } from '../../../plan/values.ts'
 import { sha256Hex } from '../../../store/bytes.ts'
-import { findAppDefinitions, findGroupDefinitions, readGroupSettings, toDefinitionWithAbsoluteIds } from '../definitions.ts'
+import {
+  findAppDefinitions,
+  findGroupDefinitions,
+  readGroupSettings,
+  toDefinitionWithAbsoluteIds,
+} from '../definitions.ts'
 import { maxDefinitionFileBytes, parseDefinitions } from '../files.ts'
 import { renderAppFromPlannedPackage } from './from-package.ts'
 
@@ -30,7 +35,8 @@ export async function loadDesiredApp(
   kind: AppOrPod['kind'],
   id: string,
 ): Promise<AppOrPod> {
-  if ('package' in source) return { kind, id, definition: await renderAppFromPlannedPackage(ctx, source, id), dependsOn: [] }
+  if ('package' in source)
+    return { kind, id, definition: await renderAppFromPlannedPackage(ctx, source, id), dependsOn: [] }
   const all =
     'file' in source ? await readAppsFromFile(source) : listAppsAndPods(await readBackedUpRootGroup(ctx, source))
   const found = all.find(held => held.kind === kind && held.id === id)

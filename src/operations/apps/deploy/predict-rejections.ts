@@ -5,8 +5,8 @@ import type { AppOrPod } from '../../../clients/marathon/apps-in-groups.ts'
 import { toSubmittableDefinition } from '../../../clients/marathon/definition.ts'
 import { findDefinitionConflicts } from '../../../clients/marathon/rules/conflicts.ts'
 import { isRejectedByMarathon } from '../../../clients/marathon/rules/definition-issue.ts'
-import { validateAndNormalizeDefinition } from '../../../clients/marathon/rules/interpret.ts'
 import type { MarathonSettings } from '../../../clients/marathon/rules/settings.ts'
+import { validateAndNormalizeDefinition } from '../../../clients/marathon/rules/validate-and-normalize.ts'
 
 const maxShown = 10
 

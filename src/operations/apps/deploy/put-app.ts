@@ -3,9 +3,9 @@
 import { OperationError } from '../../../base/errors.ts'
 import type { HttpService } from '../../../clients/http/service.ts'
 import {
+  createOrReplaceAppOrPod,
   fetchCurrentDefinition,
   findDeploymentsAffecting,
-  createOrReplaceAppOrPod,
   rollBackDeployment,
 } from '../../../clients/marathon/apps.ts'
 import {
@@ -93,7 +93,11 @@ const describeSource = ({ source }: PutApp): string =>
  * Rolls back a stalled deployment, but only the one this step started: any other may be somebody else's.
  * @throws Error that says what was done
  */
-export async function rollBackStalledDeploymentAndThrow(own: string | undefined, ctx: ClusterContext, error: unknown): Promise<never> {
+export async function rollBackStalledDeploymentAndThrow(
+  own: string | undefined,
+  ctx: ClusterContext,
+  error: unknown,
+): Promise<never> {
   if (!(error instanceof DeploymentStalledError) || own === undefined || !error.deployments.includes(own)) throw error
   const { marathon } = await findMarathonLeader(ctx)
   await rollBackDeployment(marathon, own)

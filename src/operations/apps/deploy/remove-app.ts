@@ -1,12 +1,12 @@
 // Removes one app or pod with its tasks, and waits for the removal to end.
 
 import { OperationError } from '../../../base/errors.ts'
-import { fetchCurrentDefinition, findDeploymentsAffecting, deleteAppOrPod } from '../../../clients/marathon/apps.ts'
+import { deleteAppOrPod, fetchCurrentDefinition, findDeploymentsAffecting } from '../../../clients/marathon/apps.ts'
 import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
 import { findMarathonLeader } from '../../../cluster/discovery/marathon.ts'
 import { waitForAppDeployments } from './follow-deployment.ts'
 import { formatAppChangedSincePlanMessage, getDefinitionVersion } from './put-app.ts'
-import { getAppLabel, blueGreenReplacedVersionLabel } from './side-by-side.ts'
+import { blueGreenReplacedVersionLabel, getAppLabel } from './side-by-side.ts'
 
 export const removeAppHandler: ActionHandler<'remove-app'> = {
   async probe({ kind, id, was }, ctx) {
@@ -17,7 +17,9 @@ export const removeAppHandler: ActionHandler<'remove-app'> = {
     ]
     if (!current) return underWay.length > 0 ? 'under-way' : 'in-place'
     const isExpected =
-      was === null ? getAppLabel(current, blueGreenReplacedVersionLabel) !== undefined : getDefinitionVersion(current) === was
+      was === null
+        ? getAppLabel(current, blueGreenReplacedVersionLabel) !== undefined
+        : getDefinitionVersion(current) === was
     if (isExpected) return 'absent'
     return { unclear: formatAppChangedSincePlanMessage(id, was, getDefinitionVersion(current)) }
   },

@@ -1,7 +1,7 @@
 // Builds the definitions for two versions of an app that Marathon-LB serves side by side.
 
 import { isObject, type Json } from '../../../base/same-json.ts'
-import { normalizeDefinition, haproxyDeploymentStartedAtLabel } from '../../../clients/marathon/definition.ts'
+import { haproxyDeploymentStartedAtLabel, normalizeDefinition } from '../../../clients/marathon/definition.ts'
 import type { AppDefinition } from '../../../clients/marathon/groups.ts'
 import { getServicePorts } from '../../../clients/marathon/rules/networks.ts'
 
@@ -18,7 +18,11 @@ export function getAppLabel({ labels }: AppDefinition, name: string): string | u
  * uses that app's ports and labels, and drains as many of its tasks as the other app has healthy ones
  * (mesosphere/marathon-lb `get_apps`).
  */
-export function labelAsNewerForMarathonLb(wanted: AppDefinition, older: AppDefinition | undefined, now: Date): AppDefinition {
+export function labelAsNewerForMarathonLb(
+  wanted: AppDefinition,
+  older: AppDefinition | undefined,
+  now: Date,
+): AppDefinition {
   // Read the start time label as UTC. It is written without a time zone, because otherwise Marathon-LB can't compare it
   // with a missing date.
   const before = Date.parse(`${(older && getAppLabel(older, haproxyDeploymentStartedAtLabel)) ?? ''}Z`)

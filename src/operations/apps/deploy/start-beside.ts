@@ -1,7 +1,11 @@
 // Starts the new version of an app beside the old one, as an app of its own.
 
 import { OperationError } from '../../../base/errors.ts'
-import { fetchCurrentDefinition, findDeploymentsAffecting, createOrReplaceAppOrPod } from '../../../clients/marathon/apps.ts'
+import {
+  createOrReplaceAppOrPod,
+  fetchCurrentDefinition,
+  findDeploymentsAffecting,
+} from '../../../clients/marathon/apps.ts'
 import { diffDefinitionFields, normalizeDefinition } from '../../../clients/marathon/definition.ts'
 import { fetchMarathonSettingsForApp } from '../../../clients/marathon/live-settings.ts'
 import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
@@ -31,10 +35,18 @@ export const startNewVersionBesideOldHandler: ActionHandler<'start-beside'> = {
     const { marathon, settings, old, current, wanted, underWay } = await readState(action, ctx)
     const own =
       !current && underWay.length === 0
-        ? await createOrReplaceAppOrPod(marathon, 'app', labelAsNewerForMarathonLb(wanted, old, new Date()), undefined, settings)
+        ? await createOrReplaceAppOrPod(
+            marathon,
+            'app',
+            labelAsNewerForMarathonLb(wanted, old, new Date()),
+            undefined,
+            settings,
+          )
         : undefined
     if (own) stepContext.log(`deployment ${own}`)
-    await waitForAppDeployments(ctx, action, stepContext).catch(error => rollBackStalledDeploymentAndThrow(own, ctx, error))
+    await waitForAppDeployments(ctx, action, stepContext).catch(error =>
+      rollBackStalledDeploymentAndThrow(own, ctx, error),
+    )
     const { current: now } = await readState(action, ctx)
     if (!now) throw new OperationError(`${id} is not there: its deployment was rolled back`)
     return `${id} runs beside ${beside}`
@@ -57,6 +69,10 @@ async function readState({ id, beside, instances, was, source }: ActionOf<'start
     old,
     current,
     underWay,
-    wanted: buildTemporaryBlueGreenDefinition(normalizeDefinition('app', definition, settings), old, { id, instances, was }),
+    wanted: buildTemporaryBlueGreenDefinition(normalizeDefinition('app', definition, settings), old, {
+      id,
+      instances,
+      was,
+    }),
   }
 }

@@ -64,7 +64,10 @@ const compilePattern = (value: string | undefined): RegExp | undefined => {
   }
 }
 
-export function hasConstraintRegexTimedOut({ operator, value }: ConstraintWithoutLocation, agents: readonly AgentCapacity[]): boolean {
+export function hasConstraintRegexTimedOut(
+  { operator, value }: ConstraintWithoutLocation,
+  agents: readonly AgentCapacity[],
+): boolean {
   const pattern = /LIKE$/i.test(operator) ? compilePattern(value) : undefined
   return pattern !== undefined && hasPatternTimedOut(pattern, agents)
 }

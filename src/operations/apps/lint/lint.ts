@@ -2,15 +2,15 @@
 
 import { usageError } from '../../../base/errors.ts'
 import type { Severity } from '../../../base/severity.ts'
-import { DefinitionValueWithPath } from '../../../clients/marathon/located-value.ts'
-import { formatValuePath, type DocumentWithSourcePositions } from '../../../formats/located-text.ts'
+import { DefinitionValueWithPath } from '../../../clients/marathon/definition-node.ts'
+import { type DocumentWithSourcePositions, formatValuePath } from '../../../formats/located-text.ts'
 import { findGroupDefinitions } from '../definitions.ts'
 import type { UnparsableFile } from '../files.ts'
 import type { LintExceptions } from './exceptions.ts'
 import type { LintFix } from './fix.ts'
-import { findMarathonValidationIssues } from './objections.ts'
+import { findMarathonValidationIssues } from './marathon-validation.ts'
 import type { LintProblem, LintRuleInfo, LiveMarathonAndAgents } from './rule.ts'
-import { unparsableFileRule, riskLintRules } from './rules/index.ts'
+import { riskLintRules, unparsableFileRule } from './rules/index.ts'
 import { validationIssueToLintProblem } from './rules/marathon.ts'
 import { findNormalizedAppsAndPods } from './workload.ts'
 
@@ -62,7 +62,11 @@ export const reportUnparsableFile = ({ file, line, says }: UnparsableFile): Lint
  * Checks one source against all rules.
  * @throws DcosctlError USAGE if there are too many findings
  */
-export function lintDefinitions(source: LintSource, exceptions: LintExceptions, cluster?: LiveMarathonAndAgents): LintResult {
+export function lintDefinitions(
+  source: LintSource,
+  exceptions: LintExceptions,
+  cluster?: LiveMarathonAndAgents,
+): LintResult {
   const file = new DefinitionValueWithPath(source.value)
   const workloads = findNormalizedAppsAndPods(file)
   const [findings, fixes]: [LintFinding[], LintFix[]] = [[], []]

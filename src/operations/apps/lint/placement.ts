@@ -1,12 +1,12 @@
 // Finds the agents that could run an app if nothing else ran there.
 
-import type { DefinitionValueWithPath } from '../../../clients/marathon/located-value.ts'
+import type { DefinitionValueWithPath } from '../../../clients/marathon/definition-node.ts'
 import type { AgentCapacity, AgentResourceAmounts } from '../../../clients/mesos/agent-offers.ts'
-import { createConstraintFilter, type ConstraintWithoutLocation } from './constraints.ts'
+import { type ConstraintWithoutLocation, createConstraintFilter } from './constraints.ts'
 import { memoizePerAgentList } from './memoize-by-agents.ts'
 import { getUsableResourceRoles } from './roles.ts'
 import type { LiveMarathonAndAgents } from './rule.ts'
-import type { PlacementConstraint, NormalizedAppOrPod } from './workload.ts'
+import type { NormalizedAppOrPod, PlacementConstraint } from './workload.ts'
 
 export const resourceNames = ['cpus', 'mem', 'disk', 'gpus'] as const satisfies readonly (keyof AgentResourceAmounts)[]
 

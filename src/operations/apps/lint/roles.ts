@@ -4,11 +4,17 @@ import { hasTemplatePlaceholder, type LiveMarathonAndAgents } from './rule.ts'
 import type { NormalizedAppOrPod } from './workload.ts'
 
 /** Returns the roles that Marathon accepts for this app besides `*`, or undefined if a placeholder hides them. */
-const ownRoles = ({ id, role }: NormalizedAppOrPod, { settings }: LiveMarathonAndAgents): readonly string[] | undefined =>
+const ownRoles = (
+  { id, role }: NormalizedAppOrPod,
+  { settings }: LiveMarathonAndAgents,
+): readonly string[] | undefined =>
   hasTemplatePlaceholder(role.text ?? id) ? undefined : [role.text ?? getAllowedRoles(id, settings)[0]]
 
 /** Returns the app's accepted resource roles, without those that Marathon would refuse. */
-export function getUsableResourceRoles(workload: NormalizedAppOrPod, cluster: LiveMarathonAndAgents): readonly string[] {
+export function getUsableResourceRoles(
+  workload: NormalizedAppOrPod,
+  cluster: LiveMarathonAndAgents,
+): readonly string[] {
   const { acceptedRoles, persistentVolumes } = workload
   const own = ownRoles(workload, cluster)
   const accepted = acceptedRoles.items.flatMap(({ text }) =>

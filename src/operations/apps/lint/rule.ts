@@ -1,8 +1,8 @@
 // Types and helpers for lint rules. To add a rule, write it in `rules/` and list it in `rules/index.ts`.
 
 import type { Severity } from '../../../base/severity.ts'
+import type { DefinitionValueWithPath } from '../../../clients/marathon/definition-node.ts'
 import type { MarathonAppsGroupsAndSettings } from '../../../clients/marathon/live-settings.ts'
-import type { DefinitionValueWithPath } from '../../../clients/marathon/located-value.ts'
 import type { AgentCapacity } from '../../../clients/mesos/agent-offers.ts'
 import type { LintFix } from './fix.ts'
 import type { NormalizedAppOrPod } from './workload.ts'
@@ -17,9 +17,11 @@ export interface LintProblem {
 }
 
 /** Wraps one problem in a list, for rules that find one at a time. */
-export const singleLintProblem = (at: DefinitionValueWithPath, message: string, suggestion: string): readonly LintProblem[] => [
-  { at, message, suggestion },
-]
+export const singleLintProblem = (
+  at: DefinitionValueWithPath,
+  message: string,
+  suggestion: string,
+): readonly LintProblem[] => [{ at, message, suggestion }]
 
 /** The user-facing description of a lint rule. */
 export interface LintRuleInfo {

@@ -1,6 +1,6 @@
 // Converts apps and pods to one form for the rules.
 
-import type { DefinitionValueWithPath } from '../../../clients/marathon/located-value.ts'
+import type { DefinitionValueWithPath } from '../../../clients/marathon/definition-node.ts'
 import { type AppPodOrGroupDefinition, findAppDefinitions } from '../definitions.ts'
 
 export interface AppOrPodContainer {

@@ -1,6 +1,6 @@
 // Restores a master's Exhibitor TLS files from a backup. Without them Exhibitor starts without TLS, and can't reach the
 // other masters (dcos/dcos bootstrap_exhibitor_tls.py).
-import { openBackupObjectPinnedByDigest } from '../../../backup/read/open-source.ts'
+import { openBackupObjectPinnedByDigest } from '../../../backup/read/open-pinned-object.ts'
 import { pinBackupObjectByName } from '../../../backup/read/pinned-object.ts'
 import { refusedError } from '../../../base/errors.ts'
 import { rootOnlyFolderShellFunctions } from '../../../clients/ssh/other-user.ts'

@@ -60,7 +60,10 @@ export async function requireInstallerMatchesMasters(
  * Compares the configuration again just before the node's services stop, because a run may have been paused for days.
  * @throws DcosctlError REFUSED, or a master's connection error if too few masters answer
  */
-export async function recheckInstallerMatchesMasters(ctx: ClusterContext, action: ActionOf<'install-node'>): Promise<void> {
+export async function recheckInstallerMatchesMasters(
+  ctx: ClusterContext,
+  action: ActionOf<'install-node'>,
+): Promise<void> {
   const { node, url } = action
   const others = listMasterNames(ctx).filter(name => name !== node)
   const asked = await Promise.allSettled(others.map(async name => ({ name, ...(await fetchNodeStatus(ctx, name)) })))

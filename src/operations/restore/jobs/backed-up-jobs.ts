@@ -10,7 +10,11 @@ import type { PinnedBackupObject } from '../../../plan/actions.ts'
  * Returns one job from the backup.
  * @throws Error if it is not the planned backup, or has no such job
  */
-export async function readBackedUpJob(ctx: ClusterContext, source: PinnedBackupObject, id: string): Promise<MetronomeJob> {
+export async function readBackedUpJob(
+  ctx: ClusterContext,
+  source: PinnedBackupObject,
+  id: string,
+): Promise<MetronomeJob> {
   const found = (await readBackedUpJobs(ctx, source)).find(job => job.id === id)
   if (found) return found
   throw new OperationError(`${source.object} of ${source.backup} has no job ${id}`)

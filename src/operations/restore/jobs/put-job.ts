@@ -30,7 +30,8 @@ export const putJobHandler: ActionHandler<'put-job'> = {
     const current = await fetchJob(metronome, id)
     signal.throwIfAborted()
     if (!current) await sendJobChange(metronome, 'POST', '/v1/jobs', getJobWithoutSchedulesAndRuns(wanted))
-    else if (!isSameJobSpec(wanted, current)) await sendJobChange(metronome, 'PUT', jobPath(id), getJobWithoutSchedulesAndRuns(wanted))
+    else if (!isSameJobSpec(wanted, current))
+      await sendJobChange(metronome, 'PUT', jobPath(id), getJobWithoutSchedulesAndRuns(wanted))
     await putSchedules(wanted, current, (method, schedule, body) => {
       signal.throwIfAborted()
       return sendJobChange(metronome, method, `${jobPath(id)}/schedules${schedule}`, body)

@@ -1,7 +1,10 @@
 // Plans the restore of Mesos' replicated logs.
 import { Readable } from 'node:stream'
-import { buildRebuildReplicatedLogsPlan, buildRestoreReplicatedLogsPlan } from '../../../../runbooks/restore-replicated-log.ts'
-import { openBackupObjectPinnedByDigest } from '../../../backup/read/open-source.ts'
+import {
+  buildRebuildReplicatedLogsPlan,
+  buildRestoreReplicatedLogsPlan,
+} from '../../../../runbooks/restore-replicated-log.ts'
+import { openBackupObjectPinnedByDigest } from '../../../backup/read/open-pinned-object.ts'
 import { pinBackupObjectsOfKind } from '../../../backup/read/pinned-object.ts'
 import { DcosctlError, errorMessage, OperationError, refusedError } from '../../../base/errors.ts'
 import { fetchRegistry } from '../../../clients/mesos/registry.ts'
@@ -12,7 +15,10 @@ import { canRecoverEmptyReplicatedLogs, restoreReplicatedLogsHint } from '../../
 import { getMasterHealth } from '../../../cluster/discovery/master-health.ts'
 import { getMesosLeaderClient } from '../../../cluster/discovery/mesos-leader.ts'
 import { type ReplicatedLogName, readLogArchiveFiles } from '../../../formats/replicated-log/archive.ts'
-import { prepareLogForRestore, type LogPreparedForRestore } from '../../../formats/replicated-log/restore-image.ts'
+import {
+  type LogPreparedForRestore,
+  prepareLogForRestore,
+} from '../../../formats/replicated-log/prepare-for-restore.ts'
 import type { PinnedBackupObject } from '../../../plan/actions.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import type { Manifest } from '../../../store/manifest.ts'
@@ -121,7 +127,10 @@ async function findBestCopy(ctx: ClusterContext, backup: Manifest, options: Rest
       const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
       const logs = await readLogArchiveFiles(Readable.from(plain()))
       const images = new Map(
-        [...logs].map(([log, files]): [ReplicatedLogName, LogPreparedForRestore] => [log, prepareLogForRestore(log, files)]),
+        [...logs].map(([log, files]): [ReplicatedLogName, LogPreparedForRestore] => [
+          log,
+          prepareLogForRestore(log, files),
+        ]),
       )
       if (!images.has('replicated_log')) throw new OperationError('it has no replicated_log')
       copies.push({ source, images, bytes: object.plainBytes })

@@ -2,12 +2,12 @@
 import { formatShortList } from '../../../base/text/format-list.ts'
 import type { ReplicatedLogName } from '../../../formats/replicated-log/archive.ts'
 import { diffRegistries, registryWithoutAgents } from '../../../formats/replicated-log/compare-registries.ts'
+import type { LogPreparedForRestore } from '../../../formats/replicated-log/prepare-for-restore.ts'
 import {
   type RegistrySummary,
   registryVariableName,
   summarizeRegistryVariable,
 } from '../../../formats/replicated-log/registry.ts'
-import type { LogPreparedForRestore } from '../../../formats/replicated-log/restore-image.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 
 export interface LogRestorePreviewInput {

@@ -21,10 +21,10 @@ import {
   batchZnodeChanges,
   countMultiOps,
   defaultMultiBatchLimits,
+  encodeZnodeChangeAsMultiOp,
   getZnodeChangePath,
   type MultiBatchLimits,
   writeMultiRequestTerminator,
-  encodeZnodeChangeAsMultiOp,
   type ZnodeChange,
 } from './changes.ts'
 import type { SubtreeDiff } from './compare.ts'
@@ -141,7 +141,11 @@ function* listChanges(
   for (const { path, version } of removes) yield { kind: 'remove', path, version }
 }
 
-async function commit(pipe: BatchClient, changes: readonly ZnodeChange[], fence: LockFenceZnode | undefined): Promise<void> {
+async function commit(
+  pipe: BatchClient,
+  changes: readonly ZnodeChange[],
+  fence: LockFenceZnode | undefined,
+): Promise<void> {
   const [only] = changes
   const check: readonly ZnodeChange[] = fence ? [{ kind: 'check', ...fence }] : []
   const all = [...check, ...changes]

@@ -11,8 +11,8 @@ import { isQuotaStatsPath, isRestorablePath } from '../../../clients/zookeeper/p
 import {
   canAnyoneChangeChildren,
   hasMaskedAclPasswordDigest,
-  isSameAcl,
   isAclOfUnfinishedRestore,
+  isSameAcl,
 } from '../../../clients/zookeeper/temporary-acl.ts'
 import type { WalkedZnode } from '../../../clients/zookeeper/walk/walk.ts'
 import type { Acl } from '../../../formats/zookeeper/acl.ts'
@@ -123,7 +123,8 @@ export class SubtreeComparer {
     }
     const isSet = isQuotaStatsPath(path) || isSameZnodeData(data, wanted.data)
     const isAcl = isSameAcl(acl, wanted.acl)
-    if (isAclOfUnfinishedRestore(acl) && !isAcl) this.#acls.push({ path, acl: wanted.acl, version: readAclVersion(stat) })
+    if (isAclOfUnfinishedRestore(acl) && !isAcl)
+      this.#acls.push({ path, acl: wanted.acl, version: readAclVersion(stat) })
     else if (!isAcl && hasMaskedAclPasswordDigest(acl)) this.#unseen.push(path)
     else if (!isAcl && this.#rule.how !== 'merge')
       this.#acls.push({ path, acl: wanted.acl, version: readAclVersion(stat) })

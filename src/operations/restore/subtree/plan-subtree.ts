@@ -1,7 +1,7 @@
 // Plans the restore of a subtree of ZooKeeper.
 
 import { buildRestoreSubtreePlan } from '../../../../runbooks/restore-subtree.ts'
-import { openBackupObjectPinnedByDigest } from '../../../backup/read/open-source.ts'
+import { openBackupObjectPinnedByDigest } from '../../../backup/read/open-pinned-object.ts'
 import { type DigestPinnedBackupObject, pinFirstBackupObjectOfKind } from '../../../backup/read/pinned-object.ts'
 import { errorMessage, refusedError, usageError } from '../../../base/errors.ts'
 import { isRestorablePath, mesosLogReplicaZnodePaths } from '../../../clients/zookeeper/protected-paths.ts'
@@ -18,10 +18,15 @@ import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import { formatDisagreement, hasDivergedMembers, type MemberComparison } from '../../../plan/facts/member-comparison.ts'
 import type { BackupObjectOfKind, Manifest } from '../../../store/manifest.ts'
 import { type RestoreOptions, rejectInapplicableRestoreOptions } from '../options.ts'
-import { readRestorePointFromLogs } from '../zookeeper/state-at.ts'
+import { readRestorePointFromLogs } from '../zookeeper/restore-point.ts'
 import { previewSubtreeRestore } from './preview.ts'
-import { StateNotInBackupError, openBackedUpZookeeperFiles, pathToByteString, readBackedUpSubtree } from './read-subtree.ts'
-import { compareSubtree } from './restore.ts'
+import {
+  openBackedUpZookeeperFiles,
+  pathToByteString,
+  readBackedUpSubtree,
+  StateNotInBackupError,
+} from './read-subtree.ts'
+import { compareSubtree } from './reconcile-subtree.ts'
 import { toRestoreModeAndCutoff } from './restore-subtree.ts'
 
 /**
@@ -139,6 +144,10 @@ async function resolveTargetZxid(
   if (at === undefined) return null
   if (content.kind === 'zookeeper-znodes')
     throw refusedError(`${source.backup} was taken through the API, so it has only one state. Leave out --at.`)
-  const { zxid } = await readRestorePointFromLogs(await openBackedUpZookeeperFiles(await openBackupObjectPinnedByDigest(ctx, source)), at, content)
+  const { zxid } = await readRestorePointFromLogs(
+    await openBackedUpZookeeperFiles(await openBackupObjectPinnedByDigest(ctx, source)),
+    at,
+    content,
+  )
   return formatHex(zxid)
 }

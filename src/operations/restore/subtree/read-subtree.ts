@@ -1,6 +1,6 @@
 // Reads a subtree of ZooKeeper from a backup.
 
-import { type OpenedBackupObject, openBackupObjectPinnedByDigest } from '../../../backup/read/open-source.ts'
+import { type OpenedBackupObject, openBackupObjectPinnedByDigest } from '../../../backup/read/open-pinned-object.ts'
 import { OperationError } from '../../../base/errors.ts'
 import type { BackedUpZnode } from '../../../clients/zookeeper/walk/read-znodes.ts'
 import { parseZnodeApiDump } from '../../../clients/zookeeper/walk/read-znodes.ts'

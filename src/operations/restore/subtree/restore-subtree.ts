@@ -9,11 +9,11 @@ import { findOldestZookeeperVersion } from '../../../cluster/discovery/zookeeper
 import { lockZnodePaths, parseFencingTokenCounter } from '../../../cluster/lock/zookeeper/format.ts'
 import type { StepContext } from '../../../engine/ports.ts'
 import type { SubtreeRestore } from '../../../plan/actions.ts'
-import { WriteAfterLostLockError, type LockFenceZnode } from './apply.ts'
+import { type LockFenceZnode, WriteAfterLostLockError } from './apply.ts'
 import { supportsContainerZnodes } from './changes.ts'
 import { isSubtreeDiffEmpty, type SubtreeRestoreModeAndCutoff } from './compare.ts'
 import { readBackedUpSubtree } from './read-subtree.ts'
-import { compareSubtree, reconcileSubtree } from './restore.ts'
+import { compareSubtree, reconcileSubtree } from './reconcile-subtree.ts'
 
 export const toRestoreModeAndCutoff = ({ how, removesUpTo }: SubtreeRestore): SubtreeRestoreModeAndCutoff => ({
   how,
@@ -23,7 +23,9 @@ export const toRestoreModeAndCutoff = ({ how, removesUpTo }: SubtreeRestore): Su
 export const restoreSubtreeHandler: ActionHandler<'restore-subtree'> = {
   async probe(action, ctx) {
     const { wanted } = await readBackedUpSubtree(ctx, action)
-    const { difference } = await withBatchClient(ctx, pipe => compareSubtree(pipe, wanted, toRestoreModeAndCutoff(action)))
+    const { difference } = await withBatchClient(ctx, pipe =>
+      compareSubtree(pipe, wanted, toRestoreModeAndCutoff(action)),
+    )
     return isSubtreeDiffEmpty(difference) ? 'in-place' : 'absent'
   },
 
@@ -39,7 +41,10 @@ export const restoreSubtreeHandler: ActionHandler<'restore-subtree'> = {
     const { created, set, acls, removed, counted } = await withBatchClient(
       ctx,
       async pipe =>
-        reconcileSubtree(pipe, wanted, toRestoreModeAndCutoff(action), { ...options, fence: await readLockFenceZnode(pipe, token) }),
+        reconcileSubtree(pipe, wanted, toRestoreModeAndCutoff(action), {
+          ...options,
+          fence: await readLockFenceZnode(pipe, token),
+        }),
       { signal },
     )
     return `znodes: ${created} created, ${set} updated, ${removed} deleted; ${acls} ACLs and ${counted} sequence counters set`

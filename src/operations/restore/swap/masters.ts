@@ -1,20 +1,20 @@
 // Runs the scripts of a data swap on the masters.
 
 import { errorMessage, OperationError } from '../../../base/errors.ts'
-import { StaleFencingTokenError, formatOutputTail, ScriptFailedError } from '../../../clients/ssh/errors.ts'
+import { formatOutputTail, ScriptFailedError, StaleFencingTokenError } from '../../../clients/ssh/errors.ts'
 import { shellQuote } from '../../../clients/ssh/quote.ts'
 import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import type { StepContext } from '../../../engine/ports.ts'
 import type { RestoredDataKind } from '../../../plan/actions.ts'
 import type { NodeName } from '../../../plan/types.ts'
-import { getSwapDataFolder, getSwapStateFolder, resolveSwappedServiceAndFolders } from './places.ts'
 import {
-  fenceAndReadSwapStateScript,
-  readSwapStateScript,
   ensureAllOldOrNewDataScript,
+  fenceAndReadSwapStateScript,
   laterRunTookOverMessage,
+  readSwapStateScript,
 } from './scripts.ts'
+import { getSwapDataFolder, getSwapStateFolder, resolveSwappedServiceAndFolders } from './swap-targets.ts'
 
 /**
  * The timeout for a swap script: long enough for another script to finish first, and for systemd to kill a service
@@ -78,7 +78,8 @@ export async function runSwapScript(
     timeoutMs,
   })
   if (exit === 0) return stdout
-  if (stderr.includes(laterRunTookOverMessage)) throw new StaleFencingTokenError(node, { what: `${node}: ${formatOutputTail(stderr)}` })
+  if (stderr.includes(laterRunTookOverMessage))
+    throw new StaleFencingTokenError(node, { what: `${node}: ${formatOutputTail(stderr)}` })
   throw new ScriptFailedError(node, exit, stderr, 'restoring its data', failedProgram)
 }
 
@@ -127,7 +128,8 @@ export const fenceAndReadSwapState = async (
   node: NodeName,
   what: RestoredDataKind,
   stepContext: Pick<StepContext, 'run' | 'token'>,
-): Promise<MasterDataSwapState> => parseState(await runSwapScript(ctx, node, what, stepContext, fenceAndReadSwapStateScript))
+): Promise<MasterDataSwapState> =>
+  parseState(await runSwapScript(ctx, node, what, stepContext, fenceAndReadSwapStateScript))
 
 function parseState(stdout: string): MasterDataSwapState {
   const answer = new Map(stdout.split('\n').map(line => [line.replace(/=.*/, ''), line.replace(/^[^=]*=/, '')]))

@@ -4,7 +4,12 @@ import { basename } from 'node:path/posix'
 import type { RunState } from '../../../engine/state.ts'
 import type { RestoredDataKind } from '../../../plan/actions.ts'
 import type { DuringBlock } from '../../../plan/types.ts'
-import { getSwapDataFolder, getDefaultSwappedServiceAndFolders, wasStartedWithNewData, wasStartedWithOldData } from './places.ts'
+import {
+  getDefaultSwappedServiceAndFolders,
+  getSwapDataFolder,
+  wasStartedWithNewData,
+  wasStartedWithOldData,
+} from './swap-targets.ts'
 
 /** Returns the explanation, or undefined if the run swaps no data. */
 export function describeSwapOutcome(state: RunState): string | undefined {

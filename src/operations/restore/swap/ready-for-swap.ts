@@ -6,7 +6,7 @@ import { type ClusterContext, listMasterNames } from '../../../cluster/context/c
 import { fetchNodeStatus } from '../../../cluster/discovery/node.ts'
 import { checkNoRunningSteps } from '../../../cluster/discovery/running-steps.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
-import { resolveSwappedServiceAndFolders } from './places.ts'
+import { resolveSwappedServiceAndFolders } from './swap-targets.ts'
 
 /** Prints the free KiB in the data root `$1`, after checking that it and the unit `$2` exist. */
 const freeSpaceScript = `
@@ -15,7 +15,10 @@ set -eu
 systemctl cat "$2" >/dev/null 2>&1 || { echo "it has no $2" >&2; exit 4; }
 df -Pk "$1" | awk 'NR == 2 { print $4 }'`
 
-export const mastersReadyForDataSwapCheck: GateCheck<'ready-for-swap'> = async ({ what, masters, version, room }, ctx) => {
+export const mastersReadyForDataSwapCheck: GateCheck<'ready-for-swap'> = async (
+  { what, masters, version, room },
+  ctx,
+) => {
   const [steps, ...found] = await Promise.all([
     checkNoRunningSteps(ctx, listMasterNames(ctx), 'pass'),
     ...masters.map(node => findProblem(ctx, node, what, version, room)),

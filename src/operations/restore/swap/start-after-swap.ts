@@ -8,9 +8,9 @@ import type { StepContext } from '../../../engine/ports.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { fenceAndReadSwapState, readSwapStates, runOnEachMaster, runSwapScript } from './masters.ts'
-import { formatSwapStartResult, getSwappedServiceUnitName } from './places.ts'
 import { startServiceAfterSwapScript } from './scripts.ts'
 import { getSwapRestartTimerName } from './stop-for-swap.ts'
+import { formatSwapStartResult, getSwappedServiceUnitName } from './swap-targets.ts'
 
 export const startServiceAfterSwapHandler: ActionHandler<'start-after-swap'> = {
   async probe({ what, masters }, ctx, { run }) {

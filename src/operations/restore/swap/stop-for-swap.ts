@@ -6,9 +6,9 @@ import type { ClusterContext } from '../../../cluster/context/cluster-context.ts
 import type { StepContext } from '../../../engine/ports.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { readSwapStates, runOnEachMaster, runSwapScript } from './masters.ts'
-import { getSwappedServiceUnitName } from './places.ts'
-import { restageIncompleteData } from './restage-images.ts'
+import { restageIncompleteData } from './restage-data.ts'
 import { stopServiceForSwapScript } from './scripts.ts'
+import { getSwappedServiceUnitName } from './swap-targets.ts'
 
 export const stopServiceForSwapHandler: ActionHandler<'stop-for-swap'> = {
   /** Once every master has its commit mark, there is nothing left to stop. */

@@ -7,10 +7,10 @@ import type { ClusterContext } from '../../../cluster/context/cluster-context.ts
 import type { StepContext } from '../../../engine/ports.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import type { NodeName } from '../../../plan/types.ts'
-import { runOnMastersAndCollectFailures, readSwapStates, runOnEachMaster, runSwapScript } from './masters.ts'
-import { getSwappedServiceUnitName } from './places.ts'
+import { readSwapStates, runOnEachMaster, runOnMastersAndCollectFailures, runSwapScript } from './masters.ts'
 import { commitSwapScript, prepareSwapCommitScript, swapDataScript } from './scripts.ts'
 import { armSwapRestartTimer } from './stop-for-swap.ts'
+import { getSwappedServiceUnitName } from './swap-targets.ts'
 
 /**
  * The most attempts to commit the swap before the run pauses. Once one master has its commit mark, the others must get

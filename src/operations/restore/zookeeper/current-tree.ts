@@ -3,7 +3,11 @@
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { compareMembersZnodeByZnode } from '../../../cluster/discovery/compare-members.ts'
 import { compareMemberTrees, type MembersWithSameTree } from '../../../cluster/discovery/member-trees.ts'
-import { formatDisagreement, hasDivergedMembers, sortMembersByAgreement } from '../../../plan/facts/member-comparison.ts'
+import {
+  formatDisagreement,
+  hasDivergedMembers,
+  sortMembersByAgreement,
+} from '../../../plan/facts/member-comparison.ts'
 import type { UnreadableMembers } from './preview.ts'
 
 export interface CurrentMemberZnodeTrees {

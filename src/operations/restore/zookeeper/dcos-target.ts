@@ -10,7 +10,7 @@ import { fetchZookeeperMntrCounters } from '../../../cluster/discovery/zookeeper
 import type { NodeName } from '../../../plan/types.ts'
 import { supportsContainerZnodes } from '../subtree/changes.ts'
 import { mastersReadyForDataSwapCheck } from '../swap/ready-for-swap.ts'
-import { formatRestoreVersionNote, type CurrentAndBackupDcosVersions, requireMatchingDcosVersion } from '../versions.ts'
+import { type CurrentAndBackupDcosVersions, formatRestoreVersionNote, requireMatchingDcosVersion } from '../versions.ts'
 import type { ClusterKindRestoreStrategy, RestoreNotesAndPlanBuilder } from './target.ts'
 
 /** The size of a znode's record in a snapshot, not counting its path and data. */
@@ -27,7 +27,10 @@ export const dcosZookeeperRestoreStrategy: ClusterKindRestoreStrategy = {
   },
   describeRestart: () => [],
   planRebuild: async (ctx, options) =>
-    buildMasterZookeeperRebuildPlan({ ...options, version: await checkSpaceAndGetVersion(ctx, options.node, options.room) }),
+    buildMasterZookeeperRebuildPlan({
+      ...options,
+      version: await checkSpaceAndGetVersion(ctx, options.node, options.room),
+    }),
   findRejoinProblem: async (ctx, node, others, leader) =>
     (await findIdProblem(ctx, node, others)) ?? findMissingFollowers(ctx, leader, others),
 }
@@ -36,7 +39,10 @@ export const dcosZookeeperRestoreStrategy: ClusterKindRestoreStrategy = {
  * Returns the restore target for a DC/OS cluster.
  * @param taken the version of ZooKeeper that wrote the backup
  */
-const createDcosRestoreTarget = (versions: CurrentAndBackupDcosVersions, taken: string): RestoreNotesAndPlanBuilder => ({
+const createDcosRestoreTarget = (
+  versions: CurrentAndBackupDcosVersions,
+  taken: string,
+): RestoreNotesAndPlanBuilder => ({
   // Restore containers if the servers support them, but never TTL znodes: those need a setting that DC/OS never
   // enables.
   marks: running => (supportsContainerZnodes(running ?? taken) ? 'containers' : 'none'),

@@ -67,7 +67,12 @@ export const installZookeeperUnitHandler: ActionHandler<'give-zookeeper-unit'> =
 
   async perform({ node }, ctx) {
     const { config, process } = await inspectMemberHost(ctx, node)
-    await installUnitForHandStartedServer(await ctx.hosts.host(node), getEnsembleMember(ctx, node), config, process?.pid)
+    await installUnitForHandStartedServer(
+      await ctx.hosts.host(node),
+      getEnsembleMember(ctx, node),
+      config,
+      process?.pid,
+    )
     return `${getZookeeperServerSettings(ctx, node).unit} stops and starts it`
   },
 }

@@ -5,13 +5,21 @@ import { pollUntil } from '../../../base/poll.ts'
 import { formatDuration } from '../../../cluster/config/duration.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
-import { getMasterOrMemberNoun, getZookeeperServerSettings, listZookeeperVoters } from '../../../cluster/context/kind.ts'
+import {
+  getMasterOrMemberNoun,
+  getZookeeperServerSettings,
+  listZookeeperVoters,
+} from '../../../cluster/context/kind.ts'
 import { compareMemberCountsAndDigests } from '../../../cluster/discovery/compare-members.ts'
 import { fetchZookeeperMembers } from '../../../cluster/discovery/zookeeper-members.ts'
 import { findDataMismatchBlockingRestart } from '../../../cluster/gates/members-agree.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
-import { formatDisagreement, hasDivergedMembers, suggestDisagreementFix } from '../../../plan/facts/member-comparison.ts'
+import {
+  formatDisagreement,
+  hasDivergedMembers,
+  suggestDisagreementFix,
+} from '../../../plan/facts/member-comparison.ts'
 import { compareNamesNaturally } from '../../../plan/facts/ranks.ts'
 import { getQuorumSize, type ZookeeperMemberStatus } from '../../../plan/facts/zookeeper-members.ts'
 import type { NodeName } from '../../../plan/types.ts'
@@ -99,6 +107,7 @@ const emptyLogKib = 65_536
  * tomorrow.
  */
 async function estimateRequiredKib(ctx: ClusterContext, leader: NodeName | undefined): Promise<number> {
-  const bytes = leader === undefined ? 0 : await getRestoreStrategyForClusterKind(ctx).estimateSnapshotBytes(ctx, leader)
+  const bytes =
+    leader === undefined ? 0 : await getRestoreStrategyForClusterKind(ctx).estimateSnapshotBytes(ctx, leader)
   return 2 ** Math.ceil(Math.log2(emptyLogKib + (2 * bytes) / 1024))
 }

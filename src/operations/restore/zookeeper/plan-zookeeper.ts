@@ -1,6 +1,6 @@
 // Plans the restore of all of ZooKeeper.
 
-import { openBackupObjectPinnedByDigest } from '../../../backup/read/open-source.ts'
+import { openBackupObjectPinnedByDigest } from '../../../backup/read/open-pinned-object.ts'
 import { pinFirstBackupObjectOfKind } from '../../../backup/read/pinned-object.ts'
 import { refusedError } from '../../../base/errors.ts'
 import { mapParallel } from '../../../base/parallel.ts'
@@ -9,16 +9,16 @@ import { listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { getMasterOrMemberNoun } from '../../../cluster/context/kind.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
 import type { ZookeeperDataFiles } from '../../../formats/zookeeper/data-files.ts'
-import { measureRestoreSnapshot } from '../../../formats/zookeeper/image.ts'
 import { type InspectedZookeeperState, rebuildAndVerifyZookeeperTree } from '../../../formats/zookeeper/inspect.ts'
 import { openZookeeperArchive } from '../../../formats/zookeeper/open-archive.ts'
+import { measureRestoreSnapshot } from '../../../formats/zookeeper/restore-snapshot.ts'
 import type { PinnedBackupObject } from '../../../plan/actions.ts'
 import { type RestorePlanner, rejectInapplicableRestoreOptions } from '../options.ts'
 import { readCurrentMemberZnodeTrees } from './current-tree.ts'
 import { countTreeRestoreChanges } from './differences.ts'
 import { previewZookeeperRestore } from './preview.ts'
+import { type RestorePoint, readRestorePointFromLogs } from './restore-point.ts'
 import { pickZnodeSample } from './sample.ts'
-import { readRestorePointFromLogs, type RestorePoint } from './state-at.ts'
 import { getRestoreStrategyForClusterKind } from './strategy.ts'
 
 export const planZookeeperRestore: RestorePlanner = async (ctx, backup, options) => {

@@ -3,10 +3,10 @@ import { formatFullList, formatShortList } from '../../../base/text/format-list.
 import { formatRoughDuration } from '../../../cli/progress/durations.ts'
 import { formatDuration } from '../../../cluster/config/duration.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
-import type { RestoreSnapshotZnodeCounts, SupportedZnodeKinds } from '../../../formats/zookeeper/image.ts'
+import type { RestoreSnapshotZnodeCounts, SupportedZnodeKinds } from '../../../formats/zookeeper/restore-snapshot.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import type { PathCountWithExamples, TreeRestoreChanges } from './differences.ts'
-import type { RestorePoint } from './state-at.ts'
+import type { RestorePoint } from './restore-point.ts'
 
 export interface UnreadableMembers {
   readonly members: readonly string[]

@@ -2,7 +2,7 @@
 
 import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
-import { type FileToStage, probeStagedDataOnMasters, stageDataOnMasters } from '../swap/stage-image.ts'
+import { type FileToStage, probeStagedDataOnMasters, stageDataOnMasters } from '../swap/stage-data.ts'
 
 const toStagingRequest = ({ node, room }: ActionOf<'lay-empty-zookeeper'>) =>
   ({ what: 'zookeeper', masters: [node], room, image: 'empty', epoch: undefined }) as const

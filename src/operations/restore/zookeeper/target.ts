@@ -3,7 +3,7 @@
 import type { buildMasterZookeeperRebuildPlan } from '../../../../runbooks/rebuild-zookeeper.ts'
 import type { RestoreZookeeperOptions } from '../../../../runbooks/restore-zookeeper.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
-import type { SupportedZnodeKinds } from '../../../formats/zookeeper/image.ts'
+import type { SupportedZnodeKinds } from '../../../formats/zookeeper/restore-snapshot.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import type { ObjectContentOfKind } from '../../../store/content.ts'

@@ -1,5 +1,5 @@
 // Chooses the bundle that new nodes get: at the end of an upgrade, or by `upgrade finish`.
-import { buildFinishUpgradePlan } from '../../../../runbooks/bundle.ts'
+import { buildFinishUpgradePlan } from '../../../../runbooks/install-bundle.ts'
 import type { UpgradeOptions } from '../../../../runbooks/upgrade.ts'
 import { refusedError } from '../../../base/errors.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'

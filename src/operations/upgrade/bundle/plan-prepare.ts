@@ -1,6 +1,6 @@
 // Plans `upgrade prepare`: checks the versions, the bootstrap host, config.yaml and the nodes.
 
-import { buildPrepareBundlePlan } from '../../../../runbooks/bundle.ts'
+import { buildPrepareBundlePlan } from '../../../../runbooks/install-bundle.ts'
 import { errorMessage, OperationError, refusedError } from '../../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../../base/parallel.ts'
 import { formatShortList } from '../../../base/text/format-list.ts'
@@ -8,9 +8,9 @@ import { type ClusterContext, listMasterNames } from '../../../cluster/context/c
 import {
   type DcosSettings,
   explainUnsafeSettingChange,
+  installedConfigYamlPath,
   listChangedSettings,
   parseDcosSettings,
-  installedConfigYamlPath,
   readInstalledConfigYamlScript,
 } from '../../../cluster/dcos/config-yaml.ts'
 import { findHostUpgradeBlockers, findHostUpgradeWarnings } from '../../../cluster/dcos/host-compatibility.ts'
@@ -25,7 +25,12 @@ import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import { compareNamesNaturally } from '../../../plan/facts/ranks.ts'
 import { webUrlSchema } from '../../../plan/values.ts'
 import { sha256Hex } from '../../../store/bytes.ts'
-import { checkUpgradePath, createRiskAcceptanceChecker, type RiskAcceptanceChecker, type AcceptRiskFlagValues } from '../risks.ts'
+import {
+  type AcceptRiskFlagValues,
+  checkUpgradePath,
+  createRiskAcceptanceChecker,
+  type RiskAcceptanceChecker,
+} from '../risks.ts'
 import { getGenconfPath, runOnBootstrapHost, validateBootstrapPath } from './bootstrap-host.ts'
 import { compareNodeDetectScriptsWithGenconf } from './compare-scripts.ts'
 import { inspectBootstrapHostScript } from './scripts.ts'

@@ -16,8 +16,8 @@ import {
   buildGenerateBundleScript,
   findFilesWritableByOthersScript,
   listOutdatedServedFilesScript,
-  removeOthersWritePermissionScript,
   refusePathsWritableByOthersScript,
+  removeOthersWritePermissionScript,
   switchServedBundleScript,
 } from './scripts.ts'
 
@@ -63,7 +63,11 @@ export const generateBundleHandler: ActionHandler<'generate-bundle'> = {
     const { master, genconf, installer, from, to } = action
     await runOnBootstrapHost(ctx, refusePathsWritableByOthersScript, genconf, installer)
     const script = buildGenerateBundleScript(action, stepContext.run)
-    const ended = await runOrReattachNodeScript(ctx, { node: bootstrapHostName, script, says: 'installer' }, stepContext)
+    const ended = await runOrReattachNodeScript(
+      ctx,
+      { node: bootstrapHostName, script, says: 'installer' },
+      stepContext,
+    )
     const problems = ended.tail.flatMap(line => /^problem: (.*?)\.?$/.exec(line)?.[1] ?? [])
     if (problems.length > 0) throw refusedError(problems.join('; '), 'correct that on the bootstrap host')
     const url = (await listPreparedBundles(ctx)).find(({ name }) => name === stepContext.run)?.url

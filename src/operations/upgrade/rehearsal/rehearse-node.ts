@@ -5,7 +5,11 @@ import { findRunningStep, getNodeStepState, removeNodeStep, startNodeStep } from
 import { getStepFoldersAndUnit } from '../../../clients/ssh/step-name.ts'
 import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
-import { describeScriptFailure, getNodeStepName, runOrReattachNodeScript } from '../../../cluster/context/node-script.ts'
+import {
+  describeScriptFailure,
+  getNodeStepName,
+  runOrReattachNodeScript,
+} from '../../../cluster/context/node-script.ts'
 import { withSeparateSshConnection } from '../../../cluster/context/separate-login.ts'
 import { isRehearsalStep } from '../../../cluster/context/step-advice.ts'
 import { findWhyNodeCannotRunSteps } from '../../../cluster/discovery/host-facts.ts'
@@ -53,7 +57,10 @@ async function runAcrossReconnect(
   const { state } = await getNodeStepState(host, name)
   if (state !== 'running')
     throw new OperationError(`its step did not outlive the connection that started it (${state})`)
-  await host.put(`${getStepFoldersAndUnit(name).folder}/${reconnectedMarkerFile}`, new Uint8Array(), { as: 'root', mode: 0o600 })
+  await host.put(`${getStepFoldersAndUnit(name).folder}/${reconnectedMarkerFile}`, new Uint8Array(), {
+    as: 'root',
+    mode: 0o600,
+  })
 
   const says = 'rehearsal script'
   const ended = await runOrReattachNodeScript(ctx, { node, script, says }, { ...stepContext, log: () => {} })

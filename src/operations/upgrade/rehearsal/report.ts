@@ -1,7 +1,7 @@
 // Lists all problems that a rehearsal has found.
 import { DcosctlError } from '../../../base/errors.ts'
 import { formatCount, formatShortList } from '../../../base/text/format-list.ts'
-import { formatBulletPoints, defaultWrapColumns, wrapText } from '../../../base/text/wrap.ts'
+import { defaultWrapColumns, formatBulletPoints, wrapText } from '../../../base/text/wrap.ts'
 import type { CommandReport } from '../../../cli/base-command.ts'
 import { visitParts } from '../../../engine/plan-parts.ts'
 import type { RunState } from '../../../engine/state.ts'

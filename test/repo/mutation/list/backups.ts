@@ -141,7 +141,7 @@ export const backupMutations: readonly Mutation[] = [
   {
     name: 'verify/manifest',
     rule: "An object's content must be what the manifest says.",
-    file: 'src/backup/verify/open-backup.ts',
+    file: 'src/backup/verify/deep-verifier.ts',
     find: 'if (isDeepStrictEqual(plain, claimed)) return',
     replace: 'return',
     tests: ['test/security/guards/backup-claims.test.ts'],
@@ -149,7 +149,7 @@ export const backupMutations: readonly Mutation[] = [
   {
     name: 'store/fail-over',
     rule: 'With the main store down, the backup goes to the next one.',
-    file: 'src/runs/backup/fail-over.ts',
+    file: 'src/runs/backup-command/fail-over.ts',
     find: 'names.length > 1 ? names : []',
     replace: '[]',
     tests: ['test/unit/backup/copy/store-down.test.ts'],
@@ -158,7 +158,7 @@ export const backupMutations: readonly Mutation[] = [
   {
     name: 'store/fail-over-full',
     rule: 'A store that passes its test and then fails costs no backup.',
-    file: 'src/runs/backup/fail-over.ts',
+    file: 'src/runs/backup-command/fail-over.ts',
     find: 'error = failure()',
     replace: '',
     tests: ['test/unit/backup/copy/store-down.test.ts'],
@@ -176,16 +176,16 @@ export const backupMutations: readonly Mutation[] = [
   {
     name: 'store/lost-backup',
     rule: 'A store that has lost the newest backup of this host is reported.',
-    file: 'src/backup/copy/lost.ts',
+    file: 'src/backup/copy/lost-backups.ts',
     find: 'return { backup: newest, isHidden: isEarlierBack }',
     replace: 'return undefined',
-    tests: ['test/unit/backup/copy/lost.test.ts'],
+    tests: ['test/unit/backup/copy/lost-backups.test.ts'],
     testTitle: 'a share that is not mounted',
   },
   {
     name: 'store/records-backup',
     rule: 'This host remembers each backup that a run writes.',
-    file: 'src/backup/copy/lost.ts',
+    file: 'src/backup/copy/lost-backups.ts',
     find: 'await recordWrittenBackup(ctx, stepContext.run)',
     replace: 'await Promise.resolve()',
     tests: ['test/security/guards/backup-claims.test.ts'],
@@ -218,7 +218,7 @@ export const backupMutations: readonly Mutation[] = [
   {
     name: 'signing/renamed',
     rule: 'A backup under another name is not believed.',
-    file: 'src/store/backups.ts',
+    file: 'src/store/read-manifest.ts',
     find: 'if (manifest.backup === backup)',
     replace: 'if (true)',
     tests: ['test/security/store.test.ts'],

@@ -23,7 +23,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'members/source',
     rule: 'A backup comes from the majority.',
-    file: 'src/backup/objects/zookeeper-source.ts',
+    file: 'src/backup/objects/choose-zookeeper-member.ts',
     find: 'sortMembersByAgreement([planned, ...orElse], compared)',
     replace: '[planned, ...orElse]',
     tests: ['test/unit/clients/zookeeper/diverged-members.test.ts'],
@@ -32,7 +32,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'members/no-majority',
     rule: 'A backup without a majority is marked.',
-    file: 'src/backup/objects/zookeeper-source.ts',
+    file: 'src/backup/objects/choose-zookeeper-member.ts',
     find: '...(!isOfMajority && { noMajority: true }), ',
     replace: '',
     tests: ['test/unit/clients/zookeeper/diverged-members.test.ts'],
@@ -41,7 +41,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'members/no-majority-exit',
     rule: 'A backup without a majority exits with 3.',
-    file: 'src/runs/backup/shortfall.ts',
+    file: 'src/runs/backup-command/shortfall.ts',
     find: '...(lacksZookeeperMajority(manifest)',
     replace: '...(false',
     tests: ['test/security/guards/backup-claims.test.ts'],
@@ -212,7 +212,7 @@ export const clusterMutations: readonly Mutation[] = [
     file: 'src/operations/restore/subtree/apply.ts',
     find: 'data: znode.data, version }',
     replace: 'data: znode.data, version: -1 }',
-    tests: ['test/unit/operations/restore/subtree/restore.test.ts'],
+    tests: ['test/unit/operations/restore/subtree/reconcile-subtree.test.ts'],
     testTitle: 'data that is set after the comparison',
   },
   {

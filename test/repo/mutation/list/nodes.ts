@@ -110,10 +110,10 @@ export const nodeMutations: readonly Mutation[] = [
   {
     name: 'hostile-node/clock',
     rule: "A node's wrong clock hides no log entry of the others.",
-    file: 'src/operations/nodes/journals.ts',
+    file: 'src/operations/nodes/merged-journal-reader.ts',
     find: 'const ready = [...held, ...fresh',
     replace: 'const ready = [...held.filter(({ time }) => time <= until), ...fresh',
-    tests: ['test/unit/operations/nodes/journals.test.ts'],
+    tests: ['test/unit/operations/nodes/merged-journal-reader.test.ts'],
     testTitle: 'whose clock is wrong',
   },
   {

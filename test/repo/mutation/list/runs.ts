@@ -13,7 +13,7 @@ export const runMutations: readonly Mutation[] = [
   {
     name: 'plan/check-only-reads',
     rule: '`check` writes nothing, not even to test a store.',
-    file: 'src/health/cluster-observer.ts',
+    file: 'src/health/health-check-data.ts',
     find: 'async answeringAnybody(service: keyof typeof readOnlyEndpoints) {',
     replace:
       'async answeringAnybody(service: keyof typeof readOnlyEndpoints) {\n      await (await ctx.store()).check()',
@@ -177,10 +177,10 @@ export const runMutations: readonly Mutation[] = [
   {
     name: 'node/restart-timer',
     rule: 'A service that a backup stops starts again even if dcosctl is gone.',
-    file: 'src/backup/objects/copy-stopped.ts',
+    file: 'src/backup/objects/stop-copy-restart.ts',
     find: 'await armRestartTimer(',
     replace: 'void (',
-    tests: ['test/unit/backup/objects/copy-stopped.test.ts'],
+    tests: ['test/unit/backup/objects/stop-copy-restart.test.ts'],
   },
   {
     name: 'node/started-once',

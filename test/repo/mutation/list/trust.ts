@@ -45,7 +45,7 @@ export const trustMutations: readonly Mutation[] = [
   {
     name: 'identity/before-password',
     rule: 'The sudo password is sent only to a machine that was identified.',
-    file: 'src/clients/ssh/hosts.ts',
+    file: 'src/clients/ssh/host-pool.ts',
     find: 'connection, undefined, undefined)',
     replace: 'connection, undefined, await this.#options.sudoPassword?.())',
     tests: ['test/security/cluster-file.test.ts'],

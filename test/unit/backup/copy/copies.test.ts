@@ -8,7 +8,7 @@ import { copyMissingBackups } from '../../../../src/backup/copy/copy.ts'
 import { buildBackupListReport } from '../../../../src/backup/copy/list.ts'
 import { verifyBackupsInEveryStore } from '../../../../src/backup/verify/verify-backups.ts'
 import { findClusterFileRuleViolations } from '../../../../src/cluster/config/rules.ts'
-import { pruneStores } from '../../../../src/runs/backup/prune.ts'
+import { pruneStores } from '../../../../src/runs/backup-command/prune.ts'
 import { bytesToStream } from '../../../../src/store/bytes.ts'
 import { copyBackup } from '../../../../src/store/copy-backup.ts'
 import { recordBackupRemoval, wasBackupRemovedOnPurpose } from '../../../../src/store/removed.ts'
@@ -136,7 +136,13 @@ test('a prune that deletes gives its decisions, too', async () => {
 
 test('a verification that 0.1 recorded is not said to be signed by a stranger', async () => {
   const { main, ctx } = await twoStores()
-  await verifyBackupsInEveryStore(ctx, third, { level: 'stored', open: false, drill: false, all: false, 'no-record': false })
+  await verifyBackupsInEveryStore(ctx, third, {
+    level: 'stored',
+    open: false,
+    drill: false,
+    all: false,
+    'no-record': false,
+  })
   const file = join(main.where, 'orchard/verified', `${third}.json`)
   writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, 'utf8')), signature: undefined }))
 

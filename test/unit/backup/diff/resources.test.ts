@@ -5,8 +5,8 @@ import { expect, test } from 'vitest'
 import {
   parseMarathonResources,
   parseMesosFlagResources,
-  parseMetronomeResources,
   parseMesosRegistryResources,
+  parseMetronomeResources,
 } from '../../../../src/backup/diff/read-resources.ts'
 import { diffResources, findResourceKindsOnOneSideOnly } from '../../../../src/backup/diff/resources.ts'
 

@@ -9,7 +9,7 @@ import { describe, expect, test } from 'vitest'
 import { validateGenconfArchive } from '../../../../src/backup/objects/bootstrap-genconf.ts'
 import { validateEtcdBackupArchive } from '../../../../src/backup/objects/etcd.ts'
 import { validateSqlDump } from '../../../../src/backup/objects/iam-database.ts'
-import { decodeAndValidateBackupObject } from '../../../../src/backup/objects/sources.ts'
+import { decodeAndValidateBackupObject } from '../../../../src/backup/objects/open-and-decode.ts'
 import fc from '../../../utils/fast-check.ts'
 import { contentOf } from '../../store/content-of.ts'
 
@@ -72,7 +72,9 @@ describe('an archive of etcd', () => {
   const pages = Buffer.alloc(8192, 'page')
 
   test('is read to the digest that its snapshot carries', async () => {
-    expect(await validateEtcdBackupArchive(streamed(await archiveOf(snapshotOf(pages))))).toEqual({ snapshotBytes: 8192 })
+    expect(await validateEtcdBackupArchive(streamed(await archiveOf(snapshotOf(pages))))).toEqual({
+      snapshotBytes: 8192,
+    })
   })
 
   test('with any one byte of its snapshot flipped is refused', async () => {
@@ -102,8 +104,12 @@ describe('an archive of etcd', () => {
   })
 
   test('without a snapshot, or with an empty one, is refused', async () => {
-    await expect(validateEtcdBackupArchive(streamed(await archiveOf(pages, 'other')))).rejects.toThrow('has no etcd_snapshot.db')
-    await expect(validateEtcdBackupArchive(streamed(await archiveOf(snapshotOf(Buffer.alloc(0)))))).rejects.toThrow('whole pages')
+    await expect(validateEtcdBackupArchive(streamed(await archiveOf(pages, 'other')))).rejects.toThrow(
+      'has no etcd_snapshot.db',
+    )
+    await expect(validateEtcdBackupArchive(streamed(await archiveOf(snapshotOf(Buffer.alloc(0)))))).rejects.toThrow(
+      'whole pages',
+    )
   })
 })
 

@@ -6,7 +6,7 @@ import { buffer } from 'node:stream/consumers'
 import { pack } from 'tar-stream'
 import { expect, test } from 'vitest'
 import { summarizeNodeFilesArchive } from '../../../../src/backup/objects/node-files.ts'
-import { decodeAndValidateBackupObject } from '../../../../src/backup/objects/sources.ts'
+import { decodeAndValidateBackupObject } from '../../../../src/backup/objects/open-and-decode.ts'
 import { bytesToStream } from '../../../../src/store/bytes.ts'
 import type { BackupObject } from '../../../../src/store/manifest.ts'
 import { contentOf } from '../../store/content-of.ts'
@@ -45,7 +45,10 @@ test.for(kinds)('%s: random bytes are no content', async kind => {
 })
 
 test('files of a node tell how many they are and whose', async () => {
-  expect(await summarizeNodeFilesArchive(Readable.from([await clusterIdIn('0b76\n')]))).toEqual({ files: 2, clusterId: '0b76' })
+  expect(await summarizeNodeFilesArchive(Readable.from([await clusterIdIn('0b76\n')]))).toEqual({
+    files: 2,
+    clusterId: '0b76',
+  })
 })
 
 test('files of a node that were cut off are not taken for whole', async () => {

@@ -55,9 +55,8 @@ test('each app has its own last backup before a change', async () => {
     { web: '42', new: '1' },
   )
 
-  expect((await describeLastBackupsBeforeChange(ctx, 'latest', { group: '/' }, undefined)).split('\n').slice(1)).toEqual([
-    `  * /db: ${night(2)} (deleted since)`,
-    `  * /web: ${night(1)} (changed since: cmd)`,
-  ])
+  expect(
+    (await describeLastBackupsBeforeChange(ctx, 'latest', { group: '/' }, undefined)).split('\n').slice(1),
+  ).toEqual([`  * /db: ${night(2)} (deleted since)`, `  * /web: ${night(1)} (changed since: cmd)`])
   expect(await describeLastBackupsBeforeChange(ctx, 'latest', { group: '/new' }, undefined)).toBe('')
 })

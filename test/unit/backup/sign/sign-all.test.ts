@@ -3,7 +3,7 @@
 import { readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { hostOf } from '../../../compat/museum.ts'
+import { hostOf } from '../../../compat/releases.ts'
 
 test('an app that only the unsigned backup has is named, and nothing is signed with --plan', async () => {
   const { home, dcosctl } = hostOf('b3218cff')

@@ -9,7 +9,10 @@ import { prepareLocalTrialRestore } from '../../../../src/backup/verify/drill-lo
 import type { ReplayedZookeeperFiles } from '../../../../src/backup/verify/open-zookeeper.ts'
 import { compareScratchZookeeperWithBackup } from '../../../../src/backup/verify/trial-restore/compare-server.ts'
 import { findLocalZookeeperInstall } from '../../../../src/backup/verify/trial-restore/local-server.ts'
-import { pickScratchPort, waitUntilScratchServerServes } from '../../../../src/backup/verify/trial-restore/scratch-server.ts'
+import {
+  pickScratchPort,
+  waitUntilScratchServerServes,
+} from '../../../../src/backup/verify/trial-restore/scratch-server.ts'
 import { openBatchClient } from '../../../../src/clients/zookeeper/batch/client.ts'
 import { opCodes } from '../../../../src/clients/zookeeper/batch/protocol.ts'
 import { zookeeperErrorCodes } from '../../../../src/clients/zookeeper/session/errors.ts'

@@ -8,7 +8,7 @@ import { readDebugLog, startDebugLogFile } from '../../../../src/base/files/debu
 import { Secret } from '../../../../src/base/secret.ts'
 import { createProgressLine } from '../../../../src/base/text/progress-line.ts'
 import { hideWaitIndicator } from '../../../../src/base/text/waiting.ts'
-import { openFullScreenDisplay } from '../../../../src/cli/progress/page-screen.ts'
+import { openFullScreenDisplay } from '../../../../src/cli/progress/full-screen.ts'
 import { createScreenRenderer } from '../../../../src/cli/progress/screen-renderer.ts'
 import { ScriptFailedError } from '../../../../src/clients/ssh/errors.ts'
 import { sendHttpNotification } from '../../../../src/runs/notify/http-notification.ts'

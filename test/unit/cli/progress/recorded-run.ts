@@ -203,7 +203,11 @@ function resumeAndFinish(it: Recording): void {
 }
 
 /** The whole run; `pausedAt`: how many events the first process told. */
-export function recordedRun(): { readonly told: readonly TimestampedRunEvent[]; readonly pausedAt: number; readonly end: Date } {
+export function recordedRun(): {
+  readonly told: readonly TimestampedRunEvent[]
+  readonly pausedAt: number
+  readonly end: Date
+} {
   const it = recorder(planOf(4))
   it.start()
   preflight(it)

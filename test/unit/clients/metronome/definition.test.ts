@@ -4,8 +4,8 @@ import {
   diffJobs,
   getJobSchedules,
   getJobWithoutSchedulesAndRuns,
-  isEachJobPartOldOrRestored,
   hashJobAndSchedules,
+  isEachJobPartOldOrRestored,
 } from '../../../../src/clients/metronome/definition.ts'
 import { type MetronomeJob, metronomeJobsSchema } from '../../../../src/clients/metronome/metronome.ts'
 

@@ -6,7 +6,10 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { formatScriptFailureReason } from '../../../../src/clients/ssh/errors.ts'
-import { instrumentScriptToNameFailedProgram, extractFailedProgramFromStderr } from '../../../../src/clients/ssh/failed-program.ts'
+import {
+  extractFailedProgramFromStderr,
+  instrumentScriptToNameFailedProgram,
+} from '../../../../src/clients/ssh/failed-program.ts'
 import type { Host, HostPool } from '../../../../src/clients/ssh/host.ts'
 import { runScriptOrThrow } from '../../../../src/clients/ssh/run-or-throw.ts'
 import { parseShell } from '../../../../src/clients/ssh/shell-syntax.ts'
@@ -103,7 +106,9 @@ test("dcosctl's own scripts are understood, and stay valid", async () => {
 
   expect(scripts.length).toBeGreaterThan(30)
   expect(scripts.filter(([, script]) => !parseShell(script)).map(([name]) => name)).toEqual([])
-  expect(scripts.filter(([, script]) => !isValid(instrumentScriptToNameFailedProgram(script, token))).map(([name]) => name)).toEqual([])
+  expect(
+    scripts.filter(([, script]) => !isValid(instrumentScriptToNameFailedProgram(script, token))).map(([name]) => name),
+  ).toEqual([])
 })
 
 describe('on the real sshd', unless(whyNoSshd), () => {

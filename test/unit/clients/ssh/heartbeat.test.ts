@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { minBytesToExtendDeadline, startExtendableDeadline } from '../../../../src/clients/ssh/deadline.ts'
 import { NodeUnreachableError } from '../../../../src/clients/ssh/errors.ts'
 import { Heartbeat } from '../../../../src/clients/ssh/heartbeat.ts'
-import { defaultLoginTimeoutAndKeepalive } from '../../../../src/clients/ssh/hosts.ts'
+import { defaultLoginTimeoutAndKeepalive } from '../../../../src/clients/ssh/host-pool.ts'
 
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())

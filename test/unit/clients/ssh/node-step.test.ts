@@ -4,7 +4,11 @@
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest'
-import { StaleFencingTokenError, ScriptFailedError, AnotherStepRunningError } from '../../../../src/clients/ssh/errors.ts'
+import {
+  AnotherStepRunningError,
+  ScriptFailedError,
+  StaleFencingTokenError,
+} from '../../../../src/clients/ssh/errors.ts'
 import type { Host, HostPool } from '../../../../src/clients/ssh/host.ts'
 import {
   followNodeStep,
@@ -60,8 +64,9 @@ describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
   const follow = async (said: string[] = []) =>
     followNodeStep(() => hosts.host('m1'), name(), { log: line => said.push(line), giveUpAfterMs: hangLimitMs })
   const runsOf = async () =>
-    (await readFile(systemd.runs, 'utf8')).split('\n').filter(unit => unit === `${getStepFoldersAndUnit(name()).unit}.service`)
-      .length
+    (await readFile(systemd.runs, 'utf8'))
+      .split('\n')
+      .filter(unit => unit === `${getStepFoldersAndUnit(name()).unit}.service`).length
 
   test('is absent, then runs, then its exit and output are there', async () => {
     expect(await getNodeStepState(m1, name())).toEqual({ state: 'absent' })

@@ -4,9 +4,9 @@ import { Readable } from 'node:stream'
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { planBackupByMethod } from '../../../../src/backup/create/backup-method.ts'
 import { takeBackupHandler } from '../../../../src/backup/create/take-backup.ts'
-import { loadDiffSide } from '../../../../src/backup/diff/opened-snapshot.ts'
-import { openLiveDiffSource } from '../../../../src/backup/diff/sources.ts'
-import { decodeAndValidateBackupObject } from '../../../../src/backup/objects/sources.ts'
+import { loadDiffSide } from '../../../../src/backup/diff/diff-side.ts'
+import { openLiveDiffSource } from '../../../../src/backup/diff/open-diff-source.ts'
+import { decodeAndValidateBackupObject } from '../../../../src/backup/objects/open-and-decode.ts'
 import * as zookeeperPipe from '../../../../src/cluster/discovery/zookeeper-batch-client.ts'
 import { buildZookeeperSessionOptions } from '../../../../src/cluster/discovery/zookeeper-session.ts'
 import { createInitialRunState } from '../../../../src/engine/state.ts'
@@ -295,7 +295,9 @@ describe('a backup', () => {
 
     expect(object.content).toMatchObject({ from: 'm3', oddMembers: ['m2'] })
     await expect(decodeAndValidateBackupObject(object, Readable.from([copyOf(filesOf38())]))).resolves.toBeUndefined()
-    await expect(decodeAndValidateBackupObject(object, Readable.from([copyOf(filesWithOtherData())]))).rejects.toThrow('digest')
+    await expect(decodeAndValidateBackupObject(object, Readable.from([copyOf(filesWithOtherData())]))).rejects.toThrow(
+      'digest',
+    )
   })
 
   test('fails if every copy has a wrong digest', async () => {

@@ -59,7 +59,9 @@ export function clusterWithFiles(
     })
     const { run } = node.host
     node.host.run = async (script, options) =>
-      script.includes(printDataFileHeadsAndTailsScript) ? { exit: 0, stdout: edgesOf(root), stderr: '' } : run(script, options)
+      script.includes(printDataFileHeadsAndTailsScript)
+        ? { exit: 0, stdout: edgesOf(root), stderr: '' }
+        : run(script, options)
   }
   return { fake, copied }
 }

@@ -30,7 +30,9 @@ test.for(['backup', 'backup --plan', 'backup schedule --cron @daily --plan', 'up
 test('so do the commands for frameworks', async () => {
   const { ctx } = fakeContext({ file: { encryption } })
 
-  await expect(planBackupBeforeFrameworkChange(ctx, factsOf({ masters: 3, agents: 0 }))).rejects.toMatchObject({ code: 'USAGE' })
+  await expect(planBackupBeforeFrameworkChange(ctx, factsOf({ masters: 3, agents: 0 }))).rejects.toMatchObject({
+    code: 'USAGE',
+  })
 })
 
 test('others warn', () => {

@@ -39,7 +39,11 @@ test("the lab's dcos_install.sh names its packages by the id of a served list", 
   const list = buildPackageList(packages)
   const download = async (url: string) => (url === `http://bootstrap${list.path}` ? list.content : '')
 
-  const found = await hashInstallerPackageIds(await installScript({ ...spec, packages }), 'http://mirror/x.sh', download)
+  const found = await hashInstallerPackageIds(
+    await installScript({ ...spec, packages }),
+    'http://mirror/x.sh',
+    download,
+  )
 
   expect(found).toBe(hashPackageIds(packages.map(({ id }) => id)))
   expect(buildPackageList(await buildLabPackages(spec, { cluster_name: 'other' })).id).not.toBe(list.id)

@@ -113,6 +113,8 @@ describe('genconf', () => {
   test('that is not where the cluster file says is refused', async () => {
     const ctx = withBootstrap(setUp({ file }).ctx, 'genconf=no\nserve=0\n')
 
-    await expect(discoverComponentsToBackUp(ctx, leads)).rejects.toThrow('genconf is at /srv/genconf of the bootstrap host')
+    await expect(discoverComponentsToBackUp(ctx, leads)).rejects.toThrow(
+      'genconf is at /srv/genconf of the bootstrap host',
+    )
   })
 })

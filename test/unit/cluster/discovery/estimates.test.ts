@@ -6,7 +6,7 @@ import { addTimeEstimates } from '../../../../src/cluster/discovery/estimates.ts
 import { listPlanDifferences } from '../../../../src/plan/compare.ts'
 import { parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { describePlanEstimate, estimateRollingSeconds, listRollingParts } from '../../../../src/plan/estimate.ts'
-import { hostOf, json } from '../../../compat/museum.ts'
+import { hostOf, json } from '../../../compat/releases.ts'
 
 function stored() {
   const { home } = hostOf('1bc8f62')

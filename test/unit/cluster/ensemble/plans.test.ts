@@ -66,7 +66,11 @@ test.each([
   Object.assign(getEnsembleMember(ctx, 'zk1'), { unit: undefined, start })
 
   expect(
-    await membersReadyForRestoreCheck({ ask: 'members-ready', members: ['zk1'], room: 1 }, ctx, new AbortController().signal),
+    await membersReadyForRestoreCheck(
+      { ask: 'members-ready', members: ['zk1'], room: 1 },
+      ctx,
+      new AbortController().signal,
+    ),
   ).toMatchObject({ well })
 })
 

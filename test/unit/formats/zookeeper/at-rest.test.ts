@@ -24,7 +24,8 @@ const newestLog = (root: string): string => {
   const [newest = ''] = readdirSync(logsOf(root)).toSorted().toReversed()
   return newest
 }
-const logBytes = (root: string, name: string): Buffer => execFileSync('sh', ['-c', printLogWithoutPaddingScript, 'log', root, name])
+const logBytes = (root: string, name: string): Buffer =>
+  execFileSync('sh', ['-c', printLogWithoutPaddingScript, 'log', root, name])
 const atRest = async (archive: Buffer) => decodeZookeeperArchive(inPieces(archive), { fuzzEnd: 'at rest' })
 
 test('a log that ends in its padding makes the copy exact, though nobody said how far the snapshot reaches', async () => {

@@ -7,7 +7,11 @@ import { gunzipSync, gzipSync, zstdCompressSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { adler32 } from '../../../../src/formats/zookeeper/adler32.ts'
 import { checkSnapshot, decompressSnapshot } from '../../../../src/formats/zookeeper/check-snapshot.ts'
-import { isNextZxid, parseDataFileNames, selectTransactionLogsAfterZxid } from '../../../../src/formats/zookeeper/choose-files.ts'
+import {
+  isNextZxid,
+  parseDataFileNames,
+  selectTransactionLogsAfterZxid,
+} from '../../../../src/formats/zookeeper/choose-files.ts'
 import { rebuildAndVerifyZookeeperTree } from '../../../../src/formats/zookeeper/inspect.ts'
 import { decodeZookeeperText } from '../../../../src/formats/zookeeper/jute.ts'
 import { openFolderOrArchive } from '../../../../src/formats/zookeeper/open-files.ts'

@@ -51,7 +51,9 @@ test.each(['3.4.14-hot-partial-snapshot', '3.4.14-hot', '3.4.14-stopped', '3.4.1
     })
     const file = join(scratch(), 'files.tar')
     writeFileSync(file, archive)
-    const [, ...znodes] = await printed(await rebuildAndVerifyZookeeperTree(await openFolderOrArchive(file), { fuzzEnd: zxid }))
+    const [, ...znodes] = await printed(
+      await rebuildAndVerifyZookeeperTree(await openFolderOrArchive(file), { fuzzEnd: zxid }),
+    )
     expect(znodes).toEqual(wanted.znodes)
   },
 )

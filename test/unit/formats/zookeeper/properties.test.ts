@@ -4,7 +4,10 @@
 import { expect, test } from 'vitest'
 import { DamagedFileError } from '../../../../src/formats/zookeeper/damage.ts'
 import type { ZookeeperDataFiles } from '../../../../src/formats/zookeeper/data-files.ts'
-import { type InspectedZookeeperState, rebuildAndVerifyZookeeperTree } from '../../../../src/formats/zookeeper/inspect.ts'
+import {
+  type InspectedZookeeperState,
+  rebuildAndVerifyZookeeperTree,
+} from '../../../../src/formats/zookeeper/inspect.ts'
 import { decodeSnapshot } from '../../../../src/formats/zookeeper/snapshot.ts'
 import { decodeTransactionLog } from '../../../../src/formats/zookeeper/transaction-log.ts'
 import fc from '../../../utils/fast-check.ts'

@@ -39,7 +39,10 @@ export async function stateOf(content: Content): Promise<DataTree> {
   const znodes = [...whole(content)].map(([path, data]) => znode(path, data))
   const acls = [[1n, [{ perms: 1, scheme: 'world', id: 'anyone' }]]] as const
   const file = snapshotFile({ sessions: [], acls, znodes, digest: { zxid: 5n, tree: 0n } })
-  const found = await rebuildAndVerifyZookeeperTree({ names: ['snapshot.5'], open: () => writtenOver(file) }, { rules: '3.4' })
+  const found = await rebuildAndVerifyZookeeperTree(
+    { names: ['snapshot.5'], open: () => writtenOver(file) },
+    { rules: '3.4' },
+  )
   if (found.claim === 'none') throw new Error(found.reason)
   return found.state
 }

@@ -5,8 +5,8 @@ import { isObject, type Json, sortJsonKeys } from '../../../../src/base/same-jso
 import { flattenGroupTree } from '../../../../src/clients/marathon/apps-in-groups.ts'
 import { diffDefinitionFields } from '../../../../src/clients/marathon/definition.ts'
 import { marathonGroupSchema } from '../../../../src/clients/marathon/groups.ts'
-import { validateAndNormalizeDefinition } from '../../../../src/clients/marathon/rules/interpret.ts'
 import { defaultMarathonSettings, type MarathonSettings } from '../../../../src/clients/marathon/rules/settings.ts'
+import { validateAndNormalizeDefinition } from '../../../../src/clients/marathon/rules/validate-and-normalize.ts'
 import { stripDefinitionDefaults } from '../../../../src/clients/marathon/without-defaults.ts'
 import { parseJsonWithLocations } from '../../../../src/formats/located-json.ts'
 import { parseAppsAndGroups } from '../../../../src/operations/apps/deploy/load-definition.ts'
@@ -176,8 +176,10 @@ test('any value in any place of a definition is judged, and left as it is', () =
       findingsOf(value, recordedSettings)
       expect(
         isObject(
-          validateAndNormalizeDefinition(kind === 'pod' ? kind : 'app', value, { settings: defaultMarathonSettings, before: sent })
-            .shown,
+          validateAndNormalizeDefinition(kind === 'pod' ? kind : 'app', value, {
+            settings: defaultMarathonSettings,
+            before: sent,
+          }).shown,
         ),
       ).toBe(true)
       expect(JSON.stringify(value)).toBe(text)

@@ -10,7 +10,11 @@ import type { Host } from '../../../../src/clients/ssh/host.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
 import type { StepContext } from '../../../../src/engine/ports.ts'
 import { freeDiskHandler } from '../../../../src/operations/disk/free-disk.ts'
-import { freeSpaceHistoryFile, estimateSecondsUntilFull, recordFreeSpace } from '../../../../src/operations/disk/growth.ts'
+import {
+  estimateSecondsUntilFull,
+  freeSpaceHistoryFile,
+  recordFreeSpace,
+} from '../../../../src/operations/disk/growth.ts'
 import { measureDisks } from '../../../../src/operations/disk/measure-disks.ts'
 import { buildMeasureDisksScript, parseNodeDisks } from '../../../../src/operations/disk/node-disks.ts'
 import { planFreeDisk } from '../../../../src/operations/disk/plan-free-disk.ts'

@@ -1,7 +1,11 @@
 // How soon disks are full, and what is said of them.
 import { expect, test } from 'vitest'
 import { formatDiskReport } from '../../../../src/operations/disk/disk-text.ts'
-import { type FreeSpaceReading, freeSpaceHistoryFile, estimateSecondsUntilFull } from '../../../../src/operations/disk/growth.ts'
+import {
+  estimateSecondsUntilFull,
+  type FreeSpaceReading,
+  freeSpaceHistoryFile,
+} from '../../../../src/operations/disk/growth.ts'
 import { measureDisks } from '../../../../src/operations/disk/measure-disks.ts'
 import { parseNodeDisks } from '../../../../src/operations/disk/node-disks.ts'
 import { planFreeDisk } from '../../../../src/operations/disk/plan-free-disk.ts'

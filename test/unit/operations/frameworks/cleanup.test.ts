@@ -1,7 +1,10 @@
 // When what a framework left behind may be deleted, and that each step can be cut off and done again.
 import { describe, expect, test } from 'vitest'
 import type { StepContext } from '../../../../src/engine/ports.ts'
-import { destroyVolumesHandler, unreserveResourcesHandler } from '../../../../src/operations/frameworks/free-agent.ts'
+import {
+  destroyVolumesHandler,
+  unreserveResourcesHandler,
+} from '../../../../src/operations/frameworks/free-reserved-resources.ts'
 import { findRemovableFramework } from '../../../../src/operations/frameworks/plan-cleanup.ts'
 import type { FrameworkSummary } from '../../../../src/operations/frameworks/summarize-frameworks.ts'
 import type { Action } from '../../../../src/plan/actions.ts'
@@ -85,7 +88,9 @@ describe('the steps on an agent', () => {
   test('free the volumes, then the rest, and touch nobody else', async () => {
     const fake = leftBehind()
     expect(await destroyVolumesHandler.probe(destroying, fake.ctx, stepContext)).toBe('absent')
-    await expect(unreserveResourcesHandler.perform(unreserving, fake.ctx, stepContext)).rejects.toThrow('persistent volume')
+    await expect(unreserveResourcesHandler.perform(unreserving, fake.ctx, stepContext)).rejects.toThrow(
+      'persistent volume',
+    )
 
     await destroyVolumesHandler.perform(destroying, fake.ctx, stepContext)
     expect(await destroyVolumesHandler.probe(destroying, fake.ctx, stepContext)).toBe('in-place')
@@ -111,7 +116,9 @@ describe('the steps on an agent', () => {
 
     await destroyVolumesHandler.perform(destroying, fake.ctx, stepContext)
 
-    await expect(unreserveResourcesHandler.perform(unreserving, fake.ctx, stepContext)).rejects.toThrow('persistent volume')
+    await expect(unreserveResourcesHandler.perform(unreserving, fake.ctx, stepContext)).rejects.toThrow(
+      'persistent volume',
+    )
     expect(JSON.stringify(fake.agent('a1').reserved)).toContain('volume-2')
   })
 

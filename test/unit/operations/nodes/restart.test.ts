@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { serviceAnswersCheck } from '../../../../src/cluster/gates/service-answers.ts'
 import type { StepContext } from '../../../../src/engine/ports.ts'
 import { planNodeRestart } from '../../../../src/operations/nodes/plan-restart.ts'
-import { restartNodeServicesHandler } from '../../../../src/operations/nodes/restart-node.ts'
+import { restartNodeServicesHandler } from '../../../../src/operations/nodes/restart-node-services.ts'
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 
@@ -103,7 +103,9 @@ describe('the step', () => {
     const { ctx, node } = fakeContext()
     expect(await restartNodeServicesHandler.probe(action, ctx, stepContext())).toBe('absent')
 
-    expect(await restartNodeServicesHandler.perform(action, ctx, stepContext())).toBe('the DC/OS services of m1 were restarted')
+    expect(await restartNodeServicesHandler.perform(action, ctx, stepContext())).toBe(
+      'the DC/OS services of m1 were restarted',
+    )
 
     expect(node('m1').steps.script).toContain('systemctl restart')
     expect(await restartNodeServicesHandler.probe(action, ctx, stepContext())).toBe('in-place')

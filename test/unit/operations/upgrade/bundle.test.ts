@@ -5,7 +5,10 @@ import { hashUpgradeScriptPackageIds } from '../../../../src/cluster/dcos/upgrad
 import { listPreparedBundles } from '../../../../src/operations/upgrade/bundle/bootstrap-host.ts'
 import { planUpgradeFinish } from '../../../../src/operations/upgrade/bundle/plan-finish.ts'
 import { planUpgradePrepare, type UpgradePrepareFlags } from '../../../../src/operations/upgrade/bundle/plan-prepare.ts'
-import { removeOthersWritePermissionHandler, serveBundleToNewNodesHandler } from '../../../../src/operations/upgrade/bundle/steps.ts'
+import {
+  removeOthersWritePermissionHandler,
+  serveBundleToNewNodesHandler,
+} from '../../../../src/operations/upgrade/bundle/steps.ts'
 import { planUpgrade } from '../../../../src/operations/upgrade/plan.ts'
 import type { Action, ActionOf } from '../../../../src/plan/actions.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
@@ -132,7 +135,8 @@ describe('the plan', needs, () => {
 describe('the folders that the installer leaves with mode 0777', needs, () => {
   const asRoot = unless(process.getuid?.() === 0 ? undefined : 'needs root')
   const protection = ({ genconf }: FakeBootstrap) => ({ do: 'protect-served-files', genconf }) as const
-  const protect = (host: FakeBootstrap) => removeOthersWritePermissionHandler.perform(protection(host), host.ctx, context)
+  const protect = (host: FakeBootstrap) =>
+    removeOthersWritePermissionHandler.perform(protection(host), host.ctx, context)
   const writable = (host: FakeBootstrap) => host.sh('find genconf/serve ! -type l -perm /022').stdout
   const runInstaller = (host: FakeBootstrap) => host.sh('bash installer.sh')
   /** Runs `script` once, at the last moment at which others can write to that folder. */

@@ -1,7 +1,7 @@
 // The overlay's state in a backup is that of the leader: others answer as well, and know no agents.
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { openObjectSource } from '../../../../src/backup/objects/sources.ts'
+import { openObjectSource } from '../../../../src/backup/objects/open-and-decode.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { readdir } from 'node:fs/promises'
 import { expect, test } from 'vitest'
-import { openObjectSource } from '../../../../src/backup/objects/sources.ts'
+import { openObjectSource } from '../../../../src/backup/objects/open-and-decode.ts'
 import { planUpgrade, type UpgradeFlags } from '../../../../src/operations/upgrade/plan.ts'
 import { reportWhetherUpgradeCanStart } from '../../../../src/runs/before-upgrade.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'

@@ -19,7 +19,8 @@ import { FakeCluster } from '../../engine/fake-cluster.ts'
 import { type Disk, Workstation } from '../../engine/workstation.ts'
 
 vi.mock('../../../../src/cluster/context/separate-login.ts', () => ({
-  withSeparateSshConnection: (async (ctx, node, work) => work(await ctx.hosts.host(node))) as typeof withSeparateSshConnection,
+  withSeparateSshConnection: (async (ctx, node, work) =>
+    work(await ctx.hosts.host(node))) as typeof withSeparateSshConnection,
 }))
 
 const nodes = ['m1', 'm2', 'm3', 'a1', 'a2', 'a3']

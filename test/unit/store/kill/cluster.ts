@@ -3,9 +3,12 @@ import { randomBytes } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { pack } from 'tar-stream'
 import { takeBackupHandler } from '../../../../src/backup/create/take-backup.ts'
-import { abortStaleUploadsHandler, findUploadsOutsideIncompleteBackups } from '../../../../src/backup/prune/discard-uploads.ts'
+import {
+  abortStaleUploadsHandler,
+  findUploadsOutsideIncompleteBackups,
+} from '../../../../src/backup/prune/discard-uploads.ts'
 import { removeExpiredBackupHandler } from '../../../../src/backup/prune/remove-backup.ts'
-import { removeIncompleteBackupHandler } from '../../../../src/backup/prune/remove-leftover.ts'
+import { removeIncompleteBackupHandler } from '../../../../src/backup/prune/remove-incomplete-backup.ts'
 import type { StepContext } from '../../../../src/engine/ports.ts'
 import type { Store } from '../../../../src/store/store.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
@@ -65,7 +68,9 @@ export async function clear(store: Store, backup: string): Promise<void> {
   const context = { run: 'x', part: 'x', attempt: 1, token: 0, signal: new AbortController().signal, log: () => {} }
   const action = { do: 'remove-leftover', store: store.where, backup, olderThan: 0 } as const
   await removeIncompleteBackupHandler.perform(action, ctx, context)
-  const keys = (await findUploadsOutsideIncompleteBackups(store, cluster, await listBackups(store, cluster))).map(({ key }) => key)
+  const keys = (await findUploadsOutsideIncompleteBackups(store, cluster, await listBackups(store, cluster))).map(
+    ({ key }) => key,
+  )
   const uploads = { do: 'discard-uploads', store: store.where, keys, olderThan: 0 } as const
   await abortStaleUploadsHandler.perform(uploads, ctx, context)
 }

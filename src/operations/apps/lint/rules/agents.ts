@@ -27,7 +27,9 @@ export const noAgentFitsRule: LintRule = {
 
 function unsatisfiedConstraints(workload: NormalizedAppOrPod, cluster: LiveMarathonAndAgents): readonly LintProblem[] {
   const { constraints } = workload
-  const impossible = constraints.filter(constraint => findAgentsMatchingConstraints(workload, cluster, [constraint]).length === 0)
+  const impossible = constraints.filter(
+    constraint => findAgentsMatchingConstraints(workload, cluster, [constraint]).length === 0,
+  )
   if (impossible.length > 0)
     return impossible.flatMap(constraint => {
       const { at, field, operator, value } = constraint

@@ -1,7 +1,7 @@
 // Rules about health checks.
 
-import type { DefinitionValueWithPath } from '../../../../clients/marathon/located-value.ts'
-import { lintEachContainer, type LintProblem, type LintRule, singleLintProblem } from '../rule.ts'
+import type { DefinitionValueWithPath } from '../../../../clients/marathon/definition-node.ts'
+import { type LintProblem, type LintRule, lintEachContainer, singleLintProblem } from '../rule.ts'
 
 export const noHealthCheckRule: LintRule = {
   id: 'no-health-check',

@@ -1,5 +1,5 @@
 // Rules about images and containerizers.
-import { lintEachContainer, hasTemplatePlaceholder, type LintRule, singleLintProblem } from '../rule.ts'
+import { hasTemplatePlaceholder, type LintRule, lintEachContainer, singleLintProblem } from '../rule.ts'
 
 interface Image {
   readonly registry: string | undefined

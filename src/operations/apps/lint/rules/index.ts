@@ -2,10 +2,15 @@
 
 import type { LintRule, LintRuleInfo } from '../rule.ts'
 import { noAgentFitsRule } from './agents.ts'
-import { noSpareAgentForDeploymentRule, deploymentStopsAllInstancesRule, singleInstanceRule } from './deployment.ts'
+import { deploymentStopsAllInstancesRule, noSpareAgentForDeploymentRule, singleInstanceRule } from './deployment.ts'
 import { deprecatedUrisFieldRule, relativeIdRule } from './fields.ts'
 import { healthCheckKillsTooSoonRule, noHealthCheckRule, uselessHealthCheckRule } from './health.ts'
-import { needlessDockerContainerizerRule, imageLatestRule, imageWithoutTagRule, publicRegistryImageRule } from './images.ts'
+import {
+  imageLatestRule,
+  imageWithoutTagRule,
+  needlessDockerContainerizerRule,
+  publicRegistryImageRule,
+} from './images.ts'
 import { marathonValidationRules } from './marathon.ts'
 import { tooLittleMemoryRule } from './memory.ts'
 import {

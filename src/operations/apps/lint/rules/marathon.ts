@@ -2,7 +2,7 @@
 import { findClosestWord } from '../../../../cli/did-you-mean.ts'
 import { appIdPattern } from '../../../../clients/marathon/rules/names.ts'
 import { isNullOrEmpty } from '../../../../clients/marathon/rules/shape.ts'
-import type { LocatedValidationIssue } from '../objections.ts'
+import type { LocatedValidationIssue } from '../marathon-validation.ts'
 import type { LintProblem, LintRuleInfo, LiveMarathonAndAgents } from '../rule.ts'
 
 export const marathonValidationRules = {

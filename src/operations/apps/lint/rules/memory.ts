@@ -1,7 +1,7 @@
 // Rules about memory: Mesos kills containers that use too much.
 
-import type { DefinitionValueWithPath } from '../../../../clients/marathon/located-value.ts'
-import { lintEachContainer, type LintRule } from '../rule.ts'
+import type { DefinitionValueWithPath } from '../../../../clients/marathon/definition-node.ts'
+import { type LintRule, lintEachContainer } from '../rule.ts'
 import type { AppOrPodContainer } from '../workload.ts'
 
 /** The minimum memory that Mesos gives a container (apache/mesos src/slave/constants.hpp, MIN_MEMORY). */

@@ -1,7 +1,7 @@
 // Rules about secrets and downloads. Findings never contain values.
 
-import type { DefinitionValueWithPath } from '../../../../clients/marathon/located-value.ts'
-import { lintEachContainer, type LintProblem, type LintRule, singleLintProblem } from '../rule.ts'
+import type { DefinitionValueWithPath } from '../../../../clients/marathon/definition-node.ts'
+import { type LintProblem, type LintRule, lintEachContainer, singleLintProblem } from '../rule.ts'
 import type { AppOrPodContainer } from '../workload.ts'
 
 const secretName = /(^|_)(SECRET|PASSWORD|PASSWD|PASS|PWD|TOKEN|CREDENTIALS?|API_?KEY|ACCESS_?KEY|PRIVATE_?KEY)(_|$)/i

@@ -4,9 +4,9 @@ import { connect, createServer, type Server } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { afterEach, expect, test } from 'vitest'
 import {
-  ZookeeperNotServingError,
   parseSrvr,
   sendSrvrCommand,
+  ZookeeperNotServingError,
 } from '../../../../../src/clients/zookeeper/session/four-letter.ts'
 import { hangLimitMs } from '../../../../utils/hang-limit.ts'
 

@@ -3,7 +3,10 @@
 
 import { describe, expect, test } from 'vitest'
 import { opCodes } from '../../../../../src/clients/zookeeper/batch/protocol.ts'
-import { dumpAllZnodesThroughApi, UnreadableZnodesError } from '../../../../../src/clients/zookeeper/walk/copy-znodes.ts'
+import {
+  dumpAllZnodesThroughApi,
+  UnreadableZnodesError,
+} from '../../../../../src/clients/zookeeper/walk/copy-znodes.ts'
 import type { BackedUpZnode } from '../../../../../src/clients/zookeeper/walk/read-znodes.ts'
 import { DamagedZnodeDumpError, parseZnodeApiDump } from '../../../../../src/clients/zookeeper/walk/read-znodes.ts'
 import { walkZnodes } from '../../../../../src/clients/zookeeper/walk/walk.ts'

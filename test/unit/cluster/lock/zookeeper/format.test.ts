@@ -1,12 +1,12 @@
 // What stands in the claim's znodes: read back as written, refused where it is anything else.
 import { expect, test } from 'vitest'
 import {
-  encodeLockRecord,
   encodeFencingTokenCounter,
+  encodeLockRecord,
   type LockRecord,
+  parseFencingTokenCounter,
   parseLockHolderRecord,
   parseLockRecord,
-  parseFencingTokenCounter,
 } from '../../../../../src/cluster/lock/zookeeper/format.ts'
 
 const claim: LockRecord = {

@@ -17,13 +17,17 @@ import {
 } from '../../../../../src/clients/zookeeper/session/session.ts'
 import type { HeldLock } from '../../../../../src/cluster/lock/held-lock.ts'
 import {
-  ReadLockAlreadyHeldError,
   ClusterBusyError,
   ClusterLockedError,
   LockNotHeldError,
+  ReadLockAlreadyHeldError,
 } from '../../../../../src/cluster/lock/zookeeper/errors.ts'
 import { lockZnodePaths } from '../../../../../src/cluster/lock/zookeeper/format.ts'
-import { listReadLocks, readLockStateWithoutSync, readLockState } from '../../../../../src/cluster/lock/zookeeper/lock-state.ts'
+import {
+  listReadLocks,
+  readLockState,
+  readLockStateWithoutSync,
+} from '../../../../../src/cluster/lock/zookeeper/lock-state.ts'
 import { acquireReadLock } from '../../../../../src/cluster/lock/zookeeper/read-lock.ts'
 import {
   acquireZookeeperLock,

@@ -15,7 +15,10 @@ import {
   type DesiredSubtree,
   DesiredSubtreeBuilder,
 } from '../../../../../src/operations/restore/subtree/desired-subtree.ts'
-import { reconcileSubtree, type SubtreeRestoreCounts } from '../../../../../src/operations/restore/subtree/restore.ts'
+import {
+  reconcileSubtree,
+  type SubtreeRestoreCounts,
+} from '../../../../../src/operations/restore/subtree/reconcile-subtree.ts'
 import fc from '../../../../utils/fast-check.ts'
 import { type Ensemble, type EnsembleMember, startEnsemble } from '../../../clients/zookeeper/ensemble.ts'
 

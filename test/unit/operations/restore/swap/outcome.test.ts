@@ -6,7 +6,7 @@ import { buildRestoreZookeeperPlan } from '../../../../../runbooks/restore-zooke
 import type { RunEvent } from '../../../../../src/engine/events.ts'
 import { replayRunEvents } from '../../../../../src/engine/state.ts'
 import { describeSwapOutcome } from '../../../../../src/operations/restore/swap/outcome.ts'
-import { formatSwapStartResult } from '../../../../../src/operations/restore/swap/places.ts'
+import { formatSwapStartResult } from '../../../../../src/operations/restore/swap/swap-targets.ts'
 import type { DcosPlan } from '../../../../../src/plan/dcos-plan.ts'
 
 const masters = ['m1', 'm2', 'm3']

@@ -8,10 +8,10 @@ import type { Host, RunScriptOptions, ScriptResult } from '../../../../../src/cl
 import type { ClusterContext } from '../../../../../src/cluster/context/cluster-context.ts'
 import type { StepContext } from '../../../../../src/engine/ports.ts'
 import {
+  getDefaultSwappedServiceAndFolders,
   getSwapDataFolder,
   getSwapStateFolder,
-  getDefaultSwappedServiceAndFolders,
-} from '../../../../../src/operations/restore/swap/places.ts'
+} from '../../../../../src/operations/restore/swap/swap-targets.ts'
 import { fakeContext } from '../../../../utils/fake-world.ts'
 import { scratch } from '../../../../utils/scratch.ts'
 

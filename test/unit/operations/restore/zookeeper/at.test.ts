@@ -1,7 +1,7 @@
 // Which state `--at` means, and the refusals that say what is to be had instead.
 import { describe, expect, test } from 'vitest'
 import type { TransactionTimeline } from '../../../../../src/formats/zookeeper/time-to-zxid.ts'
-import { chooseRestorePointInTimeline } from '../../../../../src/operations/restore/zookeeper/state-at.ts'
+import { chooseRestorePointInTimeline } from '../../../../../src/operations/restore/zookeeper/restore-point.ts'
 
 const content = { kind: 'zookeeper-files', exactAt: '0x100000060', fuzzEnd: '0x100000050' }
 const moments: TransactionTimeline = {
@@ -40,9 +40,9 @@ describe('--at', () => {
   test('a moment around which a clock stepped back is refused, with both states to choose from', () => {
     const stepped = { ...moments, before: [0x100000030n, 0x100000038n] as const }
 
-    expect(() => chooseRestorePointInTimeline({ time: new Date(Date.UTC(2026, 10, 20, 1, 10)) }, content, stepped)).toThrow(
-      /may mean 0x100000030 or 0x100000038/,
-    )
+    expect(() =>
+      chooseRestorePointInTimeline({ time: new Date(Date.UTC(2026, 10, 20, 1, 10)) }, content, stepped),
+    ).toThrow(/may mean 0x100000030 or 0x100000038/)
   })
 
   test('a moment long after the last change is not one of this backup', () => {

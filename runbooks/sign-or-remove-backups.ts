@@ -1,0 +1,50 @@
+// Signs or removes backups that the operator names, and records the reason.
+
+import type { PinnedBackupReference } from '../src/plan/actions.ts'
+import { nonEmptyStages, stage, step } from '../src/plan/builders.ts'
+import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import type { AcceptedRisk } from '../src/plan/types.ts'
+
+interface CommonOptions {
+  readonly cluster: { readonly name: string; readonly id: string }
+  readonly store: string
+  readonly by: string
+  readonly reason: string
+}
+
+export type SignOrRemoveBackupOptions = CommonOptions & PinnedBackupReference
+type Backup = Omit<PinnedBackupReference, 'store'>
+
+export const buildSignOneBackupPlan = (options: SignOrRemoveBackupOptions): DcosPlan =>
+  buildSignSeveralBackupsPlan(options, [options])
+export const buildSignSeveralBackupsPlan = (options: CommonOptions, backups: readonly Backup[]): DcosPlan =>
+  buildPlan(options, backups, 'sign-backup', 'Sign')
+export const buildRemoveBackupPlan = (options: SignOrRemoveBackupOptions): DcosPlan =>
+  buildPlan(options, [options], 'remove-named-backup', 'Remove')
+
+function buildPlan(
+  { cluster, store, by, reason }: CommonOptions,
+  backups: readonly Backup[],
+  act: 'sign-backup' | 'remove-named-backup',
+  verb: string,
+): DcosPlan {
+  const accepted: AcceptedRisk = { what: act, by, reason }
+  const title = `${verb} ${backups.length === 1 ? backups[0]?.backup : `${backups.length} backups`}`
+  return {
+    format: 1,
+    runbook: act,
+    lock: 'none',
+    onFailure: 'end',
+    cluster,
+    title: `${title} of ${cluster.name} in ${store}`,
+    notes: [],
+    accepted: [accepted],
+    stages: nonEmptyStages(
+      stage(
+        'backup',
+        title,
+        backups.map(({ backup, manifest }) => step(backup, `${verb} ${backup}`, { do: act, store, backup, manifest })),
+      ),
+    ),
+  }
+}

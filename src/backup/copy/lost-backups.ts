@@ -1,0 +1,171 @@
+// Detects that a store has lost the newest backup that this host wrote, for example because a share is not mounted.
+import { errorMessage } from '../../base/errors.ts'
+import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
+import type { ActionHandler } from '../../cluster/context/action-handler.ts'
+import type { BackupStoreContext } from '../../cluster/context/cluster-context.ts'
+import {
+  addStoreFlagToHints,
+  getContextForStore,
+  getStoreName,
+  getStoreSettings,
+  listCopyStoreNames,
+  listStoreNames,
+  withStoreTimeLimit,
+} from '../../cluster/context/stores.ts'
+import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
+import { getBackupFolder } from '../../store/backup-folder.ts'
+import { findNewestCatalogEntry } from '../../store/catalog.ts'
+import { findVersionedBucketUndeleteHint } from '../../store/deleted-backups.ts'
+import { manifestFileName } from '../../store/manifest.ts'
+import { compareBackupsOldestFirst, dateBackupByName } from '../../store/order.ts'
+import { storeHasObject, wasBackupRemovedOnPurpose } from '../../store/removed.ts'
+import {
+  findBackupWrittenByOlderDcosctl,
+  readWrittenBackupsStateFile,
+  updateWrittenBackupsStateFile,
+} from './written-backups.ts'
+
+export interface LostBackup {
+  readonly backup: string
+  /**
+   * True if the backup was written while the store was unavailable (for example, not mounted), and the store is now
+   * back.
+   */
+  readonly isHidden: boolean
+}
+
+/**
+ * Returns the backup that this host wrote to the store and that is no longer there, if any.
+ * @param newBackup a backup that was just written, and so does not count as a newer one
+ * @throws StoreError
+ */
+export async function findLostBackup(ctx: BackupStoreContext, newBackup?: string): Promise<LostBackup | undefined> {
+  const [store, { cluster }] = [await ctx.store(), ctx.file]
+  const has = (backup: string) => storeHasObject(store, getBackupFolder(cluster, backup) + manifestFileName)
+  const isRemoved = (backup: string) => wasBackupRemovedOnPurpose(store, cluster.name, backup)
+  const written = (await readWrittenBackupsStateFile(ctx)).stores[store.where]
+  const newest = written?.newest ?? (await findBackupWrittenByOlderDcosctl(ctx, store.where))
+  if (newest === undefined || (newest === newBackup && !written?.lost)) return undefined
+  const earlier = written?.lost
+  const isEarlierBack = earlier !== undefined && (await has(earlier))
+  if ((await has(newest)) || (await isRemoved(newest))) {
+    const isStillLost = earlier !== undefined && !isEarlierBack && !(await isRemoved(earlier))
+    return isStillLost ? { backup: earlier, isHidden: false } : undefined
+  }
+  const other = await findNewestCatalogEntry(await getBackupCatalog(ctx), newBackup)
+  // A newer backup explains the gap, because prune deletes a backup only if there is a newer one. Released versions
+  // also left no record of a removal.
+  if (other && (!written || compareBackupsOldestFirst(other, dateBackupByName(newest)) > 0)) return undefined
+  return { backup: newest, isHidden: isEarlierBack }
+}
+
+/**
+ * Records on this host that the backup was written. An earlier loss stays in the record, because the new backup would
+ * hide it.
+ * @throws StoreError, or if the disk fails
+ */
+export async function recordWrittenBackup(ctx: BackupStoreContext, backup: string): Promise<void> {
+  if (ctx.stateFolder === undefined) return
+  const { where } = await ctx.store()
+  const loss = await findLostBackup(ctx, backup)
+  const entry = { newest: backup, ...(loss && !loss.isHidden && { lost: loss.backup }) }
+  await updateWrittenBackupsStateFile(ctx, ({ stores }) => ({ stores: { ...stores, [where]: entry } }))
+}
+
+/** Wraps the `take-backup` handler so that every run, including an upgrade, records the backup it wrote. */
+export const withRecordingOfWrittenBackup = (
+  takeBackup: ActionHandler<'take-backup'>,
+): ActionHandler<'take-backup'> => ({
+  ...takeBackup,
+  async perform(action, ctx, stepContext) {
+    const result = await takeBackup.perform(action, ctx, stepContext)
+    await recordWrittenBackup(ctx, stepContext.run).catch(error =>
+      stepContext.log(`not recorded on this host: ${errorMessage(error)}`),
+    )
+    return result
+  },
+})
+
+/** Clears the record of a lost backup, after the operator has refilled the store. */
+export async function clearLostBackupRecord(ctx: BackupStoreContext): Promise<void> {
+  if (!(await findLostBackup(ctx))) return
+  const { where } = await ctx.store()
+  const newest = (await findNewestCatalogEntry(await getBackupCatalog(ctx)))?.backup
+  if (newest !== undefined)
+    await updateWrittenBackupsStateFile(ctx, ({ stores }) => ({ stores: { ...stores, [where]: { newest } } }))
+}
+
+export interface StoreProblem {
+  readonly says: string
+  readonly next: readonly string[]
+}
+
+/**
+ * Describes a lost backup and suggests what to do.
+ * @param isBeingFilled if true, only the suggestions about the cause are included
+ */
+export async function describeLostBackup(
+  ctx: BackupStoreContext,
+  { backup, isHidden }: LostBackup,
+  isBeingFilled = false,
+): Promise<StoreProblem> {
+  const [store, name] = [await ctx.store(), getStoreName(ctx)]
+  const place = listCopyStoreNames(ctx).length > 0 ? `store ${name} (${store.where})` : store.where
+  const says = `Backup ${backup}, which this host wrote, is no longer in ${place}.`
+  if (isHidden)
+    return {
+      says: `${says} It was written while the store was away, and may be in the folder under the mount.`,
+      next: ['take a new backup:  dcosctl backup'],
+    }
+  const isDirectory = 'directory' in (getStoreSettings(ctx) ?? {})
+  const hint = await findVersionedBucketUndeleteHint(store)
+  const [other] = listStoreNames(ctx).filter(each => each !== name)
+  const repairs = [
+    ...(other === undefined ? [] : [`if the store was emptied, fill it again:  dcosctl backup copy --from ${other}`]),
+    addStoreFlagToHints(name, `if the backup is gone for good, say so:  dcosctl backup remove ${backup} --reason '…'`),
+  ]
+  return {
+    says: [says, ...(isDirectory ? ['Is it mounted?'] : []), ...(hint ? [hint.says] : [])].join(' '),
+    next: [
+      ...(isDirectory
+        ? [`if it is a share, mount it; see what is there now:  findmnt -T ${shellQuoteIfNeeded(store.where)}`]
+        : []),
+      ...(hint ? [hint.next] : []),
+      ...(isBeingFilled ? [] : repairs),
+    ],
+  }
+}
+
+interface FoundLoss extends LostBackup {
+  readonly store: string
+}
+
+/** Returns the lost backup of each store that has one. Stores that don't answer are skipped. */
+export async function findLostBackupOfEachStore(
+  ctx: BackupStoreContext,
+  names = listStoreNames(ctx),
+): Promise<readonly FoundLoss[]> {
+  const found = names.map(async store => {
+    const loss = await withStoreTimeLimit(findLostBackup(getContextForStore(ctx, store))).catch(() => undefined)
+    return loss ? [{ ...loss, store }] : []
+  })
+  return (await Promise.all(found)).flat()
+}
+
+export async function describeLostBackupOfEachStore(
+  ctx: BackupStoreContext,
+  losses: readonly FoundLoss[],
+  isBeingFilled: (loss: FoundLoss) => boolean = () => false,
+): Promise<readonly StoreProblem[]> {
+  const described = losses.map(loss =>
+    withStoreTimeLimit(describeLostBackup(getContextForStore(ctx, loss.store), loss, isBeingFilled(loss))).catch(
+      () => [],
+    ),
+  )
+  return (await Promise.all(described)).flat()
+}
+
+export const findAndDescribeLostBackups = async (
+  ctx: BackupStoreContext,
+  names?: readonly string[],
+): Promise<readonly StoreProblem[]> => describeLostBackupOfEachStore(ctx, await findLostBackupOfEachStore(ctx, names))

@@ -1,0 +1,104 @@
+// Opens the inputs of `backup diff`: backups, or the live cluster.
+
+import { usageError } from '../../base/errors.ts'
+import { fetchMarathonInfo } from '../../clients/marathon/marathon.ts'
+import { fetchMesosVersion } from '../../clients/mesos/master.ts'
+import { loadAgeDecrypter } from '../../cluster/config/identity-file.ts'
+import { type ClusterContext, createNodeServiceHttpClient } from '../../cluster/context/cluster-context.ts'
+import type { PlannedBackupObject } from '../../plan/actions.ts'
+import { hasObjectKind, type Manifest } from '../../store/manifest.ts'
+import { readBackupObject } from '../../store/open-object.ts'
+import { checkBackupSignature, formatSignatureStatus } from '../../store/signed.ts'
+import type { Store } from '../../store/store.ts'
+import { getBackupStrategyForClusterKind } from '../create/backup-strategy.ts'
+import { openObjectSource } from '../objects/open-and-decode.ts'
+import { loadBackupManifest } from '../read/find-backup.ts'
+import { comparedObjectKinds, type DiffSource, type DiffSourceObject } from './diff-side.ts'
+
+/**
+ * Opens a stored backup as one side of `backup diff`.
+ * @throws DcosctlError USAGE if an identity is missing; CHECK_FAILED for another cluster
+ */
+export async function openBackupDiffSource(
+  ctx: ClusterContext,
+  store: Store,
+  named: string,
+  identity: string | undefined,
+): Promise<DiffSource> {
+  const { cluster } = ctx.file
+  const manifest = await loadBackupManifest(ctx, named)
+  const name = manifest.backup
+  if (manifest.encryption !== 'none' && identity === undefined) {
+    throw usageError(
+      `${name} is encrypted, and no identity was given to open it.`,
+      'name the file that age-keygen wrote:  --identity FILE',
+    )
+  }
+  const signed = await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted())
+  const decrypt = identity === undefined ? undefined : await loadAgeDecrypter(identity)
+  return {
+    name,
+    says: `${name}, taken ${manifest.finished}, ${formatSignatureStatus(signed)}`,
+    versions: versionsIn(manifest),
+    objects: manifest.objects
+      .map(
+        (object): DiffSourceObject => ({
+          name: object.name,
+          kind: object.content.kind,
+          plainBytes: object.plainBytes,
+          content: () => object.content,
+          open: async () => readBackupObject({ store, cluster: cluster.name, backup: name }, object, decrypt),
+        }),
+      )
+      .filter(({ kind }) => comparedObjectKinds.includes(kind)),
+  }
+}
+
+function versionsIn({ objects }: Manifest): DiffSource['versions'] {
+  const of = (kind: 'mesos-state' | 'marathon-info') =>
+    objects.find(object => hasObjectKind(object, kind))?.content.version
+  return { Mesos: of('mesos-state'), Marathon: of('marathon-info') }
+}
+
+/**
+ * Reads from the live cluster the objects that a backup would copy.
+ * @throws DcosctlError REFUSED if the cluster can't be queried
+ */
+export async function openLiveDiffSource(ctx: ClusterContext, signal: AbortSignal): Promise<DiffSource> {
+  const objects = (await getBackupStrategyForClusterKind(ctx).listLiveObjects(ctx)).filter(({ what }) =>
+    comparedObjectKinds.includes(what),
+  )
+  const on = (what: string) => objects.find(object => object.what === what)?.from
+  const mesos = on('mesos-registry')
+  const marathon = on('marathon-groups')
+  return {
+    name: 'live',
+    says: `the cluster now, ${new Date().toISOString()}`,
+    versions: {
+      Mesos: mesos && (await fetchMesosVersion(createNodeServiceHttpClient(ctx, mesos, 'mesos'))),
+      Marathon: marathon && (await fetchMarathonInfo(createNodeServiceHttpClient(ctx, marathon, 'marathon'))).version,
+    },
+    objects: objects.map(object => liveObject(ctx, object, signal)),
+  }
+}
+
+/** A placeholder for the run id: a comparison is not a run, and keeps no copies on nodes. */
+const placeholderRunId = 'diff'
+
+function liveObject(ctx: ClusterContext, object: PlannedBackupObject, signal: AbortSignal): DiffSourceObject {
+  let opened: Awaited<ReturnType<typeof openObjectSource>> | undefined
+  return {
+    name: object.name,
+    sources: 1 + (object.orElse?.length ?? 0),
+    kind: object.what,
+    plainBytes: undefined,
+    content() {
+      if (!opened) throw new Error('the content is known once it was read')
+      return opened.content()
+    },
+    async open() {
+      opened = await openObjectSource(ctx, object, signal, placeholderRunId)
+      return opened.plain
+    },
+  }
+}

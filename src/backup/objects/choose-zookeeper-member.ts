@@ -1,0 +1,86 @@
+// Chooses the member that ZooKeeper is copied from: one with the data of the majority.
+
+import { writeStderr } from '../../base/text/terminal.ts'
+import { defaultWrapColumns, formatBulletPoints, wrapText } from '../../base/text/wrap.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import {
+  compareMembersZnodeByZnode,
+  compareMemberZnodeCounts,
+  type MemberComparisonResult,
+} from '../../cluster/discovery/compare-members.ts'
+import { isKnownDiverged } from '../../cluster/discovery/diverged-members.ts'
+import type { PlannedBackupObject } from '../../plan/actions.ts'
+import {
+  findDivergedMembers,
+  formatDisagreement,
+  hasDivergedMembers,
+  sortMembersByAgreement,
+  suggestDisagreementFix,
+} from '../../plan/facts/member-comparison.ts'
+import type { NodeName } from '../../plan/types.ts'
+
+export interface ZookeeperMemberToCopyFrom {
+  readonly from: NodeName
+  /** Fields to add to the object's content in the manifest. */
+  readonly marks: { readonly noMajority?: true; readonly oddMembers?: NodeName[] }
+}
+
+interface EarlierTries {
+  /** Members whose files produced a wrong tree, or no tree at all. */
+  readonly rejected: Set<NodeName>
+  readonly warnings: Set<string>
+}
+
+const earlierTries = new WeakMap<ClusterContext['hosts'], EarlierTries>()
+
+function getEarlierTries({ hosts }: ClusterContext): EarlierTries {
+  const tries = earlierTries.get(hosts) ?? { rejected: new Set(), warnings: new Set() }
+  earlierTries.set(hosts, tries)
+  return tries
+}
+
+/**
+ * Marks a member as a bad source. The next attempt prefers other members, and first finds out which ones have the right
+ * tree.
+ */
+export const markMemberAsBadCopySource = (ctx: ClusterContext, name: NodeName): void =>
+  void getEarlierTries(ctx).rejected.add(name)
+
+/**
+ * Chooses the member to copy from. The members are compared again, because the plan may be days old.
+ * @param witnesses the members to compare
+ */
+export async function chooseZookeeperMemberToCopyFrom(
+  ctx: ClusterContext,
+  { from: planned, orElse = [] }: Pick<PlannedBackupObject, 'from' | 'orElse'>,
+  signal: AbortSignal,
+  witnesses: readonly NodeName[] = [planned, ...orElse],
+): Promise<ZookeeperMemberToCopyFrom> {
+  if (witnesses.length < 2) return { from: planned, marks: {} }
+  const { rejected } = getEarlierTries(ctx)
+  // Use the order of the cluster file, so that every attempt produces the same message.
+  const names = ctx.file.masters.flatMap(({ name }) => (witnesses.includes(name) ? [name] : []))
+  const compared = await (rejected.size > 0 ? compareMembersZnodeByZnode : compareMemberZnodeCounts)(ctx, names, signal)
+  const from = sortMembersByAgreement([planned, ...orElse], compared).find(name => !rejected.has(name)) ?? planned
+  if (!hasDivergedMembers(compared)) return { from, marks: isKnownDiverged(ctx, from) ? { noMajority: true } : {} }
+  warnOnce(ctx, compared)
+  const isOfMajority = compared.hasMajority && compared.groups[0]?.includes(from)
+  const oddMembers = [...findDivergedMembers(compared)]
+  return { from, marks: { ...(!isOfMajority && { noMajority: true }), ...(oddMembers.length > 0 && { oddMembers }) } }
+}
+
+/**
+ * Warns once that ZooKeeper's members disagree, even in scheduled backups: the backup is good, but somebody has to
+ * repair the member.
+ */
+function warnOnce(ctx: ClusterContext, compared: MemberComparisonResult): void {
+  const { warnings } = getEarlierTries(ctx)
+  const advice = suggestDisagreementFix(compared, compared.leader)
+  if (warnings.has(advice)) return
+  warnings.add(advice)
+  const warning = wrapText(
+    `Warning: ZooKeeper's members disagree: ${formatDisagreement(compared)}.`,
+    defaultWrapColumns,
+  )
+  writeStderr(`${[...warning, ...formatBulletPoints([advice])].join('\n')}\n`)
+}

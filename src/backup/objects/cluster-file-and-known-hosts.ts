@@ -1,0 +1,48 @@
+// Backs up the cluster file and the known hosts of this machine.
+
+import { expandTilde } from '../../clients/ssh/identities.ts'
+import { resolveSshRoute } from '../../clients/ssh/route.ts'
+import { createSshFileCache } from '../../clients/ssh/ssh-files.ts'
+import { getClusterFileText } from '../../cluster/config/load.ts'
+import type { ClusterFile } from '../../cluster/config/schema.ts'
+import { getSshTarget } from '../../cluster/context/cluster-context.ts'
+import { bytesToStream } from '../../store/bytes.ts'
+import type { ObjectContentOfKind } from '../../store/content.ts'
+import type { ObjectSourceOpener } from './object-source.ts'
+
+const createFileSource =
+  (describe: (file: ClusterFile) => Pick<ObjectContentOfKind<'cluster-file'>, 'members'>): ObjectSourceOpener =>
+  async ({ file }, { purpose }) => ({
+    plain: bytesToStream(Buffer.from(getClusterFileText(file))),
+    content: () => ({
+      kind: 'cluster-file',
+      ...(Array.isArray(file.encryption) && { recipients: file.encryption }),
+      ...describe(file),
+      ...(purpose && { purpose }),
+    }),
+  })
+
+export const openClusterFileSource = createFileSource(() => ({}))
+
+/**
+ * Backs up the cluster file of a ZooKeeper ensemble. It lists the members in the manifest, which marks the backup as an
+ * ensemble's.
+ */
+export const openEnsembleClusterFileSource = createFileSource(({ members = [] }) => ({
+  members: members.map(({ name, address }) => ({ name, address })),
+}))
+
+/** Copies whole known_hosts files, so that agents, certificate authorities and revoked keys are included. */
+export const openKnownHostsSource: ObjectSourceOpener = async ({ file }) => {
+  const files = createSshFileCache()
+  const ways = await Promise.all(
+    file.masters.map(master => resolveSshRoute(getSshTarget(file, master), file.ssh, files)),
+  )
+  const used = ways.flat().flatMap(({ known }) => known.map(({ where }) => where.replace(/:\d+$/, '')))
+  const paths = [...new Set([...file.ssh.knownHosts, ...used])]
+  const texts = await Promise.all(paths.map(async path => `# ${path}\n${await files.text(expandTilde(path))}\n`))
+  return {
+    plain: bytesToStream(Buffer.from(texts.join(''))),
+    content: () => ({ kind: 'known-hosts', files: paths.length }),
+  }
+}

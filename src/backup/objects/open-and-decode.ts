@@ -1,0 +1,122 @@
+// Maps each kind of object to the code that reads it from the cluster, and that decodes it from the store.
+
+import { OperationError } from '../../base/errors.ts'
+import { parseKnownHosts } from '../../clients/ssh/known-hosts.ts'
+import { parseZnodeApiDump } from '../../clients/zookeeper/walk/read-znodes.ts'
+import { parseClusterFile } from '../../cluster/config/load.ts'
+import { decodeLogArchive } from '../../formats/replicated-log/archive.ts'
+import { formatHex } from '../../formats/zookeeper/damage.ts'
+import { serverVersionHasTreeDigest } from '../../formats/zookeeper/tree-digest.ts'
+import type { PlannedBackupObject } from '../../plan/actions.ts'
+import { type RecordByClusterKind, selectByClusterKind } from '../../plan/facts/cluster-kind.ts'
+import { readStreamToBuffer } from '../../store/bytes.ts'
+import type { ObjectDecoder } from '../../store/verify-backup.ts'
+import { openGenconfSource, validateGenconfArchive } from './bootstrap-genconf.ts'
+import {
+  openClusterFileSource,
+  openEnsembleClusterFileSource,
+  openKnownHostsSource,
+} from './cluster-file-and-known-hosts.ts'
+import { replicatedLogsToManifestFields } from './describe-logs.ts'
+import { openEtcdSource, validateEtcdBackupArchive } from './etcd.ts'
+import { openIamDatabaseSource, validateSqlDump } from './iam-database.ts'
+import { jsonApiSources } from './json-source.ts'
+import { openMemberConfigFilesSource } from './member-files.ts'
+import { openMasterConfigFilesSource, summarizeNodeFilesArchive } from './node-files.ts'
+import type { ObjectSourceOpener } from './object-source.ts'
+import { parseJsonStream } from './parse-json.ts'
+import { openReplicatedLogsSource, openStoppedReplicatedLogsSource } from './replicated-logs.ts'
+import { decodeArchiveAndCheckTreeDigest, formatZookeeperDamageNote } from './zookeeper-digest.ts'
+import { openOfflineZookeeperSource, openStoppedZookeeperSource, openZookeeperFilesSource } from './zookeeper-files.ts'
+import { openZookeeperApiSource } from './zookeeper-znodes.ts'
+
+const sharedSources = {
+  'zookeeper-files': openZookeeperFilesSource,
+  'zookeeper-files-at-rest': openOfflineZookeeperSource,
+  'zookeeper-files-stopped': openStoppedZookeeperSource,
+  'zookeeper-znodes': openZookeeperApiSource,
+  'replicated-logs': openReplicatedLogsSource,
+  'replicated-logs-stopped': openStoppedReplicatedLogsSource,
+  ...jsonApiSources,
+  'iam-database': openIamDatabaseSource,
+  etcd: openEtcdSource,
+  'bootstrap-genconf': openGenconfSource,
+  'known-hosts': openKnownHostsSource,
+}
+
+const sources: RecordByClusterKind<{ readonly [W in PlannedBackupObject['what']]: ObjectSourceOpener }> = {
+  dcos: { ...sharedSources, 'node-files': openMasterConfigFilesSource, 'cluster-file': openClusterFileSource },
+  zookeeper: {
+    ...sharedSources,
+    'node-files': openMemberConfigFilesSource,
+    'cluster-file': openEnsembleClusterFileSource,
+  },
+}
+
+export const openObjectSource: ObjectSourceOpener = (ctx, object, signal, run) =>
+  selectByClusterKind(ctx.file, sources)[object.what](ctx, object, signal, run)
+
+/** The size limit for text objects. The known hosts of ten thousand agents take 2 MB. */
+const maxTextBytes = 32 * 1024 * 1024
+
+/** The size limit for a ZooKeeper archive whose data tree is rebuilt in memory to check a doubtful digest. */
+const maxTreeBytes = 64 * 1024 * 1024
+
+/**
+ * Decodes a stored backup object to prove that it is valid.
+ * @throws Error if the content differs from what the manifest says
+ */
+export const decodeAndValidateBackupObject: ObjectDecoder = async ({ name, content }, plain) => {
+  switch (content.kind) {
+    case 'zookeeper-files': {
+      const maxKeptBytes = serverVersionHasTreeDigest(content.serverVersion) ? maxTreeBytes : 0
+      const { exactAt, notes } = await decodeArchiveAndCheckTreeDigest(plain, {
+        fuzzEnd: BigInt(content.fuzzEnd),
+        maxKeptBytes,
+      })
+      const output = exactAt === undefined ? 'none' : formatHex(exactAt)
+      if (output === content.exactAt) return
+      throw new OperationError(
+        `it is exact at ${output}, the manifest says ${content.exactAt}: ${notes.map(formatZookeeperDamageNote).join('; ')}`,
+      )
+    }
+    case 'zookeeper-znodes': {
+      const { znodes, claim } = await parseZnodeApiDump(plain, () => {})
+      if (znodes === content.znodes && claim === content.claim) return
+      throw new OperationError(
+        `it has ${znodes} znodes (${claim}), the manifest says ${content.znodes} (${content.claim})`,
+      )
+    }
+    case 'replicated-logs':
+      replicatedLogsToManifestFields(name, await decodeLogArchive(plain))
+      return
+    case 'node-files':
+      await summarizeNodeFilesArchive(plain)
+      return
+    case 'iam-database':
+      await validateSqlDump(plain)
+      return
+    case 'etcd':
+      await validateEtcdBackupArchive(plain)
+      return
+    case 'bootstrap-genconf':
+      await validateGenconfArchive(plain)
+      return
+    case 'cluster-file': {
+      const parsed = parseClusterFile(String(await readStreamToBuffer(plain, maxTextBytes)))
+      if ('file' in parsed) return
+      throw new OperationError(
+        `it is no cluster file: ${parsed.findings.map(({ path, says }) => `${path} ${says}`).join('; ')}`,
+      )
+    }
+    case 'known-hosts':
+      parseKnownHosts(String(await readStreamToBuffer(plain, maxTextBytes)), name)
+      return
+    // The object was written by a newer version, so only its digest can be checked.
+    case 'unknown':
+      return
+    default:
+      content.kind satisfies keyof typeof jsonApiSources
+      await parseJsonStream(plain)
+  }
+}

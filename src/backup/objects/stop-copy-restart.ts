@@ -1,0 +1,156 @@
+// Stops a service on one master, copies its files there, and starts it again.
+// One script on the node does it all, so the service comes back even if the connection is lost. A
+// timer on the node starts it if that script dies.
+
+import { OperationError } from '../../base/errors.ts'
+import type { Host } from '../../clients/ssh/host.ts'
+import { followNodeStep, getNodeStepState, startNodeStep } from '../../clients/ssh/node-step.ts'
+import { switchUserShellFunctions } from '../../clients/ssh/other-user.ts'
+import { shellQuote } from '../../clients/ssh/quote.ts'
+import { armRestartTimer, disarmRestartTimer } from '../../clients/ssh/restart-timer.ts'
+import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
+import { getStepFoldersAndUnit, partIdForAttempt } from '../../clients/ssh/step-name.ts'
+import type { ActionHandler } from '../../cluster/context/action-handler.ts'
+import { describeScriptFailure } from '../../cluster/context/node-script.ts'
+import { buildLogCopyScript } from '../../formats/replicated-log/hot-copy.ts'
+import { zookeeperCopyScript } from '../../formats/zookeeper/hot-copy.ts'
+import type { ServiceStoppedForBackup } from '../../plan/actions.ts'
+import {
+  getServiceUnitAndCopyFolder,
+  type ServiceUnitAndCopyFolder,
+  stoppedCopyFolderPrefix,
+} from './read-stopped-copy.ts'
+import { rememberLeaderRegistryBeforeStop } from './replicated-logs.ts'
+
+/** After this time, the node restarts the service by itself and the copy is abandoned. */
+const maxDowntimeSeconds = 300
+/** Seconds after which the node removes a copy that nobody fetched. */
+const keepCopySeconds = 6 * 3600
+/** After this long without a connection, we stop following the script. It keeps running on the node. */
+const giveUpAfterMs = 120_000
+const requestTimeoutMs = 60_000
+
+export const stopCopyAndRestartServiceHandler: ActionHandler<'copy-stopped'> = {
+  async probe({ node, service }, ctx, { run, part, attempt }) {
+    const host = await ctx.hosts.host(node)
+    if ((await getNodeStepState(host, { run, part: partIdForAttempt(part, attempt) })).state === 'running')
+      return 'under-way'
+    const { unit, root, copy } = await getServiceUnitAndCopyFolder(ctx, node, service, run)
+    const args = [unit, root, copy]
+    const seen = await runScriptOrThrow(host, `looking at ${unit}`, probeScript, {
+      as: 'root',
+      args,
+      timeoutMs: requestTimeoutMs,
+    })
+    return seen.trim() === 'active copied' ? 'in-place' : 'absent'
+  },
+
+  async perform({ node, service }, ctx, { run, part, attempt, token, signal, log }) {
+    const reach = () => ctx.hosts.host(node)
+    const host = await reach()
+    const stopped = await getServiceUnitAndCopyFolder(ctx, node, service, run)
+    const { unit, says } = stopped
+    if (service === 'mesos-master') await rememberLeaderRegistryBeforeStop(ctx)
+    await armRestartTimer(host, {
+      run,
+      part: restartTimerName(service),
+      script: `systemctl start ${unit}`,
+      seconds: maxDowntimeSeconds,
+    })
+    const name = { run, part: partIdForAttempt(part, attempt) }
+    await startNodeStep(host, { ...name, script: buildCopyScript(service, stopped), token })
+    const unreachable = (why: string) => log(`lost the connection to ${node}, which continues on its own: ${why}`)
+    let down = ''
+    const hear = (line: string) => {
+      const [, seconds] = /^down for (\d+) s$/.exec(line) ?? []
+      if (seconds === undefined) log(line)
+      else down = seconds
+    }
+    const ended = await followNodeStep(reach, name, { log: hear, signal, unreachable, giveUpAfterMs })
+    if (ended.state === 'ended' && ended.exit === 0) return `${says} on ${node} was stopped for ${down} s`
+    const output = ended.tail.length > 0 ? `: ${ended.tail.slice(-3).join(' / ')}` : ''
+    throw new OperationError(`${describeScriptFailure(`copy on ${node}`, ended)}${output}`)
+  },
+}
+
+/** Starts the stopped service again. Always runs after the copy, even if the copy failed. */
+export const startServiceAfterCopyHandler: ActionHandler<'start-again'> = {
+  /** Always run the step, because the timer must be disarmed too. Starting and disarming are both idempotent. */
+  probe: async () => 'absent',
+
+  async perform({ node, service }, ctx, { run, mustEndFirst = [] }) {
+    const host = await ctx.hosts.host(node)
+    const { unit, says } = await getServiceUnitAndCopyFolder(ctx, node, service, run)
+    for (const { part, attempt } of mustEndFirst) await endStep(host, { run, part: partIdForAttempt(part, attempt) })
+    await runScriptOrThrow(host, `starting ${unit}`, startScript, {
+      as: 'root',
+      args: [unit],
+      timeoutMs: requestTimeoutMs * 2,
+    })
+    const timer = await disarmRestartTimer(host, { run, part: restartTimerName(service) })
+    return `${says} runs on ${node}${timer === 'fired' ? "; the node's own timer had started it" : ''}`
+  },
+}
+
+const restartTimerName = (service: ServiceStoppedForBackup): string => `stopped/${service}`
+
+/**
+ * Prints the unit's state, and whether the copy exists. $1: the unit, $2: its data folder, $3: the folder of the copy.
+ */
+const probeScript = `${switchUserShellFunctions}
+asOwner "$1" "$2"
+state=$(systemctl is-active "$1") || :
+! $as test -d "$3" || copied=copied
+echo "$state \${copied-}"`
+
+/** Ends a copy script that is still running. Otherwise it could stop the service after we have started it. */
+async function endStep(host: Host, name: { readonly run: string; readonly part: string }): Promise<void> {
+  if ((await getNodeStepState(host, name)).state !== 'running') return
+  const { unit } = getStepFoldersAndUnit(name)
+  await runScriptOrThrow(host, `ending ${unit}`, 'systemctl stop "$1.service"', {
+    as: 'root',
+    args: [unit],
+    timeoutMs: requestTimeoutMs,
+  })
+}
+
+/** Starts the unit `$1`, and fails unless it is then active. */
+const startScript = `
+systemctl start "$1" || exit
+systemctl is-active --quiet "$1"`
+
+/**
+ * Builds the script that stops, copies and restarts. The copy is valid only if the service was down throughout. Copies
+ * of earlier runs are removed first, and a timer removes this one if nobody fetches it.
+ */
+function buildCopyScript(
+  service: ServiceStoppedForBackup,
+  { unit, root, copy: folder }: ServiceUnitAndCopyFolder,
+): string {
+  const copy =
+    service === 'zookeeper'
+      ? `sh -c ${shellQuote(zookeeperCopyScript)} hot-copy ${shellQuote(root)} keep ${shellQuote(folder)}`
+      : `sh -c ${shellQuote(buildLogCopyScript({ root, timeoutSeconds: maxDowntimeSeconds, keep: folder }))}`
+  return `set -u
+${switchUserShellFunctions}
+unit=${unit} folder=${shellQuote(folder)}
+asOwner "$unit" ${shellQuote(root)}
+$as sh -c 'rm -rf -- "$1".*' forget ${shellQuote(`${root}/${stoppedCopyFolderPrefix.slice(0, -1)}`)}
+isDown() { case $(systemctl show -p ActiveState "$unit") in *=inactive | *=failed) ;; *) return 1;; esac; }
+code=0
+began=$(date +%s)
+systemctl stop "$unit" || code=$?
+if [ $code = 0 ]; then
+  isDown || { echo "$unit does not stay stopped"; code=20; }
+fi
+if [ $code = 0 ]; then
+  timeout -k 5 ${maxDowntimeSeconds} $as ${copy} || code=$?
+  isDown || { echo "$unit was started by somebody else while its files were copied"; code=21; }
+fi
+systemctl start "$unit" || { echo "$unit does not start"; [ $code != 0 ] || code=22; }
+echo "down for $(($(date +%s) - began)) s"
+[ $code = 0 ] || $as rm -rf -- "$folder"
+systemd-run --on-active=${keepCopySeconds} --unit="dcosctl-forget-${service}-$$" $as rm -rf -- "$folder" >/dev/null 2>&1 || :
+exit $code
+`
+}

@@ -1,0 +1,43 @@
+// Opens an object of a backup that a plan has pinned.
+
+import { OperationError } from '../../base/errors.ts'
+import { loadAgeDecrypter } from '../../cluster/config/identity-file.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { openStoreNamedInPlan } from '../../cluster/context/planned-store.ts'
+import type { PinnedBackupObject } from '../../plan/actions.ts'
+import { type BackupObject, manifestDigest } from '../../store/manifest.ts'
+import { readBackupObject } from '../../store/open-object.ts'
+import { readManifest } from '../../store/read-manifest.ts'
+
+export interface OpenedBackupObject {
+  readonly object: BackupObject
+  /** Streams the object from the store, again on every call. @throws StoreError at the end if the bytes were changed */
+  plain(): AsyncIterable<Uint8Array>
+}
+
+/**
+ * Opens the backup object that a plan refers to, after checking that its digest is unchanged.
+ * @throws Error if the store or backup changed since the plan; DcosctlError USAGE
+ */
+export async function openBackupObjectPinnedByDigest(
+  ctx: ClusterContext,
+  source: PinnedBackupObject,
+): Promise<OpenedBackupObject> {
+  const store = await openStoreNamedInPlan(ctx, source.store)
+  const { cluster } = ctx.file
+  const seen = await readManifest(store, cluster.name, source.backup)
+  if (!('manifest' in seen))
+    throw new OperationError(`${source.backup} can't be read from ${store.where}: ${seen.problem}`)
+  if (source.manifest !== undefined && manifestDigest(seen.manifest) !== source.manifest)
+    throw new OperationError(`${source.backup} no longer has the manifest of the plan (SHA-256 ${source.manifest})`)
+  const object = seen.manifest.objects.find(({ name }) => name === source.object)
+  if (object?.sha256 !== source.sha256)
+    throw new OperationError(
+      `${source.backup} no longer has the ${source.object} of the plan (SHA-256 ${source.sha256})`,
+    )
+  const decrypt = source.identity === null ? undefined : await loadAgeDecrypter(source.identity)
+  return {
+    object,
+    plain: () => readBackupObject({ store, cluster: cluster.name, backup: source.backup }, object, decrypt),
+  }
+}

@@ -1,0 +1,127 @@
+// Decodes every object of a backup and compares it with the manifest.
+
+import { isDeepStrictEqual } from 'node:util'
+import { OperationError } from '../../base/errors.ts'
+import { decodeLogArchive } from '../../formats/replicated-log/archive.ts'
+import type { ObjectContentFields } from '../../store/content.ts'
+import type { DamagedObject, ObjectDecoder } from '../../store/verify-backup.ts'
+import { replicatedLogsToManifestFields } from '../objects/describe-logs.ts'
+import { summarizeNodeFilesArchive } from '../objects/node-files.ts'
+import { decodeAndValidateBackupObject } from '../objects/open-and-decode.ts'
+import { parseJsonStream } from '../objects/parse-json.ts'
+import {
+  compareAgentsInLogAndRegistry,
+  describeStaleRegistrySettingsInLog,
+  listAgentsInRegistry,
+  listAgentsInReplicatedLog,
+  type RegistryAgentList,
+} from './compare-agents.ts'
+import { type ReplayedZookeeperFiles, replayZookeeperBackup } from './open-zookeeper.ts'
+
+export interface DeepVerificationFindings {
+  readonly zookeeper: (ReplayedZookeeperFiles & { readonly object: string }) | undefined
+  /** Sentences about what is unusual but not wrong. */
+  readonly remarks: readonly string[]
+  /** Objects that can be decoded but contradict each other. */
+  readonly findings: readonly DamagedObject[]
+  /**
+   * For each replicated log object, what it lacks compared with the leader's registry. Set only if the manifest is too
+   * old to record that.
+   */
+  readonly behind: ReadonlyMap<string, string[]>
+}
+
+export interface BackupContentVerifier {
+  readonly decode: ObjectDecoder
+  /** Returns the findings. Call this after every object has been decoded. */
+  result(): DeepVerificationFindings
+}
+
+/**
+ * Creates a decoder that checks each object against the manifest.
+ * @param folder an empty, private folder for ZooKeeper's files, which the caller removes
+ * @param clusterId undefined for an ensemble, whose data holds no cluster id
+ */
+export function createBackupContentVerifier(folder: string, clusterId: string | undefined): BackupContentVerifier {
+  let zookeeper: DeepVerificationFindings['zookeeper']
+  const inLogs: RegistryAgentList[] = []
+  let inRegistry: RegistryAgentList | undefined
+  const compared = new Set<string>()
+
+  const decode: ObjectDecoder = async (object, plain) => {
+    const { name, content } = object
+    switch (content.kind) {
+      case 'zookeeper-files': {
+        const opened = await replayZookeeperBackup(plain, folder, content, clusterId)
+        zookeeper = { ...opened, object: name }
+        return
+      }
+      case 'replicated-logs': {
+        const verdicts = await decodeLogArchive(plain)
+        assertMatchesManifest('logs', content.logs, replicatedLogsToManifestFields(name, verdicts))
+        inLogs.push(...listAgentsInReplicatedLog(name, verdicts))
+        if (content.behind !== undefined || content.notCompared !== undefined) compared.add(name)
+        return
+      }
+      case 'node-files': {
+        const { files, clusterId: seen, version } = await summarizeNodeFilesArchive(plain)
+        assertMatchesManifest('files', content.files, files)
+        assertMatchesManifest('cluster-id', clusterId ?? null, seen)
+        if (content.version !== undefined) assertMatchesManifest('version', content.version, version)
+        return
+      }
+      case 'mesos-registry':
+        inRegistry = listAgentsInRegistry(name, await parseJsonStream(plain))
+        assertMatchesManifest('agents', content.agents, inRegistry.agents.size)
+        return
+      case 'mesos-state':
+      case 'mesos-flags':
+      case 'marathon-info':
+        compareWithManifest(content, await parseJsonStream(plain))
+        return
+      default:
+        return decodeAndValidateBackupObject(object, plain)
+    }
+  }
+
+  return {
+    decode,
+    result() {
+      const leader = inRegistry
+      const agents = leader ? inLogs.map(log => compareAgentsInLogAndRegistry(log, leader)) : []
+      const unsaid = leader ? inLogs.filter(({ object }) => !compared.has(object)) : []
+      return {
+        zookeeper,
+        remarks: agents.flatMap(({ remark }) => remark ?? []),
+        findings: agents.flatMap(({ finding }) => finding ?? []),
+        behind: new Map(leader ? unsaid.map(log => [log.object, describeStaleRegistrySettingsInLog(log, leader)]) : []),
+      }
+    },
+  }
+}
+
+function assertMatchesManifest(what: string, claimed: unknown, found: unknown): void {
+  // Round-trip the value through JSON, as the manifest's value was.
+  const plain: unknown = JSON.parse(JSON.stringify(found ?? null))
+  if (isDeepStrictEqual(plain, claimed)) return
+  throw new OperationError(
+    `its ${what}: the manifest says ${JSON.stringify(claimed)}, in it is ${JSON.stringify(plain)}`,
+  )
+}
+
+/**
+ * Checks a stored JSON object against its description in the manifest. For each field in both, compares the value or
+ * the number of entries.
+ */
+function compareWithManifest(content: ObjectContentFields, body: unknown): void {
+  if (typeof body !== 'object' || body === null) return
+  for (const [field, value] of Object.entries(body)) {
+    const claimed = content[manifestNames[field] ?? field]
+    if (typeof claimed === 'string' && typeof value === 'string') assertMatchesManifest(field, claimed, value)
+    if (typeof claimed === 'number' && typeof value === 'object' && value !== null)
+      assertMatchesManifest(field, claimed, Object.keys(value).length)
+  }
+}
+
+/** Maps field names in Mesos' JSON to those in the manifest: Mesos calls agents slaves. */
+const manifestNames: Readonly<Record<string, string>> = { slaves: 'agents' }

@@ -1,0 +1,52 @@
+// Shows a full-screen page. Rewrites only the lines that changed, to avoid flicker.
+import { bufferDebugLines } from '../../base/debug-log.ts'
+import { escapeControlCharacters } from '../../base/text/terminal.ts'
+import { hideWaitIndicator } from '../../base/text/waiting.ts'
+import { createWriterIgnoringStreamErrors } from './stream-failure.ts'
+
+export interface FullScreenDisplay {
+  draw(lines: readonly string[]): void
+  /** Restores the terminal to its previous state. */
+  close(): void
+}
+
+/** Switches to the alternate screen, hides the cursor and turns off line wrap, so wide characters end at the edge. */
+const enter = '\u001b[?1049h\u001b[?25l\u001b[?7l'
+const leave = '\u001b[?7h\u001b[?25h\u001b[?1049l'
+const empty = '\u001b[H\u001b[2J'
+
+export function openFullScreenDisplay(stream: NodeJS.WriteStream): FullScreenDisplay {
+  const write = createWriterIgnoringStreamErrors(stream)
+  const restoreTerminal = () => write(leave)
+  let shown: readonly string[] = []
+  let size = ''
+  const showWaiting = hideWaitIndicator()
+  const debugLines = bufferDebugLines()
+  write(enter)
+  process.once('exit', restoreTerminal)
+
+  return {
+    draw(lines) {
+      const isResized = size !== `${stream.columns} ${stream.rows}`
+      size = `${stream.columns} ${stream.rows}`
+      if (isResized) shown = []
+      const next = lines
+        .slice(0, stream.rows)
+        .map(line => cut(escapeControlCharacters(line).replaceAll(/[\n\t]/g, ' '), stream.columns))
+      const changed = Array.from({ length: Math.max(next.length, shown.length) }, (_, row) =>
+        next[row] === shown[row] ? '' : `\u001b[${row + 1}H\u001b[K${next[row] ?? ''}`,
+      )
+      shown = next
+      write((isResized ? empty : '') + changed.join(''))
+    },
+    close() {
+      process.off('exit', restoreTerminal)
+      restoreTerminal()
+      debugLines.release()
+      showWaiting()
+    },
+  }
+}
+
+const cut = (line: string, columns: number): string =>
+  line.length > columns ? `${line.slice(0, Math.max(0, columns - 1))}…` : line

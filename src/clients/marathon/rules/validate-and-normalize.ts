@@ -1,0 +1,159 @@
+// Predicts how Marathon validates and normalizes an app or a pod.
+import { isObject, type Json } from '../../../base/same-json.ts'
+import {
+  appHealthCheckFieldShapes,
+  findHealthChecksWithoutPort,
+  validateAppChecks,
+  validatePodChecks,
+} from './checks.ts'
+import { validateAppConstraints, validatePodConstraints } from './constraints.ts'
+import {
+  appContainerFieldShapes,
+  podContainerFieldShapes,
+  validateAppContainer,
+  validatePodContainers,
+} from './containers.ts'
+import type { DefinitionIssue } from './definition-issue.ts'
+import { DefinitionUnderValidation, type DefinitionValidationContext, toCanonicalJson } from './draft.ts'
+import { idFieldShape, makeAppDependenciesAbsolute, makeDefinitionIdAbsolute, validatePodId } from './names.ts'
+import { appNetworkFieldShapes, networksFieldShape, validateAppNetworks, validatePodNetworks } from './networks.ts'
+import { roleFieldShape, validateRoles } from './roles.ts'
+import {
+  appSchedulingFieldShapes,
+  podSchedulingFieldShapes,
+  validateAppScheduling,
+  validatePodScheduling,
+} from './scheduling.ts'
+import {
+  appEnvironmentFieldShape,
+  podEnvironmentFieldShape,
+  secretsFieldShape,
+  validateEnvAndSecrets,
+} from './secrets.ts'
+import { type FieldShape, type FieldShapes, fieldShapeBuilders, pickFieldShapeForValue } from './shape.ts'
+import {
+  podVolumesFieldShape,
+  residencyFieldShape,
+  validateAppVolumes,
+  validatePodVolumes,
+  validateReservationsUnchanged,
+} from './volumes.ts'
+
+export type AppOrPodKind = 'app' | 'pod'
+
+const status = [
+  'versionInfo',
+  'deployments',
+  'readinessCheckResults',
+  'lastTaskFailure',
+  'taskStats',
+  'tasks',
+  'tasksStaged',
+  'tasksRunning',
+  'tasksHealthy',
+  'tasksUnhealthy',
+]
+
+const common = {
+  id: idFieldShape,
+  role: roleFieldShape,
+  secrets: secretsFieldShape,
+  version: fieldShapeBuilders.date(),
+  ...Object.fromEntries(status.map(name => [name, fieldShapeBuilders.status()])),
+}
+
+export const fieldShapesByKind: Readonly<Record<AppOrPodKind, FieldShapes>> = {
+  app: {
+    ...common,
+    ...appContainerFieldShapes,
+    ...appNetworkFieldShapes,
+    ...appHealthCheckFieldShapes,
+    ...appSchedulingFieldShapes,
+    env: appEnvironmentFieldShape,
+    labels: fieldShapeBuilders.labels({ default: {} }),
+    dependencies: fieldShapeBuilders.set(fieldShapeBuilders.text()),
+    residency: residencyFieldShape,
+  },
+  pod: {
+    ...common,
+    ...podContainerFieldShapes,
+    ...podSchedulingFieldShapes,
+    environment: podEnvironmentFieldShape,
+    labels: fieldShapeBuilders.labels(),
+    networks: networksFieldShape,
+    volumes: podVolumesFieldShape,
+  },
+}
+
+/**
+ * The validation rules for apps and for pods. The order matters: each rule sees the changes made by the earlier ones.
+ */
+const rules = {
+  app: [
+    makeDefinitionIdAbsolute,
+    makeAppDependenciesAbsolute,
+    validateAppContainer,
+    validateAppNetworks,
+    validateAppChecks,
+    validateAppVolumes,
+    validateAppConstraints,
+    validateAppScheduling,
+  ],
+  pod: [
+    validatePodId,
+    validatePodContainers,
+    validatePodNetworks,
+    validatePodChecks,
+    validatePodVolumes,
+    validatePodConstraints,
+    validatePodScheduling,
+  ],
+}
+
+export interface NormalizedDefinitionWithIssues {
+  /**
+   * The definition as Marathon returns it after a POST. Service ports that Marathon would choose are 0, and sets are
+   * sorted.
+   */
+  readonly shown: Record<string, Json>
+  readonly objections: readonly DefinitionIssue[]
+}
+
+/**
+ * Applies Marathon's rules to any value. With `lasting`, the result is what Marathon returns after it has been
+ * restarted.
+ */
+export function validateAndNormalizeDefinition(
+  kind: AppOrPodKind,
+  written: unknown,
+  around: DefinitionValidationContext & { readonly lasting?: true },
+): NormalizedDefinitionWithIssues {
+  const draft = new DefinitionUnderValidation(fieldShapesByKind[kind], written, around)
+  for (const rule of [...rules[kind], validateEnvAndSecrets, validateRoles]) rule(draft)
+  if (around.lasting) {
+    for (const check of findHealthChecksWithoutPort(draft)) draft.set(check.at('portIndex'), 0)
+    if (draft.at('tty').value === false) draft.set(draft.at('tty'), undefined)
+  }
+  // Sort last, because the rules report list items by their original index.
+  sortSets(fieldShapesByKind[kind], draft.fields)
+  validateReservationsUnchanged(draft)
+  return { shown: draft.fields, objections: draft.objections }
+}
+
+function sortSets(shapes: FieldShapes, fields: Record<string, Json>): void {
+  for (const [name, value] of Object.entries(fields)) {
+    const of = shapes[name]
+    if (of && typeof value === 'object') fields[name] = sorted(of, value)
+  }
+}
+
+function sorted(given: FieldShape, value: Json): Json {
+  const of = pickFieldShapeForValue(given, value)
+  if (of.type === 'object' && isObject(value)) sortSets(of.fields, value)
+  if (of.type !== 'list' || !Array.isArray(value)) return value
+  const items = value.map(item => sorted(of.of, item))
+  if (!of.isSet || items.length < 2) return items
+  return [...new Map(items.map(item => [toCanonicalJson(item), item]))]
+    .toSorted(([a], [b]) => (a < b ? -1 : 1))
+    .map(([, item]) => item)
+}

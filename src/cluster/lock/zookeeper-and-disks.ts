@@ -1,0 +1,148 @@
+// The locks of a run that stops ZooKeeper: on the masters' disks and in ZooKeeper.
+//
+// The run relies on the disks. The lock in ZooKeeper, while it answers, keeps out other operators.
+
+import { errorMessage, ignoreMissing, OperationError } from '../../base/errors.ts'
+import { whoami } from '../../cli/whoami.ts'
+import { SessionExpiredError, ZookeeperConnectionLostError } from '../../clients/zookeeper/session/errors.ts'
+import type { ZookeeperSession } from '../../clients/zookeeper/session/session.ts'
+import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
+import {
+  type AcquiredLock,
+  buildDiskLockOptions,
+  lockForChanges,
+  relockForResumedRun,
+  takeOverLockFromOtherHost,
+} from './acquire.ts'
+import { acquireDiskLock, adoptDiskLock, resumeDiskLock } from './disks/disk-lock.ts'
+import type { HeldLock } from './held-lock.ts'
+import { releaseLockWithNewSession } from './release.ts'
+import { isZookeeperDownError, openLockSession, reopenLockSession } from './session.ts'
+import { LockNotHeldError } from './zookeeper/errors.ts'
+
+export interface LockWithZookeeperSession {
+  /**
+   * The run's ZooKeeper session, or undefined if it has none or ZooKeeper was down. Close it when the run has ended.
+   */
+  readonly session?: ZookeeperSession | undefined
+  readonly lock: AcquiredLock
+}
+
+/**
+ * Takes the lock on the masters' disks, and the one in ZooKeeper if that answers.
+ * @throws ClusterLockedError or DcosctlError, in which case no lock is held
+ */
+export async function lockZookeeperAndDisks(
+  ctx: ClusterContext,
+  plan: DcosPlan,
+  run: string,
+  folder: string,
+): Promise<LockWithZookeeperSession> {
+  const session = await ignoreMissing(openLockSession(ctx, folder), isZookeeperDownError)
+  let first: AcquiredLock | undefined
+  try {
+    first = session && (await lockForChanges(ctx, session, plan, run))
+    const claiming = { ...buildDiskLockOptions(plan, run), kind: 'changing', ...toTokenFloor(first) } as const
+    return combineLocks(ctx, run, { session, first }, await acquireDiskLock(ctx, claiming))
+  } catch (error) {
+    await first?.release('ended').catch(left => process.emitWarning(errorMessage(left)))
+    await session?.close()
+    throw error
+  }
+}
+
+/**
+ * The functions that take a run's locks again: `resume` for a run of this workstation, `adopt` for one from another.
+ * `adopt` opens a new session, since the old process may still be alive.
+ */
+export const resumeAndAdoptLockFunctions = {
+  resume: { open: reopenLockSession, take: relockForResumedRun, takeOnDisks: resumeDiskLock },
+  adopt: { open: openLockSession, take: takeOverLockFromOtherHost, takeOnDisks: adoptDiskLock },
+}
+export type ResumeOrAdopt = keyof typeof resumeAndAdoptLockFunctions
+
+/**
+ * Takes both locks again for a resume. A run that `hasEnded` may have only one of them left.
+ * @throws ClusterLockedError, LockNotHeldError, DcosctlError
+ */
+export async function relockZookeeperAndDisks(
+  ctx: ClusterContext,
+  folder: string,
+  run: string,
+  how: ResumeOrAdopt,
+  hasEnded: boolean,
+): Promise<LockWithZookeeperSession> {
+  const { open, take, takeOnDisks } = resumeAndAdoptLockFunctions[how]
+  const session = await ignoreMissing(open(ctx, folder), isZookeeperDownError)
+  try {
+    const first = session && (await ignoreMissing(take(ctx, session, run), isLockAbsent))
+    try {
+      const disks = await takeOnDisks(ctx, { run, who: whoami(), ...toTokenFloor(first) })
+      return combineLocks(ctx, run, { session, first }, disks)
+    } catch (error) {
+      if (hasEnded && first && error instanceof LockNotHeldError) return { session, lock: first }
+      throw error
+    }
+  } catch (error) {
+    session?.detach() // Don't close the session: it may belong to a process that is still running.
+    throw error
+  }
+}
+
+const toTokenFloor = (first: AcquiredLock | undefined) => (first ? { above: first.hold.token } : {})
+
+interface ZookeeperLock {
+  readonly session: ZookeeperSession | undefined
+  readonly first: AcquiredLock | undefined
+}
+
+function combineLocks(
+  ctx: ClusterContext,
+  run: string,
+  { session, first }: ZookeeperLock,
+  disks: HeldLock,
+): LockWithZookeeperSession {
+  return {
+    session,
+    lock: {
+      hold: disks.hold,
+      async release(how) {
+        const { lost } = disks.hold
+        // The lock is lost; the journal says why.
+        if (lost.aborted && how === 'waits') return
+        if (lost.aborted) throw lost.reason
+        if (how === 'waits') {
+          // Mark the ZooKeeper lock as paused. This fails while ZooKeeper is down, which is fine: a resume expects
+          // that.
+          if (first && !first.hold.lost.aborted) await first.release('waits').catch(() => {})
+          return disks.leave()
+        }
+        try {
+          await disks.release()
+        } finally {
+          await releaseInZookeeper(ctx, run, { session, first })
+        }
+      },
+    },
+  }
+}
+
+/**
+ * Releases the run's lock in ZooKeeper. A failure is only a warning, because the next run on any host sees on the disks
+ * that this run has ended.
+ */
+async function releaseInZookeeper(ctx: ClusterContext, run: string, { session, first }: ZookeeperLock): Promise<void> {
+  try {
+    if (first) return await first.release('ended')
+    await session?.close()
+    if (!(await releaseLockWithNewSession(ctx, run))) throw new OperationError('it does not answer')
+  } catch (error) {
+    process.emitWarning(
+      `Run ${run} may still hold its lock in ZooKeeper: ${errorMessage(error).replace(/\.$/, '')}. The next backup or other run releases it.`,
+    )
+  }
+}
+
+const isLockAbsent = (error: unknown): boolean =>
+  [LockNotHeldError, ZookeeperConnectionLostError, SessionExpiredError].some(kind => error instanceof kind)

@@ -1,0 +1,23 @@
+// Prepares one copy of a replicated log from which all masters of a cluster can start.
+
+import type { LevelDbFiles } from '../leveldb/directory.ts'
+import { getLogVariableName, type ReplicatedLogName } from './archive.ts'
+import { findReasonsNotToRestoreReplica } from './description.ts'
+import { type Replica, readReplica } from './replica.ts'
+import { markTrailingWritesLearned } from './trailing-writes.ts'
+
+export interface LogPreparedForRestore {
+  readonly files: LevelDbFiles
+  readonly replica: Replica
+  /** The positions at the end of the log that were still being written when it was copied. */
+  readonly settled: readonly number[]
+}
+
+/** Prepares a copied log for a restore. @throws Error that says why no cluster may be started from it */
+export function prepareLogForRestore(log: ReplicatedLogName, copied: LevelDbFiles): LogPreparedForRestore {
+  const { files, settled } = markTrailingWritesLearned(copied)
+  const replica = readReplica(files)
+  const [concern] = findReasonsNotToRestoreReplica(replica, getLogVariableName(log))
+  if (concern) throw new Error(`the copy of ${log} can't be put under a group of masters: ${concern}`)
+  return { files, replica, settled }
+}

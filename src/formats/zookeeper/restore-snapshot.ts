@@ -1,0 +1,131 @@
+// Builds the snapshot from which a restore starts every member of an ensemble. It leaves out ephemeral znodes and
+// dcosctl's own, and adds the znodes of the restoring run.
+
+import { OPEN_ACL } from './acl.ts'
+import { AclIdTable } from './acl-ids.ts'
+import type { DataTree } from './data-tree.ts'
+import type { ReplayRulesVersion } from './replay.ts'
+import { CONTAINER_OWNER, getClientVisibleOwner, type Znode } from './tree.ts'
+import { encodeSnapshot } from './write-snapshot.ts'
+import { dcosctlZnodePath, isAtOrBelow } from './znode-path.ts'
+
+/** A znode that is added to those in the backup. */
+export interface ZnodeAddedByRestore {
+  readonly path: string
+  readonly data: Buffer
+  /** Number of children that are added with it. */
+  readonly children: number
+}
+
+/**
+ * The kinds of znodes that the new server supports: containers since 3.5, and TTL nodes since 3.5.4 with
+ * extendedTypesEnabled. Unsupported ones become persistent, or the server would delete them as ephemerals of a dead
+ * session.
+ */
+export type SupportedZnodeKinds = 'none' | 'containers' | 'containers-and-ttl'
+
+export interface RestoreSnapshotOptions {
+  /** The epoch of the restore snapshot. No zxid in the snapshot is greater than this epoch with counter 0. */
+  readonly epoch: bigint
+  readonly own: readonly ZnodeAddedByRestore[]
+  /** The creation time of the added znodes, in ms. */
+  readonly now: number
+  readonly marks: SupportedZnodeKinds
+  /**
+   * The data for /zookeeper/config. A leader serves the value that it loaded (seen on 3.8.6), and Curator's clients
+   * move to the servers named there.
+   */
+  readonly config?: Buffer
+}
+
+/** The numbers of znodes that a restore leaves out, keeps, or may make persistent. */
+export interface RestoreSnapshotZnodeCounts {
+  readonly ephemerals: number
+  readonly containers: number
+  readonly ttl: number
+  readonly kept: number
+}
+
+const isOwn = (key: string): boolean => isAtOrBelow(key, dcosctlZnodePath)
+
+export const getRestoreSnapshotFileName = (epoch: bigint): string => `snapshot.${(epoch << 32n).toString(16)}`
+
+/**
+ * Encodes the snapshot from which a restore starts the members. The state is read twice, first to collect the ACLs in
+ * use.
+ */
+export async function* encodeRestoreSnapshot(state: DataTree, options: RestoreSnapshotOptions): AsyncGenerator<Buffer> {
+  const acls = new AclIdTable()
+  for await (const batch of restoreSnapshotZnodes(state, options)) {
+    for (const [, { acl }] of batch) if (acl) acls.idOfShared(acl)
+  }
+  yield* encodeSnapshot(acls, restoreSnapshotZnodes(state, options))
+}
+
+/** Counts the znodes that a restore keeps and leaves out. `kib` is an upper bound for the size of its snapshot. */
+export async function measureRestoreSnapshot(
+  state: DataTree,
+): Promise<{ leftOut: RestoreSnapshotZnodeCounts; kib: number }> {
+  const leftOut = { ephemerals: 0, containers: 0, ttl: 0, kept: 0 }
+  let bytes = 64 * 1024 * 1024
+  for await (const batch of state.parentsFirst()) {
+    for (const [key, { data, ephemeralOwner }] of batch) {
+      bytes += key.length + (data?.length ?? 0) + 80
+      if (isOwn(key)) continue
+      if (isEphemeral(ephemeralOwner, state.rules)) leftOut.ephemerals++
+      else {
+        leftOut.kept++
+        if (ephemeralOwner === CONTAINER_OWNER) leftOut.containers++
+        else if (ephemeralOwner !== 0n) leftOut.ttl++
+      }
+    }
+  }
+  return { leftOut, kib: Math.ceil(bytes / 1024) }
+}
+
+const isEphemeral = (owner: bigint, rules: ReplayRulesVersion): boolean => getClientVisibleOwner(owner, rules) !== 0n
+
+/** Yields the znodes of the restore snapshot in batches, parents before their children. */
+async function* restoreSnapshotZnodes(
+  state: DataTree,
+  options: RestoreSnapshotOptions,
+): AsyncGenerator<readonly (readonly [string, Znode])[]> {
+  for await (const batch of state.parentsFirst()) yield kept(batch, state.rules, options)
+  yield options.own.map(one => [one.path, ownZnode(one, options)] as const)
+}
+
+function kept(
+  batch: readonly (readonly [string, Znode])[],
+  rules: ReplayRulesVersion,
+  { marks, config }: RestoreSnapshotOptions,
+): readonly (readonly [string, Znode])[] {
+  return batch
+    .filter(([key, { ephemeralOwner }]) => !isOwn(key) && !isEphemeral(ephemeralOwner, rules))
+    .map(entry => {
+      const [key, znode] = entry
+      if (config && key === '/zookeeper/config') return [key, { ...znode, data: config }] as const
+      if (znode.ephemeralOwner === 0n || knows(marks, znode.ephemeralOwner)) return entry
+      return [key, { ...znode, ephemeralOwner: 0n }] as const
+    })
+}
+
+const knows = (marks: SupportedZnodeKinds, owner: bigint): boolean =>
+  marks === 'containers-and-ttl' || (marks === 'containers' && owner === CONTAINER_OWNER)
+
+function ownZnode({ data, children }: ZnodeAddedByRestore, { epoch, now }: RestoreSnapshotOptions): Znode {
+  const zxid = epoch << 32n
+  return {
+    data,
+    acl: OPEN_ACL,
+    czxid: zxid,
+    mzxid: zxid,
+    pzxid: zxid,
+    ctime: now,
+    mtime: now,
+    version: 0,
+    cversion: children,
+    aversion: 0,
+    ephemeralOwner: 0n,
+    children,
+  }
+}

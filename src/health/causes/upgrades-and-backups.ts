@@ -1,0 +1,124 @@
+// Diagnosis rules for problems that do no harm yet: an abandoned upgrade, and unreliable backups.
+
+import { storeSetupHints } from '../../cluster/context/open-store.ts'
+import { getPreviousCronRuns } from '../../formats/cron-expression.ts'
+import type { BackupScheduleStatus } from '../backup-status.ts'
+import { getQueryValueIfAnswered } from '../cluster-status.ts'
+import { listStoreProblems } from '../store-status.ts'
+import { type CauseFoundByRule, type ClusterEvidence, type DiagnosisRule, formatUtcMinute } from './cause.ts'
+
+export const mixedMasterVersionsRule: DiagnosisRule = {
+  id: 'half-upgraded',
+  find({ masters }) {
+    const versions = new Set(masters.flatMap(({ version }) => getQueryValueIfAnswered(version) ?? []))
+    versions.delete('unknown')
+    const says = `The masters run different versions: ${[...versions].toSorted().join(' and ')}.`
+    return versions.size > 1 ? [{ says, next: ['finish the upgrade:  dcosctl upgrade'] }] : []
+  },
+}
+
+const storeUnusable: DiagnosisRule = {
+  id: 'store-unusable',
+  find({ backup, here }) {
+    if ('value' in backup || backup.isPending) return []
+    if (!here.hasStore) return [{ says: 'There are no backups: the cluster file has no store.', next: storeSetupHints }]
+    return [
+      {
+        says: `The backups can't be read: ${backup.trouble}`,
+        next: backup.remedy
+          ? [backup.remedy, 'then take a backup:  dcosctl backup']
+          : ['see what to do:  dcosctl backup list'],
+      },
+    ]
+  },
+}
+
+const ruleForStores = (id: string, kinds: readonly string[]): DiagnosisRule => ({
+  id,
+  find: ({ stores }) => listStoreProblems(stores).filter(({ kind }) => kinds.includes(kind)),
+})
+
+export const backupLostRule = ruleForStores('backup-lost', ['lost'])
+const copyMissing = ruleForStores('copy-missing', ['unreachable', 'behind'])
+
+const backupFailed: DiagnosisRule = {
+  id: 'backup-failed',
+  find({ lastTry, backup, stores }) {
+    if (lastTry?.code === 'CHECK_FAILED' && listStoreProblems(stores).length > 0) return []
+    if (!lastTry || !('value' in backup) || ['DONE', 'SKIPPED', 'INTERRUPTED', 'LOCKED'].includes(lastTry.code))
+      return []
+    if (Date.parse(backup.value.newest?.finished ?? '') > Date.parse(lastTry.at)) return []
+    return [{ says: `At ${formatUtcMinute(lastTry.at)}: ${lastTry.what}`, next: ['take a backup:  dcosctl backup'] }]
+  },
+}
+
+const twoDaysMs = 2 * 24 * 3600 * 1000
+
+/** Returns when the second-to-last backup was due. An upgrade may skip one backup, but two missed are a problem. */
+function getSecondLastDueTime({ here, nightly, now }: ClusterEvidence): number {
+  const installed = getQueryValueIfAnswered(nightly)
+  const cron = installed?.problems.length === 0 ? installed.cron : here.cron
+  const due = cron === undefined ? undefined : getPreviousCronRuns({ text: cron }, 2, now).at(-1)
+  return due?.getTime() ?? now.getTime() - twoDaysMs
+}
+
+/** True if the main store has lost backups or lacks those of another store. A new backup doesn't fix that. */
+const hasMainStoreProblem = ({ stores }: ClusterEvidence): boolean =>
+  Boolean(stores && getQueryValueIfAnswered(stores)?.[0]?.problem)
+
+const backupMissing: DiagnosisRule = {
+  id: 'backup-missing',
+  find(evidence) {
+    const { backup, nightly, here } = evidence
+    const { newest, deletedHint } = getQueryValueIfAnswered(backup) ?? {}
+    if (newest === undefined || hasMainStoreProblem(evidence)) return []
+    if (newest && Date.parse(newest.finished) >= getSecondLastDueTime(evidence)) {
+      const says = "The newest backup can't restore everything."
+      return newest.isOutdated ? [{ says, next: ['take a new backup:  dcosctl backup'] }] : []
+    }
+    const there = newest && newest.host !== here.host ? `on ${newest.host}, ` : ''
+    const next = [
+      ...(deletedHint ? [deletedHint.next] : []),
+      'take a backup:  dcosctl backup',
+      there === '' && getQueryValueIfAnswered(nightly) === null
+        ? `then take one every night:  sudo dcosctl backup schedule --cron '${here.cron ?? '0 2 * * *'}'`
+        : `then ${there}see why none was taken at night:  dcosctl backup schedule show`,
+    ]
+    return [
+      { says: newest ? `No backup since ${formatUtcMinute(newest.finished)}.` : 'There is no good backup.', next },
+    ]
+  },
+}
+
+const backupUnusable: DiagnosisRule = {
+  id: 'backup-unusable',
+  find: evidence =>
+    (getQueryValueIfAnswered(evidence.backup)?.passedOver ?? []).slice(0, 1).map(({ backup, why, isRestorable }) => ({
+      says: `Backup ${backup} ${isRestorable ? 'can be restored, but does not count as good' : 'is not usable'}: ${why}.`,
+      next: [
+        `see why newer backups are not ${isRestorable ? 'good' : 'usable'}:  dcosctl backup list`,
+        ...(hasMainStoreProblem(evidence) ? [] : ['take a backup:  dcosctl backup']),
+      ],
+    })),
+}
+
+export const describeBackupScheduleProblem = (nightly: BackupScheduleStatus | undefined): readonly CauseFoundByRule[] =>
+  (nightly?.problems ?? []).slice(0, 1).map(problem => ({
+    says: `Backups are scheduled on this host, but ${problem}`,
+    next: ['see what is wrong with the schedule:  dcosctl backup schedule show'],
+  }))
+
+export const backupScheduleBrokenRule: DiagnosisRule = {
+  id: 'schedule-broken',
+  find: ({ nightly }) => describeBackupScheduleProblem(getQueryValueIfAnswered(nightly)),
+}
+
+export const backupCauseRules: readonly DiagnosisRule[] = [
+  storeUnusable,
+  backupLostRule,
+  copyMissing,
+  backupFailed,
+  backupMissing,
+  backupUnusable,
+  backupScheduleBrokenRule,
+]

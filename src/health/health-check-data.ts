@@ -1,0 +1,168 @@
+// Fetches the data that health checks need, each item only once however many checks use it.
+
+import { getStoreHealthStatuses } from '../backup/copy/store-states.ts'
+import { errorMessage } from '../base/errors.ts'
+import { mapParallel, maxParallelNodes } from '../base/parallel.ts'
+import { fetchAppStatuses, fetchDeployments } from '../clients/marathon/marathon.ts'
+import { fetchLaunchQueue } from '../clients/marathon/queue.ts'
+import { fetchClusterSummary, fetchSubscribedRoles } from '../clients/mesos/cluster-summary.ts'
+import { mesosMasterPort } from '../clients/mesos/master.ts'
+import { fetchMasterMetrics, fetchMesosFlags } from '../clients/mesos/master-metrics.ts'
+import {
+  type ClusterContext,
+  createNodeServiceHttpClient,
+  listMasterNames,
+} from '../cluster/context/cluster-context.ts'
+import { getEnsembleMember } from '../cluster/context/ensemble-kind.ts'
+import { exhibitorEndpoint } from '../cluster/dcos/exhibitor.ts'
+import { readAdminRouterCertExpiry } from '../cluster/discovery/certificate.ts'
+import { inspectMemberHost } from '../cluster/discovery/ensemble.ts'
+import { fetchHostFacts, findWhyNodeCannotRunSteps } from '../cluster/discovery/host-facts.ts'
+import { findMarathonLeader } from '../cluster/discovery/marathon.ts'
+import { getMesosLeaderClient } from '../cluster/discovery/mesos-leader.ts'
+import { getBackupCatalog } from '../cluster/discovery/newest-backup.ts'
+import { isPortOpenWithoutLogin } from '../cluster/discovery/open-port.ts'
+import { provesServiceDown } from '../cluster/discovery/outage.ts'
+import { sampleAgents } from '../cluster/discovery/sample-agents.ts'
+import { fetchZookeeperMntrCounters, fetchZookeeperState } from '../cluster/discovery/zookeeper-server.ts'
+import { measureMemberDiskAndClock } from '../cluster/ensemble/upkeep.ts'
+import type { Check } from '../plan/checks.ts'
+import type { NodeName } from '../plan/types.ts'
+import { gateChecks } from '../runs/checks.ts'
+import type { AssessedBackup, BackupCatalog } from '../store/catalog.ts'
+import { findVersionedBucketUndeleteHint } from '../store/deleted-backups.ts'
+import { findEarlierBackupsForShrinkCheck, findNewestGoodBackup } from '../store/newest-good.ts'
+import { assessBackupStoreSafety } from './backup-location.ts'
+import { getLocalScheduleStatus } from './backup-status.ts'
+import type { MetricsReading } from './history.ts'
+
+/** The answer of one node, or why there is none. */
+export type PerNodeResult<T> = { readonly node: NodeName } & (
+  | { readonly value: T }
+  | { readonly trouble: string; readonly isDown?: boolean }
+)
+
+/** The earlier readings that `--since` compares with. */
+export interface PastMetricsReadings {
+  /** Readings that were recorded on this machine, oldest first. */
+  readonly past: readonly MetricsReading[]
+  /** The length in seconds of the recent period that is compared with the time before it. */
+  readonly period: number
+}
+
+export type HealthCheckDataSource = ReturnType<typeof createHealthCheckDataSource>
+
+export function createHealthCheckDataSource(
+  ctx: ClusterContext,
+  signal: AbortSignal,
+  { past, period }: PastMetricsReadings,
+) {
+  const masters = listMasterNames(ctx)
+  const leader = memoize(() => getMesosLeaderClient(ctx))
+  const marathon = memoize(async () => (await findMarathonLeader(ctx)).marathon)
+  const onMasters = <T>(ask: (master: NodeName) => Promise<T>) => memoize(() => queryEach(masters, ask))
+  /** Each master's clock, memory, disks and journal. */
+  const masterHosts = onMasters(master => fetchHostFacts(ctx, master))
+  /** The sample of active agents to log in to; `rest` describes the agents that are skipped. */
+  const sample = memoize(async () => {
+    const { agents, drained: _, ...rest } = await sampleAgents(ctx)
+    return { active: agents.flatMap(({ name, standing }) => (standing === 'active' ? [name] : [])), ...rest }
+  })
+  const catalog = memoize(() => getBackupCatalog(ctx))
+  const ask = <A extends Check['ask']>(check: Extract<Check, { ask: A }>) => gateChecks[check.ask](check, ctx, signal)
+  return {
+    ctx,
+    masters,
+    /** The `srvr` output of each ZooKeeper server. */
+    servers: onMasters(master => fetchZookeeperState(ctx, master)),
+    /** Each member's settings, process, disks and clock. Only for ensembles. */
+    memberHosts: onMasters(async name => {
+      const [host, member] = [await ctx.hosts.host(name), getEnsembleMember(ctx, name)]
+      const [found, upkeep] = await Promise.all([inspectMemberHost(ctx, name), measureMemberDiskAndClock(host, member)])
+      return { member, ...found, ...upkeep }
+    }),
+    /** `mntr` of each master's ZooKeeper. */
+    zookeeper: onMasters(master => fetchZookeeperMntrCounters(ctx, master)),
+    /** `/metrics/snapshot` of each master's Mesos. */
+    mesos: onMasters(master => fetchMasterMetrics(createNodeServiceHttpClient(ctx, master, 'mesos'))),
+    /** Flags of the leading Mesos master. */
+    mesosFlags: memoize(async () => fetchMesosFlags(await leader())),
+    /** A summary of the agents and frameworks, from the leading Mesos master. */
+    inBrief: memoize(async () => fetchClusterSummary(await leader())),
+    /** Roles that a framework is subscribed to. */
+    rolesInUse: memoize(async () => fetchSubscribedRoles(await leader())),
+    masterHosts,
+    /** Host data of the masters and the sampled agents; `rest` describes the agents that are skipped. */
+    nodeHosts: memoize(async () => {
+      const { active, ...rest } = await sample()
+      const hosts = await Promise.all([masterHosts(), queryEach(active, agent => fetchHostFacts(ctx, agent))])
+      return { hosts: hosts.flat(), ...rest }
+    }),
+    /**
+     * Returns, for each master and sampled agent, the reason why dcosctl could not run a step there as a systemd unit,
+     * if any.
+     */
+    async stepProblems() {
+      const { active, ...rest } = await sample()
+      return {
+        problems: await queryEach([...masters, ...active], node => findWhyNodeCannotRunSteps(ctx, node)),
+        ...rest,
+      }
+    },
+    /** The expiry date of Admin Router's certificate on each master, or why it has none. */
+    certificates: onMasters(master => readAdminRouterCertExpiry(ctx, master)),
+    apps: memoize(async () => fetchAppStatuses(await marathon())),
+    deployments: memoize(async () => fetchDeployments(await marathon())),
+    queued: memoize(async () => fetchLaunchQueue(await marathon())),
+    /** The newest backup, preferably a good one, followed by earlier ones to compare it with. */
+    newestBackups: memoize(async () => newestBackups(await catalog())),
+    /** Damaged backups that are newer than the newest good one. */
+    damagedBackups: async () =>
+      (await findNewestGoodBackup(await catalog())).passedOver.filter(({ kind }) => kind === 'damaged'),
+    backupPlace: () => assessBackupStoreSafety(ctx),
+    stores: memoize(() => getStoreHealthStatuses(ctx)),
+    deletedBackupsHint: () => ctx.store().then(findVersionedBucketUndeleteHint, () => undefined),
+    nightly: () => getLocalScheduleStatus(ctx.file.cluster.name),
+    /** Returns the masters where this host can reach the service without SSH or a login. */
+    async answeringAnybody(service: keyof typeof readOnlyEndpoints) {
+      const { port, path } = readOnlyEndpoints[service]
+      const open = await Promise.all(masters.map(master => isPortOpenWithoutLogin(ctx, master, port, path)))
+      return masters.filter((_, index) => open[index])
+    },
+    /** The time when the checks began, in epoch milliseconds. */
+    now: Date.now(),
+    past,
+    period,
+    /** Evaluates a gate's check once, with the same code that an upgrade uses. */
+    gate: (check: Check) => ask(check),
+  }
+}
+
+const queryEach = <T>(
+  nodes: readonly NodeName[],
+  ask: (node: NodeName) => Promise<T>,
+): Promise<readonly PerNodeResult<T>[]> =>
+  mapParallel(nodes, maxParallelNodes, async (node): Promise<PerNodeResult<T>> => {
+    try {
+      return { node, value: await ask(node) }
+    } catch (error) {
+      return { node, trouble: errorMessage(error), isDown: provesServiceDown(error) }
+    }
+  })
+
+/** Read-only endpoints, used to test whether a service is open to anybody. */
+const readOnlyEndpoints = {
+  mesos: { port: mesosMasterPort, path: '/version' },
+  exhibitor: { port: exhibitorEndpoint.ports[0], path: '/exhibitor/v1/config/get-state' },
+} as const
+
+async function newestBackups(catalog: BackupCatalog): Promise<readonly AssessedBackup[]> {
+  const { newest, passedOver } = await findNewestGoodBackup(catalog)
+  const last = newest ?? passedOver.find(({ assessed }) => assessed)?.assessed
+  return last ? [last, ...(await findEarlierBackupsForShrinkCheck(catalog, last))] : []
+}
+
+function memoize<T>(ask: () => Promise<T>): () => Promise<T> {
+  let answer: Promise<T> | undefined
+  return () => (answer ??= ask())
+}

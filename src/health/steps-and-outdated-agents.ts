@@ -1,0 +1,87 @@
+// Finds what runs left on nodes, for `status`: steps that still run, and outdated agents.
+import { mapParallel, maxParallelNodes } from '../base/parallel.ts'
+import { fetchMesosVersion } from '../clients/mesos/master.ts'
+import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
+import type { NodeStatus } from '../cluster/dcos/node.ts'
+import { discoverAgents, getMesosLeaderClient } from '../cluster/discovery/mesos-leader.ts'
+import { fetchNodeStatus } from '../cluster/discovery/node.ts'
+import { findRunningSteps, type RunningStepWithNode } from '../cluster/discovery/running-steps.ts'
+import { readAgentsNeedingAttention } from '../cluster/discovery/watched-agents.ts'
+import type { NodeName } from '../plan/types.ts'
+
+export interface RunningStepsAndOutdatedAgents {
+  readonly steps: readonly RunningStepWithNode[]
+  /** Agents whose version or configuration differs from the one that all masters share. */
+  readonly behind: readonly { readonly node: NodeName; readonly version: string; readonly ofMasters: string }[]
+}
+
+interface NodeWithStatus {
+  readonly node: NodeName
+  readonly status: NodeStatus
+}
+
+/** Returns the status of each node. Nodes that don't answer are skipped; other parts of `status` report them. */
+const queryNodes = async (ctx: ClusterContext, nodes: readonly NodeName[]): Promise<readonly NodeWithStatus[]> =>
+  (
+    await mapParallel(nodes, maxParallelNodes, node =>
+      fetchNodeStatus(ctx, node).then(
+        status => [{ node, status }],
+        () => [],
+      ),
+    )
+  ).flat()
+
+const findStepsOn = async (
+  ctx: ClusterContext,
+  nodes: readonly NodeWithStatus[],
+): Promise<readonly RunningStepWithNode[]> =>
+  (
+    await findRunningSteps(
+      ctx,
+      nodes.flatMap(({ node, status }) => (status.hasOpenStep ? [node] : [])),
+    )
+  ).steps
+
+/** Finds running steps on one master. Each is queried separately, so that a hung master doesn't hide the others. */
+export const findRunningStepsOnMaster = async (
+  ctx: ClusterContext,
+  master: NodeName,
+): Promise<readonly RunningStepWithNode[]> => findStepsOn(ctx, await queryNodes(ctx, [master]))
+
+const maxAgents = 50
+
+/**
+ * Finds steps that still run on agents, and agents whose version or configuration differs from the masters'. Queries
+ * only suspicious agents: those noted by a run on this host, and those whose Mesos version differs from the leader's.
+ */
+export async function findRunningStepsAndOutdatedAgents(
+  ctx: ClusterContext,
+  inRun: readonly NodeName[],
+): Promise<RunningStepsAndOutdatedAgents> {
+  const [listed, watched, mesos] = await Promise.all([
+    discoverAgents(ctx),
+    readAgentsNeedingAttention(ctx),
+    getMesosLeaderClient(ctx).then(fetchMesosVersion),
+  ])
+  const up = listed.filter(({ standing }) => standing !== 'not active')
+  const known = new Set(listed.map(({ name }) => name))
+  const mismatched = up.flatMap(({ name, version }) => (version !== undefined && version !== mesos ? [name] : []))
+  const chosen = [...new Set([...inRun, ...watched, ...mismatched])].filter(name => known.has(name)).slice(0, maxAgents)
+  if (chosen.length === 0) return { steps: [], behind: [] }
+  const [agents, masters] = await Promise.all([queryNodes(ctx, chosen), queryNodes(ctx, listMasterNames(ctx))])
+  return { steps: await findStepsOn(ctx, agents), behind: findOutdatedAgents(agents, masters) }
+}
+
+function findOutdatedAgents(
+  agents: readonly NodeWithStatus[],
+  masters: readonly NodeWithStatus[],
+): RunningStepsAndOutdatedAgents['behind'] {
+  const model = masters[0]?.status
+  const isSame = ({ status }: NodeWithStatus) =>
+    status.version === model?.version && status.packages === model?.packages
+  const ofMasters = model?.version
+  if (ofMasters === undefined || !masters.every(isSame)) return []
+  return agents
+    .filter(agent => !isSame(agent) && !agent.status.brokenSwap)
+    .map(({ node, status }) => ({ node, version: status.version ?? 'an unknown version', ofMasters }))
+}

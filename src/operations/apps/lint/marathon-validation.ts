@@ -1,0 +1,129 @@
+// Collects the validation errors that Marathon would raise for one file.
+import { type AppOrPod, addOwnAndInheritedDependencies } from '../../../clients/marathon/apps-in-groups.ts'
+import type { DefinitionValueWithPath } from '../../../clients/marathon/definition-node.ts'
+import { getAncestorGroupIds } from '../../../clients/marathon/ids.ts'
+import { findDefinitionConflicts } from '../../../clients/marathon/rules/conflicts.ts'
+import type { DefinitionIssue } from '../../../clients/marathon/rules/definition-issue.ts'
+import { validateGroupDefinition } from '../../../clients/marathon/rules/group.ts'
+import { defaultMarathonSettings, withEnforceRoleOfGroups } from '../../../clients/marathon/rules/settings.ts'
+import { validateAndNormalizeDefinition } from '../../../clients/marathon/rules/validate-and-normalize.ts'
+import { getVolumesOfType } from '../../../clients/marathon/rules/volumes.ts'
+import {
+  type AppPodOrGroupDefinition,
+  findAppDefinitions,
+  findGroupDefinitions,
+  readGroupSettings,
+  toDefinitionWithAbsoluteIds,
+} from '../definitions.ts'
+import { hasTemplatePlaceholder, type LiveMarathonAndAgents } from './rule.ts'
+
+export interface LocatedValidationIssue extends DefinitionIssue {
+  readonly of: AppPodOrGroupDefinition | AppPodOrGroupDefinition<'group'>
+  readonly at: DefinitionValueWithPath
+}
+
+export function* findMarathonValidationIssues(
+  file: DefinitionValueWithPath,
+  cluster: LiveMarathonAndAgents | undefined,
+): Iterable<LocatedValidationIssue> {
+  const [found, bodies] = [findAppDefinitions(file), findGroupDefinitions(file)]
+  const groups = bodies.map(readGroupSettings)
+  const settings = withEnforceRoleOfGroups(cluster?.settings ?? defaultMarathonSettings, groups)
+  // Skip group validation for a GET /v2/groups response: dcosctl only extracts its apps, and nobody sends it as is.
+  const isAnswer = bodies.some(({ top }) => top.at('version').isThere && top.at('pods').isThere)
+  if (!isAnswer)
+    for (const body of bodies)
+      yield* locateObjections(body, validateGroupDefinition(body.top.value, { settings, group: body.group }))
+
+  const running = indexRunningApps(cluster)
+  const own = found
+    .filter(({ id }) => id !== '')
+    .map(each => ({ ...each, definition: toDefinitionWithAbsoluteIds(each) }))
+  const members = addOwnAndInheritedDependencies(own, [...(cluster?.groups ?? []), ...groups])
+  const kinds = new Map(own.map(({ id, kind }) => [id, kind]))
+  // Skip the conflict search when possible: most files can't conflict, and there may be thousands.
+  const mayConflict = members.some(
+    ({ id, kind, top, dependsOn }) =>
+      running.get(id)?.kind !== kind || dependsOn.length > 0 || getVolumesOfType(top, 'external').length > 0,
+  )
+  const others = mayConflict ? [...running.values()].filter(({ id, kind }) => kinds.get(id) !== kind) : []
+  const conflicts = Map.groupBy(findDefinitionConflicts([...others, ...members]), ({ id }) => id)
+  for (const each of found) {
+    const { id, top } = each
+    const group = isAnswer ? undefined : each.group
+    const kind = group !== undefined && top.path.at(-2) === 'apps' ? 'app' : each.kind
+    const { objections } = validateAndNormalizeDefinition(kind, top.value, {
+      settings,
+      group,
+      before: running.get(id)?.definition,
+    })
+    // A top-level group's name is also a role, so a placeholder there leaves role checks undecided.
+    const isOpen = ({ dependsOn }: DefinitionIssue) =>
+      dependsOn !== undefined && hasTemplatePlaceholder(getAncestorGroupIds(id)[0] ?? '')
+    yield* locateObjections(each, [...objections.filter(one => !isOpen(one)), ...(conflicts.get(id) ?? [])])
+  }
+}
+
+const indexes = new WeakMap<LiveMarathonAndAgents, ReadonlyMap<string, AppOrPod>>()
+
+function indexRunningApps(cluster: LiveMarathonAndAgents | undefined): ReadonlyMap<string, AppOrPod> {
+  if (!cluster) return new Map()
+  const index = indexes.get(cluster) ?? new Map(cluster.apps.map(app => [app.id, app]))
+  indexes.set(cluster, index)
+  return index
+}
+
+const portRelatedFields = ['container', 'healthChecks', 'readinessChecks', 'check']
+
+/**
+ * The fields that can't be validated while the matching path holds a template placeholder. '' means the whole
+ * definition.
+ */
+const fieldsByPlaceholder: readonly (readonly [place: RegExp, fields: readonly string[]])[] = [
+  [/^container(\.docker|\.type)?$/, ['', 'gpus', ...portRelatedFields]],
+  [/^(networks(\.\d+(\.mode|\.name)?)?|container\.docker\.network)$/, portRelatedFields],
+  [/(^ports|^portDefinitions|\.portMappings)(\.\d+)?$/, portRelatedFields],
+  [/(^portDefinitions|\.portMappings)\.\d+\.name$/, ['readinessChecks']],
+  [/^secrets$/, ['env', 'environment', 'container', 'containers', 'volumes']],
+  [/^unreachableStrategy\./, ['unreachableStrategy']],
+]
+
+function undecidedFields(
+  { top, group }: LocatedValidationIssue['of'],
+  objections: readonly DefinitionIssue[],
+): ReadonlySet<string> {
+  const places = objections
+    .filter(({ path }) => hasTemplatePlaceholder(top.at(...path).text ?? ''))
+    .map(({ path }) => path.join('.'))
+  return new Set([
+    ...fieldsByPlaceholder.flatMap(([place, fields]) => (places.some(one => place.test(one)) ? fields : [])),
+    ...(hasTemplatePlaceholder(group ?? '') ? ['dependencies'] : []),
+  ])
+}
+
+/**
+ * Adds to each validation issue its place in the definition. Drops issues that are caused by template placeholders, or
+ * that only follow from a wrongly typed value.
+ */
+function locateObjections(
+  of: LocatedValidationIssue['of'],
+  objections: readonly DefinitionIssue[],
+): readonly LocatedValidationIssue[] {
+  const fieldOf = ({ path }: DefinitionIssue) => path.slice(0, path[0] === 'containers' ? 3 : 2).join('/')
+  const malformed = new Set(objections.filter(({ is }) => is === 'malformed').map(fieldOf))
+  const undecided = undecidedFields(of, objections)
+  const follows = (each: DefinitionIssue) =>
+    !['malformed', 'unknown', 'breaks'].includes(each.is) &&
+    (malformed.has(fieldOf(each)) || undecided.has(String(each.path[0] ?? '')))
+  const isFilledIn = ({ is, at, path }: LocatedValidationIssue) => {
+    const parts = path.includes('constraints') ? [...at.items, at.at('operator'), at.at('value')] : []
+    const role = path.includes('acceptedResourceRoles') ? [of.top.at('role')] : []
+    return (
+      is !== 'unknown' &&
+      [at, of.top.at(...path.slice(0, -1)), ...parts, ...role].some(({ text }) => hasTemplatePlaceholder(text ?? ''))
+    )
+  }
+  return objections
+    .map(each => ({ ...each, of, at: of.top.at(...each.path) }))
+    .filter(each => !follows(each) && !isFilledIn(each))
+}

@@ -1,0 +1,111 @@
+// Reads the cluster file and known_hosts from a signer's newest backup in which both are intact.
+import { DcosctlError } from '../../base/errors.ts'
+import { loadAgeDecrypter } from '../../cluster/config/identity-file.ts'
+import { formatDamagedObject } from '../../store/assessment.ts'
+import { readStreamToBuffer } from '../../store/bytes.ts'
+import { type AssessedBackup, openCatalog } from '../../store/catalog.ts'
+import { isFinishedBackupFolder, listBackupFolders } from '../../store/folders.ts'
+import { type BackupObject, hasObjectKind, type Manifest } from '../../store/manifest.ts'
+import { readBackupObject } from '../../store/open-object.ts'
+import { readManifest } from '../../store/read-manifest.ts'
+import { checkBackupSignature, parseSigner } from '../../store/signed.ts'
+import type { Store } from '../../store/store.ts'
+import { findDamagedObjects } from '../../store/verify-backup.ts'
+
+export const nothingWrittenError = (
+  code: 'USAGE' | 'REFUSED' | 'CHECK_FAILED',
+  what: string | readonly string[],
+  ...next: readonly string[]
+): DcosctlError => new DcosctlError(code, { what, state: 'Nothing was written.', next })
+
+interface Access {
+  /** The fingerprint of the key that signed the backups. */
+  readonly signer: string
+  /** Path of an age identity file. */
+  readonly identity: string | undefined
+}
+
+interface ControlFiles {
+  readonly manifest: Manifest
+  /** The signer's public key. */
+  readonly key: string
+  readonly clusterFile: string
+  readonly hosts: string
+  /** One sentence for each newer backup that couldn't be used. */
+  readonly skipped: readonly string[]
+}
+
+const askClusterHint = 'ask the cluster instead:  dcosctl init --master HOST'
+
+/** The size limit for a cluster file or known_hosts read from a backup. It is enough for ten thousand agents. */
+const maxFileBytes = 32 * 1024 * 1024
+
+/**
+ * Returns the cluster file and known_hosts of the newest usable backup.
+ * @throws DcosctlError, StoreError
+ */
+export async function readBackedUpClusterFileAndHosts(
+  store: Store,
+  name: string,
+  access: Access,
+): Promise<ControlFiles> {
+  const { cluster, key } = await findSigned(store, name, access.signer)
+  const catalog = await openCatalog(store, cluster, { trusted: [parseSigner(key)] })
+  const skipped: string[] = []
+  let signed = 0
+  for await (const entry of catalog.newestFirst()) {
+    if (entry.is === 'damaged') skipped.push(`${entry.backup} was skipped: ${entry.why}.`)
+    if (entry.is !== 'whole' || entry.signed.by !== 'trusted') continue
+    signed++
+    const { backup, manifest } = entry
+    const clusterFile = manifest.objects.find(object => hasObjectKind(object, 'cluster-file'))
+    const hosts = manifest.objects.find(object => hasObjectKind(object, 'known-hosts'))
+    if (!clusterFile || !hosts) continue
+    const damaged = await findDamagedObjects(store, name, manifest, [clusterFile, hosts])
+    if (damaged.length > 0) {
+      skipped.push(`${backup} was skipped: ${damaged.map(formatDamagedObject).join(', ')}.`)
+      continue
+    }
+    if (entry.problem) skipped.push(`Its cluster file is intact, but ${backup} is not good: ${entry.problem.why}.`)
+    const read = (object: BackupObject) => readText(store, entry, object, access.identity)
+    return { manifest, key, clusterFile: await read(clusterFile), hosts: await read(hosts), skipped }
+  }
+  const none = `${signed} backups of ${name} were signed by ${access.signer}, and none holds a cluster file${skipped.length > 0 ? ' that is intact' : ''}.`
+  throw nothingWrittenError('CHECK_FAILED', [none, ...skipped.slice(0, 5)], askClusterHint)
+}
+
+/** Finds the signer's full public key and the cluster's id in a signed backup, given only a fingerprint and a name. */
+async function findSigned(
+  store: Store,
+  name: string,
+  signer: string,
+): Promise<{ readonly cluster: Manifest['cluster']; readonly key: string }> {
+  const folders = (await listBackupFolders(store, name)).filter(isFinishedBackupFolder)
+  for (const { backup } of folders.toReversed()) {
+    const seen = await readManifest(store, name, backup)
+    if (!('manifest' in seen) || seen.manifest.cluster.name !== name) continue
+    const signed = await checkBackupSignature(store, name, seen.manifest, [])
+    if (signed.by === 'unknown-signer' && signed.fingerprint === signer)
+      return { cluster: seen.manifest.cluster, key: signed.key }
+  }
+  const none = `None of the ${folders.length} backups of ${name} in ${store.where} was signed by ${signer}.`
+  throw nothingWrittenError('CHECK_FAILED', none, askClusterHint)
+}
+
+async function readText(
+  store: Store,
+  { backup, manifest }: AssessedBackup,
+  object: BackupObject,
+  identity: string | undefined,
+): Promise<string> {
+  const isEncrypted = object.name.endsWith('.age')
+  if (isEncrypted && identity === undefined)
+    throw nothingWrittenError(
+      'USAGE',
+      `${backup} is encrypted.`,
+      'name the file that age-keygen wrote:  --age-identity FILE',
+    )
+  const decrypt = isEncrypted && identity !== undefined ? await loadAgeDecrypter(identity) : undefined
+  const plain = readBackupObject({ store, cluster: manifest.cluster.name, backup }, object, decrypt)
+  return (await readStreamToBuffer(plain, maxFileBytes)).toString()
+}

@@ -1,0 +1,88 @@
+// Reads a unit's journal on many nodes, merged by time. Call it repeatedly to follow the journal.
+import { errorMessage } from '../../base/errors.ts'
+import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import type { NodeName } from '../../plan/types.ts'
+import {
+  buildJournalctlSinceFlag,
+  maxJournalEntriesPerRead,
+  readNodeJournal,
+  type SystemdJournalBatch,
+  type SystemdJournalEntry,
+} from './systemd-journal.ts'
+
+export interface NodeJournalEntry extends SystemdJournalEntry {
+  readonly node: NodeName
+}
+
+export interface MergedJournalListener {
+  entries(found: readonly NodeJournalEntry[]): void
+  /** Receives notices for the user, such as an unreadable node or dropped entries. */
+  note(text: string): void
+}
+
+type Answer = { readonly node: NodeName } & (SystemdJournalBatch | { readonly error: string })
+
+export function createMergedJournalReader(
+  { hosts }: Pick<ClusterContext, 'hosts'>,
+  { nodes, unit, since }: { readonly nodes: readonly NodeName[]; readonly unit: string; readonly since: number },
+  listener: MergedJournalListener,
+) {
+  const from = new Map(nodes.map(node => [node, buildJournalctlSinceFlag(since)]))
+  const silent = new Set<NodeName>()
+  let held: readonly NodeJournalEntry[] = []
+
+  const ask = async (node: NodeName): Promise<Answer> => {
+    try {
+      return { node, ...(await readNodeJournal(await hosts.host(node), unit, from.get(node) ?? '')) }
+    } catch (error) {
+      return { node, error: errorMessage(error) }
+    }
+  }
+
+  /** Reports once when a node becomes unreadable, and once when it recovers. */
+  const note = (answer: Answer) => {
+    const { node } = answer
+    if ('error' in answer) {
+      if (!silent.has(node)) listener.note(`The journal of ${node} can't be read: ${answer.error}`)
+      silent.add(node)
+      return
+    }
+    if (silent.delete(node)) listener.note(`The journal of ${node} can be read again.`)
+    if (answer.cut) listener.note(`${node} has more entries; only the newest ${maxJournalEntriesPerRead} are shown.`)
+  }
+
+  return {
+    /** The nodes that could not be read in the last round. */
+    get silent(): readonly NodeName[] {
+      return [...silent]
+    },
+
+    /**
+     * Reads new entries from all nodes and passes them to the listener. If `more` is true, another call follows soon,
+     * so entries newer than the earliest node's answer are held back for one round to keep the order. Never longer, or
+     * one wrong clock would hide all other nodes' entries.
+     */
+    async read(more: boolean): Promise<void> {
+      const answers = await mapParallel(nodes, maxParallelNodes, ask)
+      for (const answer of answers) note(answer)
+      const read = answers.flatMap(answer => ('error' in answer ? [] : [answer]))
+      for (const { node, next } of read) from.set(node, next)
+      const fresh = read.flatMap(({ node, entries }) => entries.map(entry => ({ ...entry, node })))
+      const until = more ? Math.min(...read.map(({ upTo }) => upTo)) : Number.POSITIVE_INFINITY
+      const ready = [...held, ...fresh.filter(({ time }) => time <= until)]
+      held = fresh.filter(({ time }) => time > until)
+      listener.entries(ready.toSorted((a, b) => a.time - b.time))
+    },
+  }
+}
+
+/** The most lines shown of one journal entry, because a node could return a hundred million line breaks. */
+const maxLinesPerEntry = 1000
+
+/** Formats an entry as `2026-11-20T02:00:00.123Z m1 text`, with that prefix on each of its lines. */
+export function formatJournalEntry({ node, time, text }: NodeJournalEntry): string {
+  const lines = text.split('\n', maxLinesPerEntry + 1)
+  if (lines.length > maxLinesPerEntry) lines[maxLinesPerEntry] = '… the rest of this entry is not shown'
+  return lines.map(line => `${new Date(time / 1000).toISOString()} ${node} ${line}\n`).join('')
+}

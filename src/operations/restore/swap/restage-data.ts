@@ -1,0 +1,36 @@
+// Makes sure that the staged data is still complete on every master before any service is stopped.
+
+import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import type { StepContext } from '../../../engine/ports.ts'
+import type { ActionOf } from '../../../plan/actions.ts'
+import type { ActionData } from '../../../plan/types.ts'
+import { stageReplicatedLogsHandler } from '../replicated-log/stage-replicated-logs.ts'
+import { stageEmptyZookeeperHandler } from '../zookeeper/stage-empty-zookeeper.ts'
+import { stageRestoredZookeeperDataHandler } from '../zookeeper/stage-zookeeper-data.ts'
+
+type StageAction = ActionOf<'lay-zookeeper-image' | 'lay-empty-zookeeper' | 'lay-log-image'>
+
+/**
+ * Copies the staged data to the masters again if it is no longer complete. A run may be resumed days after it staged
+ * the data.
+ */
+export async function restageIncompleteData(ctx: ClusterContext, stepContext: StepContext): Promise<void> {
+  const complete = async <D extends StageAction['do']>(action: ActionOf<D>, does: ActionHandler<D>) => {
+    if ((await does.probe(action, ctx, stepContext)) === 'in-place') return
+    stepContext.log('the image is no longer complete on every master: copying it again')
+    await does.perform(action, ctx, stepContext)
+  }
+  for (const action of (stepContext.finished?.() ?? []).filter(isStageAction)) {
+    if (action.do === 'lay-zookeeper-image') await complete(action, stageRestoredZookeeperDataHandler)
+    else if (action.do === 'lay-log-image') await complete(action, stageReplicatedLogsHandler)
+    else await complete(action, stageEmptyZookeeperHandler)
+  }
+}
+
+const stageActionKinds: readonly string[] = [
+  'lay-zookeeper-image',
+  'lay-empty-zookeeper',
+  'lay-log-image',
+] satisfies StageAction['do'][]
+const isStageAction = (action: ActionData): action is StageAction => stageActionKinds.includes(action.do)

@@ -1,0 +1,72 @@
+// Stages the new data next to the old data on each master.
+
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import { uploadInChunks } from '../../../cluster/context/upload-chunks.ts'
+import type { StepContext, StepProbeResult } from '../../../engine/ports.ts'
+import type { RestoredDataKind } from '../../../plan/actions.ts'
+import type { NodeName } from '../../../plan/types.ts'
+import { readSwapStates, runOnEachMaster, runSwapScript } from './masters.ts'
+import { prepareStagingFolderScript, verifyStagedDataScript } from './scripts.ts'
+import { getSwapDataFolder, resolveSwappedServiceAndFolders } from './swap-targets.ts'
+
+/** One file of the new data to copy to the masters. `path` is relative to the staging folder `new/`. */
+export interface FileToStage {
+  readonly path: string
+  readonly bytes: AsyncIterable<Uint8Array>
+}
+
+export interface DataStagingRequest {
+  readonly what: RestoredDataKind
+  readonly masters: readonly NodeName[]
+  readonly room: number
+  /** An id for the source of the staged data, such as a backup object's digest. It must be a single word. */
+  readonly image: string
+  readonly epoch: bigint | undefined
+}
+
+/** Returns `in-place` if every master already has the same complete staged data. */
+export async function probeStagedDataOnMasters(
+  ctx: ClusterContext,
+  { what, masters, image }: Pick<DataStagingRequest, 'what' | 'masters' | 'image'>,
+  { run }: Pick<StepContext, 'run'>,
+): Promise<StepProbeResult> {
+  const states = await readSwapStates(ctx, masters, what, run)
+  const [first] = states
+  return first?.laid.startsWith(`image=${image} `) && states.every(({ laid }) => laid === first.laid)
+    ? 'in-place'
+    : 'absent'
+}
+
+/** Copies the files to all masters and verifies them. Returns the number of bytes that each master received. */
+export async function stageDataOnMasters(
+  ctx: ClusterContext,
+  { what, masters, room, image, epoch }: DataStagingRequest,
+  files: AsyncIterable<FileToStage>,
+  stepContext: StepContext,
+): Promise<number> {
+  await runOnEachMaster(masters, node =>
+    runSwapScript(ctx, node, what, stepContext, prepareStagingFolderScript, String(room)),
+  )
+  const sums: string[] = []
+  let bytes = 0
+  const targets = await Promise.all(
+    masters.map(async node => ({
+      host: () => ctx.hosts.host(node),
+      as: await resolveSwappedServiceAndFolders(ctx, node, what),
+    })),
+  )
+  for await (const file of files) {
+    const to = targets.map(target => ({
+      ...target,
+      path: `${getSwapDataFolder(what, stepContext.run, target.as)}/new/${file.path}`,
+    }))
+    const sent = await uploadInChunks(to, file.bytes, stepContext.signal)
+    sums.push(`${sent.sha256}  ${file.path}`)
+    bytes += sent.bytes
+  }
+  const laid = `image=${image} epoch=${epoch ?? 'none'} bytes=${bytes}`
+  await runOnEachMaster(masters, node =>
+    runSwapScript(ctx, node, what, stepContext, verifyStagedDataScript, sums.join('\n'), laid),
+  )
+  return bytes
+}

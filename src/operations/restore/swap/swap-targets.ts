@@ -1,0 +1,94 @@
+// Describes what a swap replaces on a master, and which unit it stops.
+import { relative } from 'node:path/posix'
+import type { ServiceDataLocation } from '../../../clients/ssh/other-user.ts'
+import { dcosctlDataDirOnNode, escapeUnitName } from '../../../clients/ssh/step-name.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import { getZookeeperServerSettings } from '../../../cluster/context/kind.ts'
+import { dcosZookeeperServerSettings, defaultMesosMasterDataLocation } from '../../../cluster/dcos/service-data.ts'
+import { findMesosMasterDataLocation } from '../../../cluster/discovery/mesos-data.ts'
+import type { RestoredDataKind } from '../../../plan/actions.ts'
+import type { ZookeeperServerSettings } from '../../../plan/facts/zookeeper-server.ts'
+import type { NodeName } from '../../../plan/types.ts'
+
+export interface SwappedServiceAndFolders extends ServiceDataLocation {
+  /** The service's port. Nothing may listen on it while the unit is stopped. */
+  readonly port: number
+  /** The folders to swap: each one's path below the root (or its own root), and its name in `new/` and `old/`. */
+  readonly folders: readonly { readonly at: string; readonly name: string; readonly root?: string }[]
+  /**
+   * True if a prepared master must wait for the operator when it can't know which data the others use. Old and new
+   * replicated logs must never mix. In ZooKeeper the new data wins, because it has the highest epoch (apache/zookeeper
+   * FastLeaderElection, totalOrderPredicate).
+   */
+  readonly waits: boolean
+}
+
+function zookeeperTarget(server: ZookeeperServerSettings): SwappedServiceAndFolders {
+  const { root, logRoot, dataDir, dataLogDir } = server
+  const snapshots = { at: relative(root, `${dataDir}/version-2`), name: 'snapshot' }
+  const logs = {
+    at: relative(logRoot, `${dataLogDir}/version-2`),
+    name: 'transactions',
+    ...(logRoot !== root && { root: logRoot }),
+  }
+  return { ...server, folders: dataLogDir === dataDir ? [snapshots] : [snapshots, logs], waits: false }
+}
+
+const swapTargets: { readonly [R in RestoredDataKind]: SwappedServiceAndFolders } = {
+  zookeeper: zookeeperTarget(dcosZookeeperServerSettings),
+  'replicated-log': {
+    ...defaultMesosMasterDataLocation,
+    port: 5050,
+    folders: [
+      { at: 'replicated_log', name: 'replicated_log' },
+      { at: 'overlay_replicated_log', name: 'overlay_replicated_log' },
+    ],
+    waits: true,
+  },
+}
+
+export const getDefaultSwappedServiceAndFolders = (what: RestoredDataKind): SwappedServiceAndFolders =>
+  swapTargets[what]
+
+/** Returns the swap target with the actual paths on that master. */
+export const resolveSwappedServiceAndFolders = async (
+  ctx: ClusterContext,
+  node: NodeName,
+  what: RestoredDataKind,
+): Promise<SwappedServiceAndFolders> =>
+  what === 'zookeeper'
+    ? zookeeperTarget(getZookeeperServerSettings(ctx, node))
+    : { ...swapTargets[what], ...(await findMesosMasterDataLocation(ctx, node)) }
+
+/** Returns the service's unit on a node. With several nodes, different names are joined with "or" for messages. */
+export const getSwappedServiceUnitName = (
+  ctx: ClusterContext,
+  what: RestoredDataKind,
+  ...nodes: readonly NodeName[]
+): string =>
+  [
+    ...new Set(
+      nodes.map(node => (what === 'zookeeper' ? getZookeeperServerSettings(ctx, node) : swapTargets[what]).unit),
+    ),
+  ].join(' or ')
+
+/** Returns the root-owned folder that holds the swap's state files. */
+export const getSwapStateFolder = (what: RestoredDataKind, run: string): string =>
+  `${dcosctlDataDirOnNode}/${escapeUnitName(run)}/restore-${what}`
+
+/** Returns the folder for the new and old data. It is on the data's file system, and owned by the service's user. */
+export const getSwapDataFolder = (what: RestoredDataKind, run: string, { root } = swapTargets[what]): string =>
+  `${root}/.dcosctl-restore-${escapeUnitName(run)}`
+
+/**
+ * The endings of the start step's result text. They are stored in the journal, and record which data the service runs
+ * with.
+ */
+const resultSuffixes = { new: 'with the new data', old: 'with the old data' } as const
+export const formatSwapStartResult = (
+  unit: string,
+  masters: readonly string[],
+  data: keyof typeof resultSuffixes,
+): string => `${unit} runs on ${masters.join(', ')}, ${resultSuffixes[data]}`
+export const wasStartedWithOldData = (output: string): boolean => output.endsWith(resultSuffixes.old)
+export const wasStartedWithNewData = (output: string): boolean => output.endsWith(resultSuffixes.new)

@@ -1,0 +1,100 @@
+// Builds ZooKeeper's data files from a backup, and stages them next to the data of every master.
+
+import { openBackupObjectPinnedByDigest } from '../../../backup/read/open-pinned-object.ts'
+import { OperationError } from '../../../base/errors.ts'
+import { formatBytes } from '../../../base/text/bytes.ts'
+import { ScriptFailedError } from '../../../clients/ssh/errors.ts'
+import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import { getZookeeperServerSettings } from '../../../cluster/context/kind.ts'
+import { maxZxid } from '../../../formats/zookeeper/choose-files.ts'
+import { formatHex } from '../../../formats/zookeeper/damage.ts'
+import { rebuildAndVerifyZookeeperTree } from '../../../formats/zookeeper/inspect.ts'
+import { openZookeeperArchive } from '../../../formats/zookeeper/open-archive.ts'
+import {
+  encodeRestoreSnapshot,
+  getRestoreSnapshotFileName,
+  type ZnodeAddedByRestore,
+} from '../../../formats/zookeeper/restore-snapshot.ts'
+import type { ActionOf } from '../../../plan/actions.ts'
+import type { NodeName } from '../../../plan/types.ts'
+import { bytesToStream } from '../../../store/bytes.ts'
+import { readHighestEpochScript } from '../swap/moves.ts'
+import { type FileToStage, probeStagedDataOnMasters, stageDataOnMasters } from '../swap/stage-data.ts'
+import { buildLockZnodesForRestoredData } from './lock-znodes.ts'
+
+/**
+ * The number of epochs to add to the highest known one, as a margin for leader elections that may still happen before
+ * the new data is in place.
+ */
+const spareEpochs = 256n
+/** The highest epoch that a server's files may have. A zxid is a signed 64-bit number whose upper half is the epoch. */
+const maxEpoch = 2n ** 31n - spareEpochs
+
+export const stageRestoredZookeeperDataHandler: ActionHandler<'lay-zookeeper-image'> = {
+  probe: (action, ctx, stepContext) => probeStagedDataOnMasters(ctx, identifyImage(action), stepContext),
+
+  async perform(action, ctx, stepContext) {
+    const { masters, at } = action
+    const known = await Promise.all(masters.map(node => readHighestEpoch(ctx, node)))
+    const epoch = [BigInt(at) >> 32n, ...known].reduce(maxZxid) + spareEpochs
+    const files = imageFiles(action, ctx, epoch, await buildLockZnodesForRestoredData(ctx, stepContext))
+    const bytes = await stageDataOnMasters(
+      ctx,
+      { ...identifyImage(action), room: action.room, epoch },
+      files,
+      stepContext,
+    )
+    return `${formatBytes(bytes)} on ${masters.join(', ')}: the state at ${at}, as epoch ${epoch}`
+  },
+}
+
+const identifyImage = ({ masters, source, at }: ActionOf<'lay-zookeeper-image'>) =>
+  ({ what: 'zookeeper', masters, image: `${source.sha256}@${at}` }) as const
+
+/**
+ * Returns the highest epoch in a master's ZooKeeper files. The restored data needs a higher one, because clients refuse
+ * a server with a lower epoch.
+ */
+async function readHighestEpoch(ctx: ClusterContext, node: NodeName): Promise<bigint> {
+  const host = await ctx.hosts.host(node)
+  const server = getZookeeperServerSettings(ctx, node)
+  const args = [`${server.dataDir}/version-2`, `${server.dataLogDir}/version-2`]
+  const { exit, stdout, stderr, failedProgram } = await host.run(readHighestEpochScript, {
+    purpose: 'reading its epochs',
+    as: server,
+    args,
+    timeoutMs: 30_000,
+  })
+  if (exit !== 0 || !/^\d+\n$/.test(stdout))
+    throw new ScriptFailedError(node, exit, stderr || stdout, 'reading its epochs', failedProgram)
+  const epoch = BigInt(stdout.trim())
+  if (epoch < maxEpoch) return epoch
+  throw new OperationError(`ZooKeeper's files of ${node} are named after epoch ${epoch}, which no ensemble reaches`)
+}
+
+async function* imageFiles(
+  { source, at, fuzzEnd, marks, config }: ActionOf<'lay-zookeeper-image'>,
+  ctx: ClusterContext,
+  epoch: bigint,
+  own: readonly ZnodeAddedByRestore[],
+): AsyncGenerator<FileToStage> {
+  const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
+  const inspected = await rebuildAndVerifyZookeeperTree(await openZookeeperArchive(plain), {
+    upTo: BigInt(at),
+    fuzzEnd: fuzzEnd === null ? undefined : BigInt(fuzzEnd),
+  })
+  if (inspected.claim !== 'exact') {
+    const why = inspected.claim === 'none' ? inspected.reason : `only the state at ${formatHex(inspected.zxid)} is`
+    throw new OperationError(`the state at ${at} can't be proven from ${source.backup}: ${why}`)
+  }
+  const options = { epoch, own, now: Date.now(), marks, ...(config && { config: Buffer.from(config.join('\n')) }) }
+  yield {
+    path: `snapshot/${getRestoreSnapshotFileName(epoch)}`,
+    bytes: encodeRestoreSnapshot(inspected.state, options),
+  }
+  // Write the epoch files too: a server whose newest zxid has a later epoch doesn't start (apache/zookeeper
+  // QuorumPeer).
+  for (const name of ['acceptedEpoch', 'currentEpoch'])
+    yield { path: `snapshot/${name}`, bytes: bytesToStream(Buffer.from(String(epoch))) }
+}

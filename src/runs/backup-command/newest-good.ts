@@ -1,0 +1,71 @@
+// Finds the newest good backup, to report it after a backup has failed.
+
+import { inspectStores, type StoreHealthStatus } from '../../backup/copy/store-states.ts'
+import { formatAge } from '../../cluster/config/duration.ts'
+import type { ClusterFile } from '../../cluster/config/schema.ts'
+import { withClusterFromFile } from '../../cluster/open.ts'
+import type { AssessedBackup } from '../../store/catalog.ts'
+import type { GoodBackupSummary } from '../notify/backup-notice.ts'
+
+type PassedOver = readonly { readonly backup: string; readonly why: string }[]
+
+export type NewestBackupLookup =
+  | { readonly good: GoodBackupSummary | null; readonly where: string; readonly passedOver: PassedOver }
+  /** The reason why the store could not be read. */
+  | { readonly unknown: string }
+
+/**
+ * Returns the newest good backup of all stores, and the state of each store.
+ * @param environment that of the account that takes the backups, whose key is trusted
+ */
+export async function findNewestGoodBackupInAllStores(
+  file: ClusterFile,
+  environment: NodeJS.ProcessEnv,
+): Promise<{ readonly newest: NewestBackupLookup; readonly states: readonly StoreHealthStatus[] }> {
+  const { best, states } = await withClusterFromFile(file, inspectStores, environment)
+  if ('unknown' in best) return { newest: best, states }
+  const passedOver = best.passedOver.map(({ backup, why }) => ({ backup, why }))
+  return {
+    newest: { good: best.newest ? toGoodBackupSummary(best.newest) : null, where: best.where, passedOver },
+    states,
+  }
+}
+
+export const toGoodBackupSummary = ({
+  backup,
+  finished,
+  manifest: { started, objects, levels },
+}: AssessedBackup): GoodBackupSummary => ({
+  backup,
+  started,
+  finished,
+  bytes: objects.reduce((sum, { bytes }) => sum + bytes, 0),
+  objects: objects.length,
+  level: levels.stored ? 'stored' : 'decoded',
+})
+
+/** Returns a sentence about the newest good backup, for the message about a failed one. Pure. */
+export function describeNewestBackup(
+  newest: NewestBackupLookup,
+  lastHere: GoodBackupSummary | undefined,
+  now: Date,
+): string {
+  const age = ({ finished }: GoodBackupSummary) => formatAge(finished, now)
+  if ('unknown' in newest) {
+    const here = lastHere ? `; the last backup from this host is ${lastHere.backup}, ${age(lastHere)} old` : ''
+    return `The age of the newest good backup is unknown (${newest.unknown})${here}.`
+  }
+  if (!newest.good) return `${explainNoGoodBackup(newest).replace(/^t/, 'T')}.`
+  return `The newest good backup is ${newest.good.backup}, ${age(newest.good)} old.`
+}
+
+/**
+ * Explains that a store has no good backup. Mentions backups that don't count as good, because they may be all that is
+ * left, and the operator could sign them.
+ */
+export function explainNoGoodBackup({ where, passedOver }: Extract<NewestBackupLookup, { where: string }>): string {
+  const [first] = passedOver
+  if (!first) return `there is no good backup in ${where}`
+  const more = passedOver.length > 1 ? `, and ${passedOver.length - 1} more` : ''
+  return `there is no backup in ${where} that can be trusted, but ${first.backup} is there (${first.why})${more}`
+}

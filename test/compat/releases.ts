@@ -1,0 +1,88 @@
+// Opens what released versions stored (releases/README.md).
+import { execFile, execFileSync } from 'node:child_process'
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { basename, join, resolve } from 'node:path'
+import { promisify } from 'node:util'
+import { zstdDecompressSync } from 'node:zlib'
+import { parseDocument } from 'yaml'
+import { scratch } from '../utils/scratch.ts'
+import { type Site, sites } from './sites.ts'
+
+export const releasesFolder = join(import.meta.dirname, 'releases')
+export const root = resolve(import.meta.dirname, '../..')
+export const releases = readdirSync(releasesFolder, { withFileTypes: true })
+  .filter(entry => entry.isDirectory())
+  .map(({ name }) => name)
+
+const archiveOf = (release: string, site: Site): string => join(releasesFolder, release, `${site}.tar.zst`)
+
+/** Every control host of every release. */
+export const releasedSites = releases.flatMap(release =>
+  sites.filter(site => existsSync(archiveOf(release, site))).map(site => [release, site] as const),
+)
+
+/** Returns the folders with what was printed on that control host. */
+export function findAnswerFolders(release: string, site: Site): readonly string[] {
+  const folders = site === 'host' ? ['json', 'json-paused', 'json-copies'] : [`json-${site}`]
+  return folders.filter(folder => existsSync(join(releasesFolder, release, folder)))
+}
+
+export const json = (path: string): unknown => JSON.parse(readFileSync(path, 'utf8'))
+
+/** One document; or, where an answer may be long, one on each line. */
+export function printed(text: string) {
+  const lines = text.trim().split('\n')
+  return lines.length > 1 && lines.every(line => /^\{.*\}$/.test(line))
+    ? lines.map(line => JSON.parse(line))
+    : JSON.parse(text || 'null')
+}
+
+export interface Recorded {
+  readonly name: string
+  readonly exit: number
+  /** What was typed between `dcosctl` and `--json`. */
+  readonly words: string
+  readonly answer: unknown
+}
+
+/** Returns what that release printed. releases/README.md lists the folders. */
+export function recordedOf(release: string, folder: string): readonly Recorded[] {
+  const read = (name: string): string => readFileSync(join(releasesFolder, release, folder, name), 'utf8')
+  return [...read('COMMANDS').matchAll(/^(\d+) dcosctl (.*) --json {2}# (.*)$/gm)].map(
+    ([, exit, words = '', name = '']) => ({ name, exit: Number(exit), words, answer: printed(read(`${name}.json`)) }),
+  )
+}
+
+/** The control host of that release as it was left, in a folder of its own. No node and no bucket is asked. */
+export function hostOf(release: string, site: Site = 'host') {
+  const folder = scratch()
+  execFileSync('tar', ['-x', '-C', folder, '--no-same-owner'], {
+    input: zstdDecompressSync(readFileSync(archiveOf(release, site))),
+  })
+  const home = join(folder, 'home')
+  for (const name of readdirSync(home).filter(each => each.endsWith('.yaml'))) {
+    const file = parseDocument(readFileSync(join(home, name), 'utf8').replaceAll('/home/ops', home))
+    const nodes = file.has('members') ? 'members' : 'masters'
+    const places: unknown[][] = file.toJS()[nodes].map((_: unknown, at: number) => [nodes, at])
+    for (const place of file.has('bootstrap') ? [...places, ['bootstrap']] : places) {
+      file.setIn([...place, 'host'], '127.0.0.1')
+      file.setIn([...place, 'port'], 1)
+    }
+    // The objects of each bucket were downloaded to a folder that is named like the end of their prefix.
+    for (const store of [['store'], ['copies', 'offsite']]) {
+      const prefix = file.getIn([...store, 's3', 'prefix'])
+      if (typeof prefix === 'string') file.setIn(store, { directory: join(home, 's3', basename(prefix)) })
+    }
+    writeFileSync(join(home, name), String(file))
+  }
+  const dcosctl = async (...args: readonly string[]) => {
+    const env = { PATH: process.env.PATH, HOME: home }
+    const ran = promisify(execFile)(join(root, 'bin/dcosctl'), [...args, '--json'], { cwd: home, env, maxBuffer: 1e8 })
+    const { stdout, stderr, code } = await ran.then(
+      ended => ({ ...ended, code: 0 }),
+      (error: { stdout: string; stderr: string; code: number }) => error,
+    )
+    return { exit: code, answer: printed(stdout), stderr }
+  }
+  return { home, dcosctl }
+}
