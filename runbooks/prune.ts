@@ -14,13 +14,13 @@ export interface PruneBackupsPlanOptions {
   /** The keys of unfinished uploads that don't belong to an incomplete backup. */
   readonly uploads: readonly string[]
   /** The age in seconds after which the partial files of an interrupted backup are deleted. */
-  readonly leftoversAfter: number
+  readonly leftoversAfterSeconds: number
   /** Notes that explain which backups are kept, and why. */
   readonly notes: readonly string[]
 }
 
 export function buildPruneBackupsPlan(options: PruneBackupsPlanOptions): DcosPlan {
-  const { cluster, store, rules, remove, leftovers, uploads, leftoversAfter: olderThanSeconds, notes } = options
+  const { cluster, store, rules, remove, leftovers, uploads, leftoversAfterSeconds: olderThanSeconds, notes } = options
   return {
     format: 1,
     runbook: 'prune',

@@ -26,7 +26,7 @@ export interface PackageUpgradeOptions {
   readonly backup: Parameters<typeof buildBackupSteps>[0]
   readonly patience: { readonly cluster: GateTiming; readonly agent: GateTiming }
   /** The timeout in seconds for the service's own deployment plan. */
-  readonly timeout: number
+  readonly timeoutSeconds: number
 }
 
 export function buildPackageUpgradePlan(facts: ClusterFactsWithoutAgents, upgrade: PackageUpgradeOptions): DcosPlan {
@@ -78,7 +78,7 @@ export function buildPackageUpgradePlan(facts: ClusterFactsWithoutAgents, upgrad
           was,
           within: patience.agent.within,
         }),
-        ...(hasPlans.after ? [plans({ ...patience.agent, within: upgrade.timeout })] : []),
+        ...(hasPlans.after ? [plans({ ...patience.agent, within: upgrade.timeoutSeconds })] : []),
         healthy(patience.agent),
         gate('as-before', 'Other apps are as healthy as before', { ask: 'as-before', baseline }, patience.agent),
       ]),

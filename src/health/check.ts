@@ -20,7 +20,7 @@ export const getCheckTimeoutMs = (nodes: number): number => 60_000 + Math.floor(
 export async function runHealthChecks(
   ctx: ClusterContext,
   checks: readonly HealthCheck[],
-  { keep, ...past }: CheckHistory = { past: [], period: 0 },
+  { keep, ...past }: CheckHistory = { past: [], periodSeconds: 0 },
   wait?: WaitBeforeRecheck,
 ): Promise<readonly HealthCheckResult[]> {
   enableLongerResponseCaching(ctx)

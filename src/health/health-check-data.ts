@@ -47,7 +47,7 @@ export interface PastMetricsReadings {
   /** Readings that were recorded on this machine, oldest first. */
   readonly past: readonly MetricsReading[]
   /** The length in seconds of the recent period that is compared with the time before it. */
-  readonly period: number
+  readonly periodSeconds: number
 }
 
 export type HealthCheckDataSource = ReturnType<typeof createHealthCheckDataSource>
@@ -55,7 +55,7 @@ export type HealthCheckDataSource = ReturnType<typeof createHealthCheckDataSourc
 export function createHealthCheckDataSource(
   ctx: ClusterContext,
   signal: AbortSignal,
-  { past, period }: PastMetricsReadings,
+  { past, periodSeconds }: PastMetricsReadings,
 ) {
   const masters = listMasterNames(ctx)
   const leader = memoize(() => getMesosLeaderClient(ctx))
@@ -132,7 +132,7 @@ export function createHealthCheckDataSource(
     /** The time when the checks began, in epoch milliseconds. */
     now: Date.now(),
     past,
-    period,
+    periodSeconds,
     /** Evaluates a gate's check once, with the same code that an upgrade uses. */
     gate: (check: Check) => ask(check),
   }

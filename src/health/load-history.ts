@@ -30,5 +30,5 @@ export async function loadCheckHistory(
     )
   const keep = async (seen: HealthCheckDataSource) =>
     metricsHistoryFile.record(environment, cluster, await takeMetricsReading(seen))
-  return { past, period: periodSeconds, ...(record ? { keep } : {}) }
+  return { past, periodSeconds, ...(record ? { keep } : {}) }
 }

@@ -46,11 +46,11 @@ export async function takeMetricsReading(cluster: HealthCheckDataSource): Promis
  * A comparison needs at least two in `since`.
  */
 export async function splitReadingsByPeriod(cluster: HealthCheckDataSource) {
-  const { past, period, now } = cluster
+  const { past, periodSeconds, now } = cluster
   // Start at the newest reading that is old enough: nightly readings are never exactly a day apart.
   const start = Math.max(
     0,
-    past.findLastIndex(({ at }) => Date.parse(at) <= now - period * 1000),
+    past.findLastIndex(({ at }) => Date.parse(at) <= now - periodSeconds * 1000),
   )
   return { since: [...past.slice(start), await takeMetricsReading(cluster)], earlier: past.slice(0, start + 1) }
 }

@@ -21,7 +21,7 @@ export async function recordMetricsAndFreeSpace(
   ctx: ClusterContext,
   environment: StateFolderEnvironment,
 ): Promise<void> {
-  const observed = createHealthCheckDataSource(ctx, AbortSignal.timeout(timeoutMs), { past: [], period: 0 })
+  const observed = createHealthCheckDataSource(ctx, AbortSignal.timeout(timeoutMs), { past: [], periodSeconds: 0 })
   await metricsHistoryFile.record(environment, ctx.file.cluster.name, await takeMetricsReading(observed))
   await recordFreeSpace(ctx, [...ctx.nodes.keys()], environment)
 }

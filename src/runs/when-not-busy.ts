@@ -45,7 +45,7 @@ export async function runWhenNotBusy<T>(
   let busy: ClusterBusyError | undefined
   for (;;) {
     const trouble = await catchError(assertIdle)
-    // While masters restart, ZooKeeper may briefly be unable to say that the run is still active.
+    // Once an active run was seen, keep waiting through other errors: that run may be restarting ZooKeeper.
     if (
       trouble instanceof ClusterLockedError ||
       (trouble !== undefined && !(trouble instanceof ClusterBusyError) && !busy)

@@ -1,5 +1,4 @@
 // The interface of all stores. Directories and S3 pass the same suite of tests.
-/// <reference lib="esnext.array" />
 import { OperationError } from '../base/errors.ts'
 
 /** The size and SHA-256 (lower-case hex) of an object. */

@@ -4,7 +4,7 @@ import { z } from 'zod'
 import { type HttpService, parseJsonResponse } from '../../clients/http/service.ts'
 import { listAppsAndPods } from '../../clients/marathon/apps-in-groups.ts'
 import { marathonGroupSchema, marathonGroupsPath } from '../../clients/marathon/groups.ts'
-import { fetchMasterHealth } from '../../clients/mesos/master.ts'
+import { fetchMasterLeadershipAndRecovery } from '../../clients/mesos/master.ts'
 import { metronomeJobsPath, metronomeJobsSchema } from '../../clients/metronome/metronome.ts'
 import { type ClusterContext, createNodeServiceHttpClient } from '../../cluster/context/cluster-context.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
@@ -55,7 +55,7 @@ const leaders = {
  * 1.12).
  */
 async function assertStillLeader(master: HttpService): Promise<void> {
-  if ((await fetchMasterHealth(master)).standing === 'leading') return
+  if ((await fetchMasterLeadershipAndRecovery(master)).standing === 'leading') return
   throw new NoLeaderError(`${master.says} stopped leading in the meantime`, 'find out more:  dcosctl check')
 }
 

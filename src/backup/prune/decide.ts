@@ -58,8 +58,8 @@ export function decideRetention(
 }
 
 /**
- * Returns the candidates up to and including the first readable one. Stops after two archived ones, or else Glacier
- * would block all pruning.
+ * Returns a restore point's backups up to and including the first readable one. Archived backups can't be read back, so
+ * it stops at the second of those, or else Glacier would block all pruning.
  */
 function selectCandidatesToKeep(
   candidates: readonly AssessedBackup[],

@@ -67,7 +67,7 @@ export async function planPrune(ctx: ClusterContext, now: Date): Promise<PrunePl
     cluster,
     store: store.where,
     rules: { keep, zone },
-    leftoversAfter,
+    leftoversAfterSeconds: leftoversAfter,
     remove,
     leftovers: old.map(({ backup, bytes, lastWrite }) => ({
       backup,

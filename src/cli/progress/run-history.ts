@@ -29,7 +29,7 @@ interface SlowCheck {
   readonly title: string
   readonly saw: string
   /** The time spent waiting for the check, in seconds. */
-  readonly took: number
+  readonly tookSeconds: number
   readonly ending: 'passed' | 'overridden' | 'not passed'
 }
 
@@ -70,8 +70,8 @@ export function buildRunTimeline(first: Started, events: readonly JournaledEvent
   const endGate = (part: PartId, ending: SlowCheck['ending'], at: number, saw?: string) => {
     const asked = gates.get(part)
     if (asked) add(part, ending === 'passed' ? 'waiting' : 'failed', asked.since, at)
-    const took = (at - (asked?.since ?? at)) / 1000
-    checks.push({ ...named(part), saw: saw ?? asked?.saw ?? '', took, ending })
+    const tookSeconds = (at - (asked?.since ?? at)) / 1000
+    checks.push({ ...named(part), saw: saw ?? asked?.saw ?? '', tookSeconds, ending })
     gates.delete(part)
   }
   const endGates = (at: number) => {

@@ -149,11 +149,11 @@ function decisionTable(events: readonly JournaledEvent[], { plan }: RunState): H
 }
 
 function checkTable({ checks, passedAtOnce }: RunTimeline): Html {
-  const rows = checks.map(({ where, title, saw, took, ending }) => [
+  const rows = checks.map(({ where, title, saw, tookSeconds, ending }) => [
     where,
     title,
     saw,
-    formatRoughDuration(took),
+    formatRoughDuration(tookSeconds),
     ending,
   ])
   const atOnce = `${passedAtOnce} passed at once.`

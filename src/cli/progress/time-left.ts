@@ -12,9 +12,9 @@ interface RollingTimes {
   /** Nodes whose work was already done. Their times are left out of the estimate. */
   readonly onlyChecked: Set<NodeName>
   finished: number
-  /** The number of nodes that were timed. `took` is their total time in milliseconds. */
+  /** The number of nodes that were timed. `tookMs` is their total time. */
   measured: number
-  took: number
+  tookMs: number
   lastFinishedAt: number
   soaked: boolean
 }
@@ -32,7 +32,7 @@ export interface TimeLeftEstimator {
 export function createTimeLeftEstimator(): TimeLeftEstimator {
   const rollings = new Map<PartId, RollingTimes>()
   const timesOf = (id: PartId): RollingTimes => {
-    const nothing = { finished: 0, measured: 0, took: 0, lastFinishedAt: 0, soaked: false }
+    const nothing = { finished: 0, measured: 0, tookMs: 0, lastFinishedAt: 0, soaked: false }
     const times = rollings.get(id) ?? { started: new Map(), failed: new Set(), onlyChecked: new Set(), ...nothing }
     rollings.set(id, times)
     return times
@@ -43,7 +43,7 @@ export function createTimeLeftEstimator(): TimeLeftEstimator {
   const planned = (id: PartId) => plan.estimates?.find(({ of }) => of === id)
   const measured = (id: PartId): number | undefined => {
     const times = rollings.get(id)
-    return times && times.measured > 0 ? times.took / times.measured / 1000 : undefined
+    return times && times.measured > 0 ? times.tookMs / times.measured / 1000 : undefined
   }
 
   const left = (rolling: RollingPart, now: number): string | undefined => {
@@ -95,7 +95,7 @@ export function createTimeLeftEstimator(): TimeLeftEstimator {
           times.lastFinishedAt = at
           if (started === undefined || times.onlyChecked.has(event.node)) return
           times.measured++
-          times.took += at - started
+          times.tookMs += at - started
           return
         }
         case 'lane-stopped': {

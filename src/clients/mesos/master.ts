@@ -40,7 +40,7 @@ export const hasLostReplicatedLogQuorum = (
  * Reads a master's role and health from its metrics. `registrar/registry_size_bytes` appears only once the elected
  * master has read its registry (seen on apache/mesos 1.12).
  */
-export async function fetchMasterHealth(master: HttpService): Promise<MasterHealth> {
+export async function fetchMasterLeadershipAndRecovery(master: HttpService): Promise<MasterHealth> {
   const seen = await fetchMasterMetrics(master)
   const elected = seen['master/elected'] === 1
   const leads = elected && (seen['registrar/registry_size_bytes'] ?? 0) > 0

@@ -59,8 +59,8 @@ const portTimeoutMs = 5000
 
 /**
  * Opens a session. Callers take `NoZookeeperServerError` to mean that ZooKeeper is down, and go on without its lock.
- * @throws the connection error instead, if the tunnel to a running master fails and the masters that we can't ask could
- * form a quorum
+ * If the tunnel to a running master fails, and the masters that can't be asked could form a quorum, ZooKeeper may still
+ * be up. Then this throws the tunnel's error instead.
  */
 export async function openSessionOrReportTunnelFailure<T>(
   ctx: ClusterContext,

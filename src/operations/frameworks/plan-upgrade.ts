@@ -101,7 +101,7 @@ export async function planPackageUpgrade(
     accepted: reason ? [{ what: 'undocumented-path', by: whoami().user, reason }] : [],
     backup: await planBackupBeforeFrameworkChange(ctx, facts),
     patience: getGateTimeouts(ctx.file),
-    timeout,
+    timeoutSeconds: timeout,
   })
   return addSigningKeyNoteToPlan(ctx, plan)
 }

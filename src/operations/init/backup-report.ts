@@ -3,7 +3,7 @@
 import { openAccountSigningKeys } from '../../cluster/context/open-store.ts'
 import { sshKeyFingerprint } from '../../formats/ssh-key.ts'
 import type { BackupSetup } from './backup-setup.ts'
-import { formatStoreSetting } from './store-flag.ts'
+import { formatConfiguredStoreLocation } from './store-flag.ts'
 
 export interface BackupSetupJson {
   readonly store: string
@@ -30,7 +30,7 @@ export async function reportBackupSetup({
   const own = await openAccountSigningKeys({ signers: [] }, process.env).ownOrNewKey()
   const signer = own.is === 'usable' ? sshKeyFingerprint(own.key.publicKey) : null
   const lines = [
-    `Backups go to ${formatStoreSetting(store)}, ${encryption === 'none' ? 'not encrypted' : 'encrypted'}.`,
+    `Backups go to ${formatConfiguredStoreLocation(store)}, ${encryption === 'none' ? 'not encrypted' : 'encrypted'}.`,
   ]
   if (newKey)
     lines.push(
@@ -48,6 +48,6 @@ export async function reportBackupSetup({
   const recipients = encryption === 'none' ? [] : encryption
   return {
     text: lines.join('\n'),
-    json: { store: formatStoreSetting(store), recipients, newAgeKey: newKey?.path ?? null, signer },
+    json: { store: formatConfiguredStoreLocation(store), recipients, newAgeKey: newKey?.path ?? null, signer },
   }
 }

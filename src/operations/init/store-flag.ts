@@ -62,7 +62,7 @@ function parseBucket(text: string, { endpoint, region }: BucketFlags): Bucket {
   }
 }
 
-export const formatStoreSetting = (store: StoreSetting): string =>
+export const formatConfiguredStoreLocation = (store: StoreSetting): string =>
   'directory' in store ? store.directory : ['s3:/', store.s3.bucket, store.s3.prefix].filter(Boolean).join('/')
 
 /**

@@ -19,7 +19,7 @@ const formatMembers = (members: Members = []): string =>
 export const isBackupFromOtherMembers = (backup: Manifest, { members }: ClusterFile): boolean =>
   joinAddresses(getEnsembleMembers(backup)) !== joinAddresses(members)
 
-export function withOtherMembersWarning(plan: DcosPlan, backup: Manifest, file: ClusterFile): DcosPlan {
+export function withDifferentEnsembleWarning(plan: DcosPlan, backup: Manifest, file: ClusterFile): DcosPlan {
   if (!isBackupFromOtherMembers(backup, file)) return plan
   return {
     ...plan,

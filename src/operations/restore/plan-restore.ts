@@ -14,7 +14,7 @@ import { clusterFeatureByRestoreKind } from '../../store/restorable.ts'
 import { checkBackupRestorable, explainRestoreFailure, withRestoreAlternatives } from './bad-backup.ts'
 import { planMetronomeRestore } from './jobs/plan-metronome.ts'
 import { parseAtFlag, parseOnlyFlag, type RestorePlanner, type RestoreScope } from './options.ts'
-import { withOtherMembersWarning } from './other-members.ts'
+import { withDifferentEnsembleWarning } from './other-members.ts'
 import { planMarathonRestore } from './plan-marathon.ts'
 import { planRebuildFromOtherMasters } from './rebuild.ts'
 import { planReplicatedLogRestore } from './replicated-log/plan-replicated-log.ts'
@@ -117,5 +117,5 @@ export async function planRestoreFromRequest(
     },
   )
   const plan = { ...planned, notes: [...doubts, ...planned.notes] }
-  return { ...withOtherMembersWarning(plan, backup, ctx.file), madeFrom: { ...from, backup: backup.backup } }
+  return { ...withDifferentEnsembleWarning(plan, backup, ctx.file), madeFrom: { ...from, backup: backup.backup } }
 }

@@ -4,7 +4,7 @@ import { Config } from '@oclif/core'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { BaseCommand } from '../../../src/cli/base-command.ts'
 import { NodeUnreachableError } from '../../../src/clients/ssh/errors.ts'
-import { withOtherMembersWarning } from '../../../src/operations/restore/other-members.ts'
+import { withDifferentEnsembleWarning } from '../../../src/operations/restore/other-members.ts'
 import type { RequiredLockKind } from '../../../src/plan/types.ts'
 import { confirmPlan } from '../../../src/runs/confirm.ts'
 import { type PlanRunFlags, showOrRunPlan } from '../../../src/runs/plan-and-run.ts'
@@ -56,7 +56,7 @@ test("a restore from other members needs more than the cluster's name", async ()
   const backup = manifestOf()
   const members = [{ name: 'zk4', address: '192.0.2.4' }]
   const file = { ...ctx.file, masters: members, members } as unknown as typeof ctx.file
-  const plan = withOtherMembersWarning(planFor(ctx, { lock: 'changing', onFailure: 'pause' }), backup, file)
+  const plan = withDifferentEnsembleWarning(planFor(ctx, { lock: 'changing', onFailure: 'pause' }), backup, file)
 
   await expect(confirmPlan(plan, 'orchard')).rejects.toThrow('The backup is from other members')
   await expect(confirmPlan(plan, 'orchard@zk4')).resolves.toBeUndefined()

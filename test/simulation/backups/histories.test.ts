@@ -225,7 +225,7 @@ async function expectAgreement(model: Model, name: StoreName): Promise<void> {
   const { restorable, damaged, whole } = (await buildBackupListReport(ctx, undefined)).json
   const shown = (await showBackup(ctx, 'latest')).json
   const status = await getBackupStatus(ctx, Promise.resolve([]))
-  const seen = createHealthCheckDataSource(ctx, new AbortController().signal, { past: [], period: 0 })
+  const seen = createHealthCheckDataSource(ctx, new AbortController().signal, { past: [], periodSeconds: 0 })
   const check = (id: string) => backupHealthChecks.find(one => one.id === id)?.ask(seen, 1e6)
 
   for (const { backup, restores } of restorable) expectNoFalsePromise(model, name, backup, restores)

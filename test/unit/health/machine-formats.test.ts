@@ -44,7 +44,7 @@ test('JUnit: names are escaped, and what XML can not contain is left out; mild f
 test('Prometheus: what the checks measured, without what did not answer', async () => {
   const fake = fakeContext()
   fake.node('m3').zookeeper = 'closed'
-  const { gauges, history } = addPrometheusGaugeCollection({ past: [], period: 0 })
+  const { gauges, history } = addPrometheusGaugeCollection({ past: [], periodSeconds: 0 })
 
   await runHealthChecks(fake.ctx, [], history)
 

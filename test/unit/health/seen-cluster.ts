@@ -219,7 +219,7 @@ export function observed(seen: Seen): HealthCheckDataSource {
     answeringAnybody: async () => seen.answeringAnybody,
     now,
     past: seen.past,
-    period: 86_400,
+    periodSeconds: 86_400,
     gate: async check => {
       if (check.ask === 'agents-registered') return { well: false, saw: 'a2 not active', wanted: '3 active' }
       if (check.ask !== 'backup-fresh') throw new Error('gates have tests of their own')

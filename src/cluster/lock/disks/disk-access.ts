@@ -17,7 +17,7 @@ export interface DiskLockWithAge {
   readonly node: DiskLockRecord
   readonly text: string
   /** Seconds since the last refresh, by the clock of that master. */
-  readonly age: number
+  readonly ageSeconds: number
 }
 
 export interface MasterDiskLockState {
@@ -133,6 +133,6 @@ function parseDiskState(master: NodeName, output: string): MasterDiskLockState {
     claim:
       text === undefined
         ? undefined
-        : { text, node: parseDiskLock(master, text), age: Math.abs(Number(values('age')[0])) },
+        : { text, node: parseDiskLock(master, text), ageSeconds: Math.abs(Number(values('age')[0])) },
   }
 }

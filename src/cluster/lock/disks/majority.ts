@@ -17,17 +17,17 @@ export function listValidDiskLocks({ asked }: DiskLockStateOfAllMasters): readon
   return asked.flatMap(({ master, claim }) => (claim && !isDead(claim, released) ? [{ master, ...claim }] : []))
 }
 
-function isDead({ node, age }: DiskLockWithAge, released: ReadonlySet<string>): boolean {
+function isDead({ node, ageSeconds }: DiskLockWithAge, released: ReadonlySet<string>): boolean {
   if (released.has(node.run)) return true
-  return age > deadAfterSeconds && (node.kind === 'reading' || node.state === 'taking')
+  return ageSeconds > deadAfterSeconds && (node.kind === 'reading' || node.state === 'taking')
 }
 
 /** Returns the locks that once had a majority. They still count after losing a disk. */
 export const listConfirmedDiskLocks = (disks: DiskLockStateOfAllMasters): readonly DiskLockOnMaster[] =>
   listValidDiskLocks(disks).filter(({ node }) => node.state !== 'taking')
 
-export const isDiskLockActive = ({ node, age }: DiskLockWithAge): boolean =>
-  node.state === 'running' && age <= deadAfterSeconds
+export const isDiskLockActive = ({ node, ageSeconds }: DiskLockWithAge): boolean =>
+  node.state === 'running' && ageSeconds <= deadAfterSeconds
 
 export const getHighestFencingTokenOnDisks = ({ asked }: DiskLockStateOfAllMasters): number =>
   Math.max(0, ...asked.flatMap(({ token, claim }) => [token, claim?.node.token ?? 0]))

@@ -18,7 +18,7 @@ export function planGroupChanges(
   const stated = new Map(wanted.groups.filter(({ id }) => id !== '/').map(group => [group.id, group]))
   const mayChange = (id: string) =>
     current.has(id) ? how !== 'merge' && isWithinGroup(id, scope) : needed.has(id) || isWithinGroup(id, scope)
-  const withOtherRoles = groupsWithOtherRoles(wanted, live)
+  const withOtherRoles = findGroupsGettingDefaultRole(wanted, live)
   const [before, after]: [MarathonGroupChange[], MarathonGroupChange[]] = [[], []]
   for (const id of [...new Set([...needed, ...stated.keys()])].filter(mayChange).toSorted()) {
     const hasRole = isTopLevelId(id) && supportsAppRoles(live.settings)
@@ -46,8 +46,11 @@ export function planGroupChanges(
   return { before, after, removed: [...current.keys()].filter(id => isSurplus(id) && !isSurplus(getParentGroupId(id))) }
 }
 
-/** Returns the top-level groups in which an app will get Marathon's own role. */
-function groupsWithOtherRoles({ apps }: AppsAndGroups, live: MarathonAppsGroupsAndSettings): ReadonlySet<string> {
+/** Returns the top-level groups in which an app newly gets Marathon's default role instead of the group's. */
+function findGroupsGettingDefaultRole(
+  { apps }: AppsAndGroups,
+  live: MarathonAppsGroupsAndSettings,
+): ReadonlySet<string> {
   const { role } = live.settings
   const haveIt = new Set(live.apps.filter(({ definition }) => definition.role === role).map(({ id }) => id))
   const getIt = apps.filter(({ id, definition }) => definition.role === role && !haveIt.has(id))

@@ -63,7 +63,7 @@ export const planZookeeperRestore: RestorePlanner = async (ctx, backup, options)
       consequences: target.notes,
       changes,
       ...ofMembers,
-      backAfter: patience.master.within,
+      backAfterSeconds: patience.master.within,
     }),
   })
 }

@@ -24,11 +24,11 @@ export interface ZookeeperRestorePreviewInput {
   readonly unread: UnreadableMembers | undefined
   readonly node: 'master' | 'member'
   readonly consequences: readonly string[]
-  readonly backAfter: number
+  readonly backAfterSeconds: number
 }
 
 export function previewZookeeperRestore(preview: ZookeeperRestorePreviewInput): readonly string[] {
-  const { leftOut, changes, disagreement, unread, node, consequences, backAfter } = preview
+  const { leftOut, changes, disagreement, unread, node, consequences, backAfterSeconds: backAfter } = preview
   const { zxid, time } = preview.at
   const age =
     time === undefined ? '' : `, ${formatRoughDuration(Math.max(0, Math.round((Date.now() - time) / 1000)))} old`

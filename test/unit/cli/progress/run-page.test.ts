@@ -47,7 +47,7 @@ test('a check that did not pass is named with what it last saw and how long it w
   expect(checks).toContainEqual({
     where: 'a2',
     saw: 'a2 is not registered (unavailable)',
-    took: 600,
+    tookSeconds: 600,
     ending: 'not passed',
     title: expect.stringContaining('back in Mesos'),
   })

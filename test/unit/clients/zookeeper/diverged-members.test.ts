@@ -337,7 +337,7 @@ test('the preview of a backup of the odd member shows what the others would lose
     marks: 'none',
     node: 'master',
     consequences: [],
-    backAfter: 60,
+    backAfterSeconds: 60,
   }).join('\n')
 
   expect(text).toMatch(/^Compared with now on m1 and m3: .* \d+ deleted/m)
