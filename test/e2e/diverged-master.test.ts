@@ -71,6 +71,20 @@ describe('a master with other data', unless(labUnavailable({ s3: false })), () =
     expect(await succeeds(operator, 'inspect', 'zookeeper', 'latest', '--json')).toContain('"/lost"')
   })
 
+  test('status names it, and its cure', async () => {
+    const { text } = await type('status')
+
+    expect(text).toContain(`members disagree: ${odd} has`)
+    expect(text).toContain(rebuild().join(' '))
+  })
+
+  test('a restore by path compares with the majority, and warns', async () => {
+    const { text } = await type('restore', 'latest', '--only', 'path:/lost', '--how', 'overwrite', '--plan')
+
+    expect(text).toContain(`members disagree: ${odd} differs`)
+    expect(text).toContain('/lost now: 1 znode')
+  })
+
   test('no healthy master is restarted beside it', async () => {
     const bootId = () => onNode(lab, healthy, 'cat /proc/sys/kernel/random/boot_id')
     const before = await bootId()
