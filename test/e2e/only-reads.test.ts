@@ -69,6 +69,12 @@ test('no znode, file, process, unit, task or setting differs afterwards', {
   // DC/OS runs its own checks every minute.
   for (const { name } of lab.description.nodes) await onNode(lab, name, `systemctl stop '*.timer'`)
   await untilWell(operator, 180)
+  // Marathon may still be starting tasks, which would count as a change.
+  const allTasksRun = async () =>
+    (await appsOf(lab)).every(
+      ({ instances, tasks }) => tasks.filter(({ state }) => state === 'TASK_RUNNING').length === instances,
+    )
+  await until('all tasks run', 180, allTasksRun, 500)
   const { user, identityFile, knownHostsFile } = lab.description.ssh
   const init = `init --master ${user}@${lab.node('m1').address} --identity ${identityFile} --known-hosts ${knownHostsFile} --config found.yaml --store backups --new-age-key age.key`
   // The first login and the first check must count too, so nothing of dcosctl may be there yet.
