@@ -57,5 +57,22 @@ export function createCachedRequest<T>(
   }
 }
 
+/**
+ * Lets `check` and `status` join a request to the same node that has not been answered yet. Answers are never kept, so
+ * a caller that asks twice gets two samples.
+ */
+export function sharePendingRequest<C extends Pick<ClusterContext, 'hosts'>, T>(
+  ask: (ctx: C, node: NodeName) => Promise<T>,
+): (ctx: C, node: NodeName) => Promise<T> {
+  const requests = new WeakMap<ClusterContext['hosts'], Map<NodeName, Promise<T>>>()
+  return (ctx, node) => {
+    if (!isLongerResponseCachingEnabled(ctx)) return ask(ctx, node)
+    const pending = requests.get(ctx.hosts) ?? new Map<NodeName, Promise<T>>()
+    const answer = pending.get(node) ?? ask(ctx, node).finally(() => pending.delete(node))
+    requests.set(ctx.hosts, pending.set(node, answer))
+    return answer
+  }
+}
+
 const getCacheAgeMs = ({ askedAt, answeredAt }: CachedRequest<unknown>, now: number, sinceAnswer: boolean): number =>
   answeredAt === undefined ? Number.NEGATIVE_INFINITY : now - (sinceAnswer ? answeredAt : askedAt)

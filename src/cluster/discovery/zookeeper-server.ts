@@ -17,6 +17,7 @@ import {
 import type { NodeName } from '../../plan/types.ts'
 import { type ClusterContext, listMasterNames, serviceNotRunningError } from '../context/cluster-context.ts'
 import { getZookeeperServerSettings } from '../context/kind.ts'
+import { sharePendingRequest } from './request-cache.ts'
 
 const timeoutMs = 10_000
 
@@ -29,15 +30,14 @@ export class AwaitingQuorumError extends ZookeeperDownError {}
  * Returns a ZooKeeper server's answer to `srvr`, which includes its mode and zxid.
  * @throws ZookeeperDownError, and errors of the connection to the node
  */
-export const fetchZookeeperState = (
-  ctx: Pick<ClusterContext, 'hosts' | 'file'>,
-  node: NodeName,
-): Promise<ZookeeperServerState> =>
-  runAndLogOperation(
-    { kind: 'zk', node, purpose: 'srvr' },
-    () => sendFourLetterWord(ctx, node, sendSrvrCommand),
-    ({ mode }) => mode,
-  )
+export const fetchZookeeperState = sharePendingRequest(
+  (ctx: Pick<ClusterContext, 'hosts' | 'file'>, node: NodeName): Promise<ZookeeperServerState> =>
+    runAndLogOperation(
+      { kind: 'zk', node, purpose: 'srvr' },
+      () => sendFourLetterWord(ctx, node, sendSrvrCommand),
+      ({ mode }) => mode,
+    ),
+)
 
 /**
  * Returns a ZooKeeper server's answer to `mntr`.

@@ -7,6 +7,7 @@ import {
   createCachedRequest,
   enableLongerResponseCaching,
   invalidateRequestCache,
+  sharePendingRequest,
 } from '../../../../src/cluster/discovery/request-cache.ts'
 import { fakeContext } from '../../../utils/fake-world.ts'
 
@@ -79,4 +80,15 @@ test('only a look uses again what came late, and what a node said at the login',
 
   expect(await askedTwice(enableLongerResponseCaching)).toEqual([1, 'at login'])
   expect(await askedTwice(() => undefined)).toEqual([2, '2.1.1'])
+})
+
+test('status joins a request that is still open, and never gets an old answer; a run shares nothing', async () => {
+  let asked = 0
+  const ask = sharePendingRequest(async () => ++asked)
+  const [{ ctx: status }, { ctx: run }] = [fakeContext(), fakeContext()]
+  enableLongerResponseCaching(status)
+
+  expect(await Promise.all([ask(status, 'm1'), ask(status, 'm1'), ask(status, 'm2')])).toEqual([1, 1, 2])
+  expect(await ask(status, 'm1')).toBe(3)
+  expect(await Promise.all([ask(run, 'm1'), ask(run, 'm1')])).toEqual([4, 5])
 })
