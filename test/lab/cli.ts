@@ -2,6 +2,7 @@
 import { parseArgs } from 'node:util'
 import { ensembleFlags, ensembleUsage, layoutOfFlags } from './ensemble/command-line.ts'
 import { startEnsemble } from './ensemble/ensemble.ts'
+import { installEtcdOfDcos } from './etcd-programs.ts'
 import { faultsByName } from './faults.ts'
 import { parseProfiles } from './host-profiles.ts'
 import { ensureImage } from './image.ts'
@@ -18,6 +19,7 @@ import { ensureZookeeper } from './zookeeper-of-dcos.ts'
 const usage = `A small DC/OS cluster of real hosts on this machine (Linux, Debian, root).
 
   npm run lab -- up [--masters 3] [--agents 3] [--version 2.1.1] [--no-s3] [--mesos real]
+                    [--databases]          real etcd, simulated CockroachDB and IAM
                     [--profile el7,a1=coreos+noexec-tmp]   simulated hosts: for all nodes, and for one
   npm run lab -- up --hosts 6 [--no-s3]    plain hosts zk1, zk2, … with nothing of DC/OS
   npm run lab -- ensemble HOST… [FLAGS]    installs and starts ZooKeeper on them
@@ -28,7 +30,7 @@ const usage = `A small DC/OS cluster of real hosts on this machine (Linux, Debia
   npm run lab -- status [--json]
   npm run lab -- logs NODE [--unit UNIT]
   npm run lab -- down
-  npm run lab -- image [--mesos real]      only build and install what the nodes need
+  npm run lab -- image [--mesos real] [--databases]   only build and install what the nodes need
 
 Everywhere: --dir DIRECTORY, where the lab lives (${defaultDirectory}).
 
@@ -63,6 +65,7 @@ async function run(): Promise<number> {
       version: { type: 'string' },
       'no-s3': { type: 'boolean', default: false },
       mesos: { type: 'string', default: 'simulated' },
+      databases: { type: 'boolean', default: false },
       profile: { type: 'string' },
       json: { type: 'boolean', default: false },
       unit: { type: 'string' },
@@ -83,6 +86,7 @@ async function run(): Promise<number> {
         ...(values.version && { version: values.version }),
         ...(values.profile && { profiles: parseProfiles(values.profile) }),
         mesos: wantMesos(values.mesos),
+        databases: values.databases,
         s3: !values['no-s3'],
         dir: values.dir,
       })
@@ -115,6 +119,7 @@ async function run(): Promise<number> {
       process.stdout.write(`${ensureImage(sayOnStderr)}\n`)
       ensureZookeeper(sayOnStderr)
       if (wantMesos(values.mesos) === 'real') ensureRealMesos(sayOnStderr)
+      if (values.databases) installEtcdOfDcos(sayOnStderr)
       return 0
     }
     default:

@@ -17,6 +17,7 @@ const descriptionSchema = z.object({
   light: z.boolean(),
   /** Simulated unless said. */
   mesos: z.enum(mesosKinds).optional(),
+  databases: z.boolean().optional(),
   profiles: profilesSchema.optional(),
   operatorAddress: z.string(),
   nodes: z.array(z.object({ name: z.string(), role: z.enum(roles), address: z.string() })),

@@ -115,14 +115,19 @@ export async function switchServiceFault(name: string, root: string, on: boolean
   else await rm(file, { force: true })
 }
 
-/** What belongs to the lab stays, such as the drop-in of real Mesos. */
+/** What belongs to the lab stays, such as the drop-in of real Mesos and the bootstrap host's genconf. */
 async function wipe(node: LabNode): Promise<void> {
   await node.cutPower()
   const key = 'etc/ssh/ssh_host_ed25519_key'
-  const paths = [key, 'etc/mesosphere', 'var/lib/dcos', 'var/lib/mesos', stagingFolder]
+  const paths = [key, 'etc/mesosphere', 'var/lib/dcos', 'var/lib/mesos', 'var/lib/lab/first-boot', stagingFolder]
   for (const folder of ['opt', 'etc/systemd/system', 'etc/systemd/system/multi-user.target.wants'])
     for (const name of await readdir(join(node.root, folder)))
-      if (/^(dcos|mesosphere)/.test(name) && !name.endsWith('.d')) paths.push(join(folder, name))
+      if (/^dcos.*\.d$/.test(name)) {
+        const dropIns = (await readdir(join(node.root, folder, name))).filter(file => file !== 'real-mesos.conf')
+        paths.push(...dropIns.map(file => join(folder, name, file)))
+      } else if (/^(dcos|mesosphere)/.test(name)) paths.push(join(folder, name))
+  const accounts = ['passwd', 'shadow', 'group', 'gshadow'].map(file => join(node.root, 'etc', file))
+  await must(['sed', '-i', '/^dcos_/d', ...accounts], { seconds: 20 })
   for (const path of paths) await rm(join(node.root, path), { recursive: true, force: true })
   await must(['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-f', join(node.root, key)], { seconds: 20 })
   await node.restorePower()

@@ -38,12 +38,13 @@ export async function labUp(options: LabOptions = {}): Promise<Lab> {
     agents = hosts > 0 ? 0 : 3,
     version = '2.1.1',
     light = false,
+    databases = false,
     mesos = process.env.LAB_MESOS === 'real' && !light && masters > 0 ? 'real' : 'simulated',
     profiles = parseProfiles(light ? '' : (process.env.LAB_PROFILE ?? '')),
     dir = defaultDirectory,
     log = sayOnStderr,
   } = options
-  const spec = { masters, agents, hosts, version, s3: options.s3 ?? !light, light, mesos, profiles }
+  const spec = { masters, agents, hosts, version, s3: options.s3 ?? !light, light, mesos, databases, profiles }
   const running = options.reuse ? attach(dir) : undefined
   if (running?.matches(spec)) return running
   await up(dir, spec, log)
@@ -69,7 +70,17 @@ export class Lab {
     this.description = description
   }
 
-  matches({ masters, agents, hosts, version, s3, mesos, light = false, profiles = {} }: LabSpec): boolean {
+  matches({
+    masters,
+    agents,
+    hosts,
+    version,
+    s3,
+    mesos,
+    light = false,
+    databases = false,
+    profiles = {},
+  }: LabSpec): boolean {
     const { nodes, ...own } = this.description
     const count = (role: Role) => nodes.filter(node => node.role === role).length
     return (
@@ -78,6 +89,7 @@ export class Lab {
       count('host') === hosts &&
       own.version === version &&
       (own.mesos ?? 'simulated') === mesos &&
+      (own.databases ?? false) === databases &&
       isDeepStrictEqual(own.profiles ?? {}, profiles) &&
       own.light === light &&
       (own.s3 !== null) === s3

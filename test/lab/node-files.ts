@@ -7,7 +7,7 @@ import { must } from './command.ts'
 import type { LabPaths } from './paths.ts'
 import { type NodeSpec, operatorAddress, servicesAddress } from './topology.ts'
 
-/** A file or a symbolic link to put into a node, its path seen from the node's root. */
+/** A file, a symbolic link or a folder to put into a node, its path seen from the node's root. */
 export type NodeFile =
   | {
       readonly path: string
@@ -17,6 +17,8 @@ export type NodeFile =
       readonly gid?: number
     }
   | { readonly path: string; readonly link: string }
+  /** That user, who is added if need be, gets the folder and what was written into it before. */
+  | { readonly path: string; readonly folderOf: string; readonly mode?: number }
 
 const loginUsers = ['core', 'asks', 'noisy']
 
@@ -67,6 +69,12 @@ export async function writeNodeFiles(root: string, files: readonly NodeFile[]): 
   const inside = await realpath(root)
   for (const file of files) {
     const target = join(root, file.path)
+    if ('folderOf' in file) {
+      await makeFolder(target, inside)
+      await chmod(target, file.mode ?? 0o755)
+      await must(['chown', '-R', await ensureUser(inside, file.folderOf), target], { seconds: 20 })
+      continue
+    }
     await makeFolder(dirname(target), inside)
     await rm(target, { force: true })
     if ('link' in file) await symlink(file.link, target)
@@ -76,6 +84,15 @@ export async function writeNodeFiles(root: string, files: readonly NodeFile[]): 
       await chown(target, file.uid ?? 0, file.gid ?? 0)
     }
   }
+}
+
+/** Returns its uid in the node. */
+async function ensureUser(root: string, user: string): Promise<string> {
+  const findUid = async () =>
+    new RegExp(`^${user}:x:(\\d+):`, 'm').exec(await readFile(join(root, 'etc/passwd'), 'utf8'))?.[1]
+  const options = ['--system', '--user-group', '--home-dir', '/opt/mesosphere', '--shell', '/sbin/nologin']
+  if (!(await findUid())) await must(['chroot', root, '/usr/sbin/useradd', ...options, user], { seconds: 20 })
+  return String(await findUid())
 }
 
 async function makeFolder(folder: string, inside: string): Promise<void> {

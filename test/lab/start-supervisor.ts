@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { sweep } from './cgroups.ts'
 import { killQuietly } from './command.ts'
 import { until } from './deadline.ts'
+import { etcdPrograms, installEtcdOfDcos } from './etcd-programs.ts'
 import { ensureImage } from './image.ts'
 import { endLight, lightWrapper } from './light/wrapper.ts'
 import { type LabPaths, labPaths } from './paths.ts'
@@ -41,6 +42,7 @@ const endSeconds = 20
 export async function up(directory: string, spec: LabSpec, log: Say): Promise<void> {
   const paths = labPaths(directory)
   nodesOf(spec)
+  if (spec.light && spec.databases) throw new Error('The light lab has no databases.')
   const image = spec.light ? undefined : prepareForContainers(spec, log)
   if (spec.masters > 0) ensureZookeeper(log)
   mkdirSync(paths.logs, { recursive: true })
@@ -61,6 +63,10 @@ function prepareForContainers(spec: LabSpec, log: Say): string {
   if (why !== undefined) throw new Error(`No lab can run here: ${why}.`)
   raiseInotifyLimit(log)
   if (spec.mesos === 'real') ensureRealMesos(log)
+  if (spec.databases) {
+    installEtcdOfDcos(log)
+    log(`etcd is ${etcdPrograms().etcd}`)
+  }
   if (spec.masters > 0) log(`Mesos is ${spec.mesos}`)
   return ensureImage(log)
 }

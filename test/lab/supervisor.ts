@@ -6,6 +6,7 @@ import { startBootstrap } from './bootstrap-host.ts'
 import { makeCgroup, mountHierarchy, moveInto } from './cgroups.ts'
 import { must } from './command.ts'
 import { type LabDescription, profilesSchema, sshAccess, writeDescription } from './description.ts'
+import { etcdPrograms } from './etcd-programs.ts'
 import { switchFault } from './faults.ts'
 import { profileFiles } from './host-profiles.ts'
 import { LabNode } from './lab-node.ts'
@@ -17,6 +18,7 @@ import { realMesosFolder } from './real-mesos/install.ts'
 import { startS3 } from './s3.ts'
 import type { Say } from './say.ts'
 import { nodeFiles, type NodeSpec as ServicesSpec } from './services/install.ts'
+import { etcdOfNode } from './services/units.ts'
 import { bootstrapUrl, clusterName, mesosKinds, nodesOf, operatorAddress } from './topology.ts'
 import { type LabStatus, listen, type Request } from './wire.ts'
 
@@ -27,6 +29,7 @@ const orderSchema = z.object({
   version: z.string(),
   s3: z.boolean(),
   mesos: z.enum(mesosKinds),
+  databases: z.boolean().default(false),
   profiles: profilesSchema.default({}),
   image: z.string(),
 })
@@ -63,7 +66,11 @@ class Supervisor {
   constructor(order: Order, paths: LabPaths) {
     this.#order = order
     this.#paths = paths
-    const shared = order.mesos === 'real' ? [`${realMesosFolder}:${realMesosOfNode}`] : []
+    const etcd = order.databases ? Object.entries(etcdPrograms()) : []
+    const shared = [
+      ...(order.mesos === 'real' ? [`${realMesosFolder}:${realMesosOfNode}`] : []),
+      ...etcd.map(([name, path]) => `${path}:${etcdOfNode}/${name}`),
+    ]
     this.#nodes = nodesOf(order).map(spec => new LabNode(spec, paths, shared))
     this.#s3 = order.s3 ? 'starting' : 'none'
     this.#ready = this.#start()
@@ -110,6 +117,7 @@ class Supervisor {
       agents: nodes.filter(({ role }) => role === 'agent'),
       version: this.#order.version,
       mesos: this.#order.mesos,
+      databases: this.#order.databases,
       clusterId: this.#clusterId,
       bootstrapUrl,
     }
@@ -136,6 +144,7 @@ class Supervisor {
       supervisor: Number(readFileSync(this.#paths.pid, 'utf8')),
       light: false,
       mesos: this.#order.mesos,
+      databases: this.#order.databases,
       profiles: this.#order.profiles,
       operatorAddress,
       nodes: this.#nodes.map(({ spec }) => spec),

@@ -20,6 +20,8 @@ export interface LabSpec {
   /** Nodes as folders on loopback addresses, for machines that allow no containers. */
   readonly light?: boolean
   readonly mesos: MesosKind
+  /** Whether the masters run a real etcd and a simulated CockroachDB. Not in the light lab. */
+  readonly databases?: boolean
   /** The light lab has none. */
   readonly profiles?: NodeProfiles
 }

@@ -91,7 +91,7 @@ export class Scheduler {
     if (agent_id && task_id && uuid) this.#call({ type: 'ACKNOWLEDGE', acknowledge: { agent_id, task_id, uuid } })
   }
 
-  /** A real Marathon stores its tasks and reconciles them. This one stores none, and asks the master. */
+  /** A real Marathon reconciles its tasks through the scheduler API. This one reads the master's state. */
   async #watch(): Promise<never> {
     for (;;) {
       const signal = AbortSignal.any([this.#closed.signal, AbortSignal.timeout(5_000)])

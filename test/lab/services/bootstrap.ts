@@ -27,10 +27,15 @@ async function fromFolder(path: string): Promise<Buffer | undefined> {
   return folder ? readFile(join(folder, normalize(path))).catch(() => undefined) : undefined
 }
 
+async function addInstallScript(path: string, version: string, packages: readonly Package[]): Promise<void> {
+  files.set(path, Buffer.from(await installScript({ ...spec, version, packages })))
+}
+
 /** What `dcos_generate_config.sh` leaves for one version and configuration. */
 async function addUpgrade(to: string, changes?: Settings): Promise<void> {
   const packages = await buildLabPackages({ ...spec, version: to }, changes)
   await addPackages(packages)
+  if (!changes) await addInstallScript(`/${to}/dcos_install.sh`, to, packages)
   files.set(
     upgradeScriptPath(spec.version, to),
     Buffer.from(await upgradeScript({ ...spec, from: spec.version, to, packages })),
@@ -40,7 +45,9 @@ async function addUpgrade(to: string, changes?: Settings): Promise<void> {
 // What is installed, another configuration of it, and a newer version.
 const installed = await buildLabPackages(spec)
 await addPackages(installed)
-files.set('/dcos_install.sh', Buffer.from(await installScript({ ...spec, packages: installed })))
+// The second stays when an installer has put a newer script into LAB_SERVE.
+for (const folder of ['', `/${spec.version}`])
+  await addInstallScript(`${folder}/dcos_install.sh`, spec.version, installed)
 await addUpgrade(target)
 await addUpgrade(spec.version, newSetting)
 const url = new URL(spec.bootstrapUrl)

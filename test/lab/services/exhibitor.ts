@@ -8,9 +8,8 @@ import { faultIsOn } from './faults.ts'
 import { askWord } from './four-letter-word.ts'
 import { type Answer, answering, empty, html, json, listen, type Request, serve, unauthorized } from './http.ts'
 import { isObject, type Json, parseJson, textAt } from './json.ts'
-import { type NodeConfig, nodePath, readNodeConfig } from './node-config.ts'
+import { firstBootFile, nodePath, readNodeConfig } from './node-config.ts'
 import { ZookeeperServer } from './zookeeper-server.ts'
-import { ZookeeperSession } from './zookeeper-session.ts'
 
 const states = { latent: 0, down: 1, 'not serving': 2, serving: 3 } as const
 type State = keyof typeof states
@@ -140,20 +139,13 @@ async function answer(request: Request): Promise<Answer> {
   return path === '/exhibitor/v1/ui/index.html' ? html : empty(404)
 }
 
-/** Puts the cluster's id into ZooKeeper, as dcos-cluster-id does at the first start; waits for a quorum. */
-async function publishClusterId({ clusterId, address }: NodeConfig): Promise<void> {
-  const session = new ZookeeperSession([`${address}:2181`], 10_000)
-  await new Promise<void>(resolve => session.once('connected', resolve))
-  await session.ensure('/cluster-id', clusterId)
-  await session.close()
-}
-
-async function publishUntilDone(): Promise<void> {
+async function finishFirstBoot(): Promise<void> {
+  if (!existsSync(nodePath(config, firstBootFile))) return
   try {
-    await publishClusterId(config)
+    await (await import('./first-boot.ts')).fillZookeeper(config)
   } catch (error) {
-    console.error('The cluster id is not in ZooKeeper yet:', error)
-    setTimeout(publishUntilDone, 1_000)
+    console.error('ZooKeeper is not filled yet:', error)
+    setTimeout(finishFirstBoot, 1_000)
   }
 }
 
@@ -163,7 +155,7 @@ const http = secured
   : await serve(config.address, 8181, answer)
 await serve(config.address, peerPort, peerRow)
 void watch()
-void publishUntilDone()
+void finishFirstBoot()
 
 for (const signal of ['SIGTERM', 'SIGINT'] as const) {
   process.once(signal, () => {

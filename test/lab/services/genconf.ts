@@ -41,22 +41,25 @@ export const sha1 = (text: string): string => createHash('sha1').update(text).di
 /** Another genconf gives dcos-config another id (dcos/dcos gen/__init__.py, gen/dcos-config.yaml). */
 export function configurePackages(packages: readonly Package[], { settings, ipDetect }: Genconf): readonly Package[] {
   const config = userConfig(settings)
+  const configured = packages.map(each =>
+    each.name === 'dcos-config' ? { ...each, id: `${each.name}--setup_${sha1(each.id + config + ipDetect)}` } : each,
+  )
   const own = [
     { path: 'bin/detect_ip', content: ipDetect, mode: 0o755 },
     { path: 'bin/detect_ip_public', content: ipDetect, mode: 0o755 },
     { path: 'etc/user.config.yaml', content: config, mode: 0o644 },
     { path: 'etc/user.config.full.yaml', content: config, mode: 0o600 },
-    {
-      path: 'etc/expanded.config.json',
-      content: `${JSON.stringify(Object.fromEntries(asStrings(settings)), null, 2)}\n`,
-      mode: 0o644,
-    },
+    { path: 'etc/expanded.config.json', content: expandedConfig(settings, configured), mode: 0o644 },
   ]
-  return packages.map(({ name, id, files }) =>
-    name === 'dcos-config'
-      ? { name, id: `${name}--setup_${sha1(id + config + ipDetect)}`, files: [...files, ...own] }
-      : { name, id, files },
-  )
+  return configured.map(each => (each.name === 'dcos-config' ? { ...each, files: [...each.files, ...own] } : each))
+}
+
+/** Every value is a string: the list of packages is JSON in one, as Python writes it. Only a few of the calculated keys. */
+function expandedConfig(settings: Settings, packages: readonly Package[]): string {
+  const list = buildPackageList(packages)
+  const calculated = { cluster_package_list_id: list.id, cluster_packages: list.content }
+  const entries = [...asStrings({ ...settings, ...calculated })].toSorted(([a], [b]) => (a < b ? -1 : 1))
+  return `${JSON.stringify(Object.fromEntries(entries), null, 2)}\n`
 }
 
 const asStrings = (settings: Settings): ReadonlyMap<string, string> =>
@@ -74,7 +77,7 @@ export const userConfig = (settings: Settings): string =>
 
 /** A new node knows only the id of this list, and fetches it from `path` (dcos/dcos pkgpanda/actions.py). */
 export function buildPackageList(packages: readonly Package[]): { id: string; path: string; content: string } {
-  const content = JSON.stringify(packages.map(({ id }) => id).toSorted())
+  const content = JSON.stringify(packages.map(({ id }) => id).toSorted()).replaceAll(',', ', ')
   const id = sha1(content)
   return { id, path: `/package_lists/${id}.package_list.json`, content }
 }

@@ -1,10 +1,14 @@
 // What a node of the lab holds before its first boot: an installed DC/OS of simulated packages, and its units.
+import { dirname } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { stringify } from 'yaml'
+import type { NodeFile } from '../node-files.ts'
 import { realMesosDropIn } from '../real-mesos/drop-in.ts'
 import type { MesosKind } from '../topology.ts'
+import { clusterIdFile } from './cluster-id.ts'
+import { firstDatabaseFiles } from './first-databases.ts'
 import { buildLabPackages, buildPackageList, readLabGenconf } from './genconf.ts'
-import { labTiming, type NodeConfig, type NodeName, type Timing } from './node-config.ts'
+import { firstBootFile, labTiming, type NodeConfig, type NodeName, type Timing } from './node-config.ts'
 import type { Package } from './packages.ts'
 import { agentSettingsFile, dcosDownload, dcosSetup, dcosTarget } from './units.ts'
 import { snapCountFile } from './zookeeper-server.ts'
@@ -21,21 +25,12 @@ export type NodeSpec = {
   readonly bootstrapUrl: string
   /** Simulated unless said. */
   readonly mesos?: MesosKind
+  readonly databases?: boolean
   /** Time-outs that differ from the lab's. */
   readonly timing?: Partial<Timing>
   /** Folder that stands for `/`, where the services run without a node of their own. */
   readonly root?: string
 }
-
-export type NodeFile =
-  | {
-      readonly path: string
-      readonly content: string | Buffer
-      readonly mode?: number
-      readonly uid?: number
-      readonly gid?: number
-    }
-  | { readonly path: string; readonly link: string }
 
 const mesosphere = '/opt/mesosphere'
 const systemd = '/etc/systemd/system'
@@ -44,13 +39,18 @@ const systemd = '/etc/systemd/system'
 export async function nodeFiles(spec: NodeSpec): Promise<readonly NodeFile[]> {
   const packages = await buildLabPackages(spec)
   const role = spec.role === 'master' ? 'master' : 'slave'
+  const hasDatabases = spec.databases === true && role === 'master'
+  const units = packages.flatMap(found => unitLinks(found, hasDatabases ? [role, 'databases'] : [role]))
   return [
     ...packages.flatMap(filesOf),
     ...packages.map(({ name, id }) => ({ path: `${mesosphere}/active/${name}`, link: `${mesosphere}/packages/${id}` })),
     ...packages.flatMap(activeLinks),
-    ...packages.flatMap(found => unitLinks(found, role)),
+    ...units,
     ...activeSet(packages),
     ...identity(spec, packages, role),
+    ...(hasDatabases ? [{ path: '/etc/lab/databases', content: '' }, ...firstDatabaseFiles(spec)] : []),
+    ...(role === 'master' ? firstBoot : []),
+    ...units.flatMap(stateFolder),
     ...(spec.name === spec.masters[0]?.name ? await genconf(spec) : []),
     { path: `${systemd}/dcos.target`, content: dcosTarget },
     { path: `${systemd}/dcos-setup.service`, content: dcosSetup },
@@ -58,6 +58,17 @@ export async function nodeFiles(spec: NodeSpec): Promise<readonly NodeFile[]> {
     { path: `${systemd}/multi-user.target.wants/dcos.target`, link: `${systemd}/dcos.target` },
     { path: `${systemd}/multi-user.target.wants/dcos-setup.service`, link: `${systemd}/dcos-setup.service` },
   ]
+}
+
+const firstBoot: readonly NodeFile[] = [
+  { path: firstBootFile, content: '' },
+  { path: dirname(firstBootFile), folderOf: 'dcos_exhibitor' },
+]
+
+/** As pkgpanda makes it for the user of a unit. */
+function stateFolder(unit: NodeFile): readonly NodeFile[] {
+  const name = 'content' in unit ? /^User=dcos_(\w+)$/m.exec(String(unit.content))?.[1] : undefined
+  return name === undefined ? [] : [{ path: `/var/lib/dcos/${name}`, folderOf: `dcos_${name}` }]
 }
 
 const filesOf = ({ id, files }: Package): readonly NodeFile[] =>
@@ -70,10 +81,10 @@ function activeLinks({ id, files }: Package): readonly NodeFile[] {
 }
 
 /** The units are copies, so that systemd finds them before other disks are mounted (dcos/dcos pkgpanda/__init__.py). */
-function unitLinks({ files }: Package, role: string): readonly NodeFile[] {
+function unitLinks({ files }: Package, roles: readonly string[]): readonly NodeFile[] {
   return files.flatMap(({ path, content }) => {
     const [folder = '', unit = ''] = path.split('/')
-    if (folder !== 'dcos.target.wants' && folder !== `dcos.target.wants_${role}`) return []
+    if (folder !== 'dcos.target.wants' && !roles.some(role => folder === `dcos.target.wants_${role}`)) return []
     return [
       { path: `${systemd}/${unit}`, content },
       { path: `${systemd}/dcos.target.wants/${unit}`, link: `${systemd}/${unit}` },
@@ -107,6 +118,7 @@ function identity(spec: NodeSpec, packages: readonly Package[], role: string): r
     clusterId,
     bootstrapUrl,
     mesos: spec.mesos ?? 'simulated',
+    databases: spec.databases ?? false,
     root: spec.root ?? '/',
     timing: { ...labTiming, ...spec.timing },
   }
@@ -117,7 +129,7 @@ function identity(spec: NodeSpec, packages: readonly Package[], role: string): r
     ...[role, ...cloudRoles(spec)].map(each => ({ path: `/etc/mesosphere/roles/${each}`, content: '' })),
     { path: '/etc/mesosphere/setup-flags/repository-url', content: `${bootstrapUrl}\n` },
     { path: '/etc/mesosphere/setup-flags/cluster-package-list', content: `${buildPackageList(packages).id}\n` },
-    { path: '/var/lib/dcos/cluster-id', content: clusterId },
+    { path: clusterIdFile, content: `${clusterId}\n` },
     { path: '/var/lib/lab/settings/upgrade-seconds', content: '4\n' },
     ...(process.env.LAB_SNAP_COUNT ? [{ path: snapCountFile, content: `${process.env.LAB_SNAP_COUNT}\n` }] : []),
     ...(spec.role === 'agent' ? [{ path: agentSettingsFile, content: 'MESOS_ATTRIBUTES=os:linux\n' }] : []),

@@ -301,7 +301,7 @@ export class Leading {
   #launch(frameworkId: string, { agentId, taskId, name, cpus, mem }: Extract<FromFramework, { kind: 'launch' }>): void {
     const agent = this.#agents.get(agentId)
     const framework = this.#frameworks.get(frameworkId)
-    if (agent === undefined || framework === undefined || !isActive(agent)) return
+    if (agent === undefined || framework === undefined || !isActive(agent) || this.#tasks.has(taskId)) return
     const task: Task = {
       id: taskId,
       name,

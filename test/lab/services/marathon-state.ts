@@ -7,11 +7,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { addOwnAndInheritedDependencies } from '../../../src/clients/marathon/apps-in-groups.ts'
 import { isWithinGroup } from '../../../src/clients/marathon/ids.ts'
 import { findDefinitionConflicts } from '../../../src/clients/marathon/rules/conflicts.ts'
-import {
-  defaultMarathonSettings,
-  type MarathonSettings,
-  withEnforceRoleOfGroups,
-} from '../../../src/clients/marathon/rules/settings.ts'
+import { type MarathonSettings, withEnforceRoleOfGroups } from '../../../src/clients/marathon/rules/settings.ts'
 import type { FromFramework } from './lab-messages.ts'
 import {
   type App,
@@ -37,12 +33,13 @@ import {
   loadApps,
   loadDeployments,
   loadGroups,
+  marathonSettingsOf,
   type Storage,
   type Tree,
 } from './marathon-store.ts'
 import { taskPrefix, tasksOfApp } from './marathon-views.ts'
 import type { Task } from './mesos-model.ts'
-import { componentsOf, installedVersion, type NodeConfig, nodePath } from './node-config.ts'
+import { type NodeConfig, nodePath } from './node-config.ts'
 
 const mostDeployments = 100
 
@@ -67,11 +64,10 @@ export class MarathonState {
   }
 
   static async load(session: Storage, config: NodeConfig): Promise<MarathonState> {
-    const minor = Number(componentsOf(installedVersion(config)).marathon.split('.')[1])
-    const flags = { ...defaultMarathonSettings, minor, newGroupsEnforceRole: minor >= 9 }
+    const flags = marathonSettingsOf(config)
     const file = nodePath(config, '/var/lib/lab/settings/deployment-seconds')
     const state = new MarathonState(session, flags, () => (existsSync(file) ? Number(readFileSync(file, 'utf8')) : 1))
-    state.apps = await loadApps(session, new Date(), flags)
+    state.apps = await loadApps(session, flags)
     // The group of the first apps is like one from before DC/OS 2.0: it does not enforce its role.
     state.groups = withMissingGroups({ apps: state.apps, groups: await loadGroups(session) }, false).groups
     state.deployments = await loadDeployments(session, flags)

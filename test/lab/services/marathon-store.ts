@@ -1,8 +1,9 @@
-// Marathon's state in the real ZooKeeper: its apps, its deployments and its framework id, under the paths of a real Marathon.
+// Marathon's state in the real ZooKeeper: its apps, deployments, instances and its framework id, under the paths of a real Marathon.
 // Paths: mesosphere/marathon core/storage/store/impl/zk; the data is JSON here, protobuf there.
-import type { MarathonSettings } from '../../../src/clients/marathon/rules/settings.ts'
-import { isObject, type Json, listAt, numberAt, parseJson, textAt } from './json.ts'
+import { defaultMarathonSettings, type MarathonSettings } from '../../../src/clients/marathon/rules/settings.ts'
+import { isObject, type Json, listAt, numberAt, objectAt, parseJson, textAt } from './json.ts'
 import { type App, appFrom } from './marathon-app.ts'
+import { componentsOf, installedVersion, type NodeConfig } from './node-config.ts'
 import type { ZookeeperSession } from './zookeeper-session.ts'
 
 export type Storage = Pick<ZookeeperSession, 'children' | 'ensure' | 'read' | 'readIfThere' | 'remove' | 'write'>
@@ -39,8 +40,9 @@ function bucketOf(id: string): string {
 
 const fileName = (id: string): string => id.replaceAll('/', '_')
 
-const pathOf = (category: 'apps' | 'deployment', id: string): string =>
-  `${state}/${category}/${bucketOf(id)}/${fileName(id)}`
+type Category = 'apps' | 'deployment' | 'instance'
+
+const pathOf = (category: Category, id: string): string => `${state}/${category}/${bucketOf(id)}/${fileName(id)}`
 
 const firstApps = (version: string): readonly Json[] =>
   [
@@ -58,13 +60,17 @@ const firstApps = (version: string): readonly Json[] =>
     },
   }))
 
-/** The apps in ZooKeeper; two apps are put there first where there are none yet. */
-export async function loadApps(session: Storage, now: Date, settings: MarathonSettings): Promise<readonly App[]> {
-  const known = await session.readIfThere(`${state}/apps`)
-  if (known === undefined) {
-    await session.ensure('/marathon/state/internal:storage:version', JSON.stringify({ format: 'PERSISTENCE_STORE' }))
-    for (const app of firstApps(now.toISOString())) await keepApp(session, appFrom(app, settings))
-  }
+export function marathonSettingsOf(config: NodeConfig): MarathonSettings {
+  const minor = Number(componentsOf(installedVersion(config)).marathon.split('.')[1])
+  return { ...defaultMarathonSettings, minor, newGroupsEnforceRole: minor >= 9 }
+}
+
+export async function keepFirstApps(session: Storage, now: Date, settings: MarathonSettings): Promise<void> {
+  for (const app of firstApps(now.toISOString())) await keepApp(session, appFrom(app, settings))
+}
+
+export async function loadApps(session: Storage, settings: MarathonSettings): Promise<readonly App[]> {
+  await session.ensure(`${state}/internal:storage:version`, JSON.stringify({ format: 'PERSISTENCE_STORE' }))
   return (await all(session, 'apps')).map(app => appFrom(app, settings))
 }
 
@@ -111,13 +117,22 @@ export const keepDeployment = (session: Storage, deployment: Deployment): Promis
 export const forgetDeployment = (session: Storage, id: string): Promise<void> =>
   session.remove(pathOf('deployment', id))
 
+export const loadInstanceIds = async (session: Storage): Promise<readonly string[]> =>
+  (await all(session, 'instance')).map(value => textAt(objectAt(value, 'instanceId'), 'idString'))
+
+/** `id` is `shop_web.instance-UUID`, with which the id of its task begins. */
+export const keepInstance = (session: Storage, id: string, taskId: string): Promise<void> =>
+  keep(session, pathOf('instance', id), { instanceId: { idString: id }, tasksMap: { [taskId]: { taskId } } })
+
+export const forgetInstance = (session: Storage, id: string): Promise<void> => session.remove(pathOf('instance', id))
+
 async function keep(session: Storage, path: string, value: Json): Promise<void> {
   const data = JSON.stringify(value)
   await session.ensure(path, data)
   await session.write(path, data)
 }
 
-async function all(session: Storage, category: 'apps' | 'deployment'): Promise<readonly Json[]> {
+async function all(session: Storage, category: Category): Promise<readonly Json[]> {
   const found: Json[] = []
   await session.ensure(`${state}/${category}`)
   for (const bucket of (await session.children(`${state}/${category}`)).toSorted()) {

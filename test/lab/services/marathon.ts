@@ -4,11 +4,12 @@ import { Scheduler } from '../real-mesos/scheduler.ts'
 import { faultIsOn } from './faults.ts'
 import { type Answer, json, plain, type Request, serve, unauthorized } from './http.ts'
 import { isObject, type Json, parseJson, textAt } from './json.ts'
-import { messageOf, type ToFramework } from './lab-messages.ts'
+import { type FromFramework, messageOf, type ToFramework } from './lab-messages.ts'
 import { LeaderLatch } from './leader-latch.ts'
 import { passOn } from './leader-proxy.ts'
 import { dial, type Link } from './link.ts'
 import { answerAsLeader } from './marathon-api.ts'
+import { MarathonInstances } from './marathon-instances.ts'
 import { MarathonState } from './marathon-state.ts'
 import { keepFrameworkId, loadFrameworkId } from './marathon-store.ts'
 import { type MarathonFacts, metrics } from './marathon-views.ts'
@@ -24,6 +25,7 @@ const startTime = Date.now() / 1000
 
 let leaderSince: number | undefined
 let state: MarathonState | undefined
+let instances: MarathonInstances | undefined
 let frameworkId = ''
 let link: Link | Scheduler | undefined
 
@@ -50,6 +52,7 @@ const facts = (): MarathonFacts => ({
 })
 
 async function lead(session: ZookeeperSession): Promise<void> {
+  instances = await MarathonInstances.load(session)
   state = await MarathonState.load(session, config)
   frameworkId = await loadFrameworkId(session)
   leaderSince = Date.now() / 1000
@@ -95,11 +98,33 @@ async function receive(session: ZookeeperSession, message: ToFramework): Promise
     await keepFrameworkId(session, frameworkId)
     return
   }
-  if (!state) return
-  const { agents, awaited, tasks } = message
-  state.tasks = [...tasks, ...state.tasks.filter(({ agentId }) => awaited.includes(agentId))]
+  if (!state || !instances || reconciling) return
+  reconciling = true
+  await reconcile(state, instances, message).finally(() => {
+    reconciling = false
+  })
+}
+
+let reconciling = false
+async function reconcile(
+  leading: MarathonState,
+  known: MarathonInstances,
+  { agents, awaited, tasks }: Extract<ToFramework, { kind: 'cluster' }>,
+): Promise<void> {
+  for (const task of tasks) if (!known.knows(task)) link?.send({ kind: 'kill', taskId: task.id })
+  const own = tasks.filter(task => known.knows(task))
+  leading.tasks = [...own, ...leading.tasks.filter(({ agentId }) => awaited.includes(agentId))]
   // A real Marathon starts nothing anew before the master has told of a task's end, and it tells nothing of agents it waits for.
-  if (awaited.length === 0) await state.reconcile(agents, task => link?.send(task))
+  if (awaited.length > 0) return
+  await known.expungeAllBut(own)
+  const messages: FromFramework[] = []
+  await leading.reconcile(agents, message => messages.push(message))
+  // Without an offer it asks for no launch, whatever it wants.
+  if (agents.length > 0) known.unscheduleAllBut(messages)
+  for (const message of messages) {
+    const prepared = await known.prepare(message)
+    link?.send(prepared)
+  }
 }
 
 /** Changes are taken one after the other. */

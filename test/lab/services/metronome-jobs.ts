@@ -58,11 +58,13 @@ export class MetronomeJobs {
     this.#session = session
   }
 
-  /** The jobs in ZooKeeper; two are put there first where there are none yet. */
+  static async keepFirstJobs(session: ZookeeperSession): Promise<void> {
+    for (const job of firstJobs) await new MetronomeJobs(session).#keep(job)
+  }
+
   static async load(session: ZookeeperSession): Promise<MetronomeJobs> {
     const jobs = new MetronomeJobs(session)
-    if ((await session.readIfThere(root)) === undefined) for (const job of firstJobs) await jobs.#keep(job)
-    jobs.#jobs = []
+    await session.ensure(root)
     for (const name of await session.children(root)) {
       const found = parseJson(await session.read(`${root}/${name}`))
       const schedules = listAt(found, 'schedules').filter(isObject)

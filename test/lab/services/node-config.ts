@@ -46,7 +46,12 @@ export type NodeConfig = {
   readonly root: string
   readonly timing: Timing
   readonly mesos: MesosKind
+  /** Whether the masters run etcd and the simulated CockroachDB. */
+  readonly databases: boolean
 }
+
+/** A master has it until its first boot has filled ZooKeeper (first-boot.ts). */
+export const firstBootFile = '/var/lib/lab/first-boot/pending'
 
 /** Reads the file named by LAB_NODE, else /etc/lab/node.json. Throws when it is missing or not JSON. */
 export function readNodeConfig(): NodeConfig {
@@ -82,4 +87,9 @@ export function componentsOf(dcosVersion: string): { mesos: string; marathon: st
   if (found === undefined)
     throw new Error(`The lab does not know DC/OS ${dcosVersion}; it knows ${Object.keys(shipped).join(', ')}`)
   return found
+}
+
+export function isSince(version: string, major: number, minor: number): boolean {
+  const [ofMajor = 0, ofMinor = 0] = version.split('.').map(Number)
+  return ofMajor > major || (ofMajor === major && ofMinor >= minor)
 }

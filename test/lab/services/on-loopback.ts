@@ -68,6 +68,7 @@ export class ClusterOnLoopback {
         const path = join(root, file.path)
         mkdirSync(dirname(path), { recursive: true })
         if ('link' in file) symlinkSync(join(root, file.link), path)
+        else if ('folderOf' in file) mkdirSync(path, { recursive: true })
         else writeFileSync(path, file.content, { mode: file.mode ?? 0o644 })
       }
     }

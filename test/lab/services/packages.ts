@@ -2,7 +2,8 @@
 import { createHash } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { zookeeperFiles } from '../zookeeper-of-dcos.ts'
-import { componentsOf } from './node-config.ts'
+import { iamSchema } from './first-databases.ts'
+import { componentsOf, isSince } from './node-config.ts'
 import { poststartService, poststartTimer, unitFile } from './units.ts'
 
 type PackageFile = { readonly path: string; readonly content: string | Buffer; readonly mode: number }
@@ -20,6 +21,8 @@ const unit = (folder: string, name: string): PackageFile => data(`${folder}/${na
 
 const ofMaster = 'dcos.target.wants_master'
 const ofSlave = 'dcos.target.wants_slave'
+/** A role of the lab's own, which the masters of a lab with databases have. So all labs have the same packages. */
+const withDatabases = 'dcos.target.wants_databases'
 
 async function contents(version: string, masters: number): Promise<readonly Contents[]> {
   const { mesos, marathon } = componentsOf(version)
@@ -55,11 +58,10 @@ async function contents(version: string, masters: number): Promise<readonly Cont
     },
     { name: 'marathon', files: [data('etc/marathon-version', `${marathon}\n`), unit(ofMaster, 'dcos-marathon')] },
     { name: 'metronome', files: [unit(ofMaster, 'dcos-metronome')] },
-    ...(isSince(version, 1, 13)
-      ? [{ name: 'cockroach', files: [await script('bin/iam-database-backup', 'iam-database-backup.sh')] }]
-      : []),
-    ...(isSince(version, 2, 1) ? [{ name: 'etcd', files: [await script('bin/dcos-etcdctl', 'dcos-etcdctl.sh')] }] : []),
-    { name: 'dcos-net', files: [await script('bin/getent', 'getent.sh')] },
+    // The IAM database came to DC/OS OSS with 1.13, etcd with 2.1 (dcos/dcos packages/).
+    ...(isSince(version, 1, 13) ? await iam() : []),
+    ...(isSince(version, 2, 1) ? [await etcd()] : []),
+    { name: 'dcos-net', files: [await script('bin/getent', 'getent.sh'), unit('dcos.target.wants', 'dcos-net')] },
     await checks(version),
     { name: 'bootstrap', files: [await script('bin/bootstrap', 'bootstrap.sh')] },
     { name: 'pkgpanda', files: [await script('bin/pkgpanda', 'pkgpanda.sh')] },
@@ -91,11 +93,38 @@ async function checks(version: string): Promise<Contents> {
   }
 }
 
-/** The IAM database came to DC/OS OSS with 1.13, etcd with 2.1 (dcos/dcos packages/). */
-function isSince(version: string, major: number, minor: number): boolean {
-  const [ofMajor = 0, ofMinor = 0] = version.split('.').map(Number)
-  return ofMajor > major || (ofMajor === major && ofMinor >= minor)
-}
+const iam = async (): Promise<readonly Contents[]> => [
+  {
+    name: 'cockroach',
+    files: [
+      await script('bin/cockroach', 'cockroach.sh'),
+      await script('bin/iam-database-backup', 'iam-database-backup.sh'),
+      await script('bin/iam-database-restore', 'iam-database-restore.sh'),
+      unit(withDatabases, 'dcos-cockroach'),
+    ],
+  },
+  {
+    name: 'bouncer',
+    files: [
+      await script('bouncer.sh', 'bouncer.sh'),
+      data('iam-schema.sql', iamSchema),
+      unit(withDatabases, 'dcos-bouncer'),
+      unit(withDatabases, 'dcos-adminrouter'),
+    ],
+  },
+]
+
+const etcd = async (): Promise<Contents> => ({
+  name: 'etcd',
+  files: [
+    await script('bin/dcos-etcdctl', 'dcos-etcdctl.sh'),
+    await script('dcos-etcdctl-on-etcd', 'dcos-etcdctl-on-etcd.sh'),
+    await script('bin/etcd.sh', 'etcd.sh'),
+    await script('bin/etcd', 'real-etcd.sh'),
+    await script('bin/etcdctl', 'real-etcd.sh'),
+    unit(withDatabases, 'dcos-etcd'),
+  ],
+})
 
 export const imageCommit = (version: string): string => createHash('sha1').update(`commit ${version}`).digest('hex')
 

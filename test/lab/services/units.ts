@@ -6,14 +6,21 @@ export const agentSettingsFile = '/var/lib/dcos/mesos-slave-common'
 /** Where a node has what Node compiled before. */
 export const compileCacheOfNode = '/var/tmp/lab-compile-cache'
 
+/** Where nodes have the real etcd and etcdctl. */
+export const etcdOfNode = '/opt/lab/etcd'
+
 type Unit = {
   readonly name: string
-  readonly service: string
+  readonly command: string
   readonly description: string
   /** Who runs it; root unless said. */
-  readonly user?: 'dcos_exhibitor' | 'dcos_marathon' | 'dcos_metronome'
+  readonly user?: `dcos_${string}`
+  /** The unit that it is started after, if both are started together. */
+  readonly after?: string
   readonly options: readonly string[]
 }
+
+const simulated = (service: string): string => `/opt/lab/bin/node /opt/lab/repo/test/lab/services/${service}.ts`
 
 /** As on DC/OS, a unit that needs another one fails until that is there, and systemd starts it again. */
 const waits = (name: string): string => `ExecStartPre=/opt/mesosphere/bin/bootstrap ${name}`
@@ -24,18 +31,18 @@ const triesAgain = 'RestartSec=2'
 const units: readonly Unit[] = [
   {
     name: 'dcos-exhibitor',
-    service: 'exhibitor',
+    command: simulated('exhibitor'),
     description: 'Exhibitor',
     user: 'dcos_exhibitor',
     options: [
-      ...[triesAgain, 'LimitNOFILE=16384'],
+      ...[triesAgain, 'LimitNOFILE=16384', waits('dcos-exhibitor')],
       // Its start counts as done once ZooKeeper listens.
       'ExecStartPost=-/usr/bin/timeout 60 /opt/mesosphere/bin/bootstrap zookeeper-listens',
     ],
   },
   {
     name: 'dcos-mesos-master',
-    service: 'mesos-master',
+    command: simulated('mesos-master'),
     description: 'Mesos Master',
     options: [
       ...[triesAgain, 'EnvironmentFile=/opt/mesosphere/etc/mesos-master'],
@@ -44,7 +51,7 @@ const units: readonly Unit[] = [
   },
   {
     name: 'dcos-mesos-slave',
-    service: 'mesos-agent',
+    command: simulated('mesos-agent'),
     description: 'Mesos Agent',
     options: [
       ...[triesAgain, 'KillMode=control-group', 'Delegate=true'],
@@ -54,38 +61,81 @@ const units: readonly Unit[] = [
   },
   {
     name: 'dcos-marathon',
-    service: 'marathon',
+    command: simulated('marathon'),
     description: 'Marathon',
     user: 'dcos_marathon',
     options: [triesAgain, waits('dcos-marathon')],
   },
   {
     name: 'dcos-metronome',
-    service: 'metronome',
+    command: simulated('metronome'),
     description: 'Metronome',
     user: 'dcos_metronome',
     options: [triesAgain, waits('dcos-metronome')],
   },
+  {
+    name: 'dcos-net',
+    command: '/bin/sleep infinity',
+    description: 'DC/OS Net',
+    // Mesos waits for it, so every second counts in the start of a lab.
+    options: ['RestartSec=1', waits('dcos-net')],
+  },
+  {
+    name: 'dcos-etcd',
+    command: '/opt/mesosphere/active/etcd/bin/etcd.sh',
+    description: 'The start of the real etcd',
+    user: 'dcos_etcd',
+    options: [
+      triesAgain,
+      'Type=notify',
+      'TimeoutStartSec=30',
+      'WorkingDirectory=/var/lib/dcos/etcd/',
+      waits('dcos-etcd'),
+    ],
+  },
+  {
+    name: 'dcos-cockroach',
+    command: simulated('cockroach'),
+    description: 'CockroachDB',
+    user: 'dcos_cockroach',
+    after: 'dcos-exhibitor',
+    options: [triesAgain, waits('dcos-cockroach')],
+  },
+  {
+    name: 'dcos-bouncer',
+    command: '/opt/mesosphere/active/bouncer/bouncer.sh',
+    description: 'Identity and Access Manager',
+    user: 'dcos_bouncer',
+    after: 'dcos-cockroach',
+    options: [triesAgain, 'RuntimeDirectory=dcos-bouncer', waits('dcos-bouncer')],
+  },
+  {
+    name: 'dcos-adminrouter',
+    command: '/bin/sleep infinity',
+    description: 'Admin Router',
+    after: 'dcos-bouncer',
+    options: ['RestartSec=4', waits('dcos-adminrouter')],
+  },
 ]
 
-/** pkgpanda makes the state folder of a package and gives it to its user; the other folder is the lab's. */
 const asUser = (user: string): readonly string[] => [
   `User=${user}`,
   'PermissionsStartOnly=true',
-  `ExecStartPre=/usr/bin/install -d -o ${user} -g ${user} /var/lib/dcos/${user.slice('dcos_'.length)} ${compileCacheOfNode}/${user}`,
+  `ExecStartPre=/usr/bin/install -d -o ${user} -g ${user} ${compileCacheOfNode}/${user}`,
 ]
 
-function text({ service, description, user, options }: Unit): string {
+function text({ command, description, user, after, options }: Unit): string {
   return [
     '[Unit]',
     `Description=${description}: simulated by the dcosctl lab`,
     'StartLimitIntervalSec=0',
+    ...(after === undefined ? [] : [`After=${after}.service`]),
     '[Service]',
     'Restart=always',
     ...options,
     ...(user === undefined ? [] : asUser(user)),
     `Environment=NODE_COMPILE_CACHE=${compileCacheOfNode}${user === undefined ? '' : `/${user}`}`,
-    `ExecStart=/opt/lab/bin/node /opt/lab/repo/test/lab/services/${service}.ts`,
+    `ExecStart=${command}`,
     '',
   ].join('\n')
 }

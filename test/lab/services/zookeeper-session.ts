@@ -12,6 +12,7 @@ const ops = {
   setData: 5,
   ping: 11,
   getChildren: 8,
+  sync: 9,
   closeSession: -11,
 } as const
 const errors: Readonly<Record<number, string>> = {
@@ -23,7 +24,8 @@ const errors: Readonly<Record<number, string>> = {
 }
 const pingXid = -2
 const watchXid = -1
-const worldAnyone = [int(1), int(31), text('world'), text('anyone')]
+const permissions = { open: 31, 'read-only': 1 } as const
+type Access = keyof typeof permissions
 
 class ZookeeperError extends Error {
   readonly code: string
@@ -81,22 +83,31 @@ export class ZookeeperSession extends EventEmitter<Events> {
   }
 
   /** Creates a znode and answers its real path; throws ZookeeperError NODE_EXISTS or NO_NODE. */
-  async create(path: string, data: string, kind: 'persistent' | 'ephemeral' | 'ephemeral-sequential'): Promise<string> {
+  async create(
+    path: string,
+    data: string,
+    kind: 'persistent' | 'ephemeral' | 'ephemeral-sequential',
+    access: Access = 'open',
+  ): Promise<string> {
     const flags = { persistent: 0, ephemeral: 1, 'ephemeral-sequential': 3 }[kind]
-    const reply = await this.#ask(ops.create, [text(path), text(data), ...worldAnyone, int(flags)])
+    const acl = [int(1), int(permissions[access]), text('world'), text('anyone')]
+    const reply = await this.#ask(ops.create, [text(path), text(data), ...acl, int(flags)])
     return reply.text()
   }
 
   /** Creates a persistent znode and its parents where they are missing. */
-  async ensure(path: string, data = ''): Promise<void> {
+  async ensure(path: string, data = '', access: Access = 'open'): Promise<void> {
     const parts = path.split('/').slice(1)
     for (const [index] of parts.entries()) {
       const last = index === parts.length - 1
-      await this.create(`/${parts.slice(0, index + 1).join('/')}`, last ? data : '', 'persistent').catch(
-        (error: unknown) => {
-          if (!(error instanceof ZookeeperError && error.code === 'NODE_EXISTS')) throw error
-        },
-      )
+      await this.create(
+        `/${parts.slice(0, index + 1).join('/')}`,
+        last ? data : '',
+        'persistent',
+        last ? access : 'open',
+      ).catch((error: unknown) => {
+        if (!(error instanceof ZookeeperError && error.code === 'NODE_EXISTS')) throw error
+      })
     }
   }
 
@@ -117,6 +128,11 @@ export class ZookeeperSession extends EventEmitter<Events> {
   async children(path: string): Promise<readonly string[]> {
     const reply = await this.#ask(ops.getChildren, [text(path), bool(true)])
     return Array.from({ length: reply.int() }, () => reply.text())
+  }
+
+  /** The next read sees all that the leader had by now. */
+  async sync(path: string): Promise<void> {
+    await this.#ask(ops.sync, [text(path)])
   }
 
   async write(path: string, data: string): Promise<void> {

@@ -3,27 +3,70 @@
 # `ping leader.mesos`, `ping ready.spartan`, `bootstrap UNIT` and a socket of telegraf (dcos/dcos packages/*/extra/*.service).
 address=$(/opt/mesosphere/bin/detect_ip)
 fail() { echo "$*" >&2; exit 1; }
+masters() { sed -n '/"masters"/,/]/s/.*"address": "\(.*\)".*/\1/p' /etc/lab/node.json; }
+in_zookeeper() { /opt/lab/bin/node /opt/lab/repo/test/lab/services/prestart.ts "$@"; }
 
 zookeeper_serves() {
     local said
-    said=$(exec 3<>"/dev/tcp/$address/2181" && printf srvr >&3 && timeout 2 cat <&3) 2>/dev/null
+    said=$(timeout 2 bash -c 'exec 3<>"/dev/tcp/$0/2181" && printf srvr >&3 && cat <&3' "$1") 2>/dev/null
     [[ "$said" == *'Mode: '* ]]
 }
 
+need_zookeeper() {
+    zookeeper_serves "$address" || fail "ZooKeeper on $address neither leads nor follows"
+    for _ in {1..30}; do
+        [ -e /var/lib/lab/first-boot/pending ] || return 0
+        sleep 0.1
+    done
+    fail 'the first boot of the lab has not filled ZooKeeper yet'
+}
+
+# It waits a moment for a dcos-net that is about to run, so that no start takes one more round.
+need_dcos_net() {
+    for _ in {1..10}; do
+        case $(systemctl is-active dcos-net) in active) return 0 ;; activating) sleep 0.3 ;; *) break ;; esac
+    done
+    fail 'ping: ready.spartan: Name or service not known'
+}
+
 # Mesos-DNS knows leader.mesos while a master leads. Masters that know a leader say so, whoever they are.
-mesos_leads() {
+need_mesos_leader() {
     local master status
-    for master in $(sed -n '/"masters"/,/]/s/.*"address": "\(.*\)".*/\1/p' /etc/lab/node.json); do
+    for master in $(masters); do
         status=$(curl -so /dev/null -m 2 -w '%{http_code}' "http://$master:5050/redirect")
         case $status in 000 | 503) ;; *) return 0 ;; esac
     done
-    return 1
+    fail 'ping: leader.mesos: Name or service not known'
+}
+
+take_cluster_id() {
+    if [ -e /etc/mesosphere/roles/master ]; then
+        need_zookeeper
+        in_zookeeper cluster-id "$address"
+        return
+    fi
+    for master in $(masters); do
+        if zookeeper_serves "$master"; then in_zookeeper cluster-id "$master"; return; fi
+    done
+    fail 'no ZooKeeper serves'
 }
 
 case "$1" in
+    # As set_exhibitor_file_permissions.py does.
+    dcos-exhibitor)
+        for store in /var/lib/dcos/exhibitor-tls-artifacts/*.jks; do
+            if [ -e "$store" ]; then chown root:dcos_exhibitor "$store" && chmod 640 "$store"; fi
+        done ;;
     zookeeper-listens) until : <"/dev/tcp/$address/2181"; do sleep 1; done 2>/dev/null ;;
-    dcos-mesos-master) zookeeper_serves || fail "ZooKeeper on $address neither leads nor follows" ;;
-    dcos-marathon | dcos-metronome) { mesos_leads && zookeeper_serves; } || fail 'ping: leader.mesos: Name or service not known' ;;
-    dcos-mesos-slave) mesos_leads || fail 'ping: ready.spartan: Name or service not known' ;;
+    dcos-net) take_cluster_id ;;
+    dcos-mesos-master) need_zookeeper; need_dcos_net ;;
+    dcos-marathon | dcos-metronome) need_mesos_leader; need_zookeeper; need_dcos_net ;;
+    dcos-mesos-slave) need_mesos_leader; need_dcos_net ;;
+    dcos-etcd | dcos-cockroach) need_zookeeper; in_zookeeper "$1" "$address" ;;
+    dcos-bouncer) need_zookeeper ;;
+    dcos-adminrouter)
+        take_cluster_id || exit
+        [ -e /run/dcos-bouncer/serving ] || fail 'the IAM on this master does not answer'
+        need_mesos_leader; need_dcos_net ;;
     *) fail "the simulated bootstrap does not know $1" ;;
 esac

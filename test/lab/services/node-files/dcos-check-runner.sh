@@ -40,7 +40,10 @@ run_check() {
         ip_detect_script) [ -n "$ip" ] && says 0 "$ip is a valid IPV4 address" || says 2 "ip-detect says nothing" ;;
         mesos_master_replog_synchronized) metric_is_one "http://$ip:5050" registrar/log/recovered ;;
         mesos_agent_registered_with_masters) metric_is_one "http://$ip:5051" slave/registered ;;
-        clock_sync | cockroachdb_replication | docker | journald_dir_permissions) ;;
+        cockroachdb_replication)
+            [ ! -e /etc/lab/databases ] || curl -fsS -m 5 127.0.0.1:8090/_status/vars 2>&1 | grep -q '^ranges_underreplicated.* 0$' ||
+                says 2 'CockroachDB does not answer, or lacks copies' ;;
+        clock_sync | docker | journald_dir_permissions) ;;
     esac
     if [ -e /var/lib/lab/faults/checks-fail ] && [ "$1" = "$first_check" ]; then says 2 "made to fail by the lab"; fi
 }

@@ -2,6 +2,7 @@
 # Simulated: `backup FILE`, of a snapshot with nothing in it, but with the digest that etcd appends (dcos/dcos packages/etcd/extra).
 # And `diagnostic`, for which every master is a healthy member.
 set -eu
+[ ! -e /etc/lab/databases ] || exec /opt/mesosphere/active/etcd/dcos-etcdctl-on-etcd "$@"
 if [ "${1:-}" = diagnostic ]; then
     echo "http://$(cat /etc/lab/address):2379 is healthy: simulated by the dcosctl lab"
     echo "members: $(jq -c '{members: [.masters[] | {name: ("etcd-" + .address)}]}' /etc/lab/node.json)"

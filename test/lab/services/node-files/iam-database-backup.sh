@@ -1,10 +1,16 @@
 #!/bin/bash
-# Simulated: the real one asks CockroachDB. The dump on stdout, its log on stderr (dcos/dcos packages/cockroach/extra).
+# Simulated: the real one asks CockroachDB. The dump on stdout or in the named file, its log on stderr (dcos/dcos packages/cockroach/extra).
+[ $# -eq 0 ] || exec >"$1" || exit 1
 echo "[INFO] asking CockroachDB on $(/opt/mesosphere/bin/detect_ip)" >&2
 echo '[INFO] dumping (simulated by the dcosctl lab)' >&2
 [ -e /var/lib/lab/faults/iam-dump-fails ] && { echo '[ERROR] CockroachDB gave no dump' >&2; exit 1; }
 [ -e /var/lib/lab/faults/iam-dump-empty ] && exit 0
 (while [ -e /var/lib/lab/faults/iam-dump-hangs ]; do sleep 1; done)
+if [ -e /etc/lab/databases ]; then
+    /opt/mesosphere/active/cockroach/bin/cockroach dump --insecure "--host=$(/opt/mesosphere/bin/detect_ip)" iam && exit
+    echo '[ERROR] CockroachDB gave no dump' >&2
+    exit 1
+fi
 cat <<'SQL'
 -- simulated by the dcosctl lab
 CREATE TABLE users (

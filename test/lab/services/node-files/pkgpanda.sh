@@ -31,9 +31,22 @@ fetch() {
     done
 }
 
+# The units of the databases are wanted by a role of the lab's own.
+roles() {
+    ls /etc/mesosphere/roles
+    if [ -e /etc/lab/databases ] && [ -e /etc/mesosphere/roles/master ]; then echo databases; fi
+}
+
+# The user of a unit, and its folder for state. The group stays root's.
+make_state_folder() { # user
+    id "$1" &>/dev/null || useradd --system --user-group --home-dir $root --shell /sbin/nologin --comment 'DCOS System User' "$1"
+    mkdir -p "/var/lib/dcos/${1#dcos_}"
+    chown -R "$1" "/var/lib/dcos/${1#dcos_}"
+}
+
 # Builds the new set beside the old one: x.new for every x that is swapped, and copies of the units as x.unit.new.
 build_new() {
-    local name folder id file role unit
+    local name folder id file role unit user
     for name in $names; do rm -rf "$name.new" "$name.old"; done
     rm -f "$systemd"/*.unit.new
     for folder in $folders $root/active; do mkdir -p "$folder.new"; done
@@ -42,13 +55,15 @@ build_new() {
         [ -d "$package" ] || fail "package $id is not here, fetch it first"
         ln -s "$package" "$root/active.new/${id%%--*}"
         for folder in $folders; do
-            for role in "" $(printf '_%s ' $(ls /etc/mesosphere/roles)); do
+            for role in "" $(printf '_%s ' $(roles)); do
                 for file in "$package/${folder##*/}$role"/*; do
                     if [ -e "$file" ]; then ln -s "$file" "$folder.new/${file##*/}"; fi
                 done
             done
         done
     done
+    mkdir -p /var/lib/dcos
+    for user in $(sed -n 's/^User=//p' "$wants.new"/*); do make_state_folder "$user"; done
     for unit in "$wants.new"/*; do
         cp "$(readlink -f "$unit")" "$systemd/${unit##*/}.unit.new"
         ln -sfn "$systemd/${unit##*/}" "$unit"
@@ -125,7 +140,7 @@ activate() {
 }
 
 first_setup() {
-    local flags=/etc/mesosphere/setup-flags url ids store
+    local flags=/etc/mesosphere/setup-flags url ids
     url=$(cat $flags/repository-url)
     ids=$(curl -fsS --retry 3 "$url/package_lists/$(cat $flags/cluster-package-list).package_list.json" | jq -r '.[]')
     fetch --repository-url="$url" $ids
@@ -134,12 +149,6 @@ first_setup() {
     build_new $ids
     rm -r $root/bin $root/active
     swap move_new
-    # DC/OS does these two when its units start (set_exhibitor_file_permissions.py, bootstrap).
-    for store in /var/lib/dcos/exhibitor-tls-artifacts/*.jks; do
-        if [ -e "$store" ]; then chown root:dcos_exhibitor "$store" && chmod 640 "$store"; fi
-    done
-    mkdir -p /var/lib/dcos
-    jq -j .clusterId /etc/lab/node.json >/var/lib/dcos/cluster-id
     ln -sf $systemd/dcos.target $systemd/multi-user.target.wants/
     systemctl daemon-reload
     systemctl start dcos.target

@@ -1,0 +1,50 @@
+// Reads and writes the etcd and the IAM database of a lab that was started with `databases`.
+import { randomInt } from 'node:crypto'
+import { until } from './deadline.ts'
+import type { Lab } from './lab.ts'
+import { buildAddUserSql } from './services/first-databases.ts'
+
+async function run(lab: Lab, master: string, script: string, input = ''): Promise<string> {
+  const { exit, stdout, stderr } = await lab.node(master).exec(script, { input })
+  if (exit !== 0) throw new Error(`On ${master} this failed with exit ${exit}: ${script}\n${stderr}`)
+  return stdout
+}
+
+const etcdctl = '/opt/mesosphere/bin/etcdctl'
+const cockroach = (verb: string) =>
+  `timeout 20 /opt/mesosphere/bin/cockroach ${verb} --insecure --host=$(cat /etc/lab/address)`
+const quote = (word: string) => `'${word.replaceAll("'", "'\\''")}'`
+
+export async function putEtcdKey(lab: Lab, key: string, value: string, master = 'm1'): Promise<void> {
+  await run(lab, master, `${etcdctl} put -- ${quote(key)} ${quote(value)}`)
+}
+
+/** Undefined where there is no such key. Throws where etcd does not answer. */
+export async function getEtcdKey(lab: Lab, key: string, master = 'm1'): Promise<string | undefined> {
+  const said = await run(lab, master, `${etcdctl} get -- ${quote(key)}`)
+  return said === '' ? undefined : said.slice(key.length + 1, -1)
+}
+
+export async function addIamUser(lab: Lab, uid: string, master = 'm1'): Promise<void> {
+  await run(lab, master, `${cockroach('sql')} --database=iam`, buildAddUserSql(randomInt(2, 2 ** 40), uid))
+}
+
+/** Sorted. A lab starts with `bootstrapuser`, a new cluster with nobody. */
+export async function listIamUsers(lab: Lab, master = 'm1'): Promise<readonly string[]> {
+  const dump = await run(lab, master, `${cockroach('dump')} iam`)
+  return [...dump.matchAll(/^\t\(\d+, '([^']*)'/gm)].map(([, uid = '']) => uid).toSorted()
+}
+
+/** Waits until etcd, the IAM database and the units that need them serve on every master. */
+export async function untilDatabasesServe(lab: Lab, seconds = 120): Promise<void> {
+  const script = `systemctl is-active dcos-adminrouter && { [ ! -e ${etcdctl} ] || ${etcdctl} endpoint health; } &&
+    ${cockroach('sql')} -e 'SHOW TABLES FROM iam'`
+  for (const { name, role } of lab.description.nodes)
+    if (role === 'master')
+      await until(
+        `the databases serve on ${name}`,
+        seconds,
+        async () => (await lab.node(name).exec(script)).exit === 0,
+        1000,
+      )
+}
