@@ -44,6 +44,8 @@ async function archive({ id, files }: Package, scratch: string): Promise<Buffer>
     await mkdir(dirname(join(folder, path)), { recursive: true, mode: 0o755 })
     await writeFile(join(folder, path), content, { mode })
   }
-  await promisify(execFile)('tar', ['-cJf', `${folder}.tar.xz`, '--owner=0', '--group=0', '-C', folder, '.'])
+  // At its default level, each xz sets up 94 MB, and every lab starts dozens of them.
+  const options = ['--use-compress-program=xz -0', '--owner=0', '--group=0']
+  await promisify(execFile)('tar', ['-cf', `${folder}.tar.xz`, ...options, '-C', folder, '.'])
   return readFile(`${folder}.tar.xz`)
 }
