@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Ended } from '../lab/command.ts'
 import type { Lab } from '../lab/lab.ts'
+import { repository } from '../lab/paths.ts'
 import { newestVersion, upgradeScriptPath } from '../lab/services/upgrade-script-path.ts'
 
 export interface ControlHost {
@@ -40,6 +41,7 @@ program=$1
 shift
 mount --make-rprivate /
 mount --bind "$program" ${folder}/opt/dcosctl
+[ -e "$program/node_modules/node/bin" ] || mount --bind ${repository}/node_modules/node ${folder}/opt/dcosctl/node_modules/node
 mount --bind ${lab.paths.root} ${folder}/opt/lab
 mount --rbind ${folder}/opt /opt
 mount -t tmpfs tmpfs /home

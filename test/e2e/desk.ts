@@ -2,6 +2,7 @@
 import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { inject } from 'vitest'
 import { command, must } from '../lab/command.ts'
 import { until } from '../lab/deadline.ts'
 import type { Lab } from '../lab/lab.ts'
@@ -46,10 +47,10 @@ export function deskOf(lab: Lab, name = 'desk', srv?: string): Desk {
     PATH: `/opt/dcosctl/bin:${process.env.PATH}`,
     HOME: '/home/ops',
     LANG: 'C.UTF-8',
-    NODE_COMPILE_CACHE: join(tmpdir(), 'dcosctl-compile-cache'),
   }
   const places = [
-    `mount --bind ${repository} ${root}/opt/dcosctl`,
+    `mount --bind ${inject('dcosctlFolder')} ${root}/opt/dcosctl`,
+    `mount --bind ${repository}/node_modules/node ${root}/opt/dcosctl/node_modules/node`,
     `mount --rbind ${dirname(backups)} /srv`,
     ...['home', 'opt'].map(folder => `mount --rbind ${root}/${folder} /${folder}`),
   ]

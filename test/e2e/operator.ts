@@ -118,7 +118,6 @@ export function operatorOf(lab: Lab, { name = 'desk', file = {}, env: own = {} }
   const usual = {
     PATH: `${dirname(process.execPath)}:${process.env.PATH}`,
     HOME: join(folder, 'home'),
-    NODE_COMPILE_CACHE: join(tmpdir(), 'dcosctl-compile-cache'),
     DCOSCTL_CONFIG: configPath,
     XDG_STATE_HOME: stateHome,
     ...(s3 && { AWS_ACCESS_KEY_ID: s3.accessKey, AWS_SECRET_ACCESS_KEY: s3.secretKey }),

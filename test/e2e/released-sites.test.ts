@@ -2,7 +2,7 @@
 // Today's dcosctl finishes what a release began on a bootstrap host, on an agent and on an ensemble.
 import { appendFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { describe, expect, onTestFinished, test } from 'vitest'
+import { describe, expect, inject, onTestFinished, test } from 'vitest'
 import { stringify } from 'yaml'
 import { clusterFile, controlHost } from '../compat/control-host.ts'
 import { createRecorder, loginFlags } from '../compat/record/recorder.ts'
@@ -12,7 +12,6 @@ import { startEnsemble } from '../lab/ensemble/ensemble.ts'
 import { type LabOptions, labUnavailable, labUp } from '../lab/lab.ts'
 import { servedTree, writeTo } from '../lab/load/load.ts'
 import { create } from '../lab/load/writer.ts'
-import { repository } from '../lab/paths.ts'
 import { imageCommit } from '../lab/services/packages.ts'
 import { newestVersion } from '../lab/services/upgrade-script-path.ts'
 import { unless } from '../utils/needs.ts'
@@ -58,7 +57,7 @@ describe.each(releases)('what %s began', { timeout: 1_200_000, ...unless(unavail
 
     await protect()
     await killAt(/> Generate the bundle/, prepare, 'killed')
-    host.install(repository)
+    host.install(inject('dcosctlFolder'))
     await type(['run', 'resume'])
 
     host.install(releasedDcosctl(release))
@@ -66,7 +65,7 @@ describe.each(releases)('what %s began', { timeout: 1_200_000, ...unless(unavail
     const { scriptUrl } = JSON.parse(await type([...prepare, '--json']))
     const accept = ['--accept', 'single-master-outage', '--reason', 'a lab']
     await type(['upgrade', '--script-url', scriptUrl, ...accept, '--plan', '--out', 'plan.json'])
-    host.install(repository)
+    host.install(inject('dcosctlFolder'))
     await type(['upgrade', 'plan.json', ...confirm])
 
     expect(await versionOn(lab, 'a1')).toBe(newestVersion)
@@ -81,7 +80,7 @@ describe.each(releases)('what %s began', { timeout: 1_200_000, ...unless(unavail
     await onNode(lab, 'a1', 'mv /usr/bin/xz /root')
     await type(['node', 'reinstall', 'a1', ...confirm], 21)
     await onNode(lab, 'a1', 'mv /root/xz /usr/bin')
-    host.install(repository)
+    host.install(inject('dcosctlFolder'))
 
     await type(['run', 'resume'])
 
@@ -97,7 +96,7 @@ describe.each(releases)('what %s began', { timeout: 1_200_000, ...unless(unavail
     await type(['backup'])
     await writeTo(ensemble, create('/load/later'))
     await type(['restore', 'latest', '--only', 'zookeeper', '--plan', '--out', 'plan.json'])
-    host.install(repository)
+    host.install(inject('dcosctlFolder'))
 
     await type(['restore', 'plan.json', ...confirm])
 
