@@ -6,7 +6,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
+import { untilComplete } from '../lab/workstation.ts'
 import { notInstalled, unless } from '../utils/needs.ts'
+import { agentsOf, mastersOf, swapTakes } from './lab-cluster.ts'
 import { keepTranscript, nightOf, sceneOf, untilHealthy } from './scene.ts'
 import { upgradeIncidents } from './upgrade-incidents.ts'
 
@@ -15,10 +17,11 @@ const why = notInstalled(['tmux']) ?? labUnavailable({ s3: false })
 describe('nights around an upgrade', unless(why), () => {
   let folder = ''
   let lab: Lab
+  let isUsed = false
 
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'dcosctl-on-call-'))
-    lab = await labUp({ dir: join(folder, 'lab'), masters: 3, agents: 2, s3: false })
+    lab = await labUp({ dir: join(folder, 'lab'), masters: 3, agents: 1, s3: false })
   })
   afterAll(async () => {
     await lab?.down()
@@ -26,7 +29,10 @@ describe('nights around an upgrade', unless(why), () => {
   })
 
   test.each(upgradeIncidents)('$name', async incident => {
-    await lab.reset()
+    if (isUsed) await lab.reset()
+    isUsed = true
+    swapTakes(lab, 1, [...mastersOf(lab), ...agentsOf(lab)])
+    await untilComplete(lab)
     const scene = sceneOf(lab)
     onTestFinished(() => scene.close())
     await untilHealthy(scene.desk)

@@ -1,9 +1,10 @@
 // @module-tag extended
 // A released dcosctl begins, and is killed; today's is installed over it and finishes. Its saved plans run, and its commands are asked again.
+// Each test has a new control host. They share the cluster until it is upgraded.
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, inject, test } from 'vitest'
 import { stringify } from 'yaml'
 import { type ControlHost, clusterFile, controlHost } from '../compat/control-host.ts'
 import { isException } from '../compat/exceptions.ts'
@@ -12,8 +13,9 @@ import { printed, type Recorded, recordedOf, releases } from '../compat/releases
 import { lost, otherValues } from '../compat/shapes.ts'
 import { until } from '../lab/deadline.ts'
 import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
-import { repository } from '../lab/paths.ts'
+import { untilComplete } from '../lab/workstation.ts'
 import { unless } from '../utils/needs.ts'
+import { swapTakes, versionOn } from './lab-cluster.ts'
 
 const everyNight = '0 2 * * *'
 
@@ -44,12 +46,14 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
     rmSync(dir, { recursive: true, force: true })
   })
   beforeEach(async () => {
-    await lab.reset()
+    if ((await versionOn(lab, 'm1')) !== lab.description.version) await lab.reset()
+    swapTakes(lab, 1, ['m1', 'm2', 'm3', 'a1'])
     // Earlier releases refuse nodes with the role files of the cloud templates.
     for (const { name } of lab.description.nodes) await lab.node(name).exec('rm -f /etc/mesosphere/roles/a*')
     host = controlHost(lab, releasedDcosctl(release))
     const file = { ...clusterFile(lab), store: { directory: '/home/ops' }, encryption: 'none' }
     writeFileSync(join(host.home, 'dcosctl.yaml'), stringify(file), { mode: 0o600 })
+    await untilComplete(lab)
     await healthy()
     return () => host.close()
   })
@@ -81,65 +85,6 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
     expect(output).toMatch(mark)
   }
 
-  test('an upgrade is finished', async () => {
-    // As when it was recorded: `status` compares the upgrade's backup with an earlier one.
-    await host.dcosctl(['backup'])
-    await schedule()
-    await killedAt(/masters .*\+ .*\n/, ['upgrade', '--confirm', 'lab'])
-    host.install(repository)
-
-    await signOldBackups()
-    const besideRun = recordedOf(release, 'json-paused').filter(({ name }) => /^(status|run-list|error-)/.test(name))
-    await expectAsRecorded(besideRun)
-    // As in 0.1.0, for scripts that wait until all nodes run one version.
-    expect(await host.dcosctl(['check', 'one-version'])).toMatchObject({ exit: 3 })
-    expect(await host.dcosctl(['run', 'resume'])).toMatchObject({ exit: 0 })
-    expect((await host.dcosctl(['check', 'one-version'])).stdout).toContain('2.2.1')
-  }, 900_000)
-
-  test.each([
-    ['while ZooKeeper stops', /swap .*> Stop/],
-    ['while the data is switched', /swap .*> (Swap|Switch|Put)/],
-  ])(
-    'a restore of ZooKeeper is finished, killed %s',
-    async (_, mark) => {
-      await host.dcosctl(['backup'])
-      await killedAt(mark, ['restore', backup(), '--only', 'zookeeper', '--confirm', 'lab'])
-      host.install(repository)
-
-      expect(await host.dcosctl(['run', 'resume'])).toMatchObject({ exit: 0 })
-      await healthy()
-    },
-    900_000,
-  )
-
-  test('a backup is cleared away, and the next one is taken', async () => {
-    await killedAt(/backup .*> /, ['backup', '--progress', 'plain'])
-    host.install(repository)
-
-    expect(await host.dcosctl(['backup'])).toMatchObject({ exit: 0 })
-  }, 300_000)
-
-  test('saved plans are run', async () => {
-    await host.dcosctl(['backup'])
-    const taken = backup()
-    await lab.node('m1').exec('curl -fsS -X DELETE http://10.77.0.11:8080/v2/apps/shop/queue')
-    await healthy()
-    const plans = ['marathon', 'metronome', 'path:/marathon', 'replicated-log', 'zookeeper']
-    for (const [at, only] of plans.entries())
-      await host.dcosctl(['restore', taken, '--only', only, '--plan', '--out', `restore-${at}.json`])
-    await host.dcosctl(['upgrade', '--plan', '--out', 'upgrade.json'])
-    host.install(repository)
-    await signOldBackups()
-
-    for (const at of plans.keys()) {
-      const ended = await host.dcosctl(['restore', `restore-${at}.json`, '--confirm', 'lab'])
-      expect({ only: plans[at], ...ended }).toMatchObject({ exit: 0 })
-      await healthy()
-    }
-    expect(await host.dcosctl(['upgrade', 'upgrade.json', '--confirm', 'lab'])).toMatchObject({ exit: 0 })
-  }, 1_200_000)
-
   async function expectAsRecorded(recorded: readonly Recorded[]): Promise<void> {
     const taken = backup()
     const gone: Record<string, readonly string[]> = {}
@@ -156,7 +101,7 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
   test('its commands print what they did', async () => {
     // As when they were recorded.
     await schedule()
-    host.install(repository)
+    host.install(inject('dcosctlFolder'))
     for (const way of ['stopped', 'api', 'files']) await host.dcosctl(['backup', '--way', way])
     await host.dcosctl(['backup', 'verify', '--open'])
     await healthy()
@@ -164,5 +109,64 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
     const ofThatDay = /^(inspect|backup-diff|run-(show|log))/
 
     await expectAsRecorded(recordedOf(release, 'json').filter(({ name }) => !ofThatDay.test(name)))
+  }, 900_000)
+
+  test('a backup is cleared away, and the next one is taken', async () => {
+    await killedAt(/backup .*> /, ['backup', '--progress', 'plain'])
+    host.install(inject('dcosctlFolder'))
+
+    expect(await host.dcosctl(['backup'])).toMatchObject({ exit: 0 })
+  }, 300_000)
+
+  test.each([
+    ['while ZooKeeper stops', /swap .*> Stop/],
+    ['while the data is switched', /swap .*> (Swap|Switch|Put)/],
+  ])(
+    'a restore of ZooKeeper is finished, killed %s',
+    async (_, mark) => {
+      await host.dcosctl(['backup'])
+      await killedAt(mark, ['restore', backup(), '--only', 'zookeeper', '--confirm', 'lab'])
+      host.install(inject('dcosctlFolder'))
+
+      expect(await host.dcosctl(['run', 'resume'])).toMatchObject({ exit: 0 })
+      await healthy()
+    },
+    900_000,
+  )
+
+  test('saved plans are run', async () => {
+    await host.dcosctl(['backup'])
+    const taken = backup()
+    await lab.node('m1').exec('curl -fsS -X DELETE http://10.77.0.11:8080/v2/apps/shop/queue')
+    await healthy()
+    const plans = ['marathon', 'metronome', 'path:/marathon', 'replicated-log', 'zookeeper']
+    for (const [at, only] of plans.entries())
+      await host.dcosctl(['restore', taken, '--only', only, '--plan', '--out', `restore-${at}.json`])
+    await host.dcosctl(['upgrade', '--plan', '--out', 'upgrade.json'])
+    host.install(inject('dcosctlFolder'))
+    await signOldBackups()
+
+    for (const at of plans.keys()) {
+      const ended = await host.dcosctl(['restore', `restore-${at}.json`, '--confirm', 'lab'])
+      expect({ only: plans[at], ...ended }).toMatchObject({ exit: 0 })
+      await healthy()
+    }
+    expect(await host.dcosctl(['upgrade', 'upgrade.json', '--confirm', 'lab'])).toMatchObject({ exit: 0 })
+  }, 1_200_000)
+
+  test('an upgrade is finished', async () => {
+    // As when it was recorded: `status` compares the upgrade's backup with an earlier one.
+    await host.dcosctl(['backup'])
+    await schedule()
+    await killedAt(/masters .*\+ .*\n/, ['upgrade', '--confirm', 'lab'])
+    host.install(inject('dcosctlFolder'))
+
+    await signOldBackups()
+    const besideRun = recordedOf(release, 'json-paused').filter(({ name }) => /^(status|run-list|error-)/.test(name))
+    await expectAsRecorded(besideRun)
+    // As in 0.1.0, for scripts that wait until all nodes run one version.
+    expect(await host.dcosctl(['check', 'one-version'])).toMatchObject({ exit: 3 })
+    expect(await host.dcosctl(['run', 'resume'])).toMatchObject({ exit: 0 })
+    expect((await host.dcosctl(['check', 'one-version'])).stdout).toContain('2.2.1')
   }, 900_000)
 })

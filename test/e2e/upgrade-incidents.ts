@@ -69,7 +69,7 @@ export const upgradeIncidents: readonly Incident[] = [
   {
     name: 'an agent reboots in the middle of its upgrade',
     async happens({ lab, desk }) {
-      swapTakes(lab, 15, ['a1', 'a2'])
+      swapTakes(lab, 15, agentsOf(lab))
       const typed = desk.type(upgrade, 900)
       const agent = await until(
         'an agent is upgraded',
