@@ -164,9 +164,9 @@ describe.for(['3.4.14', '3.8.6'] as const)('%s', unless(labUnavailable({ s3: fal
     const load = await startLoad(ensemble)
     const seen: string[] = []
     for (let round = 0; round < 110; round++) {
-      const { stdout } = await operator.dcosctl(['check', ...(round < 100 ? [] : ['zookeeper-same-trees']), '--json'])
-      const { saw } = JSON.parse(stdout).checks.find(({ id }: { id: string }) => id.startsWith('zookeeper-same-'))
-      seen.push(saw)
+      const check = round < 100 ? 'zookeeper-same-data' : 'zookeeper-same-trees'
+      const { stdout } = await operator.dcosctl(['check', check, '--json'])
+      seen.push(JSON.parse(stdout).checks.find(({ id }: { id: string }) => id === check).saw)
     }
     await load.stop()
 
