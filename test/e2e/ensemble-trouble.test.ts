@@ -18,9 +18,9 @@ import type { Operator } from './operator.ts'
 import { all, drive } from './run-story.ts'
 
 const event = (name: string, part: string) => new RegExp(`"event":"${name}".*"part":"${part}"`)
-const momentsOf = (steps: readonly string[]) => [
-  { name: 'the start of the run', mark: /"event":"run-started"/ },
-  ...steps.map(part => ({ name: part, mark: event('step-started', part) })),
+const swapSteps = ['swap/stop', 'swap/data', 'swap/start']
+const momentsOfSwap = [
+  ...swapSteps.map(part => ({ name: part, mark: event('step-started', part) })),
   { name: 'the end of the renames', mark: /switched on/ },
   { name: 'the checks afterwards', mark: event('step-finished', 'swap/start') },
 ]
@@ -49,7 +49,7 @@ describe.for([
 
   const hasNoUnit = layout.start === 'nohup'
   const unitSteps = hasNoUnit ? ['lay/unit-zk1', 'lay/unit-zk2', 'lay/unit-zk3'] : []
-  const steps = ['lay/image', ...unitSteps, 'swap/stop', 'swap/data', 'swap/start']
+  const stagingSteps = ['lay/image', ...unitSteps]
 
   // A restore gives such servers a unit. Each test shall meet them without one.
   beforeEach(async () => {
@@ -68,8 +68,8 @@ describe.for([
     return servedTree(ensemble)
   }
 
-  async function killRestoreAt(mark: RegExp): Promise<void> {
-    const typed = drive(operator, restoreAll('latest'))
+  async function killRestoreAt(mark: RegExp, args = restoreAll('latest')): Promise<void> {
+    const typed = drive(operator, args)
     await until(`the restore prints ${mark}`, 120, () => mark.test(typed.output) || /^Error/m.test(typed.output), 1)
     typed.kill('SIGKILL')
     expect((await typed.ended).exit, typed.output).toBe(137)
@@ -86,15 +86,28 @@ describe.for([
     await expectServed(ensemble, before)
   })
 
-  test.for(momentsOf(steps))('killed at $name, and resumed: all serve the backup', async ({ mark }) => {
-    await change()
-    await killRestoreAt(mark)
-
+  async function expectResumeRestores(): Promise<void> {
     await succeeds(operator, 'run', 'resume')
 
     await expectServed(ensemble, backedUp)
     // No step was left out here.
-    expect(new Set(all(await operator.journalOf(), 'step-started').map(({ part }) => part))).toEqual(new Set(steps))
+    const started = all(await operator.journalOf(), 'step-started').map(({ part }) => part)
+    expect(new Set(started)).toEqual(new Set([...stagingSteps, ...swapSteps]))
+  }
+
+  test('killed at its start and at each step before the swap, and resumed each time: all serve the backup', async () => {
+    await change()
+    await killRestoreAt(/"event":"run-started"/)
+    for (const part of stagingSteps) await killRestoreAt(event('step-started', part), ['run', 'resume'])
+
+    await expectResumeRestores()
+  })
+
+  test.for(momentsOfSwap)('killed at $name, and resumed: all serve the backup', async ({ mark }) => {
+    await change()
+    await killRestoreAt(mark)
+
+    await expectResumeRestores()
   })
 
   test('it is restored while all servers are stopped, and one has lost its data', async () => {
