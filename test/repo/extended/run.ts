@@ -3,11 +3,13 @@
 import { execFileSync, spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
-import { closeSync, globSync, lstatSync, openSync, readFileSync } from 'node:fs'
+import { closeSync, globSync, lstatSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
+import { buildIntoNewFolder } from '../../e2e/build-dcosctl.ts'
 import { repository } from '../../lab/paths.ts'
 import { labUnavailable } from '../../lab/requirements.ts'
+import { sortLongestFirst } from './longest-first.ts'
 import { findPendingFiles, formatResult, type OutputPaths, runSuite, summarizeSuite } from './suite.ts'
 
 const read = (file: string) => readFileSync(join(repository, file), 'utf8')
@@ -24,7 +26,12 @@ function identifyCode(): string {
   return changes === '' ? commit : `${commit}-${createHash('sha256').update(changes).digest('hex').slice(0, 8)}`
 }
 
+let built: string | undefined
+process.once('exit', () => built && rmSync(built, { recursive: true, force: true }))
+
 async function runFile(file: string, { report, log }: OutputPaths): Promise<boolean> {
+  built ??= buildIntoNewFolder()
+  const env = { ...process.env, BUILT_DCOSCTL: built }
   const vitest = join(repository, 'node_modules/vitest/vitest.mjs')
   const args = [
     vitest,
@@ -36,7 +43,7 @@ async function runFile(file: string, { report, log }: OutputPaths): Promise<bool
     `--outputFile=${report}`,
   ]
   const output = openSync(log, 'w')
-  const child = spawn(process.execPath, args, { cwd: repository, stdio: ['ignore', output, output] })
+  const child = spawn(process.execPath, args, { cwd: repository, env, stdio: ['ignore', output, output] })
   closeSync(output)
   const [exitCode] = await once(child, 'close')
   return exitCode === 0
@@ -60,7 +67,7 @@ const unknown = positionals.find(part => !tagged.some(file => file.includes(part
 if (unknown !== undefined) exitWithUsageError(`No file of the extended suite has "${unknown}" in its path.`)
 
 const files = tagged.filter(file => positionals.length === 0 || positionals.some(part => file.includes(part)))
-const suite = { files, folder: join(repository, '.extended', identifyCode()) }
+const suite = { files: sortLongestFirst(files), folder: join(repository, '.extended', identifyCode()) }
 
 if (values.status) {
   for (const file of files) console.log(formatResult(suite.folder, file))

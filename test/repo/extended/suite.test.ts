@@ -1,8 +1,11 @@
 // The runner of the extended suite continues where it stopped, and loses no failure.
-import { writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { expect, test } from 'vitest'
+import { repository } from '../../lab/paths.ts'
 import { scratch } from '../../utils/scratch.ts'
+import { longestFiles, sortLongestFirst } from './longest-first.ts'
 import { findPendingFiles, runSuite, type Suite, summarizeSuite } from './suite.ts'
 
 type Outcome = 'passed' | 'failed' | 'skipped' | 'killed' | 'unhandled error'
@@ -66,4 +69,15 @@ test.each(['killed', 'unhandled error'] as const)('a file fails although none of
 
 test.each([1, 2])('%i at a time, each file once', async jobs => {
   expect(await run(newSuite(), {}, jobs)).toMatchObject({ started: ['test/a', 'test/b', 'test/c'], maxRunning: jobs })
+})
+
+test('the longest files start first, and no file is added or lost', () => {
+  const [longest = '', , third = ''] = longestFiles
+
+  expect(sortLongestFirst(['test/a', third, 'test/b', longest])).toEqual([longest, third, 'test/a', 'test/b'])
+})
+
+test('the files that are listed as the longest are in the suite', () => {
+  for (const file of longestFiles)
+    expect(readFileSync(join(repository, file), 'utf8'), file).toContain('// @module-tag extended\n')
 })
