@@ -12,7 +12,7 @@ import {
 } from '../src/cli/run-flags.ts'
 
 export default class Restore extends BaseCommand {
-  static override summary = 'Restore ZooKeeper, the Mesos replicated logs, Marathon apps or Metronome jobs.'
+  static override summary = 'Restore ZooKeeper, the Mesos replicated logs, etcd, IAM, apps or jobs.'
   static override description =
     `Run it with --plan first to see what would change. If the restore pauses, it tells you why and what to do; \`dcosctl run resume\` continues it.
 
@@ -20,6 +20,8 @@ What you can restore with --only:
   zookeeper        all of ZooKeeper; stops it on all masters
   path:/PATH       one znode and everything below it, while ZooKeeper runs
   replicated-log   the Mesos registry and overlay state; stops all Mesos masters
+  etcd             the keys of etcd (Calico); stops it on all masters
+  iam              users and service accounts; restarts Bouncer and Admin Router
   marathon         all Marathon apps and pods
   marathon:/ID     one app, or the apps and pods of one group
   metronome        all Metronome jobs

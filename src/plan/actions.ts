@@ -55,6 +55,8 @@ const backupSource = z.strictObject({
 })
 export type PinnedBackupObject = Immutable<z.infer<typeof backupSource>>
 
+export const pinnedBackupObjectSchema = backupSource
+
 /** An operator's file of app definitions, pinned when the plan was made. */
 const definitionFile = z.strictObject({ file: singleLineSchema.startsWith('/'), sha256: sha256Schema })
 /**
@@ -129,7 +131,7 @@ export type SubtreeRestore = Immutable<z.infer<typeof subtreeRestoreSchema>>
  * The data that a restore replaces while the service is stopped on every master. `replicated-log` means both logs of
  * Mesos.
  */
-export const restoredDataKindSchema = z.enum(['zookeeper', 'replicated-log'])
+export const restoredDataKindSchema = z.enum(['zookeeper', 'replicated-log', 'etcd'])
 export type RestoredDataKind = z.infer<typeof restoredDataKindSchema>
 
 /** A backup that the operator named, pinned by its manifest. */
@@ -368,6 +370,19 @@ export const actionSchema = z.discriminatedUnion('do', [
   }),
   /** Copies the backup's replicated logs to every master, beside its own. Without `source`, it stages empty logs. */
   z.strictObject({ do: z.literal('lay-log-image'), masters: names, source: backupSource.nullable(), room }),
+  /** Builds a new etcd member from the snapshot on every master, beside its data. */
+  z.strictObject({ do: z.literal('lay-etcd-image'), masters: names, source: backupSource, room }),
+  /** Dumps the IAM database into a file on the master, for root alone. */
+  z.strictObject({ do: z.literal('save-iam'), node: nodeNameSchema }),
+  /** Replaces the IAM database of the whole cluster. With `unsaved`, it does so even if that can't be dumped first. */
+  z.strictObject({
+    do: z.literal('restore-iam'),
+    node: nodeNameSchema,
+    source: backupSource,
+    unsaved: z.literal(true).exactOptional(),
+  }),
+  /** Makes Bouncer and Admin Router on a master use the database's signing key. Stopped units stay stopped. */
+  z.strictObject({ do: z.literal('reload-iam'), node: nodeNameSchema }),
   /** Prepares an empty data folder for one ZooKeeper server. */
   z.strictObject({ do: z.literal('lay-empty-zookeeper'), node: nodeNameSchema, room }),
   /** Creates a systemd unit for a server that was started by hand, without stopping it. */

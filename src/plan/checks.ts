@@ -3,6 +3,7 @@ import { z } from 'zod'
 import {
   nodeRoleSchema,
   nodeServiceSchema,
+  pinnedBackupObjectSchema,
   restoredDataKindSchema,
   subtreeRestoreFields,
   upgradeScriptSchema,
@@ -151,6 +152,12 @@ export const checkSchema = z.discriminatedUnion('ask', [
     image: stagedDataDigestSchema,
     sample: z.array(z.strictObject({ path: znodePathSchema, czxid: zxidSchema })),
   }),
+  /** The masters form one healthy etcd cluster, from the data that this run has restored. */
+  z.strictObject({ ask: z.literal('etcd-restored'), masters: names }),
+  /** The IAM database has its tables, and can be dumped through this master. */
+  z.strictObject({ ask: z.literal('iam-answers'), node: nodeNameSchema }),
+  /** Every table of the IAM database has the rows of the backup. */
+  z.strictObject({ ask: z.literal('iam-restored'), node: nodeNameSchema, source: pinnedBackupObjectSchema }),
   /** Every master can be reached, runs this version of DC/OS, and has `room` KiB free. */
   z.strictObject({
     ask: z.literal('ready-for-swap'),

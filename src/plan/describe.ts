@@ -73,6 +73,12 @@ export function describeAction(action: Action): readonly string[] {
       return [...describeSource(action.source), `the state at ${action.at}`]
     case 'lay-log-image':
       return action.source ? describeSource(action.source) : []
+    case 'lay-etcd-image':
+    case 'restore-iam':
+      return describeSource(action.source)
+    case 'reload-iam':
+      return ['only those that are running']
+    case 'save-iam':
     case 'lay-empty-zookeeper':
     case 'give-zookeeper-unit':
       return []

@@ -27,6 +27,8 @@ import { markAgentGoneHandler } from '../operations/nodes/mark-agent-gone.ts'
 import { restoreExhibitorTlsHandler } from '../operations/nodes/reinstall/exhibitor-tls.ts'
 import { installNodeHandler } from '../operations/nodes/reinstall/install-node.ts'
 import { restartNodeServicesHandler } from '../operations/nodes/restart-node-services.ts'
+import { stageEtcdDataHandler } from '../operations/restore/etcd/stage-etcd-data.ts'
+import { reloadIamHandler, restoreIamHandler, saveIamHandler } from '../operations/restore/iam/steps.ts'
 import { putJobHandler, removeJobHandler } from '../operations/restore/jobs/put-job.ts'
 import { stageReplicatedLogsHandler } from '../operations/restore/replicated-log/stage-replicated-logs.ts'
 import { restoreSubtreeHandler } from '../operations/restore/subtree/restore-subtree.ts'
@@ -83,6 +85,10 @@ export const actionHandlers: ActionHandlerMap<Action, ClusterContext> = {
   'discard-uploads': abortStaleUploadsHandler,
   'lay-zookeeper-image': stageRestoredZookeeperDataHandler,
   'lay-log-image': stageReplicatedLogsHandler,
+  'lay-etcd-image': stageEtcdDataHandler,
+  'save-iam': saveIamHandler,
+  'restore-iam': restoreIamHandler,
+  'reload-iam': reloadIamHandler,
   'lay-empty-zookeeper': stageEmptyZookeeperHandler,
   'give-zookeeper-unit': installZookeeperUnitHandler,
   'stop-for-swap': stopServiceForSwapHandler,

@@ -32,6 +32,8 @@ import { appsDeployedAndHealthyCheck } from '../operations/apps/deploy/apps-depl
 import { appGetsMarathonLbTrafficCheck } from '../operations/apps/deploy/gets-traffic.ts'
 import { waitForCanaryApprovalCheck } from '../operations/apps/deploy/operator-agrees.ts'
 import { sdkPlansCompleteCheck } from '../operations/frameworks/plans-complete.ts'
+import { etcdRestoredCheck } from '../operations/restore/etcd/etcd-restored.ts'
+import { iamAnswersCheck, iamRestoredCheck } from '../operations/restore/iam/checks.ts'
 import { subtreeMatchesBackupCheck } from '../operations/restore/subtree/subtree-matches-backup.ts'
 import { mastersReadyForDataSwapCheck } from '../operations/restore/swap/ready-for-swap.ts'
 import { restoredDataServedCheck } from '../operations/restore/swap/restored-data-serves.ts'
@@ -68,6 +70,9 @@ export const gateChecks: GateCheckerMap<Check, ClusterContext> = {
   'apps-no-worse': appsNoWorseCheck,
   'as-before': agentsAndAppsMatchBaselineCheck,
   'restored-data-serves': restoredDataServedCheck,
+  'etcd-restored': etcdRestoredCheck,
+  'iam-answers': iamAnswersCheck,
+  'iam-restored': iamRestoredCheck,
   'members-ready': membersReadyForRestoreCheck,
   'ready-for-swap': mastersReadyForDataSwapCheck,
   'others-can-fill': otherMembersInSyncCheck,

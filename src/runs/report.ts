@@ -1,7 +1,7 @@
 // Formats runs: as a table, in detail, and after they end.
 import { formatShortList } from '../base/text/format-list.ts'
 import { colourize } from '../base/text/terminal.ts'
-import { defaultWrapColumns, formatBulletPoints, wrapText } from '../base/text/wrap.ts'
+import { defaultWrapColumns, formatBulletPoints, wrapText, wrapWithoutBreakingCommand } from '../base/text/wrap.ts'
 import type { CommandReport } from '../cli/base-command.ts'
 import { formatTable } from '../cli/table.ts'
 import { whoami } from '../cli/whoami.ts'
@@ -11,6 +11,7 @@ import { isProcessAlive } from '../cluster/lock/process-alive.ts'
 import type { NodeMissedByRun, RunStopReason } from '../engine/events.ts'
 import type { ListedRun } from '../engine/runs.ts'
 import type { RunState } from '../engine/state.ts'
+import { describeSavedIamDatabase } from '../operations/restore/outcome.ts'
 import { describeSwapOutcome } from '../operations/restore/swap/outcome.ts'
 import { toPlanJson } from '../plan/plan-json.ts'
 import type { LanePart, NodeName, PlanPart } from '../plan/types.ts'
@@ -108,6 +109,9 @@ export interface RunOutcomeJson {
   readonly warnings?: readonly FailedOptionalStep[]
 }
 
+const wrapProse = (line: string): readonly string[] =>
+  line.includes(':  ') ? wrapWithoutBreakingCommand(line) : wrapText(line, defaultWrapColumns)
+
 /** Returns the output for a run that has ended or paused, with an error if it did not succeed. */
 export function buildRunReport(result: RunResultWithDetails): CommandReport<RunOutcomeJson> {
   const { run, outcome, state, running } = result
@@ -129,8 +133,9 @@ export function buildRunReport(result: RunResultWithDetails): CommandReport<RunO
   const warned = collectRunWarnings(state)
   const prose = [
     `${state.plan.title}: ${outcome.run}. Run ${run}.`,
-    ...(state.plan.reportNotes ?? []),
     ...(data?.split('\n') ?? []),
+    ...describeSavedIamDatabase(state),
+    ...(state.plan.reportNotes ?? []),
     ...unfinished.map(work => work.state),
     ...(dropped.length > 0
       ? [
@@ -145,7 +150,7 @@ export function buildRunReport(result: RunResultWithDetails): CommandReport<RunO
     outcome.run === 'finished' ? listFollowUpHints(run, state) : [...steps.next, ...unfinished.map(work => work.next)]
   const allNext = [...new Set([...warned.next, ...next])]
   const advice = allNext.length > 0 ? ['Try this:', ...formatBulletPoints(allNext)] : []
-  const text = error ? '' : [...prose.flatMap(line => wrapText(line, defaultWrapColumns)), ...advice].join('\n')
+  const text = error ? '' : [...prose.flatMap(wrapProse), ...advice].join('\n')
   const stop = 'stop' in outcome ? { stop: outcome.stop } : {}
   return {
     text,

@@ -13,7 +13,7 @@ import {
 import { type BackupObject, type BackupObjectOfKind, hasObjectKind, type Manifest } from './manifest.ts'
 
 /** The values of `restore --only`. */
-export type RestoreKind = 'zookeeper' | 'path' | 'replicated-log' | 'marathon' | 'metronome'
+export type RestoreKind = 'zookeeper' | 'path' | 'replicated-log' | 'marathon' | 'metronome' | 'etcd' | 'iam'
 
 export type RestoreVerdict = (
   | { readonly can: 'yes' }
@@ -30,14 +30,29 @@ const reads: { readonly [W in RestoreKind]: (object: BackupObject) => boolean } 
   'replicated-log': ({ content }) => content.kind === 'replicated-logs',
   marathon: ({ content }) => content.kind === 'marathon-groups',
   metronome: ({ content }) => content.kind === 'metronome-jobs',
+  etcd: ({ content }) => content.kind === 'etcd',
+  iam: ({ content }) => content.kind === 'iam-database',
 }
 /** What a cluster must have for each kind of restore, besides ZooKeeper. */
 export const clusterFeatureByRestoreKind: { readonly [W in RestoreKind]?: ClusterFeature } = {
   'replicated-log': 'mesos',
   marathon: 'marathon',
   metronome: 'dcos',
+  etcd: 'dcos',
+  iam: 'dcos',
 }
-export const allRestoreKinds: readonly RestoreKind[] = ['zookeeper', 'replicated-log', 'path', 'marathon', 'metronome']
+export const allRestoreKinds: readonly RestoreKind[] = [
+  'zookeeper',
+  'replicated-log',
+  'path',
+  'marathon',
+  'metronome',
+  'etcd',
+  'iam',
+]
+
+/** True for the databases that only later versions of DC/OS have. */
+const isDatabase = (what: RestoreKind): boolean => what === 'etcd' || what === 'iam'
 
 /** The objects that a restore of this kind reads. */
 export const getObjectsForRestore = ({ objects }: Manifest, what: RestoreKind): readonly BackupObject[] =>
@@ -69,6 +84,7 @@ export function checkRestorableIfIntact(
 ): RestoreVerdict {
   if (getObjectsForRestore(backup, what).length === 0) return { can: 'absent' }
   if (what === 'marathon' || what === 'metronome') return { can: 'yes' }
+  if (isDatabase(what)) return checkDcosVersionAllowsRestore(now, then)
   const data = what === 'replicated-log' ? checkReplicatedLogsRestorable(backup) : restorableZookeeper(backup)
   if (data.can === 'no' || what === 'path') return data
   const fits = getRestorabilityRules(backup).checkVersions(now, then)
@@ -117,7 +133,7 @@ export const formatRepairLogsCommand = (master: string): string =>
   `dcosctl restore --only replicated-log --node ${master}`
 
 /**
- * Checks the backup's DC/OS versions (`then`) against the running ones (`now`). Files of ZooKeeper and Mesos can be
+ * Checks the backup's DC/OS versions (`then`) against the running ones (`now`). Files and databases can be
  * restored only into the version that wrote them.
  */
 export function checkDcosVersionAllowsRestore(now: readonly string[], then: readonly string[]): RestoreVerdict {
@@ -134,11 +150,14 @@ export const getClusterKindOfBackup = (backup: Manifest): HasClusterKind => ({
   kind: getEnsembleMembers(backup) ? 'zookeeper' : 'dcos',
 })
 
+/** Returns the kinds to assess. A database that the cluster has and the backup lacks is reported as a gap instead. */
 export const getRestoreKindsForBackup = (backup: Manifest): readonly RestoreKind[] =>
   keepItemsSupportedByCluster(
     getClusterKindOfBackup(backup),
     allRestoreKinds.map(what => ({ what, needs: clusterFeatureByRestoreKind[what] })),
-  ).map(({ what }) => what)
+  )
+    .map(({ what }) => what)
+    .filter(what => !isDatabase(what) || getObjectsForRestore(backup, what).length > 0)
 
 interface RestorabilityRules {
   /** Checks whether a cluster with the versions `now` can run the data of the versions `then`. */

@@ -82,12 +82,35 @@ type EtcdBackup = Pick<ObjectContentOfKind<'etcd'>, 'snapshotBytes'>
  * Validates an etcd backup archive.
  * @throws Error if it is truncated, has no snapshot, or the snapshot's digest is wrong
  */
-export async function validateEtcdBackupArchive(archive: AsyncIterable<Uint8Array>): Promise<EtcdBackup> {
-  let seen: EtcdBackup | undefined
+export const validateEtcdBackupArchive = (archive: AsyncIterable<Uint8Array>): Promise<EtcdBackup> =>
+  withSnapshotEntry(archive, readSnapshot)
+
+/** etcd stops taking writes at 2 GiB, and DC/OS does not raise that quota. */
+const maxSnapshotBytes = 3 * 1024 ** 3
+
+/**
+ * Returns the snapshot in an etcd backup archive, in memory.
+ * @throws Error if the archive is truncated, or has no snapshot of at most 3 GiB
+ */
+export const readSnapshotFromEtcdArchive = (archive: AsyncIterable<Uint8Array>): Promise<Buffer> =>
+  withSnapshotEntry(archive, async (entry, sizeBytes) => {
+    if (sizeBytes > maxSnapshotBytes)
+      throw new OperationError(`the snapshot of etcd has ${sizeBytes} bytes; at most ${maxSnapshotBytes} can be read`)
+    const snapshot = Buffer.alloc(sizeBytes)
+    let filled = 0
+    for await (const chunk of entry) if (Buffer.isBuffer(chunk)) filled += chunk.copy(snapshot, filled)
+    return snapshot
+  })
+
+async function withSnapshotEntry<T>(
+  archive: AsyncIterable<Uint8Array>,
+  read: (entry: AsyncIterable<unknown>, sizeBytes: number) => Promise<T>,
+): Promise<T> {
+  let seen: T | undefined
   const tar = pipeline(archive, createGunzip(), () => {}) // Errors are ignored in this callback, because the code that reads `tar` receives them.
   for await (const entry of readTarEntries(tar)) {
     if (entry.header.name !== snapshotName) entry.resume()
-    else seen = await readSnapshot(entry)
+    else seen = await read(entry, entry.header.size ?? 0)
   }
   if (!seen) throw new OperationError(`the archive of etcd has no ${snapshotName}`)
   return seen

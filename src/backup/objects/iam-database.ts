@@ -1,6 +1,8 @@
 // Backs up the IAM database (users, groups, permissions) as SQL.
 
+import type { Readable } from 'node:stream'
 import { OperationError } from '../../base/errors.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { iamBackupCommand, runWithTimeoutShellFunctions, timeoutExitCode } from '../../cluster/dcos/programs.ts'
 import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
@@ -19,15 +21,19 @@ code=$?
 printf %s "\${dump%.}"
 `
 
-export const openIamDatabaseSource: ObjectSourceOpener = async (ctx, { from }, signal) => {
-  const host = await ctx.hosts.host(from)
-  const stdout = await host.stream(script, {
+/** Streams a dump of the IAM database through a master. */
+export async function openIamDump(ctx: ClusterContext, node: string, signal?: AbortSignal): Promise<Readable> {
+  const host = await ctx.hosts.host(node)
+  return host.stream(script, {
     purpose: 'dumping the IAM database',
     as: 'root',
     idleTimeoutMs: exportIdleTimeoutMs,
-    signal,
+    ...(signal && { signal }),
   })
-  const { plain, result } = decodeWhileCopying(stdout, validateSqlDump)
+}
+
+export const openIamDatabaseSource: ObjectSourceOpener = async (ctx, { from }, signal) => {
+  const { plain, result } = decodeWhileCopying(await openIamDump(ctx, from, signal), validateSqlDump)
   return { plain, content: () => ({ kind: 'iam-database', from, ...result() }) }
 }
 

@@ -23,6 +23,8 @@ export const restoreTargetLabels: { readonly [W in RestoreKind]: string } = {
   path: 'parts of ZooKeeper',
   marathon: 'Marathon apps',
   metronome: 'Metronome jobs',
+  etcd: 'the keys of etcd',
+  iam: 'the IAM database',
 }
 
 /** Returns one sentence for each reason why something can't be restored, or only under a condition. */

@@ -31,6 +31,12 @@ runLimited() {
  */
 export const iamBackupCommand = `${shell} iam-database-backup`
 
+/** The command that replaces the IAM database. It takes the name of a dump as its argument. */
+export const iamRestoreCommand = `${shell} iam-database-restore`
+
+/** etcd's own client, which DC/OS ships since 2.1. */
+export const etcdctlPath = '/opt/mesosphere/bin/etcdctl'
+
 /**
  * The command that backs up etcd. It takes the name of a new file as its argument (dcos/dcos
  * packages/etcd/extra/etcdctl/dcos_etcdctl.py).

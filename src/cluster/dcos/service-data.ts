@@ -34,3 +34,6 @@ export const defaultMesosMasterDataLocation = {
   unit: `${dcosUnits.mesosMaster}.service`,
   root: defaultMesosWorkDirs.master,
 } as const
+
+/** etcd's unit and state folder, which holds `default.etcd/` (dcos/dcos packages/etcd/extra/systemd/etcd.sh). */
+export const etcdDataLocation = { unit: `${dcosUnits.etcd}.service`, root: `${dcosDataDir}/etcd` } as const

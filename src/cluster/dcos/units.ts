@@ -10,6 +10,7 @@ export const dcosUnits = {
   publicAgent: 'dcos-mesos-slave-public',
   marathon: 'dcos-marathon',
   metronome: 'dcos-metronome',
+  iam: 'dcos-bouncer',
   iamDatabase: 'dcos-cockroach',
   etcd: 'dcos-etcd',
   dns: 'dcos-net',

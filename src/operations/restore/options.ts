@@ -12,6 +12,8 @@ export type RestoreScope =
   | { readonly what: 'replicated-log' }
   | { readonly what: 'marathon'; readonly group: string }
   | { readonly what: 'metronome' }
+  | { readonly what: 'etcd' }
+  | { readonly what: 'iam' }
 
 export interface RestoreOptions {
   readonly only: RestoreScope
@@ -29,14 +31,15 @@ export interface RestoreOptions {
 
 /** Parses `--only` into the part of a backup to restore. @throws DcosctlError USAGE for an unknown value */
 export function parseOnlyFlag(word: string): RestoreScope {
-  if (word === 'zookeeper' || word === 'replicated-log' || word === 'metronome') return { what: word }
+  if (word === 'zookeeper' || word === 'replicated-log' || word === 'metronome' || word === 'etcd' || word === 'iam')
+    return { what: word }
   if (word === 'marathon') return { what: 'marathon', group: '/' }
   const [, what, path] = /^(path|marathon):(\/.*)$/.exec(word) ?? []
   if (what === 'path' && path) return { what, path: path.length > 1 ? path.replace(/\/$/, '') : path }
   if (what === 'marathon' && path) return { what, group: path.length > 1 ? path.replace(/\/$/, '') : path }
   throw usageError(
     `Unknown value for --only: ${word}.`,
-    'use one of:  zookeeper, path:/a/znode, replicated-log, marathon, marathon:/a/group, metronome',
+    'use one of:  zookeeper, path:/a/znode, replicated-log, etcd, iam, marathon, marathon:/a/group, metronome',
   )
 }
 

@@ -12,14 +12,17 @@ import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { AcceptedRisk, PlanCommandLineOptions, RestoreMode } from '../../plan/types.ts'
 import { clusterFeatureByRestoreKind } from '../../store/restorable.ts'
 import { checkBackupRestorable, explainRestoreFailure, withRestoreAlternatives } from './bad-backup.ts'
+import { planEtcdRestore } from './etcd/plan-etcd.ts'
+import { planIamRestore } from './iam/plan-iam.ts'
 import { planMetronomeRestore } from './jobs/plan-metronome.ts'
 import { parseAtFlag, parseOnlyFlag, type RestorePlanner, type RestoreScope } from './options.ts'
 import { withDifferentEnsembleWarning } from './other-members.ts'
+import { describeWhatIsNotRestored } from './outcome.ts'
 import { planMarathonRestore } from './plan-marathon.ts'
 import { planRebuildFromOtherMasters } from './rebuild.ts'
 import { planReplicatedLogRestore } from './replicated-log/plan-replicated-log.ts'
 import { planSubtreeRestore } from './subtree/plan-subtree.ts'
-import { formatUnknownAcceptValueWarning, loadTrustedBackup } from './trusted-backup.ts'
+import { formatUnknownAcceptValueWarning, loadTrustedBackup, unsavedIamAcceptFlagValue } from './trusted-backup.ts'
 import { planZookeeperRestore } from './zookeeper/plan-zookeeper.ts'
 import { getRestoreStrategyForClusterKind } from './zookeeper/strategy.ts'
 
@@ -28,6 +31,8 @@ export const restorePlanners: { readonly [W in RestoreScope['what']]: RestorePla
   path: planSubtreeRestore,
   'replicated-log': planReplicatedLogRestore,
   marathon: planMarathonRestore,
+  etcd: planEtcdRestore,
+  iam: planIamRestore,
   metronome: planMetronomeRestore,
 }
 
@@ -111,11 +116,14 @@ export async function planRestoreFromRequest(
     },
   )
   const doubts = await checkBackupRestorable(ctx, from, backup)
-  const planned = await restorePlanners[only.what](ctx, backup, { ...options, accepted }).catch(
-    async (error: unknown) => {
-      throw await explainRestoreFailure(ctx, from, backup, error)
-    },
-  )
-  const plan = { ...planned, notes: [...doubts, ...planned.notes] }
+  const forPlanner = acceptable.filter(({ what }) => only.what === 'iam' && what === unsavedIamAcceptFlagValue)
+  const planned = await restorePlanners[only.what](ctx, backup, {
+    ...options,
+    accepted: [...accepted, ...forPlanner],
+  }).catch(async (error: unknown) => {
+    throw await explainRestoreFailure(ctx, from, backup, error)
+  })
+  const reportNotes = [...(planned.reportNotes ?? []), ...describeWhatIsNotRestored(backup, only.what, from)]
+  const plan = { ...planned, notes: [...doubts, ...planned.notes], ...(reportNotes.length > 0 && { reportNotes }) }
   return { ...withDifferentEnsembleWarning(plan, backup, ctx.file), madeFrom: { ...from, backup: backup.backup } }
 }

@@ -14,12 +14,16 @@ interface Risk {
   readonly says: string
 }
 
+/** The `--accept` value for replacing an IAM database that can't be dumped first. */
+export const unsavedIamAcceptFlagValue = 'unsaved-iam'
+
 const acceptableRisks = [
   'unsigned-backup',
   'unknown-signer',
   'bad-signature',
   'plain-backup',
   unhealthyMasterAcceptFlagValue,
+  unsavedIamAcceptFlagValue,
 ]
 
 /**

@@ -125,6 +125,19 @@
   .do: '"lay-empty-zookeeper"'
   .node: string
   .room: number
+<action lay-etcd-image>:
+  .: object
+  .do: '"lay-etcd-image"'
+  .masters: array
+  .masters[]: string
+  .room: number
+  .source: object
+  .source.backup: string
+  .source.identity: null | string
+  .source.manifest: string
+  .source.object: string
+  .source.sha256: string
+  .source.store: string
 <action lay-log-image>:
   .: object
   .do: '"lay-log-image"'
@@ -222,6 +235,10 @@
   .script.sha256: string
   .script.to: string
   .script.url: string
+<action reload-iam>:
+  .: object
+  .do: '"reload-iam"'
+  .node: string
 <action remove-app>:
   .: object
   .do: '"remove-app"'
@@ -283,6 +300,18 @@
   .source.object: string
   .source.sha256: string
   .source.store: string
+<action restore-iam>:
+  .: object
+  .do: '"restore-iam"'
+  .node: string
+  .source: object
+  .source.backup: string
+  .source.identity: null | string
+  .source.manifest: string
+  .source.object: string
+  .source.sha256: string
+  .source.store: string
+  .unsaved: boolean
 <action restore-subtree>:
   .: object
   .at: null | string
@@ -305,6 +334,10 @@
   .kind: '"app" | "pod"'
   .version: string
   .within: number
+<action save-iam>:
+  .: object
+  .do: '"save-iam"'
+  .node: string
 <action scale-app>:
   .: object
   .do: '"scale-app"'
@@ -329,7 +362,7 @@
   .do: '"start-after-swap"'
   .masters: array
   .masters[]: string
-  .what: '"replicated-log" | "zookeeper"'
+  .what: '"etcd" | "replicated-log" | "zookeeper"'
 <action start-again>:
   .: object
   .do: '"start-again"'
@@ -364,14 +397,14 @@
   .do: '"stop-for-swap"'
   .masters: array
   .masters[]: string
-  .what: '"replicated-log" | "zookeeper"'
+  .what: '"etcd" | "replicated-log" | "zookeeper"'
 <action swap-data>:
   .: object
   .backAfter: number
   .do: '"swap-data"'
   .masters: array
   .masters[]: string
-  .what: '"replicated-log" | "zookeeper"'
+  .what: '"etcd" | "replicated-log" | "zookeeper"'
 <action take-backup>:
   .: object
   .absent: array
@@ -504,6 +537,11 @@
   .ask: '"databases-healthy"'
   .masters: array
   .masters[]: string
+<check etcd-restored>:
+  .: object
+  .ask: '"etcd-restored"'
+  .masters: array
+  .masters[]: string
 <check gets-traffic>:
   .: object
   .app: string
@@ -517,6 +555,21 @@
   .ask: '"hosts-ready"'
   .masters: array
   .masters[]: string
+<check iam-answers>:
+  .: object
+  .ask: '"iam-answers"'
+  .node: string
+<check iam-restored>:
+  .: object
+  .ask: '"iam-restored"'
+  .node: string
+  .source: object
+  .source.backup: string
+  .source.identity: null | string
+  .source.manifest: string
+  .source.object: string
+  .source.sha256: string
+  .source.store: string
 <check marathon-answers>:
   .: object
   .ask: '"marathon-answers"'
@@ -587,7 +640,7 @@
   .masters[]: string
   .room: number
   .version: string
-  .what: '"replicated-log" | "zookeeper"'
+  .what: '"etcd" | "replicated-log" | "zookeeper"'
 <check registrar-recovered>:
   .: object
   .ask: '"registrar-recovered"'
@@ -603,7 +656,7 @@
   .sample[]: object
   .sample[].czxid: string
   .sample[].path: string
-  .what: '"replicated-log" | "zookeeper"'
+  .what: '"etcd" | "replicated-log" | "zookeeper"'
 <check script-reachable>:
   .: object
   .ask: '"script-reachable"'
@@ -877,12 +930,13 @@
   .: object
   .check: <check agent-joined> | <check agent-not-awaited> | <check agent-registered> | <check agent-standing> | <check
     agents-registered> | <check all-serving> | <check apps-no-worse> | <check apps-settled> | <check as-before> | <check
-    attributes-kept> | <check backup-fresh> | <check databases-healthy> | <check gets-traffic> | <check hosts-ready> |
-    <check marathon-answers> | <check member-is-filled> | <check members-ready> | <check no-deployments> | <check
-    no-running-step> | <check node-is-well> | <check one-mesos-leader> | <check one-version> | <check operator-agrees> |
-    <check others-are-well> | <check others-can-fill> | <check plans-complete> | <check ready-for-swap> | <check
-    registrar-recovered> | <check restored-data-serves> | <check script-reachable> | <check service-answers> | <check
-    store-writable> | <check subtree-as-backup> | <check zookeeper-at-rest> | <check zookeeper-quorum> | object
+    attributes-kept> | <check backup-fresh> | <check databases-healthy> | <check etcd-restored> | <check gets-traffic> |
+    <check hosts-ready> | <check iam-answers> | <check iam-restored> | <check marathon-answers> | <check
+    member-is-filled> | <check members-ready> | <check no-deployments> | <check no-running-step> | <check node-is-well>
+    | <check one-mesos-leader> | <check one-version> | <check operator-agrees> | <check others-are-well> | <check
+    others-can-fill> | <check plans-complete> | <check ready-for-swap> | <check registrar-recovered> | <check
+    restored-data-serves> | <check script-reachable> | <check service-answers> | <check store-writable> | <check
+    subtree-as-backup> | <check zookeeper-at-rest> | <check zookeeper-quorum> | object
   .check.ask: string
   .id: string
   .kind: '"gate"'
@@ -977,7 +1031,7 @@
   .restores[]: object
   .restores[].but: string
   .restores[].can: '"absent" | "depends" | "no" | "yes"'
-  .restores[].what: '"marathon" | "metronome" | "path" | "replicated-log" | "zookeeper"'
+  .restores[].what: '"etcd" | "iam" | "marathon" | "metronome" | "path" | "replicated-log" | "zookeeper"'
   .restores[].why: string
   .signed: object
   .signed.by: '"bad-signature" | "nobody" | "trusted" | "unknown-signer"'
@@ -1084,14 +1138,15 @@
   .action: <action activate-agent> | <action cancel-deployment> | <action copy-backup> | <action copy-stopped> | <action
     deactivate-agent> | <action delete-service-znodes> | <action destroy-volumes> | <action discard-uploads> | <action
     drain-agent> | <action free-disk> | <action generate-bundle> | <action give-zookeeper-unit> | <action install-node>
-    | <action keep-config> | <action lay-empty-zookeeper> | <action lay-log-image> | <action lay-zookeeper-image> |
-    <action mark-agent-gone> | <action protect-served-files> | <action put-app> | <action put-group> | <action put-job>
-    | <action rehearse-node> | <action remove-app> | <action remove-backup> | <action remove-group> | <action
-    remove-job> | <action remove-leftover> | <action remove-named-backup> | <action restart-node> | <action
-    restore-exhibitor-tls> | <action restore-subtree> | <action return-to-version> | <action scale-app> | <action
-    serve-bundle> | <action sign-backup> | <action start-after-swap> | <action start-again> | <action start-beside> |
-    <action stop-for-swap> | <action swap-data> | <action take-backup> | <action take-second-backup> | <action
-    unreserve> | <action upgrade-node> | object
+    | <action keep-config> | <action lay-empty-zookeeper> | <action lay-etcd-image> | <action lay-log-image> | <action
+    lay-zookeeper-image> | <action mark-agent-gone> | <action protect-served-files> | <action put-app> | <action
+    put-group> | <action put-job> | <action rehearse-node> | <action reload-iam> | <action remove-app> | <action
+    remove-backup> | <action remove-group> | <action remove-job> | <action remove-leftover> | <action
+    remove-named-backup> | <action restart-node> | <action restore-exhibitor-tls> | <action restore-iam> | <action
+    restore-subtree> | <action return-to-version> | <action save-iam> | <action scale-app> | <action serve-bundle> |
+    <action sign-backup> | <action start-after-swap> | <action start-again> | <action start-beside> | <action
+    stop-for-swap> | <action swap-data> | <action take-backup> | <action take-second-backup> | <action unreserve> |
+    <action upgrade-node> | object
   .action.do: string
   .id: string
   .kind: '"step"'
@@ -1390,7 +1445,7 @@ backup list:
   .restorable[].restores[]: object
   .restorable[].restores[].but: string
   .restorable[].restores[].can: '"absent" | "depends" | "no" | "yes"'
-  .restorable[].restores[].what: '"marathon" | "metronome" | "path" | "replicated-log" | "zookeeper"'
+  .restorable[].restores[].what: '"etcd" | "iam" | "marathon" | "metronome" | "path" | "replicated-log" | "zookeeper"'
   .restorable[].restores[].why: string
   .restorable[].takenAt: string
   .signatures: array
@@ -1704,7 +1759,7 @@ backup verify:
   .backups[].restores[]: object
   .backups[].restores[].but: string
   .backups[].restores[].can: '"absent" | "depends" | "no" | "yes"'
-  .backups[].restores[].what: '"marathon" | "metronome" | "path" | "replicated-log" | "zookeeper"'
+  .backups[].restores[].what: '"etcd" | "iam" | "marathon" | "metronome" | "path" | "replicated-log" | "zookeeper"'
   .backups[].restores[].why: string
   .backups[].short: string
   .backups[].signed: object
@@ -1757,7 +1812,7 @@ backup verify:
   .copies[].backups[].restores[]: object
   .copies[].backups[].restores[].but: string
   .copies[].backups[].restores[].can: '"absent" | "depends" | "no" | "yes"'
-  .copies[].backups[].restores[].what: '"marathon" | "metronome" | "path" | "replicated-log" | "zookeeper"'
+  .copies[].backups[].restores[].what: '"etcd" | "iam" | "marathon" | "metronome" | "path" | "replicated-log" | "zookeeper"'
   .copies[].backups[].restores[].why: string
   .copies[].backups[].short: string
   .copies[].backups[].signed: object
@@ -1812,7 +1867,7 @@ backup verify:
   .copies[].restores[]: object
   .copies[].restores[].but: string
   .copies[].restores[].can: '"absent" | "depends" | "no" | "yes"'
-  .copies[].restores[].what: '"marathon" | "metronome" | "path" | "replicated-log" | "zookeeper"'
+  .copies[].restores[].what: '"etcd" | "iam" | "marathon" | "metronome" | "path" | "replicated-log" | "zookeeper"'
   .copies[].restores[].why: string
   .copies[].short: string
   .copies[].signed: object
@@ -1857,7 +1912,7 @@ backup verify:
   .restores[]: object
   .restores[].but: string
   .restores[].can: '"absent" | "depends" | "no" | "yes"'
-  .restores[].what: '"marathon" | "metronome" | "path" | "replicated-log" | "zookeeper"'
+  .restores[].what: '"etcd" | "iam" | "marathon" | "metronome" | "path" | "replicated-log" | "zookeeper"'
   .restores[].why: string
   .short: string
   .signed: object

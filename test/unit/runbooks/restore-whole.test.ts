@@ -1,5 +1,7 @@
 // The plans of whole restores: one golden text each, and the rules they must never break.
 import { describe, expect, test } from 'vitest'
+import { buildRestoreEtcdPlan } from '../../../runbooks/restore-etcd.ts'
+import { buildRestoreIamParts, buildRestoreIamPlan } from '../../../runbooks/restore-iam.ts'
 import {
   buildRebuildReplicatedLogsPlan,
   buildRestoreReplicatedLogsPlan,
@@ -61,6 +63,10 @@ const plans: { readonly [name: string]: DcosPlan } = {
       room: 70_000,
     },
   }),
+  'restore etcd, 3 masters': buildRestoreEtcdPlan({
+    ...usual(3),
+    lay: { do: 'lay-etcd-image', masters: masters(3), source: source('etcd/etcd.tar.gz.zst'), room: 70_000 },
+  }),
   'restore replicated-log, one lost master': buildRebuildReplicatedLogsPlan({
     ...usual(3),
     masters: ['m2'],
@@ -92,5 +98,27 @@ describe.each(Object.entries(plans))('%s', (name, plan) => {
       close: { action: { do: 'start-after-swap' } },
     })
     expect(parts.slice(down + 1).every(({ kind }) => kind === 'gate')).toBe(true)
+  })
+})
+
+describe('restore iam', () => {
+  const options = { ...usual(3), node: 'm2', source: source('iam/iam.sql.zst') }
+  const plan = buildRestoreIamPlan(options)
+  const ids = (parts: readonly { readonly id: string }[]) => parts.map(({ id }) => id).join(' ')
+
+  test('reads as it did before', async () => {
+    await expect(formatPlan(plan)).toMatchFileSnapshot('../../fixtures/golden/restore iam, 3 masters.txt')
+  })
+
+  test('comes back from a file as it was', () => {
+    expect(parsePlan(JSON.parse(JSON.stringify(plan)))).toEqual(plan)
+  })
+
+  test('saves first, and restarts one master at a time once the database has been checked', () => {
+    expect(ids(buildRestoreIamParts(options))).toBe('answers save restore restored m1/reload m2/reload m3/reload')
+  })
+
+  test('does not wait for a database that was accepted as lost', () => {
+    expect(ids(buildRestoreIamParts({ ...options, unsaved: true }))).toMatch(/^restore restored /)
   })
 })

@@ -23,7 +23,7 @@ each() {
 }
 
 forward() {
-  [ -d "$folder/new/$name" ] || return 0
+  [ -e "$folder/new/$name" ] || return 0
   mkdir -p "$folder/old" || return
   if [ -e "$root/$at" ]; then
     [ ! -e "$folder/old/$name" ] || fail "both $root/$at and $folder/old/$name are there: somebody put data in place meanwhile"

@@ -2,7 +2,7 @@
 
 import { basename } from 'node:path/posix'
 import type { RunState } from '../../../engine/state.ts'
-import type { RestoredDataKind } from '../../../plan/actions.ts'
+import { type RestoredDataKind, restoredDataKindSchema } from '../../../plan/actions.ts'
 import type { DuringBlock } from '../../../plan/types.ts'
 import {
   getDefaultSwappedServiceAndFolders,
@@ -43,7 +43,10 @@ export function describeSwapOutcome(state: RunState): string | undefined {
     ].join('\n')
   }
   const { unit, folders, root } = getDefaultSwappedServiceAndFolders(what)
-  const back = folders.map(({ at, name }) => `old/${name} to ${root}/${at}`).join(', ')
+  const back =
+    what === 'etcd'
+      ? `all that is in old to ${root}`
+      : folders.map(({ at, name }) => `old/${name} to ${root}/${at}`).join(', ')
   return [
     `The restored data is in use. The old data is kept on each master, in ${kept}.`,
     `To go back and lose everything written since, stop ${unit} on all masters, move the restored data away, and move ${back}. Then start ${unit} again.`,
@@ -64,5 +67,4 @@ function isRestored(
   return wasStartedWithNewData(output) || (!wasStartedWithOldData(output) && steps.get(swap)?.is === 'finished')
 }
 
-const asReplacedData = (what: unknown): RestoredDataKind | undefined =>
-  what === 'zookeeper' || what === 'replicated-log' ? what : undefined
+const asReplacedData = (what: unknown): RestoredDataKind | undefined => restoredDataKindSchema.safeParse(what).data

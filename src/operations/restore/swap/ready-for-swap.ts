@@ -6,6 +6,7 @@ import { type ClusterContext, listMasterNames } from '../../../cluster/context/c
 import { fetchNodeStatus } from '../../../cluster/discovery/node.ts'
 import { checkNoRunningSteps } from '../../../cluster/discovery/running-steps.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
+import type { RestoredDataKind } from '../../../plan/actions.ts'
 import { resolveSwappedServiceAndFolders } from './swap-targets.ts'
 
 /** Prints the free KiB in the data root `$1`, after checking that it and the unit `$2` exist. */
@@ -33,7 +34,7 @@ export const mastersReadyForDataSwapCheck: GateCheck<'ready-for-swap'> = async (
 async function findProblem(
   ctx: ClusterContext,
   node: string,
-  what: 'zookeeper' | 'replicated-log',
+  what: RestoredDataKind,
   version: string,
   room: number,
 ): Promise<string | undefined> {

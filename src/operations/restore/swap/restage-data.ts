@@ -5,11 +5,12 @@ import type { ClusterContext } from '../../../cluster/context/cluster-context.ts
 import type { StepContext } from '../../../engine/ports.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import type { ActionData } from '../../../plan/types.ts'
+import { stageEtcdDataHandler } from '../etcd/stage-etcd-data.ts'
 import { stageReplicatedLogsHandler } from '../replicated-log/stage-replicated-logs.ts'
 import { stageEmptyZookeeperHandler } from '../zookeeper/stage-empty-zookeeper.ts'
 import { stageRestoredZookeeperDataHandler } from '../zookeeper/stage-zookeeper-data.ts'
 
-type StageAction = ActionOf<'lay-zookeeper-image' | 'lay-empty-zookeeper' | 'lay-log-image'>
+type StageAction = ActionOf<'lay-zookeeper-image' | 'lay-empty-zookeeper' | 'lay-log-image' | 'lay-etcd-image'>
 
 /**
  * Copies the staged data to the masters again if it is no longer complete. A run may be resumed days after it staged
@@ -24,6 +25,7 @@ export async function restageIncompleteData(ctx: ClusterContext, stepContext: St
   for (const action of (stepContext.finished?.() ?? []).filter(isStageAction)) {
     if (action.do === 'lay-zookeeper-image') await complete(action, stageRestoredZookeeperDataHandler)
     else if (action.do === 'lay-log-image') await complete(action, stageReplicatedLogsHandler)
+    else if (action.do === 'lay-etcd-image') await complete(action, stageEtcdDataHandler)
     else await complete(action, stageEmptyZookeeperHandler)
   }
 }
@@ -32,5 +34,6 @@ const stageActionKinds: readonly string[] = [
   'lay-zookeeper-image',
   'lay-empty-zookeeper',
   'lay-log-image',
+  'lay-etcd-image',
 ] satisfies StageAction['do'][]
 const isStageAction = (action: ActionData): action is StageAction => stageActionKinds.includes(action.do)

@@ -31,7 +31,7 @@ export const restoredDataServedCheck: GateCheck<'restored-data-serves'> = async 
   const without = masters.filter((_, at) => epochs[at] === undefined)
   const wanted = `the restored data on all ${masters.length} ${getMasterOrMemberNoun(ctx)}s`
   if (without.length > 0) return { well: false, saw: `the restored data is missing on ${without.join(', ')}`, wanted }
-  if (what === 'replicated-log')
+  if (what !== 'zookeeper')
     return { well: true, saw: `on all ${masters.length} ${getMasterOrMemberNoun(ctx)}s`, wanted }
   const states = await Promise.all(masters.map(node => fetchZookeeperState(ctx, node)))
   const older = masters.filter((_, at) => (states[at]?.zxid ?? 0n) >> 32n < BigInt(epochs[at] ?? 0))

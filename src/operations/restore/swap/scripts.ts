@@ -126,6 +126,18 @@ sync
 keep "$folder/laid" "$2"`)
 
 /**
+ * Returns a script that makes the staged data on the master itself, and records it as complete. `$1` is the description
+ * to write to `laid`. `body` gets the other arguments, and runs as the service's user in the folder that holds `new/`.
+ */
+export const buildStagedDataScript = (body: string): string =>
+  buildSwapScript(`
+laid=$1
+shift
+asService /bin/sh -c ${shellQuote(`set -eu\nfail() { echo "$*" >&2; exit 4; }\ncd "$1"\nshift${body}`)} dcosctl "$beside" "$@"
+sync
+keep "$folder/laid" "$laid"`)
+
+/**
  * Stops the service's unit, after installing a guard unit that puts all old or all new data in place before each start.
  */
 export const stopServiceForSwapScript = buildSwapScript(`
@@ -208,7 +220,7 @@ hasJoined() {
 
 /**
  * Starts the service's unit on the data named by `$1` (`new` or `old`), and removes the guard unit that ran before each
- * start.
+ * start. If `$2` is `may-lack-quorum`, it is enough that systemd keeps trying.
  */
 export const startServiceAfterSwapScript = buildSwapScript(`${hasJoinedScript}
 want=$1
@@ -234,7 +246,9 @@ if [ -f "$folder/laid" ]; then
   fi
   unlockData
 fi
-timeout 140 systemctl start "$unit"
+if [ "\${2-}" = may-lack-quorum ]; then timeout 20 systemctl start "$unit" || :
+else timeout 140 systemctl start "$unit"
+fi
 case $(systemctl show -p ActiveState "$unit") in *=active | *=activating) ;; *) fail "$unit does not start: journalctl -u $unit";; esac
 rm -f "/etc/systemd/system/$unit.d/dcosctl-restore.conf" "/etc/systemd/system/${guardUnit}"
 rmdir "/etc/systemd/system/$unit.d" 2>/dev/null || :

@@ -10,7 +10,7 @@ import type { NodeName } from '../../../plan/types.ts'
 import { fenceAndReadSwapState, readSwapStates, runOnEachMaster, runSwapScript } from './masters.ts'
 import { startServiceAfterSwapScript } from './scripts.ts'
 import { getSwapRestartTimerName } from './stop-for-swap.ts'
-import { formatSwapStartResult, getSwappedServiceUnitName } from './swap-targets.ts'
+import { formatSwapStartResult, getDefaultSwappedServiceAndFolders, getSwappedServiceUnitName } from './swap-targets.ts'
 
 export const startServiceAfterSwapHandler: ActionHandler<'start-after-swap'> = {
   async probe({ what, masters }, ctx, { run }) {
@@ -22,8 +22,9 @@ export const startServiceAfterSwapHandler: ActionHandler<'start-after-swap'> = {
   async perform(action, ctx, stepContext) {
     const { what, masters } = action
     const data = await chooseData(action, ctx, stepContext)
+    const quorum = getDefaultSwappedServiceAndFolders(what).startsOnlyWithQuorum ? 'may-lack-quorum' : ''
     await runOnEachMaster(masters, async node => {
-      await runSwapScript(ctx, node, what, stepContext, startServiceAfterSwapScript, data)
+      await runSwapScript(ctx, node, what, stepContext, startServiceAfterSwapScript, data, quorum)
       await disarmRestartTimer(
         await ctx.hosts.host(node),
         getSwapRestartTimerName(getSwappedServiceUnitName(ctx, what, node), stepContext.run),

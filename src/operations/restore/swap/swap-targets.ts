@@ -4,7 +4,11 @@ import type { ServiceDataLocation } from '../../../clients/ssh/other-user.ts'
 import { dcosctlDataDirOnNode, escapeUnitName } from '../../../clients/ssh/step-name.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getZookeeperServerSettings } from '../../../cluster/context/kind.ts'
-import { dcosZookeeperServerSettings, defaultMesosMasterDataLocation } from '../../../cluster/dcos/service-data.ts'
+import {
+  dcosZookeeperServerSettings,
+  defaultMesosMasterDataLocation,
+  etcdDataLocation,
+} from '../../../cluster/dcos/service-data.ts'
 import { findMesosMasterDataLocation } from '../../../cluster/discovery/mesos-data.ts'
 import type { RestoredDataKind } from '../../../plan/actions.ts'
 import type { ZookeeperServerSettings } from '../../../plan/facts/zookeeper-server.ts'
@@ -13,14 +17,16 @@ import type { NodeName } from '../../../plan/types.ts'
 export interface SwappedServiceAndFolders extends ServiceDataLocation {
   /** The service's port. Nothing may listen on it while the unit is stopped. */
   readonly port: number
-  /** The folders to swap: each one's path below the root (or its own root), and its name in `new/` and `old/`. */
+  /** The folders or files to swap: each one's path below the root (or its own root), and its name in `new/` and `old/`. */
   readonly folders: readonly { readonly at: string; readonly name: string; readonly root?: string }[]
   /**
    * True if a prepared master must wait for the operator when it can't know which data the others use. Old and new
-   * replicated logs must never mix. In ZooKeeper the new data wins, because it has the highest epoch (apache/zookeeper
+   * replicated logs must never mix, and an etcd with old data would confirm writes that are then lost. In ZooKeeper the new data wins, because it has the highest epoch (apache/zookeeper
    * FastLeaderElection, totalOrderPredicate).
    */
   readonly waits: boolean
+  /** Set if `systemctl start` ends only once the service has a quorum, which the old data may never give it. */
+  readonly startsOnlyWithQuorum?: true
 }
 
 function zookeeperTarget(server: ZookeeperServerSettings): SwappedServiceAndFolders {
@@ -45,6 +51,13 @@ const swapTargets: { readonly [R in RestoredDataKind]: SwappedServiceAndFolders 
     ],
     waits: true,
   },
+  etcd: {
+    ...etcdDataLocation,
+    port: 2379,
+    folders: ['default.etcd', 'initial-nodes', 'initial-state'].map(name => ({ at: name, name })),
+    waits: true,
+    startsOnlyWithQuorum: true,
+  },
 }
 
 export const getDefaultSwappedServiceAndFolders = (what: RestoredDataKind): SwappedServiceAndFolders =>
@@ -58,7 +71,7 @@ export const resolveSwappedServiceAndFolders = async (
 ): Promise<SwappedServiceAndFolders> =>
   what === 'zookeeper'
     ? zookeeperTarget(getZookeeperServerSettings(ctx, node))
-    : { ...swapTargets[what], ...(await findMesosMasterDataLocation(ctx, node)) }
+    : { ...swapTargets[what], ...(what === 'replicated-log' && (await findMesosMasterDataLocation(ctx, node))) }
 
 /** Returns the service's unit on a node. With several nodes, different names are joined with "or" for messages. */
 export const getSwappedServiceUnitName = (

@@ -1,0 +1,60 @@
+// Restores the IAM database through one master, and makes every master use it.
+import type { Action, PinnedBackupObject } from '../src/plan/actions.ts'
+import { gate, nonEmptyStages, stage, step } from '../src/plan/builders.ts'
+import type { Check } from '../src/plan/checks.ts'
+import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import type { Gate, NodeName, Step } from '../src/plan/types.ts'
+import type { ReplaceMasterDataOptions } from './restore-zookeeper.ts'
+
+interface RestoreIamPartsOptions extends Pick<ReplaceMasterDataOptions, 'masters' | 'patience'> {
+  /** The master that saves and loads the database. */
+  readonly node: NodeName
+  readonly source: PinnedBackupObject
+  /** True if the current database can't be dumped, and the operator has accepted losing it. */
+  readonly unsaved?: boolean
+}
+
+export type RestoreIamOptions = RestoreIamPartsOptions &
+  Pick<ReplaceMasterDataOptions, 'cluster' | 'notes' | 'accepted'>
+
+export function buildRestoreIamPlan(options: RestoreIamOptions): DcosPlan {
+  const { cluster, source, notes, accepted } = options
+  return {
+    format: 1,
+    runbook: 'restore-iam',
+    lock: 'changing',
+    onFailure: 'pause',
+    cluster,
+    title: `Restore the IAM database of ${cluster.name} from ${source.backup}`,
+    notes,
+    accepted,
+    stages: nonEmptyStages(stage('iam', 'Restore the IAM database', buildRestoreIamParts(options))),
+  }
+}
+
+/** Returns the parts of one stage. The first gate waits, because a new cluster needs a while to create the database. */
+export function buildRestoreIamParts(options: RestoreIamPartsOptions): readonly (Step<Action> | Gate<Check>)[] {
+  const { masters, node, source, unsaved, patience } = options
+  const saveCurrentDatabase = [
+    gate('answers', `The IAM database answers on ${node}`, { ask: 'iam-answers', node }, patience.master),
+    step('save', `Save the current database on ${node}`, { do: 'save-iam', node }),
+  ]
+  return [
+    ...(unsaved ? [] : saveCurrentDatabase),
+    step('restore', `Load the backup's database on ${node}`, {
+      do: 'restore-iam',
+      node,
+      source,
+      ...(unsaved && { unsaved }),
+    }),
+    gate(
+      'restored',
+      'The database has the rows of the backup',
+      { ask: 'iam-restored', node, source },
+      patience.cluster,
+    ),
+    ...masters.map(master =>
+      step(`${master}/reload`, `Restart Bouncer and Admin Router on ${master}`, { do: 'reload-iam', node: master }),
+    ),
+  ]
+}

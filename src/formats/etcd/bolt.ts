@@ -1,0 +1,137 @@
+// Reads the buckets of a bbolt file, the database below etcd (etcd-io/bbolt page.go, db.go and bucket.go).
+
+/** The bytes are not a complete, consistent database of etcd. */
+export class EtcdSnapshotDamageError extends Error {
+  override name = 'EtcdSnapshotDamageError'
+
+  constructor(problem: string) {
+    super(`the snapshot of etcd is damaged: ${problem}`)
+  }
+}
+
+/** A key and its value. Both are views of the file's bytes. */
+interface BoltEntry {
+  readonly key: Buffer
+  readonly value: Buffer
+}
+
+export interface BoltBucket {
+  readonly name: string
+  /** The entries in the order of their keys. They can be read once. */
+  readonly entries: Iterable<BoltEntry>
+}
+
+const pageHeaderBytes = 16
+const elementBytes = 16
+const bucketHeaderBytes = 16
+const [branchFlag, leafFlag] = [1, 2]
+const [magic, formatVersion] = [0xed0cdaed, 2]
+/** The offsets of the fields of a meta page. The checksum covers all that precede it. */
+const metaAt = { magic: 16, version: 20, pageBytes: 24, root: 32, pages: 56, transaction: 64, checksum: 72, end: 80 }
+/** bbolt uses the page size of the machine that created the file. */
+const pageSizes = [4096, 8192, 16_384, 32_768, 65_536]
+/** Branches have at least two children, so no real tree is this deep. */
+const maxDepth = 40
+
+interface Meta {
+  readonly pageBytes: number
+  readonly root: number
+  readonly pages: number
+  readonly transaction: bigint
+}
+
+/**
+ * Yields the top-level buckets of the last committed transaction. The work is linear in the size of the file.
+ * @throws EtcdSnapshotDamageError, also while the entries are read
+ */
+export function* readBoltBuckets(file: Buffer): Generator<BoltBucket> {
+  const meta = readNewestMeta(file)
+  if (meta.pages * meta.pageBytes > file.length)
+    throw new EtcdSnapshotDamageError(`it has ${file.length} bytes, but uses ${meta.pages * meta.pageBytes}`)
+  const tree = new PageTree(file, meta)
+  for (const { key, value } of tree.walk(meta.root, 0)) {
+    if (value.length < bucketHeaderBytes) throw new EtcdSnapshotDamageError('a bucket has no header')
+    const root = Number(value.readBigUInt64LE(0))
+    // A small bucket has no page of its own: its only leaf follows the header.
+    const entries = root === 0 ? readLeaf(value.subarray(bucketHeaderBytes)) : tree.walk(root, 0)
+    yield { name: key.toString('latin1', 0, 255), entries }
+  }
+}
+
+/** Transactions write the two meta pages in turn. If a crash has torn one, the other counts. */
+function readNewestMeta(file: Buffer): Meta {
+  const first = readMeta(file)
+  const second = (first ? [first.pageBytes] : pageSizes).map(at => readMeta(file.subarray(at))).find(Boolean)
+  const newest = first && second ? (second.transaction > first.transaction ? second : first) : (first ?? second)
+  if (!newest) throw new EtcdSnapshotDamageError('it has no valid meta page')
+  return newest
+}
+
+function readMeta(page: Buffer): Meta | undefined {
+  if (page.length < metaAt.end) return undefined
+  if (page.readUInt32LE(metaAt.magic) !== magic || page.readUInt32LE(metaAt.version) !== formatVersion) return undefined
+  if (page.readBigUInt64LE(metaAt.checksum) !== fnv1a64(page.subarray(metaAt.magic, metaAt.checksum))) return undefined
+  const pageBytes = page.readUInt32LE(metaAt.pageBytes)
+  if (!pageSizes.includes(pageBytes)) return undefined
+  return {
+    pageBytes,
+    root: Number(page.readBigUInt64LE(metaAt.root)),
+    pages: Number(page.readBigUInt64LE(metaAt.pages)),
+    transaction: page.readBigUInt64LE(metaAt.transaction),
+  }
+}
+
+const fnv1a64 = (bytes: Buffer): bigint =>
+  bytes.reduce((hash, byte) => BigInt.asUintN(64, (hash ^ BigInt(byte)) * 0x100000001b3n), 0xcbf29ce484222325n)
+
+class PageTree {
+  readonly #file: Buffer
+  readonly #meta: Meta
+  /** Marks the pages that were read, so that no cycle or shared page multiplies the work. */
+  readonly #visited: Uint8Array
+
+  constructor(file: Buffer, meta: Meta) {
+    this.#file = file
+    this.#meta = meta
+    this.#visited = new Uint8Array(meta.pages)
+  }
+
+  *walk(id: number, depth: number): Generator<BoltEntry> {
+    if (depth > maxDepth) throw new EtcdSnapshotDamageError(`its tree is deeper than ${maxDepth} pages`)
+    const page = this.#takePage(id)
+    if (page.readUInt16LE(8) !== branchFlag) return yield* readLeaf(page)
+    for (const at of listElementOffsets(page)) yield* this.walk(Number(page.readBigUInt64LE(at + 8)), depth + 1)
+  }
+
+  #takePage(id: number): Buffer {
+    const { pageBytes, pages } = this.#meta
+    if (id < 2 || id >= pages) throw new EtcdSnapshotDamageError(`it refers to page ${id}, and has ${pages}`)
+    const end = id + 1 + this.#file.readUInt32LE(id * pageBytes + 12)
+    if (end > pages || Number(this.#file.readBigUInt64LE(id * pageBytes)) !== id)
+      throw new EtcdSnapshotDamageError(`page ${id} has a wrong header`)
+    if (this.#visited.subarray(id, end).includes(1)) throw new EtcdSnapshotDamageError(`page ${id} is used twice`)
+    this.#visited.fill(1, id, end)
+    return this.#file.subarray(id * pageBytes, end * pageBytes)
+  }
+}
+
+function listElementOffsets(page: Buffer): readonly number[] {
+  const count = page.readUInt16LE(10)
+  if (pageHeaderBytes + count * elementBytes > page.length)
+    throw new EtcdSnapshotDamageError(`a page is too small for its ${count} entries`)
+  return Array.from({ length: count }, (_, index) => pageHeaderBytes + index * elementBytes)
+}
+
+function* readLeaf(page: Buffer): Generator<BoltEntry> {
+  if (page.length < pageHeaderBytes || page.readUInt16LE(8) !== leafFlag)
+    throw new EtcdSnapshotDamageError('a page in its tree is neither a branch nor a leaf')
+  let end = 0
+  for (const at of listElementOffsets(page)) {
+    const keyAt = at + page.readUInt32LE(at + 4)
+    const valueAt = keyAt + page.readUInt32LE(at + 8)
+    if (keyAt < end) throw new EtcdSnapshotDamageError('two entries overlap')
+    end = valueAt + page.readUInt32LE(at + 12)
+    if (end > page.length) throw new EtcdSnapshotDamageError('an entry does not fit into its page')
+    yield { key: page.subarray(keyAt, valueAt), value: page.subarray(valueAt, end) }
+  }
+}

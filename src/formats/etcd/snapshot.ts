@@ -1,0 +1,81 @@
+// Reads the revision and the keys from a snapshot of etcd, or from a member's `member/snap/db` (etcd-io/etcd mvcc).
+import { createHash } from 'node:crypto'
+import { ReplicatedLogDamageError } from '../replicated-log/damage.ts'
+import { ProtobufMessage } from '../replicated-log/protobuf.ts'
+import { EtcdSnapshotDamageError, readBoltBuckets } from './bolt.ts'
+
+export interface EtcdSnapshotSummary {
+  /** The revision that etcd serves when it starts with this data. */
+  readonly revision: number
+  /** The keys that exist at that revision, decoded as Latin-1. The values are views of the snapshot's bytes. */
+  readonly keys: ReadonlyMap<string, Uint8Array>
+  /** All entries, including old revisions and etcd's own: `totalKey` of `etcdctl snapshot status`. */
+  readonly entries: number
+  /** True if the SHA-256 that `etcdctl snapshot save` appends is there. It has been checked. */
+  readonly hasDigest: boolean
+}
+
+const digestBytes = 32
+const sectorBytes = 512
+/** A stored revision is 8 bytes, `_` and 8 more. That of a deletion is followed by `t`. */
+const revisionBytes = 17
+/** Limits the memory needed besides the snapshot and its keys' names, to about 200 bytes for each key. */
+const maxKeys = 4_000_000
+/** etcd refuses requests above 1.5 MiB unless it is told otherwise. */
+const maxEntryBytes = 16 * 1024 * 1024
+
+/**
+ * Summarizes a database of etcd, with or without the trailing digest.
+ * @throws EtcdSnapshotDamageError; RangeError if it has more than four million keys
+ */
+export function summarizeEtcdSnapshot(bytes: Uint8Array): EtcdSnapshotSummary {
+  const file = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+  const hasDigest = file.length % sectorBytes === digestBytes
+  const pages = hasDigest ? file.subarray(0, -digestBytes) : file
+  if (hasDigest && !sha256(pages).equals(file.subarray(-digestBytes)))
+    throw new EtcdSnapshotDamageError('it does not have the digest that it carries')
+  const keys = new Map<string, Uint8Array>()
+  let [revision, entries, hasKeyBucket] = [1, 0, false]
+  for (const bucket of readBoltBuckets(pages)) {
+    hasKeyBucket ||= bucket.name === 'key'
+    for (const { key, value } of bucket.entries) {
+      entries++
+      // A compaction can remove the newest revision, if that was a deletion.
+      if (bucket.name === 'meta' && key.toString('latin1', 0, 32) === 'finishedCompactRev')
+        revision = Math.max(revision, readRevision(value))
+      if (bucket.name !== 'key') continue
+      revision = Math.max(revision, readRevision(key))
+      const changed = readKeyValue(value)
+      if (key.length > revisionBytes) keys.delete(changed.name)
+      else keys.set(changed.name, changed.value)
+      if (keys.size > maxKeys) throw new RangeError(`the snapshot of etcd has more than ${maxKeys} keys`)
+    }
+  }
+  if (!hasKeyBucket) throw new EtcdSnapshotDamageError('it has no bucket for keys')
+  return { revision, keys, entries, hasDigest }
+}
+
+/** Hashes in pieces, because a single update takes less than 2 GiB. */
+function sha256(bytes: Buffer): Buffer {
+  const hash = createHash('sha256')
+  for (let at = 0; at < bytes.length; at += 2 ** 30) hash.update(bytes.subarray(at, at + 2 ** 30))
+  return hash.digest()
+}
+
+function readRevision(bytes: Buffer): number {
+  const revision = bytes.length < revisionBytes ? Number.NaN : Number(bytes.readBigUInt64BE(0))
+  if (!Number.isSafeInteger(revision)) throw new EtcdSnapshotDamageError('an entry has no valid revision')
+  return revision
+}
+
+/** Decodes the message `KeyValue` of mvcc/mvccpb/kv.proto. */
+function readKeyValue(bytes: Buffer): { readonly name: string; readonly value: Uint8Array } {
+  if (bytes.length > maxEntryBytes) throw new EtcdSnapshotDamageError(`an entry has ${bytes.length} bytes`)
+  try {
+    const message = new ProtobufMessage(bytes, 'KeyValue', { file: 'etcd', offset: 0 })
+    const name = Buffer.from(message.required(message.bytes(1), 'key')).toString('latin1')
+    return { name, value: message.bytes(5) ?? bytes.subarray(0, 0) }
+  } catch (error) {
+    throw error instanceof ReplicatedLogDamageError ? new EtcdSnapshotDamageError(error.problem) : error
+  }
+}

@@ -1,0 +1,88 @@
+// Summarizes the SQL that `cockroach dump` writes for DC/OS' IAM database. The summary has no hashes and no keys.
+import { createHash } from 'node:crypto'
+
+export interface IamDumpSummary {
+  /** A digest of each user's row, by `uid`. Service accounts are users too (dcos/bouncer app/models/user.py). */
+  readonly users: ReadonlyMap<string, string>
+  /** A digest of each table's rows, whatever their order. */
+  readonly tables: ReadonlyMap<string, bigint>
+  /** A digest of the key that signs login tokens (dcos/bouncer app/crypt.py), if there is one. */
+  readonly signingKey: string | undefined
+}
+
+/** Reads the tables and rows of a dump. Never throws: statements that it does not know are skipped. */
+export function summarizeIamDump(sql: string): IamDumpSummary {
+  const users = new Map<string, string>()
+  const tables = new Map<string, bigint>()
+  let signingKey: string | undefined
+  let insert: { readonly table: string; columns?: readonly string[] } | undefined
+  for (const { before, values, startsStatement } of readParenthesizedLists(sql)) {
+    if (startsStatement) {
+      const [, verb, table] = /^(CREATE TABLE|INSERT INTO) (?:[\w"]+\.){0,2}"?(\w+)"?$/.exec(before) ?? []
+      if (table && !tables.has(table)) tables.set(table, 0n)
+      insert = table && verb === 'INSERT INTO' ? { table } : undefined
+    }
+    if (!insert) continue
+    if (!insert.columns) {
+      insert.columns = values.map(unquote)
+      continue
+    }
+    const { table, columns } = insert
+    const cell = (column: string) => values[columns.indexOf(column)] ?? ''
+    const digest = sha256(JSON.stringify(values))
+    tables.set(table, (tables.get(table) ?? 0n) + BigInt(`0x${digest}`))
+    if (table === 'users') users.set(unquote(cell('uid')), digest)
+    if (table === 'configs' && unquote(cell('key')) === 'privkey') signingKey = sha256(cell('value'))
+  }
+  return { users, tables, signingKey }
+}
+
+const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex')
+
+/** Removes the quotes of a name or string. Escapes stay, since a valid `uid` has none. */
+const unquote = (text: string): string => /^e?(['"])(.*)\1(?::::\w+)?$/s.exec(text)?.[2] ?? text
+
+interface ParenthesizedList {
+  readonly startsStatement: boolean
+  /** The statement's text before its first list. */
+  readonly before: string
+  readonly values: readonly string[]
+}
+
+/** Yields each outermost list in parentheses, split at its commas. */
+function* readParenthesizedLists(sql: string): Generator<ParenthesizedList> {
+  let [depth, start, startsStatement, before] = [0, 0, true, '']
+  let values: string[] = []
+  for (const at of findPunctuation(sql)) {
+    const mark = sql[at]
+    if (mark === '(' ? depth++ > 0 : depth > 1) {
+      if (mark === ')') depth--
+      continue
+    }
+    const text = sql.slice(start, at).trim()
+    start = at + 1
+    if (mark === '(') [before, values] = [text.slice(text.lastIndexOf('\n') + 1), []]
+    else if (depth === 0) startsStatement ||= mark === ';'
+    else values.push(text)
+    if (mark !== ')' || depth === 0) continue
+    yield { startsStatement, before, values }
+    ;[depth, startsStatement] = [0, false]
+  }
+}
+
+/** Yields the positions of parentheses, commas and semicolons outside of quotes and comments. */
+function* findPunctuation(sql: string): Generator<number> {
+  for (let at = 0; at < sql.length; at++) {
+    const char = sql.charAt(at)
+    if (char === "'" || char === '"') at = findClosing(sql, at, char, char === "'" && /[eb]/i.test(sql.charAt(at - 1)))
+    else if (sql.startsWith('--', at)) at = findClosing(sql, at, '\n', false)
+    else if ('(),;'.includes(char)) yield at
+  }
+}
+
+/** A doubled quote needs no handling: it reads like two strings in a row. */
+function findClosing(sql: string, opened: number, closing: string, hasEscapes: boolean): number {
+  let at = opened + 1
+  while (at < sql.length && sql[at] !== closing) at += hasEscapes && sql[at] === '\\' ? 2 : 1
+  return at
+}

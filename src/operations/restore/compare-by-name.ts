@@ -1,0 +1,41 @@
+// Compares named things in a backup with those in the cluster, for a preview. Pure.
+import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import { toPrintableLine } from '../../base/text/one-line.ts'
+
+export interface NamedDifferences {
+  /** Only in the backup. */
+  readonly added: readonly string[]
+  /** Only in the cluster. */
+  readonly lost: readonly string[]
+  readonly changed: readonly string[]
+}
+
+export function compareByName<T>(
+  backup: ReadonlyMap<string, T>,
+  current: ReadonlyMap<string, T>,
+  isSame: (a: T, b: T) => boolean = Object.is,
+): NamedDifferences {
+  const added: string[] = []
+  const changed: string[] = []
+  for (const [name, value] of backup) {
+    const now = current.get(name)
+    if (now === undefined) added.push(name)
+    else if (!isSame(value, now)) changed.push(name)
+  }
+  const lost = [...current.keys()].filter(name => !backup.has(name))
+  return { added: added.sort(), lost: lost.sort(), changed: changed.sort() }
+}
+
+const maxNameChars = 100
+const shorten = (name: string): string => (name.length > maxNameChars ? `${name.slice(0, maxNameChars)}…` : name)
+
+/** Lists the first few names, each made printable and cut to a bounded length. */
+export const formatNames = (names: readonly string[]): string => toPrintableLine(formatShortList(names.map(shorten)))
+
+/** Returns one sentence for each kind of difference, such as `Lost: 2 keys (/a, /b).` */
+export function describeNamedDifferences({ added, lost, changed }: NamedDifferences, noun: string): readonly string[] {
+  const lines = Object.entries({ Added: added, Lost: lost, 'Changed back': changed })
+    .filter(([, names]) => names.length > 0)
+    .map(([label, names]) => `${label}: ${formatCount(names.length, noun)} (${formatNames(names)}).`)
+  return lines.length > 0 ? lines : [`The ${noun}s are the same as now.`]
+}

@@ -1,0 +1,38 @@
+// Checks that the masters form one healthy etcd cluster, from the data that this run has restored.
+import { errorMessage } from '../../../base/errors.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import { buildNodeLogsCommand } from '../../../cluster/dcos/units.ts'
+import type { GateCheck } from '../../../cluster/gates/checker.ts'
+import { checkEveryNode, formatNOfNNodes } from '../../../cluster/gates/every-node.ts'
+import type { NodeName } from '../../../plan/types.ts'
+import { readSwapStates } from '../swap/masters.ts'
+import { countOnlyFlags, readEtcdRange } from './live-etcd.ts'
+import { parseStagedEtcd } from './stage-etcd-data.ts'
+
+export const etcdRestoredCheck: GateCheck<'etcd-restored'> = ({ masters }, ctx, _signal, _again, info) => {
+  const run = info?.run
+  if (run === undefined) throw new Error('etcd-restored can only be asked in a run')
+  const words = {
+    well: `on ${formatNOfNNodes(masters, 'master')}`,
+    wanted: 'one healthy etcd cluster with the restored keys',
+    remedy: (node: NodeName) => `see why:  ${buildNodeLogsCommand('etcd', node)}`,
+  }
+  return checkEveryNode(masters, words, node => findProblem(ctx, node, run))
+}
+
+async function findProblem(ctx: ClusterContext, node: NodeName, run: string): Promise<string | undefined> {
+  const [state] = await readSwapStates(ctx, [node], 'etcd', run)
+  const staged = state?.mark ? parseStagedEtcd(state.laid) : undefined
+  if (!staged) return 'lacks the restored data'
+  // A read goes through the leader, so it succeeds only on a member that is part of a quorum.
+  const now = await readEtcdRange(ctx, node, ...countOnlyFlags)
+  if (now.clusterId !== staged.clusterId) return 'is a member of another etcd cluster than the restored one'
+  if (now.revision < staged.revision) return `is at revision ${now.revision}, before the restored ${staged.revision}`
+  // Clients may have written since, so count the keys as they were at the restored revision.
+  const then = await readEtcdRange(ctx, node, ...countOnlyFlags, `--rev=${staged.revision}`).catch((error: unknown) => {
+    if (errorMessage(error).includes('has been compacted')) return undefined
+    throw error
+  })
+  if (then && then.count !== staged.keys) return `has ${then.count} keys instead of the restored ${staged.keys}`
+  return undefined
+}

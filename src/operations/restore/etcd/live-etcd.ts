@@ -1,0 +1,79 @@
+// Reads from the etcd member on a master. It needs no DNS, unlike `dcos-etcdctl`.
+import { z } from 'zod'
+import { OperationError } from '../../../base/errors.ts'
+import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import { etcdctlPath } from '../../../cluster/dcos/programs.ts'
+import type { NodeName } from '../../../plan/types.ts'
+
+/**
+ * Runs etcdctl against the address `$1`. DC/OS Enterprise needs a client certificate (dcos/dcos
+ * packages/etcd/extra/etcdctl/dcos_etcdctl.py). Only the last line of an error is kept: the others are the client's log.
+ */
+const etcdctlScript = `
+address=$1
+shift
+if grep -q '"dcos_variant": *"enterprise"' /opt/mesosphere/etc/expanded.config.json 2>/dev/null; then
+  pki=/run/dcos/pki
+  set -- --endpoints="https://$address:2379" --cacert=$pki/CA/ca-bundle.crt \\
+    --cert=$pki/tls/certs/etcd-client-root.crt --key=$pki/tls/private/etcd-client-root.key "$@"
+else set -- --endpoints="http://$address:2379" "$@"
+fi
+{ said=$(timeout -k 2 20 env -i ETCDCTL_API=3 ${etcdctlPath} --write-out=json "$@" 2>&1 >&3) && exit; } 3>&1
+printf '%s\\n' "\${said:-etcdctl did not answer}" | tail -n 1 >&2
+exit 1`
+
+const maxAnswerBytes = 64 * 1024 * 1024
+
+async function runEtcdctl(ctx: ClusterContext, node: NodeName, ...args: readonly string[]): Promise<string> {
+  const host = await ctx.hosts.host(node)
+  const options = { as: 'root', args: [host.address, ...args], timeoutMs: 30_000, maxBytes: maxAnswerBytes } as const
+  return runScriptOrThrow(host, 'asking etcd', etcdctlScript, options)
+}
+
+const rangeAnswer = z.object({
+  header: z.object({ revision: z.number() }),
+  count: z.number().default(0),
+  kvs: z.array(z.object({ key: z.string(), value: z.string().default('') })).default([]),
+})
+
+export interface LiveEtcdRange {
+  /** In decimal. */
+  readonly clusterId: string
+  readonly revision: number
+  readonly count: number
+  /** The keys, decoded as Latin-1, and their values. */
+  readonly keys: ReadonlyMap<string, Uint8Array>
+}
+
+/**
+ * Runs `etcdctl get` for all keys, with these flags.
+ * @throws NodeError if etcd does not answer; OperationError
+ */
+export async function readEtcdRange(
+  ctx: ClusterContext,
+  node: NodeName,
+  ...flags: readonly string[]
+): Promise<LiveEtcdRange> {
+  const printed = await runEtcdctl(ctx, node, 'get', '', '--from-key', ...flags)
+  // The id has 64 bits, which JSON.parse would round.
+  const clusterId = /"cluster_id":(\d+)/.exec(printed)?.[1]
+  const answer = rangeAnswer.safeParse(parseJsonWithoutQuotingIt(printed)).data
+  if (!answer || !clusterId) throw new OperationError(`etcdctl on ${node} printed something other than keys`)
+  const keys = new Map(
+    answer.kvs.map(({ key, value }) => [Buffer.from(key, 'base64').toString('latin1'), Buffer.from(value, 'base64')]),
+  )
+  return { clusterId, revision: answer.header.revision, count: answer.count, keys }
+}
+
+/** The message of a SyntaxError quotes its input, which may be a secret value. */
+function parseJsonWithoutQuotingIt(text: string): unknown {
+  try {
+    return JSON.parse(text)
+  } catch {
+    return undefined
+  }
+}
+
+/** The flags with which `readEtcdRange` only counts the keys. */
+export const countOnlyFlags = ['--keys-only', '--limit=1'] as const

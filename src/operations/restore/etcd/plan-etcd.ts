@@ -1,0 +1,59 @@
+// Plans the restore of etcd.
+import { buildRestoreEtcdPlan } from '../../../../runbooks/restore-etcd.ts'
+import { pinFirstBackupObjectOfKind } from '../../../backup/read/pinned-object.ts'
+import { errorMessage } from '../../../base/errors.ts'
+import { formatDuration } from '../../../cluster/config/duration.ts'
+import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
+import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
+import { summarizeEtcdSnapshot } from '../../../formats/etcd/snapshot.ts'
+import { type RestorePlanner, rejectInapplicableRestoreOptions } from '../options.ts'
+import { formatRestoreVersionNote, requireMatchingDcosVersion } from '../versions.ts'
+import { countOnlyFlags, readEtcdRange } from './live-etcd.ts'
+import { type CurrentEtcd, previewEtcdRestore } from './preview.ts'
+import { readEtcdSource } from './stage-etcd-data.ts'
+
+/** Returns the free KiB that a master needs: the snapshot, the member's copy of it, and two log files of 64 MB. */
+export const getEtcdRoomKib = (snapshotBytes: number): number => 2 * Math.ceil(snapshotBytes / 1024) + 192 * 1024
+
+export const planEtcdRestore: RestorePlanner = async (ctx, backup, options) => {
+  rejectInapplicableRestoreOptions(options, ['at', 'into', 'node'])
+  const { source } = pinFirstBackupObjectOfKind((await ctx.store()).where, backup, 'etcd', options)
+  const versions = await requireMatchingDcosVersion(ctx, backup, options.identity)
+  const [snapshot, current] = await Promise.all([readEtcdSource(ctx, source), readCurrentEtcd(ctx)])
+  const masters = listMasterNames(ctx)
+  const patience = getGateTimeouts(ctx.file)
+  const room = getEtcdRoomKib(snapshot.length)
+  return buildRestoreEtcdPlan({
+    cluster: ctx.file.cluster,
+    masters,
+    version: versions.now,
+    room,
+    accepted: options.accepted,
+    patience,
+    lay: { do: 'lay-etcd-image', masters, source, room },
+    notes: [
+      ...previewEtcdRestore(backup.started, summarizeEtcdSnapshot(snapshot), current),
+      formatRestoreVersionNote(versions),
+      `etcd is stopped on all masters for a short time. Tasks keep running, but none can join a Calico network. If dcosctl dies meanwhile, each master starts etcd again after ${formatDuration(patience.master.within)}.`,
+      'The revision goes back, so clients that watch etcd miss changes until they are restarted. Restart Calico afterwards; the run ends with the command. Calico forgets the addresses of tasks that are newer than the backup, so restart those tasks too.',
+      "A snapshot has no keys of etcd's v2 API. Docker keeps its Calico network there, which the restart of Calico creates again.",
+      'The old data is kept on each master in .dcosctl-restore-RUN/old, next to the new. Delete it when you no longer need it.',
+    ],
+  })
+}
+
+const maxComparedKeys = 100_000
+
+/** Reads the member with the highest revision. A serializable read works without a quorum. */
+async function readCurrentEtcd(ctx: ClusterContext): Promise<CurrentEtcd> {
+  const local = '--consistency=s'
+  const asked = await Promise.allSettled(
+    listMasterNames(ctx).map(async node => ({ node, ...(await readEtcdRange(ctx, node, local, ...countOnlyFlags)) })),
+  )
+  const [newest] = asked
+    .flatMap(one => (one.status === 'fulfilled' ? [one.value] : []))
+    .toSorted((a, b) => b.revision - a.revision)
+  if (!newest) return { why: errorMessage(asked.find(one => one.status === 'rejected')?.reason) }
+  const counted = { revision: newest.revision, count: newest.count }
+  return newest.count > maxComparedKeys ? counted : readEtcdRange(ctx, newest.node, local).catch(() => counted)
+}

@@ -1,0 +1,90 @@
+// Stages a new etcd member on each master, from one snapshot. It needs neither a running etcd, nor DNS, nor ZooKeeper.
+
+import { readSnapshotFromEtcdArchive } from '../../../backup/objects/etcd.ts'
+import { openBackupObjectPinnedByDigest } from '../../../backup/read/open-pinned-object.ts'
+import { OperationError } from '../../../base/errors.ts'
+import { formatCount } from '../../../base/text/format-list.ts'
+import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
+import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
+import { uploadInChunks } from '../../../cluster/context/upload-chunks.ts'
+import { etcdctlPath } from '../../../cluster/dcos/programs.ts'
+import { computeEtcdClusterId } from '../../../formats/etcd/cluster-id.ts'
+import { summarizeEtcdSnapshot } from '../../../formats/etcd/snapshot.ts'
+import type { ActionOf } from '../../../plan/actions.ts'
+import type { NodeName } from '../../../plan/types.ts'
+import { bytesToStream } from '../../../store/bytes.ts'
+import { runOnEachMaster, runSwapScript } from '../swap/masters.ts'
+import { buildStagedDataScript, prepareStagingFolderScript } from '../swap/scripts.ts'
+import { probeStagedDataOnMasters } from '../swap/stage-data.ts'
+import { getDefaultSwappedServiceAndFolders, getSwapDataFolder } from '../swap/swap-targets.ts'
+
+type EtcdSource = ActionOf<'lay-etcd-image'>['source']
+
+/** Returns the bytes of the database to restore, with or without the trailing digest. */
+export async function readEtcdSource(ctx: ClusterContext, source: EtcdSource): Promise<Buffer> {
+  const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
+  return readSnapshotFromEtcdArchive(plain())
+}
+
+/**
+ * Builds the member in `new/`, from `snapshot.db` beside it. With the two files, etcd_discovery.py takes the member as
+ * initialized, and does not try to join it to the members that ZooKeeper lists. `$1` is the digest, `$2` all members,
+ * `$3` and `$4` this member's name and peer URL, `$5` the token, `$6` whether etcd's own digest is missing.
+ */
+const buildMemberScript = buildStagedDataScript(`
+trap 'rm -f snapshot.db' EXIT
+printf '%s  snapshot.db\\n' "$1" | sha256sum -c --status - || fail "the snapshot did not arrive as it was sent"
+rmdir new/default.etcd new/initial-nodes new/initial-state
+said=$(env -i ETCDCTL_API=3 ${etcdctlPath} snapshot restore snapshot.db --data-dir="$PWD/new/default.etcd" \\
+  --initial-cluster="$2" --name="$3" --initial-advertise-peer-urls="$4" --initial-cluster-token="$5" \\
+  --skip-hash-check="$6" 2>&1) || fail "etcdctl can't restore the snapshot: $(printf '%s\\n' "$said" | tail -n 1)"
+[ -s new/default.etcd/member/snap/db ] || fail "etcdctl has made no member"
+printf %s "$2" >new/initial-nodes
+printf new >new/initial-state`)
+
+/** Peers talk TLS in open DC/OS too (dcos/dcos packages/etcd/extra/systemd/etcd.sh). */
+function describeMember({ file }: ClusterContext, node: NodeName): { readonly name: string; readonly url: string } {
+  const address = file.masters.find(({ name }) => name === node)?.address
+  if (address === undefined) throw new OperationError(`${node} is no master in the cluster file`)
+  return { name: `etcd-${address}`, url: `https://${address}:2380` }
+}
+
+export const stageEtcdDataHandler: ActionHandler<'lay-etcd-image'> = {
+  probe: ({ masters, source }, ctx, stepContext) =>
+    probeStagedDataOnMasters(ctx, { what: 'etcd', masters, image: source.sha256 }, stepContext),
+
+  async perform({ masters, source, room }, ctx, stepContext) {
+    const snapshot = await readEtcdSource(ctx, source)
+    const { revision, keys, hasDigest } = summarizeEtcdSnapshot(snapshot)
+    const members = masters.map(node => describeMember(ctx, node))
+    const initialCluster = members.map(({ name, url }) => `${name}=${url}`).join(',')
+    // A token of its own gives the restored cluster a new id, so that members with the old data can never join it.
+    const token = `dcosctl-${stepContext.run}`
+    const clusterId = computeEtcdClusterId(
+      members.map(({ url }) => url),
+      token,
+    )
+    await runOnEachMaster(masters, node =>
+      runSwapScript(ctx, node, 'etcd', stepContext, prepareStagingFolderScript, String(room)),
+    )
+    const path = `${getSwapDataFolder('etcd', stepContext.run)}/snapshot.db`
+    const as = getDefaultSwappedServiceAndFolders('etcd')
+    const targets = masters.map(node => ({ host: () => ctx.hosts.host(node), as, path }))
+    const sent = await uploadInChunks(targets, bytesToStream(snapshot), stepContext.signal)
+    const laid = `image=${source.sha256} epoch=none bytes=${sent.bytes} cluster=${clusterId} revision=${revision} keys=${keys.size}`
+    await runOnEachMaster(masters, node => {
+      const { name, url } = describeMember(ctx, node)
+      const args = [laid, sent.sha256, initialCluster, name, url, token, String(!hasDigest)]
+      return runSwapScript(ctx, node, 'etcd', stepContext, buildMemberScript, ...args)
+    })
+    return `${formatCount(keys.size, 'key')} at revision ${revision}, on ${masters.join(', ')}`
+  },
+}
+
+/** Returns what the restored etcd must serve, from the description that staging left on a master. */
+export function parseStagedEtcd(
+  laid: string,
+): { readonly clusterId: string; readonly revision: number; readonly keys: number } | undefined {
+  const [, clusterId, revision, keys] = / cluster=(\d+) revision=(\d+) keys=(\d+)$/.exec(laid) ?? []
+  return clusterId === undefined ? undefined : { clusterId, revision: Number(revision), keys: Number(keys) }
+}

@@ -1,0 +1,35 @@
+// The checks before and after a restore of the IAM database.
+import { formatCount } from '../../../base/text/format-list.ts'
+import { buildNodeLogsCommand } from '../../../cluster/dcos/units.ts'
+import type { GateCheck } from '../../../cluster/gates/checker.ts'
+import { checkEveryNode } from '../../../cluster/gates/every-node.ts'
+import { gateOverrideCommandTemplate } from '../../../plan/override.ts'
+import { formatNames } from '../compare-by-name.ts'
+import { summarizeBackedUpIam, summarizeCurrentIam } from './dumps.ts'
+import { listDifferentTables } from './preview.ts'
+
+export const iamAnswersCheck: GateCheck<'iam-answers'> = ({ node }, ctx, signal) => {
+  const words = {
+    well: `on ${node}`,
+    wanted: 'a dump of the IAM database',
+    remedy: () => `see why:  ${buildNodeLogsCommand('iamDatabase', node)}`,
+  }
+  return checkEveryNode([node], words, () => summarizeCurrentIam(ctx, node, signal).then(() => undefined))
+}
+
+export const iamRestoredCheck: GateCheck<'iam-restored'> = async ({ node, source }, ctx, signal) => {
+  const [backup, current] = await Promise.all([
+    summarizeBackedUpIam(ctx, source),
+    summarizeCurrentIam(ctx, node, signal),
+  ])
+  const wanted = `the ${formatCount(backup.users.size, 'user')} and all other rows of the backup`
+  const different = listDifferentTables(backup, current)
+  const users = formatCount(current.users.size, 'user')
+  if (different.length === 0) return { well: true, saw: `${users}; every table is as in the backup`, wanted }
+  return {
+    well: false,
+    saw: `${users}; these tables differ from the backup: ${formatNames(different)}`,
+    wanted,
+    remedy: `if somebody has changed them since the restore, continue:  ${gateOverrideCommandTemplate}`,
+  }
+}

@@ -1,0 +1,61 @@
+// Plans the restore of the IAM database.
+import { buildRestoreIamPlan } from '../../../../runbooks/restore-iam.ts'
+import { pinFirstBackupObjectOfKind } from '../../../backup/read/pinned-object.ts'
+import { errorMessage, refusedError } from '../../../base/errors.ts'
+import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
+import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
+import { buildNodeLogsCommand } from '../../../cluster/dcos/units.ts'
+import type { IamDumpSummary } from '../../../formats/iam-dump.ts'
+import { omitFalse } from '../../../plan/builders.ts'
+import type { NodeName } from '../../../plan/types.ts'
+import { type RestorePlanner, rejectInapplicableRestoreOptions } from '../options.ts'
+import { unsavedIamAcceptFlagValue } from '../trusted-backup.ts'
+import { formatRestoreVersionNote, requireMatchingDcosVersion } from '../versions.ts'
+import { summarizeBackedUpIam, summarizeCurrentIam } from './dumps.ts'
+import { previewIamRestore } from './preview.ts'
+
+export const planIamRestore: RestorePlanner = async (ctx, backup, options) => {
+  rejectInapplicableRestoreOptions(options, ['at', 'into', 'node'])
+  const { source } = pinFirstBackupObjectOfKind((await ctx.store()).where, backup, 'iam-database', options)
+  const versions = await requireMatchingDcosVersion(ctx, backup, options.identity)
+  const restored = await summarizeBackedUpIam(ctx, source)
+  const { node, current } = await findMasterWithDatabase(ctx)
+  const unsaved = 'why' in current
+  if (unsaved && !options.accepted.some(({ what }) => what === unsavedIamAcceptFlagValue))
+    throw refusedError(
+      `The current IAM database can't be dumped, so it can't be saved before the restore: ${current.why}.`,
+      `see why:  ${buildNodeLogsCommand('iamDatabase')}`,
+      `if CockroachDB runs, and the database is lost or damaged:  --accept ${unsavedIamAcceptFlagValue} --reason '…'`,
+    )
+  return buildRestoreIamPlan({
+    cluster: ctx.file.cluster,
+    masters: listMasterNames(ctx),
+    node,
+    source,
+    unsaved,
+    patience: getGateTimeouts(ctx.file),
+    accepted: options.accepted.filter(({ what }) => unsaved || what !== unsavedIamAcceptFlagValue),
+    notes: omitFalse(
+      ...previewIamRestore(backup.started, restored, current),
+      formatRestoreVersionNote(versions),
+      'Bouncer and Admin Router are restarted on one master at a time. Requests through that master fail meanwhile. Tasks keep running.',
+      !unsaved && `The current database is first saved on ${node}, in a file that only root can read.`,
+    ),
+  })
+}
+
+/** Returns the first master through which the database can be dumped, or else the first master and its error. */
+async function findMasterWithDatabase(
+  ctx: ClusterContext,
+): Promise<{ readonly node: NodeName; readonly current: IamDumpSummary | { readonly why: string } }> {
+  let failed: { readonly node: NodeName; readonly current: { readonly why: string } } | undefined
+  for (const node of listMasterNames(ctx)) {
+    try {
+      return { node, current: await summarizeCurrentIam(ctx, node) }
+    } catch (error) {
+      failed ??= { node, current: { why: errorMessage(error).replace(/\.$/, '') } }
+    }
+  }
+  if (!failed) throw new Error('a cluster has at least one master')
+  return failed
+}

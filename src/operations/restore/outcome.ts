@@ -1,0 +1,53 @@
+// Explains after a restore where the old data is, and what the run has not restored. Pure.
+import { restoreTargetLabels } from '../../backup/read/restorable-text.ts'
+import { formatFullList } from '../../base/text/format-list.ts'
+import { capitalize } from '../../base/text/one-line.ts'
+import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
+import { visitPlan } from '../../engine/plan-parts.ts'
+import type { RunState } from '../../engine/state.ts'
+import type { PlanCommandLineOptions } from '../../plan/types.ts'
+import type { Manifest } from '../../store/manifest.ts'
+import { getObjectsForRestore, type RestoreKind } from '../../store/restorable.ts'
+import { getSavedIamDumpPath } from './iam/scripts.ts'
+
+/** The kinds that together hold all state of the masters. Apps, jobs and paths are parts of ZooKeeper. */
+const wholeKinds: readonly RestoreKind[] = ['zookeeper', 'replicated-log', 'etcd', 'iam']
+
+/**
+ * Returns the lines that name what else the backup holds. Whole restores get the commands. Somebody who restores an app
+ * rarely wants all of ZooKeeper next, and gets one sentence.
+ */
+export function describeWhatIsNotRestored(
+  backup: Manifest,
+  restored: RestoreKind,
+  { identity, store }: Pick<Extract<PlanCommandLineOptions, { command: 'restore' }>, 'identity' | 'store'>,
+): readonly string[] {
+  const held = wholeKinds.filter(what => getObjectsForRestore(backup, what).length > 0)
+  const others = held.filter(what => what !== restored)
+  if (others.length === 0 || held.every(what => what === 'zookeeper')) return []
+  if (!wholeKinds.includes(restored))
+    return [`Nothing else was restored. See what else the backup holds:  dcosctl backup show ${backup.backup}`]
+  const flags = Object.entries({ identity, store })
+    .map(([flag, value]) => (value ? ` --${flag} ${shellQuoteIfNeeded(value)}` : ''))
+    .join('')
+  return [
+    `Not restored: ${formatFullList(others.map(what => restoreTargetLabels[what]))}. If you need them too:`,
+    ...others.map(
+      what => `${capitalize(restoreTargetLabels[what])}:  dcosctl restore ${backup.backup} --only ${what}${flags}`,
+    ),
+  ]
+}
+
+/** Returns where the run has saved the IAM database, if it has. */
+export function describeSavedIamDatabase({ plan, steps, run }: RunState): readonly string[] {
+  const lines: string[] = []
+  visitPlan(plan, {
+    step({ id, action }) {
+      if (action.do !== 'save-iam' || !('node' in action) || steps.get(id)?.is !== 'finished') return
+      lines.push(
+        `The previous IAM database is in ${getSavedIamDumpPath(run)} on ${action.node}. It holds password hashes and the signing key, so delete it when you no longer need it.`,
+      )
+    },
+  })
+  return lines
+}
