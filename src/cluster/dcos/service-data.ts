@@ -37,3 +37,11 @@ export const defaultMesosMasterDataLocation = {
 
 /** etcd's unit and state folder, which holds `default.etcd/` (dcos/dcos packages/etcd/extra/systemd/etcd.sh). */
 export const etcdDataLocation = { unit: `${dcosUnits.etcd}.service`, root: `${dcosDataDir}/etcd` } as const
+
+export const bouncerRunLocation = { unit: `${dcosUnits.iam}.service`, root: '/run/dcos/dcos-bouncer' } as const
+
+/**
+ * Bouncer copies the signing key from the database to this file once, and then reads only the file, also after a
+ * restart (dcos/bouncer app/crypt.py, dcos/dcos packages/bouncer/extra/dcos-bouncer.service).
+ */
+export const bouncerSigningKeyFile = `${bouncerRunLocation.root}/bouncer_private.key`

@@ -3,25 +3,8 @@ import { z } from 'zod'
 import { OperationError } from '../../../base/errors.ts'
 import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
-import { etcdctlPath } from '../../../cluster/dcos/programs.ts'
+import { etcdctlScript } from '../../../cluster/dcos/programs.ts'
 import type { NodeName } from '../../../plan/types.ts'
-
-/**
- * Runs etcdctl against the address `$1`. DC/OS Enterprise needs a client certificate (dcos/dcos
- * packages/etcd/extra/etcdctl/dcos_etcdctl.py). Only the last line of an error is kept: the others are the client's log.
- */
-const etcdctlScript = `
-address=$1
-shift
-if grep -q '"dcos_variant": *"enterprise"' /opt/mesosphere/etc/expanded.config.json 2>/dev/null; then
-  pki=/run/dcos/pki
-  set -- --endpoints="https://$address:2379" --cacert=$pki/CA/ca-bundle.crt \\
-    --cert=$pki/tls/certs/etcd-client-root.crt --key=$pki/tls/private/etcd-client-root.key "$@"
-else set -- --endpoints="http://$address:2379" "$@"
-fi
-{ said=$(timeout -k 2 20 env -i ETCDCTL_API=3 ${etcdctlPath} --write-out=json "$@" 2>&1 >&3) && exit; } 3>&1
-printf '%s\\n' "\${said:-etcdctl did not answer}" | tail -n 1 >&2
-exit 1`
 
 const maxAnswerBytes = 64 * 1024 * 1024
 

@@ -3,6 +3,7 @@ import { rootOnlyFolderShellFunctions, wrapScriptAsUser } from '../../../clients
 import { shellQuote } from '../../../clients/ssh/quote.ts'
 import { dcosctlDataDirOnNode, escapeUnitName } from '../../../clients/ssh/step-name.ts'
 import { iamBackupCommand, iamRestoreCommand, runWithTimeoutShellFunctions } from '../../../cluster/dcos/programs.ts'
+import { bouncerRunLocation, bouncerSigningKeyFile } from '../../../cluster/dcos/service-data.ts'
 import { buildJournalctlCommand, dcosUnits } from '../../../cluster/dcos/units.ts'
 
 const getRunFolder = (run: string): string => `${dcosctlDataDirOnNode}/${escapeUnitName(run)}`
@@ -63,12 +64,6 @@ ${iamRestoreCommand} "$dump" >"$log" 2>&1 || fail "iam-database-restore ended wi
 rm -f "$log"`
 
 /**
- * Bouncer copies the signing key from the database to this file once, and then reads only the file, also after a
- * restart (dcos/bouncer app/crypt.py, dcos/dcos packages/bouncer/extra/dcos-bouncer.service).
- */
-const cachedSigningKey = '/run/dcos/dcos-bouncer/bouncer_private.key'
-
-/**
  * Makes Bouncer and Admin Router use the restored signing key. Admin Router fetches the public key from the local
  * Bouncer each time it starts (dcos/dcos packages/bootstrap, `dcos_adminrouter`), so its start also shows that Bouncer
  * answers. Stopped units stay stopped.
@@ -82,9 +77,9 @@ waitUntil() {
 }
 isActive() { [ "$(stateOf "$1")" = active ]; }
 
-key=${cachedSigningKey}
+key=${bouncerSigningKeyFile}
 if [ -e "$key" ]; then
-  /bin/sh -c ${shellQuote(wrapScriptAsUser({ unit: `${dcosUnits.iam}.service`, root: '/run/dcos/dcos-bouncer' }, 'rm -f "$1"'))} dcosctl "$key" ||
+  /bin/sh -c ${shellQuote(wrapScriptAsUser(bouncerRunLocation, 'rm -f "$1"'))} dcosctl "$key" ||
     fail "can't remove $key"
 fi
 case $(stateOf ${dcosUnits.iam}) in active | activating | reloading)
