@@ -163,6 +163,8 @@ const ownMistakes = [
   'src/backup/diff/open-diff-source.ts',
   'src/operations/init/cluster-file.ts',
   'src/operations/init/logins.ts',
+  'src/operations/restore/etcd/etcd-restored.ts',
+  'src/operations/restore/iam/plan-iam.ts',
   'src/cli/progress/run-page.ts',
   'src/cli/progress/screen-tasks.ts',
   // Whoever reads the plan says where it stands.

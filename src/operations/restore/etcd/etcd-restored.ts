@@ -11,7 +11,7 @@ import { parseStagedEtcd } from './stage-etcd-data.ts'
 
 export const etcdRestoredCheck: GateCheck<'etcd-restored'> = ({ masters }, ctx, _signal, _again, info) => {
   const run = info?.run
-  if (run === undefined) throw new TypeError('etcd-restored can only be asked in a run')
+  if (run === undefined) throw new Error('etcd-restored can only be asked in a run')
   const words = {
     well: `on ${formatNOfNNodes(masters, 'master')}`,
     wanted: 'one healthy etcd cluster with the restored keys',

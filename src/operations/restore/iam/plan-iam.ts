@@ -56,6 +56,6 @@ async function findMasterWithDatabase(
       failed ??= { node, current: { why: errorMessage(error).replace(/\.$/, '') } }
     }
   }
-  if (!failed) throw new RangeError('a cluster has at least one master')
+  if (!failed) throw new Error('a cluster has at least one master')
   return failed
 }
