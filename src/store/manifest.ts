@@ -84,6 +84,9 @@ export const hasObjectKind = <K extends ObjectContent['kind']>(
   kind: K,
 ): one is BackupObjectOfKind<K> => one.content.kind === kind
 
+/** Returns the name without the suffixes of compression and encryption, such as `nodes/m1.tar`. */
+export const getPlainObjectName = ({ name }: BackupObject): string => name.replace(/\.zst(\.age)?$/, '')
+
 /** The manifest is damaged or not a manifest. */
 export class ManifestError extends OperationError {
   override readonly name = 'ManifestError'

@@ -98,6 +98,20 @@ describe.each(releasedSites)('%s, %s', (release, site) => {
     }
   })
 
+  test('its newest backup is extracted', async () => {
+    const { home, dcosctl } = hostOf(release, site)
+    const key = 'keys/THROW-AWAY-age.key'
+    const flags = ['--accept', 'unsigned-backup', '--accept', 'plain-backup', '--reason', 'old']
+    if (existsSync(join(home, key))) flags.push('--identity', key)
+
+    const { exit, answer, stderr } = await dcosctl('backup', 'extract', 'latest', '--to', 'out', ...flags)
+
+    expect(exit, stderr).toBe(0)
+    for (const { path, files, skipped } of answer.objects)
+      expect([existsSync(path), files > 0, skipped], path).toEqual([true, true, []])
+    expect(readdirSync(join(home, 'out'))).toEqual(expect.arrayContaining(['nodes', 'zookeeper']))
+  })
+
   /** As its operator has it: what had no signature was signed. */
   async function signedHost() {
     const host = hostOf(release, site)

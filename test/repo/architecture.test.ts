@@ -65,6 +65,7 @@ const modules = [
   'src/backup/inspect/',
   'src/backup/diff/',
   'src/backup/sign/',
+  'src/backup/extract/',
   'src/operations/apps/',
   'src/operations/restore/',
   'src/operations/upgrade/',

@@ -20,6 +20,7 @@ import {
   explainRestoresColumn,
   formatRestoresColumn,
 } from './restorable-text.ts'
+import { formatRestoreCommands } from './restore-commands.ts'
 
 /** Returns the level to which the backup was verified when it was taken. */
 const levelOf = ({ levels }: Manifest): string => (levels.stored ? 'stored' : 'decoded')
@@ -175,6 +176,9 @@ export function formatBackupDetails(assessed: AssessedBackup): string {
     '',
     formatTable(['stored', 'original', 'verified', 'object'], rows, [11, 11, 8], false),
     ...(missing.length > 0 ? ['', 'Not included:', formatTable(['what', 'why'], missing, [24], false)] : []),
+    '',
+    'To get it back:',
+    ...formatRestoreCommands(manifest),
   ].join('\n')
 }
 

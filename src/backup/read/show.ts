@@ -4,6 +4,7 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { assessBackup } from '../../store/assessment.ts'
 import { loadAssessedBackup } from './find-backup.ts'
 import { backupAssessmentToJson, formatBackupDetails } from './report.ts'
+import { getRestoreCommand } from './restore-commands.ts'
 import { fetchMasterDcosVersions } from './versions-of-masters.ts'
 
 /**
@@ -14,6 +15,7 @@ export async function showBackup(ctx: ClusterContext, named: string | undefined)
   const [found, running] = await Promise.all([loadAssessedBackup(ctx, named), fetchMasterDcosVersions(ctx.file)])
   const assessed = assessBackup(found, { running })
   const { manifest, signed, verified } = assessed
-  const json = { ...manifest, ...backupAssessmentToJson(assessed), signed, ...(verified ? { verified } : {}) }
+  const objects = manifest.objects.map(object => ({ ...object, restoreCommand: getRestoreCommand(manifest, object) }))
+  const json = { ...manifest, objects, ...backupAssessmentToJson(assessed), signed, ...(verified ? { verified } : {}) }
   return { text: formatBackupDetails(assessed), json, error: undefined }
 }

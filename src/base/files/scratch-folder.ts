@@ -25,7 +25,11 @@ export async function withScratchFolder<T>(requiredBytes: number, work: (folder:
       next: ['use a larger disk: put this before the command:  TMPDIR=/var/tmp'],
     })
   }
-  const folder = await mkdtemp(join(tmpdir(), 'dcosctl-scratch-'))
+  return removeFolderAfter(await mkdtemp(join(tmpdir(), 'dcosctl-scratch-')), work)
+}
+
+/** Runs `work`, and then removes `folder` with everything in it. */
+export async function removeFolderAfter<T>(folder: string, work: (folder: string) => Promise<T>): Promise<T> {
   const watching = spawn('/bin/sh', ['-c', cleanupScript, 'dcosctl-janitor', folder], {
     stdio: ['pipe', 'ignore', 'ignore'],
     detached: true,

@@ -69,7 +69,7 @@ export async function loadTrustedBackup(
       ...(signed.by === 'trusted'
         ? []
         : [`if you know that it is yours, sign it:  dcosctl backup sign ${manifest.backup} --reason '…'`]),
-      `or accept it for this restore:  ${flags} --reason '…'`,
+      `or accept it this once:  ${flags} --reason '…'`,
     ],
   })
 }

@@ -1023,6 +1023,7 @@
   .objects[].name: string
   .objects[].plainBytes: number
   .objects[].plainSha256: string
+  .objects[].restoreCommand: string
   .objects[].sha256: string
   .problem: null | object
   .problem.kind: '"archived" | "damaged" | "dated-in-future" | "never-verified" | "untrusted"'
@@ -1398,6 +1399,22 @@ backup diff:
   .notCompared: array
   .notCompared[]: string
   .path: string
+backup extract:
+  .: object
+  .backup: string
+  .folder: string
+  .objects: array
+  .objects[]: object
+  .objects[].bytes: number
+  .objects[].files: number
+  .objects[].kind: '"bootstrap-genconf" | "cluster-file" | "etcd" | "iam-database" | "known-hosts" | "marathon-groups" |
+    "marathon-info" | "mesos-flags" | "mesos-maintenance-schedule" | "mesos-maintenance-status" | "mesos-quota" |
+    "mesos-registry" | "mesos-roles" | "mesos-state" | "mesos-weights" | "metronome-jobs" | "node-files" |
+    "overlay-state" | "replicated-logs" | "unknown" | "zookeeper-files" | "zookeeper-znodes"'
+  .objects[].name: string
+  .objects[].path: string
+  .objects[].skipped: array
+  .objects[].skipped[]: string
 backup list:
   .: object
   .archived: array

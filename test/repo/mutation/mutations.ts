@@ -1,6 +1,7 @@
 // All mutations. The part of a name before its slash is its group.
 import { backupMutations } from './list/backups.ts'
 import { clusterMutations } from './list/cluster.ts'
+import { extractMutations } from './list/extract.ts'
 import { inputMutations } from './list/input.ts'
 import { nodeMutations } from './list/nodes.ts'
 import { pruneMutations } from './list/prune.ts'
@@ -11,6 +12,7 @@ import type { Mutation } from './mutation.ts'
 export const mutations: readonly Mutation[] = [
   ...pruneMutations,
   ...backupMutations,
+  ...extractMutations,
   ...clusterMutations,
   ...runMutations,
   ...trustMutations,

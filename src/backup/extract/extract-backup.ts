@@ -1,0 +1,144 @@
+// Implements `backup extract`: objects are verified in a hidden folder, and get their names only when all have passed.
+import { mkdtemp, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { pipeline } from 'node:stream/promises'
+import { createGunzip } from 'node:zlib'
+import { DcosctlError, errorMessage, hasErrorCode, OperationError, usageError } from '../../base/errors.ts'
+import { removeFolderAfter } from '../../base/files/scratch-folder.ts'
+import { formatBytes } from '../../base/text/bytes.ts'
+import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import { toPrintableLine } from '../../base/text/one-line.ts'
+import { wrapReportLine } from '../../base/text/wrap.ts'
+import { formatTable } from '../../cli/table.ts'
+import { loadAgeDecrypter } from '../../cluster/config/identity-file.ts'
+import { type BackupObject, getPlainObjectName, type Manifest } from '../../store/manifest.ts'
+import { type DecryptStream, readBackupObject, WrongIdentityError } from '../../store/open-object.ts'
+import { type Store, StoreError } from '../../store/store.ts'
+import { getUnpackedName, isArchive, selectObjects } from './select-objects.ts'
+import { assertNameIsFree, moveIntoPlace, openTargetFolder } from './target-folder.ts'
+import { privateFileMode, type UnpackedTar, unpackTar } from './unpack-tar.ts'
+
+export interface ExtractOptions {
+  /** Names, kinds or folders of objects. Empty means all. */
+  readonly names: readonly string[]
+  readonly to: string
+  readonly identity: string | undefined
+  readonly unpack: boolean
+}
+
+interface Extraction {
+  readonly object: BackupObject
+  readonly isUnpacked: boolean
+  /** Its path below the target folder. */
+  readonly name: string
+}
+
+/**
+ * Writes objects of a backup into a folder. The caller has decided that the manifest can be trusted.
+ * @throws DcosctlError USAGE, REFUSED, or CHECK_FAILED for a bad object; WrongIdentityError; StoreError
+ */
+export async function extractBackup(store: Store, cluster: string, manifest: Manifest, options: ExtractOptions) {
+  const { backup } = manifest
+  const extractions = selectObjects(manifest, options.names).map((object): Extraction => {
+    const isUnpacked = options.unpack && isArchive(object)
+    return { object, isUnpacked, name: isUnpacked ? getUnpackedName(object) : getPlainObjectName(object) }
+  })
+  const decrypt = await loadDecrypter(backup, extractions, options.identity)
+  const requiredBytes = extractions.reduce((sum, each) => sum + getMaxBytes(each), 0)
+  const folder = await openTargetFolder(options.to, requiredBytes)
+  const assertAllFree = () => Promise.all(extractions.map(({ name }) => assertNameIsFree(folder, name)))
+  await assertAllFree()
+
+  const objects = await removeFolderAfter(await mkdtemp(join(folder, '.dcosctl-extract-')), async staging => {
+    const written = []
+    for (const [at, each] of extractions.entries()) {
+      const plain = readBackupObject({ store, cluster, backup }, each.object, decrypt)
+      const counts = await writeObject(plain, each, join(staging, String(at))).catch((error: unknown) => {
+        throw explainFailure(error, backup, each)
+      })
+      written.push({ name: each.object.name, kind: each.object.content.kind, path: join(folder, each.name), ...counts })
+    }
+    await assertAllFree()
+    for (const [at, { name }] of extractions.entries()) await moveIntoPlace(join(staging, String(at)), folder, name)
+    return written
+  })
+
+  const rows = objects.map(({ bytes, files }, at) => {
+    const { name, isUnpacked } = extractions[at] ?? {}
+    return [formatBytes(bytes), String(files), `${name}${isUnpacked ? '/' : ''}`]
+  })
+  const skipped = objects.flatMap(({ path, skipped: names }) => names.map(name => toPrintableLine(join(path, name))))
+  const text = [
+    ...wrapReportLine(`Extracted ${formatCount(objects.length, 'object')} of ${backup} into ${folder}`),
+    '',
+    formatTable(['size', 'files', 'path'], rows, [11, 6], false),
+    ...(skipped.length === 0
+      ? []
+      : wrapReportLine(`Links and special files were left out: ${formatShortList(skipped)}. --no-unpack keeps them.`)),
+  ].join('\n')
+  return { text, json: { backup, folder, objects }, error: undefined }
+}
+
+async function loadDecrypter(
+  backup: string,
+  extractions: readonly Extraction[],
+  identity: string | undefined,
+): Promise<DecryptStream | undefined> {
+  if (identity !== undefined) return loadAgeDecrypter(identity)
+  if (!extractions.some(({ object }) => object.name.endsWith('.age'))) return undefined
+  throw usageError(`${backup} is encrypted. Pass the age identity file that decrypts it.`, 'with:  --identity FILE')
+}
+
+const isGzipped = ({ object, isUnpacked }: Extraction): boolean =>
+  isUnpacked && getPlainObjectName(object).endsWith('.gz')
+
+/** Room for tar's headers and padding around a snapshot of etcd. */
+const tarOverheadBytes = 1024 * 1024
+
+/** Returns how many bytes an object may write. Only etcd's is gzipped, and the manifest has the size of its snapshot. */
+function getMaxBytes(extraction: Extraction): number {
+  const { plainBytes, content } = extraction.object
+  if (!isGzipped(extraction)) return plainBytes
+  const snapshotBytes = content.kind === 'etcd' ? content.snapshotBytes : undefined
+  return (typeof snapshotBytes === 'number' ? snapshotBytes : plainBytes) + tarOverheadBytes
+}
+
+async function writeObject(
+  plain: AsyncIterable<Uint8Array>,
+  extraction: Extraction,
+  path: string,
+): Promise<UnpackedTar> {
+  if (extraction.isUnpacked)
+    return unpackTar(isGzipped(extraction) ? gunzip(plain, getMaxBytes(extraction)) : plain, path)
+  await writeFile(path, plain, { flag: 'wx', mode: privateFileMode })
+  return { files: 1, bytes: extraction.object.plainBytes, skipped: [] }
+}
+
+/** Ends only after all of `gzipped` was read, because its digests are compared at its end. */
+async function* gunzip(gzipped: AsyncIterable<Uint8Array>, maxBytes: number): AsyncGenerator<Uint8Array> {
+  const stage = createGunzip()
+  const fed = pipeline(gzipped, stage)
+  fed.catch(() => {}) // The loop gets the error, and the promise is awaited below.
+  let bytes = 0
+  for await (const chunk of stage) {
+    bytes += chunk.length
+    if (bytes > maxBytes) throw new OperationError(`it unpacks to more than ${formatBytes(maxBytes)}`)
+    yield chunk
+  }
+  await fed
+}
+
+function explainFailure(error: unknown, backup: string, { object }: Extraction): unknown {
+  const isDamaged = error instanceof StoreError && (error.trouble === 'damaged' || error.trouble === 'not-found')
+  const isOfThisHost = hasErrorCode(error, 'ENOSPC', 'EDQUOT', 'EACCES', 'EPERM', 'EROFS', 'EIO')
+  if (!isDamaged && (error instanceof StoreError || error instanceof WrongIdentityError || isOfThisHost)) return error
+  return new DcosctlError('CHECK_FAILED', {
+    what: `${getPlainObjectName(object)} of ${backup} can't be extracted: ${errorMessage(error)}.`,
+    state: 'Nothing was extracted.',
+    next: [
+      `see which objects are intact, and name only those:  dcosctl backup verify ${backup} --level stored`,
+      ...(isDamaged ? [] : ['if this one is intact, get it as an archive:  --no-unpack']),
+    ],
+    cause: error,
+  })
+}

@@ -1,0 +1,61 @@
+// The folder that `backup extract` writes to. Nobody else can swap a path in it, and nothing in it is replaced.
+import type { Stats } from 'node:fs'
+import { link, lstat, mkdir, realpath, rename, statfs } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { ignoreMissing, refusedError } from '../../base/errors.ts'
+import { formatBytes } from '../../base/text/bytes.ts'
+import { privateFolderMode } from './unpack-tar.ts'
+
+const newFolderHint = 'name a folder that does not exist yet:  --to FOLDER'
+const stickyBit = 0o1000
+
+/** In a sticky folder such as /tmp, others can add names, but can't replace ours. */
+function assertSafeFolder(path: string, stats: Stats): void {
+  if (!stats.isDirectory())
+    throw refusedError(`${path} is ${stats.isSymbolicLink() ? 'a link' : 'a file'}, not a folder.`, newFolderHint)
+  const isOurs = stats.uid === process.getuid?.() || stats.uid === 0
+  const isShared = (stats.mode & 0o022) !== 0 && (stats.mode & stickyBit) === 0
+  if (!isOurs || isShared) throw refusedError(`Other users can write to ${path}.`, newFolderHint)
+}
+
+/**
+ * Creates the folder if it is missing, and returns its real path.
+ * @throws DcosctlError REFUSED if others can write to it, or it has too little space
+ */
+export async function openTargetFolder(to: string, requiredBytes: number): Promise<string> {
+  if (!(await ignoreMissing(realpath(to)))) await mkdir(to, { recursive: true, mode: privateFolderMode })
+  const folder = await realpath(to)
+  assertSafeFolder(folder, await lstat(folder))
+  const { bavail, bsize } = await statfs(folder)
+  if (bavail * bsize < requiredBytes)
+    throw refusedError(
+      `${folder} has ${formatBytes(bavail * bsize)} free, and the objects need ${formatBytes(requiredBytes)}.`,
+      'name fewer objects, or a folder on a larger disk',
+    )
+  return folder
+}
+
+/** Returns the folders between `folder` and `name`, outermost first. */
+const listParents = (folder: string, name: string): readonly string[] =>
+  dirname(name) === '.' ? [] : [...listParents(folder, dirname(name)), join(folder, dirname(name))]
+
+/** @throws DcosctlError REFUSED if `name` exists, or the way to it leads through a link or somebody else's folder */
+export async function assertNameIsFree(folder: string, name: string): Promise<void> {
+  for (const parent of listParents(folder, name)) {
+    const stats = await ignoreMissing(lstat(parent))
+    if (stats) assertSafeFolder(parent, stats)
+  }
+  const path = join(folder, name)
+  if (await ignoreMissing(lstat(path))) throw refusedError(`${path} exists, and is not overwritten.`, newFolderHint)
+}
+
+/** Gives a verified file or folder its final name. */
+export async function moveIntoPlace(staged: string, folder: string, name: string): Promise<void> {
+  for (const parent of listParents(folder, name)) {
+    if (!(await ignoreMissing(lstat(parent)))) await mkdir(parent, { mode: privateFolderMode })
+    assertSafeFolder(parent, await lstat(parent))
+  }
+  // rename(2) would replace a file. With a folder it replaces only an empty folder.
+  const move = (await lstat(staged)).isDirectory() ? rename : link
+  await move(staged, join(folder, name))
+}
