@@ -148,9 +148,10 @@ describe('simulated services on loopback', unless(reason), () => {
     for (const name of masterNames) {
       cluster.start(name, 'exhibitor')
       cluster.start(name, 'mesos-master')
-      cluster.start(name, 'marathon')
     }
     for (const { name } of cluster.agents) cluster.start(name, 'mesos-agent')
+    await cluster.untilFirstBootEnded()
+    for (const name of masterNames) cluster.start(name, 'marathon')
     await settled(await leaderNow())
   }, 120_000)
 

@@ -1,14 +1,15 @@
 // The simulated services as plain processes on loopback addresses: for tests that need no hosts, only Java and ZooKeeper's jars.
 import { type ChildProcess, spawn } from 'node:child_process'
-import { closeSync, mkdirSync, openSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { notInstalled } from '../../utils/needs.ts'
+import { until } from '../deadline.ts'
 import type { ServiceFault } from './faults.ts'
 import { faultsFolder } from './faults.ts'
 import { nodeFiles } from './install.ts'
-import { labTiming, type NodeName, type Timing } from './node-config.ts'
+import { firstBootFile, labTiming, type NodeName, type Timing } from './node-config.ts'
 
 const services = ['exhibitor', 'mesos-master', 'mesos-agent', 'marathon', 'metronome'] as const
 export type Service = (typeof services)[number]
@@ -98,6 +99,12 @@ export class ClusterOnLoopback {
     })
     closeSync(log)
     this.#running.set(`${node}/${service}`, child)
+  }
+
+  /** On a host, units wait for this by themselves. A Marathon that leads earlier has no apps. */
+  async untilFirstBootEnded(): Promise<void> {
+    const isPending = ({ name }: NodeName) => existsSync(join(this.root(name), firstBootFile))
+    await until('the first boot has filled ZooKeeper', 60, () => !this.masters.some(isPending))
   }
 
   /** Sends the signal and waits for the process to end. */

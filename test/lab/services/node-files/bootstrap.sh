@@ -8,7 +8,7 @@ in_zookeeper() { /opt/lab/bin/node /opt/lab/repo/test/lab/services/prestart.ts "
 
 zookeeper_serves() {
     local said
-    said=$(timeout 2 bash -c 'exec 3<>"/dev/tcp/$0/2181" && printf srvr >&3 && cat <&3' "$1") 2>/dev/null
+    said=$(timeout 2 bash -c 'exec 3<>"/dev/tcp/$0/2181" && printf srvr >&3 && cat <&3' "$1" 2>/dev/null)
     [[ "$said" == *'Mode: '* ]]
 }
 
