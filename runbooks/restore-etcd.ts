@@ -45,7 +45,7 @@ export function buildRestoreEtcdPlan(options: RestoreEtcdOptions): DcosPlan {
   }
 }
 
-const etcdRestoredGate = (masters: readonly string[], patience: GateTiming): Gate<Check> =>
+export const etcdRestoredGate = (masters: readonly string[], patience: GateTiming): Gate<Check> =>
   gate(
     'etcd-restored',
     'etcd is one healthy cluster with the restored keys',
@@ -54,10 +54,11 @@ const etcdRestoredGate = (masters: readonly string[], patience: GateTiming): Gat
   )
 
 /** Calico runs on every node and watches etcd (dcos/dcos packages/calico). `try-restart` skips stopped units. */
+export const buildRestartCalicoCommand = (nodes: 'masters' | 'agents'): string =>
+  `dcosctl node exec --${nodes} --sudo -- systemctl try-restart dcos-calico-felix dcos-calico-confd dcos-calico-libnetwork-plugin`
+
 const restartCalicoNotes: readonly string[] = [
   'Once etcd is restored, restart Calico, which watches it.',
-  ...['masters', 'agents'].map(
-    nodes =>
-      `On the ${nodes}:  dcosctl node exec --${nodes} --sudo -- systemctl try-restart dcos-calico-felix dcos-calico-confd dcos-calico-libnetwork-plugin`,
-  ),
+  `On the masters:  ${buildRestartCalicoCommand('masters')}`,
+  `On the agents:  ${buildRestartCalicoCommand('agents')}`,
 ]

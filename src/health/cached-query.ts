@@ -12,6 +12,7 @@ import {
   NodeUnreachableError,
   SudoRefusedError,
 } from '../clients/ssh/errors.ts'
+import { EmptyMasterError, OtherClusterIdError } from '../cluster/context/dcos-kind.ts'
 import { provesServiceDown } from '../cluster/discovery/outage.ts'
 import { AwaitingQuorumError, ZookeeperDownError } from '../cluster/discovery/zookeeper-server.ts'
 import { StoreError } from '../store/store.ts'
@@ -80,6 +81,8 @@ const loginErrors = [
   MachineLacksRoleOrClusterIdError,
 ]
 
+const replacedMachineErrors = [HostKeyChangedError, EmptyMasterError, OtherClusterIdError]
+
 export async function captureQueryResultOrError<T>(question: () => Promise<T>): Promise<QueryResult<T>> {
   try {
     return { value: await question() }
@@ -94,6 +97,7 @@ export async function captureQueryResultOrError<T>(question: () => Promise<T>): 
         isSilent: true,
       }),
       ...(error instanceof NodeError && loginErrors.some(kind => error instanceof kind) && { noLogin: error.next }),
+      ...(replacedMachineErrors.some(kind => error instanceof kind) && { isReplaced: true }),
     }
   }
 }

@@ -26,6 +26,8 @@ export type QueryResult<T> =
       readonly lacksQuorum?: true
       /** Suggested fixes, set if the login or sudo failed. */
       readonly noLogin?: readonly string[]
+      /** Set if the machine has a new host key, no DC/OS, or another cluster id. */
+      readonly isReplaced?: true
       readonly last?: { readonly value: T; readonly at: Date }
     }
 

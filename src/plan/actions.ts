@@ -6,6 +6,7 @@ import {
   appIdSchema,
   appVersionSchema,
   bootstrapHostPathSchema,
+  clusterIdSchema,
   diskPathOrDockerIdSchema,
   mesosIdSchema,
   nodeNameSchema,
@@ -183,6 +184,23 @@ const room = count
 
 const encryption = z.union([z.literal('none'), lines])
 
+/** The services that a recovery keeps stopped until their data is back. */
+export const heldServices = [
+  'zookeeper',
+  'etcd',
+  'iamDatabase',
+  'mesosMaster',
+  'marathon',
+  'metronome',
+  'adminRouter',
+] as const
+export type HeldService = (typeof heldServices)[number]
+
+/** The kinds of znodes that the servers support, besides persistent and ephemeral ones. */
+const marks = z.enum(['none', 'containers', 'containers-and-ttl'])
+/** Znodes that are not restored, with all below them. */
+const leaveOut = z.array(znodePathSchema).exactOptional()
+
 export const actionSchema = z.discriminatedUnion('do', [
   /** Takes a backup, which gets the name of the run. */
   z.strictObject({
@@ -266,7 +284,41 @@ export const actionSchema = z.discriminatedUnion('do', [
     sha256: sha256Schema,
     /** Name servers to use while DC/OS' own DNS is down. */
     resolvers: z.array(z.ipv4()),
+    /** Set if the script was compared with a backup, because there are no masters to compare it with. */
+    inRecovery: z.literal(true).exactOptional(),
   }),
+  /**
+   * Stops DC/OS on a master, keeps `heldServices` stopped, and gives the master its role and the cluster's id.
+   * `hadClusterId` is what the plan found there.
+   */
+  z.strictObject({ do: z.literal('hold-master'), node: nodeNameSchema, hadClusterId: clusterIdSchema.nullable() }),
+  z.strictObject({ do: z.literal('release-services'), node: nodeNameSchema, services: z.array(z.enum(heldServices)) }),
+  /** Copies a stopped master's data into the run's folder on that master. */
+  z.strictObject({ do: z.literal('save-master-data'), node: nodeNameSchema, kinds: z.array(restoredDataKindSchema) }),
+  z.strictObject({ do: z.literal('restore-master-files'), node: nodeNameSchema, source: backupSource }),
+  /** Creates the folders of services that have never run, and moves the data of `startsEmpty` aside. */
+  z.strictObject({
+    do: z.literal('prepare-data-folders'),
+    node: nodeNameSchema,
+    startsEmpty: z.array(z.enum(['iam', 'etcd'])),
+  }),
+  /** Copies the newest data that the survivors have saved to every master, beside its own. */
+  z.strictObject({
+    do: z.literal('lay-survivor-data'),
+    ...swap,
+    survivors: names.min(1),
+    /** The zxid, log position or revision that the plan saw. */
+    minPosition: zxidSchema,
+    /** The name by which the masters record this data. */
+    image: sha256Schema,
+    marks: marks.exactOptional(),
+    leaveOut,
+    room,
+  }),
+  /** Moves the prepared data into place while `hold-master` keeps the services stopped. */
+  z.strictObject({ do: z.literal('put-data-in-place'), ...swap }),
+  /** Gives an agent the cluster's id, if it has taken that of newly installed masters. */
+  z.strictObject({ do: z.literal('reset-cluster-id'), node: nodeNameSchema, address: z.ipv4() }),
   z.strictObject({ do: z.literal('restore-exhibitor-tls'), node: nodeNameSchema, source: backupSource }),
   /** Ends the agent's tasks, giving each at most `grace` seconds. Null means no limit. */
   z.strictObject({ do: z.literal('drain-agent'), ...agent, grace: z.number().nullable() }),
@@ -362,8 +414,8 @@ export const actionSchema = z.discriminatedUnion('do', [
      * The last transaction that may be partly in the backup's snapshot, or null if that must be read from the files.
      */
     fuzzEnd: zxidSchema.nullable(),
-    /** The kinds of znodes that the servers support, besides persistent and ephemeral ones. */
-    marks: z.enum(['none', 'containers', 'containers-and-ttl']),
+    marks,
+    leaveOut,
     /** Lines that replace the backup's /zookeeper/config. */
     config: lines.exactOptional(),
     room,

@@ -175,6 +175,16 @@ export const checkSchema = z.discriminatedUnion('ask', [
   /** No step is running on the masters, or on the sampled agents that answer. */
   z.strictObject({ ask: z.literal('no-running-step'), except: nodeNameSchema.exactOptional() }),
   z.strictObject({ ask: z.literal('marathon-answers') }),
+  /** These agents have registered again, with these ids. */
+  z.strictObject({ ask: z.literal('agents-returned'), agents: knownAgents }),
+  /** Every task of this Marathon has an instance in ZooKeeper, so that Marathon ends none when it starts. */
+  z.strictObject({ ask: z.literal('marathon-knows-tasks'), frameworkId: mesosIdSchema }),
+  /** Mesos has one Marathon, with this framework id, and it runs at least `instances` or all that it should. */
+  z.strictObject({
+    ask: z.literal('marathon-recovered'),
+    frameworkId: mesosIdSchema.nullable(),
+    instances: z.int().min(0),
+  }),
   z.strictObject({
     ask: z.literal('service-answers'),
     node: nodeNameSchema,

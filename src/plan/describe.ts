@@ -32,6 +32,18 @@ export function describeAction(action: Action): readonly string[] {
       return []
     case 'install-node':
       return [`script ${action.url} ${action.role}`, `sha256 ${action.sha256}`]
+    case 'hold-master':
+    case 'release-services':
+    case 'reset-cluster-id':
+    case 'put-data-in-place':
+      return []
+    case 'save-master-data':
+      return [action.kinds.join(', ')]
+    case 'prepare-data-folders':
+      return action.startsEmpty.map(name => `move the database of ${name === 'iam' ? 'IAM' : name} aside`)
+    case 'lay-survivor-data':
+      return [`the newest that is saved on ${action.survivors.join(', ')}`]
+    case 'restore-master-files':
     case 'restore-exhibitor-tls':
       return describeSource(action.source)
     case 'drain-agent':

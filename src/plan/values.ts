@@ -34,6 +34,7 @@ export const appVersionSchema = patternSchema(/^[\d.:TZ+-]+$/, 'a version of an 
  */
 export const appIdSchema = patternSchema(/^(?!.*(^|\/)\.+(\/|$))[\w./-]+$/, 'the id of an app')
 /** The id of a Mesos agent or framework. */
+export const clusterIdSchema = patternSchema(/^[\w-]+$/, 'a cluster id')
 export const mesosIdSchema = patternSchema(/^[\w.-]+$/, 'an id of Mesos')
 /** The name of an object in a store: a relative path without `..`, such as `nodes/m1.tar`. */
 export const storeObjectNameSchema = patternSchema(/^(?!\.)[\w.-]+(\/(?!\.)[\w.-]+)*$/, 'the name of an object')

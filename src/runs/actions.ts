@@ -27,6 +27,13 @@ import { markAgentGoneHandler } from '../operations/nodes/mark-agent-gone.ts'
 import { restoreExhibitorTlsHandler } from '../operations/nodes/reinstall/exhibitor-tls.ts'
 import { installNodeHandler } from '../operations/nodes/reinstall/install-node.ts'
 import { restartNodeServicesHandler } from '../operations/nodes/restart-node-services.ts'
+import { resetClusterIdHandler } from '../operations/recover/cluster-id.ts'
+import { holdMasterHandler, releaseServicesHandler } from '../operations/recover/hold-services.ts'
+import { saveMasterDataHandler } from '../operations/recover/master-data.ts'
+import { prepareDataFoldersHandler } from '../operations/recover/prepare-folders.ts'
+import { putDataInPlaceHandler } from '../operations/recover/put-data-in-place.ts'
+import { restoreMasterFilesHandler } from '../operations/recover/restore-master-files.ts'
+import { stageSurvivorDataHandler } from '../operations/recover/stage-survivor-data.ts'
 import { stageEtcdDataHandler } from '../operations/restore/etcd/stage-etcd-data.ts'
 import { reloadIamHandler, restoreIamHandler, saveIamHandler } from '../operations/restore/iam/steps.ts'
 import { putJobHandler, removeJobHandler } from '../operations/restore/jobs/put-job.ts'
@@ -65,6 +72,14 @@ export const actionHandlers: ActionHandlerMap<Action, ClusterContext> = {
   'restart-node': restartNodeServicesHandler,
   'install-node': installNodeHandler,
   'restore-exhibitor-tls': restoreExhibitorTlsHandler,
+  'hold-master': holdMasterHandler,
+  'release-services': releaseServicesHandler,
+  'save-master-data': saveMasterDataHandler,
+  'restore-master-files': restoreMasterFilesHandler,
+  'prepare-data-folders': prepareDataFoldersHandler,
+  'lay-survivor-data': stageSurvivorDataHandler,
+  'put-data-in-place': putDataInPlaceHandler,
+  'reset-cluster-id': resetClusterIdHandler,
   'drain-agent': drainAgentHandler,
   'deactivate-agent': deactivateAgentHandler,
   'activate-agent': activateAgentHandler,

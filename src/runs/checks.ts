@@ -32,6 +32,7 @@ import { appsDeployedAndHealthyCheck } from '../operations/apps/deploy/apps-depl
 import { appGetsMarathonLbTrafficCheck } from '../operations/apps/deploy/gets-traffic.ts'
 import { waitForCanaryApprovalCheck } from '../operations/apps/deploy/operator-agrees.ts'
 import { sdkPlansCompleteCheck } from '../operations/frameworks/plans-complete.ts'
+import { agentsReturnedCheck, marathonKnowsTasksCheck, marathonRecoveredCheck } from '../operations/recover/checks.ts'
 import { etcdRestoredCheck } from '../operations/restore/etcd/etcd-restored.ts'
 import { iamAnswersCheck, iamRestoredCheck } from '../operations/restore/iam/checks.ts'
 import { subtreeMatchesBackupCheck } from '../operations/restore/subtree/subtree-matches-backup.ts'
@@ -79,5 +80,8 @@ export const gateChecks: GateCheckerMap<Check, ClusterContext> = {
   'member-is-filled': rebuiltMemberSyncedCheck,
   'no-running-step': noRunningStepCheck,
   'marathon-answers': marathonAnswersCheck,
+  'agents-returned': agentsReturnedCheck,
+  'marathon-knows-tasks': marathonKnowsTasksCheck,
+  'marathon-recovered': marathonRecoveredCheck,
   'service-answers': serviceAnswersCheck,
 }

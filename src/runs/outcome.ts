@@ -228,6 +228,7 @@ function describeNodeStates(state: RunState): string {
   const { plan, rollings } = state
   const data = describeSwapOutcome(state)
   if (data) return data
+  if (plan.runbook === 'recover') return describeDoneSteps(state)
   const sentences = plan.stages
     .flatMap(({ parts }) => parts)
     .flatMap(part => {

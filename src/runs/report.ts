@@ -89,6 +89,9 @@ function listFollowUpHints(run: string, state: RunState): readonly string[] {
       : []),
     ...(deleted.length > 0 ? [`restore ${formatShortList(deleted)}:  dcosctl restore ${backup} --only marathon`] : []),
     ...(isUpgrade && findBackupAfterMasterUpgrade(state) === undefined ? [takeNewBackupHint] : []),
+    ...(state.plan.runbook === 'recover'
+      ? ['see whether all apps are healthy:  dcosctl status', 'take a new backup:  dcosctl backup']
+      : []),
     ...(isUpgrade ? ['see which packages to upgrade:  dcosctl frameworks upgrade'] : []),
   ]
 }

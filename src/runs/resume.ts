@@ -20,6 +20,8 @@ import { type JournalFile, openJournal, readJournal, salvageJournal } from '../e
 import type { EnginePorts } from '../engine/ports.ts'
 import { type RunState, replayRunEvents } from '../engine/state.ts'
 import { systemClock } from '../engine/system-clock.ts'
+import { allowAcceptedMachines } from '../operations/recover/acceptances.ts'
+import { listAgentsInRecovery } from '../operations/recover/outcome.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { parsePlan } from '../plan/dcos-plan.ts'
 import type { RequiredLockKind } from '../plan/types.ts'
@@ -234,7 +236,8 @@ function addPlanNodesToContext(ctx: ClusterContext, plan: DcosPlan): void {
       if (plan.accepted.some(({ what }) => what === emptyMachineAcceptFlagValue)) ctx.mayBeEmpty?.add(name)
     }
   }
-  const agents = listAgentsInPlan(plan)
+  if (plan.runbook === 'recover') allowAcceptedMachines(ctx, plan.accepted)
+  const agents = [...listAgentsInPlan(plan), ...listAgentsInRecovery(plan)]
   ctx.addAgents(agents.map(({ node, address }) => ({ name: node, address })))
   for (const { node, address } of agents) ctx.plannedNames?.set(address, node)
 }

@@ -13,6 +13,7 @@ import { refuseWhileRunIsActiveOrPaused } from '../cluster/lock/session.ts'
 import { withCluster } from '../cluster/open.ts'
 import { parseOnlyFlag } from '../operations/restore/options.ts'
 import { planRestore, type RestoreFlags } from '../operations/restore/plan-restore.ts'
+import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { daysKeptAfterRestore, recordBackupUsedForRestore } from '../store/restored.ts'
 import { type PlanRunFlags, showOrRunPlan } from './plan-and-run.ts'
 import { readSavedPlanForCommand, replanAndCompare } from './saved-plan.ts'
@@ -40,25 +41,34 @@ export async function runRestore(
     if (!hasWork) await hint()
     const from = plan.madeFrom
     if (!hasWork || from?.command !== 'restore' || from.backup === null) return showOrRunPlan(command, ctx, plan, flags)
-
-    const { backup, only, store } = from
-    const note = `The store gets a record of this restore, so that prune keeps the backup for ${daysKeptAfterRestore} days.`
-    // Failing to write the record is only a warning, because a restore must work with read-only credentials.
-    const recordIn = async (name: string) =>
-      recordBackupUsedForRestore(await getContextForStore(ctx, name).store(), plan.cluster.name, backup, only)
-    const record = async () => {
-      await recordIn(store ?? mainStoreName).catch(error =>
-        command.printNote(
-          `Warning: prune may delete ${backup}, since its record can't be written: ${errorMessage(error)}`,
-        ),
-      )
-      // Ignore failures in the other stores, which are often the reason for using this one. `backup copy` adds the
-      // record to them later.
-      const others = listStoreNames(ctx).filter(name => name !== (store ?? mainStoreName))
-      await Promise.allSettled(others.map(name => withStoreTimeLimit(recordIn(name), otherStoresTimeoutMs)))
-    }
-    return showOrRunPlan(command, ctx, { ...plan, notes: [...plan.notes, note] }, flags, record)
+    return showOrRunRestorePlan(command, ctx, plan, flags, { ...from, backup: from.backup })
   })
+}
+
+/** Like `showOrRunPlan`, and records in the stores that the run uses the backup. */
+export function showOrRunRestorePlan(
+  command: BaseCommand,
+  ctx: ClusterContext,
+  plan: DcosPlan,
+  flags: PlanRunFlags,
+  { backup, only, store }: { readonly backup: string; readonly only: string; readonly store?: string | undefined },
+): ReturnType<typeof showOrRunPlan> {
+  const note = `The store gets a record of this restore, so that prune keeps the backup for ${daysKeptAfterRestore} days.`
+  // Failing to write the record is only a warning, because a restore must work with read-only credentials.
+  const recordIn = async (name: string) =>
+    recordBackupUsedForRestore(await getContextForStore(ctx, name).store(), plan.cluster.name, backup, only)
+  const record = async () => {
+    await recordIn(store ?? mainStoreName).catch(error =>
+      command.printNote(
+        `Warning: prune may delete ${backup}, since its record can't be written: ${errorMessage(error)}`,
+      ),
+    )
+    // Ignore failures in the other stores, which are often the reason for using this one. `backup copy` adds the
+    // record to them later.
+    const others = listStoreNames(ctx).filter(name => name !== (store ?? mainStoreName))
+    await Promise.allSettled(others.map(name => withStoreTimeLimit(recordIn(name), otherStoresTimeoutMs)))
+  }
+  return showOrRunPlan(command, ctx, { ...plan, notes: [...plan.notes, note] }, flags, record)
 }
 
 const otherStoresTimeoutMs = 5000

@@ -1,7 +1,8 @@
-// Says what an unfinished reinstallation or upgrade leaves behind, and how to go on without its run.
+// Says what an unfinished reinstallation, upgrade or recovery leaves behind, and how to go on without its run.
 import { emptyMachineAcceptFlagValue } from '../../runbooks/reinstall.ts'
 import { oldInstallDir } from '../cluster/dcos/install-script.ts'
 import type { RunState } from '../engine/state.ts'
+import { describeHeldServices } from '../operations/recover/outcome.ts'
 import { type Action, actionSchema } from '../plan/actions.ts'
 import { omitFalse } from '../plan/builders.ts'
 
@@ -14,7 +15,13 @@ export interface UnfinishedWork {
 export const listUnfinishedWork = (state: RunState): readonly UnfinishedWork[] => [
   ...describeUnfinishedReinstall(state),
   ...describeUnservedBundle(state),
+  ...describeUnfinishedRecovery(state),
 ]
+
+function describeUnfinishedRecovery(state: RunState): readonly UnfinishedWork[] {
+  const held = describeHeldServices(state)
+  return held === undefined ? [] : [{ state: held, next: 'start a new recovery:  dcosctl recover BACKUP' }]
+}
 
 function findStepByAction({ plan, steps }: RunState, what: Action['do']) {
   const all = plan.stages.flatMap(({ parts }) => parts).filter(part => part.kind === 'step')

@@ -73,6 +73,7 @@ const modules = [
   'src/operations/nodes/',
   'src/operations/frameworks/',
   'src/operations/disk/',
+  'src/operations/recover/',
   'src/runs/notify/',
   'src/runs/',
   'src/runs/backup-command/',

@@ -5,6 +5,7 @@ import { whoami } from '../../cli/whoami.ts'
 import { formatDuration } from '../../cluster/config/duration.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import type { WaitingCallback } from '../../cluster/discovery/discover-when-healthy.ts'
+import { refuseWhileRecoveryIsUnfinished } from '../../cluster/discovery/held-masters.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { type BackupMethodFlags, planBackupByMethod } from './backup-method.ts'
 import { addSigningKeyNoteToPlan } from './signature-notes.ts'
@@ -17,5 +18,6 @@ export async function planBackup(ctx: ClusterContext, ways: BackupMethodFlags = 
     if (!ways.quiet) line.show(`Waiting for ${what} (at most ${formatDuration(left)})`)
   }
   const plan = planBackupByMethod(ctx, { store: store.where, encryption, mayLack: true }, ways, whoami().user, waiting)
-  return addSigningKeyNoteToPlan(ctx, await plan.finally(() => line.close()))
+  const [planned] = await Promise.all([plan, refuseWhileRecoveryIsUnfinished(ctx)]).finally(() => line.close())
+  return addSigningKeyNoteToPlan(ctx, planned)
 }

@@ -86,7 +86,7 @@ export const validateEtcdBackupArchive = (archive: AsyncIterable<Uint8Array>): P
   withSnapshotEntry(archive, readSnapshot)
 
 /** etcd stops taking writes at 2 GiB, and DC/OS does not raise that quota. */
-const maxSnapshotBytes = 3 * 1024 ** 3
+export const maxEtcdSnapshotBytes = 3 * 1024 ** 3
 
 /**
  * Returns the snapshot in an etcd backup archive, in memory.
@@ -94,8 +94,10 @@ const maxSnapshotBytes = 3 * 1024 ** 3
  */
 export const readSnapshotFromEtcdArchive = (archive: AsyncIterable<Uint8Array>): Promise<Buffer> =>
   withSnapshotEntry(archive, async (entry, sizeBytes) => {
-    if (sizeBytes > maxSnapshotBytes)
-      throw new OperationError(`the snapshot of etcd has ${sizeBytes} bytes; at most ${maxSnapshotBytes} can be read`)
+    if (sizeBytes > maxEtcdSnapshotBytes)
+      throw new OperationError(
+        `the snapshot of etcd has ${sizeBytes} bytes; at most ${maxEtcdSnapshotBytes} can be read`,
+      )
     const snapshot = Buffer.alloc(sizeBytes)
     let filled = 0
     for await (const chunk of entry) if (Buffer.isBuffer(chunk)) filled += chunk.copy(snapshot, filled)

@@ -52,8 +52,10 @@ export interface ClusterContext {
   readonly atLogin?: ReadonlyMap<NodeName, NodeStatusAtLogin>
   /** The ZooKeeper setup that each ensemble member reported at the last login. */
   readonly setupAtLogin?: ReadonlyMap<NodeName, ZookeeperSetup>
-  /** Nodes that the operator has accepted for a reinstall although they have no role and cluster id. */
+  /** Nodes that the operator has accepted for a reinstall or recovery although they have no role and cluster id. */
   readonly mayBeEmpty?: Set<NodeName>
+  /** The ids of newly installed clusters that the operator has accepted for a recovery. */
+  readonly temporaryClusterIds?: Set<string>
   /** Agent names by address from the plan of a resumed run. They override the current cluster file. */
   readonly plannedNames?: Map<string, NodeName>
   close(): Promise<void>

@@ -18,6 +18,7 @@ interface LoginRecords {
   readonly atLogin: Map<NodeName, NodeStatusAtLogin>
   readonly setupAtLogin: Map<NodeName, ZookeeperSetup>
   readonly mayBeEmpty: ReadonlySet<NodeName>
+  readonly temporaryClusterIds?: ReadonlySet<string>
 }
 
 export interface ClusterKindAdapter {

@@ -1,6 +1,6 @@
 // A DC/OS cluster: ZooKeeper runs on the masters, always in the same place.
 
-import { DcosctlError, usageError } from '../../base/errors.ts'
+import { DcosctlError, type ErrorDetails, usageError } from '../../base/errors.ts'
 import { MachineLacksRoleOrClusterIdError, NodeTimeoutError, NodeUnreachableError } from '../../clients/ssh/errors.ts'
 import type { Host } from '../../clients/ssh/host.ts'
 import type { ClusterFile } from '../config/schema.ts'
@@ -11,6 +11,7 @@ import {
   nodeStatusScript,
   parseNodeStatus,
 } from '../dcos/node.ts'
+import { recoverHint } from '../dcos/recovery-hold.ts'
 import { dcosZookeeperServerSettings } from '../dcos/service-data.ts'
 import { buildNodeLogsCommand, buildRestartUnitHint } from '../dcos/units.ts'
 import { describeNonDcosZnodes } from '../dcos/znodes.ts'
@@ -19,11 +20,12 @@ import type { ClusterKindAdapter } from './cluster-kind.ts'
 import { suggestDiskOrClockFix } from './host-faults.ts'
 
 export const dcosClusterAdapter: ClusterKindAdapter = {
-  getLogins: (file, nodes, { atLogin, mayBeEmpty }) => ({
+  getLogins: (file, nodes, { atLogin, mayBeEmpty, temporaryClusterIds }) => ({
     nodes: nodes.map(node => getSshTarget(file, node)),
     async afterLogin(host) {
       const node = nodes.find(({ name }) => name === host.name)
-      const status = node && (await verifyNodeIdentity(host, file, node, mayBeEmpty.has(node.name)))
+      const status =
+        node && (await verifyNodeIdentity(host, file, node, mayBeEmpty.has(node.name), temporaryClusterIds))
       if (status) atLogin.set(host.name, { status, at: performance.now() })
     },
   }),
@@ -58,7 +60,16 @@ const scriptTimeoutMs = 30_000
  * A master whose machine has no DC/OS role or cluster id. It can't be used, so it counts as unreachable, and work that
  * doesn't need it continues.
  */
-class EmptyMasterError extends NodeUnreachableError {}
+export class EmptyMasterError extends NodeUnreachableError {}
+
+/** The machine has the node's address and role, but the id of another cluster, such as a newly installed one. */
+export class OtherClusterIdError extends DcosctlError {
+  readonly clusterId: string
+  constructor(clusterId: string, details: ErrorDetails) {
+    super('REFUSED', details)
+    this.clusterId = clusterId
+  }
+}
 
 /**
  * Checks that this is the expected node, since addresses get reused. If sudo needs a password, the check runs as the
@@ -70,6 +81,7 @@ export async function verifyNodeIdentity(
   { cluster, ssh }: ClusterFile,
   node: ClusterNode,
   mayBeEmpty: boolean,
+  temporaryClusterIds?: ReadonlySet<string>,
 ): Promise<NodeStatus | undefined> {
   const { stdout, exit } = await host.run(nodeStatusScript, {
     purpose: 'identifying the node',
@@ -78,7 +90,8 @@ export async function verifyNodeIdentity(
   })
   const status = parseNodeStatus(stdout)
   if (status.detectIpHangs) throw new NodeTimeoutError(node.name, describeHangingDetectIp(node.name))
-  const meant = { ...node, clusterId: cluster.id, mayBeEmpty }
+  const { clusterId = cluster.id } = status
+  const meant = { ...node, clusterId: temporaryClusterIds?.has(clusterId) ? clusterId : cluster.id, mayBeEmpty }
   const wrong = findIdentityProblems(status, meant)
   if (wrong.length === 0) return exit === 0 && !ssh.sudoPassword ? status : undefined
   const details = {
@@ -86,11 +99,16 @@ export async function verifyNodeIdentity(
     state: 'Nothing was changed on it.',
     next: ['compare the cluster file with the machine: masters, nodes, cluster.id'],
   }
-  if (findIdentityProblems(status, { ...meant, mayBeEmpty: true }).length > 0)
+  if (findIdentityProblems(status, { ...meant, clusterId, mayBeEmpty: true }).length > 0)
     throw new DcosctlError('REFUSED', details)
+  if (clusterId !== meant.clusterId)
+    throw new OtherClusterIdError(clusterId, {
+      ...details,
+      next: [...details.next, ...(node.role === 'master' ? [recoverHint] : [])],
+    })
   const reinstall = `if its disk was replaced:  dcosctl node reinstall ${node.name} --accept empty-machine --reason '…'`
   const next = [reinstall, ...details.next]
   if (node.role !== 'master') throw new MachineLacksRoleOrClusterIdError(node.name, { ...details, next })
   const what = `The machine that answers as ${node.name} is empty, or is not the one in the cluster file: ${wrong.join('; ')}`
-  throw new EmptyMasterError(node.name, { ...details, what, next })
+  throw new EmptyMasterError(node.name, { ...details, what, next: [reinstall, recoverHint, ...details.next] })
 }

@@ -22,13 +22,19 @@ export function createClusterContext(file: ClusterFile, environment: NodeJS.Proc
   const atLogin = new Map<NodeName, NodeStatusAtLogin>()
   const setupAtLogin = new Map<NodeName, ZookeeperSetup>()
   const mayBeEmpty = new Set<NodeName>()
+  const temporaryClusterIds = new Set<string>()
   const learn = (found: readonly ClusterNode[]) => {
     for (const { name, address } of found) refuseDuplicateName(name, address, nodes.get(name)?.address ?? address)
     const fresh = found.filter(({ name }) => !nodes.has(name))
     for (const node of fresh) nodes.set(node.name, node)
     if (fresh.length === 0) return
     const hosts = createHostPool({
-      ...getClusterKindAdapter({ file }).getLogins(file, fresh, { atLogin, setupAtLogin, mayBeEmpty }),
+      ...getClusterKindAdapter({ file }).getLogins(file, fresh, {
+        atLogin,
+        setupAtLogin,
+        mayBeEmpty,
+        temporaryClusterIds,
+      }),
       ...getLoginOptions(file, environment),
     })
     for (const { name } of fresh) reached.set(name, hosts)
@@ -41,6 +47,7 @@ export function createClusterContext(file: ClusterFile, environment: NodeJS.Proc
     atLogin,
     setupAtLogin,
     mayBeEmpty,
+    temporaryClusterIds,
     plannedNames: new Map(),
     hosts: {
       host(name, rootScripts) {

@@ -5,6 +5,12 @@ export const dcosInstallDir = '/opt/mesosphere'
 /** The old installation is moved here, beside the new one, so that the move takes neither time nor space. */
 export const oldInstallDir = `${dcosInstallDir}.old`
 
+/** Returns the commit of DC/OS that a dcos_install.sh installs, or undefined for any other text. */
+export function parseInstallScriptCommit(text: string): string | undefined {
+  // A node upgrade script has the same commit line, so also look for an install-only flag.
+  return text.includes('--disable-preflight') ? /^# {3}dcos image commit: (\w+)$/m.exec(text)?.[1] : undefined
+}
+
 /**
  * A script that moves the old DC/OS aside and runs dcos_install.sh, as root. Needs `rootOnlyFolderShellFunctions`, a
  * private `$folder`, `$kept`, and the fields of `install-node` as variables. For what the installer refuses and

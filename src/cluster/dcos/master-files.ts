@@ -2,24 +2,35 @@
 
 export const clusterIdFile = 'var/lib/dcos/cluster-id'
 export const dcosVersionFile = 'opt/mesosphere/etc/dcos-version.json'
+export const expandedConfigFile = 'opt/mesosphere/etc/expanded.config.json'
+
+/** The files of a master that no installer provides. A recovery puts back these, and those in `masterOwnFolders`. */
+export const masterOwnFiles: readonly string[] = [
+  'var/lib/dcos/mesos-slave-common',
+  'var/lib/dcos/mesos-resources',
+  'var/lib/dcos/marathon/environment',
+  'var/lib/dcos/metronome/environment',
+]
+
+export const masterOwnFolders: readonly string[] = [
+  'etc/mesosphere/mesos',
+  'var/lib/dcos/exhibitor-tls-artifacts',
+  'var/lib/dcos/pki',
+  'var/lib/dcos/secrets',
+  'var/lib/dcos/telegraf/telegraf.d',
+]
 
 /** The configuration files to back up from a master. The list comes from dcos/dcos and the DC/OS documentation. */
 export const masterConfigFiles = [
   'etc/mesosphere',
   'opt/mesosphere/etc/user.config.yaml',
   'opt/mesosphere/etc/user.config.full.yaml',
-  'opt/mesosphere/etc/expanded.config.json',
+  expandedConfigFile,
   dcosVersionFile,
   'opt/mesosphere/active.buildinfo.full.json',
   clusterIdFile,
-  'var/lib/dcos/exhibitor-tls-artifacts',
-  'var/lib/dcos/pki',
-  'var/lib/dcos/secrets',
-  'var/lib/dcos/mesos-slave-common',
-  'var/lib/dcos/mesos-resources',
-  'var/lib/dcos/marathon/environment',
-  'var/lib/dcos/metronome/environment',
-  'var/lib/dcos/telegraf/telegraf.d',
+  ...masterOwnFolders.filter(folder => !folder.startsWith('etc/mesosphere/')),
+  ...masterOwnFiles,
 ] as const
 
 /**

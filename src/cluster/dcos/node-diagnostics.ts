@@ -3,6 +3,7 @@ import { fullDisksShellFunction } from './full-disks.ts'
 import { parseCertificateBundle } from './host-facts.ts'
 import { parseKeyValues, printKeyValueShellFunction } from './key-values.ts'
 import { mesosWorkDirShellFunction } from './mesos-folders.ts'
+import { detectRecoveryHoldScript } from './recovery-hold.ts'
 import { dcosDataDir, zookeeperDataLocation, zookeeperTransactionsDir } from './service-data.ts'
 import { dcosUnits } from './units.ts'
 
@@ -37,6 +38,7 @@ const certificates = ['root', 'client'].map(name => `${dcosDataDir}/exhibitor-tl
  * ZooKeeper's data, and dumps and archives beside other services' data.
  */
 export const diagnoseNodeServicesScript = `
+${detectRecoveryHoldScript}
 ${printKeyValueShellFunction}
 ${mesosWorkDirShellFunction}
 ${fullDisksShellFunction}
@@ -116,6 +118,8 @@ export interface SystemdUnitDiagnostics {
 export interface NodeDiagnostics {
   /** The node's clock, in seconds since the epoch. */
   readonly now: number | undefined
+  /** Set if a recovery keeps services of this master stopped. */
+  readonly isHeld?: true
   readonly full: readonly FullDisk[]
   /** Free bytes in /root, if ZooKeeper's disk is full. */
   readonly room: number
@@ -131,6 +135,7 @@ export function parseNodeDiagnostics(output: string): NodeDiagnostics {
     lines.flatMap(([name]) => (name.startsWith(`${key} /`) ? [name.slice(key.length + 1)] : []))
   return {
     now: parsePositive(value('now')),
+    ...(value('held') !== undefined && { isHeld: true }),
     room: (parsePositive(value('room')) ?? 0) * 1024,
     full: namesBelow('full').map(mount => ({
       mount,

@@ -9,6 +9,7 @@ import { versionSchema } from '../../plan/values.ts'
 import { fullDisksShellFunction } from './full-disks.ts'
 import { parseKeyValues, printKeyValueShellFunction } from './key-values.ts'
 import { clusterIdFile, dcosVersionFile } from './master-files.ts'
+import { detectRecoveryHoldScript } from './recovery-hold.ts'
 import { detectScheduledRebootScript, parseScheduledReboots } from './scheduled-reboot.ts'
 import { dcosUnits } from './units.ts'
 import { hashActivePackagesScript } from './upgrade-script.ts'
@@ -55,6 +56,7 @@ done
 say units "$active"
 say starting "$starting"
 { read -r unit place <${dcosctlDataDirOnNode}/last && [ -d "${dcosctlDataDirOnNode}/$place" ] && [ ! -f "${dcosctlDataDirOnNode}/$place/exit" ] && echo step=open; } 2>/dev/null
+${detectRecoveryHoldScript}
 ${detectScheduledRebootScript}
 ${fullDisksShellFunction}
 echo full=$(fullDisks)
@@ -82,6 +84,8 @@ export interface NodeStatus {
   readonly hasFullDisk?: true
   /** Set if the node's last step has no result: it is still running or was interrupted. Only root can see this. */
   readonly hasOpenStep?: true
+  /** Set if a recovery keeps services of this master stopped. */
+  readonly isHeld?: true
   readonly reboots?: readonly ScheduledReboot[]
 }
 
@@ -110,6 +114,7 @@ export function parseNodeStatus(output: string): NodeStatus {
     activeUnits: words('units'),
     isStopped: words('units').length + words('starting').length === 0,
     ...(value('step') === 'open' && { hasOpenStep: true }),
+    ...(value('held') !== undefined && { isHeld: true }),
     ...(value('full') !== undefined && { hasFullDisk: true }),
     ...(reboots.length > 0 && { reboots }),
   }

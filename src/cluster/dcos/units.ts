@@ -41,3 +41,14 @@ export const marathonLogsHint = `see why Marathon does not start:  ${buildNodeLo
  */
 export const buildSudoExecCommand = (nodes: readonly string[], command: string): string =>
   `dcosctl node exec ${nodes.join(' ')} --sudo -- ${command}`
+
+/** The units of an agent that read the cluster id when they start (dcos/dcos dcos_internal_utils/cli.py). */
+export const agentUnitsThatReadClusterId: readonly string[] = [
+  'dcos-net',
+  'dcos-telegraf',
+  'dcos-metrics-agent',
+  'dcos-calico-felix',
+]
+
+/** The unit that installs the packages on a new node, and then starts all others. */
+export const setupUnit = 'dcos-setup.service'

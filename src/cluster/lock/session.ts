@@ -21,6 +21,7 @@ import {
 import { durationToSeconds } from '../config/time-limits.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { getExpectedClusterId } from '../context/kind.ts'
+import { recoverHint } from '../dcos/recovery-hold.ts'
 import { provesServiceDown } from '../discovery/outage.ts'
 import { fetchZookeeperState } from '../discovery/zookeeper-server.ts'
 import { openSessionOrReportTunnelFailure } from '../discovery/zookeeper-session.ts'
@@ -149,10 +150,13 @@ async function verifySessionCluster(
 ): Promise<ZookeeperSession> {
   const wanted = getExpectedClusterId(ctx)
   const id = wanted && (await readClusterId(session))
+  if (id !== undefined && id !== wanted && ctx.temporaryClusterIds?.has(id))
+    throw new NoClusterIdError(`ZooKeeper belongs to the newly installed cluster ${id}`)
   if (id !== wanted) {
     throw refusedError(
       `This is the wrong cluster: ZooKeeper's cluster id is ${id}, and the cluster file says ${ctx.file.cluster.id}.`,
       'check cluster.id in the cluster file',
+      recoverHint,
     )
   }
   if (folder !== undefined) await saveCredentials(folder, session)

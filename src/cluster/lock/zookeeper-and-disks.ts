@@ -43,7 +43,8 @@ export async function lockZookeeperAndDisks(
   let first: AcquiredLock | undefined
   try {
     first = session && (await lockForChanges(ctx, session, plan, run))
-    const claiming = { ...buildDiskLockOptions(plan, run), kind: 'changing', ...toTokenFloor(first) } as const
+    const above = Math.max(first?.hold.token ?? 0, plan.runbook === 'recover' ? getTokenAboveLostCounter() : 0)
+    const claiming = { ...buildDiskLockOptions(plan, run), kind: 'changing', above } as const
     return combineLocks(ctx, run, { session, first }, await acquireDiskLock(ctx, claiming))
   } catch (error) {
     await first?.release('ended').catch(left => process.emitWarning(errorMessage(left)))
@@ -89,6 +90,12 @@ export async function relockZookeeperAndDisks(
     throw error
   }
 }
+
+/**
+ * Agents and the bootstrap host remember fencing tokens that were lost with the masters, and would refuse every later
+ * step. The time in seconds is above those, also after an earlier recovery.
+ */
+const getTokenAboveLostCounter = (): number => Math.floor(Date.now() / 1000)
 
 const toTokenFloor = (first: AcquiredLock | undefined) => (first ? { above: first.hold.token } : {})
 

@@ -1,7 +1,7 @@
 // Prepares one copy of a replicated log from which all masters of a cluster can start.
 
 import type { LevelDbFiles } from '../leveldb/directory.ts'
-import { getLogVariableName, type ReplicatedLogName } from './archive.ts'
+import { getLogVariableName, type ReplicatedLogName, readLogArchiveFiles } from './archive.ts'
 import { findReasonsNotToRestoreReplica } from './description.ts'
 import { type Replica, readReplica } from './replica.ts'
 import { markTrailingWritesLearned } from './trailing-writes.ts'
@@ -21,3 +21,15 @@ export function prepareLogForRestore(log: ReplicatedLogName, copied: LevelDbFile
   if (concern) throw new Error(`the copy of ${log} can't be put under a group of masters: ${concern}`)
   return { files, replica, settled }
 }
+
+export type PreparedLogs = ReadonlyMap<ReplicatedLogName, LogPreparedForRestore>
+
+/** Prepares each log in a tar for a restore. @throws Error that says why no cluster may be started from them */
+export async function readPreparedLogs(tar: AsyncIterable<unknown>): Promise<PreparedLogs> {
+  const copied = await readLogArchiveFiles(tar)
+  if (!copied.has('replicated_log')) throw new Error('it has no replicated_log')
+  return new Map([...copied].map(([log, files]) => [log, prepareLogForRestore(log, files)]))
+}
+
+/** Returns the last position of the registry's log. */
+export const getRegistryLogEnd = (logs: PreparedLogs): number => logs.get('replicated_log')?.replica.end ?? 0

@@ -36,6 +36,8 @@ export interface RestoreSnapshotOptions {
    * move to the servers named there.
    */
   readonly config?: Buffer
+  /** Znodes to leave out, with all below them. */
+  readonly leaveOut?: readonly string[]
 }
 
 /** The numbers of znodes that a restore leaves out, keeps, or may make persistent. */
@@ -97,10 +99,11 @@ async function* restoreSnapshotZnodes(
 function kept(
   batch: readonly (readonly [string, Znode])[],
   rules: ReplayRulesVersion,
-  { marks, config }: RestoreSnapshotOptions,
+  { marks, config, leaveOut = [] }: RestoreSnapshotOptions,
 ): readonly (readonly [string, Znode])[] {
   return batch
     .filter(([key, { ephemeralOwner }]) => !isOwn(key) && !isEphemeral(ephemeralOwner, rules))
+    .filter(([key]) => !leaveOut.some(path => isAtOrBelow(key, path)))
     .map(entry => {
       const [key, znode] = entry
       if (config && key === '/zookeeper/config') return [key, { ...znode, data: config }] as const

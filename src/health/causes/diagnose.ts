@@ -4,6 +4,7 @@ import type { DiagnosedCause, QueryResult, Symptom } from '../cluster-status.ts'
 import { appCauseRules, dataLossRules } from './apps.ts'
 import type { CauseFoundByRule, ClusterEvidence, DiagnosisRule } from './cause.ts'
 import { hostCauseRules } from './hosts.ts'
+import { mastersLostRule, recoveryUnfinishedRule } from './lost-masters.ts'
 import { zookeeperMembersDisagreeRule } from './members.ts'
 import { outdatedAgentsRule, stepStillRunningRule } from './running-steps-and-outdated-agents.ts'
 import { serviceCauseRules } from './services.ts'
@@ -39,6 +40,8 @@ export const unexplainedSymptomsRule: DiagnosisRule = {
 }
 
 const rulesWithoutRun = [
+  mastersLostRule,
+  recoveryUnfinishedRule,
   stepStillRunningRule,
   ...hostCauseRules,
   ...serviceCauseRules,

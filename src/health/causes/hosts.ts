@@ -84,9 +84,9 @@ const diskFull: DiagnosisRule = {
  */
 const noLogin: DiagnosisRule = {
   id: 'no-login',
-  find: ({ nodes }) =>
+  find: ({ nodes }, open) =>
     [...nodes].flatMap(([node, answer]): CauseFoundByRule[] => {
-      if ('value' in answer || !answer.noLogin) return []
+      if ('value' in answer || !answer.noLogin || !open.has(`login:${node}`)) return []
       const explains = (['login', 'zookeeper', 'mesos', 'marathon'] as const).map((kind): Symptom => `${kind}:${node}`)
       return [{ nodes: [node], says: answer.trouble, next: answer.noLogin, explains }]
     }),

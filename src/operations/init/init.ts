@@ -163,7 +163,7 @@ async function onNewControlHost(
     `Created ${path} and ${json.knownHosts} from backup ${json.backup} of ${json.cluster}.`,
     ...json.notes,
     'Backups contain no SSH keys or other secrets. Copy the files that the cluster file names to this host.',
-    nextStepHint,
+    'Next, see what state the cluster is in:  dcosctl status',
   ]
   return { text: lines.join('\n'), json }
 }

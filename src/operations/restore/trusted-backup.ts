@@ -17,14 +17,11 @@ interface Risk {
 /** The `--accept` value for replacing an IAM database that can't be dumped first. */
 export const unsavedIamAcceptFlagValue = 'unsaved-iam'
 
-const acceptableRisks = [
-  'unsigned-backup',
-  'unknown-signer',
-  'bad-signature',
-  'plain-backup',
-  unhealthyMasterAcceptFlagValue,
-  unsavedIamAcceptFlagValue,
-]
+const trustRisks = ['unsigned-backup', 'unknown-signer', 'bad-signature', 'plain-backup']
+
+export const isBackupTrustRisk = (name: string): boolean => trustRisks.includes(name)
+
+const acceptableRisks = [...trustRisks, unhealthyMasterAcceptFlagValue, unsavedIamAcceptFlagValue]
 
 /**
  * Returns a warning about unknown `--accept` values, or undefined. They have no effect; 0.1.0 accepted them silently.

@@ -103,10 +103,16 @@
   .: object
   .do: '"give-zookeeper-unit"'
   .node: string
+<action hold-master>:
+  .: object
+  .do: '"hold-master"'
+  .hadClusterId: null | string
+  .node: string
 <action install-node>:
   .: object
   .address: string
   .do: '"install-node"'
+  .inRecovery: boolean
   .node: string
   .resolvers: array
   .resolvers[]: string
@@ -151,6 +157,20 @@
   .source.object: string
   .source.sha256: string
   .source.store: string
+<action lay-survivor-data>:
+  .: object
+  .do: '"lay-survivor-data"'
+  .image: string
+  .leaveOut: array
+  .leaveOut[]: string
+  .marks: '"containers" | "containers-and-ttl" | "none"'
+  .masters: array
+  .masters[]: string
+  .minPosition: string
+  .room: number
+  .survivors: array
+  .survivors[]: string
+  .what: '"etcd" | "replicated-log" | "zookeeper"'
 <action lay-zookeeper-image>:
   .: object
   .at: string
@@ -158,6 +178,8 @@
   .config[]: string
   .do: '"lay-zookeeper-image"'
   .fuzzEnd: null | string
+  .leaveOut: array
+  .leaveOut[]: string
   .marks: '"containers" | "containers-and-ttl" | "none"'
   .masters: array
   .masters[]: string
@@ -177,6 +199,12 @@
   .host.node: string
   .id: string
   .mayReturn: boolean
+<action prepare-data-folders>:
+  .: object
+  .do: '"prepare-data-folders"'
+  .node: string
+  .startsEmpty: array
+  .startsEmpty[]: '"etcd" | "iam"'
 <action protect-served-files>:
   .: object
   .do: '"protect-served-files"'
@@ -204,6 +232,12 @@
   .source.store: string
   .was: null | string
   .within: number
+<action put-data-in-place>:
+  .: object
+  .do: '"put-data-in-place"'
+  .masters: array
+  .masters[]: string
+  .what: '"etcd" | "replicated-log" | "zookeeper"'
 <action put-group>:
   .: object
   .dependencies: array
@@ -235,6 +269,12 @@
   .script.sha256: string
   .script.to: string
   .script.url: string
+<action release-services>:
+  .: object
+  .do: '"release-services"'
+  .node: string
+  .services: array
+  .services[]: '"adminRouter" | "etcd" | "iamDatabase" | "marathon" | "mesosMaster" | "metronome" | "zookeeper"'
 <action reload-iam>:
   .: object
   .do: '"reload-iam"'
@@ -283,6 +323,11 @@
   .do: '"remove-named-backup"'
   .manifest: string
   .store: string
+<action reset-cluster-id>:
+  .: object
+  .address: string
+  .do: '"reset-cluster-id"'
+  .node: string
 <action restart-node>:
   .: object
   .do: '"restart-node"'
@@ -312,6 +357,17 @@
   .source.sha256: string
   .source.store: string
   .unsaved: boolean
+<action restore-master-files>:
+  .: object
+  .do: '"restore-master-files"'
+  .node: string
+  .source: object
+  .source.backup: string
+  .source.identity: null | string
+  .source.manifest: string
+  .source.object: string
+  .source.sha256: string
+  .source.store: string
 <action restore-subtree>:
   .: object
   .at: null | string
@@ -337,6 +393,12 @@
 <action save-iam>:
   .: object
   .do: '"save-iam"'
+  .node: string
+<action save-master-data>:
+  .: object
+  .do: '"save-master-data"'
+  .kinds: array
+  .kinds[]: '"etcd" | "replicated-log" | "zookeeper"'
   .node: string
 <action scale-app>:
   .: object
@@ -477,6 +539,14 @@
   .ask: '"agents-registered"'
   .wanted: '"all-known" | array'
   .wanted[]: string
+<check agents-returned>:
+  .: object
+  .agents: array
+  .agents[]: object
+  .agents[].address: string
+  .agents[].id: string
+  .agents[].node: string
+  .ask: '"agents-returned"'
 <check all-serving>:
   .: object
   .ask: '"all-serving"'
@@ -573,6 +643,15 @@
 <check marathon-answers>:
   .: object
   .ask: '"marathon-answers"'
+<check marathon-knows-tasks>:
+  .: object
+  .ask: '"marathon-knows-tasks"'
+  .frameworkId: string
+<check marathon-recovered>:
+  .: object
+  .ask: '"marathon-recovered"'
+  .frameworkId: null | string
+  .instances: number
 <check member-is-filled>:
   .: object
   .ask: '"member-is-filled"'
@@ -929,14 +1008,15 @@
 <gate>:
   .: object
   .check: <check agent-joined> | <check agent-not-awaited> | <check agent-registered> | <check agent-standing> | <check
-    agents-registered> | <check all-serving> | <check apps-no-worse> | <check apps-settled> | <check as-before> | <check
-    attributes-kept> | <check backup-fresh> | <check databases-healthy> | <check etcd-restored> | <check gets-traffic> |
-    <check hosts-ready> | <check iam-answers> | <check iam-restored> | <check marathon-answers> | <check
-    member-is-filled> | <check members-ready> | <check no-deployments> | <check no-running-step> | <check node-is-well>
-    | <check one-mesos-leader> | <check one-version> | <check operator-agrees> | <check others-are-well> | <check
-    others-can-fill> | <check plans-complete> | <check ready-for-swap> | <check registrar-recovered> | <check
-    restored-data-serves> | <check script-reachable> | <check service-answers> | <check store-writable> | <check
-    subtree-as-backup> | <check zookeeper-at-rest> | <check zookeeper-quorum> | object
+    agents-registered> | <check agents-returned> | <check all-serving> | <check apps-no-worse> | <check apps-settled> |
+    <check as-before> | <check attributes-kept> | <check backup-fresh> | <check databases-healthy> | <check
+    etcd-restored> | <check gets-traffic> | <check hosts-ready> | <check iam-answers> | <check iam-restored> | <check
+    marathon-answers> | <check marathon-knows-tasks> | <check marathon-recovered> | <check member-is-filled> | <check
+    members-ready> | <check no-deployments> | <check no-running-step> | <check node-is-well> | <check one-mesos-leader>
+    | <check one-version> | <check operator-agrees> | <check others-are-well> | <check others-can-fill> | <check
+    plans-complete> | <check ready-for-swap> | <check registrar-recovered> | <check restored-data-serves> | <check
+    script-reachable> | <check service-answers> | <check store-writable> | <check subtree-as-backup> | <check
+    zookeeper-at-rest> | <check zookeeper-quorum> | object
   .check.ask: string
   .id: string
   .kind: '"gate"'
@@ -1138,16 +1218,18 @@
   .: object
   .action: <action activate-agent> | <action cancel-deployment> | <action copy-backup> | <action copy-stopped> | <action
     deactivate-agent> | <action delete-service-znodes> | <action destroy-volumes> | <action discard-uploads> | <action
-    drain-agent> | <action free-disk> | <action generate-bundle> | <action give-zookeeper-unit> | <action install-node>
-    | <action keep-config> | <action lay-empty-zookeeper> | <action lay-etcd-image> | <action lay-log-image> | <action
-    lay-zookeeper-image> | <action mark-agent-gone> | <action protect-served-files> | <action put-app> | <action
-    put-group> | <action put-job> | <action rehearse-node> | <action reload-iam> | <action remove-app> | <action
-    remove-backup> | <action remove-group> | <action remove-job> | <action remove-leftover> | <action
-    remove-named-backup> | <action restart-node> | <action restore-exhibitor-tls> | <action restore-iam> | <action
-    restore-subtree> | <action return-to-version> | <action save-iam> | <action scale-app> | <action serve-bundle> |
-    <action sign-backup> | <action start-after-swap> | <action start-again> | <action start-beside> | <action
-    stop-for-swap> | <action swap-data> | <action take-backup> | <action take-second-backup> | <action unreserve> |
-    <action upgrade-node> | object
+    drain-agent> | <action free-disk> | <action generate-bundle> | <action give-zookeeper-unit> | <action hold-master> |
+    <action install-node> | <action keep-config> | <action lay-empty-zookeeper> | <action lay-etcd-image> | <action
+    lay-log-image> | <action lay-survivor-data> | <action lay-zookeeper-image> | <action mark-agent-gone> | <action
+    prepare-data-folders> | <action protect-served-files> | <action put-app> | <action put-data-in-place> | <action
+    put-group> | <action put-job> | <action rehearse-node> | <action release-services> | <action reload-iam> | <action
+    remove-app> | <action remove-backup> | <action remove-group> | <action remove-job> | <action remove-leftover> |
+    <action remove-named-backup> | <action reset-cluster-id> | <action restart-node> | <action restore-exhibitor-tls> |
+    <action restore-iam> | <action restore-master-files> | <action restore-subtree> | <action return-to-version> |
+    <action save-iam> | <action save-master-data> | <action scale-app> | <action serve-bundle> | <action sign-backup> |
+    <action start-after-swap> | <action start-again> | <action start-beside> | <action stop-for-swap> | <action
+    swap-data> | <action take-backup> | <action take-second-backup> | <action unreserve> | <action upgrade-node> |
+    object
   .action.do: string
   .id: string
   .kind: '"step"'
@@ -2549,6 +2631,37 @@ node trust:
   .saved: null | object
   .saved.file: string
   .saved.fingerprint: string
+recover:
+  .: <plan> | object
+  .behind: array
+  .behind[]: object
+  .behind[].lostId: string
+  .behind[].node: string
+  .behind[].saw: string
+  .dropped: array
+  .dropped[]: string
+  .run: string
+  .running: object
+  .running.steps: array
+  .running.steps[]: object
+  .running.steps[].ageSeconds: number
+  .running.steps[].node: string
+  .running.steps[].part: string
+  .running.steps[].run: string
+  .running.steps[].silentSeconds: number
+  .running.steps[].since: number
+  .running.steps[].unit: string
+  .running.unknown: array
+  .running.unknown[]: object
+  .running.unknown[].node: string
+  .running.unknown[].reason: string
+  .secondBackup: string
+  .status: '"abandoned" | "failed" | "finished" | "paused"'
+  .stop: <stop>
+  .warnings: array
+  .warnings[]: object
+  .warnings[].error: string
+  .warnings[].part: string
 restore:
   .: <plan> | object
   .behind: array
@@ -2805,6 +2918,7 @@ status:
   .agents: object
   .agents.isDown: boolean
   .agents.isPending: boolean
+  .agents.isReplaced: boolean
   .agents.isSilent: boolean
   .agents.lacksQuorum: boolean
   .agents.last: object
@@ -2882,6 +2996,7 @@ status:
   .apps: object
   .apps.isDown: boolean
   .apps.isPending: boolean
+  .apps.isReplaced: boolean
   .apps.isSilent: boolean
   .apps.lacksQuorum: boolean
   .apps.last: object
@@ -2929,6 +3044,7 @@ status:
   .backup: object
   .backup.isDown: boolean
   .backup.isPending: boolean
+  .backup.isReplaced: boolean
   .backup.isSilent: boolean
   .backup.lacksQuorum: boolean
   .backup.last: object
@@ -3013,6 +3129,7 @@ status:
   .checks: object
   .checks.isDown: boolean
   .checks.isPending: boolean
+  .checks.isReplaced: boolean
   .checks.isSilent: boolean
   .checks.lacksQuorum: boolean
   .checks.last: object
@@ -3040,6 +3157,7 @@ status:
   .claim: object
   .claim.isDown: boolean
   .claim.isPending: boolean
+  .claim.isReplaced: boolean
   .claim.isSilent: boolean
   .claim.lacksQuorum: boolean
   .claim.last: object
@@ -3057,6 +3175,7 @@ status:
   .lock: object
   .lock.isDown: boolean
   .lock.isPending: boolean
+  .lock.isReplaced: boolean
   .lock.isSilent: boolean
   .lock.lacksQuorum: boolean
   .lock.last: object
@@ -3077,6 +3196,7 @@ status:
   .masters[].marathon: object
   .masters[].marathon.isDown: boolean
   .masters[].marathon.isPending: boolean
+  .masters[].marathon.isReplaced: boolean
   .masters[].marathon.isSilent: boolean
   .masters[].marathon.lacksQuorum: boolean
   .masters[].marathon.last: object
@@ -3090,6 +3210,7 @@ status:
   .masters[].mesos: object
   .masters[].mesos.isDown: boolean
   .masters[].mesos.isPending: boolean
+  .masters[].mesos.isReplaced: boolean
   .masters[].mesos.isSilent: boolean
   .masters[].mesos.lacksQuorum: boolean
   .masters[].mesos.last: object
@@ -3105,6 +3226,7 @@ status:
   .masters[].version: object
   .masters[].version.isDown: boolean
   .masters[].version.isPending: boolean
+  .masters[].version.isReplaced: boolean
   .masters[].version.isSilent: boolean
   .masters[].version.lacksQuorum: boolean
   .masters[].version.last: object
@@ -3118,6 +3240,7 @@ status:
   .masters[].zookeeper: object
   .masters[].zookeeper.isDown: boolean
   .masters[].zookeeper.isPending: boolean
+  .masters[].zookeeper.isReplaced: boolean
   .masters[].zookeeper.isSilent: boolean
   .masters[].zookeeper.lacksQuorum: boolean
   .masters[].zookeeper.last: object
@@ -3135,6 +3258,7 @@ status:
   .members[].server: object
   .members[].server.isDown: boolean
   .members[].server.isPending: boolean
+  .members[].server.isReplaced: boolean
   .members[].server.isSilent: boolean
   .members[].server.lacksQuorum: boolean
   .members[].server.last: object
@@ -3156,6 +3280,7 @@ status:
   .nightly: object
   .nightly.isDown: boolean
   .nightly.isPending: boolean
+  .nightly.isReplaced: boolean
   .nightly.isSilent: boolean
   .nightly.lacksQuorum: boolean
   .nightly.last: object
@@ -3179,6 +3304,7 @@ status:
   .stores: object
   .stores.isDown: boolean
   .stores.isPending: boolean
+  .stores.isReplaced: boolean
   .stores.isSilent: boolean
   .stores.lacksQuorum: boolean
   .stores.last: object
@@ -3216,6 +3342,7 @@ status (ensemble):
   .backup: object
   .backup.isDown: boolean
   .backup.isPending: boolean
+  .backup.isReplaced: boolean
   .backup.isSilent: boolean
   .backup.lacksQuorum: boolean
   .backup.last: object
@@ -3301,6 +3428,7 @@ status (ensemble):
   .lock: object
   .lock.isDown: boolean
   .lock.isPending: boolean
+  .lock.isReplaced: boolean
   .lock.isSilent: boolean
   .lock.lacksQuorum: boolean
   .lock.last: object
@@ -3318,6 +3446,7 @@ status (ensemble):
   .members[].server: object
   .members[].server.isDown: boolean
   .members[].server.isPending: boolean
+  .members[].server.isReplaced: boolean
   .members[].server.isSilent: boolean
   .members[].server.lacksQuorum: boolean
   .members[].server.last: object
@@ -3339,6 +3468,7 @@ status (ensemble):
   .nightly: object
   .nightly.isDown: boolean
   .nightly.isPending: boolean
+  .nightly.isReplaced: boolean
   .nightly.isSilent: boolean
   .nightly.lacksQuorum: boolean
   .nightly.last: object
@@ -3362,6 +3492,7 @@ status (ensemble):
   .stores: object
   .stores.isDown: boolean
   .stores.isPending: boolean
+  .stores.isReplaced: boolean
   .stores.isSilent: boolean
   .stores.lacksQuorum: boolean
   .stores.last: object

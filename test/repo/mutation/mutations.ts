@@ -5,6 +5,7 @@ import { extractMutations } from './list/extract.ts'
 import { inputMutations } from './list/input.ts'
 import { nodeMutations } from './list/nodes.ts'
 import { pruneMutations } from './list/prune.ts'
+import { recoverMutations } from './list/recover.ts'
 import { runMutations } from './list/runs.ts'
 import { trustMutations } from './list/trust.ts'
 import type { Mutation } from './mutation.ts'
@@ -14,6 +15,7 @@ export const mutations: readonly Mutation[] = [
   ...backupMutations,
   ...extractMutations,
   ...clusterMutations,
+  ...recoverMutations,
   ...runMutations,
   ...trustMutations,
   ...nodeMutations,

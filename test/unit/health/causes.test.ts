@@ -13,6 +13,7 @@ const backups = { newest, apps: { backup, count: 2 }, passedOver: [] }
 const names = ['m1', 'm2', 'm3']
 const down = { trouble: 'nothing listens', isDown: true } as const
 const waits = { trouble: 'has no quorum', isDown: true, lacksQuorum: true } as const
+const replaced = { trouble: 'the host key changed', isReplaced: true } as const
 const pending = { trouble: 'no answer yet', isPending: true } as const
 
 const masters = (changes: Record<string, Partial<MasterStatusRow>> = {}): Pick<ClusterEvidence, 'masters'> => ({
@@ -125,6 +126,16 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
     'dcosctl disk a4 --prune',
   ],
   frozen: [zookeeperOfM2({ is: 'frozen' }), 'ZooKeeper on m2 is frozen', 'restart it:  dcosctl node'],
+  'masters-lost': [
+    masters({ m1: { version: replaced, zookeeper: replaced }, m2: { version: replaced }, m3: { zookeeper: waits } }),
+    'm1 and m2 are not the machines that they were',
+    'dcosctl recover latest',
+  ],
+  'recovery-unfinished': [
+    { ...masters({ m2: { marathon: down } }), ...nodes({ m2: host({ isHeld: true }) }) },
+    'keeps services stopped on m2',
+    'dcosctl recover latest',
+  ],
   'no-login': [
     nodes({ a2: { trouble: 'the host key of a2 changed', noLogin: ['compare it'] } }),
     'The host key of a2',
@@ -422,4 +433,8 @@ test('whatever a node answers, its silent ZooKeeper gets a cause and a next step
       expect(next({ ...masters({ m2: { zookeeper: down } }), ...nodes({ m2: { value } }) })).toContain('dcosctl ')
     }),
   )
+})
+
+test('one replaced master of three is no reason for a recovery', () => {
+  expect(next(masters({ m1: { version: replaced } }))).not.toContain('recover')
 })

@@ -33,7 +33,8 @@ export const installNodeHandler: ActionHandler<'install-node'> = {
     const { node, version } = action
     const says = 'install script'
     const { state } = await probeNodeScriptState(ctx, node, stepContext)
-    if (state === 'absent' || state === 'claimed') await recheckInstallerMatchesMasters(ctx, action)
+    if (!action.inRecovery && (state === 'absent' || state === 'claimed'))
+      await recheckInstallerMatchesMasters(ctx, action)
     const script = buildInstallScript(action, `${oldInstallDir}/${stepContext.run}.${stepContext.attempt}`)
     const ended = await runOrReattachNodeScript(ctx, { node, script, says }, stepContext)
     if (ended.state !== 'ended' || ended.exit !== 0)

@@ -10,7 +10,8 @@ import { formatFullList } from '../../../base/text/format-list.ts'
 import { isOlderMesosVersion } from '../../../clients/mesos/master.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
-import { dcosInstallDir, oldInstallDir } from '../../../cluster/dcos/install-script.ts'
+import { dcosInstallDir, oldInstallDir, parseInstallScriptCommit } from '../../../cluster/dcos/install-script.ts'
+import { recoverHint } from '../../../cluster/dcos/recovery-hold.ts'
 import { fetchScriptViaNode } from '../../../cluster/dcos/upgrade-script.ts'
 import { discoverMarathon } from '../../../cluster/discovery/discover.ts'
 import { discoverAgents } from '../../../cluster/discovery/mesos-leader.ts'
@@ -101,14 +102,14 @@ export async function planNodeReinstall(
 
 async function assertOthersHealthy(ctx: ClusterContext, node: NodeName, others: readonly NodeName[]): Promise<void> {
   if (others.length === 0)
-    throw refusedError(`${node} is the only master: there is no other one to copy from.`, manualReinstallHint)
+    throw refusedError(`${node} is the only master: there is no other one to copy from.`, recoverHint)
   const { signal } = new AbortController()
   const { well, saw } = await otherMastersHealthyCheck({ ask: 'others-are-well', node, others }, ctx, signal, true)
   if (well) return
   throw refusedError(
     `${node} can be reinstalled only while all other masters are healthy: ${saw}.`,
     'fix them first:  dcosctl status',
-    `if several masters are lost, ${manualReinstallHint}`,
+    recoverHint,
   )
 }
 
@@ -155,9 +156,8 @@ async function pinScript(ctx: ClusterContext, masters: readonly NodeDcosInventor
   const text = await fetchScriptViaNode(await ctx.hosts.host(name), url).catch((error: unknown) => {
     throw refusedError(`${name} ${errorMessage(error)}.`, 'start the web server on the bootstrap host', `or ${another}`)
   })
-  const [, found] = /^# {3}dcos image commit: (\w+)$/m.exec(text) ?? []
-  // A node upgrade script has the same commit line, so also look for an install-only flag.
-  if (!found || !text.includes('--disable-preflight')) throw refusedError(`${url} is not a dcos_install.sh.`, another)
+  const found = parseInstallScriptCommit(text)
+  if (!found) throw refusedError(`${url} is not a dcos_install.sh.`, another)
   if (found !== commit)
     throw refusedError(
       `${url} does not install ${version}, which the masters run: its commit is ${found.slice(0, 12)}, theirs is ${commit.slice(0, 12)}.`,

@@ -8,6 +8,7 @@ import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { uploadInChunks } from '../../../cluster/context/upload-chunks.ts'
 import { etcdctlPath } from '../../../cluster/dcos/programs.ts'
+import type { StepContext } from '../../../engine/ports.ts'
 import { computeEtcdClusterId } from '../../../formats/etcd/cluster-id.ts'
 import { summarizeEtcdSnapshot } from '../../../formats/etcd/snapshot.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
@@ -15,7 +16,7 @@ import type { NodeName } from '../../../plan/types.ts'
 import { bytesToStream } from '../../../store/bytes.ts'
 import { runOnEachMaster, runSwapScript } from '../swap/masters.ts'
 import { buildStagedDataScript, prepareStagingFolderScript } from '../swap/scripts.ts'
-import { probeStagedDataOnMasters } from '../swap/stage-data.ts'
+import { type DataStagingRequest, probeStagedDataOnMasters } from '../swap/stage-data.ts'
 import { getDefaultSwappedServiceAndFolders, getSwapDataFolder } from '../swap/swap-targets.ts'
 
 type EtcdSource = ActionOf<'lay-etcd-image'>['source']
@@ -53,32 +54,40 @@ export const stageEtcdDataHandler: ActionHandler<'lay-etcd-image'> = {
   probe: ({ masters, source }, ctx, stepContext) =>
     probeStagedDataOnMasters(ctx, { what: 'etcd', masters, image: source.sha256 }, stepContext),
 
-  async perform({ masters, source, room }, ctx, stepContext) {
-    const snapshot = await readEtcdSource(ctx, source)
-    const { revision, keys, hasDigest } = summarizeEtcdSnapshot(snapshot)
-    const members = masters.map(node => describeMember(ctx, node))
-    const initialCluster = members.map(({ name, url }) => `${name}=${url}`).join(',')
-    // A token of its own gives the restored cluster a new id, so that members with the old data can never join it.
-    const token = `dcosctl-${stepContext.run}`
-    const clusterId = computeEtcdClusterId(
-      members.map(({ url }) => url),
-      token,
-    )
-    await runOnEachMaster(masters, node =>
-      runSwapScript(ctx, node, 'etcd', stepContext, prepareStagingFolderScript, String(room)),
-    )
-    const path = `${getSwapDataFolder('etcd', stepContext.run)}/snapshot.db`
-    const as = getDefaultSwappedServiceAndFolders('etcd')
-    const targets = masters.map(node => ({ host: () => ctx.hosts.host(node), as, path }))
-    const sent = await uploadInChunks(targets, bytesToStream(snapshot), stepContext.signal)
-    const laid = `image=${source.sha256} epoch=none bytes=${sent.bytes} cluster=${clusterId} revision=${revision} keys=${keys.size}`
-    await runOnEachMaster(masters, node => {
-      const { name, url } = describeMember(ctx, node)
-      const args = [laid, sent.sha256, initialCluster, name, url, token, String(!hasDigest)]
-      return runSwapScript(ctx, node, 'etcd', stepContext, buildMemberScript, ...args)
-    })
-    return `${formatCount(keys.size, 'key')} at revision ${revision}, on ${masters.join(', ')}`
-  },
+  perform: async ({ masters, source, room }, ctx, stepContext) =>
+    stageEtcdSnapshot(ctx, { masters, room, image: source.sha256 }, await readEtcdSource(ctx, source), stepContext),
+}
+
+/** Builds a member from the snapshot on every master, and returns the step's evidence. */
+export async function stageEtcdSnapshot(
+  ctx: ClusterContext,
+  { masters, room, image }: Pick<DataStagingRequest, 'masters' | 'room' | 'image'>,
+  snapshot: Buffer,
+  stepContext: StepContext,
+): Promise<string> {
+  const { revision, keys, hasDigest } = summarizeEtcdSnapshot(snapshot)
+  const members = masters.map(node => describeMember(ctx, node))
+  const initialCluster = members.map(({ name, url }) => `${name}=${url}`).join(',')
+  // A token of its own gives the restored cluster a new id, so that members with the old data can never join it.
+  const token = `dcosctl-${stepContext.run}`
+  const clusterId = computeEtcdClusterId(
+    members.map(({ url }) => url),
+    token,
+  )
+  await runOnEachMaster(masters, node =>
+    runSwapScript(ctx, node, 'etcd', stepContext, prepareStagingFolderScript, String(room)),
+  )
+  const path = `${getSwapDataFolder('etcd', stepContext.run)}/snapshot.db`
+  const as = getDefaultSwappedServiceAndFolders('etcd')
+  const targets = masters.map(node => ({ host: () => ctx.hosts.host(node), as, path }))
+  const sent = await uploadInChunks(targets, bytesToStream(snapshot), stepContext.signal)
+  const laid = `image=${image} epoch=none bytes=${sent.bytes} cluster=${clusterId} revision=${revision} keys=${keys.size}`
+  await runOnEachMaster(masters, node => {
+    const { name, url } = describeMember(ctx, node)
+    const args = [laid, sent.sha256, initialCluster, name, url, token, String(!hasDigest)]
+    return runSwapScript(ctx, node, 'etcd', stepContext, buildMemberScript, ...args)
+  })
+  return `${formatCount(keys.size, 'key')} at revision ${revision}, on ${masters.join(', ')}`
 }
 
 /** Returns what the restored etcd must serve, from the description that staging left on a master. */

@@ -1,12 +1,11 @@
 // Plans the restore of Mesos' replicated logs.
-import { Readable } from 'node:stream'
 import {
   buildRebuildReplicatedLogsPlan,
   buildRestoreReplicatedLogsPlan,
 } from '../../../../runbooks/restore-replicated-log.ts'
 import { openBackupObjectPinnedByDigest } from '../../../backup/read/open-pinned-object.ts'
 import { pinBackupObjectsOfKind } from '../../../backup/read/pinned-object.ts'
-import { DcosctlError, errorMessage, OperationError, refusedError } from '../../../base/errors.ts'
+import { DcosctlError, errorMessage, refusedError } from '../../../base/errors.ts'
 import { fetchRegistry } from '../../../clients/mesos/registry.ts'
 import { formatDuration } from '../../../cluster/config/duration.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
@@ -14,10 +13,10 @@ import { type ClusterContext, listMasterNames } from '../../../cluster/context/c
 import { canRecoverEmptyReplicatedLogs, restoreReplicatedLogsHint } from '../../../cluster/discovery/lost-logs.ts'
 import { getMasterHealth } from '../../../cluster/discovery/master-health.ts'
 import { getMesosLeaderClient } from '../../../cluster/discovery/mesos-leader.ts'
-import { type ReplicatedLogName, readLogArchiveFiles } from '../../../formats/replicated-log/archive.ts'
 import {
-  type LogPreparedForRestore,
-  prepareLogForRestore,
+  getRegistryLogEnd,
+  type PreparedLogs,
+  readPreparedLogs,
 } from '../../../formats/replicated-log/prepare-for-restore.ts'
 import type { PinnedBackupObject } from '../../../plan/actions.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
@@ -34,7 +33,7 @@ const spareSpaceKib = 64 * 1024
 
 export const planReplicatedLogRestore: RestorePlanner = async (ctx, backup, options) => {
   rejectInapplicableRestoreOptions(options, ['at', 'into'])
-  const { source, images, bytes } = await findBestCopy(ctx, backup, options)
+  const { source, images, bytes } = await findBestLogCopy(ctx, backup, options)
   const versions = await requireMatchingDcosVersion(ctx, backup, options.identity)
   const masters = listMasterNames(ctx)
   const patience = getGateTimeouts(ctx.file)
@@ -110,7 +109,7 @@ async function requireFullLogs(ctx: ClusterContext, node: string, others: readon
 
 interface Copy {
   readonly source: PinnedBackupObject
-  readonly images: ReadonlyMap<ReplicatedLogName, LogPreparedForRestore>
+  readonly images: PreparedLogs
   readonly bytes: number
 }
 
@@ -118,28 +117,24 @@ interface Copy {
  * Returns the backup's most complete copy of the logs.
  * @throws DcosctlError REFUSED if no copy can be used for all masters
  */
-async function findBestCopy(ctx: ClusterContext, backup: Manifest, options: RestoreOptions): Promise<Copy> {
+export async function findBestLogCopy(
+  ctx: ClusterContext,
+  backup: Manifest,
+  options: Pick<RestoreOptions, 'identity'>,
+): Promise<Copy> {
   const store = await ctx.store()
   const copies: Copy[] = []
   const refused: { readonly object: string; readonly error: unknown }[] = []
   for (const { source, object } of pinBackupObjectsOfKind(store.where, backup, 'replicated-logs', options)) {
     try {
       const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
-      const logs = await readLogArchiveFiles(Readable.from(plain()))
-      const images = new Map(
-        [...logs].map(([log, files]): [ReplicatedLogName, LogPreparedForRestore] => [
-          log,
-          prepareLogForRestore(log, files),
-        ]),
-      )
-      if (!images.has('replicated_log')) throw new OperationError('it has no replicated_log')
+      const images = await readPreparedLogs(plain())
       copies.push({ source, images, bytes: object.plainBytes })
     } catch (error) {
       refused.push({ object: source.object, error })
     }
   }
-  const endOf = ({ images }: Copy): number => images.get('replicated_log')?.replica.end ?? 0
-  const [best] = copies.toSorted((a, b) => endOf(b) - endOf(a))
+  const [best] = copies.toSorted((a, b) => getRegistryLogEnd(b.images) - getRegistryLogEnd(a.images))
   if (best) return best
   throw new DcosctlError('REFUSED', {
     what: `No copy of the replicated logs in ${backup.backup} can be restored: ${refused.map(({ object, error }) => `${object}: ${errorMessage(error)}`).join('; ')}.`,

@@ -4,11 +4,16 @@ import { openBackupObjectPinnedByDigest } from '../../../backup/read/open-pinned
 import { formatBytes } from '../../../base/text/bytes.ts'
 import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
-import { readLogArchiveFiles } from '../../../formats/replicated-log/archive.ts'
-import { prepareLogForRestore } from '../../../formats/replicated-log/prepare-for-restore.ts'
+import type { StepContext } from '../../../engine/ports.ts'
+import { type PreparedLogs, readPreparedLogs } from '../../../formats/replicated-log/prepare-for-restore.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import { bytesToStream } from '../../../store/bytes.ts'
-import { type FileToStage, probeStagedDataOnMasters, stageDataOnMasters } from '../swap/stage-data.ts'
+import {
+  type DataStagingRequest,
+  type FileToStage,
+  probeStagedDataOnMasters,
+  stageDataOnMasters,
+} from '../swap/stage-data.ts'
 
 const toStagingRequest = ({ masters, source, room }: ActionOf<'lay-log-image'>) =>
   ({ what: 'replicated-log', masters, room, image: source?.sha256 ?? 'empty', epoch: undefined }) as const
@@ -17,22 +22,27 @@ export const stageReplicatedLogsHandler: ActionHandler<'lay-log-image'> = {
   probe: (action, ctx, stepContext) => probeStagedDataOnMasters(ctx, toStagingRequest(action), stepContext),
 
   async perform(action, ctx, stepContext) {
-    const { source, masters } = action
-    const bytes = await stageDataOnMasters(ctx, toStagingRequest(action), readImageFiles(action, ctx), stepContext)
-    if (!source) return `ready on ${masters.join(', ')}`
-    return `${formatBytes(bytes)} on ${masters.join(', ')}`
+    const { source } = action
+    const logs = source
+      ? await readPreparedLogs((await openBackupObjectPinnedByDigest(ctx, source)).plain())
+      : new Map()
+    return stagePreparedLogs(ctx, toStagingRequest(action), logs, stepContext)
   },
 }
 
-async function* readImageFiles(
-  { source }: ActionOf<'lay-log-image'>,
+/** Stages the logs on every master, and returns the step's evidence. */
+export async function stagePreparedLogs(
   ctx: ClusterContext,
-): AsyncGenerator<FileToStage> {
-  if (!source) return
-  const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
-  const logs = await readLogArchiveFiles(plain())
-  for (const [log, files] of logs) {
-    for (const [name, bytes] of prepareLogForRestore(log, files).files)
-      yield { path: `${log}/${name}`, bytes: bytesToStream(bytes) }
-  }
+  { masters, room, image }: Pick<DataStagingRequest, 'masters' | 'room' | 'image'>,
+  logs: PreparedLogs,
+  stepContext: StepContext,
+): Promise<string> {
+  const request = { what: 'replicated-log', masters, room, image, epoch: undefined } as const
+  const bytes = await stageDataOnMasters(ctx, request, listFiles(logs), stepContext)
+  return `${logs.size === 0 ? 'ready' : formatBytes(bytes)} on ${masters.join(', ')}`
+}
+
+async function* listFiles(logs: PreparedLogs): AsyncGenerator<FileToStage> {
+  for (const [log, { files }] of logs)
+    for (const [name, bytes] of files) yield { path: `${log}/${name}`, bytes: bytesToStream(bytes) }
 }

@@ -29,7 +29,7 @@ export const planZookeeperRestore: RestorePlanner = async (ctx, backup, options)
   const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
   const files = await openZookeeperArchive(plain)
   const at = await readRestorePointFromLogs(files, options.at, object.content)
-  const proven = await readExactState(files, at, source)
+  const proven = await readExactBackupState(files, at, source)
   const masters = listMasterNames(ctx)
   const { trees, ...ofMembers } = await readCurrentMemberZnodeTrees(ctx)
   const { leftOut, kib: room } = await measureRestoreSnapshot(proven.state)
@@ -72,9 +72,9 @@ export const planZookeeperRestore: RestorePlanner = async (ctx, backup, options)
  * Rebuilds the state at the chosen zxid.
  * @throws DcosctlError REFUSED if the files can't be verified to hold exactly that state
  */
-async function readExactState(
+export async function readExactBackupState(
   files: ZookeeperDataFiles,
-  at: RestorePoint,
+  at: Pick<RestorePoint, 'zxid' | 'fuzzEnd'>,
   { backup, object }: PinnedBackupObject,
 ): Promise<InspectedZookeeperState> {
   const found = await rebuildAndVerifyZookeeperTree(files, { upTo: at.zxid, fuzzEnd: at.fuzzEnd })

@@ -7,20 +7,27 @@ import { ScriptFailedError } from '../../../clients/ssh/errors.ts'
 import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getZookeeperServerSettings } from '../../../cluster/context/kind.ts'
+import type { StepContext } from '../../../engine/ports.ts'
 import { maxZxid } from '../../../formats/zookeeper/choose-files.ts'
 import { formatHex } from '../../../formats/zookeeper/damage.ts'
-import { rebuildAndVerifyZookeeperTree } from '../../../formats/zookeeper/inspect.ts'
+import type { DataTree } from '../../../formats/zookeeper/data-tree.ts'
+import { type InspectedZookeeperState, rebuildAndVerifyZookeeperTree } from '../../../formats/zookeeper/inspect.ts'
 import { openZookeeperArchive } from '../../../formats/zookeeper/open-archive.ts'
 import {
   encodeRestoreSnapshot,
   getRestoreSnapshotFileName,
-  type ZnodeAddedByRestore,
+  type RestoreSnapshotOptions,
 } from '../../../formats/zookeeper/restore-snapshot.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { bytesToStream } from '../../../store/bytes.ts'
 import { readHighestEpochScript } from '../swap/moves.ts'
-import { type FileToStage, probeStagedDataOnMasters, stageDataOnMasters } from '../swap/stage-data.ts'
+import {
+  type DataStagingRequest,
+  type FileToStage,
+  probeStagedDataOnMasters,
+  stageDataOnMasters,
+} from '../swap/stage-data.ts'
 import { buildLockZnodesForRestoredData } from './lock-znodes.ts'
 
 /**
@@ -35,18 +42,44 @@ export const stageRestoredZookeeperDataHandler: ActionHandler<'lay-zookeeper-ima
   probe: (action, ctx, stepContext) => probeStagedDataOnMasters(ctx, identifyImage(action), stepContext),
 
   async perform(action, ctx, stepContext) {
-    const { masters, at } = action
-    const known = await Promise.all(masters.map(node => readHighestEpoch(ctx, node)))
-    const epoch = [BigInt(at) >> 32n, ...known].reduce(maxZxid) + spareEpochs
-    const files = imageFiles(action, ctx, epoch, await buildLockZnodesForRestoredData(ctx, stepContext))
-    const bytes = await stageDataOnMasters(
-      ctx,
-      { ...identifyImage(action), room: action.room, epoch },
-      files,
-      stepContext,
-    )
-    return `${formatBytes(bytes)} on ${masters.join(', ')}: the state at ${at}, as epoch ${epoch}`
+    const { source, at, fuzzEnd } = action
+    const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
+    const inspected = await rebuildAndVerifyZookeeperTree(await openZookeeperArchive(plain), {
+      upTo: BigInt(at),
+      fuzzEnd: fuzzEnd === null ? undefined : BigInt(fuzzEnd),
+    })
+    if (inspected.claim !== 'exact') {
+      const why = inspected.claim === 'none' ? inspected.reason : `only the state at ${formatHex(inspected.zxid)} is`
+      throw new OperationError(`the state at ${at} can't be proven from ${source.backup}: ${why}`)
+    }
+    return stageZookeeperTree(ctx, { ...action, ...identifyImage(action) }, inspected, stepContext)
   },
+}
+
+type StagingOptions = Pick<DataStagingRequest, 'masters' | 'room' | 'image'> &
+  Partial<Pick<ActionOf<'lay-zookeeper-image'>, 'marks' | 'config' | 'leaveOut'>>
+
+/** Stages one snapshot of the tree on every master, and returns the step's evidence. */
+export async function stageZookeeperTree(
+  ctx: ClusterContext,
+  options: StagingOptions,
+  { state, zxid }: InspectedZookeeperState,
+  stepContext: StepContext,
+): Promise<string> {
+  const { masters, room, image, marks = 'none', config, leaveOut = [] } = options
+  const known = await Promise.all(masters.map(node => readHighestEpoch(ctx, node)))
+  const epoch = [zxid >> 32n, ...known].reduce(maxZxid) + spareEpochs
+  const own = await buildLockZnodesForRestoredData(ctx, stepContext)
+  const files = imageFiles(state, {
+    epoch,
+    own,
+    now: Date.now(),
+    marks,
+    leaveOut,
+    ...(config && { config: Buffer.from(config.join('\n')) }),
+  })
+  const bytes = await stageDataOnMasters(ctx, { what: 'zookeeper', masters, image, room, epoch }, files, stepContext)
+  return `${formatBytes(bytes)} on ${masters.join(', ')}: the state at ${formatHex(zxid)}, as epoch ${epoch}`
 }
 
 const identifyImage = ({ masters, source, at }: ActionOf<'lay-zookeeper-image'>) =>
@@ -73,25 +106,11 @@ async function readHighestEpoch(ctx: ClusterContext, node: NodeName): Promise<bi
   throw new OperationError(`ZooKeeper's files of ${node} are named after epoch ${epoch}, which no ensemble reaches`)
 }
 
-async function* imageFiles(
-  { source, at, fuzzEnd, marks, config }: ActionOf<'lay-zookeeper-image'>,
-  ctx: ClusterContext,
-  epoch: bigint,
-  own: readonly ZnodeAddedByRestore[],
-): AsyncGenerator<FileToStage> {
-  const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
-  const inspected = await rebuildAndVerifyZookeeperTree(await openZookeeperArchive(plain), {
-    upTo: BigInt(at),
-    fuzzEnd: fuzzEnd === null ? undefined : BigInt(fuzzEnd),
-  })
-  if (inspected.claim !== 'exact') {
-    const why = inspected.claim === 'none' ? inspected.reason : `only the state at ${formatHex(inspected.zxid)} is`
-    throw new OperationError(`the state at ${at} can't be proven from ${source.backup}: ${why}`)
-  }
-  const options = { epoch, own, now: Date.now(), marks, ...(config && { config: Buffer.from(config.join('\n')) }) }
+async function* imageFiles(state: DataTree, options: RestoreSnapshotOptions): AsyncGenerator<FileToStage> {
+  const { epoch } = options
   yield {
     path: `snapshot/${getRestoreSnapshotFileName(epoch)}`,
-    bytes: encodeRestoreSnapshot(inspected.state, options),
+    bytes: encodeRestoreSnapshot(state, options),
   }
   // Write the epoch files too: a server whose newest zxid has a later epoch doesn't start (apache/zookeeper
   // QuorumPeer).

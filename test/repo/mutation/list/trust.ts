@@ -38,7 +38,7 @@ export const trustMutations: readonly Mutation[] = [
     name: 'identity/at-login',
     rule: 'The machine is identified after each login, before anything else.',
     file: 'src/cluster/context/dcos-kind.ts',
-    find: 'node && (await verifyNodeIdentity(host, file, node, mayBeEmpty.has(node.name)))',
+    find: 'node && (await verifyNodeIdentity(host, file, node, mayBeEmpty.has(node.name), temporaryClusterIds))',
     replace: 'undefined',
     tests: ['test/security/cluster-file.test.ts'],
   },

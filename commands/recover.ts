@@ -1,0 +1,51 @@
+// `dcosctl recover`: brings a cluster back after its masters were lost.
+import { Flags } from '@oclif/core'
+import { stringArgumentWithoutStdin } from '../src/cli/argument.ts'
+import { BaseCommand } from '../src/cli/base-command.ts'
+import { buildAcceptRiskFlags, buildStoreFlag, planAndRunFlags, runExitCodesHelp } from '../src/cli/run-flags.ts'
+
+export default class Recover extends BaseCommand {
+  static override needs = 'dcos' as const
+  static override summary = 'Bring the cluster back after losing most or all masters.'
+  static override description =
+    `Installs the backup's version of DC/OS on empty or newly installed masters at the old addresses. Puts back the cluster id, the masters' own files, ZooKeeper, the replicated logs, etcd and the users, and waits for the agents. Tasks keep running, and nothing is deleted.
+If a master has survived, its newer data is used. With the backup from before an upgrade, it returns the masters to the old version, as long as no agent is upgraded. See "Disaster recovery" in the manual.
+
+${runExitCodesHelp}`
+  static override examples = [
+    {
+      description: 'Show what would come back on new, empty machines:',
+      command: "<%= config.bin %> recover latest --accept empty-machine --reason 'fire' --plan",
+    },
+    {
+      description: 'Go back after an upgrade that failed on the masters:',
+      command: "<%= config.bin %> recover 2026-11-20T020000Z-7f3a --accept lose-newer-data --reason 'failed upgrade'",
+    },
+  ]
+  static override args = {
+    backup: stringArgumentWithoutStdin({ description: 'name of a backup, or "latest"', required: true }),
+  }
+  static override flags = {
+    ...planAndRunFlags,
+    fingerprint: Flags.string({
+      description: "of a master's new host key (can be repeated; default: ask for it)",
+      helpValue: 'SHA256:…',
+      multiple: true,
+      multipleNonGreedy: true,
+      exclusive: ['plan'],
+    }),
+    'script-url': Flags.string({
+      description: "where dcos_install.sh is served (default: where the backup's masters were installed from)",
+      helpValue: 'URL',
+    }),
+    identity: Flags.string({ description: 'age identity file to decrypt the backup', helpValue: 'FILE' }),
+    ...buildStoreFlag('the one that has it'),
+    ...buildAcceptRiskFlags(),
+  }
+
+  async run() {
+    const { args, flags } = await this.parse(Recover)
+    const { runRecovery } = await import('../src/runs/run-recovery.ts')
+    return runRecovery(this, args.backup, flags)
+  }
+}

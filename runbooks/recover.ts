@@ -1,0 +1,166 @@
+// Brings a cluster back after most or all of its masters were lost, or returns them to the version of a backup.
+import type { Action, ActionOf, HeldService, PinnedBackupObject } from '../src/plan/actions.ts'
+import { gate, lane, nonEmptyStages, rolling, stage, step } from '../src/plan/builders.ts'
+import type { Check } from '../src/plan/checks.ts'
+import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import type { GateTiming, NodeName, Stage } from '../src/plan/types.ts'
+import { exhibitorAllServingGate, mesosRegistryWritableGates, zookeeperQuorumGate } from './gates.ts'
+import { type GateTimeouts, nodeHealthyGate } from './node-by-node.ts'
+import { buildRestartCalicoCommand, etcdRestoredGate } from './restore-etcd.ts'
+import { buildRestoreIamParts } from './restore-iam.ts'
+
+type StageDataAction = ActionOf<'lay-zookeeper-image' | 'lay-log-image' | 'lay-etcd-image' | 'lay-survivor-data'>
+type CheckOf<K extends Check['ask']> = Extract<Check, { ask: K }>
+
+export interface RecoveryOptions extends Pick<DcosPlan, 'cluster' | 'title' | 'notes' | 'accepted'> {
+  readonly summary: readonly string[]
+  readonly version: string
+  readonly packages: string | undefined
+  /** One for each master. */
+  readonly holds: readonly ActionOf<'hold-master'>[]
+  readonly saves: readonly ActionOf<'save-master-data'>[]
+  readonly files: readonly ActionOf<'restore-master-files'>[]
+  readonly installs: readonly ActionOf<'install-node'>[]
+  readonly startsEmpty: ActionOf<'prepare-data-folders'>['startsEmpty']
+  readonly data: {
+    readonly zookeeper: StageDataAction
+    readonly logs: StageDataAction
+    readonly etcd: StageDataAction | undefined
+  }
+  readonly zookeeperServes: CheckOf<'restored-data-serves'>
+  readonly iam: PinnedBackupObject | undefined
+  /** The agents that may have taken the id of a newly installed cluster. */
+  readonly resets: readonly ActionOf<'reset-cluster-id'>[]
+  readonly agents: CheckOf<'agents-returned'>['agents']
+  /** True if the operator has accepted that tasks end which the recovered data does not know. */
+  readonly mayEndTasks: boolean
+  readonly marathon: CheckOf<'marathon-recovered'>
+  readonly patience: GateTimeouts
+}
+
+/** These start as soon as all data is in place. */
+const dataServices: readonly HeldService[] = ['zookeeper', 'etcd', 'iamDatabase', 'mesosMaster']
+/**
+ * These start last. Marathon would replace the tasks of agents that are not back yet, and the first person to log in to
+ * an empty IAM becomes its administrator.
+ */
+const frontServices: readonly HeldService[] = ['marathon', 'metronome', 'adminRouter']
+
+const restartCalicoNote = `etcd is back at an earlier revision. Once the run has finished, restart Calico, which watches it:  ${buildRestartCalicoCommand('agents')}`
+
+const maxNodesAtOnce = 8
+
+/** Returns a stage that runs each action on its node, all at the same time. */
+function onEachNode(
+  id: string,
+  title: string,
+  actions: readonly (Action & { readonly node: NodeName })[],
+  patience: GateTiming,
+): Stage<Action, Check> {
+  const atMost = Math.min(actions.length, maxNodesAtOnce) || 1
+  const rules = { order: 'any', atMost, canaries: 0, soak: 0, budget: { failures: 0 }, patience } as const
+  const lanes = actions.map(action => lane(action.node, [step(id, title, action)]))
+  return stage(id, title, [rolling(id, 'Nodes', rules, lanes)])
+}
+
+export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
+  const { cluster, title, summary, notes, accepted, version, packages, data, iam, patience } = options
+  const masters = options.holds.map(({ node }) => node)
+  const [first = ''] = masters
+  const { frameworkId } = options.marathon
+  const each = (id: string, name: string, actions: Parameters<typeof onEachNode>[2]) =>
+    onEachNode(id, name, actions, patience.cluster)
+  const release = (services: readonly HeldService[]) =>
+    masters.map(node => ({ do: 'release-services', node, services }) as const)
+  // ZooKeeper comes last: a later recovery takes all data beside this cluster's ZooKeeper for this cluster's.
+  const kinds = [
+    { what: 'replicated-log', name: "Mesos' logs", lay: data.logs },
+    ...(data.etcd ? [{ what: 'etcd', name: "etcd's data", lay: data.etcd } as const] : []),
+    { what: 'zookeeper', name: "ZooKeeper's data", lay: data.zookeeper },
+  ] as const
+  return {
+    format: 1,
+    runbook: 'recover',
+    lock: 'changing-without-zookeeper',
+    onFailure: 'pause',
+    cluster,
+    title,
+    summary: { title: 'What comes back', lines: summary },
+    notes,
+    reportNotes: data.etcd?.do === 'lay-etcd-image' ? [restartCalicoNote] : [],
+    accepted,
+    stages: nonEmptyStages(
+      stage('preflight', 'Check the masters', [
+        gate('no-running-step', 'No step of another run still runs', { ask: 'no-running-step' }, patience.cluster),
+      ]),
+      // No ZooKeeper starts before all have the same data, since empty masters would outvote a survivor.
+      each('stop', 'Stop DC/OS, and keep it stopped', options.holds),
+      each('save', 'Save the surviving data', options.saves),
+      each('files', "Put the masters' own files back", options.files),
+      each('install', `Install DC/OS ${version}`, options.installs),
+      each(
+        'folders',
+        'Prepare the data folders',
+        masters.map(node => ({ do: 'prepare-data-folders', node, startsEmpty: options.startsEmpty }) as const),
+      ),
+      stage('data', 'Put the same data on every master', [
+        ...kinds.map(({ what, name, lay }) => step(`${what}/copy`, `Copy ${name}`, lay)),
+        ...kinds.map(({ what, name }) =>
+          step(`${what}/switch`, `Switch to ${name}`, { do: 'put-data-in-place', what, masters }),
+        ),
+      ]),
+      each('start', 'Start ZooKeeper, the databases and Mesos', release(dataServices)),
+      stage('masters', 'Wait for the masters', [
+        exhibitorAllServingGate(masters, patience.master),
+        zookeeperQuorumGate(masters, patience.master),
+        gate('restored', 'ZooKeeper serves the recovered data', options.zookeeperServes, patience.cluster),
+        ...mesosRegistryWritableGates(masters, patience.master),
+        ...(data.etcd ? [etcdRestoredGate(masters, patience.master)] : []),
+      ]),
+      stage(
+        'iam',
+        'Restore the IAM database',
+        iam ? buildRestoreIamParts({ masters, node: first, source: iam, patience }) : [],
+      ),
+      each('cluster-id', 'Put the old cluster id back where an agent has lost it', options.resets),
+      stage('agents', 'Wait for the agents', [
+        gate(
+          'returned',
+          'Mesos: the agents are back',
+          { ask: 'agents-returned', agents: options.agents },
+          patience.master,
+        ),
+        // Agents that the plan could not know of have registered by now, with their tasks.
+        ...(frameworkId === null || options.mayEndTasks
+          ? []
+          : [
+              gate(
+                'tasks',
+                'Marathon will end no task',
+                { ask: 'marathon-knows-tasks', frameworkId },
+                patience.cluster,
+              ),
+            ]),
+      ]),
+      each('open', 'Start Marathon, Metronome and Admin Router', release(frontServices)),
+      stage('after', 'Check the recovered cluster', [
+        gate('marathon', 'One Marathon runs, with its tasks', options.marathon, patience.master),
+        ...masters.map(node => {
+          const healthy = nodeHealthyGate(
+            node,
+            'master',
+            { version: () => version, ...(packages !== undefined && { packages }) },
+            patience.master,
+          )
+          return { ...healthy, id: `${node}/${healthy.id}` }
+        }),
+        gate(
+          'databases',
+          'Overlay log, CockroachDB and etcd have all copies',
+          { ask: 'databases-healthy', masters },
+          patience.master,
+        ),
+      ]),
+    ),
+  }
+}

@@ -1,0 +1,14 @@
+// Keeps DC/OS' services on a master stopped until a recovery has put their data back. A hold is a systemd drop-in, so
+// it outlives reboots, an installation and the run.
+import type { HeldService } from '../../plan/actions.ts'
+import { dcosUnits } from './units.ts'
+
+export const recoverHint = 'if most or all masters are lost:  dcosctl recover latest'
+
+const holdFileName = 'dcosctl-recover.conf'
+
+export const getHoldFile = (service: HeldService): string =>
+  `/etc/systemd/system/${dcosUnits[service]}.service.d/${holdFileName}`
+
+/** Prints `held=yes` if a recovery keeps any service of this node stopped. */
+export const detectRecoveryHoldScript = `for hold in /etc/systemd/system/dcos-*.service.d/${holdFileName}; do [ ! -e "$hold" ] || { echo held=yes; break; }; done`

@@ -1,0 +1,76 @@
+// Reads ZooKeeper, the replicated logs, etcd and the list of tasks from a backup, before anything is changed.
+import { z } from 'zod'
+import { openBackupObjectPinnedByDigest } from '../../backup/read/open-pinned-object.ts'
+import { pinFirstBackupObjectOfKind } from '../../backup/read/pinned-object.ts'
+import { readBackupJson } from '../../backup/read/read-backup-json.ts'
+import { refusedError } from '../../base/errors.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { openZookeeperArchive } from '../../formats/zookeeper/open-archive.ts'
+import type { PinnedBackupObject } from '../../plan/actions.ts'
+import { measureStream } from '../../store/bytes.ts'
+import type { ObjectContent, ObjectContentOfKind } from '../../store/content.ts'
+import { hasObjectKind, type Manifest } from '../../store/manifest.ts'
+import { readEtcdSource } from '../restore/etcd/stage-etcd-data.ts'
+import { findBestLogCopy } from '../restore/replicated-log/plan-replicated-log.ts'
+import { readExactBackupState } from '../restore/zookeeper/plan-zookeeper.ts'
+import {
+  describeEtcd,
+  describeLogs,
+  describeZookeeper,
+  type LogsDescription,
+  type SizedData,
+  type ZookeeperDescription,
+} from './describe-data.ts'
+
+interface Pinned<D> {
+  readonly source: PinnedBackupObject
+  readonly data: D
+}
+
+export interface BackupData {
+  readonly zookeeper: Pinned<ZookeeperDescription> & { readonly content: ObjectContentOfKind<'zookeeper-files'> }
+  readonly logs: Pinned<LogsDescription>
+  readonly etcd: Pinned<SizedData> | undefined
+  readonly iam: PinnedBackupObject | undefined
+  /** The ids of the tasks that ran. Empty if the backup lacks Mesos' state. */
+  readonly tasks: ReadonlySet<string>
+}
+
+const stateSchema = z.object({
+  frameworks: z.array(z.object({ tasks: z.array(z.object({ id: z.string() })).default([]) })),
+})
+
+/** Reads every byte that the run will need, so that damage shows now. @throws DcosctlError REFUSED, StoreError */
+export async function readBackupData(
+  ctx: ClusterContext,
+  backup: Manifest,
+  identity: string | undefined,
+): Promise<BackupData> {
+  const { where } = await ctx.store()
+  const pinIfThere = (kind: ObjectContent['kind']) =>
+    backup.objects.some(object => hasObjectKind(object, kind))
+      ? pinFirstBackupObjectOfKind(where, backup, kind, { identity }).source
+      : undefined
+  const { source, object } = pinFirstBackupObjectOfKind(where, backup, 'zookeeper-files', { identity })
+  const { content } = object
+  const files = await openZookeeperArchive((await openBackupObjectPinnedByDigest(ctx, source)).plain)
+  const data = await describeZookeeper(
+    await readExactBackupState(files, { zxid: BigInt(content.exactAt), fuzzEnd: BigInt(content.fuzzEnd) }, source),
+  )
+  if (data.clusterId !== ctx.file.cluster.id)
+    throw refusedError(
+      `ZooKeeper in ${backup.backup} has the cluster id ${data.clusterId ?? 'none'}, not ${ctx.file.cluster.id}: it had lost its data already.`,
+      'choose an earlier backup:  dcosctl backup list',
+    )
+  const logs = await findBestLogCopy(ctx, backup, { identity })
+  const [etcd, iam, state] = [pinIfThere('etcd'), pinIfThere('iam-database'), pinIfThere('mesos-state')]
+  if (iam) await measureStream((await openBackupObjectPinnedByDigest(ctx, iam)).plain())
+  const frameworks = state ? stateSchema.parse(await readBackupJson(ctx, state)).frameworks : []
+  return {
+    zookeeper: { source, content, data },
+    logs: { source: logs.source, data: describeLogs(logs.images) },
+    etcd: etcd && { source: etcd, data: describeEtcd(await readEtcdSource(ctx, etcd)) },
+    iam,
+    tasks: new Set(frameworks.flatMap(({ tasks }) => tasks.map(({ id }) => id))),
+  }
+}

@@ -1,0 +1,86 @@
+// Checks that the agents and Marathon are back after a recovery.
+
+import { ignoreMissing } from '../../base/errors.ts'
+import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import { fetchAppStatuses } from '../../clients/marathon/marathon.ts'
+import { isAwaitingReregistration } from '../../clients/mesos/agents.ts'
+import { fetchFrameworks } from '../../clients/mesos/frameworks.ts'
+import { fetchMesosTasks } from '../../clients/mesos/tasks.ts'
+import { NoNodeError } from '../../clients/zookeeper/session/errors.ts'
+import { openZookeeperSession } from '../../clients/zookeeper/session/session.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { buildNodeLogsCommand, buildRestartUnitHint } from '../../cluster/dcos/units.ts'
+import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
+import { fetchAgents, getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
+import { buildZookeeperSessionOptions } from '../../cluster/discovery/zookeeper-session.ts'
+import type { GateCheck } from '../../cluster/gates/checker.ts'
+import { omitFalse } from '../../plan/builders.ts'
+import { gateOverrideCommandTemplate } from '../../plan/override.ts'
+import { getInstanceUuid } from './zookeeper-summary.ts'
+
+export const agentsReturnedCheck: GateCheck<'agents-returned'> = async ({ agents }, ctx) => {
+  const listed = (await fetchAgents(ctx)).agents
+  const back = new Set(
+    listed.filter(agent => !isAwaitingReregistration(agent) && agent.standing !== 'not active').map(({ id }) => id),
+  )
+  const missing = agents.filter(({ id }) => !back.has(id)).map(({ node }) => node)
+  const wanted = `${formatCount(agents.length, 'agent')} with the old ids`
+  if (missing[0] === undefined) return { well: true, saw: wanted, wanted }
+  return {
+    well: false,
+    saw: `not back: ${formatShortList(missing)}`,
+    wanted,
+    remedy: buildRestartUnitHint(missing[0], 'agent'),
+  }
+}
+
+/** Returns the UUIDs of Marathon's instances, with one request for each of its 16 buckets. */
+async function fetchInstanceUuids(ctx: ClusterContext): Promise<ReadonlySet<string>> {
+  const session = await openZookeeperSession(await buildZookeeperSessionOptions(ctx))
+  try {
+    const path = '/marathon/state/instance'
+    const buckets = (await ignoreMissing(session.children(path), error => error instanceof NoNodeError)) ?? []
+    const names = await Promise.all(buckets.map(bucket => session.children(`${path}/${bucket}`)))
+    return new Set(names.flat().map(getInstanceUuid))
+  } finally {
+    await session.close()
+  }
+}
+
+export const marathonKnowsTasksCheck: GateCheck<'marathon-knows-tasks'> = async ({ frameworkId }, ctx) => {
+  const [all, known] = await Promise.all([getMesosLeaderClient(ctx).then(fetchMesosTasks), fetchInstanceUuids(ctx)])
+  const tasks = all.filter(({ framework, hasEnded }) => framework.id === frameworkId && !hasEnded)
+  const unknown = tasks.filter(({ id }) => !known.has(getInstanceUuid(id))).map(({ id }) => id)
+  const wanted = 'only tasks that the recovered data knows'
+  if (unknown.length === 0) return { well: true, saw: `it knows all ${tasks.length}`, wanted }
+  const remedy = `let Marathon start and end them:  ${gateOverrideCommandTemplate}`
+  return { well: false, saw: `it would end ${formatShortList(unknown)}`, wanted, remedy }
+}
+
+export const marathonRecoveredCheck: GateCheck<'marathon-recovered'> = async ({ frameworkId, instances }, ctx) => {
+  const { marathon, info } = await findMarathonLeader(ctx)
+  const [apps, frameworks] = await Promise.all([
+    fetchAppStatuses(marathon),
+    getMesosLeaderClient(ctx).then(fetchFrameworks),
+  ])
+  const own = frameworks.find(({ id }) => id === info.frameworkId)
+  const twins = frameworks.filter(({ id, name, is }) => name === own?.name && id !== own.id && is !== 'removed')
+  const running = apps.reduce((sum, app) => sum + app.tasksRunning, 0)
+  // Instances above an app's number were being replaced or scaled down, and don't stay.
+  const expected = Math.min(
+    instances,
+    apps.reduce((sum, app) => sum + app.instances, 0),
+  )
+  const problems = omitFalse(
+    frameworkId !== null &&
+      info.frameworkId !== frameworkId &&
+      `Marathon's framework id is ${info.frameworkId ?? 'none'}`,
+    own?.is !== 'registered' && 'Marathon has not registered with Mesos',
+    twins.length > 0 && `Mesos has another Marathon: ${formatShortList(twins.map(({ id }) => id))}`,
+    running < expected && `${running} of ${expected} tasks run`,
+  )
+  const wanted = `one Marathon${frameworkId === null ? '' : `, framework ${frameworkId}`}, with ${formatCount(expected, 'task')}`
+  if (problems.length === 0)
+    return { well: true, saw: `${formatCount(apps.length, 'app')}, ${formatCount(running, 'task')}`, wanted }
+  return { well: false, saw: problems.join('; '), wanted, remedy: `see why:  ${buildNodeLogsCommand('marathon')}` }
+}

@@ -1,0 +1,44 @@
+// Decides where each kind of data comes from: the newest survivor, or the backup. Pure.
+import { formatFullList } from '../../base/text/format-list.ts'
+import type { NodeName } from '../../plan/types.ts'
+
+/** A copy of one kind of data. `position` is ZooKeeper's zxid, the end of the registry's log, or etcd's revision. */
+export interface Positioned {
+  readonly position: bigint
+}
+
+export type DataOnMaster<D extends Positioned> = { readonly node: NodeName } & (
+  | { readonly data: D }
+  | { readonly why: string }
+)
+
+export type DataChoice<D extends Positioned> =
+  | {
+      readonly from: 'survivors'
+      /** The masters whose data is at least as new as the backup's, the newest first. */
+      readonly nodes: readonly [NodeName, ...NodeName[]]
+      readonly data: D
+      readonly unreadable: string | undefined
+    }
+  | {
+      readonly from: 'backup'
+      /** Set if masters have data that may be newer, but can't be read. */
+      readonly unreadable: string | undefined
+    }
+
+/**
+ * @param copies the data of this cluster that masters still have
+ * @param inBackup the backup's position, or undefined if it lacks this kind
+ */
+export function chooseData<D extends Positioned>(
+  copies: readonly DataOnMaster<D>[],
+  inBackup: bigint | undefined,
+): DataChoice<D> {
+  const failed = copies.flatMap(copy => ('why' in copy ? [`${copy.node} (${copy.why.replace(/\.$/, '')})`] : []))
+  const unreadable = failed.length > 0 ? formatFullList(failed) : undefined
+  const [newest, ...others] = copies
+    .flatMap(copy => ('data' in copy && copy.data.position >= (inBackup ?? 0n) ? [copy] : []))
+    .toSorted((a, b) => Number(b.data.position - a.data.position))
+  if (!newest) return { from: 'backup', unreadable }
+  return { from: 'survivors', nodes: [newest.node, ...others.map(({ node }) => node)], data: newest.data, unreadable }
+}

@@ -1,0 +1,190 @@
+// Turns what the masters, the agents and the backup hold into the options of the recovery's runbook. Pure.
+import type { RecoveryOptions } from '../../../runbooks/recover.ts'
+import { refusedError } from '../../base/errors.ts'
+import { formatFullList } from '../../base/text/format-list.ts'
+import { exhibitorTlsFolder } from '../../cluster/dcos/exhibitor.ts'
+import type { InstalledDcos } from '../../cluster/dcos/installed-dcos.ts'
+import { formatHex } from '../../formats/zookeeper/damage.ts'
+import type { ActionOf, RestoredDataKind } from '../../plan/actions.ts'
+import { omitFalse } from '../../plan/builders.ts'
+import type { AcceptedRisk, NodeName } from '../../plan/types.ts'
+import { sha256Hex } from '../../store/bytes.ts'
+import { supportsContainerZnodes } from '../restore/subtree/changes.ts'
+import { isAccepted, loseDamagedDataRisk, loseNewerDataRisk, type Risk } from './acceptances.ts'
+import type { BackedUpMaster } from './backed-up-masters.ts'
+import type { BackupData } from './backup-data.ts'
+import { chooseData, type DataChoice, type DataOnMaster } from './choose-data.ts'
+import type { LogsDescription, SizedData, ZookeeperDescription } from './describe-data.ts'
+import type { SurveyedMaster } from './survey-masters.ts'
+
+export interface RecoveryFacts {
+  readonly clusterId: string
+  readonly backup: BackupData & { readonly name: string; readonly started: string }
+  readonly installation: InstalledDcos
+  readonly backedUpMasters: readonly BackedUpMaster[]
+  readonly masters: readonly SurveyedMaster[]
+  readonly accepted: readonly AcceptedRisk[]
+}
+
+export interface DataSources {
+  readonly zookeeper: DataChoice<ZookeeperDescription>
+  readonly logs: DataChoice<LogsDescription>
+  readonly etcd: DataChoice<SizedData>
+  /** True if everything returns to the backup, although masters have this cluster's data. */
+  readonly goesBack: boolean
+  /** The newer data that is lost. */
+  readonly risks: readonly Risk[]
+}
+
+export const listOwnMasters = ({ masters, clusterId }: RecoveryFacts): readonly SurveyedMaster[] =>
+  masters.filter(master => master.clusterId === clusterId)
+
+/** Returns this cluster's masters that run another version than the backup's. Their data does not fit that version. */
+export const listMastersOfOtherVersion = (facts: RecoveryFacts): readonly SurveyedMaster[] =>
+  listOwnMasters(facts).filter(
+    ({ status: { version } }) => version !== undefined && version !== facts.installation.version,
+  )
+
+/** Takes each kind of data from the survivors where theirs is newer, unless the operator has accepted losing it. */
+export function chooseDataSources(facts: RecoveryFacts): DataSources {
+  const { backup, installation, accepted } = facts
+  const own = listOwnMasters(facts)
+  const choose = <D extends SizedData>(
+    pick: (master: SurveyedMaster) => DataOnMaster<D> | undefined,
+    inBackup: SizedData | undefined,
+  ) =>
+    chooseData(
+      own.flatMap(master => pick(master) ?? []),
+      inBackup?.position,
+    )
+  const found = {
+    zookeeper: choose(({ zookeeper }) => zookeeper, backup.zookeeper.data),
+    logs: choose(({ logs }) => logs, backup.logs.data),
+    etcd: choose(({ etcd }) => etcd, backup.etcd?.data),
+  }
+  const others = listMastersOfOtherVersion(facts).map(({ node, status }) => `${node} (${status.version})`)
+  if (others.length > 0 || (isAccepted(accepted, loseNewerDataRisk) && own.length > 0)) {
+    const description = omitFalse(
+      others.length > 0 &&
+        `The backup is of DC/OS ${installation.version}, unlike ${formatFullList(others)}, and data fits only the version that wrote it.`,
+      `With the backup, everything since ${backup.started} is lost.`,
+    ).join(' ')
+    const fromBackup = { from: 'backup', unreadable: undefined } as const
+    return {
+      zookeeper: fromBackup,
+      logs: fromBackup,
+      etcd: fromBackup,
+      goesBack: true,
+      risks: [{ name: loseNewerDataRisk, description }],
+    }
+  }
+  const names = { zookeeper: 'ZooKeeper', logs: 'Mesos', etcd: 'etcd' } as const
+  const risks = (['zookeeper', 'logs', 'etcd'] as const).flatMap(kind => {
+    const { from, unreadable } = found[kind]
+    const description = `The data of ${names[kind]} may be newer than the backup's, but can't be used on ${unreadable}.`
+    return from === 'backup' && unreadable !== undefined ? [{ name: loseDamagedDataRisk, description }] : []
+  })
+  return { ...found, goesBack: false, risks }
+}
+
+/** Returns the masters that lack the backup's packages. */
+export const listMastersToInstall = ({ masters, installation }: RecoveryFacts): readonly NodeName[] =>
+  masters.flatMap(({ node, status }) =>
+    status.version !== installation.version ||
+    status.brokenSwap ||
+    (installation.packages ?? status.packages) !== status.packages
+      ? [node]
+      : [],
+  )
+
+/**
+ * Returns the steps that put the masters' own files back. A survivor keeps those that it has.
+ * @throws DcosctlError REFUSED if a master would lack the certificates that the others use
+ */
+export function chooseMasterFiles(facts: RecoveryFacts, sources: DataSources): RecoveryOptions['files'] {
+  const keepsFiles = ({ clusterId, status, zookeeper }: SurveyedMaster) =>
+    clusterId === facts.clusterId && status.version !== undefined && zookeeper !== undefined && !sources.goesBack
+  const usesTls = facts.backedUpMasters.some(({ paths }) =>
+    paths.some(path => `/${path}`.startsWith(`${exhibitorTlsFolder}/`)),
+  )
+  return facts.masters.flatMap(master => {
+    const { node } = master
+    const saved = facts.backedUpMasters.find(each => each.node === node)
+    if (!saved && usesTls && master.clusterId !== facts.clusterId)
+      throw refusedError(
+        `Exhibitor uses TLS, and ${facts.backup.name} lacks the certificates of ${node}.`,
+        `choose a backup that has nodes/${node}.tar:  dcosctl backup list`,
+      )
+    return saved && saved.paths.length > 0 && !keepsFiles(master)
+      ? [{ do: 'restore-master-files', node, source: saved.source } as const]
+      : []
+  })
+}
+
+type DataSteps = Pick<RecoveryOptions, 'data' | 'saves' | 'startsEmpty' | 'zookeeperServes'>
+
+/** @param keepsIam true if the IAM database still works, and so is newer than the backup's */
+export function buildDataSteps(facts: RecoveryFacts, sources: DataSources, keepsIam: boolean): DataSteps {
+  const { backup } = facts
+  const masters = facts.masters.map(({ node }) => node)
+  const hasEtcd = sources.etcd.from === 'survivors' || backup.etcd !== undefined
+  const startsEmpty = [...(keepsIam ? [] : ['iam' as const]), ...(hasEtcd ? [] : ['etcd' as const])]
+  // A database forms a new cluster only while ZooKeeper lists no members of it (dcos/dcos register.py, etcd_discovery.py).
+  const leaveOut = startsEmpty.map(name => (name === 'iam' ? '/cockroach' : '/etcd'))
+  const marks = supportsContainerZnodes(backup.zookeeper.content.serverVersion) ? 'containers' : 'none'
+  const fromSurvivors = (
+    what: RestoredDataKind,
+    choice: DataChoice<SizedData>,
+  ): ActionOf<'lay-survivor-data'> | undefined =>
+    choice.from === 'backup'
+      ? undefined
+      : {
+          do: 'lay-survivor-data',
+          what,
+          masters,
+          survivors: choice.nodes,
+          minPosition: formatHex(choice.data.position),
+          image: sha256Hex(`${what} of ${choice.nodes[0]} at ${choice.data.position}`),
+          room: choice.data.roomKib,
+          ...(what === 'zookeeper' && { marks, leaveOut }),
+        }
+  const [zookeeper, logs, etcd] = [
+    fromSurvivors('zookeeper', sources.zookeeper),
+    fromSurvivors('replicated-log', sources.logs),
+    fromSurvivors('etcd', sources.etcd),
+  ]
+  const { source, content, data } = backup.zookeeper
+  const at = formatHex(data.position)
+  const { sample } = sources.zookeeper.from === 'survivors' ? sources.zookeeper.data : data
+  return {
+    data: {
+      zookeeper: zookeeper ?? {
+        do: 'lay-zookeeper-image',
+        masters,
+        source,
+        at,
+        fuzzEnd: content.fuzzEnd,
+        marks,
+        leaveOut,
+        room: data.roomKib,
+      },
+      logs: logs ?? { do: 'lay-log-image', masters, source: backup.logs.source, room: backup.logs.data.roomKib },
+      etcd:
+        etcd ??
+        (backup.etcd && { do: 'lay-etcd-image', masters, source: backup.etcd.source, room: backup.etcd.data.roomKib }),
+    },
+    saves: masters.flatMap(node => {
+      const kinds = [zookeeper, logs, etcd].flatMap(lay => (lay?.survivors.includes(node) ? [lay.what] : []))
+      return kinds.length > 0 ? [{ do: 'save-master-data', node, kinds } as const] : []
+    }),
+    startsEmpty,
+    zookeeperServes: {
+      ask: 'restored-data-serves',
+      what: 'zookeeper',
+      masters,
+      image: zookeeper?.image ?? `${source.sha256}@${at}`,
+      // The databases create their znodes again.
+      sample: sample.filter(({ path }) => !leaveOut.some(root => `${path}/`.startsWith(`${root}/`))),
+    },
+  }
+}

@@ -1,0 +1,53 @@
+// Reduces a copy of ZooKeeper, of the replicated logs or of etcd to what the plan of a recovery needs.
+import { summarizeEtcdSnapshot } from '../../formats/etcd/snapshot.ts'
+import { getRegistryLogEnd, type PreparedLogs } from '../../formats/replicated-log/prepare-for-restore.ts'
+import {
+  type RegistrySummary,
+  registryVariableName,
+  summarizeRegistryVariable,
+} from '../../formats/replicated-log/registry.ts'
+import type { InspectedZookeeperState } from '../../formats/zookeeper/inspect.ts'
+import { measureRestoreSnapshot } from '../../formats/zookeeper/restore-snapshot.ts'
+import { getEtcdRoomKib } from '../restore/etcd/plan-etcd.ts'
+import { pickZnodeSample } from '../restore/zookeeper/sample.ts'
+import type { Positioned } from './choose-data.ts'
+import { summarizeZookeeperTree, type ZookeeperTreeSummary } from './zookeeper-summary.ts'
+
+export interface SizedData extends Positioned {
+  /** The free space that each master needs for it. */
+  readonly roomKib: number
+}
+
+export interface ZookeeperDescription extends SizedData, ZookeeperTreeSummary {
+  readonly sample: Awaited<ReturnType<typeof pickZnodeSample>>
+}
+
+export interface LogsDescription extends SizedData {
+  readonly agents: RegistrySummary['agents']
+}
+
+const spareKib = 64 * 1024
+
+export const describeZookeeper = async ({ zxid, state }: InspectedZookeeperState): Promise<ZookeeperDescription> => ({
+  ...(await summarizeZookeeperTree(state)),
+  position: zxid,
+  roomKib: (await measureRestoreSnapshot(state)).kib,
+  sample: await pickZnodeSample(state),
+})
+
+export function describeLogs(logs: PreparedLogs): LogsDescription {
+  const registry = logs.get('replicated_log')?.replica.variables.get(registryVariableName)
+  const bytes = [...logs.values()]
+    .flatMap(({ files }) => [...files.values()])
+    .reduce((sum, file) => sum + file.length, 0)
+  return {
+    position: BigInt(getRegistryLogEnd(logs)),
+    roomKib: Math.ceil(bytes / 1024) + spareKib,
+    agents: registry ? summarizeRegistryVariable(registry).agents : [],
+  }
+}
+
+export function describeEtcd(database: Buffer): SizedData {
+  const { revision } = summarizeEtcdSnapshot(database)
+  return { position: BigInt(revision), roomKib: getEtcdRoomKib(database.length) }
+}

@@ -1,0 +1,59 @@
+// Finds the dcos_install.sh that installs the backup's version and configuration.
+import { errorMessage, refusedError, usageError } from '../../base/errors.ts'
+import { redactUrl } from '../../base/redact-url.ts'
+import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
+import { parseInstallScriptCommit } from '../../cluster/dcos/install-script.ts'
+import type { InstalledDcos } from '../../cluster/dcos/installed-dcos.ts'
+import { hashInstallerPackageIds } from '../../cluster/dcos/package-list.ts'
+import { fetchScriptViaNode } from '../../cluster/dcos/upgrade-script.ts'
+import { queryNodesUntilOneAnswers } from '../../cluster/discovery/first-that-answers.ts'
+import { webUrlSchema } from '../../plan/values.ts'
+import { sha256Hex } from '../../store/bytes.ts'
+import { hasObjectKind, type Manifest } from '../../store/manifest.ts'
+
+/** @throws DcosctlError USAGE, or REFUSED with the way to a new bootstrap host */
+export async function pinInstallScript(
+  ctx: ClusterContext,
+  backup: Manifest,
+  { version, commit, packages, bootstrapUrl }: InstalledDcos,
+  given: string | undefined,
+): Promise<{ readonly url: string; readonly sha256: string }> {
+  const url = given ?? `${bootstrapUrl}/dcos_install.sh`
+  const next = buildBootstrapHints(backup, version)
+  if (!webUrlSchema.safeParse(url).success)
+    throw given === undefined
+      ? refusedError(`${backup.backup} does not say from which web server its masters were installed.`, ...next)
+      : usageError(`${redactUrl(url)} is not an http or https URL.`)
+  const download = (from: string) =>
+    queryNodesUntilOneAnswers(listMasterNames(ctx), async node => fetchScriptViaNode(await ctx.hosts.host(node), from))
+  const refuse = (error: unknown): never => {
+    throw refusedError(
+      `The masters can't get the installer of DC/OS ${version}: ${errorMessage(error).replace(/\.$/, '')}.`,
+      ...next,
+    )
+  }
+  const text = await download(url).catch(refuse)
+  const found = parseInstallScriptCommit(text)
+  const shown = redactUrl(url)
+  if (found === undefined) throw refusedError(`${shown} is not a dcos_install.sh.`, ...next)
+  if (found !== commit)
+    throw refusedError(`${shown} does not install DC/OS ${version}, which the backup was taken from.`, ...next)
+  if (packages !== undefined && (await hashInstallerPackageIds(text, url, download).catch(refuse)) !== packages)
+    throw refusedError(
+      `${shown} installs another configuration than the backup's masters ran: it was generated for another cluster, or from another config.yaml.`,
+      ...next,
+    )
+  return { url, sha256: sha256Hex(text) }
+}
+
+function buildBootstrapHints({ backup, objects, encryption }: Manifest, version: string): readonly string[] {
+  const extract = `dcosctl backup extract ${backup}`
+  const identity = encryption === 'none' ? '' : ' --identity FILE'
+  return [
+    'if the right dcos_install.sh is served elsewhere, add:  --script-url URL',
+    objects.some(object => hasObjectKind(object, 'bootstrap-genconf'))
+      ? `if the bootstrap host is lost, get its folder back, and copy it to a new one:  ${extract} genconf --to FOLDER${identity}`
+      : `if the bootstrap host is lost, write a new genconf/config.yaml from user.config.full.yaml:  ${extract} nodes --to FOLDER${identity}`,
+    `beside that genconf, run the installer of DC/OS ${version}, and serve genconf/serve:  sudo bash dcos_generate_config.sh`,
+  ]
+}

@@ -1,0 +1,111 @@
+// Compares the agents and their tasks with the data that a recovery puts back. Pure.
+import { refusedError } from '../../base/errors.ts'
+import { formatCount, formatFullList, formatShortList } from '../../base/text/format-list.ts'
+import type { AgentTask } from '../../clients/mesos/agent-tasks.ts'
+import { isOlderMesosVersion } from '../../clients/mesos/master.ts'
+import { zookeeperDataLocation } from '../../cluster/dcos/service-data.ts'
+import { omitFalse } from '../../plan/builders.ts'
+import { endNewerTasksRisk, type Risk } from './acceptances.ts'
+import type { SurveyedAgent } from './survey-agents.ts'
+import type { SurveyedMaster } from './survey-masters.ts'
+import { getInstanceUuid, type ZookeeperTreeSummary } from './zookeeper-summary.ts'
+
+/** @throws DcosctlError REFUSED if an agent runs a newer DC/OS than the masters will */
+export function refuseUpgradedAgents(agents: readonly SurveyedAgent[], version: string): void {
+  const upgraded = agents.flatMap(({ node, installed }) =>
+    installed?.version !== undefined && isOlderMesosVersion(version, installed.version)
+      ? [`${node} (${installed.version})`]
+      : [],
+  )
+  if (upgraded.length === 0) return
+  throw refusedError(
+    [
+      `The backup is of DC/OS ${version}, and these agents are upgraded already: ${formatShortList(upgraded)}.`,
+      'Agents must not be newer than their masters, and they have no way back that keeps their tasks.',
+    ],
+    'if the masters still work, go forward:  dcosctl upgrade --plan',
+    "else recover from a backup of the agents' version:  dcosctl backup list",
+  )
+}
+
+/**
+ * Refuses masters of another cluster id that are in use: a newly installed cluster has no apps, and only our agents.
+ * @param ourAddresses the addresses of the agents that the backup, a survivor or the cluster file knows
+ * @throws DcosctlError REFUSED
+ */
+export function refuseOtherCluster(
+  others: readonly SurveyedMaster[],
+  agents: readonly SurveyedAgent[],
+  ourAddresses: ReadonlySet<string>,
+  ourClusterId: string,
+): void {
+  const withOurId = new Set(
+    agents.flatMap(({ address, installed }) => (installed?.clusterId === ourClusterId ? [address] : [])),
+  )
+  const check = 'check the addresses of the masters in the cluster file'
+  for (const { node, clusterId = 'unknown', zookeeper, logs } of others) {
+    const subject = `${node}, with the cluster id ${clusterId},`
+    if (zookeeper && 'why' in zookeeper)
+      throw refusedError(
+        `${subject} has ZooKeeper data that can't be read, and may be another cluster's: ${zookeeper.why}.`,
+        check,
+        `if it is not, move ${zookeeperDataLocation.root} on ${node} away`,
+      )
+    const apps = zookeeper?.data.apps ?? []
+    if (apps.length > 0)
+      throw refusedError(
+        `${subject} holds apps of another cluster: ${formatShortList(apps)}.`,
+        check,
+        'if you deployed them after the loss, delete them in that Marathon first',
+      )
+    const registered = logs && 'data' in logs ? logs.data.agents.map(({ hostname }) => hostname) : []
+    const foreign = registered.filter(address => !ourAddresses.has(address) && !withOurId.has(address))
+    if (foreign.length > 0)
+      throw refusedError(
+        `${subject} holds agents of another cluster: ${formatShortList(foreign)}.`,
+        check,
+        'if they are yours, name them under `nodes` in the cluster file',
+      )
+  }
+}
+
+export interface TaskKnowledge {
+  readonly zookeeper: ZookeeperTreeSummary
+  /** The ids of all tasks when the backup was taken. Undefined if ZooKeeper's data comes from a survivor. */
+  readonly inBackup: ReadonlySet<string> | undefined
+}
+
+export interface TaskVerdict {
+  /** The number of Marathon's instances that run and are known. */
+  readonly keptInstances: number
+  readonly lines: readonly string[]
+  readonly risks: readonly Risk[]
+}
+
+/** Marathon ends a task that it has no instance for. Other schedulers keep their tasks in ZooKeeper too, and may. */
+export function judgeTasks(agents: readonly SurveyedAgent[], { zookeeper, inBackup }: TaskKnowledge): TaskVerdict {
+  const tasks = agents.flatMap(({ mesos }) => ('tasks' in mesos ? mesos.tasks : []))
+  const isOfMarathon = ({ framework }: AgentTask) => framework.id === zookeeper.marathonFrameworkId
+  const getInstance = ({ id }: AgentTask) => getInstanceUuid(id)
+  const isKnown = (task: AgentTask) =>
+    isOfMarathon(task) ? zookeeper.instances.has(getInstance(task)) : (inBackup?.has(task.id) ?? true)
+  const kept = tasks.filter(isKnown)
+  const newer = tasks.filter(task => !isKnown(task))
+  const silent = agents.flatMap(({ node, mesos }) => ('why' in mesos ? [node] : []))
+  const frameworks = formatFullList([...new Set(newer.map(({ framework }) => framework.name))])
+  const endings = omitFalse(
+    newer.length > 0 &&
+      `The recovered data does not know ${formatCount(newer.length, 'task')} of ${frameworks}: ${formatShortList(newer.map(({ id }) => id))}. Marathon ends such tasks, and other schedulers may.`,
+    silent.length > 0 &&
+      inBackup !== undefined &&
+      `${formatShortList(silent)} can't be asked. Tasks that have started there since the backup may be ended.`,
+  )
+  return {
+    keptInstances: new Set(kept.filter(isOfMarathon).map(getInstance)).size,
+    lines: [
+      `Tasks that keep running: ${kept.length}. Marathon starts those again that have ended meanwhile.`,
+      ...endings,
+    ],
+    risks: endings.map(description => ({ name: endNewerTasksRisk, description })),
+  }
+}

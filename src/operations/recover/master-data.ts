@@ -1,0 +1,119 @@
+// Reads the data on a master's disk: for the plan, and from the copy that the run saves once the master is stopped.
+
+import { maxEtcdSnapshotBytes } from '../../backup/objects/etcd.ts'
+import { OperationError } from '../../base/errors.ts'
+import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
+import {
+  rootOnlyFolderShellFunctions,
+  type ServiceDataLocation,
+  wrapScriptAsUser,
+} from '../../clients/ssh/other-user.ts'
+import { shellQuote } from '../../clients/ssh/quote.ts'
+import { escapeUnitName } from '../../clients/ssh/step-name.ts'
+import type { ActionHandler } from '../../cluster/context/action-handler.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { etcdDataLocation, zookeeperDataLocation } from '../../cluster/dcos/service-data.ts'
+import { findMesosMasterDataLocation } from '../../cluster/discovery/mesos-data.ts'
+import { buildLogCopyScript } from '../../formats/replicated-log/hot-copy.ts'
+import { formatHex } from '../../formats/zookeeper/damage.ts'
+import type { ZookeeperDataFiles } from '../../formats/zookeeper/data-files.ts'
+import { zookeeperCopyScript } from '../../formats/zookeeper/hot-copy.ts'
+import { type InspectedZookeeperState, rebuildAndVerifyZookeeperTree } from '../../formats/zookeeper/inspect.ts'
+import type { ActionOf, RestoredDataKind } from '../../plan/actions.ts'
+import type { NodeName } from '../../plan/types.ts'
+import { readStreamToBuffer } from '../../store/bytes.ts'
+import { createNodeScriptHandler } from './node-script-handler.ts'
+
+export const etcdDatabaseFile = `${etcdDataLocation.root}/default.etcd/member/snap/db`
+
+const idleTimeoutMs = 60_000
+
+/** Returns the script that prints one kind of data, and the folder that it takes as `$1`. */
+async function getCopyScript(
+  ctx: ClusterContext,
+  node: NodeName,
+  what: RestoredDataKind,
+): Promise<{ readonly location: ServiceDataLocation; readonly script: string }> {
+  // With root as the owner, a script runs as whoever can write to the folder. That works for an old disk in a new
+  // machine, too, which has neither the unit nor its user.
+  const asWriter = (location: ServiceDataLocation, script: string) => ({
+    location: { ...location, owner: 'root' },
+    script,
+  })
+  if (what === 'zookeeper') return asWriter(zookeeperDataLocation, `anyEpoch=yes\n${zookeeperCopyScript}`)
+  if (what === 'etcd') return asWriter(etcdDataLocation, `cat ${etcdDatabaseFile}`)
+  const location = await findMesosMasterDataLocation(ctx, node)
+  return asWriter(location, buildLogCopyScript({ root: location.root, timeoutSeconds: 600 }))
+}
+
+/** Streams a master's data: a tar of ZooKeeper's files or of the replicated logs, or etcd's database. */
+export async function* streamMasterData(
+  ctx: ClusterContext,
+  node: NodeName,
+  what: RestoredDataKind,
+): AsyncGenerator<Uint8Array> {
+  const { location, script } = await getCopyScript(ctx, node, what)
+  const host = await ctx.hosts.host(node)
+  yield* await host.stream(script, { purpose: 'reading its data', as: location, args: [location.root], idleTimeoutMs })
+}
+
+const getSavedDataFolder = (run: string): string => `${dcosctlDataDirOnNode}/${escapeUnitName(run)}/saved`
+
+const savedFileNames: { readonly [W in RestoredDataKind]: string } = {
+  zookeeper: 'zookeeper.tar',
+  'replicated-log': 'replicated-logs.tar',
+  etcd: 'etcd.db',
+}
+
+/** Streams the data that `save-master-data` of this run saved. */
+export async function* streamSavedData(
+  ctx: ClusterContext,
+  node: NodeName,
+  what: RestoredDataKind,
+  run: string,
+): AsyncGenerator<Uint8Array> {
+  const args = [`${getSavedDataFolder(run)}/${savedFileNames[what]}`]
+  const host = await ctx.hosts.host(node)
+  yield* await host.stream('cat "$1"', { purpose: 'reading its saved data', as: 'root', args, idleTimeoutMs })
+}
+
+async function buildSaveScript(
+  { node, kinds }: ActionOf<'save-master-data'>,
+  ctx: ClusterContext,
+  run: string,
+): Promise<string> {
+  const copies = await Promise.all(
+    kinds.map(async what => {
+      const { location, script } = await getCopyScript(ctx, node, what)
+      return `save ${savedFileNames[what]} ${shellQuote(wrapScriptAsUser(location, script))} ${shellQuote(location.root)}`
+    }),
+  )
+  return `set -eu
+umask 077
+${rootOnlyFolderShellFunctions}
+saved=${shellQuote(getSavedDataFolder(run))}
+rootsFolder "$saved"
+save() {
+  [ ! -e "$saved/$1" ] || return 0
+  /bin/sh -c "$2" dcosctl "$3" </dev/null >"$saved/$1.new"
+  sync
+  mv "$saved/$1.new" "$saved/$1"
+}
+${copies.join('\n')}
+sync
+echo "saved in $saved"`
+}
+
+export const saveMasterDataHandler: ActionHandler<'save-master-data'> = createNodeScriptHandler(buildSaveScript)
+
+/** @throws OperationError unless the files give an exact state up to their last transaction */
+export async function readExactTree(files: ZookeeperDataFiles): Promise<InspectedZookeeperState> {
+  const found = await rebuildAndVerifyZookeeperTree(files)
+  if (found.claim === 'exact') return found
+  throw new OperationError(
+    found.claim === 'none' ? found.reason : `its files are damaged after ${formatHex(found.zxid)}`,
+  )
+}
+
+export const readEtcdDatabase = (bytes: AsyncIterable<Uint8Array>): Promise<Buffer> =>
+  readStreamToBuffer(bytes, maxEtcdSnapshotBytes)

@@ -1,0 +1,185 @@
+// Plans `dcosctl recover`, and refuses if it would not be safe.
+import { buildRecoveryPlan } from '../../../runbooks/recover.ts'
+import { emptyMachineAcceptFlagValue } from '../../../runbooks/reinstall.ts'
+import { refusedError } from '../../base/errors.ts'
+import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { findLeadingMaster } from '../../cluster/discovery/mesos-leader.ts'
+import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
+import type { AcceptedRisk } from '../../plan/types.ts'
+import type { Manifest } from '../../store/manifest.ts'
+import { iamAnswersCheck } from '../restore/iam/checks.ts'
+import { getClusterIdRisk, loseNewerDataRisk, type Risk, requireAccepted } from './acceptances.ts'
+import { readBackedUpMasters } from './backed-up-masters.ts'
+import { readBackupData } from './backup-data.ts'
+import {
+  buildDataSteps,
+  chooseDataSources,
+  chooseMasterFiles,
+  listMastersToInstall,
+  listOwnMasters,
+  type RecoveryFacts,
+} from './decide-recovery.ts'
+import { listIdentityRisks, requireAllMasters } from './identify-masters.ts'
+import { pinInstallScript } from './install-script.ts'
+import { judgeTasks, refuseOtherCluster, refuseUpgradedAgents } from './judge-agents.ts'
+import { describeAgents, describeDataSources, describeMasters } from './preview.ts'
+import { surveyAgents } from './survey-agents.ts'
+import { type SurveyedMaster, surveyMasters } from './survey-masters.ts'
+
+export interface RecoveryRequest {
+  readonly identity: string | undefined
+  readonly scriptUrl: string | undefined
+  /** `allowAcceptedMachines` must have been called with them. */
+  readonly accepted: readonly AcceptedRisk[]
+}
+
+/**
+ * Returns the plan, without changing anything.
+ * @throws DcosctlError USAGE or REFUSED
+ */
+export async function planRecovery(
+  ctx: ClusterContext,
+  manifest: Manifest,
+  { identity, scriptUrl, accepted }: RecoveryRequest,
+): Promise<DcosPlan> {
+  const { cluster } = ctx.file
+  await requireAllMasters(ctx, accepted)
+  const { installation, masters: backedUpMasters } = await readBackedUpMasters(ctx, manifest, identity)
+  const backup = {
+    ...(await readBackupData(ctx, manifest, identity)),
+    name: manifest.backup,
+    started: manifest.started,
+  }
+  const masters = await surveyMasters(ctx)
+  const facts: RecoveryFacts = { clusterId: cluster.id, backup, installation, backedUpMasters, masters, accepted }
+  const sources = chooseDataSources(facts)
+  const mayWork = !sources.goesBack && hasUntouchedMajority(facts)
+  if (mayWork) await refuseWorkingCluster(ctx, manifest.backup)
+
+  const own = listOwnMasters(facts)
+  const others = masters.filter(master => !own.includes(master))
+  const knownHosts = [...backup.logs.data.agents.map(({ hostname }) => hostname), ...listRegisteredHosts(own)]
+  const agents = await surveyAgents(ctx, [...knownHosts, ...listRegisteredHosts(others)])
+  refuseOtherCluster(others, agents, new Set([...knownHosts, ...Object.keys(ctx.file.nodes)]), cluster.id)
+  refuseUpgradedAgents(agents, installation.version)
+
+  const zookeeper = sources.zookeeper.from === 'survivors' ? sources.zookeeper.data : backup.zookeeper.data
+  const registry = sources.logs.from === 'survivors' ? sources.logs.data : backup.logs.data
+  const tasks = judgeTasks(agents, {
+    zookeeper,
+    inBackup: sources.zookeeper.from === 'backup' ? backup.tasks : undefined,
+  })
+  const files = chooseMasterFiles(facts, sources)
+  const toInstall = listMastersToInstall(facts)
+  const script = toInstall.length > 0 ? await pinInstallScript(ctx, manifest, installation, scriptUrl) : undefined
+  const otherIds = listOtherClusterIds(masters, agents, cluster.id)
+  const risks: readonly Risk[] = [
+    ...listIdentityRisks(otherIds.masters, cluster.id),
+    ...otherIds.ofAgents,
+    ...sources.risks,
+    ...tasks.risks,
+  ]
+  const needed = requireAccepted(risks, accepted)
+
+  const keepsIam = mayWork && (await isIamAnswering(ctx, own))
+  const { version, packages, resolvers } = installation
+  const hasTemporaryId = needed.some(({ what }) => what.startsWith(getClusterIdRisk('')))
+  return buildRecoveryPlan({
+    cluster,
+    title: `Recover ${cluster.name} from ${manifest.backup}`,
+    summary: [
+      ...describeDataSources(facts, sources, keepsIam),
+      ...sources.risks.map(({ description }) => description),
+      ...tasks.lines,
+    ],
+    notes: [
+      ...describeMasters(facts, toInstall),
+      ...describeAgents(agents, new Set(registry.agents.map(({ id }) => id)), cluster.id),
+    ],
+    accepted: needed,
+    version,
+    packages,
+    holds: masters.map(({ node, status }) => ({ do: 'hold-master', node, hadClusterId: status.clusterId ?? null })),
+    files,
+    installs: ctx.file.masters.flatMap(({ name: node, address }) =>
+      script && toInstall.includes(node)
+        ? [
+            {
+              do: 'install-node',
+              node,
+              address,
+              role: 'master',
+              version,
+              ...script,
+              resolvers,
+              inRecovery: true,
+            } as const,
+          ]
+        : [],
+    ),
+    ...buildDataSteps(facts, sources, keepsIam),
+    iam: keepsIam ? undefined : backup.iam,
+    resets: agents.flatMap(({ node, address, installed }) =>
+      hasTemporaryId && installed ? [{ do: 'reset-cluster-id', node, address } as const] : [],
+    ),
+    agents: agents.flatMap(({ node, address, mesos }) =>
+      'id' in mesos && mesos.id !== undefined ? [{ node, address, id: mesos.id }] : [],
+    ),
+    mayEndTasks: tasks.risks.length > 0,
+    marathon: {
+      ask: 'marathon-recovered',
+      frameworkId: zookeeper.marathonFrameworkId ?? null,
+      instances: tasks.keptInstances,
+    },
+    patience: getGateTimeouts(ctx.file),
+  })
+}
+
+const listRegisteredHosts = (masters: readonly SurveyedMaster[]): readonly string[] =>
+  masters.flatMap(({ logs }) => (logs && 'data' in logs ? logs.data.agents.map(({ hostname }) => hostname) : []))
+
+/** Finds the other cluster ids in the masters' id files and data, and on the agents. */
+function listOtherClusterIds(
+  masters: readonly SurveyedMaster[],
+  agents: Awaited<ReturnType<typeof surveyAgents>>,
+  ownId: string,
+) {
+  const identities = masters.flatMap(({ node, status, clusterId }) => [
+    { node, isEmpty: status.roles.length === 0 || status.clusterId === undefined, otherId: undefined },
+    ...[...new Set([status.clusterId, clusterId])].flatMap(id =>
+      id === undefined || id === ownId ? [] : [{ node, isEmpty: false, otherId: id }],
+    ),
+  ])
+  const ofAgents = [...new Set(agents.flatMap(({ installed }) => installed?.clusterId ?? []))]
+    .filter(id => id !== ownId)
+    .map(id => ({ name: getClusterIdRisk(id), description: `Agents have the cluster id ${id}.` }))
+  return { masters: identities, ofAgents }
+}
+
+/** True if most masters are this cluster's, and no earlier recovery has stopped half way on them. */
+const hasUntouchedMajority = (facts: RecoveryFacts): boolean =>
+  listOwnMasters(facts).length >= getQuorumSize(facts.masters.length) &&
+  !facts.masters.some(({ status }) => status.isHeld)
+
+/** @throws DcosctlError REFUSED if Mesos has a leader, since a recovery would stop a cluster that works */
+async function refuseWorkingCluster(ctx: ClusterContext, backup: string): Promise<void> {
+  const leader = await findLeadingMaster(ctx).catch(() => undefined)
+  if (leader === undefined) return
+  throw refusedError(
+    `${ctx.file.cluster.name} needs no recovery: most masters have their data, and ${leader} leads Mesos.`,
+    'see what is wrong:  dcosctl status',
+    `to replace one lost master:  dcosctl node reinstall MASTER --accept ${emptyMachineAcceptFlagValue} --reason '…'`,
+    `to restore some data:  dcosctl backup show ${backup}`,
+    `to return everything to the backup anyway, add:  --accept ${loseNewerDataRisk} --reason '…'`,
+  )
+}
+
+async function isIamAnswering(ctx: ClusterContext, masters: readonly SurveyedMaster[]): Promise<boolean> {
+  const { signal } = new AbortController()
+  const asked = await Promise.allSettled(
+    masters.map(({ node }) => iamAnswersCheck({ ask: 'iam-answers', node }, ctx, signal)),
+  )
+  return asked.some(answer => answer.status === 'fulfilled' && answer.value.well)
+}

@@ -1,0 +1,84 @@
+// Says what a recovery brings back, and what it does not. Pure.
+import { formatFullList, formatShortList } from '../../base/text/format-list.ts'
+import { oldInstallDir } from '../../cluster/dcos/install-script.ts'
+import { dcosUnits } from '../../cluster/dcos/units.ts'
+import { omitFalse } from '../../plan/builders.ts'
+import type { NodeName } from '../../plan/types.ts'
+import type { DataChoice, Positioned } from './choose-data.ts'
+import { type DataSources, listMastersOfOtherVersion, type RecoveryFacts } from './decide-recovery.ts'
+import type { SurveyedAgent } from './survey-agents.ts'
+
+export function describeDataSources(
+  { backup }: RecoveryFacts,
+  sources: DataSources,
+  keepsIam: boolean,
+): readonly string[] {
+  const fromBackup = `from the backup, as of ${backup.started}`
+  const describe = (choice: DataChoice<Positioned>) =>
+    choice.from === 'backup'
+      ? fromBackup
+      : `from ${choice.nodes[0]}, which is at least as new as the backup${choice.unreadable === undefined ? '' : `; not readable on ${choice.unreadable}`}`
+  const hasEtcd = backup.etcd !== undefined || sources.etcd.from === 'survivors'
+  const iam = backup.iam ? fromBackup : 'not in the backup; if this DC/OS has an IAM database, it starts empty'
+  return [
+    `ZooKeeper, with Marathon's apps and Metronome's jobs: ${describe(sources.zookeeper)}.`,
+    `Mesos' registry and overlay state: ${describe(sources.logs)}.`,
+    `etcd: ${hasEtcd ? describe(sources.etcd) : 'not in the backup; if this DC/OS has it, it starts empty'}.`,
+    `Users: ${keepsIam ? 'the IAM database still answers, and stays as it is' : iam}.`,
+  ]
+}
+
+export function describeMasters(facts: RecoveryFacts, installs: readonly NodeName[]): readonly string[] {
+  const { masters, clusterId, installation, backedUpMasters, backup } = facts
+  const byState = Map.groupBy(masters, master => {
+    if (master.clusterId === undefined) return 'empty'
+    return master.clusterId === clusterId ? 'of this cluster' : `installed as the new cluster ${master.clusterId}`
+  })
+  const emptyMarathons = new Set(
+    masters.flatMap(({ clusterId: id, zookeeper }) =>
+      id !== clusterId && zookeeper && 'data' in zookeeper ? (zookeeper.data.marathonFrameworkId ?? []) : [],
+    ),
+  )
+  const unsaved = masters
+    .filter(({ node }) => !backedUpMasters.some(saved => saved.node === node))
+    .map(({ node }) => node)
+  const skipped = backedUpMasters.flatMap(({ node, skipped: paths }) => paths.map(path => `/${path} of ${node}`))
+  return omitFalse(
+    `${[...byState].map(([state, those]) => `${formatFullList(those.map(({ node }) => node))}: ${state}`).join('; ')}.`,
+    listMastersOfOtherVersion(facts).length > 0 &&
+      `DC/OS documents no downgrade. This is a reinstallation of ${installation.version} with a restore. It was tested from 2.2.1 back to 2.1.1, with real ZooKeeper, Mesos and etcd, but a simulated installer, Marathon and CockroachDB.`,
+    ...[...emptyMarathons].map(
+      id =>
+        `An empty Marathon has registered as framework ${id}. It is stopped, and the recovered Mesos does not know it.`,
+    ),
+    installs.length > 0 &&
+      installation.packages === undefined &&
+      `The backup does not list its packages, so only the version of the installer is checked, not its configuration.`,
+    unsaved.length > 0 && `The backup has no files of ${formatFullList(unsaved)}.`,
+    skipped.length > 0 &&
+      `Not put back: ${formatShortList(skipped)}. Get them with:  dcosctl backup extract ${backup.name} nodes --to FOLDER`,
+    'DC/OS stops on all masters. Its services stay stopped until their data is back, also on a pause or after a reboot. Agents and their tasks are not stopped.',
+    `Nothing is deleted. Replaced data is kept in .dcosctl-restore-RUN/old beside the new, replaced files as NAME.~1~${installs.length > 0 ? `, and old programs in ${oldInstallDir}` : ''}.`,
+  )
+}
+
+/** @param registered the ids of the agents in the recovered registry */
+export function describeAgents(
+  agents: readonly SurveyedAgent[],
+  registered: ReadonlySet<string>,
+  clusterId: string,
+): readonly string[] {
+  const names = (those: readonly SurveyedAgent[]) => formatShortList(those.map(({ node }) => node))
+  const newer = agents.filter(({ mesos }) => 'id' in mesos && mesos.id !== undefined && !registered.has(mesos.id))
+  const renamed = agents.filter(({ installed }) => (installed?.clusterId ?? clusterId) !== clusterId)
+  const silent = agents.flatMap(({ node, mesos }) =>
+    'why' in mesos ? [`${node} (${mesos.why.replace(/\.$/, '')})`] : [],
+  )
+  return omitFalse(
+    newer.length > 0 && `The recovered registry lacks ${names(newer)}. Mesos admits them again.`,
+    renamed.length > 0 &&
+      `The new cluster id has reached ${names(renamed)}. They get the old one back, and their ${dcosUnits.dns} and Telegraf restart.`,
+    silent.length > 0 && `Not waited for: ${formatShortList(silent, '; ')}.`,
+    'Agents that neither the recovered registry nor the cluster file names are not asked. They register again, and Marathon ends their newer tasks only if you accept that.',
+  )
+}

@@ -1,0 +1,28 @@
+// Moves staged data into place on masters whose services a recovery holds. Nothing can start meanwhile, so this needs
+// neither timers nor a way back.
+
+import { OperationError } from '../../base/errors.ts'
+import type { ActionHandler } from '../../cluster/context/action-handler.ts'
+import { readSwapStates, runOnEachMaster, runSwapScript } from '../restore/swap/masters.ts'
+import { commitSwapScript, prepareSwapCommitScript, swapDataScript } from '../restore/swap/scripts.ts'
+
+const maxPreparedSeconds = 3600
+
+export const putDataInPlaceHandler: ActionHandler<'put-data-in-place'> = {
+  probe: async ({ what, masters }, ctx, { run }) =>
+    (await readSwapStates(ctx, masters, what, run)).every(({ mark }) => mark) ? 'in-place' : 'absent',
+
+  async perform({ what, masters }, ctx, stepContext) {
+    const states = await readSwapStates(ctx, masters, what, stepContext.run)
+    const laid = states[0]?.laid ?? ''
+    if (laid === '' || states.some(state => state.laid !== laid))
+      throw new OperationError('the masters no longer have the same staged data: abandon this run, and plan again')
+    const epoch = /epoch=(\d+)/.exec(laid)?.[1] ?? 'none'
+    await runOnEachMaster(masters, async node => {
+      await runSwapScript(ctx, node, what, stepContext, swapDataScript, epoch)
+      await runSwapScript(ctx, node, what, stepContext, prepareSwapCommitScript)
+      await runSwapScript(ctx, node, what, stepContext, commitSwapScript, String(maxPreparedSeconds))
+    })
+    return `the data is in place on ${masters.join(', ')}`
+  },
+}

@@ -1,0 +1,64 @@
+// Stages the newest data that the survivors have saved, on every master.
+import { errorMessage, OperationError } from '../../base/errors.ts'
+import type { ActionHandler } from '../../cluster/context/action-handler.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import type { StepContext } from '../../engine/ports.ts'
+import { readPreparedLogs } from '../../formats/replicated-log/prepare-for-restore.ts'
+import { openZookeeperArchive } from '../../formats/zookeeper/open-archive.ts'
+import type { ActionOf } from '../../plan/actions.ts'
+import type { NodeName } from '../../plan/types.ts'
+import { stageEtcdSnapshot } from '../restore/etcd/stage-etcd-data.ts'
+import { stagePreparedLogs } from '../restore/replicated-log/stage-replicated-logs.ts'
+import { probeStagedDataOnMasters } from '../restore/swap/stage-data.ts'
+import { stageZookeeperTree } from '../restore/zookeeper/stage-zookeeper-data.ts'
+import { chooseData, type DataOnMaster, type Positioned } from './choose-data.ts'
+import { describeEtcd, describeLogs } from './describe-data.ts'
+import { readEtcdDatabase, readExactTree, streamSavedData } from './master-data.ts'
+
+type StageAction = ActionOf<'lay-survivor-data'>
+
+interface SavedCopy extends Positioned {
+  stage(): Promise<string>
+}
+
+async function openSavedCopy(
+  action: StageAction,
+  node: NodeName,
+  ctx: ClusterContext,
+  stepContext: StepContext,
+): Promise<SavedCopy> {
+  const read = () => streamSavedData(ctx, node, action.what, stepContext.run)
+  switch (action.what) {
+    case 'zookeeper': {
+      const tree = await readExactTree(await openZookeeperArchive(read))
+      return { position: tree.zxid, stage: () => stageZookeeperTree(ctx, action, tree, stepContext) }
+    }
+    case 'replicated-log': {
+      const logs = await readPreparedLogs(read())
+      return { ...describeLogs(logs), stage: () => stagePreparedLogs(ctx, action, logs, stepContext) }
+    }
+    case 'etcd': {
+      const database = await readEtcdDatabase(read())
+      return { ...describeEtcd(database), stage: () => stageEtcdSnapshot(ctx, action, database, stepContext) }
+    }
+  }
+}
+
+export const stageSurvivorDataHandler: ActionHandler<'lay-survivor-data'> = {
+  probe: (action, ctx, stepContext) => probeStagedDataOnMasters(ctx, action, stepContext),
+
+  /** Chooses again, because survivors with a quorum may have written more since the plan. */
+  async perform(action, ctx, stepContext) {
+    const copies: DataOnMaster<SavedCopy>[] = []
+    for (const node of action.survivors) {
+      const data = await openSavedCopy(action, node, ctx, stepContext).catch((error: unknown) => {
+        throw new OperationError(`the saved data of ${node} can't be used: ${errorMessage(error)}`, { cause: error })
+      })
+      copies.push({ node, data })
+    }
+    const newest = chooseData(copies, BigInt(action.minPosition))
+    if (newest.from === 'backup')
+      throw new OperationError('the survivors have older data than the plan saw: abandon this run, and plan again')
+    return `from ${newest.nodes[0]}: ${await newest.data.stage()}`
+  },
+}

@@ -1,0 +1,75 @@
+// Runs `dcosctl recover`.
+import { resolve } from 'node:path'
+import { findStoreThatHasBackup } from '../backup/read/locate-backup.ts'
+import { usageError } from '../base/errors.ts'
+import type { BaseCommand } from '../cli/base-command.ts'
+import { whoami } from '../cli/whoami.ts'
+import { type ConfigFlag, loadConfig } from '../cluster/context/open-store.ts'
+import { getContextForStore } from '../cluster/context/stores.ts'
+import { refuseWhileRunIsActiveOrPaused } from '../cluster/lock/session.ts'
+import { withClusterFromFile } from '../cluster/open.ts'
+import { allowAcceptedMachines, isRecoveryRisk } from '../operations/recover/acceptances.ts'
+import { trustNewMasterHostKeys } from '../operations/recover/identify-masters.ts'
+import { planRecovery } from '../operations/recover/plan-recovery.ts'
+import { checkBackupRestorable, explainRestoreFailure } from '../operations/restore/bad-backup.ts'
+import { isBackupTrustRisk, loadTrustedBackup } from '../operations/restore/trusted-backup.ts'
+import type { PlanRunFlags, showOrRunPlan } from './plan-and-run.ts'
+import { showOrRunRestorePlan } from './run-restore.ts'
+import { retryAfterReleasingStaleLock } from './stale-locks.ts'
+
+export interface RecoverFlags extends PlanRunFlags, ConfigFlag {
+  readonly fingerprint?: readonly string[] | undefined
+  readonly 'script-url'?: string | undefined
+  readonly identity?: string | undefined
+  readonly store?: string | undefined
+  readonly accept?: readonly string[] | undefined
+  readonly reason?: string | undefined
+}
+
+export async function runRecovery(
+  command: BaseCommand,
+  named: string,
+  flags: RecoverFlags,
+): ReturnType<typeof showOrRunPlan> {
+  const { accept = [], reason = '', fingerprint = [] } = flags
+  const unknown = accept.find(name => !isRecoveryRisk(name) && !isBackupTrustRisk(name))
+  if (unknown !== undefined)
+    throw usageError(`There is no risk called ${unknown}.`, 'leave out --accept: the refusal names the risks')
+  const acceptable = accept.map(what => ({ what, by: whoami().user, reason }))
+  const identity = flags.identity === undefined ? undefined : resolve(flags.identity)
+  const file = await loadConfig(flags)
+  if (!flags.plan) {
+    const trusted = await withClusterFromFile(file, ctx => trustNewMasterHostKeys(ctx, fingerprint))
+    for (const { node, saved } of trusted) if (saved) command.printNote(`The new key of ${node} is in ${saved.file}.`)
+  }
+  return withClusterFromFile(file, async opened => {
+    allowAcceptedMachines(opened, acceptable)
+    const found = await findStoreThatHasBackup(opened, named, flags.store)
+    const store = found?.store ?? flags.store
+    const ctx = getContextForStore(opened, store)
+    const { manifest, accepted } = await loadTrustedBackup(ctx, found?.backup ?? named, acceptable)
+    const { backup } = manifest
+    const request = {
+      command: 'restore',
+      backup,
+      only: 'zookeeper',
+      at: null,
+      into: null,
+      how: 'merge',
+      node: null,
+      identity: identity ?? null,
+      ...(store !== undefined && { store }),
+    } as const
+    const doubts = await checkBackupRestorable(ctx, request, manifest)
+    const planned = await planRecovery(ctx, manifest, {
+      identity,
+      scriptUrl: flags['script-url'],
+      accepted: acceptable,
+    }).catch(async (error: unknown) => {
+      throw await explainRestoreFailure(ctx, request, manifest, error)
+    })
+    if (!flags.plan) await retryAfterReleasingStaleLock(opened, () => refuseWhileRunIsActiveOrPaused(opened))
+    const plan = { ...planned, notes: [...doubts, ...planned.notes], accepted: [...accepted, ...planned.accepted] }
+    return showOrRunRestorePlan(command, opened, plan, flags, { backup, only: 'recover', store })
+  })
+}

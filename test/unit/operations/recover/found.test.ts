@@ -1,0 +1,106 @@
+// What a recovery reads from ZooKeeper's tree and from agents, and what its last gates ask.
+import { readFileSync } from 'node:fs'
+import { expect, test, vi } from 'vitest'
+import { fetchAgentTasks } from '../../../../src/clients/mesos/agent-tasks.ts'
+import {
+  agentsReturnedCheck,
+  marathonKnowsTasksCheck,
+  marathonRecoveredCheck,
+} from '../../../../src/operations/recover/checks.ts'
+import { getInstanceUuid, summarizeZookeeperTree } from '../../../../src/operations/recover/zookeeper-summary.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
+
+const uuid = '11111111-2222-4333-8444-555555555555'
+vi.mock('../../../../src/clients/zookeeper/session/session.ts', () => ({
+  openZookeeperSession: async () => ({
+    children: async path => (path.endsWith('/instance') ? ['a'] : [`web.instance-${uuid}`]),
+    close() {},
+  }),
+}))
+const { signal } = new AbortController()
+
+test("Marathon's current apps and instances are found, but no deleted ones or old versions", async () => {
+  const znodes = Object.entries({
+    '/cluster-id': 'ours\n',
+    '/marathon/state/framework-id/b/id': `\n)${uuid}-0001`,
+    '/marathon/state/apps/3/shop_web': 'x',
+    '/marathon/state/apps/4/deleted': '',
+    '/marathon/state/apps/4/deleted/2026-11-20': 'x',
+    [`/marathon/state/instance/a/shop_web.marathon-${uuid}`]: 'x',
+    '/universe/state/apps/1/other': 'x',
+  }).map(([key, text]) => [key, { data: Buffer.from(text) }])
+
+  expect(await summarizeZookeeperTree({ parentsFirst: () => [znodes] } as never)).toEqual({
+    clusterId: 'ours',
+    marathonFrameworkId: `${uuid}-0001`,
+    apps: ['/shop/web'],
+    instances: new Set([uuid]),
+  })
+})
+
+test.each([`web.${uuid}`, `web.instance-${uuid}._app.1`, `${uuid.replaceAll('1', 'a')}.marathon-${uuid}.box`])(
+  '%s belongs to its instance',
+  id => {
+    expect(getInstanceUuid(id)).toBe(uuid)
+  },
+)
+
+test('a recorded agent names its id and tasks', async () => {
+  const body = readFileSync(new URL('../../../fixtures/mesos/recorded/steady/agent1/state.json', import.meta.url))
+  const { id, tasks } = await fetchAgentTasks({
+    says: 'a1',
+    request: async () => ({ status: 200, headers: {}, body }),
+  } as never)
+
+  expect([id, tasks[0]?.framework.name]).toEqual([expect.stringMatching(/-S\d+$/), expect.any(String)])
+})
+
+test('an agent is back only once it has registered again with its old id', async () => {
+  const cluster = fakeContext()
+  const ask = (id: string) =>
+    agentsReturnedCheck(
+      { ask: 'agents-returned', agents: [{ node: 'a1', address: '127.0.0.21', id }] },
+      cluster.ctx,
+      signal,
+    )
+  cluster.agent('a2').awaited = true
+
+  expect((await Promise.all(['68f22737-S0', '68f22737-S1', 'new-S0'].map(ask))).map(({ well }) => well)).toEqual([
+    true,
+    false,
+    false,
+  ])
+})
+
+test.each([
+  ['', () => {}],
+  ["Marathon's framework id is other", ({ marathon }) => Object.assign(marathon, { frameworkId: 'other' })],
+  ['has not registered', ({ frameworks }) => Object.assign(frameworks[0], { connected: false })],
+  ['another Marathon: twin', ({ frameworks }) => frameworks.push({ ...frameworks[0], id: 'twin' })],
+  ['1 of 3 tasks run', ({ marathon }) => Object.assign(marathon.apps[0], { tasksRunning: 1 })],
+])('the last gate sees: %s', async (problem, change) => {
+  const cluster = fakeContext()
+  cluster.frameworks.push({ id: '68f22737-0001', name: 'marathon', roles: [], connected: true })
+  change(cluster)
+
+  const verdict = await marathonRecoveredCheck(
+    { ask: 'marathon-recovered', frameworkId: '68f22737-0001', instances: 4 },
+    cluster.ctx,
+    signal,
+  )
+
+  expect(verdict).toMatchObject({ well: problem === '', saw: expect.stringContaining(problem) })
+})
+
+test('Marathon does not start unasked while an agent has brought a task that it would end', async () => {
+  const running = (id: string) => ({ id, slave_id: '68f22737-S0', state: 'TASK_RUNNING' })
+  const ask = (...ids: string[]) => {
+    const cluster = fakeContext()
+    cluster.frameworks.push({ id: 'ours', name: 'marathon', roles: [], connected: false, tasks: ids.map(running) })
+    cluster.frameworks.push({ id: 'other', name: 'kafka', roles: [], connected: true, tasks: [running('kafka-0')] })
+    return marathonKnowsTasksCheck({ ask: 'marathon-knows-tasks', frameworkId: 'ours' }, cluster.ctx, signal)
+  }
+
+  expect(await ask(`web.instance-${uuid}._app.1`)).toMatchObject({ well: true })
+  expect(await ask(`web.instance-${uuid}._app.1`, 'newer')).toMatchObject({ well: false, saw: 'it would end newer' })
+})

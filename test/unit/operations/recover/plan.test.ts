@@ -1,0 +1,283 @@
+// What `dcosctl recover` plans and refuses, given what it found on the masters, on the agents and in the backup.
+import { expect, test, vi } from 'vitest'
+import { readBackedUpMasters } from '../../../../src/operations/recover/backed-up-masters.ts'
+import { readBackupData } from '../../../../src/operations/recover/backup-data.ts'
+import { planRecovery } from '../../../../src/operations/recover/plan-recovery.ts'
+import { surveyAgents } from '../../../../src/operations/recover/survey-agents.ts'
+import { surveyMasters } from '../../../../src/operations/recover/survey-masters.ts'
+import { iamAnswersCheck } from '../../../../src/operations/restore/iam/checks.ts'
+import { parsePlan } from '../../../../src/plan/dcos-plan.ts'
+import { formatPlan } from '../../../../src/plan/text.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
+import { manifestOf } from '../../health/seen-cluster.ts'
+
+vi.mock('../../../../src/operations/recover/backed-up-masters.ts')
+vi.mock('../../../../src/operations/recover/backup-data.ts')
+vi.mock('../../../../src/operations/recover/survey-agents.ts')
+vi.mock('../../../../src/operations/recover/survey-masters.ts')
+vi.mock('../../../../src/operations/restore/iam/checks.ts')
+vi.mock('../../../../src/operations/recover/install-script.ts', () => ({
+  pinInstallScript: async () => ({ url: 'http://bootstrap.example/dcos_install.sh', sha256: 'cd'.repeat(32) }),
+}))
+
+const ours = 'aa11bb22-0000-4000-8000-00000000cafe'
+const other = 'bb22cc33-0000-4000-8000-00000000beef'
+const packages = 'ef'.repeat(32)
+const known = '11111111-2222-4333-8444-555555555555'
+const newer = '99999999-2222-4333-8444-555555555555'
+const marathon = { id: '68f22737-0001', name: 'marathon' }
+const pinned = (object: string) => ({
+  store: '/srv/backups',
+  backup: '2026-11-20T020000Z-7f3a',
+  object,
+  sha256: 'ab'.repeat(32),
+  identity: null,
+})
+const registered = [{ id: '68f22737-S0', hostname: '127.0.0.21' }]
+const tree = (position: bigint, more = {}) => ({
+  position,
+  roomKib: 1,
+  clusterId: ours,
+  marathonFrameworkId: marathon.id,
+  apps: ['/web'],
+  instances: new Set([known]),
+  sample: [
+    { path: '/marathon', czxid: '0x3' },
+    { path: '/cockroach/nodes', czxid: '0x4' },
+  ],
+  ...more,
+})
+const logs = (position: bigint, agents = registered) => ({ position, roomKib: 1, agents })
+
+const empty = node => ({ node, status: { roles: [] } })
+const installed = { roles: ['master'], version: '2.1.1', packages }
+/** Its data is this much newer than the backup's. */
+const survivor = (node, ahead = 5n, status = {}) => ({
+  node,
+  clusterId: ours,
+  status: { ...installed, clusterId: ours, ...status },
+  zookeeper: { node, data: tree(100n + ahead) },
+  logs: { node, data: logs(100n + ahead) },
+  etcd: { node, data: { position: 100n + ahead, roomKib: 1 } },
+})
+const newlyInstalled = (node, apps: string[] = [], agents = registered) => ({
+  node,
+  clusterId: other,
+  status: { ...installed, clusterId: other },
+  zookeeper: { node, data: tree(900n, { clusterId: other, apps, marathonFrameworkId: 'empty-0000' }) },
+  logs: { node, data: logs(900n, agents) },
+  etcd: { node, data: { position: 900n, roomKib: 1 } },
+})
+const agent = (more = {}, tasks = [{ id: `web.instance-${known}._app.1`, framework: marathon }]) => ({
+  node: 'a1',
+  address: '127.0.0.21',
+  installed: { version: '2.1.1', clusterId: ours, ...more },
+  mesos: { id: '68f22737-S0', tasks },
+})
+
+const names = ['m1', 'm2', 'm3']
+const allEmpty = names.map(empty)
+
+async function plan(
+  masters,
+  accept: string[],
+  { agents = [agent()] as unknown[], mesosLeads = false, iamAnswers = false, backup = {}, saved = names } = {},
+) {
+  const cluster = fakeContext({ agents: 1 })
+  if (!mesosLeads) for (const name of names) cluster.node(name).mesos = 'standby'
+  vi.mocked(surveyMasters).mockResolvedValue(masters)
+  vi.mocked(surveyAgents).mockResolvedValue(agents as never)
+  vi.mocked(iamAnswersCheck).mockResolvedValue({ well: iamAnswers, saw: '', wanted: '' })
+  vi.mocked(readBackedUpMasters).mockResolvedValue({
+    installation: { version: '2.1.1', commit: 'abc', packages, bootstrapUrl: '', resolvers: [] },
+    masters: saved.map(node => ({
+      node,
+      source: pinned(`nodes/${node}.tar.zst`),
+      paths: ['var/lib/dcos/exhibitor-tls-artifacts/a.jks'],
+      skipped: [],
+    })),
+  })
+  vi.mocked(readBackupData).mockResolvedValue({
+    zookeeper: {
+      source: pinned('zookeeper/files.tar.zst'),
+      content: { serverVersion: '3.4.14', fuzzEnd: '0x1' },
+      data: tree(100n),
+    },
+    logs: { source: pinned('mesos/logs.tar.zst'), data: logs(100n) },
+    etcd: { source: pinned('etcd/etcd.tar.gz.zst'), data: { position: 100n, roomKib: 1 } },
+    iam: pinned('iam/iam.sql.zst'),
+    tasks: new Set(['kafka-0']),
+    ...backup,
+  } as never)
+  const accepted = accept.map(what => ({ what, by: 'ann', reason: 'fire' }))
+  const manifest = { ...manifestOf(), backup: '2026-11-20T020000Z-7f3a', started: '2026-11-20T02:00:00Z' }
+  const made = parsePlan(
+    await planRecovery(cluster.ctx, manifest, { identity: undefined, scriptUrl: undefined, accepted }),
+  )
+  const parts = made.stages
+    .flatMap(({ parts }) => parts)
+    .flatMap(part => (part.kind === 'rolling' ? part.lanes.flatMap(lane => lane.parts) : [part]))
+  const actions = parts.flatMap(part => (part.kind === 'step' ? [part.action] : []))
+  const of = (what: string) => actions.filter(action => action.do === what)
+  return { ...made, ids: parts.map(({ id }) => id), actions, of, text: formatPlan(made) }
+}
+
+const refusal = (made: Promise<unknown>) =>
+  made.then(
+    () => 'no refusal',
+    error => `${error.code} ${error.message} ${error.next}`,
+  )
+
+test('all masters are empty', async () => {
+  await expect((await plan(allEmpty, ['empty-machine'])).text).toMatchFileSnapshot(
+    '../../../fixtures/golden/recover.txt',
+  )
+})
+
+test('nothing starts before every master is stopped, the survivor is saved and all data is in place', async () => {
+  const { actions, ids } = await plan([empty('m1'), empty('m2'), survivor('m3')], ['empty-machine'])
+  const order = actions.map(action => action.do).filter((what, at, all) => what !== all[at - 1])
+
+  expect(order.slice(0, 8)).toEqual([
+    'hold-master',
+    'save-master-data',
+    'restore-master-files',
+    'install-node',
+    'prepare-data-folders',
+    'lay-survivor-data',
+    'put-data-in-place',
+    'release-services',
+  ])
+  expect(ids.filter(id => id.endsWith('/switch')).at(-1)).toBe('data/zookeeper/switch')
+  const opensAt = actions.findIndex(action => action.do === 'release-services' && action.services.includes('marathon'))
+  expect(opensAt).toBeGreaterThan(actions.findIndex(action => action.do === 'restore-iam'))
+  expect(ids.indexOf('open/m1/open')).toBeGreaterThan(ids.indexOf('agents/returned'))
+})
+
+test("a survivor's newer data is used, and it keeps its programs and files", async () => {
+  const { of } = await plan([empty('m1'), survivor('m2', 1n), survivor('m3', 9n)], ['empty-machine'])
+
+  expect(of('lay-survivor-data')).toMatchObject(
+    ['replicated-log', 'etcd', 'zookeeper'].map(what => ({ what, survivors: ['m3', 'm2'] })),
+  )
+  expect([...of('install-node'), ...of('restore-master-files')]).toMatchObject([{ node: 'm1' }, { node: 'm1' }])
+})
+
+test('a master that stopped before the backup is no source', async () => {
+  const { of } = await plan([empty('m1'), empty('m2'), survivor('m3', -1n)], ['empty-machine'])
+
+  expect([of('lay-survivor-data').length, of('lay-zookeeper-image').length]).toEqual([0, 1])
+})
+
+test("a survivor's damaged log needs an acceptance, which leaves its other data in use", async () => {
+  const masters = [empty('m1'), empty('m2'), { ...survivor('m3'), logs: { node: 'm3', why: 'it has holes' } }]
+
+  expect(await refusal(plan(masters, ['empty-machine']))).toMatch(/m3 \(it has holes\).*--accept lose-damaged-data/s)
+  const { of } = await plan(masters, ['empty-machine', 'lose-damaged-data'])
+  expect([of('lay-log-image'), of('lay-survivor-data')]).toMatchObject([
+    [{}],
+    [{ what: 'etcd' }, { what: 'zookeeper' }],
+  ])
+})
+
+test('beside a survivor of another version, the backup needs an acceptance', async () => {
+  const masters = [empty('m1'), empty('m2'), survivor('m3', 5n, { version: '2.2.1' })]
+
+  expect(await refusal(plan(masters, ['empty-machine']))).toMatch(/unlike m3 \(2.2.1\).*--accept lose-newer-data/s)
+  const { of, accepted } = await plan(masters, ['empty-machine', 'lose-newer-data'])
+  expect([of('lay-survivor-data'), accepted.map(({ what }) => what)]).toEqual([
+    [],
+    ['empty-machine', 'lose-newer-data'],
+  ])
+})
+
+test('the way back reinstalls only upgraded masters, and is refused once an agent is upgraded', async () => {
+  const masters = [survivor('m1', 5n, { version: '2.2.1' }), survivor('m2'), survivor('m3')]
+  const { of, notes } = await plan(masters, ['lose-newer-data'], { mesosLeads: true })
+
+  expect(of('install-node')).toMatchObject([{ node: 'm1', version: '2.1.1' }])
+  expect(notes.join()).toContain('documents no downgrade')
+  expect(await refusal(plan(masters, ['lose-newer-data'], { agents: [agent({ version: '2.2.1' })] }))).toContain(
+    'upgraded already: a1',
+  )
+})
+
+test('a cluster that works is not recovered, unless a recovery was abandoned on it', async () => {
+  const masters = [empty('m1'), survivor('m2'), survivor('m3')]
+  expect(await refusal(plan(masters, ['empty-machine'], { mesosLeads: true }))).toMatch(
+    /needs no recovery.*node reinstall/,
+  )
+
+  const held = names.map(name => survivor(name, 5n, { isHeld: true }))
+  expect((await plan(held, [], { mesosLeads: true, iamAnswers: true })).of('restore-iam')).toHaveLength(1)
+})
+
+test('an IAM database that answers is kept; any other starts anew', async () => {
+  const masters = names.map(name => survivor(name))
+  const kept = await plan(masters, [], { iamAnswers: true })
+  const anew = await plan(masters, [])
+
+  expect([kept.of('restore-iam'), kept.of('prepare-data-folders')[0], kept.of('lay-survivor-data')[2]]).toMatchObject([
+    [],
+    { startsEmpty: [] },
+    { leaveOut: [] },
+  ])
+  expect([anew.of('prepare-data-folders')[0], anew.of('lay-survivor-data')[2]]).toMatchObject([
+    { startsEmpty: ['iam'] },
+    { leaveOut: ['/cockroach'] },
+  ])
+})
+
+test('without etcd in the backup, ZooKeeper forgets its members, so that it can form anew', async () => {
+  const { of, text } = await plan(allEmpty, ['empty-machine'], { backup: { etcd: undefined } })
+
+  expect(of('lay-zookeeper-image')).toMatchObject([{ leaveOut: ['/cockroach', '/etcd'] }])
+  expect(text).toContain('etcd: not in the backup')
+})
+
+test("newly installed masters are taken over by their id, and their data is not taken for a survivor's", async () => {
+  const masters = names.map(name => newlyInstalled(name))
+  expect(await refusal(plan(masters, []))).toContain(`--accept cluster-id:${other}`)
+
+  const { of, notes } = await plan(masters, [`cluster-id:${other}`], { agents: [agent({ clusterId: other })] })
+
+  expect([of('install-node'), of('lay-survivor-data'), of('reset-cluster-id')]).toMatchObject([
+    [],
+    [],
+    [{ node: 'a1' }],
+  ])
+  expect(notes.join()).toMatch(/empty Marathon has registered as framework empty-0000.*has reached a1/s)
+})
+
+test.each([
+  ['apps', newlyInstalled('m3', ['/theirs']), 'holds apps of another cluster: /theirs'],
+  [
+    'agents',
+    newlyInstalled('m3', [], [{ id: 'x-S0', hostname: '127.0.9.9' }]),
+    'holds agents of another cluster: 127.0.9.9',
+  ],
+  [
+    'unreadable data',
+    { ...newlyInstalled('m3'), zookeeper: { node: 'm3', why: 'damaged' } },
+    "may be another cluster's",
+  ],
+])("a master with another cluster's %s is refused, whatever is accepted", async (_, master, why) => {
+  const accept = ['empty-machine', `cluster-id:${other}`, 'lose-newer-data', 'end-newer-tasks']
+
+  expect(await refusal(plan([empty('m1'), empty('m2'), master], accept))).toContain(why)
+})
+
+test.each([
+  ['a newer task of Marathon', agent({}, [{ id: `web.instance-${newer}._app.1`, framework: marathon }])],
+  ['a newer task of another framework', agent({}, [{ id: 'kafka-1', framework: { id: 'k', name: 'kafka' } }])],
+  ["an agent that can't be asked", { ...agent(), mesos: { why: 'no route' } }],
+])('%s needs an acceptance', async (_, found) => {
+  expect(await refusal(plan(allEmpty, ['empty-machine'], { agents: [found] }))).toContain('--accept end-newer-tasks')
+  expect((await plan(allEmpty, ['empty-machine', 'end-newer-tasks'], { agents: [found] })).accepted).toHaveLength(2)
+})
+
+test('an empty master whose certificates are not in the backup is refused', async () => {
+  expect(await refusal(plan(allEmpty, ['empty-machine'], { saved: ['m1', 'm2'] }))).toContain(
+    'lacks the certificates of m3',
+  )
+})
