@@ -55,7 +55,8 @@ make() {
   [ "$root" = "$firstRoot" ] || [ ! "$root" -ef "$firstRoot" ] || fail "$root and $firstRoot are the same folder"
   mkdir "$folder/new/$name" || return
   [ -e "$root/$at" ] || return 0
-  [ -w "$root/$at" ] || fail "$root/$at does not belong to $(id -un), who runs the service: chown it"
+  # Only a folder must be writable to be moved. etcd's unit writes its two files as root.
+  [ -f "$root/$at" ] || [ -w "$root/$at" ] || fail "$root/$at does not belong to $(id -un), who runs the service: chown it"
   [ "$(stat -c %d "$root/$at")" = "$(stat -Lc %d "$root")" ] || fail "$root/$at is on another file system than $root"
 }
 # MORE: KiB needed.
