@@ -11,7 +11,8 @@ export default class BackupVerify extends BaseCommand {
   stored   every byte is as it was written
   decoded  every file is valid, checksums included (default)
   opened   ZooKeeper's state can be rebuilt and matches the manifest (--open)
-  drilled  a scratch ZooKeeper starts from it and serves every znode (--drill)
+  drilled  a scratch ZooKeeper starts from it and serves every znode (--drill);
+           so does a scratch etcd with its keys, where etcd is installed
 
 The result is saved in the store, and \`dcosctl backup list\` shows it.
 

@@ -7,7 +7,7 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getExpectedClusterId } from '../../cluster/context/kind.ts'
 import { hasObjectKind, type Manifest } from '../../store/manifest.ts'
 import { formatVerificationFindings, mergeVerificationResult } from '../../store/merge-verification.ts'
-import type { DecryptStream } from '../../store/open-object.ts'
+import { type DecryptStream, readBackupObject } from '../../store/open-object.ts'
 import { readManifest } from '../../store/read-manifest.ts'
 import { checkBackupSignature, type SignatureStatus } from '../../store/signed.ts'
 import { type Store, StoreError } from '../../store/store.ts'
@@ -23,9 +23,11 @@ import {
   type IntegrityCheckResult,
   verifyBackupAgainstManifest,
 } from '../../store/verify-backup.ts'
+import { readSnapshotFromEtcdArchive } from '../objects/etcd.ts'
 import { decodeAndValidateBackupObject } from '../objects/open-and-decode.ts'
 import { createBackupContentVerifier, type DeepVerificationFindings } from './deep-verifier.ts'
 import { runTrialRestore, type TrialRestoreResult } from './drill.ts'
+import { type EtcdDrillResult, runEtcdDrill } from './drill-etcd.ts'
 import { prepareLocalTrialRestore } from './drill-locally.ts'
 import { prepareTrialRestoreOnMaster } from './drill-on-master.ts'
 import { estimateScratchDiskBytes } from './trial-restore/scratch-server.ts'
@@ -49,6 +51,8 @@ export interface BackupVerificationResult extends IntegrityCheckResult {
   /** The signature's status. Undefined if the manifest can't be read. */
   readonly signed: SignatureStatus | undefined
   readonly drilled: TrialRestoreResult | undefined
+  /** Set after a drill of a backup that has etcd. */
+  readonly etcdDrill?: EtcdDrillResult
   /** The reason why the result could not be saved in the store. */
   readonly unrecorded: string | undefined
   /** This result merged with earlier ones, whether or not it was saved. */
@@ -126,11 +130,12 @@ async function verifyFlat(
 async function verifyDeep(
   ctx: ClusterContext,
   store: Store,
-  { backup }: Manifest,
+  manifest: Manifest,
   folder: string,
   { asked, decrypt, log }: VerifyOptions,
 ): Promise<Found> {
   const { cluster } = ctx.file
+  const { backup } = manifest
   const { decode, result } = createBackupContentVerifier(folder, getExpectedClusterId(ctx))
   const verification = await verifyBackupAgainstManifest(store, cluster.name, backup, {
     level: { decode, ...(decrypt ? { decrypt } : {}) },
@@ -153,8 +158,29 @@ async function verifyDeep(
     return { ...opened, reached: 'opened', short, drilled: undefined }
   }
   const drilled = await runDrill(ctx, zookeeper, asked, log)
-  const differing = differencesIn(zookeeper.object, drilled)
-  return { ...opened, drilled, findings: differing, reached: reachedOf(differing, 'drilled') }
+  const etcd = await drillEtcd(ctx, store, manifest, { asked, decrypt, log })
+  const differing = [...differencesIn(zookeeper.object, drilled), ...etcd.findings]
+  return { ...opened, drilled, ...etcd, findings: differing, reached: reachedOf(differing, 'drilled') }
+}
+
+async function drillEtcd(
+  ctx: ClusterContext,
+  store: Store,
+  { backup, objects }: Manifest,
+  { asked, decrypt, log }: VerifyOptions,
+): Promise<Pick<Found, 'etcdDrill' | 'findings'>> {
+  const object = objects.find(one => hasObjectKind(one, 'etcd'))
+  if (!object) return { findings: [] }
+  log('starting a scratch etcd')
+  const place = { store, cluster: ctx.file.cluster.name, backup }
+  const etcdDrill = await runEtcdDrill(ctx, {
+    node: asked.drillOn,
+    snapshotBytes: object.content.snapshotBytes,
+    readSnapshot: () => readSnapshotFromEtcdArchive(readBackupObject(place, object, decrypt)),
+  })
+  if (etcdDrill.is !== 'failed') return { etcdDrill, findings: [] }
+  const wanted = 'an etcd with the keys of the backup'
+  return { etcdDrill, findings: [{ object: object.name, fault: 'differs', saw: etcdDrill.why, wanted }] }
 }
 
 /**

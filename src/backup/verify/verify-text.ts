@@ -2,11 +2,13 @@
 
 import { DcosctlError } from '../../base/errors.ts'
 import { formatBytes } from '../../base/text/bytes.ts'
+import { formatCount } from '../../base/text/format-list.ts'
 import { capitalize, toPrintableLine } from '../../base/text/one-line.ts'
 import { formatTable } from '../../cli/table.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import type { BackupAssessment } from '../../store/assessment.ts'
 import { formatSignatureStatus } from '../../store/signed.ts'
+import type { EtcdDrillResult } from './drill-etcd.ts'
 import type { BackupVerificationResult } from './verify-one.ts'
 
 export function formatVerification(one: BackupVerificationResult): string {
@@ -21,7 +23,7 @@ export function formatVerification(one: BackupVerificationResult): string {
   ].join('\n')
 }
 
-function detailsOf({ zookeeper, drilled, remarks, manifest }: BackupVerificationResult): readonly string[] {
+function detailsOf({ zookeeper, drilled, etcdDrill, remarks, manifest }: BackupVerificationResult): readonly string[] {
   return [
     ...(zookeeper
       ? [
@@ -37,11 +39,20 @@ function detailsOf({ zookeeper, drilled, remarks, manifest }: BackupVerification
           ...(manifest?.objects.some(({ content }) => content.kind === 'replicated-logs')
             ? ['The replicated logs were decoded, but no Mesos was started from them.']
             : []),
+          ...(etcdDrill ? [describeEtcdDrill(etcdDrill)] : []),
+          ...(manifest?.objects.some(({ content }) => content.kind === 'iam-database')
+            ? ['The IAM dump is complete SQL, but no CockroachDB has loaded it.']
+            : []),
         ]
       : []),
     ...remarks,
   ]
 }
+
+const describeEtcdDrill = (drill: EtcdDrillResult): string =>
+  drill.is === 'loaded'
+    ? `A scratch etcd ${drill.version} ${drill.place} started from it: ${formatCount(drill.keys, 'key')} compared, no difference.`
+    : `The snapshot of etcd was not tested ${drill.place}: ${toPrintableLine(drill.why)}.`
 
 function findingsTable({ findings, drilled }: BackupVerificationResult): string {
   const rows = findings.map(({ object, fault, saw, wanted }) => [
