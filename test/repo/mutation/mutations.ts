@@ -2,6 +2,7 @@
 import { backupMutations } from './list/backups.ts'
 import { clusterMutations } from './list/cluster.ts'
 import { extractMutations } from './list/extract.ts'
+import { databaseMutations } from './list/databases.ts'
 import { inputMutations } from './list/input.ts'
 import { nodeMutations } from './list/nodes.ts'
 import { pruneMutations } from './list/prune.ts'
@@ -16,6 +17,7 @@ export const mutations: readonly Mutation[] = [
   ...extractMutations,
   ...clusterMutations,
   ...recoverMutations,
+  ...databaseMutations,
   ...runMutations,
   ...trustMutations,
   ...nodeMutations,

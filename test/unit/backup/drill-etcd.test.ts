@@ -36,7 +36,13 @@ describe('a drill of etcd', unless(etcdMissing()), () => {
     vi.stubEnv('ETCDCTL_ENDPOINTS', `http://${master('m1').address}:2379`)
 
     expect(await drill()).toMatchObject({ is: 'loaded', place: 'on this host', keys: 3, revision: 6 })
-    expect(await drill('m1')).toMatchObject({ is: 'loaded', place: 'on m1', version: expect.stringMatching(/^3\./) })
+    expect(await drill('m1')).toEqual({
+      is: 'loaded',
+      place: 'on m1',
+      version: expect.stringMatching(/^3\./),
+      keys: 3,
+      revision: 6,
+    })
 
     const { stdout } = await master('m1').sh(`grep -o 'listen-[a-z-]*=[a-z]*' ${programs}/arguments`)
     expect(stdout).toBe('listen-peer-urls=unix\nlisten-client-urls=unix\n')

@@ -35,7 +35,8 @@ test('nothing is named that the backup lacks, a small restore gets one line, and
 
   expect(describeWhatIsNotRestored(dcos, 'zookeeper', plain).join()).not.toMatch(/etcd|IAM/)
   expect(describeWhatIsNotRestored(dcos, 'marathon', plain)).toEqual([expect.stringContaining('backup show')])
-  for (const what of ['zookeeper', 'path'] as const) expect(describeWhatIsNotRestored(ensemble, what, plain)).toEqual([])
+  for (const what of ['zookeeper', 'path'] as const)
+    expect(describeWhatIsNotRestored(ensemble, what, plain)).toEqual([])
 })
 
 const assess = (manifest: Manifest, running: string, lost?: string) => {

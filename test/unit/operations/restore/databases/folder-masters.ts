@@ -115,7 +115,7 @@ function makeMaster(root: string, address: string, fake: Host): { master: Folder
   }
   async function run(script: string, { as, args = [], stdin, purpose }: Omit<RunScriptOptions, 'timeoutMs'>) {
     // Uploads are data. Whatever else arrives on stdin is a script, whose announced length changes with its paths.
-    const input = stdin && !purpose.startsWith('writing') ? Buffer.from(within(Buffer.from(stdin).toString())) : stdin
+    const input = stdin && !/^writing|drill/.test(purpose) ? Buffer.from(within(Buffer.from(stdin).toString())) : stdin
     const words = args.map(word => (word === String(stdin?.length) ? String(input?.length) : within(word)))
     const whole = within(typeof as === 'string' ? script : wrapScriptAsUser(as, script))
     const result = await runShell(whole, words, `${path('/usr/local/sbin')}:${process.env.PATH}`, input)
