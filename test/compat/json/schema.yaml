@@ -1844,6 +1844,13 @@ backup verify:
   .backups[].drilled.version: string
   .backups[].drilled.znodes: number
   .backups[].drilled.zxid: string
+  .backups[].etcdDrill: object
+  .backups[].etcdDrill.is: '"failed" | "loaded" | "skipped"'
+  .backups[].etcdDrill.keys: number
+  .backups[].etcdDrill.place: string
+  .backups[].etcdDrill.revision: number
+  .backups[].etcdDrill.version: string
+  .backups[].etcdDrill.why: string
   .backups[].findings: array
   .backups[].findings[]: object
   .backups[].findings[].fault: '"contradicts" | "differs" | "flipped" | "missing" | "not decodable" | "surplus" | "truncated"'
@@ -1897,6 +1904,13 @@ backup verify:
   .copies[].backups[].drilled.version: string
   .copies[].backups[].drilled.znodes: number
   .copies[].backups[].drilled.zxid: string
+  .copies[].backups[].etcdDrill: object
+  .copies[].backups[].etcdDrill.is: '"failed" | "loaded" | "skipped"'
+  .copies[].backups[].etcdDrill.keys: number
+  .copies[].backups[].etcdDrill.place: string
+  .copies[].backups[].etcdDrill.revision: number
+  .copies[].backups[].etcdDrill.version: string
+  .copies[].backups[].etcdDrill.why: string
   .copies[].backups[].findings: array
   .copies[].backups[].findings[]: object
   .copies[].backups[].findings[].fault: '"contradicts" | "differs" | "flipped" | "missing" | "not decodable" | "surplus" | "truncated"'
@@ -1950,6 +1964,13 @@ backup verify:
   .copies[].error.state: string
   .copies[].error.was: string
   .copies[].error.what: string
+  .copies[].etcdDrill: object
+  .copies[].etcdDrill.is: '"failed" | "loaded" | "skipped"'
+  .copies[].etcdDrill.keys: number
+  .copies[].etcdDrill.place: string
+  .copies[].etcdDrill.revision: number
+  .copies[].etcdDrill.version: string
+  .copies[].etcdDrill.why: string
   .copies[].findings: array
   .copies[].findings[]: object
   .copies[].findings[].fault: '"contradicts" | "differs" | "flipped" | "missing" | "not decodable" | "surplus" | "truncated"'
@@ -1996,6 +2017,13 @@ backup verify:
   .drilled.version: string
   .drilled.znodes: number
   .drilled.zxid: string
+  .etcdDrill: object
+  .etcdDrill.is: '"failed" | "loaded" | "skipped"'
+  .etcdDrill.keys: number
+  .etcdDrill.place: string
+  .etcdDrill.revision: number
+  .etcdDrill.version: string
+  .etcdDrill.why: string
   .findings: array
   .findings[]: object
   .findings[].fault: '"contradicts" | "differs" | "flipped" | "missing" | "not decodable" | "surplus" | "truncated"'
