@@ -175,7 +175,7 @@ async function drillEtcd(
   const place = { store, cluster: ctx.file.cluster.name, backup }
   const etcdDrill = await runEtcdDrill(ctx, {
     node: asked.drillOn,
-    snapshotBytes: object.content.snapshotBytes,
+    snapshotBytes: Number(object.content.snapshotBytes ?? object.plainBytes),
     readSnapshot: () => readSnapshotFromEtcdArchive(readBackupObject(place, object, decrypt)),
   })
   if (etcdDrill.is !== 'failed') return { etcdDrill, findings: [] }

@@ -29,6 +29,7 @@ const kindsRead = {
   path: ['zookeeper-files', 'zookeeper-znodes'],
   'replicated-log': ['replicated-logs'],
   marathon: ['marathon-groups'],
+  iam: ['iam-database'],
 }
 
 export function readTruth({ objects: stored }: MemoryStore): readonly Truth[] {
