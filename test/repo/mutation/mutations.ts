@@ -1,8 +1,8 @@
 // All mutations. The part of a name before its slash is its group.
 import { backupMutations } from './list/backups.ts'
 import { clusterMutations } from './list/cluster.ts'
-import { extractMutations } from './list/extract.ts'
 import { databaseMutations } from './list/databases.ts'
+import { extractMutations } from './list/extract.ts'
 import { inputMutations } from './list/input.ts'
 import { nodeMutations } from './list/nodes.ts'
 import { pruneMutations } from './list/prune.ts'

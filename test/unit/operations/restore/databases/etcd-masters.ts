@@ -80,9 +80,9 @@ export function etcdMasters(count: number) {
     async start() {
       const members = cluster.all.map(({ address }) => `etcd-${address}=https://${address}:2380`).join(',')
       for (const master of cluster.all) {
+        // Root writes these files in DC/OS too, so etcd's user does not own them.
         master.write(`${etcdRoot}/initial-nodes`, members)
         master.write(`${etcdRoot}/initial-state`, 'new')
-        master.serviceFolder(etcdRoot)
         await master.sh('systemctl start dcos-etcd')
       }
       await untilHealthy()
