@@ -2,9 +2,11 @@
 import { emptyMachineAcceptFlagValue } from '../../runbooks/reinstall.ts'
 import { oldInstallDir } from '../cluster/dcos/install-script.ts'
 import type { RunState } from '../engine/state.ts'
+import { loseNewerDataRisk } from '../operations/recover/acceptances.ts'
 import { describeHeldServices } from '../operations/recover/outcome.ts'
 import { type Action, actionSchema } from '../plan/actions.ts'
 import { omitFalse } from '../plan/builders.ts'
+import { formatAcceptFlags } from '../plan/format-accepted.ts'
 
 export interface UnfinishedWork {
   readonly state: string
@@ -20,7 +22,9 @@ export const listUnfinishedWork = (state: RunState): readonly UnfinishedWork[] =
 
 function describeUnfinishedRecovery(state: RunState): readonly UnfinishedWork[] {
   const held = describeHeldServices(state)
-  return held === undefined ? [] : [{ state: held, next: 'start a new recovery:  dcosctl recover BACKUP' }]
+  // Without it, a new recovery would take the data of a failed upgrade for a survivor's.
+  const goesBack = formatAcceptFlags(state.plan.accepted.filter(({ what }) => what === loseNewerDataRisk))
+  return held === undefined ? [] : [{ state: held, next: `start a new recovery:  dcosctl recover BACKUP${goesBack}` }]
 }
 
 function findStepByAction({ plan, steps }: RunState, what: Action['do']) {
