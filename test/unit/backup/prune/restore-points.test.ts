@@ -25,7 +25,7 @@ const [old, mixed, upgraded] = [
 test.each<[string, Night, string]>([
   ['through the API', { way: 'api' }, 'newest that restores ZooKeeper as a whole'],
   ['without a majority', { noMajority: true }, 'newest that restores ZooKeeper as a whole without a doubt'],
-  ['without IAM', { lacks: ['iam-database'] }, 'newest that has iam-database'],
+  ['without IAM', { lacks: ['iam-database'] }, 'newest that restores the IAM database'],
   ['with few apps', { apps: 1 }, 'which is much smaller'],
 ])('backups %s do not push out the last one that has more', async (_, night, because) => {
   const { take, ctx, prune } = nightlyStore({ last: 1 })
