@@ -1,4 +1,5 @@
 // Takes the power from the workstation at chosen points of a run, goes on from what is on disk, and says what went wrong.
+import { inspect } from 'node:util'
 import type { RunEvent, RunStopReason } from '../../../src/engine/events.ts'
 import { createInitialRunState, createRunStateTracker, replayRunEvents } from '../../../src/engine/state.ts'
 import type { LanePart, PlanPart } from '../../../src/plan/types.ts'
@@ -21,8 +22,19 @@ interface Cut {
   readonly away: number
 }
 
-/** Runs to the end with these cuts. Answers what broke the rules, and whether the last cut came before the run was over. */
-async function runWithCuts(scenario: Scenario, cut: Cut): Promise<{ wrong: string[]; allCutsCame: boolean }> {
+interface CutResult {
+  /** What broke the rules. */
+  readonly wrong: readonly string[]
+  /** Whether the last cut came before the run was over. */
+  readonly allCutsCame: boolean
+  /** After a single cut: all that the next workstation can find. */
+  readonly leftBehind: string
+}
+
+const inFull = { depth: null, maxArrayLength: null, maxStringLength: null }
+
+/** Runs to the end with these cuts. */
+async function runWithCuts(scenario: Scenario, cut: Cut): Promise<CutResult> {
   const { plan } = scenario
   const cluster = new FakeCluster(scenario.nodes, scenario.mayBeDown)
   const disk: RunEvent[] = []
@@ -32,6 +44,7 @@ async function runWithCuts(scenario: Scenario, cut: Cut): Promise<{ wrong: strin
   const cuts = [...cut.at]
   let untilCut = cuts.shift() ?? Number.POSITIVE_INFINITY
   let came = 0
+  let leftBehind = ''
   const workstations: Workstation[] = []
 
   for (let sessions = 0; sessions < mostSessions; sessions++) {
@@ -47,6 +60,8 @@ async function runWithCuts(scenario: Scenario, cut: Cut): Promise<{ wrong: strin
       came++
       untilCut = cuts.shift() ?? Number.POSITIVE_INFINITY
       await cluster.clock.sleep(cut.away * 1000, new AbortController().signal)
+      if (cut.at.length === 1)
+        leftBehind = JSON.stringify([disk, cluster.clock.monotonic(), workstation.begunSteps, inspect(cluster, inFull)])
       continue
     }
     untilCut -= workstation.points.length
@@ -69,6 +84,7 @@ async function runWithCuts(scenario: Scenario, cut: Cut): Promise<{ wrong: strin
       ...journalFaults(plan, disk),
     ],
     allCutsCame: came === cut.at.length,
+    leftBehind,
   }
 }
 
@@ -208,21 +224,33 @@ export async function abandonAtEveryCut({
   }
 }
 
-/** Every cut, one point later each time, until the run is over before it comes. Answers the faults, each with its cut, and how many cuts there were. */
+/**
+ * Every cut, one point later each time, until the run is over before it comes. Answers the faults, each with its cut, and how many cuts that covers.
+ * Runs are deterministic, so first cuts that leave the same behind have the same second cuts. Those are tried once.
+ */
 export async function everyCut(
   scenario: Scenario,
   times: 1 | 2,
   away: number,
 ): Promise<{ faults: string[]; cuts: number }> {
   const faults: string[] = []
-  let cuts = 0
-  const tryCut = async (...at: number[]): Promise<boolean> => {
-    const { wrong, allCutsCame } = await runWithCuts(scenario, { at, away })
-    if (allCutsCame) cuts++
-    faults.push(...wrong.map(fault => `cut at ${at.join(' and ')}, away ${away} s: ${fault}`))
-    return allCutsCame
+  const tryCut = async (...at: number[]): Promise<CutResult> => {
+    const result = await runWithCuts(scenario, { at, away })
+    faults.push(...result.wrong.map(fault => `cut at ${at.join(' and ')}, away ${away} s: ${fault}`))
+    return result
   }
-  for (let first = 1; await tryCut(first); first++)
-    for (let second = 1; times === 2 && (await tryCut(first, second)); second++);
-  return { faults, cuts }
+  const trySecondCuts = async (first: number): Promise<number> => {
+    let count = 0
+    while ((await tryCut(first, count + 1)).allCutsCame) count++
+    return count
+  }
+  const secondCutsByState = new Map<string, number>()
+  let cuts = 0
+  for (let first = 1; ; first++) {
+    const { allCutsCame, leftBehind } = await tryCut(first)
+    if (!allCutsCame) return { faults, cuts }
+    const secondCuts = times === 1 ? 0 : (secondCutsByState.get(leftBehind) ?? (await trySecondCuts(first)))
+    secondCutsByState.set(leftBehind, secondCuts)
+    cuts += 1 + secondCuts
+  }
 }

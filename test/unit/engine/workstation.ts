@@ -21,6 +21,7 @@ export class Workstation {
   readonly stop = new AbortController()
   readonly detach = new AbortController()
   readonly rendererErrors: unknown[] = []
+  begunSteps = 0
   endedSteps = 0
   readonly ports: EnginePorts<Toy, ToyCheck, FakeCluster>
   /** Appends fail from now on. */
@@ -155,6 +156,7 @@ export class Workstation {
       },
       perform: async (action, ctx, stepContext) => {
         await this.point(`before ${stepContext.part}`)
+        this.begunSteps++
         const performing = perform(action, ctx, stepContext)
         performing.catch(() => {}) // awaited below, unless the power goes first
         await this.point(`begun ${stepContext.part}`)
