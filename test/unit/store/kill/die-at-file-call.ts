@@ -1,5 +1,6 @@
 // Loaded before a program (node --import): counts its calls of node:fs/promises and of open files, and kills the process with
 // SIGKILL right before or right after the n-th. DIE_AT=12:before; without it, what was counted is printed at the end.
+// Calls that only read are not counted: a kill there leaves what one at the next write leaves.
 // DIE_COUNTS=appendFile counts calls of that name alone.
 // What is killed loses no page cache: this says nothing about power cuts, for which there is fsync.
 import { promises } from 'node:fs'
@@ -35,8 +36,8 @@ const ofFiles: object = Object.getPrototypeOf(file)
 await file.close()
 const isCall = (value: unknown): value is Call => typeof value === 'function'
 for (const [owner, names] of [
-  [promises, ['open', 'mkdir', 'rename', 'link', 'unlink', 'rm', 'rmdir', 'stat', 'lstat', 'readdir']],
-  [ofFiles, ['writeFile', 'appendFile', 'sync', 'read']],
+  [promises, ['open', 'mkdir', 'rename', 'link', 'unlink', 'rm', 'rmdir']],
+  [ofFiles, ['writeFile', 'appendFile', 'sync']],
 ] as const) {
   for (const name of names) {
     if (only !== undefined && name !== only) continue

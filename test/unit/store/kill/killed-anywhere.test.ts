@@ -1,6 +1,6 @@
 // @module-tag extended
 // @module-tag long
-// kill -9 before and after every request to a bucket and every call of the file system, while a backup is taken and while one is removed.
+// kill -9 before and after every request to a bucket and every write to a directory, while a backup is taken and while one is removed.
 import { describe, expect, test } from 'vitest'
 import { bucket, directory } from './killed.ts'
 
