@@ -14,10 +14,20 @@ const spec: ClusterSpec = JSON.parse(process.env.LAB_BOOTSTRAP ?? '{}')
 const target = upgradeTarget(spec.version)
 
 const files = new Map<string, Buffer>()
+const packagesByPath = new Map<string, Package>()
+const archives = new Map<string, Promise<Buffer | undefined>>()
 
-async function addPackages(packages: readonly Package[]): Promise<void> {
-  const missing = packages.filter(each => !files.has(archivePath(each)))
-  for (const [path, content] of await archivesOf(missing)) files.set(path, content)
+/** Packs an archive when it is first asked for: most labs never install a package. */
+function findArchive(path: string): Promise<Buffer | undefined> | undefined {
+  const wanted = packagesByPath.get(path)
+  if (!wanted) return undefined
+  const packed = archives.get(path) ?? archivesOf([wanted]).then(([only]) => only?.[1])
+  archives.set(path, packed)
+  return packed
+}
+
+function addPackages(packages: readonly Package[]): void {
+  for (const each of packages) packagesByPath.set(archivePath(each), each)
   const list = buildPackageList(packages)
   files.set(list.path, Buffer.from(list.content))
 }
@@ -34,7 +44,7 @@ async function addInstallScript(path: string, version: string, packages: readonl
 /** What `dcos_generate_config.sh` leaves for one version and configuration. */
 async function addUpgrade(to: string, changes?: Settings): Promise<void> {
   const packages = await buildLabPackages({ ...spec, version: to }, changes)
-  await addPackages(packages)
+  addPackages(packages)
   if (!changes) await addInstallScript(`/${to}/dcos_install.sh`, to, packages)
   files.set(
     upgradeScriptPath(spec.version, to),
@@ -44,7 +54,7 @@ async function addUpgrade(to: string, changes?: Settings): Promise<void> {
 
 // What is installed, another configuration of it, and a newer version.
 const installed = await buildLabPackages(spec)
-await addPackages(installed)
+addPackages(installed)
 // The second stays when an installer has put a newer script into LAB_SERVE.
 for (const folder of ['', `/${spec.version}`])
   await addInstallScript(`${folder}/dcos_install.sh`, spec.version, installed)
@@ -52,7 +62,7 @@ await addUpgrade(target)
 await addUpgrade(spec.version, newSetting)
 const url = new URL(spec.bootstrapUrl)
 await serve(url.hostname, Number(url.port === '' ? 80 : url.port), async ({ path }): Promise<Answer> => {
-  const found = (await fromFolder(path)) ?? files.get(path)
+  const found = (await fromFolder(path)) ?? files.get(path) ?? (await findArchive(path))
   if (found === undefined) return plain(404, 'not found\n')
   return { status: 200, headers: { 'Content-Type': 'application/octet-stream' }, body: found }
 })
