@@ -39,6 +39,8 @@ export const upgradeIncidents: readonly Incident[] = [
     async happens(scene) {
       await scene.desk.type('dcosctl backup')
       await upgradeUntil('SIGINT', scene, scene.colleague('anas-desk'))
+      // The run pauses as soon as the script has ended, maybe on the master that is asked here.
+      await until('Marathon answers', 60, () => appsNow(scene.lab).catch(() => undefined), 500)
       await deleteApp(scene.lab, '/shop/web')
     },
     isOver: async ({ lab }) => (await appsNow(lab)).has('/shop/web'),
