@@ -1,6 +1,7 @@
 // A real ZooKeeper server that stands alone on a node of the lab, started on files that are given: what does it hold?
 import { z } from 'zod'
 import { until } from '../lab/deadline.ts'
+import { cheapJava } from '../lab/ensemble/layout.ts'
 import type { Lab } from '../lab/lab.ts'
 import { onNode } from './lab-cluster.ts'
 
@@ -37,7 +38,7 @@ export async function startZookeeperOn(lab: Lab, node: string, folder: string): 
     ...['tickTime=2000000000', 'minSessionTimeout=1000', 'maxSessionTimeout=60000'],
     '4lw.commands.whitelist=*',
   ]
-  const program = `java -Xmx256m -cp ${classPath.join(':')} org.apache.zookeeper.server.quorum.QuorumPeerMain`
+  const program = `java ${cheapJava.join(' ')} -cp ${classPath.join(':')} org.apache.zookeeper.server.quorum.QuorumPeerMain`
   await onNode(
     lab,
     node,

@@ -177,7 +177,12 @@ export class LabNode {
     const enter = ['-t', String(init), '-m', '-p', '-n', '-u', '-i', '-C', '-r', '-w']
     return command(['nsenter', ...enter, '/bin/sh', '-c', script], {
       seconds,
-      env: { PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', HOME: '/root', LANG: 'C.UTF-8' },
+      env: {
+        PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
+        HOME: '/root',
+        LANG: 'C.UTF-8',
+        NODE_COMPILE_CACHE: compileCacheOfNode,
+      },
       ...(input !== undefined && { input }),
     })
   }

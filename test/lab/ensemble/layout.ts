@@ -43,7 +43,7 @@ export const isPackaged = ({ start }: { readonly start: string }): boolean =>
 export const configFolder = (layout: Layout): string => (isPackaged(layout) ? '/etc/zookeeper/conf' : `${home}/conf`)
 
 /** Many servers share one machine. */
-const cheapJava = ['-Xms16m', '-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-XX:-UsePerfData']
+export const cheapJava = ['-Xms16m', '-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-XX:-UsePerfData']
 export const javaOptionsOf = ({ javaOptions }: Layout): string => [...cheapJava, ...javaOptions].join(' ')
 
 /** Empty for one host, whose server is standalone. */
