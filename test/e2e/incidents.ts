@@ -105,9 +105,6 @@ export const incidents: readonly Incident[] = [
       await everywhere(lab, 'systemctl stop dcos-marathon')
       const { address } = lab.node('m1')
       await onNode(lab, 'm1', `${program('remove-znodes.ts')} ${address} 2181 /marathon`, 60)
-      // The lab's Marathon makes its first apps where these are missing.
-      for (const path of ['/marathon', '/marathon/state', '/marathon/state/apps'])
-        await onNode(lab, 'm1', `${program('znode.ts')} ${address}:2181 create ${path}`, 60)
       await everywhere(lab, 'systemctl start dcos-marathon')
       await until('Marathon answers', 60, async () => (await appsNow(lab).catch(() => undefined))?.size === 0)
     },
