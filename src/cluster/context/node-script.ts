@@ -1,6 +1,6 @@
 // Runs a long script on a node: starts it only once, reattaches to it, and follows it across dropped connections.
 
-import { errorMessage } from '../../base/errors.ts'
+import { errorMessage, OperationError } from '../../base/errors.ts'
 import { formatRoughDuration } from '../../cli/progress/durations.ts'
 import {
   AnotherStepRunningError,
@@ -105,6 +105,32 @@ export async function runOrReattachNodeScript(
     const what = `${node} can't be reached, and its ${says} may still be running there: ${errorMessage(error)}`
     throw new StepInDoubtError(`${what}. \`dcosctl run resume\` checks again`, { cause: error })
   }
+}
+
+/** The probe of a step that is done once its script has ended with 0. */
+export async function probeNodeScript(
+  { node }: { readonly node: NodeName },
+  ctx: ClusterContext,
+  stepContext: StepContext,
+): Promise<StepProbeResult> {
+  const step = await probeNodeScriptState(ctx, node, stepContext)
+  if (step.state === 'running') return 'under-way'
+  if (step.state === 'unclear') return step
+  return step.state === 'ended' && step.exit === 0 ? 'in-place' : 'absent'
+}
+
+/**
+ * Like `runOrReattachNodeScript`, but returns the script's last lines.
+ * @throws OperationError unless the script ends with 0
+ */
+export async function runNodeScriptOrThrow(
+  ctx: ClusterContext,
+  script: NodeScript,
+  stepContext: StepContext,
+): Promise<readonly string[]> {
+  const ended = await runOrReattachNodeScript(ctx, script, stepContext)
+  if (ended.state === 'ended' && ended.exit === 0) return ended.tail
+  throw new OperationError(`${describeScriptFailure(script.says, ended)}.${formatLastScriptOutput(ended)}`)
 }
 
 /** Reports each minute how long the script has been silent, and gives up at the limit. A resume restarts the wait. */

@@ -1,19 +1,12 @@
 // The steps of a restore of the IAM database. Each runs on a master, and outlives the connection.
-import { OperationError } from '../../../base/errors.ts'
 import { armRestartTimer, disarmRestartTimer } from '../../../clients/ssh/restart-timer.ts'
 import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
 import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
-import {
-  describeScriptFailure,
-  formatLastScriptOutput,
-  probeNodeScriptState,
-  runOrReattachNodeScript,
-} from '../../../cluster/context/node-script.ts'
+import { probeNodeScript, probeNodeScriptState, runNodeScriptOrThrow } from '../../../cluster/context/node-script.ts'
 import { uploadInChunks } from '../../../cluster/context/upload-chunks.ts'
-import type { StepContext, StepProbeResult } from '../../../engine/ports.ts'
+import type { StepContext } from '../../../engine/ports.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
-import type { NodeName } from '../../../plan/types.ts'
 import { bytesToStream } from '../../../store/bytes.ts'
 import { readBackedUpIamDump } from './dumps.ts'
 import {
@@ -25,39 +18,21 @@ import {
   prepareUploadFolderScript,
 } from './scripts.ts'
 
-async function probe(
-  { node }: { readonly node: NodeName },
-  ctx: ClusterContext,
-  stepContext: StepContext,
-): Promise<StepProbeResult> {
-  const step = await probeNodeScriptState(ctx, node, stepContext)
-  if (step.state === 'running') return 'under-way'
-  if (step.state === 'unclear') return step
-  return step.state === 'ended' && step.exit === 0 ? 'in-place' : 'absent'
-}
-
-/** Runs the script or reattaches to it, and returns its last lines. */
-async function runToEnd(
-  ctx: ClusterContext,
-  order: Parameters<typeof runOrReattachNodeScript>[1],
-  stepContext: StepContext,
-): Promise<readonly string[]> {
-  const ended = await runOrReattachNodeScript(ctx, order, stepContext)
-  if (ended.state === 'ended' && ended.exit === 0) return ended.tail
-  throw new OperationError(`${describeScriptFailure(order.says, ended)}.${formatLastScriptOutput(ended)}`)
-}
-
 export const saveIamHandler: ActionHandler<'save-iam'> = {
-  probe,
+  probe: probeNodeScript,
   async perform({ node }, ctx, stepContext) {
     const { run } = stepContext
-    await runToEnd(ctx, { node, script: buildSaveIamScript(run), says: 'dump of the IAM database' }, stepContext)
+    await runNodeScriptOrThrow(
+      ctx,
+      { node, script: buildSaveIamScript(run), says: 'dump of the IAM database' },
+      stepContext,
+    )
     return `${getSavedIamDumpPath(run)} on ${node}`
   },
 }
 
 export const restoreIamHandler: ActionHandler<'restore-iam'> = {
-  probe,
+  probe: probeNodeScript,
   async perform(action, ctx, stepContext) {
     const { node, source, unsaved } = action
     const { state } = await probeNodeScriptState(ctx, node, stepContext)
@@ -65,7 +40,7 @@ export const restoreIamHandler: ActionHandler<'restore-iam'> = {
     const isStarted = state !== 'absent' && state !== 'claimed'
     const sha256 = isStarted ? '' : await uploadDump(action, ctx, stepContext)
     const script = buildRestoreIamScript(stepContext.run, sha256, !unsaved)
-    await runToEnd(ctx, { node, script, says: 'restore of the IAM database' }, stepContext)
+    await runNodeScriptOrThrow(ctx, { node, script, says: 'restore of the IAM database' }, stepContext)
     await disarmRestartTimer(await ctx.hosts.host(node), getCleanUpTimerName(stepContext))
     return `the database of ${source.backup} was loaded on ${node}`
   },
@@ -91,10 +66,14 @@ async function uploadDump(
 }
 
 export const reloadIamHandler: ActionHandler<'reload-iam'> = {
-  probe,
+  probe: probeNodeScript,
   async perform({ node }, ctx, stepContext) {
     const script = buildReloadIamScript(stepContext.run)
-    const printed = await runToEnd(ctx, { node, script, says: 'restart of Bouncer and Admin Router' }, stepContext)
+    const printed = await runNodeScriptOrThrow(
+      ctx,
+      { node, script, says: 'restart of Bouncer and Admin Router' },
+      stepContext,
+    )
     const units = printed.flatMap(line => /^restarting (\S+)$/.exec(line)?.[1] ?? [])
     return units.length > 0 ? `restarted ${units.join(' and ')}` : 'neither runs, so nothing was restarted'
   },
