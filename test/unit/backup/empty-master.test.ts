@@ -71,7 +71,7 @@ test('an empty master proves nothing about a service, and the advice is to reins
 
   expect(error).toMatchObject({
     code: 'REFUSED',
-    next: [expect.stringContaining('node reinstall m2'), expect.anything()],
+    next: [expect.stringContaining('node reinstall m2'), expect.stringContaining('dcosctl recover'), expect.anything()],
   })
   expect(provesServiceDown(error)).toBe(false)
 })
