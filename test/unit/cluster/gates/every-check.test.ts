@@ -62,6 +62,12 @@ const every: { readonly [K in Check['ask']]: Extract<Check, { ask: K }> } = {
   'no-running-step': { ask: 'no-running-step', except: 'a1' },
   'agent-not-awaited': { ask: 'agent-not-awaited', id: '68f22737-S1' },
   'marathon-answers': { ask: 'marathon-answers' },
+  'etcd-restored': { ask: 'etcd-restored', masters },
+  'iam-answers': { ask: 'iam-answers', node: 'm1' },
+  'iam-restored': { ask: 'iam-restored', node: 'm1', source: subtree.source },
+  'agents-returned': { ask: 'agents-returned', agents: [{ node: 'a1', address: '127.0.0.21', id: '68f22737-S0' }] },
+  'marathon-knows-tasks': { ask: 'marathon-knows-tasks', frameworkId: '68f22737-0001' },
+  'marathon-recovered': { ask: 'marathon-recovered', frameworkId: '68f22737-0001', instances: 3 },
 }
 const checks = Object.values(every)
 const ofNoNode: readonly Check['ask'][] = ['store-writable', 'backup-fresh', 'subtree-as-backup']
@@ -82,12 +88,18 @@ const ofRealNodes: readonly Check['ask'][] = ['restored-data-serves', 'ready-for
 const ofScheduler: Check['ask'] = 'plans-complete'
 /** test/unit/operations/apps/side-by-side */
 const ofTwoVersions: readonly Check['ask'][] = ['gets-traffic', 'operator-agrees']
+/** test/unit/operations/restore/databases */
+const ofDatabases: readonly Check['ask'][] = ['etcd-restored', 'iam-answers', 'iam-restored']
+/** test/unit/operations/recover/found.test.ts */
+const ofRecovery: readonly Check['ask'][] = ['marathon-knows-tasks', 'marathon-recovered']
+const testedElsewhere = [ofNoNode, ofRealNodes, ofTwoVersions, ofScheduler, ofNoQuorum, ofDatabases, ofRecovery].flat()
 
-test.each(
-  checks.filter(({ ask }) => ![...ofNoNode, ...ofRealNodes, ...ofTwoVersions, ofScheduler, ofNoQuorum].includes(ask)),
-)('$ask is well on a cluster that is well', async check => {
-  expect(await verdictOf(fakeContext(), check)).toMatchObject({ well: true })
-})
+test.each(checks.filter(({ ask }) => !testedElsewhere.includes(ask)))(
+  '$ask is well on a cluster that is well',
+  async check => {
+    expect(await verdictOf(fakeContext(), check)).toMatchObject({ well: true })
+  },
+)
 
 test('a backup from the disks is not well on a cluster that is well', async () => {
   expect(await verdictOf(fakeContext(), every['zookeeper-at-rest'])).toMatchObject({
@@ -119,6 +131,8 @@ const askedOverHttp = [
   every['agent-registered'],
   every['others-are-well'],
   every['as-before'],
+  every['agents-returned'],
+  every['marathon-recovered'],
   every['apps-no-worse'],
 ]
 const answers: readonly (readonly [HttpFault, RegExp])[] = [
