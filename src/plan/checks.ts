@@ -177,7 +177,7 @@ export const checkSchema = z.discriminatedUnion('ask', [
   z.strictObject({ ask: z.literal('marathon-answers') }),
   /** These agents have registered again, with these ids. */
   z.strictObject({ ask: z.literal('agents-returned'), agents: knownAgents }),
-  /** Every task of this Marathon has an instance in ZooKeeper, so that Marathon ends none when it starts. */
+  /** Every task of this Marathon is in its state in ZooKeeper, so that Marathon ends none when it starts. */
   z.strictObject({ ask: z.literal('marathon-knows-tasks'), frameworkId: mesosIdSchema }),
   /** Mesos has one Marathon, with this framework id, and it runs at least `instances` or all that it should. */
   z.strictObject({

@@ -1,6 +1,7 @@
 // Checks that the agents and Marathon are back after a recovery.
 
 import { ignoreMissing } from '../../base/errors.ts'
+import { mapParallel } from '../../base/parallel.ts'
 import { formatCount, formatShortList } from '../../base/text/format-list.ts'
 import { fetchAppStatuses } from '../../clients/marathon/marathon.ts'
 import { isAwaitingReregistration } from '../../clients/mesos/agents.ts'
@@ -16,7 +17,7 @@ import { buildZookeeperSessionOptions } from '../../cluster/discovery/zookeeper-
 import type { GateCheck } from '../../cluster/gates/checker.ts'
 import { omitFalse } from '../../plan/builders.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
-import { getInstanceUuid } from './zookeeper-summary.ts'
+import { listTaskIdsOfInstance } from './zookeeper-summary.ts'
 
 export const agentsReturnedCheck: GateCheck<'agents-returned'> = async ({ agents }, ctx) => {
   const listed = (await fetchAgents(ctx)).agents
@@ -34,23 +35,29 @@ export const agentsReturnedCheck: GateCheck<'agents-returned'> = async ({ agents
   }
 }
 
-/** Returns the UUIDs of Marathon's instances, with one request for each of its 16 buckets. */
-async function fetchInstanceUuids(ctx: ClusterContext): Promise<ReadonlySet<string>> {
+const maxOpenRequests = 256
+
+/** Returns the ids of the tasks in Marathon's instances. */
+async function fetchKnownTaskIds(ctx: ClusterContext): Promise<ReadonlySet<string>> {
   const session = await openZookeeperSession(await buildZookeeperSessionOptions(ctx))
   try {
     const path = '/marathon/state/instance'
     const buckets = (await ignoreMissing(session.children(path), error => error instanceof NoNodeError)) ?? []
-    const names = await Promise.all(buckets.map(bucket => session.children(`${path}/${bucket}`)))
-    return new Set(names.flat().map(getInstanceUuid))
+    const listChildren = async (parent: string) => (await session.children(parent)).map(name => `${parent}/${name}`)
+    const instances = (await Promise.all(buckets.map(bucket => listChildren(`${path}/${bucket}`)))).flat()
+    const ids = await mapParallel(instances, maxOpenRequests, async each =>
+      listTaskIdsOfInstance((await session.get(each)).data),
+    )
+    return new Set(ids.flat())
   } finally {
     await session.close()
   }
 }
 
 export const marathonKnowsTasksCheck: GateCheck<'marathon-knows-tasks'> = async ({ frameworkId }, ctx) => {
-  const [all, known] = await Promise.all([getMesosLeaderClient(ctx).then(fetchMesosTasks), fetchInstanceUuids(ctx)])
+  const [all, known] = await Promise.all([getMesosLeaderClient(ctx).then(fetchMesosTasks), fetchKnownTaskIds(ctx)])
   const tasks = all.filter(({ framework, hasEnded }) => framework.id === frameworkId && !hasEnded)
-  const unknown = tasks.filter(({ id }) => !known.has(getInstanceUuid(id))).map(({ id }) => id)
+  const unknown = tasks.filter(({ id }) => !known.has(id)).map(({ id }) => id)
   const wanted = 'only tasks that the recovered data knows'
   if (unknown.length === 0) return { well: true, saw: `it knows all ${tasks.length}`, wanted }
   const remedy = `let Marathon start and end them:  ${gateOverrideCommandTemplate}`

@@ -82,13 +82,12 @@ export interface TaskVerdict {
   readonly risks: readonly Risk[]
 }
 
-/** Marathon ends a task that it has no instance for. Other schedulers keep their tasks in ZooKeeper too, and may. */
+/** Marathon ends a task that it does not know. Other schedulers keep their tasks in ZooKeeper too, and may. */
 export function judgeTasks(agents: readonly SurveyedAgent[], { zookeeper, inBackup }: TaskKnowledge): TaskVerdict {
   const tasks = agents.flatMap(({ mesos }) => ('tasks' in mesos ? mesos.tasks : []))
   const isOfMarathon = ({ framework }: AgentTask) => framework.id === zookeeper.marathonFrameworkId
-  const getInstance = ({ id }: AgentTask) => getInstanceUuid(id)
   const isKnown = (task: AgentTask) =>
-    isOfMarathon(task) ? zookeeper.instances.has(getInstance(task)) : (inBackup?.has(task.id) ?? true)
+    isOfMarathon(task) ? zookeeper.tasks.has(task.id) : (inBackup?.has(task.id) ?? true)
   const kept = tasks.filter(isKnown)
   const newer = tasks.filter(task => !isKnown(task))
   const silent = agents.flatMap(({ node, mesos }) => ('why' in mesos ? [node] : []))
@@ -101,7 +100,7 @@ export function judgeTasks(agents: readonly SurveyedAgent[], { zookeeper, inBack
       `${formatShortList(silent)} can't be asked. Tasks that have started there since the backup may be ended.`,
   )
   return {
-    keptInstances: new Set(kept.filter(isOfMarathon).map(getInstance)).size,
+    keptInstances: new Set(kept.filter(isOfMarathon).map(({ id }) => getInstanceUuid(id))).size,
     lines: [
       `Tasks that keep running: ${kept.length}. Marathon starts those again that have ended meanwhile.`,
       ...endings,

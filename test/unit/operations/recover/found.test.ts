@@ -11,22 +11,25 @@ import { getInstanceUuid, summarizeZookeeperTree } from '../../../../src/operati
 import { fakeContext } from '../../../utils/fake-world.ts'
 
 const uuid = '11111111-2222-4333-8444-555555555555'
+const taskId = `web.instance-${uuid}._app.1`
+const instance = JSON.stringify({ tasksMap: { [taskId]: { taskId } } })
 vi.mock('../../../../src/clients/zookeeper/session/session.ts', () => ({
   openZookeeperSession: async () => ({
     children: async path => (path.endsWith('/instance') ? ['a'] : [`web.instance-${uuid}`]),
+    get: async () => ({ data: Buffer.from(instance) }),
     close() {},
   }),
 }))
 const { signal } = new AbortController()
 
-test("Marathon's current apps and instances are found, but no deleted ones or old versions", async () => {
+test("Marathon's current apps and tasks are found, but no deleted ones or old versions", async () => {
   const znodes = Object.entries({
     '/cluster-id': 'ours\n',
     '/marathon/state/framework-id/b/id': `\n)${uuid}-0001`,
     '/marathon/state/apps/3/shop_web': 'x',
     '/marathon/state/apps/4/deleted': '',
     '/marathon/state/apps/4/deleted/2026-11-20': 'x',
-    [`/marathon/state/instance/a/shop_web.marathon-${uuid}`]: 'x',
+    [`/marathon/state/instance/a/shop_web.marathon-${uuid}`]: instance,
     '/universe/state/apps/1/other': 'x',
   }).map(([key, text]) => [key, { data: Buffer.from(text) }])
 
@@ -34,7 +37,7 @@ test("Marathon's current apps and instances are found, but no deleted ones or ol
     clusterId: 'ours',
     marathonFrameworkId: `${uuid}-0001`,
     apps: ['/shop/web'],
-    instances: new Set([uuid]),
+    tasks: new Set([taskId]),
   })
 })
 
@@ -102,5 +105,8 @@ test('Marathon does not start unasked while an agent has brought a task that it 
   }
 
   expect(await ask(`web.instance-${uuid}._app.1`)).toMatchObject({ well: true })
-  expect(await ask(`web.instance-${uuid}._app.1`, 'newer')).toMatchObject({ well: false, saw: 'it would end newer' })
+  expect(await ask(`web.instance-${uuid}._app.1`, `web.instance-${uuid}._app.2`)).toMatchObject({
+    well: false,
+    saw: `it would end web.instance-${uuid}._app.2`,
+  })
 })

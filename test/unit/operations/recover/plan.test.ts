@@ -40,7 +40,7 @@ const tree = (position: bigint, more = {}) => ({
   clusterId: ours,
   marathonFrameworkId: marathon.id,
   apps: ['/web'],
-  instances: new Set([known]),
+  tasks: new Set([`web.instance-${known}._app.1`]),
   sample: [
     { path: '/marathon', czxid: '0x3' },
     { path: '/cockroach/nodes', czxid: '0x4' },
@@ -269,6 +269,10 @@ test.each([
 
 test.each([
   ['a newer task of Marathon', agent({}, [{ id: `web.instance-${newer}._app.1`, framework: marathon }])],
+  [
+    'a task that Marathon has started again since',
+    agent({}, [{ id: `web.instance-${known}._app.2`, framework: marathon }]),
+  ],
   ['a newer task of another framework', agent({}, [{ id: 'kafka-1', framework: { id: 'k', name: 'kafka' } }])],
   ["an agent that can't be asked", { ...agent(), mesos: { why: 'no route' } }],
 ])('%s needs an acceptance', async (_, found) => {
