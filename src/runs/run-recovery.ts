@@ -4,9 +4,11 @@ import { findStoreThatHasBackup } from '../backup/read/locate-backup.ts'
 import { usageError } from '../base/errors.ts'
 import type { BaseCommand } from '../cli/base-command.ts'
 import { whoami } from '../cli/whoami.ts'
+import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { type ConfigFlag, loadConfig } from '../cluster/context/open-store.ts'
 import { getContextForStore } from '../cluster/context/stores.ts'
-import { refuseWhileRunIsActiveOrPaused } from '../cluster/lock/session.ts'
+import { refuseIfLockedOnDisks } from '../cluster/lock/disks/disk-lock.ts'
+import { isZookeeperStoppedOnMajority, refuseWhileRunIsActiveOrPaused } from '../cluster/lock/session.ts'
 import { withClusterFromFile } from '../cluster/open.ts'
 import { allowAcceptedMachines, isRecoveryRisk } from '../operations/recover/acceptances.ts'
 import { trustNewMasterHostKeys } from '../operations/recover/identify-masters.ts'
@@ -68,8 +70,12 @@ export async function runRecovery(
     }).catch(async (error: unknown) => {
       throw await explainRestoreFailure(ctx, request, manifest, error)
     })
-    if (!flags.plan) await retryAfterReleasingStaleLock(opened, () => refuseWhileRunIsActiveOrPaused(opened))
+    if (!flags.plan) await retryAfterReleasingStaleLock(opened, () => refuseWhileLocked(opened))
     const plan = { ...planned, notes: [...doubts, ...planned.notes], accepted: [...accepted, ...planned.accepted] }
     return showOrRunRestorePlan(command, opened, plan, flags, { backup, only: 'recover', store })
   })
+}
+
+async function refuseWhileLocked(ctx: ClusterContext): Promise<void> {
+  await ((await isZookeeperStoppedOnMajority(ctx)) ? refuseIfLockedOnDisks(ctx) : refuseWhileRunIsActiveOrPaused(ctx))
 }

@@ -6,6 +6,7 @@ import { z } from 'zod'
 import { OperationError, refusedError } from '../../base/errors.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
 import { whoami } from '../../cli/whoami.ts'
+import { PortClosedError } from '../../clients/ssh/errors.ts'
 import { bootTimeClock } from '../../clients/zookeeper/session/clock.ts'
 import { NoClusterIdError, readClusterId } from '../../clients/zookeeper/session/cluster-id.ts'
 import {
@@ -82,6 +83,16 @@ export const isZookeeperDownError = (error: unknown): boolean =>
   [NoZookeeperServerError, ZookeeperConnectionLostError, SessionExpiredError, NoClusterIdError].some(
     kind => error instanceof kind,
   )
+
+/**
+ * True if ZooKeeper is not running on most masters. A recovery then does not wait for a session, as others do to sit
+ * out an election.
+ */
+export async function isZookeeperStoppedOnMajority(ctx: ClusterContext): Promise<boolean> {
+  const asked = await Promise.allSettled(ctx.file.masters.map(({ name }) => fetchZookeeperState(ctx, name)))
+  const stopped = asked.filter(answer => answer.status === 'rejected' && answer.reason instanceof PortClosedError)
+  return stopped.length > asked.length / 2
+}
 
 /**
  * Refuses while a run is changing the cluster; a paused run is fine. Read-only.

@@ -18,7 +18,7 @@ import {
 import { acquireDiskLock, adoptDiskLock, resumeDiskLock } from './disks/disk-lock.ts'
 import type { HeldLock } from './held-lock.ts'
 import { releaseLockWithNewSession } from './release.ts'
-import { isZookeeperDownError, openLockSession, reopenLockSession } from './session.ts'
+import { isZookeeperDownError, isZookeeperStoppedOnMajority, openLockSession, reopenLockSession } from './session.ts'
 import { LockNotHeldError } from './zookeeper/errors.ts'
 
 export interface LockWithZookeeperSession {
@@ -39,11 +39,15 @@ export async function lockZookeeperAndDisks(
   run: string,
   folder: string,
 ): Promise<LockWithZookeeperSession> {
-  const session = await ignoreMissing(openLockSession(ctx, folder), isZookeeperDownError)
+  const isRecovery = plan.runbook === 'recover'
+  const session =
+    isRecovery && (await isZookeeperStoppedOnMajority(ctx))
+      ? undefined
+      : await ignoreMissing(openLockSession(ctx, folder), isZookeeperDownError)
   let first: AcquiredLock | undefined
   try {
     first = session && (await lockForChanges(ctx, session, plan, run))
-    const above = Math.max(first?.hold.token ?? 0, plan.runbook === 'recover' ? getTokenAboveLostCounter() : 0)
+    const above = Math.max(first?.hold.token ?? 0, isRecovery ? getTokenAboveLostCounter() : 0)
     const claiming = { ...buildDiskLockOptions(plan, run), kind: 'changing', above } as const
     return combineLocks(ctx, run, { session, first }, await acquireDiskLock(ctx, claiming))
   } catch (error) {
