@@ -97,7 +97,7 @@ describe(`masters with ${mesos} Mesos and databases`, unless(labUnavailable({ s3
       expect(await listIamUsers(lab, master)).toContain('ada')
     }
     expect(await on('m2', '/opt/mesosphere/bin/dcos-etcdctl diagnostic')).toContain('"etcd-10.77.0.12"')
-    await on('m1', '/opt/mesosphere/bin/dcos-etcdctl backup /root/etcd.tar.gz')
+    await onMasters('/opt/mesosphere/bin/dcos-etcdctl backup /root/etcd.tar.gz')
   })
 
   test('a unit that a drop-in holds is not started by the installer, and nothing of it is on the disk', async () => {
@@ -148,5 +148,12 @@ describe(`masters with ${mesos} Mesos and databases`, unless(labUnavailable({ s3
     await expect(on('m1', 'systemctl start dcos-etcd')).rejects.toThrow('exit 1')
     expect(await on('m1', 'journalctl -u dcos-etcd')).toContain('as members, and none is healthy')
     await expect(listIamUsers(lab)).rejects.toThrow('waits to join')
+  })
+
+  test('dcos-etcdctl restores a snapshot on all of them', async () => {
+    await onMasters('systemctl stop dcos-etcd; /opt/mesosphere/bin/dcos-etcdctl restore /root/etcd.tar.gz')
+    await onMasters('systemctl start dcos-etcd')
+
+    expect(await getEtcdKey(lab, '/calico/pool', 'm2')).toBe('blue')
   })
 })
