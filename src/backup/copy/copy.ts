@@ -154,11 +154,11 @@ export async function copyMissingBackups(
   ]
   const { what, next } = describeFailedCopies(results)
   const again = `then try again:  dcosctl backup copy${from === mainStoreName ? '' : ` --from ${from}`}`
-  const ending =
+  const error =
     what.length === 0
       ? undefined
       : new DcosctlError('FAILED', { what, state: 'No backup was changed or deleted.', next: [...next, again] })
-  return { text: quiet ? '' : lines.join('\n'), json: { from, backups: results }, error: ending }
+  return { text: quiet ? '' : lines.join('\n'), json: { from, backups: results }, error }
 }
 
 /** Lists the backups in the named store. @throws StoreError */

@@ -4,8 +4,8 @@ import { createHash } from 'node:crypto'
 import { pipeline } from 'node:stream'
 import { createGunzip } from 'node:zlib'
 import { OperationError } from '../../base/errors.ts'
+import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
 import { rootOnlyFolderShellFunctions } from '../../clients/ssh/other-user.ts'
-import { dcosctlDataDirOnNode } from '../../clients/ssh/step-name.ts'
 import {
   etcdBackupCommand,
   etcdHostName,

@@ -1,8 +1,8 @@
 // Backs up a master's own files: identity, roles, certificates, configuration.
 
 import { OperationError } from '../../base/errors.ts'
+import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
 import { switchUserShellFunctions } from '../../clients/ssh/other-user.ts'
-import { dcosctlDataDirOnNode } from '../../clients/ssh/step-name.ts'
 import { clusterIdFile, dcosVersionFile, masterConfigFiles } from '../../cluster/dcos/master-files.ts'
 import { parseDcosVersionFile } from '../../cluster/dcos/node.ts'
 import { readTarEntries } from '../../formats/tar.ts'

@@ -2,6 +2,7 @@
 import { StringDecoder } from 'node:string_decoder'
 import { setTimeout as wait } from 'node:timers/promises'
 import { errorMessage } from '../../base/errors.ts'
+import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
 import {
   AnotherStepRunningError,
   LoginRefusedError,
@@ -13,7 +14,7 @@ import {
 } from './errors.ts'
 import type { Host } from './host.ts'
 import { runScriptOrThrow } from './run-or-throw.ts'
-import { dcosctlDataDirOnNode, getStepFoldersAndUnit, type StepName } from './step-name.ts'
+import { getStepFoldersAndUnit, type StepName } from './step-name.ts'
 import {
   checkNodeCanRunStepsScript,
   findOtherRunningStepScript,

@@ -10,8 +10,6 @@ export interface StepName {
   readonly base?: string
 }
 
-export { dcosctlDataDirOnNode }
-
 /** systemd's limit for unit names (systemd.unit(5)). */
 const maxUnitNameLength = 255
 

@@ -1,6 +1,7 @@
 // Runs a long script on a node: starts it only once, reattaches to it, and follows it across dropped connections.
 
 import { errorMessage, OperationError } from '../../base/errors.ts'
+import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
 import { formatRoughDuration } from '../../cli/progress/durations.ts'
 import {
   AnotherStepRunningError,
@@ -16,7 +17,7 @@ import {
   getStepStateAndOtherRunningStep,
   startNodeStep,
 } from '../../clients/ssh/node-step.ts'
-import { dcosctlDataDirOnNode, escapeUnitName, partIdForAttempt, type StepName } from '../../clients/ssh/step-name.ts'
+import { escapeUnitName, partIdForAttempt, type StepName } from '../../clients/ssh/step-name.ts'
 import type { NodeStepState, RunningStep } from '../../clients/ssh/step-state.ts'
 import { StepInDoubtError, StepStillRunningError } from '../../engine/errors.ts'
 import type { StepContext, StepProbeResult } from '../../engine/ports.ts'

@@ -74,13 +74,13 @@ export async function runInEveryStore<Json extends object>(
     if (all.some(({ error }) => error?.code === 'USAGE' || error?.code === 'INTERRUPTED')) break
     all.push(await attempt(getContextForStore(ctx, name), name, work))
   }
-  const ending = combineStoreErrors(all, isChanging)
-  if (!first.report) throw ending
+  const failure = combineStoreErrors(all, isChanging)
+  if (!first.report) throw failure
   const copies = all.slice(1).map(({ name, json }) => ({ name, ...json }))
   const text = all
     .flatMap(({ name, report }) => (report?.text ? `Store ${name}\n${addStoreFlagToHints(name, report.text)}` : []))
     .join('\n\n')
-  return { text, json: { ...first.report.json, copies }, error: ending }
+  return { text, json: { ...first.report.json, copies }, error: failure }
 }
 
 interface Attempt<Json> {
@@ -99,9 +99,9 @@ async function attempt<Json>(
     const report = await work(ctx)
     return { name, report, json: report.json, error: report.error }
   } catch (error) {
-    const ending = toUserFacingError(error)
-    if (!(ending instanceof DcosctlError)) throw error
-    return { name, json: toErrorJson(ending), error: ending }
+    const failure = toUserFacingError(error)
+    if (!(failure instanceof DcosctlError)) throw error
+    return { name, json: toErrorJson(failure), error: failure }
   }
 }
 
@@ -135,9 +135,9 @@ export const addStoreFlagToHints = (store: string | undefined, text: string): st
 /** Adds suggestions to try the other stores to the error for a backup that one store can't provide. */
 export function addTryOtherStoreHints(ctx: ClusterContext, used: string | undefined, error: unknown): unknown {
   const others = listStoreNames(ctx).filter(name => name !== (used ?? mainStoreName))
-  const ending = toUserFacingError(error)
-  if (others.length === 0 || !(ending instanceof DcosctlError)) return error
-  const { code, message, state, next, cause } = ending
+  const failure = toUserFacingError(error)
+  if (others.length === 0 || !(failure instanceof DcosctlError)) return error
+  const { code, message, state, next, cause } = failure
   return new DcosctlError(code, {
     what: message.split('\n'),
     state: state?.split('\n') ?? [],

@@ -111,8 +111,8 @@ export async function planRestoreFromRequest(
   }
   const { manifest: backup, accepted } = await loadTrustedBackup(ctx, from.backup, acceptable).catch(
     async (error: unknown) => {
-      const ending = listCopyStoreNames(ctx).length > 0 ? toUserFacingError(error) : error
-      throw ending instanceof DcosctlError ? await withRestoreAlternatives(ctx, from, ending) : error
+      const failure = listCopyStoreNames(ctx).length > 0 ? toUserFacingError(error) : error
+      throw failure instanceof DcosctlError ? await withRestoreAlternatives(ctx, from, failure) : error
     },
   )
   const doubts = await checkBackupRestorable(ctx, from, backup)

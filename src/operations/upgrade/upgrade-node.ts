@@ -4,7 +4,7 @@
 
 import { setTimeout as wait } from 'node:timers/promises'
 import { OperationError } from '../../base/errors.ts'
-import { dcosctlDataDirOnNode } from '../../clients/ssh/step-name.ts'
+import { dcosctlDataDirOnNode } from '../../base/node-data-dir.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import {

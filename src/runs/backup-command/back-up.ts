@@ -69,7 +69,7 @@ export async function runBackupCommand(
   }
   const quiet = isQuietRun(flags)
   const watching = { file, configPath: path, environment, skipBeside: flags.unattended, warn }
-  const { left: result, error: ending, own } = await backUpAndNotify(watching, { ...flags, quiet })
+  const { left: result, error: failure, own } = await backUpAndNotify(watching, { ...flags, quiet })
   // The backup is stored and the notifications are sent, so a failure here loses only the measurements.
   if (flags.unattended)
     await withClusterFromFile(file, saveMeasurements).catch(error =>
@@ -82,7 +82,7 @@ export async function runBackupCommand(
   return {
     text: quiet ? '' : [text, ...copied].join('\n'),
     json: { ...json, store: used, ...(disagreement && { disagreement }) },
-    error: ending,
+    error: failure,
   }
 }
 

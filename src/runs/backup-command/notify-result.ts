@@ -156,9 +156,9 @@ export async function withBackupNotifications(
   await remember(null, lastSuccess)
   const uncaught = (error: unknown) => {
     process.off('uncaughtException', uncaught)
-    const ending = toUserFacingError(error)
-    warn(formatErrorText(ending, { colours: false }).trimEnd())
-    void end({ left: undefined, error: ending }).finally(() => process.exit(exitCodes.BUG.exit))
+    const failure = toUserFacingError(error)
+    warn(formatErrorText(failure, { colours: false }).trimEnd())
+    void end({ left: undefined, error: failure }).finally(() => process.exit(exitCodes.BUG.exit))
   }
   process.on('uncaughtException', uncaught)
   try {
@@ -237,19 +237,25 @@ function addContextToError(
 
 function buildEndNotification(
   begun: BackupStartedNotice,
-  ending: Error | undefined,
+  failure: Error | undefined,
   newest: GoodBackupSummary | null | undefined,
   flaws: readonly string[],
 ): BackupEndedNotice {
   const over = { ...begun, ended: new Date().toISOString(), newest }
-  if (!ending) {
+  if (!failure) {
     const what = newest
       ? `New backup of ${begun.cluster.name}: ${newest.backup}, ${newest.objects} objects, ${formatBytes(newest.bytes)}.`
       : `New backup of ${begun.cluster.name}.`
     return { ...over, exit: 0, code: 'DONE', what: [what, ...flaws].join(' '), next: [] }
   }
-  if (!(ending instanceof DcosctlError))
-    return { ...over, exit: exitCodes.BUG.exit, code: 'BUG', what: `Internal error: ${errorMessage(ending)}`, next: [] }
-  const { code, exitCode: exit, message: what, state, next } = ending
+  if (!(failure instanceof DcosctlError))
+    return {
+      ...over,
+      exit: exitCodes.BUG.exit,
+      code: 'BUG',
+      what: `Internal error: ${errorMessage(failure)}`,
+      next: [],
+    }
+  const { code, exitCode: exit, message: what, state, next } = failure
   return { ...over, exit, code, what, ...(state === undefined ? {} : { state }), next }
 }

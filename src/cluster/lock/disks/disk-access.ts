@@ -1,8 +1,8 @@
 // Reads or changes the lock files on all masters' disks at once.
 import { errorMessage } from '../../../base/errors.ts'
+import { dcosctlDataDirOnNode } from '../../../base/node-data-dir.ts'
 import { NodeProtocolError } from '../../../clients/ssh/errors.ts'
 import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
-import { dcosctlDataDirOnNode } from '../../../clients/ssh/step-name.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { type ClusterContext, listMasterNames } from '../../context/cluster-context.ts'
 import { type DiskLockRecord, parseDiskLock } from './format.ts'

@@ -1,6 +1,6 @@
 // Checks that every master serves the restored data.
 
-import { dcosctlDataDirOnNode } from '../../../clients/ssh/step-name.ts'
+import { dcosctlDataDirOnNode } from '../../../base/node-data-dir.ts'
 import { NoAuthError, NoNodeError } from '../../../clients/zookeeper/session/errors.ts'
 import { openZookeeperSession } from '../../../clients/zookeeper/session/session.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'

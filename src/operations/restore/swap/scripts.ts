@@ -5,9 +5,10 @@
 // - ready: this master was prepared once; while any master lacks it, none has a mark
 // - mark: commits the new data; until then, starting the unit puts the old data back
 // - settle: the script that systemd runs before the unit
+
+import { dcosctlDataDirOnNode } from '../../../base/node-data-dir.ts'
 import { switchUserShellFunctions } from '../../../clients/ssh/other-user.ts'
 import { shellQuote } from '../../../clients/ssh/quote.ts'
-import { dcosctlDataDirOnNode } from '../../../clients/ssh/step-name.ts'
 import { migrateLegacySwapStateScript } from './legacy-state.ts'
 import { moveDataFoldersScript, readHighestEpochScript } from './moves.ts'
 

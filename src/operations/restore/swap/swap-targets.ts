@@ -1,7 +1,8 @@
 // Describes what a swap replaces on a master, and which unit it stops.
 import { relative } from 'node:path/posix'
+import { dcosctlDataDirOnNode } from '../../../base/node-data-dir.ts'
 import type { ServiceDataLocation } from '../../../clients/ssh/other-user.ts'
-import { dcosctlDataDirOnNode, escapeUnitName } from '../../../clients/ssh/step-name.ts'
+import { escapeUnitName } from '../../../clients/ssh/step-name.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getZookeeperServerSettings } from '../../../cluster/context/kind.ts'
 import {
