@@ -46,7 +46,7 @@ const dataServices: readonly HeldService[] = ['zookeeper', 'etcd', 'iamDatabase'
  */
 const frontServices: readonly HeldService[] = ['marathon', 'metronome', 'adminRouter']
 
-const restartCalicoNote = `etcd is back at an earlier revision. Once the run has finished, restart Calico, which watches it:  ${buildRestartCalicoCommand('agents')}`
+const restartCalicoNote = `After the recovery, restart Calico, because etcd is at an earlier revision:  ${buildRestartCalicoCommand('agents')}`
 
 const maxNodesAtOnce = 8
 
@@ -60,7 +60,7 @@ function onEachNode(
   const atMost = Math.min(actions.length, maxNodesAtOnce) || 1
   const rules = { order: 'any', atMost, canaries: 0, soak: 0, budget: { failures: 0 }, patience } as const
   const lanes = actions.map(action => lane(action.node, [step(id, title, action)]))
-  return stage(id, title, [rolling(id, 'Nodes', rules, lanes)])
+  return stage(id, title, [rolling(id, title, rules, lanes)])
 }
 
 export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {

@@ -27,6 +27,7 @@ import {
 } from '../cluster/lock/lock-holder.ts'
 import { readLockFromFirstServingMember } from '../cluster/lock/session.ts'
 import { getRunsFolder, type ListedRun, readRun } from '../engine/runs.ts'
+import { describeHeldServices } from '../operations/recover/outcome.ts'
 import { type AgentStatus, isAgentDeactivated } from '../plan/facts/agent-status.ts'
 import { compareNamesNaturally } from '../plan/facts/ranks.ts'
 import { describeLocalRunProgress } from '../runs/local-progress.ts'
@@ -115,10 +116,11 @@ async function describeLockingRun(
     return { says: `${which} is running.`, next: ['wait until it pauses or ends, then look again:  dcosctl status'] }
   if ('state' in listed && listed.state.status.is === 'paused') {
     const { stop } = listed.state.status
+    const held = describeHeldServices(listed.state)
     const frozen = describeSettingsDrift(listed.state, ctx.file)
     const says = [
       `${which} is paused: ${stop.reason.replace(/\.$/, '')}.`,
-      ...describeNodeProgress(listed.state),
+      ...(held === undefined ? describeNodeProgress(listed.state) : [held]),
       ...frozen,
     ].join(' ')
     const next = buildPausedRunHints(stop, listed.state, frozen.length > 0)

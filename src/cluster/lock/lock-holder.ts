@@ -66,9 +66,14 @@ const pickLockFields = <S extends string>({
   ...(restores && { restores }),
 })
 
+const runbookNouns = new Map([
+  ['rehearse-upgrade', 'rehearsal'],
+  ['recover', 'recovery'],
+])
+
 /** Returns text like `upgrade` or `restore of path:/shop from BACKUP with --how mirror`. */
 export function describeLockPurpose({ runbook, restores }: Pick<LockRecord, 'runbook' | 'restores'>): string {
-  if (!restores) return runbook === 'rehearse-upgrade' ? 'rehearsal' : runbook
+  if (!restores) return runbookNouns.get(runbook) ?? runbook
   const { only, backup, how } = restores
   return `restore of ${shellQuoteIfNeeded(only)} from ${backup}${how === 'merge' ? '' : ` with --how ${how}`}`
 }

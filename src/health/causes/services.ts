@@ -190,7 +190,10 @@ const logsLost: DiagnosisRule = {
           {
             nodes: lostLogs,
             says: `Mesos has no majority: ${describeLostReplicatedLogs(lostLogs)}.`,
-            next: [restoreReplicatedLogsHint],
+            next: [
+              restoreReplicatedLogsHint,
+              'or, if they were installed again, also etcd and the users:  dcosctl recover latest',
+            ],
             explains: masters.map(({ name }): Symptom => `mesos:${name}`),
           },
         ],

@@ -1,5 +1,6 @@
 // `node trust`: saves a node's new host key, but only if it matches the fingerprint that the operator supplies.
 import { refusedError } from '../../base/errors.ts'
+import { wrapWithoutBreakingCommand } from '../../base/text/wrap.ts'
 import { promptUser } from '../../cli/prompt-user.ts'
 import { HostKeyChangedError, showHostKeysCommand } from '../../clients/ssh/errors.ts'
 import { getSshKeyType } from '../../clients/ssh/known-hosts.ts'
@@ -41,7 +42,12 @@ export async function trustNodeHostKey(
     )
   const known =
     given ??
-    (await promptUser(`Have its fingerprints read ${how}\nPaste its ${formatKeyType(offered.key)} fingerprint: `))
+    (await promptUser(
+      [
+        ...wrapWithoutBreakingCommand(`Have its fingerprints read ${how}`),
+        `Paste its ${formatKeyType(offered.key)} fingerprint: `,
+      ].join('\n'),
+    ))
   if (!known?.split(/\s+/).includes(sshKeyFingerprint(offered.key)))
     throw refusedError(
       `That is not the ${formatKeyType(offered.key)} key of the machine that answers as ${node}.`,

@@ -176,8 +176,11 @@ async function refuseWorkingCluster(ctx: ClusterContext, backup: string): Promis
   )
 }
 
+/** Without a majority, CockroachDB never answers. */
+const iamTimeoutMs = 20_000
+
 async function isIamAnswering(ctx: ClusterContext, masters: readonly SurveyedMaster[]): Promise<boolean> {
-  const { signal } = new AbortController()
+  const signal = AbortSignal.timeout(iamTimeoutMs)
   const asked = await Promise.allSettled(
     masters.map(({ node }) => iamAnswersCheck({ ask: 'iam-answers', node }, ctx, signal)),
   )
