@@ -50,6 +50,9 @@ const restartCalicoNote = `After the recovery, restart Calico, because etcd is a
 
 const maxNodesAtOnce = 8
 
+/** The longest that an agent waits between two tries to register (apache/mesos REGISTER_RETRY_INTERVAL_MAX). */
+const maxRegistrationBackoffSeconds = 60
+
 /** Returns a stage that runs each action on its node, all at the same time. */
 function onEachNode(
   id: string,
@@ -68,6 +71,8 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
   const masters = options.holds.map(({ node }) => node)
   const [first = ''] = masters
   const { frameworkId } = options.marathon
+  const steady = Math.min(maxRegistrationBackoffSeconds, patience.master.within / 4)
+  const lateAgentsTiming = { ...patience.cluster, within: patience.cluster.within + steady, steady }
   const each = (id: string, name: string, actions: Parameters<typeof onEachNode>[2]) =>
     onEachNode(id, name, actions, patience.cluster)
   const release = (services: readonly HeldService[]) =>
@@ -130,7 +135,7 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
           { ask: 'agents-returned', agents: options.agents },
           patience.master,
         ),
-        // Agents that the plan could not know of have registered by now, with their tasks.
+        // Agents that the plan could not know of register meanwhile, with their tasks.
         ...(frameworkId === null || options.mayEndTasks
           ? []
           : [
@@ -138,7 +143,7 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
                 'tasks',
                 'Marathon will end no task',
                 { ask: 'marathon-knows-tasks', frameworkId },
-                patience.cluster,
+                lateAgentsTiming,
               ),
             ]),
       ]),

@@ -295,7 +295,12 @@ export const actionSchema = z.discriminatedUnion('do', [
   z.strictObject({ do: z.literal('release-services'), node: nodeNameSchema, services: z.array(z.enum(heldServices)) }),
   /** Copies a stopped master's data into the run's folder on that master. */
   z.strictObject({ do: z.literal('save-master-data'), node: nodeNameSchema, kinds: z.array(restoredDataKindSchema) }),
-  z.strictObject({ do: z.literal('restore-master-files'), node: nodeNameSchema, source: backupSource }),
+  z.strictObject({
+    do: z.literal('restore-master-files'),
+    node: nodeNameSchema,
+    source: backupSource,
+    onlyMissing: z.literal(true).exactOptional(),
+  }),
   /** Creates the folders of services that have never run, and moves the data of `startsEmpty` aside. */
   z.strictObject({
     do: z.literal('prepare-data-folders'),

@@ -175,7 +175,7 @@ export function buildRunReport(result: RunResultWithDetails): CommandReport<RunO
 export function formatLostRunLockReleased(run: string, running: RunningStepSearchResult): string {
   const { state, next } = explainRunningSteps(running)
   return [
-    `The lock of run ${run} is released. Check the cluster:  dcosctl check`,
+    `The lock of run ${run} is released. See what it has left:  dcosctl status`,
     'See what the run has changed:  dcosctl backup diff latest',
     ...state.flatMap(line => wrapText(line, defaultWrapColumns)),
     ...(next.length > 0 ? ['Try this:', ...formatBulletPoints(next)] : []),

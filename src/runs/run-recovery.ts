@@ -11,9 +11,9 @@ import { refuseIfLockedOnDisks } from '../cluster/lock/disks/disk-lock.ts'
 import { isZookeeperStoppedOnMajority, refuseWhileRunIsActiveOrPaused } from '../cluster/lock/session.ts'
 import { withClusterFromFile } from '../cluster/open.ts'
 import { allowAcceptedMachines, isRecoveryRisk } from '../operations/recover/acceptances.ts'
+import { checkBackupForRecovery } from '../operations/recover/check-backup.ts'
 import { trustNewMasterHostKeys } from '../operations/recover/identify-masters.ts'
 import { planRecovery } from '../operations/recover/plan-recovery.ts'
-import { checkBackupRestorable, explainRestoreFailure } from '../operations/restore/bad-backup.ts'
 import { isBackupTrustRisk, loadTrustedBackup } from '../operations/restore/trusted-backup.ts'
 import type { PlanRunFlags, showOrRunPlan } from './plan-and-run.ts'
 import { showOrRunRestorePlan } from './run-restore.ts'
@@ -51,27 +51,15 @@ export async function runRecovery(
     const ctx = getContextForStore(opened, store)
     const { manifest, accepted } = await loadTrustedBackup(ctx, found?.backup ?? named, acceptable)
     const { backup } = manifest
-    const request = {
-      command: 'restore',
-      backup,
-      only: 'zookeeper',
-      at: null,
-      into: null,
-      how: 'merge',
-      node: null,
-      identity: identity ?? null,
-      ...(store !== undefined && { store }),
-    } as const
-    const doubts = await checkBackupRestorable(ctx, request, manifest)
-    const planned = await planRecovery(ctx, manifest, {
-      identity,
-      scriptUrl: flags['script-url'],
-      accepted: acceptable,
-    }).catch(async (error: unknown) => {
-      throw await explainRestoreFailure(ctx, request, manifest, error)
-    })
+    const checked = await checkBackupForRecovery(ctx, manifest, { identity, store, accepted: acceptable })
+    const request = { identity, scriptUrl: flags['script-url'], damaged: checked.damaged, accepted: acceptable }
+    const planned = await planRecovery(ctx, manifest, request)
     if (!flags.plan) await retryAfterReleasingStaleLock(opened, () => refuseWhileLocked(opened))
-    const plan = { ...planned, notes: [...doubts, ...planned.notes], accepted: [...accepted, ...planned.accepted] }
+    const plan = {
+      ...planned,
+      notes: [...checked.warnings, ...planned.notes],
+      accepted: [...accepted, ...checked.accepted, ...planned.accepted],
+    }
     return showOrRunRestorePlan(command, opened, plan, flags, { backup, only: 'recover', store })
   })
 }

@@ -39,7 +39,7 @@ describe(`with ${bestMesos()} Mesos, three masters`, unless(labUnavailable({ s3:
       await putApp(lab, '/newer', app)
       const tasks = await site.readTasks()
       const fingerprints = await site.lose('m1', 'm2')
-      const recover = 'recover latest --accept empty-machine --reason fire'
+      const recover = 'recover latest --accept empty-machine --accept lose-newer-users --reason fire'
       await type(`recover latest ${fingerprints}`, 10)
       const plan = JSON.parse((await operator.dcosctl(`${recover} --plan --json`.split(' '))).stdout)
       expect(plan.summary.lines[0]).toContain('from m3')

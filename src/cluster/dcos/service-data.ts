@@ -38,6 +38,9 @@ export const defaultMesosMasterDataLocation = {
 /** etcd's unit and state folder, which holds `default.etcd/` (dcos/dcos packages/etcd/extra/systemd/etcd.sh). */
 export const etcdDataLocation = { unit: `${dcosUnits.etcd}.service`, root: `${dcosDataDir}/etcd` } as const
 
+/** CockroachDB's unit and store (dcos/dcos packages/cockroach/extra/cockroach.sh). */
+export const iamDataLocation = { unit: `${dcosUnits.iamDatabase}.service`, root: `${dcosDataDir}/cockroach` } as const
+
 export const bouncerRunLocation = { unit: `${dcosUnits.iam}.service`, root: '/run/dcos/dcos-bouncer' } as const
 
 /**

@@ -9,8 +9,12 @@ import type { AcceptedRisk } from '../../plan/types.ts'
 
 /** Use the backup, although masters have newer data. */
 export const loseNewerDataRisk = 'lose-newer-data'
-/** Use the backup for a kind of data whose surviving copies are damaged, and the survivors for the rest. */
+/** Use the backup for a kind of data whose surviving copies can't be used, and the survivors for the rest. */
 export const loseDamagedDataRisk = 'lose-damaged-data'
+/** Load the backup's users, although masters have an IAM database that can't be read. */
+export const loseNewerUsersRisk = 'lose-newer-users'
+/** Do without the damaged objects of the backup. */
+export const damagedBackupRisk = 'damaged-backup'
 /** Let schedulers end the tasks that the recovered data does not know. */
 export const endNewerTasksRisk = 'end-newer-tasks'
 
@@ -19,8 +23,14 @@ const clusterIdPrefix = 'cluster-id:'
 export const getClusterIdRisk = (id: string): string => clusterIdPrefix + id
 
 export const isRecoveryRisk = (name: string): boolean =>
-  [emptyMachineAcceptFlagValue, loseNewerDataRisk, loseDamagedDataRisk, endNewerTasksRisk].includes(name) ||
-  name.startsWith(clusterIdPrefix)
+  [
+    emptyMachineAcceptFlagValue,
+    loseNewerDataRisk,
+    loseDamagedDataRisk,
+    loseNewerUsersRisk,
+    damagedBackupRisk,
+    endNewerTasksRisk,
+  ].includes(name) || name.startsWith(clusterIdPrefix)
 
 export const isAccepted = (accepted: readonly AcceptedRisk[], name: string): boolean =>
   accepted.some(({ what }) => what === name)

@@ -8,6 +8,7 @@ import { type InstalledDcos, parseInstalledDcos } from '../../cluster/dcos/insta
 import type { PinnedBackupObject } from '../../plan/actions.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { Manifest } from '../../store/manifest.ts'
+import type { BackupAccess } from './backup-data.ts'
 import { type MasterArchive, readMasterArchive } from './master-archive.ts'
 
 export interface BackedUpMaster extends Pick<MasterArchive, 'skipped'> {
@@ -21,17 +22,19 @@ export interface BackedUpMaster extends Pick<MasterArchive, 'skipped'> {
 export async function readBackedUpMasters(
   ctx: ClusterContext,
   backup: Manifest,
-  identity: string | undefined,
+  { identity, damaged }: BackupAccess,
 ): Promise<{ readonly installation: InstalledDcos; readonly masters: readonly BackedUpMaster[] }> {
   const pinned = pinBackupObjectsOfKind((await ctx.store()).where, backup, 'node-files', { identity })
   const masters = await Promise.all(
-    pinned.map(async ({ source, object }) => {
-      const { files, facts, skipped } = await readMasterArchive(
-        (await openBackupObjectPinnedByDigest(ctx, source)).plain(),
-      )
-      const paths = files.map(({ path }) => path)
-      return { node: object.content.from, source, paths, skipped, installation: parseInstalledDcos(facts) }
-    }),
+    pinned
+      .filter(({ object }) => !damaged.has(object.name))
+      .map(async ({ source, object }) => {
+        const { files, facts, skipped } = await readMasterArchive(
+          (await openBackupObjectPinnedByDigest(ctx, source)).plain(),
+        )
+        const paths = files.map(({ path }) => path)
+        return { node: object.content.from, source, paths, skipped, installation: parseInstalledDcos(facts) }
+      }),
   )
   const installation = masters[0]?.installation
   const isSame = (other: InstalledDcos | undefined) =>

@@ -7,10 +7,10 @@ import { refusedError } from '../../base/errors.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { openZookeeperArchive } from '../../formats/zookeeper/open-archive.ts'
 import type { PinnedBackupObject } from '../../plan/actions.ts'
-import { measureStream } from '../../store/bytes.ts'
 import type { ObjectContent, ObjectContentOfKind } from '../../store/content.ts'
 import { hasObjectKind, type Manifest } from '../../store/manifest.ts'
 import { readEtcdSource } from '../restore/etcd/stage-etcd-data.ts'
+import { summarizeBackedUpIam } from '../restore/iam/dumps.ts'
 import { findBestLogCopy } from '../restore/replicated-log/plan-replicated-log.ts'
 import { readExactBackupState } from '../restore/zookeeper/plan-zookeeper.ts'
 import {
@@ -21,6 +21,12 @@ import {
   type SizedData,
   type ZookeeperDescription,
 } from './describe-data.ts'
+
+export interface BackupAccess {
+  readonly identity: string | undefined
+  /** The names of objects to do without. */
+  readonly damaged: ReadonlySet<string>
+}
 
 interface Pinned<D> {
   readonly source: PinnedBackupObject
@@ -44,11 +50,11 @@ const stateSchema = z.object({
 export async function readBackupData(
   ctx: ClusterContext,
   backup: Manifest,
-  identity: string | undefined,
+  { identity, damaged }: BackupAccess,
 ): Promise<BackupData> {
   const { where } = await ctx.store()
   const pinIfThere = (kind: ObjectContent['kind']) =>
-    backup.objects.some(object => hasObjectKind(object, kind))
+    backup.objects.some(object => hasObjectKind(object, kind) && !damaged.has(object.name))
       ? pinFirstBackupObjectOfKind(where, backup, kind, { identity }).source
       : undefined
   const { source, object } = pinFirstBackupObjectOfKind(where, backup, 'zookeeper-files', { identity })
@@ -64,7 +70,7 @@ export async function readBackupData(
     )
   const logs = await findBestLogCopy(ctx, backup, { identity })
   const [etcd, iam, state] = [pinIfThere('etcd'), pinIfThere('iam-database'), pinIfThere('mesos-state')]
-  if (iam) await measureStream((await openBackupObjectPinnedByDigest(ctx, iam)).plain())
+  if (iam) await summarizeBackedUpIam(ctx, iam)
   const frameworks = state ? stateSchema.parse(await readBackupJson(ctx, state)).frameworks : []
   return {
     zookeeper: { source, content, data },

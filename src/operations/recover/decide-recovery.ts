@@ -10,7 +10,7 @@ import { omitFalse } from '../../plan/builders.ts'
 import type { AcceptedRisk, NodeName } from '../../plan/types.ts'
 import { sha256Hex } from '../../store/bytes.ts'
 import { supportsContainerZnodes } from '../restore/subtree/changes.ts'
-import { isAccepted, loseDamagedDataRisk, loseNewerDataRisk, type Risk } from './acceptances.ts'
+import { isAccepted, loseDamagedDataRisk, loseNewerDataRisk, loseNewerUsersRisk, type Risk } from './acceptances.ts'
 import type { BackedUpMaster } from './backed-up-masters.ts'
 import type { BackupData } from './backup-data.ts'
 import { chooseData, type DataChoice, type DataOnMaster } from './choose-data.ts'
@@ -49,12 +49,22 @@ export const listMastersOfOtherVersion = (facts: RecoveryFacts): readonly Survey
 export function chooseDataSources(facts: RecoveryFacts): DataSources {
   const { backup, installation, accepted } = facts
   const own = listOwnMasters(facts)
+  // Positions go back in a restore. So on a master that has outlived the backup, a lower one may still be newer.
+  const doubtIfBehind = <D extends SizedData>(
+    { node, zookeeper }: SurveyedMaster,
+    copy: DataOnMaster<D> | undefined,
+    inBackup: SizedData | undefined,
+  ): DataOnMaster<D> | undefined => {
+    const hasOutlived = zookeeper && 'data' in zookeeper && zookeeper.data.position >= backup.zookeeper.data.position
+    const isBehind = copy && 'data' in copy && inBackup && copy.data.position < inBackup.position
+    return hasOutlived && isBehind ? { node, why: 'it is behind the backup: it lags, or was restored since' } : copy
+  }
   const choose = <D extends SizedData>(
     pick: (master: SurveyedMaster) => DataOnMaster<D> | undefined,
     inBackup: SizedData | undefined,
   ) =>
     chooseData(
-      own.flatMap(master => pick(master) ?? []),
+      own.flatMap(master => doubtIfBehind(master, pick(master), inBackup) ?? []),
       inBackup?.position,
     )
   const found = {
@@ -87,6 +97,13 @@ export function chooseDataSources(facts: RecoveryFacts): DataSources {
   return { ...found, goesBack: false, risks }
 }
 
+/** Returns the risk of replacing an IAM database that masters still have, but that does not answer. */
+export function findUsersRisk(facts: RecoveryFacts): readonly Risk[] {
+  const nodes = listOwnMasters(facts).flatMap(({ node, hasIamFiles }) => (hasIamFiles ? [node] : []))
+  const description = `The IAM database on ${formatFullList(nodes)} can be read only while CockroachDB runs on most masters. It is moved aside, and changes to users since ${facts.backup.started} are lost.`
+  return nodes.length > 0 ? [{ name: loseNewerUsersRisk, description }] : []
+}
+
 /** Returns the masters that lack the backup's packages. */
 export const listMastersToInstall = ({ masters, installation }: RecoveryFacts): readonly NodeName[] =>
   masters.flatMap(({ node, status }) =>
@@ -98,7 +115,8 @@ export const listMastersToInstall = ({ masters, installation }: RecoveryFacts): 
   )
 
 /**
- * Returns the steps that put the masters' own files back. A survivor keeps those that it has.
+ * Returns the steps that put the masters' own files back. A master with this cluster's data keeps those that it has. It may
+ * still lack some, if it was installed by hand and has copied ZooKeeper's data from a survivor.
  * @throws DcosctlError REFUSED if a master would lack the certificates that the others use
  */
 export function chooseMasterFiles(facts: RecoveryFacts, sources: DataSources): RecoveryOptions['files'] {
@@ -115,8 +133,15 @@ export function chooseMasterFiles(facts: RecoveryFacts, sources: DataSources): R
         `Exhibitor uses TLS, and ${facts.backup.name} lacks the certificates of ${node}.`,
         `choose a backup that has nodes/${node}.tar:  dcosctl backup list`,
       )
-    return saved && saved.paths.length > 0 && !keepsFiles(master)
-      ? [{ do: 'restore-master-files', node, source: saved.source } as const]
+    return saved && saved.paths.length > 0
+      ? [
+          {
+            do: 'restore-master-files',
+            node,
+            source: saved.source,
+            ...(keepsFiles(master) && { onlyMissing: true }),
+          } as const,
+        ]
       : []
   })
 }

@@ -110,7 +110,7 @@ export function listIdentityRisks(masters: readonly MasterIdentity[], clusterId:
         : [
             {
               name: getClusterIdRisk(id),
-              description: `${subject(those)} the cluster id ${id}, not ${clusterId}. Newly installed masters draw a new id, but so has another cluster.`,
+              description: `${subject(those)} the cluster id ${id}, not ${clusterId}. Newly installed masters draw a new id, but so has another cluster. A recovery replaces all their data.`,
             },
           ],
     ),

@@ -10,13 +10,21 @@ import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
 import type { AcceptedRisk } from '../../plan/types.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { iamAnswersCheck } from '../restore/iam/checks.ts'
-import { getClusterIdRisk, loseNewerDataRisk, type Risk, requireAccepted } from './acceptances.ts'
+import {
+  endNewerTasksRisk,
+  getClusterIdRisk,
+  isAccepted,
+  loseNewerDataRisk,
+  type Risk,
+  requireAccepted,
+} from './acceptances.ts'
 import { readBackedUpMasters } from './backed-up-masters.ts'
-import { readBackupData } from './backup-data.ts'
+import { type BackupAccess, readBackupData } from './backup-data.ts'
 import {
   buildDataSteps,
   chooseDataSources,
   chooseMasterFiles,
+  findUsersRisk,
   listMastersToInstall,
   listOwnMasters,
   type RecoveryFacts,
@@ -28,8 +36,7 @@ import { describeAgents, describeDataSources, describeMasters } from './preview.
 import { surveyAgents } from './survey-agents.ts'
 import { type SurveyedMaster, surveyMasters } from './survey-masters.ts'
 
-export interface RecoveryRequest {
-  readonly identity: string | undefined
+export interface RecoveryRequest extends BackupAccess {
   readonly scriptUrl: string | undefined
   /** `allowAcceptedMachines` must have been called with them. */
   readonly accepted: readonly AcceptedRisk[]
@@ -42,13 +49,13 @@ export interface RecoveryRequest {
 export async function planRecovery(
   ctx: ClusterContext,
   manifest: Manifest,
-  { identity, scriptUrl, accepted }: RecoveryRequest,
+  { scriptUrl, accepted, ...access }: RecoveryRequest,
 ): Promise<DcosPlan> {
   const { cluster } = ctx.file
   await requireAllMasters(ctx, accepted)
-  const { installation, masters: backedUpMasters } = await readBackedUpMasters(ctx, manifest, identity)
+  const { installation, masters: backedUpMasters } = await readBackedUpMasters(ctx, manifest, access)
   const backup = {
-    ...(await readBackupData(ctx, manifest, identity)),
+    ...(await readBackupData(ctx, manifest, access)),
     name: manifest.backup,
     started: manifest.started,
   }
@@ -74,16 +81,20 @@ export async function planRecovery(
   const files = chooseMasterFiles(facts, sources)
   const toInstall = listMastersToInstall(facts)
   const script = toInstall.length > 0 ? await pinInstallScript(ctx, manifest, installation, scriptUrl) : undefined
+  const keepsIam = mayWork && (await isIamAnswering(ctx, own))
+  const losses = [...sources.risks, ...(keepsIam || sources.goesBack ? [] : findUsersRisk(facts))]
+  // This also counts for agents that the plan can't know of.
+  const mayEndTasks = isAccepted(accepted, endNewerTasksRisk)
   const otherIds = listOtherClusterIds(masters, agents, cluster.id)
   const risks: readonly Risk[] = [
     ...listIdentityRisks(otherIds.masters, cluster.id),
     ...otherIds.ofAgents,
-    ...sources.risks,
+    ...losses,
     ...tasks.risks,
+    ...(mayEndTasks ? [{ name: endNewerTasksRisk, description: '' }] : []),
   ]
   const needed = requireAccepted(risks, accepted)
 
-  const keepsIam = mayWork && (await isIamAnswering(ctx, own))
   const { version, packages, resolvers } = installation
   const hasTemporaryId = needed.some(({ what }) => what.startsWith(getClusterIdRisk('')))
   return buildRecoveryPlan({
@@ -91,12 +102,12 @@ export async function planRecovery(
     title: `Recover ${cluster.name} from ${manifest.backup}`,
     summary: [
       ...describeDataSources(facts, sources, keepsIam),
-      ...sources.risks.map(({ description }) => description),
+      ...losses.map(({ description }) => description),
       ...tasks.lines,
     ],
     notes: [
       ...describeMasters(facts, toInstall),
-      ...describeAgents(agents, new Set(registry.agents.map(({ id }) => id)), cluster.id),
+      ...describeAgents(agents, new Set(registry.agents.map(({ id }) => id)), cluster.id, mayEndTasks),
     ],
     accepted: needed,
     version,
@@ -127,7 +138,7 @@ export async function planRecovery(
     agents: agents.flatMap(({ node, address, mesos }) =>
       'id' in mesos && mesos.id !== undefined ? [{ node, address, id: mesos.id }] : [],
     ),
-    mayEndTasks: tasks.risks.length > 0,
+    mayEndTasks,
     marathon: {
       ask: 'marathon-recovered',
       frameworkId: zookeeper.marathonFrameworkId ?? null,

@@ -4,15 +4,16 @@ import { shellQuote } from '../../clients/ssh/quote.ts'
 import { escapeUnitName } from '../../clients/ssh/step-name.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
 import { mesosWorkDirShellFunction } from '../../cluster/dcos/mesos-folders.ts'
-import { dcosDataDir, defaultMesosMasterDataLocation, zookeeperDataLocation } from '../../cluster/dcos/service-data.ts'
-import { dcosUnits } from '../../cluster/dcos/units.ts'
+import {
+  defaultMesosMasterDataLocation,
+  etcdDataLocation,
+  iamDataLocation,
+  zookeeperDataLocation,
+} from '../../cluster/dcos/service-data.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import { createNodeScriptHandler } from './node-script-handler.ts'
 
-const databases = {
-  iam: { unit: `${dcosUnits.iamDatabase}.service`, root: `${dcosDataDir}/cockroach` },
-  etcd: { unit: `${dcosUnits.etcd}.service`, root: `${dcosDataDir}/etcd` },
-} as const
+const databases = { iam: iamDataLocation, etcd: etcdDataLocation } as const
 
 /** Moves all in the folder `$1` to its subfolder `$2/old`. The folder itself stays, since it may be a mount point. */
 const moveAsideScript = `set -eu

@@ -17,7 +17,7 @@ export function describeDataSources(
   const describe = (choice: DataChoice<Positioned>) =>
     choice.from === 'backup'
       ? fromBackup
-      : `from ${choice.nodes[0]}, which is at least as new as the backup${choice.unreadable === undefined ? '' : `; not readable on ${choice.unreadable}`}`
+      : `from ${choice.nodes[0]}, which is at least as new as the backup${choice.unreadable === undefined ? '' : `; not usable on ${choice.unreadable}`}`
   const hasEtcd = backup.etcd !== undefined || sources.etcd.from === 'survivors'
   const iam = backup.iam ? fromBackup : 'not in the backup; if this DC/OS has an IAM database, it starts empty'
   return [
@@ -67,6 +67,7 @@ export function describeAgents(
   agents: readonly SurveyedAgent[],
   registered: ReadonlySet<string>,
   clusterId: string,
+  mayEndTasks: boolean,
 ): readonly string[] {
   const names = (those: readonly SurveyedAgent[]) => formatShortList(those.map(({ node }) => node))
   const newer = agents.filter(({ mesos }) => 'id' in mesos && mesos.id !== undefined && !registered.has(mesos.id))
@@ -79,6 +80,6 @@ export function describeAgents(
     renamed.length > 0 &&
       `The new cluster id has reached ${names(renamed)}. They get the old one back, and their ${dcosUnits.dns} and Telegraf restart.`,
     silent.length > 0 && `Not waited for: ${formatShortList(silent, '; ')}.`,
-    'Agents that neither the recovered registry nor the cluster file names are not asked. They register again, and Marathon ends their newer tasks only if you accept that.',
+    `Agents that neither the recovered registry nor the cluster file names are not asked, and register again by themselves. ${mayEndTasks ? 'Marathon ends their newer tasks.' : 'The run pauses if one brings a task that Marathon would end, but not for one that returns only after Marathon has started.'}`,
   )
 }

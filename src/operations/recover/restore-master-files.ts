@@ -8,10 +8,11 @@ import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
 import { sha256Hex } from '../../store/bytes.ts'
 import { readMasterArchive } from './master-archive.ts'
 
-/** Writes stdin to the file `$1` with mode `$2`, if its SHA-256 is `$3`. Another file of that name becomes `NAME.~1~`. */
+/** Writes stdin to the file `$1` with mode `$2`, if its SHA-256 is `$3`. Another file of that name becomes `NAME.~1~`,
+ * or stays if `$4` is `keep`. */
 const writeFileScript = `set -eu
 digest() { sha256sum <"$1" | cut -c 1-64; }
-if [ -f "$1" ] && [ "$(digest "$1" 2>/dev/null)" = "$3" ]; then cat >/dev/null; exit; fi
+if [ -f "$1" ] && { [ "\${4-}" = keep ] || [ "$(digest "$1" 2>/dev/null)" = "$3" ]; }; then cat >/dev/null; exit; fi
 (umask 022 && mkdir -p "\${1%/*}")
 new=$(mktemp "$1.dcosctl.XXXXXX")
 trap 'rm -f "$new"' EXIT
@@ -32,15 +33,15 @@ export const restoreMasterFilesHandler: ActionHandler<'restore-master-files'> = 
   // Repeating the step is safe, since it leaves equal files alone.
   probe: async () => 'absent',
 
-  async perform({ node, source }, ctx) {
+  async perform({ node, source, onlyMissing }, ctx) {
     const { files } = await readMasterArchive((await openBackupObjectPinnedByDigest(ctx, source)).plain())
     for (const { path, mode, bytes } of files)
       await runAsRootOnNode(ctx, node, restoreFileScript, {
         purpose: 'putting a file back',
-        args: [`/${path}`, mode.toString(8), sha256Hex(bytes)],
+        args: [`/${path}`, mode.toString(8), sha256Hex(bytes), onlyMissing ? 'keep' : 'replace'],
         stdin: bytes,
         timeoutMs: 120_000,
       })
-    return `${formatCount(files.length, 'file')} from backup ${source.backup}`
+    return `it has the ${formatCount(files.length, 'file')} that backup ${source.backup} names`
   },
 }

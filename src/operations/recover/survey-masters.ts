@@ -4,7 +4,7 @@ import { type ClusterContext, listMasterNames } from '../../cluster/context/clus
 import { parseKeyValues } from '../../cluster/dcos/key-values.ts'
 import { mesosWorkDirShellFunction } from '../../cluster/dcos/mesos-folders.ts'
 import type { NodeStatus } from '../../cluster/dcos/node.ts'
-import { dcosZookeeperServerSettings } from '../../cluster/dcos/service-data.ts'
+import { dcosZookeeperServerSettings, iamDataLocation } from '../../cluster/dcos/service-data.ts'
 import { fetchNodeStatus, runAsRootOnNode } from '../../cluster/discovery/node.ts'
 import { loadDataFilesInMemory } from '../../cluster/discovery/zookeeper-copy.ts'
 import { readPreparedLogs } from '../../formats/replicated-log/prepare-for-restore.ts'
@@ -29,6 +29,7 @@ export interface SurveyedMaster {
   readonly zookeeper: DataOnMaster<ZookeeperDescription> | undefined
   readonly logs: DataOnMaster<LogsDescription> | undefined
   readonly etcd: DataOnMaster<SizedData> | undefined
+  readonly hasIamFiles: boolean
 }
 
 const { dataDir, dataLogDir } = dcosZookeeperServerSettings
@@ -39,6 +40,7 @@ has() { kind=$1; shift; for file; do [ ! -e "$file" ] || { echo "$kind=yes"; ret
 has zookeeper ${dataDir}/version-2/snapshot.*[1-9a-f]* ${dataLogDir}/version-2/log.*
 has replicated-log "$(mesosFolder master)/replicated_log/CURRENT"
 has etcd ${etcdDatabaseFile}
+has iam ${iamDataLocation.root}/*
 :`
 
 const maxZookeeperBytes = 2 * 1024 ** 3
@@ -72,5 +74,13 @@ async function surveyMaster(ctx: ClusterContext, node: NodeName): Promise<Survey
   const logs = await read('replicated-log', async tar => describeLogs(await readPreparedLogs(tar)))
   const etcd = await read('etcd', async bytes => describeEtcd(await readEtcdDatabase(bytes)))
   const inTree = zookeeper && 'data' in zookeeper ? zookeeper.data.clusterId : undefined
-  return { node, status, clusterId: inTree ?? status.clusterId, zookeeper, logs, etcd }
+  return {
+    node,
+    status,
+    clusterId: inTree ?? status.clusterId,
+    zookeeper,
+    logs,
+    etcd,
+    hasIamFiles: value('iam') !== undefined,
+  }
 }

@@ -52,6 +52,7 @@ export async function findRestoreAlternatives(
   ctx: ClusterContext,
   asked: RestoreRequest,
   damaged?: string,
+  formatCommand = (backup: string): string => formatRestoreCommand(asked, backup),
 ): Promise<readonly string[]> {
   const { what } = parseOnlyFlag(asked.only)
   const running = await fetchDcosVersionsOfMasters(ctx)
@@ -79,8 +80,7 @@ export async function findRestoreAlternatives(
   const flawed = all.find(
     ({ backup }) => backup.problem && (!good || compareBackupsOldestFirst(backup, good.backup) > 0),
   )
-  const command = ({ store, backup }: Candidate) =>
-    addStoreFlagToHints(store, formatRestoreCommand(asked, backup.backup))
+  const command = ({ store, backup }: Candidate) => addStoreFlagToHints(store, formatCommand(backup.backup))
   const advice = [
     ...found.flatMap(({ store, hasCopy }) => (hasCopy ? `use another store: add  --store ${store}` : [])),
     ...(good ? [`restore the newest good backup instead:  ${command(good)}`] : []),

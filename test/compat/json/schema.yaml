@@ -361,6 +361,7 @@
   .: object
   .do: '"restore-master-files"'
   .node: string
+  .onlyMissing: boolean
   .source: object
   .source.backup: string
   .source.identity: null | string

@@ -140,7 +140,8 @@ export const adoptDiskLock = (ctx: DiskLockContext, driving: DiskLockOptions): P
   takeOver(ctx, driving, assertNotActive)
 
 function assertNotActive(claims: ReturnType<typeof listValidDiskLocks>): void {
-  if (claims.some(isDiskLockActive)) throw lockedOnDisksError(claims, 'Its process was active a moment ago.')
+  if (claims.some(isDiskLockActive))
+    throw lockedOnDisksError(claims, 'Its process was active a moment ago. If it has died, try again in a minute.')
 }
 
 async function takeOver(

@@ -12,6 +12,22 @@ const mutation = (name: string, rule: string, file: string, find: string, replac
 
 export const recoverMutations: readonly Mutation[] = [
   mutation(
+    'newer-users',
+    'Losing newer users needs an acceptance.',
+    'decide-recovery.ts',
+    'nodes.length > 0 ? [{ name: loseNewerUsersRisk',
+    'false ? [{ name: loseNewerUsersRisk',
+    'plan',
+  ),
+  mutation(
+    'restored-since',
+    'Data that is behind the backup may still be newer.',
+    'decide-recovery.ts',
+    'hasOutlived && isBehind',
+    'false',
+    'plan',
+  ),
+  mutation(
     'no-backup',
     'No backup is taken of half a recovery.',
     'src/cluster/discovery/held-masters.ts',

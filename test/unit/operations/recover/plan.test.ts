@@ -112,7 +112,12 @@ async function plan(
   const accepted = accept.map(what => ({ what, by: 'ann', reason: 'fire' }))
   const manifest = { ...manifestOf(), backup: '2026-11-20T020000Z-7f3a', started: '2026-11-20T02:00:00Z' }
   const made = parsePlan(
-    await planRecovery(cluster.ctx, manifest, { identity: undefined, scriptUrl: undefined, accepted }),
+    await planRecovery(cluster.ctx, manifest, {
+      identity: undefined,
+      scriptUrl: undefined,
+      damaged: new Set(),
+      accepted,
+    }),
   )
   const parts = made.stages
     .flatMap(({ parts }) => parts)
@@ -160,7 +165,8 @@ test("a survivor's newer data is used, and it keeps its programs and files", asy
   expect(of('lay-survivor-data')).toMatchObject(
     ['replicated-log', 'etcd', 'zookeeper'].map(what => ({ what, survivors: ['m3', 'm2'] })),
   )
-  expect([...of('install-node'), ...of('restore-master-files')]).toMatchObject([{ node: 'm1' }, { node: 'm1' }])
+  expect(of('install-node')).toMatchObject([{ node: 'm1' }])
+  expect(of('restore-master-files').map(action => 'onlyMissing' in action)).toEqual([false, true, true])
 })
 
 test('a master that stopped before the backup is no source', async () => {
@@ -178,6 +184,20 @@ test("a survivor's damaged log needs an acceptance, which leaves its other data 
     [{}],
     [{ what: 'etcd' }, { what: 'zookeeper' }],
   ])
+})
+
+test('etcd that is behind the backup on a master that has outlived it may have been restored, and needs an acceptance', async () => {
+  const masters = [empty('m1'), empty('m2'), { ...survivor('m3'), etcd: survivor('m3', -9n).etcd }]
+
+  expect(await refusal(plan(masters, ['empty-machine']))).toMatch(/etcd may be newer.*--accept lose-damaged-data/s)
+})
+
+test("users that masters still have are replaced by the backup's only with an acceptance", async () => {
+  const masters = names.map(name => ({ ...survivor(name), hasIamFiles: true }))
+
+  expect(await refusal(plan(masters, []))).toContain('--accept lose-newer-users')
+  expect((await plan(masters, ['lose-newer-users'])).of('restore-iam')).toHaveLength(1)
+  expect((await plan(masters, [], { iamAnswers: true })).of('restore-iam')).toHaveLength(0)
 })
 
 test('beside a survivor of another version, the backup needs an acceptance', async () => {
@@ -278,6 +298,16 @@ test.each([
 ])('%s needs an acceptance', async (_, found) => {
   expect(await refusal(plan(allEmpty, ['empty-machine'], { agents: [found] }))).toContain('--accept end-newer-tasks')
   expect((await plan(allEmpty, ['empty-machine', 'end-newer-tasks'], { agents: [found] })).accepted).toHaveLength(2)
+})
+
+test('Marathon waits for agents that the plan does not know, unless ending their tasks is accepted', async () => {
+  const findGate = async (...accept: string[]) =>
+    (await plan(allEmpty, ['empty-machine', ...accept])).stages
+      .flatMap(({ parts }) => parts)
+      .find(({ id }) => id === 'agents/tasks')
+
+  expect(await findGate()).toMatchObject({ patience: { steady: 60 } })
+  expect(await findGate('end-newer-tasks')).toBeUndefined()
 })
 
 test('an empty master whose certificates are not in the backup is refused', async () => {

@@ -102,6 +102,7 @@ test('a file that is put back keeps another one beside it, and one that arrives 
   const put = (input: string) => run(restoreFileScript, [join(root, 'pki/key'), '600', sha256Hex('new')], input).status
   write('pki/key', 'old')
 
+  run(restoreFileScript, [join(root, 'pki/key'), '600', sha256Hex('new'), 'keep'], 'new')
   expect([put('cut'), read('pki/key')]).toEqual([1, 'old'])
   expect([put('new'), put('new')]).toEqual([0, 0])
 

@@ -1,0 +1,77 @@
+// Finds damage in a backup before a recovery reads it, and names backups that would do.
+import { refusedError } from '../../base/errors.ts'
+import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import type { AcceptedRisk, PlanCommandLineOptions } from '../../plan/types.ts'
+import { formatDamagedObject } from '../../store/assessment.ts'
+import type { ObjectContent } from '../../store/content.ts'
+import type { Manifest } from '../../store/manifest.ts'
+import { findDamagedObjects } from '../../store/verify-backup.ts'
+import { findRestoreAlternatives } from '../restore/alternatives.ts'
+import { checkBackupRestorable } from '../restore/bad-backup.ts'
+import { damagedBackupRisk, isAccepted } from './acceptances.ts'
+
+/** A recovery needs one intact object of each of these kinds. */
+const requiredKinds: readonly ObjectContent['kind'][] = ['zookeeper-files', 'replicated-logs', 'node-files']
+const optionalKinds: readonly ObjectContent['kind'][] = ['etcd', 'iam-database', 'mesos-state']
+
+export interface CheckedBackup {
+  /** The names of the damaged objects, which the recovery does without. */
+  readonly damaged: ReadonlySet<string>
+  readonly warnings: readonly string[]
+  readonly accepted: readonly AcceptedRisk[]
+}
+
+/** @throws DcosctlError REFUSED if the backup lacks what a recovery needs, or has damage that is not accepted */
+export async function checkBackupForRecovery(
+  ctx: ClusterContext,
+  manifest: Manifest,
+  {
+    identity,
+    store,
+    accepted,
+  }: {
+    readonly identity: string | undefined
+    readonly store: string | undefined
+    readonly accepted: readonly AcceptedRisk[]
+  },
+): Promise<CheckedBackup> {
+  const { backup } = manifest
+  // A backup that can't restore ZooKeeper is of no use to a recovery either.
+  const request: Extract<PlanCommandLineOptions, { command: 'restore' }> = {
+    command: 'restore',
+    backup,
+    only: 'zookeeper',
+    at: null,
+    into: null,
+    how: 'merge',
+    node: null,
+    identity: identity ?? null,
+    ...(store !== undefined && { store }),
+  }
+  const used = manifest.objects.filter(({ content }) => [...requiredKinds, ...optionalKinds].includes(content.kind))
+  const found = await findDamagedObjects(await ctx.store(), ctx.file.cluster.name, manifest, used)
+  const damaged = new Set(found.map(({ object }) => object))
+  const lacking = requiredKinds.find(
+    kind => !used.some(({ name, content }) => content.kind === kind && !damaged.has(name)),
+  )
+  const damage = `Backup ${backup} is damaged: ${found.map(formatDamagedObject).join(', ')}.`
+  if (lacking !== undefined || (found.length > 0 && !isAccepted(accepted, damagedBackupRisk))) {
+    const flag = identity === undefined ? '' : ` --identity ${shellQuoteIfNeeded(identity)}`
+    throw refusedError(
+      found.length > 0 ? damage : `${backup} contains no ${lacking}, which a recovery needs.`,
+      ...(await findRestoreAlternatives(ctx, request, backup, other => `dcosctl recover ${other}${flag}`)),
+      ...(lacking === undefined
+        ? [`or recover without what is damaged:  --accept ${damagedBackupRisk} --reason '…'`]
+        : []),
+    )
+  }
+  return {
+    damaged,
+    warnings: [
+      ...(found.length > 0 ? [`${damage} The recovery does without that.`] : []),
+      ...(await checkBackupRestorable(ctx, request, manifest)),
+    ],
+    accepted: accepted.filter(({ what }) => what === damagedBackupRisk && found.length > 0),
+  }
+}
