@@ -3,6 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { globSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
+import { parseDocument } from 'yaml'
 import { parseManifest } from '../../src/store/manifest.ts'
 import { until } from '../lab/deadline.ts'
 import type { Lab } from '../lab/lab.ts'
@@ -74,6 +75,17 @@ const failsWith = (lab: Lab, node: string, unit: string, harm: string, complaint
     until journalctl -u ${unit} | grep '${complaint}'; do sleep 1; done`,
     100,
   )
+
+/** For one night, in which dcosctl waits for something that never comes. */
+function shortenTimeouts({ home }: Desk): void {
+  const path = join(home, 'dcosctl.yaml')
+  const before = readFileSync(path, 'utf8')
+  const file = parseDocument(before)
+  file.setIn(['ssh', 'connectWithin'], '5s')
+  file.setIn(['patience', 'cluster', 'within'], '15s')
+  writeFileSync(path, String(file))
+  onTestFinished(() => writeFileSync(path, before))
+}
 
 export const incidents: readonly Incident[] = [
   {
@@ -178,7 +190,8 @@ export const incidents: readonly Incident[] = [
   {
     name: "a backup is due, and the master with ZooKeeper's leader can't be reached by SSH",
     first: 'dcosctl backup',
-    async happens({ lab }) {
+    async happens({ lab, desk }) {
+      shortenTimeouts(desk)
       const { zookeeper } = await leadersOf(lab)
       if (zookeeper) await lab.fault('operator-cut', zookeeper)
     },
@@ -200,6 +213,7 @@ export const incidents: readonly Incident[] = [
     name: "the store can't be written, and the nightly backup has failed",
     cause: /^At .*: The backup failed.*read-only/is,
     async happens({ desk }) {
+      shortenTimeouts(desk)
       execFileSync('mount', ['--bind', '-o', 'ro', desk.backups, desk.backups])
       onTestFinished(() => void spawnSync('umount', [desk.backups]))
       await desk.type('dcosctl backup')
