@@ -100,7 +100,8 @@ describe('the upgrade script', unless(why), () => {
     await until('dcos-setup has ended', 40, async () =>
       (await on('a3', 'ls /opt/mesosphere/install_progress 2>&1')).includes('cannot access'),
     )
-    expect(await on('a3', 'systemctl is-active dcos.target dcos-mesos-slave')).toBe('active\ninactive')
+    // A unit that is stopped during its ExecStartPre counts as failed.
+    expect(await on('a3', 'systemctl is-active dcos.target dcos-mesos-slave')).toMatch(/^active\n(inactive|failed)$/)
     await on('a3', 'systemctl daemon-reload; systemctl start --no-block dcos.target')
     await registered('a3')
     expect(await executions('a3')).toBe(1)
