@@ -1,6 +1,7 @@
 // The few files of /proc that scripts on a node read, as plain files: a light node can't mount the real ones.
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { listRunningProcesses } from './processes.ts'
 
 const ofNetwork = ['net/tcp', 'net/tcp6']
 
@@ -24,7 +25,7 @@ export function writeConnections(root: string, address: string): void {
 
 /** Forgets shells (node-shell.sh) and servers that have ended, so that a later process of the same number is not taken for them. */
 export function forgetEnded(roots: readonly string[]): void {
-  const running = new Set(readdirSync('/proc'))
+  const running = new Set(listRunningProcesses().map(({ pid }) => String(pid)))
   for (const root of roots)
     for (const name of readdirSync(join(root, 'proc')))
       if (/^\d+$/.test(name) && !running.has(name)) rmSync(join(root, 'proc', name), { recursive: true, force: true })

@@ -11,7 +11,7 @@ interface Process {
 }
 
 /** All that run; one that has ended and waits for its parent does not count. */
-function running(): readonly Process[] {
+export function listRunningProcesses(): readonly Process[] {
   return readdirSync('/proc')
     .filter(name => /^\d+$/.test(name))
     .flatMap(name => {
@@ -26,7 +26,7 @@ function running(): readonly Process[] {
 
 /** The process, its session, and all their descendants, whichever of them still live. */
 export function familyOf(leader: number): readonly number[] {
-  const all = running()
+  const all = listRunningProcesses()
   const family = new Set(all.filter(({ pid, session }) => pid === leader || session === leader).map(({ pid }) => pid))
   for (let size = -1; size !== family.size; ) {
     size = family.size
