@@ -120,7 +120,7 @@ describe('a program of DC/OS that hangs', unless(notInstalled(['bash', 'timeout'
   })
 
   test.each([
-    ['etcd', 'no-cluster-dns', { snapshotBytes: 8192 }],
+    ['etcd', 'no-cluster-dns', { snapshotBytes: 20_480 }],
     ['iam-database', 'iam-dump-hangs', { tables: 2 }],
   ] as const)('for %s on one master is run on the next', async (what, fault, content) => {
     expect(await masters({ m1: fault }).copy(what)).toMatchObject({ content: { from: 'm2', ...content } })
