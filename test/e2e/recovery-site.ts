@@ -73,7 +73,7 @@ export function recoverySite(options: LabOptions, file: (folder: string) => Part
     const { lab } = site
     const { mesos = '' } = await leadersOf(lab)
     const state = JSON.parse(await on(mesos, `curl -fsS http://${lab.node(mesos).address}:5050/state`))
-    expect(state.frameworks.filter(({ name }) => name === 'marathon')).toHaveLength(1)
+    expect(state.frameworks.filter(({ name }: { name: string }) => name === 'marathon')).toHaveLength(1)
     for (const node of [...mastersOf(lab), ...agentsOf(lab)])
       expect(await on(node, 'cat /var/lib/dcos/cluster-id'), node).toBe(lab.description.clusterId)
     await putApp(lab, newApp, { cmd: 'sleep 1000000', cpus: 0.1, mem: 32, instances: 1 })

@@ -2,9 +2,9 @@
 import { lstatSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
-import { type Headers, pack } from 'tar-stream'
+import { type Header, pack } from 'tar-stream'
 
-export type Entry = Headers & { readonly text?: string | Buffer }
+export type Entry = Partial<Header> & Pick<Header, 'name'> & { readonly text?: string | Buffer }
 
 export function archiveOf(...entries: readonly Entry[]): Promise<Buffer> {
   const archive = pack()

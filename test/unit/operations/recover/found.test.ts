@@ -8,14 +8,14 @@ import {
   marathonRecoveredCheck,
 } from '../../../../src/operations/recover/checks.ts'
 import { getInstanceUuid, summarizeZookeeperTree } from '../../../../src/operations/recover/zookeeper-summary.ts'
-import { fakeContext } from '../../../utils/fake-world.ts'
+import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 
 const uuid = '11111111-2222-4333-8444-555555555555'
 const taskId = `web.instance-${uuid}._app.1`
 const instance = JSON.stringify({ tasksMap: { [taskId]: { taskId } } })
 vi.mock('../../../../src/clients/zookeeper/session/session.ts', () => ({
   openZookeeperSession: async () => ({
-    children: async path => (path.endsWith('/instance') ? ['a'] : [`web.instance-${uuid}`]),
+    children: async (path: string) => (path.endsWith('/instance') ? ['a'] : [`web.instance-${uuid}`]),
     get: async () => ({ data: Buffer.from(instance) }),
     close() {},
   }),
@@ -75,12 +75,15 @@ test('an agent is back only once it has registered again with its old id', async
   ])
 })
 
-test.each([
+test.each<[string, (cluster: FakeContext) => unknown]>([
   ['', () => {}],
   ["Marathon's framework id is other", ({ marathon }) => Object.assign(marathon, { frameworkId: 'other' })],
-  ['has not registered', ({ frameworks }) => Object.assign(frameworks[0], { connected: false })],
-  ['another Marathon: twin', ({ frameworks }) => frameworks.push({ ...frameworks[0], id: 'twin' })],
-  ['1 of 3 tasks run', ({ marathon }) => Object.assign(marathon.apps[0], { tasksRunning: 1 })],
+  ['has not registered', ({ frameworks }) => Object.assign(frameworks[0] ?? {}, { connected: false })],
+  [
+    'another Marathon: twin',
+    ({ frameworks }) => frameworks.push({ id: 'twin', name: 'marathon', roles: [], connected: true }),
+  ],
+  ['1 of 3 tasks run', ({ marathon }) => Object.assign(marathon.apps[0] ?? {}, { tasksRunning: 1 })],
 ])('the last gate sees: %s', async (problem, change) => {
   const cluster = fakeContext()
   cluster.frameworks.push({ id: '68f22737-0001', name: 'marathon', roles: [], connected: true })

@@ -65,7 +65,7 @@ test('an id that is a command is not offered for typing', async () => {
 
 function pin(served: Record<string, string>) {
   const { ctx } = fakeContext({ masters: 1 })
-  const run = async (_, { args: [url] }) =>
+  const run = async (_: string, { args: [url] }: { args: [string] }) =>
     served[url] ? { exit: 0, stdout: served[url] } : { exit: 22, stderr: '404' }
   ctx.hosts.host = async () => ({ run }) as never
   const backup = { ...manifestOf(), objects: [{ content: { kind: 'bootstrap-genconf' } }] } as never

@@ -1,17 +1,15 @@
 // Which files of `nodes/NAME.tar` a recovery puts back, and what it learns about the installation.
-import { pack } from 'tar-stream'
 import { expect, test } from 'vitest'
 import { parseInstalledDcos } from '../../../../src/cluster/dcos/installed-dcos.ts'
 import { hashPackageIds } from '../../../../src/cluster/dcos/upgrade-script.ts'
 import { readMasterArchive } from '../../../../src/operations/recover/master-archive.ts'
+import { bytesToStream } from '../../../../src/store/bytes.ts'
 import fc from '../../../utils/fast-check.ts'
+import { archiveOf, type Entry } from '../../backup/extract/archive.ts'
 
-function read(...entries) {
-  const tar = pack()
-  for (const { text = 'x', ...header } of entries) tar.entry({ mode: 0o644, ...header }, header.type ? '' : text)
-  tar.finalize()
-  return readMasterArchive(tar)
-}
+const read = async (...entries: Entry[]) =>
+  readMasterArchive(bytesToStream(await archiveOf(...entries.map(entry => ({ mode: 0o644, ...entry })))))
+
 const pki = './var/lib/dcos/pki'
 
 test('only plain files on the list are taken, without special modes', async () => {
@@ -65,7 +63,7 @@ test('the version, the packages and the bootstrap host are read as the installer
     name: './opt/mesosphere/etc/dcos-version.json',
     text: '{"version": "2.1.1", "dcos-image-commit": "abc"}',
   }
-  const configFile = text => ({ name: './opt/mesosphere/etc/expanded.config.json', text })
+  const configFile = (text: string) => ({ name: './opt/mesosphere/etc/expanded.config.json', text })
 
   expect(parseInstalledDcos((await read(version, configFile(JSON.stringify(config)))).facts)).toEqual({
     version: '2.1.1',

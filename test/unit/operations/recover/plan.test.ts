@@ -49,10 +49,10 @@ const tree = (position: bigint, more = {}) => ({
 })
 const logs = (position: bigint, agents = registered) => ({ position, roomKib: 1, agents })
 
-const empty = node => ({ node, status: { roles: [] } })
+const empty = (node: string) => ({ node, status: { roles: [] } })
 const installed = { roles: ['master'], version: '2.1.1', packages }
 /** Its data is this much newer than the backup's. */
-const survivor = (node, ahead = 5n, status = {}) => ({
+const survivor = (node: string, ahead = 5n, status = {}) => ({
   node,
   clusterId: ours,
   status: { ...installed, clusterId: ours, ...status },
@@ -60,7 +60,7 @@ const survivor = (node, ahead = 5n, status = {}) => ({
   logs: { node, data: logs(100n + ahead) },
   etcd: { node, data: { position: 100n + ahead, roomKib: 1 } },
 })
-const newlyInstalled = (node, apps: string[] = [], agents = registered) => ({
+const newlyInstalled = (node: string, apps: string[] = [], agents = registered) => ({
   node,
   clusterId: other,
   status: { ...installed, clusterId: other },
@@ -79,13 +79,13 @@ const names = ['m1', 'm2', 'm3']
 const allEmpty = names.map(empty)
 
 async function plan(
-  masters,
+  masters: readonly object[],
   accept: string[],
   { agents = [agent()] as unknown[], mesosLeads = false, iamAnswers = false, backup = {}, saved = names } = {},
 ) {
   const cluster = fakeContext({ agents: 1 })
   if (!mesosLeads) for (const name of names) cluster.node(name).mesos = 'standby'
-  vi.mocked(surveyMasters).mockResolvedValue(masters)
+  vi.mocked(surveyMasters).mockResolvedValue(masters as never)
   vi.mocked(surveyAgents).mockResolvedValue(agents as never)
   vi.mocked(iamAnswersCheck).mockResolvedValue({ well: iamAnswers, saw: '', wanted: '' })
   vi.mocked(readBackedUpMasters).mockResolvedValue({

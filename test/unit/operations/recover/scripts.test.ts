@@ -17,7 +17,7 @@ import { detectRecoveryHoldScript } from '../../../../src/cluster/dcos/recovery-
 import { buildHoldScript, buildReleaseScript } from '../../../../src/operations/recover/hold-services.ts'
 import { buildPrepareFoldersScript } from '../../../../src/operations/recover/prepare-folders.ts'
 import { restoreFileScript } from '../../../../src/operations/recover/restore-master-files.ts'
-import { heldServices } from '../../../../src/plan/actions.ts'
+import { type HeldService, heldServices } from '../../../../src/plan/actions.ts'
 import { sha256Hex } from '../../../../src/store/bytes.ts'
 import { unless } from '../../../utils/needs.ts'
 import { scratch } from '../../../utils/scratch.ts'
@@ -61,7 +61,8 @@ test('a hold keeps each service stopped until it is released, and the master get
     'temporary\n',
     '',
   ])
-  const release = services => run(buildReleaseScript({ do: 'release-services', node: 'm1', services }))
+  const release = (services: readonly HeldService[]) =>
+    run(buildReleaseScript({ do: 'release-services', node: 'm1', services }))
   release(['zookeeper'])
   expect([existsSync(join(root, marathonHold)), run(detectRecoveryHoldScript).stdout]).toEqual([true, 'held=yes\n'])
   release(heldServices)
