@@ -15,7 +15,15 @@ const unknownContentSchema = z.codec(
   { decode: written => ({ kind: 'unknown' as const, written }), encode: ({ written }) => written },
 )
 
-export const objectContentSchema = z.union([...backupObjectKinds.map(({ content }) => content), unknownContentSchema])
+const [firstKind, ...otherKinds] = backupObjectKinds
+
+/** Picks the schema by its kind. A plain union would try each one, for every object of every listed backup. */
+const knownContentSchema = z.discriminatedUnion('kind', [
+  firstKind.content,
+  ...otherKinds.map(({ content }) => content),
+])
+
+export const objectContentSchema = z.union([knownContentSchema, unknownContentSchema])
 
 export type ObjectContent = z.output<typeof objectContentSchema>
 export type ObjectContentOfKind<K extends string> = Extract<ObjectContent, { readonly kind: K }>
