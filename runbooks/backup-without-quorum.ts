@@ -17,7 +17,7 @@ import {
   type MemberZxidOnDisk,
 } from '../src/plan/facts/member-on-disk.ts'
 import { compareNamesNaturally } from '../src/plan/facts/ranks.ts'
-import type { AcceptedRisk, GateTiming } from '../src/plan/types.ts'
+import { type AcceptedRisk, type GateTiming, isAccepted } from '../src/plan/types.ts'
 import { type BackupPlanOptions, buildBackupSteps } from './backup.ts'
 
 export interface NoQuorumBackupFacts extends HasClusterKind {
@@ -55,7 +55,7 @@ export function buildNoQuorumBackupPlan(
   const masters = members.map(({ name }) => name).toSorted(compareNamesNaturally)
   const absent = [...missing, ...unreadable.map(({ name, why }) => ({ what: `files of ${name}`, why }))]
   const objects = keepItemsSupportedByCluster(facts, listOfflineObjects(readable))
-  const accepted = options.accepted.some(({ what }) => what === 'no-majority-lock')
+  const accepted = isAccepted(options.accepted, 'no-majority-lock')
   const reportNotes =
     missing.length === 0
       ? []

@@ -108,6 +108,9 @@ export interface Stage<A extends ActionData = ActionData, C extends CheckData = 
 export const acceptedRiskSchema = z.strictObject({ what: singleLineSchema, by: singleLineSchema, reason: z.string() })
 export type AcceptedRisk = Immutable<z.infer<typeof acceptedRiskSchema>>
 
+export const isAccepted = (accepted: readonly AcceptedRisk[], name: string): boolean =>
+  accepted.some(({ what }) => what === name)
+
 /**
  * The way a restore treats existing items. `merge` leaves them unchanged, and only `mirror` removes those that the
  * backup or the files lack.

@@ -24,7 +24,7 @@ import { allowAcceptedMachines } from '../operations/recover/acceptances.ts'
 import { listAgentsInRecovery } from '../operations/recover/outcome.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { parsePlan } from '../plan/dcos-plan.ts'
-import type { RequiredLockKind } from '../plan/types.ts'
+import { isAccepted, type RequiredLockKind } from '../plan/types.ts'
 import { runNameSchema } from '../plan/values.ts'
 import { addSettingsDriftAndRunningSteps, type RunResultWithDetails } from './aftermath.ts'
 import { markJournalAbandoned } from './close-journal.ts'
@@ -233,7 +233,7 @@ function addPlanNodesToContext(ctx: ClusterContext, plan: DcosPlan): void {
     if (part.kind === 'step' && part.action.do === 'install-node') {
       const { node: name, address, role } = part.action
       if (role !== 'master') ctx.addAgents([{ name, address }])
-      if (plan.accepted.some(({ what }) => what === emptyMachineAcceptFlagValue)) ctx.mayBeEmpty?.add(name)
+      if (isAccepted(plan.accepted, emptyMachineAcceptFlagValue)) ctx.mayBeEmpty?.add(name)
     }
   }
   if (plan.runbook === 'recover') allowAcceptedMachines(ctx, plan.accepted)

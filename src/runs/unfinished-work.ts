@@ -1,4 +1,5 @@
 // Says what an unfinished reinstallation, upgrade or recovery leaves behind, and how to go on without its run.
+
 import { emptyMachineAcceptFlagValue } from '../../runbooks/reinstall.ts'
 import { oldInstallDir } from '../cluster/dcos/install-script.ts'
 import type { RunState } from '../engine/state.ts'
@@ -7,6 +8,7 @@ import { describeHeldServices } from '../operations/recover/outcome.ts'
 import { type Action, actionSchema } from '../plan/actions.ts'
 import { omitFalse } from '../plan/builders.ts'
 import { formatAcceptFlags } from '../plan/format-accepted.ts'
+import { isAccepted } from '../plan/types.ts'
 
 export interface UnfinishedWork {
   readonly state: string
@@ -46,7 +48,7 @@ function describeUnfinishedReinstall(state: RunState): readonly UnfinishedWork[]
   const install = findStepByAction(state, 'install-node')
   if (install.action?.do !== 'install-node') return []
   const { node, role } = install.action
-  const wasEmpty = state.plan.accepted.some(({ what }) => what === emptyMachineAcceptFlagValue)
+  const wasEmpty = isAccepted(state.plan.accepted, emptyMachineAcceptFlagValue)
   const again = omitFalse(
     `dcosctl node reinstall ${node}`,
     wasEmpty && role !== 'master' && `--agent ${role === 'slave' ? 'private' : 'public'}`,

@@ -8,6 +8,7 @@ import type { ZookeeperSession } from '../../clients/zookeeper/session/session.t
 import { LockLostError } from '../../engine/errors.ts'
 import type { LockHandle } from '../../engine/ports.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { isAccepted } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { acquireDiskLock, refuseIfLockedOnDisks, releaseDiskLockOfLostRun } from './disks/disk-lock.ts'
 import type { HeldLock } from './held-lock.ts'
@@ -164,7 +165,7 @@ export async function takeReadLockOnMasterDisks(
   plan: DcosPlan,
   run: string,
 ): Promise<AcquiredLock> {
-  const enough = plan.accepted.some(({ what }) => what === 'no-majority-lock') ? 'reachable' : 'majority'
+  const enough = isAccepted(plan.accepted, 'no-majority-lock') ? 'reachable' : 'majority'
   const { hold, release } = await acquireDiskLock(ctx, { ...buildDiskLockOptions(plan, run), kind: 'reading', enough })
   return {
     hold,

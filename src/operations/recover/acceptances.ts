@@ -5,7 +5,7 @@ import { DcosctlError } from '../../base/errors.ts'
 import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { listMasterNames } from '../../cluster/context/cluster-context.ts'
-import type { AcceptedRisk } from '../../plan/types.ts'
+import { type AcceptedRisk, isAccepted } from '../../plan/types.ts'
 
 /** Use the backup, although masters have newer data. */
 export const loseNewerDataRisk = 'lose-newer-data'
@@ -31,9 +31,6 @@ export const isRecoveryRisk = (name: string): boolean =>
     damagedBackupRisk,
     endNewerTasksRisk,
   ].includes(name) || name.startsWith(clusterIdPrefix)
-
-export const isAccepted = (accepted: readonly AcceptedRisk[], name: string): boolean =>
-  accepted.some(({ what }) => what === name)
 
 /** Lets dcosctl log in to the empty masters and other cluster ids that the operator has accepted. */
 export function allowAcceptedMachines(ctx: ClusterContext, accepted: readonly AcceptedRisk[]): void {

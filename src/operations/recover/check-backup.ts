@@ -2,14 +2,14 @@
 import { refusedError } from '../../base/errors.ts'
 import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import type { AcceptedRisk, PlanCommandLineOptions } from '../../plan/types.ts'
+import { type AcceptedRisk, isAccepted } from '../../plan/types.ts'
 import { formatDamagedObject } from '../../store/assessment.ts'
 import type { ObjectContent } from '../../store/content.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { findDamagedObjects } from '../../store/verify-backup.ts'
-import { findRestoreAlternatives } from '../restore/alternatives.ts'
+import { findRestoreAlternatives, type RestoreAttempt } from '../restore/alternatives.ts'
 import { checkBackupRestorable } from '../restore/bad-backup.ts'
-import { damagedBackupRisk, isAccepted } from './acceptances.ts'
+import { damagedBackupRisk } from './acceptances.ts'
 
 /** A recovery needs one intact object of each of these kinds. */
 const requiredKinds: readonly ObjectContent['kind'][] = ['zookeeper-files', 'replicated-logs', 'node-files']
@@ -38,16 +38,12 @@ export async function checkBackupForRecovery(
 ): Promise<CheckedBackup> {
   const { backup } = manifest
   // A backup that can't restore ZooKeeper is of no use to a recovery either.
-  const request: Extract<PlanCommandLineOptions, { command: 'restore' }> = {
-    command: 'restore',
+  const flag = identity === undefined ? '' : ` --identity ${shellQuoteIfNeeded(identity)}`
+  const attempt: RestoreAttempt = {
+    what: 'zookeeper',
     backup,
-    only: 'zookeeper',
-    at: null,
-    into: null,
-    how: 'merge',
-    node: null,
-    identity: identity ?? null,
-    ...(store !== undefined && { store }),
+    store,
+    formatCommand: other => `dcosctl recover ${other}${flag}`,
   }
   const used = manifest.objects.filter(({ content }) => [...requiredKinds, ...optionalKinds].includes(content.kind))
   const found = await findDamagedObjects(await ctx.store(), ctx.file.cluster.name, manifest, used)
@@ -57,10 +53,9 @@ export async function checkBackupForRecovery(
   )
   const damage = `Backup ${backup} is damaged: ${found.map(formatDamagedObject).join(', ')}.`
   if (lacking !== undefined || (found.length > 0 && !isAccepted(accepted, damagedBackupRisk))) {
-    const flag = identity === undefined ? '' : ` --identity ${shellQuoteIfNeeded(identity)}`
     throw refusedError(
       found.length > 0 ? damage : `${backup} contains no ${lacking}, which a recovery needs.`,
-      ...(await findRestoreAlternatives(ctx, request, backup, other => `dcosctl recover ${other}${flag}`)),
+      ...(await findRestoreAlternatives(ctx, attempt)),
       ...(lacking === undefined
         ? [`or recover without what is damaged:  --accept ${damagedBackupRisk} --reason '…'`]
         : []),
@@ -70,7 +65,7 @@ export async function checkBackupForRecovery(
     damaged,
     warnings: [
       ...(found.length > 0 ? [`${damage} The recovery does without that.`] : []),
-      ...(await checkBackupRestorable(ctx, request, manifest)),
+      ...(await checkBackupRestorable(ctx, attempt, manifest)),
     ],
     accepted: accepted.filter(({ what }) => what === damagedBackupRisk && found.length > 0),
   }

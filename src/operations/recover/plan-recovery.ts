@@ -7,17 +7,10 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { findLeadingMaster } from '../../cluster/discovery/mesos-leader.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
-import type { AcceptedRisk } from '../../plan/types.ts'
+import { type AcceptedRisk, isAccepted } from '../../plan/types.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { iamAnswersCheck } from '../restore/iam/checks.ts'
-import {
-  endNewerTasksRisk,
-  getClusterIdRisk,
-  isAccepted,
-  loseNewerDataRisk,
-  type Risk,
-  requireAccepted,
-} from './acceptances.ts'
+import { endNewerTasksRisk, getClusterIdRisk, loseNewerDataRisk, type Risk, requireAccepted } from './acceptances.ts'
 import { readBackedUpMasters } from './backed-up-masters.ts'
 import { type BackupAccess, readBackupData } from './backup-data.ts'
 import {

@@ -23,6 +23,22 @@ import { lacksRequiredEncryption } from './trusted-backup.ts'
 
 type RestoreRequest = Extract<PlanCommandLineOptions, { command: 'restore' }>
 
+/** What was to be restored, from where, and how the same is asked of another backup. */
+export interface RestoreAttempt {
+  readonly what: RestoreKind
+  /** The backup that the operator named, if any. */
+  readonly backup: string | undefined
+  readonly store: string | undefined
+  formatCommand(backup: string): string
+}
+
+export const toRestoreAttempt = (asked: RestoreRequest): RestoreAttempt => ({
+  what: parseOnlyFlag(asked.only).what,
+  backup: asked.backup ?? undefined,
+  store: asked.store,
+  formatCommand: backup => formatRestoreCommand(asked, backup),
+})
+
 interface Search {
   readonly what: RestoreKind
   /** The backup that can't be restored from the store in use, if its name is known. */
@@ -50,17 +66,15 @@ interface StoreSearchResult {
  */
 export async function findRestoreAlternatives(
   ctx: ClusterContext,
-  asked: RestoreRequest,
+  { what, backup: named, formatCommand }: RestoreAttempt,
   damaged?: string,
-  formatCommand = (backup: string): string => formatRestoreCommand(asked, backup),
 ): Promise<readonly string[]> {
-  const { what } = parseOnlyFlag(asked.only)
   const running = await fetchDcosVersionsOfMasters(ctx)
   const fits = (one: AssessedBackup) =>
     one.signed.by === 'trusted' &&
     !lacksRequiredEncryption(ctx.file, one.manifest) &&
     mayBeRestorable(assessBackup(one, { running }), what)
-  const search = { what, failed: damaged ?? asked.backup ?? undefined, fits }
+  const search = { what, failed: damaged ?? named, fits }
   const used = getStoreName(ctx)
   const found = await Promise.all(
     [used, ...listStoreNames(ctx).filter(name => name !== used)].map(store =>

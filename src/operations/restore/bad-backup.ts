@@ -6,7 +6,6 @@ import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { addStoreFlagToHints } from '../../cluster/context/stores.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { omitFalse } from '../../plan/builders.ts'
-import type { PlanCommandLineOptions } from '../../plan/types.ts'
 import { formatDamagedObject, getRestoreVerdict } from '../../store/assessment.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { WrongIdentityError } from '../../store/open-object.ts'
@@ -14,10 +13,7 @@ import { getObjectsForRestore, lacksZookeeperMajority } from '../../store/restor
 import { findShrinkageSinceEarlierBackups, formatShrinkWarning } from '../../store/shrink-warning.ts'
 import { StoreError } from '../../store/store.ts'
 import { type DamagedObject, findDamagedObjects } from '../../store/verify-backup.ts'
-import { findRestoreAlternatives } from './alternatives.ts'
-import { parseOnlyFlag } from './options.ts'
-
-type RestoreRequest = Extract<PlanCommandLineOptions, { command: 'restore' }>
+import { findRestoreAlternatives, type RestoreAttempt } from './alternatives.ts'
 
 /**
  * Turns a restore error into a report of damage, if re-reading the backup's objects finds any. Without this, corruption
@@ -25,13 +21,13 @@ type RestoreRequest = Extract<PlanCommandLineOptions, { command: 'restore' }>
  */
 export async function explainRestoreFailure(
   ctx: ClusterContext,
-  asked: RestoreRequest,
+  asked: RestoreAttempt,
   backup: Manifest,
   error: unknown,
 ): Promise<unknown> {
   if (!mayBeDamage(error)) return error
   const store = await ctx.store()
-  const { what } = parseOnlyFlag(asked.only)
+  const { what } = asked
   const damaged = await findDamagedObjects(store, ctx.file.cluster.name, backup, getObjectsForRestore(backup, what))
   return damaged.length === 0
     ? error
@@ -54,14 +50,14 @@ const damageError = ({ backup }: Manifest, damaged: readonly DamagedObject[], ca
  */
 export async function checkBackupRestorable(
   ctx: ClusterContext,
-  asked: RestoreRequest,
+  asked: RestoreAttempt,
   backup: Manifest,
 ): Promise<readonly string[]> {
   const isDenied = (error: unknown) => error instanceof StoreError && error.trouble === 'denied'
   const catalog = await ignoreMissing(getBackupCatalog(ctx), isDenied)
   const entry = await catalog?.get(backup.backup)
   if (!catalog || entry?.is !== 'whole') return []
-  const { what } = parseOnlyFlag(asked.only)
+  const { what } = asked
   const needed = getObjectsForRestore(backup, what).map(({ name }) => name)
   const lost = entry.lost.filter(({ object }) => needed.includes(object))
   // Refuse only if all needed objects are lost: one copy of the replicated logs is enough.
@@ -97,7 +93,7 @@ function mayBeDamage(error: unknown): boolean {
  */
 export async function withRestoreAlternatives(
   ctx: ClusterContext,
-  asked: RestoreRequest,
+  asked: RestoreAttempt,
   { code, message, state, next, cause }: DcosctlError,
   damaged?: string,
 ): Promise<DcosctlError> {

@@ -11,6 +11,7 @@ import { getContextForStore, listCopyStoreNames } from '../../cluster/context/st
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { AcceptedRisk, PlanCommandLineOptions, RestoreMode } from '../../plan/types.ts'
 import { clusterFeatureByRestoreKind } from '../../store/restorable.ts'
+import { toRestoreAttempt } from './alternatives.ts'
 import { checkBackupRestorable, explainRestoreFailure, withRestoreAlternatives } from './bad-backup.ts'
 import { planEtcdRestore } from './etcd/plan-etcd.ts'
 import { planIamRestore } from './iam/plan-iam.ts'
@@ -109,19 +110,20 @@ export async function planRestoreFromRequest(
       'see them all:  dcosctl backup list',
     )
   }
+  const attempt = toRestoreAttempt(from)
   const { manifest: backup, accepted } = await loadTrustedBackup(ctx, from.backup, acceptable).catch(
     async (error: unknown) => {
       const failure = listCopyStoreNames(ctx).length > 0 ? toUserFacingError(error) : error
-      throw failure instanceof DcosctlError ? await withRestoreAlternatives(ctx, from, failure) : error
+      throw failure instanceof DcosctlError ? await withRestoreAlternatives(ctx, attempt, failure) : error
     },
   )
-  const doubts = await checkBackupRestorable(ctx, from, backup)
+  const doubts = await checkBackupRestorable(ctx, attempt, backup)
   const forPlanner = acceptable.filter(({ what }) => only.what === 'iam' && what === unsavedIamAcceptFlagValue)
   const planned = await restorePlanners[only.what](ctx, backup, {
     ...options,
     accepted: [...accepted, ...forPlanner],
   }).catch(async (error: unknown) => {
-    throw await explainRestoreFailure(ctx, from, backup, error)
+    throw await explainRestoreFailure(ctx, attempt, backup, error)
   })
   const reportNotes = [...(planned.reportNotes ?? []), ...describeWhatIsNotRestored(backup, only.what, from)]
   const plan = { ...planned, notes: [...doubts, ...planned.notes], ...(reportNotes.length > 0 && { reportNotes }) }

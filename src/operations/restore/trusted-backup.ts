@@ -3,7 +3,7 @@
 import { loadBackupManifest } from '../../backup/read/find-backup.ts'
 import { DcosctlError } from '../../base/errors.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import type { AcceptedRisk } from '../../plan/types.ts'
+import { type AcceptedRisk, isAccepted } from '../../plan/types.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { checkBackupSignature, formatSignatureStatus, type SignatureStatus } from '../../store/signed.ts'
 import { unhealthyMasterAcceptFlagValue } from './zookeeper/rebuild-sources.ts'
@@ -55,7 +55,7 @@ export async function loadTrustedBackup(
     ...getSignatureRisks(signed),
     ...(lacksRequiredEncryption(ctx.file, manifest) ? [unencryptedRisk] : []),
   ]
-  const refused = lacks.filter(({ accept }) => !accepted.some(({ what }) => what === accept))
+  const refused = lacks.filter(({ accept }) => !isAccepted(accepted, accept))
   if (refused.length === 0)
     return { manifest, accepted: accepted.filter(({ what }) => lacks.some(({ accept }) => accept === what)) }
   const flags = refused.map(({ accept }) => `--accept ${accept}`).join(' ')

@@ -256,10 +256,10 @@ async function expectHonestRestore(
   manifest: Manifest,
 ): Promise<void> {
   const { backup } = manifest
-  const asked = { command: 'restore', backup, only: 'zookeeper', how: 'merge' } as const
+  const formatCommand = (other: string) => `dcosctl restore ${other}`
   const refusal = await checkBackupRestorable(
     ctx,
-    { ...asked, at: null, into: null, node: null, identity: null },
+    { what: 'zookeeper', backup, store: undefined, formatCommand },
     manifest,
   ).then(
     () => undefined,

@@ -99,16 +99,8 @@ test('after a backup of the empty ensemble, status and a restore name the last o
   async function notesOfNewest() {
     const { newest } = await findNewestBackup(ctx)
     if (!newest) throw new Error('there is no backup')
-    const asked = {
-      backup: newest.backup,
-      only: 'zookeeper',
-      how: 'merge',
-      into: null,
-      identity: null,
-      at: null,
-      node: null,
-    } as const
-    return checkBackupRestorable(ctx, { command: 'restore', ...asked }, newest.manifest)
+    const attempt = { what: 'zookeeper', backup: newest.backup, store: undefined, formatCommand: String } as const
+    return checkBackupRestorable(ctx, attempt, newest.manifest)
   }
   await take(ctx, 17, 510)
   const full = await take(ctx, 18, 500)

@@ -7,7 +7,7 @@ import { type ClusterContext, listMasterNames } from '../../../cluster/context/c
 import { buildNodeLogsCommand } from '../../../cluster/dcos/units.ts'
 import type { IamDumpSummary } from '../../../formats/iam-dump.ts'
 import { omitFalse } from '../../../plan/builders.ts'
-import type { NodeName } from '../../../plan/types.ts'
+import { isAccepted, type NodeName } from '../../../plan/types.ts'
 import { type RestorePlanner, rejectInapplicableRestoreOptions } from '../options.ts'
 import { unsavedIamAcceptFlagValue } from '../trusted-backup.ts'
 import { formatRestoreVersionNote, requireMatchingDcosVersion } from '../versions.ts'
@@ -21,7 +21,7 @@ export const planIamRestore: RestorePlanner = async (ctx, backup, options) => {
   const restored = await summarizeBackedUpIam(ctx, source)
   const { node, current } = await findMasterWithDatabase(ctx)
   const unsaved = 'why' in current
-  if (unsaved && !options.accepted.some(({ what }) => what === unsavedIamAcceptFlagValue))
+  if (unsaved && !isAccepted(options.accepted, unsavedIamAcceptFlagValue))
     throw refusedError(
       `The current IAM database can't be dumped, so it can't be saved before the restore: ${current.why}.`,
       `see why:  ${buildNodeLogsCommand('iamDatabase')}`,

@@ -22,7 +22,7 @@ import {
 } from '../../../plan/facts/member-comparison.ts'
 import { compareNamesNaturally } from '../../../plan/facts/ranks.ts'
 import { getQuorumSize, type ZookeeperMemberStatus } from '../../../plan/facts/zookeeper-members.ts'
-import type { NodeName } from '../../../plan/types.ts'
+import { isAccepted, type NodeName } from '../../../plan/types.ts'
 import type { RestoreOptions } from '../options.ts'
 import { findRebuildSources, fullZookeeperRestoreCommand, unhealthyMasterAcceptFlagValue } from './rebuild-sources.ts'
 import { getRestoreStrategyForClusterKind } from './strategy.ts'
@@ -38,8 +38,8 @@ export async function planZookeeperRebuild(
 ): Promise<DcosPlan> {
   assertQuorumWithout(ctx, node)
   const members = await waitForMembersInSync(ctx)
-  const isAccepted = accepted.some(({ what }) => what === unhealthyMasterAcceptFlagValue)
-  const others = findRebuildSources(ctx, node, members, isAccepted)
+  const mayBeUnhealthy = isAccepted(accepted, unhealthyMasterAcceptFlagValue)
+  const others = findRebuildSources(ctx, node, members, mayBeUnhealthy)
   const difference = await describeDifference(ctx, node, others)
   const leader = members.find(({ stands }) => stands === 'leads')?.name
   const requiredFreeKib = await estimateRequiredKib(ctx, leader)

@@ -232,23 +232,23 @@ test('a cluster that works is not recovered, unless a recovery was abandoned on 
   expect((await plan(held, [], { mesosLeads: true, iamAnswers: true })).of('restore-iam')).toHaveLength(1)
 })
 
-test('an IAM database that answers is kept; any other starts anew', async () => {
+test('an IAM database that answers is kept; any other starts empty', async () => {
   const masters = names.map(name => survivor(name))
   const kept = await plan(masters, [], { iamAnswers: true })
-  const anew = await plan(masters, [])
+  const emptied = await plan(masters, [])
 
   expect([kept.of('restore-iam'), kept.of('prepare-data-folders')[0], kept.of('lay-survivor-data')[2]]).toMatchObject([
     [],
     { startsEmpty: [] },
     { leaveOut: [] },
   ])
-  expect([anew.of('prepare-data-folders')[0], anew.of('lay-survivor-data')[2]]).toMatchObject([
+  expect([emptied.of('prepare-data-folders')[0], emptied.of('lay-survivor-data')[2]]).toMatchObject([
     { startsEmpty: ['iam'] },
     { leaveOut: ['/cockroach'] },
   ])
 })
 
-test('without etcd in the backup, ZooKeeper forgets its members, so that it can form anew', async () => {
+test('without etcd in the backup, ZooKeeper forgets its members, so that it can form again', async () => {
   const { of, text } = await plan(allEmpty, ['empty-machine'], { backup: { etcd: undefined } })
 
   expect(of('lay-zookeeper-image')).toMatchObject([{ leaveOut: ['/cockroach', '/etcd'] }])

@@ -84,7 +84,7 @@ test('a service that does not stop fails the step', () => {
   expect(hold(null)).toMatchObject({ status: 8, stderr: 'dcos-exhibitor.service does not stop\n' })
 })
 
-test('a database that starts anew is moved aside, but never while it runs', () => {
+test('a database that starts empty is moved aside, but never while it runs', () => {
   const { root, write, run, read } = master()
   write('var/lib/dcos/cockroach/000001.sst', 'users')
   const prepare = () =>
