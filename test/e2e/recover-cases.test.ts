@@ -21,6 +21,8 @@ describe(`with ${bestMesos()} Mesos, three masters`, unless(labUnavailable({ s3:
   const { type, on } = site
   const znode = (node: string) =>
     `/opt/lab/bin/node /opt/lab/repo/test/e2e/znode.ts ${site.lab.node(node).address}:2181`
+  const install = () =>
+    `curl -fsSo /root/install.sh ${site.lab.description.bootstrapUrl}/dcos_install.sh && bash /root/install.sh master`
   const runningUnits = async (...units: readonly string[]) =>
     (await Promise.all(mastersOf(site.lab).map(node => on(node, `systemctl is-active ${units.join(' ')} || :`))))
       .flatMap(states => states.split('\n'))
@@ -74,14 +76,35 @@ describe(`with ${bestMesos()} Mesos, three masters`, unless(labUnavailable({ s3:
     },
   )
 
+  test('two were installed by hand beside the survivor, and `status` leads to the recovery', long, async () => {
+    await type('backup')
+    const [tasks, databases] = [await site.readTasks(), await site.readDatabases()]
+    const fingerprints = await site.lose('m1', 'm2')
+    for (const node of ['m1', 'm2']) await on(node, install())
+    await until('both have the old cluster id', 180, async () => {
+      const ids = await Promise.all(['m1', 'm2'].map(node => on(node, 'cat /var/lib/dcos/cluster-id || :')))
+      return ids.every(id => id === site.lab.description.clusterId)
+    })
+    await type(`recover latest ${fingerprints}`, 10)
+
+    // Such a Mesos exits every few minutes, and then can't say that its log is empty.
+    await on('m1', 'systemctl stop dcos-mesos-master')
+    const status = await type('status')
+    await type('recover latest --accept lose-newer-users --reason fire --confirm lab')
+
+    expect(status).toMatch(/^Mesos has no majority: m1 and m2 have no replicated log.* dcosctl recover latest/)
+    expect(await site.readTasks()).toEqual(tasks)
+    expect(await site.readDatabases()).toEqual(databases)
+    await site.expectWorkingCluster('/beside')
+  })
+
   test('all were installed by hand as a new cluster, and the first recovery is abandoned', long, async () => {
     const { lab, operator } = site
     await type('backup')
     const [tasks, databases] = [await site.readTasks(), await site.readDatabases()]
     await putApp(lab, '/unknown', app)
     const fingerprints = await site.lose('m1', 'm2', 'm3')
-    const install = `curl -fsSo /root/install.sh ${lab.description.bootstrapUrl}/dcos_install.sh && bash /root/install.sh master`
-    await Promise.all(mastersOf(lab).map(node => on(node, install)))
+    await Promise.all(mastersOf(lab).map(node => on(node, install())))
     await until('the empty Marathon answers', 180, () =>
       appsOf(lab).then(
         () => true,

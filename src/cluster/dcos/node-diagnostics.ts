@@ -49,6 +49,11 @@ echo "uptime=$up"
 if [ -e /etc/mesosphere/roles/master ]; then role=master; wanted='${dcosUnits.zookeeper}:0885 ${dcosUnits.mesosMaster}:13BA ${dcosUnits.marathon}:1F90'
 elif [ -e /etc/mesosphere/roles/slave_public ]; then role=agent; wanted=${dcosUnits.publicAgent}:13BB
 else role=agent; wanted=${dcosUnits.agent}:13BB; fi
+if [ $role = master ]; then
+  # LevelDB creates its other files when Mesos starts. These get their first byte when the log joins the others.
+  data=$(find "$(mesosFolder master)/replicated_log/" -maxdepth 1 \\( -name '*.log' -o -name '*.ldb' -o -name '*.sst' \\) ! -empty 2>&1)
+  case $data in '' | *'No such file or directory') say empty_log yes ;; esac
+fi
 fullDisks "$(mesosFolder $role)" | while read -r free mount; do
   say "full $mount" "$free"
   for folder in ${zookeeperDataLocation.root}/snapshot ${zookeeperTransactionsDir}; do
@@ -120,6 +125,8 @@ export interface NodeDiagnostics {
   readonly now: number | undefined
   /** Set if a recovery keeps services of this master stopped. */
   readonly isHeld?: true
+  /** Set if this master's replicated log is missing or holds nothing, as after an installation. */
+  readonly hasEmptyReplicatedLog?: true
   readonly full: readonly FullDisk[]
   /** Free bytes in /root, if ZooKeeper's disk is full. */
   readonly room: number
@@ -136,6 +143,7 @@ export function parseNodeDiagnostics(output: string): NodeDiagnostics {
   return {
     now: parsePositive(value('now')),
     ...(value('held') !== undefined && { isHeld: true }),
+    ...(value('empty_log') !== undefined && { hasEmptyReplicatedLog: true }),
     room: (parsePositive(value('room')) ?? 0) * 1024,
     full: namesBelow('full').map(mount => ({
       mount,

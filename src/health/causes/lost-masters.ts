@@ -1,6 +1,12 @@
 // Diagnosis rules whose answer is `dcosctl recover`.
 import { formatFullList } from '../../base/text/format-list.ts'
+import {
+  canRecoverEmptyReplicatedLogs,
+  describeLostReplicatedLogs,
+  restoreReplicatedLogsHint,
+} from '../../cluster/discovery/lost-logs.ts'
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
+import type { NodeName } from '../../plan/types.ts'
 import type { Symptom } from '../cluster-status.ts'
 import { type ClusterEvidence, type DiagnosisRule, listInspectedNodes } from './cause.ts'
 
@@ -43,6 +49,37 @@ export const recoveryUnfinishedRule: DiagnosisRule = {
     const says = `A recovery that was abandoned keeps services stopped on ${formatFullList(nodes)}, since their data may not be back.`
     return [
       { nodes, says, next: ['start a new one:  dcosctl recover latest'], explains: listClusterSymptoms(evidence, []) },
+    ]
+  },
+}
+
+/**
+ * Returns the masters whose replicated log is empty on disk, if too few others have one. Their Mesos exits every few
+ * minutes, and then can't be asked. If all logs are empty, Mesos starts a new one by itself.
+ */
+function findEmptyLogsWithoutMajority(evidence: ClusterEvidence): readonly NodeName[] {
+  const empty = listInspectedNodes(evidence).flatMap(({ node, hasEmptyReplicatedLog }) =>
+    hasEmptyReplicatedLog ? [node] : [],
+  )
+  const others = evidence.masters.length - empty.length
+  return others === 0 || canRecoverEmptyReplicatedLogs(others, evidence.masters.length) ? [] : empty
+}
+
+export const replicatedLogsLostRule: DiagnosisRule = {
+  id: 'replicated-logs-lost',
+  find(evidence) {
+    const nodes = evidence.lostLogs.length > 0 ? evidence.lostLogs : findEmptyLogsWithoutMajority(evidence)
+    if (nodes.length === 0) return []
+    return [
+      {
+        nodes,
+        says: `Mesos has no majority: ${describeLostReplicatedLogs(nodes)}.`,
+        next: [
+          restoreReplicatedLogsHint,
+          'or, if they were installed again, also etcd and the users:  dcosctl recover latest',
+        ],
+        explains: evidence.masters.map(({ name }): Symptom => `mesos:${name}`),
+      },
     ]
   },
 }

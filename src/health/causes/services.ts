@@ -11,11 +11,10 @@ import {
 } from '../../cluster/dcos/node-diagnostics.ts'
 import { zookeeperDataLocation } from '../../cluster/dcos/service-data.ts'
 import { buildNodeLogsCommand, buildSudoExecCommand, dcosUnits } from '../../cluster/dcos/units.ts'
-import { describeLostReplicatedLogs, restoreReplicatedLogsHint } from '../../cluster/discovery/lost-logs.ts'
 import { describeUnreachableAgent, suggestForgettingAgent } from '../../cluster/discovery/unreachable-agents.ts'
 import { findOnlyMemberOutOfQuorum } from '../../plan/facts/zookeeper-members.ts'
 import { formatRepairLogsCommand } from '../../store/restorable.ts'
-import { getQueryValueIfAnswered, type Symptom } from '../cluster-status.ts'
+import { getQueryValueIfAnswered } from '../cluster-status.ts'
 import {
   type CauseFoundByRule,
   type ClusterEvidence,
@@ -25,6 +24,7 @@ import {
   formatUtcMinute,
   type UnhealthyUnit,
 } from './cause.ts'
+import { replicatedLogsLostRule } from './lost-masters.ts'
 
 type UnitRule = (unit: UnhealthyUnit, evidence: ClusterEvidence) => CauseFoundByRule | false
 
@@ -181,24 +181,6 @@ const logDamaged = ruleForUnits(
     },
 )
 
-const logsLost: DiagnosisRule = {
-  id: 'replicated-logs-lost',
-  find: ({ lostLogs, masters }) =>
-    lostLogs.length === 0
-      ? []
-      : [
-          {
-            nodes: lostLogs,
-            says: `Mesos has no majority: ${describeLostReplicatedLogs(lostLogs)}.`,
-            next: [
-              restoreReplicatedLogsHint,
-              'or, if they were installed again, also etcd and the users:  dcosctl recover latest',
-            ],
-            explains: masters.map(({ name }): Symptom => `mesos:${name}`),
-          },
-        ],
-}
-
 const agentRefused: DiagnosisRule = {
   id: 'agent-refused',
   find: ({ agents }) =>
@@ -238,7 +220,7 @@ export const serviceCauseRules: readonly DiagnosisRule[] = [
   zookeeperDamaged,
   ...commonUnitRules('zookeeper'),
   zookeeperCutOff,
-  logsLost,
+  replicatedLogsLostRule,
   logDamaged,
   ...commonUnitRules('mesosMaster'),
   ...commonUnitRules('marathon'),

@@ -438,3 +438,13 @@ test('whatever a node answers, its silent ZooKeeper gets a cause and a next step
 test('one replaced master of three is no reason for a recovery', () => {
   expect(next(masters({ m1: { version: replaced } }))).not.toContain('recover')
 })
+
+test('two masters with empty logs lead to a recovery, also while their Mesos is between two starts', () => {
+  const installed = host({ hasEmptyReplicatedLog: true }, { service: 'mesosMaster', seconds: 3 })
+  const starting = masters({ m1: { mesos: down }, m2: { mesos: down } })
+
+  expect(ids({ ...starting, ...nodes({ m1: installed, m2: installed }) })).toEqual(['replicated-logs-lost'])
+  expect(next({ ...starting, ...nodes({ m1: installed, m2: installed }) })).toContain('dcosctl recover latest')
+  expect(next({ ...starting, ...nodes({ m1: installed }) })).not.toContain('recover')
+  expect(next({ ...starting, ...nodes({ m1: installed, m2: installed, m3: installed }) })).not.toContain('recover')
+})
