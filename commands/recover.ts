@@ -1,10 +1,10 @@
 // `dcosctl recover`: brings a cluster back after its masters were lost.
 import { Flags } from '@oclif/core'
 import { stringArgumentWithoutStdin } from '../src/cli/argument.ts'
-import { BaseCommand } from '../src/cli/base-command.ts'
 import { buildAcceptRiskFlags, buildStoreFlag, planAndRunFlags, runExitCodesHelp } from '../src/cli/run-flags.ts'
+import { DiagnosingCommand } from '../src/health/diagnosing-command.ts'
 
-export default class Recover extends BaseCommand {
+export default class Recover extends DiagnosingCommand {
   static override needs = 'dcos' as const
   static override summary = 'Bring the cluster back after losing most or all masters.'
   static override description =

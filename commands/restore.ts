@@ -1,7 +1,6 @@
 // `dcosctl restore`: plans, shows or runs a restore from a backup.
 import { Flags } from '@oclif/core'
 import { stringArgumentWithoutStdin } from '../src/cli/argument.ts'
-import { BaseCommand } from '../src/cli/base-command.ts'
 import {
   buildAcceptRiskFlags,
   buildStoreFlag,
@@ -10,8 +9,9 @@ import {
   runExitCodesHelp,
   showOrSavePlanFlags,
 } from '../src/cli/run-flags.ts'
+import { DiagnosingCommand } from '../src/health/diagnosing-command.ts'
 
-export default class Restore extends BaseCommand {
+export default class Restore extends DiagnosingCommand {
   static override summary = 'Restore ZooKeeper, the Mesos replicated logs, etcd, IAM, apps or jobs.'
   static override description =
     `Run it with --plan first to see what would change. If the restore pauses, it tells you why and what to do; \`dcosctl run resume\` continues it.

@@ -30,35 +30,32 @@ export default class Status extends BaseCommand {
   async run() {
     const { flags } = await this.parse(Status)
     const { withCluster } = await import('../src/cluster/open.ts')
-    const { toStatusJson } = await import('../src/health/json.ts')
-    const { assertClusterHasFeature } = await import('../src/cli/cluster-kinds.ts')
+    const { formatStatusLayout } = await import('../src/health/status-page.ts')
     if (flags.watch) {
       const { watchStatus, parseWatchIntervalSeconds } = await import('../src/health/watch.ts')
-      const { formatStatusPage } = await import('../src/health/status-page.ts')
       const every = parseWatchIntervalSeconds(process.stdout, flags.every ?? '5s')
       return withCluster(flags, async ctx => {
-        assertClusterHasFeature(ctx.file, 'dcos', '--watch')
         const last = await watchStatus(ctx, process.stdout, every)
-        if (last) this.printResult(formatStatusPage(last, new Date()))
-        return last && toStatusJson(last)
+        if (last) this.printResult(formatStatusLayout(last.layOut(new Date())))
+        return last?.json
       })
     }
+    const { getHealthStrategyForClusterKind } = await import('../src/health/strategy.ts')
     return withCluster(flags, async ctx => {
-      if (flags.html === undefined) {
-        const { getHealthStrategyForClusterKind } = await import('../src/health/strategy.ts')
-        // Skip the progress display for JSON, which scripts and cron use.
-        const { text, json } = await getHealthStrategyForClusterKind(ctx).getStatusPage(ctx, !this.jsonEnabled())
-        this.printResult(text)
-        return json
+      const { collect, collectWithProgress } = await getHealthStrategyForClusterKind(ctx).loadStatusCollector()
+      // Skip the progress display for JSON and HTML, which scripts and cron use.
+      const { json, layOut } = await (this.jsonEnabled() || flags.html !== undefined ? collect : collectWithProgress)(
+        ctx,
+      )
+      const now = new Date()
+      if (flags.html === undefined) this.printResult(formatStatusLayout(layOut(now)))
+      else {
+        const { renderStatusHtml } = await import('../src/health/status-html.ts')
+        const { writeHtmlFile } = await import('../src/base/files/html-file.ts')
+        await writeHtmlFile(flags.html, renderStatusHtml(layOut(now), now))
+        this.printResult(`Wrote the status of ${json.cluster.name} to ${flags.html}.`)
       }
-      assertClusterHasFeature(ctx.file, 'dcos', '--html')
-      const { getClusterStatus } = await import('../src/health/status.ts')
-      const { renderStatusHtml } = await import('../src/health/status-html.ts')
-      const { writeHtmlFile } = await import('../src/base/files/html-file.ts')
-      const status = await getClusterStatus(ctx)
-      await writeHtmlFile(flags.html, renderStatusHtml(status, new Date()))
-      this.printResult(`Wrote the status of ${status.cluster.name} to ${flags.html}.`)
-      return toStatusJson(status)
+      return json
     })
   }
 }

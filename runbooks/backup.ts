@@ -181,6 +181,13 @@ const controlHostObjects = (purpose: BackupPurpose | undefined): readonly Planne
   { name: 'control/known_hosts', what: 'known-hosts', from: 'control-host' },
 ]
 
+/** Returns the object with the hosts' settings, of those masters whose files are copied. */
+function nodeFactsObjects(objects: readonly PlannedBackupObject[]): readonly PlannedBackupObject[] {
+  const [from, ...orElse] = objects.flatMap(object => (object.what === 'node-files' ? [object.from] : []))
+  if (from === undefined) return []
+  return [{ name: 'nodes/facts.json', what: 'node-facts', from, ...(orElse.length > 0 && { orElse }) }]
+}
+
 /** A change to the cluster requires a backup younger than this. */
 const maxBackupAgeSeconds = 3600
 
@@ -205,7 +212,7 @@ export const buildBackupSteps = (
     encryption,
     absent,
     ...(mayLack && { mayLack }),
-    objects: [...objects, ...controlHostObjects(purpose)],
+    objects: [...objects, ...nodeFactsObjects(objects), ...controlHostObjects(purpose)],
   }),
   gate(
     'fresh',

@@ -56,6 +56,9 @@ export const otherMastersHealthyGate = (node: NodeName, masters: Masters, patien
     patience,
   )
 
+export const marathonConnectedGate = (title: string, masters: Masters, patience: GateTiming): CheckGate =>
+  gate('marathon-connected', title, { ask: 'marathon-connected', masters }, patience)
+
 export const noDeploymentsGate = (patience: GateTiming): CheckGate =>
   gate('no-deployments', 'Marathon: no deployment is running', { ask: 'no-deployments' }, patience)
 

@@ -10,6 +10,7 @@ import {
   agentKeepsAttributesGate,
   agentsRegisteredGate,
   exhibitorAllServingGate,
+  marathonConnectedGate,
   mesosHealthyGates,
   noDeploymentsGate,
   oneMesosLeaderGate,
@@ -77,6 +78,7 @@ export const buildMasterRollout = (
         registrarRecoveredGate(`${node} has recovered its registrar log`, [node], patience.master),
         nodeHealthyGate(node, 'master', work, patience.master),
         oneMesosLeaderGate(masters, patience.master),
+        marathonConnectedGate(`Marathon answers on ${node}, and can launch tasks`, [node], patience.master),
         // Wait for the agents, which have to re-register with each new Mesos leader.
         agentsRegisteredGate(agents, patience.master),
       ]),

@@ -8,7 +8,7 @@ import type { ClusterFacts } from '../src/plan/facts/facts.ts'
 import { compareNamesNaturally, sortLeadersLast } from '../src/plan/facts/ranks.ts'
 import type { AcceptedRisk, PartId, Step } from '../src/plan/types.ts'
 import { type BackupPlanOptions, buildBackupSteps, type PlannedBackupContents } from './backup.ts'
-import { clocksDisksAndDatabasesHealthyGate, healthyAsBeforeGate } from './gates.ts'
+import { clocksDisksAndDatabasesHealthyGate, healthyAsBeforeGate, marathonConnectedGate } from './gates.ts'
 import { type BundleLocation, buildServeBundleSteps } from './install-bundle.ts'
 import {
   type AgentRolloutLimits,
@@ -63,6 +63,7 @@ export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): 
     stages: nonEmptyStages(
       stage('preflight', 'Check that the cluster is healthy', [
         ...clusterHealthyGates(masters, 'all-known', patience.cluster),
+        marathonConnectedGate('Marathon: it runs on every master, and can launch tasks', masters, patience.cluster),
         clocksDisksAndDatabasesHealthyGate(masters, patience.cluster),
         gate(
           'script-reachable',

@@ -1,10 +1,10 @@
 // `dcosctl node reinstall`: installs DC/OS again on a node with a new disk or broken packages.
 import { Flags } from '@oclif/core'
 import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
-import { BaseCommand } from '../../src/cli/base-command.ts'
 import { buildAcceptRiskFlags, planAndRunFlags, runExitCodesHelp } from '../../src/cli/run-flags.ts'
+import { DiagnosingCommand } from '../../src/health/diagnosing-command.ts'
 
-export default class NodeReinstall extends BaseCommand {
+export default class NodeReinstall extends DiagnosingCommand {
   static override needs = 'dcos' as const
   static override summary = 'Install DC/OS again on a node with a new disk or broken packages.'
   static override description =

@@ -1,10 +1,10 @@
 // `dcosctl node restart`: restarts DC/OS on nodes without taking the cluster down.
 import { Flags } from '@oclif/core'
 import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
-import { BaseCommand } from '../../src/cli/base-command.ts'
 import { progressAndConfirmFlags, runExitCodesHelp, showPlanOnlyFlag } from '../../src/cli/run-flags.ts'
+import { DiagnosingCommand } from '../../src/health/diagnosing-command.ts'
 
-export default class NodeRestart extends BaseCommand {
+export default class NodeRestart extends DiagnosingCommand {
   static override needs = 'dcos' as const
   static override summary = 'Restart DC/OS on masters or agents, a few at a time.'
   static override description =

@@ -1,10 +1,10 @@
 // `dcosctl run adopt`: continues a run that was started on another host.
 
 import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
-import { BaseCommand } from '../../src/cli/base-command.ts'
 import { progressAndConfirmFlags } from '../../src/cli/run-flags.ts'
+import { DiagnosingCommand } from '../../src/health/diagnosing-command.ts'
 
-export default class RunAdopt extends BaseCommand {
+export default class RunAdopt extends DiagnosingCommand {
   static override summary = 'Take over a run that was started on another host.'
   static override description =
     `First copy the run's folder from the other host to the same place on this one. Once you have taken over the run, the nodes refuse its commands from the other host.
@@ -25,13 +25,13 @@ If the folder is lost, release the lock instead:  dcosctl run abandon RUN --lost
     const { withCluster } = await import('../../src/cluster/open.ts')
     const { loadRun } = await import('../../src/runs/find-run.ts')
     const { adoptRun } = await import('../../src/runs/resume.ts')
-    const { buildRunReport } = await import('../../src/runs/report.ts')
+    const { reportRun } = await import('../../src/runs/plan-and-run.ts')
     const { confirmByTypingName } = await import('../../src/runs/confirm.ts')
     return withCluster(flags, async ctx => {
       const { name } = ctx.file.cluster
       const known = await loadRun(name, args.run)
       await confirmByTypingName(name, `Adopting run ${args.run}`, flags.confirm)
-      return this.report(buildRunReport(await adoptRun(ctx, known, flags)))
+      return reportRun(this, ctx, await adoptRun(ctx, known, flags))
     })
   }
 }

@@ -1,10 +1,10 @@
 // `dcosctl run resume`: continues a run where it stopped.
 import { Flags } from '@oclif/core'
 import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
-import { BaseCommand } from '../../src/cli/base-command.ts'
 import { progressAndConfirmFlags } from '../../src/cli/run-flags.ts'
+import { DiagnosingCommand } from '../../src/health/diagnosing-command.ts'
 
-export default class RunResume extends BaseCommand {
+export default class RunResume extends DiagnosingCommand {
   static override summary = 'Continue a paused or interrupted run.'
   static override description =
     'First starts everything again that the run had stopped. Completed steps are not repeated, steps still running on a node are followed to their end, and gates are checked again.'
@@ -35,7 +35,7 @@ export default class RunResume extends BaseCommand {
     const { loadRun } = await import('../../src/runs/find-run.ts')
     const { resumeRun } = await import('../../src/runs/resume.ts')
     const { offerRepairAndResume } = await import('../../src/runs/repair-if-agreed.ts')
-    const { buildRunReport } = await import('../../src/runs/report.ts')
+    const { reportRun } = await import('../../src/runs/plan-and-run.ts')
     const { pickRunToContinue } = await import('../../src/runs/pick-run.ts')
     const { createGateOverrideByCurrentUser } = await import('../../src/runs/record-decision.ts')
     return withCluster(flags, async ctx => {
@@ -44,9 +44,7 @@ export default class RunResume extends BaseCommand {
         flags.override && flags.reason
           ? [createGateOverrideByCurrentUser(known.state, flags.override, flags.reason)]
           : []
-      return this.report(
-        buildRunReport(await offerRepairAndResume(ctx, await resumeRun(ctx, known, answer, flags), flags)),
-      )
+      return reportRun(this, ctx, await offerRepairAndResume(ctx, await resumeRun(ctx, known, answer, flags), flags))
     })
   }
 }

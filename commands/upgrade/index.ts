@@ -2,7 +2,6 @@
 
 import { Flags } from '@oclif/core'
 import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
-import { BaseCommand } from '../../src/cli/base-command.ts'
 import {
   buildAcceptRiskFlags,
   listExplicitFlags,
@@ -10,8 +9,9 @@ import {
   runExitCodesHelp,
   showOrSavePlanFlags,
 } from '../../src/cli/run-flags.ts'
+import { DiagnosingCommand } from '../../src/health/diagnosing-command.ts'
 
-export default class Upgrade extends BaseCommand {
+export default class Upgrade extends DiagnosingCommand {
   static override needs = 'dcos' as const
   static override summary = 'Upgrade DC/OS: masters one at a time, then the agents.'
   static override description =

@@ -10,6 +10,7 @@ import {
   NodeError,
   NodeTimeoutError,
   NodeUnreachableError,
+  NoShellError,
   SudoRefusedError,
 } from '../clients/ssh/errors.ts'
 import { EmptyMasterError, OtherClusterIdError } from '../cluster/context/dcos-kind.ts'
@@ -27,6 +28,17 @@ interface QueryTiming {
 }
 
 export type CachedQuery<T, About extends unknown[] = []> = (now: Date, ...about: About) => Promise<QueryResult<T>>
+
+/** Creates a query. `maxAgeMs` matters only if the status is collected more than once. */
+export type QueryFactory = <T, About extends unknown[]>(
+  question: (...about: About) => Promise<T>,
+  maxAgeMs?: number,
+) => CachedQuery<T, About>
+
+/** The cache time for queries that run scripts as root or open a ZooKeeper session. */
+export const shortMaxAgeMs = 15_000
+/** The cache time for queries that read the store or log in to agents. */
+export const longMaxAgeMs = 60_000
 
 export function createCachedQuery<T, About extends unknown[] = []>(
   question: (...about: About) => Promise<T>,
@@ -77,6 +89,7 @@ const loginErrors = [
   HostKeyChangedError,
   HostKeyUnknownError,
   LoginRefusedError,
+  NoShellError,
   SudoRefusedError,
   MachineLacksRoleOrClusterIdError,
 ]
@@ -100,6 +113,12 @@ export async function captureQueryResultOrError<T>(question: () => Promise<T>): 
       ...(replacedMachineErrors.some(kind => error instanceof kind) && { isReplaced: true }),
     }
   }
+}
+
+export function mapQueryResult<T, S>(answer: QueryResult<T>, say: (value: T) => S): QueryResult<S> {
+  if ('value' in answer) return { value: say(answer.value) }
+  const { last, ...trouble } = answer
+  return last ? { ...trouble, last: { value: say(last.value), at: last.at } } : trouble
 }
 
 const awaitWithTimeout = <T>(answer: Promise<T>, timeoutMs: number): Promise<T | undefined> =>

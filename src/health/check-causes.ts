@@ -1,22 +1,10 @@
 // Diagnoses the failures that `dcosctl check` finds, and marks each failed check with its cause.
 
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
-import { deploymentStuckRule } from './causes/apps.ts'
-import { unexplainedSymptomsRule } from './causes/diagnose.ts'
+import { findCauseOfCheck, isDiagnosedCheck } from './causes/failed-checks.ts'
 import { fullDiskCauseIds } from './causes/hosts.ts'
-import type { DiagnosedCause } from './cluster-status.ts'
+import { type DiagnosedCause, unexplainedCauseId } from './cluster-status.ts'
 import type { HealthCheck, HealthCheckResult } from './health-check.ts'
-
-/** The kinds of symptoms that each basic check detects. */
-const symptomKindsByCheck: Readonly<Record<string, readonly string[]>> = {
-  'all-serving': ['zookeeper'],
-  'zookeeper-quorum': ['zookeeper'],
-  'one-mesos-leader': ['mesos'],
-  'registrar-recovered': ['mesos'],
-  'agents-registered': ['agent', 'agents'],
-  'no-deployments': ['apps'],
-  'one-version': ['login'],
-}
 
 interface ExplainedResults {
   readonly checks: readonly HealthCheckResult[]
@@ -31,22 +19,22 @@ export async function runChecksWithDiagnosis(
 ): Promise<ExplainedResults> {
   let search: Promise<readonly DiagnosedCause[]> | undefined
   const begin = () => {
-    search ??= import('./status.ts').then(({ diagnoseClusterWithoutBackups }) => diagnoseClusterWithoutBackups(ctx))
+    search ??= import('./find-causes.ts').then(status => status.findCausesWithoutBackups(ctx, { findsChanges: false }))
   }
   const watched = (check: HealthCheck): HealthCheck => ({
     ...check,
     ask(observed, limit) {
       const finding = check.ask(observed, limit)
-      if (check.isBasic) finding.then(({ well }) => well || begin(), begin)
+      if (isDiagnosedCheck(check.id)) finding.then(({ well }) => well || begin(), begin)
       return finding
     },
   })
   const checks = await run(asked.map(watched))
   if ([...(ctx.atLogin?.values() ?? [])].some(({ status }) => status.hasFullDisk)) begin()
-  const hasFailed = checks.some(({ id, healthy }) => !healthy && id in symptomKindsByCheck)
+  const hasFailed = checks.some(({ id, healthy }) => !healthy && isDiagnosedCheck(id))
   // Drop the catch-all for unexplained symptoms: the failed checks describe those better.
   const causes = ((await search) ?? []).filter(({ id }) =>
-    hasFailed ? id !== unexplainedSymptomsRule.id : fullDiskCauseIds.includes(id),
+    hasFailed ? id !== unexplainedCauseId : fullDiskCauseIds.includes(id),
   )
   return { causes, checks: checks.map(check => ({ ...check, ...findCause(check, causes) })) }
 }
@@ -55,11 +43,6 @@ function findCause(
   { id, healthy }: HealthCheckResult,
   causes: readonly DiagnosedCause[],
 ): Pick<HealthCheckResult, 'cause'> {
-  const stuck = id === 'no-deployments' ? causes.find(cause => cause.id === deploymentStuckRule.id) : undefined
-  const found =
-    stuck ??
-    causes.find(({ explains }) =>
-      explains.some(symptom => symptomKindsByCheck[id]?.includes(symptom.replace(/:.*/, ''))),
-    )
+  const found = findCauseOfCheck(id, causes)
   return found && !healthy ? { cause: found.id } : {}
 }

@@ -15,6 +15,7 @@ import { recordFreeSpace } from '../operations/disk/growth.ts'
 import type { reportWhetherUpgradeCanStart } from '../runs/before-upgrade.ts'
 import { formatCauseSection, listSuggestedCommandsForCauses } from './causes/format-causes.ts'
 import { runHealthChecks, selectHealthChecks } from './check.ts'
+import { runChecksWithDiagnosis } from './check-causes.ts'
 import type { HealthCheck } from './health-check.ts'
 import { toCheckCommandJson } from './json.ts'
 import { loadCheckHistory } from './load-history.ts'
@@ -76,7 +77,7 @@ export async function runCheckCommand(
     const silentFailures =
       name === undefined && hasBasics && !all && format === 'text' ? findUnnoticedLossAndBackupFailures(ctx) : []
     const { checks, causes } = looksForCauses
-      ? await strategy.diagnose(ctx, asked, run)
+      ? await runChecksWithDiagnosis(ctx, asked, run)
       : { checks: await run(asked), causes: [] }
     if (flags.record) await recordFreeSpace(ctx, [...ctx.nodes.keys()], process.env)
 

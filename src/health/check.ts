@@ -4,14 +4,15 @@ import { errorMessage, findErrorSuggestion, OperationError, truncateMessage, usa
 import { maxParallelNodes } from '../base/parallel.ts'
 import type { ClusterFile } from '../cluster/config/schema.ts'
 import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
+import { discoverAgents } from '../cluster/discovery/mesos-leader.ts'
 import { provesServiceDown } from '../cluster/discovery/outage.ts'
 import { enableLongerResponseCaching } from '../cluster/discovery/request-cache.ts'
 import { awaitUnlessAborted } from '../engine/countdown.ts'
+import { keepItemsSupportedByCluster } from '../plan/facts/cluster-kind.ts'
 import { getHealthChecksForClusterKind } from './checks/index.ts'
 import type { CheckHistory, HealthCheck, HealthCheckResult, HealthFinding } from './health-check.ts'
 import { createHealthCheckDataSource } from './health-check-data.ts'
 import { runCheckWithRetries, type WaitBeforeRecheck } from './retry-check.ts'
-import { getHealthStrategyForClusterKind } from './strategy.ts'
 
 /** Returns the timeout for one check: a minute, plus three seconds for each batch of nodes. */
 export const getCheckTimeoutMs = (nodes: number): number => 60_000 + Math.floor(nodes / maxParallelNodes) * 3_000
@@ -24,7 +25,9 @@ export async function runHealthChecks(
   wait?: WaitBeforeRecheck,
 ): Promise<readonly HealthCheckResult[]> {
   enableLongerResponseCaching(ctx)
-  const agents = await getHealthStrategyForClusterKind(ctx).countAgents(ctx)
+  const [source] = keepItemsSupportedByCluster(ctx.file, [{ needs: 'mesos', discoverAgents }] as const)
+  // Without a leading master the agents can't be listed, so they are not checked.
+  const agents = (await source?.discoverAgents(ctx).catch(() => []))?.length ?? 0
   const requested = checks.map(({ onRequest }) => onRequest?.timeoutMs ?? 0)
   const timeoutMs = Math.max(getCheckTimeoutMs(listMasterNames(ctx).length + agents), ...requested)
   const look = () => {

@@ -49,6 +49,8 @@ export interface MasterStatusRow {
 export interface AgentsSummary {
   readonly active: number
   readonly inactive: readonly NodeName[]
+  /** Agents of the cluster file that Mesos does not list at all. */
+  readonly missing?: readonly NodeName[]
   /** The `inactive` agents that Mesos also lists as active under another id. */
   readonly twice?: readonly NodeName[]
   /** Agents that an operator drained or deactivated. */
@@ -71,6 +73,8 @@ export interface AppsSummary {
   readonly unhealthy: readonly string[]
   /** Deployments in progress, and the apps and pods that they change. */
   readonly deploying: { readonly deployments: number; readonly apps: readonly string[] }
+  /** The number of tasks that Marathon believes to be running. */
+  readonly runningTasks?: number
   readonly stuck?: readonly StuckDeployment[]
 }
 
@@ -82,7 +86,11 @@ export interface HealthChecksSummary {
 }
 
 /** Identifies something that isn't working, either on one node or in the whole cluster. */
-export type Symptom = `${'login' | 'zookeeper' | 'mesos' | 'marathon' | 'agent'}:${NodeName}` | 'agents' | 'apps'
+export type Symptom =
+  | `${'login' | 'zookeeper' | 'mesos' | 'marathon' | 'agent'}:${NodeName}`
+  | 'agents'
+  | 'apps'
+  | 'frameworks'
 
 export interface DiagnosedCause {
   /** The id of the rule in `causes/` that detected this cause. */
@@ -92,7 +100,12 @@ export interface DiagnosedCause {
   readonly says: string
   readonly next: readonly string[]
   readonly explains: readonly Symptom[]
+  /** What has changed on these nodes, or differs from a healthy one. None of it is proven to be the cause. */
+  readonly changes?: readonly string[]
 }
+
+export const activeRunCauseId = 'run'
+export const unexplainedCauseId = 'unexplained'
 
 export interface ClusterQueryResults {
   readonly cluster: { readonly name: string; readonly id: string }
@@ -113,7 +126,7 @@ export interface ClusterQueryResults {
 export interface ClusterStatus extends ClusterQueryResults {
   /** The diagnosed causes, worst first. */
   readonly causes: readonly DiagnosedCause[]
-  /** The results of the `dcosctl check` checks. Only `status --watch` runs them. */
+  /** The results of the `dcosctl check` checks. Only `status --watch` shows them. */
   readonly checks?: QueryResult<HealthChecksSummary>
   /** Suggested next commands; empty if everything is healthy. */
   readonly next: readonly string[]

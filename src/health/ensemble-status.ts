@@ -1,10 +1,6 @@
-// Implements `dcosctl status` for a ZooKeeper ensemble. If one section fails, the others still appear.
+// Collects what `dcosctl status` shows for a ZooKeeper ensemble. If one part fails, the others still appear.
 
 import { getStoreHealthStatuses, type StoreHealthStatus } from '../backup/copy/store-states.ts'
-import { withoutLineBreaks } from '../base/line-breaks.ts'
-import { wrapWithoutBreakingCommand } from '../base/text/wrap.ts'
-import { formatTable } from '../cli/table.ts'
-import type { ZookeeperServerState } from '../clients/zookeeper/session/four-letter.ts'
 import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
 import { compareMemberZnodeCounts } from '../cluster/discovery/compare-members.ts'
 import { enableLongerResponseCaching } from '../cluster/discovery/request-cache.ts'
@@ -13,20 +9,22 @@ import { formatHex } from '../formats/zookeeper/damage.ts'
 import {
   type BackupScheduleStatus,
   type BackupStatus,
-  formatLabeledParagraph,
-  formatScheduleStatus,
   getBackupStatus,
   getLocalScheduleStatus,
 } from './backup-status.ts'
-import { captureQueryResultOrError } from './cached-query.ts'
-import { backupShrunkRule, znodesLostRule } from './causes/apps.ts'
-import { toDiagnosedCauses } from './causes/diagnose.ts'
-import { formatCauseSection, listSuggestedCommandsForCauses } from './causes/format-causes.ts'
-import { zookeeperMembersDisagreeRule } from './causes/members.ts'
-import { type DiagnosedCause, getQueryValueIfAnswered, type QueryResult } from './cluster-status.ts'
-import { formatQueryResult } from './format-status.ts'
+import { createOneTimeQuery, longMaxAgeMs, mapQueryResult, type QueryFactory, shortMaxAgeMs } from './cached-query.ts'
+import { collectNodeEvidence } from './causes/collect-evidence.ts'
+import { diagnoseEnsemble } from './causes/diagnose.ts'
+import { listSuggestedCommandsForCauses } from './causes/format-causes.ts'
+import {
+  type DiagnosedCause,
+  getQueryValueIfAnswered,
+  type HealthChecksSummary,
+  type QueryResult,
+} from './cluster-status.ts'
+import { createDiagnoser, type DiagnosisOptions } from './complete-diagnosis.ts'
 import { getLockSummary } from './status-parts.ts'
-import { formatStatusBackupSection, formatStoreStates, listStoreProblems } from './store-status.ts'
+import { listStoreProblems } from './store-status.ts'
 import { getLargestZnodeTreeSize } from './znodes-lost.ts'
 
 interface MemberRow {
@@ -43,86 +41,86 @@ export interface EnsembleStatus {
   readonly backup: QueryResult<BackupStatus>
   readonly stores?: QueryResult<readonly StoreHealthStatus[]>
   readonly nightly: QueryResult<BackupScheduleStatus>
-  /** The diagnosed causes. For an ensemble, only data loss is diagnosed. */
   readonly causes: readonly DiagnosedCause[]
+  /** The results of the `dcosctl check` checks. Only `status --watch` shows them. */
+  readonly checks?: QueryResult<HealthChecksSummary>
   readonly next: readonly string[]
 }
 
-export async function getEnsembleStatus(ctx: ClusterContext): Promise<EnsembleStatus> {
+export const getEnsembleStatus = (
+  ctx: ClusterContext,
+  options: DiagnosisOptions = { checks: 'all', findsChanges: true },
+): Promise<EnsembleStatus> => createEnsembleStatusCollector(ctx, createOneTimeQuery, options)(new Date())
+
+/** Returns a function that collects the whole status each time it is called. */
+export function createEnsembleStatusCollector(
+  ctx: ClusterContext,
+  asking: QueryFactory,
+  options: DiagnosisOptions,
+): (now: Date) => Promise<EnsembleStatus> {
   enableLongerResponseCaching(ctx)
   const { cluster, masters } = ctx.file
-  const servers: ZookeeperServerState[] = []
-  const serverOf = async (name: string) => {
-    const server = await fetchZookeeperState(ctx, name)
-    servers.push(server)
-    const { mode, zxid, version = null } = server
-    return { mode, zxid: formatHex(zxid), version }
+  const startDiagnosis = createDiagnoser(ctx, asking, diagnoseEnsemble, options)
+  const ask = {
+    members: masters.map(({ name, address }) => ({
+      name,
+      address,
+      server: asking(() => fetchZookeeperState(ctx, name)),
+      host: asking(() => collectNodeEvidence(ctx, name), shortMaxAgeMs),
+    })),
+    compared: asking(() => compareMemberZnodeCounts(ctx, listMasterNames(ctx))),
+    lock: asking(() => getLockSummary(ctx), shortMaxAgeMs),
+    backup: asking(() => getBackupStatus(ctx, Promise.resolve([])), longMaxAgeMs),
+    stores: asking(() => getStoreHealthStatuses(ctx), longMaxAgeMs),
+    nightly: asking(() => getLocalScheduleStatus(cluster.name), longMaxAgeMs),
   }
-  const [members, compared, held, backup, stores, nightly] = await Promise.all([
-    Promise.all(
-      masters.map(async ({ name, address }) => ({
+  return async now => {
+    const diagnose = startDiagnosis(now, false)
+    const [rows, compared, held, backup, stores, nightly] = await Promise.all([
+      Promise.all(
+        ask.members.map(async member => {
+          const [server, host] = await Promise.all([member.server(now), member.host(now)])
+          return { ...member, server, host }
+        }),
+      ),
+      ask.compared(now).then(getQueryValueIfAnswered),
+      ask.lock(now),
+      ask.backup(now),
+      ask.stores(now),
+      ask.nightly(now),
+    ])
+    const serving = rows.flatMap(({ server }) => getQueryValueIfAnswered(server) ?? [])
+    const run = getQueryValueIfAnswered(held)?.run
+    const diagnosis = await diagnose({
+      masters: rows.map(({ name, server }) => ({ name, zookeeper: mapQueryResult(server, ({ mode }) => mode) })),
+      nodes: new Map(rows.map(({ name, host }) => [name, host])),
+      ...getLargestZnodeTreeSize(serving),
+      backup,
+      compared,
+      run,
+      now,
+    })
+    const upkeep = [
+      ...listStoreProblems(stores).flatMap(problem => problem.next),
+      ...(getQueryValueIfAnswered(nightly)?.next ?? []),
+    ]
+    return {
+      kind: 'zookeeper',
+      cluster,
+      members: rows.map(({ name, address, server }) => ({
         name,
         address,
-        server: await captureQueryResultOrError(() => serverOf(name)),
+        server: mapQueryResult(server, ({ mode, zxid, version = null }) => ({ mode, zxid: formatHex(zxid), version })),
       })),
-    ),
-    captureQueryResultOrError(() => compareMemberZnodeCounts(ctx, listMasterNames(ctx))),
-    captureQueryResultOrError(() => getLockSummary(ctx)),
-    captureQueryResultOrError(() => getBackupStatus(ctx, Promise.resolve([]))),
-    captureQueryResultOrError(() => getStoreHealthStatuses(ctx)),
-    captureQueryResultOrError(() => getLocalScheduleStatus(cluster.name)),
-  ])
-  const lock = 'value' in held ? { value: held.value?.says ?? null } : { trouble: held.trouble }
-  const areServing = members.every(({ server }) => 'value' in server)
-  const upkeep = [
-    ...listStoreProblems(stores).flatMap(problem => problem.next),
-    ...(getQueryValueIfAnswered(nightly)?.next ?? []),
-  ]
-  const evidence = { backup, compared: getQueryValueIfAnswered(compared), ...getLargestZnodeTreeSize(servers) }
-  // Skip the diagnosis while a run holds the lock: a restore changes the tree on purpose.
-  const causes = getQueryValueIfAnswered(held)
-    ? []
-    : [zookeeperMembersDisagreeRule, znodesLostRule, backupShrunkRule].flatMap(({ id, find }) =>
-        toDiagnosedCauses(id, find(evidence)),
-      )
-  const next = getQueryValueIfAnswered(held)?.run.next ?? [
-    ...(areServing ? [] : ['see what to do:  dcosctl check']),
-    ...listSuggestedCommandsForCauses(causes),
-    ...(areServing ? upkeep : []),
-  ]
-  return { kind: 'zookeeper', cluster, members, lock, backup, stores, nightly, causes, next }
-}
-
-export function formatEnsembleStatus(
-  { cluster, members, lock, backup, stores, nightly, causes, next }: EnsembleStatus,
-  now: Date,
-): string {
-  const rows = members.map(({ name, address, server }) =>
-    'value' in server
-      ? [name, address, server.value.mode, server.value.version ?? '?', server.value.zxid]
-      : [name, address, server.lacksQuorum ? 'no quorum' : server.isDown ? 'down' : '?'],
-  )
-  return [
-    `${cluster.name} (${cluster.id})`,
-    '',
-    ...formatCauseSection(causes),
-    formatTable(['member', 'address', 'state', 'version', 'zxid'], rows, [16, 16, 11, 8], false),
-    ...members.flatMap(({ server }) =>
-      'value' in server ? [] : wrapWithoutBreakingCommand(`  ${withoutLineBreaks(server.trouble)}`),
-    ),
-    '',
-    ...formatLabeledParagraph(
-      'Run',
-      formatQueryResult(lock, says => [says ?? 'none'], now),
-    ),
-    ...formatLabeledParagraph('Backup', formatStatusBackupSection({ backup, stores }, now)),
-    ...formatLabeledParagraph('Stores', [
-      ...formatStoreStates(stores, now),
-      ...listStoreProblems(stores).map(({ says }) => says),
-    ]),
-    ...formatLabeledParagraph('Nightly', formatQueryResult(nightly, formatScheduleStatus, now)),
-    ...(next.length > 0
-      ? ['', 'Try this:', ...next.flatMap(line => wrapWithoutBreakingCommand(`  * ${withoutLineBreaks(line)}`))]
-      : []),
-  ].join('\n')
+      lock: mapQueryResult(held, lock => lock?.says ?? null),
+      backup,
+      stores,
+      nightly,
+      ...diagnosis,
+      next: [
+        ...listSuggestedCommandsForCauses(diagnosis.causes),
+        ...(serving.length === rows.length && !run ? upkeep : []),
+      ],
+    }
+  }
 }

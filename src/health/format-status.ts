@@ -6,6 +6,7 @@ import { isLeaderMode } from '../clients/zookeeper/session/four-letter.ts'
 import { describeUnreachableAgent } from '../cluster/discovery/unreachable-agents.ts'
 import { describeDeactivatedAgents } from '../plan/facts/agent-status.ts'
 import { formatCauseSuffix } from './causes/format-causes.ts'
+import { noLoginRule } from './causes/hosts.ts'
 import {
   type AgentsSummary,
   type AppsSummary,
@@ -15,10 +16,15 @@ import {
   type MasterStatusRow,
   type QueryResult,
   registrarNotRecoveredLabel,
+  unexplainedCauseId,
 } from './cluster-status.ts'
 
 /** The text of a status section, one string per paragraph. */
 export type StatusParagraphs = readonly string[]
+
+/** Returns the nodes whose failed login is reported as a cause, and so needs no second mention. */
+export const listNodesWithoutLogin = (causes: readonly DiagnosedCause[]): readonly string[] =>
+  causes.flatMap(({ id, nodes }) => (id === noLoginRule.id ? nodes : []))
 
 /** Lists why masters could not be queried, each reason once per master. */
 export function formatMasterQueryFailures(
@@ -27,11 +33,13 @@ export function formatMasterQueryFailures(
   causes: readonly DiagnosedCause[],
 ): StatusParagraphs {
   return masters.flatMap(({ name, version: login, zookeeper, mesos, marathon }) => {
+    if (listNodesWithoutLogin(causes).includes(name) && !('trouble' in zookeeper && zookeeper.last)) return []
     const newest = new Map<string, number | undefined>()
     for (const [kind, answer] of Object.entries({ login, zookeeper, mesos, marathon })) {
       if ('value' in answer) continue
       const cause = causes.find(
-        ({ explains }) => !answer.isPending && explains.some(symptom => symptom === `${kind}:${name}`),
+        ({ id, explains }) =>
+          id !== unexplainedCauseId && !answer.isPending && explains.some(symptom => symptom === `${kind}:${name}`),
       )
       const trouble = answer.trouble + formatCauseSuffix(cause?.id)
       newest.set(trouble, Math.max(newest.get(trouble) ?? 0, answer.last?.at.getTime() ?? 0) || undefined)
@@ -71,6 +79,7 @@ export function formatQuorumStatus(masters: readonly MasterStatusRow[]): StatusP
 export function formatAgentsSummary({
   active,
   inactive,
+  missing = [],
   deactivated,
   unreachable,
   refused = [],
@@ -82,6 +91,7 @@ export function formatAgentsSummary({
   const mixed = versions.length > 1 ? formatShortList(versions) : ''
   const output = [
     `${active} active${away}`,
+    missing.length > 0 ? `not in Mesos: ${formatShortList(missing)}` : '',
     describeDeactivatedAgents(deactivated),
     mixed,
     formatShortList(unreachable.map(describeUnreachableAgent), '; '),

@@ -2,6 +2,7 @@
 import { canRedrawTerminal, showTransientLines, writeStderr } from '../base/text/terminal.ts'
 import { hideWaitIndicator } from '../base/text/waiting.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
+import { formatCauseLines } from './causes/format-causes.ts'
 import type { ClusterStatus } from './cluster-status.ts'
 import { startStatusQuery } from './status.ts'
 import { formatStatusPage } from './status-page.ts'
@@ -10,8 +11,8 @@ const redrawIntervalMs = 500
 const printDelayMs = 5000
 
 /**
- * Collects the status, showing progress on stderr. A terminal is redrawn; otherwise the partial page is printed once if
- * it takes long.
+ * Collects the status, showing progress on stderr. A terminal is redrawn; otherwise the causes that are known are
+ * printed once if it takes long.
  */
 export async function getStatusWithProgress(ctx: ClusterContext): Promise<ClusterStatus> {
   const { whole, soFar } = startStatusQuery(ctx)
@@ -19,7 +20,11 @@ export async function getStatusWithProgress(ctx: ClusterContext): Promise<Cluste
   const showWaiting = hideWaitIndicator()
   const timer = canRedrawTerminal(process.stderr)
     ? setInterval(async () => showTransientLines((await page()).split('\n')), redrawIntervalMs)
-    : setTimeout(async () => writeStderr(`${await page()}\n\nWaiting for the rest …\n\n`), printDelayMs)
+    : setTimeout(
+        async () =>
+          writeStderr(`${[...formatCauseLines((await soFar()).causes), 'Waiting for the rest …'].join('\n')}\n\n`),
+        printDelayMs,
+      )
   try {
     return await whole
   } finally {

@@ -3,20 +3,10 @@
 import { withoutLineBreaks } from '../base/line-breaks.ts'
 import { defaultWrapColumns, wrapWithoutBreakingCommand } from '../base/text/wrap.ts'
 import { formatTable } from '../cli/table.ts'
-import { describeLostReplicatedLogs } from '../cluster/discovery/lost-logs.ts'
-import { formatLabeledParagraph, formatScheduleStatus } from './backup-status.ts'
-import { formatCauseSection } from './causes/format-causes.ts'
-import type { ClusterStatus, QueryResult } from './cluster-status.ts'
-import {
-  formatAgentsSummary,
-  formatAppsSummary,
-  formatChecksSummary,
-  formatMasterQueryFailures,
-  formatQueryResult,
-  formatQuorumStatus,
-  type StatusParagraphs,
-} from './format-status.ts'
-import { formatStatusBackupSection, formatStoreStates } from './store-status.ts'
+import { formatLabeledParagraph } from './backup-status.ts'
+import { formatCauseLines } from './causes/format-causes.ts'
+import type { ClusterStatus } from './cluster-status.ts'
+import { layOutClusterStatus, type StatusLayout } from './status-layout.ts'
 
 /** A group of lines on the status page that is shortened as a unit. */
 export interface StatusPageBlock {
@@ -26,7 +16,10 @@ export interface StatusPageBlock {
 }
 
 export const formatStatusPage = (status: ClusterStatus, now: Date): string =>
-  buildStatusBlocks(status, now, [`${status.cluster.name} (${status.cluster.id})`, ''])
+  formatStatusLayout(layOutClusterStatus(status, now))
+
+export const formatStatusLayout = (layout: StatusLayout): string =>
+  buildStatusBlocks(layout, [`${layout.cluster.name} (${layout.cluster.id})`, ''])
     .flatMap(({ lines }) => lines)
     .join('\n')
 
@@ -34,54 +27,23 @@ export const formatStatusPage = (status: ClusterStatus, now: Date): string =>
  * Returns the page as blocks, wrapped at `defaultWrapColumns`: problems and suggestions first, then the heading and the rest.
  */
 export function buildStatusBlocks(
-  status: ClusterStatus,
-  now: Date,
+  { causes, next, table, troubles, sections }: StatusLayout,
   heading: readonly string[] = [],
 ): readonly StatusPageBlock[] {
-  const { masters, lostLogs, agents, apps, lock, nightly, checks, causes, next } = status
-  const rows = masters.map(({ name, address, version, zookeeper, mesos, marathon }) => [
-    ...[
-      name,
-      address,
-      formatCell(version),
-      formatCell(zookeeper),
-      formatCell(mesos),
-      formatCellWithoutStaleValue(marathon),
-    ],
-  ])
-  const head = ['master', 'address', 'DC/OS', 'ZooKeeper', 'Mesos', 'Marathon']
-  const section = <T>(name: string, value: QueryResult<T>, words: (value: T) => StatusParagraphs): StatusPageBlock =>
-    shrinkableBlock(formatLabeledParagraph(name, formatQueryResult(value, words, now)))
   const blocks = [
-    shrinkableBlock(formatCauseSection(causes).slice(0, -1)),
+    shrinkableBlock(formatCauseLines(causes)),
     ...suggestionBlocks(next),
     fixedBlock([...(causes.length + next.length > 0 ? [''] : []), ...heading]),
-    fixedBlock(formatTable(head, rows, [10, 16, 9, 11, 20], false).split('\n')),
-    shrinkableBlock(formatMasterQueryFailures(masters, now, causes).map(trouble => `  ${trouble}`)),
+    fixedBlock(formatTable(table.head, table.rows, table.widths, false).split('\n')),
+    shrinkableBlock(troubles.map(trouble => `  ${trouble}`)),
     fixedBlock(['']),
-    shrinkableBlock(formatLabeledParagraph('Quorum', formatQuorumStatus(masters))),
-    ...(lostLogs.length > 0
-      ? [shrinkableBlock(formatLabeledParagraph('Mesos', [describeLostReplicatedLogs(lostLogs)]))]
-      : []),
-    section('Agents', agents, formatAgentsSummary),
-    section('Apps', apps, formatAppsSummary),
-    section('Run', lock, held => [held ?? 'none']),
-    shrinkableBlock(formatLabeledParagraph('Backup', formatStatusBackupSection(status, now))),
-    shrinkableBlock(formatLabeledParagraph('Stores', formatStoreStates(status.stores, now))),
-    section('Nightly', nightly, formatScheduleStatus),
-    ...(checks ? [section('Checks', checks, checked => formatChecksSummary(checked, now))] : []),
+    ...sections.map(([name, paragraphs]) => shrinkableBlock(formatLabeledParagraph(name, paragraphs))),
   ]
   return blocks.map(({ lines, least }) => ({ lines: lines.flatMap(line => wrapWithoutBreakingCommand(line)), least }))
 }
 
 const fixedBlock = (lines: readonly string[]): StatusPageBlock => ({ lines, least: lines.length })
 const shrinkableBlock = (lines: readonly string[]): StatusPageBlock => ({ lines, least: Math.min(1, lines.length) })
-
-const formatCell = (value: QueryResult<string>): string =>
-  'value' in value || value.isDown || !value.last ? formatCellWithoutStaleValue(value) : `${value.last.value} ?`
-
-export const formatCellWithoutStaleValue = (value: QueryResult<string>): string =>
-  'value' in value ? value.value : value.isDown ? 'down' : '?'
 
 /** Formats suggestions the same way as errors do, so that people recognize them. */
 const suggestionBlocks = (next: readonly string[]): readonly StatusPageBlock[] =>

@@ -1,5 +1,6 @@
 // Queries the cluster-wide sections of `dcosctl status`, each independently.
 
+import { setTimeout as pause } from 'node:timers/promises'
 import { describeNodeProgress } from '../cli/progress/node-progress.ts'
 import { fetchAppStatuses, fetchDeployments } from '../clients/marathon/marathon.ts'
 import {
@@ -8,6 +9,7 @@ import {
   listMasterNames,
 } from '../cluster/context/cluster-context.ts'
 import { queryNodesUntilOneAnswers } from '../cluster/discovery/first-that-answers.ts'
+import { findRegisteredFrameworks, type RegisteredFrameworks } from '../cluster/discovery/frameworks.ts'
 import { discoverAgents, fetchAgents } from '../cluster/discovery/mesos-leader.ts'
 import { findLastBackupBefore } from '../cluster/discovery/newest-backup.ts'
 import { findRefusedAgents, listUnregisteredAgents } from '../cluster/discovery/refused-agents.ts'
@@ -30,11 +32,13 @@ import { getRunsFolder, type ListedRun, readRun } from '../engine/runs.ts'
 import { describeHeldServices } from '../operations/recover/outcome.ts'
 import { type AgentStatus, isAgentDeactivated } from '../plan/facts/agent-status.ts'
 import { compareNamesNaturally } from '../plan/facts/ranks.ts'
+import { listNodesThatRunMayHaveStopped } from '../runs/aftermath.ts'
 import { describeLocalRunProgress } from '../runs/local-progress.ts'
 import { buildPausedRunHints } from '../runs/outcome.ts'
 import { describeSettingsDrift } from '../runs/settings-drift.ts'
-import { formatUtcMinute } from './causes/cause.ts'
-import type { AgentsSummary, AppsSummary, DiagnosedCause } from './cluster-status.ts'
+import { formatUtcMinute, type RunEvidence } from './causes/cause.ts'
+import { countGhostTasks } from './causes/frameworks.ts'
+import { type AgentsSummary, type AppsSummary, getQueryValueIfAnswered, type QueryResult } from './cluster-status.ts'
 import { findStuckDeployments } from './stuck-deployments.ts'
 
 export async function getAgentsSummary(ctx: ClusterContext): Promise<AgentsSummary> {
@@ -55,6 +59,7 @@ export async function getAgentsSummary(ctx: ClusterContext): Promise<AgentsSumma
   return {
     active: of('active').length,
     inactive: of('not active'),
+    missing: unlisted.filter(name => !unreachable.some(({ host }) => 'node' in host && host.node === name)),
     twice: of('not active').filter(name => active.has(name)),
     unreachable,
     refused: refusals.map(({ why }) => why),
@@ -76,12 +81,28 @@ export async function getAppsSummary(ctx: ClusterContext): Promise<AppsSummary> 
     all: found.length - pods,
     pods,
     unhealthy: unhealthy.map(({ id }) => id).toSorted(),
+    runningTasks: found.reduce((sum, { tasksRunning }) => sum + tasksRunning, 0),
     stuck: await findStuckDeployments(ctx, underWay),
     deploying: {
       deployments: underWay.length,
       apps: [...new Set(underWay.flatMap(each => [...each.affectedApps, ...each.affectedPods]))].toSorted(),
     },
   }
+}
+
+/** A task may have ended between Marathon's answer and that of Mesos. Marathon hears of it within this time. */
+const taskUpdateMs = 2000
+
+/** Asks a second time if Marathon counts more tasks than Mesos, and returns Marathon's count of that time too. */
+export async function getFrameworksSummary(
+  ctx: ClusterContext,
+  apps: Promise<QueryResult<AppsSummary>>,
+): Promise<{ readonly frameworks: RegisteredFrameworks; readonly apps?: QueryResult<AppsSummary> }> {
+  const frameworks = await findRegisteredFrameworks(ctx)
+  if (countGhostTasks(getQueryValueIfAnswered(await apps), frameworks) === 0) return { frameworks }
+  await pause(taskUpdateMs)
+  const [later, value] = await Promise.all([findRegisteredFrameworks(ctx), getAppsSummary(ctx)])
+  return { frameworks: later, apps: { value } }
 }
 
 /** Returns who holds the lock, plus the run's progress if it was started on this host. */
@@ -104,11 +125,7 @@ export async function getLockSummary(ctx: ClusterContext) {
 /**
  * Describes the run that holds the lock as a cause. A run that paused on this host gets its original reason and advice.
  */
-async function describeLockingRun(
-  ctx: ClusterContext,
-  lock: LockHolderInfo,
-  listed: ListedRun,
-): Promise<Pick<DiagnosedCause, 'says' | 'next'>> {
+async function describeLockingRun(ctx: ClusterContext, lock: LockHolderInfo, listed: ListedRun): Promise<RunEvidence> {
   const { who, since, driver, restores } = lock
   const cluster = ctx.file.cluster.name
   const which = `The ${describeLockPurpose(lock)} that ${who.user}@${who.host} began at ${formatUtcMinute(since)}`
@@ -123,12 +140,15 @@ async function describeLockingRun(
       ...(held === undefined ? describeNodeProgress(listed.state) : [held]),
       ...frozen,
     ].join(' ')
-    const next = buildPausedRunHints(stop, listed.state, frozen.length > 0)
-    return { says, next: next.filter(line => line !== runningStepsHint) }
+    const listHints = (hasCause: boolean) =>
+      buildPausedRunHints(stop, listed.state, frozen.length > 0, hasCause).filter(line => line !== runningStepsHint)
+    const mayHaveStopped = listNodesThatRunMayHaveStopped(listed.state)
+    return { says, next: listHints(false), paused: { mayHaveStopped, nextAfterCause: listHints(true) } }
   }
   const says = `${which} ${lock.state === 'paused' ? 'is paused' : 'has stopped half way'}.`
   if (lock.cluster !== ctx.file.cluster.id) return { says, next: buildOtherClusterLockHints(lock) }
   const good = isDestructiveRestore(restores) ? await findLastBackupBefore(ctx, since) : undefined
   const next = buildLockHints(lock, undefined, getWorkstationInfo(cluster, lock.run), good)
-  return { says: good === undefined ? says : `${says} The last backup before it is ${good}.`, next }
+  const paused = { mayHaveStopped: 'all', nextAfterCause: next } as const
+  return { says: good === undefined ? says : `${says} The last backup before it is ${good}.`, next, paused }
 }

@@ -2,7 +2,6 @@
 
 import { hostname } from 'node:os'
 import { getStoreHealthStatuses } from '../backup/copy/store-states.ts'
-import { OperationError } from '../base/errors.ts'
 import { pingMarathon } from '../clients/marathon/marathon.ts'
 import { hasLostReplicatedLogQuorum, type MasterHealth } from '../clients/mesos/master.ts'
 import {
@@ -16,30 +15,32 @@ import { findMastersWithLostReplicatedLogs } from '../cluster/discovery/lost-log
 import { getMasterHealth } from '../cluster/discovery/master-health.ts'
 import { fetchNodeStatus } from '../cluster/discovery/node.ts'
 import { enableLongerResponseCaching } from '../cluster/discovery/request-cache.ts'
+import { startAgentLoginsInBackground } from '../cluster/discovery/sample-agents.ts'
 import { fetchZookeeperState } from '../cluster/discovery/zookeeper-server.ts'
 import { getLastBackupRecordPath, readLastBackupRecord } from '../runs/backup-command/record.ts'
 import { getBackupStatus, getLocalScheduleStatus } from './backup-status.ts'
-import { type CachedQuery, createCachedQuery, createOneTimeQuery } from './cached-query.ts'
+import { createOneTimeQuery, longMaxAgeMs, mapQueryResult, type QueryFactory, shortMaxAgeMs } from './cached-query.ts'
 import { collectAgentEvidence, collectNodeEvidence } from './causes/collect-evidence.ts'
 import { diagnoseCluster } from './causes/diagnose.ts'
 import { listSuggestedCommandsForCauses } from './causes/format-causes.ts'
-import { backupCauseRules } from './causes/upgrades-and-backups.ts'
 import {
   type AgentsSummary,
   type AppsSummary,
   type ClusterStatus,
-  type DiagnosedCause,
   getQueryValueIfAnswered,
   type MasterStatusRow,
   type QueryResult,
   registrarNotRecoveredLabel,
 } from './cluster-status.ts'
-import { getAgentsSummary, getAppsSummary, getLockSummary } from './status-parts.ts'
+import { createDiagnoser, type DiagnosisOptions } from './complete-diagnosis.ts'
+import { getAgentsSummary, getAppsSummary, getFrameworksSummary, getLockSummary } from './status-parts.ts'
 import { findRunningStepsAndOutdatedAgents, findRunningStepsOnMaster } from './steps-and-outdated-agents.ts'
 import { readLiveZnodeTreeSize } from './znodes-lost.ts'
 
-export const getClusterStatus = (ctx: ClusterContext, now = new Date()): Promise<ClusterStatus> =>
-  startStatusQuery(ctx, now).whole
+const everything: DiagnosisOptions = { checks: 'all', findsChanges: true }
+
+export const getClusterStatus = (ctx: ClusterContext, now = new Date(), options = everything): Promise<ClusterStatus> =>
+  startStatusQuery(ctx, now, options).whole
 
 /**
  * Starts all queries of `dcosctl status`, each once. `whole` waits for all answers; `soFar` returns those that have
@@ -48,41 +49,22 @@ export const getClusterStatus = (ctx: ClusterContext, now = new Date()): Promise
 export function startStatusQuery(
   ctx: ClusterContext,
   now = new Date(),
+  options = everything,
 ): { whole: Promise<ClusterStatus>; soFar(): Promise<ClusterStatus> } {
   // Log in early, for the on-disk lock and the diagnosis. Each query reports a failed login itself.
   for (const { name } of ctx.file.masters) ctx.hosts.host(name, 2).catch(() => {})
-  const round = createStatusCollector(ctx, createOneTimeQuery)
-  return { whole: round(now), soFar: () => round(now) }
+  if (options.checks === 'all') startAgentLoginsInBackground(ctx)
+  const round = createStatusCollector(ctx, createOneTimeQuery, options)
+  return { whole: round(now), soFar: () => round(now, true) }
 }
 
-/** Diagnoses the cluster without reading the backup store. */
-export async function diagnoseClusterWithoutBackups(ctx: ClusterContext): Promise<readonly DiagnosedCause[]> {
-  const { causes } = await getClusterStatus({
-    ...ctx,
-    file: { ...ctx.file, store: undefined },
-    store: () => Promise.reject(new OperationError('it was not asked')),
-  })
-  return causes.filter(cause => !backupCauseRules.some(({ id }) => id === cause.id))
-}
-
-/**
- * Returns a function that collects the whole status each time it is called.
- * @param timeoutMs the longest that one call may take
- */
-export const createStatusPoller = (ctx: ClusterContext, timeoutMs: number): ((now: Date) => Promise<ClusterStatus>) =>
-  createStatusCollector(ctx, (question, maxAgeMs = 0) => createCachedQuery(question, { timeoutMs, maxAgeMs }))
-
-/** The cache time for queries that run scripts as root or open a ZooKeeper session. */
-const shortMaxAgeMs = 15_000
-/** The cache time for queries that read the store or log in to agents. */
-const longMaxAgeMs = 60_000
-
-type QueryFactory = <T, About extends unknown[]>(
-  question: (...about: About) => Promise<T>,
-  maxAgeMs?: number,
-) => CachedQuery<T, About>
-
-function createStatusCollector(ctx: ClusterContext, asking: QueryFactory): (now: Date) => Promise<ClusterStatus> {
+/** Returns a function that collects the whole status each time it is called. */
+export function createStatusCollector(
+  ctx: ClusterContext,
+  asking: QueryFactory,
+  options: DiagnosisOptions,
+): (now: Date, isPartial?: boolean) => Promise<ClusterStatus> {
+  const startDiagnosis = createDiagnoser(ctx, asking, diagnoseCluster, options)
   enableLongerResponseCaching(ctx)
   const { cluster, schedule, masters } = ctx.file
   const here = { host: hostname(), cron: schedule.cron, hasStore: ctx.file.store !== undefined }
@@ -109,12 +91,13 @@ function createStatusCollector(ctx: ClusterContext, asking: QueryFactory): (now:
     lostLogs: asking(() => findMastersWithLostReplicatedLogs(ctx)),
     agents: asking(() => getAgentsSummary(ctx)),
     apps: asking(() => getAppsSummary(ctx)),
+    frameworks: asking((apps: Promise<QueryResult<AppsSummary>>) => getFrameworksSummary(ctx, apps)),
     lock: asking(() => getLockSummary(ctx), shortMaxAgeMs),
     backup: asking((versions: Promise<readonly string[]>) => getBackupStatus(ctx, versions), longMaxAgeMs),
     stores: asking(() => getStoreHealthStatuses(ctx), longMaxAgeMs),
     nightly: asking(() => getLocalScheduleStatus(cluster.name), longMaxAgeMs),
   }
-  return async now => {
+  return async (now, isPartial = false) => {
     // Start all queries before awaiting any. That is safe because none of them rejects.
     const marathonLeader = ask.marathonLeader(now)
     const rows = Promise.all(ask.masters.map(row => row(now, marathonLeader)))
@@ -122,7 +105,8 @@ function createStatusCollector(ctx: ClusterContext, asking: QueryFactory): (now:
       [...new Set(all.flatMap(({ version }) => getQueryValueIfAnswered(version) ?? []))].filter(isKnown).toSorted(),
     )
     const [agents, apps] = [ask.agents(now), ask.apps(now)]
-    const locked = ask.lock(now)
+    const [locked, registered] = [ask.lock(now), ask.frameworks(now, apps)]
+    const diagnose = startDiagnosis(now, isPartial)
     const [leftovers, onSteps] = [ask.leftovers(now, locked), Promise.all(ask.steps.map(step => step(now)))]
     const [tree, compared, lastTry, lostLogs, lock, backup, stores, nightly, onAgents, ...onMasters] =
       await Promise.all([
@@ -137,23 +121,25 @@ function createStatusCollector(ctx: ClusterContext, asking: QueryFactory): (now:
         ask.onAgents(now, agents, apps),
         ...ask.onMasters.map(async ([name, look]) => [name, await look(now)] as const),
       ])
+    const { frameworks, apps: laterApps } = getQueryValueIfAnswered(await registered) ?? {}
     const answers = {
       cluster,
       masters: await rows,
       lostLogs: getQueryValueIfAnswered(lostLogs) ?? [],
       agents: await agents,
-      apps: await apps,
+      apps: laterApps ?? (await apps),
       backup,
       stores,
       nightly,
-      lock: mapResult(lock, held => held?.says ?? null),
+      lock: mapQueryResult(lock, held => held?.says ?? null),
     }
     const nodes = new Map([...onMasters, ...(getQueryValueIfAnswered(onAgents) ?? [])])
     const { steps: onAgentsSteps = [], behind } = getQueryValueIfAnswered(await leftovers) ?? {}
     const steps = [...(await onSteps).flatMap(answer => getQueryValueIfAnswered(answer) ?? []), ...onAgentsSteps]
     const { run, followed } = getQueryValueIfAnswered(lock) ?? {}
-    const causes = diagnoseCluster({
+    const diagnosis = await diagnose({
       ...answers,
+      frameworks,
       nodes,
       ...tree,
       compared,
@@ -165,7 +151,7 @@ function createStatusCollector(ctx: ClusterContext, asking: QueryFactory): (now:
       here,
       now,
     })
-    return { ...answers, causes, next: listSuggestedCommandsForCauses(causes) }
+    return { ...answers, ...diagnosis, next: listSuggestedCommandsForCauses(diagnosis.causes) }
   }
 }
 
@@ -204,19 +190,13 @@ function createMasterQuery(
       version,
       leads,
       zookeeper,
-      mesos: mapResult(mesos, health => formatMesosHealth(health, masters)),
-      marathon: mapResult(marathon, () => (leadsMarathon ? 'leader' : 'standby')),
+      mesos: mapQueryResult(mesos, health => formatMesosHealth(health, masters)),
+      marathon: mapQueryResult(marathon, () => (leadsMarathon ? 'leader' : 'standby')),
     }
   }
 }
 
 const isKnown = (version: string): boolean => version !== unknownVersion
-
-function mapResult<T, S>(answer: QueryResult<T>, say: (value: T) => S): QueryResult<S> {
-  if ('value' in answer) return { value: say(answer.value) }
-  const { last, ...trouble } = answer
-  return last ? { ...trouble, last: { value: say(last.value), at: last.at } } : trouble
-}
 
 const standingLabels: { readonly [S in MasterHealth['standing']]: string } = {
   leading: 'leader',

@@ -1,30 +1,20 @@
 // Implements the parts of `check` and `status` that differ between DC/OS and a ZooKeeper ensemble. Each method imports
-// its code lazily, so that neither command loads the other's.
+// its code lazily, so that a backup loads neither.
 
 import type { Severity } from '../base/severity.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import type { StateFolderEnvironment } from '../cluster/context/history-file.ts'
-import { discoverAgents } from '../cluster/discovery/mesos-leader.ts'
 import { selectByClusterKind } from '../plan/facts/cluster-kind.ts'
-import type { runChecksWithDiagnosis } from './check-causes.ts'
-import type { EnsembleStatus } from './ensemble-status.ts'
 import type { addPrometheusGaugeCollection } from './gauges.ts'
 import type { CheckHistory, HealthCheckResult } from './health-check.ts'
-import type { toStatusJson } from './json.ts'
+import type { StatusCollector } from './status-collectors.ts'
 
 interface HealthStrategy {
-  getStatusPage(
-    ctx: ClusterContext,
-    showsProgress: boolean,
-  ): Promise<{ readonly text: string; readonly json: ReturnType<typeof toStatusJson> | EnsembleStatus }>
+  loadStatusCollector(): Promise<StatusCollector>
   /** Records the numbers that `check --since` and `disk` compare with. */
   recordMetrics(ctx: ClusterContext, environment: StateFolderEnvironment): Promise<void>
-  /** Returns how many agents the health checks will query. */
-  countAgents(ctx: ClusterContext): Promise<number>
   /** Returns gauges for Prometheus, which are filled when the checks run with the returned history. */
   withGauges(history: CheckHistory): Promise<ReturnType<typeof addPrometheusGaugeCollection>>
-  /** Runs the checks, and looks for the causes of failures. */
-  diagnose: typeof runChecksWithDiagnosis
   /** Returns advice and a common reason for failures that no cause explains. */
   explainFailures(
     ctx: ClusterContext,
@@ -35,20 +25,10 @@ interface HealthStrategy {
 }
 
 const dcosHealth: HealthStrategy = {
-  async getStatusPage(ctx, showsProgress) {
-    const { getClusterStatus } = await import('./status.ts')
-    const { getStatusWithProgress } = await import('./show-status.ts')
-    const { formatStatusPage } = await import('./status-page.ts')
-    const { toStatusJson } = await import('./json.ts')
-    const status = await (showsProgress ? getStatusWithProgress : getClusterStatus)(ctx)
-    return { text: formatStatusPage(status, new Date()), json: toStatusJson(status) }
-  },
+  loadStatusCollector: async () => (await import('./status-collectors.ts')).dcosStatusCollector,
   recordMetrics: async (ctx, environment) =>
     (await import('./record-metrics.ts')).recordMetricsAndFreeSpace(ctx, environment),
-  // Without a leading master the agents can't be listed, so they are not checked.
-  countAgents: async ctx => (await discoverAgents(ctx).catch(() => [])).length,
   withGauges: async history => (await import('./gauges.ts')).addPrometheusGaugeCollection(history),
-  diagnose: async (ctx, checks, run) => (await import('./check-causes.ts')).runChecksWithDiagnosis(ctx, checks, run),
   async explainFailures(ctx, checks) {
     const { suggestZookeeperRebuild } = await import('./rebuild-advice.ts')
     const { explainStrictModeFailures } = await import('./strict-mode.ts')
@@ -58,15 +38,9 @@ const dcosHealth: HealthStrategy = {
 }
 
 const ensembleHealth: HealthStrategy = {
-  async getStatusPage(ctx) {
-    const { formatEnsembleStatus, getEnsembleStatus } = await import('./ensemble-status.ts')
-    const json = await getEnsembleStatus(ctx)
-    return { text: formatEnsembleStatus(json, new Date()), json }
-  },
+  loadStatusCollector: async () => (await import('./status-collectors.ts')).ensembleStatusCollector,
   recordMetrics: async () => {},
-  countAgents: async () => 0,
   withGauges: async history => ({ history, gauges: [] }),
-  diagnose: async (_, checks, run) => ({ checks: await run(checks), causes: [] }),
   explainFailures: async () => [[], undefined],
   formatWarnings: async (checks, failOn) =>
     (await import('./report.ts')).formatAdviceForNonFatalFindings(checks, failOn, '\nWhat to do:'),

@@ -8,22 +8,10 @@ import { parseDurationFlag } from '../cluster/config/duration-flag.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { awaitUnlessAborted } from '../engine/countdown.ts'
 import { type InterruptListener, listenForInterrupts } from '../runs/interruption.ts'
-import { type CachedQuery, createCachedQuery } from './cached-query.ts'
-import { runHealthChecks } from './check.ts'
-import { dcosHealthChecks } from './checks/index.ts'
-import { type ClusterStatus, getQueryValueIfAnswered, type HealthChecksSummary } from './cluster-status.ts'
-import { createStatusPoller } from './status.ts'
+import { createCachedQuery } from './cached-query.ts'
+import type { CollectedStatus } from './status-collectors.ts'
 import { buildStatusBlocks, fitBlocksToHeight } from './status-page.ts'
-
-/**
- * The health checks that `status --watch` skips: `one-version` logs in to every agent, and the page shows deployments
- * anyway.
- */
-const excludedCheckIds = ['one-version', 'no-deployments']
-const watchedChecks = dcosHealthChecks.filter(({ id, isBasic }) => isBasic && !excludedCheckIds.includes(id))
-
-/** Milliseconds between two rounds of checks. */
-const checksIntervalMs = 30_000
+import { getHealthStrategyForClusterKind } from './strategy.ts'
 
 /**
  * Returns the refresh interval in seconds.
@@ -42,13 +30,13 @@ export async function watchStatus(
   stream: NodeJS.WriteStream,
   intervalSeconds: number,
   { stop: interrupted, off }: Pick<InterruptListener, 'stop' | 'off'> = listenForInterrupts(),
-): Promise<ClusterStatus | undefined> {
+): Promise<CollectedStatus | undefined> {
   const stop = AbortSignal.any([interrupted, watchForWriteFailure(stream)])
   const timeoutMs = intervalSeconds * 1000
-  const ask = createStatusPoller(ctx, timeoutMs)
-  const askChecks = createCachedQuery(() => summarizeChecks(ctx), { timeoutMs, maxAgeMs: checksIntervalMs })
+  const { createPoller } = await getHealthStrategyForClusterKind(ctx).loadStatusCollector()
+  const ask = createPoller(ctx, (question, maxAgeMs = 0) => createCachedQuery(question, { timeoutMs, maxAgeMs }))
   const screen = openFullScreenDisplay(stream)
-  let last: ClusterStatus | undefined
+  let last: CollectedStatus | undefined
 
   const draw = () =>
     screen.draw(formatWatchPage(ctx.file.cluster.name, last, { now: new Date(), intervalSeconds }, stream.rows))
@@ -57,7 +45,7 @@ export async function watchStatus(
     draw()
     while (!stop.aborted) {
       const round = pause(timeoutMs, undefined, { signal: stop }).catch(() => undefined)
-      const status = (await awaitUnlessAborted(getStatusWithChecks(ask, askChecks, new Date()), stop))?.got
+      const status = (await awaitUnlessAborted(ask(new Date()), stop))?.got
       if (!status) break
       last = status
       draw()
@@ -71,36 +59,9 @@ export async function watchStatus(
   }
 }
 
-async function summarizeChecks(ctx: ClusterContext): Promise<HealthChecksSummary> {
-  const checks = await runHealthChecks(ctx, watchedChecks)
-  return {
-    at: new Date(),
-    all: checks.length,
-    failed: checks
-      .filter(({ healthy }) => !healthy)
-      .map(({ id, saw, unknown }) => ({ id, saw, ...(unknown && { unknown }) })),
-  }
-}
-
-/**
- * Returns the status with the check results. During a run, failed checks get no suggestion: the run stops services on
- * purpose.
- */
-async function getStatusWithChecks(
-  ask: (now: Date) => Promise<ClusterStatus>,
-  askChecks: CachedQuery<HealthChecksSummary>,
-  now: Date,
-): Promise<ClusterStatus> {
-  const [status, checks] = await Promise.all([ask(now), askChecks(now)])
-  const isIdle = getQueryValueIfAnswered(status.lock) === null
-  const isWrong = (getQueryValueIfAnswered(checks)?.failed.length ?? 0) > 0
-  const next = status.next.length === 0 && isIdle && isWrong ? ['find out what is wrong:  dcosctl check'] : status.next
-  return { ...status, checks, next }
-}
-
 function formatWatchPage(
   cluster: string,
-  status: ClusterStatus | undefined,
+  status: CollectedStatus | undefined,
   { now, intervalSeconds }: { readonly now: Date; readonly intervalSeconds: number },
   rows: number,
 ): readonly string[] {
@@ -109,6 +70,8 @@ function formatWatchPage(
   const head = [`${cluster}, ${time}`.padEnd(defaultWrapColumns - how.length) + how, '']
   return [
     ...head,
-    ...(status ? fitBlocksToHeight(buildStatusBlocks(status, now), rows - head.length) : ['Asking the cluster …']),
+    ...(status
+      ? fitBlocksToHeight(buildStatusBlocks(status.layOut(now)), rows - head.length)
+      : ['Asking the cluster …']),
   ]
 }

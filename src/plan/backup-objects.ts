@@ -84,6 +84,8 @@ export const backupObjectKinds = [
     incomplete: z.array(z.object({ from, why: z.string() })).exactOptional(),
   }),
   defineObjectKind('node-files', { from, files: count, version: z.string().exactOptional() }),
+  // The settings of the masters' hosts, as `node diff` compares them.
+  defineObjectKind('node-facts', { nodes: z.array(z.string()) }),
   defineObjectKind('mesos-registry', { from, agents: count }, { name: 'mesos/registry.json', of: 'mesos' }),
   defineObjectKind('mesos-state', { from, version: z.string() }, { name: 'mesos/state.json', of: 'mesos' }),
   defineObjectKind('mesos-flags', { from }, { name: 'mesos/flags.json', of: 'mesos' }),

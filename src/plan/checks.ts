@@ -62,6 +62,8 @@ export const checkSchema = z.discriminatedUnion('ask', [
   /** There is no quorum, but at least one of these masters' disks can be read. */
   z.strictObject({ ask: z.literal('zookeeper-at-rest'), masters: names }),
   z.strictObject({ ask: z.literal('no-deployments') }),
+  /** Marathon answers on these masters, and its leader is connected to Mesos. */
+  z.strictObject({ ask: z.literal('marathon-connected'), masters: names }),
   /** Each app and pod runs all its instances, passes any health checks, and has no deployment in progress. */
   z.strictObject({ ask: z.literal('apps-settled'), apps: z.array(appIdSchema), pods: z.array(appIdSchema) }),
   /** The scheduler of an SDK service has nothing left to deploy or recover. */

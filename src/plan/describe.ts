@@ -60,7 +60,10 @@ export function describeAction(action: Action): readonly string[] {
     case 'take-backup':
       return [
         describeEncryption(action),
-        ...action.objects.map(({ name, from, orElse = [] }) => `${name} from ${[from, ...orElse].join(', or ')}`),
+        ...action.objects.map(
+          ({ name, what, from, orElse = [] }) =>
+            `${name} from ${[from, ...orElse].join(what === 'node-facts' ? ', ' : ', or ')}`,
+        ),
         ...action.absent.map(({ what, why }) => `not included: ${what}: ${why}`),
       ]
     case 'take-second-backup':

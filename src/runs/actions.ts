@@ -55,6 +55,7 @@ import {
 import { rehearseNodeHandler } from '../operations/upgrade/rehearsal/rehearse-node.ts'
 import { upgradeNodeHandler } from '../operations/upgrade/upgrade-node.ts'
 import type { Action } from '../plan/actions.ts'
+import { withNodeFactsRecorded } from './record-before-step.ts'
 
 export const actionHandlers: ActionHandlerMap<Action, ClusterContext> = {
   'take-backup': withRecordingOfWrittenBackup(takeBackupHandler),
@@ -67,10 +68,10 @@ export const actionHandlers: ActionHandlerMap<Action, ClusterContext> = {
   'generate-bundle': generateBundleHandler,
   'serve-bundle': serveBundleToNewNodesHandler,
   'restore-subtree': restoreSubtreeHandler,
-  'upgrade-node': upgradeNodeHandler,
+  'upgrade-node': withNodeFactsRecorded(upgradeNodeHandler, ({ node }) => [node]),
   'rehearse-node': rehearseNodeHandler,
-  'restart-node': restartNodeServicesHandler,
-  'install-node': installNodeHandler,
+  'restart-node': withNodeFactsRecorded(restartNodeServicesHandler, ({ node }) => [node]),
+  'install-node': withNodeFactsRecorded(installNodeHandler, ({ node }) => [node]),
   'restore-exhibitor-tls': restoreExhibitorTlsHandler,
   'hold-master': holdMasterHandler,
   'release-services': releaseServicesHandler,
@@ -106,7 +107,7 @@ export const actionHandlers: ActionHandlerMap<Action, ClusterContext> = {
   'reload-iam': reloadIamHandler,
   'lay-empty-zookeeper': stageEmptyZookeeperHandler,
   'give-zookeeper-unit': installZookeeperUnitHandler,
-  'stop-for-swap': stopServiceForSwapHandler,
+  'stop-for-swap': withNodeFactsRecorded(stopServiceForSwapHandler, ({ masters }) => masters),
   'swap-data': swapDataHandler,
   'start-after-swap': startServiceAfterSwapHandler,
   'mark-agent-gone': markAgentGoneHandler,

@@ -15,9 +15,16 @@ import type { NodeName } from '../plan/types.ts'
 import type { RunResult } from './drive.ts'
 import { describeSettingsDrift } from './settings-drift.ts'
 
+export interface PauseDiagnosis {
+  readonly lines: readonly string[]
+  readonly next: readonly string[]
+}
+
 interface Aftermath {
   /** For a paused run: a sentence for each setting in which its plan and the cluster file differ. */
   readonly frozen?: readonly string[]
+  /** For a paused run: why services fail, and how to fix that. */
+  readonly diagnosis?: PauseDiagnosis | undefined
   /** For an abandoned run: the steps that are still running on nodes. */
   readonly running?: RunningStepSearchResult
 }
@@ -42,6 +49,12 @@ export async function addSettingsDriftAndRunningSteps(
   if (outcome.run !== 'abandoned' || unfinished.length === 0) return result
   return { ...result, running: await findRunningSteps(ctx, unfinished) }
 }
+
+/** Returns the nodes on which a service that is stopped now may have been stopped by this run. */
+export const listNodesThatRunMayHaveStopped = (state: RunState): readonly NodeName[] | 'all' =>
+  state.plan.runbook === 'recover' || [...state.durings.values()].includes('open')
+    ? 'all'
+    : nodesWithUnfinishedStep(state)
 
 function nodesWithUnfinishedStep({ plan, steps, dropped }: RunState): readonly NodeName[] {
   const nodes = new Set<NodeName>()

@@ -14,6 +14,7 @@ import { freshBackupCheck } from '../cluster/gates/backup-fresh.ts'
 import { databasesHealthyCheck } from '../cluster/gates/databases-healthy.ts'
 import { hostsReadyForUpgradeCheck } from '../cluster/gates/hosts-ready.ts'
 import { marathonAnswersCheck } from '../cluster/gates/marathon-answers.ts'
+import { marathonConnectedCheck } from '../cluster/gates/marathon-connected.ts'
 import { noDeploymentsCheck } from '../cluster/gates/no-deployments.ts'
 import { noRunningStepCheck } from '../cluster/gates/no-running-step.ts'
 import { nodeHealthyCheck } from '../cluster/gates/node-healthy.ts'
@@ -79,6 +80,7 @@ export const gateChecks: GateCheckerMap<Check, ClusterContext> = {
   'others-can-fill': otherMembersInSyncCheck,
   'member-is-filled': rebuiltMemberSyncedCheck,
   'no-running-step': noRunningStepCheck,
+  'marathon-connected': marathonConnectedCheck,
   'marathon-answers': marathonAnswersCheck,
   'agents-returned': agentsReturnedCheck,
   'marathon-knows-tasks': marathonKnowsTasksCheck,

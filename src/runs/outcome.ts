@@ -7,13 +7,15 @@ import { findGate } from '../engine/plan-parts.ts'
 import type { RunState } from '../engine/state.ts'
 import { describeSwapOutcome } from '../operations/restore/swap/outcome.ts'
 import { isAbandonHint } from '../plan/abandon-advice.ts'
+import type { Check } from '../plan/checks.ts'
 import { compareNamesNaturally } from '../plan/facts/ranks.ts'
 import { formatAcceptFlags } from '../plan/format-accepted.ts'
 import { buildGateOverrideCommand, hintOffersOverride } from '../plan/override.ts'
 import { collapseNameRanges } from '../plan/ranges.ts'
 import type { PartId, Plan } from '../plan/types.ts'
-import type { RunResultWithDetails } from './aftermath.ts'
+import type { PauseDiagnosis, RunResultWithDetails } from './aftermath.ts'
 import { buildMissingAgentHints, nodesJoinedDuringRunError } from './missing-agents.ts'
+import { pointsToCheck, pointsToOverview } from './overview-hints.ts'
 import { listUnfinishedWork } from './unfinished-work.ts'
 import { collectRunWarnings } from './upgrade-backups.ts'
 
@@ -27,14 +29,20 @@ const codes: { readonly [W in RunStopReason['why']]: ErrorCode } = {
 }
 
 /** Returns the error to report for a run, or undefined if it was abandoned, or finished without missing a node. */
-export function getRunError({ run, outcome, state, frozen = [] }: RunResultWithDetails): DcosctlError | undefined {
+export function getRunError({
+  run,
+  outcome,
+  state,
+  frozen = [],
+  diagnosis,
+}: RunResultWithDetails): DcosctlError | undefined {
   switch (outcome.run) {
     case 'finished':
       return nodesJoinedDuringRunError(state)
     case 'abandoned':
       return undefined
     case 'paused':
-      return pausedError(run, outcome.stop, state, frozen)
+      return pausedError(run, outcome.stop, state, frozen, diagnosis)
     case 'failed':
       return hasRunTakenBackup(state) ? runStoppedAfterBackupError(run, outcome.stop) : failedError(outcome, state)
   }
@@ -58,26 +66,39 @@ export function runStoppedAfterBackupError(run: string, { why, reason }: RunStop
   })
 }
 
-const pausedError = (run: string, stop: RunStopReason, state: RunState, frozen: readonly string[]): DcosctlError =>
+const pausedError = (
+  run: string,
+  stop: RunStopReason,
+  state: RunState,
+  frozen: readonly string[],
+  diagnosis: PauseDiagnosis | undefined,
+): DcosctlError =>
   new DcosctlError(codes[stop.why], {
-    what: `Run ${run} is paused: ${stop.reason}.`.replace(/\.\.$/, '.'),
+    what: [...(diagnosis?.lines ?? []), `Run ${run} is paused: ${stop.reason}.`.replace(/\.\.$/, '.')],
     state: [
       ...describeNodeStates(state).split('\n'),
       ...listUnfinishedWork(state).map(work => work.state),
       ...collectRunWarnings(state).text,
       ...frozen,
     ],
-    next: buildPausedRunHints(stop, state, frozen.length > 0),
+    next: [
+      ...new Set([
+        ...(diagnosis?.next ?? []),
+        ...buildPausedRunHints(stop, state, frozen.length > 0, diagnosis !== undefined),
+      ]),
+    ],
   })
 
 /**
  * Returns suggested commands for a paused run, on the workstation that has its journal.
  * @param hasFrozenSettings true if the plan's settings and the cluster file differ
+ * @param hasCause true if a failing service was diagnosed, whose fix stands before these
  */
 export function buildPausedRunHints(
   stop: RunStopReason,
   state: RunState,
   hasFrozenSettings = false,
+  hasCause = false,
 ): readonly string[] {
   const resume = isAbandonHint(stop.remedy)
     ? 'or keep this run, and continue once the check passes:  dcosctl run resume'
@@ -94,21 +115,26 @@ export function buildPausedRunHints(
   const aboutAgents = buildMissingAgentHints(stop, state)
   // If the cause is a missing node, neither an override nor `run resolve` helps.
   if (aboutAgents.explainsPause) return [...aboutAgents.next, resume, abandon]
-  if (findGate(state.plan, stop.part)?.check.ask === 'operator-agrees')
+  const check = findGate(state.plan, stop.part)?.check.ask ?? ''
+  if (check === 'operator-agrees')
     return [
       `let the new version replace the old one:  ${buildGateOverrideCommand(stop.part)}`,
       ...(stop.remedy === undefined ? [] : [stop.remedy]),
     ]
+  const findOut = hasCause || pointsToCheck(stop.remedy ?? '') ? [] : ['find out more:  dcosctl check']
+  const override = quorumChecks.includes(check)
+    ? 'or continue although the check fails, which endangers the quorum'
+    : 'or continue although the check fails'
   const next: { readonly [W in RunStopReason['why']]: readonly string[] } = {
     gate: [
-      'find out more:  dcosctl check',
+      ...findOut,
       resume,
       // Offer an override only at a real gate. If no node can go next, the run stops at the `rolling` instead.
       ...(canOverride(state, stop.part) && !hintOffersOverride(stop.remedy)
-        ? [`or continue although the check fails:  ${buildGateOverrideCommand(stop.part)}`]
+        ? [`${override}:  ${buildGateOverrideCommand(stop.part)}`]
         : []),
     ],
-    step: [...(stop.remedy === undefined ? ['find out more:  dcosctl check'] : []), resume],
+    step: [...(stop.remedy === undefined ? findOut : []), resume],
     'in-doubt': stop.canRepair
       ? [`let dcosctl repair it:  dcosctl run resolve ${stop.part} --as repair --reason '…'`, resume]
       : [
@@ -121,9 +147,31 @@ export function buildPausedRunHints(
     interrupted: ['continue:  dcosctl run resume'],
   }
   // For a step in doubt, the suggestion is the command that is printed below anyway.
-  const first = stop.remedy === undefined || stop.why === 'in-doubt' ? [] : [stop.remedy]
+  const isReplaced =
+    hasCause && !isAbandonHint(stop.remedy) && (serviceChecks.includes(check) || pointsToOverview(stop.remedy ?? ''))
+  const first = stop.remedy === undefined || stop.why === 'in-doubt' || isReplaced ? [] : [stop.remedy]
   return [...first, ...aboutAgents.next, ...next[stop.why], abandon]
 }
+
+/** The checks that keep a second master from going down while one is out of ZooKeeper's or Mesos' quorum. */
+const quorumChecks: readonly string[] = [
+  'all-serving',
+  'zookeeper-quorum',
+  'registrar-recovered',
+  'others-are-well',
+] satisfies Check['ask'][]
+
+/** The checks that only see that a service fails. A diagnosis knows better what to do. */
+const serviceChecks: readonly string[] = [
+  ...quorumChecks,
+  ...([
+    'one-mesos-leader',
+    'node-is-well',
+    'agent-registered',
+    'agents-registered',
+    'marathon-connected',
+  ] satisfies Check['ask'][]),
+]
 
 function canOverride({ plan }: RunState, part: PartId): boolean {
   const gate = findGate(plan, part)

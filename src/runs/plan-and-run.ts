@@ -8,6 +8,7 @@ import { withCluster } from '../cluster/open.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { type PlanJson, toPlanJson } from '../plan/plan-json.ts'
 import { formatPlan } from '../plan/text.ts'
+import type { PauseDiagnosis, RunResultWithDetails } from './aftermath.ts'
 import { confirmPlan } from './confirm.ts'
 import type { RunDisplayFlags } from './drive.ts'
 import { offerRepairAndResume } from './repair-if-agreed.ts'
@@ -22,9 +23,14 @@ export interface PlanRunFlags extends RunDisplayFlags {
   readonly confirm?: string | undefined
 }
 
+/** A command that runs plans. If it takes services down, it can say why they did not come back. */
+export interface RunCommand extends BaseCommand {
+  diagnosePause?(ctx: ClusterContext): Promise<PauseDiagnosis | undefined>
+}
+
 /** Makes the plan, then shows or runs it. Returns the output for `--json`. */
 export const planAndRun = (
-  command: BaseCommand,
+  command: RunCommand,
   flags: PlanRunFlags & ConfigFlag,
   makePlan: (ctx: ClusterContext) => Promise<DcosPlan>,
 ): Promise<PlanJson | RunOutcomeJson> =>
@@ -35,7 +41,7 @@ export const planAndRun = (
  * and before the run starts.
  */
 export async function showOrRunPlan(
-  command: BaseCommand,
+  command: RunCommand,
   ctx: ClusterContext,
   plan: DcosPlan,
   flags: PlanRunFlags,
@@ -49,7 +55,19 @@ export async function showOrRunPlan(
   }
   await confirmPlan(plan, flags.confirm)
   await before?.()
-  return command.report(buildRunReport(await offerRepairAndResume(ctx, await startRun(ctx, plan, flags), flags)))
+  return reportRun(command, ctx, await offerRepairAndResume(ctx, await startRun(ctx, plan, flags), flags))
+}
+
+/** Prints how a run has ended or paused. Returns the output for `--json`. */
+export async function reportRun(
+  command: RunCommand,
+  ctx: ClusterContext,
+  result: RunResultWithDetails,
+): Promise<RunOutcomeJson> {
+  const { outcome } = result
+  const hasFailed = outcome.run === 'paused' && ['gate', 'step', 'budget'].includes(outcome.stop.why)
+  const diagnosis = hasFailed ? await command.diagnosePause?.(ctx) : undefined
+  return command.report(buildRunReport({ ...result, diagnosis }))
 }
 
 /** Warns that a plan that looks fine would wait at its first check. An upgrade's plan already says so itself. */

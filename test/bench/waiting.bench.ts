@@ -18,6 +18,7 @@ else
     await slowLogins(desk, before)
     const last = built(releasedDcosctl(lastRelease), join(desk.folder, 'last'))
     await compare('backup beside 0.4.0', 15, 1.1, both(desk, { '0.4.0': last }, 'backup'))
+    await compare('status beside 0.4.0', 15, 1.1, both(desk, { '0.4.0': last }, 'status'))
     await deadAgent(desk)
     await manyBackups(desk, before, last)
     betweenMasters(desk)

@@ -169,7 +169,7 @@ describe('as people have it', unless(notInstalled(['script']) ?? labUnavailable(
 
     for (const command of ['check', 'status'])
       expect(await output(command)).toMatch(
-        /Migration is already in progress.*dcosctl node logs \S+ --unit dcos-marathon/,
+        /Migration is already in progress.*dcosctl node logs m1 m2 m3 --unit dcos-marathon/,
       )
   })
 

@@ -49,6 +49,7 @@ const modules = [
   'src/cli/progress/',
   'src/cli/',
   'src/cluster/dcos/',
+  'src/cluster/host/',
   'src/cluster/config/',
   'src/cluster/ensemble/',
   'src/cluster/context/',
@@ -187,7 +188,13 @@ test('what goes wrong outside is no internal error', () => {
 })
 
 test('a command file loads nothing but oclif and its flags until it runs', () => {
-  const light = ['@oclif/core', 'src/cli/base-command.ts', 'src/cli/run-flags.ts', 'src/cli/argument.ts']
+  const light = [
+    '@oclif/core',
+    'src/cli/base-command.ts',
+    'src/health/diagnosing-command.ts',
+    'src/cli/run-flags.ts',
+    'src/cli/argument.ts',
+  ]
   const astray = files
     .filter(({ path }) => path.startsWith('commands/'))
     .flatMap(({ path }) => {

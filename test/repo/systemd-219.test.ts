@@ -35,6 +35,6 @@ test('properties, but where the exit of systemctl is ignored', () => {
   expect(unknown.toSorted()).toEqual([
     'src/clients/ssh/step-scripts.ts InvocationID',
     'src/cluster/dcos/host-facts.ts NRestarts',
-    'src/cluster/dcos/node-diagnostics.ts NRestarts',
+    'src/cluster/host/node-diagnostics.ts NRestarts',
   ])
 })

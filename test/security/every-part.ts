@@ -230,6 +230,7 @@ const checks: { readonly [A in Check['ask']]: Extract<Check, { ask: A }> } = {
   'agents-returned': { ask: 'agents-returned', agents: [{ node: 'a1', address: '10.0.0.21', id: '68f22737-S0' }] },
   'marathon-knows-tasks': { ask: 'marathon-knows-tasks', frameworkId: '68f22737-0001' },
   'marathon-recovered': { ask: 'marathon-recovered', frameworkId: '68f22737-0001', instances: 3 },
+  'marathon-connected': { ask: 'marathon-connected', masters: ['m1'] },
   'marathon-answers': { ask: 'marathon-answers' },
 }
 

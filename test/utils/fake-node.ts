@@ -491,9 +491,17 @@ function agentsIn({ agents, unreachableAgents }: FakeCluster) {
   return { slaves, unreachable_slaves: unreachableAgents }
 }
 
-const inBrief = ({ agents }: FakeCluster) => {
+const inBrief = ({ agents, marathon, frameworks }: FakeCluster) => {
   const { slaves } = withSlaves.parse(recorded('steady/leader/state-summary.json'))
-  return { slaves: agents.map(({ id, hostname }) => ({ ...slaves[0], id, hostname })) }
+  const TASK_RUNNING = marathon.apps.reduce((sum, { tasksRunning }) => sum + tasksRunning, marathon.pods?.length ?? 0)
+  const own = { id: marathon.frameworkId ?? '', name: 'marathon', connected: true, TASK_RUNNING, ...marathon.inMesos }
+  const others = frameworks
+    .filter(({ removed, id }) => !removed && id !== own.id)
+    .map(({ tasks = 0, ...rest }) => ({ ...rest, TASK_RUNNING: typeof tasks === 'number' ? tasks : tasks.length }))
+  return {
+    slaves: agents.map(({ id, hostname }) => ({ ...slaves[0], id, hostname })),
+    frameworks: [own, ...others].map(framework => ({ ...framework, active: framework.connected })),
+  }
 }
 
 /** Once an agent was lost, the registry names those of the test; before, it is as recorded. */

@@ -66,6 +66,8 @@ export interface FakeCluster {
     /** By address; undefined: none leads. */
     leader: string | undefined
     frameworkId: string | null
+    /** As Mesos sees it. Unless said otherwise, it is connected and has the tasks that it counts. */
+    inMesos?: { readonly connected?: boolean; readonly id?: string; readonly TASK_RUNNING?: number }
     apps: FakeApp[]
     /** As Marathon describes them; undefined: one so old that it has none. */
     pods?: readonly JsonObject[]

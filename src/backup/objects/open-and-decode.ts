@@ -22,6 +22,7 @@ import { openEtcdSource, validateEtcdBackupArchive } from './etcd.ts'
 import { openIamDatabaseSource, validateSqlDump } from './iam-database.ts'
 import { jsonApiSources } from './json-source.ts'
 import { openMemberConfigFilesSource } from './member-files.ts'
+import { openNodeFactsSource } from './node-facts.ts'
 import { openMasterConfigFilesSource, summarizeNodeFilesArchive } from './node-files.ts'
 import type { ObjectSourceOpener } from './object-source.ts'
 import { parseJsonStream } from './parse-json.ts'
@@ -42,6 +43,7 @@ const sharedSources = {
   etcd: openEtcdSource,
   'bootstrap-genconf': openGenconfSource,
   'known-hosts': openKnownHostsSource,
+  'node-facts': openNodeFactsSource,
 }
 
 const sources: RecordByClusterKind<{ readonly [W in PlannedBackupObject['what']]: ObjectSourceOpener }> = {
@@ -116,7 +118,7 @@ export const decodeAndValidateBackupObject: ObjectDecoder = async ({ name, conte
     case 'unknown':
       return
     default:
-      content.kind satisfies keyof typeof jsonApiSources
+      content.kind satisfies keyof typeof jsonApiSources | 'node-facts'
       await parseJsonStream(plain)
   }
 }

@@ -3,6 +3,19 @@ import { z } from 'zod'
 import { fetchLargeServiceJson, type HttpService } from '../http/service.ts'
 
 const amountsSchema = z.object({ cpus: z.number().default(0), mem: z.number().default(0), disk: z.number().default(0) })
+const taskCount = z.number().default(0)
+const frameworksSchema = z
+  .array(
+    z.object({
+      id: z.string().default(''),
+      name: z.string(),
+      active: z.boolean().default(true),
+      connected: z.boolean().default(true),
+      TASK_RUNNING: taskCount,
+      TASK_KILLING: taskCount,
+    }),
+  )
+  .default([])
 const summarySchema = z.object({
   slaves: z.array(
     z.object({
@@ -15,9 +28,7 @@ const summarySchema = z.object({
       deactivated: z.boolean().default(false),
     }),
   ),
-  frameworks: z
-    .array(z.object({ name: z.string(), active: z.boolean().default(true), connected: z.boolean().default(true) }))
-    .default([]),
+  frameworks: frameworksSchema,
 })
 
 export type ResourceAmounts = z.output<typeof amountsSchema>
@@ -65,6 +76,29 @@ export async function fetchClusterSummary(leader: HttpService): Promise<MesosClu
     ),
     lostFrameworks: frameworks.flatMap(({ name, active, connected }) => (active && connected ? [] : [name])),
   }
+}
+
+export interface FrameworkConnection {
+  readonly id: string
+  readonly name: string
+  /** False if its scheduler is disconnected or takes no offers. */
+  readonly canLaunch: boolean
+  readonly runningTasks: number
+}
+
+/** @throws UnexpectedResponseError */
+export async function fetchFrameworkConnections(leader: HttpService): Promise<readonly FrameworkConnection[]> {
+  const { frameworks } = await fetchLargeServiceJson(
+    leader,
+    '/state-summary',
+    z.object({ frameworks: frameworksSchema }),
+  )
+  return frameworks.map(({ id, name, active, connected, TASK_RUNNING: running, TASK_KILLING: killing }) => ({
+    id,
+    name,
+    canLaunch: active && connected,
+    runningTasks: running + killing,
+  }))
 }
 
 const rolesSchema = z.object({

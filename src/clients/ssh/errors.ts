@@ -114,8 +114,11 @@ export class ScriptFailedError extends NodeError {
   }
 }
 
-/** The node sent something unexpected, such as no shell after the login or a broken HTTP response. */
+/** The node sent something unexpected, such as a broken HTTP response. */
 export class NodeProtocolError extends NodeError {}
+
+/** The login was accepted, but no shell started, as with an expired password or a forced command. */
+export class NoShellError extends NodeProtocolError {}
 
 /** The cluster file or ~/.ssh/config requires something that dcosctl can't do. */
 export class UnsupportedSshSettingError extends NodeError {}

@@ -4,7 +4,7 @@ import { Readable } from 'node:stream'
 import type { Secret } from '../../base/secret.ts'
 import type { SshConnection, SshWaitOptions } from './connection.ts'
 import { type ExtendableDeadline, minBytesToExtendDeadline, startExtendableDeadline } from './deadline.ts'
-import { formatOutputTail, type NodeError, NodeProtocolError, ScriptFailedError } from './errors.ts'
+import { formatOutputTail, type NodeError, NodeProtocolError, NoShellError, ScriptFailedError } from './errors.ts'
 import {
   extractFailedProgramFromStderr,
   type FailedProgram,
@@ -188,10 +188,14 @@ export async function startRemoteScript(
   return conversation
 }
 
-function noShell(node: string, noise: string): NodeProtocolError {
+function noShell(node: string, noise: string): NoShellError {
   const output = noise.trim() ? `: ${formatOutputTail(noise)}` : ', without a message'
-  return new NodeProtocolError(node, {
+  return new NoShellError(node, {
     what: `the login on ${node} ended before dcosctl's script began${output}`,
-    next: [`see whether a login shell such as nologin or a forced command is in the way:  ssh ${node} true`],
+    next: [
+      /password has expired|change your password|account has expired/i.test(noise)
+        ? 'renew the password of that user there, or as root let it never expire:  chage -M -1 -E -1 USER'
+        : `see whether a login shell such as nologin or a forced command is in the way:  ssh ${node} true`,
+    ],
   })
 }

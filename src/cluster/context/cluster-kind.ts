@@ -39,6 +39,8 @@ export interface ClusterKindAdapter {
   assertDiscoverable(ctx: ContextWithClusterFile, name: string): void
   noNodesChosenError(): DcosctlError
   getZookeeperServer(ctx: ContextWithClusterFile, node: NodeName): ZookeeperServerSettings
+  /** Returns the beginning of a script that names the node's services and data folders. */
+  getServiceLayout(ctx: Pick<ClusterContext, 'file' | 'setupAtLogin'>, node: NodeName): string
   /** Returns true if the node is a ZooKeeper observer, which has all the data but no vote. */
   isObserver(ctx: ContextWithClusterFile, node: NodeName): boolean
   /**

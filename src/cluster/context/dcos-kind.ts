@@ -1,11 +1,13 @@
 // A DC/OS cluster: ZooKeeper runs on the masters, always in the same place.
 
+import { isIPv4 } from 'node:net'
 import { DcosctlError, type ErrorDetails, usageError } from '../../base/errors.ts'
 import { MachineLacksRoleOrClusterIdError, NodeTimeoutError, NodeUnreachableError } from '../../clients/ssh/errors.ts'
 import type { Host } from '../../clients/ssh/host.ts'
 import type { ClusterFile } from '../config/schema.ts'
 import {
   describeHangingDetectIp,
+  detectIpFile,
   findIdentityProblems,
   type NodeStatus,
   nodeStatusScript,
@@ -15,6 +17,7 @@ import { recoverHint } from '../dcos/recovery-hold.ts'
 import { dcosZookeeperServerSettings } from '../dcos/service-data.ts'
 import { buildNodeLogsCommand, buildRestartUnitHint } from '../dcos/units.ts'
 import { describeNonDcosZnodes } from '../dcos/znodes.ts'
+import { dcosServiceLayout } from '../host/service-layout.ts'
 import { type ClusterNode, getSshTarget, listMasterNames } from './cluster-context.ts'
 import type { ClusterKindAdapter } from './cluster-kind.ts'
 import { suggestDiskOrClockFix } from './host-faults.ts'
@@ -36,6 +39,7 @@ export const dcosClusterAdapter: ClusterKindAdapter = {
   noNodesChosenError: () =>
     usageError('Name the nodes, or say --masters or --agents.', 'see all nodes:  dcosctl node list'),
   getZookeeperServer: () => dcosZookeeperServerSettings,
+  getServiceLayout: () => dcosServiceLayout,
   isObserver: () => false,
   findZookeeperProcess: async () => undefined,
   buildZookeeperLogsCommand: (_, nodes) => buildNodeLogsCommand('zookeeper', ...nodes),
@@ -97,7 +101,11 @@ export async function verifyNodeIdentity(
   const details = {
     what: `The machine that answers as ${node.name} is not the one in the cluster file: ${wrong.join('; ')}.`,
     state: 'Nothing was changed on it.',
-    next: ['compare the cluster file with the machine: masters, nodes, cluster.id'],
+    next: [
+      status.detectIp === undefined || isIPv4(status.detectIp)
+        ? 'compare the cluster file with the machine: masters, nodes, cluster.id'
+        : `log in to ${node.name}, and make that script print only ${node.address}:  sh -x ${detectIpFile}`,
+    ],
   }
   if (findIdentityProblems(status, { ...meant, clusterId, mayBeEmpty: true }).length > 0)
     throw new DcosctlError('REFUSED', details)

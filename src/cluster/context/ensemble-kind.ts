@@ -6,6 +6,7 @@ import type { EnsembleMember } from '../config/schema.ts'
 import { verifyMemberIdentity } from '../ensemble/identity.ts'
 import { inspectMember } from '../ensemble/installation.ts'
 import { getMemberServerSettings, suggestMemberFix } from '../ensemble/server.ts'
+import { buildMemberServiceLayout } from '../host/service-layout.ts'
 import { getSshTarget, listMasterNames } from './cluster-context.ts'
 import type { ClusterKindAdapter, ContextWithClusterFile } from './cluster-kind.ts'
 
@@ -39,6 +40,8 @@ export const zookeeperEnsembleAdapter: ClusterKindAdapter = {
   assertDiscoverable: (ctx, name) => void getEnsembleMember(ctx, name),
   noNodesChosenError: () => usageError('Name the members, or say --members.', 'see them:  dcosctl status'),
   getZookeeperServer: (ctx, node) => getMemberServerSettings(getEnsembleMember(ctx, node)),
+  getServiceLayout: (ctx, node) =>
+    buildMemberServiceLayout({ ...getEnsembleMember(ctx, node), config: ctx.setupAtLogin?.get(node)?.config }),
   isObserver: (ctx, node) => getEnsembleMember(ctx, node).observer === true,
   findZookeeperProcess: async (ctx, node) =>
     (await inspectMember(await ctx.hosts.host(node), getEnsembleMember(ctx, node))).process,

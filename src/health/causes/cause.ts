@@ -1,26 +1,53 @@
 // Types and helpers for diagnosis rules: the evidence they receive and the causes they return.
 
-import type { NodeDiagnostics, SystemdUnitDiagnostics } from '../../cluster/dcos/node-diagnostics.ts'
+import { formatFullList } from '../../base/text/format-list.ts'
+import { buildSudoExecCommand, dcosUnitPrefix } from '../../cluster/dcos/units.ts'
 import type { MemberComparisonResult } from '../../cluster/discovery/compare-members.ts'
+import type { RegisteredFrameworks } from '../../cluster/discovery/frameworks.ts'
+import type { NodeDiagnostics, SystemdUnitDiagnostics } from '../../cluster/host/node-diagnostics.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { LastBackupRecord } from '../../runs/backup-command/record.ts'
 import {
   type ClusterQueryResults,
   type DiagnosedCause,
   getQueryValueIfAnswered,
+  type MasterStatusRow,
   type QueryResult,
   type Symptom,
 } from '../cluster-status.ts'
+import type { HealthCheckResult } from '../health-check.ts'
 import type { RunningStepsAndOutdatedAgents } from '../steps-and-outdated-agents.ts'
 
 /** Evidence from one node. `ahead` is the minimum and maximum number of seconds that its clock is ahead of ours. */
 export type NodeEvidenceWithClockOffset = NodeDiagnostics & { readonly ahead?: readonly [number, number] }
 
-export interface ClusterEvidence extends ClusterQueryResults {
+/** The run that holds the lock. */
+export interface RunEvidence extends Pick<DiagnosedCause, 'says' | 'next'> {
+  /** Set if no process executes it, so that services which fail now do so by themselves. */
+  readonly paused?: {
+    /** The nodes on which the run may have stopped services on purpose. */
+    readonly mayHaveStopped: readonly NodeName[] | 'all'
+    /** Replaces `next` if a failing service was diagnosed. */
+    readonly nextAfterCause: readonly string[]
+  }
+}
+
+/** What is known of the hosts and of ZooKeeper, in both kinds of clusters. */
+export interface HostEvidence {
+  readonly masters: readonly (Pick<MasterStatusRow, 'name' | 'zookeeper'> &
+    Partial<Pick<MasterStatusRow, 'version' | 'mesos' | 'marathon'>>)[]
   /** Evidence from the masters, and from the agents that were inspected. */
   readonly nodes: ReadonlyMap<NodeName, QueryResult<NodeEvidenceWithClockOffset>>
-  /** A one-sentence description of the run that holds the lock, and suggested next steps. */
-  readonly run: Pick<DiagnosedCause, 'says' | 'next'> | undefined
+  readonly run: RunEvidence | undefined
+  /** The basic health checks that fail. */
+  readonly failedChecks?: readonly FailedCheck[] | undefined
+  readonly now: Date
+}
+
+export type FailedCheck = Pick<HealthCheckResult, 'id' | 'title' | 'saw' | 'remedy'>
+
+export interface ClusterEvidence extends ClusterQueryResults, Omit<HostEvidence, 'masters'> {
+  readonly frameworks?: RegisteredFrameworks | undefined
   /** The name of the run that holds the lock, if a process is still executing it. */
   readonly followed?: string | undefined
   readonly steps?: RunningStepsAndOutdatedAgents['steps']
@@ -38,21 +65,20 @@ export interface ClusterEvidence extends ClusterQueryResults {
   readonly compared?: MemberComparisonResult | undefined
   /** The outcome of the last backup on this host. */
   readonly lastTry?: LastBackupRecord['ended'] | undefined
-  readonly now: Date
 }
 
 export type CauseFoundByRule = Pick<DiagnosedCause, 'says' | 'next'> &
   Partial<Pick<DiagnosedCause, 'nodes' | 'explains'>>
 
-export interface DiagnosisRule {
+export interface DiagnosisRule<E = ClusterEvidence> {
   readonly id: string
   /** Returns the causes that this rule detects. `open` holds the symptoms that no earlier rule has explained. */
-  find(evidence: ClusterEvidence, open: ReadonlySet<Symptom>): readonly CauseFoundByRule[]
+  readonly find: (evidence: E, open: ReadonlySet<Symptom>) => readonly CauseFoundByRule[]
 }
 
 export const listInspectedNodes = ({
   nodes,
-}: ClusterEvidence): readonly (NodeEvidenceWithClockOffset & { readonly node: NodeName })[] =>
+}: HostEvidence): readonly (NodeEvidenceWithClockOffset & { readonly node: NodeName })[] =>
   [...nodes].flatMap(([node, answer]) => ('value' in answer ? [{ ...answer.value, node }] : []))
 
 const services = {
@@ -70,18 +96,20 @@ export interface UnhealthyUnit extends SystemdUnitDiagnostics {
   readonly who: string
 }
 
+export const formatServiceOnNodes = ({ service }: SystemdUnitDiagnostics, nodes: readonly NodeName[]): string =>
+  `${services[service][1]} on ${nodes.length > 5 ? `${nodes[0]} and ${nodes.length - 1} other nodes` : formatFullList(nodes)}`
+
 /** Returns the systemd units of services whose symptoms are not explained yet. */
-export const findUnhealthyUnits = (evidence: ClusterEvidence, open: ReadonlySet<Symptom>): readonly UnhealthyUnit[] =>
+export const findUnhealthyUnits = (evidence: HostEvidence, open: ReadonlySet<Symptom>): readonly UnhealthyUnit[] =>
   listInspectedNodes(evidence).flatMap(({ node, units }) =>
     units.flatMap(unit => {
-      const [kind, name] = services[unit.service]
-      const symptom: Symptom = `${kind}:${node}`
-      return open.has(symptom) ? [{ ...unit, node, symptom, who: `${name} on ${node}` }] : []
+      const symptom: Symptom = `${services[unit.service][0]}:${node}`
+      return open.has(symptom) ? [{ ...unit, node, symptom, who: formatServiceOnNodes(unit, [node]) }] : []
     }),
   )
 
 /** True if a majority of ZooKeeper's servers is known to be serving. */
-export const isZookeeperMajorityServing = ({ masters }: ClusterQueryResults): boolean =>
+export const isZookeeperMajorityServing = ({ masters }: HostEvidence): boolean =>
   masters.filter(({ zookeeper }) => getQueryValueIfAnswered(zookeeper) !== undefined).length > masters.length / 2
 
 /** Formats a time like `2026-11-20 02:10 UTC`. */
@@ -90,5 +118,18 @@ export const formatUtcMinute = (at: string | number): string =>
     ? 'an unknown time'
     : `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`
 
-export const formatRestartServiceCommand = (node: NodeName, service: SystemdUnitDiagnostics['service']): string =>
-  `dcosctl node restart ${node} --service ${services[service][0]}`
+export const isDcosUnit = ({ unit }: SystemdUnitDiagnostics): boolean => unit?.startsWith(dcosUnitPrefix) ?? false
+
+/** @param what the words before the command */
+export function suggestRestart(what: string, found: UnhealthyUnit): string {
+  const { node, service, unit } = found
+  if (unit === undefined) return `${what} on ${node}, the way it was started there`
+  return isDcosUnit(found)
+    ? `${what}:  dcosctl node restart ${node} --service ${services[service][0]}`
+    : `${what}:  ${buildSudoExecCommand([node], `systemctl restart --no-block ${unit}`)}`
+}
+
+export const suggestReadingLog = ({ unit }: SystemdUnitDiagnostics, nodes: readonly NodeName[]): string =>
+  unit === undefined
+    ? `read its log on ${formatFullList(nodes)}`
+    : `read its log:  dcosctl node logs ${nodes.slice(0, 5).join(' ')} --unit ${unit} --since 5m`

@@ -1,11 +1,14 @@
 // Collects evidence from the masters and from agents that look suspicious.
 import { mapParallel } from '../../base/parallel.ts'
+import { redactSecrets } from '../../base/text/redact-secrets.ts'
 import { findAgentsOfFailedTasks } from '../../clients/marathon/failed-tasks.ts'
+import { listKnownSecrets } from '../../cluster/config/known-secrets.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { diagnoseNodeServicesScript, parseNodeDiagnostics } from '../../cluster/dcos/node-diagnostics.ts'
+import { getClusterKindAdapter } from '../../cluster/context/kind.ts'
 import { findMarathonLeader } from '../../cluster/discovery/marathon.ts'
 import { discoverAgents } from '../../cluster/discovery/mesos-leader.ts'
 import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
+import { buildNodeDiagnosticsScript, parseNodeDiagnostics } from '../../cluster/host/node-diagnostics.ts'
 import { freeSpaceHistoryFile } from '../../operations/disk/growth.ts'
 import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
 import type { NodeName } from '../../plan/types.ts'
@@ -16,14 +19,26 @@ import type { NodeEvidenceWithClockOffset } from './cause.ts'
 export async function collectNodeEvidence(ctx: ClusterContext, node: NodeName): Promise<NodeEvidenceWithClockOffset> {
   await ctx.hosts.host(node)
   const asked = Date.now() / 1000
-  const found = parseNodeDiagnostics(
-    await runAsRootOnNode(ctx, node, diagnoseNodeServicesScript, {
-      purpose: 'looking for causes',
-      timeoutMs: 30_000,
-      maxBytes: 512 * 1024,
-    }),
-  )
-  return found.now === undefined ? found : { ...found, ahead: [found.now - Date.now() / 1000, found.now + 1 - asked] }
+  const script = buildNodeDiagnosticsScript(getClusterKindAdapter(ctx).getServiceLayout(ctx, node))
+  const output = await runAsRootOnNode(ctx, node, script, {
+    purpose: 'looking for causes',
+    timeoutMs: 30_000,
+    maxBytes: 4 * 1024 * 1024,
+  })
+  const answered = Date.now() / 1000
+  const secrets = /^journal /m.test(output) ? await getKnownSecrets(ctx) : []
+  // Without the secrets of the cluster file, no line can be shown to be free of them.
+  const found = parseNodeDiagnostics(output, text => (secrets ? redactSecrets(text, secrets).text : ''))
+  return found.now === undefined ? found : { ...found, ahead: [found.now - answered, found.now + 1 - asked] }
+}
+
+/** Read once, since a secret may come from a command that asks the operator. */
+const knownSecrets = new WeakMap<ClusterContext['hosts'], Promise<readonly string[] | undefined>>()
+
+function getKnownSecrets({ file, hosts }: ClusterContext): Promise<readonly string[] | undefined> {
+  const secrets = knownSecrets.get(hosts) ?? listKnownSecrets(file, process.env).catch(() => undefined)
+  knownSecrets.set(hosts, secrets)
+  return secrets
 }
 
 const maxNodes = 50
@@ -39,7 +54,13 @@ export async function collectAgentEvidence(
 ): Promise<readonly (readonly [NodeName, QueryResult<NodeEvidenceWithClockOffset>])[]> {
   if (!agents) return []
   const lost = agents.unreachable.flatMap(({ host, deactivated }) => ('node' in host && !deactivated ? [host] : []))
-  const suspects = [...agents.inactive, ...lost.map(({ node }) => node), ...(await findAgentsLowOnSpace(ctx))]
+  const { missing = [] } = agents
+  const suspects = [
+    ...agents.inactive,
+    ...missing,
+    ...lost.map(({ node }) => node),
+    ...(await findAgentsLowOnSpace(ctx)),
+  ]
   const hasAilingApps = (apps?.unhealthy.length ?? 0) > 0
   if (suspects.length === 0 && !hasAilingApps) return []
 
@@ -53,7 +74,7 @@ export async function collectAgentEvidence(
       : [],
   )
   const others = [...listed.filter(({ id }) => failedOn.has(id)), ...listed].map(({ name }) => name)
-  const inUse = new Set([...others, ...lost.map(({ node }) => node)])
+  const inUse = new Set([...others, ...missing, ...lost.map(({ node }) => node)])
   const chosen = [...new Set([...suspects, ...others])].filter(name => inUse.has(name) && ctx.nodes.has(name))
   return mapParallel(chosen.slice(0, maxNodes - ctx.file.masters.length), maxNodes, async node => {
     return [node, await captureQueryResultOrError(() => collectNodeEvidence(ctx, node))] as const

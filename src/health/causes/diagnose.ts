@@ -1,19 +1,33 @@
 // Turns evidence into causes and suggested commands, worst first. To add a cause, add a rule to its topic's file.
 import { formatShortList } from '../../base/text/format-list.ts'
-import type { DiagnosedCause, QueryResult, Symptom } from '../cluster-status.ts'
-import { appCauseRules, dataLossRules } from './apps.ts'
-import type { CauseFoundByRule, ClusterEvidence, DiagnosisRule } from './cause.ts'
+import { pointsToOverview } from '../../runs/overview-hints.ts'
+import {
+  activeRunCauseId,
+  type DiagnosedCause,
+  type QueryResult,
+  type Symptom,
+  unexplainedCauseId,
+} from '../cluster-status.ts'
+import { appCauseRules, backupShrunkRule, dataLossRules, znodesLostRule } from './apps.ts'
+import {
+  type CauseFoundByRule,
+  type ClusterEvidence,
+  type DiagnosisRule,
+  findUnhealthyUnits,
+  type HostEvidence,
+  type UnhealthyUnit,
+} from './cause.ts'
+import { describeUnexplainedChecks, failedCheckCauseId } from './failed-checks.ts'
+import { frameworkCauseRules } from './frameworks.ts'
 import { hostCauseRules } from './hosts.ts'
 import { mastersLostRule, recoveryUnfinishedRule } from './lost-masters.ts'
 import { zookeeperMembersDisagreeRule } from './members.ts'
 import { outdatedAgentsRule, stepStillRunningRule } from './running-steps-and-outdated-agents.ts'
-import { serviceCauseRules } from './services.ts'
+import { serviceCauseRules, zookeeperCauseRules } from './services.ts'
 import { findDependentSymptoms, findSymptoms } from './symptoms.ts'
 import { backupCauseRules, backupLostRule, mixedMasterVersionsRule } from './upgrades-and-backups.ts'
 
 const isPending = (answer: QueryResult<unknown>): boolean => 'trouble' in answer && answer.isPending === true
-
-const activeRunRule: DiagnosisRule = { id: 'run', find: evidence => (evidence.run ? [evidence.run] : []) }
 
 const noAnswerYetRule: DiagnosisRule = {
   id: 'no-answer-yet',
@@ -29,22 +43,32 @@ const noAnswerYetRule: DiagnosisRule = {
   },
 }
 
-export const unexplainedSymptomsRule: DiagnosisRule = {
-  id: 'unexplained',
+/** Never points to `dcosctl check`, which knows no more than this. */
+const unexplainedSymptomsRule: DiagnosisRule<HostEvidence> = {
+  id: unexplainedCauseId,
   find(evidence, open) {
-    const troubles = new Set(
-      [...findSymptoms(evidence)].flatMap(([symptom, saw]) => (open.has(symptom) && saw ? [saw] : [])),
+    const remedies = (evidence.failedChecks ?? []).flatMap(({ remedy }) =>
+      remedy && !pointsToOverview(remedy) ? [remedy] : [],
     )
-    return [...troubles].map(says => ({ says, next: ['find out what is wrong:  dcosctl check'] }))
+    const next = remedies.length > 0 ? remedies : ['collect the logs of the cluster:  dcosctl support']
+    const symptoms = [...findSymptoms(evidence)].filter(([symptom, saw]) => open.has(symptom) && saw)
+    return [...Map.groupBy(symptoms, ([, saw = '']) => saw)].map(([says, alike]) => {
+      const explains = alike.map(([symptom]) => symptom)
+      const nodes = [...new Set(explains.flatMap(symptom => symptom.split(':').slice(1)))].filter(node =>
+        evidence.nodes.has(node),
+      )
+      return { says, nodes, next, explains }
+    })
   },
 }
 
-const rulesWithoutRun = [
+const rulesWithoutRun: readonly DiagnosisRule[] = [
   mastersLostRule,
   recoveryUnfinishedRule,
   stepStillRunningRule,
   ...hostCauseRules,
   ...serviceCauseRules,
+  ...frameworkCauseRules,
   zookeeperMembersDisagreeRule,
   noAnswerYetRule,
   unexplainedSymptomsRule,
@@ -54,28 +78,78 @@ const rulesWithoutRun = [
   ...appCauseRules,
 ]
 
-/** The rules used while a run is active. A run stops services on purpose, so don't suggest starting them. */
-const rulesDuringRun = [activeRunRule, stepStillRunningRule, ...hostCauseRules, noAnswerYetRule]
+/** A run that is at work restarts services on purpose, and leaders change. */
+const rulesDuringRun = [stepStillRunningRule, ...hostCauseRules, noAnswerYetRule]
 
-export const allDiagnosisRuleIds: ReadonlySet<string> = new Set(
-  [...rulesDuringRun, ...rulesWithoutRun, ...backupCauseRules].map(({ id }) => id),
-)
+const rulesBesidePausedRun = [...serviceCauseRules, ...frameworkCauseRules]
+
+export const allDiagnosisRuleIds: ReadonlySet<string> = new Set([
+  activeRunCauseId,
+  failedCheckCauseId,
+  ...[...rulesWithoutRun, ...backupCauseRules].map(({ id }) => id),
+])
+
+/** Applies rules in turn. Each sees only the symptoms that earlier ones have left unexplained. */
+function startDiagnosis<E extends HostEvidence>(evidence: E) {
+  const open = new Set(findSymptoms(evidence).keys())
+  const explain = (symptoms: readonly Symptom[]): readonly Symptom[] => {
+    const own = symptoms.filter(symptom => open.has(symptom))
+    const all = new Set([...own, ...own.flatMap(symptom => findDependentSymptoms(symptom, evidence))])
+    return [...all].filter(symptom => open.delete(symptom))
+  }
+  const apply = (rules: readonly DiagnosisRule<E>[]): readonly DiagnosedCause[] =>
+    rules.flatMap(({ id, find }) =>
+      find(evidence, open).map(({ says, next, nodes = [], explains = [] }) => ({
+        id,
+        nodes,
+        says: toSentence(says),
+        next,
+        explains: explain(explains),
+      })),
+    )
+
+  /** Puts the causes of a paused run's trouble before the run, since they have to be fixed before it can continue. */
+  function diagnoseBesideRun(always: readonly DiagnosisRule<E>[], ifPaused: readonly DiagnosisRule<E>[]) {
+    const { run } = evidence
+    const ofHosts = apply(always)
+    if (!run) return ofHosts
+    if (!run.paused) return [...toDiagnosedCauses(activeRunCauseId, [run]), ...ofHosts]
+    const { mayHaveStopped, nextAfterCause } = run.paused
+    const isOnPurpose = ({ is, node }: UnhealthyUnit) =>
+      is === 'stopped' && (mayHaveStopped === 'all' || mayHaveStopped.includes(node))
+    const stopped = findUnhealthyUnits(evidence, open).filter(isOnPurpose)
+    explain(stopped.map(({ symptom }) => symptom))
+    // What explains no symptom may be just what the run is repairing, such as lost data.
+    const causes = [...ofHosts, ...apply(ifPaused).filter(({ explains }) => explains.length > 0)]
+    const next = causes.some(({ explains }) => explains.length > 0) ? nextAfterCause : run.next
+    return [...causes, ...toDiagnosedCauses(activeRunCauseId, [{ says: run.says, next }])]
+  }
+
+  const addFailedChecks = (causes: readonly DiagnosedCause[]): readonly DiagnosedCause[] => [
+    ...causes,
+    ...toDiagnosedCauses(failedCheckCauseId, describeUnexplainedChecks(evidence.failedChecks ?? [], causes)),
+  ]
+  return { hasSymptoms: open.size > 0, apply, diagnoseBesideRun, addFailedChecks }
+}
 
 export function diagnoseCluster(evidence: ClusterEvidence): readonly DiagnosedCause[] {
-  const open = new Set(findSymptoms(evidence).keys())
-  const hasNoSymptoms = open.size === 0
-  const applyRule = ({ id, find }: DiagnosisRule): readonly DiagnosedCause[] =>
-    find(evidence, open).map(({ says, next, nodes = [], explains = [] }) => {
-      const own = explains.filter(symptom => open.has(symptom))
-      const all = new Set<Symptom>([...own, ...own.flatMap(symptom => findDependentSymptoms(symptom, evidence))])
-      return { id, nodes, says: toSentence(says), next, explains: [...all].filter(symptom => open.delete(symptom)) }
-    })
-  if (evidence.run || isPending(evidence.lock)) return rulesDuringRun.flatMap(applyRule)
-  const causes = rulesWithoutRun.flatMap(applyRule)
+  const { hasSymptoms, apply, diagnoseBesideRun, addFailedChecks } = startDiagnosis(evidence)
+  if (evidence.run || isPending(evidence.lock)) return diagnoseBesideRun(rulesDuringRun, rulesBesidePausedRun)
+  const causes = addFailedChecks(apply(rulesWithoutRun))
   // Don't suggest a backup of a damaged cluster: it would become the newest one and contain the damage.
   const mayBackUp =
-    hasNoSymptoms && !causes.some(({ id }) => [mixedMasterVersionsRule, ...dataLossRules].some(row => row.id === id))
-  return mayBackUp ? [...causes, ...backupCauseRules.flatMap(applyRule)] : [...causes, ...applyRule(backupLostRule)]
+    !hasSymptoms && !causes.some(({ id }) => [mixedMasterVersionsRule, ...dataLossRules].some(row => row.id === id))
+  return [...causes, ...apply(mayBackUp ? backupCauseRules : [backupLostRule])]
+}
+
+type EnsembleEvidence = HostEvidence & Pick<ClusterEvidence, 'backup' | 'compared' | 'znodes' | 'zxid'>
+
+export function diagnoseEnsemble(evidence: EnsembleEvidence): readonly DiagnosedCause[] {
+  const { apply, diagnoseBesideRun, addFailedChecks } = startDiagnosis(evidence)
+  // The data is not compared beside a run: a restore changes the tree on purpose.
+  if (evidence.run) return diagnoseBesideRun(hostCauseRules, zookeeperCauseRules)
+  const ofData = [zookeeperMembersDisagreeRule, znodesLostRule, backupShrunkRule]
+  return addFailedChecks(apply([...hostCauseRules, ...zookeeperCauseRules, unexplainedSymptomsRule, ...ofData]))
 }
 
 /** Converts findings made outside `diagnoseCluster` into causes that explain no symptom. */

@@ -1,6 +1,7 @@
 // Formats causes for people: one sentence each, plus suggested commands.
 import { defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'
-import type { DiagnosedCause } from '../cluster-status.ts'
+import { pointsToCheck, pointsToOverview } from '../../runs/overview-hints.ts'
+import { activeRunCauseId, type DiagnosedCause } from '../cluster-status.ts'
 
 /** The most causes shown of each kind, so that fifty agents with one fault don't push the next cause off the screen. */
 const maxShownPerKind = 3
@@ -8,6 +9,14 @@ const maxShownPerKind = 3
 const groupByKind = (causes: readonly DiagnosedCause[]): readonly (readonly DiagnosedCause[])[] => [
   ...Map.groupBy(causes, ({ id }) => id).values(),
 ]
+
+export const changesHeading = 'Changes that may or may not be the cause:'
+
+export const listChanges = (causes: readonly DiagnosedCause[]): readonly string[] =>
+  causes.flatMap(({ changes = [] }) => changes)
+
+export const wrapChange = (change: string, columns = defaultWrapColumns): readonly string[] =>
+  wrapText(`  ${change}`, columns, '    ')
 
 export const formatCauseSentences = (causes: readonly DiagnosedCause[]): readonly string[] =>
   groupByKind(causes).flatMap(alike => [
@@ -17,21 +26,33 @@ export const formatCauseSentences = (causes: readonly DiagnosedCause[]): readonl
       : []),
   ])
 
-/** Returns the suggested commands. After a fix on a node, it adds the suggestion to run `dcosctl status` again. */
+/**
+ * Returns the suggested commands, without any that lead to `dcosctl check`, which has the same diagnosis. After a fix on
+ * a node, it adds the suggestion to run `dcosctl status` again, unless a run is to be resumed, which checks by itself.
+ */
 export function listSuggestedCommandsForCauses(causes: readonly DiagnosedCause[]): readonly string[] {
-  const next = [
-    ...new Set(groupByKind(causes).flatMap(alike => alike.slice(0, maxShownPerKind).flatMap(cause => cause.next))),
-  ]
-  const leadsOn = /dcosctl (status|check)$/.test(next.at(-1) ?? '')
+  const all = groupByKind(causes).flatMap(alike => alike.slice(0, maxShownPerKind).flatMap(cause => cause.next))
+  const next = [...new Set(all)].filter(hint => !pointsToCheck(hint))
+  const leadsOn = pointsToOverview(next.at(-1) ?? '') || causes.at(-1)?.id === activeRunCauseId
   const isOnNodes = causes.some(({ nodes, next }) => nodes.length > 0 && next.length > 0)
   return isOnNodes && !leadsOn ? [...next, 'then look again:  dcosctl status'] : next
 }
 
+/** Returns the causes and their changes as wrapped lines. */
+export function formatCauseLines(causes: readonly DiagnosedCause[], columns = defaultWrapColumns): readonly string[] {
+  const wrap = (some: readonly DiagnosedCause[]) =>
+    formatCauseSentences(some).flatMap(says => wrapText(says, columns, '  '))
+  const changes = listChanges(causes).flatMap(change => wrapChange(change, columns))
+  if (changes.length === 0) return wrap(causes)
+  // The changes follow their own cause, so that further causes don't push them off the screen.
+  const { id } = causes.find(cause => cause.changes?.length) ?? {}
+  const end = causes.findLastIndex(cause => cause.id === id) + 1
+  return [...wrap(causes.slice(0, end)), changesHeading, ...changes, ...wrap(causes.slice(end))]
+}
+
 /** Returns the causes as wrapped lines for the top of a page, followed by an empty line. */
 export const formatCauseSection = (causes: readonly DiagnosedCause[]): readonly string[] =>
-  causes.length === 0
-    ? []
-    : [...formatCauseSentences(causes).flatMap(says => wrapText(says, defaultWrapColumns, '  ')), '']
+  causes.length === 0 ? [] : [...formatCauseLines(causes), '']
 
 /** Returns the ` (cause: ID)` suffix that is printed after a symptom. */
 export const formatCauseSuffix = (id: string | undefined): string => (id === undefined ? '' : ` (cause: ${id})`)

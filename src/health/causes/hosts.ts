@@ -4,24 +4,27 @@ import { basename } from 'node:path/posix'
 import { formatBytes } from '../../base/text/bytes.ts'
 import { formatFullList, formatShortList } from '../../base/text/format-list.ts'
 import { shellQuoteIfNeeded } from '../../clients/ssh/quote.ts'
-import { type FullDisk, logShowsUnsyncedClock } from '../../cluster/dcos/node-diagnostics.ts'
 import { buildSudoExecCommand } from '../../cluster/dcos/units.ts'
+import { logShowsUnsyncedClock } from '../../cluster/host/log-patterns.ts'
+import type { FullDisk, NodeDiagnostics } from '../../cluster/host/node-diagnostics.ts'
 import type { Symptom } from '../cluster-status.ts'
 import {
   type CauseFoundByRule,
   type DiagnosisRule,
   findUnhealthyUnits,
-  formatRestartServiceCommand,
   formatUtcMinute,
+  type HostEvidence,
+  isDcosUnit,
   isZookeeperMajorityServing,
   listInspectedNodes,
+  suggestRestart,
 } from './cause.ts'
 
-const zookeeperDiskFull: DiagnosisRule = {
+const zookeeperDiskFull: DiagnosisRule<HostEvidence> = {
   id: 'zookeeper-disk-full',
   find(evidence) {
-    const full = listInspectedNodes(evidence).flatMap(({ node, room, full }) =>
-      full.filter(({ hasZookeeper }) => hasZookeeper).map(disk => ({ node, room, ...disk })),
+    const full = listInspectedNodes(evidence).flatMap(({ node, room, full, units }) =>
+      full.filter(({ hasZookeeper }) => hasZookeeper).map(disk => ({ node, room, units, ...disk })),
     )
     if (full.length === 0) return []
     const nodes = [...new Set(full.map(({ node }) => node))]
@@ -45,9 +48,10 @@ function suggestFreeingSpace({
   room,
   mount,
   foreign,
-}: FullDisk & { readonly node: string; readonly room: number }): string {
+  units,
+}: FullDisk & Pick<NodeDiagnostics, 'room' | 'units'> & { readonly node: string }): string {
   const bytes = foreign.reduce((sum, file) => sum + file.bytes, 0)
-  if (foreign.length === 0) return suggestDiskPrune(node, mount)
+  if (foreign.length === 0) return suggestDiskPrune(node, mount, units)
   const move = (to: string) =>
     buildSudoExecCommand(
       [node],
@@ -59,19 +63,21 @@ function suggestFreeingSpace({
     : `move those files to a FOLDER on ${node} that has ${formatBytes(bytes)} free:  ${move('FOLDER')}`
 }
 
-const suggestDiskPrune = (node: string, mount: string): string =>
-  `free space there; it shows first what it would delete:  dcosctl disk ${node} --prune --mount ${shellQuoteIfNeeded(mount)}`
+const suggestDiskPrune = (node: string, mount: string, units: NodeDiagnostics['units']): string =>
+  units.every(isDcosUnit)
+    ? `free space there; it shows first what it would delete:  dcosctl disk ${node} --prune --mount ${shellQuoteIfNeeded(mount)}`
+    : `see what fills it:  ${buildSudoExecCommand([node], `du -xh -d 2 -t 100M ${shellQuoteIfNeeded(mount)}`)}`
 
-const diskFull: DiagnosisRule = {
+const diskFull: DiagnosisRule<HostEvidence> = {
   id: 'disk-full',
   find: (evidence, open) =>
-    listInspectedNodes(evidence).flatMap(({ node, full }) =>
+    listInspectedNodes(evidence).flatMap(({ node, full, units }) =>
       full
         .filter(({ hasZookeeper }) => !hasZookeeper)
         .map(({ mount }) => ({
           nodes: [node],
           says: `${mount} on ${node} is full.`,
-          next: [suggestDiskPrune(node, mount)],
+          next: [suggestDiskPrune(node, mount, units)],
           explains: findUnhealthyUnits(evidence, open).flatMap(unit =>
             unit.node === node && unit.log?.includes('No space left') ? [unit.symptom] : [],
           ),
@@ -81,29 +87,46 @@ const diskFull: DiagnosisRule = {
 
 /**
  * Reports masters that refuse the login. That explains their missing answers; the state of their services is unknown.
+ * The same refusal on several nodes is one cause.
  */
-const noLogin: DiagnosisRule = {
+export const noLoginRule: DiagnosisRule<HostEvidence> = {
   id: 'no-login',
-  find: ({ nodes }, open) =>
-    [...nodes].flatMap(([node, answer]): CauseFoundByRule[] => {
-      if ('value' in answer || !answer.noLogin || !open.has(`login:${node}`)) return []
-      const explains = (['login', 'zookeeper', 'mesos', 'marathon'] as const).map((kind): Symptom => `${kind}:${node}`)
-      return [{ nodes: [node], says: answer.trouble, next: answer.noLogin, explains }]
-    }),
+  find({ nodes }, open) {
+    const refused = [...nodes].flatMap(([node, answer]) =>
+      'value' in answer || !answer.noLogin || !open.has(`login:${node}`) ? [] : [{ node, ...answer }],
+    )
+    const withNames = (text: string, node: string, names: string) =>
+      text.replaceAll(/[\w.-]*\w/g, word => (word === node ? names : word))
+    const groups = Map.groupBy(refused, ({ node, trouble }) => withNames(trouble, node, ''))
+    return [...groups.values()].map((alike): CauseFoundByRule => {
+      const names = alike.map(({ node }) => node)
+      const [{ node = '', trouble = '' } = {}] = alike
+      return {
+        nodes: names,
+        says: withNames(trouble, node, formatShortList(names)),
+        next: alike.slice(0, 3).flatMap(({ noLogin = [] }) => noLogin),
+        explains: names.flatMap(name =>
+          (['login', 'zookeeper', 'mesos', 'marathon'] as const).map((kind): Symptom => `${kind}:${name}`),
+        ),
+      }
+    })
+  },
 }
 
-const frozen: DiagnosisRule = {
+const frozen: DiagnosisRule<HostEvidence> = {
   id: 'frozen',
   find: (evidence, open) =>
     findUnhealthyUnits(evidence, open)
       .filter(({ is }) => is === 'frozen')
-      .map(({ node, who, service, symptom }) => ({
-        nodes: [node],
-        says: `${who} is frozen: its process was stopped by a signal.${
-          service === 'zookeeper' && isZookeeperMajorityServing(evidence) ? ' The cluster works with the others.' : ''
+      .map(unit => ({
+        nodes: [unit.node],
+        says: `${unit.who} is frozen: its process was stopped by a signal.${
+          unit.service === 'zookeeper' && isZookeeperMajorityServing(evidence)
+            ? ' The cluster works with the others.'
+            : ''
         }`,
-        next: [`restart it:  ${formatRestartServiceCommand(node, service)}`],
-        explains: [symptom],
+        next: [suggestRestart('restart it', unit)],
+        explains: [unit.symptom],
       })),
 }
 
@@ -113,7 +136,7 @@ const frozen: DiagnosisRule = {
  */
 const maxClockOffsetSeconds = 10
 
-const clock: DiagnosisRule = {
+const clock: DiagnosisRule<HostEvidence> = {
   id: 'clock',
   find(evidence) {
     const nodes = listInspectedNodes(evidence)
@@ -138,7 +161,7 @@ const clock: DiagnosisRule = {
   },
 }
 
-const certificate: DiagnosisRule = {
+const certificate: DiagnosisRule<HostEvidence> = {
   id: 'certificate-expired',
   find: evidence =>
     listInspectedNodes(evidence).flatMap(({ node, certificates }) =>
@@ -156,10 +179,10 @@ const certificate: DiagnosisRule = {
 
 export const fullDiskCauseIds: readonly string[] = [zookeeperDiskFull.id, diskFull.id]
 
-export const hostCauseRules: readonly DiagnosisRule[] = [
+export const hostCauseRules: readonly DiagnosisRule<HostEvidence>[] = [
   zookeeperDiskFull,
   frozen,
-  noLogin,
+  noLoginRule,
   diskFull,
   clock,
   certificate,

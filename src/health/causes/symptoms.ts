@@ -1,35 +1,58 @@
 // Lists the cluster's symptoms, whatever their cause, and works out which follow from others.
+import { describeDisconnectedMarathon } from '../../cluster/discovery/frameworks.ts'
 import {
   getQueryValueIfAnswered,
   type QueryResult,
   registrarNotRecoveredLabel,
   type Symptom,
 } from '../cluster-status.ts'
-import { type ClusterEvidence, isZookeeperMajorityServing, listInspectedNodes } from './cause.ts'
+import { type ClusterEvidence, type HostEvidence, isZookeeperMajorityServing, listInspectedNodes } from './cause.ts'
+
+type Evidence = HostEvidence & Partial<Pick<ClusterEvidence, 'agents' | 'apps' | 'frameworks'>>
+
+const hasLeader = ({ masters }: HostEvidence, service: 'mesos' | 'marathon'): boolean =>
+  masters.some(({ [service]: answer }) => answer && getQueryValueIfAnswered(answer) === 'leader')
+
+/** True if every Mesos master is known not to lead. */
+export const hasNoMesosLeader = (evidence: HostEvidence): boolean =>
+  !hasLeader(evidence, 'mesos') && evidence.masters.every(({ mesos }) => mesos && ('value' in mesos || mesos.isDown))
 
 /** Maps each symptom to its description, or to undefined while the answer is still pending. */
-export function findSymptoms(evidence: ClusterEvidence): ReadonlyMap<Symptom, string | undefined> {
-  const { masters, agents, apps } = evidence
+export function findSymptoms(evidence: Evidence): ReadonlyMap<Symptom, string | undefined> {
+  const { masters, agents, apps, frameworks } = evidence
   const found = new Map<Symptom, string | undefined>()
-  const note = (symptom: Symptom, answer: QueryResult<unknown>): void => {
-    if ('trouble' in answer) found.set(symptom, answer.isPending ? undefined : answer.trouble)
+  const note = (symptom: Symptom, answer: QueryResult<unknown> | undefined): void => {
+    if (answer && 'trouble' in answer) found.set(symptom, answer.isPending ? undefined : answer.trouble)
   }
+  // Masters that fail when they are elected take turns, and each looks healthy while it waits.
+  if (hasNoMesosLeader(evidence))
+    for (const { node, units } of listInspectedNodes(evidence))
+      if (units.some(({ service, exit }) => service === 'mesosMaster' && exit))
+        found.set(`mesos:${node}`, `${node} does not lead`)
   for (const { name, version, zookeeper, mesos, marathon } of masters) {
     note(`login:${name}`, version)
     note(`zookeeper:${name}`, zookeeper)
     note(`mesos:${name}`, mesos)
     note(`marathon:${name}`, marathon)
-    if (getQueryValueIfAnswered(mesos)?.includes(registrarNotRecoveredLabel))
+    if (mesos && getQueryValueIfAnswered(mesos)?.includes(registrarNotRecoveredLabel))
       found.set(`mesos:${name}`, `${name} has not recovered its registrar log`)
   }
   note('agents', agents)
   note('apps', apps)
-  const { inactive = [], unreachable = [], refusals = [] } = getQueryValueIfAnswered(agents) ?? {}
+  const disconnected = frameworks && describeDisconnectedMarathon(frameworks)
+  if (disconnected) found.set('frameworks', disconnected)
+  const {
+    inactive = [],
+    unreachable = [],
+    refusals = [],
+    missing = [],
+  } = (agents && getQueryValueIfAnswered(agents)) ?? {}
   const unavailable = unreachable.flatMap(({ deactivated, host, id }) =>
     deactivated ? [] : ['node' in host ? host.node : id],
   )
   for (const node of [...inactive, ...unavailable, ...refusals.map(({ node }) => node)])
     found.set(`agent:${node}`, `Mesos has lost its connection to ${node}`)
+  for (const node of missing) found.set(`agent:${node}`, `${node} is in the cluster file, but Mesos does not list it`)
   for (const [node, answer] of evidence.nodes) if ('trouble' in answer && answer.noLogin) note(`login:${node}`, answer)
   return found
 }
@@ -38,7 +61,7 @@ export function findSymptoms(evidence: ClusterEvidence): ReadonlyMap<Symptom, st
  * Returns the symptoms that are a necessary consequence of `symptom`. Covers only inspected nodes whose services are
  * running or restarting.
  */
-export function findDependentSymptoms(symptom: Symptom, evidence: ClusterEvidence): readonly Symptom[] {
+export function findDependentSymptoms(symptom: Symptom, evidence: HostEvidence): readonly Symptom[] {
   const { masters } = evidence
   const [kind, node] = symptom.split(':')
   const waiting = (service: string, as: 'zookeeper' | 'mesos' | 'marathon', isMeant: (node: string) => boolean) =>
@@ -47,8 +70,6 @@ export function findDependentSymptoms(symptom: Symptom, evidence: ClusterEvidenc
         ? [`${as}:${node}`]
         : [],
     )
-  const hasLeader = (service: 'mesos' | 'marathon') =>
-    masters.some(master => getQueryValueIfAnswered(master[service]) === 'leader')
   if (kind === 'zookeeper') {
     const isOut = !isZookeeperMajorityServing(evidence)
     const isMeant = (other: string) => isOut || other === node
@@ -57,6 +78,15 @@ export function findDependentSymptoms(symptom: Symptom, evidence: ClusterEvidenc
     const rest: Symptom[] = isOut ? [...waiting('zookeeper', 'zookeeper', lacksOthers), 'agents', 'apps'] : []
     return [...waiting('mesosMaster', 'mesos', isMeant), ...waiting('marathon', 'marathon', isMeant), ...rest]
   }
-  if (kind === 'mesos' && !hasLeader('mesos')) return [...waiting('marathon', 'marathon', () => true), 'agents', 'apps']
-  return kind === 'marathon' && !hasLeader('marathon') ? ['apps'] : []
+  if (kind === 'mesos' && !hasLeader(evidence, 'mesos')) {
+    const awaitsMajority = (other: string) =>
+      masters.some(({ name, mesos }) => name === other && mesos && 'value' in mesos)
+    return [
+      ...waiting('mesosMaster', 'mesos', awaitsMajority),
+      ...waiting('marathon', 'marathon', () => true),
+      'agents',
+      'apps',
+    ]
+  }
+  return kind === 'marathon' && !hasLeader(evidence, 'marathon') ? ['apps', 'frameworks'] : []
 }

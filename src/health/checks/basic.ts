@@ -80,6 +80,22 @@ export const basicHealthChecks: readonly HealthCheck[] = [
     source: upgradeDocsUrl,
     gate: () => ({ ask: 'agents-registered', wanted: 'all-known' }),
   }),
+  {
+    id: 'marathon-connected',
+    title: 'Marathon: it runs on every master, and can launch tasks',
+    category: 'apps',
+    severity: 'error',
+    isBasic: true,
+    why: 'A Marathon that has lost Mesos still answers, and calls its apps healthy, but replaces no task. A standby that is down is only a warning.',
+    source: 'https://mesosphere.github.io/marathon/docs/high-availability.html',
+    async ask({ masters, gate }) {
+      const ask = (nodes: typeof masters) => gate({ ask: 'marathon-connected', masters: nodes })
+      const verdict = await ask(masters)
+      if (verdict.well) return verdict
+      const ofLeader = await ask([])
+      return ofLeader.well ? { ...verdict, severity: 'warning' } : ofLeader
+    },
+  },
   defineBasicCheck({
     id: 'no-deployments',
     title: 'Marathon: no deployment is running',

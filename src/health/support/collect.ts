@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises'
 import { release, type } from 'node:os'
 import { errorMessage, OperationError } from '../../base/errors.ts'
 import { readDebugLog } from '../../base/files/debug-log-file.ts'
+import { type RedactedText, redactSecrets } from '../../base/text/redact-secrets.ts'
 import { dcosctlVersion } from '../../base/version.ts'
 import { fetchMarathonInfo } from '../../clients/marathon/marathon.ts'
 import { fetchMesosVersion } from '../../clients/mesos/master.ts'
@@ -26,7 +27,6 @@ import { runHealthChecks, selectHealthChecks } from '../check.ts'
 import { formatCheckTable } from '../report.ts'
 import { getClusterStatus } from '../status.ts'
 import { formatStatusPage } from '../status-page.ts'
-import { type RedactedText, redactSecrets } from './redact-secrets.ts'
 
 export interface SupportFile extends RedactedText {
   readonly name: string

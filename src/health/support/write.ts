@@ -5,10 +5,10 @@ import { errorMessage, refusedError, usageError } from '../../base/errors.ts'
 import { writeFileAtomically } from '../../base/files/atomic-write.ts'
 import { writeStderr } from '../../base/text/terminal.ts'
 import { promptUser } from '../../cli/prompt-user.ts'
+import { listKnownSecrets } from '../../cluster/config/known-secrets.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { formatArchiveContents, packSupportArchive } from './archive.ts'
 import { collectSupportFiles, type LogPeriod } from './collect.ts'
-import { listKnownSecrets } from './known-secrets.ts'
 
 /**
  * Writes the support archive and returns its path.

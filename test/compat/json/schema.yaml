@@ -487,8 +487,8 @@
   .objects[].purpose: '"before-upgrade"'
   .objects[].what: '"bootstrap-genconf" | "cluster-file" | "etcd" | "iam-database" | "known-hosts" | "marathon-groups" |
     "marathon-info" | "mesos-flags" | "mesos-maintenance-schedule" | "mesos-maintenance-status" | "mesos-quota" |
-    "mesos-registry" | "mesos-roles" | "mesos-state" | "mesos-weights" | "metronome-jobs" | "node-files" |
-    "overlay-state" | "replicated-logs" | "replicated-logs-stopped" | "zookeeper-files" | "zookeeper-files-at-rest" |
+    "mesos-registry" | "mesos-roles" | "mesos-state" | "mesos-weights" | "metronome-jobs" | "node-facts" | "node-files"
+    | "overlay-state" | "replicated-logs" | "replicated-logs-stopped" | "zookeeper-files" | "zookeeper-files-at-rest" |
     "zookeeper-files-stopped" | "zookeeper-znodes"'
   .store: string
   .way: '"api" | "files" | "stopped"'
@@ -644,6 +644,11 @@
 <check marathon-answers>:
   .: object
   .ask: '"marathon-answers"'
+<check marathon-connected>:
+  .: object
+  .ask: '"marathon-connected"'
+  .masters: array
+  .masters[]: string
 <check marathon-knows-tasks>:
   .: object
   .ask: '"marathon-knows-tasks"'
@@ -1012,12 +1017,12 @@
     agents-registered> | <check agents-returned> | <check all-serving> | <check apps-no-worse> | <check apps-settled> |
     <check as-before> | <check attributes-kept> | <check backup-fresh> | <check databases-healthy> | <check
     etcd-restored> | <check gets-traffic> | <check hosts-ready> | <check iam-answers> | <check iam-restored> | <check
-    marathon-answers> | <check marathon-knows-tasks> | <check marathon-recovered> | <check member-is-filled> | <check
-    members-ready> | <check no-deployments> | <check no-running-step> | <check node-is-well> | <check one-mesos-leader>
-    | <check one-version> | <check operator-agrees> | <check others-are-well> | <check others-can-fill> | <check
-    plans-complete> | <check ready-for-swap> | <check registrar-recovered> | <check restored-data-serves> | <check
-    script-reachable> | <check service-answers> | <check store-writable> | <check subtree-as-backup> | <check
-    zookeeper-at-rest> | <check zookeeper-quorum> | object
+    marathon-answers> | <check marathon-connected> | <check marathon-knows-tasks> | <check marathon-recovered> | <check
+    member-is-filled> | <check members-ready> | <check no-deployments> | <check no-running-step> | <check node-is-well>
+    | <check one-mesos-leader> | <check one-version> | <check operator-agrees> | <check others-are-well> | <check
+    others-can-fill> | <check plans-complete> | <check ready-for-swap> | <check registrar-recovered> | <check
+    restored-data-serves> | <check script-reachable> | <check service-answers> | <check store-writable> | <check
+    subtree-as-backup> | <check zookeeper-at-rest> | <check zookeeper-quorum> | object
   .check.ask: string
   .id: string
   .kind: '"gate"'
@@ -1072,8 +1077,8 @@
   .objects[].content.incomplete[].why: string
   .objects[].content.kind: '"bootstrap-genconf" | "cluster-file" | "etcd" | "iam-database" | "known-hosts" |
     "marathon-groups" | "marathon-info" | "mesos-flags" | "mesos-maintenance-schedule" | "mesos-maintenance-status" |
-    "mesos-quota" | "mesos-registry" | "mesos-roles" | "mesos-state" | "mesos-weights" | "metronome-jobs" | "node-files"
-    | "overlay-state" | "replicated-logs" | "unknown" | "zookeeper-files" | "zookeeper-znodes"'
+    "mesos-quota" | "mesos-registry" | "mesos-roles" | "mesos-state" | "mesos-weights" | "metronome-jobs" | "node-facts"
+    | "node-files" | "overlay-state" | "replicated-logs" | "unknown" | "zookeeper-files" | "zookeeper-znodes"'
   .objects[].content.largestZnode: object
   .objects[].content.largestZnode.bytes: number
   .objects[].content.largestZnode.path: string
@@ -1086,6 +1091,8 @@
   .objects[].content.members[].address: string
   .objects[].content.members[].name: string
   .objects[].content.noMajority: boolean
+  .objects[].content.nodes: array
+  .objects[].content.nodes[]: string
   .objects[].content.notCompared: string
   .objects[].content.oddMembers: array
   .objects[].content.oddMembers[]: string
@@ -1492,8 +1499,8 @@ backup extract:
   .objects[].files: number
   .objects[].kind: '"bootstrap-genconf" | "cluster-file" | "etcd" | "iam-database" | "known-hosts" | "marathon-groups" |
     "marathon-info" | "mesos-flags" | "mesos-maintenance-schedule" | "mesos-maintenance-status" | "mesos-quota" |
-    "mesos-registry" | "mesos-roles" | "mesos-state" | "mesos-weights" | "metronome-jobs" | "node-files" |
-    "overlay-state" | "replicated-logs" | "unknown" | "zookeeper-files" | "zookeeper-znodes"'
+    "mesos-registry" | "mesos-roles" | "mesos-state" | "mesos-weights" | "metronome-jobs" | "node-facts" | "node-files"
+    | "overlay-state" | "replicated-logs" | "unknown" | "zookeeper-files" | "zookeeper-znodes"'
   .objects[].name: string
   .objects[].path: string
   .objects[].skipped: array
@@ -2061,8 +2068,10 @@ check:
   .category: '"agents" | "apps" | "backups" | "masters" | "mesos" | "nodes" | "security" | "zookeeper"'
   .causes: array
   .causes[]: object
+  .causes[].changes: array
+  .causes[].changes[]: string
   .causes[].explains: array
-  .causes[].explains[]: '"agents" | "apps" | string'
+  .causes[].explains[]: '"agents" | "apps" | "frameworks" | string'
   .causes[].id: string
   .causes[].next: array
   .causes[].next[]: string
@@ -2513,6 +2522,20 @@ node activate:
   .warnings[]: object
   .warnings[].error: string
   .warnings[].part: string
+node diff:
+  .: object
+  .at: string
+  .changes: array
+  .changes[]: object
+  .changes[].after: null | string
+  .changes[].before: null | string
+  .changes[].file: string
+  .changes[].isExpected: boolean
+  .changes[].kind: '"firewall" | "limit" | "listener" | "mount" | "network" | "owner" | "package" | "release" | "service"
+    | "setting" | "system"'
+  .changes[].name: string
+  .node: string
+  .peer: null | string
 node drain:
   .: <plan> | object
   .behind: array
@@ -2962,6 +2985,8 @@ status:
   .agents.last.value.inactive[]: string
   .agents.last.value.mesos: object
   .agents.last.value.mesos.*: number
+  .agents.last.value.missing: array
+  .agents.last.value.missing[]: string
   .agents.last.value.refusals: array
   .agents.last.value.refusals[]: object
   .agents.last.value.refusals[].node: string
@@ -2999,6 +3024,8 @@ status:
   .agents.value.inactive[]: string
   .agents.value.mesos: object
   .agents.value.mesos.*: number
+  .agents.value.missing: array
+  .agents.value.missing[]: string
   .agents.value.refusals: array
   .agents.value.refusals[]: object
   .agents.value.refusals[].node: string
@@ -3037,6 +3064,7 @@ status:
   .apps.last.value.deploying.apps[]: string
   .apps.last.value.deploying.deployments: number
   .apps.last.value.pods: number
+  .apps.last.value.runningTasks: number
   .apps.last.value.stuck: array
   .apps.last.value.stuck[]: object
   .apps.last.value.stuck[].apps: array
@@ -3060,6 +3088,7 @@ status:
   .apps.value.notWell: array
   .apps.value.notWell[]: string
   .apps.value.pods: number
+  .apps.value.runningTasks: number
   .apps.value.stuck: array
   .apps.value.stuck[]: object
   .apps.value.stuck[].apps: array
@@ -3147,8 +3176,10 @@ status:
   .backup.value.shrunk.says: string
   .causes: array
   .causes[]: object
+  .causes[].changes: array
+  .causes[].changes[]: string
   .causes[].explains: array
-  .causes[].explains[]: '"agents" | "apps" | string'
+  .causes[].explains[]: '"agents" | "apps" | "frameworks" | string'
   .causes[].id: string
   .causes[].next: array
   .causes[].next[]: string
@@ -3442,14 +3473,44 @@ status (ensemble):
   .backup.value.shrunk.says: string
   .causes: array
   .causes[]: object
+  .causes[].changes: array
+  .causes[].changes[]: string
   .causes[].explains: array
-  .causes[].explains[]: '"agents" | "apps" | string'
+  .causes[].explains[]: '"agents" | "apps" | "frameworks" | string'
   .causes[].id: string
   .causes[].next: array
   .causes[].next[]: string
   .causes[].nodes: array
   .causes[].nodes[]: string
   .causes[].says: string
+  .checks: object
+  .checks.isDown: boolean
+  .checks.isPending: boolean
+  .checks.isReplaced: boolean
+  .checks.isSilent: boolean
+  .checks.lacksQuorum: boolean
+  .checks.last: object
+  .checks.last.at: string
+  .checks.last.value: object
+  .checks.last.value.all: number
+  .checks.last.value.at: string
+  .checks.last.value.failed: array
+  .checks.last.value.failed[]: object
+  .checks.last.value.failed[].id: string
+  .checks.last.value.failed[].saw: string
+  .checks.last.value.failed[].unknown: boolean
+  .checks.noLogin: array
+  .checks.noLogin[]: string
+  .checks.remedy: string
+  .checks.trouble: string
+  .checks.value: object
+  .checks.value.all: number
+  .checks.value.at: string
+  .checks.value.failed: array
+  .checks.value.failed[]: object
+  .checks.value.failed[].id: string
+  .checks.value.failed[].saw: string
+  .checks.value.failed[].unknown: boolean
   .cluster: object
   .cluster.id: string
   .cluster.name: string

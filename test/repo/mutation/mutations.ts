@@ -2,6 +2,7 @@
 import { backupMutations } from './list/backups.ts'
 import { clusterMutations } from './list/cluster.ts'
 import { databaseMutations } from './list/databases.ts'
+import { diagnosisMutations } from './list/diagnosis.ts'
 import { extractMutations } from './list/extract.ts'
 import { inputMutations } from './list/input.ts'
 import { nodeMutations } from './list/nodes.ts'
@@ -14,6 +15,7 @@ import type { Mutation } from './mutation.ts'
 export const mutations: readonly Mutation[] = [
   ...pruneMutations,
   ...backupMutations,
+  ...diagnosisMutations,
   ...extractMutations,
   ...clusterMutations,
   ...recoverMutations,

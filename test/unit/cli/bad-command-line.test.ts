@@ -95,7 +95,7 @@ test.each([
 test.each([
   ['dcosctl node restart', ['node', 'restart', 'zk1', '--reason', 'test', '--plan']],
   ['dcosctl apps lint', ['apps', 'lint', '--live']],
-  ['--html', ['status', '--html', 'status.html']],
+  ['--agents', ['node', 'logs', '--agents', '--unit', 'zookeeper']],
 ])('%s is refused for an ensemble in one sentence', async (what, args) => {
   const member = { name: 'zk1', address: '127.0.0.1', runAs: 'zookeeper', config: '/etc/zoo.cfg', dataDir: '/data' }
   const cluster = { name: 'solr', id: 'aa11bb22-0000-4000-8000-00000000cafe' }

@@ -1,6 +1,7 @@
 // From what `dcosctl status` saw to what it says first, and suggests. Each row of the table has an example.
 import { expect, test } from 'vitest'
-import { parseNodeDiagnostics, type SystemdUnitDiagnostics } from '../../../src/cluster/dcos/node-diagnostics.ts'
+import { dcosUnits } from '../../../src/cluster/dcos/units.ts'
+import { parseNodeDiagnostics, type SystemdUnitDiagnostics } from '../../../src/cluster/host/node-diagnostics.ts'
 import type { ClusterEvidence, NodeEvidenceWithClockOffset } from '../../../src/health/causes/cause.ts'
 import { allDiagnosisRuleIds, diagnoseCluster } from '../../../src/health/causes/diagnose.ts'
 import { formatCauseSentences, listSuggestedCommandsForCauses } from '../../../src/health/causes/format-causes.ts'
@@ -35,6 +36,7 @@ const host = (
   const units = (['zookeeper', 'mesosMaster', 'marathon', 'agent'] as const).map(
     (service): SystemdUnitDiagnostics => ({
       service,
+      unit: dcosUnits[service],
       is: 'running',
       seconds: 3600,
       log: undefined,
@@ -63,6 +65,14 @@ const agents = (changes: Partial<AgentsSummary> = {}): Pick<ClusterEvidence, 'ag
 })
 const apps = (changes: Partial<AppsSummary> = {}): Pick<ClusterEvidence, 'apps'> => ({
   apps: { value: { all: 2, pods: 0, unhealthy: [], deploying: { deployments: 0, apps: [] }, ...changes } },
+})
+const framework = { id: 'F1', name: 'marathon', canLaunch: true, runningTasks: 3 }
+const frameworks = (marathon: Partial<typeof framework>, ...others: readonly Partial<typeof framework>[]) => ({
+  frameworks: {
+    marathonLeader: 'm1',
+    marathon: { ...framework, ...marathon },
+    others: others.map(other => ({ ...framework, ...other })),
+  },
 })
 const zookeeperOfM2 = (unit: Partial<SystemdUnitDiagnostics>, zookeeper: QueryResult<string> = down) => ({
   ...masters({ m2: { zookeeper } }),
@@ -104,7 +114,7 @@ const monday = new Date('2026-11-23T05:00:00Z')
 const oldId = { id: 'S1', since: '2026-11-20T04:00:00Z', host: { node: 'a2', address: '127.0.0.22' }, newId: 'S7' }
 
 const takenBy = { port: 2181, pid: 994, name: 'nc' }
-const owners = { found: 'root', wanted: 'dcos_exhibitor' }
+const owners = { found: 'root', wanted: 'dcos_exhibitor', folders: ['/data'] }
 const corruptLog = nodes({
   m2: host(
     {},
@@ -197,7 +207,22 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
   ],
   'agent-replaced': [agents({ unreachable: [oldId] }), 'a2 has the new id S7', 'dcosctl agent forget S1'],
   'no-answer-yet': [masters({ m2: { zookeeper: pending } }), 'm2 has not answered yet', ''],
-  unexplained: [agents({ inactive: ['a1'] }), 'connection to a1', 'dcosctl check'],
+  unexplained: [agents({ inactive: ['a1'] }), 'connection to a1', 'dcosctl support'],
+  'framework-disconnected': [
+    frameworks({ canLaunch: false }),
+    'Marathon on m1 is not connected to Mesos',
+    'node logs m1',
+  ],
+  'tasks-missing': [
+    { ...frameworks({ runningTasks: 1 }), ...apps({ runningTasks: 3 }) },
+    'Marathon counts 2 running tasks that Mesos does not have',
+    'node restart m1',
+  ],
+  'check-failed': [
+    { failedChecks: [{ id: 'one-version', title: 'Same version', saw: 'a1 refuses the key', remedy: 'add the key' }] },
+    'The check "Same version" fails: a1 refuses the key',
+    'add the key',
+  ],
   'half-upgraded': [masters({ m1: { version: { value: '2.2.1' } } }), '2.1.1 and 2.2.1', 'dcosctl upgrade'],
   // No backup is suggested, which would lack them.
   'apps-lost': [{ ...apps({ all: 1 }), now: monday }, '1 of the 2 apps', `dcosctl restore ${backup} --only marathon`],
@@ -351,7 +376,7 @@ test("no process is ended and no owner changed unless the service's log complain
 
 test('nobody is told to end systemd, which holds the ports of socket units', () => {
   const holder = (line: string) =>
-    parseNodeDiagnostics(`unit dcos-exhibitor=ActiveState=active\ntaken dcos-exhibitor=${line}`).units[0]?.takenBy
+    parseNodeDiagnostics(`service zookeeper=2181\ntaken zookeeper=${line}`, String).units[0]?.takenBy
 
   expect(holder('2181 994 nc')).toEqual(takenBy)
   expect(holder('2181 1 systemd')).toBeUndefined()
@@ -402,7 +427,10 @@ test('a store is suggested if there is none, and a schedule if there is none', (
 })
 
 test('many agents with one fault take four lines', () => {
-  const refused = Array.from({ length: 40 }, (_, at) => [`a${at}`, { trouble: `a${at} refuses`, noLogin: [] }])
+  const refused = Array.from({ length: 40 }, (_, at) => [
+    `a${at}`,
+    { trouble: `a${at} refuses at 10.0.0.${at}`, noLogin: [] },
+  ])
 
   expect(formatCauseSentences(causes(nodes(Object.fromEntries(refused)))).slice(3)).toEqual([
     'And 37 more like that; --json lists them.',
@@ -418,10 +446,9 @@ test('whatever a node answers, its silent ZooKeeper gets a cause and a next step
     'zookeeper /',
     'foreign /',
     'certificate /',
-    'unit dcos-exhibitor',
-    'log dcos-exhibitor',
-    'taken dcos-exhibitor',
-    'owner dcos-exhibitor',
+    ...['unit', 'journal', 'taken', 'listens', 'frozen'].map(key => `${key} zookeeper`),
+    'owner',
+    'user',
   )
   const text = fc.oneof(
     fc.string(),
@@ -429,7 +456,10 @@ test('whatever a node answers, its silent ZooKeeper gets a cause and a next step
   )
   fc.assert(
     fc.property(fc.array(fc.tuple(name, text)), lines => {
-      const value = parseNodeDiagnostics(lines.map(line => line.join('=')).join('\n'))
+      const value = parseNodeDiagnostics(
+        ['service zookeeper=2181 dcos-exhibitor', ...lines.map(line => line.join('='))].join('\n'),
+        String,
+      )
       expect(next({ ...masters({ m2: { zookeeper: down } }), ...nodes({ m2: { value } }) })).toContain('dcosctl ')
     }),
   )
@@ -447,4 +477,96 @@ test('two masters with empty logs lead to a recovery, also while their Mesos is 
   expect(next({ ...starting, ...nodes({ m1: installed, m2: installed }) })).toContain('dcosctl recover latest')
   expect(next({ ...starting, ...nodes({ m1: installed }) })).not.toContain('recover')
   expect(next({ ...starting, ...nodes({ m1: installed, m2: installed, m3: installed }) })).not.toContain('recover')
+})
+
+const exit = (count: number, quote = 'Failed to fetch') => ({
+  exit: { how: 'signal ABRT', count, secondsAgo: 5, quote },
+  log: quote,
+  seconds: 2,
+})
+
+test('a crash loop is never "wait a minute", even while the process runs', () => {
+  const evidence = { ...agents({ inactive: ['a1'] }), ...nodes({ a1: host({}, { service: 'agent', ...exit(28) }) }) }
+
+  expect(causes(evidence)).toMatchObject([
+    { says: 'The Mesos agent on a1 fails each time it starts (signal ABRT, 28 restarts): "Failed to fetch".' },
+  ])
+  expect(next(evidence)).not.toContain('wait')
+})
+
+test('masters that fail in turn are one cause, which says that none leads', () => {
+  const failed = (count: number, quote: string) => host({}, { service: 'mesosMaster', ...exit(count, quote) })
+  const evidence = {
+    ...masters({ m1: { mesos: down }, m2: { mesos: { value: 'not recovered' } } }),
+    ...nodes({ m1: failed(2, 'At 10.0.0.1: no quorum'), m3: failed(1, 'At 10.0.0.3: no quorum') }),
+    agents: down,
+  }
+
+  expect(causes(evidence)).toMatchObject([
+    {
+      nodes: ['m1', 'm3'],
+      says: expect.stringMatching(/^The Mesos master on m1 and m3 fails .* No Mesos master leads\.$/),
+    },
+  ])
+})
+
+test('the same refused login on all masters is said once', () => {
+  const refusal = (node: string) => ({ trouble: `the login on ${node} ended: expired`, noLogin: ['renew it'] })
+
+  expect(causes(nodes({ m1: refusal('m1'), m2: refusal('m2'), m3: refusal('m3') }))).toMatchObject([
+    { says: 'The login on m1, m2, m3 ended: expired.' },
+  ])
+})
+
+test('an agent of the cluster file that Mesos does not list is diagnosed', () => {
+  const shutDown = host({}, { service: 'agent', ...exit(28, 'Machine is `DOWN`') })
+
+  expect(causes({ ...agents({ missing: ['a2'] }), ...nodes({ a2: shutDown }) })[0]?.says).toContain('Machine is `DOWN`')
+  expect(causes(agents({ missing: ['a2'] }))[0]?.says).toBe('a2 is in the cluster file, but Mesos does not list it.')
+})
+
+test('a disconnected framework is a cause only while it has tasks', () => {
+  expect(ids(frameworks({}, { name: 'kafka', canLaunch: false }))).toEqual(['framework-disconnected'])
+  expect(ids(frameworks({}, { name: 'kafka', canLaunch: false, runningTasks: 0 }))).toEqual([])
+})
+
+test('tasks are not missed while agents are away, or apps are deployed', () => {
+  const fewer = frameworks({ runningTasks: 1 })
+
+  expect(ids({ ...fewer, ...apps({ runningTasks: 3 }), ...agents({ inactive: ['a1'] }) })).toEqual(['unexplained'])
+  expect(ids({ ...fewer, ...apps({ runningTasks: 3, deploying: { deployments: 1, apps: [] } }) })).toEqual([])
+})
+
+const pausedAtGate = (mayHaveStopped: readonly string[] | 'all') => ({
+  run: { ...paused.run, next: ['restart it', 'resume'], paused: { mayHaveStopped, nextAfterCause: ['resume'] } },
+})
+
+test('beside a paused run, the cause comes first, then its remedy, then the run', () => {
+  const evidence = { ...zookeeperOfM2({ owners, log: 'Cannot write to data directory' }), ...pausedAtGate(['m2']) }
+
+  expect(ids(evidence)).toEqual(['wrong-owner', 'run'])
+  expect(next(evidence)).toMatch(/^give them back.*chown.*\nresume$/)
+})
+
+test('only what a paused run may have stopped is left out, with all that waits for it', () => {
+  const stopped = {
+    ...zookeeperOfM2({ is: 'stopped' }),
+    ...masters({ m2: { zookeeper: down, mesos: down } }),
+  }
+
+  expect(ids({ ...stopped, ...pausedAtGate(['m2']) })).toEqual(['run'])
+  expect(ids({ ...stopped, ...pausedAtGate('all') })).toEqual(['run'])
+  expect(ids({ ...stopped, ...pausedAtGate(['m1']) })).toEqual(['stopped', 'run'])
+})
+
+test('no cause leads to `dcosctl check`, which would lead back', () => {
+  for (const [evidence] of Object.values(examples)) expect(next(evidence)).not.toMatch(/dcosctl check$/m)
+  expect(next({ run: { says: 'Paused.', next: ['find out more:  dcosctl check', 'resume'] } })).toBe('resume')
+})
+
+test('what a paused restore or recovery is repairing is no cause', () => {
+  const stopped = host({ hasEmptyReplicatedLog: true }, { service: 'mesosMaster', is: 'stopped', ...exit(9) })
+  const evidence = { ...masters({ m1: { mesos: down }, m2: { mesos: down } }), ...nodes({ m1: stopped, m2: stopped }) }
+
+  expect(ids({ ...evidence, ...pausedAtGate('all') })).toEqual(['run'])
 })

@@ -30,6 +30,7 @@ describe('asking', () => {
     expect(checks.filter(({ healthy }) => !healthy).map(({ id }) => id)).toEqual([
       'one-mesos-leader',
       'agents-registered',
+      'marathon-connected',
     ])
     expect(checks.find(({ id }) => id === 'one-version')?.saw).toBe('2.1.1 on 3 of 3 nodes; agents not checked')
   })
@@ -52,7 +53,7 @@ describe('asking', () => {
       /^UNKNOWN +zookeeper-quorum(?:.|\n)*^FAILED +no-deployments +1 running, for \/pod$/m,
     )
     expect(failure?.message).toBe(
-      '1 of 8 checks failed on orchard: no-deployments.\n1 of 8 checks got no answer from orchard: zookeeper-quorum.',
+      '1 of 9 checks failed on orchard: no-deployments.\n1 of 9 checks got no answer from orchard: zookeeper-quorum.',
     )
     expect(failure?.next.join('\n')).toMatch(/dcosctl apps cancel d1$/m)
   })

@@ -3,13 +3,15 @@
 
 import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
+import { runHealthChecks, selectHealthChecks } from '../../../src/health/check.ts'
 import type { ClusterStatus } from '../../../src/health/cluster-status.ts'
 import { getClusterStatus, startStatusQuery } from '../../../src/health/status.ts'
 import { formatStatusPage } from '../../../src/health/status-page.ts'
+import { gateChecks } from '../../../src/runs/checks.ts'
 import { createBackupWriter } from '../../../src/store/backup-writer.ts'
 import { bytesToStream } from '../../../src/store/bytes.ts'
 import { createDirectoryStore } from '../../../src/store/directory.ts'
-import { fakeContext } from '../../utils/fake-world.ts'
+import { type FakeContext, fakeContext } from '../../utils/fake-world.ts'
 import { scratch } from '../../utils/scratch.ts'
 import { ownKey } from '../../utils/signing.ts'
 import { contentOf } from '../store/content-of.ts'
@@ -213,7 +215,7 @@ test('each look lists the store once', async () => {
   expect(list.mock.calls.filter(([prefix]) => prefix === 'orchard/')).toHaveLength(2)
 })
 
-test('with everything in trouble each part says its own, and nobody is said to lead nothing', async () => {
+test('with everything in trouble the reason is said once, and nobody is said to lead nothing', async () => {
   const store = createDirectoryStore(join(scratch(), 'not-mounted'))
   const fake = fakeContext({ store, file: { zookeeper: { sessionTimeout: '0.2s' } } })
   for (const name of [...fake.masters, 'a1', 'a2', 'a3']) fake.node(name).reachable = false
@@ -222,10 +224,10 @@ test('with everything in trouble each part says its own, and nobody is said to l
 
   for (const name of fake.masters) {
     expect(page).toMatch(new RegExp(`^${name} +127\\.0\\.0\\.1\\d +\\? +\\? +\\? +\\?$`, 'm'))
-    expect(page.split(`  ${name}: ${name} can't be reached`)).toHaveLength(2)
   }
-  expect(page).toMatch(/^Agents +\? no Mesos master is known to lead with a recovered registry; m1 can't$/m)
-  expect(page).toMatch(/^Apps +\? none of m1, m2, m3 answers/m)
+  expect(page).toMatch(/^m1, m2, m3 can't be reached: no route to host\.$/m)
+  expect(page.match(/no route/g)).toHaveLength(1)
+  expect(page).toMatch(/^Agents +\? no master can be asked\nApps +\? no master can be asked$/m)
   expect(page).toMatch(/^Run +\? /m)
   expect(page).toMatch(/^Backup +\? .*not-mounted/m)
   expect(page).not.toContain('leads nothing')
@@ -270,4 +272,48 @@ test('a Marathon that is down does not look like a standby', async () => {
 
   expect(page).toMatch(/^m2 .* standby$/m)
   expect(page).toMatch(/^m3 .* down$/m)
+})
+
+const quickly = { file: { zookeeper: { sessionTimeout: '0.2s' } } }
+const faults: Record<string, (fake: FakeContext) => unknown> = {
+  'an agent of the cluster file is not in Mesos': ({ agents }) => agents.pop(),
+  "an agent can't be reached by SSH": ({ node }) => Object.assign(node('a2'), { reachable: false }),
+  'Marathon has lost Mesos': ({ marathon }) => Object.assign(marathon, { inMesos: { connected: false } }),
+  'Mesos knows another Marathon': ({ marathon }) => Object.assign(marathon, { inMesos: { id: 'other' } }),
+  'a deployment runs': ({ marathon }) => marathon.deployments.push({ id: 'd', affectedApps: ['/web'] }),
+  'Exhibitor rolls out a change': ({ exhibitor }) => Object.assign(exhibitor, { rolling: true }),
+  'a master names another leader': ({ node }) => Object.assign(node('m3'), { namesLeader: node('m2').address }),
+}
+
+test.each(Object.entries(faults))(
+  '`status` is not silent while `check` fails, and does not point to it: %s',
+  async (_, plant) => {
+    const fake = fakeContext({ ...quickly, store: createDirectoryStore(scratch()) })
+    plant(fake)
+
+    const checks = await runHealthChecks(fake.ctx, selectHealthChecks(undefined, false))
+    const { causes, next } = await getClusterStatus(fake.ctx, now)
+
+    expect(checks.some(({ healthy, severity }) => !healthy && severity === 'error')).toBe(true)
+    expect(causes.filter(({ id }) => !id.startsWith('backup-'))).not.toEqual([])
+    expect(next.join('\n')).not.toMatch(/dcosctl check$/m)
+  },
+)
+
+test('a healthy cluster has no cause but its missing backup', async () => {
+  const { ctx } = fakeContext({ ...quickly, store: createDirectoryStore(scratch()) })
+
+  expect((await getClusterStatus(ctx, now)).causes).toMatchObject([{ id: 'backup-missing' }])
+})
+
+test('a standby Marathon that is down is a cause and stops an upgrade, but does not fail `check`', async () => {
+  const fake = fakeContext(quickly)
+  fake.node('m3').faults.marathon = 'closed'
+  const gate = { ask: 'marathon-connected', masters: fake.masters } as const
+
+  const checks = await runHealthChecks(fake.ctx, selectHealthChecks(undefined, false))
+
+  expect(checks.filter(({ healthy }) => !healthy)).toMatchObject([{ id: 'marathon-connected', severity: 'warning' }])
+  expect((await getClusterStatus(fake.ctx, now)).causes).toMatchObject([{ nodes: ['m3'] }])
+  expect(await gateChecks[gate.ask](gate, fake.ctx, new AbortController().signal)).toMatchObject({ well: false })
 })

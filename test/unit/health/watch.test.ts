@@ -33,8 +33,8 @@ test('the page follows the cluster, and says how old a part is that is gone', as
 
   for (const name of fake.masters) fake.node(name).reachable = false
   await shows(/^m2 .* follower \? +leader \? +\?$/m)
-  await shows(/m2: m2 can't be reached.* \(last answer \d+ s ago\)/)
-  await shows(/dcosctl check/)
+  await shows(/m1: m1 can't be reached.* \(last answer \d+ s ago\)/)
+  await shows(/^Try this:/m)
   expect(terminal.lines().length).toBeLessThanOrEqual(24)
 
   await quit()
@@ -45,7 +45,7 @@ test('Ctrl-C gives the terminal back, and answers with the last page', async () 
   await shows(/^Apps +1, all healthy$/m)
   expect(terminal.isCursorShown()).toBe(false)
 
-  expect(await quit()).toMatchObject({ apps: { value: { all: 1 } } })
+  expect(await quit()).toMatchObject({ json: { apps: { value: { all: 1 } } } })
 
   expect(terminal.isCursorShown()).toBe(true)
   expect(terminal.written.at(-1)).toMatch(/\[\?1049l$/)

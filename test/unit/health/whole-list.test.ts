@@ -89,6 +89,7 @@ test('a master that is down is a finding of few checks, not of all', async () =>
       "error zookeeper-quorum: m3 can't be checked (m3 can't be reached: no route to host)",
       "error one-mesos-leader: m3 can't be reached: no route to host",
       "error registrar-recovered: m3 can't be checked: m3 can't be reached: no route to host",
+      "warning marathon-connected: m3 can't be reached: no route to host",
       "error one-version: m3 can't be checked: m3 can't be reached: no route to host",
       "error hosts-answer: m3: can't be reached: no route to host",
       "warning certificate: m1, m2: nothing listens on port 443",

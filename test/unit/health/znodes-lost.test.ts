@@ -3,9 +3,11 @@ import { expect, test, vi } from 'vitest'
 import type { ClusterContext } from '../../../src/cluster/context/cluster-context.ts'
 import { findNewestBackup } from '../../../src/cluster/discovery/newest-backup.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../src/health/check.ts'
-import { formatEnsembleStatus, getEnsembleStatus } from '../../../src/health/ensemble-status.ts'
+import { getEnsembleStatus } from '../../../src/health/ensemble-status.ts'
 import { findUnnoticedLossAndBackupFailures } from '../../../src/health/silent-failures.ts'
 import { getClusterStatus } from '../../../src/health/status.ts'
+import { layOutEnsembleStatus } from '../../../src/health/status-layout.ts'
+import { formatStatusLayout } from '../../../src/health/status-page.ts'
 import { describeZnodeLoss } from '../../../src/health/znodes-lost.ts'
 import { checkBackupRestorable } from '../../../src/operations/restore/bad-backup.ts'
 import { createBackupWriter } from '../../../src/store/backup-writer.ts'
@@ -109,5 +111,7 @@ test('after a backup of the empty ensemble, status and a restore name the last o
   await take(ctx, 20, 12)
 
   expect(await notesOfNewest()).toEqual([expect.stringContaining(`12 znodes, 500 in ${full}`)])
-  expect(formatEnsembleStatus(await getEnsembleStatus(ctx), new Date())).toContain(`dcosctl backup diff ${full}`)
+  expect(formatStatusLayout(layOutEnsembleStatus(await getEnsembleStatus(ctx), new Date()))).toContain(
+    `dcosctl backup diff ${full}`,
+  )
 })

@@ -49,7 +49,7 @@ describe('a run that is paused', () => {
       [
         'find out more:  dcosctl check',
         'then continue:  dcosctl run resume',
-        `or continue although the check fails:  dcosctl run resume --override ${gate} --reason '…'`,
+        `or continue although the check fails, which endangers the quorum:  dcosctl run resume --override ${gate} --reason '…'`,
       ],
     ],
     ['step', 21, ['find out more:  dcosctl check', 'then continue:  dcosctl run resume']],
@@ -231,4 +231,23 @@ describe('a backup that has failed is tried again in the same way', () => {
 
     expect(error?.next).toEqual([`then try again:  dcosctl backup${flags}`])
   })
+})
+
+test('a diagnosis stands first, and its remedy replaces that of a check that only saw the service fail', () => {
+  const diagnosis = { lines: ['ZooKeeper on m2 fails.'], next: ['give its files back'] }
+  const stop = { part: gate, why: 'gate', reason: '2 of 3 serving', remedy: 'restart it' } as const
+
+  const error = getRunError({ run, outcome: { run: 'paused', stop }, state: createInitialRunState(started), diagnosis })
+
+  expect(error?.message).toBe(`ZooKeeper on m2 fails.\nRun ${run} is paused: 2 of 3 serving.`)
+  expect(error?.next.slice(0, 2)).toEqual(['give its files back', 'then continue:  dcosctl run resume'])
+})
+
+test('`dcosctl check` is suggested once', () => {
+  const stop = { part: gate, why: 'gate', reason: 'm1 is down', remedy: 'fix it first:  dcosctl check' } as const
+
+  const { next = [] } =
+    getRunError({ run, outcome: { run: 'paused', stop }, state: createInitialRunState(started) }) ?? {}
+
+  expect(next.filter(hint => hint.endsWith('dcosctl check'))).toEqual([stop.remedy])
 })

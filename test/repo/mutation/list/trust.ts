@@ -268,18 +268,18 @@ export const trustMutations: readonly Mutation[] = [
   {
     name: 'secrets/support-patterns',
     rule: 'What looks like a secret is removed from the archive of `support`.',
-    file: 'src/health/support/redact-secrets.ts',
+    file: 'src/base/text/redact-secrets.ts',
     find: 'for (const { what, pattern } of rules)',
     replace: 'for (const { what, pattern } of [])',
-    tests: ['test/unit/health/support/redact-secrets.test.ts'],
+    tests: ['test/unit/base/redact-secrets.test.ts'],
   },
   {
     name: 'secrets/support-known',
     rule: "The cluster file's secrets are removed from the archive of `support`.",
-    file: 'src/health/support/redact-secrets.ts',
+    file: 'src/base/text/redact-secrets.ts',
     find: "text = pieces.join('***')",
     replace: '',
-    tests: ['test/unit/health/support/redact-secrets.test.ts'],
+    tests: ['test/unit/base/redact-secrets.test.ts'],
   },
   {
     name: 'root/service-of-root',

@@ -78,6 +78,7 @@ export function preflight(it: Recording): void {
   it.gate('preflight/registrar-recovered', 'recovered on 3 masters')
   it.gate('preflight/agents-registered', '4 active')
   it.gate('preflight/no-deployments', 'none')
+  it.gate('preflight/marathon-connected', 'it answers, and is connected to Mesos')
   it.gate('preflight/hosts-ready', 'on 7 of 7 nodes')
   it.gate('preflight/script-reachable', 'the pinned script is there for 7 nodes')
 }
@@ -111,6 +112,7 @@ function masterEnds(it: Recording, node: string): void {
   it.gate(`masters/${node}/registrar-recovered`, 'recovered on 1 master')
   it.gate(`masters/${node}/node-is-well`, 'DC/OS 2.2.1, checks pass')
   it.gate(`masters/${node}/one-mesos-leader`, 'm1 leads')
+  it.gate(`masters/${node}/marathon-connected`, 'it answers, and is connected to Mesos')
   it.laneEnds('masters', node)
 }
 

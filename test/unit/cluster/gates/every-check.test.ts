@@ -61,6 +61,7 @@ const every: { readonly [K in Check['ask']]: Extract<Check, { ask: K }> } = {
   'service-answers': { ask: 'service-answers', node: 'm1', service: 'marathon', answers: true },
   'no-running-step': { ask: 'no-running-step', except: 'a1' },
   'agent-not-awaited': { ask: 'agent-not-awaited', id: '68f22737-S1' },
+  'marathon-connected': { ask: 'marathon-connected', masters },
   'marathon-answers': { ask: 'marathon-answers' },
   'etcd-restored': { ask: 'etcd-restored', masters },
   'iam-answers': { ask: 'iam-answers', node: 'm1' },

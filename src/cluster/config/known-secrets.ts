@@ -1,6 +1,6 @@
 // Lists the secrets that dcosctl itself uses, so that they can be redacted from logs.
-import type { ClusterFile } from '../../cluster/config/schema.ts'
-import { readSecret } from '../../cluster/config/secret-source.ts'
+import type { ClusterFile } from './schema.ts'
+import { readSecret } from './secret-source.ts'
 
 /** The length of the shortest secret that is redacted. Shorter values would match ordinary text. */
 const minSecretLength = 6

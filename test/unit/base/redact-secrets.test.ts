@@ -1,10 +1,10 @@
 // Logs that are passed on hold no credentials.
 
 import { expect, test } from 'vitest'
-import { listKnownSecrets } from '../../../../src/health/support/known-secrets.ts'
-import { redactSecrets } from '../../../../src/health/support/redact-secrets.ts'
-import { fakeContext } from '../../../utils/fake-world.ts'
-import { runWithinHangLimit } from '../../../utils/hang-limit.ts'
+import { redactSecrets } from '../../../src/base/text/redact-secrets.ts'
+import { listKnownSecrets } from '../../../src/cluster/config/known-secrets.ts'
+import { fakeContext } from '../../utils/fake-world.ts'
+import { runWithinHangLimit } from '../../utils/hang-limit.ts'
 
 const clean = (text: string) => redactSecrets(text, []).text
 

@@ -1,0 +1,32 @@
+// Finds out which frameworks Mesos has, and which of them is the leading Marathon.
+import { type FrameworkConnection, fetchFrameworkConnections } from '../../clients/mesos/cluster-summary.ts'
+import type { NodeName } from '../../plan/types.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
+import { findMarathonLeader } from './marathon.ts'
+import { findLeadingMaster } from './mesos-leader.ts'
+import { createCachedRequest } from './request-cache.ts'
+
+export interface RegisteredFrameworks {
+  readonly marathonLeader: NodeName
+  /** Undefined if Mesos does not know the framework id that Marathon has. */
+  readonly marathon: FrameworkConnection | undefined
+  readonly others: readonly FrameworkConnection[]
+}
+
+const getFrameworkConnections = createCachedRequest(fetchFrameworkConnections, 1000)
+
+/** @throws DcosctlError REFUSED if Mesos or Marathon has no leader */
+export async function findRegisteredFrameworks(ctx: ClusterContext): Promise<RegisteredFrameworks> {
+  const [{ node, info }, all] = await Promise.all([
+    findMarathonLeader(ctx),
+    findLeadingMaster(ctx).then(leader => getFrameworkConnections(ctx, leader)),
+  ])
+  const marathon = all.find(({ id }) => id === info.frameworkId)
+  return { marathonLeader: node, marathon, others: all.filter(other => other !== marathon) }
+}
+
+/** Returns why Marathon can't launch tasks, or undefined if it can. */
+export const describeDisconnectedMarathon = ({ marathonLeader, marathon }: RegisteredFrameworks): string | undefined =>
+  marathon?.canLaunch
+    ? undefined
+    : `Marathon on ${marathonLeader} is not ${marathon ? 'connected to' : 'registered with'} Mesos, so no task is started or replaced`

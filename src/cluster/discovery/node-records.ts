@@ -1,0 +1,103 @@
+// Reads the facts of a node, and keeps those of its last healthy states in the state folder.
+import { createHmac, randomBytes } from 'node:crypto'
+import { mkdir } from 'node:fs/promises'
+import { join } from 'node:path'
+import { z } from 'zod'
+import { ignoreMissing, OperationError } from '../../base/errors.ts'
+import { writeFileAtomically } from '../../base/files/atomic-write.ts'
+import { readSmallFile } from '../../base/files/small-file.ts'
+import { hashJson } from '../../base/same-json.ts'
+import { withTimeLimit } from '../../base/time-limit.ts'
+import type { NodeName } from '../../plan/types.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
+import { getClusterKindAdapter } from '../context/kind.ts'
+import { nodeFactSchema, parseNodeFacts } from '../host/node-facts.ts'
+import { buildNodeFactsScript } from '../host/node-facts-script.ts'
+import { runAsRootOnNode } from './node.ts'
+
+const nodeRecordSchema = z.object({
+  at: z.iso.datetime(),
+  address: z.string(),
+  /** Identifies the key of the HMACs in `facts`. */
+  keyId: z.string(),
+  isHealthy: z.boolean(),
+  services: z.string(),
+  facts: z.array(nodeFactSchema).readonly(),
+})
+export type NodeRecord = z.infer<typeof nodeRecordSchema>
+
+const timeoutMs = 15_000
+const maxBytes = 2 * 1024 * 1024
+
+/** Stands in for the stored key until a first record is kept. Commands that only read don't create one. */
+const temporaryKey = randomBytes(32).toString('hex')
+
+const getFolder = (stateFolder: string): string => join(stateFolder, 'nodes')
+const readKey = async (stateFolder: string): Promise<string | undefined> =>
+  (await ignoreMissing(readSmallFile(join(getFolder(stateFolder), '.key'), 1024))) || undefined
+
+/**
+ * Returns the node's present facts, and writes nothing.
+ * @throws OperationError, and connection errors
+ */
+export async function fetchNodeRecord(ctx: ClusterContext, node: NodeName): Promise<NodeRecord> {
+  const key = (ctx.stateFolder === undefined ? undefined : await readKey(ctx.stateFolder)) ?? temporaryKey
+  const hide = (value: string) => createHmac('sha256', key).update(value).digest('hex').slice(0, 32)
+  await ctx.hosts.host(node)
+  const script = buildNodeFactsScript(getClusterKindAdapter(ctx).getServiceLayout(ctx, node))
+  const output = await runAsRootOnNode(ctx, node, script, { purpose: 'reading its settings', timeoutMs, maxBytes })
+  const address = ctx.nodes.get(node)?.address ?? node
+  const found = parseNodeFacts(output, address, hide)
+  if (!found) throw new OperationError(`${node} did not report all its settings`)
+  return { at: new Date().toISOString(), address, keyId: hide('key id'), ...found }
+}
+
+const getRecordFile = (stateFolder: string, node: NodeName): string =>
+  join(getFolder(stateFolder), `${encodeURIComponent(node)}.json`)
+
+/** Returns the last healthy record of this node, and the last one before it that differs. Unreadable ones are left out. */
+export async function readNodeRecords(
+  { stateFolder, nodes }: ClusterContext,
+  node: NodeName,
+): Promise<readonly NodeRecord[]> {
+  if (stateFolder === undefined) return []
+  try {
+    const text = await readSmallFile(getRecordFile(stateFolder, node), 4 * maxBytes)
+    const records = z.array(nodeRecordSchema).parse(JSON.parse(text))
+    return records.filter(({ address }) => address === nodes.get(node)?.address)
+  } catch {
+    return []
+  }
+}
+
+/**
+ * Reads the node's facts, and keeps them if it is healthy. Never throws: no backup or run fails because of them.
+ * Returns undefined if the node could not be asked in time.
+ */
+export async function recordNodeFacts(ctx: ClusterContext, node: NodeName): Promise<NodeRecord | undefined> {
+  const { stateFolder } = ctx
+  if (stateFolder !== undefined) await ensureKey(stateFolder).catch(() => {})
+  const late = () => new OperationError(`${node} did not answer`)
+  const record = await withTimeLimit(timeoutMs, fetchNodeRecord(ctx, node), late).catch(() => undefined)
+  if (record?.isHealthy && stateFolder !== undefined) {
+    const digest = ({ facts }: NodeRecord) => hashJson(facts.map(({ name, value }) => `${name}=${value}`).toSorted())
+    const earlier = (await readNodeRecords(ctx, node)).find(other => digest(other) !== digest(record))
+    const text = JSON.stringify(earlier ? [record, earlier] : [record], undefined, 1)
+    await writeFileAtomically(getRecordFile(stateFolder, node), `${text}\n`, 0o600).catch(() => {})
+  }
+  return record
+}
+
+/** The nodes of one command are recorded at the same time, and must share one new key. */
+const keyCreations = new Map<string, Promise<void>>()
+
+function ensureKey(stateFolder: string): Promise<void> {
+  const create = async () => {
+    if ((await readKey(stateFolder)) !== undefined) return
+    await mkdir(getFolder(stateFolder), { recursive: true, mode: 0o700 })
+    await writeFileAtomically(join(getFolder(stateFolder), '.key'), randomBytes(32).toString('hex'), 0o600)
+  }
+  const creation = keyCreations.get(stateFolder) ?? create()
+  keyCreations.set(stateFolder, creation)
+  return creation
+}

@@ -1,0 +1,69 @@
+// Compares two sets of facts about nodes, and describes the differences. Pure.
+import { iptablesRulePrefix, type NodeFact, nodeFactKinds } from './node-facts.ts'
+
+export interface FactChange {
+  readonly kind: NodeFact['kind']
+  readonly name: string
+  /** Null if the fact did not exist, and `***` if its value is hidden. */
+  readonly before: string | null
+  readonly after: string | null
+  readonly file?: string
+  /** Set if it follows from an upgrade, or from a service being down. Only `node diff` shows such changes. */
+  readonly isExpected?: true
+}
+
+interface CompareOptions {
+  /** True if `before` is of another node. */
+  readonly isPeer: boolean
+  /** False if the two sets have HMACs under different keys. */
+  readonly hasSameKey: boolean
+}
+
+/** Returns the differences, the most telling kinds first. */
+export function compareNodeFacts(
+  before: readonly NodeFact[],
+  after: readonly NodeFact[],
+  { isPeer, hasSameKey }: CompareOptions,
+): readonly FactChange[] {
+  const [old, present] = [before, after].map(facts => new Map(facts.map(fact => [fact.name, fact])))
+  const [oldRelease, release] = [before, after].map(facts => facts.find(({ kind }) => kind === 'release')?.value)
+  const changes = [...new Map([...(old ?? []), ...(present ?? [])]).values()].flatMap(
+    ({ kind, name, file }): FactChange[] => {
+      const [then, now] = [old?.get(name), present?.get(name)]
+      const both = [then ?? [], now ?? []].flat()
+      if (then?.value === now?.value || (isPeer && both.some(({ isPerNode }) => isPerNode))) return []
+      if (!hasSameKey && then?.isHidden && now?.isHidden) return []
+      const isExpected =
+        kind === 'release' ||
+        (oldRelease !== release && both.every(({ isOfRelease }) => isOfRelease)) ||
+        (both.length === 1 && (kind === 'limit' || (kind === 'listener' && !now)))
+      const show = (fact: NodeFact | undefined) => (fact ? (fact.isHidden ? hidden : fact.value) : null)
+      return [
+        { kind, name, before: show(then), after: show(now), ...(file && { file }), ...(isExpected && { isExpected }) },
+      ]
+    },
+  )
+  return changes.toSorted((a, b) => nodeFactKinds.indexOf(a.kind) - nodeFactKinds.indexOf(b.kind))
+}
+
+const hidden = '***'
+
+/** @param peer the node that `before` is of; undefined for an earlier record of the same node */
+export function describeFactChange({ name, before, after, file }: FactChange, peer: string | undefined): string {
+  const where = file === undefined ? '' : ` (${file})`
+  if (before === '' || after === '') {
+    const [added, removed] = peer === undefined ? ['new', 'gone'] : [`not on ${peer}`, `only on ${peer}`]
+    return `${after === '' ? added : removed}: ${name}`
+  }
+  if (before === hidden && after === hidden)
+    return `${name} ${peer === undefined ? 'has changed' : `differs from ${peer}`}${where}`
+  const show = (value: string | null) => (value === null ? 'none' : value === hidden ? 'set' : value)
+  return `${name}: ${show(after)}, ${peer === undefined ? 'was' : `on ${peer}`} ${show(before)}${where}`
+}
+
+/** Returns the command that deletes a new rule that blocks traffic, if the rule has only words that need no quotes. */
+export function buildFirewallRuleRemoval({ kind, name, after }: FactChange): string | undefined {
+  const isPlain = /^[\w.,:/! -]+$/.test(name) && name.startsWith(iptablesRulePrefix)
+  if (kind !== 'firewall' || after === null || !isPlain || !/ -A .* -j (DROP|REJECT)\b/.test(name)) return undefined
+  return name.replace(' -A ', ' -D ')
+}

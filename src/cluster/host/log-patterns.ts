@@ -1,0 +1,33 @@
+// Words in the logs of ZooKeeper, Mesos and Marathon that name a cause.
+
+const corruption =
+  'Unable to load database|CRC check failed|Unreasonable length|Not able to find valid snapshots|Corruption:'
+const noAccess = 'Permission denied|Cannot write to (data|snap) directory'
+const portInUse = 'Address already in use|EADDRINUSE'
+const unsyncedClock = 'Time is not synchronized'
+const hostFault = `No space left on device|Read-only file system|Input/output error|Too many open files|${noAccess}|OutOfMemoryError|${unsyncedClock}`
+
+/** Patterns for JavaScript and awk, the most informative first. */
+export const knownFaultPatterns: readonly string[] = [
+  hostFault,
+  corruption,
+  `${portInUse}|Incompatible agent info|Migration is already in progress|EXIT with status|Check failed|Failed at step`,
+]
+
+/** Matches any error. Healthy services log such lines too. */
+export const anyErrorPattern = /FATAL|ERROR|Error|Exception|[Ff]ailed to|^[EF]\d{4} /
+
+export const logShowsPermissionDenied = (log = ''): boolean => new RegExp(noAccess).test(log)
+
+export const logShowsPortInUse = (log = ''): boolean => new RegExp(portInUse).test(log)
+
+/** Returns true for errors that, unlike other startup errors, won't go away by waiting. */
+export const logShowsPermanentFault = (log = ''): boolean => new RegExp(`${hostFault}|${portInUse}`).test(log)
+
+export const logShowsCorruption = (log = ''): boolean => new RegExp(corruption).test(log)
+
+/**
+ * Returns true if the log says that the clock is not in sync, which keeps ZooKeeper's unit from starting
+ * (dcos/dcos#3594).
+ */
+export const logShowsUnsyncedClock = (log = ''): boolean => log.includes(unsyncedClock)

@@ -1,0 +1,59 @@
+// Tells the scripts of this folder which services a node should run, and where their data is.
+//
+// A layout is the beginning of a script. It sets `services` to words of the form SERVICE/UNIT/PORT, where UNIT is empty
+// for a server that was started by hand. `dataDir`, `logDir` and `config` are ZooKeeper's, `workDir` is Mesos', and
+// `owner` is ZooKeeper's user if its unit names none. Each may be empty.
+import { marathonPort } from '../../clients/marathon/marathon.ts'
+import { agentPort } from '../../clients/mesos/agents.ts'
+import { mesosMasterPort } from '../../clients/mesos/master.ts'
+import { shellQuote } from '../../clients/ssh/quote.ts'
+import { mesosWorkDirShellFunction } from '../dcos/mesos-folders.ts'
+import { dcosDataDir, dcosZookeeperServerSettings as zookeeper } from '../dcos/service-data.ts'
+import { dcosUnits } from '../dcos/units.ts'
+
+export const diagnosedServices = ['zookeeper', 'mesosMaster', 'marathon', 'agent', 'publicAgent'] as const
+export type DiagnosedServiceName = (typeof diagnosedServices)[number]
+
+const toWord = (service: DiagnosedServiceName, port: number): string => `${service}/${dcosUnits[service]}/${port}`
+
+export const dcosServiceLayout = `${mesosWorkDirShellFunction}
+dataDir= logDir= config= owner=
+if [ -e /etc/mesosphere/roles/master ]; then
+  services='${toWord('zookeeper', zookeeper.port)} ${toWord('mesosMaster', mesosMasterPort)} ${toWord('marathon', marathonPort)}'
+  dataDir=${zookeeper.dataDir} logDir=${zookeeper.dataLogDir} config=${dcosDataDir}/exhibitor/conf/zoo.cfg
+  workDir=$(mesosFolder master)
+else
+  services=${toWord('agent', agentPort)}
+  [ ! -e /etc/mesosphere/roles/slave_public ] || services=${toWord('publicAgent', agentPort)}
+  workDir=$(mesosFolder agent)
+fi`
+
+interface MemberServer {
+  readonly unit?: string | undefined
+  readonly clientPort: number
+  readonly runAs: string
+  readonly dataDir: string
+  readonly dataLogDir?: string | undefined
+  readonly config?: string | undefined
+}
+
+export function buildMemberServiceLayout(server: MemberServer): string {
+  const { unit = '', clientPort, runAs, dataDir, dataLogDir = dataDir, config = '' } = server
+  const services = `zookeeper/${unit.replace(/\.service$/, '')}/${clientPort}`
+  return Object.entries({ services, dataDir, logDir: dataLogDir, config, owner: runAs, workDir: '' })
+    .map(([name, value]) => `${name}=${shellQuote(value)}`)
+    .join(' ')
+}
+
+/**
+ * Defines the shell function `useService WORD`. It sets `service`, `unit` and `port` from a word of `services`, and
+ * `pid` to the process that listens on that port. `listeners` has the output of `ss`.
+ */
+export const useServiceShellFunction = `PATH=$PATH:/usr/sbin:/sbin
+export LC_ALL=C
+listeners=$(timeout 3 ss -ltnp 2>/dev/null | head -n 2000)
+useService() {
+  service=\${1%%/*} port=\${1##*/} unit=\${1#*/}
+  unit=\${unit%/*}
+  pid=$(printf '%s\\n' "$listeners" | sed -nr "/^([^ ]+ +){3}[^ ]*:$port /{s/.*\\",(pid=)?([0-9]+),.*/\\\\2/p;q}")
+}`

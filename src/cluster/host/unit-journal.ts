@@ -1,0 +1,171 @@
+// Reads from a unit's journal how its last process ended, and what that process said. systemd 219 has neither invocation
+// ids nor a restart counter, so this goes by systemd's own messages (src/core/service.c, in 219 and 252).
+import { anyErrorPattern, knownFaultPatterns } from './log-patterns.ts'
+
+/**
+ * Defines the shell function `journal UNIT NAME`. It prints entries as `NAME=ENTRY`, newest first: systemd's own, and
+ * between them the last lines of the newest processes and older lines with known words. Journals may drop the
+ * indentation of stack frames, so those are also recognized by their first word.
+ */
+export const unitJournalShellFunction = `journal() {
+  timeout 3 journalctl --quiet --no-pager --boot --output=short-monotonic --reverse -u "$1" 2>/dev/null |
+    awk -v name="$2" -v known='${knownFaultPatterns.join('|')}' '
+      NR > 20000 { exit }
+      /^[[][ 0-9.]+] [^ ]+ systemd[[]1]: / { if (++own > 300) exit; if (n) blocks++; n = extra = 0; print name "=" substr($0, 1, 300); next }
+      !/^[[]/ || /^[[][ 0-9.]+] [^ ]+ [^ ]+: ([ \\t]|at |@ )/ || blocks > 5 { next }
+      ++n <= 40 || ($0 ~ known && ++extra <= 15) { print name "=" substr($0, 1, 2000) }'
+}`
+
+/** An end of the unit's process that nobody asked for. */
+export interface ProcessExit {
+  /** `exit 1` or `signal KILL`. */
+  readonly how: string
+  readonly secondsAgo: number
+  /** The number of such ends since the unit was last stopped on purpose, within `exitWindowSeconds` before this one. */
+  readonly count: number
+  /** The most informative of the process's own last lines. */
+  readonly quote: string | undefined
+}
+
+export interface UnitJournal {
+  /** Undefined if there was none, or if the present process has clearly outlived the earlier ones. */
+  readonly exit: ProcessExit | undefined
+  /** A recent error that the present process has logged. */
+  readonly complaint: string | undefined
+}
+
+export const exitWindowSeconds = 600
+const complaintWindowSeconds = 180
+
+interface Entry {
+  /** Seconds since the boot. */
+  readonly at: number
+  readonly isSystemd: boolean
+  readonly text: string
+}
+
+/** One start of a unit, and all that was logged until the next. */
+interface Attempt {
+  readonly startedAt: number
+  readonly lines: Entry[]
+  end?: { readonly at: number; readonly how: string; readonly isBeforeMain: boolean }
+  isStoppedOnPurpose?: true
+}
+
+/**
+ * @param lines the entries that `journal` printed
+ * @param redact removes secrets from a text. It gets whole lines together, since a secret may span several.
+ */
+export function parseUnitJournal(
+  lines: readonly string[],
+  uptimeSeconds: number,
+  redact: (text: string) => string,
+): UnitJournal {
+  const attempts = splitIntoAttempts(lines.toReversed().flatMap(parseEntry))
+  const present = attempts.at(-1)
+  const toTexts = (entries: readonly Entry[]) => redact(entries.map(({ text }) => text).join('\n')).split('\n')
+  const recent = present && !present.end ? present.lines : []
+  const texts = recent.some(({ at }) => uptimeSeconds - at < complaintWindowSeconds)
+    ? toTexts(recent.filter(({ at }) => uptimeSeconds - at < complaintWindowSeconds))
+    : []
+  const complaint = findKnownFault(texts) ?? texts.findLast(text => anyErrorPattern.test(text))
+  const failed = listRelevantFailures(attempts, uptimeSeconds)
+  const last = failed.at(-1)
+  return {
+    complaint: complaint && toQuote([complaint]),
+    exit: last?.end && {
+      how: last.end.how,
+      secondsAgo: Math.max(0, uptimeSeconds - last.end.at),
+      count: failed.length,
+      quote: quoteLastWords(toTexts(last.lines)),
+    },
+  }
+}
+
+function parseEntry(line: string): readonly Entry[] {
+  const [, at, source, text] = /^\[ *(\d{1,12}\.\d{1,9})\] \S{1,255} (\S{1,255}): (.*)$/s.exec(line) ?? []
+  return text === undefined ? [] : [{ at: Number(at), isSystemd: source === 'systemd[1]', text }]
+}
+
+function splitIntoAttempts(entries: readonly Entry[]): readonly Attempt[] {
+  const attempts: Attempt[] = []
+  for (const entry of entries) {
+    const { at, isSystemd, text } = entry
+    let attempt = attempts.at(-1)
+    const isOver = attempt?.end !== undefined || attempt?.isStoppedOnPurpose
+    if (!attempt || (isOver && isSystemd && /^Start(ing|ed) /.test(text))) {
+      attempt = { startedAt: at, lines: [] }
+      attempts.push(attempt)
+    }
+    if (!isSystemd) attempt.lines.push(entry)
+    else if (/^Stop(ping|ped) /.test(text)) {
+      // systemd also logs these when it restarts a unit by itself, but then the end is known already.
+      if (!attempt.end) attempt.isStoppedOnPurpose = true
+    } else if (!attempt.isStoppedOnPurpose) {
+      const end = parseEnd(text)
+      if (end) attempt.end ??= { at, ...end }
+    }
+  }
+  return attempts
+}
+
+function parseEnd(text: string): Omit<NonNullable<Attempt['end']>, 'at'> | undefined {
+  const [, which, code, status, name] =
+    /: (main|control) process exited, code=(\w{1,9}),? status=(\d{1,3})(?:\/(\w{1,20}))?/i.exec(text) ?? []
+  if (which) {
+    const how = code === 'exited' ? `exit ${status}` : `signal ${name ?? status}`
+    return { how, isBeforeMain: which.toLowerCase() === 'control' }
+  }
+  if (/killed by the OOM killer/.test(text)) return { how: 'out of memory', isBeforeMain: false }
+  if (/operation timed out/.test(text)) return { how: 'timed out', isBeforeMain: true }
+  const [, reason] = /failed to run '[\w-]{1,20}' task: (.{1,60})/i.exec(text) ?? []
+  if (reason) return { how: reason, isBeforeMain: true }
+  // A process that exits with 0 gets no message of its own.
+  return /scheduling restart|Scheduled restart job/.test(text) ? { how: 'exit 0', isBeforeMain: false } : undefined
+}
+
+/** Returns the failed attempts that explain the unit's present state, oldest first. */
+function listRelevantFailures(attempts: readonly Attempt[], uptimeSeconds: number): readonly Attempt[] {
+  const since = attempts.slice(attempts.findLastIndex(({ isStoppedOnPurpose }) => isStoppedOnPurpose) + 1)
+  const lastEnd = since.findLast(({ end }) => end)?.end
+  const present = since.at(-1)
+  if (!lastEnd || !present) return []
+  // DC/OS' units wait for each other by failing before their main process starts. Those ends count only among themselves.
+  const failed = since.filter(
+    ({ end }) => end && end.isBeforeMain === lastEnd.isBeforeMain && lastEnd.at - end.at <= exitWindowSeconds,
+  )
+  if (present.end) return failed
+  const longestSeconds = Math.max(...failed.map(({ startedAt, end }) => (end?.at ?? startedAt) - startedAt))
+  const limitSeconds = lastEnd.isBeforeMain ? longestSeconds + 1 : Math.min(exitWindowSeconds, 2 * longestSeconds + 10)
+  return uptimeSeconds - present.startedAt < limitSeconds ? failed : []
+}
+
+const findKnownFault = (texts: readonly string[]): string | undefined =>
+  knownFaultPatterns.map(pattern => texts.findLast(text => new RegExp(pattern).test(text))).find(Boolean)
+
+/** What glog, Java and Node.js print around a stack trace or an exit. */
+const traceLinePattern = /^(\*\*\* |PC: |\.\.\. \d+ more|Node\.js v|\W*$)|Exiting JVM with code/
+
+/** An error this close to a process's end is taken as its reason. Earlier ones are often harmless. */
+const maxLinesAfterLastError = 5
+
+function quoteLastWords(all: readonly string[]): string | undefined {
+  const texts = all.filter(text => !traceLinePattern.test(text))
+  const last = texts.slice(-maxLinesAfterLastError)
+  const telling =
+    findKnownFault(texts) ??
+    last.findLast(text => text.startsWith('Caused by: ')) ??
+    last.findLast(text => anyErrorPattern.test(text))
+  return toQuote(telling === undefined ? texts.slice(-3) : [telling]) || undefined
+}
+
+const maxQuoteLength = 300
+
+/** Drops glog's prefix, and shortens long lines in the middle: a chain of errors ends with its root. */
+function toQuote(texts: readonly string[]): string {
+  const half = Math.floor(maxQuoteLength / texts.length / 2)
+  return texts
+    .map(text => text.replace(/^[IWEF]\d{4,8} [\d:.]{8,15} +\d+ \S{1,80}\] /, '').trim())
+    .map(text => (text.length > 2 * half ? `${text.slice(0, half)} … ${text.slice(-half)}` : text))
+    .join(' | ')
+}

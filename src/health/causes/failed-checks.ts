@@ -1,0 +1,42 @@
+// Relates failed health checks to causes, so that `status` is never silent while `check` fails.
+import type { DiagnosedCause } from '../cluster-status.ts'
+import { deploymentStuckRule } from './apps.ts'
+import type { CauseFoundByRule, FailedCheck } from './cause.ts'
+import { zookeeperMembersDisagreeRule } from './members.ts'
+
+/** For each basic check, the kinds of symptoms that it detects, and the rules that find the same as it does. */
+const detectedByCheck: Readonly<Record<string, readonly string[]>> = {
+  'all-serving': ['zookeeper'],
+  'zookeeper-quorum': ['zookeeper'],
+  'one-mesos-leader': ['mesos'],
+  'registrar-recovered': ['mesos'],
+  'agents-registered': ['agent', 'agents'],
+  'marathon-connected': ['marathon', 'frameworks', 'apps', 'agents'],
+  'no-deployments': ['apps', deploymentStuckRule.id],
+  'one-version': ['login'],
+  'hosts-answer': ['login'],
+  'zookeeper-same-data': [zookeeperMembersDisagreeRule.id],
+}
+
+export const isDiagnosedCheck = (id: string): boolean => Object.hasOwn(detectedByCheck, id)
+
+export function findCauseOfCheck(id: string, causes: readonly DiagnosedCause[]): DiagnosedCause | undefined {
+  const detected = detectedByCheck[id] ?? []
+  return (
+    causes.find(cause => detected.includes(cause.id)) ??
+    causes.find(({ explains }) => explains.some(symptom => detected.includes(symptom.replace(/:.*/, ''))))
+  )
+}
+
+export const failedCheckCauseId = 'check-failed'
+
+/** Reports the failed checks that no cause accounts for. Beside a broken service, the others fail because of it. */
+export const describeUnexplainedChecks = (
+  failed: readonly FailedCheck[],
+  causes: readonly DiagnosedCause[],
+): readonly CauseFoundByRule[] =>
+  causes.some(({ explains }) => explains.length > 0)
+    ? []
+    : failed
+        .filter(({ id }) => !findCauseOfCheck(id, causes))
+        .map(({ title, saw, remedy }) => ({ says: `The check "${title}" fails: ${saw}`, next: remedy ? [remedy] : [] }))

@@ -1,0 +1,58 @@
+// Diagnosis rules that compare what schedulers believe with what Mesos has.
+import { formatCount, formatShortList } from '../../base/text/format-list.ts'
+import { buildNodeLogsCommand } from '../../cluster/dcos/units.ts'
+import { describeDisconnectedMarathon, type RegisteredFrameworks } from '../../cluster/discovery/frameworks.ts'
+import { sanitizeName } from '../../plan/values.ts'
+import { type AppsSummary, getQueryValueIfAnswered } from '../cluster-status.ts'
+import type { CauseFoundByRule, DiagnosisRule } from './cause.ts'
+import { findSymptoms } from './symptoms.ts'
+
+/** Mesos lists removed services for weeks, so a framework without tasks counts only if it is part of DC/OS. */
+const frameworkDisconnected: DiagnosisRule = {
+  id: 'framework-disconnected',
+  find({ frameworks }, open): readonly CauseFoundByRule[] {
+    if (!frameworks) return []
+    const { marathonLeader, others } = frameworks
+    const says = describeDisconnectedMarathon(frameworks)
+    if (says !== undefined) {
+      const next = [`read its log:  ${buildNodeLogsCommand('marathon', marathonLeader)} --since 5m`]
+      return open.has('frameworks') ? [{ nodes: [marathonLeader], says, next, explains: ['frameworks'] }] : []
+    }
+    const names = others
+      .filter(({ canLaunch, runningTasks, name }) => !canLaunch && (runningTasks > 0 || name === 'metronome'))
+      .map(({ name }) => sanitizeName(name))
+    if (names.length === 0) return []
+    return [
+      {
+        says: `Mesos has lost the scheduler of ${formatShortList(names)}. Its tasks keep running, but none is replaced.`,
+        next: ['see its state; if it was removed, clean up after it:  dcosctl frameworks list'],
+      },
+    ]
+  },
+}
+
+/** Returns the number of tasks that Marathon calls running although Mesos does not have them. */
+export const countGhostTasks = (apps: AppsSummary | undefined, frameworks: RegisteredFrameworks | undefined): number =>
+  frameworks?.marathon && apps?.deploying.deployments === 0
+    ? Math.max(0, (apps.runningTasks ?? 0) - frameworks.marathon.runningTasks)
+    : 0
+
+const ghostTasks: DiagnosisRule = {
+  id: 'tasks-missing',
+  find(evidence) {
+    const { apps, frameworks } = evidence
+    const count = countGhostTasks(getQueryValueIfAnswered(apps), frameworks)
+    // After a change of leader, Mesos does not know the tasks of agents that have not returned yet.
+    if (!frameworks || count === 0 || findSymptoms(evidence).size > 0) return []
+    const node = frameworks.marathonLeader
+    return [
+      {
+        nodes: [node],
+        says: `Marathon counts ${formatCount(count, 'running task')} that Mesos does not have, and so replaces none of them.`,
+        next: [`if that lasts, restart it, so that it asks Mesos again:  dcosctl node restart ${node} --reason '…'`],
+      },
+    ]
+  },
+}
+
+export const frameworkCauseRules: readonly DiagnosisRule[] = [frameworkDisconnected, ghostTasks]

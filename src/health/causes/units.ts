@@ -1,0 +1,132 @@
+// Diagnosis rules that hold for any service: what its unit, its port and its journal show.
+
+import { formatRoughDuration } from '../../cli/progress/durations.ts'
+import { buildSudoExecCommand } from '../../cluster/dcos/units.ts'
+import { logShowsPermanentFault, logShowsPortInUse } from '../../cluster/host/log-patterns.ts'
+import type { DiagnosedServiceName } from '../../cluster/host/service-layout.ts'
+import type { NodeName } from '../../plan/types.ts'
+import {
+  type CauseFoundByRule,
+  type DiagnosisRule,
+  findUnhealthyUnits,
+  formatServiceOnNodes,
+  formatUtcMinute,
+  type HostEvidence,
+  suggestReadingLog,
+  suggestRestart,
+  type UnhealthyUnit,
+} from './cause.ts'
+import { hasNoMesosLeader } from './symptoms.ts'
+
+/** A unit that stands for all with the same failure. `nodes` and `who` name them all. */
+type FailedUnit = UnhealthyUnit & { readonly nodes: readonly NodeName[] }
+type UnitRule = (unit: FailedUnit, evidence: HostEvidence) => CauseFoundByRule | false
+
+/** @param getFailureKey units with the same key are reported as one cause */
+export const ruleForUnits = (
+  id: string,
+  services: readonly DiagnosedServiceName[],
+  find: UnitRule,
+  getFailureKey: (unit: UnhealthyUnit) => string = ({ node }) => node,
+): DiagnosisRule<HostEvidence> => ({
+  id,
+  find(evidence, open) {
+    const matching = findUnhealthyUnits(evidence, open).filter(
+      unit => services.includes(unit.service) && find({ ...unit, nodes: [unit.node] }, evidence),
+    )
+    return [...Map.groupBy(matching, unit => `${unit.service} ${getFailureKey(unit)}`).values()].flatMap(alike => {
+      const nodes = alike.map(({ node }) => node)
+      const [worst] = alike.toSorted((a, b) => (b.exit?.count ?? 0) - (a.exit?.count ?? 0))
+      const found = worst && find({ ...worst, nodes, who: formatServiceOnNodes(worst, nodes) }, evidence)
+      return found ? [{ nodes, explains: alike.map(({ symptom }) => symptom), ...found }] : []
+    })
+  },
+})
+
+/** Returns the error from querying the service itself, if it runs on a master. */
+export function getServiceFailure({ node, service }: UnhealthyUnit, { masters }: HostEvidence) {
+  const row = masters.find(({ name }) => name === node)
+  const answer = service === 'zookeeper' ? row?.zookeeper : service === 'marathon' ? row?.marathon : row?.mesos
+  return answer && 'trouble' in answer ? answer : undefined
+}
+
+const quote = (log: string | undefined): string => (log === undefined ? '' : `: "${log}"`)
+
+const stopped: UnitRule = (found, { now }) => {
+  const { is, who, seconds, node, unit, exit, log } = found
+  if (is !== 'stopped') return false
+  if (unit === undefined)
+    return {
+      says: `${who} does not run.`,
+      next: [suggestReadingLog(found, [node]), suggestRestart('then start it', found)],
+    }
+  const since =
+    seconds === undefined ? 'is stopped' : `has been stopped since ${formatUtcMinute(now.getTime() - seconds * 1000)}`
+  return {
+    says: `${who} ${since}${exit ? `, when it ended (${exit.how})${quote(log)}` : ''}.`,
+    next: [`start it:  ${buildSudoExecCommand([node], `systemctl start --no-block ${unit}`)}`],
+  }
+}
+
+/**
+ * Reports a service that can't start because another process has its port. Suggests killing that process instead of
+ * stopping its unit, which may be Docker's or sshd's.
+ */
+const portTaken: UnitRule = ({ who, node, log, takenBy }) =>
+  takenBy !== undefined &&
+  logShowsPortInUse(log) && {
+    says: `${who} can't start: process ${takenBy.pid} (${takenBy.name}) has its port ${takenBy.port}.`,
+    next: [
+      `see what that is:  ${buildSudoExecCommand([node], `systemctl status ${takenBy.pid}`)}`,
+      `then, if nobody needs it, end it:  ${buildSudoExecCommand([node], `kill ${takenBy.pid}`)}`,
+    ],
+  }
+
+/**
+ * Reports a service whose process has ended by itself. Also checks the log of one that runs, because Exhibitor's unit
+ * keeps running while ZooKeeper crashes repeatedly.
+ */
+const failing: UnitRule = (unit, evidence) => {
+  const { who, is, exit, log, service, nodes } = unit
+  if (is !== 'restarting' && !exit && (log === undefined || isStarting(unit))) return false
+  const what = !exit
+    ? 'fails each time it starts'
+    : exit.count > 1
+      ? `fails each time it starts (${exit.how}, ${exit.count} restarts)`
+      : `ended ${formatRoughDuration(exit.secondsAgo)} ago (${exit.how}), and systemd starts it again`
+  const outage = service === 'mesosMaster' && hasNoMesosLeader(evidence) ? ' No Mesos master leads.' : ''
+  return { says: `${who} ${what}${quote(log)}.${outage}`, next: [suggestReadingLog(unit, nodes)] }
+}
+
+/** True if the service started recently. Exhibitor polls every 30 s, and Marathon takes as long to start. */
+const isStarting = ({ seconds, log }: UnhealthyUnit): boolean =>
+  seconds !== undefined && seconds < 90 && !logShowsPermanentFault(log)
+
+const starting: UnitRule = (unit, evidence) =>
+  isStarting(unit) &&
+  !getServiceFailure(unit, evidence)?.isPending && {
+    says: `${unit.who} was started ${formatRoughDuration(unit.seconds ?? 0)} ago, and is not ready yet.`,
+    next: ['wait a minute, then look again:  dcosctl status'],
+  }
+
+const hung: UnitRule = (unit, evidence) => {
+  const failure = getServiceFailure(unit, evidence)
+  const isClosed = unit.closedPort !== undefined && failure?.isPending !== true
+  return (
+    (isClosed || failure?.isSilent === true) && {
+      says: `${unit.who} runs, but does not ${isClosed ? `listen on port ${unit.closedPort}` : 'answer'}.`,
+      next: [suggestReadingLog(unit, unit.nodes), suggestRestart('then, if it is not just busy, restart it', unit)],
+    }
+  )
+}
+
+/** Lines of one failure differ in their times, addresses and ids. */
+const getLogWithoutNumbers = ({ log = '' }: UnhealthyUnit): string => log.replaceAll(/[\da-f.:-]*\d[\da-f]*/gi, '')
+
+export const listUnitRules = (...services: readonly DiagnosedServiceName[]): readonly DiagnosisRule<HostEvidence>[] => [
+  ruleForUnits('stopped', services, stopped),
+  ruleForUnits('port-taken', services, portTaken),
+  ruleForUnits('failing', services, failing, getLogWithoutNumbers),
+  ruleForUnits('starting', services, starting, () => ''),
+  ruleForUnits('hung', services, hung),
+]

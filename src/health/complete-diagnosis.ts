@@ -1,0 +1,82 @@
+// Completes a diagnosis with the health checks that fail, and with what has changed on sick nodes.
+import type { ClusterContext } from '../cluster/context/cluster-context.ts'
+import type { NodeName } from '../plan/types.ts'
+import { mapQueryResult, type QueryFactory, shortMaxAgeMs } from './cached-query.ts'
+import { type HostEvidence, listInspectedNodes } from './causes/cause.ts'
+import { addChangesToCauses, findChangesOfSickNodes } from './causes/changes.ts'
+import { runHealthChecks, selectHealthChecks } from './check.ts'
+import {
+  type DiagnosedCause,
+  getQueryValueIfAnswered,
+  type HealthChecksSummary,
+  type QueryResult,
+  unexplainedCauseId,
+} from './cluster-status.ts'
+
+export interface DiagnosisOptions {
+  /** The basic health checks to run. A page that is kept open repeats only those that log in to no agent. */
+  readonly checks?: 'all' | 'repeated'
+  readonly findsChanges?: boolean
+}
+
+/** `one-version` logs in to agents, and the page shows deployments anyway. */
+const notRepeatedCheckIds = ['one-version', 'no-deployments']
+
+interface CompletedDiagnosis {
+  readonly causes: readonly DiagnosedCause[]
+  /** Set only for `checks: 'repeated'`. */
+  readonly checks?: QueryResult<HealthChecksSummary>
+}
+
+/**
+ * Returns a function that starts the checks of one round, and in turn returns the function that diagnoses its evidence.
+ * A round that `isPartial` looks for no changes, since it may not know all sick nodes yet.
+ */
+export function createDiagnoser<E extends HostEvidence>(
+  ctx: ClusterContext,
+  asking: QueryFactory,
+  diagnose: (evidence: E) => readonly DiagnosedCause[],
+  { checks: wanted, findsChanges = false }: DiagnosisOptions,
+): (now: Date, isPartial: boolean) => (evidence: E) => Promise<CompletedDiagnosis> {
+  const basic = selectHealthChecks(undefined, false, false, ctx.file.kind).filter(
+    ({ id, severity }) => severity === 'error' && (wanted === 'all' || !notRepeatedCheckIds.includes(id)),
+  )
+  const askChecks = asking(async () => {
+    const results = await runHealthChecks(ctx, basic)
+    return {
+      at: new Date(),
+      all: results.length,
+      failed: results.filter(({ healthy, severity }) => !healthy && severity === 'error'),
+    }
+  }, shortMaxAgeMs)
+  const askChanges = asking(
+    (causes: readonly DiagnosedCause[], answering: readonly NodeName[]) =>
+      findChangesOfSickNodes(ctx, causes, answering),
+    shortMaxAgeMs,
+  )
+  return (now, isPartial) => {
+    const checked = wanted && askChecks(now)
+    return async evidence => {
+      const found = diagnose(evidence)
+      // Beside a broken service, checks add nothing, and may take long.
+      const isExplained = found.some(({ id, explains }) => explains.length > 0 && id !== unexplainedCauseId)
+      const checks = wanted === 'repeated' || !(isExplained || evidence.run) ? await checked : undefined
+      const causes = checks ? diagnose({ ...evidence, failedChecks: getQueryValueIfAnswered(checks)?.failed }) : found
+      const answering = listInspectedNodes(evidence).flatMap(({ node }) =>
+        evidence.masters.some(({ name }) => name === node) ? [node] : [],
+      )
+      const changes =
+        findsChanges && !isPartial ? getQueryValueIfAnswered(await askChanges(now, causes, answering)) : []
+      return {
+        causes: addChangesToCauses(causes, changes ?? []),
+        ...(wanted === 'repeated' &&
+          checks && {
+            checks: mapQueryResult(checks, ({ failed, ...summary }) => ({
+              ...summary,
+              failed: failed.map(({ id, saw, unknown }) => ({ id, saw, ...(unknown && { unknown }) })),
+            })),
+          }),
+      }
+    }
+  }
+}

@@ -1,0 +1,30 @@
+// Finds out why a run has just paused, with the diagnosis of `dcosctl status`.
+import { OperationError } from '../base/errors.ts'
+import { withWaitIndicator } from '../base/text/waiting.ts'
+import { withTimeLimit } from '../base/time-limit.ts'
+import type { ClusterContext } from '../cluster/context/cluster-context.ts'
+import { invalidateRequestCache } from '../cluster/discovery/request-cache.ts'
+import type { PauseDiagnosis } from '../runs/aftermath.ts'
+import { formatCauseLines, listSuggestedCommandsForCauses } from './causes/format-causes.ts'
+import { stepStillRunningRule } from './causes/running-steps-and-outdated-agents.ts'
+import { activeRunCauseId } from './cluster-status.ts'
+import { findCausesWithoutBackups } from './find-causes.ts'
+
+/** Longer than it takes to find that one node or service is silent. */
+const timeoutMs = 45_000
+
+/** Returns undefined if no failing service is found in time. Call it only when the run has stopped using `ctx`. */
+export async function diagnosePausedRun(ctx: ClusterContext): Promise<PauseDiagnosis | undefined> {
+  invalidateRequestCache(ctx)
+  const search = findCausesWithoutBackups(ctx, { findsChanges: true })
+  const limited = withTimeLimit(timeoutMs, search, () => new OperationError('no answer')).catch(() => [])
+  const all = await withWaitIndicator('the diagnosis of', ctx.file.cluster.name, limited)
+  const run = all.find(({ id }) => id === activeRunCauseId)
+  const causes = all.filter(({ id, explains }) => explains.length > 0 && id !== stepStillRunningRule.id)
+  // Without the lock's answer, the diagnosis did not know what the run has stopped on purpose.
+  if (!run || causes.length === 0) return undefined
+  return {
+    lines: formatCauseLines(causes, Number.POSITIVE_INFINITY),
+    next: listSuggestedCommandsForCauses([...causes, { ...run, next: [] }]),
+  }
+}

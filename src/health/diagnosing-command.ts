@@ -1,0 +1,11 @@
+// The base class of commands that take services down. If their run pauses, they say why.
+import { BaseCommand } from '../cli/base-command.ts'
+import type { ClusterContext } from '../cluster/context/cluster-context.ts'
+import type { PauseDiagnosis } from '../runs/aftermath.ts'
+
+export abstract class DiagnosingCommand extends BaseCommand {
+  async diagnosePause(ctx: ClusterContext): Promise<PauseDiagnosis | undefined> {
+    const { diagnosePausedRun } = await import('./diagnose-pause.ts')
+    return diagnosePausedRun(ctx)
+  }
+}

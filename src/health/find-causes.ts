@@ -1,0 +1,21 @@
+// The diagnosis of `dcosctl status`, for commands that show only the causes.
+import { OperationError } from '../base/errors.ts'
+import type { ClusterContext } from '../cluster/context/cluster-context.ts'
+import { backupCauseRules } from './causes/upgrades-and-backups.ts'
+import type { DiagnosedCause } from './cluster-status.ts'
+import { getHealthStrategyForClusterKind } from './strategy.ts'
+
+/** Diagnoses the cluster without reading the backup store or running health checks. */
+export async function findCausesWithoutBackups(
+  ctx: ClusterContext,
+  { findsChanges }: { readonly findsChanges: boolean },
+): Promise<readonly DiagnosedCause[]> {
+  const withoutStore = {
+    ...ctx,
+    file: { ...ctx.file, store: undefined },
+    store: () => Promise.reject(new OperationError('it was not asked')),
+  }
+  const { collect } = await getHealthStrategyForClusterKind(ctx).loadStatusCollector()
+  const { json } = await collect(withoutStore, { findsChanges })
+  return json.causes.filter(cause => !backupCauseRules.some(({ id }) => id === cause.id))
+}

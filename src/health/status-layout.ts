@@ -1,0 +1,109 @@
+// The parts of the status page, for the terminal and for HTML alike.
+import { withoutLineBreaks } from '../base/line-breaks.ts'
+import { describeLostReplicatedLogs } from '../cluster/discovery/lost-logs.ts'
+import { formatScheduleStatus } from './backup-status.ts'
+import type { ClusterStatus, QueryResult } from './cluster-status.ts'
+import type { EnsembleStatus } from './ensemble-status.ts'
+import {
+  formatAgentsSummary,
+  formatAppsSummary,
+  formatChecksSummary,
+  formatMasterQueryFailures,
+  formatQueryResult,
+  formatQuorumStatus,
+  listNodesWithoutLogin,
+  type StatusParagraphs,
+} from './format-status.ts'
+import { formatStatusBackupSection, formatStoreStates, listStoreProblems } from './store-status.ts'
+
+type Section = readonly [name: string, paragraphs: StatusParagraphs]
+
+export interface StatusLayout extends Pick<ClusterStatus, 'cluster' | 'causes' | 'next'> {
+  readonly title: string
+  readonly table: {
+    readonly title: string
+    readonly head: readonly string[]
+    readonly rows: readonly (readonly string[])[]
+    /** In the terminal, of all columns but the last. */
+    readonly widths: readonly number[]
+  }
+  /** Why cells of the table have no value. */
+  readonly troubles: readonly string[]
+  /** A section without paragraphs is not shown. */
+  readonly sections: readonly Section[]
+}
+
+export function layOutClusterStatus(status: ClusterStatus, now: Date): StatusLayout {
+  const { cluster, masters, lostLogs, causes, next } = status
+  // If no master can be asked, every part fails for the reason that stands at the top.
+  const isLockedOut = masters.every(({ name }) => listNodesWithoutLogin(causes).includes(name))
+  const shorten = <T>(answer: QueryResult<T>): QueryResult<T> =>
+    isLockedOut && 'trouble' in answer ? { ...answer, trouble: 'no master can be asked' } : answer
+  const [agents, apps, lock] = [shorten(status.agents), shorten(status.apps), shorten(status.lock)]
+  const rows = masters.map(({ name, address, version, zookeeper, mesos, marathon }) => [
+    ...[
+      name,
+      address,
+      formatCell(version),
+      formatCell(zookeeper),
+      formatCell(mesos),
+      formatCellWithoutStaleValue(marathon),
+    ],
+  ])
+  const head = ['master', 'address', 'DC/OS', 'ZooKeeper', 'Mesos', 'Marathon']
+  return {
+    cluster,
+    causes,
+    next,
+    title: `DC/OS cluster ${cluster.name}`,
+    table: { title: 'Masters', head, rows, widths: [10, 16, 9, 11, 20] },
+    troubles: formatMasterQueryFailures(masters, now, causes),
+    sections: [
+      ['Quorum', formatQuorumStatus(masters)],
+      ['Mesos', lostLogs.length > 0 ? [describeLostReplicatedLogs(lostLogs)] : []],
+      ['Agents', formatQueryResult(agents, formatAgentsSummary, now)],
+      ['Apps', formatQueryResult(apps, formatAppsSummary, now)],
+      ...listSharedSections({ ...status, lock }, [], now),
+    ],
+  }
+}
+
+export function layOutEnsembleStatus(status: EnsembleStatus, now: Date): StatusLayout {
+  const { cluster, members, stores, causes, next } = status
+  const rows = members.map(({ name, address, server }) =>
+    'value' in server
+      ? [name, address, server.value.mode, server.value.version ?? '?', server.value.zxid]
+      : [name, address, server.lacksQuorum ? 'no quorum' : server.isDown ? 'down' : '?', '', ''],
+  )
+  const refused = listNodesWithoutLogin(causes)
+  const storeProblems = listStoreProblems(stores).map(({ says }) => says)
+  return {
+    cluster,
+    causes,
+    next,
+    title: `ZooKeeper ensemble ${cluster.name}`,
+    table: { title: 'Members', head: ['member', 'address', 'state', 'version', 'zxid'], rows, widths: [16, 16, 11, 8] },
+    troubles: members.flatMap(({ name, server }) =>
+      'value' in server || refused.includes(name) ? [] : [withoutLineBreaks(server.trouble)],
+    ),
+    sections: listSharedSections(status, storeProblems, now),
+  }
+}
+
+const listSharedSections = (
+  { lock, backup, stores, nightly, checks }: ClusterStatus | EnsembleStatus,
+  storeProblems: readonly string[],
+  now: Date,
+): readonly Section[] => [
+  ['Run', formatQueryResult(lock, held => [held ?? 'none'], now)],
+  ['Backup', formatStatusBackupSection({ backup, stores }, now)],
+  ['Stores', [...formatStoreStates(stores, now), ...storeProblems]],
+  ['Nightly', formatQueryResult(nightly, formatScheduleStatus, now)],
+  ['Checks', checks ? formatQueryResult(checks, checked => formatChecksSummary(checked, now), now) : []],
+]
+
+const formatCell = (value: QueryResult<string>): string =>
+  'value' in value || value.isDown || !value.last ? formatCellWithoutStaleValue(value) : `${value.last.value} ?`
+
+const formatCellWithoutStaleValue = (value: QueryResult<string>): string =>
+  'value' in value ? value.value : value.isDown ? 'down' : '?'

@@ -1,0 +1,37 @@
+// Implements `node diff`: shows all that differs between a node and its last healthy record, or a peer.
+import { refusedError } from '../../base/errors.ts'
+import { formatCount } from '../../base/text/format-list.ts'
+import { defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'
+import type { CommandReport } from '../../cli/base-command.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { compareTwoNodes, findNodeChanges, type NodeComparison } from '../../cluster/discovery/node-changes.ts'
+import { describeFactChange } from '../../cluster/host/fact-changes.ts'
+import { resolveNodeSelection } from './choose-nodes.ts'
+
+/** @throws DcosctlError REFUSED if there is nothing to compare with, and connection errors */
+export async function reportNodeChanges(
+  ctx: ClusterContext,
+  name: string,
+  peerName: string | undefined,
+): Promise<CommandReport<NodeComparison>> {
+  const [node = name, peer] = await resolveNodeSelection(ctx, { names: [name, peerName ?? []].flat() })
+  if (peerName !== undefined && peer === undefined) throw refusedError(`${node} can't be compared with itself.`)
+  const found = await (peer === undefined ? findNodeChanges(ctx, node) : compareTwoNodes(ctx, node, peer))
+  if (!found)
+    throw refusedError(
+      `This host has no record of ${node}, and no healthy node of its kind was found.`,
+      `compare it with any other node:  dcosctl node diff ${node} --peer NODE`,
+    )
+  return { text: formatNodeComparison(found), json: found, error: undefined }
+}
+
+function formatNodeComparison({ node, peer, at, changes }: NodeComparison): string {
+  const other = peer ?? `its healthy record of ${at.slice(0, 16).replace('T', ' ')} UTC`
+  if (changes.length === 0) return `${node} has no difference from ${other}.`
+  return [
+    `${node} has ${formatCount(changes.length, 'difference')} from ${other}:`,
+    ...changes.flatMap(change =>
+      wrapText(`  ${describeFactChange(change, peer ?? undefined)}`, defaultWrapColumns, '    '),
+    ),
+  ].join('\n')
+}

@@ -1,0 +1,104 @@
+// Faults that were rebuilt after public reports of outages.
+
+export interface Outage {
+  readonly name: string
+  /** `marathon` stands for the master whose Marathon leads. */
+  readonly on: readonly string[]
+  readonly plant: string
+  /** The unit whose restart makes the fault strike. */
+  readonly unit?: string
+  readonly repair: string
+  /** What the first 15 lines of `status` must say, without their line breaks. */
+  readonly says: RegExp
+}
+
+const masters = ['m1', 'm2', 'm3']
+const zookeeper = '/var/lib/dcos/exhibitor/zookeeper'
+const closeAgentPort = 'INPUT ! -i lo -p tcp --dport 5051 -j REJECT --reject-with tcp-reset'
+const cutMarathon = 'OUTPUT -p tcp --dport 5050 -m owner --uid-owner dcos_marathon -j REJECT --reject-with tcp-reset'
+const maintain = `post() { curl -fsSL -H 'Content-Type: application/json' -d "$2" "http://$(/opt/mesosphere/bin/detect_ip):5050/$1"; }
+  a2='[{"hostname":"10.77.0.22","ip":"10.77.0.22"}]'`
+const oldExecutor =
+  'for each in /var/lib/mesos/slave/meta/slaves/latest/frameworks/*; do old=$each/executors/old-job.1; done'
+
+/** These lie dormant until their service restarts, as it does in an upgrade. */
+export const dormantOutages: readonly [Outage, Outage, Outage] = [
+  {
+    name: "ZooKeeper's files belong to root",
+    on: ['m1'],
+    plant: `chown -R root: ${zookeeper}/*/version-2`,
+    unit: 'dcos-exhibitor',
+    repair: `chown -R dcos_exhibitor: ${zookeeper}`,
+    says: /ZooKeeper on m1 can't use its files: some belong to root/,
+  },
+  {
+    name: "another program waits for Marathon's port",
+    on: ['m2'],
+    plant: `systemd-run -q --collect --unit log-shipper /opt/lab/bin/node -e '
+      const server = http.createServer((_, answer) => answer.writeHead(404).end())
+      server.on("error", () => setTimeout(() => server.listen(8080, "0.0.0.0"), 20)).listen(8080, "0.0.0.0")'; sleep 2`,
+    unit: 'dcos-marathon',
+    repair: 'systemctl stop log-shipper',
+    says: /Marathon on m2 can't start: process \d+ .* has its port 8080/,
+  },
+  {
+    name: "a link in an agent's state leads nowhere",
+    on: ['a1'],
+    plant: `${oldExecutor}; mkdir -p $old/runs; ln -s $old/runs/11111111-2222-4333-8444-555555555555 $old/runs/latest`,
+    unit: 'dcos-mesos-slave',
+    repair: `${oldExecutor}; rm -r $old`,
+    says: /The Mesos agent on a1 .*\(exit 1.*Failed to find latest run of executor 'old-job.1'/,
+  },
+]
+
+export const outages: readonly Outage[] = [
+  {
+    name: "an agent's file of modules has a typo",
+    on: ['a2'],
+    plant: `echo '{"libraries": [{"file": "/a.so" "modules": []}]}' >/etc/net-modules.json
+      echo MESOS_MODULES=file:///etc/net-modules.json >>/var/lib/dcos/mesos-slave-common`,
+    unit: 'dcos-mesos-slave',
+    repair: 'sed -i /^MESOS_MODULES=/d /var/lib/dcos/mesos-slave-common',
+    says: /The Mesos agent on a2 .*Failed to load flag 'modules'.* MESOS_MODULES of dcos-mesos-slave: set/,
+  },
+  {
+    name: "a firewall closes an agent's port",
+    on: ['a2'],
+    plant: `iptables -I ${closeAgentPort}`,
+    unit: 'dcos-mesos-slave',
+    repair: `iptables -D ${closeAgentPort}`,
+    says: /a2.*: iptables -A INPUT .*--dport 5051 -j REJECT.* remove it: dcosctl node exec a2 --sudo -- iptables -D INPUT/,
+  },
+  {
+    name: 'a firewall keeps Marathon from Mesos',
+    on: masters,
+    plant: `iptables -I ${cutMarathon}`,
+    repair: `iptables -D ${cutMarathon}`,
+    says: /Marathon on m\d is not connected to Mesos.* iptables -A OUTPUT .*--dport 5050/,
+  },
+  {
+    name: 'Marathon has no file descriptors left',
+    on: ['marathon'],
+    plant:
+      'runuser -u dcos_marathon -- prlimit --nofile=16:16 --pid "$(systemctl show -p MainPID --value dcos-marathon)"',
+    repair: 'systemctl restart --no-block dcos-marathon',
+    says: /Marathon on m\d .*file descriptors of marathon: used up/,
+  },
+  {
+    name: "Mesos' quorum is higher than the number of masters",
+    on: masters,
+    plant: 'mkdir -p /etc/mesosphere/mesos; echo MESOS_QUORUM=5 >>/etc/mesosphere/mesos/master.env',
+    unit: 'dcos-mesos-master',
+    repair: 'sed -i /^MESOS_QUORUM=/d /etc/mesosphere/mesos/master.env; systemctl restart --no-block dcos-mesos-master',
+    says: /The Mesos master on m.*MESOS_QUORUM of dcos-mesos-master: 5, was 2/,
+  },
+  {
+    name: 'an agent was left down after its maintenance',
+    on: ['m1'],
+    plant: `${maintain}
+      post maintenance/schedule '{"windows":[{"machine_ids":'"$a2"',"unavailability":{"start":{"nanoseconds":1}}}]}'
+      post machine/down "$a2"`,
+    repair: `${maintain}; post machine/up "$a2"`,
+    says: /The Mesos agent on a2 .*Machine is `DOWN`/,
+  },
+]

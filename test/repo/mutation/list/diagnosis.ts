@@ -1,0 +1,41 @@
+// Guards of the diagnosis: what it quotes, records and suggests.
+import type { Mutation } from '../mutation.ts'
+
+const changes = ['test/unit/cluster/host/node-changes.test.ts']
+
+export const diagnosisMutations: readonly Mutation[] = [
+  {
+    name: 'diagnosis/quote-secrets',
+    rule: 'Quoted lines of a log have no secrets.',
+    file: 'src/health/causes/collect-evidence.ts',
+    find: "(secrets ? redactSecrets(text, secrets).text : '')",
+    replace: 'text',
+    tests: ['test/unit/cluster/host/node-diagnostics.test.ts'],
+  },
+  {
+    name: 'diagnosis/hide-values',
+    rule: 'Settings that are not known to be harmless are recorded only as HMACs.',
+    file: 'src/cluster/host/node-facts.ts',
+    find: '...(!isHarmless && { isHidden: true }),',
+    replace: '',
+    tests: changes,
+    testTitle: 'a record is private',
+  },
+  {
+    name: 'diagnosis/plain-rule',
+    rule: 'A firewall rule becomes a suggested command only if it has plain words.',
+    file: 'src/cluster/host/fact-changes.ts',
+    find: ' || !isPlain',
+    replace: '',
+    tests: changes,
+    testTitle: 'plain words',
+  },
+  {
+    name: 'diagnosis/stopped-on-purpose',
+    rule: 'Nobody is told to start a service that a paused run may have stopped.',
+    file: 'src/health/causes/diagnose.ts',
+    find: 'explain(stopped.map(({ symptom }) => symptom))',
+    replace: '',
+    tests: ['test/unit/health/causes.test.ts'],
+  },
+]

@@ -1,0 +1,76 @@
+// @module-tag slow
+// The script that looks for causes on a node, run in a folder that stands for the node's disk.
+import { uptime } from 'node:os'
+import { expect, test } from 'vitest'
+import { buildNodeDiagnosticsScript, parseNodeDiagnostics } from '../../../../src/cluster/host/node-diagnostics.ts'
+import { buildMemberServiceLayout, dcosServiceLayout } from '../../../../src/cluster/host/service-layout.ts'
+import { collectNodeEvidence } from '../../../../src/health/causes/collect-evidence.ts'
+import { fakeContext } from '../../../utils/fake-world.ts'
+import { fakeHost } from './fake-host.ts'
+
+const diagnose = (files: Record<string, string>) =>
+  parseNodeDiagnostics(fakeHost(files).run(buildNodeDiagnosticsScript(dcosServiceLayout)), String)
+
+const master = { 'etc/mesosphere/roles/master': '' }
+const log = 'var/lib/dcos/mesos/master/replicated_log'
+const opened = { [`${log}/CURRENT`]: 'MANIFEST-000002\n', [`${log}/LOG`]: 'Delete type=3', [`${log}/000003.log`]: '' }
+
+test.each([
+  ['is missing', master, true],
+  ['was only opened', { ...master, ...opened }, true],
+  ['has a record', { ...master, ...opened, [`${log}/000003.log`]: 'x' }, undefined],
+  ['was compacted', { ...master, ...opened, [`${log}/000005.ldb`]: 'x' }, undefined],
+  ['would be that of an agent', {}, undefined],
+])('a replicated log that %s', (_, files, isEmpty) => {
+  expect(diagnose(files).hasEmptyReplicatedLog).toBe(isEmpty)
+})
+
+/** An agent between two starts, whose process has logged these lines. */
+function crashedAgent(...lines: readonly string[]) {
+  const host = fakeHost()
+  const entry = (source: string, text: string) => `[${(uptime() - 1).toFixed(6).padStart(12)}] a1 ${source}: ${text}`
+  const journal = [
+    entry('systemd[1]', 'Started Mesos Agent.'),
+    ...lines.map(line => entry('mesos-agent[7]', line)),
+    entry('systemd[1]', 'dcos-mesos-slave.service: main process exited, code=killed, status=6/ABRT'),
+  ]
+  host.prints('journalctl', journal.toReversed().join('\n'))
+  host.prints('systemctl', 'ActiveState=activating\nSubState=auto-restart\n')
+  return host
+}
+
+test('a known error is quoted, however much was logged after it', () => {
+  const noise = Array.from({ length: 500 }, (_, at) => [`line ${at}`, `    @ 0x7f${at}`]).flat()
+  const output = crashedAgent('mkdir: No space left on device', ...noise).run(
+    buildNodeDiagnosticsScript(dcosServiceLayout),
+  )
+
+  expect(parseNodeDiagnostics(output, String).units).toMatchObject([
+    { is: 'restarting', unit: 'dcos-mesos-slave', exit: { how: 'signal ABRT' }, log: 'mkdir: No space left on device' },
+  ])
+  expect(output.split('\n').length).toBeLessThan(70)
+})
+
+test.each([
+  ['can be read', { command: 'echo ops:swordfish' }, 'no login as *** to zk://***@m1, password=***'],
+  ["can't be read", { command: 'false' }, undefined],
+])("a quoted line has no secret, if the cluster file's secrets %s", async (_, auth, quoted) => {
+  const host = crashedAgent('no login as swordfish to zk://ann:letmein@m1, password=hunter22')
+  const { ctx, node } = fakeContext({ file: { zookeeper: { auth } } })
+  const run = async (script: string) => ({ exit: 0, stdout: host.run(script), stderr: '' })
+  const hosts = { ...ctx.hosts, host: async () => ({ ...node('a1').host, run }) }
+
+  const { units } = await collectNodeEvidence({ ...ctx, hosts }, 'a1')
+
+  expect(units).toMatchObject([{ exit: { how: 'signal ABRT' }, log: quoted }])
+})
+
+test('a server without a unit runs if it listens', () => {
+  const host = fakeHost()
+  const layout = buildMemberServiceLayout({ clientPort: 9, runAs: 'root', dataDir: `${host.root}/it's here` })
+  const look = () => parseNodeDiagnostics(host.run(buildNodeDiagnosticsScript(layout)), String).units
+
+  expect(look()).toMatchObject([{ service: 'zookeeper', unit: undefined, is: 'stopped' }])
+  host.prints('ss', `LISTEN 0 50 *:9 *:* users:(("java",pid=${process.pid},fd=5))\n`)
+  expect(look()).toMatchObject([{ is: 'running', takenBy: undefined, closedPort: undefined }])
+})

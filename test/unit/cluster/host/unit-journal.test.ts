@@ -1,0 +1,139 @@
+// From a unit's journal to how its process ended, in the words of systemd 219 and 252.
+import { describe, expect, test } from 'vitest'
+import { parseUnitJournal } from '../../../../src/cluster/host/unit-journal.ts'
+import fc from '../../../utils/fast-check.ts'
+
+const versions = {
+  219: {
+    start: ['Started Agent.', 'Starting Agent...'],
+    exit: (code: string, status: string) => [
+      `a.service: main process exited, code=${code}, status=${status}`,
+      'Unit a.service entered failed state.',
+    ],
+    waitFails: ['a.service: control process exited, code=exited status=1', 'Failed to start Agent.'],
+    restart: ['a.service holdoff time over, scheduling restart.', 'Stopping Agent...'],
+  },
+  252: {
+    start: ['Starting a.service - Agent...', 'Started a.service - Agent.'],
+    exit: (code: string, status: string) => [
+      `a.service: Main process exited, code=${code}, status=${status}`,
+      "a.service: Failed with result 'exit-code'.",
+    ],
+    waitFails: [
+      'a.service: Control process exited, code=exited, status=1/FAILURE',
+      'Failed to start a.service - Agent.',
+    ],
+    restart: ['a.service: Scheduled restart job, restart counter is at 1.', 'Stopped a.service - Agent.'],
+  },
+}
+
+const systemd = (...texts: readonly string[]) => texts.map(text => `systemd[1]: ${text}`)
+const logs = (...texts: readonly string[]) => texts.map(text => `agent[77]: ${text}`)
+
+/** The entries are a second apart, oldest first. */
+function read(entries: readonly (readonly string[])[], secondsLater = 1) {
+  const lines = entries.flat().map((entry, at) => `[${`${1000 + at}.000000`.padStart(12)}] a1 ${entry}`)
+  return parseUnitJournal(lines.toReversed(), 999 + lines.length + secondsLater, String)
+}
+
+describe.each(Object.entries(versions))('systemd %s', (_, words) => {
+  const start = systemd(...words.start)
+  const restart = systemd(...words.restart)
+  const crash = (...lines: readonly string[]) => [
+    ...start,
+    ...logs(...lines),
+    ...systemd(...words.exit('exited', '1/FAILURE')),
+    ...restart,
+  ]
+
+  test('restarts are counted, and only the process that ended last is quoted', () => {
+    const { exit } = read([
+      crash('ZOO_ERROR Connection reset by peer'),
+      crash('one', 'two', 'three', 'four'),
+      start,
+      logs('hello'),
+    ])
+
+    expect(exit).toMatchObject({ how: 'exit 1', count: 2, quote: 'two | three | four' })
+  })
+
+  test('a signal is named, and an exit with 0 is noticed by the restart', () => {
+    expect(read([start, systemd(...words.exit('killed', '9/KILL'))]).exit).toMatchObject({
+      how: 'signal KILL',
+      count: 1,
+    })
+    expect(read([start, logs('Machine is DOWN'), restart, start]).exit).toMatchObject({
+      how: 'exit 0',
+      quote: 'Machine is DOWN',
+    })
+  })
+
+  test('a restart by hand is no failure, and ends the count', () => {
+    const stop = systemd('Stopping Agent...', ...words.exit('exited', '143/n/a'), 'Stopped Agent.')
+
+    expect(read([crash('a'), crash('b'), start, stop, start]).exit).toBeUndefined()
+    expect(read([crash('a'), start, stop, crash('c')]).exit).toMatchObject({ count: 1, quote: 'c' })
+  })
+
+  test('a process that has outlived the crashes is not failing', () => {
+    expect(read([crash('a'), crash('b'), start], 5).exit).toBeDefined()
+    expect(read([crash('a'), crash('b'), start], 60).exit).toBeUndefined()
+  })
+
+  test('waiting for another service does not count as crashes of the process', () => {
+    const wait = [...systemd(words.start[0] ?? ''), ...logs('no ZooKeeper'), ...systemd(...words.waitFails), ...restart]
+
+    expect(read([wait, wait]).exit).toMatchObject({ count: 2, quote: 'no ZooKeeper' })
+    expect(read([wait, wait, start], 5).exit).toBeUndefined()
+    expect(read([wait, wait, crash('a')]).exit).toMatchObject({ count: 1, quote: 'a' })
+  })
+
+  test('an error counts if it is near the end, without its prefix and its trace', () => {
+    const fatal = 'F1226 02:10:00.123456  4711 master.cpp:1655] Recovery failed'
+
+    expect(read([crash(fatal, '*** Check failure stack trace: ***')]).exit?.quote).toBe('Recovery failed')
+    expect(read([crash('ERROR harmless', ...'abcdef')]).exit?.quote).toBe('d | e | f')
+  })
+
+  test("of Java's exceptions, the root is quoted", () => {
+    const lines = ['ConfigException: Error processing', 'Caused by: bad number', '... 3 more', 'ERROR Invalid config']
+
+    expect(read([crash(...lines, 'ERROR Exiting JVM with code 2')]).exit?.quote).toBe('Caused by: bad number')
+  })
+
+  test('a long line keeps its beginning and its end', () => {
+    const quote = read([crash(`EXIT with status 1: ${'Failed to recover: '.repeat(40)}no such run`, 'advice')]).exit
+      ?.quote
+
+    expect(quote).toMatch(/^EXIT with status 1: .* … .*no such run$/)
+  })
+
+  test('a running process complains only with its own recent lines', () => {
+    expect(read([crash('Permission denied'), start, logs('IOException: refused')]).complaint).toBe(
+      'IOException: refused',
+    )
+    expect(read([start, logs('Permission denied')], 200).complaint).toBeUndefined()
+  })
+})
+
+test('whatever a journal holds, the quote is short and the numbers are sound', () => {
+  const known = Object.values(versions).flatMap(({ start, exit, waitFails, restart }) => [
+    ...start,
+    ...exit('dumped', '6/ABRT'),
+    ...waitFails,
+    ...restart,
+  ])
+  const entry = fc.oneof(
+    fc.constantFrom(...systemd(...known)),
+    fc.string({ maxLength: 600 }).map(text => `agent[7]: ${text}`),
+    fc.string(),
+  )
+  fc.assert(
+    fc.property(fc.array(entry, { maxLength: 40 }), entries => {
+      const { exit = { count: 1, secondsAgo: 0, quote: '' }, complaint = '' } = read([entries])
+      expect(Math.max(complaint.length, exit.quote?.length ?? 0)).toBeLessThan(320)
+      expect(exit.count).toBeGreaterThan(0)
+      expect(exit.secondsAgo).toBeGreaterThanOrEqual(0)
+    }),
+  )
+})
