@@ -19,6 +19,7 @@ import { type ClusterContext, listMasterNames, serviceNotRunningError } from '..
 import { getZookeeperServerSettings } from '../context/kind.ts'
 import { findHiddenLeaderState } from './hidden-leader.ts'
 import { sharePendingRequest } from './request-cache.ts'
+import { openZookeeperSocket } from './zookeeper-socket.ts'
 
 const timeoutMs = 10_000
 
@@ -66,10 +67,9 @@ async function sendFourLetterWord<T>(
   node: NodeName,
   ask: (line: Duplex, milliseconds: number) => Promise<T>,
 ): Promise<T> {
-  const host = await ctx.hosts.host(node)
-  const { port, loopback = false } = getZookeeperServerSettings(ctx, node)
-  const line = await host.connect(port, { timeoutMs, loopback }).catch((error: unknown) => {
-    throw error instanceof PortClosedError ? serviceNotRunningError('ZooKeeper', node, port) : error
+  const line = await openZookeeperSocket(ctx, node, timeoutMs).catch((error: unknown) => {
+    if (!(error instanceof PortClosedError)) throw error
+    throw serviceNotRunningError('ZooKeeper', node, getZookeeperServerSettings(ctx, node).port)
   })
   try {
     return await withWaitIndicator('ZooKeeper on', node, withSshFailureDetection(line, ask(line, timeoutMs)))

@@ -8,9 +8,10 @@ import type { NodeName } from '../../plan/types.ts'
 import { readSecret } from '../config/secret-source.ts'
 import { durationToSeconds } from '../config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
-import { getZookeeperServerSettings, listZookeeperVoters } from '../context/kind.ts'
+import { listZookeeperVoters } from '../context/kind.ts'
 import { isKnownDiverged } from './diverged-members.ts'
 import { isConnectionFailure } from './outage.ts'
+import { openZookeeperSocket } from './zookeeper-socket.ts'
 
 /**
  * Waits until the SSH login to one of these masters succeeds.
@@ -37,10 +38,7 @@ export async function buildZookeeperConnectionOptions(ctx: ClusterContext, maste
   return {
     dial: inOrder.map(name => ({
       name,
-      async connect(timeoutMs: number) {
-        const { port, loopback = false } = getZookeeperServerSettings(ctx, name)
-        return (await ctx.hosts.host(name)).connect(port, { timeoutMs, loopback })
-      },
+      connect: (timeoutMs: number) => openZookeeperSocket(ctx, name, timeoutMs),
     })),
     timeoutMs: durationToSeconds(sessionTimeout) * 1000,
     ...(auth ? { auth: await readSecret('The ZooKeeper credentials', auth, process.env) } : {}),
@@ -89,9 +87,8 @@ async function probeZookeeperPort(
   // The session has just tried every master, so don't wait again for a login that has not succeeded.
   const host = await Promise.race([ctx.hosts.host(name).catch(() => undefined), pause(1000, undefined, { ref: false })])
   if (!host) return 'no-login'
-  const { port, loopback = false } = getZookeeperServerSettings(ctx, name)
   try {
-    const line = await host.connect(port, { timeoutMs: portTimeoutMs, loopback })
+    const line = await openZookeeperSocket(ctx, name, portTimeoutMs)
     line.on('error', () => {}).destroy()
     return 'works'
   } catch (error) {
