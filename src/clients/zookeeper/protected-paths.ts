@@ -13,11 +13,16 @@ const quotaCounts = '/zookeeper_stats'
  */
 export const mesosLogReplicaZnodePaths: readonly ByteString[] = ['/mesos/log_replicas', '/mesos/overlay_log_replicas']
 
-export function isRestorablePath(path: ByteString): boolean {
+const toServerPath = (path: ByteString, chroot: string): ByteString => (chroot === '/' ? path : `${chroot}${path}`)
+
+/** `path` is relative to `chroot`, where the lock is too. Below a chroot, `/zookeeper` is an ordinary znode. */
+export function isRestorablePath(path: ByteString, chroot = ''): boolean {
   if (isAtOrBelow(path, dcosctlZnodePath)) return false
-  if (isAtOrBelow(path, zookeeperSystemPath)) return path.startsWith(quotas)
+  const onServer = toServerPath(path, chroot)
+  if (isAtOrBelow(onServer, zookeeperSystemPath)) return onServer.startsWith(quotas)
   return !mesosLogReplicaZnodePaths.some(top => path !== top && isAtOrBelow(path, top))
 }
 
 /** True for quota counters, which servers write without transactions (DataTree.java, updateQuotaForPath). */
-export const isQuotaStatsPath = (path: ByteString): boolean => path.startsWith(quotas) && path.endsWith(quotaCounts)
+export const isQuotaStatsPath = (path: ByteString, chroot = ''): boolean =>
+  toServerPath(path, chroot).startsWith(quotas) && path.endsWith(quotaCounts)

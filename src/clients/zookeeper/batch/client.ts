@@ -23,6 +23,7 @@ import {
   logFailedConnectionAttempt,
   type ZookeeperEndpoint,
 } from '../session/server-selection.ts'
+import { ChrootTranslator, stripChroot, toChrootPrefix } from './chroot.ts'
 import { FrameWriter } from './frame-writer.ts'
 import { opCodes, reservedXids } from './protocol.ts'
 import { AdaptiveRequestWindow } from './window.ts'
@@ -34,6 +35,8 @@ export interface BatchClientOptions {
   readonly timeoutMs: number
   /** The credentials for the digest scheme, as `user:password`. */
   readonly auth?: Secret
+  /** The znode that this client sees as `/`, as at the end of a connection string. */
+  readonly chroot?: string
 }
 
 /**
@@ -42,8 +45,12 @@ export interface BatchClientOptions {
  */
 export type BatchReplyHandler = (error: number, body: JuteReader, zxid: bigint) => void
 
+/** Receives a watch event, in its place among the responses. `type` is a Watcher.Event.EventType. */
+type WatchEventHandler = (type: number, path: ByteString) => void
+
 interface PendingRequest {
   readonly xid: number
+  readonly type: number
   readonly sentAt: number
   readonly reply: BatchReplyHandler
 }
@@ -56,7 +63,8 @@ const flushThresholdBytes = 64 * 1024
  * Opens a session on the first server that answers, and returns a client that pipelines requests.
  * @throws NoZookeeperServerError, AuthFailedError
  */
-export async function openBatchClient({ dial: servers, timeoutMs, auth }: BatchClientOptions): Promise<BatchClient> {
+export async function openBatchClient(options: BatchClientOptions): Promise<BatchClient> {
+  const { dial: servers, timeoutMs, auth } = options
   const failures: string[] = []
   for (const server of servers) {
     const startedAt = performance.now()
@@ -65,6 +73,7 @@ export async function openBatchClient({ dial: servers, timeoutMs, auth }: BatchC
       client = new BatchClient(await dialServer(server, timeoutMs / 3), server.name, timeoutMs, auth)
       const late = () => new OperationError(`no answer to the handshake within ${Math.round(timeoutMs / 3)} ms`)
       await withTimeLimit(timeoutMs / 3, client.opened, late)
+      client.enterChroot(options.chroot)
       return client
     } catch (thrown) {
       client?.drop(errorMessage(thrown))
@@ -102,6 +111,10 @@ export class BatchClient {
   zxid = 0n
   /** The reason why the connection ended, or undefined while it is open. */
   why: string | undefined
+  /** What the server's paths have in front of ours. Empty without a chroot. */
+  chroot: ByteString = ''
+  #translator: ChrootTranslator | undefined
+  onWatchEvent: WatchEventHandler | undefined
 
   constructor(socket: Duplex, to: string, timeoutMs: number, auth: Secret | undefined) {
     this.#line = socket
@@ -130,6 +143,12 @@ export class BatchClient {
     this.send()
   }
 
+  /** Makes the paths of all later requests, responses and events relative to this znode. */
+  enterChroot(chroot: string | undefined): void {
+    this.chroot = toChrootPrefix(chroot)
+    this.#translator = this.chroot === '' ? undefined : new ChrootTranslator(this.chroot)
+  }
+
   /** How many more requests can be sent now. */
   get room(): number {
     return this.window.size - this.outstanding
@@ -145,9 +164,12 @@ export class BatchClient {
       reply(zookeeperErrorCodes.connectionLoss, nothing, 0n)
       return
     }
+    const translated = this.#translator?.encodeRequest(type, body)
     this.#xid = (this.#xid % 0x7fff_ffff) + 1
-    this.#asked.push({ xid: this.#xid, sentAt: performance.now(), reply })
-    body(this.#out.begin().int(this.#xid).int(type))
+    this.#asked.push({ xid: this.#xid, type, sentAt: performance.now(), reply })
+    this.#out.begin().int(this.#xid).int(type)
+    if (translated) this.#out.raw(translated)
+    else body(this.#out)
     this.#out.end()
     if (this.#out.waiting >= flushThresholdBytes) this.send()
     if (this.#willSend || this.#out.waiting === 0) return
@@ -252,7 +274,11 @@ export class BatchClient {
     const xid = frame.readInt32BE(4)
     const zxid = frame.readBigInt64BE(8)
     const error = frame.readInt32BE(16)
-    if (xid === reservedXids.ping || xid === reservedXids.watch) return
+    if (xid === reservedXids.ping) return
+    if (xid === reservedXids.watch) {
+      this.#notify(new JuteReader(frame, 20))
+      return
+    }
     if (zxid > 0n) this.zxid = zxid
     if (xid === reservedXids.auth) {
       if (error !== 0) {
@@ -264,13 +290,23 @@ export class BatchClient {
     const asked = this.#asked[this.#answered]
     if (asked?.xid !== xid)
       throw new ZookeeperProtocolError(`an answer to request ${xid}, wanted ${asked?.xid ?? 'none'}`)
+    const received = new JuteReader(frame, 20)
+    const body = error === 0 && this.#translator ? this.#translator.decodeResponse(asked.type, received) : received
     this.#asked[this.#answered++] = undefined
     if (this.#answered > 4096 && this.#answered * 2 > this.#asked.length) {
       this.#asked.splice(0, this.#answered)
       this.#answered = 0
     }
     this.window.answered(now - asked.sentAt, now)
-    asked.reply(error, new JuteReader(frame, 20), zxid)
+    asked.reply(error, body, zxid)
+  }
+
+  /** Handles a WatcherEvent: its type, the state of the session, and the path. */
+  #notify(event: JuteReader): void {
+    const type = event.int()
+    event.int()
+    const path = stripChroot(this.chroot, event.string())
+    if (path !== undefined) this.onWatchEvent?.(type, path)
   }
 
   /** Keeps a quiet connection alive, and drops a silent one. */

@@ -62,10 +62,14 @@ export class FrameWriter {
   /** Writes a byte array with its length. Null is written as length -1, which differs from an empty array. */
   buffer(value: Uint8Array | null): this {
     if (value === null) return this.int(-1)
-    this.#room(4 + value.length)
-    this.#bytes.writeInt32BE(value.length, this.#at)
-    this.#bytes.set(value, this.#at + 4)
-    this.#at += 4 + value.length
+    return this.int(value.length).raw(value)
+  }
+
+  /** Writes bytes that are already encoded. */
+  raw(value: Uint8Array): this {
+    this.#room(value.length)
+    this.#bytes.set(value, this.#at)
+    this.#at += value.length
     return this
   }
 

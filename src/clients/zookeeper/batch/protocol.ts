@@ -5,6 +5,7 @@ import type { ByteString, JuteReader } from '../../../formats/zookeeper/jute.ts'
 import type { FrameWriter } from './frame-writer.ts'
 
 export const opCodes = {
+  error: -1,
   create: 1,
   delete: 2,
   exists: 3,
@@ -12,13 +13,19 @@ export const opCodes = {
   setData: 5,
   getAcl: 6,
   setAcl: 7,
+  getChildren: 8,
   sync: 9,
   ping: 11,
   getChildren2: 12,
   check: 13,
   multi: 14,
+  create2: 15,
+  removeWatches: 18,
   createContainer: 19,
+  createTtl: 21,
+  multiRead: 22,
   auth: 100,
+  addWatch: 106,
   closeSession: -11,
 } as const
 

@@ -97,7 +97,7 @@ export async function dumpAllZnodesThroughApi(client: BatchClient, signal: Abort
     largest,
     ...totals,
     async *bytes() {
-      yield Buffer.from(`${formatHeaderLine(claim, totals)}\n`)
+      yield Buffer.from(`${formatHeaderLine(claim, totals, client.chroot)}\n`)
       yield* lines.bytes()
     },
   }
@@ -112,7 +112,7 @@ function notReadable(paths: readonly ByteString[]): UnreadableZnodesError {
 }
 
 /** Formats the first line of the copy, like that of `inspect`. */
-const formatHeaderLine = (claim: CopyConsistency, totals: object): string =>
+const formatHeaderLine = (claim: CopyConsistency, totals: object, chroot: ByteString): string =>
   JSON.stringify({
     zxid: claim.claim === 'fuzzy' ? null : formatHex(claim.zxid),
     ...totals,
@@ -123,5 +123,6 @@ const formatHeaderLine = (claim: CopyConsistency, totals: object): string =>
       : {}),
     way: 'api',
     leftOut: [dcosctlZnodePath],
-    ofTheServer: [zookeeperSystemPath],
+    ofTheServer: chroot === '' ? [zookeeperSystemPath] : [],
+    ...(chroot === '' ? {} : { chroot: znodeKeyToPath(chroot) }),
   })

@@ -101,12 +101,12 @@ export class SubtreeComparer {
   }
 
   /** True if the walk over the live tree should read this znode, because it can be restored. */
-  static wants(path: ByteString): boolean {
-    return isRestorablePath(path)
+  wants(path: ByteString): boolean {
+    return isRestorablePath(path, this.#wanted.chroot)
   }
 
   see({ path, data, acl, stat }: WalkedZnode): void {
-    if (!isRestorablePath(path)) return
+    if (!this.wants(path)) return
     this.#current++
     const owner = readEphemeralOwner(stat)
     if (owner !== 0n) this.#ephemerals.set(path, owner)
@@ -121,7 +121,7 @@ export class SubtreeComparer {
       this.#inTheWay.push(path)
       return
     }
-    const isSet = isQuotaStatsPath(path) || isSameZnodeData(data, wanted.data)
+    const isSet = isQuotaStatsPath(path, this.#wanted.chroot) || isSameZnodeData(data, wanted.data)
     const isAcl = isSameAcl(acl, wanted.acl)
     if (isAclOfUnfinishedRestore(acl) && !isAcl)
       this.#acls.push({ path, acl: wanted.acl, version: readAclVersion(stat) })

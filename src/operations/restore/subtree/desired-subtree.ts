@@ -21,6 +21,8 @@ export interface DesiredSubtree {
    * The path of the subtree's root in the live cluster. Like all paths in this type, it already has `--into` applied.
    */
   readonly top: ByteString
+  /** The chroot that the paths are relative to. */
+  readonly chroot?: string
   readonly znodes: ReadonlyMap<ByteString, DesiredZnode>
   /** The ancestors of `top`, starting below the root. Missing ones are created. */
   readonly above: readonly DesiredZnode[]
@@ -36,13 +38,15 @@ export interface DesiredSubtree {
 export class DesiredSubtreeBuilder {
   readonly #from: ByteString
   readonly #to: ByteString
+  readonly #chroot: string
   readonly #znodes = new Map<ByteString, DesiredZnode>()
   readonly #above = new Map<ByteString, DesiredZnode>()
   readonly #ephemerals = new Set<ByteString>()
   #ttls = 0
   #members = 0
 
-  constructor(from: ByteString, to: ByteString) {
+  constructor(from: ByteString, to: ByteString, chroot = '') {
+    this.#chroot = chroot
     this.#from = from
     this.#to = to
   }
@@ -65,7 +69,7 @@ export class DesiredSubtreeBuilder {
       return
     }
     const target = rebasePath(path, this.#from, this.#to)
-    if (!isRestorablePath(path) || !isRestorablePath(target)) return
+    if (!isRestorablePath(path, this.#chroot) || !isRestorablePath(target, this.#chroot)) return
     if (lifetime === 'ephemeral') {
       this.#ephemerals.add(target)
       return
@@ -77,6 +81,7 @@ export class DesiredSubtreeBuilder {
   result(): DesiredSubtree {
     return {
       top: this.#to,
+      chroot: this.#chroot,
       znodes: this.#znodes,
       above: listAncestors(this.#to).map(path => this.#above.get(path) ?? emptyZnode(path)),
       ephemerals: this.#ephemerals,

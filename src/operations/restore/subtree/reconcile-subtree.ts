@@ -32,7 +32,7 @@ export async function compareSubtree(
   const above = await Promise.all(wanted.above.map(async znode => inspectAncestor(pipe, znode)))
   const comparison = new SubtreeComparer(wanted, rule)
   const { bounds, unreadable } = await walkZnodes(pipe, wanted.top, {
-    wanted: SubtreeComparer.wants,
+    wanted: path => comparison.wants(path),
     onZnode: znode => comparison.see(znode),
   })
   return { difference: comparison.result(unreadable, above), upTo: bounds.last }

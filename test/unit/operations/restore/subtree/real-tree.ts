@@ -34,7 +34,10 @@ export const digestOf = (who: string): string =>
   `${who.split(':')[0]}:${createHash('sha1').update(who).digest('base64')}`
 
 /** Started before the tests of a file, stopped after them. */
-export function realServer(): { readonly member: EnsembleMember; pipe(auth?: Secret): Promise<BatchClient> } {
+export function realServer(): {
+  readonly member: EnsembleMember
+  pipe(auth?: Secret, chroot?: string): Promise<BatchClient>
+} {
   let ensemble: Ensemble | undefined
   const pipes: BatchClient[] = []
   beforeAll(async () => {
@@ -53,8 +56,8 @@ export function realServer(): { readonly member: EnsembleMember; pipe(auth?: Sec
     get member() {
       return found()
     },
-    async pipe(auth) {
-      const pipe = await openBatchClient({ dial: [found()], timeoutMs: 10_000, ...(auth ? { auth } : {}) })
+    async pipe(auth, chroot = '') {
+      const pipe = await openBatchClient({ dial: [found()], timeoutMs: 10_000, chroot, ...(auth ? { auth } : {}) })
       pipes.push(pipe)
       return pipe
     },
