@@ -12,6 +12,7 @@ import {
   type ClusterQueryResults,
   type DiagnosedCause,
   getQueryValueIfAnswered,
+  isStandaloneAmongOthers,
   type MasterStatusRow,
   type QueryResult,
   type Symptom,
@@ -120,7 +121,11 @@ export function mayRunHaveStopped({ run }: HostEvidence, node: NodeName): boolea
 
 /** True if ZooKeeper is known to have a quorum. Without one, a server neither leads nor follows. */
 export const hasZookeeperQuorum = ({ masters }: HostEvidence): boolean =>
-  masters.some(({ zookeeper }) => (getQueryValueIfAnswered(zookeeper) ?? 'read-only') !== 'read-only')
+  masters.some(
+    ({ zookeeper }) =>
+      (getQueryValueIfAnswered(zookeeper) ?? 'read-only') !== 'read-only' &&
+      !isStandaloneAmongOthers(zookeeper, masters),
+  )
 
 export const isDcosUnit = ({ unit }: SystemdUnitDiagnostics): boolean => unit?.startsWith(dcosUnitPrefix) ?? false
 

@@ -2,7 +2,11 @@
 import { expect, test } from 'vitest'
 import { dcosUnits } from '../../../src/cluster/dcos/units.ts'
 import { parseNodeDiagnostics, type SystemdUnitDiagnostics } from '../../../src/cluster/host/node-diagnostics.ts'
-import type { ClusterEvidence, NodeEvidenceWithClockOffset } from '../../../src/health/causes/cause.ts'
+import {
+  type ClusterEvidence,
+  hasZookeeperQuorum,
+  type NodeEvidenceWithClockOffset,
+} from '../../../src/health/causes/cause.ts'
 import { allDiagnosisRuleIds, diagnoseCluster } from '../../../src/health/causes/diagnose.ts'
 import { formatCauseSentences, listSuggestedCommandsForCauses } from '../../../src/health/causes/format-causes.ts'
 import type { AgentsSummary, AppsSummary, MasterStatusRow, QueryResult } from '../../../src/health/cluster-status.ts'
@@ -631,4 +635,16 @@ test('a unit that waits for others just after the boot is no crash loop', () => 
     ids(zookeeperOfM2({ is: 'restarting', exit: { ...crashingDns.exit, isWaitingAtBoot } }))
 
   expect([waiting(true), waiting(false)]).toEqual([['starting'], ['failing']])
+})
+
+test('a server that runs standalone is a quorum only if it is the only one', () => {
+  const rows = masters({
+    m1: { zookeeper: { value: 'standalone' } },
+    m2: { zookeeper: waits },
+    m3: { zookeeper: down },
+  })
+  const evidence = { ...rows, ...nodes(), run: undefined, now: new Date() }
+
+  expect(hasZookeeperQuorum(evidence)).toBe(false)
+  expect(hasZookeeperQuorum({ ...evidence, masters: rows.masters.slice(0, 1) })).toBe(true)
 })
