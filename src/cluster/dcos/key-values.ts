@@ -9,6 +9,8 @@ export const printKeyValueShellFunction = `say() {
   printf '%s=%s\\n' "$1" "$2"
 }`
 
+export type KeyValues = ReturnType<typeof parseKeyValues>
+
 /** Parses the `name=value` lines of a script's output, and ignores other lines. */
 export function parseKeyValues(output: string) {
   const answer = output.split('\n').flatMap(line => {
@@ -20,6 +22,7 @@ export function parseKeyValues(output: string) {
     said: answer,
     all,
     value: (name: string): string | undefined => all.get(name) || undefined,
+    values: (name: string): readonly string[] => answer.flatMap(([key, text]) => (key === name ? [text] : [])),
     words: (name: string): readonly string[] => (all.get(name) ?? '').split(/\s+/).filter(word => word !== ''),
   }
 }

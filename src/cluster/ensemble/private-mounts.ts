@@ -1,5 +1,6 @@
 // Finds paths at which a server sees other files than we do, because its unit has mounts of its own.
 import type { Host, RunScriptOptions } from '../../clients/ssh/host.ts'
+import { parseKeyValues } from '../dcos/key-values.ts'
 import type { ZookeeperProcess } from './processes.ts'
 
 export const describePrivatePath = (path: string): string =>
@@ -14,8 +15,16 @@ for path; do
   at=$((at + 1))
 done`
 
-/** Prints all properties of the unit `$1`, since older versions of systemd lack some, and where the paths lead. */
-const showUnitScript = `timeout 10 systemctl show -- "$1" 2>/dev/null | grep -E '^(PrivateTmp|Bind(ReadOnly)?Paths)='
+/**
+ * Prints all properties of the unit `$1`, since older versions of systemd lack some, and where its mounts and the paths
+ * lead.
+ */
+export const showUnitMountsScript = `set -f
+mounts=$(timeout 10 systemctl show -- "$1" 2>/dev/null | grep -E '^(PrivateTmp|Bind(ReadOnly)?Paths)=')
+printf '%s\\n' "$mounts"
+for word in $(printf %s "$mounts" | sed 's/[= ]-*/ /g; s/:/ /g'); do
+  case $word in /*) echo "real $word=$(readlink -m -- "$word")" ;; esac
+done
 shift
 for path; do echo "path=$(readlink -m -- "$path")"; done`
 
@@ -32,23 +41,24 @@ export async function findPrivatePath(
     return process.hasOwnMounts
       ? paths[Number.parseInt(await run(compareWithProcessScript, `${process.pid}`), 10)]
       : undefined
-  return unit === undefined ? undefined : paths[findPathBelowPrivateMount(await run(showUnitScript, unit))]
+  return unit === undefined ? undefined : paths[findPathBelowPrivateMount(await run(showUnitMountsScript, unit))]
 }
 
 /** Returns the position of the first path, or -1. Of the mounts above a path, the deepest decides. */
 export function findPathBelowPrivateMount(output: string): number {
-  const valuesOf = (key: RegExp) => output.split('\n').flatMap(line => (key.test(line) ? line.replace(key, '') : []))
-  const bound = valuesOf(/^Bind\w*Paths=/)
-    .flatMap(value => value.split(' ').filter(Boolean))
+  const { value, values } = parseKeyValues(output)
+  const resolveLinks = (path: string) => value(`real ${path}`) ?? path
+  const bound = [...values('BindPaths'), ...values('BindReadOnlyPaths')]
+    .flatMap(list => list.split(' ').filter(Boolean))
     .map(entry => {
-      const [source = '', target = source] = entry.replace(/^-/, '').split(':')
+      const [source = '', target = source] = entry.replace(/^-/, '').split(':').map(resolveLinks)
       return { target, isPrivate: source !== target }
     })
-  const temporary = valuesOf(/^PrivateTmp=/).some(value => value !== 'no') ? ['/tmp', '/var/tmp'] : []
+  const temporary = values('PrivateTmp').some(setting => setting !== 'no') ? ['/tmp', '/var/tmp'] : []
   const deepestFirst = [...bound, ...temporary.map(target => ({ target, isPrivate: true }))].toSorted(
     (a, b) => b.target.length - a.target.length,
   )
-  return valuesOf(/^path=/).findIndex(
+  return values('path').findIndex(
     path => deepestFirst.find(({ target }) => `${path}/`.startsWith(`${target}/`))?.isPrivate,
   )
 }

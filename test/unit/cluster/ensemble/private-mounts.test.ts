@@ -1,7 +1,11 @@
 // The unit of a stopped server shows whether its data is where others see it.
-import { expect, test } from 'vitest'
+import { execFileSync } from 'node:child_process'
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
 import { readMemberZxidsFromDisk } from '../../../../src/cluster/discovery/zookeeper-on-disk.ts'
-import { findPathBelowPrivateMount } from '../../../../src/cluster/ensemble/private-mounts.ts'
+import { findPathBelowPrivateMount, showUnitMountsScript } from '../../../../src/cluster/ensemble/private-mounts.ts'
 import { fakeEnsemble } from './fake-ensemble.ts'
 
 test.each([
@@ -21,4 +25,23 @@ test('the files beside a private mount are not taken for those of a stopped serv
   await logIn()
 
   expect(await readMemberZxidsFromDisk(ctx)).toEqual([{ name: 'zk1', why: expect.stringContaining('private mounts') }])
+})
+
+test.each([
+  ['a link to the same folder', 'data', -1],
+  ['another folder over a link', 'other', 0],
+])('links are followed in the mounts of a unit: %s', (_, source, position) => {
+  const folder = mkdtempSync(join(tmpdir(), 'dcosctl-mounts-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  mkdirSync(join(folder, 'data'))
+  symlinkSync('data', join(folder, 'link'))
+  const properties = `BindPaths=-${folder}/${source}:${folder}/link:rbind`
+  writeFileSync(join(folder, 'systemctl'), `#!/bin/sh\necho ${properties}\n`, { mode: 0o755 })
+
+  const output = execFileSync('sh', ['-c', showUnitMountsScript, 'sh', 'zookeeper.service', `${folder}/data/zk`], {
+    env: { PATH: `${folder}:${process.env.PATH}` },
+  })
+
+  expect(findPathBelowPrivateMount(String(output))).toBe(position)
+  expect(String(output)).toContain(`real ${folder}/link=${folder}/data`)
 })
