@@ -3,8 +3,9 @@ import type { ZookeeperServerState } from '../../clients/zookeeper/session/four-
 import type { NodeName } from '../../plan/types.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
 import { getZookeeperProperty } from '../ensemble/installation.ts'
+import { isListeningShellFunction } from '../host/listening-port.ts'
 
-const listensScript = 'grep -qs ":$(printf %04X "$1") 0*:0000 0A" /proc/net/tcp /proc/net/tcp6'
+const listensScript = `${isListeningShellFunction}\nisListening "$1"`
 
 /**
  * Returns the node's state if it is such a leader: only a leader listens on its quorum port, and a server follows only

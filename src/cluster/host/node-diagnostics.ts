@@ -1,9 +1,11 @@
 // A quick script and its parser that find out why a node's services don't run.
+
 import { fullDisksShellFunction } from '../dcos/full-disks.ts'
 import { parseCertificateBundle } from '../dcos/host-facts.ts'
-import { parseKeyValues, printKeyValueShellFunction } from '../dcos/key-values.ts'
+import { type KeyValues, parseKeyValues, printKeyValueShellFunction } from '../dcos/key-values.ts'
 import { detectRecoveryHoldScript } from '../dcos/recovery-hold.ts'
 import { dcosDataDir, zookeeperDataLocation } from '../dcos/service-data.ts'
+import { isListeningShellFunction } from './listening-port.ts'
 import { type FailingUnit, otherUnitsScript, parseFailingUnits } from './other-units.ts'
 import { type DiagnosedServiceName, diagnosedServices, useServiceShellFunction } from './service-layout.ts'
 import { exitWindowSeconds, type ProcessExit, parseUnitJournal, unitJournalShellFunction } from './unit-journal.ts'
@@ -28,12 +30,13 @@ done`
 
 /** Reads the journal only of a service that does not listen on its port, or that may have just been restarted. */
 const servicesScript = `${useServiceShellFunction}
+${isListeningShellFunction}
 frozen=$(grep -ls '^State:.[Tt]' /proc/[0-9]*/status)
 for each in $services; do
   useService $each
   say "service $service" "$port $unit"
   listens=$pid
-  [ -n "$pid" ] || ! grep -qs ":$(printf %04X $port) 0*:0000 0A" /proc/net/tcp /proc/net/tcp6 || listens=yes
+  [ -n "$pid" ] || ! isListening $port || listens=yes
   if [ -n "$unit" ] && [ -e "/proc/$pid/cgroup" ] && ! isInUnit $pid; then
     say "taken $service" "$port $pid $(cat /proc/$pid/comm)"
     listens=
@@ -174,12 +177,11 @@ const parsePositive = (text = ''): number | undefined => (/^\d{1,15}(\.\d+)?$/.t
 
 function parseUnitEvidence(
   service: DiagnosedServiceName,
-  { value, said: lines }: ReturnType<typeof parseKeyValues>,
+  { value, values }: KeyValues,
   redact: (text: string) => string,
 ): SystemdUnitDiagnostics | undefined {
   const [, ownPort, unit] = /^(\d{1,5})(?: ([\w.@-]{1,200}))?$/.exec(value(`service ${service}`) ?? '') ?? []
   const property = (name: string) => new RegExp(`\\b${name}=(\\S*)`).exec(value(`unit ${service}`) ?? '')?.[1]
-  const valuesOf = (key: string) => lines.flatMap(([name, text]) => (name === key ? [text] : []))
   const uptime = parsePositive(value('uptime'))
   const since = (name: string): number | undefined => {
     const then = parsePositive(property(`${name}TimestampMonotonic`))
@@ -189,7 +191,7 @@ function parseUnitEvidence(
   const state = unit === undefined ? (listens ? 'active' : 'inactive') : property('ActiveState')
   if (ownPort === undefined || state === undefined) return undefined
 
-  const { exit, complaint } = parseUnitJournal(valuesOf(`journal ${service}`), uptime ?? 0, redact)
+  const { exit, complaint } = parseUnitJournal(values(`journal ${service}`), uptime ?? 0, redact)
   const [, port, pid, name] = /^(\d{1,5}) ([1-9]\d{1,8}) (.{1,64})$/.exec(value(`taken ${service}`) ?? '') ?? []
   const [found, wanted] = service === 'zookeeper' ? [value('owner'), value('user')] : []
   const isStopped = state === 'inactive' || state === 'failed'
@@ -203,6 +205,6 @@ function parseUnitEvidence(
     exit,
     closedPort: listens ? undefined : Number(ownPort),
     takenBy: name ? { port: Number(port), pid: Number(pid), name } : undefined,
-    owners: found && wanted ? { found, wanted, folders: [...new Set(valuesOf('folder'))] } : undefined,
+    owners: found && wanted ? { found, wanted, folders: [...new Set(values('folder'))] } : undefined,
   }
 }

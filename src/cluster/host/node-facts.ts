@@ -2,7 +2,7 @@
 import { z } from 'zod'
 import { redactSecrets } from '../../base/text/redact-secrets.ts'
 import { dcosInstallDir } from '../dcos/install-script.ts'
-import { parseKeyValues } from '../dcos/key-values.ts'
+import { type KeyValues, parseKeyValues } from '../dcos/key-values.ts'
 import { dcosVersionFile } from '../dcos/master-files.ts'
 import { parseDcosVersionFile } from '../dcos/node.ts'
 import { dcosUnitPrefix } from '../dcos/units.ts'
@@ -48,8 +48,6 @@ export interface NodeFacts {
   readonly services: string
 }
 
-type Lines = ReturnType<typeof parseKeyValues>['said']
-
 const maxTextLength = 300
 
 /**
@@ -63,9 +61,10 @@ export function parseNodeFacts(
   hide: (value: string) => string,
 ): NodeFacts | undefined {
   const own = new RegExp(`(?<![\\d.])${address.replaceAll('.', '\\.')}(?![\\d.])`, 'g')
-  const { said: lines, value } = parseKeyValues(output)
+  const lines = parseKeyValues(output)
+  const { value } = lines
   if (value('complete') === undefined) return undefined
-  const services = valuesOf(lines, 'service').map(text => text.split(' '))
+  const services = lines.values('service').map(text => text.split(' '))
   const limits = parseLimits(lines)
   const found = [
     ...parseFirewall(lines),
@@ -95,33 +94,30 @@ export function parseNodeFacts(
     isHealthy:
       services.length > 0 &&
       services.every(([, , openFiles]) => openFiles !== undefined) &&
-      valuesOf(lines, 'unit').every(text => text.endsWith(' active')) &&
+      lines.values('unit').every(text => text.endsWith(' active')) &&
       !limits.some(limit => limit.value === usedUp),
     services: services.map(([service]) => service).join(' '),
   }
 }
 
-const valuesOf = (lines: Lines, key: string): readonly string[] =>
-  lines.flatMap(([name, text]) => (name === key ? [text] : []))
-
 export const iptablesRulePrefix = 'iptables '
 
-function parseFirewall(lines: Lines): readonly NodeFact[] {
-  const iptables = valuesOf(lines, 'iptables').map(text => {
+function parseFirewall(lines: KeyValues): readonly NodeFact[] {
+  const iptables = lines.values('iptables').map(text => {
     const rule = text.replace(/ :(\w+) (\w+) \[.*/, ' -P $1 $2')
     return `${iptablesRulePrefix}${`-t ${rule}`.replace(/^-t filter /, '')}`
   })
-  return [...iptables, ...valuesOf(lines, 'nft').map(rule => `nft ${rule}`)].map(name => ({
+  return [...iptables, ...lines.values('nft').map(rule => `nft ${rule}`)].map(name => ({
     kind: 'firewall',
     name,
     value: '',
   }))
 }
 
-function parseFolders(lines: Lines): readonly NodeFact[] {
-  const split = (key: string) => valuesOf(lines, key).map(text => text.split('/|'))
+function parseFolders(lines: KeyValues): readonly NodeFact[] {
+  const split = (key: string) => lines.values(key).map(text => text.split('/|'))
   const mounts = split('mount').map(([folder, mount = '']): NodeFact => {
-    const isReadOnly = valuesOf(lines, 'read-only').includes(`${folder}/`)
+    const isReadOnly = lines.values('read-only').includes(`${folder}/`)
     return { kind: 'mount', name: `mount of ${folder}`, value: isReadOnly ? `${mount}, read-only` : mount }
   })
   const owners = [...Map.groupBy(split('owner'), ([folder]) => folder)].flatMap(([folder, rows]): NodeFact[] => {
@@ -143,9 +139,9 @@ function parseFolders(lines: Lines): readonly NodeFact[] {
 
 const usedUp = 'used up'
 
-function parseLimits(lines: Lines): readonly NodeFact[] {
+function parseLimits(lines: KeyValues): readonly NodeFact[] {
   let [service, openFiles] = ['', 0]
-  return lines.flatMap(([key, text]): NodeFact[] => {
+  return lines.said.flatMap(([key, text]): NodeFact[] => {
     if (key === 'service') {
       const [name = '', , count] = text.split(' ')
       ;[service, openFiles] = [name, Number(count)]
@@ -173,11 +169,11 @@ const toSetting = (name: string, value: string, isHarmless: boolean): NodeFact =
   ...(!isHarmless && { isHidden: true }),
 })
 
-function parseUnitFiles(lines: Lines): readonly NodeFact[] {
+function parseUnitFiles(lines: KeyValues): readonly NodeFact[] {
   const facts: NodeFact[] = []
   const settings = new Map<string, string>()
   let [unit, file] = ['', '']
-  for (const [key, text] of lines) {
+  for (const [key, text] of lines.said) {
     if (key === 'unit') unit = text.replace(/(\.service)? .*/s, '').slice(0, maxTextLength)
     if (key === 'file') file = text.slice(0, maxTextLength)
     const isOfRelease =
@@ -205,11 +201,12 @@ function parseUnitFiles(lines: Lines): readonly NodeFact[] {
   return facts
 }
 
-const parseZookeeperSettings = (lines: Lines): readonly NodeFact[] => [
-  ...valuesOf(lines, 'myid').map(
-    (value): NodeFact => ({ kind: 'setting', name: 'myid', value: value || 'missing', isPerNode: true }),
-  ),
-  ...valuesOf(lines, 'zoo')
+const parseZookeeperSettings = (lines: KeyValues): readonly NodeFact[] => [
+  ...lines
+    .values('myid')
+    .map((value): NodeFact => ({ kind: 'setting', name: 'myid', value: value || 'missing', isPerNode: true })),
+  ...lines
+    .values('zoo')
     .flatMap(parseAssignment)
     // The name of the dynamic file has the number of the last change.
     .filter(([name]) => name !== 'dynamicConfigFile')
@@ -219,8 +216,8 @@ const parseZookeeperSettings = (lines: Lines): readonly NodeFact[] => [
 /** Services that come and go on a healthy node. Those of DC/OS include timers' jobs. */
 const passingServicePattern = /@|^(dcos|run-|systemd-|packagekit|polkit|fwupd|apt-|dnf-|man-db|logrotate)/
 
-function parseSystem(lines: Lines): readonly NodeFact[] {
-  const rows = valuesOf(lines, 'line').map(text => text.split(/:(.*)/s))
+function parseSystem(lines: KeyValues): readonly NodeFact[] {
+  const rows = lines.values('line').map(text => text.split(/:(.*)/s))
   const linesOf = (path: string) =>
     rows.flatMap(([name, text = '']) => (name === path ? [text.replaceAll(/\s+/g, ' ')] : []))
   const system = linesOf('/etc/os-release')
@@ -228,7 +225,7 @@ function parseSystem(lines: Lines): readonly NodeFact[] {
     .find(([name]) => name === 'PRETTY_NAME')?.[1]
   const servers = linesOf('/etc/resolv.conf').flatMap(line => /^nameserver (\S+)/.exec(line)?.[1] ?? [])
   const release = parseDcosVersionFile(linesOf(`/${dcosVersionFile}`).join(''))
-  const watched = valuesOf(lines, 'unit').map(text => text.split(' ')[0])
+  const watched = lines.values('unit').map(text => text.split(' ')[0])
   const all: readonly (NodeFact | readonly NodeFact[])[] = [
     { kind: 'network', name: 'name servers', value: servers.toSorted().join(' ') || 'none' },
     { kind: 'network', name: '/etc/hosts', value: linesOf('/etc/hosts').join('\n'), isHidden: true, isPerNode: true },
@@ -243,7 +240,7 @@ function parseSystem(lines: Lines): readonly NodeFact[] {
         ? [{ kind: 'system', name, value: text.replaceAll(/\s+/g, ' '), ...(isPerNode && { isPerNode }) }]
         : []
     }),
-    ...valuesOf(lines, 'route').map((text): NodeFact => {
+    ...lines.values('route').map((text): NodeFact => {
       const isPerNode = text.startsWith('default')
       return {
         kind: 'network',
@@ -252,37 +249,39 @@ function parseSystem(lines: Lines): readonly NodeFact[] {
         ...(isPerNode && { isPerNode }),
       }
     }),
-    ...valuesOf(lines, 'package').map((text): readonly NodeFact[] => {
+    ...lines.values('package').map((text): readonly NodeFact[] => {
       const [name, value] = text.split(' ')
       return value ? [{ kind: 'package', name: `package ${name}`, value }] : []
     }),
-    ...valuesOf(lines, 'program').map((text): NodeFact => {
+    ...lines.values('program').map((text): NodeFact => {
       const [name, value = 'missing'] = text.split(' ')
       return { kind: 'package', name: `program ${name}`, value }
     }),
-    ...valuesOf(lines, 'failed')
+    ...lines
+      .values('failed')
       .filter(unit => !passingServicePattern.test(unit) && !watched.includes(unit))
       .map((unit): NodeFact => ({ kind: 'system', name: `${unit} has failed`, value: '' })),
-    ...valuesOf(lines, 'running')
+    ...lines
+      .values('running')
       .filter(unit => unit.endsWith('.service') && !passingServicePattern.test(unit) && !watched.includes(unit))
       .map((unit): NodeFact => ({ kind: 'service', name: `running ${unit}`, value: '' })),
   ]
   return all.flat()
 }
 
-const parseDetectedAddress = (lines: Lines): readonly NodeFact[] =>
-  valuesOf(lines, 'detect_ip').map(value => ({
+const parseDetectedAddress = (lines: KeyValues): readonly NodeFact[] =>
+  lines.values('detect_ip').map(value => ({
     kind: 'network',
     name: 'output of detect_ip',
     value: value || 'nothing',
   }))
 
 /** Leaves out ports that change on a healthy node: ephemeral ones, those of tasks, and the port of ZooKeeper's leader. */
-function parseListeners(lines: Lines, services: readonly (readonly string[])[]): readonly NodeFact[] {
+function parseListeners(lines: KeyValues, services: readonly (readonly string[])[]): readonly NodeFact[] {
   const hasTasks = services.some(([service = '']) => /agent/i.test(service))
   const isStable = (port: string) =>
     services.some(([, own]) => own === port) || (Number(port) < (hasTasks ? 1025 : 32768) && port !== '2888')
-  const sockets = valuesOf(lines, 'listener').flatMap(text => {
+  const sockets = lines.values('listener').flatMap(text => {
     const [, address, port] = /^(.*):(\d{1,5})$/.exec(text.split(/ +/)[3] ?? '') ?? []
     const program = /\(\("([^"]{1,20})"/.exec(text)?.[1] ?? 'the kernel'
     return port && isStable(port) ? [{ port, text: `${program} at ${address}` }] : []

@@ -1,5 +1,5 @@
 // Finds out whether the units run that are not asked at a port, such as DNS, Admin Router and Docker.
-import type { parseKeyValues } from '../dcos/key-values.ts'
+import type { KeyValues } from '../dcos/key-values.ts'
 import { type ProcessExit, parseUnitJournal } from './unit-journal.ts'
 
 /** Reads the journal of the units in `others` that are installed and don't run. A masked unit's file is /dev/null. */
@@ -27,17 +27,16 @@ const bootSeconds = 240
 
 /** Returns the units that are stopped, or whose process has ended repeatedly. */
 export function parseFailingUnits(
-  { said: lines }: ReturnType<typeof parseKeyValues>,
+  { values }: KeyValues,
   uptimeSeconds: number,
   redact: (text: string) => string,
 ): readonly FailingUnit[] {
-  const valuesOf = (key: string) => lines.flatMap(([name, text]) => (name === key ? [text] : []))
-  return valuesOf('other')
+  return values('other')
     .slice(0, 20)
     .flatMap(text => {
       const [, unit, state] = /^([\w.@-]{1,200}) (\w{1,20})$/.exec(text) ?? []
       if (unit === undefined) return []
-      const { exit } = parseUnitJournal(valuesOf(`journal ${unit}`), uptimeSeconds, redact)
+      const { exit } = parseUnitJournal(values(`journal ${unit}`), uptimeSeconds, redact)
       const isStopped = state === 'failed' || (state === 'inactive' && uptimeSeconds > bootSeconds)
       return isStopped || (exit && exit.count > 1 && !exit.mayBeWaiting) ? [{ unit, isStopped, exit }] : []
     })

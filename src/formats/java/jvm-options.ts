@@ -1,5 +1,7 @@
 // Works out the system properties of a JVM from all the places where it takes options (the manual page of `java`).
 
+import { javaEscapes } from './properties.ts'
+
 /** The variables with options. The last one is read after the command line, the others before it. */
 export const jvmOptionVariables = ['JAVA_TOOL_OPTIONS', 'JDK_JAVA_OPTIONS', '_JAVA_OPTIONS'] as const
 
@@ -53,15 +55,13 @@ const splitOptions = (text: string): readonly string[] =>
     word.replaceAll(/"([^"]*)"|'([^']*)'/g, '$1$2'),
   )
 
-const escapes: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', f: '\f' }
-
 /** An `@file` also has comments, and escapes within quotes. A quote ends with its line. */
 const splitArgumentFile = (text: string): readonly string[] =>
   (text.match(/#[^\n\r]*|(?:[^ \t\n\r\f"'#]|(["'])(?:\\[\n\r][ \t\n\r\f]*|\\.|(?!\1)[^\\\n\r])*\1?)+/g) ?? [])
     .filter(word => !word.startsWith('#'))
     .map(word =>
       word.replaceAll(/(["'])((?:\\.|(?!\1)[^\\])*)\1?/gs, (_, _quote, quoted: string) =>
-        quoted.replaceAll(/\\(?:[\n\r][ \t\n\r\f]*|(.))/gs, (_all, code = '') => escapes[code] ?? code),
+        quoted.replaceAll(/\\(?:[\n\r][ \t\n\r\f]*|(.))/gs, (_all, code = '') => javaEscapes[code] ?? code),
       ),
     )
 

@@ -16,9 +16,10 @@ export function parseProperties(text: string): ReadonlyMap<string, string> {
   return properties
 }
 
-const escapes: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f: '\f' }
+/** The letters that stand for a control character behind a backslash. */
+export const javaEscapes: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f: '\f' }
 
 const decodeEscapes = (text: string): string =>
   text.replaceAll(/\\(u[0-9a-fA-F]{4}|.)/gs, (_, code: string) =>
-    code.length > 1 ? String.fromCharCode(Number.parseInt(code.slice(1), 16)) : (escapes[code] ?? code),
+    code.length > 1 ? String.fromCharCode(Number.parseInt(code.slice(1), 16)) : (javaEscapes[code] ?? code),
   )

@@ -9,6 +9,7 @@
 import { dcosctlDataDirOnNode } from '../../../base/node-data-dir.ts'
 import { shellQuote } from '../../../base/text/shell-quote.ts'
 import { switchUserShellFunctions } from '../../../clients/ssh/other-user.ts'
+import { isListeningShellFunction } from '../../../cluster/host/listening-port.ts'
 import { migrateLegacySwapStateScript } from './legacy-state.ts'
 import { moveDataFoldersScript, readHighestEpochScript } from './moves.ts'
 
@@ -77,11 +78,10 @@ case $seen in '' | *[!0-9]*) seen=0;; esac
 uptime() { read -r seconds rest </proc/uptime; echo "\${seconds%.*}"; }
 # Units of clients such as Kafka require that of a plain ZooKeeper. They would stop with it, and never start again.
 stopUnit() { systemctl stop "$unit" \${runsAs:+--job-mode=ignore-dependencies}; }
+${isListeningShellFunction}
 isStopped() {
   case $(systemctl show -p ActiveState "$unit") in *=inactive | *=failed) ;; *) return 1;; esac
-  for table in /proc/net/tcp /proc/net/tcp6; do
-    [ ! -r "$table" ] || ! grep -qi "^ *[0-9]*: [0-9A-F]*:$(printf %04X "$port") [0-9A-F:]* 0A" "$table" || return 1
-  done
+  ! isListening "$port"
 }
 `
 

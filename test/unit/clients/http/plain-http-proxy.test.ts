@@ -10,7 +10,7 @@ import { hangLimitMs } from '../../../utils/hang-limit.ts'
 import { unless } from '../../../utils/needs.ts'
 import { addressOf, doubleStore } from '../../store/double-store.ts'
 import { portOf, resolvable } from './company-network.ts'
-import { type RealSquid, realSquid, whyNoSquid } from './real-squid.ts'
+import { type RealSquid, realSquid, squidUnavailable } from './real-squid.ts'
 
 function behind(proxy: string) {
   const warnings = new Set<string>()
@@ -44,7 +44,7 @@ async function ping(host: string, proxy: string, { status = 200, times = 1 } = {
   return { trouble, received, warnings: [...warnings] }
 }
 
-describe('behind Squid, which allows CONNECT only to port 443', unless(whyNoSquid), () => {
+describe('behind Squid, which allows CONNECT only to port 443', unless(squidUnavailable), () => {
   let squid: RealSquid
   beforeAll(async () => {
     squid = await realSquid(

@@ -13,7 +13,7 @@ const root = rootOf('squid')
 const program = root ? join(unpackedPrograms, 'squid') : '/usr/sbin/squid'
 const nobody = 65534
 
-export const whyNoSquid = notInstalled([program])
+export const squidUnavailable = notInstalled([program])
 
 export interface RealSquid {
   readonly address: string
