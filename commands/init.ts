@@ -1,6 +1,7 @@
 // `dcosctl init`: discovers a cluster from one of its masters and writes the cluster file.
 import { Flags } from '@oclif/core'
 import { BaseCommand } from '../src/cli/base-command.ts'
+import { zookeeperSecurityFlags } from '../src/cli/zookeeper-security-flags.ts'
 
 export default class Init extends BaseCommand {
   static override summary = 'Discover a DC/OS cluster or a ZooKeeper ensemble, and create its cluster file.'
@@ -86,6 +87,7 @@ If the control host is lost, --from restores the cluster file and the known host
       description: "name for the cluster (default: the cluster's name in Mesos, or zookeeper)",
       helpValue: 'NAME',
     }),
+    ...zookeeperSecurityFlags,
   }
 
   async run() {

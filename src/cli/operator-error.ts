@@ -5,10 +5,9 @@ import { capitalize } from '../base/text/one-line.ts'
 import { UnexpectedResponseError } from '../clients/http/service.ts'
 import { NodeError } from '../clients/ssh/errors.ts'
 import {
-  AuthFailedError,
-  NoAuthError,
   NoZookeeperServerError,
   SessionExpiredError,
+  ZookeeperAnswerError,
   ZookeeperConnectionLostError,
 } from '../clients/zookeeper/session/errors.ts'
 import { ZookeeperNotServingError } from '../clients/zookeeper/session/four-letter.ts'
@@ -48,13 +47,7 @@ export function toUserFacingError(thrown: unknown): Error {
       cause: error,
     })
   }
-  if (error instanceof AuthFailedError)
-    return refusal('ZooKeeper refuses the credentials.', 'look at the cluster file: zookeeper.auth')
-  if (error instanceof NoAuthError)
-    return refusal(
-      `${capitalize(errorMessage(error))}.`,
-      'put user:password of a digest user whom the ACL allows into a file, and add to the cluster file:  zookeeper: { auth: { file: PATH } }',
-    )
+  if (error instanceof ZookeeperAnswerError) return refusal(`${capitalize(errorMessage(error))}.`, error.remedy)
   if (
     [NoZookeeperServerError, ZookeeperConnectionLostError, SessionExpiredError, ZookeeperNotServingError].some(
       kind => error instanceof kind,

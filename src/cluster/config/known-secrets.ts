@@ -1,6 +1,7 @@
 // Lists the secrets that dcosctl itself uses, so that they can be redacted from logs.
 import type { ClusterFile } from './schema.ts'
 import { readSecret } from './secret-source.ts'
+import { listZookeeperSecretSources } from './zookeeper-secrets.ts'
 
 /** The length of the shortest secret that is redacted. Shorter values would match ordinary text. */
 const minSecretLength = 6
@@ -23,7 +24,7 @@ export async function listKnownSecrets(
   const read = await Promise.all(
     [
       ssh.sudoPassword ? [readSecret('The sudo password', ssh.sudoPassword, environment)] : [],
-      zookeeper.auth ? [readSecret('The ZooKeeper credentials', zookeeper.auth, environment)] : [],
+      listZookeeperSecretSources(zookeeper).map(([key, source]) => readSecret(key, source, environment)),
     ].flat(),
   )
   const { AWS_SECRET_ACCESS_KEY: key = '', AWS_SESSION_TOKEN: token = '' } = environment

@@ -117,6 +117,17 @@ const retentionKeepsSomething: Rule = ({ retention }) =>
     ? [{ path: ['retention', 'keep'], says: 'keeps nothing: name last, daily, weekly, monthly or yearly' }]
     : []
 
+const tlsKeysAreComplete: Rule = ({ zookeeper: { tls = {} } }) =>
+  (
+    [
+      ['caPassword', 'ca'],
+      ['key', 'cert'],
+      ['keyPassword', 'cert'],
+    ] as const
+  )
+    .filter(([key, needs]) => tls[key] !== undefined && tls[needs] === undefined)
+    .map(([key, needs]) => ({ path: ['zookeeper', 'tls', key], says: `needs \`${needs}:\` beside it` }))
+
 const nodeRules: RecordByClusterKind<readonly Rule[]> = {
   dcos: [numberOfMasters, file => uniqueNamesAndAddresses(file, 'masters')],
   zookeeper: [file => uniqueNamesAndAddresses(file, 'members')],
@@ -128,6 +139,7 @@ const rules: readonly Rule[] = [
   storageClassIsReadable,
   recipientsAreValid,
   retentionKeepsSomething,
+  tlsKeysAreComplete,
 ]
 
 export const findClusterFileRuleViolations = (file: ClusterFile): readonly BrokenRule[] =>

@@ -33,6 +33,19 @@ const secretSourceSchema = z.union([
   z.strictObject({ command: z.string().min(1) }),
 ])
 
+const zookeeperTlsSchema = z.strictObject({
+  ca: z.string().min(1).optional(),
+  caPassword: secretSourceSchema.optional(),
+  cert: z.string().min(1).optional(),
+  key: z.string().min(1).optional(),
+  keyPassword: secretSourceSchema.optional(),
+  serverName: z
+    .string()
+    .regex(/^(\w[\w.-]*|[\da-f:]+)$/, 'is not a host name')
+    .optional(),
+})
+export type ZookeeperTlsSettings = z.output<typeof zookeeperTlsSchema>
+
 /** A URL, or a secret source for a URL that contains a token. */
 const address = z.union([z.url({ protocol: /^https?$/, error: 'is not an http or https URL' }), secretSourceSchema])
 
@@ -136,7 +149,12 @@ export const clusterFileSchema = z.strictObject({
     connectWithin: durationSchema('20s'),
   }),
   zookeeper: z
-    .strictObject({ sessionTimeout: durationSchema('30s'), auth: secretSourceSchema.optional() })
+    .strictObject({
+      sessionTimeout: durationSchema('30s'),
+      auth: secretSourceSchema.optional(),
+      tls: zookeeperTlsSchema.optional(),
+      sasl: z.strictObject({ user: z.string().min(1, 'is empty'), password: secretSourceSchema }).optional(),
+    })
     .prefault({}),
   store: store.optional(),
   copies: z.record(name, store).optional(),

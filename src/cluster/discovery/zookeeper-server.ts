@@ -2,10 +2,11 @@
 
 import type { Duplex } from 'node:stream'
 import { runAndLogOperation } from '../../base/debug-log.ts'
-import { errorMessage } from '../../base/errors.ts'
+import { errorMessage, OperationError } from '../../base/errors.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
 import { NodeError, PortClosedError } from '../../clients/ssh/errors.ts'
 import { withSshFailureDetection } from '../../clients/ssh/tunnels.ts'
+import { findRefusal } from '../../clients/zookeeper/session/errors.ts'
 import {
   FourLetterWordRefusedError,
   type MntrCounters,
@@ -27,6 +28,9 @@ const timeoutMs = 10_000
 export class ZookeeperDownError extends NodeError {}
 
 export class AwaitingQuorumError extends ZookeeperDownError {}
+
+/** The server runs, but TLS keeps us from asking it anything. */
+export class ZookeeperUnaskableError extends NodeError {}
 
 /**
  * Returns a ZooKeeper server's answer to `srvr`, which includes its mode and zxid.
@@ -68,6 +72,7 @@ async function sendFourLetterWord<T>(
   ask: (line: Duplex, milliseconds: number) => Promise<T>,
 ): Promise<T> {
   const line = await openZookeeperSocket(ctx, node, timeoutMs).catch((error: unknown) => {
+    if (error instanceof OperationError) throw toNodeError(node, error)
     if (!(error instanceof PortClosedError)) throw error
     throw serviceNotRunningError('ZooKeeper', node, getZookeeperServerSettings(ctx, node).port)
   })
@@ -81,6 +86,12 @@ async function sendFourLetterWord<T>(
 /** Converts an error of the ZooKeeper client into one that names the node, which the client does not know. */
 function toNodeError(node: NodeName, error: unknown): NodeError {
   if (error instanceof NodeError) return error
+  const refusal = findRefusal(error)
+  if (refusal)
+    return new ZookeeperUnaskableError(node, {
+      what: `ZooKeeper on ${node} can't be asked: ${refusal.message}`,
+      next: [refusal.remedy],
+    })
   if (error instanceof FourLetterWordRefusedError)
     return new NodeError(node, {
       what: `ZooKeeper on ${node} does not say how it is: ${error.message}`,

@@ -3,10 +3,12 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { bootTimeClock } from '../../clients/zookeeper/session/clock.ts'
 import type { SessionOptions } from '../../clients/zookeeper/session/connection.ts'
 import { NoZookeeperServerError } from '../../clients/zookeeper/session/errors.ts'
+import { withSaslLogin } from '../../clients/zookeeper/session/sasl.ts'
 import { containsQuorum } from '../../plan/facts/quorum.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { readSecret } from '../config/secret-source.ts'
 import { durationToSeconds } from '../config/time-limits.ts'
+import { loadZookeeperTlsContext } from '../config/zookeeper-tls.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
 import { listZookeeperVoters } from '../context/kind.ts'
 import { isKnownDiverged } from './diverged-members.ts'
@@ -32,13 +34,19 @@ export async function loginToAnyMaster(ctx: ClusterContext, masters: readonly No
  */
 export async function buildZookeeperConnectionOptions(ctx: ClusterContext, masters: readonly NodeName[]) {
   await loginToAnyMaster(ctx, masters)
-  const { auth, sessionTimeout } = ctx.file.zookeeper
+  const { auth, sasl, tls, sessionTimeout } = ctx.file.zookeeper
+  // Load the files now: later, a mistake in them would look like a server that is down.
+  if (tls) await loadZookeeperTlsContext(tls, process.env)
+  const login = sasl && { user: sasl.user, password: await readSecret('The SASL password', sasl.password, process.env) }
   // Try diverged members last: they may lack the lock, or the znodes that a restore compares with.
   const inOrder = masters.toSorted((a, b) => Number(isKnownDiverged(ctx, a)) - Number(isKnownDiverged(ctx, b)))
   return {
     dial: inOrder.map(name => ({
       name,
-      connect: (timeoutMs: number) => openZookeeperSocket(ctx, name, timeoutMs),
+      async connect(timeoutMs: number) {
+        const socket = await openZookeeperSocket(ctx, name, timeoutMs)
+        return login ? withSaslLogin(socket, login) : socket
+      },
     })),
     timeoutMs: durationToSeconds(sessionTimeout) * 1000,
     ...(auth ? { auth: await readSecret('The ZooKeeper credentials', auth, process.env) } : {}),

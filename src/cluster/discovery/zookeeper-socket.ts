@@ -1,16 +1,83 @@
 // Opens a socket to the client port of one ZooKeeper server. Sessions and four-letter words all start here.
 
 import type { Duplex } from 'node:stream'
+import {
+  getTunnelSshConnection,
+  rememberTunnelSshConnection,
+  withSshFailureDetection,
+} from '../../clients/ssh/tunnels.ts'
+import { ZookeeperTlsError } from '../../clients/zookeeper/session/errors.ts'
+import { startTls } from '../../clients/zookeeper/session/tls.ts'
 import type { NodeName } from '../../plan/types.ts'
-import type { ContextWithSshHosts } from '../context/cluster-kind.ts'
+import type { ZookeeperTlsSettings } from '../config/schema.ts'
+import { loadZookeeperTlsContext } from '../config/zookeeper-tls.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
 import { getZookeeperServerSettings } from '../context/kind.ts'
+import { getZookeeperProperty } from '../ensemble/installation.ts'
 
-/** @throws PortClosedError, and errors of the connection to the node */
-export async function openZookeeperSocket(
-  ctx: ContextWithSshHosts,
-  node: NodeName,
+type SocketContext = Pick<ClusterContext, 'file' | 'hosts' | 'setupAtLogin'>
+
+/** @throws PortClosedError, ZookeeperTlsError, and errors of the connection to the node */
+export async function openZookeeperSocket(ctx: SocketContext, node: NodeName, timeoutMs: number): Promise<Duplex> {
+  const { port, loopback = false } = getZookeeperServerSettings(ctx, node)
+  const plain = await (await ctx.hosts.host(node)).connect(port, { timeoutMs, loopback })
+  const { tls } = ctx.file.zookeeper
+  try {
+    assertPortFitsTlsSetting(ctx, node)
+    return tls ? await wrapInTls(plain, tls, listHostNames(ctx, node), timeoutMs) : plain
+  } catch (error) {
+    plain.on('error', () => {}).destroy()
+    throw error
+  }
+}
+
+/**
+ * Starts TLS on a plain socket. The certificate must be for `serverName` if that is set, else for one of `hostNames`.
+ * @throws ZookeeperTlsError, OperationError, DcosctlError USAGE for files that can't be used
+ */
+async function wrapInTls(
+  plain: Duplex,
+  tls: ZookeeperTlsSettings,
+  hostNames: readonly string[],
   timeoutMs: number,
 ): Promise<Duplex> {
-  const { port, loopback = false } = getZookeeperServerSettings(ctx, node)
-  return (await ctx.hosts.host(node)).connect(port, { timeoutMs, loopback })
+  plain.on('error', () => {})
+  const context = await loadZookeeperTlsContext(tls, process.env)
+  const options = { context, hostNames: tls.serverName === undefined ? hostNames : [tls.serverName], timeoutMs }
+  const socket = await withSshFailureDetection(plain, startTls(plain, options))
+  const ssh = getTunnelSshConnection(plain)
+  return ssh ? rememberTunnelSshConnection(ssh, socket) : socket
+}
+
+/** Returns the names and the address that the cluster file has for a node. */
+function listHostNames({ file }: SocketContext, node: NodeName): readonly string[] {
+  const { host, address } = file.masters.find(({ name }) => name === node) ?? {}
+  const { knownAs = [] } = file.members?.find(({ name }) => name === node) ?? {}
+  return [...new Set([...knownAs, host, node, address])].filter(name => name !== undefined)
+}
+
+/** A server just hangs up on the wrong protocol, as if it were down. Its zoo.cfg tells the difference. */
+function assertPortFitsTlsSetting(ctx: SocketContext, node: NodeName): void {
+  const setup = ctx.setupAtLogin?.get(node)
+  if (!setup) return
+  const { port } = getZookeeperServerSettings(ctx, node)
+  const { tls } = ctx.file.zookeeper
+  if (!tls && port === setup.secureClientPort)
+    throw new ZookeeperTlsError(
+      `port ${port} takes only TLS`,
+      'add to the cluster file:  zookeeper: { tls: { ca: FILE, cert: FILE, key: FILE } }',
+    )
+  // A stopped server has no properties, and one of them may turn TLS on.
+  if (
+    tls &&
+    port === setup.clientPort &&
+    setup.properties &&
+    getZookeeperProperty(setup, 'client.portUnification') !== 'true'
+  )
+    throw new ZookeeperTlsError(
+      `port ${port} takes no TLS`,
+      setup.secureClientPort === undefined
+        ? 'remove zookeeper.tls from the cluster file'
+        : `set for ${node} in the cluster file:  clientPort: ${setup.secureClientPort}`,
+    )
 }

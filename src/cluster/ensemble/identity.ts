@@ -7,6 +7,7 @@ import { isLoopbackHost, isWildcardAddress, normalizeHost, type ZooCfgServer } f
 import { omitFalse } from '../../plan/builders.ts'
 import type { EnsembleMember } from '../config/schema.ts'
 import {
+  hasClientPort,
   type InspectedMemberHost,
   type InspectionUser,
   inspectMember,
@@ -39,7 +40,7 @@ function findMemberMismatches(
       !addresses.includes(expected.address) &&
       `its address is ${addresses.join(' ')}, not ${expected.address}`,
     differs('dataDir', expected.dataDir) || differs('dataLogDir', expected.dataLogDir ?? expected.dataDir),
-    differs('clientPort', expected.clientPort),
+    !hasClientPort(found, expected.clientPort) && differs('clientPort', expected.clientPort),
   )
 }
 

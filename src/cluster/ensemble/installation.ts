@@ -39,6 +39,9 @@ export interface ZookeeperSetup {
   readonly clientPort: number | undefined
   /** Set if the server listens on one address only. */
   readonly clientHost: string | undefined
+  /** The same two for TLS. */
+  readonly secureClientPort?: number | undefined
+  readonly secureClientHost?: string | undefined
   /** The system properties of the running server. Undefined if it is stopped, or a file with its options can't be read. */
   readonly properties: ReadonlyMap<string, string> | undefined
   /** Set if the server has private mounts, and so other files in one of its data folders than we see there. */
@@ -52,6 +55,10 @@ export const getZookeeperProperty = ({ settings, properties }: ZookeeperSetup, n
 /** Returns the largest request that the server takes, or undefined if that is not known. zoo.cfg can't set it. */
 export const getMaxBufferBytes = ({ properties }: ZookeeperSetup): number | undefined =>
   properties && (decodeJavaInteger(properties.get('jute.maxbuffer')) ?? defaultMaxBufferBytes)
+
+/** True if the server takes clients on this port, with or without TLS. */
+export const hasClientPort = ({ clientPort, secureClientPort }: ZookeeperSetup, port: number): boolean =>
+  port === clientPort || port === secureClientPort
 
 export class UnreadableZookeeperSettingsError extends OperationError {}
 
@@ -111,6 +118,7 @@ async function readInstallation(
   if (Number.isNaN(myid)) throw new UnreadableZookeeperSettingsError(`${dataDir}/myid holds no number`)
   const own = listed.find(({ id }) => isStandalone || id === myid)
   const clientHost = own?.clientHost ?? normalizeHost(settings.get('clientPortAddress') ?? '')
+  const secureClientHost = normalizeHost(settings.get('secureClientPortAddress') ?? '')
   return {
     config,
     dynamicConfig,
@@ -121,6 +129,8 @@ async function readInstallation(
     dataLogDir: dataLogDir ?? dataDir,
     clientPort: own?.clientPort ?? (Number(settings.get('clientPort')) || undefined),
     clientHost: clientHost && !isWildcardAddress(clientHost) ? clientHost : undefined,
+    secureClientPort: Number(settings.get('secureClientPort')) || undefined,
+    secureClientHost: secureClientHost && !isWildcardAddress(secureClientHost) ? secureClientHost : undefined,
     properties:
       process &&
       (await readJvmSystemProperties(process, path => read(resolve(process.folder, path))).catch(ignoreUnreadable)),
@@ -164,7 +174,7 @@ export async function inspectMember(
     (!path.startsWith('/') && known[key]) || resolve(config, '..', path)
   for (const process of processes.filter(each => each.user === user)) {
     const found = await readSetupOfProcess(host, as, process).catch(ignoreUnreadable)
-    if (found?.clientPort === member.clientPort) return { ...found, addresses, process }
+    if (found && hasClientPort(found, member.clientPort)) return { ...found, addresses, process }
   }
   const otherUser = processes.find(each => each.user !== user && each.config === config)?.user
   return {

@@ -9,6 +9,7 @@ import type { DiscoveredCluster } from './discover.ts'
 import type { DiscoveredEnsemble } from './ensemble.ts'
 import type { DiscoveredSshSettings } from './logins.ts'
 import type { StoreSetting } from './store-flag.ts'
+import type { ZookeeperSecuritySettings } from './zookeeper-security.ts'
 
 export interface StoreAndEncryptionSettings {
   readonly store: StoreSetting
@@ -25,6 +26,7 @@ interface FileOptions {
   /** The path of the JSON schema that editors use to complete and validate the file. */
   readonly schema: string
   readonly backups?: StoreAndEncryptionSettings | undefined
+  readonly zookeeper?: ZookeeperSecuritySettings | undefined
 }
 
 /**
@@ -43,12 +45,12 @@ export function assertNoClusterFile(path: string): void {
 export async function writeClusterFile(
   path: string,
   { settings, hints }: ClusterFileParts,
-  { schema, backups }: FileOptions,
+  { schema, backups, zookeeper }: FileOptions,
 ): Promise<void> {
   const text = [
     `# yaml-language-server: $schema=${schema}`,
     '# The cluster file of dcosctl. Every key is checked; dcosctl says what it does not know.',
-    settings,
+    settings + (zookeeper ? stringify({ zookeeper }, { lineWidth: 0 }) : ''),
     '# Where backups go, and for whom they are encrypted (age recipients, or the word none):',
     backups ? stringify({ store: backups.store, encryption: backups.encryption }, { lineWidth: 0 }) : storeHints,
     ...hints,

@@ -33,6 +33,8 @@ export interface DiscoveryOptions extends DiscoveredSshSettings {
   readonly expected: 'dcos' | 'zookeeper'
   /** ZooKeeper's client port, to choose a server if the host runs several. */
   readonly clientPort: number | undefined
+  /** True to choose the servers' TLS ports. */
+  readonly usesTls?: boolean
   /** The known_hosts file that confirmed keys are saved to. */
   readonly newKnownHosts: string
 }
@@ -81,7 +83,7 @@ export async function discoverClusterFromHost(
       input.expected === 'zookeeper'
         ? !roles.includes('master')
         : roles.length === 0 && (await listZookeeperProcesses(host, as)).processes.length > 0
-    return await (isEnsemble ? discoverEnsemble(logins, as, input.clientPort, log) : discoverDcos(logins, as, log))
+    return await (isEnsemble ? discoverEnsemble(logins, as, input, log) : discoverDcos(logins, as, log))
   } catch (error) {
     throw dropUnusableHints(toUserFacingError(error), input)
   } finally {

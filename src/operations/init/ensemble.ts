@@ -7,6 +7,8 @@ import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
 import type { Host } from '../../clients/ssh/host.ts'
 import { type EnsembleMember, ensembleMemberSchema } from '../../cluster/config/schema.ts'
 import {
+  getZookeeperProperty,
+  hasClientPort,
   type InspectionUser,
   listZookeeperProcesses,
   readSetupOfProcess,
@@ -39,17 +41,17 @@ const refusedError = (what: string, ...next: readonly string[]): DcosctlError =>
 
 /**
  * Discovers all members, starting from the first host.
- * @param port the client port of the intended server, if the first host runs several
+ * @param clientPort the client port of the intended server, if the first host runs several
  * @throws DcosctlError REFUSED
  */
 export async function discoverEnsemble(
   logins: DiscoverySshHostPool,
   as: InspectionUser,
-  port: number | undefined,
+  { clientPort: port, usesTls = false }: { readonly clientPort: number | undefined; readonly usesTls?: boolean },
   log: (text: string) => void,
 ): Promise<DiscoveredEnsemble> {
   const host = await logins.host(logins.first.name)
-  const first = await findServer(host, as, ({ clientPort }) => port === undefined || clientPort === port)
+  const first = await findServer(host, { as, usesTls }, found => port === undefined || hasClientPort(found, port))
   if (first.servers.length > 0) log(`Members: ${first.servers.map(line => line.host).join(', ')}.`)
   const others = await Promise.all(
     first.servers
@@ -72,7 +74,12 @@ export async function discoverEnsemble(
     )
   throwFirstLoginFailure(failures)
   const rest = others.map(async (line, at) =>
-    findServer(await logins.host(dials[at] ?? ''), as, found => matchesZooCfgServerLine(line, found), first.clientPort),
+    findServer(
+      await logins.host(dials[at] ?? ''),
+      { as, usesTls },
+      found => matchesZooCfgServerLine(line, found),
+      first.clientPort,
+    ),
   )
   const all = [first, ...(await Promise.all(rest))].toSorted((a, b) => (a.myid ?? 0) - (b.myid ?? 0))
   const idsOf = ({ servers }: RunningServer) => servers.map(({ id }) => id).join(', ')
@@ -111,7 +118,7 @@ export const matchesZooCfgServerLine = (
  */
 async function findServer(
   host: Host,
-  as: InspectionUser,
+  { as, usesTls }: { readonly as: InspectionUser; readonly usesTls: boolean },
   fits: (found: ZookeeperSetup) => boolean,
   defaultPort?: number,
 ): Promise<RunningServer> {
@@ -120,13 +127,9 @@ async function findServer(
     processes.map(async process => ({ ...(await readSetupOfProcess(host, as, process)), process })),
   )
   const fitting = looked.flatMap(one => (one.status === 'fulfilled' && fits(one.value) ? [one.value] : []))
-  const found = fitting.length === 1 ? fitting[0] : fitting.find(({ clientPort }) => clientPort === defaultPort)
-  if (!found) throw noServerError(host, looked, fitting.length)
-  if (found.clientPort === undefined)
-    throw refusedError(
-      `ZooKeeper on ${host.name} has no clientPort, and dcosctl does not speak TLS to it yet.`,
-      `add to ${found.config} there:  clientPort=2181  and  clientPortAddress=127.0.0.1`,
-    )
+  const server = fitting.length === 1 ? fitting[0] : fitting.find(one => defaultPort && hasClientPort(one, defaultPort))
+  if (!server) throw noServerError(host, looked, fitting.length)
+  const found = { ...server, ...chooseClientPort(host, server, usesTls) }
   if (isIPv6(found.clientHost ?? ''))
     throw refusedError(
       `ZooKeeper on ${host.name} takes clients only at ${found.clientHost}, and dcosctl connects over IPv4.`,
@@ -152,6 +155,24 @@ async function findServer(
   return { ...found, host, address, hostname }
 }
 
+/** Returns the port that dcosctl will connect to. */
+function chooseClientPort(
+  { name }: Host,
+  setup: ZookeeperSetup,
+  usesTls: boolean,
+): Pick<ZookeeperSetup, 'clientPort' | 'clientHost'> {
+  const { clientPort, clientHost, secureClientPort, secureClientHost } = setup
+  if (usesTls && secureClientPort !== undefined) return { clientPort: secureClientPort, clientHost: secureClientHost }
+  if (usesTls && getZookeeperProperty(setup, 'client.portUnification') !== 'true')
+    throw refusedError(`ZooKeeper on ${name} has no secureClientPort.`, 'leave out the flags for TLS')
+  if (clientPort !== undefined) return { clientPort, clientHost }
+  if (secureClientPort === undefined) throw refusedError(`ZooKeeper on ${name} has no client port.`)
+  throw refusedError(
+    `ZooKeeper on ${name} takes clients only with TLS.`,
+    'name its CA, and a client certificate:  --tls-ca FILE --tls-cert FILE --tls-key FILE',
+  )
+}
+
 function noServerError(
   { name }: Host,
   looked: readonly PromiseSettledResult<ZookeeperSetup>[],
@@ -169,7 +190,9 @@ function noServerError(
       "dcosctl can't work with servers in containers or inside other programs yet",
     )
   const servers = looked.flatMap(one =>
-    one.status === 'fulfilled' ? [`port ${one.value.clientPort} (myid ${one.value.myid ?? 'none'})`] : [],
+    one.status === 'fulfilled'
+      ? [`port ${one.value.clientPort ?? one.value.secureClientPort} (myid ${one.value.myid ?? 'none'})`]
+      : [],
   )
   return refusedError(
     `${fitting === 0 ? 'The server that is meant does not run' : 'Several servers run'} on ${name}. ZooKeeper is on ${servers.join(' and ')} there.`,

@@ -14,6 +14,7 @@ import type { Store } from '../../store/store.ts'
 import { nothingWrittenError, readBackedUpClusterFileAndHosts } from './backed-up-cluster-file.ts'
 import { toClusterFileSshSection, writeNewPrivateFile } from './cluster-file.ts'
 import type { DiscoveredEnsemble } from './ensemble.ts'
+import type { ZookeeperSecuritySettings } from './zookeeper-security.ts'
 
 export interface InitFromStoreOptions {
   /** The store to recover from: `s3://bucket/prefix`, or a directory. */
@@ -62,6 +63,7 @@ export async function writeClusterFileForReplacementEnsemble(
   lost: InitFromStoreOptions,
   path: string,
   { members, access }: DiscoveredEnsemble,
+  security: ZookeeperSecuritySettings = {},
 ): Promise<Pick<RecoveredClusterFileAndHosts, 'backup' | 'notes'> & { readonly file: ClusterFile }> {
   const { text, backup, file, notes } = await loadControlFiles(lost, path)
   if (!file.members)
@@ -72,6 +74,10 @@ export async function writeClusterFileForReplacementEnsemble(
   const document = parseDocument(text)
   document.set('members', document.createNode(members))
   document.set('ssh', document.createNode(toClusterFileSshSection(access)))
+  // The members' ports were chosen by the flags, so the old TLS settings can't stay. Logins stay unless they are named.
+  if (file.zookeeper.tls) document.deleteIn(['zookeeper', 'tls'])
+  for (const [key, value] of Object.entries(security))
+    if (value) document.setIn(['zookeeper', key], document.createNode(value))
   await writeNewPrivateFile(path, document.toString({ lineWidth: 0 }))
   return { backup, file, notes }
 }

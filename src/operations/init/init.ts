@@ -23,12 +23,18 @@ import {
   recoverClusterFileFromStore,
   writeClusterFileForReplacementEnsemble,
 } from './from-store.ts'
+import {
+  parseZookeeperSecurityFlags,
+  type ZookeeperSecurityFlags,
+  type ZookeeperSecuritySettings,
+} from './zookeeper-security.ts'
 
 type MasterFlag = 'master' | 'zookeeper' | 'user' | 'jump' | 'known-hosts'
 type StoreFlag = 'from' | 'signer' | 'endpoint' | 'region' | 'age-identity'
 type InitFlags = {
   readonly [flag in MasterFlag | StoreFlag | 'identity' | 'name' | 'config']: string | undefined
-} & BackupSetupFlags
+} & BackupSetupFlags &
+  ZookeeperSecurityFlags
 
 interface InitResult {
   readonly text: string
@@ -70,18 +76,26 @@ export async function initClusterFile(
       'leave out --store, --new-age-key, --encrypt-to and --no-encryption',
     )
   const lost = await parseRecoveryFlags(flags)
+  const security = await parseZookeeperSecurityFlags(flags)
+  if (master === undefined && lost && security)
+    throw usageError('--from takes the settings for TLS and logins from the backup.', 'leave out their flags')
   if (master === undefined) return onNewControlHost(lost, flags, path)
   const backups = await planBackupSetup(flags, path)
   const expected = zookeeper === undefined ? 'dcos' : 'zookeeper'
   const found = await discoverClusterFromHost(
-    { ...parseLoginTarget(master, flags), expected, newKnownHosts: `${path}.known_hosts` },
+    {
+      ...parseLoginTarget(master, flags),
+      expected,
+      usesTls: security?.tls !== undefined,
+      newKnownHosts: `${path}.known_hosts`,
+    },
     log,
   )
   const setup = 'members' in found ? setUpEnsemble(path, found) : setUpDcos(path, found, master)
-  if (lost) return setup.takeOver(lost)
+  if (lost) return setup.takeOver(lost, security)
   const { parts, text, json } = setup.create(name)
   const schema = resolve(root, 'runbooks/cluster-file.schema.json')
-  const write = () => writeClusterFile(path, parts, { schema, backups })
+  const write = () => writeClusterFile(path, parts, { schema, backups, zookeeper: security })
   if (!backups) {
     await write()
     return { text: [text, nextStepHint, backupSetupHint].join('\n'), json }
@@ -108,7 +122,8 @@ const setUpEnsemble = (path: string, found: DiscoveredEnsemble) => ({
     const id = randomUUID()
     return { parts: formatEnsembleClusterFile(found, id, name), ...createdEnsemble(path, id, found) }
   },
-  takeOver: (lost: InitFromStoreOptions) => takeOver(lost, path, found),
+  takeOver: (lost: InitFromStoreOptions, security: ZookeeperSecuritySettings | undefined) =>
+    takeOver(lost, path, found, security),
 })
 
 function createdCluster(path: string, { masters, agents, clusterId }: DiscoveredCluster) {
@@ -168,8 +183,13 @@ async function onNewControlHost(
   return { text: lines.join('\n'), json }
 }
 
-async function takeOver(lost: InitFromStoreOptions, path: string, found: DiscoveredEnsemble): Promise<InitResult> {
-  const { backup, file, notes } = await writeClusterFileForReplacementEnsemble(lost, path, found)
+async function takeOver(
+  lost: InitFromStoreOptions,
+  path: string,
+  found: DiscoveredEnsemble,
+  security: ZookeeperSecuritySettings | undefined,
+): Promise<InitResult> {
+  const { backup, file, notes } = await writeClusterFileForReplacementEnsemble(lost, path, found, security)
   const lines = [
     `They take over the id and the backups of ${file.cluster.name} (${file.masters.map(({ name }) => name).join(', ')}).`,
     ...notes,

@@ -6,17 +6,22 @@ import { createSshFileCache } from '../../clients/ssh/ssh-files.ts'
 import type { SshTarget } from '../../clients/ssh/target.ts'
 import type { ClusterFile, SecretSource } from '../../cluster/config/schema.ts'
 import { readSecret } from '../../cluster/config/secret-source.ts'
+import { listZookeeperSecretSources } from '../../cluster/config/zookeeper-secrets.ts'
+import { loadZookeeperTlsContext } from '../../cluster/config/zookeeper-tls.ts'
 import { getSshTarget } from '../../cluster/context/cluster-context.ts'
 import { getNotificationUrlSources, isSecretSource } from '../notify/notify.ts'
 
 /**
  * Checks that the SSH keys and secrets of a backup work without user input.
- * @throws DcosctlError REFUSED that lists everything that would need it
+ * @throws DcosctlError REFUSED that lists everything that would need it, or USAGE for TLS files that can't be used
  */
 export async function assertCanRunUnattended(file: ClusterFile, environment: NodeJS.ProcessEnv): Promise<void> {
   const secrets = await Promise.all(secretsOf(file).map(([key, source]) => findSecretProblem(key, source, environment)))
   const found = [...(await findKeyProblems(file)), ...secrets.flatMap(trouble => trouble ?? [])]
-  if (found.length === 0) return
+  if (found.length === 0) {
+    if (file.zookeeper.tls) await loadZookeeperTlsContext(file.zookeeper.tls, environment)
+    return
+  }
   throw refusedError(
     ["This backup can't run unattended:", ...found.map(({ what }) => `  ${what}`)],
     ...new Set(found.map(({ next }) => next)),
@@ -56,7 +61,7 @@ function explainNoUsableKey({ identities }: SshTarget): string | undefined {
 function secretsOf({ ssh, zookeeper, notify }: ClusterFile): readonly (readonly [key: string, source: SecretSource])[] {
   const all = {
     'ssh.sudoPassword': ssh.sudoPassword,
-    'zookeeper.auth': zookeeper.auth,
+    ...Object.fromEntries(listZookeeperSecretSources(zookeeper)),
     ...getNotificationUrlSources(notify),
   }
   return Object.entries(all).flatMap(([key, source]) => (source && isSecretSource(source) ? [[key, source]] : []))

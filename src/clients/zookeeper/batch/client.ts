@@ -10,10 +10,12 @@ import { withTimeLimit } from '../../../base/time-limit.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { JuteReader } from '../../../formats/zookeeper/jute.ts'
 import {
-  AuthFailedError,
+  digestRefusedError,
+  findRefusal,
   NoZookeeperServerError,
   toZookeeperError,
   ZookeeperConnectionLostError,
+  type ZookeeperRefusedError,
   zookeeperErrorCodes,
 } from '../session/errors.ts'
 import { FrameSplitter, isHandshakeResponse, ZookeeperProtocolError } from '../session/frames.ts'
@@ -61,11 +63,12 @@ const flushThresholdBytes = 64 * 1024
 
 /**
  * Opens a session on the first server that answers, and returns a client that pipelines requests.
- * @throws NoZookeeperServerError, AuthFailedError
+ * @throws NoZookeeperServerError, ZookeeperRefusedError
  */
 export async function openBatchClient(options: BatchClientOptions): Promise<BatchClient> {
   const { dial: servers, timeoutMs, auth } = options
   const failures: string[] = []
+  let refusal: ZookeeperRefusedError | undefined
   for (const server of servers) {
     const startedAt = performance.now()
     let client: BatchClient | undefined
@@ -78,11 +81,11 @@ export async function openBatchClient(options: BatchClientOptions): Promise<Batc
     } catch (thrown) {
       client?.drop(errorMessage(thrown))
       logFailedConnectionAttempt(server, 'opening a batch', startedAt, thrown)
-      if (thrown instanceof AuthFailedError) throw thrown
+      refusal ??= findRefusal(thrown)
       failures.push(`${server.name}: ${errorMessage(thrown)}`)
     }
   }
-  throw new NoZookeeperServerError(`No ZooKeeper server answered (${failures.join('; ')})`)
+  throw refusal ?? new NoZookeeperServerError(`No ZooKeeper server answered (${failures.join('; ')})`)
 }
 
 export class BatchClient {
@@ -124,7 +127,10 @@ export class BatchClient {
     this.opened = this.#opening.promise
     this.opened.catch(() => {}) // Avoids an unhandled rejection if `openBatchClient` has stopped waiting.
     socket.on('data', (piece: Buffer) => this.#hear(piece))
-    socket.on('error', error => this.drop(errorMessage(error)))
+    socket.on('error', error => {
+      if (findRefusal(error)) this.#opening.reject(error)
+      this.drop(errorMessage(error))
+    })
     socket.on('end', () => this.drop('closed by the server'))
     socket.on('close', () => this.drop('closed'))
     this.#ticker = setInterval(() => this.#look(), Math.max(50, timeoutMs / 12))
@@ -282,7 +288,7 @@ export class BatchClient {
     if (zxid > 0n) this.zxid = zxid
     if (xid === reservedXids.auth) {
       if (error !== 0) {
-        this.#opening.reject(new AuthFailedError('ZooKeeper did not accept the user and password'))
+        this.#opening.reject(digestRefusedError())
         this.drop('authentication failed')
       } else this.#opening.resolve()
       return

@@ -6,12 +6,13 @@ import type { Secret } from '../../../base/secret.ts'
 import { withTimeLimit } from '../../../base/time-limit.ts'
 import type { SessionClock } from './clock.ts'
 import {
-  AuthFailedError,
+  digestRefusedError,
   NoZookeeperServerError,
   SessionExpiredError,
   toZookeeperError,
   type ZooKeeperError,
   ZookeeperConnectionLostError,
+  ZookeeperRefusedError,
   zookeeperErrorCodes,
 } from './errors.ts'
 import { getLeaseExpiry, renewLeaseOnHandshake, renewLeaseOnResponse, type SessionLease } from './lease.ts'
@@ -23,7 +24,7 @@ import {
   ServerRotation,
   type ZookeeperEndpoint,
 } from './server-selection.ts'
-import { type SessionCredentials, ZookeeperSocketClient } from './socket-client.ts'
+import { type SocketClientOptions, ZookeeperSocketClient } from './socket-client.ts'
 
 export type SessionState =
   | { readonly is: 'connected'; readonly to: string }
@@ -33,13 +34,9 @@ export type SessionState =
   | { readonly is: 'expired' }
   | { readonly is: 'closed' }
 
-export interface SessionOptions {
+export interface SessionOptions extends SocketClientOptions {
   /** The servers to try, in order. */
   readonly dial: readonly ZookeeperEndpoint[]
-  /** The silence after which the servers expire the session. They clamp it to between 2 and 20 ticks. */
-  readonly timeoutMs: number
-  /** Resume this session instead of opening one. */
-  readonly resume?: SessionCredentials
   /** The credentials for the digest scheme, as `user:password`. */
   readonly auth?: Secret
   readonly clock: SessionClock
@@ -82,7 +79,11 @@ export class SessionConnection {
   #requests = 0
   /** The handshake in progress, with a callback that ends it. */
   #shaking:
-    | { readonly server: ZookeeperEndpoint; readonly sentAt: number; readonly over: (why: string | undefined) => void }
+    | {
+        readonly server: ZookeeperEndpoint
+        readonly sentAt: number
+        readonly over: (failure: Error | undefined) => void
+      }
     | undefined
   #to: ZookeeperEndpoint | undefined
   #end: ZooKeeperError | undefined
@@ -96,17 +97,16 @@ export class SessionConnection {
     this.#proof = renewLeaseOnHandshake(undefined, now)
     this.#heardAt = now
     this.#sentAt = now
-    this.lines = new ZookeeperSocketClient(options.timeoutMs, options.resume, {
+    this.lines = new ZookeeperSocketClient(options, {
       granted: timeoutMs => this.#granted(timeoutMs),
       expired: () => this.end({ is: 'expired' }, new SessionExpiredError('The ZooKeeper session has expired')),
-      authFailed: () =>
-        this.end({ is: 'closed' }, new AuthFailedError('ZooKeeper did not accept the user and password')),
+      authFailed: () => this.end({ is: 'closed' }, digestRefusedError()),
       heard: () => {
         this.#heardAt = this.clock.monotonic()
         this.#chunksHeard += 1
         this.#wake()
       },
-      gone: why => this.#gone(why),
+      gone: (why, refusal) => this.#gone(why, refusal),
     })
     if (options.auth) this.lines.client.addAuthInfo('digest', Buffer.from(options.auth.reveal()))
     this.#ticker = setInterval(() => this.#look(), Math.min(1000, Math.max(20, options.timeoutMs / 30)))
@@ -166,7 +166,10 @@ export class SessionConnection {
       sentAt,
       fail: answer => {
         settled()
-        reject(this.#end ?? toZookeeperError(answer.code, what, this.lines.why))
+        const error = this.#end ?? toZookeeperError(answer.code, what, this.lines.why)
+        reject(error)
+        // The server closes the session after this answer.
+        if (error instanceof ZookeeperRefusedError) this.end({ is: 'closed' }, error)
       },
     }
     this.#asked.add(asked)
@@ -212,7 +215,7 @@ export class SessionConnection {
     this.#logDisconnect(state.is)
     clearInterval(this.#ticker)
     this.lines.drop(why.message)
-    this.#shaking?.over(why.message)
+    this.#shaking?.over(why)
     this.#become(state)
   }
 
@@ -240,13 +243,11 @@ export class SessionConnection {
   async #search(): Promise<void> {
     if (this.#searching) return
     this.#searching = true
+    let refusal: ZookeeperRefusedError | undefined
     while (!this.#end && this.#state.is !== 'connected') {
       const server = this.#candidates.first
       const startedAt = performance.now()
-      const failure = await this.#try(server).then(
-        why => (why === undefined ? why : new OperationError(why)),
-        (error: unknown) => error,
-      )
+      const failure = await this.#try(server).catch((error: unknown) => error)
       if (failure === undefined) {
         logOperation({ kind: 'zk', node: server.name, purpose: 'opening a session' }, startedAt, 'ok')
         continue
@@ -254,21 +255,25 @@ export class SessionConnection {
       // Log only new reasons, because servers that are down are retried ten times a second.
       const isNews = this.#candidates.putLast(server, errorMessage(failure))
       if (isNews && !this.#end) logFailedConnectionAttempt(server, 'opening a session', startedAt, failure)
-      if (this.#candidates.exhausted) await this.#until(() => false, reconnectDelayMs)
+      if (failure instanceof ZookeeperRefusedError) refusal ??= failure
+      if (!this.#candidates.exhausted) continue
+      // An open session goes on trying: the servers that let it in may come back.
+      if (refusal && !this.#to) this.end({ is: 'closed' }, refusal)
+      await this.#until(() => false, reconnectDelayMs)
     }
     this.#searching = false
   }
 
   /** Tries one server. Returns undefined once the session is open, otherwise the reason for the failure. */
-  async #try(server: ZookeeperEndpoint): Promise<string | undefined> {
+  async #try(server: ZookeeperEndpoint): Promise<Error | undefined> {
     const timeLimitMs = this.#timeoutMs * handshakeFraction
     const until = this.clock.monotonic() + timeLimitMs
     const socket = await dialServer(server, timeLimitMs)
     if (this.#end) {
       socket.destroy()
-      return 'closed here'
+      return new OperationError('closed here')
     }
-    const { promise, resolve } = Promise.withResolvers<string | undefined>()
+    const { promise, resolve } = Promise.withResolvers<Error | undefined>()
     const sentAt = this.clock.monotonic()
     this.#shaking = { server, sentAt, over: resolve }
     this.lines.attach(socket)
@@ -297,9 +302,9 @@ export class SessionConnection {
     shaking.over(undefined)
   }
 
-  #gone(why: string): void {
+  #gone(why: string, refusal: ZookeeperRefusedError | undefined): void {
     for (const asked of [...this.#asked]) asked.fail({ code: zookeeperErrorCodes.connectionLoss })
-    this.#shaking?.over(why)
+    this.#shaking?.over(refusal ?? new OperationError(why))
     if (this.#end || this.#state.is !== 'connected') return
     this.#logDisconnect(this.#isClosing ? 'closed' : formatConnectionLoss(why))
     if (this.#to) this.#candidates.putLast(this.#to, why)

@@ -12,9 +12,33 @@ export class NoNodeError extends ZooKeeperError {}
 export class NodeExistsError extends ZooKeeperError {}
 export class BadVersionError extends ZooKeeperError {}
 export class NotEmptyError extends ZooKeeperError {}
-export class NoAuthError extends ZooKeeperError {}
+
+/** A server is up and said no. */
+export class ZookeeperAnswerError extends ZooKeeperError {
+  /** What the operator can do about it. */
+  readonly remedy: string
+  constructor(message: string, remedy: string) {
+    super(message)
+    this.remedy = remedy
+  }
+}
+
+/** This session may not do that. */
+export class NoAuthError extends ZookeeperAnswerError {}
+/** The server is up, but gives us no session to work with. Trying again won't help. */
+export class ZookeeperRefusedError extends ZookeeperAnswerError {}
 /** The server did not accept user and password. */
-export class AuthFailedError extends ZooKeeperError {}
+export class AuthFailedError extends ZookeeperRefusedError {}
+/** One side did not accept the other's certificate or protocol. */
+export class ZookeeperTlsError extends ZookeeperRefusedError {}
+
+const digestRemedy = 'look at the cluster file: zookeeper.auth'
+const logInRemedy =
+  'log in as a user whom the ACL allows: set zookeeper.auth (digest), zookeeper.sasl or zookeeper.tls.cert in the cluster file'
+
+export const digestRefusedError = (): AuthFailedError =>
+  new AuthFailedError('ZooKeeper did not accept the user and password', digestRemedy)
+
 /** A server reported that the session has expired. Its ephemeral znodes are gone too. */
 export class SessionExpiredError extends ZooKeeperError {}
 /** No server opened a session in time. The message has each server's answer. */
@@ -40,23 +64,95 @@ export const zookeeperErrorCodes = {
   notEmpty: -111,
   sessionExpired: -112,
   authFailed: -115,
+  loginRequired: -124,
 } as const
 
-const answers = new Map<number, readonly [typeof ZooKeeperError, words: string]>([
-  [zookeeperErrorCodes.noNode, [NoNodeError, 'no such znode']],
-  [zookeeperErrorCodes.noAuth, [NoAuthError, 'not permitted (NoAuth)']],
-  [zookeeperErrorCodes.badVersion, [BadVersionError, 'another version than expected']],
-  [zookeeperErrorCodes.noChildrenForEphemerals, [ZooKeeperError, 'ephemeral znodes have no children']],
-  [zookeeperErrorCodes.nodeExists, [NodeExistsError, 'it exists already']],
-  [zookeeperErrorCodes.notEmpty, [NotEmptyError, 'it has children']],
-  [zookeeperErrorCodes.sessionExpired, [SessionExpiredError, 'the session has expired']],
-  [zookeeperErrorCodes.authFailed, [AuthFailedError, 'authentication failed']],
+type ErrorFactory = (message: string) => ZooKeeperError
+const as =
+  (Class: typeof ZooKeeperError): ErrorFactory =>
+  message =>
+    new Class(message)
+const withRemedy =
+  (remedy: string, Class: typeof ZookeeperAnswerError = ZookeeperAnswerError): ErrorFactory =>
+  message =>
+    new Class(message, remedy)
+
+const readLog = withRemedy('read what the server has logged for this request')
+const tryAgain = withRemedy('try again; if it persists, see how busy the servers are:  dcosctl check --all')
+
+/** Every code of `KeeperException.Code` in 3.9.5, but for OK and CONNECTIONLOSS. */
+const answers = new Map<number, readonly [words: string, create: ErrorFactory]>([
+  [-1, ['an internal error (SystemError)', readLog]],
+  [-2, ['another change of the same request failed (RuntimeInconsistency)', readLog]],
+  [-3, ['its data is inconsistent (DataInconsistency)', withRemedy('compare the servers:  dcosctl check')]],
+  [-5, ["it can't decode the request (MarshallingError)", readLog]],
+  [-6, ['its version or settings lack this operation (Unimplemented)', withRemedy('see its version:  dcosctl status')]],
+  [-7, ['the operation took too long (OperationTimeout)', tryAgain]],
+  [-8, ['the path or an argument is invalid (BadArguments)', readLog]],
+  [-12, ['it does not know the session (UnknownSession)', tryAgain]],
+  [-13, ['the new members have no quorum (NewConfigNoQuorum)', withRemedy('start the new members, then try again')]],
+  [
+    -14,
+    ['its members are being changed (ReconfigInProgress)', withRemedy('wait until that has ended, then try again')],
+  ],
+  [-100, ['an error of its API (APIError)', readLog]],
+  [zookeeperErrorCodes.noNode, ['no such znode', as(NoNodeError)]],
+  [zookeeperErrorCodes.noAuth, ['not permitted (NoAuth)', withRemedy(logInRemedy, NoAuthError)]],
+  [zookeeperErrorCodes.badVersion, ['another version than expected', as(BadVersionError)]],
+  [zookeeperErrorCodes.noChildrenForEphemerals, ['ephemeral znodes have no children', as(ZooKeeperError)]],
+  [zookeeperErrorCodes.nodeExists, ['it exists already', as(NodeExistsError)]],
+  [zookeeperErrorCodes.notEmpty, ['it has children', as(NotEmptyError)]],
+  [zookeeperErrorCodes.sessionExpired, ['the session has expired', as(SessionExpiredError)]],
+  [-113, ['the callback is invalid (InvalidCallback)', readLog]],
+  [
+    -114,
+    ['the ACL is invalid (InvalidACL)', withRemedy("give the servers an authProvider for each of the ACL's schemes")],
+  ],
+  [zookeeperErrorCodes.authFailed, ['authentication failed', withRemedy(digestRemedy, AuthFailedError)]],
+  [-118, ['the session has moved to another server (SessionMoved)', tryAgain]],
+  [-119, ['it is read-only without a quorum (NotReadOnly)', withRemedy('see why:  dcosctl check zookeeper-quorum')]],
+  [
+    -120,
+    [
+      "a local session can't create ephemeral znodes (EphemeralOnLocalSession)",
+      withRemedy('set in zoo.cfg of each server:  localSessionsUpgradingEnabled=true', NoAuthError),
+    ],
+  ],
+  [-121, ['there is no such watch (NoWatcher)', readLog]],
+  [-122, ['the request took too long (RequestTimeout)', tryAgain]],
+  [-123, ["its members can't be changed (ReconfigDisabled)", withRemedy('set in zoo.cfg:  reconfigEnabled=true')]],
+  [
+    zookeeperErrorCodes.loginRequired,
+    [
+      'it requires a login, usually with SASL (SessionClosedRequireSaslAuth)',
+      withRemedy(
+        'Kerberos is not supported; for DIGEST-MD5, add to the cluster file:  zookeeper: { sasl: { user: USER, password: { file: PATH } } }',
+        ZookeeperRefusedError,
+      ),
+    ],
+  ],
+  [-125, ['a hard quota is exceeded (QuotaExceeded)', withRemedy('see it in zkCli.sh, and raise it:  listquota PATH')]],
+  [-127, ['it is overloaded, and did not run the request (ThrottledOp)', tryAgain]],
 ])
 
 /** Converts an error code to an error. `what` names the request, for example `create /a`. */
 export function toZookeeperError(error: number, what: string, lossReason: string): ZooKeeperError {
   if (error === zookeeperErrorCodes.connectionLoss)
     return new ZookeeperConnectionLostError(`${what}: the connection was lost (${lossReason})`, true)
-  const [Class, words] = answers.get(error) ?? [ZooKeeperError, `error ${error}`]
-  return new Class(`${what}: ZooKeeper answered ${words}`)
+  const [words, create] = answers.get(error) ?? [`error ${error}, which is newer than this dcosctl`, readLog]
+  return create(`${what}: ZooKeeper answered ${words}`)
+}
+
+/** Returns the refusal that an error of a connection stands for, or undefined if the connection just failed. */
+export function findRefusal(error: unknown): ZookeeperRefusedError | undefined {
+  if (error instanceof ZookeeperRefusedError) return error
+  const code = error instanceof Error && 'code' in error ? String(error.code) : ''
+  const alert = /^ERR_SSL_.*ALERT_(\w+)$/.exec(code)?.[1]?.toLowerCase().replaceAll('_', ' ')
+  if (alert === undefined || alert === 'internal error') return undefined
+  return new ZookeeperTlsError(
+    `the server refused the TLS connection (${alert})`,
+    alert === 'protocol version'
+      ? 'let the servers offer TLS 1.2 or newer:  ssl.enabledProtocols'
+      : 'name a client certificate that the servers trust in the cluster file:  zookeeper.tls.cert',
+  )
 }

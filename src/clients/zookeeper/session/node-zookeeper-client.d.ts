@@ -19,6 +19,7 @@ declare module 'node-zookeeper-client' {
      */
     pendingBuffer: Buffer | null
     zxid: Buffer
+    chrootPath: string | undefined
     /** Unsent requests. The library would send them on the next connection, however late. */
     readonly packetQueue: { shift(): Packet | undefined }
     setState(state: number): void
@@ -84,6 +85,8 @@ declare module 'node-zookeeper-client' {
   }
 
   export class Exception extends Error {
+    /** The library calls this for each error code. We replace it. */
+    static create: (code: number) => Exception
     readonly code: number
   }
 

@@ -1,6 +1,6 @@
 // A ZooKeeper session: typed requests with time limits.
 import { SessionConnection, type SessionOptions, type SessionState } from './connection.ts'
-import { NoAuthError, SessionExpiredError, ZookeeperConnectionLostError } from './errors.ts'
+import { NoAuthError, NoNodeError, SessionExpiredError, ZookeeperConnectionLostError } from './errors.ts'
 import {
   anyVersion,
   type CreateMode,
@@ -18,7 +18,7 @@ import type { SessionCredentials } from './socket-client.ts'
 /**
  * Opens a session, or resumes one.
  * @throws SessionExpiredError if the session to resume is gone, with its ephemeral znodes
- * @throws AuthFailedError
+ * @throws ZookeeperRefusedError as soon as each server was tried once
  * @throws NoZookeeperServerError with each server's answer
  */
 export async function openZookeeperSession(options: SessionOptions): Promise<ZookeeperSession> {
@@ -159,7 +159,8 @@ export class ZookeeperSession {
     try {
       await this.#read('sync /', commit([{ check: '/', version: anyVersion }]))
     } catch (thrown) {
-      if (!(thrown instanceof NoAuthError)) throw thrown // A NoAuthError refusal is committed too, so it also syncs.
+      // A refusal is committed too, so it also syncs. `/` is missing if the chroot is.
+      if (!(thrown instanceof NoAuthError || thrown instanceof NoNodeError)) throw thrown
     }
   }
 

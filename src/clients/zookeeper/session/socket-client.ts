@@ -2,9 +2,9 @@
 // Its own connections have no time limit for a handshake, don't notice silence, and send requests
 // late, which is not safe for a lock. A local relay would let any local user speak to ZooKeeper.
 import type { Duplex } from 'node:stream'
-import { type Client, createClient, State } from 'node-zookeeper-client'
+import { type Client, createClient, Exception, State } from 'node-zookeeper-client'
 import { errorMessage } from '../../../base/errors.ts'
-import { zookeeperErrorCodes } from './errors.ts'
+import { findRefusal, type ZookeeperRefusedError, zookeeperErrorCodes } from './errors.ts'
 import { FrameSplitter, isHandshakeResponse, ZookeeperProtocolError } from './frames.ts'
 
 /**
@@ -23,14 +23,26 @@ export interface SessionCredentials {
   readonly lastZxid: string
 }
 
+export interface SocketClientOptions {
+  /** The silence after which the servers expire the session. They clamp it to between 2 and 20 ticks. */
+  readonly timeoutMs: number
+  /** Resume this session instead of opening one. */
+  readonly resume?: SessionCredentials
+  /** A path such as `/kafka`. All paths of requests and results are relative to it. */
+  readonly chroot?: string
+}
+
 export interface SocketClientEvents {
   granted(timeoutMs: number): void
   expired(): void
   authFailed(): void
   heard(): void
   /** Called after the connection was destroyed and every request on it has failed. */
-  gone(why: string): void
+  gone(why: string, refusal: ZookeeperRefusedError | undefined): void
 }
+
+// The library throws for the codes that ZooKeeper has added since 3.3. `toZookeeperError` has the words.
+Exception.create = code => Object.assign(new Error(`error ${code}`), { code, getCode: () => code })
 
 /** `ConnectionManager.STATES.CONNECTING`: the next frame is the answer to a handshake. */
 const connecting = 1
@@ -41,7 +53,7 @@ export class ZookeeperSocketClient {
   #why = 'not connected yet'
   readonly #events: SocketClientEvents
 
-  constructor(timeoutMs: number, resume: SessionCredentials | undefined, events: SocketClientEvents) {
+  constructor({ timeoutMs, resume, chroot }: SocketClientOptions, events: SocketClientEvents) {
     this.#events = events
     this.client = createClient('dialled-by-us', {
       sessionTimeout: timeoutMs,
@@ -53,6 +65,7 @@ export class ZookeeperSocketClient {
     })
     const { connectionManager } = this.client
     connectionManager.connect = () => {}
+    if (chroot !== undefined && chroot !== '/') connectionManager.chrootPath = chroot
     if (resume) connectionManager.zxid = Buffer.from(resume.lastZxid, 'hex')
     this.client.on('state', state => {
       if (state.code === State.SYNC_CONNECTED.code) events.granted(this.client.getSessionTimeout())
@@ -107,7 +120,7 @@ export class ZookeeperSocketClient {
       }
     })
     socket.on('drain', () => is() && manager.onSocketDrain())
-    socket.on('error', error => is() && this.drop(errorMessage(error)))
+    socket.on('error', error => is() && this.drop(errorMessage(error), findRefusal(error)))
     socket.on('end', () => is() && this.drop('closed by the server'))
     socket.on('close', () => is() && this.drop('closed'))
     manager.setState(connecting)
@@ -115,7 +128,7 @@ export class ZookeeperSocketClient {
   }
 
   /** Destroys the connection and fails its requests. None of them is sent again. */
-  drop(why: string): void {
+  drop(why: string, refusal?: ZookeeperRefusedError): void {
     const socket = this.#line
     if (!socket) return
     this.#line = undefined
@@ -127,6 +140,6 @@ export class ZookeeperSocketClient {
     manager.onSocketClosed(false)
     for (const { callback } of unsent)
       callback(Object.assign(new Error('never sent'), { code: zookeeperErrorCodes.connectionLoss }))
-    this.#events.gone(why)
+    this.#events.gone(why, refusal)
   }
 }

@@ -10,7 +10,10 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { hangLimitMs } from '../../../utils/hang-limit.ts'
 import { notInstalled } from '../../../utils/needs.ts'
 
-const jars = ['zookeeper', 'slf4j-log4j12', 'log4j-1.2', 'servlet-api'].map(name => `/usr/share/java/${name}.jar`)
+const nettyJars = ['netty-codec', 'netty-resolver', 'netty-transport-native-unix-common']
+const jars = ['zookeeper', 'slf4j-log4j12', 'log4j-1.2', 'servlet-api', ...nettyJars].map(
+  name => `/usr/share/java/${name}.jar`,
+)
 
 /** Found on PATH. */
 const java = 'java'
@@ -49,6 +52,9 @@ export interface EnsembleOptions {
   readonly tickTime: number
   /** Default: 20 ticks. */
   readonly maxSessionTimeoutMs?: number
+  /** More lines for zoo.cfg. */
+  readonly settings?: readonly string[]
+  readonly jvmFlags?: readonly string[]
 }
 
 /** Starts an ensemble in a folder of its own and waits until it serves. Never asks the disk to sync: for tests only. */
@@ -81,9 +87,10 @@ export async function startEnsemble(options: EnsembleOptions): Promise<Ensemble>
         '4lw.commands.whitelist=*',
         'maxClientCnxns=0',
         ...(members === 1 ? [`clientPort=${at(2)}`, 'clientPortAddress=127.0.0.1'] : servers),
+        ...(options.settings ?? []),
       ]
       await writeFile(config, `${lines.join('\n')}\n`)
-      return member(`zk${n + 1}`, at(n * 3 + 2), dataDir, config)
+      return member(`zk${n + 1}`, at(n * 3 + 2), dataDir, [...(options.jvmFlags ?? []), ...jvm, config])
     }),
   )
   const mode = async ({ port }: EnsembleMember) => /Mode: (\w+)/.exec(await srvr(port).catch(() => ''))?.[1]
@@ -117,7 +124,7 @@ export async function startEnsemble(options: EnsembleOptions): Promise<Ensemble>
   return ensemble
 }
 
-function member(name: string, port: number, dataDir: string, config: string): EnsembleMember {
+function member(name: string, port: number, dataDir: string, args: readonly string[]): EnsembleMember {
   let process: ChildProcess | undefined
   return {
     name,
@@ -125,7 +132,7 @@ function member(name: string, port: number, dataDir: string, config: string): En
     dataDir,
     connect: within => dialLoopback(port, within),
     start() {
-      process = spawn(java, [...jvm, config], { stdio: 'ignore' })
+      process = spawn(java, args, { stdio: 'ignore' })
     },
     async kill() {
       const running = process
@@ -185,7 +192,7 @@ async function srvr(port: number): Promise<string> {
 }
 
 /** Ports that were free a moment ago. */
-async function freePorts(count: number): Promise<number[]> {
+export async function freePorts(count: number): Promise<number[]> {
   const listeners = await Promise.all(
     Array.from({ length: count }, async () => {
       const listener = createServer()

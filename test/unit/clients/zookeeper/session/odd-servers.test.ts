@@ -154,7 +154,7 @@ test('an answer to another request, or one that ends too early, drops the line',
   expect(session.state).toEqual({ is: 'connected', to: 'm3' })
 })
 
-test('an error code nobody knows drops the line, not the process', async () => {
+test('an error code that the library does not know has words, and keeps the line', async () => {
   const strange: Behaviour = (chunk, socket, count) => {
     if (count === 0) return void socket.write(grant(timeoutMs))
     const reply = Buffer.alloc(20)
@@ -164,9 +164,9 @@ test('an error code nobody knows drops the line, not the process', async () => {
     socket.write(reply)
   }
   const { session } = await open([await server('m1', strange)])
-  const error = await thrownBy(ZookeeperConnectionLostError, session.create('/a', Buffer.alloc(0), 'persistent'))
-  expect(error.sent).toBe(true)
-  expect(error.message).toMatch(/Unknown code: -118/)
+  await expect(session.create('/a', Buffer.alloc(0), 'persistent')).rejects.toThrow(/create \/a: .*SessionMoved/)
+  await expect(session.exists('/a')).rejects.toThrow(/SessionMoved/)
+  expect(session.state).toEqual({ is: 'connected', to: 'm1' })
 })
 
 test('a frame cut in two by a lost line does not spoil the next line', async () => {

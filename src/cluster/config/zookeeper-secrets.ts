@@ -1,0 +1,17 @@
+// Lists the secrets under the cluster file's `zookeeper` key.
+import type { ClusterFile, SecretSource } from './schema.ts'
+
+/** Returns the source of each secret that is set, with its key. */
+export function listZookeeperSecretSources({
+  auth,
+  sasl,
+  tls,
+}: Pick<ClusterFile['zookeeper'], 'auth' | 'sasl' | 'tls'>): readonly (readonly [key: string, source: SecretSource])[] {
+  const all = {
+    'zookeeper.auth': auth,
+    'zookeeper.sasl.password': sasl?.password,
+    'zookeeper.tls.caPassword': tls?.caPassword,
+    'zookeeper.tls.keyPassword': tls?.keyPassword,
+  }
+  return Object.entries(all).flatMap(([key, source]) => (source ? [[key, source]] : []))
+}

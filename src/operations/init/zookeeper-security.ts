@@ -1,0 +1,63 @@
+// Turns the flags for a secured ZooKeeper into the `zookeeper` key of the cluster file.
+
+import { resolve } from 'node:path'
+import { usageError } from '../../base/errors.ts'
+import type { zookeeperSecurityFlags } from '../../cli/zookeeper-security-flags.ts'
+import { type ClusterFile, clusterFileSchema } from '../../cluster/config/schema.ts'
+import { readSecret } from '../../cluster/config/secret-source.ts'
+import { listZookeeperSecretSources } from '../../cluster/config/zookeeper-secrets.ts'
+import { loadZookeeperTlsContext } from '../../cluster/config/zookeeper-tls.ts'
+import { assertNoLeadingTilde } from './paths.ts'
+
+type TextFlag = Exclude<keyof typeof zookeeperSecurityFlags, 'tls'>
+export type ZookeeperSecurityFlags = { readonly [flag in TextFlag]?: string | undefined } & { readonly tls?: boolean }
+export type ZookeeperSecuritySettings = Pick<ClusterFile['zookeeper'], 'auth' | 'sasl' | 'tls'>
+
+const requiredFlags: readonly (readonly [flag: TextFlag, needs: TextFlag])[] = [
+  ['tls-ca-password-file', 'tls-ca'],
+  ['tls-key', 'tls-cert'],
+  ['tls-key-password-file', 'tls-cert'],
+  ['sasl-user', 'sasl-password-file'],
+  ['sasl-password-file', 'sasl-user'],
+]
+
+/**
+ * Returns the value of the `zookeeper` key, ready for YAML, or undefined without such flags. It has absolute paths and
+ * no secret. Every file is read once, to check it.
+ * @throws DcosctlError USAGE
+ */
+export async function parseZookeeperSecurityFlags(
+  flags: ZookeeperSecurityFlags,
+): Promise<ZookeeperSecuritySettings | undefined> {
+  for (const [flag, needs] of requiredFlags)
+    if (flags[flag] !== undefined && flags[needs] === undefined) throw usageError(`--${flag} needs --${needs}.`)
+  const path = (flag: TextFlag) => {
+    const value = flags[flag]
+    if (value === undefined) return undefined
+    assertNoLeadingTilde(`--${flag}`, value)
+    return resolve(value)
+  }
+  const secret = (flag: TextFlag) => (flags[flag] === undefined ? undefined : { file: path(flag) })
+  const tls = {
+    ca: path('tls-ca'),
+    caPassword: secret('tls-ca-password-file'),
+    cert: path('tls-cert'),
+    key: path('tls-key'),
+    keyPassword: secret('tls-key-password-file'),
+    serverName: flags['tls-server-name'],
+  }
+  const parsed = clusterFileSchema.shape.zookeeper.safeParse({
+    auth: secret('digest-file'),
+    tls: flags.tls || Object.values(tls).some(value => value !== undefined) ? tls : undefined,
+    sasl:
+      flags['sasl-user'] === undefined
+        ? undefined
+        : { user: flags['sasl-user'], password: secret('sasl-password-file') },
+  })
+  if (!parsed.success)
+    throw usageError(parsed.error.issues.map(issue => `zookeeper.${issue.path.join('.')} ${issue.message}.`))
+  const { sessionTimeout: _, ...settings } = parsed.data
+  for (const [key, source] of listZookeeperSecretSources(settings)) await readSecret(key, source, process.env)
+  if (settings.tls) await loadZookeeperTlsContext(settings.tls, process.env)
+  return settings.auth || settings.tls || settings.sasl ? settings : undefined
+}
