@@ -2,9 +2,8 @@
 // stores.
 
 import { createDecipheriv, pbkdf2Sync, X509Certificate } from 'node:crypto'
-import { OperationError } from '../base/errors.ts'
 
-export class Pkcs12Error extends OperationError {
+export class Pkcs12Error extends Error {
   readonly reason: 'damaged' | 'password' | 'old-cipher'
   constructor(reason: Pkcs12Error['reason']) {
     super(`PKCS #12: ${reason}`)

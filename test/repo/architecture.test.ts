@@ -193,6 +193,7 @@ test('a command file loads nothing but oclif and its flags until it runs', () =>
     'src/cli/base-command.ts',
     'src/health/diagnosing-command.ts',
     'src/cli/run-flags.ts',
+    'src/cli/zookeeper-security-flags.ts',
     'src/cli/argument.ts',
   ]
   const astray = files
