@@ -18,7 +18,7 @@ import {
 } from '../src/plan/facts/member-on-disk.ts'
 import { compareNamesNaturally } from '../src/plan/facts/ranks.ts'
 import { type AcceptedRisk, type GateTiming, isAccepted } from '../src/plan/types.ts'
-import { type BackupPlanOptions, buildBackupSteps } from './backup.ts'
+import { type BackupPlanOptions, buildBackupSteps, formatLockFallbackNote } from './backup.ts'
 
 export interface NoQuorumBackupFacts extends HasClusterKind {
   readonly cluster: { readonly name: string; readonly id: string }
@@ -27,6 +27,8 @@ export interface NoQuorumBackupFacts extends HasClusterKind {
    * last.
    */
   readonly members: readonly MemberZxidOnDisk[]
+  /** Set if there may be a quorum, but TLS keeps us from asking. It says why. */
+  readonly unaskable?: string | undefined
 }
 
 const noLeaderReason = 'there is no leader to ask while ZooKeeper has no quorum'
@@ -46,7 +48,9 @@ export function buildNoQuorumBackupPlan(
   options: BackupPlanOptions & { readonly accepted: readonly AcceptedRisk[] },
   patience: GateTiming,
 ): DcosPlan {
-  const { cluster, members } = facts
+  const { cluster, members, unaskable } = facts
+  const { lockFallback } = options
+  const state = unaskable === undefined ? 'ZooKeeper has no quorum' : "ZooKeeper can't be asked"
   const node = getClusterKindLabelsAndFeatures(facts).nodeNoun
   const missing = keepItemsSupportedByCluster(facts, skippedComponents)
   const readable = members.filter(hasReadableMemberDisk)
@@ -56,6 +60,9 @@ export function buildNoQuorumBackupPlan(
   const absent = [...missing, ...unreadable.map(({ name, why }) => ({ what: `files of ${name}`, why }))]
   const objects = keepItemsSupportedByCluster(facts, listOfflineObjects(readable))
   const accepted = isAccepted(options.accepted, 'no-majority-lock')
+  const lockNote = accepted
+    ? `No lock protects this backup, because too few ${node}s can be reached. You accepted that.`
+    : `A lock on the ${node}s' disks keeps other runs out.`
   const reportNotes =
     missing.length === 0
       ? []
@@ -63,18 +70,17 @@ export function buildNoQuorumBackupPlan(
   return {
     format: 1,
     runbook: 'backup',
-    lock: 'reading-without-zookeeper',
+    lock: lockFallback ? 'none' : 'reading-without-zookeeper',
     onFailure: 'end',
     cluster,
-    title: `Back up ${cluster.name} to ${options.store} from the ${node}s' disks: ZooKeeper has no quorum`,
+    title: `Back up ${cluster.name} to ${options.store} from the ${node}s' disks: ${state}`,
     notes: [
+      ...(unaskable === undefined ? [] : [`${unaskable}.`]),
       ...(best ? [formatSourceChoice(best, others)] : []),
       ...unreadable.map(({ name, why }) => `${name} can't be read: ${why}`),
       ...reportNotes,
       `The last transactions may not have been committed. The manifest says whether a majority of the ${node}s has them.`,
-      accepted
-        ? `No lock protects this backup, because too few ${node}s can be reached. You accepted that.`
-        : `A lock on the ${node}s' disks keeps other runs out.`,
+      lockFallback ? formatLockFallbackNote(lockFallback) : lockNote,
       'Nothing is started or stopped.',
     ],
     ...(reportNotes.length > 0 && { reportNotes }),
@@ -83,7 +89,7 @@ export function buildNoQuorumBackupPlan(
       stage('preflight', 'Check what can be copied', [
         gate(
           'zookeeper-at-rest',
-          `ZooKeeper has no quorum, and its files can be read on a ${node}`,
+          `${state}, and its files can be read on a ${node}`,
           { ask: 'zookeeper-at-rest', masters },
           patience,
         ),

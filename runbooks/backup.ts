@@ -30,7 +30,21 @@ export interface BackupPlanOptions {
   /** Allows a backup with missing parts. Never set before a change, which needs a complete backup. */
   readonly mayLack?: true
   readonly purpose?: BackupPurpose
+  readonly lockFallback?: BackupLockFallback | undefined
 }
+
+/** What a backup locks if it can't have its usual lock. */
+export interface BackupLockFallback {
+  readonly on: 'disks' | 'nothing'
+  readonly why: string
+}
+
+export const formatLockFallbackNote = ({ on, why }: BackupLockFallback): string =>
+  on === 'disks'
+    ? `The lock is on the disks, because ZooKeeper refuses it (${why}).`
+    : `No lock keeps other runs out, and the manifest says so: ${why}.`
+
+const fallbackLockKinds = { disks: 'reading-without-zookeeper', nothing: 'none' } as const
 
 export interface OnlineBackupOptions extends BackupPlanOptions {
   readonly way: OnlineBackupMethod
@@ -97,18 +111,23 @@ function buildOnlinePlan(
   patience: GateTiming,
 ): DcosPlan {
   const unreached = filterUnreachable(unavailable).map(({ name }) => name)
-  const { compared } = options
+  const { compared, lockFallback } = options
   const objects = compared ? options.objects.map(object => preferMajoritySources(object, compared)) : options.objects
   const disagreement = compared && hasDivergedMembers(compared) ? [formatSourceNote(compared)] : []
   const reportNotes = [...unavailable.map(({ name, why }) => `${name} is not used as a source: ${why}`), ...lacking]
   return {
     format: 1,
     runbook: 'backup',
-    lock: 'reading',
+    lock: lockFallback ? fallbackLockKinds[lockFallback.on] : 'reading',
     onFailure: 'end',
     cluster,
     title: `Back up ${cluster.name} to ${options.store}`,
-    notes: [...describeMethod(options.way), ...reportNotes, ...disagreement],
+    notes: [
+      ...describeMethod(options.way),
+      ...reportNotes,
+      ...disagreement,
+      ...(lockFallback ? [formatLockFallbackNote(lockFallback)] : []),
+    ],
     ...(reportNotes.length > 0 && { reportNotes }),
     accepted: [],
     stages: nonEmptyStages(
@@ -176,8 +195,19 @@ function listMissingLeaderData(
 }
 
 /** Returns the backup objects for the cluster file and known_hosts, which record which machines the backup is for. */
-const controlHostObjects = (purpose: BackupPurpose | undefined): readonly PlannedBackupObject[] => [
-  { name: 'control/dcosctl.yaml', what: 'cluster-file', from: 'control-host', ...(purpose && { purpose }) },
+const controlHostObjects = ({
+  purpose,
+  lockFallback,
+}: Pick<BackupPlanOptions, 'lockFallback'> & {
+  readonly purpose: BackupPurpose | undefined
+}): readonly PlannedBackupObject[] => [
+  {
+    name: 'control/dcosctl.yaml',
+    what: 'cluster-file',
+    from: 'control-host',
+    ...(purpose && { purpose }),
+    ...(lockFallback?.on === 'nothing' && { withoutLock: lockFallback.why }),
+  },
   { name: 'control/known_hosts', what: 'known-hosts', from: 'control-host' },
 ]
 
@@ -201,6 +231,7 @@ export const buildBackupSteps = (
     absent,
     mayLack,
     purpose,
+    lockFallback,
   }: BackupPlanOptions & PlannedBackupContents & { readonly way: BackupMethod },
   patience: GateTiming,
 ): readonly PlanPart<Action, Check>[] => [
@@ -212,7 +243,7 @@ export const buildBackupSteps = (
     encryption,
     absent,
     ...(mayLack && { mayLack }),
-    objects: [...objects, ...nodeFactsObjects(objects), ...controlHostObjects(purpose)],
+    objects: [...objects, ...nodeFactsObjects(objects), ...controlHostObjects({ purpose, lockFallback })],
   }),
   gate(
     'fresh',

@@ -89,6 +89,8 @@ const backupObject = z.strictObject({
   orElse: names.exactOptional(),
   /** Set only for the cluster file object, whose manifest entry records the backup's purpose. */
   purpose: backupPurposeSchema.exactOptional(),
+  /** Set only for the cluster file object too: why the backup has no lock. */
+  withoutLock: z.string().exactOptional(),
 })
 export type PlannedBackupObject = Immutable<z.infer<typeof backupObject>>
 

@@ -116,6 +116,8 @@ export const backupObjectKinds = [
      * A `BackupPurpose`, or a value from a later version. Missing in ordinary backups, and in all backups made by 0.4.
      */
     purpose: z.string().exactOptional(),
+    /** Set if no lock kept other runs out while the backup was taken, to the reason. */
+    withoutLock: z.string().exactOptional(),
   }),
   defineObjectKind('known-hosts', {}),
 ] as const

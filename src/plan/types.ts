@@ -146,7 +146,10 @@ export const requiredLockKindSchema = z.enum([
   'changing-without-zookeeper',
   'reading',
   'reading-without-zookeeper',
-  /** No lock, for plans that change only the store. Each step checks again that it is still allowed. */
+  /**
+   * No lock, for plans that change only the store. Each step checks again that it is still allowed. Also for a backup
+   * by an account that may take no lock.
+   */
   'none',
 ])
 export type RequiredLockKind = z.infer<typeof requiredLockKindSchema>

@@ -7,6 +7,7 @@ import { formatUserAtHost } from '../cli/whoami.ts'
 import type { ClusterContext } from '../cluster/context/cluster-context.ts'
 import { readDiskLocks } from '../cluster/lock/disks/disk-access.ts'
 import { listConfirmedDiskLocks } from '../cluster/lock/disks/majority.ts'
+import { makeLockVisibleOnDisks } from '../cluster/lock/visible-on-disks.ts'
 import { LockNotHeldError } from '../cluster/lock/zookeeper/errors.ts'
 import {
   type LockWithZookeeperSession,
@@ -113,7 +114,7 @@ async function continueRun(
   const interruption = listenForInterrupts()
   let both: LockWithZookeeperSession
   try {
-    both = await lockAgain(ctx, plan.lock, folder, run, how, getFinalOutcome(state) !== undefined)
+    both = await lockAgain(ctx, plan.lock, folder, run, how, getFinalOutcome(state) !== undefined, plan)
   } catch (error) {
     interruption.off()
     if (!(error instanceof LockNotHeldError && getFinalOutcome(state))) throw error
@@ -195,12 +196,14 @@ async function lockAgain(
   run: string,
   how: ResumeOrAdopt,
   hasEnded: boolean,
+  plan?: DcosPlan,
 ): Promise<LockWithZookeeperSession> {
   if (lock === 'changing-without-zookeeper') return relockZookeeperAndDisks(ctx, folder, run, how, hasEnded)
   const { open, take } = resumeAndAdoptLockFunctions[how]
   const session = await open(ctx, folder)
   try {
-    return { session, lock: await take(ctx, session, run) }
+    const taken = await take(ctx, session, run)
+    return { session, lock: plan ? await makeLockVisibleOnDisks(ctx, taken, { plan, run, undo: 'waits' }) : taken }
   } catch (error) {
     session.detach() // Don't close the session: it may belong to a process that is still running.
     throw error

@@ -14,6 +14,7 @@ import {
   takeReadLockOnMasterDisks,
 } from '../cluster/lock/acquire.ts'
 import { openLockSession } from '../cluster/lock/session.ts'
+import { makeLockVisibleOnDisks } from '../cluster/lock/visible-on-disks.ts'
 import { type LockWithZookeeperSession, lockZookeeperAndDisks } from '../cluster/lock/zookeeper-and-disks.ts'
 import { executePlan } from '../engine/engine.ts'
 import { JournalWriteError } from '../engine/errors.ts'
@@ -35,7 +36,9 @@ async function acquire(
 ): Promise<LockWithZookeeperSession> {
   switch (plan.lock) {
     case 'changing':
-      return lockInZookeeper(ctx, folder, session => lockForChanges(ctx, session, plan, run))
+      return lockInZookeeper(ctx, folder, async session =>
+        makeLockVisibleOnDisks(ctx, await lockForChanges(ctx, session, plan, run), { plan, run, undo: 'ended' }),
+      )
     case 'changing-without-zookeeper':
       return lockZookeeperAndDisks(ctx, plan, run, folder)
     case 'reading':

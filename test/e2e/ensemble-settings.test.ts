@@ -148,6 +148,7 @@ describe('an ensemble', unless(labUnavailable({ s3: false })), () => {
     expect(JSON.parse(await succeeds(operator, 'status', '--json')).causes).toEqual([])
     expect((await type(operator, 'restore latest --only zookeeper --plan')).text).toContain('which needs sudo')
     for (const name of ['zk2', 'zk3']) await onNode(site.lab, name, 'systemctl stop zookeeper')
-    expect((await type(operator, 'backup')).text).toContain('the lock on the disks needs sudo')
+    await succeeds(operator, 'backup')
+    expect((await type(operator, 'backup show latest')).text).toMatch(/Taken without a lock.*the disks needs sudo/)
   })
 })

@@ -52,3 +52,16 @@ export const releaseFolder = (release: Release): string => join(cache, `zookeepe
 
 /** Returns the folder of its jars. Throws where they can't be had. */
 export const ensureRelease = (release: Release): string => ensureJars(releaseFolder(release), jars[release])
+
+/** Returns the folder of the jars that 3.8.6 and 3.9.5 need in addition to serve TLS. */
+export const ensureJarsForTls = (): string =>
+  ensureJars(
+    join(cache, 'zookeeper-tls'),
+    jarsOf(
+      'io.netty',
+      '4.1.130.Final',
+      'netty-resolver',
+      'netty-transport-classes-epoll',
+      'netty-transport-native-unix-common',
+    ),
+  )

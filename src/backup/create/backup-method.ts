@@ -6,21 +6,27 @@ import { buildNoQuorumBackupPlan } from '../../../runbooks/backup-without-quorum
 import { type DcosctlError, errorMessage, findErrorSuggestion, refusedError } from '../../base/errors.ts'
 import { pollUntil } from '../../base/poll.ts'
 import { assertClusterHasFeature } from '../../cli/cluster-kinds.ts'
-import { useSudoHint } from '../../clients/ssh/sudo.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
-import { getMasterOrMemberNoun } from '../../cluster/context/kind.ts'
+import { getMasterOrMemberNoun, isEnsemble } from '../../cluster/context/kind.ts'
 import { compareMemberZnodeCounts } from '../../cluster/discovery/compare-members.ts'
 import { discoverWhenHealthy, type WaitingCallback } from '../../cluster/discovery/discover-when-healthy.ts'
 import { isTransientOutage } from '../../cluster/discovery/outage.ts'
-import { probeQuorum, type QuorumStatus, readMemberZxidsFromDisk } from '../../cluster/discovery/zookeeper-on-disk.ts'
+import {
+  isTlsRefused,
+  probeQuorum,
+  type QuorumStatus,
+  readMemberZxidsFromDisk,
+} from '../../cluster/discovery/zookeeper-on-disk.ts'
 import { loginToAnyMaster } from '../../cluster/discovery/zookeeper-session.ts'
 import { readDiskLocks } from '../../cluster/lock/disks/disk-access.ts'
+import { findWhyDisksCannotBeLocked } from '../../cluster/lock/rights.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { hasDivergedMembers } from '../../plan/facts/member-comparison.ts'
 import { hasReadableMemberDisk } from '../../plan/facts/member-on-disk.ts'
 import { getQuorumSize } from '../../plan/facts/zookeeper-members.ts'
 import type { AcceptedRisk } from '../../plan/types.ts'
+import { chooseBackupLockFallback } from './backup-lock.ts'
 import { getBackupStrategyForClusterKind } from './backup-strategy.ts'
 
 export interface BackupMethodFlags {
@@ -29,6 +35,8 @@ export interface BackupMethodFlags {
   readonly accept?: readonly string[] | undefined
   readonly reason?: string | undefined
   readonly quiet?: boolean | undefined
+  /** False to plan for the cluster as it is now. */
+  readonly waitsForQuorum?: false
 }
 
 /**
@@ -51,11 +59,11 @@ export async function planBackupByMethod(
   if (flags.way === 'stopped') assertClusterHasFeature(ctx.file, 'dcos', '--way stopped')
   await loginToAnyMaster(ctx, listMasterNames(ctx)) // Don't wait for a quorum if SSH fails everywhere.
   const patience = getGateTimeouts(ctx.file)
-  const timeoutSeconds = Math.min(quorumTimeoutSeconds, patience.cluster.within)
+  const timeoutSeconds = flags.waitsForQuorum === false ? 0 : Math.min(quorumTimeoutSeconds, patience.cluster.within)
   const quorum = await pollUntil(
     timeoutSeconds,
     () => probeQuorum(ctx),
-    seen => seen === 'serves',
+    seen => seen === 'serves' || isTlsRefused(seen),
     (_, left) => waiting('a ZooKeeper quorum', left),
   )
   if (flags.way === 'stopped') {
@@ -70,11 +78,13 @@ export async function planBackupByMethod(
     return { ...plan, notes: [...plan.notes, 'No master is stopped while they disagree, in spite of --way stopped.'] }
   }
   const way = flags.way === 'api' ? 'api' : 'files'
-  if (quorum === 'serves')
-    return getBackupStrategyForClusterKind(ctx).planOnline(ctx, { ...options, way }, patience.cluster, {
+  if (quorum === 'serves') {
+    const lockFallback = await chooseBackupLockFallback(ctx, way)
+    return getBackupStrategyForClusterKind(ctx).planOnline(ctx, { ...options, way, lockFallback }, patience.cluster, {
       timeoutSeconds,
       waiting,
     })
+  }
   if (way === 'api') throw quorumRequiredError(way, quorum)
   return planAtRest(ctx, options, flags, by, quorum)
 }
@@ -86,21 +96,32 @@ async function planAtRest(
   by: string,
   quorum: NoQuorum,
 ): Promise<DcosPlan> {
+  // The files are all that an ensemble has, so they are copied even if TLS keeps us from asking the servers.
+  const unaskable =
+    quorum !== 'none' && isEnsemble(ctx) && isTlsRefused(quorum)
+      ? errorMessage(quorum.unknown.find(error => !isTransientOutage(error)))
+      : undefined
   // A master that is down explains the missing answer. Any other error, such as a refusal, leaves the quorum unknown.
-  if (quorum !== 'none' && !quorum.unknown.every(isTransientOutage)) throw quorumUnknownError(quorum)
+  if (quorum !== 'none' && unaskable === undefined && !quorum.unknown.every(isTransientOutage))
+    throw quorumUnknownError(quorum)
   const members = await readMemberZxidsFromDisk(ctx)
   if (!members.some(hasReadableMemberDisk)) {
     const why = members.map(member => (hasReadableMemberDisk(member) ? '' : `${member.name}: ${member.why}`))
     throw refusedError(
-      `ZooKeeper has no quorum, and its files can't be read on any ${getMasterOrMemberNoun(ctx)}: ${why.join('; ')}.`,
+      `${unaskable ?? 'ZooKeeper has no quorum'}, and its files can't be read on any ${getMasterOrMemberNoun(ctx)}: ${why.join('; ')}.`,
       `make sure that you can reach a ${getMasterOrMemberNoun(ctx)} by SSH`,
       'if the data is lost on all of them:  dcosctl restore latest --only zookeeper --plan',
     )
   }
-  const accepted = await acceptMissingLock(ctx, flags, by, quorum)
+  const noDisks = findWhyDisksCannotBeLocked(ctx)
+  const why = `${unaskable ?? 'no ZooKeeper server that answers has a quorum'}, and ${noDisks}`
+  const lockFallback = noDisks === undefined ? undefined : ({ on: 'nothing', why } as const)
+  const accepted = lockFallback
+    ? []
+    : await acceptMissingLock(ctx, flags, by, unaskable === undefined ? quorum : 'none')
   return buildNoQuorumBackupPlan(
-    { cluster: ctx.file.cluster, members, kind: ctx.file.kind },
-    { ...options, accepted },
+    { cluster: ctx.file.cluster, members, kind: ctx.file.kind, unaskable },
+    { ...options, accepted, lockFallback },
     getGateTimeouts(ctx.file).cluster,
   )
 }
@@ -153,8 +174,6 @@ async function acceptMissingLock(
     if (quorum !== 'none') throw quorumUnknownError(quorum)
     return []
   }
-  if (ctx.file.ssh.sudo === false)
-    throw refusedError('ZooKeeper has no quorum, and the lock on the disks needs sudo.', useSudoHint)
   const what = 'no-majority-lock'
   if (accept?.includes(what) && reason) return [{ what, by, reason }]
   throw refusedError(

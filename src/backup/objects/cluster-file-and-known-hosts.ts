@@ -12,13 +12,14 @@ import type { ObjectSourceOpener } from './object-source.ts'
 
 const createFileSource =
   (describe: (file: ClusterFile) => Pick<ObjectContentOfKind<'cluster-file'>, 'members'>): ObjectSourceOpener =>
-  async ({ file }, { purpose }) => ({
+  async ({ file }, { purpose, withoutLock }) => ({
     plain: bytesToStream(Buffer.from(getClusterFileText(file))),
     content: () => ({
       kind: 'cluster-file',
       ...(Array.isArray(file.encryption) && { recipients: file.encryption }),
       ...describe(file),
       ...(purpose && { purpose }),
+      ...(withoutLock !== undefined && { withoutLock }),
     }),
   })
 

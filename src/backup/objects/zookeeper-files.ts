@@ -5,7 +5,11 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { OperationError } from '../../base/errors.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { streamZookeeperHotCopy } from '../../cluster/discovery/zookeeper-copy.ts'
-import { describeWhetherZxidWasCommitted } from '../../cluster/discovery/zookeeper-on-disk.ts'
+import {
+  describeWhetherZxidWasCommitted,
+  isTlsRefused,
+  probeQuorum,
+} from '../../cluster/discovery/zookeeper-on-disk.ts'
 import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
 import { minZxid } from '../../formats/zookeeper/choose-files.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
@@ -82,8 +86,8 @@ function askOnFirstByte<T>(copy: AsyncIterable<Uint8Array>, ask: () => Promise<T
 }
 
 /**
- * Copies ZooKeeper's files when there is no quorum, so even a running server applies nothing. The snapshot's fuzz end
- * is unknown, but never later than the exact state.
+ * Copies ZooKeeper's files when there is no quorum, or TLS keeps us from asking. The snapshot's fuzz end is unknown,
+ * but never later than the exact state, because the logs are read after the snapshot was complete.
  */
 export const openOfflineZookeeperSource: ObjectSourceOpener = async (ctx, { from }, signal) => {
   const copyAgain = () => streamZookeeperHotCopy(ctx, from, signal)
@@ -91,6 +95,7 @@ export const openOfflineZookeeperSource: ObjectSourceOpener = async (ctx, { from
     serverVersion: 'unknown',
     fuzzEnd: formatHex(exactAt),
     atRest: true,
+    ...(isTlsRefused(await probeQuorum(ctx)) && { tlsRefused: true }),
     committed: await describeWhetherZxidWasCommitted(ctx, exactAt),
   }))
 }
@@ -123,6 +128,7 @@ type ServerFacts = Pick<
   'serverVersion' | 'fuzzEnd' | 'committed' | 'znodes'
 > & {
   readonly atRest?: true
+  readonly tlsRefused?: true
 }
 
 interface Copying extends ZookeeperMemberToCopyFrom, DecodeArchiveOptions {

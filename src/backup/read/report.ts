@@ -2,7 +2,7 @@
 
 import { formatBytes } from '../../base/text/bytes.ts'
 import { formatCount, formatFullList } from '../../base/text/format-list.ts'
-import { capitalize } from '../../base/text/one-line.ts'
+import { capitalize, toPrintableLine } from '../../base/text/one-line.ts'
 import { wrapReportLine } from '../../base/text/wrap.ts'
 import { formatTable } from '../../cli/table.ts'
 import { formatAge } from '../../cluster/config/duration.ts'
@@ -166,6 +166,11 @@ export function formatBackupDetails(assessed: AssessedBackup): string {
     encryption === 'none' ? 'not encrypted' : formatRecipients(manifest),
     formatSignatureStatus(signed),
     ...objects.flatMap(({ content }) => formatKeyFacts(content)),
+    ...objects.flatMap(({ content }) =>
+      content.kind === 'cluster-file' && content.withoutLock !== undefined
+        ? `Taken without a lock, so a restore may have run meanwhile: ${toPrintableLine(content.withoutLock)}.`
+        : [],
+    ),
     ...verifiedLines(assessed),
     ...formatProblems(assessed),
     ...describeRestorability(assessed),

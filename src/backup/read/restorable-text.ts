@@ -102,10 +102,11 @@ export const describeBackupWarnings = (backup: Manifest): readonly string[] =>
   })(backup)
 
 function describeMissingQuorum(backup: Pick<Manifest, 'objects' | 'backup'>): readonly string[] {
-  const isAtRest = backup.objects.some(({ content }) => content.kind === 'zookeeper-files' && content.atRest === true)
-  return isAtRest
-    ? [`ZooKeeper had no quorum, so ${backup.backup} was read from its disks. See why:  dcosctl check`]
-    : []
+  return backup.objects.flatMap(({ content }) =>
+    content.kind === 'zookeeper-files' && content.atRest === true
+      ? `ZooKeeper ${content.tlsRefused === true ? 'could not be asked over TLS' : 'had no quorum'}, so ${backup.backup} was read from its disks. See why:  dcosctl check`
+      : [],
+  )
 }
 
 export const describeIncompleteReplicatedLogs = (backup: Pick<Manifest, 'objects'>): readonly string[] =>

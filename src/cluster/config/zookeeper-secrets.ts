@@ -1,5 +1,8 @@
-// Lists the secrets under the cluster file's `zookeeper` key.
+// The logins and secrets under the cluster file's `zookeeper` key.
 import type { ClusterFile, SecretSource } from './schema.ts'
+
+/** True if sessions certainly have a user, whom an ACL can name. A server may ignore a client certificate. */
+export const hasZookeeperUser = ({ auth, sasl }: ClusterFile['zookeeper']): boolean => (auth ?? sasl) !== undefined
 
 /** Returns the source of each secret that is set, with its key. */
 export function listZookeeperSecretSources({

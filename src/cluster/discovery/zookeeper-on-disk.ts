@@ -14,8 +14,8 @@ import { type ClusterContext, listMasterNames } from '../context/cluster-context
 import { getMasterOrMemberNoun, getZookeeperServerSettings, isObserver, listZookeeperVoters } from '../context/kind.ts'
 import { describePrivatePath } from '../ensemble/private-mounts.ts'
 import { prependDataFolderVariables } from './in-data-folders.ts'
-import { provesServiceDown } from './outage.ts'
-import { fetchZookeeperState, ZookeeperDownError } from './zookeeper-server.ts'
+import { isTransientOutage, provesServiceDown } from './outage.ts'
+import { fetchZookeeperState, ZookeeperDownError, ZookeeperUnaskableError } from './zookeeper-server.ts'
 
 const scriptTimeoutMs = 60_000
 const idleTimeoutMs = 60_000
@@ -44,6 +44,12 @@ export async function readMemberZxidsFromDisk(
 
 /** Whether ZooKeeper has a quorum. `unknown` holds the errors if enough servers to form one can't be asked. */
 export type QuorumStatus = 'serves' | 'none' | { readonly unknown: readonly unknown[] }
+
+/** True if the quorum is unknown because of TLS, and at most some outages. Waiting would not help. */
+export const isTlsRefused = (quorum: QuorumStatus): boolean =>
+  typeof quorum === 'object' &&
+  quorum.unknown.some(error => error instanceof ZookeeperUnaskableError) &&
+  quorum.unknown.every(error => error instanceof ZookeeperUnaskableError || isTransientOutage(error))
 
 /** Finds out whether any server has a quorum. Returns as soon as one has, without waiting for silent masters. */
 export async function probeQuorum(ctx: Pick<ClusterContext, 'hosts' | 'file'>): Promise<QuorumStatus> {

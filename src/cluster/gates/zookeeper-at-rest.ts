@@ -3,8 +3,9 @@ import { errorMessage } from '../../base/errors.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { hasReadableMemberDisk } from '../../plan/facts/member-on-disk.ts'
 import { listMasterNames } from '../context/cluster-context.ts'
+import { isEnsemble } from '../context/kind.ts'
 import { isTransientOutage } from '../discovery/outage.ts'
-import { probeQuorum, readMemberZxidsFromDisk } from '../discovery/zookeeper-on-disk.ts'
+import { isTlsRefused, probeQuorum, readMemberZxidsFromDisk } from '../discovery/zookeeper-on-disk.ts'
 import type { GateCheck } from './checker.ts'
 
 export const offlineBackupPossibleCheck: GateCheck<'zookeeper-at-rest'> = async ({ masters }, ctx) => {
@@ -13,9 +14,11 @@ export const offlineBackupPossibleCheck: GateCheck<'zookeeper-at-rest'> = async 
   if (quorum === 'serves') {
     return { well: false, saw: 'ZooKeeper has a quorum again', wanted, remedy: 'take a normal backup:  dcosctl backup' }
   }
+  const isUnaskable = isEnsemble(ctx) && isTlsRefused(quorum)
   // Masters that are switched off are fine, but at least one server must be seen not to serve.
   if (
     quorum !== 'none' &&
+    !isUnaskable &&
     (quorum.unknown.length === listMasterNames(ctx).length || !quorum.unknown.every(isTransientOutage))
   ) {
     const saw = `ZooKeeper can't be asked: ${[...new Set(quorum.unknown.map(errorMessage))].join('; ')}`
@@ -26,7 +29,7 @@ export const offlineBackupPossibleCheck: GateCheck<'zookeeper-at-rest'> = async 
   if (best)
     return {
       well: true,
-      saw: `no server that answers has a quorum; ${best.name} has the newest data, up to ${formatHex(best.lastZxid)}`,
+      saw: `${isUnaskable ? 'no server can be asked' : 'no server that answers has a quorum'}; ${best.name} has the newest data, up to ${formatHex(best.lastZxid)}`,
       wanted,
     }
   const saw = members.map(member => ('why' in member ? `${member.name}: ${member.why}` : member.name)).join('; ')

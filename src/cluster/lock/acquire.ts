@@ -3,7 +3,11 @@
 import { DcosctlError, errorMessage } from '../../base/errors.ts'
 import { pollUntil } from '../../base/poll.ts'
 import { whoami } from '../../cli/whoami.ts'
-import { SessionExpiredError, ZookeeperConnectionLostError } from '../../clients/zookeeper/session/errors.ts'
+import {
+  isAccessDenied,
+  SessionExpiredError,
+  ZookeeperConnectionLostError,
+} from '../../clients/zookeeper/session/errors.ts'
 import type { ZookeeperSession } from '../../clients/zookeeper/session/session.ts'
 import { LockLostError } from '../../engine/errors.ts'
 import type { LockHandle } from '../../engine/ports.ts'
@@ -14,10 +18,15 @@ import { acquireDiskLock, refuseIfLockedOnDisks, releaseDiskLockOfLostRun } from
 import type { HeldLock } from './held-lock.ts'
 import { isProcessAlive } from './process-alive.ts'
 import { releaseLockWithNewSession } from './release.ts'
-import { buildLockOptions, getSessionExpiryWaitSeconds, openLockSession } from './session.ts'
-import { LockNotHeldError } from './zookeeper/errors.ts'
+import {
+  buildLockOptions,
+  getSessionExpiryWaitSeconds,
+  openLockSession,
+  refuseIfRunIsActiveInZookeeper,
+} from './session.ts'
+import { ClusterLockedError, LockNotHeldError } from './zookeeper/errors.ts'
 import type { LockRecord, ReadLockRecord } from './zookeeper/format.ts'
-import { listReadLocks } from './zookeeper/lock-state.ts'
+import { listReadLocks, readLockState } from './zookeeper/lock-state.ts'
 import { acquireReadLock } from './zookeeper/read-lock.ts'
 import { raiseFencingTokenTo } from './zookeeper/token.ts'
 import { acquireZookeeperLock, adoptZookeeperLock, resumeZookeeperLock } from './zookeeper/write-lock.ts'
@@ -61,7 +70,26 @@ export async function lockForChanges(
   )
   if (!reader) return toAcquiredLock(ctx, session, claim, run)
   await claim.release()
-  throw new DcosctlError('LOCKED', {
+  throw readLockHeldError(reader)
+}
+
+/**
+ * Refuses if another run has any lock in ZooKeeper. For a run that may read them, but not write its own.
+ * @throws ClusterLockedError, DcosctlError LOCKED, NoAuthError
+ */
+export async function refuseIfLockedInZookeeper(
+  ctx: ClusterContext,
+  session: ZookeeperSession,
+  run: string,
+): Promise<void> {
+  const { claim, holder } = await readLockState(session)
+  if (claim && claim.node.run !== run) throw new ClusterLockedError(claim.node, holder?.node)
+  const [reader] = await listLiveReaders(ctx, session)
+  if (reader) throw readLockHeldError(reader)
+}
+
+function readLockHeldError(reader: ReadLockRecord): DcosctlError {
+  return new DcosctlError('LOCKED', {
     what: `Run ${reader.run} (${reader.runbook}) by ${reader.who.user}@${reader.who.host} has held a read lock on this cluster since ${reader.since}. Nothing can be changed until it has ended.`,
     state: 'Nothing was changed.',
     next: ['see whether it has ended:  dcosctl status'],
@@ -167,6 +195,12 @@ export async function takeReadLockOnMasterDisks(
 ): Promise<AcquiredLock> {
   const enough = isAccepted(plan.accepted, 'no-majority-lock') ? 'reachable' : 'majority'
   const { hold, release } = await acquireDiskLock(ctx, { ...buildDiskLockOptions(plan, run), kind: 'reading', enough })
+  // A run that locks only in ZooKeeper may have begun before. From now on, it sees this lock.
+  if (plan.runbook === 'backup')
+    await refuseIfRunIsActiveInZookeeper(ctx).catch(async (error: unknown) => {
+      await release()
+      throw error
+    })
   return {
     hold,
     release: () =>
@@ -192,7 +226,7 @@ export async function releaseLockOfLostRun(ctx: ClusterContext, run: string): Pr
   try {
     if (session) await (await adoptZookeeperLock(buildLockOptions(session, run))).release()
   } catch (error) {
-    if (!(onDisks && error instanceof LockNotHeldError)) throw error
+    if (!(onDisks && (error instanceof LockNotHeldError || isAccessDenied(error)))) throw error
   } finally {
     await session?.close()
   }

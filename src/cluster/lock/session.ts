@@ -3,16 +3,18 @@
 import { chmod, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { z } from 'zod'
-import { OperationError, refusedError } from '../../base/errors.ts'
+import { ignoreMissing, OperationError, refusedError } from '../../base/errors.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
 import { whoami } from '../../cli/whoami.ts'
 import { PortClosedError } from '../../clients/ssh/errors.ts'
 import { bootTimeClock } from '../../clients/zookeeper/session/clock.ts'
 import { NoClusterIdError, readClusterId } from '../../clients/zookeeper/session/cluster-id.ts'
 import {
+  isAccessDenied,
   NoZookeeperServerError,
   SessionExpiredError,
   ZookeeperConnectionLostError,
+  ZookeeperTlsError,
 } from '../../clients/zookeeper/session/errors.ts'
 import {
   openZookeeperSession,
@@ -25,13 +27,13 @@ import { getExpectedClusterId } from '../context/kind.ts'
 import { recoverHint } from '../dcos/recovery-hold.ts'
 import { provesServiceDown } from '../discovery/outage.ts'
 import { fetchZookeeperState } from '../discovery/zookeeper-server.ts'
-import { openSessionOrReportTunnelFailure } from '../discovery/zookeeper-session.ts'
+import { buildZookeeperSessionOptions, openSessionOrReportTunnelFailure } from '../discovery/zookeeper-session.ts'
 import { readDiskLocks } from './disks/disk-access.ts'
 import { refuseIfLockedOnDisks } from './disks/disk-lock.ts'
 import { isDiskLockActive, listConfirmedDiskLocks } from './disks/majority.ts'
 import { assertNoActiveRun } from './zookeeper/busy.ts'
 import { ClusterBusyError, ClusterLockedError } from './zookeeper/errors.ts'
-import { type LockState, readLockStateWithoutSync } from './zookeeper/lock-state.ts'
+import { type LockState, readLockState, readLockStateWithoutSync } from './zookeeper/lock-state.ts'
 
 /**
  * Opens a ZooKeeper session for a lock, and verifies the cluster's id.
@@ -100,12 +102,41 @@ export async function isZookeeperStoppedOnMajority(ctx: ClusterContext): Promise
  */
 export async function refuseWhileRunIsActive(ctx: ClusterContext): Promise<void> {
   const driven = listConfirmedDiskLocks(await readDiskLocks(ctx)).find(
-    claim => claim.node.kind === 'changing' && isDiskLockActive(claim),
+    // A restore of a path may have a read lock here, see visible-on-disks.ts.
+    claim => (claim.node.kind === 'changing' || claim.node.runbook.startsWith('restore')) && isDiskLockActive(claim),
   )
   if (driven) throw new ClusterBusyError({ ...driven.node, state: 'running' })
-  // Ignore a ZooKeeper without a quorum: backups then read the disks, whose lock was checked above.
-  await withSession(ctx, session => assertNoActiveRun(() => readLockStateWithoutSync(session))).catch(ignoreDown)
+  // Ignore a ZooKeeper without a quorum, or one that refuses us: backups then use the lock that was checked above.
+  const asked = withSession(ctx, session => assertNoActiveRun(() => readLockStateWithoutSync(session)))
+  await ignoreMissing(asked, isAccessDenied).catch(ignoreDown)
 }
+
+/**
+ * Refuses while a run is changing the cluster, as far as ZooKeeper tells at once. Call this with the lock on the disks.
+ * @throws ClusterBusyError, ClusterLockedError
+ */
+export async function refuseIfRunIsActiveInZookeeper(ctx: ClusterContext): Promise<void> {
+  let session: ZookeeperSession | undefined
+  try {
+    const opened = await openZookeeperSession({
+      ...(await buildZookeeperSessionOptions(ctx)),
+      triesEachServerOnce: true,
+    })
+    session = opened
+    await assertNoActiveRun(() => readLockState(opened))
+  } catch (error) {
+    if (!isAccessDenied(error)) ignoreDown(error)
+  } finally {
+    await session?.close()
+  }
+}
+
+/**
+ * True if a run that stops ZooKeeper can go on with the lock on the disks alone. It can't if TLS is refused, because its
+ * gates could not ask the servers.
+ */
+export const isLoginOrAclRefusal = (error: unknown): boolean =>
+  isAccessDenied(error) && !(error instanceof ZookeeperTlsError)
 
 function ignoreDown(error: unknown): undefined {
   if (![NoZookeeperServerError, ZookeeperConnectionLostError, SessionExpiredError].some(kind => error instanceof kind))
@@ -119,7 +150,7 @@ function ignoreDown(error: unknown): undefined {
  */
 export async function refuseWhileRunIsActiveOrPaused(ctx: ClusterContext): Promise<void> {
   await refuseIfLockedOnDisks(ctx)
-  const { claim, holder } = (await readZookeeperLock(ctx).catch(ignoreDown)) ?? {}
+  const { claim, holder } = (await ignoreMissing(readZookeeperLock(ctx), isLoginOrAclRefusal).catch(ignoreDown)) ?? {}
   if (claim || holder) throw new ClusterLockedError(claim?.node, holder?.node)
 }
 

@@ -4,7 +4,11 @@
 
 import { errorMessage, ignoreMissing, OperationError } from '../../base/errors.ts'
 import { whoami } from '../../cli/whoami.ts'
-import { SessionExpiredError, ZookeeperConnectionLostError } from '../../clients/zookeeper/session/errors.ts'
+import {
+  isAccessDenied,
+  SessionExpiredError,
+  ZookeeperConnectionLostError,
+} from '../../clients/zookeeper/session/errors.ts'
 import type { ZookeeperSession } from '../../clients/zookeeper/session/session.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
@@ -12,13 +16,20 @@ import {
   type AcquiredLock,
   buildDiskLockOptions,
   lockForChanges,
+  refuseIfLockedInZookeeper,
   relockForResumedRun,
   takeOverLockFromOtherHost,
 } from './acquire.ts'
 import { acquireDiskLock, adoptDiskLock, resumeDiskLock } from './disks/disk-lock.ts'
 import type { HeldLock } from './held-lock.ts'
 import { releaseLockWithNewSession } from './release.ts'
-import { isZookeeperDownError, isZookeeperStoppedOnMajority, openLockSession, reopenLockSession } from './session.ts'
+import {
+  isLoginOrAclRefusal,
+  isZookeeperDownError,
+  isZookeeperStoppedOnMajority,
+  openLockSession,
+  reopenLockSession,
+} from './session.ts'
 import { LockNotHeldError } from './zookeeper/errors.ts'
 
 export interface LockWithZookeeperSession {
@@ -30,7 +41,7 @@ export interface LockWithZookeeperSession {
 }
 
 /**
- * Takes the lock on the masters' disks, and the one in ZooKeeper if that answers.
+ * Takes the lock on the masters' disks, and the one in ZooKeeper if that answers and allows it.
  * @throws ClusterLockedError or DcosctlError, in which case no lock is held
  */
 export async function lockZookeeperAndDisks(
@@ -43,13 +54,22 @@ export async function lockZookeeperAndDisks(
   const session =
     isRecovery && (await isZookeeperStoppedOnMajority(ctx))
       ? undefined
-      : await ignoreMissing(openLockSession(ctx, folder), isZookeeperDownError)
+      : await ignoreMissing(
+          openLockSession(ctx, folder),
+          error => isZookeeperDownError(error) || isLoginOrAclRefusal(error),
+        )
   let first: AcquiredLock | undefined
   try {
-    first = session && (await lockForChanges(ctx, session, plan, run))
+    first = session && (await ignoreMissing(lockForChanges(ctx, session, plan, run), isLoginOrAclRefusal))
     const above = Math.max(first?.hold.token ?? 0, isRecovery ? getTokenAboveLostCounter() : 0)
     const claiming = { ...buildDiskLockOptions(plan, run), kind: 'changing', above } as const
-    return combineLocks(ctx, run, { session, first }, await acquireDiskLock(ctx, claiming))
+    const disks = await acquireDiskLock(ctx, claiming)
+    if (session && !first)
+      await ignoreMissing(refuseIfLockedInZookeeper(ctx, session, run), isLoginOrAclRefusal).catch(async error => {
+        await disks.release()
+        throw error
+      })
+    return combineLocks(ctx, run, { session, first }, disks)
   } catch (error) {
     await first?.release('ended').catch(left => process.emitWarning(errorMessage(left)))
     await session?.close()
@@ -79,7 +99,7 @@ export async function relockZookeeperAndDisks(
   hasEnded: boolean,
 ): Promise<LockWithZookeeperSession> {
   const { open, take, takeOnDisks } = resumeAndAdoptLockFunctions[how]
-  const session = await ignoreMissing(open(ctx, folder), isZookeeperDownError)
+  const session = await ignoreMissing(open(ctx, folder), error => isZookeeperDownError(error) || isAccessDenied(error))
   try {
     const first = session && (await ignoreMissing(take(ctx, session, run), isLockAbsent))
     try {
@@ -149,6 +169,8 @@ async function releaseInZookeeper(ctx: ClusterContext, run: string, { session, f
     await session?.close()
     if (!(await releaseLockWithNewSession(ctx, run))) throw new OperationError('it does not answer')
   } catch (error) {
+    // The restored data has the lock, but this account can't log in to remove it. Nothing is left to do for it.
+    if (!first && isLoginOrAclRefusal(error)) return
     process.emitWarning(
       `Run ${run} may still hold its lock in ZooKeeper: ${errorMessage(error).replace(/\.$/, '')}. The next backup or other run releases it.`,
     )
@@ -156,4 +178,5 @@ async function releaseInZookeeper(ctx: ClusterContext, run: string, { session, f
 }
 
 const isLockAbsent = (error: unknown): boolean =>
+  isAccessDenied(error) ||
   [LockNotHeldError, ZookeeperConnectionLostError, SessionExpiredError].some(kind => error instanceof kind)

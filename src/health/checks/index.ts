@@ -8,6 +8,7 @@ import {
 } from '../../plan/facts/cluster-kind.ts'
 import type { HealthCheck } from '../health-check.ts'
 import { canLogInToNodesHealthCheck, canRunStepsOnNodesHealthCheck } from '../host-checks.ts'
+import { backupPossibleHealthCheck } from './backup-possible.ts'
 import { backupHealthChecks } from './backups.ts'
 import { defaultHealthChecks } from './default-checks.ts'
 import { hostHealthChecks, masterLatencyHealthCheck } from './hosts.ts'
@@ -29,6 +30,7 @@ import { znodeSizeHealthCheck, zookeeperInSyncHealthCheck, zookeeperLoadHealthCh
 
 const allHealthChecks: readonly WithRequiredClusterFeature<HealthCheck>[] = [
   ...defaultHealthChecks,
+  ...markAllAsRequiringFeature('plain-zookeeper', [backupPossibleHealthCheck]),
   compareEveryZnodeHealthCheck,
   ...markAllAsRequiringFeature('dcos', [
     masterCountHealthCheck,

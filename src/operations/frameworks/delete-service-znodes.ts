@@ -2,6 +2,7 @@
 
 import { OperationError } from '../../base/errors.ts'
 import type { BatchClient } from '../../clients/zookeeper/batch/client.ts'
+import { hasZookeeperUser } from '../../cluster/config/zookeeper-secrets.ts'
 import type { ActionHandler } from '../../cluster/context/action-handler.ts'
 import { withBatchClient } from '../../cluster/discovery/zookeeper-batch-client.ts'
 import type { ActionOf } from '../../plan/actions.ts'
@@ -35,7 +36,7 @@ export const deleteServiceZnodesHandler: ActionHandler<'delete-service-znodes'> 
 
   async perform(action, ctx, { token, signal, log }) {
     await assertFrameworkNotInUse(ctx, { framework: action.framework, roles: [] })
-    const hasCredentials = ctx.file.zookeeper.auth !== undefined
+    const hasCredentials = hasZookeeperUser(ctx.file.zookeeper)
     const remove = async (pipe: BatchClient) => {
       const { why } = await countRemaining(pipe, action)
       if (why !== undefined) throw new OperationError(`${why}. None was deleted`)

@@ -40,6 +40,8 @@ export interface SessionOptions extends SocketClientOptions {
   /** The credentials for the digest scheme, as `user:password`. */
   readonly auth?: Secret
   readonly clock: SessionClock
+  /** Set to give up at once if no server opens the session, instead of waiting out an election. */
+  readonly triesEachServerOnce?: true
 }
 
 /** A request without an answer yet, even if nobody waits for it any more. */
@@ -67,6 +69,7 @@ export class SessionConnection {
   readonly #listeners = new Set<(state: SessionState) => void>()
   readonly #asked = new Set<PendingRequest>()
   readonly #ticker: NodeJS.Timeout
+  readonly #triesEachServerOnce: boolean
   #state: SessionState = { is: 'suspended' }
   #proof: SessionLease
   #timeoutMs: number
@@ -93,6 +96,7 @@ export class SessionConnection {
     const now = options.clock.monotonic()
     this.clock = options.clock
     this.#timeoutMs = options.timeoutMs
+    this.#triesEachServerOnce = options.triesEachServerOnce === true
     this.#candidates = new ServerRotation(options.dial)
     this.#proof = renewLeaseOnHandshake(undefined, now)
     this.#heardAt = now
@@ -140,10 +144,13 @@ export class SessionConnection {
   async connected(timeLimitMs: number): Promise<void> {
     await this.#until(() => this.#state.is === 'connected', timeLimitMs)
     if (this.#end) throw this.#end
-    if (this.#state.is !== 'connected')
-      throw new NoZookeeperServerError(
-        `No ZooKeeper server answered (${this.#candidates.failureSummary || 'none tried'})`,
-      )
+    if (this.#state.is !== 'connected') throw this.#noServerError()
+  }
+
+  #noServerError(): NoZookeeperServerError {
+    return new NoZookeeperServerError(
+      `No ZooKeeper server answered (${this.#candidates.failureSummary || 'none tried'})`,
+    )
   }
 
   /** Waits for a connection and sends the request. @throws ZookeeperConnectionLostError, which says whether the request was sent */
@@ -258,7 +265,8 @@ export class SessionConnection {
       if (failure instanceof ZookeeperRefusedError) refusal ??= failure
       if (!this.#candidates.exhausted) continue
       // An open session goes on trying: the servers that let it in may come back.
-      if (refusal && !this.#to) this.end({ is: 'closed' }, refusal)
+      if (!this.#to && (refusal || this.#triesEachServerOnce))
+        this.end({ is: 'closed' }, refusal ?? this.#noServerError())
       await this.#until(() => false, reconnectDelayMs)
     }
     this.#searching = false

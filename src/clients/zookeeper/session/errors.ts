@@ -32,6 +32,10 @@ export class AuthFailedError extends ZookeeperRefusedError {}
 /** One side did not accept the other's certificate or protocol. */
 export class ZookeeperTlsError extends ZookeeperRefusedError {}
 
+/** True if trying again would not help: ZooKeeper gives this account no session, or no right to the znode. */
+export const isAccessDenied = (error: unknown): boolean =>
+  error instanceof ZookeeperRefusedError || error instanceof NoAuthError
+
 const digestRemedy = 'look at the cluster file: zookeeper.auth'
 const logInRemedy =
   'log in as a user whom the ACL allows: set zookeeper.auth (digest), zookeeper.sasl or zookeeper.tls.cert in the cluster file'

@@ -146,9 +146,9 @@ export class ZookeeperSession {
   }
 
   /** Applies all changes atomically. @throws the error of the first change that failed */
-  multi(changes: readonly MultiOp[], timeoutMs?: number): Promise<void> {
+  multi(changes: readonly MultiOp[], timeoutMs?: number, what?: string): Promise<void> {
     const each = `multi (${changes.map(change => `${Object.keys(change)[0]} ${getMultiOpPath(change)}`).join(', ')})`
-    return this.#change(each, commit(changes), timeoutMs)
+    return this.#change(what ?? each, commit(changes), timeoutMs)
   }
 
   /**

@@ -41,6 +41,11 @@ export interface NewDiskLockOptions extends DiskLockOptions {
   readonly enough?: 'majority' | 'reachable'
 }
 
+interface HeldDiskLock extends HeldLock {
+  /** Removes the lock without recording the run as ended. @throws LockLostError */
+  withdraw(): Promise<void>
+}
+
 /** The number of attempts when runs race for the lock. Random pauses keep the racers from staying in step. */
 const maxAttempts = 8
 const maxBackoffMs = 600
@@ -50,7 +55,7 @@ const maxBackoffMs = 600
  * @throws ClusterLockedError, LockRaceError if a race has no winner, NoMajorityError, or REFUSED if an existing lock
  * can't be read
  */
-export async function acquireDiskLock(ctx: DiskLockContext, taking: NewDiskLockOptions): Promise<HeldLock> {
+export async function acquireDiskLock(ctx: DiskLockContext, taking: NewDiskLockOptions): Promise<HeldDiskLock> {
   const { run, kind, runbook, cluster, who, now, above = 0, enough = 'majority' } = taking
   const since = now().toISOString()
   for (let look = 1; ; look++) {
@@ -87,7 +92,7 @@ async function writeLock(
   free: DiskLockStateOfAllMasters['asked'],
   taking: DiskLockRecord,
   needed: number,
-): Promise<HeldLock | undefined> {
+): Promise<HeldDiskLock | undefined> {
   const { run, token, kind } = taking
   const [first, then] = [serializeDiskLock(taking), serializeDiskLock({ ...taking, state: 'running' })]
   const laid = await changeDiskLocks(
@@ -215,7 +220,7 @@ export async function refuseIfLockedOnDisks(
   return { token: getHighestFencingTokenOnDisks(disks) }
 }
 
-function createHeldLock(ctx: DiskLockContext, first: DiskLockRecord, needed: number): HeldLock {
+function createHeldLock(ctx: DiskLockContext, first: DiskLockRecord, needed: number): HeldDiskLock {
   const { run, token } = first
   let node = first
   const { hold, stop } = keepDiskLockAlive({ ctx, run, token, text: serializeDiskLock(first), enough: needed })
@@ -251,6 +256,10 @@ function createHeldLock(ctx: DiskLockContext, first: DiskLockRecord, needed: num
       stop()
       await turn(serializeDiskLock(next))
       node = next
+    },
+    async withdraw() {
+      stop()
+      await turn('')
     },
     /** Releases the lock. That takes effect even if an unreachable master keeps a copy of it. */
     async release() {

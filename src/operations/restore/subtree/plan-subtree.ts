@@ -6,6 +6,7 @@ import { type DigestPinnedBackupObject, pinFirstBackupObjectOfKind } from '../..
 import { errorMessage, refusedError, usageError } from '../../../base/errors.ts'
 import { isRestorablePath, mesosLogReplicaZnodePaths } from '../../../clients/zookeeper/protected-paths.ts'
 import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
+import { hasZookeeperUser } from '../../../cluster/config/zookeeper-secrets.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { isEnsemble } from '../../../cluster/context/kind.ts'
 import { compareMembersZnodeByZnode } from '../../../cluster/discovery/compare-members.ts'
@@ -71,7 +72,7 @@ export async function planSubtreeRestore(
   const everything = toRestoreModeAndCutoff({ ...unread, removesUpTo: formatHex((1n << 63n) - 1n) })
   const { difference, upTo } = await withBatchClient(ctx, pipe => compareSubtree(pipe, wanted, everything))
   const subtree: SubtreeRestore = { ...unread, at, removesUpTo: formatHex(upTo) }
-  const hasCredentials = ctx.file.zookeeper.auth !== undefined
+  const hasCredentials = hasZookeeperUser(ctx.file.zookeeper)
   const limits = [...(ctx.setupAtLogin?.values() ?? [])].flatMap(setup => getMaxBufferBytes(setup) ?? [])
   const preview = previewSubtreeRestore({
     subtree,

@@ -69,7 +69,7 @@ function describeKept({ subtree, wanted, difference }: SubtreePreviewInput): rea
     inTheWay.length > 0 &&
       `NOT restored, with everything below: ${formatPaths(inTheWay)}. A client has an ephemeral znode there; stop that client first.`,
     unseen.length > 0 &&
-      `Not readable, not changed: ${formatPaths(unseen)}. Set zookeeper.auth in the cluster file to get access.`,
+      `Not readable, not changed: ${formatPaths(unseen)}. Set zookeeper.auth or sasl in the cluster file to get access.`,
     wanted.ephemerals.size > 0 &&
       `Not restored: ${formatCount(wanted.ephemerals.size, 'ephemeral znode')}, because the sessions are gone.`,
     wanted.members > 0 &&
@@ -108,7 +108,7 @@ function describeLosses({
   return omitFalse(
     temporary > 0 &&
       !hasCredentials &&
-      `${formatCount(temporary, 'znode')} can be written by anyone until everything below is restored, because the cluster file has no zookeeper.auth.`,
+      `${formatCount(temporary, 'znode')} can be written by anyone until everything below is restored, because the cluster file has no zookeeper.auth or sasl.`,
     containers > 0 &&
       !supportsContainerZnodes(version) &&
       `${formatCount(containers, 'container')} will become persistent znodes: ZooKeeper ${version ?? 'of an unknown version'} has no containers.`,

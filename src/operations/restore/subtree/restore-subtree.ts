@@ -3,6 +3,7 @@
 import type { BatchClient } from '../../../clients/zookeeper/batch/client.ts'
 import { opCodes } from '../../../clients/zookeeper/batch/protocol.ts'
 import { readDataVersion, statBytes } from '../../../clients/zookeeper/batch/stat.ts'
+import { hasZookeeperUser } from '../../../cluster/config/zookeeper-secrets.ts'
 import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
 import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
 import { findOldestZookeeperVersion } from '../../../cluster/discovery/zookeeper-server.ts'
@@ -32,7 +33,7 @@ export const restoreSubtreeHandler: ActionHandler<'restore-subtree'> = {
   async perform(action, ctx, { token, signal, log }) {
     const { wanted } = await readBackedUpSubtree(ctx, action)
     const options = {
-      hasCredentials: ctx.file.zookeeper.auth !== undefined,
+      hasCredentials: hasZookeeperUser(ctx.file.zookeeper),
       hasContainers: supportsContainerZnodes(await findOldestZookeeperVersion(ctx)),
       signal,
       log,

@@ -1,7 +1,7 @@
 // Checks that every master serves the restored data.
 
 import { dcosctlDataDirOnNode } from '../../../base/node-data-dir.ts'
-import { NoAuthError, NoNodeError } from '../../../clients/zookeeper/session/errors.ts'
+import { NoAuthError, NoNodeError, ZookeeperRefusedError } from '../../../clients/zookeeper/session/errors.ts'
 import { openZookeeperSession } from '../../../clients/zookeeper/session/session.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getMasterOrMemberNoun } from '../../../cluster/context/kind.ts'
@@ -37,7 +37,10 @@ export const restoredDataServedCheck: GateCheck<'restored-data-serves'> = async 
   const older = masters.filter((_, at) => (states[at]?.zxid ?? 0n) >> 32n < BigInt(epochs[at] ?? 0))
   if (older.length > 0)
     return { well: false, saw: `${older.join(', ')} ${older.length === 1 ? 'serves' : 'serve'} older data`, wanted }
-  return compareSample(check, ctx)
+  return compareSample(check, ctx).catch((error: unknown) => {
+    if (!(error instanceof ZookeeperRefusedError)) throw error
+    return { well: true, saw: `all serve the restored epoch; no znode was compared (${error.message})`, wanted }
+  })
 }
 
 async function readRestoredEpoch(

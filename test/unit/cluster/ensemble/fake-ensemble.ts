@@ -2,6 +2,7 @@
 import { Duplex } from 'node:stream'
 import { PortClosedError } from '../../../../src/clients/ssh/errors.ts'
 import type { Host, ScriptResult } from '../../../../src/clients/ssh/host.ts'
+import { FrameSplitter } from '../../../../src/clients/zookeeper/session/frames.ts'
 import { ensembleFileSchema } from '../../../../src/cluster/config/schema.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
 import { inspectMember, type ZookeeperSetup } from '../../../../src/cluster/ensemble/installation.ts'
@@ -136,7 +137,11 @@ function answer(
 function srvr(name: string, { process, version, mode, znodes }: FakeMember): Duplex {
   if (!process) throw new PortClosedError(name, { what: 'nothing listens' })
   return Duplex.from(async function* (asked: AsyncIterable<Buffer>) {
-    for await (const word of asked)
+    for await (const word of asked) {
+      if (word.length > 4 && !['hidden', 'looking'].includes(mode)) {
+        yield* new FrameSplitter().push(word).map(answerInSession)
+        continue
+      }
       return yield Buffer.from(
         ['hidden', 'looking'].includes(mode)
           ? 'This ZooKeeper instance is not currently serving requests\n'
@@ -144,5 +149,22 @@ function srvr(name: string, { process, version, mode, znodes }: FakeMember): Dup
             ? `Zookeeper version: ${version}-abc\nZxid: 0x100000005\nMode: ${mode}\nNode count: ${znodes}\n`
             : `${word} is not executed because it is not in the whitelist.\n`,
       )
+    }
   })
+}
+
+/** Grants a session in an empty tree: reads find nothing, and a multi fails on a version. */
+function answerInSession(request: Buffer): Buffer {
+  const xid = request.readInt32BE(4)
+  const isHandshake = xid === 0 && request.readInt32BE(8) === 0
+  const reply = Buffer.alloc(isHandshake ? 41 : 20)
+  reply.writeInt32BE(reply.length - 4, 0)
+  if (isHandshake) {
+    reply.writeInt32BE(30_000, 8)
+    reply.writeInt32BE(16, 20)
+  } else {
+    reply.writeInt32BE(xid, 4)
+    reply.writeInt32BE(request.readInt32BE(8) === 14 ? -103 : -101, 16)
+  }
+  return reply
 }

@@ -1,0 +1,55 @@
+// Finds out which locks this account may take. Read-only.
+
+import { randomBytes } from 'node:crypto'
+import { BadVersionError, NodeExistsError, ZookeeperAnswerError } from '../../clients/zookeeper/session/errors.ts'
+import type { MultiOp } from '../../clients/zookeeper/session/library-conversions.ts'
+import { openZookeeperSession, type ZookeeperSession } from '../../clients/zookeeper/session/session.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
+import type { ContextWithClusterFile } from '../context/cluster-kind.ts'
+import { buildZookeeperSessionOptions } from '../discovery/zookeeper-session.ts'
+import { isZookeeperDownError } from './session.ts'
+import { lockZnodePaths } from './zookeeper/format.ts'
+import { readLockStateWithoutSync } from './zookeeper/lock-state.ts'
+
+/** Returns why this cluster has no disks that the account may lock, or undefined if it has. */
+export const findWhyDisksCannotBeLocked = ({ file: { ssh } }: ContextWithClusterFile): string | undefined =>
+  ssh.sudo === false && ssh.user !== 'root' ? 'the lock on the disks needs sudo' : undefined
+
+/**
+ * Returns why a read lock could not be taken in ZooKeeper, or undefined if it could. A ZookeeperAnswerError is a refusal;
+ * any other is an outage.
+ * @throws DcosctlError if a secret or the lock can't be read; NodeError
+ */
+export async function findZookeeperLockProblem(ctx: ClusterContext): Promise<Error | undefined> {
+  let session: ZookeeperSession | undefined
+  try {
+    session = await openZookeeperSession({ ...(await buildZookeeperSessionOptions(ctx)), triesEachServerOnce: true })
+    await Promise.all([readLockStateWithoutSync(session), rehearseReadLock(session)])
+    return undefined
+  } catch (error) {
+    if (error instanceof ZookeeperAnswerError || (error instanceof Error && isZookeeperDownError(error))) return error
+    throw error
+  } finally {
+    await session?.close()
+  }
+}
+
+/**
+ * Takes and removes a read lock in one multi that must fail: its last step names a version that a new znode can't have.
+ * The server checks each step's ACL before that, so it decides by its own rules, and changes nothing.
+ */
+async function rehearseReadLock(session: ZookeeperSession): Promise<void> {
+  const { root, token, reading } = lockZnodePaths
+  const parents = [root, token, reading]
+  const found = await Promise.all(parents.map(path => session.exists(path)))
+  const [path, data] = [`${reading}/${randomBytes(8).toString('hex')}`, Buffer.alloc(0)]
+  const steps: readonly MultiOp[] = [
+    ...parents.filter((_, at) => !found[at]).map((create): MultiOp => ({ create, data, mode: 'persistent' })),
+    { create: path, data, mode: 'ephemeral' },
+    { remove: path, version: 1 },
+  ]
+  await session.multi(steps, undefined, `writing to ${root}`).catch((error: unknown) => {
+    // NodeExistsError: another run has just created a parent.
+    if (!(error instanceof BadVersionError || error instanceof NodeExistsError)) throw error
+  })
+}

@@ -1,0 +1,40 @@
+// Shows a run that locks only in ZooKeeper to those whom ZooKeeper does not let in.
+
+import { ignoreMissing } from '../../base/errors.ts'
+import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import type { ClusterContext } from '../context/cluster-context.ts'
+import { isEnsemble } from '../context/kind.ts'
+import { type AcquiredLock, buildDiskLockOptions } from './acquire.ts'
+import { acquireDiskLock } from './disks/disk-lock.ts'
+import { NoMajorityError } from './disks/errors.ts'
+import { findWhyDisksCannotBeLocked } from './rights.ts'
+
+/**
+ * Adds a read lock on the disks while the run has a process, if it logs in to ZooKeeper. A backup or whole restore
+ * without that login can't read the lock in ZooKeeper, and sees this one. The run itself does not rely on it.
+ * @param undo how to release `lock` if this fails
+ * @throws ClusterLockedError, LockRaceError
+ */
+export async function makeLockVisibleOnDisks(
+  ctx: ClusterContext,
+  lock: AcquiredLock,
+  { plan, run, undo }: { readonly plan: DcosPlan; readonly run: string; readonly undo: 'ended' | 'waits' },
+): Promise<AcquiredLock> {
+  const { auth, sasl, tls } = ctx.file.zookeeper
+  if (!isEnsemble(ctx) || !(auth || sasl || tls) || findWhyDisksCannotBeLocked(ctx) !== undefined) return lock
+  const options = { ...buildDiskLockOptions(plan, run), kind: 'reading', enough: 'reachable' } as const
+  const disks = await ignoreMissing(acquireDiskLock(ctx, options), error => error instanceof NoMajorityError).catch(
+    async (error: unknown) => {
+      await lock.release(undo)
+      throw error
+    },
+  )
+  return {
+    hold: lock.hold,
+    async release(how) {
+      // If this fails, the read lock expires within a minute.
+      await disks?.withdraw().catch(() => {})
+      await lock.release(how)
+    },
+  }
+}

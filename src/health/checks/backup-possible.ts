@@ -1,0 +1,55 @@
+// Checks that a backup can be taken, by planning one.
+import { planBackupByMethod } from '../../backup/create/backup-method.ts'
+import { DcosctlError, errorMessage, findErrorSuggestion } from '../../base/errors.ts'
+import { AuthFailedError, ZookeeperAnswerError } from '../../clients/zookeeper/session/errors.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { findZookeeperLockProblem } from '../../cluster/lock/rights.ts'
+import type { HealthCheck, HealthFinding } from '../health-check.ts'
+
+const wanted = 'a backup under a lock'
+
+const planBackup = (ctx: ClusterContext, way: 'files' | 'api') =>
+  planBackupByMethod(ctx, { store: 'its store', encryption: 'none' }, { way, waitsForQuorum: false }, '')
+
+export const backupPossibleHealthCheck: HealthCheck = {
+  id: 'backup-possible',
+  title: 'ZooKeeper: a backup can be taken',
+  category: 'zookeeper',
+  severity: 'error',
+  isBasic: true,
+  why: 'A healthy ensemble may still refuse a login or the lock. This plans a backup, and changes nothing. It does not look at the store.',
+  source: 'https://zookeeper.apache.org/doc/current/zookeeperProgrammers.html (access control)',
+  async ask({ ctx, servers }) {
+    const plan = await planBackup(ctx, 'files').catch((error: unknown) => {
+      if (error instanceof DcosctlError) return error
+      throw error
+    })
+    if (plan instanceof DcosctlError) return describeRefusedBackup(ctx, plan)
+    const problem = (await servers()).some(answer => 'value' in answer)
+      ? await findZookeeperLockProblem(ctx)
+      : undefined
+    if (plan.lock === 'reading')
+      return problem
+        ? { well: false, unknown: true, saw: `can't tell: ${problem.message}`, wanted }
+        : { well: true, saw: 'under the lock in ZooKeeper', wanted }
+    const refusal = problem instanceof ZookeeperAnswerError ? problem : undefined
+    const saw = plan.lock === 'none' ? 'without a lock' : 'under the lock on the disks'
+    const finding = { saw: refusal ? `${saw}; ${refusal.message}` : saw, wanted }
+    if (refusal instanceof AuthFailedError)
+      return { ...finding, well: false, severity: 'warning', wanted: 'a login that works', remedy: refusal.remedy }
+    if (plan.lock !== 'none') return { ...finding, well: true }
+    return { ...finding, well: false, severity: 'note', ...(refusal && { remedy: refusal.remedy }) }
+  },
+}
+
+async function describeRefusedBackup(ctx: ClusterContext, error: DcosctlError): Promise<HealthFinding> {
+  const hasOtherWay = await planBackup(ctx, 'api').then(Boolean, () => false)
+  const remedy = findErrorSuggestion(error)
+  return {
+    well: false,
+    saw: `${hasOtherWay ? 'only with --way api' : 'no'}: ${errorMessage(error).replace(/\.$/, '')}`,
+    wanted,
+    ...(hasOtherWay && { severity: 'note' }),
+    ...(remedy !== undefined && { remedy }),
+  }
+}
