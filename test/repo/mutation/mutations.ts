@@ -9,6 +9,7 @@ import { nodeMutations } from './list/nodes.ts'
 import { pruneMutations } from './list/prune.ts'
 import { recoverMutations } from './list/recover.ts'
 import { runMutations } from './list/runs.ts'
+import { securedZookeeperMutations } from './list/secured.ts'
 import { sshConfigMutations } from './list/ssh-config.ts'
 import { trustMutations } from './list/trust.ts'
 import type { Mutation } from './mutation.ts'
@@ -23,6 +24,7 @@ export const mutations: readonly Mutation[] = [
   ...databaseMutations,
   ...runMutations,
   ...trustMutations,
+  ...securedZookeeperMutations,
   ...sshConfigMutations,
   ...nodeMutations,
   ...inputMutations,
