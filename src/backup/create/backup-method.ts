@@ -8,7 +8,7 @@ import { pollUntil } from '../../base/poll.ts'
 import { assertClusterHasFeature } from '../../cli/cluster-kinds.ts'
 import { getGateTimeouts } from '../../cluster/config/time-limits.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
-import { getMasterOrMemberNoun, isEnsemble } from '../../cluster/context/kind.ts'
+import { getMasterOrMemberNoun } from '../../cluster/context/kind.ts'
 import { compareMemberZnodeCounts } from '../../cluster/discovery/compare-members.ts'
 import { discoverWhenHealthy, type WaitingCallback } from '../../cluster/discovery/discover-when-healthy.ts'
 import { isTransientOutage } from '../../cluster/discovery/outage.ts'
@@ -96,9 +96,9 @@ async function planAtRest(
   by: string,
   quorum: NoQuorum,
 ): Promise<DcosPlan> {
-  // The files are all that an ensemble has, so they are copied even if TLS keeps us from asking the servers.
+  // The files are copied even if TLS keeps us from asking the servers, as after a certificate has expired.
   const unaskable =
-    quorum !== 'none' && isEnsemble(ctx) && isTlsRefused(quorum)
+    quorum !== 'none' && isTlsRefused(quorum)
       ? errorMessage(quorum.unknown.find(error => !isTransientOutage(error)))
       : undefined
   // A master that is down explains the missing answer. Any other error, such as a refusal, leaves the quorum unknown.

@@ -9,7 +9,7 @@ import {
 import { ZookeeperTlsError } from '../../clients/zookeeper/session/errors.ts'
 import { startTls } from '../../clients/zookeeper/session/tls.ts'
 import type { NodeName } from '../../plan/types.ts'
-import type { ZookeeperTlsSettings } from '../config/schema.ts'
+import type { EnsembleMember, ZookeeperTlsSettings } from '../config/schema.ts'
 import { loadZookeeperTlsContext } from '../config/zookeeper-tls.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import { getZookeeperServerSettings } from '../context/kind.ts'
@@ -51,8 +51,8 @@ async function wrapInTls(
 
 /** Returns the names and the address that the cluster file has for a node. */
 function listHostNames({ file }: SocketContext, node: NodeName): readonly string[] {
-  const { host, address } = file.masters.find(({ name }) => name === node) ?? {}
-  const { knownAs = [] } = file.members?.find(({ name }) => name === node) ?? {}
+  const entry: Partial<EnsembleMember> = file.masters.find(({ name }) => name === node) ?? {}
+  const { knownAs = [], host, address } = entry
   return [...new Set([...knownAs, host, node, address])].filter(name => name !== undefined)
 }
 

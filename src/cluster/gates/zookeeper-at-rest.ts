@@ -3,7 +3,6 @@ import { errorMessage } from '../../base/errors.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import { hasReadableMemberDisk } from '../../plan/facts/member-on-disk.ts'
 import { listMasterNames } from '../context/cluster-context.ts'
-import { isEnsemble } from '../context/kind.ts'
 import { isTransientOutage } from '../discovery/outage.ts'
 import { isTlsRefused, probeQuorum, readMemberZxidsFromDisk } from '../discovery/zookeeper-on-disk.ts'
 import type { GateCheck } from './checker.ts'
@@ -14,7 +13,7 @@ export const offlineBackupPossibleCheck: GateCheck<'zookeeper-at-rest'> = async 
   if (quorum === 'serves') {
     return { well: false, saw: 'ZooKeeper has a quorum again', wanted, remedy: 'take a normal backup:  dcosctl backup' }
   }
-  const isUnaskable = isEnsemble(ctx) && isTlsRefused(quorum)
+  const isUnaskable = isTlsRefused(quorum)
   // Masters that are switched off are fine, but at least one server must be seen not to serve.
   if (
     quorum !== 'none' &&

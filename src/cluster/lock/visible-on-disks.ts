@@ -3,14 +3,13 @@
 import { ignoreMissing } from '../../base/errors.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { isEnsemble } from '../context/kind.ts'
 import { type AcquiredLock, buildDiskLockOptions } from './acquire.ts'
 import { acquireDiskLock } from './disks/disk-lock.ts'
 import { NoMajorityError } from './disks/errors.ts'
 import { findWhyDisksCannotBeLocked } from './rights.ts'
 
 /**
- * Adds a read lock on the disks while the run has a process, if it logs in to ZooKeeper. A backup or whole restore
+ * Adds a read lock on the disks while the run has a process, if it uses SASL or TLS. A backup or whole restore
  * without that login can't read the lock in ZooKeeper, and sees this one. The run itself does not rely on it.
  * @param undo how to release `lock` if this fails
  * @throws ClusterLockedError, LockRaceError
@@ -20,8 +19,8 @@ export async function makeLockVisibleOnDisks(
   lock: AcquiredLock,
   { plan, run, undo }: { readonly plan: DcosPlan; readonly run: string; readonly undo: 'ended' | 'waits' },
 ): Promise<AcquiredLock> {
-  const { auth, sasl, tls } = ctx.file.zookeeper
-  if (!isEnsemble(ctx) || !(auth || sasl || tls) || findWhyDisksCannotBeLocked(ctx) !== undefined) return lock
+  const { sasl, tls } = ctx.file.zookeeper
+  if (!(sasl || tls) || findWhyDisksCannotBeLocked(ctx) !== undefined) return lock
   const options = { ...buildDiskLockOptions(plan, run), kind: 'reading', enough: 'reachable' } as const
   const disks = await ignoreMissing(acquireDiskLock(ctx, options), error => error instanceof NoMajorityError).catch(
     async (error: unknown) => {

@@ -490,6 +490,7 @@
     "mesos-registry" | "mesos-roles" | "mesos-state" | "mesos-weights" | "metronome-jobs" | "node-facts" | "node-files"
     | "overlay-state" | "replicated-logs" | "replicated-logs-stopped" | "zookeeper-files" | "zookeeper-files-at-rest" |
     "zookeeper-files-stopped" | "zookeeper-znodes"'
+  .objects[].withoutLock: string
   .store: string
   .way: '"api" | "files" | "stopped"'
 <action take-second-backup>:
@@ -1101,6 +1102,7 @@
   .objects[].content.recipients[]: string
   .objects[].content.serverVersion: string
   .objects[].content.version: string
+  .objects[].content.withoutLock: string
   .objects[].content.written: object
   .objects[].content.written.*: array | boolean | null | number | object | string
   .objects[].content.written.*.*: any

@@ -195,8 +195,8 @@ export const runMutations: readonly Mutation[] = [
     name: 'lock/taken',
     rule: 'A run that changes the cluster takes the lock.',
     file: 'src/runs/start.ts',
-    find: 'return lockInZookeeper(ctx, folder, session => lockForChanges(ctx, session, plan, run))',
-    replace: 'return { lock: noopLock }',
+    find: "case 'changing':",
+    replace: "case 'changing': return { lock: noopLock }",
     tests: ['test/security/guards/confirmation.test.ts'],
   },
   {

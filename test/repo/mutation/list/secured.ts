@@ -53,7 +53,7 @@ export const securedZookeeperMutations: readonly Mutation[] = [
     name: 'secured/visible-on-disks',
     rule: 'A run that logs in to ZooKeeper is seen by those who can not.',
     file: 'src/cluster/lock/visible-on-disks.ts',
-    find: '!(auth || sasl || tls)',
+    find: '!(sasl || tls)',
     replace: 'true',
     tests: withLocks,
     testTitle: 'shows itself on the disks',
