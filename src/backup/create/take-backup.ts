@@ -17,6 +17,7 @@ import { hasObjectKind } from '../../store/manifest.ts'
 import { readManifest } from '../../store/read-manifest.ts'
 import { checkBackupSignature, formatSignatureStatus } from '../../store/signed.ts'
 import { describeReplicatedLogProblems } from '../read/restorable-text.ts'
+import { describeUnprovenZnodes } from '../read/unproven-znodes.ts'
 import { copyBackupObject } from './copy-object.ts'
 
 export const takeBackupHandler: ActionHandler<'take-backup'> = {
@@ -59,6 +60,8 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
         }
         bytes += facts.bytes
         log(`${facts.name}: ${formatBytes(facts.bytes)}`)
+        if (hasObjectKind(facts, 'zookeeper-znodes'))
+          for (const line of describeUnprovenZnodes(facts.content)) log(line)
         if (hasObjectKind(facts, 'replicated-logs'))
           for (const line of describeReplicatedLogProblems({ objects: [facts] })) log(line)
       }

@@ -14,8 +14,10 @@ import type { ObjectSourceOpener } from './object-source.ts'
 export const openZookeeperApiSource: ObjectSourceOpener = async (ctx, object, signal) => {
   const { from, marks } = await chooseZookeeperMemberToCopyFrom(ctx, object, signal)
   const { version } = await fetchZookeeperState(ctx, from)
-  const copy = await withBatchClient(ctx, pipe => dumpAllZnodesThroughApi(pipe, signal), { masters: [from], signal })
-  const { claim, znodes, dataBytes, ephemerals, largest } = copy
+  const copy = await dumpAllZnodesThroughApi(work => withBatchClient(ctx, work, { masters: [from], signal }), signal, {
+    mayWatch: !/^3\.[0-5]\./.test(version ?? ''),
+  })
+  const { claim, method, znodes, dataBytes, ephemerals, largest } = copy
   return {
     from,
     plain: copy.bytes(),
@@ -27,6 +29,7 @@ export const openZookeeperApiSource: ObjectSourceOpener = async (ctx, object, si
       dataBytes,
       ephemerals,
       largestZnode: largestZnodeToManifestField(largest),
+      method,
       ...consistencyFields(claim),
       ...marks,
     }),

@@ -21,6 +21,7 @@ import {
   formatRestoresColumn,
 } from './restorable-text.ts'
 import { formatRestoreCommands } from './restore-commands.ts'
+import { describeUnprovenZnodes } from './unproven-znodes.ts'
 
 /** Returns the level to which the backup was verified when it was taken. */
 const levelOf = ({ levels }: Manifest): string => (levels.stored ? 'stored' : 'decoded')
@@ -221,7 +222,10 @@ function formatKeyFacts(content: ObjectContent): readonly string[] {
       claim === 'fuzzy'
         ? `changing while it was copied, between zxid ${String(first)} and ${String(last)}`
         : `exact at zxid ${String(zxid)}${claim === 'except' ? `, except ${String(changed)} znodes that kept changing` : ''}`
-    return [`ZooKeeper from ${content.from}, through its API: ${exact}, ZooKeeper version ${content.serverVersion}`]
+    return [
+      `ZooKeeper from ${content.from}, through its API: ${exact}, ZooKeeper version ${content.serverVersion}`,
+      ...describeUnprovenZnodes(content),
+    ]
   }
   if (content.kind === 'cluster-file' && content.members)
     return [`Members: ${content.members.map(({ name, address }) => `${name} (${address})`).join(', ')}`]

@@ -94,6 +94,7 @@ export class BatchClient {
   /** Resolves once the session is open and authenticated. Callers should use `openBatchClient`. */
   readonly opened: Promise<void>
   #whenHeard: () => void = () => {}
+  #whenDropped: (error: Error) => void = () => {}
   readonly #line: Duplex
   readonly #out = new FrameWriter()
   readonly #asked: (PendingRequest | undefined)[] = []
@@ -236,6 +237,7 @@ export class BatchClient {
     this.#line.destroy()
     this.#opening.reject(new ZookeeperConnectionLostError(`the connection was lost (${why})`, false))
     for (const asked of this.#asked.slice(this.#answered)) asked?.reply(zookeeperErrorCodes.connectionLoss, nothing, 0n)
+    this.#whenDropped(new ZookeeperConnectionLostError(`the connection to ${this.to} was lost (${why})`, true))
   }
 
   #hear(piece: Buffer): void {
@@ -256,11 +258,15 @@ export class BatchClient {
 
   /** Calls `askMore` now and after each chunk of responses, until `done` settles. @throws if `done` rejects */
   async pumpRequests(askMore: () => void, done: Promise<void>): Promise<void> {
+    // If the last reply's handler throws, no other request is left to report the dropped connection.
+    const dropped = Promise.withResolvers<never>()
+    this.#whenDropped = dropped.reject
     this.#whenHeard = askMore
     try {
       askMore()
-      await done
+      await Promise.race([done, dropped.promise])
     } finally {
+      this.#whenDropped = () => {}
       this.#whenHeard = () => {}
     }
   }

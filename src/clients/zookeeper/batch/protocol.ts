@@ -1,7 +1,7 @@
 // Constants and types of ZooKeeper's protocol.
 // Source: apache/zookeeper `zookeeper.jute`, `ZooDefs.java`.
 import type { Acl } from '../../../formats/zookeeper/acl.ts'
-import type { ByteString, JuteReader } from '../../../formats/zookeeper/jute.ts'
+import type { JuteReader } from '../../../formats/zookeeper/jute.ts'
 import type { FrameWriter } from './frame-writer.ts'
 
 export const opCodes = {
@@ -39,8 +39,6 @@ export function writeAcl(to: FrameWriter, acl: readonly Acl[]): FrameWriter {
   for (const { perms, scheme, id } of acl) to.int(perms).string(scheme).string(id)
   return to
 }
-
-export const readChildNames = (from: JuteReader): readonly ByteString[] => from.vector(() => from.string()) ?? []
 
 /**
  * Returns the first failed operation in a MultiResponse, or undefined if none failed. The other operations have the

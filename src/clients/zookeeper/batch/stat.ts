@@ -2,6 +2,8 @@
 // Source: apache/zookeeper `zookeeper.jute`, class Stat.
 
 export const statBytes = 68
+/** Up to the owner, a stat has the same layout as in a snapshot. */
+export const sharedStatBytes = 52
 
 /** True if the znode's data or list of children changed after this zxid. ACL changes don't count. */
 export function hasZnodeChangedAfterZxid(stat: Buffer, zxid: bigint): boolean {
@@ -23,28 +25,6 @@ export const readChildCount = (stat: Buffer): number => stat.readInt32BE(56)
 
 /**
  * Returns the number of children ever created, which is the next sequential number. The server reports cversion as 2 ×
- * created − children (PrepRequestProcessor.java).
+ * created − children (DataNode.java), which overflows from 2^30 on.
  */
-export const readCreatedChildCount = (stat: Buffer): number => (readCversion(stat) + readChildCount(stat)) / 2
-
-const fingerprintBytes = 36
-
-/**
- * Writes and compares fingerprints. A fingerprint is the part of a znode's stat that changes with its data, ACL or list
- * of children.
- */
-export const znodeStatFingerprintHelpers = {
-  bytes: fingerprintBytes,
-  write(stat: Buffer, into: Buffer, at: number): void {
-    stat.copy(into, at, 0, 16)
-    stat.copy(into, at + 16, 32, 44)
-    stat.copy(into, at + 28, 60, 68)
-  },
-  same(stat: Buffer, kept: Buffer, at: number): boolean {
-    return (
-      stat.compare(kept, at, at + 16, 0, 16) === 0 &&
-      stat.compare(kept, at + 16, at + 28, 32, 44) === 0 &&
-      stat.compare(kept, at + 28, at + 36, 60, 68) === 0
-    )
-  },
-}
+export const readCreatedChildCount = (stat: Buffer): number => (readCversion(stat) + readChildCount(stat)) >>> 1

@@ -1,57 +1,73 @@
 // Buffers output lines in compressed form until all of them are known.
 import { promisify } from 'node:util'
 import { zstdCompressSync, zstdDecompress } from 'node:zlib'
-import type { ByteString } from '../../../formats/zookeeper/jute.ts'
+import { type SpilledBytes, SpillFile } from './spill-file.ts'
 
-const pieceBytes = 1024 * 1024
+const pieceBytes = 256 * 1024
+/** Compressed lines beyond this size go to a temporary file. */
+const defaultMaxHeldBytes = 32 * 1024 * 1024
+const newline = 10
 
-const decompressed = promisify(zstdDecompress)
+const decompress = promisify(zstdDecompress)
 
 export class CompressedLineBuffer {
-  readonly #pieces: Buffer[] = []
-  readonly #places = new Map<ByteString, number>()
-  /** Replacements for lines that were already added, by index. Null means that the line was removed. */
-  readonly #now = new Map<number, string | null>()
+  readonly #pieces: (Buffer | SpilledBytes)[] = []
+  readonly #file = new SpillFile()
+  readonly #maxHeldBytes: number
+  #heldBytes = 0
   #piece: string[] = []
-  #size = 0
-  #next = 0
+  #pieceBytes = 0
+  #count = 0
 
-  put(path: ByteString, line: string): void {
-    const place = this.#places.get(path)
-    if (place !== undefined) {
-      this.#now.set(place, line)
-      return
-    }
-    this.#places.set(path, this.#next++)
+  constructor(maxHeldBytes = defaultMaxHeldBytes) {
+    this.#maxHeldBytes = maxHeldBytes
+  }
+
+  get count(): number {
+    return this.#count
+  }
+
+  /** Adds a line, and returns its index. */
+  add(line: string): number {
     this.#piece.push(line)
-    this.#size += line.length
-    if (this.#size >= pieceBytes) this.flush()
+    this.#pieceBytes += line.length
+    if (this.#pieceBytes >= pieceBytes) this.#flush()
+    return this.#count++
   }
 
-  remove(path: ByteString): void {
-    const place = this.#places.get(path)
-    if (place === undefined) return
-    this.#now.set(place, null)
-    this.#places.delete(path)
-  }
-
-  flush(): void {
+  #flush(): void {
     if (this.#piece.length === 0) return
-    this.#pieces.push(zstdCompressSync(this.#piece.join('\n')))
+    const compressed = zstdCompressSync(`${this.#piece.join('\n')}\n`)
+    const spilled = this.#heldBytes + compressed.length > this.#maxHeldBytes ? this.#file.write(compressed) : undefined
+    if (!spilled) this.#heldBytes += compressed.length
+    this.#pieces.push(spilled ?? compressed)
     this.#piece = []
-    this.#size = 0
+    this.#pieceBytes = 0
   }
 
-  async *bytes(): AsyncGenerator<Uint8Array> {
-    let place = 0
-    for (const piece of this.#pieces) {
-      const text = (await decompressed(piece)).toString('utf8')
-      const lines: string[] = []
-      for (const line of text.split('\n')) {
-        const now = this.#now.get(place++)
-        if (now !== null) lines.push(now ?? line)
+  /** Streams the wanted lines, once. */
+  async *bytes(isWanted: (index: number) => boolean): AsyncGenerator<Uint8Array> {
+    try {
+      this.#flush()
+      let index = 0
+      for (let piece = this.#pieces.shift(); piece; piece = this.#pieces.shift()) {
+        const stored = Buffer.isBuffer(piece) ? piece : this.#file.read(piece)
+        const text = await decompress(stored, { chunkSize: 2 * pieceBytes })
+        let kept = 0
+        for (let start = 0; start < text.length; ) {
+          const end = text.indexOf(newline, start) + 1
+          if (isWanted(index++)) kept += kept === start ? end - start : text.copy(text, kept, start, end)
+          start = end
+        }
+        if (kept > 0) yield text.subarray(0, kept)
       }
-      if (lines.length > 0) yield Buffer.from(`${lines.join('\n')}\n`)
+    } finally {
+      this.discard()
     }
+  }
+
+  discard(): void {
+    this.#pieces.length = 0
+    this.#file.close()
   }
 }

@@ -12,7 +12,29 @@ export type CopyConsistency =
   | { readonly claim: 'fuzzy'; readonly first: bigint; readonly last: bigint; readonly changed: number }
 
 /** Beyond this number, changed znodes are only counted, not listed. */
-export const maxListedChangedZnodes = 1000
+const maxListedChangedZnodes = 1000
+
+/** A finished copy: the state at `zxid`, apart from the znodes in `unproven`. */
+export interface CopyResult {
+  /** The zxid when the copy began. */
+  readonly first: bigint
+  readonly zxid: bigint
+  readonly unproven: readonly ByteString[]
+  /** The number of znodes that were deleted before their ACL was checked again. */
+  readonly unchecked: number
+}
+
+/** `orphans` were removed from the copy, so they are unproven too. `last` is the zxid of the last answer. */
+export function toCopyConsistency(
+  { first, zxid, unproven }: CopyResult,
+  orphans: readonly ByteString[],
+  last: bigint,
+): CopyConsistency {
+  const changed = [...new Set([...unproven, ...orphans])]
+  if (changed.length === 0) return { claim: 'exact', zxid }
+  if (changed.length <= maxListedChangedZnodes) return { claim: 'except', zxid, changed }
+  return { claim: 'fuzzy', first, last, changed: changed.length }
+}
 
 export class ConsistencyTracker {
   /** The zxids of the first and the last answer. */

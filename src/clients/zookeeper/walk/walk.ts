@@ -5,10 +5,11 @@
 import type { Acl } from '../../../formats/zookeeper/acl.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import type { BatchClient, BatchReplyHandler } from '../batch/client.ts'
-import { opCodes, readAcl, readChildNames } from '../batch/protocol.ts'
-import { hasZnodeChangedAfterZxid, readChildCount, readCzxid, statBytes } from '../batch/stat.ts'
+import { opCodes, readAcl } from '../batch/protocol.ts'
+import { hasZnodeChangedAfterZxid, readAclVersion, readChildCount, readCzxid, statBytes } from '../batch/stat.ts'
 import { toZookeeperError, ZookeeperConnectionLostError, zookeeperErrorCodes } from '../session/errors.ts'
 import { ConsistencyTracker } from './consistency.ts'
+import { PathStack } from './path-stack.ts'
 
 export interface WalkedZnode {
   /** The path as in the protocol. The root is `/`. */
@@ -22,6 +23,8 @@ export interface WalkedZnode {
 export interface WalkOptions {
   /** Whether to read this path and everything below it. */
   readonly wanted?: (path: ByteString) => boolean
+  /** Reads only the given znodes, without their children, and without waiting for the server to catch up. */
+  readonly isShallow?: boolean
   /**
    * Called for each znode, parents before children. Data and stat are views into a shared buffer, so copy what you
    * keep.
@@ -38,8 +41,6 @@ export interface ZnodeWalkResult {
 /** Requests are sent together, once this part of the window (1/4) is free. */
 const refillDivisor = 4
 
-const below = (parent: ByteString, name: ByteString): ByteString => (parent === '/' ? `/${name}` : `${parent}/${name}`)
-
 /**
  * Reads every znode under `from`, as it was at the start or later; `bounds` in the result says which.
  * @throws ZookeeperConnectionLostError, ZooKeeperError
@@ -47,13 +48,12 @@ const below = (parent: ByteString, name: ByteString): ByteString => (parent === 
 export async function walkZnodes(
   client: BatchClient,
   from: ByteString | readonly ByteString[],
-  { wanted, onZnode }: WalkOptions,
+  { wanted, isShallow = false, onZnode }: WalkOptions,
 ): Promise<ZnodeWalkResult> {
-  await client.sync()
+  if (!isShallow) await client.sync()
   const bounds = new ConsistencyTracker()
   const unreadable: ByteString[] = []
-  /** Used as a stack, which keeps it short: one subtree is finished before the next is started. */
-  const waiting: ByteString[] = typeof from === 'string' ? [from] : [...from]
+  const waiting = new PathStack(typeof from === 'string' ? [from] : from, wanted)
   const { promise, resolve, reject } = Promise.withResolvers<void>()
 
   const refused = (what: string, path: ByteString, error: number): void => {
@@ -75,7 +75,7 @@ export async function walkZnodes(
       data = body.buffer()
       stat = body.bytes.subarray(body.at, body.at + statBytes)
       if (hasZnodeChangedAfterZxid(stat, bounds.first)) bounds.changed(path)
-      if (readChildCount(stat) > 0) client.askPath(opCodes.getChildren2, path, children(path))
+      if (!isShallow && readChildCount(stat) > 0) client.askPath(opCodes.getChildren2, path, children(path))
     })
     client.askPath(opCodes.getAcl, path, (error, body, zxid) => {
       bounds.heard(zxid)
@@ -83,8 +83,8 @@ export async function walkZnodes(
       if (error !== 0) return refused('getAcl', path, error)
       const acl = readAcl(body)
       const later = body.bytes.subarray(body.end - statBytes, body.end)
-      // The znode was deleted and recreated between the two responses, so read both again.
-      if (readCzxid(later) !== readCzxid(stat)) {
+      // The znode was deleted and recreated between the two responses, or got another ACL, so read both again.
+      if (readCzxid(later) !== readCzxid(stat) || readAclVersion(later) !== readAclVersion(stat)) {
         bounds.changed(path)
         waiting.push(path)
         return
@@ -98,13 +98,9 @@ export async function walkZnodes(
     (error, body, zxid) => {
       bounds.heard(zxid)
       if (error !== 0) return refused('children', path, error)
-      const names = readChildNames(body)
+      waiting.pushChildren(path, body)
       if (hasZnodeChangedAfterZxid(body.bytes.subarray(body.at, body.at + statBytes), bounds.first))
         bounds.changed(path)
-      for (const name of names) {
-        const child = below(path, name)
-        if (wanted === undefined || wanted(child)) waiting.push(child)
-      }
     }
 
   const goOn = (): void => {
@@ -116,7 +112,7 @@ export async function walkZnodes(
       }
       client.send()
     }
-    if (client.outstanding === 0 && waiting.length === 0) resolve()
+    if (client.outstanding === 0 && waiting.isEmpty) resolve()
   }
   await client.pumpRequests(goOn, promise)
   return { bounds, unreadable }

@@ -83,7 +83,7 @@ describe('a batch client with a chroot', unless(ensembleUnavailable), () => {
     ])
     expect(tree.get('/app/zookeeper/config')?.next).toBe(3)
     const copied: string[] = []
-    const copy = await dumpAllZnodesThroughApi(inside, new AbortController().signal)
+    const copy = await dumpAllZnodesThroughApi(work => work(inside), new AbortController().signal)
     await parseZnodeApiDump(copy.bytes(), ({ path }) => copied.push(path))
     expect(copied.sort()).toEqual(['/', '/zookeeper', '/zookeeper/config'])
   })

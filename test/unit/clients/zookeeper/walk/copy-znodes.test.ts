@@ -2,14 +2,13 @@
 // @module-tag slow
 
 import { describe, expect, test } from 'vitest'
+import type { BatchClient } from '../../../../../src/clients/zookeeper/batch/client.ts'
 import { opCodes } from '../../../../../src/clients/zookeeper/batch/protocol.ts'
-import {
-  dumpAllZnodesThroughApi,
-  UnreadableZnodesError,
-} from '../../../../../src/clients/zookeeper/walk/copy-znodes.ts'
+import { dumpAllZnodesThroughApi } from '../../../../../src/clients/zookeeper/walk/copy-znodes.ts'
 import type { BackedUpZnode } from '../../../../../src/clients/zookeeper/walk/read-znodes.ts'
 import { DamagedZnodeDumpError, parseZnodeApiDump } from '../../../../../src/clients/zookeeper/walk/read-znodes.ts'
 import { walkZnodes } from '../../../../../src/clients/zookeeper/walk/walk.ts'
+import { UnreadableZnodesError } from '../../../../../src/clients/zookeeper/walk/znode-copy.ts'
 import { rebuildAndVerifyZookeeperTree } from '../../../../../src/formats/zookeeper/inspect.ts'
 import { openFolderOrArchive } from '../../../../../src/formats/zookeeper/open-files.ts'
 import { bytesToStream } from '../../../../../src/store/bytes.ts'
@@ -30,9 +29,11 @@ import {
 import { ensembleUnavailable } from '../ensemble.ts'
 import { until } from '../until.ts'
 
-const name = 'znodes are copied through the API'
+const name = 'znodes are copied through the API, without a watch'
 const why = ensembleUnavailable
 const never = new AbortController().signal
+
+const reread = (pipe: BatchClient) => dumpAllZnodesThroughApi(work => work(pipe), never, { mayWatch: false })
 
 async function textOf(bytes: AsyncIterable<Uint8Array>): Promise<string> {
   const pieces: Uint8Array[] = []
@@ -50,7 +51,7 @@ describe(name, unless(why), () => {
     const [znodes = []] = fc.sample(trees(`/quiet${tops++}`, [open, mine]), { numRuns: 1, seed: 7 })
     await restored(pipe, wantedOf(znodes, znodes[0]?.path ?? ''), overwrite, true)
 
-    const copy = await dumpAllZnodesThroughApi(pipe, never)
+    const copy = await reread(pipe)
 
     const lines = (await textOf(copy.bytes())).trimEnd().split('\n')
     const files = await rebuildAndVerifyZookeeperTree(await openFolderOrArchive(server.member.dataDir))
@@ -67,7 +68,7 @@ describe(name, unless(why), () => {
     await create(pipe, '/dcosctl')
     await create(pipe, '/dcosctl/claim')
 
-    const text = await textOf((await dumpAllZnodesThroughApi(pipe, never)).bytes())
+    const text = await textOf((await reread(pipe)).bytes())
 
     expect(text).not.toContain('"path":"/dcosctl')
     expect(text.split('\n')[0]).toContain('"leftOut":["/dcosctl"]')
@@ -97,14 +98,13 @@ describe(name, unless(why), () => {
     set()
     await until('some writes', () => writes > 20)
 
-    const copy = await dumpAllZnodesThroughApi(pipe, never)
+    const copy = await reread(pipe)
     isOver = true
 
     expect(copy.claim).toMatchObject({ claim: 'except' })
     if (copy.claim.claim !== 'except') return
     expect(copy.claim.changed.length).toBeGreaterThan(0)
     expect(copy.claim.changed.filter(path => !/\/busy\d+\/n[012]$/.test(path))).toEqual([])
-    expect(copy.looks).toBeGreaterThan(1)
     expect(await parseZnodeApiDump(copy.bytes(), () => {})).toMatchObject({ claim: 'except', znodes: copy.znodes })
   })
 
@@ -138,7 +138,7 @@ describe(name, unless(why), () => {
       1,
     )
 
-    const copy = await dumpAllZnodesThroughApi(pipe, never).finally(() => clearInterval(busy))
+    const copy = await reread(pipe).finally(() => clearInterval(busy))
 
     const found = new Map<string, BackedUpZnode>()
     await parseZnodeApiDump(copy.bytes(), znode => found.set(znode.path, znode))
@@ -160,8 +160,8 @@ describe(name, unless(why), () => {
       to.string(top).int(1).int(31).string('digest').string(digestOf('operator:secret')).int(-1)
     })
 
-    await expect(dumpAllZnodesThroughApi(pipe, never)).rejects.toThrow(UnreadableZnodesError)
-    await expect(dumpAllZnodesThroughApi(pipe, never)).rejects.toThrow(/locked/)
+    await expect(reread(pipe)).rejects.toThrow(UnreadableZnodesError)
+    await expect(reread(pipe)).rejects.toThrow(/locked/)
   })
 
   test('a walk while nothing changes says exactly when; a session that opens in between is told from a change of znodes', async () => {
@@ -178,7 +178,7 @@ describe(name, unless(why), () => {
 
   test('a copy that was cut, or holds a znode twice or without its parent, is damaged', async () => {
     const pipe = await server.pipe(user)
-    const whole = await textOf((await dumpAllZnodesThroughApi(pipe, never)).bytes())
+    const whole = await textOf((await reread(pipe)).bytes())
     const lines = whole.split('\n')
     const read = (text: string) => parseZnodeApiDump(bytesToStream(Buffer.from(text)), () => {})
 

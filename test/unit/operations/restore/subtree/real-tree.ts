@@ -20,6 +20,7 @@ import {
   type SubtreeRestoreCounts,
 } from '../../../../../src/operations/restore/subtree/reconcile-subtree.ts'
 import fc from '../../../../utils/fast-check.ts'
+import { hangLimitMs } from '../../../../utils/hang-limit.ts'
 import { type Ensemble, type EnsembleMember, startEnsemble } from '../../../clients/zookeeper/ensemble.ts'
 
 export const open: readonly Acl[] = [{ perms: 31, scheme: 'world', id: 'anyone' }]
@@ -41,7 +42,7 @@ export function realServer(): {
   let ensemble: Ensemble | undefined
   const pipes: BatchClient[] = []
   beforeAll(async () => {
-    ensemble = await startEnsemble({ members: 1, tickTime: 500 })
+    ensemble = await startEnsemble({ members: 1, tickTime: 500, maxSessionTimeoutMs: hangLimitMs })
   })
   afterAll(async () => {
     for (const pipe of pipes) await pipe.close()
@@ -57,7 +58,7 @@ export function realServer(): {
       return found()
     },
     async pipe(auth, chroot = '') {
-      const pipe = await openBatchClient({ dial: [found()], timeoutMs: 10_000, chroot, ...(auth ? { auth } : {}) })
+      const pipe = await openBatchClient({ dial: [found()], timeoutMs: hangLimitMs, chroot, ...(auth ? { auth } : {}) })
       pipes.push(pipe)
       return pipe
     },

@@ -1,0 +1,23 @@
+// Says which znodes of a backup through ZooKeeper's API are not proven to be from its zxid.
+
+import { formatCount } from '../../base/text/format-list.ts'
+import type { ObjectContentOfKind } from '../../store/content.ts'
+
+/** Returns nothing for an exact copy. */
+export function describeUnprovenZnodes(content: ObjectContentOfKind<'zookeeper-znodes'>): readonly string[] {
+  const { claim, changed, changedFirst, method } = content
+  if (claim === 'exact') return []
+  const count = Number(changed)
+  const named = Array.isArray(changedFirst) ? changedFirst.map(String) : []
+  const more = count > named.length ? ` and ${count - named.length} more` : ''
+  const which = named.length > 0 ? `: ${named.join(', ')}${more}` : ''
+  return [
+    `Unproven: ${formatCount(count, 'znode')} may be older, newer or missing${which}.`,
+    ...(method === 'watch' ? ['They changed faster than they could be read. Try again at a quieter time.'] : []),
+    ...(method === 'reread'
+      ? [
+          'So may their new children. This server has no recursive watches (ZooKeeper 3.6), which an exact copy of a busy tree needs.',
+        ]
+      : []),
+  ]
+}

@@ -1,0 +1,62 @@
+// Reads several znodes in one request, and so at one zxid (ZooKeeper 3.6).
+// Source: apache/zookeeper `FinalRequestProcessor.java`, `MultiResponse.java`.
+
+import type { ByteString, JuteReader } from '../../../formats/zookeeper/jute.ts'
+import { toZookeeperError } from '../session/errors.ts'
+import { ZookeeperProtocolError } from '../session/frames.ts'
+import type { BatchClient } from './client.ts'
+import type { FrameWriter } from './frame-writer.ts'
+import { opCodes } from './protocol.ts'
+import { statBytes } from './stat.ts'
+
+export interface ReadZnode {
+  readonly path: ByteString
+  /** 0, or the reason why there is neither data nor a stat. */
+  readonly error: number
+  readonly data: Buffer | null
+  readonly stat: Buffer
+}
+
+export interface MultiReadResult<T> {
+  readonly zxid: bigint
+  readonly znodes: readonly ReadZnode[]
+  readonly atAnswer: T
+}
+
+/**
+ * Reads the data and stat of each path. `onAnswer` is called before any later event or response is handled.
+ * @throws ZookeeperConnectionLostError, ZooKeeperError, ZookeeperProtocolError
+ */
+export function readZnodesAtOnce<T>(
+  client: BatchClient,
+  paths: readonly ByteString[],
+  onAnswer: () => T,
+): Promise<MultiReadResult<T>> {
+  const { promise, resolve, reject } = Promise.withResolvers<MultiReadResult<T>>()
+  const write = (to: FrameWriter) => {
+    for (const path of paths) to.int(opCodes.getData).boolean(false).int(-1).string(path).boolean(false)
+    to.int(-1).boolean(true).int(-1)
+  }
+  client.ask(opCodes.multiRead, write, (error, body, zxid) => {
+    if (error !== 0) return reject(toZookeeperError(error, `read of ${paths.length} znodes`, client.why ?? ''))
+    try {
+      resolve({ zxid, znodes: paths.map(path => readPart(body, path)), atAnswer: onAnswer() })
+    } catch (thrown) {
+      reject(thrown)
+    }
+  })
+  client.send()
+  return promise
+}
+
+function readPart(from: JuteReader, path: ByteString): ReadZnode {
+  const type = from.int()
+  const isEnd = from.boolean()
+  const error = from.int()
+  if (!isEnd && type === opCodes.error && error !== 0) return { path, error: from.int(), data: null, stat: Buffer.of() }
+  const data = type === opCodes.getData ? from.buffer() : undefined
+  if (isEnd || data === undefined || from.left < statBytes)
+    throw new ZookeeperProtocolError(`the answer to a multiRead lacks ${path}`)
+  from.at += statBytes
+  return { path, error: 0, data, stat: from.bytes.subarray(from.at - statBytes, from.at) }
+}

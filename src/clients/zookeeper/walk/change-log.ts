@@ -1,0 +1,65 @@
+// Records which znodes changed, from the events of a recursive watch.
+
+import type { ByteString } from '../../../formats/zookeeper/jute.ts'
+import { dcosctlZnodePath, getParentZnodePath, isAtOrBelow } from '../../../formats/zookeeper/znode-path.ts'
+
+/** Watcher.Event.EventType. A recursive watch gets no event about lists of children. */
+const eventTypes = { created: 1, deleted: 2, dataChanged: 3 } as const
+
+/** What happened to one path since the log began. */
+export interface ZnodeChanges {
+  dataChanges: number
+  /** The number of children that were created, plus those that were deleted. */
+  childChanges: number
+  /** True if the path did not exist when the log began. */
+  isNew: boolean
+  wasDeleted: boolean
+  /** True if it was deleted, and not created again. */
+  isGone: boolean
+}
+
+export type ChangesByPath = ReadonlyMap<ByteString, Readonly<ZnodeChanges>>
+
+export class ZnodeChangeLog {
+  #changes = new Map<ByteString, ZnodeChanges>()
+  readonly #isCopied: (path: ByteString) => boolean
+
+  constructor(isCopied: (path: ByteString) => boolean) {
+    this.#isCopied = isCopied
+  }
+
+  get changes(): ChangesByPath {
+    return this.#changes
+  }
+
+  /** Returns the changes so far, and begins a new log. */
+  take(): ChangesByPath {
+    const taken = this.#changes
+    this.#changes = new Map()
+    return taken
+  }
+
+  record(type: number, path: ByteString): void {
+    const isCreateOrDelete = type === eventTypes.created || type === eventTypes.deleted
+    if (isAtOrBelow(path, dcosctlZnodePath)) {
+      if (isCreateOrDelete && path === dcosctlZnodePath) this.#entryOf('/', false).childChanges++
+      return
+    }
+    const entry = this.#entryOf(path, type === eventTypes.created)
+    if (type === eventTypes.dataChanged) entry.dataChanges++
+    if (!isCreateOrDelete) return
+    if (path !== '/') this.#entryOf(getParentZnodePath(path), false).childChanges++
+    entry.isGone = type === eventTypes.deleted
+    entry.wasDeleted ||= entry.isGone
+    // Forget a znode that came and went unseen, or a busy queue would fill the memory.
+    if (entry.isGone && entry.isNew && !this.#isCopied(path)) this.#changes.delete(path)
+  }
+
+  #entryOf(path: ByteString, isNew: boolean): ZnodeChanges {
+    const known = this.#changes.get(path)
+    if (known) return known
+    const entry = { dataChanges: 0, childChanges: 0, isNew, wasDeleted: false, isGone: false }
+    this.#changes.set(path, entry)
+    return entry
+  }
+}

@@ -1,0 +1,25 @@
+// Copies a tree without a watch, for servers before 3.6. If a pass over all stats finds no change, the copy is the
+// exact state at the last zxid before that pass, ACLs included.
+
+import type { BatchClient } from '../batch/client.ts'
+import type { CopyResult } from './consistency.ts'
+import { findChangedZnodes } from './find-changed.ts'
+import type { ZnodeCopy } from './znode-copy.ts'
+
+const maxRecheckPasses = 4
+
+/** @throws UnreadableZnodesError, ZookeeperConnectionLostError, ZooKeeperError */
+export async function copyByRereading(client: BatchClient, copy: ZnodeCopy, signal: AbortSignal): Promise<CopyResult> {
+  const { first, last } = await copy.read(client, ['/'])
+  if (first === last) return { first, zxid: last, unproven: [], unchecked: 0 }
+  let zxid = last
+  for (let pass = 1; ; pass++) {
+    signal.throwIfAborted()
+    const look = await findChangedZnodes(client, copy)
+    const unproven = [...look.changed, ...look.gone]
+    if (unproven.length === 0 || pass === maxRecheckPasses) return { first, zxid, unproven, unchecked: 0 }
+    for (const path of look.gone) copy.remove(path)
+    await copy.read(client, look.changed)
+    zxid = client.zxid
+  }
+}

@@ -1,0 +1,208 @@
+// Copies a tree exactly at one zxid while others write, with a recursive watch (ZooKeeper 3.6). The README in the folder
+// above has the proof.
+
+import type { ByteString } from '../../../formats/zookeeper/jute.ts'
+import { dcosctlZnodePath, getParentZnodePath } from '../../../formats/zookeeper/znode-path.ts'
+import type { BatchClient } from '../batch/client.ts'
+import { type ReadZnode, readZnodesAtOnce } from '../batch/multi-read.ts'
+import { opCodes } from '../batch/protocol.ts'
+import { readAclVersion, readCzxid } from '../batch/stat.ts'
+import { toZookeeperError, zookeeperErrorCodes } from '../session/errors.ts'
+import { type ChangesByPath, ZnodeChangeLog } from './change-log.ts'
+import type { CopyResult } from './consistency.ts'
+import { findChangedZnodes, isStatAsExpected } from './find-changed.ts'
+import type { CopiedZnode, ZnodeCopy } from './znode-copy.ts'
+
+export interface CutLimits {
+  /** The most znodes that are read in one request. */
+  readonly maxZnodesAtOnce: number
+  /** A cut is tried at least and at most this often. Between the two, time decides. */
+  readonly minRounds: number
+  readonly maxRounds: number
+  readonly timeoutMs: number
+}
+
+export const defaultCutLimits: CutLimits = { maxZnodesAtOnce: 2000, minRounds: 10, maxRounds: 500, timeoutMs: 20_000 }
+
+/** A server drops a client whose request exceeds jute.maxbuffer, which is 1 MiB unless it was changed. */
+const maxRequestBytes = 128 * 1024
+const requestBytesPerZnode = 14
+/** The server builds an answer in memory, and holds up all writes meanwhile. */
+const maxResponseBytes = 4 * 1024 * 1024
+const maxCatchUpPasses = 5
+/** How often the cut is made again because of changes without an event. Each time, all znodes are checked. */
+const maxAudits = 3
+const persistentRecursiveMode = 1
+
+/**
+ * Asks the server to report every change. Returns its zxid, or undefined if it can't: a server before 3.6 answers
+ * Unimplemented and hangs up, and one with WatchManagerOptimized answers MarshallingError.
+ */
+export function addRecursiveWatch(client: BatchClient): Promise<bigint | undefined> {
+  const { promise, resolve, reject } = Promise.withResolvers<bigint | undefined>()
+  client.ask(
+    opCodes.addWatch,
+    to => to.string('/').int(persistentRecursiveMode),
+    (error, _body, zxid) => {
+      if (error === zookeeperErrorCodes.connectionLoss) reject(toZookeeperError(error, 'watch /', client.why ?? ''))
+      else resolve(error === 0 ? zxid : undefined)
+    },
+  )
+  return promise
+}
+
+/** The moment that the copy shows. */
+interface Cut {
+  readonly zxid: bigint
+  /** The znodes that changed again before their state at that moment was read. */
+  readonly missed: ReadonlySet<ByteString>
+  readonly hasDcosctlZnode: boolean
+}
+
+export class WatchedCopier {
+  readonly #client: BatchClient
+  readonly #copy: ZnodeCopy
+  readonly #signal: AbortSignal
+  readonly #limits: CutLimits
+  readonly #log: ZnodeChangeLog
+  /** A score for each znode that is likely to change again soon. */
+  readonly #heat = new Map<ByteString, number>()
+  /** Znodes that must be read again, though the log may not have them. */
+  #stale = new Set<ByteString>()
+
+  constructor(client: BatchClient, copy: ZnodeCopy, signal: AbortSignal, limits: CutLimits) {
+    this.#client = client
+    this.#copy = copy
+    this.#signal = signal
+    this.#limits = limits
+    this.#log = new ZnodeChangeLog(path => copy.has(path))
+  }
+
+  /**
+   * Fills the copy. `first` is the result of `addRecursiveWatch`.
+   * @throws UnreadableZnodesError, ZookeeperConnectionLostError, ZooKeeperError
+   */
+  async run(first: bigint): Promise<CopyResult> {
+    this.#client.onWatchEvent = (type, path) => this.#log.record(type, path)
+    try {
+      await this.#copy.read(this.#client, ['/'])
+      for (let audits = 1; ; audits++) {
+        const cut = await this.#findCut()
+        if (cut.zxid === first) return { first, zxid: first, unproven: [...cut.missed], unchecked: 0 }
+        const { suspects, unchecked } = await this.#audit(cut)
+        if (suspects.length === 0 || audits === maxAudits)
+          return { first, zxid: cut.zxid, unproven: [...cut.missed, ...suspects], unchecked }
+        // This lists their children too, and so fails if one of them is hidden from us.
+        await this.#copy.read(this.#client, suspects)
+        for (const path of suspects) this.#stale.add(path)
+      }
+    } finally {
+      this.#client.onWatchEvent = undefined
+    }
+  }
+
+  async #findCut(): Promise<Cut> {
+    const { minRounds, maxRounds, timeoutMs } = this.#limits
+    const deadline = performance.now() + timeoutMs
+    for (let round = 1; ; round++) {
+      await this.#catchUp()
+      const cut = await this.#tryCut()
+      this.#stale = new Set(cut.missed)
+      for (const path of cut.missed) if (this.#copy.has(path)) this.#warm(path, this.#limits.maxZnodesAtOnce)
+      const isLate = round >= maxRounds || (round >= minRounds && performance.now() > deadline)
+      if (cut.missed.size === 0 || isLate) return cut
+    }
+  }
+
+  /** Reads what has changed, and then what changed meanwhile, as long as that gets less. */
+  async #catchUp(): Promise<void> {
+    for (let pass = 1; ; pass++) {
+      this.#signal.throwIfAborted()
+      const changes = this.#log.take()
+      const unread = this.#applyDeletions(changes)
+      await this.#copy.read(this.#client, [...unread], { isShallow: true, onZnode: ({ path }) => unread.delete(path) })
+      for (const path of unread) this.#copy.remove(path)
+      if (pass === maxCatchUpPasses || this.#log.changes.size * 2 >= changes.size) return
+    }
+  }
+
+  /** Removes the znodes that are gone, and returns the others that the copy does not have as they are now. */
+  #applyDeletions(changes: ChangesByPath): Set<ByteString> {
+    const unread = this.#stale
+    this.#stale = new Set()
+    for (const [path, { isGone, dataChanges, childChanges }] of changes) {
+      if (isGone) {
+        this.#copy.remove(path)
+        this.#heat.delete(path)
+        unread.delete(path)
+        continue
+      }
+      unread.add(path)
+      if (dataChanges + childChanges > 1) this.#warm(path, dataChanges + childChanges)
+    }
+    return unread
+  }
+
+  #warm(path: ByteString, by: number): void {
+    this.#heat.set(path, (this.#heat.get(path) ?? 0) + by)
+  }
+
+  /** Reads the busy znodes in one request, whose answer is the cut. Then reads what else had changed before it. */
+  async #tryCut(): Promise<Cut> {
+    const paths = [dcosctlZnodePath, ...this.#chooseBusyZnodes()]
+    // The log is taken at the very answer: the events behind it in the same packet are later than the cut.
+    const { zxid, znodes, atAnswer } = await readZnodesAtOnce(this.#client, paths, () => this.#log.take())
+    const missed = this.#applyDeletions(atAnswer)
+    const [dcosctl, ...busy] = znodes
+    for (const znode of busy) {
+      if (znode.error === 0 && this.#putWithKnownAcl(znode)) missed.delete(znode.path)
+      else if (this.#copy.has(znode.path)) missed.add(znode.path)
+    }
+    await this.#copy.read(this.#client, [...missed], {
+      isShallow: true,
+      onZnode: ({ path, stat }) => {
+        // setACL fires no event, so it could lie between the cut and this answer.
+        const isAclOld = readAclVersion(stat) === 0 || hasSameAcl(this.#copy.get(path), stat)
+        if (isAclOld && !this.#log.changes.has(path)) missed.delete(path)
+      },
+    })
+    return { zxid, missed, hasDcosctlZnode: dcosctl?.error !== zookeeperErrorCodes.noNode }
+  }
+
+  /** multiRead gives no ACLs. Returns false if the stat shows that the one in the copy is out of date. */
+  #putWithKnownAcl({ path, data, stat }: ReadZnode): boolean {
+    const copied = this.#copy.get(path)
+    if (!copied?.acl || !hasSameAcl(copied, stat)) return false
+    if (!isStatAsExpected(copied, stat)) this.#copy.put({ path, data, acl: copied.acl, stat })
+    return true
+  }
+
+  /** Returns as many znodes as one request may read: the hottest first, then those that have just changed. */
+  #chooseBusyZnodes(): readonly ByteString[] {
+    const hottest = [...this.#heat].sort(([, a], [, b]) => b - a).map(([path]) => path)
+    for (const path of hottest.splice(this.#limits.maxZnodesAtOnce)) this.#heat.delete(path)
+    const chosen: ByteString[] = []
+    let [requestRoom, responseRoom] = [maxRequestBytes, maxResponseBytes]
+    for (const path of new Set([...hottest, ...this.#log.changes.keys()])) {
+      if (chosen.length === this.#limits.maxZnodesAtOnce || responseRoom <= 0) break
+      const requestBytes = requestBytesPerZnode + this.#client.chroot.length + path.length
+      if (!this.#copy.has(path) || requestBytes > requestRoom) continue
+      chosen.push(path)
+      requestRoom -= requestBytes
+      responseRoom -= this.#copy.getDataBytes(path)
+    }
+    return chosen
+  }
+
+  /** Finds the znodes whose stat the events do not explain: their ACL was set, or they have children hidden from us. */
+  async #audit({ missed, hasDcosctlZnode }: Cut) {
+    const { changed, gone, unchecked } = await findChangedZnodes(this.#client, this.#copy, this.#log.changes)
+    const parentsOfMissed = new Set([...missed].map(getParentZnodePath))
+    const miscounted = this.#copy.findWrongChildCounts(Number(hasDcosctlZnode))
+    const suspects = new Set([...changed, ...gone, ...miscounted.filter(path => !parentsOfMissed.has(path))])
+    return { suspects: [...suspects].filter(path => !missed.has(path)), unchecked }
+  }
+}
+
+const hasSameAcl = (copied: CopiedZnode | undefined, stat: Buffer): boolean =>
+  copied?.czxid === readCzxid(stat) && copied.aversion === readAclVersion(stat)

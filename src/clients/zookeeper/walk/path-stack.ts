@@ -1,0 +1,58 @@
+// The paths that a walk has yet to read. A stack stays short, because one subtree is finished before the next is
+// started. Names of children stay in the server's answer until their turn, since a znode may have a million.
+
+import type { ByteString, JuteReader } from '../../../formats/zookeeper/jute.ts'
+import { ZookeeperProtocolError } from '../session/frames.ts'
+
+interface ChildList {
+  readonly prefix: ByteString
+  readonly bytes: Buffer
+  /** Where each name's length field begins, and where the last name ends. */
+  readonly offsets: Uint32Array
+  left: number
+}
+
+const lengthBytes = 4
+
+export class PathStack {
+  readonly #entries: (ByteString | ChildList)[]
+  readonly #wanted: ((path: ByteString) => boolean) | undefined
+
+  /** `wanted` filters children, but not the paths that are given or pushed. */
+  constructor(paths: readonly ByteString[], wanted: ((path: ByteString) => boolean) | undefined) {
+    this.#entries = [...paths]
+    this.#wanted = wanted
+  }
+
+  get isEmpty(): boolean {
+    return this.#entries.length === 0
+  }
+
+  push(path: ByteString): void {
+    this.#entries.push(path)
+  }
+
+  /** Reads a vector of names from `from`. */
+  pushChildren(parent: ByteString, from: JuteReader): void {
+    const count = from.int()
+    if (count <= 0) return
+    if (count > from.left) throw new ZookeeperProtocolError(`${count} children of ${parent} in ${from.left} bytes`)
+    const start = from.at
+    const offsets = new Uint32Array(count + 1)
+    for (let index = 1; index <= count; index++) offsets[index] = from.text().end - start
+    const bytes = Buffer.from(from.bytes.subarray(start, from.at))
+    this.#entries.push({ prefix: parent === '/' ? '/' : `${parent}/`, bytes, offsets, left: count })
+  }
+
+  pop(): ByteString | undefined {
+    for (;;) {
+      const top = this.#entries.pop()
+      if (typeof top !== 'object') return top
+      const index = --top.left
+      if (index > 0) this.#entries.push(top)
+      const name = top.bytes.toString('latin1', (top.offsets[index] ?? 0) + lengthBytes, top.offsets[index + 1])
+      const path = `${top.prefix}${name}`
+      if (this.#wanted?.(path) ?? true) return path
+    }
+  }
+}

@@ -1,0 +1,157 @@
+// The znodes that were read through the API. Their stats are in a table outside V8's heap, and their JSON lines are
+// compressed. A znode that is read again gets a new line, and the old one is skipped in the end.
+
+import { OperationError } from '../../../base/errors.ts'
+import { ByteSpan } from '../../../formats/zookeeper/byte-range.ts'
+import type { ByteString } from '../../../formats/zookeeper/jute.ts'
+import { type ZnodeTotals, znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
+import { dcosctlZnodePath, getParentZnodePath } from '../../../formats/zookeeper/znode-path.ts'
+import type { LargestZnode } from '../../../formats/zookeeper/znode-sizes.ts'
+import { type Znode, type ZnodeHandle, ZnodeTable } from '../../../formats/zookeeper/znode-table.ts'
+import type { BatchClient } from '../batch/client.ts'
+import { readChildCount, readCreatedChildCount, readPzxid, sharedStatBytes } from '../batch/stat.ts'
+import { hasMaskedAclPasswordDigest } from '../temporary-acl.ts'
+import { CompressedLineBuffer } from './compressed-lines.ts'
+import type { ConsistencyTracker } from './consistency.ts'
+import { type WalkedZnode, type WalkOptions, walkZnodes } from './walk.ts'
+import { formatApiZnodeLine } from './znode-line.ts'
+
+/**
+ * Thrown if the user in the cluster file is not allowed to read some znodes. A copy without them would not be a backup.
+ */
+export class UnreadableZnodesError extends OperationError {
+  override readonly name = 'UnreadableZnodesError'
+}
+
+/** What is known of a copied znode without unpacking its line. */
+export type CopiedZnode = Omit<Znode, 'data'>
+
+/** In the table, a znode's data is replaced by two numbers: the index of its line, and the length of its data. */
+const recordBytes = 8
+
+export class ZnodeCopy {
+  readonly #table = new ZnodeTable()
+  readonly #lines = new CompressedLineBuffer()
+  readonly #record = Buffer.alloc(recordBytes)
+
+  has(path: ByteString): boolean {
+    return this.#table.findKey(path) !== 0
+  }
+
+  get(path: ByteString): CopiedZnode | undefined {
+    const handle = this.#table.findKey(path)
+    return handle === 0 ? undefined : this.#table.znode(handle)
+  }
+
+  getDataBytes(path: ByteString): number {
+    const handle = this.#table.findKey(path)
+    return handle === 0 ? 0 : this.#readRecord(handle).dataBytes
+  }
+
+  *paths(): Generator<ByteString> {
+    for (const handle of this.#table.handles()) yield this.#table.key(handle)
+  }
+
+  put(znode: WalkedZnode): void {
+    const { path, data, acl, stat } = znode
+    const table = this.#table
+    this.remove(path)
+    this.#record.writeUInt32BE(this.#lines.add(formatApiZnodeLine(znode)), 0)
+    this.#record.writeUInt32BE(data?.length ?? 0, 4)
+    const key = new ByteSpan(Buffer.from(path, 'latin1'), 0, path.length)
+    const handle = table.add(key, new ByteSpan(this.#record, 0, recordBytes), acl)
+    const { bytes, start } = table.stat(handle)
+    stat.copy(bytes, start, 0, sharedStatBytes)
+    table.setPzxid(handle, readPzxid(stat))
+    table.setCversion(handle, readCreatedChildCount(stat))
+    table.addChildren(handle, readChildCount(stat))
+  }
+
+  remove(path: ByteString): void {
+    const handle = this.#table.findKey(path)
+    if (handle !== 0) this.#table.remove(handle)
+  }
+
+  /**
+   * Reads these znodes again, and the znodes below them that the copy lacks. `/dcosctl` is left out.
+   * @throws UnreadableZnodesError, ZookeeperConnectionLostError, ZooKeeperError
+   */
+  async read(
+    client: BatchClient,
+    paths: readonly ByteString[],
+    { isShallow = false, onZnode }: Partial<Pick<WalkOptions, 'isShallow' | 'onZnode'>> = {},
+  ): Promise<ConsistencyTracker> {
+    const masked: ByteString[] = []
+    const { bounds, unreadable } = await walkZnodes(client, paths, {
+      isShallow,
+      wanted: path => path !== dcosctlZnodePath && !this.has(path),
+      onZnode: znode => {
+        if (hasMaskedAclPasswordDigest(znode.acl)) masked.push(znode.path)
+        onZnode?.(znode)
+        this.put(znode)
+      },
+    })
+    const [first, ...others] = [...unreadable, ...masked]
+    if (first === undefined) return bounds
+    const more = others.length > 0 ? ` and ${others.length} more` : ''
+    throw new UnreadableZnodesError(
+      `${znodeKeyToPath(first)}${more} can't be read, or their ACLs not seen whole: zookeeper.auth in the cluster file must be a user that may`,
+    )
+  }
+
+  /** Returns the znodes whose stat counts other children than the copy has. The root has `leftOut` more. */
+  findWrongChildCounts(leftOut: number): readonly ByteString[] {
+    const table = this.#table
+    const counts = new Int32Array(table.handlesEnd)
+    counts[table.findKey('/')] = leftOut
+    for (const path of this.paths()) {
+      const parent = path === '/' ? 0 : table.findKey(getParentZnodePath(path))
+      counts[parent] = (counts[parent] ?? 0) + 1
+    }
+    const wrong = table.handles().filter(handle => counts[handle] !== table.children(handle))
+    return wrong.map(handle => table.key(handle)).toArray()
+  }
+
+  /** Removes the znodes whose parent was gone when it was to be read, and returns them. Readers refuse such a copy. */
+  removeOrphans(): readonly ByteString[] {
+    const orphans = this.paths()
+      .filter(path => !this.has(getParentZnodePath(path)))
+      .toArray()
+    for (const path of orphans) this.remove(path)
+    return orphans.length === 0 ? [] : [...orphans, ...this.removeOrphans()]
+  }
+
+  summarize(): { readonly totals: ZnodeTotals; readonly largest: LargestZnode } {
+    const totals = { znodes: this.#table.size, dataBytes: 0, ephemerals: 0 }
+    let largest: LargestZnode = { key: '', bytes: 0 }
+    for (const handle of this.#table.handles()) {
+      const { dataBytes } = this.#readRecord(handle)
+      totals.dataBytes += dataBytes
+      if (this.#table.ephemeralOwner(handle) !== 0n) totals.ephemerals++
+      if (dataBytes > largest.bytes) largest = { key: this.#table.key(handle), bytes: dataBytes }
+    }
+    return { totals, largest }
+  }
+
+  /** Streams one line for each znode, once. The stream does not keep the table in memory. */
+  takeLines(): AsyncGenerator<Uint8Array> {
+    const isCurrent = new Uint8Array(this.#lines.count)
+    for (const handle of this.#table.handles()) isCurrent[this.#readRecord(handle).line] = 1
+    return this.#lines.bytes(isMarkedIn(isCurrent))
+  }
+
+  discard(): void {
+    this.#lines.discard()
+  }
+
+  #readRecord(handle: ZnodeHandle): { readonly line: number; readonly dataBytes: number } {
+    const record = this.#table.data(handle)
+    if (!record) throw new TypeError('a copied znode has no record')
+    return { line: record.bytes.readUInt32BE(record.start), dataBytes: record.bytes.readUInt32BE(record.start + 4) }
+  }
+}
+
+const isMarkedIn =
+  (marks: Uint8Array) =>
+  (index: number): boolean =>
+    marks[index] === 1
