@@ -73,6 +73,13 @@ ${runExitCodesHelp}`
         'merge: create what is missing; overwrite: also change what differs; mirror: also delete what is not in the backup',
       default: 'merge' as const,
     })(),
+    'skip-counters-above': Flags.integer({
+      description:
+        "with --only path:…: don't restore sequence counters that need more steps than this (0: none at all)",
+      helpValue: 'STEPS',
+      min: 0,
+      max: 2 ** 31,
+    }),
     node: Flags.string({
       description: 'with --only zookeeper or replicated-log: rebuild only this master or member, from the others',
       helpValue: 'MASTER',

@@ -124,6 +124,8 @@ export const subtreeRestoreFields = {
    * backup lacks.
    */
   how: restoreModeSchema,
+  /** Sequence counters that are more steps than this behind are not restored. */
+  skipCountersAbove: z.int().min(0).exactOptional(),
   /** With `mirror`, znodes created after this zxid are kept, because they were not in the plan. */
   removesUpTo: zxidSchema,
 }

@@ -131,6 +131,7 @@ export const planCommandLineOptionsSchema = z.discriminatedUnion('command', [
     how: restoreModeSchema,
     node: nodeNameSchema.nullable(),
     identity: singleLineSchema.startsWith('/').nullable(),
+    skipCountersAbove: z.int().min(0).exactOptional(),
     /** The store's name in the cluster file, if `--store` was given. */
     store: singleLineSchema.exactOptional(),
   }),

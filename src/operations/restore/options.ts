@@ -22,6 +22,8 @@ export interface RestoreOptions {
   /** The znode path to restore a subtree to, instead of its original one. */
   readonly into: string | undefined
   readonly how: RestoreMode
+  /** Through the API, sequence counters that are more steps than this behind are not restored. */
+  readonly skipCountersAbove?: number | undefined
   /** The master to rebuild from the other masters, after it lost its data. */
   readonly node: string | undefined
   /** Path of an age identity file. */

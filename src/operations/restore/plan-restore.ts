@@ -43,6 +43,7 @@ export interface RestoreFlags {
   readonly at?: string | undefined
   readonly into?: string | undefined
   readonly how: RestoreMode
+  readonly 'skip-counters-above'?: number | undefined
   readonly node?: string | undefined
   readonly identity?: string | undefined
   readonly store?: string | undefined
@@ -79,6 +80,7 @@ export async function planRestore(
       at,
       into,
       how,
+      ...(flags['skip-counters-above'] !== undefined && { skipCountersAbove: flags['skip-counters-above'] }),
       node,
       identity: identity === undefined ? null : resolve(identity),
       ...(flags.store !== undefined && { store: flags.store }),
@@ -99,9 +101,12 @@ export async function planRestoreFromRequest(
   const ctx = getContextForStore(opened, from.store)
   const only = parseOnlyFlag(from.only)
   assertClusterHasFeature(ctx.file, clusterFeatureByRestoreKind[only.what], `--only ${only.what}`)
+  const { skipCountersAbove } = from
+  if (skipCountersAbove !== undefined && only.what !== 'path' && only.what !== 'zookeeper')
+    throw usageError(`--skip-counters-above can't be used with --only ${only.what}.`, 'see:  dcosctl restore --help')
   const at = from.at === null ? undefined : parseAtFlag(from.at)
   const [into, node, identity] = [from.into ?? undefined, from.node ?? undefined, from.identity ?? undefined]
-  const options = { only, at, into, how: from.how, node, identity, accepted: acceptable }
+  const options = { only, at, into, how: from.how, skipCountersAbove, node, identity, accepted: acceptable }
   const rebuilt = await planRebuildFromOtherMasters(ctx, from.backup, options)
   if (rebuilt) return { ...rebuilt, madeFrom: { ...from, backup: null } }
   if (from.backup === null) {

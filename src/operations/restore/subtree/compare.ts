@@ -19,6 +19,7 @@ import type { Acl } from '../../../formats/zookeeper/acl.ts'
 import { isSameZnodeData } from '../../../formats/zookeeper/diff-states.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import type { RestoreMode } from '../../../plan/types.ts'
+import { type CounterGap, type PlannedCounters, planCounters } from './counters.ts'
 import type { DesiredSubtree, DesiredZnode } from './desired-subtree.ts'
 
 export interface SubtreeRestoreModeAndCutoff {
@@ -26,19 +27,16 @@ export interface SubtreeRestoreModeAndCutoff {
   readonly how: RestoreMode
   /** The last zxid before the plan was made. `mirror` only removes znodes that were created up to it. */
   readonly removesUpTo: bigint
+  /** Sequence counters that are more steps than this behind are left as they are. */
+  readonly skipCountersAbove?: number | undefined
 }
 
-export interface SubtreeDiff {
+export interface SubtreeDiff extends PlannedCounters {
   /** Znodes to create, parents first. `temporarily` is true if the real ACL would lock us out, so it is set later. */
   readonly creates: readonly { readonly znode: DesiredZnode; readonly temporarily: boolean }[]
   readonly sets: readonly { readonly znode: DesiredZnode; readonly version: number }[]
   /** ACLs to set, children first. */
   readonly acls: readonly { readonly path: ByteString; readonly acl: readonly Acl[]; readonly version: number }[]
-  /**
-   * The parent znodes whose sequence counter must be raised, and by how much, so that their next sequential child
-   * doesn't reuse a number.
-   */
-  readonly counters: readonly { readonly path: ByteString; readonly by: number }[]
   /** Znodes to remove, children first. */
   readonly removes: readonly { readonly path: ByteString; readonly version: number }[]
   /** Znodes that differ from the backup, but are left as they are. */
@@ -142,12 +140,13 @@ export class SubtreeComparer {
     const all = [...above.filter(({ is }) => is === 'missing').map(({ znode }) => znode), ...missing]
     const made = new Map<ByteString, number>()
     for (const { path } of all) made.set(getParentPath(path), (made.get(getParentPath(path)) ?? 0) + 1)
-    const counters: { path: ByteString; by: number }[] = []
+    const gaps: CounterGap[] = []
     for (const { path, created } of this.#wanted.znodes.values()) {
       if (isUnder(blocked, path, this.#wanted.top)) continue
       const by = created - (this.#created.get(path) ?? 0) - (made.get(path) ?? 0)
-      if (Number.isSafeInteger(by) && by > 0) counters.push({ path, by })
+      if (Number.isSafeInteger(by) && by > 0) gaps.push({ path, by })
     }
+    const { counters, skippedCounters } = planCounters(gaps, this.#wanted, this.#rule.skipCountersAbove)
     const raised = new Set(counters.map(({ path }) => path))
     const creates = all.map(znode => ({
       znode,
@@ -164,6 +163,7 @@ export class SubtreeComparer {
       sets: this.#sets,
       acls,
       counters,
+      skippedCounters,
       ...this.#removals(),
       inTheWay: this.#inTheWay,
       unseen: [...this.#unseen, ...hidden],

@@ -48,7 +48,8 @@ export async function planSubtreeRestore(
   const to = into === undefined ? path : validateZnodePath('--into ', into)
   refuseProtectedPaths(path, to)
   const { source, object } = await findZookeeperObject(ctx, backup, options)
-  const unread = { source, at: null, path, into: to, how, removesUpTo: '0x0' } as const
+  const skipping = options.skipCountersAbove === undefined ? {} : { skipCountersAbove: options.skipCountersAbove }
+  const unread = { source, at: null, path, into: to, how, removesUpTo: '0x0', ...skipping } as const
   const at = await resolveTargetZxid(ctx, source, object, options)
   const { wanted, of } = await readBackedUpSubtree(ctx, { ...unread, at }).catch((error: unknown) => {
     if (!(error instanceof StateNotInBackupError)) throw error

@@ -8,6 +8,7 @@ import type { SubtreeRestore } from '../../../plan/actions.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import { supportsContainerZnodes } from './changes.ts'
 import { getDiffEntryPath, isSubtreeDiffEmpty, type SubtreeDiff, type SubtreeDiffEntry } from './compare.ts'
+import { describeCounters } from './counters.ts'
 import type { DesiredSubtree } from './desired-subtree.ts'
 
 export interface SubtreePreviewInput {
@@ -35,12 +36,11 @@ const formatPaths = (paths: readonly ByteString[]): string =>
   formatShortList(paths.map(path => znodeKeyToPath(path === '/' ? '' : path)))
 
 function describeChanges({ subtree, wanted, of, difference }: SubtreePreviewInput): readonly string[] {
-  const { creates, sets, acls, counters, removes, current } = difference
+  const { creates, sets, acls, removes, current } = difference
   const line = (what: string, changes: readonly SubtreeDiffEntry[]) =>
     changes.length > 0 && `${what} ${changes.length}: ${formatPaths(changes.map(getDiffEntryPath))}`
   const made = new Set(creates.map(getDiffEntryPath))
   const changedAcls = acls.filter(({ path }) => !made.has(path))
-  const gaps = counters.reduce((sum, { by }) => sum + by, 0)
   return omitFalse(
     `${subtree.path} in the backup: ${formatCount(wanted.znodes.size, 'znode')}, ${of}. ${subtree.into} now: ${formatCount(current.znodes, 'znode')}.`,
     isSubtreeDiffEmpty(difference) && 'Nothing to do: it already matches the backup.',
@@ -48,8 +48,7 @@ function describeChanges({ subtree, wanted, of, difference }: SubtreePreviewInpu
     line('Will update the data of', sets),
     line('Will update the ACL of', changedAcls),
     line('Will DELETE', removes),
-    gaps > 0 &&
-      `Sequence numbers continue as in the backup. To get there, ${gaps} temporary znodes are created and deleted below ${formatCount(counters.length, 'parent')}.`,
+    ...describeCounters(difference),
   )
 }
 

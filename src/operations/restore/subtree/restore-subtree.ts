@@ -8,17 +8,22 @@ import type { ActionHandler } from '../../../cluster/context/action-handler.ts'
 import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
 import { findOldestZookeeperVersion } from '../../../cluster/discovery/zookeeper-server.ts'
 import { lockZnodePaths, parseFencingTokenCounter } from '../../../cluster/lock/zookeeper/format.ts'
-import type { StepContext } from '../../../engine/ports.ts'
 import type { SubtreeRestore } from '../../../plan/actions.ts'
 import { type LockFenceZnode, WriteAfterLostLockError } from './apply.ts'
 import { supportsContainerZnodes } from './changes.ts'
 import { isSubtreeDiffEmpty, type SubtreeRestoreModeAndCutoff } from './compare.ts'
+import { createProgressReporter } from './counters.ts'
 import { readBackedUpSubtree } from './read-subtree.ts'
 import { compareSubtree, reconcileSubtree } from './reconcile-subtree.ts'
 
-export const toRestoreModeAndCutoff = ({ how, removesUpTo }: SubtreeRestore): SubtreeRestoreModeAndCutoff => ({
+export const toRestoreModeAndCutoff = ({
+  how,
+  removesUpTo,
+  skipCountersAbove,
+}: SubtreeRestore): SubtreeRestoreModeAndCutoff => ({
   how,
   removesUpTo: BigInt(removesUpTo),
+  skipCountersAbove,
 })
 
 export const restoreSubtreeHandler: ActionHandler<'restore-subtree'> = {
@@ -37,7 +42,7 @@ export const restoreSubtreeHandler: ActionHandler<'restore-subtree'> = {
       hasContainers: supportsContainerZnodes(await findOldestZookeeperVersion(ctx)),
       signal,
       log,
-      onProgress: reportProgress(log),
+      onProgress: createProgressReporter(log),
     }
     const { created, set, acls, removed, counted } = await withBatchClient(
       ctx,
@@ -62,16 +67,4 @@ export async function readLockFenceZnode(pipe: BatchClient, token: number): Prom
   const seen = parseFencingTokenCounter(body.buffer() ?? Buffer.alloc(0))
   if (seen !== token) throw new WriteAfterLostLockError(`another run has the lock (token ${seen}, ours is ${token})`)
   return { path: lockZnodePaths.token, version: readDataVersion(body.bytes.subarray(body.at, body.at + statBytes)) }
-}
-
-/** Milliseconds between two lines of progress. */
-const progressIntervalMs = 3_000
-
-function reportProgress(log: StepContext['log']): (done: number, of: number) => void {
-  let last = performance.now()
-  return (done, of) => {
-    if (performance.now() - last < progressIntervalMs) return
-    last = performance.now()
-    log(`${done} of ${of} changes done`)
-  }
 }

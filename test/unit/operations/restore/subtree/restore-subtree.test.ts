@@ -156,6 +156,17 @@ describe(name, unless(why), () => {
     await expect(planned('/', { into: '/x', at: { zxid: end + 1n } })).rejects.toThrow('states go from')
   })
 
+  test('skipped counters are in the plan, and neither the step nor the gate misses them', async () => {
+    const plan = await planned('/', { into: '/skipping', skipCountersAbove: 0 })
+    const subtree = subtreeOf(plan)
+
+    expect(await perform(subtree)).toContain(' 0 sequence counters set')
+
+    expect(plan.notes.join('\n')).toMatch(/NOT restored: \d+ sequence counters?, behind by: \/skipping/)
+    expect([await look(subtree), (await ask(subtree)).well]).toEqual(['in-place', true])
+    expect((await ask(subtreeOf(await planned('/', { into: '/skipping' })))).saw).toContain('reuse a sequence number')
+  })
+
   test('a driver whose token is not the one in ZooKeeper changes nothing', async () => {
     const subtree = subtreeOf(await planned('/', { into: '/not-mine' }))
 

@@ -1,0 +1,103 @@
+// Plans and describes the restore of sequence counters. ZooKeeper has no request that sets one: it rises by one step
+// for each child that is created, so a high counter takes hours.
+
+import { formatBytes } from '../../../base/text/bytes.ts'
+import { formatCount, formatShortList } from '../../../base/text/format-list.ts'
+import { formatDuration } from '../../../cluster/config/duration.ts'
+import type { ByteString } from '../../../formats/zookeeper/jute.ts'
+import { znodeKeyToPath } from '../../../formats/zookeeper/print-tree.ts'
+import { getParentZnodePath } from '../../../formats/zookeeper/znode-path.ts'
+import type { DesiredSubtree } from './desired-subtree.ts'
+
+/** The sequence counter of the znode at `path` is behind the backup's by this many steps. */
+export interface CounterGap {
+  readonly path: ByteString
+  readonly by: number
+}
+
+export interface PlannedCounters {
+  /** The counters to raise, so that no sequential child reuses a number. */
+  readonly counters: readonly CounterGap[]
+  /** The counters that stay behind, because of `--skip-counters-above`. */
+  readonly skippedCounters: readonly CounterGap[]
+}
+
+/** Decides which gaps are closed. */
+export function planCounters(
+  gaps: readonly CounterGap[],
+  { znodes }: DesiredSubtree,
+  maxSteps = Infinity,
+): PlannedCounters {
+  const parents = new Set(gaps.length > 0 ? znodes.keys().map(getParentZnodePath) : [])
+  const needed = gaps.flatMap(({ path, by }) => {
+    const znode = znodes.get(path)
+    if (znode?.kind !== 'container' || parents.has(path)) return [{ path, by }]
+    // Within a minute of its first step, the server deletes an empty container and its counter (ContainerManager.java).
+    return by === znode.created ? [{ path, by: 1 }] : []
+  })
+  return {
+    counters: needed.filter(({ by }) => by <= maxSteps),
+    skippedCounters: needed.filter(({ by }) => by > maxSteps),
+  }
+}
+
+/** A plan may not write, so it can't measure. Three members on two cores were this fast, overloaded and idle. */
+const stepsPerSecond = { slow: 2_000, fast: 20_000 }
+/** What a step adds to the transaction log, besides the parent's path twice. */
+const logBytesPerStep = 100
+/** Up to this many steps are not worth a warning. */
+const quickSteps = 100_000
+
+const formatGaps = (gaps: readonly CounterGap[]): string =>
+  formatShortList(gaps.toSorted((a, b) => b.by - a.by).map(({ path, by }) => `${znodeKeyToPath(path)} (${by})`))
+
+/** Rounds to whole hours, minutes or seconds. */
+const formatRoughDuration = (seconds: number): string => {
+  const unit = [3600, 60].find(each => seconds >= 2 * each) ?? 1
+  return formatDuration(Math.max(1, Math.round(seconds / unit)) * unit)
+}
+
+/** Returns the notes of the plan. */
+export function describeCounters({ counters, skippedCounters }: PlannedCounters): readonly string[] {
+  const steps = counters.reduce((sum, { by }) => sum + by, 0)
+  const notes: string[] = []
+  if (steps > 0)
+    notes.push(
+      `Sequence numbers continue as in the backup. To get there, ${steps} temporary znodes are created and deleted below ${formatCount(counters.length, 'parent')}.`,
+    )
+  if (steps > quickSteps) {
+    const logBytes = counters.reduce((sum, { path, by }) => sum + by * (logBytesPerStep + 2 * path.length), 0)
+    const highest = counters.reduce((most, { by }) => Math.max(most, by), 0)
+    notes.push(
+      `THAT TAKES ${formatRoughDuration(steps / stepsPerSecond.fast)} TO ${formatRoughDuration(steps / stepsPerSecond.slow)}, and writes about ${formatBytes(logBytes)} of log on each server. Keep the clients stopped until it ends. Steps: ${formatGaps(counters)}.`,
+      `If their clients don't mind numbers that start again, leave out the high counters:  --skip-counters-above ${highest > quickSteps ? quickSteps : 0}`,
+    )
+  }
+  if (skippedCounters.length > 0)
+    notes.push(
+      `NOT restored: ${formatCount(skippedCounters.length, 'sequence counter')}, behind by: ${formatGaps(skippedCounters)}. New sequential znodes there get numbers that were used before, and may sort before restored ones or collide with them.`,
+    )
+  return notes
+}
+
+const progressIntervalMs = { least: 3_000, most: 60_000 }
+
+/** Returns a function that logs the progress and the time left: often at first, later once a minute. */
+export function createProgressReporter(
+  log: (text: string) => void,
+  now: () => number = () => performance.now(),
+): (done: number, of: number) => void {
+  let start: { readonly atMs: number; readonly done: number; readonly of: number } | undefined
+  let loggedAtMs = now()
+  return (done, of) => {
+    const atMs = now()
+    // After a conflict the changes are counted anew.
+    if (start?.of !== of || done < start.done) start = { atMs, done, of }
+    const elapsedMs = atMs - start.atMs
+    const intervalMs = Math.min(progressIntervalMs.most, Math.max(progressIntervalMs.least, elapsedMs / 10))
+    if (atMs - loggedAtMs < intervalMs || done === start.done) return
+    loggedAtMs = atMs
+    const secondsLeft = ((of - done) * elapsedMs) / (done - start.done) / 1000
+    log(`${done} of ${of} changes done, about ${formatRoughDuration(secondsLeft)} left`)
+  }
+}
