@@ -1,4 +1,5 @@
 // All mutations. The part of a name before its slash is its group.
+import { apiCopyMutations } from './list/api-copy.ts'
 import { backupMutations } from './list/backups.ts'
 import { clusterMutations } from './list/cluster.ts'
 import { databaseMutations } from './list/databases.ts'
@@ -17,6 +18,7 @@ import type { Mutation } from './mutation.ts'
 export const mutations: readonly Mutation[] = [
   ...pruneMutations,
   ...backupMutations,
+  ...apiCopyMutations,
   ...diagnosisMutations,
   ...extractMutations,
   ...clusterMutations,

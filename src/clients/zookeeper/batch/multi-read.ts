@@ -45,7 +45,6 @@ export function readZnodesAtOnce<T>(
       reject(thrown)
     }
   })
-  client.send()
   return promise
 }
 

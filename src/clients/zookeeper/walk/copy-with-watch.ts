@@ -5,9 +5,10 @@ import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import { dcosctlZnodePath, getParentZnodePath } from '../../../formats/zookeeper/znode-path.ts'
 import type { BatchClient } from '../batch/client.ts'
 import { type ReadZnode, readZnodesAtOnce } from '../batch/multi-read.ts'
-import { opCodes } from '../batch/protocol.ts'
+import { opCodes, readAcl } from '../batch/protocol.ts'
 import { readAclVersion, readCzxid } from '../batch/stat.ts'
 import { toZookeeperError, zookeeperErrorCodes } from '../session/errors.ts'
+import { hasMaskedAclPasswordDigest } from '../temporary-acl.ts'
 import { type ChangesByPath, ZnodeChangeLog } from './change-log.ts'
 import type { CopyResult } from './consistency.ts'
 import { findChangedZnodes, isStatAsExpected } from './find-changed.ts'
@@ -33,6 +34,8 @@ const maxCatchUpPasses = 5
 /** How often the cut is made again because of changes without an event. Each time, all znodes are checked. */
 const maxAudits = 3
 const persistentRecursiveMode = 1
+/** Once such a znode is deleted, its name does not come again. */
+const sequentialName = /\d{10}$/
 
 /**
  * Asks the server to report every change. Returns its zxid, or undefined if it can't: a server before 3.6 answers
@@ -67,6 +70,8 @@ export class WatchedCopier {
   readonly #log: ZnodeChangeLog
   /** A score for each znode that is likely to change again soon. */
   readonly #heat = new Map<ByteString, number>()
+  /** Znodes that a cut has missed. They may be deleted and created again all the time, as locks are. */
+  readonly #elusive = new Set<ByteString>()
   /** Znodes that must be read again, though the log may not have them. */
   #stale = new Set<ByteString>()
 
@@ -108,7 +113,11 @@ export class WatchedCopier {
       await this.#catchUp()
       const cut = await this.#tryCut()
       this.#stale = new Set(cut.missed)
-      for (const path of cut.missed) if (this.#copy.has(path)) this.#warm(path, this.#limits.maxZnodesAtOnce)
+      for (const path of cut.missed) {
+        if (!this.#copy.has(path) && sequentialName.test(path)) continue
+        this.#elusive.add(path)
+        this.#warm(path, this.#limits.maxZnodesAtOnce)
+      }
       const isLate = round >= maxRounds || (round >= minRounds && performance.now() > deadline)
       if (cut.missed.size === 0 || isLate) return cut
     }
@@ -133,7 +142,7 @@ export class WatchedCopier {
     for (const [path, { isGone, dataChanges, childChanges }] of changes) {
       if (isGone) {
         this.#copy.remove(path)
-        this.#heat.delete(path)
+        if (!this.#elusive.has(path)) this.#heat.delete(path)
         unread.delete(path)
         continue
       }
@@ -151,11 +160,16 @@ export class WatchedCopier {
   async #tryCut(): Promise<Cut> {
     const paths = [dcosctlZnodePath, ...this.#chooseBusyZnodes()]
     // The log is taken at the very answer: the events behind it in the same packet are later than the cut.
-    const { zxid, znodes, atAnswer } = await readZnodesAtOnce(this.#client, paths, () => this.#log.take())
+    const reading = readZnodesAtOnce(this.#client, paths, () => this.#log.take())
+    // multiRead gives no ACLs. These requests leave in the same packet, so a write rarely comes between.
+    const aclsOfElusive = paths.map(path =>
+      this.#elusive.has(path) ? readAclIfVisible(this.#client, path) : undefined,
+    )
+    const [{ zxid, znodes, atAnswer }, [, ...acls]] = await Promise.all([reading, Promise.all(aclsOfElusive)])
     const missed = this.#applyDeletions(atAnswer)
     const [dcosctl, ...busy] = znodes
-    for (const znode of busy) {
-      if (znode.error === 0 && this.#putWithKnownAcl(znode)) missed.delete(znode.path)
+    for (const [at, znode] of busy.entries()) {
+      if (znode.error === 0 && this.#putWithKnownAcl(znode, acls[at])) missed.delete(znode.path)
       else if (this.#copy.has(znode.path)) missed.add(znode.path)
     }
     await this.#copy.read(this.#client, [...missed], {
@@ -169,11 +183,12 @@ export class WatchedCopier {
     return { zxid, missed, hasDcosctlZnode: dcosctl?.error !== zookeeperErrorCodes.noNode }
   }
 
-  /** multiRead gives no ACLs. Returns false if the stat shows that the one in the copy is out of date. */
-  #putWithKnownAcl({ path, data, stat }: ReadZnode): boolean {
+  /** Returns false if neither the copy nor `justRead` has the ACL that belongs to this stat. */
+  #putWithKnownAcl({ path, data, stat }: ReadZnode, justRead: VersionedAcl | undefined): boolean {
     const copied = this.#copy.get(path)
-    if (!copied?.acl || !hasSameAcl(copied, stat)) return false
-    if (!isStatAsExpected(copied, stat)) this.#copy.put({ path, data, acl: copied.acl, stat })
+    const acl = [copied, justRead].find(known => hasSameAcl(known, stat))?.acl
+    if (!acl) return false
+    if (!copied || !isStatAsExpected(copied, stat)) this.#copy.put({ path, data, acl, stat })
     return true
   }
 
@@ -186,7 +201,7 @@ export class WatchedCopier {
     for (const path of new Set([...hottest, ...this.#log.changes.keys()])) {
       if (chosen.length === this.#limits.maxZnodesAtOnce || responseRoom <= 0) break
       const requestBytes = requestBytesPerZnode + this.#client.chroot.length + path.length
-      if (!this.#copy.has(path) || requestBytes > requestRoom) continue
+      if (!(this.#copy.has(path) || this.#elusive.has(path)) || requestBytes > requestRoom) continue
       chosen.push(path)
       requestRoom -= requestBytes
       responseRoom -= this.#copy.getDataBytes(path)
@@ -204,5 +219,16 @@ export class WatchedCopier {
   }
 }
 
-const hasSameAcl = (copied: CopiedZnode | undefined, stat: Buffer): boolean =>
-  copied?.czxid === readCzxid(stat) && copied.aversion === readAclVersion(stat)
+type VersionedAcl = Pick<CopiedZnode, 'acl' | 'czxid' | 'aversion'>
+
+const hasSameAcl = (known: VersionedAcl | undefined, stat: Buffer): boolean =>
+  known?.czxid === readCzxid(stat) && known.aversion === readAclVersion(stat)
+
+/** Returns undefined for any error and for a masked ACL. The znode is then read again, which reports them. */
+async function readAclIfVisible(client: BatchClient, path: ByteString): Promise<VersionedAcl | undefined> {
+  const body = await client.call(opCodes.getAcl, 'getAcl', to => to.string(path)).catch(() => undefined)
+  if (!body) return undefined
+  const acl = readAcl(body)
+  const stat = body.bytes.subarray(body.at, body.end)
+  return hasMaskedAclPasswordDigest(acl) ? undefined : { acl, czxid: readCzxid(stat), aversion: readAclVersion(stat) }
+}

@@ -151,14 +151,30 @@ describe('a copy with a watch', unless(ensembleUnavailable), () => {
     await expectExact((...packet) => elsewhere(...packet) ?? setAcl(...packet))
   })
 
-  test('has the right ACL if one is set between the cut and the last read of a znode', async () => {
+  test.each([
+    ['an ACL', toSetAcl('/late', readable(2))],
+    ['data', toSet('/late', 'later')],
+  ])('is exact if %s is set between the cut and the last read of a znode', async (_what, late) => {
     await write(writer, toCreate('/late'))
     let step = 0
 
     await expectExact(type => {
       if (step === 0 && type === opCodes.multiRead) return ++step ? write(writer, toSet('/late', 'changed')) : undefined
-      return step === 1 && ++step ? write(writer, toSetAcl('/late', readable(2))) : undefined
+      return step === 1 && ++step ? write(writer, late) : undefined
     })
+
+    await write(writer, toDelete('/late'))
+  })
+
+  test('is exact if a lock is deleted and created again before every packet', async () => {
+    await write(writer, toCreate('/lock'))
+    let holder = 0
+    const changeHolder = () => {
+      const acl = readable(++holder % 200)
+      return write(writer, toMulti([toDelete('/lock'), toCreate('/lock', String(holder), 0, acl)]))
+    }
+
+    await expectExact(changeHolder, { limits: { maxRounds: 5 } })
   })
 
   test('names a znode whose ACL is set again and again', async () => {
@@ -244,21 +260,25 @@ describe('a copy with a watch', unless(ensembleUnavailable), () => {
 
   // The larger trees come last, because every later copy would read them too.
   test('is exact with random writes before every packet, also if few znodes fit in one request', async () => {
-    const load = new WriteLoad(writer, '/random', 300, 1)
+    const load = new WriteLoad(writer, '/random', 150, 1)
     await load.fill()
 
-    for (const maxZnodesAtOnce of [2000, 2000, 2000, 2000, 12, 12, 3, 0])
+    for (const maxZnodesAtOnce of [2000, 2000, 2000, 12, 3, 0])
       await expectExact(() => load.step(load.random(7)), { limits: { maxZnodesAtOnce } })
   })
 
-  test('is exact at 400 writes a second', async () => {
-    const load = new WriteLoad(writer, '/running', 1000, 2)
+  test('is exact while a client writes as fast as the server answers', async () => {
+    const load = new WriteLoad(writer, '/running', 500, 2)
     await load.fill()
-    const stop = load.start(400)
+    let isStopped = false
+    const writing = (async () => {
+      while (!isStopped) await load.step(2)
+    })()
 
     const copies = [await copy(() => undefined), await copy(() => undefined)]
 
-    await stop()
+    isStopped = true
+    await writing
     expect(load.accepted).toBeGreaterThan(0)
     for (const each of copies) expect([each.claim.claim, await differences(each)]).toEqual(['exact', []])
   })

@@ -1,0 +1,62 @@
+// Guards that keep a copy through ZooKeeper's API from claiming more than it has proven.
+import type { Mutation } from '../mutation.ts'
+
+const copier = 'src/clients/zookeeper/walk/copy-with-watch.ts'
+const tests = ['test/unit/clients/zookeeper/walk/copy-with-watch.test.ts']
+
+export const apiCopyMutations: readonly Mutation[] = [
+  {
+    name: 'api-copy/changed-after-cut',
+    rule: 'A znode that changed between the cut and its read is unproven.',
+    file: copier,
+    find: 'isAclOld && !this.#log.changes.has(path)',
+    replace: 'isAclOld',
+    tests,
+    testTitle: 'between the cut and the last read',
+  },
+  {
+    name: 'api-copy/acl-after-cut',
+    rule: 'An ACL that may have been set after the cut is not taken.',
+    file: copier,
+    find: 'isAclOld && !this.#log.changes.has(path)',
+    replace: '!this.#log.changes.has(path)',
+    tests,
+    testTitle: 'between the cut and the last read',
+  },
+  {
+    name: 'api-copy/acl-without-event',
+    rule: 'The last pass finds ACLs that were set during the copy.',
+    file: 'src/clients/zookeeper/walk/find-changed.ts',
+    find: 'now.aversion === copied.aversion',
+    replace: 'true',
+    tests,
+    testTitle: 'which fires no event',
+  },
+  {
+    name: 'api-copy/hidden-child',
+    rule: 'A child that fired no event is found by the count in its parent.',
+    file: copier,
+    find: 'miscounted.filter(path => !parentsOfMissed.has(path))',
+    replace: '[]',
+    tests,
+    testTitle: 'an unreadable znode is created',
+  },
+  {
+    name: 'api-copy/masked-digest',
+    rule: 'A masked digest is never stored as an ACL.',
+    file: 'src/clients/zookeeper/walk/znode-copy.ts',
+    find: 'if (hasMaskedAclPasswordDigest(znode.acl))',
+    replace: 'if (false)',
+    tests,
+    testTitle: 'masks the digest',
+  },
+  {
+    name: 'api-copy/request-size',
+    rule: 'No request exceeds what a server takes.',
+    file: copier,
+    find: 'requestBytes > requestRoom',
+    replace: 'false',
+    tests,
+    testTitle: 'a request of 1 MiB',
+  },
+]
