@@ -377,6 +377,7 @@
   .into: string
   .path: string
   .removesUpTo: string
+  .skipCountersAbove: number
   .source: object
   .source.backup: string
   .source.identity: null | string
@@ -772,6 +773,7 @@
   .into: string
   .path: string
   .removesUpTo: string
+  .skipCountersAbove: number
   .source: object
   .source.backup: string
   .source.identity: null | string
@@ -1186,6 +1188,7 @@
   .madeFrom.node: null | string
   .madeFrom.only: string
   .madeFrom.scriptUrl: string
+  .madeFrom.skipCountersAbove: number
   .madeFrom.store: string
   .notes: array
   .notes[]: string
