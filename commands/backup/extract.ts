@@ -47,14 +47,14 @@ ${formatExitCodeHelp({
 
   async run() {
     const { args, flags } = await this.parse(BackupExtract)
-    const { userInfo } = await import('node:os')
+    const { getUserName } = await import('../../src/base/user-name.ts')
     const { withCluster } = await import('../../src/cluster/open.ts')
     const { getContextForStore } = await import('../../src/cluster/context/stores.ts')
     const { findStoreThatHasBackup } = await import('../../src/backup/read/locate-backup.ts')
     const { extractBackup } = await import('../../src/backup/extract/extract-backup.ts')
     const { loadTrustedBackup } = await import('../../src/operations/restore/trusted-backup.ts')
     const { to, identity, accept = [], reason = '' } = flags
-    const risks = accept.map(what => ({ what, by: userInfo().username, reason }))
+    const risks = accept.map(what => ({ what, by: getUserName(), reason }))
     return withCluster(flags, async main => {
       const { backup, store } = await findStoreThatHasBackup(main, args.backup, flags.store)
       const ctx = getContextForStore(main, store)

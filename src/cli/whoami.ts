@@ -1,5 +1,6 @@
 // Identifies the user who runs dcosctl, or the original user under sudo.
-import { hostname, userInfo } from 'node:os'
+import { hostname } from 'node:os'
+import { getUserName } from '../base/user-name.ts'
 import { sanitizeName } from '../plan/values.ts'
 
 interface ProcessIdentity {
@@ -10,7 +11,7 @@ interface ProcessIdentity {
 
 /** Returns the user, host and process id in the form that the cluster lock accepts. */
 export const whoami = (): ProcessIdentity => ({
-  user: sanitizeName(process.env.SUDO_USER ?? userInfo().username),
+  user: sanitizeName(process.env.SUDO_USER ?? getUserName()),
   host: sanitizeName(hostname()),
   pid: process.pid,
 })

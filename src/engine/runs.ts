@@ -15,9 +15,10 @@ export function getRunsFolder(environment: { readonly XDG_STATE_HOME?: string | 
 }
 
 export function getStateFolder({ XDG_STATE_HOME: set }: { readonly XDG_STATE_HOME?: string | undefined }): string {
+  if (set?.startsWith('/')) return join(set, 'dcosctl')
   // Ignore an empty HOME, which would put the state in the current folder, and anybody may own that.
   const home = homedir().startsWith('/') ? homedir() : userInfo().homedir
-  return join(set?.startsWith('/') ? set : join(home, '.local', 'state'), 'dcosctl')
+  return join(home, '.local', 'state', 'dcosctl')
 }
 
 export function getRunFolder(runs: string, run: string): string {

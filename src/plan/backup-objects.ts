@@ -121,3 +121,7 @@ export const backupObjectKinds = [
   }),
   defineObjectKind('known-hosts', {}),
 ] as const
+
+/** True for the objects that hold ZooKeeper's tree: its files, or a copy through its API. */
+export const isZookeeperObjectKind = (kind: string): boolean =>
+  kind === 'zookeeper-files' || kind === 'zookeeper-znodes'

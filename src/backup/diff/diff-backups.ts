@@ -158,7 +158,9 @@ const sidesJson = ([before, after]: Sides) => ({
 
 const sideJson = ({ name, zookeeper }: LoadedDiffSide) => ({
   name,
-  zookeeper: zookeeper ? { zxid: formatHex(zookeeper.zxid), znodes: zookeeper.znodes } : null,
+  zookeeper: zookeeper
+    ? { zxid: formatHex(zookeeper.zxid), znodes: zookeeper.znodes, ...(zookeeper.isInexact && { inexact: true }) }
+    : null,
 })
 
 function znodeJson({ path, change, ephemeral, before, after }: ZnodeDifference) {

@@ -9,8 +9,10 @@ import { formatHex } from '../../formats/zookeeper/damage.ts'
 import type { DataTree } from '../../formats/zookeeper/data-tree.ts'
 import { rebuildAndVerifyZookeeperTree } from '../../formats/zookeeper/inspect.ts'
 import { unpackZookeeperFiles } from '../../formats/zookeeper/unpack-files.ts'
+import { isZookeeperObjectKind } from '../../plan/backup-objects.ts'
 import type { ObjectContent } from '../../store/content.ts'
 import { StoreError } from '../../store/store.ts'
+import { convertApiCopyToFiles } from '../objects/api-copy-as-files.ts'
 import { parseJsonStream } from '../objects/parse-json.ts'
 import {
   extractReplicatedLogAgents,
@@ -51,6 +53,8 @@ interface OpenedState {
   readonly zxid: bigint
   readonly znodes: number
   readonly serverVersion: string
+  /** Set for a copy through the API that is not proven to be the state at `zxid`. */
+  readonly isInexact?: true
 }
 
 export interface LoadedDiffSide {
@@ -74,7 +78,7 @@ export async function loadDiffSide(
   for (const object of source.objects) {
     log(`${source.name}: ${object.name}`)
     try {
-      if (object.kind === 'zookeeper-files') zookeeper ??= await openStateOfAnySource(object, folder)
+      if (isZookeeperObjectKind(object.kind)) zookeeper ??= await openStateOfAnySource(object, folder)
       else resources.push(...((await readers.get(object.kind)?.(await object.open())) ?? []))
     } catch (error) {
       throw damagedObjectError(source, object, error)
@@ -101,7 +105,7 @@ const readers: ReadonlyMap<string, (plain: AsyncIterable<Uint8Array>) => Promise
   ])
 
 /** The kinds of objects that a comparison reads. */
-export const comparedObjectKinds: readonly string[] = ['zookeeper-files', ...readers.keys()]
+export const comparedObjectKinds: readonly string[] = ['zookeeper-files', 'zookeeper-znodes', ...readers.keys()]
 
 /** Passes on errors from the store, a disk or a node unchanged. Any other error means that the object is damaged. */
 function damagedObjectError({ name }: DiffSource, object: DiffSourceObject, error: unknown): unknown {
@@ -121,6 +125,7 @@ function damagedObjectError({ name }: DiffSource, object: DiffSourceObject, erro
 async function openStateOfAnySource(object: DiffSourceObject, folder: string): Promise<OpenedState> {
   for (let left = object.sources ?? 1; ; left--) {
     try {
+      if (object.kind === 'zookeeper-znodes') return await openStateOfApiCopy(object)
       return await openState(object, await mkdtemp(join(folder, 'zookeeper-')))
     } catch (error) {
       if (left === 1 || !(error instanceof OperationError)) throw error
@@ -137,4 +142,14 @@ async function openState(object: DiffSourceObject, folder: string): Promise<Open
   const { state, zxid, claim } = inspection
   if (claim !== 'exact') throw new OperationError(`it is complete only up to ${formatHex(zxid)}`)
   return { state, zxid, znodes: state.totals.znodes, serverVersion: content.serverVersion }
+}
+
+async function openStateOfApiCopy(object: DiffSourceObject): Promise<OpenedState> {
+  const { files, zxid, znodes, claim } = await convertApiCopyToFiles(await object.open())
+  const content = object.content()
+  if (content.kind !== 'zookeeper-znodes') throw new OperationError(`its content is ${content.kind}`)
+  const inspection = await rebuildAndVerifyZookeeperTree(files, { fuzzEnd: zxid })
+  if (inspection.claim === 'none') throw new OperationError(inspection.reason)
+  const { serverVersion } = content
+  return { state: inspection.state, zxid, znodes, serverVersion, ...(claim !== 'exact' && { isInexact: true }) }
 }

@@ -2,9 +2,11 @@
 
 import { toPrintableLine } from '../../base/text/one-line.ts'
 import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
+import { defaultWrapColumns, wrapText } from '../../base/text/wrap.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import type { ZnodeDifference } from '../../formats/zookeeper/diff-states.ts'
 import { alignColumns } from '../inspect/columns.ts'
+import { inexactApiCopyText } from '../objects/api-copy-as-files.ts'
 import type { LoadedDiffSide } from './diff-side.ts'
 import { type FieldChange, findResourceKindsOnOneSideOnly, type ResourceChange } from './resources.ts'
 import { countSubtreeChanges, type SubtreeChanges } from './znode-summary.ts'
@@ -31,6 +33,9 @@ export function formatDiffReport(report: DiffReport): string {
     ...(hasResources ? changedResources(report) : []),
     ...(alone.length > 0 ? [`Not compared, because only one side has them: ${alone.join(', ')}.`] : []),
     ...zookeeperLines(report),
+    ...[before, after].flatMap(({ name, zookeeper }) =>
+      zookeeper?.isInexact ? wrapText(`ZooKeeper of ${name} ${inexactApiCopyText}.`, defaultWrapColumns) : [],
+    ),
   ].join('\n')
 }
 

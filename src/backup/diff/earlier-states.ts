@@ -9,6 +9,7 @@ import { isWithinGroup } from '../../clients/marathon/ids.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getBackupCatalog } from '../../cluster/discovery/newest-backup.ts'
 import { diffDataTrees } from '../../formats/zookeeper/diff-states.ts'
+import { isZookeeperObjectKind } from '../../plan/backup-objects.ts'
 import { subtreeMatcher } from '../inspect/subtree.ts'
 import { type LoadedDiffSide, loadDiffSide } from './diff-side.ts'
 import { openBackupDiffSource } from './open-diff-source.ts'
@@ -35,8 +36,8 @@ export async function describeLastBackupsBeforeChange(
   const began = performance.now()
   const opened = async (name: string, use: (snapshot: LoadedDiffSide) => Promise<void>): Promise<void> => {
     const source = await openBackupDiffSource(ctx, await ctx.store(), name, identity)
-    const objects = source.objects.filter(
-      ({ kind }) => kind === ('path' in searched ? 'zookeeper-files' : 'marathon-groups'),
+    const objects = source.objects.filter(({ kind }) =>
+      'path' in searched ? isZookeeperObjectKind(kind) : kind === 'marathon-groups',
     )
     await withScratchFolder(objects[0]?.plainBytes ?? 0, async folder =>
       use(await loadDiffSide({ ...source, objects }, folder, () => {})),

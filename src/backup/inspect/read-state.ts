@@ -17,7 +17,11 @@ export async function rebuildZookeeperStateFromFiles(
   path: string,
   { upTo, fuzzEnd: answer, stored }: ReadZookeeperStateOptions,
 ): Promise<ZookeeperInspection> {
-  if (stored) return rebuildAndVerifyZookeeperTree(await stored.open(), { upTo, fuzzEnd: answer ?? stored.fuzzEnd })
+  if (stored) {
+    const found = await rebuildAndVerifyZookeeperTree(await stored.open(), { upTo, fuzzEnd: answer ?? stored.fuzzEnd })
+    if (!stored.apiCopy || found.claim === 'none') return found
+    return { ...found, base: 'a copy through the API', claim: stored.apiCopy.isExact ? found.claim : 'unproven' }
+  }
   try {
     const files = await openFolderOrArchiveForInspect(path)
     const recorded = await readArchiveManifestInfo(path)

@@ -8,8 +8,10 @@ import { loadConfig, openAccountSigningKeys, openStore } from '../../cluster/con
 import { getContextForStore } from '../../cluster/context/stores.ts'
 import type { ZookeeperDataFiles } from '../../formats/zookeeper/data-files.ts'
 import { openZookeeperArchive } from '../../formats/zookeeper/open-archive.ts'
+import { hasObjectKind } from '../../store/manifest.ts'
 import { readBackupObject } from '../../store/open-object.ts'
 import { checkBackupSignature, formatSignatureStatus } from '../../store/signed.ts'
+import { convertApiCopyToFiles } from '../objects/api-copy-as-files.ts'
 import { loadBackupManifest } from '../read/find-backup.ts'
 import { findStoreThatHasBackup } from '../read/locate-backup.ts'
 import { pinFirstBackupObjectOfKind } from '../read/pinned-object.ts'
@@ -23,6 +25,8 @@ export interface StoredZookeeperFiles {
   readonly backup: string
   readonly clusterKind: ClusterKindAdapter
   readonly fuzzEnd: bigint
+  /** Set if the backup was taken through the API. It then has one state, and no transactions. */
+  readonly apiCopy?: { readonly isExact: boolean }
   open(): Promise<ZookeeperDataFiles>
 }
 
@@ -40,12 +44,15 @@ export async function openStoredZookeeperFiles(
   const place = { store, cluster: file.cluster.name, backup: manifest.backup }
   const signed = await checkBackupSignature(store, place.cluster, manifest, await signing.trusted())
   if (signed.by !== 'trusted') writeStderr(`Warning: ${place.backup} is ${formatSignatureStatus(signed)}.\n`)
-  const { source, object } = pinFirstBackupObjectOfKind(store.where, manifest, 'zookeeper-files', { identity })
+  const kind = manifest.objects.some(one => hasObjectKind(one, 'zookeeper-znodes'))
+    ? 'zookeeper-znodes'
+    : 'zookeeper-files'
+  const { source, object } = pinFirstBackupObjectOfKind(store.where, manifest, kind, { identity })
   const decrypt = source.identity === null ? undefined : await loadAgeDecrypter(source.identity)
-  return {
-    backup: place.backup,
-    clusterKind: getClusterKindAdapter({ file }),
-    fuzzEnd: BigInt(object.content.fuzzEnd),
-    open: () => openZookeeperArchive(() => readBackupObject(place, object, decrypt)),
-  }
+  const read = () => readBackupObject(place, object, decrypt)
+  const about = { backup: place.backup, clusterKind: getClusterKindAdapter({ file }) }
+  if (hasObjectKind(object, 'zookeeper-files'))
+    return { ...about, fuzzEnd: BigInt(object.content.fuzzEnd), open: () => openZookeeperArchive(read) }
+  const { files, zxid, claim } = await convertApiCopyToFiles(read())
+  return { ...about, fuzzEnd: zxid, apiCopy: { isExact: claim === 'exact' }, open: async () => files }
 }

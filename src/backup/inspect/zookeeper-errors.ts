@@ -3,6 +3,7 @@ import { DcosctlError } from '../../base/errors.ts'
 import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
 import { type DamageNote, formatHex } from '../../formats/zookeeper/damage.ts'
 import type { UnverifiableStateReport, VerifiedStateAtZxid } from '../../formats/zookeeper/data-files.ts'
+import { inexactApiCopyText } from '../objects/api-copy-as-files.ts'
 import { formatInspectionNote } from './zookeeper-text.ts'
 
 /** Formats only the first note, where the damage starts. The command's output lists all notes. */
@@ -35,6 +36,12 @@ export function inexactZookeeperStateError(
       ],
     })
   }
+  if (claim === 'unproven')
+    return new DcosctlError('CHECK_FAILED', {
+      what: `${path} ${inexactApiCopyText}.`,
+      state: 'What was printed is all that is in it. Nothing was changed.',
+      next: [`see what is unproven:  dcosctl backup show ${path}`],
+    })
   const reached = formatHex(inspection.zxid)
   const what =
     asked !== undefined && inspection.zxid < asked

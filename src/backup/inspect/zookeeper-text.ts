@@ -22,12 +22,17 @@ export function formatInspectionHeader(path: string, inspection: ZookeeperInspec
   }
   const { zxid, state, base, transactions, firstTransaction } = inspection
   const { znodes, ephemerals, dataBytes } = state.totals
+  const claims = {
+    exact: `exact at ${formatHex(zxid)}`,
+    'up-to-damage': `complete only up to ${formatHex(zxid)}; what came later is lost`,
+    unproven: `not exact; its newest change is ${formatHex(zxid)}`,
+  }
   const replayed =
     firstTransaction === undefined
       ? 'no transaction behind it'
       : `${transactions} transactions from ${formatHex(firstTransaction)} on`
   return [
-    `${path}: ${claim === 'exact' ? `exact at ${formatHex(zxid)}` : `complete only up to ${formatHex(zxid)}; what came later is lost`}`,
+    `${path}: ${claims[claim]}`,
     `${znodes} znodes (${ephemerals} ephemeral), ${formatBytes(dataBytes)} of data, ${state.tree.sessions.size} sessions`,
     `from ${base ?? 'the first transaction on, without a snapshot'} and ${replayed}`,
     ...noteLines(notes),

@@ -60,6 +60,12 @@ export async function inspectZookeeper(wanted: InspectZookeeperFlags, out: Writa
   const fuzzEnd = parseZxidFlag('fuzz-end', wanted.fuzzEnd)
   requireAbsolutePath(path)
   const { files, stored } = await resolveSource(wanted)
+  if (stored?.apiCopy && (wanted.log || (upTo ?? fuzzEnd) !== undefined))
+    throw usageError(
+      `${files} was taken through the API, so it has one state and no transactions.`,
+      'leave out --log, --at and --fuzz-end',
+      `see what changed since:  dcosctl backup diff ${files}`,
+    )
   if (wanted.log) return { error: await writeChanges(wanted, stored, upTo, out) }
   const inspection = await rebuildZookeeperStateFromFiles(files, { upTo, fuzzEnd, stored })
   const error = inexactZookeeperStateError(files, inspection, upTo)

@@ -1,5 +1,6 @@
 // Finds the restore points that must survive a prune, whatever the retention rules say. Pure.
 
+import { isZookeeperObjectKind } from '../../plan/backup-objects.ts'
 import { getRestoreVerdict, mayBeRestorable } from '../../store/assessment.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
 import { type BackupObject, hasObjectKind } from '../../store/manifest.ts'
@@ -50,9 +51,7 @@ function forEachPart(newestFirst: readonly AssessedBackup[]): readonly Protected
   const partOf = (object: BackupObject): string => {
     if (byMaster && hasObjectKind(object, 'node-files')) return `files of ${object.content.from}`
     // ZooKeeper's files contain everything that a copy through the API does, so both count as one part.
-    return hasObjectKind(object, 'zookeeper-files') || hasObjectKind(object, 'zookeeper-znodes')
-      ? 'ZooKeeper'
-      : object.content.kind
+    return isZookeeperObjectKind(object.content.kind) ? 'ZooKeeper' : object.content.kind
   }
   const parts = newestFirst.flatMap(one => [...new Set(one.manifest.objects.map(partOf))].map(part => ({ part, one })))
   return [...Map.groupBy(parts, ({ part }) => part)].map(([part, those]) => ({

@@ -5,6 +5,7 @@ import { OperationError } from '../../base/errors.ts'
 import { decodeLogArchive } from '../../formats/replicated-log/archive.ts'
 import type { ObjectContentFields } from '../../store/content.ts'
 import type { DamagedObject, ObjectDecoder } from '../../store/verify-backup.ts'
+import { inexactApiCopyText } from '../objects/api-copy-as-files.ts'
 import { replicatedLogsToManifestFields } from '../objects/describe-logs.ts'
 import { summarizeNodeFilesArchive } from '../objects/node-files.ts'
 import { decodeAndValidateBackupObject } from '../objects/open-and-decode.ts'
@@ -16,7 +17,7 @@ import {
   listAgentsInReplicatedLog,
   type RegistryAgentList,
 } from './compare-agents.ts'
-import { type ReplayedZookeeperFiles, replayZookeeperBackup } from './open-zookeeper.ts'
+import { type ReplayedZookeeperFiles, replayZookeeperApiCopy, replayZookeeperBackup } from './open-zookeeper.ts'
 
 export interface DeepVerificationFindings {
   readonly zookeeper: (ReplayedZookeeperFiles & { readonly object: string }) | undefined
@@ -47,6 +48,7 @@ export function createBackupContentVerifier(folder: string, clusterId: string | 
   const inLogs: RegistryAgentList[] = []
   let inRegistry: RegistryAgentList | undefined
   const compared = new Set<string>()
+  const remarks: string[] = []
 
   const decode: ObjectDecoder = async (object, plain) => {
     const { name, content } = object
@@ -56,6 +58,10 @@ export function createBackupContentVerifier(folder: string, clusterId: string | 
         zookeeper = { ...opened, object: name }
         return
       }
+      case 'zookeeper-znodes':
+        zookeeper = { ...(await replayZookeeperApiCopy(plain, folder, content, clusterId)), object: name }
+        if (content.claim !== 'exact') remarks.push(`${name} ${inexactApiCopyText}.`)
+        return
       case 'replicated-logs': {
         const verdicts = await decodeLogArchive(plain)
         assertMatchesManifest('logs', content.logs, replicatedLogsToManifestFields(name, verdicts))
@@ -92,7 +98,7 @@ export function createBackupContentVerifier(folder: string, clusterId: string | 
       const unsaid = leader ? inLogs.filter(({ object }) => !compared.has(object)) : []
       return {
         zookeeper,
-        remarks: agents.flatMap(({ remark }) => remark ?? []),
+        remarks: [...remarks, ...agents.flatMap(({ remark }) => remark ?? [])],
         findings: agents.flatMap(({ finding }) => finding ?? []),
         behind: new Map(leader ? unsaid.map(log => [log.object, describeStaleRegistrySettingsInLog(log, leader)]) : []),
       }

@@ -6,8 +6,9 @@ import { parseDataFileNames } from '../../formats/zookeeper/choose-files.ts'
 import { formatHex } from '../../formats/zookeeper/damage.ts'
 import type { DataTree } from '../../formats/zookeeper/data-tree.ts'
 import { rebuildAndVerifyZookeeperTree } from '../../formats/zookeeper/inspect.ts'
-import { type UnpackedFiles, unpackZookeeperFiles } from '../../formats/zookeeper/unpack-files.ts'
-import type { ObjectContentOfKind } from '../../store/content.ts'
+import { saveZookeeperFiles, type UnpackedFiles, unpackZookeeperFiles } from '../../formats/zookeeper/unpack-files.ts'
+import type { ObjectContentFields, ObjectContentOfKind } from '../../store/content.ts'
+import { convertApiCopyToFiles } from '../objects/api-copy-as-files.ts'
 import { formatZookeeperDamageNote } from '../objects/zookeeper-digest.ts'
 
 export interface ReplayedZookeeperFiles {
@@ -40,17 +41,39 @@ export async function replayZookeeperBackup(
     throw new OperationError([why, ...inspection.notes.map(formatZookeeperDamageNote)].join('; '))
   }
   const { zxid, transactions, base, state } = inspection
-  const found: Readonly<Record<string, unknown>> = {
+  assertAsInManifest(content, {
     exactAt: formatHex(zxid),
     transactions,
     ...(base === undefined ? {} : await snapshotFacts(files, base)),
-  }
+  })
+  if (clusterId !== undefined) await requireClusterZnodes(state, clusterId)
+  return { files, fuzzEnd, zxid, transactions, znodes: state.totals.znodes }
+}
+
+/**
+ * Saves a copy through the API as a snapshot, and compares it with the manifest.
+ * @throws Error that says which value differs
+ */
+export async function replayZookeeperApiCopy(
+  plain: AsyncIterable<Uint8Array>,
+  folder: string,
+  content: ObjectContentOfKind<'zookeeper-znodes'>,
+  clusterId: string | undefined,
+): Promise<ReplayedZookeeperFiles> {
+  const { zxid, znodes, claim, ...copy } = await convertApiCopyToFiles(plain)
+  assertAsInManifest(content, { znodes, claim, ...(claim === 'exact' && { zxid: formatHex(zxid) }) })
+  const files = await saveZookeeperFiles(copy.files, folder)
+  const inspection = await rebuildAndVerifyZookeeperTree(files, { fuzzEnd: zxid })
+  if (inspection.claim === 'none') throw new OperationError(inspection.reason)
+  if (clusterId !== undefined) await requireClusterZnodes(inspection.state, clusterId)
+  return { files, fuzzEnd: zxid, zxid, transactions: 0, znodes }
+}
+
+function assertAsInManifest(content: ObjectContentFields, found: Readonly<Record<string, unknown>>): void {
   for (const [what, value] of Object.entries(found)) {
     if (what in content && content[what] !== value)
       throw new OperationError(`${what}: the manifest says ${String(content[what])}, replayed it is ${String(value)}`)
   }
-  if (clusterId !== undefined) await requireClusterZnodes(state, clusterId)
-  return { files, fuzzEnd, zxid, transactions, znodes: state.totals.znodes }
 }
 
 async function snapshotFacts(files: UnpackedFiles, base: string): Promise<object> {

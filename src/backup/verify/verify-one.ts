@@ -5,6 +5,7 @@ import { withScratchFolder } from '../../base/files/scratch-folder.ts'
 import { loadAgeDecrypter } from '../../cluster/config/identity-file.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getExpectedClusterId } from '../../cluster/context/kind.ts'
+import { isZookeeperObjectKind } from '../../plan/backup-objects.ts'
 import { hasObjectKind, type Manifest } from '../../store/manifest.ts'
 import { formatVerificationFindings, mergeVerificationResult } from '../../store/merge-verification.ts'
 import { type DecryptStream, readBackupObject } from '../../store/open-object.ts'
@@ -154,7 +155,7 @@ async function verifyDeep(
   if (asked.level !== 'drilled' || findings.length > 0)
     return { ...opened, reached: reachedOf(findings, 'opened'), drilled: undefined }
   if (!zookeeper) {
-    const short = 'it has no files of ZooKeeper to start a server from'
+    const short = 'it has no data of ZooKeeper to start a server from'
     return { ...opened, reached: 'opened', short, drilled: undefined }
   }
   const drilled = await runDrill(ctx, zookeeper, asked, log)
@@ -233,7 +234,7 @@ const percent =
 
 const estimateScratchBytes = ({ objects }: Manifest): number => {
   const plain = objects
-    .filter(({ content }) => content.kind === 'zookeeper-files')
+    .filter(({ content }) => isZookeeperObjectKind(content.kind))
     .reduce((sum, { plainBytes }) => sum + plainBytes, 0)
   return estimateScratchDiskBytes({ bytes: plain, snapshotBytes: plain })
 }

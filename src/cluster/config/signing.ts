@@ -1,7 +1,7 @@
 // The key that signs your backups, and the keys whose signatures you trust.
 
 import { randomBytes } from 'node:crypto'
-import { link, lstat, mkdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { link, lstat, mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { errorMessage, hasErrorCode } from '../../base/errors.ts'
 import { fsyncFolder } from '../../base/files/atomic-write.ts'
@@ -51,19 +51,37 @@ export function openSigningKeys(path: string, owner: string, signers: readonly s
       const made = await ownKey()
       return made.is === 'missing' ? { is: 'unusable', path, why: 'it was made, and is gone again' } : made
     },
-    async trusted() {
-      const own = await ownKey()
-      const ours =
-        own.is === 'usable' ? [{ name: own.key.comment || 'this account', publicKey: own.key.publicKey }] : []
-      return [...signers.map(parseSigner), ...ours]
-    },
+    trusted: async () => listTrustedSigners(await ownKey(), signers),
   }
 }
 
-async function readKey(path: string): Promise<OwnKey> {
+/**
+ * Like `openSigningKeys`, for a key that the operator provides. It is never created. It may be a link that its group can
+ * read, because that is how Kubernetes mounts a secret.
+ */
+export function openGivenSigningKey(path: string, signers: readonly string[]): SigningKeys {
+  let reading: Promise<OwnKey> | undefined
+  const ownKey = async (): Promise<Exclude<OwnKey, { is: 'missing' }>> => {
+    reading ??= readKey(path, async () => (await stat(path)).mode & 0o007)
+    const own = await reading
+    return own.is === 'missing'
+      ? { is: 'unusable', path, why: 'DCOSCTL_SIGNING_KEY names it, but it does not exist' }
+      : own
+  }
+  return { ownKey, ownOrNewKey: ownKey, trusted: async () => listTrustedSigners(await ownKey(), signers) }
+}
+
+const listTrustedSigners = (own: OwnKey, signers: readonly string[]): readonly TrustedSigner[] => [
+  ...signers.map(parseSigner),
+  ...(own.is === 'usable' ? [{ name: own.key.comment || 'this account', publicKey: own.key.publicKey }] : []),
+]
+
+async function readKey(
+  path: string,
+  readRightsOfOthers = async (): Promise<number> => (await lstat(path)).mode & 0o077,
+): Promise<OwnKey> {
   try {
-    const { mode } = await lstat(path)
-    if ((mode & 0o077) !== 0)
+    if ((await readRightsOfOthers()) !== 0)
       return { is: 'unusable', path, why: `others can read it:  chmod 600 ${shellQuoteIfNeeded(path)}` }
     return { is: 'usable', path, key: parsePrivateKeyFile(await readFile(path, 'utf8')) }
   } catch (error) {

@@ -1,10 +1,11 @@
 // Opens the cluster file and its store, without loading SSH or ZooKeeper.
 
-import { hostname, userInfo } from 'node:os'
-import { join } from 'node:path'
+import { hostname } from 'node:os'
+import { join, resolve } from 'node:path'
 import { usageError } from '../../base/errors.ts'
 import { writeStderr } from '../../base/text/terminal.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
+import { getUserName } from '../../base/user-name.ts'
 import {
   assertClusterHasFeature,
   type FlagsWithRequiredClusterFeature,
@@ -14,7 +15,7 @@ import { getStateFolder } from '../../engine/runs.ts'
 import type { Store } from '../../store/store.ts'
 import { listConfigLocations, loadClusterFile } from '../config/load.ts'
 import type { ClusterFile } from '../config/schema.ts'
-import { openSigningKeys, type SigningKeys } from '../config/signing.ts'
+import { openGivenSigningKey, openSigningKeys, type SigningKeys } from '../config/signing.ts'
 
 export interface ConfigFlag extends FlagsWithRequiredClusterFeature {
   readonly config?: string | undefined
@@ -36,11 +37,9 @@ export const openAccountSigningKeys = (
   file: Pick<ClusterFile, 'signers'>,
   environment: NodeJS.ProcessEnv,
 ): SigningKeys =>
-  openSigningKeys(
-    join(getStateFolder(environment), 'signing-key'),
-    `${userInfo().username}@${hostname()}`,
-    file.signers,
-  )
+  environment.DCOSCTL_SIGNING_KEY
+    ? openGivenSigningKey(resolve(environment.DCOSCTL_SIGNING_KEY), file.signers)
+    : openSigningKeys(join(getStateFolder(environment), 'signing-key'), `${getUserName()}@${hostname()}`, file.signers)
 
 /**
  * Opens the directory or S3 store that the cluster file configures.

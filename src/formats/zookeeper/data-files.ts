@@ -14,9 +14,9 @@ export interface ZookeeperDataFiles {
 export interface VerifiedStateAtZxid {
   /**
    * How complete the state at `zxid` is. With `exact`, nothing later is known to be lost. With `up-to-damage`, later
-   * transactions are lost.
+   * transactions are lost. With `unproven`, some znodes may be from before `zxid`.
    */
-  readonly claim: 'exact' | 'up-to-damage'
+  readonly claim: 'exact' | 'up-to-damage' | 'unproven'
   readonly zxid: bigint
   /** The snapshot that the state was built on. Undefined if it was replayed from the first transaction. */
   readonly base: string | undefined

@@ -23,13 +23,34 @@ const spoolFolders = { snapshot: 'snapshot', log: 'transactions' } as const
  * @throws Error if the archive is cut off or damaged, and what the file system throws
  */
 export async function unpackZookeeperFiles(archive: AsyncIterable<Uint8Array>, folder: string): Promise<UnpackedFiles> {
-  for (const part of Object.values(spoolFolders))
-    await mkdir(join(folder, part, 'version-2'), { recursive: true, mode: 0o700 })
+  await createFolders(folder)
   for await (const entry of readTarEntries(archive)) {
     const place = entry.header.type === 'file' ? placeOf(entry.header.name) : undefined
     if (place === undefined) entry.resume()
-    else await pipeline(entry, createWriteStream(join(folder, place), { mode: 0o600, flags: 'wx' }))
+    else await writeNewFile(join(folder, place), entry)
   }
+  return listUnpackedFiles(folder)
+}
+
+/** Like `unpackZookeeperFiles`, for files that are already open. */
+export async function saveZookeeperFiles(files: ZookeeperDataFiles, folder: string): Promise<UnpackedFiles> {
+  await createFolders(folder)
+  for (const name of files.names) {
+    const place = placeOf(name)
+    if (place !== undefined) await writeNewFile(join(folder, place), files.open(name))
+  }
+  return listUnpackedFiles(folder)
+}
+
+async function createFolders(folder: string): Promise<void> {
+  for (const part of Object.values(spoolFolders))
+    await mkdir(join(folder, part, 'version-2'), { recursive: true, mode: 0o700 })
+}
+
+const writeNewFile = (path: string, bytes: AsyncIterable<unknown>): Promise<void> =>
+  pipeline(bytes, createWriteStream(path, { mode: 0o600, flags: 'wx' }))
+
+async function listUnpackedFiles(folder: string): Promise<UnpackedFiles> {
   const { names, open } = await openFolderOrArchive(folder)
   const sizes = await Promise.all(names.map(async name => ({ name, size: (await stat(join(folder, name))).size })))
   return {

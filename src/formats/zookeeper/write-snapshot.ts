@@ -28,6 +28,31 @@ export async function* encodeSnapshot(acls: AclIdTable, batches: ZnodeBatches): 
   yield* out.rest()
 }
 
+/** Any time-out does for a session that is known only as the owner of znodes. */
+const SESSION_TIMEOUT_MS = 30_000
+
+/** Collects znodes in any order, and encodes a snapshot with the sessions that own them. */
+export class SnapshotBuilder {
+  readonly #acls = new AclIdTable()
+  readonly #sessions = new Set<bigint>()
+  readonly #znodes: { readonly order: string; readonly bytes: Buffer }[] = []
+
+  add(key: string, znode: Omit<Znode, 'children'>): void {
+    if (znode.ephemeralOwner !== 0n) this.#sessions.add(znode.ephemeralOwner)
+    // Sorting the slash first gives the order in which servers write: depth first.
+    this.#znodes.push({ order: key.replaceAll('/', '\0'), bytes: encodeZnode(key, znode, this.#acls) })
+  }
+
+  *encode(): Generator<Buffer> {
+    const out = new Chunks()
+    yield* out.take(head(this.#acls, [...this.#sessions]))
+    for (const { bytes } of this.#znodes.sort((a, b) => (a.order < b.order ? -1 : 1))) yield* out.take(bytes)
+    yield* out.take(END)
+    yield* out.take(sealed(out.checksum()))
+    yield* out.rest()
+  }
+}
+
 /** The tree of a new server (DataTree's constructor), byte for byte as ZooKeeper 3.4.14 writes it. */
 export function buildEmptySnapshot(): Buffer {
   const acls = new AclIdTable()
@@ -57,13 +82,25 @@ function sealed(checksum: number): Buffer {
   return Buffer.concat([seal, END])
 }
 
-function head(acls: AclIdTable): Buffer {
-  const fixed = Buffer.alloc(FILE_HEADER_BYTES + 8)
+function head(acls: AclIdTable, sessions: readonly bigint[] = []): Buffer {
+  const fixed = Buffer.alloc(FILE_HEADER_BYTES)
   fixed.writeInt32BE(SNAPSHOT_MAGIC)
   fixed.writeInt32BE(FORMAT_VERSION, 4)
   fixed.writeBigInt64BE(-1n, 8)
-  fixed.writeInt32BE(acls.lists.length, FILE_HEADER_BYTES + 4) // The ACL count follows a session count of 0.
-  return Buffer.concat([fixed, ...acls.lists.map((list, at) => encodeAcl(BigInt(at + 1), list))])
+  return Buffer.concat([
+    fixed,
+    int(sessions.length),
+    ...sessions.map(encodeSession),
+    int(acls.lists.length),
+    ...acls.lists.map((list, at) => encodeAcl(BigInt(at + 1), list)),
+  ])
+}
+
+function encodeSession(id: bigint): Buffer {
+  const bytes = Buffer.alloc(12)
+  bytes.writeBigUInt64BE(id)
+  bytes.writeInt32BE(SESSION_TIMEOUT_MS, 8)
+  return bytes
 }
 
 function encodeAcl(id: bigint, list: readonly Acl[]): Buffer {
@@ -84,7 +121,7 @@ function int(value: number): Buffer {
 
 const string = (text: ByteString): readonly Buffer[] => [int(text.length), Buffer.from(text, 'latin1')]
 
-function encodeZnode(key: string, znode: Znode, acls: AclIdTable): Buffer {
+function encodeZnode(key: string, znode: Omit<Znode, 'children'>, acls: AclIdTable): Buffer {
   const { data, acl } = znode
   if (!acl) throw new Error(`${key || '/'} has no ACL`)
   const dataAt = 4 + key.length

@@ -29,10 +29,20 @@ const znodeLineSchema = z.object({
   path: z.string().startsWith('/'),
   dataBase64: z.base64().nullable(),
   acl: z.array(z.object({ perms: z.int(), scheme: z.string(), id: z.string() })),
-  stat: z.object({ ephemeralOwner: hexNumberSchema }),
+  stat: z.object({
+    czxid: hexNumberSchema,
+    mzxid: hexNumberSchema,
+    pzxid: hexNumberSchema,
+    ctime: z.number(),
+    mtime: z.number(),
+    version: z.int32(),
+    aversion: z.int32(),
+    ephemeralOwner: hexNumberSchema,
+  }),
   persisted: z.object({ cversion: z.int() }),
 })
 
+export type ZnodeApiDumpStat = z.output<typeof znodeLineSchema>['stat']
 export type ZnodeApiDumpHeader = z.output<typeof headerSchema>
 
 export class DamagedZnodeDumpError extends OperationError {
@@ -47,7 +57,7 @@ const raw = (text: string): ByteString => Buffer.from(text, 'utf8').toString('la
  */
 export async function parseZnodeApiDump(
   bytes: AsyncIterable<Uint8Array>,
-  onZnode: (znode: BackedUpZnode) => void,
+  onZnode: (znode: BackedUpZnode, stat: ZnodeApiDumpStat) => void,
 ): Promise<ZnodeApiDumpHeader> {
   let first: ZnodeApiDumpHeader | undefined
   let number = 0
@@ -62,13 +72,16 @@ export async function parseZnodeApiDump(
     const key = raw(path)
     if (paths.has(key)) throw new DamagedZnodeDumpError(`line ${number}: ${path} for the second time`)
     paths.add(key)
-    onZnode({
-      path: key,
-      data: dataBase64 === null ? null : Buffer.from(dataBase64, 'base64'),
-      acl: acl.map(({ perms, scheme, id }) => ({ perms, scheme: raw(scheme), id: raw(id) })),
-      lifetime: BigInt(stat.ephemeralOwner) === 0n ? 'persistent' : 'ephemeral',
-      created: persisted.cversion,
-    })
+    onZnode(
+      {
+        path: key,
+        data: dataBase64 === null ? null : Buffer.from(dataBase64, 'base64'),
+        acl: acl.map(({ perms, scheme, id }) => ({ perms, scheme: raw(scheme), id: raw(id) })),
+        lifetime: BigInt(stat.ephemeralOwner) === 0n ? 'persistent' : 'ephemeral',
+        created: persisted.cversion,
+      },
+      stat,
+    )
   }
   if (!first) throw new DamagedZnodeDumpError('it has no first line')
   if (paths.size !== first.znodes)
