@@ -8,10 +8,11 @@ export default class Init extends BaseCommand {
   static override description =
     `Finds the other masters and the agents, or the other members, then logs in to each node to learn its name. New SSH host keys are shown to you before they are trusted.
 With --store and one of --new-age-key, --encrypt-to and --no-encryption, the file is ready for \`dcosctl backup\`. An existing cluster file or key is never overwritten.
-If the control host is lost, --from restores the cluster file and the known hosts from the newest backup. Together with --zookeeper, a new ensemble takes over the id and the backups of an old one.`
+If the control host is lost, --from restores the cluster file and the known hosts from the newest backup. Together with --zookeeper or --connect, a new ensemble takes over the id and the backups of an old one.`
   static override examples = [
     '<%= config.bin %> init --master 10.0.0.11 --user core',
     '<%= config.bin %> init --zookeeper zk1.example.com --name solr',
+    '<%= config.bin %> init --connect zk1:2181,zk2:2181,zk3:2181/solr',
     {
       description: 'Ready for encrypted backups into a folder, with a new key:',
       command: '<%= config.bin %> init --master 10.0.0.11 --store /srv/backups --new-age-key age.key',
@@ -28,6 +29,7 @@ If the control host is lost, --from restores the cluster file and the known host
   static override usage = [
     'init --master HOST [--user USER] [--identity FILE] [--jump HOST]',
     'init --zookeeper HOST [--user USER] [--name NAME] [--from STORE]',
+    'init --connect HOST:PORT,…[/CHROOT] [--name NAME] [--from STORE]',
     'init --master HOST --store STORE --new-age-key FILE',
     'init --from STORE --signer FINGERPRINT [--age-identity FILE]',
   ]
@@ -75,6 +77,11 @@ If the control host is lost, --from restores the cluster file and the known host
       description: 'any member of an ensemble; HOST:PORT if it runs several servers',
       exclusive: ['master'],
       helpValue: 'HOST',
+    }),
+    connect: Flags.string({
+      description: 'connection string of an ensemble, to use it without SSH',
+      exclusive: ['master', 'zookeeper', 'user', 'identity', 'jump', 'known-hosts'],
+      helpValue: 'HOST:PORT,…[/CHROOT]',
     }),
     user: Flags.string({ description: 'user to log in as (default: as in ~/.ssh/config)', helpValue: 'USER' }),
     identity: Flags.string({

@@ -31,6 +31,8 @@ export interface BackupPlanOptions {
   readonly mayLack?: true
   readonly purpose?: BackupPurpose
   readonly lockFallback?: BackupLockFallback | undefined
+  /** Set for a cluster that is not reached over SSH, whose backup has no known_hosts. */
+  readonly isWithoutSsh?: true
 }
 
 /** What a backup locks if it can't have its usual lock. */
@@ -99,6 +101,19 @@ export function buildEnsembleBackupPlan(
   )
 }
 
+export function buildConnectionStringBackupPlan(
+  { cluster, from, orElse, unavailable }: EnsembleBackupSources,
+  options: Omit<OnlineBackupOptions, 'way'>,
+  patience: GateTiming,
+): DcosPlan {
+  const objects = [planZookeeperBackupObject('api', { from, orElse })]
+  return buildOnlinePlan(
+    { cluster, serving: [from, ...orElse], unavailable, lacking: [] },
+    { ...options, way: 'api', isWithoutSsh: true, objects, absent: [] },
+    patience,
+  )
+}
+
 interface OnlineBackupTarget extends Pick<EnsembleBackupSources, 'cluster' | 'unavailable'> {
   readonly serving: readonly NodeName[]
   /** Plan notes about the parts that the backup leaves out. */
@@ -123,7 +138,7 @@ function buildOnlinePlan(
     cluster,
     title: `Back up ${cluster.name} to ${options.store}`,
     notes: [
-      ...describeMethod(options.way),
+      ...describeMethod(options),
       ...reportNotes,
       ...disagreement,
       ...(lockFallback ? [formatLockFallbackNote(lockFallback)] : []),
@@ -198,8 +213,10 @@ function listMissingLeaderData(
 const controlHostObjects = ({
   purpose,
   lockFallback,
+  isWithoutSsh,
 }: Pick<BackupPlanOptions, 'lockFallback'> & {
   readonly purpose: BackupPurpose | undefined
+  readonly isWithoutSsh: true | undefined
 }): readonly PlannedBackupObject[] => [
   {
     name: 'control/dcosctl.yaml',
@@ -208,7 +225,7 @@ const controlHostObjects = ({
     ...(purpose && { purpose }),
     ...(lockFallback?.on === 'nothing' && { withoutLock: lockFallback.why }),
   },
-  { name: 'control/known_hosts', what: 'known-hosts', from: 'control-host' },
+  ...(isWithoutSsh ? [] : [{ name: 'control/known_hosts', what: 'known-hosts', from: 'control-host' } as const]),
 ]
 
 /** Returns the object with the hosts' settings, of those masters whose files are copied. */
@@ -232,6 +249,7 @@ export const buildBackupSteps = (
     mayLack,
     purpose,
     lockFallback,
+    isWithoutSsh,
   }: BackupPlanOptions & PlannedBackupContents & { readonly way: BackupMethod },
   patience: GateTiming,
 ): readonly PlanPart<Action, Check>[] => [
@@ -243,7 +261,7 @@ export const buildBackupSteps = (
     encryption,
     absent,
     ...(mayLack && { mayLack }),
-    objects: [...objects, ...nodeFactsObjects(objects), ...controlHostObjects({ purpose, lockFallback })],
+    objects: [...objects, ...nodeFactsObjects(objects), ...controlHostObjects({ purpose, lockFallback, isWithoutSsh })],
   }),
   gate(
     'fresh',
@@ -253,7 +271,8 @@ export const buildBackupSteps = (
   ),
 ]
 
-function describeMethod(way: OnlineBackupMethod): readonly string[] {
+function describeMethod({ way, isWithoutSsh }: OnlineBackupOptions): readonly string[] {
+  if (isWithoutSsh) return ['Nothing is stopped: the znodes are read through the client port.']
   const files = 'Nothing is stopped: the files are copied from running servers.'
   if (way === 'files') return [files]
   return [

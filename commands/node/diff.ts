@@ -4,6 +4,7 @@ import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 
 export default class NodeDiff extends BaseCommand {
+  static override needs = 'shell' as const
   static override summary = 'Show what has changed on a node since it was last healthy.'
   static override description =
     'Compares units and their environment, listening ports, firewall rules, owners, mounts, limits and packages. Backups record these for masters, and runs for the nodes that they restart. If the record shows no change, the node is compared with a healthy peer.'

@@ -4,6 +4,7 @@ import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 
 export default class NodeExec extends BaseCommand {
+  static override needs = 'shell' as const
   static override summary = 'Run a command on many nodes at the same time.'
   static override description =
     `Each line of output begins with the name of its node. Quote the command if it needs a shell, for example for a pipe.

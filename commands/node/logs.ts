@@ -4,6 +4,7 @@ import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 
 export default class NodeLogs extends BaseCommand {
+  static override needs = 'shell' as const
   static override summary = "Print a service's log from many nodes, merged by time."
   static override examples = [
     {

@@ -4,6 +4,7 @@ import { stringArgumentWithoutStdin } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 
 export default class NodeTrust extends BaseCommand {
+  static override needs = 'shell' as const
   static override summary = "Compare a node's new host key, and replace the old one."
   static override description =
     'Get the fingerprint from the console of the node, or from whoever installed it. Your known_hosts file is changed only if the machine that answers has that key.'

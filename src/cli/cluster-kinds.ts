@@ -1,5 +1,5 @@
 // Refuses commands and flags that need a feature that the cluster lacks.
-import { usageError } from '../base/errors.ts'
+import { type DcosctlError, usageError } from '../base/errors.ts'
 import {
   type ClusterFeature,
   getClusterKindLabelsAndFeatures,
@@ -18,22 +18,28 @@ export interface FlagsWithRequiredClusterFeature {
 }
 
 export const formatClusterKindsWithFeature = (needs: ClusterFeature | undefined): string =>
-  listClusterKindsWithFeature(needs)
-    .map(({ plural }) => plural)
-    .join(' and ')
+  [...new Set(listClusterKindsWithFeature(needs).map(({ plural }) => plural))].join(' and ') +
+  (needs === 'shell' ? ', over SSH' : '')
+
+/** @param what the command or flag that needs the shell */
+export const shellRequiredError = (cluster: string, what: string, ...next: readonly string[]): DcosctlError =>
+  usageError(`${what} needs a shell on the servers, and ${cluster} is reached by its connection string alone.`, ...next)
 
 /**
  * Throws unless this kind of cluster has the feature.
  * @param what the command or flag that needs the feature
+ * @param withoutShell what to do instead, if the feature is a shell
  * @throws DcosctlError USAGE
  */
 export function assertClusterHasFeature(
   file: HasClusterKind & { readonly cluster: { readonly name: string } },
   needs: ClusterFeature | undefined,
   what: string,
+  ...withoutShell: readonly string[]
 ): void {
   const kind = getClusterKindLabelsAndFeatures(file)
   if (listClusterKindsWithFeature(needs).includes(kind)) return
+  if (needs === 'shell') throw shellRequiredError(file.cluster.name, what, ...withoutShell)
   throw usageError(
     `${what} is for ${formatClusterKindsWithFeature(needs)}, and ${file.cluster.name} is ${kind.singular}.`,
   )

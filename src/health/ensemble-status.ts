@@ -2,6 +2,7 @@
 
 import { getStoreHealthStatuses, type StoreHealthStatus } from '../backup/copy/store-states.ts'
 import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
+import { listMastersWithShell } from '../cluster/context/kind.ts'
 import { compareMemberZnodeCounts } from '../cluster/discovery/compare-members.ts'
 import { enableLongerResponseCaching } from '../cluster/discovery/request-cache.ts'
 import { fetchZookeeperState } from '../cluster/discovery/zookeeper-server.ts'
@@ -66,7 +67,9 @@ export function createEnsembleStatusCollector(
       name,
       address,
       server: asking(() => fetchZookeeperState(ctx, name)),
-      host: asking(() => collectNodeEvidence(ctx, name), shortMaxAgeMs),
+      host: listMastersWithShell(ctx).includes(name)
+        ? asking(() => collectNodeEvidence(ctx, name), shortMaxAgeMs)
+        : undefined,
     })),
     compared: asking(() => compareMemberZnodeCounts(ctx, listMasterNames(ctx))),
     lock: asking(() => getLockSummary(ctx), shortMaxAgeMs),
@@ -79,7 +82,7 @@ export function createEnsembleStatusCollector(
     const [rows, compared, held, backup, stores, nightly] = await Promise.all([
       Promise.all(
         ask.members.map(async member => {
-          const [server, host] = await Promise.all([member.server(now), member.host(now)])
+          const [server, host] = await Promise.all([member.server(now), member.host?.(now)])
           return { ...member, server, host }
         }),
       ),
@@ -93,7 +96,7 @@ export function createEnsembleStatusCollector(
     const run = getQueryValueIfAnswered(held)?.run
     const diagnosis = await diagnose({
       masters: rows.map(({ name, server }) => ({ name, zookeeper: mapQueryResult(server, ({ mode }) => mode) })),
-      nodes: new Map(rows.map(({ name, host }) => [name, host])),
+      nodes: new Map(rows.flatMap(({ name, host }) => (host ? [[name, host]] : []))),
       ...getLargestZnodeTreeSize(serving),
       backup,
       compared,

@@ -61,4 +61,8 @@ const ensembleHealth: HealthStrategy = {
 }
 
 export const getHealthStrategyForClusterKind = ({ file }: ClusterContext): HealthStrategy =>
-  selectByClusterKind(file, { dcos: dcosHealth, zookeeper: ensembleHealth })
+  selectByClusterKind(file, {
+    dcos: dcosHealth,
+    zookeeper: ensembleHealth,
+    'connection-string': { ...ensembleHealth, startLogins() {} },
+  })

@@ -112,6 +112,8 @@ export const backupObjectKinds = [
     recipients: z.array(z.string()).exactOptional(),
     /** The members of a ZooKeeper ensemble. Not set for DC/OS. */
     members: z.array(z.object({ name: nodeNameSchema, address: z.ipv4() })).exactOptional(),
+    /** The connection string of an ensemble that was reached by that alone. Paths in the backup are below its chroot. */
+    connect: z.string().exactOptional(),
     /**
      * A `BackupPurpose`, or a value from a later version. Missing in ordinary backups, and in all backups made by 0.4.
      */

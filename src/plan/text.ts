@@ -10,9 +10,12 @@ import { formatTimeLimit } from './format-time-limit.ts'
 import { collapseNameRanges } from './ranges.ts'
 import type { Gate, LanePart, PlanPart, RollingPart } from './types.ts'
 
+export const formatPlanSummary = ({ summary }: DcosPlan): readonly string[] =>
+  summary ? [summary.title, ...summary.lines.flatMap(bullet), ''] : []
+
 export function formatPlan(plan: DcosPlan): string {
   const lines = [plan.title, `Cluster ${plan.cluster.name}, id ${plan.cluster.id}`, '']
-  if (plan.summary) lines.push(plan.summary.title, ...plan.summary.lines.flatMap(bullet), '')
+  lines.push(...formatPlanSummary(plan))
   plan.stages.forEach((stage, index) => {
     lines.push(`${index + 1}. ${stage.title}`)
     for (const part of stage.parts) lines.push(...partLines(part))

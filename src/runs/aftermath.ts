@@ -1,6 +1,7 @@
 // Finds the loose ends that a paused or ended run leaves for its operator.
 import { errorMessage } from '../base/errors.ts'
 import { type ClusterContext, listMasterNames } from '../cluster/context/cluster-context.ts'
+import { isEnsemble } from '../cluster/context/kind.ts'
 import { getRunningStepHints } from '../cluster/context/step-advice.ts'
 import { discoverAgents } from '../cluster/discovery/mesos-leader.ts'
 import {
@@ -72,7 +73,7 @@ function nodesWithUnfinishedStep({ plan, steps, dropped }: RunState): readonly N
  * was working.
  */
 export async function findStepsOfLostRun(ctx: ClusterContext): Promise<RunningStepSearchResult> {
-  if (ctx.file.members) return { steps: [], unknown: [] }
+  if (isEnsemble(ctx)) return { steps: [], unknown: [] }
   const found = await discoverAgents(ctx).then(
     agents => ({ agents: agents.map(({ name }) => name), unknown: [] }),
     (error: unknown) => ({ agents: [], unknown: [{ node: 'the agents', reason: errorMessage(error) }] }),

@@ -20,6 +20,10 @@ export async function confirmPlan(plan: DcosPlan, given: string | undefined): Pr
   await confirmByTypingName(confirmWith ?? cluster.name, plan.title, given, `${formatPlan(plan)}\n`)
 }
 
+/** @param given the value of `--confirm` */
+export const willPromptForConfirmation = (given: string | undefined): boolean =>
+  given === undefined && process.stdin.isTTY && process.stderr.isTTY
+
 /**
  * Requires the cluster's name as confirmation, from `--confirm` or typed at a prompt.
  * @param preview shown before the question
@@ -33,7 +37,7 @@ export async function confirmByTypingName(
   preview = '',
   warning?: string,
 ): Promise<void> {
-  const willAsk = given === undefined && process.stdin.isTTY && process.stderr.isTTY
+  const willAsk = willPromptForConfirmation(given)
   if (willAsk) writeStderr(preview)
   if (warning !== undefined) writeStderr(warning)
   if (given === cluster) return

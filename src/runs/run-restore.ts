@@ -14,7 +14,9 @@ import { withCluster } from '../cluster/open.ts'
 import { parseOnlyFlag } from '../operations/restore/options.ts'
 import { planRestore, type RestoreFlags } from '../operations/restore/plan-restore.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
+import { formatPlanSummary } from '../plan/text.ts'
 import { daysKeptAfterRestore, recordBackupUsedForRestore } from '../store/restored.ts'
+import { willPromptForConfirmation } from './confirm.ts'
 import { type PlanRunFlags, showOrRunPlan } from './plan-and-run.ts'
 import { readSavedPlanForCommand, replanAndCompare } from './saved-plan.ts'
 import { retryAfterReleasingStaleLock } from './stale-locks.ts'
@@ -39,6 +41,9 @@ export async function runRestore(
     if (!flags.plan) await retryAfterReleasingStaleLock(ctx, () => refuseWhileRunIsActiveOrPaused(ctx))
     const hasWork = plan.stages.some(({ parts }) => parts.some(({ kind }) => kind !== 'gate'))
     if (!hasWork) await hint()
+    // Without a prompt the plan is not printed, but its summary says which servers are about to change.
+    if (plan.summary && !flags.plan && !willPromptForConfirmation(flags.confirm))
+      command.printNote(formatPlanSummary(plan).join('\n'))
     const from = plan.madeFrom
     if (!hasWork || from?.command !== 'restore' || from.backup === null) return showOrRunPlan(command, ctx, plan, flags)
     return showOrRunRestorePlan(command, ctx, plan, flags, { ...from, backup: from.backup })

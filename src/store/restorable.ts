@@ -55,14 +55,18 @@ export const allRestoreKinds: readonly RestoreKind[] = [
 const isDatabase = (what: RestoreKind): boolean => what === 'etcd' || what === 'iam'
 
 /** The objects that a restore of this kind reads. */
-export const getObjectsForRestore = ({ objects }: Manifest, what: RestoreKind): readonly BackupObject[] =>
-  objects.filter(reads[what])
+export const getObjectsForRestore = (backup: Manifest, what: RestoreKind): readonly BackupObject[] =>
+  backup.objects.filter(reads[what === 'zookeeper' ? getRestorabilityRules(backup).wholeZookeeperReads : what])
 
 /** Returns the ZooKeeper ensemble's members, or undefined if this is a backup of DC/OS. */
 export const getEnsembleMembers = ({
   objects,
 }: Manifest): readonly { readonly name: string; readonly address: string }[] | undefined =>
   objects.find(object => hasObjectKind(object, 'cluster-file'))?.content.members
+
+/** Returns the connection string, if the backup was taken by that alone. */
+export const getBackupConnectionString = ({ objects }: Manifest): string | undefined =>
+  objects.find(object => hasObjectKind(object, 'cluster-file'))?.content.connect
 
 /** Returns the masters' versions: several during an upgrade, and none if the manifest is too old to record them. */
 export const getBackupDcosVersions = ({ objects }: Manifest): readonly string[] => [
@@ -146,9 +150,10 @@ export function checkDcosVersionAllowsRestore(now: readonly string[], then: read
 }
 
 /** Returns the kind of cluster that the backup was taken from. */
-export const getClusterKindOfBackup = (backup: Manifest): HasClusterKind => ({
-  kind: getEnsembleMembers(backup) ? 'zookeeper' : 'dcos',
-})
+export function getClusterKindOfBackup(backup: Manifest): HasClusterKind {
+  if (getBackupConnectionString(backup) !== undefined) return { kind: 'connection-string' }
+  return { kind: getEnsembleMembers(backup) ? 'zookeeper' : 'dcos' }
+}
 
 /** Returns the kinds to assess. A database that the cluster has and the backup lacks is reported as a gap instead. */
 export const getRestoreKindsForBackup = (backup: Manifest): readonly RestoreKind[] =>
@@ -160,16 +165,25 @@ export const getRestoreKindsForBackup = (backup: Manifest): readonly RestoreKind
     .filter(what => !isDatabase(what) || getObjectsForRestore(backup, what).length > 0)
 
 interface RestorabilityRules {
+  /** The kind of restore whose objects `--only zookeeper` reads. */
+  readonly wholeZookeeperReads: 'zookeeper' | 'path'
   /** Checks whether a cluster with the versions `now` can run the data of the versions `then`. */
   checkVersions(now: readonly string[], then: readonly string[]): RestoreVerdict
   /** Returns the gaps that leave a part of the cluster without a backup. */
   filterSeriousGaps<T>(gaps: readonly T[]): readonly T[]
 }
 
+// In an ensemble's backup no gap is serious: only a member's settings can be missing, and no restore reads them.
+const ensembleRules = { checkVersions: () => ({ can: 'yes' }) as const, filterSeriousGaps: () => [] }
+
 const restorabilityRules: RecordByClusterKind<RestorabilityRules> = {
-  dcos: { checkVersions: checkDcosVersionAllowsRestore, filterSeriousGaps: gaps => gaps },
-  // In an ensemble's backup no gap is serious: only a member's settings can be missing, and no restore reads them.
-  zookeeper: { checkVersions: () => ({ can: 'yes' }), filterSeriousGaps: () => [] },
+  dcos: {
+    wholeZookeeperReads: 'zookeeper',
+    checkVersions: checkDcosVersionAllowsRestore,
+    filterSeriousGaps: gaps => gaps,
+  },
+  zookeeper: { ...ensembleRules, wholeZookeeperReads: 'zookeeper' },
+  'connection-string': { ...ensembleRules, wholeZookeeperReads: 'path' },
 }
 
 export const getRestorabilityRules = (backup: Manifest): RestorabilityRules =>

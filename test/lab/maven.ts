@@ -48,6 +48,27 @@ export function ensureJars(folder: string, jars: readonly Jar[]): string {
   }
 }
 
+/** Like `ensureJars`, for a machine without Debian's ivy. */
+export async function downloadJars(folder: string, jars: readonly Jar[]): Promise<string> {
+  if (existsSync(folder)) return folder
+  const { default: library } = await import('mvn-artifact-url')
+  const building = `${folder}.building-${process.pid}`
+  mkdirSync(building, { recursive: true })
+  try {
+    for (const { organisation, name, revision } of jars) {
+      const url = await library.default({ groupId: organisation, artifactId: name, version: revision })
+      const response = await fetch(url, { signal: AbortSignal.timeout(seconds * 1000) })
+      if (!response.ok) throw new Error(`Maven Central answers ${response.status} for ${name} ${revision}`)
+      writeFileSync(join(building, `${name}-${revision}.jar`), await response.bytes())
+      checkSum(building, `${name}-${revision}.jar`)
+    }
+    keepFirst(building, folder)
+    return folder
+  } finally {
+    rmSync(building, { recursive: true, force: true })
+  }
+}
+
 const ivyFile = (jars: readonly Jar[]) => `<ivy-module version="2.0">
   <info organisation="dcosctl" module="lab"/>
   <dependencies>${jars

@@ -1,7 +1,8 @@
 // The releases of ZooKeeper that labs run, each with the libraries of its pom.xml that it needs here.
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { cache } from './debian-tree.ts'
-import { ensureJars, type Jar, jarsOf } from './maven.ts'
+import { downloadJars, ensureJars, type Jar, jarsOf } from './maven.ts'
 
 export const releases = ['3.4.14', '3.5.10', '3.8.6', '3.9.5'] as const
 export type Release = (typeof releases)[number]
@@ -65,3 +66,9 @@ export const ensureJarsForTls = (): string =>
       'netty-transport-native-unix-common',
     ),
   )
+
+/** Like `ensureRelease`, for any user on any Linux. New jars go below `cacheFolder`. */
+export const downloadRelease = async (release: Release, cacheFolder: string): Promise<string> =>
+  existsSync(releaseFolder(release))
+    ? releaseFolder(release)
+    : downloadJars(join(cacheFolder, `zookeeper-${release}`), jars[release])

@@ -24,6 +24,7 @@ const implementations = [
   'src/cli/cluster-kinds.ts',
   'src/cluster/context/kind.ts',
   'src/cluster/context/ensemble-kind.ts',
+  'src/cluster/context/connection-string-kind.ts',
 ]
 
 const waysToAsk = [

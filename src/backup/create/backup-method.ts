@@ -57,6 +57,7 @@ export async function planBackupByMethod(
   waiting: WaitingCallback = () => {},
 ): Promise<DcosPlan> {
   if (flags.way === 'stopped') assertClusterHasFeature(ctx.file, 'dcos', '--way stopped')
+  if (flags.way === 'files') assertClusterHasFeature(ctx.file, 'shell', '--way files')
   await loginToAnyMaster(ctx, listMasterNames(ctx)) // Don't wait for a quorum if SSH fails everywhere.
   const patience = getGateTimeouts(ctx.file)
   const timeoutSeconds = flags.waitsForQuorum === false ? 0 : Math.min(quorumTimeoutSeconds, patience.cluster.within)
@@ -77,14 +78,17 @@ export async function planBackupByMethod(
     const plan = buildOnlineBackupPlan(facts, { ...options, way: 'files', compared }, patience.cluster)
     return { ...plan, notes: [...plan.notes, 'No master is stopped while they disagree, in spite of --way stopped.'] }
   }
-  const way = flags.way === 'api' ? 'api' : 'files'
+  const strategy = getBackupStrategyForClusterKind(ctx)
+  const way = flags.way === 'api' ? 'api' : strategy.defaultWay
   if (quorum === 'serves') {
     const lockFallback = await chooseBackupLockFallback(ctx, way)
-    return getBackupStrategyForClusterKind(ctx).planOnline(ctx, { ...options, way, lockFallback }, patience.cluster, {
+    return strategy.planOnline(ctx, { ...options, way, lockFallback }, patience.cluster, {
       timeoutSeconds,
       waiting,
     })
   }
+  if (strategy.defaultWay === 'api' && quorum === 'none')
+    throw refusedError("No server of ZooKeeper has a quorum, so its znodes can't be read.", 'see why:  dcosctl status')
   if (way === 'api') throw quorumRequiredError(way, quorum)
   return planAtRest(ctx, options, flags, by, quorum)
 }

@@ -1,12 +1,14 @@
 // Finds out what to copy from each kind of cluster while ZooKeeper has a quorum.
 
 import {
+  buildConnectionStringBackupPlan,
   buildEnsembleBackupPlan,
   buildOnlineBackupPlan,
   type OnlineBackupOptions,
   planBackupObjects,
   planZookeeperBackupObject,
 } from '../../../runbooks/backup.ts'
+import { refusedError } from '../../base/errors.ts'
 import { pollUntil } from '../../base/poll.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { compareMemberZnodeCounts } from '../../cluster/discovery/compare-members.ts'
@@ -14,18 +16,21 @@ import { discoverCluster } from '../../cluster/discovery/discover.ts'
 import { catchTransientOutage, type WaitingCallback } from '../../cluster/discovery/discover-when-healthy.ts'
 import { discoverEnsembleFacts } from '../../cluster/discovery/ensemble.ts'
 import { NoLeaderError } from '../../cluster/discovery/outage.ts'
+import { listTopLevelZnodes, missingChrootHint } from '../../cluster/discovery/top-znodes.ts'
 import { excludeUnavailableMasters } from '../../cluster/discovery/unavailable-masters.ts'
 import { discoverDespiteMissingLeaders, isLoginRequiredError } from '../../cluster/discovery/without-leaders.ts'
 import { withBatchClient } from '../../cluster/discovery/zookeeper-batch-client.ts'
 import type { PlannedBackupObject } from '../../plan/actions.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { selectByClusterKind } from '../../plan/facts/cluster-kind.ts'
-import type { MasterFacts } from '../../plan/facts/facts.ts'
+import type { EnsembleBackupSources, MasterFacts } from '../../plan/facts/facts.ts'
 import type { MemberComparison } from '../../plan/facts/member-comparison.ts'
 import type { UnavailableMaster } from '../../plan/facts/unavailable-master.ts'
 import type { GateTiming } from '../../plan/types.ts'
 
 interface BackupStrategy {
+  /** The method of a backup without `--way`. */
+  readonly defaultWay: OnlineBackupOptions['way']
   /** Plans a backup that stops nothing. `leaders` limits and shows the wait for leaders other than ZooKeeper's. */
   planOnline(
     ctx: ClusterContext,
@@ -38,6 +43,7 @@ interface BackupStrategy {
 }
 
 const dcosBackups: BackupStrategy = {
+  defaultWay: 'files',
   async planOnline(ctx, options, patience, { timeoutSeconds, waiting }) {
     // If the leader just went down, the next one has to recover first.
     const ask = () => catchTransientOutage(planFromAvailableMasters(ctx, options, patience))
@@ -55,6 +61,7 @@ const dcosBackups: BackupStrategy = {
 }
 
 const ensembleBackups: BackupStrategy = {
+  defaultWay: 'files',
   async planOnline(ctx, options, patience) {
     const facts = await discoverEnsembleFacts(ctx, options.way)
     const compared = await compareAvailable(ctx, facts.unavailable)
@@ -69,8 +76,38 @@ const ensembleBackups: BackupStrategy = {
   },
 }
 
+const connectionStringBackups: BackupStrategy = {
+  defaultWay: 'api',
+  async planOnline(ctx, options, patience) {
+    const facts = await discoverConnectedServers(ctx)
+    return buildConnectionStringBackupPlan(
+      facts,
+      { ...options, compared: await compareAvailable(ctx, facts.unavailable) },
+      patience,
+    )
+  },
+  async listLiveObjects(ctx) {
+    const { from, orElse } = await discoverConnectedServers(ctx)
+    return [planZookeeperBackupObject('api', { from, orElse })]
+  },
+}
+
+/** @throws DcosctlError REFUSED if the chroot is missing; the errors of `discoverEnsembleFacts` */
+async function discoverConnectedServers(ctx: ClusterContext): Promise<EnsembleBackupSources> {
+  const facts = await discoverEnsembleFacts(ctx, 'api')
+  if (ctx.file.connect?.chroot === undefined || (await listTopLevelZnodes(ctx))) return facts
+  throw refusedError(
+    `${ctx.file.connect.chroot}, the chroot of the connection string, does not exist.`,
+    missingChrootHint,
+  )
+}
+
 export const getBackupStrategyForClusterKind = ({ file }: ClusterContext): BackupStrategy =>
-  selectByClusterKind(file, { dcos: dcosBackups, zookeeper: ensembleBackups })
+  selectByClusterKind(file, {
+    dcos: dcosBackups,
+    zookeeper: ensembleBackups,
+    'connection-string': connectionStringBackups,
+  })
 
 /**
  * Plans an online backup from the masters that are available.

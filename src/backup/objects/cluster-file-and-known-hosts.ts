@@ -6,12 +6,13 @@ import { createSshFileCache } from '../../clients/ssh/ssh-files.ts'
 import { getClusterFileText } from '../../cluster/config/load.ts'
 import type { ClusterFile } from '../../cluster/config/schema.ts'
 import { getSshTarget } from '../../cluster/context/cluster-context.ts'
+import { formatConnectionString } from '../../formats/zookeeper/connection-string.ts'
 import { bytesToStream } from '../../store/bytes.ts'
 import type { ObjectContentOfKind } from '../../store/content.ts'
 import type { ObjectSourceOpener } from './object-source.ts'
 
 const createFileSource =
-  (describe: (file: ClusterFile) => Pick<ObjectContentOfKind<'cluster-file'>, 'members'>): ObjectSourceOpener =>
+  (describe: (file: ClusterFile) => Pick<ObjectContentOfKind<'cluster-file'>, 'members' | 'connect'>): ObjectSourceOpener =>
   async ({ file }, { purpose, withoutLock }) => ({
     plain: bytesToStream(Buffer.from(getClusterFileText(file))),
     content: () => ({
@@ -32,6 +33,10 @@ export const openClusterFileSource = createFileSource(() => ({}))
 export const openEnsembleClusterFileSource = createFileSource(({ members = [] }) => ({
   members: members.map(({ name, address }) => ({ name, address })),
 }))
+
+export const openConnectionStringClusterFileSource = createFileSource(({ connect }) =>
+  connect ? { connect: formatConnectionString(connect) } : {},
+)
 
 /** Copies whole known_hosts files, so that agents, certificate authorities and revoked keys are included. */
 export const openKnownHostsSource: ObjectSourceOpener = async ({ file }) => {

@@ -14,6 +14,7 @@ import type { ObjectDecoder } from '../../store/verify-backup.ts'
 import { openGenconfSource, validateGenconfArchive } from './bootstrap-genconf.ts'
 import {
   openClusterFileSource,
+  openConnectionStringClusterFileSource,
   openEnsembleClusterFileSource,
   openKnownHostsSource,
 } from './cluster-file-and-known-hosts.ts'
@@ -52,6 +53,11 @@ const sources: RecordByClusterKind<{ readonly [W in PlannedBackupObject['what']]
     ...sharedSources,
     'node-files': openMemberConfigFilesSource,
     'cluster-file': openEnsembleClusterFileSource,
+  },
+  'connection-string': {
+    ...sharedSources,
+    'node-files': openMemberConfigFilesSource,
+    'cluster-file': openConnectionStringClusterFileSource,
   },
 }
 

@@ -227,6 +227,8 @@ function formatKeyFacts(content: ObjectContent): readonly string[] {
       ...describeUnprovenZnodes(content),
     ]
   }
+  if (content.kind === 'cluster-file' && content.connect !== undefined)
+    return [`Connection string: ${toPrintableLine(content.connect)}`]
   if (content.kind === 'cluster-file' && content.members)
     return [`Members: ${content.members.map(({ name, address }) => `${name} (${address})`).join(', ')}`]
   if (content.kind === 'replicated-logs') return [`Replicated logs from ${content.from}`]

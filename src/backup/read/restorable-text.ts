@@ -99,6 +99,7 @@ export const describeBackupWarnings = (backup: Manifest): readonly string[] =>
   selectByClusterKind(getClusterKindOfBackup(backup), {
     dcos: describeReplicatedLogProblems,
     zookeeper: describeMissingQuorum,
+    'connection-string': () => [],
   })(backup)
 
 function describeMissingQuorum(backup: Pick<Manifest, 'objects' | 'backup'>): readonly string[] {

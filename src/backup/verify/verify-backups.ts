@@ -4,6 +4,7 @@ import { DcosctlError, ignoreMissing, usageError } from '../../base/errors.ts'
 import { createProgressLine } from '../../base/text/progress-line.ts'
 import { writeStderr } from '../../base/text/terminal.ts'
 import { wrapReportLine } from '../../base/text/wrap.ts'
+import { assertClusterHasFeature } from '../../cli/cluster-kinds.ts'
 import { parseDuration } from '../../cluster/config/duration.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { getMasterOrMemberNoun } from '../../cluster/context/kind.ts'
@@ -188,6 +189,7 @@ function refuseConflictingFlags(
     throw usageError('--drill uses this host, --drill-on a master; pass only one of them.')
   if (zookeeperHome !== undefined && level !== 'drilled')
     throw usageError('--zookeeper-home needs --drill or --drill-on.')
+  if (drillOn !== undefined) assertClusterHasFeature(ctx.file, 'shell', '--drill-on', 'start it on this host:  --drill')
   if (drillOn !== undefined && !listMasterNames(ctx).includes(drillOn))
     throw usageError(
       `There is no ${getMasterOrMemberNoun(ctx)} ${drillOn} in ${ctx.file.cluster.name}.`,

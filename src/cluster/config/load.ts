@@ -10,6 +10,7 @@ import { type DecodedText, decodeText } from '../../base/files/text-file.ts'
 import { shellQuoteIfNeeded } from '../../base/text/shell-quote.ts'
 import { formatValuePath, parseYamlWithLocations, type ValuePath } from '../../formats/located-text.ts'
 import { withUnicodeSpaceErrors } from '../../formats/unicode-spaces.ts'
+import { maxWaitDurationText } from './duration.ts'
 import {
   type CurrentUser,
   findWhyAutoFoundConfigIsUntrusted,
@@ -18,7 +19,7 @@ import {
   hasTrustedOwner,
 } from './file-trust.ts'
 import { findClusterFileRuleViolations, findTooManyMastersProblem } from './rules.ts'
-import { type ClusterFile, clusterFileSchema, ensembleFileSchema } from './schema.ts'
+import { type ClusterFile, clusterFileSchema, connectionStringFileSchema, ensembleFileSchema } from './schema.ts'
 import { findConfigTooLargeProblem, truncateProblemList } from './size-limits.ts'
 
 export interface ConfigProblem {
@@ -48,7 +49,7 @@ export function parseClusterFile(text: string): ParseResult {
   })
   const tooMany = findTooManyMastersProblem(located.value)
   if (tooMany !== undefined) return { findings: [at(['masters'], tooMany)] }
-  const parsed = (isEnsembleFile(located.value) ? ensembleFileSchema : clusterFileSchema).safeParse(located.value)
+  const parsed = chooseSchema(located.value).safeParse(located.value)
   const placed = (found: readonly { readonly path: ValuePath; readonly says: string }[]) =>
     byLine(truncateProblemList(found, andMore).map(({ path, says }) => at(path, says)))
   if (!parsed.success) {
@@ -62,8 +63,11 @@ export function parseClusterFile(text: string): ParseResult {
   return { file: parsed.data, warnings: placed([...broken, ...altered]) }
 }
 
-const isEnsembleFile = (file: unknown): boolean =>
-  typeof file === 'object' && file !== null && ('members' in file || ('kind' in file && file.kind === 'zookeeper'))
+function chooseSchema(file: unknown) {
+  if (typeof file !== 'object' || file === null) return clusterFileSchema
+  if ('connect' in file) return connectionStringFileSchema
+  return 'members' in file || ('kind' in file && file.kind === 'zookeeper') ? ensembleFileSchema : clusterFileSchema
+}
 
 /** Returns a warning for each duration that the schema shortened, by comparing the written and parsed values. */
 function findClampedDurations(
@@ -72,7 +76,9 @@ function findClampedDurations(
   path: ValuePath = [],
 ): { readonly path: ValuePath; readonly says: string }[] {
   if (typeof written === 'string' && typeof used === 'string')
-    return written === used ? [] : [{ path, says: `is ${written}, which is too long: ${used} is used` }]
+    return written === used || used !== maxWaitDurationText
+      ? []
+      : [{ path, says: `is ${written}, which is too long: ${used} is used` }]
   if (typeof written !== 'object' || written === null || typeof used !== 'object' || used === null) return []
   const inside = new Map<string, unknown>(Object.entries(used))
   return Object.entries(written).flatMap(([key, value]) => findClampedDurations(value, inside.get(key), [...path, key]))

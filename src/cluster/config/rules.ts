@@ -131,6 +131,7 @@ const tlsKeysAreComplete: Rule = ({ zookeeper: { tls = {} } }) =>
 const nodeRules: RecordByClusterKind<readonly Rule[]> = {
   dcos: [numberOfMasters, file => uniqueNamesAndAddresses(file, 'masters')],
   zookeeper: [file => uniqueNamesAndAddresses(file, 'members')],
+  'connection-string': [],
 }
 
 const rules: readonly Rule[] = [

@@ -2,9 +2,11 @@
 
 import { z } from 'zod'
 import { parseCron } from '../../formats/cron-expression.ts'
+import type { ConnectionString } from '../../formats/zookeeper/connection-string.ts'
 import type { ClusterKindName } from '../../plan/facts/cluster-kind.ts'
 import { nodeNamePattern } from '../../plan/facts/node-name.ts'
 import { parseSigner } from '../../store/signed.ts'
+import { connectionStringSchema, nameServers } from './connect.ts'
 import { maxWaitDurationText, maxWaitSeconds, parseDuration } from './duration.ts'
 
 // Each schema is used only a few times, so compiling it would cost more time than it saves.
@@ -308,10 +310,30 @@ export const ensembleFileSchema = clusterFileSchema
     masters: file.members,
   }))
 
-/** The cluster file of a DC/OS cluster or a ZooKeeper ensemble. An ensemble's `members` also appear as `masters`. */
+export const connectionStringFileSchema = clusterFileSchema
+  .omit({ ...dcosOnlyKeys, ssh: true })
+  .extend({
+    kind: z.literal('zookeeper', 'must be zookeeper in a file with connect'),
+    connect: connectionStringSchema,
+  })
+  .transform(file => ({
+    ...clusterFileSchema
+      .pick({ ...dcosOnlyKeys, ssh: true })
+      .omit({ masters: true })
+      .parse({ ssh: {} }),
+    ...file,
+    kind: 'connection-string' as const,
+    masters: nameServers(file.connect.servers),
+  }))
+
+/**
+ * The cluster file of a DC/OS cluster or a ZooKeeper ensemble. An ensemble's `members`, or the servers of `connect`,
+ * also appear as `masters`.
+ */
 export type ClusterFile = Omit<z.output<typeof clusterFileSchema>, 'kind'> & {
   kind?: ClusterKindName | undefined
   members?: readonly EnsembleMember[]
+  connect?: ConnectionString
 }
 export type SecretSource = z.output<typeof secretSourceSchema>
 export type UrlOrSecretSource = z.output<typeof address>

@@ -1,6 +1,6 @@
-// The operations that differ between a DC/OS cluster and a plain ZooKeeper ensemble. `kind.ts` chooses the
-// implementation.
+// The operations that differ between the kinds of clusters. `kind.ts` chooses the implementation.
 
+import type { Duplex } from 'node:stream'
 import type { DcosctlError } from '../../base/errors.ts'
 import type { HostPoolOptions } from '../../clients/ssh/host-pool.ts'
 import type { ZookeeperServerSettings } from '../../plan/facts/zookeeper-server.ts'
@@ -21,7 +21,20 @@ interface LoginRecords {
   readonly temporaryClusterIds?: ReadonlySet<string>
 }
 
+export interface ZookeeperClientPort {
+  readonly port: number
+  /** The names for which the server's certificate may be made out. */
+  readonly hostNames: readonly string[]
+  /** @throws PortClosedError, and errors of the connection to the node */
+  connect(timeoutMs: number): Promise<Duplex>
+}
+
 export interface ClusterKindAdapter {
+  /** False if the ensemble may have servers that the cluster file lacks, so that any of them may lead or observe. */
+  readonly knowsAllServers: boolean
+  /** Returns the masters on which dcosctl can run scripts. */
+  listMastersWithShell(ctx: ContextWithClusterFile): readonly NodeName[]
+  getClientPort(ctx: ContextWithSshHosts, node: NodeName): ZookeeperClientPort
   /** Returns how these nodes are reached, and the identity check that follows each login. */
   getLogins(
     file: ClusterFile,

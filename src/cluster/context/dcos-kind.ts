@@ -18,11 +18,15 @@ import { dcosZookeeperServerSettings } from '../dcos/service-data.ts'
 import { buildNodeLogsCommand, buildRestartUnitHint } from '../dcos/units.ts'
 import { describeNonDcosZnodes } from '../dcos/znodes.ts'
 import { dcosServiceLayout } from '../host/service-layout.ts'
+import { createTunnelledClientPort } from './client-port.ts'
 import { type ClusterNode, getSshTarget, listMasterNames } from './cluster-context.ts'
 import type { ClusterKindAdapter } from './cluster-kind.ts'
 import { suggestDiskOrClockFix } from './host-faults.ts'
 
 export const dcosClusterAdapter: ClusterKindAdapter = {
+  knowsAllServers: true,
+  listMastersWithShell: listMasterNames,
+  getClientPort: (ctx, node) => createTunnelledClientPort(ctx, node, dcosZookeeperServerSettings),
   getLogins: (file, nodes, { atLogin, mayBeEmpty, temporaryClusterIds }) => ({
     nodes: nodes.map(node => getSshTarget(file, node)),
     async afterLogin(host) {

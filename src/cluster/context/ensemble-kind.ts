@@ -7,6 +7,7 @@ import { verifyMemberIdentity } from '../ensemble/identity.ts'
 import { inspectMember } from '../ensemble/installation.ts'
 import { getMemberServerSettings, suggestMemberFix } from '../ensemble/server.ts'
 import { buildMemberServiceLayout } from '../host/service-layout.ts'
+import { createTunnelledClientPort } from './client-port.ts'
 import { getSshTarget, listMasterNames } from './cluster-context.ts'
 import type { ClusterKindAdapter, ContextWithClusterFile } from './cluster-kind.ts'
 
@@ -21,6 +22,12 @@ export function getEnsembleMember({ file }: ContextWithClusterFile, node: NodeNa
 }
 
 export const zookeeperEnsembleAdapter: ClusterKindAdapter = {
+  knowsAllServers: true,
+  listMastersWithShell: listMasterNames,
+  getClientPort(ctx, node) {
+    const member = getEnsembleMember(ctx, node)
+    return createTunnelledClientPort(ctx, node, getMemberServerSettings(member), member.knownAs)
+  },
   getLogins(file, _, { setupAtLogin }) {
     const { members = [], ssh } = file
     return {

@@ -7,13 +7,21 @@ import type { ZookeeperServerSettings } from '../../plan/facts/zookeeper-server.
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from './cluster-context.ts'
 import type { ClusterKindAdapter, ContextWithClusterFile } from './cluster-kind.ts'
+import { connectionStringAdapter } from './connection-string-kind.ts'
 import { dcosClusterAdapter } from './dcos-kind.ts'
 import { zookeeperEnsembleAdapter } from './ensemble-kind.ts'
 
 export const getClusterKindAdapter = ({ file }: ContextWithClusterFile): ClusterKindAdapter =>
-  selectByClusterKind(file, { dcos: dcosClusterAdapter, zookeeper: zookeeperEnsembleAdapter })
+  selectByClusterKind(file, {
+    dcos: dcosClusterAdapter,
+    zookeeper: zookeeperEnsembleAdapter,
+    'connection-string': connectionStringAdapter,
+  })
 
-export const isEnsemble = ({ file }: ContextWithClusterFile): boolean => file.kind === 'zookeeper'
+export const isEnsemble = ({ file }: ContextWithClusterFile): boolean => (file.kind ?? 'dcos') !== 'dcos'
+
+export const listMastersWithShell = (ctx: ContextWithClusterFile): readonly NodeName[] =>
+  getClusterKindAdapter(ctx).listMastersWithShell(ctx)
 
 export const getMasterOrMemberNoun = ({ file }: ContextWithClusterFile): 'master' | 'member' =>
   getClusterKindLabelsAndFeatures(file).nodeNoun

@@ -3,6 +3,7 @@
 import { dirname } from 'node:path'
 import { refusedError } from '../../base/errors.ts'
 import { withWaitIndicator } from '../../base/text/waiting.ts'
+import { shellRequiredError } from '../../cli/cluster-kinds.ts'
 import type { HostPool } from '../../clients/ssh/host.ts'
 import { createHostPool, defaultLoginTimeoutAndKeepalive, type HostPoolOptions } from '../../clients/ssh/host-pool.ts'
 import { getRunsFolder } from '../../engine/runs.ts'
@@ -12,7 +13,7 @@ import { readSecret } from '../config/secret-source.ts'
 import { durationToSeconds } from '../config/time-limits.ts'
 import type { ZookeeperSetup } from '../ensemble/installation.ts'
 import { bootstrapHostName, type ClusterContext, type ClusterNode, type NodeStatusAtLogin } from './cluster-context.ts'
-import { getClusterKindAdapter } from './kind.ts'
+import { getClusterKindAdapter, listMastersWithShell } from './kind.ts'
 import { openAccountSigningKeys, openStore } from './open-store.ts'
 
 /** Creates the context without connecting. Each node is connected when it is first needed. */
@@ -27,7 +28,7 @@ export function createClusterContext(file: ClusterFile, environment: NodeJS.Proc
     for (const { name, address } of found) refuseDuplicateName(name, address, nodes.get(name)?.address ?? address)
     const fresh = found.filter(({ name }) => !nodes.has(name))
     for (const node of fresh) nodes.set(node.name, node)
-    if (fresh.length === 0) return
+    if (fresh.length === 0 || listMastersWithShell({ file }).length === 0) return
     const hosts = createHostPool({
       ...getClusterKindAdapter({ file }).getLogins(file, fresh, {
         atLogin,
@@ -53,6 +54,7 @@ export function createClusterContext(file: ClusterFile, environment: NodeJS.Proc
       host(name, rootScripts) {
         const hosts = reached.get(name)
         if (hosts) return withWaitIndicator('the login to', name, hosts.host(name, rootScripts))
+        if (nodes.has(name)) return Promise.reject(shellRequiredError(file.cluster.name, 'This'))
         throw refusedError(`There is no node ${name} in ${file.cluster.name}.`)
       },
       close: async () => void (await Promise.all([...new Set(reached.values())].map(hosts => hosts.close()))),

@@ -12,7 +12,7 @@ import { compareZnodeCounts, type ZnodeCountRound, type ZnodeCountSample } from 
 import { hasDivergedMembers, type MemberComparison, type UncomparedMember } from '../../plan/facts/member-comparison.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { getZookeeperServerSettings, listZookeeperVoters } from '../context/kind.ts'
+import { getZookeeperServerSettings, listMastersWithShell, listZookeeperVoters } from '../context/kind.ts'
 import { rememberDivergedMembers } from './diverged-members.ts'
 import { prependDataFolderVariables } from './in-data-folders.ts'
 import type { TreeComparison } from './member-trees.ts'
@@ -57,7 +57,8 @@ export async function compareMemberZnodeCounts(
     if (comparison.notCompared.length === 0 || rounds.length >= (isSuspicious ? maxRoundsIfSuspicious : maxRounds)) {
       const notCompared = [...silent, ...comparison.notCompared]
       const leader = round.find(({ isLeader }) => isLeader)?.name
-      return rememberDivergedMembers(ctx, { ...comparison, notCompared, leader, serving: round })
+      const shell = listMastersWithShell(ctx).length === 0 && ({ isWithoutShell: true } as const)
+      return rememberDivergedMembers(ctx, { ...comparison, ...shell, notCompared, leader, serving: round })
     }
     if (isSuspicious) await pause(suspiciousPauseMs)
   }
@@ -91,6 +92,7 @@ export async function compareMemberCountsAndDigests(
   const withDigest = counts.serving.filter(({ version }) => serverVersionHasTreeDigest(version))
   const doubts = (await Promise.all(withDigest.map(({ name }) => findDigestDoubt(ctx, name)))).flat()
   if (doubts.length === 0) return counts
+  if (counts.isWithoutShell) return { ...counts, notCompared: [...counts.notCompared, ...doubts] }
   const trees = await addTreeComparison(ctx, counts, AbortSignal.timeout(copyTimeoutMs))
   const notCompared = trees.notCompared.map(({ name, why }) => {
     const doubt = doubts.find(each => each.name === name)
@@ -98,6 +100,13 @@ export async function compareMemberCountsAndDigests(
   })
   return { ...trees, notCompared }
 }
+
+/** Compares each znode if the members' files can be read, and else their counts. */
+export const compareMembersAsFarAsPossible = (
+  ctx: HostsContext,
+  names: readonly NodeName[],
+): Promise<MemberComparisonResult> =>
+  (listMastersWithShell(ctx).length > 0 ? compareMembersZnodeByZnode : compareMemberZnodeCounts)(ctx, names)
 
 /** Copies the files of every member, and compares each znode. */
 export const compareMembersZnodeByZnode = async (

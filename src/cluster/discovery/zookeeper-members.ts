@@ -5,7 +5,7 @@ import { isLeaderMode } from '../../clients/zookeeper/session/four-letter.ts'
 import { hasFollowerCaughtUp, type ZookeeperMemberStatus } from '../../plan/facts/zookeeper-members.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { isObserver } from '../context/kind.ts'
+import { getClusterKindAdapter, isObserver } from '../context/kind.ts'
 import { provesServiceDown } from './outage.ts'
 import { fetchZookeeperState } from './zookeeper-server.ts'
 
@@ -30,7 +30,9 @@ export async function fetchZookeeperMembers(
       if ('mode' in state && isLeaderMode(state.mode)) return { name, stands: 'leads' }
       const now = 'why' in state ? state : await probeServer(ctx, name)
       if ('why' in now) return { name, ...now }
-      if (now.mode !== (isObserver(ctx, name) ? 'observer' : 'follower')) return { name, stands: 'out', why: now.mode }
+      const mayObserve = now.mode === 'observer' && !getClusterKindAdapter(ctx).knowsAllServers
+      if (now.mode !== (isObserver(ctx, name) ? 'observer' : 'follower') && !mayObserve)
+        return { name, stands: 'out', why: now.mode }
       return { name, stands: hasFollowerCaughtUp(now.zxid, written) ? 'in-sync' : 'behind' }
     }),
   )

@@ -17,7 +17,7 @@ import {
 } from '../../clients/zookeeper/session/four-letter.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { type ClusterContext, listMasterNames, serviceNotRunningError } from '../context/cluster-context.ts'
-import { getZookeeperServerSettings } from '../context/kind.ts'
+import { getClusterKindAdapter } from '../context/kind.ts'
 import { findHiddenLeaderState } from './hidden-leader.ts'
 import { sharePendingRequest } from './request-cache.ts'
 import { openZookeeperSocket } from './zookeeper-socket.ts'
@@ -74,7 +74,7 @@ async function sendFourLetterWord<T>(
   const line = await openZookeeperSocket(ctx, node, timeoutMs).catch((error: unknown) => {
     if (error instanceof OperationError) throw toNodeError(node, error)
     if (!(error instanceof PortClosedError)) throw error
-    throw serviceNotRunningError('ZooKeeper', node, getZookeeperServerSettings(ctx, node).port)
+    throw serviceNotRunningError('ZooKeeper', node, getClusterKindAdapter(ctx).getClientPort(ctx, node).port)
   })
   try {
     return await withWaitIndicator('ZooKeeper on', node, withSshFailureDetection(line, ask(line, timeoutMs)))

@@ -1,4 +1,4 @@
-// Connects to ZooKeeper through the masters' SSH connections.
+// Connects to ZooKeeper through the masters' SSH connections, or directly by a connection string.
 import { setTimeout as pause } from 'node:timers/promises'
 import { bootTimeClock } from '../../clients/zookeeper/session/clock.ts'
 import type { SessionOptions } from '../../clients/zookeeper/session/connection.ts'
@@ -10,16 +10,17 @@ import { readSecret } from '../config/secret-source.ts'
 import { durationToSeconds } from '../config/time-limits.ts'
 import { loadZookeeperTlsContext } from '../config/zookeeper-tls.ts'
 import { type ClusterContext, listMasterNames } from '../context/cluster-context.ts'
-import { listZookeeperVoters } from '../context/kind.ts'
+import { listMastersWithShell, listZookeeperVoters } from '../context/kind.ts'
 import { isKnownDiverged } from './diverged-members.ts'
 import { isConnectionFailure } from './outage.ts'
 import { openZookeeperSocket } from './zookeeper-socket.ts'
 
 /**
- * Waits until the SSH login to one of these masters succeeds.
+ * Waits until the SSH login to one of these masters succeeds, if the cluster is reached over SSH.
  * @throws NodeError if none of them can be reached
  */
 export async function loginToAnyMaster(ctx: ClusterContext, masters: readonly NodeName[]): Promise<void> {
+  if (listMastersWithShell(ctx).length === 0) return
   try {
     await Promise.any(masters.map(async name => ctx.hosts.host(name)))
   } catch (error) {
@@ -49,6 +50,7 @@ export async function buildZookeeperConnectionOptions(ctx: ClusterContext, maste
       },
     })),
     timeoutMs: durationToSeconds(sessionTimeout) * 1000,
+    ...(ctx.file.connect?.chroot !== undefined && { chroot: ctx.file.connect.chroot }),
     ...(auth ? { auth: await readSecret('The ZooKeeper credentials', auth, process.env) } : {}),
   }
 }
@@ -77,7 +79,7 @@ export async function openSessionOrReportTunnelFailure<T>(
   try {
     return await open(options)
   } catch (error) {
-    if (!(error instanceof NoZookeeperServerError)) throw error
+    if (!(error instanceof NoZookeeperServerError) || listMastersWithShell(ctx).length === 0) throw error
     const ways = await Promise.all(listMasterNames(ctx).map(name => probeZookeeperPort(ctx, name)))
     const unasked = ways.filter(way => way !== 'works')
     const broken = unasked.find(way => way !== 'no-login')

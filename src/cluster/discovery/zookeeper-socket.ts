@@ -9,22 +9,22 @@ import {
 import { ZookeeperTlsError } from '../../clients/zookeeper/session/errors.ts'
 import { startTls } from '../../clients/zookeeper/session/tls.ts'
 import type { NodeName } from '../../plan/types.ts'
-import type { EnsembleMember, ZookeeperTlsSettings } from '../config/schema.ts'
+import type { ZookeeperTlsSettings } from '../config/schema.ts'
 import { loadZookeeperTlsContext } from '../config/zookeeper-tls.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
-import { getZookeeperServerSettings } from '../context/kind.ts'
+import { getClusterKindAdapter } from '../context/kind.ts'
 import { getZookeeperProperty } from '../ensemble/installation.ts'
 
 type SocketContext = Pick<ClusterContext, 'file' | 'hosts' | 'setupAtLogin'>
 
 /** @throws PortClosedError, ZookeeperTlsError, and errors of the connection to the node */
 export async function openZookeeperSocket(ctx: SocketContext, node: NodeName, timeoutMs: number): Promise<Duplex> {
-  const { port, loopback = false } = getZookeeperServerSettings(ctx, node)
-  const plain = await (await ctx.hosts.host(node)).connect(port, { timeoutMs, loopback })
+  const { port, hostNames, connect } = getClusterKindAdapter(ctx).getClientPort(ctx, node)
+  const plain = await connect(timeoutMs)
   const { tls } = ctx.file.zookeeper
   try {
-    assertPortFitsTlsSetting(ctx, node)
-    return tls ? await wrapInTls(plain, tls, listHostNames(ctx, node), timeoutMs) : plain
+    assertPortFitsTlsSetting(ctx, node, port)
+    return tls ? await wrapInTls(plain, tls, hostNames, timeoutMs) : plain
   } catch (error) {
     plain.on('error', () => {}).destroy()
     throw error
@@ -49,18 +49,10 @@ async function wrapInTls(
   return ssh ? rememberTunnelSshConnection(ssh, socket) : socket
 }
 
-/** Returns the names and the address that the cluster file has for a node. */
-function listHostNames({ file }: SocketContext, node: NodeName): readonly string[] {
-  const entry: Partial<EnsembleMember> = file.masters.find(({ name }) => name === node) ?? {}
-  const { knownAs = [], host, address } = entry
-  return [...new Set([...knownAs, host, node, address])].filter(name => name !== undefined)
-}
-
 /** A server just hangs up on the wrong protocol, as if it were down. Its zoo.cfg tells the difference. */
-function assertPortFitsTlsSetting(ctx: SocketContext, node: NodeName): void {
+function assertPortFitsTlsSetting(ctx: SocketContext, node: NodeName, port: number): void {
   const setup = ctx.setupAtLogin?.get(node)
   if (!setup) return
-  const { port } = getZookeeperServerSettings(ctx, node)
   const { tls } = ctx.file.zookeeper
   if (!tls && port === setup.secureClientPort)
     throw new ZookeeperTlsError(

@@ -3,7 +3,7 @@
 import { errorMessage, findErrorSuggestion } from '../../base/errors.ts'
 import { isLeaderMode } from '../../clients/zookeeper/session/four-letter.ts'
 import type { CheckVerdict } from '../../plan/types.ts'
-import { isObserver } from '../context/kind.ts'
+import { getClusterKindAdapter, isObserver } from '../context/kind.ts'
 import { provesServiceDown } from '../discovery/outage.ts'
 import { suggestZookeeperFix } from '../discovery/why-down.ts'
 import { fetchZookeeperState } from '../discovery/zookeeper-server.ts'
@@ -29,12 +29,19 @@ export const zookeeperQuorumCheck: GateCheck<'zookeeper-quorum'> = async (
       }
     }),
   )
+  const { knowsAllServers } = getClusterKindAdapter(ctx)
   const leaders = rows.filter(({ mode }) => isLeaderMode(mode))
   const followers = rows.filter(({ mode }) => mode === 'follower')
-  const observers = rows.filter(({ name, mode }) => mode === 'observer' && isObserver(ctx, name))
+  const observers = rows.filter(({ name, mode }) => mode === 'observer' && (isObserver(ctx, name) || !knowsAllServers))
   const voters = masters.filter(name => !isObserver(ctx, name)).length
   const out = rows.filter(row => ![...leaders, ...followers, ...observers].includes(row))
-  const wanted = masters.length === 1 ? 'one server, standalone' : `one leader and ${voters - 1} followers`
+  const allOfThem = masters.length === 1 ? 'one server, standalone' : `one leader and ${voters - 1} followers`
+  const wanted = knowsAllServers ? allOfThem : 'every server in the quorum'
+  const alone = rows.filter(({ mode }) => mode === 'standalone').map(({ name }) => name)
+  if (!knowsAllServers && alone.length > 0 && rows.length > 1) {
+    const saw = `${alone.join(', ')} ${alone.length === 1 ? 'runs' : 'run'} standalone, apart from the others`
+    return { well: false, saw, wanted, remedy: await suggestZookeeperFix(ctx, []) }
+  }
   if (out.length === 0 && leaders.length === 1) {
     const observing = observers.map(({ name }) => `, ${name} observes`).join('')
     return { well: true, saw: `${leaders[0]?.name} leads, ${followers.length} follow${observing}`, wanted }
@@ -45,11 +52,14 @@ export const zookeeperQuorumCheck: GateCheck<'zookeeper-quorum'> = async (
     const saw = `${followers.map(({ name }) => name).join(', ')} in the quorum; their leader can't be reached`
     return { well: true, saw, wanted }
   }
+  if (out.length === 0 && leaders.length === 0 && !knowsAllServers)
+    return { well: true, saw: `${masters.join(', ')} in the quorum; the leader is another server`, wanted }
   const output = out.map(
     ({ name, why, isUnknown }) =>
       `${name} ${isUnknown ? "can't be checked" : 'is not in the quorum'}${why ? ` (${why})` : ''}`,
   )
-  const mayLead = leaders.length === 0 && out.some(({ isUnknown }) => isUnknown)
+  const mayLead =
+    leaders.length === 0 && (out.some(({ isUnknown }) => isUnknown) || (!knowsAllServers && out.length < rows.length))
   if (leaders.length !== 1 && !mayLead) output.push(`${leaders.length} leaders`)
   const down = out.filter(({ isUnknown }) => !isUnknown).map(({ name }) => name)
   const unasked = out.find(({ isUnknown }) => isUnknown)

@@ -14,6 +14,7 @@ import type { LockHandle } from '../../engine/ports.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { isAccepted } from '../../plan/types.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
+import { createChrootIfMissing } from '../discovery/top-znodes.ts'
 import { acquireDiskLock, refuseIfLockedOnDisks, releaseDiskLockOfLostRun } from './disks/disk-lock.ts'
 import type { HeldLock } from './held-lock.ts'
 import { isProcessAlive } from './process-alive.ts'
@@ -54,6 +55,7 @@ export async function lockForChanges(
   run: string,
 ): Promise<AcquiredLock> {
   const { token } = await refuseIfLockedOnDisks(ctx)
+  await createChrootIfMissing(ctx)
   // After a restore, nodes may remember a higher token than ZooKeeper.
   await raiseFencingTokenTo(session, token)
   const claim = await acquireZookeeperLock({

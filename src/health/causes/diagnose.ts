@@ -53,7 +53,9 @@ const unexplainedSymptomsRule: DiagnosisRule<HostEvidence> = {
     const remedies = (evidence.failedChecks ?? []).flatMap(({ remedy }) =>
       remedy && !pointsToOverview(remedy) ? [remedy] : [],
     )
-    const next = remedies.length > 0 ? remedies : ['collect the logs of the cluster:  dcosctl support']
+    const logs =
+      evidence.nodes.size > 0 ? 'collect the logs of the cluster:  dcosctl support' : "read the servers' logs"
+    const next = remedies.length > 0 ? remedies : [logs]
     const symptoms = [...findSymptoms(evidence)].filter(([symptom, saw]) => open.has(symptom) && saw)
     return [...Map.groupBy(symptoms, ([, saw = '']) => saw)].map(([says, alike]) => {
       const explains = alike.map(([symptom]) => symptom)

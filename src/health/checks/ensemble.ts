@@ -4,11 +4,12 @@ import { type NodeCheckProblem, notMeasuredWarning } from '../../base/node-probl
 import { pollUntil } from '../../base/poll.ts'
 import { formatBytes } from '../../base/text/bytes.ts'
 import { formatCount, formatShortList } from '../../base/text/format-list.ts'
-import { listZookeeperVoters } from '../../cluster/context/kind.ts'
+import { getClusterKindAdapter, listMastersWithShell, listZookeeperVoters } from '../../cluster/context/kind.ts'
 import { fetchZookeeperMembers } from '../../cluster/discovery/zookeeper-members.ts'
 import { describePrivatePath } from '../../cluster/ensemble/private-mounts.ts'
 import { describeKnownDataLossBug } from '../../cluster/ensemble/releases.ts'
 import { findWhyZookeeperCannotBeStopped } from '../../cluster/ensemble/server.ts'
+import type { WithRequiredClusterFeature } from '../../plan/facts/cluster-kind.ts'
 import { countTolerableFailures, hasQuorumWithout, isPlainMajority } from '../../plan/facts/quorum.ts'
 import { findQuorumProblem } from '../../plan/facts/zookeeper-members.ts'
 import { combineNodeAnswers, evaluateRespondingNodes, getSuccessfulAnswerValues } from '../answers.ts'
@@ -41,7 +42,11 @@ const perMemberCheck =
     },
   })
 
-const hostCheck = perMemberCheck(({ memberHosts }) => memberHosts())
+const askHosts = perMemberCheck(({ memberHosts }) => memberHosts())
+const hostCheck = (...check: Parameters<typeof askHosts>): WithRequiredClusterFeature<HealthCheck> => ({
+  ...askHosts(...check),
+  needs: 'member-hosts',
+})
 const serverCheck = perMemberCheck(async ({ servers }) =>
   (await servers()).filter(answer => !('value' in answer && answer.value.takesNoClients)),
 )
@@ -52,10 +57,11 @@ const catchUpTimeoutSeconds = 3
 const logPreallocBytes = 64 * 1024 * 1024
 const findLargeZnodesHint = 'see what is large:  dcosctl inspect zookeeper latest --stats'
 
-export const ensembleHealthChecks: readonly HealthCheck[] = [
+export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthCheck>[] = [
   {
     ...checkDefaults,
     id: 'hosts-answer',
+    needs: 'member-hosts',
     title: 'Members: each is the machine of the cluster file',
     category: 'nodes',
     severity: 'error',
@@ -94,15 +100,25 @@ export const ensembleHealthChecks: readonly HealthCheck[] = [
       const wanted = 'every member at the zxid of the leader'
       if (trouble === undefined)
         return { well: true, saw: `${serving.length} of ${masters.length} serve, and none of them lags behind`, wanted }
-      const remedy = 'look at the load and the disks:  dcosctl node exec --members -- vmstat 1 3'
-      return members.some(({ stands }) => stands === 'leads')
-        ? { well: false, saw: trouble, wanted, remedy }
+      const command = listMastersWithShell(ctx).length > 0 ? ':  dcosctl node exec --members -- vmstat 1 3' : ''
+      if (members.some(({ stands }) => stands === 'leads'))
+        return { well: false, saw: trouble, wanted, remedy: `look at the load and the disks${command}` }
+      return serving.length === masters.length && !getClusterKindAdapter(ctx).knowsAllServers
+        ? {
+            well: false,
+            unknown: true,
+            severity: 'note',
+            saw: "can't tell without the leader",
+            wanted,
+            remedy: 'name every server in the connection string',
+          }
         : { well: false, unknown: true, saw: "can't tell: no leader answers", wanted }
     },
   },
   {
     ...checkDefaults,
     id: 'number-of-voters',
+    needs: 'member-hosts',
     title: 'ZooKeeper: an odd number of members votes',
     why: 'Four voters survive one failure, as three do. Two survive none. Groups and weights count as ZooKeeper counts them.',
     async ask({ ctx, servers }) {

@@ -31,7 +31,7 @@ import { znodeSizeHealthCheck, zookeeperInSyncHealthCheck, zookeeperLoadHealthCh
 const allHealthChecks: readonly WithRequiredClusterFeature<HealthCheck>[] = [
   ...defaultHealthChecks,
   ...markAllAsRequiringFeature('plain-zookeeper', [backupPossibleHealthCheck]),
-  compareEveryZnodeHealthCheck,
+  { ...compareEveryZnodeHealthCheck, needs: 'shell' },
   ...markAllAsRequiringFeature('dcos', [
     masterCountHealthCheck,
     canLogInToNodesHealthCheck,

@@ -35,7 +35,13 @@ export const membersHaveSameDataHealthCheck: HealthCheck = {
     const [agreeing = []] = compared.groups
     const silent = masters.filter(name => !compared.serving.some(member => member.name === name))
     if (compared.notCompared.length > silent.length)
-      return { ...finding, severity: 'note', remedy: `compare every znode:  dcosctl check ${treeComparisonCheckId}` }
+      return {
+        ...finding,
+        severity: 'note',
+        remedy: compared.isWithoutShell
+          ? 'check again when there are fewer writes'
+          : `compare every znode:  dcosctl check ${treeComparisonCheckId}`,
+      }
     // Only name the members that didn't answer; other checks report why.
     const missing = `no answer from ${formatFullList(silent)}`
     return agreeing.length > 1

@@ -30,7 +30,8 @@ interface ControlFiles {
   /** The signer's public key. */
   readonly key: string
   readonly clusterFile: string
-  readonly hosts: string
+  /** Undefined for an ensemble that is reached by its connection string. */
+  readonly hosts: string | undefined
   /** One sentence for each newer backup that couldn't be used. */
   readonly skipped: readonly string[]
 }
@@ -60,15 +61,15 @@ export async function readBackedUpClusterFileAndHosts(
     const { backup, manifest } = entry
     const clusterFile = manifest.objects.find(object => hasObjectKind(object, 'cluster-file'))
     const hosts = manifest.objects.find(object => hasObjectKind(object, 'known-hosts'))
-    if (!clusterFile || !hosts) continue
-    const damaged = await findDamagedObjects(store, name, manifest, [clusterFile, hosts])
+    if (!clusterFile || (!hosts && clusterFile.content.connect === undefined)) continue
+    const damaged = await findDamagedObjects(store, name, manifest, hosts ? [clusterFile, hosts] : [clusterFile])
     if (damaged.length > 0) {
       skipped.push(`${backup} was skipped: ${damaged.map(formatDamagedObject).join(', ')}.`)
       continue
     }
     if (entry.problem) skipped.push(`Its cluster file is intact, but ${backup} is not good: ${entry.problem.why}.`)
     const read = (object: BackupObject) => readText(store, entry, object, access.identity)
-    return { manifest, key, clusterFile: await read(clusterFile), hosts: await read(hosts), skipped }
+    return { manifest, key, clusterFile: await read(clusterFile), hosts: hosts && (await read(hosts)), skipped }
   }
   const none = `${signed} backups of ${name} were signed by ${access.signer}, and none holds a cluster file${skipped.length > 0 ? ' that is intact' : ''}.`
   throw nothingWrittenError('CHECK_FAILED', [none, ...skipped.slice(0, 5)], askClusterHint)

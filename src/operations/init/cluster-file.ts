@@ -114,6 +114,15 @@ export const formatEnsembleClusterFile = (
   hints: [],
 })
 
+export const formatConnectionStringClusterFile = (
+  connect: string,
+  id: string,
+  name = 'zookeeper',
+): ClusterFileParts => ({
+  settings: stringify({ kind: 'zookeeper', cluster: { name, id }, connect }, { lineWidth: 0 }),
+  hints: [],
+})
+
 export function formatDcosClusterFile(
   { clusterId, clusterName, masters, agents, access, jumpMaster }: DiscoveredCluster,
   name: string | undefined,

@@ -7,13 +7,13 @@ import { resolve } from 'node:path'
 import { isMap, parseDocument } from 'yaml'
 import { parseClusterFile } from '../../cluster/config/load.ts'
 import type { ClusterFile } from '../../cluster/config/schema.ts'
+import { isEnsemble } from '../../cluster/context/kind.ts'
 import { openStore } from '../../cluster/context/open-store.ts'
 import { isBackupId, manifestFileName } from '../../store/manifest.ts'
 import { parseSigner } from '../../store/signed.ts'
 import type { Store } from '../../store/store.ts'
 import { nothingWrittenError, readBackedUpClusterFileAndHosts } from './backed-up-cluster-file.ts'
-import { toClusterFileSshSection, writeNewPrivateFile } from './cluster-file.ts'
-import type { DiscoveredEnsemble } from './ensemble.ts'
+import { writeNewPrivateFile } from './cluster-file.ts'
 import type { ZookeeperSecuritySettings } from './zookeeper-security.ts'
 
 export interface InitFromStoreOptions {
@@ -30,7 +30,8 @@ export interface InitFromStoreOptions {
 
 export interface RecoveredClusterFileAndHosts {
   readonly path: string
-  readonly knownHosts: string
+  /** Not set for an ensemble that is reached by its connection string. */
+  readonly knownHosts?: string
   readonly backup: string
   readonly cluster: string
   /** Notes about newer backups that are damaged, and about what to change in the cluster file. */
@@ -46,6 +47,10 @@ export async function recoverClusterFileFromStore(
   path: string,
 ): Promise<RecoveredClusterFileAndHosts> {
   const { text, hosts, knownHosts, backup, file, notes } = await loadControlFiles(lost, path)
+  if (hosts === undefined) {
+    await writeNewPrivateFile(path, text)
+    return { path, backup, cluster: file.cluster.name, notes }
+  }
   await writeNewPrivateFile(knownHosts, hosts)
   await writeNewPrivateFile(path, text).catch(async (error: unknown) => {
     await rm(knownHosts, { force: true })
@@ -57,23 +62,25 @@ export async function recoverClusterFileFromStore(
 /**
  * Writes the cluster file from a backup, with its members replaced by those of a new ensemble, which takes over the old
  * one's id, name, stores and keys.
+ * @param servers `members` and `ssh`, or `connect`
  * @throws the same errors as `recoverClusterFileFromStore`
  */
 export async function writeClusterFileForReplacementEnsemble(
   lost: InitFromStoreOptions,
   path: string,
-  { members, access }: DiscoveredEnsemble,
+  servers: Readonly<Record<string, unknown>>,
   security: ZookeeperSecuritySettings = {},
 ): Promise<Pick<RecoveredClusterFileAndHosts, 'backup' | 'notes'> & { readonly file: ClusterFile }> {
   const { text, backup, file, notes } = await loadControlFiles(lost, path)
-  if (!file.members)
+  if (!isEnsemble({ file }))
     throw nothingWrittenError(
       'USAGE',
       `${file.cluster.name} is a DC/OS cluster: an ensemble can't take over its backups.`,
     )
   const document = parseDocument(text)
-  document.set('members', document.createNode(members))
-  document.set('ssh', document.createNode(toClusterFileSshSection(access)))
+  for (const key of ['members', 'ssh', 'connect'])
+    if (key in servers) document.set(key, document.createNode(servers[key]))
+    else document.delete(key)
   // The members' ports were chosen by the flags, so the old TLS settings can't stay. Logins stay unless they are named.
   if (file.zookeeper.tls) document.deleteIn(['zookeeper', 'tls'])
   for (const [key, value] of Object.entries(security))
@@ -93,7 +100,7 @@ async function loadControlFiles(lost: InitFromStoreOptions, path: string) {
   const cluster = await findClusterName(store, lost.name)
   const { manifest, key, clusterFile, hosts, skipped } = await readBackedUpClusterFileAndHosts(store, cluster, lost)
   const knownHosts = `${path}.known_hosts`
-  const text = withNewAccess(clusterFile, knownHosts, `${manifest.host} ${key}`)
+  const text = withNewAccess(clusterFile, hosts === undefined ? undefined : knownHosts, `${manifest.host} ${key}`)
   const parsed = parseClusterFile(text)
   if ('findings' in parsed) {
     const [first] = parsed.findings
@@ -145,11 +152,11 @@ async function findClusterName(store: Store, named: string | undefined): Promise
  * Updates the cluster file's text, keeping comments. Adds the lost host's key to `signers`, because this account has a
  * different key.
  */
-function withNewAccess(text: string, knownHosts: string, signer: string): string {
+function withNewAccess(text: string, knownHosts: string | undefined, signer: string): string {
   const document = parseDocument(text)
   if (!isMap(document.contents))
     throw nothingWrittenError('CHECK_FAILED', 'The cluster file in the backup is not valid.')
-  document.setIn(['ssh', 'knownHosts'], document.createNode([knownHosts]))
+  if (knownHosts !== undefined) document.setIn(['ssh', 'knownHosts'], document.createNode([knownHosts]))
   const before: unknown = document.toJS().signers ?? []
   const lines = Array.isArray(before) ? before.map(String) : []
   const { publicKey } = parseSigner(signer)

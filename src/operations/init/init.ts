@@ -12,10 +12,13 @@ import { type BackupSetupJson, backupSetupHint, reportBackupSetup } from './back
 import { applyBackupSetup, type BackupSetupFlags, hasBackupSetupFlags, planBackupSetup } from './backup-setup.ts'
 import {
   assertNoClusterFile,
+  formatConnectionStringClusterFile,
   formatDcosClusterFile,
   formatEnsembleClusterFile,
+  toClusterFileSshSection,
   writeClusterFile,
 } from './cluster-file.ts'
+import { askServersOfConnectionString, type ConnectedEnsemble } from './connection-string.ts'
 import { type DiscoveredCluster, discoverClusterFromHost } from './discover.ts'
 import type { DiscoveredEnsemble } from './ensemble.ts'
 import {
@@ -29,7 +32,7 @@ import {
   type ZookeeperSecuritySettings,
 } from './zookeeper-security.ts'
 
-type MasterFlag = 'master' | 'zookeeper' | 'user' | 'jump' | 'known-hosts'
+type MasterFlag = 'master' | 'zookeeper' | 'connect' | 'user' | 'jump' | 'known-hosts'
 type StoreFlag = 'from' | 'signer' | 'endpoint' | 'region' | 'age-identity'
 type InitFlags = {
   readonly [flag in MasterFlag | StoreFlag | 'identity' | 'name' | 'config']: string | undefined
@@ -51,7 +54,7 @@ interface InitResult {
         readonly kind: 'zookeeper'
         readonly clusterId: string
         readonly backups?: BackupSetupJson
-      } & Pick<DiscoveredEnsemble, 'members'>)
+      } & (Pick<DiscoveredEnsemble, 'members'> | Pick<ConnectedEnsemble, 'connect' | 'servers'>))
 }
 
 const nextStepHint = 'Next, check the cluster:  dcosctl check'
@@ -65,7 +68,7 @@ export async function initClusterFile(
   root: string,
   log: (text: string) => void,
 ): Promise<InitResult> {
-  const { zookeeper, master = zookeeper, name } = flags
+  const { zookeeper, connect, master = zookeeper ?? connect, name } = flags
   const path = resolve(flags.config ?? process.env.DCOSCTL_CONFIG ?? 'dcosctl.yaml')
   assertNoClusterFile(path)
   if (name !== undefined && !nodeNamePattern.test(name))
@@ -81,17 +84,10 @@ export async function initClusterFile(
     throw usageError('--from takes the settings for TLS and logins from the backup.', 'leave out their flags')
   if (master === undefined) return onNewControlHost(lost, flags, path)
   const backups = await planBackupSetup(flags, path)
-  const expected = zookeeper === undefined ? 'dcos' : 'zookeeper'
-  const found = await discoverClusterFromHost(
-    {
-      ...parseLoginTarget(master, flags),
-      expected,
-      usesTls: security?.tls !== undefined,
-      newKnownHosts: `${path}.known_hosts`,
-    },
-    log,
-  )
-  const setup = 'members' in found ? setUpEnsemble(path, found) : setUpDcos(path, found, master)
+  const setup =
+    connect === undefined
+      ? await discoverOverSsh(master, flags, path, security?.tls !== undefined, log)
+      : setUpConnection(path, await askServersOfConnectionString(connect, security, lost !== undefined))
   if (lost) return setup.takeOver(lost, security)
   const { parts, text, json } = setup.create(name)
   const schema = resolve(root, 'runbooks/cluster-file.schema.json')
@@ -110,6 +106,39 @@ export async function initClusterFile(
   }
 }
 
+async function discoverOverSsh(
+  master: string,
+  flags: InitFlags,
+  path: string,
+  usesTls: boolean,
+  log: (text: string) => void,
+) {
+  const expected = flags.zookeeper === undefined ? 'dcos' : 'zookeeper'
+  const found = await discoverClusterFromHost(
+    { ...parseLoginTarget(master, flags), expected, usesTls, newKnownHosts: `${path}.known_hosts` },
+    log,
+  )
+  return 'members' in found ? setUpEnsemble(path, found) : setUpDcos(path, found, master)
+}
+
+const setUpConnection = (path: string, found: ConnectedEnsemble) => ({
+  create(name: string | undefined) {
+    const id = randomUUID()
+    return { parts: formatConnectionStringClusterFile(found.connect, id, name), ...createdConnection(path, id, found) }
+  },
+  takeOver: (lost: InitFromStoreOptions, security: ZookeeperSecuritySettings | undefined) =>
+    takeOver(lost, path, { connect: found.connect }, security, id => createdConnection(path, id, found)),
+})
+
+const createdConnection = (path: string, clusterId: string, { connect, servers, notes }: ConnectedEnsemble) => ({
+  text: [
+    `Created ${path}: ZooKeeper with ${formatCount(servers.length, 'server')}.`,
+    ...servers.map(({ address, mode }) => `  ${address}: ${mode}`),
+    ...notes,
+  ].join('\n'),
+  json: { path, kind: 'zookeeper' as const, clusterId, connect, servers },
+})
+
 const setUpDcos = (path: string, found: DiscoveredCluster, master: string) => ({
   create: (name: string | undefined) => ({ parts: formatDcosClusterFile(found, name), ...createdCluster(path, found) }),
   takeOver(): never {
@@ -123,7 +152,9 @@ const setUpEnsemble = (path: string, found: DiscoveredEnsemble) => ({
     return { parts: formatEnsembleClusterFile(found, id, name), ...createdEnsemble(path, id, found) }
   },
   takeOver: (lost: InitFromStoreOptions, security: ZookeeperSecuritySettings | undefined) =>
-    takeOver(lost, path, found, security),
+    takeOver(lost, path, { members: found.members, ssh: toClusterFileSshSection(found.access) }, security, id =>
+      createdEnsemble(path, id, found),
+    ),
 })
 
 function createdCluster(path: string, { masters, agents, clusterId }: DiscoveredCluster) {
@@ -139,6 +170,7 @@ const missingSourceError = () =>
     'Name either a master, a ZooKeeper server, or a store with backups and the fingerprint of their signer.',
     'for a running cluster:  dcosctl init --master HOST',
     'for ZooKeeper without DC/OS:  dcosctl init --zookeeper HOST',
+    'for ZooKeeper without SSH:  dcosctl init --connect HOST:PORT,HOST:PORT',
     'or from a backup:  dcosctl init --from STORE --signer FINGERPRINT',
   )
 
@@ -175,7 +207,7 @@ async function onNewControlHost(
   if (!lost || (flags.user ?? flags.jump ?? flags['known-hosts']) !== undefined) throw missingSourceError()
   const json = await recoverClusterFileFromStore({ ...lost, identity: lost.identity ?? flags.identity }, path)
   const lines = [
-    `Created ${path} and ${json.knownHosts} from backup ${json.backup} of ${json.cluster}.`,
+    `Created ${path}${json.knownHosts === undefined ? '' : ` and ${json.knownHosts}`} from backup ${json.backup} of ${json.cluster}.`,
     ...json.notes,
     'Backups contain no SSH keys or other secrets. Copy the files that the cluster file names to this host.',
     'Next, see what state the cluster is in:  dcosctl status',
@@ -186,16 +218,17 @@ async function onNewControlHost(
 async function takeOver(
   lost: InitFromStoreOptions,
   path: string,
-  found: DiscoveredEnsemble,
+  servers: Readonly<Record<string, unknown>>,
   security: ZookeeperSecuritySettings | undefined,
+  describe: (clusterId: string) => Pick<InitResult, 'text' | 'json'>,
 ): Promise<InitResult> {
-  const { backup, file, notes } = await writeClusterFileForReplacementEnsemble(lost, path, found, security)
+  const { backup, file, notes } = await writeClusterFileForReplacementEnsemble(lost, path, servers, security)
   const lines = [
     `They take over the id and the backups of ${file.cluster.name} (${file.masters.map(({ name }) => name).join(', ')}).`,
     ...notes,
     `Next, see what a restore would do:  dcosctl restore ${backup} --only zookeeper --plan --config ${shellQuoteIfNeeded(path)}`,
   ]
-  const { text, json } = createdEnsemble(path, file.cluster.id, found)
+  const { text, json } = describe(file.cluster.id)
   return { text: [text, ...lines].join('\n'), json }
 }
 

@@ -1,33 +1,49 @@
-// Warns when a backup is restored to other machines than it was taken from.
+// Warns when a backup is restored to other machines, or below another chroot, than it was taken from.
 
 import type { ClusterFile } from '../../cluster/config/schema.ts'
+import {
+  formatConnectionString,
+  formatZookeeperAddress,
+  parseConnectionString,
+} from '../../formats/zookeeper/connection-string.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { Manifest } from '../../store/manifest.ts'
-import { getEnsembleMembers } from '../../store/restorable.ts'
+import { getBackupConnectionString, getEnsembleMembers } from '../../store/restorable.ts'
 
 type Members = NonNullable<ReturnType<typeof getEnsembleMembers>>
 
-const joinAddresses = (members: Members = []): string =>
-  members
-    .map(({ address }) => address)
-    .toSorted()
-    .join()
+function parseBackupConnectionString(backup: Manifest): ClusterFile['connect'] {
+  const parsed = parseConnectionString(getBackupConnectionString(backup) ?? '')
+  return 'servers' in parsed ? parsed : undefined
+}
 
-const formatMembers = (members: Members = []): string =>
-  members.map(({ name, address }) => `${name} (${address})`).join(', ')
+/** Returns the znode that is `/` in the backup. */
+export const getBackupChroot = (backup: Manifest): string => parseBackupConnectionString(backup)?.chroot ?? '/'
 
-export const isBackupFromOtherMembers = (backup: Manifest, { members }: ClusterFile): boolean =>
-  joinAddresses(getEnsembleMembers(backup)) !== joinAddresses(members)
+/** Returns a text that is the same for the same servers in any order. */
+function identify(members: Members = [], connect: ClusterFile['connect']): string {
+  const addresses = connect?.servers.map(formatZookeeperAddress) ?? members.map(({ address }) => address)
+  return addresses.toSorted().join() + (connect?.chroot ?? '')
+}
+
+const formatPlace = (members: Members = [], connect: ClusterFile['connect']): string =>
+  connect ? formatConnectionString(connect) : members.map(({ name, address }) => `${name} (${address})`).join(', ')
+
+export const isBackupFromOtherMembers = (backup: Manifest, { members, connect }: ClusterFile): boolean =>
+  identify(getEnsembleMembers(backup), parseBackupConnectionString(backup)) !== identify(members, connect)
 
 export function withDifferentEnsembleWarning(plan: DcosPlan, backup: Manifest, file: ClusterFile): DcosPlan {
   if (!isBackupFromOtherMembers(backup, file)) return plan
+  const [then, now] = [getBackupChroot(backup), file.connect?.chroot ?? '/']
   return {
     ...plan,
     summary: {
       title: 'The backup is from other members',
       lines: [
-        `taken from: ${formatMembers(getEnsembleMembers(backup)) || 'DC/OS'}`,
-        `restored into: ${formatMembers(file.masters)}`,
+        `taken from: ${formatPlace(getEnsembleMembers(backup), parseBackupConnectionString(backup)) || 'DC/OS'}`,
+        `restored into: ${formatPlace(file.masters, file.connect)}`,
+        ...(then === now ? [] : [`paths were below ${then}, and are restored below ${now}`]),
+        ...(plan.summary?.lines ?? []),
       ],
     },
     // Make the operator confirm with a member's name too: the old and the new ensemble have the same cluster name, so

@@ -125,7 +125,8 @@ export async function planRestoreFromRequest(
   )
   const doubts = await checkBackupRestorable(ctx, attempt, backup)
   const forPlanner = acceptable.filter(({ what }) => only.what === 'iam' && what === unsavedIamAcceptFlagValue)
-  const planned = await restorePlanners[only.what](ctx, backup, {
+  const planner = getRestoreStrategyForClusterKind(ctx).planners?.[only.what] ?? restorePlanners[only.what]
+  const planned = await planner(ctx, backup, {
     ...options,
     accepted: [...accepted, ...forPlanner],
   }).catch(async (error: unknown) => {

@@ -1,8 +1,10 @@
 // Plans `restore --node`: one master gets its data from the others, without a backup.
 import { refusedError } from '../../base/errors.ts'
+import { assertClusterHasFeature } from '../../cli/cluster-kinds.ts'
 import { type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
 import { getMasterOrMemberNoun } from '../../cluster/context/kind.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { formatManualRebuild } from '../../plan/facts/member-comparison.ts'
 import { type RestoreOptions, type RestoreScope, rejectInapplicableRestoreOptions } from './options.ts'
 import { planReplicatedLogRebuild } from './replicated-log/plan-replicated-log.ts'
 import { planZookeeperRebuild } from './zookeeper/plan-rebuild.ts'
@@ -26,6 +28,7 @@ export async function planRebuildFromOtherMasters(
   const { node, only, accepted } = options
   const rebuild = node === undefined ? undefined : rebuilds[only.what]
   if (node === undefined || !rebuild) return undefined
+  assertClusterHasFeature(ctx.file, 'shell', '--node', formatManualRebuild(node))
   rejectInapplicableRestoreOptions(options, ['at', 'into'])
   const masters = listMasterNames(ctx)
   if (!masters.includes(node))

@@ -1,12 +1,20 @@
 // The kinds of clusters, and what each one has. `src/cluster/context/README.md` explains how shared code uses them.
 
-export type ClusterKindName = 'dcos' | 'zookeeper'
+/** `zookeeper` is an ensemble that is reached over SSH, and `connection-string` one that is reached as clients do. */
+export type ClusterKindName = 'dcos' | 'zookeeper' | 'connection-string'
 
 /**
  * A feature that a command, flag, check or backup object can require of a cluster. `plain-zookeeper` is a ZooKeeper
- * that the operator installed.
+ * that the operator installed, and `member-hosts` a shell on its servers.
  */
-export type ClusterFeature = 'dcos' | 'mesos' | 'marathon' | 'plain-zookeeper'
+export type ClusterFeature =
+  | 'dcos'
+  | 'mesos'
+  | 'marathon'
+  | 'plain-zookeeper'
+  | 'member-hosts'
+  | 'shell'
+  | 'connection-string'
 
 /** Anything that has a kind, such as a cluster file. The default is DC/OS. */
 export interface HasClusterKind {
@@ -31,13 +39,19 @@ const clusterKinds: RecordByClusterKind<ClusterKindFacts> = {
     singular: 'a DC/OS cluster',
     plural: 'DC/OS clusters',
     nodeNoun: 'master',
-    features: ['dcos', 'mesos', 'marathon'],
+    features: ['dcos', 'mesos', 'marathon', 'shell'],
   },
   zookeeper: {
     singular: 'a ZooKeeper ensemble',
     plural: 'ZooKeeper ensembles',
     nodeNoun: 'member',
-    features: ['plain-zookeeper'],
+    features: ['plain-zookeeper', 'member-hosts', 'shell'],
+  },
+  'connection-string': {
+    singular: 'a ZooKeeper ensemble',
+    plural: 'ZooKeeper ensembles',
+    nodeNoun: 'member',
+    features: ['plain-zookeeper', 'connection-string'],
   },
 }
 
@@ -50,10 +64,11 @@ export const listClusterKindsWithFeature = (feature: ClusterFeature | undefined)
 
 export type WithRequiredClusterFeature<T> = T & { readonly needs?: ClusterFeature | undefined }
 
+/** An item that names a feature of its own keeps that. */
 export const markAllAsRequiringFeature = <T>(
   needs: ClusterFeature,
   items: readonly T[],
-): readonly WithRequiredClusterFeature<T>[] => items.map(item => ({ ...item, needs }))
+): readonly WithRequiredClusterFeature<T>[] => items.map(item => ({ needs, ...item }))
 
 /** Skips the items that need a feature that the cluster lacks. Removes `needs`, which belongs in no plan or JSON. */
 export const keepItemsSupportedByCluster = <T>(

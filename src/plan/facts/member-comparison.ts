@@ -23,6 +23,8 @@ export interface MemberComparison {
   /** A sentence for each group after the first. */
   readonly differences: readonly string[]
   readonly notCompared: readonly UncomparedMember[]
+  /** Set if dcosctl has no shell on the members, and so can't repair one. */
+  readonly isWithoutShell?: true
 }
 
 /**
@@ -79,7 +81,14 @@ export const treeComparisonCheckId = 'zookeeper-same-trees'
 export function suggestDisagreementFix(comparison: MemberComparison, leader?: NodeName): string {
   const odd = findDivergedMembers(comparison)
   const first = odd.find(name => name === leader) ?? odd[0]
+  if (comparison.isWithoutShell)
+    return first === undefined
+      ? 'find out which server has the right data, and name only that one in the connection string for a backup'
+      : formatManualRebuild(first)
   return first === undefined
     ? 'see what each would lose in a restore of all:  dcosctl restore latest --only zookeeper --plan'
     : `rebuild ${first} from the others:  dcosctl restore --only zookeeper --node ${first}`
 }
+
+export const formatManualRebuild = (member: NodeName): string =>
+  `while the others serve, stop ${member}, move its version-2 folders away, and start it: it copies the leader's data`

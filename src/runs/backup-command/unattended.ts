@@ -9,6 +9,7 @@ import { readSecret } from '../../cluster/config/secret-source.ts'
 import { listZookeeperSecretSources } from '../../cluster/config/zookeeper-secrets.ts'
 import { loadZookeeperTlsContext } from '../../cluster/config/zookeeper-tls.ts'
 import { getSshTarget } from '../../cluster/context/cluster-context.ts'
+import { listMastersWithShell } from '../../cluster/context/kind.ts'
 import { getNotificationUrlSources, isSecretSource } from '../notify/notify.ts'
 
 /**
@@ -38,7 +39,9 @@ async function findKeyProblems(file: ClusterFile): Promise<readonly Problem[]> {
   const files = createSshFileCache()
   const ssh = { ...file.ssh, agent: undefined }
   const ways = await Promise.all(
-    file.masters.map(({ name, address }) => resolveSshRoute(getSshTarget(file, { name, address }), ssh, files)),
+    file.masters
+      .filter(({ name }) => listMastersWithShell({ file }).includes(name))
+      .map(({ name, address }) => resolveSshRoute(getSshTarget(file, { name, address }), ssh, files)),
   )
   return [...Map.groupBy(ways.flat(), explainNoUsableKey)].flatMap(([why, targets]) => {
     if (why === undefined) return []

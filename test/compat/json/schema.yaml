@@ -1070,6 +1070,7 @@
   .objects[].content.behind[]: string
   .objects[].content.claim: '"exact" | "except" | "fuzzy"'
   .objects[].content.committed: string
+  .objects[].content.connect: string
   .objects[].content.exactAt: string
   .objects[].content.files: number
   .objects[].content.from: string
@@ -1471,6 +1472,7 @@ backup diff:
   .after.name: string
   .after.version: number
   .after.zookeeper: null | object
+  .after.zookeeper.inexact: boolean
   .after.zookeeper.znodes: number
   .after.zookeeper.zxid: string
   .before: object
@@ -1480,6 +1482,7 @@ backup diff:
   .before.name: string
   .before.version: number
   .before.zookeeper: null | object
+  .before.zookeeper.inexact: boolean
   .before.zookeeper.znodes: number
   .before.zookeeper.zxid: string
   .change: '"acl" | "added" | "changed" | "created" | "data and acl" | "data" | "deleted" | "removed" | "stat"'
@@ -2345,6 +2348,7 @@ init:
   .backups.store: string
   .cluster: string
   .clusterId: string
+  .connect: string
   .kind: '"zookeeper"'
   .knownHosts: string
   .masters: array
@@ -2375,6 +2379,11 @@ init:
   .notes: array
   .notes[]: string
   .path: string
+  .servers: array
+  .servers[]: object
+  .servers[].address: string
+  .servers[].mode: string
+  .servers[].name: string
 inspect replicated-log:
   .: object
   .begin: number
@@ -2437,7 +2446,7 @@ inspect replicated-log:
   .variables.*.weights[].weight: number
 inspect zookeeper:
   .: object
-  .claim: '"exact" | "none" | "up-to-damage"'
+  .claim: '"exact" | "none" | "unproven" | "up-to-damage"'
   .foreign: array
   .foreign[]: string
   .notes: array

@@ -4,7 +4,8 @@ import { dcosctlDataDirOnNode } from '../../../base/node-data-dir.ts'
 import { NodeProtocolError } from '../../../clients/ssh/errors.ts'
 import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
 import type { NodeName } from '../../../plan/types.ts'
-import { type ClusterContext, listMasterNames } from '../../context/cluster-context.ts'
+import type { ClusterContext } from '../../context/cluster-context.ts'
+import { listMastersWithShell } from '../../context/kind.ts'
 import { type DiskLockRecord, parseDiskLock } from './format.ts'
 import { changeDiskLockScript, readDiskLockScript, refreshDiskLockScript } from './scripts.ts'
 
@@ -40,14 +41,14 @@ export interface DiskLockStateOfAllMasters {
  * @throws DcosctlError REFUSED if a lock can't be parsed
  */
 export const readDiskLocks = (ctx: DiskLockContext): Promise<DiskLockStateOfAllMasters> =>
-  queryDisks(ctx, listMasterNames(ctx), async master => runLockScript(ctx, master, readDiskLockScript, []))
+  queryDisks(ctx, listMastersWithShell(ctx), async master => runLockScript(ctx, master, readDiskLockScript, []))
 
 /**
  * Refreshes the lock with this text on every master that has it.
  * @throws DcosctlError REFUSED
  */
 export const refreshDiskLocks = (ctx: DiskLockContext, text: string): Promise<DiskLockStateOfAllMasters> =>
-  queryDisks(ctx, listMasterNames(ctx), async master => runLockScript(ctx, master, refreshDiskLockScript, [text]))
+  queryDisks(ctx, listMastersWithShell(ctx), async master => runLockScript(ctx, master, refreshDiskLockScript, [text]))
 
 export interface DiskLockChange {
   readonly master: NodeName
@@ -97,7 +98,7 @@ async function queryDisks(
     }),
   )
   return {
-    masters: listMasterNames(ctx).length,
+    masters: listMastersWithShell(ctx).length,
     asked: answers.flatMap(({ master, said: output }) =>
       output === undefined ? [] : [parseDiskState(master, output)],
     ),

@@ -9,7 +9,7 @@ import { getGateTimeouts } from '../../../cluster/config/time-limits.ts'
 import { hasZookeeperUser } from '../../../cluster/config/zookeeper-secrets.ts'
 import { type ClusterContext, listMasterNames } from '../../../cluster/context/cluster-context.ts'
 import { isEnsemble } from '../../../cluster/context/kind.ts'
-import { compareMembersZnodeByZnode } from '../../../cluster/discovery/compare-members.ts'
+import { compareMembersAsFarAsPossible } from '../../../cluster/discovery/compare-members.ts'
 import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
 import { findOldestZookeeperVersion } from '../../../cluster/discovery/zookeeper-server.ts'
 import { getMaxBufferBytes } from '../../../cluster/ensemble/installation.ts'
@@ -68,7 +68,7 @@ export async function planSubtreeRestore(
   // then avoid a member that disagrees.
   const [version, compared] = await Promise.all([
     findOldestZookeeperVersion(ctx),
-    compareMembersZnodeByZnode(ctx, listMasterNames(ctx)),
+    compareMembersAsFarAsPossible(ctx, listMasterNames(ctx)),
   ])
   const everything = toRestoreModeAndCutoff({ ...unread, removesUpTo: formatHex((1n << 63n) - 1n) })
   const { difference, upTo } = await withBatchClient(ctx, pipe => compareSubtree(pipe, wanted, everything))

@@ -13,7 +13,9 @@ import { type InspectedZookeeperState, rebuildAndVerifyZookeeperTree } from '../
 import { openZookeeperArchive } from '../../../formats/zookeeper/open-archive.ts'
 import { measureRestoreSnapshot } from '../../../formats/zookeeper/restore-snapshot.ts'
 import type { PinnedBackupObject } from '../../../plan/actions.ts'
+import { getBackupConnectionString } from '../../../store/restorable.ts'
 import { type RestorePlanner, rejectInapplicableRestoreOptions } from '../options.ts'
+import { planRestoreIntoEmptyEnsemble } from '../through-client-port.ts'
 import { readCurrentMemberZnodeTrees } from './current-tree.ts'
 import { countTreeRestoreChanges } from './differences.ts'
 import { previewZookeeperRestore } from './preview.ts'
@@ -22,6 +24,8 @@ import { pickZnodeSample } from './sample.ts'
 import { getRestoreStrategyForClusterKind } from './strategy.ts'
 
 export const planZookeeperRestore: RestorePlanner = async (ctx, backup, options) => {
+  // A backup by a connection string has no files.
+  if (getBackupConnectionString(backup) !== undefined) return planRestoreIntoEmptyEnsemble(ctx, backup, options)
   rejectInapplicableRestoreOptions(options, ['into', 'node'])
   const store = await ctx.store()
   const { source, object } = pinFirstBackupObjectOfKind(store.where, backup, 'zookeeper-files', options)

@@ -8,6 +8,7 @@ import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import type { ObjectContentOfKind } from '../../../store/content.ts'
 import type { Manifest } from '../../../store/manifest.ts'
+import type { RestorePlanner, RestoreScope } from '../options.ts'
 
 export interface RestoreNotesAndPlanBuilder {
   /**
@@ -23,6 +24,8 @@ export interface RestoreNotesAndPlanBuilder {
 export interface ClusterKindRestoreStrategy {
   /** The value of `--only` that messages give as an example. */
   readonly exampleScope: string
+  /** The planners that replace the usual ones. */
+  readonly planners?: { readonly [W in RestoreScope['what']]?: RestorePlanner }
   /**
    * Checks the cluster against the backup, and returns the notes and plan builder for restoring it.
    * @throws DcosctlError REFUSED if the cluster can't take the whole backup

@@ -55,6 +55,8 @@ export interface EnsembleOptions {
   /** More lines for zoo.cfg. */
   readonly settings?: readonly string[]
   readonly jvmFlags?: readonly string[]
+  /** Default: Debian's jars. */
+  readonly classPath?: readonly string[]
 }
 
 /** Starts an ensemble in a folder of its own and waits until it serves. Never asks the disk to sync: for tests only. */
@@ -90,7 +92,14 @@ export async function startEnsemble(options: EnsembleOptions): Promise<Ensemble>
         ...(options.settings ?? []),
       ]
       await writeFile(config, `${lines.join('\n')}\n`)
-      return member(`zk${n + 1}`, at(n * 3 + 2), dataDir, [...(options.jvmFlags ?? []), ...jvm, config])
+      return member(`zk${n + 1}`, at(n * 3 + 2), dataDir, [
+        ...(options.jvmFlags ?? []),
+        ...jvm,
+        '-cp',
+        (options.classPath ?? jars).join(':'),
+        mainClass,
+        config,
+      ])
     }),
   )
   const mode = async ({ port }: EnsembleMember) => /Mode: (\w+)/.exec(await srvr(port).catch(() => ''))?.[1]
@@ -157,10 +166,8 @@ const jvm = [
   '-XX:TieredStopAtLevel=1',
   '-XX:-UsePerfData',
   '-Dzookeeper.forceSync=no',
-  '-cp',
-  jars.join(':'),
-  'org.apache.zookeeper.server.quorum.QuorumPeerMain',
 ]
+const mainClass = 'org.apache.zookeeper.server.quorum.QuorumPeerMain'
 
 export function dialLoopback(port: number, within: number): Promise<Socket> {
   return new Promise((resolve, reject) => {

@@ -6,6 +6,7 @@ import { clusterFileSchema, ensembleFileSchema } from '../../../../src/cluster/c
 const descriptions: Readonly<Record<string, string>> = {
   kind: 'dcos (default), or zookeeper for an ensemble without DC/OS.',
   members: 'All servers of a ZooKeeper ensemble, in place of masters.',
+  connect: 'The connection string of an ensemble, in place of members and ssh: zk1:2181,zk2:2181/chroot.',
   'members.name': 'A short name for this member, such as zk1.',
   'members.address': 'An IPv4 address of its host.',
   'members.id': 'Its myid. A standalone server has none.',
@@ -128,9 +129,11 @@ const descriptions: Readonly<Record<string, string>> = {
 }
 
 export function clusterFileJsonSchema(): object {
-  const ofBothKinds = clusterFileSchema
-    .partial({ masters: true })
-    .extend({ kind: z.enum(['dcos', 'zookeeper']).optional(), members: ensembleFileSchema.in.shape.members.optional() })
+  const ofBothKinds = clusterFileSchema.partial({ masters: true, ssh: true }).extend({
+    kind: z.enum(['dcos', 'zookeeper']).optional(),
+    members: ensembleFileSchema.in.shape.members.optional(),
+    connect: z.string().optional(),
+  })
   const schema = z.toJSONSchema(ofBothKinds, {
     io: 'input',
     override({ jsonSchema }) {
@@ -139,7 +142,14 @@ export function clusterFileJsonSchema(): object {
     },
   })
   describeKeys(schema, [])
-  return { ...schema, oneOf: [{ required: ['masters'] }, { required: ['kind', 'members'] }] }
+  return {
+    ...schema,
+    oneOf: [
+      { required: ['masters', 'ssh'] },
+      { required: ['kind', 'members', 'ssh'] },
+      { required: ['kind', 'connect'] },
+    ],
+  }
 }
 
 /** Only now: while zod works, keys of the same type share one object. */

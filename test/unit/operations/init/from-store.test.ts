@@ -102,7 +102,7 @@ test.each(['a directory', 'S3'])(
     expect(file.ssh.knownHosts).toEqual([back.knownHosts])
     expect(file.signers).toEqual([expect.stringContaining(formatSshPublicKey(ownKey.publicKey))])
     expect(readFileSync(config, 'utf8')).toContain('# ours since 2019')
-    expect(readFileSync(back.knownHosts, 'utf8')).toContain(`192.0.2.2 ${hostKey}`)
+    expect(readFileSync(back.knownHosts ?? '', 'utf8')).toContain(`192.0.2.2 ${hostKey}`)
     vi.unstubAllEnvs()
   },
 )

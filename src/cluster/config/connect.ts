@@ -1,0 +1,44 @@
+// The `connect` key of the cluster file: a connection string, whose servers get the names that nodes have.
+
+import { isIP } from 'node:net'
+import { z } from 'zod'
+import {
+  type ConnectionString,
+  formatZookeeperAddress,
+  parseConnectionString,
+  type ZookeeperAddress,
+} from '../../formats/zookeeper/connection-string.ts'
+
+interface NamedServer extends ZookeeperAddress {
+  readonly name: string
+  /** `HOST:PORT`. */
+  readonly address: string
+}
+
+export const connectionStringSchema = z.string().transform((text, context): ConnectionString => {
+  const parsed = parseConnectionString(text)
+  if ('servers' in parsed) return parsed
+  context.addIssue(parsed.problem)
+  return z.NEVER
+})
+
+const toNodeName = (text: string): string => text.replaceAll(/[^a-z0-9.]+/gi, '-').replaceAll(/^[-.]+|[-.]+$/g, '')
+
+/** Ways to name servers, shortest first. */
+const namings: readonly ((server: ZookeeperAddress) => string)[] = [
+  ({ host }) => (isIP(host) ? host : host.replace(/\..*/, '')),
+  ({ host }) => host,
+  ({ host, port }) => `${host}-${port}`,
+]
+
+/** Names all servers in the first way that tells them apart. */
+export function nameServers(servers: readonly ZookeeperAddress[]): NamedServer[] {
+  const names = namings
+    .map(naming => servers.map(server => toNodeName(naming(server))))
+    .find(all => new Set(all).size === servers.length && !all.includes(''))
+  return servers.map((server, at) => ({
+    ...server,
+    name: names?.[at] ?? `server-${at + 1}`,
+    address: formatZookeeperAddress(server),
+  }))
+}

@@ -1,0 +1,41 @@
+// A ZooKeeper ensemble that is reached as its clients do: the cluster file has only its connection string.
+
+import { refusedError } from '../../base/errors.ts'
+import { formatFullList } from '../../base/text/format-list.ts'
+import { shellRequiredError } from '../../cli/cluster-kinds.ts'
+import { createDirectClientPort } from './client-port.ts'
+import type { ClusterKindAdapter, ContextWithClusterFile } from './cluster-kind.ts'
+
+function refuseWithoutShell({ file }: ContextWithClusterFile): never {
+  throw shellRequiredError(file.cluster.name, 'This')
+}
+
+export const connectionStringAdapter: ClusterKindAdapter = {
+  knowsAllServers: false,
+  listMastersWithShell: () => [],
+  getClientPort({ file }, node) {
+    const { host, port } = file.masters.find(({ name }) => name === node) ?? {}
+    if (host !== undefined && port !== undefined) return createDirectClientPort(node, { host, port })
+    throw refusedError(`There is no server ${node} in the connection string of ${file.cluster.name}.`)
+  },
+  getLogins: file => refuseWithoutShell({ file }),
+  getExpectedClusterId: () => undefined,
+  listDcosMasters: () => [],
+  assertDiscoverable: refuseWithoutShell,
+  noNodesChosenError: () => refusedError('There are no nodes to choose from.'),
+  getZookeeperServer: refuseWithoutShell,
+  getServiceLayout: refuseWithoutShell,
+  isObserver: () => false,
+  findZookeeperProcess: async () => undefined,
+  buildZookeeperLogsCommand: () => 'dcosctl status',
+  async suggestZookeeperFix(_, out, isWaiting) {
+    if (out.length === 0)
+      return 'name the servers of one ensemble alone in the connection string, and check their zoo.cfg'
+    const waiting = await Promise.all(out.map(isWaiting))
+    const down = out.filter((_, at) => !waiting[at])
+    return down.length === 0
+      ? 'ZooKeeper runs; make sure that most of its servers do, and that they reach each other'
+      : `read the log of ZooKeeper on ${formatFullList(down)}, and start it if it has stopped`
+  },
+  describeForeignZnodes: () => [],
+}

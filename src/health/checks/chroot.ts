@@ -1,0 +1,24 @@
+// Checks that the chroot of a connection string exists.
+import { formatCount } from '../../base/text/format-list.ts'
+import { listTopLevelZnodes, missingChrootHint } from '../../cluster/discovery/top-znodes.ts'
+import type { HealthCheck } from '../health-check.ts'
+
+export const clientCanReadHealthCheck: HealthCheck = {
+  id: 'zookeeper-readable',
+  title: 'ZooKeeper: a client can read the top of the tree',
+  category: 'zookeeper',
+  severity: 'error',
+  isBasic: true,
+  source: 'https://zookeeper.apache.org/doc/current/zookeeperProgrammers.html#ch_zkSessions',
+  why: 'Servers that say they are healthy may still refuse the login, or have lost the chroot of the connection string.',
+  async ask({ ctx, servers }) {
+    const root = ctx.file.connect?.chroot ?? '/'
+    const wanted = `a session that can read ${root}`
+    if (!(await servers()).some(answer => 'value' in answer))
+      return { well: false, unknown: true, saw: "can't tell: no server serves", wanted }
+    const top = await listTopLevelZnodes(ctx)
+    return top
+      ? { well: true, saw: `${formatCount(top.length, 'znode')} of applications directly below ${root}`, wanted }
+      : { well: false, saw: `${root} does not exist`, wanted, remedy: missingChrootHint }
+  },
+}

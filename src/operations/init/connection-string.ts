@@ -1,0 +1,86 @@
+// Asks the servers of a connection string for `init --connect`, before the cluster file is written.
+
+import { errorMessage, findErrorSuggestion, refusedError, usageError } from '../../base/errors.ts'
+import { connectionStringFileSchema } from '../../cluster/config/schema.ts'
+import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
+import { createClusterContext } from '../../cluster/context/open.ts'
+import { listTopLevelZnodes, readServerLines } from '../../cluster/discovery/top-znodes.ts'
+import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
+import { formatConnectionString, parseConnectionString } from '../../formats/zookeeper/connection-string.ts'
+import type { ZookeeperSecuritySettings } from './zookeeper-security.ts'
+
+interface ConnectedServer {
+  readonly name: string
+  readonly address: string
+  readonly mode: string
+}
+
+export interface ConnectedEnsemble {
+  /** The connection string, with every port. */
+  readonly connect: string
+  readonly servers: readonly ConnectedServer[]
+  readonly notes: readonly string[]
+}
+
+/**
+ * Checks that every server serves, that they are one ensemble, and that a session can read it.
+ * @param mayBeEmpty true if the ensemble is to get a backup, which creates the chroot
+ * @throws DcosctlError USAGE, REFUSED
+ */
+export async function askServersOfConnectionString(
+  text: string,
+  zookeeper: ZookeeperSecuritySettings | undefined,
+  mayBeEmpty: boolean,
+): Promise<ConnectedEnsemble> {
+  const parsed = parseConnectionString(text)
+  if ('problem' in parsed)
+    throw usageError(`--connect ${parsed.problem}.`, 'for example:  --connect zk1:2181,zk2:2181/solr')
+  const connect = formatConnectionString(parsed)
+  const cluster = { name: 'zookeeper', id: '00000000-0000-0000-0000-000000000000' }
+  const file = connectionStringFileSchema.parse({ kind: 'zookeeper', cluster, connect, zookeeper })
+  const ctx = createClusterContext(file, process.env)
+  const servers = await askEveryServer(ctx)
+  if (!(await listTopLevelZnodes(ctx)) && !mayBeEmpty)
+    throw refusedError(
+      `${parsed.chroot} does not exist on these servers.`,
+      'check the end of the connection string',
+      'or, to restore it from a backup, add:  --from STORE',
+    )
+  const members = await countMembers(ctx, servers)
+  const note = `The ensemble has ${members} servers. dcosctl checks only those that you name.`
+  return { connect, servers, notes: members > servers.length ? [note] : [] }
+}
+
+async function askEveryServer(ctx: ClusterContext): Promise<readonly ConnectedServer[]> {
+  const answers = await Promise.allSettled(
+    ctx.file.masters.map(async ({ name, address }) => ({
+      name,
+      address,
+      mode: (await fetchZookeeperState(ctx, name)).mode,
+    })),
+  )
+  const errors = answers.flatMap((answer): unknown[] => (answer.status === 'rejected' ? [answer.reason] : []))
+  if (errors.length === 0) return answers.flatMap(answer => (answer.status === 'fulfilled' ? [answer.value] : []))
+  // Advice that names a command of dcosctl needs the cluster file that does not exist yet.
+  const advice = errors.flatMap(error => findErrorSuggestion(error) ?? []).filter(line => !line.includes('  dcosctl '))
+  throw refusedError(
+    [...new Set(errors.map(error => `${errorMessage(error).replace(/\.$/, '')}.`))],
+    ...new Set(advice),
+    'init needs every server that you name: correct the connection string, or start the server',
+  )
+}
+
+/**
+ * Returns the number of servers in the ensemble's own configuration, or 0 if that can't be read.
+ * @throws DcosctlError REFUSED if the servers are not one ensemble
+ */
+async function countMembers(ctx: ClusterContext, servers: readonly ConnectedServer[]): Promise<number> {
+  const heads = servers.filter(({ mode }) => mode === 'leader' || mode === 'standalone')
+  if (servers.length > 1 && (heads.length > 1 || heads.some(({ mode }) => mode === 'standalone')))
+    throw refusedError(
+      `These servers are not one ensemble: ${servers.map(({ address, mode }) => `${address} is ${mode}`).join(', ')}.`,
+      'name the servers of one ensemble, each once',
+    )
+  const [first] = servers
+  return first ? (await readServerLines(ctx, first.name).catch(() => [])).length : 0
+}

@@ -1,0 +1,183 @@
+// The life of an ensemble that dcosctl knows by its connection string alone: whole commands, on real servers.
+// @module-tag heavy
+import { execFile, execFileSync } from 'node:child_process'
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { repository } from '../../lab/paths.ts'
+import { hangLimitMs } from '../../utils/hang-limit.ts'
+import { notInstalled, unless } from '../../utils/needs.ts'
+import { type Ensemble, ensembleUnavailable, startEnsemble } from '../clients/zookeeper/ensemble.ts'
+import { connectAsApplication } from '../clients/zookeeper/plain-client.ts'
+
+const options = { ...unless(ensembleUnavailable ?? notInstalled(['ssh-keygen'])), timeout: 4 * hangLimitMs }
+
+describe('an ensemble without SSH', options, () => {
+  let ensemble: Ensemble
+  let folder: string
+  let servers: string[]
+  let app: Awaited<ReturnType<typeof connectAsApplication>>
+
+  /** `said` is all output on one line. */
+  const dcosctl = (line: string, env = {}) =>
+    new Promise<{ exit: unknown; stdout: string; said: string }>(resolve => {
+      const all = { PATH: process.env.PATH, HOME: folder, NO_COLOR: '1', ...env }
+      execFile(join(repository, 'bin/dcosctl'), line.split(' '), { cwd: folder, env: all }, (error, stdout, stderr) =>
+        resolve({ exit: error?.code ?? 0, stdout, said: `${stdout} ${stderr}`.replaceAll(/\s+/g, ' ') }),
+      )
+    })
+  async function expectRun(line: string, exit: number, words: string | RegExp = '', env = {}): Promise<string> {
+    const result = await dcosctl(line, env)
+    expect(result.exit, result.said).toBe(exit)
+    expect(result.said).toMatch(words)
+    return result.stdout
+  }
+
+  beforeAll(async () => {
+    folder = mkdtempSync(join(tmpdir(), 'dcosctl-connect-'))
+    ensemble = await startEnsemble({ members: 3, tickTime: 2000 })
+    servers = ensemble.members.map(({ port }) => `127.0.0.1:${port}`)
+    app = await connectAsApplication(ensemble.members)
+    for (const path of ['/other', '/apps', '/apps/solr', '/apps/solr/queue']) await app.create(path)
+    await app.create('/apps/solr/books', 'first')
+    await app.create('/apps/solr/leader', 'me', 'ephemeral')
+    for (let item = 0; item < 3; item++) await app.delete(await app.create('/apps/solr/queue/item-', '', 'sequential'))
+  }, 2 * hangLimitMs)
+  afterAll(async () => {
+    await app?.close()
+    await ensemble?.stop()
+    rmSync(folder, { recursive: true, force: true })
+  })
+
+  test('init refuses a chroot that is missing and a server that is down, and writes nothing', async () => {
+    await expectRun(`init --connect ${servers}/apps/sorl`, 10, '/apps/sorl does not exist')
+    await expectRun(`init --connect ${servers},127.0.0.1:1`, 10, 'nothing listens on')
+    expect(existsSync(join(folder, 'dcosctl.yaml'))).toBe(false)
+  })
+
+  test('init, check and status', async () => {
+    await expectRun(`init --connect ${servers}/apps/solr --name solr --store backups --no-encryption`, 0, '3 servers')
+    await expectRun('check', 0, /leads, 2 follow.*3 znodes of applications directly below \/apps\/solr/)
+    const { members, causes } = JSON.parse(await expectRun('status --json', 0))
+    expect(members.map(({ address }: { address: string }) => address)).toEqual(servers)
+    expect(causes).toEqual([])
+  })
+
+  test('one follower is enough, and init says that there are more', async () => {
+    const modes = await Promise.all(ensemble.members.map(ensemble.mode))
+    await expectRun(`init --connect ${servers[modes.indexOf('follower')]} --config one.yaml`, 0, 'has 3 servers')
+    await expectRun('check --config one.yaml', 0, 'the leader is another server')
+  })
+
+  test('a backup has what is below the chroot, and opens in every command', async () => {
+    await expectRun('backup', 0)
+    await expectRun('backup list', 0, / all /)
+    const [header, ...znodes] = (await expectRun('inspect zookeeper latest --json', 0))
+      .trim()
+      .split('\n')
+      .map(line => JSON.parse(line))
+    expect(header).toMatchObject({ claim: 'exact', ephemerals: 1 })
+    expect(znodes.map(({ path }) => path)).toEqual(['/', '/books', '/leader', '/queue'])
+    await expectRun('backup verify --drill', 0, '4 znodes')
+    await expectRun('backup diff latest --exit-code', 0, 'no difference')
+    await app.set('/apps/solr/books', 'second')
+    await expectRun('backup diff latest --exit-code', 3, '/books')
+  })
+
+  test.each([
+    'node exec --members -- true',
+    'backup --way files',
+    'backup verify --drill-on x',
+    'restore --only zookeeper --node x',
+  ])('%s says that it needs a shell', async line => {
+    await expectRun(line, 2, 'needs a shell on the servers, and solr is reached by its connection string alone.')
+  })
+
+  test('a restore shows the servers and what they hold, and asks', async () => {
+    const restore = 'restore latest --only path:/books --how overwrite'
+    await expectRun(
+      `${restore} --plan`,
+      0,
+      new RegExp(`${servers[2]}: \\w+, 3.*/apps/solr holds /books, /leader, /queue`),
+    )
+    await expectRun(restore, 10, /holds \/books.*--confirm solr/)
+    expect(await app.get('/apps/solr/books')).toBe('second')
+    await expectRun(`${restore} --confirm solr`, 0)
+    expect(await app.get('/apps/solr/books')).toBe('first')
+  })
+
+  test('everything is restored only where nothing is', async () => {
+    await expectRun('restore latest --only zookeeper --confirm solr', 10, /only into an empty ensemble.*--how mirror/)
+  })
+
+  test('a container without a lasting state folder signs with the key that it is given', async () => {
+    const keys = join(folder, 'keys')
+    mkdirSync(keys)
+    execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-C', 'cronjob', '-f', join(keys, 'mounted')])
+    chmodSync(join(keys, 'mounted'), 0o440)
+    symlinkSync('mounted', join(keys, 'signing-key'))
+    const file = readFileSync(join(folder, 'dcosctl.yaml'), 'utf8').replace(/backups$/m, 'pods')
+    writeFileSync(join(folder, 'pod.yaml'), `${file}\nretention: { keep: { last: 1 } }\n`, { mode: 0o600 })
+    mkdirSync(join(folder, 'pods'))
+    const pod = (name: string) => ({
+      XDG_STATE_HOME: join(folder, name),
+      DCOSCTL_CONFIG: 'pod.yaml',
+      DCOSCTL_SIGNING_KEY: join(keys, 'signing-key'),
+    })
+
+    for (const night of ['monday', 'tuesday'])
+      expect(await dcosctl('backup --quiet', pod(night))).toMatchObject({ exit: 0, said: ' ' })
+    await expectRun('backup prune', 0, '', pod('wednesday'))
+
+    const { backups } = JSON.parse(await expectRun('backup list --json', 0, '', pod('thursday')))
+    expect(backups).toMatchObject([{ signed: { by: 'trusted' } }])
+  })
+
+  test('a server that is down is named, and the others are backed up', async () => {
+    const modes = await Promise.all(ensemble.members.map(ensemble.mode))
+    await app.close()
+    const follower = ensemble.members[modes.indexOf('follower')]
+    await follower?.kill()
+    await expectRun('check', 3, new RegExp(`${follower?.port} is not in the quorum.*start it if it has stopped`))
+    await expectRun('backup', 0)
+  })
+
+  test('after the loss of all data, a new host restores everything, with the chroot and the counters', async () => {
+    for (const member of ensemble.members) await member.kill()
+    await expectRun('status', 0, 'down')
+    for (const member of ensemble.members) {
+      rmSync(join(member.dataDir, 'version-2'), { recursive: true })
+      member.start()
+    }
+    await ensemble.serving()
+    await expectRun('check', 3, /\/apps\/solr does not exist.*restore latest --only zookeeper/)
+    await expectRun('backup', 10, 'does not exist')
+
+    await expectRun(`init --connect ${servers}/elsewhere --from backups --config moved.yaml`, 0)
+    await expectRun('restore latest --only zookeeper --plan --config moved.yaml', 10, 'holds what was below /apps/solr')
+    await expectRun('init --from backups --config new.yaml', 0)
+    await expectRun(
+      'restore latest --only zookeeper --plan --config new.yaml',
+      0,
+      '/apps/solr does not exist, and is created',
+    )
+    app = await connectAsApplication(ensemble.members)
+    await expect(app.get('/apps')).rejects.toThrow()
+    await expectRun('restore latest --only zookeeper --confirm solr --config new.yaml', 0)
+
+    expect(await app.get('/apps/solr/books')).toBe('first')
+    expect(await app.create('/apps/solr/queue/item-', '', 'sequential')).toBe('/apps/solr/queue/item-0000000003')
+    await expect(app.get('/other')).rejects.toThrow()
+    await expectRun('check --config new.yaml', 0)
+  })
+})
