@@ -12,7 +12,9 @@ import type { ObjectContentOfKind } from '../../store/content.ts'
 import type { ObjectSourceOpener } from './object-source.ts'
 
 const createFileSource =
-  (describe: (file: ClusterFile) => Pick<ObjectContentOfKind<'cluster-file'>, 'members' | 'connect'>): ObjectSourceOpener =>
+  (
+    describe: (file: ClusterFile) => Pick<ObjectContentOfKind<'cluster-file'>, 'members' | 'connect'>,
+  ): ObjectSourceOpener =>
   async ({ file }, { purpose, withoutLock }) => ({
     plain: bytesToStream(Buffer.from(getClusterFileText(file))),
     content: () => ({

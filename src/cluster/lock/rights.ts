@@ -6,14 +6,17 @@ import type { MultiOp } from '../../clients/zookeeper/session/library-conversion
 import { openZookeeperSession, type ZookeeperSession } from '../../clients/zookeeper/session/session.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
 import type { ContextWithClusterFile } from '../context/cluster-kind.ts'
+import { listMastersWithShell } from '../context/kind.ts'
 import { buildZookeeperSessionOptions } from '../discovery/zookeeper-session.ts'
 import { isZookeeperDownError } from './session.ts'
 import { lockZnodePaths } from './zookeeper/format.ts'
 import { readLockStateWithoutSync } from './zookeeper/lock-state.ts'
 
 /** Returns why this cluster has no disks that the account may lock, or undefined if it has. */
-export const findWhyDisksCannotBeLocked = ({ file: { ssh } }: ContextWithClusterFile): string | undefined =>
-  ssh.sudo === false && ssh.user !== 'root' ? 'the lock on the disks needs sudo' : undefined
+export function findWhyDisksCannotBeLocked({ file }: ContextWithClusterFile): string | undefined {
+  if (listMastersWithShell({ file }).length === 0) return 'the lock on the disks needs SSH'
+  return file.ssh.sudo === false && file.ssh.user !== 'root' ? 'the lock on the disks needs sudo' : undefined
+}
 
 /**
  * Returns why a read lock could not be taken in ZooKeeper, or undefined if it could. A ZookeeperAnswerError is a refusal;

@@ -8,7 +8,7 @@ import type { HealthCheck, HealthFinding } from '../health-check.ts'
 
 const wanted = 'a backup under a lock'
 
-const planBackup = (ctx: ClusterContext, way: 'files' | 'api') =>
+const planBackup = (ctx: ClusterContext, way?: 'api') =>
   planBackupByMethod(ctx, { store: 'its store', encryption: 'none' }, { way, waitsForQuorum: false }, '')
 
 export const backupPossibleHealthCheck: HealthCheck = {
@@ -20,7 +20,7 @@ export const backupPossibleHealthCheck: HealthCheck = {
   why: 'A healthy ensemble may still refuse a login or the lock. This plans a backup, and changes nothing. It does not look at the store.',
   source: 'https://zookeeper.apache.org/doc/current/zookeeperProgrammers.html (access control)',
   async ask({ ctx, servers }) {
-    const plan = await planBackup(ctx, 'files').catch((error: unknown) => {
+    const plan = await planBackup(ctx).catch((error: unknown) => {
       if (error instanceof DcosctlError) return error
       throw error
     })

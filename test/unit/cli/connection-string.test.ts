@@ -143,6 +143,21 @@ describe('an ensemble without SSH', options, () => {
     expect(backups).toMatchObject([{ signed: { by: 'trusted' } }])
   })
 
+  test('a user who may only read gets a backup without a lock, and no restore', async () => {
+    await app.create('/locked')
+    await app.create('/locked/a')
+    await app.makeReadOnly('/locked')
+    const config = '--config locked.yaml'
+    await expectRun(`init --connect ${servers}/locked --name locked --store locked --no-encryption ${config}`, 0)
+
+    await expectRun(`check ${config}`, 0, 'without a lock')
+    await expectRun(`backup ${config}`, 0)
+    await expectRun(`backup show ${config}`, 0, /without a lock/i)
+    await app.set('/locked/a', 'newer')
+    await expectRun(`restore latest --only path:/a --how overwrite --confirm locked ${config}`, 10)
+    expect(await app.get('/locked/a')).toBe('newer')
+  })
+
   test('a server that is down is named, and the others are backed up', async () => {
     const modes = await Promise.all(ensemble.members.map(ensemble.mode))
     await app.close()

@@ -25,6 +25,10 @@ export async function connectAsApplication(members: readonly EnsembleMember[]) {
     },
     set: (path: string, text: string) =>
       pipe.call(opCodes.setData, `set ${path}`, to => to.string(path).buffer(Buffer.from(text)).int(-1)),
+    makeReadOnly: (path: string) =>
+      pipe.call(opCodes.setAcl, `protect ${path}`, to =>
+        to.string(path).int(1).int(17).string('world').string('anyone').int(-1),
+      ),
     delete: (path: string) => pipe.call(opCodes.delete, `delete ${path}`, to => to.string(path).int(-1)),
     async get(path: string): Promise<string> {
       await sync()
