@@ -9,6 +9,7 @@ import { formatTable } from '../cli/table.ts'
 import { formatCauseSuffix, listSuggestedCommandsForCauses } from './causes/format-causes.ts'
 import { fullDiskCauseIds } from './causes/hosts.ts'
 import type { DiagnosedCause } from './cluster-status.ts'
+import { listNodesWithoutLogin } from './format-status.ts'
 import type { HealthCheck, HealthCheckResult } from './health-check.ts'
 
 export function formatCheckTable(checks: readonly HealthCheckResult[], colours: boolean): string {
@@ -76,6 +77,7 @@ export function failedChecksError(
   const wrong = checks.filter(({ healthy, severity }) => !healthy && isSeverityAtLeast(severity, least))
   const full = causes.filter(({ id }) => fullDiskCauseIds.includes(id)).flatMap(({ nodes }) => nodes)
   if (wrong.length + full.length === 0) return undefined
+  const unasked = listNodesWithoutLogin(causes)
   // Collect the suggested fixes. The set may be empty: a check that timed out has no suggestion.
   const remedies = new Set([
     ...listSuggestedCommandsForCauses(causes),
@@ -87,6 +89,9 @@ export function failedChecksError(
   return new DcosctlError('CHECK_FAILED', {
     what: [
       ...summarizeFailures(cluster, wrong, checks.length),
+      unasked.length > 0 && wrong.some(({ unknown }) => unknown)
+        ? `There is no login on ${formatShortList(unasked)}.`
+        : [],
       full.length > 0 ? `A disk is full on ${formatShortList([...new Set(full)])}.` : [],
       reason ?? [],
     ].flat(),
