@@ -1,7 +1,12 @@
 // Finds out which locks this account may take. Read-only.
 
 import { randomBytes } from 'node:crypto'
-import { BadVersionError, NodeExistsError, ZookeeperAnswerError } from '../../clients/zookeeper/session/errors.ts'
+import {
+  BadVersionError,
+  NodeExistsError,
+  NoNodeError,
+  ZookeeperAnswerError,
+} from '../../clients/zookeeper/session/errors.ts'
 import type { MultiOp } from '../../clients/zookeeper/session/library-conversions.ts'
 import { openZookeeperSession, type ZookeeperSession } from '../../clients/zookeeper/session/session.ts'
 import type { ClusterContext } from '../context/cluster-context.ts'
@@ -52,7 +57,7 @@ async function rehearseReadLock(session: ZookeeperSession): Promise<void> {
     { remove: path, version: 1 },
   ]
   await session.multi(steps, undefined, `writing to ${root}`).catch((error: unknown) => {
-    // NodeExistsError: another run has just created a parent.
-    if (!(error instanceof BadVersionError || error instanceof NodeExistsError)) throw error
+    // NodeExistsError: another run has just created a parent. NoNodeError: the chroot is missing, which is no refusal.
+    if (![BadVersionError, NodeExistsError, NoNodeError].some(kind => error instanceof kind)) throw error
   })
 }

@@ -5,7 +5,11 @@ import { connectionStringFileSchema } from '../../cluster/config/schema.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { createClusterContext } from '../../cluster/context/open.ts'
 import { listTopLevelZnodes, readServerLines } from '../../cluster/discovery/top-znodes.ts'
-import { fetchZookeeperState } from '../../cluster/discovery/zookeeper-server.ts'
+import {
+  AwaitingQuorumError,
+  fetchZookeeperState,
+  ZookeeperDownError,
+} from '../../cluster/discovery/zookeeper-server.ts'
 import { formatConnectionString, parseConnectionString } from '../../formats/zookeeper/connection-string.ts'
 import type { ZookeeperSecuritySettings } from './zookeeper-security.ts'
 
@@ -66,6 +70,11 @@ async function askEveryServer(ctx: ClusterContext): Promise<readonly ConnectedSe
   throw refusedError(
     [...new Set(errors.map(error => `${errorMessage(error).replace(/\.$/, '')}.`))],
     ...new Set(advice),
+    // A port for TLS hangs up on anything else.
+    ...(!ctx.file.zookeeper.tls &&
+    errors.some(error => error instanceof ZookeeperDownError && !(error instanceof AwaitingQuorumError))
+      ? ['if the port takes TLS, add:  --tls-ca FILE --tls-cert FILE --tls-key FILE']
+      : []),
     'init needs every server that you name: correct the connection string, or start the server',
   )
 }

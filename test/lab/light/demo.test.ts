@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { unless } from '../../utils/needs.ts'
+import { notInstalled, unless } from '../../utils/needs.ts'
 import { command } from '../command.ts'
 import { repository } from '../paths.ts'
 import { down } from '../start-supervisor.ts'
@@ -21,6 +21,13 @@ test('the demo of ZooKeeper tells its story in the light lab', unless(lightLabUn
   expect(exit, stdout + stderr).toBe(0)
   expect(stdout).toMatch(/Created \/load\/queue\/item-0*[1-9]/)
   expect((await command(['pgrep', '--full', dir], { seconds: 10 })).stdout).toBe('')
+})
+
+test('the demo on loopback tells its story', unless(notInstalled(['java'])), async () => {
+  const { exit, stdout, stderr } = await command([join(repository, 'bin/demo'), '--loopback'], { seconds: 180 })
+
+  expect(exit, stdout + stderr).toBe(0)
+  expect(stdout).toMatch(/exact at 0x.*Created \/queue\/item-0*[1-9]/s)
 })
 
 test(

@@ -2,6 +2,7 @@
 import { apiCopyMutations } from './list/api-copy.ts'
 import { backupMutations } from './list/backups.ts'
 import { clusterMutations } from './list/cluster.ts'
+import { connectionStringMutations } from './list/connection-string.ts'
 import { databaseMutations } from './list/databases.ts'
 import { diagnosisMutations } from './list/diagnosis.ts'
 import { extractMutations } from './list/extract.ts'
@@ -27,6 +28,7 @@ export const mutations: readonly Mutation[] = [
   ...runMutations,
   ...trustMutations,
   ...securedZookeeperMutations,
+  ...connectionStringMutations,
   ...sshConfigMutations,
   ...nodeMutations,
   ...inputMutations,

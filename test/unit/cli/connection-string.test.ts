@@ -13,12 +13,13 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { repository } from '../../lab/paths.ts'
 import { hangLimitMs } from '../../utils/hang-limit.ts'
 import { notInstalled, unless } from '../../utils/needs.ts'
 import { type Ensemble, ensembleUnavailable, startEnsemble } from '../clients/zookeeper/ensemble.ts'
 import { connectAsApplication } from '../clients/zookeeper/plain-client.ts'
+import { saslPasswords, securedUnavailable, startSecuredServer } from '../clients/zookeeper/secured.ts'
 
 const options = { ...unless(ensembleUnavailable ?? notInstalled(['ssh-keygen'])), timeout: 4 * hangLimitMs }
 
@@ -139,8 +140,8 @@ describe('an ensemble without SSH', options, () => {
       expect(await dcosctl('backup --quiet', pod(night))).toMatchObject({ exit: 0, said: ' ' })
     await expectRun('backup prune', 0, '', pod('wednesday'))
 
-    const { backups } = JSON.parse(await expectRun('backup list --json', 0, '', pod('thursday')))
-    expect(backups).toMatchObject([{ signed: { by: 'trusted' } }])
+    const { verified } = JSON.parse(await expectRun('backup list --json', 0, '', pod('thursday')))
+    expect(verified).toMatchObject([{ signed: { by: 'trusted' } }])
   })
 
   test('a user who may only read gets a backup without a lock, and no restore', async () => {
@@ -156,6 +157,24 @@ describe('an ensemble without SSH', options, () => {
     await app.set('/locked/a', 'newer')
     await expectRun(`restore latest --only path:/a --how overwrite --confirm locked ${config}`, 10)
     expect(await app.get('/locked/a')).toBe('newer')
+  })
+
+  test('mutual TLS and SASL work from init to a restore', unless(securedUnavailable), async () => {
+    const { ensemble, ca, client, securePort } = await startSecuredServer(folder, ['sessionRequireClientSASLAuth=true'])
+    onTestFinished(() => ensemble.stop())
+    writeFileSync(join(folder, 'password'), saslPasswords.kafka, { mode: 0o600 })
+    const env = { DCOSCTL_CONFIG: 'secured.yaml' }
+    const init = `init --connect 127.0.0.1:${securePort} --name secured --store secured --no-encryption`
+    const tls = `--tls-ca ${ca.cert} --tls-cert ${client.cert} --tls-key ${client.key}`
+    const named = `${tls} --tls-server-name zk1.example.com`
+
+    await expectRun(init, 10, '--tls', env)
+    await expectRun(`${init} ${tls}`, 10, 'zk1.example.com', env)
+    await expectRun(`${init} ${named}`, 10, 'SASL', env)
+    await expectRun(`${init} ${named} --sasl-user kafka --sasl-password-file password`, 0, '', env)
+    await expectRun('check', 0, 'under the lock in ZooKeeper', env)
+    await expectRun('backup', 0, '', env)
+    await expectRun('restore latest --only zookeeper --confirm secured', 0, '', env)
   })
 
   test('a server that is down is named, and the others are backed up', async () => {

@@ -56,6 +56,10 @@ describe('asking', () => {
       '1 of 9 checks failed on orchard: no-deployments.\n1 of 9 checks got no answer from orchard: zookeeper-quorum.',
     )
     expect(failure?.next.join('\n')).toMatch(/dcosctl apps cancel d1$/m)
+    const noLogin = { id: 'no-login', nodes: ['m2'], says: '', next: [], explains: [] }
+    expect(failedChecksError('orchard', checks, 'error', [], undefined, [noLogin])?.message).toMatch(
+      /no login on m2\.$/,
+    )
   })
 
   test('an agent that was drained has a version while it runs', async () => {

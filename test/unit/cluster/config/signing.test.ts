@@ -2,7 +2,7 @@
 import { chmodSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
-import { openSigningKeys } from '../../../../src/cluster/config/signing.ts'
+import { openGivenSigningKey, openSigningKeys } from '../../../../src/cluster/config/signing.ts'
 import { formatSshPublicKey } from '../../../../src/formats/ssh-key.ts'
 import { scratch } from '../../../utils/scratch.ts'
 import { ownKey, strangersKey } from '../../../utils/signing.ts'
@@ -47,4 +47,18 @@ test('trusted are the signers of the cluster file, in the form of allowed_signer
   await signing.ownOrNewKey()
 
   expect((await signing.trusted()).map(({ name }) => name)).toEqual(['ops@one', 'ops@two', 'root@control'])
+})
+
+test('a key that is given is never created, and is not used if everybody can read it', async () => {
+  const folder = scratch()
+  const path = join(folder, 'signing-key')
+  const open = () => openGivenSigningKey(path, []).ownOrNewKey()
+  expect(await open()).toMatchObject({ is: 'unusable', why: expect.stringContaining('does not exist') })
+  expect(readdirSync(folder)).toEqual([])
+
+  await openSigningKeys(path, 'root@control', []).ownOrNewKey()
+  chmodSync(path, 0o440)
+  expect(await open()).toMatchObject({ is: 'usable' })
+  chmodSync(path, 0o444)
+  expect(await open()).toMatchObject({ is: 'unusable', why: expect.stringContaining('others can read it') })
 })
