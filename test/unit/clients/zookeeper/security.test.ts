@@ -23,6 +23,9 @@ import { fetchZookeeperState, ZookeeperUnaskableError } from '../../../../src/cl
 import { buildZookeeperSessionOptions } from '../../../../src/cluster/discovery/zookeeper-session.ts'
 import { makeCertificate, openssl } from '../../../utils/certificates.ts'
 import { unless } from '../../../utils/needs.ts'
+import { makeKey } from '../ssh/keys.ts'
+import { reach } from '../ssh/reach.ts'
+import { realSshd, whyNoSshd } from '../ssh/real-sshd.ts'
 import { dialLoopback } from './ensemble.ts'
 import { saslPasswords, securedUnavailable, startSecuredServer } from './secured.ts'
 import { thrownBy, until } from './until.ts'
@@ -89,6 +92,27 @@ describe('a server with TLS and SASL', unless(securedUnavailable), () => {
     expect((await session.get('/large')).data.equals(data)).toBe(true)
     expect(await fetchZookeeperState(ctx, 'zk1')).toMatchObject({ mode: 'standalone' })
     await sync()
+  })
+
+  test.each(['yes', 'no'])('TLS works through a real sshd with AllowTcpForwarding %s', unless(whyNoSshd), async how => {
+    const [hostKey, accepts] = [await makeKey(folder, `host-${how}`), await makeKey(folder, `user-${how}`)]
+    const sshd = await realSshd(folder, how, { hostKey, accepts, settings: [`AllowTcpForwarding ${how}`] })
+    onTestFinished(() => sshd.stop())
+    const nodes = [{ name: 'zk1', port: sshd.port, key: hostKey }]
+    const hosts = await reach({ folder, nodes, user: sshd.user, identities: [accepts.file] })
+    onTestFinished(() => hosts.close())
+    const over = (settings: object) => ({ ...connect({ tls: settings, sasl: sasl() }).ctx, hosts })
+    const data = Buffer.alloc(900_000, 'x')
+
+    // More connections than sshd allows sessions, so each must be closed.
+    for (let round = 0; round < 12; round++) await fetchZookeeperState(over(tls()), 'zk1')
+    await withBatchClient(over(tls()), client => client.sync())
+    const session = await openZookeeperSession(await buildZookeeperSessionOptions(over(tls())))
+    await session.create(`/ssh-${how}`, data, 'ephemeral')
+
+    expect((await session.get(`/ssh-${how}`)).data.equals(data)).toBe(true)
+    await session.close()
+    await thrownBy(ZookeeperUnaskableError, fetchZookeeperState(over({ ca: server.ca.cert }), 'zk1'))
   })
 
   test('a session logs in again after it has lost its connection', async () => {
