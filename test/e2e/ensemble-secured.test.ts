@@ -98,7 +98,7 @@ describe('a secured ensemble', unless(labUnavailable({ s3: false })), () => {
     }
     await ensemble.start()
     clientOptions = [
-      'client.secure=true',
+      'client.secure=true', 'ssl.hostnameVerification=false',
       'clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty',
       ...stores.map(line => `ssl.${line}`),
     ]
