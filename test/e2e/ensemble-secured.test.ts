@@ -98,7 +98,8 @@ describe('a secured ensemble', unless(labUnavailable({ s3: false })), () => {
     }
     await ensemble.start()
     clientOptions = [
-      'client.secure=true', 'ssl.hostnameVerification=false',
+      'client.secure=true',
+      'ssl.hostnameVerification=false',
       'clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty',
       ...stores.map(line => `ssl.${line}`),
     ]

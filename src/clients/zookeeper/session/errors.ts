@@ -87,17 +87,29 @@ const tryAgain = withRemedy('try again; if it persists, see how busy the servers
 /** Every code of `KeeperException.Code` in 3.9.5, but for OK and CONNECTIONLOSS. */
 const answers = new Map<number, readonly [words: string, create: ErrorFactory]>([
   [-1, ['an internal error (SystemError)', readLog]],
-  [-2, ['another change of the same request failed (RuntimeInconsistency)', readLog]],
-  [-3, ['its data is inconsistent (DataInconsistency)', withRemedy('compare the servers:  dcosctl check')]],
-  [-5, ["it can't decode the request (MarshallingError)", readLog]],
-  [-6, ['its version or settings lack this operation (Unimplemented)', withRemedy('see its version:  dcosctl status')]],
-  [-7, ['the operation took too long (OperationTimeout)', tryAgain]],
-  [-8, ['the path or an argument is invalid (BadArguments)', readLog]],
-  [-12, ['it does not know the session (UnknownSession)', tryAgain]],
-  [-13, ['the new members have no quorum (NewConfigNoQuorum)', withRemedy('start the new members, then try again')]],
+  [-2, ['that another change of the same request failed (RuntimeInconsistency)', readLog]],
+  [-3, ['that its data is inconsistent (DataInconsistency)', withRemedy('compare the servers:  dcosctl check')]],
+  [-5, ["that it can't decode the request (MarshallingError)", readLog]],
+  [
+    -6,
+    [
+      'that its version or settings lack this operation (Unimplemented)',
+      withRemedy('see its version:  dcosctl status'),
+    ],
+  ],
+  [-7, ['that the operation took too long (OperationTimeout)', tryAgain]],
+  [-8, ['that the path or an argument is invalid (BadArguments)', readLog]],
+  [-12, ['that it does not know the session (UnknownSession)', tryAgain]],
+  [
+    -13,
+    ['that the new members have no quorum (NewConfigNoQuorum)', withRemedy('start the new members, then try again')],
+  ],
   [
     -14,
-    ['its members are being changed (ReconfigInProgress)', withRemedy('wait until that has ended, then try again')],
+    [
+      'that its members are being changed (ReconfigInProgress)',
+      withRemedy('wait until that has ended, then try again'),
+    ],
   ],
   [-100, ['an error of its API (APIError)', readLog]],
   [zookeeperErrorCodes.noNode, ['no such znode', as(NoNodeError)]],
@@ -107,36 +119,45 @@ const answers = new Map<number, readonly [words: string, create: ErrorFactory]>(
   [zookeeperErrorCodes.nodeExists, ['it exists already', as(NodeExistsError)]],
   [zookeeperErrorCodes.notEmpty, ['it has children', as(NotEmptyError)]],
   [zookeeperErrorCodes.sessionExpired, ['the session has expired', as(SessionExpiredError)]],
-  [-113, ['the callback is invalid (InvalidCallback)', readLog]],
+  [-113, ['that the callback is invalid (InvalidCallback)', readLog]],
   [
     -114,
-    ['the ACL is invalid (InvalidACL)', withRemedy("give the servers an authProvider for each of the ACL's schemes")],
+    [
+      'that the ACL is invalid (InvalidACL)',
+      withRemedy("give the servers an authProvider for each of the ACL's schemes"),
+    ],
   ],
   [zookeeperErrorCodes.authFailed, ['authentication failed', withRemedy(digestRemedy, AuthFailedError)]],
-  [-118, ['the session has moved to another server (SessionMoved)', tryAgain]],
-  [-119, ['it is read-only without a quorum (NotReadOnly)', withRemedy('see why:  dcosctl check zookeeper-quorum')]],
+  [-118, ['that the session has moved to another server (SessionMoved)', tryAgain]],
+  [
+    -119,
+    ['that it is read-only without a quorum (NotReadOnly)', withRemedy('see why:  dcosctl check zookeeper-quorum')],
+  ],
   [
     -120,
     [
-      "a local session can't create ephemeral znodes (EphemeralOnLocalSession)",
+      "that a local session can't create ephemeral znodes (EphemeralOnLocalSession)",
       withRemedy('set in zoo.cfg of each server:  localSessionsUpgradingEnabled=true', NoAuthError),
     ],
   ],
-  [-121, ['there is no such watch (NoWatcher)', readLog]],
-  [-122, ['the request took too long (RequestTimeout)', tryAgain]],
-  [-123, ["its members can't be changed (ReconfigDisabled)", withRemedy('set in zoo.cfg:  reconfigEnabled=true')]],
+  [-121, ['that there is no such watch (NoWatcher)', readLog]],
+  [-122, ['that the request took too long (RequestTimeout)', tryAgain]],
+  [-123, ["that its members can't be changed (ReconfigDisabled)", withRemedy('set in zoo.cfg:  reconfigEnabled=true')]],
   [
     zookeeperErrorCodes.loginRequired,
     [
-      'it requires a login, usually with SASL (SessionClosedRequireSaslAuth)',
+      'that it requires a login, usually with SASL (SessionClosedRequireSaslAuth)',
       withRemedy(
         'Kerberos is not supported; for DIGEST-MD5, add to the cluster file:  zookeeper: { sasl: { user: USER, password: { file: PATH } } }',
         ZookeeperRefusedError,
       ),
     ],
   ],
-  [-125, ['a hard quota is exceeded (QuotaExceeded)', withRemedy('see it in zkCli.sh, and raise it:  listquota PATH')]],
-  [-127, ['it is overloaded, and did not run the request (ThrottledOp)', tryAgain]],
+  [
+    -125,
+    ['that a hard quota is exceeded (QuotaExceeded)', withRemedy('see it in zkCli.sh, and raise it:  listquota PATH')],
+  ],
+  [-127, ['that it is overloaded, and did not run the request (ThrottledOp)', tryAgain]],
 ])
 
 /** Converts an error code to an error. `what` names the request, for example `create /a`. */

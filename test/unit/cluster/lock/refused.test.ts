@@ -1,7 +1,7 @@
 // Locks where ZooKeeper refuses its own. Real servers, and the real scripts for the disks.
 // @module-tag heavy
 import { spawn } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
@@ -28,6 +28,7 @@ import { makeLockVisibleOnDisks } from '../../../../src/cluster/lock/visible-on-
 import { ClusterBusyError, ClusterLockedError } from '../../../../src/cluster/lock/zookeeper/errors.ts'
 import { lockZookeeperAndDisks, relockZookeeperAndDisks } from '../../../../src/cluster/lock/zookeeper-and-disks.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../../src/health/check.ts'
+import { restoredDataServedCheck } from '../../../../src/operations/restore/swap/restored-data-serves.ts'
 import { type DcosPlan, parsePlan } from '../../../../src/plan/dcos-plan.ts'
 import { startRun } from '../../../../src/runs/start.ts'
 import { createDirectoryStore } from '../../../../src/store/directory.ts'
@@ -266,6 +267,22 @@ describe('where SASL is required', unless(securedUnavailable), () => {
       expect(warn).not.toHaveBeenCalled()
     },
   )
+
+  test('the last gate of a whole restore goes by the epoch if it may not compare znodes', async () => {
+    const folder = join(disks.folder('zk1'), restoreRun, 'restore-zookeeper')
+    mkdirSync(folder, { recursive: true })
+    writeFileSync(join(folder, 'mark'), '')
+    const sample = [{ path: '/gone', czxid: '0x5' }]
+    const ask = (ctx: ClusterContext, epoch: number) => {
+      writeFileSync(join(folder, 'laid'), `image=a epoch=${epoch}\n`)
+      const gate = { ask: 'restored-data-serves', what: 'zookeeper', masters: ['zk1'], image: 'a', sample } as const
+      return restoredDataServedCheck(gate, ctx, contextOf().signal)
+    }
+
+    expect(await ask(open(), 0)).toMatchObject({ well: true, saw: expect.stringContaining('no znode was compared') })
+    expect(await ask(open(), 1)).toMatchObject({ well: false, saw: 'zk1 serves older data' })
+    expect(await ask(open(asKafka), 0)).toMatchObject({ well: false, saw: expect.stringContaining('1 deleted since') })
+  })
 
   test('a restore of a path shows itself on the disks to those who can not log in', async () => {
     const [blind, writer] = [open(), open(asKafka)]
