@@ -47,7 +47,7 @@ export const securedZookeeperMutations: readonly Mutation[] = [
     find: 'if (session && !first)',
     replace: 'if (false)',
     tests: withLocks,
-    testTitle: 'keeps out those who can only read it',
+    testTitle: 'keeps out a whole restore that can not',
   },
   {
     name: 'secured/visible-on-disks',

@@ -17,7 +17,7 @@ import type { ClusterContext } from '../../../../src/cluster/context/cluster-con
 import { getBackupCatalog } from '../../../../src/cluster/discovery/newest-backup.ts'
 import { withBatchClient } from '../../../../src/cluster/discovery/zookeeper-batch-client.ts'
 import { offlineBackupPossibleCheck } from '../../../../src/cluster/gates/zookeeper-at-rest.ts'
-import { lockForChanges, takeReadLockOnMasterDisks } from '../../../../src/cluster/lock/acquire.ts'
+import { lockForChanges, lockForReading, takeReadLockOnMasterDisks } from '../../../../src/cluster/lock/acquire.ts'
 import { hasRunReleasedDiskLock } from '../../../../src/cluster/lock/release.ts'
 import {
   openLockSession,
@@ -204,6 +204,18 @@ describe('where only a SASL user may write below /', unless(securedUnavailable),
       )
 
     await backup.release('ended')
+  })
+
+  test('a backup that locks in ZooKeeper keeps out a whole restore that can not', async () => {
+    const [reader, writer] = [open(), open(asKafka)]
+    const session = await openLockSession(writer, undefined)
+    onTestFinished(() => session.close())
+    await lockForReading(writer, session, await planBackup(writer), backupRun)
+    await restrict('/dcosctl')
+
+    await expect(startRun(reader, restorePlan(reader, 'changing-without-zookeeper'), {})).rejects.toThrow('a read lock')
+
+    expect(disks.claimOn('zk1')).toBeUndefined()
   })
 
   test('a lock that is only in ZooKeeper keeps out those who can only read it', async () => {
